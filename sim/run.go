@@ -10,6 +10,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/vmreplay/vmreplay/sim/cluster/latency"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/check"
@@ -123,10 +124,10 @@ func (o *Options) schedule(story *Story, variant string) []engine.Fault {
 
 // latency is how long things take: as the options say, or else the story.
 func (o *Options) latency(story *Story) engine.Latency {
-	all := o.Latency
-	if told, err := time.ParseDuration(story.Given.Settings[apiLatency]); err == nil && all.Request == 0 {
-		all.Request = told
-	}
+	all, settings := o.Latency, story.settings()
+	request, _ := time.ParseDuration(settings[apiLatency]) // 0 if it is not set
+	deliver, _ := time.ParseDuration(settings[watchLatency])
+	all.Request, all.Deliver = cmp.Or(all.Request, request, latency.Request), cmp.Or(all.Deliver, deliver, latency.Watch)
 	return all
 }
 

@@ -14,6 +14,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/cluster"
 	"github.com/vmreplay/vmreplay/sim/cluster/kubelet"
+	"github.com/vmreplay/vmreplay/sim/cluster/latency"
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/expr"
@@ -47,9 +48,13 @@ func bare() Pack {
 var apiSettings = standin.Settings(struct {
 	FrontEnds int           `setting:"kube-apiserver.replicas" about:"front-ends of the API; with two or more, one may be behind the others"`
 	Latency   time.Duration `setting:"kube-apiserver.latency" about:"how long the API takes for a request; 1s is one that is overloaded"`
-}{1, time.Millisecond})
+	Watch     time.Duration `setting:"kube-apiserver.watchLatency" about:"how long an event takes from the API to a cache"`
+}{1, latency.Request, latency.Watch})
 
-const apiLatency = "kube-apiserver.latency"
+var profileSetting = standin.Setting{Key: latency.Profile, Default: "usual", Check: latency.CheckProfile,
+	About: "fast, usual or loaded: how long all parts of the cluster take, but those that have a setting"}
+
+const apiLatency, watchLatency = "kube-apiserver.latency", "kube-apiserver.watchLatency"
 
 // New makes a simulator. It fails if two packs have something of one name, or if
 // one is incomplete.
@@ -99,7 +104,7 @@ func (s *Simulator) Subjects() []Subject {
 
 // Settings are what stories may set, by key.
 func (s *Simulator) Settings() []standin.Setting {
-	all := slices.Clone(apiSettings)
+	all := append(slices.Clone(apiSettings), profileSetting)
 	for _, d := range s.standIns {
 		all = append(all, d.Settings...)
 	}
@@ -156,6 +161,7 @@ func (s *Simulator) describe() story.Catalog {
 		Controllers: map[string][]string{TypeTree: nil},
 		Settings:    map[string]func(string) error{},
 		Processes:   map[string]string{},
+		Brings:      map[string][]string{},
 	}
 	free := s.freeFuncs()
 	for i, p := range s.packs {
@@ -174,7 +180,7 @@ func (s *Simulator) describe() story.Catalog {
 	slices.SortFunc(c.Kinds, func(a, b story.Kind) int { return cmp.Compare(a.Name, b.Name) })
 	for _, d := range s.standIns {
 		c.StandIns = append(c.StandIns, d.Name)
-		c.Processes[d.Name] = d.Process
+		c.Processes[d.Name], c.Brings[d.Name] = d.Process, d.Brings
 		if d.Crashes() {
 			c.Killable = append(c.Killable, d.Process)
 		}

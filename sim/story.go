@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/cluster/latency"
 	"github.com/vmreplay/vmreplay/sim/cluster/stages"
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
@@ -99,6 +100,9 @@ func (s *Story) Variants() []string {
 	}
 	return s.sim.catalog.Controllers[s.Type()]
 }
+
+// settings are the story's own, and the latencies of its profile.
+func (s *Story) settings() map[string]string { return latency.Complete(s.Given.Settings) }
 
 // schedule is the story's own, for a variant.
 func (s *Story) schedule(variant string) []engine.Fault {

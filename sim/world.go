@@ -61,7 +61,7 @@ func NewWorld(story *Story, variant string, start time.Time, o Options) (*World,
 	}
 	var err error
 	host := standin.Host{Gate: w.Engine, API: w.API}
-	if w.cluster, err = cluster.New(host, story.standIns, story.playing, story.Given.Settings); err != nil {
+	if w.cluster, err = cluster.New(host, story.standIns, story.playing, story.settings()); err != nil {
 		return nil, fmt.Errorf("%s: %w", story.Metadata.Name, err)
 	}
 	w.monitor = story.spec.Monitor(variant, w)

@@ -16,11 +16,10 @@
 //
 // Package conformance compares both and has the list. Beyond it: admission policies
 // and webhooks have their say, and of the plug-ins that are built in there are the
-// defaults of pods and ResourceQuota; namespaces need not exist.
+// defaults of pods, the classes and the growth of claims, and ResourceQuota.
 // Schemas of custom resources (package crd) are enforced on requests where they are
 // given, not on what stand-ins write. Quantities stay as they were written. Field
 // managers are tracked from an object's first apply on, and what came before is
 // read out of the history. A watch ends only when one side closes it:
-// timeoutSeconds is ignored. Controllers of the controller manager do not run:
-// CollectGarbage does one round of one of them.
+// timeoutSeconds is ignored. Controllers of the controller manager are in package cluster.
 package apiserver

@@ -37,6 +37,7 @@ func (s *Server) Load(content map[string]any) (*Object, error) {
 		delete(meta, system)
 	}
 	meta["uid"] = given["uid"]
+	s.classify(res, object)
 	next, err := s.completed(res, object)
 	if err != nil {
 		return nil, err

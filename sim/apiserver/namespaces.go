@@ -45,14 +45,9 @@ func (s *Server) found(namespace string) {
 
 // Inside are the objects of a namespace, of all kinds.
 func (s *Server) Inside(namespace string) (all []engine.Ref) {
-	for _, r := range s.catalog.resources {
-		if !r.Namespaced || r.Internal {
-			continue
-		}
-		for _, o := range s.store(r).objects {
-			if o.ref.Namespace == namespace {
-				all = append(all, o.ref)
-			}
+	for o := range s.All() {
+		if o.ref.Namespace == namespace {
+			all = append(all, o.ref)
 		}
 	}
 	return all

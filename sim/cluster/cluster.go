@@ -13,11 +13,13 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cluster/podgc"
 	"github.com/vmreplay/vmreplay/sim/cluster/scheduler"
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/cluster/volumes"
 )
 
 // StandIns are those for the parts that every cluster has.
 func StandIns() []standin.Definition {
-	light := []standin.Definition{scheduler.StandIn, kubelet.StandIn, podgc.StandIn, garbage.StandIn, volumesStandIn, workloadsStandIn, namespacesStandIn, quotasStandIn, nodes.StandIn}
+	light := []standin.Definition{scheduler.StandIn, kubelet.StandIn, podgc.StandIn, garbage.StandIn, volumes.StandIn, volumes.Protection,
+		workloadsStandIn, namespacesStandIn, quotasStandIn, nodes.StandIn}
 	return append(light, controllers.StandIns()...)
 }
 

@@ -27,3 +27,4 @@ apiVersion: storage.k8s.io/v1
 kind: StorageClass
 metadata: {name: standard, annotations: {storageclass.kubernetes.io/is-default-class: "true"}}
 provisioner: volumes.example
+allowVolumeExpansion: true

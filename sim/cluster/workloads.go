@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver"
+	"github.com/vmreplay/vmreplay/sim/cluster/latency"
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
@@ -22,7 +23,7 @@ type workloadOptions struct {
 }
 
 var workloadsStandIn = standin.Define(standin.Definition{Name: "workloads", Process: "workload-controller", Stage: standin.ControlPlane},
-	workloadOptions{Latency: 3 * time.Second}, newWorkloads)
+	workloadOptions{Latency: latency.Workload}, newWorkloads)
 
 // ready gives the status of a workload that has all that it wants, by its kind.
 var ready = map[string]func(o *standin.Meta, now time.Time) map[string]any{

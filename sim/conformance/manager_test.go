@@ -17,7 +17,8 @@ import (
 var managed = []string{"cronjob-controller", "daemonset-controller", "deployment-controller", "disruption-controller", "endpoints-controller",
 	"endpointslice-controller", "garbage-collector-controller", "job-controller", "namespace-controller", "node-lifecycle-controller",
 	"replicaset-controller", "replicationcontroller-controller", "resourcequota-controller", "statefulset-controller",
-	"taint-eviction-controller", "ttl-after-finished-controller"}
+	"taint-eviction-controller", "ttl-after-finished-controller", "persistentvolume-binder-controller", "ephemeral-volume-controller",
+	"persistentvolumeclaim-protection-controller", "persistentvolume-protection-controller"}
 
 // TestWorkloads has the real kube-controller-manager do what the simulated cluster does by itself. All cases
 // are played side by side on one real server, and must end alike. On a busy machine one may not be through in
@@ -47,13 +48,13 @@ func TestWorkloads(t *testing.T) {
 	}
 }
 
-// onRealServer plays cases with the real controllers, and stand-ins for kubelet, scheduler and volumes.
+// onRealServer plays cases with the real controllers, and stand-ins for kubelet, scheduler and storage drivers.
 func onRealServer(t *testing.T, all []workload) map[string]any {
 	t.Helper()
 	p, env := newPairFor(t, workloadKinds())
 	startProgram(t, env, "kube-controller-manager", "--controllers="+strings.Join(managed, ","), "--kube-api-qps=1000", "--kube-api-burst=1000",
 		"--node-monitor-grace-period=1h", "--node-eviction-rate=100") // nodes have no heartbeats here
-	together := workloadStory(t, []string{"kubelet", "scheduler", "volumes"}, 200*time.Millisecond, all...)
+	together := workloadStory(t, []string{"kubelet", "scheduler", "volumes", "-persistentvolume-binder-controller"}, 200*time.Millisecond, all...)
 	r, err := runLive(t.Context(), p, together, "none", together.Until)
 	if err != nil {
 		t.Fatal(err)

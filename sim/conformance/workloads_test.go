@@ -1,6 +1,7 @@
 package conformance
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -14,6 +15,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/cluster"
+	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 )
 
 // A workload is a case: what becomes of some objects in a namespace of their own. NS is its name, and ID that of
@@ -101,7 +103,7 @@ func workloads() (all []workload) {
 				events: fmt.Sprintf("{at: CREATED, apply: %s}\n%s", r.object, strings.ReplaceAll(a.events, "KIND", r.kind))})
 		}
 	}
-	all = append(all, oddOnes...)
+	all = slices.Concat(all, oddOnes, storageCases, garbageCases())
 	for i := range all {
 		all[i].id = fmt.Sprintf("w%d", i)
 	}
@@ -171,8 +173,8 @@ func endsOf(r *sim.Result) map[string]any {
 		meta := content["metadata"].(map[string]any)
 		namespace := textOf(meta, "namespace")
 		kind, name, _ := strings.Cut(id, " ")
-		if kind == "Namespace" || kind == "Node" { // there may be one of each case
-			namespace = name
+		if kind == "Namespace" || kind == "Node" || kind == standin.KindVolume { // there may be one of each case
+			namespace = cmp.Or(standin.String(content, "spec", "claimRef", "namespace"), name)
 		}
 		if namespace == "" || slices.Contains(furniture, kind+" "+textOf(meta, "name")) || kind == "Event" {
 			continue

@@ -29,7 +29,7 @@ func (d *document) standIns(to *[]string, works **Pos) syntax.Field {
 				}
 			default:
 				d.IsOneOf(name, "stand-in", append([]string{wholeCluster}, d.Catalog.StandIns...))
-				parts = append(parts, name)
+				parts = append(append(parts, name), d.broughtBy(name, all)...)
 			}
 		}
 		for _, part := range parts {
@@ -54,6 +54,16 @@ func (d *document) standIns(to *[]string, works **Pos) syntax.Field {
 		read(n)
 	}
 	return f
+}
+
+// broughtBy are the parts that come with one, and are not named themselves.
+func (d *document) broughtBy(name syntax.Name, named []syntax.Name) (all []syntax.Name) {
+	for _, part := range d.Catalog.Brings[name.Text] {
+		if !slices.Contains(syntax.Texts(named), part) {
+			all = append(all, syntax.Name{Text: part, Pos: name.Pos})
+		}
+	}
+	return all
 }
 
 // without takes a part out of those that are listed before it.

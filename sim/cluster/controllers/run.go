@@ -2,6 +2,7 @@ package controllers
 
 import (
 	"context"
+	"strings"
 
 	"github.com/go-logr/logr"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -29,7 +30,7 @@ import (
 func StandIns() []standin.Definition {
 	var all []standin.Definition
 	for _, c := range table {
-		all = append(all, standin.Program(c.name, c.kind, c.about, func(ctx context.Context, config *rest.Config, seed uint64) error {
+		all = append(all, standin.Program(c.name, strings.Fields(c.kinds), c.about, func(ctx context.Context, config *rest.Config, seed uint64) error {
 			return run(ctx, config, seed, c.start)
 		}))
 	}

@@ -2,6 +2,7 @@ package controllers
 
 import (
 	"context"
+	"slices"
 	"sync"
 	"time"
 
@@ -17,14 +18,15 @@ import (
 	"k8s.io/kubernetes/pkg/controller/replication"
 	"k8s.io/kubernetes/pkg/controller/statefulset"
 	"k8s.io/kubernetes/pkg/controller/ttlafterfinished"
+	"k8s.io/kubernetes/pkg/controller/volume/ephemeral"
 
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 )
 
-// table has the controllers, each with the kind that it is about and how
+// table has the controllers, each with the kinds that it is about and how
 // kube-controller-manager makes it, with its defaults.
 var table = []struct {
-	name, kind string
+	name, kinds string
 	// about says whether an object needs the controller; nil means that each does.
 	about func(object map[string]any) bool
 	start func(*cluster) (loop, error)
@@ -71,6 +73,14 @@ var table = []struct {
 		return abreast(endpointslice.NewController(c, c.core().Pods(), c.core().Services(), c.core().Nodes(), c.discovery().EndpointSlices(),
 			100, c.client, 0).Run), nil
 	}},
+	{"persistentvolume-binder-controller", "PersistentVolumeClaim PersistentVolume", nil, binder},
+	{"ephemeral-volume-controller", "Pod", bringsClaims, func(c *cluster) (loop, error) {
+		e, err := ephemeral.NewController(c, c.client, c.core().Pods(), c.core().PersistentVolumeClaims())
+		if err != nil {
+			return nil, err
+		}
+		return e.Run, nil
+	}},
 }
 
 // A loop is a controller's Run.
@@ -90,3 +100,8 @@ func expires(job map[string]any) bool {
 
 // selects says that a Service has endpoints that somebody has to find.
 func selects(service map[string]any) bool { return standin.Field(service, "spec", "selector") != nil }
+
+// bringsClaims says that claims are to be made for a pod, which go with it.
+func bringsClaims(pod map[string]any) bool {
+	return slices.ContainsFunc(standin.Items(pod, "spec", "volumes"), func(v map[string]any) bool { return v["ephemeral"] != nil })
+}

@@ -1,12 +1,17 @@
 package garbage
 
 import (
+	"cmp"
 	"fmt"
+	"iter"
+	"maps"
 	"slices"
 	"time"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/vmreplay/vmreplay/sim/apiserver"
+	"github.com/vmreplay/vmreplay/sim/cluster/latency"
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
@@ -14,75 +19,116 @@ import (
 // ProcessName is the process of the collector.
 const ProcessName = "garbage-collector"
 
-// latency is how long the collector takes from a write to its round: a watch event
-// and a request (kubernetes.md#latencies).
-const latency = 20 * time.Millisecond
+// Options are what may be set of the collector.
+type Options struct {
+	Latency time.Duration `setting:"garbage-collector.latency" about:"how long the garbage collector takes from an owner's end to the deletion of a dependent"`
+}
 
 // StandIn is the collector, for stories.
 var StandIn = standin.Define(standin.Definition{Name: "garbage-collector", Process: ProcessName, Stage: standin.Collector},
-	struct{}{},
-	func(s *standin.Site, _ struct{}) (standin.Process, error) { return New(s.Host) },
+	Options{Latency: latency.Garbage},
+	func(s *standin.Site, o Options) (standin.Process, error) { return New(s.Host, o) },
 )
 
-// A Server is an API server that knows what is garbage: the simulated one.
+// A Server is an API server that shows all of its kinds at once: the simulated one.
 type Server interface {
-	Observe(f func(engine.Change))
-	CollectGarbage() (changed int)
+	All() iter.Seq[*apiserver.Object]
+	Resolve(kind schema.GroupVersionKind, namespace, name string) (engine.Ref, bool)
 }
 
 // A Collector is a running garbage collector.
 type Collector struct {
 	*standin.StandIn
-	server  Server
-	planned bool
+	o      Options
+	server Server
+	queues map[string]*standin.Queue // by kind
+	// owned are the objects that name a UID as their owner, and whether they block its deletion.
+	owned map[string]map[engine.Ref]bool
+	// waiting are the objects whose deletion waits for the collector, by UID.
+	waiting map[string]engine.Revision
 }
 
-// New starts a collector. Its first round is about what is there already. It fails
-// if the API server is none that can tell garbage.
-func New(h standin.Host) (*Collector, error) {
+// New starts a collector, which first looks at what is there already.
+func New(h standin.Host, o Options) (*Collector, error) {
 	server, ok := h.API.(Server)
 	if !ok {
-		return nil, fmt.Errorf("want the simulated API server, which tells what is garbage, found a %T", h.API)
+		return nil, fmt.Errorf("want the simulated API server, which shows all of its objects, found a %T", h.API)
 	}
-	c := &Collector{StandIn: standin.New(h, ProcessName), server: server}
-	server.Observe(func(change engine.Change) {
-		if matters(change) {
-			c.plan()
+	c := &Collector{StandIn: standin.New(h, ProcessName), o: o, server: server,
+		queues: map[string]*standin.Queue{}, owned: map[string]map[engine.Ref]bool{}, waiting: map[string]engine.Revision{}}
+	var related []engine.Ref
+	for object := range server.All() {
+		if references(object) != nil || deleting(object) {
+			c.link(object)
+			related = append(related, object.Ref())
 		}
-	})
-	c.plan()
-	return c, nil
-}
-
-// matters says whether a write may have left something to do: an object that is
-// gone may have been an owner, one that came may have lost its owner already, and
-// one in deletion may wait for the collector.
-func matters(change engine.Change) bool {
-	if change.After == nil {
-		return true
 	}
-	meta := metadata(change.After)
-	if meta["deletionTimestamp"] != nil {
-		held, _ := meta["finalizers"].([]any)
-		return slices.Contains(held, any(metav1.FinalizerDeleteDependents)) || slices.Contains(held, any(metav1.FinalizerOrphanDependents))
+	for _, ref := range related {
+		c.consider(ref)
 	}
-	return change.Before == nil && meta["ownerReferences"] != nil
+	return c, h.Observe(c.seen)
 }
 
-func metadata(r engine.Revision) map[string]any {
-	meta, _ := r.Content()["metadata"].(map[string]any)
-	return meta
-}
-
-// plan sets the timer of the next round, if it is not set.
-func (c *Collector) plan() {
-	if c.planned {
+// seen looks at all for whom a write can have changed something: the object, those that it owns,
+// and those that waited for it.
+func (c *Collector) seen(change engine.Change) {
+	before, after := change.Before, change.After
+	if before != nil && after != nil && awaits(before) == awaits(after) && standin.Equal(references(before), references(after)) {
 		return
 	}
-	c.planned = true
-	c.After(engine.Point{Verb: engine.VerbTimer, Detail: "collect garbage"}, latency, func() engine.Outcome {
-		c.planned = false
-		changed := c.server.CollectGarbage()
-		return engine.Outcome{Text: fmt.Sprintf("%d objects changed", changed)}
+	last, owners := cmp.Or(after, before), ownersOf(before)
+	delete(c.waiting, uidOf(last))
+	for _, o := range owners {
+		delete(c.owned[o.uid()], change.Ref)
+	}
+	if after != nil {
+		c.link(after)
+		c.consider(change.Ref)
+	}
+	if after == nil || awaits(after) != "" {
+		for _, dependent := range c.dependents(last) {
+			c.consider(dependent)
+		}
+	}
+	for _, o := range owners {
+		if waits := c.waiting[o.uid()]; waits != nil {
+			c.consider(waits.Ref())
+		}
+	}
+}
+
+func (c *Collector) link(object engine.Revision) {
+	if awaits(object) != "" {
+		c.waiting[uidOf(object)] = object
+	}
+	for _, o := range ownersOf(object) {
+		if c.owned[o.uid()] == nil {
+			c.owned[o.uid()] = map[engine.Ref]bool{}
+		}
+		c.owned[o.uid()][object.Ref()] = standin.Bool(o, blocks)
+	}
+}
+
+// dependents are the objects that name one as their owner, in order.
+func (c *Collector) dependents(of engine.Revision) []engine.Ref {
+	return slices.SortedFunc(maps.Keys(c.owned[uidOf(of)]), func(a, b engine.Ref) int {
+		return cmp.Or(cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name))
 	})
+}
+
+// workers is kube-controller-manager's --concurrent-gc-syncs.
+const workers = 20
+
+// consider queues an object if something is to be done about it. What that is, is decided anew
+// when its turn has come.
+func (c *Collector) consider(ref engine.Ref) {
+	if len(c.writes(ref)) == 0 {
+		return
+	}
+	if c.queues[ref.Kind] == nil {
+		c.queues[ref.Kind] = c.NewQueue(standin.QueueOptions{Kind: ref.Kind, Latency: c.o.Latency, Workers: workers}, func(key string) standin.Plan {
+			return standin.Plan{Writes: c.writes(engine.ParseKey(ref.Kind, key))}
+		})
+	}
+	c.queues[ref.Kind].Add(ref.Key())
 }

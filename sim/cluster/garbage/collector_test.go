@@ -2,6 +2,7 @@ package garbage_test
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -55,6 +56,13 @@ func TestCollector(t *testing.T) {
 		{name: "background, two levels", policy: &background, others: []string{owner, dependent("child", "owner", ""), dependent("grandchild", "child", "")}, want: []string{}},
 		{name: "foreground", policy: &foreground, others: []string{owner, dependent("child", "owner", ""), dependent("grandchild", "child", "")}, want: []string{}},
 		{name: "foreground, a dependent is held", policy: &foreground, others: []string{owner, dependent("child", "owner", ", finalizers: [x/y]")}, want: []string{"child-", "owner-"}},
+		{name: "foreground, a dependent is held that does not block", policy: &foreground, want: []string{"child-"},
+			others: []string{owner, strings.Replace(dependent("child", "owner", ", finalizers: [x/y]"), "true", "false", 1)}},
+		{name: "foreground, a dependent has a second owner", policy: &foreground, want: []string{"child", "second"}, others: []string{owner, strings.ReplaceAll(owner, "owner", "second"),
+			strings.Replace(dependent("child", "owner", ""), "}]", "}, {apiVersion: v1, kind: ConfigMap, name: second, uid: second-1}]", 1)}},
+		{name: "foreground, in a circle", policy: &foreground, others: []string{dependent("owner", "child", ""), dependent("child", "owner", "")}, want: []string{}},
+		{name: "an owner in another namespace", others: []string{strings.Replace(owner, "default", "other", 1), dependent("child", "owner", "")}, want: []string{}},
+		{name: "an owner of a kind that is not served", others: []string{strings.Replace(dependent("child", "owner", ""), "kind: ConfigMap,", "kind: Gadget,", 1)}, want: []string{"child"}},
 		{name: "orphan", policy: &orphan, others: []string{owner, dependent("child", "owner", "")}, want: []string{"child"}},
 		{name: "the collector is down", policy: &foreground, others: []string{owner, dependent("child", "owner", "")}, want: []string{"child", "owner-"}, crashed: true},
 	} {
@@ -65,7 +73,7 @@ func TestCollector(t *testing.T) {
 				for _, o := range c.others {
 					s.Load(o)
 				}
-				g, err := garbage.New(s.Host())
+				g, err := garbage.New(s.Host(), garbage.Options{Latency: 20 * time.Millisecond})
 				if err != nil {
 					t.Fatal(err)
 				}
@@ -105,14 +113,14 @@ kind: Pod
 metadata: {name: web, namespace: default, ownerReferences: [{apiVersion: v1, kind: ConfigMap, name: owner, uid: gone, controller: true}]}
 spec: {containers: [{name: compute, image: i}]}
 `)
-	if _, err := garbage.New(s.Host()); err != nil {
+	if _, err := garbage.New(s.Host(), garbage.Options{Latency: 20 * time.Millisecond}); err != nil {
 		t.Fatal(err)
 	}
 	s.Engine.Advance(time.Second)
 	if pod := s.Object(standin.KindPod, "default/web"); pod != nil {
 		t.Errorf("want the pod gone, found %v", pod)
 	}
-	if diff := cmp.Diff([]string{"20ms garbage-collector: timer collect garbage #1 => 1 objects changed", "40ms garbage-collector: timer collect garbage #2 => 0 objects changed"}, s.Steps()); diff != "" {
+	if diff := cmp.Diff([]string{"20ms garbage-collector: work Pod default/web #1", "21ms garbage-collector: delete Pod default/web #1"}, s.Steps()); diff != "" {
 		t.Errorf("steps (-want +found):\n%s", diff)
 	}
 }

@@ -1,11 +1,8 @@
-// Package garbage stands for the garbage collector of kube-controller-manager: it
-// deletes what all owners of are gone, deletes the dependents of what is deleted in
-// the foreground, and lets go what is deleted with its dependents orphaned.
+// Package garbage stands for the garbage collector of kube-controller-manager, by the rules of
+// kubernetes.md#garbage-collection.
 //
-// It is a process of its own here, so that it can be late, or crash, by itself. One
-// round of it is one decision, with all its writes; the rules are the API server's,
-// by CollectGarbage. It looks when a write may have left something to do, and not
-// again before the next such write.
-//
-// The package knows standin; it knows no other stand-in.
+// The real one keeps a cache of every kind, which would cost each run over a hundred requests, and
+// takes dependents in the order of a map. This one hears of writes as they are made, and has steps
+// only for an object that it has to write. Each is a decision of its own, so the dependents of one
+// owner can go in any order.
 package garbage

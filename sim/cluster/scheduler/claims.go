@@ -1,52 +1,72 @@
 package scheduler
 
 import (
+	"errors"
 	"fmt"
+	"maps"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
+	storagev1 "k8s.io/api/storage/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
+	storage "k8s.io/component-helpers/storage/volume"
 	"k8s.io/kubernetes/pkg/scheduler/framework/plugins/names"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// A pod runs nowhere before its claims have volumes. That is the plugin VolumeBinding of
-// kube-scheduler, as it treats claims that are bound at once.
+// A pod runs only where its claims have volumes, or can get some. That is the plugin VolumeBinding
+// of kube-scheduler, which cannot be used here: it waits in goroutines of its own.
 
-// missing says what claims a pod still waits for; "" if none. The first pod that has some
-// makes the scheduler watch them: until then its answer is that it does not know yet.
-func (s *Scheduler) missing(p *standin.Pod) (reason string, known bool, err error) {
-	claims := claimsOf(p)
-	if len(claims) == 0 {
-		return "", true, nil
-	}
-	if s.claims == nil {
-		s.claims, err = standin.Watch(s.StandIn, "PersistentVolumeClaim", apiserver.WatchOptions{}, apiserver.As[corev1.PersistentVolumeClaim], s.claimChanged)
-		return "", false, err
-	}
-	for _, name := range claims {
-		switch claim := s.claims.Get(p.Sibling(name)); {
-		case claim == nil:
-			return fmt.Sprintf("persistentvolumeclaim %q not found", name), true, nil
-		case claim.Status.Phase != corev1.ClaimBound:
-			return "pod has unbound immediate PersistentVolumeClaims", true, nil
-		}
-	}
-	return "", true, nil
+// disks is what the scheduler knows of claims and volumes.
+type disks struct {
+	claims  *standin.View[corev1.PersistentVolumeClaim]
+	volumes *standin.View[corev1.PersistentVolume]
+	classes *standin.View[storagev1.StorageClass]
+	// preparing are the pods that have their place on a node, and wait for their volumes there.
+	preparing map[string]bool
 }
 
-// claimsOf are the names of a pod's claims.
-func claimsOf(p *standin.Pod) (all []string) {
-	for _, v := range standin.Items(p.Content(), "spec", "volumes") {
-		if claim := standin.String(v, "persistentVolumeClaim", "claimName"); claim != "" {
-			all = append(all, claim)
-		}
-		if standin.Map(v, "ephemeral") != nil {
-			all = append(all, p.Ref.Name+"-"+standin.String(v, "name"))
+// watchDisks is called for the first pod that has claims.
+func (s *Scheduler) watchDisks() error {
+	s.disks = &disks{preparing: map[string]bool{}}
+	return errors.Join(watch(s, standin.KindClaim, &s.disks.claims), watch(s, standin.KindVolume, &s.disks.volumes), watch(s, standin.KindClass, &s.disks.classes))
+}
+
+func watch[T any](s *Scheduler, kind string, view **standin.View[T]) (err error) {
+	*view, err = standin.Watch(s.StandIn, kind, apiserver.WatchOptions{}, apiserver.As[T], func(standin.Event[T]) { s.disksChanged() })
+	return err
+}
+
+// needsOf are the claims of a pod; or why it can run nowhere because of them.
+func (d *disks) needsOf(p *standin.Pod) (n needs, lacks string) {
+	n.disks = d
+	for _, key := range standin.ClaimsOf(p.Revision) {
+		switch claim := d.claims.Get(key); {
+		case claim == nil:
+			return n, fmt.Sprintf("persistentvolumeclaim %q not found", engine.ParseKey(standin.KindClaim, key).Name)
+		case claim.DeletionTimestamp != nil:
+			return n, fmt.Sprintf("persistentvolumeclaim %q is being deleted", claim.Name)
+		case claim.Status.Phase == corev1.ClaimBound || claim.Status.Phase == corev1.ClaimPending && claim.Annotations[storage.AnnBindCompleted] != "":
+			n.bound = append(n.bound, claim)
+		case d.waitsForPod(claim):
+			n.open = append(n.open, claim)
+		default:
+			return n, "pod has unbound immediate PersistentVolumeClaims"
 		}
 	}
-	return all
+	return n, ""
+}
+
+func (d *disks) classOf(claim *corev1.PersistentVolumeClaim) *storagev1.StorageClass {
+	return d.classes.Get(storage.GetPersistentVolumeClaimClass(claim))
+}
+
+func (d *disks) waitsForPod(claim *corev1.PersistentVolumeClaim) bool {
+	class := d.classOf(claim)
+	return claim.Spec.VolumeName == "" && class != nil && *class.VolumeBindingMode == storagev1.VolumeBindingWaitForFirstConsumer
 }
 
 // waitForClaims parks a pod until its claims have volumes.
@@ -55,13 +75,24 @@ func (s *Scheduler) waitForClaims(p *standin.Pod, reason string) standin.Plan {
 	return s.report(p, fmt.Sprintf("0/%d nodes are available: %s", len(s.nodes.List()), reason))
 }
 
-func (s *Scheduler) claimChanged(standin.Event[corev1.PersistentVolumeClaim]) {
+// disksChanged has the pods tried again that a claim, a volume or a class may have helped.
+func (s *Scheduler) disksChanged() {
+	for _, key := range slices.Sorted(maps.Keys(s.disks.preparing)) {
+		if n, lacks := s.disks.needsOf(s.pods.Get(key)); lacks != "" || len(n.open) == 0 {
+			s.forget(key)
+			s.active.Add(key)
+		}
+	}
+	s.retryForVolumes()
+}
+
+func (s *Scheduler) retryForVolumes() {
 	for _, key := range s.parkedKeys() {
 		e, p := s.parked[key], s.pods.Get(key)
 		if p == nil || e.leaving || !e.plugins.Has(names.VolumeBinding) {
 			continue
 		}
-		if reason, known, err := s.missing(p); known && err == nil && reason == "" {
+		if _, lacks := s.disks.needsOf(p); lacks == "" {
 			s.leave(key, e)
 		}
 	}

@@ -119,4 +119,7 @@ func (s *Scheduler) nodeChanged(ev standin.Event[corev1.Node]) {
 		s.cluster.rooms.of(ev.Key).RemoveNode()
 	}
 	s.hintAll(nodeChange(ev))
+	if ev.New != nil && (ev.Old == nil || !maps.Equal(ev.Old.Labels, ev.New.Labels)) {
+		s.retryForVolumes()
+	}
 }

@@ -2,19 +2,18 @@ package scheduler
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver"
+	"github.com/vmreplay/vmreplay/sim/cluster/latency"
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 )
 
 // ProcessName is the process of the scheduler.
 const ProcessName = "kube-scheduler"
-
-// DefaultLatency is how long a scheduling attempt takes (kubernetes.md#latencies).
-const DefaultLatency = 5 * time.Millisecond
 
 // Options are what may be set of the scheduler.
 type Options struct {
@@ -23,7 +22,7 @@ type Options struct {
 
 // StandIn is the scheduler, for stories.
 var StandIn = standin.Define(standin.Definition{Name: "scheduler", Process: ProcessName, Stage: standin.ControlPlane},
-	Options{Latency: DefaultLatency},
+	Options{Latency: latency.Scheduling},
 	func(s *standin.Site, o Options) (standin.Process, error) { return New(s.Host, o) },
 )
 
@@ -32,8 +31,8 @@ type Scheduler struct {
 	*standin.StandIn
 	nodes *standin.View[corev1.Node]
 	pods  *standin.View[standin.Pod]
-	// claims is nil until a pod has some.
-	claims *standin.View[corev1.PersistentVolumeClaim]
+	// disks is nil until a pod has claims.
+	disks *disks
 	// active are the pods to try next.
 	active *standin.Queue
 	// assumed are nodes of pods that were bound but are not seen bound yet.
@@ -87,34 +86,48 @@ func (s *Scheduler) attempt(key string) standin.Plan {
 	if !pending(p) || s.assumed[key] != "" {
 		return standin.Plan{}
 	}
-	reason, known, err := s.missing(p)
-	switch {
-	case err != nil:
-		return standin.Plan{Err: err}
-	case !known:
+	if s.disks == nil && len(standin.ClaimsOf(p.Revision)) > 0 {
 		s.active.Add(key)
-		return standin.Plan{}
-	case reason != "":
-		return s.waitForClaims(p, reason)
+		return standin.Plan{Err: s.watchDisks()}
+	}
+	needs, lacks := s.disks.needsOf(p)
+	if lacks != "" {
+		return s.waitForClaims(p, lacks)
 	}
 	if err := cmp.Or(s.catchUp(), s.cluster.meet(s.API.List("Namespace", ""))); err != nil {
 		return standin.Plan{Err: err}
 	}
-	node, refusal := evaluate(s.plugins, typed(p), s.cluster.rooms.inOrder)
+	node, refusal := evaluate(append(slices.Clip(s.plugins), plugin{FilterPlugin: needs}), typed(p), s.cluster.rooms.inOrder)
 	if node == "" {
 		s.park(p, refusal.Diagnosis.UnschedulablePlugins)
 		return s.report(p, message(refusal))
 	}
 	s.unpark(key)
-	s.assumed[key], s.changed[key] = node, true
-	bind := s.Bind(p.Ref, node)
-	bind.Then = func(err error) {
-		if err != nil {
-			delete(s.assumed, key)
-			s.changed[key] = true
-		}
+	if len(needs.open) == 0 {
+		return s.assume(key, node, standin.Plan{Writes: []standin.Write{s.Bind(p.Ref, node)}})
 	}
-	return standin.Plan{Writes: []standin.Write{bind}}
+	s.disks.preparing[key] = true
+	return s.assume(key, node, s.prepare(needs, node))
+}
+
+// assume has a pod take room on a node from now on, unless a plan fails.
+func (s *Scheduler) assume(key, node string, plan standin.Plan) standin.Plan {
+	s.assumed[key], s.changed[key] = node, true
+	return standin.Plan{Writes: plan.Writes, Next: func(_ *apiserver.Object, failed error) standin.Plan {
+		if failed = cmp.Or(failed, plan.Err); failed != nil {
+			s.forget(key)
+		}
+		return standin.Plan{Err: failed}
+	}}
+}
+
+// forget ends what was assumed of a pod.
+func (s *Scheduler) forget(key string) {
+	delete(s.assumed, key)
+	s.changed[key] = true
+	if s.disks != nil {
+		delete(s.disks.preparing, key)
+	}
 }
 
 // report writes why a pod is unschedulable, if its status does not say so yet.
@@ -132,7 +145,7 @@ func (s *Scheduler) report(p *standin.Pod, message string) standin.Plan {
 func (s *Scheduler) podChanged(ev standin.Event[standin.Pod]) {
 	s.changed[ev.Key] = true
 	if ev.New == nil || ev.New.NodeName != "" {
-		delete(s.assumed, ev.Key)
+		s.forget(ev.Key)
 	}
 	switch {
 	case pending(ev.New) && !pending(ev.Old):

@@ -8,6 +8,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/vmreplay/vmreplay/sim/cluster/clustertest"
+	"github.com/vmreplay/vmreplay/sim/cluster/latency"
 	"github.com/vmreplay/vmreplay/sim/cluster/scheduler"
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 )
@@ -25,7 +26,7 @@ const small = "status: {allocatable: {cpu: '1'}}"
 func start(t *testing.T) *clustertest.Stage {
 	t.Helper()
 	s := clustertest.New(t, nil)
-	if _, err := scheduler.New(s.Host(), scheduler.Options{Latency: scheduler.DefaultLatency}); err != nil {
+	if _, err := scheduler.New(s.Host(), scheduler.Options{Latency: latency.Scheduling}); err != nil {
 		t.Fatal(err)
 	}
 	return s

@@ -70,6 +70,6 @@ func RemoveCondition(content map[string]any, kind string) bool {
 			kept = append(kept, c)
 		}
 	}
-	setList(content, kept, "status", "conditions")
+	SetList(content, kept, "status", "conditions")
 	return true
 }

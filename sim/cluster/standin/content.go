@@ -106,8 +106,8 @@ func Remove(content map[string]any, path ...string) {
 	delete(content, path[last])
 }
 
-// setList is Set for a list that is left out when it is empty.
-func setList(content map[string]any, list []any, path ...string) {
+// SetList is Set for a list that is left out when it is empty.
+func SetList(content map[string]any, list []any, path ...string) {
 	if len(list) == 0 {
 		Remove(content, path...)
 		return

@@ -18,6 +18,8 @@ type Definition struct {
 	Name    string // in stories: "scheduler"
 	Process string // in decision points: "kube-scheduler"
 	Stage   Stage
+	// Brings are the stand-ins without which it has nothing to do: who names it has them, too.
+	Brings []string
 	// Settings are what a story may choose about it.
 	Settings []Setting
 	// Start starts it in a cluster. Settings that are not its own are left to others.

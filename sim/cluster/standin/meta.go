@@ -100,7 +100,7 @@ func (m *Meta) WithoutFinalizer(name string) []any {
 // DropFinalizer takes a finalizer out of an edited object.
 func DropFinalizer(content map[string]any, name string) {
 	list, _ := Field(content, "metadata", "finalizers").([]any)
-	setList(content, slices.DeleteFunc(slices.Clone(list), func(f any) bool { return f == name }), "metadata", "finalizers")
+	SetList(content, slices.DeleteFunc(slices.Clone(list), func(f any) bool { return f == name }), "metadata", "finalizers")
 }
 
 // Sibling is the key of another object in the same namespace.
@@ -112,6 +112,13 @@ func (m *Meta) Sibling(name string) string {
 const (
 	KindPod  = "Pod"
 	KindNode = "Node"
+)
+
+// Kinds of storage.
+const (
+	KindClaim  = "PersistentVolumeClaim"
+	KindVolume = "PersistentVolume"
+	KindClass  = "StorageClass"
 )
 
 // A Pod is what stand-ins read of a pod.
@@ -140,3 +147,16 @@ func ReadPod(r engine.Revision) *Pod {
 
 // Final tells whether the pod has ended.
 func (p *Pod) Final() bool { return p.Phase == corev1.PodSucceeded || p.Phase == corev1.PodFailed }
+
+// ClaimsOf are the keys of a pod's claims.
+func ClaimsOf(pod engine.Revision) (all []string) {
+	for _, v := range Items(pod.Content(), "spec", "volumes") {
+		if claim := String(v, "persistentVolumeClaim", "claimName"); claim != "" {
+			all = append(all, pod.Ref().Namespace+"/"+claim)
+		}
+		if Map(v, "ephemeral") != nil {
+			all = append(all, pod.Ref().Key()+"-"+String(v, "name"))
+		}
+	}
+	return all
+}

@@ -22,6 +22,9 @@ type Plan struct {
 	Next func(last *apiserver.Object, failed error) Plan
 }
 
+// Due says that there is something to do, or to try again.
+func (p Plan) Due() bool { return len(p.Writes) > 0 || p.Err != nil }
+
 // Then is the plan of one write, with what comes after it.
 func Then(w Write, next func(written *apiserver.Object, failed error) Plan) Plan {
 	return Plan{Writes: []Write{w}, Next: next}

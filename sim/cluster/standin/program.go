@@ -10,23 +10,34 @@ import (
 )
 
 // Program defines a part of the cluster that is a real program, and runs beside the
-// controllers under test. It starts with the first object of its kind that it is about, so
+// controllers under test. It starts with the first object of its kinds that it is about, so
 // that who has none does not pay for it; about may be nil, if it is about all of them.
-func Program(process, kind string, about func(object map[string]any) bool, run func(ctx context.Context, config *rest.Config, seed uint64) error) Definition {
+func Program(process string, kinds []string, about func(object map[string]any) bool, run func(ctx context.Context, config *rest.Config, seed uint64) error) Definition {
 	return Definition{Name: process, Process: process, Stage: ControlPlane, Run: run, Start: func(s *Site, _ map[string]string) (Process, error) {
 		p := &program{StandIn: New(s.Host, process)}
-		wakes := func(r engine.Revision) bool { return about == nil || about(r.Content()) }
-		for _, o := range s.API.List(kind, "") {
-			if wakes(o) {
-				p.start()
+		for _, kind := range kinds {
+			if err := s.Follow(kind, func(c engine.Change) {
+				if !p.up && c.After != nil && (about == nil || about(c.After.Content())) {
+					p.start()
+				}
+			}); err != nil {
+				return nil, err
 			}
 		}
-		return p, s.Observe(func(c engine.Change) {
-			if !p.up && c.Ref.Kind == kind && c.After != nil && wakes(c.After) {
-				p.start()
-			}
-		})
+		return p, nil
 	}}
+}
+
+// Follow is Observe for one kind, and begins with the objects that are there.
+func (h Host) Follow(kind string, f func(engine.Change)) error {
+	for _, o := range h.API.List(kind, "") {
+		f(engine.Change{Type: engine.Added, Ref: o.Ref(), After: o})
+	}
+	return h.Observe(func(c engine.Change) {
+		if c.Ref.Kind == kind {
+			f(c)
+		}
+	})
 }
 
 // Observe has the API server tell of each write as it is made, which costs a run no step.

@@ -300,7 +300,7 @@ type conditions struct {
 var (
 	usual = conditions{seeds: 3}
 	// informed has each answer to a write come after the news of it.
-	informed = engine.Latency{Answer: 5 * time.Millisecond}
+	informed = engine.Latency{Deliver: 2 * time.Millisecond, Answer: 5 * time.Millisecond}
 )
 
 // red is what there is of a run in which something fails. That is told when the story is played.

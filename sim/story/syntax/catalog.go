@@ -18,6 +18,8 @@ type Catalog struct {
 	// Processes are the process names of stand-ins that are called otherwise
 	// in given: "scheduler" runs as "kube-scheduler".
 	Processes map[string]string
+	// Brings are the stand-ins that come with one, by its name.
+	Brings map[string][]string
 	// Killable are the processes of stand-ins that can crash and start again.
 	Killable []string
 	Settings map[string]func(value string) error // key -> is the value right?

@@ -124,7 +124,7 @@ func TestStorageClasses(t *testing.T) {
 	for _, class := range (&Operator{Samples: []Sample{{Object: sample, With: []Object{beside}}}, classes: []Object{own}}).storageClasses() {
 		names = append(names, class.GetName()+" "+class.Object["provisioner"].(string))
 	}
-	if !slices.Equal(names, []string{"fast volumes.example", "own own.example", "slow volumes.example"}) {
+	if !slices.Equal(names, []string{"fast volumes.example", "own own.example", "slow volumes.example", "cluster-default volumes.example"}) {
 		t.Errorf("want the classes fast and slow, and the repository's own, got %v", names)
 	}
 }

@@ -16,7 +16,7 @@ func (o *Operator) storageClasses() (all []Object) {
 	}
 	slices.Sort(names)
 	for _, name := range slices.Compact(names) {
-		of := func(has Object) bool { return has.GetKind() == "StorageClass" && has.GetName() == name }
+		of := func(has Object) bool { return isClass(has) && has.GetName() == name }
 		if slices.ContainsFunc(o.Installed, of) {
 			continue
 		}
@@ -24,16 +24,35 @@ func (o *Operator) storageClasses() (all []Object) {
 			all = append(all, o.classes[i])
 			continue
 		}
-		class := Object{}
-		class.SetUnstructuredContent(map[string]any{"apiVersion": "storage.k8s.io/v1", "kind": "StorageClass", "metadata": map[string]any{"name": name}, "provisioner": "volumes.example"})
+		all = append(all, madeUpClass(name))
+	}
+	// A scenario that has classes does not get the cluster's, which claims without one need.
+	if has := slices.Concat(all, o.Installed); slices.ContainsFunc(has, isClass) && !slices.ContainsFunc(has, isDefault) {
+		class := madeUpClass("cluster-default")
+		class.SetAnnotations(map[string]string{defaultClass: "true"})
 		all = append(all, class)
 	}
 	return all
 }
 
-// classes are the storage classes that the repository has, be it in an example.
+const defaultClass = "storageclass.kubernetes.io/is-default-class"
+
+func isClass(o Object) bool   { return o.GetKind() == "StorageClass" }
+func isDefault(o Object) bool { return isClass(o) && o.GetAnnotations()[defaultClass] == "true" }
+
+func madeUpClass(name string) (class Object) {
+	class.SetUnstructuredContent(map[string]any{"apiVersion": "storage.k8s.io/v1", "kind": "StorageClass", "metadata": map[string]any{"name": name},
+		"provisioner": "volumes.example", "allowVolumeExpansion": true})
+	return class
+}
+
+// classes are the storage classes that the repository has, be it in an example. Those of
+// kubernetes.io have no driver: somebody would have to make their volumes.
 func (t *tree) classes() []Object {
-	return slices.DeleteFunc(slices.Clone(t.objects), func(o Object) bool { return o.GetKind() != "StorageClass" || unfit(o) != nil })
+	return slices.DeleteFunc(slices.Clone(t.objects), func(o Object) bool {
+		provisioner, _ := o.Object["provisioner"].(string)
+		return !isClass(o) || strings.HasPrefix(provisioner, "kubernetes.io/") || unfit(o) != nil
+	})
 }
 
 // classesIn are the storage classes that stand anywhere in a value.

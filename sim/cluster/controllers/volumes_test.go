@@ -1,0 +1,147 @@
+package controllers_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+)
+
+// stored fills in the objects that stories of volumes have in common.
+var stored = strings.NewReplacer(
+	"CLAIM", "apiVersion: v1, kind: PersistentVolumeClaim, metadata: {namespace: default, name: data}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}",
+	"POD", "apiVersion: v1, kind: Pod, metadata: {namespace: default, name: db}, spec: {containers: [{name: c, image: c}], volumes: [{name: data, persistentVolumeClaim: {claimName: data}}]}",
+	"CLASS", `apiVersion: storage.k8s.io/v1, kind: StorageClass, metadata: {name: own, annotations: {storageclass.kubernetes.io/is-default-class: "true"}}`,
+	"GROW", "patch: {kind: PersistentVolumeClaim, name: default/data, merge: {spec: {resources: {requests: {storage: 2Gi}}}}}",
+	"DATA", `persistentvolumeclaim("default/data")`,
+).Replace
+
+// Who names the drivers has the binder, too.
+func TestVolumesAlone(t *testing.T) {
+	r := sim.Run(t, loadIn(t, "[volumes]", stored(`
+  settings: {volumes.latency: 5s}
+  objects: [{CLASS, provisioner: example.com/disks}, {CLAIM}]
+timeline:
+  - {at: 10s, name: deleted, delete: {kind: PersistentVolumeClaim, name: default/data}}
+expect:
+  - {name: bound, eventually: 'DATA.status.phase == "Bound" && DATA.spec.storageClassName == "own" && persistentvolumes().size() == 1', within: 6s}
+  - {name: goes-with-its-claim, eventually: 'persistentvolumes().size() == 0', within: 6s, of: deleted}
+`)), "none", sim.Options{})
+	if r.Red() {
+		t.Error(r.Checks)
+	}
+	if at := reached(r, "Bound"); at < 5*time.Second {
+		t.Errorf("a claim is bound at %v, before its volume can be there", at)
+	}
+}
+
+// A claim stays while a pod has it, and its volume after that, if the class says so.
+func TestVolumeInUse(t *testing.T) {
+	play(t, stored(`
+  objects: [{CLASS, provisioner: disks.example, reclaimPolicy: Retain}, {CLAIM}, {POD}]
+timeline:
+  - {at: 10s, delete: {kind: PersistentVolumeClaim, name: default/data}}
+  - {at: 30s, name: free, delete: {kind: Pod, name: default/db}}
+expect:
+  - {name: stays, never: 'DATA == null && pods().size() > 0'}
+  - {name: retained, eventually: 'DATA == null && persistentvolumes().exists(v, v.status.phase == "Released" && v.spec.csi.driver == "disks.example")', within: 5s, of: free}
+  - {name: for-good, never: 'persistentvolumes().exists(v, has(v.metadata.deletionTimestamp))'}
+`))
+}
+
+func TestVolumeGrows(t *testing.T) {
+	play(t, stored(`
+  objects: [{CLAIM}]
+timeline:
+  - {at: 10s, name: asked, GROW}
+  - {at: 30s, name: mounted, apply: {POD}}
+expect:
+  - {name: resizing, eventually: 'DATA.status.conditions.exists(c, c.type == "Resizing")', within: 3s, of: asked}
+  - {name: volume-first, eventually: 'persistentvolumes()[0].spec.capacity.storage == "2Gi" && DATA.status.conditions.exists(c, c.type == "FileSystemResizePending")', within: 5s, of: asked}
+  - {name: needs-a-pod, never: 'DATA.status.capacity.storage == "2Gi" && pods().size() == 0'}
+  - {name: grown, eventually: 'DATA.status.capacity.storage == "2Gi" && DATA.status.conditions.all(c, c.type == "Unused")', within: 5s, of: mounted}
+  - {name: comes-to-rest, settles: 10s}
+`))
+	r := sim.Run(t, load(t, stored("\n  objects: [{CLASS, provisioner: disks.example}, {CLAIM}]\ntimeline: [{at: 10s, GROW}]\n")), "none", sim.Options{})
+	if !strings.Contains(fmt.Sprint(r.Checks), "must support resize") {
+		t.Errorf("want growth refused where the class does not allow it, got %v", r.Checks)
+	}
+}
+
+// A volume is made where its first pod goes, and later pods have to go there.
+func TestVolumeWaitsForItsPod(t *testing.T) {
+	play(t, stored(`
+  objects: [{CLASS, provisioner: disks.example, volumeBindingMode: WaitForFirstConsumer}, {CLAIM}]
+timeline:
+  - {at: 1s, cordon: node-a}
+  - {at: 20s, name: first, apply: {POD}}
+  - {at: 30s, delete: {kind: Pod, name: default/db}}
+  - {at: 31s, cordon: node-b}
+  - {at: 40s, name: second, apply: {POD}}
+  - {at: 50s, name: back, uncordon: node-b}
+expect:
+  - {name: made-for-a-node, always: 'persistentvolumes().all(v, has(v.spec.nodeAffinity))'}
+  - {name: runs, eventually: 'pod("default/db").status.phase == "Running" && DATA.status.phase == "Bound"', within: 6s, of: first}
+  - {name: tied, eventually: 'pod("default/db").status.conditions[0].message.contains("node affinity")', within: 1s, of: second}
+  - {name: runs-again, eventually: 'pod("default/db").spec.nodeName == "node-b"', within: 5s, of: back}
+`))
+}
+
+// Which of several equal volumes a claim gets is the same in each run, whoever chooses.
+func TestVolumesThatAreThere(t *testing.T) {
+	for _, mode := range []string{"Immediate", "WaitForFirstConsumer"} {
+		text := "\n  objects:\n    - {CLASS, provisioner: kubernetes.io/no-provisioner, volumeBindingMode: " + mode + "}\n"
+		for i := range 5 {
+			text += fmt.Sprintf(`    - {apiVersion: v1, kind: PersistentVolume, metadata: {name: disk-%d}, spec: {storageClassName: own, capacity: {storage: 1Gi}, accessModes: [ReadWriteOnce],
+        local: {path: /disk}, nodeAffinity: {required: {nodeSelectorTerms: [{matchExpressions: [{key: kubernetes.io/hostname, operator: In, values: [node-c]}]}]}}}}
+`, i)
+		}
+		for range 5 {
+			play(t, stored(text+`timeline: [{at: 1s, apply: {CLAIM}}, {at: 1s, apply: {POD}}]
+expect: [{name: beside-it, eventually: 'pod("default/db").spec.nodeName == "node-c" && DATA.spec.volumeName.startsWith("disk-")', within: 5s}]
+`))
+		}
+	}
+}
+
+func TestEphemeralVolume(t *testing.T) {
+	play(t, `
+  objects:
+    - {apiVersion: v1, kind: Pod, metadata: {namespace: default, name: db}, spec: {containers: [{name: c, image: c}],
+       volumes: [{name: tmp, ephemeral: {volumeClaimTemplate: {spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}}}]}}
+timeline: [{at: 20s, name: deleted, delete: {kind: Pod, name: default/db}}]
+expect:
+  - {name: runs, eventually: 'pod("default/db").status.phase == "Running" && persistentvolumes().size() == 1', within: 10s}
+  - {name: all-gone, eventually: 'persistentvolumeclaims().size() + persistentvolumes().size() == 0', within: 10s, of: deleted}
+`)
+}
+
+// A profile sets all latencies, but those that the story sets itself.
+func TestLatencies(t *testing.T) {
+	// Two events, an attempt of the scheduler, two requests, and the start of the containers.
+	for settings, want := range map[string]string{
+		"latencies: fast": "904ms", "latencies: usual": "2.011s", "latencies: loaded": "5.18s", "latencies: loaded, kubelet.startLatency: 0s": "880ms",
+	} {
+		r := play(t, "\n  settings: {"+settings+`}
+timeline: [{at: 5s, apply: {apiVersion: v1, kind: Pod, metadata: {namespace: default, name: web}, spec: {containers: [{name: web, image: web}]}}}]
+`)
+		if got := reached(r, "Running") - 5*time.Second; got.String() != want {
+			t.Errorf("%s: want the pod to run after %s, got %v", settings, want, got)
+		}
+	}
+}
+
+// reached is when an object first had a phase; 0 if none had.
+func reached(r *sim.Result, phase string) time.Duration {
+	for _, s := range r.Trace.Steps {
+		for _, c := range s.Changes {
+			if c.After != nil && standin.String(c.After.Content(), "status", "phase") == phase {
+				return s.At
+			}
+		}
+	}
+	return 0
+}

@@ -1,0 +1,112 @@
+package garbage
+
+import (
+	"maps"
+	"slices"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/vmreplay/vmreplay/sim/apiserver"
+	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/engine"
+)
+
+// writes are what is to be done with an object next. Whatever follows from them is seen like any
+// other write.
+func (c *Collector) writes(ref engine.Ref) []standin.Write {
+	o, err := c.API.Get(ref)
+	if err != nil {
+		return nil
+	}
+	owners := c.standingOf(o)
+	lost := slices.Concat(owners.gone, owners.waiting)
+	switch {
+	case len(owners.orphaning) > 0:
+		return c.disown(o, owners.orphaning)
+	case deleting(o):
+		return c.release(o)
+	case owners.unknown || len(lost) == 0:
+		return nil
+	case len(owners.staying) > 0:
+		return c.disown(o, lost)
+	case len(owners.waiting) == 0 || len(c.owned[o.UID()]) == 0:
+		return c.remove(o, policies[finalizer(o)])
+	case c.mayCircle(o):
+		return c.unblock(o)
+	}
+	return c.remove(o, metav1.DeletePropagationForeground)
+}
+
+// policies say how an object is deleted, by the finalizer that it has.
+var policies = map[string]metav1.DeletionPropagation{
+	"": metav1.DeletePropagationBackground, orphan: metav1.DeletePropagationOrphan, foreground: metav1.DeletePropagationForeground,
+}
+
+// release lets an object go that has no dependents to wait for any more.
+func (c *Collector) release(o *apiserver.Object) []standin.Write {
+	held := finalizer(o)
+	if held == "" {
+		return nil
+	}
+	for _, blocking := range c.owned[o.UID()] {
+		if blocking || held == orphan {
+			return nil
+		}
+	}
+	return c.patch(o, func(content map[string]any) { standin.DropFinalizer(content, held) })
+}
+
+// mayCircle says that an object blocks an owner, and would itself wait for a dependent that waits
+// already. That could be the owner.
+func (c *Collector) mayCircle(o *apiserver.Object) bool {
+	return slices.ContainsFunc(ownersOf(o), func(o owner) bool { return standin.Bool(o, blocks) }) &&
+		slices.ContainsFunc(c.dependents(o), func(ref engine.Ref) bool {
+			dependent, err := c.API.Get(ref)
+			return err == nil && awaits(dependent) == foreground
+		})
+}
+
+func (c *Collector) unblock(o *apiserver.Object) []standin.Write {
+	return c.editOwners(o, func(o owner) bool {
+		o[blocks] = false
+		return true
+	})
+}
+
+func (c *Collector) disown(o *apiserver.Object, uids []string) []standin.Write {
+	return c.editOwners(o, func(o owner) bool { return !slices.Contains(uids, o.uid()) })
+}
+
+func (c *Collector) editOwners(o *apiserver.Object, edit func(owner) (keep bool)) []standin.Write {
+	return c.patch(o, func(content map[string]any) {
+		var kept []any
+		for _, reference := range standin.Items(content, "metadata", "ownerReferences") {
+			if own := maps.Clone(reference); edit(own) {
+				kept = append(kept, own)
+			}
+		}
+		standin.SetList(content, kept, "metadata", "ownerReferences")
+	})
+}
+
+func (c *Collector) patch(o *apiserver.Object, change func(content map[string]any)) []standin.Write {
+	w := c.PatchLive(o.Ref(), o.UID(), "", func(content map[string]any) bool {
+		change(content)
+		return true
+	})
+	w.Ignore = apierrors.IsNotFound
+	return []standin.Write{w}
+}
+
+// remove deletes an object, unless it has got other owners by then.
+func (c *Collector) remove(o *apiserver.Object, policy metav1.DeletionPropagation) []standin.Write {
+	return []standin.Write{{Verb: "delete", Ref: o.Ref(), Ignore: apierrors.IsNotFound, Do: func(*apiserver.Object) (*apiserver.Object, error) {
+		options := metav1.NewPreconditionDeleteOptions(o.UID())
+		options.PropagationPolicy = &policy
+		if now, err := c.API.Get(o.Ref()); err == nil && !standin.Equal(references(now), references(o)) {
+			options.Preconditions.ResourceVersion = new(standin.String(o.Content(), "metadata", "resourceVersion"))
+		}
+		return nil, c.API.Delete(o.Ref(), *options)
+	}}}
+}

@@ -1,0 +1,78 @@
+package scheduler
+
+import (
+	"context"
+
+	corev1 "k8s.io/api/core/v1"
+	storage "k8s.io/component-helpers/storage/volume"
+	fwk "k8s.io/kube-scheduler/framework"
+	"k8s.io/kubernetes/pkg/apis/core/v1/helper"
+	"k8s.io/kubernetes/pkg/scheduler/framework/plugins/names"
+
+	"github.com/vmreplay/vmreplay/sim/apiserver"
+	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/engine"
+)
+
+// needs are the claims of one pod, as a filter of nodes.
+type needs struct {
+	*disks
+	bound []*corev1.PersistentVolumeClaim
+	open  []*corev1.PersistentVolumeClaim // they get their volumes when the pod has a node
+}
+
+// Name implements fwk.Plugin.
+func (needs) Name() string { return names.VolumeBinding }
+
+// Filter implements fwk.FilterPlugin.
+func (n needs) Filter(_ context.Context, _ fwk.CycleState, _ *corev1.Pod, node fwk.NodeInfo) *fwk.Status {
+	for _, claim := range n.bound {
+		// A story may give a claim as bound, and leave its volume out.
+		if v := n.volumes.Get(claim.Spec.VolumeName); v != nil && storage.CheckNodeAffinity(v, node.Node().Labels) != nil {
+			return fwk.NewStatus(fwk.UnschedulableAndUnresolvable, "node(s) didn't match PersistentVolume's node affinity")
+		}
+	}
+	if _, ok := n.on(node.Node()); !ok {
+		return fwk.NewStatus(fwk.UnschedulableAndUnresolvable, "node(s) didn't find available persistent volumes to bind")
+	}
+	return nil
+}
+
+// on finds a volume on a node for each open claim, or nil where one is to be made.
+func (n needs) on(node *corev1.Node) (found []*corev1.PersistentVolume, ok bool) {
+	taken := map[string]*corev1.PersistentVolume{}
+	for _, claim := range n.open {
+		if selected, has := claim.Annotations[storage.AnnSelectedNode]; has && selected != node.Name {
+			return nil, false
+		}
+		volume, err := storage.FindMatchingVolume(claim, n.volumes.List(), node, taken, true, true)
+		switch class := n.classOf(claim); {
+		case volume != nil:
+			taken[volume.Name] = volume
+		case err != nil || class.Provisioner == storage.NotSupportedProvisioner || !helper.MatchTopologySelectorTerms(class.AllowedTopologies, node.Labels):
+			return nil, false
+		}
+		found = append(found, volume)
+	}
+	return found, true
+}
+
+// prepare reserves the volumes of a node for a pod's open claims, and orders those that are missing.
+// If another pod was first at one, the write has a conflict.
+func (s *Scheduler) prepare(n needs, node string) (plan standin.Plan) {
+	volumes, _ := n.on(s.nodes.Get(node))
+	for i, claim := range n.open {
+		if volumes[i] == nil {
+			content := apiserver.ToContent(claim)
+			standin.Set(content, node, "metadata", "annotations", storage.AnnSelectedNode)
+			plan.Writes = append(plan.Writes, s.Update(engine.Ref{Kind: standin.KindClaim, Namespace: claim.Namespace, Name: claim.Name}, content, ""))
+			continue
+		}
+		reserved, _, err := storage.GetBindVolumeToClaim(volumes[i], claim)
+		if err != nil {
+			return standin.Plan{Err: err}
+		}
+		plan.Writes = append(plan.Writes, s.Update(engine.Ref{Kind: standin.KindVolume, Name: reserved.Name}, apiserver.ToContent(reserved), ""))
+	}
+	return plan
+}
