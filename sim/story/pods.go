@@ -12,11 +12,28 @@ import (
 // Pods are some whose containers do something else than those of all others.
 type Pods struct {
 	Match string // a label selector
-	// Ready is how long after their start the containers are ready; nil says nothing of
-	// it, and less than 0 is never.
-	Ready *time.Duration
+	Image string // only the containers with it
+	// Ready is how long after their start the containers are ready, Pull how long their image
+	// takes, and Stops how long they go on after SIGTERM. Nil says nothing of it, and less
+	// than 0 is never.
+	Ready, Pull, Stops *time.Duration
+	Fails              *Failure
+	Unhealthy          *Illness
+	Init               *Init
+	Pos                Pos
+}
+
+// An Illness is a time in which the probes of containers fail.
+type Illness struct {
+	After time.Duration // since their start
+	For   time.Duration // 0 means until they end
+	Times int           // after how many starts; 0 means all
+}
+
+// Init is what init containers do.
+type Init struct {
+	Takes time.Duration // 0 says nothing of it
 	Fails *Failure
-	Pos   Pos
 }
 
 // A Failure is how containers end by themselves.
@@ -26,47 +43,90 @@ type Failure struct {
 	Times    int           // how often; 0 means always
 }
 
-func (d *document) pods(to *[]Pods) syntax.Field {
-	item := func(p *Pods) syntax.Mapping {
-		fails := &Failure{ExitCode: 1}
-		return syntax.Mapping{What: "the pods", At: &p.Pos, Fields: syntax.Fields{
-			d.Selector("match", "which pods: the first of the list that matches counts", &p.Match).Needed(),
-			d.readiness(&p.Ready),
-			d.Mapping("fails", "their containers end by themselves, and are started again as the pod's restartPolicy says", syntax.Mapping{What: "fails", Fields: syntax.Fields{
-				d.Number("exitCode", "what they end with; 1 by default, and 0 is no failure", &fails.ExitCode, 0, 255),
-				d.Duration("after", "how long after their start", &fails.After, 0),
-				d.Int("times", "how often; always by default", &fails.Times, 1),
-			}}).Then(func(*yaml.Node) { p.Fails = fails }),
-		}}
-	}
-	return syntax.List(d.Reader, "pods", "what the containers of some pods do: by default they are ready at once, and run until they are stopped", to, item).
-		Explained(`The kubelet does it, which has to be among the stand-ins. The containers of a Job's pod end well after a second, if nothing else is said. A pod whose containers end again and again is started later and later, as a real one is: after 10 s, 20 s and so on up to 5 minutes.`,
-			`given:
+const podsText = `The kubelet does it, which has to be among the stand-ins. An entry says which containers by match, by image or by both; one entry alone needs no list. Where several say the same thing of a container, the first counts, and what counts for no container makes the run red. Sidecars are meant only by pull, and by entries that name their image.
+
+Init containers and the containers of a Job's pod end well after a second, if nothing else is said. Containers that end again and again are started later and later, as real ones are: after 10 s, 20 s and so on up to 5 minutes. So is an image tried again that cannot be pulled. One that was pulled stays on its node for later pods.
+
+Only probes notice that a container is unhealthy, after periodSeconds times failureThreshold: a readiness probe makes it unready, a liveness or startup probe has it killed.`
+
+const podsExample = `given:
   standIns: cluster
   pods:
-    - {match: app=db, ready: after 5s}
+    - {match: app=db, init: {takes: 30s}, ready: after 5s, stops: after 20s}
     - {match: app=import, fails: {exitCode: 2, after: 30s, times: 1}}
-    - {match: app=broken, ready: never}`)
+    - {match: app=web, unhealthy: {after: 1m, for: 45s}}
+    - {match: app=broken, ready: never}
+    - {image: "db:typo", pull: never}`
+
+func (d *document) pods(to *[]Pods) syntax.Field {
+	var one Pods
+	return syntax.List(d.Reader, "pods", "what the containers of some pods do: by default they are ready at once, and run until they are stopped", to, d.somePods).
+		OrMapping(d.Mapping("pods", "", d.somePods(&one)).Then(func(*yaml.Node) { *to = append(*to, one) })).
+		Explained(podsText, podsExample)
 }
 
-// readiness is the field that says when containers are ready.
-func (d *document) readiness(to **time.Duration) syntax.Field {
+func (d *document) somePods(p *Pods) syntax.Mapping {
+	selects := syntax.Also(func(f *syntax.Found) {
+		if _, ok := f.At("image"); !ok {
+			f.Need("match")
+		}
+	})
+	return syntax.Mapping{What: "the pods", At: &p.Pos, Rules: []syntax.Rule{selects}, Fields: syntax.Fields{
+		d.Selector("match", "which pods; needed unless an image is named", &p.Match),
+		d.Text("image", "only the containers with this image, as the pod spells it", &p.Image),
+		d.afterOrNever("pull", "when their image has reached a node that did not have it", &p.Pull),
+		d.initContainers(&p.Init),
+		d.afterOrNever("ready", "when their containers are ready", &p.Ready),
+		d.illness(&p.Unhealthy),
+		d.failure(&p.Fails),
+		d.afterOrNever("stops", "when they end after SIGTERM, unless the grace period is over before", &p.Stops),
+	}}
+}
+
+func (d *document) failure(to **Failure) syntax.Field {
+	fails := &Failure{ExitCode: 1}
+	return d.Mapping("fails", "the containers end by themselves, and are started again as the pod's restartPolicy says", syntax.Mapping{What: "fails", Fields: syntax.Fields{
+		d.Number("exitCode", "what they end with; 1 by default, and 0 is no failure", &fails.ExitCode, 0, 255),
+		d.Duration("after", "how long after their start", &fails.After, 0),
+		d.Int("times", "how often; always by default", &fails.Times, 1),
+	}}).Then(func(*yaml.Node) { *to = fails })
+}
+
+func (d *document) initContainers(to **Init) syntax.Field {
+	each := &Init{}
+	return d.Mapping("init", "what each of their init containers does", syntax.Mapping{What: "init", Fields: syntax.Fields{
+		d.Duration("takes", "how long it runs until it ends well; 1s by default", &each.Takes, time.Millisecond),
+		d.failure(&each.Fails),
+	}}).Then(func(*yaml.Node) { *to = each })
+}
+
+func (d *document) illness(to **Illness) syntax.Field {
+	ill := &Illness{}
+	return d.Mapping("unhealthy", "the probes of their containers fail", syntax.Mapping{What: "unhealthy", Fields: syntax.Fields{
+		d.Duration("after", "how long after their start", &ill.After, 0),
+		d.Duration("for", "how long; until they end by default", &ill.For, time.Millisecond),
+		d.Int("times", "after how many of their starts; all by default", &ill.Times, 1),
+	}}).Then(func(*yaml.Node) { *to = ill })
+}
+
+// afterOrNever is a field that says when something happens to containers.
+func (d *document) afterOrNever(name, about string, to **time.Duration) syntax.Field {
 	return syntax.Field{
-		Name: "ready", About: "when their containers are ready", Type: "after 5s, or never",
+		Name: name, About: about, Type: "after 5s, or never",
 		Schema: func() syntax.Schema {
 			return syntax.Schema{"type": "string", "pattern": `^(never|after [0-9][0-9a-zµ.]*)$`}
 		},
 		Read: func(n *yaml.Node) {
-			text := d.ReadText(n, "ready")
-			ready := time.Duration(-1)
+			text := d.ReadText(n, name)
+			when := time.Duration(-1)
 			if text.Text != "never" && text.Text != "" {
 				after, found := strings.CutPrefix(text.Text, "after ")
 				var err error
-				if ready, err = time.ParseDuration(after); !found || err != nil || ready < 0 {
-					d.Errorf(text.Pos, `ready: expected "after 5s" or "never", found %q`, text.Text)
+				if when, err = time.ParseDuration(after); !found || err != nil || when < 0 {
+					d.Errorf(text.Pos, `%s: expected "after 5s" or "never", found %q`, name, text.Text)
 				}
 			}
-			*to = &ready
+			*to = &when
 		},
 	}
 }

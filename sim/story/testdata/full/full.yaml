@@ -21,8 +21,8 @@ given:
   standIns: [scheduler, kubelet]
   stages: [stages/ready.yaml]
   pods:
-    - {match: app=db, ready: after 5s}
-    - {match: app=job, fails: {exitCode: 2, after: 30s, times: 3}}
+    - {match: app=db, image: "db:1", pull: after 30s, ready: after 5s, stops: never, unhealthy: {after: 1m, for: 45s, times: 2}}
+    - {match: app=job, fails: {exitCode: 2, after: 30s, times: 3}, init: {takes: 10s, fails: {exitCode: 3, after: 2s, times: 1}}}
   webhooks:
     - {name: refuses.example.com, deny: not today}
     - {name: changes.example.com, patch: "[{op: remove, path: /spec/priority}]"}
