@@ -1,7 +1,7 @@
 package kubelet
 
 import (
-	"slices"
+	"cmp"
 	"time"
 
 	"k8s.io/apimachinery/pkg/labels"
@@ -9,14 +9,18 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 )
 
-// A Behaviour is what the containers of some pods do. By default those of a Job end well
-// after a while, and all others run until they are stopped.
+// A Behaviour is what the containers of some pods do. By default init containers and those
+// of a Job end well after a while, and all others run until they are stopped. What is nil
+// is left to the next Behaviour.
 type Behaviour struct {
 	Match labels.Selector
-	// Ready is how long after their start they are ready, if not Never. Nil means when the
-	// first readiness probe is due.
-	Ready *time.Duration
-	Exit  *Exit
+	Image string // only the containers with it; "" means all
+	// Ready is how long after their start they are ready, Pull how long their image takes to
+	// reach a node, and Stops how long they go on after SIGTERM. Each may be Never.
+	Ready, Pull, Stops *time.Duration
+	Exit               *Exit
+	Unhealthy          *Illness
+	Init               *Init
 }
 
 // Never is a time that does not come.
@@ -29,47 +33,77 @@ type Exit struct {
 	Times int           // how often; 0 means always
 }
 
-// behaviourOf is what the containers of a pod do that were started again so many times.
-func (k *Kubelet) behaviourOf(pod *standin.Pod, restarts int) Behaviour {
-	due := probeDue(pod)
-	is := Behaviour{Ready: &due}
-	if standin.OwnerOf(pod.Content()).Kind == "Job" {
-		is.Exit = &Exit{After: k.o.JobLatency}
+// An Illness is a time in which the probes of containers fail.
+type Illness struct {
+	After time.Duration // since their start
+	For   time.Duration // 0 means until they end
+	Times int           // after how many starts; 0 means all
+}
+
+// Init is what init containers do.
+type Init struct {
+	Takes time.Duration // when they end well; 0 means the usual
+	Exit  *Exit
+}
+
+// about is what of a behaviour goes for a container of a pod that matches.
+func (b Behaviour) about(c container) Behaviour {
+	switch {
+	case b.Image != "" && b.Image != c.image():
+		return Behaviour{}
+	case c.role == initial:
+		return Behaviour{Pull: b.Pull, Stops: b.Stops, Init: b.Init}
+	case c.role == sidecar && b.Image == "": // who says that a pod fails does not mean its proxy
+		return Behaviour{Pull: b.Pull}
 	}
-	has := standin.LabelsOf(pod.Content())
-	i := slices.IndexFunc(k.o.Pods, func(b Behaviour) bool { return b.Match.Matches(has) })
-	if i < 0 {
+	b.Init = nil
+	if !c.has(readiness) && !c.has(liveness) && !c.has(startup) {
+		b.Unhealthy = nil // nobody would notice
+	}
+	return b
+}
+
+// told is what behaviours say of a container: of each thing, the first that says it counts.
+func told(all []Behaviour, pod map[string]any, c container) (is Behaviour) {
+	if len(all) == 0 {
 		return is
 	}
-	if told := k.o.Pods[i]; told.Ready != nil {
-		is.Ready = told.Ready
-	}
-	if exit := k.o.Pods[i].Exit; exit != nil && (exit.Times == 0 || restarts < exit.Times) {
-		is.Exit = exit
+	has := standin.LabelsOf(pod)
+	for _, b := range all {
+		if !b.Match.Matches(has) {
+			continue
+		}
+		b = b.about(c)
+		is = Behaviour{
+			Image: cmp.Or(is.Image, b.Image),
+			Ready: cmp.Or(is.Ready, b.Ready), Pull: cmp.Or(is.Pull, b.Pull), Stops: cmp.Or(is.Stops, b.Stops),
+			Exit: cmp.Or(is.Exit, b.Exit), Unhealthy: cmp.Or(is.Unhealthy, b.Unhealthy), Init: cmp.Or(is.Init, b.Init),
+		}
 	}
 	return is
 }
 
-// probeDue is when all readiness probes have been made once.
-func probeDue(pod *standin.Pod) (last time.Duration) {
-	for _, c := range standin.Items(pod.Content(), "spec", "containers") {
-		seconds, _ := standin.Int(c, "readinessProbe", "initialDelaySeconds")
-		last = max(last, time.Duration(seconds)*time.Second)
-	}
-	return last
-}
+func (g *group) told() Behaviour { return told(g.w.k.o.Pods, g.w.pod.Content(), g.containers[0]) }
 
-// Back-off of containers that end again and again (kubernetes.md#kubelet).
-const (
-	firstBackoff = 10 * time.Second
-	maxBackoff   = 5 * time.Minute
-	calm         = 2 * maxBackoff // after so long a run it begins anew
-)
+// still says whether what happens in the first so many runs happens in this one.
+func (g *group) still(times int) bool { return times == 0 || g.runs <= times }
 
-// backoff is how long containers wait that have ended so often in a row: the first time not.
-func backoff(crashes int) time.Duration {
-	if crashes <= 1 {
-		return 0
+// initTakes is how long init containers run of which nothing is said.
+const initTakes = time.Second
+
+// plannedExit is how this run of the containers ends by itself; nil if it does not.
+func (g *group) plannedExit(is Behaviour) *Exit {
+	exit, takes := is.Exit, initTakes
+	if is.Init != nil {
+		exit, takes = is.Init.Exit, cmp.Or(is.Init.Takes, takes)
 	}
-	return min(firstBackoff<<min(crashes-2, 10), maxBackoff)
+	switch {
+	case exit != nil && g.still(exit.Times):
+		return exit
+	case g.role() == initial:
+		return &Exit{After: takes}
+	case g.role() == regular && standin.OwnerOf(g.w.pod.Content()).Kind == "Job":
+		return &Exit{After: g.w.k.o.JobLatency}
+	}
+	return nil
 }

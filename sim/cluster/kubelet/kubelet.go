@@ -49,7 +49,7 @@ type Options struct {
 	JobLatency  time.Duration `setting:"kubelet.jobLatency" about:"how long the containers of a Job's pod run until they end well"`
 	// Network is what CNI ADD waits for; with nil it succeeds at once.
 	Network Network
-	// Pods are what the containers of some pods do; the first that matches counts.
+	// Pods are what the containers of some pods do; of each thing, the first that says it counts.
 	Pods []Behaviour
 }
 
@@ -77,13 +77,14 @@ type Kubelet struct {
 	pods     *standin.View[standin.Pod]
 	workers  map[string]*worker // by the pod's key
 	programs Programs           // nil if nobody knows more of them
+	images   map[nodeImage]bool // what the nodes have pulled
 	// addresses is how many pods have got one so far.
 	addresses uint16
 }
 
 // New starts the kubelets.
 func New(h standin.Host, o Options) (*Kubelet, error) {
-	k := &Kubelet{StandIn: standin.New(h, ProcessName), o: o, workers: map[string]*worker{}}
+	k := &Kubelet{StandIn: standin.New(h, ProcessName), o: o, workers: map[string]*worker{}, images: map[nodeImage]bool{}}
 	if o.Network == nil {
 		k.o.Network = open{}
 	}
@@ -126,7 +127,7 @@ func (k *Kubelet) podChanged(ev standin.Event[standin.Pod]) {
 func (k *Kubelet) Find(node string, wanted func(*standin.Pod) bool) string {
 	found := ""
 	for key, w := range k.workers { // the least key does not depend on the order
-		if w.state != running || w.pod.NodeName != node || !wanted(w.pod) {
+		if !w.runs() || w.pod.NodeName != node || !wanted(w.pod) {
 			continue
 		}
 		if found == "" || key < found {
@@ -139,7 +140,7 @@ func (k *Kubelet) Find(node string, wanted func(*standin.Pod) bool) string {
 // Runs says whether the containers of a pod, given as "namespace/name", run.
 func (k *Kubelet) Runs(pod string) bool {
 	w := k.workers[pod]
-	return w != nil && w.state == running
+	return w != nil && w.runs()
 }
 
 // Wait has the program in a running pod, given as "namespace/name", wait: over is
@@ -175,7 +176,12 @@ func (k *Kubelet) networkChanged() {
 // Exit ends the containers of a running pod, given as "namespace/name", from
 // inside: the kubelet notices at its next look at the node's containers.
 func (k *Kubelet) Exit(pod string, succeeded bool) {
-	if k.Runs(pod) {
-		k.workers[pod].exit(map[bool]int{true: 0, false: 1}[succeeded])
+	if !k.Runs(pod) {
+		return
+	}
+	for _, g := range k.workers[pod].groups {
+		if g.role() == regular && g.stage == running {
+			g.exit(map[bool]int{true: 0, false: 1}[succeeded])
+		}
 	}
 }

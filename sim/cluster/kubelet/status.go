@@ -8,145 +8,86 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 )
 
-// killed is the exit code of containers that did not end by themselves.
-const killed = 137
+// reportPending writes the status of a pod whose containers all wait.
+func (w *worker) reportPending() {
+	ip, initialized := w.address(), w.initialized()
+	waits := waitingState("PodInitializing", "")
+	if initialized {
+		waits = waitingState("ContainerCreating", "")
+	}
+	w.write(func(content map[string]any, now time.Time) bool {
+		for _, c := range containersOf(content) {
+			status := c.newStatus(0)
+			waits(status, now)
+			c.setStatus(content, status)
+		}
+		setSandbox(content, now, ip)
+		return setConditions(content, now, initialized, false)
+	}, nil)
+}
 
-// runningStatus is the status of a pod whose containers were started. If they are ready,
-// so is the pod, as far as its readiness gates are open.
-func (w *worker) runningStatus(ready bool) func(map[string]any, time.Time) bool {
-	ip, restarts := w.ip, int64(w.starts-1)
-	return func(content map[string]any, now time.Time) bool {
-		statuses := []any{}
-		for _, c := range standin.Items(content, "spec", "containers") {
-			status := map[string]any{
-				"name": standin.String(c, "name"), "image": standin.String(c, "image"), "imageID": "",
-				"ready": ready, "started": true, "restartCount": restarts,
-				"state": map[string]any{"running": map[string]any{"startedAt": standin.Timestamp(now)}},
-			}
-			if last := lastState(content, standin.String(c, "name")); last != nil {
+// reportRunning writes that the containers were started. The pod is Running when all were.
+func (g *group) reportRunning(started, ready bool) {
+	w, containers, restarts := g.w, g.containers, g.runs-1
+	ip, initialized := w.address(), w.initialized()
+	pending := w.some(func(g *group) bool { return g.runs == 0 })
+	w.write(func(content map[string]any, now time.Time) bool {
+		for _, c := range containers {
+			status := c.newStatus(restarts)
+			status["ready"], status["started"] = ready, started
+			status["state"] = map[string]any{"running": map[string]any{"startedAt": standin.Timestamp(now)}}
+			if last := standin.Map(c.status(content), "lastState"); last != nil {
 				status["lastState"] = last
 			}
-			statuses = append(statuses, status)
+			c.setStatus(content, status)
 		}
-		standin.Set(content, string(corev1.PodRunning), "status", "phase")
-		if standin.String(content, "status", "startTime") == "" {
-			standin.Set(content, standin.Timestamp(now), "status", "startTime")
+		if !pending {
+			standin.Set(content, string(corev1.PodRunning), "status", "phase")
 		}
-		standin.Set(content, statuses, "status", "containerStatuses")
-		standin.Set(content, ip, "status", "podIP")
-		standin.Set(content, []any{map[string]any{"ip": ip}}, "status", "podIPs")
-		standin.SetCondition(content, now, "Initialized", "True", "", "")
-		if ready {
-			return readyStatus(content, now)
+		setSandbox(content, now, ip)
+		return setConditions(content, now, initialized, ready && !pending && (!w.detailed || allReady(content)))
+	}, nil)
+}
+
+// report writes a change of the containers, and what follows from it for the pod.
+func (g *group) report(e edit) {
+	containers, initialized := g.containers, g.w.initialized()
+	g.w.write(func(content map[string]any, now time.Time) bool {
+		// Tried on a ready one, it tells of containers too that a story gave no status.
+		sample := map[string]any{"ready": true}
+		e(sample, now)
+		for _, c := range containers {
+			c.edit(content, now, e)
 		}
-		return notReady(content, now)
-	}
+		return setConditions(content, now, initialized, standin.Bool(sample, "ready") && allReady(content))
+	}, nil)
 }
 
-// readyStatus is that of a pod whose containers are ready.
-func readyStatus(content map[string]any, now time.Time) bool {
-	changeContainers(content, func(c map[string]any) { c["ready"] = true })
-	standin.SetCondition(content, now, "ContainersReady", "True", "", "")
-	setReady(content, now)
-	return true
-}
-
-func notReady(content map[string]any, now time.Time) bool {
-	for _, kind := range []string{"ContainersReady", "Ready"} {
-		standin.SetCondition(content, now, kind, "False", "ContainersNotReady", "")
+func setSandbox(content map[string]any, now time.Time, ip string) {
+	if standin.String(content, "status", "startTime") == "" {
+		standin.Set(content, standin.Timestamp(now), "status", "startTime")
 	}
-	return true
-}
-
-// crashedStatus is that of a pod whose containers are started again after some time.
-func crashedStatus(code int, delay time.Duration) func(map[string]any, time.Time) bool {
-	return func(content map[string]any, now time.Time) bool {
-		reason := "ContainerCreating"
-		if delay > 0 {
-			reason = "CrashLoopBackOff"
-		}
-		changeContainers(content, func(c map[string]any) {
-			c["ready"], c["started"] = false, false
-			c["lastState"] = terminated(code, now)
-			c["state"] = map[string]any{"waiting": map[string]any{"reason": reason}}
-		})
-		return notReady(content, now)
-	}
-}
-
-func terminated(code int, now time.Time) map[string]any {
-	reason := "Completed"
-	if code != 0 {
-		reason = "Error"
-	}
-	return map[string]any{"terminated": map[string]any{"exitCode": int64(code), "reason": reason, "finishedAt": standin.Timestamp(now)}}
-}
-
-// changeContainers edits the statuses of the containers, if there are some.
-func changeContainers(content map[string]any, change func(map[string]any)) {
-	statuses := []any{}
-	for _, s := range standin.Items(content, "status", "containerStatuses") {
-		s = standin.Edit(s)
-		change(s)
-		statuses = append(statuses, s)
-	}
-	if len(statuses) > 0 {
-		standin.Set(content, statuses, "status", "containerStatuses")
-	}
-}
-
-// lastState is how a container ended that was started again; nil for none.
-func lastState(content map[string]any, name string) map[string]any {
-	for _, s := range standin.Items(content, "status", "containerStatuses") {
-		if standin.String(s, "name") == name {
-			return standin.Map(s, "lastState")
-		}
-	}
-	return nil
-}
-
-// setReady sets the Ready condition: all containers and all readiness gates.
-func setReady(content map[string]any, now time.Time) bool {
-	if gatesOpen(content) {
-		return standin.SetCondition(content, now, "Ready", "True", "", "")
-	}
-	return standin.SetCondition(content, now, "Ready", "False", "ReadinessGatesNotReady", "")
-}
-
-// readyChanged tells whether the Ready condition of a running pod is not what its
-// readiness gates say. Pods without containers' statuses are scripted; theirs is
-// left alone.
-func readyChanged(content map[string]any) bool {
-	ready := standin.Condition(content, "ContainersReady")
-	if ready == nil || standin.String(ready, "status") != "True" {
-		return false
-	}
-	isReady := standin.String(standin.Condition(content, "Ready"), "status") == "True"
-	return isReady != gatesOpen(content)
-}
-
-func gatesOpen(content map[string]any) bool {
-	for _, gate := range standin.Items(content, "spec", "readinessGates") {
-		c := standin.Condition(content, standin.String(gate, "conditionType"))
-		if standin.String(c, "status") != "True" {
-			return false
-		}
-	}
-	return true
+	standin.Set(content, ip, "status", "podIP")
+	standin.Set(content, []any{map[string]any{"ip": ip}}, "status", "podIPs")
 }
 
 // endedStatus is the last status of a pod.
-func endedStatus(content map[string]any, now time.Time, code int) bool {
+func (w *worker) endedStatus(content map[string]any, now time.Time) bool {
+	for _, g := range w.groups {
+		for _, c := range g.containers {
+			// What has never run, or has ended before, stays as it is.
+			if !w.detailed || g.runs > 0 && standin.Map(c.status(content), "state", "terminated") == nil {
+				c.edit(content, now, g.endedState())
+			}
+		}
+	}
 	phase := corev1.PodSucceeded
-	if code != 0 {
+	if w.failed() {
 		phase = corev1.PodFailed
 	}
-	changeContainers(content, func(c map[string]any) {
-		c["ready"], c["started"], c["state"] = false, false, terminated(code, now)
-	})
 	standin.Set(content, string(phase), "status", "phase")
-	for _, kind := range []string{"ContainersReady", "Ready"} {
-		standin.SetCondition(content, now, kind, "False", "PodCompleted", "")
+	if w.expired {
+		expiredStatus(content)
 	}
-	return true
+	return notReady(content, now, "PodCompleted")
 }

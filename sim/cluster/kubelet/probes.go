@@ -1,0 +1,136 @@
+package kubelet
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+)
+
+// The probes of a container, as its spec calls them.
+const (
+	startup   = "startupProbe"
+	readiness = "readinessProbe"
+	liveness  = "livenessProbe"
+)
+
+// health is when the probes change their minds, counted from the containers' start. It is
+// worked out beforehand: probes that find nothing new never happen, so idle pods are free.
+type health struct {
+	started, ready time.Duration // may be Never
+	// These are 0 if they do not happen.
+	unready, recovered, killed time.Duration
+	killer                     string // the probe
+}
+
+func (g *group) health(is Behaviour) (h health) {
+	if g.role() == initial {
+		return health{ready: Never}
+	}
+	for _, c := range g.containers {
+		h.started, h.ready = max(h.started, c.delay(startup)), max(h.ready, c.delay(readiness))
+	}
+	if is.Ready != nil {
+		h.ready = *is.Ready
+	}
+	h.ready = later(h.ready, h.started)
+	if is.Unhealthy != nil && g.still(is.Unhealthy.Times) {
+		h.suffer(g.containers[0], is.Unhealthy)
+	}
+	return h
+}
+
+// suffer puts an illness into the life of a container, where it may hold up the beginning.
+func (h *health) suffer(c container, ill *Illness) {
+	if c.has(startup) && ill.covers(h.started) {
+		if at := ill.noticed(c, startup, 0); at > 0 {
+			*h = health{started: Never, ready: Never, killed: at, killer: startup}
+			return
+		}
+		h.started = ill.cured(c, startup)
+		h.ready = later(h.ready, h.started)
+	}
+	if c.has(readiness) && ill.covers(h.ready) {
+		h.ready = ill.cured(c, readiness)
+	}
+	h.decline(c, ill)
+}
+
+// decline is what an illness does to a container that has started.
+func (h *health) decline(c container, ill *Illness) {
+	h.killed, h.killer = ill.noticed(c, liveness, h.started), liveness
+	if at := ill.noticed(c, readiness, h.ready); at > 0 && h.ready != Never {
+		h.unready, h.recovered = at, max(0, ill.cured(c, readiness))
+	}
+}
+
+func (ill *Illness) covers(at time.Duration) bool {
+	return at >= ill.After && (ill.For == 0 || at < ill.After+ill.For)
+}
+
+// noticed is when a probe that counts from some time on has failed often enough; 0 if never.
+func (ill *Illness) noticed(c container, probe string, from time.Duration) time.Duration {
+	at := max(ill.After, from, c.delay(probe)) + c.periods(probe, "failureThreshold", 3)
+	if !c.has(probe) || ill.For > 0 && at > ill.After+ill.For {
+		return 0
+	}
+	return at
+}
+
+// cured is when a probe has succeeded often enough again.
+func (ill *Illness) cured(c container, probe string) time.Duration {
+	if ill.For == 0 {
+		return Never
+	}
+	return ill.After + ill.For + c.periods(probe, "successThreshold", 1)
+}
+
+func (c container) delay(probe string) time.Duration {
+	n, _ := standin.Int(c.spec, probe, "initialDelaySeconds")
+	return seconds(n)
+}
+
+// periods is how long a probe takes to reach a threshold.
+func (c container) periods(probe, threshold string, usual int64) time.Duration {
+	period, _ := standin.Int(c.spec, probe, "periodSeconds")
+	n, _ := standin.Int(c.spec, probe, threshold)
+	return seconds(cmp.Or(period, 10) * cmp.Or(n, usual))
+}
+
+// seconds ends at some decades: people write huge numbers for "never", which would overflow.
+func seconds(n int64) time.Duration { return time.Duration(min(n, 1<<30)) * time.Second }
+
+func later(a, b time.Duration) time.Duration {
+	if a == Never || b == Never {
+		return Never
+	}
+	return max(a, b)
+}
+
+// follow has all happen that the probes will find.
+func (g *group) follow(h health) {
+	if h.started > 0 {
+		g.timer("passed its "+startup, h.started, func() {
+			g.pass()
+			g.report(func(c map[string]any, _ time.Time) { c["started"] = true })
+		})
+	}
+	g.turn("ready", h.ready, true)
+	g.turn("failed its "+readiness, h.unready, false)
+	g.turn("ready again", h.recovered, true)
+	if h.killed > 0 {
+		g.timer("failed its "+h.killer, h.killed, func() {
+			own, _ := standin.Int(g.containers[0].spec, h.killer, "terminationGracePeriodSeconds")
+			g.kill(cmp.Or(seconds(own), g.w.grace()), g.ended)
+			if h.unready >= h.killed { // the other probe goes on while it stops
+				g.turn("failed its "+readiness, max(h.unready-h.killed, time.Millisecond), false)
+			}
+		})
+	}
+}
+
+func (g *group) turn(what string, after time.Duration, ready bool) {
+	if after > 0 {
+		g.timer(what, after, func() { g.report(func(c map[string]any, _ time.Time) { c["ready"] = ready }) })
+	}
+}

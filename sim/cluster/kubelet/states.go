@@ -1,0 +1,95 @@
+package kubelet
+
+import (
+	"slices"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+)
+
+// An edit changes the status of one container.
+type edit func(status map[string]any, now time.Time)
+
+func waitingState(reason, message string) edit {
+	return func(c map[string]any, _ time.Time) {
+		why := map[string]any{"reason": reason}
+		if message != "" {
+			why["message"] = message
+		}
+		c["ready"], c["started"], c["state"] = false, false, map[string]any{"waiting": why}
+	}
+}
+
+// crashedState is that of a container that is started again.
+func crashedState(code int, reason string) edit {
+	return func(c map[string]any, now time.Time) {
+		waitingState(reason, "")(c, now)
+		c["lastState"] = terminated(code, now)
+	}
+}
+
+// endedState is that of containers that are not started again. An init container that has
+// done its work counts as ready.
+func (g *group) endedState() edit {
+	code, ready := g.code, g.role() == initial && g.passed
+	if g.stage < running {
+		code = killed
+	}
+	return func(c map[string]any, now time.Time) {
+		c["ready"], c["started"], c["state"] = ready, false, terminated(code, now)
+	}
+}
+
+func terminated(code int, now time.Time) map[string]any {
+	reason := "Completed"
+	if code != 0 {
+		reason = "Error"
+	}
+	return map[string]any{"terminated": map[string]any{"exitCode": int64(code), "reason": reason, "finishedAt": standin.Timestamp(now)}}
+}
+
+// newStatus is what every status of a container has.
+func (c container) newStatus(restarts int) map[string]any {
+	return map[string]any{"name": c.name(), "image": c.image(), "imageID": "", "restartCount": c.earlier + int64(restarts)}
+}
+
+// find is the list of statuses for a container, and its place there or -1.
+func (c container) find(pod map[string]any) ([]any, int) {
+	_, name := c.role.lists()
+	list, _ := standin.Field(pod, "status", name).([]any)
+	return list, slices.IndexFunc(list, func(item any) bool {
+		status, _ := item.(map[string]any)
+		return standin.String(status, "name") == c.name()
+	})
+}
+
+// status is the container's in its pod; nil if there is none.
+func (c container) status(pod map[string]any) (status map[string]any) {
+	if list, i := c.find(pod); i >= 0 {
+		status, _ = list[i].(map[string]any)
+	}
+	return status
+}
+
+func (c container) setStatus(pod, status map[string]any) {
+	if c.spec == nil {
+		return
+	}
+	list, i := c.find(pod)
+	if list = slices.Clone(list); i < 0 {
+		list = append(list, status)
+	} else {
+		list[i] = status
+	}
+	_, name := c.role.lists()
+	standin.Set(pod, list, "status", name)
+}
+
+// edit changes the container's status, if it has one.
+func (c container) edit(pod map[string]any, now time.Time, e edit) {
+	if status := c.status(pod); status != nil {
+		status = standin.Edit(status)
+		e(status, now)
+		c.setStatus(pod, status)
+	}
+}

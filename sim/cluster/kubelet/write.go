@@ -1,0 +1,49 @@
+package kubelet
+
+import (
+	"slices"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/apiserver"
+	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+)
+
+// A change edits a pod's status, and says whether there is something to write.
+type change func(content map[string]any, now time.Time) bool
+
+// write sends a change of the pod's status; done may be nil.
+func (w *worker) write(c change, done func(error)) {
+	if w.detailed {
+		w.k.Run([]standin.Write{w.inOrder(c)}, done)
+		return
+	}
+	w.k.Run([]standin.Write{w.status(c)}, done)
+}
+
+func (w *worker) status(c change) standin.Write {
+	return w.k.PatchLive(w.pod.Ref, w.pod.UID, standin.Status, func(content map[string]any) bool {
+		return c(content, w.k.Gate.Wall())
+	})
+}
+
+// inOrder is a write that takes along the changes before it which are late or were lost.
+// A real kubelet sends whole statuses, and never an older one after a newer.
+func (w *worker) inOrder(c change) standin.Write {
+	w.unwritten = append(w.unwritten, &c)
+	due := func() int { return slices.Index(w.unwritten, &c) + 1 }
+	write := w.status(func(content map[string]any, now time.Time) (changed bool) {
+		for _, next := range w.unwritten[:due()] {
+			changed = (*next)(content, now) || changed
+		}
+		return changed
+	})
+	do := write.Do
+	write.Do = func(previous *apiserver.Object) (*apiserver.Object, error) {
+		written, err := do(previous)
+		if err == nil {
+			w.unwritten = w.unwritten[due():]
+		}
+		return written, err
+	}
+	return write
+}
