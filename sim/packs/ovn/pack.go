@@ -13,7 +13,6 @@ import (
 	"k8s.io/client-go/util/workqueue"
 
 	"github.com/vmreplay/vmreplay/sim"
-	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/cluster/codec"
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
@@ -30,7 +29,7 @@ var binding string
 func Pack() sim.Pack {
 	return sim.Pack{
 		Name:     "ovn",
-		Kinds:    []apiserver.Resource{northbound.Resource()},
+		Kinds:    northbound.Resources(),
 		Funcs:    map[string]string{northbound.Kind: "port"},
 		StandIns: []standin.Definition{northbound.StandIn},
 		Systems: []sim.System{{

@@ -3,6 +3,7 @@ package northbound
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -36,7 +37,9 @@ const (
 
 // IsRead tells whether a client answers the operation from its own copy of the
 // database: such a call takes no time.
-func IsRead(op string) bool { return op == OpList }
+func IsRead(op string) bool { return reads[op] != nil }
+
+var reads = map[string]func(d *DB, args []string) ([]byte, error){OpList: (*DB).list}
 
 // A Row is a port in the answer to OpList. Its external ID "pod" is "namespace/name" of
 // the virtual machine instance, or of the pod, that it belongs to.
@@ -53,11 +56,14 @@ type DB struct{ api standin.API }
 // NewDB makes the database whose rows are in that server.
 func NewDB(api standin.API) *DB { return &DB{api} }
 
-var operations = map[string]struct {
+// An operation is one that writes.
+type operation struct {
 	args string
 	n    int
 	do   func(d *DB, args []string) error
-}{
+}
+
+var operations = map[string]operation{
 	OpSetMigrateOptions:   {"port, source, target", 3, setMigrateOptions},
 	OpResetMigrateOptions: {"port, chassis", 2, resetMigrateOptions},
 	OpCleanMigrateOptions: {"port", 1, cleanMigrateOptions},
@@ -68,13 +74,13 @@ var operations = map[string]struct {
 // nothing. It fails for an unknown operation or port, for arguments that do not
 // fit, and where the server refuses the write.
 func (d *DB) Call(op string, args []string) ([]byte, error) {
-	if op == OpList {
-		return d.list(args)
+	if read := reads[op]; read != nil {
+		return read(d, args)
 	}
 	o, ok := operations[op]
 	if !ok {
-		return nil, fmt.Errorf("%s: no operation %q: want %s, %s, %s, %s or %s", System, op,
-			OpList, OpSetMigrateOptions, OpResetMigrateOptions, OpCleanMigrateOptions, OpDelete)
+		all := append(slices.Sorted(maps.Keys(reads)), slices.Sorted(maps.Keys(operations))...)
+		return nil, fmt.Errorf("%s: no operation %q: want one of %s", System, op, strings.Join(all, ", "))
 	}
 	if len(args) != o.n {
 		return nil, fmt.Errorf("%s %s: want %d arguments (%s), found %d: %q", System, op, o.n, o.args, len(args), args)
@@ -152,8 +158,18 @@ func cleanMigrateOptions(d *DB, args []string) error {
 	return d.change(args[0], map[string]string{OptionRequestedChassis: "", OptionActivation: ""})
 }
 
+// deletePort takes a port out of its groups, too: their references are weak ones.
 func deletePort(d *DB, args []string) error {
-	err := d.api.Delete(engine.Ref{Kind: Kind, Name: args[0]}, metav1.DeleteOptions{})
+	for _, group := range d.api.List(portGroups.kind, "") {
+		if err := portGroups.set(d, group.Ref().Name, args[0], false); err != nil {
+			return err
+		}
+	}
+	return d.drop(Kind, args[0])
+}
+
+func (d *DB) drop(kind, name string) error {
+	err := d.api.Delete(engine.Ref{Kind: kind, Name: name}, metav1.DeleteOptions{})
 	if apierrors.IsNotFound(err) {
 		return nil
 	}

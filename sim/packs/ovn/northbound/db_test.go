@@ -60,7 +60,7 @@ func TestCall(t *testing.T) {
 			answer: "[]", writes: 1},
 		{name: "unknown port", calls: []call{{northbound.OpCleanMigrateOptions, []string{"none"}}},
 			err: `ovn-nb clean-migrate-options none: no logical switch port "none": the database has other.default, vm.default`},
-		{name: "unknown operation", calls: []call{{"drop", nil}}, err: `ovn-nb: no operation "drop": want list, set-migrate-options, reset-migrate-options, clean-migrate-options or delete`},
+		{name: "unknown operation", calls: []call{{"drop", nil}}, err: `ovn-nb: no operation "drop": want one of list, list-address-sets, list-port-groups, add-to-address-set, add-to-port-group, clean-migrate-options, create-address-set, create-port-group, delete, delete-address-set, delete-port-group, remove-from-address-set, remove-from-port-group, reset-migrate-options, set-migrate-options`},
 		{name: "arguments missing", calls: []call{{northbound.OpSetMigrateOptions, []string{"vm.default"}}},
 			err: `ovn-nb set-migrate-options: want 3 arguments (port, source, target), found 1: ["vm.default"]`},
 	} {
