@@ -30,6 +30,11 @@ func (s *Subject) Join(other *Subject, name, set string) error {
 			return fmt.Errorf("the tree %s cannot play along: runs of several trees need a Go that can be changed: %s", name, t.Warning)
 		}
 	}
+	for _, o := range s.others {
+		if err := o.apart(other, name); err != nil {
+			return err
+		}
+	}
 	return s.apart(other, name)
 }
 
@@ -49,7 +54,7 @@ func (s *Subject) apart(other *Subject, name string) error {
 	}
 	for _, c := range ours {
 		if slices.ContainsFunc(theirs, func(o change) bool { return o.path == c.path }) {
-			return fmt.Errorf("%s: patches of the tree %s change this file, and so do others of the tree that it plays along with: expected one series for both, or a folder for each", c.path, name)
+			return fmt.Errorf("%s: patches of the tree %s change this file, and so do others of a tree that it plays along with: expected one series for both, or a folder for each", c.path, name)
 		}
 	}
 	return nil

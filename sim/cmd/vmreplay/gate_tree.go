@@ -122,8 +122,9 @@ func (f *treeFlags) cells(subject *tree.Subject, sets []tree.Set, stories []*sim
 	}
 	var cells []cell
 	var errs []error
+	stands := slices.ContainsFunc(sets, func(s tree.Set) bool { return as[s.Name] != "" }) // for a built-in controller
 	for _, story := range stories {
-		if story.Type() == sim.TypeTree {
+		if story.Type() == sim.TypeTree || stands && len(story.Replicas()) == 0 {
 			errs = append(errs, subject.Serves(story.Scenario))
 		}
 	}

@@ -58,3 +58,40 @@ func TestRealControllersTogether(t *testing.T) {
 		t.Errorf("want a valid project, got %d\n%s%s", code, out, err)
 	}
 }
+
+// What cannot be played is refused before anything is built: these trees would not compile.
+func TestTreesThatDoNotFit(t *testing.T) {
+	dir := t.TempDir()
+	if err := os.CopyFS(dir, os.DirFS("testdata/trees")); err != nil {
+		t.Fatal(err)
+	}
+	t.Chdir(dir)
+	if err := os.CopyFS("others", os.DirFS("patches")); err != nil {
+		t.Fatal(err)
+	}
+	const head = "apiVersion: vmreplay/v1alpha1\nkind: Scenario\n"
+	for name, text := range map[string]string{
+		"copier/ctl/broken.go": "package ctl\n\nvar _ = undefined\n",
+		"vmreplay.yaml": `apiVersion: vmreplay/v1alpha1
+kind: Project
+trees:
+  - {name: copier, dir: copier, package: ./ctl, binding: binding_test.go.txt}
+  - {name: one, dir: maker, package: ./ctl, binding: binding_test.go.txt, patches: 'patches/*.diff'}
+  - {name: other, dir: maker, package: ./ctl, binding: binding_test.go.txt, patches: 'others/*.diff'}
+`,
+		"three.yaml": head + "metadata: {name: three}\ncontrollers: [{name: a, tree: copier, program: controller}, {name: b, tree: one, program: controller}, {name: c, tree: other, program: controller}]\n",
+		"model.yaml": head + "metadata: {name: model}\ncontrollers: [{name: absent, type: kube-ovn}]\n",
+	} {
+		if err := os.WriteFile(name, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for args, want := range map[string]string{
+		"run three.yaml": "patches of the tree other change this file",
+		"run model.yaml --tree copier --as none=none": `serves (controller), found "absent"`,
+	} {
+		if code, out, err := call(t, strings.Fields(args)...); code != exitBadInput || !strings.Contains(err, want) {
+			t.Errorf("%s: want exit code 2 and %q, got %d\n%s%s", args, want, code, out, err)
+		}
+	}
+}
