@@ -107,6 +107,22 @@ expect: [{name: beside-it, eventually: 'pod("default/db").spec.nodeName == "node
 	}
 }
 
+// Claims that wait for their driver while the binder resyncs and restarts are what its goroutines
+// would race for.
+func TestBinderRepeats(t *testing.T) {
+	text := "\n  settings: {volumes.latency: 20s}\n  objects:\n"
+	for i := range 6 {
+		text += strings.Replace(stored("    - {CLAIM}\n"), "name: data", fmt.Sprint("name: data-", i), 1)
+	}
+	for range 10 {
+		play(t, text+`timeline:
+  - {at: 19s, crash: persistentvolume-binder-controller}
+  - {at: 25s, restart: persistentvolume-binder-controller}
+expect: [{name: bound, eventually: 'persistentvolumeclaims().all(c, c.status.phase == "Bound")', within: 30s}]
+`)
+	}
+}
+
 func TestEphemeralVolume(t *testing.T) {
 	play(t, `
   objects:

@@ -5,19 +5,12 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver"
+	"github.com/vmreplay/vmreplay/sim/cluster/latency"
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 )
 
 // ProcessName is the process of the kubelets; one stands for all nodes.
 const ProcessName = "kubelet"
-
-// Defaults of the options.
-const (
-	// DefaultStartLatency is at the lower end of what is usual
-	// (kubernetes.md#latencies).
-	DefaultStartLatency = 2 * time.Second
-	DefaultStopLatency  = time.Second
-)
 
 // A Network installs the ports of pods on nodes.
 type Network interface {
@@ -60,7 +53,7 @@ var StandIn = Of(nil)
 // Network that another stand-in offers.
 func Of(pods []Behaviour) standin.Definition {
 	return standin.Define(standin.Definition{Name: "kubelet", Process: ProcessName, Stage: standin.Node},
-		Options{StartLatency: DefaultStartLatency, StopLatency: DefaultStopLatency, JobLatency: time.Second, Pods: pods},
+		Options{StartLatency: latency.PodStart, StopLatency: latency.PodStop, JobLatency: time.Second, Pods: pods},
 		func(s *standin.Site, o Options) (standin.Process, error) {
 			o.Network = standin.Offered[Network](s)
 			k, err := New(s.Host, o)

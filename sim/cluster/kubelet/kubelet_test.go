@@ -10,6 +10,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/cluster/clustertest"
 	"github.com/vmreplay/vmreplay/sim/cluster/kubelet"
+	"github.com/vmreplay/vmreplay/sim/cluster/latency"
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 )
 
@@ -78,7 +79,7 @@ func (r *run) Exited(pod *standin.Pod, succeeded bool) {
 
 func start(t *testing.T, pod string) *run {
 	t.Helper()
-	return startWith(t, pod, kubelet.Options{StartLatency: kubelet.DefaultStartLatency, StopLatency: kubelet.DefaultStopLatency})
+	return startWith(t, pod, kubelet.Options{StartLatency: latency.PodStart, StopLatency: latency.PodStop})
 }
 
 func startWith(t *testing.T, pod string, o kubelet.Options) *run {

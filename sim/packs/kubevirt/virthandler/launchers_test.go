@@ -9,6 +9,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/cluster/clustertest"
 	"github.com/vmreplay/vmreplay/sim/cluster/kubelet"
+	"github.com/vmreplay/vmreplay/sim/cluster/latency"
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 )
 
@@ -26,7 +27,7 @@ func onKubelets(t *testing.T, pod string) (*clustertest.Stage, Launchers) {
 	t.Helper()
 	s := clustertest.New(t, nil)
 	s.Load(pod)
-	k, err := kubelet.New(s.Host(), kubelet.Options{StartLatency: kubelet.DefaultStartLatency, StopLatency: kubelet.DefaultStopLatency})
+	k, err := kubelet.New(s.Host(), kubelet.Options{StartLatency: latency.PodStart, StopLatency: latency.PodStop})
 	if err != nil {
 		t.Fatal(err)
 	}
