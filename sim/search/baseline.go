@@ -1,6 +1,7 @@
 package search
 
 import (
+	"fmt"
 	"path/filepath"
 	"slices"
 
@@ -37,24 +38,46 @@ func ReadBaseline(path string) (all []Known, err error) {
 }
 
 // Compare marks the findings that are known, and notes the known causes that are gone. A
-// search that ended early cannot tell those.
+// search that ended early, or has runs without a verdict, cannot tell those.
 func (r *Report) Compare(known []Known) {
-	found := func(k Known) bool {
-		return slices.ContainsFunc(r.Findings, func(f Finding) bool { return f.ID == k.ID })
-	}
 	for _, k := range known {
-		if k.Scenario != r.Scenario {
-			continue
-		}
-		for i := range r.Findings {
-			if r.Findings[i].ID == k.ID {
-				r.Findings[i].Known = &k
-			}
-		}
-		if !found(k) && !r.Interrupted {
-			r.Gone = append(r.Gone, k)
+		i := slices.IndexFunc(r.Findings, func(f Finding) bool { return f.ID == k.ID })
+		switch own := k.Scenario == r.Scenario; {
+		case i >= 0 && own:
+			r.Findings[i].Known, r.Findings[i].KnownUnder = &k, ""
+		case i >= 0 && r.Findings[i].Known == nil:
+			r.Findings[i].KnownUnder = k.Scenario
+		case own && !r.Interrupted && len(r.NoVerdict) == 0:
+			r.Missed = append(r.Missed, k)
 		}
 	}
+	r.settleGone()
+}
+
+// settleGone calls gone what was missed, once no other shard can find it.
+func (r *Report) settleGone() {
+	if len(r.Shards) == r.Of {
+		r.Gone, r.Missed = r.Missed, nil
+	}
+}
+
+// Baseline is what a baseline says of a finding, if it says anything.
+func (f *Finding) Baseline() []string {
+	switch {
+	case f.Known != nil:
+		return []string{fmt.Sprintf("known: %s (%s)", f.Known.Reason, f.Known.Owner)}
+	case f.KnownUnder != "":
+		return []string{fmt.Sprintf("known under %s: renamed? Then change the scenario of %s in the baseline; if not, it needs an entry of its own", f.KnownUnder, f.ID)}
+	}
+	return nil
+}
+
+// Baseline tells of the causes that are gone, a line each.
+func (r *Report) Baseline() (lines []string) {
+	for _, k := range r.Gone {
+		lines = append(lines, fmt.Sprintf("gone: %s (%s, %s): it can leave the baseline", k.ID, k.Reason, k.Owner))
+	}
+	return lines
 }
 
 // New is how many findings are in no baseline.

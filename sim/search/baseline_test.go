@@ -1,8 +1,10 @@
 package search
 
 import (
+	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -50,6 +52,55 @@ func TestBadBaseline(t *testing.T) {
 	} {
 		if _, err := known(t, text); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %q in it", err, want)
+		}
+	}
+}
+
+// A cause is gone if all shards have looked for it to their end, and none found it.
+func TestGoneOfShards(t *testing.T) {
+	all := []Known{{ID: "a"}, {ID: "b"}}
+	for name, c := range map[string]struct {
+		second Report
+		gone   []Known
+	}{
+		"finds one":      {Report{Findings: []Finding{{ID: "a"}}}, all[1:]},
+		"ends early":     {Report{Interrupted: true}, nil},
+		"has no verdict": {Report{NoVerdict: []NoVerdict{{}}}, nil},
+	} {
+		first := &Report{Shards: []int{1}, Of: 2}
+		c.second.Shards, c.second.Of = []int{2}, 2
+		first.Compare(all)
+		c.second.Compare(all)
+		merged, err := Merge([]*Report{first, &c.second})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if len(first.Gone) > 0 || !slices.Equal(merged[0].Gone, c.gone) {
+			t.Errorf("the second %s: gone from the first %v, from both %v, want %v", name, first.Gone, merged[0].Gone, c.gone)
+		}
+	}
+}
+
+// What lies behind the first finding is not gone, and a known one hides nothing behind it.
+func TestFirstWithBaseline(t *testing.T) {
+	o := Options{Budget: 12, Depth: 1, First: true, Baseline: []Known{{ID: "later", Scenario: "web"}}}
+	r := searched(t, "none", o)
+	if r.New() != 1 || len(r.Gone) > 0 {
+		t.Fatalf("%d new, %v gone", r.New(), r.Gone)
+	}
+	o.Baseline[0].ID = r.Findings[0].ID
+	if on := searched(t, "none", o); on.Schedules.Total() <= r.Schedules.Total() {
+		t.Error("the search ends at a cause that is known")
+	}
+}
+
+func TestRenamedStory(t *testing.T) {
+	r := &Report{Scenario: "site", Findings: []Finding{{ID: "a"}, {ID: "b"}}}
+	r.Compare([]Known{{ID: "a", Scenario: "web"}, {ID: "b", Scenario: "web"}, {ID: "b", Scenario: "site"}})
+	for _, write := range []func(io.Writer, []*Report) error{Table, Summary, SARIF} {
+		var b strings.Builder
+		if err := write(&b, []*Report{r}); err != nil || r.New() != 1 || strings.Count(b.String(), "known under web: renamed? Then change") != 1 {
+			t.Errorf("%d new, error %v:\n%s", r.New(), err, &b)
 		}
 	}
 }

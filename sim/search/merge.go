@@ -52,6 +52,8 @@ func (r *Report) join(o *Report) error {
 	r.Shards = append(r.Shards, o.Shards...)
 	slices.Sort(r.Shards)
 	r.Interrupted = r.Interrupted || o.Interrupted
+	r.Missed = slices.DeleteFunc(slices.Clone(r.Missed), func(k Known) bool { return !slices.Contains(o.Missed, k) })
+	r.settleGone()
 	r.Schedules.add(o.Schedules)
 	r.Unapplied += o.Unapplied
 	r.Unplayed += o.Unplayed

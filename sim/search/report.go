@@ -41,8 +41,10 @@ type Report struct {
 
 	Coverage Coverage  `json:"coverage"`
 	Findings []Finding `json:"findings"`
-	// Gone are the causes of a baseline that were not found any more.
+	// Gone are the causes of a baseline that were not found any more. Missed are those that
+	// some shards did not find, and another one still may.
 	Gone      []Known     `json:"gone,omitempty"`
+	Missed    []Known     `json:"missed,omitempty"`
 	NoVerdict []NoVerdict `json:"noVerdict"`
 }
 
@@ -106,6 +108,8 @@ type Finding struct {
 	Code Code `json:"code"`
 	// Known is what a baseline says of it; nil for one that is new.
 	Known *Known `json:"known,omitempty"`
+	// KnownUnder is another scenario for which a baseline has a cause that is new in this one.
+	KnownUnder string `json:"knownUnder,omitempty"`
 	// Dropped are the names of the timeline's events that the finding does not
 	// need, Until the shorter length of the run.
 	Dropped []string `json:"dropped,omitempty"`

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"io"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -29,7 +30,7 @@ func SARIF(w io.Writer, reports []*Report) error {
 			if f.Known != nil {
 				level, state = "note", "unchanged"
 			}
-			add(f.ID, level, state, strings.Join(append([]string{f.Title()}, f.Why...), "\n"), r.places(f.Code.first())...)
+			add(f.ID, level, state, strings.Join(slices.Concat([]string{f.Title()}, f.Baseline(), f.Why), "\n"), r.places(f.Code.first())...)
 		}
 		for _, k := range r.Gone {
 			add(k.ID, "none", "absent", "not found any more: "+k.Reason)

@@ -21,8 +21,10 @@ type Options struct {
 	// Depth is how many faults go together in the systematic part, and the
 	// depth of PCT; 0 means 2.
 	Depth int
-	// First ends the search at the first schedule that fails.
+	// First ends the search at the first schedule that fails for a cause that is not in Baseline.
 	First bool
+	// Baseline are the causes with which the report is compared.
+	Baseline []Known
 	// Shard is the part of the work that is done, from 1 to Shards; 0 of 0 is all.
 	Shard, Shards int
 	// Fixtures are those that a scenario finds wherever it lies. What a finding has of
@@ -107,8 +109,9 @@ func NewSearch(p *Player, runner Runner, o Options) *Search {
 func (s *Search) Do(ctx context.Context) (*Report, error) {
 	s.stopped = func() bool { return errors.Is(ctx.Err(), context.Canceled) }
 	err := s.search(ctx)
-	s.report.Interrupted = ctx.Err() != nil
+	s.report.Interrupted = ctx.Err() != nil || s.over() && s.done < s.total
 	s.settle()
+	s.report.Compare(s.o.Baseline)
 	return s.report, err
 }
 
@@ -255,7 +258,12 @@ func (s *Search) play(ctx context.Context, from int, p phase) error {
 
 // over says that the search need not go on.
 func (s *Search) over() bool {
-	return len(s.report.NoVerdict) >= maxNoVerdicts || s.o.First && len(s.failing) > 0
+	for id := range s.failing {
+		if s.o.First && !slices.ContainsFunc(s.o.Baseline, func(k Known) bool { return k.ID == id && k.Scenario == s.report.Scenario }) {
+			return true
+		}
+	}
+	return len(s.report.NoVerdict) >= maxNoVerdicts
 }
 
 // single takes in what a fault does alone.

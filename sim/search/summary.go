@@ -21,7 +21,7 @@ func Summary(w io.Writer, reports []*Report) error {
 		}
 		for i := range r.Findings {
 			if f := &r.Findings[i]; f.Known == nil {
-				fresh = append(fresh, fmt.Sprintf("- **new** in %s: %s (`%s`)", r.Scenario, f.Title(), f.ID))
+				fresh = append(fresh, fmt.Sprintf("- **new** in %s: %s (`%s`)", r.Scenario, strings.Join(append([]string{f.Title()}, f.Baseline()...), "; "), f.ID))
 			} else {
 				known = append(known, fmt.Sprintf("- known in %s: `%s`, %s (%s)", r.Scenario, f.ID, f.Known.Reason, f.Known.Owner))
 			}

@@ -72,7 +72,7 @@ func TestSARIF(t *testing.T) {
 		got = append(got, strings.Join([]string{r.RuleID, r.Level, r.BaselineState, r.Message.Text, at.ArtifactLocation.URI, fmt.Sprint(at.Region.StartLine)}, "|"))
 	}
 	want := []string{
-		"a|note|unchanged|is-served, in the order that is written|scenarios/web.yaml|1",
+		"a|note|unchanged|is-served, in the order that is written\nknown: harmless (ann)|scenarios/web.yaml|1",
 		"b|error|new|one-child, when it is late\nIt does this.|../op/ctl/page.go|88",
 		"c|none|absent|not found any more: slow|scenarios/web.yaml|1",
 	}

@@ -60,8 +60,8 @@ func (r *Report) table(b *strings.Builder) {
 	for i := range r.Findings {
 		r.Findings[i].table(say, r.Flags)
 	}
-	for _, k := range r.Gone {
-		say("\n  gone: %s (%s, %s): it can leave the baseline", k.ID, k.Reason, k.Owner)
+	for _, line := range r.Baseline() {
+		say("\n  %s", line)
 	}
 	for _, n := range r.NoVerdict {
 		say("\n  schedule %d is %s: %s", n.Number, n.Status, n.Detail)
@@ -88,8 +88,8 @@ func (r *Report) headline() string {
 func (f *Finding) table(say func(string, ...any), flags string) {
 	say("\n  %s", f.Cause)
 	say("    %s, first by number %d", plural(f.Runs, "schedule"), f.First)
-	if f.Known != nil {
-		say("    known: %s (%s)", f.Known.Reason, f.Known.Owner)
+	for _, line := range f.Baseline() {
+		say("    %s", line)
 	}
 	if len(f.Story) == 0 {
 		say("    the order that is written")

@@ -44,9 +44,8 @@ type hunt struct {
 	format  string
 	reports outputs
 	tree    treeFlags
-	// baseline is the file of the causes that are known, and what it says.
+	// baseline is the file of the causes that are known.
 	baseline string
-	known    []search.Known
 	resume   bool
 	more     bool // a search with a greater budget goes on from this one
 	told     bool // whoever searches says himself how it went
@@ -85,6 +84,9 @@ those that are known, each with a reason and an owner:
   causes:
     - {id: 20761759, scenario: live-migration, reason: mended in 1.16, owner: ann}
 
+Reports show a known cause as expected. One that is not found any more is called
+gone, but only by a search that used all its budget; of shards, by "vmreplay merge".
+
 With --out each finding is on disk as soon as it is made, and a search that was
 interrupted, or killed, goes on with --resume.
 
@@ -113,7 +115,7 @@ nondeterministic or hung, or a signal ended the search before it found anything.
 	f.StringVar(&h.variant, "variant", "", "the variant of the controller, if it has several, or the set of patches of a tree (default: all patches)")
 	f.IntVar(&h.o.Budget, "budget", search.DefaultBudget, "how many schedules are played of each scenario, of all shards together")
 	f.DurationVar(&h.last, "for", 0, "end the search of each scenario after this time; without --budget, only then")
-	f.BoolVar(&h.o.First, "first", false, "end at the first schedule that fails")
+	f.BoolVar(&h.o.First, "first", false, "end at the first schedule that fails, unless --baseline has its cause")
 	f.IntVar(&h.o.Depth, "depth", 2, "1: single faults; 2: pairs too; also the depth of PCT")
 	f.Uint64Var(&h.seed, "seed", 1, "decides all that is random, in the search and in its runs")
 	f.DurationVar(&h.bound, "bound", search.DefaultBound, "virtual time after the last fault within which all must be right")
@@ -180,7 +182,7 @@ func (h *hunt) prepare() error {
 	}
 	if h.baseline != "" {
 		var err error
-		if h.known, err = search.ReadBaseline(h.baseline); err != nil {
+		if h.o.Baseline, err = search.ReadBaseline(h.baseline); err != nil {
 			return err
 		}
 	}
@@ -237,7 +239,7 @@ func (a *app) explore(h *hunt, paths []string) error {
 		if len(h.reports.set) > 0 {
 			runs = append(runs, a.findingRuns(s, h, r)...)
 		}
-		if ctx.Err() != nil || (h.o.First && len(r.Findings) > 0) {
+		if ctx.Err() != nil || (h.o.First && r.New() > 0) {
 			break
 		}
 	}
@@ -337,7 +339,6 @@ func (a *app) searchFrom(ctx context.Context, s start, h *hunt) (*search.Report,
 		a.fail(err)
 		return nil, exit(exitNoVerdict)
 	}
-	report.Compare(h.known)
 	if journal != nil {
 		unwritten = errors.Join(unwritten, journal.Close(!report.Interrupted && !h.more))
 	}
