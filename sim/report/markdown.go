@@ -43,7 +43,7 @@ func plural(n int, word string) string {
 }
 
 func markdownDetails(b *strings.Builder, r Result) {
-	fmt.Fprintf(b, "\n### %s, variant %s: %s\n\n", markdownText(r.Scenario), markdownText(r.Variant), markdownText(outcome(r)))
+	fmt.Fprintf(b, "\n### %s, variant %s: %s\n\n", MarkdownText(r.Scenario), MarkdownText(r.Variant), MarkdownText(outcome(r)))
 	if text := Printable(strings.Join(append(explanations(r), scheduleText(r)...), "\n")); text != "" {
 		fence(b, text)
 	}
@@ -64,13 +64,13 @@ func fence(b *strings.Builder, text string) {
 }
 
 func (m *Block) markdown(b *strings.Builder) {
-	fmt.Fprintf(b, "\n| %s |", markdownText(m.Controller))
+	fmt.Fprintf(b, "\n| %s |", MarkdownText(m.Controller))
 	for _, v := range m.Variants {
-		fmt.Fprintf(b, " %s |", markdownText(v))
+		fmt.Fprintf(b, " %s |", MarkdownText(v))
 	}
 	b.WriteString("\n| --- |" + strings.Repeat(" --- |", len(m.Variants)) + "\n")
 	for _, row := range m.Rows {
-		fmt.Fprintf(b, "| %s |", markdownText(row.Scenario))
+		fmt.Fprintf(b, "| %s |", MarkdownText(row.Scenario))
 		for _, v := range m.Variants {
 			fmt.Fprintf(b, " %s |", row.markdownCell(v))
 		}
@@ -89,9 +89,9 @@ func (row *Row) markdownCell(variant string) string {
 	return c.String()
 }
 
-// markdownText is a text that stays one: what Markdown or HTML would take for a
+// MarkdownText is a text that stays one: what Markdown or HTML would take for a
 // sign of theirs is escaped.
-func markdownText(s string) string {
+func MarkdownText(s string) string {
 	var b strings.Builder
 	for _, r := range oneLine(s) {
 		switch {

@@ -48,7 +48,7 @@ func TestMarkdownText(t *testing.T) {
 	}
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
-			if diff := cmp.Diff(c.want, markdownText(c.text)); diff != "" {
+			if diff := cmp.Diff(c.want, MarkdownText(c.text)); diff != "" {
 				t.Errorf("(-want +got):\n%s", diff)
 			}
 		})

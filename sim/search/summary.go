@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"io"
 	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/report"
 )
 
 // mostTold is how many causes a summary tells of.
@@ -21,13 +23,13 @@ func Summary(w io.Writer, reports []*Report) error {
 		}
 		for i := range r.Findings {
 			if f := &r.Findings[i]; f.Known == nil {
-				fresh = append(fresh, fmt.Sprintf("- **new** in %s: %s (`%s`)", r.Scenario, strings.Join(append([]string{f.Title()}, f.Baseline()...), "; "), f.ID))
+				fresh = append(fresh, markdownf("- **new** in %s: %s (`%s`)", r.Scenario, strings.Join(append([]string{f.Title()}, f.Baseline()...), "; "), f.ID))
 			} else {
-				known = append(known, fmt.Sprintf("- known in %s: `%s`, %s (%s)", r.Scenario, f.ID, f.Known.Reason, f.Known.Owner))
+				known = append(known, markdownf("- known in %s: `%s`, %s (%s)", r.Scenario, f.ID, f.Known.Reason, f.Known.Owner))
 			}
 		}
 		for _, k := range r.Gone {
-			gone = append(gone, fmt.Sprintf("- gone from %s: `%s`, %s (%s)", r.Scenario, k.ID, k.Reason, k.Owner))
+			gone = append(gone, markdownf("- gone from %s: `%s`, %s (%s)", r.Scenario, k.ID, k.Reason, k.Owner))
 		}
 	}
 	lines := []string{fmt.Sprintf("%d new, %d known, %d gone, in %d orders of events%s", len(fresh), len(known), len(gone), played, early)}
@@ -38,4 +40,14 @@ func Summary(w io.Writer, reports []*Report) error {
 	}
 	_, err := fmt.Fprintln(w, strings.Join(lines, "\n"))
 	return err
+}
+
+// markdownf fills in texts that stay text, and on their line: whoever sends a pull request chooses them.
+func markdownf(format string, texts ...string) string {
+	var args []any
+	for _, text := range texts {
+		// Between backticks no backslash keeps another one from ending the code.
+		args = append(args, report.MarkdownText(strings.ReplaceAll(text, "`", "'")))
+	}
+	return fmt.Sprintf(format, args...)
 }

@@ -88,3 +88,13 @@ func TestStoryOfNoVerdict(t *testing.T) {
 		t.Errorf("(-want +got)\n%s", diff)
 	}
 }
+
+func TestSummaryOfHostileNames(t *testing.T) {
+	const evil = "`\n# <img> [a](b) \x1b"
+	k := Known{evil, evil, evil, evil}
+	var b strings.Builder
+	err := Summary(&b, []*Report{{Scenario: evil, Gone: []Known{k}, Findings: []Finding{{Story: []string{evil}}, {Known: &k}}}})
+	if s := b.String(); err != nil || strings.Count(s, "\n") != 4 || strings.Count(s, "`") != 6 || strings.ContainsAny(s, "<\x1b") || strings.Contains(s, "](") {
+		t.Errorf("error %v:\n%s", err, s)
+	}
+}
