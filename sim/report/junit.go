@@ -39,6 +39,7 @@ type junitCase struct {
 	Properties []junitProperty `xml:"properties>property"`
 	Failure    *junitFault     `xml:"failure,omitempty"`
 	Error      *junitFault     `xml:"error,omitempty"`
+	Out        string          `xml:"system-out,omitempty"`
 }
 
 type junitProperty struct {
@@ -92,6 +93,7 @@ func newJUnitCase(r Result) junitCase {
 		ClassName: oneLine(r.Controller) + "." + oneLine(r.Scenario),
 		Name:      oneLine(r.Variant),
 		File:      oneLine(r.Path),
+		Out:       Printable(strings.Join(r.Baseline, "\n")),
 		Properties: []junitProperty{
 			{"hash", fmt.Sprintf("%016x", r.Hash)},
 			{"virtualSeconds", strconv.FormatFloat(r.VirtualSeconds, 'f', -1, 64)},

@@ -3,6 +3,7 @@ package report
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 )
 
@@ -18,6 +19,7 @@ func Markdown(w io.Writer, rs []Result) error {
 			markdownDetails(&b, r)
 		}
 	}
+	markdownBaseline(&b, rs)
 	if err := MarkdownMatrix(&b, rs); err != nil {
 		return err
 	}
@@ -50,6 +52,16 @@ func markdownDetails(b *strings.Builder, r Result) {
 	if r.Replay != "" {
 		b.WriteString("\nTo repeat it:\n\n")
 		fence(b, oneLine(r.Replay))
+	}
+}
+
+func markdownBaseline(b *strings.Builder, rs []Result) {
+	heading := "\n### What the baseline says\n\n"
+	for _, r := range rs {
+		for _, line := range r.Baseline {
+			fmt.Fprintf(b, "%s- %s: %s\n", heading, MarkdownText(r.Scenario), MarkdownText(line))
+			heading = ""
+		}
 	}
 }
 
@@ -110,31 +122,41 @@ func MarkdownText(s string) string {
 }
 
 // Annotations writes a workflow command of GitHub for each run that went
-// otherwise than written down: an error at the line of the check that failed, or
-// of the scenario if it is none of the file's checks.
+// otherwise than written down: an error. What a baseline says is a notice.
 func Annotations(w io.Writer, rs []Result) error {
 	var b strings.Builder
 	for _, r := range rs {
-		if r.AsExpected() {
+		level, lines := "notice", r.Baseline
+		if !r.AsExpected() {
+			level, lines = "error", slices.Concat(lines, explanations(r), scheduleText(r))
+		} else if len(lines) == 0 {
 			continue
 		}
-		file, line, column := r.Path, 1, 1
-		for _, c := range r.Checks {
-			if !c.OK && c.File != "" {
-				file, line, column = c.File, max(c.Line, 1), max(c.Column, 1)
-				break
-			}
-		}
-		text := strings.Join(append(explanations(r), scheduleText(r)...), "\n")
+		file, line, column := placeOf(r)
+		text := strings.Join(lines, "\n")
 		if r.Replay != "" {
 			text += "\n" + oneLine(r.Replay)
 		}
 		title := oneLine(r.Scenario) + ", variant " + oneLine(r.Variant) + ": " + outcome(r)
-		fmt.Fprintf(&b, "::error file=%s,line=%d,col=%d,title=%s::%s\n",
-			githubProperty(oneLine(file)), line, column, githubProperty(title), githubText(Printable(text)))
+		fmt.Fprintf(&b, "::%s file=%s,line=%d,col=%d,title=%s::%s\n",
+			level, githubProperty(oneLine(file)), line, column, githubProperty(title), githubText(Printable(text)))
 	}
 	_, err := io.WriteString(w, b.String())
 	return err
+}
+
+// placeOf is where a reviewer should look: at the code, else at the check that failed, else at
+// the scenario.
+func placeOf(r Result) (file string, line, column int) {
+	if r.CodeFile != "" {
+		return r.CodeFile, r.CodeLine, 1
+	}
+	for _, c := range r.Checks {
+		if !c.OK && c.File != "" {
+			return c.File, max(c.Line, 1), max(c.Column, 1)
+		}
+	}
+	return r.Path, 1, 1
 }
 
 // githubText escapes what would end the command or begin another.

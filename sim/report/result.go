@@ -71,6 +71,11 @@ type Result struct {
 	// say how the faults led to the failure.
 	Cause string   `json:"-"`
 	Why   []string `json:"-"`
+	// CodeFile and CodeLine are where the code under test makes the difference, if that is known.
+	CodeFile string `json:"-"`
+	CodeLine int    `json:"-"`
+	// Baseline is what a search's baseline says: why a failure is expected, or which causes are gone.
+	Baseline []string `json:"baseline,omitempty"`
 }
 
 // AsExpected reports whether the run went as it is written down.

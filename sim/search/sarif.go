@@ -44,15 +44,27 @@ func SARIF(w io.Writer, reports []*Report) error {
 	})
 }
 
-// places are those of the code, as they are found from the working directory.
 func (r *Report) places(code []string) (all []any) {
 	for _, at := range code {
-		where, _, _ := strings.Cut(at, " ")
-		file, number, _ := strings.Cut(where, ":")
-		line, _ := strconv.Atoi(number) // it is one, and where it were none, the file is still right
-		all = append(all, placeIn(filepath.Join(r.Module, file), max(line, 1)))
+		all = append(all, placeIn(r.locate(at)))
 	}
 	return all
+}
+
+// Line is that of the code which makes the difference of a finding; file is empty if none is known.
+func (r *Report) Line(f *Finding) (file string, line int) {
+	if code := f.Code.first(); len(code) > 0 {
+		return r.locate(code[0])
+	}
+	return "", 0
+}
+
+// locate is a place of the code as it is found from the working directory.
+func (r *Report) locate(at string) (file string, line int) {
+	where, _, _ := strings.Cut(at, " ")
+	file, number, _ := strings.Cut(where, ":")
+	line, _ = strconv.Atoi(number) // it is one, and where it were none, the file is still right
+	return filepath.Join(r.Module, file), max(line, 1)
 }
 
 func placeIn(file string, line int) any {

@@ -243,6 +243,9 @@ func (a *app) explore(h *hunt, paths []string) error {
 			break
 		}
 	}
+	if h.baseline != "" {
+		runs = newFirst(runs)
+	}
 	told, err := a.write(&h.reports, runs)
 	unwritten = errors.Join(unwritten, err)
 	code := conclude(a.out, reports, write)

@@ -170,16 +170,13 @@ func (a *app) findingRuns(s start, h *hunt, found *search.Report) []page.Run {
 	// What the story has written down is about its own times; in a search the
 	// written order is what it is.
 	written := h.reports.toRun(sim.Run(a.t, s.story, h.variant, o))
-	written.Expected, written.Unexpected = written.Verdict, ""
+	written.Expected, written.Unexpected, written.Baseline = written.Verdict, "", found.Baseline()
 	all := []page.Run{written}
 	for i := range found.Findings {
 		f := &found.Findings[i]
 		o.Schedule = f.Schedule
 		r := h.reports.toRun(sim.Run(a.t, s.story, h.variant, o), f.Schedule...)
-		r.Scenario += ", " + f.ID
-		r.Detail, r.Cause, r.Why = f.Title(), f.ID, f.Why
-		r.Unexpected = f.Cause.String()
-		r.Verdict, r.Expected = report.Fail, report.Pass
+		h.describe(&r.Result, found, f)
 		if f.File != "" {
 			r.Replay = "vmreplay run " + quote(f.File) + " --variant " + h.variant + flags
 		} else {
@@ -188,4 +185,24 @@ func (a *app) findingRuns(s start, h *hunt, found *search.Report) []page.Run {
 		all = append(all, r)
 	}
 	return all
+}
+
+// describe has the run of a finding say what the search does: what does not fail the search
+// must not be red in a report.
+func (h *hunt) describe(r *report.Result, found *search.Report, f *search.Finding) {
+	r.Scenario += ", " + f.ID
+	r.Detail, r.Cause, r.Why, r.Baseline = f.Title(), f.ID, f.Why, f.Baseline()
+	r.CodeFile, r.CodeLine = found.Line(f)
+	r.Verdict, r.Expected, r.Unexpected = report.Fail, report.Pass, f.Cause.String()
+	if f.Known != nil {
+		r.Expected, r.Unexpected = report.Fail, ""
+	} else if h.baseline != "" {
+		r.Unexpected = "new: " + r.Unexpected
+	}
+}
+
+// newFirst puts the runs that fail a search before the others.
+func newFirst(runs []page.Run) []page.Run {
+	fresh := slices.DeleteFunc(slices.Clone(runs), page.Run.AsExpected)
+	return append(fresh, slices.DeleteFunc(runs, func(r page.Run) bool { return !r.AsExpected() })...)
 }

@@ -48,6 +48,9 @@ func Write(w io.Writer, runs []Run, o Options) error {
 		if !r.AsExpected() {
 			view.Unexpected++
 		}
+		if len(r.Baseline) > 0 {
+			view.Baseline = append(view.Baseline, e)
+		}
 	}
 	view.Wrong = wrongs(view.Runs)
 	var err error
@@ -80,6 +83,7 @@ type view struct {
 	Runs       []entry
 	Unexpected int
 	Wrong      []*wrong
+	Baseline   []entry // the runs of which a baseline says something
 	Index      string
 	Bundles    []string
 	Style      template.CSS

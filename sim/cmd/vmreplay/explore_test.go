@@ -1,0 +1,54 @@
+package main
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/vmreplay/vmreplay/sim/report"
+	"github.com/vmreplay/vmreplay/sim/search"
+)
+
+// All reports say what the exit code does, and why.
+func TestBaselineInReports(t *testing.T) {
+	const story = "target-pod-not-created" // which fails as it is written
+	dir := t.TempDir()
+	args := []string{"explore", "scenarios/ovn/" + story + ".yaml", "--variant=none", "--budget=1", "--format=json"}
+	_, out, _ := call(t, args...)
+	found, err := search.ReadReports([]byte(out))
+	if err != nil {
+		t.Fatal(err)
+	}
+	red := map[string]string{"html": "1 not as expected", "junit": "<failure", "markdown": "1 unexpected", "github": "::error", "json": `"unexpected"`}
+	for form := range red {
+		args = append(args, "--report", form+"="+filepath.Join(dir, form))
+	}
+	for want, c := range map[int]struct{ under, says string }{exitNothing: {story, "known: harmless (ann)"}, exitFound: {"old", "known under old: renamed?"}} {
+		known := filepath.Join(dir, "known.yaml")
+		os.WriteFile(known, fmt.Appendf(nil, `{apiVersion: vmreplay/v1alpha1, kind: Baseline, causes: [
+  {id: %q, scenario: %s, reason: harmless, owner: ann}, {id: mended, scenario: %s, reason: slow, owner: bob}]}`, found[0].Findings[0].ID, c.under, story), 0o600)
+		if code, _, err := call(t, append(args, "--baseline", known)...); code != want {
+			t.Fatalf("exit code %d, want %d: %s", code, want, err)
+		}
+		for form, sign := range red {
+			data, _ := os.ReadFile(filepath.Join(dir, form))
+			text := strings.ReplaceAll(string(data), `\`, "")
+			before, _, gone := strings.Cut(text, "gone: mended (slow, bob)")
+			isNew := want == exitFound
+			if !gone || !strings.Contains(text, c.says) || strings.Contains(text, sign) != isNew || strings.Contains(before, "new: ") != isNew {
+				t.Errorf("%s: want %q, what is gone, and first something new: %v\n%.3000s", form, c.says, isNew, text)
+			}
+		}
+	}
+}
+
+func TestAnnotationAtTheCode(t *testing.T) {
+	r := report.Result{Checks: []report.Check{{File: "web.yaml", Line: 7}}}
+	new(hunt).describe(&r, &search.Report{Module: "op"}, &search.Finding{Code: search.Code{{At: []string{"ctl/page.go:88 (*R).make"}}}})
+	var b strings.Builder
+	if err := report.Annotations(&b, []report.Result{r}); err != nil || !strings.HasPrefix(b.String(), "::error file=op/ctl/page.go,line=88,") {
+		t.Errorf("error %v: %s", err, &b)
+	}
+}
