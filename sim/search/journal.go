@@ -38,32 +38,35 @@ var ErrOther = errors.New("is of another search")
 func OpenJournal(path string, p *Player, resume bool) (*Journal, error) {
 	j := &Journal{known: map[string]*Outcome{}}
 	head := entry{fmt.Sprintf("%s, variant %s, seed %d, bound %s", p.Story.Metadata.Name, p.Variant, p.Seed, p.Bound), &Outcome{Hash: p.written.outcome.Hash}}
+	var whole int64
+	var err error
 	if resume {
-		if err := j.read(path, head); err != nil {
+		if whole, err = j.read(path, head); err != nil {
 			return nil, err
 		}
 	}
 	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 		return nil, err
 	}
-	var err error
-	if j.file, err = os.Create(path); err != nil {
+	if j.file, err = os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o666); err != nil {
 		return nil, err
 	}
-	// Written anew: of a process that was killed, the last line may be half a one.
-	j.add(head)
-	for schedule, o := range j.known {
-		j.add(entry{schedule, o})
+	// Of a process that was killed, the last line may be half a one. The others are not
+	// touched: this process may be killed too.
+	j.full = j.file.Truncate(whole)
+	if whole == 0 {
+		j.add(head)
 	}
 	return j, nil
 }
 
-func (j *Journal) read(path string, head entry) error {
+// read takes in the lines that are whole, and says how many bytes they are.
+func (j *Journal) read(path string, head entry) (whole int64, err error) {
 	file, err := os.Open(path)
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil // nothing was interrupted
+		return 0, nil // nothing was interrupted
 	} else if err != nil {
-		return err
+		return 0, err
 	}
 	defer file.Close()
 	lines := bufio.NewReader(file)
@@ -71,14 +74,15 @@ func (j *Journal) read(path string, head entry) error {
 		line, err := lines.ReadBytes('\n')
 		var e entry
 		if err != nil || json.Unmarshal(line, &e) != nil || e.Outcome == nil {
-			return nil
+			return whole, nil
 		}
 		if first && (e.Schedule != head.Schedule || e.Outcome.Hash != head.Outcome.Hash) {
-			return fmt.Errorf("%s %w: expected %s and the same code and story, found %s: leave out --resume", path, ErrOther, head.Schedule, e.Schedule)
+			return 0, fmt.Errorf("%s %w: expected %s and the same code and story, found %s: leave out --resume", path, ErrOther, head.Schedule, e.Schedule)
 		}
-		if !first {
+		if !first && j.known[e.Schedule] == nil { // only the first run of a schedule tells what it reached
 			j.known[e.Schedule] = e.Outcome
 		}
+		whole += int64(len(line))
 	}
 }
 
@@ -117,15 +121,15 @@ func (j *Journal) Runner(r Runner) Runner {
 }
 
 // Close ends the journal. That of a search that is complete is removed, with its folder if
-// nothing else is in it; and one that has not all of an interrupted search, which is an error.
+// nothing else is in it. That one has not all of an interrupted search is an error.
 func (j *Journal) Close(complete bool) error {
 	err := errors.Join(j.full, j.file.Close())
-	if complete || err != nil {
+	if complete {
 		_ = os.Remove(j.file.Name())
 		_ = os.Remove(filepath.Dir(j.file.Name())) // it may have findings
 	}
 	if complete || err == nil {
 		return nil
 	}
-	return fmt.Errorf("the search cannot be resumed: %w", err)
+	return fmt.Errorf("--resume will have to play a part of the search again: %w", err)
 }

@@ -39,12 +39,21 @@ func TestResume(t *testing.T) {
 		t.Fatal(err)
 	}
 	lines := strings.SplitAfter(string(text), "\n")
-	killed := strings.Join(lines[:6], "") + lines[6][:len(lines[6])/2] // in the middle of a line
-	if err := os.WriteFile(path, []byte(killed), 0o600); err != nil {
-		t.Fatal(err)
+	for kept := range 10 {
+		killed := strings.Join(lines[:kept], "") + lines[kept][:(kept+1)%3*(len(lines[kept])-1)/2] // and nothing, half, or all but the end of a line
+		if err := os.WriteFile(path, []byte(killed), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		rest := 12 - max(kept, 1)
+		if diff := cmp.Diff(whole, search(true)); diff != "" || played != rest {
+			t.Errorf("resumed after %d lines, it played %d schedules, want %d, and reports:\n%s", kept, played, rest, diff)
+		}
+		if now, _ := os.ReadFile(path); !strings.HasPrefix(string(now), strings.Join(lines[:kept], "")) {
+			t.Errorf("%d lines were written anew: a kill meanwhile would lose them", kept)
+		}
 	}
-	if diff := cmp.Diff(whole, search(true)); diff != "" || played != 6 {
-		t.Errorf("resumed, it played %d schedules, want 6, and reports otherwise:\n%s", played, diff)
+	if search(true); played > 0 || !strings.Contains(whole, `"cause"`) {
+		t.Errorf("want a finding, and nothing left to play: played %d of\n%s", played, whole)
 	}
 	other := playerFor(t, webStory, "all", web)
 	if _, err := OpenJournal(path, other, true); err == nil || !strings.Contains(err.Error(), "is of another search") {

@@ -1,10 +1,12 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"os/exec"
 	"os/signal"
@@ -49,6 +51,9 @@ type hunt struct {
 	resume   bool
 	more     bool // a search with a greater budget goes on from this one
 	told     bool // whoever searches says himself how it went
+	// journals are those of the scenarios so far; unfinished says that time or a signal ended a search.
+	journals   map[string]*search.Journal
+	unfinished bool
 	// coverage is the folder for what was counted of the code.
 	coverage string
 	customKinds
@@ -257,8 +262,9 @@ func (a *app) explore(h *hunt, paths []string) error {
 	if h.dir == "" && !a.quiet && slices.ContainsFunc(reports, func(r *search.Report) bool { return len(r.Findings) > 0 }) {
 		fmt.Fprintln(a.err, "with --out DIR each finding becomes a scenario, and the command that repeats it is told")
 	}
+	h.unfinished = h.unfinished || ctx.Err() != nil // also between two scenarios
 	// The report is out by now: what was searched for hours is not lost.
-	if err := errors.Join(unwritten, a.cover(h)); err != nil {
+	if err := errors.Join(unwritten, h.closeJournals(), a.cover(h)); err != nil {
 		return err
 	}
 	return code
@@ -320,10 +326,9 @@ func (a *app) searchFrom(ctx context.Context, s start, h *hunt) (*search.Report,
 	o := h.o
 	o.Fixtures = fixtures.FS
 	o.Progress = meter.show
-	var journal *search.Journal
 	if h.dir != "" {
-		path := filepath.Join(h.dir, "."+s.story.Metadata.Name+"-"+h.variant+".journal")
-		if journal, err = search.OpenJournal(path, player, h.resume); err != nil {
+		journal, err := h.openJournal(player)
+		if err != nil {
 			return nil, err
 		}
 		runner = journal.Runner(runner)
@@ -342,10 +347,33 @@ func (a *app) searchFrom(ctx context.Context, s start, h *hunt) (*search.Report,
 		a.fail(err)
 		return nil, exit(exitNoVerdict)
 	}
-	if journal != nil {
-		unwritten = errors.Join(unwritten, journal.Close(!report.Interrupted && !h.more))
-	}
+	h.unfinished = h.unfinished || ctx.Err() != nil
 	return report, unwritten
+}
+
+func (h *hunt) openJournal(p *search.Player) (*search.Journal, error) {
+	name := p.Story.Metadata.Name + "-" + h.variant
+	for h.journals[name] != nil { // two files may have scenarios of one name
+		name += "+"
+	}
+	j, err := search.OpenJournal(filepath.Join(h.dir, "."+name+".journal"), p, h.resume)
+	if err != nil {
+		return nil, err
+	}
+	if h.journals == nil {
+		h.journals = map[string]*search.Journal{}
+	}
+	h.journals[name] = j
+	return j, nil
+}
+
+// closeJournals keeps all of them as long as one search is unfinished: whoever resumes that
+// one needs the reports of the others too.
+func (h *hunt) closeJournals() (err error) {
+	for _, name := range slices.Sorted(maps.Keys(h.journals)) {
+		err = cmp.Or(err, h.journals[name].Close(!h.unfinished && !h.more)) // a disk that is full is told once
+	}
+	return err
 }
 
 // runner plays the schedules of a search beside its player: in several processes,

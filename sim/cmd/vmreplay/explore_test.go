@@ -52,3 +52,18 @@ func TestAnnotationAtTheCode(t *testing.T) {
 		t.Errorf("error %v: %s", err, &b)
 	}
 }
+
+// What was searched to its end is kept until all scenarios are.
+func TestJournalsOfSeveralScenarios(t *testing.T) {
+	dir := t.TempDir()
+	args := []string{"explore", "scenarios/ovn/live-migration.yaml", "scenarios/ovn/same-node.yaml", "--variant=wake", "--budget=2", "--jobs=1", "--resume", "--out", dir}
+	first, obstacle := filepath.Join(dir, ".live-migration-wake.journal"), filepath.Join(dir, ".same-node-wake.journal")
+	os.Mkdir(obstacle, 0o700)
+	for _, want := range []int{exitBadInput, exitNothing} {
+		code, _, said := call(t, args...)
+		if _, err := os.Stat(first); code != want || (err == nil) != (want == exitBadInput) {
+			t.Fatalf("exit code %d, want %d; the first journal: %v\n%s", code, want, err, said)
+		}
+		os.Remove(obstacle)
+	}
+}

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -59,7 +60,7 @@ func (a *app) disturb(ctx context.Context, t *trial, story *operator.Story, budg
 		h.resume = false
 		found, err = a.searchFrom(ctx, starts[0], &h)
 	}
-	if err != nil {
+	if err := cmp.Or(err, h.closeJournals()); err != nil {
 		return err
 	}
 	if t.keep == "" { // the files go with their folder
