@@ -2,6 +2,7 @@ package page
 
 import (
 	"bytes"
+	"cmp"
 	"crypto/sha256"
 	"embed"
 	"encoding/base64"
@@ -33,6 +34,8 @@ type Options struct {
 	Live string
 	// Problem is why the page does not show the newest state; empty if it does.
 	Problem string
+
+	limit int // instead of mostBytes
 }
 
 // Write writes the page, or after an error nothing.
@@ -55,6 +58,9 @@ func Write(w io.Writer, runs []Run, o Options) error {
 	view.Wrong = wrongs(view.Runs)
 	var err error
 	if view.Bundles, err = bundles.pack(); err != nil {
+		return err
+	}
+	if err := view.fit(bundles.all, cmp.Or(o.limit, mostBytes)); err != nil {
 		return err
 	}
 	if view.Index, err = packedIndex(view.Runs); err != nil {
@@ -82,6 +88,7 @@ type view struct {
 	Blocks     []*report.Block
 	Runs       []entry
 	Unexpected int
+	LeftOut    int // timelines
 	Wrong      []*wrong
 	Baseline   []entry // the runs of which a baseline says something
 	Index      string
