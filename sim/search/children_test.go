@@ -23,13 +23,17 @@ import (
 // that it did, and that the Secret of its name is there. As it was released, "none", it
 // believes its cache: a set whose Pod is not there yet gets another one, and one whose
 // Secret comes later is never looked at again. It tells the simulator nothing of its queue,
-// and logs nothing.
-var children = sim.Subject{Type: sim.TypeTree, Variants: []string{"none", "all"}, Run: func(ctx context.Context, env *lockstep.Env, variant string) error {
+// and logs nothing; "wrapped" is the same with a queue that tells.
+var children = sim.Subject{Type: sim.TypeTree, Variants: []string{"none", "wrapped", "all"}, Run: func(ctx context.Context, env *lockstep.Env, variant string) error {
 	client, err := kubernetes.NewForConfig(sim.RESTConfig(env))
 	if err != nil {
 		return err
 	}
 	queue := workqueue.NewTypedRateLimitingQueue(workqueue.DefaultTypedControllerRateLimiter[string]())
+	if variant == "wrapped" {
+		queue.ShutDown()
+		queue, variant = sim.Queue(env, "sets"), "none"
+	}
 	factory := informers.NewSharedInformerFactory(client, 0)
 	sets, pods, secrets := factory.Core().V1().ConfigMaps(), factory.Core().V1().Pods().Lister(), factory.Core().V1().Secrets().Lister()
 	enqueue := func(o any) {

@@ -12,17 +12,24 @@ import (
 )
 
 // cause says why a red run fails: which check does, and which key of the code
-// under test is not where it is at the end of the written order. Where no queue tells,
-// it is what the run writes otherwise.
+// under test is not where it is at the end of the written order. Where no key's log tells,
+// it is what the run writes otherwise: that is the same for a check that a write breaks at
+// once, and for one that looks later.
 func (p *Player) cause(r *sim.Result) Cause {
-	c := p.keyed(r)
-	if w := p.written.outcome; c.Key == "" && !isBuiltIn(c.Check) && w != nil && !w.Red {
-		if d, _, ok := p.differs(r.Trace); ok {
-			if demand := p.demand(c.Check); demand != nil && demand.Traits().Recurs {
-				d.Write, _, _ = strings.Cut(d.Write, ", number ")
-			}
-			c.Process, c.Difference = d.Process, &d
-		}
+	c, after := p.keyed(r), firstFailed(r).After
+	told := c.Key != "" && c.Why != ""
+	if w := p.written.outcome; told && !p.under[after.Process] || isBuiltIn(c.Check) || w == nil || w.Red {
+		return c
+	}
+	d, at, ok := p.differs(r.Trace)
+	if !ok || told && (d.Omitted || r.Trace.Steps[at.write].Point != after) {
+		return c // the write that broke the check says more than another one that differs
+	}
+	if demand := p.demand(c.Check); demand != nil && demand.Traits().Recurs {
+		d.Write, _, _ = strings.Cut(d.Write, ", number ")
+	}
+	if c.Difference = &d; c.Key == "" {
+		c.Process = d.Process
 	}
 	return c
 }

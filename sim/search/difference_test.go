@@ -2,11 +2,18 @@ package search
 
 import (
 	"context"
+	"fmt"
+	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
 // Two races are two causes, and each is one, whichever checks see it: a controller that
@@ -37,5 +44,51 @@ set-controller: deliver Pod default/a-47gv8 ADDED #1 comes 5ms late`,
 	}
 	if diff := cmp.Diff(want, causes); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
+	}
+}
+
+// One race is one cause whichever of four checks sees it, with or without a queue and a log.
+// Each check has a story of its own, or the first would hide the others.
+func TestOneRaceFourChecks(t *testing.T) {
+	const pods, served = `pods().filter(p, p.metadata.name.startsWith("a-")).size()`, `pod("default/a").?metadata.?labels.?page.hasValue()`
+	twins := []string{
+		"never: '" + pods + " > 1'",
+		"always: '" + pods + " < 2'",
+		"atMost: [{count: 1, kind: Pod, by: set-controller}]",
+		"eventually: '" + pods + " == 1', lasting: true, within: 5s, of: 10s",
+	}
+	unserved := []string{
+		"eventually: '" + served + "', within: 1s, of: page-a",
+		"eventually: '" + served + "', lasting: true, within: 1s, of: page-a-again",
+		`never: 'configmap("default/b") != null && !` + served + "'",
+		`always: 'configmap("default/b") == null || ` + served + "'",
+	}
+	for _, c := range []struct {
+		path, variant, late string
+		subject             sim.Subject
+		checks              []string
+	}{
+		{"testdata/children.yaml", "none", "set-controller: deliver Pod default/a-47gv8 ADDED #1", children, twins},
+		{"testdata/children.yaml", "wrapped", "set-controller: deliver Pod default/a-47gv8 ADDED #1", children, twins},
+		{webStory, "none", "web-controller: deliver Pod default/a ADDED #1", web, unserved},
+	} {
+		text, err := os.ReadFile(c.path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		story, _, _ := strings.Cut(string(text), "expect:")
+		story = regexp.MustCompile(`(?m)^  name: .*`).ReplaceAllString(story, "  name: story")
+		causes := map[string]Cause{}
+		for i, check := range c.checks {
+			p := playerFor(t, storyFile(t, fmt.Sprintf("%sexpect: [{name: check-%d, %s}]\nverdicts: {green: [none, all]}\n", story, i, check)), c.variant, c.subject)
+			o := p.PlayOne(fault.Schedule{{Point: c.late, Delay: time.Second}})
+			if !o.Red || p.written.outcome.Red {
+				t.Errorf("%s: want it to fail by the race, and only then: %s", check, p.written.outcome.wrong)
+			}
+			causes[o.Cause.ID()] = o.Cause
+		}
+		if len(causes) != 1 {
+			t.Errorf("%s, variant %s: want one cause, found %v", c.path, c.variant, causes)
+		}
 	}
 }

@@ -62,7 +62,7 @@ func (s *Search) finding(f *failing) {
 		}
 		r := s.player.run(t)
 		o := s.player.outcome(r)
-		if !o.Red || o.Cause.ID() != c.ID() {
+		if !o.shows(c) {
 			return false
 		}
 		failed, of = r, identify(t)

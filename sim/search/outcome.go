@@ -59,20 +59,28 @@ type Cause struct {
 	// logged, without what differs from run to run.
 	State check.State `json:"state,omitempty"`
 	Why   string      `json:"why,omitempty"`
-	// Difference tells causes apart where no key does.
+	// Difference tells causes apart where no key's log does.
 	Difference *Difference `json:"difference,omitempty"`
 }
 
 // ID is a short name of the cause, the same wherever it is found.
 func (c Cause) ID() string {
 	h := fnv.New32a()
-	if c.Difference != nil {
-		// Whichever check sees it, it is the same race.
+	switch { // whichever check sees it, it is the same race
+	case c.Difference != nil:
 		fmt.Fprintf(h, "%q", c.Difference.String())
-	} else {
+	case c.Key != "" && c.Why != "":
+		fmt.Fprintf(h, "%q", []string{c.Queue, c.Key, string(c.State), c.Why})
+	default: // nothing but the check tells it from another
 		fmt.Fprintf(h, "%q", c.String())
 	}
 	return fmt.Sprintf("%08x", h.Sum32())
+}
+
+// shows says that a smaller run may stand for a finding: what is told of a key was seen when
+// its check failed.
+func (o *Outcome) shows(c Cause) bool {
+	return o.Red && o.Cause.ID() == c.ID() && (c.Key == "" || o.Cause.Check == c.Check)
 }
 
 func (c Cause) String() string {

@@ -58,7 +58,7 @@ func (r *reduction) fails(of *Player, s fault.Schedule, c Cause) bool {
 	if of.written.outcome.Red && normalize(o.wrong) != normalize(of.written.outcome.wrong) {
 		return false
 	}
-	return o.Red && o.Cause.ID() == c.ID() && len(o.Unapplied) == 0
+	return o.shows(c) && len(o.Unapplied) == 0
 }
 
 // without is the story without some events, and without the checks and clocks

@@ -87,7 +87,7 @@ those that are known, each with a reason and an owner:
   apiVersion: vmreplay/v1alpha1
   kind: Baseline
   causes:
-    - {id: 20761759, scenario: live-migration, reason: mended in 1.16, owner: ann}
+    - {id: 30037b77, scenario: live-migration, reason: mended in 1.16, owner: ann}
 
 Reports show a known cause as expected. One that is not found any more is called
 gone, but only by a search that used all its budget; of shards, by "vmreplay merge".

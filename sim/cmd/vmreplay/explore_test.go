@@ -67,3 +67,11 @@ func TestJournalsOfSeveralScenarios(t *testing.T) {
 		os.Remove(obstacle)
 	}
 }
+
+// A write that breaks a check is one cause, whether a late event or a crash led to it.
+func TestOneWriteIsOneCause(t *testing.T) {
+	_, out, err := call(t, "explore", "scenarios/ovn/two-migrations.yaml", "--variant=both", "--budget=44", "--depth=1", "--jobs=1")
+	if strings.Count(out, "options-hold: ") != 1 {
+		t.Errorf("want one cause for options-hold:\n%s%s", out, err)
+	}
+}

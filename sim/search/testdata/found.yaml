@@ -23,7 +23,7 @@
 apiVersion: vmreplay/v1alpha1
 kind: Scenario
 metadata:
-  name: web-none-is-served-fedc89f9
+  name: web-none-is-served-8ba81570
 description: |
   Two pages are published, each after the pod that serves it was created.
 given:
@@ -75,4 +75,4 @@ verdicts:
     none:
       - is-served
 
-# vmreplay run found/web-none-is-served-fedc89f9.yaml --variant none --verbose
+# vmreplay run found/web-none-is-served-8ba81570.yaml --variant none --verbose
