@@ -36,6 +36,7 @@ type Outcome struct {
 	Rejoins int
 	// Extra are points of the processes under test that the written order has not.
 	Extra []fault.Moment
+	Leads []Lead
 	Reach Reach
 }
 

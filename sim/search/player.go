@@ -64,8 +64,9 @@ type Player struct {
 type written struct {
 	outcome  *Outcome
 	steps    []engine.Step
-	marks    []uint64                  // of the steps
-	index    map[string]int            // of the points
+	marks    []uint64       // of the steps
+	index    map[string]int // of the points
+	ground   map[Ground]bool
 	keys     map[[3]string]undisturbed // by process, queue and name
 	lastUser time.Duration             // when the last event of the timeline happened
 	asked    *engine.Trace             // the same run, with what was asked for and where, once somebody wants to know
@@ -95,13 +96,16 @@ func NewPlayer(t *testing.T, s Setting) (*Player, error) {
 	if r.Status != sim.Judged {
 		return nil, fmt.Errorf("%s under %s: the written order is %s: %s", s.Story.Metadata.Name, s.Variant, r.Status, r.Detail)
 	}
-	w := written{steps: r.Trace.Steps, index: map[string]int{}, keys: map[[3]string]undisturbed{}}
+	w := written{steps: r.Trace.Steps, index: map[string]int{}, ground: map[Ground]bool{}, keys: map[[3]string]undisturbed{}}
 	for i := range w.steps {
 		st := &w.steps[i]
 		w.index[st.Point.String()] = i
 		if st.Point.Process == engine.User {
 			w.lastUser = st.At
 		}
+	}
+	for g := range p.ground(w.steps) {
+		w.ground[g] = true
 	}
 	w.marks, _ = marks(r.Trace)
 	for _, k := range p.keys(r.Trace, r.Trace.End) {
@@ -165,7 +169,7 @@ func (p *Player) outcome(r *sim.Result) *Outcome {
 	m, o.Order = marks(r.Trace)
 	o.Rejoins = len(p.written.marks) - commonTail(m, p.written.marks)
 	o.Reach = p.reach(r)
-	o.Extra = p.extra(r.Trace)
+	o.Extra, o.Leads = p.extra(r.Trace), p.leads(r.Trace)
 	failed := slices.DeleteFunc(r.Failed(), isAboutTheStory)
 	if slices.Contains(r.Failed(), check.TimelineHappens) { // what a user did not do cannot be seen in the end
 		failed = slices.DeleteFunc(failed, p.isEnd)

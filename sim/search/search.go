@@ -71,6 +71,9 @@ type Search struct {
 	failing map[string]*failing // by the cause's ID
 	done    int
 	total   int
+
+	covered  map[Ground]bool // by single faults
+	followed pairs           // of those that covered something new, and a fault there
 }
 
 // maxNoVerdicts is after how many runs without a verdict a search ends.
@@ -90,7 +93,7 @@ func NewSearch(p *Player, runner Runner, o Options) *Search {
 	}
 	return &Search{
 		player: p, runner: runner, o: o,
-		faulted: map[string]bool{}, failing: map[string]*failing{},
+		faulted: map[string]bool{}, failing: map[string]*failing{}, covered: map[Ground]bool{},
 		report: &Report{
 			Scenario: p.Story.Metadata.Name, Path: p.Story.Pos.File, Variant: p.Variant, Flags: p.flags(), Module: p.module(),
 			Seed: p.Seed, Budget: o.Budget, Depth: o.Depth, Bound: p.Bound.String(),
@@ -187,14 +190,15 @@ func (s *Search) search(ctx context.Context) error {
 }
 
 // deeper are the phases after the single faults that promise most. Each has half of what
-// is left of the budget: pairs of those; the other single faults; and PCT, until it may be
-// expected to have met an order of its depth. Random schedules use up what remains.
+// is left of the budget: pairs, first those that follow leads; the other single faults; and PCT, until
+// it may be expected to have met an order of its depth. Random schedules use up what remains.
 func (s *Search) deeper(singles, left int, next func(phase) error) error {
 	counts, seed := &s.report.Schedules, s.player.Seed
 	var drawn []fault.Schedule
 	if s.o.Depth > 1 {
 		all := pairsOf(s.singles, s.player.written.outcome.Order)
-		drawn = all.first(left / 2)
+		drawn = s.followed.first(left / 4)
+		drawn = append(drawn, all.first(left/2-len(drawn))...)
 		s.report.Pairs = Pruned{All: pairCount(len(s.singles)), SameOrder: all.sameOrder, Independent: all.independent, Kept: len(all.kept)}
 	}
 	left -= len(drawn)
@@ -203,7 +207,7 @@ func (s *Search) deeper(singles, left int, next func(phase) error) error {
 	pct := s.report.PCT.within(left / 2)
 	anything := s.timely(slices.Concat(s.choices, s.extra))
 	for _, p := range []phase{
-		{name: "pairs", count: &counts.Pairs, n: len(drawn), make: func(i int) fault.Schedule { return drawn[i] }},
+		{name: "pairs", count: &counts.Pairs, n: len(drawn), make: func(i int) fault.Schedule { return s.timely(drawn[i]) }},
 		{name: "other single faults", count: &counts.Singles, n: others, make: func(i int) fault.Schedule { return fault.Schedule{s.choices[singles+i]} }},
 		{name: "PCT", count: &counts.PCT, n: pct, make: func(i int) fault.Schedule { return s.report.PCT.schedule(seed, uint64(i)) }},
 		{name: "random", count: &counts.Random, n: left - pct, make: func(i int) fault.Schedule {
@@ -276,6 +280,9 @@ func (s *Search) single(i int, o *Outcome) {
 	}
 	if len(o.Unapplied) > 0 || o.Status != "" {
 		return
+	}
+	if !o.Red && !o.Unplayed {
+		s.follow(c, o.Leads)
 	}
 	s.singles = append(s.singles, single{
 		Fault: c, at: s.player.written.index[c.Point], rejoins: o.Rejoins, order: o.Order, red: o.Red,

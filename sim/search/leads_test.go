@@ -1,0 +1,72 @@
+package search
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/kubernetes"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/lockstep"
+)
+
+// rollback makes a Secret, and a ConfigMap for it. If that fails, it takes the Secret back, and
+// does not look whether that worked.
+var rollback = sim.Subject{Type: sim.TypeTree, Variants: []string{"none", "all"}, Run: func(ctx context.Context, env *lockstep.Env, _ string) error {
+	client, err := kubernetes.NewForConfig(sim.RESTConfig(env))
+	if err != nil {
+		return err
+	}
+	secrets, maps := client.CoreV1().Secrets("default"), client.CoreV1().ConfigMaps("default")
+	for i := range 10 { // other work, as every controller has
+		_, _ = maps.Get(ctx, fmt.Sprint("other-", i), metav1.GetOptions{})
+	}
+	name := metav1.ObjectMeta{Name: "a"}
+	for ctx.Err() == nil {
+		if _, err := secrets.Create(ctx, &corev1.Secret{ObjectMeta: name}, metav1.CreateOptions{}); err == nil || apierrors.IsAlreadyExists(err) {
+			break
+		}
+		time.Sleep(time.Second)
+	}
+	if _, err := maps.Create(ctx, &corev1.ConfigMap{ObjectMeta: name}, metav1.CreateOptions{}); err != nil {
+		_ = secrets.Delete(ctx, "a", metav1.DeleteOptions{})
+	}
+	<-ctx.Done()
+	return nil
+}}
+
+// A mistake in the handling of an error is at a decision that the written order has not. It is
+// found right after the single faults, and alike in each search.
+func TestLeads(t *testing.T) {
+	path := storyFile(t, `apiVersion: vmreplay/v1alpha1
+kind: Scenario
+metadata: {name: story}
+controllers: [{name: maker, type: tree}]
+until: 20s
+expect: [{name: nothing-half-made, eventually: 'secret("default/a") == null || configmap("default/a") != null', lasting: true, within: 5s, of: 10s}]
+`)
+	var stories [2]string
+	for i := range stories {
+		p := playerFor(t, path, "none", rollback)
+		r, err := NewSearch(p, p.Runner(), Options{Budget: 200, First: true}).Do(t.Context())
+		if err != nil || len(r.Findings) != 1 {
+			t.Fatalf("want one finding, got %+v: %v", r, err)
+		}
+		f := r.Findings[0]
+		stories[i] = fmt.Sprint(f.First, f.Story)
+		if c := r.Schedules; c.Pairs == 0 || c.Pairs > 10 || c.PCT+c.Random > 0 || len(f.Schedule) != 2 || !strings.Contains(stories[i], "delete Secret") {
+			t.Errorf("want the failed deletion among the first pairs, got %s after %+v", stories[i], c)
+		}
+	}
+	t.Log(stories[0])
+	if diff := cmp.Diff(stories[0], stories[1]); diff != "" {
+		t.Error(diff)
+	}
+}
