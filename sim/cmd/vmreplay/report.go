@@ -184,6 +184,18 @@ func (a *app) findingRuns(s start, h *hunt, found *search.Report) []page.Run {
 		}
 		all = append(all, r)
 	}
+	return append(all, unjudged(written.Result, found)...)
+}
+
+// unjudged are the runs of a search that hung, or did not repeat. They fail it, so its reports
+// must not be green; to play them again would show another run, or none.
+func unjudged(written report.Result, found *search.Report) (all []page.Run) {
+	for _, n := range found.NoVerdict {
+		all = append(all, page.Run{Result: report.Result{
+			Scenario: fmt.Sprintf("%s, schedule %d", written.Scenario, n.Number), Path: written.Path, Controller: written.Controller, Variant: written.Variant,
+			Verdict: report.Fail, Expected: report.Pass, Status: n.Status, Detail: n.Detail, Schedule: n.Story(),
+		}})
+	}
 	return all
 }
 
