@@ -1,7 +1,7 @@
 package apiserver
 
 // Admission, as far as kube-apiserver's plug-ins fill in what rules do not: the
-// defaults of DefaultTolerationSeconds and Priority.
+// defaults of DefaultTolerationSeconds and, for pods without a class, of Priority.
 
 // added are the fields that admission fills in: it comes after the server noted
 // who sent an object, so no manager owns them.

@@ -99,8 +99,8 @@ func asObject(content map[string]any) runtime.Object {
 // it. Whoever looks at it sees the defaults of its kind. What it gives is as little
 // shared as what it takes.
 func (s *Server) mutate(res *resource, object, meta map[string]any, old *Object, w write) (changed, changedMeta map[string]any, err error) {
-	if w.reviewed || !s.reviews(res) {
-		return object, meta, nil
+	if err := s.mutateByPlugins(res, object, old, w); err != nil || w.reviewed || !s.reviews(res) {
+		return object, meta, err
 	}
 	if w.subresource == "" {
 		admit(res, object)
@@ -123,8 +123,8 @@ func (s *Server) mutate(res *resource, object, meta map[string]any, old *Object,
 
 // validate has a write judged as it would be stored.
 func (s *Server) validate(res *resource, content map[string]any, old *Object, w write) error {
-	if w.reviewed || !s.reviews(res) {
-		return nil
+	if err := s.validateByPlugins(res, content, old, w); err != nil || w.reviewed || !s.reviews(res) {
+		return err
 	}
 	return s.review(res, child(content, "metadata"), content, old.contentOrNil(), w, w.options(old != nil)).validate()
 }

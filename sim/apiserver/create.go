@@ -67,7 +67,6 @@ func (s *Server) create(res *resource, content map[string]any, w write) (*Object
 	if v := text(meta, "resourceVersion"); v != "" && v != "0" && !w.dryRun {
 		return nil, plainError("resourceVersion should not be set on objects to be created")
 	}
-	s.classify(res, object)
 	if object, meta, err = s.mutate(res, object, meta, nil, w); err != nil {
 		return nil, err
 	}

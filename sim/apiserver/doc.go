@@ -15,11 +15,13 @@
 // # What differs from kube-apiserver
 //
 // Package conformance compares both and has the list. Beyond it: admission policies
-// and webhooks have their say, and of the plug-ins that are built in there are the
-// defaults of pods, the classes and the growth of claims, and ResourceQuota.
+// and webhooks have their say, and of the plug-ins that are built in there are those of
+// builtin.Plugins, DefaultTolerationSeconds, NamespaceLifecycle for new objects, and ResourceQuota.
+// ServiceAccount, PodSecurity, RuntimeClass and TaintNodesByCondition are not there, and every
+// request is authorized.
 // Schemas of custom resources (package crd) are enforced on requests where they are
-// given, not on what stand-ins write. Quantities stay as they were written. Field
+// given, not on what stand-ins write. Field
 // managers are tracked from an object's first apply on, and what came before is
-// read out of the history. A watch ends only when one side closes it:
+// read out of the history. In a run a watch ends only when one side closes it:
 // timeoutSeconds is ignored. Controllers of the controller manager are in package cluster.
 package apiserver

@@ -2,6 +2,10 @@ package apiserver
 
 import (
 	"maps"
+
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 )
 
 // Load stores an object as it is given, for fixtures and scripts: it creates or
@@ -37,7 +41,6 @@ func (s *Server) Load(content map[string]any) (*Object, error) {
 		delete(meta, system)
 	}
 	meta["uid"] = given["uid"]
-	s.classify(res, object)
 	next, err := s.completed(res, object)
 	if err != nil {
 		return nil, err
@@ -78,8 +81,8 @@ func (s *Server) Apply(content map[string]any) (*Object, error) {
 			return nil, err
 		}
 	}
-	if !s.reviews(res) {
-		return s.Load(content)
+	if old != nil && res.key == "PersistentVolumeClaim" && content["status"] == nil { // to replace it would take its volume away
+		return s.Patch(old.ref, types.MergePatchType, kind.AppendJSON(nil, content), "")
 	}
 	if object, _, err = s.mutate(res, object, meta, old, write{}); err != nil {
 		return nil, err

@@ -72,9 +72,6 @@ func (s *Server) update(old *Object, content map[string]any, w write) (*Object, 
 	meta["creationTimestamp"] = old.meta()["creationTimestamp"]
 	unsaved := &Object{res: res, ref: old.ref, key: old.key, version: old.version, content: s.stored(state, meta)}
 	unsaved.meta()["resourceVersion"] = old.meta()["resourceVersion"]
-	if err := s.checkGrowth(unsaved, old); err != nil {
-		return nil, err
-	}
 	if err := s.validate(res, unsaved.content, old, w); err != nil {
 		return nil, err
 	}

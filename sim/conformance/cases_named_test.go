@@ -350,6 +350,20 @@ var namedCases = []testCase{
 		t.patch(t.resource("policy/v1", "PodDisruptionBudget"), "b", types.MergePatchType, `{"spec":{"unhealthyPodEvictionPolicy":"AlwaysAllow"}}`)
 		t.evict("p")
 	}},
+	{name: "priority of pods", run: func(t *trial) {
+		for _, class := range []string{"system-node-critical", "unknown"} {
+			o := t.object(`{apiVersion: v1, kind: Pod, metadata: {name: %s}, spec: {priorityClassName: %[1]s, containers: [{name: c, image: i}]}}`, class)
+			_, err := t.pods().Create(t.ctx, o, createOptions)
+			t.noteError(class, err)
+		}
+	}},
+	{name: "limit range", run: func(t *trial) {
+		t.create(`{apiVersion: v1, kind: LimitRange, metadata: {name: l}, spec: {limits: [{type: Container, max: {cpu: "1"}}]}}`)
+		t.create(podYAML, "p")
+		o := t.object(`{apiVersion: v1, kind: Pod, metadata: {name: large}, spec: {containers: [{name: c, image: i, resources: {limits: {cpu: "2"}}}]}}`)
+		_, err := t.pods().Create(t.ctx, o, createOptions)
+		t.noteError("told", err)
+	}},
 	{name: "quota", run: func(t *trial) {
 		t.create(`{apiVersion: v1, kind: ResourceQuota, metadata: {name: q}, spec: {hard: {pods: "1"}}}`)
 		r := t.resource("v1", "ResourceQuota")

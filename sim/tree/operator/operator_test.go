@@ -287,3 +287,16 @@ func TestInstalledByAScript(t *testing.T) {
 		files["chart/templates/operator.yaml"] = strings.ReplaceAll(deployment, "VALUE", "round")
 	}
 }
+
+func TestPriorityClasses(t *testing.T) {
+	naming := func(class string) Object {
+		return Object{Unstructured: unstructured.Unstructured{Object: map[string]any{"spec": map[string]any{"priorityClassName": class}}}}
+	}
+	var names []string
+	for _, class := range (&Operator{Samples: []Sample{{Object: naming("high")}}, Installed: []Object{naming("system-node-critical"), naming("own")}}).priorityClasses() {
+		names = append(names, class.GetName())
+	}
+	if !slices.Equal(names, []string{"high", "own"}) {
+		t.Errorf("want the classes that no cluster has, got %v", names)
+	}
+}

@@ -8,14 +8,7 @@ import (
 // storageClasses are those that the samples name, and what is beside them: a cluster makes volumes of
 // no others. Those of the repository have the driver that the operator expects.
 func (o *Operator) storageClasses() (all []Object) {
-	var names []string
-	for _, sample := range o.Samples {
-		for _, object := range append([]Object{sample.Object}, sample.With...) {
-			names = append(names, classesIn(object.Object)...)
-		}
-	}
-	slices.Sort(names)
-	for _, name := range slices.Compact(names) {
+	for _, name := range o.named("storageclass", nil) {
 		of := func(has Object) bool { return isClass(has) && has.GetName() == name }
 		if slices.ContainsFunc(o.Installed, of) {
 			continue
@@ -55,19 +48,31 @@ func (t *tree) classes() []Object {
 	})
 }
 
-// classesIn are the storage classes that stand anywhere in a value.
-func classesIn(value any) (names []string) {
+// named are the classes of a sort that stand in the samples, beside them, or in further objects.
+func (o *Operator) named(sort string, objects []Object) (names []string) {
+	for _, sample := range o.Samples {
+		objects = slices.Concat(objects, []Object{sample.Object}, sample.With)
+	}
+	for _, object := range objects {
+		names = append(names, classesIn(sort, object.Object)...)
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+// classesIn are the classes of a sort that stand anywhere in a value.
+func classesIn(sort string, value any) (names []string) {
 	switch v := value.(type) {
 	case map[string]any:
 		for key, inner := range v {
-			if name, ok := inner.(string); ok && name != "" && strings.HasPrefix(strings.ToLower(key), "storageclass") {
+			if name, ok := inner.(string); ok && name != "" && strings.HasPrefix(strings.ToLower(key), sort) {
 				names = append(names, name)
 			}
-			names = append(names, classesIn(inner)...)
+			names = append(names, classesIn(sort, inner)...)
 		}
 	case []any:
 		for _, inner := range v {
-			names = append(names, classesIn(inner)...)
+			names = append(names, classesIn(sort, inner)...)
 		}
 	}
 	return names
