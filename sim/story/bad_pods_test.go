@@ -7,7 +7,7 @@ func TestBadPods(t *testing.T) {
 		{
 			name: "pods that are not selected",
 			text: `given: {pods: {pull: never}}`,
-			want: `story.yaml:1:15: the pods needs the field "match"`,
+			want: `story.yaml:1:15: an entry of pods needs the field "match"`,
 		},
 		{
 			name: "a pull without after",

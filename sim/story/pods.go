@@ -71,7 +71,7 @@ func (d *document) somePods(p *Pods) syntax.Mapping {
 			f.Need("match")
 		}
 	})
-	return syntax.Mapping{What: "the pods", At: &p.Pos, Rules: []syntax.Rule{selects}, Fields: syntax.Fields{
+	return syntax.Mapping{What: "an entry of pods", At: &p.Pos, Rules: []syntax.Rule{selects}, Fields: syntax.Fields{
 		d.Selector("match", "which pods; needed unless an image is named", &p.Match),
 		d.Text("image", "only the containers with this image, as the pod spells it", &p.Image),
 		d.afterOrNever("pull", "when their image has reached a node that did not have it", &p.Pull),

@@ -123,6 +123,30 @@ expect: [{name: bound, eventually: 'persistentvolumeclaims().all(c, c.status.pha
 	}
 }
 
+// What users do to a claim while the cluster works on it.
+func TestClaimsAreEdited(t *testing.T) {
+	const claim = "patch: {kind: PersistentVolumeClaim, name: default/data, merge: "
+	for _, c := range []struct{ class, timeline, end string }{
+		{"volumeBindingMode: WaitForFirstConsumer", "{at: 1s, " + claim + "{metadata: {annotations: {volume.kubernetes.io/selected-node: null}}}}}", `pod("default/db").status.phase == "Running"`},
+		{"allowVolumeExpansion: true", "{at: 10s, apply: {" + strings.Replace(stored("CLAIM"), "1Gi", "2Gi", 1) + "}}", `DATA.status.capacity.storage == "2Gi"`},
+		{"allowVolumeExpansion: true", "{at: 10s, " + claim + "{spec: {resources: {requests: {storage: 5Gi}}}}}}, {at: 15s, GROW}", `DATA.status.capacity.storage == "5Gi"`},
+		{"allowedTopologies: [{matchLabelExpressions: [{key: topology.kubernetes.io/zone, values: [zone-b]}]}]", "{at: 1s, cordon: node-c}", `pod("default/db").spec.nodeName == "node-b"`},
+	} {
+		play(t, stored(fmt.Sprintf("\n  objects: [{CLASS, provisioner: example.com/my_disks, %s}, {CLAIM}, {POD}]\ntimeline: [%s]\nexpect: [{name: ends, eventually: '%s', within: 30s}]\n",
+			c.class, c.timeline, c.end)))
+	}
+}
+
+func TestEphemeralClaimOfSomebodyElse(t *testing.T) {
+	play(t, strings.Replace(stored(`
+  objects:
+    - {CLAIM}
+    - {apiVersion: v1, kind: Pod, metadata: {namespace: default, name: db}, spec: {containers: [{name: c, image: c}],
+       volumes: [{name: tmp, ephemeral: {volumeClaimTemplate: {spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}}}]}}
+expect: [{name: waits, eventually: 'pod("default/db").status.conditions[0].message.contains("was not created for pod")', lasting: true, within: 1s}]
+`), "name: data", "name: db-tmp", 1))
+}
+
 func TestEphemeralVolume(t *testing.T) {
 	play(t, `
   objects:

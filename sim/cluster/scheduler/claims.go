@@ -9,6 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
+	"k8s.io/component-helpers/storage/ephemeral"
 	storage "k8s.io/component-helpers/storage/volume"
 	"k8s.io/kubernetes/pkg/scheduler/framework/plugins/names"
 
@@ -36,8 +37,28 @@ func (s *Scheduler) watchDisks() error {
 }
 
 func watch[T any](s *Scheduler, kind string, view **standin.View[T]) (err error) {
-	*view, err = standin.Watch(s.StandIn, kind, apiserver.WatchOptions{}, apiserver.As[T], func(standin.Event[T]) { s.disksChanged() })
+	*view, err = standin.Watch(s.StandIn, kind, apiserver.WatchOptions{}, apiserver.As[T], func(ev standin.Event[T]) {
+		s.disksChanged(isReserved(ev.Old) && !isReserved(ev.New))
+	})
 	return err
+}
+
+// isReserved says that a claim has its node, or a volume its claim.
+func isReserved(object any) bool {
+	switch o := object.(type) {
+	case *corev1.PersistentVolumeClaim:
+		return o != nil && o.Annotations[storage.AnnSelectedNode] != ""
+	case *corev1.PersistentVolume:
+		return o != nil && o.Spec.ClaimRef != nil && o.DeletionTimestamp == nil
+	}
+	return false
+}
+
+// isForeign says that a claim only has the name of one of the pod's ephemeral ones.
+func isForeign(claim *corev1.PersistentVolumeClaim, pod *corev1.Pod) bool {
+	return slices.ContainsFunc(pod.Spec.Volumes, func(v corev1.Volume) bool {
+		return v.Ephemeral != nil && ephemeral.VolumeClaimName(pod, &v) == claim.Name && ephemeral.VolumeIsForPod(pod, claim) != nil
+	})
 }
 
 // needsOf are the claims of a pod; or why it can run nowhere because of them.
@@ -49,6 +70,8 @@ func (d *disks) needsOf(p *standin.Pod) (n needs, lacks string) {
 			return n, fmt.Sprintf("persistentvolumeclaim %q not found", engine.ParseKey(standin.KindClaim, key).Name)
 		case claim.DeletionTimestamp != nil:
 			return n, fmt.Sprintf("persistentvolumeclaim %q is being deleted", claim.Name)
+		case isForeign(claim, typed(p)):
+			return n, ephemeral.VolumeIsForPod(typed(p), claim).Error()
 		case claim.Status.Phase == corev1.ClaimBound || claim.Status.Phase == corev1.ClaimPending && claim.Annotations[storage.AnnBindCompleted] != "":
 			n.bound = append(n.bound, claim)
 		case d.waitsForPod(claim):
@@ -75,10 +98,11 @@ func (s *Scheduler) waitForClaims(p *standin.Pod, reason string) standin.Plan {
 	return s.report(p, fmt.Sprintf("0/%d nodes are available: %s", len(s.nodes.List()), reason))
 }
 
-// disksChanged has the pods tried again that a claim, a volume or a class may have helped.
-func (s *Scheduler) disksChanged() {
+// disksChanged has the pods tried again that a claim, a volume or a class may have helped, and
+// all that wait for volumes if a reservation was lost.
+func (s *Scheduler) disksChanged(lost bool) {
 	for _, key := range slices.Sorted(maps.Keys(s.disks.preparing)) {
-		if n, lacks := s.disks.needsOf(s.pods.Get(key)); lacks != "" || len(n.open) == 0 {
+		if n, lacks := s.disks.needsOf(s.pods.Get(key)); lost || lacks != "" || len(n.open) == 0 {
 			s.forget(key)
 			s.active.Add(key)
 		}

@@ -27,7 +27,7 @@ func (needs) Name() string { return names.VolumeBinding }
 // Filter implements fwk.FilterPlugin.
 func (n needs) Filter(_ context.Context, _ fwk.CycleState, _ *corev1.Pod, node fwk.NodeInfo) *fwk.Status {
 	for _, claim := range n.bound {
-		// A story may give a claim as bound, and leave its volume out.
+		// A story without the binder may give a claim as bound, and leave its volume out.
 		if v := n.volumes.Get(claim.Spec.VolumeName); v != nil && storage.CheckNodeAffinity(v, node.Node().Labels) != nil {
 			return fwk.NewStatus(fwk.UnschedulableAndUnresolvable, "node(s) didn't match PersistentVolume's node affinity")
 		}

@@ -20,6 +20,12 @@ func (d *driver) grow(claim *corev1.PersistentVolumeClaim) []standin.Write {
 	if claim.Status.Phase != corev1.ClaimBound || wanted.Cmp(*claim.Status.Capacity.Storage()) <= 0 {
 		return nil
 	}
+	if v := d.volumes.Get(claim.Spec.VolumeName); v != nil && v.Spec.CSI == nil {
+		return nil // it has no driver
+	}
+	if promised.Cmp(*wanted) > 0 {
+		wanted = promised // no volume shrinks
+	}
 	size := map[string]any{"storage": wanted.String()}
 	switch stage := claim.Status.AllocatedResourceStatuses[corev1.ResourceStorage]; {
 	case stage == "" || !wanted.Equal(*promised):

@@ -85,6 +85,10 @@ func (d *driver) provision(claim *corev1.PersistentVolumeClaim) standin.Plan {
 		return standin.Plan{Err: err}
 	}
 	class := apiserver.As[storagev1.StorageClass](found)
+	node := claim.Annotations[storage.AnnSelectedNode]
+	if node == "" && *class.VolumeBindingMode == storagev1.VolumeBindingWaitForFirstConsumer {
+		return standin.Plan{}
+	}
 	create := d.Create(engine.Ref{Kind: standin.KindVolume, Name: name}, apiserver.ToContent(&corev1.PersistentVolume{
 		ObjectMeta: metav1.ObjectMeta{Name: name, Annotations: map[string]string{storage.AnnDynamicallyProvisioned: asked}},
 		Spec: corev1.PersistentVolumeSpec{
@@ -94,32 +98,43 @@ func (d *driver) provision(claim *corev1.PersistentVolumeClaim) standin.Plan {
 			Capacity:    corev1.ResourceList{corev1.ResourceStorage: *claim.Spec.Resources.Requests.Storage()},
 			AccessModes: claim.Spec.AccessModes, VolumeMode: claim.Spec.VolumeMode, VolumeAttributesClassName: claim.Spec.VolumeAttributesClassName,
 			StorageClassName: class.Name, MountOptions: class.MountOptions, PersistentVolumeReclaimPolicy: *class.ReclaimPolicy,
-			NodeAffinity: d.zoneOf(claim.Annotations[storage.AnnSelectedNode]),
+			NodeAffinity: d.affinity(class, node),
 		},
 	}))
 	create.Ignore = apierrors.IsAlreadyExists
 	return standin.Plan{Writes: []standin.Write{create}}
 }
 
-// driverName is a provisioner's name as a CSI driver may have it: those of others have a slash.
-func driverName(provisioner string) string { return strings.ReplaceAll(provisioner, "/", ".") }
+// driverName is a provisioner's name as a CSI driver may have it.
+var driverName = strings.NewReplacer("/", ".", "_", "-").Replace
 
-// zoneOf keeps a volume in the zone of the node that it was made for, as clouds do.
-func (d *driver) zoneOf(node string) *corev1.VolumeNodeAffinity {
-	if node == "" {
+// affinity keeps a volume in the zone of the node that it was made for, as clouds do, or else in the
+// first place that its class allows.
+func (d *driver) affinity(class *storagev1.StorageClass, node string) *corev1.VolumeNodeAffinity {
+	var term corev1.NodeSelectorTerm
+	within := func(label string, values ...string) {
+		term.MatchExpressions = append(term.MatchExpressions, corev1.NodeSelectorRequirement{Key: label, Operator: corev1.NodeSelectorOpIn, Values: values})
+	}
+	if zone := d.zoneOf(node); zone != "" {
+		within(corev1.LabelTopologyZone, zone)
+	} else if node == "" && len(class.AllowedTopologies) > 0 {
+		for _, e := range class.AllowedTopologies[0].MatchLabelExpressions {
+			within(e.Key, e.Values...)
+		}
+	}
+	if term.MatchExpressions == nil {
 		return nil
 	}
-	found, err := d.API.Get(engine.Ref{Kind: standin.KindNode, Name: node})
-	if err != nil {
-		return nil
+	return &corev1.VolumeNodeAffinity{Required: &corev1.NodeSelector{NodeSelectorTerms: []corev1.NodeSelectorTerm{term}}}
+}
+
+func (d *driver) zoneOf(node string) string {
+	for _, o := range d.API.List(standin.KindNode, "") {
+		if o.Ref().Name == node {
+			return standin.LabelsOf(o.Content())[corev1.LabelTopologyZone]
+		}
 	}
-	zone, has := standin.LabelsOf(found.Content())[corev1.LabelTopologyZone]
-	if !has {
-		return nil
-	}
-	return &corev1.VolumeNodeAffinity{Required: &corev1.NodeSelector{NodeSelectorTerms: []corev1.NodeSelectorTerm{{
-		MatchExpressions: []corev1.NodeSelectorRequirement{{Key: corev1.LabelTopologyZone, Operator: corev1.NodeSelectorOpIn, Values: []string{zone}}},
-	}}}}
+	return ""
 }
 
 // reclaim deletes a volume that a driver has made, when its claim is gone.
