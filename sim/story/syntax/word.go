@@ -2,6 +2,7 @@ package syntax
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
 	"go.yaml.in/yaml/v3"
@@ -23,6 +24,14 @@ type Word struct {
 	New func() Part
 }
 
+// origin is what a word can be found by in the source.
+func (w Word) origin() string {
+	if w.New == nil {
+		return fmt.Sprintf("%q", w.About)
+	}
+	return fmt.Sprintf("%T", w.New())
+}
+
 // A Table has all words of a family. A word adds itself where it is defined.
 type Table struct {
 	Family string // "check"
@@ -39,11 +48,15 @@ func NewTable(family string, words ...Word) *Table {
 	return t
 }
 
-// Add takes in a word.
+// Add takes in a word. A wrong one stops the program at its start, and not when a
+// scenario is first read.
 func (t *Table) Add(w Word) Word {
+	if t.In != "" && (w.New == nil || w.New() == nil) {
+		panic(fmt.Sprintf("the %s %s has no schema: want a New that gives a Part, found none", t.Family, w.Name))
+	}
 	i, taken := slices.BinarySearchFunc(t.words, w.Name, func(w Word, name string) int { return cmp.Compare(w.Name, name) })
 	if taken {
-		panic("two words for a " + t.Family + " are called " + w.Name)
+		panic(fmt.Sprintf("two words for a %s are called %s, %s and %s: rename one", t.Family, w.Name, t.words[i].origin(), w.origin()))
 	}
 	t.words = slices.Insert(t.words, i, w)
 	return w
@@ -51,7 +64,10 @@ func (t *Table) Add(w Word) Word {
 
 // Add takes in the word of a part.
 func Add[T any](to *Table, w Word) Word {
-	w.New = func() Part { return any(new(T)).(Part) }
+	w.New = func() Part {
+		part, _ := any(new(T)).(Part)
+		return part
+	}
 	return to.Add(w)
 }
 
