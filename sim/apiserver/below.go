@@ -111,8 +111,8 @@ var tokenKind = newResource(Resource{Group: "authentication.k8s.io", Version: "v
 
 const shortestToken = 10 * time.Minute
 
-// serveToken gives a token of a ServiceAccount. It has the form of a real one, and
-// nobody checks it.
+// serveToken gives a token of a ServiceAccount. It has the form of a real one, but no
+// signature; only a TokenReview looks at it.
 func (s *Server) serveToken(to *route, _ *query, r *engine.Request) (*engine.Response, error) {
 	account, err := s.find(to.res, to.ref(), "")
 	if err != nil {
@@ -132,7 +132,7 @@ func (s *Server) serveToken(to *route, _ *query, r *engine.Request) (*engine.Res
 			field.Invalid(field.NewPath("spec", "expirationSeconds"), seconds, "may not specify a duration less than 10 minutes")})
 	}
 	if spec["expirationSeconds"] = seconds; spec["audiences"] == nil {
-		spec["audiences"] = []any{"https://kubernetes.default.svc"}
+		spec["audiences"] = []any{ownAudience}
 	}
 	now := s.clock.Wall().UTC()
 	end := now.Add(time.Duration(seconds) * time.Second)

@@ -1,7 +1,6 @@
 package apiserver
 
 import (
-	"maps"
 	"net/http"
 
 	"k8s.io/apiserver/pkg/authentication/serviceaccount"
@@ -19,7 +18,7 @@ var (
 	all     = []any{"*"}
 )
 
-// reviews are the answers by kind, in which nil stands for who asks.
+// reviews are the answers by kind; the empty ones depend on the request.
 var reviews = map[string]map[string]any{
 	"SelfSubjectAccessReview":  allowed,
 	"SubjectAccessReview":      allowed,
@@ -27,8 +26,8 @@ var reviews = map[string]map[string]any{
 	"SelfSubjectRulesReview": {"incomplete": false,
 		"resourceRules":    []any{map[string]any{"verbs": all, "apiGroups": all, "resources": all}},
 		"nonResourceRules": []any{map[string]any{"verbs": all, "nonResourceURLs": all}}},
-	"SelfSubjectReview": {"userInfo": nil},
-	"TokenReview":       {"authenticated": true, "user": nil},
+	"SelfSubjectReview": {},
+	"TokenReview":       {},
 }
 
 // user is who sent the request that is served, if that is known.
@@ -36,11 +35,15 @@ func (s *Server) user() user.Info {
 	if s.asker == "" {
 		return kind.Everybody
 	}
+	return userCalled(s.asker)
+}
+
+func userCalled(name string) user.Info {
 	var groups []string
-	if namespace, _, err := serviceaccount.SplitUsername(s.asker); err == nil {
+	if namespace, _, err := serviceaccount.SplitUsername(name); err == nil {
 		groups = serviceaccount.MakeGroupNames(namespace)
 	}
-	return &user.DefaultInfo{Name: s.asker, Groups: append(groups, user.AllAuthenticated)}
+	return &user.DefaultInfo{Name: name, Groups: append(groups, user.AllAuthenticated)}
 }
 
 func (s *Server) serveReview(to *route, q *query, r *engine.Request) (*engine.Response, error) {
@@ -49,15 +52,22 @@ func (s *Server) serveReview(to *route, q *query, r *engine.Request) (*engine.Re
 		return nil, err
 	}
 	content["apiVersion"], content["kind"] = to.res.apiVersion, to.res.Kind
-	asker, groups := s.user(), []any{}
-	for _, group := range asker.GetGroups() {
-		groups = append(groups, group)
-	}
-	status := maps.Clone(reviews[to.res.Kind])
-	for field, value := range status {
-		if value == nil {
-			status[field] = map[string]any{"username": asker.GetName(), "groups": groups}
+	status := reviews[to.res.Kind]
+	switch to.res.Kind {
+	case "SelfSubjectReview":
+		status = map[string]any{"userInfo": userContent(s.user())}
+	case "TokenReview":
+		if status, err = s.reviewToken(child(content, "spec")); err != nil {
+			return nil, err
 		}
 	}
 	return to.answer(http.StatusCreated, &Object{res: to.res, content: with(content, "status", status)})
+}
+
+func userContent(who user.Info) map[string]any {
+	groups := []any{}
+	for _, group := range who.GetGroups() {
+		groups = append(groups, group)
+	}
+	return map[string]any{"username": who.GetName(), "groups": groups}
 }

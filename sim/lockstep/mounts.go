@@ -21,9 +21,12 @@ import (
 // serviceAccount is the folder that every pod has.
 const serviceAccount = "/var/run/secrets/kubernetes.io/serviceaccount"
 
+// Token is what every program of a run finds in that folder as its own.
+const Token = "token"
+
 // accountFiles are what it has in it.
 func accountFiles(namespace, certificate string) map[string]string {
-	return map[string]string{"token": "token", "namespace": namespace, "ca.crt": certificate}
+	return map[string]string{"token": Token, "namespace": namespace, "ca.crt": certificate}
 }
 
 // mounts are the files that a pod has, and where they really are.
