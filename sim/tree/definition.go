@@ -106,6 +106,5 @@ func defines(file, word string, meant func(*kind.Resource) bool) bool {
 	if err != nil || !bytes.Contains(text, []byte("CustomResourceDefinition")) || !bytes.Contains(text, []byte(word)) {
 		return false
 	}
-	kinds, err := crd.Read(text)
-	return err == nil && slices.ContainsFunc(kinds, func(r kind.Resource) bool { return meant(&r) })
+	return slices.ContainsFunc(crd.Skim(text), func(r kind.Resource) bool { return meant(&r) })
 }

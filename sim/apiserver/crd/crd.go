@@ -40,6 +40,9 @@ func Define(content map[string]any) (kind.Resource, error) {
 	return r, err
 }
 
+// maxSize is the most that a real server takes in one request.
+const maxSize = 3 << 20
+
 // define also gives the definition with its defaults.
 func define(content map[string]any) (kind.Resource, map[string]any, error) {
 	meta, _ := content["metadata"].(map[string]any)
@@ -56,6 +59,9 @@ func define(content map[string]any) (kind.Resource, map[string]any, error) {
 	}
 	if known, ok := made.Load(state); ok {
 		return known.(kind.Resource), state.Content, nil
+	}
+	if size := len(kind.AppendJSON(nil, state.Content)); size > maxSize {
+		return kind.Resource{}, nil, fmt.Errorf("%v is too large for a server: want at most %d bytes of JSON, found %d: shorten its descriptions", meta["name"], maxSize, size)
 	}
 	d := new(definition)
 	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(state.Content, d); err != nil {

@@ -68,6 +68,12 @@ func TestReadSaysWhatIsWrong(t *testing.T) {
 		{"no YAML", "{", "yaml: line 1"},
 		{"twice", widgets + "---" + strings.Replace(widgets, "red", "blue", 1), "24:1: the CustomResourceDefinition widgets.example.com is defined twice, first and otherwise at 2:1"},
 		{"a word that is a boolean", strings.Replace(widgets, "enum: [red, green]", "default: no", 1), `22:46: spec.versions[0].schema.openAPIV3Schema.properties[spec].properties[color].default: Invalid value: "boolean"`},
+		{"an unknown field", strings.Replace(widgets, "validations", "validation", 1), `19:13: unknown field "spec.versions[0].schema.openAPIV3Schema.properties[spec].x-kubernetes-validation"`},
+		{"an unknown field at the top", widgets + "specs: {}", `23:1: unknown field "specs"`},
+		{"one kind twice", widgets + "---" + strings.ReplaceAll(widgets, "widgets", "others"), "24:1: others.example.com has the kind Widget, as widgets.example.com at 2:1 has"},
+		{"an old version", strings.Replace(widgets, "io/v1", "io/v1beta1", 1), "2:13: apiVersion: want apiextensions.k8s.io/v1, found"},
+		{"a wrong type", strings.Replace(widgets, "served: true", "served: [1]", 1), "11:13: spec.versions[0].served: Invalid value: want true or false, found a list"},
+		{"too large", strings.Replace(widgets, "default: 3", "description: "+strings.Repeat("a", 3<<20), 1), "2:1: widgets.example.com is too large"},
 		{"a rule that does not compile", strings.Replace(widgets, "self.size < 10", "self.length < 10", 1), "19:"},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
@@ -75,6 +81,12 @@ func TestReadSaysWhatIsWrong(t *testing.T) {
 				t.Errorf("want an error with %q, got %v", tc.want, err)
 			}
 		})
+	}
+}
+
+func TestFieldsOfVendors(t *testing.T) {
+	if _, err := crd.Read([]byte(strings.Replace(widgets, "default: 3", "x-examples: [3]", 1))); err != nil {
+		t.Error(err)
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 	"github.com/vmreplay/vmreplay/sim/apiserver/manifest"
@@ -40,11 +41,21 @@ func Read(text []byte) ([]kind.Resource, error) {
 	return l.result()
 }
 
+// Skim gives the kinds in a text that can be served, if need be after Tidy.
+func Skim(text []byte) []kind.Resource {
+	var l loader
+	if l.read("", text); len(l.problems) > 0 {
+		return nil
+	}
+	return l.found
+}
+
 type loader struct {
 	found    []kind.Resource
 	places   map[string]defined // by the names of the definitions
 	patches  []patch
 	problems []error
+	flaws    []error // are refused too, but each kind is known in spite of them
 }
 
 type defined struct {
@@ -66,11 +77,11 @@ func (l *loader) seen() int { return len(l.found) + len(l.patches) + len(l.probl
 func (l *loader) result() ([]kind.Resource, error) {
 	for _, p := range l.patches {
 		if _, whole := l.places[manifest.Value(manifest.Value(p.node, "metadata"), "name").Value]; !whole {
-			_, err := l.define(p.node)
+			_, err := l.define(p.file, p.node)
 			l.refuse(p.file, p.node, err)
 		}
 	}
-	if err := errors.Join(l.problems...); err != nil {
+	if err := errors.Join(append(l.flaws, l.problems...)...); err != nil {
 		return nil, err
 	}
 	return l.found, nil
@@ -79,9 +90,9 @@ func (l *loader) result() ([]kind.Resource, error) {
 func (l *loader) read(file string, text []byte) {
 	all, known := recall(text)
 	if !known {
-		before := len(l.problems) + len(l.patches)
+		before := len(l.flaws) + len(l.problems) + len(l.patches)
 		all = l.parse(file, text)
-		if len(l.problems)+len(l.patches) == before {
+		if len(l.flaws)+len(l.problems)+len(l.patches) == before {
 			remember(text, all)
 		}
 	}
@@ -97,6 +108,12 @@ func (l *loader) add(file string, d defined) {
 			l.problems = append(l.problems, fmt.Errorf("%s: the CustomResourceDefinition %s is defined twice, first and otherwise at %s: leave one out", here, name, other.place))
 		}
 		return
+	}
+	for i := range l.found {
+		if other := &l.found[i]; other.Kind == d.kind.Kind && other.Group == d.kind.Group {
+			first := other.Plural + "." + other.Group
+			l.flaws = append(l.flaws, fmt.Errorf("%s: %s has the kind %s, as %s at %s has: leave one out", here, name, other.Kind, first, l.places[first].place))
+		}
 	}
 	if l.places == nil {
 		l.places = map[string]defined{}
@@ -116,7 +133,7 @@ func (l *loader) parse(file string, text []byte) (all []defined) {
 			l.patches = append(l.patches, patch{file, node})
 			continue
 		}
-		d, err := l.define(node)
+		d, err := l.define(file, node)
 		if err != nil {
 			l.refuse(file, node, err)
 			continue
@@ -141,13 +158,30 @@ func (l *loader) misread(file string, text []byte, err error) {
 	}
 }
 
-func (l *loader) define(node *yaml.Node) (defined, error) {
+func (l *loader) define(file string, node *yaml.Node) (defined, error) {
 	content, err := manifest.Content(node)
 	if err != nil {
 		return defined{}, err
 	}
+	found := inspect(content)
+	l.noteFlaws(file, node, content, found.unknown)
 	r, whole, err := define(content)
+	if err != nil && len(found.misfits) > 0 {
+		err = apierrors.NewInvalid(schema.GroupKind{}, "", found.misfits)
+	}
 	return defined{r, manifest.Place("", node), kind.AppendJSON(nil, whole)}, err
+}
+
+// noteFlaws notes what kubectl refuses before any rule is asked.
+func (l *loader) noteFlaws(file string, node *yaml.Node, content map[string]any, unknown []unknownField) {
+	if given, _ := content["apiVersion"].(string); given != apiVersion {
+		l.flaws = append(l.flaws, fmt.Errorf("%s: apiVersion: want %s, found %q: servers take no other since Kubernetes 1.22",
+			manifest.Place(file, manifest.At(node, "apiVersion")), apiVersion, given))
+		return // it has other fields
+	}
+	for _, f := range unknown {
+		l.flaws = append(l.flaws, fmt.Errorf("%s: unknown field %q: correct its name, or leave it out", manifest.Place(file, f.at(node)), f.path.Child(f.name)))
+	}
 }
 
 // refuse names each problem at its own place.

@@ -20,7 +20,7 @@ func (t *tree) kinds(installed []Object) (all []Object, wrong []string) {
 	problems := map[string]string{}
 	for _, o := range append(slices.Clone(installed), t.objects...) {
 		names, _, _ := unstructured.NestedMap(o.Object, "spec", "names")
-		same := func(other Object) bool { return other.GetName() == o.GetName() }
+		same := func(other Object) bool { return other.GetName() == o.GetName() || rivals(o, other) }
 		if o.GetKind() != definitionKind || len(names) == 0 || slices.ContainsFunc(all, same) || isExample(o.From) {
 			continue
 		}
@@ -34,6 +34,16 @@ func (t *tree) kinds(installed []Object) (all []Object, wrong []string) {
 	t.label(all)
 	slices.SortFunc(all, func(a, b Object) int { return strings.Compare(a.GetName(), b.GetName()) })
 	return all, slices.Sorted(maps.Values(problems))
+}
+
+// rivals says that two definitions want one kind: a server serves the first.
+func rivals(a, b Object) bool {
+	same := func(path ...string) bool {
+		x, _, _ := unstructured.NestedString(a.Object, path...)
+		y, _, _ := unstructured.NestedString(b.Object, path...)
+		return x == y
+	}
+	return same("spec", "group") && same("spec", "names", "kind")
 }
 
 // defines says that an object is a definition, and one that servers still take.

@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver"
+	"github.com/vmreplay/vmreplay/sim/apiserver/crd"
 	"github.com/vmreplay/vmreplay/sim/report/wholefile"
 )
 
@@ -21,11 +22,18 @@ func (o *Operator) Write(dir string) error {
 // KindsFile is where definitions are in that folder.
 const KindsFile = "crds/kinds.yaml"
 
-// WriteKinds puts definitions into a folder.
+// WriteKinds puts definitions into a folder, without the slips that files are refused for.
 func WriteKinds(dir string, all []Object) error {
 	var kinds bytes.Buffer
-	for _, kind := range all {
-		text, err := yaml.Marshal(kind.Object)
+	for i, kind := range all {
+		if slices.ContainsFunc(all[:i], func(first Object) bool { return rivals(first, kind) }) {
+			continue
+		}
+		tidy, err := crd.Tidy(kind.Object)
+		if err != nil {
+			return err
+		}
+		text, err := yaml.Marshal(tidy)
 		if err != nil {
 			return err
 		}

@@ -1,0 +1,130 @@
+package crd
+
+import (
+	"encoding/json"
+	"fmt"
+	"maps"
+	"reflect"
+	"slices"
+	"strings"
+	"sync"
+
+	"go.yaml.in/yaml/v3"
+	utiljson "k8s.io/apimachinery/pkg/util/json"
+	"k8s.io/apimachinery/pkg/util/validation/field"
+
+	"github.com/vmreplay/vmreplay/sim/apiserver/manifest"
+)
+
+// apiVersion is the only one of definitions since Kubernetes 1.22.
+const apiVersion = "apiextensions.k8s.io/v1"
+
+// Tidy is a definition without what a file of it would be refused for though its kind
+// can be served: for those of others, which the user cannot mend.
+func Tidy(content map[string]any) (map[string]any, error) {
+	text, err := json.Marshal(content)
+	if err != nil {
+		return nil, err
+	}
+	var tidy map[string]any
+	if err := utiljson.Unmarshal(text, &tidy); err != nil {
+		return nil, err
+	}
+	for _, f := range inspect(tidy).unknown {
+		delete(f.in, f.name)
+	}
+	tidy["apiVersion"] = apiVersion
+	return tidy, nil
+}
+
+// An inspection compares a definition with its Go type. A strict decoder would stop
+// at 100 fields, vendors' too, and not say in which item of a list a type is wrong.
+type inspection struct {
+	unknown []unknownField
+	misfits field.ErrorList
+}
+
+type unknownField struct {
+	in   map[string]any
+	path *field.Path // of in
+	name string
+}
+
+// at is where the name of the field stands.
+func (f unknownField) at(root *yaml.Node) *yaml.Node {
+	node := manifest.At(root, f.path.String())
+	for i := 0; i < len(node.Content); i += 2 {
+		if node.Content[i].Value == f.name {
+			return node.Content[i]
+		}
+	}
+	return node
+}
+
+func inspect(content map[string]any) (in inspection) {
+	in.value(content, reflect.TypeFor[definition](), nil)
+	return in
+}
+
+// shapes are what people call the types.
+var shapes = map[reflect.Kind]string{reflect.Bool: "true or false", reflect.String: "a text", reflect.Slice: "a list",
+	reflect.Map: "a mapping", reflect.Struct: "a mapping", reflect.Int32: "a number", reflect.Int64: "a number", reflect.Float64: "a number"}
+
+func (in *inspection) value(v any, t reflect.Type, path *field.Path) {
+	if t.Kind() == reflect.Pointer {
+		t = t.Elem()
+	}
+	// A real server is not strict in what decodes itself, as the items of a schema do.
+	if v == nil || t == reflect.TypeFor[[]byte]() || reflect.PointerTo(t).Implements(reflect.TypeFor[json.Unmarshaler]()) {
+		return
+	}
+	if want, found := shapes[t.Kind()], shapes[reflect.TypeOf(v).Kind()]; want != found {
+		in.misfits = append(in.misfits, field.TypeInvalid(path, field.OmitValueType{}, fmt.Sprintf("want %s, found %s", want, found)))
+		return
+	}
+	switch v := v.(type) {
+	case []any:
+		for i, item := range v {
+			in.value(item, t.Elem(), path.Index(i))
+		}
+	case map[string]any:
+		in.mapping(v, t, path)
+	}
+}
+
+func (in *inspection) mapping(m map[string]any, t reflect.Type, path *field.Path) {
+	for _, name := range slices.Sorted(maps.Keys(m)) {
+		if t.Kind() == reflect.Map {
+			in.value(m[name], t.Elem(), path.Key(name))
+		} else if inner := fieldsOf(t)[name]; inner != nil {
+			in.value(m[name], inner, path.Child(name))
+		} else if !isVendors(name) {
+			in.unknown = append(in.unknown, unknownField{m, path, name})
+		}
+	}
+}
+
+// isVendors says that a field is for somebody's own tools, as x-examples is.
+func isVendors(name string) bool {
+	return strings.HasPrefix(name, "x-") && !strings.HasPrefix(name, "x-kubernetes-")
+}
+
+var structs sync.Map // of reflect.Type to what fieldsOf gives
+
+// fieldsOf are the types of a struct's fields, by their names in JSON.
+func fieldsOf(t reflect.Type) map[string]reflect.Type {
+	if known, ok := structs.Load(t); ok {
+		return known.(map[string]reflect.Type)
+	}
+	all := map[string]reflect.Type{}
+	for i := range t.NumField() {
+		f := t.Field(i)
+		if name, _, _ := strings.Cut(f.Tag.Get("json"), ","); name != "" {
+			all[name] = f.Type
+		} else if f.Anonymous {
+			maps.Copy(all, fieldsOf(f.Type))
+		}
+	}
+	structs.Store(t, all)
+	return all
+}
