@@ -35,11 +35,7 @@ func (s *Server) erase(last *Object) *Object {
 	st := s.store(last.res)
 	st.remove(last.key)
 	final := last.at(s.version)
-	defer func() {
-		if last.res.gk == definitionKind {
-			s.undefine(last)
-		}
-	}()
+	defer s.erased(last)
 	s.note(st, record{engine.Deleted, final, last})
 	s.tellAll()
 	return final

@@ -61,7 +61,7 @@ func (s *Server) create(res *resource, content map[string]any, w write) (*Object
 	if err != nil {
 		return nil, err
 	}
-	if err := s.checkNamespace(res, text(meta, "name"), text(meta, "namespace")); err != nil {
+	if err := s.checkHome(res, text(meta, "name"), text(meta, "namespace")); err != nil {
 		return nil, err
 	}
 	if v := text(meta, "resourceVersion"); v != "" && v != "0" && !w.dryRun {

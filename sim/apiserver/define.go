@@ -1,9 +1,12 @@
 package apiserver
 
 import (
+	"cmp"
+	"fmt"
 	"slices"
+	"strings"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/crd"
 )
@@ -17,17 +20,65 @@ func (s *Server) define(o *Object) error {
 	if err != nil {
 		return err
 	}
-	s.serveKind(r)
-	names := child(child(o.content, "spec"), "names")
-	status := with(child(o.content, "status"), "acceptedNames", names)
-	for _, condition := range [][2]string{{"NamesAccepted", "NoConflicts"}, {"Established", "InitialNamesAccepted"}} {
-		if conditions, _ := status["conditions"].([]any); !slices.ContainsFunc(conditions, func(c any) bool { return text(c.(map[string]any), "type") == condition[0] }) {
-			status["conditions"] = append(slices.Clip(conditions), map[string]any{"type": condition[0], "status": "True",
-				"reason": condition[1], "message": "the kind is served", "lastTransitionTime": s.now()})
-		}
+	names, accepted := s.acceptNames(o, &r)
+	status := s.withDefinitionCondition(with(child(o.content, "status"), "acceptedNames", names), accepted)
+	established := definitionCondition{"Established", "False", "NotAccepted", "not all names are accepted"}
+	if accepted.status == "True" || s.kindDefinedBy(o) != nil {
+		established = definitionCondition{"Established", "True", "InitialNamesAccepted", "the initial names have been accepted"}
+		s.serveKind(r)
+		s.reread(s.kindDefinedBy(o))
 	}
+	status = s.withDefinitionCondition(status, established)
 	_, err = s.update(o, with(o.content, "status", status), write{subresource: "status", put: true, manager: "kube-apiserver"})
 	return err
+}
+
+type definitionCondition struct{ name, status, reason, message string }
+
+// withDefinitionCondition is the status of a definition with a condition set.
+func (s *Server) withDefinitionCondition(status map[string]any, c definitionCondition) map[string]any {
+	conditions, _ := status["conditions"].([]any)
+	conditions = slices.Clone(conditions)
+	next := map[string]any{"type": c.name, "status": c.status, "reason": c.reason, "message": c.message, "lastTransitionTime": s.now()}
+	i := slices.IndexFunc(conditions, func(old any) bool { return text(old.(map[string]any), "type") == c.name })
+	if i < 0 {
+		conditions = append(conditions, next)
+	} else if old := conditions[i].(map[string]any); old["status"] != c.status || old["reason"] != c.reason {
+		conditions[i] = next
+	}
+	return with(status, "conditions", conditions)
+}
+
+// acceptNames gives a definition the names that no other kind of its group has. Of
+// several conflicts a real server tells the last.
+func (s *Server) acceptNames(o *Object, r *Resource) (map[string]any, definitionCondition) {
+	var taken []string
+	for _, e := range s.catalog.served {
+		if other := e.res; other.Group == r.Group && other.Plural != r.Plural {
+			taken = append(taken, other.Plural, other.Singular, other.Kind, other.Kind+"List")
+		}
+	}
+	names, had := child(child(o.content, "spec"), "names"), child(child(o.content, "status"), "acceptedNames")
+	accepted := definitionCondition{"NamesAccepted", "True", "NoConflicts", "no conflicts found"}
+	for _, field := range []string{"plural", "singular", "kind", "listKind"} {
+		if name := text(names, field); name != text(had, field) && slices.Contains(taken, name) {
+			names = with(names, field, had[field])
+			accepted.status, accepted.reason = "False", strings.ToUpper(field[:1])+field[1:]+"Conflict"
+			accepted.message = fmt.Sprintf("%q is already in use", name)
+		}
+	}
+	return names, accepted
+}
+
+// kindDefinedBy is the kind of a definition, or nil if it is not served.
+func (s *Server) kindDefinedBy(o *Object) *resource {
+	name := schema.ParseGroupResource(o.ref.Name)
+	for _, e := range s.catalog.served {
+		if e.res.gr == name && e.res.index >= 0 {
+			return e.res
+		}
+	}
+	return nil
 }
 
 // serveKind adds a kind or replaces it: its objects stay where they are.
@@ -43,20 +94,21 @@ func (s *Server) serveKind(r Resource) {
 	s.catalog = catalogOf(given)
 }
 
-// undefine deletes the objects of a kind whose definition is gone, and serves it no
-// more.
-func (s *Server) undefine(o *Object) {
-	spec := child(o.content, "spec")
-	i := slices.IndexFunc(s.catalog.given, func(r Resource) bool {
-		return r.Group == text(spec, "group") && r.Plural == text(child(spec, "names"), "plural")
-	})
-	if i < 0 {
-		return
+// reread puts the objects of a kind under its new schema. A real server fills in
+// defaults and prunes whenever it reads from its storage: that is no write, so there
+// is no new resourceVersion and no event.
+func (s *Server) reread(res *resource) {
+	st := s.store(res)
+	for i, o := range st.objects {
+		if o.res.Rules == res.Rules || o.res.Version != res.Version { // a schema is that of one version
+			continue
+		}
+		original := cmp.Or(o.original, o)
+		content, err := res.Rules.Code().Complete(original.content)
+		if err != nil {
+			content = o.content // the next write is told what does not fit
+		}
+		st.objects[i] = &Object{res: res, ref: o.ref, key: o.key, version: o.version,
+			content: with(content, "metadata", o.meta()), original: original, by: o.by, written: o.written}
 	}
-	for _, object := range slices.Clone(s.stores[i].objects) {
-		_, _, _ = s.delete(object.res, object.ref, metav1.DeleteOptions{}) // it is there
-	}
-	r := s.catalog.given[i]
-	r.Verbs = metav1.Verbs{} // its place stays: others are counted by theirs
-	s.serveKind(r)
 }

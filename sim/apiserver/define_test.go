@@ -58,6 +58,62 @@ func TestDefinitions(t *testing.T) {
 	}
 }
 
+const (
+	definitionsPath = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions/"
+	widgetsPath     = "/apis/example.com/v1/namespaces/default/widgets"
+	heldWidget      = `{"apiVersion":"example.com/v1","kind":"Widget","metadata":{"name":"w","finalizers":["example.com/hold"]},"spec":{}}`
+)
+
+func TestDefinitionWaitsForItsObjects(t *testing.T) {
+	kinds, err := crd.Read([]byte(widgetDefinition))
+	if err != nil {
+		t.Fatal(err)
+	}
+	s := New(Options{Cluster: true, Resources: slices.Concat(Builtin(), kinds)})
+	const definition = definitionsPath + "widgets.example.com"
+	mustServe(t, s, 200, "DELETE", definition+"?dryRun=All", "")
+	mustServe(t, s, 201, "POST", widgetsPath, heldWidget)
+	mustServe(t, s, 200, "DELETE", definition, "")
+	mustServe(t, s, 200, "DELETE", definition, "")
+	mustServe(t, s, 403, "POST", widgetsPath, heldWidget)
+	mustServe(t, s, 200, "PATCH", widgetsPath+"/w", `{"metadata":{"finalizers":null}}`)
+	mustServe(t, s, 404, "GET", definition, "")
+	if got := do(s, "GET", widgetsPath, ""); got.Status != 404 {
+		t.Errorf("want the kind not served, got %d %s", got.Status, got.Body)
+	}
+}
+
+func TestNewDefinitionOfOldObjects(t *testing.T) {
+	s, _ := newTestServer(t)
+	mustCreate(t, s, widgetDefinition)
+	before := mustServe(t, s, 201, "POST", widgetsPath, heldWidget)
+	for _, color := range []string{"red", "blue"} { // the first is never stored
+		if _, err := s.Load(object(t, strings.Replace(widgetDefinition, "{size:", "{color: {type: string, default: "+color+"}, size:", 1))); err != nil {
+			t.Fatal(err)
+		}
+		if got := mustServe(t, s, 200, "GET", widgetsPath+"/w", ""); child(got, "spec")["color"] != color || !equal(got["metadata"], before["metadata"]) {
+			t.Errorf("want %s without a write, got %v", color, got)
+		}
+	}
+	if got := mustServe(t, s, 200, "PATCH", widgetsPath+"/w", `{"spec":{"color":"green"}}`); child(got, "spec")["color"] != "green" {
+		t.Errorf("want the new field written, got %v", got)
+	}
+}
+
+func TestTwoDefinitionsOfOneKind(t *testing.T) {
+	s, _ := newTestServer(t)
+	mustCreate(t, s, widgetDefinition)
+	mustCreate(t, s, strings.ReplaceAll(widgetDefinition, "widgets", "others"))
+	if got := do(s, "GET", definitionsPath+"others.example.com", ""); strings.Count(string(got.Body), `"status":"False"`) != 2 {
+		t.Errorf("want it neither accepted nor established, got %s", got.Body)
+	}
+	if got := do(s, "GET", "/apis/example.com/v1/others", ""); got.Status != 404 {
+		t.Errorf("want the kind not served, got %d %s", got.Status, got.Body)
+	}
+	mustServe(t, s, 200, "DELETE", definitionsPath+"widgets.example.com", "")
+	mustServe(t, s, 200, "GET", "/apis/example.com/v1/others", "")
+}
+
 // The kinds that a cluster begins with have definitions, too, with their labels.
 func TestOwnDefinitions(t *testing.T) {
 	kinds, err := crd.Read([]byte(strings.Replace(widgetDefinition, "{name: widgets.example.com}", "{name: widgets.example.com, labels: {contract: v1}}", 1)))

@@ -44,6 +44,9 @@ func (s *Server) end(o *Object, opts metav1.DeleteOptions) (after *Object, gone 
 	if err := checkPropagation(opts); err != nil {
 		return nil, false, err
 	}
+	if o.res.gk == definitionKind && o.meta()["deletionTimestamp"] == nil {
+		return s.terminate(o, len(opts.DryRun) > 0), false, nil
+	}
 	waits := propagationFinalizers(o, opts)
 	change, gone := s.deletion(o, opts.GracePeriodSeconds)
 	if gone && len(waits) > 0 {

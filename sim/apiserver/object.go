@@ -25,6 +25,8 @@ type Object struct {
 	key     string
 	version uint64
 	content map[string]any
+	// original is the object as it was written, if its schema has changed since.
+	original *Object
 
 	wire      []byte
 	item      []byte

@@ -1,0 +1,84 @@
+package conformance
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/wait"
+	"k8s.io/client-go/dynamic"
+)
+
+// definitionCases are about definitions that come, change and go.
+var definitionCases = []testCase{
+	throughClients("definitions: a deleted one waits for its objects", func(c *clients) {
+		name, toys := c.defineToys("toys", "InitialNamesAccepted")
+		need(toys.Create(c.ctx, c.toy("name: a, finalizers: [example.com/hold]"), metav1.CreateOptions{}))(c.trial)
+		c.ok(c.definitions().Delete(c.ctx, name, metav1.DeleteOptions{}))
+		c.noteDefinition(name, "InstanceDeletionInProgress")
+		c.tell(c.onceItSays(toys, "a", "deletionTimestamp"), nil)
+		c.tell(toys.Create(c.ctx, c.toy("name: b"), metav1.CreateOptions{}))
+		need(toys.Patch(c.ctx, "a", types.MergePatchType, []byte(`{"metadata":{"finalizers":null}}`), patchOptions))(c.trial)
+		c.onceItSays(c.definitions(), name, "NotFound")
+	}),
+	throughClients("definitions: new defaults of old objects", func(c *clients) {
+		name, toys := c.defineToys("toys", "InitialNamesAccepted")
+		c.tell(toys.Create(c.ctx, c.toy("name: a"), metav1.CreateOptions{}))
+		for _, color := range []string{"yellow", "blue"} {
+			need(c.definitions().Patch(c.ctx, name, types.JSONPatchType, fmt.Appendf(nil,
+				`[{"op":"add","path":"/spec/versions/0/schema/openAPIV3Schema/properties","value":{"color":{"type":"string","default":%q}}}]`, color), patchOptions))(c.trial)
+			c.tell(c.onceItSays(toys, "a", color), nil)
+		}
+		c.tell(toys.Patch(c.ctx, "a", types.MergePatchType, []byte(`{"color":"green"}`), patchOptions))
+	}),
+	throughClients("definitions: two of one kind", func(c *clients) {
+		first, _ := c.defineToys("toys", "InitialNamesAccepted")
+		second, games := c.defineToys("games", "NotAccepted")
+		_, err := games.List(c.ctx, metav1.ListOptions{})
+		c.note("not served", apierrors.IsNotFound(err))
+		c.ok(c.definitions().Delete(c.ctx, first, metav1.DeleteOptions{}))
+		c.noteDefinition(second, "InitialNamesAccepted")
+	}),
+}
+
+func (c *clients) definitions() dynamic.ResourceInterface {
+	return c.dynamic.Resource(schema.GroupVersionResource{Group: "apiextensions.k8s.io", Version: "v1", Resource: "customresourcedefinitions"})
+}
+
+func (c *clients) toy(metadata string) *unstructured.Unstructured {
+	return c.object("{apiVersion: %s.example.com/v1, kind: Toy, metadata: {%s}}", c.ns, metadata)
+}
+
+// defineToys defines the kind Toy in a group of the case's own.
+func (c *clients) defineToys(plural, reason string) (name string, objects dynamic.ResourceInterface) {
+	at := schema.GroupVersionResource{Group: c.ns + ".example.com", Version: "v1", Resource: plural}
+	name = at.GroupResource().String()
+	need(c.definitions().Create(c.ctx, c.object(`{apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: %s},
+  spec: {group: %s, scope: Namespaced, names: {kind: Toy, plural: %s},
+    versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object}}}]}}`, name, at.Group, plural), metav1.CreateOptions{}))(c.trial)
+	c.noteDefinition(name, reason)
+	return name, c.dynamic.Resource(at).Namespace(c.ns)
+}
+
+// noteDefinition notes one when a condition of it has a reason.
+func (c *clients) noteDefinition(name, reason string) {
+	o := c.onceItSays(c.definitions(), name, reason)
+	o.SetResourceVersion("")
+	c.note(reason, o)
+}
+
+// onceItSays waits for a word in an object or in the refusal to give it: a real server
+// acts on definitions a moment later.
+func (c *clients) onceItSays(r dynamic.ResourceInterface, name, word string) (o *unstructured.Unstructured) {
+	c.ok(wait.PollUntilContextTimeout(c.ctx, 50*time.Millisecond, time.Minute, true, func(ctx context.Context) (_ bool, err error) {
+		o, err = r.Get(ctx, name, metav1.GetOptions{})
+		return strings.Contains(fmt.Sprint(o, apierrors.ReasonForError(err)), word), nil
+	}))
+	return o
+}
