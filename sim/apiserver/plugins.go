@@ -10,6 +10,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver/builtin"
 )
 
+// ProtectStorage has new claims and volumes get their finalizers. It is for who takes them away again.
+func (s *Server) ProtectStorage() { s.protects = true }
+
 // mutateByPlugins has the plug-ins of kube-apiserver complete an object, of which it owns the top
 // and the metadata.
 func (s *Server) mutateByPlugins(res *resource, object map[string]any, old *Object, w write) error {
@@ -22,7 +25,9 @@ func (s *Server) mutateByPlugins(res *resource, object map[string]any, old *Obje
 	}
 	changed, err := res.Rules.Code().Codec.Encode(a.GetObject())
 	set(object, "spec", changed["spec"])
-	set(child(object, "metadata"), "annotations", child(changed, "metadata")["annotations"])
+	for _, key := range []string{"annotations", "finalizers"} {
+		set(child(object, "metadata"), key, child(changed, "metadata")[key])
+	}
 	return err
 }
 
@@ -44,7 +49,7 @@ func (s *Server) plugins(res *resource, object map[string]any, old *Object, w wr
 	ref := refOf(res, child(object, "metadata"))
 	for _, p := range all {
 		read := slices.DeleteFunc(s.List(p.Reads, ""), func(o *Object) bool { return o.res.Namespaced && o.ref.Namespace != ref.Namespace })
-		if !matter(p.Reads, read, object) {
+		if !s.matter(p.Reads, read, object) {
 			continue
 		}
 		plugin, err := instantiate(p, read)
@@ -71,8 +76,10 @@ func (s *Server) plugins(res *resource, object map[string]any, old *Object, w wr
 }
 
 // matter says whether the objects of a kind, or that there are none, can bear on another object.
-func matter(kind string, all []*Object, object map[string]any) bool {
+func (s *Server) matter(kind string, all []*Object, object map[string]any) bool {
 	switch kind {
+	case "":
+		return s.protects
 	case "PriorityClass":
 		return text(child(object, "spec"), "priorityClassName") != "" || slices.ContainsFunc(all, func(o *Object) bool { return o.content["globalDefault"] == true })
 	case "StorageClass":

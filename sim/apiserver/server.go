@@ -48,6 +48,7 @@ type Server struct {
 	identity
 
 	cluster   bool
+	protects  bool // see ProtectStorage
 	bare      bool // what a cluster has is still to come: the clock may not run yet
 	undefined bool // the definitions of its kinds are
 	webhooks  Webhooks

@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -34,12 +35,13 @@ func newPair(tb testing.TB) *pair {
 	return p
 }
 
-func newPairFor(tb testing.TB, k kinds) (*pair, *envtest.Environment) {
+func newPairFor(tb testing.TB, k kinds, plugins ...string) (*pair, *envtest.Environment) {
 	tb.Helper()
 	env, config := start(tb, func(env *envtest.Environment) {
 		env.CRDDirectoryPaths = append(env.CRDDirectoryPaths, "../../fixtures/deckhouse/crds")
 		// Objects are put into etcd and read from its history: in JSON they can be.
-		env.ControlPlane.APIServer.Configure().Append("storage-media-type", jsonType)
+		args := env.ControlPlane.APIServer.Configure().Append("storage-media-type", jsonType)
+		args.Set("disable-admission-plugins", slices.DeleteFunc(slices.Clone(halfDone), func(p string) bool { return slices.Contains(plugins, p) })...)
 	})
 	p := &pair{config: rest.CopyConfig(config), kinds: k}
 	p.config.QPS, p.config.Host = -1, strings.TrimSuffix(config.Host, "/")

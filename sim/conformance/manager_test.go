@@ -32,9 +32,9 @@ func TestWorkloads(t *testing.T) {
 	theirs := onRealServer(t, all)
 	differ := func(w workload) bool { return len(diffValues("", theirs[w.name], ours[w.name])) > 0 }
 	if late := slices.DeleteFunc(slices.Clone(all), func(w workload) bool { return !differ(w) }); len(late) > 0 {
-		t.Logf("%d cases are played again", len(late))
 		again := onRealServer(t, late)
 		for _, w := range late {
+			t.Logf("%s was played again: %s", w.name, diffValues("", theirs[w.name], ours[w.name])[0])
 			theirs[w.name] = again[w.name] // nil, where nothing is left
 		}
 	}
@@ -51,7 +51,7 @@ func TestWorkloads(t *testing.T) {
 // onRealServer plays cases with the real controllers, and stand-ins for kubelet, scheduler and storage drivers.
 func onRealServer(t *testing.T, all []workload) map[string]any {
 	t.Helper()
-	p, env := newPairFor(t, workloadKinds())
+	p, env := newPairFor(t, workloadKinds(), "StorageObjectInUseProtection")
 	startProgram(t, env, "kube-controller-manager", "--controllers="+strings.Join(managed, ","), "--kube-api-qps=1000", "--kube-api-burst=1000",
 		"--node-monitor-grace-period=1h", "--node-eviction-rate=100") // nodes have no heartbeats here
 	together := workloadStory(t, []string{"kubelet", "scheduler", "volumes", "-persistentvolume-binder-controller"}, 200*time.Millisecond, all...)

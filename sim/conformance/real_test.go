@@ -15,6 +15,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 )
 
+// halfDone are admission plug-ins that leave the second half of their work to a controller. They
+// are off unless a test that runs it names them.
+var halfDone = []string{"StorageObjectInUseProtection", "TaintNodesByCondition", "ServiceAccount"}
+
 // start runs a real kube-apiserver and its etcd until the test ends. change, if not
 // nil, has the last word on how.
 func start(tb testing.TB, change func(*envtest.Environment)) (*envtest.Environment, *rest.Config) {
@@ -32,10 +36,7 @@ func start(tb testing.TB, change func(*envtest.Environment)) (*envtest.Environme
 		ControlPlaneStartTimeout: 2 * time.Minute,
 		ControlPlaneStopTimeout:  time.Minute,
 	}
-	// Admission plug-ins that leave the second half of their work to a controller
-	// which neither side runs: finalizers of claims in use, taints of new nodes.
-	env.ControlPlane.APIServer.Configure().
-		Append("disable-admission-plugins", "StorageObjectInUseProtection", "TaintNodesByCondition", "ServiceAccount")
+	env.ControlPlane.APIServer.Configure().Append("disable-admission-plugins", halfDone...)
 	if change != nil {
 		change(env)
 	}

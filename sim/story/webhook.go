@@ -32,7 +32,7 @@ func (d *document) webhooks(to *[]Webhook) syntax.Field {
 	}
 	return syntax.List(d.Reader, "webhooks", "what the cluster's webhooks answer; without more than a name, that all is well", to, item).
 		Then(func(*yaml.Node) { d.answerOnce(*to) }).Explained(
-		`Webhooks of MutatingWebhookConfigurations, ValidatingWebhookConfigurations and CustomResourceDefinitions are asked as by a real server, at everybody's writes, and answer what is said here. One that is not here is skipped, whatever its failurePolicy, and the report says so. AdmissionPolicies need nothing of this: they have their say.`,
+		`Webhooks of MutatingWebhookConfigurations, ValidatingWebhookConfigurations and CustomResourceDefinitions are asked as by a real server, at everybody's writes, and answer what is said here. One that is not here, and that no program of the run serves, is skipped, whatever its failurePolicy, and the report says so. AdmissionPolicies need nothing of this: they have their say.`,
 		`given:
   webhooks:
     - name: allows.example.com

@@ -17,6 +17,7 @@ import (
 	"k8s.io/kubernetes/plugin/pkg/admission/priority"
 	"k8s.io/kubernetes/plugin/pkg/admission/storage/persistentvolume/resize"
 	"k8s.io/kubernetes/plugin/pkg/admission/storage/storageclass/setdefault"
+	inuse "k8s.io/kubernetes/plugin/pkg/admission/storage/storageobjectinuseprotection"
 )
 
 // A Plugin is one of kube-apiserver's for admission, which decides by the objects of one kind.
@@ -25,11 +26,15 @@ type Plugin struct {
 	Reads    string
 }
 
+// protection puts finalizers on claims and volumes. It reads nothing.
+var protection = Plugin{register: inuse.Register}
+
 // Plugins are those that have a say in writes, by the kind that is written, in kube-apiserver's order.
 var Plugins = map[string][]Plugin{
 	"Pod":                   {{limitranger.Register, "LimitRange"}, {priority.Register, "PriorityClass"}},
 	"PriorityClass":         {{priority.Register, "PriorityClass"}},
-	"PersistentVolumeClaim": {{limitranger.Register, "LimitRange"}, {setdefault.Register, "StorageClass"}, {resize.Register, "StorageClass"}},
+	"PersistentVolumeClaim": {{limitranger.Register, "LimitRange"}, {setdefault.Register, "StorageClass"}, protection, {resize.Register, "StorageClass"}},
+	"PersistentVolume":      {protection},
 	"Ingress":               {{defaultingressclass.Register, "IngressClass"}},
 }
 
@@ -49,7 +54,9 @@ type shelf struct {
 // Initialize implements admission.PluginInitializer. Plug-ins that want a client use it only where
 // their cache is empty.
 func (s shelf) Initialize(plugin admission.Interface) {
-	plugin.(initializer.WantsExternalKubeInformerFactory).SetExternalKubeInformerFactory(s)
+	if wants, ok := plugin.(initializer.WantsExternalKubeInformerFactory); ok {
+		wants.SetExternalKubeInformerFactory(s)
+	}
 	if wants, ok := plugin.(initializer.WantsExternalKubeClientSet); ok {
 		wants.SetExternalKubeClientSet(struct{ kubernetes.Interface }{})
 	}

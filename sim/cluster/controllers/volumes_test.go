@@ -46,6 +46,7 @@ timeline:
   - {at: 10s, delete: {kind: PersistentVolumeClaim, name: default/data}}
   - {at: 30s, name: free, delete: {kind: Pod, name: default/db}}
 expect:
+  - {name: held-from-its-creation, always: 'persistentvolumes().all(v, has(v.metadata.finalizers))'}
   - {name: stays, never: 'DATA == null && pods().size() > 0'}
   - {name: retained, eventually: 'DATA == null && persistentvolumes().exists(v, v.status.phase == "Released" && v.spec.csi.driver == "disks.example")', within: 5s, of: free}
   - {name: for-good, never: 'persistentvolumes().exists(v, has(v.metadata.deletionTimestamp))'}

@@ -22,6 +22,9 @@ type protection struct {
 }
 
 func newProtection(s *standin.Site, _ struct{}) (standin.Process, error) {
+	if server, ok := s.API.(interface{ ProtectStorage() }); ok {
+		server.ProtectStorage()
+	}
 	p := &protection{standin.New(s.Host, protector), users{}}
 	claims, volumes := p.guard(standin.KindClaim, p.claim), p.guard(standin.KindVolume, p.volume)
 	return p, errors.Join(
