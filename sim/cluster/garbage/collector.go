@@ -46,6 +46,8 @@ type Collector struct {
 	owned map[string]map[engine.Ref]bool
 	// waiting are the objects whose deletion waits for the collector, by UID.
 	waiting map[string]engine.Revision
+	// gone are the UIDs of owners that were seen to go: their kind may go right after them.
+	gone map[string]bool
 }
 
 // New starts a collector, which first looks at what is there already.
@@ -55,7 +57,7 @@ func New(h standin.Host, o Options) (*Collector, error) {
 		return nil, fmt.Errorf("want the simulated API server, which shows all of its objects, found a %T", h.API)
 	}
 	c := &Collector{StandIn: standin.New(h, ProcessName), o: o, server: server,
-		queues: map[string]*standin.Queue{}, owned: map[string]map[engine.Ref]bool{}, waiting: map[string]engine.Revision{}}
+		queues: map[string]*standin.Queue{}, owned: map[string]map[engine.Ref]bool{}, waiting: map[string]engine.Revision{}, gone: map[string]bool{}}
 	var related []engine.Ref
 	for object := range server.All() {
 		if references(object) != nil || deleting(object) {
@@ -78,6 +80,7 @@ func (c *Collector) seen(change engine.Change) {
 	}
 	last, owners := cmp.Or(after, before), ownersOf(before)
 	delete(c.waiting, uidOf(last))
+	c.gone[uidOf(last)] = after == nil
 	for _, o := range owners {
 		delete(c.owned[o.uid()], change.Ref)
 	}

@@ -124,3 +124,22 @@ spec: {containers: [{name: compute, image: i}]}
 		t.Errorf("steps (-want +found):\n%s", diff)
 	}
 }
+
+// What an object owned goes with it, although its definition goes in the same instant.
+func TestOwnerGoesWithItsKind(t *testing.T) {
+	s := clustertest.New(t, nil)
+	s.Load(`{apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: gadgets.example.com}, spec: {group: example.com, scope: Namespaced,
+  names: {kind: Gadget, plural: gadgets}, versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object}}}]}}`)
+	s.Load(strings.NewReplacer("v1", "example.com/v1", "ConfigMap", "Gadget").Replace(owner))
+	s.Load(strings.Replace(dependent("child", "owner", ""), "v1, kind: ConfigMap,", "example.com/v1, kind: Gadget,", 1))
+	if _, err := garbage.New(s.Host(), garbage.Options{Latency: 20 * time.Millisecond}); err != nil {
+		t.Fatal(err)
+	}
+	s.Engine.Advance(time.Second)
+	before := left(s)
+	s.Delete("CustomResourceDefinition", "gadgets.example.com")
+	s.Engine.Advance(time.Minute)
+	if after := left(s); len(before) != 1 || len(after) != 0 {
+		t.Errorf("want the dependent until its owner's kind is deleted, found %v and then %v", before, after)
+	}
+}

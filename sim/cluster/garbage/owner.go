@@ -78,7 +78,7 @@ func (c *Collector) standingOf(dependent engine.Revision) (s standing) {
 			continue
 		}
 		ref, ok := c.resolve(o, dependent.Ref())
-		if !ok {
+		if !ok && !c.gone[o.uid()] {
 			s.unknown = true
 			continue
 		}
