@@ -104,8 +104,10 @@ class Chart {
 
   ticks() {
     const room = (92 / (this.width - this.gutter)) * (this.to - this.from);
-    return this.scale.ticks(this.from, this.to, room).map(([u, at]) => {
+    return this.scale.ticks(this.from, this.to, room).map(([u, at], i, all) => {
       const x = this.x(u);
+      // At the right edge a label stands left of its line, where it needs room beside the one before.
+      if (i > 0 && x > this.width - 50 && x - this.x(all[i - 1][0]) < 150) return [];
       return [svg('line', { class: 'tick', x1: x, x2: x, y1: TOP - 4, y2: this.height }), svg('text', { x: x > this.width - 50 ? x - 3 : x + 3, y: TOP - 8, class: 'soft', 'text-anchor': x > this.width - 50 ? 'end' : 'start' }, span(at))];
     }).flat();
   }
