@@ -19,6 +19,7 @@ import (
 	utiljson "k8s.io/apimachinery/pkg/util/json"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver"
+	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/packs"
 )
@@ -126,6 +127,9 @@ func (a *liveAPI) committed(ev *clientv3.Event) {
 	content := map[string]any{}
 	if utiljson.Unmarshal(value, &content) != nil {
 		return // not an object
+	}
+	if content["kind"] == standin.KindClaim && phaseOf(content) == "" {
+		standin.Set(content, "Pending", "status", "phase") // etcd has a new claim without it: the server fills it in for each reader
 	}
 	o := a.adopt(content, ev.Kv.ModRevision)
 	if o == nil {

@@ -30,8 +30,13 @@ func simulated(tb testing.TB) *server {
 	}
 	resources := append(apiserver.Builtin(), crd.Merge(facts.Kinds(), defined)...)
 	s := apiserver.New(apiserver.Options{Clock: wall{time.Now()}, Seed: 1, Resources: resources})
-	if _, err := s.Create(map[string]any{"apiVersion": "v1", "kind": "Namespace", "metadata": map[string]any{"name": "default"}}); err != nil {
-		tb.Fatal(err)
+	for _, usual := range []map[string]any{ // what cases need of all that a real one begins with
+		{"apiVersion": "v1", "kind": "Namespace", "metadata": map[string]any{"name": "default"}},
+		{"apiVersion": "scheduling.k8s.io/v1", "kind": "PriorityClass", "metadata": map[string]any{"name": "system-node-critical"}, "value": int64(2000001000)},
+	} {
+		if _, err := s.Create(usual); err != nil {
+			tb.Fatal(err)
+		}
 	}
 	listening, err := loopback.Listen(s.Handler(), 0)
 	if err != nil {
