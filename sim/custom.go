@@ -20,7 +20,7 @@ func (s *Simulator) With(crds ...string) (*Simulator, error) {
 	if err != nil {
 		return nil, err
 	}
-	more := &Simulator{packs: slices.Clone(s.packs), custom: slices.Clone(s.custom), crds: slices.Concat(s.crds, crds), usual: s.usual, around: s.around}
+	more := &Simulator{packs: slices.Clone(s.packs), custom: slices.Clone(s.custom), crds: slices.Concat(s.crds, crds), usual: s.usual, around: s.around, real: s.real}
 	for _, r := range defined {
 		more.define(r)
 	}
@@ -30,7 +30,7 @@ func (s *Simulator) With(crds ...string) (*Simulator, error) {
 // Usually is the simulator whose stories have these settings and surroundings, unless they say
 // otherwise.
 func (s *Simulator) Usually(settings map[string]string, around story.Around) (*Simulator, error) {
-	return (&Simulator{packs: s.packs, custom: s.custom, crds: s.crds, usual: settings, around: around}).ready()
+	return (&Simulator{packs: s.packs, custom: s.custom, crds: s.crds, usual: settings, around: around, real: s.real}).ready()
 }
 
 // CRDs are the files and folders that the simulator has kinds of.

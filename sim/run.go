@@ -175,7 +175,7 @@ func programs(story *Story, variant string, o Options) map[string]lockstep.Progr
 		}
 	}
 	for _, d := range story.sim.standIns {
-		if d.Run != nil && slices.Contains(story.Given.StandIns, d.Name) {
+		if d.Run != nil && slices.Contains(story.playing, d.Name) {
 			out[d.Process] = func(ctx context.Context, env *lockstep.Env) error { return d.Run(ctx, RESTConfig(env), o.Seed) }
 		}
 	}

@@ -28,6 +28,7 @@ type Simulator struct {
 	custom    []apiserver.Resource
 	usual     map[string]string // settings
 	around    story.Around      // of all stories that are loaded
+	real      []realPart
 	catalog   story.Catalog
 	resources []apiserver.Resource
 	standIns  []standin.Definition

@@ -24,6 +24,10 @@ type Story struct {
 	// standIns are all that can play along, and playing those that do.
 	standIns []standin.Definition
 	playing  []string
+	// installed is what real programs need beside the given objects, and unheeded what the scenario
+	// says of stand-ins that they have replaced.
+	installed []story.Object
+	unheeded  []string
 }
 
 // Compile makes a scenario ready to run.
@@ -39,6 +43,7 @@ func (m *Simulator) Compile(s *story.Scenario) (*Story, error) {
 		return nil, err
 	}
 	story := &Story{Scenario: s, sim: m, spec: spec, whens: map[int]*expr.Program{}, standIns: m.standIns, playing: s.Given.StandIns}
+	story.addReal()
 	if err := story.addStages(); err != nil {
 		return nil, err
 	}
@@ -95,7 +100,7 @@ func (s *Story) Simulator() *Simulator { return s.sim }
 
 // Variants are the variants of the story's controllers, the unpatched one first.
 func (s *Story) Variants() []string {
-	if len(s.Controllers) == 0 {
+	if s.Type() == "" {
 		return []string{story.Alone}
 	}
 	return s.sim.catalog.Controllers[s.Type()]

@@ -111,7 +111,7 @@ func convert(body []byte) ([]byte, error) {
 // remarks are what a reader of a green run should know too: who was asked and did not
 // answer, and what to add.
 func (w *World) remarks() []string {
-	return slices.Concat(w.skipped(), w.systems.remarks(), slices.Sorted(slices.Values(w.unsaid)))
+	return slices.Concat(w.Story.unheeded, w.skipped(), w.systems.remarks(), slices.Sorted(slices.Values(w.unsaid)))
 }
 
 // skipped says which webhooks were.

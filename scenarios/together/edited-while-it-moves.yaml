@@ -9,7 +9,7 @@ given:
   standIns: [scheduler, kubelet, ovn, virt-controller, virt-handler, pod-gc]
 controllers:
   - {name: kube-ovn-controller, type: kube-ovn}
-  - {name: virtualization-controller, type: deckhouse, variant: level}
+  - {name: virtualization-controller, type: deckhouse, variant: vm-placement}
 timeline:
   - name: moved
     at: 60s

@@ -8,9 +8,9 @@ given:
   fixtures: [deckhouse/machine, ovn/port]
   standIns: [scheduler, kubelet, ovn, virt-controller, virt-handler, pod-gc]
 controllers:
-  - {name: older, type: deckhouse, variant: none, leaderElection: default/virtualization}
+  - {name: older, type: deckhouse, variant: vm-placement, leaderElection: default/virtualization}
   - {name: virtualization-controller, type: deckhouse, leaderElection: default/virtualization}
-  - {name: kube-ovn-controller, type: kube-ovn, variant: wake}
+  - {name: kube-ovn-controller, type: kube-ovn, variant: scheduling-retry}
 timeline:
   - name: moved
     at: 60s

@@ -11,7 +11,7 @@ given:
 controllers:
   - {name: older, type: kube-ovn, variant: none, leaderElection: default/kube-ovn}
   - {name: kube-ovn-controller, type: kube-ovn, leaderElection: default/kube-ovn}
-  - {name: virtualization-controller, type: deckhouse, variant: level}
+  - {name: virtualization-controller, type: deckhouse, variant: vm-placement}
 timeline:
   - name: moved
     at: 60s

@@ -56,6 +56,9 @@ func (c *conductor) place(a *Action) (*seat, error) {
 		role, err := c.role(a.Process)
 		if err == nil {
 			a.Program = role.Program
+			if role.Lease != "" {
+				a.Args = append(slices.Clip(a.Args), leaseArg+role.Lease)
+			}
 			c.homes[a.Process], err = c.seatOf(role.Remote)
 		}
 		return c.homes[a.Process], err

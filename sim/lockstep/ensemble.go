@@ -23,6 +23,7 @@ type Ensemble struct {
 type Role struct {
 	Remote  *Remote
 	Program string
+	Lease   string // see Env.Lease: "namespace/name"
 }
 
 // Run is the function Run of this package with the programs of all processes. A process that
@@ -65,7 +66,7 @@ func (e *Ensemble) role(process string) (Role, error) {
 			return Role{}, err
 		}
 		if slices.Contains(programs, process) {
-			return Role{r, process}, nil
+			return Role{Remote: r, Program: process}, nil
 		}
 	}
 	return Role{Program: process}, nil

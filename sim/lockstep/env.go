@@ -3,6 +3,7 @@ package lockstep
 import (
 	"context"
 	"net/http"
+	"strings"
 )
 
 // A Program is one process under test: it builds a controller from env and runs
@@ -37,6 +38,19 @@ func (e *Env) Process() string { return e.name }
 
 // Args are the arguments of the Start action.
 func (e *Env) Args() []string { return e.args }
+
+const leaseArg = "--lease="
+
+// Lease is the one by which the scenario of a model has its replicas elect a leader. A binding that
+// plays that model does the same. The name is empty if they all work.
+func (e *Env) Lease() (namespace, name string) {
+	for _, arg := range e.args {
+		if key, ok := strings.CutPrefix(arg, leaseArg); ok {
+			namespace, name, _ = strings.Cut(key, "/")
+		}
+	}
+	return namespace, name
+}
 
 // Restarted says that the process ran before in this run. The first one stands for
 // a process that has run for long: what a controller does only a while after its

@@ -1,6 +1,7 @@
 package project
 
 import (
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -40,9 +41,17 @@ func (d *document) tree(t *Tree) syntax.Mapping {
 		d.Text("modfile", "a file of the tree to use in place of its go.mod", &t.Tree.ModFile),
 		d.lines("buildFlags", "flags for go test -c", "-tags=integration", &t.Tree.Flags),
 		d.lines("as", "SET=VARIANT: the tree with this set of patches does what that variant of a built-in controller does, and its scenarios are judged so", "all=both", &t.As),
+		d.Word("plays", "the built-in controller or the stand-in in whose place it runs, for compare and --real", "controller or stand-in", &t.Plays, d.parts()),
+		d.paths("objects", "files and folders with the objects that it needs where it plays that part", &t.Objects),
 		d.True("isolate", "make each run in a process of its own", &t.Isolate),
 		d.True("plainGo", "build with the Go that is installed, as it is: runs may then differ from time to time", &t.PlainGo),
 	}, Rules: []syntax.Rule{syntax.ExactlyOne("how the controller is started", "binding", "main")}}
+}
+
+// parts are what a tree can play.
+func (d *document) parts() []string {
+	all := slices.Concat(slices.Sorted(maps.Keys(d.Catalog.Controllers)), d.Catalog.StandIns)
+	return slices.DeleteFunc(all, func(part string) bool { return part == story.TypeTree })
 }
 
 // main is a program that runs as it is.

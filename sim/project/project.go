@@ -6,8 +6,10 @@ package project
 import (
 	"errors"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
@@ -36,8 +38,12 @@ type Tree struct {
 	Name string
 	tree.Config
 	// As says which variants of built-in controllers sets of patches stand for: SET=VARIANT.
-	As  []string
-	Pos syntax.Pos
+	As []string
+	// Plays is the type of controller, or the stand-in, of which it is the real program. Objects are
+	// manifests with what it needs there.
+	Plays   string
+	Objects []string
+	Pos     syntax.Pos
 }
 
 // Find reads the file of a folder or of the nearest one above it. Without one, the result
@@ -72,6 +78,27 @@ func Load(path string, cat story.Catalog) (*File, error) {
 		return nil, err
 	}
 	return file, nil
+}
+
+// Under is another file, with the kinds, settings and surroundings of this one behind its own.
+func (f *File) Under(path string, cat story.Catalog) (*File, error) {
+	over, err := Load(path, cat)
+	if err != nil {
+		return nil, err
+	}
+	if abs, err := filepath.Abs(path); err == nil && seen(abs) == f.Path {
+		return over, nil
+	}
+	settings := map[string]string{}
+	maps.Copy(settings, f.Settings)
+	maps.Copy(settings, over.Settings)
+	over.Settings, over.Around = settings, over.Before(f.Around)
+	for _, crds := range f.CRDs {
+		if !slices.Contains(over.CRDs, crds) {
+			over.CRDs = append(over.CRDs, crds)
+		}
+	}
+	return over, nil
 }
 
 // seen is a path as one would type it in the current folder.

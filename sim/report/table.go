@@ -168,7 +168,8 @@ func (p *printer) block(indent int, text string) {
 	}
 }
 
-func (p *printer) summary(rs []Result) {
+// remarks writes each once.
+func (p *printer) remarks(rs []Result) {
 	told := map[string]bool{"": true}
 	for _, r := range rs {
 		if !told[r.Remark] {
@@ -176,6 +177,10 @@ func (p *printer) summary(rs []Result) {
 			p.block(0, r.Remark)
 		}
 	}
+}
+
+func (p *printer) summary(rs []Result) {
+	p.remarks(rs)
 	others := surprises(rs)
 	s := good
 	if others > 0 {

@@ -1,6 +1,7 @@
 package tree
 
 import (
+	"bytes"
 	"fmt"
 	"go/ast"
 	"go/parser"
@@ -53,6 +54,9 @@ func (c *Config) bind() (*binding, error) {
 		return parseBinding("main_test.go", fmt.Appendf(nil, givenMain, lockstepPath, operator.ProgramName))
 	}
 	text, err := os.ReadFile(c.Binding)
+	if err == nil && bytes.Contains(text, []byte("\n{{- if has ")) { // a pack's own, which serves several releases
+		text, err = Fit(c.Tree, string(text))
+	}
 	if err != nil {
 		return nil, fmt.Errorf("--binding: %w", err)
 	}

@@ -1,6 +1,7 @@
 package tree
 
 import (
+	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
@@ -25,10 +26,8 @@ func (s *Subject) Join(other *Subject, name, set string) error {
 	if _, err := other.Set(set); err != nil {
 		return fmt.Errorf("the tree %s: %w", name, err)
 	}
-	for _, t := range []*Subject{s, other} {
-		if t.Warning != "" && t.builder.goFiles == nil {
-			return fmt.Errorf("the tree %s cannot play along: runs of several trees need a Go that can be changed: %s", name, t.Warning)
-		}
+	if err := cmp.Or(s.keepsStep(name), other.keepsStep(name)); err != nil {
+		return err
 	}
 	for _, o := range s.others {
 		if err := o.apart(other, name); err != nil {
@@ -36,6 +35,14 @@ func (s *Subject) Join(other *Subject, name, set string) error {
 		}
 	}
 	return s.apart(other, name)
+}
+
+// keepsStep demands a Go whose bubbles can be kept in step with others.
+func (s *Subject) keepsStep(name string) error {
+	if s.Warning != "" && s.builder.goFiles == nil {
+		return fmt.Errorf("the tree %s cannot play along: runs of several trees need a Go that can be changed: %s", name, s.Warning)
+	}
+	return nil
 }
 
 // apart demands that two trees of one folder do not both patch a file: nobody could say which
@@ -78,17 +85,25 @@ func (s *Subject) companion(name, set string) *companion {
 // BuildOthers is Build for the trees that play along.
 func (s *Subject) BuildOthers() error {
 	for _, o := range s.others {
-		set, err := o.Set(o.set)
-		if err == nil {
-			err = o.Build([]Set{set})
+		if err := o.buildAs(o.name, o.set); err != nil {
+			return err
 		}
-		if failed, ok := errors.AsType[*BuildError](err); ok {
-			failed.Tree = o.name
-			return failed
-		}
-		if err != nil {
-			return fmt.Errorf("the tree %s: %w", o.name, err)
-		}
+	}
+	return nil
+}
+
+// buildAs builds a set of one among several trees, whose name an error has.
+func (s *Subject) buildAs(name, patches string) error {
+	set, err := s.Set(patches)
+	if err == nil {
+		err = s.Build([]Set{set})
+	}
+	if failed, ok := errors.AsType[*BuildError](err); ok {
+		failed.Tree = name
+		return failed
+	}
+	if err != nil {
+		return fmt.Errorf("the tree %s: %w", name, err)
 	}
 	return nil
 }
@@ -108,11 +123,18 @@ func (s *Subject) ensemble(set string, controllers []story.Controller) *lockstep
 	for _, c := range controllers {
 		if !playsAlong(c) {
 			from, its := s.of(c, set)
-			e.Roles[c.Name] = lockstep.Role{Remote: from.remotes[its], Program: cmp.Or(c.Program, c.Name)}
+			e.Roles[c.Name] = from.role(c, its)
 		}
 	}
 	return e
 }
+
+func (s *Subject) role(c story.Controller, set string) lockstep.Role {
+	return lockstep.Role{Remote: s.remotes[set], Program: cmp.Or(c.Program, c.Name), Lease: c.Lease}
+}
+
+// Elects says that the binding elects a leader where the scenario of a model does.
+func (s *Subject) Elects() bool { return bytes.Contains(s.builder.binding.text, []byte(".Lease()")) }
 
 // Runner makes runs of a scenario's controllers, for sim.Options, under a set that was built.
 func (s *Subject) Runner(set string, controllers ...story.Controller) func(func(time.Time) lockstep.Engine, lockstep.Options) lockstep.Report {
@@ -138,16 +160,17 @@ func (s *Subject) Serves(sc *story.Scenario) error {
 			continue
 		}
 		from, _ := s.of(c, "")
-		programs, err := from.programs()
-		if err != nil {
-			return err
-		}
-		if name := cmp.Or(c.Program, c.Name); programs != nil && !slices.Contains(programs, name) {
-			errs = append(errs, fmt.Errorf("%s:%d:%d: expected a process that %s serves (%s), found %q",
-				c.Pos.File, c.Pos.Line, c.Pos.Column, from.builder.binding.path, strings.Join(programs, ", "), name))
-		}
+		errs = append(errs, from.serves(c))
 	}
 	return errors.Join(errs...)
+}
+
+func (s *Subject) serves(c story.Controller) error {
+	programs, err := s.programs()
+	if name := cmp.Or(c.Program, c.Name); programs != nil && !slices.Contains(programs, name) {
+		return fmt.Errorf("%s: expected a process that %s serves (%s), found %q", c.Pos, s.builder.binding.path, strings.Join(programs, ", "), name)
+	}
+	return err
 }
 
 func (s *Subject) programs() ([]string, error) {

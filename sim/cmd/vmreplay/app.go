@@ -75,7 +75,7 @@ func (a *app) root() *cobra.Command {
 	versionFlag(root)
 	root.AddCommand(
 		a.runCommand(), a.listCommand(), a.matrixCommand(), a.showCommand(), a.exploreCommand(), a.mergeCommand(), a.workerCommand(), a.besideCommand(),
-		a.gateCommand(), a.tryCommand(), a.initCommand(), a.bindCommand(), a.validateCommand(), a.newCommand(), a.explainCommand(), a.schemaCommand(),
+		a.gateCommand(), a.compareCommand(), a.tryCommand(), a.initCommand(), a.bindCommand(), a.validateCommand(), a.newCommand(), a.explainCommand(), a.schemaCommand(),
 		a.watchCommand(), a.serveCommand(), a.versionCommand(),
 	)
 	return root

@@ -23,11 +23,13 @@ type start struct {
 	tree   *search.Tree // nil for the controllers that are built in
 }
 
+var errOutAs = errors.New("--out: a scenario of a built-in controller has no verdicts for sets of patches: leave out --as or --out, or search with --real (see: vmreplay compare --help)")
+
 // starts are the scenarios that a search starts from. done is to be called when
 // it is over.
 func (h *hunt) starts(paths []string) (starts []start, done func(), err error) {
 	if h.dir != "" && len(h.tree.as) > 0 {
-		return nil, nil, errors.New("--out: a scenario of a built-in controller has no verdicts for sets of patches: leave out --as or --out")
+		return nil, nil, errOutAs
 	}
 	sources, err := packs.Simulator().Sources(paths...)
 	if err != nil {
@@ -43,7 +45,13 @@ func (h *hunt) starts(paths []string) (starts []start, done func(), err error) {
 	h.variant = chosen.cells[0].variant
 	for _, c := range chosen.cells {
 		var tree *search.Tree
-		if c.runner != nil {
+		switch {
+		case chosen.cast != nil:
+			tree = h.castOf(chosen.cast, c)
+		case c.runner != nil && h.dir != "" && c.story.Type() != sim.TypeTree: // the project says "as"
+			chosen.close()
+			return nil, nil, errOutAs
+		case c.runner != nil:
 			tree = h.treeOf(chosen.subject, c.story)
 		}
 		i := slices.IndexFunc(sources, func(s story.Source) bool { return s.Path() == c.story.Pos.File })
@@ -68,6 +76,17 @@ func (h *hunt) treeOf(subject *tree.Subject, of *sim.Story) *search.Tree {
 		return subject.Runner(name, of.Controllers...), nil
 	}
 	return source
+}
+
+// castOf has real programs play the variants that they stand for, and models the others.
+func (h *hunt) castOf(cast tree.Cast, c cell) *search.Tree {
+	return &search.Tree{
+		Flags: h.tree.line(), Module: sim.SeenFrom(".", c.actors(cast)[0].Module()), Sets: c.story.Variants(),
+		Runner: func(variant string) (sim.Runner, error) {
+			e, err := cast.Ensemble(c.story.Controllers, variant)
+			return e.Run, err
+		},
+	}
 }
 
 // workerName is the command that this program runs itself by, to play schedules

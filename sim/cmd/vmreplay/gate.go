@@ -66,7 +66,7 @@ apply, or a tree that does not compile, 3 a run is nondeterministic or hung.`,
 		Args: cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error { return a.gate(&f) },
 	}
-	f.tree.flags(c.Flags())
+	f.tree.oneTreeFlags(c.Flags())
 	f.kindFlags(c.Flags())
 	c.Flags().StringArrayVar(&f.scenarios, "scenarios", nil, "a scenario file or a folder with such files; may be repeated")
 	c.Flags().StringSliceVar(&f.variants, "variants", tree.Kinds(), "which sets of patches to run")
@@ -103,6 +103,7 @@ func (a *app) gate(f *gateFlags) error {
 	if err := f.prepare(); err != nil {
 		return err
 	}
+	f.trees = f.tree.trees
 	stories, err := f.load(f.scenarios)
 	if err != nil {
 		return err

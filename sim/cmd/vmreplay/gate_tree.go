@@ -19,24 +19,35 @@ import (
 type treeFlags struct {
 	dir, pkg, binding, patches, modFile string
 	trees                               string
-	buildFlags, as                      []string
+	buildFlags, as, real                []string
 	isolate, plainGo                    bool
 	told                                bool // another process of this command has warned
 	set                                 *pflag.FlagSet
 }
 
 func (f *treeFlags) flags(set *pflag.FlagSet) {
+	f.oneTreeFlags(set)
+	f.realFlag(set)
+}
+
+// projectFlags are those that count for all trees.
+func (f *treeFlags) projectFlags(set *pflag.FlagSet) {
 	f.set = set
+	set.StringVar(&f.trees, "trees", "", "a file like vmreplay.yaml that names source trees and their kinds, for scenarios whose controllers come from several")
+	set.BoolVar(&f.isolate, "isolate", false, "make each run in a process of its own")
+	set.BoolVar(&f.plainGo, "plain-go", false, "build with the Go that is installed, as it is: runs may then differ from time to time")
+}
+
+// oneTreeFlags are those of a command that is about one tree.
+func (f *treeFlags) oneTreeFlags(set *pflag.FlagSet) {
+	f.projectFlags(set)
 	set.StringVar(&f.dir, "tree", "", "run the controller in this source tree, which is only read, or in the one that vmreplay.yaml calls so")
-	set.StringVar(&f.trees, "trees", "", "a file like vmreplay.yaml that names source trees, for scenarios whose controllers come from several")
 	set.StringVar(&f.pkg, "package", "", "the controller's package, a folder of the tree (default: the tree's own)")
 	set.StringVar(&f.binding, "binding", "", "the test file that builds the controller (see: vmreplay bind)")
 	set.StringVar(&f.patches, "patches", "", "a pattern of patch files, applied in the order of their names: 'DIR/*.diff'")
 	set.StringVar(&f.modFile, "modfile", "", "a file of the tree to use in place of its go.mod")
 	set.StringArrayVar(&f.buildFlags, "build-flag", nil, "a flag for go test -c, such as -tags=integration; may be repeated")
 	set.StringArrayVar(&f.as, "as", nil, "SET=VARIANT: judge scenarios of a built-in controller, too: the tree with this set of patches does what that variant does; may be repeated")
-	set.BoolVar(&f.isolate, "isolate", false, "make each run in a process of its own")
-	set.BoolVar(&f.plainGo, "plain-go", false, "build with the Go that is installed, as it is: runs may then differ from time to time")
 }
 
 // line is the flags for the command that repeats a run.
@@ -54,6 +65,7 @@ func (f *treeFlags) args() []string {
 	}
 	add("tree", f.dir)
 	add("trees", f.trees)
+	add("real", f.real...)
 	add("package", f.pkg)
 	add("binding", f.binding)
 	add("patches", f.patches)
@@ -124,7 +136,7 @@ func (f *treeFlags) cells(subject *tree.Subject, sets []tree.Set, stories []*sim
 	var errs []error
 	stands := slices.ContainsFunc(sets, func(s tree.Set) bool { return as[s.Name] != "" }) // for a built-in controller
 	for _, story := range stories {
-		if story.Type() == sim.TypeTree || stands && len(story.Replicas()) == 0 {
+		if story.Type() == sim.TypeTree || stands && (len(story.Replicas()) == 0 || subject.Elects()) {
 			errs = append(errs, subject.Serves(story.Scenario))
 		}
 	}
@@ -139,8 +151,8 @@ func (f *treeFlags) cells(subject *tree.Subject, sets []tree.Set, stories []*sim
 	}
 	unplayed := map[string]int{} // scenarios, by set
 	for _, story := range stories {
-		if len(story.Replicas()) > 0 && story.Type() != sim.TypeTree {
-			f.warn("%s is not played: its controllers elect a leader, and what a binding starts does not", story.Pos.File)
+		if len(story.Replicas()) > 0 && story.Type() != sim.TypeTree && !subject.Elects() {
+			f.warn("%s is not played: its controllers elect a leader, and the binding does not ask for env.Lease()", story.Pos.File)
 			continue
 		}
 		told, expected, err := retell(story, subject, sets, as)

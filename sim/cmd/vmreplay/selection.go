@@ -32,8 +32,9 @@ type selection struct {
 
 // customKinds are the kinds that a command takes from outside.
 type customKinds struct {
-	crds []string
-	of   string // the folder whose project counts; empty for the current one
+	crds  []string
+	of    string // the folder whose project counts; empty for the current one
+	trees string // the file of --trees, which counts before that
 }
 
 func (k *customKinds) kindFlags(f *pflag.FlagSet) {
@@ -46,6 +47,11 @@ func (k *customKinds) simulator() (*sim.Simulator, error) {
 	p, err := project.Find(cmp.Or(k.of, "."), packs.Simulator().Catalog())
 	if err != nil {
 		return nil, err
+	}
+	if k.trees != "" {
+		if p, err = p.Under(k.trees, packs.Simulator().Catalog()); err != nil {
+			return nil, err
+		}
 	}
 	m := packs.Simulator()
 	if p.Path != "" {
@@ -87,6 +93,14 @@ func (s *selection) storyFlags(f *pflag.FlagSet) {
 	f.StringVar(&s.controller, "controller", "", "only scenarios of this type of controller: "+strings.Join(types(), ", "))
 	f.StringVar(&s.label, "label", "", "only scenarios with this label (see: vmreplay list)")
 	s.kindFlags(f)
+}
+
+// checkFor is check for some stories: where each has one variant, there is nothing to choose.
+func (s *selection) checkFor(stories []*sim.Story) error {
+	if s.variant == "" && !slices.ContainsFunc(stories, func(story *sim.Story) bool { return len(story.Variants()) > 1 }) {
+		s.variant = all
+	}
+	return s.check()
 }
 
 // check finds mistakes in the flags.
@@ -141,6 +155,18 @@ func (c *cell) options(seed uint64) sim.Options {
 type choice struct {
 	cells   []cell
 	subject *tree.Subject // nil for the controllers that are built in
+	cast    tree.Cast     // of --real
+}
+
+// source names the state of the trees.
+func (c *choice) source() (state string) {
+	if c.subject != nil {
+		return c.subject.Source()
+	}
+	for _, a := range c.cast {
+		state += a.Source()
+	}
+	return state
 }
 
 // byStory are the runs of one scenario after the other.
@@ -160,6 +186,7 @@ func (c *choice) byStory() iter.Seq[[]cell] {
 }
 
 func (c *choice) close() {
+	c.cast.Close()
 	if c.subject != nil {
 		c.subject.Close()
 	}
@@ -168,6 +195,9 @@ func (c *choice) close() {
 // choose takes the runs of the controllers that are built in, and of those in source
 // trees, which it builds. With --tree, the latter play all scenarios.
 func (s *selection) choose(f *treeFlags, paths []string) (*choice, error) {
+	if s.trees = f.trees; len(f.real) > 0 {
+		return s.chooseReal(f, paths)
+	}
 	loaded, err := s.load(paths)
 	if err != nil {
 		return nil, err
@@ -183,10 +213,7 @@ func (s *selection) choose(f *treeFlags, paths []string) (*choice, error) {
 	if slices.ContainsFunc(stories, func(story *sim.Story) bool { return story.Type() == sim.TypeTree }) {
 		c, err = s.chooseTree(f, stories)
 	} else {
-		if s.variant == "" && !slices.ContainsFunc(stories, func(story *sim.Story) bool { return len(story.Variants()) > 1 }) {
-			s.variant = all // there is one, and so nothing to choose
-		}
-		err = s.check()
+		err = s.checkFor(stories)
 	}
 	if err != nil {
 		return nil, err
@@ -226,7 +253,7 @@ func (s *selection) chooseTree(f *treeFlags, stories []*sim.Story) (c *choice, e
 	if subject.Warning != "" {
 		f.warn("%s", subject.Warning)
 	}
-	return &choice{cells, subject}, err
+	return &choice{cells: cells, subject: subject}, err
 }
 
 // none says why nothing is left to run.

@@ -143,7 +143,7 @@ func (w *watcher) replay(ctx context.Context) error {
 		stories = append(stories, story)
 		now := played{print: fingerprint(story)}
 		if cells[0].runner != nil {
-			now.print += chosen.subject.Source()
+			now.print += chosen.source()
 		}
 		if old, ok := w.known[story.Pos.File]; ok && old.print == now.print {
 			now.runs = old.runs
