@@ -29,6 +29,8 @@ type Pack struct {
 	Library story.Library
 	// Protects says why the product refuses the eviction of a pod, or "": it may be nil.
 	Protects func(state State, pod map[string]any) (reason string)
+	// Refuses says why the product's webhooks refuse an object that the user applies, or "": it may be nil.
+	Refuses func(state State, object map[string]any) (reason string)
 }
 
 // A System is something else than Kubernetes that controllers call: a database, a

@@ -28,6 +28,14 @@ func (w *World) act(ev *story.Event) (engine.Outcome, error) {
 }
 
 func (u user) Apply(object map[string]any) error {
+	for _, p := range u.Story.sim.packs {
+		if p.Refuses == nil {
+			continue
+		}
+		if reason := p.Refuses(u.state, object); reason != "" {
+			return fmt.Errorf("400 BadRequest: %s", reason)
+		}
+	}
 	_, err := u.API.Apply(object)
 	return err
 }

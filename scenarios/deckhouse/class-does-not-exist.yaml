@@ -27,7 +27,7 @@ timeline:
 until: 300s
 expect:
   - name: reports
-    eventually: 'dvm("default/vm").status.conditions.exists(c, c.type == "VirtualMachineClassReady" && c.status == "False" && c.reason == "ClassNotReady")'
+    eventually: 'dvm("default/vm").status.conditions.exists(c, c.type == "VirtualMachineClassReady" && c.status == "False" && c.reason == "VirtualMachineClassNotReady")'
     within: 1s
     of: created
 

@@ -67,10 +67,12 @@ expect:
     eventually: port("vm.default").options == {"requested-chassis":"node-a,node-c", "activation-strategy":"rarp"}
     within: 1s
     of: handed-over
+# With retries the handler takes either pod in each attempt. Which checks fail then is a matter of
+# chance in the real code; none of its choices passes them all.
 verdicts:
   green: [wake]
   red:
     none: [is-set-up, options-stay, follows-the-hand-over]
-    scheduling-retry: [is-set-up, options-stay]
+    scheduling-retry: [is-set-up, follows-the-hand-over]
     target-pod-retry: [is-set-up, options-stay, follows-the-hand-over]
-    both: [is-set-up, options-stay]
+    both: [is-set-up, follows-the-hand-over]

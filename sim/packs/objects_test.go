@@ -137,3 +137,14 @@ expect:
 		}
 	}
 }
+
+func TestSecondMigrationIsRefused(t *testing.T) {
+	r := playing(t, written(t, `given: {fixtures: [ovn/vm-on-node-a, ovn/pending-migration]}
+timeline:
+  - {at: 1s, apply: {apiVersion: kubevirt.io/v1, kind: VirtualMachineInstanceMigration, metadata: {name: second, namespace: default}, spec: {vmiName: vm}}}
+until: 2s
+`), doNothing)
+	if got := finding(t, r, check.TimelineHappens).Message; !strings.Contains(got, "the migration default/migration of the machine vm has not ended") {
+		t.Errorf("want the webhook's refusal, got %q", got)
+	}
+}

@@ -51,12 +51,6 @@ func TestRun(t *testing.T) {
 		{"but not into another object of the name", func(_ *clustertest.Stage, p *standin.StandIn) []standin.Write {
 			return []standin.Write{p.PatchLive(configMap, "uid-0", "", func(map[string]any) bool { return true })}
 		}, []string{"1ms part: patch ConfigMap default/one #1 => 404 NotFound"}, true},
-		{"an update of what the write before returned", func(s *clustertest.Stage, p *standin.StandIn) []standin.Write {
-			content := standin.Edit(s.Object("ConfigMap", "default/one"))
-			standin.Set(content, "2", "data", "a")
-			return []standin.Write{p.Update(configMap, content, ""),
-				p.UpdateNext(configMap, "", func(content map[string]any) { standin.Set(content, "3", "data", "b") })}
-		}, []string{"1ms part: update ConfigMap default/one #1", "2ms part: update ConfigMap default/one #2"}, false},
 		{"a patch that tests something else fails", func(_ *clustertest.Stage, p *standin.StandIn) []standin.Write {
 			return []standin.Write{p.PatchJSON(configMap, standin.Replace("/data/a", "9", "2"), "")}
 		}, []string{"1ms part: patch ConfigMap default/one #1 => 422 Invalid"}, true},

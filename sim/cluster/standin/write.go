@@ -32,16 +32,6 @@ func (s *StandIn) Update(ref engine.Ref, content map[string]any, subresource str
 	}}
 }
 
-// UpdateNext is Update of what the write before it in the plan returned, as
-// change leaves it.
-func (s *StandIn) UpdateNext(ref engine.Ref, subresource string, change func(content map[string]any)) Write {
-	return Write{Verb: "update", Ref: ref, Detail: subresource, Do: func(previous *apiserver.Object) (*apiserver.Object, error) {
-		content := Edit(previous.Content())
-		change(content)
-		return s.API.Update(content, subresource)
-	}}
-}
-
 // PatchJSON writes a JSON patch (RFC 6902).
 func (s *StandIn) PatchJSON(ref engine.Ref, ops []Op, subresource string) Write {
 	return s.patch(ref, types.JSONPatchType, ops, subresource)

@@ -20,7 +20,27 @@ func Pack() sim.Pack {
 		Funcs:    map[string]string{facts.KindVM: "vm", facts.KindVMI: "vmi", facts.KindMigration: "vmim"},
 		StandIns: []standin.Definition{virtcontroller.StandIn, virthandler.StandIn},
 		Protects: protects,
+		Refuses:  refuses,
 	}
+}
+
+// refuses is the webhook that allows one unfinished migration of a machine
+// (kubevirt.md#admission-of-migrations). It finds the others by their label.
+func refuses(state sim.State, object map[string]any) (reason string) {
+	if object["kind"] != facts.KindMigration {
+		return ""
+	}
+	machine := standin.String(object, "spec", "vmiName")
+	for _, other := range state.List(facts.KindMigration, standin.String(object, "metadata", "namespace")) {
+		switch phase := standin.String(other.Content(), "status", "phase"); {
+		case other.Ref().Name == standin.String(object, "metadata", "name"):
+			return "" // it is not a new one
+		case phase == facts.PhaseSucceeded || phase == facts.PhaseFailed:
+		case standin.String(other.Content(), "metadata", "labels", facts.LabelVMIName) == machine:
+			reason = fmt.Sprintf("KubeVirt's migration-create-validator denies it: the migration %s of the machine %s has not ended", other.Ref().Key(), machine)
+		}
+	}
+	return reason
 }
 
 // protects is the pod-eviction-admitter: it denies the eviction of a pod that a

@@ -34,7 +34,7 @@ func handleClass(ctx context.Context, s *state) (reconcile.Result, error) {
 	if class != nil {
 		fault = "is not ready"
 	}
-	s.setCondition(conditionClassReady, metav1.ConditionFalse, "ClassNotReady",
+	s.setCondition(conditionClassReady, metav1.ConditionFalse, "VirtualMachineClassNotReady",
 		fmt.Sprintf("VirtualMachineClass %q %s.", s.current.Spec.VirtualMachineClassName, fault))
 	return reconcile.Result{RequeueAfter: classRetry}, nil
 }

@@ -61,12 +61,17 @@ status: {phase: "%[2]s"}
 
 func start(t *testing.T, documents ...string) *clustertest.Stage {
 	t.Helper()
+	return startVersion(t, false, documents...)
+}
+
+func startVersion(t *testing.T, head bool, documents ...string) *clustertest.Stage {
+	t.Helper()
 	s := clustertest.New(t, facts.Kinds())
 	for _, doc := range documents {
 		s.Load(doc)
 	}
 	_, err := virtcontroller.New(s.Host(), virtcontroller.Options{
-		Latency: virtcontroller.DefaultLatency, PerCluster: virtcontroller.DefaultPerCluster, PerNode: virtcontroller.DefaultPerNode,
+		Head: head, Latency: virtcontroller.DefaultLatency, PerCluster: virtcontroller.DefaultPerCluster, PerNode: virtcontroller.DefaultPerNode,
 	})
 	if err != nil {
 		t.Fatal(err)

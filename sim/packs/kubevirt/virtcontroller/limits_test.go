@@ -119,6 +119,7 @@ status: {phase: %[2]s, phaseTransitionTimestamps: [{phase: Failed, phaseTransiti
 		{"one failed", evacuation, []string{earlier(1, "Failed", evacuation)}, "20.011s"},
 		{"three failed", evacuation, []string{earlier(1, "Failed", evacuation), earlier(2, "Failed", evacuation), earlier(3, "Failed", evacuation)}, "1m20.011s"},
 		{"a success in between", evacuation, []string{earlier(1, "Failed", evacuation), earlier(2, "Succeeded", evacuation), earlier(3, "Failed", evacuation)}, "20.011s"},
+		{"one in between that has no end", evacuation, []string{earlier(1, "Failed", evacuation), earlier(2, "WaitingForSync", evacuation), earlier(3, "Failed", evacuation)}, "40.011s"},
 		{"the user's own do not count", evacuation, []string{earlier(1, "Failed", "")}, "13ms"},
 		{"the user's own never waits", "", []string{earlier(1, "Failed", evacuation)}, "13ms"},
 	} {

@@ -76,22 +76,15 @@ const keepFinal = 5
 func (p *pass) finalize() {
 	delete(p.handedOff, p.m.UID)
 	content := standin.Edit(p.m.Content())
-	copied := false
-	if p.vmi.StateOf(p.m.UID) != nil {
-		copied = p.copyState(content)
-	}
-	if copied {
+	if p.vmi.StateOf(p.m.UID) != nil && p.copyState(content) {
 		p.writes = append(p.writes, p.writeStatus(content))
 	}
-	if !p.m.HasFinalizer(facts.FinalizerMigration) {
-		return
+	if p.m.HasFinalizer(facts.FinalizerMigration) {
+		// It has the resourceVersion from before the status: a conflict, and another pass.
+		released := standin.Edit(p.m.Content())
+		standin.DropFinalizer(released, facts.FinalizerMigration)
+		p.writes = append(p.writes, p.Update(p.m.Ref, released, ""))
 	}
-	if copied {
-		p.writes = append(p.writes, p.UpdateNext(p.m.Ref, "", dropFinalizer))
-		return
-	}
-	dropFinalizer(content)
-	p.writes = append(p.writes, p.Update(p.m.Ref, content, ""))
 }
 
 func (p *pass) copyState(content map[string]any) bool {
@@ -101,10 +94,6 @@ func (p *pass) copyState(content map[string]any) bool {
 	}
 	standin.Set(content, state, "status", "migrationState")
 	return true
-}
-
-func dropFinalizer(content map[string]any) {
-	standin.DropFinalizer(content, facts.FinalizerMigration)
 }
 
 // collectGarbage deletes the oldest ended migrations of the instance.
@@ -120,6 +109,20 @@ func (p *pass) collectGarbage() {
 	}
 	sortByAge(ended)
 	for _, m := range ended[:len(ended)-keepFinal] {
+		if pod := p.Pods.Get(m.Sibling(leftBehind(m))); p.Head && pod != nil {
+			p.do(p.Delete(pod.Ref, "", nil))
+		}
 		p.writes = append(p.writes, p.Delete(m.Ref, m.UID, nil))
 	}
+}
+
+// leftBehind is the name of the pod that nothing runs in since a migration ended, or "".
+func leftBehind(m *facts.Migration) string {
+	switch state := standin.Map(m.Content(), "status", "migrationState"); {
+	case state["failed"] == true:
+		return standin.String(state, "targetPod")
+	case state["completed"] == true:
+		return standin.String(state, "sourcePod")
+	}
+	return ""
 }

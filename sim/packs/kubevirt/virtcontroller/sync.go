@@ -86,9 +86,10 @@ func (p *pass) cancelTarget() {
 
 // failLostTarget fails a migration on the instance whose target pod is gone before
 // the domain started to move; v1.6.2 does so only until the target has opened its
-// ports.
+// ports. Newer versions also do it for whatever migration has failed.
 func (p *pass) failLostTarget(s *facts.MigrationState) {
-	if s == nil || s.Started || s.Failed || s.Completed {
+	anyTime := p.Head && p.m.Phase == facts.PhaseFailed
+	if s == nil || s.Failed || (s.Started || s.Completed) && !anyTime {
 		return
 	}
 	if p.target != nil && !p.target.Down() && p.m.Phase != facts.PhaseFailed {

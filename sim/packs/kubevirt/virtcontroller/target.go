@@ -94,15 +94,17 @@ func (p *pass) backoffLeft() time.Duration {
 	}
 	var wait time.Duration
 	var last time.Time
-	for _, m := range p.newestFirst() {
-		if m.Phase != facts.PhaseFailed {
+	for i, m := range p.newestFirst() {
+		if i == 0 {
+			last = failedAt(m)
+		}
+		if m.Phase == facts.PhaseSucceeded {
 			break
 		}
-		if wait == 0 {
-			wait, last = backoffUnit, failedAt(m)
+		if m.Phase != facts.PhaseFailed || m.Deleting {
 			continue
 		}
-		wait *= 2
+		wait = max(2*wait, backoffUnit)
 	}
 	return wait - p.Gate.Wall().Sub(last)
 }

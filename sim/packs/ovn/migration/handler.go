@@ -47,8 +47,9 @@ func (c *Controller) setUp(ctx context.Context, m *kubevirtv1.VirtualMachineInst
 		return c.retryOrDrop(m, c.variant.retriesPod(), noPod(m))
 	}
 	// The first pod, whichever it is: the upstream handler does not look for the
-	// launcher among the attachment pods of hot-plugged volumes.
-	route := routeOf(m, vmi, pods[0])
+	// launcher among the attachment pods of hot-plugged volumes. Its cache lists them
+	// in the order of a map, another at each attempt; here they take turns.
+	route := routeOf(m, vmi, pods[c.migrationQueue.NumRequeues(nameOf(m))%len(pods)])
 	if missing := route.unknown(); missing != "" {
 		return c.retryOrDrop(m, c.variant.retriesNode(), missing)
 	}

@@ -20,10 +20,10 @@ import (
 type Options struct {
 	// Stock is not Deckhouse's fork (kubevirt.md#deckhouses-fork).
 	Stock bool `setting:"kubevirt.flavour" words:"fork,stock" about:"Deckhouse's fork of KubeVirt, or KubeVirt as released"`
-	// Head is a newer KubeVirt than v1.6.2, where that matters for machines and
-	// instances: expectations that come back when they expire, RestartRequired
+	// Head is a newer KubeVirt than v1.6.2:
+	// what ended migrations leave behind, expectations that come back when they expire, RestartRequired
 	// that goes with its cause.
-	Head bool `setting:"kubevirt.version" words:"v1.6.2,head" about:"the version, as far as machines and instances go: the one that the fork was made from, or a newer one"`
+	Head bool `setting:"kubevirt.version" words:"v1.6.2,head" about:"the version: the one that the fork was made from, or a newer one"`
 	// Stage is the roll-out strategy (kubevirt.md#live-updates).
 	Stage bool `setting:"kubevirt.vmRolloutStrategy" words:"LiveUpdate,Stage" about:"what becomes of a changed template: it is carried over to a running instance where that is possible, or waits for the next start"`
 
