@@ -13,33 +13,7 @@ setup() {
 
 # Each has its own module, its own client-go and its own process, and one clock.
 @test "controllers on client-go 0.34 and 0.37 act in one cluster, the same 200 times" {
-  cat >"$BATS_TEST_TMPDIR/vmreplay.yaml" <<END
-apiVersion: vmreplay/v1alpha1
-kind: Project
-trees:
-  - {name: portmover, dir: $checkout/fixtures/tree, package: ./migration, binding: $checkout/fixtures/bindings/portmover_test.go.txt, patches: '$checkout/fixtures/patches/*.diff'}
-  - {name: nodenote, dir: $checkout/fixtures/manager, package: ./annotate, modfile: go-0.37.mod, binding: $checkout/fixtures/bindings/nodenote_test.go.txt}
-END
-  cat >"$BATS_TEST_TMPDIR/moved-and-noted.yaml" <<'END'
-apiVersion: vmreplay/v1alpha1
-kind: Scenario
-metadata: {name: moved-and-noted}
-given: {fixtures: [ovn/vm-on-node-a, ovn/pending-migration, ovn/target-pod-unbound]}
-controllers:
-  - {name: portmover, tree: portmover}
-  - {name: nodenote, tree: nodenote}
-timeline:
-  - {at: 1s, patch: {kind: VirtualMachineInstanceMigration, name: default/migration, subresource: status, merge: {status: {phase: Scheduling}}}}
-  - {at: 2s, name: bound, bind: {pod: default/virt-launcher-vm-target, node: node-b}}
-until: 30s
-expect:
-  - {name: moved, eventually: 'port("vm.default").?options[?"requested-chassis"] == optional.of("node-a,node-b")', within: 10s, of: bound}
-  - {name: noted, eventually: 'pod("default/virt-launcher-vm-target").metadata.?annotations[?"nodenote.example/node"] == optional.of("node-b")', within: 1s, of: bound}
-verdicts:
-  green: [all]
-  red: {without-retry-unknown-node: [moved]}
-END
-  cd "$BATS_TEST_TMPDIR"
+  cd "$checkout/sim/cmd/vmreplay/testdata/lines"
   vmreplay run moved-and-noted.yaml --repeat 200 --verbose
   assert_exit 0
   assert_line --regexp '^moved-and-noted +all +pass +expected'

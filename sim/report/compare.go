@@ -70,9 +70,13 @@ func pairGrid(pairs []Pair) *grid {
 	return g
 }
 
+// linesOfACheck say what was expected and what was found. The command tells the rest.
+const linesOfACheck = 4
+
 func (p *printer) side(name string, r, other Result) {
 	p.line("  " + name + ": " + oneLine(r.Replay)) // a command is not wrapped
 	for _, text := range onlyIn(r, other) {
-		p.block(4, text)
+		lines := strings.Split(text, "\n")
+		p.block(4, strings.Join(lines[:min(len(lines), linesOfACheck)], "\n"))
 	}
 }

@@ -57,6 +57,13 @@ func TestRealControllersTogether(t *testing.T) {
 	if code, out, err := call(t, "validate"); code != exitOK || !strings.Contains(out, "1 scenario is valid") {
 		t.Errorf("want a valid project, got %d\n%s%s", code, out, err)
 	}
+	for _, module := range []string{"kube-ovn", "kubevirt", "virtualization"} {
+		if err := os.WriteFile(filepath.Join(dir, module, "go.mod"), []byte("module example.com/"+module+"\n\ngo 1.26\n"), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	// The bindings and objects are read before it is seen that there is nothing to compare.
+	answers(t, "compare", exitBadInput, "left out, as the scenario names its trees itself")
 }
 
 // What cannot be played is refused before anything is built: these trees would not compile.
@@ -92,6 +99,33 @@ trees:
 	} {
 		if code, out, err := call(t, strings.Fields(args)...); code != exitBadInput || !strings.Contains(err, want) {
 			t.Errorf("%s: want exit code 2 and %q, got %d\n%s%s", args, want, code, out, err)
+		}
+	}
+}
+
+// One tree's process is killed in its tenth run. The search says who died, and goes on to its end
+// with the same process of the other tree.
+func TestTreeKilledInASearch(t *testing.T) {
+	notes := t.TempDir()
+	const fate = `package ctl
+
+import ("fmt"; "os"; "syscall")
+
+var runs int
+
+func live(process string) {
+	os.Mkdir(fmt.Sprint(os.Getenv("NOTES"), "/", process, "-", os.Getpid()), 0o700)
+	if runs++; runs == 10 && process == "copier" && os.Mkdir(os.Getenv("NOTES")+"/killed", 0o700) == nil {
+		syscall.Kill(os.Getpid(), syscall.SIGKILL)
+	}
+}
+`
+	t.Setenv("NOTES", notes)
+	inTrees(t, map[string]string{"binding_test.go.txt": editedBinding(t, "live(env.Process())"), "maker/ctl/fate.go": fate, "copier/ctl/fate.go": fate})
+	answers(t, "explore copied.yaml --trees trees.yaml --jobs 1 --budget 30", exitNoVerdict, "which was that of copier", "29 schedules")
+	for process, want := range map[string]int{"maker": 1, "copier": 2} {
+		if found, _ := filepath.Glob(filepath.Join(notes, process+"-*")); len(found) != want {
+			t.Errorf("want %d processes of %s, found %v", want, process, found)
 		}
 	}
 }

@@ -1,0 +1,113 @@
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+// inTrees goes into a copy of testdata/trees that has more files.
+func inTrees(t *testing.T, files map[string]string) {
+	t.Helper()
+	t.Setenv("XDG_CACHE_HOME", filepath.Join(os.TempDir(), "vmreplay-test-cache")) // the changed Go is compiled once
+	dir := t.TempDir()
+	if err := os.CopyFS(dir, os.DirFS("testdata/trees")); err != nil {
+		t.Fatal(err)
+	}
+	t.Chdir(dir)
+	for name, text := range files {
+		if err := os.WriteFile(name, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
+// answers demands an exit code of a command line, and texts in what it prints.
+func answers(t *testing.T, line string, want int, texts ...string) {
+	t.Helper()
+	code, out, err := call(t, strings.Fields(line)...)
+	said := strings.Join(strings.Fields(out+err), " ")
+	for _, text := range texts {
+		if code != want || !strings.Contains(said, text) {
+			t.Errorf("%s: want exit code %d and %q, got %d\n%s%s", line, want, text, code, out, err)
+		}
+	}
+}
+
+const castOfTwo = `apiVersion: vmreplay/v1alpha1
+kind: Project
+trees:
+  - {name: maker, dir: maker, package: ./ctl, binding: binding_test.go.txt, patches: 'patches/*.diff', plays: kube-ovn, as: [none=none, all=both]}
+  - {name: copier, dir: copier, package: ./ctl, binding: binding_test.go.txt, plays: scheduler, objects: [installed.yaml]}
+`
+
+// No model makes ConfigMaps: a blue copy shows that both trees ran, one of them with its patch.
+const ofModels = `apiVersion: vmreplay/v1alpha1
+kind: Scenario
+metadata: {name: models}
+given: {standIns: [scheduler], settings: {scheduler.latency: 1s}}
+controllers: [{name: ports, type: kube-ovn}]
+until: 10s
+expect:
+  - {name: not-blue, never: 'configmap("default/second") != null && configmap("default/second").data.color == "blue" && secret("default/licence") != null'}
+`
+
+const licence = "apiVersion: v1\nkind: Secret\nmetadata: {name: licence, namespace: default}\n"
+
+func TestCompare(t *testing.T) {
+	inTrees(t, map[string]string{"vmreplay.yaml": castOfTwo, "models.yaml": ofModels, "installed.yaml": licence})
+	answers(t, "compare models.yaml", exitUnexpected,
+		"models none pass pass maker, copier", "models both pass fail! maker, copier", "2 runs: 1 alike, 1 not",
+		"real: vmreplay show models.yaml --variant both --seed 1 --real all not-blue fails at 1.4",
+		"3 of the runs: left out, as no tree stands for their variant of kube-ovn",
+		"scheduler.latency is a setting of the stand-in scheduler: the real program does not read it")
+	answers(t, "compare models.yaml --real maker", exitOK, "2 runs: 2 alike")
+	answers(t, "show models.yaml --variant both --real all", exitUnexpected, "kube-scheduler create ConfigMap default/second")
+	answers(t, "run models.yaml --variant none --real all --repeat 20", exitOK, "1 as expected")
+	answers(t, "explore models.yaml --variant both --real all --budget 5 --jobs 1 --out found", exitFound, "not-blue")
+	answers(t, "run found --real all", exitOK, "0 unexpected")
+	answers(t, "run found", exitUnexpected, "variant both: pass")
+}
+
+// The trees would not compile.
+func TestCastsThatDoNotFit(t *testing.T) {
+	for _, wrong := range []struct{ old, new, flags, text string }{
+		{"plays: scheduler", "plays: sheduler", "", `vmreplay.yaml:5:86: unknown controller or stand-in "sheduler" (did you mean "scheduler"?)`},
+		{"all=both", "all=boht", "", `vmreplay.yaml:4:5: the tree maker: as: unknown variant of kube-ovn "boht"`},
+		{"all=both", "all=none", "", "the patch sets all and none both stand for none"},
+		{", as: [none=none, all=both]", "", "", "expected which variants of kube-ovn the tree is"},
+		{"plays: scheduler", "plays: kube-ovn, as: [none=both]", "", "the trees maker and copier both play kube-ovn, variant both"},
+		{"plays: scheduler", "plays: scheduler, as: [none=both]", "", "the stand-in scheduler has no variants"},
+		{"plays: scheduler", "plays: kubelet", "--real copier", "expected a run in which one of the trees has a part"},
+		{"type: kube-ovn", "type: kube-ovn, leaderElection: default/ports", "", "models.yaml:5:15: ports elects a leader"},
+		{"name: licence", "name: Licence", "", "installed.yaml:1:1: the API server refuses"},
+		{"", "", "--real makr", `"makr" (did you mean "maker"?)`},
+	} {
+		t.Run(wrong.text, func(t *testing.T) {
+			edit := strings.NewReplacer(wrong.old, wrong.new).Replace
+			inTrees(t, map[string]string{"vmreplay.yaml": edit(castOfTwo), "models.yaml": edit(ofModels), "installed.yaml": edit(licence), "maker/ctl/broken.go": uncompilable})
+			answers(t, "compare models.yaml "+wrong.flags, exitBadInput, wrong.text)
+		})
+	}
+}
+
+const uncompilable = "package ctl\n\nvar _ = undefined\n"
+
+// The binding is told by which lease the scenario elects.
+func TestLeaseReachesTheBinding(t *testing.T) {
+	binding := editedBinding(t, `namespace, name := env.Lease(); env.Note("log", "info", "", "lease "+name+" in "+namespace)`)
+	inTrees(t, map[string]string{"vmreplay.yaml": castOfTwo, "installed.yaml": licence, "binding_test.go.txt": binding,
+		"models.yaml": strings.Replace(ofModels, "type: kube-ovn", "type: kube-ovn, leaderElection: default/ports", 1)})
+	answers(t, "show models.yaml --variant none --real maker", exitOK, "lease ports in default")
+}
+
+// editedBinding is that of both trees, whose program does something first.
+func editedBinding(t *testing.T, first string) string {
+	t.Helper()
+	text, err := os.ReadFile("testdata/trees/binding_test.go.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return strings.Replace(string(text), "err := Run(", first+"; err := Run(", 1)
+}

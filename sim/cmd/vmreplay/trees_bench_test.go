@@ -1,0 +1,42 @@
+package main
+
+import (
+	"testing"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim"
+)
+
+// One story with the controllers of two trees, and with each alone, by turns.
+func BenchmarkTwoTrees(b *testing.B) {
+	b.Chdir("testdata/lines")
+	growHeap(heapGrowth)
+	chosen, err := (&selection{variant: all}).choose(&treeFlags{}, []string{"moved-and-noted.yaml"})
+	if err != nil {
+		b.Fatal(err)
+	}
+	defer chosen.close()
+	c := chosen.cells[0]
+	stories := []*sim.Story{c.story}
+	for i := range c.story.Controllers {
+		one := *c.story.Scenario
+		one.Controllers, one.Expect = one.Controllers[i:i+1], one.Expect[i:i+1]
+		alone, err := c.story.Simulator().Compile(&one)
+		if err != nil {
+			b.Fatal(err)
+		}
+		stories = append(stories, alone)
+	}
+	var took [3]time.Duration
+	for b.Loop() {
+		for i, s := range stories {
+			begin := time.Now()
+			if r := sim.Run(nil, s, c.variant, c.options(1)); r.Status != sim.Judged || r.Red() {
+				b.Fatal(r.Detail, r.Failed())
+			}
+			took[i] += time.Since(begin)
+		}
+	}
+	b.ReportMetric(float64(took[0])/float64(max(took[1], took[2])), "times/slower")
+	b.ReportMetric(float64(took[0])/float64(took[1]+took[2]), "times/sum")
+}
