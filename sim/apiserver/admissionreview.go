@@ -80,7 +80,7 @@ func (s *Server) review(res *resource, meta, object, old map[string]any, w write
 	}
 	r := &review{Server: s, ctx: context.Background(), matcher: matching.NewMatcher(namespaces{s: s}, nil), asked: map[string]int{}}
 	if w.query != nil {
-		r.ctx = warning.WithWarningRecorder(r.ctx, w.query)
+		r.ctx = warning.WithWarningRecorder(r.ctx, &w.query.warnings)
 	}
 	r.Attributes = admission.NewAttributesRecord(asObject(object), asObject(old), gvk, text(meta, "namespace"), text(meta, "name"),
 		as.GVK().GroupVersion().WithResource(as.Plural), w.subresource, operation, options, w.dryRun, s.user())

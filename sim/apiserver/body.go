@@ -3,7 +3,6 @@ package apiserver
 import (
 	"encoding/json"
 	"strings"
-	"sync"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -26,25 +25,13 @@ type body struct {
 }
 
 // bodies are what the runs of this process wrote: most of them write the same.
-var bodies struct {
-	sync.Mutex
-	recent.Map[body, map[string]any]
-}
+var bodies recent.Memo[body, map[string]any]
 
 // decodeBody decodes the object in a request's body.
 func decodeBody(res *resource, contentType string, text []byte) (map[string]any, error) {
 	this := body{recent.Text(text), res.gk.WithVersion(res.Version), contentType}
-	bodies.Lock()
-	defer bodies.Unlock()
-	content, known := bodies.Get(this)
-	if !known {
-		var err error
-		if content, err = decodeNew(res, contentType, text); err != nil {
-			return nil, err
-		}
-		bodies.Put(this, content)
-	}
-	return runtime.DeepCopyJSON(content), nil
+	content, err := bodies.Get(this, func() (map[string]any, error) { return decodeNew(res, contentType, text) })
+	return runtime.DeepCopyJSON(content), err
 }
 
 // decodeNew decodes. Custom resources have no protobuf form.

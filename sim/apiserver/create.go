@@ -88,8 +88,9 @@ func (s *Server) create(res *resource, content map[string]any, w write) (*Object
 	if err != nil {
 		return nil, err
 	}
+	w.query.warn(state.Warnings)
 	meta["creationTimestamp"] = s.now()
-	next := &Object{res: res, ref: ref, key: ref.Key(), content: s.stored(state, meta)}
+	next := &Object{res: res, ref: ref, key: ref.Key(), content: s.stored(state.State, meta)}
 	if err := s.validate(res, next.content, nil, w); err != nil {
 		return nil, err
 	}
@@ -103,7 +104,7 @@ func (s *Server) create(res *resource, content map[string]any, w write) (*Object
 		return next, nil
 	}
 	o := s.write(res, nil, next.content)
-	o.keep(state)
+	o.keep(state.State)
 	o.by = w.author()
 	if res.gk == definitionKind {
 		return o, s.define(o)

@@ -27,7 +27,7 @@ func (q *query) strict() bool {
 // odd words the fields that count: none are told as warnings.
 func (q *query) odd(found []string) string {
 	if q.write.FieldValidation == metav1.FieldValidationWarn {
-		q.warnings = append(q.warnings, found...)
+		q.warn(found)
 		return ""
 	}
 	if len(found) == 0 {
@@ -77,8 +77,12 @@ func oddInPatch(pt types.PatchType, patch []byte) (all []string) {
 	return all
 }
 
-// AddWarning implements warning.Recorder, for admission.
-func (q *query) AddWarning(_, text string) { q.warnings = append(q.warnings, text) }
+// warn has a client told something. Who writes without a request has no query.
+func (q *query) warn(all []string) {
+	for i := 0; q != nil && i < len(all); i++ {
+		q.warnings.AddWarning("", all[i])
+	}
+}
 
 // warned adds the warnings of a request to its answer.
 func (q *query) warned(r *engine.Response) *engine.Response {

@@ -9,7 +9,8 @@ import (
 	jsonpatch "gopkg.in/evanphx/json-patch.v4"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/utils/lru"
+
+	"github.com/vmreplay/vmreplay/sim/recent"
 )
 
 // maxJSONPatchOperations is kube-apiserver's limit.
@@ -18,20 +19,11 @@ const maxJSONPatchOperations = 10_000
 // patched has what JSON patches made, by what they were applied to: runs of one story
 // apply the same ones thousands of times, and the library decodes and encodes the whole
 // object for each.
-var patched = lru.New(1024)
+var patched recent.Memo[[2]recent.Hash, map[string]any]
 
 func applyKnownJSONPatch(old *Object, data []byte) (map[string]any, error) {
-	key := string(old.JSON()) + string(data)
-	known, ok := patched.Get(key)
-	if !ok {
-		content, err := applyJSONPatch(old, data)
-		if err != nil {
-			return nil, err
-		}
-		known = content
-		patched.Add(key, known)
-	}
-	return maps.Clone(known.(map[string]any)), nil // who writes it may say its kind in it
+	content, err := patched.Get([2]recent.Hash{recent.Text(old.JSON()), recent.Text(data)}, func() (map[string]any, error) { return applyJSONPatch(old, data) })
+	return maps.Clone(content), err // who writes it may say its kind in it
 }
 
 // applyJSONPatch applies RFC 6902. An operation that fails (a test, a missing path)

@@ -112,14 +112,14 @@ func (s *Server) completed(res *resource, object map[string]any) (map[string]any
 		return nil, err
 	}
 	if state.TellsTime { // rules that follow want to read a time
-		state = res.Rules.State(s.timed(state.Content).(map[string]any))
+		state.State = res.Rules.State(s.timed(state.Content).(map[string]any))
 	}
 	if status := object["status"]; says(status) && res.Rules.Code().Below["status"] != nil {
-		if state, err = res.Rules.Update(with(state.Content, "status", status), state, "status", nil); err != nil {
+		if state, err = res.Rules.Update(with(state.Content, "status", status), state.State, "status", nil); err != nil {
 			return nil, err
 		}
 	}
-	return s.stored(state, nil), nil
+	return s.stored(state.State, nil), nil
 }
 
 // says is false of the empty status that many examples have.

@@ -17,8 +17,7 @@ type managers struct {
 	// They are made when they are needed: they hold the whole schema.
 	main, status func() *managedfields.FieldManager
 
-	mu      sync.Mutex
-	results recent.Map[managing, managed]
+	results recent.Memo[managing, runtime.Object]
 }
 
 // A managing is one write: of an intent, or of a whole object.
@@ -27,11 +26,6 @@ type managing struct {
 	intent     bool
 	force      bool
 	live, next recent.Hash
-}
-
-type managed struct {
-	content map[string]any
-	err     error
 }
 
 func newManagers(res *resource) *managers {
@@ -64,21 +58,11 @@ func (m *managers) update(by author, live, next map[string]any) map[string]any {
 }
 
 func (m *managers) remember(this managing, write func() (runtime.Object, error)) (map[string]any, error) {
-	m.mu.Lock()
-	known, ok := m.results.Get(this)
-	m.mu.Unlock()
-	if ok {
-		return known.content, known.err
+	object, err := m.results.Get(this, write)
+	if err != nil {
+		return nil, err
 	}
-	object, err := write()
-	made := managed{err: err}
-	if err == nil {
-		made.content = object.(*unstructured.Unstructured).Object
-	}
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.results.Put(this, made)
-	return made.content, made.err
+	return object.(*unstructured.Unstructured).Object, nil
 }
 
 func unstructuredCopy(content map[string]any) *unstructured.Unstructured {

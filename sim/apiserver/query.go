@@ -16,6 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
+	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
@@ -24,7 +25,7 @@ import (
 type query struct {
 	list     metav1.ListOptions
 	write    metav1.PatchOptions
-	warnings []string
+	warnings kind.Warnings
 }
 
 func parseQuery(options url.Values) (*query, error) {

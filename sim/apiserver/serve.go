@@ -58,7 +58,7 @@ func (s *Server) serve(r *engine.Request) (*engine.Response, error) {
 	}
 	response, err := handle(s, to, q, r)
 	if err != nil {
-		return nil, err
+		response = failure(err)
 	}
 	return q.warned(response), nil
 }

@@ -69,14 +69,15 @@ func (s *Server) update(old *Object, content map[string]any, w write) (*Object, 
 	if err != nil {
 		return nil, err
 	}
+	w.query.warn(state.Warnings)
 	meta["creationTimestamp"] = old.meta()["creationTimestamp"]
-	unsaved := &Object{res: res, ref: old.ref, key: old.key, version: old.version, content: s.stored(state, meta)}
+	unsaved := &Object{res: res, ref: old.ref, key: old.key, version: old.version, content: s.stored(state.State, meta)}
 	unsaved.meta()["resourceVersion"] = old.meta()["resourceVersion"]
 	if err := s.validate(res, unsaved.content, old, w); err != nil {
 		return nil, err
 	}
 	s.manage(unsaved, old, w)
-	if state.Same(old.State()) && equal(unsaved.meta()["managedFields"], old.meta()["managedFields"]) {
+	if state.ID == old.State().ID && equal(unsaved.meta()["managedFields"], old.meta()["managedFields"]) {
 		return old, nil
 	}
 	if w.dryRun {
@@ -87,7 +88,7 @@ func (s *Server) update(old *Object, content map[string]any, w write) (*Object, 
 		return unsaved, nil
 	}
 	o := s.write(res, old, unsaved.content)
-	o.keep(state)
+	o.keep(state.State)
 	o.by = w.author()
 	if res.gk == definitionKind && w.subresource == "" {
 		return o, s.define(o)

@@ -31,7 +31,7 @@ var definitions = sync.OnceValue(func() *kind.Rules {
 
 // made are the kinds made so far, by the state of their definition: compiling a
 // schema takes much longer than a run.
-var made sync.Map // of *kind.State to kind.Resource
+var made sync.Map // of the ID of a kind.State to kind.Resource
 
 // Define gives the kind that a definition is of. Its stored version is the one that
 // objects are kept in; all others that are served are views of it.
@@ -57,7 +57,7 @@ func define(content map[string]any) (kind.Resource, map[string]any, error) {
 	if err != nil {
 		return kind.Resource{}, nil, err
 	}
-	if known, ok := made.Load(state); ok {
+	if known, ok := made.Load(state.ID); ok {
 		return known.(kind.Resource), state.Content, nil
 	}
 	if size := len(kind.AppendJSON(nil, state.Content)); size > maxSize {
@@ -69,7 +69,7 @@ func define(content map[string]any) (kind.Resource, map[string]any, error) {
 	}
 	r, err := resourceOf(d, func() (*definition, error) { return d, nil })
 	if err == nil {
-		made.Store(state, r)
+		made.Store(state.ID, r)
 	}
 	return r, state.Content, err
 }

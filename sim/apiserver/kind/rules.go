@@ -2,6 +2,7 @@ package kind
 
 import (
 	"context"
+	"slices"
 	"strings"
 	"sync"
 
@@ -14,6 +15,7 @@ import (
 	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/apiserver/pkg/endpoints/request"
 	"k8s.io/apiserver/pkg/registry/rest"
+	"k8s.io/apiserver/pkg/warning"
 	"k8s.io/klog/v2"
 
 	"github.com/vmreplay/vmreplay/sim/recent"
@@ -27,9 +29,9 @@ type Rules struct {
 	resource schema.GroupVersionResource
 	code     func() *Code
 
-	mu      sync.Mutex
-	results recent.Map[write, result]
-	states  recent.Map[recent.Hash, *State]
+	results recent.Memo[write, Result]
+	states  recent.Memo[recent.Hash, *State]
+	fitting recent.Memo[recent.Hash, struct{}]
 }
 
 // Code is what Kubernetes has for a kind.
@@ -79,43 +81,45 @@ type write struct {
 	taken       string
 }
 
-type result struct {
-	state *State
-	err   error
+// A Result is what rules make of a write.
+type Result struct {
+	*State
+	Warnings
+}
+
+// Warnings are what a client is told beside its answer.
+type Warnings []string
+
+// AddWarning implements warning.Recorder.
+func (w *Warnings) AddWarning(_, text string) {
+	if !slices.Contains(*w, text) {
+		*w = append(*w, text)
+	}
 }
 
 // State gives the state that content is of.
 func (r *Rules) State(content map[string]any) *State {
-	which := identify(content)
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return r.state(which, content)
-}
-
-// state is called with the lock.
-func (r *Rules) state(which recent.Hash, content map[string]any) *State {
-	if known, ok := r.states.Get(which); ok {
-		return known
-	}
-	s := &State{Content: bare(content), id: which, TellsTime: tellsTime(content)}
-	r.states.Put(which, s)
-	return s
+	which := Identify(content)
+	state, _ := r.states.Get(which, func() (*State, error) {
+		return &State{Content: bare(content), ID: which, TellsTime: tellsTime(content)}, nil
+	})
+	return state
 }
 
 // Create gives the state that is stored of a new object, which has its name and
 // UID already. For taken, see Allocate.
-func (r *Rules) Create(content map[string]any, taken []string) (*State, error) {
+func (r *Rules) Create(content map[string]any, taken []string) (Result, error) {
 	code := r.code()
 	if code.Strategy == nil {
-		return r.State(content), nil
+		return Result{State: r.State(content)}, nil
 	}
-	return r.remember(write{next: identify(content), taken: strings.Join(taken, " ")}, content, nil, func() (runtime.Object, error) {
+	return r.remember(write{next: Identify(content), taken: strings.Join(taken, " ")}, content, nil, func(warnings *Warnings) (runtime.Object, error) {
 		object, accessor, err := r.decode(content)
 		if err != nil {
 			return nil, err
 		}
 		accessor.SetCreationTimestamp(someTime)
-		ctx := r.context(accessor, "create", "")
+		ctx := warning.WithWarningRecorder(r.context(accessor, "create", ""), warnings)
 		if code.Allocate != nil {
 			if err := code.Allocate(ctx, object, nil, taken); err != nil {
 				return nil, err
@@ -127,17 +131,17 @@ func (r *Rules) Create(content map[string]any, taken []string) (*State, error) {
 
 // Update gives the state that is stored of an object after a write to it or to a
 // subresource.
-func (r *Rules) Update(content map[string]any, old *State, subresource string, taken []string) (*State, error) {
+func (r *Rules) Update(content map[string]any, old *State, subresource string, taken []string) (Result, error) {
 	code := r.code()
 	if code.Strategy == nil {
-		return r.State(content), nil
+		return Result{State: r.State(content)}, nil
 	}
 	strategy := rest.RESTUpdateStrategy(code.Strategy)
 	if subresource != "" {
 		strategy = code.Below[subresource]
 	}
-	this := write{subresource: subresource, next: identify(content), old: old.id, taken: strings.Join(taken, " ")}
-	return r.remember(this, content, old.Content, func() (runtime.Object, error) {
+	this := write{subresource: subresource, next: Identify(content), old: old.ID, taken: strings.Join(taken, " ")}
+	return r.remember(this, content, old.Content, func(warnings *Warnings) (runtime.Object, error) {
 		object, accessor, err := r.decode(content)
 		if err != nil {
 			return nil, err
@@ -150,7 +154,7 @@ func (r *Rules) Update(content map[string]any, old *State, subresource string, t
 			a.SetCreationTimestamp(someTime)
 			a.SetResourceVersion("1") // which one is the store's concern
 		}
-		ctx := r.context(accessorBefore, "update", subresource)
+		ctx := warning.WithWarningRecorder(r.context(accessorBefore, "update", subresource), warnings)
 		if code.Allocate != nil && subresource == "" {
 			if err := code.Allocate(ctx, object, before, taken); err != nil {
 				return nil, err
@@ -172,32 +176,22 @@ func (r *Rules) decode(content map[string]any) (runtime.Object, metav1.Object, e
 	return object, accessor, err
 }
 
-func (r *Rules) remember(this write, content, old map[string]any, apply func() (runtime.Object, error)) (*State, error) {
-	r.mu.Lock()
-	known, ok := r.results.Get(this)
-	r.mu.Unlock()
-	if ok {
-		return known.state, known.err
-	}
-	var made result
-	var stored map[string]any
-	object, err := apply()
-	if err == nil {
-		stored, err = r.code().Codec.Encode(object)
-	}
-	err = inOrder(err)
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if made.err = err; err == nil {
-		given := map[any]bool{}
-		times(given, content)
-		times(given, old)
+func (r *Rules) remember(this write, content, old map[string]any, apply func(*Warnings) (runtime.Object, error)) (Result, error) {
+	return r.results.Get(this, func() (made Result, _ error) {
+		object, err := apply(&made.Warnings)
+		if err != nil {
+			return Result{}, inOrder(err)
+		}
+		stored, err := r.code().Codec.Encode(object)
+		if err != nil {
+			return Result{}, err
+		}
 		stored = bare(stored)
-		untime(stored, given)
-		made.state = r.state(identify(stored), stored)
-	}
-	r.results.Put(this, made)
-	return made.state, made.err
+		untime(stored, content, old)
+		slices.Sort(made.Warnings) // some come out of maps
+		made.State = r.State(stored)
+		return made, nil
+	})
 }
 
 // Orphans says that a deletion that does not say what becomes of the dependents
@@ -213,7 +207,10 @@ func (r *Rules) Fits(content map[string]any) error {
 	if codec == nil {
 		return nil
 	}
-	_, err := codec.Decode(content)
+	_, err := r.fitting.Get(Identify(content), func() (struct{}, error) {
+		_, err := codec.Decode(bare(content))
+		return struct{}{}, err
+	})
 	return err
 }
 
@@ -232,8 +229,10 @@ func (r *Rules) context(object metav1.Object, verb, subresource string) context.
 }
 
 // untime replaces the times that rules read off the wall clock by Now: a run has
-// a clock of its own. Those are what known does not hold.
-func untime(stored any, known map[any]bool) {
+// a clock of its own. Those are in nothing that the rules were given.
+func untime(stored any, given ...any) {
+	known := map[any]bool{}
+	eachTime(given, func(in map[string]any, key string) { known[in[key]] = true })
 	eachTime(stored, func(in map[string]any, key string) {
 		if !known[in[key]] {
 			in[key] = Now
@@ -244,11 +243,6 @@ func untime(stored any, known map[any]bool) {
 func tellsTime(content any) (found bool) {
 	eachTime(content, func(in map[string]any, key string) { found = found || in[key] == Now })
 	return found
-}
-
-// times are all times that rules may take over from content.
-func times(known map[any]bool, content any) {
-	eachTime(content, func(in map[string]any, key string) { known[in[key]] = true })
 }
 
 func eachTime(content any, do func(in map[string]any, key string)) {

@@ -21,8 +21,8 @@ type State struct {
 	Content map[string]any
 	// TellsTime says that Content holds Now somewhere.
 	TellsTime bool
-
-	id recent.Hash
+	// ID is the same for equal states.
+	ID recent.Hash
 
 	once  sync.Once
 	typed runtime.Object
@@ -59,11 +59,8 @@ func Typed(content map[string]any, empty func() runtime.Object) (runtime.Object,
 	return nil, apierrors.NewBadRequest(fmt.Sprintf("%s in version %q cannot be handled as a %s: %v", gvk.Kind, gvk.Version, gvk.Kind, err))
 }
 
-// Same says that two states are equal.
-func (s *State) Same(other *State) bool { return s.id == other.id }
-
-// identify gives the hash of content, whose own metadata does not count.
-func identify(content map[string]any) recent.Hash { return recent.Content(bare(content)) }
+// Identify gives the hash of content, whose own metadata does not count.
+func Identify(content map[string]any) recent.Hash { return recent.Content(bare(content)) }
 
 // bare is content without its own metadata.
 func bare(content map[string]any) map[string]any {
