@@ -1,7 +1,8 @@
 package apiserver
 
 // Admission, as far as kube-apiserver's plug-ins fill in what rules do not: the
-// defaults of DefaultTolerationSeconds and, for pods without a class, of Priority.
+// defaults of DefaultTolerationSeconds and, for pods without a class, of Priority. Each pod
+// gets them, and would have to be decoded once more for the plug-ins themselves.
 
 // added are the fields that admission fills in: it comes after the server noted
 // who sent an object, so no manager owns them.
@@ -13,13 +14,21 @@ var added = map[string][]string{
 // admit completes an object that is about to be written; what is below it is
 // shared, and copied.
 func admit(res *resource, object map[string]any) {
-	if _, ok := object["spec"].(map[string]any); !res.graceful || !ok {
-		return
+	if spec := tolerate(res, object); spec != nil {
+		fill(spec, "preemptionPolicy", "PreemptLowerPriority")
+		fill(spec, "priority", int64(0))
 	}
-	spec := with(child(object, "spec"), "tolerations", withTolerations(child(object, "spec")["tolerations"]))
-	fill(spec, "preemptionPolicy", "PreemptLowerPriority")
-	fill(spec, "priority", int64(0))
+}
+
+// tolerate gives a pod a spec of its own with the usual tolerations; nil for anything else.
+func tolerate(res *resource, object map[string]any) map[string]any {
+	spec := child(object, "spec")
+	if !res.graceful || spec == nil {
+		return nil
+	}
+	spec = with(spec, "tolerations", withTolerations(spec["tolerations"]))
 	object["spec"] = spec
+	return spec
 }
 
 func fill(m map[string]any, key string, value any) {

@@ -99,7 +99,7 @@ func asObject(content map[string]any) runtime.Object {
 // it. Whoever looks at it sees the defaults of its kind. What it gives is as little
 // shared as what it takes.
 func (s *Server) mutate(res *resource, object, meta map[string]any, old *Object, w write) (changed, changedMeta map[string]any, err error) {
-	if err := s.mutateByPlugins(res, object, old, w); err != nil || w.reviewed || !s.reviews(res) {
+	if err := s.hear(res, object, old, w, true); err != nil || w.reviewed || !s.reviews(res) {
 		return object, meta, err
 	}
 	if w.subresource == "" {
@@ -123,7 +123,7 @@ func (s *Server) mutate(res *resource, object, meta map[string]any, old *Object,
 
 // validate has a write judged as it would be stored.
 func (s *Server) validate(res *resource, content map[string]any, old *Object, w write) error {
-	if err := s.validateByPlugins(res, content, old, w); err != nil || w.reviewed || !s.reviews(res) {
+	if err := s.hear(res, content, old, w, false); err != nil || w.reviewed || !s.reviews(res) {
 		return err
 	}
 	return s.review(res, child(content, "metadata"), content, old.contentOrNil(), w, w.options(old != nil)).validate()
@@ -131,8 +131,8 @@ func (s *Server) validate(res *resource, content map[string]any, old *Object, w 
 
 // reviewDeletion asks all of them, as there is nothing to be changed.
 func (s *Server) reviewDeletion(o *Object, opts metav1.DeleteOptions) error {
-	if !s.reviews(o.res) {
-		return nil
+	if err := checkMortal(o); err != nil || !s.reviews(o.res) {
+		return err
 	}
 	options := opts // most deletions do not come here, and keep theirs to themselves
 	options.TypeMeta = metav1.TypeMeta{APIVersion: "meta.k8s.io/v1", Kind: "DeleteOptions"}

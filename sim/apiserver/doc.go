@@ -16,9 +16,10 @@
 //
 // Package conformance compares both and has the list. Beyond it: admission policies
 // and webhooks have their say, and of the plug-ins that are built in there are those of
-// builtin.Plugins, DefaultTolerationSeconds, NamespaceLifecycle for new objects, and ResourceQuota.
-// ServiceAccount, PodSecurity, RuntimeClass and TaintNodesByCondition are not there, and every
-// request is authorized.
+// summon.go, DefaultTolerationSeconds, NamespaceLifecycle, PodTopologyLabels and ResourceQuota.
+// ServiceAccount is an option, looks only at pods that name one, and mounts no token.
+// TaintNodesByCondition is not there, and every request is authorized. Clients are warned of
+// what they write, but not of deprecated versions.
 // Schemas of custom resources (package crd) are enforced on requests where they are
 // given, not on what stand-ins write. Field
 // managers are tracked from an object's first apply on, and what came before is

@@ -24,3 +24,11 @@ func (s *Server) List(kind, namespace string) []*Object {
 	}
 	return slices.Clone(within(s.store(res).objects, namespace))
 }
+
+// lookUp gives an object, or nil if there is none, or not even its kind.
+func (s *Server) lookUp(kind, key string) *Object {
+	if res := s.catalog.byKind[kind]; res != nil {
+		return s.store(res).get(key)
+	}
+	return nil
+}

@@ -1,13 +1,16 @@
 package apiserver
 
 import (
+	"context"
 	"fmt"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apiserver/pkg/admission"
 
+	"github.com/vmreplay/vmreplay/sim/apiserver/builtin"
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
@@ -31,6 +34,15 @@ func (s *Server) checkNamespace(res *resource, name, namespace string) error {
 	err.ErrStatus.Details.Causes = append(err.ErrStatus.Details.Causes, metav1.StatusCause{
 		Type: corev1.NamespaceTerminatingCause, Message: fmt.Sprintf("namespace %s is being terminated", namespace), Field: "metadata.namespace"})
 	return err
+}
+
+// checkMortal refuses to delete the namespaces that a cluster needs.
+func checkMortal(o *Object) error {
+	if o.res.gk != namespaceKind {
+		return nil
+	}
+	deletion := admission.NewAttributesRecord(nil, nil, o.res.GVK(), "", o.ref.Name, o.res.gr.WithVersion(o.res.Version), "", admission.Delete, nil, false, nil)
+	return builtin.Admit(context.Background(), []string{"NamespaceLifecycle"}, nil, deletion, true)
 }
 
 // found makes the namespace of an object that a story gives: where one is, there is the other.

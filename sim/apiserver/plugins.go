@@ -2,98 +2,105 @@ package apiserver
 
 import (
 	"context"
-	"slices"
+	"encoding/binary"
+	"maps"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apiserver/pkg/admission"
+	"k8s.io/apiserver/pkg/warning"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/builtin"
+	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
+	"github.com/vmreplay/vmreplay/sim/recent"
 )
 
 // ProtectStorage has new claims and volumes get their finalizers. It is for who takes them away again.
 func (s *Server) ProtectStorage() { s.protects = true }
 
-// mutateByPlugins has the plug-ins of kube-apiserver complete an object, of which it owns the top
-// and the metadata.
-func (s *Server) mutateByPlugins(res *resource, object map[string]any, old *Object, w write) error {
-	chain, a, err := s.plugins(res, object, old, w)
-	if chain == nil {
-		return err
+// A hearing is one write before plug-ins of kube-apiserver, which either change or judge it.
+type hearing struct {
+	*Server
+	res      *resource
+	object   map[string]any
+	old      *Object
+	changing bool
+
+	plugins []string
+	read    []*Object // by them
+}
+
+// A matter is all that the outcome of a hearing depends on.
+type matter struct {
+	object, old                recent.Hash
+	changing                   bool
+	subresource, plugins, read string
+}
+
+type ruling struct {
+	changed  map[string]any
+	warnings kind.Warnings
+}
+
+// rulings are remembered for all runs of the process, as the results of rules are.
+var rulings recent.Memo[matter, ruling]
+
+// hear has the plug-ins judge an object, or complete it: then it owns its top and its metadata.
+func (s *Server) hear(res *resource, object map[string]any, old *Object, w write, changing bool) error {
+	if res.custom || w.reviewed || w.subresource == "status" {
+		return nil
 	}
-	if err := admission.NewChainHandler(chain...).Admit(context.Background(), a, nil); err != nil {
-		return err
+	h := hearing{Server: s, res: res, object: object, old: old, changing: changing}
+	if h.summon(); h.plugins == nil {
+		return nil
 	}
-	changed, err := res.Rules.Code().Codec.Encode(a.GetObject())
-	set(object, "spec", changed["spec"])
-	for _, key := range []string{"annotations", "finalizers"} {
-		set(child(object, "metadata"), key, child(changed, "metadata")[key])
+	ruled, err := rulings.Get(h.matter(w.subresource), func() (ruling, error) { return h.rule(w.subresource) })
+	w.query.warn(ruled.warnings)
+	if ruled.changed != nil {
+		set(object, "spec", ruled.changed["spec"])
+		for _, key := range []string{"annotations", "finalizers"} {
+			set(child(object, "metadata"), key, child(ruled.changed, "metadata")[key])
+		}
 	}
 	return err
 }
 
-func (s *Server) validateByPlugins(res *resource, object map[string]any, old *Object, w write) error {
-	chain, a, err := s.plugins(res, object, old, w)
-	if chain == nil {
-		return err
+func (h *hearing) matter(subresource string) matter {
+	var read []byte
+	for _, o := range h.read {
+		read = binary.BigEndian.AppendUint64(read, uint64(o.State().ID))
 	}
-	return admission.NewChainHandler(chain...).Validate(context.Background(), a, nil)
+	m := matter{object: kind.Identify(h.object), changing: h.changing, subresource: subresource, plugins: strings.Join(h.plugins, " "), read: string(read)}
+	if h.old != nil {
+		m.old = h.old.State().ID
+	}
+	return m
 }
 
-// plugins are those that may have something to say of a write, and the write as they take it. For
-// most writes there are none, and nothing is decoded.
-func (s *Server) plugins(res *resource, object map[string]any, old *Object, w write) (chain []admission.Interface, _ admission.Attributes, err error) {
-	all := builtin.Plugins[res.key]
-	if all == nil || w.reviewed || w.subresource != "" || old != nil && object["spec"] != nil && equal(object["spec"], old.content["spec"]) {
-		return nil, nil, nil
-	}
-	ref := refOf(res, child(object, "metadata"))
-	for _, p := range all {
-		read := slices.DeleteFunc(s.List(p.Reads, ""), func(o *Object) bool { return o.res.Namespaced && o.ref.Namespace != ref.Namespace })
-		if !s.matter(p.Reads, read, object) {
-			continue
-		}
-		plugin, err := instantiate(p, read)
-		if err != nil {
-			return nil, nil, err
-		}
-		chain = append(chain, plugin)
-	}
-	if chain == nil {
-		return nil, nil, nil
-	}
+func (h *hearing) rule(subresource string) (ruled ruling, err error) {
 	var before runtime.Object
-	codec, operation := res.Rules.Code().Codec, admission.Create
+	res, codec, operation := h.res, h.res.Rules.Code().Codec, admission.Create
+	object := maps.Clone(h.object)
+	if h.changing && subresource == "" {
+		tolerate(res, object) // before a RuntimeClass adds its own
+	}
 	typed, err := codec.Decode(object)
-	if old != nil && err == nil {
+	if h.old != nil && err == nil {
 		operation = admission.Update
-		before, err = codec.Decode(old.content)
+		before, err = codec.Decode(h.old.content)
+	}
+	read := make([]any, len(h.read))
+	for i := 0; i < len(read) && err == nil; i++ {
+		read[i], err = h.read[i].decode()
 	}
 	if err != nil {
-		return nil, nil, err
+		return ruled, err
 	}
-	return chain, admission.NewAttributesRecord(typed, before, res.GVK(), ref.Namespace, ref.Name, res.gr.WithVersion(res.Version), "",
-		operation, w.options(old != nil), w.dryRun, s.user()), nil
-}
-
-// matter says whether the objects of a kind, or that there are none, can bear on another object.
-func (s *Server) matter(kind string, all []*Object, object map[string]any) bool {
-	switch kind {
-	case "":
-		return s.protects
-	case "PriorityClass":
-		return text(child(object, "spec"), "priorityClassName") != "" || slices.ContainsFunc(all, func(o *Object) bool { return o.content["globalDefault"] == true })
-	case "StorageClass":
-		return true // without one, nothing may grow
+	ref := refOf(res, child(object, "metadata"))
+	a := admission.NewAttributesRecord(typed, before, res.GVK(), ref.Namespace, ref.Name, res.gr.WithVersion(res.Version), subresource, operation, nil, false, kind.Everybody)
+	err = builtin.Admit(warning.WithWarningRecorder(context.Background(), &ruled.warnings), h.plugins, read, a, h.changing)
+	if err == nil && h.changing {
+		ruled.changed, err = codec.Encode(typed)
 	}
-	return len(all) > 0
-}
-
-func instantiate(p builtin.Plugin, read []*Object) (_ admission.Interface, err error) {
-	typed := make([]any, len(read))
-	for i, o := range read {
-		if typed[i], err = o.decode(); err != nil {
-			return nil, err
-		}
-	}
-	return p.With(typed)
+	return ruled, err
 }

@@ -26,6 +26,8 @@ type Options struct {
 	History int
 	// Cluster has the server begin with what every cluster has (cluster.yaml).
 	Cluster bool
+	// ServiceAccounts has pods refused that name an account which is not there.
+	ServiceAccounts bool
 	// Webhooks answer for the cluster's webhooks; nil skips them all.
 	Webhooks Webhooks
 	// Exec answers a command in a container; nil, or a nil answer, means that nobody does.
@@ -48,6 +50,7 @@ type Server struct {
 	identity
 
 	cluster   bool
+	accounts  bool
 	protects  bool // see ProtectStorage
 	bare      bool // what a cluster has is still to come: the clock may not run yet
 	undefined bool // the definitions of its kinds are
@@ -90,6 +93,7 @@ func New(o Options) *Server {
 		webhooks: o.Webhooks,
 		exec:     o.Exec,
 		log:      o.Log,
+		accounts: o.ServiceAccounts,
 		cluster:  o.Cluster,
 		bare:     o.Cluster, undefined: o.Cluster,
 	}

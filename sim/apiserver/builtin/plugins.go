@@ -1,87 +1,121 @@
 package builtin
 
 import (
+	"context"
+	"fmt"
+	"net/http"
+	"path"
+	"reflect"
+	"slices"
+	"sync"
+
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/apiserver/pkg/admission/initializer"
+	"k8s.io/apiserver/pkg/admission/plugin/namespace/lifecycle"
+	"k8s.io/apiserver/pkg/util/compatibility"
 	"k8s.io/client-go/informers"
 	"k8s.io/client-go/informers/core"
 	"k8s.io/client-go/informers/internalinterfaces"
 	"k8s.io/client-go/informers/networking"
+	"k8s.io/client-go/informers/node"
 	"k8s.io/client-go/informers/scheduling"
 	"k8s.io/client-go/informers/storage"
 	"k8s.io/client-go/kubernetes"
+	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/cache"
 	"k8s.io/kubernetes/plugin/pkg/admission/limitranger"
 	"k8s.io/kubernetes/plugin/pkg/admission/network/defaultingressclass"
 	"k8s.io/kubernetes/plugin/pkg/admission/priority"
+	"k8s.io/kubernetes/plugin/pkg/admission/runtimeclass"
+	"k8s.io/kubernetes/plugin/pkg/admission/security/podsecurity"
+	"k8s.io/kubernetes/plugin/pkg/admission/serviceaccount"
 	"k8s.io/kubernetes/plugin/pkg/admission/storage/persistentvolume/resize"
 	"k8s.io/kubernetes/plugin/pkg/admission/storage/storageclass/setdefault"
 	inuse "k8s.io/kubernetes/plugin/pkg/admission/storage/storageobjectinuseprotection"
 )
 
-// A Plugin is one of kube-apiserver's for admission, which decides by the objects of one kind.
-type Plugin struct {
-	register func(*admission.Plugins)
-	Reads    string
+// plugins are kube-apiserver's for admission.
+var plugins = sync.OnceValue(func() *admission.Plugins {
+	all := admission.NewPlugins()
+	for _, register := range []func(*admission.Plugins){lifecycle.Register, limitranger.Register, serviceaccount.Register, podsecurity.Register,
+		priority.Register, setdefault.Register, inuse.Register, resize.Register, runtimeclass.Register, defaultingressclass.Register} {
+		register(all)
+	}
+	return all
+})
+
+// Admit has plug-ins change a write, or judge it, in a cluster that has some objects and no others.
+func Admit(ctx context.Context, names []string, objects []any, write admission.Attributes, changing bool) (err error) {
+	chain := make([]admission.Interface, len(names))
+	for i, name := range names {
+		if chain[i], err = plugins().InitPlugin(name, nil, shelf{objects: objects}); err != nil {
+			return err
+		}
+	}
+	if changing {
+		return admission.NewChainHandler(chain...).Admit(ctx, write, nil)
+	}
+	return admission.NewChainHandler(chain...).Validate(ctx, write, nil)
 }
 
-// protection puts finalizers on claims and volumes. It reads nothing.
-var protection = Plugin{register: inuse.Register}
-
-// Plugins are those that have a say in writes, by the kind that is written, in kube-apiserver's order.
-var Plugins = map[string][]Plugin{
-	"Pod":                   {{limitranger.Register, "LimitRange"}, {priority.Register, "PriorityClass"}},
-	"PriorityClass":         {{priority.Register, "PriorityClass"}},
-	"PersistentVolumeClaim": {{limitranger.Register, "LimitRange"}, {setdefault.Register, "StorageClass"}, protection, {resize.Register, "StorageClass"}},
-	"PersistentVolume":      {protection},
-	"Ingress":               {{defaultingressclass.Register, "IngressClass"}},
-}
-
-// With makes the plug-in for one write, with the objects that it reads.
-func (p Plugin) With(objects []any) (admission.Interface, error) {
-	one := admission.NewPlugins()
-	p.register(one)
-	return one.InitPlugin(one.Registered()[0], nil, shelf{objects: objects})
-}
-
-// A shelf is a factory of informers that nobody runs: each has the same objects.
+// A shelf is a factory of informers that nobody runs.
 type shelf struct {
 	informers.SharedInformerFactory
 	objects []any
 }
 
-// Initialize implements admission.PluginInitializer. Plug-ins that want a client use it only where
-// their cache is empty.
+// Initialize implements admission.PluginInitializer.
 func (s shelf) Initialize(plugin admission.Interface) {
+	if wants, ok := plugin.(initializer.WantsEffectiveVersion); ok {
+		wants.InspectEffectiveVersion(compatibility.DefaultBuildEffectiveVersion())
+	}
 	if wants, ok := plugin.(initializer.WantsExternalKubeInformerFactory); ok {
 		wants.SetExternalKubeInformerFactory(s)
 	}
 	if wants, ok := plugin.(initializer.WantsExternalKubeClientSet); ok {
-		wants.SetExternalKubeClientSet(struct{ kubernetes.Interface }{})
+		wants.SetExternalKubeClientSet(client())
 	}
+	if accounts, ok := plugin.(*serviceaccount.Plugin); ok {
+		accounts.MountServiceAccountToken = false // chance would name its volume
+	}
+}
+
+// client is whom plug-ins ask for what their cache does not have: it is not there.
+var client = sync.OnceValue(func() kubernetes.Interface {
+	return kubernetes.NewForConfigOrDie(&rest.Config{Transport: empty{}, QPS: -1})
+})
+
+type empty struct{}
+
+func (empty) RoundTrip(*http.Request) (*http.Response, error) {
+	return &http.Response{StatusCode: http.StatusNotFound, Body: http.NoBody}, nil
 }
 
 func (s shelf) Core() core.Interface             { return core.New(s, "", nil) }
 func (s shelf) Networking() networking.Interface { return networking.New(s, "", nil) }
+func (s shelf) Node() node.Interface             { return node.New(s, "", nil) }
 func (s shelf) Scheduling() scheduling.Interface { return scheduling.New(s, "", nil) }
 func (s shelf) Storage() storage.Interface       { return storage.New(s, "", nil) }
 
-func (s shelf) InformerFor(runtime.Object, internalinterfaces.NewInformerFunc) cache.SharedIndexInformer {
-	return filled{objects: s.objects}
+func (s shelf) InformerFor(of runtime.Object, _ internalinterfaces.NewInformerFunc) cache.SharedIndexInformer {
+	its := slices.DeleteFunc(slices.Clone(s.objects), func(o any) bool { return reflect.TypeOf(o) != reflect.TypeOf(of) })
+	return filled{has: listing{of: of, objects: its}}
 }
 
 type filled struct {
 	cache.SharedIndexInformer
-	objects []any
+	has listing
 }
 
 func (filled) HasSynced() bool             { return true }
-func (f filled) GetIndexer() cache.Indexer { return listing{objects: f.objects} }
+func (f filled) GetIndexer() cache.Indexer { return f.has }
 
 // A listing is a cache that keeps the order of its objects, which are of one namespace.
 type listing struct {
 	cache.Indexer
+	of      runtime.Object
 	objects []any
 }
 
@@ -93,6 +127,9 @@ func (l listing) GetByKey(key string) (any, bool, error) {
 		if its, err := cache.MetaNamespaceKeyFunc(o); err != nil || its == key {
 			return o, err == nil, err
 		}
+	}
+	if _, ok := l.of.(*corev1.ServiceAccount); ok { // told of a mere miss, its plug-in draws a random number and sleeps
+		return nil, false, fmt.Errorf("serviceaccount %q not found", path.Base(key))
 	}
 	return nil, false, nil
 }
