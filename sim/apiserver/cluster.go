@@ -2,6 +2,7 @@ package apiserver
 
 import (
 	_ "embed"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -9,6 +10,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/yaml"
+
+	"github.com/vmreplay/vmreplay/sim/apiserver/builtin"
 )
 
 // Every cluster has some objects before anybody writes one, and each new namespace
@@ -39,29 +42,49 @@ func objectsIn(documents, namespace string) (all []map[string]any) {
 // A furniture is what servers of one catalog begin with that start at one time.
 type furniture struct {
 	sync.Mutex
-	at      time.Time
-	objects [][]*Object // by the index of their resource
+	model *Server
+	ready map[int][]Object // by the index of their resource
 }
 
-// furnish gives a new server what each cluster has. Runs start at the same time, so
-// they share it, but for the views that a server makes of its objects.
-func (s *Server) furnish() {
-	f := &s.catalog.furniture
-	f.Lock()
-	defer f.Unlock()
-	if now := s.clock.Wall(); f.objects == nil || !f.at.Equal(now) {
-		f.at, f.objects = now, furnitureOf(s.catalog, now)
-	}
-	for i, objects := range f.objects {
-		own := make([]Object, len(objects))
-		for j, o := range objects {
-			own[j] = *o
-			s.stores[i].objects = append(s.stores[i].objects, &own[j])
+// furnish gives a server what each cluster has of a kind, when somebody first asks for that. Runs
+// start at the same time, so they share it, but for the views that a server makes of its objects.
+func (s *Server) furnish(res *resource, st *store) {
+	began := s.clock.Wall().Add(-s.clock.Elapsed()).Truncate(time.Second)
+	if res.gk == definitionKind {
+		s.ownDefinitions(res, timestamp(began))
+	} else if !res.custom {
+		own := slices.Clone(s.first.furnitureOf(res, began))
+		for i := range own {
+			st.objects = append(st.objects, &own[i])
 		}
 	}
 }
 
-func furnitureOf(c *catalog, now time.Time) [][]*Object {
+func (c *catalog) furnitureOf(res *resource, began time.Time) []Object {
+	f := &c.furniture
+	f.Lock()
+	defer f.Unlock()
+	if f.model == nil || !f.model.clock.Wall().Equal(began) {
+		f.model, f.ready = modelOf(c, began), map[int][]Object{}
+	}
+	all, known := f.ready[res.index]
+	if known {
+		return all
+	}
+	for _, role := range builtin.Policy(res.Kind) { // they are many, and few runs ask
+		f.model.beginWith(ToContent(role))
+	}
+	for _, o := range f.model.List(res.key, "") {
+		o = o.at(1)
+		o.State()
+		o.itemJSON()
+		all = append(all, *o)
+	}
+	f.ready[res.index] = all
+	return all
+}
+
+func modelOf(c *catalog, now time.Time) *Server {
 	s := New(Options{Clock: stopped{now}, Resources: c.given})
 	s.cluster = true
 	contents := objectsIn(clusterObjects, "")
@@ -74,23 +97,18 @@ func furnitureOf(c *catalog, now time.Time) [][]*Object {
 		}
 	}
 	for _, content := range contents {
-		if s.catalog.byType[schema.FromAPIVersionAndKind(text(content, "apiVersion"), text(content, "kind"))] == nil {
-			continue // a small server
-		}
-		if _, err := s.Load(content); err != nil {
-			panic("apiserver: an object of every cluster: " + err.Error())
-		}
+		s.beginWith(content)
 	}
-	all := make([][]*Object, len(s.stores))
-	for i := range s.stores {
-		for _, o := range s.stores[i].objects {
-			o = o.at(1)
-			o.State()
-			o.itemJSON()
-			all[i] = append(all[i], o)
-		}
+	return s
+}
+
+func (s *Server) beginWith(content map[string]any) {
+	if s.catalog.byType[schema.FromAPIVersionAndKind(text(content, "apiVersion"), text(content, "kind"))] == nil {
+		return // a small server
 	}
-	return all
+	if _, err := s.Load(content); err != nil {
+		panic("apiserver: an object of every cluster: " + err.Error())
+	}
 }
 
 type stopped struct{ at time.Time }
@@ -98,16 +116,9 @@ type stopped struct{ at time.Time }
 func (stopped) Elapsed() time.Duration { return 0 }
 func (s stopped) Wall() time.Time      { return s.at }
 
-// accompany adds what comes with a new object.
+// accompany adds what comes with a new object, as part of the write in hand: they have one
+// revision, and are told of in order.
 func (s *Server) accompany(o *Object) {
-	s.alongside(o, func(res *resource, content map[string]any) {
-		_, _ = s.create(res, content, write{manager: "kube-controller-manager"}) // it may be there already
-	})
-}
-
-// alongside does something with all that comes with an object, as part of the write in
-// hand: they have one revision, and are told of in order.
-func (s *Server) alongside(o *Object, do func(*resource, map[string]any)) {
 	if !s.cluster || o.res.gk != namespaceKind {
 		return
 	}
@@ -116,7 +127,7 @@ func (s *Server) alongside(o *Object, do func(*resource, map[string]any)) {
 	for _, content := range objectsIn(namespaceObjects, o.ref.Name) {
 		if res := s.catalog.byKind[text(content, "kind")]; res != nil {
 			s.version = version - 1
-			do(res, content)
+			_, _ = s.create(res, content, write{manager: "kube-controller-manager"}) // it may be there already
 		}
 	}
 	s.telling, s.version = telling, version

@@ -1,4 +1,4 @@
-# What every cluster has from its start, beside its APIServices and what each namespace
+# What every cluster has from its start, beside its APIServices, its roles and what each namespace
 # has (namespace.yaml). $ca is ca.crt: nobody has its key.
 apiVersion: v1
 kind: Namespace
@@ -32,6 +32,25 @@ apiVersion: v1
 kind: Service
 metadata: {name: kubernetes, namespace: default, labels: {component: apiserver, provider: kubernetes}}
 spec: {clusterIP: 10.0.0.1, ports: [{name: https, port: 443, protocol: TCP, targetPort: 6443}]}
+---
+apiVersion: v1
+kind: Endpoints
+metadata: {name: kubernetes, namespace: default, labels: {endpointslice.kubernetes.io/skip-mirror: "true"}}
+subsets: [{addresses: [{ip: 192.0.2.1}], ports: [{name: https, port: 6443}]}]
+---
+apiVersion: discovery.k8s.io/v1
+kind: EndpointSlice
+metadata: {name: kubernetes, namespace: default, labels: {kubernetes.io/service-name: kubernetes}}
+addressType: IPv4
+endpoints: [{addresses: [192.0.2.1], conditions: {ready: true}}]
+ports: [{name: https, port: 6443}]
+---
+apiVersion: networking.k8s.io/v1
+kind: ServiceCIDR
+metadata: {name: kubernetes}
+spec: {cidrs: [10.0.0.0/16]}
+status:
+  conditions: [{type: Ready, status: "True", reason: "", message: Kubernetes default Service CIDR is ready, lastTransitionTime: "2000-01-01T00:00:00Z"}]
 ---
 apiVersion: scheduling.k8s.io/v1
 kind: PriorityClass

@@ -19,6 +19,9 @@ func TestClusterHasItsObjects(t *testing.T) {
 		"ConfigMap": {"default/kube-root-ca.crt", "kube-node-lease/kube-root-ca.crt", "kube-public/kube-root-ca.crt",
 			"kube-system/extension-apiserver-authentication", "kube-system/kube-root-ca.crt"},
 		"Service":       {"default/kubernetes"},
+		"Endpoints":     {"default/kubernetes"},
+		"EndpointSlice": {"default/kubernetes"},
+		"ServiceCIDR":   {"kubernetes"},
 		"PriorityClass": {"system-cluster-critical", "system-node-critical"},
 	} {
 		var got []string
@@ -69,5 +72,21 @@ func TestNamespaceGetsItsObjects(t *testing.T) {
 	mustCreate(t, s, "{apiVersion: v1, kind: ConfigMap, metadata: {name: a, namespace: shop}}")
 	if s.Version() != 3 {
 		t.Errorf("want the next write to be at 3, it is at %d", s.Version())
+	}
+}
+
+func TestRolesComeWhenAskedFor(t *testing.T) {
+	s := New(Options{Cluster: true})
+	mustCreate(t, s, "{apiVersion: v1, kind: Pod, metadata: {name: a, namespace: default}}")
+	for o := range s.All() {
+		if o.res.Group == "rbac.authorization.k8s.io" {
+			t.Fatalf("nobody asked for %s", o.ref)
+		}
+	}
+	for kind, key := range map[string]string{"ClusterRole": "system:auth-delegator", "ClusterRoleBinding": "cluster-admin",
+		"Role": "kube-system/extension-apiserver-authentication-reader", "RoleBinding": "kube-system/system::extension-apiserver-authentication-reader"} {
+		if o := s.lookUp(kind, key); o == nil || o.version != 1 {
+			t.Errorf("want %s %s from the start, got %v", kind, key, o)
+		}
 	}
 }

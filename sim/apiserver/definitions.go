@@ -12,9 +12,7 @@ var definitionKind = schema.GroupKind{Group: "apiextensions.k8s.io", Kind: "Cust
 // ownDefinitions gives a server the definitions of its custom kinds as objects, when
 // somebody first asks for any: controllers look there for a label, or whether there is a
 // kind at all. Like all that a cluster begins with, they take no revision.
-func (s *Server) ownDefinitions(of *resource) {
-	s.undefined = false
-	began := timestamp(s.clock.Wall().Add(-s.clock.Elapsed()))
+func (s *Server) ownDefinitions(of *resource, began string) {
 	for _, r := range s.catalog.given {
 		if r.Definition == nil {
 			continue

@@ -36,11 +36,12 @@ func propagationFinalizers(o *Object, opts metav1.DeleteOptions) []any {
 	return []any{name}
 }
 
-// All are the objects of the cluster, of all kinds.
+// All are the objects of the cluster, of all kinds. What it began with, which belongs to nobody, is
+// left out where nobody has asked for its kind yet.
 func (s *Server) All() iter.Seq[*Object] {
 	return func(yield func(*Object) bool) {
 		for _, r := range s.catalog.resources {
-			for _, o := range s.store(r).objects {
+			for _, o := range s.stores[r.index].objects {
 				if !r.Internal && !yield(o) {
 					return
 				}

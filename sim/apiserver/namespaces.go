@@ -57,9 +57,11 @@ func (s *Server) found(namespace string) {
 
 // Inside are the objects of a namespace, of all kinds.
 func (s *Server) Inside(namespace string) (all []engine.Ref) {
-	for o := range s.All() {
-		if o.ref.Namespace == namespace {
-			all = append(all, o.ref)
+	for _, res := range s.catalog.resources {
+		if res.Namespaced && !res.Internal {
+			for _, o := range within(s.store(res).objects, namespace) {
+				all = append(all, o.ref)
+			}
 		}
 	}
 	return all

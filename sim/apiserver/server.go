@@ -51,9 +51,8 @@ type Server struct {
 
 	cluster   bool
 	accounts  bool
-	protects  bool // see ProtectStorage
-	bare      bool // what a cluster has is still to come: the clock may not run yet
-	undefined bool // the definitions of its kinds are
+	protects  bool     // see ProtectStorage
+	first     *catalog // what it began with, if that was what a cluster has
 	webhooks  Webhooks
 	exec      func(pod map[string]any, command []string) any
 	log       func(pod map[string]any, container string) string
@@ -73,7 +72,7 @@ var _ engine.Server = (*Server)(nil)
 // tables, so one can be made for every run.
 func New(o Options) *Server {
 	if o.Clock == nil {
-		o.Clock = still{}
+		o.Clock = stopped{time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)}
 	}
 	if o.Resources == nil {
 		o.Resources = everything
@@ -95,18 +94,15 @@ func New(o Options) *Server {
 		log:      o.Log,
 		accounts: o.ServiceAccounts,
 		cluster:  o.Cluster,
-		bare:     o.Cluster, undefined: o.Cluster,
+	}
+	if o.Cluster {
+		s.first = c
 	}
 	s.clients = httpapi.New(s)
 	return s
 }
 
 var everything = Builtin()
-
-type still struct{}
-
-func (still) Elapsed() time.Duration { return 0 }
-func (still) Wall() time.Time        { return time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC) }
 
 // Version is the resourceVersion of the last write; 1 before the first.
 func (s *Server) Version() uint64 { return s.version }
@@ -141,14 +137,12 @@ func (s *Server) Compact(kind string) error {
 }
 
 func (s *Server) store(r *resource) *store {
-	if s.bare {
-		s.bare = false
-		s.furnish()
+	st := &s.stores[r.index]
+	if !st.furnished && s.first != nil {
+		st.furnished = true
+		s.furnish(r, st)
 	}
-	if s.undefined && r.gk == definitionKind {
-		s.ownDefinitions(r)
-	}
-	return &s.stores[r.index]
+	return st
 }
 
 // kind finds a resource by what references call its kind.

@@ -13,6 +13,8 @@ type store struct {
 	// holds: watches cannot start before it.
 	dropped uint64
 	watches []*watch // in the order of their opening
+
+	furnished bool // with what each cluster has
 }
 
 // A record is one write as watches see it.

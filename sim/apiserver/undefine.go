@@ -54,10 +54,10 @@ func (s *Server) terminating(content map[string]any, status, reason, message str
 // deletedDefinition is that of a kind while it is being deleted, or nil.
 func (s *Server) deletedDefinition(res *resource) *Object {
 	definitions := s.catalog.byKind[definitionKind.Kind]
-	if res.Definition == nil || definitions == nil || s.undefined {
+	if res.Definition == nil || definitions == nil {
 		return nil
 	}
-	if o := s.store(definitions).get(res.gr.String()); o != nil && o.meta()["deletionTimestamp"] != nil {
+	if o := s.stores[definitions.index].get(res.gr.String()); o != nil && o.meta()["deletionTimestamp"] != nil {
 		return o
 	}
 	return nil

@@ -4,6 +4,7 @@ package conformance
 
 import (
 	"context"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -11,6 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/rest"
+	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 )
@@ -20,25 +22,37 @@ import (
 func TestBeginning(t *testing.T) {
 	s := apiserver.New(apiserver.Options{Clock: wall{time.Now()}, Seed: 1, Cluster: true})
 	ours := &server{name: "simulated", config: &rest.Config{Host: "http://simulated", Transport: s.Transport()}}
+	_, config := start(t, func(env *envtest.Environment) {
+		env.ControlPlane.APIServer.Configure().Set("advertise-address", "192.0.2.1").Set("service-cluster-ip-range", "10.0.0.0/16")
+	})
 	var transcripts [][]entry
-	for _, of := range []*server{realServer(t), ours} {
+	for _, of := range []*server{{name: "real", config: config}, ours} {
 		c := newTrial(t.Context(), t, of, "begin")
 		// A real server makes some of it a moment after it is ready.
 		c.ok(wait.PollUntilContextTimeout(c.ctx, 100*time.Millisecond, patience, true, func(ctx context.Context) (bool, error) {
 			_, err := c.kube.CoreV1().Namespaces().Get(ctx, "kube-node-lease", metav1.GetOptions{})
-			return err == nil, nil
+			_, later := c.kube.DiscoveryV1().EndpointSlices("default").Get(ctx, "kubernetes", metav1.GetOptions{})
+			return err == nil && later == nil, nil
 		}))
 		c.rec.reset()
 		c.rawGet("/api/v1/namespaces?labelSelector=kubernetes.io/metadata.name!%3DNS", "application/json")
 		c.rawGet("/api/v1/namespaces/default/services/kubernetes", "application/json")
 		c.rawGet("/apis/scheduling.k8s.io/v1/priorityclasses", "application/json")
 		c.rawGet("/apis/apiregistration.k8s.io/v1/apiservices?labelSelector=kube-aggregator.kubernetes.io/automanaged%3Donstart", "application/json")
+		c.rawGet("/api/v1/endpoints", "application/json")
+		c.rawGet("/apis/discovery.k8s.io/v1/endpointslices", "application/json")
+		c.rawGet("/apis/networking.k8s.io/v1/servicecidrs", "application/json")
+		for _, plural := range []string{"clusterroles", "clusterrolebindings", "roles", "rolebindings"} {
+			c.rawGet("/apis/rbac.authorization.k8s.io/v1/"+plural, "application/json")
+		}
 		transcripts = append(transcripts, masked(c.rec.entries(), false))
 	}
 	for _, d := range differences(transcripts[0], transcripts[1]) {
 		// Ours take no revision, and a real one listens where it happens to.
-		if !strings.HasSuffix(d.path, ".metadata.resourceVersion") && !strings.HasSuffix(d.path, ".spec.ports.0.targetPort") {
+		if !strings.HasSuffix(d.path, ".metadata.resourceVersion") && !strings.HasSuffix(d.path, ".spec.ports.0.targetPort") && !listens.MatchString(d.path) {
 			t.Errorf("%s", d)
 		}
 	}
 }
+
+var listens = regexp.MustCompile(`/endpoint.*\.ports\.0\.port$`)
