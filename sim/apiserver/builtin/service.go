@@ -23,7 +23,7 @@ import (
 // storage of Services. That gets no store: which are taken, it is told.
 func allocate(ctx context.Context, service, old runtime.Object, taken []string) error {
 	given := &handedOut{taken: slices.Clone(taken)}
-	rest, _, _, err := services.NewREST(nowhere, api.IPv4Protocol,
+	rest, _, _, err := services.NewREST(storedIn(nil), api.IPv4Protocol,
 		map[api.IPFamily]ipallocator.Interface{api.IPv4Protocol: addresses{handedOut: given}}, ports{handedOut: given}, nil, nil, nil)
 	if err != nil {
 		return err
@@ -36,13 +36,12 @@ func allocate(ctx context.Context, service, old runtime.Object, taken []string) 
 	return err
 }
 
-var nowhere = generic.RESTOptions{
-	ResourcePrefix: "services",
-	StorageConfig:  &storagebackend.ConfigForResource{},
-	Decorator: func(*storagebackend.ConfigForResource, string, func(runtime.Object) (string, error), func() runtime.Object, func() runtime.Object,
-		storage.AttrFunc, storage.IndexerFuncs, *cache.Indexers) (storage.Interface, factory.DestroyFunc, error) {
-		return nil, nil, nil
-	},
+func storedIn(store storage.Interface) generic.RESTOptions {
+	return generic.RESTOptions{ResourcePrefix: "any", StorageConfig: &storagebackend.ConfigForResource{},
+		Decorator: func(*storagebackend.ConfigForResource, string, func(runtime.Object) (string, error), func() runtime.Object, func() runtime.Object,
+			storage.AttrFunc, storage.IndexerFuncs, *cache.Indexers) (storage.Interface, factory.DestroyFunc, error) {
+			return store, nil, nil
+		}}
 }
 
 // handedOut are addresses and ports that Services have.
