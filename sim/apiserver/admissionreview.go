@@ -145,16 +145,18 @@ func (s *Server) reviewDeletion(o *Object, opts metav1.DeleteOptions) error {
 
 // reviewSent reviews what is sent to a subresource and stored nowhere: an eviction, a
 // binding, the options of a connection; or in another object, as a scale is.
-func (s *Server) reviewSent(to *route, w write, content, old map[string]any) error {
+// It gives that as admission has left it.
+func (s *Server) reviewSent(to *route, w write, content, old map[string]any) (map[string]any, error) {
 	if !s.reviews(to.res) {
-		return nil
+		return content, nil
 	}
-	r := s.review(to.res, map[string]any{"namespace": to.namespace, "name": to.name}, content, old, w, w.options(old != nil))
+	meta := map[string]any{"namespace": to.namespace, "name": cmp.Or(to.name, text(child(content, "metadata"), "name"))}
+	r := s.review(to.res, meta, content, old, w, w.options(old != nil))
 	r.GetObject().GetObjectKind().SetGroupVersionKind(r.GetKind())
 	if err := r.mutate(); err != nil {
-		return err
+		return nil, err
 	}
-	return r.validate()
+	return r.GetObject().(*unstructured.Unstructured).Object, r.validate()
 }
 
 func (o *Object) contentOrNil() map[string]any {

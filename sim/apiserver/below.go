@@ -10,8 +10,10 @@ import (
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
+	"github.com/vmreplay/vmreplay/sim/apiserver/builtin"
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
@@ -31,6 +33,29 @@ func init() { // the handlers use it
 		"proxy": {http.MethodGet: (*Server).serveProxy, http.MethodPost: (*Server).serveProxy, http.MethodPut: (*Server).serveProxy,
 			http.MethodPatch: (*Server).serveProxy, http.MethodDelete: (*Server).serveProxy},
 	}
+}
+
+// The kinds that are sent to subresources, and stored nowhere.
+var (
+	bindingKind  = sentKind("", "Binding")
+	evictionKind = sentKind("policy", "Eviction")
+	scaleKind    = sentKind("autoscaling", "Scale")
+	tokenKind    = sentKind("authentication.k8s.io", "TokenRequest")
+)
+
+func sentKind(group, name string) *resource {
+	r := Resource{Group: group, Version: "v1", Kind: name}
+	r.New = func() runtime.Object { return builtin.New(r.GVK()) }
+	return newResource(r, 0)
+}
+
+// sent is the body of a request, once admission has had its say.
+func (s *Server) sent(as *resource, to *route, q *query, r *engine.Request) (map[string]any, error) {
+	content, err := decodeBody(as, r.Header["Content-Type"], r.Body)
+	if err != nil {
+		return nil, err
+	}
+	return s.reviewSent(to, q.writing(to, r), content, nil)
 }
 
 // hasSubresource says that a subresource is served.
@@ -60,7 +85,7 @@ func (s *Server) serveContainer(to *route, q *query, r *engine.Request) (*engine
 		return nil, err
 	}
 	if connections[to.subresource] {
-		if err := s.reviewSent(to, q.writing(to, r), map[string]any{"container": to.options.Get("container")}, nil); err != nil {
+		if _, err := s.reviewSent(to, q.writing(to, r), map[string]any{"container": to.options.Get("container")}, nil); err != nil {
 			return nil, err
 		}
 	}
@@ -106,19 +131,16 @@ func hasContainer(spec map[string]any, name string) bool {
 	return false
 }
 
-// tokenKind decodes requests for tokens; they are stored nowhere.
-var tokenKind = newResource(Resource{Group: "authentication.k8s.io", Version: "v1", Kind: "TokenRequest", Plural: "tokenrequests", Namespaced: true}, 0)
-
 const shortestToken = 10 * time.Minute
 
 // serveToken gives a token of a ServiceAccount. It has the form of a real one, but no
 // signature; only a TokenReview looks at it.
-func (s *Server) serveToken(to *route, _ *query, r *engine.Request) (*engine.Response, error) {
+func (s *Server) serveToken(to *route, q *query, r *engine.Request) (*engine.Response, error) {
 	account, err := s.find(to.res, to.ref(), "")
 	if err != nil {
 		return nil, err
 	}
-	content, err := decodeBody(tokenKind, r.Header["Content-Type"], r.Body)
+	content, err := s.sent(tokenKind, to, q, r)
 	if err != nil {
 		return nil, err
 	}

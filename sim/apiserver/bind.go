@@ -24,20 +24,17 @@ type binding struct {
 	node        string
 	uid         string // precondition, if set
 	annotations map[string]any
+	dryRun      bool
 }
 
 var bindingResource = schema.GroupResource{Resource: "pods/binding"}
 
 func (s *Server) bind(ref engine.Ref, b binding) error {
-	res, err := s.kind("Pod")
+	pod, err := s.Get(ref)
 	if err != nil {
 		return err
 	}
-	pod := s.store(res).get(ref.Key())
-	if pod == nil {
-		return notFound(res, ref.Name)
-	}
-	if err := checkBinding(pod, b); err != nil {
+	if err := checkBinding(pod, b); err != nil || b.dryRun {
 		return err
 	}
 	meta := maps.Clone(pod.meta())
@@ -48,7 +45,7 @@ func (s *Server) bind(ref engine.Ref, b binding) error {
 	next := with(pod.content, "metadata", meta)
 	next["spec"] = with(child(pod.content, "spec"), "nodeName", b.node)
 	next["status"] = s.withCondition(child(pod.content, "status"), map[string]any{"type": "PodScheduled", "status": "True"})
-	s.write(res, pod, next)
+	s.write(pod.res, pod, next)
 	return nil
 }
 
@@ -57,11 +54,7 @@ var topology = []string{"topology.kubernetes.io/zone", "topology.kubernetes.io/r
 
 // locate labels a pod with where its node is, as the admission plug-in PodTopologyLabels does.
 func (s *Server) locate(meta map[string]any, node string) {
-	res, err := s.kind("Node")
-	if err != nil || node == "" {
-		return
-	}
-	o := s.store(res).get(node)
+	o := s.lookUp("Node", node)
 	if o == nil {
 		return
 	}
@@ -111,9 +104,9 @@ func (s *Server) withCondition(status, condition map[string]any) map[string]any 
 	return with(status, "conditions", conditions)
 }
 
-// serveBinding answers POST pods/x/binding.
+// serveBinding answers POST pods/x/binding, and POST bindings.
 func (s *Server) serveBinding(to *route, q *query, r *engine.Request) (*engine.Response, error) {
-	content, err := decodeBody(bindingKind, r.Header["Content-Type"], r.Body)
+	content, err := s.sent(bindingKind, to, q, r)
 	if err != nil {
 		return nil, err
 	}
@@ -121,21 +114,10 @@ func (s *Server) serveBinding(to *route, q *query, r *engine.Request) (*engine.R
 	if err != nil {
 		return nil, err
 	}
-	if name := text(meta, "name"); name != "" && name != to.name {
-		return nil, otherName(name, to.name)
+	pod := engine.Ref{Kind: "Pod", Namespace: to.namespace, Name: text(meta, "name")}
+	if to.name != "" && pod.Name != to.name {
+		return nil, badRequest("name in URL does not match name in Binding object")
 	}
-	if q.dryRun() {
-		return nil, badRequest("dryRun is not supported for pods/binding")
-	}
-	b := binding{node: text(child(content, "target"), "name"), uid: text(meta, "uid"), annotations: child(meta, "annotations")}
-	if err := s.reviewSent(to, q.writing(to, r), content, nil); err != nil {
-		return nil, err
-	}
-	if err := s.bind(to.ref(), b); err != nil {
-		return nil, err
-	}
-	return success(http.StatusCreated, s.version, nil), nil
+	err = s.bind(pod, binding{node: text(child(content, "target"), "name"), uid: text(meta, "uid"), annotations: child(meta, "annotations"), dryRun: q.dryRun()})
+	return success(http.StatusCreated, s.version, nil), err
 }
-
-// bindingKind decodes the bodies of bindings; they are stored nowhere.
-var bindingKind = newResource(Resource{Version: "v1", Kind: "Binding", Plural: "bindings"}, 0)

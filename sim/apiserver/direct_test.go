@@ -98,10 +98,10 @@ func TestBind(t *testing.T) {
 	s, clock := newTestServer(t)
 	pod := mustCreate(t, s, podNamed("p"))
 	path := "/api/v1/namespaces/default/pods/p/binding"
-	if got := do(s, "POST", path, `{"target":{}}`); got.Status != 500 {
+	if got := do(s, "POST", path, `{"metadata":{"name":"p"},"target":{}}`); got.Status != 500 {
 		t.Errorf("binding to nothing: want 500, got %d %s", got.Status, got.Body)
 	}
-	if got := do(s, "POST", path, `{"metadata":{"uid":"other"},"target":{"name":"node-a"}}`); got.Status != 409 {
+	if got := do(s, "POST", path, `{"metadata":{"name":"p","uid":"other"},"target":{"name":"node-a"}}`); got.Status != 409 {
 		t.Errorf("binding of an earlier pod: want 409, got %d %s", got.Status, got.Body)
 	}
 	clock.elapsed = time.Minute

@@ -78,7 +78,7 @@ func (s *Server) spendBudget(o *Object, dryRun bool) error {
 
 // serveEviction answers POST pods/x/eviction.
 func (s *Server) serveEviction(to *route, q *query, r *engine.Request) (*engine.Response, error) {
-	content, err := decodeBody(evictionKind, r.Header["Content-Type"], r.Body)
+	content, err := s.sent(evictionKind, to, q, r)
 	if err != nil {
 		return nil, err
 	}
@@ -96,14 +96,8 @@ func (s *Server) serveEviction(to *route, q *query, r *engine.Request) (*engine.
 	if q.dryRun() {
 		opts.DryRun = q.write.DryRun
 	}
-	if err := s.reviewSent(to, q.writing(to, r), content, nil); err != nil {
-		return nil, err
-	}
 	if err := s.Evict(to.ref(), opts); err != nil {
 		return nil, err
 	}
 	return success(http.StatusCreated, s.version, nil), nil
 }
-
-// evictionKind decodes the bodies of evictions; they are stored nowhere.
-var evictionKind = newResource(Resource{Group: "policy", Version: "v1", Kind: "Eviction", Plural: "evictions", Namespaced: true}, 0)

@@ -18,11 +18,17 @@ import (
 // shared. It modifies nothing that it is given.
 type patcher func(old *Object, data []byte) (map[string]any, error)
 
-// patchers are the patch types that the server takes; all others get 415.
-var patchers = map[types.PatchType]patcher{
-	types.JSONPatchType:           applyKnownJSONPatch,
-	types.MergePatchType:          applyMergePatch,
-	types.StrategicMergePatchType: applyStrategicPatch,
+// patcher is nil for the types that a kind does not take.
+func (r *resource) patcher(pt types.PatchType) patcher {
+	switch {
+	case pt == types.JSONPatchType:
+		return applyKnownJSONPatch
+	case pt == types.MergePatchType:
+		return applyMergePatch
+	case pt == types.StrategicMergePatchType && !r.custom:
+		return applyStrategicPatch
+	}
+	return nil
 }
 
 // Patch changes a part of an object, or of its subresource ("status"). Server-side
@@ -41,8 +47,8 @@ func (s *Server) patch(res *resource, ref engine.Ref, pt types.PatchType, data [
 	if pt == types.ApplyPatchType {
 		return s.apply(res, ref, data, w)
 	}
-	apply := patchers[pt]
-	if apply == nil || pt == types.StrategicMergePatchType && res.custom {
+	apply := res.patcher(pt)
+	if apply == nil {
 		return nil, false, unsupportedPatchType(res)
 	}
 	old, err := s.find(res, ref, w.subresource)
@@ -72,18 +78,9 @@ func (s *Server) patch(res *resource, ref engine.Ref, pt types.PatchType, data [
 // unsupportedPatchType is a 415; built-in kinds say less in it.
 func unsupportedPatchType(res *resource) error {
 	if res.custom {
-		return negotiation.NewUnsupportedMediaTypeError(patchTypes(res))
+		return negotiation.NewUnsupportedMediaTypeError([]string{string(types.JSONPatchType), string(types.MergePatchType), string(types.ApplyPatchType)})
 	}
 	return refusal(http.StatusUnsupportedMediaType, metav1.StatusReasonUnsupportedMediaType, "415: Unsupported Media Type")
-}
-
-// patchTypes are those that a kind takes, in the order of kube-apiserver.
-func patchTypes(res *resource) []string {
-	accepted := []string{string(types.JSONPatchType), string(types.MergePatchType)}
-	if !res.custom {
-		accepted = append(accepted, string(types.StrategicMergePatchType))
-	}
-	return append(accepted, string(types.ApplyPatchType))
 }
 
 // applyMergePatch applies RFC 7386.

@@ -15,9 +15,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// scaleKind decodes what is sent to scale; it is stored within other objects.
-var scaleKind = newResource(Resource{Group: "autoscaling", Version: "v1", Kind: "Scale", Plural: "scales", Namespaced: true}, 0)
-
 // scaleOf is what autoscalers see of an object.
 func scaleOf(o *Object) map[string]any {
 	at, meta := o.res.Scale, map[string]any{}
@@ -79,11 +76,15 @@ func (s *Server) updateScale(to *route, q *query, r *engine.Request) (*engine.Re
 	if r.Method == http.MethodPut {
 		wanted, err = decodeBody(scaleKind, r.Header["Content-Type"], r.Body)
 	} else {
-		apply := patchers[types.PatchType(mediaType(r.Header["Content-Type"]))]
+		apply := to.res.patcher(types.PatchType(mediaType(r.Header["Content-Type"])))
 		if apply == nil {
 			return nil, unsupportedPatchType(to.res)
 		}
 		wanted, err = apply(&Object{res: scaleKind, ref: old.ref, content: scaleOf(old)}, r.Body)
+	}
+	w := q.writing(to, r)
+	if err == nil {
+		wanted, err = s.reviewSent(to, w, wanted, scaleOf(old))
 	}
 	if err != nil {
 		return nil, err
@@ -97,15 +98,10 @@ func (s *Server) updateScale(to *route, q *query, r *engine.Request) (*engine.Re
 	if err := unstructured.SetNestedField(content, replicas, steps(to.res.Scale.SpecReplicasPath)...); err != nil {
 		return nil, badRequest("%v", err)
 	}
-	set(child(content, "metadata"), "resourceVersion", child(wanted, "metadata")["resourceVersion"])
-	w := q.writing(to, r)
-	if err := s.reviewSent(to, w, wanted, scaleOf(old)); err != nil {
-		return nil, err
+	if seen := text(child(wanted, "metadata"), "resourceVersion"); seen != "" {
+		child(content, "metadata")["resourceVersion"] = seen
 	}
 	w.subresource, w.reviewed = "", true
-	if text(child(content, "metadata"), "resourceVersion") == "" {
-		child(content, "metadata")["resourceVersion"] = old.meta()["resourceVersion"]
-	}
 	o, err := s.update(old, content, w)
 	if err != nil {
 		return nil, err

@@ -113,6 +113,8 @@ var (
 
 func handlerOf(to *route, method string) handler {
 	switch {
+	case to.res.gk == bindingKind.gk && to.name == "":
+		return belowHandlers["binding"][method]
 	case to.res.index < 0: // not stored
 		if method == http.MethodPost && reviews[to.res.Kind] != nil {
 			return (*Server).serveReview

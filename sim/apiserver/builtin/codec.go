@@ -14,7 +14,8 @@ type codec schema.GroupVersionKind
 
 func (c codec) gvk() schema.GroupVersionKind { return schema.GroupVersionKind(c) }
 
-func newObject(gvk schema.GroupVersionKind) runtime.Object {
+// New makes an empty object of a built-in kind.
+func New(gvk schema.GroupVersionKind) runtime.Object {
 	object, err := Scheme.New(gvk)
 	if err != nil {
 		panic("builtin: " + err.Error())
@@ -24,7 +25,7 @@ func newObject(gvk schema.GroupVersionKind) runtime.Object {
 
 // Decode implements kind.Codec.
 func (c codec) Decode(content map[string]any) (runtime.Object, error) {
-	object, err := kind.Typed(content, func() runtime.Object { return newObject(c.gvk()) })
+	object, err := kind.Typed(content, func() runtime.Object { return New(c.gvk()) })
 	if err != nil {
 		return nil, err
 	}
@@ -50,7 +51,7 @@ func (c codec) Encode(object runtime.Object) (map[string]any, error) {
 
 // newView serves objects of one version in another.
 func newView(stored, shown schema.GroupVersionKind) kind.View {
-	return kind.View{Group: shown.Group, Version: shown.Version, New: func() runtime.Object { return newObject(shown) }, In: convert(shown, stored), Out: convert(stored, shown)}
+	return kind.View{Group: shown.Group, Version: shown.Version, New: func() runtime.Object { return New(shown) }, In: convert(shown, stored), Out: convert(stored, shown)}
 }
 
 func convert(from, to schema.GroupVersionKind) func(map[string]any) (map[string]any, error) {
@@ -65,7 +66,7 @@ func convert(from, to schema.GroupVersionKind) func(map[string]any) (map[string]
 
 // Odd implements kind.Codec.
 func (c codec) Odd(text []byte) []string {
-	odd, err := json.UnmarshalStrict(text, newObject(c.gvk()))
+	odd, err := json.UnmarshalStrict(text, New(c.gvk()))
 	if err != nil {
 		return nil // it is refused for that
 	}

@@ -100,7 +100,7 @@ func newResource(gv schema.GroupVersion, r metav1.APIResource) kind.Resource {
 		Group: gv.Group, Version: gv.Version, Plural: r.Name, Singular: r.SingularName, Kind: r.Kind,
 		ShortNames: r.ShortNames, Categories: r.Categories, Namespaced: r.Namespaced, Verbs: r.Verbs,
 	}
-	res.New = func() runtime.Object { return newObject(gvk) }
+	res.New = func() runtime.Object { return New(gvk) }
 	rules, ok := table[schema.GroupResource{Group: gv.Group, Resource: r.Name}]
 	if !ok {
 		return res
