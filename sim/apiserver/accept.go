@@ -1,12 +1,14 @@
 package apiserver
 
 import (
+	"cmp"
 	"net/http"
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/validation"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/endpoints/handlers/negotiation"
 	"sigs.k8s.io/yaml"
 
@@ -20,7 +22,8 @@ type form struct {
 	object func(*route, *Object) ([]byte, error)
 	list   func(*route, page) ([]byte, error)
 	// frame makes an event of what object gives; nil for a form without watches.
-	frame func(eventType string, object []byte) []byte
+	frame  func(eventType string, object []byte) []byte
+	binary bool
 }
 
 // jsonHeader is the header of most answers. It is shared: nobody modifies it.
@@ -56,10 +59,8 @@ var (
 		},
 	}
 	// wholeProtobuf is for built-in kinds only.
-	wholeProtobuf = &form{
-		header: map[string]string{"Content-Type": runtime.ContentTypeProtobuf}, frame: protobufFrame,
-		object: func(_ *route, o *Object) ([]byte, error) { return o.protobuf() }, list: protobufList,
-	}
+	wholeProtobuf    = protobufForm(func(to *route) schema.GroupVersionKind { return to.as.GVK() }, (*Object).decode)
+	metadataProtobuf = protobufForm(func(*route) schema.GroupVersionKind { return partialKind }, (*Object).partial)
 )
 
 // negotiate chooses the form of the answer.
@@ -84,12 +85,12 @@ func formOf(res *resource, accept string) (*form, error) {
 	if accept == "" || accept == "application/json, */*" || accept == runtime.ContentTypeJSON {
 		return wholeJSON, nil
 	}
-	protobuf := false
+	var protobuf *form
 	for clause := range strings.SplitSeq(accept, ",") {
 		as := parameter(clause, "as")
 		switch mediaType(clause) {
 		case runtime.ContentTypeJSON, "application/*", "*/*":
-			if f := converted[as]; f != nil {
+			if f := converted[as]; f != nil && (protobuf != metadataProtobuf || f == metadataOnly) {
 				return f, nil
 			}
 		case runtime.ContentTypeYAML:
@@ -97,11 +98,15 @@ func formOf(res *resource, accept string) (*form, error) {
 				return wholeYAML, nil
 			}
 		case runtime.ContentTypeProtobuf:
-			protobuf = protobuf || as == "" && !res.custom
+			if converted[as] == metadataOnly {
+				protobuf = cmp.Or(protobuf, metadataProtobuf)
+			} else if as == "" && !res.custom {
+				protobuf = cmp.Or(protobuf, wholeProtobuf)
+			}
 		}
 	}
-	if protobuf {
-		return wholeProtobuf, nil
+	if protobuf != nil {
+		return protobuf, nil
 	}
 	return nil, notAcceptable()
 }
@@ -163,7 +168,7 @@ func (to *route) event(eventType string, o *Object) []byte {
 // failure is the last line of a watch that fails.
 func (to *route) failure(err error) []byte {
 	status := statusOf(err)
-	if to.form != wholeProtobuf {
+	if !to.form.binary {
 		return jsonFrame(engine.Error, document(status))
 	}
 	object, err := inProtobuf(metav1.Unversioned.WithKind("Status"), &status)

@@ -7,12 +7,14 @@ import (
 	"strconv"
 
 	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/apis/meta/internalversion/scheme"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/runtime/serializer/protobuf"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/builtin"
+	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 )
 
 func inProtobuf(gvk schema.GroupVersionKind, typed runtime.Object) ([]byte, error) {
@@ -25,34 +27,47 @@ func inProtobuf(gvk schema.GroupVersionKind, typed runtime.Object) ([]byte, erro
 	return body.Bytes(), nil
 }
 
-func (o *Object) protobuf() ([]byte, error) {
-	typed, err := o.decode()
-	if err != nil {
-		return nil, err
+// protobufForm answers with what typed makes of an object, which is of the kind that as says.
+func protobufForm(as func(*route) schema.GroupVersionKind, typed func(*Object) (runtime.Object, error)) *form {
+	return &form{
+		header: map[string]string{"Content-Type": runtime.ContentTypeProtobuf}, frame: protobufFrame, binary: true,
+		list: func(to *route, p page) ([]byte, error) { return protobufList(as(to), p, typed) },
+		object: func(to *route, o *Object) ([]byte, error) {
+			object, err := typed(o)
+			if err != nil {
+				return nil, err
+			}
+			return inProtobuf(as(to), object)
+		},
 	}
-	return inProtobuf(o.res.GVK(), typed)
 }
 
-func protobufList(to *route, p page) ([]byte, error) {
-	gvk := to.as.GVK()
+var partialKind = metav1.SchemeGroupVersion.WithKind("PartialObjectMetadata")
+
+func (o *Object) partial() (runtime.Object, error) {
+	return kind.Typed(map[string]any{"metadata": o.meta()}, func() runtime.Object { return &metav1.PartialObjectMetadata{} })
+}
+
+func protobufList(gvk schema.GroupVersionKind, p page, typed func(*Object) (runtime.Object, error)) ([]byte, error) {
+	kinds := builtin.Scheme
+	if gvk == partialKind {
+		kinds = scheme.Scheme
+	}
 	gvk.Kind += "List"
-	list, err := builtin.Scheme.New(gvk)
+	list, err := kinds.New(gvk)
 	if err != nil {
 		return nil, err
 	}
 	items := make([]runtime.Object, len(p.objects))
 	for i, o := range p.objects {
-		if items[i], err = o.decode(); err != nil {
+		if items[i], err = typed(o); err != nil {
 			return nil, err
 		}
 	}
 	if err := meta.SetList(list, items); err != nil {
 		return nil, err
 	}
-	about, err := meta.ListAccessor(list)
-	if err != nil {
-		return nil, err
-	}
+	about := list.(metav1.ListInterface)
 	about.SetResourceVersion(strconv.FormatUint(p.version, 10))
 	about.SetContinue(p.next)
 	return inProtobuf(gvk, list)

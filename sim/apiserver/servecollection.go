@@ -39,7 +39,7 @@ func (s *Server) serveWatch(to *route, q *query) (*engine.Response, error) {
 		w.from, w.initial = s.version, false // from now on
 	}
 	header := to.form.header
-	if to.form == wholeProtobuf {
+	if to.form.binary {
 		header = map[string]string{"Content-Type": header["Content-Type"] + ";stream=watch"}
 	}
 	return &engine.Response{Status: http.StatusOK, Header: header, Watch: w}, nil
