@@ -24,6 +24,8 @@ func (s *Server) write(res *resource, before *Object, content map[string]any) *O
 	s.note(st, record{eventType, after, before})
 	if before == nil {
 		s.accompany(after)
+	} else if res.gk == definitionKind && !equal(before.content["spec"], content["spec"]) {
+		s.hangUp(after)
 	}
 	s.tellAll()
 	return after

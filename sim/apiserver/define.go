@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/crd"
+	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
 // Kinds come and go with their CustomResourceDefinitions while a server runs.
@@ -110,5 +111,22 @@ func (s *Server) reread(res *resource) {
 		}
 		st.objects[i] = &Object{res: res, ref: o.ref, key: o.key, version: o.version,
 			content: with(content, "metadata", o.meta()), original: original, by: o.by, written: o.written}
+	}
+}
+
+// hangUp ends the watches that clients have of a kind whose definition changes, as a real server does,
+// which makes its cache anew. They cannot go on from where they were, so they list under the new schema.
+func (s *Server) hangUp(definition *Object) {
+	res := s.kindDefinedBy(definition)
+	if res == nil {
+		return
+	}
+	st := s.store(res)
+	st.dropped = s.version
+	for _, w := range st.watches {
+		if w.to.info != nil { // stand-ins make no requests, and would not come back
+			w.Close()
+			w.sink(engine.Event{Type: engine.Error, Frame: func() []byte { return nil }})
+		}
 	}
 }

@@ -77,6 +77,10 @@ func (s *Server) Apply(content map[string]any) (*Object, error) {
 	}
 	old := s.store(res).get(refOf(res, meta).Key())
 	if old == nil {
+		s.found(text(meta, "namespace"))
+		if err := s.checkHome(res, text(meta, "name"), text(meta, "namespace")); err != nil {
+			return nil, err
+		}
 		if err := s.charge(res, object, write{}); err != nil {
 			return nil, err
 		}

@@ -62,7 +62,7 @@ func (s *store) remember(r record, limit int) {
 
 func (s *store) forget(n int) {
 	if n > 0 {
-		s.dropped = s.log[n-1].object.version
+		s.dropped = max(s.dropped, s.log[n-1].object.version)
 		s.log = s.log[n:]
 	}
 }
