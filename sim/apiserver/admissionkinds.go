@@ -2,6 +2,7 @@ package apiserver
 
 import (
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apiextensions-apiserver/pkg/crdserverscheme"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -26,19 +27,13 @@ type admissionKinds struct {
 
 var _ admission.ObjectInterfaces = admissionKinds{}
 
+var typer = crdserverscheme.NewUnstructuredObjectTyper()
+
 func (k admissionKinds) GetObjectCreater() runtime.ObjectCreater                       { return k }
-func (k admissionKinds) GetObjectTyper() runtime.ObjectTyper                           { return k }
+func (admissionKinds) GetObjectTyper() runtime.ObjectTyper                             { return typer }
 func (k admissionKinds) GetObjectDefaulter() runtime.ObjectDefaulter                   { return k }
 func (k admissionKinds) GetObjectConvertor() runtime.ObjectConvertor                   { return k }
 func (k admissionKinds) GetEquivalentResourceMapper() runtime.EquivalentResourceMapper { return k }
-
-// ObjectKinds implements runtime.ObjectTyper.
-func (admissionKinds) ObjectKinds(o runtime.Object) ([]schema.GroupVersionKind, bool, error) {
-	return []schema.GroupVersionKind{o.GetObjectKind().GroupVersionKind()}, false, nil
-}
-
-// Recognizes implements runtime.ObjectTyper.
-func (admissionKinds) Recognizes(schema.GroupVersionKind) bool { return true }
 
 // Default implements runtime.ObjectDefaulter. What does not fit the kind stays as it
 // is: the kind's rules refuse it.
@@ -100,10 +95,8 @@ type namespaces struct {
 }
 
 func (n namespaces) Get(name string) (*corev1.Namespace, error) {
-	if res := n.s.catalog.byKind["Namespace"]; res != nil {
-		if o := n.s.store(res).get(engine.Ref{Name: name}.Key()); o != nil {
-			return As[corev1.Namespace](o), nil
-		}
+	if o := n.s.lookUp("Namespace", name); o != nil {
+		return As[corev1.Namespace](o), nil
 	}
 	made := &corev1.Namespace{}
 	made.Name, made.Labels = name, map[string]string{corev1.LabelMetadataName: name}

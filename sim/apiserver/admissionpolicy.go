@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"iter"
-	"slices"
 
 	admissionv1 "k8s.io/api/admissionregistration/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -72,11 +71,7 @@ func hooksOf[P, B runtime.Object, E any](s *Server, kind string, policyOf func(P
 // typed are all objects of a built-in kind with their Go values, in the order of their names.
 func (s *Server) typed(kind string) iter.Seq2[*Object, runtime.Object] {
 	return func(yield func(*Object, runtime.Object) bool) {
-		res := s.catalog.byKind[kind]
-		if res == nil {
-			return
-		}
-		for _, o := range slices.Clone(s.store(res).objects) { // who is called with one may write others
+		for _, o := range s.List(kind, "") { // who is called with one may write others
 			if typed, err := o.decode(); err == nil && !yield(o, typed) { // it was decoded when it was stored
 				return
 			}

@@ -2,7 +2,6 @@ package apiserver
 
 import (
 	"encoding/json"
-	"errors"
 	"maps"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -70,20 +69,11 @@ func decodeIntent(data []byte) (map[string]any, error) {
 func (s *Server) merged(res *resource, before, intent map[string]any, w write) (map[string]any, error) {
 	result, err := res.managers.apply(author{w.manager, w.subresource}, w.force, before, intent)
 	if err != nil {
-		return nil, applyError(err)
+		return nil, &apierrors.StatusError{ErrStatus: statusOf(err)}
 	}
 	meta := maps.Clone(child(result, "metadata"))
 	setManaged(meta, result, child(before, "metadata")["managedFields"], s.now())
 	return with(result, "metadata", meta), nil
-}
-
-// applyError keeps the errors that have a status, as a conflict has.
-func applyError(err error) error {
-	var status apierrors.APIStatus
-	if errors.As(err, &status) {
-		return err
-	}
-	return plainError(err.Error())
 }
 
 // completeIdentity gives an object that apply creates the name of its path.

@@ -92,9 +92,12 @@ func decodeObject(body []byte) (map[string]any, error) {
 
 func decodeProtobuf(res *resource, body []byte) (map[string]any, error) {
 	gvk := res.gk.WithVersion(res.Version)
-	typed, err := decodeTyped(body, gvk, nil)
+	typed, got, err := codecs.UniversalDeserializer().Decode(body, &gvk, nil)
 	if err != nil {
-		return nil, err
+		return nil, badRequest("error decoding the body: %v", err)
+	}
+	if got.Kind != gvk.Kind {
+		return nil, badRequest("%s in version %q cannot be handled as a %s", got.Kind, gvk.Version, gvk.Kind)
 	}
 	typed.GetObjectKind().SetGroupVersionKind(gvk)
 	content, err := toContent(typed)
@@ -105,14 +108,3 @@ func decodeProtobuf(res *resource, body []byte) (map[string]any, error) {
 }
 
 var codecs = serializer.NewCodecFactory(builtin.Scheme)
-
-func decodeTyped(body []byte, gvk schema.GroupVersionKind, into runtime.Object) (runtime.Object, error) {
-	typed, got, err := codecs.UniversalDeserializer().Decode(body, &gvk, into)
-	if err != nil {
-		return nil, badRequest("error decoding the body: %v", err)
-	}
-	if got.Kind != gvk.Kind {
-		return nil, badRequest("%s in version %q cannot be handled as a %s", got.Kind, gvk.Version, gvk.Kind)
-	}
-	return typed, nil
-}

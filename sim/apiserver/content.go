@@ -54,25 +54,12 @@ func equal(a, b any) bool {
 	switch x := a.(type) {
 	case map[string]any:
 		y, ok := b.(map[string]any)
-		return ok && len(x) == len(y) && (same(x, y) || equalMaps(x, y))
+		return ok && len(x) == len(y) && (same(x, y) || maps.EqualFunc(x, y, equal))
 	case []any:
 		y, ok := b.([]any)
 		return ok && len(x) == len(y) && (same(x, y) || slices.EqualFunc(x, y, equal))
 	}
-	switch b.(type) {
-	case map[string]any, []any:
-		return false
-	}
 	return a == b
-}
-
-func equalMaps(a, b map[string]any) bool {
-	for k, x := range a {
-		if y, ok := b[k]; !ok || !equal(x, y) {
-			return false
-		}
-	}
-	return true
 }
 
 // same says that two maps or lists are one.

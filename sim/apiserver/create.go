@@ -106,10 +106,7 @@ func (s *Server) create(res *resource, content map[string]any, w write) (*Object
 	o := s.write(res, nil, next.content)
 	o.keep(state.State)
 	o.by = w.author()
-	if res.gk == definitionKind {
-		return o, s.define(o)
-	}
-	return o, nil
+	return s.loaded(o)
 }
 
 func alreadyExists(res *resource, name string, generated bool) error {

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
@@ -156,14 +155,9 @@ func podGrace(o *Object, asked *int64) int64 {
 	if asked != nil {
 		return atLeastOne(*asked)
 	}
-	if grace, ok := integer(spec, "terminationGracePeriodSeconds"); ok {
-		return atLeastOne(grace)
-	}
-	return defaultPodGrace
+	grace, _ := integer(spec, "terminationGracePeriodSeconds") // which has a default
+	return atLeastOne(grace)
 }
-
-// defaultPodGrace is terminationGracePeriodSeconds of a pod that names none.
-const defaultPodGrace = 30
 
 // atLeastOne makes a negative grace period 1, as kube-apiserver does.
 func atLeastOne(grace int64) int64 {

@@ -15,9 +15,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// errStale is the reason of the conflict that optimistic locking gives.
-var errStale = errors.New("the object has been modified; please apply your changes to the latest version and try again")
-
 func notFound(res *resource, name string) error { return apierrors.NewNotFound(res.gr, name) }
 
 func conflict(res *resource, name, format string, args ...any) error {

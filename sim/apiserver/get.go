@@ -18,8 +18,8 @@ func (s *Server) Get(ref engine.Ref) (*Object, error) {
 // List gives all objects of a kind, of one namespace or of all (""), sorted by
 // namespace/name. A kind that is not served has none.
 func (s *Server) List(kind, namespace string) []*Object {
-	res, err := s.kind(kind)
-	if err != nil {
+	res := s.catalog.byKind[kind]
+	if res == nil {
 		return nil
 	}
 	return slices.Clone(within(s.store(res).objects, namespace))

@@ -1,10 +1,12 @@
 package apiserver
 
 import (
-	"encoding/hex"
+	"encoding/binary"
 	"hash/fnv"
 	"math/rand/v2"
 	"strconv"
+
+	"github.com/google/uuid"
 )
 
 // identity makes the random parts of metadata. Each is drawn from the seed, the
@@ -41,23 +43,12 @@ func (d *identity) undo() {
 // uid is a random UUID (version 4) for the next object of this name.
 func (d *identity) uid(kind, key string) string {
 	r := d.source("uid", kind, key)
-	var b [16]byte
-	for i := 0; i < len(b); i += 8 {
-		v := r.Uint64()
-		for j := range 8 {
-			b[i+j] = byte(v >> (8 * j))
-		}
-	}
+	var b uuid.UUID
+	binary.LittleEndian.PutUint64(b[:], r.Uint64())
+	binary.LittleEndian.PutUint64(b[8:], r.Uint64())
 	b[6] = b[6]&0x0f | 0x40
 	b[8] = b[8]&0x3f | 0x80
-	var s [36]byte
-	hex.Encode(s[0:8], b[0:4])
-	hex.Encode(s[9:13], b[4:6])
-	hex.Encode(s[14:18], b[6:8])
-	hex.Encode(s[19:23], b[8:10])
-	hex.Encode(s[24:36], b[10:16])
-	s[8], s[13], s[18], s[23] = '-', '-', '-', '-'
-	return string(s[:])
+	return b.String()
 }
 
 // What kube-apiserver appends to generateName: five characters of an alphabet

@@ -1,8 +1,6 @@
 package apiserver
 
 import (
-	"slices"
-
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	apiresource "k8s.io/apimachinery/pkg/api/resource"
@@ -20,13 +18,9 @@ import (
 // status, which the quota controller copies from the spec: one without a status
 // limits nothing.
 func (s *Server) charge(res *resource, object map[string]any, w write) error {
-	quotas, measure := s.catalog.byKind["ResourceQuota"], builtin.Quota(res.gr)
-	if quotas == nil || measure == nil || !res.Namespaced {
-		return nil
-	}
 	meta := child(object, "metadata")
-	all := slices.Clone(within(s.store(quotas).objects, text(meta, "namespace")))
-	if len(all) == 0 {
+	all, measure := s.List("ResourceQuota", text(meta, "namespace")), builtin.Quota(res.gr)
+	if len(all) == 0 || measure == nil || !res.Namespaced {
 		return nil
 	}
 	typed, err := res.Rules.Code().Codec.Decode(object)
@@ -57,11 +51,7 @@ func (s *Server) charge(res *resource, object map[string]any, w write) error {
 // Recount brings the status of a quota up to date with what there is, as the quota
 // controller does.
 func (s *Server) Recount(ref engine.Ref) error {
-	quotas, err := s.kind(ref.Kind)
-	if err != nil {
-		return err
-	}
-	o := s.store(quotas).get(ref.Key())
+	o := s.lookUp(ref.Kind, ref.Key())
 	if o == nil {
 		return nil
 	}

@@ -2,6 +2,7 @@ package apiserver
 
 import (
 	"slices"
+	"sort"
 	"strings"
 )
 
@@ -25,9 +26,7 @@ type record struct {
 }
 
 func (s *store) search(key string) (int, bool) {
-	return slices.BinarySearchFunc(s.objects, key, func(o *Object, k string) int {
-		return strings.Compare(o.key, k)
-	})
+	return slices.BinarySearchFunc(s.objects, key, compareKey)
 }
 
 func (s *store) get(key string) *Object {
@@ -72,12 +71,7 @@ func (s *store) since(version uint64) (records []record, ok bool) {
 	if version < s.dropped {
 		return nil, false
 	}
-	i, _ := slices.BinarySearchFunc(s.log, version+1, func(r record, v uint64) int {
-		if r.object.version < v {
-			return -1
-		}
-		return 1
-	})
+	i := sort.Search(len(s.log), func(i int) bool { return s.log[i].object.version > version })
 	return s.log[i:], true
 }
 

@@ -8,6 +8,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/validation/field"
+	"k8s.io/apiserver/pkg/registry/generic/registry"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
@@ -135,7 +136,7 @@ func checkPreconditions(old *Object, meta map[string]any, w write) error {
 		return apierrors.NewInvalid(res.gk, name, field.ErrorList{field.Invalid(metadataPath.Child("resourceVersion"), given, err.Error())})
 	}
 	if version != old.version {
-		return conflict(res, name, "%w", errStale)
+		return conflict(res, name, registry.OptimisticLockErrorMsg)
 	}
 	return nil
 }

@@ -34,12 +34,6 @@ var ErrUnserved = errors.New("nobody serves the webhook")
 // in which they were needed.
 func (s *Server) Skipped() []string { return s.skipped }
 
-func (s *Server) skip(name string) {
-	if !slices.Contains(s.skipped, name) {
-		s.skipped = append(s.skipped, name)
-	}
-}
-
 // ask puts the question to who serves the webhook.
 func (r *review) ask(h hook, seen *admission.VersionedAttributes, invocation *generic.WebhookInvocation) (*request.AdmissionResponse, error) {
 	uid := types.UID(r.identity.uid("AdmissionReview", h.GetUID()))
@@ -52,7 +46,9 @@ func (r *review) ask(h hook, seen *admission.VersionedAttributes, invocation *ge
 	}
 	switch err := r.post(to, question, &answer); {
 	case errors.Is(err, ErrUnserved):
-		r.skip(h.GetName())
+		if !slices.Contains(r.skipped, h.GetName()) {
+			r.skipped = append(r.skipped, h.GetName())
+		}
 		return nil, err
 	case errors.Is(err, engine.ErrUnanswered):
 		r.identity.undo() // the next attempt asks the same, to the letter

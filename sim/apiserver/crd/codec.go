@@ -86,12 +86,3 @@ func (c codec) Odd(text []byte) []string {
 	}
 	return all
 }
-
-// typer is what strategies ask for the kind of an object.
-type typer struct{}
-
-func (typer) ObjectKinds(object runtime.Object) ([]schema.GroupVersionKind, bool, error) {
-	return []schema.GroupVersionKind{object.GetObjectKind().GroupVersionKind()}, false, nil
-}
-
-func (typer) Recognizes(schema.GroupVersionKind) bool { return true }

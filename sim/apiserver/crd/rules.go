@@ -11,6 +11,7 @@ import (
 	"k8s.io/apiextensions-apiserver/pkg/apiserver/schema/defaulting"
 	"k8s.io/apiextensions-apiserver/pkg/apiserver/validation"
 	"k8s.io/apiextensions-apiserver/pkg/controller/openapi/builder"
+	"k8s.io/apiextensions-apiserver/pkg/crdserverscheme"
 	"k8s.io/apiextensions-apiserver/pkg/registry/customresource"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -27,7 +28,7 @@ func RulesOf(r *kind.Resource) *kind.Rules {
 	if r.Status {
 		status = &apiextensions.CustomResourceSubresourceStatus{}
 	}
-	strategy := customresource.NewStrategy(typer{}, r.Namespaced, r.GVK(), nil, nil, nil, status, nil, nil)
+	strategy := customresource.NewStrategy(crdserverscheme.NewUnstructuredObjectTyper(), r.Namespaced, r.GVK(), nil, nil, nil, status, nil, nil)
 	code := &kind.Code{Codec: codec{gvk: r.GVK(), fits: r.New}, Strategy: strategy, Types: managedfields.NewDeducedTypeConverter}
 	if r.Status {
 		code.Below = map[string]rest.RESTUpdateStrategy{"status": customresource.NewStatusStrategy(strategy)}
@@ -78,7 +79,7 @@ func compile(d *definition, v *version) (*kind.Code, error) {
 		below = *internal.Subresources
 	}
 	gvk := schema.GroupVersionKind{Group: d.Spec.Group, Version: v.Name, Kind: d.Spec.Names.Kind}
-	strategy := customresource.NewStrategy(typer{}, d.Spec.Scope == apiextensionsv1.NamespaceScoped, gvk,
+	strategy := customresource.NewStrategy(crdserverscheme.NewUnstructuredObjectTyper(), d.Spec.Scope == apiextensionsv1.NamespaceScoped, gvk,
 		whole, status, structural, below.Status, below.Scale, v.SelectableFields)
 	code := &kind.Code{
 		Codec: codec{gvk: gvk, schema: structural}, Strategy: strategy,

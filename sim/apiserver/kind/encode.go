@@ -1,8 +1,8 @@
 package kind
 
 import (
+	"encoding/json"
 	"fmt"
-	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -26,7 +26,7 @@ func AppendJSON(dst []byte, v any) []byte {
 	case int64:
 		return strconv.AppendInt(dst, x, 10)
 	case float64:
-		return appendFloat(dst, x)
+		return appendRare(dst, x)
 	case map[string]any:
 		return appendMap(dst, x)
 	case []any:
@@ -60,18 +60,13 @@ func appendMap(dst []byte, m map[string]any) []byte {
 	return append(dst, '}')
 }
 
-// appendFloat writes numbers as ECMAScript and encoding/json do: digits up to
-// 1e21, an exponent beyond and below 1e-6, which has no zero before it.
-func appendFloat(dst []byte, f float64) []byte {
-	format := byte('f')
-	if abs := math.Abs(f); abs != 0 && (abs < 1e-6 || abs >= 1e21) {
-		format = 'e'
+// appendRare leaves to encoding/json what few values are: fractions, and texts that need escapes.
+func appendRare(dst []byte, v any) []byte {
+	text, err := json.Marshal(v)
+	if err != nil {
+		panic("kind: content is not decoded JSON: " + err.Error())
 	}
-	dst = strconv.AppendFloat(dst, f, format, -1, 64)
-	if n := len(dst); format == 'e' && n >= 4 && dst[n-4] == 'e' && dst[n-3] == '-' && dst[n-2] == '0' {
-		dst = append(dst[:n-2], dst[n-1])
-	}
-	return dst
+	return append(dst, text...)
 }
 
 // plain are the bytes that stand for themselves in a string.
@@ -83,47 +78,10 @@ var plain = func() (all [256]bool) {
 }()
 
 func appendString(dst []byte, s string) []byte {
-	dst = append(dst, '"')
-	start := 0
-	for i := 0; i < len(s); {
-		c := s[i]
-		if plain[c] {
-			i++
-			continue
+	for i := range len(s) {
+		if !plain[s[i]] {
+			return appendRare(dst, s)
 		}
-		r, size := rune(c), 1
-		if c >= utf8.RuneSelf {
-			r, size = utf8.DecodeRuneInString(s[i:])
-		}
-		if escaped := escape(r, size); escaped != "" {
-			dst = append(append(dst, s[start:i]...), escaped...)
-			start = i + size
-		}
-		i += size
 	}
-	return append(append(dst, s[start:]...), '"')
-}
-
-// escape gives what to write instead of a rune, or nothing if it stays. Bytes
-// that are no UTF-8 become the replacement character.
-func escape(r rune, size int) string {
-	switch {
-	case r == '"':
-		return `\"`
-	case r == '\\':
-		return `\\`
-	case r == '\n':
-		return `\n`
-	case r == '\r':
-		return `\r`
-	case r == '\t':
-		return `\t`
-	case r == '\b':
-		return `\b`
-	case r == '\f':
-		return `\f`
-	case r < ' ', r == '<', r == '>', r == '&', r == '\u2028', r == '\u2029', r == utf8.RuneError && size == 1:
-		return fmt.Sprintf(`\u%04x`, r)
-	}
-	return ""
+	return append(append(append(dst, '"'), s...), '"')
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	registration "k8s.io/api/admissionregistration/v1"
+	"k8s.io/utils/ptr"
 )
 
 // A Webhook is whom the server calls.
@@ -21,14 +22,7 @@ func WebhookOf(name string, at registration.WebhookClientConfig) Webhook {
 	case at.URL != nil:
 		w.URL = *at.URL
 	case of != nil:
-		port, path := int32(443), ""
-		if of.Port != nil {
-			port = *of.Port
-		}
-		if of.Path != nil {
-			path = *of.Path
-		}
-		w.URL = fmt.Sprintf("https://%s.%s.svc:%d%s", of.Name, of.Namespace, port, path)
+		w.URL = fmt.Sprintf("https://%s.%s.svc:%d%s", of.Name, of.Namespace, ptr.Deref(of.Port, 443), ptr.Deref(of.Path, ""))
 	}
 	return w
 }

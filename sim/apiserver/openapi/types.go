@@ -4,6 +4,7 @@
 package openapi
 
 import (
+	"maps"
 	"reflect"
 	"strings"
 )
@@ -75,8 +76,11 @@ func (s schemas) structure(t reflect.Type) object {
 		words = d.SwaggerDoc()
 	}
 	properties, required := object{}, []string{}
-	for field := range fields(t) {
+	for _, field := range reflect.VisibleFields(t) {
 		name, options, _ := strings.Cut(field.Tag.Get("json"), ",")
+		if name == "" || name == "-" {
+			continue
+		}
 		properties[name] = described(s.of(field.Type), words[name], field.Tag)
 		if !strings.Contains(options, "omitempty") && !strings.Contains(options, "omitzero") {
 			required = append(required, name)
@@ -91,23 +95,10 @@ func (s schemas) structure(t reflect.Type) object {
 	return found
 }
 
-// fields are those that JSON has, embedded ones included.
-func fields(t reflect.Type) func(yield func(reflect.StructField) bool) {
-	return func(yield func(reflect.StructField) bool) {
-		for _, field := range reflect.VisibleFields(t) {
-			if name, _, _ := strings.Cut(field.Tag.Get("json"), ","); name != "" && name != "-" && !yield(field) {
-				return
-			}
-		}
-	}
-}
-
 // described adds what is said of a field to the schema of its type.
 func described(schema object, words string, tag reflect.StructTag) object {
 	found := object{}
-	for key, value := range schema {
-		found[key] = value
-	}
+	maps.Copy(found, schema)
 	if found["$ref"] != nil { // nothing may stand beside a reference
 		found = object{"allOf": []any{schema}}
 	}
