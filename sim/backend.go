@@ -40,7 +40,8 @@ func (o *Options) server(clock engine.Clock, w *World) (API, State) {
 	if o.Server != nil {
 		return o.Server(clock)
 	}
-	s := apiserver.New(apiserver.Options{Clock: clock, Seed: o.Seed, Cluster: true, Resources: w.Story.sim.resources, Webhooks: w.webhook, Exec: w.exec, Log: w.log})
+	s := apiserver.New(apiserver.Options{Clock: clock, Seed: o.Seed, Cluster: true, Resources: w.Story.sim.resources, Webhooks: w.webhook, Exec: w.exec, Log: w.log,
+		ServiceAccounts: w.Story.Given.Settings["kube-apiserver.serviceAccounts"] == "true"})
 	return s, s
 }
 

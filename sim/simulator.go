@@ -50,7 +50,8 @@ var apiSettings = standin.Settings(struct {
 	FrontEnds int           `setting:"kube-apiserver.replicas" about:"front-ends of the API; with two or more, one may be behind the others"`
 	Latency   time.Duration `setting:"kube-apiserver.latency" about:"how long the API takes for a request; 1s is one that is overloaded"`
 	Watch     time.Duration `setting:"kube-apiserver.watchLatency" about:"how long an event takes from the API to a cache"`
-}{1, latency.Request, latency.Watch})
+	Accounts  bool          `setting:"kube-apiserver.serviceAccounts" about:"whether a pod is refused that names a ServiceAccount which is not there"`
+}{1, latency.Request, latency.Watch, false})
 
 var profileSetting = standin.Setting{Key: latency.Profile, Default: "usual", Check: latency.CheckProfile,
 	About: "fast, usual or loaded: how long all parts of the cluster take, but those that have a setting"}

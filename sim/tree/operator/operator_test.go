@@ -288,15 +288,15 @@ func TestInstalledByAScript(t *testing.T) {
 	}
 }
 
-func TestPriorityClasses(t *testing.T) {
+func TestPodClasses(t *testing.T) {
 	naming := func(class string) Object {
-		return Object{Unstructured: unstructured.Unstructured{Object: map[string]any{"spec": map[string]any{"priorityClassName": class}}}}
+		return Object{Unstructured: unstructured.Unstructured{Object: map[string]any{"spec": map[string]any{"priorityClassName": class, "runtimeClassName": "box"}}}}
 	}
 	var names []string
-	for _, class := range (&Operator{Samples: []Sample{{Object: naming("high")}}, Installed: []Object{naming("system-node-critical"), naming("own")}}).priorityClasses() {
+	for _, class := range (&Operator{Samples: []Sample{{Object: naming("high")}}, Installed: []Object{naming("system-node-critical"), naming("own")}}).podClasses() {
 		names = append(names, class.GetName())
 	}
-	if !slices.Equal(names, []string{"high", "own"}) {
+	if !slices.Equal(names, []string{"high", "own", "box"}) {
 		t.Errorf("want the classes that no cluster has, got %v", names)
 	}
 }

@@ -46,7 +46,7 @@ func WriteKinds(dir string, all []Object) error {
 // WriteInstallation puts what is installed into a folder, without the kinds.
 func (o *Operator) WriteInstallation(dir string) error {
 	var installed []Object
-	for _, object := range slices.Concat(o.namespaces(), o.storageClasses(), o.priorityClasses(), o.Installed) {
+	for _, object := range slices.Concat(o.namespaces(), o.storageClasses(), o.podClasses(), o.Installed) {
 		if !served(o.Kinds, object) {
 			continue // of another project, as a Certificate is
 		}
