@@ -65,6 +65,7 @@ func (w *worker) update(pod *standin.Pod) {
 		w.addNetwork()
 	case w.state == active:
 		w.syncImages()
+		w.syncResources()
 		w.syncReady()
 	}
 }
