@@ -160,3 +160,10 @@ func TestReviews(t *testing.T) {
 		t.Errorf("what is not stored cannot be listed: want 405, got %d %s", got.Status, got.Body)
 	}
 }
+
+func TestUnknownAnchor(t *testing.T) {
+	_, err := crd.Read([]byte(strings.Replace(widgetDefinition, "*schema", "*other", 1)))
+	if err == nil || !strings.HasPrefix(err.Error(), "13:59: ") {
+		t.Errorf("want the place of the alias, got %v", err)
+	}
+}

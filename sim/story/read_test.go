@@ -24,7 +24,7 @@ func TestUnreadableFiles(t *testing.T) {
 		{"no UTF-8", "kind: Scenario\nx: \xff\n", "2:4: the file is no UTF-8 text"},
 		{"UTF-16", "\xff\xfek\x00", "1:1: the file is no UTF-8 text"},
 		{"tab as indentation", "a:\n\tb: 1\n", "2:1: bad YAML: found character that cannot start any token"},
-		{"unknown anchor", "a: *b\n", "1:1: bad YAML: unknown anchor 'b' referenced"},
+		{"unknown anchor", "# c: *b\na: [&bc 1, *bc, *b]\n", "2:17: bad YAML: unknown anchor 'b' referenced"},
 		{"alias in its own anchor", "a: &b [*b]\n", "1:8: the alias *b stands inside its own anchor"},
 		{"too deep", strings.Repeat("[", 20_000), "1:1: bad YAML: exceeded max depth of 10000"},
 		{"alias bomb", bomb(), "6:45: the alias *a4 brings the file to more than 100000 aliased values"},

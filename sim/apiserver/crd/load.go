@@ -124,7 +124,7 @@ func (l *loader) add(file string, d defined) {
 }
 
 func (l *loader) parse(file string, text []byte) (all []defined) {
-	objects, err := manifest.Objects(text)
+	objects, err := manifest.Objects(file, text)
 	for _, node := range objects {
 		if k := manifest.Value(node, "kind"); k == nil || k.Value != "CustomResourceDefinition" {
 			continue
@@ -154,7 +154,7 @@ func (l *loader) misread(file string, text []byte, err error) {
 	case template && bytes.Contains(text, []byte("kind: CustomResourceDefinition")):
 		l.problems = append(l.problems, fmt.Errorf("%s: a template of Helm, and not YAML yet: give what `helm template --include-crds` prints", file))
 	case !template:
-		l.problems = append(l.problems, fmt.Errorf("%s: %w", file, err))
+		l.problems = append(l.problems, err)
 	}
 }
 

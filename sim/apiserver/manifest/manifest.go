@@ -10,9 +10,11 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+	"unicode/utf8"
 
 	"go.yaml.in/yaml/v3"
 	utiljson "k8s.io/apimachinery/pkg/util/json"
@@ -33,8 +35,8 @@ func Files(path string, read func(name string, text []byte)) error {
 }
 
 // Objects are those of a text, and of the lists in it. Those before a mistake come
-// beside the error.
-func Objects(text []byte) (all []*yaml.Node, err error) {
+// beside the error, which names the file.
+func Objects(file string, text []byte) (all []*yaml.Node, err error) {
 	decoder := yaml.NewDecoder(bytes.NewReader(text))
 	for {
 		var document yaml.Node
@@ -43,10 +45,28 @@ func Objects(text []byte) (all []*yaml.Node, err error) {
 			return all, nil
 		}
 		if err != nil {
-			return all, err
+			if line, column := Alias(text, err); line > 0 {
+				file = Place(file, &yaml.Node{Line: line, Column: column})
+			}
+			return all, fmt.Errorf("%s: %w", file, err)
 		}
 		all = append(all, unlisted(document.Content[0])...)
 	}
+}
+
+var unknownAnchor = regexp.MustCompile(`unknown anchor '(.*)' referenced`)
+
+// Alias finds the one whose anchor the parser missed, which does not say where. For other errors line is 0.
+func Alias(text []byte, err error) (line, column int) {
+	name := unknownAnchor.FindStringSubmatch(err.Error())
+	if name == nil {
+		return 0, 0
+	}
+	at := regexp.MustCompile(`(?m)^( *|[^#\n]*?(?:[-:?] +|[\[{,] *))\*` + regexp.QuoteMeta(name[1]) + `(?:$|[^\w-])`).FindSubmatchIndex(text)
+	if at == nil {
+		return 0, 0
+	}
+	return 1 + bytes.Count(text[:at[3]], []byte("\n")), 1 + utf8.RuneCount(text[at[2]:at[3]])
 }
 
 func unlisted(node *yaml.Node) (all []*yaml.Node) {

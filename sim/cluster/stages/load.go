@@ -60,9 +60,9 @@ type loader struct {
 
 func (l *loader) read(file string, text []byte) {
 	l.file = file
-	objects, err := manifest.Objects(text)
+	objects, err := manifest.Objects(file, text)
 	if err != nil {
-		l.problems = append(l.problems, fmt.Errorf("%s: %w", file, err))
+		l.problems = append(l.problems, err)
 	}
 	for _, l.node = range objects {
 		version, kind := manifest.Value(l.node, "apiVersion"), manifest.Value(l.node, "kind")

@@ -12,6 +12,8 @@ import (
 	"unicode/utf8"
 
 	"go.yaml.in/yaml/v3"
+
+	"github.com/vmreplay/vmreplay/sim/apiserver/manifest"
 )
 
 // maxSize is the largest file that is read. The largest that anybody wrote by
@@ -155,6 +157,8 @@ func (r *Reader) yamlError(err error) {
 	if m := yamlLine.FindStringSubmatch(message); m != nil {
 		at.Line, _ = strconv.Atoi(m[1])
 		message = message[len(m[0]):]
+	} else if line, column := manifest.Alias(r.raw, err); line > 0 {
+		at.Line, at.Column = line, column
 	}
 	r.Errorf(at, "bad YAML: %s", message)
 }
