@@ -97,7 +97,7 @@ metadata: {name: keep}
 spec:
   matchConstraints:
     resourceRules:
-    - {apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [pods/eviction]}
+    - {apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [pods/eviction, serviceaccounts/token]}
     - {apiGroups: [""], apiVersions: [v1], operations: [CONNECT], resources: [pods/exec]}
     - {apiGroups: [""], apiVersions: [v1], operations: [DELETE], resources: [configmaps]}
     - {apiGroups: [apps], apiVersions: [v1], operations: [UPDATE], resources: [deployments/scale]}
@@ -112,10 +112,12 @@ func TestPolicyOfWhatIsNotStored(t *testing.T) {
   template: {metadata: {labels: {a: b}}, spec: {containers: [{name: c, image: i}]}}}}`)); err != nil {
 		t.Fatal(err)
 	}
+	mustCreate(t, s, "{apiVersion: v1, kind: ServiceAccount, metadata: {name: a, namespace: default}}")
 	const pods, scale = "/api/v1/namespaces/default/pods/a", "/apis/apps/v1/namespaces/default/deployments/a/scale"
 	for _, tc := range []struct{ method, path, body, want string }{
 		{"POST", pods + "/eviction", `{"apiVersion":"policy/v1","kind":"Eviction","metadata":{"name":"a"}}`, "no Eviction"},
 		{"POST", pods + "/exec?container=c&command=ls", "", "no PodExecOptions"},
+		{"POST", "/api/v1/namespaces/default/serviceaccounts/a/token", "{}", "no TokenRequest"},
 		{"DELETE", configMaps + "/a", "", "no ConfigMap"},
 		{"PUT", scale, `{"apiVersion":"autoscaling/v1","kind":"Scale","metadata":{"name":"a"},"spec":{"replicas":2}}`, "no Scale"},
 	} {

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/crd"
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
@@ -76,6 +77,9 @@ func TestDefinitionWaitsForItsObjects(t *testing.T) {
 	mustServe(t, s, 200, "DELETE", definition, "")
 	mustServe(t, s, 200, "DELETE", definition, "")
 	mustServe(t, s, 403, "POST", widgetsPath, heldWidget)
+	if _, err := s.Apply(object(t, "{apiVersion: example.com/v1, kind: Widget, metadata: {name: late, namespace: default}}")); !apierrors.IsForbidden(err) {
+		t.Errorf("want a story's object forbidden too, got %v", err)
+	}
 	mustServe(t, s, 200, "PATCH", widgetsPath+"/w", `{"metadata":{"finalizers":null}}`)
 	mustServe(t, s, 404, "GET", definition, "")
 	if got := do(s, "GET", widgetsPath, ""); got.Status != 404 {
@@ -165,5 +169,18 @@ func TestUnknownAnchor(t *testing.T) {
 	_, err := crd.Read([]byte(strings.Replace(widgetDefinition, "*schema", "*other", 1)))
 	if err == nil || !strings.HasPrefix(err.Error(), "13:59: ") {
 		t.Errorf("want the place of the alias, got %v", err)
+	}
+}
+
+func TestNewDefinitionEndsWatches(t *testing.T) {
+	s, _ := newTestServer(t)
+	mustCreate(t, s, widgetDefinition)
+	from := widgetsPath + "?watch=true&resourceVersion=3"
+	lines := collect(do(s, "GET", from, "").Watch)
+	for ends, patch := range []string{`{"metadata":{"labels":{"a":"b"}}}`, `{"spec":{"names":{"shortNames":["w"]}}}`} {
+		mustServe(t, s, 200, "PATCH", definitionsPath+"widgets.example.com", patch)
+		if open, next := lines(), collect(do(s, "GET", from, "").Watch)(); len(open) != ends || len(next) != ends {
+			t.Errorf("after %s: want %d errors each, got %v on the open watch and %v on the next", patch, ends, open, next)
+		}
 	}
 }

@@ -170,6 +170,7 @@ var clientCases = slices.Concat([]testCase{
 		scale.Spec.Replicas = -1
 		c.tell(deployments.UpdateScale(c.ctx, "a", scale, metav1.UpdateOptions{}))
 		c.tell(deployments.Patch(c.ctx, "a", types.MergePatchType, []byte(`{"spec":{"replicas":2}}`), metav1.PatchOptions{}, "scale"))
+		c.tell(deployments.Patch(c.ctx, "a", types.StrategicMergePatchType, []byte(`{"spec":{"replicas":4}}`), metav1.PatchOptions{}, "scale"))
 		c.tell(deployments.GetScale(c.ctx, "b", metav1.GetOptions{}))
 	}),
 	throughClients("token", func(c *clients) {

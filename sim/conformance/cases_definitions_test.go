@@ -37,6 +37,17 @@ var definitionCases = []testCase{
 		}
 		c.tell(toys.Patch(c.ctx, "a", types.MergePatchType, []byte(`{"color":"green"}`), patchOptions))
 	}),
+	throughClients("definitions: a change ends watches", func(c *clients) {
+		name, toys := c.defineToys("toys", "InitialNamesAccepted")
+		from := metav1.ListOptions{ResourceVersion: need(toys.List(c.ctx, metav1.ListOptions{}))(c.trial).GetResourceVersion()}
+		w, err := toys.Watch(c.ctx, from)
+		need(c.definitions().Patch(c.ctx, name, types.MergePatchType, []byte(`{"spec":{"names":{"categories":["fun"]}}}`), patchOptions))(c.trial)
+		c.events(1, w, err)
+		again := need(toys.Watch(c.ctx, from))(c.trial)
+		defer again.Stop()
+		e, _ := c.next(again)
+		c.note("too old", apierrors.IsResourceExpired(apierrors.FromObject(e.Object)))
+	}),
 	throughClients("definitions: two of one kind", func(c *clients) {
 		first, _ := c.defineToys("toys", "InitialNamesAccepted")
 		second, games := c.defineToys("games", "NotAccepted")
