@@ -169,7 +169,7 @@ func (to *route) event(eventType string, o *Object) []byte {
 func (to *route) failure(err error) []byte {
 	status := statusOf(err)
 	if !to.form.binary {
-		return jsonFrame(engine.Error, document(status))
+		return jsonFrame(engine.Error, kind.Marshal(status))
 	}
 	object, err := inProtobuf(metav1.Unversioned.WithKind("Status"), &status)
 	if err != nil {

@@ -13,7 +13,7 @@ import (
 // apply is server-side apply: data is the whole intent of one manager, and an
 // object that is not there is created. The second result says that it was.
 func (s *Server) apply(res *resource, ref engine.Ref, data []byte, w write) (*Object, bool, error) {
-	intent, err := decodeIntent(data)
+	intent, err := decodeYAML(data)
 	if err == nil && w.at.view != nil {
 		intent, err = w.at.stored(intent)
 	}
@@ -54,7 +54,7 @@ func (at endpoint) stored(intent map[string]any) (map[string]any, error) {
 	return at.view.In(intent)
 }
 
-func decodeIntent(data []byte) (map[string]any, error) {
+func decodeYAML(data []byte) (map[string]any, error) {
 	if json.Valid(data) { // most clients send this kind of YAML, which is read much faster
 		return decodeObject(data)
 	}
@@ -67,7 +67,7 @@ func decodeIntent(data []byte) (map[string]any, error) {
 
 // merged gives the object with the intent applied, managedFields included.
 func (s *Server) merged(res *resource, before, intent map[string]any, w write) (map[string]any, error) {
-	result, err := res.managers.apply(author{w.manager, w.subresource}, w.force, before, intent)
+	result, err := res.managers.write(managing{by: author{w.manager, w.subresource}, intent: true, force: w.force}, before, intent)
 	if err != nil {
 		return nil, &apierrors.StatusError{ErrStatus: statusOf(err)}
 	}

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/validation/field"
@@ -90,7 +91,7 @@ func (s *Server) serveContainer(to *route, q *query, r *engine.Request) (*engine
 		}
 	}
 	spec := child(pod.content, "spec")
-	if to.options.Has("container") && !hasContainer(spec, to.options.Get("container")) {
+	if to.options.Has("container") && !hasContainer(&As[corev1.Pod](pod).Spec, to.options.Get("container")) {
 		return nil, badRequest("container %s is not valid for pod %s", to.options.Get("container"), to.name)
 	}
 	switch {
@@ -119,16 +120,9 @@ func (s *Server) execute(pod *Object, command []string) (*engine.Response, error
 		pod.ref.Key(), strings.Join(command, " ")))
 }
 
-func hasContainer(spec map[string]any, name string) bool {
-	for _, list := range []string{"containers", "initContainers", "ephemeralContainers"} {
-		all, _ := spec[list].([]any)
-		for _, c := range all {
-			if c, ok := c.(map[string]any); ok && text(c, "name") == name {
-				return true
-			}
-		}
-	}
-	return false
+func hasContainer(spec *corev1.PodSpec, name string) bool {
+	return slices.ContainsFunc(slices.Concat(spec.Containers, spec.InitContainers), func(c corev1.Container) bool { return c.Name == name }) ||
+		slices.ContainsFunc(spec.EphemeralContainers, func(c corev1.EphemeralContainer) bool { return c.Name == name })
 }
 
 const shortestToken = 10 * time.Minute
@@ -158,11 +152,8 @@ func (s *Server) serveToken(to *route, q *query, r *engine.Request) (*engine.Res
 	}
 	now := s.clock.Wall().UTC()
 	end := now.Add(time.Duration(seconds) * time.Second)
-	claims, err := json.Marshal(map[string]any{"aud": spec["audiences"], "iat": now.Unix(), "exp": end.Unix(),
+	claims := kind.Marshal(map[string]any{"aud": spec["audiences"], "iat": now.Unix(), "exp": end.Unix(),
 		"sub": "system:serviceaccount:" + to.namespace + ":" + to.name})
-	if err != nil {
-		return nil, err
-	}
 	encode := base64.RawURLEncoding.EncodeToString
 	answered := map[string]any{"apiVersion": "authentication.k8s.io/v1", "kind": "TokenRequest", "spec": spec,
 		"metadata": map[string]any{"name": to.name, "namespace": to.namespace, "uid": account.UID(), "creationTimestamp": s.now()},

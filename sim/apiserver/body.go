@@ -10,7 +10,6 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/serializer"
 	utiljson "k8s.io/apimachinery/pkg/util/json"
 	"k8s.io/apiserver/pkg/endpoints/handlers/negotiation"
-	"sigs.k8s.io/yaml"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/builtin"
 	"github.com/vmreplay/vmreplay/sim/engine"
@@ -40,11 +39,7 @@ func decodeNew(res *resource, contentType string, body []byte) (map[string]any, 
 	case "", runtime.ContentTypeJSON:
 		return decodeObject(body)
 	case runtime.ContentTypeYAML:
-		converted, err := yaml.YAMLToJSON(body)
-		if err != nil {
-			return nil, badRequest("error decoding the body as YAML: %v", err)
-		}
-		return decodeObject(converted)
+		return decodeYAML(body)
 	case runtime.ContentTypeProtobuf:
 		if !res.custom {
 			return decodeProtobuf(res, body)

@@ -81,14 +81,13 @@ func newCatalog(given []Resource) *catalog {
 	}
 	for i, r := range given {
 		res := newResource(r, i)
+		c.resources = append(c.resources, res)
 		if r.Verbs != nil && len(r.Verbs) == 0 { // its definition is gone
-			c.resources = append(c.resources, res)
 			continue
 		}
 		if c.byKind[res.key] != nil {
 			res.key = r.Kind + "." + r.Group
 		}
-		c.resources = append(c.resources, res)
 		c.byKind[res.key] = res
 		c.byType[r.GVK()] = res
 		c.serve(res)
@@ -123,12 +122,7 @@ func (c *catalog) serve(res *resource) {
 	c.served = append(c.served, endpoints...)
 }
 
-func (e endpoint) groupVersion() schema.GroupVersion {
-	if e.view != nil {
-		return schema.GroupVersion{Group: e.view.Group, Version: e.view.Version}
-	}
-	return e.res.GVK().GroupVersion()
-}
+func (e endpoint) groupVersion() schema.GroupVersion { return e.as.GVK().GroupVersion() }
 
 // shown is an object in the version of the endpoint.
 func (e endpoint) shown(o *Object) (*Object, error) {

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"sigs.k8s.io/yaml"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/builtin"
 )
@@ -29,9 +28,8 @@ var (
 func objectsIn(documents, namespace string) (all []map[string]any) {
 	documents = strings.NewReplacer("$namespace", namespace, "$ca", strconv.Quote(authority)).Replace(documents)
 	for document := range strings.SplitSeq(documents, "\n---\n") {
-		data, err := yaml.YAMLToJSON([]byte(document))
-		content, failed := decodeObject(data)
-		if err != nil || failed != nil {
+		content, err := decodeYAML([]byte(document))
+		if err != nil {
 			panic("apiserver: an object of every cluster is no YAML: " + document)
 		}
 		all = append(all, content)

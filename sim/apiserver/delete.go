@@ -1,13 +1,13 @@
 package apiserver
 
 import (
-	"fmt"
+	"context"
+	"maps"
 	"slices"
 	"time"
 
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apiserver/pkg/registry/rest"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
@@ -71,7 +71,7 @@ func (s *Server) end(o *Object, opts metav1.DeleteOptions) (after *Object, gone 
 }
 
 func checkDeletePreconditions(o *Object, p *metav1.Preconditions) error {
-	if p == nil {
+	if p == nil || p.ResourceVersion == nil && p.UID != nil && string(*p.UID) == o.UID() { // as with most
 		return nil
 	}
 	if p.UID != nil && !o.res.deletesMany() && string(*p.UID) != o.UID() {
@@ -80,18 +80,9 @@ func checkDeletePreconditions(o *Object, p *metav1.Preconditions) error {
 	if v := text(o.meta(), "resourceVersion"); p.ResourceVersion != nil && !o.res.deletesMany() && *p.ResourceVersion != v {
 		return conflict(o.res, o.ref.Name, "Precondition failed: ResourceVersion in precondition: %s, ResourceVersion in object meta: %s", *p.ResourceVersion, v)
 	}
-	if p.UID != nil && string(*p.UID) != o.UID() {
-		return preconditionFailed(o, "the UID in the precondition (%s) does not match the UID in record (%s). The object might have been deleted and then recreated", *p.UID, o.UID())
-	}
-	if v := text(o.meta(), "resourceVersion"); p.ResourceVersion != nil && *p.ResourceVersion != v {
-		return preconditionFailed(o, "the ResourceVersion in the precondition (%s) does not match the ResourceVersion in record (%s). The object might have been modified", *p.ResourceVersion, v)
-	}
-	return nil
-}
-
-// preconditionFailed names the kind where other conflicts name the resource.
-func preconditionFailed(o *Object, format string, args ...any) error {
-	return apierrors.NewConflict(schema.GroupResource{Group: o.res.Group, Resource: o.res.Kind}, o.ref.Name, fmt.Errorf(format, args...))
+	object := asObject(with(o.content, "metadata", maps.Clone(o.meta())))
+	_, _, err := rest.BeforeDelete(typer, context.Background(), object, &metav1.DeleteOptions{Preconditions: p})
+	return err
 }
 
 // A deletionMark is what a deletion writes into an object that stays for now.

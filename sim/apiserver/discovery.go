@@ -12,6 +12,7 @@ import (
 	"k8s.io/client-go/discovery"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/builtin"
+	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 )
 
 // Discovery tells of all kinds in two answers, /api and /apis, to whoever accepts
@@ -36,25 +37,25 @@ const Version = "v1.37.2"
 func discoveryDocuments(c *catalog) map[string][]byte {
 	core, named := groupsOf(c)
 	docs := map[string][]byte{
-		"version": document(version.Info{Major: "1", Minor: "37", GitVersion: Version,
+		"version": kind.Marshal(version.Info{Major: "1", Minor: "37", GitVersion: Version,
 			GitTreeState: "clean", GoVersion: "go1.26", Compiler: "gc", Platform: "linux/amd64"}),
-		"api":                   document(metav1.APIVersions{TypeMeta: metav1.TypeMeta{Kind: "APIVersions"}, Versions: []string{"v1"}}),
-		aggregatedType + "api":  document(core),
-		aggregatedType + "apis": document(named),
+		"api":                   kind.Marshal(metav1.APIVersions{TypeMeta: metav1.TypeMeta{Kind: "APIVersions"}, Versions: []string{"v1"}}),
+		aggregatedType + "api":  kind.Marshal(core),
+		aggregatedType + "apis": kind.Marshal(named),
 	}
 	for _, all := range []apidiscoveryv2.APIGroupDiscoveryList{core, named} {
 		groups, lists, _ := discovery.SplitGroupsAndResources(all)
 		for gv, list := range lists {
-			docs[listPath(gv.String())] = document(older(gv, list))
+			docs[listPath(gv.String())] = kind.Marshal(older(gv, list))
 		}
 		if len(all.Items) > 0 && all.Items[0].Name == "" {
 			continue // the core group is in no list of groups
 		}
 		groups.TypeMeta = metav1.TypeMeta{Kind: "APIGroupList", APIVersion: "v1"}
-		docs["apis"] = document(groups)
+		docs["apis"] = kind.Marshal(groups)
 		for _, g := range groups.Groups {
 			g.TypeMeta = metav1.TypeMeta{Kind: "APIGroup", APIVersion: "v1"}
-			docs["apis/"+g.Name] = document(g)
+			docs["apis/"+g.Name] = kind.Marshal(g)
 		}
 	}
 	return docs

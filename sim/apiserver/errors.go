@@ -1,7 +1,6 @@
 package apiserver
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
@@ -12,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
@@ -72,7 +72,7 @@ func failure(err error) *engine.Response {
 		// Clients wait so long, and then try again on their own.
 		header = map[string]string{"Content-Type": runtime.ContentTypeJSON, "Retry-After": strconv.Itoa(int(status.Details.RetryAfterSeconds))}
 	}
-	return &engine.Response{Status: int(status.Code), Header: header, Body: append(document(status), '\n'), Reason: string(status.Reason)}
+	return &engine.Response{Status: int(status.Code), Header: header, Body: append(kind.Marshal(status), '\n'), Reason: string(status.Reason)}
 }
 
 // success is the answer to a write that has no object to show.
@@ -81,7 +81,7 @@ func success(code int, version uint64, details *metav1.StatusDetails) *engine.Re
 	if code != http.StatusOK {
 		status.Code = int32(code)
 	}
-	response := answer(code, append(document(status), '\n'))
+	response := answer(code, append(kind.Marshal(status), '\n'))
 	response.Version = version
 	return response
 }
@@ -94,12 +94,3 @@ func pageNotFound() *engine.Response {
 }
 
 var textHeader = map[string]string{"Content-Type": "text/plain; charset=utf-8"}
-
-// document encodes what always can be.
-func document(v any) []byte {
-	data, err := json.Marshal(v)
-	if err != nil {
-		panic(fmt.Sprintf("apiserver: encoding a %T: %v", v, err))
-	}
-	return data
-}

@@ -1,13 +1,13 @@
 package apiserver
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/apimachinery/pkg/util/managedfields"
 	"k8s.io/apiserver/pkg/registry/rest"
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 )
@@ -26,25 +26,7 @@ type author struct {
 // directManager is the manager of writes that came over no wire.
 const directManager = "cluster"
 
-func (w write) author() author {
-	if w.manager == "" {
-		return author{directManager, w.subresource}
-	}
-	return author{w.manager, w.subresource}
-}
-
-func newFieldManager(res *resource, subresource string) *managedfields.FieldManager {
-	create := managedfields.NewDefaultFieldManager
-	if res.custom {
-		create = managedfields.NewDefaultCRDFieldManager
-	}
-	gvk := res.GVK()
-	m, err := create(res.Rules.Code().Types(), asIs{}, asIs{}, asIs{}, gvk, gvk.GroupVersion(), subresource, res.resetFields(subresource))
-	if err != nil {
-		panic("apiserver: field manager of " + res.gr.String() + ": " + err.Error())
-	}
-	return m
-}
+func (w write) author() author { return author{cmp.Or(w.manager, directManager), w.subresource} }
 
 // resetFields are what a write through an endpoint cannot set, so its sender
 // does not manage it either.
@@ -94,7 +76,7 @@ func (s *Server) manage(next, old *Object, w write) {
 	if w.subresource == "" && isSet && isReset(given) {
 		return
 	}
-	managed := old.res.managers.update(w.author(), old.content, next.content)
+	managed, _ := old.res.managers.write(managing{by: w.author()}, old.content, next.content) // only an apply is refused
 	setManaged(meta, managed, before, s.now())
 }
 
@@ -148,7 +130,7 @@ func (s *Server) managedState(o *Object) map[string]any {
 			live = with(state.content, "metadata", with(state.meta(), "managedFields", fields))
 			continue
 		}
-		managed := o.res.managers.update(state.by, live, o.res.asSent(state.content))
+		managed, _ := o.res.managers.write(managing{by: state.by}, live, o.res.asSent(state.content))
 		meta := maps.Clone(state.meta())
 		setManaged(meta, managed, fields, timestamp(state.written))
 		fields = meta["managedFields"]

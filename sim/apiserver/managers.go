@@ -1,8 +1,6 @@
 package apiserver
 
 import (
-	"sync"
-
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/managedfields"
@@ -14,9 +12,8 @@ import (
 // Controllers apply the same intent to the same object over and over, and runs of one story
 // have the same objects: so results are remembered by content, for all runs of the process.
 type managers struct {
-	// They are made when they are needed: they hold the whole schema.
-	main, status func() *managedfields.FieldManager
-
+	res     *resource
+	made    recent.Memo[string, *managedfields.FieldManager] // when they are needed: they hold the whole schema
 	results recent.Memo[managing, runtime.Object]
 }
 
@@ -28,37 +25,32 @@ type managing struct {
 	live, next recent.Hash
 }
 
-func newManagers(res *resource) *managers {
-	of := func(subresource string) func() *managedfields.FieldManager {
-		return sync.OnceValue(func() *managedfields.FieldManager { return newFieldManager(res, subresource) })
+func (m *managers) of(subresource string) (*managedfields.FieldManager, error) {
+	if subresource != "status" {
+		subresource = ""
 	}
-	return &managers{main: of(""), status: of("status")}
-}
-
-func (m *managers) of(subresource string) *managedfields.FieldManager {
-	if subresource == "status" {
-		return m.status()
-	}
-	return m.main()
-}
-
-// apply gives the object with an intent applied, which is shared: never modify it.
-func (m *managers) apply(by author, force bool, live, intent map[string]any) (map[string]any, error) {
-	return m.remember(managing{by, true, force, recent.Content(live), recent.Content(intent)}, func() (runtime.Object, error) {
-		return m.of(by.subresource).Apply(unstructuredCopy(live), unstructuredCopy(intent), by.manager, force)
+	return m.made.Get(subresource, func() (*managedfields.FieldManager, error) {
+		create, gvk := managedfields.NewDefaultFieldManager, m.res.GVK()
+		if m.res.custom {
+			create = managedfields.NewDefaultCRDFieldManager
+		}
+		return create(m.res.Rules.Code().Types(), asIs{}, asIs{}, asIs{}, gvk, gvk.GroupVersion(), subresource, m.res.resetFields(subresource))
 	})
 }
 
-// update gives an object as it is written by one who does not apply. It is shared, too.
-func (m *managers) update(by author, live, next map[string]any) map[string]any {
-	content, _ := m.remember(managing{by, false, false, recent.Content(live), recent.Content(next)}, func() (runtime.Object, error) {
-		return m.of(by.subresource).UpdateNoErrors(unstructuredCopy(live), unstructuredCopy(next), by.manager), nil
+// write gives the object with its managedFields after a write. It is shared: never modify it.
+func (m *managers) write(this managing, live, next map[string]any) (map[string]any, error) {
+	this.live, this.next = recent.Content(live), recent.Content(next)
+	object, err := m.results.Get(this, func() (runtime.Object, error) {
+		fields, err := m.of(this.by.subresource)
+		if err != nil {
+			return nil, err
+		}
+		if this.intent {
+			return fields.Apply(unstructuredCopy(live), unstructuredCopy(next), this.by.manager, this.force)
+		}
+		return fields.UpdateNoErrors(unstructuredCopy(live), unstructuredCopy(next), this.by.manager), nil
 	})
-	return content
-}
-
-func (m *managers) remember(this managing, write func() (runtime.Object, error)) (map[string]any, error) {
-	object, err := m.results.Get(this, write)
 	if err != nil {
 		return nil, err
 	}

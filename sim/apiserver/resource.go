@@ -64,9 +64,7 @@ func newResource(r Resource, index int) *resource {
 	default:
 		res.Rules = crd.RulesOf(&r)
 	}
-	if !r.Internal {
-		res.managers = newManagers(res)
-	}
+	res.managers = &managers{res: res}
 	if res.custom && r.New != nil {
 		custom.Store(reflect.TypeOf(r.New()), gvk)
 	}

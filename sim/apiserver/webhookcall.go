@@ -69,11 +69,8 @@ func (s *Server) post(to kind.Webhook, question, answer any) error {
 	if s.webhooks == nil {
 		return ErrUnserved
 	}
-	body, err := json.Marshal(question)
+	body, err := s.webhooks(to, kind.Marshal(question))
 	if err != nil {
-		return err
-	}
-	if body, err = s.webhooks(to, body); err != nil {
 		return err
 	}
 	return json.Unmarshal(pointer.ReplaceAll(body, []byte("(0x…)")), answer)

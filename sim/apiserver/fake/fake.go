@@ -27,7 +27,6 @@ package fake
 import (
 	"context"
 	"fmt"
-	"sync"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -71,11 +70,7 @@ func (r router) unlocked(request func()) {
 }
 
 func (r router) endpoint(a clienttesting.Action) dynamic.ResourceInterface {
-	all := r.client.Resource(a.GetResource())
-	if ns := a.GetNamespace(); ns != "" {
-		return all.Namespace(ns)
-	}
-	return all
+	return r.client.Resource(a.GetResource()).Namespace(a.GetNamespace())
 }
 
 func (r router) react(a clienttesting.Action) (handled bool, ret runtime.Object, err error) {
@@ -128,10 +123,7 @@ func (r router) create(ctx context.Context, a clienttesting.CreateActionImpl) (b
 	if err != nil {
 		return true, nil, err
 	}
-	if a.GetSubresource() != "" && a.Name == "" {
-		a.Name = given.GetName()
-	}
-	if a.GetSubresource() != "" {
+	if a.GetSubresource() != "" && a.Name != "" {
 		given.SetName(a.Name)
 	}
 	u, err := r.endpoint(a).Create(ctx, given, a.CreateOptions, subresources(a)...)
@@ -150,14 +142,8 @@ func (r router) list(ctx context.Context, a clienttesting.ListActionImpl) (bool,
 	if err != nil {
 		return true, nil, err
 	}
-	gvk := a.Kind
-	gvk.Kind += "List"
-	list, err := r.scheme.New(gvk)
-	if err != nil {
-		return true, nil, err
-	}
-	content := found.UnstructuredContent()
-	return true, list, runtime.DefaultUnstructuredConverter.FromUnstructured(content, list)
+	list, err := r.typed(&unstructured.Unstructured{Object: found.UnstructuredContent()})
+	return true, list, err
 }
 
 // untyped gives an object of the fake as the server takes it.
@@ -198,13 +184,19 @@ func (r router) watch(a clienttesting.Action) (handled bool, ret watch.Interface
 // typedWatch is a watch of typed objects. Unlike a watch.Filter it ends with Stop,
 // also while an event waits that nobody will take any more.
 func (r router) typedWatch(from watch.Interface) watch.Interface {
-	w := &typedWatch{from: from, result: make(chan watch.Event), done: make(chan struct{})}
+	result := make(chan watch.Event)
+	w := watch.NewProxyWatcher(result)
 	go func() {
-		defer close(w.result)
+		<-w.StopChan()
+		from.Stop()
+	}()
+	go func() {
+		defer close(result)
+		defer w.Stop()
 		for e := range from.ResultChan() {
 			select {
-			case w.result <- r.typedEvent(e):
-			case <-w.done:
+			case result <- r.typedEvent(e):
+			case <-w.StopChan():
 				return
 			}
 		}
@@ -222,22 +214,4 @@ func (r router) typedEvent(e watch.Event) watch.Event {
 		return watch.Event{Type: watch.Error, Object: &apierrors.NewInternalError(err).ErrStatus}
 	}
 	return watch.Event{Type: e.Type, Object: typed}
-}
-
-type typedWatch struct {
-	from   watch.Interface
-	result chan watch.Event
-	done   chan struct{}
-	once   sync.Once
-}
-
-// ResultChan implements watch.Interface.
-func (w *typedWatch) ResultChan() <-chan watch.Event { return w.result }
-
-// Stop implements watch.Interface.
-func (w *typedWatch) Stop() {
-	w.once.Do(func() {
-		close(w.done)
-		w.from.Stop()
-	})
 }

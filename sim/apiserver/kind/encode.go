@@ -26,7 +26,7 @@ func AppendJSON(dst []byte, v any) []byte {
 	case int64:
 		return strconv.AppendInt(dst, x, 10)
 	case float64:
-		return appendRare(dst, x)
+		return append(dst, Marshal(x)...)
 	case map[string]any:
 		return appendMap(dst, x)
 	case []any:
@@ -60,13 +60,13 @@ func appendMap(dst []byte, m map[string]any) []byte {
 	return append(dst, '}')
 }
 
-// appendRare leaves to encoding/json what few values are: fractions, and texts that need escapes.
-func appendRare(dst []byte, v any) []byte {
+// Marshal is encoding/json for what can always be encoded.
+func Marshal(v any) []byte {
 	text, err := json.Marshal(v)
 	if err != nil {
-		panic("kind: content is not decoded JSON: " + err.Error())
+		panic(fmt.Sprintf("kind: encoding a %T: %v", v, err))
 	}
-	return append(dst, text...)
+	return text
 }
 
 // plain are the bytes that stand for themselves in a string.
@@ -80,7 +80,7 @@ var plain = func() (all [256]bool) {
 func appendString(dst []byte, s string) []byte {
 	for i := range len(s) {
 		if !plain[s[i]] {
-			return appendRare(dst, s)
+			return append(dst, Marshal(s)...) // few need escapes
 		}
 	}
 	return append(append(append(dst, '"'), s...), '"')

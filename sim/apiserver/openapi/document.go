@@ -20,7 +20,7 @@ func Root(documents map[string][]byte) []byte {
 	for path, document := range documents {
 		paths[path] = object{"serverRelativeURL": fmt.Sprintf("/openapi/v3/%s?hash=%X", path, sha256.Sum256(document))}
 	}
-	return encode(object{"paths": paths})
+	return kind.Marshal(object{"paths": paths})
 }
 
 // Document describes the kinds of one version, which is served at a path.
@@ -40,13 +40,13 @@ func Document(path string, kinds []kind.Resource) ([]byte, error) {
 			Paths      object
 			Components struct{ Schemas schemas }
 		}
-		if err := json.Unmarshal(encode(document), &own); err != nil {
+		if err := json.Unmarshal(kind.Marshal(document), &own); err != nil {
 			return nil, fmt.Errorf("describing %s: %w", r.Kind, err)
 		}
 		maps.Copy(types, own.Components.Schemas)
 		maps.Copy(paths, own.Paths)
 	}
-	return encode(object{
+	return kind.Marshal(object{
 		"openapi": "3.0.0", "info": about,
 		"paths": paths, "components": object{"schemas": types},
 	}), nil
@@ -79,12 +79,4 @@ func (s schemas) operations(r *kind.Resource) object {
 		"get":   object{"responses": answers, "x-kubernetes-action": "get", "x-kubernetes-group-version-kind": this},
 		"patch": object{"responses": answers, "x-kubernetes-action": "patch", "x-kubernetes-group-version-kind": this, "parameters": options},
 	}
-}
-
-func encode(v any) []byte {
-	data, err := json.Marshal(v)
-	if err != nil {
-		panic(fmt.Sprintf("openapi: encoding a document: %v", err))
-	}
-	return data
 }

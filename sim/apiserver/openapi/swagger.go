@@ -9,6 +9,8 @@ import (
 
 	openapiv2 "github.com/google/gnostic-models/openapiv2"
 	"google.golang.org/protobuf/proto"
+
+	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 )
 
 // Swagger gives the documents of OpenAPI v3, by their path, as the one of v2, which
@@ -33,7 +35,7 @@ func Swagger(documents map[string][]byte) (text, binary []byte, err error) {
 			paths[path] = olderOperations(methods)
 		}
 	}
-	text = encode(object{"swagger": "2.0", "info": about, "paths": paths, "definitions": definitions})
+	text = kind.Marshal(object{"swagger": "2.0", "info": about, "paths": paths, "definitions": definitions})
 	parsed, err := openapiv2.ParseDocument(text)
 	if err != nil {
 		return nil, nil, err
