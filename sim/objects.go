@@ -85,7 +85,8 @@ func pruned(o *story.Object, path string, given, stored any) story.Errors {
 		for _, name := range slices.Sorted(maps.Keys(given)) {
 			field := strings.TrimPrefix(path+"."+name, ".")
 			left, kept := stored[name]
-			if !kept && !isEmpty(given[name]) {
+			moved := field == "stringData" && o.Content["apiVersion"] == "v1" && o.Content["kind"] == "Secret" // into its data
+			if !kept && !moved && !isEmpty(given[name]) {
 				all = append(all, &story.Error{
 					Pos:     o.At(field),
 					Message: fmt.Sprintf("the API server refuses this object: 400 BadRequest: unknown field %q", field),
