@@ -36,7 +36,7 @@ func behavioursOf(given []story.Pods) []kubelet.Behaviour {
 			match = labels.Nothing()
 		}
 		all[i] = kubelet.Behaviour{
-			Match: match, Image: p.Image, Ready: p.Ready, Pull: p.Pull, Stops: p.Stops,
+			Match: match, Image: p.Image, Ready: p.Ready, Pull: p.Pull, Stops: p.Stops, StartWithout: p.StartWithout,
 			Exit: exitOf(p.Fails), Unhealthy: (*kubelet.Illness)(p.Unhealthy),
 		}
 		if p.Init != nil {
@@ -59,6 +59,9 @@ func (w *World) strangers() (all []string) {
 	for i, p := range w.Story.Given.Pods {
 		if p.Pos.File != w.Story.Pos.File {
 			continue // a project says it for all scenarios
+		}
+		if whichPods(p) == "" {
+			continue // what all pods may start without asks for none
 		}
 		words, matched := behaviours[i].Unused(behaviours[:i], w.podsSeen())
 		if !matched {

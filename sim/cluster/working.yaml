@@ -3,6 +3,7 @@ apiVersion: v1
 kind: Node
 metadata: {name: node-a, labels: {kubernetes.io/hostname: node-a, kubernetes.io/os: linux, topology.kubernetes.io/zone: zone-a}}
 status:
+  addresses: [{type: InternalIP, address: 10.1.0.1}]
   capacity: {cpu: "64", memory: 256Gi, pods: "500"}
   allocatable: {cpu: "64", memory: 256Gi, pods: "500"}
   conditions: [{type: Ready, status: "True", reason: KubeletReady}]
@@ -11,6 +12,7 @@ apiVersion: v1
 kind: Node
 metadata: {name: node-b, labels: {kubernetes.io/hostname: node-b, kubernetes.io/os: linux, topology.kubernetes.io/zone: zone-b}}
 status:
+  addresses: [{type: InternalIP, address: 10.1.0.2}]
   capacity: {cpu: "64", memory: 256Gi, pods: "500"}
   allocatable: {cpu: "64", memory: 256Gi, pods: "500"}
   conditions: [{type: Ready, status: "True", reason: KubeletReady}]
@@ -19,6 +21,7 @@ apiVersion: v1
 kind: Node
 metadata: {name: node-c, labels: {kubernetes.io/hostname: node-c, kubernetes.io/os: linux, topology.kubernetes.io/zone: zone-c}}
 status:
+  addresses: [{type: InternalIP, address: 10.1.0.3}]
   capacity: {cpu: "64", memory: 256Gi, pods: "500"}
   allocatable: {cpu: "64", memory: 256Gi, pods: "500"}
   conditions: [{type: Ready, status: "True", reason: KubeletReady}]

@@ -5,6 +5,16 @@ import "testing"
 func TestBadPods(t *testing.T) {
 	testBad(t, []bad{
 		{
+			name: "no pattern",
+			text: `given: {pods: {startWithout: ["a["]}}`,
+			want: `story.yaml:1:31: startWithout: expected a name, or a pattern such as "*-tls", found "a["`,
+		},
+		{
+			name: "more than startWithout for all pods",
+			text: `given: {pods: {startWithout: [a], ready: never}}`,
+			want: `story.yaml:1:15: an entry of pods needs the field "match"`,
+		},
+		{
 			name: "pods that are not selected",
 			text: `given: {pods: {pull: never}}`,
 			want: `story.yaml:1:15: an entry of pods needs the field "match"`,

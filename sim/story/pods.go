@@ -1,6 +1,8 @@
 package story
 
 import (
+	"path"
+	"slices"
 	"strings"
 	"time"
 
@@ -20,6 +22,7 @@ type Pods struct {
 	Fails              *Failure
 	Unhealthy          *Illness
 	Init               *Init
+	StartWithout       []string // patterns for names of Secrets and ConfigMaps
 	Pos                Pos
 }
 
@@ -47,6 +50,8 @@ const podsText = `The kubelet does it, which has to be among the stand-ins. An e
 
 Init containers and the containers of a Job's pod end well after a second, if nothing else is said. Containers that end again and again are started later and later, as real ones are: after 10 s, 20 s and so on up to 5 minutes. So is an image tried again that cannot be pulled. One that was pulled stays on its node for later pods.
 
+A pod waits for the Secrets, ConfigMaps and keys that it mounts or takes variables from, unless they are optional or any entry names them in startWithout. An entry that says only this needs no match, and is for all pods then.
+
 Only probes notice that a container is unhealthy, after periodSeconds times failureThreshold: a readiness probe makes it unready, a liveness or startup probe has it killed.`
 
 const podsExample = `given:
@@ -56,6 +61,7 @@ const podsExample = `given:
     - {match: app=import, fails: {exitCode: 2, after: 30s, times: 1}}
     - {match: app=web, unhealthy: {after: 1m, for: 45s}}
     - {match: app=broken, ready: never}
+    - {startWithout: [licence, "*-tls"]}
     - {image: "db:typo", pull: never}`
 
 func (d *document) pods(to *[]Pods) syntax.Field {
@@ -66,21 +72,39 @@ func (d *document) pods(to *[]Pods) syntax.Field {
 }
 
 func (d *document) somePods(p *Pods) syntax.Mapping {
-	selects := syntax.Also(func(f *syntax.Found) {
-		if _, ok := f.At("image"); !ok {
-			f.Need("match")
-		}
-	})
-	return syntax.Mapping{What: "an entry of pods", At: &p.Pos, Rules: []syntax.Rule{selects}, Fields: syntax.Fields{
-		d.Selector("match", "which pods; needed unless an image is named", &p.Match),
-		d.Text("image", "only the containers with this image, as the pod spells it", &p.Image),
+	does := syntax.Fields{
 		d.afterOrNever("pull", "when their image has reached a node that did not have it", &p.Pull),
 		d.initContainers(&p.Init),
 		d.afterOrNever("ready", "when their containers are ready", &p.Ready),
 		d.illness(&p.Unhealthy),
 		d.failure(&p.Fails),
 		d.afterOrNever("stops", "when they end after SIGTERM, unless the grace period is over before", &p.Stops),
-	}}
+	}
+	selects := syntax.Also(func(f *syntax.Found) {
+		has := func(name string) bool {
+			_, ok := f.At(name)
+			return ok
+		}
+		forAll := has("startWithout") && !slices.ContainsFunc(does.Names(), has)
+		if !has("image") && !forAll {
+			f.Need("match")
+		}
+	})
+	return syntax.Mapping{What: "an entry of pods", At: &p.Pos, Rules: []syntax.Rule{selects}, Fields: append(syntax.Fields{
+		d.Selector("match", "which pods; needed unless an image is named", &p.Match),
+		d.Text("image", "only the containers with this image, as the pod spells it", &p.Image),
+		d.startWithout(&p.StartWithout),
+	}, does...)}
+}
+
+func (d *document) startWithout(to *[]string) syntax.Field {
+	return d.Names("startWithout", "the Secrets and ConfigMaps that they do not wait for; * stands for any text", "name", to, func(all []syntax.Name) {
+		for _, name := range all {
+			if _, err := path.Match(name.Text, ""); err != nil {
+				d.Errorf(name.Pos, `startWithout: expected a name, or a pattern such as "*-tls", found %q`, name.Text)
+			}
+		}
+	})
 }
 
 func (d *document) failure(to **Failure) syntax.Field {

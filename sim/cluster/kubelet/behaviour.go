@@ -21,6 +21,8 @@ type Behaviour struct {
 	Exit               *Exit
 	Unhealthy          *Illness
 	Init               *Init
+	// StartWithout are patterns for the names of Secrets and ConfigMaps that they do not wait for.
+	StartWithout []string
 }
 
 // Never is a time that does not come.
@@ -52,9 +54,9 @@ func (b Behaviour) about(c container) Behaviour {
 	case b.Image != "" && b.Image != c.image():
 		return Behaviour{}
 	case c.role == initial:
-		return Behaviour{Pull: b.Pull, Stops: b.Stops, Init: b.Init}
+		return Behaviour{Pull: b.Pull, Stops: b.Stops, Init: b.Init, StartWithout: b.StartWithout}
 	case c.role == sidecar && b.Image == "": // who says that a pod fails does not mean its proxy
-		return Behaviour{Pull: b.Pull}
+		return Behaviour{Pull: b.Pull, StartWithout: b.StartWithout}
 	}
 	b.Init = nil
 	if !c.has(readiness) && !c.has(liveness) && !c.has(startup) {
@@ -78,6 +80,7 @@ func told(all []Behaviour, pod map[string]any, c container) (is Behaviour) {
 			Image: cmp.Or(is.Image, b.Image),
 			Ready: cmp.Or(is.Ready, b.Ready), Pull: cmp.Or(is.Pull, b.Pull), Stops: cmp.Or(is.Stops, b.Stops),
 			Exit: cmp.Or(is.Exit, b.Exit), Unhealthy: cmp.Or(is.Unhealthy, b.Unhealthy), Init: cmp.Or(is.Init, b.Init),
+			StartWithout: append(is.StartWithout, b.StartWithout...),
 		}
 	}
 	return is

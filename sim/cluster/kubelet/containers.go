@@ -72,7 +72,7 @@ func isSidecar(spec map[string]any) bool {
 // arrange makes the groups of the pod: one for all containers, unless they may differ.
 func (w *worker) arrange() {
 	all := containersOf(w.pod.Content())
-	w.detailed = w.deadline > 0 || slices.ContainsFunc(all, func(c container) bool {
+	w.detailed = w.detailed || w.deadline > 0 || slices.ContainsFunc(all, func(c container) bool {
 		is := told(w.k.o.Pods, w.pod.Content(), c)
 		return c.role != regular || c.has(startup) || is.Image != "" || is.Pull != nil || is.Stops != nil || is.Unhealthy != nil
 	})

@@ -31,6 +31,7 @@ type group struct {
 	code        int           // with which they ended last
 	crashes     int           // ends that were followed by the next soon
 	failedPulls int           // in a row
+	lacks       string        // what was reported as missing for their environment
 	passed      bool          // of an init container: the next need not wait for it
 }
 
@@ -76,7 +77,9 @@ func (g *group) launch() {
 
 func (g *group) create() {
 	g.keepImages()
-	g.timer("started", g.w.k.o.StartLatency, g.started)
+	if g.configure() {
+		g.timer("started", g.w.k.o.StartLatency, g.started)
+	}
 }
 
 func (g *group) started() {

@@ -10,7 +10,7 @@ import (
 
 // reportPending writes the status of a pod whose containers all wait.
 func (w *worker) reportPending() {
-	ip, initialized := w.address(), w.initialized()
+	sandbox, initialized := w.sandbox(), w.initialized()
 	waits := waitingState("PodInitializing", "")
 	if initialized {
 		waits = waitingState("ContainerCreating", "")
@@ -21,7 +21,7 @@ func (w *worker) reportPending() {
 			waits(status, now)
 			c.setStatus(content, status)
 		}
-		setSandbox(content, now, ip)
+		sandbox.set(content, now)
 		return setConditions(content, now, initialized, false)
 	}, nil)
 }
@@ -29,7 +29,7 @@ func (w *worker) reportPending() {
 // reportRunning writes that the containers were started. The pod is Running when all were.
 func (g *group) reportRunning(started, ready bool) {
 	w, containers, restarts := g.w, g.containers, g.runs-1
-	ip, initialized := w.address(), w.initialized()
+	sandbox, initialized := w.sandbox(), w.initialized()
 	pending := w.some(func(g *group) bool { return g.runs == 0 })
 	w.write(func(content map[string]any, now time.Time) bool {
 		for _, c := range containers {
@@ -44,7 +44,7 @@ func (g *group) reportRunning(started, ready bool) {
 		if !pending {
 			standin.Set(content, string(corev1.PodRunning), "status", "phase")
 		}
-		setSandbox(content, now, ip)
+		sandbox.set(content, now)
 		return setConditions(content, now, initialized, ready && !pending && (!w.detailed || allReady(content)))
 	}, nil)
 }
@@ -61,14 +61,6 @@ func (g *group) report(e edit) {
 		}
 		return setConditions(content, now, initialized, standin.Bool(sample, "ready") && allReady(content))
 	}, nil)
-}
-
-func setSandbox(content map[string]any, now time.Time, ip string) {
-	if standin.String(content, "status", "startTime") == "" {
-		standin.Set(content, standin.Timestamp(now), "status", "startTime")
-	}
-	standin.Set(content, ip, "status", "podIP")
-	standin.Set(content, []any{map[string]any{"ip": ip}}, "status", "podIPs")
 }
 
 // endedStatus is the last status of a pod.

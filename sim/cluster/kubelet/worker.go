@@ -1,7 +1,6 @@
 package kubelet
 
 import (
-	"fmt"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -14,6 +13,7 @@ type state int
 
 const (
 	fresh    state = iota
+	mounting       // a volume lacks its Secret or ConfigMap
 	network        // CNI ADD waits for the ports
 	retrying       // CNI ADD failed; the sandbox is tried again later
 	active         // the containers start, run, and start again
@@ -62,7 +62,7 @@ func (w *worker) update(pod *standin.Pod) {
 	case pod.Deleting:
 		w.stop()
 	case w.state == fresh:
-		w.addNetwork()
+		w.mount(0)
 	case w.state == active:
 		w.syncImages()
 		w.syncResources()
@@ -119,18 +119,6 @@ func (w *worker) start() {
 		w.reportPending()
 	}
 	w.advance()
-}
-
-// PodNetwork is what the addresses of all pods begin with.
-const PodNetwork = "10.244."
-
-// address is the pod's, which it gets when it is first reported.
-func (w *worker) address() string {
-	if w.ip == "" {
-		w.k.addresses++
-		w.ip = fmt.Sprintf("%s%d.%d", PodNetwork, w.k.addresses>>8, w.k.addresses&0xff)
-	}
-	return w.ip
 }
 
 func (w *worker) tellExit(succeeded bool) {

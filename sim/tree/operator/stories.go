@@ -233,6 +233,8 @@ func (s *Story) YAML() ([]byte, error) {
 	given := map[string]any{
 		"crds": []any{"../crds"}, "fixtures": []any{"installation"},
 		"standIns": "cluster",
+		// Examples and installations name Secrets that people make, or programs that do not run here.
+		"pods": []any{map[string]any{"startWithout": []any{"*"}}},
 	}
 	if len(objects) > 0 {
 		given["objects"] = objects

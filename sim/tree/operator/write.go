@@ -78,6 +78,7 @@ var node = map[string]any{
 	"status": map[string]any{
 		"allocatable": map[string]any{"cpu": "16", "memory": "64Gi", "pods": "110"}, "capacity": map[string]any{"cpu": "16", "memory": "64Gi", "pods": "110"},
 		"conditions": []any{map[string]any{"type": "Ready", "status": "True"}},
+		"addresses":  []any{map[string]any{"type": "InternalIP", "address": "10.1.0.1"}},
 	},
 }
 
