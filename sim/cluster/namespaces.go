@@ -22,7 +22,6 @@ type namespaces struct {
 
 // A territory is an API server that knows what is in a namespace: the simulated one.
 type territory interface {
-	Observe(f func(engine.Change))
 	Inside(namespace string) []engine.Ref
 }
 
@@ -42,12 +41,11 @@ func newNamespaces(s *standin.Site, _ struct{}) (standin.Process, error) {
 	}
 	n := &namespaces{StandIn: standin.New(s.Host, "namespace-controller"), server: server}
 	n.queue = n.NewQueue(standin.QueueOptions{Kind: namespaceKind, Latency: 10 * time.Millisecond, Workers: 10}, n.empty)
-	server.Observe(func(c engine.Change) {
-		if c.Ref.Kind == namespaceKind && c.After != nil && standin.Field(c.After.Content(), "metadata", "deletionTimestamp") != nil {
+	return n, s.Follow(namespaceKind, func(c engine.Change) {
+		if c.After != nil && standin.Field(c.After.Content(), "metadata", "deletionTimestamp") != nil {
 			n.queue.Add(c.Ref.Name)
 		}
 	})
-	return n, nil
 }
 
 // empty deletes what is in a namespace, and lets it go when that is gone.

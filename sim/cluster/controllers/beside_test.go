@@ -23,6 +23,15 @@ expect:
   - {name: goes, eventually: 'namespaces().all(n, n.metadata.name != "shop")', within: 30s, of: released}
   - {name: is-empty, eventually: 'pods().size() == 0 && configmaps().all(c, c.metadata.namespace != "shop")', within: 30s, of: released}
 `},
+		{"a namespace goes that was deleted while its controller was down", `
+timeline:
+  - {at: 1s, apply: {apiVersion: v1, kind: Namespace, metadata: {name: shop}}}
+  - {at: 2s, crash: namespace-controller}
+  - {at: 3s, delete: {kind: Namespace, name: shop}}
+  - {at: 4s, name: back, restart: namespace-controller}
+expect:
+  - {name: goes, eventually: 'ns("shop") == null', within: 10s, of: back}
+`},
 		{"a quota counts what was there before it, and what comes later", `
 timeline:
   - {at: 1s, apply: {apiVersion: v1, kind: Pod, metadata: {namespace: default, name: first}, spec: {containers: [{name: c, image: c}]}}}
