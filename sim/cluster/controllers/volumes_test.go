@@ -186,3 +186,17 @@ func reached(r *sim.Result, phase string) time.Duration {
 	}
 	return 0
 }
+
+// The second pod of a claim that is for one waits until the first is gone.
+func TestVolumeForOnePod(t *testing.T) {
+	play(t, strings.NewReplacer("ReadWriteOnce", "ReadWriteOncePod", "NEXT", strings.Replace(stored("POD"), "name: db", "name: next", 1)).Replace(stored(`
+  objects: [{CLAIM}, {POD}, {NEXT}]
+timeline:
+  - {at: 10s, apply: {apiVersion: v1, kind: Node, metadata: {name: node-d}}}
+  - {at: 30s, name: free, delete: {kind: Pod, name: default/db}}
+expect:
+  - {name: one, never: 'pods().filter(p, has(p.spec.nodeName) && p.status.phase != "Succeeded").size() > 1'}
+  - {name: says-why, sometimes: 'pod("default/next").status.conditions.exists(c, c.message.contains("ReadWriteOncePod"))'}
+  - {name: follows, eventually: 'pod("default/next").status.phase == "Running"', within: 5s, of: free}
+`)))
+}

@@ -33,7 +33,9 @@ type disks struct {
 // watchDisks is called for the first pod that has claims.
 func (s *Scheduler) watchDisks() error {
 	s.disks = &disks{preparing: map[string]bool{}}
-	return errors.Join(watch(s, standin.KindClaim, &s.disks.claims), watch(s, standin.KindVolume, &s.disks.volumes), watch(s, standin.KindClass, &s.disks.classes))
+	err := errors.Join(watch(s, standin.KindClaim, &s.disks.claims), watch(s, standin.KindVolume, &s.disks.volumes), watch(s, standin.KindClass, &s.disks.classes))
+	s.cluster.objects.claims.view = s.disks.claims
+	return err
 }
 
 func watch[T any](s *Scheduler, kind string, view **standin.View[T]) (err error) {

@@ -27,6 +27,9 @@ func (c change) helps(pod *corev1.Pod, refused sets.Set[string], plugins []plugi
 			if !refused.Has(p.Name()) || !slices.ContainsFunc(c.events, func(is fwk.ClusterEvent) bool { return framework.MatchClusterEvents(e.Event, is) }) {
 				continue
 			}
+			if e.QueueingHintFn == nil { // each such event may help
+				return true
+			}
 			if hint, err := e.QueueingHintFn(klog.Logger{}, pod, c.before, c.after); hint == fwk.Queue || err != nil {
 				return true
 			}

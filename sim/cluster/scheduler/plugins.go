@@ -8,9 +8,6 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/informers"
-	"k8s.io/client-go/informers/core"
-	corev1informers "k8s.io/client-go/informers/core/v1"
-	listers "k8s.io/client-go/listers/core/v1"
 	toolscache "k8s.io/client-go/tools/cache"
 	"k8s.io/client-go/util/workqueue"
 	fwk "k8s.io/kube-scheduler/framework"
@@ -22,6 +19,7 @@ import (
 	"k8s.io/kubernetes/pkg/scheduler/framework/plugins/nodeunschedulable"
 	"k8s.io/kubernetes/pkg/scheduler/framework/plugins/podtopologyspread"
 	"k8s.io/kubernetes/pkg/scheduler/framework/plugins/tainttoleration"
+	"k8s.io/kubernetes/pkg/scheduler/framework/plugins/volumerestrictions"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/engine"
@@ -29,7 +27,7 @@ import (
 
 // profile is the plugins of kube-scheduler that decide where a pod may run, in the
 // order and with the arguments of its default profile. Those that look at ports,
-// volumes and devices are left out.
+// the places of volumes and devices are left out.
 var profile = []struct {
 	create func(context.Context, runtime.Object, fwk.Handle, feature.Features) (fwk.Plugin, error)
 	args   runtime.Object
@@ -38,6 +36,7 @@ var profile = []struct {
 	{tainttoleration.New, nil},
 	{nodeaffinity.New, &config.NodeAffinityArgs{}},
 	{noderesources.NewFit, &config.NodeResourcesFitArgs{ScoringStrategy: &config.ScoringStrategy{Type: config.LeastAllocated}}},
+	{volumerestrictions.New, nil},
 	{podtopologyspread.New, &config.PodTopologySpreadArgs{DefaultingType: config.ListDefaulting}},
 	{interpodaffinity.New, &config.InterPodAffinityArgs{HardPodAffinityWeight: 1}},
 }
@@ -65,7 +64,7 @@ func newPlugins(c *cluster) ([]plugin, error) {
 	return all, nil
 }
 
-// A cluster is what the plugins see: nodes, pods and namespaces as they are to the
+// A cluster is what the plugins see: nodes, pods, claims and namespaces as they are to the
 // present attempt. They ask for nothing else that a Handle has.
 type cluster struct {
 	fwk.Handle
@@ -75,31 +74,12 @@ type cluster struct {
 
 func newCluster() *cluster {
 	known := toolscache.NewIndexer(toolscache.MetaNamespaceKeyFunc, nil)
-	return &cluster{rooms: newRooms(), objects: factory{namespaces: namespaces{known: known}}}
+	return &cluster{rooms: newRooms(), objects: factory{namespaces: namespaces{known: known}, claims: &claimCache{}}}
 }
 
 func (c *cluster) SnapshotSharedLister() fwk.SharedLister                 { return c.rooms }
 func (c *cluster) SharedInformerFactory() informers.SharedInformerFactory { return c.objects }
 func (c *cluster) Parallelizer() fwk.Parallelizer                         { return inTurn{} }
-
-// A factory is one of informers as far as the plugins use it: for namespaces. The real
-// one would bring informers and clients of every kind into the program.
-type factory struct {
-	informers.SharedInformerFactory
-	core.Interface
-	namespaces namespaces
-}
-
-type namespaces struct {
-	corev1informers.Interface
-	corev1informers.TypedNamespaceInformer
-	known toolscache.Indexer
-}
-
-func (f factory) Core() core.Interface                                  { return f }
-func (f factory) V1() corev1informers.Interface                         { return f.namespaces }
-func (n namespaces) Namespaces() corev1informers.TypedNamespaceInformer { return n }
-func (n namespaces) Lister() listers.NamespaceLister                    { return listers.NewNamespaceLister(n.known) }
 
 // inTurn does one piece after the other: a stand-in starts no goroutine.
 type inTurn struct{}

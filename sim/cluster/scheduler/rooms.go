@@ -17,7 +17,7 @@ import (
 // rooms are the nodes as the plugins see them: with what runs there. They follow what
 // changes, for to count all pods anew for each that comes makes a thousand a million.
 type rooms struct {
-	fwk.SharedLister // nobody asks for anything but nodes
+	fwk.SharedLister // nobody asks for anything but nodes and claims
 	byName           map[string]*framework.NodeInfo
 	placed           map[string]*corev1.Pod // as their nodes know them, by key
 	inOrder          []fwk.NodeInfo         // those that there are, for the present attempt
@@ -82,6 +82,12 @@ func (s *Scheduler) taking(key string) *corev1.Pod {
 
 func (r *rooms) NodeInfos() fwk.NodeInfoLister { return r }
 func (r *rooms) List() ([]fwk.NodeInfo, error) { return r.inOrder, nil }
+
+func (r *rooms) StorageInfos() fwk.StorageInfoLister { return r }
+
+func (r *rooms) IsPVCUsedByPods(key string) bool {
+	return slices.ContainsFunc(r.inOrder, func(room fwk.NodeInfo) bool { return room.GetPVCRefCounts()[key] > 0 })
+}
 
 func (r *rooms) Get(node string) (fwk.NodeInfo, error) {
 	if room := r.byName[node]; room != nil && room.Node() != nil {
