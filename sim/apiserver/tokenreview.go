@@ -18,6 +18,9 @@ const (
 	adminToken  = "vmreplay" // in the kubeconfig of package loopback
 )
 
+// Authority is the certificate that comes with a token, and that each namespace has in kube-root-ca.crt.
+func Authority() string { return authority }
+
 // reviewToken is the status of a TokenReview.
 func (s *Server) reviewToken(spec map[string]any) (map[string]any, error) {
 	audiences, _ := spec["audiences"].([]any)
@@ -34,7 +37,10 @@ func (s *Server) reviewToken(spec map[string]any) (map[string]any, error) {
 		who = s.user()
 	default:
 		claims := tokenClaims(token)
-		meant, _ := claims["aud"].([]any)
+		meant, said := claims["aud"].([]any)
+		if !said { // the token of a Secret, which has no end either
+			meant = []any{ownAudience}
+		}
 		audiences = slices.DeleteFunc(slices.Clone(audiences), func(wanted any) bool {
 			return !slices.ContainsFunc(meant, func(a any) bool { return equal(a, wanted) })
 		})
@@ -63,7 +69,7 @@ func tokenClaims(token string) map[string]any {
 // bearer is the account of a token; nil if that is gone, or the time is over.
 func (s *Server) bearer(claims map[string]any) user.Info {
 	namespace, name, err := serviceaccount.SplitUsername(text(claims, "sub"))
-	if end, _ := integer(claims, "exp"); err != nil || s.clock.Wall().Unix() > end {
+	if end, ends := integer(claims, "exp"); err != nil || ends && s.clock.Wall().Unix() > end {
 		return nil
 	}
 	if _, err := s.Get(engine.Ref{Kind: "ServiceAccount", Namespace: namespace, Name: name}); err != nil {

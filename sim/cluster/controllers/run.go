@@ -30,7 +30,7 @@ import (
 func StandIns() []standin.Definition {
 	var all []standin.Definition
 	for _, c := range table {
-		all = append(all, standin.Program(c.name, strings.Fields(c.kinds), c.about, func(ctx context.Context, config *rest.Config, seed uint64) error {
+		all = append(all, standin.Program(c.name, strings.Fields(c.kinds), c.needed, func(ctx context.Context, config *rest.Config, seed uint64) error {
 			return run(ctx, config, seed, c.start)
 		}))
 	}

@@ -21,66 +21,77 @@ import (
 	"k8s.io/kubernetes/pkg/controller/volume/ephemeral"
 
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
 // table has the controllers, each with the kinds that it is about and how
 // kube-controller-manager makes it, with its defaults.
 var table = []struct {
 	name, kinds string
-	// about says whether an object needs the controller; nil means that each does.
-	about func(object map[string]any) bool
-	start func(*cluster) (loop, error)
+	needed      standin.Need
+	start       func(*cluster) (loop, error)
 }{
-	{"deployment-controller", "Deployment", nil, func(c *cluster) (loop, error) {
+	{"deployment-controller", "Deployment", each, func(c *cluster) (loop, error) {
 		d, err := deployment.NewDeploymentController(c, c.apps().Deployments(), c.apps().ReplicaSets(), c.core().Pods(), c.client)
 		return d.Run, err
 	}},
-	{"replicaset-controller", "ReplicaSet", nil, func(c *cluster) (loop, error) {
+	{"replicaset-controller", "ReplicaSet", each, func(c *cluster) (loop, error) {
 		return replicaset.NewReplicaSetController(c, c.apps().ReplicaSets(), c.core().Pods(), c.client, replicaset.BurstReplicas).Run, nil
 	}},
-	{"statefulset-controller", "StatefulSet", nil, func(c *cluster) (loop, error) {
+	{"statefulset-controller", "StatefulSet", each, func(c *cluster) (loop, error) {
 		return statefulset.NewStatefulSetController(c, c.core().Pods(), c.apps().StatefulSets(), c.core().PersistentVolumeClaims(),
 			c.apps().ControllerRevisions(), setClient{c.client, &sync.Map{}}).Run, nil
 	}},
-	{"daemonset-controller", "DaemonSet", nil, func(c *cluster) (loop, error) {
+	{"daemonset-controller", "DaemonSet", each, func(c *cluster) (loop, error) {
 		d, err := daemon.NewDaemonSetsController(c, c.apps().DaemonSets(), c.apps().ControllerRevisions(), c.core().Pods(), c.core().Nodes(),
 			c.client, flowcontrol.NewBackOff(time.Second, 15*time.Minute))
 		return d.Run, err
 	}},
-	{"job-controller", "Job", nil, func(c *cluster) (loop, error) {
+	{"job-controller", "Job", each, func(c *cluster) (loop, error) {
 		j, err := job.NewController(c, c.client, c.core().Pods(), c.batch().Jobs(), nil, nil)
 		return j.Run, err
 	}},
-	{"cronjob-controller", "CronJob", nil, func(c *cluster) (loop, error) {
+	{"cronjob-controller", "CronJob", each, func(c *cluster) (loop, error) {
 		j, err := cronjob.NewControllerV2(c, c.batch().Jobs(), c.batch().CronJobs(), c.client)
 		return j.Run, err
 	}},
-	{"ttl-after-finished-controller", "Job", expires, func(c *cluster) (loop, error) {
+	{"ttl-after-finished-controller", "Job", one(expires), func(c *cluster) (loop, error) {
 		return ttlafterfinished.New(c, c.batch().Jobs(), c.client).Run, nil
 	}},
-	{"replicationcontroller-controller", "ReplicationController", nil, func(c *cluster) (loop, error) {
+	{"replicationcontroller-controller", "ReplicationController", each, func(c *cluster) (loop, error) {
 		return replication.NewReplicationManager(c, c.core().Pods(), c.core().ReplicationControllers(), c.client, replication.BurstReplicas).Run, nil
 	}},
-	{"disruption-controller", "PodDisruptionBudget", nil, func(c *cluster) (loop, error) {
+	{"disruption-controller", "PodDisruptionBudget", each, func(c *cluster) (loop, error) {
 		scales, kinds, err := c.scales()
 		return disruption.NewDisruptionController(c, c.core().Pods(), c.policy().PodDisruptionBudgets(), c.core().ReplicationControllers(),
 			c.apps().ReplicaSets(), c.apps().Deployments(), c.apps().StatefulSets(), c.client, kinds, scales, c.client.Discovery()).Run, err
 	}},
-	{"endpoints-controller", "Service", selects, func(c *cluster) (loop, error) {
+	{"endpoints-controller", "Service", one(selects), func(c *cluster) (loop, error) {
 		return abreast(endpoint.NewEndpointController(c, c.core().Pods(), c.core().Services(), c.core().Endpoints(), c.client, 0).Run), nil
 	}},
-	{"endpointslice-controller", "Service", selects, func(c *cluster) (loop, error) {
+	{"endpointslice-controller", "Service", one(selects), func(c *cluster) (loop, error) {
 		return abreast(endpointslice.NewController(c, c.core().Pods(), c.core().Services(), c.core().Nodes(), c.discovery().EndpointSlices(),
 			100, c.client, 0).Run), nil
 	}},
-	{"persistentvolume-binder-controller", "PersistentVolumeClaim PersistentVolume", nil, binder},
-	{"ephemeral-volume-controller", "Pod", bringsClaims, func(c *cluster) (loop, error) {
+	{"persistentvolume-binder-controller", "PersistentVolumeClaim PersistentVolume", each, binder},
+	{"ephemeral-volume-controller", "Pod", one(bringsClaims), func(c *cluster) (loop, error) {
 		e, err := ephemeral.NewController(c, c.client, c.core().Pods(), c.core().PersistentVolumeClaims())
 		if err != nil {
 			return nil, err
 		}
 		return e.Run, nil
 	}},
+	{"serviceaccount-controller", "Namespace ServiceAccount", lacksAccount, accounts},
+	{"root-ca-certificate-publisher-controller", "Namespace ConfigMap", lacksAuthority, publisher},
+	{"serviceaccount-token-controller", "Secret", one(holdsToken), tokens},
+}
+
+// each object needs the controller.
+func each(_ standin.API, c engine.Change) bool { return c.After != nil }
+
+// one object needs the controller of which something is true.
+func one(that func(object map[string]any) bool) standin.Need {
+	return func(_ standin.API, c engine.Change) bool { return c.After != nil && that(c.After.Content()) }
 }
 
 // A loop is a controller's Run.

@@ -9,15 +9,18 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
+// A Need says whether a change leaves work for a program.
+type Need func(API, engine.Change) bool
+
 // Program defines a part of the cluster that is a real program, and runs beside the
-// controllers under test. It starts with the first object of its kinds that it is about, so
-// that who has none does not pay for it; about may be nil, if it is about all of them.
-func Program(process string, kinds []string, about func(object map[string]any) bool, run func(ctx context.Context, config *rest.Config, seed uint64) error) Definition {
+// controllers under test. It starts with the first change of its kinds that it is needed for, so
+// that who has none does not pay for it. What is there already counts as just added.
+func Program(process string, kinds []string, needed Need, run func(ctx context.Context, config *rest.Config, seed uint64) error) Definition {
 	return Definition{Name: process, Process: process, Stage: ControlPlane, Run: run, Start: func(s *Site, _ map[string]string) (Process, error) {
 		p := &program{StandIn: New(s.Host, process)}
 		for _, kind := range kinds {
 			if err := s.Follow(kind, func(c engine.Change) {
-				if !p.up && c.After != nil && (about == nil || about(c.After.Content())) {
+				if !p.up && needed(s.API, c) {
 					p.start()
 				}
 			}); err != nil {

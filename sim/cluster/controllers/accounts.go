@@ -1,0 +1,80 @@
+package controllers
+
+import (
+	"cmp"
+	"context"
+	"encoding/base64"
+	"encoding/json"
+
+	"github.com/go-logr/logr"
+	"gopkg.in/go-jose/go-jose.v2/jwt"
+	core "k8s.io/api/core/v1"
+	"k8s.io/kubernetes/pkg/controller/certificates/rootcacertpublisher"
+	"k8s.io/kubernetes/pkg/controller/serviceaccount"
+	token "k8s.io/kubernetes/pkg/serviceaccount"
+
+	"github.com/vmreplay/vmreplay/sim/apiserver"
+	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/engine"
+)
+
+// The API server furnishes new namespaces, so controllers are needed only for what is lost
+// later (kubernetes.md#service-accounts).
+var (
+	lacksAccount   = lacks("ServiceAccount", "default", func(map[string]any) bool { return true })
+	lacksAuthority = lacks("ConfigMap", rootcacertpublisher.RootCACertConfigMapName, func(o map[string]any) bool {
+		data := standin.Map(o, "data")
+		return len(data) == 1 && data[core.ServiceAccountRootCAKey] == apiserver.Authority()
+	})
+)
+
+// lacks says that a namespace which stays does not have an object as it should be.
+func lacks(kind, name string, right func(map[string]any) bool) standin.Need {
+	return func(api standin.API, c engine.Change) bool {
+		if c.Ref.Kind == kind && c.Ref.Name != name {
+			return false
+		}
+		namespace := cmp.Or(c.Ref.Namespace, c.Ref.Name)
+		if o, err := api.Get(engine.Ref{Kind: kind, Namespace: namespace, Name: name}); err == nil && right(o.Content()) {
+			return false
+		}
+		home, err := api.Get(engine.Ref{Kind: "Namespace", Name: namespace})
+		return err == nil && standin.Field(home.Content(), "metadata", "deletionTimestamp") == nil
+	}
+}
+
+func holdsToken(secret map[string]any) bool {
+	return standin.String(secret, "type") == string(core.SecretTypeServiceAccountToken)
+}
+
+func accounts(c *cluster) (loop, error) {
+	a, err := serviceaccount.NewServiceAccountsController(logr.Discard(), c.core().ServiceAccounts(), c.core().Namespaces(), c.client,
+		serviceaccount.DefaultServiceAccountsControllerOptions())
+	return a.Run, err
+}
+
+func publisher(c *cluster) (loop, error) {
+	p, err := rootcacertpublisher.NewPublisher(c.core().ConfigMaps(), c.core().Namespaces(), c.client, []byte(apiserver.Authority()))
+	return p.Run, err
+}
+
+func tokens(c *cluster) (loop, error) {
+	t, err := serviceaccount.NewTokensController(logr.Discard(), c.core().ServiceAccounts(), c.core().Secrets(), c.client,
+		serviceaccount.TokensControllerOptions{TokenGenerator: unsigned{}, RootCA: []byte(apiserver.Authority())})
+	return t.Run, err
+}
+
+// unsigned makes tokens as the simulated API server takes them.
+type unsigned struct{}
+
+// GenerateToken implements token.TokenGenerator.
+func (unsigned) GenerateToken(_ context.Context, public *jwt.Claims, private any) (string, error) {
+	claims := map[string]any{"iss": token.LegacyIssuer, "sub": public.Subject}
+	text, err := json.Marshal(private)
+	if err = cmp.Or(err, json.Unmarshal(text, &claims)); err != nil {
+		return "", err
+	}
+	text, err = json.Marshal(claims)
+	encode := base64.RawURLEncoding.EncodeToString
+	return encode([]byte(`{"alg":"none"}`)) + "." + encode(text) + ".", err
+}
