@@ -34,12 +34,12 @@ given:
 		{
 			name: "unknown stand-in",
 			text: `given: {standIns: [kubelt]}`,
-			want: `story.yaml:1:20: unknown stand-in "kubelt" (did you mean "kubelet"?)`,
+			want: `story.yaml:1:20: unknown stand-in "kubelt" (did you mean "kubelet"?); see vmreplay explain stand-ins`,
 		},
 		{
 			name: "a stand-in to leave out that is not there",
 			text: `given: {standIns: [kubelet, scheduler, -kubelt]}`,
-			want: `story.yaml:1:40: unknown stand-in to leave out "kubelt" (did you mean "kubelet"?)`,
+			want: `story.yaml:1:40: unknown stand-in to leave out "kubelt" (did you mean "kubelet"?); see vmreplay explain stand-ins`,
 		},
 		{
 			name: "unknown setting",

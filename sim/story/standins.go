@@ -28,7 +28,7 @@ func (d *document) standIns(to *[]string, works **Pos) syntax.Field {
 					parts = append(parts, syntax.Name{Text: part, Pos: name.Pos})
 				}
 			default:
-				d.IsOneOf(name, "stand-in", append([]string{wholeCluster}, d.Catalog.StandIns...))
+				d.isStandIn(name, "stand-in", append([]string{wholeCluster}, d.Catalog.StandIns...))
 				parts = append(append(parts, name), d.broughtBy(name, all)...)
 			}
 		}
@@ -56,6 +56,12 @@ func (d *document) standIns(to *[]string, works **Pos) syntax.Field {
 	return f
 }
 
+func (d *document) isStandIn(name syntax.Name, what string, valid []string) {
+	if name.Text != "" && !slices.Contains(valid, name.Text) {
+		d.UnknownIn("stand-ins", name, what, valid)
+	}
+}
+
 // broughtBy are the parts that come with one, and are not named themselves.
 func (d *document) broughtBy(name syntax.Name, named []syntax.Name) (all []syntax.Name) {
 	for _, part := range d.Catalog.Brings[name.Text] {
@@ -70,7 +76,7 @@ func (d *document) broughtBy(name syntax.Name, named []syntax.Name) (all []synta
 func (d *document) without(parts []syntax.Name, out syntax.Name) []syntax.Name {
 	left := slices.DeleteFunc(slices.Clone(parts), func(part syntax.Name) bool { return part.Text == out.Text })
 	if len(left) == len(parts) {
-		d.IsOneOf(out, "stand-in to leave out", syntax.Texts(parts))
+		d.isStandIn(out, "stand-in to leave out", syntax.Texts(parts))
 	}
 	return left
 }

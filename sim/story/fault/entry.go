@@ -28,7 +28,7 @@ func Entry(r *syntax.Reader, to *engine.Fault) syntax.Mapping {
 		case len(effects) > 1:
 			slices.SortFunc(names, func(a, b string) int { return syntax.ComparePos(at(f, a), at(f, b)) })
 			r.Errorf(at(f, names[1]), "%q cannot stand beside %q: a fault does one thing, and may be late", names[1], names[0])
-		case !late:
+		case !late && !f.Meant(Words.Names()):
 			r.Errorf(f.Pos, "the fault does nothing: expected %s", syntax.Either(Words.Names()))
 		}
 	}

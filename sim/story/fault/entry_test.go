@@ -20,6 +20,7 @@ func TestEntries(t *testing.T) {
 	tests := []struct{ name, entry, want string }{
 		{"no point", "{delay: 1s}", `:1:1: the fault needs the field "point"`},
 		{"nothing", "{point: p}", ":1:1: the fault does nothing: expected " + syntax.Either(Words.Names())},
+		{"mistyped", "{point: p, dellay: 1s}", `:1:12: unknown field of the fault "dellay" (did you mean "delay"?); see vmreplay explain delay`},
 		{"two things", "{point: p, reset: true, status: 500}", `:1:25: "status" cannot stand beside "reset": a fault does one thing, and may be late`},
 		{"a clock, and refused", "{point: p, clock: 1s, status: 500}", `:1:23: "status" cannot stand beside "clock": a fault does one thing, and may be late`},
 		{"no failure", "{point: p, status: 600}", ":1:20: status: expected at most 599, found 600"},

@@ -102,6 +102,11 @@ func (s *Scope) Unknown(at Pos, what, got string, valid []string) {
 	s.unknown(&Error{Pos: at}, what, got, valid)
 }
 
+// UnknownIn is Unknown for names that a topic of vmreplay explain lists.
+func (s *Scope) UnknownIn(topic string, name Name, what string, valid []string) {
+	s.unknown(&Error{Pos: name.Pos, Topic: topic}, what, name.Text, valid)
+}
+
 // unknown completes and reports the error of Unknown.
 func (s *Scope) unknown(e *Error, what, got string, valid []string) {
 	if s.Tired() {

@@ -26,6 +26,11 @@ func (f *Found) misspelt(at Pos, name string, names []string) {
 	f.typos[e.Hint] = true
 }
 
+// Meant says that a misspelt field, which is reported already, was probably to be one of these.
+func (f *Found) Meant(names []string) bool {
+	return slices.ContainsFunc(names, func(n string) bool { return f.typos[n] })
+}
+
 // Need reports a field that is missing.
 func (f *Found) Need(name string) {
 	if _, ok := f.at[name]; !ok && f.at != nil && !f.typos[name] {
@@ -59,7 +64,7 @@ func ExactlyOne(purpose string, names ...string) Rule {
 		alternatives = append(alternatives, Schema{"required": []string{name}})
 	}
 	check := func(f *Found) {
-		if f.at == nil || slices.ContainsFunc(names, func(n string) bool { return f.typos[n] }) {
+		if f.at == nil || f.Meant(names) {
 			return
 		}
 		if len(f.among(names)) == 0 {
