@@ -53,6 +53,16 @@ type Subject struct {
 	Variants []string
 	// About says in a few words what each variant is.
 	About map[string]string
+	// Skeleton is what a new scenario of it begins with; nil for one of Kubernetes' own kinds.
+	Skeleton *Skeleton
 	// Run is one process of the controller; it ends with ctx.
 	Run func(ctx context.Context, env *lockstep.Env, variant string) error
+}
+
+// A Skeleton is the smallest story of a controller: one thing happens, and is seen.
+type Skeleton struct {
+	Process  string // what the controller is called in stories
+	Fixtures []string
+	Event    string // lines of YAML: a word of the timeline
+	Seen     string // an expression that is true soon after it
 }

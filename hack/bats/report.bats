@@ -203,10 +203,13 @@ refused() {
     vmreplay run "my-$type.yaml" -q
     assert_exit 0
   done
+  grep -q ovn/pending-migration my-kube-ovn.yaml
   # YAML would read this one as a number.
   vmreplay new scenario 1234
   vmreplay run 1234.yaml -q
   assert_exit 0
+  run grep -c 'ovn\|^controllers' 1234.yaml
+  assert_output 0
   vmreplay new scenario my-tree --controller tree --process mover
   run grep -c 'mover' my-tree.yaml
   assert_output 2

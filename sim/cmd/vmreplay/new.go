@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	_ "embed"
 	"errors"
 	"fmt"
@@ -46,14 +47,15 @@ func (a *app) newCommand() *cobra.Command {
 	s := &cobra.Command{
 		Use:   "scenario NAME",
 		Short: "write a scenario with comments, to be filled in",
-		Long: `new scenario writes a scenario that is valid and runs: a story of a controller in
-which one thing happens, with comments on what else could stand there. NAME may be
+		Long: `new scenario writes a scenario that is valid and runs: a story in a working cluster
+in which one thing happens, with comments on what else could stand there. NAME may be
 a path; the file is NAME.yaml. A file that is there is never overwritten.`,
-		Example: `  vmreplay new scenario scenarios/ovn/pod-comes-late`,
-		Args:    cobra.ExactArgs(1),
-		RunE:    func(_ *cobra.Command, args []string) error { return a.newScenario(args[0], controller, process) },
+		Example: `  vmreplay new scenario pod-comes-late
+  vmreplay new scenario scenarios/pod-comes-late --controller tree`,
+		Args: cobra.ExactArgs(1),
+		RunE: func(_ *cobra.Command, args []string) error { return a.newScenario(args[0], controller, process) },
 	}
-	s.Flags().StringVar(&controller, "controller", "kube-ovn", "the type of controller: "+strings.Join(types(), ", ")+", or "+sim.TypeTree+" for one in its own source tree")
+	s.Flags().StringVar(&controller, "controller", "", "the type of controller: "+strings.Join(types(), ", ")+", or "+sim.TypeTree+" for one in its own source tree; none by default")
 	s.Flags().StringVar(&process, "process", "", "the controller's process: for one in its own source tree, the name that its binding serves")
 	completeWords(s, "controller", append(types(), sim.TypeTree)...)
 	c.AddCommand(s)
@@ -67,7 +69,7 @@ func (a *app) newScenario(path, controller, process string) error {
 		return fmt.Errorf("%q: expected a name of lower-case letters, digits, dots and dashes", name)
 	}
 	variants, known := packs.Simulator().Catalog().Controllers[controller]
-	if !known {
+	if !known && controller != "" {
 		return unknown("--controller", "type of controller", controller, append(types(), sim.TypeTree))
 	}
 	run := "vmreplay run " + quote(path)
@@ -75,12 +77,7 @@ func (a *app) newScenario(path, controller, process string) error {
 		variants = []string{tree.None, tree.All} // those that every series of patches has
 		run = "vmreplay run --tree DIR --package ./PKG --binding FILE " + quote(path)
 	}
-	switch {
-	case process == "" && controller == "kube-ovn":
-		process = "kube-ovn-controller"
-	case process == "":
-		process = "controller"
-	case !scenarioName.MatchString(process):
+	if process != "" && !scenarioName.MatchString(process) {
 		return fmt.Errorf("--process: %q: expected a name of lower-case letters, digits, dots and dashes", process)
 	}
 	text, err := fill(name, controller, process, variants)
@@ -104,15 +101,31 @@ func scalar(text string) string {
 	return strings.TrimSpace(string(b))
 }
 
+// skeletonOf is the one that a controller's pack brings, or one of kinds that every cluster has.
+func skeletonOf(controller string) sim.Skeleton {
+	for _, s := range packs.Simulator().Subjects() {
+		if s.Type == controller && s.Skeleton != nil {
+			return *s.Skeleton
+		}
+	}
+	return sim.Skeleton{Process: "controller", Seen: `pod("default/web").status.phase == "Running"`, Event: `apply:
+  apiVersion: v1
+  kind: Pod
+  metadata: {namespace: default, name: web}
+  spec: {containers: [{name: web, image: web}]}`}
+}
+
 func fill(name, controller, process string, variants []string) ([]byte, error) {
 	t, err := template.New("skeleton").Parse(skeleton)
 	if err != nil {
 		return nil, err
 	}
+	s := skeletonOf(controller)
 	var b bytes.Buffer
 	err = t.Execute(&b, map[string]any{
-		"Name": scalar(name), "Type": controller, "Process": scalar(process), "Variants": strings.Join(variants, ", "), "Migration": controller == "kube-ovn",
-		"StandIns": strings.Join(packs.Simulator().Catalog().StandIns, ", "), "Events": syntax.Either(event.Words.Names()), "Checks": syntax.Either(check.Words.Names()),
+		"Name": scalar(name), "Type": controller, "Process": scalar(cmp.Or(process, s.Process)), "Variants": strings.Join(variants, ", "),
+		"Fixtures": strings.Join(s.Fixtures, ", "), "Event": strings.ReplaceAll(s.Event, "\n", "\n    "), "Seen": scalar(s.Seen),
+		"Events": syntax.Either(event.Words.Names()), "Checks": syntax.Either(check.Words.Names()),
 	})
 	return b.Bytes(), err
 }

@@ -8,38 +8,34 @@ description: >
   What happens, in which order, and why that order is unlucky.
 
 given:
-{{- if .Migration}}
+{{- if .Fixtures}}
   # Fixtures are files with objects; objects written out here come after them.
-  fixtures: [ovn/vm-on-node-a, ovn/pending-migration]
+  fixtures: [{{.Fixtures}}]
 {{- else}}
   # fixtures: [NAME] are files with objects; objects: [...] are written out here.
 {{- end}}
   # A cluster that works by itself, with the nodes node-a, node-b and node-c if none are
-  # given. In its place, a list names the parts that play along: {{.StandIns}}.
+  # given. In its place, a list names the parts that play along: `vmreplay explain stand-ins`.
   # Without one, the timeline does its work.
   standIns: cluster
 
 # Without controllers, the story is about the cluster alone.
+{{- if .Type}}
 controllers:
   - name: {{.Process}} # the process
     type: {{.Type}} # the code that it runs
+{{- else}}
+# controllers:
+#   - name: {{.Process}} # the process
+#     type: tree # your own code, as vmreplay.yaml or --tree finds it
+{{- end}}
 
 # What happens: at an instant, when an expression is true, or once another event
 # has happened. It is one of {{.Events}}.
 timeline:
-{{- if .Migration}}
-  - name: scheduling
+  - name: changed
     at: 1s
-    patch:
-      kind: VirtualMachineInstanceMigration
-      name: default/migration
-      subresource: status
-      merge: {status: {phase: Scheduling}}
-{{- else}}
-  - name: cordoned
-    at: 1s
-    cordon: node-a
-{{- end}}
+    {{.Event}}
 
 # Caches that lag: the watch of one process for one kind, slowed or held.
 # informerClock:
@@ -49,17 +45,11 @@ timeline:
 
 # What must hold: one of {{.Checks}}.
 expect:
-{{- if .Migration}}
   - name: seen
-    eventually: vmim("default/migration").status.phase == "Scheduling"
+    eventually: {{.Seen}}
     within: 10s
-    of: scheduling
-{{- else}}
-  - name: seen
-    eventually: node("node-a").spec.unschedulable == true
-    within: 10s
-    of: cordoned
-{{- end}}
+    of: changed
+{{- if .Type}}
 
 # All variants have to pass. A story of a bug that some variants have names each of
 # {{.Variants}} once:
@@ -67,3 +57,4 @@ expect:
 #   green: [...]
 #   red:
 #     none: [seen]
+{{- end}}

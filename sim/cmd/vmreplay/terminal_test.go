@@ -75,14 +75,14 @@ func TestListenLocal(t *testing.T) {
 	}
 }
 
-// A skeleton of every type of controller is a scenario that runs as it says.
+// A skeleton of every type of controller, and of none, is a scenario that runs as it says.
 func TestSkeletonsRun(t *testing.T) {
 	t.Chdir(t.TempDir())
-	for _, controller := range types() {
-		if code, _, err := call(t, "new", "scenario", "a-"+controller, "--controller", controller); code != exitOK {
+	for _, controller := range append(types(), "") {
+		if code, _, err := call(t, "new", "scenario", "a"+controller, "--controller", controller); code != exitOK {
 			t.Fatal(err)
 		}
-		if code, out, err := call(t, "run", "a-"+controller+".yaml"); code != exitOK {
+		if code, out, err := call(t, "run", "a"+controller+".yaml"); code != exitOK {
 			t.Errorf("%s: exit code %d\n%s%s", controller, code, out, err)
 		}
 	}

@@ -44,8 +44,19 @@ func Pack() sim.Pack {
 	}
 }
 
+var skeleton = sim.Skeleton{
+	Process:  "kube-ovn-controller",
+	Fixtures: []string{"ovn/vm-on-node-a", "ovn/pending-migration"},
+	Event: `patch:
+  kind: VirtualMachineInstanceMigration
+  name: default/migration
+  subresource: status
+  merge: {status: {phase: Scheduling}}`,
+	Seen: `vmim("default/migration").status.phase == "Scheduling"`,
+}
+
 func subject() sim.Subject {
-	s := sim.Subject{Type: "kube-ovn", Run: run, About: map[string]string{}}
+	s := sim.Subject{Type: "kube-ovn", Run: run, Skeleton: &skeleton, About: map[string]string{}}
 	for _, v := range migration.Variants() {
 		s.Variants = append(s.Variants, string(v))
 		s.About[string(v)] = v.About()
