@@ -71,18 +71,22 @@ type Kubelet struct {
 	workers  map[string]*worker // by the pod's key
 	programs Programs           // nil if nobody knows more of them
 	images   map[nodeImage]bool // what the nodes have pulled
+	hostIPs  map[string]string  // by node
 	// addresses is how many pods have got one so far.
 	addresses uint16
 }
 
 // New starts the kubelets.
 func New(h standin.Host, o Options) (*Kubelet, error) {
-	k := &Kubelet{StandIn: standin.New(h, ProcessName), o: o, workers: map[string]*worker{}, images: map[nodeImage]bool{}}
+	k := &Kubelet{StandIn: standin.New(h, ProcessName), o: o, workers: map[string]*worker{}, images: map[nodeImage]bool{}, hostIPs: map[string]string{}}
 	if o.Network == nil {
 		k.o.Network = open{}
 	}
 	k.o.Network.OnChange(k.networkChanged)
-	var err error
+	err := h.Follow(standin.KindNode, k.nodeChanged)
+	if err != nil {
+		return nil, err
+	}
 	k.pods, err = standin.Watch(k.StandIn, standin.KindPod, apiserver.WatchOptions{}, standin.ReadPod, k.podChanged)
 	return k, err
 }

@@ -22,20 +22,20 @@ func (w *worker) sandbox() sandbox {
 		w.k.addresses++
 		w.ip = fmt.Sprintf("%s%d.%d", PodNetwork, w.k.addresses>>8, w.k.addresses&0xff)
 	}
-	return sandbox{w.ip, w.hostIP()}
+	return sandbox{w.ip, w.k.hostIPs[w.pod.NodeName]}
 }
 
-func (w *worker) hostIP() string {
-	node, err := w.k.API.Get(engine.Ref{Kind: standin.KindNode, Name: w.pod.NodeName})
-	if err != nil {
-		return ""
+// nodeChanged notes a node's address, which a real kubelet knows without asking.
+func (k *Kubelet) nodeChanged(c engine.Change) {
+	if c.After == nil {
+		return
 	}
-	for _, a := range standin.Items(node.Content(), "status", "addresses") {
+	for _, a := range standin.Items(c.After.Content(), "status", "addresses") {
 		if standin.String(a, "type") == string(corev1.NodeInternalIP) {
-			return standin.String(a, "address")
+			k.hostIPs[c.Ref.Name] = standin.String(a, "address")
+			return
 		}
 	}
-	return ""
 }
 
 func (s sandbox) set(content map[string]any, now time.Time) {
