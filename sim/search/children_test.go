@@ -23,14 +23,15 @@ import (
 // that it did, and that the Secret of its name is there. As it was released, "none", it
 // believes its cache: a set whose Pod is not there yet gets another one, and one whose
 // Secret comes later is never looked at again. It tells the simulator nothing of its queue,
-// and logs nothing; "wrapped" is the same with a queue that tells.
-var children = sim.Subject{Type: sim.TypeTree, Variants: []string{"none", "wrapped", "all"}, Run: func(ctx context.Context, env *lockstep.Env, variant string) error {
+// and logs nothing; "wrapped" is the same with a queue that tells, and "logs" with a log besides.
+var children = sim.Subject{Type: sim.TypeTree, Variants: []string{"none", "wrapped", "logs", "all"}, Run: func(ctx context.Context, env *lockstep.Env, variant string) error {
 	client, err := kubernetes.NewForConfig(sim.RESTConfig(env))
 	if err != nil {
 		return err
 	}
 	queue := workqueue.NewTypedRateLimitingQueue(workqueue.DefaultTypedControllerRateLimiter[string]())
-	if variant == "wrapped" {
+	logs := variant == "logs"
+	if variant == "wrapped" || logs {
 		queue.ShutDown()
 		queue, variant = sim.Queue(env, "sets"), "none"
 	}
@@ -61,6 +62,9 @@ var children = sim.Subject{Type: sim.TypeTree, Variants: []string{"none", "wrapp
 		if err == nil {
 			err = raise(ctx, client, set, variant, func() bool {
 				all, err := pods.Pods("default").List(labels.SelectorFromSet(labels.Set{"set": name}))
+				if logs && len(all) == 0 && set.Annotations["child"] != "" {
+					sim.Logger(env).Info("the child is gone", "set", name)
+				}
 				return err == nil && len(all) > 0
 			})
 		}

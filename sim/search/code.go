@@ -54,7 +54,7 @@ func (p *Player) code(failing *sim.Result, schedule fault.Schedule) (c Code) {
 	until := firstFailed(failing).At
 	d, at, ok := p.differs(failing.Trace)
 	wrong := p.replay(schedule, true).Trace
-	if !ok || p.written.outcome.Red {
+	if !ok {
 		return CodeAt(wrong, until, p.under)
 	}
 	if !d.Omitted {
@@ -63,7 +63,7 @@ func (p *Player) code(failing *sim.Result, schedule fault.Schedule) (c Code) {
 		return c
 	}
 	if p.written.asked == nil {
-		p.written.asked = p.replay(nil, true).Trace
+		p.written.asked = p.replay(p.written.faults, true).Trace
 	}
 	right := chain(p.written.asked, at.write)
 	c.say(innermost, own(right), mostCallers)

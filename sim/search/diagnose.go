@@ -11,19 +11,27 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
-// cause says why a red run fails: which check does, and which key of the code
-// under test is not where it is at the end of the written order. Where no key's log tells,
-// it is what the run writes otherwise: that is the same for a check that a write breaks at
-// once, and for one that looks later.
+// cause says why a red run fails, whichever check saw it. A write too many is the cause itself.
+// Of one that is left out, the log of a key says why, if there is one: there are many ways to do
+// nothing. The write that broke a check is to blame only if what differs may follow from it.
 func (p *Player) cause(r *sim.Result) Cause {
-	c, after := p.keyed(r), firstFailed(r).After
-	told := c.Key != "" && c.Why != ""
-	if w := p.written.outcome; told && !p.under[after.Process] || isBuiltIn(c.Check) || w == nil || w.Red {
-		return c
+	failed := firstFailed(r)
+	if isBuiltIn(failed.Name) {
+		return builtIn(failed)
 	}
-	d, at, ok := p.differs(r.Trace)
-	if !ok || told && (d.Omitted || r.Trace.Steps[at.write].Point != after) {
-		return c // the write that broke the check says more than another one that differs
+	d, at, differs := p.differs(r.Trace)
+	var c Cause
+	switch broke := stepOf(r.Trace.Steps, failed.After); {
+	case !p.under[failed.After.Process]:
+		c = p.keyed(r.Trace, failed, failed.At)
+	case differs && d.Omitted && (at.step < broke || at.thwarted):
+		c = p.keyed(r.Trace, failed, r.Trace.End) // its attempt is not over yet
+	default:
+		c = p.blame(r.Trace, failed)
+		differs = differs && (c.Key == "" || at.step <= broke)
+	}
+	if !differs || d.Omitted && c.Key != "" && c.Why != "" {
+		return c
 	}
 	if demand := p.demand(c.Check); demand != nil && demand.Traits().Recurs {
 		d.Write, _, _ = strings.Cut(d.Write, ", number ")
@@ -34,23 +42,23 @@ func (p *Player) cause(r *sim.Result) Cause {
 	return c
 }
 
-// keyed says it by the keys of queues, where the code under test tells of them.
-func (p *Player) keyed(r *sim.Result) Cause {
-	failed := firstFailed(r)
-	c := Cause{Check: failed.Name}
-	if isBuiltIn(failed.Name) {
-		line, _, _ := strings.Cut(failed.Message, "\n")
-		if at := strings.LastIndex(line, ": "); at > 0 && failed.Name == check.HotLoop {
-			line = line[:at] // what is repeated, without how often and when
-		}
-		c.Why = normalize(line)
-		return c
+// stepOf is the index of a decision, or -1.
+func stepOf(steps []engine.Step, point engine.Point) int {
+	return slices.IndexFunc(steps, func(s engine.Step) bool { return s.Point == point })
+}
+
+// builtIn is the cause for a check that every run makes: its message has it.
+func builtIn(failed *check.Result) Cause {
+	line, _, _ := strings.Cut(failed.Message, "\n")
+	if at := strings.LastIndex(line, ": "); at > 0 && failed.Name == check.HotLoop {
+		line = line[:at] // what is repeated, without how often and when
 	}
-	keys := p.keys(r.Trace, failed.At)
-	if p.under[failed.After.Process] {
-		p.blame(&c, failed, keys)
-		return c
-	}
+	return Cause{Check: failed.Name, Why: normalize(line)}
+}
+
+// keyed says which key of a queue is not, at an instant, where it is at the end of the written order.
+func (p *Player) keyed(t *engine.Trace, failed *check.Result, until time.Duration) Cause {
+	c, keys := Cause{Check: failed.Name}, p.keys(t, until)
 	about := subject(p.sourceOf(failed.Name))
 	var suspect *check.Key
 	for _, k := range keys {
@@ -72,13 +80,14 @@ func (p *Player) keyed(r *sim.Result) Cause {
 
 // blame names the step of the code under test that violated a check, and the key
 // that it was working on.
-func (p *Player) blame(c *Cause, failed *check.Result, keys []*check.Key) {
-	c.Process, c.Why = failed.After.Process, nameOf(failed.After)
-	for _, k := range keys {
+func (p *Player) blame(t *engine.Trace, failed *check.Result) Cause {
+	c := Cause{Check: failed.Name, Process: failed.After.Process, Why: nameOf(failed.After)}
+	for _, k := range p.keys(t, failed.At) {
 		if k.Process == c.Process && k.State() == check.KeyInWork {
 			c.Queue, c.Key, c.State = k.Queue, k.Name, k.State()
 		}
 	}
+	return c
 }
 
 // firstFailed is the failing check that the file has first; those that every run

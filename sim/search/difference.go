@@ -3,7 +3,6 @@ package search
 import (
 	"fmt"
 	"maps"
-	"math"
 	"regexp"
 	"slices"
 	"strings"
@@ -24,6 +23,9 @@ type Difference struct {
 	// failure it met, if there was nothing that it did not know.
 	Unknown string `json:"unknown,omitempty"`
 	Failed  string `json:"failed,omitempty"`
+	// Unheard is the event that the write follows in the passing run, as "Pod DELETED", if the failing
+	// one never has it. That is one race, whichever crash or failure kept the event away.
+	Unheard string `json:"unheard,omitempty"`
 }
 
 // A deed is what a process under test did to an object in one write.
@@ -35,22 +37,32 @@ type deed struct {
 	sets map[string]string // the fields that it changed, as far as that lasted
 }
 
+// An ending has the fields of each object at the end of a run.
+type ending func(engine.Ref) map[string]string
+
 // deeds are those of a run with its steps, without heartbeats. Names that are generated do
-// not matter: of what is created, only the number does. end is what is there in the end.
-func (p *Player) deeds(steps []engine.Step) (all []deed, end map[engine.Ref]map[string]string) {
-	end = map[engine.Ref]map[string]string{}
+// not matter: of what is created, only the number does.
+func (p *Player) deeds(steps []engine.Step) (all []deed, end ending) {
+	last, fields := map[engine.Ref]engine.Revision{}, map[engine.Ref]map[string]string{}
+	end = func(ref engine.Ref) map[string]string { // most objects are never asked for
+		if fields[ref] == nil {
+			fields[ref] = fieldsOf(last[ref])
+		}
+		return fields[ref]
+	}
 	times := map[string]int{}
 	for i := range steps {
 		s := &steps[i]
 		for _, c := range s.Changes {
-			before := end[c.Ref]
+			before := fields[c.Ref]
+			last[c.Ref], fields[c.Ref] = c.After, nil
+			if !p.under[s.Point.Process] || isHeartbeat(c) {
+				continue
+			}
 			if before == nil {
 				before = fieldsOf(c.Before)
 			}
-			after := fieldsOf(c.After)
-			if end[c.Ref] = after; !p.under[s.Point.Process] || isHeartbeat(c) {
-				continue
-			}
+			after := end(c.Ref)
 			d := deed{name: nameOf(s.Point), step: i, ref: c.Ref, done: engine.Modified}
 			switch {
 			case after == nil:
@@ -68,7 +80,7 @@ func (p *Player) deeds(steps []engine.Step) (all []deed, end map[engine.Ref]map[
 		}
 	}
 	for i := range all {
-		maps.DeleteFunc(all[i].sets, func(path, value string) bool { return end[all[i].ref][path] != value })
+		maps.DeleteFunc(all[i].sets, func(path, value string) bool { return end(all[i].ref)[path] != value })
 	}
 	return all, end
 }
@@ -108,8 +120,8 @@ func flatten(to map[string]string, path string, value any) {
 }
 
 // lacks says whether another run lacks a deed, and if only a field is missing, which.
-func (d *deed) lacks(others []deed, end map[engine.Ref]map[string]string) (so bool, field string) {
-	there := end[d.ref]
+func (d *deed) lacks(others []deed, end ending) (so bool, field string) {
+	there := end(d.ref)
 	switch d.done {
 	case engine.Added:
 		return !slices.ContainsFunc(others, func(o deed) bool { return o.name == d.name }), ""
@@ -125,13 +137,13 @@ func (d *deed) lacks(others []deed, end map[engine.Ref]map[string]string) (so bo
 }
 
 // firstLacking is the first deed that another run lacks.
-func firstLacking(all, others []deed, end map[engine.Ref]map[string]string) *deed {
-	for i := range all {
-		if so, field := all[i].lacks(others, end); so {
+func firstLacking(all, others []deed, end ending) *deed {
+	for _, d := range all {
+		if so, field := d.lacks(others, end); so {
 			if field != "" {
-				all[i].name += ", which sets " + field
+				d.name += ", which sets " + field
 			}
-			return &all[i]
+			return &d
 		}
 	}
 	return nil
@@ -147,12 +159,18 @@ func firstUnheardOf(all, others []deed) *deed {
 	return nil
 }
 
-// differs compares a failing run with the written order. ok is false if both write the
-// same: then only the moments differ.
+// differs compares a failing run with the written order. ok is false if that fails too, or if both
+// write the same: then only the moments differ.
 func (p *Player) differs(failing *engine.Trace) (d Difference, at moment, ok bool) {
+	if w := p.written.outcome; w == nil || w.Red {
+		return d, at, false
+	}
+	if p.written.end == nil {
+		p.written.deeds, p.written.end = p.deeds(p.written.steps)
+	}
 	written, steps := p.written.steps, failing.Steps
 	ours, end := p.deeds(steps)
-	theirs, right := p.deeds(written)
+	theirs, right := p.written.deeds, p.written.end
 	omitted := firstLacking(theirs, ours, end)
 	made := firstLacking(slices.DeleteFunc(slices.Clone(ours), func(d deed) bool { return d.done == engine.Modified }), theirs, right)
 	if made == nil && omitted == nil { // in the end all is the same, and in between it was not
@@ -163,150 +181,18 @@ func (p *Player) differs(failing *engine.Trace) (d Difference, at moment, ok boo
 		return d, at, false
 	case omitted == nil || made != nil && steps[made.step].At < written[omitted.step].At:
 		d.Process, d.Write = steps[made.step].Point.Process, made.name
-		at = moment{made.step, made.step, behind(steps[:made.step], d.Process)}
+		at = moment{step: made.step, write: made.step, unknown: behind(steps[:made.step], d.Process)}
 	default:
 		d.Process, d.Write, d.Omitted = written[omitted.step].Point.Process, omitted.name, true
 		at = p.omission(steps, d.Process, omitted.step)
 	}
 	d.Write = strings.TrimPrefix(d.Write, d.Process+": ")
-	at.narrow()
+	d.Unheard = at.unheard
+	at.narrow(written)
 	if d.Unknown = kindsOf(at.unknown); d.Unknown == "" {
-		d.Failed = p.firstFailure(steps, d.Process)
+		d.Failed, at.thwarted = p.firstFailure(steps, d.Process)
 	}
 	return d, at, true
-}
-
-// A moment is a step at which a process decided, and what it did not know then: objects,
-// and whether it had an older state of them.
-type moment struct {
-	step    int
-	write   int // that it makes then, or, in the written order, that it leaves out
-	unknown map[engine.Ref]bool
-}
-
-// narrow leaves out old states where whole objects are unknown: those matter more.
-func (m *moment) narrow() {
-	old := maps.Clone(m.unknown)
-	maps.DeleteFunc(old, func(_ engine.Ref, old bool) bool { return !old })
-	if len(old) < len(m.unknown) {
-		maps.DeleteFunc(m.unknown, func(_ engine.Ref, old bool) bool { return old })
-	}
-}
-
-// omission is the moment at which a process should have made a write, and did not: it
-// heard what it had heard last when it made the write in the written order.
-func (p *Player) omission(steps []engine.Step, process string, write int) moment {
-	knew := heard(p.written.steps[:write], process)
-	at := len(steps) - 1
-	for i, s := range slices.Backward(p.written.steps[:write]) {
-		if s.Point.Process == process && s.Point.Verb == engine.VerbDeliver && s.Point.Detail != engine.Bookmark {
-			if j := slices.IndexFunc(steps, func(o engine.Step) bool { return o.Point == p.written.steps[i].Point }); j >= 0 {
-				at = j
-			}
-			break
-		}
-	}
-	knows := heard(steps[:at+1], process)
-	unknown := map[engine.Ref]bool{}
-	for ref, times := range knew {
-		if knows[ref] < times {
-			unknown[ref] = knows[ref] > 0
-		}
-	}
-	return moment{at, write, unknown}
-}
-
-// heard is how often a process heard of each object; who lists knows all of a kind.
-func heard(steps []engine.Step, process string) map[engine.Ref]int {
-	times, there := map[engine.Ref]int{}, map[engine.Ref]bool{}
-	for i := range steps {
-		s := &steps[i]
-		for _, c := range s.Changes {
-			there[c.Ref] = c.After != nil
-		}
-		switch {
-		case s.Point.Process != process:
-		case s.Point.Verb == "list":
-			for ref, is := range there {
-				if is && ref.Kind == s.Point.Kind {
-					times[ref] = math.MaxInt32
-				}
-			}
-		case isNews(s):
-			times[engine.ParseKey(s.Point.Kind, s.Point.Object)]++
-		}
-	}
-	return times
-}
-
-// isNews says that a process heard something of an object.
-func isNews(s *engine.Step) bool {
-	return s.Point.Verb == engine.VerbDeliver && s.Point.Detail != engine.Bookmark && s.Outcome != "watch broken"
-}
-
-// behind are the objects of which the caches of a process lag behind the server.
-func behind(steps []engine.Step, process string) map[engine.Ref]bool {
-	watched, seen, now := map[string]bool{}, map[engine.Ref]uint64{}, map[engine.Ref]uint64{}
-	for i := range steps {
-		s := &steps[i]
-		switch {
-		case s.Point.Process != process:
-		case s.Point.Verb == "watch":
-			watched[s.Point.Kind] = true
-		case s.Point.Verb == "list":
-			for ref, version := range now {
-				if ref.Kind == s.Point.Kind {
-					seen[ref] = version
-				}
-			}
-		case isNews(s):
-			seen[engine.ParseKey(s.Point.Kind, s.Point.Object)] = s.Version
-		}
-		for _, c := range s.Changes {
-			if c.After != nil && !isHeartbeat(c) {
-				now[c.Ref] = c.After.Version()
-			}
-		}
-	}
-	unknown := map[engine.Ref]bool{}
-	for ref, version := range now {
-		if watched[ref.Kind] && seen[ref] < version {
-			unknown[ref] = seen[ref] > 0
-		}
-	}
-	return unknown
-}
-
-// kindsOf says of which kinds something is unknown, without names.
-func kindsOf(unknown map[engine.Ref]bool) string {
-	kinds := map[string]bool{}
-	for ref, old := range unknown {
-		if old {
-			kinds["the newest state of a "+ref.Kind] = true
-		} else {
-			kinds["a "+ref.Kind] = true
-		}
-	}
-	return strings.Join(slices.Sorted(maps.Keys(kinds)), " and ")
-}
-
-// firstFailure is the first request or call of a process that fails, and does not in the
-// written order.
-func (p *Player) firstFailure(steps []engine.Step, process string) string {
-	for i := range steps {
-		s := &steps[i]
-		if s.Point.Process != process || s.Point.Verb == engine.VerbDeliver || !hasFailed(s.Outcome) {
-			continue
-		}
-		if at, there := p.written.index[s.Point.String()]; !there || !hasFailed(p.written.steps[at].Outcome) {
-			return strings.TrimPrefix(nameOf(s.Point), process+": ")
-		}
-	}
-	return ""
-}
-
-func hasFailed(outcome string) bool {
-	return strings.HasPrefix(outcome, "4") || strings.HasPrefix(outcome, "5") || outcome == "connection reset" || outcome == "killed"
 }
 
 // String is the difference in a few words.
@@ -316,6 +202,8 @@ func (d Difference) String() string {
 		text = d.Process + " leaves out: " + d.Write
 	}
 	switch {
+	case d.Unheard != "":
+		text += ", missing an event: " + d.Unheard
 	case d.Unknown != "":
 		text += ", not knowing " + d.Unknown
 	case d.Failed != "":

@@ -63,6 +63,13 @@ func TestOneRaceFourChecks(t *testing.T) {
 		`never: 'configmap("default/b") != null && !` + served + "'",
 		`always: 'configmap("default/b") == null || ` + served + "'",
 	}
+	const warned, kept = `pod("default/b").?metadata.?labels.?leave.hasValue()`, `pod("default/b").?metadata.?finalizers.hasValue()`
+	unwarned := []string{ // a write is left out, and others break the first three
+		"never: '" + kept + " && !" + warned + "'",
+		"always: '!" + kept + " || " + warned + "'",
+		`never: 'configmap("default/b") != null && !` + warned + "'",
+		"eventually: '" + warned + "', within: 5s, of: 6s",
+	}
 	for _, c := range []struct {
 		path, variant, late string
 		subject             sim.Subject
@@ -70,6 +77,9 @@ func TestOneRaceFourChecks(t *testing.T) {
 	}{
 		{"testdata/children.yaml", "none", "set-controller: deliver Pod default/a-47gv8 ADDED #1", children, twins},
 		{"testdata/children.yaml", "wrapped", "set-controller: deliver Pod default/a-47gv8 ADDED #1", children, twins},
+		{"testdata/children.yaml", "logs", "set-controller: deliver Pod default/a-47gv8 ADDED #1", children, twins},
+		{"testdata/guests.yaml", "none", "host: deliver Node node-b MODIFIED #1", host, unwarned},
+		{"testdata/guests.yaml", "logs", "host: deliver Node node-b MODIFIED #1", host, unwarned},
 		{webStory, "none", "web-controller: deliver Pod default/a ADDED #1", web, unserved},
 	} {
 		text, err := os.ReadFile(c.path)

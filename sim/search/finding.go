@@ -88,10 +88,13 @@ func (s *Search) finding(f *failing) {
 		Dropped: r.dropped, Until: r.story.Until.String(),
 		reduced: r, hash: final.Trace.Hash,
 	}
+	near := r.player
 	if !s.stopped() {
-		found.Code = r.player.code(final, small)
+		near = near.neighbour(final, small)
+		found.Code = near.code(final, small)
 	}
-	found.Why = r.player.tell(final.Trace, small, !s.stopped(), found.Code)
+	found.difference, _, _ = near.differs(final.Trace)
+	found.Why = near.tell(final.Trace, small, !s.stopped(), found.Code)
 	if s.o.Found != nil {
 		s.o.Found(&found)
 	}
@@ -128,9 +131,11 @@ func stories(of fault.Schedule) []string {
 }
 
 // Title is a finding in one line.
-func (f *Finding) Title() string {
+func (f *Finding) Title() string { return f.Cause.String() + ", " + f.when() }
+
+func (f *Finding) when() string {
 	if len(f.Story) == 0 {
-		return f.Cause.String() + ", in the order that is written"
+		return "in the order that is written"
 	}
-	return f.Cause.String() + ", when " + strings.Join(f.Story, ", and ")
+	return "when " + strings.Join(f.Story, ", and ")
 }

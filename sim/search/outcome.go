@@ -60,7 +60,7 @@ type Cause struct {
 	// logged, without what differs from run to run.
 	State check.State `json:"state,omitempty"`
 	Why   string      `json:"why,omitempty"`
-	// Difference tells causes apart where no key's log does.
+	// Difference tells causes apart, unless a write is left out and a key's log says why.
 	Difference *Difference `json:"difference,omitempty"`
 }
 

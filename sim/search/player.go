@@ -60,8 +60,9 @@ type Player struct {
 	met     map[engine.Point]bool // points without their numbers, of which that was looked up
 }
 
-// written is the run without faults.
+// written is the run that others are compared with: the one without faults, but for a neighbour.
 type written struct {
+	faults   fault.Schedule
 	outcome  *Outcome
 	steps    []engine.Step
 	marks    []uint64       // of the steps
@@ -70,6 +71,8 @@ type written struct {
 	keys     map[[3]string]undisturbed // by process, queue and name
 	lastUser time.Duration             // when the last event of the timeline happened
 	asked    *engine.Trace             // the same run, with what was asked for and where, once somebody wants to know
+	deeds    []deed                    // and what it wrote
+	end      ending
 }
 
 // An undisturbed key is how one ended, and what was logged of it.
@@ -96,7 +99,13 @@ func NewPlayer(t *testing.T, s Setting) (*Player, error) {
 	if r.Status != sim.Judged {
 		return nil, fmt.Errorf("%s under %s: the written order is %s: %s", s.Story.Metadata.Name, s.Variant, r.Status, r.Detail)
 	}
-	w := written{steps: r.Trace.Steps, index: map[string]int{}, ground: map[Ground]bool{}, keys: map[[3]string]undisturbed{}}
+	p.compareWith(r, nil)
+	return p, nil
+}
+
+// compareWith takes in the run that others are compared with.
+func (p *Player) compareWith(r *sim.Result, faults fault.Schedule) {
+	w := written{faults: faults, steps: r.Trace.Steps, index: map[string]int{}, ground: map[Ground]bool{}, keys: map[[3]string]undisturbed{}}
 	for i := range w.steps {
 		st := &w.steps[i]
 		w.index[st.Point.String()] = i
@@ -113,7 +122,6 @@ func NewPlayer(t *testing.T, s Setting) (*Player, error) {
 	}
 	p.written = w
 	p.written.outcome = p.outcome(r)
-	return p, nil
 }
 
 // PlayOne plays one schedule.

@@ -117,8 +117,9 @@ type Finding struct {
 	// File is the scenario that was written, if one was.
 	File string `json:"file,omitempty"`
 
-	reduced reduction
-	hash    uint64
+	difference Difference // from its neighbour
+	reduced    reduction
+	hash       uint64
 }
 
 // A NoVerdict is a run that is hung or nondeterministic.

@@ -17,6 +17,7 @@ type Runner []func(fault.Schedule) (*Outcome, error)
 func (p *Player) Runner() Runner {
 	player := *p
 	player.seen, player.met = map[string]bool{}, map[engine.Point]bool{}
+	player.written.end = nil // it remembers, and the two play side by side
 	return Runner{func(s fault.Schedule) (*Outcome, error) { return player.PlayOne(s), nil }}
 }
 

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/story/check"
@@ -15,19 +16,26 @@ import (
 // mostUnknown is how many objects a reader is told of.
 const mostUnknown = 3
 
-// tell tells in plain sentences why a run fails, beside its neighbour that passes: the
-// same story without the faults. smallest says that nothing smaller does.
+// tell tells in plain sentences why a run fails, beside its neighbour that passes. smallest
+// says that no smaller schedule fails so.
 func (p *Player) tell(failing *engine.Trace, schedule fault.Schedule, smallest bool, code Code) (lines []string) {
 	say := func(format string, args ...any) { lines = append(lines, fmt.Sprintf(format, args...)) }
-	if d, at, ok := p.differs(failing); ok && !p.written.outcome.Red {
+	if d, at, ok := p.differs(failing); ok {
+		when := "nothing goes wrong"
+		if others := p.written.faults; len(others) > 0 {
+			when = "only this goes wrong (" + strings.Join(stories(others), ", and ") + ")"
+		}
 		if d.Omitted {
-			say("%s does not do this, and does it when nothing goes wrong: %s.", d.Process, d.Write)
+			say("%s does not do this, and does it when %s: %s.", d.Process, when, d.Write)
 		} else {
-			say("%s does this, and does not when nothing goes wrong: %s.", d.Process, d.Write)
+			say("%s does this, and does not when %s: %s.", d.Process, when, d.Write)
 		}
 		refs := slices.SortedFunc(maps.Keys(at.unknown), func(a, b engine.Ref) int { return cmp.Compare(a.String(), b.String()) })
 		for _, ref := range refs[:min(len(refs), mostUnknown)] {
 			say("At %s, when it decided, %s.", check.FormatTime(failing.Steps[at.step].At), knew(failing.Steps[:at.step+1], ref, at.unknown[ref]))
+		}
+		if d.Unheard != "" {
+			say("There it follows an event that never comes here: %s.", d.Unheard)
 		}
 		if d.Failed != "" {
 			say("Before, this had failed: %s.", d.Failed)
@@ -55,5 +63,5 @@ func knew(steps []engine.Step, ref engine.Ref, old bool) string {
 			}
 		}
 	}
-	return fmt.Sprintf("%s was not as it is when nothing goes wrong", ref)
+	return fmt.Sprintf("%s was not as it is in the run that passes", ref)
 }
