@@ -29,12 +29,13 @@ type PCT struct {
 	Probability float64 `json:"probability"`
 
 	points  []engine.Point
-	threads []int // of the points
+	threads []int                 // of the points
+	room    map[int]time.Duration // from those of a user to what he does next with the object, which has to stay next
 	longest time.Duration
 }
 
 func (p *Player) pct(depth int, longest time.Duration) PCT {
-	c := PCT{Depth: depth, longest: longest}
+	c := PCT{Depth: depth, longest: longest, room: map[int]time.Duration{}}
 	numbers := map[string]int{}
 	for i := range p.written.steps {
 		pt := p.written.steps[i].Point
@@ -44,6 +45,11 @@ func (p *Player) pct(depth int, longest time.Duration) PCT {
 		thread := threadOf(pt)
 		if _, known := numbers[thread]; !known {
 			numbers[thread] = len(numbers)
+		}
+		if pt.Process == engine.User {
+			if next := p.sequel(i); next >= 0 {
+				c.room[len(c.points)] = p.written.steps[next].At - p.written.steps[i].At
+			}
 		}
 		c.points = append(c.points, pt)
 		c.threads = append(c.threads, numbers[thread])
@@ -79,6 +85,9 @@ func (c *PCT) schedule(seed, number uint64) fault.Schedule {
 		i := random.IntN(c.Decisions)
 		long := slices.DeleteFunc(slices.Clone(fault.Delays(c.points[i])), func(d time.Duration) bool { return d < time.Second || c.longest > 0 && d > c.longest })
 		dropped[i] = long[random.IntN(len(long))]
+		if room, limited := c.room[i]; limited && dropped[i] >= room {
+			dropped[i] = 0
+		}
 	}
 	var s fault.Schedule
 	for i, point := range c.points {
