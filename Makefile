@@ -148,9 +148,10 @@ fuzz: ## every fuzz target for a short time (FUZZ_TIME=10s)
 	hack/fuzz.sh $(FUZZ_TIME)
 
 .PHONY: night
-night: build ## all with the race detector, versions between, planted mistakes, 1,000 seed pairs, replays of findings, then hours of search for an order that breaks wake or level (NIGHT="BUDGET SEED")
+night: build ## all with the race detector, versions between, causes in 50 searches, planted mistakes, 1,000 seed pairs, replays of findings, then hours of search for an order that breaks wake or level (NIGHT="BUDGET SEED")
 	$(MAKE) test-race LIGHT=./...
 	$(MAKE) test-bats BATS_FILES='$(NIGHTLY)'
+	$(GO) test -vet=off ./sim/search -run 'TestTwoRaces|TestOneRace' -searches 50
 	hack/mistakes.sh
 	hack/seeds.sh
 	hack/replays.sh

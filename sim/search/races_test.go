@@ -1,0 +1,59 @@
+package search
+
+import (
+	"flag"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/vmreplay/vmreplay/sim"
+)
+
+var searches = flag.Uint64("searches", 2, "with how many seeds the causes of races are counted")
+
+// A pod that is deleted early and a node that is drained late are two causes in every search,
+// whichever faults lead there, and whether two checks see them or one.
+func TestTwoRacesTwoCauses(t *testing.T) {
+	want := []string{"delete ConfigMap default/a", "patch Pod default/b, which sets metadata.labels.leave"}
+	for _, story := range []string{"guests", "drain"} {
+		t.Run(story, func(t *testing.T) { countCauses(t, "testdata/"+story+".yaml", want...) })
+	}
+}
+
+// The record that stays is one cause, with four checks that see it.
+func TestOneRaceInEverySearch(t *testing.T) {
+	countCauses(t, "testdata/record.yaml", "delete ConfigMap default/a")
+}
+
+// countCauses searches with each seed, through all phases, for the writes that make the differences.
+func countCauses(t *testing.T, path string, want ...string) {
+	t.Helper()
+	story, _, err := read(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for seed := range *searches {
+		p, err := NewPlayer(t, Setting{Story: story, Variant: "none", Seed: seed + 1, Subjects: []sim.Subject{host}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		r, err := NewSearch(p, p.Runner(), Options{Budget: 100}).Do(t.Context())
+		if err != nil || len(r.NoVerdict) > 0 {
+			t.Fatalf("error %v; runs without a verdict: %v", err, r.NoVerdict)
+		}
+		var writes, titles []string
+		for _, f := range r.Findings {
+			write := "none"
+			if d := f.Cause.Difference; d != nil {
+				write = d.Write
+			}
+			writes, titles = append(writes, write), append(titles, f.Title())
+		}
+		slices.Sort(writes)
+		if !cmp.Equal(want, writes) {
+			t.Errorf("%s, seed %d: want the causes %q, found\n%s", path, p.Seed, want, strings.Join(titles, "\n"))
+		}
+	}
+}
