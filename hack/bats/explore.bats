@@ -66,6 +66,23 @@ explore() { vmreplay explore "$story" --variant "$1" --budget $budget --depth 1 
   assert_exit 1
 }
 
+@test "a change of the code that adds a mistake is one new cause, until it is taken back" {
+  load gate
+  story=$portmover_scenarios/already-scheduled.yaml
+  cp -r "$checkout/fixtures/tree" tree
+  local flags=(--tree tree --package ./migration --binding "$checkout/fixtures/bindings/portmover_test.go.txt" --jobs 1 --baseline known.yaml --format summary)
+  echo '{apiVersion: vmreplay/v1alpha1, kind: Baseline, causes: []}' >known.yaml
+  sed -i.right 's/return fmt.Errorf("move port .*/return nil/' tree/migration/reconcile.go
+  explore none "${flags[@]}"
+  assert_exit 1
+  assert_line --partial "1 new, 0 known, 0 gone"
+  assert_line --partial "leaves out: call ovn-nb"
+  mv tree/migration/reconcile.go{.right,}
+  explore none "${flags[@]}"
+  assert_exit 0
+  assert_line --partial "0 new, 0 known, 0 gone"
+}
+
 @test "a search that was killed goes on where it was" {
   explore none --out whole --format json
   local want=$output
