@@ -109,6 +109,9 @@ export const checks = {
     const page = await open('found', { width: 1400, height: 900 });
     const first = page.locator('.wrong').first();
     assert.match(await first.textContent(), /when kube-ovn-controller: deliver Pod .* late/);
+    assert.deepEqual(await first.locator('h4').allTextContents(), ['Why it is red', 'Since when', 'What to change']);
+    const card = await first.boundingBox();
+    assert.ok(card.y + card.height < 900, 'all three are answered without scrolling');
     assert.match(await first.textContent(), /In a real cluster that is a watch event that is late/);
     await first.locator('.glimpse .arrow.dropped').waitFor();
     assert.equal(await first.locator('.glimpse .bolt').count(), 1, 'the event that is late');

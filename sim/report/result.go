@@ -71,11 +71,22 @@ type Result struct {
 	// say how the faults led to the failure.
 	Cause string   `json:"-"`
 	Why   []string `json:"-"`
+	// Answers have that and more, by what a reader asks.
+	Answers *Answers `json:"-"`
 	// CodeFile and CodeLine are where the code under test makes the difference, if that is known.
 	CodeFile string `json:"-"`
 	CodeLine int    `json:"-"`
 	// Baseline is what a search's baseline says: why a failure is expected, or which causes are gone.
 	Baseline []string `json:"baseline,omitempty"`
+}
+
+// Answers are what is said of a cause: why it is red, since when, and what to change.
+type Answers struct{ Why, Since, Change []Answer }
+
+// An Answer is a sentence, and the lines of code or of a file that it leads to.
+type Answer struct {
+	Text  string
+	Lines []string
 }
 
 // AsExpected reports whether the run went as it is written down.

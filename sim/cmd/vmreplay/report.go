@@ -204,6 +204,7 @@ func unjudged(written report.Result, found *search.Report) (all []page.Run) {
 func (h *hunt) describe(r *report.Result, found *search.Report, f *search.Finding) {
 	r.Scenario += ", " + f.ID
 	r.Detail, r.Cause, r.Why, r.Baseline = f.Title(), f.ID, f.Why, f.Baseline()
+	r.Answers = found.Answers(f, r.Checks, h.baseline)
 	r.CodeFile, r.CodeLine = found.Line(f)
 	r.Verdict, r.Expected, r.Unexpected = report.Fail, report.Pass, f.Cause.String()
 	if f.Known != nil {

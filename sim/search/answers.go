@@ -1,0 +1,60 @@
+package search
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/report"
+	"github.com/vmreplay/vmreplay/sim/story/check"
+)
+
+// Answers tell a finding to somebody who has a page and nothing else. checks are those of its
+// run, and baseline is the file of the causes that are known, if there is one.
+func (r *Report) Answers(f *Finding, checks []report.Check, baseline string) *report.Answers {
+	var a report.Answers
+	say := func(to *[]report.Answer, text string, lines ...string) {
+		*to = append(*to, report.Answer{Text: text, Lines: lines})
+	}
+	if i := slices.IndexFunc(checks, func(c report.Check) bool { return c.Name == f.Cause.Check }); i >= 0 {
+		c, where := checks[i], "which every run makes"
+		if c.File != "" {
+			where = fmt.Sprintf("%s:%d", c.File, c.Line)
+		}
+		say(&a.Why, fmt.Sprintf("The check %s (%s) fails at %s, %s.", c.Name, where, check.FormatTime(c.At), f.when()))
+	}
+	code := f.Code.Tell()
+	for _, line := range f.Why {
+		if !slices.Contains(code, line) {
+			say(&a.Why, line)
+		}
+	}
+	if advice := f.difference.advice(); advice != "" {
+		say(&a.Change, advice)
+	}
+	for _, place := range f.Code {
+		say(&a.Change, place.What+":", place.At...)
+	}
+	if baseline == "" {
+		say(&a.Since, "That is not known. With --baseline, explore tells new causes from old ones.")
+	} else {
+		say(&a.Since, "It is new: "+baseline+" does not have it. If the same search finds "+f.ID+" before your change too, the change is not to blame.")
+	}
+	say(&a.Since, fmt.Sprintf("This search met it in %d of %d orders of events.", f.Runs, r.Schedules.Total()))
+	say(&a.Change, "To accept it for now, add it to the causes of the baseline:", fmt.Sprintf("- {id: %q, scenario: %s, reason: WHY, owner: WHO}", f.ID, r.Scenario))
+	return &a
+}
+
+// advice is what mends most races with such a difference, or nothing.
+func (d Difference) advice() string {
+	switch {
+	case d.Unheard != "":
+		return "What often helps: act on what is there, and not on an event, which may never come."
+	case d.Omitted && d.Unknown != "":
+		return "What often helps: look again on learning of " + d.Unknown + ", by a watch that queues the key."
+	case d.Omitted && d.Failed != "":
+		return "What often helps: try again after the failure, and finish or undo what was done by half."
+	case d.Unknown != "" || d.Failed != "":
+		return "What often helps: a write that the server refuses if it is not due, by a fixed name or a precondition."
+	}
+	return ""
+}
