@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Tries the operator of fixtures/operator with each of its mistakes: each must be found, and
-# nothing without one.
+# Tries the operator of fixtures/operator with each of its mistakes: each must be found, with the
+# function that it is in, and nothing without one.
 # usage: hack/mistakes.sh [BUDGET]
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
@@ -9,7 +9,9 @@ budget=${1:-60}
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT
 wrong=0
-for mistake in forgets stale order spins stuck half deaf none; do
+# Where stuck hangs is not told: the last that the operator does is to watch again.
+for planted in forgets:main stale:make hasty:make order:reconcile spins:reconcile stuck: half:reconcile deaf:reconcile none:; do
+  mistake=${planted%:*} function=${planted#*:}
   cp -r fixtures/operator "$folder/$mistake"
   sed -i "s/value: stale/value: \"${mistake/none/}\"/" "$folder/$mistake/config/manager/manager.yaml"
   code=0
@@ -20,6 +22,10 @@ for mistake in forgets stale order spins stuck half deaf none; do
   [[ $mistake == none ]] && want=0
   if [[ $code != "$want" ]]; then
     echo "$mistake: expected exit code $want, found $code" >&2
+    cat "$folder/$mistake.txt"
+    wrong=1
+  elif [[ -n $function ]] && ! grep -qE "\.go:[0-9]+ (\S+\.)?${function}[,.]" "$folder/$mistake.txt"; then
+    echo "$mistake: expected a finding that names $function, found none" >&2
     cat "$folder/$mistake.txt"
     wrong=1
   fi

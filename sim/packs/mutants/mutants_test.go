@@ -20,8 +20,8 @@ import (
 )
 
 // How many mutants must be found, and how many of them with the name of the function that each
-// is in, among the few places that a reader is told of.
-const enough, enoughNamed = 50, 44
+// is in, among the few places that a reader is told of: four of five findings, however many there are.
+const enough, enoughNamed, percentNamed = 52, 44, 80
 
 // A search of the default kind finds the mutants; each search ends at the first
 // schedule that fails.
@@ -90,8 +90,8 @@ func TestMutants(t *testing.T) {
 	}
 	slices.Sort(firsts)
 	t.Logf("%d of %d mutants found, half of them by schedule %d; %d findings name the function", n, len(all), firsts[n/2], named)
-	if named < enoughNamed {
-		t.Errorf("expected at least %d findings to name the function, found %d", enoughNamed, named)
+	if least := max(enoughNamed, (n*percentNamed+99)/100); named < least {
+		t.Errorf("expected at least %d findings to name the function, found %d", least, named)
 	}
 	if n < enough {
 		t.Errorf("expected at least %d mutants to be found, found %d", enough, n)
