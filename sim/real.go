@@ -31,10 +31,8 @@ func (s *Simulator) WithReal(part string, manifests ...string) (*Simulator, erro
 func objectsOf(paths []string) (all []story.Object, _ error) {
 	var problems []error
 	read := func(file string, text []byte) {
-		nodes, err := manifest.Objects(text)
-		if err != nil {
-			problems = append(problems, fmt.Errorf("%s: %w", file, err))
-		}
+		nodes, err := manifest.Objects(file, text)
+		problems = append(problems, err)
 		for _, n := range nodes {
 			o := story.Object{Pos: story.Pos{File: file, Line: n.Line, Column: n.Column}}
 			if o.Content, err = manifest.Content(n); err != nil {

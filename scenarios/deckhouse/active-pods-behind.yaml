@@ -14,7 +14,7 @@ controllers:
 informerClock:
   - process: virtualization-controller
     kind: VirtualMachineInstance
-    hold: {from: 1050ms, until: 70s}
+    hold: {from: instance-seen, until: 70s}
 timeline:
   - name: created
     at: 1s
@@ -30,6 +30,10 @@ timeline:
         blockDeviceRefs: [{kind: VirtualDisk, name: vm}]
         terminationGracePeriodSeconds: 60
         nodeSelector: {zone: nowhere}
+  - name: instance-seen # as it was created, and not what became of it
+    when: vmi("default/vm") != null
+    after: 2500us
+    mark: true
   - name: edited
     at: 61s
     patch:

@@ -14,6 +14,7 @@ type failing struct {
 // fail takes in a schedule that failed. Of a new cause, a finding is made at once: whatever
 // ends the search, it is not lost.
 func (s *Search) fail(number int, schedule fault.Schedule, o *Outcome) {
+	defer s.tellLost(number, len(s.report.NoVerdict))
 	if s.failing[o.Cause.ID()] == nil && o.Cause.Difference != nil && len(schedule) > 1 {
 		if known := s.explaining(schedule); known != nil {
 			known.runs++
@@ -31,6 +32,16 @@ func (s *Search) fail(number int, schedule fault.Schedule, o *Outcome) {
 		}
 	}
 	f.runs++
+}
+
+// tellLost reports a run that ended without a verdict while a failure was looked into, unless
+// that was done: it was taken for one that passes, so the finding may not be the smallest.
+func (s *Search) tellLost(number, told int) {
+	if lost := s.player.lost; lost != nil && len(s.report.NoVerdict) == told {
+		lost.Number, lost.Detail = number, "while it was made smaller: "+lost.Detail
+		s.report.NoVerdict = append(s.report.NoVerdict, *lost)
+	}
+	s.player.lost = nil
 }
 
 // explaining is what a schedule of many faults fails for if it has the faults of a cause that is known:

@@ -56,6 +56,7 @@ type Player struct {
 	under   map[string]bool // processes under test
 	elects  map[string]bool // those that elect a leader
 	written written
+	lost    *NoVerdict            // the last run that had none
 	seen    map[string]bool       // what was reported as reached
 	met     map[engine.Point]bool // points without their numbers, of which that was looked up
 }
@@ -130,9 +131,13 @@ func (p *Player) PlayOne(s fault.Schedule) *Outcome { return p.outcome(p.run(s))
 func (p *Player) run(s fault.Schedule) *sim.Result { return p.replay(s, false) }
 
 func (p *Player) replay(s fault.Schedule, exchanges bool) *sim.Result {
-	return sim.Run(p.t, p.Story, p.Variant, sim.Options{
+	r := sim.Run(p.t, p.Story, p.Variant, sim.Options{
 		Seed: p.Seed, Schedule: s, Bound: p.Bound, Subjects: p.Subjects, Runner: p.runner, Exchanges: exchanges,
 	})
+	if r.Status != sim.Judged {
+		p.lost = &NoVerdict{Status: string(r.Status), Detail: r.Detail, Schedule: s}
+	}
+	return r
 }
 
 // runnerOf makes the runs of a variant.

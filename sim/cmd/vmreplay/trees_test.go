@@ -122,7 +122,7 @@ func live(process string) {
 `
 	t.Setenv("NOTES", notes)
 	inTrees(t, map[string]string{"binding_test.go.txt": editedBinding(t, "live(env.Process())"), "maker/ctl/fate.go": fate, "copier/ctl/fate.go": fate})
-	answers(t, "explore copied.yaml --trees trees.yaml --jobs 1 --budget 30", exitNoVerdict, "which was that of copier", "29 schedules")
+	answers(t, "explore copied.yaml --trees trees.yaml --jobs 1 --budget 30", exitNoVerdict, "which was that of copier", "30 schedules")
 	for process, want := range map[string]int{"maker": 1, "copier": 2} {
 		if found, _ := filepath.Glob(filepath.Join(notes, process+"-*")); len(found) != want {
 			t.Errorf("want %d processes of %s, found %v", want, process, found)
