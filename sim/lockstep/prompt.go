@@ -13,13 +13,17 @@ type prompt struct {
 	raw syscall.RawConn
 }
 
+// moments is how often it waits in that way: a signal ends a wait early, and other trees have their
+// turns in between. After each wait that Go's scheduler learns of, its monitor wakes fifty times.
+const moments = 2
+
 func newPrompt(f *os.File) *prompt {
 	raw, _ := f.SyscallConn() // without one it is as any other file
 	return &prompt{f, raw}
 }
 
 func (p *prompt) Read(b []byte) (n int, err error) {
-	if p.raw != nil && readSoon != nil {
+	for i := 0; i < moments && n == 0 && p.raw != nil && readSoon != nil; i++ {
 		_ = p.raw.Control(func(fd uintptr) { n = readSoon(fd, b) }) // what is wrong with the pipe is wrong for Read, too
 	}
 	if n > 0 {

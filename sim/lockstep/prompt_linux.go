@@ -7,7 +7,7 @@ import (
 )
 
 // moment is longer than most turns take, and so short that nobody misses the thread.
-const moment = 2 * time.Millisecond
+const moment = 8 * time.Millisecond
 
 func init() {
 	readSoon = func(fd uintptr, b []byte) int {

@@ -27,16 +27,20 @@ func BenchmarkTwoTrees(b *testing.B) {
 		}
 		stories = append(stories, alone)
 	}
+	const inARow = 20 // as in a search, which plays one story again and again
 	var took [3]time.Duration
 	for b.Loop() {
 		for i, s := range stories {
 			begin := time.Now()
-			if r := sim.Run(nil, s, c.variant, c.options(1)); r.Status != sim.Judged || r.Red() {
-				b.Fatal(r.Detail, r.Failed())
+			for range inARow {
+				if r := sim.Run(nil, s, c.variant, c.options(1)); r.Status != sim.Judged || r.Red() {
+					b.Fatal(r.Detail, r.Failed())
+				}
 			}
 			took[i] += time.Since(begin)
 		}
 	}
+	b.ReportMetric(float64(took[0].Microseconds())/float64(b.N*inARow), "µs/together")
 	b.ReportMetric(float64(took[0])/float64(max(took[1], took[2])), "times/slower")
 	b.ReportMetric(float64(took[0])/float64(took[1]+took[2]), "times/sum")
 }
