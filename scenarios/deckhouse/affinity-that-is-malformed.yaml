@@ -45,8 +45,10 @@ expect:
     within: 60s
     of: edited
 
-  - name: no-pod-with-it
-    never: pods().exists(p, p.spec.?affinity.hasValue())
+  - name: no-pod-with-it # the real KubeVirt adds terms of its own
+    never: >-
+      pods().exists(p, p.spec.?affinity.?nodeAffinity.?requiredDuringSchedulingIgnoredDuringExecution.?nodeSelectorTerms.orValue([])
+        .exists(term, term.matchExpressions.exists(e, e.key == "zone")))
 
   - name: one-launcher
     always: 'pods().filter(p, !p.metadata.?deletionTimestamp.hasValue() && !(p.status.phase in ["Succeeded", "Failed"])).size() <= 1'

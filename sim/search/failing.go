@@ -37,11 +37,11 @@ func (s *Search) fail(number int, schedule fault.Schedule, o *Outcome) {
 // tellLost reports a run that ended without a verdict while a failure was looked into, unless
 // that was done: it was taken for one that passes, so the finding may not be the smallest.
 func (s *Search) tellLost(number, told int) {
-	if lost := s.player.lost; lost != nil && len(s.report.NoVerdict) == told {
+	if lost := s.player.lost; lost.Status != "" && len(s.report.NoVerdict) == told {
 		lost.Number, lost.Detail = number, "while it was made smaller: "+lost.Detail
 		s.report.NoVerdict = append(s.report.NoVerdict, *lost)
 	}
-	s.player.lost = nil
+	*s.player.lost = NoVerdict{}
 }
 
 // explaining is what a schedule of many faults fails for if it has the faults of a cause that is known:

@@ -56,7 +56,7 @@ type Player struct {
 	under   map[string]bool // processes under test
 	elects  map[string]bool // those that elect a leader
 	written written
-	lost    *NoVerdict            // the last run that had none
+	lost    *NoVerdict            // the last run that had none, also of the players that are made of this one
 	seen    map[string]bool       // what was reported as reached
 	met     map[engine.Point]bool // points without their numbers, of which that was looked up
 }
@@ -84,11 +84,13 @@ type undisturbed struct {
 
 // NewPlayer plays the story as it is written. It fails if that cannot be judged.
 // t only serves to make bubbles.
-func NewPlayer(t *testing.T, s Setting) (*Player, error) {
+func NewPlayer(t *testing.T, s Setting) (*Player, error) { return newPlayer(t, s, &NoVerdict{}) }
+
+func newPlayer(t *testing.T, s Setting, lost *NoVerdict) (*Player, error) {
 	if s.Bound == 0 {
 		s.Bound = DefaultBound
 	}
-	p := &Player{t: t, Setting: s, under: map[string]bool{}, elects: map[string]bool{}, seen: map[string]bool{}, met: map[engine.Point]bool{}}
+	p := &Player{t: t, Setting: s, lost: lost, under: map[string]bool{}, elects: map[string]bool{}, seen: map[string]bool{}, met: map[engine.Point]bool{}}
 	for _, c := range s.Story.Controllers {
 		p.under[c.Name], p.elects[c.Name] = true, c.Lease != ""
 	}
@@ -135,7 +137,7 @@ func (p *Player) replay(s fault.Schedule, exchanges bool) *sim.Result {
 		Seed: p.Seed, Schedule: s, Bound: p.Bound, Subjects: p.Subjects, Runner: p.runner, Exchanges: exchanges,
 	})
 	if r.Status != sim.Judged {
-		p.lost = &NoVerdict{Status: string(r.Status), Detail: r.Detail, Schedule: s}
+		*p.lost = NoVerdict{Status: string(r.Status), Detail: r.Detail, Schedule: s}
 	}
 	return r
 }

@@ -47,7 +47,7 @@ func (r *reduction) fails(of *Player, s fault.Schedule, c Cause) bool {
 	setting := of.Setting
 	setting.Story = r.story
 	var err error
-	if r.player, err = NewPlayer(of.t, setting); err != nil {
+	if r.player, err = newPlayer(of.t, setting, of.lost); err != nil {
 		return false
 	}
 	if w := r.player.written.outcome; (w.Red || w.Unplayed) && !of.written.outcome.Red {

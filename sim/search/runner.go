@@ -16,6 +16,7 @@ type Runner []func(fault.Schedule) (*Outcome, error)
 // Runner has one player, in this process, which knows the written order of p.
 func (p *Player) Runner() Runner {
 	player := *p
+	player.lost = &NoVerdict{} // its outcomes tell of them
 	player.seen, player.met = map[string]bool{}, map[engine.Point]bool{}
 	player.written.end = nil // it remembers, and the two play side by side
 	return Runner{func(s fault.Schedule) (*Outcome, error) { return player.PlayOne(s), nil }}

@@ -13,7 +13,7 @@ import (
 
 func (a *app) compareCommand() *cobra.Command {
 	var s selection
-	var tree treeFlags
+	tree := treeFlags{warnings: a.err}
 	c := &cobra.Command{
 		Use:   "compare [PATH...]",
 		Short: "play scenarios on the models and on the real programs, and say where they part",

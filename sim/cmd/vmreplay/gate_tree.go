@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -21,7 +22,8 @@ type treeFlags struct {
 	trees                               string
 	buildFlags, as, real                []string
 	isolate, plainGo                    bool
-	told                                bool // another process of this command has warned
+	told                                bool      // another process of this command has warned
+	warnings                            io.Writer // nil for standard error
 	set                                 *pflag.FlagSet
 }
 
@@ -96,7 +98,7 @@ func (f *treeFlags) progress() io.Writer {
 
 func (f *treeFlags) warn(format string, args ...any) {
 	if !f.told {
-		fmt.Fprintf(os.Stderr, "warning: "+format+"\n", args...)
+		fmt.Fprintf(cmp.Or[io.Writer](f.warnings, os.Stderr), "warning: "+format+"\n", args...)
 	}
 }
 
