@@ -54,7 +54,7 @@ func NewWorld(story *Story, variant string, start time.Time, o Options) (*World,
 	clock.engine = w.Engine
 	w.API.Observe(w.Engine.Committed)
 	w.systems = newSystems(w)
-	for _, o := range slices.Concat(story.Given.Objects, story.installed) {
+	for _, o := range slices.Concat(story.installed, story.Given.Objects) { // of one name, the scenario's stays
 		if _, err := w.API.Load(o.Content); err != nil {
 			return nil, fmt.Errorf("%s:%d:%d: the object cannot be loaded: %w", o.Pos.File, o.Pos.Line, o.Pos.Column, err)
 		}

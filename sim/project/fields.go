@@ -45,7 +45,11 @@ func (d *document) tree(t *Tree) syntax.Mapping {
 		d.paths("objects", "files and folders with the objects that it needs where it plays that part", &t.Objects),
 		d.True("isolate", "make each run in a process of its own", &t.Isolate),
 		d.True("plainGo", "build with the Go that is installed, as it is: runs may then differ from time to time", &t.PlainGo),
-	}, Rules: []syntax.Rule{syntax.ExactlyOne("how the controller is started", "binding", "main")}}
+	}, Rules: []syntax.Rule{syntax.ExactlyOne("how the controller is started", "binding", "main"), syntax.Also(func(*syntax.Found) {
+		if len(t.Objects) > 0 && t.Plays == "" {
+			d.Errorf(t.Pos, "objects are for the part that a tree plays: expected plays beside them, found none")
+		}
+	})}}
 }
 
 // parts are what a tree can play.

@@ -13,8 +13,15 @@ type Pair struct {
 	Trees       []string // that the real programs come from
 }
 
-// Parts says that the runs do not end alike.
-func (p Pair) Parts() bool { return len(onlyIn(p.Model, p.Real))+len(onlyIn(p.Real, p.Model)) > 0 }
+// Parts says that the runs do not end alike, or that not even the model does what is written down.
+func (p Pair) Parts() bool {
+	return !p.Model.AsExpected() || len(onlyIn(p.Model, p.Real))+len(onlyIn(p.Real, p.Model)) > 0
+}
+
+// failsLike tells a check that was broken from one that had nothing to judge.
+func (c Check) failsLike(o Check) bool {
+	return !o.OK && o.Name == c.Name && strings.HasPrefix(o.Message, "vacuous") == strings.HasPrefix(c.Message, "vacuous")
+}
 
 // onlyIn is what goes wrong in one run and not in the other, a text each.
 func onlyIn(r, other Result) (texts []string) {
@@ -22,7 +29,7 @@ func onlyIn(r, other Result) (texts []string) {
 		return []string{r.Status + ": " + r.Detail}
 	}
 	for _, c := range r.Checks {
-		if !c.OK && !slices.ContainsFunc(other.Checks, func(o Check) bool { return o.Name == c.Name && !o.OK }) {
+		if !c.OK && !slices.ContainsFunc(other.Checks, c.failsLike) {
 			texts = append(texts, fmt.Sprintf("%s fails at %s: %s", c.Name, virtual(c.At.Seconds()), c.Message))
 		}
 	}
@@ -42,6 +49,9 @@ func Compare(w io.Writer, pairs []Pair, o TableOptions) error {
 		p.line("")
 		p.block(0, fmt.Sprintf("%s, variant %s", pair.Real.Scenario, pair.Real.Variant))
 		p.side("model", pair.Model, pair.Real)
+		if pair.Model.Unexpected != "" {
+			p.block(4, "not as the scenario says: "+pair.Model.Unexpected)
+		}
 		p.side("real", pair.Real, pair.Model)
 	}
 	p.line("")
@@ -55,17 +65,23 @@ func Compare(w io.Writer, pairs []Pair, o TableOptions) error {
 }
 
 func pairGrid(pairs []Pair) *grid {
-	g := &grid{dispensable: 1}
+	g := &grid{dispensable: 2}
 	if len(pairs) > 0 {
-		g.add(headings("SCENARIO", "VARIANT", "MODEL", "REAL", "TREES")...)
+		g.add(headings("SCENARIO", "VARIANT", "MODEL", "REAL", "TREES", "REAL FAILS")...)
 	}
 	for _, pair := range pairs {
 		verdict := verdictCell(pair.Real)
 		if pair.Parts() {
 			verdict = cell{verdict.text + "!", alarm}
 		}
+		var failed []string
+		for _, c := range pair.Real.Checks {
+			if !c.OK {
+				failed = append(failed, c.Name)
+			}
+		}
 		g.add(cell{text: oneLine(pair.Real.Scenario)}, cell{text: oneLine(pair.Real.Variant)}, verdictCell(pair.Model), verdict,
-			cell{text: oneLine(strings.Join(pair.Trees, ", "))})
+			cell{text: oneLine(strings.Join(pair.Trees, ", "))}, cell{text: oneLine(strings.Join(failed, ", "))})
 	}
 	return g
 }

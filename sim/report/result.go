@@ -67,6 +67,7 @@ type Result struct {
 	// a failure that a search found, the shortest.
 	Schedule []string `json:"schedule,omitempty"`
 	Remark   string   `json:"remark,omitempty"` // what a reader should know of a green run too
+	Cast     string   `json:"-"`                // who was real in the scenario of a model
 	// Cause is the ID of the cause that a search found, and Why are the sentences that
 	// say how the faults led to the failure.
 	Cause string   `json:"-"`

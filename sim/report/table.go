@@ -172,9 +172,11 @@ func (p *printer) block(indent int, text string) {
 func (p *printer) remarks(rs []Result) {
 	told := map[string]bool{"": true}
 	for _, r := range rs {
-		if !told[r.Remark] {
-			told[r.Remark] = true
-			p.block(0, r.Remark)
+		for _, remark := range []string{r.Remark, r.Cast} {
+			if !told[remark] {
+				told[remark] = true
+				p.block(0, remark)
+			}
 		}
 	}
 }

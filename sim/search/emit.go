@@ -90,6 +90,9 @@ func (s *Search) render(f *Finding, text []byte, fixed fs.FS) ([]byte, error) {
 
 	var out bytes.Buffer
 	out.WriteString(f.head(s.report, s.player.test(s.report.Path)))
+	if tree := s.player.Tree; tree != nil && len(tree.Models) > 0 {
+		fmt.Fprintf(&out, "# No tree stands for %s: those verdicts are the model's, and say nothing of the real code.\n", strings.Join(tree.Models, ", "))
+	}
 	e := yaml.NewEncoder(&out)
 	e.SetIndent(2)
 	if err := e.Encode(&doc); err != nil {

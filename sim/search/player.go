@@ -38,6 +38,8 @@ type Tree struct {
 	Runner func(set string) (sim.Runner, error)
 	// Sets are those for which a scenario that is found has verdicts.
 	Sets []string
+	// Models are those of the Sets that no tree stands for.
+	Models []string
 	// Flags is what a command that plays the scenario needs besides, as a shell
 	// reads it.
 	Flags string

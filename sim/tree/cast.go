@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story"
@@ -70,9 +71,14 @@ func (a *Actor) setsOf(variants, pairs []string) (map[string]string, error) {
 	return sets, err
 }
 
-// Plays says that some tree plays a part, in whatever variant.
-func (c Cast) Plays(part string) bool {
-	return slices.ContainsFunc(c, func(a *Actor) bool { return a.plays == part })
+// Variants are those of a part that some tree stands for.
+func (c Cast) Variants(part string) (all []string) {
+	for _, a := range c {
+		if a.plays == part {
+			all = append(all, slices.Sorted(maps.Keys(a.sets))...)
+		}
+	}
+	return all
 }
 
 // Of is who plays a controller in the run of a variant, and with which set of patches; nil if the
@@ -84,6 +90,22 @@ func (c Cast) Of(process story.Controller, variant string) (*Actor, string) {
 		}
 	}
 	return nil, ""
+}
+
+// Tell says who is real in the run of a variant.
+func (c Cast) Tell(controllers []story.Controller, variant string) string {
+	var all []string
+	for _, process := range controllers {
+		switch a, set := c.Of(process, variant); {
+		case a == nil:
+			all = append(all, process.Name+" is a model")
+		case len(a.Patches) == 0:
+			all = append(all, process.Name+" is the tree "+a.Name)
+		default:
+			all = append(all, process.Name+" is the tree "+a.Name+" with the patch set "+set)
+		}
+	}
+	return variant + ": " + strings.Join(all, ", ")
 }
 
 // Serves demands that the trees have programs for the controllers that they play, as far as that is

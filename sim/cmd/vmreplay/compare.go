@@ -19,7 +19,7 @@ func (a *app) compareCommand() *cobra.Command {
 		Short: "play scenarios on the models and on the real programs, and say where they part",
 		Long: `compare plays each scenario twice: as it is written, and with real programs in the
 place of its models and stand-ins. It prints both verdicts, and each check that holds
-in only one of the two runs.
+in only one of the two runs. Runs are alike if the same checks fail in both.
 
 A tree of vmreplay.yaml says what it plays: a type of controller, with the variants
 that its sets of patches stand for, or a stand-in.
@@ -33,7 +33,7 @@ that its sets of patches stand for, or a stand-in.
 Two releases can play one type, each as its variant. run, matrix, show, explore and
 watch play the real side alone, with --real.
 
-Exit codes: 0 all runs end alike, 1 some part, 2 bad input, 3 a run is
+Exit codes: 0 all runs end alike, 1 some do not, 2 bad input, 3 a run is
 nondeterministic or hung.`,
 		Example: `  vmreplay compare scenarios/together --trees fixtures/together/vmreplay.yaml
   vmreplay compare --trees fixtures/together/vmreplay.yaml --real kubevirt --quiet`,
@@ -61,7 +61,8 @@ func (a *app) compare(s *selection, tree *treeFlags, paths []string) error {
 	var cells []cell
 	for _, c := range chosen.cells {
 		i := slices.IndexFunc(written, func(story *sim.Story) bool { return story.Pos == c.story.Pos })
-		cells = append(cells, cell{story: written[i], variant: c.variant, flags: shellLine(s.args())}, c)
+		c.cast = "" // the table has it
+		cells = append(cells, cell{story: written[i], variant: c.variant, flags: s.line()}, c)
 	}
 	results := page.Results(a.play(cells, s.seed, 1, runtime.NumCPU(), &outputs{}))
 	pairs := make([]report.Pair, len(chosen.cells))

@@ -53,21 +53,37 @@ expect:
   - {name: not-blue, never: 'configmap("default/second") != null && configmap("default/second").data.color == "blue" && secret("default/licence") != null'}
 `
 
+// The scenario's object stays where a tree has one of the same name.
+const ownLicence = `apiVersion: vmreplay/v1alpha1
+kind: Scenario
+metadata: {name: own}
+given: {standIns: [scheduler], objects: [{apiVersion: v1, kind: Secret, metadata: {name: licence, namespace: default, labels: {of: mine}}}]}
+controllers: [{name: ports, type: kube-ovn}]
+expect: [{name: not-mine, never: 'secret("default/licence").metadata.?labels.hasValue()'}]
+`
+
 const licence = "apiVersion: v1\nkind: Secret\nmetadata: {name: licence, namespace: default}\n"
 
 func TestCompare(t *testing.T) {
-	inTrees(t, map[string]string{"vmreplay.yaml": castOfTwo, "models.yaml": ofModels, "installed.yaml": licence})
+	inTrees(t, map[string]string{"vmreplay.yaml": castOfTwo, "models.yaml": ofModels, "installed.yaml": licence, "own.yaml": ownLicence})
 	answers(t, "compare models.yaml", exitUnexpected,
 		"models none pass pass maker, copier", "models both pass fail! maker, copier", "2 runs: 1 alike, 1 not",
 		"real: vmreplay show models.yaml --variant both --seed 1 --real all not-blue fails at 1.4",
-		"3 of the runs: left out, as no tree stands for their variant of kube-ovn",
+		"3 of the runs: left out, as the trees stand for both, none of kube-ovn only",
 		"scheduler.latency is a setting of the stand-in scheduler: the real program does not read it")
 	answers(t, "compare models.yaml --real maker", exitOK, "2 runs: 2 alike")
 	answers(t, "show models.yaml --variant both --real all", exitUnexpected, "kube-scheduler create ConfigMap default/second")
-	answers(t, "run models.yaml --variant none --real all --repeat 20", exitOK, "1 as expected")
+	answers(t, "run models.yaml --variant none --real all --repeat 20", exitOK, "ports is the tree maker with the patch set none, kube-scheduler is the tree copier")
+	answers(t, "run models.yaml --trees vmreplay.yaml", exitOK, "no tree of vmreplay.yaml runs, only models")
+	answers(t, "compare own.yaml --variant none --trees vmreplay.yaml", exitUnexpected, "own none fail fail! maker, copier not-mine",
+		"model: vmreplay show own.yaml --variant none --seed 1 --trees vmreplay.yaml not as the scenario says")
 	answers(t, "explore models.yaml --variant both --real all --budget 5 --jobs 1 --out found", exitFound, "not-blue")
 	answers(t, "run found --real all", exitOK, "0 unexpected")
 	answers(t, "run found", exitUnexpected, "variant both: pass")
+	found, _ := filepath.Glob("found/*.yaml")
+	if text, err := os.ReadFile(found[0]); !strings.Contains(string(text), "No tree stands for scheduling-retry, target-pod-retry, wake") {
+		t.Errorf("want the model's verdicts marked, got %v\n%s", err, text)
+	}
 }
 
 // The trees would not compile.
@@ -79,8 +95,9 @@ func TestCastsThatDoNotFit(t *testing.T) {
 		{", as: [none=none, all=both]", "", "", "expected which variants of kube-ovn the tree is"},
 		{"plays: scheduler", "plays: kube-ovn, as: [none=both]", "", "the trees maker and copier both play kube-ovn, variant both"},
 		{"plays: scheduler", "plays: scheduler, as: [none=both]", "", "the stand-in scheduler has no variants"},
-		{"plays: scheduler", "plays: kubelet", "--real copier", "expected a run in which one of the trees has a part"},
+		{"plays: scheduler", "plays: kubelet", "--real copier", "left out, as none of the trees has a part"},
 		{"type: kube-ovn", "type: kube-ovn, leaderElection: default/ports", "", "models.yaml:5:15: ports elects a leader"},
+		{"plays: scheduler, ", "", "", "expected plays beside them"},
 		{"name: licence", "name: Licence", "", "installed.yaml:1:1: the API server refuses"},
 		{"", "", "--real makr", `"makr" (did you mean "maker"?)`},
 	} {

@@ -80,8 +80,12 @@ func (h *hunt) treeOf(subject *tree.Subject, of *sim.Story) *search.Tree {
 
 // castOf has real programs play the variants that they stand for, and models the others.
 func (h *hunt) castOf(cast tree.Cast, c cell) *search.Tree {
+	models := slices.DeleteFunc(slices.Clone(c.story.Variants()), func(variant string) bool {
+		_, ok := (&cell{story: c.story, variant: variant}).suits(cast)
+		return ok
+	})
 	return &search.Tree{
-		Flags: h.tree.line(), Module: sim.SeenFrom(".", c.actors(cast)[0].Module()), Sets: c.story.Variants(),
+		Models: models, Flags: h.tree.line(), Module: sim.SeenFrom(".", c.actors(cast)[0].Module()), Sets: c.story.Variants(),
 		Runner: func(variant string) (sim.Runner, error) {
 			e, err := cast.Ensemble(c.story.Controllers, variant)
 			return e.Run, err

@@ -35,7 +35,7 @@ func (f *treeFlags) flags(set *pflag.FlagSet) {
 // projectFlags are those that count for all trees.
 func (f *treeFlags) projectFlags(set *pflag.FlagSet) {
 	f.set = set
-	set.StringVar(&f.trees, "trees", "", "a file like vmreplay.yaml that names source trees and their kinds, for scenarios whose controllers come from several")
+	set.StringVar(&f.trees, "trees", "", "a file like vmreplay.yaml that names source trees, for --real and for scenarios with several; its kinds and settings count, its scenarios do not")
 	set.BoolVar(&f.isolate, "isolate", false, "make each run in a process of its own")
 	set.BoolVar(&f.plainGo, "plain-go", false, "build with the Go that is installed, as it is: runs may then differ from time to time")
 }
@@ -171,7 +171,7 @@ func (f *treeFlags) cells(subject *tree.Subject, sets []tree.Set, stories []*sim
 			continue
 		}
 		for _, set := range expected {
-			cells = append(cells, cell{told, set.Name, subject.Runner(set.Name, told.Controllers...), subject.Alone(set.Name, told.Controllers...), f.line(), subject.Definition, subject.Declared})
+			cells = append(cells, cell{told, set.Name, subject.Runner(set.Name, told.Controllers...), subject.Alone(set.Name, told.Controllers...), f.line(), subject.Definition, subject.Declared, ""})
 		}
 	}
 	if err := errors.Join(errs...); err != nil {

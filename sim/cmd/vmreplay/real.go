@@ -32,6 +32,9 @@ func (f *treeFlags) actors() ([]project.Tree, error) {
 	names := []string{all}
 	for _, t := range p.Trees {
 		if t.Plays == "" {
+			if slices.Contains(f.real, all) {
+				f.warn("%s: the tree %s does not run: it does not say what it plays", t.Pos, t.Name)
+			}
 			continue
 		}
 		if names = append(names, t.Name); slices.Contains(f.real, all) || slices.Contains(f.real, t.Name) {
@@ -40,7 +43,7 @@ func (f *treeFlags) actors() ([]project.Tree, error) {
 		}
 	}
 	if len(names) == 1 {
-		return nil, errors.New("--real: expected a tree that says what it plays, in " + project.Name + " or --trees FILE, found none: see vmreplay compare --help")
+		return nil, errors.New("expected a tree that says what it plays, in " + project.Name + " or --trees FILE, found none: see vmreplay compare --help")
 	}
 	for _, name := range f.real {
 		if !slices.Contains(names, name) {
@@ -79,7 +82,7 @@ func (s *selection) chooseReal(f *treeFlags, paths []string) (_ *choice, err err
 		if err := c.cells[i].playedBy(c.cast); err != nil {
 			return nil, err
 		}
-		c.cells[i].flags += f.line()
+		c.cells[i].flags = shellLine(s.args()) + f.line()
 	}
 	return c, nil
 }
@@ -135,7 +138,12 @@ func (s *selection) played(f *treeFlags, cast tree.Cast, stories []*sim.Story) (
 		f.warn("%d of the runs: %s", remarks[remark], remark)
 	}
 	if len(cells) == 0 {
-		return nil, fmt.Errorf("--real %s: expected a run in which one of the trees has a part, found none", strings.Join(f.real, ","))
+		return nil, errors.New("expected a run that the trees can play, found all left out")
+	}
+	for _, a := range cast {
+		if !slices.ContainsFunc(cells, func(c cell) bool { return slices.Contains(c.actors(cast), a) }) {
+			f.warn("the tree %s has no part in these scenarios", a.Name)
+		}
 	}
 	return cells, nil
 }
@@ -149,9 +157,9 @@ func (c *cell) suits(cast tree.Cast) (remark string, ok bool) {
 			ok = true
 		case process.Type == story.TypeTree:
 			return "left out, as the scenario names its trees itself", false
-		case cast.Plays(process.Type) && process.Variant == "":
-			return "left out, as no tree stands for their variant of " + process.Type, false
-		case cast.Plays(process.Type):
+		case cast.Variants(process.Type) != nil && process.Variant == "":
+			return fmt.Sprintf("left out, as the trees stand for %s of %s only (as: says so)", strings.Join(cast.Variants(process.Type), ", "), process.Type), false
+		case cast.Variants(process.Type) != nil:
 			remark = fmt.Sprintf("%s stays a model, as no tree stands for its variant %s", process.Name, process.Variant)
 		}
 	}
@@ -166,6 +174,7 @@ func (c *cell) playedBy(cast tree.Cast) error {
 	if err != nil {
 		return err
 	}
+	c.cast = cast.Tell(c.story.Controllers, c.variant)
 	alone := *e
 	alone.Alone = true
 	c.runner, c.alone, c.definition = e.Run, alone.Run, c.actors(cast)[0].Definition

@@ -21,7 +21,7 @@ func (a *app) runCommand() *cobra.Command {
 	var s selection
 	var repeat, jobs int
 	var format string
-	var tree treeFlags
+	tree := treeFlags{warnings: a.err}
 	var o outputs
 	c := &cobra.Command{
 		Use:   "run [PATH...]",
@@ -88,6 +88,7 @@ func (a *app) play(cells []cell, seed uint64, repeat, jobs int, o *outputs) []pa
 			for i := next.Add(1) - 1; i < int64(len(cells)); i = next.Add(1) - 1 {
 				out[i] = o.toRun(a.judge(cells[i], o.options(cells[i].options(seed)), repeat))
 				out[i].Result.Replay += cells[i].flags
+				out[i].Result.Cast = cells[i].cast
 				bar.add()
 			}
 		})

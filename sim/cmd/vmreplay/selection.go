@@ -82,6 +82,11 @@ func (k *customKinds) args() []string {
 	return args
 }
 
+// line is the flags for the command that repeats a run of models.
+func (k *customKinds) line() string {
+	return shellLine(k.args()) + (&treeFlags{trees: k.trees}).line()
+}
+
 func (s *selection) flags(f *pflag.FlagSet) {
 	s.storyFlags(f)
 	f.StringVar(&s.variant, "variant", all, "the variant of the controller, or all (see: vmreplay list --variants)")
@@ -144,6 +149,7 @@ type cell struct {
 	definition func(schema.GroupResource) string
 	// declared makes a definition of a Go type, where no file has one.
 	declared func(schema.GroupResource) map[string]any
+	cast     string // who is real, with --real
 }
 
 // options are those of a run of the cell.
@@ -213,7 +219,9 @@ func (s *selection) choose(f *treeFlags, paths []string) (*choice, error) {
 	if slices.ContainsFunc(stories, func(story *sim.Story) bool { return story.Type() == sim.TypeTree }) {
 		c, err = s.chooseTree(f, stories)
 	} else {
-		err = s.checkFor(stories)
+		if err = s.checkFor(stories); err == nil && f.trees != "" {
+			f.warn("no tree of %s runs, only models: --real all puts them in their place", f.trees)
+		}
 	}
 	if err != nil {
 		return nil, err
@@ -296,7 +304,7 @@ func (s *selection) cells(story *sim.Story) []cell {
 	var cells []cell
 	for _, variant := range story.Variants() {
 		if s.variant == all || s.variant == variant {
-			cells = append(cells, cell{story: story, variant: variant, flags: shellLine(s.args())})
+			cells = append(cells, cell{story: story, variant: variant, flags: s.line()})
 		}
 	}
 	return cells

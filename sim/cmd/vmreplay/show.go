@@ -59,6 +59,7 @@ func (a *app) show(c cell, s *selection, o timeline.Options) error {
 	}
 	result := toReport(r)
 	result.Replay += c.flags
+	result.Cast = c.cast
 	return a.finish([]report.Result{result}, a.verdictBelow)
 }
 

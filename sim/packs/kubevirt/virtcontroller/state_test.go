@@ -12,7 +12,9 @@ import (
 
 func TestFinalizerGoesInASecondPass(t *testing.T) {
 	s := start(t, vmi("vm", "Running", ", migrationState: {migrationUid: mig-vm, completed: true}"), source("vm"), mig("vm", "Succeeded", ""))
-	finalizers := func() any { return standin.Field(s.Object(facts.KindMigration, "default/vm"), "metadata", "finalizers") }
+	finalizers := func() any {
+		return standin.Field(s.Object(facts.KindMigration, "default/vm"), "metadata", "finalizers")
+	}
 	if s.Engine.Advance(onePass); finalizers() == nil {
 		t.Error("want the first update to conflict with the status, found the finalizer gone")
 	}
