@@ -2,6 +2,7 @@ package sim
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -44,12 +45,20 @@ func (s *script) start() {
 	s.test(nil)
 }
 
+// userRetry is when a user tries again, as kubectl drain does, what a product refuses in a search:
+// there faults delay what the story has over by then.
+const userRetry = 5 * time.Second
+
 // plan lets an event happen at an instant.
 func (s *script) plan(i int, at time.Duration) {
 	ev := &s.world.Story.Timeline[i]
 	s.world.Engine.After(ev.Point(), at-s.world.Engine.Elapsed(), func() engine.Outcome {
 		out, err := s.world.act(ev)
 		again := s.tried[i]
+		if errors.Is(err, errRefused) && s.world.bound > 0 && !again {
+			s.plan(i, s.world.Engine.Elapsed()+userRetry)
+			return engine.Outcome{Text: err.Error()}
+		}
 		s.tried[i], s.last = true, s.world.Engine.Elapsed()
 		if err != nil {
 			out.Text = err.Error()

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -27,13 +28,16 @@ func (w *World) act(ev *story.Event) (engine.Outcome, error) {
 	return out, nil
 }
 
+// errRefused is that of an object that a product does not take as things are.
+var errRefused = errors.New("400 BadRequest")
+
 func (u user) Apply(object map[string]any) error {
 	for _, p := range u.Story.sim.packs {
 		if p.Refuses == nil {
 			continue
 		}
 		if reason := p.Refuses(u.state, object); reason != "" {
-			return fmt.Errorf("400 BadRequest: %s", reason)
+			return fmt.Errorf("%w: %s", errRefused, reason)
 		}
 	}
 	_, err := u.API.Apply(object)

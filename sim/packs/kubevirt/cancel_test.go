@@ -17,16 +17,16 @@ var cancelStories = []*story{
 		phases: []string{"1.026s Pending", "1.052s Scheduling", "3.563s Scheduled", "3.577s Failed", "3.589s -"}, check: checkCancelledEarly},
 	{name: "cancel in PreparingTarget waits until Running", during: facts.PhasePreparingTarget, do: cancel,
 		phases: []string{"1.026s Pending", "1.052s Scheduling", "3.563s Scheduled", "3.589s PreparingTarget",
-			"4.094s TargetReady", "4.107s Running", "4.133s Failed", "4.147s -"}, check: checkAborted},
+			"4.094s TargetReady", "4.107s Running", "4.133s Failed", "4.159s -"}, check: checkAborted},
 	{name: "cancel in TargetReady", during: facts.PhaseTargetReady, do: cancel,
 		phases: []string{"1.026s Pending", "1.052s Scheduling", "3.563s Scheduled", "3.589s PreparingTarget",
-			"4.094s TargetReady", "4.12s Running", "4.146s Failed", "4.16s -"}, check: checkAborted},
+			"4.094s TargetReady", "4.12s Running", "4.146s Failed", "4.172s -"}, check: checkAborted},
 	{name: "cancel in Running", during: facts.PhaseRunning, do: cancel,
 		phases: []string{"1.026s Pending", "1.052s Scheduling", "3.563s Scheduled", "3.589s PreparingTarget",
-			"4.094s TargetReady", "4.107s Running", "4.133s Failed", "4.147s -"}, check: checkAborted},
+			"4.094s TargetReady", "4.107s Running", "4.133s Failed", "4.159s -"}, check: checkAborted},
 	{name: "delete after Succeeded", during: facts.PhaseSucceeded, do: cancel,
 		phases: []string{"1.026s Pending", "1.052s Scheduling", "3.563s Scheduled", "3.589s PreparingTarget",
-			"4.094s TargetReady", "4.107s Running", "14.1s Succeeded", "14.112s -"}},
+			"4.094s TargetReady", "4.107s Running", "14.1s Succeeded", "14.124s -"}},
 }
 
 func cancel(w *world) { w.Delete(facts.KindMigration, theMigration) }

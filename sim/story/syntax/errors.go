@@ -139,8 +139,8 @@ func NearestWord(got string, valid []string) string {
 
 // Either is "a, b or c".
 func Either(words []string) string {
-	if len(words) == 1 {
-		return words[0]
+	if len(words) < 2 {
+		return strings.Join(words, "")
 	}
 	last := len(words) - 1
 	return strings.Join(words[:last], ", ") + " or " + words[last]
