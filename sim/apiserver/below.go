@@ -56,7 +56,7 @@ func (s *Server) sent(as *resource, to *route, q *query, r *engine.Request) (map
 	if err != nil {
 		return nil, err
 	}
-	return s.reviewSent(to, q.writing(to, r), content, nil)
+	return s.reviewSent(to, q.writing(to, r), runtime.DeepCopyJSON(content), nil)
 }
 
 // hasSubresource says that a subresource is served.

@@ -26,11 +26,10 @@ type body struct {
 // bodies are what the runs of this process wrote: most of them write the same.
 var bodies recent.Memo[body, map[string]any]
 
-// decodeBody decodes the object in a request's body.
+// decodeBody decodes the object in a request's body. It is shared: never modify it.
 func decodeBody(res *resource, contentType string, text []byte) (map[string]any, error) {
 	this := body{recent.Text(text), res.gk.WithVersion(res.Version), contentType}
-	content, err := bodies.Get(this, func() (map[string]any, error) { return decodeNew(res, contentType, text) })
-	return runtime.DeepCopyJSON(content), err
+	return bodies.Get(this, func() (map[string]any, error) { return decodeNew(res, contentType, text) })
 }
 
 // decodeNew decodes. Custom resources have no protobuf form.

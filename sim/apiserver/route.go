@@ -16,13 +16,13 @@ import (
 	"k8s.io/apiserver/pkg/endpoints/request"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/recent"
 )
 
 // A route is where a request leads, and how it wants to be answered.
 type route struct {
-	endpoint    // without a resource where none is served
-	info        *request.RequestInfo
-	options     url.Values
+	endpoint // without a resource where none is served
+	parsed
 	namespace   string
 	name        string
 	subresource string
@@ -33,16 +33,35 @@ type route struct {
 
 var paths = request.RequestInfoFactory{APIPrefixes: sets.NewString("api", "apis"), GrouplessAPIPrefixes: sets.NewString("api")}
 
-// route finds out where a request leads, by the code of kube-apiserver.
+// A parsed is what a method and a path say by themselves. It is shared: never modify it.
+type parsed struct {
+	info    *request.RequestInfo
+	options url.Values // nil for what is no path
+}
+
+// requests are those that the runs of this process made: each is named before it is served, and most
+// are made again.
+var requests recent.Memo[[2]string, parsed]
+
+// parse reads a request by the code of kube-apiserver.
+func parse(method, path string) (parsed, error) {
+	return requests.Get([2]string{method, path}, func() (parsed, error) {
+		at, err := url.ParseRequestURI(path)
+		if err != nil {
+			return parsed{info: &request.RequestInfo{Verb: strings.ToLower(method), Path: path}}, err
+		}
+		options := at.Query()
+		at.RawQuery = ""
+		info, err := paths.NewRequestInfo(&http.Request{Method: method, URL: at})
+		return parsed{info, options}, err
+	})
+}
+
+// route finds out where a request leads.
 func (s *Server) route(r *engine.Request) *route {
-	to := &route{info: &request.RequestInfo{Verb: strings.ToLower(r.Method), Path: r.Path}, form: wholeJSON}
-	at, err := url.ParseRequestURI(r.Path)
-	if err != nil {
-		return to
-	}
-	to.options, at.RawQuery = at.Query(), "" // which makes it faster
-	info, err := paths.NewRequestInfo(&http.Request{Method: r.Method, URL: at})
-	if to.info = info; err != nil || !info.IsResourceRequest {
+	asked, err := parse(r.Method, r.Path)
+	to, info := &route{parsed: asked, form: wholeJSON}, asked.info
+	if err != nil || !info.IsResourceRequest {
 		return to
 	}
 	e := s.catalog.byPath[to.resource()]

@@ -84,7 +84,7 @@ func (s *Server) updateScale(to *route, q *query, r *engine.Request) (*engine.Re
 	}
 	w := q.writing(to, r)
 	if err == nil {
-		wanted, err = s.reviewSent(to, w, wanted, scaleOf(old))
+		wanted, err = s.reviewSent(to, w, runtime.DeepCopyJSON(wanted), scaleOf(old))
 	}
 	if err != nil {
 		return nil, err

@@ -3,6 +3,7 @@ package apiserver
 import (
 	"context"
 	"fmt"
+	"maps"
 	"net/http"
 	"slices"
 	"strings"
@@ -156,7 +157,8 @@ func (s *Server) serveCreate(to *route, q *query, r *engine.Request) (*engine.Re
 	return to.answer(http.StatusCreated, o)
 }
 
-// decodeFor decodes a body and fills in the namespace of the path.
+// decodeFor decodes a body and fills in the namespace of the path. What is below its metadata, or
+// beside it, is shared.
 func (s *Server) decodeFor(to *route, q *query, r *engine.Request) (map[string]any, error) {
 	content, err := decodeBody(to.res, r.Header["Content-Type"], r.Body)
 	if err != nil {
@@ -170,9 +172,11 @@ func (s *Server) decodeFor(to *route, q *query, r *engine.Request) (map[string]a
 			return nil, err
 		}
 	}
-	meta := child(content, "metadata")
-	if meta == nil && content["metadata"] == nil {
+	meta := maps.Clone(child(content, "metadata"))
+	if content = maps.Clone(content); content["metadata"] == nil {
 		meta = map[string]any{}
+	}
+	if meta != nil {
 		content["metadata"] = meta
 	}
 	if namespace := text(meta, "namespace"); to.res.Namespaced && namespace != "" && namespace != to.namespace {
