@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
@@ -36,6 +37,9 @@ type Result struct {
 	Unapplied []string
 	// Remarks are what a reader should know of a green run too, each about something else.
 	Remarks []string
+	// Branches are those that the code of source trees took, and Novel is as in lockstep.Report.
+	Branches []lockstep.Branch
+	Novel    bool
 }
 
 // Failed are the names of the checks that do not hold, sorted.

@@ -134,12 +134,7 @@ func (c *conductor) hear(s *seat) error {
 			return s.died(err, c.at(s), c.now)
 		case f.Alive:
 		case f.End != nil:
-			s.leave(f.End.Clean(), c.Alone)
-			c.report.Leaks = append(c.report.Leaks, f.End.Leaks...)
-			if f.End.Hung != "" {
-				return errors.New(f.End.Hung)
-			}
-			return nil
+			return c.ended(s, f.End)
 		case f.Ask == nil:
 			s.kill()
 			return errForeign
@@ -153,6 +148,20 @@ func (c *conductor) hear(s *seat) error {
 			}
 		}
 	}
+}
+
+// ended takes in what a bubble says of the run that it has ended.
+func (c *conductor) ended(s *seat, end *Report) error {
+	r := &c.report
+	if s.leave(end.Clean(), c.Alone) && end.Novel {
+		r.Novel = true
+	}
+	r.Leaks, r.Branches = append(r.Leaks, end.Leaks...), append(r.Branches, end.Branches...)
+	slices.SortStableFunc(r.Branches, func(a, b Branch) int { return cmp.Compare(a.At, b.At) })
+	if end.Hung != "" {
+		return errors.New(end.Hung)
+	}
+	return nil
 }
 
 // readable demands that the timers of bubbles are known, if there are several.

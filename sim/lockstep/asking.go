@@ -38,6 +38,7 @@ const mostUnasked = 64
 func (e *asking) Connect(post Post) { e.post = post }
 
 func (e *asking) Quiesced(now time.Duration, arrivals []Arrival) Turn {
+	dateBranches(now)
 	if e.unasked >= mostUnasked || !e.promised(now, arrivals) {
 		return e.answered(e.ask(now, arrivals))
 	}

@@ -93,6 +93,11 @@ func (c *codec) frame(f *frame) {
 		sub(c, &f.End, func(r *Report) {
 			c.text(&r.Hung)
 			list(c, &r.Leaks, c.text)
+			list(c, &r.Branches, func(b *Branch) {
+				number(c, &b.Number)
+				number(c, &b.At)
+			})
+			c.flag(&r.Novel)
 		})
 	default:
 		c.fail(fmt.Errorf("unknown kind of frame %q", kind))

@@ -56,6 +56,11 @@ type Report struct {
 	Hung string
 	// Leaks are goroutines that outlived their process, one text each.
 	Leaks []string
+	// Branches are those that programs in child processes took, in the order of their instants.
+	Branches []Branch
+	// Novel says that one of them was new to a process that goes on. It may be one that is taken only
+	// once, as to fill a cache: the same run need not have it again.
+	Novel bool
 }
 
 // Clean says that the run left nothing behind.

@@ -75,16 +75,18 @@ func (s *seat) take(a *ask, now time.Duration) error {
 	return nil
 }
 
-// leave ends the seat of a bubble that has ended the run.
-func (s *seat) leave(clean, alone bool) {
+// leave ends the seat of a bubble that has ended the run, and says whether its process makes more.
+func (s *seat) leave(clean, alone bool) (goesOn bool) {
 	s.gone = true
 	switch {
 	case s.child == nil:
 	case clean && !alone && !s.remote.Isolate && !s.remote.Once && !s.child.interrupted.Load():
 		s.remote.give(s.child)
+		return true
 	default:
 		s.child.close()
 	}
+	return false
 }
 
 // kill ends the bubble in the middle of the run.

@@ -67,6 +67,7 @@ func serve(t *testing.T, w *wire, programs map[string]Program) error {
 		if err != nil {
 			return err
 		}
+		report.Branches, report.Novel = endBranches()
 		clean := report.Clean() && !mainBegan
 		if mainBegan {
 			report.Leaks = nil

@@ -2,67 +2,90 @@ package search
 
 import (
 	"iter"
-	"slices"
 
+	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
 // A Lead is where a fault has taken the code under test that the written order never does: to
-// another sort of request, or before an object in another phase. That is mostly its handling of
-// errors, which only a second fault can put to the test.
+// another sort of request, before an object in another phase, or into another branch. That is mostly
+// its handling of errors, which only a second fault can put to the test.
 type Lead struct {
-	Reached Ground
+	Reached []Ground
 	At      fault.Moment
 }
 
-// Ground is a sort of decision, or a phase of a kind: what runs cover, whatever their objects are called.
-type Ground struct{ Process, Verb, Kind, Detail string }
+// Ground is a sort of decision, a phase of a kind, or a branch of the code: what runs cover, whatever
+// their objects are called.
+type Ground struct {
+	Process, Verb, Kind, Detail string `json:",omitempty"`
+	Branch                      int    `json:",omitempty"`
+}
 
-// ground is what steps cover, each with the first decision of the code under test from there on.
-func (p *Player) ground(steps []engine.Step) iter.Seq2[Ground, *engine.Step] {
+// ground is what a run covers, each with the first decision of the code under test from there on.
+func (p *Player) ground(r *sim.Result) iter.Seq2[Ground, *engine.Step] {
 	return func(yield func(Ground, *engine.Step) bool) {
 		var reached []Ground
-		for i := range steps {
-			s, at := &steps[i], steps[i].Point
+		branches := r.Branches
+		for i := range r.Trace.Steps {
+			s := &r.Trace.Steps[i]
 			for _, c := range s.Changes {
 				if phase := phaseOf(c.After); phase != "" {
 					reached = append(reached, Ground{Kind: c.Ref.Kind, Detail: phase})
 				}
 			}
-			if !p.under[at.Process] || at.Detail == engine.Bookmark || s.Outcome == lockstep.Refused || at.Kind == "Event" || at.Kind == "Lease" {
+			if !p.tells(s) {
 				continue
 			}
-			reached = append(reached, Ground{at.Process, at.Verb, at.Kind, at.Detail})
-			if slices.ContainsFunc(reached, func(g Ground) bool { return !yield(g, s) }) {
-				return
+			at := s.Point
+			for ; at.Verb != engine.VerbDeliver && len(branches) > 0 && branches[0].At <= s.Raised; branches = branches[1:] {
+				reached = append(reached, Ground{Branch: branches[0].Number}) // it leads to what the code asks for next
+			}
+			for _, g := range append(reached, Ground{Process: at.Process, Verb: at.Verb, Kind: at.Kind, Detail: at.Detail}) {
+				if !yield(g, s) {
+					return
+				}
 			}
 			reached = reached[:0]
 		}
 	}
 }
 
+// tells says that a step is one of the code under test, and about its work.
+func (p *Player) tells(s *engine.Step) bool {
+	at := s.Point
+	return p.under[at.Process] && at.Detail != engine.Bookmark && s.Outcome != lockstep.Refused && at.Kind != "Event" && at.Kind != "Lease"
+}
+
 // leads are those of a run.
-func (p *Player) leads(t *engine.Trace) (all []Lead) {
-	for g, s := range p.ground(t.Steps) {
-		if !p.written.ground[g] && !slices.ContainsFunc(all, func(l Lead) bool { return l.Reached == g }) {
-			all = append(all, Lead{g, p.moment(s)})
+func (p *Player) leads(r *sim.Result) (all []Lead) {
+	met := map[Ground]bool{}
+	var last *engine.Step
+	for g, s := range p.ground(r) {
+		if p.written.ground[g] || met[g] {
+			continue
 		}
+		if s != last {
+			all = append(all, Lead{At: p.moment(s)})
+		}
+		met[g], last = true, s
+		all[len(all)-1].Reached = append(all[len(all)-1].Reached, g)
 	}
 	return all
 }
 
 // follow pairs a fault with others at those of its leads that no fault before it had.
 func (s *Search) follow(first engine.Fault, leads []Lead) {
-	last := first.Point
 	for _, l := range leads {
-		known, point := s.covered[l.Reached], l.At.Point.String()
-		s.covered[l.Reached] = true
-		if known || point == last || point == first.Point || s.player.isWritten(point) {
+		before := len(s.covered)
+		for _, g := range l.Reached {
+			s.covered[g] = true
+		}
+		if point := l.At.Point.String(); len(s.covered) == before || point == first.Point || s.player.isWritten(point) {
 			continue
 		}
-		last = point
 		for _, t := range l.At.Try() {
 			s.followed.kept = append(s.followed.kept, pair{first, t.Fault, t.Turn})
 		}

@@ -100,7 +100,7 @@ func newPlayer(t *testing.T, s Setting, lost *NoVerdict) (*Player, error) {
 	if p.runner, err = p.runnerOf(s.Variant); err != nil {
 		return nil, err
 	}
-	r := p.run(nil)
+	r := p.warm(nil)
 	if r.Status != sim.Judged {
 		return nil, fmt.Errorf("%s under %s: the written order is %s: %s", s.Story.Metadata.Name, s.Variant, r.Status, r.Detail)
 	}
@@ -118,7 +118,7 @@ func (p *Player) compareWith(r *sim.Result, faults fault.Schedule) {
 			w.lastUser = st.At
 		}
 	}
-	for g := range p.ground(w.steps) {
+	for g := range p.ground(r) {
 		w.ground[g] = true
 	}
 	w.marks, _ = marks(r.Trace)
@@ -130,7 +130,18 @@ func (p *Player) compareWith(r *sim.Result, faults fault.Schedule) {
 }
 
 // PlayOne plays one schedule.
-func (p *Player) PlayOne(s fault.Schedule) *Outcome { return p.outcome(p.run(s)) }
+func (p *Player) PlayOne(s fault.Schedule) *Outcome { return p.outcome(p.warm(s)) }
+
+// warm plays a schedule until the code does nothing in it that it does only once in a process: what
+// a run covers must not depend on which runs its player made before.
+func (p *Player) warm(s fault.Schedule) *sim.Result {
+	const enough = 3 // one run fills a cache, and the next is the first to find it full
+	r := p.run(s)
+	for n := 1; r.Novel && n < enough; n++ {
+		r = p.run(s)
+	}
+	return r
+}
 
 func (p *Player) run(s fault.Schedule) *sim.Result { return p.replay(s, false) }
 
@@ -186,7 +197,7 @@ func (p *Player) outcome(r *sim.Result) *Outcome {
 	m, o.Order = marks(r.Trace)
 	o.Rejoins = len(p.written.marks) - commonTail(m, p.written.marks)
 	o.Reach = p.reach(r)
-	o.Extra, o.Leads = p.extra(r.Trace), p.leads(r.Trace)
+	o.Extra, o.Leads = p.extra(r.Trace), p.leads(r)
 	failed := slices.DeleteFunc(r.Failed(), isAboutTheStory)
 	if slices.Contains(r.Failed(), check.TimelineHappens) { // what a user did not do cannot be seen in the end
 		failed = slices.DeleteFunc(failed, p.isEnd)

@@ -10,7 +10,7 @@
 // cache until one of its inputs changes, and serves runs as a child process.
 //
 // The overlay also changes Go itself, so that runs repeat: see package goroot. The
-// functions of the tree's own module say that they run, where a run asks for it: see Traced.
+// functions of the tree's own module say that they run, and which branches they take: see Traced.
 //
 // The package knows scenarios, lockstep and results. It knows no flags and prints
 // nothing but what its writers are asked for.

@@ -1,57 +1,88 @@
 package tree
 
 import (
-	"bytes"
 	"fmt"
 	"go/ast"
 	"go/parser"
 	"go/token"
+	"hash/crc32"
+	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// Traced is a Go file whose functions say that they run, where a run wants to know it. path is
-// how places call the file, and lockstep where that package is imported from. Nothing moves to
-// another line. Files that are generated, or that do not compile, stay as they are.
-func Traced(text []byte, path, lockstep string) []byte {
-	files := token.NewFileSet()
-	file, err := parser.ParseFile(files, path, text, parser.SkipObjectResolution|parser.ParseComments)
+// Traced is a Go file whose functions say that they run, where a run wants to know it, and whose
+// branches say that they are taken. path is how places call the file, and from where lockstep is
+// imported. Nothing moves to another line. Files that are generated, or that do not compile,
+// stay as they are.
+func Traced(text []byte, path, from string) []byte {
+	t := &tracing{files: token.NewFileSet(), path: path, added: map[token.Pos]string{}}
+	file, err := parser.ParseFile(t.files, path, text, parser.SkipObjectResolution|parser.ParseComments)
 	if err != nil || ast.IsGenerated(file) {
 		return text
 	}
-	var out bytes.Buffer
+	for _, decl := range file.Decls {
+		t.function = "init"
+		ast.Inspect(decl, t.visit)
+	}
+	if len(t.added) == 0 {
+		return text
+	}
+	t.added[file.Name.End()] = "; import vmreplay_traced " + strconv.Quote(from)
+	var out []byte
 	written := 0
-	insert := func(at token.Pos, added string) {
-		offset := files.Position(at).Offset
-		out.Write(text[written:offset])
-		out.WriteString(added)
+	for _, at := range slices.Sorted(maps.Keys(t.added)) {
+		offset := t.files.PositionFor(at, false).Offset
+		out = append(append(out, text[written:offset]...), t.added[at]...)
 		written = offset
 	}
-	function := "" // that the closures are in
-	begins := func(body *ast.BlockStmt) {
-		if written == 0 {
-			insert(file.Name.End(), "; import vmreplay_traced "+strconv.Quote(lockstep))
+	return append(out, text[written:]...)
+}
+
+// A tracing collects what is added to a file.
+type tracing struct {
+	files    *token.FileSet
+	path     string
+	function string // that the closures are in
+	added    map[token.Pos]string
+}
+
+func (t *tracing) visit(node ast.Node) bool {
+	switch n := node.(type) {
+	case *ast.FuncDecl:
+		if t.function = FunctionName(n); n.Body != nil {
+			t.begins(n.Body)
 		}
-		place := fmt.Sprintf("%s:%d %s", path, files.Position(body.Lbrace).Line, function)
-		insert(body.Lbrace+1, fmt.Sprintf(" if vmreplay_traced.Traced.Load() { vmreplay_traced.Ran(%q) };", place))
-	}
-	for _, decl := range file.Decls {
-		function = "init"
-		if f, ok := decl.(*ast.FuncDecl); ok && f.Body != nil {
-			function = FunctionName(f)
-			begins(f.Body)
+	case *ast.FuncLit:
+		t.begins(n.Body)
+	case *ast.IfStmt:
+		t.branches(n.Body.Lbrace)
+		if otherwise, ok := n.Else.(*ast.BlockStmt); ok {
+			t.branches(otherwise.Lbrace)
 		}
-		ast.Inspect(decl, func(n ast.Node) bool {
-			if closure, ok := n.(*ast.FuncLit); ok {
-				begins(closure.Body)
-			}
-			return true
-		})
+	case *ast.CaseClause:
+		t.branches(n.Colon)
+	case *ast.CommClause:
+		t.branches(n.Colon)
 	}
-	out.Write(text[written:])
-	return out.Bytes()
+	return true
+}
+
+func (t *tracing) begins(body *ast.BlockStmt) {
+	place := fmt.Sprintf("%s:%d %s", t.path, t.files.Position(body.Lbrace).Line, t.function)
+	t.branches(body.Lbrace)
+	t.added[body.Lbrace+1] += fmt.Sprintf(" if vmreplay_traced.Traced.Load() { vmreplay_traced.Ran(%q) };", place)
+}
+
+// branches numbers the block behind a brace or a colon by its place, which is the same in each build.
+func (t *tracing) branches(at token.Pos) {
+	number := crc32.ChecksumIEEE([]byte(t.files.Position(at).String())) % lockstep.Branches
+	t.added[at+1] = fmt.Sprintf(" vmreplay_traced.Take(%d);", number)
 }
 
 // FunctionName is how the runtime calls a function.

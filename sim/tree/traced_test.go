@@ -2,6 +2,10 @@ package tree
 
 import (
 	"fmt"
+	"go/parser"
+	"go/token"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -88,5 +92,58 @@ func TestTracedRunsAreTheSame(t *testing.T) {
 	}
 	if diff := cmp.Diff(first.ran, again.ran); diff != "" || len(first.ran) < 2 || usual.ran != nil {
 		t.Errorf("expected the same functions twice, and none without being traced, found %v (-first +again):\n%s", usual.ran, diff)
+	}
+}
+
+// Each block that is taken or not has a number of its own, and the file is still Go.
+func TestTracedBranchesAreNumbered(t *testing.T) {
+	const text = `package p
+
+func f(c chan int, v any) int {
+	if func() bool { return v == nil }() {
+	} else if n := len(c); n > 0 {
+		return n
+	} else {
+		select {
+		case <-c:
+		default:
+		}
+	}
+	switch v.(type) {
+	case int:
+		return 1
+	default:
+		return 2
+	}
+}
+`
+	traced := Traced([]byte(text), "p/p.go", "example/lockstep")
+	if _, err := parser.ParseFile(token.NewFileSet(), "p.go", traced, 0); err != nil {
+		t.Fatalf("%v\n%s", err, traced)
+	}
+	numbers := regexp.MustCompile(`Take\(\d+\)`).FindAllString(string(traced), -1)
+	if slices.Sort(numbers); len(slices.Compact(numbers)) != 9 {
+		t.Errorf("expected 9 numbers, for 2 functions and 7 branches, found\n%s", traced)
+	}
+}
+
+// A run tells which branches it took, the same each time, and whether some were new to a process
+// that makes more runs.
+func TestRunsTellOfTheirBranches(t *testing.T) {
+	s := open(t, Config{
+		Tree:    Tree{Dir: "../../fixtures/tree", Package: "./election"},
+		Binding: "../../fixtures/bindings/election_test.go.txt", Kinds: []string{None}, Cache: t.TempDir(),
+	})
+	if err := s.Build(s.Sets); err != nil {
+		t.Fatal(err)
+	}
+	begin := func(time.Time) lockstep.Engine { return &office{} }
+	o := lockstep.Options{Seed: 1}
+	first, again, alone := s.Runner(None)(begin, o), s.Runner(None)(begin, o), s.Alone(None)(begin, o)
+	if len(first.Branches) < 3 || !slices.Equal(first.Branches, again.Branches) || !slices.Equal(first.Branches, alone.Branches) {
+		t.Errorf("expected the same branches three times, found\n%v\n%v\n%v", first.Branches, again.Branches, alone.Branches)
+	}
+	if !first.Novel || again.Novel || alone.Novel {
+		t.Errorf("expected only the first run to be novel, found %v, %v and %v", first.Novel, again.Novel, alone.Novel)
 	}
 }

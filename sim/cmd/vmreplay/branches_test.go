@@ -1,0 +1,64 @@
+package main
+
+import (
+	"encoding/json"
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/vmreplay/vmreplay/sim/search"
+)
+
+// twoTries tries its write once more, and no third time. Both are the same sort of request: only
+// the branch between them tells that the second is there to handle an error.
+const twoTries = `package ctl
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+)
+
+func Run(client *http.Client) error {
+	const maps = "http://cluster/api/v1/namespaces/default/configmaps"
+	for i := range 10 { // other work, as every controller has
+		_, _ = client.Get(fmt.Sprint(maps, "/other-", i))
+	}
+	made := func() bool {
+		resp, err := client.Post(maps, "application/json", strings.NewReader(` + "`" + `{"metadata":{"name":"first"}}` + "`" + `))
+		return err == nil && resp.StatusCode == http.StatusCreated
+	}
+	if !made() {
+		made()
+	}
+	return nil
+}
+`
+
+const isMade = `apiVersion: vmreplay/v1alpha1
+kind: Scenario
+metadata: {name: made}
+controllers: [{name: controller, type: tree}]
+until: 10s
+expect: [{name: is-made, eventually: 'configmap("default/first") != null', within: 5s}]
+`
+
+// A branch that only a fault leads to gets a second fault with the first pairs, in each search alike.
+func TestBranchesLeadTheSearch(t *testing.T) {
+	inTrees(t, map[string]string{"maker/ctl/ctl.go": twoTries, "made.yaml": isMade})
+	var found [2]string
+	for i := range found {
+		_, out, said := call(t, strings.Fields("explore made.yaml --tree maker --package ./ctl --binding binding_test.go.txt --budget 200 --first --jobs 1 --format json")...)
+		var reports []search.Report
+		if err := json.Unmarshal([]byte(out), &reports); err != nil || len(reports[0].Findings) != 1 {
+			t.Fatalf("want one finding: %v\n%s%s", err, out, said)
+		}
+		c, f := reports[0].Schedules, reports[0].Findings[0]
+		if found[i] = fmt.Sprint(f.First, f.Story); c.Pairs == 0 || c.Pairs > 10 || c.PCT+c.Random > 0 || len(f.Schedule) != 2 {
+			t.Errorf("want two failed writes among the first pairs, got %s after %+v", found[i], c)
+		}
+	}
+	if t.Log(found[0]); found[0] != found[1] {
+		t.Errorf("two searches differ:\n%s\n%s", found[0], found[1])
+	}
+}
