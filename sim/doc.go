@@ -26,7 +26,7 @@
 //   - engine: the loop, one decision at a time; a run is a pure function of its
 //     configuration and of what the controllers ask.
 //   - lockstep: the bubble in which controllers run, and the gate at which all their
-//     requests wait.
+//     requests wait. Beside it, election has their replicas elect a leader.
 //
 // No package but those of the packs, the command and the tests of real servers knows
 // a product, and imports have no cycle: packs/architecture_test.go holds both.

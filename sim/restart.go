@@ -6,6 +6,8 @@ import (
 	"maps"
 	"slices"
 	"time"
+
+	"github.com/vmreplay/vmreplay/sim/election"
 )
 
 // How long kubelet takes to start a program again that ended: the first time at once, then
@@ -40,7 +42,7 @@ func (w *World) exited(process, text string) {
 	if e.count > 0 {
 		after = min(secondRestart<<min(e.count-1, 10), lastRestart)
 	}
-	if text != errDeposed.Error() { // else it did what it should
+	if text != election.ErrDeposed.Error() { // else it did what it should
 		e.count++
 	}
 	e.last, e.back = now, after

@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/vmreplay/vmreplay/sim/cluster/latency"
+	"github.com/vmreplay/vmreplay/sim/election"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/check"
@@ -169,8 +170,8 @@ func programs(story *Story, variant string, o Options) map[string]lockstep.Progr
 		for _, s := range subjects {
 			if s.Type == c.Type {
 				out[c.Name] = func(ctx context.Context, env *lockstep.Env) error { return s.Run(ctx, env, cmp.Or(c.Variant, variant)) }
-				if c.Lease != "" {
-					out[c.Name] = elected(out[c.Name], engine.ParseKey("Lease", c.Lease))
+				if lease := engine.ParseKey("Lease", c.Lease); lease.Name != "" {
+					out[c.Name] = election.By(lease.Namespace, lease.Name, out[c.Name])
 				}
 			}
 		}

@@ -26,6 +26,29 @@ setup() {
   assert_exit 0
 }
 
+@test "a binding that says election.Of plays replicas of which only the leader works, and the other takes over" {
+  local elects=$BATS_TEST_TMPDIR/elects_test.go story=$BATS_TEST_TMPDIR/replicas.yaml
+  sed 's|"nodenote": run|"nodenote": election.Of(run)|; s|^\(\t".*/sim/\)lockstep"|\1election"\n&|' "$binding" >"$elects"
+  cat >"$story" <<'END'
+apiVersion: vmreplay/v1alpha1
+kind: Scenario
+metadata: {name: replicas}
+controllers: [{name: nodenote, type: kube-ovn, replicas: 2, leaderElection: kube-system/nodenote}]
+timeline:
+  - {at: 5s, name: crashed, crash: nodenote}
+  - at: 6s
+    apply: {apiVersion: v1, kind: Pod, metadata: {name: worker, namespace: default}, spec: {nodeName: node-b, containers: [{name: worker, image: worker}]}}
+given: {fixtures: [ovn/two-nodes]}
+until: 50s
+expect:
+  - {name: one-leads, leaderOnly: kube-system/nodenote}
+  - {name: taken-over, eventually: 'has(pod("default/worker").metadata.annotations)', within: 25s, of: crashed}
+END
+  vmreplay run "$story" "${manager[@]}" --binding "$elects" --as none=none --repeat 3
+  assert_exit 0
+  assert_output --partial '1 as expected'
+}
+
 @test "each go.mod of the manager has the version that it is called after, and the controller-runtime for it" {
   local version pair
   for pair in 0.35:0.23 0.36:0.24 0.37:0.25; do

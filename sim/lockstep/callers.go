@@ -82,8 +82,8 @@ func ownPlace(module, gate string, f runtime.Frame) string {
 	inside, ok := strings.CutPrefix(pkg+"/", module+"/")
 	within, ours := strings.CutPrefix(pkg+"/", machinery)
 	file := path.Base(f.File)
-	inlined := path.Base(path.Dir(f.File)) == path.Base(gate)
-	if module == "" || !ok || pkg == gate || inlined || ours && !strings.HasPrefix(within, packs) || strings.HasPrefix(file, "vmreplay_") {
+	folder := path.Base(path.Dir(f.File)) // of what was inlined, it is not that of its package
+	if module == "" || !ok || pkg == gate || folder == path.Base(gate) || strings.HasPrefix(folder, "vmreplay_") || ours && !strings.HasPrefix(within, packs) || strings.HasPrefix(file, "vmreplay_") {
 		return ""
 	}
 	return inside + file + ":" + strconv.Itoa(f.Line) + " " + function

@@ -17,6 +17,7 @@ func TestAPlaceIsInTheProgramsOwnCode(t *testing.T) {
 		{module, "k8s.io/client-go/rest.(*Request).Do", "/mod/request.go", ""},
 		{module, gate + ".(*process).post", "/src/process.go", ""},
 		{module, "widgets.example/op/cmd.TestIt.Main.func1.2", "/src/op/vmreplay_lockstep/main.go", ""},
+		{module, "widgets.example/op/vmreplay_election.run", "/src/op/vmreplay_election/election.go", ""},
 		{module, "widgets.example/op/cmd.TestMain", "/src/op/cmd/vmreplay_main_test.go", ""},
 		{"", "main.main", "main.go", ""},
 		{"github.com/vmreplay/vmreplay", machinery + "engine.(*Engine).run", "run.go", ""},

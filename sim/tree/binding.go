@@ -14,20 +14,16 @@ import (
 	"github.com/vmreplay/vmreplay/sim/tree/operator"
 )
 
-// lockstepPath is the import path that a binding names. In the tree it stands
-// for a copy of the package, a folder in the tree's own module.
-const (
-	lockstepPath   = "github.com/vmreplay/vmreplay/sim/lockstep"
-	lockstepFolder = "vmreplay_lockstep"
-)
-
 // A binding is a test file that builds a controller from what lockstep gives it.
 type binding struct {
 	path string
 	text []byte
 	// pkg is the name in its package clause; test is the test that serves.
 	pkg, test string
-	at, end   int // of the import path in text, quotes included
+	// imports are the packages that it imports, each with the name by which it calls it.
+	imports map[string]string
+	// elects says that it elects a leader where a scenario has one.
+	elects bool
 	// programs are those that it serves, if it has written down their names.
 	programs []string
 	// alone says that a program of it can run only once in a process.
@@ -65,13 +61,13 @@ func (c *Config) bind() (*binding, error) {
 
 // parseBinding finds what must be in a binding.
 func parseBinding(path string, text []byte) (*binding, error) {
-	files := token.NewFileSet()
-	file, err := parser.ParseFile(files, path, text, 0)
+	file, err := parser.ParseFile(token.NewFileSet(), path, text, 0)
 	if err != nil {
 		return nil, fmt.Errorf("--binding: %w", err)
 	}
-	b := &binding{path: path, text: text, pkg: file.Name.Name}
-	name := b.findImport(files, file)
+	b := &binding{path: path, text: text, pkg: file.Name.Name, imports: importsOf(file)}
+	b.elects = speaksOf(file, b.imports[electionPath], "Of") || calls(file, "Lease")
+	name := b.imports[lockstepPath]
 	if name == "" {
 		return nil, fmt.Errorf("%s: expected an import of %q, found none: a binding calls lockstep.Serve", path, lockstepPath)
 	}
@@ -81,19 +77,15 @@ func parseBinding(path string, text []byte) (*binding, error) {
 	return b, nil
 }
 
-// findImport returns the name by which the file calls lockstep.
-func (b *binding) findImport(files *token.FileSet, file *ast.File) string {
+func importsOf(file *ast.File) map[string]string {
+	names := map[string]string{}
 	for _, spec := range file.Imports {
-		if path, err := strconv.Unquote(spec.Path.Value); err != nil || path != lockstepPath {
-			continue
+		imported, _ := strconv.Unquote(spec.Path.Value) // the parser has read it
+		if names[imported] = filepath.Base(imported); spec.Name != nil {
+			names[imported] = spec.Name.Name
 		}
-		b.at, b.end = files.Position(spec.Path.Pos()).Offset, files.Position(spec.Path.End()).Offset
-		if spec.Name != nil {
-			return spec.Name.Name
-		}
-		return "lockstep"
 	}
-	return ""
+	return names
 }
 
 // findTest finds the one test that calls Serve.
@@ -143,23 +135,30 @@ func served(file *ast.File, lockstep string) (names []string) {
 	return names
 }
 
-// speaksOf says whether code speaks of something in lockstep.
-func speaksOf(code ast.Node, lockstep, what string) (found bool) {
-	ast.Inspect(code, func(n ast.Node) bool {
-		if s, ok := n.(*ast.SelectorExpr); ok && s.Sel.Name == what {
-			x, ok := s.X.(*ast.Ident)
-			found = found || ok && x.Name == lockstep
-		}
-		return !found
+// speaksOf says whether code speaks of something in a package.
+func speaksOf(code ast.Node, pkg, what string) bool {
+	return has(code, func(s *ast.SelectorExpr) bool {
+		x, ok := s.X.(*ast.Ident)
+		return ok && x.Name == pkg && s.Sel.Name == what
 	})
-	return found
 }
 
-// in is the binding's text for a module: lockstep is a folder of the module. No
-// line moves, so the compiler's messages fit the file as it was given.
-func (b *binding) in(module string) []byte {
-	path := strconv.Quote(module + "/" + lockstepFolder)
-	return append(append(append([]byte{}, b.text[:b.at]...), path...), b.text[b.end:]...)
+// calls says whether code calls a method of that name without arguments.
+func calls(code ast.Node, method string) bool {
+	return has(code, func(call *ast.CallExpr) bool {
+		s, ok := call.Fun.(*ast.SelectorExpr)
+		return ok && s.Sel.Name == method && len(call.Args) == 0
+	})
+}
+
+// has says whether something is true of some part of code.
+func has[T ast.Node](code ast.Node, so func(T) bool) bool {
+	for n := range ast.Preorder(code) {
+		if part, ok := n.(T); ok && so(part) {
+			return true
+		}
+	}
+	return false
 }
 
 // fileName is the name that the binding has in the controller's package.

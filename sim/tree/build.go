@@ -160,12 +160,12 @@ func (b *builder) replacements(changes []change) (replace, names map[string]stri
 	if err := b.trace(replace, names, put); err != nil {
 		return nil, nil, err
 	}
-	files, err := b.tree.lockstepFiles()
+	files, err := b.tree.lent(b.binding)
 	if err != nil {
 		return nil, nil, err
 	}
 	for _, name := range slices.Sorted(maps.Keys(files)) {
-		if err := put(filepath.Join(b.module.dir, lockstepFolder, name), files[name], lockstepPath+"/"+name); err != nil {
+		if err := put(filepath.Join(b.module.dir, lentPrefix+name), inModule(files[name], b.module.path), lender+name); err != nil {
 			return nil, nil, err
 		}
 	}
@@ -178,7 +178,7 @@ func (b *builder) replacements(changes []change) (replace, names map[string]stri
 	if _, err := os.Stat(path); err == nil {
 		return nil, nil, fmt.Errorf("%s: the binding would hide this file of the tree: give the binding another name", path)
 	}
-	return replace, names, put(path, b.binding.in(b.module.path), b.binding.path)
+	return replace, names, put(path, inModule(b.binding.text, b.module.path), b.binding.path)
 }
 
 // overlay is a list of files for go build -overlay.

@@ -124,7 +124,7 @@ func (c Cast) Serves(controllers []story.Controller, variant string) error {
 // program is what the tree calls a process. If it has only one program, that is meant.
 func (a *Actor) program(process story.Controller) (string, error) {
 	if process.Lease != "" && !a.Elects() {
-		return "", fmt.Errorf("%s: %s elects a leader: expected a binding of the tree %s that does so by env.Lease(), found none", process.Pos, process.Name, a.Name)
+		return "", fmt.Errorf("%s: %s elects a leader: expected a binding of the tree %s that does so, by election.Of(program) or env.Lease(), found none", process.Pos, process.Name, a.Name)
 	}
 	if programs, _ := a.programs(); len(programs) == 1 {
 		return programs[0], nil

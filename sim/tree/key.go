@@ -2,9 +2,7 @@ package tree
 
 import (
 	"bytes"
-	"cmp"
 	"crypto/sha256"
-	_ "embed"
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
@@ -13,11 +11,8 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
-
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // inputs are the endings of the files that can change a binary by themselves.
@@ -36,7 +31,7 @@ func treeKey(t *Tree, b *binding, env map[string]string) (string, error) {
 		fmt.Fprintf(h, "%s=%q\n", k, value)
 	}
 	fmt.Fprintf(h, "package %q flags %q modfile %q\n", t.Package, t.Flags, t.relative(t.ModFile))
-	if err := t.hashLockstep(h); err != nil {
+	if err := t.hashLent(h, b); err != nil {
 		return "", err
 	}
 	fmt.Fprintf(h, "binding %q %x\n", b.fileName(), sha256.Sum256(b.text))
@@ -167,51 +162,14 @@ func hashFile(h io.Writer, root, path string) ([]byte, error) {
 	return content, err
 }
 
-func (t *Tree) hashLockstep(h io.Writer) error {
-	fmt.Fprintf(h, "traced %s\n", Traced([]byte("package p\nfunc f() {}\n"), "p.go", lockstepPath))
-	files, err := t.lockstepFiles()
+func (t *Tree) hashLent(h io.Writer, b *binding) error {
+	fmt.Fprintf(h, "traced %s\n", Traced([]byte("package p\nfunc f() { if true {} }\n"), "p.go", lockstepPath))
+	files, err := t.lent(b)
 	if err != nil {
 		return err
 	}
 	for _, name := range slices.Sorted(maps.Keys(files)) {
-		fmt.Fprintf(h, "lockstep %q %x\n", name, sha256.Sum256(files[name]))
+		fmt.Fprintf(h, "lent %q %x\n", name, sha256.Sum256(files[name]))
 	}
 	return nil
-}
-
-// rpcTypes find the messages of gRPC by the types that a program has.
-//
-//go:embed rpctypes.go.txt
-var rpcTypes string
-
-// callsRPC says whether a module itself uses gRPC, and not only what it requires.
-func (t *Tree) callsRPC() bool {
-	file := cmp.Or(t.ModFile, filepath.Join(t.moduleDir(), "go.mod"))
-	text, err := os.ReadFile(file)
-	return err == nil && regexp.MustCompile(`(?m)^(require)?\s*google\.golang\.org/grpc v\S+\s*$`).Match(text)
-}
-
-// lockstepFiles are the files of lockstep that the tree gets.
-func (t *Tree) lockstepFiles() (map[string][]byte, error) {
-	entries, err := lockstep.Source.ReadDir(".")
-	if err != nil {
-		return nil, err
-	}
-	files := map[string][]byte{}
-	for _, e := range entries {
-		if strings.HasSuffix(e.Name(), "_test.go") || e.Name() == "source.go" {
-			continue
-		}
-		text, err := lockstep.Source.ReadFile(e.Name())
-		if err != nil {
-			return nil, err
-		}
-		// The line lifts the file to the language that it is written in, whichever
-		// version the tree's go.mod names.
-		files[e.Name()] = append([]byte("//go:build "+oldestGo+"\n\n"), text...)
-	}
-	if t.callsRPC() {
-		files["rpctypes.go"] = []byte("//go:build " + oldestGo + "\n\n" + rpcTypes)
-	}
-	return files, nil
 }

@@ -1,7 +1,6 @@
 package tree
 
 import (
-	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
@@ -134,7 +133,7 @@ func (s *Subject) role(c story.Controller, set string) lockstep.Role {
 }
 
 // Elects says that the binding elects a leader where the scenario of a model does.
-func (s *Subject) Elects() bool { return bytes.Contains(s.builder.binding.text, []byte(".Lease()")) }
+func (s *Subject) Elects() bool { return s.builder.binding.elects }
 
 // Runner makes runs of a scenario's controllers, for sim.Options, under a set that was built.
 func (s *Subject) Runner(set string, controllers ...story.Controller) func(func(time.Time) lockstep.Engine, lockstep.Options) lockstep.Report {

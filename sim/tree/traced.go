@@ -132,7 +132,7 @@ func (b *builder) trace(replace, names map[string]string, put func(path string, 
 		if err != nil {
 			return err
 		}
-		if err := put(path, Traced(text, filepath.ToSlash(place), b.module.path+"/"+lockstepFolder), name); err != nil {
+		if err := put(path, Traced(text, filepath.ToSlash(place), lentPath(lockstepPath, b.module.path)), name); err != nil {
 			return err
 		}
 	}

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"strings"
@@ -17,7 +18,7 @@ func inTrees(t *testing.T, files map[string]string) {
 	}
 	t.Chdir(dir)
 	for name, text := range files {
-		if err := os.WriteFile(name, []byte(text), 0o600); err != nil {
+		if err := errors.Join(os.MkdirAll(filepath.Dir(name), 0o700), os.WriteFile(name, []byte(text), 0o600)); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -117,6 +118,13 @@ func TestLeaseReachesTheBinding(t *testing.T) {
 	inTrees(t, map[string]string{"vmreplay.yaml": castOfTwo, "installed.yaml": licence, "binding_test.go.txt": binding,
 		"models.yaml": strings.Replace(ofModels, "type: kube-ovn", "type: kube-ovn, leaderElection: default/ports", 1)})
 	answers(t, "show models.yaml --variant none --real maker", exitOK, "lease ports in default")
+}
+
+// That a comment speaks of it is no election.
+func TestCommentElectsNobody(t *testing.T) {
+	inTrees(t, map[string]string{"vmreplay.yaml": castOfTwo, "installed.yaml": licence, "binding_test.go.txt": editedBinding(t, `/* env.Lease() */`),
+		"models.yaml": strings.Replace(ofModels, "type: kube-ovn", "type: kube-ovn, leaderElection: default/ports", 1)})
+	answers(t, "show models.yaml --variant none --real maker", exitBadInput, "ports elects a leader", "election.Of(program)")
 }
 
 // editedBinding is that of both trees, whose program does something first.

@@ -154,7 +154,7 @@ func (f *treeFlags) cells(subject *tree.Subject, sets []tree.Set, stories []*sim
 	unplayed := map[string]int{} // scenarios, by set
 	for _, story := range stories {
 		if len(story.Replicas()) > 0 && story.Type() != sim.TypeTree && !subject.Elects() {
-			f.warn("%s is not played: its controllers elect a leader, and the binding does not ask for env.Lease()", story.Pos.File)
+			f.warn("%s is not played: its controllers elect a leader, and the binding has neither election.Of(program) nor env.Lease()", story.Pos.File)
 			continue
 		}
 		told, expected, err := retell(story, subject, sets, as)
