@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -20,17 +21,27 @@ func (s *Simulator) With(crds ...string) (*Simulator, error) {
 	if err != nil {
 		return nil, err
 	}
-	more := &Simulator{packs: slices.Clone(s.packs), custom: slices.Clone(s.custom), crds: slices.Concat(s.crds, crds), usual: s.usual, around: s.around, real: s.real}
+	base := cmp.Or(s.without, s)
+	more := &Simulator{packs: slices.Clone(base.packs), custom: slices.Clone(base.custom), crds: slices.Concat(base.crds, crds), usual: s.usual, around: s.around, real: s.real}
 	for _, r := range defined {
 		more.define(r)
 	}
 	return more.ready()
 }
 
+// ByDefault is With for the stories that name no definitions of their own.
+func (s *Simulator) ByDefault(crds ...string) (*Simulator, error) {
+	more, err := s.With(crds...)
+	if err == nil && more != s {
+		more.without = s
+	}
+	return more, err
+}
+
 // Usually is the simulator whose stories have these settings and surroundings, unless they say
 // otherwise.
 func (s *Simulator) Usually(settings map[string]string, around story.Around) (*Simulator, error) {
-	return (&Simulator{packs: s.packs, custom: s.custom, crds: s.crds, usual: settings, around: around, real: s.real}).ready()
+	return (&Simulator{packs: s.packs, custom: s.custom, crds: s.crds, without: s.without, usual: settings, around: around, real: s.real}).ready()
 }
 
 // CRDs are the files and folders that the simulator has kinds of.

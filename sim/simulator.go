@@ -26,6 +26,7 @@ type Simulator struct {
 	packs     []Pack   // the first one is the cluster without products
 	crds      []string // the files and folders that the kinds of custom are of
 	custom    []apiserver.Resource
+	without   *Simulator        // the one that lacks those kinds, if they are there by default
 	usual     map[string]string // settings
 	around    story.Around      // of all stories that are loaded
 	real      []realPart

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"io/fs"
+	"iter"
 	"os"
 	"path/filepath"
 	"slices"
@@ -18,6 +19,46 @@ import (
 
 // foreign are folders of a source tree whose definitions are not its own.
 var foreign = []string{".git", "vendor", "testdata", "node_modules"}
+
+// usual are the places in which a tree, or a module in it, has the definitions of its kinds.
+var usual = []string{"config/crd", "crds", "charts/*/crds", "deploy", "api"}
+
+// KindFiles are those with definitions in the usual places of trees. A file is left out if a server
+// would refuse it, or if it has a kind of one before it, as charts repeat them: a run that lacks a
+// kind for that is red, and names the file.
+func KindFiles(trees ...Tree) (files []string) {
+	met := map[schema.GroupKind]bool{}
+	isMet := func(r kind.Resource) bool { return met[r.GVK().GroupKind()] }
+	for _, place := range usualPlaces(trees) {
+		for file := range mentioning(place, "") {
+			kinds, err := crd.Load(file)
+			if err != nil || slices.ContainsFunc(kinds, isMet) {
+				continue
+			}
+			for _, r := range kinds {
+				met[r.GVK().GroupKind()] = true
+			}
+			files = append(files, file)
+		}
+	}
+	return files
+}
+
+// usualPlaces are, of each tree, those of its package's module and then its own.
+func usualPlaces(trees []Tree) (all []string) {
+	for _, t := range trees {
+		root, _ := filepath.Abs(t.Dir) // what is wrong with a tree is told when it is opened
+		for _, dir := range slices.Compact([]string{t.moduleDir(), root}) {
+			for _, pattern := range usual {
+				found, _ := fs.Glob(os.DirFS(dir), pattern) // the patterns are well-formed
+				for _, place := range found {
+					all = append(all, filepath.Join(dir, place))
+				}
+			}
+		}
+	}
+	return all
+}
 
 // Definition finds the file that defines a custom kind, in the tree or in a module that its
 // package is built with; or "".
@@ -81,30 +122,32 @@ func Definition(dir string, of schema.GroupResource) (file string) {
 }
 
 // find finds the file with a definition that is meant; word stands in it.
-func find(dir, word string, meant func(*kind.Resource) bool) (file string) {
-	look := func(name string, entry fs.DirEntry, err error) error {
-		switch {
-		case err != nil:
-			return nil //nolint:nilerr // what cannot be read defines nothing
-		case entry.IsDir() && slices.Contains(foreign, entry.Name()):
-			return fs.SkipDir
-		case entry.IsDir() || filepath.Ext(name) != ".yaml" && filepath.Ext(name) != ".yml":
-			return nil
+func find(dir, word string, meant func(*kind.Resource) bool) string {
+	for file, text := range mentioning(dir, word) {
+		if slices.ContainsFunc(crd.Skim(text), func(r kind.Resource) bool { return meant(&r) }) {
+			return file
 		}
-		if defines(name, word, meant) {
-			file = name
-			return fs.SkipAll
-		}
-		return nil
 	}
-	_ = filepath.WalkDir(dir, look) // look takes all errors
-	return file
+	return ""
 }
 
-func defines(file, word string, meant func(*kind.Resource) bool) bool {
-	text, err := os.ReadFile(file)
-	if err != nil || !bytes.Contains(text, []byte("CustomResourceDefinition")) || !bytes.Contains(text, []byte(word)) {
-		return false
+// mentioning are the manifests below a folder that speak of definitions and have a word, with their texts.
+func mentioning(dir, word string) iter.Seq2[string, []byte] {
+	return func(yield func(string, []byte) bool) {
+		_ = filepath.WalkDir(dir, func(name string, entry fs.DirEntry, err error) error {
+			switch {
+			case err != nil:
+				return nil //nolint:nilerr // what cannot be read defines nothing
+			case entry.IsDir() && slices.Contains(foreign, entry.Name()):
+				return fs.SkipDir
+			case entry.IsDir() || filepath.Ext(name) != ".yaml" && filepath.Ext(name) != ".yml":
+				return nil
+			}
+			text, _ := os.ReadFile(name) // as above
+			if bytes.Contains(text, []byte("CustomResourceDefinition")) && bytes.Contains(text, []byte(word)) && !yield(name, text) {
+				return fs.SkipAll
+			}
+			return nil
+		})
 	}
-	return slices.ContainsFunc(crd.Skim(text), func(r kind.Resource) bool { return meant(&r) })
 }

@@ -48,7 +48,7 @@ nondeterministic or hung.`,
 }
 
 func (a *app) compare(s *selection, tree *treeFlags, paths []string) error {
-	s.trees = tree.trees
+	s.source = *tree
 	chosen, err := s.chooseReal(tree, paths)
 	if err != nil {
 		return err

@@ -103,7 +103,7 @@ func (a *app) gate(f *gateFlags) error {
 	if err := f.prepare(); err != nil {
 		return err
 	}
-	f.trees = f.tree.trees
+	f.source = f.tree
 	stories, err := f.load(f.scenarios)
 	if err != nil {
 		return err

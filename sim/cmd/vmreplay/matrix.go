@@ -31,6 +31,7 @@ in a source tree, the variants are the sets of its patches.`,
 				return err
 			}
 			if value != "" {
+				s.source = tree
 				m, err := s.simulator()
 				if err != nil {
 					return err

@@ -32,24 +32,24 @@ type selection struct {
 
 // customKinds are the kinds that a command takes from outside.
 type customKinds struct {
-	crds  []string
-	of    string // the folder whose project counts; empty for the current one
-	trees string // the file of --trees, which counts before that
+	crds   []string
+	of     string    // the folder whose project counts; empty for the current one
+	source treeFlags // of a command that runs trees: the file of --trees counts before that project
 }
 
 func (k *customKinds) kindFlags(f *pflag.FlagSet) {
-	f.StringArrayVar(&k.crds, "crds", nil, "a file or folder with CustomResourceDefinitions, whose kinds the cluster then has; may be repeated")
+	f.StringArrayVar(&k.crds, "crds", nil, "a file or folder with CustomResourceDefinitions, whose kinds the cluster then has; may be repeated (default: those of the tree: see vmreplay explain crds)")
 }
 
 // simulator is the one of all packs, with the kinds and settings of the project, and with
-// the kinds of the flags.
+// the kinds of the flags. Where neither names any, it has those of the trees.
 func (k *customKinds) simulator() (*sim.Simulator, error) {
 	p, err := project.Find(cmp.Or(k.of, "."), packs.Simulator().Catalog())
 	if err != nil {
 		return nil, err
 	}
-	if k.trees != "" {
-		if p, err = p.Under(k.trees, packs.Simulator().Catalog()); err != nil {
+	if k.source.trees != "" {
+		if p, err = p.Under(k.source.trees, packs.Simulator().Catalog()); err != nil {
 			return nil, err
 		}
 	}
@@ -59,10 +59,25 @@ func (k *customKinds) simulator() (*sim.Simulator, error) {
 			return nil, err
 		}
 	}
-	if m, err = m.With(slices.Concat(p.CRDs, k.crds)...); err != nil {
+	named := slices.Concat(p.CRDs, k.crds)
+	if len(named) == 0 && k.of == "" { // the scenarios of try name theirs
+		return m.ByDefault(tree.KindFiles(k.trees(p)...)...)
+	}
+	if m, err = m.With(named...); err != nil {
 		return nil, fmt.Errorf("--crds: %w", err)
 	}
 	return m, nil
+}
+
+// trees are the folder of --tree, and those of a project.
+func (k *customKinds) trees(p *project.File) (all []tree.Tree) {
+	if f := &k.source; f.dir != "" && !slices.ContainsFunc(p.Trees, func(t project.Tree) bool { return t.Name == f.dir }) {
+		all = append(all, tree.Tree{Dir: f.dir, Package: f.pkg})
+	}
+	for _, t := range p.Trees {
+		all = append(all, t.Tree)
+	}
+	return all
 }
 
 func (k *customKinds) load(paths []string) ([]*sim.Story, error) {
@@ -84,7 +99,7 @@ func (k *customKinds) args() []string {
 
 // line is the flags for the command that repeats a run of models.
 func (k *customKinds) line() string {
-	return shellLine(k.args()) + (&treeFlags{trees: k.trees}).line()
+	return shellLine(k.args()) + (&treeFlags{trees: k.source.trees}).line()
 }
 
 func (s *selection) flags(f *pflag.FlagSet) {
@@ -201,7 +216,7 @@ func (c *choice) close() {
 // choose takes the runs of the controllers that are built in, and of those in source
 // trees, which it builds. With --tree, the latter play all scenarios.
 func (s *selection) choose(f *treeFlags, paths []string) (*choice, error) {
-	if s.trees = f.trees; len(f.real) > 0 {
+	if s.source = *f; len(f.real) > 0 {
 		return s.chooseReal(f, paths)
 	}
 	loaded, err := s.load(paths)
