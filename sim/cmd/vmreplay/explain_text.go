@@ -15,7 +15,11 @@ const columns = 100
 // describe is a topic as text for a terminal.
 func describe(t story.Topic) string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "%s: a %s\n\n%s\n", t.Name, t.Family, indented(t.Text, ""))
+	article := "a"
+	if strings.IndexAny(t.Family, "aeiou") == 0 {
+		article = "an"
+	}
+	fmt.Fprintf(&b, "%s: %s %s\n\n%s\n", t.Name, article, t.Family, indented(t.Text, ""))
 	if len(t.Fields) > 0 {
 		b.WriteString("\nFields:\n")
 		writeFields(&b, t.Fields, "  ")
