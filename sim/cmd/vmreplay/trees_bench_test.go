@@ -28,8 +28,7 @@ func BenchmarkTwoTrees(b *testing.B) {
 		stories = append(stories, alone)
 	}
 	const inARow = 20 // as in a search, which plays one story again and again
-	var took [3]time.Duration
-	for b.Loop() {
+	round := func(took *[3]time.Duration) {
 		for i, s := range stories {
 			begin := time.Now()
 			for range inARow {
@@ -39,6 +38,12 @@ func BenchmarkTwoTrees(b *testing.B) {
 			}
 			took[i] += time.Since(begin)
 		}
+	}
+	var first, took [3]time.Duration
+	round(&first) // whichever story comes first starts the children and compiles the schemas for all
+	b.Log("the first round took", first)
+	for b.Loop() {
+		round(&took)
 	}
 	b.ReportMetric(float64(took[0].Microseconds())/float64(b.N*inARow), "µs/together")
 	b.ReportMetric(float64(took[0])/float64(max(took[1], took[2])), "times/slower")
