@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/cluster"
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
@@ -49,7 +50,7 @@ func NewWorld(story *Story, variant string, start time.Time, o Options) (*World,
 		Seed: o.Seed, Start: start, End: story.Until + horizon(story, variant, o), Server: w.API,
 		Call: w.call, Systems: func(r *engine.Request) *engine.Response { return w.systems.serve(r) }, Local: w.local, Observe: w.observe,
 		Schedule: o.schedule(story, variant), Kill: w.kill, Steal: w.steal, Exited: w.exited,
-		Exchanges: o.Exchanges, Latency: o.latency(story), Limits: o.Limits,
+		PureReads: w.pureReads, Exchanges: o.Exchanges, Latency: o.latency(story), Limits: o.Limits,
 	})
 	clock.engine = w.Engine
 	w.API.Observe(w.Engine.Committed)
@@ -77,6 +78,17 @@ func NewWorld(story *Story, variant string, start time.Time, o Options) (*World,
 // Quiesced implements lockstep.Engine.
 func (w *World) Quiesced(now time.Duration, arrivals []lockstep.Arrival) lockstep.Turn {
 	return w.Engine.Quiesced(now, arrivals)
+}
+
+// Foresee implements lockstep.Foreseer.
+func (w *World) Foresee(idle func(process string) bool) (lockstep.Action, bool) {
+	return w.Engine.Foresee(idle)
+}
+
+// pureReads says that no read has to be converted by a webhook.
+func (w *World) pureReads() bool {
+	server, simulated := w.API.(*apiserver.Server)
+	return simulated && !server.Converts()
 }
 
 // Discover implements lockstep.Discoverer.

@@ -20,6 +20,7 @@ type catalog struct {
 	byType    map[schema.GroupVersionKind]*resource
 	byPath    map[schema.GroupVersionResource]endpoint
 	served    []endpoint
+	converts  bool              // a webhook stands behind one of them
 	reviewers []*resource       // see admissionreview.go
 	discovery map[string][]byte // by path, without slashes at the ends
 	openAPI   func() map[string][]byte
@@ -115,6 +116,7 @@ func (c *catalog) serve(res *resource) {
 		as := newResource(Resource{Group: view.Group, Version: view.Version, Kind: res.Kind, Plural: res.Plural,
 			Namespaced: res.Namespaced, New: view.New, Key: res.key}, res.index)
 		endpoints = append(endpoints, endpoint{res, view, as})
+		c.converts = c.converts || view.Converter.Name != ""
 	}
 	for _, e := range endpoints {
 		c.byPath[e.groupVersion().WithResource(res.Plural)] = e

@@ -24,6 +24,9 @@ func (s *Server) servedAs(gvk schema.GroupVersionKind) endpoint {
 	return endpoint{}
 }
 
+// Converts says that some kind is converted by a webhook, which may then be called for a read, too.
+func (s *Server) Converts() bool { return s.catalog.converts }
+
 // converted has a webhook convert between the versions of a kind, where its
 // definition wants that.
 func (s *Server) converted(at endpoint) endpoint {

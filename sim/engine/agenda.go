@@ -62,11 +62,12 @@ func befalls(verb string) bool {
 
 // An item is one decision that waits for its turn.
 type item struct {
-	point  Point
-	raised time.Duration
-	due    time.Duration
-	seq    uint64
-	work   work
+	point    Point
+	raised   time.Duration
+	due      time.Duration
+	seq      uint64
+	work     work
+	foreseen bool // its action is known outside already
 
 	// Of one that a webhook keeps from its end.
 	pause   time.Duration

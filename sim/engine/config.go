@@ -15,6 +15,9 @@ type Config struct {
 	Latency Latency
 	Limits  Limits
 	Server  Server
+	// PureReads says whether, at present, to read from the Server and to encode its events changes
+	// nothing and asks nobody: only then is anything foreseen. It may be nil.
+	PureReads func() bool
 	// Call answers calls to systems that are not Kubernetes. It may be nil.
 	Call func(process, system, op string, args []string) ([]byte, error)
 	// Systems answer requests to others than the API server. It may be nil.

@@ -37,8 +37,8 @@ func wild(ctx context.Context, env *lockstep.Env) error {
 	return nil
 }
 
-func get(ctx context.Context, env *lockstep.Env, path string) (*http.Response, error) {
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://cluster/Pod/"+path, nil)
+func ask(ctx context.Context, env *lockstep.Env, method, path string) (*http.Response, error) {
+	req, err := http.NewRequestWithContext(ctx, method, "http://cluster/Pod/"+path, nil)
 	if err != nil {
 		return nil, err
 	}
@@ -55,7 +55,11 @@ func act(ctx context.Context, env *lockstep.Env, number uint64, r *rand.Rand) {
 		case 2:
 			_, _ = env.Call(ctx, "chance", []string{"near", "far"}[r.IntN(2)], name) // it may be stopped
 		case 3:
-			_, _ = get(ctx, env, name)
+			_, _ = ask(ctx, env, http.MethodPut, name)
+		case 4:
+			if resp, err := ask(ctx, env, http.MethodGet, name); err == nil {
+				env.Note("log", "info", name, resp.Header.Get("Written"))
+			}
 		}
 		select {
 		case <-time.After(pauses[r.IntN(len(pauses))]):
@@ -65,7 +69,7 @@ func act(ctx context.Context, env *lockstep.Env, number uint64, r *rand.Rand) {
 }
 
 func react(ctx context.Context, env *lockstep.Env) {
-	resp, err := get(ctx, env, "watch")
+	resp, err := ask(ctx, env, http.MethodGet, "watch")
 	if err != nil {
 		return
 	}
@@ -74,24 +78,49 @@ func react(ctx context.Context, env *lockstep.Env) {
 	for lines := bufio.NewScanner(resp.Body); lines.Scan(); {
 		env.Note("watch", "saw", lines.Text(), "")
 		if seen++; seen%5 == 0 {
-			_, _ = get(ctx, env, "echo-"+strconv.Itoa(seen))
+			_, _ = ask(ctx, env, http.MethodPut, "echo-"+strconv.Itoa(seen))
 		}
 	}
 }
 
-// A board is a server on which all see what one reads.
-type board struct{ *server }
+// A board is a server on which all see what one writes, and whose reads say how much that was.
+type board struct {
+	*server
+	written uint64
+	sinks   []func(engine.Event)
+}
 
-func (b board) Serve(r *engine.Request) *engine.Response {
+func (b *board) Open(sink func(engine.Event)) { b.sinks = append(b.sinks, sink) }
+func (b *board) Close()                       {}
+
+func (b *board) Serve(r *engine.Request) *engine.Response {
 	answer := b.server.Serve(r)
-	for _, w := range b.watches {
-		if w.sink != nil {
-			event := pod(r.Process+r.Path, uint64(b.served))
-			event.Frame = func() []byte { return []byte(r.Process + r.Path + "\n") }
-			w.sink(event)
-		}
+	answer.Version, answer.Header = b.written, map[string]string{"Written": strconv.FormatUint(b.written, 10)}
+	if answer.Watch != nil {
+		answer.Watch = b
+	}
+	if r.Method == http.MethodGet {
+		return answer
+	}
+	b.written++
+	event := pod(r.Process+r.Path, b.written)
+	event.Frame = func() []byte { return []byte(r.Process + r.Path + "\n") }
+	for _, sink := range b.sinks {
+		sink(event)
 	}
 	return answer
+}
+
+// A seer counts what an engine foresees.
+type seer struct {
+	*engine.Engine
+	foreseen map[lockstep.ActionKind]int
+}
+
+func (s seer) Foresee(idle func(string) bool) (lockstep.Action, bool) {
+	a, ok := s.Engine.Foresee(idle)
+	s.foreseen[a.Kind]++
+	return a, ok
 }
 
 const serveWild = "TEST_WILD"
@@ -104,7 +133,7 @@ func TestServeWild(t *testing.T) {
 }
 
 // What wild programs do in processes of their own, one of them in this one, is what they do in
-// one bubble: every step, every note, every instant.
+// one bubble: every step, every note, every instant, although they begin with much before its turn.
 func TestProcessesAreKeptInStep(t *testing.T) {
 	names := []string{"x", "y", "z"}
 	apart := &lockstep.Ensemble{}
@@ -117,7 +146,7 @@ func TestProcessesAreKeptInStep(t *testing.T) {
 		t.Cleanup(r.Close)
 		apart.Remotes = append(apart.Remotes, r)
 	}
-	steps := 0
+	steps, foreseen := 0, map[lockstep.ActionKind]int{}
 	for seed := range uint64(40) {
 		play := func(run func(func(time.Time) lockstep.Engine, lockstep.Options) lockstep.Report, programs ...string) *engine.Trace {
 			e := chaos(seed, names)
@@ -125,7 +154,7 @@ func TestProcessesAreKeptInStep(t *testing.T) {
 			for _, name := range programs {
 				o.Programs[name] = wild
 			}
-			if rep := run(func(time.Time) lockstep.Engine { return e }, o); !rep.Clean() {
+			if rep := run(func(time.Time) lockstep.Engine { return seer{e, foreseen} }, o); !rep.Clean() {
 				t.Fatalf("seed %d: the run ended badly: %+v", seed, rep)
 			}
 			return e.Trace()
@@ -138,6 +167,11 @@ func TestProcessesAreKeptInStep(t *testing.T) {
 	}
 	if steps < 10_000 {
 		t.Errorf("the runs have %d steps, want many", steps)
+	}
+	for _, kind := range []lockstep.ActionKind{lockstep.Start, lockstep.Respond, lockstep.Open, lockstep.Send} {
+		if foreseen[kind] == 0 {
+			t.Errorf("no action of the kind %s was foreseen: %v", kind, foreseen)
+		}
 	}
 }
 
@@ -155,7 +189,7 @@ func lines(t *engine.Trace) []string {
 // chaos is an engine under which the wild start, and one dies and comes again.
 func chaos(seed uint64, names []string) *engine.Engine {
 	e := engine.New(engine.Config{
-		Seed: seed, End: 2 * time.Minute, Server: board{&server{}},
+		Seed: seed, End: 2 * time.Minute, Server: &board{server: &server{}}, PureReads: func() bool { return true },
 		Local: func(_, op string) bool { return op != "far" },
 		Call: func(process, _, _ string, _ []string) ([]byte, error) {
 			return []byte(strconv.FormatUint(seed*100+uint64(slices.Index(names, process)), 10)), nil
@@ -167,8 +201,8 @@ func chaos(seed uint64, names []string) *engine.Engine {
 			return engine.Outcome{Text: "ok"}
 		})
 	}
-	for i, name := range names {
-		plan(name, engine.VerbStart, time.Duration(i)*time.Second, e.StartProcess)
+	for i, name := range names { // at once, or one after the other
+		plan(name, engine.VerbStart, time.Duration(uint64(i)*(seed%2))*time.Second, e.StartProcess)
 	}
 	victim := names[seed%3]
 	plan(victim, engine.VerbStop, 20*time.Second, e.StopProcess)

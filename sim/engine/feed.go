@@ -8,16 +8,17 @@ import (
 // A feed is one watch on its way into one cache. Events wait in line; only the
 // first one is on the agenda, so that a watch never reorders.
 type feed struct {
-	engine  *Engine
-	process string
-	kind    string
-	watch   Watch
-	deliver func(Event)
-	line    []pending
-	last    time.Duration      // when the newest delivery was due
-	offered *item              // the first in line, if it is on the agenda
-	broken  func(tooLate bool) // ends the watch from the server's side; nil for stand-ins
-	closed  bool
+	engine   *Engine
+	process  string
+	kind     string
+	watch    Watch
+	deliver  func(Event)
+	line     []pending
+	last     time.Duration      // when the newest delivery was due
+	offered  *item              // the first in line, if it is on the agenda
+	broken   func(tooLate bool) // ends the watch from the server's side; nil for stand-ins
+	exchange uint64             // that it is the answer of; 0 for stand-ins
+	closed   bool
 }
 
 // pending is an event that was committed but not yet delivered.

@@ -10,9 +10,10 @@ import (
 // A request is an API request that waits for its turn.
 type request struct {
 	waiter
-	ask     *Request
-	info    RequestInfo
-	callers []string
+	ask      *Request
+	info     RequestInfo
+	callers  []string
+	foreseen *Response // the answer, if it was asked for before its turn
 }
 
 func (e *Engine) admitRequest(a *lockstep.Arrival) {
@@ -52,15 +53,24 @@ func (r *request) run() Outcome {
 		out.Text += " " + resp.Reason
 	}
 	if resp.Watch == nil {
-		r.answer(lockstep.Action{Kind: lockstep.Respond, Status: resp.Status, Header: resp.Header, Body: resp.Body})
+		r.answer(r.action(resp))
 		return out
 	}
-	e.out = append(e.out, lockstep.Action{Kind: lockstep.Open, ID: id, Status: resp.Status, Header: resp.Header})
+	e.out = append(e.out, r.action(resp))
 	r.feed = e.open(r.process, r.info.Kind, resp.Watch, func(ev Event) {
 		e.out = append(e.out, lockstep.Action{Kind: lockstep.Send, ID: id, Body: e.seen(r.process, ev.Frame())})
 	})
-	r.feed.broken = func(tooLate bool) { e.breakStream(id, tooLate) }
+	r.feed.exchange, r.feed.broken = id, func(tooLate bool) { e.breakStream(id, tooLate) }
 	return out
+}
+
+// action is how the process gets an answer of the server.
+func (r *request) action(resp *Response) lockstep.Action {
+	a := lockstep.Action{Kind: lockstep.Respond, ID: r.id, Status: resp.Status, Header: resp.Header, Body: resp.Body}
+	if resp.Watch != nil {
+		a.Kind = lockstep.Open
+	}
+	return a
 }
 
 // answer replies at once, or after a write when that is due.
@@ -88,7 +98,10 @@ func (r *request) serve() *Response {
 	body := req.Body
 	e.asWritten(req)
 	e.replicas.ask(req, r.info, e.now)
-	resp := e.cfg.Server.Serve(req)
+	resp := r.foreseen
+	if resp == nil {
+		resp = e.cfg.Server.Serve(req)
+	}
 	if resp.Stale {
 		e.replicas.answered(req, r.info, e.now)
 		e.healed = max(e.healed, e.now+req.Stale)

@@ -5,21 +5,47 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"syscall"
 )
 
 // act has the engine's actions carried out, each where its process is.
 func (c *conductor) act() error {
-	var acting, leaving []*seat
+	if len(c.turn.Actions) == 0 {
+		return nil
+	}
+	if s := c.ahead(&c.turn.Actions[0]); s != nil && len(c.turn.Actions) == 1 {
+		err := c.anticipate(nil)
+		s.early = nil
+		return cmp.Or(c.hear(s), err)
+	}
+	acting, leaving, err := c.distribute()
+	if err != nil {
+		return err
+	}
+	err = c.tell(acting, func(s *seat) *frame {
+		t := c.onwards(s, acting, c.now)
+		t.At, t.Actions, s.actions = c.now, s.actions, nil
+		return &frame{Turn: t}
+	})
+	if err == nil {
+		err = c.anticipate(acting)
+	}
+	if err = cmp.Or(c.hearAll(acting), err); err != nil {
+		return err
+	}
+	return c.all(leaving, func(*seat) *frame { return &frame{Turn: &Turn{Done: true}} })
+}
+
+// distribute gives each action to its bubble. leaving are those that end with theirs.
+func (c *conductor) distribute() (acting, leaving []*seat, _ error) {
 	for _, a := range c.turn.Actions {
 		s, err := c.place(&a)
 		switch {
 		case err != nil:
-			return err
+			return nil, nil, err
 		case s == nil || s.gone:
 			continue // the process has ended
-		case len(s.heard) > 0 || s.clock > c.now:
-			return fmt.Errorf("%w: %s at %v", errPromise, a.Kind, c.now)
+		case len(s.heard) > 0 || s.clock > c.now || s.early != nil:
+			return nil, nil, fmt.Errorf("%w: %s at %v", errPromise, a.Kind, c.now)
 		case len(s.actions) == 0:
 			acting = append(acting, s)
 		}
@@ -28,15 +54,7 @@ func (c *conductor) act() error {
 			leaving = append(leaving, s)
 		}
 	}
-	err := c.all(acting, func(s *seat) *frame {
-		t := c.onwards(s, acting, c.now)
-		t.At, t.Actions, s.actions = c.now, s.actions, nil
-		return &frame{Turn: t}
-	})
-	if err != nil || len(leaving) == 0 {
-		return err
-	}
-	return c.all(leaving, func(*seat) *frame { return &frame{Turn: &Turn{Done: true}} })
+	return acting, leaving, nil
 }
 
 // errPromise is that of an engine that does not keep what it promised (Turn.Lookahead).
@@ -71,10 +89,8 @@ func (c *conductor) place(a *Action) (*seat, error) {
 // seatOf is the bubble of a Remote's programs, or of those of this process. The first of its
 // processes opens it; and each one does of a program that can run only once.
 func (c *conductor) seatOf(r *Remote) (*seat, error) {
-	for _, s := range c.seats {
-		if s.remote == r && !s.gone && (r == nil || !r.Once) {
-			return s, nil
-		}
+	if s := c.opened(r); s != nil {
+		return s, nil
 	}
 	s := &seat{number: uint64(len(c.seats)), remote: r, clock: c.now}
 	if r == nil {
@@ -90,6 +106,16 @@ func (c *conductor) seatOf(r *Remote) (*seat, error) {
 	// Each has a stream of chance of its own, or their back-offs would coincide.
 	b := &begin{At: c.now, Stuck: c.options.Stuck, Seed: c.options.Seed + s.number<<32, Chances: c.options.Chances, Callers: c.options.Callers}
 	return s, c.all([]*seat{s}, func(*seat) *frame { return &frame{Begin: b} })
+}
+
+// opened is the bubble that a process of a Remote would join, or nil.
+func (c *conductor) opened(r *Remote) *seat {
+	for _, s := range c.seats {
+		if s.remote == r && !s.gone && (r == nil || !r.Once) {
+			return s
+		}
+	}
+	return nil
 }
 
 // here makes a bubble of this process.
@@ -110,18 +136,26 @@ func (c *conductor) here() link {
 // all sends each of some bubbles a frame, and hears what they have to say. They work side by
 // side; the order of their answers does not matter.
 func (c *conductor) all(seats []*seat, say func(*seat) *frame) error {
-	var errs [2]error
-	going := slices.DeleteFunc(slices.Clone(seats), func(s *seat) bool { return s.gone })
-	for _, s := range going {
-		// Of a child that has ended, the answer tells more than that it reads no more.
-		if err := s.send(say(s)); err != nil && !errors.Is(err, syscall.EPIPE) {
-			errs[0] = cmp.Or(errs[0], err)
+	err := c.tell(seats, say)
+	return cmp.Or(c.hearAll(seats), err)
+}
+
+func (c *conductor) tell(seats []*seat, say func(*seat) *frame) (err error) {
+	for _, s := range seats {
+		if !s.gone {
+			err = cmp.Or(err, s.tell(say(s)))
 		}
 	}
-	for _, s := range going {
-		errs[1] = cmp.Or(errs[1], c.hear(s))
+	return err
+}
+
+func (c *conductor) hearAll(seats []*seat) (err error) {
+	for _, s := range seats {
+		if !s.gone {
+			err = cmp.Or(err, c.hear(s))
+		}
 	}
-	return cmp.Or(errs[1], errs[0])
+	return err
 }
 
 // hear takes what a bubble says until it waits for an answer, or has ended the run.

@@ -86,7 +86,7 @@ func (c *conductor) stuck(limit time.Duration) {
 }
 
 func (c *conductor) run(newEngine func(time.Time) Engine) Report {
-	why := c.play(newEngine)
+	why := cmp.Or(c.play(newEngine), c.catchUp())
 	c.turn.Done = true
 	err := c.all(c.seats, func(*seat) *frame { return &frame{Turn: &Turn{Done: true}} })
 	if err = cmp.Or(why, err); err != nil {

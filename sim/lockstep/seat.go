@@ -6,6 +6,7 @@ import (
 	"math"
 	"slices"
 	"strings"
+	"syscall"
 	"time"
 )
 
@@ -21,6 +22,7 @@ type seat struct {
 	next    time.Duration // when its first timer fires: before, it does nothing by itself
 	heard   []quiet       // what the engine does not know yet, in order
 	actions []Action      // what it is to do
+	early   *Action       // what it has begun with before its turn, and is yet to be heard of
 	gone    bool
 }
 
@@ -44,10 +46,23 @@ func (s *seat) due() time.Duration {
 
 // behind says that the bubble may do something by itself until an instant.
 func (s *seat) behind(at time.Duration) bool {
-	if s.gone || len(s.heard) > 0 {
+	if s.gone || s.early != nil || len(s.heard) > 0 {
 		return false
 	}
 	return s.next <= at && s.next != unread || s.next == unread && s.clock < at
+}
+
+// waits says that the bubble has nothing to do or to say until it is told something at an instant.
+func (s *seat) waits(at time.Duration) bool {
+	return !s.gone && s.early == nil && len(s.heard) == 0 && s.clock <= at && !s.behind(at)
+}
+
+// tell sends a frame. Of a child that has ended, the answer tells more than that it reads no more.
+func (s *seat) tell(f *frame) error {
+	if err := s.send(f); !errors.Is(err, syscall.EPIPE) {
+		return err
+	}
+	return nil
 }
 
 // The upper bits of an exchange's ID say in which bubble it is. Those of the first one are as
