@@ -43,8 +43,18 @@ type Mutant struct {
 	// Budget, if not 0, is this mutant's own: a search comes to failing requests only
 	// after all that deliveries can do.
 	Budget int
+	// Story, if not empty, is looked through in the place of the subject's: those never come to its code.
+	Story string
 	// Survives says why no search of these stories finds it, if none does.
 	Survives string
+}
+
+// stories are those that a mutant is looked for in.
+func (s *Subject) stories(m *Mutant) []string {
+	if m.Story != "" {
+		return []string{m.Story}
+	}
+	return s.Stories
 }
 
 // before makes a mutant by text that comes before what is there.

@@ -59,7 +59,7 @@ func reads() []Mutant {
 	anything := before("any-vmi-error-is-absence", "settle.go", "	if gone(err) {\n		return nil, nil\n	}\n", "	if err != nil && MUTANT {\n		return nil, nil\n	}\n")
 	anything.Survives = "without the VMI the source is not known, which is retried, or options are removed instead of reset, which is right too"
 	dropped := before("unknown-node-dropped", "settle.go", "		return errors.New(missing)\n", "		if MUTANT {\n			c.drop(m, missing)\n			return nil\n		}\n")
-	dropped.Survives = "the pod's own events bring the key back, and the machine of these stories has its node from the start"
+	dropped.Story, dropped.Budget = "scenarios/ovn/source-node-unknown.yaml", 1
 	return []Mutant{
 		late(before("read-error-swallowed", "settle.go", "	if err != nil {\n		return err\n	}\n	if err := c.takeTurn(ctx)", "	if err != nil && MUTANT {\n		return nil\n	}\n")),
 		late(before("any-error-is-absence", "settle.go", "	if gone(err) {\n		c.log.Info(\"the migration does", "	if err != nil && MUTANT {\n		return nil\n	}\n")),
@@ -82,7 +82,7 @@ func reads() []Mutant {
 // ports are bugs in what is written.
 func ports() []Mutant {
 	asleep := before("others-stay-asleep", "wake.go", "	c.wakeUnfinished(vmOfMigration(m))\n", "	if MUTANT {\n		return\n	}\n")
-	asleep.Survives = "in these stories a migration that waits for another has an event of its own when that ends"
+	asleep.Story, asleep.Budget = "scenarios/ovn/state-of-the-next-migration.yaml", 1
 	return []Mutant{
 		before("swapped-nodes", "handler.go", "		return c.ovn.SetMigrateOptions(ctx, port, r.source, r.target)\n",
 			"		if MUTANT {\n			return c.ovn.SetMigrateOptions(ctx, port, r.target, r.source)\n		}\n"),

@@ -21,7 +21,7 @@ import (
 
 // How many mutants must be found, and how many of them with the name of the function that each
 // is in, among the few places that a reader is told of: four of five findings, however many there are.
-const enough, enoughNamed, percentNamed = 52, 44, 80
+const enough, enoughNamed, percentNamed = 54, 46, 80
 
 // A search of the default kind finds the mutants; each search ends at the first
 // schedule that fails.
@@ -41,6 +41,9 @@ func TestMutants(t *testing.T) {
 			t.Fatalf("without a mutant, schedule %d of %s fails: %s", f.First, s.Variant, f.Title())
 		}
 		for _, m := range s.Mutants {
+			if m.Story != "" && searchFor(t, root, binary, s, Mutant{Story: m.Story, Budget: m.Budget}) != nil {
+				t.Fatalf("without a mutant, %s fails", m.Story)
+			}
 			all = append(all, planted{s, m})
 		}
 	}
@@ -119,7 +122,7 @@ func build(t testing.TB, root string, files map[string]string, command ...string
 // searchFor looks for one mutant in one story after the other; it returns nil if
 // nothing was found.
 func searchFor(t *testing.T, root, binary string, s Subject, m Mutant) *search.Finding {
-	for _, story := range s.Stories {
+	for _, story := range s.stories(&m) {
 		r, err := report(root, binary, m.Name, "explore", story,
 			"--variant", s.Variant, "--first", "--jobs", "1", "--budget", strconv.Itoa(cmp.Or(m.Budget, s.Budget)), "--format", "json")
 		if err != nil {

@@ -30,7 +30,7 @@ func BenchmarkOrders(b *testing.B) {
 			for _, m := range s.Mutants {
 				cmd := exec.CommandContext(b.Context(), binary, "-test.run=^TestOrders$")
 				cmd.Dir = root
-				cmd.Env = append(os.Environ(), Variable+"="+m.Name, "VARIANT="+s.Variant, "STORIES="+strings.Join(s.Stories, " "))
+				cmd.Env = append(os.Environ(), Variable+"="+m.Name, "VARIANT="+s.Variant, "STORIES="+strings.Join(s.stories(&m), " "))
 				out, err := cmd.Output()
 				if err != nil {
 					b.Fatalf("%s: %v\n%s", m.Name, err, out)
