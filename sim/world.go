@@ -82,7 +82,7 @@ func (w *World) Quiesced(now time.Duration, arrivals []lockstep.Arrival) lockste
 
 // Foresee implements lockstep.Foreseer.
 func (w *World) Foresee(idle func(process string) bool) (lockstep.Action, bool) {
-	return w.Engine.Foresee(idle)
+	return w.Engine.Foresee(func(process string) bool { return w.isController(process) && idle(process) }) // a tree may have a stand-in's namesake
 }
 
 // pureReads says that no read has to be converted by a webhook.

@@ -14,7 +14,6 @@ func (c *conductor) act() error {
 	}
 	if s := c.ahead(&c.turn.Actions[0]); s != nil && len(c.turn.Actions) == 1 {
 		err := c.anticipate(nil)
-		s.early = nil
 		return cmp.Or(c.hear(s), err)
 	}
 	acting, leaving, err := c.distribute()
@@ -160,6 +159,7 @@ func (c *conductor) hearAll(seats []*seat) (err error) {
 
 // hear takes what a bubble says until it waits for an answer, or has ended the run.
 func (c *conductor) hear(s *seat) error {
+	s.unheard, s.early = false, nil
 	c.asked.Store(s)
 	for {
 		f, err := c.receive(s)

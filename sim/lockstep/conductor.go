@@ -86,7 +86,12 @@ func (c *conductor) stuck(limit time.Duration) {
 }
 
 func (c *conductor) run(newEngine func(time.Time) Engine) Report {
-	why := cmp.Or(c.play(newEngine), c.catchUp())
+	why := c.play(newEngine)
+	for _, s := range c.seats {
+		if s.unheard && !s.gone { // it is at something that the run did not come to
+			s.kill()
+		}
+	}
 	c.turn.Done = true
 	err := c.all(c.seats, func(*seat) *frame { return &frame{Turn: &Turn{Done: true}} })
 	if err = cmp.Or(why, err); err != nil {

@@ -1,9 +1,6 @@
 package lockstep
 
-import (
-	"cmp"
-	"slices"
-)
+import "slices"
 
 // A Foreseer is an Engine that knows some of its actions of this instant before it has heard what
 // came of the last ones. Bubbles in processes of their own then work side by side, and the engine
@@ -66,15 +63,4 @@ func (c *conductor) ahead(a *Action) *seat {
 		}
 	}
 	return nil
-}
-
-// catchUp hears the bubbles that have begun with something that the run did not come to.
-func (c *conductor) catchUp() (err error) {
-	for _, s := range c.seats {
-		if s.early != nil {
-			s.early = nil
-			err = cmp.Or(err, c.hear(s))
-		}
-	}
-	return err
 }

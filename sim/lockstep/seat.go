@@ -22,7 +22,8 @@ type seat struct {
 	next    time.Duration // when its first timer fires: before, it does nothing by itself
 	heard   []quiet       // what the engine does not know yet, in order
 	actions []Action      // what it is to do
-	early   *Action       // what it has begun with before its turn, and is yet to be heard of
+	early   *Action       // what it has begun with before its turn
+	unheard bool          // it was told something, and has not answered
 	gone    bool
 }
 
@@ -59,6 +60,7 @@ func (s *seat) waits(at time.Duration) bool {
 
 // tell sends a frame. Of a child that has ended, the answer tells more than that it reads no more.
 func (s *seat) tell(f *frame) error {
+	s.unheard = true
 	if err := s.send(f); !errors.Is(err, syscall.EPIPE) {
 		return err
 	}
