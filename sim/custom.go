@@ -14,7 +14,7 @@ import (
 // With is the simulator with the kinds of CustomResourceDefinitions in files, and in
 // folders and those below them. One that a pack has too takes the place of the pack's.
 func (s *Simulator) With(crds ...string) (*Simulator, error) {
-	if len(crds) == 0 {
+	if len(crds) == 0 && s.without == nil {
 		return s, nil
 	}
 	defined, err := crd.Load(crds...)
@@ -29,7 +29,7 @@ func (s *Simulator) With(crds ...string) (*Simulator, error) {
 	return more.ready()
 }
 
-// ByDefault is With for the stories that name no definitions of their own.
+// ByDefault is With for the stories that say nothing of definitions.
 func (s *Simulator) ByDefault(crds ...string) (*Simulator, error) {
 	more, err := s.With(crds...)
 	if err == nil && more != s {
@@ -47,10 +47,16 @@ func (s *Simulator) Usually(settings map[string]string, around story.Around) (*S
 // CRDs are the files and folders that the simulator has kinds of.
 func (s *Simulator) CRDs() []string { return s.crds }
 
+// NamedCRDs are those of them that are not there by default.
+func (s *Simulator) NamedCRDs() []string { return cmp.Or(s.without, s).crds }
+
 // remembering is With for many stories, of which most have the same definitions.
 func (s *Simulator) remembering() func(crds []string) (*Simulator, error) {
-	known := map[string]*Simulator{"": s}
+	known := map[string]*Simulator{}
 	return func(crds []string) (*Simulator, error) {
+		if crds == nil {
+			return s, nil
+		}
 		id := strings.Join(crds, "\x00")
 		if m, ok := known[id]; ok {
 			return m, nil

@@ -23,7 +23,7 @@ type document struct {
 func (d *document) file(f *File) syntax.Mapping {
 	return syntax.Mapping{What: "the project", Fields: slices.Concat(d.Header(story.APIVersion, Kind), syntax.Fields{
 		syntax.List(d.Reader, "trees", "the source trees that controllers come from; a scenario's controller names one", &f.Trees, d.tree),
-		d.paths("crds", "files and folders with CustomResourceDefinitions, whose kinds the cluster of each scenario has; without any, those that the trees have in their usual places", &f.CRDs),
+		d.paths("crds", "files and folders with CustomResourceDefinitions, whose kinds the cluster of each scenario has; without any, those in the usual places of the only tree, or of that of --tree", &f.CRDs),
 		d.paths("scenarios", "the files and folders that commands take where none are named", &f.Scenarios),
 		d.Settings(&f.Settings),
 	}, story.AroundFields(d.Reader, &f.Around))}

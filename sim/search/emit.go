@@ -113,7 +113,7 @@ func (s *Search) files(root *yaml.Node, dir string) {
 			set(given(root), field, seen, "")
 		}
 	}
-	name("crds", s.player.Story.Simulator().CRDs())
+	name("crds", s.player.Story.Simulator().NamedCRDs())
 	name("stages", syntax.Texts(s.player.Story.Given.Stages))
 }
 

@@ -46,7 +46,7 @@ func (d *document) given(g *Given) syntax.Field {
 	var own []Object
 	var works *Pos // of "standIns: cluster"
 	f := d.Mapping("given", "what is there at the start", syntax.Mapping{What: "given", Fields: append(syntax.Fields{
-		d.Names("crds", "files and folders with CustomResourceDefinitions, whose kinds the cluster then has; they are relative to the scenario's file. Where neither it, the project nor --crds names any, a source tree gives those in its config/crd, crds, charts/*/crds, deploy and api", "path", new([]string), func([]syntax.Name) {}),
+		d.Names("crds", "files and folders with CustomResourceDefinitions, whose kinds the cluster then has; they are relative to the scenario's file. Where neither it, the project nor --crds names any, a source tree gives those in its config/crd, crds, charts/*/crds, deploy and api; [] does without those", "path", new([]string), func([]syntax.Name) {}),
 		d.Names("fixtures", "files with objects: base/two-nodes is fixtures/base/two-nodes.yaml", "fixture", &g.Fixtures, func(all []syntax.Name) { fixtures = all }),
 		d.Objects("objects", "objects, after those of the fixtures; a status, a UID or a deletionTimestamp is kept", &own),
 		d.standIns(&g.StandIns, &works),
@@ -84,10 +84,10 @@ func (d *document) crds() []string {
 		return nil
 	}
 	named := d.Field(given, "crds")
-	if named == nil || named.Kind != yaml.SequenceNode || len(named.Content) == 0 {
+	if named == nil || named.Kind != yaml.SequenceNode {
 		return nil // what is wrong with it is said when it is read
 	}
-	var paths []string
+	paths := []string{} // an empty list says that there are none
 	for _, n := range named.Content {
 		paths = append(paths, d.beside(syntax.Name{Text: n.Value, Pos: d.Pos(n)}))
 	}

@@ -23,13 +23,13 @@ var foreign = []string{".git", "vendor", "testdata", "node_modules"}
 // usual are the places in which a tree, or a module in it, has the definitions of its kinds.
 var usual = []string{"config/crd", "crds", "charts/*/crds", "deploy", "api"}
 
-// KindFiles are those with definitions in the usual places of trees. A file is left out if a server
+// KindFiles are those with definitions in the tree's usual places. A file is left out if a server
 // would refuse it, or if it has a kind of one before it, as charts repeat them: a run that lacks a
 // kind for that is red, and names the file.
-func KindFiles(trees ...Tree) (files []string) {
+func (t *Tree) KindFiles() (files []string) {
 	met := map[schema.GroupKind]bool{}
 	isMet := func(r kind.Resource) bool { return met[r.GVK().GroupKind()] }
-	for _, place := range usualPlaces(trees) {
+	for _, place := range t.usualPlaces() {
 		for file := range mentioning(place, "") {
 			kinds, err := crd.Load(file)
 			if err != nil || slices.ContainsFunc(kinds, isMet) {
@@ -44,16 +44,14 @@ func KindFiles(trees ...Tree) (files []string) {
 	return files
 }
 
-// usualPlaces are, of each tree, those of its package's module and then its own.
-func usualPlaces(trees []Tree) (all []string) {
-	for _, t := range trees {
-		root, _ := filepath.Abs(t.Dir) // what is wrong with a tree is told when it is opened
-		for _, dir := range slices.Compact([]string{t.moduleDir(), root}) {
-			for _, pattern := range usual {
-				found, _ := fs.Glob(os.DirFS(dir), pattern) // the patterns are well-formed
-				for _, place := range found {
-					all = append(all, filepath.Join(dir, place))
-				}
+// usualPlaces are those of the package's module, and then those of the tree.
+func (t *Tree) usualPlaces() (all []string) {
+	root, _ := filepath.Abs(t.Dir) // what is wrong with a tree is told when it is opened
+	for _, dir := range slices.Compact([]string{t.moduleDir(), root}) {
+		for _, pattern := range usual {
+			found, _ := fs.Glob(os.DirFS(dir), pattern) // the patterns are well-formed
+			for _, place := range found {
+				all = append(all, filepath.Join(dir, place))
 			}
 		}
 	}

@@ -38,6 +38,7 @@ func TestKindsOfTheTree(t *testing.T) {
 		"maker/charts/a/crds/axle.yaml":    definitionOf("Axle", "1"),
 		"maker/deploy/template.yaml":       definitionOf("Wheel", "{{ .Values.size }}"),
 		"other/gear.yaml":                  definitionOf("Gear", "1"),
+		"none.yaml":                        strings.Replace(ofOwnKinds, "controllers:", "given: {crds: []}\ncontrollers:", 1),
 		"named.yaml":                       strings.Replace(ofOwnKinds, "controllers:", "given: {crds: [other]}\ncontrollers:", 1),
 	}
 	inTrees(t, files)
@@ -45,6 +46,15 @@ func TestKindsOfTheTree(t *testing.T) {
 	answers(t, "gate --scenarios own.yaml --variants none"+strings.TrimPrefix(run, "run own.yaml"), exitOK, "own green")
 	answers(t, run+" --crds other", exitBadInput, `unknown kind "Axle"`)
 	answers(t, strings.Replace(run, "own", "named", 1), exitBadInput, `unknown kind "Axle"`)
+	answers(t, strings.Replace(run, "own", "none", 1), exitBadInput, `unknown kind "Gear"`)
+}
+
+// Of two releases, that one counts which is run.
+func TestKindsOfTheChosenTree(t *testing.T) {
+	both := func(size string) string { return definitionOf("Gear", size) + "---\n" + definitionOf("Axle", size) }
+	inTrees(t, map[string]string{"own.yaml": ofOwnKinds, "maker/crds/all.yaml": both("2"), "copier/crds/all.yaml": both("1")})
+	answers(t, "run own.yaml --trees trees.yaml --tree copier", exitOK, "1 as expected")
+	answers(t, "run own.yaml --trees trees.yaml --tree maker", exitUnexpected, "red by as-defined")
 }
 
 // So it has where the project names the tree, for commands that run nothing too.

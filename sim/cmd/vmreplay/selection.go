@@ -42,7 +42,7 @@ func (k *customKinds) kindFlags(f *pflag.FlagSet) {
 }
 
 // simulator is the one of all packs, with the kinds and settings of the project, and with
-// the kinds of the flags. Where neither names any, it has those of the trees.
+// the kinds of the flags. Where neither names any, it has those of the tree.
 func (k *customKinds) simulator() (*sim.Simulator, error) {
 	p, err := project.Find(cmp.Or(k.of, "."), packs.Simulator().Catalog())
 	if err != nil {
@@ -60,8 +60,8 @@ func (k *customKinds) simulator() (*sim.Simulator, error) {
 		}
 	}
 	named := slices.Concat(p.CRDs, k.crds)
-	if len(named) == 0 && k.of == "" { // the scenarios of try name theirs
-		return m.ByDefault(tree.KindFiles(k.trees(p)...)...)
+	if t := k.tree(p); t != nil && len(named) == 0 && k.of == "" { // the scenarios of try name theirs
+		return m.ByDefault(t.KindFiles()...)
 	}
 	if m, err = m.With(named...); err != nil {
 		return nil, fmt.Errorf("--crds: %w", err)
@@ -69,15 +69,19 @@ func (k *customKinds) simulator() (*sim.Simulator, error) {
 	return m, nil
 }
 
-// trees are the folder of --tree, and those of a project.
-func (k *customKinds) trees(p *project.File) (all []tree.Tree) {
-	if f := &k.source; f.dir != "" && !slices.ContainsFunc(p.Trees, func(t project.Tree) bool { return t.Name == f.dir }) {
-		all = append(all, tree.Tree{Dir: f.dir, Package: f.pkg})
+// tree is that of --tree, or the only one of a project, or nil. Of several nobody knows which counts:
+// two releases have other schemas for one kind.
+func (k *customKinds) tree(p *project.File) *tree.Tree {
+	f := &k.source
+	for i := range p.Trees {
+		if p.Trees[i].Name == f.dir || f.dir == "" && len(p.Trees) == 1 {
+			return &p.Trees[i].Tree
+		}
 	}
-	for _, t := range p.Trees {
-		all = append(all, t.Tree)
+	if f.dir == "" {
+		return nil
 	}
-	return all
+	return &tree.Tree{Dir: f.dir, Package: f.pkg}
 }
 
 func (k *customKinds) load(paths []string) ([]*sim.Story, error) {
