@@ -37,9 +37,9 @@ type Result struct {
 	Unapplied []string
 	// Remarks are what a reader should know of a green run too, each about something else.
 	Remarks []string
-	// Branches are those that the code of source trees took, and Novel is as in lockstep.Report.
+	// Branches are those that the code of source trees took, and Shared is as in lockstep.Report.
 	Branches []lockstep.Branch
-	Novel    bool
+	Shared   bool
 }
 
 // Failed are the names of the checks that do not hold, sorted.

@@ -102,7 +102,7 @@ func (w *World) result(r *Result, report lockstep.Report, o *Options) {
 	r.Value = w.value(o.Value)
 	r.Unapplied = w.Engine.Unapplied()
 	r.Remarks = w.remarks()
-	r.Branches, r.Novel = report.Branches, report.Novel
+	r.Branches, r.Shared = report.Branches, report.Shared
 }
 
 func (o *Options) runner() Runner {

@@ -187,9 +187,7 @@ func (c *conductor) hear(s *seat) error {
 // ended takes in what a bubble says of the run that it has ended.
 func (c *conductor) ended(s *seat, end *Report) error {
 	r := &c.report
-	if s.leave(end.Clean(), c.Alone) && end.Novel {
-		r.Novel = true
-	}
+	r.Shared = s.leave(end.Clean(), c.Alone) || r.Shared
 	r.Leaks, r.Branches = append(r.Leaks, end.Leaks...), append(r.Branches, end.Branches...)
 	slices.SortStableFunc(r.Branches, func(a, b Branch) int { return cmp.Compare(a.At, b.At) })
 	if end.Hung != "" {

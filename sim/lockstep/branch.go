@@ -24,8 +24,7 @@ var branches struct {
 	taken [Branches]atomic.Bool
 	sync.Mutex
 	all   []Branch
-	dated int            // how many of them have their instant
-	ever  [Branches]bool // in any run of the process
+	dated int // how many of them have their instant
 }
 
 // ownLabels are those of this goroutine. All that a process of a run starts has some, and what the
@@ -56,19 +55,14 @@ func dateBranches(now time.Duration) {
 	}
 }
 
-// endBranches gives those of a run that is over, without those of its teardown, and says whether
-// one of them is new to the process.
-func endBranches() (all []Branch, novel bool) {
+// endBranches gives those of a run that is over, without those of its teardown.
+func endBranches() []Branch {
 	branches.Lock()
 	defer branches.Unlock()
 	for _, b := range branches.all {
 		branches.taken[b.Number].Store(false)
 	}
-	all = branches.all[:branches.dated]
-	for _, b := range all {
-		novel = novel || !branches.ever[b.Number]
-		branches.ever[b.Number] = true
-	}
+	all := branches.all[:branches.dated]
 	branches.all, branches.dated = nil, 0
-	return all, novel
+	return all
 }

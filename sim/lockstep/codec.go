@@ -97,7 +97,7 @@ func (c *codec) frame(f *frame) {
 				number(c, &b.Number)
 				number(c, &b.At)
 			})
-			c.flag(&r.Novel)
+			c.flag(&r.Shared)
 		})
 	default:
 		c.fail(fmt.Errorf("unknown kind of frame %q", kind))

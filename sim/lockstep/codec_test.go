@@ -135,7 +135,7 @@ func FuzzParseFrame(f *testing.F) {
 		{Ask: &ask{Next: 7, Quiet: []quiet{{Now: 1, Arrivals: []Arrival{{Kind: Request, Header: map[string]string{"Accept": "x"}, Body: []byte("{}")}}}, {Now: 2}}, Tell: true}},
 		{Alive: true},
 		{Turn: &Turn{Actions: []Action{{Kind: Send, ID: 3, Body: []byte("x")}}, Done: true}},
-		{End: &Report{Leaks: []string{"a goroutine"}, Branches: []Branch{{7, time.Second}}, Novel: true}},
+		{End: &Report{Leaks: []string{"a goroutine"}, Branches: []Branch{{7, time.Second}}}},
 	} {
 		f.Add(appendFrame(nil, seed))
 	}

@@ -58,9 +58,9 @@ type Report struct {
 	Leaks []string
 	// Branches are those that programs in child processes took, in the order of their instants.
 	Branches []Branch
-	// Novel says that one of them was new to a process that goes on. It may be one that is taken only
-	// once, as to fill a cache: the same run need not have it again.
-	Novel bool
+	// Shared says that one of those processes makes other runs, too. What it does only once, as to
+	// fill a cache, is then among the branches of whichever run comes first.
+	Shared bool
 }
 
 // Clean says that the run left nothing behind.

@@ -67,7 +67,7 @@ func serve(t *testing.T, w *wire, programs map[string]Program) error {
 		if err != nil {
 			return err
 		}
-		report.Branches, report.Novel = endBranches()
+		report.Branches = endBranches()
 		clean := report.Clean() && !mainBegan
 		if mainBegan {
 			report.Leaks = nil

@@ -30,6 +30,9 @@ type entry struct {
 	Outcome  *Outcome `json:"outcome"`
 }
 
+// journalFormat grows with every change of an Outcome.
+const journalFormat = 2
+
 // ErrOther says that a journal has nothing to say about a search.
 var ErrOther = errors.New("is of another search")
 
@@ -37,7 +40,7 @@ var ErrOther = errors.New("is of another search")
 // it begins anew.
 func OpenJournal(path string, p *Player, resume bool) (*Journal, error) {
 	j := &Journal{known: map[string]*Outcome{}}
-	head := entry{fmt.Sprintf("%s, variant %s, seed %d, bound %s", p.Story.Metadata.Name, p.Variant, p.Seed, p.Bound), &Outcome{Hash: p.written.outcome.Hash}}
+	head := entry{fmt.Sprintf("%s, variant %s, seed %d, bound %s, format %d", p.Story.Metadata.Name, p.Variant, p.Seed, p.Bound, journalFormat), &Outcome{Hash: p.written.outcome.Hash}}
 	var whole int64
 	var err error
 	if resume {

@@ -2,6 +2,7 @@ package search
 
 import (
 	"iter"
+	"slices"
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
@@ -51,6 +52,20 @@ func (p *Player) ground(r *sim.Result) iter.Seq2[Ground, *engine.Step] {
 			reached = reached[:0]
 		}
 	}
+}
+
+// warm plays a schedule, and once more if the code takes a branch that it may take only the first
+// time, as to fill a cache: what a run covers must not depend on which runs its player made before.
+func (p *Player) warm(s fault.Schedule) *sim.Result {
+	r := p.run(s)
+	if !r.Shared || len(s) > 0 && r.Red() || !slices.ContainsFunc(r.Branches, func(b lockstep.Branch) bool { return !p.usual[b.Number] }) {
+		return r
+	}
+	r = p.run(s)
+	for _, b := range r.Branches {
+		p.usual[b.Number] = true
+	}
+	return r
 }
 
 // tells says that a step is one of the code under test, and about its work.

@@ -3,6 +3,7 @@ package search
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -42,16 +43,18 @@ var rollback = sim.Subject{Type: sim.TypeTree, Variants: []string{"none", "all"}
 	return nil
 }}
 
-// A mistake in the handling of an error is at a decision that the written order has not. It is
-// found right after the single faults, and alike in each search.
-func TestLeads(t *testing.T) {
-	path := storyFile(t, `apiVersion: vmreplay/v1alpha1
+const ofRollback = `apiVersion: vmreplay/v1alpha1
 kind: Scenario
 metadata: {name: story}
 controllers: [{name: maker, type: tree}]
 until: 20s
 expect: [{name: nothing-half-made, eventually: 'secret("default/a") == null || configmap("default/a") != null', lasting: true, within: 5s, of: 10s}]
-`)
+`
+
+// A mistake in the handling of an error is at a decision that the written order has not. It is
+// found right after the single faults, and alike in each search.
+func TestLeads(t *testing.T) {
+	path := storyFile(t, ofRollback)
 	var stories [2]string
 	for i := range stories {
 		p := playerFor(t, path, "none", rollback)
@@ -68,5 +71,27 @@ expect: [{name: nothing-half-made, eventually: 'secret("default/a") == null || c
 	t.Log(stories[0])
 	if diff := cmp.Diff(stories[0], stories[1]); diff != "" {
 		t.Error(diff)
+	}
+}
+
+// What the code does only the first time in a process leads nowhere: which run that is depends on
+// which process plays it. To find that out costs a second run, but not for what is known to come again.
+func TestFirstTimesAreNoLeads(t *testing.T) {
+	const always, once = 7, 8
+	p := playerFor(t, storyFile(t, ofRollback), "none", rollback)
+	runs := 0
+	p.runner = func(newEngine func(time.Time) lockstep.Engine, o lockstep.Options) lockstep.Report {
+		r := lockstep.Run(newEngine, o)
+		r.Shared, r.Branches = true, []lockstep.Branch{{Number: always}}
+		if runs++; runs == 1 {
+			r.Branches = append(r.Branches, lockstep.Branch{Number: once})
+		}
+		return r
+	}
+	for _, want := range []int{2, 3} {
+		leads := p.PlayOne(nil).Leads
+		if len(leads) != 1 || !slices.Equal(leads[0].Reached, []Ground{{Branch: always}}) || runs != want {
+			t.Errorf("want one lead, by the branch %d, after %d runs, got %+v after %d", always, want, leads, runs)
+		}
 	}
 }

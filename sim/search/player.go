@@ -60,6 +60,7 @@ type Player struct {
 	written written
 	lost    *NoVerdict            // the last run that had none, also of the players that are made of this one
 	seen    map[string]bool       // what was reported as reached
+	usual   map[int]bool          // branches that need no second run: see warm
 	met     map[engine.Point]bool // points without their numbers, of which that was looked up
 }
 
@@ -92,7 +93,7 @@ func newPlayer(t *testing.T, s Setting, lost *NoVerdict) (*Player, error) {
 	if s.Bound == 0 {
 		s.Bound = DefaultBound
 	}
-	p := &Player{t: t, Setting: s, lost: lost, under: map[string]bool{}, elects: map[string]bool{}, seen: map[string]bool{}, met: map[engine.Point]bool{}}
+	p := &Player{t: t, Setting: s, lost: lost, under: map[string]bool{}, elects: map[string]bool{}, seen: map[string]bool{}, met: map[engine.Point]bool{}, usual: map[int]bool{}}
 	for _, c := range s.Story.Controllers {
 		p.under[c.Name], p.elects[c.Name] = true, c.Lease != ""
 	}
@@ -131,17 +132,6 @@ func (p *Player) compareWith(r *sim.Result, faults fault.Schedule) {
 
 // PlayOne plays one schedule.
 func (p *Player) PlayOne(s fault.Schedule) *Outcome { return p.outcome(p.warm(s)) }
-
-// warm plays a schedule until the code does nothing in it that it does only once in a process: what
-// a run covers must not depend on which runs its player made before.
-func (p *Player) warm(s fault.Schedule) *sim.Result {
-	const enough = 3 // one run fills a cache, and the next is the first to find it full
-	r := p.run(s)
-	for n := 1; r.Novel && n < enough; n++ {
-		r = p.run(s)
-	}
-	return r
-}
 
 func (p *Player) run(s fault.Schedule) *sim.Result { return p.replay(s, false) }
 

@@ -3,6 +3,7 @@ package search
 import (
 	"context"
 	"iter"
+	"maps"
 	"sync"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
@@ -18,6 +19,7 @@ func (p *Player) Runner() Runner {
 	player := *p
 	player.lost = &NoVerdict{} // its outcomes tell of them
 	player.seen, player.met = map[string]bool{}, map[engine.Point]bool{}
+	player.usual = maps.Clone(p.usual)
 	player.written.end = nil // it remembers, and the two play side by side
 	return Runner{func(s fault.Schedule) (*Outcome, error) { return player.PlayOne(s), nil }}
 }

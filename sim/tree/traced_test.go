@@ -127,8 +127,7 @@ func f(c chan int, v any) int {
 	}
 }
 
-// A run tells which branches it took, the same each time, and whether some were new to a process
-// that makes more runs.
+// A run tells which branches it took, the same each time, and whether its process makes others.
 func TestRunsTellOfTheirBranches(t *testing.T) {
 	s := open(t, Config{
 		Tree:    Tree{Dir: "../../fixtures/tree", Package: "./election"},
@@ -143,7 +142,7 @@ func TestRunsTellOfTheirBranches(t *testing.T) {
 	if len(first.Branches) < 3 || !slices.Equal(first.Branches, again.Branches) || !slices.Equal(first.Branches, alone.Branches) {
 		t.Errorf("expected the same branches three times, found\n%v\n%v\n%v", first.Branches, again.Branches, alone.Branches)
 	}
-	if !first.Novel || again.Novel || alone.Novel {
-		t.Errorf("expected only the first run to be novel, found %v, %v and %v", first.Novel, again.Novel, alone.Novel)
+	if !first.Shared || alone.Shared {
+		t.Errorf("expected only the run alone to have its process to itself, found shared %v and %v", first.Shared, alone.Shared)
 	}
 }

@@ -43,20 +43,29 @@ until: 10s
 expect: [{name: is-made, eventually: 'configmap("default/first") != null', within: 5s}]
 `
 
+// firstFinding searches a tree with that code.
+func firstFinding(t *testing.T, code string) *search.Report {
+	t.Helper()
+	inTrees(t, map[string]string{"maker/ctl/ctl.go": code, "made.yaml": isMade})
+	_, out, said := call(t, strings.Fields("explore made.yaml --tree maker --package ./ctl --binding binding_test.go.txt --budget 200 --first --jobs 1 --format json")...)
+	var reports []search.Report
+	if err := json.Unmarshal([]byte(out), &reports); err != nil || len(reports[0].Findings) != 1 {
+		t.Fatalf("want one finding: %v\n%s%s", err, out, said)
+	}
+	return &reports[0]
+}
+
 // A branch that only a fault leads to gets a second fault with the first pairs, in each search alike.
 func TestBranchesLeadTheSearch(t *testing.T) {
-	inTrees(t, map[string]string{"maker/ctl/ctl.go": twoTries, "made.yaml": isMade})
 	var found [2]string
 	for i := range found {
-		_, out, said := call(t, strings.Fields("explore made.yaml --tree maker --package ./ctl --binding binding_test.go.txt --budget 200 --first --jobs 1 --format json")...)
-		var reports []search.Report
-		if err := json.Unmarshal([]byte(out), &reports); err != nil || len(reports[0].Findings) != 1 {
-			t.Fatalf("want one finding: %v\n%s%s", err, out, said)
-		}
-		c, f := reports[0].Schedules, reports[0].Findings[0]
-		if found[i] = fmt.Sprint(f.First, f.Story); c.Pairs == 0 || c.Pairs > 10 || c.PCT+c.Random > 0 || len(f.Schedule) != 2 {
-			t.Errorf("want two failed writes among the first pairs, got %s after %+v", found[i], c)
-		}
+		t.Run(fmt.Sprint(i), func(t *testing.T) {
+			r := firstFinding(t, twoTries)
+			c, f := r.Schedules, r.Findings[0]
+			if found[i] = fmt.Sprint(f.First, f.Story); c.Pairs == 0 || c.Pairs > 10 || c.PCT+c.Random > 0 || len(f.Schedule) != 2 {
+				t.Errorf("want two failed writes among the first pairs, got %s after %+v", found[i], c)
+			}
+		})
 	}
 	if t.Log(found[0]); found[0] != found[1] {
 		t.Errorf("two searches differ:\n%s\n%s", found[0], found[1])
