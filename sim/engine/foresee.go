@@ -1,6 +1,10 @@
 package engine
 
-import "github.com/vmreplay/vmreplay/sim/lockstep"
+import (
+	"net/http"
+
+	"github.com/vmreplay/vmreplay/sim/lockstep"
+)
 
 // sight is how many decisions are looked at in advance: a thousand may be due at one instant.
 const sight = 32
@@ -36,7 +40,7 @@ func (e *Engine) isPlain(it *item) bool {
 	case *feed:
 		return w.line[0].event.Type != Error
 	case *request:
-		return w.ask.Host == "" && w.ask.Method == "GET" && w.info.Subresource == ""
+		return w.ask.Host == "" && w.ask.Method == http.MethodGet && w.info.Subresource == ""
 	}
 	return it.point.Verb == VerbStart
 }
