@@ -122,7 +122,7 @@ func (n *namespaces) isGoing(ref engine.Ref) bool {
 
 // release takes the controller's finalizer away, which is in a namespace's spec.
 func (n *namespaces) release(ref engine.Ref) standin.Write {
-	return standin.Write{Verb: "update", Ref: ref, Detail: "finalize", Do: func(*apiserver.Object) (*apiserver.Object, error) {
+	return standin.Write{Verb: "update", Ref: ref, Detail: "finalize", Do: func() (*apiserver.Object, error) {
 		o, err := n.API.Get(ref)
 		if err != nil {
 			return nil, err

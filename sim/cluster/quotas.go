@@ -80,7 +80,7 @@ func (q *quotas) count(key string) standin.Plan {
 	if o, err := q.API.Get(ref); err != nil || standin.Field(o.Content(), "metadata", "deletionTimestamp") != nil {
 		return standin.Plan{}
 	}
-	return standin.Plan{Writes: []standin.Write{{Verb: "update", Ref: ref, Detail: standin.Status, Do: func(*apiserver.Object) (*apiserver.Object, error) {
+	return standin.Plan{Writes: []standin.Write{{Verb: "update", Ref: ref, Detail: standin.Status, Do: func() (*apiserver.Object, error) {
 		return nil, q.server.Recount(ref)
 	}}}}
 }

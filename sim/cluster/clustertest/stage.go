@@ -115,7 +115,7 @@ func (s *Stage) Patch(kind, key, subresource, doc string) {
 	s.T.Helper()
 	content := Content(s.T, doc)
 	write := standin.New(s.Host(), "timeline").PatchMerge(engine.ParseKey(kind, key), content, subresource)
-	if _, err := write.Do(nil); err != nil {
+	if _, err := write.Do(); err != nil {
 		s.T.Fatalf("patch of %s %s: %v", kind, key, err)
 	}
 }
@@ -124,7 +124,7 @@ func (s *Stage) Patch(kind, key, subresource, doc string) {
 func (s *Stage) Delete(kind, key string) {
 	s.T.Helper()
 	write := standin.New(s.Host(), "timeline").Delete(engine.ParseKey(kind, key), "", nil)
-	if _, err := write.Do(nil); err != nil {
+	if _, err := write.Do(); err != nil {
 		s.T.Fatalf("delete of %s %s: %v", kind, key, err)
 	}
 }

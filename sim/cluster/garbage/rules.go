@@ -101,7 +101,7 @@ func (c *Collector) patch(o *apiserver.Object, change func(content map[string]an
 
 // remove deletes an object, unless it has got other owners by then.
 func (c *Collector) remove(o *apiserver.Object, policy metav1.DeletionPropagation) []standin.Write {
-	return []standin.Write{{Verb: "delete", Ref: o.Ref(), Ignore: apierrors.IsNotFound, Do: func(*apiserver.Object) (*apiserver.Object, error) {
+	return []standin.Write{{Verb: "delete", Ref: o.Ref(), Ignore: apierrors.IsNotFound, Do: func() (*apiserver.Object, error) {
 		options := metav1.NewPreconditionDeleteOptions(o.UID())
 		options.PropagationPolicy = &policy
 		if now, err := c.API.Get(o.Ref()); err == nil && !standin.Equal(references(now), references(o)) {

@@ -158,7 +158,7 @@ func TestKubelet(t *testing.T) {
 			r.At(10*time.Second, "delete", func() {
 				var now int64
 				w := standin.New(r.Host(), "timeline").Delete(podRef, "", &now)
-				if _, err := w.Do(nil); err != nil {
+				if _, err := w.Do(); err != nil {
 					t.Fatal(err)
 				}
 			})

@@ -29,7 +29,7 @@ func TestReadiness(t *testing.T) {
 	gate := standin.New(r.Host(), "controller").PatchLive(podRef, "pod-1", standin.Status, func(content map[string]any) bool {
 		return standin.SetCondition(content, r.Engine.Wall(), "example.com/open", "True", "", "")
 	})
-	if _, err := gate.Do(nil); err != nil {
+	if _, err := gate.Do(); err != nil {
 		t.Fatal(err)
 	}
 	r.Engine.Advance(6 * time.Second)
@@ -60,7 +60,7 @@ func TestKilled(t *testing.T) {
 			r.At(time.Second, "delete", func() {
 				grace := int64(10)
 				w := standin.New(r.Host(), "timeline").Delete(podRef, "", &grace)
-				if _, err := w.Do(nil); err != nil {
+				if _, err := w.Do(); err != nil {
 					t.Fatal(err)
 				}
 			})

@@ -38,8 +38,8 @@ func (w *worker) inOrder(c change) standin.Write {
 		return changed
 	})
 	do := write.Do
-	write.Do = func(previous *apiserver.Object) (*apiserver.Object, error) {
-		written, err := do(previous)
+	write.Do = func() (*apiserver.Object, error) {
+		written, err := do()
 		if err == nil {
 			w.unwritten = w.unwritten[due():]
 		}

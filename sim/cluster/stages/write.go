@@ -23,8 +23,8 @@ var patchTypes = map[string]types.PatchType{
 func (p *player) writes(stage *Stage, o *standin.Meta, left func(*apiserver.Object)) (all []standin.Write) {
 	own := func(w standin.Write) {
 		do := w.Do
-		w.Do = func(previous *apiserver.Object) (*apiserver.Object, error) {
-			written, err := do(previous)
+		w.Do = func() (*apiserver.Object, error) {
+			written, err := do()
 			if err == nil && written != nil {
 				left(written)
 			}
@@ -61,7 +61,7 @@ func (p *player) patch(stage *Stage, by *patch, o *standin.Meta) standin.Write {
 			kind = types.StrategicMergePatchType
 		}
 	}
-	return standin.Write{Verb: "patch", Ref: o.Ref, Detail: by.Subresource, Do: func(*apiserver.Object) (*apiserver.Object, error) {
+	return standin.Write{Verb: "patch", Ref: o.Ref, Detail: by.Subresource, Do: func() (*apiserver.Object, error) {
 		data, err := stage.templates[by.Template].json(o.Content(), p.Gate.Wall())
 		if err == nil && by.Root != "" {
 			data, err = below(by.Root, kind, data)
@@ -91,7 +91,7 @@ func below(root string, kind types.PatchType, data []byte) ([]byte, error) {
 
 // apply writes an object of which the template is the whole, whether it is there or not.
 func (p *player) apply(stage *Stage, by *patch, o *standin.Meta) standin.Write {
-	return standin.Write{Verb: "apply", Ref: o.Ref, Detail: "stage " + stage.name, Do: func(*apiserver.Object) (*apiserver.Object, error) {
+	return standin.Write{Verb: "apply", Ref: o.Ref, Detail: "stage " + stage.name, Do: func() (*apiserver.Object, error) {
 		data, err := stage.templates[by.Template].json(o.Content(), p.Gate.Wall())
 		if err != nil {
 			return nil, err

@@ -35,8 +35,8 @@ type Write struct {
 	Verb   string // create, update, patch, delete
 	Ref    engine.Ref
 	Detail string // subresource
-	// Do executes it. previous is what the write before it in the plan returned.
-	Do func(previous *apiserver.Object) (*apiserver.Object, error)
+	// Do executes it.
+	Do func() (*apiserver.Object, error)
 	// Continue says that the plan goes on if this write fails; the failure then
 	// counts at the end of the plan.
 	Continue bool
@@ -80,7 +80,7 @@ func (s *StandIn) run(writes []Write, previous *apiserver.Object, failed error, 
 	w := writes[0]
 	p := engine.Point{Verb: w.Verb, Kind: w.Ref.Kind, Object: w.Ref.Key(), Detail: w.Detail}
 	s.submit(p, func() engine.Outcome {
-		obj, err := w.Do(previous)
+		obj, err := w.Do()
 		out := outcome(obj, err)
 		if err != nil && w.Ignore != nil && w.Ignore(err) {
 			err = nil

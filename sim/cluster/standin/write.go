@@ -19,7 +19,7 @@ const Status = "status"
 
 // Create writes a new object. With generateName the point shows the prefix.
 func (s *StandIn) Create(ref engine.Ref, content map[string]any) Write {
-	return Write{Verb: "create", Ref: ref, Do: func(*apiserver.Object) (*apiserver.Object, error) {
+	return Write{Verb: "create", Ref: ref, Do: func() (*apiserver.Object, error) {
 		return s.API.Create(content)
 	}}
 }
@@ -27,7 +27,7 @@ func (s *StandIn) Create(ref engine.Ref, content map[string]any) Write {
 // Update writes an object as a whole. It fails with Conflict if the object
 // changed since the revision that content was made from.
 func (s *StandIn) Update(ref engine.Ref, content map[string]any, subresource string) Write {
-	return Write{Verb: "update", Ref: ref, Detail: subresource, Do: func(*apiserver.Object) (*apiserver.Object, error) {
+	return Write{Verb: "update", Ref: ref, Detail: subresource, Do: func() (*apiserver.Object, error) {
 		return s.API.Update(content, subresource)
 	}}
 }
@@ -43,7 +43,7 @@ func (s *StandIn) PatchMerge(ref engine.Ref, patch map[string]any, subresource s
 }
 
 func (s *StandIn) patch(ref engine.Ref, pt types.PatchType, body any, subresource string) Write {
-	return Write{Verb: "patch", Ref: ref, Detail: subresource, Do: func(*apiserver.Object) (*apiserver.Object, error) {
+	return Write{Verb: "patch", Ref: ref, Detail: subresource, Do: func() (*apiserver.Object, error) {
 		data, err := json.Marshal(body)
 		if err != nil {
 			return nil, fmt.Errorf("patch of %s: %w", ref, err)
@@ -57,7 +57,7 @@ func (s *StandIn) patch(ref engine.Ref, pt types.PatchType, body any, subresourc
 // the object is gone or another one, of another UID, has its name. change
 // returns false if there is nothing to write.
 func (s *StandIn) PatchLive(ref engine.Ref, uid, subresource string, change func(content map[string]any) bool) Write {
-	return Write{Verb: "patch", Ref: ref, Detail: subresource, Do: func(*apiserver.Object) (*apiserver.Object, error) {
+	return Write{Verb: "patch", Ref: ref, Detail: subresource, Do: func() (*apiserver.Object, error) {
 		// A server that others write to at the same time may have moved on.
 		for {
 			written, err := s.patchLive(ref, uid, subresource, change)
@@ -85,7 +85,7 @@ func (s *StandIn) patchLive(ref engine.Ref, uid, subresource string, change func
 
 // Delete deletes an object. uid, if not empty, is a precondition.
 func (s *StandIn) Delete(ref engine.Ref, uid string, grace *int64) Write {
-	return Write{Verb: "delete", Ref: ref, Ignore: apierrors.IsNotFound, Do: func(*apiserver.Object) (*apiserver.Object, error) {
+	return Write{Verb: "delete", Ref: ref, Ignore: apierrors.IsNotFound, Do: func() (*apiserver.Object, error) {
 		opts := metav1.DeleteOptions{GracePeriodSeconds: grace}
 		if uid != "" {
 			u := types.UID(uid)
@@ -97,7 +97,7 @@ func (s *StandIn) Delete(ref engine.Ref, uid string, grace *int64) Write {
 
 // Bind binds a pod to a node.
 func (s *StandIn) Bind(pod engine.Ref, node string) Write {
-	return Write{Verb: "create", Ref: pod, Detail: "binding", Do: func(*apiserver.Object) (*apiserver.Object, error) {
+	return Write{Verb: "create", Ref: pod, Detail: "binding", Do: func() (*apiserver.Object, error) {
 		return nil, s.API.Bind(pod, node)
 	}}
 }
