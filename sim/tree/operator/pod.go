@@ -35,6 +35,24 @@ var spared = map[string]string{
 	"--leader-election":        "false",
 }
 
+// spare gives such arguments their other values. One that stood behind its flag goes: Go's package
+// flag would read nothing after it.
+func spare(args []string) (kept []string) {
+	for i := 0; i < len(args); i++ {
+		name, _, joined := strings.Cut(args[i], "=")
+		value := spared["--"+flagOf(name)]
+		if value == "" {
+			kept = append(kept, args[i])
+			continue
+		}
+		kept = append(kept, name+"="+value)
+		if next := i + 1; !joined && next < len(args) && flagOf(args[next]) == "" && (value != "false" || args[next] == "true" || args[next] == "false") {
+			i = next
+		}
+	}
+	return kept
+}
+
 // pod is what the program gets from its container.
 func (w *workload) pod(all []Object) lockstep.Pod {
 	d, c := w.deployment, w.container
@@ -47,11 +65,7 @@ func (w *workload) pod(all []Object) lockstep.Pod {
 		p.Command, command = command[0], command[1:]
 	}
 	command, _ = w.withoutPrepared(command)
-	for _, arg := range command {
-		name, _, _ := strings.Cut(arg, "=")
-		if value := spared["--"+strings.TrimLeft(name, "-")]; value != "" {
-			arg = name + "=" + value
-		}
+	for _, arg := range spare(command) {
 		p.Args = append(p.Args, expand(arg, p.Env))
 	}
 	for _, mount := range c.VolumeMounts {
