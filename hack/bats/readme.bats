@@ -39,6 +39,16 @@ types() {
   [[ $status -eq 0 || ($status -eq 1 && $2 == "vmreplay "@(explore|try)" "*) ]] || fail "$2: exit code $status: $output$stderr"
 }
 
+# finds COMMAND BLOCK: it finds something, and prints the lines of a block.
+finds() {
+  types "$pack" "$1"
+  assert_equal "$status" 1
+  local shown
+  while IFS= read -r shown; do
+    [[ $shown == "  ..." ]] || grep -qxF -- "$shown" <<<"$output" || fail "$1 does not print: $shown"
+  done <"$BATS_TEST_TMPDIR/$2"
+}
+
 # watched FOLDER COMMAND: it serves a report until it is interrupted.
 watched() {
   local said=$BATS_TEST_TMPDIR/watched pid
@@ -63,9 +73,10 @@ watched() {
   assert_equal "$count" 3
 }
 
-@test "every shell block of the README runs" {
+@test "every shell block of the README runs, and prints what is shown of it" {
   workplace
   blocks sh
+  blocks text
   local line count=0
   while IFS= read -r line; do
     line=${line%%  # *} # what stands behind a command for the reader
@@ -86,6 +97,8 @@ watched() {
     # Fewer schedules: the search itself has suites of its own.
     "vmreplay explore "*--tree*) types "$own" "$line --budget 60" ;;
     "vmreplay "*--tree*) types "$own" "$line" ;;
+    "vmreplay try "*) finds "$line" text.01 ;;
+    "vmreplay explore "*) finds "$line" text.03 ;;
     "vmreplay watch "*) watched "$pack" "$line" ;;
     "vmreplay "*) types "$pack" "$line" ;;
     *) fail "nothing here runs: $line" ;;
@@ -93,26 +106,6 @@ watched() {
     count=$((count + 1))
   done < <(cat "$BATS_TEST_TMPDIR"/sh.*)
   assert_equal "$count" 10
-}
-
-@test "what the README shows of a search is what it prints" {
-  workplace
-  blocks text
-  types "$pack" 'vmreplay explore scenarios/ovn/live-migration.yaml --variant scheduling-retry --out found'
-  local line
-  while IFS= read -r line; do
-    [[ $line == "  ..." ]] || grep -qxF -- "$line" <<<"$output" || fail "it does not print: $line"
-  done <"$BATS_TEST_TMPDIR/text.03"
-}
-
-@test "what the README shows of an operator is what is found in it" {
-  blocks text
-  run "$VMREPLAY" try fixtures/operator
-  assert_equal "$status" 1
-  local line
-  while IFS= read -r line; do
-    grep -qxF -- "$line" <<<"$output" || fail "it does not print: $line"
-  done <"$BATS_TEST_TMPDIR/text.01"
 }
 
 @test "every run of the README can be had as JSON" {
