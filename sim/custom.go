@@ -69,10 +69,10 @@ func (s *Simulator) remembering() func(crds []string) (*Simulator, error) {
 	}
 }
 
-// extending gives the loader what it has to know of definitions.
-func extending(with func(crds []string) (*Simulator, error)) func(crds []string) (story.Catalog, error) {
-	return func(crds []string) (story.Catalog, error) {
-		m, err := with(crds)
+// extending gives the loader what it has to know of more kinds.
+func extending[T any](with func(T) (*Simulator, error)) func(T) (story.Catalog, error) {
+	return func(more T) (story.Catalog, error) {
+		m, err := with(more)
 		if err != nil {
 			return story.Catalog{}, err
 		}

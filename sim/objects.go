@@ -24,7 +24,7 @@ func tryObjects(s *story.Scenario, kinds []apiserver.Resource) error {
 		problems = append(problems, tryObject(api, &s.Given.Objects[i])...)
 	}
 	for i := range s.Timeline {
-		if apply, ok := s.Timeline[i].Do.(*event.Apply); ok {
+		if apply, ok := s.Timeline[i].Do.(*event.Apply); ok && !lacks(api, kinds, apply.Object.Content) {
 			problems = append(problems, tryObject(api, apply.Object)...)
 		}
 	}

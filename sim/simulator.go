@@ -18,6 +18,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/expr"
+	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
 // A Simulator plays stories in a cluster with the products of its packs. It is
@@ -142,6 +143,9 @@ func (s *Simulator) Load(paths ...string) ([]*Story, error) {
 	stories := make([]*Story, len(scenarios))
 	for i, scenario := range scenarios {
 		m, err := with(scenario.Given.CRDs)
+		if err == nil {
+			m, err = m.expecting(scenario.Given.Later...)
+		}
 		if err != nil {
 			return nil, err
 		}
@@ -160,6 +164,7 @@ func (s *Simulator) Load(paths ...string) ([]*Story, error) {
 func (s *Simulator) describe() story.Catalog {
 	c := story.Catalog{
 		With:        extending(func(crds []string) (*Simulator, error) { return s.With(crds...) }),
+		Expecting:   extending(func(k syntax.Later) (*Simulator, error) { return s.expecting(k) }),
 		Usual:       s.usual,
 		Controllers: map[string][]string{TypeTree: nil},
 		Settings:    map[string]func(string) error{},

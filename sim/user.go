@@ -28,10 +28,13 @@ func (w *World) act(ev *story.Event) (engine.Outcome, error) {
 	return out, nil
 }
 
-// errRefused is that of an object that a product does not take as things are.
+// errRefused is that of an object that a product, or the server, does not take as things are.
 var errRefused = errors.New("400 BadRequest")
 
 func (u user) Apply(object map[string]any) error {
+	if lacks(u.state, u.Story.sim.custom, object) {
+		return fmt.Errorf("%w: nobody has defined the kind %s yet", errRefused, object["kind"])
+	}
 	for _, p := range u.Story.sim.packs {
 		if p.Refuses == nil {
 			continue

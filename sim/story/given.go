@@ -16,6 +16,8 @@ type Given struct {
 	// CRDs are files and folders with the CustomResourceDefinitions of the kinds that
 	// the scenario has beside those of the catalog.
 	CRDs []string
+	// Later are the kinds that the cluster lacks at first.
+	Later []syntax.Later
 	// Fixtures are names of fixture files, "base/two-nodes" for
 	// fixtures/base/two-nodes.yaml.
 	Fixtures []string
@@ -47,6 +49,7 @@ func (d *document) given(g *Given) syntax.Field {
 	var works *Pos // of "standIns: cluster"
 	f := d.Mapping("given", "what is there at the start", syntax.Mapping{What: "given", Fields: append(syntax.Fields{
 		d.Names("crds", "files and folders with CustomResourceDefinitions, whose kinds the cluster then has; they are relative to the scenario's file. Where neither it, the project nor --crds names any, a source tree gives those in its config/crd, crds, charts/*/crds, deploy and api; [] does without those", "path", new([]string), func([]syntax.Name) {}),
+		d.later(&g.Later),
 		d.Names("fixtures", "files with objects: base/two-nodes is fixtures/base/two-nodes.yaml", "fixture", &g.Fixtures, func(all []syntax.Name) { fixtures = all }),
 		d.Objects("objects", "objects, after those of the fixtures; a status, a UID or a deletionTimestamp is kept", &own),
 		d.standIns(&g.StandIns, &works),

@@ -31,6 +31,7 @@ func Load(fsys fs.FS, file string, fixtures fs.FS, cat Catalog) (*Scenario, erro
 		d := &document{Reader: r, load: l, name: strings.TrimSuffix(path.Base(file), path.Ext(file))}
 		s.Given.CRDs, s.Given.Settings = d.crds(), maps.Clone(cat.Usual)
 		d.FrontEnds = s.Given.FrontEnds()
+		d.laterKinds()
 		r.Read(r.Root, d.scenario(s))
 	}
 	if err := l.Finish(syntax.Display(fsys, file)); err != nil {

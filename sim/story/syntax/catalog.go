@@ -28,6 +28,15 @@ type Catalog struct {
 	// With is the catalog with the kinds of CustomResourceDefinitions in files and
 	// folders; nil means that there is no way.
 	With func(crds []string) (Catalog, error)
+	// Expecting is the catalog with a kind that comes later; it may be nil, too.
+	Expecting func(Later) (Catalog, error)
+}
+
+// A Later is a custom kind that somebody defines while a story runs.
+type Later struct {
+	APIVersion string `yaml:"apiVersion"`
+	Kind       string `yaml:"kind"`
+	Cluster    bool   `yaml:"cluster"` // its objects have no namespace
 }
 
 // A Cluster is one that works by itself.

@@ -37,11 +37,16 @@ func NewScope(cat Catalog) *Scope {
 }
 
 // Define takes in the kinds of CustomResourceDefinitions.
-func (s *Scope) Define(crds []string) error {
-	if s.Catalog.With == nil {
+func (s *Scope) Define(crds []string) error { return extend(s, s.Catalog.With, crds) }
+
+// Expect takes in a kind that comes later.
+func (s *Scope) Expect(kind Later) error { return extend(s, s.Catalog.Expecting, kind) }
+
+func extend[T any](s *Scope, by func(T) (Catalog, error), more T) error {
+	if by == nil {
 		return errors.New("custom kinds cannot be taken in here")
 	}
-	cat, err := s.Catalog.With(crds)
+	cat, err := by(more)
 	if err == nil {
 		s.Catalog = cat
 	}

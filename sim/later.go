@@ -1,0 +1,64 @@
+package sim
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/validation"
+
+	"github.com/vmreplay/vmreplay/sim/apiserver"
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/story/syntax"
+)
+
+// expecting is the simulator whose stories can speak of some kinds that its cluster lacks until
+// somebody defines them. One that it has of a CustomResourceDefinition keeps its names.
+func (s *Simulator) expecting(kinds ...syntax.Later) (*Simulator, error) {
+	if len(kinds) == 0 {
+		return s, nil
+	}
+	more := &Simulator{packs: s.packs, custom: slices.Clone(s.custom), crds: s.crds, without: s.without, usual: s.usual, around: s.around, real: s.real}
+	for _, k := range kinds {
+		r, err := s.undefined(k)
+		if err != nil {
+			return nil, err
+		}
+		more.define(r)
+	}
+	return more.ready()
+}
+
+// undefined is a kind that has no verbs, as one whose definition is gone.
+func (s *Simulator) undefined(k syntax.Later) (apiserver.Resource, error) {
+	gvk := schema.FromAPIVersionAndKind(k.APIVersion, k.Kind)
+	plural, singular := meta.UnsafeGuessKindToResource(gvk)
+	r := apiserver.Resource{Group: gvk.Group, Version: gvk.Version, Kind: k.Kind, Plural: plural.Resource, Singular: singular.Resource, Namespaced: !k.Cluster, Verbs: metav1.Verbs{}}
+	same := func(o apiserver.Resource) bool { return o.Group == r.Group && o.Kind == r.Kind }
+	switch i := slices.IndexFunc(s.custom, same); {
+	case !strings.Contains(r.Group, ".") || r.Version == "":
+		return r, fmt.Errorf("expected the apiVersion of a custom kind, such as shop.example/v1, found %q", k.APIVersion)
+	case len(validation.IsDNS1035Label(r.Singular)) > 0:
+		return r, fmt.Errorf("expected the name of a kind, such as WebShop, found %q", k.Kind)
+	case i >= 0:
+		r.Plural, r.Singular, r.ShortNames, r.Namespaced = s.custom[i].Plural, s.custom[i].Singular, s.custom[i].ShortNames, s.custom[i].Namespaced
+	case slices.ContainsFunc(s.resources, same):
+		return r, fmt.Errorf("expected a kind that the cluster lacks, found %s, which it always has: leave it out", k.Kind)
+	}
+	return r, nil
+}
+
+// lacks says that an object is of a kind that is to come later, and that a server does not have yet.
+func lacks(server State, kinds []apiserver.Resource, object map[string]any) bool {
+	return slices.ContainsFunc(kinds, func(r apiserver.Resource) bool {
+		if r.Verbs == nil || len(r.Verbs) > 0 || object["kind"] != r.Kind || object["apiVersion"] != r.GVK().GroupVersion().String() {
+			return false
+		}
+		_, err := server.Get(engine.Ref{Kind: keyOf(r)})
+		return apierrors.IsBadRequest(err) // of a kind that is there, it is not found
+	})
+}
