@@ -38,13 +38,21 @@ func (a *app) search(ctx context.Context, t *trial) error {
 		return nil
 	}
 	var next, referring, last []*operator.Story
+	var samples []*operator.Sample
 	for i := range t.found.Samples {
-		sample := &t.found.Samples[i]
+		samples = append(samples, &t.found.Samples[i])
+	}
+	for i := 0; i < len(samples); i++ {
+		sample := samples[i]
 		if t.unseen[sample] || ctx.Err() != nil {
 			continue
 		}
 		if err := a.choose(ctx, t, sample); err != nil {
 			return err
+		}
+		if defined := t.found.Defined(sample, t.last.Trace); defined != nil {
+			fmt.Fprintf(a.out, "example    %s (%s), of a kind that the operator defines for the %s in %s\n", defined.GetKind(), defined.From, sample.GetKind(), defined.With[0].From)
+			samples = slices.Insert(samples, i+1, defined)
 		}
 		made, lived, others := t.found.Lives(sample)
 		if err := play(made); err != nil {

@@ -45,6 +45,7 @@ type Operator struct {
 	// Kinds are the CustomResourceDefinitions.
 	Kinds []Object
 	plain []Object // what says the same of Kubernetes' own kinds, if there are no others
+	shown []Object // all that the repository has
 	// Samples are an example of every kind that has one.
 	Samples []Sample
 	// Missing says what was looked for and not found, and what to do.
@@ -130,7 +131,7 @@ func Find(dir string, c Choice) (*Operator, error) {
 	if err != nil {
 		return nil, err
 	}
-	o := &Operator{Dir: t.dir, Programs: t.rank()}
+	o := &Operator{Dir: t.dir, Programs: t.rank(), shown: t.objects}
 	if c.Main != "" {
 		main := filepath.Clean(c.Main)
 		i := slices.IndexFunc(o.Programs, func(p Program) bool { return p.Dir == main })

@@ -28,6 +28,7 @@ type Sample struct {
 	Before *Older
 
 	by     string   // the process beside the operator that acts on it, if that is one: see Minds
+	later  *Object  // stands for the definition of its kind, if the operator makes that: see Defined
 	others []Sample // of its kind, for when this one gets nowhere: see Next
 }
 
@@ -152,10 +153,6 @@ func (t *tree) examples(kind Object, foreign map[string][]Object) (best []Object
 		}
 		return math.MaxInt
 	}
-	size := func(o Object) int {
-		text, _ := o.MarshalJSON() // what was read can be written
-		return len(text)
-	}
 	var found []Object
 	for _, o := range t.objects {
 		if of(kind, o) && !isWrong(o) {
@@ -178,6 +175,11 @@ func (t *tree) examples(kind Object, foreign map[string][]Object) (best []Object
 		}
 	}
 	return best
+}
+
+func size(o Object) int {
+	text, _ := o.MarshalJSON() // what was read can be written
+	return len(text)
 }
 
 // sibling is an example of the same kind for another scope, as that of an Issuer is one of a

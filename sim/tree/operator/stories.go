@@ -76,6 +76,9 @@ func (o *Operator) Stories() []*Story {
 // it, and those of samples that name a Secret or ConfigMap besides.
 func (o *Operator) Lives(sample *Sample) (made, lived, referring []*Story) {
 	kinds := slices.Concat(o.Kinds, o.plain)
+	if sample.later != nil {
+		kinds = append(kinds, *sample.later)
+	}
 	kind := kinds[slices.IndexFunc(kinds, func(k Object) bool { return of(k, sample.Object) })]
 	name := o.call(sample)
 	every := time.Duration(0)
@@ -241,6 +244,12 @@ func (s *Story) YAML() ([]byte, error) {
 	}
 	if s.Project != "" || len(s.of.Kinds) == 0 {
 		delete(given, "crds")
+	}
+	if s.Sample.later != nil {
+		later := map[string]any{"apiVersion": s.Sample.GetAPIVersion(), "kind": s.Sample.GetKind()}
+		if given["later"] = []any{later}; s.Sample.Cluster {
+			later["cluster"] = true
+		}
 	}
 	for key, list := range s.of.Answers {
 		given[key] = list

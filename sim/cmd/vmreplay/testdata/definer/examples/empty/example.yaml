@@ -1,0 +1,5 @@
+apiVersion: definer.example/v1
+kind: Blueprint
+metadata: {name: empty}
+spec:
+  defines: {kind: Void}

@@ -1,0 +1,3 @@
+apiVersion: made.example/v1
+kind: Void
+metadata: {name: one}

@@ -1,0 +1,3 @@
+apiVersion: made.example/v1
+kind: Shed
+metadata: {name: one}

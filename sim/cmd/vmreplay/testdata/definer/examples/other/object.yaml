@@ -1,0 +1,3 @@
+apiVersion: made.example/v1
+kind: Barn
+metadata: {name: one}

@@ -1,0 +1,3 @@
+module definer.example
+
+go 1.26
