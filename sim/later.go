@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -8,16 +9,18 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver"
+	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
 // expecting is the simulator whose stories can speak of some kinds that its cluster lacks until
-// somebody defines them. One that it has of a CustomResourceDefinition keeps its names.
+// somebody defines them. One that it has of a CustomResourceDefinition keeps its names and versions.
 func (s *Simulator) expecting(kinds ...syntax.Later) (*Simulator, error) {
 	if len(kinds) == 0 {
 		return s, nil
@@ -37,15 +40,18 @@ func (s *Simulator) expecting(kinds ...syntax.Later) (*Simulator, error) {
 func (s *Simulator) undefined(k syntax.Later) (apiserver.Resource, error) {
 	gvk := schema.FromAPIVersionAndKind(k.APIVersion, k.Kind)
 	plural, singular := meta.UnsafeGuessKindToResource(gvk)
-	r := apiserver.Resource{Group: gvk.Group, Version: gvk.Version, Kind: k.Kind, Plural: plural.Resource, Singular: singular.Resource, Namespaced: !k.Cluster, Verbs: metav1.Verbs{}}
+	r := apiserver.Resource{Group: gvk.Group, Version: gvk.Version, Kind: k.Kind, Plural: cmp.Or(k.Plural, plural.Resource), Singular: singular.Resource, Namespaced: !k.Cluster, Verbs: metav1.Verbs{}}
 	same := func(o apiserver.Resource) bool { return o.Group == r.Group && o.Kind == r.Kind }
 	switch i := slices.IndexFunc(s.custom, same); {
 	case !strings.Contains(r.Group, ".") || r.Version == "":
 		return r, fmt.Errorf("expected the apiVersion of a custom kind, such as shop.example/v1, found %q", k.APIVersion)
 	case len(validation.IsDNS1035Label(r.Singular)) > 0:
 		return r, fmt.Errorf("expected the name of a kind, such as WebShop, found %q", k.Kind)
+	case i >= 0 && s.custom[i].Undefined():
+		return r, fmt.Errorf("expected each kind once, found %s again: for several versions, give its definition under crds, too", k.Kind)
 	case i >= 0:
-		r.Plural, r.Singular, r.ShortNames, r.Namespaced = s.custom[i].Plural, s.custom[i].Singular, s.custom[i].ShortNames, s.custom[i].Namespaced
+		r = s.custom[i]
+		r.Verbs, r.Definition = metav1.Verbs{}, nil
 	case slices.ContainsFunc(s.resources, same):
 		return r, fmt.Errorf("expected a kind that the cluster lacks, found %s, which it always has: leave it out", k.Kind)
 	}
@@ -55,10 +61,45 @@ func (s *Simulator) undefined(k syntax.Later) (apiserver.Resource, error) {
 // lacks says that an object is of a kind that is to come later, and that a server does not have yet.
 func lacks(server State, kinds []apiserver.Resource, object map[string]any) bool {
 	return slices.ContainsFunc(kinds, func(r apiserver.Resource) bool {
-		if r.Verbs == nil || len(r.Verbs) > 0 || object["kind"] != r.Kind || object["apiVersion"] != r.GVK().GroupVersion().String() {
+		if said := (&unstructured.Unstructured{Object: object}).GroupVersionKind(); !r.Undefined() || said.GroupKind() != r.GVK().GroupKind() {
 			return false
 		}
 		_, err := server.Get(engine.Ref{Kind: keyOf(r)})
 		return apierrors.IsBadRequest(err) // of a kind that is there, it is not found
 	})
+}
+
+// neverCame tells of the kinds that were to come later, and that nobody defined as the story says:
+// whatever a check says of their objects is true of none.
+func (w *World) neverCame() (all []string) {
+	for _, r := range w.Story.sim.custom {
+		if !r.Undefined() {
+			continue
+		}
+		spec := definitionIn(w.Engine.Trace(), &r)
+		switch scope := standin.String(spec, "scope"); {
+		case spec == nil:
+			all = append(all, fmt.Sprintf("later: nobody defined the kind %s of %s", r.Kind, r.Group))
+		case r.Namespaced != (scope == "Namespaced"):
+			all = append(all, fmt.Sprintf("later: the kind %s was defined with the scope %s: cluster: true is for those without a namespace", r.Kind, scope))
+		}
+	}
+	return all
+}
+
+// definitionIn is the spec of the first definition of a kind in a run, or nil.
+func definitionIn(t *engine.Trace, r *apiserver.Resource) map[string]any {
+	changes := slices.Clone(t.Given)
+	for i := range t.Steps {
+		changes = append(changes, t.Steps[i].Changes...)
+	}
+	for _, c := range changes {
+		if c.Ref.Kind != "CustomResourceDefinition" || c.After == nil {
+			continue
+		}
+		if spec := standin.Map(c.After.Content(), "spec"); spec["group"] == r.Group && standin.String(spec, "names", "kind") == r.Kind {
+			return spec
+		}
+	}
+	return nil
 }

@@ -27,17 +27,26 @@ timeline:
         group: toys.example
         names: {plural: gadgeten, kind: Gadget}
         scope: Namespaced
-        versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object, properties: {size: {type: integer, default: 3}}}}}]
+        versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object, properties: {size: {type: integer, default: 3}, color: {type: string}}}}}]
   - {at: 3s, apply: {apiVersion: toys.example/v1, kind: Gadget, metadata: {name: g, namespace: default}}}
-  - {when: 'gadget("default/g") != null && gadget("default/g").size == 3', patch: {kind: Gadget, name: default/g, merge: {size: 4}}}
+  - {at: 3500ms, patch: {kind: Gadget, name: default/g, merge: {color: red}}}
 until: 20s
 expect:
-  - {name: grows, eventually: 'gadgets().exists(g, g.size == 4)', within: 15s}
+  - {name: painted, eventually: 'gadgets().exists(g, g.size == 3 && has(g.color))', within: 15s}
+`
+
+const paints = `apiVersion: kwok.x-k8s.io/v1alpha1
+kind: Stage
+metadata: {name: paints}
+spec:
+  resourceRef: {apiGroup: toys.example/v1, kind: Gadget}
+  selector: {matchExpressions: [{key: .color, operator: DoesNotExist}]}
+  next: {patches: [{template: "color: blue"}]}
 `
 
 func loadLater(t *testing.T, edits ...string) ([]*sim.Story, error) {
 	t.Helper()
-	dir := testfiles.New(t, map[string]string{"later.yaml": strings.NewReplacer(edits...).Replace(definedLater), "gadgets.yml": gadgets})
+	dir := testfiles.New(t, map[string]string{"later.yaml": strings.NewReplacer(edits...).Replace(definedLater), "gadgets.yml": gadgets, "stage.yaml": paints})
 	return toySimulator(t).Load(filepath.Join(dir, "later.yaml"))
 }
 
@@ -58,7 +67,7 @@ func TestKindThatComesLater(t *testing.T) {
 		t.Errorf("before its definition: want the object refused, got %q", text)
 	}
 	if r := play(sim.Options{Schedule: late, Bound: time.Minute}); r.Status != sim.Judged || r.Red() {
-		t.Errorf("in a search: want the user to try again, got %s %+v", r.Status, r.Checks)
+		t.Errorf("in a search: want the user to try again, and to patch after that, got %s %+v", r.Status, r.Checks)
 	}
 }
 
@@ -73,14 +82,37 @@ func TestLaterTakesAKindAway(t *testing.T) {
 	}
 }
 
+// Stages wait for the kind.
+func TestStageOfALaterKind(t *testing.T) {
+	stories, err := loadLater(t, "given:", "given:\n  stages: [stage.yaml]", "merge: {color: red}", "merge: {size: 3}")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if r := sim.Run(t, stories[0], "none", sim.Options{}); r.Red() {
+		t.Errorf("want the stage to paint it, got %+v", r.Checks)
+	}
+}
+
+// Of a kind that never comes, all checks would be true.
+func TestLaterKindThatNeverComes(t *testing.T) {
+	stories, err := loadLater(t, "kind: Gadget}]", "kind: Gadget}, {apiVersion: toys.example/v1, kind: Mouse, plural: mice}]", "expect:", "expect:\n  - {name: none, always: 'objects(\"mice.toys.example\").size() == 0'}")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if text := finding(sim.Run(t, stories[0], "none", sim.Options{}), check.TimelineHappens); !strings.Contains(text, "later: nobody defined the kind Mouse of toys.example") {
+		t.Errorf("want to be told of it, got %q", text)
+	}
+}
+
 func TestLaterKindsThatAreWrong(t *testing.T) {
 	const named = "{apiVersion: toys.example/v1, kind: Gadget}]"
 	for want, edit := range map[string][]string{
 		`later.yaml:5:11: later: expected the apiVersion of a custom kind, such as shop.example/v1, found "v1"`: {named, "{apiVersion: v1, kind: Gadget}]"},
 		`expected the name of a kind, such as WebShop, found "a b"`:                                             {named, "{apiVersion: toys.example/v1, kind: a b}]"},
-		"found Ingress, which it always has":                                                                    {named, "{apiVersion: networking.k8s.io/v1, kind: Ingress}]"},
-		"one that a program defines is named under later":                                                       {"  later: [" + named, "  standIns: []", "kind: Gadget, meta", "kind: Thingamajig, meta"},
-		"later.yaml:6:13: the API server refuses this object":                                                   {named, named + "\n  objects: [{apiVersion: toys.example/v1, kind: Gadget, metadata: {name: g, namespace: default}}]"},
+		"found Gadget again":                              {named, "{apiVersion: toys.example/v1, kind: Gadget}, {apiVersion: toys.example/v2, kind: Gadget}]"},
+		"found Ingress, which it always has":              {named, "{apiVersion: networking.k8s.io/v1, kind: Ingress}]"},
+		"one that a program defines is named under later": {"  later: [" + named, "  standIns: []", "kind: Gadget, meta", "kind: Thingamajig, meta"},
+		`later.yaml:6:13: the API server refuses this object: kind "Gadget" is not served: nobody has defined it yet`: {named, named + "\n  objects: [{apiVersion: toys.example/v1, kind: Gadget, metadata: {name: g, namespace: default}}]"},
 	} {
 		if _, err := loadLater(t, edit...); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("want an error with %q, got %v", want, err)

@@ -19,10 +19,12 @@ type script struct {
 	failures []string
 	last     time.Duration // when the last event happened
 	clocks   []clock
+	// lines are the events of an object whose first the user is going to try again.
+	lines map[engine.Ref][]int
 }
 
 func newScript(w *World) *script {
-	s := &script{world: w, tried: make([]bool, len(w.Story.Timeline))}
+	s := &script{world: w, tried: make([]bool, len(w.Story.Timeline)), lines: map[engine.Ref][]int{}}
 	for _, c := range w.Story.Informers {
 		s.clocks = append(s.clocks, clock{InformerClock: c})
 	}
@@ -46,18 +48,31 @@ func (s *script) start() {
 }
 
 // userRetry is when a user tries again, as kubectl drain does, what a product refuses in a search:
-// there faults delay what the story has over by then.
+// there faults delay what the story has over by then. What else he does with the object waits.
 const userRetry = 5 * time.Second
 
 // plan lets an event happen at an instant.
 func (s *script) plan(i int, at time.Duration) {
 	ev := &s.world.Story.Timeline[i]
 	s.world.Engine.After(ev.Point(), at-s.world.Engine.Elapsed(), func() engine.Outcome {
+		object := engine.ParseKey(ev.Point().Kind, ev.Point().Object)
+		line := s.lines[object]
+		if len(line) > 0 && line[0] != i {
+			s.lines[object] = append(line, i)
+			return engine.Outcome{Text: "waits for " + describe(&s.world.Story.Timeline[line[0]])}
+		}
 		out, err := s.world.act(ev)
 		again := s.tried[i]
 		if errors.Is(err, errRefused) && s.world.bound > 0 && !again {
+			if len(line) == 0 {
+				s.lines[object] = []int{i}
+			}
 			s.plan(i, s.world.Engine.Elapsed()+userRetry)
 			return engine.Outcome{Text: err.Error()}
+		}
+		delete(s.lines, object)
+		for _, next := range line[min(1, len(line)):] {
+			s.plan(next, s.world.Engine.Elapsed())
 		}
 		s.tried[i], s.last = true, s.world.Engine.Elapsed()
 		if err != nil {
@@ -118,7 +133,7 @@ func (s *script) test(changes []engine.Change) {
 // verdict names what the script could not do: a story in which something never
 // happened proves nothing.
 func (s *script) verdict() (timeline, informers []string) {
-	timeline = slices.Concat(s.failures, s.world.strangers())
+	timeline = slices.Concat(s.failures, s.world.strangers(), s.world.neverCame())
 	for i := range s.world.Story.Timeline {
 		if ev := &s.world.Story.Timeline[i]; !s.tried[i] {
 			timeline = append(timeline, describe(ev)+" never happened")

@@ -83,7 +83,7 @@ func newCatalog(given []Resource) *catalog {
 	for i, r := range given {
 		res := newResource(r, i)
 		c.resources = append(c.resources, res)
-		if r.Verbs != nil && len(r.Verbs) == 0 { // its definition is gone
+		if r.Undefined() {
 			continue
 		}
 		if c.byKind[res.key] != nil {

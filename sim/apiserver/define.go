@@ -85,7 +85,9 @@ func (s *Server) kindDefinedBy(o *Object) *resource {
 // serveKind adds a kind or replaces it: its objects stay where they are.
 func (s *Server) serveKind(r Resource) {
 	given := slices.Clone(s.catalog.given)
-	i := slices.IndexFunc(given, func(o Resource) bool { return o.Group == r.Group && o.Plural == r.Plural })
+	i := slices.IndexFunc(given, func(o Resource) bool {
+		return o.Group == r.Group && (o.Plural == r.Plural || o.Undefined() && o.Kind == r.Kind)
+	})
 	if i < 0 {
 		given, i = append(given, r), len(given)
 		s.stores = append(s.stores, store{})

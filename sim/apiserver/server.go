@@ -3,6 +3,7 @@ package apiserver
 import (
 	"fmt"
 	"net/http"
+	"slices"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -150,7 +151,18 @@ func (s *Server) kind(name string) (*resource, error) {
 	if r := s.catalog.byKind[name]; r != nil {
 		return r, nil
 	}
+	if s.undefined(name) != nil {
+		return nil, apierrors.NewBadRequest(fmt.Sprintf("kind %q is not served: nobody has defined it yet, or its definition is gone", name))
+	}
 	return nil, apierrors.NewBadRequest(fmt.Sprintf("kind %q is not served: want one of the kinds that the server was made with", name))
+}
+
+// undefined finds a kind that is not served without a definition, or nil.
+func (s *Server) undefined(name string) *resource {
+	if i := slices.IndexFunc(s.catalog.resources, func(r *resource) bool { return r.key == name && r.Undefined() }); i >= 0 {
+		return s.catalog.resources[i]
+	}
+	return nil
 }
 
 // now is the timestamp of a write.

@@ -30,7 +30,9 @@ type WatchOptions struct {
 func (s *Server) Watch(kind string, o WatchOptions) (engine.Watch, error) {
 	res, err := s.kind(kind)
 	if err != nil {
-		return nil, err
+		if res = s.undefined(kind); res == nil { // else it hears of objects once there can be some
+			return nil, err
+		}
 	}
 	return s.watch(&route{endpoint: endpoint{res: res, as: res}, form: wholeJSON}, o)
 }

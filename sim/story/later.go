@@ -11,11 +11,12 @@ func (d *document) later(to *[]syntax.Later) syntax.Field {
 		return syntax.Mapping{What: "the kind", Fields: syntax.Fields{
 			d.Text("apiVersion", "the group and the version that its objects have", &k.APIVersion).Needed(),
 			d.Text("kind", "its name", &k.Kind).Needed(),
+			d.Text("plural", "how its definition calls several, if that is not as usual", &k.Plural),
 			d.True("cluster", "its objects have no namespace", &k.Cluster),
 		}}
 	}
 	return syntax.List(d.Reader, "later", "custom kinds that the cluster lacks at first: a program defines them, or the timeline does", to, item).Explained(
-		`Some controllers make a CustomResourceDefinition of an object of their own, and then look after the new kind, too. The scenario can speak of such a kind as of any other. Until it is defined, the server does not know it: its objects are null, and to apply one fails. In a search, where the definition may come late, the user tries again.`,
+		`Some controllers make a CustomResourceDefinition of an object of their own, and then look after the new kind, too. The scenario can speak of such a kind as of any other. Until it is defined, the server does not know it: its objects are null, and to apply one fails. In a search, where the definition may come late, the user tries again. A run in which nobody defines it is red. For a kind with several versions, name its definition under crds, too: checks read the stored one.`,
 		`given:
   later:
     - {apiVersion: shop.example/v1, kind: WebShop}`)

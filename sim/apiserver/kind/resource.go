@@ -78,6 +78,9 @@ type View struct {
 	Converter Webhook
 }
 
+// Undefined says that the definition of a custom kind is gone, or is yet to come.
+func (r *Resource) Undefined() bool { return r.Verbs != nil && len(r.Verbs) == 0 }
+
 // GVK is the kind as objects name it.
 func (r *Resource) GVK() schema.GroupVersionKind {
 	return schema.GroupVersionKind{Group: r.Group, Version: r.Version, Kind: r.Kind}

@@ -36,6 +36,7 @@ type Catalog struct {
 type Later struct {
 	APIVersion string `yaml:"apiVersion"`
 	Kind       string `yaml:"kind"`
+	Plural     string `yaml:"plural"`  // empty for the usual one
 	Cluster    bool   `yaml:"cluster"` // its objects have no namespace
 }
 
