@@ -21,15 +21,15 @@ func (s *Simulator) With(crds ...string) (*Simulator, error) {
 	if err != nil {
 		return nil, err
 	}
-	base := cmp.Or(s.without, s)
-	more := &Simulator{packs: slices.Clone(base.packs), custom: slices.Clone(base.custom), crds: slices.Concat(base.crds, crds), usual: s.usual, around: s.around, real: s.real}
+	more := cmp.Or(s.without, s).draft()
+	more.crds, more.real = append(more.crds, crds...), s.real
 	for _, r := range defined {
 		more.define(r)
 	}
 	return more.ready()
 }
 
-// ByDefault is With for the stories that say nothing of definitions.
+// ByDefault is With for the stories that say nothing of definitions. It comes after Usually.
 func (s *Simulator) ByDefault(crds ...string) (*Simulator, error) {
 	more, err := s.With(crds...)
 	if err == nil && more != s {
@@ -41,7 +41,14 @@ func (s *Simulator) ByDefault(crds ...string) (*Simulator, error) {
 // Usually is the simulator whose stories have these settings and surroundings, unless they say
 // otherwise.
 func (s *Simulator) Usually(settings map[string]string, around story.Around) (*Simulator, error) {
-	return (&Simulator{packs: s.packs, custom: s.custom, crds: s.crds, without: s.without, usual: settings, around: around, real: s.real}).ready()
+	more := s.draft()
+	more.usual, more.around = settings, around
+	return more.ready()
+}
+
+// draft is a copy of what a simulator is made of, to be changed and made ready.
+func (s *Simulator) draft() *Simulator {
+	return &Simulator{packs: slices.Clone(s.packs), custom: slices.Clone(s.custom), crds: slices.Clone(s.crds), without: s.without, usual: s.usual, around: s.around, real: s.real}
 }
 
 // CRDs are the files and folders that the simulator has kinds of.

@@ -25,7 +25,7 @@ func (s *Simulator) expecting(kinds ...syntax.Later) (*Simulator, error) {
 	if len(kinds) == 0 {
 		return s, nil
 	}
-	more := &Simulator{packs: s.packs, custom: slices.Clone(s.custom), crds: s.crds, without: s.without, usual: s.usual, around: s.around, real: s.real}
+	more := s.draft()
 	for _, k := range kinds {
 		r, err := s.undefined(k)
 		if err != nil {
