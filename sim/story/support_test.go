@@ -13,6 +13,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/expr"
+	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
 // catalog is a small world: what scenarios of these tests can name.
@@ -39,6 +40,7 @@ func catalog() story.Catalog {
 		Killable:  []string{"kube-scheduler", "garbage-collector", "pod-gc"},
 		Settings:  map[string]func(string) error{"scheduler.latency": latency, "note": nil, story.FrontEnds: nil},
 		With:      func([]string) (story.Catalog, error) { return catalog(), nil },
+		Expecting: func(syntax.Later) (story.Catalog, error) { return catalog(), nil },
 	}
 }
 

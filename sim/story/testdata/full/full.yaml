@@ -7,6 +7,7 @@ description: |
   Every field of the language, once.
 given:
   crds: [crds]
+  later: [{apiVersion: toys.example/v1, kind: Mouse, plural: mice, cluster: true}]
   objects:
     - &pod
       apiVersion: v1
