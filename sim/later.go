@@ -89,17 +89,19 @@ func (w *World) neverCame() (all []string) {
 
 // definitionIn is the spec of the first definition of a kind in a run, or nil.
 func definitionIn(t *engine.Trace, r *apiserver.Resource) map[string]any {
-	changes := slices.Clone(t.Given)
-	for i := range t.Steps {
-		changes = append(changes, t.Steps[i].Changes...)
-	}
-	for _, c := range changes {
+	defines := func(c engine.Change) bool {
 		if c.Ref.Kind != "CustomResourceDefinition" || c.After == nil {
-			continue
+			return false
 		}
-		if spec := standin.Map(c.After.Content(), "spec"); spec["group"] == r.Group && standin.String(spec, "names", "kind") == r.Kind {
-			return spec
-		}
+		spec := standin.Map(c.After.Content(), "spec")
+		return spec["group"] == r.Group && standin.String(spec, "names", "kind") == r.Kind
+	}
+	changes := t.Given
+	for i := 0; i < len(t.Steps) && !slices.ContainsFunc(changes, defines); i++ {
+		changes = t.Steps[i].Changes
+	}
+	if at := slices.IndexFunc(changes, defines); at >= 0 {
+		return standin.Map(changes[at].After.Content(), "spec")
 	}
 	return nil
 }

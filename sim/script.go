@@ -54,8 +54,9 @@ const userRetry = 5 * time.Second
 // plan lets an event happen at an instant.
 func (s *script) plan(i int, at time.Duration) {
 	ev := &s.world.Story.Timeline[i]
-	s.world.Engine.After(ev.Point(), at-s.world.Engine.Elapsed(), func() engine.Outcome {
-		object := engine.ParseKey(ev.Point().Kind, ev.Point().Object)
+	point := ev.Point()
+	object := engine.ParseKey(point.Kind, point.Object)
+	s.world.Engine.After(point, at-s.world.Engine.Elapsed(), func() engine.Outcome {
 		line := s.lines[object]
 		if len(line) > 0 && line[0] != i {
 			s.lines[object] = append(line, i)

@@ -49,7 +49,9 @@ func (e *Engine) isPlain(it *item) bool {
 func (it *item) foresee() lockstep.Action {
 	switch w := it.work.(type) {
 	case *feed:
-		return lockstep.Action{Kind: lockstep.Send, ID: w.exchange, Body: w.line[0].event.Frame()}
+		frame := w.line[0].event.Frame()
+		w.line[0].event.Frame = func() []byte { return frame } // its turn need not encode it again
+		return lockstep.Action{Kind: lockstep.Send, ID: w.exchange, Body: frame}
 	case *request:
 		w.foreseen = w.engine.cfg.Server.Serve(w.ask)
 		return w.action(w.foreseen)
