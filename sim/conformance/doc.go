@@ -32,6 +32,11 @@
 //     by chance;
 //   - what takes longer than the time given (-story-time) is not begun.
 //
+// A real server keeps no order between two watches, so now and then it meets a race that the
+// undisturbed run has not. Such a run must equal, in all of the above, the simulated one in which
+// one watch is behind. It is then played again, and has to equal the undisturbed one; the
+// closing table names it.
+//
 // Times are those of a real clock: a back-off may be off by a tenth of a second.
 // A run ends five seconds after the last write of the simulated one, unless a
 // check counts requests: nothing happens up to the story's end then, and that is

@@ -83,14 +83,16 @@ func playAll(t *testing.T, servers []*pair, all []*play, tell func(*play, time.D
 	for _, server := range servers {
 		group.Go(func() {
 			for p := range queue {
-				start := time.Now()
-				r, err := runLive(t.Context(), server, p.story, p.variant, p.length)
-				took := time.Since(start)
-				found := []difference{{path: "the run", real: fmt.Sprint(err), simulated: "ended"}}
-				if err == nil {
-					found = parted(outcomeOf(r), outcomeOf(p.simulated))
-				}
+				var took time.Duration
+				found, overtaken := p.judge(t, func() (outcome, error) {
+					start := time.Now()
+					defer func() { took = time.Since(start) }()
+					return p.live(t, server)
+				})
 				mu.Lock()
+				if overtaken != "" {
+					closing.add("played twice", fmt.Sprintf("%s first went as the simulation does when %s", p.name(), overtaken))
+				}
 				t.Logf("%s: %d differences after %s; simulated in %s", p.name(), len(found), took.Round(time.Millisecond), p.took)
 				tell(p, took, found)
 				mu.Unlock()
@@ -98,6 +100,16 @@ func playAll(t *testing.T, servers []*pair, all []*play, tell func(*play, time.D
 		})
 	}
 	group.Wait()
+}
+
+// live makes the run on a real server.
+func (p *play) live(t *testing.T, server *pair) (outcome, error) {
+	t.Helper()
+	r, err := runLive(t.Context(), server, p.story, p.variant, p.length)
+	if err != nil {
+		return outcome{}, err
+	}
+	return outcomeOf(r), nil
 }
 
 // time measures the simulated run: the fastest of some, for whatever else goes on
