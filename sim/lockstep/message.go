@@ -44,8 +44,8 @@ type Arrival struct {
 	Header map[string]string
 	Body   []byte
 
-	// Callers are the places in the program's own code that a Request, a Call or the Note of a
-	// queue comes from, the innermost first; nil unless Options.Callers is set.
+	// Callers are the places in the program's own code that a Request, a Call or a Note
+	// comes from, the innermost first; nil unless Options.Callers is set.
 	Callers []string
 
 	// Of a Call; and of a Request to somebody else than the API server, where it is the

@@ -115,7 +115,7 @@ func (p *process) post(a Arrival, x *exchange) error {
 // dropped; its notes still count, so that a loop in it cannot go on for ever.
 func (p *process) tell(a Arrival) {
 	a.Process = p.name
-	if p.run.options.Callers && a.Kind == Note && a.Source != SourceLog {
+	if p.run.options.Callers && a.Kind == Note {
 		a.Callers = callers()
 	}
 	switch {

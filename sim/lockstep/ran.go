@@ -3,6 +3,7 @@ package lockstep
 import (
 	"sync"
 	"sync/atomic"
+	"unsafe"
 )
 
 // Traced says that the functions of a program are to say that they run. Those of a program that
@@ -17,16 +18,31 @@ var ran struct {
 	bubble uint64
 	all    []string
 	once   map[string]bool
+	inside map[unsafe.Pointer]bool // goroutines of the bubble, by their labels
 }
 
 // Ran says that a function of a program begins, by its place and name.
 func Ran(function string) {
 	ran.Lock()
 	defer ran.Unlock()
-	if !ran.once[function] && currentBubble() == ran.bubble {
+	if !ran.once[function] && isInside() {
 		ran.once[function] = true
 		ran.all = append(ran.all, function)
 	}
+}
+
+// isInside says that this goroutine is in the bubble that is traced. Only its stack tells, which
+// takes long to print; but all that have its labels come from one process of one run.
+func isInside() bool {
+	labels := ownLabels()
+	inside, known := ran.inside[labels]
+	if !known {
+		inside = currentBubble() == ran.bubble
+		if labels != nil {
+			ran.inside[labels] = inside
+		}
+	}
+	return inside
 }
 
 // trace begins anew with a bubble. What ran before, or runs outside, has its own time.
@@ -34,7 +50,7 @@ func trace(bubble uint64) {
 	takeRan()
 	ran.Lock()
 	defer ran.Unlock()
-	ran.bubble = bubble
+	ran.bubble, ran.inside = bubble, map[unsafe.Pointer]bool{}
 	Traced.Store(bubble != 0)
 }
 

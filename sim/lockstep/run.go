@@ -26,7 +26,7 @@ type Options struct {
 	// Stuck is the real time without progress after which the watchdog ends the
 	// run; 0 means 5 s.
 	Stuck time.Duration
-	// Callers has requests, calls and queues say where in the program's code they come from, and
+	// Callers has requests, calls, queues and logs say where in the program's code they come from, and
 	// the functions of a program that is built to be traced that they run. That takes longer than
 	// the request itself.
 	Callers bool

@@ -122,8 +122,25 @@ func ended(t *engine.Trace, until time.Duration, processes map[string]bool) (c C
 		c.say("The last of "+n.Key+" in its queue ("+n.Op+")", own(n.Callers), mostOfQueue)
 		until = n.At
 	}
+	if n := lastLine(t, until, processes); n != nil {
+		c.say("The last line of its log was written at", own(n.Callers), mostOfQueue)
+	}
 	c.say("What it did last, and seldom does", seldom(t, lastWork(t, until, processes)), mostOfAttempt)
 	return c
+}
+
+// lastLine is the last that processes logged until an instant, unless they took other work since.
+func lastLine(t *engine.Trace, until time.Duration, processes map[string]bool) *engine.Note {
+	for i := range slices.Backward(t.Notes) {
+		switch n := &t.Notes[i]; {
+		case n.At > until || !processes[n.Process]:
+		case n.Source == lockstep.SourceLog:
+			return n
+		case n.Op == lockstep.QueueGet:
+			return nil
+		}
+	}
+	return nil
 }
 
 // lastOfQueue is the last that processes did with a key of a queue until an instant. That a key
@@ -158,8 +175,10 @@ func asks(t *engine.Trace, step int) []string { return own(chain(t, step)) }
 
 // own leaves out closures of a function that is named already.
 func own(callers []string) (all []string) {
+	named := map[string]bool{}
 	for _, at := range callers {
-		if !slices.ContainsFunc(all, func(named string) bool { return functionOf(named) == functionOf(at) }) {
+		if function := functionOf(at); !named[function] {
+			named[function] = true
 			all = append(all, at)
 		}
 	}

@@ -35,6 +35,7 @@ func working() *engine.Trace {
 		Notes: []engine.Note{
 			{At: 10 * ms, Process: "ctl", Source: "widgets", Op: lockstep.QueueAdd, Key: "default/a", After: 1, Callers: []string{"w.go:2 changed"}},
 			{At: 10 * ms, Process: "ctl", Source: "widgets", Op: lockstep.QueueGet, Key: "default/a", After: 1, Callers: []string{"w.go:3 work"}},
+			{At: 11 * ms, Process: "ctl", Source: lockstep.SourceLog, Op: "info", Text: "waits", After: 2, Callers: []string{"w.go:14 drop", "w.go:6 reconcile"}},
 			{At: 11 * ms, Process: "ctl", Source: "widgets", Op: lockstep.QueueForget, Key: "default/a", After: 2, Callers: []string{"w.go:8 work"}},
 			{At: 11 * ms, Process: "ctl", Source: "widgets", Op: lockstep.QueueDone, Key: "default/a", After: 2, Callers: []string{"w.go:8 work"}},
 		},
@@ -54,6 +55,7 @@ func TestCodeOfTheLastWork(t *testing.T) {
 		"The last that it asked for before, the innermost call first: w.go:9 read, w.go:5 reconcile.func1.",
 		"The last that it heard and that woke nobody was heard in: p.go:3 podChanged, p.go:1 index.",
 		"The last of default/a in its queue (forget): w.go:8 work.",
+		"The last line of its log was written at: w.go:14 drop, w.go:6 reconcile.",
 		"What it did last, and seldom does: w.go:12 right, w.go:4 reconcile, w.go:1 changed, w.go:9 read.",
 	}
 	if diff := cmp.Diff(want, CodeAt(trace, time.Second, ctl).Tell()); diff != "" {

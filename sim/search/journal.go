@@ -31,7 +31,7 @@ type entry struct {
 }
 
 // journalFormat grows with every change of an Outcome.
-const journalFormat = 2
+const journalFormat = 3
 
 // ErrOther says that a journal has nothing to say about a search.
 var ErrOther = errors.New("is of another search")

@@ -34,6 +34,8 @@ type Outcome struct {
 	// Rejoins is the index of the written order's step from which on the two runs
 	// take the same steps, whatever their times.
 	Rejoins int
+	// Lacks are the indexes of the written order's steps that a run with one fault does not take.
+	Lacks []int `json:",omitempty"`
 	// Extra are points of the processes under test that the written order has not.
 	Extra []fault.Moment
 	Leads []Lead
@@ -187,6 +189,20 @@ func (p *Player) extra(t *engine.Trace) []fault.Moment {
 		}
 	}
 	return out
+}
+
+// lacks are the steps of the written order that a run does not take, by their indexes.
+func (p *Player) lacks(t *engine.Trace) (all []int) {
+	taken := make(map[engine.Point]bool, len(t.Steps))
+	for i := range t.Steps {
+		taken[t.Steps[i].Point] = true
+	}
+	for i := range p.written.steps {
+		if !taken[p.written.steps[i].Point] {
+			all = append(all, i)
+		}
+	}
+	return all
 }
 
 // union adds texts to a sorted set.

@@ -12,6 +12,7 @@ type single struct {
 	engine.Fault
 	at      int // index of its decision in the written order
 	rejoins int
+	lacks   []int
 	order   uint64
 	red     bool
 }
@@ -32,6 +33,9 @@ type pairs struct {
 	// independent are those in which the run is back in the written order before
 	// the second fault begins.
 	independent int
+	// exclusive are those of which only one fault can apply: both are about one decision,
+	// or after the first the second one's never comes.
+	exclusive int
 }
 
 // pairsOf pairs what single faults are left after pruning. Singles that
@@ -50,7 +54,8 @@ func pairsOf(singles []single, written uint64) pairs {
 	for i, a := range left {
 		for j, b := range left[i+1:] {
 			switch {
-			case a.at == b.at:
+			case excludes(a, b) || excludes(b, a):
+				out.exclusive++
 			case independent(a, b) || independent(b, a):
 				out.independent++
 			default:
@@ -64,6 +69,12 @@ func pairsOf(singles []single, written uint64) pairs {
 
 // independent says that a is over before it is b's turn.
 func independent(a, b single) bool { return a.at < b.at && a.rejoins <= b.at }
+
+// excludes says that a run with a has no decision left for b.
+func excludes(a, b single) bool {
+	_, lacks := slices.BinarySearch(a.lacks, b.at)
+	return a.at == b.at || a.at < b.at && lacks
+}
 
 func pairCount(n int) int { return n * (n - 1) / 2 }
 

@@ -16,6 +16,8 @@ func TestPairs(t *testing.T) {
 	}
 	red := of("a", 0, 9, 2)
 	red.red = true
+	cuts := of("a", 0, 9, 2)
+	cuts.lacks = []int{4, 5}
 	tests := []struct {
 		name    string
 		singles []single
@@ -29,6 +31,8 @@ func TestPairs(t *testing.T) {
 		{"one changes nothing", []single{of("a", 0, 0, written), of("b", 5, 9, 3)}, nil, 1, 0},
 		{"both do the same", []single{of("a", 0, 9, 2), of("b", 5, 9, 2)}, nil, 1, 0},
 		{"one fails by itself", []single{red, of("b", 5, 9, 3)}, nil, 1, 0},
+		{"one takes the other's decision away", []single{of("b", 5, 9, 3), cuts}, nil, 0, 0},
+		{"one takes other decisions away", []single{cuts, of("b", 6, 9, 3)}, [][2]string{{"a", "b"}}, 0, 0},
 		{"of one decision", []single{of("a", 0, 9, 2), of("a", 0, 9, 3)}, nil, 0, 0},
 	}
 	for _, test := range tests {
@@ -40,6 +44,9 @@ func TestPairs(t *testing.T) {
 			}
 			if diff := cmp.Diff(test.want, names); diff != "" {
 				t.Errorf("-want +got:\n%s", diff)
+			}
+			if sum := got.sameOrder + got.independent + got.exclusive + len(got.kept); sum != 1 {
+				t.Errorf("want the pair counted once, found it %d times", sum)
 			}
 			if got.sameOrder != test.same || got.independent != test.apart {
 				t.Errorf("%d of the same order and %d independent, want %d and %d", got.sameOrder, got.independent, test.same, test.apart)

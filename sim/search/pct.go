@@ -102,8 +102,8 @@ func (c *PCT) schedule(seed, number uint64) fault.Schedule {
 const mostAtRandom = 6
 
 // randomSchedule draws from all faults: two with probability 1/2, three with
-// 1/4 and so on, at most one of a decision.
-func randomSchedule(from []engine.Fault, seed, number uint64) fault.Schedule {
+// 1/4 and so on, at most one of a decision. A fault comes with the one that leads to its decision.
+func randomSchedule(from []fault.Schedule, seed, number uint64) fault.Schedule {
 	random := rand.New(rand.NewPCG(seed^0x72616e646f6d, number))
 	n := 2
 	for n < mostAtRandom && random.IntN(2) == 0 {
@@ -112,10 +112,14 @@ func randomSchedule(from []engine.Fault, seed, number uint64) fault.Schedule {
 	var s fault.Schedule
 	taken := map[string]bool{}
 	for range n {
-		p := from[random.IntN(len(from))]
-		if !taken[p.Point] {
-			taken[p.Point] = true
-			s = append(s, p)
+		if len(s) >= n {
+			break
+		}
+		for _, p := range from[random.IntN(len(from))] {
+			if !taken[p.Point] {
+				taken[p.Point] = true
+				s = append(s, p)
+			}
 		}
 	}
 	return s

@@ -131,7 +131,14 @@ func (p *Player) compareWith(r *sim.Result, faults fault.Schedule) {
 }
 
 // PlayOne plays one schedule.
-func (p *Player) PlayOne(s fault.Schedule) *Outcome { return p.outcome(p.warm(s)) }
+func (p *Player) PlayOne(s fault.Schedule) *Outcome {
+	r := p.warm(s)
+	o := p.outcome(r)
+	if len(s) == 1 && r.Status == sim.Judged && !o.Red { // only such runs are paired
+		o.Lacks = p.lacks(r.Trace)
+	}
+	return o
+}
 
 func (p *Player) run(s fault.Schedule) *sim.Result { return p.replay(s, false) }
 

@@ -67,6 +67,7 @@ type Pruned struct {
 	All         int `json:"all"`
 	SameOrder   int `json:"sameOrder"`
 	Independent int `json:"independent"`
+	Exclusive   int `json:"exclusive"`
 	Kept        int `json:"kept"`
 }
 

@@ -66,7 +66,7 @@ type Search struct {
 	report  *Report
 	choices fault.Schedule
 	singles []single
-	extra   fault.Schedule
+	extra   []fault.Schedule // each a fault where only another one leads, after that one
 	faulted map[string]bool
 	failing map[string]*failing // by the cause's ID
 	done    int
@@ -199,19 +199,19 @@ func (s *Search) deeper(singles, left int, next func(phase) error) error {
 		all := pairsOf(s.singles, s.player.written.outcome.Order)
 		drawn = s.followed.first(left / 4)
 		drawn = append(drawn, all.first(left/2-len(drawn))...)
-		s.report.Pairs = Pruned{All: pairCount(len(s.singles)), SameOrder: all.sameOrder, Independent: all.independent, Kept: len(all.kept)}
+		s.report.Pairs = Pruned{All: pairCount(len(s.singles)), SameOrder: all.sameOrder, Independent: all.independent, Exclusive: all.exclusive, Kept: len(all.kept)}
 	}
 	left -= len(drawn)
 	others := min(len(s.choices)-singles, (left+1)/2)
 	left -= others
 	pct := s.report.PCT.within(left / 2)
-	anything := s.timely(slices.Concat(s.choices, s.extra))
+	anything := slices.Concat(slices.Collect(slices.Chunk(s.choices, 1)), s.extra)
 	for _, p := range []phase{
 		{name: "pairs", count: &counts.Pairs, n: len(drawn), make: func(i int) fault.Schedule { return s.timely(drawn[i]) }},
 		{name: "other single faults", count: &counts.Singles, n: others, make: func(i int) fault.Schedule { return fault.Schedule{s.choices[singles+i]} }},
 		{name: "PCT", count: &counts.PCT, n: pct, make: func(i int) fault.Schedule { return s.report.PCT.schedule(seed, uint64(i)) }},
 		{name: "random", count: &counts.Random, n: left - pct, make: func(i int) fault.Schedule {
-			return randomSchedule(anything, seed, uint64(i))
+			return s.timely(randomSchedule(anything, seed, uint64(i)))
 		}},
 	} {
 		if err := next(p); err != nil {
@@ -273,19 +273,19 @@ func (s *Search) over() bool {
 // single takes in what a fault does alone.
 func (s *Search) single(i int, o *Outcome) {
 	c := s.choices[i]
-	for _, m := range o.Extra {
-		for _, t := range m.Try() {
-			s.extra = append(s.extra, t.Fault)
-		}
-	}
 	if len(o.Unapplied) > 0 || o.Status != "" {
 		return
 	}
 	if !o.Red && !o.Unplayed {
 		s.follow(c, o.Leads)
+		for _, m := range o.Extra {
+			for _, t := range m.Try() {
+				s.extra = append(s.extra, fault.Schedule{c, t.Fault})
+			}
+		}
 	}
 	s.singles = append(s.singles, single{
-		Fault: c, at: s.player.written.index[c.Point], rejoins: o.Rejoins, order: o.Order, red: o.Red,
+		Fault: c, at: s.player.written.index[c.Point], rejoins: o.Rejoins, lacks: o.Lacks, order: o.Order, red: o.Red,
 	})
 }
 

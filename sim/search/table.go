@@ -33,7 +33,8 @@ func (r *Report) table(b *strings.Builder) {
 	say("  seed %d, budget %d, depth %d, bound %s%s", r.Seed, r.Budget, r.Depth, r.Bound, part)
 	say("  schedules  %d: %d as written, %d with many of a sort, %d with one fault, %d pairs, %d of PCT, %d random; %d failed",
 		c.Total(), c.Written, c.Together, c.Singles, c.Pairs, c.PCT, c.Random, c.Red)
-	say("  pairs      %d: %d of an order that was there already, %d independent, %d left", r.Pairs.All, r.Pairs.SameOrder, r.Pairs.Independent, r.Pairs.Kept)
+	say("  pairs      %d: %d of an order that was there already, %d independent, %d exclusive, %d left",
+		r.Pairs.All, r.Pairs.SameOrder, r.Pairs.Independent, r.Pairs.Exclusive, r.Pairs.Kept)
 	say("  PCT        a schedule meets an order of depth %d with probability 1/(n k^%d) = %.3g at least: n = %d threads, k = %d decisions",
 		r.PCT.Depth, r.PCT.Depth-1, r.PCT.Probability, r.PCT.Threads, r.PCT.Decisions)
 	say("  coverage   %d of %d decisions had a fault; %d kinds of decision, %d rules that enqueue, %d phases reached",
