@@ -17,36 +17,50 @@ func (r *Report) Answers(f *Finding, checks []report.Check, baseline string) *re
 	}
 	if i := slices.IndexFunc(checks, func(c report.Check) bool { return c.Name == f.Cause.Check }); i >= 0 {
 		c, where := checks[i], "which every run makes"
-		if c.File != "" {
+		if c.File != "" && !isBuiltIn(c.Name) {
 			where = fmt.Sprintf("%s:%d", c.File, c.Line)
 		}
 		say(&a.Why, fmt.Sprintf("The check %s (%s) fails at %s, %s.", c.Name, where, check.FormatTime(c.At), f.when()))
 	}
 	code := f.Code.Tell()
-	for _, line := range f.Why {
+	for _, line := range append(f.lines(), f.Why...) {
 		if !slices.Contains(code, line) {
 			say(&a.Why, line)
 		}
 	}
-	if advice := f.difference.advice(); advice != "" {
+	if advice := f.advice(); advice != "" {
 		say(&a.Change, advice)
 	}
 	for _, place := range f.Code {
 		say(&a.Change, place.What+":", place.At...)
 	}
 	if baseline == "" {
-		say(&a.Since, "That is not known. With --baseline, explore tells new causes from old ones.")
+		say(&a.Since, "This search cannot tell. With --baseline, explore tells new causes from old ones.")
 	} else {
 		say(&a.Since, "It is new: "+baseline+" does not have it. If the same search finds "+f.ID+" before your change too, the change is not to blame.")
 	}
 	say(&a.Since, fmt.Sprintf("This search met it in %d of %d orders of events.", f.Runs, r.Schedules.Total()))
-	say(&a.Change, "To accept it for now, add it to the causes of the baseline:", fmt.Sprintf("- {id: %q, scenario: %s, reason: WHY, owner: WHO}", f.ID, r.Scenario))
+	say(&a.Change, "To accept it for now, add it to the causes of the baseline:",
+		fmt.Sprintf("- {id: %q, scenario: %s, budget: %d, reason: %s, owner: %s}", f.ID, r.Scenario, r.budgetFor(f), blankReason, blankOwner))
 	return &a
 }
 
-// advice is what mends most races with such a difference, or nothing.
-func (d Difference) advice() string {
-	switch {
+// budgetFor is the budget with which a finding is found again. That of a search which time has
+// ended may have no end.
+func (r *Report) budgetFor(f *Finding) int {
+	if r.Interrupted {
+		return min(r.Budget, max(DefaultBudget, 2*f.First))
+	}
+	return r.Budget
+}
+
+// advice is what mends most races of its sort, or nothing.
+func (f *Finding) advice() string {
+	switch d := f.difference; {
+	case f.Cause.Check == check.HotLoop:
+		return "What often helps: try again with back-off, after a conflict too; the event that the cache waits for wakes it sooner."
+	case f.Cause.State == check.KeyWaits:
+		return "What often helps: wake the key by a watch of what it waits for; its back-off has grown too long by then."
 	case d.Unheard != "":
 		return "What often helps: act on what is there, and not on an event, which may never come."
 	case d.Omitted && d.Unknown != "":

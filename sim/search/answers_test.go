@@ -18,7 +18,7 @@ func TestAnswers(t *testing.T) {
 	for want, in := range map[string]any{
 		"is-served (web.yaml:46) fails at 1s, when web-controller: deliver Pod": a.Why,
 		"It is new: known.yaml": a.Since,
-		"not known":             r.Answers(f, nil, "").Since,
+		"cannot tell":           r.Answers(f, nil, "").Since,
 		"on learning of a Pod":  a.Change,
 		"web.go:7 serve":        a.Change,
 	} {
@@ -30,7 +30,7 @@ func TestAnswers(t *testing.T) {
 		t.Errorf("the code is told twice: %v", a.Why)
 	}
 	entry := a.Change[len(a.Change)-1].Lines[0]
-	all, err := known(t, baseline+"  "+entry)
+	all, err := known(t, baseline+"  "+strings.NewReplacer(blankReason, "harmless", blankOwner, "ann").Replace(entry))
 	if r.Compare(all); err != nil || r.New() > 0 {
 		t.Errorf("%s does not make it known: %v", entry, err)
 	}

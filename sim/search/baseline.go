@@ -3,7 +3,10 @@ package search
 import (
 	"fmt"
 	"path/filepath"
+	"regexp"
 	"slices"
+
+	"go.yaml.in/yaml/v3"
 
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
@@ -16,26 +19,59 @@ type Known struct {
 	Scenario string `json:"scenario"`
 	Reason   string `json:"reason"`
 	Owner    string `json:"owner"`
+	// Budget is that of a search which finds it: a smaller one cannot tell that it is gone.
+	Budget int `json:"budget"`
 }
+
+// What a page has in the place of a reason and an owner.
+const blankReason, blankOwner = "WHY", "WHO"
 
 // ReadBaseline reads the file in which a project keeps the causes that it knows.
 func ReadBaseline(path string) (all []Known, err error) {
 	scope := syntax.NewScope(syntax.Catalog{})
+	seen := map[[2]string]syntax.Pos{}
 	dir, name := filepath.Split(path)
 	if r := scope.Open(story.OnDisk(filepath.Clean(dir)), name); r != nil && r.IsA(story.APIVersion, "Baseline") {
 		r.Read(r.Root, syntax.Mapping{What: "the baseline", Fields: append(r.Header(story.APIVersion, "Baseline"),
-			syntax.List(r, "causes", "the causes that are known", &all, func(k *Known) syntax.Mapping {
-				return syntax.Mapping{What: "the cause", Fields: syntax.Fields{
-					r.Text("id", "its identifier, as explore prints it", &k.ID).Needed(),
-					r.Text("scenario", "the name of the scenario that was searched", &k.Scenario).Needed(),
-					r.Text("reason", "why it is accepted for now", &k.Reason).Needed(),
-					r.Text("owner", "who mends it", &k.Owner).Needed(),
-				}}
-			}).Needed(),
+			syntax.List(r, "causes", "the causes that are known", &all, func(k *Known) syntax.Mapping { return k.read(r, seen) }).Needed(),
 		)})
 	}
 	return all, scope.Finish(path)
 }
+
+// read reads an entry. seen has where those before it stand.
+func (k *Known) read(r *syntax.Reader, seen map[[2]string]syntax.Pos) syntax.Mapping {
+	var at syntax.Pos
+	k.Budget = DefaultBudget
+	filled := func(blank, what string) func(syntax.Name) {
+		return func(n syntax.Name) {
+			if n.Text == blank {
+				r.Errorf(n.Pos, "expected %s, found the blank %s", what, blank)
+			}
+		}
+	}
+	id := r.Text("id", "its identifier, as explore prints it", &k.ID)
+	id.Read = func(n *yaml.Node) { // to YAML some are numbers
+		if k.ID = n.Value; !identifier.MatchString(k.ID) {
+			r.Errorf(r.Pos(n), "id: expected eight hexadecimal digits, as explore prints them, found %s", syntax.Describe(n))
+		}
+		r.Later(func() {
+			if before, twice := seen[[2]string{k.ID, k.Scenario}]; twice {
+				r.Errorf(at, "expected each cause once, found %s of %s in line %d already", k.ID, k.Scenario, before.Line)
+			}
+			seen[[2]string{k.ID, k.Scenario}] = at
+		})
+	}
+	return syntax.Mapping{What: "the cause", At: &at, Fields: syntax.Fields{
+		id.Needed(),
+		r.Text("scenario", "the name of the scenario that was searched", &k.Scenario).Needed(),
+		r.Int("budget", "that of a search which finds it; a smaller one does not call it gone", &k.Budget, 1),
+		r.Name("reason", "why it is accepted for now", &k.Reason, filled(blankReason, "why it is accepted for now")).Needed(),
+		r.Name("owner", "who mends it", &k.Owner, filled(blankOwner, "who mends it")).Needed(),
+	}}
+}
+
+var identifier = regexp.MustCompile(`^[0-9a-f]{8}$`)
 
 // Compare marks the findings that are known, and notes the known causes that are gone. A
 // search that ended early, or has runs without a verdict, cannot tell those.
@@ -54,11 +90,29 @@ func (r *Report) Compare(known []Known) {
 	r.settleGone()
 }
 
-// settleGone calls gone what was missed, once no other shard can find it.
+// settleGone calls gone what was missed, once no other shard can find it, unless it takes a
+// larger search.
 func (r *Report) settleGone() {
-	if len(r.Shards) == r.Of {
-		r.Gone, r.Missed = r.Missed, nil
+	if len(r.Shards) < r.Of {
+		return
 	}
+	missed := r.Missed
+	r.Missed = nil
+	for _, k := range missed {
+		if k.Budget <= r.Budget {
+			r.Gone = append(r.Gone, k)
+		} else {
+			r.Missed = append(r.Missed, k)
+		}
+	}
+}
+
+// unmet are the causes of the baseline that the whole search is too small for.
+func (r *Report) unmet() []Known {
+	if len(r.Shards) < r.Of {
+		return nil
+	}
+	return r.Missed
 }
 
 // Baseline is what a baseline says of a finding, if it says anything.
@@ -72,10 +126,13 @@ func (f *Finding) Baseline() []string {
 	return nil
 }
 
-// Baseline tells of the causes that are gone, a line each.
+// Baseline tells of the causes that were not found, a line each.
 func (r *Report) Baseline() (lines []string) {
 	for _, k := range r.Gone {
 		lines = append(lines, fmt.Sprintf("gone: %s (%s, %s): it can leave the baseline", k.ID, k.Reason, k.Owner))
+	}
+	for _, k := range r.unmet() {
+		lines = append(lines, fmt.Sprintf("not met: %s (%s, %s): it takes a budget of %d to say that it is gone", k.ID, k.Reason, k.Owner, k.Budget))
 	}
 	return lines
 }

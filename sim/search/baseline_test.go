@@ -12,9 +12,9 @@ import (
 const baseline = `apiVersion: vmreplay/v1alpha1
 kind: Baseline
 causes:
-  - {id: a, scenario: web, reason: harmless, owner: ann}
-  - {id: gone, scenario: web, reason: harmless, owner: bob}
-  - {id: b, scenario: other, reason: harmless, owner: bob}
+  - {id: 0000000a, scenario: web, reason: harmless, owner: ann}
+  - {id: 12345678, scenario: web, reason: harmless, owner: bob}
+  - {id: 1234e567, scenario: other, reason: harmless, owner: bob}
 `
 
 func known(t *testing.T, text string) ([]Known, error) {
@@ -32,23 +32,43 @@ func TestBaseline(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := &Report{Scenario: "web", Findings: []Finding{{ID: "a"}, {ID: "b"}}}
+	r := &Report{Scenario: "web", Budget: DefaultBudget, Findings: []Finding{{ID: "0000000a"}, {ID: "1234e567"}}}
 	r.Compare(all)
-	if r.New() != 1 || r.Findings[0].Known == nil || r.Findings[0].Known.Owner != "ann" || len(r.Gone) != 1 || r.Gone[0].ID != "gone" {
+	if r.New() != 1 || r.Findings[0].Known == nil || r.Findings[0].Known.Owner != "ann" || len(r.Gone) != 1 || r.Gone[0].ID != "12345678" {
 		t.Errorf("%d new, %v known, %v gone", r.New(), r.Findings[0].Known, r.Gone)
 	}
-	early := &Report{Scenario: "web", Interrupted: true}
+	early := &Report{Scenario: "web", Budget: DefaultBudget, Interrupted: true}
 	if early.Compare(all); len(early.Gone) > 0 {
 		t.Errorf("a search that ended early says that %v are gone", early.Gone)
 	}
 }
 
+// A search that is smaller than the one which found a cause cannot miss it.
+func TestTooSmallToMiss(t *testing.T) {
+	all, err := known(t, strings.Replace(baseline, "owner: ann", "owner: ann, budget: 40", 1))
+	if err != nil {
+		t.Fatal(err)
+	}
+	r := &Report{Scenario: "web", Budget: 40}
+	r.Compare(all)
+	want := []string{
+		"gone: 0000000a (harmless, ann): it can leave the baseline",
+		"not met: 12345678 (harmless, bob): it takes a budget of 2000 to say that it is gone",
+	}
+	if got := r.Baseline(); !slices.Equal(got, want) {
+		t.Errorf("want %q, found %q", want, got)
+	}
+}
+
 func TestBadBaseline(t *testing.T) {
 	for text, want := range map[string]string{
-		strings.Replace(baseline, "v1alpha1", "v9", 1):    "known.yaml:1:13: expected apiVersion: vmreplay/v1alpha1",
-		strings.Replace(baseline, ", owner: ann", "", 1):  `known.yaml:4:5: `,
-		strings.Replace(baseline, "reason", "raeson", 1):  `did you mean "reason"?`,
-		"apiVersion: vmreplay/v1alpha1\nkind: Baseline\n": `"causes"`,
+		strings.Replace(baseline, "v1alpha1", "v9", 1):       "known.yaml:1:13: expected apiVersion: vmreplay/v1alpha1",
+		strings.Replace(baseline, ", owner: ann", "", 1):     `known.yaml:4:5: `,
+		strings.Replace(baseline, "reason", "raeson", 1):     `did you mean "reason"?`,
+		strings.Replace(baseline, "0000000a", "000000a", 1):  "known.yaml:4:10: id: expected eight hexadecimal digits",
+		strings.Replace(baseline, "0000000a", "12345678", 1): "known.yaml:5:5: expected each cause once, found 12345678 of web in line 4 already",
+		strings.Replace(baseline, "ann", blankOwner, 1):      "expected who mends it, found the blank WHO",
+		"apiVersion: vmreplay/v1alpha1\nkind: Baseline\n":    `"causes"`,
 	} {
 		if _, err := known(t, text); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %q in it", err, want)

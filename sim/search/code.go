@@ -51,8 +51,8 @@ func (c *Code) say(what string, at []string, most int) {
 // code compares a failing run with its neighbour that passes. Runs that are to tell of their
 // code take longer, so they are made for that alone.
 func (p *Player) code(failing *sim.Result, schedule fault.Schedule) (c Code) {
-	until := firstFailed(failing).At
-	d, at, ok := p.differs(failing.Trace)
+	until := p.firstFailed(failing).At
+	d, at, ok := p.differs(failing)
 	wrong := p.replay(schedule, true).Trace
 	if !ok {
 		return CodeAt(wrong, until, p.under)
@@ -66,8 +66,8 @@ func (p *Player) code(failing *sim.Result, schedule fault.Schedule) (c Code) {
 		p.written.asked = p.replay(p.written.faults, true).Trace
 	}
 	right := chain(p.written.asked, at.write)
-	c.say(innermost, own(right), mostCallers)
-	c.say("This time it was last seen on that way in", reached(wrong, at.step, right), 1)
+	c.say("On the way to that write, this run gets no further than to the function of", reached(wrong, at.step, right), 1)
+	c.say("In the run that passes the write comes from, the innermost call first", own(right), mostCallers)
 	for _, f := range schedule {
 		i := slices.IndexFunc(wrong.Steps, func(s engine.Step) bool { return s.Point.String() == f.Point })
 		if i < 0 || !p.under[wrong.Steps[i].Point.Process] {
@@ -77,7 +77,7 @@ func (p *Player) code(failing *sim.Result, schedule fault.Schedule) (c Code) {
 			c.say("What failed was asked for at", asks(wrong, i), mostOfQueue)
 		}
 		if isNews(&wrong.Steps[i]) && unheeded(wrong, i) {
-			c.say("What came late was heard, and woke nobody, in", seldom(wrong, ranAfter(wrong, i)), mostDeaf)
+			c.say("What came late woke nobody; it was handled in", seldom(wrong, ranAfter(wrong, i)), mostDeaf)
 		}
 	}
 	return append(c, ended(wrong, until, p.under)...)
@@ -95,7 +95,7 @@ func CodeAt(t *engine.Trace, until time.Duration, processes map[string]bool) (c 
 		return -1
 	}
 	if i := last(func(i int) bool { return len(asks(t, i)) > 0 && t.Steps[i].Point.Verb != "watch" }); i >= 0 {
-		what := "The last that it asked for before, the innermost call first"
+		what := "Its last request before that, the innermost call first"
 		if t.Steps[i].At == until {
 			what = innermost
 		}
@@ -110,7 +110,7 @@ func CodeAt(t *engine.Trace, until time.Duration, processes map[string]bool) (c 
 		i = last(news)
 	}
 	if i >= 0 {
-		c.say("The last that it heard and that woke nobody was heard in", seldom(t, ranAfter(t, i)), mostDeaf)
+		c.say("The last event that woke nobody was handled in", seldom(t, ranAfter(t, i)), mostDeaf)
 	}
 	return append(c, ended(t, until, processes)...)
 }
@@ -119,13 +119,13 @@ func CodeAt(t *engine.Trace, until time.Duration, processes map[string]bool) (c 
 // functions that decided.
 func ended(t *engine.Trace, until time.Duration, processes map[string]bool) (c Code) {
 	if n := lastOfQueue(t, until, processes); n != nil {
-		c.say("The last of "+n.Key+" in its queue ("+n.Op+")", own(n.Callers), mostOfQueue)
+		c.say("Its queue was last told of "+n.Key+" ("+n.Op+") at", own(n.Callers), mostOfQueue)
 		until = n.At
 	}
 	if n := lastLine(t, until, processes); n != nil {
 		c.say("The last line of its log was written at", own(n.Callers), mostOfQueue)
 	}
-	c.say("What it did last, and seldom does", seldom(t, lastWork(t, until, processes)), mostOfAttempt)
+	c.say("Functions of its last work, the rarest first", seldom(t, lastWork(t, until, processes)), mostOfAttempt)
 	return c
 }
 

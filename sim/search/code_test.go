@@ -52,17 +52,17 @@ func working() *engine.Trace {
 func TestCodeOfTheLastWork(t *testing.T) {
 	trace, ctl := working(), map[string]bool{"ctl": true}
 	want := []string{
-		"The last that it asked for before, the innermost call first: w.go:9 read, w.go:5 reconcile.func1.",
-		"The last that it heard and that woke nobody was heard in: p.go:3 podChanged, p.go:1 index.",
-		"The last of default/a in its queue (forget): w.go:8 work.",
+		"Its last request before that, the innermost call first: w.go:9 read, w.go:5 reconcile.func1.",
+		"The last event that woke nobody was handled in: p.go:3 podChanged, p.go:1 index.",
+		"Its queue was last told of default/a (forget) at: w.go:8 work.",
 		"The last line of its log was written at: w.go:14 drop, w.go:6 reconcile.",
-		"What it did last, and seldom does: w.go:12 right, w.go:4 reconcile, w.go:1 changed, w.go:9 read.",
+		"Functions of its last work, the rarest first: w.go:12 right, w.go:4 reconcile, w.go:1 changed, w.go:9 read.",
 	}
 	if diff := cmp.Diff(want, CodeAt(trace, time.Second, ctl).Tell()); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 	trace.Notes = trace.Notes[:2] // it hangs
-	if got := CodeAt(trace, time.Second, ctl).Tell()[2]; got != "The last of default/a in its queue (get): w.go:3 work." {
+	if got := CodeAt(trace, time.Second, ctl).Tell()[2]; got != "Its queue was last told of default/a (get) at: w.go:3 work." {
 		t.Errorf("expected where the key was taken that is not given back, found %s", got)
 	}
 }

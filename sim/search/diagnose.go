@@ -13,13 +13,17 @@ import (
 
 // cause says why a red run fails, whichever check saw it. A write too many is the cause itself.
 // Of one that is left out, the log of a key says why, if there is one: there are many ways to do
-// nothing. The write that broke a check is to blame only if what differs may follow from it.
+// nothing. After a request that failed for good, it only says how that failed. The write that broke
+// a check is to blame only if what differs may follow from it.
 func (p *Player) cause(r *sim.Result) Cause {
-	failed := firstFailed(r)
-	if isBuiltIn(failed.Name) {
+	failed := p.firstFailed(r)
+	switch {
+	case isBuiltIn(failed.Name):
 		return builtIn(failed)
+	case p.failsAnyway(failed.Name): // what else happens in the run is not to blame
+		return Cause{Check: failed.Name}
 	}
-	d, at, differs := p.differs(r.Trace)
+	d, at, differs := p.differs(r)
 	var c Cause
 	switch broke := stepOf(r.Trace.Steps, failed.After); {
 	case !p.under[failed.After.Process]:
@@ -29,6 +33,9 @@ func (p *Player) cause(r *sim.Result) Cause {
 	default:
 		c = p.blame(r.Trace, failed)
 		differs = differs && (c.Key == "" || at.step <= broke)
+	}
+	if differs && d.Omitted && at.thwarted {
+		c.Why = ""
 	}
 	if !differs || d.Omitted && c.Key != "" && c.Why != "" {
 		return c
@@ -92,23 +99,29 @@ func (p *Player) blame(t *engine.Trace, failed *check.Result) Cause {
 
 // firstFailed is the failing check that the file has first; those that every run
 // makes by itself come after the file's, but a panic or a hot loop explains what
-// comes after it.
-func firstFailed(r *sim.Result) *check.Result {
+// comes after it. Those that fail in the written order too come last.
+func (p *Player) firstFailed(r *sim.Result) *check.Result {
 	var first *check.Result
 	for i := range r.Checks {
 		c := &r.Checks[i]
 		if c.OK || isAboutTheStory(c.Name) {
 			continue
 		}
-		if c.Name == check.NoPanic || c.Name == check.HotLoop {
+		if endsRuns(c.Name) {
 			return c
 		}
-		if first == nil {
+		if first == nil || p.failsAnyway(first.Name) && !p.failsAnyway(c.Name) {
 			first = c
 		}
 	}
 	return first
 }
+
+// failsAnyway says that a check fails in the run that others are compared with.
+func (p *Player) failsAnyway(name string) bool { return slices.Contains(p.written.failed, name) }
+
+// endsRuns says that a run is over when this check fails.
+func endsRuns(name string) bool { return name == check.NoPanic || name == check.HotLoop }
 
 func isBuiltIn(name string) bool {
 	switch name {

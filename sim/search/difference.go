@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
@@ -161,20 +162,23 @@ func firstUnheardOf(all, others []deed) *deed {
 
 // differs compares a failing run with the written order. ok is false if that fails too, or if both
 // write the same: then only the moments differ.
-func (p *Player) differs(failing *engine.Trace) (d Difference, at moment, ok bool) {
+func (p *Player) differs(failing *sim.Result) (d Difference, at moment, ok bool) {
 	if w := p.written.outcome; w == nil || w.Red {
 		return d, at, false
 	}
 	if p.written.end == nil {
 		p.written.deeds, p.written.end = p.deeds(p.written.steps)
 	}
-	written, steps := p.written.steps, failing.Steps
+	written, steps := p.written.steps, failing.Trace.Steps
 	ours, end := p.deeds(steps)
 	theirs, right := p.written.deeds, p.written.end
 	omitted := firstLacking(theirs, ours, end)
 	made := firstLacking(slices.DeleteFunc(slices.Clone(ours), func(d deed) bool { return d.done == engine.Modified }), theirs, right)
 	if made == nil && omitted == nil { // in the end all is the same, and in between it was not
 		made, omitted = firstUnheardOf(ours, theirs), firstUnheardOf(theirs, ours)
+	}
+	if slices.ContainsFunc(failing.Failed(), endsRuns) { // it lacks whatever would have come after
+		omitted = nil
 	}
 	switch {
 	case made == nil && omitted == nil:

@@ -31,13 +31,13 @@ func TestDifferences(t *testing.T) {
 	slices.Sort(causes)
 	want := []string{
 		`set-controller leaves out: patch ConfigMap default/a, which sets metadata.annotations.secret, not knowing a Secret
-set-controller does not do this, and does it when nothing goes wrong: patch ConfigMap default/a, which sets metadata.annotations.secret.
+set-controller leaves out a write that it makes when nothing goes wrong: patch ConfigMap default/a, which sets metadata.annotations.secret.
 At 10.005s, when it decided, its cache did not have Secret default/a, which is there since 9s.
 It takes a delay of 5s: with 1s this does not happen.
 In a real cluster that is a watch event that is late by a little, as on any busy API server or controller.
 set-controller: deliver Secret default/a ADDED #1 comes 5s late`,
 		`set-controller makes one too many: create Pod, number 2, not knowing a Pod
-set-controller does this, and does not when nothing goes wrong: create Pod, number 2.
+set-controller makes a write that it does not make when nothing goes wrong: create Pod, number 2.
 At 10.007s, when it decided, its cache did not have Pod default/a-47gv8, which is there since 10.003s.
 In a real cluster that is a watch event that is late by a little, as on any busy API server or controller.
 set-controller: deliver Pod default/a-47gv8 ADDED #1 comes 5ms late`,

@@ -12,6 +12,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/wholefile"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/check"
@@ -80,7 +81,7 @@ func (s *Search) render(f *Finding, text []byte, fixed fs.FS) ([]byte, error) {
 	if again != "" {
 		drop(root, "verdicts")
 	} else {
-		again = fmt.Sprintf("vmreplay run %s --variant %s --verbose%s", f.File, s.report.Variant, s.report.Flags)
+		again = fmt.Sprintf("vmreplay run %s --variant %s --verbose%s", report.Quote(f.File), s.report.Variant, s.report.Flags)
 		verdicts, err := s.verdicts(f)
 		if err != nil {
 			return nil, err
@@ -139,7 +140,7 @@ func (f *Finding) head(r *Report, test string) string {
 		say("  %s", test)
 	} else {
 		say("An order of events that breaks variant %s in %s. Found by", r.Variant, r.Scenario)
-		say("  vmreplay explore %s --variant %s --seed %d --budget %d --depth %d%s", r.Path, r.Variant, r.Seed, r.Budget, r.Depth, r.Flags)
+		say("  vmreplay explore %s --variant %s --seed %d --budget %d --depth %d%s", report.Quote(r.Path), r.Variant, r.Seed, r.Budget, r.Depth, r.Flags)
 	}
 	say("")
 	if len(f.Story) == 0 {

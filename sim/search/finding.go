@@ -84,7 +84,7 @@ func (s *Search) finding(f *failing) {
 	found := Finding{
 		Story: stories(small), // none, if it is the order that is written
 		ID:    c.ID(), Cause: c, First: f.first,
-		Schedule: small, Message: firstFailed(final).Message,
+		Schedule: small, Message: r.player.firstFailed(final).Message,
 		Dropped: r.dropped, Until: r.story.Until.String(),
 		reduced: r, hash: final.Trace.Hash,
 	}
@@ -93,8 +93,8 @@ func (s *Search) finding(f *failing) {
 		near = near.neighbour(final, small)
 		found.Code = near.code(final, small)
 	}
-	found.difference, _, _ = near.differs(final.Trace)
-	found.Why = near.tell(final.Trace, small, !s.stopped(), found.Code)
+	found.difference, _, _ = near.differs(final)
+	found.Why = near.tell(final, &found, !s.stopped())
 	if s.o.Found != nil {
 		s.o.Found(&found)
 	}
@@ -132,6 +132,15 @@ func stories(of fault.Schedule) []string {
 
 // Title is a finding in one line.
 func (f *Finding) Title() string { return f.Cause.String() + ", " + f.when() }
+
+// lines are what a check that every run makes has to say: no file has its words.
+func (f *Finding) lines() []string {
+	if !isBuiltIn(f.Cause.Check) {
+		return nil
+	}
+	first, _, _ := strings.Cut(f.Message, "\n")
+	return []string{first + "."}
+}
 
 func (f *Finding) when() string {
 	if len(f.Story) == 0 {

@@ -28,7 +28,7 @@ func (p *Player) neighbour(failing *sim.Result, schedule fault.Schedule) *Player
 		other := *p
 		other.compareWith(r, less)
 		same := commonHead(failing.Trace.Steps, r.Trace.Steps)
-		if _, _, ok := other.differs(failing.Trace); ok && same >= longest {
+		if _, _, ok := other.differs(failing); ok && same >= longest {
 			nearest, longest = &other, same
 		}
 	}

@@ -93,7 +93,7 @@ func (c Cause) String() string {
 	if c.Key == "" {
 		return strings.TrimSuffix(c.Check+": "+c.Why, ": ")
 	}
-	return fmt.Sprintf("%s: %s of %s %s: %s", c.Check, c.Key, c.Queue, c.State, c.Why)
+	return strings.TrimSuffix(fmt.Sprintf("%s: %s of %s %s: %s", c.Check, c.Key, c.Queue, c.State, c.Why), ": ")
 }
 
 // What differs between runs that fail for one reason: generated names

@@ -68,6 +68,7 @@ type Player struct {
 type written struct {
 	faults   fault.Schedule
 	outcome  *Outcome
+	failed   []string // checks
 	steps    []engine.Step
 	marks    []uint64       // of the steps
 	index    map[string]int // of the points
@@ -111,7 +112,7 @@ func newPlayer(t *testing.T, s Setting, lost *NoVerdict) (*Player, error) {
 
 // compareWith takes in the run that others are compared with.
 func (p *Player) compareWith(r *sim.Result, faults fault.Schedule) {
-	w := written{faults: faults, steps: r.Trace.Steps, index: map[string]int{}, ground: map[Ground]bool{}, keys: map[[3]string]undisturbed{}}
+	w := written{faults: faults, failed: r.Failed(), steps: r.Trace.Steps, index: map[string]int{}, ground: map[Ground]bool{}, keys: map[[3]string]undisturbed{}}
 	for i := range w.steps {
 		st := &w.steps[i]
 		w.index[st.Point.String()] = i
@@ -202,7 +203,7 @@ func (p *Player) outcome(r *sim.Result) *Outcome {
 	o.Unplayed = len(failed) == 0 && slices.ContainsFunc(r.Failed(), func(c string) bool { return c != check.ScheduleApplies })
 	o.Unapplied = r.Unapplied
 	if o.Red = len(failed) > 0; o.Red {
-		o.Cause, o.wrong = p.cause(r), firstFailed(r).Message
+		o.Cause, o.wrong = p.cause(r), p.firstFailed(r).Message
 	}
 	return o
 }

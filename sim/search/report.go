@@ -42,7 +42,7 @@ type Report struct {
 	Coverage Coverage  `json:"coverage"`
 	Findings []Finding `json:"findings"`
 	// Gone are the causes of a baseline that were not found any more. Missed are those that
-	// some shards did not find, and another one still may.
+	// were not found, and another shard or a larger budget still may.
 	Gone      []Known     `json:"gone,omitempty"`
 	Missed    []Known     `json:"missed,omitempty"`
 	NoVerdict []NoVerdict `json:"noVerdict"`

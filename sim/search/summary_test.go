@@ -13,10 +13,11 @@ import (
 )
 
 func reviewed() []*Report {
-	r := &Report{Scenario: "web", Path: "scenarios/web.yaml", Module: "../op", Schedules: Counts{Singles: 40}, Gone: []Known{{"c", "web", "slow", "bob"}}}
+	r := &Report{Scenario: "web", Path: "scenarios/web.yaml", Module: "../op", Schedules: Counts{Singles: 40}, Gone: []Known{{"c", "web", "slow", "bob", 40}}}
+	r.Coverage.NeverJudged = []string{"ends"}
 	r.Findings = []Finding{
-		{ID: "a", Cause: Cause{Check: "is-served"}, Known: &Known{"a", "web", "harmless", "ann"}},
-		{ID: "b", Cause: Cause{Check: "one-child"}, Story: []string{"it is late"}, Why: []string{"It does this."}, Code: Code{{What: "In the code", At: []string{"ctl/page.go:88 (*R).make", "ctl/page.go:40 (*R).Reconcile"}}}},
+		{ID: "a", Cause: Cause{Check: "is-served"}, Known: &Known{"a", "web", "harmless", "ann", 40}},
+		{ID: "b", Runs: 3, Cause: Cause{Check: "one-child"}, Story: []string{"it is late"}, Why: []string{"It does this."}, Code: Code{{What: "In the code", At: []string{"ctl/page.go:88 (*R).make", "ctl/page.go:40 (*R).Reconcile"}}}},
 	}
 	return []*Report{r}
 }
@@ -27,7 +28,8 @@ func TestSummary(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := "1 new, 1 known, 1 gone, in 40 orders of events\n" +
-		"- **new** in web: one-child, when it is late (`b`)\n" +
+		"- **new** in web: one-child, when it is late; at ../op/ctl/page.go:88; in 3 of 40 orders (`b`)\n" +
+		"- never put to the test in web: ends\n" +
 		"- gone from web: `c`, slow (bob)\n" +
 		"- known in web: `a`, harmless (ann)\n"
 	if diff := cmp.Diff(want, text.String()); diff != "" {
@@ -38,7 +40,7 @@ func TestSummary(t *testing.T) {
 		many[0].Findings = append(many[0].Findings, Finding{ID: fmt.Sprint(i)})
 	}
 	text.Reset()
-	if err := Summary(&text, many); err != nil || strings.Count(text.String(), "\n") != 10 || !strings.Contains(text.String(), "and 25 more") {
+	if err := Summary(&text, many); err != nil || strings.Count(text.String(), "\n") != 10 || !strings.Contains(text.String(), "and 26 more") {
 		t.Errorf("error %v, want ten lines:\n%s", err, text.String())
 	}
 }
@@ -91,7 +93,7 @@ func TestStoryOfNoVerdict(t *testing.T) {
 
 func TestSummaryOfHostileNames(t *testing.T) {
 	const evil = "`\n# <img> [a](b) \x1b"
-	k := Known{evil, evil, evil, evil}
+	k := Known{evil, evil, evil, evil, 0}
 	var b strings.Builder
 	err := Summary(&b, []*Report{{Scenario: evil, Gone: []Known{k}, Findings: []Finding{{Story: []string{evil}}, {Known: &k}}}})
 	if s := b.String(); err != nil || strings.Count(s, "\n") != 4 || strings.Count(s, "`") != 6 || strings.ContainsAny(s, "<\x1b") || strings.Contains(s, "](") {

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"io"
 	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/report"
 )
 
 // Table writes reports for a person.
@@ -59,7 +61,7 @@ func (r *Report) table(b *strings.Builder) {
 		say("  never true, and should be sometimes: %s", strings.Join(r.Coverage.NeverReached, ", "))
 	}
 	for i := range r.Findings {
-		r.Findings[i].table(say, r.Flags)
+		r.Findings[i].table(say, r)
 	}
 	for _, line := range r.Baseline() {
 		say("\n  %s", line)
@@ -86,23 +88,23 @@ func (r *Report) headline() string {
 	return text
 }
 
-func (f *Finding) table(say func(string, ...any), flags string) {
+func (f *Finding) table(say func(string, ...any), r *Report) {
 	say("\n  %s", f.Cause)
 	say("    %s, first by number %d", plural(f.Runs, "schedule"), f.First)
 	for _, line := range f.Baseline() {
 		say("    %s", line)
 	}
 	if len(f.Story) == 0 {
-		say("    the order that is written")
+		say("    the order that is written, without any fault: until that passes, no other way to fail this check can be told from it")
 	}
 	for _, line := range f.Story {
 		say("    - %s", line)
 	}
-	for _, line := range f.Why {
+	for _, line := range append(f.lines(), f.Why...) {
 		say("    %s", line)
 	}
 	if f.File != "" {
-		say("    vmreplay run %s%s", f.File, flags)
+		say("    vmreplay run %s --variant %s%s", report.Quote(f.File), r.Variant, r.Flags)
 	}
 }
 

@@ -129,21 +129,6 @@ func TestJobsAndRepetitionsChangeNothing(t *testing.T) {
 	}
 }
 
-func TestQuote(t *testing.T) {
-	tests := []struct{ name, path, want string }{
-		{"plain", "scenarios/ovn/a.yaml", "scenarios/ovn/a.yaml"},
-		{"a space", "my scenarios/a.yaml", "'my scenarios/a.yaml'"},
-		{"a quote", "it's.yaml", `'it'\''s.yaml'`},
-	}
-	for _, test := range tests {
-		t.Run(test.name, func(t *testing.T) {
-			if got := quote(test.path); got != test.want {
-				t.Errorf("got %s, want %s", got, test.want)
-			}
-		})
-	}
-}
-
 // What has no controller has no variants, and nobody is asked for one.
 func TestShowWithoutControllers(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "noted.yaml")

@@ -89,10 +89,13 @@ those that are known, each with a reason and an owner:
   apiVersion: vmreplay/v1alpha1
   kind: Baseline
   causes:
-    - {id: 30037b77, scenario: live-migration, reason: mended in 1.16, owner: ann}
+    - {id: 30037b77, scenario: live-migration, budget: 400, reason: issue 12, owner: ann}
 
 Reports show a known cause as expected. One that is not found any more is called
-gone, but only by a search that used all its budget; of shards, by "vmreplay merge".
+gone, but only by a whole search with the entry's budget (2000 if it has none) or
+more; of shards, by "vmreplay merge".
+
+Where the order that is written fails a check, all runs that fail it are one cause.
 
 With --out each finding is on disk as soon as it is made, and a search that was
 interrupted, or killed, goes on with --resume.

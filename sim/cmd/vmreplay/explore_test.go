@@ -28,14 +28,14 @@ func TestBaselineInReports(t *testing.T) {
 	for want, c := range map[int]struct{ under, says string }{exitNothing: {story, "known: harmless (ann)"}, exitFound: {"old", "known under old: renamed?"}} {
 		known := filepath.Join(dir, "known.yaml")
 		os.WriteFile(known, fmt.Appendf(nil, `{apiVersion: vmreplay/v1alpha1, kind: Baseline, causes: [
-  {id: %q, scenario: %s, reason: harmless, owner: ann}, {id: mended, scenario: %s, reason: slow, owner: bob}]}`, found[0].Findings[0].ID, c.under, story), 0o600)
+  {id: %q, scenario: %s, reason: harmless, owner: ann}, {id: 0badc0de, scenario: %s, budget: 1, reason: slow, owner: bob}]}`, found[0].Findings[0].ID, c.under, story), 0o600)
 		if code, _, err := call(t, append(args, "--baseline", known)...); code != want {
 			t.Fatalf("exit code %d, want %d: %s", code, want, err)
 		}
 		for form, sign := range red {
 			data, _ := os.ReadFile(filepath.Join(dir, form))
 			text := strings.ReplaceAll(string(data), `\`, "")
-			before, _, gone := strings.Cut(text, "gone: mended (slow, bob)")
+			before, _, gone := strings.Cut(text, "gone: 0badc0de (slow, bob)")
 			isNew := want == exitFound
 			if !gone || !strings.Contains(text, c.says) || strings.Contains(text, sign) != isNew || strings.Contains(before, "new: ") != isNew {
 				t.Errorf("%s: want %q, what is gone, and first something new: %v\n%.3000s", form, c.says, isNew, text)

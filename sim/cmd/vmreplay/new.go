@@ -19,6 +19,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/packs"
+	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/wholefile"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/story/event"
@@ -72,10 +73,10 @@ func (a *app) newScenario(path, controller, process string) error {
 	if !known && controller != "" {
 		return unknown("--controller", "type of controller", controller, append(types(), sim.TypeTree))
 	}
-	run := "vmreplay run " + quote(path)
+	run := "vmreplay run " + report.Quote(path)
 	if controller == sim.TypeTree {
 		variants = []string{tree.None, tree.All} // those that every series of patches has
-		run = "vmreplay run --tree DIR --package ./PKG --binding FILE " + quote(path)
+		run = "vmreplay run --tree DIR --package ./PKG --binding FILE " + report.Quote(path)
 	}
 	if process != "" && !scenarioName.MatchString(process) {
 		return fmt.Errorf("--process: %q: expected a name of lower-case letters, digits, dots and dashes", process)

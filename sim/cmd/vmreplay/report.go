@@ -120,7 +120,7 @@ func toReport(r *sim.Result) report.Result {
 		Unexpected: r.Surprise(), Value: r.Value, Remark: strings.Join(r.Remarks, "\n"),
 		Hash: r.Trace.Hash, VirtualSeconds: r.Trace.End.Seconds(), Steps: len(r.Trace.Steps),
 		Status: string(r.Status), Detail: r.Detail,
-		Replay: fmt.Sprintf("vmreplay show %s --variant %s --seed %d", quote(r.Story.Pos.File), r.Variant, r.Seed),
+		Replay: fmt.Sprintf("vmreplay show %s --variant %s --seed %d", report.Quote(r.Story.Pos.File), r.Variant, r.Seed),
 	}
 	for _, c := range r.Checks {
 		out.Checks = append(out.Checks, report.Check{
@@ -138,19 +138,11 @@ func verdict(red bool) string {
 	return report.Pass
 }
 
-// quote makes a path one word for a shell.
-func quote(path string) string {
-	if !strings.ContainsAny(path, " \t'\"\\$`&|;<>()*?[]{}#~!") {
-		return path
-	}
-	return "'" + strings.ReplaceAll(path, "'", `'\''`) + "'"
-}
-
 // shellLine is arguments as they stand behind others in a command line.
 func shellLine(args []string) string {
 	var b strings.Builder
 	for _, arg := range args {
-		b.WriteString(" " + quote(arg))
+		b.WriteString(" " + report.Quote(arg))
 	}
 	return b.String()
 }
@@ -178,7 +170,7 @@ func (a *app) findingRuns(s start, h *hunt, found *search.Report) []page.Run {
 		r := h.reports.toRun(sim.Run(a.t, s.story, h.variant, o), f.Schedule...)
 		h.describe(&r.Result, found, f)
 		if f.File != "" {
-			r.Replay = "vmreplay run " + quote(f.File) + " --variant " + h.variant + flags
+			r.Replay = "vmreplay run " + report.Quote(f.File) + " --variant " + h.variant + flags
 		} else {
 			r.Replay = "" // without the file there is no command that makes just this run
 		}

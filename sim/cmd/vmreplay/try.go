@@ -21,6 +21,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/project"
+	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/page"
 	"github.com/vmreplay/vmreplay/sim/search"
 	"github.com/vmreplay/vmreplay/sim/story/check"
@@ -462,7 +463,7 @@ func (a *app) alarm(t *trial, story *operator.Story, r *sim.Result, flags string
 		wrong[operator.NoMore] += "\nWhere its caches are never behind its own writes, it makes no more than expected."
 	}
 	for _, name := range slices.Sorted(maps.Keys(wrong)) {
-		t.tell(a, story, name, wrong[name], nil, fmt.Sprintf("vmreplay show %s --variant none%s", quote(r.Story.Pos.File), flags))
+		t.tell(a, story, name, wrong[name], nil, fmt.Sprintf("vmreplay show %s --variant none%s", report.Quote(r.Story.Pos.File), flags))
 	}
 	t.worst = max(t.worst, exitFound)
 	return story.Spare(slices.Sorted(maps.Keys(wrong))), nil

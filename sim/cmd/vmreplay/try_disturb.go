@@ -10,6 +10,7 @@ import (
 	"runtime"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/search"
 	"github.com/vmreplay/vmreplay/sim/tree"
 	"github.com/vmreplay/vmreplay/sim/tree/operator"
@@ -81,7 +82,7 @@ func (a *app) disturb(ctx context.Context, t *trial, story *operator.Story, budg
 		t.causes[race(&f.Cause)] = story.Name
 		replay := ""
 		if f.File != "" {
-			replay = "vmreplay run " + quote(f.File) + t.tree.line()
+			replay = "vmreplay run " + report.Quote(f.File) + t.tree.line()
 		}
 		t.tell(a, story, f.Cause.Check, strings.Join(append([]string{f.Message}, f.Why...), "\n"), f.Story, replay)
 		t.worst = max(t.worst, exitFound)

@@ -6,8 +6,8 @@
 # Then a of queue pages of web-controller is dropped:
 #   no pod in the cache page=*
 #
-# web-controller does not do this, and does it when nothing goes wrong: patch Pod default/a, which sets metadata.labels.page.
-# At 1.102s, when it decided, its cache did not have Pod default/a, which is there since 1.008s.
+# web-controller leaves out a write that it makes when nothing goes wrong: patch Pod default/a, which sets metadata.labels.page.
+# At 1.102s, when it decided, its cache did not have Pod default/a, which is there since 1s.
 # It takes a delay of 500ms: with 100ms this does not happen.
 # In a real cluster that is a watch event that is late by a little, as on any busy API server or controller.
 #

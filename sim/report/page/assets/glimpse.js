@@ -24,8 +24,10 @@ function glimpse(run) {
   return chart.root;
 }
 
-// tellingSteps are the steps that had a fault, and those that should have woken somebody.
+// tellingSteps are the steps that had a fault, and those that should have woken somebody. Of a hot
+// loop they are its last turns.
 function tellingSteps(r) {
+  if (r.checks.some((c) => !c.ok && c.name === 'hot-loop')) return r.steps.slice(-1).map((s) => s.i);
   const faulty = r.steps.filter((s) => s.fault).map((s) => s.i);
   return faulty.length ? faulty : r.keys.flatMap((k) => k.missed || []).slice(0, 1);
 }

@@ -1,0 +1,11 @@
+package report
+
+import "strings"
+
+// Quote makes a path one word for a shell.
+func Quote(path string) string {
+	if !strings.ContainsAny(path, " \t'\"\\$`&|;<>()*?[]{}#~!") {
+		return path
+	}
+	return "'" + strings.ReplaceAll(path, "'", `'\''`) + "'"
+}
