@@ -12,7 +12,7 @@ import (
 )
 
 // lags are how far one watch of a busy server can be behind the others.
-var lags = []time.Duration{20 * time.Millisecond, jitter}
+var lags = []time.Duration{20 * time.Millisecond, 100 * time.Millisecond}
 
 // overtaken looks for the watch that explains how a real run went: were it behind the
 // others, the simulated run would end in just that way. A real server keeps no order

@@ -4,7 +4,7 @@ import "testing"
 
 func TestQuote(t *testing.T) {
 	tests := []struct{ name, path, want string }{
-		{"plain", "scenarios/ovn/a.yaml", "scenarios/ovn/a.yaml"},
+		{"plain", "scenarios/a.yaml", "scenarios/a.yaml"},
 		{"a space", "my scenarios/a.yaml", "'my scenarios/a.yaml'"},
 		{"a quote", "it's.yaml", `'it'\''s.yaml'`},
 	}
