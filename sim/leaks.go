@@ -5,13 +5,13 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // leaks says which goroutines outlived their process, besides those that may.
 func (w *World) leaks(all []string) string {
-	left := slices.DeleteFunc(slices.Clone(all), func(leak string) bool {
-		return slices.ContainsFunc(w.Story.Given.Leaks, func(function string) bool { return strings.Contains(leak, function) })
-	})
+	left := slices.DeleteFunc(slices.Clone(all), func(leak string) bool { return lockstep.Stays(leak, w.Story.Given.Leaks) != "" })
 	if len(left) == 0 {
 		return ""
 	}

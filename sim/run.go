@@ -82,7 +82,7 @@ func Run(t *testing.T, story *Story, variant string, o Options) *Result {
 		return w
 	}, lockstep.Options{
 		T: t, Programs: programs(story, variant, o), Stuck: o.Stuck, Seed: o.Seed, Chances: fault.Chances(o.schedule(story, variant)),
-		Callers: o.Exchanges,
+		Callers: o.Exchanges, MayStay: story.Given.Leaks,
 	})
 	switch {
 	case broken != nil:

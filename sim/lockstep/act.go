@@ -99,7 +99,7 @@ func (c *conductor) seatOf(r *Remote) (*seat, error) {
 		if s.child, err = c.take(r); err != nil {
 			return nil, fmt.Errorf("the controller's process did not start: %w", err)
 		}
-		s.link = s.child.wire
+		s.link, s.inherited = s.child.wire, s.child.left
 	}
 	c.seats = append(c.seats, s)
 	// Each has a stream of chance of its own, or their back-offs would coincide.
@@ -187,7 +187,7 @@ func (c *conductor) hear(s *seat) error {
 // ended takes in what a bubble says of the run that it has ended.
 func (c *conductor) ended(s *seat, end *Report) error {
 	r := &c.report
-	r.Shared = s.leave(end.Clean(), c.Alone) || r.Shared
+	r.Shared = s.leave(end, c.options.MayStay, c.Alone) || r.Shared
 	r.Leaks, r.Branches = append(r.Leaks, end.Leaks...), append(r.Branches, end.Branches...)
 	slices.SortStableFunc(r.Branches, func(a, b Branch) int { return cmp.Compare(a.At, b.At) })
 	if end.Hung != "" {

@@ -35,6 +35,8 @@ type child struct {
 	temporary string
 	programs  []string
 	env       []string // what others like it are to be started with
+	left      string   // the goroutines that its last run left behind
+	stays     int      // how many runs did
 
 	interrupted atomic.Bool
 	ended       chan struct{} // closed when the process has ended

@@ -36,7 +36,7 @@ type conductor struct {
 
 // watched makes the run with a watchdog, which ends it if a child is silent for too long or
 // the engine does not return.
-func (c *conductor) watched(newEngine func(time.Time) Engine) Report {
+func (c *conductor) watched(newEngine func(time.Time) Engine) (_ Report, engineEnded bool) {
 	ended := make(chan Report, 1)
 	go func() {
 		c.goroutine = currentGoroutine()
@@ -50,9 +50,9 @@ func (c *conductor) watched(newEngine func(time.Time) Engine) Report {
 				s.kill()
 			}
 		}
-		return Report{Hung: text}
+		return Report{Hung: text}, false
 	case report := <-ended:
-		return report
+		return report, true
 	}
 }
 

@@ -37,8 +37,20 @@ func (e *Ensemble) Run(newEngine func(start time.Time) Engine, o Options) Report
 		drawing.Lock()
 		defer drawing.Unlock()
 	}
-	c := &conductor{Ensemble: e, options: o, homes: map[string]*seat{}, hung: make(chan string, 1)}
-	return c.watched(newEngine)
+	c := e.conductor(o)
+	report, ended := c.watched(newEngine)
+	if !ended || !slices.ContainsFunc(c.seats, (*seat).doubted) {
+		return report
+	}
+	again := (&Ensemble{Remotes: e.Remotes, Roles: e.Roles, Alone: true}).conductor(o)
+	if report, ended = again.watched(newEngine); ended {
+		c.learn(again)
+	}
+	return report
+}
+
+func (e *Ensemble) conductor(o Options) *conductor {
+	return &conductor{Ensemble: e, options: o, homes: map[string]*seat{}, hung: make(chan string, 1)}
 }
 
 // drawing is held by a run that may have programs in this process. What those draw from math/rand

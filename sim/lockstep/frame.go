@@ -13,7 +13,7 @@ import (
 
 // protocol is the version of the frames. Parent and child compare it in the
 // first frame; it grows with every change of a type below or of the messages.
-const protocol = 10
+const protocol = 11
 
 // A frame is one message between parent and child; exactly one field is set.
 // The child begins with Hello. Then the parent sends Begin, the child asks until

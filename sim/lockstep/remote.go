@@ -3,12 +3,13 @@ package lockstep
 import (
 	"os/exec"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
 // A Remote makes runs in child processes: test binaries that call Serve. A child
 // serves many runs, one after the other; runs that go on side by side have a
-// child each. A child that dies, hangs or leaks is replaced.
+// child each. A child that dies, hangs or leaks what may not stay is replaced.
 type Remote struct {
 	// Command makes the command that starts a child. It must not set Stdout,
 	// Stderr or ExtraFiles.
@@ -23,6 +24,8 @@ type Remote struct {
 	idle     []*child
 	programs []string
 	env      []string // what its programs want to find
+
+	startsOnce atomic.Bool // some goroutine that stays: see stay.go
 }
 
 // Programs starts a child, if none is up, and returns the names of the programs

@@ -141,6 +141,12 @@ var inChild = map[string]lockstep.Program{
 		go func() { select {} }()
 		return nil
 	},
+	"leaks once": func(context.Context, *lockstep.Env) error {
+		if runs.Add(1) == 1 {
+			go func() { select {} }()
+		}
+		return nil
+	},
 	"notes in the name of the first run": func(ctx context.Context, env *lockstep.Env) error {
 		first.CompareAndSwap(nil, env)
 		first.Load().Note("log", "info", "", "hello")
@@ -344,6 +350,29 @@ func TestChildrenThatMisbehave(t *testing.T) {
 				t.Errorf("%d children were started, want %d", *started, test.children)
 			}
 		})
+	}
+}
+
+// Goroutines that may stay cost no process, unless a later run would miss them.
+func TestGoroutinesThatMayStay(t *testing.T) {
+	for _, test := range []struct {
+		program, mayStay string
+		children         int // for four runs
+	}{
+		{"leaks", "lockstep_test.init", 1},
+		{"leaks", "another.Function", 4},
+		{"leaks once", "lockstep_test.init", 4},
+	} {
+		r, started := remote(t, test.program)
+		for i := range 4 {
+			rep := r.Run(func(time.Time) lockstep.Engine { return minute() }, lockstep.Options{MayStay: []string{test.mayStay}})
+			if rep.Hung != "" || len(rep.Leaks) != 1 {
+				t.Errorf("%+v, run %d: want the goroutine of a new process, found %+v", test, i, rep)
+			}
+		}
+		if *started != test.children {
+			t.Errorf("%+v: %d children were started", test, *started)
+		}
 	}
 }
 

@@ -30,6 +30,9 @@ type Options struct {
 	// the functions of a program that is built to be traced that they run. That takes longer than
 	// the request itself.
 	Callers bool
+	// MayStay are functions whose goroutines may outlive their process. They are reported as leaks
+	// all the same; a child that has no others is not replaced.
+	MayStay []string
 
 	// Of a run whose engine is elsewhere: when the bubble joins it.
 	joins time.Duration

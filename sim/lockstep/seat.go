@@ -25,6 +25,8 @@ type seat struct {
 	early   *Action       // what it has begun with before its turn
 	unheard bool          // it was told something, and has not answered
 	gone    bool
+
+	inherited, left string // the goroutines that stayed of its process' last run, and of this one
 }
 
 const (
@@ -93,17 +95,22 @@ func (s *seat) take(a *ask, now time.Duration) error {
 }
 
 // leave ends the seat of a bubble that has ended the run, and says whether its process makes more.
-func (s *seat) leave(clean, alone bool) (goesOn bool) {
+func (s *seat) leave(end *Report, mayStay []string, alone bool) (goesOn bool) {
 	s.gone = true
-	switch {
-	case s.child == nil:
-	case clean && !alone && !s.remote.Isolate && !s.remote.Once && !s.child.interrupted.Load():
-		s.remote.give(s.child)
-		return true
-	default:
-		s.child.close()
+	if s.child == nil {
+		return false
 	}
-	return false
+	s.left, goesOn = end.stayed(mayStay)
+	if s.child.left = s.left; s.left != "" {
+		s.child.stays++
+		goesOn = goesOn && s.child.stays < mostStays && !s.remote.startsOnce.Load()
+	}
+	if !goesOn || s.doubted() || alone || s.remote.Isolate || s.remote.Once || s.child.interrupted.Load() {
+		s.child.close()
+		return false
+	}
+	s.remote.give(s.child)
+	return true
 }
 
 // kill ends the bubble in the middle of the run.
@@ -134,7 +141,7 @@ func (s *seat) died(err error, processes []string, now time.Duration) error {
 	slices.Sort(processes)
 	who := strings.Join(processes, " or ")
 	if !d.own {
-		return fmt.Errorf("the controller's process ended, which was that of %s: %s", who, d.text)
+		return fmt.Errorf("the controller's process ended, in which %s ran: %s", who, d.text)
 	}
 	s.heard = append(s.heard, quiet{max(s.clock, now), []Arrival{{Kind: Panic, Process: who, Text: "the process ended: " + d.text}}})
 	return nil

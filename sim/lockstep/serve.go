@@ -68,16 +68,15 @@ func serve(t *testing.T, w *wire, programs map[string]Program) error {
 			return err
 		}
 		report.Branches = endBranches()
-		clean := report.Clean() && !mainBegan
 		if mainBegan {
 			report.Leaks = nil
 		}
 		if err := w.send(&frame{End: &report}); err != nil {
 			return err
 		}
-		if !clean {
+		if report.Hung != "" || mainBegan {
 			// What the run left behind must not meet the next one: the parent
-			// starts another child for it.
+			// starts another child for it. Of goroutines that stay, the parent decides.
 			return nil
 		}
 	}
