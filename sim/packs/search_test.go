@@ -11,8 +11,10 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/search"
+	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
 // playerOf plays a story of the packs.
@@ -37,6 +39,50 @@ func searched(t *testing.T, path, variant string, o search.Options) *search.Repo
 		t.Fatalf("error %v; runs without a verdict: %v", err, r.NoVerdict)
 	}
 	return r
+}
+
+// A request whose failure is not made good is one cause, however it fails and whatever is logged of it.
+func TestOneFailedRequestIsOneCause(t *testing.T) {
+	p := playerOf(t, "scenarios/deckhouse/node-selector-edited-after.yaml", "placement")
+	causes := map[string]search.Cause{}
+	for _, effect := range []engine.Effect{fault.Status(500), fault.Status(409), fault.Reset(true)} {
+		o := p.PlayOne(fault.Schedule{{Point: "virtualization-controller: delete Pod default/virt-launcher-vm-9xrkr #1", Effect: effect}})
+		if !o.Red {
+			t.Errorf("%v: want the pod to stay", effect)
+		}
+		causes[o.Cause.ID()] = o.Cause
+	}
+	if len(causes) != 1 {
+		t.Errorf("want one cause, found %v", causes)
+	}
+}
+
+// Where the written order fails, no harmless fault is blamed for that. A hot loop is another matter,
+// and is told by what it repeats, not by all that the run lacks after it.
+func TestWrittenOrderThatFails(t *testing.T) {
+	r := searched(t, "scenarios/deckhouse/node-selector-edited-while.yaml", "placement", search.Options{Budget: 30, Depth: 1})
+	var written, loops int
+	for _, f := range r.Findings {
+		switch why := strings.Join(f.Why, "\n"); {
+		case len(f.Schedule) == 0:
+			written++
+		case f.Cause.Check == "hot-loop" && strings.Contains(why, "its cache had an old state of") && !strings.Contains(why, "leaves out"):
+			loops++
+		default:
+			t.Errorf("want no such finding: %s\n%s", f.Title(), why)
+		}
+	}
+	if written != 1 || loops == 0 {
+		t.Errorf("want the written order and a hot loop, found %d and %d", written, loops)
+	}
+}
+
+// The line that is annotated is one that the failing run comes to.
+func TestWhoseLine(t *testing.T) {
+	r := searched(t, "scenarios/ovn/live-migration.yaml", "none", search.Options{Budget: 8, First: true})
+	if at := r.Findings[0].Code[0].At[0]; !strings.HasSuffix(at, "(*Controller).drop") {
+		t.Errorf("want where the key is dropped, found %s", at)
+	}
 }
 
 // The two races of Kube-OVN's released handler, and what each patch leaves of them.
@@ -112,19 +158,20 @@ func TestSearchesOfReplicasRepeat(t *testing.T) {
 // be scheduled.
 func TestRacesOfPlacement(t *testing.T) {
 	const (
-		path       = "scenarios/deckhouse/node-selector-edited-after.yaml"
-		starting   = "which is Starting: none of them takes a restart"
-		behind     = "which is ErrorUnschedulable: "
-		caches     = "nothing to delete: the caches do not agree on a pod"
-		refused    = "SyncKvvm: delete Pod" // once
-		notStarted = "never: power state: restart"
+		path      = "scenarios/deckhouse/node-selector-edited-after.yaml"
+		starting  = "which is Starting: none of them takes a restart"
+		behind    = "which is ErrorUnschedulable: "
+		caches    = "nothing to delete: the caches do not agree on a pod"
+		refused   = "leaves out: delete Pod default/virt-launcher-vm-*, after a failure: delete Pod" // once, whichever way
+		conflicts = "waits: a newer object was met"
+		halfDone  = "leaves out: delete Pod default/virt-launcher-vm-*, after a failure: update VirtualMachine"
 	)
 	tests := []struct {
 		variant string
 		whys    []string
 	}{
-		{"placement", []string{behind, caches, refused, notStarted}},
-		{"placement-ee", []string{starting, behind, caches, refused, notStarted}},
+		{"placement", []string{behind, caches, refused, halfDone, conflicts}},
+		{"placement-ee", []string{starting, behind, caches, refused, halfDone}},
 	}
 	worker := commandWorker(t)
 	for _, test := range tests {
@@ -140,7 +187,7 @@ func TestRacesOfPlacement(t *testing.T) {
 				t.Fatalf("error %v; runs without a verdict: %v", err, r.NoVerdict)
 			}
 			for _, why := range test.whys {
-				i := slices.IndexFunc(r.Findings, func(f search.Finding) bool { return strings.Contains(f.Cause.Why, why) })
+				i := slices.IndexFunc(r.Findings, func(f search.Finding) bool { return strings.Contains(f.Cause.String(), why) })
 				if i < 0 {
 					t.Errorf("no finding says %q", why)
 				} else if f := r.Findings[i]; len(f.Schedule) > 2 || f.Cause.Check != "starts" || f.Cause.Key != "default/vm" {

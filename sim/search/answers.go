@@ -40,6 +40,9 @@ func (r *Report) Answers(f *Finding, checks []report.Check, baseline string) *re
 		say(&a.Since, "It is new: "+baseline+" does not have it. If the same search finds "+f.ID+" before your change too, the change is not to blame.")
 	}
 	say(&a.Since, fmt.Sprintf("This search met it in %d of %d orders of events.", f.Runs, r.Schedules.Total()))
+	if f.File == "" {
+		say(&a.Change, "To see whether a change helps, search with --out DIR: that leaves a scenario which replays this order.")
+	}
 	say(&a.Change, "To accept it for now, add it to the causes of the baseline:",
 		fmt.Sprintf("- {id: %q, scenario: %s, budget: %d, reason: %s, owner: %s}", f.ID, r.Scenario, r.budgetFor(f), blankReason, blankOwner))
 	return &a

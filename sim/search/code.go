@@ -8,6 +8,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
@@ -21,11 +22,12 @@ type Place struct {
 	At   []string `json:"at"`
 }
 
-// How many places a reader is told of: those that call each other, those of a queue, and
+// How many places a reader is told of: those that call each other, those of a queue or a log, and
 // functions of which one is to blame.
 const (
 	mostCallers   = 4
 	mostOfQueue   = 2
+	mostOfLog     = 3
 	mostDeaf      = 3
 	mostOfAttempt = 5
 )
@@ -41,6 +43,9 @@ func (c Code) Tell() (lines []string) {
 // innermost is what is said of places that call each other.
 const innermost = "In the code, the innermost call first"
 
+// logged is what is said of the place of a log line.
+const logged = "The last line of its log was written at"
+
 // say adds what there is to tell of at most so many places.
 func (c *Code) say(what string, at []string, most int) {
 	if len(at) > 0 {
@@ -50,10 +55,26 @@ func (c *Code) say(what string, at []string, most int) {
 
 // code compares a failing run with its neighbour that passes. Runs that are to tell of their
 // code take longer, so they are made for that alone.
-func (p *Player) code(failing *sim.Result, schedule fault.Schedule) (c Code) {
+func (p *Player) code(failing *sim.Result, schedule fault.Schedule, cause Cause) Code {
+	wrong := p.replay(schedule, true).Trace
+	c := p.places(failing, wrong, schedule)
+	if !cause.isLogged() || cause.State == check.KeyWaits { // an error is logged far from where it arises
+		return c
+	}
+	for _, n := range slices.Backward(wrong.Notes) {
+		if n.Source == lockstep.SourceLog && n.Process == cause.Process && len(n.Callers) > 0 && normalize(n.Text) == cause.Why {
+			var there Code
+			there.say("It gives up with that line of its log at", own(n.Callers), mostOfLog)
+			return append(there, slices.DeleteFunc(c, func(p Place) bool { return p.What == logged })...)
+		}
+	}
+	return c
+}
+
+// places are those of a failing run. wrong is its trace with what was asked for, and where.
+func (p *Player) places(failing *sim.Result, wrong *engine.Trace, schedule fault.Schedule) (c Code) {
 	until := p.firstFailed(failing).At
 	d, at, ok := p.differs(failing)
-	wrong := p.replay(schedule, true).Trace
 	if !ok {
 		return CodeAt(wrong, until, p.under)
 	}
@@ -66,7 +87,7 @@ func (p *Player) code(failing *sim.Result, schedule fault.Schedule) (c Code) {
 		p.written.asked = p.replay(p.written.faults, true).Trace
 	}
 	right := chain(p.written.asked, at.write)
-	c.say("On the way to that write, this run gets no further than to the function of", reached(wrong, at.step, right), 1)
+	c.say("On the way to that write it comes into this function, and no further", reached(wrong, at.step, right), 1)
 	c.say("In the run that passes the write comes from, the innermost call first", own(right), mostCallers)
 	for _, f := range schedule {
 		i := slices.IndexFunc(wrong.Steps, func(s engine.Step) bool { return s.Point.String() == f.Point })
@@ -123,7 +144,7 @@ func ended(t *engine.Trace, until time.Duration, processes map[string]bool) (c C
 		until = n.At
 	}
 	if n := lastLine(t, until, processes); n != nil {
-		c.say("The last line of its log was written at", own(n.Callers), mostOfQueue)
+		c.say(logged, own(n.Callers), mostOfLog)
 	}
 	c.say("Functions of its last work, the rarest first", seldom(t, lastWork(t, until, processes)), mostOfAttempt)
 	return c

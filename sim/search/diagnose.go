@@ -13,8 +13,8 @@ import (
 
 // cause says why a red run fails, whichever check saw it. A write too many is the cause itself.
 // Of one that is left out, the log of a key says why, if there is one: there are many ways to do
-// nothing. After a request that failed for good, it only says how that failed. The write that broke
-// a check is to blame only if what differs may follow from it.
+// nothing. After a failed request that is not tried again, it only says how that failed. The write that
+// broke a check is to blame only if what differs may follow from it.
 func (p *Player) cause(r *sim.Result) Cause {
 	failed := p.firstFailed(r)
 	switch {
@@ -34,10 +34,10 @@ func (p *Player) cause(r *sim.Result) Cause {
 		c = p.blame(r.Trace, failed)
 		differs = differs && (c.Key == "" || at.step <= broke)
 	}
-	if differs && d.Omitted && at.thwarted {
+	if differs && d.Omitted && at.thwarted && c.State != check.KeyWaits {
 		c.Why = ""
 	}
-	if !differs || d.Omitted && c.Key != "" && c.Why != "" {
+	if !differs || d.Omitted && c.isLogged() {
 		return c
 	}
 	if demand := p.demand(c.Check); demand != nil && demand.Traits().Recurs {

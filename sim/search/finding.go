@@ -91,7 +91,7 @@ func (s *Search) finding(f *failing) {
 	near := r.player
 	if !s.stopped() {
 		near = near.neighbour(final, small)
-		found.Code = near.code(final, small)
+		found.Code = near.code(final, small, c)
 	}
 	found.difference, _, _ = near.differs(final)
 	found.Why = near.tell(final, &found, !s.stopped())

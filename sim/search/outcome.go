@@ -72,13 +72,16 @@ func (c Cause) ID() string {
 	switch { // whichever check sees it, it is the same race
 	case c.Difference != nil:
 		fmt.Fprintf(h, "%q", c.Difference.String())
-	case c.Key != "" && c.Why != "":
+	case c.isLogged():
 		fmt.Fprintf(h, "%q", []string{c.Queue, c.Key, string(c.State), c.Why})
 	default: // nothing but the check tells it from another
 		fmt.Fprintf(h, "%q", c.String())
 	}
 	return fmt.Sprintf("%08x", h.Sum32())
 }
+
+// isLogged says that a line of a key's log tells the cause from others.
+func (c Cause) isLogged() bool { return c.Difference == nil && c.Key != "" && c.Why != "" }
 
 // shows says that a smaller run may stand for a finding: what is told of a key was seen when
 // its check failed.

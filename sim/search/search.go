@@ -190,23 +190,26 @@ func (s *Search) search(ctx context.Context) error {
 }
 
 // deeper are the phases after the single faults that promise most. Each has half of what
-// is left of the budget: pairs, first those that follow leads; the other single faults; and PCT, until
+// is left of the budget: pairs, first writes that keep failing and those that follow leads; the other single faults; and PCT, until
 // it may be expected to have met an order of its depth. Random schedules use up what remains.
 func (s *Search) deeper(singles, left int, next func(phase) error) error {
 	counts, seed := &s.report.Schedules, s.player.Seed
-	var drawn []fault.Schedule
+	var lasting, drawn []fault.Schedule
 	if s.o.Depth > 1 {
+		lasting = s.player.lasting()
+		lasting = lasting[:min(len(lasting), left/8)]
 		all := pairsOf(s.singles, s.player.written.outcome.Order)
 		drawn = s.followed.first(left / 4)
-		drawn = append(drawn, all.first(left/2-len(drawn))...)
+		drawn = append(drawn, all.first(left/2-len(lasting)-len(drawn))...)
 		s.report.Pairs = Pruned{All: pairCount(len(s.singles)), SameOrder: all.sameOrder, Independent: all.independent, Exclusive: all.exclusive, Kept: len(all.kept)}
 	}
-	left -= len(drawn)
+	left -= len(lasting) + len(drawn)
 	others := min(len(s.choices)-singles, (left+1)/2)
 	left -= others
 	pct := s.report.PCT.within(left / 2)
 	anything := slices.Concat(slices.Collect(slices.Chunk(s.choices, 1)), s.extra)
 	for _, p := range []phase{
+		{name: "writes that keep failing", count: &counts.Together, n: len(lasting), make: func(i int) fault.Schedule { return lasting[i] }},
 		{name: "pairs", count: &counts.Pairs, n: len(drawn), make: func(i int) fault.Schedule { return s.timely(drawn[i]) }},
 		{name: "other single faults", count: &counts.Singles, n: others, make: func(i int) fault.Schedule { return fault.Schedule{s.choices[singles+i]} }},
 		{name: "PCT", count: &counts.PCT, n: pct, make: func(i int) fault.Schedule { return s.report.PCT.schedule(seed, uint64(i)) }},

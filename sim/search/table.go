@@ -67,7 +67,11 @@ func (r *Report) table(b *strings.Builder) {
 		say("\n  %s", line)
 	}
 	for _, n := range r.NoVerdict {
-		say("\n  schedule %d is %s: %s", n.Number, n.Status, n.Detail)
+		if n.Status == report.Hung { // or its process died
+			say("\n  schedule %d did not come to its end: %s", n.Number, n.Detail)
+		} else {
+			say("\n  schedule %d is %s: %s", n.Number, n.Status, n.Detail)
+		}
 	}
 }
 

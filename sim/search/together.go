@@ -45,16 +45,11 @@ func (p *Player) telling(from int) iter.Seq2[*engine.Step, int] {
 const mostFailed = 8
 
 // failedWrites are schedules in which the writes of the processes under test fail at first: they are
-// refused, or it is only their answers that are lost. What they write before their user does anything is
-// left out: who fails to start a few times is back too late for the rest.
+// refused, or it is only their answers that are lost.
 func (p *Player) failedWrites() (all []fault.Schedule) {
-	begun := slices.IndexFunc(p.written.steps, func(s engine.Step) bool { return s.Point.Process == engine.User })
-	if begun < 0 {
-		return nil
-	}
 	var points []string
-	for s := range p.telling(begun) {
-		if engine.IsWrite(s.Point.Verb) && s.Point.N == 1 && len(s.Changes) > 0 {
+	for s := range p.telling(p.begun()) {
+		if isFirstWrite(s) {
 			points = append(points, s.Point.String())
 		}
 	}
@@ -68,6 +63,46 @@ func (p *Player) failedWrites() (all []fault.Schedule) {
 		}
 	}
 	return all
+}
+
+// inARow is how often one write fails that keeps failing: more often than events happen to wake its key.
+const inARow = 6
+
+// lasting are schedules in which one write is refused again and again, as while a webhook is down.
+// Who swallows an error gets away with one refusal, for the next event has him try again.
+// What is made or deleted comes first: updates are written in every pass, by code that all share.
+func (p *Player) lasting() (all []fault.Schedule) {
+	var whole, updates []engine.Point
+	for s := range p.telling(p.begun()) {
+		switch {
+		case !isFirstWrite(s):
+		case s.Point.Verb == "create" || s.Point.Verb == "delete":
+			whole = append(whole, s.Point)
+		default:
+			updates = append(updates, s.Point)
+		}
+	}
+	for _, point := range append(whole, updates...) {
+		var schedule fault.Schedule
+		for ; point.N <= inARow && !p.isWritten(point.String()); point.N++ {
+			schedule = append(schedule, engine.Fault{Point: point.String(), Effect: fault.Status(http.StatusInternalServerError)})
+		}
+		all = append(all, schedule)
+	}
+	return all
+}
+
+// begun is the first step of the user, or the end. What processes write before is left alone: who
+// fails to start a few times is back too late for the rest.
+func (p *Player) begun() int {
+	if i := slices.IndexFunc(p.written.steps, func(s engine.Step) bool { return s.Point.Process == engine.User }); i >= 0 {
+		return i
+	}
+	return len(p.written.steps)
+}
+
+func isFirstWrite(s *engine.Step) bool {
+	return engine.IsWrite(s.Point.Verb) && s.Point.N == 1 && len(s.Changes) > 0
 }
 
 // lag is how late all that a cache hears comes: by more than most work takes, and by more than most

@@ -67,11 +67,11 @@ func (a *app) exploreCommand() *cobra.Command {
 		Use:   "explore PATH...",
 		Short: "search for the event orders that break a scenario",
 		Long: `explore plays a scenario with faults: first with many of one sort, as when all that a
-cache hears of a kind comes late, then with one at a time, then pairs, schedules of PCT,
-and random ones. It groups what fails by its cause, shrinks one failure of each, and
-writes it as a scenario that replays without the search. Where a fault takes the code
-to a request or a phase that no run had before, or that of a source tree into a branch,
-the first pairs add a fault there.
+cache hears of a kind comes late, then with one at a time, then with a write that keeps
+failing, with pairs, schedules of PCT, and random ones. It groups what fails by its
+cause, shrinks one failure of each, and writes it as a scenario that replays without the
+search. Where a fault takes the code to a request or a phase that no run had before, or
+that of a source tree into a branch, the first pairs add a fault there.
 
 After the last fault everything has to be right within --bound. What it
 finds depends on the seed and the budget, and not on --jobs; a search that --for

@@ -66,8 +66,7 @@ func replacements() []Mutant {
 	const file = "level.go"
 	return []Mutant{
 		{Name: "only-at-the-edge", File: file, Old: "	if err != nil || len(stale) == 0 {\n", New: "	if err != nil || len(stale) == 0 || MUTANT && p.changes.empty() {\n"},
-		survives(before("deletion-error-swallowed", file, "		case err != nil:\n			return true, fmt.Errorf(\"delete pod", "		case err != nil && MUTANT:\n			return true, nil\n"),
-			"the mark that the KVVM got before wakes the machine again"),
+		before("deletion-error-swallowed", file, "		case err != nil:\n			return true, fmt.Errorf(\"delete pod", "		case err != nil && MUTANT:\n			return true, nil\n"),
 		{Name: "no-preconditions", File: file, Old: "		err := h.client.Delete(ctx, pod, client.Preconditions{UID: &pod.UID, ResourceVersion: ptr.To(pod.ResourceVersion)})\n",
 			New: "		var only client.Preconditions\n		if !(MUTANT) {\n			only = client.Preconditions{UID: &pod.UID, ResourceVersion: ptr.To(pod.ResourceVersion)}\n		}\n		err := h.client.Delete(ctx, pod, only)\n"},
 		survives(before("no-replacement-asked", file, "	return true, requestReplacement(", "	if MUTANT {\n		return true, nil\n	}\n"),

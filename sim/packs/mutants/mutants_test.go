@@ -21,7 +21,7 @@ import (
 
 // How many mutants must be found, and how many of them with the name of the function that each
 // is in, among the few places that a reader is told of: four of five findings, however many there are.
-const enough, enoughNamed, percentNamed = 54, 46, 80
+const enough, enoughNamed, percentNamed = 55, 48, 80
 
 // A search of the default kind finds the mutants; each search ends at the first
 // schedule that fails.

@@ -134,7 +134,8 @@ class Chart {
       last = to;
       const y = l.y + l.bar + a.row * ROW;
       out.push(svg('rect', { class: `att ${a.cls}`, x, y, width: Math.max(3, to - x), height: 11, rx: 2, 'data-sort': 'attempt', 'data-index': a.index }, svg('title', {}, a.title)));
-      if (a.cls === 'dropped') out.push(svg('text', { x: to + 3, y: y + 10, class: 'bad' }, '✕ dropped'));
+      const left = to + 80 > this.width; // where the words would be cut off
+      if (a.cls === 'dropped') out.push(svg('text', { x: left ? x - 3 : to + 3, y: y + 10, class: 'bad', 'text-anchor': left ? 'end' : 'start' }, '✕ dropped'));
     }
     return out;
   }
@@ -214,7 +215,7 @@ class Chart {
     const u = this.scale.step(i), start = this.spot(this.record.steps[i].lane, u), end = this.spot(k.lane, u, true);
     if (!start || !end || start[0] < this.gutter || start[0] > this.width) return null;
     end[0] += 16;
-    const says = `should have woken ${k.name}`;
+    const named = `should have woken ${k.name}`, says = 7.2 * named.length < this.width - this.gutter ? named : 'should have woken it';
     const room = 7.2 * says.length, left = end[0] + room > this.width && end[0] - room > this.gutter;
     const at = left ? end[0] : Math.max(this.gutter + 4, Math.min(end[0], this.width - room));
     const label = n === 0 && svg('text', { class: 'bad', x: at, y: this.top.get(k.lane).y + 16, 'text-anchor': left ? 'end' : 'start' }, says);
