@@ -1,9 +1,11 @@
 package sim
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/manifest"
 	"github.com/vmreplay/vmreplay/sim/story"
@@ -13,6 +15,13 @@ import (
 type realPart struct {
 	name    string
 	objects []story.Object // that its installation has, and the model does without
+}
+
+// A pace is the time that a stand-in takes to think. Real code takes no virtual time, and would
+// win races against all others that it loses in a cluster: so it hears of everything that much later.
+type pace struct {
+	process string
+	think   time.Duration
 }
 
 // WithReal is the simulator in whose stories a real program plays a stand-in or a type of
@@ -72,7 +81,12 @@ func (s *Story) replaceStandIn(name string) {
 	}
 	for _, d := range s.sim.standIns {
 		for _, setting := range d.Settings {
-			if _, set := s.Given.Settings[setting.Key]; set && d.Name == name {
+			switch _, set := s.Given.Settings[setting.Key]; {
+			case d.Name != name:
+			case setting.Key == name+".latency":
+				think, _ := time.ParseDuration(cmp.Or(s.settings()[setting.Key], setting.Default)) // both were checked
+				s.paces = append(s.paces, pace{c.Name, think})
+			case set:
 				s.unheeded = append(s.unheeded, fmt.Sprintf("%s is a setting of the stand-in %s: the real program does not read it", setting.Key, name))
 			}
 		}

@@ -28,6 +28,7 @@ type Story struct {
 	// says of stand-ins that they have replaced.
 	installed []story.Object
 	unheeded  []string
+	paces     []pace // of real programs in the place of stand-ins
 }
 
 // Compile makes a scenario ready to run.

@@ -54,6 +54,9 @@ func NewWorld(story *Story, variant string, start time.Time, o Options) (*World,
 	})
 	clock.engine = w.Engine
 	w.API.Observe(w.Engine.Committed)
+	for _, p := range story.paces {
+		w.Engine.Lag(p.process, "", "", o.latency(story).Deliver+p.think)
+	}
 	w.systems = newSystems(w)
 	for _, o := range slices.Concat(story.installed, story.Given.Objects) { // of one name, the scenario's stays
 		if _, err := w.API.Load(o.Content); err != nil {

@@ -15,7 +15,7 @@ type Rule struct {
 }
 
 // Lag makes every delivery that matches take that long instead of the default.
-// object is "namespace/name", or empty for all.
+// kind and object, which is "namespace/name", are empty for all. Of two, the later counts.
 func (e *Engine) Lag(process, kind, object string, lag time.Duration) *Rule {
 	r := &Rule{process: process, kind: kind, object: object, lag: lag}
 	e.rules = append(e.rules, r)
@@ -49,7 +49,7 @@ func (e *Engine) Release(r *Rule) {
 func (r *Rule) Matched() bool { return r.matched }
 
 func (r *Rule) covers(f *feed, ev Event) bool {
-	if r.process != f.process || r.kind != f.kind {
+	if r.process != f.process || r.kind != "" && r.kind != f.kind {
 		return false
 	}
 	return r.object == "" || (ev.Revision != nil && ev.Revision.Ref().Key() == r.object)

@@ -92,6 +92,39 @@ func (c Cast) Of(process story.Controller, variant string) (*Actor, string) {
 	return nil, ""
 }
 
+// Patched is the tree whose patches a gate is about: the one of that name, or the only one that has some.
+func (c Cast) Patched(name string) (*Actor, error) {
+	var names []string
+	for _, a := range c {
+		if len(a.Patches) > 0 {
+			names = append(names, a.Name)
+		}
+	}
+	switch {
+	case len(names) == 0:
+		return nil, errors.New("--real: expected a tree with patches, found none")
+	case name == "" && len(names) > 1:
+		return nil, fmt.Errorf("--tree: expected the one whose patches are varied (%s), found nothing", strings.Join(names, " or "))
+	case name != "" && !slices.Contains(names, name):
+		return nil, nearest.Unknown("--tree: unknown tree with patches", name, names)
+	}
+	return c[slices.IndexFunc(c, func(a *Actor) bool { return a.Name == cmp.Or(name, names[0]) })], nil
+}
+
+// SetOf is the set of patches that stands for a variant of a part, as Judge calls it; "" if none of
+// those kinds does.
+func (a *Actor) SetOf(part, variant string, kinds []string) (string, error) {
+	wanted, err := Sets(a.Patches, kinds)
+	if err != nil || part != a.plays || a.sets[variant] == "" {
+		return "", err
+	}
+	set, err := parseSet(a.Patches, a.sets[variant])
+	if i := slices.IndexFunc(a.Sets, set.same); i >= 0 && slices.ContainsFunc(wanted, set.same) {
+		return a.Sets[i].Name, err
+	}
+	return "", err
+}
+
 // Tell says who is real in the run of a variant.
 func (c Cast) Tell(controllers []story.Controller, variant string) string {
 	var all []string

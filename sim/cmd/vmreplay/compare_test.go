@@ -70,8 +70,7 @@ func TestCompare(t *testing.T) {
 	answers(t, "compare models.yaml", exitUnexpected,
 		"models none pass pass maker, copier", "models both pass fail! maker, copier", "2 runs: 1 alike, 1 not",
 		"real: vmreplay show models.yaml --variant both --seed 1 --real all not-blue fails at 1.4",
-		"3 of the runs: left out, as the trees stand for both, none of kube-ovn only",
-		"scheduler.latency is a setting of the stand-in scheduler: the real program does not read it")
+		"3 of the runs: left out, as no tree stands for their variant of kube-ovn", "names both, none")
 	answers(t, "compare models.yaml --real maker", exitOK, "2 runs: 2 alike")
 	answers(t, "show models.yaml --variant both --real all", exitUnexpected, "kube-scheduler create ConfigMap default/second")
 	answers(t, "run models.yaml --variant none --real all --repeat 20", exitOK, "ports is the tree maker with the patch set none, kube-scheduler is the tree copier")
@@ -85,6 +84,22 @@ func TestCompare(t *testing.T) {
 	if text, err := os.ReadFile(found[0]); !strings.Contains(string(text), "No tree stands for scheduling-retry, target-pod-retry, wake") {
 		t.Errorf("want the model's verdicts marked, got %v\n%s", err, text)
 	}
+}
+
+// Of a stand-in's settings a real program has only its latency.
+func TestSettingsOfAStandInThatIsReal(t *testing.T) {
+	story := strings.Replace(ofModels, "[scheduler], settings: {scheduler.latency: 1s}", "[kubelet], settings: {kubelet.startLatency: 1s}", 1)
+	inTrees(t, map[string]string{"vmreplay.yaml": strings.Replace(castOfTwo, "scheduler", "kubelet", 1), "models.yaml": story, "installed.yaml": licence})
+	answers(t, "run models.yaml --variant none --real all", exitOK, "kubelet.startLatency is a setting of the stand-in kubelet: the real program does not read it")
+}
+
+// The patches of one tree are varied while the others play their parts.
+func TestGateOfACast(t *testing.T) {
+	story := ofModels + "verdicts: {red: {both: [not-blue]}, green: [none, scheduling-retry, target-pod-retry, wake]}\n"
+	inTrees(t, map[string]string{"vmreplay.yaml": castOfTwo, "models.yaml": story, "installed.yaml": licence})
+	answers(t, "gate --real all --scenarios models.yaml", exitOK, "kube-ovn none only-blue models green red", "OWNS", "2 runs: 2 as expected")
+	answers(t, "gate --real maker --scenarios models.yaml", exitUnexpected, "changes no verdict")
+	answers(t, "gate --real all --tree copier --scenarios models.yaml", exitBadInput, `unknown tree with patches "copier"`)
 }
 
 // The trees would not compile.

@@ -57,16 +57,18 @@ A scenario for a tree has controllers of type tree. Its verdicts name sets of
 patches: all, none, only-X, without-X, where X is a patch's file name without
 number and ending. "red: {without-X: [check]}" holds for every set without X. With
 --as SET=VARIANT, the scenarios of a built-in controller are run on the tree, too,
-and judged as that variant is.
+and judged as that variant is. With --real other trees play beside it, in the place of
+models and stand-ins; --tree names the one whose patches are varied, if several have some.
 
 Exit codes: 0 the gate is open, 1 it is closed, 2 bad input, a patch that does not
 apply, or a tree that does not compile, 3 a run is nondeterministic or hung.`,
 		Example: `  vmreplay gate --tree ~/portmover --package ./migration --binding binding_test.go \
-    --patches 'patches/*.diff' --scenarios scenarios --allow-inert name-the-phase`,
+    --patches 'patches/*.diff' --scenarios scenarios --allow-inert name-the-phase
+  vmreplay gate --trees fixtures/together/vmreplay.yaml --real all --scenarios scenarios/together`,
 		Args: cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error { return a.gate(&f) },
 	}
-	f.tree.oneTreeFlags(c.Flags())
+	f.tree.flags(c.Flags())
 	f.kindFlags(c.Flags())
 	c.Flags().StringArrayVar(&f.scenarios, "scenarios", nil, "a scenario file or a folder with such files; may be repeated")
 	c.Flags().StringSliceVar(&f.variants, "variants", tree.Kinds(), "which sets of patches to run")
@@ -103,22 +105,17 @@ func (a *app) gate(f *gateFlags) error {
 	if err := f.prepare(); err != nil {
 		return err
 	}
-	f.source = f.tree
-	stories, err := f.load(f.scenarios)
+	chosen := &choice{}
+	defer chosen.close()
+	sets, err := f.choose(chosen)
 	if err != nil {
 		return err
 	}
-	subject, err := f.tree.open(f.variants, stories)
-	if err != nil {
-		return err
+	runs := a.play(chosen.cells, f.seed, 1, f.jobs, &f.reports)
+	for i, set := range sets {
+		runs[i].Variant = set
 	}
-	defer subject.Close()
-	cells, err := f.tree.cells(subject, subject.Sets, stories)
-	if err != nil {
-		return err
-	}
-	runs := a.play(cells, f.seed, 1, f.jobs, &f.reports)
-	ownership, err := subject.Judge(page.Results(runs), controls(cells), f.inert)
+	ownership, err := chosen.subject.Judge(page.Results(runs), controls(chosen.cells), f.inert)
 	if err != nil {
 		return err
 	}
@@ -131,6 +128,56 @@ func (a *app) gate(f *gateFlags) error {
 		}
 		return verdictOf(ownership.Results, ownership.OK())
 	})
+}
+
+// choose fills in the runs of a gate. sets are theirs, where the runs have the variants of models.
+func (f *gateFlags) choose(c *choice) (sets []string, _ error) {
+	if len(f.tree.real) > 0 {
+		return f.chooseReal(c)
+	}
+	f.source = f.tree
+	stories, err := f.load(f.scenarios)
+	if err != nil {
+		return nil, err
+	}
+	if c.subject, err = f.tree.open(f.variants, stories); err != nil {
+		return nil, err
+	}
+	c.cells, err = f.tree.cells(c.subject, c.subject.Sets, stories)
+	return nil, err
+}
+
+// chooseReal takes the runs of a cast in which the patches of one tree are varied.
+func (f *gateFlags) chooseReal(c *choice) (sets []string, _ error) {
+	trees := f.tree
+	trees.dir = ""
+	f.source = trees
+	all, err := (&selection{variant: all, customKinds: f.customKinds}).parts(&trees, f.scenarios)
+	if err != nil {
+		return nil, err
+	}
+	c.cast = all.cast
+	varied, err := c.cast.Patched(f.tree.dir)
+	if err != nil {
+		return nil, err
+	}
+	c.subject = varied.Subject
+	for _, one := range all.cells {
+		set, err := varied.SetOf(one.story.Type(), one.variant, f.variants)
+		if err != nil {
+			return nil, err
+		}
+		if set != "" {
+			c.cells, sets = append(c.cells, one), append(sets, set)
+		}
+	}
+	if left := len(all.cells) - len(c.cells); left > 0 {
+		f.tree.warn("%d of the runs: left out, as they are of no set of the patches of %s that is asked for", left, varied.Name)
+	}
+	if len(c.cells) == 0 {
+		return nil, fmt.Errorf("expected a scenario with the variants that the tree %s stands for, found none", varied.Name)
+	}
+	return sets, c.build()
 }
 
 // prepare finds, before anything is built, what would keep the reports from being

@@ -27,22 +27,22 @@ type treeFlags struct {
 	set                                 *pflag.FlagSet
 }
 
-func (f *treeFlags) flags(set *pflag.FlagSet) {
-	f.oneTreeFlags(set)
-	f.realFlag(set)
-}
-
 // projectFlags are those that count for all trees.
 func (f *treeFlags) projectFlags(set *pflag.FlagSet) {
 	f.set = set
-	set.StringVar(&f.trees, "trees", "", "a file like vmreplay.yaml that names source trees, for --real and for scenarios with several; its kinds and settings count, its scenarios do not")
+	f.treesFlag(set)
 	set.BoolVar(&f.isolate, "isolate", false, "make each run in a process of its own")
 	set.BoolVar(&f.plainGo, "plain-go", false, "build with the Go that is installed, as it is: runs may then differ from time to time")
 }
 
-// oneTreeFlags are those of a command that is about one tree.
-func (f *treeFlags) oneTreeFlags(set *pflag.FlagSet) {
+func (f *treeFlags) treesFlag(set *pflag.FlagSet) {
+	set.StringVar(&f.trees, "trees", "", "a file like vmreplay.yaml that names source trees, for --real and for scenarios with several; its kinds and settings count, its scenarios do not")
+}
+
+// flags are those of a command that is about one tree.
+func (f *treeFlags) flags(set *pflag.FlagSet) {
 	f.projectFlags(set)
+	f.realFlag(set)
 	set.StringVar(&f.dir, "tree", "", "run the controller in this source tree, which is only read, or in the one that vmreplay.yaml calls so")
 	set.StringVar(&f.pkg, "package", "", "the controller's package, a folder of the tree (default: the tree's own)")
 	set.StringVar(&f.binding, "binding", "", "the test file that builds the controller (see: vmreplay bind)")
@@ -105,7 +105,7 @@ func (f *treeFlags) warn(format string, args ...any) {
 // open checks the tree that scenarios are about, its binding and patches, and those of the
 // trees that play along.
 func (f *treeFlags) open(kinds []string, stories []*sim.Story) (*tree.Subject, error) {
-	if err := f.about(stories); err != nil {
+	if err := cmp.Or(f.isTree(), f.about(stories)); err != nil {
 		return nil, err
 	}
 	t, err := f.config()

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"os"
 	"slices"
 
 	"github.com/spf13/cobra"
@@ -94,7 +95,7 @@ func (f *treeFlags) about(stories []*sim.Story) error {
 			continue
 		}
 		if f.dir != "" {
-			return fmt.Errorf("%s: the scenario is about the tree %s, and the command about %s: play it by itself", s.Pos.File, name, f.dir)
+			return fmt.Errorf("%s: the scenario varies the patches of the tree %s, and the command those of %s: a scenario varies the first tree that has no variant written beside it", s.Pos.File, name, f.dir)
 		}
 		if err := f.knows(name); err != nil {
 			return fmt.Errorf("%s: %w", s.Pos.File, err)
@@ -102,6 +103,33 @@ func (f *treeFlags) about(stories []*sim.Story) error {
 		f.dir = name
 	}
 	return nil
+}
+
+// isTree demands that --tree is a name of the project's, where that has names and there is no such folder.
+func (f *treeFlags) isTree() error {
+	if _, err := os.Stat(f.dir); f.dir == "" || err == nil {
+		return nil
+	}
+	if p, err := f.project(); err != nil || len(p.Trees) == 0 {
+		return err
+	}
+	return f.knows(f.dir)
+}
+
+// knowsAll demands that the trees which scenarios name are there.
+func (f *treeFlags) knowsAll(stories []*sim.Story) error {
+	var errs []error
+	for _, s := range stories {
+		for _, c := range s.Controllers {
+			if c.Tree == "" {
+				continue
+			}
+			if err := f.knows(c.Tree); err != nil {
+				errs = append(errs, fmt.Errorf("%s: %w", c.Pos, err))
+			}
+		}
+	}
+	return errors.Join(errs...)
 }
 
 // knows demands that a tree has a name.

@@ -54,7 +54,30 @@ func (f *treeFlags) actors() ([]project.Tree, error) {
 }
 
 // chooseReal takes the runs of models in which the trees of --real have a part, and builds those.
-func (s *selection) chooseReal(f *treeFlags, paths []string) (_ *choice, err error) {
+func (s *selection) chooseReal(f *treeFlags, paths []string) (*choice, error) {
+	c, err := s.parts(f, paths)
+	if err != nil {
+		return nil, err
+	}
+	if err := c.build(); err != nil {
+		c.close()
+		return nil, err
+	}
+	return c, nil
+}
+
+// build builds the trees that play in the runs of a cast.
+func (c *choice) build() error {
+	for i := range c.cells {
+		if err := c.cells[i].playedBy(c.cast); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// parts is chooseReal before anything is built.
+func (s *selection) parts(f *treeFlags, paths []string) (_ *choice, err error) {
 	c := &choice{}
 	defer func() {
 		if err != nil {
@@ -79,9 +102,6 @@ func (s *selection) chooseReal(f *treeFlags, paths []string) (_ *choice, err err
 		return nil, err
 	}
 	for i := range c.cells {
-		if err := c.cells[i].playedBy(c.cast); err != nil {
-			return nil, err
-		}
 		c.cells[i].flags = shellLine(s.args()) + f.line()
 	}
 	return c, nil
@@ -158,7 +178,7 @@ func (c *cell) suits(cast tree.Cast) (remark string, ok bool) {
 		case process.Type == story.TypeTree:
 			return "left out, as the scenario names its trees itself", false
 		case cast.Variants(process.Type) != nil && process.Variant == "":
-			return fmt.Sprintf("left out, as the trees stand for %s of %s only (as: says so)", strings.Join(cast.Variants(process.Type), ", "), process.Type), false
+			return fmt.Sprintf("left out, as no tree stands for their variant of %s; \"as\" in the file of trees names %s", process.Type, strings.Join(cast.Variants(process.Type), ", ")), false
 		case cast.Variants(process.Type) != nil:
 			remark = fmt.Sprintf("%s stays a model, as no tree stands for its variant %s", process.Name, process.Variant)
 		}

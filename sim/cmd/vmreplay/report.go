@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -114,7 +115,7 @@ func failed(r *sim.Result, name string) bool {
 func toReport(r *sim.Result) report.Result {
 	out := report.Result{
 		Scenario: r.Story.Metadata.Name, Path: r.Story.Pos.File,
-		Controller: r.Story.Type(), Variant: r.Variant,
+		Controller: cmp.Or(r.Story.Tree(), r.Story.Type()), Variant: r.Variant,
 		Description: r.Story.Description, About: about(r.Story.Type(), r.Variant),
 		Verdict: verdict(r.Red() || r.Status != sim.Judged), Expected: verdict(len(r.Story.Expected(r.Variant)) > 0),
 		Unexpected: r.Surprise(), Value: r.Value, Remark: strings.Join(r.Remarks, "\n"),

@@ -212,7 +212,7 @@ func (c *choice) byStory() iter.Seq[[]cell] {
 
 func (c *choice) close() {
 	c.cast.Close()
-	if c.subject != nil {
+	if c.subject != nil && c.cast == nil { // else it is one of the cast
 		c.subject.Close()
 	}
 }
@@ -275,6 +275,9 @@ func (s *selection) chooseTree(f *treeFlags, stories []*sim.Story) (c *choice, e
 			return nil, fmt.Errorf("--variant: %w", err)
 		}
 		sets = []tree.Set{chosen}
+		if len(subject.Patches) > 0 && f.set != nil && !f.set.Changed("variant") {
+			f.warn("only the tree with all its patches is played: --variant takes another set of them, and matrix and gate take each")
+		}
 	}
 	cells, err := f.cells(subject, sets, stories)
 	if subject.Warning != "" {

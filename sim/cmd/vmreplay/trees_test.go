@@ -13,12 +13,13 @@ func TestSeveralTrees(t *testing.T) {
 	t.Setenv("XDG_CACHE_HOME", filepath.Join(os.TempDir(), "vmreplay-test-cache")) // the changed Go is compiled once
 	const trees, story = "testdata/trees/trees.yaml", "testdata/trees/copied.yaml"
 	code, out, err := call(t, "matrix", story, "--trees", trees)
-	if code != exitOK || !strings.Contains(out, "copied  red   green") {
+	if code != exitOK || !strings.Contains(out, "copied  red   green") || !strings.HasPrefix(out, "maker ") {
 		t.Errorf("want the copy blue with the patch only, got %d\n%s%s", code, out, err)
 	}
 	if code, out, err := call(t, "run", story, "--trees", trees, "--repeat", "200"); code != exitOK {
 		t.Errorf("want 200 equal runs, got %d\n%s%s", code, out, err)
 	}
+	answers(t, "run "+story+" --trees "+trees, exitOK, "only the tree with all its patches is played")
 	for _, wrong := range []struct{ old, new, text string }{
 		{"tree: copier", "tree: copyer", `copied.yaml:7:5: testdata/trees/trees.yaml: unknown tree "copyer" (did you mean "copier"?)`},
 		{"tree: copier, program: controller", "tree: copier, program: copier", `copied.yaml:7:5: expected a process that testdata/trees/binding_test.go.txt serves (controller), found "copier"`},
@@ -48,13 +49,13 @@ func TestRealControllersTogether(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	for _, folder := range []string{"fixtures/together", "sim/packs/ovn", "sim/packs/deckhouse"} {
+	for _, folder := range []string{"fixtures/together", "scenarios/together", "sim/packs/ovn", "sim/packs/deckhouse"} {
 		if err := os.CopyFS(filepath.Join(dir, "vmreplay", folder), os.DirFS(filepath.Join("../../..", folder))); err != nil {
 			t.Fatal(err)
 		}
 	}
 	t.Chdir(filepath.Join(dir, "vmreplay/fixtures/together"))
-	if code, out, err := call(t, "validate"); code != exitOK || !strings.Contains(out, "1 scenario is valid") {
+	if code, out, err := call(t, "validate"); code != exitOK || !strings.Contains(out, "13 scenarios are valid") {
 		t.Errorf("want a valid project, got %d\n%s%s", code, out, err)
 	}
 	for _, module := range []string{"kube-ovn", "kubevirt", "virtualization"} {
@@ -62,8 +63,8 @@ func TestRealControllersTogether(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	// The bindings and objects are read before it is seen that there is nothing to compare.
-	answers(t, "compare", exitBadInput, "left out, as the scenario names its trees itself")
+	// The bindings and objects are read before it is seen that there is nothing to vary.
+	answers(t, "gate --real all", exitBadInput, "expected a tree with patches, found none")
 }
 
 // What cannot be played is refused before anything is built: these trees would not compile.
@@ -95,7 +96,10 @@ trees:
 	}
 	for args, want := range map[string]string{
 		"run three.yaml": "patches of the tree other change this file",
-		"run model.yaml --tree copier --as none=none": `serves (controller), found "absent"`,
+		"run model.yaml --tree copier --as none=none": `serves (controller), found "absent": a process of another name says what it runs, as in {name: absent, program: controller}`,
+		"run three.yaml --tree copeir":                `unknown tree "copeir" (did you mean "copier"?)`,
+		"run three.yaml --tree one":                   "the scenario varies the patches of the tree copier, and the command those of one",
+		"validate three.yaml --trees trees.yaml":      `three.yaml:4:61: trees.yaml: unknown tree "one"`,
 	} {
 		if code, out, err := call(t, strings.Fields(args)...); code != exitBadInput || !strings.Contains(err, want) {
 			t.Errorf("%s: want exit code 2 and %q, got %d\n%s%s", args, want, code, out, err)
@@ -122,7 +126,7 @@ func live(process string) {
 `
 	t.Setenv("NOTES", notes)
 	inTrees(t, map[string]string{"binding_test.go.txt": editedBinding(t, "live(env.Process())"), "maker/ctl/fate.go": fate, "copier/ctl/fate.go": fate})
-	answers(t, "explore copied.yaml --trees trees.yaml --jobs 1 --budget 30", exitNoVerdict, "which was that of copier", "30 schedules")
+	answers(t, "explore copied.yaml --trees trees.yaml --jobs 1 --budget 30", exitNoVerdict, "in which copier ran", "30 schedules")
 	for process, want := range map[string]int{"maker": 1, "copier": 2} {
 		if found, _ := filepath.Glob(filepath.Join(notes, process+"-*")); len(found) != want {
 			t.Errorf("want %d processes of %s, found %v", want, process, found)

@@ -20,6 +20,9 @@ func (a *app) validateCommand() *cobra.Command {
 		Args:    cobra.MinimumNArgs(1),
 		RunE: func(_ *cobra.Command, paths []string) error {
 			stories, err := kinds.load(paths)
+			if err == nil {
+				err = kinds.source.knowsAll(stories)
+			}
 			if err != nil {
 				return err
 			}
@@ -28,6 +31,7 @@ func (a *app) validateCommand() *cobra.Command {
 		},
 	}
 	kinds.kindFlags(c.Flags())
+	kinds.source.treesFlag(c.Flags())
 	a.volume(c.Flags(), "print only what is wrong", "also name each scenario that is valid")
 	takesScenarios(c)
 	return c
