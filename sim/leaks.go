@@ -11,7 +11,7 @@ import (
 
 // leaks says which goroutines outlived their process, besides those that may.
 func (w *World) leaks(all []string) string {
-	left := slices.DeleteFunc(slices.Clone(all), func(leak string) bool { return lockstep.Stays(leak, w.Story.Given.Leaks) != "" })
+	left := slices.DeleteFunc(slices.Clone(all), func(leak string) bool { return lockstep.Stays(leak, w.Story.Given.Leaks) })
 	if len(left) == 0 {
 		return ""
 	}

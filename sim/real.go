@@ -83,7 +83,7 @@ func (s *Story) replaceStandIn(name string) {
 		for _, setting := range d.Settings {
 			switch _, set := s.Given.Settings[setting.Key]; {
 			case d.Name != name:
-			case setting.Key == name+".latency":
+			case setting.Pace:
 				think, _ := time.ParseDuration(cmp.Or(s.settings()[setting.Key], setting.Default)) // both were checked
 				s.paces = append(s.paces, pace{c.Name, think})
 			case set:

@@ -23,8 +23,13 @@ func TestRealProgramHasThePaceOfItsStandIn(t *testing.T) {
 	}
 	asScheduler := keeper
 	asScheduler.Type = "scheduler"
-	for settings, want := range map[string]time.Duration{"{}": 7 * time.Millisecond, "{scheduler.latency: 300ms}": 302 * time.Millisecond} {
-		text := strings.Replace(kept, "timeline:", "given: {standIns: [scheduler], settings: "+settings+"}\ntimeline:", 1)
+	const slow = ", settings: {scheduler.latency: 300ms}}"
+	for settings, want := range map[string]time.Duration{
+		"}":  7 * time.Millisecond,
+		slow: 302 * time.Millisecond,
+		slow + "\ninformerClock: [{process: kube-scheduler, kind: ConfigMap, lag: 100ms}]": 400 * time.Millisecond,
+	} {
+		text := strings.Replace(kept, "timeline:", "given: {standIns: [scheduler]"+settings+"\ntimeline:", 1)
 		stories, err := m.Load(filepath.Join(testfiles.New(t, map[string]string{"kept.yaml": text}), "kept.yaml"))
 		if err != nil {
 			t.Fatal(err)

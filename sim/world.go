@@ -55,7 +55,7 @@ func NewWorld(story *Story, variant string, start time.Time, o Options) (*World,
 	clock.engine = w.Engine
 	w.API.Observe(w.Engine.Committed)
 	for _, p := range story.paces {
-		w.Engine.Lag(p.process, "", "", o.latency(story).Deliver+p.think)
+		w.Engine.Pace(p.process, p.think)
 	}
 	w.systems = newSystems(w)
 	for _, o := range slices.Concat(story.installed, story.Given.Objects) { // of one name, the scenario's stays

@@ -55,14 +55,14 @@ explore() { vmreplay explore "$story" --variant "$1" --budget $budget --depth 1 
   {
     printf 'apiVersion: vmreplay/v1alpha1\nkind: Baseline\ncauses:\n'
     json 'd[0].findings.map(f => `  - {id: "${f.id}", scenario: live-migration, reason: known, owner: ann}`)'
-    echo "  - {id: 0badc0de, scenario: live-migration, budget: $budget, reason: known, owner: bob}"
+    echo "  - {id: 0badc0de, scenario: live-migration, budget: $budget, depth: 1, reason: known, owner: bob}"
     echo '  - {id: 0ddba115, scenario: live-migration, reason: rare, owner: bob}'
   } >known.yaml
   explore none --baseline known.yaml
   assert_exit 0
   assert_line --partial "2 causes found, 2 of them known"
   assert_line --partial "gone: 0badc0de (known, bob)"
-  assert_line --partial "not met: 0ddba115 (rare, bob): it takes a budget of 2000"
+  assert_line --partial "not met: 0ddba115 (rare, bob): it takes budget 2000 and depth 2"
   sed -i 4d known.yaml
   explore none --baseline known.yaml
   assert_exit 1

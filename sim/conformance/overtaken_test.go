@@ -21,15 +21,21 @@ func (p *play) overtaken(t *testing.T, theirs outcome) string {
 	t.Helper()
 	for _, lag := range lags {
 		for _, watch := range p.watches() {
-			late := *p.story
-			watch.Lag = &lag
-			late.Informers = []story.InformerClock{watch}
-			if r := sim.Run(t, &late, p.variant, sim.Options{Seed: 1}); len(parted(theirs, outcomeOf(r))) == 0 {
+			if len(parted(theirs, p.lagging(t, watch, lag))) == 0 {
 				return fmt.Sprintf("%s sees each %s %s late", watch.Process, watch.Kind, lag)
 			}
 		}
 	}
 	return ""
+}
+
+// lagging is how the simulated run ends with a watch behind. The story stays as it is: other plays have it, too.
+func (p *play) lagging(t *testing.T, watch story.InformerClock, lag time.Duration) outcome {
+	t.Helper()
+	late, told := *p.story, *p.story.Scenario
+	watch.Lag = &lag
+	told.Informers, late.Scenario = []story.InformerClock{watch}, &told
+	return outcomeOf(sim.Run(t, &late, p.variant, sim.Options{Seed: 1}))
 }
 
 // watches are those that had news in the simulated run.
@@ -65,9 +71,7 @@ func (p *play) judge(t *testing.T, live func() (outcome, error)) (found []differ
 // TestJudge: a real run may differ only as the simulation says it does, and only once.
 func TestJudge(t *testing.T) {
 	p := named(t, "kube-ovn/restart-in-target-ready/none")
-	lag, late := 50*time.Millisecond, *p.story
-	late.Informers = []story.InformerClock{{Process: "kube-ovn-controller", Kind: "Pod", Lag: &lag}}
-	usual, raced := outcomeOf(p.simulated), outcomeOf(sim.Run(t, &late, p.variant, sim.Options{Seed: 1}))
+	usual, raced := outcomeOf(p.simulated), p.lagging(t, story.InformerClock{Process: "kube-ovn-controller", Kind: "Pod"}, 50*time.Millisecond)
 	unknown := raced
 	unknown.failed = []string{"options-hold"}
 	for _, c := range []struct {
@@ -85,6 +89,9 @@ func TestJudge(t *testing.T) {
 			found, overtaken := p.judge(t, func() (outcome, error) { played++; return c.runs[played-1], nil })
 			if played != len(c.runs) || (len(found) == 0) != c.agrees || (overtaken != "") != c.overtaken {
 				t.Errorf("want %+v, found %d runs, %d differences and %q", c.name, played, len(found), overtaken)
+			}
+			if len(p.story.Informers) > 0 {
+				t.Errorf("want the story as it is written for the next real run, found %v in it", p.story.Informers)
 			}
 		})
 	}

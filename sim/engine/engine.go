@@ -30,6 +30,7 @@ type Engine struct {
 	waiting map[uint64]*waiter // requests and calls, by exchange
 	feeds   []*feed            // open watches, in the order in which they were opened
 	rules   []*Rule
+	paces   map[string]time.Duration // by process
 
 	trace Trace
 	said  said

@@ -15,11 +15,19 @@ type Rule struct {
 }
 
 // Lag makes every delivery that matches take that long instead of the default.
-// kind and object, which is "namespace/name", are empty for all. Of two, the later counts.
+// object is "namespace/name", or empty for all.
 func (e *Engine) Lag(process, kind, object string, lag time.Duration) *Rule {
 	r := &Rule{process: process, kind: kind, object: object, lag: lag}
 	e.rules = append(e.rules, r)
 	return r
+}
+
+// Pace has a process hear of everything so much later, whatever else slows a watch of its own.
+func (e *Engine) Pace(process string, later time.Duration) {
+	if e.paces == nil {
+		e.paces = map[string]time.Duration{}
+	}
+	e.paces[process] = later
 }
 
 // Hold stops every delivery that matches until Release. What stands in line
@@ -49,7 +57,7 @@ func (e *Engine) Release(r *Rule) {
 func (r *Rule) Matched() bool { return r.matched }
 
 func (r *Rule) covers(f *feed, ev Event) bool {
-	if r.process != f.process || r.kind != "" && r.kind != f.kind {
+	if r.process != f.process || r.kind != f.kind {
 		return false
 	}
 	return r.object == "" || (ev.Revision != nil && ev.Revision.Ref().Key() == r.object)
@@ -68,5 +76,5 @@ func (e *Engine) clockOf(f *feed, ev Event) (lag time.Duration, held bool) {
 		}
 		lag = r.lag
 	}
-	return lag, false
+	return lag + e.paces[f.process], false
 }

@@ -97,6 +97,9 @@ func (c *conductor) run(newEngine func(time.Time) Engine) Report {
 	if err = cmp.Or(why, err); err != nil {
 		c.report.Hung = err.Error()
 	}
+	if c.leftAny() {
+		c.report.Branches = nil
+	}
 	return c.report
 }
 

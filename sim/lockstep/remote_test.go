@@ -147,6 +147,12 @@ var inChild = map[string]lockstep.Program{
 		}
 		return nil
 	},
+	"leaks, and once more": func(context.Context, *lockstep.Env) error {
+		for range 1 + 1/runs.Add(1) {
+			go func() { select {} }()
+		}
+		return nil
+	},
 	"notes in the name of the first run": func(ctx context.Context, env *lockstep.Env) error {
 		first.CompareAndSwap(nil, env)
 		first.Load().Note("log", "info", "", "hello")
@@ -362,6 +368,7 @@ func TestGoroutinesThatMayStay(t *testing.T) {
 		{"leaks", "lockstep_test.init", 1},
 		{"leaks", "another.Function", 4},
 		{"leaks once", "lockstep_test.init", 4},
+		{"leaks, and once more", "lockstep_test.init", 4},
 	} {
 		r, started := remote(t, test.program)
 		for i := range 4 {

@@ -1,6 +1,7 @@
 package lockstep
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -12,22 +13,29 @@ import (
 // mostStays is how many runs of one child leave goroutines, each with all that it refers to.
 const mostStays = 100
 
-// Stays says by which of some functions a leak may stay, or "".
-func Stays(leak string, functions []string) string {
-	if i := slices.IndexFunc(functions, func(f string) bool { return strings.Contains(leak, f) }); i >= 0 {
-		return functions[i]
-	}
-	return ""
+// Stays says that a leak has one of the functions whose goroutines may stay.
+func Stays(leak string, functions []string) bool {
+	return slices.ContainsFunc(functions, func(f string) bool { return strings.Contains(leak, f) })
 }
 
-// stayed names what a run left behind; ok is false if anything else is wrong with it.
+// ofOneProcess is what differs between the same leaks of two runs: addresses, and labels.
+var ofOneProcess = regexp.MustCompile(`0x[0-9a-f]+|# labels: .*|\s`)
+
+// stayed is what a run left behind, with numbers and stacks; ok is false if anything else is wrong with it.
 func (r Report) stayed(mayStay []string) (left string, ok bool) {
 	var all []string
+	ok = r.Hung == ""
 	for _, leak := range r.Leaks {
-		all = append(all, Stays(leak, mayStay))
+		all, ok = append(all, ofOneProcess.ReplaceAllString(leak, "")), ok && Stays(leak, mayStay)
 	}
 	slices.Sort(all)
-	return strings.Join(slices.Compact(all), "\n"), r.Hung == "" && !slices.Contains(all, "")
+	return strings.Join(all, "\n"), ok
+}
+
+// leftAny says that goroutines stayed. Such a run is made by a new process or by a used one, as it
+// happens, and the two take other branches: so none of them count.
+func (c *conductor) leftAny() bool {
+	return slices.ContainsFunc(c.seats, func(s *seat) bool { return s.left != "" })
 }
 
 // doubted says that the run did not leave behind what earlier ones of its process did.

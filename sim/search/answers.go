@@ -44,7 +44,7 @@ func (r *Report) Answers(f *Finding, checks []report.Check, baseline string) *re
 		say(&a.Change, "To see whether a change helps, search with --out DIR: that leaves a scenario which replays this order.")
 	}
 	say(&a.Change, "To accept it for now, add it to the causes of the baseline:",
-		fmt.Sprintf("- {id: %q, scenario: %s, budget: %d, reason: %s, owner: %s}", f.ID, r.Scenario, r.budgetFor(f), blankReason, blankOwner))
+		fmt.Sprintf("- {id: %q, scenario: %s, budget: %d, depth: %d, reason: %s, owner: %s}", f.ID, r.Scenario, r.budgetFor(f), r.Depth, blankReason, blankOwner))
 	return &a
 }
 

@@ -19,8 +19,9 @@ type Known struct {
 	Scenario string `json:"scenario"`
 	Reason   string `json:"reason"`
 	Owner    string `json:"owner"`
-	// Budget is that of a search which finds it: a smaller one cannot tell that it is gone.
+	// Budget and Depth are those of a search which finds it: a smaller one cannot tell that it is gone.
 	Budget int `json:"budget"`
+	Depth  int `json:"depth"`
 }
 
 // What a page has in the place of a reason and an owner.
@@ -42,7 +43,7 @@ func ReadBaseline(path string) (all []Known, err error) {
 // read reads an entry. seen has where those before it stand.
 func (k *Known) read(r *syntax.Reader, seen map[[2]string]syntax.Pos) syntax.Mapping {
 	var at syntax.Pos
-	k.Budget = DefaultBudget
+	k.Budget, k.Depth = DefaultBudget, DefaultDepth
 	filled := func(blank, what string) func(syntax.Name) {
 		return func(n syntax.Name) {
 			if n.Text == blank {
@@ -66,6 +67,7 @@ func (k *Known) read(r *syntax.Reader, seen map[[2]string]syntax.Pos) syntax.Map
 		id.Needed(),
 		r.Text("scenario", "the name of the scenario that was searched", &k.Scenario).Needed(),
 		r.Int("budget", "that of a search which finds it; a smaller one does not call it gone", &k.Budget, 1),
+		r.Int("depth", "that of such a search", &k.Depth, 1),
 		r.Name("reason", "why it is accepted for now", &k.Reason, filled(blankReason, "why it is accepted for now")).Needed(),
 		r.Name("owner", "who mends it", &k.Owner, filled(blankOwner, "who mends it")).Needed(),
 	}}
@@ -99,7 +101,7 @@ func (r *Report) settleGone() {
 	missed := r.Missed
 	r.Missed = nil
 	for _, k := range missed {
-		if k.Budget <= r.Budget {
+		if k.Budget <= r.Budget && k.Depth <= r.Depth {
 			r.Gone = append(r.Gone, k)
 		} else {
 			r.Missed = append(r.Missed, k)
@@ -132,7 +134,7 @@ func (r *Report) Baseline() (lines []string) {
 		lines = append(lines, fmt.Sprintf("gone: %s (%s, %s): it can leave the baseline", k.ID, k.Reason, k.Owner))
 	}
 	for _, k := range r.unmet() {
-		lines = append(lines, fmt.Sprintf("not met: %s (%s, %s): it takes a budget of %d to say that it is gone", k.ID, k.Reason, k.Owner, k.Budget))
+		lines = append(lines, fmt.Sprintf("not met: %s (%s, %s): it takes budget %d and depth %d to say that it is gone", k.ID, k.Reason, k.Owner, k.Budget, k.Depth))
 	}
 	return lines
 }

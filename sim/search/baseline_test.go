@@ -32,12 +32,12 @@ func TestBaseline(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := &Report{Scenario: "web", Budget: DefaultBudget, Findings: []Finding{{ID: "0000000a"}, {ID: "1234e567"}}}
+	r := &Report{Scenario: "web", Budget: DefaultBudget, Depth: DefaultDepth, Findings: []Finding{{ID: "0000000a"}, {ID: "1234e567"}}}
 	r.Compare(all)
 	if r.New() != 1 || r.Findings[0].Known == nil || r.Findings[0].Known.Owner != "ann" || len(r.Gone) != 1 || r.Gone[0].ID != "12345678" {
 		t.Errorf("%d new, %v known, %v gone", r.New(), r.Findings[0].Known, r.Gone)
 	}
-	early := &Report{Scenario: "web", Budget: DefaultBudget, Interrupted: true}
+	early := &Report{Scenario: "web", Budget: DefaultBudget, Depth: DefaultDepth, Interrupted: true}
 	if early.Compare(all); len(early.Gone) > 0 {
 		t.Errorf("a search that ended early says that %v are gone", early.Gone)
 	}
@@ -49,14 +49,18 @@ func TestTooSmallToMiss(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := &Report{Scenario: "web", Budget: 40}
+	r := &Report{Scenario: "web", Budget: 40, Depth: DefaultDepth}
 	r.Compare(all)
 	want := []string{
 		"gone: 0000000a (harmless, ann): it can leave the baseline",
-		"not met: 12345678 (harmless, bob): it takes a budget of 2000 to say that it is gone",
+		"not met: 12345678 (harmless, bob): it takes budget 2000 and depth 2 to say that it is gone",
 	}
 	if got := r.Baseline(); !slices.Equal(got, want) {
 		t.Errorf("want %q, found %q", want, got)
+	}
+	shallow := &Report{Scenario: "web", Budget: DefaultBudget, Depth: 1}
+	if shallow.Compare(all); len(shallow.Gone) > 0 {
+		t.Errorf("a search without pairs says that %v are gone", shallow.Gone)
 	}
 }
 

@@ -102,9 +102,10 @@ func (p *Player) blame(t *engine.Trace, failed *check.Result) Cause {
 // comes after it. Those that fail in the written order too come last.
 func (p *Player) firstFailed(r *sim.Result) *check.Result {
 	var first *check.Result
+	wrong := p.wrong(r)
 	for i := range r.Checks {
 		c := &r.Checks[i]
-		if c.OK || isAboutTheStory(c.Name) {
+		if c.OK || !slices.Contains(wrong, c.Name) {
 			continue
 		}
 		if endsRuns(c.Name) {

@@ -5,8 +5,8 @@
 //
 // A Search begins with the written order, and with many faults of one sort together: all that a cache
 // hears of a kind comes late, or writes fail at first. They tell whether one of them would matter. Then it
-// goes from the small to the large: every single fault at its decisions, pairs of those, schedules of PCT,
-// random ones. What the single faults cover decides on the first pairs: see Lead.
+// goes from the small to the large: every single fault at its decisions, writes that keep failing, pairs of
+// single faults, schedules of PCT, random ones. What the single faults cover decides on the first pairs: see Lead.
 // What it finds depends on the story, the variant, the seed and the budget, and
 // not on how many runs go on side by side or on how long they take: schedules are
 // numbered before they are played, and outcomes are taken in that order.

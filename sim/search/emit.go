@@ -149,7 +149,7 @@ func (f *Finding) head(r *Report, test string) string {
 	for i, line := range f.Story {
 		say("%d. %s.", i+1, line)
 	}
-	if f.Cause.Key != "" {
+	if f.Cause.Key != "" && f.Cause.Why != "" {
 		say("")
 		say("Then %s of queue %s of %s %s:\n  %s", f.Cause.Key, f.Cause.Queue, f.Cause.Process, becameOf[f.Cause.State], f.Cause.Why)
 	}

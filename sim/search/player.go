@@ -196,16 +196,22 @@ func (p *Player) outcome(r *sim.Result) *Outcome {
 	o.Rejoins = len(p.written.marks) - commonTail(m, p.written.marks)
 	o.Reach = p.reach(r)
 	o.Extra, o.Leads = p.extra(r.Trace), p.leads(r)
-	failed := slices.DeleteFunc(r.Failed(), isAboutTheStory)
-	if slices.Contains(r.Failed(), check.TimelineHappens) { // what a user did not do cannot be seen in the end
-		failed = slices.DeleteFunc(failed, p.isEnd)
-	}
+	failed := p.wrong(r)
 	o.Unplayed = len(failed) == 0 && slices.ContainsFunc(r.Failed(), func(c string) bool { return c != check.ScheduleApplies })
 	o.Unapplied = r.Unapplied
 	if o.Red = len(failed) > 0; o.Red {
 		o.Cause, o.wrong = p.cause(r), p.firstFailed(r).Message
 	}
 	return o
+}
+
+// wrong are the checks that fail because of the code under test.
+func (p *Player) wrong(r *sim.Result) []string {
+	failed := slices.DeleteFunc(r.Failed(), isAboutTheStory)
+	if slices.Contains(r.Failed(), check.TimelineHappens) { // what a user did not do cannot be seen in the end
+		return slices.DeleteFunc(failed, p.isEnd)
+	}
+	return failed
 }
 
 // isEnd says that a check demands what a run leads to.

@@ -55,7 +55,10 @@ func (r *reduction) fails(of *Player, s fault.Schedule, c Cause) bool {
 	}
 	r.failing = r.player.run(s)
 	o := r.player.outcome(r.failing)
-	if of.written.outcome.Red && normalize(o.wrong) != normalize(of.written.outcome.wrong) {
+	if of.failsAnyway(c.Check) != r.player.failsAnyway(c.Check) {
+		return false
+	}
+	if of.failsAnyway(c.Check) && normalize(o.wrong) != normalize(of.written.outcome.wrong) {
 		return false
 	}
 	return o.shows(c) && len(o.Unapplied) == 0

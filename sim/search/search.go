@@ -19,7 +19,7 @@ type Options struct {
 	// DefaultBudget.
 	Budget int
 	// Depth is how many faults go together in the systematic part, and the
-	// depth of PCT; 0 means 2.
+	// depth of PCT; 0 means DefaultDepth.
 	Depth int
 	// First ends the search at the first schedule that fails for a cause that is not in Baseline.
 	First bool
@@ -45,6 +45,9 @@ type Options struct {
 // DefaultBudget is enough for every single fault of a short story, and
 // some hundred schedules of every later kind.
 const DefaultBudget = 2000
+
+// DefaultDepth has faults go in pairs, too.
+const DefaultDepth = 2
 
 // Progress is how far a search is.
 type Progress struct {
@@ -86,7 +89,7 @@ func NewSearch(p *Player, runner Runner, o Options) *Search {
 		o.Budget = DefaultBudget
 	}
 	if o.Depth == 0 {
-		o.Depth = 2
+		o.Depth = DefaultDepth
 	}
 	if o.Shards == 0 {
 		o.Shard, o.Shards = 1, 1

@@ -99,7 +99,7 @@ func (f *Finding) table(say func(string, ...any), r *Report) {
 		say("    %s", line)
 	}
 	if len(f.Story) == 0 {
-		say("    the order that is written, without any fault: until that passes, no other way to fail this check can be told from it")
+		say("    the order that is written, without any fault: mend that first, for it hides other ways to fail this check")
 	}
 	for _, line := range f.Story {
 		say("    - %s", line)

@@ -20,15 +20,16 @@ type Cast []*Actor
 // An Actor is a tree of a Cast.
 type Actor struct {
 	*Subject
-	Name  string
-	plays string            // a type of controller, or a stand-in
-	sets  map[string]string // by the variant that they stand for
+	Name   string
+	plays  string            // a type of controller, or a stand-in
+	sets   map[string]string // by the variant that they stand for
+	varies bool              // a stand-in has no variants
 }
 
 // Add has a tree play a part, which has some variants; a stand-in has none. as are pairs
 // SET=VARIANT. The tree is closed with the cast. Nothing is built yet.
 func (c *Cast) Add(s *Subject, name, part string, variants, as []string) (err error) {
-	a, others := &Actor{Subject: s, Name: name, plays: part}, *c
+	a, others := &Actor{Subject: s, Name: name, plays: part, varies: len(variants) > 0}, *c
 	*c = append(*c, a)
 	if a.sets, err = a.setsOf(variants, as); err != nil {
 		return err
@@ -96,17 +97,17 @@ func (c Cast) Of(process story.Controller, variant string) (*Actor, string) {
 func (c Cast) Patched(name string) (*Actor, error) {
 	var names []string
 	for _, a := range c {
-		if len(a.Patches) > 0 {
+		if len(a.Patches) > 0 && a.varies {
 			names = append(names, a.Name)
 		}
 	}
 	switch {
 	case len(names) == 0:
-		return nil, errors.New("--real: expected a tree with patches, found none")
+		return nil, errors.New("--real: expected a tree with patches that plays a controller, found none: one that plays a stand-in always has all its patches")
 	case name == "" && len(names) > 1:
 		return nil, fmt.Errorf("--tree: expected the one whose patches are varied (%s), found nothing", strings.Join(names, " or "))
 	case name != "" && !slices.Contains(names, name):
-		return nil, nearest.Unknown("--tree: unknown tree with patches", name, names)
+		return nil, nearest.Unknown("--tree: unknown tree with patches that plays a controller", name, names)
 	}
 	return c[slices.IndexFunc(c, func(a *Actor) bool { return a.Name == cmp.Or(name, names[0]) })], nil
 }

@@ -21,7 +21,7 @@ const ProcessName = "garbage-collector"
 
 // Options are what may be set of the collector.
 type Options struct {
-	Latency time.Duration `setting:"garbage-collector.latency" about:"how long the garbage collector takes from an owner's end to the deletion of a dependent"`
+	Latency time.Duration `setting:"garbage-collector.latency" pace:"true" about:"how long the garbage collector takes from an owner's end to the deletion of a dependent"`
 }
 
 // StandIn is the collector, for stories.

@@ -17,7 +17,7 @@ const ProcessName = "kube-scheduler"
 
 // Options are what may be set of the scheduler.
 type Options struct {
-	Latency time.Duration `setting:"scheduler.latency" about:"how long kube-scheduler takes for one attempt"`
+	Latency time.Duration `setting:"scheduler.latency" pace:"true" about:"how long kube-scheduler takes for one attempt"`
 }
 
 // StandIn is the scheduler, for stories.

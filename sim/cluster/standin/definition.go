@@ -73,6 +73,8 @@ type Setting struct {
 	Key     string // "scheduler.latency"
 	Default string // as a story would write it: "5ms"
 	About   string // in one line, for the reference of the language
+	// Pace says that it is how long the stand-in thinks about an event: a real program in its place gets that time.
+	Pace bool
 	// Check says what is wrong with a value, or nil.
 	Check func(value string) error
 }
@@ -80,12 +82,12 @@ type Setting struct {
 // Settings are the fields of a struct that a story may choose, with their defaults:
 // those with the tags setting, which is the key, and about, which says what it is. A
 // bool may have words for false and for true, as "fork,stock", and a duration something
-// that it has to be below.
+// that it has to be below, or pace:"true".
 func Settings(defaults any) []Setting {
 	var all []Setting
 	for field, value := range reflect.ValueOf(defaults).Fields() {
 		if key, is := field.Tag.Lookup("setting"); is {
-			all = append(all, Setting{Key: key, Default: show(field, value), About: about(field), Check: func(text string) error {
+			all = append(all, Setting{Key: key, Default: show(field, value), About: about(field), Pace: field.Tag.Get("pace") == "true", Check: func(text string) error {
 				_, err := parse(field, text)
 				return err
 			}})

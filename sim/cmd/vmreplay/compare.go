@@ -31,9 +31,9 @@ that its sets of patches stand for, or a stand-in.
        plays: STAND-IN, objects: [installed.yaml]}
 
 Two releases can play one type, each as its variant. Real code takes no virtual time:
-in the place of a stand-in, it hears of everything as much later as that one takes
-(the setting NAME.latency). run, matrix, show, explore, gate and watch play the real
-side alone, with --real.
+in the place of a stand-in, it hears of everything as much later as that one takes to
+think, such as scheduler.latency. run, matrix, show, explore, gate and watch play the
+real side alone, with --real.
 
 Exit codes: 0 all runs end alike, 1 some do not, 2 bad input, 3 a run is
 nondeterministic or hung.`,

@@ -99,7 +99,7 @@ func TestGateOfACast(t *testing.T) {
 	inTrees(t, map[string]string{"vmreplay.yaml": castOfTwo, "models.yaml": story, "installed.yaml": licence})
 	answers(t, "gate --real all --scenarios models.yaml", exitOK, "kube-ovn none only-blue models green red", "OWNS", "2 runs: 2 as expected")
 	answers(t, "gate --real maker --scenarios models.yaml", exitUnexpected, "changes no verdict")
-	answers(t, "gate --real all --tree copier --scenarios models.yaml", exitBadInput, `unknown tree with patches "copier"`)
+	answers(t, "gate --real all --tree copier --scenarios models.yaml", exitBadInput, `unknown tree with patches that plays a controller "copier"`)
 }
 
 // The trees would not compile.

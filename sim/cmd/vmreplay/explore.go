@@ -61,12 +61,7 @@ type hunt struct {
 
 const endless = 1_000_000_000 // the budget of a search that only time ends
 
-func (a *app) exploreCommand() *cobra.Command {
-	var h hunt
-	c := &cobra.Command{
-		Use:   "explore PATH...",
-		Short: "search for the event orders that break a scenario",
-		Long: `explore plays a scenario with faults: first with many of one sort, as when all that a
+const exploreHelp = `explore plays a scenario with faults: first with many of one sort, as when all that a
 cache hears of a kind comes late, then with one at a time, then with a write that keeps
 failing, with pairs, schedules of PCT, and random ones. It groups what fails by its
 cause, shrinks one failure of each, and writes it as a scenario that replays without the
@@ -92,10 +87,10 @@ those that are known, each with a reason and an owner:
     - {id: 30037b77, scenario: live-migration, budget: 400, reason: issue 12, owner: ann}
 
 Reports show a known cause as expected. One that is not found any more is called
-gone, but only by a whole search with the entry's budget (2000 if it has none) or
-more; of shards, by "vmreplay merge".
+gone, but only by a whole search with the entry's budget and depth (2000 and 2 if it
+has none) or more; of shards, by "vmreplay merge".
 
-Where the order that is written fails a check, all runs that fail it are one cause.
+Where the order that is written fails a check of the story, all runs that fail it are one cause.
 
 With --out each finding is on disk as soon as it is made, and a search that was
 interrupted, or killed, goes on with --resume.
@@ -107,7 +102,14 @@ With --tree it searches in your own source tree, as run takes it; --variant is a
 set of patches there: all, none, only-X or without-X.
 
 Exit codes: 0 nothing was found, 1 something was, 2 bad input, 3 a run is
-nondeterministic or hung, or a signal ended the search before it found anything.`,
+nondeterministic or hung, or a signal ended the search before it found anything.`
+
+func (a *app) exploreCommand() *cobra.Command {
+	var h hunt
+	c := &cobra.Command{
+		Use:   "explore PATH...",
+		Short: "search for the event orders that break a scenario",
+		Long:  exploreHelp,
 		Example: `  vmreplay explore scenarios/ovn/live-migration.yaml --variant none --out found
   vmreplay explore scenarios/ovn --variant wake --budget 40000 --jobs 2
   vmreplay explore scenarios/ovn --variant wake --shard 1/4 --format json > 1.json
@@ -126,7 +128,7 @@ nondeterministic or hung, or a signal ended the search before it found anything.
 	f.IntVar(&h.o.Budget, "budget", search.DefaultBudget, "how many schedules are played of each scenario, of all shards together")
 	f.DurationVar(&h.last, "for", 0, "end the search of each scenario after this time; without --budget, only then")
 	f.BoolVar(&h.o.First, "first", false, "end at the first schedule that fails, unless --baseline has its cause")
-	f.IntVar(&h.o.Depth, "depth", 2, "1: single faults; 2: pairs too; also the depth of PCT")
+	f.IntVar(&h.o.Depth, "depth", search.DefaultDepth, "1: single faults; 2: pairs too; also the depth of PCT")
 	f.Uint64Var(&h.seed, "seed", 1, "decides all that is random, in the search and in its runs")
 	f.DurationVar(&h.bound, "bound", search.DefaultBound, "virtual time after the last fault within which all must be right")
 	f.IntVar(&h.jobs, "jobs", runtime.NumCPU(), "how many processes play schedules, four a core at most; the findings are the same")

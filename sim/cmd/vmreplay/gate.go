@@ -64,7 +64,7 @@ Exit codes: 0 the gate is open, 1 it is closed, 2 bad input, a patch that does n
 apply, or a tree that does not compile, 3 a run is nondeterministic or hung.`,
 		Example: `  vmreplay gate --tree ~/portmover --package ./migration --binding binding_test.go \
     --patches 'patches/*.diff' --scenarios scenarios --allow-inert name-the-phase
-  vmreplay gate --trees fixtures/together/vmreplay.yaml --real all --scenarios scenarios/together`,
+  vmreplay gate --trees trees.yaml --real all --tree ours --scenarios scenarios/together`,
 		Args: cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error { return a.gate(&f) },
 	}

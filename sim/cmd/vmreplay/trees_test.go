@@ -64,7 +64,7 @@ func TestRealControllersTogether(t *testing.T) {
 		}
 	}
 	// The bindings and objects are read before it is seen that there is nothing to vary.
-	answers(t, "gate --real all", exitBadInput, "expected a tree with patches, found none")
+	answers(t, "gate --real all", exitBadInput, "expected a tree with patches that plays a controller, found none")
 }
 
 // What cannot be played is refused before anything is built: these trees would not compile.

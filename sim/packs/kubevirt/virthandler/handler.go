@@ -41,7 +41,7 @@ type Launchers interface {
 
 // Options are what may be set of virt-handler.
 type Options struct {
-	Latency time.Duration `setting:"virt-handler.latency" about:"how long virt-handler takes from an event to its write"`
+	Latency time.Duration `setting:"virt-handler.latency" pace:"true" about:"how long virt-handler takes from an event to its write"`
 	Start   time.Duration `setting:"virt-handler.start" about:"how long a domain takes to start"`
 	// Shutdown is cut short by the instance's grace period.
 	Shutdown time.Duration `setting:"virt-handler.shutdown" about:"how long a guest takes to shut down"`

@@ -27,7 +27,7 @@ type Options struct {
 	// Stage is the roll-out strategy (kubevirt.md#live-updates).
 	Stage bool `setting:"kubevirt.vmRolloutStrategy" words:"LiveUpdate,Stage" about:"what becomes of a changed template: it is carried over to a running instance where that is possible, or waits for the next start"`
 
-	Latency    time.Duration `setting:"virt-controller.latency" about:"how long virt-controller takes from an event to the first write"`
+	Latency    time.Duration `setting:"virt-controller.latency" pace:"true" about:"how long virt-controller takes from an event to the first write"`
 	PerCluster int           `setting:"virt-controller.parallelMigrationsPerCluster" about:"migrations that may be under way at a time"`
 	PerNode    int           `setting:"virt-controller.parallelOutboundMigrationsPerNode" about:"migrations away from one node that may be under way at a time"`
 }
