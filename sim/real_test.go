@@ -37,7 +37,7 @@ func TestRealProgramHasThePaceOfItsStandIn(t *testing.T) {
 		steps := sim.Run(t, stories[0], "none", sim.Options{Subjects: []sim.Subject{keeper, asScheduler}}).Trace.Steps
 		for process, want := range map[string]time.Duration{"keeper": 2 * time.Millisecond, "kube-scheduler": want} {
 			i := slices.IndexFunc(steps, func(s engine.Step) bool {
-				return s.Point.Process == process && s.Point.Verb == engine.VerbDeliver && s.Point.Object == "default/a"
+				return s.Point.Process == process && s.Point.Verb == engine.VerbDeliver && s.Point.Kind == "ConfigMap"
 			})
 			if i < 0 || steps[i].At != time.Second+want {
 				t.Errorf("settings %s: want %s to hear of the first ConfigMap after %s, found it as step %d of %v", settings, process, want, i, steps[max(i, 0)].At)
