@@ -141,6 +141,12 @@ var inChild = map[string]lockstep.Program{
 		go func() { select {} }()
 		return nil
 	},
+	"leaks many": func(context.Context, *lockstep.Env) error {
+		for range 5 { // so they are the first in a profile
+			go func() { select {} }()
+		}
+		return nil
+	},
 	"leaks once": func(context.Context, *lockstep.Env) error {
 		if runs.Add(1) == 1 {
 			go func() { select {} }()
@@ -366,6 +372,7 @@ func TestGoroutinesThatMayStay(t *testing.T) {
 		children         int // for four runs
 	}{
 		{"leaks", "lockstep_test.init", 1},
+		{"leaks many", "lockstep_test.init", 1},
 		{"leaks", "another.Function", 4},
 		{"leaks once", "lockstep_test.init", 4},
 		{"leaks, and once more", "lockstep_test.init", 4},

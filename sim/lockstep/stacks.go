@@ -79,7 +79,8 @@ func leaked(label string, bubble uint64) []string {
 	var out []string
 	var profile bytes.Buffer
 	if err := pprof.Lookup("goroutine").WriteTo(&profile, 1); err == nil {
-		for s := range strings.SplitSeq(profile.String(), "\n\n") {
+		_, entries, _ := strings.Cut(profile.String(), "\n") // after the total, which counts those of other runs
+		for s := range strings.SplitSeq(entries, "\n\n") {
 			if process, ok := labelled(s, label); ok {
 				out = append(out, fmt.Sprintf("process %s left a goroutine:\n%s", process, strings.TrimSpace(s)))
 			}
