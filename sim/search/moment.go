@@ -62,11 +62,17 @@ func (p *Player) omission(steps []engine.Step, process string, write int) moment
 	knows := heard(steps[:at+1], process)
 	unknown := map[engine.Ref]bool{}
 	for ref, times := range knew {
-		if knows[ref] < times {
+		if knows[ref] < times && watches(p.written.steps[:write], process, ref.Kind) { // who lists when he needs to has no cache
 			unknown[ref] = knows[ref] > 0
 		}
 	}
 	return moment{step: at, write: write, unknown: unknown}
+}
+
+func watches(steps []engine.Step, process, kind string) bool {
+	return slices.ContainsFunc(steps, func(s engine.Step) bool {
+		return s.Point.Process == process && s.Point.Verb == "watch" && s.Point.Kind == kind
+	})
 }
 
 // sameNews is the step at which a run has the news with which another one ends, or -1. The numbers
