@@ -52,9 +52,20 @@ func (l keptAlive) Accept() (net.Conn, error) {
 	return c, err
 }
 
+// reaches says that packages have the machine's network while they begin.
+var reaches = func() bool {
+	l, _ := net.Listen("tcp", "localhost:0")
+	defer l.Close()
+	_, refused := net.Dial("tcp", l.Addr().String())
+	return refused == nil
+}()
+
 func main() {
 	mode := flag.String("mode", "", "")
 	flag.Parse()
+	if reaches {
+		fmt.Println("want no network before main, found the machine's")
+	}
 	// Programs watch their certificates for changes.
 	if events, err := syscall.InotifyInit1(syscall.IN_CLOEXEC | syscall.IN_NONBLOCK); err == nil {
 		go os.NewFile(uintptr(events), "events").Read(make([]byte, 4096))
