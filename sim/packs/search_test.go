@@ -170,7 +170,7 @@ func TestRacesOfPlacement(t *testing.T) {
 		variant string
 		whys    []string
 	}{
-		{"placement", []string{behind, caches, refused, halfDone, conflicts}},
+		{"placement", []string{behind, caches, refused, halfDone}},
 		{"placement-ee", []string{starting, behind, caches, refused, halfDone}},
 	}
 	worker := commandWorker(t)
@@ -193,6 +193,10 @@ func TestRacesOfPlacement(t *testing.T) {
 				} else if f := r.Findings[i]; len(f.Schedule) > 2 || f.Cause.Check != "starts" || f.Cause.Key != "default/vm" {
 					t.Errorf("%q was found as %s", why, f.Title())
 				}
+			}
+			// The same update fails there, and it is another race, of more faults: the key comes back, to no avail.
+			if test.variant == "placement" && !slices.ContainsFunc(r.Findings, func(f search.Finding) bool { return strings.Contains(f.Cause.String(), conflicts) }) {
+				t.Errorf("no finding says %q", conflicts)
 			}
 		})
 	}
