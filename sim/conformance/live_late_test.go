@@ -51,7 +51,7 @@ func (b *lateBody) Read(p []byte) (int, error) {
 	n, err := b.ReadCloser.Read(p)
 	if !b.behind && bytes.Contains(p[:n], []byte("migration-2")) {
 		b.behind = true
-		time.Sleep(2 * time.Second)
+		time.Sleep(2 * time.Second) // this is the fault itself: the test waits for nothing by it
 	}
 	return n, err
 }

@@ -166,9 +166,9 @@ func (s *Subject) Serves(sc *story.Scenario) error {
 
 func (s *Subject) serves(c story.Controller) error {
 	programs, err := s.programs()
-	if name := cmp.Or(c.Program, c.Name); len(programs) > 0 && !slices.Contains(programs, name) {
+	if name := cmp.Or(c.Program, c.Name); programs != nil && !slices.Contains(programs, name) {
 		return fmt.Errorf("%s: expected a process that %s serves (%s), found %q: a process of another name says what it runs, as in {name: %s, program: %s}",
-			c.Pos, s.builder.binding.path, strings.Join(programs, ", "), name, c.Name, programs[0])
+			c.Pos, s.builder.binding.path, strings.Join(programs, ", "), name, c.Name, cmp.Or(programs...))
 	}
 	return err
 }

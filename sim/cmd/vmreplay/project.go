@@ -110,21 +110,26 @@ func (f *treeFlags) isTree() error {
 	if _, err := os.Stat(f.dir); f.dir == "" || err == nil {
 		return nil
 	}
-	if p, err := f.project(); err != nil || len(p.Trees) == 0 {
+	p, err := f.project()
+	if err != nil || len(p.Trees) == 0 {
 		return err
 	}
-	return f.knows(f.dir)
+	return hasTree(p, f.dir)
 }
 
 // knowsAll demands that the trees which scenarios name are there.
 func (f *treeFlags) knowsAll(stories []*sim.Story) error {
+	p, err := f.project()
+	if err != nil {
+		return err
+	}
 	var errs []error
 	for _, s := range stories {
 		for _, c := range s.Controllers {
 			if c.Tree == "" {
 				continue
 			}
-			if err := f.knows(c.Tree); err != nil {
+			if err := hasTree(p, c.Tree); err != nil {
 				errs = append(errs, fmt.Errorf("%s: %w", c.Pos, err))
 			}
 		}
@@ -138,6 +143,10 @@ func (f *treeFlags) knows(name string) error {
 	if err != nil {
 		return err
 	}
+	return hasTree(p, name)
+}
+
+func hasTree(p *project.File, name string) error {
 	var names []string
 	for _, t := range p.Trees {
 		names = append(names, t.Name)
