@@ -1,3 +1,8 @@
+// Runs seed the global source of math/rand. `go install ...@VERSION` ignores the godebug
+// line of go.mod, so the setting is repeated here.
+//
+//go:debug randseednop=0
+
 // Command vmreplay replays the event orders that break Kubernetes controllers
 // and prints the verdicts. `vmreplay --help` is its manual.
 //

@@ -1,0 +1,107 @@
+# Every way to install vmreplay gives the same runs, and replaytest can be added to a module
+# without changing its other versions. night-install.bats covers builds with other flags.
+
+setup() {
+  load helpers
+  load install
+  cd "$BATS_TEST_TMPDIR"
+}
+
+@test "go install at a tag gives the hashes of make build, three times" {
+  local binary
+  binary=$(install_vmreplay)
+  run "$binary" version
+  assert_line --index 0 "vmreplay $release_version"
+  assert_same_runs "$binary" 3
+}
+
+@test "go install at an untagged commit gives the hashes of make build" {
+  local binary
+  binary=$(install_vmreplay "$untagged_commit")
+  run "$binary" version
+  assert_line --index 0 "vmreplay $pseudo_version"
+  assert_same_runs "$binary" 1
+}
+
+@test "go install sets the GODEBUG defaults and build tags of make build" {
+  settings() { go version -m "$1" | grep -E 'DefaultGODEBUG=|-tags='; }
+  run settings "$(install_vmreplay)"
+  assert_output --partial randseednop=0
+  assert_output "$(settings "$VMREPLAY")"
+}
+
+@test "installing leaves vmreplay out of the real module cache, and the checkout untagged" {
+  local cache
+  cache=$(go env GOMODCACHE)
+  install_vmreplay
+  assert [ -d "$BATS_SUITE_TMPDIR/install/modules/$vmreplay_module@$release_version" ]
+  refute [ -e "$cache/$vmreplay_module@$release_version" ]
+  refute [ -e "$cache/cache/download/$vmreplay_module/@v/$release_version.zip" ]
+  run git -C "$checkout" tag --list "$release_version"
+  refute_output "$release_version"
+}
+
+# Leader election takes its jitter from math/rand. The module has no godebug line.
+@test "a module that imports sim gets the hashes of make build" {
+  { echo "module library.example" && grep -vE '^(module|godebug) ' "$checkout/go.mod"; } >go.mod
+  cp "$checkout/go.sum" .
+  cp "$BATS_TEST_DIRNAME/testdata/library_test.go.txt" library_test.go
+  with_module_proxy go get "$vmreplay_module@$release_version"
+  export SCENARIO=$checkout/scenarios/ovn/leader-election.yaml
+
+  vmreplay run "$SCENARIO" --variant none --format json
+  assert_exit 0
+  local hash
+  hash=$(json 'd.results[0].hash')
+  run with_module_proxy go test -vet=off -ldflags='-s -w' -count=3 -v .
+  assert_success
+  assert_equal "$(grep -c "hash $hash" <<<"$output")" 3
+}
+
+# new_operator creates a module with an old go line and an old dependency that vmreplay also
+# has, and a test that imports replaytest. A replace directive provides the dependency.
+new_operator() {
+  mkdir -p operator/logr
+  cd operator
+  printf 'module github.com/go-logr/logr\n' >logr/go.mod
+  printf 'package logr\n' >logr/logr.go
+  printf 'module operator.example\n\ngo 1.22\n\nrequire github.com/go-logr/logr v1.0.0\n\nreplace github.com/go-logr/logr => ./logr\n' >go.mod
+  printf 'package operator\n\nimport _ "github.com/go-logr/logr"\n' >operator.go
+  printf 'package operator\n\nimport _ "%s/sim/lockstep/replaytest"\n' "$vmreplay_module" >operator_test.go
+}
+
+assert_versions_unchanged() {
+  go test .
+  run cat go.mod
+  assert_line "go 1.22"
+  assert_line --partial "github.com/go-logr/logr v1.0.0"
+  refute_output --partial k8s.io
+}
+
+@test "go get of replaytest at a release changes no other version" {
+  new_operator
+  with_module_proxy go get "$vmreplay_module/sim/lockstep/replaytest@$release_version"
+  with_module_proxy go mod tidy
+  with_module_proxy assert_versions_unchanged
+}
+
+@test "go get of replaytest at an untagged commit upgrades the module, as the manual warns" {
+  new_operator
+  with_module_proxy go get "$vmreplay_module/sim/lockstep/replaytest@$untagged_commit"
+  run cat go.mod
+  refute_line "go 1.22"
+  refute_line --partial "github.com/go-logr/logr v1.0.0"
+}
+
+@test "the manual's commands for replaytest without a release change no other version" {
+  with_module_proxy true # creates the repository that stands for the user's clone
+  ln -s "$BATS_SUITE_TMPDIR/install/source" vmreplay
+  new_operator
+  GOPROXY=off bash -e <(sed -n '/^\.\.\/vmreplay\/hack\/release\/export-replaytest.sh/,/^```/p' "$checkout/docs/install.md" | grep -v '^```')
+  GOPROXY=off assert_versions_unchanged
+
+  # A second export does not overwrite files.
+  run ../vmreplay/hack/release/export-replaytest.sh third_party/vmreplay
+  assert_failure 2
+  assert_output --partial "expected a new or empty directory"
+}
