@@ -2,10 +2,9 @@ package stages
 
 import (
 	"math/big"
+	"math/rand/v2"
 	"time"
 
-	"github.com/google/cel-go/cel"
-	"github.com/google/cel-go/ext"
 	"github.com/itchyny/gojq"
 )
 
@@ -13,6 +12,8 @@ import (
 type subject struct {
 	content map[string]any
 	now     time.Time
+	started time.Time // when the stage controller started
+	rand    *rand.Rand
 	plain   any // the content as jq takes it
 }
 
@@ -21,7 +22,7 @@ type query func(*subject) []any
 
 // compileJQ makes a query of a jq expression. The time in it is that of the run.
 func compileJQ(text string) (query, error) {
-	parsed, err := gojq.Parse("def now: $now; " + text)
+	parsed, err := gojq.Parse("def now: $now; def localtime: gmtime; def strflocaltime(f): strftime(f); " + text)
 	if err != nil {
 		return nil, err
 	}
@@ -68,27 +69,4 @@ func plain(v any) any {
 		return int(x)
 	}
 	return v
-}
-
-// compileCEL makes a query of a CEL expression about "self".
-func compileCEL(text string) (query, error) {
-	env, err := cel.NewEnv(cel.Variable("self", cel.DynType), cel.OptionalTypes(), cel.CrossTypeNumericComparisons(true), ext.Strings())
-	if err != nil {
-		return nil, err
-	}
-	checked, issues := env.Compile(text)
-	if issues.Err() != nil {
-		return nil, issues.Err()
-	}
-	program, err := env.Program(checked)
-	if err != nil {
-		return nil, err
-	}
-	return func(s *subject) []any {
-		found, _, err := program.Eval(map[string]any{"self": s.content})
-		if err != nil {
-			return nil
-		}
-		return []any{found.Value()}
-	}, nil
 }

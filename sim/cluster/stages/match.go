@@ -101,14 +101,17 @@ func (l *loader) query(field string, compile func(string) (query, error), text s
 // A value is a number that may stand in the object.
 type value func(*subject) int64
 
+// A converter turns the result of an expression into a weight or a duration, or reports false.
+type converter func(found any, now time.Time) (int64, bool)
+
 // value reads it with an expression, unless there is none or it finds nothing.
-func (l *loader) value(field string, e *expression, otherwise int64, read func(found any, now time.Time) (int64, bool)) value {
+func (l *loader) value(field string, e *expression, otherwise int64, read converter) value {
 	var q query
 	switch {
 	case e == nil:
 		return func(*subject) int64 { return otherwise }
 	case e.CEL != nil:
-		q = l.query(field+".cel.expression", compileCEL, e.CEL.Expression)
+		q, read = l.query(field+".cel.expression", compileCEL, e.CEL.Expression), orNumber(read)
 	case e.JQ != nil:
 		q = l.query(field+".jq.expression", compileJQ, e.JQ.Expression)
 	default:

@@ -24,7 +24,7 @@ func StandIn(all []*Stage) standin.Definition {
 			for _, stage := range all {
 				p := byKind[stage.kind]
 				if p == nil {
-					p = &player{StandIn: c, jobs: map[string]*job{}}
+					p = &player{StandIn: c, started: c.Gate.Wall(), jobs: map[string]*job{}}
 					byKind[stage.kind] = p
 					view, err := standin.Watch(c, stage.kind, apiserver.WatchOptions{}, metaOf, p.see)
 					if err != nil {
@@ -43,9 +43,10 @@ func metaOf(r engine.Revision) *standin.Meta { m := standin.MetaOf(r); return &m
 // A player plays the stages of one kind.
 type player struct {
 	*standin.StandIn
-	stages []*Stage
-	view   *standin.View[standin.Meta]
-	jobs   map[string]*job // by key
+	started time.Time
+	stages  []*Stage
+	view    *standin.View[standin.Meta]
+	jobs    map[string]*job // by key
 }
 
 // A job is what is under way with an object.
@@ -74,6 +75,10 @@ func (p *player) see(ev standin.Event[standin.Meta]) {
 	}
 }
 
+func (p *player) subject(o *standin.Meta) *subject {
+	return &subject{content: o.Content(), now: p.Gate.Wall(), started: p.started, rand: p.Gate.Rand()}
+}
+
 func (p *player) drop(j *job) {
 	if j.cancel != nil {
 		j.cancel()
@@ -85,7 +90,7 @@ func (p *player) drop(j *job) {
 func (p *player) choose(j *job, o *standin.Meta) {
 	p.drop(j)
 	j.version = o.Revision.Version()
-	of := &subject{content: o.Content(), now: p.Gate.Wall()}
+	of := p.subject(o)
 	stage := p.next(of)
 	if stage == nil {
 		return

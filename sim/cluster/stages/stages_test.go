@@ -286,7 +286,7 @@ func TestRefused(t *testing.T) {
 		{widget, "selector: {matchExpressions: [{key: .a, operator: Near}]}", `want In, NotIn, Exists or DoesNotExist, found "Near"`},
 		{widget, "selector: {matchExpressions: [{key: .a, operator: In}]}", "In and NotIn have values"},
 		{widget, "selector: {matchExpressions: [{cel: {expression: Moon()}}]}", "undeclared reference to 'Moon'"},
-		{widget, "selector: {}\nnext: {statusTemplate: '{{ genCA }}'}", `function "genCA" not defined`},
+		{widget, "selector: {}\nnext: {statusTemplate: '{{ moon }}'}", `function "moon" not defined`},
 		{widget, "delay: soon", "spec: "},
 		{"example.com/v1 Gadget", done, `7:5: spec.resourceRef: the cluster has no kind "Gadget" of example.com/v1`},
 	} {

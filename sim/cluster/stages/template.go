@@ -6,12 +6,14 @@ import (
 	"encoding/json"
 	"fmt"
 	"hash/fnv"
+	"maps"
+	"slices"
 	"strconv"
 	"strings"
 	texttemplate "text/template"
 	"time"
 
-	sprig "github.com/go-task/slim-sprig/v3"
+	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/yaml"
 )
 
@@ -21,23 +23,39 @@ type template struct {
 	place string
 }
 
-// template parses that of a patch.
+// template parses the template of a patch and rejects each unsupported function that it calls.
 func (l *loader) template(s *Stage, p *patch) {
-	parsed, err := texttemplate.New(s.name).Funcs(functions(time.Time{})).Parse(strings.TrimSpace(p.Template))
-	if err != nil {
-		l.refuse("spec", "a template: %v", err)
+	parseWithout := func(names ...string) (*texttemplate.Template, error) {
+		all := maps.Clone(sprigFunctions)
+		maps.DeleteFunc(all, func(name string, _ any) bool { return slices.Contains(names, name) })
+		return texttemplate.New(s.name).Funcs(all).Funcs(functions(&subject{})).Parse(strings.TrimSpace(p.Template))
 	}
-	s.templates[p.Template] = &template{parsed, s.place}
+	names := slices.Sorted(maps.Keys(unsupported))
+	parsed, err := parseWithout(names...)
+	if err == nil {
+		s.templates[p.Template] = &template{parsed, s.place}
+		return
+	}
+	if _, err := parseWithout(); err != nil {
+		l.refuse("spec", "invalid template: %v", err)
+		return
+	}
+	for _, name := range names {
+		if _, err := parseWithout(name); err != nil {
+			l.refuse("spec", "template function %q is not supported, because %s: use a fixed value", name, unsupported[name])
+		}
+	}
 }
 
-// json renders the template.
-func (t *template) json(object map[string]any, now time.Time) ([]byte, error) {
-	text, err := t.text.Clone() // the functions are those of this moment
+// json renders the template and converts the result to JSON.
+func (t *template) json(s *subject) ([]byte, error) {
+	text, err := t.text.Clone() // concurrent runs share t.text, and each has its own clock
 	if err != nil {
 		return nil, err
 	}
 	var out bytes.Buffer
-	if err := text.Funcs(functions(now)).Execute(&out, object); err != nil {
+	// The stored object is shared, and functions such as set and merge modify their argument.
+	if err := text.Funcs(functions(s)).Execute(&out, runtime.DeepCopyJSON(s.content)); err != nil {
 		return nil, fmt.Errorf("%s: %w", t.place, err)
 	}
 	made, err := yaml.YAMLToJSON(out.Bytes())
@@ -50,16 +68,12 @@ func (t *template) json(object map[string]any, now time.Time) ([]byte, error) {
 // nodeIP is the address of nodes that have none of their own.
 const nodeIP = "10.0.0.1"
 
-// functions are those of templates. Nothing in them is up to chance, or to the machine.
-func functions(now time.Time) texttemplate.FuncMap {
-	all := sprig.HermeticTxtFuncMap()
-	for _, name := range []string{"ago", "randInt"} {
-		delete(all, name)
-	}
-	all["now"] = func() time.Time { return now }
-	all["date"] = func(layout string, t time.Time) string { return t.UTC().Format(layout) }
-	all["Now"] = func() string { return now.UTC().Format(time.RFC3339Nano) }
-	all["StartTime"] = all["Now"]
+// functions returns KWOK's own template functions, and those of sprig that use the run's clock and seed.
+func functions(s *subject) texttemplate.FuncMap {
+	all := timeFunctions(s.now)
+	maps.Copy(all, randomFunctions(s.rand))
+	all["Now"] = func() string { return s.now.UTC().Format(time.RFC3339Nano) }
+	all["StartTime"] = func() string { return s.started.UTC().Format(time.RFC3339Nano) }
 	all["Version"] = func() string { return "simulated" }
 	all["Quote"], all["YAML"], all["NodeConditions"] = quote, indented, nodeConditions
 	all["NodeIP"] = func() string { return nodeIP }

@@ -62,7 +62,7 @@ func (p *player) patch(stage *Stage, by *patch, o *standin.Meta) standin.Write {
 		}
 	}
 	return standin.Write{Verb: "patch", Ref: o.Ref, Detail: by.Subresource, Do: func() (*apiserver.Object, error) {
-		data, err := stage.templates[by.Template].json(o.Content(), p.Gate.Wall())
+		data, err := stage.templates[by.Template].json(p.subject(o))
 		if err == nil && by.Root != "" {
 			data, err = below(by.Root, kind, data)
 		}
@@ -92,7 +92,7 @@ func below(root string, kind types.PatchType, data []byte) ([]byte, error) {
 // apply writes an object of which the template is the whole, whether it is there or not.
 func (p *player) apply(stage *Stage, by *patch, o *standin.Meta) standin.Write {
 	return standin.Write{Verb: "apply", Ref: o.Ref, Detail: "stage " + stage.name, Do: func() (*apiserver.Object, error) {
-		data, err := stage.templates[by.Template].json(o.Content(), p.Gate.Wall())
+		data, err := stage.templates[by.Template].json(p.subject(o))
 		if err != nil {
 			return nil, err
 		}
