@@ -34,9 +34,24 @@ func Files(path string, read func(name string, text []byte)) error {
 	})
 }
 
-// Objects are those of a text, and of the lists in it. Those before a mistake come
-// beside the error, which names the file.
+// Objects parses YAML or JSON and returns its objects, including the items of lists. It skips empty
+// documents. On a syntax error it returns the objects before the error, and the error names the file.
 func Objects(file string, text []byte) (all []*yaml.Node, err error) {
+	// Concatenated files can have a byte order mark at the start of any line.
+	text = bytes.ReplaceAll(bytes.TrimPrefix(text, []byte("\ufeff")), []byte("\n\ufeff"), []byte("\n"))
+	documents, isJSON := jsonDocuments(text)
+	if !isJSON {
+		documents, err = yamlDocuments(file, text)
+	}
+	for _, document := range documents {
+		if document.ShortTag() != "!!null" {
+			all = append(all, unlisted(document)...)
+		}
+	}
+	return all, err
+}
+
+func yamlDocuments(file string, text []byte) (all []*yaml.Node, err error) {
 	decoder := yaml.NewDecoder(bytes.NewReader(text))
 	for {
 		var document yaml.Node
@@ -45,13 +60,22 @@ func Objects(file string, text []byte) (all []*yaml.Node, err error) {
 			return all, nil
 		}
 		if err != nil {
-			if line, column := Alias(text, err); line > 0 {
-				file = Place(file, &yaml.Node{Line: line, Column: column})
-			}
-			return all, fmt.Errorf("%s: %w", file, err)
+			return all, syntaxError(file, text, err)
 		}
-		all = append(all, unlisted(document.Content[0])...)
+		all = append(all, document.Content...)
 	}
+}
+
+// syntaxError adds the file to an error of the YAML parser, and the position or cause where the
+// parser omits it.
+func syntaxError(file string, text []byte, err error) error {
+	if line, column := Alias(text, err); line > 0 {
+		file = Place(file, &yaml.Node{Line: line, Column: column})
+	}
+	if line, column := TabIndent(text, err); line > 0 {
+		return fmt.Errorf("%s: %s", Place(file, &yaml.Node{Line: line, Column: column}), TabMessage)
+	}
+	return fmt.Errorf("%s: %w", file, err)
 }
 
 var unknownAnchor = regexp.MustCompile(`unknown anchor '(.*)' referenced`)
