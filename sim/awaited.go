@@ -1,22 +1,15 @@
 package sim
 
 import (
-	"regexp"
-	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/crlog"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
-
-// waits is what controller-runtime says while it waits for a kind that it is to watch, and noMatch
-// says which that is. Of others that are not there, an operator may do without.
-const waits = "should be installed before calling Start"
-
-var noMatch = regexp.MustCompile(`no matches for kind \\?"(\w+)\\?" in version \\?"([\w./-]+)\\?"`)
 
 // patient is how many times somebody looks who may wait in vain.
 const patient = 3
@@ -31,14 +24,14 @@ func awaited(notes []engine.Note) (all []schema.GroupVersionResource) {
 	times, last := map[look]int{}, map[look]time.Duration{}
 	for i := range notes {
 		n := &notes[i]
-		if n.Source != lockstep.SourceLog || !strings.Contains(n.Text, waits) {
+		if n.Source != lockstep.SourceLog || !crlog.AwaitsCRD(n.Text) {
 			continue
 		}
-		found := noMatch.FindStringSubmatch(n.Text)
-		if found == nil {
+		kind, found := crlog.MissingKind(n.Text)
+		if !found {
 			continue
 		}
-		l := look{n.Process, schema.FromAPIVersionAndKind(found[2], found[1])}
+		l := look{n.Process, kind}
 		if times[l] > 0 && n.At < last[l]+time.Second {
 			continue
 		}

@@ -1,7 +1,6 @@
 package sim
 
 import (
-	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -21,14 +20,14 @@ func (w *World) exec(pod map[string]any, command []string) any {
 	if r := []rune(text); len(r) > 60 { // of a long one, as scripts are, the beginning is enough
 		text = string(r[:50]) + "*"
 	}
-	w.lacks(fmt.Sprintf("no pod answers the command %q: %s\n  exec: [{command: %q, stdout: \"\"}]", text, AddSystems, text))
+	w.lacks(UnansweredExec, text)
 	return nil
 }
 
 // lacks remembers what is to be told of the containers in the end, with what to add.
-func (w *World) lacks(line string) {
-	if !slices.Contains(w.unsaid, line) {
-		w.unsaid = append(w.unsaid, line)
+func (w *World) lacks(kind AdviceKind, subject string) {
+	if !slices.ContainsFunc(w.unsaid, func(a Advice) bool { return a.Kind == kind && a.Subject == subject }) {
+		w.unsaid = append(w.unsaid, Advice{Kind: kind, Subject: subject})
 	}
 }
 
@@ -39,7 +38,7 @@ func (w *World) log(pod map[string]any, container string) string {
 			return l.Text
 		}
 	}
-	w.lacks(fmt.Sprintf("nobody says what the container %s logs: %s\n  logs: [{container: %s, text: \"\"}]", container, AddSystems, container))
+	w.lacks(UnansweredLog, container)
 	return ""
 }
 

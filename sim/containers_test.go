@@ -67,8 +67,8 @@ func TestContainersOfAStory(t *testing.T) {
 		!strings.Contains(answers[4], "is waiting to start: ContainerCreating") {
 		t.Errorf("want an answer, a line to add, a log, none, and that it does not run yet, found %q", answers)
 	}
-	if len(result.Remarks) != 2 || !strings.HasPrefix(result.Remarks[0], `no pod answers the command "ls": `) || !strings.HasSuffix(result.Remarks[0], `exec: [{command: "ls", stdout: ""}]`) ||
-		!strings.HasSuffix(result.Remarks[1], `logs: [{container: beside, text: ""}]`) {
+	if len(result.Remarks) != 2 || !strings.HasPrefix(result.Remarks[0], `no stub answers the exec command "ls": `) || !strings.HasSuffix(result.Remarks[0], `exec: [{command: "ls", stdout: ""}]`) ||
+		!strings.HasSuffix(result.Remarks[1], `logs: [{container: "beside", text: ""}]`) {
 		t.Errorf("want to be told of the command without an answer, and of the empty log, found %q", result.Remarks)
 	}
 	// What a remark says to add can be added.

@@ -2,7 +2,6 @@ package sim
 
 import (
 	"slices"
-	"strings"
 	"sync"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
@@ -26,6 +25,6 @@ func (s *Story) alone(schedule []engine.Fault) (end func()) {
 
 // listsAnew says that an informer fails to list or to watch, and begins again.
 func listsAnew(f engine.Fault) bool {
-	asks := strings.Contains(f.Point, ": list ") || strings.Contains(f.Point, ": watch ")
+	asks := f.Verb() == "list" || f.Verb() == "watch"
 	return f.Effect == fault.Gone || f.Effect != nil && asks
 }

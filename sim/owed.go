@@ -32,7 +32,7 @@ func (w *World) judge(report lockstep.Report, find func(schema.GroupResource) st
 	timeline, informers := w.script.verdict()
 	switch stop := w.Engine.Stopped(); stop.Cause {
 	case engine.StopPanic:
-		add(check.NoPanic, fmt.Sprintf("%s panicked: %s", stop.Point.Process, stop.Text))
+		add(check.NoPanic, exitMessages(w.exits(), true))
 		timeline, informers = nil, nil // the run was cut short
 	case engine.StopHotLoop, engine.StopBudget:
 		add(check.HotLoop, check.WhyStopped(w.Engine.Trace(), stop))
@@ -44,24 +44,15 @@ func (w *World) judge(report lockstep.Report, find func(schema.GroupResource) st
 		timeline, informers = nil, nil
 	}
 	results = w.addUnapplied(results)
-	if add(check.TimelineHappens, strings.Join(timeline, "\n")); len(timeline) > 0 {
-		results[len(results)-1].Pos = w.eventOf(timeline[0])
+	if len(timeline) > 0 {
+		add(check.TimelineHappens, joinProblems(timeline))
+		results[len(results)-1].Pos = timeline[0].pos
 	}
 	add(check.InformersApply, strings.Join(informers, "\n"))
 	add(check.NoLeak, w.leaks(report.Leaks))
-	add(check.NoExit, strings.Join(w.exits(), "\n"))
+	add(check.NoExit, exitMessages(w.exits(), false))
 	add(check.Unserved, w.unserved(find))
 	return results
-}
-
-// eventOf is where the event stands that a message of the script is about.
-func (w *World) eventOf(message string) story.Pos {
-	for i := range w.Story.Timeline {
-		if ev := &w.Story.Timeline[i]; strings.HasPrefix(message, describe(ev)) {
-			return ev.Pos
-		}
-	}
-	return w.Story.Pos
 }
 
 // addUnapplied fails a run whose schedule names points at which nothing was
@@ -101,7 +92,7 @@ func (w *World) whyNot(point string) string {
 	}
 	text := fmt.Sprintf("came at %s, and what should be done to it changes nothing there", check.FormatTime(came.At))
 	theft := engine.Point{Process: engine.User, Verb: engine.VerbSteal, Kind: "Lease", Object: "of " + came.Point.Process, N: 1}
-	if s := named(theft.String()); s != nil && s.Outcome != "ok" {
+	if s := named(theft.String()); s != nil && s.Class() != engine.ClassOK {
 		text += ": " + s.Outcome
 	}
 	return text
@@ -174,7 +165,7 @@ func neverSynced(steps []engine.Step) []string {
 			continue
 		}
 		of := informer{s.Point.Process, s.Point.Kind}
-		if strings.HasPrefix(s.Outcome, "4") && !strings.HasPrefix(s.Outcome, "41") && !strings.HasPrefix(s.Outcome, "429") {
+		if isPermanent(s) {
 			refusals[of] = append(refusals[of], s.Outcome)
 		} else {
 			synced[of] = true
@@ -188,4 +179,11 @@ func neverSynced(steps []engine.Step) []string {
 	}
 	slices.Sort(lines)
 	return lines
+}
+
+// isPermanent reports whether a request failed with a client error that a retry will not fix. The 41x
+// statuses (410 Gone) and 429 are transient.
+func isPermanent(s *engine.Step) bool {
+	status := s.Status()
+	return s.Class() == engine.ClassClientError && status/10 != 41 && status != http.StatusTooManyRequests
 }

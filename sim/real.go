@@ -87,7 +87,7 @@ func (s *Story) replaceStandIn(name string) {
 				think, _ := time.ParseDuration(cmp.Or(s.settings()[setting.Key], setting.Default)) // both were checked
 				s.paces = append(s.paces, pace{c.Name, think})
 			case set:
-				s.unheeded = append(s.unheeded, fmt.Sprintf("%s is a setting of the stand-in %s: the real program does not read it", setting.Key, name))
+				s.unheeded = append(s.unheeded, Advice{Kind: IgnoredSetting, Subject: setting.Key, Names: []string{name}})
 			}
 		}
 	}

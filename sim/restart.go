@@ -1,13 +1,12 @@
 package sim
 
 import (
-	"cmp"
-	"fmt"
 	"maps"
 	"slices"
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/election"
+	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
 // How long kubelet takes to start a program again that ended: the first time at once, then
@@ -25,7 +24,7 @@ const manyEnds = 3
 // endings are how often a process ended by itself, in a row.
 type endings struct {
 	count int
-	first string        // when and why, for people
+	first Exit          // when and why, for people
 	last  time.Duration // when
 	back  time.Duration // how long after that it starts again; 0 means never
 }
@@ -35,7 +34,7 @@ func (w *World) exited(process, text string) {
 	now := w.Engine.Elapsed()
 	e := w.ended[process]
 	if e == nil || now-e.last-e.back >= runsWell {
-		e = &endings{first: fmt.Sprintf("%s ended by itself at %v: %s", process, now, cmp.Or(text, "no error"))}
+		e = &endings{first: Exit{Process: process, At: now, Reason: text}}
 		w.ended[process] = e
 	}
 	after := firstRestart
@@ -51,17 +50,20 @@ func (w *World) exited(process, text string) {
 	}
 }
 
-// exits lists the processes that ended by themselves, and did not come back for good.
-func (w *World) exits() []string {
-	var all []string
+// exits returns the process that panicked, if any, and those that exited and did not recover.
+func (w *World) exits() []Exit {
+	var all []Exit
+	end := w.Engine.Trace().End
+	if stop := w.Engine.Stopped(); stop.Cause == engine.StopPanic {
+		all = append(all, panicExit(stop, end))
+	}
 	for _, process := range slices.Sorted(maps.Keys(w.ended)) {
 		e := w.ended[process]
-		well := e.back > 0 && w.Engine.Trace().End-e.last > e.back
-		switch {
-		case e.count >= manyEnds:
-			all = append(all, fmt.Sprintf("%s\nand %d times more, the last time at %v, as often as it was started again", e.first, e.count-1, e.last))
-		case e.count > 0 && !well:
-			all = append(all, e.first)
+		recovered := e.back > 0 && end-e.last > e.back
+		if e.count >= manyEnds || e.count > 0 && !recovered {
+			exit := e.first
+			exit.Count, exit.Last = e.count, e.last
+			all = append(all, exit)
 		}
 	}
 	return all

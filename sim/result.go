@@ -37,6 +37,10 @@ type Result struct {
 	Unapplied []string
 	// Remarks are what a reader should know of a green run too, each about something else.
 	Remarks []string
+	// Advice holds the same information as Remarks, in the same order, as typed values.
+	Advice []Advice
+	// Exits are the processes that failed the no-panic or the no-exit check: a panic first, then by name.
+	Exits []Exit
 	// Branches are those that the code of source trees took, and Shared is as in lockstep.Report.
 	Branches []lockstep.Branch
 	Shared   bool

@@ -101,7 +101,10 @@ func (w *World) result(r *Result, report lockstep.Report, o *Options) {
 	r.Checks = w.judge(report, o.Definition)
 	r.Value = w.value(o.Value)
 	r.Unapplied = w.Engine.Unapplied()
-	r.Remarks = w.remarks()
+	r.Advice, r.Exits = w.advice(), w.exits()
+	for _, a := range r.Advice {
+		r.Remarks = append(r.Remarks, a.String())
+	}
 	r.Branches, r.Shared = report.Branches, report.Shared
 }
 

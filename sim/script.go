@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
@@ -16,11 +17,25 @@ type script struct {
 	world    *World
 	waiting  []int  // events whose condition was not true yet
 	tried    []bool // by event: its time came
-	failures []string
+	failures []problem
 	last     time.Duration // when the last event happened
 	clocks   []clock
 	// lines are the events of an object whose first the user is going to try again.
 	lines map[engine.Ref][]int
+}
+
+// A problem is a part of the scenario that did not happen as written, and its position in the file.
+type problem struct {
+	pos  story.Pos
+	text string
+}
+
+func joinProblems(problems []problem) string {
+	lines := make([]string, len(problems))
+	for i, p := range problems {
+		lines[i] = p.text
+	}
+	return strings.Join(lines, "\n")
 }
 
 func newScript(w *World) *script {
@@ -84,7 +99,7 @@ func (s *script) plan(i int, at time.Duration) {
 			// A schedule repeats the event. That it fails is no wonder: what is deleted
 			// already is not there. Nobody who waits for it hears of it a second time.
 		case err != nil:
-			s.failures = append(s.failures, fmt.Sprintf("%s at %v: %v", describe(ev), s.world.Engine.Elapsed(), err))
+			s.failures = append(s.failures, problem{ev.Pos, fmt.Sprintf("%s at %v: %v", describe(ev), s.world.Engine.Elapsed(), err)})
 		default:
 			s.happen(i)
 		}
@@ -133,11 +148,14 @@ func (s *script) test(changes []engine.Change) {
 
 // verdict names what the script could not do: a story in which something never
 // happened proves nothing.
-func (s *script) verdict() (timeline, informers []string) {
-	timeline = slices.Concat(s.failures, s.world.strangers(), s.world.neverCame())
+func (s *script) verdict() (timeline []problem, informers []string) {
+	timeline = slices.Clone(s.failures)
+	for _, text := range slices.Concat(s.world.strangers(), s.world.neverCame()) {
+		timeline = append(timeline, problem{s.world.Story.Pos, text})
+	}
 	for i := range s.world.Story.Timeline {
 		if ev := &s.world.Story.Timeline[i]; !s.tried[i] {
-			timeline = append(timeline, describe(ev)+" never happened")
+			timeline = append(timeline, problem{ev.Pos, describe(ev) + " never happened"})
 		}
 	}
 	for _, c := range s.clocks {
@@ -183,7 +201,7 @@ func (c *clock) reach(e *engine.Engine, verb string, at story.Instant, change fu
 	p := engine.Point{Process: engine.InformerClock, Verb: verb, Kind: c.Kind, Object: c.Object, Detail: "of " + c.Process}
 	e.After(p, at.Offset, func() engine.Outcome {
 		change(e)
-		return engine.Outcome{Text: "ok"}
+		return engine.Outcome{Text: engine.OutcomeOK}
 	})
 }
 

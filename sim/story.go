@@ -27,7 +27,7 @@ type Story struct {
 	// installed is what real programs need beside the given objects, and unheeded what the scenario
 	// says of stand-ins that they have replaced.
 	installed []story.Object
-	unheeded  []string
+	unheeded  []Advice
 	paces     []pace // of real programs in the place of stand-ins
 }
 

@@ -35,12 +35,12 @@ type systems struct {
 	world *World
 	past  past
 	// unanswered are the requests that nobody answered, by host, both as patterns.
-	unanswered map[string][]string
+	unanswered map[string][]Route
 	neighbours map[string]bool // hosts that are programs of the run
 }
 
 func newSystems(w *World) *systems {
-	s := &systems{world: w, past: past{}, unanswered: map[string][]string{}, neighbours: map[string]bool{}}
+	s := &systems{world: w, past: past{}, unanswered: map[string][]Route{}, neighbours: map[string]bool{}}
 	w.API.Observe(func(c engine.Change) {
 		if c.Ref.Kind == recordKind {
 			s.past.add(c, w.Engine.Elapsed())
@@ -87,23 +87,30 @@ func (s *systems) serve(r *engine.Request) *engine.Response {
 	if r.Method == lockstep.MethodRPC {
 		status = http.StatusNotImplemented
 	}
-	return reply(status, "no route of the scenario answers "+ask)
+	return reply(status, "no route of the scenario answers "+ask.inResponse(r.Method))
 }
 
-// question is what a route has to say to answer a request, or nothing where no route can. Who
-// only connects has not asked yet.
-func question(method, at string) string {
+// question returns the route that would answer a request, or the zero Route if none can. A client that
+// only connects has not sent a request yet, so its route is a wildcard.
+func question(method, at string) Route {
 	switch {
 	case method == lockstep.ToConnect && at == "/":
-		return ""
+		return Route{}
 	case method == lockstep.ToConnect && at == "/grpc":
-		return `grpc: "/*/*"`
+		return Route{"grpc", "/*/*"}
 	case method == lockstep.ToConnect:
-		return strings.TrimPrefix(at, "/") + `: "*"`
-	case lockstep.IsText(method):
-		return fmt.Sprintf("%s: %q", strings.ToLower(method), at)
+		return Route{strings.TrimPrefix(at, "/"), "*"}
 	}
-	return strings.ToLower(method) + ": " + at
+	return Route{strings.ToLower(method), at}
+}
+
+// inResponse formats a route for the body of an error response. Controllers log that body and cause IDs
+// digest logs, so the format must not change.
+func (r Route) inResponse(method string) string {
+	if lockstep.IsText(method) {
+		return r.Keyword + ": " + strconv.Quote(r.Target)
+	}
+	return r.Keyword + ": " + r.Target
 }
 
 // generated is what a name ends in that somebody made up, as generateName does. It is another
@@ -276,21 +283,15 @@ func written(status int, o *apiserver.Object, err error) *engine.Response {
 	return answer
 }
 
-// AddSystems says where a remark's lines go. Who writes no scenario has another place for them.
-const AddSystems = "add under given, or to vmreplay.yaml for all scenarios,"
-
-// remarks tell of each host that was asked and did not answer, with what to add.
-func (s *systems) remarks() (lines []string) {
+// advice returns one Advice for each host that left requests unanswered.
+func (s *systems) advice() (all []Advice) {
 	for _, host := range slices.Sorted(maps.Keys(s.unanswered)) {
-		if slices.Contains(s.unanswered[host], "") {
-			lines = append(lines, fmt.Sprintf("nobody answers at %s, and no scenario can: it speaks none of HTTP, gRPC, SQL by database/sql, and Redis' protocol", host))
+		if slices.Contains(s.unanswered[host], Route{}) {
+			all = append(all, Advice{Kind: UnsupportedProtocol, Subject: host})
 			continue
 		}
-		var routes []string
-		for _, ask := range slices.Sorted(slices.Values(s.unanswered[host])) {
-			routes = append(routes, "{"+ask+", answer: {}}")
-		}
-		lines = append(lines, fmt.Sprintf("nobody answers at %s: %s\n  systems: [{host: %q, routes: [%s]}]", host, AddSystems, host, strings.Join(routes, ", ")))
+		routes := slices.SortedFunc(slices.Values(s.unanswered[host]), func(a, b Route) int { return strings.Compare(a.String(), b.String()) })
+		all = append(all, Advice{Kind: UnansweredHost, Subject: host, Routes: routes})
 	}
-	return lines
+	return all
 }

@@ -107,7 +107,7 @@ func TestSystems(t *testing.T) {
 	}
 	remark := strings.Join(first.Remarks, "\n")
 	const added = `systems: [{host: "other-*.example", routes: [{get: /, answer: {}}]}]`
-	if first.Red() || strings.Count(remark, "nobody answers") != 2 || !strings.Contains(remark, added) {
+	if first.Red() || strings.Count(remark, "no stub answers") != 2 || !strings.Contains(remark, added) {
 		t.Errorf("want a green run and the remark %q, found %v and %q", added, first.Failed(), remark)
 	}
 	if second, _ := ask(t, cloudStory, sim.Options{Seed: 1}, requests); second.Trace.Hash != first.Trace.Hash {
@@ -145,7 +145,7 @@ func TestDatabasesAndRPC(t *testing.T) {
 		t.Errorf("not applied %v, (-want +got)\n%s", r.Unapplied, diff)
 	}
 	remark := strings.Join(r.Remarks, "\n")
-	for _, added := range []string{`routes: [{sql: "DROP TABLE users", answer: {}}, `, `routes: [{grpc: /shop.Shelves/Find, answer: {}}]`, `routes: [{sql: "*", answer: {}}]`, `routes: [{grpc: "/*/*", answer: {}}]`, `{redis: "SET a 1", answer: {}}`, `routes: [{redis: "*", answer: {}}]`, `host: "db-*.db.default"`, `host: "10.244.*:8080"`, "at queue.example:5672, and no scenario can"} {
+	for _, added := range []string{`routes: [{sql: "DROP TABLE users", answer: {}}, `, `routes: [{grpc: /shop.Shelves/Find, answer: {}}]`, `routes: [{sql: "*", answer: {}}]`, `routes: [{grpc: "/*/*", answer: {}}]`, `{redis: "SET a 1", answer: {}}`, `routes: [{redis: "*", answer: {}}]`, `host: "db-*.db.default"`, `host: "10.244.*:8080"`, "to queue.example:5672 cannot be stubbed"} {
 		if !strings.Contains(remark, added) {
 			t.Errorf("want the remark to have %s, found\n%s", added, remark)
 		}

@@ -21,7 +21,7 @@ func (w *World) act(ev *story.Event) (engine.Outcome, error) {
 	if err := ev.Do.Do(user{w}); err != nil {
 		return engine.Outcome{}, err
 	}
-	out := engine.Outcome{Text: "ok"}
+	out := engine.Outcome{Text: engine.OutcomeOK}
 	if after := w.API.Version(); after != before {
 		out.Version = after
 	}

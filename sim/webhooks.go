@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
-	"strings"
 	"syscall"
 
 	admissionv1 "k8s.io/api/admission/v1"
@@ -108,18 +107,11 @@ func convert(body []byte) ([]byte, error) {
 	return json.Marshal(review)
 }
 
-// remarks are what a reader of a green run should know too: who was asked and did not
-// answer, and what to add.
-func (w *World) remarks() []string {
-	return slices.Concat(w.Story.unheeded, w.skipped(), w.systems.remarks(), slices.Sorted(slices.Values(w.unsaid)))
-}
-
 // skipped says which webhooks were.
-func (w *World) skipped() []string {
+func (w *World) skipped() []Advice {
 	server, ok := w.API.(interface{ Skipped() []string })
 	if !ok || len(server.Skipped()) == 0 {
 		return nil
 	}
-	all := strings.Join(server.Skipped(), "}, {name: ")
-	return []string{fmt.Sprintf("webhooks were skipped, as nobody serves them: to have them allow everything, add under given: webhooks: [{name: %s}]", all)}
+	return []Advice{{Kind: SkippedWebhooks, Names: server.Skipped()}}
 }

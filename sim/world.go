@@ -30,7 +30,7 @@ type World struct {
 	bound   time.Duration // of a search; 0 otherwise
 	ended   map[string]*endings
 	post    lockstep.Post // nil without a bubble
-	unsaid  []string      // what the scenario does not say of containers, and somebody asked
+	unsaid  []Advice      // what the scenario does not say of containers, and somebody asked
 }
 
 // wall is the engine's clock for the API server, which exists before the engine.
@@ -108,7 +108,7 @@ func (w *World) startAfter(process string, after time.Duration) {
 		} else if err := w.cluster.Restart(process); err != nil {
 			return engine.Outcome{Text: err.Error()}
 		}
-		return engine.Outcome{Text: "ok"}
+		return engine.Outcome{Text: engine.OutcomeOK}
 	})
 }
 

@@ -25,7 +25,7 @@ func (w *waiter) reply(a lockstep.Action) {
 // reset breaks the connection in place of a reply.
 func (w *waiter) reset() Outcome {
 	w.reply(lockstep.Action{Kind: lockstep.Fail, Error: "read: connection reset by peer"})
-	return Outcome{Text: "connection reset"}
+	return Outcome{Text: OutcomeReset}
 }
 
 // admit takes one arrival in.

@@ -98,7 +98,7 @@ func (d *Decision) Break(tooLate bool) Outcome {
 	}
 	d.Applied(0)
 	f.broken(tooLate)
-	return Outcome{Text: "watch broken"}
+	return Outcome{Text: OutcomeWatchBroken}
 }
 
 // Kill ends the process, which starts again some time later. What it lists then
@@ -116,7 +116,7 @@ func (d *Decision) Kill(restart, behind time.Duration) Outcome {
 	}
 	e.replicas.restart(process, behind)
 	d.Applied(restart)
-	return Outcome{Text: "killed"}
+	return Outcome{Text: OutcomeKilled}
 }
 
 // Repeat has a part of the engine do its work once more, some time later.
@@ -155,7 +155,7 @@ func (d *Decision) StealLease() Outcome {
 			return Outcome{Text: err.Error()}
 		}
 		d.Applied(0)
-		return Outcome{Text: "ok"}
+		return Outcome{Text: OutcomeOK}
 	})
 	return d.postpone()
 }

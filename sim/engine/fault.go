@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"strings"
 	"time"
 )
 
@@ -14,6 +15,19 @@ type Fault struct {
 	Delay time.Duration
 	// Effect is nil for a decision that is only late.
 	Effect Effect
+}
+
+// Process returns the process of the fault's decision point.
+func (f *Fault) Process() string {
+	process, _, _ := strings.Cut(f.Point, ": ")
+	return process
+}
+
+// Verb returns the verb of the fault's decision point.
+func (f *Fault) Verb() string {
+	_, action, _ := strings.Cut(f.Point, ": ")
+	verb, _, _ := strings.Cut(action, " ")
+	return verb
 }
 
 // An Effect is what happens to a decision. It is a comparable value, and knows the

@@ -89,7 +89,7 @@ func (f *feed) run() Outcome {
 	ev := f.line[0].event
 	f.line = f.line[1:]
 	f.offered = nil
-	out := Outcome{Text: "delivered"}
+	out := Outcome{Text: OutcomeDelivered}
 	if ev.Revision != nil {
 		out.Version = ev.Revision.Version()
 		e.step.Revision = ev.Revision

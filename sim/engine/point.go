@@ -68,6 +68,9 @@ func (p Point) String() string { return string(p.append(make([]byte, 0, usual)))
 // Name is the point without its number: what a loop repeats.
 func (p Point) Name() string { return string(p.appendName(make([]byte, 0, usual))) }
 
+// Action returns Name without the process: "get Pod default/web".
+func (p Point) Action() string { return string(p.appendAction(make([]byte, 0, usual))) }
+
 // usual is how long few points are longer than. A run asks for each of its own by name, so
 // that costs no allocation.
 const usual = 160
@@ -77,7 +80,11 @@ func (p Point) append(to []byte) []byte {
 }
 
 func (p Point) appendName(to []byte) []byte {
-	to = append(append(append(to, p.Process...), ": "...), p.Verb...)
+	return p.appendAction(append(append(to, p.Process...), ": "...))
+}
+
+func (p Point) appendAction(to []byte) []byte {
+	to = append(to, p.Verb...)
 	for _, s := range [...]string{p.Kind, p.Object, p.Detail} {
 		if s != "" {
 			to = append(append(to, ' '), s...)

@@ -83,7 +83,7 @@ func (r *request) answer(a lockstep.Action) {
 	p := Point{Process: r.process, Verb: VerbAnswer, Kind: r.info.Kind, Object: Ref{Namespace: r.info.Namespace, Name: r.info.Name}.Key(), Detail: r.info.Verb}
 	r.item = r.engine.offer(p, late, part(func() Outcome {
 		r.reply(a)
-		return Outcome{Text: "ok"}
+		return Outcome{Text: OutcomeOK}
 	}))
 }
 
@@ -156,7 +156,7 @@ func (c *call) run() Outcome {
 	if failed != "" {
 		return Outcome{Text: failed}
 	}
-	return Outcome{Text: "ok"}
+	return Outcome{Text: OutcomeOK}
 }
 
 func (c *call) execute() { c.make() }
