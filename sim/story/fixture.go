@@ -40,7 +40,7 @@ func (f *fixture) mapping(r *syntax.Reader) syntax.Mapping {
 	var description string
 	var includes []string
 	return syntax.Mapping{What: "the fixture", Fields: append(r.Header(APIVersion, KindFixture),
-		r.Text("description", "what it is, in a sentence", &description),
+		r.Description("what it is, in a sentence", &description),
 		r.Names("include", "fixtures whose objects come before", "fixture", &includes, func(all []syntax.Name) { f.includes = all }),
 		r.Objects("objects", "objects as in manifests", &f.objects),
 	)}

@@ -84,7 +84,7 @@ func (d *document) scenario(s *Scenario) syntax.Mapping {
 		"Without it, the run is a minute longer than all durations of the file together.", "until: 15m")
 	fields := append(d.Header(APIVersion, KindScenario),
 		d.metadata(&s.Metadata, &control).Needed(),
-		d.Text("description", "the story in a sentence or two", &s.Description).Explained("", "description: A pod is bound before its controller has seen it."),
+		d.Description("the story in a sentence or two", &s.Description).Explained("", "description: A pod is bound before its controller has seen it."),
 		d.given(&s.Given),
 		d.controllers(&s.Controllers),
 		d.timeline(&s.Timeline),

@@ -23,7 +23,9 @@ func TestUnreadableFiles(t *testing.T) {
 		{"two documents", with(base, "") + "---\na: 1\n", "9:1: a second document starts here: expected one document in a file"},
 		{"no UTF-8", "kind: Scenario\nx: \xff\n", "2:4: the file is no UTF-8 text"},
 		{"UTF-16", "\xff\xfek\x00", "1:1: the file is no UTF-8 text"},
-		{"tab as indentation", "a:\n\tb: 1\n", "2:1: bad YAML: found character that cannot start any token"},
+		{"tab as indentation", "a:\n\tb: 1\n", "2:1: bad YAML: this line is indented with a tab: YAML allows only spaces"},
+		{"tab after a value", "a:\n  b: 1\n\tc: 1\n", "3:1: bad YAML: this line is indented with a tab: YAML allows only spaces"},
+		{"document after an empty one", with(base, "") + "---\n---\na: 1\n", "10:1: a second document starts here: expected one document in a file"},
 		{"unknown anchor", "# c: *b\na: [&bc 1, *bc, *b]\n", "2:17: bad YAML: unknown anchor 'b' referenced"},
 		{"alias in its own anchor", "a: &b [*b]\n", "1:8: the alias *b stands inside its own anchor"},
 		{"too deep", strings.Repeat("[", 20_000), "1:1: bad YAML: exceeded max depth of 10000"},
@@ -36,6 +38,20 @@ func TestUnreadableFiles(t *testing.T) {
 				t.Errorf("got %v, want story.yaml:%s", err, c.want)
 			}
 		})
+	}
+}
+
+func TestTrailingSeparatorAndEmptyDescription(t *testing.T) {
+	for _, text := range []string{
+		with(base, "") + "---\n", with(base, "") + "---\n# a comment\n---", with(base, "description:"), with(base, `description: ""`),
+	} {
+		if s, err := load(t, text, nil); err != nil || s.Description != "" {
+			t.Errorf("want a scenario without a description, got the error %v for\n%s", err, text)
+		}
+	}
+	fixtures := files(map[string]string{"bare.yaml": "apiVersion: vmreplay/v1alpha1\nkind: Fixture\ndescription:\n---\n"})
+	if _, err := load(t, with(base, "given: {fixtures: [bare]}"), fixtures); err != nil {
+		t.Errorf("fixture: %v", err)
 	}
 }
 

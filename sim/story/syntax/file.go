@@ -115,7 +115,7 @@ func (r *Reader) isText() bool {
 
 func (r *Reader) parse() bool {
 	decoder := yaml.NewDecoder(bytes.NewReader(r.raw))
-	var first, second yaml.Node
+	var first yaml.Node
 	err := decode(decoder, &first)
 	switch {
 	case errors.Is(err, io.EOF):
@@ -126,16 +126,19 @@ func (r *Reader) parse() bool {
 		return false
 	}
 	r.Root = first.Content[0]
-	err = decode(decoder, &second)
-	switch {
-	case errors.Is(err, io.EOF):
-		return true
-	case err != nil:
-		r.yamlError(err)
-	default:
-		r.Errorf(r.Pos(&second), "a second document starts here: expected one document in a file")
+	for {
+		var next yaml.Node
+		switch err := decode(decoder, &next); {
+		case errors.Is(err, io.EOF):
+			return true
+		case err != nil:
+			r.yamlError(err)
+			return false
+		case !isNull(next.Content[0]) || next.Content[0].Value != "": // a trailing "---" starts an empty document
+			r.Errorf(r.Pos(&next), "a second document starts here: expected one document in a file")
+			return false
+		}
 	}
-	return false
 }
 
 // decode turns a panic of the parser into an error: it has some on malformed
@@ -159,6 +162,9 @@ func (r *Reader) yamlError(err error) {
 		message = message[len(m[0]):]
 	} else if line, column := manifest.Alias(r.raw, err); line > 0 {
 		at.Line, at.Column = line, column
+	}
+	if line, column := manifest.TabIndent(r.raw, err); line > 0 {
+		at.Line, at.Column, message = line, column, manifest.TabMessage
 	}
 	r.Errorf(at, "bad YAML: %s", message)
 }

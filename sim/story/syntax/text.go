@@ -54,6 +54,19 @@ func (r *Reader) AnyText(name, about string, to *string) Field {
 	return f
 }
 
+// Description is the field "description": free text that may be empty or have no value.
+func (r *Reader) Description(about string, to *string) Field {
+	f := r.AnyText("description", about, to)
+	f.Schema = func() Schema { return Schema{"type": []string{"string", "null"}} }
+	read := f.Read
+	f.Read = func(n *yaml.Node) {
+		if !isNull(resolve(n)) {
+			read(n)
+		}
+	}
+	return f
+}
+
 func (r *Reader) readAnyText(n *yaml.Node, what string) string {
 	if of := resolve(n); of.ShortTag() == "!!str" && of.Value == "" {
 		return ""
