@@ -33,6 +33,7 @@ func seed(seed uint64, others Chances) {
 		seedRun(seed, others)
 		return
 	}
+	enableRandSeed()
 	//nolint:staticcheck // there is no other way to reach what libraries draw from
 	rand.Seed(int64(seed))
 }
