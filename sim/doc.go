@@ -1,33 +1,35 @@
-// Package sim replays Kubernetes controllers against a simulated cluster in virtual
-// time. It has the names that a Go test or an embedder types:
+// Package sim runs Kubernetes controllers against a simulated cluster in virtual time. Runs are
+// deterministic: the same scenario, code, seed and schedule give the same trace.
 //
-//	simulator, err := sim.New(packs...)       // what there is beside Kubernetes
-//	stories, err := simulator.Load("story.yaml") // says where a file is wrong
-//	result := sim.Run(t, stories[0], variant, sim.Options{Seed: 1})
+//	simulator, err := sim.New(packs...)               // Kubernetes plus the given products
+//	scenarios, err := simulator.Load("scenario.yaml") // errors name the file and line
+//	result := sim.Run(t, scenarios[0], variant, sim.Options{Seed: 1})
 //
-// A Pack is everything about one product: kinds, stand-ins, systems that are not
-// Kubernetes, and the controllers that stories run. Those bind themselves to a run by
-// RESTConfig, Queue or PriorityQueue, and Logger. Judge is Run, and makes sure that a
-// failure repeats.
+// A [Pack] holds everything about one product: its kinds, fakes, external systems, and the controllers
+// that scenarios run. A controller connects to a run with [RESTConfig], [Queue] or [PriorityQueue], and
+// [Logger]. [Judge] is like [Run], but also verifies that a failure is reproducible.
 //
-// The packages around it, in the order in which somebody who writes a story meets them:
+// Most types here are aliases of types in sim/internal/world. Their fields and methods are public API,
+// and are documented in full there:
 //
-//   - story: the language, one file a word: events, faults and checks.
-//   - search: finds the schedules that break a story, and shrinks them.
-//   - report: results as tables, JUnit, pages, and a trace as text.
-//   - tree: the same for a controller in its own source tree, with patches.
-//   - packs: the products that come with the module.
+//	go doc github.com/vmreplay/vmreplay/sim/internal/world.Options
 //
-// Behind them, for whoever changes how the cluster behaves:
+// Packages for writing and running scenarios:
 //
-//   - cluster: stand-ins for what every cluster has, and the kit for more.
-//   - apiserver: the simulated kube-apiserver; conformance holds it against the real
-//     one.
-//   - engine: the loop, one decision at a time; a run is a pure function of its
-//     configuration and of what the controllers ask.
-//   - lockstep: the bubble in which controllers run, and the gate at which all their
-//     requests wait. Beside it, election has their replicas elect a leader.
+//   - story: the scenario language, with one file for each event, fault and check.
+//   - search: finds schedules that make a scenario fail, and shrinks them.
+//   - report: renders results as tables, JUnit and HTML, and traces as text.
+//   - tree: builds and runs a controller from its own source tree, with patches.
+//   - packs: the products that ship with this module.
 //
-// No package but those of the packs, the command and the tests of real servers knows
-// a product, and imports have no cycle: packs/architecture_test.go holds both.
+// Packages that implement the simulation (see docs/architecture.md):
+//
+//   - cluster: fakes of the standard cluster components, and a toolkit for writing more.
+//   - apiserver: the simulated kube-apiserver. Package conformance compares it with the real one.
+//   - engine: the event loop, which grants one request or watch event at a time.
+//   - lockstep: runs controllers in a synctest bubble and blocks their requests until they are granted.
+//   - election: leader election among the replicas of a controller.
+//
+// Only the packs, the command and the conformance tests may refer to a product, and imports between these
+// packages have no cycle. packs/architecture_test.go enforces both rules.
 package sim

@@ -10,23 +10,23 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// PriorityQueue is controller-runtime's own priority queue, which also tells the
-// trace what is done with it, as Queue does. It counts nothing for Prometheus,
-// which would wake it every 500 ms.
+// PriorityQueue returns a controller-runtime priority queue that records its operations in the
+// trace, like Queue. It has no Prometheus metrics, because updating them would wake it every 500
+// ms.
 func PriorityQueue(env *lockstep.Env, name string, limiter workqueue.TypedRateLimiter[reconcile.Request]) priorityqueue.PriorityQueue[reconcile.Request] {
-	const uncounted = ""
-	return notedPriorityQueue{
-		PriorityQueue: priorityqueue.New(uncounted, func(o *priorityqueue.Opts[reconcile.Request]) { o.RateLimiter = limiter }),
+	const noMetrics = ""
+	return tracedPriorityQueue{
+		PriorityQueue: priorityqueue.New(noMetrics, func(o *priorityqueue.Opts[reconcile.Request]) { o.RateLimiter = limiter }),
 		note:          func(op, key, text string) { env.Note(name, op, key, text) },
 	}
 }
 
-type notedPriorityQueue struct {
+type tracedPriorityQueue struct {
 	priorityqueue.PriorityQueue[reconcile.Request]
 	note func(op, key, text string)
 }
 
-func (q notedPriorityQueue) AddWithOpts(o priorityqueue.AddOpts, items ...reconcile.Request) {
+func (q tracedPriorityQueue) AddWithOpts(o priorityqueue.AddOpts, items ...reconcile.Request) {
 	op, text := lockstep.QueueAdd, ""
 	switch {
 	case o.RateLimited:
@@ -40,29 +40,29 @@ func (q notedPriorityQueue) AddWithOpts(o priorityqueue.AddOpts, items ...reconc
 	q.PriorityQueue.AddWithOpts(o, items...)
 }
 
-func (q notedPriorityQueue) Add(item reconcile.Request) {
+func (q tracedPriorityQueue) Add(item reconcile.Request) {
 	q.AddWithOpts(priorityqueue.AddOpts{}, item)
 }
 
-func (q notedPriorityQueue) AddAfter(item reconcile.Request, d time.Duration) {
+func (q tracedPriorityQueue) AddAfter(item reconcile.Request, d time.Duration) {
 	q.AddWithOpts(priorityqueue.AddOpts{After: d}, item)
 }
 
-func (q notedPriorityQueue) AddRateLimited(item reconcile.Request) {
+func (q tracedPriorityQueue) AddRateLimited(item reconcile.Request) {
 	q.AddWithOpts(priorityqueue.AddOpts{RateLimited: true}, item)
 }
 
-func (q notedPriorityQueue) Forget(item reconcile.Request) {
+func (q tracedPriorityQueue) Forget(item reconcile.Request) {
 	q.note(lockstep.QueueForget, item.String(), "")
 	q.PriorityQueue.Forget(item)
 }
 
-func (q notedPriorityQueue) Done(item reconcile.Request) {
+func (q tracedPriorityQueue) Done(item reconcile.Request) {
 	q.note(lockstep.QueueDone, item.String(), "")
 	q.PriorityQueue.Done(item)
 }
 
-func (q notedPriorityQueue) GetWithPriority() (reconcile.Request, int, bool) {
+func (q tracedPriorityQueue) GetWithPriority() (reconcile.Request, int, bool) {
 	item, priority, shutdown := q.PriorityQueue.GetWithPriority()
 	if !shutdown {
 		q.note(lockstep.QueueGet, item.String(), "")
@@ -70,7 +70,7 @@ func (q notedPriorityQueue) GetWithPriority() (reconcile.Request, int, bool) {
 	return item, priority, shutdown
 }
 
-func (q notedPriorityQueue) Get() (reconcile.Request, bool) {
+func (q tracedPriorityQueue) Get() (reconcile.Request, bool) {
 	item, _, shutdown := q.GetWithPriority()
 	return item, shutdown
 }

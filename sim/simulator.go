@@ -1,280 +1,43 @@
 package sim
 
-import (
-	"cmp"
-	"errors"
-	"fmt"
-	"maps"
-	"slices"
-	"strings"
-	"time"
+import "github.com/vmreplay/vmreplay/sim/internal/world"
 
-	"k8s.io/apimachinery/pkg/runtime/schema"
+// A Simulator loads scenarios for a cluster that has the products of its packs. It is immutable, so
+// concurrent runs may share it.
+//
+//   - Load reads and compiles scenario files, Sources lists those files, and Compile compiles a parsed
+//     scenario.
+//   - With and ByDefault return a copy with more CRDs, Usually one with default settings, and WithReal one
+//     in which a real program replaces a fake.
+//   - Catalog, Resources, Subjects, Settings, CRDs and NamedCRDs describe what scenarios can refer to.
+type Simulator = world.Simulator
 
-	"github.com/vmreplay/vmreplay/sim/apiserver"
-	"github.com/vmreplay/vmreplay/sim/cluster"
-	"github.com/vmreplay/vmreplay/sim/cluster/kubelet"
-	"github.com/vmreplay/vmreplay/sim/cluster/latency"
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
-	"github.com/vmreplay/vmreplay/sim/story"
-	"github.com/vmreplay/vmreplay/sim/story/expr"
-	"github.com/vmreplay/vmreplay/sim/story/syntax"
-)
+// New returns a simulator for Kubernetes and the given packs. It fails if two packs define the same name,
+// or if a pack is incomplete.
+func New(packs ...Pack) (*Simulator, error) { return world.New(packs...) }
 
-// A Simulator plays stories in a cluster with the products of its packs. It is
-// never changed, so runs may share it.
-type Simulator struct {
-	packs     []Pack   // the first one is the cluster without products
-	crds      []string // the files and folders that the kinds of custom are of
-	custom    []apiserver.Resource
-	without   *Simulator        // the one that lacks those kinds, if they are there by default
-	usual     map[string]string // settings
-	around    story.Around      // of all stories that are loaded
-	real      []realPart
-	catalog   story.Catalog
-	resources []apiserver.Resource
-	standIns  []standin.Definition
-	systems   map[string]System
-}
+// A Story is a compiled scenario. It is immutable, so concurrent runs may share it. It embeds the parsed
+// *story.Scenario. Its Variants method lists the variants that it can run, Expected the checks that a
+// variant is expected to fail, and Simulator returns the simulator that compiled it.
+type Story = world.Story
 
-// bare is the pack of what every cluster has.
-func bare() Pack {
-	return Pack{
-		Name:     "kubernetes",
-		Kinds:    append(apiserver.Builtin(), recordResource),
-		Funcs:    map[string]string{"Namespace": "ns"}, // CEL reserves "namespace"
-		StandIns: cluster.StandIns(),
-	}
-}
+// A Pack is everything that one product adds to the simulation: Kinds, fakes (StandIns), external Systems,
+// Controllers, Bindings, a Library of scenarios, and admission hooks (Protects, Refuses).
+type Pack = world.Pack
 
-// apiSettings are those of the API itself (story.FrontEnds, apiLatency).
-var apiSettings = standin.Settings(struct {
-	FrontEnds int           `setting:"kube-apiserver.replicas" about:"front-ends of the API; with two or more, one may be behind the others"`
-	Latency   time.Duration `setting:"kube-apiserver.latency" about:"how long the API takes for a request; 1s is one that is overloaded"`
-	Watch     time.Duration `setting:"kube-apiserver.watchLatency" about:"how long an event takes from the API to a cache"`
-	Accounts  bool          `setting:"kube-apiserver.serviceAccounts" about:"whether a pod is refused that names a ServiceAccount which is not there"`
-}{1, latency.Request, latency.Watch, false})
+// A System is an external dependency of a pack's controllers, such as a database. Its Call function
+// executes an operation, and IsRead marks the operations that take no virtual time.
+type System = world.System
 
-var profileSetting = standin.Setting{Key: latency.Profile, Default: "usual", Check: latency.CheckProfile,
-	About: "fast, usual or loaded: how long all parts of the cluster take, but those that have a setting"}
+// A Subject is a controller that scenarios can run. Type is its name in scenarios, Variants are its sets
+// of patches, and Run runs one process of it.
+type Subject = world.Subject
 
-const apiLatency, watchLatency = "kube-apiserver.latency", "kube-apiserver.watchLatency"
+// A Skeleton is the template from which `vmreplay new` writes a scenario for a Subject.
+type Skeleton = world.Skeleton
 
-// New makes a simulator. It fails if two packs have something of one name, or if
-// one is incomplete.
-func New(packs ...Pack) (*Simulator, error) {
-	s := &Simulator{packs: append([]Pack{bare()}, packs...)}
-	if err := validate(s.packs); err != nil {
-		return nil, err
-	}
-	return s.ready()
-}
+// TypeTree is the type of a controller that package tree builds from its own source tree.
+const TypeTree = world.TypeTree
 
-// ready makes everything of the packs and the custom kinds.
-func (s *Simulator) ready() (*Simulator, error) {
-	s.systems = map[string]System{}
-	for _, p := range s.packs {
-		s.resources = append(s.resources, p.Kinds...)
-		s.standIns = append(s.standIns, p.StandIns...)
-		for _, system := range p.Systems {
-			s.systems[system.Name] = system
-		}
-	}
-	s.resources = append(s.resources, s.custom...)
-	s.standIns = cluster.InOrder(s.standIns)
-	s.catalog = s.describe()
-	var err error
-	if s.catalog.Env, err = expr.NewEnv(s.catalog.Kinds); err != nil {
-		return nil, fmt.Errorf("the kinds cannot be declared for expressions: %w", err)
-	}
-	return s, nil
-}
-
-// Catalog is what stories may name: controllers, kinds, stand-ins, settings.
-func (s *Simulator) Catalog() story.Catalog { return s.catalog }
-
-// Resources are the kinds that stories are about.
-func (s *Simulator) Resources() []apiserver.Resource { return s.resources }
-
-// Subjects are the controllers that stories can run, by type.
-func (s *Simulator) Subjects() []Subject {
-	var all []Subject
-	for _, p := range s.packs {
-		all = append(all, p.Controllers...)
-	}
-	slices.SortFunc(all, func(a, b Subject) int { return cmp.Compare(a.Type, b.Type) })
-	return all
-}
-
-// Settings are what stories may set, by key.
-func (s *Simulator) Settings() []standin.Setting {
-	all := append(slices.Clone(apiSettings), profileSetting)
-	for _, d := range s.standIns {
-		all = append(all, d.Settings...)
-	}
-	slices.SortFunc(all, func(a, b standin.Setting) int { return cmp.Compare(a.Key, b.Key) })
-	return all
-}
-
-// Sources are the files that Load reads for some paths.
-func (s *Simulator) Sources(paths ...string) ([]story.Source, error) {
-	var library story.Library
-	for _, p := range s.packs {
-		library = cmp.Or(p.Library, library)
-	}
-	return library.Open(paths)
-}
-
-// Load reads stories and makes them ready to run. Each path is a file or a folder;
-// without any, the stories are those that come with the module. A problem in one
-// file is a problem of the whole.
-func (s *Simulator) Load(paths ...string) ([]*Story, error) {
-	sources, err := s.Sources(paths...)
-	if err != nil {
-		return nil, err
-	}
-	with := s.remembering()
-	catalog := s.catalog
-	catalog.With = extending(with)
-	scenarios, err := story.LoadAll(sources, catalog)
-	if err != nil {
-		return nil, err
-	}
-	stories := make([]*Story, len(scenarios))
-	for i, scenario := range scenarios {
-		m, err := with(scenario.Given.CRDs)
-		if err == nil {
-			m, err = m.expecting(scenario.Given.Later...)
-		}
-		if err != nil {
-			return nil, err
-		}
-		around := s.around
-		if !slices.Contains(scenario.Given.StandIns, kubelet.StandIn.Name) {
-			around.Pods = nil // nobody runs them
-		}
-		scenario.Given.Around = scenario.Given.Before(around)
-		if stories[i], err = m.Compile(scenario); err != nil {
-			return nil, err
-		}
-	}
-	return stories, nil
-}
-
-func (s *Simulator) describe() story.Catalog {
-	c := story.Catalog{
-		With:        extending(func(crds []string) (*Simulator, error) { return s.With(crds...) }),
-		Expecting:   extending(func(k syntax.Later) (*Simulator, error) { return s.expecting(k) }),
-		Usual:       s.usual,
-		Controllers: map[string][]string{TypeTree: nil},
-		Settings:    map[string]func(string) error{},
-		Processes:   map[string]string{},
-		Brings:      map[string][]string{},
-	}
-	free := s.freeFuncs()
-	for i, p := range s.packs {
-		for _, subject := range p.Controllers {
-			c.Controllers[subject.Type] = subject.Variants
-		}
-		for _, r := range p.Kinds {
-			k := kindOf(r, p.funcOf(r), free[keyOf(r)])
-			k.Standard = i == 0
-			c.Kinds = append(c.Kinds, k)
-		}
-	}
-	for _, r := range s.custom {
-		c.Kinds = append(c.Kinds, kindOf(r, free[r.Key], ""))
-	}
-	slices.SortFunc(c.Kinds, func(a, b story.Kind) int { return cmp.Compare(a.Name, b.Name) })
-	for _, d := range s.standIns {
-		c.StandIns = append(c.StandIns, d.Name)
-		c.Processes[d.Name], c.Brings[d.Name] = d.Process, d.Brings
-		if d.Crashes() {
-			c.Killable = append(c.Killable, d.Process)
-		}
-	}
-	slices.Sort(c.StandIns)
-	c.Cluster.StandIns, c.Cluster.Objects = cluster.Working()
-	for _, setting := range s.Settings() {
-		c.Settings[setting.Key] = setting.Check
-	}
-	return c
-}
-
-// kindOf is a kind as stories know it, with its function in expressions and another name
-// of that, if it has one.
-func kindOf(r apiserver.Resource, function, alias string) story.Kind {
-	k := story.Kind{Name: keyOf(r), Kind: r.Kind, Namespaced: r.Namespaced, Func: function}
-	if alias != function {
-		k.Alias = alias
-	}
-	for _, name := range append([]string{strings.ToLower(r.Kind), r.Plural, r.Singular}, r.ShortNames...) {
-		if name != "" && !slices.Contains(k.Names, name) {
-			k.Names = append(k.Names, name)
-		}
-	}
-	k.Served = []schema.GroupVersion{{Group: r.Group, Version: r.Version}}
-	for _, v := range r.Views {
-		k.Served = append(k.Served, schema.GroupVersion{Group: v.Group, Version: v.Version})
-	}
-	return k
-}
-
-func keyOf(r apiserver.Resource) string { return cmp.Or(r.Key, r.Kind) }
-
-func (p *Pack) funcOf(r apiserver.Resource) string {
-	return cmp.Or(p.Funcs[keyOf(r)], strings.ToLower(r.Kind))
-}
-
-// validate finds what two packs both have, and what is missing in one.
-func validate(packs []Pack) error {
-	owners := map[string]string{} // pack by "kind Pod" and the like
-	var problems []error
-	for _, p := range packs {
-		for _, name := range p.names() {
-			if other, taken := owners[name]; taken {
-				problems = append(problems, fmt.Errorf("the packs %s and %s both have the %s", other, p.Name, name))
-			}
-			owners[name] = p.Name
-		}
-		for _, r := range p.Kinds {
-			if r.New == nil && r.Rules == nil && !r.Internal {
-				problems = append(problems, fmt.Errorf("the kind %s of the pack %s has neither a schema nor a Go type", keyOf(r), p.Name))
-			}
-		}
-	}
-	return errors.Join(problems...)
-}
-
-// names are all that only one pack may have.
-func (p *Pack) names() []string {
-	all := []string{"name " + p.Name}
-	if p.Library != (story.Library{}) {
-		all = append(all, "library")
-	}
-	for _, r := range p.Kinds {
-		all = append(all, "kind "+keyOf(r), "function "+p.funcOf(r)+" in expressions")
-	}
-	for _, d := range p.StandIns {
-		all = append(all, "stand-in "+d.Name, "process "+d.Process)
-		for _, s := range d.Settings {
-			all = append(all, "setting "+s.Key)
-		}
-	}
-	for _, s := range p.Systems {
-		all = append(all, "system "+s.Name)
-	}
-	for _, c := range p.Controllers {
-		all = append(all, "type of controller "+c.Type)
-	}
-	return all
-}
-
-// call answers a controller's call to a system that is not Kubernetes.
-func (s *Simulator) call(api API, system, op string, args []string) ([]byte, error) {
-	found, ok := s.systems[system]
-	if !ok {
-		return nil, fmt.Errorf("no system %q: there are %s", system, cmp.Or(strings.Join(slices.Sorted(maps.Keys(s.systems)), ", "), "none"))
-	}
-	return found.Call(api, op, args)
-}
+// SeenFrom returns the path by which a scenario in dir refers to file: relative, with forward slashes.
+func SeenFrom(dir, file string) string { return world.SeenFrom(dir, file) }

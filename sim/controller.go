@@ -1,0 +1,27 @@
+package sim
+
+import (
+	"github.com/go-logr/logr"
+	"k8s.io/client-go/rest"
+	"k8s.io/client-go/util/workqueue"
+
+	"github.com/vmreplay/vmreplay/sim/internal/world"
+	"github.com/vmreplay/vmreplay/sim/lockstep"
+)
+
+// RESTConfig returns the config from which a simulated process builds its clients. The first call also
+// replaces client-go's global logger and error handlers, which would break determinism.
+func RESTConfig(env *lockstep.Env) *rest.Config { return world.RESTConfig(env) }
+
+// Logger returns a logger that records the process's log lines in the trace.
+func Logger(env *lockstep.Env) logr.Logger { return logr.FromSlogHandler(env.LogHandler()) }
+
+// Queue returns a client-go rate-limiting work queue with the default rate limiter, and records its
+// operations in the trace. The name is not passed to client-go, because a named queue updates its metrics
+// twice a second.
+func Queue(env *lockstep.Env, name string) workqueue.TypedRateLimitingInterface[string] {
+	return lockstep.Queue(env, name, workqueue.NewTypedRateLimitingQueueWithConfig(
+		workqueue.DefaultTypedControllerRateLimiter[string](),
+		workqueue.TypedRateLimitingQueueConfig[string]{},
+	))
+}

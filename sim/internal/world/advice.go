@@ -1,0 +1,137 @@
+package world
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/lockstep"
+)
+
+// An AdviceKind identifies the gap in a scenario that an Advice is about.
+type AdviceKind int
+
+// The kinds of Advice.
+const (
+	// UnansweredHost means that a process sent requests to a host that no stub answers.
+	UnansweredHost AdviceKind = iota + 1
+	// UnsupportedProtocol means that a process connected to a host with a protocol that cannot be stubbed.
+	UnsupportedProtocol
+	// UnansweredExec means that a process ran a command in a pod, and no stub answers it.
+	UnansweredExec
+	// UnansweredLog means that a process read the log of a container, and no stub provides it.
+	UnansweredLog
+	// SkippedWebhooks means that the API server skipped webhooks that no process serves.
+	SkippedWebhooks
+	// IgnoredSetting means that the scenario configures a fake which a real program has replaced.
+	IgnoredSetting
+)
+
+// Advice describes a gap in a scenario that matters even if every check passes.
+type Advice struct {
+	Kind AdviceKind
+	// Subject is the host pattern, command, container or setting key. It is empty for SkippedWebhooks.
+	// Kind and Subject identify the same gap in different runs.
+	Subject string
+	// Routes are the requests that went unanswered, for UnansweredHost.
+	Routes []Route
+	// Names are the webhooks for SkippedWebhooks, and the replaced fake for IgnoredSetting.
+	Names []string
+}
+
+// A Route is a request as a route under given.systems would match it.
+type Route struct {
+	Keyword string // "get", "post", "grpc", "sql", "redis", ...
+	Target  string // a path, statement or command; * is a wildcard
+}
+
+// AddSystems is the phrase in Result.Remarks that says where to put a stub.
+const AddSystems = "add under given, or to vmreplay.yaml for all scenarios,"
+
+// Problem describes the gap in one line, without the remedy.
+func (a Advice) Problem() string {
+	switch a.Kind {
+	case UnansweredHost:
+		return "no stub answers requests to " + a.Subject
+	case UnsupportedProtocol:
+		return "requests to " + a.Subject + " cannot be stubbed: stubs support only HTTP, gRPC, SQL through database/sql, and Redis"
+	case UnansweredExec:
+		return fmt.Sprintf("no stub answers the exec command %q", a.Subject)
+	case UnansweredLog:
+		return "no stub provides the log of container " + a.Subject
+	case SkippedWebhooks:
+		return "webhooks were skipped because no process serves them"
+	case IgnoredSetting:
+		return fmt.Sprintf("the setting %s has no effect: it configures the fake %s, which the real program replaces", a.Subject, strings.Join(a.Names, ", "))
+	}
+	return a.Subject
+}
+
+// Stub returns the configuration that answers the request with an empty response: a key under given,
+// and the entry to append to its list. The key is empty if the advice is not about a missing stub.
+func (a Advice) Stub() (key string, entry map[string]any) {
+	switch a.Kind {
+	case UnansweredHost:
+		routes := make([]any, len(a.Routes))
+		for i, r := range a.Routes {
+			routes[i] = map[string]any{r.Keyword: r.Target, "answer": map[string]any{}}
+		}
+		return "systems", map[string]any{"host": a.Subject, "routes": routes}
+	case UnansweredExec:
+		return "exec", map[string]any{"command": a.Subject, "stdout": ""}
+	case UnansweredLog:
+		return "logs", map[string]any{"container": a.Subject, "text": ""}
+	}
+	return "", nil
+}
+
+// Snippet returns the configuration of Stub as one line of YAML, or "" if there is none.
+func (a Advice) Snippet() string {
+	switch a.Kind {
+	case UnansweredHost:
+		routes := make([]string, len(a.Routes))
+		for i, r := range a.Routes {
+			routes[i] = "{" + r.String() + ", answer: {}}"
+		}
+		return fmt.Sprintf("systems: [{host: %q, routes: [%s]}]", a.Subject, strings.Join(routes, ", "))
+	case UnansweredExec:
+		return fmt.Sprintf(`exec: [{command: %q, stdout: ""}]`, a.Subject)
+	case UnansweredLog:
+		return fmt.Sprintf(`logs: [{container: %q, text: ""}]`, a.Subject)
+	}
+	return ""
+}
+
+// Text returns the problem and its remedy. If the remedy is a stub, where tells the user which file
+// to put the snippet in.
+func (a Advice) Text(where string) string {
+	if snippet := a.Snippet(); snippet != "" {
+		return a.Problem() + ": " + where + "\n  " + snippet
+	}
+	if a.Kind == SkippedWebhooks {
+		return fmt.Sprintf("%s: to stub them so that they allow every request, add under given: webhooks: [{name: %s}]", a.Problem(), strings.Join(a.Names, "}, {name: "))
+	}
+	return a.Problem()
+}
+
+// String returns the advice as it appears in Result.Remarks.
+func (a Advice) String() string { return a.Text(AddSystems) }
+
+// plainPath matches the paths that need no quotes in a YAML flow mapping.
+var plainPath = regexp.MustCompile(`^/[\w./-]*$`)
+
+// String returns the route as a YAML key and value.
+func (r Route) String() string {
+	if plainPath.MatchString(r.Target) && !lockstep.IsText(strings.ToUpper(r.Keyword)) {
+		return r.Keyword + ": " + r.Target
+	}
+	return r.Keyword + ": " + strconv.Quote(r.Target)
+}
+
+// advice collects the advice of a finished run.
+func (w *World) advice() []Advice {
+	containers := slices.SortedFunc(slices.Values(w.unsaid), func(a, b Advice) int { return strings.Compare(a.Problem(), b.Problem()) })
+	return slices.Concat(w.Story.unheeded, w.skipped(), w.systems.advice(), containers)
+}

@@ -1,0 +1,106 @@
+package world
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/story"
+	"github.com/vmreplay/vmreplay/sim/story/check"
+	"github.com/vmreplay/vmreplay/sim/story/nearest"
+)
+
+// judge asks the story's checks, and those that every story has.
+func (w *World) judge(report lockstep.Report, find func(schema.GroupResource) string) []check.Result {
+	if w.bound > 0 {
+		w.monitor.Forgive(check.Grace{Healed: w.healed(), Bound: w.bound})
+	}
+	results := w.monitor.Finish(w.Engine.Trace())
+	add := func(name, message string) {
+		if message != "" {
+			results = append(results, check.Result{Name: name, Message: message, At: w.Engine.Trace().End, Pos: w.Story.Pos})
+		}
+	}
+	timeline, informers := w.script.verdict()
+	switch stop := w.Engine.Stopped(); stop.Cause {
+	case engine.StopPanic:
+		add(check.NoPanic, exitMessages(w.exits(), true))
+		timeline, informers = nil, nil // the run was cut short
+	case engine.StopHotLoop, engine.StopBudget:
+		add(check.HotLoop, check.WhyStopped(w.Engine.Trace(), stop))
+		timeline, informers = nil, nil
+	}
+	if w.Story.Grace > 0 {
+		// Its schedule was found for one variant; another may not take the decisions
+		// that have its faults, and so not bring its events about.
+		timeline, informers = nil, nil
+	}
+	results = w.addUnapplied(results)
+	if len(timeline) > 0 {
+		add(check.TimelineHappens, joinProblems(timeline))
+		results[len(results)-1].Pos = timeline[0].pos
+	}
+	add(check.InformersApply, strings.Join(informers, "\n"))
+	add(check.NoLeak, w.leaks(report.Leaks))
+	add(check.NoExit, exitMessages(w.exits(), false))
+	add(check.Unserved, w.unserved(find))
+	return results
+}
+
+// addUnapplied fails a run whose schedule names points at which nothing was
+// changed, where the first of them is written.
+func (w *World) addUnapplied(results []check.Result) []check.Result {
+	left := w.Engine.Unapplied()
+	if len(left) == 0 || w.Engine.Stopped().Cause != "" || w.Story.Grace > 0 {
+		return results
+	}
+	r := check.Result{Name: check.ScheduleApplies, Message: "nothing was changed at:", At: w.Engine.Trace().End, Pos: w.Story.Pos}
+	if i := slices.IndexFunc(w.Story.Schedule, func(f story.Fault) bool { return f.Point == left[0] }); i >= 0 {
+		r.Pos = w.Story.Schedule[i].Pos
+	}
+	for _, point := range left {
+		r.Message += "\n" + point
+		if w.bound == 0 { // a search tells of none, and has many
+			r.Message += ": " + w.whyNot(point)
+		}
+	}
+	return append(results, r)
+}
+
+// whyNot says why nothing was changed at a point: it never came, or what was to be
+// done to it cannot be.
+func (w *World) whyNot(point string) string {
+	steps := w.Engine.Trace().Steps
+	named := func(name string) *engine.Step {
+		i := slices.IndexFunc(steps, func(s engine.Step) bool { return s.Point.String() == name })
+		if i < 0 {
+			return nil
+		}
+		return &steps[i]
+	}
+	came := named(point)
+	if came == nil {
+		return neverCame(point, steps)
+	}
+	text := fmt.Sprintf("came at %s, and what should be done to it changes nothing there", check.FormatTime(came.At))
+	theft := engine.Point{Process: engine.User, Verb: engine.VerbSteal, Kind: "Lease", Object: "of " + came.Point.Process, N: 1}
+	if s := named(theft.String()); s != nil && s.Class() != engine.ClassOK {
+		text += ": " + s.Outcome
+	}
+	return text
+}
+
+func neverCame(point string, steps []engine.Step) string {
+	points := make([]string, len(steps))
+	for i := range steps {
+		points[i] = steps[i].Point.String()
+	}
+	if near := nearest.Word(point, points); near != "" {
+		return fmt.Sprintf("never came (did you mean %q?)", near)
+	}
+	return "never came (vmreplay show --points prints those that do)"
+}

@@ -1,0 +1,107 @@
+package world
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/validation"
+
+	"github.com/vmreplay/vmreplay/sim/apiserver"
+	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/story/syntax"
+)
+
+// expecting is the simulator whose stories can speak of some kinds that its cluster lacks until
+// somebody defines them. One that it has of a CustomResourceDefinition keeps its names and versions.
+func (s *Simulator) expecting(kinds ...syntax.Later) (*Simulator, error) {
+	if len(kinds) == 0 {
+		return s, nil
+	}
+	more := s.draft()
+	for _, k := range kinds {
+		r, err := s.undefined(k)
+		if err != nil {
+			return nil, err
+		}
+		more.define(r)
+	}
+	return more.ready()
+}
+
+// undefined is a kind that has no verbs, as one whose definition is gone.
+func (s *Simulator) undefined(k syntax.Later) (apiserver.Resource, error) {
+	gvk := schema.FromAPIVersionAndKind(k.APIVersion, k.Kind)
+	plural, singular := meta.UnsafeGuessKindToResource(gvk)
+	r := apiserver.Resource{Group: gvk.Group, Version: gvk.Version, Kind: k.Kind, Plural: cmp.Or(k.Plural, plural.Resource), Singular: singular.Resource, Namespaced: !k.Cluster, Verbs: metav1.Verbs{}}
+	same := func(o apiserver.Resource) bool { return o.Group == r.Group && o.Kind == r.Kind }
+	switch i := slices.IndexFunc(s.custom, same); {
+	case !strings.Contains(r.Group, ".") || r.Version == "":
+		return r, fmt.Errorf("expected the apiVersion of a custom kind, such as shop.example/v1, found %q", k.APIVersion)
+	case len(validation.IsDNS1035Label(r.Singular)) > 0:
+		return r, fmt.Errorf("expected the name of a kind, such as WebShop, found %q", k.Kind)
+	case i >= 0 && s.custom[i].Undefined():
+		return r, fmt.Errorf("expected each kind once, found %s again: for several versions, give its definition under crds, too", k.Kind)
+	case i >= 0:
+		r = s.custom[i]
+		r.Verbs, r.Definition = metav1.Verbs{}, nil
+	case slices.ContainsFunc(s.resources, same):
+		return r, fmt.Errorf("expected a kind that the cluster lacks, found %s, which it always has: leave it out", k.Kind)
+	}
+	return r, nil
+}
+
+// lacks says that an object is of a kind that is to come later, and that a server does not have yet.
+func lacks(server State, kinds []apiserver.Resource, object map[string]any) bool {
+	return slices.ContainsFunc(kinds, func(r apiserver.Resource) bool {
+		if said := (&unstructured.Unstructured{Object: object}).GroupVersionKind(); !r.Undefined() || said.GroupKind() != r.GVK().GroupKind() {
+			return false
+		}
+		_, err := server.Get(engine.Ref{Kind: keyOf(r)})
+		return apierrors.IsBadRequest(err) // of a kind that is there, it is not found
+	})
+}
+
+// neverCame tells of the kinds that were to come later, and that nobody defined as the story says:
+// whatever a check says of their objects is true of none.
+func (w *World) neverCame() (all []string) {
+	for _, r := range w.Story.sim.custom {
+		if !r.Undefined() {
+			continue
+		}
+		spec := definitionIn(w.Engine.Trace(), &r)
+		switch scope := standin.String(spec, "scope"); {
+		case spec == nil:
+			all = append(all, fmt.Sprintf("later: nobody defined the kind %s of %s", r.Kind, r.Group))
+		case r.Namespaced != (scope == "Namespaced"):
+			all = append(all, fmt.Sprintf("later: the kind %s was defined with the scope %s: cluster: true is for those without a namespace", r.Kind, scope))
+		}
+	}
+	return all
+}
+
+// definitionIn is the spec of the first definition of a kind in a run, or nil.
+func definitionIn(t *engine.Trace, r *apiserver.Resource) map[string]any {
+	defines := func(c engine.Change) bool {
+		if c.Ref.Kind != "CustomResourceDefinition" || c.After == nil {
+			return false
+		}
+		spec := standin.Map(c.After.Content(), "spec")
+		return spec["group"] == r.Group && standin.String(spec, "names", "kind") == r.Kind
+	}
+	changes := t.Given
+	for i := 0; i < len(t.Steps) && !slices.ContainsFunc(changes, defines); i++ {
+		changes = t.Steps[i].Changes
+	}
+	if at := slices.IndexFunc(changes, defines); at >= 0 {
+		return standin.Map(changes[at].After.Content(), "spec")
+	}
+	return nil
+}

@@ -1,0 +1,47 @@
+package world_test
+
+import (
+	"context"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/story/check"
+	"github.com/vmreplay/vmreplay/sim/testfiles"
+)
+
+// A goroutine that nobody can stop is a leak, until the line that the message gives says that it
+// may stay.
+func TestLeaksThatMayStay(t *testing.T) {
+	leaky := sim.Subject{Type: "leaky", Variants: []string{"none"}, Run: func(ctx context.Context, _ *lockstep.Env, _ string) error {
+		go func() { select {} }()
+		<-ctx.Done()
+		return nil
+	}}
+	m, err := sim.New(sim.Pack{Name: "leaky", Controllers: []sim.Subject{leaky}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	play := func(given string) *sim.Result {
+		text := "apiVersion: vmreplay/v1alpha1\nkind: Scenario\nmetadata: {name: leaks}\ncontrollers: [{name: leaky, type: leaky}]\n" + given + "until: 1s\n"
+		stories, err := m.Load(filepath.Join(testfiles.New(t, map[string]string{"leaks.yaml": text}), "leaks.yaml"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		return sim.Run(t, stories[0], "none", sim.Options{Seed: 1})
+	}
+	message := finding(play(""), check.NoLeak)
+	line := regexp.MustCompile(`leaks: \[.*\]`).FindString(message)
+	if !strings.Contains(line, "TestLeaksThatMayStay") {
+		t.Fatalf("want the line that lets it stay, got %q", message)
+	}
+	if r := play("given: {" + line + "}\n"); r.Red() {
+		t.Errorf("with %s: %+v", line, r.Checks)
+	}
+	if r := play("given: {leaks: [other]}\n"); !r.Red() {
+		t.Error("a leak that is not named may stay")
+	}
+}

@@ -1,0 +1,131 @@
+package world
+
+import (
+	"errors"
+	"fmt"
+	"net/http"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/crlog"
+	"github.com/vmreplay/vmreplay/sim/lockstep"
+)
+
+// patient is how many times somebody looks who may wait in vain.
+const patient = 3
+
+// awaited are the kinds for which processes look again and again. They ask discovery for a whole
+// group: which kind it is about, only their log says.
+func awaited(notes []engine.Note) (all []schema.GroupVersionResource) {
+	type look struct {
+		process string
+		of      schema.GroupVersionKind
+	}
+	times, last := map[look]int{}, map[look]time.Duration{}
+	for i := range notes {
+		n := &notes[i]
+		if n.Source != lockstep.SourceLog || !crlog.AwaitsCRD(n.Text) {
+			continue
+		}
+		kind, found := crlog.MissingKind(n.Text)
+		if !found {
+			continue
+		}
+		l := look{n.Process, kind}
+		if times[l] > 0 && n.At < last[l]+time.Second {
+			continue
+		}
+		last[l] = n.At
+		if times[l]++; times[l] == patient {
+			plural, _ := meta.UnsafeGuessKindToResource(l.of)
+			all = append(all, plural)
+		}
+	}
+	return all
+}
+
+// unserved says which kinds were asked for that the cluster does not have, and what to
+// add to the story; and whose lists and watches were all refused. A controller that
+// waits for such an answer does nothing, and so nothing wrong.
+func (w *World) unserved(find func(schema.GroupResource) string) string {
+	var lines []string
+	if server, ok := w.API.(interface {
+		Unserved() []schema.GroupVersionResource
+	}); ok {
+		for _, of := range awaited(w.Engine.Trace().Notes) { // the server counts it, unless it came meanwhile
+			w.API.Serve(&engine.Request{Method: http.MethodGet, Path: path.Join("/apis", of.Group, of.Version, of.Resource)})
+		}
+		for _, of := range server.Unserved() {
+			lines = append(lines, w.missing(of, find))
+		}
+	}
+	return strings.Join(append(lines, neverSynced(w.Engine.Trace().Steps)...), "\n")
+}
+
+func (w *World) missing(of schema.GroupVersionResource, find func(schema.GroupResource) string) string {
+	name := of.GroupResource().String()
+	if of.Group == "" {
+		return fmt.Sprintf("%s of %s are asked for, which Kubernetes does not have", name, of.Version)
+	}
+	text := fmt.Sprintf("%s of version %s are asked for, which the cluster does not have: in the scenario, add under given", name, of.Version)
+	file := ""
+	if find != nil {
+		file = find(of.GroupResource())
+	}
+	if file == "" {
+		return fmt.Sprintf("%s\n  crds: [FILE] # with the CustomResourceDefinition %s", text, name)
+	}
+	return fmt.Sprintf("%s\n  crds: [%s]", text, SeenFrom(filepath.Dir(w.Story.Pos.File), file))
+}
+
+// SeenFrom is the path of a file as a scenario in a folder names it.
+func SeenFrom(dir, file string) string {
+	from, err1 := filepath.Abs(dir)
+	to, err2 := filepath.Abs(file)
+	relative, err3 := filepath.Rel(from, to)
+	if errors.Join(err1, err2, err3) != nil {
+		relative = file
+	}
+	return filepath.ToSlash(relative)
+}
+
+// neverSynced are the informers that asked more than once, and were refused each time.
+func neverSynced(steps []engine.Step) []string {
+	type informer struct{ process, kind string }
+	refusals := map[informer][]string{}
+	synced := map[informer]bool{}
+	for i := range steps {
+		s := &steps[i]
+		if s.Point.Verb != "list" && s.Point.Verb != "watch" || s.Point.Kind == "" {
+			continue
+		}
+		of := informer{s.Point.Process, s.Point.Kind}
+		if isPermanent(s) {
+			refusals[of] = append(refusals[of], s.Outcome)
+		} else {
+			synced[of] = true
+		}
+	}
+	var lines []string
+	for of, outcomes := range refusals {
+		if !synced[of] && len(outcomes) > 1 {
+			lines = append(lines, fmt.Sprintf("%s never gets to know any %s: its lists and watches are refused %d times, with %s", of.process, of.kind, len(outcomes), outcomes[0]))
+		}
+	}
+	slices.Sort(lines)
+	return lines
+}
+
+// isPermanent reports whether a request failed with a client error that a retry will not fix. The 41x
+// statuses (410 Gone) and 429 are transient.
+func isPermanent(s *engine.Step) bool {
+	status := s.Status()
+	return s.Class() == engine.ClassClientError && status/10 != 41 && status != http.StatusTooManyRequests
+}
