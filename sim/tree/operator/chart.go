@@ -73,6 +73,9 @@ func renderWith(dir, folder, set string) (*rendered, error) {
 	return one, nil
 }
 
+// gluedSeparator matches a document separator that "{{-" has joined with the next line. Helm accepts it.
+var gluedSeparator = regexp.MustCompile(`(?m)^--- *(\w)`)
+
 func renderOnce(dir, folder, set string) (*rendered, error) {
 	c, err := load(filepath.Join(dir, folder))
 	if err != nil {
@@ -98,11 +101,11 @@ func renderOnce(dir, folder, set string) (*rendered, error) {
 		return nil, err
 	}
 	for _, definition := range c.CRDObjects() {
-		r.objects = append(r.objects, objects(folder, definition.File.Data)...)
+		r.objects = append(r.objects, objects(folder, normalizeText(definition.File.Data))...)
 	}
 	for _, name := range slices.Sorted(maps.Keys(texts)) {
 		if !strings.HasSuffix(name, "NOTES.txt") {
-			r.objects = append(r.objects, objects(folder, []byte(texts[name]))...)
+			r.objects = append(r.objects, objects(folder, gluedSeparator.ReplaceAll(normalizeText([]byte(texts[name])), []byte("---\n$1")))...)
 		}
 	}
 	r.objects = slices.DeleteFunc(r.objects, aside)
@@ -114,9 +117,14 @@ func renderOnce(dir, folder, set string) (*rendered, error) {
 	return r, nil
 }
 
-// aside says that an object does something once, before or after an installation.
+// aside reports whether an object is a Helm hook that is not part of the installed product: a Job
+// or Pod that runs once, or any object that only a test, upgrade, rollback or deletion creates.
 func aside(o Object) bool {
-	return o.GetAnnotations()["helm.sh/hook"] != "" && (o.GetKind() == "Job" || o.GetKind() == "Pod")
+	hooks := o.GetAnnotations()["helm.sh/hook"]
+	onInstall := slices.ContainsFunc(strings.Split(hooks, ","), func(hook string) bool {
+		return slices.Contains([]string{"pre-install", "post-install", "crd-install"}, strings.ToLower(strings.TrimSpace(hook)))
+	})
+	return hooks != "" && (!onInstall || o.GetKind() == "Job" || o.GetKind() == "Pod")
 }
 
 // failed finds the template in an error of one, and what is said of it.

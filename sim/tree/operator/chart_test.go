@@ -2,6 +2,7 @@ package operator
 
 import (
 	"bytes"
+	"fmt"
 	"log"
 	"os"
 	"path/filepath"
@@ -173,5 +174,24 @@ data:
 		if len(r.lacks) != 2 || !strings.Contains(said, want) {
 			t.Errorf("want %s..., found\n%s", want, said)
 		}
+	}
+}
+
+// Only the hooks that helm install leaves in the cluster are installed.
+func TestHelmHooks(t *testing.T) {
+	var template strings.Builder
+	for i, hook := range []string{"", "pre-install", "pre-upgrade, post-install", "test", "test-success", "pre-delete", "post-delete,pre-rollback", "pre-upgrade"} {
+		fmt.Fprintf(&template, "---\n{{- if true -}}\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: map-%d, annotations: {helm.sh/hook: %q}}\n{{ end }}\n", i, hook)
+	}
+	template.WriteString("---\n{apiVersion: batch/v1, kind: Job, metadata: {name: migrate, annotations: {helm.sh/hook: pre-install}}}\n")
+	r, _, err := render(testfiles.New(t, map[string]string{
+		"gears/Chart.yaml": "{apiVersion: v2, name: gears, version: 1.0.0}", "gears/templates/all.yaml": template.String(),
+	}), "gears")
+	if err != nil {
+		t.Fatal(err)
+	}
+	want := []string{"ConfigMap gears/map-0", "ConfigMap gears/map-1", "ConfigMap gears/map-2"}
+	if diff := cmp.Diff(want, installed(&Operator{Installed: r.objects})); diff != "" {
+		t.Errorf("(-want +got):\n%s", diff)
 	}
 }

@@ -1,7 +1,6 @@
 package operator
 
 import (
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -33,9 +32,11 @@ func (t *tree) charted(kinds, installed []Object) {
 // mentions says that a template of a chart makes an object of a kind.
 func (t *tree) mentions(folder string, kind Object) bool {
 	name, _, _ := unstructured.NestedString(kind.Object, "spec", "names", "kind")
-	templates, err := filepath.Glob(filepath.Join(t.dir, folder, "templates", "*.yaml"))
-	return err == nil && slices.ContainsFunc(templates, func(file string) bool {
-		text, err := os.ReadFile(file)
-		return err == nil && strings.Contains(string(text), "\nkind: "+name+"\n")
+	found := false
+	_ = walkFiles(filepath.Join(t.dir, folder, "templates"), func(file string) error { // a chart may have no templates
+		text, _ := readText(filepath.Join(t.dir, folder, "templates", file))
+		found = found || strings.Contains("\n"+string(text), "\nkind: "+name+"\n")
+		return nil
 	})
+	return found
 }

@@ -51,7 +51,7 @@ func (t *tree) declared(kinds []Object) (tested, typed []Object) {
 	groups := map[string]bool{}
 	for _, o := range t.objects {
 		of := o.GroupVersionKind().GroupKind()
-		if looked[of] || !strings.Contains(of.Group, ".") || !isExample(o.From) || isProposal(o.From) || isOf(nil, of.Group) || served(kinds, o) {
+		if looked[of] || !strings.Contains(of.Group, ".") || !t.locateObject(o).isExample() || t.locateObject(o).isProposal() || isOf(nil, of.Group) || served(kinds, o) {
 			continue
 		}
 		looked[of] = true
@@ -99,7 +99,7 @@ func declarations(dir, group string) map[string]*declaration {
 		switch {
 		case err != nil || !entry.IsDir():
 			return nil //nolint:nilerr // what cannot be read declares nothing
-		case slices.Contains(skipped, entry.Name()) && path != dir:
+		case slices.Contains(skippedFolders, entry.Name()) && path != dir:
 			return fs.SkipDir
 		case versionFolder.MatchString(entry.Name()) && says(called, group, path, filepath.Dir(path)):
 			readTypes(path, all)

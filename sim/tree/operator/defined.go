@@ -24,7 +24,7 @@ func (o *Operator) Defined(s *Sample, run *engine.Trace) *Sample {
 	var pairs [][2]Object // of one that defines, and one of its kind
 	for _, definer := range o.shown {
 		name, _, _ := unstructured.NestedString(definer.Object, path...)
-		if definer.GroupVersionKind() != s.GroupVersionKind() || name == "" || isWrong(definer) || definer.Object["status"] != nil {
+		if definer.GroupVersionKind() != s.GroupVersionKind() || name == "" || o.repo.locateObject(definer).isInvalid() || definer.Object["status"] != nil {
 			continue
 		}
 		if i := slices.IndexFunc(o.shown, func(x Object) bool { return o.isExampleOf(name, definer, x) }); i >= 0 {
@@ -35,7 +35,7 @@ func (o *Operator) Defined(s *Sample, run *engine.Trace) *Sample {
 		return nil
 	}
 	best := slices.MinFunc(pairs, func(a, b [2]Object) int {
-		return cmp.Or(cmp.Compare(o.demands(a[0]), o.demands(b[0])), cmp.Compare(place(a[0]), place(b[0])), cmp.Compare(size(a[0]), size(b[0])))
+		return cmp.Or(cmp.Compare(o.demands(a[0]), o.demands(b[0])), cmp.Compare(o.repo.locateObject(a[0]).rank(), o.repo.locateObject(b[0]).rank()), cmp.Compare(size(a[0]), size(b[0])))
 	})
 	definer, example := best[0], best[1]
 	definer.Cluster, example.Cluster = s.Cluster, cluster
@@ -83,7 +83,7 @@ func pathTo(content any, text string) []string {
 // isExampleOf says that an object is one that a user would make of the kind that another one defines.
 func (o *Operator) isExampleOf(kind string, definer, x Object) bool {
 	return x.GetKind() == kind && filepath.Dir(x.From) == filepath.Dir(definer.From) && x.GetName() != "" && strings.Contains(x.GroupVersionKind().Group, ".") &&
-		x.Object["status"] == nil && !isWrong(x) && !strings.Contains(x.From, "assert") && !served(o.Kinds, x)
+		x.Object["status"] == nil && !o.repo.locateObject(x).isInvalid() && !o.repo.locateObject(x).has("assert", "asserts", "assertion", "assertions") && !served(o.Kinds, x)
 }
 
 // demands ranks what defines a kind by the objects that it has in it: best are those that any cluster

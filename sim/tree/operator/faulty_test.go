@@ -11,7 +11,7 @@ import (
 func TestFaultyExamples(t *testing.T) {
 	for text, want := range map[string]string{
 		"apiVersion: operator.example/v1\nkind: Widget\nmetadata: {name: a}\nspec: {size: many}\n":                               "it refuses that of config/samples/widget.yaml: Widget.operator.example \"a\" is invalid: spec.size",
-		"apiVersion: v1\nkind: Secret\n---\napiVersion: operator.example/v1\nkind: Widget\nmetadata: {name: a}\nspec:\n\ta: 1\n": "config/samples/widget.yaml, which is no YAML: yaml: line 8",
+		"apiVersion: v1\nkind: Secret\n---\napiVersion: operator.example/v1\nkind: Widget\nmetadata: {name: a}\nspec:\n\ta: 1\n": "config/samples/widget.yaml, which cannot be parsed: line 8: this line is indented with a tab",
 	} {
 		dir := t.TempDir()
 		if err := os.CopyFS(dir, os.DirFS("../../../fixtures/operator")); err != nil {

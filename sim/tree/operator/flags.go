@@ -2,7 +2,6 @@ package operator
 
 import (
 	"bytes"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -65,14 +64,11 @@ func flagOf(arg string) string {
 // spoken are the flags of the program's pod whose names stand in the repository's code.
 func (o *Operator) spoken() map[string]bool {
 	all := map[string]bool{}
-	_ = filepath.WalkDir(o.Dir, func(path string, entry fs.DirEntry, err error) error { // what cannot be read speaks of nothing
-		if err == nil && entry.IsDir() && slices.Contains(skipped, entry.Name()) {
-			return filepath.SkipDir
+	_ = walkFiles(o.Dir, func(file string) error { // Find has read the same folders
+		if filepath.Ext(file) != ".go" {
+			return nil
 		}
-		if err != nil || filepath.Ext(path) != ".go" {
-			return nil //nolint:nilerr // see above
-		}
-		text, _ := os.ReadFile(path)
+		text, _ := os.ReadFile(filepath.Join(o.Dir, file))
 		for _, arg := range o.Pod.Args {
 			if name := flagOf(arg); name != "" && bytes.Contains(text, []byte(`"`+name+`"`)) {
 				all[name] = true

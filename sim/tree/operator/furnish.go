@@ -15,7 +15,7 @@ var settings = []string{"ConfigMap", "Secret", "Service", "ServiceAccount"}
 // settings are what the repository has to install, in whatever folder.
 func (t *tree) settings() []Object {
 	return slices.DeleteFunc(slices.Clone(t.objects), func(o Object) bool {
-		return !slices.Contains(settings, o.GetKind()) || isExample(o.From)
+		return !slices.Contains(settings, o.GetKind()) || t.locateObject(o).isExample()
 	})
 }
 

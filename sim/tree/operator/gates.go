@@ -62,7 +62,7 @@ func withGate(args []string, name string, known bool) []string {
 	case args[i] == gatesFlag:
 		i++ // the next argument has them
 	}
-	if i == len(args) || strings.Contains(args[i], name+"=") {
+	if i == len(args) || regexp.MustCompile(`\b`+name+`=`).MatchString(args[i]) {
 		return args
 	}
 	args = slices.Clone(args)

@@ -27,7 +27,8 @@ type installation struct {
 func (o *Operator) install(t *tree, c Choice) ([]Object, error) {
 	p := t.namesOf(&o.Programs[0])
 	p.deployment = c.Deployment
-	best := o.kustomize(t.kustoms, p)
+	best, problems := t.kustomize(p)
+	o.Missing = append(o.Missing, problems.usual...)
 	if best == nil || best.workload.fit <= 0 {
 		charts, lacks := t.rendered(p)
 		own, shown := t.manifests(p)
@@ -36,7 +37,7 @@ func (o *Operator) install(t *tree, c Choice) ([]Object, error) {
 			return nil, fmt.Errorf("--deployment: expected one that the repository installs, found %q: there are %s", c.Deployment, p.others())
 		}
 		if best == nil {
-			o.Missing = append(append(o.Missing, lacks...), fmt.Sprintf("a Deployment that runs %s: it runs without arguments", o.Programs[0].Dir))
+			o.Missing = append(slices.Concat(o.Missing, problems.other, lacks), fmt.Sprintf("a Deployment that runs %s: it runs without arguments", o.Programs[0].Dir))
 			return nil, nil
 		}
 	}
@@ -117,7 +118,7 @@ func (t *tree) manifests(p *names) (own, examples []*installation) {
 		if with := w.fullest(folder); with != "" {
 			i.source += " with " + with
 		}
-		if isExample(file) || w.scripted() {
+		if t.locate(file).isExample() || w.scripted() {
 			examples = append(examples, i)
 		} else {
 			own = append(own, i)
@@ -136,7 +137,7 @@ func (w *workload) scripted() bool {
 // folderOf are the manifests of the folder that a file is in.
 func (t *tree) folderOf(file string) []Object {
 	return slices.DeleteFunc(slices.Clone(t.objects), func(o Object) bool {
-		return filepath.Dir(o.From) != filepath.Dir(file) || !slices.Contains([]string{".yaml", ".yml"}, filepath.Ext(o.From))
+		return filepath.Dir(o.From) != filepath.Dir(file) || !isManifest(o.From)
 	})
 }
 
@@ -181,7 +182,7 @@ func (t *tree) around(own *workload, folder, all []Object) []Object {
 
 // rendered are the charts of Helm that run a program. lacks is what keeps others from it.
 func (t *tree) rendered(p *names) (all []*installation, lacks []string) {
-	folders := slices.DeleteFunc(slices.Clone(t.charts), isExample)
+	folders := t.withoutExamples(t.charts)
 	slices.SortFunc(folders, shallow)
 	for _, folder := range slices.Compact(folders) {
 		r, set, err := render(t.dir, folder)
@@ -200,6 +201,11 @@ func (t *tree) rendered(p *names) (all []*installation, lacks []string) {
 		}
 	}
 	return all, lacks
+}
+
+// withoutExamples returns the folders that hold no documentation, samples or tests.
+func (t *tree) withoutExamples(folders []string) []string {
+	return slices.DeleteFunc(slices.Clone(folders), func(folder string) bool { return t.locate(folder).isExample() })
 }
 
 func shallow(a, b string) int {

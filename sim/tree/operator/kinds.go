@@ -21,7 +21,7 @@ func (t *tree) kinds(installed []Object) (all []Object, wrong []string) {
 	for _, o := range append(slices.Clone(installed), t.objects...) {
 		names, _, _ := unstructured.NestedMap(o.Object, "spec", "names")
 		same := func(other Object) bool { return other.GetName() == o.GetName() || rivals(o, other) }
-		if o.GetKind() != definitionKind || len(names) == 0 || slices.ContainsFunc(all, same) || isExample(o.From) {
+		if o.GetKind() != definitionKind || len(names) == 0 || slices.ContainsFunc(all, same) || t.locateObject(o).isExample() {
 			continue
 		}
 		if _, err := crd.Define(o.Object); err != nil {
@@ -58,7 +58,7 @@ func defines(o Object) bool {
 // tested is the definition that tests or examples have of an object's kind; none, or one.
 func (t *tree) tested(o Object) []Object {
 	i := slices.IndexFunc(t.objects, func(d Object) bool {
-		return of(d, o) && !isProposal(d.From) && defines(d)
+		return of(d, o) && !t.locateObject(d).isProposal() && defines(d)
 	})
 	if i < 0 {
 		return nil
@@ -75,11 +75,11 @@ func (t *tree) label(definitions []Object) {
 		if path.Base(folder) == "bases" {
 			folder = path.Dir(folder)
 		}
-		if !slices.Contains(t.kustoms, filepath.FromSlash(folder)) {
+		if !isManifest(d.From) || !slices.Contains(t.kustoms, filepath.FromSlash(folder)) {
 			continue
 		}
 		if _, known := built[folder]; !known {
-			built[folder], _ = kustomized(filepath.Join(t.dir, folder)) // who cannot be built has no labels
+			built[folder], _, _ = kustomized(t.dir, folder) // who cannot be built has no labels
 		}
 		same := func(o Object) bool { return o.GetKind() == definitionKind && o.GetName() == d.GetName() }
 		if at := slices.IndexFunc(built[folder], same); at >= 0 {

@@ -6,8 +6,8 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 
+	"sigs.k8s.io/kustomize/api/konfig"
 	"sigs.k8s.io/kustomize/api/krusty"
 	"sigs.k8s.io/kustomize/api/types"
 	"sigs.k8s.io/kustomize/kyaml/filesys"
@@ -20,73 +20,95 @@ var usual = []string{"config/default", "config/manager", "config/operator", "man
 // mostKustomizations is how many folders are built in search of the operator.
 const mostKustomizations = 40
 
-// kustomize takes the folder that installs most kinds, of those that install a program:
-// some projects have a folder for each part, and one for all. config/default is where
-// kubebuilder puts it.
-func (o *Operator) kustomize(folders []string, p *names) (best *installation) {
+// kustomizeProblems are the messages about kustomizations that yielded no Deployment.
+type kustomizeProblems struct {
+	usual []string // about the usualFolders; always reported
+	other []string // about other folders; reported only if nothing else installs the operator
+}
+
+// kustomize returns the kustomization that installs the most CRDs, among those that install a
+// workload: some projects have a folder for each component and one for all. kubebuilder's
+// config/default ends the search.
+func (t *tree) kustomize(p *names) (best *installation, problems kustomizeProblems) {
 	place := func(folder string) int {
-		if slices.Contains(words(folder), "base") { // which others complete
+		if slices.Contains(words(folder), "base") { // overlays complete it
 			return len(usual) + 2
 		}
 		return cmp.Or(slices.Index(usual, folder)+1, len(usual)+1)
 	}
-	folders = slices.DeleteFunc(slices.Clone(folders), isExample)
+	folders := t.withoutExamples(t.kustoms)
 	slices.SortFunc(folders, func(a, b string) int {
 		return cmp.Or(cmp.Compare(place(a), place(b)), shallow(a, b))
 	})
 	most := -1
 	for _, folder := range folders[:min(len(folders), mostKustomizations)] {
-		all, err := kustomized(filepath.Join(o.Dir, folder))
-		if err != nil && place(folder) <= len(usual) {
-			o.Missing = append(o.Missing, fmt.Sprintf("%s, which could not be built: %v", folder, err))
-		}
-		// Of a product's programs with a folder each, it is the one whose names fit.
+		all, omitted, err := kustomized(t.dir, folder)
 		kinds, w := definitions(all), runs(all, p)
-		if w != nil && (kinds > most || kinds == most && place(folder) == place(best.source) && w.fit > best.workload.fit) {
-			best, most = &installation{source: folder, objects: all, workload: w}, kinds
+		switch {
+		case w == nil && place(folder) > len(usual):
+			problems.other = append(problems.other, omitted...)
+		case w == nil:
+			problems.usual = append(problems.usual, omitted...)
+			if err != nil {
+				problems.usual = append(problems.usual, fmt.Sprintf("%s, which kustomize cannot build: %v", folder, err))
+			}
+		// If each program has a folder of its own, the names decide.
+		case kinds > most || kinds == most && place(folder) == place(best.source) && w.fit > best.workload.fit:
+			best, most = &installation{source: folder, objects: all, workload: w, lacks: omitted}, kinds
 		}
 		if best != nil && folder == usual[0] {
 			break
 		}
 	}
-	return best
+	return best, problems
 }
 
-func kustomized(folder string) ([]Object, error) {
-	if err := complain(folder, map[string]bool{}); err != nil {
-		return nil, err
+// kustomized builds a folder of the repository dir without using the network. omitted has a
+// message for each remote entry or Helm chart that was left out.
+func kustomized(dir, folder string) (all []Object, omitted []string, err error) {
+	if err := complain(dir, folder, map[string]bool{}); err != nil {
+		return nil, nil, err
+	}
+	// Kustomize would take a relative path such as github.com/a/b for a git address.
+	root, err := filesys.ConfirmDir(filesys.MakeFsOnDisk(), dir)
+	if err != nil {
+		return nil, nil, err
 	}
 	defer func(kept *os.File) { os.Stderr = kept }(os.Stderr)
-	os.Stderr = nil // kustomize tells of old fields there, which are not for who tries an operator to mend
+	os.Stderr = nil // kustomize prints deprecation warnings there, which do not concern vmreplay's user
 	options := krusty.MakeDefaultOptions()
 	options.LoadRestrictions = types.LoadRestrictionsNone
-	made, err := krusty.MakeKustomizer(options).Run(filesys.MakeFsOnDisk(), folder)
+	disk := &offlineFS{FileSystem: filesys.MakeFsOnDisk(), root: root.String()}
+	made, err := krusty.MakeKustomizer(options).Run(disk, root.Join(folder))
 	if err != nil {
-		return nil, err
+		return nil, disk.omitted, err
 	}
 	text, err := made.AsYaml()
-	return objects(folder, text), err
+	return objects(folder, text), disk.omitted, err
 }
 
 // complain names a file of a kustomization that is not there, as one that the project generates before
 // it builds. Kustomize itself finds out after seconds, and names all that led there.
-func complain(folder string, seen map[string]bool) error {
+func complain(dir, folder string, seen map[string]bool) error {
 	var k types.Kustomization
-	for _, name := range []string{"kustomization.yaml", "kustomization.yml", "Kustomization"} {
-		if text, err := os.ReadFile(filepath.Join(folder, name)); err == nil && yaml.Unmarshal(text, &k) != nil {
-			return nil //nolint:nilerr // kustomize says what is wrong with it
+	var file string
+	for _, name := range konfig.RecognizedKustomizationFileNames() {
+		if text, err := os.ReadFile(filepath.Join(dir, folder, name)); err == nil {
+			if file = filepath.Join(folder, name); yaml.Unmarshal(text, &k) != nil {
+				return nil // kustomize reports the syntax error
+			}
 		}
 	}
-	k.FixKustomization() // which knows older fields
+	k.FixKustomization() // moves deprecated fields such as bases
 	seen[folder] = true
 	for _, entry := range slices.Concat(k.Resources, k.Components) {
 		at := filepath.Join(folder, entry)
-		switch info, err := os.Stat(at); {
-		case seen[at]:
-		case err != nil && (strings.HasPrefix(entry, ".") || !strings.Contains(entry, "/")): // others may be addresses
-			return fmt.Errorf("%s names %s, which is not there", filepath.Join(folder, "kustomization.yaml"), entry)
-		case err == nil && info.IsDir():
-			if err := complain(at, seen); err != nil {
+		switch info, err := os.Stat(filepath.Join(dir, at)); {
+		case seen[at] || filepath.IsAbs(entry) || remoteAddress.MatchString(entry):
+		case err != nil:
+			return fmt.Errorf("%s lists %s, which does not exist", file, entry)
+		case info.IsDir():
+			if err := complain(dir, at, seen); err != nil {
 				return err
 			}
 		}

@@ -16,11 +16,11 @@ func TestKustomizedWithoutAPart(t *testing.T) {
 		"manager/settings.yaml":      "{apiVersion: v1, kind: ConfigMap, metadata: {name: settings}}",
 		"rbac/kustomization.yaml":    "resources: [role.yaml]\n",
 	})
-	if all, err := kustomized(filepath.Join(dir, "manager")); err != nil || len(all) != 1 {
+	if all, _, err := kustomized(dir, "manager"); err != nil || len(all) != 1 {
 		t.Errorf("want the settings, found %v, %v", all, err)
 	}
-	_, err := kustomized(filepath.Join(dir, "default"))
-	if want := filepath.Join("rbac", "kustomization.yaml") + " names role.yaml, which is not there"; err == nil || !strings.HasSuffix(err.Error(), want) {
+	_, _, err := kustomized(dir, "default")
+	if want := filepath.Join("rbac", "kustomization.yaml") + " lists role.yaml, which does not exist"; err == nil || !strings.HasSuffix(err.Error(), want) {
 		t.Errorf("want %q, found %v", want, err)
 	}
 }
@@ -32,8 +32,8 @@ func TestKustomizeOfTheProgram(t *testing.T) {
 		files["deploy/"+name+"/kustomization.yaml"] = "resources: [setup.yaml]\n"
 		files["deploy/"+name+"/setup.yaml"] = "{apiVersion: apps/v1, kind: Deployment, metadata: {name: " + name + "}, spec: {template: {spec: {containers: [{name: " + name + ", image: " + name + "}]}}}}"
 	}
-	o := &Operator{Dir: testfiles.New(t, files)}
-	best := o.kustomize([]string{"deploy/gear-brake", "deploy/gear-controller"}, &names{own: []string{"gear", "controller"}})
+	found := &tree{dir: testfiles.New(t, files), kustoms: []string{"deploy/gear-brake", "deploy/gear-controller"}}
+	best, _ := found.kustomize(&names{own: []string{"gear", "controller"}})
 	if best == nil || best.source != "deploy/gear-controller" {
 		t.Errorf("want the folder of the controller, found %+v", best)
 	}

@@ -3,7 +3,6 @@ package operator
 import (
 	"bytes"
 	"cmp"
-	"io/fs"
 	"maps"
 	"os"
 	"path/filepath"
@@ -24,7 +23,7 @@ func (t *tree) marked() (all []Sample, definitions []Object) {
 	marks := map[string]bool{}
 	var found []Object
 	for _, o := range t.objects {
-		if its := marksOf(o); len(its) > 0 && isExample(o.From) && !isWrong(o) && builtin(o) != nil {
+		if its := marksOf(o); len(its) > 0 && t.locateObject(o).isExample() && !t.locateObject(o).isInvalid() && builtin(o) != nil {
 			found = append(found, o)
 			for _, mark := range its {
 				marks[mark] = false
@@ -36,7 +35,7 @@ func (t *tree) marked() (all []Sample, definitions []Object) {
 	}
 	t.know(marks)
 	slices.SortStableFunc(found, func(a, b Object) int {
-		return cmp.Or(cmp.Compare(place(a), place(b)), cmp.Compare(special(a), special(b)))
+		return cmp.Or(cmp.Compare(t.locateObject(a).rank(), t.locateObject(b).rank()), cmp.Compare(specificity(a), specificity(b)))
 	})
 	for _, o := range found {
 		asks := slices.ContainsFunc(marksOf(o), func(mark string) bool { return marks[mark] })
@@ -84,16 +83,11 @@ func sources(o Object) (all []Object) {
 
 // know notes which marks stand in the code, whole or as their domain.
 func (t *tree) know(marks map[string]bool) {
-	_ = filepath.WalkDir(t.dir, func(path string, entry fs.DirEntry, err error) error {
-		switch {
-		case err != nil:
-			return nil //nolint:nilerr // it was read before
-		case entry.IsDir() && slices.Contains(skipped, entry.Name()):
-			return filepath.SkipDir
-		case filepath.Ext(path) != ".go" || strings.HasSuffix(path, "_test.go") || isExample(strings.TrimPrefix(path, t.dir)):
+	_ = walkFiles(t.dir, func(file string) error { // Find has read the same files
+		if !isGoSource(file) || t.locate(file).isExample() {
 			return nil
 		}
-		text, _ := os.ReadFile(path)
+		text, _ := os.ReadFile(filepath.Join(t.dir, file))
 		for mark, known := range marks {
 			domain, _, _ := strings.Cut(mark, "/")
 			marks[mark] = known || bytes.Contains(text, []byte(`"`+domain+`"`)) || bytes.Contains(text, []byte(`"`+domain+`/`))

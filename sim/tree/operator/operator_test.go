@@ -140,6 +140,7 @@ func TestFeaturesOfKinds(t *testing.T) {
 		{[]string{"--feature-gates=Widget=false"}, []string{"--feature-gates=Widget=false"}, false},
 		{nil, []string{"--feature-gates=Widget=true"}, true},
 		{[]string{"--feature-gates=Widget=,Red="}, []string{"--feature-gates=Widget=true,Red=false"}, false}, // as a chart without values has them
+		{[]string{"--feature-gates=BigWidget=false"}, []string{"--feature-gates=BigWidget=false,Widget=true"}, false},
 		{nil, nil, false},
 	} {
 		o := &Operator{Samples: []Sample{{Object: documents("", []byte("{apiVersion: a/v1, kind: Widget}"))[0]}}, Pod: lockstep.Pod{Args: c.args, Env: map[string]string{"FEATURE_GATES": "Red=true,Widget="}}}

@@ -45,12 +45,27 @@ func spare(args []string) (kept []string) {
 			kept = append(kept, args[i])
 			continue
 		}
-		kept = append(kept, name+"="+value)
+		if !setsFlag(kept, flagOf(name)) { // a patch may repeat a flag of its base
+			kept = append(kept, name+"="+value)
+		}
 		if next := i + 1; !joined && next < len(args) && flagOf(args[next]) == "" && (value != "false" || args[next] == "true" || args[next] == "false") {
 			i = next
 		}
 	}
 	return kept
+}
+
+// setsFlag reports whether one of the arguments sets the named flag.
+func setsFlag(args []string, name string) bool {
+	return slices.ContainsFunc(args, func(arg string) bool { return flagOf(arg) == name })
+}
+
+// withUserArgs appends the user's arguments to those of the installation. The user's value for one
+// of the overridden flags replaces vmreplay's. Other flags may be repeatable, so both values stay.
+func withUserArgs(installed, user []string) []string {
+	return append(slices.DeleteFunc(installed, func(arg string) bool {
+		return spared["--"+flagOf(arg)] != "" && setsFlag(user, flagOf(arg))
+	}), user...)
 }
 
 // pod is what the program gets from its container.

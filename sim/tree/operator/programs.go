@@ -89,9 +89,7 @@ func (t *tree) rank() (all []Program) {
 		has(4, "is called so", slices.Contains(append(roles, filepath.Base(t.dir)), name))
 		has(1, "is called so at the end", slices.ContainsFunc(roles, func(role string) bool { return strings.HasSuffix(name, "-"+role) }))
 		has(5, "has its chart beside it", slices.ContainsFunc(t.charts, func(chart string) bool { return strings.HasPrefix(chart, folder+"/") }))
-		has(-9, "is a helper", slices.ContainsFunc(strings.FieldsFunc(folder, func(r rune) bool { return r == '/' || r == '-' || r == '_' }), func(part string) bool {
-			return slices.Contains(helpers, part)
-		}))
+		has(-9, "is a helper", t.locate(folder).has(helpers...))
 		all = append(all, p)
 	}
 	slices.SortFunc(all, func(a, b Program) int {

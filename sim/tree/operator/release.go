@@ -18,7 +18,7 @@ func lastRelease(dir string) string {
 // fileAt is the text of a file in a release, or nothing if it is not there.
 func fileAt(dir, release, path string) []byte {
 	text, _ := git(dir, "cat-file", "blob", "refs/tags/"+release+":./"+path)
-	return text
+	return normalizeText(text)
 }
 
 // hadWebhooks says that a release installs webhooks that change what is written.

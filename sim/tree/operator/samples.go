@@ -32,65 +32,6 @@ type Sample struct {
 	others []Sample // of its kind, for when this one gets nowhere: see Next
 }
 
-// isExample says that a file shows or tests something, and installs nothing.
-func isExample(file string) bool {
-	return isProposal(file) || slices.ContainsFunc(words(file), func(part string) bool {
-		return strings.Contains(part, "test") || slices.Contains([]string{"e2e", "hack", "dev", "example", "examples", "sample", "samples", "docs", "md", "mdx"}, part)
-	})
-}
-
-// isProposal says that a file shows what may never have come to be.
-func isProposal(file string) bool {
-	return slices.ContainsFunc(words(file), func(part string) bool {
-		return slices.Contains([]string{"design", "proposal", "proposals", "keps", "enhancements", "changelog", "poc"}, part)
-	})
-}
-
-// isWrong says that an object is there to be refused.
-func isWrong(o Object) bool {
-	return slices.ContainsFunc(words(o.From), func(part string) bool {
-		return slices.Contains([]string{"invalid", "malformed", "bad", "negative", "errors", "failures"}, part)
-	})
-}
-
-// words are those of a path.
-func words(path string) []string {
-	return strings.FieldsFunc(strings.ToLower(path), func(r rune) bool { return strings.ContainsRune("/-_.:", r) })
-}
-
-// shown are the folders in which projects show objects of their kinds, the best first.
-var shown = []string{"config/samples/", "samples/", "examples/", "example", "docs/"}
-
-// place says how good a file is as an example. Tests have odd ones.
-func place(o Object) int {
-	i := slices.IndexFunc(shown, func(part string) bool { return strings.Contains(o.From, part) })
-	switch {
-	case isProposal(o.From):
-		return len(shown) + 2
-	case i >= 0:
-		return i
-	case isExample(o.From) && !strings.Contains(o.From, "README"):
-		return len(shown) + 1
-	}
-	return len(shown)
-}
-
-// usualWords say nothing of an example.
-var usualWords = []string{"config", "docs", "sample", "samples", "example", "examples", "simple", "basic", "readme", "index", "yaml", "yml", "md", "mdx"}
-
-// special is how much the path of a file tells beside the kind that it shows: the plain
-// example of a RayCluster is not that with another scheduler.
-func special(o Object) (n int) {
-	file, _, _ := strings.Cut(o.From, ":")
-	about := strings.ToLower(o.GetKind() + "." + o.GetAPIVersion())
-	for _, word := range words(file) {
-		if !strings.Contains(about, word) && !slices.Contains(usualWords, word) {
-			n++
-		}
-	}
-	return n
-}
-
 // samples are, of each kind, the plainest example in the best place that the server would
 // take, or a made-up one, which comes last. bare are the kinds without any.
 func (t *tree) samples(kinds []Object) (all []Sample, bare []string) {
@@ -155,7 +96,7 @@ func (t *tree) examples(kind Object, foreign map[string][]Object) (best []Object
 	}
 	var found []Object
 	for _, o := range t.objects {
-		if of(kind, o) && !isWrong(o) {
+		if of(kind, o) && !t.locateObject(o).isInvalid() {
 			o = current(kind, o)
 			if o.Object["status"] != nil { // as output of kubectl has it
 				o.Unstructured = *o.DeepCopy()
@@ -165,11 +106,11 @@ func (t *tree) examples(kind Object, foreign map[string][]Object) (best []Object
 		}
 	}
 	slices.SortFunc(found, func(a, b Object) int {
-		return cmp.Or(cmp.Compare(alone(a), alone(b)), cmp.Compare(place(a), place(b)), cmp.Compare(special(a), special(b)), cmp.Compare(size(a), size(b)), strings.Compare(a.From, b.From))
+		return cmp.Or(cmp.Compare(alone(a), alone(b)), cmp.Compare(t.locateObject(a).rank(), t.locateObject(b).rank()), cmp.Compare(specificity(a), specificity(b)), cmp.Compare(size(a), size(b)), strings.Compare(a.From, b.From))
 	})
 	for _, o := range found {
 		same := func(other Object) bool { return reflect.DeepEqual(other.Object["spec"], o.Object["spec"]) }
-		another := len(best) == 0 || len(foreign[o.From]) == 0 && !isProposal(o.From) && !slices.ContainsFunc(best, same)
+		another := len(best) == 0 || len(foreign[o.From]) == 0 && !t.locateObject(o).isProposal() && !slices.ContainsFunc(best, same)
 		if len(best) < mostExamples && another && refused(kind, o) == nil {
 			best = append(best, o)
 		}

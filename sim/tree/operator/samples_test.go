@@ -39,7 +39,7 @@ spec:
 func TestProposalsAreShownLast(t *testing.T) {
 	o := func(from string) Object { return Object{From: from} }
 	for _, better := range []string{"config/samples/gear.yaml", "docs/gear.md:3", "deploy/gear.yaml", "test/gear.yaml"} {
-		if proposal := "docs/proposals/gear.md:8"; place(o(better)) >= place(o(proposal)) {
+		if proposal := "docs/proposals/gear.md:8"; new(tree).locateObject(o(better)).rank() >= new(tree).locateObject(o(proposal)).rank() {
 			t.Errorf("want %s before %s", better, proposal)
 		}
 	}
