@@ -25,6 +25,7 @@ func (d *document) file(f *File) syntax.Mapping {
 		syntax.List(d.Reader, "trees", "the source trees that controllers come from; a scenario's controller names one", &f.Trees, d.tree),
 		d.paths("crds", "files and folders with CustomResourceDefinitions, whose kinds the cluster of each scenario has; without any, those in the usual places of the only tree, or of that of --tree", &f.CRDs),
 		d.paths("scenarios", "the files and folders that commands take where none are named", &f.Scenarios),
+		d.Name("findings", "the folder of saved findings, which run and try replay; it may be missing or empty", &f.Findings, func(n syntax.Name) { f.Findings = within(d.dir, n.Text) }),
 		d.Settings(&f.Settings),
 	}, story.AroundFields(d.Reader, &f.Around))}
 }

@@ -5,6 +5,7 @@ package project
 
 import (
 	"errors"
+	"fmt"
 	"io/fs"
 	"maps"
 	"os"
@@ -29,6 +30,7 @@ type File struct {
 	Trees     []Tree
 	CRDs      []string
 	Scenarios []string
+	Findings  string // the folder of saved findings; it need not exist
 	Settings  map[string]string
 	story.Around
 }
@@ -54,15 +56,37 @@ func Find(dir string, cat story.Catalog) (*File, error) {
 		return nil, err
 	}
 	for {
-		path := filepath.Join(dir, Name)
-		if _, err := os.Stat(path); !errors.Is(err, fs.ErrNotExist) {
-			return Load(seen(path), cat)
+		path, err := Locate(seen(dir))
+		if err != nil {
+			return nil, err
+		}
+		if path != "" {
+			return Load(seen(filepath.Join(dir, filepath.Base(path))), cat)
 		}
 		if dir == filepath.Dir(dir) {
 			return &File{}, nil
 		}
 		dir = filepath.Dir(dir)
 	}
+}
+
+// Locate returns the path of the project file in dir, or "" if there is none. The file may be named
+// vmreplay.yaml or vmreplay.yml; having both is an error.
+func Locate(dir string) (string, error) {
+	var found []string
+	for _, name := range []string{Name, "vmreplay.yml"} {
+		path := filepath.Join(dir, name)
+		if _, err := os.Stat(path); !errors.Is(err, fs.ErrNotExist) {
+			found = append(found, path)
+		}
+	}
+	switch len(found) {
+	case 0:
+		return "", nil
+	case 1:
+		return found[0], nil
+	}
+	return "", fmt.Errorf("expected one project file, found both %s and %s: merge them and delete one", found[0], found[1])
 }
 
 // Load reads one file. The error is a story.Errors with all that is wrong in it.

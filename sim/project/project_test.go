@@ -13,6 +13,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/project"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
+	"github.com/vmreplay/vmreplay/sim/testfiles"
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
@@ -55,6 +56,7 @@ trees:
     buildFlags: [-tags=integration]
 crds: [crds]
 scenarios: [scenarios]
+findings: not/yet
 settings: {scheduler.latency: 5ms}
 stages: [crds/stage.yaml]
 exec: [{command: ls}]
@@ -64,7 +66,7 @@ exec: [{command: ls}]
 		t.Fatal(err)
 	}
 	want := &project.File{
-		Path: "../../vmreplay.yaml", CRDs: []string{"../../crds"}, Scenarios: []string{"../../scenarios"},
+		Path: "../../vmreplay.yaml", CRDs: []string{"../../crds"}, Scenarios: []string{"../../scenarios"}, Findings: "../../not/yet",
 		Settings: map[string]string{"scheduler.latency": "5ms"},
 		Around:   story.Around{Stages: []syntax.Name{{Text: "../../crds/stage.yaml"}}, Exec: []story.Exec{{Command: "ls"}}},
 		Trees: []project.Tree{
@@ -96,6 +98,7 @@ func TestMistakes(t *testing.T) {
 		{"trees: [{name: a}]", `3:9: the tree does not say how the controller is started: expected binding or main`},
 		{"trees: [{name: a, dir: nowhere, main: {}}]", `3:24: there is nothing at nowhere`},
 		{"trees: [{name: a, package: ./cmb, main: {}}]", `3:28: there is nothing at cmb`},
+		{"trees:\n\t- name: a", `4:1: bad YAML: this line is indented with a tab: YAML allows only spaces`},
 		{"crds: [config]", `3:8: there is nothing at config`},
 		{"settings: {scheduler.latencz: 1s}", `3:12: unknown setting "scheduler.latencz" (did you mean "scheduler.latency"?)`},
 	} {
@@ -104,5 +107,19 @@ func TestMistakes(t *testing.T) {
 		if err == nil || strings.TrimPrefix(err.Error(), "vmreplay.yaml:") != test.want {
 			t.Errorf("%s\ngot  %v\nwant vmreplay.yaml:%s", test.text, err, test.want)
 		}
+	}
+}
+
+func TestShortExtension(t *testing.T) {
+	at(t, "cmd", "crds: [crds]\n---\n")
+	if err := os.Rename("../vmreplay.yaml", "../vmreplay.yml"); err != nil {
+		t.Fatal(err)
+	}
+	if got, err := project.Find(".", catalog); err != nil || got.Path != "../vmreplay.yml" || len(got.CRDs) != 1 {
+		t.Errorf("want ../vmreplay.yml to be read, got %+v, %v", got, err)
+	}
+	testfiles.Write(t, "../vmreplay.yaml", "")
+	if _, err := project.Find(".", catalog); err == nil || !strings.Contains(err.Error(), "both ../vmreplay.yaml and ../vmreplay.yml") {
+		t.Errorf("want an error that names both files, got %v", err)
 	}
 }

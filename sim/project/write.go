@@ -15,6 +15,7 @@ import (
 type Sketch struct {
 	Programs        []Program
 	CRDs, Scenarios []string
+	Findings        string // the folder of saved findings
 	InstalledBy     string // where the pods come from
 }
 
@@ -33,6 +34,7 @@ type (
 		Trees      []sketchTree
 		CRDs       []string `yaml:"crds,omitempty,flow"`
 		Scenarios  []string `yaml:",omitempty,flow"`
+		Findings   string   `yaml:",omitempty"`
 	}
 	sketchTree struct {
 		Name    string
@@ -58,7 +60,7 @@ type (
 
 // YAML is the text of the file.
 func (s *Sketch) YAML() ([]byte, error) {
-	file := sketch{APIVersion: story.APIVersion, Kind: Kind, CRDs: s.CRDs, Scenarios: s.Scenarios}
+	file := sketch{APIVersion: story.APIVersion, Kind: Kind, CRDs: s.CRDs, Scenarios: s.Scenarios, Findings: s.Findings}
 	for _, program := range s.Programs {
 		tree := sketchTree{Name: program.Name, Dir: program.Dir, Package: program.Package, Flags: program.Flags}
 		p := &program.Pod
