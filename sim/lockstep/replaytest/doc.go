@@ -1,13 +1,14 @@
-// Package replaytest searches, in your own go test, for the order of events that breaks your
-// controllers. They run as they are, in a simulated cluster and in virtual time:
+// Package replaytest searches for schedules that break your controllers, from your own go test.
+// A schedule is an order of events, with faults such as late watch events and failed requests.
+// The controllers run unchanged, against a simulated cluster and in virtual time:
 //
 //	func TestWidgets(t *testing.T) {
 //		replaytest.Run(t, "testdata", 200, func(ctx context.Context, env *replaytest.Env) error {
-//			again := true // a process makes many runs, and each has controllers of the same names
+//			skip := true // one process performs many runs, which reuse the controller names
 //			mgr, err := ctrl.NewManager(&rest.Config{Transport: env.Transport()}, ctrl.Options{
 //				Scheme:     scheme,
-//				Metrics:    server.Options{BindAddress: "0"}, // sockets have a time of their own
-//				Controller: config.Controller{SkipNameValidation: &again},
+//				Metrics:    server.Options{BindAddress: "0"}, // real sockets do not work in virtual time
+//				Controller: config.Controller{SkipNameValidation: &skip},
 //			})
 //			if err != nil {
 //				return err
@@ -19,10 +20,10 @@
 //		})
 //	}
 //
-// In a Ginkgo suite, Spec does the same as the body of an It.
+// In a Ginkgo suite, use Spec as the body of an It.
 //
-// The folder has scenarios: what is there, what happens, what must hold. This is a whole one,
-// testdata/widget-created.yaml:
+// The directory contains scenarios. Each describes the initial objects, a timeline and the checks.
+// This is a complete one, testdata/widget-created.yaml:
 //
 //	apiVersion: vmreplay/v1alpha1
 //	kind: Scenario
@@ -34,14 +35,17 @@
 //	    apply: {apiVersion: operator.example/v1, kind: Widget, metadata: {name: one, namespace: default}, spec: {size: 1}}
 //	expect:
 //	  - {name: no-more-than-needed, atMost: [{count: 1, kind: ConfigMap, under: Widget}]}
-//	  - {name: comes-to-rest, settles: 1m}
+//	  - {name: converges, settles: 1m}
 //
-// The simulated cluster is a process beside the test: the program vmreplay, which VMREPLAY names,
-// or which is on the PATH; else the go command builds the one of this package's version.
-// It builds the test once more, with a changed copy of your Go, where whatever is random comes
-// from a seed: so a run repeats to the bit. The first time that takes minutes.
+// The simulated cluster runs in a separate vmreplay process. The binary is the one that the
+// environment variable VMREPLAY names, else the one on the PATH. Without either, the go command
+// builds the version that matches this package. That uses the network, prints a notice, and
+// times out after 20 minutes, or after VMREPLAY_INSTALL_TIMEOUT.
 //
-// The test starts again for each process that the engine needs. So TestMain, and what the test
-// does before Run, should be quick, and what a controller writes into variables of the test
-// does not come back. go test -cover counts nothing of the controllers.
+// vmreplay rebuilds the test with a patched Go runtime that takes all randomness from a seed,
+// so runs are deterministic. The first build takes minutes.
+//
+// vmreplay starts the test binary again for each controller process. TestMain, and any code
+// before Run, should therefore be quick. The test does not see what a controller writes to
+// variables, and go test -cover does not count the controllers' code.
 package replaytest

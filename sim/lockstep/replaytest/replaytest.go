@@ -13,78 +13,83 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// Env is what a controller has in place of a network: its Transport belongs into the
-// controller's rest.Config, its LogHandler shows what it logs between the events.
+// Env connects a controller to the simulated cluster. Put its Transport into the controller's
+// rest.Config. Use its LogHandler to see the controller's logs in the timeline.
 type Env = lockstep.Env
 
-// Run plays each scenario of a folder, in a test of its own, and then as many other orders of
-// its events as are asked for. With -short it plays only those that are written down.
+// Run runs each scenario in dir as a subtest: first as written, then under the given number of
+// other schedules. With -short it runs the scenarios only as written.
 //
-// start is what main does: it builds the controllers, and runs them until ctx ends. All
-// controllers of the type tree in the scenarios run it; env.Process tells which one it is.
+// start plays the role of main: it creates the controllers and runs them until ctx is done. It is
+// called for every controller of type tree in the scenarios; env.Process identifies which one.
 //
-// What is found is told with its cause, and written into the folder as a scenario of its own.
-// From then on it is played with the others, first as what has to be mended, then as what
-// must not come back.
-func Run(t *testing.T, folder string, orders int, start func(ctx context.Context, env *Env) error) {
+// Run reports a finding with its cause and saves it in dir as a new scenario. Later test runs
+// include that scenario: it fails until the bug is fixed, and then serves as a regression test.
+func Run(t *testing.T, dir string, schedules int, start func(ctx context.Context, env *Env) error) {
 	t.Helper()
-	for _, file := range scenarios(t, folder) {
+	for _, file := range scenarios(t, dir) {
 		t.Run(nameOf(file), func(t *testing.T) {
 			t.Helper()
 			if lockstep.IsChild() {
 				lockstep.Serve(t, map[string]lockstep.Program{program: start})
 				return
 			}
-			said, err := play(t.Context(), arguments(t.Name(), "", file, orders))
+			output, err := runScenario(t.Context(), arguments(t.Name(), "", file, schedules))
 			if err != nil {
 				t.Fatal(err)
 			}
-			t.Log(said)
+			t.Log(output)
 		})
 	}
 }
 
-func scenarios(t testing.TB, folder string) []string {
+func scenarios(t testing.TB, dir string) []string {
 	t.Helper()
-	files, err := filepath.Glob(filepath.Join(folder, "*.yaml"))
+	files, err := filepath.Glob(filepath.Join(dir, "*.yaml"))
 	if err != nil || len(files) == 0 {
-		t.Fatalf("expected scenarios, *.yaml, in the folder %s, found none (%v): vmreplay init writes some, and vmreplay new scenario one to start from", folder, err)
+		t.Fatalf("expected scenarios, *.yaml, in the folder %s, found none (%v): create some with `vmreplay init` or `vmreplay new scenario`", dir, err)
 	}
 	return files
 }
 
 func nameOf(file string) string { return strings.TrimSuffix(filepath.Base(file), ".yaml") }
 
-// program is how the engine calls what Run is given.
+// program is the name under which vmreplay starts the function that is passed to Run.
 const program = "test"
 
-// play has the engine play a scenario, and returns what it says. It starts this test again for
-// that, as often as it needs processes: a controller that panics, hangs or leaves something
-// behind ends one of those.
-func play(ctx context.Context, args []string) (string, error) {
-	beside, err := engine(ctx)
+// runScenario runs vmreplay with args and returns its messages. vmreplay starts this test binary
+// again for each controller process, so a controller that panics, hangs or leaks goroutines ends
+// only that process.
+func runScenario(ctx context.Context, args []string) (string, error) {
+	dir, err := os.MkdirTemp("", "replaytest")
 	if err != nil {
 		return "", err
 	}
-	var read, said strings.Builder
-	beside.Args = append(beside.Args, args...)
-	beside.Stdout, beside.Stderr = &read, &said
-	alive, err := beside.StdinPipe() // it ends with this process, whatever ends that
+	defer os.RemoveAll(dir)
+	binary, err := findBinary(ctx, dir, os.Stderr)
 	if err != nil {
 		return "", err
 	}
-	defer alive.Close()
-	err = beside.Run()
-	// The go command repeats a test whose files have changed, if the test itself looks at them.
-	for path := range strings.Lines(read.String()) {
+	cmd := exec.CommandContext(ctx, binary, args...)
+	var inputs, messages strings.Builder
+	cmd.Stdout, cmd.Stderr = &inputs, &messages
+	stdin, err := cmd.StdinPipe() // vmreplay exits when this pipe closes, even if the test is killed
+	if err != nil {
+		return "", err
+	}
+	defer stdin.Close()
+	err = cmd.Run()
+	// vmreplay lists its input files on stdout. Visiting them makes go test discard its cached
+	// result when one of them changes.
+	for path := range strings.Lines(inputs.String()) {
 		_ = filepath.WalkDir(strings.TrimSpace(path), func(string, os.DirEntry, error) error { return nil })
 	}
-	text := "\n" + strings.TrimSpace(said.String())
-	var ended *exec.ExitError // which has said why
+	text := "\n" + strings.TrimSpace(messages.String())
+	var exitErr *exec.ExitError // vmreplay has printed the reason
 	switch {
 	case err == nil:
 		return text, nil
-	case errors.As(err, &ended) && len(text) > 1:
+	case errors.As(err, &exitErr) && len(text) > 1:
 		return "", errors.New(text)
 	}
 	return "", fmt.Errorf("%s %w", text, err)

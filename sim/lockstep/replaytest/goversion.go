@@ -2,5 +2,5 @@
 
 package replaytest
 
-// Time is virtual in a bubble of testing/synctest, which Go has from 1.25 on.
+// Virtual time needs testing/synctest, which was added in Go 1.25.
 var _ = this_package_needs_Go_1_25_or_later
