@@ -3,11 +3,11 @@
 //
 //go:debug randseednop=0
 
-// Command vmreplay replays the event orders that break Kubernetes controllers
-// and prints the verdicts. `vmreplay --help` is its manual.
+// Command vmreplay finds and replays the schedules that break Kubernetes controllers.
+// Run `vmreplay --help` for its usage.
 //
-// It runs controllers in a testing/synctest bubble, and a bubble needs a test:
-// so the program is the body of the one test that package testing is given.
+// Controllers run in a testing/synctest bubble, which needs a *testing.T. main therefore
+// runs the whole program as a single test, through testing.Main.
 package main
 
 import (
@@ -17,17 +17,16 @@ import (
 	"testing"
 )
 
-// How much the heap may grow before it is collected, in percent. A run allocates
-// some megabytes and keeps next to nothing, so rare collections cost memory and
-// save time: 400 makes runs about a seventh faster than Go's 100, and 800 another
-// twentieth. A search is for hours, in several processes at a time, and stays with
-// the former; a pack is soon over.
+// GOGC values. A run allocates a few megabytes and retains almost nothing, so collecting less
+// often trades memory for time: 400 makes runs about 14% faster than the default of 100, and
+// 800 another 5%. A search runs for hours in several processes and uses the lower value.
+// Running a set of scenarios once is short and uses the higher one.
 const (
 	heapGrowth     = 400
 	packHeapGrowth = 800
 )
 
-// growHeap sets the growth, unless the user did, in the environment.
+// growHeap sets the garbage collection target, unless the user set GOGC.
 func growHeap(percent int) {
 	if os.Getenv("GOGC") == "" {
 		debug.SetGCPercent(percent)
@@ -38,7 +37,7 @@ func main() {
 	growHeap(heapGrowth)
 	sideBySide(1)
 	args := os.Args[1:]
-	os.Args = os.Args[:1] // testing parses its own flags, of which there are none
+	os.Args = os.Args[:1] // testing.Main would try to parse the arguments as test flags
 	program := func(t *testing.T) {
 		app := &app{t: t, out: os.Stdout, err: os.Stderr}
 		os.Exit(app.main(args))
@@ -49,9 +48,9 @@ func main() {
 	)
 }
 
-// sideBySide gives the program as many threads as runs go on at a time. In a run
-// one goroutine works while all others wait; more threads only pass it around
-// between the cores, which makes runs about a fifth slower.
+// sideBySide sets GOMAXPROCS to the number of concurrent runs, unless the user set it. Only one
+// goroutine of a run is active at a time; extra threads move it between cores, which makes
+// runs about 20% slower.
 func sideBySide(runs int) {
 	if os.Getenv("GOMAXPROCS") == "" {
 		runtime.GOMAXPROCS(min(runs, runtime.NumCPU()))

@@ -6,14 +6,13 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"os/signal"
 	"path/filepath"
 	"syscall"
 	"time"
 
 	"github.com/spf13/cobra"
-	"golang.org/x/term"
+	"github.com/spf13/pflag"
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/apiserver/loopback"
@@ -22,77 +21,88 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
-// What --time takes.
+// The values of --time.
 const (
-	running = "running"
-	still   = "still"
+	timeRunning = "running"
+	timeStill   = "still"
 )
 
-// serveFlags say what cluster is served, and how.
+// serveFlags select the cluster to serve, and how to serve it.
 type serveFlags struct {
 	customKinds
-	story, time, kubeconfig string
-	at, length              time.Duration
-	port                    int
-	bare                    bool
-	command                 []string
+	scenario, time, kubeconfig string
+	at, length                 time.Duration
+	port                       int
+	bare, isolate              bool
+	command                    []string
+	clusterArgs                []string // the flags that make another process build the same cluster
 }
+
+const serveHelp = `serve runs the simulated cluster as an HTTPS API server on 127.0.0.1 and writes a
+kubeconfig for it. It does not authenticate clients or enforce RBAC.
+
+Without a command it runs until Ctrl-C. With a command it sets KUBECONFIG for it
+and exits with the command's exit code. Under go test, each envtest.Environment
+gets its own cluster, so envtest suites run unchanged and in parallel, without
+kube-apiserver and etcd. Add --isolate if a script or make starts the tests.
+
+The default cluster has three nodes, a scheduler, kubelets and Kubernetes'
+controllers. --bare leaves only the API server, as in envtest. --scenario uses
+a scenario's objects and fakes and plays its timeline; its controllers, schedule
+and checks are left out, so start your controller with the kubeconfig.`
 
 func (a *app) serveCommand() *cobra.Command {
 	var f serveFlags
 	c := &cobra.Command{
-		Use:   "serve [--crds DIR] [--story FILE] [-- COMMAND...]",
-		Short: "give the simulated cluster to kubectl, k9s or a test suite",
-		Long: `serve gives the simulated cluster over HTTPS on 127.0.0.1, with a kubeconfig for
-whatever talks to clusters, until Ctrl-C. Whoever can reach the port may do
-everything.
-
-With a command it ends with that, and with its exit code. A suite that uses envtest needs no
-change, and no kube-apiserver and etcd: with --bare, it finds here what these two give it.
-
-Without --story there are three nodes, and all that makes a cluster work. With it there are
-the story's objects and stand-ins, and its timeline plays. Its controllers do not
-run: start yours beside it, with the kubeconfig. Its schedule and its checks are
-about those controllers, and left out.
-
-Things happen in a cluster as time passes: Kubernetes' controllers make the pods of a
-Deployment, the scheduler binds them, their kubelet starts them, garbage is collected,
-the next event of the story comes.
-  --time running  time passes as on your clock
-  --time still    it does not: only what you write changes, and a new pod stays
-                  Pending. With --at 30s this is how the story stands after 30 s.`,
+		Use:   "serve [--crds DIR] [--scenario FILE] [-- COMMAND...]",
+		Short: "serve the simulated cluster to kubectl, k9s or a test suite",
+		Long:  serveHelp,
 		Example: `  vmreplay serve --crds config/crd/bases
   vmreplay serve --bare -- go test ./internal/...
-  vmreplay serve --story scenarios/ovn/target-pod-not-created.yaml --at 5s --time still`,
+  vmreplay serve --bare --isolate -- make test
+  vmreplay serve --scenario scenarios/ovn/target-pod-not-created.yaml --at 5s --time still`,
 		RunE: func(c *cobra.Command, args []string) error {
 			if len(args) > 0 && c.ArgsLenAtDash() != 0 {
 				return fmt.Errorf("expected -- before a command, found %q", args[0])
 			}
-			f.command = args
+			f.command, f.clusterArgs = args, clusterArgs(c.Flags())
+			if !c.Flags().Changed("isolate") {
+				f.isolate = runsGoTests(args)
+			}
 			return a.serve(c.Context(), &f)
 		},
 	}
-	f.kindFlags(c.Flags())
-	c.Flags().BoolVar(&f.bare, "bare", false, "an API server and no more, as envtest has it: no nodes, and nothing happens by itself")
-	c.Flags().StringVar(&f.story, "story", "", "the scenario whose cluster is served")
-	c.Flags().StringVar(&f.time, "time", running, "running or still")
-	c.Flags().DurationVar(&f.at, "at", 0, "play the cluster up to this time at once")
-	c.Flags().DurationVar(&f.length, "for", 0, "end after that long (default: with Ctrl-C)")
-	c.Flags().IntVar(&f.port, "port", 0, "the port (default: any that is free)")
-	c.Flags().StringVar(&f.kubeconfig, "kubeconfig", "", "the file for the kubeconfig, removed at the end; - prints it (default: one in the folder for temporary files)")
-	completeWords(c, "time", running, still)
+	f.clusterFlags(c.Flags())
+	c.Flags().BoolVar(&f.isolate, "isolate", false, "give each envtest.Environment of the command its own cluster (default: true for go test, ginkgo and gotestsum)")
+	c.Flags().DurationVar(&f.length, "for", 0, "stop after this duration (default: run until Ctrl-C)")
+	c.Flags().IntVar(&f.port, "port", 0, "the port to listen on (default: any free port)")
+	c.Flags().StringVar(&f.kubeconfig, "kubeconfig", "", "write the kubeconfig to this file and remove it on exit; - prints it (default: a temporary file)")
+	completeWords(c, "time", timeRunning, timeStill)
+	c.AddCommand(fakeBinaryCommand())
 	return c
 }
 
+// clusterFlags registers the flags that determine the contents of the cluster.
+func (f *serveFlags) clusterFlags(flags *pflag.FlagSet) {
+	f.kindFlags(flags)
+	flags.BoolVar(&f.bare, "bare", false, "serve only an API server, as envtest does: no nodes and no controllers")
+	flags.StringVar(&f.scenario, "scenario", "", "serve the cluster of this scenario file")
+	flags.StringVar(&f.scenario, "story", "", "the former name of --scenario")
+	flags.Lookup("story").Hidden = true
+	flags.StringVar(&f.time, "time", timeRunning, "running: time follows the wall clock; still: time is frozen, so only your writes change the cluster")
+	flags.DurationVar(&f.at, "at", 0, "fast-forward the cluster to this virtual time before serving it")
+}
+
 func (a *app) serve(ctx context.Context, f *serveFlags) error {
-	if f.time != running && f.time != still {
-		return unknown("--time", "way", f.time, []string{running, still})
-	}
-	if f.length < 0 {
-		return fmt.Errorf("--for: expected a time like 30s, found %s", f.length)
-	}
-	if len(f.command) > 0 && f.kubeconfig == "-" {
-		return errors.New("--kubeconfig -: expected a file for the command, or no --kubeconfig")
+	switch {
+	case f.time != timeRunning && f.time != timeStill:
+		return unknown("--time", "mode", f.time, []string{timeRunning, timeStill})
+	case f.length < 0:
+		return fmt.Errorf("--for: expected a duration such as 30s, found %s", f.length)
+	case len(f.command) > 0 && f.kubeconfig == "-":
+		return errors.New("--kubeconfig -: the command needs a file: name one, or leave out --kubeconfig")
+	case len(f.command) == 0 && f.isolate:
+		return errors.New("--isolate: expected a command after --, found none")
 	}
 	ctx, stop := signal.NotifyContext(ctx, os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)
 	defer stop()
@@ -111,7 +121,7 @@ func (a *app) serve(ctx context.Context, f *serveFlags) error {
 		return fmt.Errorf("--port %d: %w", f.port, err)
 	}
 	defer server.Close()
-	file, remove, err := a.hand(server, f.kubeconfig)
+	file, remove, err := a.writeKubeconfig(server, f.kubeconfig)
 	if err != nil {
 		return err
 	}
@@ -119,11 +129,11 @@ func (a *app) serve(ctx context.Context, f *serveFlags) error {
 	ended := make(chan error, 1)
 	switch {
 	case len(f.command) > 0:
-		go func() { ended <- a.inside(ctx, file, f.command); stop() }()
+		go func() { ended <- a.runAgainstCluster(ctx, file, f); stop() }()
 	case file != "":
-		fmt.Fprintf(a.out, "The cluster is at %s until Ctrl-C. In another terminal:\n  export KUBECONFIG=%s\n  kubectl get nodes\n", server.URL(), file)
+		fmt.Fprintf(a.out, "Serving the cluster at %s until Ctrl-C. In another terminal:\n  export KUBECONFIG=%s\n  kubectl get nodes\n", server.URL(), file)
 	}
-	if f.time == running {
+	if f.time == timeRunning {
 		live.Run(ctx)
 	}
 	<-ctx.Done()
@@ -133,86 +143,52 @@ func (a *app) serve(ctx context.Context, f *serveFlags) error {
 	return nil
 }
 
-// inside runs a command in whose environment the cluster is the one that there is.
-func (a *app) inside(ctx context.Context, kubeconfig string, command []string) error {
-	c := exec.CommandContext(ctx, command[0], command[1:]...)
-	c.Env = append(os.Environ(), "KUBECONFIG="+kubeconfig, "USE_EXISTING_CLUSTER=true") // which is for envtest
-	c.Stdin, c.Stdout, c.Stderr = os.Stdin, a.out, a.err
-	// Who types has Ctrl-C reach all that the command starts. Without a terminal it has a group
-	// of processes of its own, which ends with it.
-	group := !term.IsTerminal(int(os.Stdin.Fd()))
-	end := func(s syscall.Signal) error {
-		if group {
-			return syscall.Kill(-c.Process.Pid, s)
-		}
-		return c.Process.Signal(s)
-	}
-	c.SysProcAttr = &syscall.SysProcAttr{Setpgid: group}
-	c.Cancel = func() error { return end(syscall.SIGTERM) }
-	c.WaitDelay = 3 * time.Second
-	err := c.Run()
-	if group && c.Process != nil {
-		_ = end(syscall.SIGKILL) // usually nobody is left
-	}
-	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
-		return fmt.Errorf("%s was ended: --for is over", command[0])
-	}
-	failed, ok := errors.AsType[*exec.ExitError](err)
-	if !ok {
-		return err
-	}
-	if status, ok := failed.Sys().(syscall.WaitStatus); ok && status.Signaled() {
-		return exit(128 + int(status.Signal())) // as a shell has it
-	}
-	return exit(failed.ExitCode())
-}
-
-// cluster builds what is served.
+// cluster builds the cluster to serve.
 func (f *serveFlags) cluster() (*sim.Live, error) {
-	story, err := f.setting()
+	scenario, err := f.loadScenario()
 	if err != nil {
 		return nil, err
 	}
-	return sim.NewLive(story, f.at, sim.Options{Seed: 1})
+	return sim.NewLive(scenario, f.at, sim.Options{Seed: 1})
 }
 
-// setting is the story whose cluster is served.
-func (f *serveFlags) setting() (*sim.Story, error) {
+// loadScenario returns the scenario whose cluster is served.
+func (f *serveFlags) loadScenario() (*sim.Story, error) {
 	m, err := f.simulator()
 	if err != nil {
 		return nil, err
 	}
 	switch {
-	case f.story != "" && f.bare:
-		return nil, errors.New("--bare: expected no --story, which says what the cluster has")
+	case f.scenario != "" && f.bare:
+		return nil, errors.New("--bare and --scenario both define the contents of the cluster: use one of them")
 	case f.bare:
 		return m.Compile(&story.Scenario{})
-	case f.story == "":
-		return m.Compile(emptyCluster())
+	case f.scenario == "":
+		return m.Compile(defaultCluster())
 	}
-	stories, err := m.Load(f.story)
+	scenarios, err := m.Load(f.scenario)
 	if err != nil {
 		return nil, err
 	}
-	if len(stories) != 1 {
-		return nil, fmt.Errorf("--story %s: serve takes one scenario, found %d: name a file", f.story, len(stories))
+	if len(scenarios) != 1 {
+		return nil, fmt.Errorf("--scenario %s: serve takes one scenario, found %d: name a single file", f.scenario, len(scenarios))
 	}
-	return stories[0], nil
+	return scenarios[0], nil
 }
 
-// emptyCluster has what a cluster has before anybody uses it.
-func emptyCluster() *story.Scenario {
-	standIns, objects := cluster.Working()
-	s := &story.Scenario{Given: story.Given{StandIns: standIns}}
+// defaultCluster returns a scenario with the nodes and system components of a new cluster.
+func defaultCluster() *story.Scenario {
+	fakes, objects := cluster.Working()
+	s := &story.Scenario{Given: story.Given{StandIns: fakes}}
 	for _, content := range objects {
 		s.Given.Objects = append(s.Given.Objects, story.Object{Content: content})
 	}
 	return s
 }
 
-// hand writes the kubeconfig into a file, or prints it. The file is there as long as the
-// cluster: remove takes it away.
-func (a *app) hand(server *loopback.Server, file string) (written string, remove func(), err error) {
+// writeKubeconfig writes the kubeconfig to file, to a temporary file if file is empty, or to
+// standard output if file is "-". The caller must call remove when the server stops.
+func (a *app) writeKubeconfig(server *loopback.Server, file string) (written string, remove func(), err error) {
 	config, err := server.Kubeconfig()
 	if err != nil {
 		return "", nil, err
@@ -221,12 +197,12 @@ func (a *app) hand(server *loopback.Server, file string) (written string, remove
 		_, err := a.out.Write(config)
 		return "", func() {}, err
 	}
-	folder := ""
+	dir := ""
 	if file == "" {
-		if folder, err = os.MkdirTemp("", "vmreplay"); err != nil {
+		if dir, err = os.MkdirTemp("", "vmreplay"); err != nil {
 			return "", nil, err
 		}
-		file = filepath.Join(folder, "kubeconfig")
+		file = filepath.Join(dir, "kubeconfig")
 	}
 	if file, err = filepath.Abs(file); err != nil {
 		return "", nil, err
@@ -234,5 +210,5 @@ func (a *app) hand(server *loopback.Server, file string) (written string, remove
 	if err := wholefile.Create(file, config); err != nil {
 		return "", nil, fmt.Errorf("--kubeconfig: %w", err)
 	}
-	return file, func() { os.RemoveAll(cmp.Or(folder, file)) }, nil
+	return file, func() { os.RemoveAll(cmp.Or(dir, file)) }, nil
 }

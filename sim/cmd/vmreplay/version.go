@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// libraries are the modules whose version can change a verdict.
+// libraries are the modules whose version can change the result of a run.
 var libraries = []string{"k8s.io/client-go", "kubevirt.io/api", "sigs.k8s.io/controller-runtime"}
 
 const aboutVersion = "print the versions of vmreplay, Go and the Kubernetes libraries"
@@ -27,8 +27,8 @@ func (a *app) versionCommand() *cobra.Command {
 	}
 }
 
-// versionFlag lets "vmreplay --version" print the same. It has no letter: -v says
-// --verbose everywhere else.
+// versionFlag adds "vmreplay --version", which prints the same as the version command. It has no
+// shorthand because -v means --verbose in the other commands.
 func versionFlag(root *cobra.Command) {
 	root.Version = versionText()
 	root.SetVersionTemplate("{{.Version}}")
@@ -37,7 +37,7 @@ func versionFlag(root *cobra.Command) {
 
 func versionText() string { return strings.Join(versions(), "\n") + "\n" }
 
-// versions are what can change a verdict, an entry each.
+// versions returns the versions that can change the result of a run, one per entry.
 func versions() []string {
 	own, deps := "unknown", map[string]string{}
 	if info, ok := debug.ReadBuildInfo(); ok {

@@ -1,0 +1,57 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"syscall"
+	"time"
+
+	"golang.org/x/term"
+)
+
+// runAgainstCluster runs the command with KUBECONFIG set. Its envtest suites use that cluster
+// too, unless f.isolate gives each of them its own.
+func (a *app) runAgainstCluster(ctx context.Context, kubeconfig string, f *serveFlags) error {
+	env := append(os.Environ(), "KUBECONFIG="+kubeconfig)
+	if f.isolate {
+		return a.execIsolated(ctx, f, env)
+	}
+	return a.execCommand(ctx, f.command, append(env, "USE_EXISTING_CLUSTER=true"))
+}
+
+// execCommand runs a command and returns its exit code as an exit error.
+func (a *app) execCommand(ctx context.Context, command, env []string) error {
+	c := exec.CommandContext(ctx, command[0], command[1:]...)
+	c.Env = env
+	c.Stdin, c.Stdout, c.Stderr = os.Stdin, a.out, a.err
+	// On a terminal the command stays in the foreground process group, so that Ctrl-C reaches
+	// its children. Otherwise it gets its own group, which is killed when the command exits.
+	group := !term.IsTerminal(int(os.Stdin.Fd()))
+	kill := func(s syscall.Signal) error {
+		if group {
+			return syscall.Kill(-c.Process.Pid, s)
+		}
+		return c.Process.Signal(s)
+	}
+	c.SysProcAttr = &syscall.SysProcAttr{Setpgid: group}
+	c.Cancel = func() error { return kill(syscall.SIGTERM) }
+	c.WaitDelay = 3 * time.Second
+	err := c.Run()
+	if group && c.Process != nil {
+		_ = kill(syscall.SIGKILL) // the group is usually empty
+	}
+	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
+		return fmt.Errorf("%s was stopped because the time limit of --for expired", command[0])
+	}
+	failed, ok := errors.AsType[*exec.ExitError](err)
+	if !ok {
+		return err
+	}
+	if status, ok := failed.Sys().(syscall.WaitStatus); ok && status.Signaled() {
+		return exit(128 + int(status.Signal())) // the convention of shells
+	}
+	return exit(failed.ExitCode())
+}
