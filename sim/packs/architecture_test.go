@@ -60,7 +60,10 @@ func TestGeneralPackagesNameNoProduct(t *testing.T) {
 
 // roomOf is the room of a package, given by its folder within sim.
 func roomOf(folder string) string {
-	room, _, _ := strings.Cut(folder, "/")
+	room, rest, _ := strings.Cut(folder, "/")
+	if room == "internal" { // each of its subdirectories counts on its own
+		return room + "/" + roomOf(rest)
+	}
 	return room
 }
 
