@@ -63,9 +63,9 @@ func (c *invariant) finish(m *Monitor, t *engine.Trace) Result {
 		return c.holds(t.End, "true at no write")
 	}
 	err := m.slots[c.expr].err
-	lines := []string{fmt.Sprintf("vacuous: it could not be evaluated once; at the end of the run %v", err)}
+	hint := ""
 	if isAbsent(err) {
-		lines = append(lines, "if the object need not exist, say so: OBJECT != null && ...")
+		hint = "if the object need not exist, say so: OBJECT != null && ..."
 	}
-	return c.fails(t.End, lines...)
+	return c.failsVacuous(t.End, fmt.Sprintf("it could not be evaluated once; at the end of the run %v", err), hint)
 }

@@ -53,7 +53,7 @@ func (k *Key) explain() []string {
 	missed := k.Missed()
 	for _, of := range missed[:min(len(missed), maxDeliveries)] {
 		first := &k.trace.Steps[of[0]]
-		line := fmt.Sprintf("  later %s at %s enqueued nothing", deed(first.Point), FormatTime(first.At))
+		line := fmt.Sprintf("  later %s at %s enqueued nothing", first.Point.Action(), FormatTime(first.At))
 		if len(of) > 1 {
 			line += fmt.Sprintf(", nor did %d more of it", len(of)-1)
 		}
@@ -74,14 +74,11 @@ func (k *Key) asked() []string {
 	for i := a.FirstStep; i < a.LastStep; i++ {
 		s := &k.trace.Steps[i]
 		if s.Point.Process == k.Process && (isRequest(s.Point.Verb) || s.Point.Verb == engine.VerbCall) {
-			lines = append(lines, fmt.Sprintf("  asked %s at %s: %s", deed(s.Point), FormatTime(s.At), s.Outcome))
+			lines = append(lines, fmt.Sprintf("  asked %s at %s: %s", s.Point.Action(), FormatTime(s.At), s.Outcome))
 		}
 	}
 	return lines
 }
-
-// deed is a point without its process and number.
-func deed(p engine.Point) string { return strings.TrimPrefix(p.Name(), p.Process+": ") }
 
 // oneLine keeps a log text within its line.
 func oneLine(s string) string {

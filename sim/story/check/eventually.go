@@ -156,15 +156,15 @@ func (c *eventually) withoutCause(m *Monitor, end time.Duration) Result {
 	case c.when < 0:
 		return c.neverBegan(end)
 	}
-	return c.fails(end, append([]string{"vacuous: its cause was never true: " + oneLine(c.demand.OfWhen.Source)}, m.endLines(c.when)...)...)
+	return c.failsVacuous(end, "its cause was never true: "+oneLine(c.demand.OfWhen.Source), m.endLines(c.when)...)
 }
 
 // neverBegan fails a check because the instant that it counts from never came.
 func (c *compiled) neverBegan(end time.Duration) Result {
 	if c.from.Event != "" {
-		return c.fails(end, fmt.Sprintf("vacuous: the event %q never happened", c.from.Event))
+		return c.failsVacuous(end, fmt.Sprintf("the event %q never happened", c.from.Event))
 	}
-	return c.fails(end, fmt.Sprintf("vacuous: the run ended at %s, before %s", FormatTime(end), FormatTime(c.from.Offset)))
+	return c.failsVacuous(end, fmt.Sprintf("the run ended at %s, before %s", FormatTime(end), FormatTime(c.from.Offset)))
 }
 
 func (c *eventually) causeText() string {

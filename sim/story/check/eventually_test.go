@@ -118,10 +118,12 @@ func TestVacuousWithGrace(t *testing.T) {
 	tests := []struct {
 		name  string
 		check Check
+		// vacuous is whether the failure without a grace period is vacuous too.
+		vacuous bool
 	}{
-		{"eventually, with a deadline after the end", Check{Name: "c", Demand: &ofWhen}},
-		{"eventually, without its cause", Check{Name: "c", Demand: &ofEvent}},
-		{"stays, never true", Check{Name: "c", Demand: &Stays{Expr: expression(running)}}},
+		{"eventually, with a deadline after the end", Check{Name: "c", Demand: &ofWhen}, false},
+		{"eventually, without its cause", Check{Name: "c", Demand: &ofEvent}, true},
+		{"stays, never true", Check{Name: "c", Demand: &Stays{Expr: expression(running)}}, false},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -131,7 +133,7 @@ func TestVacuousWithGrace(t *testing.T) {
 				if graced {
 					r.monitor.Forgive(Grace{Healed: ms, Bound: s})
 				}
-				if got := r.finish(2 * s)[0]; got.OK != graced || got.Vacuous != graced {
+				if got := r.finish(2 * s)[0]; got.OK != graced || got.Vacuous != (graced || tt.vacuous) {
 					t.Errorf("with grace %v: ok %v, vacuous %v: %s", graced, got.OK, got.Vacuous, got.Message)
 				}
 			}

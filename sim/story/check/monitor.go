@@ -213,6 +213,13 @@ func (c *compiled) failsAfter(at time.Duration, step *engine.Step, lines ...stri
 	return r
 }
 
+// failsVacuous returns a failure for a check that the run did not exercise.
+func (c *compiled) failsVacuous(at time.Duration, reason string, details ...string) Result {
+	r := c.fails(at, append([]string{"vacuous: " + reason}, details...)...)
+	r.Vacuous = true
+	return r
+}
+
 // untested is the result of a check that was never put to the test.
 func (c *compiled) untested(at time.Duration, message string) Result {
 	r := c.holds(at, message)

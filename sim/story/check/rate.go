@@ -68,7 +68,7 @@ func (r *Rate) judge(c *compiled, _ *Monitor, t *engine.Trace) Result {
 		}
 	}
 	if len(matched) == 0 && r.AtMost > 0 {
-		return c.fails(t.End, "vacuous: nothing matched, so nothing was limited; write atMost: 0 to demand that")
+		return c.failsVacuous(t.End, "nothing matched, so nothing was limited; write atMost: 0 to demand that")
 	}
 	most := densest(t.Steps, matched, per)
 	return c.holds(t.End, fmt.Sprintf("%d requests, at most %d within %s", len(matched), len(most), FormatTime(r.Per)))

@@ -16,8 +16,9 @@ type Result struct {
 	// Message says what was found: one line if the check holds, several, none
 	// longer than 160 columns, if it does not.
 	Message string
-	// Vacuous says that the check was never put to the test: what it counts from
-	// never came.
+	// Vacuous reports that the run did not exercise the check, for example because its
+	// trigger never happened. Such a check fails or passes depending on its type and on
+	// whether the run has a grace period.
 	Vacuous bool
 	// After is the step after which a check of every write was violated: it may be
 	// whose fault it is. It is zero for other checks.

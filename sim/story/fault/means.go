@@ -2,7 +2,6 @@ package fault
 
 import (
 	"reflect"
-	"strings"
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
@@ -17,9 +16,9 @@ func Means(f engine.Fault) string {
 	}
 	late := f.Delay
 	switch {
-	case strings.HasPrefix(f.Point, engine.User+": "):
+	case f.Process() == engine.User:
 		return "a user who acts at another moment"
-	case !strings.Contains(f.Point, ": "+engine.VerbDeliver+" "):
+	case f.Verb() != engine.VerbDeliver:
 		return "a request or a reaction that takes longer, as on a busy server"
 	case late <= 5*time.Second:
 		return "a watch event that is late by a little, as on any busy API server or controller"
