@@ -92,7 +92,7 @@ func (d *document) controller(c *replicas) syntax.Mapping {
 	lease := d.Key("leaderElection", "the Lease by which the replicas elect a leader: only that one works", &c.Lease, new("Lease"))
 	return syntax.Mapping{What: "the controller", At: &c.Pos, Fields: syntax.Fields{
 		d.Name("name", "the process", &c.Name, d.processName).Needed(),
-		kind,
+		d.acceptOldTypes(kind),
 		d.Name("tree", "the source tree that its code comes from, as vmreplay.yaml or --trees calls it", &c.Tree, func(n syntax.Name) { c.Type = TypeTree }),
 		d.Text("program", "the program of the tree that it runs, if that has another name", &c.Program),
 		d.Number("replicas", "short for so many controllers of numbered names", &c.count, 1, mostReplicas),

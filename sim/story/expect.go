@@ -24,7 +24,7 @@ func (d *document) check(c *check.Check) syntax.Mapping {
 	fields := syntax.Fields{
 		d.Name("name", "what reports and verdicts call it", &c.Name, func(name syntax.Name) { d.declareCheck(name, c) }).Needed(),
 		d.OnlyFor("the check is made for these only", &c.Variants),
-		d.Bool("written", "the check is about the order that is written down: a search for others leaves it out", &c.Written),
+		d.Bool("skipInSearch", "the check is about the order that is written down: a search for others leaves it out", &c.Written).Formerly("written"),
 	}
 	return syntax.Mapping{What: "the check", At: &c.Pos, Fields: append(fields, choice.Fields...), Rules: append(choice.Rules,
 		syntax.Declares(&d.Checks),

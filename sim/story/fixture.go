@@ -58,7 +58,7 @@ func (l *loader) readFixture(name syntax.Name, chain []string) []Object {
 	r.Read(r.Root, f.mapping(r))
 	var all []Object
 	for _, include := range f.includes {
-		all = append(all, l.fixture(include, chain)...)
+		all = append(all, l.fixture(l.currentFixture(include), chain)...)
 	}
 	return append(all, f.objects...)
 }

@@ -46,7 +46,7 @@ func (g *Given) FrontEnds() int {
 func (d *document) given(g *Given) syntax.Field {
 	var fixtures []syntax.Name
 	var own []Object
-	var works *Pos // of "standIns: cluster"
+	var works *Pos // of "fakes: cluster"
 	f := d.Mapping("given", "what is there at the start", syntax.Mapping{What: "given", Fields: append(syntax.Fields{
 		d.Names("crds", "files and folders with CustomResourceDefinitions, whose kinds the cluster then has; they are relative to the scenario's file. Where neither it, the project nor --crds names any, a source tree gives those in its config/crd, crds, charts/*/crds, deploy and api; [] does without those", "path", new([]string), func([]syntax.Name) {}),
 		d.later(&g.Later),
@@ -63,11 +63,13 @@ func (d *document) given(g *Given) syntax.Field {
     - apiVersion: v1
       kind: Node
       metadata: {name: node-c}
-  standIns: cluster
+  fakes: cluster
   settings:
     scheduler.latency: 5s`)
 	return f.Then(func(*yaml.Node) {
-		for _, name := range fixtures {
+		for i, name := range fixtures {
+			name = d.load.currentFixture(name)
+			g.Fixtures[i] = name.Text
 			g.Objects = append(g.Objects, d.load.fixture(name, nil)...)
 		}
 		g.Objects = append(g.Objects, own...)

@@ -44,10 +44,10 @@ func (d *document) informerClock(to *[]InformerClock) syntax.Field {
 			Rules: []syntax.Rule{syntax.ExactlyOne("what happens to the informer", "lag", "hold")},
 		}
 	}
-	f := syntax.List(d.Reader, "informerClock", "caches that lag behind the server", to, item)
+	f := syntax.List(d.Reader, "informerDelays", "caches that lag behind the server", to, item).Formerly("informerClock")
 	return f.Then(func(*yaml.Node) { d.oneLagEach(*to) }).Explained(
 		`A cache is as old as its watch. The watch of one process for one kind can be slowed (lag) or stopped (hold). A watch never reorders: what comes later waits behind. The LIST with which an informer begins is a request, not an event of the watch; a fault of the schedule delays that.`,
-		`informerClock:
+		`informerDelays:
   - process: web-controller
     kind: Widget
     lag: 250ms

@@ -37,6 +37,8 @@ func Load(fsys fs.FS, file string, fixtures fs.FS, cat Catalog) (*Scenario, erro
 	if err := l.Finish(syntax.Display(fsys, file)); err != nil {
 		return nil, err
 	}
+	l.addDefaults(s)
+	s.Deprecations = l.Deprecations
 	return s, nil
 }
 
@@ -46,15 +48,30 @@ func LoadAll(sources []Source, cat Catalog) ([]*Scenario, error) {
 	var all []*Scenario
 	var errs Errors
 	for _, source := range sources {
+		if source.renames != nil {
+			cat.Renames = *source.renames
+		}
 		s, err := Load(source.FS, source.Name, source.Fixtures, cat)
 		if err != nil {
 			problems, _ := errors.AsType[Errors](err)
 			errs = append(errs, problems...)
 			continue
 		}
+		if source.deprecation != (Deprecation{}) {
+			s.Deprecations = append(s.Deprecations, source.deprecation)
+		}
 		all = append(all, s)
 	}
 	return all, errs.OrNil()
+}
+
+// LoadTree reads the scenario in the file root, or all scenarios below the directory root.
+func LoadTree(fsys fs.FS, root string, fixtures fs.FS, cat Catalog) ([]*Scenario, error) {
+	sources, err := find(fsys, root, func(string) fs.FS { return fixtures })
+	if err != nil {
+		return nil, err
+	}
+	return LoadAll(sources, cat)
 }
 
 // A loader gathers what one scenario consists of, over all its files.

@@ -18,6 +18,9 @@ type Source struct {
 	FS       fs.FS
 	Name     string // within FS
 	Fixtures fs.FS
+
+	renames     *syntax.Renames // from the library; nil if it has none
+	deprecation Deprecation     // set if the file was found by a path of an earlier release
 }
 
 // Path is how reports and positions name the file.
@@ -25,7 +28,11 @@ func (s Source) Path() string { return syntax.Display(s.FS, s.Name) }
 
 // A Library is the scenarios that are built into a program, and the fixtures for
 // all scenarios. It may be empty.
-type Library struct{ Scenarios, Fixtures embed.FS }
+type Library struct {
+	Scenarios, Fixtures embed.FS
+	// Renames, if not nil, applies to all scenarios that Open finds, built in or not.
+	Renames *syntax.Renames
+}
 
 // library is the folder of a library's scenarios in the project.
 const library = "scenarios"
@@ -38,7 +45,8 @@ const library = "scenarios"
 // The error is an Errors.
 func (l Library) Open(paths []string) ([]Source, error) {
 	if len(paths) == 0 {
-		return l.builtIn(".")
+		all, err := l.builtIn(".")
+		return l.withRenames(all), err
 	}
 	var all []Source
 	var errs Errors
@@ -54,7 +62,14 @@ func (l Library) Open(paths []string) ([]Source, error) {
 			}
 		}
 	}
-	return all, errs.OrNil()
+	return l.withRenames(all), errs.OrNil()
+}
+
+func (l Library) withRenames(all []Source) []Source {
+	for i := range all {
+		all[i].renames = l.Renames
+	}
+	return all
 }
 
 func (l Library) open(p string) ([]Source, error) {
@@ -68,6 +83,9 @@ func (l Library) open(p string) ([]Source, error) {
 	if within = path.Clean(within); isNamed && errors.Is(err, fs.ErrNotExist) {
 		if _, err := fs.Stat(l.Scenarios, within); err == nil {
 			return l.builtIn(within)
+		}
+		if all, err := l.renamed(within); len(all) > 0 || err != nil {
+			return all, err
 		}
 	}
 	return find(OnDisk(filepath.Clean(dir)), name, l.fixturesFor)
@@ -108,7 +126,9 @@ func absolute(p string) string {
 // file that root is. Folders named "fixtures", and those whose names start with "." or
 // "_", hold none. A folder without scenarios is an error.
 func find(fsys fs.FS, root string, fixtures func(file string) fs.FS) ([]Source, error) {
-	source := func(name string) Source { return Source{fsys, name, fixtures(syntax.Display(fsys, name))} }
+	source := func(name string) Source {
+		return Source{FS: fsys, Name: name, Fixtures: fixtures(syntax.Display(fsys, name))}
+	}
 	if info, err := fs.Stat(fsys, root); err != nil || !info.IsDir() {
 		return []Source{source(root)}, nil //nolint:nilerr // Load reads the file, and says what is wrong with it
 	}

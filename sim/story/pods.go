@@ -55,7 +55,7 @@ A pod waits for the Secrets, ConfigMaps and keys that it mounts or takes variabl
 Only probes notice that a container is unhealthy, after periodSeconds times failureThreshold: a readiness probe makes it unready, a liveness or startup probe has it killed.`
 
 const podsExample = `given:
-  standIns: cluster
+  fakes: cluster
   pods:
     - {match: app=db, init: {takes: 30s}, ready: after 5s, stops: after 20s}
     - {match: app=import, fails: {exitCode: 2, after: 30s, times: 1}}

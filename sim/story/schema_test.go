@@ -97,6 +97,9 @@ func TestSchemaHasEveryField(t *testing.T) {
 
 func everyField(s *spec.Schema, see func(string)) {
 	for name, property := range s.Properties {
+		if property.ExtraProps["deprecated"] == true {
+			continue
+		}
 		see(name)
 		if name != "red" { // its fields are variants
 			everyField(&property, see)

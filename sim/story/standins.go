@@ -16,7 +16,7 @@ const wholeCluster = "cluster"
 // standIns is the field with the parts of the cluster that play along. works is where
 // the story asks for a cluster that works.
 func (d *document) standIns(to *[]string, works **Pos) syntax.Field {
-	f := d.Names("standIns", "the parts of the cluster that play along; what is not listed is not there, and neither is what a \"-\" takes out", "stand-in", to, func(all []syntax.Name) {
+	f := d.Names("fakes", "the parts of the cluster that play along; what is not listed is not there, and neither is what a \"-\" takes out", "stand-in", to, func(all []syntax.Name) {
 		var parts []syntax.Name
 		for _, name := range all {
 			switch out, isOut := strings.CutPrefix(name.Text, "-"); {
@@ -53,7 +53,7 @@ func (d *document) standIns(to *[]string, works **Pos) syntax.Field {
 		}
 		read(n)
 	}
-	return f
+	return f.Formerly("standIns")
 }
 
 func (d *document) isStandIn(name syntax.Name, what string, valid []string) {

@@ -62,7 +62,7 @@ func (d *document) systems(to *[]System) syntax.Field {
       routes:
         - {get: /v1/quota, answer: {instances: 10}}
       records:
-        - {path: /v1/instances, name: instances, late: 5s}
+        - {path: /v1/instances, name: instances, readDelay: 5s}
     - host: db.default.svc:3306
       routes:
         - {sql: "SELECT name FROM users*", answer: [{name: root}]}
@@ -102,7 +102,7 @@ func (d *document) records(r *Records) syntax.Mapping {
 		d.Text("name", "how conditions call them: instances for record(\"instances/a\")", &r.Name).Needed(),
 		d.Text("key", "the field of a record that is its name in paths; who posts one without it gets a name; without this, \"name\"", &r.Key),
 		d.Text("list", "the field of the answer that has all records; without it, the answer is a list", &r.List),
-		d.Duration("late", "how long it takes until a change is seen by who reads", &r.Late, 0),
+		d.Duration("readDelay", "how long it takes until a change is seen by who reads", &r.Late, 0).Formerly("late"),
 	}}
 }
 

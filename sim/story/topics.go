@@ -18,10 +18,12 @@ var tables = []*syntax.Table{event.Words, check.Words, fault.Words, check.Owed, 
 // A Topic is what people can ask about the language: a part of a scenario, or a
 // word that one can say in it.
 type Topic struct {
-	Name   string
-	Family string // "check"
-	Text   string
-	Fields syntax.Fields
+	Name string
+	// Aliases are earlier names of the topic. Files may use them, but listings omit them.
+	Aliases []string
+	Family  string // "check"
+	Text    string
+	Fields  syntax.Fields
 	// Words are what the entries of this part can say, beside the fields.
 	Words   []string
 	Example string // as it stands in a scenario
@@ -55,7 +57,7 @@ func Topics(cat Catalog) []Topic {
 }
 
 func (d *document) part(f syntax.Field) Topic {
-	t := Topic{Name: f.Name, Family: Part, Text: sentence(f.About) + f.Text, Example: f.Example}
+	t := Topic{Name: f.Name, Aliases: f.Aliases(), Family: Part, Text: sentence(f.About) + f.Text, Example: f.Example}
 	if f.Inner == nil {
 		return t
 	}
@@ -78,6 +80,7 @@ func (d *document) word(table *syntax.Table, w syntax.Word) Topic {
 	}
 	part := w.New()
 	t.Fields = part.Fields(d.Reader)
+	t.Aliases = t.Fields[0].Aliases()
 	t.Example = table.In + ":\n  - " + strings.ReplaceAll(w.Example, "\n", "\n    ")
 	if demand, ok := part.(check.Demand); ok && demand.Traits().Exact {
 		t.Text += " It is about the order of events that is written down: a search for others leaves it out."

@@ -68,6 +68,9 @@ type Scenario struct {
 	Expect   []check.Check
 	Verdicts Verdicts
 
+	// Deprecations lists the names of an earlier release that the scenario or its path uses.
+	Deprecations []Deprecation `json:",omitempty"`
+
 	Pos Pos
 }
 

@@ -19,16 +19,16 @@ import (
 type ComplaintsEnd struct{ Within time.Duration }
 
 var _ = syntax.Add[ComplaintsEnd](Words, syntax.Word{
-	Name: "complaintsEnd",
+	Name: "noStaleNotFound",
 	About: "No condition of an object says in the end that another object is not found, as an API server says it, although that one is there for some time: " +
 		"who looked for it too early is woken when it comes.",
 	Example: `name: complaints-end
-complaintsEnd: 1m`,
+noStaleNotFound: 1m`,
 })
 
 // Fields are those of the language.
 func (d *ComplaintsEnd) Fields(r *syntax.Reader) syntax.Fields {
-	return syntax.Fields{r.Span("complaintsEnd", "how long after both are so it may take", &d.Within, 1)}
+	return syntax.Fields{r.Span("noStaleNotFound", "how long after both are so it may take", &d.Within, 1).Formerly("complaintsEnd")}
 }
 
 // Traits are what others have to know of it.

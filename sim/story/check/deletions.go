@@ -14,15 +14,15 @@ import (
 type DeletionsEnd struct{ Within time.Duration }
 
 var _ = syntax.Add[DeletionsEnd](Words, syntax.Word{
-	Name:  "deletionsEnd",
+	Name:  "deletionsComplete",
 	About: "Every object that is being deleted is gone some time later: nobody forgets its finalizer.",
 	Example: `name: deletions-end
-deletionsEnd: 1m`,
+deletionsComplete: 1m`,
 })
 
 // Fields are those of the language.
 func (d *DeletionsEnd) Fields(r *syntax.Reader) syntax.Fields {
-	return syntax.Fields{r.Span("deletionsEnd", "how long it may take", &d.Within, 1)}
+	return syntax.Fields{r.Span("deletionsComplete", "how long it may take", &d.Within, 1).Formerly("deletionsEnd")}
 }
 
 // Traits are what others have to know of it.

@@ -15,10 +15,10 @@ import (
 type Ends struct{ Objects []syntax.Object }
 
 var _ = Words.Add(syntax.Word{
-	Name:  "ends",
+	Name:  "finalState",
 	About: "At the end of the run these objects are there, and have the fields that are written here. What else they have does not count, nor does the order of conditions, and of what else has a name each; a condition that is to be False may be missing.",
 	Example: `name: same-end
-ends:
+finalState:
   - apiVersion: v1
     kind: Pod
     metadata: {namespace: default, name: web}
@@ -28,7 +28,7 @@ ends:
 
 // Fields are those of the language.
 func (e *Ends) Fields(r *syntax.Reader) syntax.Fields {
-	return syntax.Fields{r.Objects("ends", "the objects, as far as they matter", &e.Objects)}
+	return syntax.Fields{r.Objects("finalState", "the objects, as far as they matter", &e.Objects).Formerly("ends")}
 }
 
 // Traits are what others have to know of it.

@@ -20,17 +20,17 @@ type FlappingEnds struct{ Within time.Duration }
 const flaps = 2
 
 var _ = syntax.Add[FlappingEnds](Words, syntax.Word{
-	Name: "flappingEnds",
+	Name: "noFlapping",
 	About: "Some time after the last event of the timeline, no object goes back and forth: a condition that is removed and set again, two writers that disagree, " +
 		"an object that is deleted and made again. From then on none comes back to an earlier state more than two times; timestamps and versions do not count. " +
 		"Who tries something again after ever longer times may write it down each time.",
 	Example: `name: flapping-ends
-flappingEnds: 1m`,
+noFlapping: 1m`,
 })
 
 // Fields are those of the language.
 func (f *FlappingEnds) Fields(r *syntax.Reader) syntax.Fields {
-	return syntax.Fields{r.Span("flappingEnds", "how long after the last event it may take", &f.Within, 1)}
+	return syntax.Fields{r.Span("noFlapping", "how long after the last event it may take", &f.Within, 1).Formerly("flappingEnds")}
 }
 
 // Traits are what others have to know of it.

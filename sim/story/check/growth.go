@@ -15,16 +15,16 @@ type GrowthEnds struct{ Within time.Duration }
 const growing = 3
 
 var _ = syntax.Add[GrowthEnds](Words, syntax.Word{
-	Name: "growthEnds",
+	Name: "noGrowth",
 	About: "Some time after the last event of the timeline, no process goes on making objects: from then on there are never three more of a kind. " +
 		"Leases and Events do not count.",
 	Example: `name: growth-ends
-growthEnds: 1m`,
+noGrowth: 1m`,
 })
 
 // Fields are those of the language.
 func (g *GrowthEnds) Fields(r *syntax.Reader) syntax.Fields {
-	return syntax.Fields{r.Span("growthEnds", "how long after the last event it may take", &g.Within, 1)}
+	return syntax.Fields{r.Span("noGrowth", "how long after the last event it may take", &g.Within, 1).Formerly("growthEnds")}
 }
 
 // Traits are what others have to know of it.

@@ -18,11 +18,11 @@ type KeepsMaking struct {
 }
 
 var _ = syntax.Add[KeepsMaking](Words, syntax.Word{
-	Name: "keepsMaking",
+	Name: "keepsCreating",
 	About: "Work that comes again and again never stops: after each object of the kind that a process makes, it makes the next one within that time, " +
 		"to the end of the run. One that makes none at all fails, too.",
 	Example: `name: widgets-go-on
-keepsMaking: Widget
+keepsCreating: Widget
 by: web-controller
 every: 2m`,
 })
@@ -30,7 +30,7 @@ every: 2m`,
 // Fields are those of the language.
 func (k *KeepsMaking) Fields(r *syntax.Reader) syntax.Fields {
 	return syntax.Fields{
-		r.Kind("keepsMaking", "the kind of what is made again and again", &k.Kind),
+		r.Kind("keepsCreating", "the kind of what is made again and again", &k.Kind).Formerly("keepsMaking"),
 		r.Process("by", "who makes it", &k.By).Needed(),
 		r.Span("every", "how long it may take from one to the next", &k.Every, 1).Needed(),
 	}

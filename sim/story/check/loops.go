@@ -21,16 +21,16 @@ const (
 )
 
 var _ = syntax.Add[LoopsEnd](Words, syntax.Word{
-	Name: "loopsEnd",
+	Name: "noWriteLoop",
 	About: "Some time after the last event of the timeline, no process writes the same object again and again, such as a status with each reconcile: " +
 		"from then on it does so ten times a minute at most, or 60 times if nothing changes by it. Leases and Events do not count.",
 	Example: `name: loops-end
-loopsEnd: 1m`,
+noWriteLoop: 1m`,
 })
 
 // Fields are those of the language.
 func (l *LoopsEnd) Fields(r *syntax.Reader) syntax.Fields {
-	return syntax.Fields{r.Span("loopsEnd", "how long after the last event it may take", &l.Within, 1)}
+	return syntax.Fields{r.Span("noWriteLoop", "how long after the last event it may take", &l.Within, 1).Formerly("loopsEnd")}
 }
 
 // Traits are what others have to know of it.

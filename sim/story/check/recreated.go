@@ -11,16 +11,16 @@ import (
 type Recreated struct{ AtMost int }
 
 var _ = syntax.Add[Recreated](Words, syntax.Word{
-	Name: "recreated",
+	Name: "maxRecreations",
 	About: "No process makes objects and deletes them over and over: of a kind under one owner, it makes a new one after it deleted one at most so often. " +
 		"Names do not matter.",
 	Example: `name: keeps-what-it-makes
-recreated: 5`,
+maxRecreations: 5`,
 })
 
 // Fields are those of the language.
 func (r *Recreated) Fields(in *syntax.Reader) syntax.Fields {
-	return syntax.Fields{in.Int("recreated", "how often a process may do so", &r.AtMost, 0)}
+	return syntax.Fields{in.Int("maxRecreations", "how often a process may do so", &r.AtMost, 0).Formerly("recreated")}
 }
 
 // Traits are what others have to know of it.

@@ -2,7 +2,7 @@ package check
 
 import (
 	"fmt"
-	"strings"
+	"net/http"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
@@ -12,16 +12,16 @@ import (
 type Refused struct{ AtMost int }
 
 var _ = syntax.Add[Refused](Words, syntax.Word{
-	Name: "refused",
+	Name: "maxRejections",
 	About: "Nobody writes again and again what the server refuses: of one process, the same write of an object fails at most so often in a row. " +
 		"To be told to come later (429) is no refusal.",
 	Example: `name: learns-from-refusals
-refused: 10`,
+maxRejections: 10`,
 })
 
 // Fields are those of the language.
 func (f *Refused) Fields(r *syntax.Reader) syntax.Fields {
-	return syntax.Fields{r.Int("refused", "how many refusals in a row there may be", &f.AtMost, 1)}
+	return syntax.Fields{r.Int("maxRejections", "how many refusals in a row there may be", &f.AtMost, 1).Formerly("refused")}
 }
 
 // Traits are what others have to know of it.
@@ -38,9 +38,9 @@ func (f *Refused) judge(c *compiled, _ *Monitor, t *engine.Trace) Result {
 		}
 		name := s.Point.Name()
 		switch {
-		case !strings.HasPrefix(s.Outcome, "4"):
+		case s.Class() != engine.ClassClientError:
 			delete(inARow, name)
-		case !strings.HasPrefix(s.Outcome, "429"):
+		case s.Status() != http.StatusTooManyRequests:
 			inARow[name]++
 		}
 		if inARow[name] > f.AtMost {

@@ -30,6 +30,8 @@ type Catalog struct {
 	With func(crds []string) (Catalog, error)
 	// Expecting is the catalog with a kind that comes later; it may be nil, too.
 	Expecting func(Later) (Catalog, error)
+	// Renames translates the names of an earlier release.
+	Renames Renames
 }
 
 // A Later is a custom kind that somebody defines while a story runs.

@@ -122,7 +122,7 @@ func (s *Scope) unknown(e *Error, what, got string, valid []string) {
 	case len(valid) <= maxListed:
 		e.Message += ": expected " + Either(valid)
 	case what == "kind":
-		e.Message += ": a custom resource needs its CustomResourceDefinition, by --crds PATH or by crds under given; one that a program defines is named under later"
+		e.Message += ": a custom resource needs its CustomResourceDefinition, by --crds PATH or by crds under given; one that a program defines is named under laterKinds"
 	}
 	s.report(e)
 }

@@ -2,6 +2,7 @@ package syntax
 
 import (
 	"iter"
+	"slices"
 
 	"go.yaml.in/yaml/v3"
 )
@@ -24,8 +25,21 @@ type Field struct {
 	// Inner are the fields of the mapping that it holds, or of each in its list.
 	Inner func() Fields
 
-	needed bool
+	needed  bool
+	aliases []string
 }
+
+// Formerly adds hidden aliases: earlier names of the field that files may still use.
+func (f Field) Formerly(names ...string) Field {
+	f.aliases = slices.Concat(f.aliases, names)
+	return f
+}
+
+// Aliases returns the earlier names of the field.
+func (f Field) Aliases() []string { return f.aliases }
+
+// IsNamed reports whether name is the name of the field or one of its aliases.
+func (f Field) IsNamed(name string) bool { return f.Name == name || slices.Contains(f.aliases, name) }
 
 // Needed demands that the field is there.
 func (f Field) Needed() Field {
@@ -64,7 +78,7 @@ func (f Fields) walk(yield func(Field) bool) bool {
 
 func (f Fields) find(name string) *Field {
 	for i := range f {
-		if f[i].Name == name {
+		if f[i].IsNamed(name) {
 			return &f[i]
 		}
 	}

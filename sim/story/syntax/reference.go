@@ -43,6 +43,8 @@ func (r *Reader) kindCalled(n Name) string {
 			return n.Text
 		}
 		found = exact
+	} else if current := r.renamedKind(n.Text, found); current != "" {
+		return current
 	}
 	switch len(found) {
 	case 0:

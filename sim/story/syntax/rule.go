@@ -50,8 +50,8 @@ func (f *Found) among(names []string) []string {
 
 // A Rule says which fields of a mapping go together.
 type Rule struct {
-	check  func(*Found)
-	schema Schema // nil for what a schema does not tell
+	check func(*Found)
+	oneOf []string // fields of which the JSON schema requires exactly one
 }
 
 // Also is a rule of its own kind.
@@ -59,10 +59,6 @@ func Also(check func(*Found)) Rule { return Rule{check: check} }
 
 // ExactlyOne demands one field of a group, which says the purpose.
 func ExactlyOne(purpose string, names ...string) Rule {
-	var alternatives []Schema
-	for _, name := range names {
-		alternatives = append(alternatives, Schema{"required": []string{name}})
-	}
 	check := func(f *Found) {
 		if f.at == nil || f.Meant(names) {
 			return
@@ -72,7 +68,7 @@ func ExactlyOne(purpose string, names ...string) Rule {
 		}
 		f.atMostOne(purpose, names)
 	}
-	return Rule{check, Schema{"oneOf": alternatives}}
+	return Rule{check, names}
 }
 
 // AtMostOne refuses more than one field of a group.

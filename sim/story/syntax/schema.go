@@ -33,9 +33,16 @@ func MapOf(keys []string, value Schema) Schema {
 func (m Mapping) Schema() Schema {
 	properties := map[string]Schema{}
 	var needed []string
+	var rules []Schema
 	for _, f := range m.Fields {
 		properties[f.Name] = f.described()
-		if f.needed {
+		for _, alias := range f.aliases {
+			properties[alias] = f.aliasSchema()
+		}
+		switch {
+		case f.needed && len(f.aliases) > 0:
+			rules = append(rules, m.oneOf([]string{f.Name}))
+		case f.needed:
 			needed = append(needed, f.Name)
 		}
 	}
@@ -43,15 +50,37 @@ func (m Mapping) Schema() Schema {
 	if len(needed) > 0 {
 		s["required"] = needed
 	}
-	var rules []Schema
 	for _, r := range m.Rules {
-		if r.schema != nil {
-			rules = append(rules, r.schema)
+		if r.oneOf != nil {
+			rules = append(rules, m.oneOf(r.oneOf))
 		}
 	}
 	if len(rules) > 0 {
 		s["allOf"] = rules
 	}
+	return s
+}
+
+// oneOf returns a schema that requires exactly one of the named fields or their aliases.
+func (m Mapping) oneOf(names []string) Schema {
+	var alternatives []Schema
+	for _, name := range names {
+		spellings := []string{name}
+		if f := m.Fields.find(name); f != nil {
+			spellings = append(spellings, f.aliases...)
+		}
+		for _, spelling := range spellings {
+			alternatives = append(alternatives, Schema{"required": []string{spelling}})
+		}
+	}
+	return Schema{"oneOf": alternatives}
+}
+
+// aliasSchema returns the schema for an alias of the field: editors accept the alias but do not
+// offer it. doNotSuggest is an extension that the YAML language server understands.
+func (f Field) aliasSchema() Schema {
+	s := maps.Clone(f.Schema())
+	s["description"], s["deprecated"], s["doNotSuggest"] = "the former name of "+f.Name, true, true
 	return s
 }
 

@@ -20,6 +20,12 @@ type Scope struct {
 
 	Controllers, StandIns, Events, Checks, Nodes, Leases Names
 
+	// Deprecations lists the names of an earlier release that the files use.
+	Deprecations []Deprecation
+	// Outdated reports that the scenario has a controller type or kind that only an earlier
+	// release had.
+	Outdated bool
+
 	errs     Errors
 	problems int              // how many were found, told or not
 	compiled map[string]error // what is wrong with the expressions so far
@@ -48,6 +54,7 @@ func extend[T any](s *Scope, by func(T) (Catalog, error), more T) error {
 	}
 	cat, err := by(more)
 	if err == nil {
+		cat.Renames = s.Catalog.Renames
 		s.Catalog = cat
 	}
 	return err

@@ -7,7 +7,7 @@ description: |
   Every field of the language, once.
 given:
   crds: [crds]
-  later: [{apiVersion: toys.example/v1, kind: Mouse, plural: mice, cluster: true}]
+  laterKinds: [{apiVersion: toys.example/v1, kind: Mouse, plural: mice, clusterScoped: true}]
   objects:
     - &pod
       apiVersion: v1
@@ -19,7 +19,7 @@ given:
     scheduler.latency: 5ms
     note: true
     kube-apiserver.replicas: 2
-  standIns: [scheduler, kubelet]
+  fakes: [scheduler, kubelet]
   stages: [stages/ready.yaml]
   pods:
     - {match: app=db, image: "db:1", pull: after 30s, ready: after 5s, stops: never, unhealthy: {after: 1m, for: 45s, times: 2}}
@@ -28,7 +28,7 @@ given:
     - {name: refuses.example.com, deny: not today}
     - {name: changes.example.com, patch: "[{op: remove, path: /spec/priority}]"}
     - {name: gone.example.com, down: true}
-  leaks: ["lib.(*Pool).watch"]
+  allowedLeaks: ["lib.(*Pool).watch"]
   systems:
     - host: cloud.example
       routes:
@@ -42,7 +42,7 @@ given:
         - {sql: "select *", answer: [{name: ann}]}
         - {redis: "INFO *", answer: "role:master"}
       records:
-        - {path: /instances, name: instances, key: id, list: items, late: 5s}
+        - {path: /instances, name: instances, key: id, list: items, readDelay: 5s}
   exec:
     - {match: app=web, command: "ctl *", stdout: fine, stderr: old, exitCode: 3}
   logs:
@@ -74,7 +74,7 @@ timeline:
   - {at: 6s, evict: {selector: app=web}}
   - {at: 7s, restart: ctl}
   - {at: 8s, crash: ctl-2}
-informerClock:
+informerDelays:
   - {process: ctl, kind: Pod, object: default/target, lag: 250ms}
   - {process: kube-scheduler, kind: Node, hold: {from: a, until: 20s}}
 schedule:
@@ -96,7 +96,7 @@ until: 1m
 expect:
   - {name: in-time, eventually: 'pods().size() == 1', within: 20s, of: a}
   - {name: in-time-of-sight, variants: [wake], eventually: pods().size() == 1, within: 20s, ofWhen: 'pods().size() == 2', lasting: true}
-  - {name: always-there, written: true, always: node("node-a") != null}
+  - {name: always-there, skipInSearch: true, always: node("node-a") != null}
   - {name: never-there, never: node("node-c") != null}
   - {name: stays-there, stays: node("node-b") != null, for: 10s}
   - name: grows
