@@ -25,7 +25,7 @@ func All() []sim.Pack {
 
 // Simulator is one with all packs, and with the stories of the project.
 var Simulator = sync.OnceValue(func() *sim.Simulator {
-	stories := sim.Pack{Name: "stories", Library: story.Library{Scenarios: scenarios.FS, Fixtures: fixtures.FS}}
+	stories := sim.Pack{Name: "stories", Library: story.Library{Scenarios: scenarios.FS, Fixtures: fixtures.FS, Renames: Renames()}}
 	s, err := sim.New(append(All(), stories)...)
 	if err != nil {
 		panic("packs: " + err.Error())
