@@ -1,17 +1,77 @@
 #!/usr/bin/env bash
-# Installs the program of release $VERSION from $RELEASES into $FOLDER, and puts that on the
-# PATH of the steps that follow.
+# Installs vmreplay into $FOLDER and adds that directory to the PATH of later steps.
+#
+# The version is $VERSION or, if that is empty, the action's own ref, $ACTION_REF. A release is
+# downloaded from $RELEASES. Any other $VERSION is built with go install. Any other ref is built
+# from the action's own checkout, and the binary is kept in $CACHE.
 set -euo pipefail
-system=$(uname -s | tr '[:upper:]' '[:lower:]')
-case $(uname -m) in
-  x86_64 | amd64) machine=amd64 ;;
-  aarch64 | arm64) machine=arm64 ;;
-  *) echo "install.sh: expected amd64 or arm64, found $(uname -m): go install builds vmreplay for others" >&2; exit 2 ;;
-esac
-archive=vmreplay-$VERSION-$system-$machine.tar.gz
+source=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
+version=${VERSION:-${ACTION_REF:-}}
+build_timeout=${BUILD_TIMEOUT_SECONDS:-1800}
+
+die() { echo "install.sh: $*" >&2; exit 2; }
+sha256() { if command -v sha256sum >/dev/null; then sha256sum "$@"; else shasum -a 256 "$@"; fi; }
+
+# is_release succeeds for a version such as v1.2.3 or v1.2.3-rc.1, but not for a pseudo-version.
+is_release() { [[ $1 =~ ^v[0-9]+\.[0-9]+\.[0-9]+(-.+)?$ && ! $1 =~ [0-9]{14}-[0-9a-f]{12}$ ]]; }
+
+download_release() {
+  local os arch archive
+  os=$(uname -s | tr '[:upper:]' '[:lower:]')
+  case $(uname -m) in
+    x86_64 | amd64) arch=amd64 ;;
+    aarch64 | arm64) arch=arm64 ;;
+    *) die "releases are built for amd64 and arm64, not for $(uname -m): use go install instead" ;;
+  esac
+  archive=vmreplay-$version-$os-$arch.tar.gz
+  echo "Downloading $RELEASES/$version/$archive"
+  cd "$FOLDER"
+  curl --fail --silent --show-error --location --retry 3 --connect-timeout 30 --max-time 300 \
+    --remote-name-all "$RELEASES/$version/$archive" "$RELEASES/$version/SHA256SUMS" ||
+    die "cannot download release $version: check that it is published, or set the input 'version'"
+  grep " $archive\$" SHA256SUMS | sha256 --check
+  tar -xzf "$archive" vmreplay 2>/dev/null || tar -xzf "$archive" ./vmreplay
+}
+
+# go_install PACKAGE builds into $FOLDER, with a timeout. macOS has no timeout command.
+go_install() {
+  command -v go >/dev/null || die "'$version' is not a release, so vmreplay must be built, but Go is missing: run actions/setup-go first"
+  echo "Building $1. This uses the network (GOPROXY) and times out after $build_timeout seconds."
+  # The job's Go may be older than vmreplay's go line.
+  GOBIN=$FOLDER GOTOOLCHAIN=auto GOWORK=off GOFLAGS='' go install -trimpath -buildvcs=false -ldflags='-s -w' -tags=kustomize_disable_go_plugin_support "$1" &
+  local pid=$! deadline=$((SECONDS + build_timeout))
+  while kill -0 "$pid" 2>/dev/null; do
+    if ((SECONDS > deadline)); then
+      kill "$pid"
+      die "the build timed out after $build_timeout seconds"
+    fi
+    sleep 0.2
+  done
+  wait "$pid"
+}
+
+# build_own_checkout identifies the cached binary by the checkout's contents, as a branch moves.
+build_own_checkout() {
+  local cached
+  cd "$source"
+  cached=$CACHE/action/$(find . -name .git -prune -o -type f -print0 | LC_ALL=C sort -z | xargs -0 cksum | sha256 | cut -c1-32)
+  if [[ -x $cached ]]; then
+    echo "Using the cached build of this revision."
+    cp "$cached" "$FOLDER/vmreplay"
+    return
+  fi
+  go_install ./sim/cmd/vmreplay
+  rm -rf "$CACHE/action"
+  mkdir -p "$CACHE/action"
+  cp "$FOLDER/vmreplay" "$cached"
+}
+
 mkdir -p "$FOLDER"
-cd "$FOLDER"
-curl --fail --silent --show-error --location --retry 3 --remote-name-all "$RELEASES/$VERSION/$archive" "$RELEASES/$VERSION/SHA256SUMS"
-grep " $archive\$" SHA256SUMS | if command -v sha256sum >/dev/null; then sha256sum --check; else shasum -a 256 --check; fi
-tar -xzf "$archive" vmreplay 2>/dev/null || tar -xzf "$archive" ./vmreplay
+if is_release "$version"; then
+  download_release
+elif [[ -n ${VERSION:-} ]]; then
+  go_install "$(sed -n 's/^module //p' "$source/go.mod")/sim/cmd/vmreplay@$VERSION"
+else
+  build_own_checkout
+fi
 echo "$FOLDER" >>"$GITHUB_PATH"

@@ -78,9 +78,16 @@ assert_versions_unchanged() {
   refute_output --partial k8s.io
 }
 
-@test "go get of replaytest at a release changes no other version" {
+# manual_commands FIRST prints the block of docs/install.md whose first line starts with FIRST.
+manual_commands() { awk -v first="$1" 'index($0, first) == 1 { inside = 1 } /^```/ { inside = 0 } inside' "$checkout/docs/install.md"; }
+
+# The root module has the same package. It is in the module cache and GONOPROXY is set, so
+# go get alone would choose it.
+@test "the manual's commands for replaytest at a release change no other version" {
+  with_module_proxy go mod download "$vmreplay_module@$release_version"
   new_operator
-  with_module_proxy go get "$vmreplay_module/sim/lockstep/replaytest@$release_version"
+  with_module_proxy bash -e <(manual_commands 'go mod download' | sed "s/v1\.2\.3/$release_version/")
+  assert grep -q "sim/lockstep $release_version" go.mod
   with_module_proxy go mod tidy
   with_module_proxy assert_versions_unchanged
 }
@@ -97,7 +104,7 @@ assert_versions_unchanged() {
   with_module_proxy true # creates the repository that stands for the user's clone
   ln -s "$BATS_SUITE_TMPDIR/install/source" vmreplay
   new_operator
-  GOPROXY=off bash -e <(sed -n '/^\.\.\/vmreplay\/hack\/release\/export-replaytest.sh/,/^```/p' "$checkout/docs/install.md" | grep -v '^```')
+  GOPROXY=off bash -e <(manual_commands ../vmreplay/)
   GOPROXY=off assert_versions_unchanged
 
   # A second export does not overwrite files.

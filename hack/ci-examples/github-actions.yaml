@@ -1,6 +1,6 @@
-# A nightly search in a GitHub Actions matrix: four jobs play a quarter of the
-# schedules each, a fifth joins their reports. It is red if something was found,
-# and the artifact "found" has a scenario of every cause.
+# A nightly search in a GitHub Actions matrix: each of four jobs runs a quarter of
+# the schedules, and a fifth merges their reports. The workflow fails if there is a
+# finding. The artifact "found" contains a scenario that reproduces each one.
 name: search
 on:
   schedule:
@@ -12,7 +12,7 @@ on:
         default: "1"
 
 env:
-  STORIES: scenarios/ovn/live-migration.yaml scenarios/ovn/two-migrations.yaml
+  SCENARIOS: scenarios/ovn/live-migration.yaml scenarios/ovn/two-migrations.yaml
   VARIANT: wake
   BUDGET: "40000"
   SEED: ${{ inputs.seed || github.run_number }}
@@ -33,9 +33,9 @@ jobs:
       - name: search
         run: |
           status=0
-          bin/vmreplay explore $STORIES --variant "$VARIANT" --budget "$BUDGET" --seed "$SEED" \
+          bin/vmreplay explore $SCENARIOS --variant "$VARIANT" --budget "$BUDGET" --seed "$SEED" \
             --shard "${{ matrix.shard }}/4" --out found --format json > "report-${{ matrix.shard }}.json" || status=$?
-          test "$status" -le 1 # 1 is a finding: the last job tells
+          test "$status" -le 1 # 1 means a finding, which the merge job reports
       - uses: actions/upload-artifact@v4
         if: always()
         with:

@@ -1,7 +1,12 @@
-# A search as an indexed Job: eight pods play an eighth of the schedules each and
-# leave their reports in a volume. When the Job is complete, join them with
+# A search as an indexed Job. Each of eight pods runs an eighth of the schedules and writes its
+# report to a shared volume. When the Job is complete, combine the reports:
 #   vmreplay merge /reports/*.json
-# The image is any that has vmreplay in its path, and a shell.
+#
+# The release image contains only the vmreplay binary, and this Job needs a shell. Build the
+# image that is named below from this Dockerfile:
+#   FROM busybox:1.37
+#   COPY --from=registry.example/vmreplay:v1.2.3 /usr/local/bin/vmreplay /usr/local/bin/
+# To search your own operator, start from golang:1.26 instead and copy in your repository.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
@@ -24,18 +29,20 @@ spec:
       restartPolicy: Never
       containers:
         - name: search
-          image: example.org/vmreplay:latest
+          image: registry.example/vmreplay-search:v1.2.3
+          workingDir: /reports
           env:
-            - {name: SHARDS, value: "8"}
+            - {name: SHARDS, value: "8"} # must equal completions
             - {name: SEED, value: "1"}
-          # The environment variable JOB_COMPLETION_INDEX counts from 0, shards from 1.
-          # Exit code 1 is a finding: the pod has done its work.
+            - {name: BUDGET, value: "100000"}
+          # JOB_COMPLETION_INDEX counts from 0 and shards from 1. Exit code 1 means that the
+          # search has a finding, which must not make Kubernetes retry the pod.
           command: [sh, -c]
           args:
             - |
               shard=$((JOB_COMPLETION_INDEX + 1))
-              vmreplay explore scenarios/ovn/live-migration.yaml --variant wake --budget 100000 --seed "$SEED" \
-                --shard "$shard/$SHARDS" --jobs 2 --out /reports/found --format json > "/reports/$shard.json"
+              vmreplay explore scenarios/ovn/live-migration.yaml --variant wake --budget "$BUDGET" --seed "$SEED" \
+                --shard "$shard/$SHARDS" --jobs 2 --out found --format json > "$shard.json"
               test $? -le 1
           resources:
             requests: {cpu: "2", memory: 512Mi}

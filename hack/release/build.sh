@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# Makes what people install, of the tagged commit that is checked out: an archive for each
-# system, an OCI image, a formula for Homebrew, and the sums of all.
-# usage: hack/release/build.sh VERSION FOLDER [OS/ARCH...]
+# Builds the release files from the tagged commit that is checked out: an archive for each
+# platform, an OCI image, a Homebrew formula, and their checksums.
+# usage: hack/release/build.sh VERSION DIR [OS/ARCH...]
 set -euo pipefail
 umask 022
-usage="usage: hack/release/build.sh VERSION FOLDER [OS/ARCH...]"
+usage="usage: hack/release/build.sh VERSION DIR [OS/ARCH...]"
 version=${1:?$usage} out=${2:?$usage}
 shift 2
 systems=("${@:-}")
@@ -13,7 +13,7 @@ mkdir -p "$out"
 out=$(realpath "$out")
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 if ! git tag --points-at HEAD | grep -qxF "$version" || [[ -n $(git status --porcelain) ]]; then
-  echo "build.sh: expected a clean checkout of $version, found $(git describe --tags --always --dirty): hack/release/tag.sh $version makes the tag" >&2
+  echo "build.sh: expected a clean checkout of $version, found $(git describe --tags --always --dirty): hack/release/tag.sh $version creates the tag" >&2
   exit 2
 fi
 module=$(sed -n 's/^module //p' go.mod)
@@ -21,24 +21,26 @@ date=$(git log -1 --format=%ct)
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
-# packed FOLDER: its files as a tar, the same wherever it is made.
-packed() { tar --sort=name --owner=0 --group=0 --numeric-owner --mtime="@$date" -C "$1" -c .; }
+# reproducible_tar DIR prints a tar archive of DIR that is identical on every machine.
+reproducible_tar() { tar --sort=name --owner=0 --group=0 --numeric-owner --mtime="@$date" -C "$1" -c .; }
 sum() { sha256sum "$1" | cut -d' ' -f1; }
 
 for system in "${systems[@]}"; do
-  folder=$work/$system
-  mkdir -p "$folder"
+  dir=$work/$system
+  mkdir -p "$dir"
   echo "building $system" >&2
-  GOOS=${system%/*} GOARCH=${system#*/} CGO_ENABLED=0 go build -trimpath -buildvcs=true -ldflags='-s -w' -o "$folder/vmreplay" ./sim/cmd/vmreplay
-  cp README.md LICENSE "$folder"
-  packed "$folder" | gzip -n >"$out/vmreplay-$version-${system/\//-}.tar.gz"
+  GOOS=${system%/*} GOARCH=${system#*/} CGO_ENABLED=0 go build -trimpath -buildvcs=true -tags=kustomize_disable_go_plugin_support -ldflags='-s -w' -o "$dir/vmreplay" ./sim/cmd/vmreplay
+  cp README.md LICENSE "$dir"
+  reproducible_tar "$dir" | gzip -n >"$out/vmreplay-$version-${system/\//-}.tar.gz"
 done
 
-# The image has the program alone: to run scenarios, or to copy it into one that has Go.
+# The image contains only the binary: no shell, Go or git. It can run built-in controllers, or
+# be copied into an image that has Go. See docs/install.md.
 image=$work/image
 mkdir -p "$image/blobs/sha256"
 
-# blob TYPE: standard input becomes a part of the image; prints how others refer to it.
+# blob TYPE stores standard input as a blob of the image. It prints the blob's OCI descriptor
+# without the closing brace, so that the caller can add fields.
 blob() {
   local digest
   cat >"$work/blob"
@@ -54,7 +56,7 @@ for system in "${systems[@]}"; do
   mkdir -p "$root/usr/local/bin" "$root/tmp" "$root/work"
   chmod 1777 "$root/tmp"
   cp "$work/$system/vmreplay" "$root/usr/local/bin/"
-  packed "$root" >"$work/layer"
+  reproducible_tar "$root" >"$work/layer"
   layer=$(gzip -n <"$work/layer" | blob layer.v1.tar+gzip)}
   config=$(printf '{"architecture":"%s","os":"linux","config":{"Entrypoint":["/usr/local/bin/vmreplay"],"WorkingDir":"/work"},"rootfs":{"type":"layers","diff_ids":["sha256:%s"]}}' \
     "${system#*/}" "$(sum "$work/layer")" | blob config.v1+json)}
@@ -65,10 +67,10 @@ if [[ ${#manifests[@]} -gt 0 ]]; then
   all=$(IFS=,; printf '{"schemaVersion":2,"mediaType":"application/vnd.oci.image.index.v1+json","manifests":[%s]}' "${manifests[*]}" | blob index.v1+json)
   printf '{"schemaVersion":2,"manifests":[%s,"annotations":{"org.opencontainers.image.ref.name":"%s"}}]}' "$all" "$version" >"$image/index.json"
   printf '{"imageLayoutVersion":"1.0.0"}' >"$image/oci-layout"
-  packed "$image" >"$out/vmreplay-$version-image.tar"
+  reproducible_tar "$image" >"$out/vmreplay-$version-image.tar"
 fi
 
-# source OS ARCH: where the formula finds the archive of a system.
+# source_of OS ARCH prints the formula's url and sha256 lines for a platform.
 source_of() {
   local file=vmreplay-$version-$1-$2.tar.gz
   [[ -f $out/$file ]] || return 0

@@ -117,9 +117,7 @@ func newJUnitCase(r Result) junitCase {
 // repeats the run: it is never cut off.
 func junitBody(r Result) string {
 	text := Printable(strings.Join(append([]string{outcome(r)}, append(explanations(r), scheduleText(r)...)...), "\n"))
-	if len(text) > maxBody {
-		text = strings.ToValidUTF8(text[:maxBody], "") + "\n… cut off here"
-	}
+	text = truncate(text, maxBody)
 	if r.Replay != "" {
 		text += "\n" + oneLine(r.Replay)
 	}

@@ -7,24 +7,70 @@ import (
 	"strings"
 )
 
-// Markdown writes a summary for a job's page: what went otherwise than written
-// down first, with the command that repeats it, then the matrix.
+// maxMarkdown is the size limit of a Markdown report in bytes. GitHub's runner discards a step
+// summary of more than 1 MiB; the rest is left for other output of the step.
+const maxMarkdown = 900 << 10
+
+// Markdown writes a summary for a CI job: first the unexpected runs, each with its replay
+// command, then the notes on the baseline, then the matrix.
+//
+// The summary fits GitHub's size limit. If there is too much to show, the replay commands take
+// priority, then the details of the runs, then the rest. A note says what was omitted.
 func Markdown(w io.Writer, rs []Result) error {
-	var b strings.Builder
-	others := surprises(rs)
+	var b, baseline, matrix strings.Builder
+	failed := slices.DeleteFunc(slices.Clone(rs), Result.AsExpected)
 	b.WriteString("## vmreplay\n\n")
-	fmt.Fprintf(&b, "%d %s: %d as expected, **%d unexpected**\n", len(rs), plural(len(rs), "run"), len(rs)-others, others)
-	for _, r := range rs {
-		if !r.AsExpected() {
-			markdownDetails(&b, r)
-		}
-	}
-	markdownBaseline(&b, rs)
-	if err := MarkdownMatrix(&b, rs); err != nil {
+	fmt.Fprintf(&b, "%d %s: %d as expected, **%d unexpected**\n", len(rs), plural(len(rs), "run"), len(rs)-len(failed), len(failed))
+
+	const reserved = 1 << 10 // for the heading and the note on omissions
+	sections, room, omitted := markdownRuns(failed, maxMarkdown-reserved)
+	b.WriteString(strings.Join(sections, ""))
+	markdownBaseline(&baseline, rs)
+	if err := MarkdownMatrix(&matrix, rs); err != nil {
 		return err
+	}
+	for _, part := range []struct{ name, text string }{{"the notes on the baseline", baseline.String()}, {"the matrix", matrix.String()}} {
+		if len(part.text) > room {
+			omitted = append(omitted, part.name)
+			continue
+		}
+		room -= len(part.text)
+		b.WriteString(part.text)
+	}
+	if len(omitted) > 0 {
+		fmt.Fprintf(&b, "\nOmitted to fit the size limit: %s. `--report json=FILE` writes all results.\n", strings.Join(omitted, "; "))
 	}
 	_, err := io.WriteString(w, b.String())
 	return err
+}
+
+// markdownRuns returns a section for as many runs as fit into room bytes, the bytes that are
+// left, and descriptions of what it omitted. Sections get details only from the space that
+// headings and replay commands leave.
+func markdownRuns(rs []Result, room int) (sections []string, left int, omitted []string) {
+	for i, r := range rs {
+		section := markdownRun(r, "")
+		if len(section) > room {
+			omitted = append(omitted, fmt.Sprintf("%d unexpected %s", len(rs)-i, plural(len(rs)-i, "run")))
+			break
+		}
+		room -= len(section)
+		sections = append(sections, section)
+	}
+	brief := 0
+	for i, short := range sections {
+		details := Printable(strings.Join(append(explanations(rs[i]), scheduleText(rs[i])...), "\n"))
+		full := markdownRun(rs[i], truncate(details, maxBody))
+		if extra := len(full) - len(short); extra <= room {
+			sections[i], room = full, room-extra
+		} else {
+			brief++
+		}
+	}
+	if brief > 0 {
+		omitted = append(omitted, fmt.Sprintf("the details of %d %s", brief, plural(brief, "run")))
+	}
+	return sections, room, omitted
 }
 
 // MarkdownMatrix writes the matrix alone, a table for each controller.
@@ -44,15 +90,17 @@ func plural(n int, word string) string {
 	return word + "s"
 }
 
-func markdownDetails(b *strings.Builder, r Result) {
-	fmt.Fprintf(b, "\n### %s, variant %s: %s\n\n", MarkdownText(r.Scenario), MarkdownText(r.Variant), MarkdownText(outcome(r)))
-	if text := Printable(strings.Join(append(explanations(r), scheduleText(r)...), "\n")); text != "" {
-		fence(b, text)
+func markdownRun(r Result, details string) string {
+	var b strings.Builder
+	fmt.Fprintf(&b, "\n### %s, variant %s: %s\n\n", MarkdownText(r.Scenario), MarkdownText(r.Variant), MarkdownText(outcome(r)))
+	if details != "" {
+		fence(&b, details)
 	}
 	if r.Replay != "" {
-		b.WriteString("\nTo repeat it:\n\n")
-		fence(b, oneLine(r.Replay))
+		b.WriteString("\nTo replay it:\n\n")
+		fence(&b, oneLine(r.Replay))
 	}
+	return b.String()
 }
 
 func markdownBaseline(b *strings.Builder, rs []Result) {
@@ -119,52 +167,4 @@ func MarkdownText(s string) string {
 		}
 	}
 	return b.String()
-}
-
-// Annotations writes a workflow command of GitHub for each run that went
-// otherwise than written down: an error. What a baseline says is a notice.
-func Annotations(w io.Writer, rs []Result) error {
-	var b strings.Builder
-	for _, r := range rs {
-		level, lines := "notice", r.Baseline
-		if !r.AsExpected() {
-			level, lines = "error", slices.Concat(lines, explanations(r), scheduleText(r))
-		} else if len(lines) == 0 {
-			continue
-		}
-		file, line, column := placeOf(r)
-		text := strings.Join(lines, "\n")
-		if r.Replay != "" {
-			text += "\n" + oneLine(r.Replay)
-		}
-		title := oneLine(r.Scenario) + ", variant " + oneLine(r.Variant) + ": " + outcome(r)
-		fmt.Fprintf(&b, "::%s file=%s,line=%d,col=%d,title=%s::%s\n",
-			level, githubProperty(oneLine(file)), line, column, githubProperty(title), githubText(Printable(text)))
-	}
-	_, err := io.WriteString(w, b.String())
-	return err
-}
-
-// placeOf is where a reviewer should look: at the code, else at the check that failed, else at
-// the scenario.
-func placeOf(r Result) (file string, line, column int) {
-	if r.CodeFile != "" {
-		return r.CodeFile, r.CodeLine, 1
-	}
-	for _, c := range r.Checks {
-		if !c.OK && c.File != "" {
-			return c.File, max(c.Line, 1), max(c.Column, 1)
-		}
-	}
-	return r.Path, 1, 1
-}
-
-// githubText escapes what would end the command or begin another.
-func githubText(s string) string {
-	return strings.NewReplacer("%", "%25", "\r", "%0D", "\n", "%0A").Replace(s)
-}
-
-// githubProperty escapes what would end a property too.
-func githubProperty(s string) string {
-	return strings.NewReplacer(":", "%3A", ",", "%2C").Replace(githubText(s))
 }

@@ -34,6 +34,16 @@ func oneLine(s string) string {
 	return strings.Join(strings.Fields(Printable(s)), " ")
 }
 
+// truncate cuts a text to at most limit bytes, including a last line that marks the cut. The
+// marker is returned even if it exceeds the limit.
+func truncate(s string, limit int) string {
+	const marker = "\n… truncated"
+	if len(s) <= limit {
+		return s
+	}
+	return strings.ToValidUTF8(s[:max(limit-len(marker), 0)], "") + marker
+}
+
 // shorten cuts the middle out of a text that is wider than the given number of
 // columns: names differ at their ends.
 func shorten(s string, width int) string {
