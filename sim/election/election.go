@@ -1,5 +1,5 @@
-// Package election has the replicas of a program elect a leader, by client-go's own code. Models
-// use it, and so may a binding, which then has it compiled with the client-go of its tree.
+// Package election runs a program under client-go's leader election. The packs' models use it. A
+// binding may use it too, and it is then compiled against the client-go of that source tree.
 package election
 
 import (
@@ -17,19 +17,19 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// The durations that client-go's leader election and controller-runtime have by
-// default, as nearly everybody uses them.
+// These are the defaults of client-go's leader election and of controller-runtime, which few
+// operators change.
 const (
 	leaseDuration = 15 * time.Second
 	renewDeadline = 10 * time.Second
 	retryPeriod   = 2 * time.Second
 )
 
-// ErrDeposed is with what a process ends that was the leader and is no more.
-// Programs do so at once, whatever they are at; kubelet starts them again.
+// ErrDeposed is the error with which a process exits after losing its leadership. Real controllers
+// exit immediately in that case, and the kubelet restarts them.
 var ErrDeposed = errors.New("leader election lost")
 
-// Of is a binding's program that elects a leader where the scenario says so.
+// Of wraps a binding's program in leader election if the scenario gives its process a lease.
 func Of(program lockstep.Program) lockstep.Program {
 	return func(ctx context.Context, env *lockstep.Env) error {
 		if namespace, name := env.Lease(); name != "" {
@@ -39,7 +39,7 @@ func Of(program lockstep.Program) lockstep.Program {
 	}
 }
 
-// By is a program of which only the replica works that holds a Lease.
+// By wraps a program so that it runs only in the replica that holds the named Lease.
 func By(namespace, lease string, program lockstep.Program) lockstep.Program {
 	return func(ctx context.Context, env *lockstep.Env) error {
 		client, err := coordinationv1.NewForConfig(&rest.Config{Host: "http://election.invalid", Transport: env.Transport(), QPS: -1})
@@ -77,10 +77,9 @@ func By(namespace, lease string, program lockstep.Program) lockstep.Program {
 	}
 }
 
-// run takes part in the election until the process is killed, the program ends by
-// itself, or it is deposed. In the first two cases ctx is done. In the last one the
-// program is told to end, too; whether it has done so by now is left to luck, and
-// must not count.
+// run takes part in the election until the process is killed, the program returns, or the
+// leadership is lost. In the first two cases ctx is done. In the last, the program is cancelled
+// too, but whether it has returned yet is a race, so run ignores its result.
 func run(ctx context.Context, elector *leaderelection.LeaderElector, ended <-chan error) error {
 	elector.Run(ctx)
 	if ctx.Err() == nil {

@@ -2,7 +2,8 @@ package election
 
 import _ "embed"
 
-// Source is that of this package, to be compiled into a module that does not require this one.
+// Source is the source of this package, for compiling it into modules that do not depend on this
+// one.
 //
 //go:embed election.go
 var Source []byte

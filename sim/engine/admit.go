@@ -6,29 +6,29 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// A waiter is a process that waits for a reply, and later for the events of a watch.
+// A waiter is a request or call that awaits its reply, or an open watch that awaits events.
 type waiter struct {
 	engine  *Engine
-	id      uint64 // of the exchange
+	id      uint64 // the lockstep exchange ID
 	process string
 	item    *item
-	feed    *feed // of an open watch
+	feed    *feed // set for an open watch
 }
 
-// reply ends the wait.
+// reply sends the reply and removes the waiter.
 func (w *waiter) reply(a lockstep.Action) {
 	delete(w.engine.waiting, w.id)
 	a.ID = w.id
 	w.engine.out = append(w.engine.out, a)
 }
 
-// reset breaks the connection in place of a reply.
+// reset resets the connection instead of replying.
 func (w *waiter) reset() Outcome {
 	w.reply(lockstep.Action{Kind: lockstep.Fail, Error: "read: connection reset by peer"})
 	return Outcome{Text: OutcomeReset}
 }
 
-// admit takes one arrival in.
+// admit handles one message from a process.
 func (e *Engine) admit(a *lockstep.Arrival) {
 	switch a.Kind {
 	case lockstep.Request:
@@ -54,21 +54,23 @@ func (e *Engine) admit(a *lockstep.Arrival) {
 	}
 }
 
-// Source and operations of the notes about a process as a whole.
+// The source and operations of notes that report the end of a process.
 const (
 	SourceProcess = "process"
 	OpExit        = "exit"
 	OpPanic       = "panic"
 )
 
-// keep remembers the wording of what was asked and answered.
-func (e *Engine) keep(x Exchange) {
+// recordExchange attaches a request and its response to the current step, if Config.Exchanges is
+// set.
+func (e *Engine) recordExchange(x Exchange) {
 	if e.cfg.Exchanges && e.step != nil {
 		e.step.Exchange = &x
 	}
 }
 
-// forget drops what a client that gave up waited for.
+// forget drops the pending request, or closes the watch, of an exchange that the client has
+// abandoned.
 func (e *Engine) forget(id uint64) {
 	w, ok := e.waiting[id]
 	if !ok {
@@ -81,12 +83,12 @@ func (e *Engine) forget(id uint64) {
 	}
 }
 
-// StartProcess starts a process in the bubble.
+// StartProcess starts a process in the synctest bubble.
 func (e *Engine) StartProcess(name string) {
 	e.out = append(e.out, lockstep.Action{Kind: lockstep.Start, Process: name})
 }
 
-// StopProcess kills a process: what it waits for goes with it.
+// StopProcess kills a process, and drops its pending requests and watches.
 func (e *Engine) StopProcess(name string) {
 	var ids []uint64
 	for id, w := range e.waiting {

@@ -7,30 +7,31 @@ import (
 	"time"
 )
 
-// offer raises a decision: it counts the name, applies the schedule and puts the
-// item on the agenda.
+// offer numbers a decision and puts it on the agenda, due after the given delay plus any delay from
+// the schedule.
 func (e *Engine) offer(p Point, after time.Duration, w work) *item {
-	it := e.raise(p, w)
-	e.add(it, e.now+after+e.extra(it.point))
+	it := e.newItem(p, w)
+	e.add(it, e.now+after+e.faultDelay(it.point))
 	return it
 }
 
-// raise names a decision without putting it on the agenda yet.
-func (e *Engine) raise(p Point, w work) *item {
+// newItem numbers a decision without putting it on the agenda.
+func (e *Engine) newItem(p Point, w work) *item {
 	p.N = 0
-	t := e.tallyOf(p)
+	t := e.counterOf(p)
 	t.n++
 	p.N = t.n
 	return &item{point: p, raised: e.now, work: w}
 }
 
-// extra is the schedule's delay of a decision.
-func (e *Engine) extra(p Point) time.Duration {
-	plan := e.plan(p)
+// faultDelay returns the delay that the schedule adds to a decision, and marks that fault as
+// applied.
+func (e *Engine) faultDelay(p Point) time.Duration {
+	plan := e.faultAt(p)
 	if plan == nil || plan.Delay == 0 {
 		return 0
 	}
-	e.apply(plan, e.now+plan.Delay)
+	e.markApplied(plan, e.now+plan.Delay)
 	return plan.Delay
 }
 
@@ -45,7 +46,7 @@ func (e *Engine) Rand() *rand.Rand { return e.rand }
 
 // After implements Gate.
 func (e *Engine) After(p Point, delay time.Duration, run func() Outcome) (cancel func()) {
-	it := e.offer(p, delay, part(run))
+	it := e.offer(p, delay, funcWork(run))
 	return func() { e.drop(it) }
 }
 
@@ -54,52 +55,52 @@ func (e *Engine) Submit(p Point, run func() Outcome) (cancel func()) {
 	return e.After(p, e.cfg.Latency.Request, run)
 }
 
-// befalls tells whether a decision happens to a process, and is none of its own
-// requests or calls.
-func befalls(verb string) bool {
+// isPassive reports whether a verb is something that happens to a process, as opposed to a request
+// or call that it makes.
+func isPassive(verb string) bool {
 	return verb == VerbDeliver || verb == VerbAnswer || verb == VerbStart || verb == VerbStop || verb == VerbSteal
 }
 
-// An item is one decision that waits for its turn.
+// An item is a pending decision on the agenda.
 type item struct {
 	point    Point
 	raised   time.Duration
 	due      time.Duration
 	seq      uint64
 	work     work
-	foreseen bool // its action is known outside already
+	foreseen bool // Foresee has already returned its action
 
-	// Of one that a webhook keeps from its end.
-	pause   time.Duration
-	changes []Change
+	// These hold the retry delay and the writes so far of a request that waits for a webhook.
+	retryDelay time.Duration
+	changes    []Change
 }
 
-// before orders items by due time, then by the order in which they were raised.
+// before orders items by due time, then by the order in which they were added.
 func (i *item) before(o *item) int {
 	return cmp.Or(cmp.Compare(i.due, o.due), cmp.Compare(i.seq, o.seq))
 }
 
-// add puts an item on the agenda, due at an instant.
+// add puts an item on the agenda with the given due time.
 func (e *Engine) add(it *item, due time.Duration) {
 	e.seq++
 	it.seq, it.due = e.seq, due
-	at, _ := e.place(it)
+	at, _ := e.position(it)
 	e.agenda = slices.Insert(e.agenda, at, it)
 }
 
-// place is where an item is on the agenda; planned is false if it is not there.
-func (e *Engine) place(it *item) (at int, planned bool) {
+// position returns the index of an item on the agenda, and whether it is there.
+func (e *Engine) position(it *item) (at int, planned bool) {
 	return slices.BinarySearchFunc(e.agenda, it, (*item).before)
 }
 
-// drop takes an item off the agenda, wherever it is.
+// drop removes an item from the agenda, if it is there.
 func (e *Engine) drop(it *item) {
-	if at, planned := e.place(it); planned {
+	if at, planned := e.position(it); planned {
 		e.agenda = slices.Delete(e.agenda, at, at+1)
 	}
 }
 
-// next takes the next item that is due at an instant, or returns nil.
+// next removes and returns the first item that is due at now. It returns nil if there is none.
 func (e *Engine) next(now time.Duration) *item {
 	if len(e.agenda) == 0 || e.agenda[0].due > now {
 		return nil

@@ -5,65 +5,67 @@ import (
 	"time"
 )
 
-// Config is everything that a run depends on besides the programs.
+// Config holds every input of a run except the programs.
 type Config struct {
 	Seed uint64
-	// Start is the processes' clock at the start of the run.
+	// Start is the time that the processes' clocks show at the start of the run.
 	Start time.Time
 	// End is the length of the run.
 	End     time.Duration
 	Latency Latency
 	Limits  Limits
 	Server  Server
-	// PureReads says whether, at present, to read from the Server and to encode its events changes
-	// nothing and asks nobody: only then is anything foreseen. It may be nil.
+	// PureReads reports whether reading from the Server and encoding its events currently have no
+	// side effects and call no webhook. Foresee returns actions only then. It may be nil.
 	PureReads func() bool
-	// Call answers calls to systems that are not Kubernetes. It may be nil.
+	// Call executes a call to an external system. It may be nil.
 	Call func(process, system, op string, args []string) ([]byte, error)
-	// Systems answer requests to others than the API server. It may be nil.
+	// Systems answers HTTP requests to hosts other than the API server. It may be nil.
 	Systems func(*Request) *Response
-	// Local tells calls that the client answers from its own memory; they take
-	// no time. It may be nil.
+	// Local reports whether the client answers a call from its own cache. Such a call takes no
+	// virtual time. It may be nil.
 	Local func(system, op string) bool
 	// Observe is called after every step, in order. It may be nil.
 	Observe func(*Step)
-	// Exchanges keeps the wording of requests and answers in the trace. It keeps
-	// them in memory, so only runs that are to be looked at want it.
+	// Exchanges records the bodies of requests and responses in the trace. They stay in memory, so
+	// set it only for runs that will be inspected.
 	Exchanges bool
-	// Schedule are the faults of the run, at most one a decision.
+	// Schedule holds the faults of the run, at most one for each decision.
 	Schedule []Fault
-	// Kill ends a process, whether it runs in the bubble or is a stand-in, and
-	// starts it again after some time. It may be nil.
+	// Kill stops a process, either a real one or a fake, and restarts it after the given delay. It
+	// may be nil.
 	Kill func(process string, restart time.Duration) error
-	// Exited is told of a process that ended by itself, and its error. It may be nil.
+	// Exited is called with the name and error text of a process that exited on its own. It may be
+	// nil.
 	Exited func(process, text string)
-	// Steal hands the lease that a process leads by to the next replica. It fails
-	// if the process leads nothing. It may be nil.
+	// Steal hands a process's leader lease to the next replica. It fails if the process is not the
+	// leader. It may be nil.
 	Steal func(process string) error
 }
 
-// Latency is how long things take in virtual time. A server that answers in no
-// time makes loops of microseconds look like storms.
+// Latency sets how long operations take in virtual time. With no latency, an ordinary reconcile
+// loop would look like a request storm.
 type Latency struct {
 	Request time.Duration // default 1 ms
 	Deliver time.Duration // default 2 ms
 	Call    time.Duration // default 1 ms
-	// Answer is how much later than a write its answer comes; default 0. If it is longer
-	// than Deliver, nobody's caches are ever behind his own writes.
+	// Answer is the delay between committing a write and responding to it; default 0. If it exceeds
+	// Deliver, a process's cache never lags behind its own writes.
 	Answer time.Duration
 }
 
-// Limits end a run that would not end well by itself.
+// Limits stop a run that does not converge.
 type Limits struct {
-	// Steps is how many decisions a run may take; default 20,000, and 60 for each second of a long one:
-	// some programs ask for all that they look after every few seconds.
+	// Steps is the number of decisions that a run may take. The default is 20,000, or 60 for each
+	// second of the run if that is more, because some controllers poll all their objects every few
+	// seconds.
 	Steps int
-	// PerKey is how many requests of one name may be granted within one second, and
-	// how often a key may be taken from its queue in one without any; default 300. One
-	// object may be read three times as often.
+	// PerKey is how many requests with the same Point.Name may be granted in one second; default
+	// 300. A get may repeat three times as often. PerKey also limits how often a process may
+	// dequeue one key in a second in which it makes no request.
 	PerKey int
-	// Notes is how many remarks of its processes the trace keeps, at most a fifth of
-	// them of one second; default 500,000. Long ones count for each kilobyte.
+	// Notes is how many log lines and queue operations the trace keeps, of which a fifth may fall
+	// in one second; default 500,000. A long note counts once for each kilobyte.
 	Notes int
 }
 

@@ -4,60 +4,60 @@ import (
 	"time"
 )
 
-// A Decision is one whose turn has come, and that a fault is about. Its methods
-// are what can be done to it. What is impossible for a decision of its sort (a
-// delivery cannot be refused) leaves it as it is, and the fault counts as unapplied.
+// A Decision is a due decision that a fault targets. Its methods are the operations from which
+// effects are built. An operation that does not apply, such as refusing a watch event, leaves the
+// decision unchanged, and the fault counts as unapplied.
 type Decision struct {
 	Point Point
 
 	engine *Engine
 	item   *item
-	fault  *planned
+	fault  *faultState
 }
 
-// work is what is done when a decision's turn has come.
+// work is what a decision does when it is granted.
 type work interface{ run() Outcome }
 
-// part is the work of a part of the engine: a stand-in, or the timeline.
-type part func() Outcome
+// funcWork is the work of a component inside the engine: a fake or the timeline.
+type funcWork func() Outcome
 
-func (p part) run() Outcome { return p() }
+func (p funcWork) run() Outcome { return p() }
 
-// asked is work that a process waits for the reply of: a request or a call.
-type asked interface {
+// replyWork is work whose reply a process waits for: a request or a call.
+type replyWork interface {
 	work
-	// execute does what was asked, and sends no reply.
+	// execute performs the request or call without replying.
 	execute()
-	// reset breaks the connection in place of a reply.
+	// reset resets the connection instead of replying.
 	reset() Outcome
 }
 
-// Run carries the decision out as if nothing were wrong.
+// Run carries out the decision as if there were no fault.
 func (d *Decision) Run() Outcome { return d.item.work.run() }
 
-// Applied notes that the fault changes something, for that much longer.
-func (d *Decision) Applied(lasts time.Duration) { d.engine.apply(d.fault, d.engine.now+lasts) }
+// Applied records that the fault took effect, and that its effect lasts for the given duration.
+func (d *Decision) Applied(lasts time.Duration) { d.engine.markApplied(d.fault, d.engine.now+lasts) }
 
-// HasReply says that a process waits for a reply: to a request or a call.
+// HasReply reports whether the decision is a request or call whose reply a process waits for.
 func (d *Decision) HasReply() bool {
-	_, ok := d.item.work.(asked)
+	_, ok := d.item.work.(replyWork)
 	return ok
 }
 
-// Execute carries the decision out and sends no reply. A delivery is left out:
-// nobody could tell whether a process that dies had the event.
+// Execute carries out the decision without replying. It skips a watch event, because it cannot be
+// observed whether a process received one just before it crashed.
 func (d *Decision) Execute() {
 	switch w := d.item.work.(type) {
-	case asked:
+	case replyWork:
 		w.execute()
-	case part:
+	case funcWork:
 		w.run()
 	}
 }
 
-// Reset breaks the connection of a request or call.
+// Reset resets the connection of a request or call.
 func (d *Decision) Reset() Outcome {
-	w, ok := d.item.work.(asked)
+	w, ok := d.item.work.(replyWork)
 	if !ok {
 		return d.Run()
 	}
@@ -65,7 +65,7 @@ func (d *Decision) Reset() Outcome {
 	return w.reset()
 }
 
-// Refuse answers a request with a failure of that HTTP status.
+// Refuse fails a request with the given HTTP status, without executing it.
 func (d *Decision) Refuse(status int) Outcome {
 	r, ok := d.item.work.(*request)
 	if !ok {
@@ -75,22 +75,22 @@ func (d *Decision) Refuse(status int) Outcome {
 	return r.refuse(status)
 }
 
-// Lag has a list answered by a replica of kube-apiserver that stopped so long ago.
+// Lag answers a list from a kube-apiserver replica that is stale by the given duration.
 func (d *Decision) Lag(behind time.Duration) Outcome {
 	r, ok := d.item.work.(*request)
 	if !ok {
 		return d.Run()
 	}
-	r.ask.Stale = behind
+	r.req.Stale = behind
 	out := r.run()
-	if d.engine.replicas.wasStale(r.ask, r.info) {
+	if d.engine.replicas.wasStale(r.req, r.info) {
 		d.Applied(behind)
 	}
 	return out
 }
 
-// Break ends the watch in place of the delivery. The client watches again from where
-// it was, or is told that it is too late for that (410 Gone), and lists.
+// Break closes the watch instead of delivering the event. The client resumes from its last
+// resourceVersion or, if tooLate is set, receives 410 Gone and relists.
 func (d *Decision) Break(tooLate bool) Outcome {
 	f, ok := d.item.work.(*feed)
 	if !ok || f.broken == nil {
@@ -101,8 +101,8 @@ func (d *Decision) Break(tooLate bool) Outcome {
 	return Outcome{Text: OutcomeWatchBroken}
 }
 
-// Kill ends the process, which starts again some time later. What it lists then
-// comes from a replica of kube-apiserver that is behind, if that is not 0.
+// Kill stops the process and restarts it after the given delay. If behind is not 0, its lists after
+// the restart come from a kube-apiserver replica that is stale by that much.
 func (d *Decision) Kill(restart, behind time.Duration) Outcome {
 	e, process := d.engine, d.Point.Process
 	switch _, delivery := d.item.work.(*feed); {
@@ -119,32 +119,31 @@ func (d *Decision) Kill(restart, behind time.Duration) Outcome {
 	return Outcome{Text: OutcomeKilled}
 }
 
-// Repeat has a part of the engine do its work once more, some time later.
+// Repeat runs the work of a fake or of the timeline once more after the given delay.
 func (d *Decision) Repeat(after time.Duration) {
-	if p, ok := d.item.work.(part); ok {
+	if p, ok := d.item.work.(funcWork); ok {
 		d.Applied(after)
 		d.engine.After(d.Point, after, p)
 	}
 }
 
-// SetClock sets the clock of the process that much ahead, from now on.
+// SetClock moves the process's clock ahead by the given duration, for the rest of the run.
 func (d *Decision) SetClock(ahead time.Duration) {
 	d.engine.clocks[d.Point.Process] = skew{ahead, d.fault}
 }
 
-// CutOff has all that the process asks and hears wait for some time, beginning
-// with this decision. Its timers go on, and it can be started again.
+// CutOff partitions the process from the network for the given duration: its requests and watch
+// events wait, starting with this decision. Its timers keep running, and it can be restarted.
 func (d *Decision) CutOff(lasts time.Duration) Outcome {
 	d.engine.paused[d.Point.Process] = d.engine.now + lasts
 	d.Applied(lasts)
 	return d.postpone()
 }
 
-// VerbSteal is the decision in which a lease changes hands.
+// VerbSteal is the verb of the decision that hands a leader lease to another replica.
 const VerbSteal = "steal"
 
-// StealLease hands the lease that the process leads by to the next replica, just
-// before the decision.
+// StealLease hands the process's leader lease to the next replica just before the decision.
 func (d *Decision) StealLease() Outcome {
 	e, process := d.engine, d.Point.Process
 	e.After(Point{Process: User, Verb: VerbSteal, Kind: "Lease", Object: "of " + process}, 0, func() Outcome {
@@ -160,17 +159,17 @@ func (d *Decision) StealLease() Outcome {
 	return d.postpone()
 }
 
-// postpone gives the decision another turn, behind all that is due by now.
+// postpone puts the decision back on the agenda, behind everything that is already due.
 func (d *Decision) postpone() Outcome {
-	if !d.engine.waits(d.item) {
+	if !d.engine.deferIfCutOff(d.item) {
 		d.engine.add(d.item, d.engine.now)
 	}
 	return Outcome{}
 }
 
-// waits puts a decision off while its process is cut off from the network.
-// Starting a process takes no network.
-func (e *Engine) waits(it *item) bool {
+// deferIfCutOff postpones a decision until its process's network partition ends, and reports
+// whether it did. Starting a process needs no network.
+func (e *Engine) deferIfCutOff(it *item) bool {
 	until := e.paused[it.point.Process]
 	if until <= e.now || it.point.Verb == VerbStart {
 		return false

@@ -1,14 +1,12 @@
-// Package engine is the loop of a run: it decides, one thing at a time, which
-// API request is answered, which watch event is delivered and which stand-in
-// works next, and keeps the trace of it.
+// Package engine is the event loop of a run. It decides, one step at a time, which API request is
+// answered, which watch event is delivered and which fake runs next, and it records these steps in
+// a trace.
 //
-// An Engine is a plain single-threaded object. It never blocks, starts no
-// goroutine and never reads a clock: lockstep tells it the virtual time and what
-// arrived, and it answers with actions. A run is therefore a pure function of
-// the configuration and of what the controllers ask.
+// An Engine is single-threaded. It never blocks, starts no goroutine and never reads a clock:
+// lockstep passes it the virtual time and the messages from the processes, and it returns actions.
+// A run is therefore a pure function of the configuration and of the controllers' requests.
 //
-// Everything that waits is an item in one agenda, ordered by the instant at
-// which it is due and then by the order in which it was raised. Each item is a
-// decision with a stable name, a Point. The engine knows lockstep's messages and
-// the two interfaces Server and Watch; it knows no API semantics and no stand-in.
+// All pending work is on one agenda, ordered by due time and then by insertion order. Each item is
+// a decision with a stable name, its Point. The engine depends only on lockstep's messages and the
+// Server and Watch interfaces. It contains no API semantics and no fake.
 package engine

@@ -10,77 +10,77 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// An Engine is one run. It implements lockstep.Engine for the bubble's root and
-// Gate for the parts that live inside the engine.
+// An Engine executes one run. It implements lockstep.Engine for the processes in the synctest
+// bubble, and Gate for the fakes and the timeline.
 type Engine struct {
-	cfg    Config
-	now    time.Duration
-	rand   *rand.Rand
-	agenda []*item // sorted
-	seq    uint64
-	names  map[Point]*tally
+	cfg      Config
+	now      time.Duration
+	rand     *rand.Rand
+	agenda   []*item // sorted by item.before
+	seq      uint64
+	counters map[Point]*counter
 
-	schedule map[string]*planned
+	schedule map[string]*faultState
 	healed   time.Duration
-	paused   map[string]time.Duration // until when, by process
-	clocks   map[string]skew          // of processes whose clock is off
-	replicas replicas
+	paused   map[string]time.Duration // the end of each process's network partition
+	clocks   map[string]skew          // the processes whose clock is skewed
+	replicas staleReplicas
 
 	out     []lockstep.Action
-	waiting map[uint64]*waiter // requests and calls, by exchange
+	waiting map[uint64]*waiter // pending requests and calls, by exchange ID
 	feeds   []*feed            // open watches, in the order in which they were opened
 	rules   []*Rule
-	paces   map[string]time.Duration // by process
+	paces   map[string]time.Duration // extra watch latency, by process
 
 	trace Trace
-	said  said
-	hash  hash.Hash64 // of the steps so far
-	step  *Step       // the step being taken
+	notes noteBudget
+	hash  hash.Hash64 // the running hash of the steps
+	step  *Step       // the current step
 	stop  Stop
 	ended bool
 }
 
-// A tally counts the decisions of one name.
-type tally struct {
-	n      int   // raised so far
-	second int64 // the second that inside counts
-	inside int   // granted, or taken, in that second
+// A counter counts the decisions that share a Point.Name.
+type counter struct {
+	n        int   // how many were raised so far
+	second   int64 // the second that inSecond refers to
+	inSecond int   // how many were granted or dequeued in that second
 }
 
-// A Stop says why a run ended before its time.
+// A Stop describes why a run ended early.
 type Stop struct {
 	Cause string // one of the Stop constants, or empty
-	Point Point  // what was about to happen, for StopHotLoop and StopBudget; of too many notes only who made them
-	Text  string // of StopPanic what was said, of too many notes how many
+	Point Point  // the next decision, for StopHotLoop and StopBudget; only the process if there were too many notes
+	Text  string // the panic's text, or the limit on notes that was exceeded
 }
 
-// Causes of an early end.
+// The causes of an early end.
 const (
-	StopHotLoop = "hot-loop" // one key was asked for too often
+	StopHotLoop = "hot-loop" // one request or queue key repeated too often
 	StopBudget  = "budget"   // too many steps, or too many notes
 	StopPanic   = "panic"    // a process panicked
 )
 
-// New makes the engine of one run.
+// New returns the engine for one run.
 func New(cfg Config) *Engine {
 	cfg.setDefaults()
 	e := &Engine{
-		cfg:     cfg,
-		rand:    rand.New(rand.NewPCG(cfg.Seed, 0x766d7265706c6179)),
-		names:   make(map[Point]*tally, 64),
-		waiting: map[uint64]*waiter{},
-		hash:    fnv.New64a(),
+		cfg:      cfg,
+		rand:     rand.New(rand.NewPCG(cfg.Seed, 0x766d7265706c6179)),
+		counters: make(map[Point]*counter, 64),
+		waiting:  map[uint64]*waiter{},
+		hash:     fnv.New64a(),
 	}
 	e.trace.Hash = e.hash.Sum64()
 	e.trace.Steps = make([]Step, 0, 64)
 	e.trace.Notes = make([]Note, 0, 64)
 	if len(cfg.Schedule) > 0 {
-		e.schedule = make(map[string]*planned, len(cfg.Schedule))
+		e.schedule = make(map[string]*faultState, len(cfg.Schedule))
 		e.paused, e.clocks = map[string]time.Duration{}, map[string]skew{}
-		e.replicas = replicas{behind: map[string]replica{}, until: map[informer]time.Duration{}}
+		e.replicas = staleReplicas{behind: map[string]replica{}, until: map[informer]time.Duration{}}
 	}
 	for _, f := range cfg.Schedule {
-		e.schedule[f.Point] = &planned{Fault: f}
+		e.schedule[f.Point] = &faultState{Fault: f}
 	}
 	return e
 }
@@ -92,13 +92,13 @@ func (e *Engine) Quiesced(now time.Duration, arrivals []lockstep.Arrival) lockst
 	for i := range arrivals {
 		e.admit(&arrivals[i])
 	}
-	e.work()
+	e.grantDue()
 	turn := lockstep.Turn{Actions: e.out, Until: e.cfg.End}
 	if len(e.agenda) > 0 {
 		turn.Until = min(turn.Until, e.agenda[0].due)
 	}
 	if !e.ended {
-		turn.Lookahead = min(e.cfg.Latency.Request, e.cfg.Latency.Call) // what offer adds to it delays
+		turn.Lookahead = min(e.cfg.Latency.Request, e.cfg.Latency.Call) // a lower bound, since faults only add delay
 	}
 	turn.Done = len(e.out) == 0 && (e.ended || now >= e.cfg.End)
 	if turn.Done {
@@ -107,9 +107,9 @@ func (e *Engine) Quiesced(now time.Duration, arrivals []lockstep.Arrival) lockst
 	return turn
 }
 
-// work grants what is due until something is to be done in the bubble: then the
-// bubble must be quiet again before the next grant.
-func (e *Engine) work() {
+// grantDue grants due decisions until one produces an action for a process. The processes must then
+// be quiescent again before the next grant.
+func (e *Engine) grantDue() {
 	for len(e.out) == 0 && !e.ended {
 		it := e.next(e.now)
 		if it == nil {
@@ -119,9 +119,9 @@ func (e *Engine) work() {
 	}
 }
 
-// Advance runs without a bubble, and so without processes: it grants all that is
-// due until an instant, moving the clock from one item to the next. It returns the
-// names of the processes that would have started.
+// Advance runs the engine without any processes. It grants every decision that is due up to the
+// given time, moving the clock from one to the next, and returns the names of the processes that
+// would have started.
 func (e *Engine) Advance(until time.Duration) (started []string) {
 	for len(e.agenda) > 0 && e.agenda[0].due <= until && !e.ended {
 		e.now = max(e.now, e.agenda[0].due)
@@ -138,22 +138,23 @@ func (e *Engine) Advance(until time.Duration) (started []string) {
 	return started
 }
 
-// Finish ends the run at an instant: what is still due before it is left out.
+// Finish ends the run at the given time. Pending decisions are not granted, even if they are due
+// earlier.
 func (e *Engine) Finish(at time.Duration) {
 	e.now, e.ended = max(e.now, at), true
 	e.trace.End = e.now
 }
 
-// grant takes one step.
+// grant executes one decision and records it as a step.
 func (e *Engine) grant(it *item) {
-	if e.waits(it) || !e.allowed(it) {
+	if e.deferIfCutOff(it) || !e.withinLimits(it) {
 		return
 	}
 	step := Step{Point: it.point, Raised: it.raised, At: e.now, Changes: it.changes}
 	e.step = &step
 	out, finished := e.attempt(it)
 	e.step = nil
-	if _, putOff := e.place(it); putOff || !finished {
+	if _, putOff := e.position(it); putOff || !finished {
 		return
 	}
 	step.Outcome, step.Version = out.Text, out.Version
@@ -165,19 +166,20 @@ func (e *Engine) grant(it *item) {
 	}
 }
 
-// A run with many objects has many steps, but few of each name. For each name it may take
-// so many more, and in all so many times what a small one may.
+// A run with many objects has many steps, but few with each name. Each distinct name therefore
+// raises the step limit by stepsPerName, up to maxLimitFactor times Limits.Steps.
 const (
-	usualSteps = 3
-	largest    = 10
-	// reads is how many times as often one object may be read as written: some programs ask
-	// for their settings again for each single one, hundreds of times when they start.
-	reads = 3
+	stepsPerName   = 3
+	maxLimitFactor = 10
+	// readFactor multiplies Limits.PerKey for gets. Some controllers fetch their configuration
+	// object once for each setting, hundreds of times at startup.
+	readFactor = 3
 )
 
-// allowed enforces the limits: a run that spins ends with a verdict.
-func (e *Engine) allowed(it *item) bool {
-	if len(e.trace.Steps) >= min(e.cfg.Limits.Steps+usualSteps*len(e.names), largest*e.cfg.Limits.Steps) {
+// withinLimits reports whether the decision may be granted. If not, it stops the run, so that a hot
+// loop ends with a verdict.
+func (e *Engine) withinLimits(it *item) bool {
+	if len(e.trace.Steps) >= min(e.cfg.Limits.Steps+stepsPerName*len(e.counters), maxLimitFactor*e.cfg.Limits.Steps) {
 		e.end(Stop{Cause: StopBudget, Point: it.point})
 		return false
 	}
@@ -186,34 +188,34 @@ func (e *Engine) allowed(it *item) bool {
 	most := e.cfg.Limits.PerKey
 	switch {
 	case name.Verb == "get":
-		most *= reads
-	case name.Verb == "create" && !strings.Contains(name.Object, "/"): // its name is yet to be made: each is another object
-		most *= largest
+		most *= readFactor
+	case name.Verb == "create" && !strings.Contains(name.Object, "/"): // with generateName, each create is a different object
+		most *= maxLimitFactor
 	}
-	if often := e.tallyOf(name).often(e.now); often > most && name.Verb != VerbDeliver && name.Process != User {
+	if often := e.counterOf(name).increment(e.now); often > most && name.Verb != VerbDeliver && name.Process != User {
 		e.end(Stop{Cause: StopHotLoop, Point: it.point})
 		return false
 	}
 	return true
 }
 
-// tallyOf is the tally of a name, which is a point without its number.
-func (e *Engine) tallyOf(name Point) *tally {
-	t := e.names[name]
+// counterOf returns the counter for a name, which is a Point with N set to 0.
+func (e *Engine) counterOf(name Point) *counter {
+	t := e.counters[name]
 	if t == nil {
-		t = &tally{second: -1}
-		e.names[name] = t
+		t = &counter{second: -1}
+		e.counters[name] = t
 	}
 	return t
 }
 
-// often counts one more, and says how many there were in this second.
-func (t *tally) often(now time.Duration) int {
+// increment counts one more occurrence, and returns the count for the current second.
+func (t *counter) increment(now time.Duration) int {
 	if second := int64(now / time.Second); second != t.second {
-		t.second, t.inside = second, 0
+		t.second, t.inSecond = second, 0
 	}
-	t.inside++
-	return t.inside
+	t.inSecond++
+	return t.inSecond
 }
 
 func (e *Engine) end(s Stop) {
@@ -222,8 +224,8 @@ func (e *Engine) end(s Stop) {
 	}
 }
 
-// Committed tells the engine of a write at the server; the step in which it
-// happened carries it, or the trace if it was before the first step.
+// Committed records a write at the server in the current step, or in Trace.Given if no step is in
+// progress.
 func (e *Engine) Committed(c Change) {
 	if e.step == nil {
 		e.trace.Given = append(e.trace.Given, c)
@@ -232,8 +234,8 @@ func (e *Engine) Committed(c Change) {
 	e.step.Changes = append(e.step.Changes, c)
 }
 
-// Trace is what happened so far.
+// Trace returns the trace of the run so far.
 func (e *Engine) Trace() *Trace { return &e.trace }
 
-// Stopped says why the run ended early; its Cause is empty if it did not.
+// Stopped returns why the run ended early. Its Cause is empty if it did not.
 func (e *Engine) Stopped() Stop { return e.stop }

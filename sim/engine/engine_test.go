@@ -48,8 +48,8 @@ func TestRequestsAreAnsweredOneAtATime(t *testing.T) {
 	}
 }
 
-// Between two quiet points at most one client is woken, however much is due.
-func TestOneGrantAQuietPoint(t *testing.T) {
+// At most one client is woken between two quiescent points, however many decisions are due.
+func TestOneGrantPerQuiescentPoint(t *testing.T) {
 	e, s := newEngine(nil)
 	e.Quiesced(0, []lockstep.Arrival{request(1, "a", "/Pod/watch"), request(2, "b", "/Pod/x"), request(3, "c", "/Pod/y")})
 	for i, want := range []lockstep.ActionKind{lockstep.Open, lockstep.Respond, lockstep.Respond} {
@@ -67,7 +67,7 @@ func TestOneGrantAQuietPoint(t *testing.T) {
 	}
 }
 
-// Everything that the hash is said to cover changes it.
+// Every field that the hash is documented to cover changes it.
 func TestHashCovers(t *testing.T) {
 	hash := func(at time.Duration, p engine.Point, out engine.Outcome) uint64 {
 		e, _ := newEngine(nil)
@@ -98,8 +98,8 @@ func TestHashCovers(t *testing.T) {
 	}
 }
 
-// The timeline may do one thing as often as it likes: it ends by itself.
-func TestTheUserIsNoHotLoop(t *testing.T) {
+// The timeline is finite, so it may repeat an action any number of times.
+func TestTimelineIsNotAHotLoop(t *testing.T) {
 	e, _ := newEngine(func(c *engine.Config) { c.Limits.PerKey = 5 })
 	for range 50 {
 		e.After(engine.Point{Process: engine.User, Verb: "cordon", Kind: "Node", Object: "n"}, ms, func() engine.Outcome { return engine.Outcome{} })
@@ -129,7 +129,7 @@ func TestWatchDeliversInOrderEachWithItsLatency(t *testing.T) {
 	})
 }
 
-// Where answers to writes take longer than deliveries, caches are never behind one's own.
+// If Latency.Answer exceeds the watch latency, a process's cache never lags behind its own writes.
 func TestAnswersToWritesMayBeLate(t *testing.T) {
 	e, _ := newEngine(func(c *engine.Config) { c.Latency.Answer = 3 * ms })
 	write := request(1, "c", "/Pod/x")
@@ -193,7 +193,7 @@ func TestLimits(t *testing.T) {
 	}
 }
 
-// A process may say much in a long run, and less in a second; a long text counts for more.
+// Notes have a limit per run and a lower one per second. A long note counts several times.
 func TestLimitOfNotes(t *testing.T) {
 	for _, test := range []struct {
 		name  string
@@ -217,12 +217,12 @@ func TestLimitOfNotes(t *testing.T) {
 	}
 }
 
-// A process that takes one key again and again, and reads nothing but caches, is
-// stopped; one that asks for something is left to the limit of requests.
+// A process that keeps dequeuing one key without making requests is stopped. One that makes
+// requests falls under the request limit instead.
 func TestSilentLoop(t *testing.T) {
 	for _, test := range []struct {
 		name string
-		verb string // of what the process does in between
+		verb string // the process's other step in that second
 		want string
 	}{
 		{"nothing", "", "c: take q d/x #0"},
@@ -266,7 +266,7 @@ func TestStopForgetsTheProcess(t *testing.T) {
 	}
 }
 
-func TestCancelTakesTheRequestBack(t *testing.T) {
+func TestCancelDropsTheRequest(t *testing.T) {
 	e, s := newEngine(nil)
 	drive(e, map[time.Duration][]lockstep.Arrival{
 		0:     {request(1, "a", "/Pod/x")},
@@ -288,7 +288,7 @@ func TestPanicEndsTheRun(t *testing.T) {
 	}
 }
 
-func TestNotesKnowTheStepBefore(t *testing.T) {
+func TestNotesRecordThePrecedingStep(t *testing.T) {
 	e, _ := newEngine(nil)
 	drive(e, map[time.Duration][]lockstep.Arrival{
 		0:      {request(1, "a", "/Pod/x")},
@@ -297,7 +297,8 @@ func TestNotesKnowTheStepBefore(t *testing.T) {
 	want(t, "notes", e.Trace().Notes, []engine.Note{{At: 5 * ms, Process: "a", Source: "q", Op: lockstep.QueueAdd, Key: "d/x", After: 1}})
 }
 
-// Nothing is answered before what the engine has promised, however slow the API server is.
+// The lookahead is the shortest latency, so nothing is answered before it, however slow the API
+// server is.
 func TestLookaheadIsTheShortestLatency(t *testing.T) {
 	e, _ := newEngine(func(c *engine.Config) { c.Latency = engine.Latency{Request: time.Second, Call: 3 * ms} })
 	want(t, "lookahead", e.Quiesced(0, nil).Lookahead, 3*ms)

@@ -20,9 +20,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// A wild program draws from a source of its own what it does: it writes, reads, calls, sleeps
-// and talks in several goroutines, and answers what it sees in a watch by a write.
-func wild(ctx context.Context, env *lockstep.Env) error {
+// randomProgram writes, reads, calls, sleeps and logs at random from several goroutines, using its
+// own seeded source. It also reacts to watch events with writes.
+func randomProgram(ctx context.Context, env *lockstep.Env) error {
 	answer, err := env.Call(ctx, "chance", "seed")
 	if err != nil {
 		return err
@@ -53,7 +53,7 @@ func act(ctx context.Context, env *lockstep.Env, number uint64, r *rand.Rand) {
 		case 0, 1:
 			env.Note("log", "info", name, "a note")
 		case 2:
-			_, _ = env.Call(ctx, "chance", []string{"near", "far"}[r.IntN(2)], name) // it may be stopped
+			_, _ = env.Call(ctx, "chance", []string{"near", "far"}[r.IntN(2)], name) // fails if the process is stopped
 		case 3:
 			_, _ = ask(ctx, env, http.MethodPut, name)
 		case 4:
@@ -83,17 +83,18 @@ func react(ctx context.Context, env *lockstep.Env) {
 	}
 }
 
-// A board is a server on which all see what one writes, and whose reads say how much that was.
-type board struct {
+// A broadcastServer sends every write to all watches, and reports the number of writes in every
+// response.
+type broadcastServer struct {
 	*server
 	written uint64
 	sinks   []func(engine.Event)
 }
 
-func (b *board) Open(sink func(engine.Event)) { b.sinks = append(b.sinks, sink) }
-func (b *board) Close()                       {}
+func (b *broadcastServer) Open(sink func(engine.Event)) { b.sinks = append(b.sinks, sink) }
+func (b *broadcastServer) Close()                       {}
 
-func (b *board) Serve(r *engine.Request) *engine.Response {
+func (b *broadcastServer) Serve(r *engine.Request) *engine.Response {
 	answer := b.server.Serve(r)
 	answer.Version, answer.Header = b.written, map[string]string{"Written": strconv.FormatUint(b.written, 10)}
 	if answer.Watch != nil {
@@ -111,36 +112,36 @@ func (b *board) Serve(r *engine.Request) *engine.Response {
 	return answer
 }
 
-// A seer counts what an engine foresees.
-type seer struct {
+// foreseeCounter counts the actions that an engine foresees.
+type foreseeCounter struct {
 	*engine.Engine
 	foreseen map[lockstep.ActionKind]int
 }
 
-func (s seer) Foresee(idle func(string) bool) (lockstep.Action, bool) {
+func (s foreseeCounter) Foresee(idle func(string) bool) (lockstep.Action, bool) {
 	a, ok := s.Engine.Foresee(idle)
 	s.foreseen[a.Kind]++
 	return a, ok
 }
 
-const serveWild = "TEST_WILD"
+const serveEnv = "TEST_RANDOM_PROGRAM"
 
-// TestServeWild is the child of the test below: this test binary, started again.
-func TestServeWild(t *testing.T) {
-	if name := os.Getenv(serveWild); name != "" {
-		lockstep.Serve(t, map[string]lockstep.Program{name: wild})
+// TestServeRandomProgram is the entry point of the child processes of TestProcessesAreKeptInStep.
+func TestServeRandomProgram(t *testing.T) {
+	if name := os.Getenv(serveEnv); name != "" {
+		lockstep.Serve(t, map[string]lockstep.Program{name: randomProgram})
 	}
 }
 
-// What wild programs do in processes of their own, one of them in this one, is what they do in
-// one bubble: every step, every note, every instant, although they begin with much before its turn.
+// Random programs give the same steps, notes and times whether they share one bubble or two of them
+// run in child processes, even though the children receive many actions early.
 func TestProcessesAreKeptInStep(t *testing.T) {
 	names := []string{"x", "y", "z"}
 	apart := &lockstep.Ensemble{}
 	for _, name := range names[:2] {
 		r := &lockstep.Remote{Command: func() *exec.Cmd {
-			c := exec.Command(os.Args[0], "-test.run=^TestServeWild$")
-			c.Env = append(os.Environ(), serveWild+"="+name)
+			c := exec.Command(os.Args[0], "-test.run=^TestServeRandomProgram$")
+			c.Env = append(os.Environ(), serveEnv+"="+name)
 			return c
 		}}
 		t.Cleanup(r.Close)
@@ -149,12 +150,12 @@ func TestProcessesAreKeptInStep(t *testing.T) {
 	steps, foreseen := 0, map[lockstep.ActionKind]int{}
 	for seed := range uint64(40) {
 		play := func(run func(func(time.Time) lockstep.Engine, lockstep.Options) lockstep.Report, programs ...string) *engine.Trace {
-			e := chaos(seed, names)
+			e := crashingEngine(seed, names)
 			o := lockstep.Options{T: t, Programs: map[string]lockstep.Program{}}
 			for _, name := range programs {
-				o.Programs[name] = wild
+				o.Programs[name] = randomProgram
 			}
-			if rep := run(func(time.Time) lockstep.Engine { return seer{e, foreseen} }, o); !rep.Clean() {
+			if rep := run(func(time.Time) lockstep.Engine { return foreseeCounter{e, foreseen} }, o); !rep.Clean() {
 				t.Fatalf("seed %d: the run ended badly: %+v", seed, rep)
 			}
 			return e.Trace()
@@ -186,10 +187,11 @@ func lines(t *engine.Trace) []string {
 	return all
 }
 
-// chaos is an engine under which the wild start, and one dies and comes again.
-func chaos(seed uint64, names []string) *engine.Engine {
+// crashingEngine returns an engine that starts the random programs, and kills and restarts one of
+// them.
+func crashingEngine(seed uint64, names []string) *engine.Engine {
 	e := engine.New(engine.Config{
-		Seed: seed, End: 2 * time.Minute, Server: &board{server: &server{}}, PureReads: func() bool { return true },
+		Seed: seed, End: 2 * time.Minute, Server: &broadcastServer{server: &server{}}, PureReads: func() bool { return true },
 		Local: func(_, op string) bool { return op != "far" },
 		Call: func(process, _, _ string, _ []string) ([]byte, error) {
 			return []byte(strconv.FormatUint(seed*100+uint64(slices.Index(names, process)), 10)), nil
@@ -201,7 +203,7 @@ func chaos(seed uint64, names []string) *engine.Engine {
 			return engine.Outcome{Text: "ok"}
 		})
 	}
-	for i, name := range names { // at once, or one after the other
+	for i, name := range names { // all at once or staggered, depending on the seed
 		plan(name, engine.VerbStart, time.Duration(uint64(i)*(seed%2))*time.Second, e.StartProcess)
 	}
 	victim := names[seed%3]

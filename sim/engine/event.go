@@ -11,12 +11,12 @@ const (
 	Error    = "ERROR"
 )
 
-// A Revision is one immutable state of one object.
+// A Revision is an immutable version of an object.
 type Revision interface {
 	Ref() Ref
-	// Version is the resourceVersion.
+	// Version returns the resourceVersion.
 	Version() uint64
-	// Content is the object as decoded JSON. It is shared: never modify it.
+	// Content returns the object as decoded JSON. It is shared and must not be modified.
 	Content() map[string]any
 }
 
@@ -26,7 +26,7 @@ type Event struct {
 	Revision Revision
 	// Previous is the object before a MODIFIED or DELETED, if it is known.
 	Previous Revision
-	// Frame is the event as a watch sends it over the wire, encoded on demand.
+	// Frame returns the event in its wire encoding, which is computed on demand.
 	Frame func() []byte
 }
 
@@ -34,17 +34,17 @@ type Event struct {
 type Change struct {
 	Type string // Added, Modified or Deleted
 	Ref  Ref
-	// Before and After are nil where the object did not exist.
+	// Before is nil for a create, and After is nil for a delete.
 	Before, After Revision
 }
 
-// A Watch is one open watch at the server. The server pushes events into Sink
-// in resourceVersion order; the engine delivers them when their turn comes.
+// A Watch is an open watch at the server. The server pushes events to its sink in resourceVersion
+// order, and the engine delivers each when it is due.
 type Watch interface {
-	// Open starts the flow: the server calls sink for the initial events at
-	// once and for later ones as they are committed.
+	// Open starts the watch. The server calls sink immediately for the initial events, and for
+	// later ones as they are committed.
 	Open(sink func(Event))
-	// Close ends the flow. It may be called more than once.
+	// Close stops the watch. It may be called more than once.
 	Close()
 }
 
@@ -53,31 +53,30 @@ type Request struct {
 	Process string
 	Host    string // empty for the API server
 	Method  string
-	Path    string // with query
+	Path    string // including the query
 	Header  map[string]string
 	Body    []byte
-	// Stale asks for the answer of a front-end that stopped that long ago.
+	// Stale asks for the response of an API server replica that is this far behind.
 	Stale time.Duration
 }
 
-// A Response is the server's answer. Watch is set where the answer is a stream;
-// then Body is empty.
+// A Response is the server's response to a Request. For a watch, Watch is set and Body is empty.
 type Response struct {
 	Status int
 	Header map[string]string
 	Body   []byte
 	Watch  Watch
-	// Version is the resourceVersion of the object answered, if there is one.
+	// Version is the resourceVersion of the returned object, if there is one.
 	Version uint64
-	// Stale says that the answer is older than another front-end's would be.
+	// Stale is true if an up-to-date replica would have returned newer data.
 	Stale bool
-	// Refused says that nobody is at the host; all else is empty then.
+	// Refused is true if nothing listens at the host. All other fields are then empty.
 	Refused bool
 	// Reason is the machine-readable reason of a failure ("Conflict"), or empty.
 	Reason string
 }
 
-// A RequestInfo says what a request asks for; the gate names points by it.
+// A RequestInfo describes a request. The engine names the decision point after it.
 type RequestInfo struct {
 	Verb        string // get, list, watch, create, update, patch, delete, deletecollection
 	Kind        string // "Pod"; "" for discovery
@@ -92,6 +91,6 @@ type Server interface {
 	Describe(*Request) RequestInfo
 	// Serve executes a request.
 	Serve(*Request) *Response
-	// JSON is the body of a request as JSON, whatever it was encoded in.
+	// JSON returns the body of a request as JSON, whatever its encoding.
 	JSON(*Request) ([]byte, error)
 }

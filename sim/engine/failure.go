@@ -7,8 +7,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// reasons are the machine-readable reasons that a Status has for HTTP statuses
-// (k8s.io/apimachinery, metav1.StatusReason).
+// reasons maps HTTP statuses to their metav1.StatusReason.
 var reasons = map[int]string{
 	http.StatusBadRequest:          "BadRequest",
 	http.StatusUnauthorized:        "Unauthorized",
@@ -23,8 +22,8 @@ var reasons = map[int]string{
 	http.StatusGatewayTimeout:      "Timeout",
 }
 
-// failure is the reason and the body of a failure that is injected.
-func failure(status int, info RequestInfo) (reason string, body []byte) {
+// injectedStatus returns the reason and the metav1.Status body of an injected failure.
+func injectedStatus(status int, info RequestInfo) (reason string, body []byte) {
 	reason = reasons[status]
 	details := map[string]any{"kind": info.Kind, "name": info.Name}
 	if status == http.StatusTooManyRequests || status == http.StatusServiceUnavailable {
@@ -40,10 +39,10 @@ func failure(status int, info RequestInfo) (reason string, body []byte) {
 	return reason, body
 }
 
-// breakStream ends a watch from the server's side.
+// breakStream closes a watch from the server's side, with a 410 Gone event if tooLate is set.
 func (e *Engine) breakStream(id uint64, tooLate bool) {
 	if tooLate {
-		_, status := failure(http.StatusGone, RequestInfo{})
+		_, status := injectedStatus(http.StatusGone, RequestInfo{})
 		frame := append(append([]byte(`{"type":"ERROR","object":`), status...), "}\n"...)
 		e.out = append(e.out, lockstep.Action{Kind: lockstep.Send, ID: id, Body: frame})
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// revision is an object of a test.
+// revision is a minimal engine.Revision.
 type revision struct {
 	ref     engine.Ref
 	version uint64
@@ -77,8 +77,8 @@ func request(id uint64, process, path string) lockstep.Arrival {
 	return lockstep.Arrival{Kind: lockstep.Request, ID: id, Process: process, Method: "GET", Path: path}
 }
 
-// drive plays the bubble: it hands arrivals in when their time has come and
-// collects what the engine wants done, one line an action.
+// drive takes the place of lockstep: it passes each arrival to the engine at its time, and returns
+// one line for each resulting action.
 func drive(e *engine.Engine, arrivals map[time.Duration][]lockstep.Arrival, end time.Duration) []string {
 	var log []string
 	now := time.Duration(0)

@@ -5,15 +5,15 @@ import (
 	"time"
 )
 
-// A Fault changes one decision of a run: it comes late, or something else happens
-// to it, or both. Its point is named as traces print it, so that it survives small
-// changes of the code: "web-controller: deliver Pod default/web ADDED #1".
+// A Fault delays one decision of a run, applies an effect to it, or both. Point names the decision
+// as traces print it, so that the fault survives small code changes: "web-controller: deliver Pod
+// default/web ADDED #1".
 type Fault struct {
 	Point string
-	// Delay makes the decision wait that much longer. What stands in line behind a
-	// delivery waits too.
+	// Delay postpones the decision. Delaying a watch event also delays the later events of that
+	// watch.
 	Delay time.Duration
-	// Effect is nil for a decision that is only late.
+	// Effect is nil if the fault is only a delay.
 	Effect Effect
 }
 
@@ -30,16 +30,16 @@ func (f *Fault) Verb() string {
 	return verb
 }
 
-// An Effect is what happens to a decision. It is a comparable value, and knows the
-// run by the Decision only. sim/story/fault has them all.
+// An Effect changes what happens at a decision. It must be comparable, and accesses the run only
+// through the Decision. Package sim/story/fault defines all effects.
 type Effect interface {
-	// Apply stands around the decision like middleware: it has it carried out, now,
-	// later or never, and says how that ended.
+	// Apply wraps the decision like middleware: it carries it out now, later or never, and returns
+	// the outcome.
 	Apply(*Decision) Outcome
 }
 
-// Lasts is how much longer a run can take because of the fault. Effects that make
-// it longer have a method for that, too.
+// Lasts returns how much the fault can lengthen a run: its delay, plus the result of its effect's
+// Lasts method if it has one.
 func (f *Fault) Lasts() time.Duration {
 	if e, ok := f.Effect.(interface{ Lasts() time.Duration }); ok {
 		return f.Delay + e.Lasts()
@@ -47,24 +47,24 @@ func (f *Fault) Lasts() time.Duration {
 	return f.Delay
 }
 
-// planned is a fault in a run.
-type planned struct {
+// faultState tracks a fault during a run.
+type faultState struct {
 	Fault
-	begun   bool // its effect was asked
-	applied bool // it changed something
+	begun   bool // Effect.Apply has been called
+	applied bool // the fault changed the run
 }
 
-// plan finds what the schedule has for a decision; nil for most.
-func (e *Engine) plan(p Point) *planned {
+// faultAt returns the schedule's fault for a decision, or nil.
+func (e *Engine) faultAt(p Point) *faultState {
 	if len(e.schedule) == 0 {
 		return nil
 	}
-	return e.schedule[string(p.append(make([]byte, 0, usual)))]
+	return e.schedule[string(p.append(make([]byte, 0, pointBufferSize)))]
 }
 
-// carryOut does what was decided, or what a fault makes of it.
+// carryOut executes a decision, through its fault's effect if it has one.
 func (e *Engine) carryOut(it *item) Outcome {
-	f := e.plan(it.point)
+	f := e.faultAt(it.point)
 	if f == nil || f.Effect == nil || f.begun {
 		return it.work.run()
 	}
@@ -72,8 +72,8 @@ func (e *Engine) carryOut(it *item) Outcome {
 	return f.Effect.Apply(&Decision{Point: it.point, engine: e, item: it, fault: f})
 }
 
-// Unapplied are the points of the schedule at which nothing was changed: the
-// decision never came up, or is not of a kind that can be changed that way.
+// Unapplied returns the points of the faults that had no effect, because the run never reached the
+// decision or the effect does not apply to it.
 func (e *Engine) Unapplied() []string {
 	var out []string
 	for _, f := range e.cfg.Schedule {
@@ -84,11 +84,11 @@ func (e *Engine) Unapplied() []string {
 	return out
 }
 
-// Healed is the instant at which the last fault so far had its effect.
+// Healed returns the time at which the effects of all faults so far end.
 func (e *Engine) Healed() time.Duration { return e.healed }
 
-// apply notes that a fault has its effect, until an instant.
-func (e *Engine) apply(f *planned, until time.Duration) {
+// markApplied records that a fault took effect, and when its effect ends.
+func (e *Engine) markApplied(f *faultState, until time.Duration) {
 	f.applied = true
 	e.healed = max(e.healed, until)
 }

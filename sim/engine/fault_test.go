@@ -10,7 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// An effect is what a test has happen to a decision.
+// effect adapts a function to engine.Effect.
 type effect struct {
 	apply func(*engine.Decision) engine.Outcome
 }
@@ -35,7 +35,7 @@ func TestFaultsOfRequests(t *testing.T) {
 		fault   engine.Fault
 		actions []string
 		served  int
-		outcome string // of the second request
+		outcome string // the outcome of the second request
 	}{
 		{
 			"delayed", engine.Fault{Delay: time.Second},
@@ -184,24 +184,24 @@ func TestUnapplied(t *testing.T) {
 		c.Schedule = []engine.Fault{
 			{Point: "a: get Pod x #1", Delay: ms},
 			{Point: "a: get Pod y #1", Delay: ms},
-			{Point: "a: get Pod x #2", Effect: do(breaking(false))}, // a request is no watch event
+			{Point: "a: get Pod x #2", Effect: do(breaking(false))}, // Break does not apply to a request
 		}
 	})
 	drive(e, map[time.Duration][]lockstep.Arrival{0: {request(1, "a", "/Pod/x"), request(2, "a", "/Pod/x")}}, time.Minute)
 	want(t, "unapplied", e.Unapplied(), []string{"a: get Pod y #1", "a: get Pod x #2"})
 }
 
-// What is due while a process is cut off comes after it, in the order in which it
-// was due; other processes go on. A theft comes just before its decision.
-func TestDecisionsThatArePutOff(t *testing.T) {
-	robbed := ""
+// Decisions that become due during a network partition run in order when it ends, and other
+// processes are unaffected. A lease is stolen just before the fault's decision.
+func TestPostponedDecisions(t *testing.T) {
+	deposed := ""
 	e, _ := newEngine(func(c *engine.Config) {
 		c.Schedule = []engine.Fault{
 			{Point: "a: get Pod x #1", Effect: do(func(d *engine.Decision) engine.Outcome { return d.CutOff(time.Second) })},
 			{Point: "b: get Pod x #2", Effect: do((*engine.Decision).StealLease)},
 		}
 		c.Steal = func(process string) error {
-			robbed = process
+			deposed = process
 			return nil
 		}
 	})
@@ -213,7 +213,7 @@ func TestDecisionsThatArePutOff(t *testing.T) {
 		"1ms b: get Pod x #1: 200", "1ms user: steal Lease of b #1: ok", "1ms b: get Pod x #2: 200",
 		"1.001s a: get Pod x #1: 200", "1.001s a: get Pod y #1: 200", "1.001s a: get Pod z #1: 200",
 	})
-	if left := e.Unapplied(); robbed != "b" || len(left) > 0 || e.Healed() != 1001*ms {
-		t.Errorf("robbed %q, not applied %q, healed at %v", robbed, left, e.Healed())
+	if left := e.Unapplied(); deposed != "b" || len(left) > 0 || e.Healed() != 1001*ms {
+		t.Errorf("deposed %q, not applied %q, healed at %v", deposed, left, e.Healed())
 	}
 }

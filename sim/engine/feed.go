@@ -5,19 +5,19 @@ import (
 	"time"
 )
 
-// A feed is one watch on its way into one cache. Events wait in line; only the
-// first one is on the agenda, so that a watch never reorders.
+// A feed delivers the events of one watch to one cache. Events wait in a queue, and only the first
+// is on the agenda, so a watch never reorders its events.
 type feed struct {
 	engine   *Engine
 	process  string
 	kind     string
 	watch    Watch
 	deliver  func(Event)
-	line     []pending
-	last     time.Duration      // when the newest delivery was due
-	offered  *item              // the first in line, if it is on the agenda
-	broken   func(tooLate bool) // ends the watch from the server's side; nil for stand-ins
-	exchange uint64             // that it is the answer of; 0 for stand-ins
+	queue    []pending
+	last     time.Duration      // the due time of the latest delivery
+	offered  *item              // the head of the queue, if it is on the agenda
+	broken   func(tooLate bool) // closes the watch from the server's side; nil for fakes
+	exchange uint64             // the ID of the watch request; 0 for fakes
 	closed   bool
 }
 
@@ -36,8 +36,8 @@ func (e *Engine) Feed(process, kind string, w Watch, deliver func(Event)) (stop 
 func (e *Engine) open(process, kind string, w Watch, deliver func(Event)) *feed {
 	f := &feed{engine: e, process: process, kind: kind, watch: w, deliver: deliver}
 	e.feeds = append(e.feeds, f)
-	f.last = e.replicas.goesOn(process, kind)
-	w.Open(func(ev Event) { e.queue(f, ev) })
+	f.last = e.replicas.resumeTime(process, kind)
+	w.Open(func(ev Event) { e.enqueue(f, ev) })
 	return f
 }
 
@@ -50,12 +50,12 @@ func (e *Engine) close(f *feed) {
 	if f.offered != nil {
 		e.drop(f.offered)
 	}
-	f.line, f.offered = nil, nil
+	f.queue, f.offered = nil, nil
 	e.feeds = slices.DeleteFunc(e.feeds, func(g *feed) bool { return g == f })
 }
 
-// queue puts an event in line.
-func (e *Engine) queue(f *feed, ev Event) {
+// enqueue appends an event to the feed's queue.
+func (e *Engine) enqueue(f *feed, ev Event) {
 	if f.closed {
 		return
 	}
@@ -63,31 +63,31 @@ func (e *Engine) queue(f *feed, ev Event) {
 	if ev.Revision != nil {
 		p.Object = ev.Revision.Ref().Key()
 	}
-	f.line = append(f.line, pending{ev, e.raise(p, f)})
+	f.queue = append(f.queue, pending{ev, e.newItem(p, f)})
 	e.advance(f)
 }
 
-// advance puts the first in line on the agenda, unless a hold stops it.
+// advance puts the head of the queue on the agenda, unless a rule holds it.
 func (e *Engine) advance(f *feed) {
-	if f.closed || f.offered != nil || len(f.line) == 0 {
+	if f.closed || f.offered != nil || len(f.queue) == 0 {
 		return
 	}
-	first := f.line[0]
-	lag, held := e.clockOf(f, first.event)
+	first := f.queue[0]
+	lag, held := e.latencyOf(f, first.event)
 	if held {
 		return
 	}
-	due := first.item.raised + lag + e.extra(first.item.point)
+	due := first.item.raised + lag + e.faultDelay(first.item.point)
 	f.last = max(f.last, due, e.now)
 	f.offered = first.item
 	e.add(first.item, f.last)
 }
 
-// run delivers the first in line.
+// run delivers the event at the head of the queue.
 func (f *feed) run() Outcome {
 	e := f.engine
-	ev := f.line[0].event
-	f.line = f.line[1:]
+	ev := f.queue[0].event
+	f.queue = f.queue[1:]
 	f.offered = nil
 	out := Outcome{Text: OutcomeDelivered}
 	if ev.Revision != nil {
@@ -96,7 +96,7 @@ func (f *feed) run() Outcome {
 	}
 	f.deliver(ev)
 	if ev.Type == Error && f.broken != nil {
-		// The server has no more to say on this watch.
+		// An ERROR event is the last event of a watch.
 		f.broken(false)
 		return out
 	}

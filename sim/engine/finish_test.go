@@ -7,7 +7,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// TestFinish: what is due is left out, and the run ends where it was told to.
+// Finish skips the pending decisions and ends the run at the given time.
 func TestFinish(t *testing.T) {
 	e, _ := newEngine(nil)
 	e.After(engine.Point{Process: "a", Verb: engine.VerbTimer}, 10*time.Second, func() engine.Outcome {

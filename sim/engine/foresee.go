@@ -6,54 +6,55 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// sight is how many decisions are looked at in advance: a thousand may be due at one instant.
-const sight = 32
+// foreseeDepth bounds how many agenda items Foresee scans, since thousands may be due at once.
+const foreseeDepth = 32
 
-// Foresee implements lockstep.Foreseer. What arrives goes behind all that is due by now, and
-// deliveries, reads and starts leave the server as it is: so what such decisions at the head of the
-// agenda come to is known before their turn.
+// Foresee implements lockstep.Foreseer: it returns an action early, so that child processes can
+// work in parallel. New requests queue behind everything that is already due, and deliveries, reads
+// and starts do not change the server. The result of such decisions at the head of the agenda is
+// therefore known before they are granted.
 func (e *Engine) Foresee(idle func(process string) bool) (lockstep.Action, bool) {
 	if e.ended || len(e.clocks)+len(e.replicas.behind) > 0 || e.cfg.PureReads == nil || !e.cfg.PureReads() {
 		return lockstep.Action{}, false
 	}
-	for _, it := range e.agenda[:min(len(e.agenda), sight)] {
+	for _, it := range e.agenda[:min(len(e.agenda), foreseeDepth)] {
 		switch {
-		case it.due > e.now || !e.isPlain(it):
+		case it.due > e.now || !e.isForeseeable(it):
 			return lockstep.Action{}, false
 		case it.foreseen:
 		case idle(it.point.Process):
 			it.foreseen = true
 			return it.foresee(), true
-		case it.point.Verb == VerbStart: // bubbles are opened in the order of their first processes
+		case it.point.Verb == VerbStart: // bubbles must open in the order in which their first processes start
 			return lockstep.Action{}, false
 		}
 	}
 	return lockstep.Action{}, false
 }
 
-// isPlain says that a decision is a delivery, a read or a start, and that nothing befalls it.
-func (e *Engine) isPlain(it *item) bool {
-	if e.plan(it.point) != nil || e.paused[it.point.Process] > e.now {
+// isForeseeable reports whether a decision is a delivery, a read or a start that no fault affects.
+func (e *Engine) isForeseeable(it *item) bool {
+	if e.faultAt(it.point) != nil || e.paused[it.point.Process] > e.now {
 		return false
 	}
 	switch w := it.work.(type) {
 	case *feed:
-		return w.line[0].event.Type != Error
+		return w.queue[0].event.Type != Error
 	case *request:
-		return w.ask.Host == "" && w.ask.Method == http.MethodGet && w.info.Subresource == ""
+		return w.req.Host == "" && w.req.Method == http.MethodGet && w.info.Subresource == ""
 	}
 	return it.point.Verb == VerbStart
 }
 
-// foresee is the action of a plain decision of a process.
+// foresee computes the action of a foreseeable decision.
 func (it *item) foresee() lockstep.Action {
 	switch w := it.work.(type) {
 	case *feed:
-		frame := w.line[0].event.Frame()
-		w.line[0].event.Frame = func() []byte { return frame } // its turn need not encode it again
+		frame := w.queue[0].event.Frame()
+		w.queue[0].event.Frame = func() []byte { return frame } // avoid encoding it again when it is granted
 		return lockstep.Action{Kind: lockstep.Send, ID: w.exchange, Body: frame}
 	case *request:
-		w.foreseen = w.engine.cfg.Server.Serve(w.ask)
+		w.foreseen = w.engine.cfg.Server.Serve(w.req)
 		return w.action(w.foreseen)
 	}
 	return lockstep.Action{Kind: lockstep.Start, Process: it.point.Process}

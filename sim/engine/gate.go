@@ -5,39 +5,37 @@ import (
 	"time"
 )
 
-// An Outcome says how a granted decision ended.
+// An Outcome is the result of a granted decision.
 type Outcome struct {
 	Text    string // "ok", "409 Conflict", ...
 	Version uint64 // resourceVersion written, or 0
 }
 
-// Clock is the virtual time as in-engine parts see it.
+// A Clock provides virtual time to the components that run inside the engine.
 type Clock interface {
-	// Elapsed is the time since the run's start.
+	// Elapsed returns the time since the start of the run.
 	Elapsed() time.Duration
-	// Wall is the same instant as the processes' clocks show it.
+	// Wall returns the current time as the processes' clocks show it.
 	Wall() time.Time
 }
 
-// A Gate is what the in-engine parts (stand-ins, timeline) see of the engine.
-// All of it is called from the engine's own goroutine.
+// A Gate is the engine's interface for the components that run inside it: the fakes and the
+// timeline. All methods must be called from the engine's goroutine.
 type Gate interface {
 	Clock
-	// After offers a decision that is due after delay; run is called when it is
-	// granted, at most once. The gate counts Point.N itself. The returned
-	// function takes the offer back.
+	// After schedules a decision that is due after delay, and calls run at most once, when it is
+	// granted. The gate assigns Point.N. The returned function cancels the decision.
 	After(p Point, delay time.Duration, run func() Outcome) (cancel func())
-	// Submit is After with the latency of an API request: what a stand-in's own
-	// write takes.
+	// Submit is After with the latency of an API request. Fakes use it for their writes.
 	Submit(p Point, run func() Outcome) (cancel func())
-	// Feed opens w and calls deliver with its events, one a decision, in order,
-	// each with the latency of a delivery: the cache of a stand-in.
+	// Feed opens w and calls deliver with each event, in order, as a separate decision with the
+	// watch latency. Fakes use it to fill their caches.
 	Feed(process, kind string, w Watch, deliver func(Event)) (stop func())
-	// Rand is the run's own source of randomness.
+	// Rand returns the run's seeded source of randomness.
 	Rand() *rand.Rand
-	// Note adds a remark to the trace; At and After are filled in.
+	// Note adds a note to the trace, and fills in its At and After fields.
 	Note(Note)
-	// StartProcess starts a process in the bubble, and StopProcess kills one.
+	// StartProcess starts a process in the synctest bubble, and StopProcess kills one.
 	StartProcess(name string)
 	StopProcess(name string)
 }

@@ -7,28 +7,29 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// said counts notes by their weight.
-type said struct {
-	all, lately int
-	second      time.Duration // that of lately
+// noteBudget sums the weights of notes, in total and for the current second.
+type noteBudget struct {
+	total, inSecond int
+	second          time.Duration // the second that inSecond refers to
 }
 
-func (s *said) add(n *Note) {
+func (s *noteBudget) add(n *Note) {
 	if second := n.At.Truncate(time.Second); second != s.second {
-		s.second, s.lately = second, 0
+		s.second, s.inSecond = second, 0
 	}
 	weight := lockstep.Weight(n.Text)
-	s.all, s.lately = s.all+weight, s.lately+weight
+	s.total, s.inSecond = s.total+weight, s.inSecond+weight
 }
 
-// tooMuch says which limit is passed: a process that never rests is to end soon, and a long
-// run may say much.
-func (s *said) tooMuch(most int) string {
+// exceeded describes the limit that the notes exceed, or returns "". The per-second limit stops a
+// busy loop early, while the total lets a long run log a lot. Cause IDs digest the text, so it must
+// not change.
+func (s *noteBudget) exceeded(most int) string {
 	const what = " log lines and queue operations"
 	switch burst := most / 5; {
-	case s.lately > burst:
+	case s.inSecond > burst:
 		return fmt.Sprintf("within a second more than %d", burst) + what
-	case s.all > most:
+	case s.total > most:
 		return fmt.Sprintf("more than %d", most) + what
 	}
 	return ""
@@ -37,8 +38,8 @@ func (s *said) tooMuch(most int) string {
 // Note implements Gate.
 func (e *Engine) Note(n Note) {
 	n.At, n.After = e.now, len(e.trace.Steps)
-	e.said.add(&n)
-	if text := e.said.tooMuch(e.cfg.Limits.Notes); text != "" {
+	e.notes.add(&n)
+	if text := e.notes.exceeded(e.cfg.Limits.Notes); text != "" {
 		e.end(Stop{Cause: StopBudget, Point: Point{Process: n.Process}, Text: text})
 		return
 	}
@@ -46,18 +47,17 @@ func (e *Engine) Note(n Note) {
 	if n.Op != lockstep.QueueGet {
 		return
 	}
-	// A loop that only reads caches makes no request at which the limit could end
-	// it.
+	// A hot loop that only reads caches makes no requests, so count its dequeues instead.
 	taken := Point{Process: n.Process, Verb: VerbTake, Kind: n.Source, Object: n.Key}
-	if e.tallyOf(taken).often(e.now) > e.cfg.Limits.PerKey && !e.asked(n.Process) {
+	if e.counterOf(taken).increment(e.now) > e.cfg.Limits.PerKey && !e.madeRequest(n.Process) {
 		e.end(Stop{Cause: StopHotLoop, Point: taken})
 	}
 }
 
-// asked says whether the process asked anybody for anything in this second.
-func (e *Engine) asked(process string) bool {
+// madeRequest reports whether the process made a request or call in the current second.
+func (e *Engine) madeRequest(process string) bool {
 	for i := len(e.trace.Steps) - 1; i >= 0 && e.trace.Steps[i].At >= e.now.Truncate(time.Second); i-- {
-		if p := &e.trace.Steps[i].Point; p.Process == process && !befalls(p.Verb) {
+		if p := &e.trace.Steps[i].Point; p.Process == process && !isPassive(p.Verb) {
 			return true
 		}
 	}

@@ -12,7 +12,7 @@ type Ref struct {
 	Name      string
 }
 
-// Key is "namespace/name", or "name" for a cluster-scoped object.
+// Key returns "namespace/name", or "name" for a cluster-scoped object.
 func (r Ref) Key() string {
 	if r.Namespace == "" {
 		return r.Name
@@ -30,50 +30,50 @@ func ParseKey(kind, key string) Ref {
 	return Ref{Kind: kind, Name: key}
 }
 
-// Processes that are the scenario itself.
+// The process names under which the scenario's own actions appear in a trace.
 const (
-	User          = "user"           // the timeline
-	InformerClock = "informer-clock" // lags and holds
+	User          = "user"           // timeline events
+	InformerClock = "informer-clock" // informer lags and holds
 )
 
 // Verbs of decision points. Requests use the API verbs of kube-apiserver's
 // audit log (get, list, watch, create, update, patch, delete).
 const (
 	VerbDeliver = "deliver" // a watch event reaches an informer's cache
-	VerbCall    = "call"    // a call to a system that is not Kubernetes
-	VerbWork    = "work"    // a stand-in takes a key from its queue
-	VerbTimer   = "timer"   // a stand-in's own delay is over
+	VerbCall    = "call"    // a call to an external system
+	VerbWork    = "work"    // a fake takes a key from its queue
+	VerbTimer   = "timer"   // a fake's timer fires
 	VerbDo      = "do"      // a step of the scenario's timeline
-	VerbAnswer  = "answer"  // the answer to a write arrives, where that takes time (Latency)
+	VerbAnswer  = "answer"  // the response to a write arrives, if Latency.Answer is set
 	VerbStart   = "start"   // a process starts
 	VerbStop    = "stop"    // a process is killed
-	VerbTake    = "take"    // a process takes a key from its queue: no decision, but it counts for Limits.PerKey
+	VerbTake    = "take"    // a process dequeues a key; not a decision, but counted for Limits.PerKey
 )
 
-// A Point names one decision: something that is about to happen and that a
-// schedule may delay, fail or hold. The name is made of what a reader of the
-// controller knows, and of no step number, so it survives small changes of the
-// code: "web-controller: deliver Pod default/web ADDED #1".
+// A Point names a decision: something that is about to happen and that a schedule may delay, fail
+// or hold. The name has no step number, only terms that a reader of the controller knows, so it
+// survives small code changes: "web-controller: deliver Pod default/web ADDED #1".
 type Point struct {
 	Process string // "web-controller"
 	Verb    string // VerbDeliver, "get", ...
 	Kind    string // "Pod"
-	Object  string // Ref.Key, or empty for lists and watches of all
+	Object  string // Ref.Key; the namespace, if any, for a list or watch
 	Detail  string // event type, subresource or operation
-	N       int    // how-manieth of this name, from 1
+	N       int    // the occurrence of this name, counting from 1
 }
 
-func (p Point) String() string { return string(p.append(make([]byte, 0, usual))) }
+func (p Point) String() string { return string(p.append(make([]byte, 0, pointBufferSize))) }
 
-// Name is the point without its number: what a loop repeats.
-func (p Point) Name() string { return string(p.appendName(make([]byte, 0, usual))) }
+// Name returns the point without its occurrence number. Every iteration of a loop has the same
+// name.
+func (p Point) Name() string { return string(p.appendName(make([]byte, 0, pointBufferSize))) }
 
 // Action returns Name without the process: "get Pod default/web".
-func (p Point) Action() string { return string(p.appendAction(make([]byte, 0, usual))) }
+func (p Point) Action() string { return string(p.appendAction(make([]byte, 0, pointBufferSize))) }
 
-// usual is how long few points are longer than. A run asks for each of its own by name, so
-// that costs no allocation.
-const usual = 160
+// pointBufferSize fits almost every formatted point. A run looks up each point by name, and a
+// buffer of constant size avoids an allocation.
+const pointBufferSize = 160
 
 func (p Point) append(to []byte) []byte {
 	return strconv.AppendInt(append(p.appendName(to), " #"...), int64(p.N), 10)
@@ -93,7 +93,7 @@ func (p Point) appendAction(to []byte) []byte {
 	return to
 }
 
-// IsWrite tells the verbs of requests that change something.
+// IsWrite reports whether an API verb modifies objects.
 func IsWrite(verb string) bool {
 	switch verb {
 	case "create", "update", "patch", "delete", "deletecollection":

@@ -2,31 +2,31 @@ package engine
 
 import "time"
 
-// An informer is the list and watch of one process for one kind.
+// An informer identifies the lists and watches of one process for one kind.
 type informer struct{ process, kind string }
 
-// replicas are those of kube-apiserver that are behind the others: each stopped
-// some time before it answers a list, and goes on after as long again.
-type replicas struct {
-	behind map[string]replica         // by the process that lists from it
-	until  map[informer]time.Duration // when what it answered for goes on
+// staleReplicas models kube-apiserver replicas that lag behind the others. A stale replica answers
+// a list with the state of some time ago, and resumes its watches after the same time again.
+type staleReplicas struct {
+	behind map[string]replica         // by the process that is connected to it
+	until  map[informer]time.Duration // when the watch after a stale list resumes
 }
 
-// A replica is behind by some time, from the first list that it answers until it
-// has caught up.
+// A replica is stale by lag, from the first list that it answers until caughtUp.
 type replica struct{ lag, caughtUp time.Duration }
 
-// restart has the lists of a process that starts again come from a replica that is
-// so far behind, or from one that is not.
-func (r *replicas) restart(process string, lag time.Duration) {
+// restart connects a restarting process to a replica that is stale by lag, or to a current one if
+// lag is 0.
+func (r *staleReplicas) restart(process string, lag time.Duration) {
 	delete(r.behind, process)
 	if lag > 0 {
 		r.behind[process] = replica{lag: lag}
 	}
 }
 
-// ask asks for the answer of the replica that the process talks to.
-func (r *replicas) ask(q *Request, info RequestInfo, now time.Duration) {
+// markStale sets Request.Stale on a list if its process is connected to a replica that has not
+// caught up.
+func (r *staleReplicas) markStale(q *Request, info RequestInfo, now time.Duration) {
 	asked, ok := r.behind[q.Process]
 	if !ok || q.Stale != 0 || info.Verb != "list" {
 		return
@@ -40,20 +40,20 @@ func (r *replicas) ask(q *Request, info RequestInfo, now time.Duration) {
 	}
 }
 
-// answered notes that a list was answered with an older state than there is.
-func (r *replicas) answered(q *Request, info RequestInfo, now time.Duration) {
+// recordStaleList records that a list returned stale data.
+func (r *staleReplicas) recordStaleList(q *Request, info RequestInfo, now time.Duration) {
 	r.until[informer{q.Process, info.Kind}] = now + q.Stale
 }
 
-// wasStale says that a list was, and that its watch has not begun yet.
-func (r *replicas) wasStale(q *Request, info RequestInfo) bool {
+// wasStale reports whether the informer's last list was stale and its watch has not started yet.
+func (r *staleReplicas) wasStale(q *Request, info RequestInfo) bool {
 	_, ok := r.until[informer{q.Process, info.Kind}]
 	return ok
 }
 
-// goesOn is when the watch after a list has its first event, if a replica answered
-// that was behind; otherwise it is the start of the run.
-func (r *replicas) goesOn(process, kind string) time.Duration {
+// resumeTime returns the earliest time at which the watch after a stale list delivers events. It
+// returns 0 if the list was not stale.
+func (r *staleReplicas) resumeTime(process, kind string) time.Duration {
 	at := r.until[informer{process, kind}]
 	delete(r.until, informer{process, kind})
 	return at

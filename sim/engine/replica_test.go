@@ -8,7 +8,7 @@ import (
 	"pgregory.net/rapid"
 )
 
-func TestReplicasAsk(t *testing.T) {
+func TestStaleReplicaLists(t *testing.T) {
 	type list struct {
 		at, want time.Duration
 	}
@@ -22,19 +22,19 @@ func TestReplicasAsk(t *testing.T) {
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
-			f := replicas{behind: map[string]replica{}}
+			f := staleReplicas{behind: map[string]replica{}}
 			f.restart("a", 30)
 			for _, l := range test.lists {
 				r, other := &Request{Process: "a"}, &Request{Process: "b"}
-				f.ask(r, RequestInfo{Verb: test.verb}, l.at)
-				f.ask(other, RequestInfo{Verb: test.verb}, l.at)
+				f.markStale(r, RequestInfo{Verb: test.verb}, l.at)
+				f.markStale(other, RequestInfo{Verb: test.verb}, l.at)
 				if diff := cmp.Diff([]time.Duration{l.want, 0}, []time.Duration{r.Stale, other.Stale}); diff != "" {
 					t.Errorf("at %d, how far behind, and of another process (-want +got):\n%s", l.at, diff)
 				}
 			}
 			f.restart("a", 0)
 			r := &Request{Process: "a"}
-			f.ask(r, RequestInfo{Verb: "list"}, 70)
+			f.markStale(r, RequestInfo{Verb: "list"}, 70)
 			if r.Stale != 0 {
 				t.Error("a process that starts again, with nothing said, asks a replica that is behind")
 			}
@@ -42,13 +42,13 @@ func TestReplicasAsk(t *testing.T) {
 	}
 }
 
-// However often a process lists, its replica is behind for one stretch of time
-// only: a run of which the last fault never ends would never be healed.
+// A replica is stale for one period only, however often the process lists. Otherwise the fault
+// would never end.
 func TestReplicasHeal(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		ago := time.Duration(rapid.IntRange(1, 100).Draw(t, "ago"))
 		steps := rapid.SliceOf(rapid.IntRange(0, 50)).Draw(t, "steps")
-		f := replicas{behind: map[string]replica{}}
+		f := staleReplicas{behind: map[string]replica{}}
 		f.restart("a", ago)
 		now, first := time.Duration(0), time.Duration(-1)
 		for _, step := range steps {
@@ -57,7 +57,7 @@ func TestReplicasHeal(t *testing.T) {
 				first = now
 			}
 			r := &Request{Process: "a"}
-			f.ask(r, RequestInfo{Verb: "list"}, now)
+			f.markStale(r, RequestInfo{Verb: "list"}, now)
 			if behind := r.Stale > 0; behind != (now < first+ago) {
 				t.Fatalf("at %d, first asked at %d: behind by %d", now, first, r.Stale)
 			}

@@ -7,27 +7,27 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// A request is an API request that waits for its turn.
+// A request is a pending API request.
 type request struct {
 	waiter
-	ask      *Request
+	req      *Request
 	info     RequestInfo
 	callers  []string
-	foreseen *Response // the answer, if it was asked for before its turn
+	foreseen *Response // the response, if Foresee has already computed it
 }
 
 func (e *Engine) admitRequest(a *lockstep.Arrival) {
 	r := &request{
 		waiter:  waiter{engine: e, id: a.ID, process: a.Process},
-		ask:     &Request{Process: a.Process, Host: a.System, Method: a.Method, Path: a.Path, Header: a.Header, Body: a.Body},
+		req:     &Request{Process: a.Process, Host: a.System, Method: a.Method, Path: a.Path, Header: a.Header, Body: a.Body},
 		callers: a.Callers,
 	}
 	e.waiting[a.ID] = &r.waiter
 	if a.System != "" {
-		r.item = e.offer(r.outside(), e.cfg.Latency.Call, r)
+		r.item = e.offer(r.externalPoint(), e.cfg.Latency.Call, r)
 		return
 	}
-	r.info = e.cfg.Server.Describe(r.ask)
+	r.info = e.cfg.Server.Describe(r.req)
 	p := Point{
 		Process: a.Process, Verb: r.info.Verb, Kind: r.info.Kind,
 		Object: Ref{Namespace: r.info.Namespace, Name: r.info.Name}.Key(), Detail: r.info.Subresource,
@@ -40,7 +40,7 @@ func (e *Engine) admitRequest(a *lockstep.Arrival) {
 	r.item = e.offer(p, e.cfg.Latency.Request, r)
 }
 
-// run has the server answer.
+// run executes the request and sends the response.
 func (r *request) run() Outcome {
 	e, id := r.engine, r.id
 	resp := r.serve()
@@ -53,18 +53,18 @@ func (r *request) run() Outcome {
 		out.Text += " " + resp.Reason
 	}
 	if resp.Watch == nil {
-		r.answer(r.action(resp))
+		r.respond(r.action(resp))
 		return out
 	}
 	e.out = append(e.out, r.action(resp))
 	r.feed = e.open(r.process, r.info.Kind, resp.Watch, func(ev Event) {
-		e.out = append(e.out, lockstep.Action{Kind: lockstep.Send, ID: id, Body: e.seen(r.process, ev.Frame())})
+		e.out = append(e.out, lockstep.Action{Kind: lockstep.Send, ID: id, Body: e.skewResponse(r.process, ev.Frame())})
 	})
 	r.feed.exchange, r.feed.broken = id, func(tooLate bool) { e.breakStream(id, tooLate) }
 	return out
 }
 
-// action is how the process gets an answer of the server.
+// action converts a response into the action that delivers it to the process.
 func (r *request) action(resp *Response) lockstep.Action {
 	a := lockstep.Action{Kind: lockstep.Respond, ID: r.id, Status: resp.Status, Header: resp.Header, Body: resp.Body}
 	if resp.Watch != nil {
@@ -73,15 +73,15 @@ func (r *request) action(resp *Response) lockstep.Action {
 	return a
 }
 
-// answer replies at once, or after a write when that is due.
-func (r *request) answer(a lockstep.Action) {
+// respond replies immediately, or after Latency.Answer for a write.
+func (r *request) respond(a lockstep.Action) {
 	late := r.engine.cfg.Latency.Answer
 	if late == 0 || !IsWrite(r.info.Verb) {
 		r.reply(a)
 		return
 	}
 	p := Point{Process: r.process, Verb: VerbAnswer, Kind: r.info.Kind, Object: Ref{Namespace: r.info.Namespace, Name: r.info.Name}.Key(), Detail: r.info.Verb}
-	r.item = r.engine.offer(p, late, part(func() Outcome {
+	r.item = r.engine.offer(p, late, funcWork(func() Outcome {
 		r.reply(a)
 		return Outcome{Text: OutcomeOK}
 	}))
@@ -89,39 +89,39 @@ func (r *request) answer(a lockstep.Action) {
 
 func (r *request) execute() { r.serve() }
 
-// serve executes the request, and answers it as the process sees the answer.
+// serve executes the request, and returns the response as the process will see it.
 func (r *request) serve() *Response {
-	e, req := r.engine, r.ask
+	e, req := r.engine, r.req
 	if req.Host != "" {
-		return r.askSystem()
+		return r.serveExternal()
 	}
 	body := req.Body
-	e.asWritten(req)
-	e.replicas.ask(req, r.info, e.now)
+	e.skewRequest(req)
+	e.replicas.markStale(req, r.info, e.now)
 	resp := r.foreseen
 	if resp == nil {
 		resp = e.cfg.Server.Serve(req)
 	}
 	if resp.Stale {
-		e.replicas.answered(req, r.info, e.now)
+		e.replicas.recordStaleList(req, r.info, e.now)
 		e.healed = max(e.healed, e.now+req.Stale)
 	}
-	r.keep(body, resp.Body)
+	r.recordExchange(body, resp.Body)
 	if resp.Watch == nil {
-		resp.Body = e.seen(req.Process, resp.Body)
+		resp.Body = e.skewResponse(req.Process, resp.Body)
 	}
 	return resp
 }
 
-// keep remembers its wording.
-func (r *request) keep(asked, answered []byte) {
-	r.engine.keep(Exchange{Method: r.ask.Method, Path: r.ask.Path, Callers: r.callers, Body: asked, Answer: answered})
+// recordExchange attaches the request and response bodies to the current step.
+func (r *request) recordExchange(asked, answered []byte) {
+	r.engine.recordExchange(Exchange{Method: r.req.Method, Path: r.req.Path, Callers: r.callers, Body: asked, Answer: answered})
 }
 
-// refuse answers with a failure that the server did not decide.
+// refuse replies with an injected failure, without calling the server.
 func (r *request) refuse(status int) Outcome {
-	reason, body := failure(status, r.info)
-	r.keep(r.ask.Body, body)
+	reason, body := injectedStatus(status, r.info)
+	r.recordExchange(r.req.Body, body)
 	header := map[string]string{"Content-Type": "application/json"}
 	if status == http.StatusTooManyRequests || status == http.StatusServiceUnavailable {
 		header["Retry-After"] = "1"
@@ -130,7 +130,7 @@ func (r *request) refuse(status int) Outcome {
 	return Outcome{Text: strconv.Itoa(status) + " " + reason}
 }
 
-// A call is one to a system that is not Kubernetes, and waits for its turn.
+// A call is a pending call to an external system.
 type call struct {
 	waiter
 	lockstep.Arrival
@@ -151,7 +151,7 @@ func (e *Engine) admitCall(a *lockstep.Arrival) {
 }
 
 func (c *call) run() Outcome {
-	answer, failed := c.make()
+	answer, failed := c.invoke()
 	c.reply(lockstep.Action{Kind: lockstep.Respond, Body: answer, Error: failed})
 	if failed != "" {
 		return Outcome{Text: failed}
@@ -159,10 +159,10 @@ func (c *call) run() Outcome {
 	return Outcome{Text: OutcomeOK}
 }
 
-func (c *call) execute() { c.make() }
+func (c *call) execute() { c.invoke() }
 
-// make makes the call; failed is empty if it succeeds.
-func (c *call) make() (answer []byte, failed string) {
+// invoke executes the call. failed is the error text, or empty on success.
+func (c *call) invoke() (answer []byte, failed string) {
 	cfg := &c.engine.cfg
 	if cfg.Call == nil {
 		failed = "no system " + strconv.Quote(c.System) + " in this run"
@@ -171,6 +171,6 @@ func (c *call) make() (answer []byte, failed string) {
 	} else {
 		answer = ok
 	}
-	c.engine.keep(Exchange{Args: c.Args, Callers: c.Callers, Answer: answer})
+	c.engine.recordExchange(Exchange{Args: c.Args, Callers: c.Callers, Answer: answer})
 	return answer, failed
 }

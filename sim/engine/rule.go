@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// A Rule is an informer's clock: it slows or stops the watch of one process for
-// one kind, or only from the events of one object on.
+// A Rule delays or holds the watch events of one process for one kind, or for one object of that
+// kind. The events queued behind an affected one wait too.
 type Rule struct {
 	process, kind, object string
 	lag                   time.Duration
@@ -14,15 +14,16 @@ type Rule struct {
 	matched               bool
 }
 
-// Lag makes every delivery that matches take that long instead of the default.
-// object is "namespace/name", or empty for all.
+// Lag replaces the latency of every matching watch event. object is "namespace/name", or empty for
+// all objects.
 func (e *Engine) Lag(process, kind, object string, lag time.Duration) *Rule {
 	r := &Rule{process: process, kind: kind, object: object, lag: lag}
 	e.rules = append(e.rules, r)
 	return r
 }
 
-// Pace has a process hear of everything so much later, whatever else slows a watch of its own.
+// Pace delays all watch events of a process by the given duration, in addition to any other
+// latency.
 func (e *Engine) Pace(process string, later time.Duration) {
 	if e.paces == nil {
 		e.paces = map[string]time.Duration{}
@@ -30,13 +31,13 @@ func (e *Engine) Pace(process string, later time.Duration) {
 	e.paces[process] = later
 }
 
-// Hold stops every delivery that matches until Release. What stands in line
-// behind a held event of the same watch waits too.
+// Hold blocks every matching watch event until Release. Later events of the same watch wait behind
+// a held one.
 func (e *Engine) Hold(process, kind, object string) *Rule {
 	r := &Rule{process: process, kind: kind, object: object, held: true}
 	e.rules = append(e.rules, r)
 	for _, f := range e.feeds {
-		if f.offered != nil && r.covers(f, f.line[0].event) {
+		if f.offered != nil && r.covers(f, f.queue[0].event) {
 			e.drop(f.offered)
 			f.offered = nil
 			r.matched = true
@@ -45,7 +46,7 @@ func (e *Engine) Hold(process, kind, object string) *Rule {
 	return r
 }
 
-// Release ends a rule; what it held is due at once, in order.
+// Release removes a rule. The events that it held become due immediately, in order.
 func (e *Engine) Release(r *Rule) {
 	e.rules = slices.DeleteFunc(e.rules, func(o *Rule) bool { return o == r })
 	for _, f := range e.feeds {
@@ -53,7 +54,7 @@ func (e *Engine) Release(r *Rule) {
 	}
 }
 
-// Matched tells whether the rule ever slowed or stopped anything.
+// Matched reports whether the rule ever delayed or held an event.
 func (r *Rule) Matched() bool { return r.matched }
 
 func (r *Rule) covers(f *feed, ev Event) bool {
@@ -63,8 +64,8 @@ func (r *Rule) covers(f *feed, ev Event) bool {
 	return r.object == "" || (ev.Revision != nil && ev.Revision.Ref().Key() == r.object)
 }
 
-// clockOf finds the latency of a delivery, and whether a rule holds it.
-func (e *Engine) clockOf(f *feed, ev Event) (lag time.Duration, held bool) {
+// latencyOf returns the latency of a watch event, and whether a rule holds it.
+func (e *Engine) latencyOf(f *feed, ev Event) (lag time.Duration, held bool) {
 	lag = e.cfg.Latency.Deliver
 	for _, r := range e.rules {
 		if !r.covers(f, ev) {

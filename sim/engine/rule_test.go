@@ -15,7 +15,7 @@ import (
 func TestHoldAndLag(t *testing.T) {
 	tests := []struct {
 		name string
-		// set is called before the watch is fed.
+		// set is called before the watch opens.
 		set     func(*engine.Engine) *engine.Rule
 		release time.Duration
 		want    []string
@@ -74,7 +74,7 @@ func TestHoldAndLag(t *testing.T) {
 	}
 }
 
-func TestHoldTakesBackWhatIsUnderWay(t *testing.T) {
+func TestHoldAppliesToEventsInFlight(t *testing.T) {
 	e, _ := newEngine(nil)
 	delivered := time.Duration(-1)
 	e.Feed("c", "Pod", &source{initial: []engine.Event{pod("d/a", 1)}}, func(engine.Event) { delivered = e.Elapsed() })
@@ -91,8 +91,8 @@ func TestHoldTakesBackWhatIsUnderWay(t *testing.T) {
 	}
 }
 
-// Whatever is delayed, held and released: each watch delivers every event, once,
-// in the order in which the server committed them; and the run repeats exactly.
+// Under any lags and holds, a watch delivers each event once, in commit order, and the run is
+// deterministic.
 func TestWatchNeverReorders(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		type push struct {

@@ -8,15 +8,14 @@ import (
 	"time"
 )
 
-// A skew is how far the clock of a process is ahead, and the fault that set it.
+// A skew is how far a process's clock is ahead, and the fault that set it.
 type skew struct {
 	ahead time.Duration
-	fault *planned
+	fault *faultState
 }
 
-// asWritten moves the timestamps of a request by as much as the clock of its
-// sender is off.
-func (e *Engine) asWritten(r *Request) {
+// skewRequest shifts the timestamps in a request by its sender's clock skew.
+func (e *Engine) skewRequest(r *Request) {
 	clock, wrong := e.clocks[r.Process]
 	if !wrong || len(r.Body) == 0 {
 		return
@@ -24,44 +23,42 @@ func (e *Engine) asWritten(r *Request) {
 	if r.Header["Content-Type"] != "" && (r.Method == http.MethodPost || r.Method == http.MethodPut) {
 		body, err := e.cfg.Server.JSON(r)
 		if err != nil {
-			return // the server refuses it, too
+			return // the server will reject the body too
 		}
 		r.Header, r.Body = maps.Clone(r.Header), body
 		r.Header["Content-Type"] = "application/json"
 	}
-	r.Body = e.shifted(clock.fault, r.Body, clock.ahead)
+	r.Body = e.shift(clock.fault, r.Body, clock.ahead)
 }
 
-// seen moves the timestamps that the process receives the other way: it finds its
-// own as it wrote them.
-func (e *Engine) seen(process string, body []byte) []byte {
+// skewResponse shifts the timestamps that a process receives in the opposite direction, so that it
+// reads back its own timestamps unchanged.
+func (e *Engine) skewResponse(process string, body []byte) []byte {
 	clock, wrong := e.clocks[process]
 	if !wrong {
 		return body
 	}
-	return e.shifted(clock.fault, body, -clock.ahead)
+	return e.shift(clock.fault, body, -clock.ahead)
 }
 
-// shifted moves the timestamps of a document. The fault counts as applied once
-// there was one to move.
-func (e *Engine) shifted(f *planned, body []byte, by time.Duration) []byte {
+// shift moves the timestamps in a document, and marks the fault as applied if there were any.
+func (e *Engine) shift(f *faultState, body []byte, by time.Duration) []byte {
 	out := shiftTimes(body, by)
 	if !f.applied && !bytes.Equal(out, body) {
-		e.apply(f, e.now)
+		e.markApplied(f, e.now)
 	}
 	return out
 }
 
-// timestamp is a text of JSON that is an instant, as metav1.Time and
-// metav1.MicroTime write it.
+// timestamp matches a JSON string in the format of metav1.Time or metav1.MicroTime.
 var timestamp = regexp.MustCompile(`"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:\d\d)"`)
 
-// shiftTimes moves every timestamp of a JSON document. It keeps their precision.
+// shiftTimes moves every timestamp in a JSON document, keeping its precision.
 func shiftTimes(body []byte, by time.Duration) []byte {
 	return timestamp.ReplaceAllFunc(body, func(text []byte) []byte {
 		at, err := time.Parse(`"`+time.RFC3339Nano+`"`, string(text))
 		if err != nil {
-			return text // a 13th month
+			return text // not a valid date, such as month 13
 		}
 		layout := time.RFC3339
 		if dot := bytes.IndexByte(text, '.'); dot >= 0 {

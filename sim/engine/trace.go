@@ -5,13 +5,14 @@ import (
 	"time"
 )
 
-// A Step is one granted decision: the line of the trace that says what happened.
+// A Step is a granted decision: one entry of the trace.
 type Step struct {
 	Point Point
-	// Raised is when the request arrived, the event was committed, the timer
-	// was set; At is when the engine granted it. Both since the run's start.
+	// Raised is when the request arrived, the event was committed or the timer was set. At is when
+	// the engine granted it. Both count from the start of the run.
 	Raised, At time.Duration
-	// Outcome is "200", "409 Conflict", "delivered", "ok" or an error's text.
+	// Outcome is "200", "409 Conflict", "delivered", "ok" or an error's text. It is part of the run
+	// hash. Use Status and Class to interpret it.
 	Outcome string
 	// Version is the resourceVersion written, read or delivered; 0 if none.
 	Version uint64
@@ -19,37 +20,36 @@ type Step struct {
 	Changes []Change
 	// Revision is the object delivered by a VerbDeliver step; nil otherwise.
 	Revision Revision
-	// Exchange is what was asked and answered; nil unless Config.Exchanges is set.
+	// Exchange holds the request and response. It is nil unless Config.Exchanges is set.
 	Exchange *Exchange
 }
 
-// hashed is what a run's hash has of a step: its time, name, outcome and
-// resourceVersion. Nothing that depends on the real world may enter here.
+// hashed returns the bytes of a step that enter the run hash: its time, point, outcome and
+// resourceVersion. Nothing that depends on the host may be included.
 func (s *Step) hashed() []byte {
 	b := binary.LittleEndian.AppendUint64(nil, uint64(s.At))
 	return binary.LittleEndian.AppendUint64(s.Identity(b), s.Version)
 }
 
-// Identity appends a text that differs where the decisions or outcomes of two steps
-// do, whatever their times.
+// Identity appends an encoding of the step's point and outcome to b. It ignores the step's time.
 func (s *Step) Identity(b []byte) []byte {
 	for _, t := range [...]string{s.Point.Process, s.Point.Verb, s.Point.Kind, s.Point.Object, s.Point.Detail, s.Outcome} {
-		b = append(append(b, t...), 0xff) // "a","b" is not "ab",""
+		b = append(append(b, t...), 0xff) // the separator distinguishes "a","b" from "ab",""
 	}
 	return binary.LittleEndian.AppendUint64(b, uint64(s.Point.N))
 }
 
-// An Exchange is the wording of a request or a call, and of its answer. The
-// bytes are shared: never modify them.
+// An Exchange is the content of a request or call, and of its response. The bytes are shared and
+// must not be modified.
 type Exchange struct {
-	Method, Path string   // of a request; the path includes the query
-	Args         []string // of a call
-	Callers      []string // the places in the program's code that it comes from, the innermost first
+	Method, Path string   // set for a request; the path includes the query
+	Args         []string // set for a call
+	Callers      []string // the call stack in the program's own code, innermost first
 	Body, Answer []byte
 }
 
-// A Note is what a process said of itself between two steps: a queue operation
-// or a log line. Notes explain a run; they are no part of its hash.
+// A Note is a queue operation or log line that a process reported between two steps. Notes help to
+// explain a run, and are not part of its hash.
 type Note struct {
 	At      time.Duration
 	Process string
@@ -59,23 +59,22 @@ type Note struct {
 	Text    string // log message; error text; delay of add-after
 	// After is the number of steps that were granted before the note.
 	After int
-	// Callers are as those of an Exchange.
+	// Callers is the call stack, as in Exchange.
 	Callers []string
 }
 
-// Ran are the functions of the code under test that ran between two steps, as places, each once
-// and in the order in which they began. Only a program that is built to be traced tells of them.
+// Ran lists the source positions of the functions under test that ran between two steps, each once,
+// in the order of their first call. Only programs built with tracing report them.
 type Ran struct {
-	Process   string // whose they are; "" if several share them
+	Process   string // empty if several processes share the code
 	At        time.Duration
-	After     int // as of a Note
+	After     int // as in Note
 	Functions []string
 }
 
-// A Trace is all that is known of a run.
+// A Trace is the complete record of a run.
 type Trace struct {
-	// Given are the writes before the first step: the objects that the run starts
-	// with.
+	// Given holds the writes before the first step, which create the run's initial objects.
 	Given []Change
 	Steps []Step
 	Notes []Note

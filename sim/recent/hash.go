@@ -7,18 +7,18 @@ import (
 	"math/bits"
 )
 
-// A Hash stands for a text, or for the content of an object. Two that differ have the same one by
-// chance once in 2^64, and a Map compares with some thousand only.
+// A Hash is a fingerprint of a byte string or of an object's content. Two different values collide
+// with probability 2^-64, and a Map holds only a few thousand keys.
 type Hash uint64
 
-// Its seed differs from process to process, so no order may come from it.
+// seed differs between processes, so nothing may be ordered by a Hash.
 var seed = maphash.MakeSeed()
 
-// Text gives the hash of a text.
+// Text returns the hash of a byte string.
 func Text(b []byte) Hash { return Hash(maphash.Bytes(seed, b)) }
 
-// Content gives the hash of decoded JSON: equal content has equal hashes, whatever the order
-// of its keys. It takes a third of the time of encoding it with sorted keys.
+// Content returns the hash of decoded JSON, independent of key order. It takes a third of the time
+// of encoding the JSON with sorted keys.
 func Content(v any) Hash {
 	switch x := v.(type) {
 	case nil:
@@ -33,7 +33,7 @@ func Content(v any) Hash {
 	case int64:
 		return mix(ofNumber, Hash(x))
 	case float64:
-		if whole := int64(x); float64(whole) == x { // JSON has one kind of numbers
+		if whole := int64(x); float64(whole) == x { // JSON does not distinguish 2 from 2.0
 			return mix(ofNumber, Hash(whole))
 		}
 		return mix(ofFraction, Hash(math.Float64bits(x)))
@@ -53,7 +53,7 @@ func Content(v any) Hash {
 	panic(fmt.Sprintf("recent: content holds a %T, which is not decoded JSON", v))
 }
 
-// What is no string has no string's hash.
+// These tags keep the hashes of other JSON types distinct from those of strings.
 var ofNothing, ofTrue, ofFalse, ofNumber, ofFraction, ofMap, ofList = special(1), special(2), special(3), special(4),
 	special(5), special(6), special(7)
 
@@ -61,7 +61,7 @@ func special(n Hash) Hash { return mix(ofString("special"), n) }
 
 func ofString(s string) Hash { return Hash(maphash.String(seed, s)) }
 
-// mix makes one hash of two, whose order counts.
+// mix combines two hashes. The result depends on their order.
 func mix(a, b Hash) Hash {
 	high, low := bits.Mul64(uint64(a)^0x9e3779b97f4a7c15, uint64(b)^0xd1b54a32d192ed03)
 	return Hash(high ^ low)

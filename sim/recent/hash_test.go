@@ -28,7 +28,7 @@ func TestContent(t *testing.T) {
 	for i := range 100 {
 		large[fmt.Sprint(i)] = []any{int64(i)}
 	}
-	for range 20 { // Go iterates in another order each time
+	for range 20 { // Go randomizes the order of map iteration
 		if Content(large) != Content(maps.Clone(large)) {
 			t.Fatal("the order of keys counts")
 		}

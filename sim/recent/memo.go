@@ -2,7 +2,8 @@ package recent
 
 import "sync"
 
-// A Memo remembers what a function gave lately, its errors too. Several goroutines may use it at a time.
+// A Memo caches the recent results of a function, including its errors. It is safe for concurrent
+// use.
 type Memo[K comparable, V any] struct {
 	mu    sync.Mutex
 	known Map[K, outcome[V]]
@@ -13,7 +14,8 @@ type outcome[V any] struct {
 	err   error
 }
 
-// Get gives what compute gives, which has to depend on the key alone. Others do not wait for it.
+// Get returns the cached result for key, or calls compute, whose result must depend only on the
+// key. Concurrent callers do not wait for each other's compute.
 func (m *Memo[K, V]) Get(key K, compute func() (V, error)) (V, error) {
 	m.mu.Lock()
 	o, known := m.known.Get(key)

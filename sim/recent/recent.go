@@ -1,14 +1,15 @@
-// Package recent has a map that forgets what nobody has asked for lately.
+// Package recent provides a cache that evicts the entries that were not used recently.
 package recent
 
-// size is enough for what most runs of a story have in common. Of pods, it is some ten megabytes.
+// size is large enough for the objects that most runs of a scenario share. That many pods take
+// about ten megabytes.
 const size = 4096
 
-// A Map keeps at least the 4096 entries that were used last, and at most twice as many. It is
-// not for several goroutines at a time.
+// A Map keeps at least the 4096 most recently used entries, and at most twice as many. It is not
+// safe for concurrent use.
 type Map[K comparable, V any] struct{ now, old map[K]V }
 
-// Get gives the value of a key.
+// Get returns the value for a key, and marks it as recently used.
 func (m *Map[K, V]) Get(key K) (value V, ok bool) {
 	if value, ok = m.now[key]; ok {
 		return value, true
@@ -27,5 +28,5 @@ func (m *Map[K, V]) Put(key K, value V) {
 	m.now[key] = value
 }
 
-// Len is how many entries there are, those counted twice that were used again.
+// Len returns the number of entries. An entry that is in both generations counts twice.
 func (m *Map[K, V]) Len() int { return len(m.now) + len(m.old) }

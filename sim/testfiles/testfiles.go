@@ -1,4 +1,4 @@
-// Package testfiles gives tests folders with files in them.
+// Package testfiles creates files and directories for tests.
 package testfiles
 
 import (
@@ -7,7 +7,8 @@ import (
 	"testing"
 )
 
-// New is a new folder with these files, by their paths in it. It is gone after the test.
+// New returns a temporary directory with the given files, keyed by relative path. It is removed
+// after the test.
 func New(t testing.TB, files map[string]string) string {
 	t.Helper()
 	dir := t.TempDir()
@@ -17,7 +18,7 @@ func New(t testing.TB, files map[string]string) string {
 	return dir
 }
 
-// Write writes a file, and makes its folder.
+// Write writes a file, creating its directory if needed.
 func Write(t testing.TB, path, text string) {
 	t.Helper()
 	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {

@@ -132,6 +132,6 @@ func (r Route) String() string {
 
 // advice collects the advice of a finished run.
 func (w *World) advice() []Advice {
-	containers := slices.SortedFunc(slices.Values(w.unsaid), func(a, b Advice) int { return strings.Compare(a.Problem(), b.Problem()) })
-	return slices.Concat(w.Story.unheeded, w.skipped(), w.systems.advice(), containers)
+	containers := slices.SortedFunc(slices.Values(w.missingStubs), func(a, b Advice) int { return strings.Compare(a.Problem(), b.Problem()) })
+	return slices.Concat(w.Story.ignoredSettings, w.skippedWebhooks(), w.systems.advice(), containers)
 }

@@ -16,7 +16,7 @@ import (
 )
 
 func TestAdviceNamesUnansweredRequests(t *testing.T) {
-	r, _ := ask(t, cloudStory, sim.Options{Seed: 1}, func(do func(time.Duration, string, string, string)) {
+	r, _ := runRequests(t, cloudScenario, sim.Options{Seed: 1}, func(do func(time.Duration, string, string, string)) {
 		do(time.Second, "POST", "http://bank.example/pay", "")
 		do(0, "GET", "http://bank.example/rates", "")
 		do(0, "CONNECT", "http://queue.example:5672/", "")
@@ -54,18 +54,18 @@ func TestSnippetParsesToStub(t *testing.T) {
 }
 
 func TestExitsDescribePanicsAndErrors(t *testing.T) {
-	r := waiting(t, sim.Options{Seed: 1}, func(context.Context, *lockstep.Env) error { return errors.New("no oil") })
+	r := runProgram(t, sim.Options{Seed: 1}, func(context.Context, *lockstep.Env) error { return errors.New("no oil") })
 	want := []sim.Exit{{Process: "toy-controller", Reason: "no oil", Count: 3, Last: 11 * time.Second}}
 	if diff := cmp.Diff(want, r.Exits); diff != "" || r.Status != sim.Judged {
 		t.Fatalf("status %q, exits (-want +got):\n%s", r.Status, diff)
 	}
 	// Cause IDs digest this line.
 	const line = "toy-controller ended by itself at 0s: no oil"
-	if message := finding(r, check.NoExit); r.Exits[0].Summary() != line || !strings.HasPrefix(message, line+"\n") {
+	if message := messageOf(r, check.NoExit); r.Exits[0].Summary() != line || !strings.HasPrefix(message, line+"\n") {
 		t.Errorf("got the summary %q and the message %q, want both to start with %q", r.Exits[0].Summary(), message, line)
 	}
 
-	r = waiting(t, sim.Options{Seed: 1}, func(context.Context, *lockstep.Env) error { panic("no oil") })
+	r = runProgram(t, sim.Options{Seed: 1}, func(context.Context, *lockstep.Env) error { panic("no oil") })
 	if len(r.Exits) != 1 {
 		t.Fatalf("got the exits %+v, want one", r.Exits)
 	}

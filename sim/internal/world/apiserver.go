@@ -11,31 +11,31 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// An API is the API server of a World, as the engine, the stand-ins and the
-// timeline use it. *apiserver.Server is one; a client of a real server can be
-// another. Everything is called from the engine's goroutine.
+// API is the interface through which the engine, the fakes and the timeline use a World's API
+// server. *apiserver.Server implements it, and so can a client of a real server. All methods are
+// called from the engine's goroutine.
 type API interface {
 	standin.API
 	engine.Server
-	// Load stores an object as a story gives it, uid and status included.
+	// Load stores an object exactly as the scenario gives it, including its uid and status.
 	Load(content map[string]any) (*apiserver.Object, error)
 	Evict(pod engine.Ref, opts metav1.DeleteOptions) error
-	// Apply is Load by a user, at whose writes admission has its say.
+	// Apply is like Load, but runs admission, as for a user's write.
 	Apply(content map[string]any) (*apiserver.Object, error)
-	// Observe registers a function that is told of every write, in order.
+	// Observe registers a function that is called for every write, in order.
 	Observe(func(engine.Change))
-	// Version is the resourceVersion of the last write that is known.
+	// Version returns the resourceVersion of the last known write.
 	Version() uint64
 }
 
-// A State is what the conditions of a story read: the result of all writes that
-// the engine was told of so far.
+// State is the view of the cluster that a scenario's expressions evaluate. It reflects all writes
+// that the engine has seen so far.
 type State interface {
 	Get(ref engine.Ref) (*apiserver.Object, error)
 	List(kind, namespace string) []*apiserver.Object
 }
 
-// server makes the API server of a run.
+// server creates the API server of a run.
 func (o *Options) server(clock engine.Clock, w *World) (API, State) {
 	if o.Server != nil {
 		return o.Server(clock)
@@ -45,8 +45,8 @@ func (o *Options) server(clock engine.Clock, w *World) (API, State) {
 	return s, s
 }
 
-// Conclude judges a run that was driven by something else than Run: the world's
-// engine has seen all of it, at times that may be off by jitter.
+// Conclude evaluates the checks of a run that was not driven by Run. The world's engine must have
+// seen all of its steps, whose times may be off by up to jitter.
 func (w *World) Conclude(jitter time.Duration) *Result {
 	w.monitor.Jitter(jitter)
 	r := &Result{Story: w.Story, Variant: w.Variant}

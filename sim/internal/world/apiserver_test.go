@@ -10,7 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
-// TestServiceAccounts: a pod needs its account only where the scenario says so.
+// A pod needs an existing ServiceAccount only if the scenario enables that setting.
 func TestServiceAccounts(t *testing.T) {
 	const text = `apiVersion: vmreplay/v1alpha1
 kind: Scenario
@@ -22,11 +22,11 @@ timeline:
 expect: [{name: made, eventually: 'pod("default/a") != null', within: 5s}]
 `
 	for setting, refused := range map[string]bool{"": false, "kube-apiserver.serviceAccounts: true": true} {
-		stories, err := toySimulator(t).Load(filepath.Join(testfiles.New(t, map[string]string{"account.yaml": fmt.Sprintf(text, setting)}), "account.yaml"))
+		scenarios, err := toySimulator(t).Load(filepath.Join(testfiles.New(t, map[string]string{"account.yaml": fmt.Sprintf(text, setting)}), "account.yaml"))
 		if err != nil {
 			t.Fatal(err)
 		}
-		if r := sim.Run(t, stories[0], "none", sim.Options{}); r.Red() != refused {
+		if r := sim.Run(t, scenarios[0], "none", sim.Options{}); r.Red() != refused {
 			t.Errorf("with %q: want refused to be %v, got %+v", setting, refused, r.Checks)
 		}
 	}

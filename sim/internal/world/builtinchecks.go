@@ -14,8 +14,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/nearest"
 )
 
-// judge asks the story's checks, and those that every story has.
-func (w *World) judge(report lockstep.Report, find func(schema.GroupResource) string) []check.Result {
+// evaluate returns the results of the scenario's checks, followed by the built-in checks that
+// failed.
+func (w *World) evaluate(report lockstep.Report, find func(schema.GroupResource) string) []check.Result {
 	if w.bound > 0 {
 		w.monitor.Forgive(check.Grace{Healed: w.healed(), Bound: w.bound})
 	}
@@ -25,18 +26,18 @@ func (w *World) judge(report lockstep.Report, find func(schema.GroupResource) st
 			results = append(results, check.Result{Name: name, Message: message, At: w.Engine.Trace().End, Pos: w.Story.Pos})
 		}
 	}
-	timeline, informers := w.script.verdict()
+	timeline, informers := w.timeline.problems()
 	switch stop := w.Engine.Stopped(); stop.Cause {
 	case engine.StopPanic:
 		add(check.NoPanic, exitMessages(w.exits(), true))
-		timeline, informers = nil, nil // the run was cut short
+		timeline, informers = nil, nil // the run ended early, so later events could not happen
 	case engine.StopHotLoop, engine.StopBudget:
 		add(check.HotLoop, check.WhyStopped(w.Engine.Trace(), stop))
 		timeline, informers = nil, nil
 	}
 	if w.Story.Grace > 0 {
-		// Its schedule was found for one variant; another may not take the decisions
-		// that have its faults, and so not bring its events about.
+		// The scenario is a saved finding, whose schedule was found for one variant. Another
+		// variant may never reach the faults' decision points, and so never trigger the events.
 		timeline, informers = nil, nil
 	}
 	results = w.addUnapplied(results)
@@ -51,8 +52,8 @@ func (w *World) judge(report lockstep.Report, find func(schema.GroupResource) st
 	return results
 }
 
-// addUnapplied fails a run whose schedule names points at which nothing was
-// changed, where the first of them is written.
+// addUnapplied adds a failed check if any fault of the schedule had no effect. The result points at
+// the first such fault in the file.
 func (w *World) addUnapplied(results []check.Result) []check.Result {
 	left := w.Engine.Unapplied()
 	if len(left) == 0 || w.Engine.Stopped().Cause != "" || w.Story.Grace > 0 {
@@ -64,16 +65,16 @@ func (w *World) addUnapplied(results []check.Result) []check.Result {
 	}
 	for _, point := range left {
 		r.Message += "\n" + point
-		if w.bound == 0 { // a search tells of none, and has many
-			r.Message += ": " + w.whyNot(point)
+		if w.bound == 0 { // a search has many unapplied faults and never prints the reason
+			r.Message += ": " + w.whyUnapplied(point)
 		}
 	}
 	return append(results, r)
 }
 
-// whyNot says why nothing was changed at a point: it never came, or what was to be
-// done to it cannot be.
-func (w *World) whyNot(point string) string {
+// whyUnapplied explains why the fault at a point had no effect: the run never reached the point, or
+// the fault does not apply to it.
+func (w *World) whyUnapplied(point string) string {
 	steps := w.Engine.Trace().Steps
 	named := func(name string) *engine.Step {
 		i := slices.IndexFunc(steps, func(s engine.Step) bool { return s.Point.String() == name })
@@ -84,7 +85,7 @@ func (w *World) whyNot(point string) string {
 	}
 	came := named(point)
 	if came == nil {
-		return neverCame(point, steps)
+		return notReached(point, steps)
 	}
 	text := fmt.Sprintf("came at %s, and what should be done to it changes nothing there", check.FormatTime(came.At))
 	theft := engine.Point{Process: engine.User, Verb: engine.VerbSteal, Kind: "Lease", Object: "of " + came.Point.Process, N: 1}
@@ -94,7 +95,7 @@ func (w *World) whyNot(point string) string {
 	return text
 }
 
-func neverCame(point string, steps []engine.Step) string {
+func notReached(point string, steps []engine.Step) string {
 	points := make([]string, len(steps))
 	for i := range steps {
 		points[i] = steps[i].Point.String()

@@ -14,17 +14,17 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-func (s *Simulator) describe() story.Catalog {
+func (s *Simulator) newCatalog() story.Catalog {
 	c := story.Catalog{
-		With:        extending(func(crds []string) (*Simulator, error) { return s.With(crds...) }),
-		Expecting:   extending(func(k syntax.Later) (*Simulator, error) { return s.expecting(k) }),
-		Usual:       s.usual,
+		With:        catalogFunc(func(crds []string) (*Simulator, error) { return s.With(crds...) }),
+		Expecting:   catalogFunc(func(k syntax.Later) (*Simulator, error) { return s.withLaterKinds(k) }),
+		Usual:       s.defaults,
 		Controllers: map[string][]string{TypeTree: nil},
 		Settings:    map[string]func(string) error{},
 		Processes:   map[string]string{},
 		Brings:      map[string][]string{},
 	}
-	free := s.freeFuncs()
+	free := s.unambiguousFuncs()
 	for i, p := range s.packs {
 		for _, subject := range p.Controllers {
 			c.Controllers[subject.Type] = subject.Variants
@@ -39,7 +39,7 @@ func (s *Simulator) describe() story.Catalog {
 		c.Kinds = append(c.Kinds, kindOf(r, free[r.Key], ""))
 	}
 	slices.SortFunc(c.Kinds, func(a, b story.Kind) int { return cmp.Compare(a.Name, b.Name) })
-	for _, d := range s.standIns {
+	for _, d := range s.fakes {
 		c.StandIns = append(c.StandIns, d.Name)
 		c.Processes[d.Name], c.Brings[d.Name] = d.Process, d.Brings
 		if d.Crashes() {
@@ -54,8 +54,8 @@ func (s *Simulator) describe() story.Catalog {
 	return c
 }
 
-// kindOf is a kind as stories know it, with its function in expressions and another name
-// of that, if it has one.
+// kindOf converts a resource to a catalog entry, with the name of its CEL function and an optional
+// alias.
 func kindOf(r apiserver.Resource, function, alias string) story.Kind {
 	k := story.Kind{Name: keyOf(r), Kind: r.Kind, Namespaced: r.Namespaced, Func: function}
 	if alias != function {
@@ -79,9 +79,9 @@ func (p *Pack) funcOf(r apiserver.Resource) string {
 	return cmp.Or(p.Funcs[keyOf(r)], strings.ToLower(r.Kind))
 }
 
-// freeFuncs are the kinds' names in lower case, by key, where nothing else in
-// expressions is called so.
-func (s *Simulator) freeFuncs() map[string]string {
+// unambiguousFuncs maps each kind's key to its lower-case name, if no other kind or CEL function
+// uses that name or its plural.
+func (s *Simulator) unambiguousFuncs() map[string]string {
 	claimed := map[string]int{}
 	claim := func(name string) {
 		claimed[name]++

@@ -16,41 +16,40 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// quiet takes client-go's process-wide habits out of the way, once:
-//   - its error handler sleeps until a millisecond after the last error of
-//     anybody, by a timestamp in a global variable; runs that go on side by side
-//     live in different years, and would sleep for years;
-//   - its crash handler prints and panics again, which would end this process and
-//     all other runs with it; now it ends the run that it happened in;
-//   - its global logger writes to the real standard error;
-//   - its reflectors gather a streamed list in a Go map, so that the ADDED events
-//     of a new cache come in an order that nothing can seed. They list first here,
-//     as client-go did up to 0.34: a list comes in the server's order;
-//   - controller-runtime complains, 30 s after the start of the program, that nobody
-//     gave it a global logger.
-var quiet = sync.OnceFunc(func() {
+// overrideGlobals replaces, once, the global state of client-go and controller-runtime that would
+// disturb runs:
+//   - The error handler rate-limits by a global timestamp. Concurrent runs have clocks that are
+//     years apart, so it would sleep for years.
+//   - The crash handler logs and panics again, which would end every run in this process. The
+//     replacement ends only the affected run.
+//   - The global logger writes to the real standard error.
+//   - Reflectors collect a streamed list in a Go map, so a new cache would see its ADDED events in
+//     random order. They use a plain list instead, as client-go did up to 0.34, which keeps the
+//     server's order.
+//   - controller-runtime prints a warning if no global logger is set within 30 s of the program's
+//     start.
+var overrideGlobals = sync.OnceFunc(func() {
 	klog.SetLogger(logr.Discard())
 	ctrllog.SetLogger(logr.Discard())
 	utilruntime.ReallyCrash = false
 	utilruntime.PanicHandlers = []func(context.Context, any){func(_ context.Context, v any) {
 		lockstep.Panicked(v, debug.Stack())
 	}}
-	features.ReplaceFeatureGates(listFirst{features.FeatureGates()})
+	features.ReplaceFeatureGates(noWatchList{features.FeatureGates()})
 	utilruntime.ErrorHandlers = []utilruntime.ErrorHandler{func(context.Context, error, string, ...any) {}}
 })
 
-// listFirst are client-go's own feature gates without streamed lists.
-type listFirst struct{ features.Gates }
+// noWatchList wraps client-go's feature gates and disables streamed lists.
+type noWatchList struct{ features.Gates }
 
-func (g listFirst) Enabled(f features.Feature) bool {
+func (g noWatchList) Enabled(f features.Feature) bool {
 	return f != features.WatchListClient && g.Gates.Enabled(f)
 }
 
-// RESTConfig is what a process in the simulation builds its clients from. It
-// takes client-go's process-wide habits out of the way, if that is not done yet:
-// a child process makes no runs of its own.
+// RESTConfig returns the config from which a simulated process builds its clients. It calls
+// overrideGlobals too, because a child process never calls Run.
 func RESTConfig(env *lockstep.Env) *rest.Config {
-	quiet()
+	overrideGlobals()
 	return configOf(env.Process(), env.Transport())
 }
 
@@ -59,6 +58,6 @@ func configOf(process string, transport http.RoundTripper) *rest.Config {
 		Host:      "http://" + process + ".invalid",
 		Transport: transport,
 		UserAgent: process,
-		QPS:       -1, // the gate is the only thing that slows requests down
+		QPS:       -1, // no client-side rate limit: only the engine delays requests
 	}
 }

@@ -10,8 +10,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
-// With is the simulator with the kinds of CustomResourceDefinitions in files, and in
-// folders and those below them. One that a pack has too takes the place of the pack's.
+// With returns a simulator that also has the CRDs in the given files and directories, which it
+// searches recursively. A CRD replaces a pack's definition of the same kind.
 func (s *Simulator) With(crds ...string) (*Simulator, error) {
 	if len(crds) == 0 && s.without == nil {
 		return s, nil
@@ -20,15 +20,16 @@ func (s *Simulator) With(crds ...string) (*Simulator, error) {
 	if err != nil {
 		return nil, err
 	}
-	more := cmp.Or(s.without, s).draft()
+	more := cmp.Or(s.without, s).clone()
 	more.crds, more.real = append(more.crds, crds...), s.real
 	for _, r := range defined {
 		more.define(r)
 	}
-	return more.ready()
+	return more.build()
 }
 
-// ByDefault is With for the stories that say nothing of definitions. It comes after Usually.
+// ByDefault is like With, but the CRDs apply only to scenarios that name none themselves. Call it
+// after Usually.
 func (s *Simulator) ByDefault(crds ...string) (*Simulator, error) {
 	more, err := s.With(crds...)
 	if err == nil && more != s {
@@ -37,27 +38,27 @@ func (s *Simulator) ByDefault(crds ...string) (*Simulator, error) {
 	return more, err
 }
 
-// Usually is the simulator whose stories have these settings and surroundings, unless they say
-// otherwise.
+// Usually returns a simulator with default settings, stubs and pod behaviour. A scenario's own take
+// precedence.
 func (s *Simulator) Usually(settings map[string]string, around story.Around) (*Simulator, error) {
-	more := s.draft()
-	more.usual, more.around = settings, around
-	return more.ready()
+	more := s.clone()
+	more.defaults, more.around = settings, around
+	return more.build()
 }
 
-// draft is a copy of what a simulator is made of, to be changed and made ready.
-func (s *Simulator) draft() *Simulator {
-	return &Simulator{packs: slices.Clone(s.packs), custom: slices.Clone(s.custom), crds: slices.Clone(s.crds), without: s.without, usual: s.usual, around: s.around, real: s.real}
+// clone copies the simulator's inputs. The caller modifies the copy and then calls build.
+func (s *Simulator) clone() *Simulator {
+	return &Simulator{packs: slices.Clone(s.packs), custom: slices.Clone(s.custom), crds: slices.Clone(s.crds), without: s.without, defaults: s.defaults, around: s.around, real: s.real}
 }
 
-// CRDs are the files and folders that the simulator has kinds of.
+// CRDs returns the files and directories from which the simulator loaded CRDs.
 func (s *Simulator) CRDs() []string { return s.crds }
 
-// NamedCRDs are those of them that are not there by default.
+// NamedCRDs is like CRDs, but leaves out those added by ByDefault.
 func (s *Simulator) NamedCRDs() []string { return cmp.Or(s.without, s).crds }
 
-// remembering is With for many stories, of which most have the same definitions.
-func (s *Simulator) remembering() func(crds []string) (*Simulator, error) {
+// cachedWith returns a memoized With, because most scenarios in a directory use the same CRDs.
+func (s *Simulator) cachedWith() func(crds []string) (*Simulator, error) {
 	known := map[string]*Simulator{}
 	return func(crds []string) (*Simulator, error) {
 		if crds == nil {
@@ -75,8 +76,9 @@ func (s *Simulator) remembering() func(crds []string) (*Simulator, error) {
 	}
 }
 
-// extending gives the loader what it has to know of more kinds.
-func extending[T any](with func(T) (*Simulator, error)) func(T) (story.Catalog, error) {
+// catalogFunc adapts a function that extends a simulator into one that returns the extended
+// catalog.
+func catalogFunc[T any](with func(T) (*Simulator, error)) func(T) (story.Catalog, error) {
 	return func(more T) (story.Catalog, error) {
 		m, err := with(more)
 		if err != nil {
@@ -86,7 +88,7 @@ func extending[T any](with func(T) (*Simulator, error)) func(T) (story.Catalog, 
 	}
 }
 
-// define adds a kind, or replaces what is known of it.
+// define adds a kind, or replaces its existing definition.
 func (s *Simulator) define(r apiserver.Resource) {
 	same := func(o apiserver.Resource) bool { return o.Group == r.Group && o.Kind == r.Kind }
 	for i, p := range s.packs {
@@ -111,7 +113,7 @@ func (s *Simulator) define(r apiserver.Resource) {
 	s.custom = append(s.custom, r)
 }
 
-// kinds are those of the packs and the custom ones.
+// kinds returns the custom kinds and those of the packs.
 func (s *Simulator) kinds() []apiserver.Resource {
 	all := slices.Clone(s.custom)
 	for _, p := range s.packs {

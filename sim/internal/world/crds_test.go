@@ -38,7 +38,7 @@ spec:
                 - {rule: self.color == oldSelf.color, message: the colour stays}
 `
 
-const gadgetStory = `apiVersion: vmreplay/v1alpha1
+const gadgetScenario = `apiVersion: vmreplay/v1alpha1
 kind: Scenario
 metadata: {name: gadget, control: true}
 given:
@@ -72,12 +72,12 @@ func toySimulator(t *testing.T) *sim.Simulator {
 	return m
 }
 
-// A story is about the kinds of definitions, which the simulator is given or the story
-// names itself, and their rules refuse what a real server refuses.
+// A scenario can use CRDs that are given to the simulator or named in the scenario. Their
+// validation rules reject what a real server rejects.
 func TestCustomKinds(t *testing.T) {
 	dir := testfiles.New(t, map[string]string{
-		"gadgets.yml": gadgets, "gadget.yaml": gadgetStory,
-		"own.yaml": strings.NewReplacer("name: gadget,", "name: own,", "given:\n", "given:\n  crds: [gadgets.yml]\n").Replace(gadgetStory),
+		"gadgets.yml": gadgets, "gadget.yaml": gadgetScenario,
+		"own.yaml": strings.NewReplacer("name: gadget,", "name: own,", "given:\n", "given:\n  crds: [gadgets.yml]\n").Replace(gadgetScenario),
 	})
 	given, err := toySimulator(t).With(filepath.Join(dir, "gadgets.yml"))
 	if err != nil {
@@ -85,23 +85,23 @@ func TestCustomKinds(t *testing.T) {
 	}
 	for name, m := range map[string]*sim.Simulator{"gadget.yaml": given, "own.yaml": toySimulator(t)} {
 		t.Run(name, func(t *testing.T) {
-			stories, err := m.Load(filepath.Join(dir, name))
+			scenarios, err := m.Load(filepath.Join(dir, name))
 			if err != nil {
 				t.Fatal(err)
 			}
-			r := sim.Judge(t, stories[0], "none", sim.Options{Seed: 1})
+			r := sim.Judge(t, scenarios[0], "none", sim.Options{Seed: 1})
 			if failed := strings.Join(r.Failed(), ","); r.Status != sim.Judged || failed != check.TimelineHappens {
 				t.Fatalf("want a run that only the wrong edit makes red, got %s %s: %+v", r.Status, failed, r.Checks)
 			}
 			const want = `Gadget.toys.example "g" is invalid: spec: Invalid value: the colour stays`
-			if text := finding(r, check.TimelineHappens); !strings.Contains(text, want) {
+			if text := messageOf(r, check.TimelineHappens); !strings.Contains(text, want) {
 				t.Errorf("want %q, got %s", want, text)
 			}
 		})
 	}
 }
 
-func finding(r *sim.Result, check string) string {
+func messageOf(r *sim.Result, check string) string {
 	for _, c := range r.Checks {
 		if c.Name == check {
 			return c.Message
@@ -110,8 +110,8 @@ func finding(r *sim.Result, check string) string {
 	return ""
 }
 
-func TestCustomKindsThatAreWrong(t *testing.T) {
-	story := strings.Replace(gadgetStory, "given:\n", "given:\n  crds: [crds.yaml]\n", 1)
+func TestCustomKindsInvalid(t *testing.T) {
+	story := strings.Replace(gadgetScenario, "given:\n", "given:\n  crds: [crds.yaml]\n", 1)
 	lost := testfiles.New(t, map[string]string{"gadget.yaml": story})
 	if _, err := toySimulator(t).Load(filepath.Join(lost, "gadget.yaml")); err == nil || !strings.Contains(err.Error(), "relative to the scenario's folder") {
 		t.Errorf("no such file: want to be told where it is looked for, got %v", err)
@@ -131,7 +131,8 @@ func TestCustomKindsThatAreWrong(t *testing.T) {
 	}
 }
 
-// A kind that is called as another one has no function of its own, and takes none away.
+// A custom kind that has the name of another kind gets no CEL function, and the other kind keeps
+// its own.
 func TestCustomKindOfATakenName(t *testing.T) {
 	dir := testfiles.New(t, map[string]string{"pods.yaml": strings.NewReplacer("gadget", "pod", "Gadget", "Pod").Replace(gadgets)})
 	m, err := toySimulator(t).With(dir)

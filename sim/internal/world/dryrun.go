@@ -15,35 +15,36 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/event"
 )
 
-// tryObjects loads all objects of a scenario into a server of their own: what it
-// refuses is a mistake of the file, and known before anything runs.
-func tryObjects(s *story.Scenario, kinds []apiserver.Resource) error {
+// dryRunObjects loads all objects of a scenario into a scratch API server, so that invalid ones are
+// reported as errors in the file before any run.
+func dryRunObjects(s *story.Scenario, kinds []apiserver.Resource) error {
 	api := apiserver.New(apiserver.Options{Resources: kinds})
 	var problems story.Errors
 	for i := range s.Given.Objects {
-		problems = append(problems, tryObject(api, &s.Given.Objects[i])...)
+		problems = append(problems, dryRunObject(api, &s.Given.Objects[i])...)
 	}
 	for i := range s.Timeline {
-		if apply, ok := s.Timeline[i].Do.(*event.Apply); ok && !lacks(api, kinds, apply.Object.Content) {
-			problems = append(problems, tryObject(api, apply.Object)...)
+		if apply, ok := s.Timeline[i].Do.(*event.Apply); ok && !awaitsCRD(api, kinds, apply.Object.Content) {
+			problems = append(problems, dryRunObject(api, apply.Object)...)
 		}
 	}
 	return problems.OrNil()
 }
 
-func tryObject(api *apiserver.Server, o *story.Object) story.Errors {
+func dryRunObject(api *apiserver.Server, o *story.Object) story.Errors {
 	stored, err := api.Load(o.Content)
 	if err != nil {
-		return refused(o, err)
+		return validationErrors(o, err)
 	}
-	return pruned(o, "", o.Content, stored.Content())
+	return unknownFields(o, "", o.Content, stored.Content())
 }
 
-// nowhere is the field of a cause that the server has for the whole object.
-const nowhere = "<nil>"
+// wholeObject is the field that the server names in a validation cause about the whole object.
+const wholeObject = "<nil>"
 
-// refused says what the server has against an object, each where its field stands.
-func refused(o *story.Object, err error) story.Errors {
+// validationErrors converts the server's rejection of an object into errors at the positions of the
+// offending fields.
+func validationErrors(o *story.Object, err error) story.Errors {
 	const refuses = "the API server refuses this object: "
 	status, ok := errors.AsType[*apierrors.StatusError](err)
 	if !ok || status.ErrStatus.Details == nil || len(status.ErrStatus.Details.Causes) == 0 {
@@ -52,8 +53,8 @@ func refused(o *story.Object, err error) story.Errors {
 	var all story.Errors
 	causes := status.ErrStatus.Details.Causes
 	for _, c := range causes {
-		if c.Field == nowhere && len(causes) > 1 {
-			continue // it says that rules were not checked because of the others
+		if c.Field == wholeObject && len(causes) > 1 {
+			continue // this cause only says that CEL rules were skipped because of the other causes
 		}
 		text := fmt.Sprintf("%s%d %s: %s: %s", refuses, status.ErrStatus.Code, status.ErrStatus.Reason, cmp.Or(c.Field, "the object"), c.Message)
 		all = append(all, &story.Error{Pos: o.At(c.Field), Message: text})
@@ -61,7 +62,7 @@ func refused(o *story.Object, err error) story.Errors {
 	return all
 }
 
-// isEmpty tells values that many fields leave out when they are written.
+// isEmpty reports whether a value is one that omitempty drops.
 func isEmpty(value any) bool {
 	switch v := value.(type) {
 	case map[string]any:
@@ -72,9 +73,9 @@ func isEmpty(value any) bool {
 	return value == nil || value == false || value == "" || value == int64(0)
 }
 
-// pruned are the fields that the schema of the kind does not know: the server
-// drops them, and kubectl refuses them.
-func pruned(o *story.Object, path string, given, stored any) story.Errors {
+// unknownFields reports the fields that the kind's schema lacks. The server prunes such fields, and
+// kubectl rejects them.
+func unknownFields(o *story.Object, path string, given, stored any) story.Errors {
 	var all story.Errors
 	switch given := given.(type) {
 	case map[string]any:
@@ -85,19 +86,19 @@ func pruned(o *story.Object, path string, given, stored any) story.Errors {
 		for _, name := range slices.Sorted(maps.Keys(given)) {
 			field := strings.TrimPrefix(path+"."+name, ".")
 			left, kept := stored[name]
-			moved := field == "stringData" && o.Content["apiVersion"] == "v1" && o.Content["kind"] == "Secret" // into its data
+			moved := field == "stringData" && o.Content["apiVersion"] == "v1" && o.Content["kind"] == "Secret" // the server merges it into data
 			if !kept && !moved && !isEmpty(given[name]) {
 				all = append(all, &story.Error{
 					Pos:     o.At(field),
 					Message: fmt.Sprintf("the API server refuses this object: 400 BadRequest: unknown field %q", field),
 				})
 			}
-			all = append(all, pruned(o, field, given[name], left)...)
+			all = append(all, unknownFields(o, field, given[name], left)...)
 		}
 	case []any:
 		stored, _ := stored.([]any)
 		for i := range min(len(given), len(stored)) {
-			all = append(all, pruned(o, fmt.Sprintf("%s[%d]", path, i), given[i], stored[i])...)
+			all = append(all, unknownFields(o, fmt.Sprintf("%s[%d]", path, i), given[i], stored[i])...)
 		}
 	}
 	return all

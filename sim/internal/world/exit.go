@@ -43,7 +43,7 @@ func (e Exit) message() string {
 		return fmt.Sprintf("%s panicked: %s", e.Process, e.Reason)
 	}
 	text := fmt.Sprintf("%s ended by itself at %v: %s", e.Process, e.At, cmp.Or(e.Reason, "no error"))
-	if e.Count >= manyEnds {
+	if e.Count >= crashLoopExits {
 		text += fmt.Sprintf("\nit exited again after every restart: %d more times, the last at %v", e.Count-1, e.Last)
 	}
 	return text
@@ -88,10 +88,10 @@ func (w *World) exits() []Exit {
 	if stop := w.Engine.Stopped(); stop.Cause == engine.StopPanic {
 		all = append(all, panicExit(stop, end))
 	}
-	for _, process := range slices.Sorted(maps.Keys(w.ended)) {
-		e := w.ended[process]
-		recovered := e.back > 0 && end-e.last > e.back
-		if e.count >= manyEnds || e.count > 0 && !recovered {
+	for _, process := range slices.Sorted(maps.Keys(w.exitHistories)) {
+		e := w.exitHistories[process]
+		recovered := e.restartDelay > 0 && end-e.last > e.restartDelay
+		if e.count >= crashLoopExits || e.count > 0 && !recovered {
 			exit := e.first
 			exit.Count, exit.Last = e.count, e.last
 			all = append(all, exit)

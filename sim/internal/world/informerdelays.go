@@ -5,27 +5,27 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
-// A clock is one informerClock of a story in a run.
-type clock struct {
+// An informerDelay is the state of one informerDelays entry of a scenario during a run.
+type informerDelay struct {
 	story.InformerClock
 	rule *engine.Rule
 }
 
-// start sets a lag, and plans the ends of a hold that are offsets.
-func (c *clock) start(e *engine.Engine) {
+// start applies a lag, or schedules the start and end of a hold if they are fixed times.
+func (c *informerDelay) start(e *engine.Engine) {
 	if c.Lag != nil {
 		c.rule = e.Lag(c.Process, c.Kind, c.Object, *c.Lag)
 		return
 	}
-	c.reach(e, "hold", c.Hold.From, c.hold)
+	c.schedule(e, "hold", c.Hold.From, c.hold)
 	if c.Hold.Until != nil {
-		c.reach(e, "release", *c.Hold.Until, c.release)
+		c.schedule(e, "release", *c.Hold.Until, c.release)
 	}
 }
 
-// reach plans a change of the clock for an instant that is an offset. A hold
-// from the very start is there before the first event can be in line.
-func (c *clock) reach(e *engine.Engine, verb string, at story.Instant, change func(*engine.Engine)) {
+// schedule calls change at the given instant, unless that depends on an event. A change at time 0
+// applies immediately, before any watch event can be queued.
+func (c *informerDelay) schedule(e *engine.Engine, verb string, at story.Instant, change func(*engine.Engine)) {
 	if at.Event != "" {
 		return
 	}
@@ -40,8 +40,8 @@ func (c *clock) reach(e *engine.Engine, verb string, at story.Instant, change fu
 	})
 }
 
-// happened moves the clock at an event of the timeline.
-func (c *clock) happened(e *engine.Engine, event string) {
+// happened starts or releases the hold if it depends on the named timeline event.
+func (c *informerDelay) happened(e *engine.Engine, event string) {
 	if c.Hold == nil {
 		return
 	}
@@ -53,12 +53,12 @@ func (c *clock) happened(e *engine.Engine, event string) {
 	}
 }
 
-func (c *clock) hold(e *engine.Engine) { c.rule = e.Hold(c.Process, c.Kind, c.Object) }
+func (c *informerDelay) hold(e *engine.Engine) { c.rule = e.Hold(c.Process, c.Kind, c.Object) }
 
-func (c *clock) release(e *engine.Engine) {
+func (c *informerDelay) release(e *engine.Engine) {
 	if c.rule != nil {
 		e.Release(c.rule)
 	}
 }
 
-func (c *clock) matched() bool { return c.rule != nil && c.rule.Matched() }
+func (c *informerDelay) matched() bool { return c.rule != nil && c.rule.Matched() }

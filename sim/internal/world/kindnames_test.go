@@ -17,8 +17,8 @@ timeline:
   - {at: 1s, delete: {KIND, name: default/b}}
 `
 
-// A kind is named as kubectl and manifests do it; one that several groups have is
-// never guessed.
+// Scenarios accept the kind names that kubectl and manifests accept. A name that several groups
+// have is an error.
 func TestNamesOfKinds(t *testing.T) {
 	boxes := strings.NewReplacer("gadgets", "boxes", "gadget", "box", "Gadget", "Box").Replace(gadgets)
 	for kind, want := range map[string]string{

@@ -12,7 +12,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
-// TestSlowAPI: a scenario can have an API server that takes its time.
+// The setting kube-apiserver.latency delays every request.
 func TestSlowAPI(t *testing.T) {
 	const text = `apiVersion: vmreplay/v1alpha1
 kind: Scenario
@@ -22,7 +22,7 @@ controllers: [{name: asker, type: toy}]
 until: 1m
 expect: [{name: rests, settles: 1s}]
 `
-	stories, err := toySimulator(t).Load(filepath.Join(testfiles.New(t, map[string]string{"slow.yaml": text}), "slow.yaml"))
+	scenarios, err := toySimulator(t).Load(filepath.Join(testfiles.New(t, map[string]string{"slow.yaml": text}), "slow.yaml"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -41,7 +41,7 @@ expect: [{name: rests, settles: 1s}]
 		<-ctx.Done()
 		return answer.Body.Close()
 	}
-	r := sim.Run(t, stories[0], "none", sim.Options{Subjects: []sim.Subject{{Type: "toy", Variants: []string{"none"}, Run: asks}}})
+	r := sim.Run(t, scenarios[0], "none", sim.Options{Subjects: []sim.Subject{{Type: "toy", Variants: []string{"none"}, Run: asks}}})
 	if r.Red() || took != 2*time.Second {
 		t.Errorf("want an answer after 2s, got it after %v: %+v", took, r.Checks)
 	}

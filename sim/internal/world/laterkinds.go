@@ -19,25 +19,27 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// expecting is the simulator whose stories can speak of some kinds that its cluster lacks until
-// somebody defines them. One that it has of a CustomResourceDefinition keeps its names and versions.
-func (s *Simulator) expecting(kinds ...syntax.Later) (*Simulator, error) {
+// withLaterKinds returns a simulator whose scenarios may refer to kinds that are served only once
+// their CRD is created during the run. A kind that is already known from a CRD file keeps its names
+// and versions.
+func (s *Simulator) withLaterKinds(kinds ...syntax.Later) (*Simulator, error) {
 	if len(kinds) == 0 {
 		return s, nil
 	}
-	more := s.draft()
+	more := s.clone()
 	for _, k := range kinds {
-		r, err := s.undefined(k)
+		r, err := s.undefinedKind(k)
 		if err != nil {
 			return nil, err
 		}
 		more.define(r)
 	}
-	return more.ready()
+	return more.build()
 }
 
-// undefined is a kind that has no verbs, as one whose definition is gone.
-func (s *Simulator) undefined(k syntax.Later) (apiserver.Resource, error) {
+// undefinedKind returns the resource for a later kind. It has no verbs, like a kind whose CRD was
+// deleted.
+func (s *Simulator) undefinedKind(k syntax.Later) (apiserver.Resource, error) {
 	gvk := schema.FromAPIVersionAndKind(k.APIVersion, k.Kind)
 	plural, singular := meta.UnsafeGuessKindToResource(gvk)
 	r := apiserver.Resource{Group: gvk.Group, Version: gvk.Version, Kind: k.Kind, Plural: cmp.Or(k.Plural, plural.Resource), Singular: singular.Resource, Namespaced: !k.Cluster, Verbs: metav1.Verbs{}}
@@ -58,25 +60,25 @@ func (s *Simulator) undefined(k syntax.Later) (apiserver.Resource, error) {
 	return r, nil
 }
 
-// lacks says that an object is of a kind that is to come later, and that a server does not have yet.
-func lacks(server State, kinds []apiserver.Resource, object map[string]any) bool {
+// awaitsCRD reports whether the object is of a later kind that the server does not serve yet.
+func awaitsCRD(server State, kinds []apiserver.Resource, object map[string]any) bool {
 	return slices.ContainsFunc(kinds, func(r apiserver.Resource) bool {
 		if said := (&unstructured.Unstructured{Object: object}).GroupVersionKind(); !r.Undefined() || said.GroupKind() != r.GVK().GroupKind() {
 			return false
 		}
 		_, err := server.Get(engine.Ref{Kind: keyOf(r)})
-		return apierrors.IsBadRequest(err) // of a kind that is there, it is not found
+		return apierrors.IsBadRequest(err) // a served kind returns NotFound instead
 	})
 }
 
-// neverCame tells of the kinds that were to come later, and that nobody defined as the story says:
-// whatever a check says of their objects is true of none.
-func (w *World) neverCame() (all []string) {
+// laterKindProblems describes the later kinds whose CRD was never created, or was created with
+// another scope. Checks on their objects would pass vacuously.
+func (w *World) laterKindProblems() (all []string) {
 	for _, r := range w.Story.sim.custom {
 		if !r.Undefined() {
 			continue
 		}
-		spec := definitionIn(w.Engine.Trace(), &r)
+		spec := firstCRDSpec(w.Engine.Trace(), &r)
 		switch scope := standin.String(spec, "scope"); {
 		case spec == nil:
 			all = append(all, fmt.Sprintf("later: nobody defined the kind %s of %s", r.Kind, r.Group))
@@ -87,8 +89,8 @@ func (w *World) neverCame() (all []string) {
 	return all
 }
 
-// definitionIn is the spec of the first definition of a kind in a run, or nil.
-func definitionIn(t *engine.Trace, r *apiserver.Resource) map[string]any {
+// firstCRDSpec returns the spec of the first CRD for a kind in the trace, or nil.
+func firstCRDSpec(t *engine.Trace, r *apiserver.Resource) map[string]any {
 	defines := func(c engine.Change) bool {
 		if c.Ref.Kind != "CustomResourceDefinition" || c.After == nil {
 			return false

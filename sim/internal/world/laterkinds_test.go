@@ -50,20 +50,20 @@ func loadLater(t *testing.T, edits ...string) ([]*sim.Story, error) {
 	return toySimulator(t).Load(filepath.Join(dir, "later.yaml"))
 }
 
-// A kind that is defined in a run has its objects from then on, under the rules of that definition.
+// A kind whose CRD is created during the run is served from then on, with that CRD's schema.
 func TestKindThatComesLater(t *testing.T) {
-	stories, err := loadLater(t)
+	scenarios, err := loadLater(t)
 	if err != nil {
 		t.Fatal(err)
 	}
 	play := func(o sim.Options) *sim.Result {
-		return sim.Confirm(sim.Run(t, stories[0], "none", o), sim.Run(t, stories[0], "none", o))
+		return sim.Confirm(sim.Run(t, scenarios[0], "none", o), sim.Run(t, scenarios[0], "none", o))
 	}
 	if r := play(sim.Options{}); r.Status != sim.Judged || r.Red() {
 		t.Errorf("want a green run, got %s %+v", r.Status, r.Checks)
 	}
 	late := []engine.Fault{{Point: "user: apply CustomResourceDefinition gadgeten.toys.example #1", Delay: 2 * time.Second}}
-	if text := finding(play(sim.Options{Schedule: late}), check.TimelineHappens); !strings.Contains(text, "nobody has defined the kind Gadget yet") {
+	if text := messageOf(play(sim.Options{Schedule: late}), check.TimelineHappens); !strings.Contains(text, "nobody has defined the kind Gadget yet") {
 		t.Errorf("before its definition: want the object refused, got %q", text)
 	}
 	if r := play(sim.Options{Schedule: late, Bound: time.Minute}); r.Status != sim.Judged || r.Red() {
@@ -71,40 +71,40 @@ func TestKindThatComesLater(t *testing.T) {
 	}
 }
 
-// It is not there at first although a file defines it.
-func TestLaterTakesAKindAway(t *testing.T) {
-	stories, err := loadLater(t, "given:", "given:\n  crds: [gadgets.yml]", "at: 2s", "at: 9s", "gadgeten", "gadgets")
+// A later kind is not served at the start, even if given.crds defines it.
+func TestLaterKindOverridesCRDFile(t *testing.T) {
+	scenarios, err := loadLater(t, "given:", "given:\n  crds: [gadgets.yml]", "at: 2s", "at: 9s", "gadgeten", "gadgets")
 	if err != nil {
 		t.Fatal(err)
 	}
-	if text := finding(sim.Run(t, stories[0], "none", sim.Options{}), check.TimelineHappens); !strings.Contains(text, "nobody has defined the kind Gadget yet") {
+	if text := messageOf(sim.Run(t, scenarios[0], "none", sim.Options{}), check.TimelineHappens); !strings.Contains(text, "nobody has defined the kind Gadget yet") {
 		t.Errorf("want the object refused, got %q", text)
 	}
 }
 
-// Stages wait for the kind.
+// A stage for a later kind starts working once the kind is served.
 func TestStageOfALaterKind(t *testing.T) {
-	stories, err := loadLater(t, "given:", "given:\n  stages: [stage.yaml]", "merge: {color: red}", "merge: {size: 3}")
+	scenarios, err := loadLater(t, "given:", "given:\n  stages: [stage.yaml]", "merge: {color: red}", "merge: {size: 3}")
 	if err != nil {
 		t.Fatal(err)
 	}
-	if r := sim.Run(t, stories[0], "none", sim.Options{}); r.Red() {
+	if r := sim.Run(t, scenarios[0], "none", sim.Options{}); r.Red() {
 		t.Errorf("want the stage to paint it, got %+v", r.Checks)
 	}
 }
 
-// Of a kind that never comes, all checks would be true.
+// A later kind whose CRD is never created fails the run, because checks on it would pass vacuously.
 func TestLaterKindThatNeverComes(t *testing.T) {
-	stories, err := loadLater(t, "kind: Gadget}]", "kind: Gadget}, {apiVersion: toys.example/v1, kind: Mouse, plural: mice}]", "expect:", "expect:\n  - {name: none, always: 'objects(\"mice.toys.example\").size() == 0'}")
+	scenarios, err := loadLater(t, "kind: Gadget}]", "kind: Gadget}, {apiVersion: toys.example/v1, kind: Mouse, plural: mice}]", "expect:", "expect:\n  - {name: none, always: 'objects(\"mice.toys.example\").size() == 0'}")
 	if err != nil {
 		t.Fatal(err)
 	}
-	if text := finding(sim.Run(t, stories[0], "none", sim.Options{}), check.TimelineHappens); !strings.Contains(text, "later: nobody defined the kind Mouse of toys.example") {
+	if text := messageOf(sim.Run(t, scenarios[0], "none", sim.Options{}), check.TimelineHappens); !strings.Contains(text, "later: nobody defined the kind Mouse of toys.example") {
 		t.Errorf("want to be told of it, got %q", text)
 	}
 }
 
-func TestLaterKindsThatAreWrong(t *testing.T) {
+func TestLaterKindsInvalid(t *testing.T) {
 	const named = "{apiVersion: toys.example/v1, kind: Gadget}]"
 	for want, edit := range map[string][]string{
 		`later.yaml:5:11: later: expected the apiVersion of a custom kind, such as shop.example/v1, found "v1"`: {named, "{apiVersion: v1, kind: Gadget}]"},

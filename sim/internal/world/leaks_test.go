@@ -13,9 +13,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
-// A goroutine that nobody can stop is a leak, until the line that the message gives says that it
-// may stay.
-func TestLeaksThatMayStay(t *testing.T) {
+// A goroutine that outlives its process fails the run, unless the scenario has the line that the
+// message suggests.
+func TestAllowedLeaks(t *testing.T) {
 	leaky := sim.Subject{Type: "leaky", Variants: []string{"none"}, Run: func(ctx context.Context, _ *lockstep.Env, _ string) error {
 		go func() { select {} }()
 		<-ctx.Done()
@@ -27,15 +27,15 @@ func TestLeaksThatMayStay(t *testing.T) {
 	}
 	play := func(given string) *sim.Result {
 		text := "apiVersion: vmreplay/v1alpha1\nkind: Scenario\nmetadata: {name: leaks}\ncontrollers: [{name: leaky, type: leaky}]\n" + given + "until: 1s\n"
-		stories, err := m.Load(filepath.Join(testfiles.New(t, map[string]string{"leaks.yaml": text}), "leaks.yaml"))
+		scenarios, err := m.Load(filepath.Join(testfiles.New(t, map[string]string{"leaks.yaml": text}), "leaks.yaml"))
 		if err != nil {
 			t.Fatal(err)
 		}
-		return sim.Run(t, stories[0], "none", sim.Options{Seed: 1})
+		return sim.Run(t, scenarios[0], "none", sim.Options{Seed: 1})
 	}
-	message := finding(play(""), check.NoLeak)
+	message := messageOf(play(""), check.NoLeak)
 	line := regexp.MustCompile(`leaks: \[.*\]`).FindString(message)
-	if !strings.Contains(line, "TestLeaksThatMayStay") {
+	if !strings.Contains(line, "TestAllowedLeaks") {
 		t.Fatalf("want the line that lets it stay, got %q", message)
 	}
 	if r := play("given: {" + line + "}\n"); r.Red() {

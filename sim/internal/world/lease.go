@@ -11,9 +11,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
-// steal hands the lease of a process to the next replica, as whoever edits it by
-// hand does. The old leader learns of it when it renews, and goes on until its
-// deadline for that is over.
+// steal hands a process's leader lease to the next replica, as a manual edit of the Lease would.
+// The old leader notices when it next renews, and keeps working until its renew deadline passes.
+// The errors become step outcomes, which are hashed, so their text must not change.
 func (w *World) steal(process string) error {
 	i := slices.IndexFunc(w.Story.Controllers, func(c story.Controller) bool { return c.Name == process && c.Lease != "" })
 	if i < 0 {

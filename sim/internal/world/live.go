@@ -18,38 +18,38 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// A Live is a cluster that clients from outside look around in. Its time is theirs
-// while Run runs, and stands still otherwise. The objects, stand-ins and events of its
-// story are in it; its controllers are not: they are clients like all others, and
-// whoever wants them starts them beside it. Kubernetes' own run while time passes.
+// A Live is a simulated cluster that serves external clients over HTTP. Its clock follows real time
+// while Run runs, and is stopped otherwise. It has the objects, fakes and events of its scenario,
+// but not the scenario's controllers: start those separately, as ordinary clients. Kubernetes' own
+// controllers run while the clock does.
 type Live struct {
 	*httpapi.Handler
 	*World
-	started time.Time     // Run
-	before  time.Duration // what had passed until then
-	waiting []string      // processes of the cluster that have something to do
-	mail    lockstep.Mail // to webhooks
+	started time.Time     // when Run was called
+	before  time.Duration // the virtual time that had passed before Run
+	waiting []string      // cluster processes that are due to start
+	mail    lockstep.Mail // calls webhooks
 }
 
-// NewLive builds the cluster of a story as it is after some time.
+// NewLive builds the cluster of a scenario as it is at the given time.
 func NewLive(story *Story, at time.Duration, o Options) (*Live, error) {
-	quiet()
-	// People stay for hours, and ask for one thing as often as they like.
+	overrideGlobals()
+	// An interactive session may last for hours and repeat a request any number of times.
 	o.Limits = engine.Limits{Steps: math.MaxInt32, PerKey: math.MaxInt32, Notes: math.MaxInt32}
 	w, err := NewWorld(story, "", time.Now().Add(-at), o)
 	if err != nil {
 		return nil, err
 	}
 	l := &Live{World: w, before: at}
-	// Their certificates are the business of who is served.
+	// Webhook certificates belong to the client under test, and are not verified.
 	l.mail.Client = &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}}
 	w.Connect(l.post)
-	l.Handler = httpapi.New(visited{w.API, l})
+	l.Handler = httpapi.New(liveAPI{w.API, l})
 	l.catchUp()
 	return l, nil
 }
 
-// Run has time pass until ctx ends.
+// Run advances the cluster in real time until ctx is cancelled.
 func (l *Live) Run(ctx context.Context) {
 	l.Locked(func() { l.started = time.Now() })
 	programs := l.programs()
@@ -78,8 +78,8 @@ func (l *Live) Run(ctx context.Context) {
 	}
 }
 
-// post asks webhooks of this machine. Others are skipped, as whatever they belong to runs
-// nowhere; and so are all while time stands still, as an answer needs some.
+// post calls a webhook on a loopback address. It skips other webhooks, because their services are
+// not running, and skips all webhooks while the clock is stopped, because a call takes time.
 func (l *Live) post(ask lockstep.Letter) (*lockstep.Letter, error) {
 	at, err := url.Parse(ask.URL)
 	if err != nil {
@@ -91,11 +91,11 @@ func (l *Live) post(ask lockstep.Letter) (*lockstep.Letter, error) {
 	return l.mail.Post(ask)
 }
 
-// programs are the cluster's own controllers, by process. Here they are clients like any
-// other, in real time.
+// programs returns Kubernetes' own controllers, by process name. They run in real time, as ordinary
+// clients.
 func (l *Live) programs() map[string]func(context.Context) {
 	all := map[string]func(context.Context){}
-	for _, d := range l.Story.sim.standIns {
+	for _, d := range l.Story.sim.fakes {
 		if d.Run != nil {
 			all[d.Process] = func(ctx context.Context) {
 				if err := d.Run(ctx, configOf(d.Process, l.Handler), 1); err != nil && ctx.Err() == nil {
@@ -107,7 +107,7 @@ func (l *Live) programs() map[string]func(context.Context) {
 	return all
 }
 
-// catchUp has happen what is due. Nobody judges what happened: it is forgotten.
+// catchUp runs the steps that are due. It discards the trace, because no check reads it.
 func (l *Live) catchUp() {
 	now := l.before
 	if !l.started.IsZero() {
@@ -118,15 +118,15 @@ func (l *Live) catchUp() {
 	trace.Steps, trace.Notes, trace.Given = trace.Steps[:0], trace.Notes[:0], trace.Given[:0]
 }
 
-// visited is the API server as visitors reach it: each of their requests is a step of
-// the run, so that stand-ins and the story's events see what it changes.
-type visited struct {
+// liveAPI is the API server as external clients see it. It runs each request as an engine step, so
+// that the fakes and the scenario's events observe its writes.
+type liveAPI struct {
 	API
 	live *Live
 }
 
 // Serve implements engine.Server.
-func (v visited) Serve(r *engine.Request) (response *engine.Response) {
+func (v liveAPI) Serve(r *engine.Request) (response *engine.Response) {
 	v.live.catchUp()
 	info := v.Describe(r)
 	point := engine.Point{Process: engine.User, Verb: info.Verb, Kind: info.Kind, Detail: info.Subresource,
@@ -135,7 +135,7 @@ func (v visited) Serve(r *engine.Request) (response *engine.Response) {
 		response = v.API.Serve(r)
 		return engine.Outcome{Text: strconv.Itoa(response.Status), Version: response.Version}
 	})
-	for v.live.catchUp(); response == nil; v.live.catchUp() { // a webhook has not answered
+	for v.live.catchUp(); response == nil; v.live.catchUp() { // a webhook has not answered yet
 		v.live.Unlocked(func() { time.Sleep(time.Millisecond) })
 	}
 	return response

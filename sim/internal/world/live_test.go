@@ -15,7 +15,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
-// A visitor's pod is bound and started as time passes, and not while it stands still.
+// A client's pod is scheduled and started only while the clock runs.
 func TestLive(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ready := map[string]any{"allocatable": map[string]any{"cpu": "4", "memory": "1Gi", "pods": "9"}}
@@ -24,13 +24,13 @@ func TestLive(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		plot, err := bare.Compile(&story.Scenario{Given: story.Given{
+		scenario, err := bare.Compile(&story.Scenario{Given: story.Given{
 			Objects: []story.Object{{Content: node}}, StandIns: []string{"scheduler", "kubelet"},
 		}})
 		if err != nil {
 			t.Fatal(err)
 		}
-		live, err := NewLive(plot, 0, Options{})
+		live, err := NewLive(scenario, 0, Options{})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -52,8 +52,7 @@ func TestLive(t *testing.T) {
 	})
 }
 
-// A visitor's Deployment gets its pods from Kubernetes' own controllers, which are clients
-// like the visitor, and end with the cluster.
+// Kubernetes' own controllers create the pods of a client's Deployment, and stop with the cluster.
 func TestLiveControllers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		bare, err := New()
@@ -65,11 +64,11 @@ func TestLiveControllers(t *testing.T) {
 		for _, o := range objects {
 			given.Objects = append(given.Objects, story.Object{Content: o})
 		}
-		plot, err := bare.Compile(&story.Scenario{Given: given})
+		scenario, err := bare.Compile(&story.Scenario{Given: given})
 		if err != nil {
 			t.Fatal(err)
 		}
-		live, err := NewLive(plot, 0, Options{})
+		live, err := NewLive(scenario, 0, Options{})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -19,8 +19,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
-// keeper is a manager whose controller gives each ConfigMap a Secret, and another one when
-// that is deleted: two kinds are watched, by the caches of controller-runtime as they are.
+// keeper is a controller-runtime manager that creates a Secret for each ConfigMap and recreates it
+// if it is deleted. It watches both kinds through unmodified caches.
 var keeper = sim.Subject{Type: "keeper", Variants: []string{"none"}, Run: func(ctx context.Context, env *lockstep.Env, _ string) error {
 	mgr, err := ctrl.NewManager(sim.RESTConfig(env), ctrl.Options{
 		Metrics:    metricsserver.Options{BindAddress: "0"},
@@ -63,17 +63,17 @@ expect:
 until: 20s
 `
 
-// A manager that watches two kinds runs in this process, with the Go that is installed.
+// A manager that watches two kinds runs in this process, without the patched runtime.
 func TestManagerOfTwoKinds(t *testing.T) {
 	m, err := sim.New(sim.Pack{Name: "keeper", Controllers: []sim.Subject{keeper}})
 	if err != nil {
 		t.Fatal(err)
 	}
-	stories, err := m.Load(filepath.Join(testfiles.New(t, map[string]string{"kept.yaml": kept}), "kept.yaml"))
+	scenarios, err := m.Load(filepath.Join(testfiles.New(t, map[string]string{"kept.yaml": kept}), "kept.yaml"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := sim.Run(t, stories[0], "none", sim.Options{Seed: 1})
+	r := sim.Run(t, scenarios[0], "none", sim.Options{Seed: 1})
 	if r.Status != sim.Judged || r.Red() {
 		t.Fatalf("%s %s: %+v", r.Status, r.Detail, r.Checks)
 	}

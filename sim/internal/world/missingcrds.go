@@ -18,12 +18,13 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// patient is how many times somebody looks who may wait in vain.
-const patient = 3
+// missingKindReports is how many "no matches for kind" log lines, at least a second apart, show
+// that a process is waiting for a CRD.
+const missingKindReports = 3
 
-// awaited are the kinds for which processes look again and again. They ask discovery for a whole
-// group: which kind it is about, only their log says.
-func awaited(notes []engine.Note) (all []schema.GroupVersionResource) {
+// awaitedKinds returns the resources whose CRDs the processes keep waiting for, according to their
+// logs.
+func awaitedKinds(notes []engine.Note) (all []schema.GroupVersionResource) {
 	type look struct {
 		process string
 		of      schema.GroupVersionKind
@@ -43,7 +44,7 @@ func awaited(notes []engine.Note) (all []schema.GroupVersionResource) {
 			continue
 		}
 		last[l] = n.At
-		if times[l]++; times[l] == patient {
+		if times[l]++; times[l] == missingKindReports {
 			plural, _ := meta.UnsafeGuessKindToResource(l.of)
 			all = append(all, plural)
 		}
@@ -51,15 +52,15 @@ func awaited(notes []engine.Note) (all []schema.GroupVersionResource) {
 	return all
 }
 
-// unserved says which kinds were asked for that the cluster does not have, and what to
-// add to the story; and whose lists and watches were all refused. A controller that
-// waits for such an answer does nothing, and so nothing wrong.
+// unserved returns the message of the unserved check: the requested kinds that the cluster lacks,
+// with the fix, and the informers that never synced. Without this check, a controller that is stuck
+// waiting for its caches would pass, because it does nothing wrong.
 func (w *World) unserved(find func(schema.GroupResource) string) string {
 	var lines []string
 	if server, ok := w.API.(interface {
 		Unserved() []schema.GroupVersionResource
 	}); ok {
-		for _, of := range awaited(w.Engine.Trace().Notes) { // the server counts it, unless it came meanwhile
+		for _, of := range awaitedKinds(w.Engine.Trace().Notes) { // the server records the kind as unserved, unless it exists by now
 			w.API.Serve(&engine.Request{Method: http.MethodGet, Path: path.Join("/apis", of.Group, of.Version, of.Resource)})
 		}
 		for _, of := range server.Unserved() {
@@ -85,7 +86,8 @@ func (w *World) missing(of schema.GroupVersionResource, find func(schema.GroupRe
 	return fmt.Sprintf("%s\n  crds: [%s]", text, SeenFrom(filepath.Dir(w.Story.Pos.File), file))
 }
 
-// SeenFrom is the path of a file as a scenario in a folder names it.
+// SeenFrom returns the path by which a scenario in dir refers to file: relative, with forward
+// slashes.
 func SeenFrom(dir, file string) string {
 	from, err1 := filepath.Abs(dir)
 	to, err2 := filepath.Abs(file)
@@ -96,7 +98,8 @@ func SeenFrom(dir, file string) string {
 	return filepath.ToSlash(relative)
 }
 
-// neverSynced are the informers that asked more than once, and were refused each time.
+// neverSynced describes the informers that listed or watched more than once and were rejected every
+// time.
 func neverSynced(steps []engine.Step) []string {
 	type informer struct{ process, kind string }
 	refusals := map[informer][]string{}

@@ -20,7 +20,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
-const waitingStory = `apiVersion: vmreplay/v1alpha1
+const waitingScenario = `apiVersion: vmreplay/v1alpha1
 kind: Scenario
 metadata: {name: waiting}
 controllers: [{name: toy-controller, type: toy}]
@@ -29,10 +29,10 @@ until: 30s
 
 var gadget = schema.GroupVersionResource{Group: "toys.example", Version: "v1", Resource: "gadgets"}
 
-// waiting plays a story with a program that may ask for gadgets.
-func waiting(t *testing.T, o sim.Options, program func(ctx context.Context, env *lockstep.Env) error) *sim.Result {
+// runProgram runs a scenario with one controller, in a cluster without the Gadget CRD.
+func runProgram(t *testing.T, o sim.Options, program func(ctx context.Context, env *lockstep.Env) error) *sim.Result {
 	t.Helper()
-	stories, err := toySimulator(t).Load(filepath.Join(testfiles.New(t, map[string]string{"waiting.yaml": waitingStory}), "waiting.yaml"))
+	scenarios, err := toySimulator(t).Load(filepath.Join(testfiles.New(t, map[string]string{"waiting.yaml": waitingScenario}), "waiting.yaml"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -43,12 +43,12 @@ func waiting(t *testing.T, o sim.Options, program func(ctx context.Context, env 
 		<-ctx.Done()
 		return nil
 	}}}
-	return sim.Judge(t, stories[0], "none", o)
+	return sim.Judge(t, scenarios[0], "none", o)
 }
 
-// An informer for a kind that is not there waits for ever, and a controller that
-// waits does nothing wrong: it is the run that is.
-func TestInformerForNothing(t *testing.T) {
+// An informer for a missing kind waits forever. The controller then does nothing wrong, so the
+// unserved check must fail the run.
+func TestInformerForMissingKind(t *testing.T) {
 	var found string
 	o := sim.Options{Seed: 1, Definition: func(schema.GroupResource) string { return found }}
 	informer := func(ctx context.Context, env *lockstep.Env) error {
@@ -68,16 +68,16 @@ func TestInformerForNothing(t *testing.T) {
 		{filepath.Join(os.TempDir(), "operator", "gadgets.yaml"), "operator/gadgets.yaml]"},
 	} {
 		found = tc.file
-		r := waiting(t, o, informer)
-		if text := finding(r, check.Unserved); !strings.Contains(text, tc.want) {
+		r := runProgram(t, o, informer)
+		if text := messageOf(r, check.Unserved); !strings.Contains(text, tc.want) {
 			t.Errorf("want a run that is red and says %q, got %s %v: %s", tc.want, r.Status, r.Failed(), text)
 		}
 	}
 }
 
-// To ask whether there is an API is no fault.
-func TestProbeForNothing(t *testing.T) {
-	r := waiting(t, sim.Options{Seed: 1}, func(_ context.Context, env *lockstep.Env) error {
+// Using discovery to test whether an API exists is not an error.
+func TestDiscoveryOfMissingGroup(t *testing.T) {
+	r := runProgram(t, sim.Options{Seed: 1}, func(_ context.Context, env *lockstep.Env) error {
 		client, err := discovery.NewDiscoveryClientForConfig(sim.RESTConfig(env))
 		if err != nil {
 			return err
@@ -92,25 +92,26 @@ func TestProbeForNothing(t *testing.T) {
 	}
 }
 
-// Who looks again and again waits for the kind, as controller-runtime does.
+// A process that repeatedly logs a missing kind, as controller-runtime does, is waiting for its
+// CRD.
 func TestWaitForAKind(t *testing.T) {
 	for _, looks := range []int{1, 3} {
-		r := waiting(t, sim.Options{Seed: 1}, func(_ context.Context, env *lockstep.Env) error {
+		r := runProgram(t, sim.Options{Seed: 1}, func(_ context.Context, env *lockstep.Env) error {
 			for range looks {
 				env.Note(lockstep.SourceLog, "error", "", `if kind is a CRD, it should be installed before calling Start: no matches for kind "Gadget" in version "toys.example/v1"`)
 				time.Sleep(10 * time.Second)
 			}
 			return nil
 		})
-		if text := finding(r, check.Unserved); strings.Contains(text, "CustomResourceDefinition gadgets.toys.example") != (looks == 3) {
+		if text := messageOf(r, check.Unserved); strings.Contains(text, "CustomResourceDefinition gadgets.toys.example") != (looks == 3) {
 			t.Errorf("after %d looks: got %s %v: %s", looks, r.Status, r.Failed(), text)
 		}
 	}
 }
 
-// An informer whose list is refused each time never gets to know anything.
+// An informer whose lists are all rejected never syncs, which fails the run.
 func TestInformerThatIsRefused(t *testing.T) {
-	r := waiting(t, sim.Options{Seed: 1}, func(ctx context.Context, env *lockstep.Env) error {
+	r := runProgram(t, sim.Options{Seed: 1}, func(ctx context.Context, env *lockstep.Env) error {
 		client, err := dynamic.NewForConfig(sim.RESTConfig(env))
 		if err != nil {
 			return err
@@ -124,7 +125,7 @@ func TestInformerThatIsRefused(t *testing.T) {
 		}
 		return nil
 	})
-	if text := finding(r, check.Unserved); !strings.Contains(text, "toy-controller never gets to know any Pod: its lists and watches are refused 3 times") {
+	if text := messageOf(r, check.Unserved); !strings.Contains(text, "toy-controller never gets to know any Pod: its lists and watches are refused 3 times") {
 		t.Errorf("want a run that says so, got %v: %s", r.Failed(), text)
 	}
 }

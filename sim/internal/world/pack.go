@@ -14,64 +14,66 @@ import (
 // A Pack is everything that one product adds to the simulation.
 type Pack struct {
 	Name string
-	// Kinds are those of its CustomResourceDefinitions, and the tables of its Systems.
+	// Kinds are the product's custom resources, and the internal kinds in which its Systems store
+	// their state.
 	Kinds []apiserver.Resource
-	// Funcs are the names of kinds in expressions, by the key of the kind, where they
-	// are not the kind in lower case.
+	// Funcs overrides the name of a kind's CEL function, by the key of the kind. The default is the
+	// kind in lower case.
 	Funcs map[string]string
-	// StandIns play the parts of the product that are not under test.
+	// StandIns are fakes of the product's components that are not under test.
 	StandIns []standin.Definition
 	Systems  []System
-	// Controllers are the programs that stories can run.
+	// Controllers are the programs that scenarios can run.
 	Controllers []Subject
-	// Bindings are complete bindings of the product's own controllers, by name: they run
-	// the controller of a user's checkout.
+	// Bindings holds, by name, the source of bindings that run the product's real controllers from
+	// a user's source tree.
 	Bindings map[string]string
-	// Library is the stories that come with the program. Only one pack has it.
+	// Library holds the built-in scenarios. At most one pack may set it.
 	Library story.Library
-	// Protects says why the product refuses the eviction of a pod, or "": it may be nil.
+	// Protects returns the reason why the product denies the eviction of a pod, or "" to allow it.
+	// It may be nil.
 	Protects func(state State, pod map[string]any) (reason string)
-	// Refuses says why the product's webhooks refuse an object that the user applies, or "": it may be nil.
+	// Refuses returns the reason why the product's webhooks reject an object that the user applies,
+	// or "" to allow it. It may be nil.
 	Refuses func(state State, object map[string]any) (reason string)
 }
 
-// A System is something else than Kubernetes that controllers call: a database, a
-// cloud. What it knows is kept as objects of internal kinds, so that stories can
-// load, read and change it.
+// A System is an external dependency that controllers call, such as a database or a cloud API. It
+// stores its state as objects of internal kinds, so that scenarios can load, read and change it.
 type System struct {
 	Name string
-	// Call answers an operation with JSON; a write answers nothing.
+	// Call executes an operation. A read returns JSON, and a write returns no data.
 	Call func(api standin.API, op string, args []string) ([]byte, error)
-	// IsRead says that a client answers the operation from its own memory, so that
-	// the call takes no time.
+	// IsRead reports whether a real client answers the operation from its local cache. Such a call
+	// takes no virtual time.
 	IsRead func(op string) bool
 }
 
-// A Subject is a controller that stories can run.
+// A Subject is a controller that scenarios can run.
 type Subject struct {
-	// Type is its name in stories.
+	// Type is the controller's name in scenarios.
 	Type string
-	// Variants are the sets of patches that it knows, the unpatched one first.
+	// Variants names the sets of patches that the controller can run with. The first is unpatched.
 	Variants []string
-	// About says in a few words what each variant is.
+	// About holds a short description of each variant.
 	About map[string]string
-	// Skeleton is what a new scenario of it begins with; nil for one of Kubernetes' own kinds.
+	// Skeleton is the template for a new scenario. If it is nil, the template uses built-in kinds.
 	Skeleton *Skeleton
-	// Run is one process of the controller; it ends with ctx.
+	// Run runs one process of the controller until ctx is cancelled.
 	Run func(ctx context.Context, env *lockstep.Env, variant string) error
 }
 
-// A Skeleton is the smallest story of a controller: one thing happens, and is seen.
+// A Skeleton is a minimal scenario for a controller: one event, and one check of its effect.
 type Skeleton struct {
-	Process  string // what the controller is called in stories
+	Process  string // the controller's process name
 	Fixtures []string
-	Event    string // lines of YAML: a word of the timeline
-	Seen     string // an expression that is true soon after it
+	Event    string // one timeline event, as lines of YAML
+	Seen     string // an expression that becomes true soon after the event
 }
 
-// validate finds what two packs both have, and what is missing in one.
+// validate reports names that two packs both define, and kinds that lack a schema.
 func validate(packs []Pack) error {
-	owners := map[string]string{} // pack by "kind Pod" and the like
+	owners := map[string]string{} // maps a name such as "kind Pod" to its pack
 	var problems []error
 	for _, p := range packs {
 		for _, name := range p.names() {
@@ -89,7 +91,7 @@ func validate(packs []Pack) error {
 	return errors.Join(problems...)
 }
 
-// names are all that only one pack may have.
+// names returns everything that the pack defines and that must be unique across packs.
 func (p *Pack) names() []string {
 	all := []string{"name " + p.Name}
 	if p.Library != (story.Library{}) {

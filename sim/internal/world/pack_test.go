@@ -36,7 +36,7 @@ type painterOptions struct {
 	Latency time.Duration `setting:"painter.latency" about:"how long paint takes to dry"`
 }
 
-// painter is a stand-in that paints each widget.
+// painter is a fake that sets the colour of each new widget.
 var painter = standin.Define(standin.Definition{Name: "painter", Process: "painter", Stage: standin.ControlPlane},
 	painterOptions{Latency: time.Second},
 	func(site *standin.Site, o painterOptions) (standin.Process, error) {
@@ -52,7 +52,8 @@ var painter = standin.Define(standin.Definition{Name: "painter", Process: "paint
 	},
 )
 
-// toy is a product of two kinds: its controller makes a widget, which is painted.
+// toy returns a pack with two kinds and a controller that creates one widget, which painter then
+// paints.
 func toy() sim.Pack {
 	return sim.Pack{
 		Name:     "toy",
@@ -74,7 +75,7 @@ func toy() sim.Pack {
 	}
 }
 
-const toyStory = `apiVersion: vmreplay/v1alpha1
+const toyScenario = `apiVersion: vmreplay/v1alpha1
 kind: Scenario
 metadata: {name: painted, control: true}
 controllers:
@@ -91,27 +92,27 @@ verdicts:
 until: 10s
 `
 
-// TestToyPack: a product is one value; its story names its kind, stand-in and setting.
+// A scenario can use the kind, fake and setting that a single Pack value defines.
 func TestToyPack(t *testing.T) {
 	simulator, err := sim.New(toy())
 	if err != nil {
 		t.Fatal(err)
 	}
 	file := filepath.Join(t.TempDir(), "painted.yaml")
-	if err := os.WriteFile(file, []byte(toyStory), 0o600); err != nil {
+	if err := os.WriteFile(file, []byte(toyScenario), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	stories, err := simulator.Load(file)
+	scenarios, err := simulator.Load(file)
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := sim.Judge(t, stories[0], "none", sim.Options{Seed: 1})
+	r := sim.Judge(t, scenarios[0], "none", sim.Options{Seed: 1})
 	if r.Surprise() != "" || len(r.Checks) != 1 || r.Checks[0].At < 3*time.Second {
 		t.Errorf("want the widget red after 3s, found %q and %+v", r.Surprise(), r.Checks)
 	}
 }
 
-// TestBadPacks: an error names both packs, and what they both have.
+// The error for a name conflict names both packs and what they both define.
 func TestBadPacks(t *testing.T) {
 	kind := sim.Pack{Name: "other", Kinds: []apiserver.Resource{toyKind("Box")}}
 	bare := sim.Pack{Name: "bare", Kinds: []apiserver.Resource{{Group: "example.com", Version: "v1", Kind: "Bag"}}}

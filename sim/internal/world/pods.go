@@ -13,26 +13,26 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
-// addPods tells the kubelet what the scenario says of some pods.
+// addPods configures the fake kubelet with the pod behaviour under given.pods.
 func (s *Story) addPods() error {
 	given := s.Given.Pods
 	if len(given) == 0 {
 		return nil
 	}
-	if !slices.Contains(s.playing, kubelet.StandIn.Name) {
+	if !slices.Contains(s.activeFakes, kubelet.StandIn.Name) {
 		return fmt.Errorf("%s:%d:%d: pods: nobody runs containers here: add the stand-in kubelet, or say standIns: cluster", given[0].Pos.File, given[0].Pos.Line, given[0].Pos.Column)
 	}
-	s.standIns = slices.Clone(s.standIns)
-	s.standIns[slices.IndexFunc(s.standIns, func(d standin.Definition) bool { return d.Name == kubelet.StandIn.Name })] = kubelet.Of(behavioursOf(given))
+	s.fakes = slices.Clone(s.fakes)
+	s.fakes[slices.IndexFunc(s.fakes, func(d standin.Definition) bool { return d.Name == kubelet.StandIn.Name })] = kubelet.Of(behavioursOf(given))
 	return nil
 }
 
-// behavioursOf is what a scenario says of pods, in the kubelet's terms.
+// behavioursOf converts given.pods to the fake kubelet's types.
 func behavioursOf(given []story.Pods) []kubelet.Behaviour {
 	all := make([]kubelet.Behaviour, len(given))
 	for i, p := range given {
 		match, err := labels.Parse(p.Match)
-		if err != nil { // it was parsed before
+		if err != nil { // not reached: the loader has validated the selector
 			match = labels.Nothing()
 		}
 		all[i] = kubelet.Behaviour{
@@ -53,15 +53,15 @@ func exitOf(f *story.Failure) *kubelet.Exit {
 	return &kubelet.Exit{Code: f.ExitCode, After: f.After, Times: f.Times}
 }
 
-// strangers are what the scenario says of pods and containers that there never were.
-func (w *World) strangers() (all []string) {
+// unusedPodRules describes the entries of given.pods that matched no pod or container.
+func (w *World) unusedPodRules() (all []string) {
 	behaviours := behavioursOf(w.Story.Given.Pods)
 	for i, p := range w.Story.Given.Pods {
 		if p.Pos.File != w.Story.Pos.File {
-			continue // a project says it for all scenarios
+			continue // the entry comes from vmreplay.yaml, and need not apply to every scenario
 		}
 		if whichPods(p) == "" {
-			continue // what all pods may start without asks for none
+			continue // an entry without a selector, such as a global startWithout, needs no pod
 		}
 		words, matched := behaviours[i].Unused(behaviours[:i], w.podsSeen())
 		if !matched {
@@ -86,7 +86,7 @@ func whichPods(p story.Pods) string {
 	return p.Match + " and the image " + p.Image
 }
 
-// podsSeen are all revisions of all pods that there were.
+// podsSeen returns every revision of every pod in the trace.
 func (w *World) podsSeen() (all []map[string]any) {
 	trace := w.Engine.Trace()
 	see := func(changes []engine.Change) {

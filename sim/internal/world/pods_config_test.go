@@ -51,8 +51,8 @@ func TestPodsWaitForConfiguration(t *testing.T) {
 16 Running db=CreateContainerConfigError log=runs+`},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			r := playPods(t, "[kubelet]", c.pods, c.events...)
-			if got := podLives(r); got != c.want || r.Red() {
+			r := runPods(t, "[kubelet]", c.pods, c.events...)
+			if got := podStatuses(r); got != c.want || r.Red() {
 				t.Errorf("want%s\ngot%s\nfailed: %v", c.want, got, r.Failed())
 			}
 		})

@@ -12,8 +12,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 )
 
-// playPods runs a story about some pods twice, which must take the same steps.
-func playPods(t *testing.T, standIns, pods string, events ...string) *sim.Result {
+// runPods runs a pod scenario twice, and fails the test if the runs differ.
+func runPods(t *testing.T, standIns, pods string, events ...string) *sim.Result {
 	t.Helper()
 	text := fmt.Sprintf(`apiVersion: vmreplay/v1alpha1
 kind: Scenario
@@ -31,11 +31,11 @@ expect: [{name: few, never: 'pods().size() > 2'}]
 	if err != nil {
 		t.Fatal(err)
 	}
-	stories, err := simulator.Load(file)
+	scenarios, err := simulator.Load(file)
 	if err != nil {
 		t.Fatal(err)
 	}
-	first, second := sim.Run(t, stories[0], "none", sim.Options{Seed: 7}), sim.Run(t, stories[0], "none", sim.Options{Seed: 7})
+	first, second := sim.Run(t, scenarios[0], "none", sim.Options{Seed: 7}), sim.Run(t, scenarios[0], "none", sim.Options{Seed: 7})
 	if r := sim.Confirm(first, second); r.Status != sim.Judged {
 		t.Fatal(r.Status, r.Detail)
 	}
@@ -54,8 +54,9 @@ func podDeletedAt(at string) string {
 	return fmt.Sprintf("{at: %s, delete: {kind: Pod, name: default/p}}", at)
 }
 
-// podLives are the statuses that the kubelet wrote, a line each, with their second.
-func podLives(r *sim.Result) (lines string) {
+// podStatuses returns one line for each pod status that the kubelet wrote, starting with the time
+// in seconds.
+func podStatuses(r *sim.Result) (lines string) {
 	for _, s := range r.Trace.Steps {
 		for _, c := range s.Changes {
 			if s.Point.Process == "kubelet" && s.Point.Verb == "patch" && c.After != nil {

@@ -7,9 +7,9 @@ import (
 	"testing"
 )
 
-// TestLivesOfPods: containers are given by their image, with their state or exit code and a +
-// for each restart.
-func TestLivesOfPods(t *testing.T) {
+// The expected lines show each container as its image, its state or exit code, and a + for each
+// restart.
+func TestPodLifecycles(t *testing.T) {
 	for _, c := range []struct {
 		name, standIns, pods string
 		events               []string
@@ -182,18 +182,18 @@ func TestLivesOfPods(t *testing.T) {
 40 Failed db=137 log=0`},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			r := playPods(t, cmp.Or(c.standIns, "[kubelet]"), c.pods, c.events...)
+			r := runPods(t, cmp.Or(c.standIns, "[kubelet]"), c.pods, c.events...)
 			if r.Red() {
 				t.Errorf("want a green run, found %v", r.Checks)
 			}
-			if found := podLives(r); found != c.want {
+			if found := podStatuses(r); found != c.want {
 				t.Errorf("want%s\nfound%s", c.want, found)
 			}
 		})
 	}
 }
 
-func TestSaidOfPodsInVain(t *testing.T) {
+func TestUnusedPodRules(t *testing.T) {
 	for _, c := range [][2]string{
 		{"{match: app=web, ready: never}", "there was no pod with app=web"},
 		{"{image: web, pull: never}", "there was no pod with the image web"},
@@ -201,7 +201,7 @@ func TestSaidOfPodsInVain(t *testing.T) {
 		{"{match: app=db, unhealthy: {after: 5s}}", "unhealthy had no effect"},
 		{"[{match: app=db, ready: never}, {image: db, ready: after 1s}]", "ready had no effect"},
 	} {
-		r := playPods(t, "[kubelet]", c[0], podAt("1s", "a", `containers: [{name: c, image: db}]`))
+		r := runPods(t, "[kubelet]", c[0], podAt("1s", "a", `containers: [{name: c, image: db}]`))
 		if found := fmt.Sprint(r.Checks); !r.Red() || !strings.Contains(found, "line 4: pods: "+c[1]) {
 			t.Errorf("%s: want a red run that says %q, found %s", c[0], c[1], found)
 		}

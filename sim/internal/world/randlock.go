@@ -8,23 +8,24 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
-// drawing keeps runs apart that draw from math/rand, which is one for the whole
-// process: leader election draws whenever it waits, and an informer before it lists
-// anew. Others may go on side by side.
-var drawing sync.RWMutex
+// globalRandLock isolates the runs that use math/rand's global source, which the whole process
+// shares. Leader election uses it to jitter every wait, and an informer before it relists. Such
+// runs take the write lock, and all others may run concurrently.
+var globalRandLock sync.RWMutex
 
-// alone waits until a run may begin, and returns what ends it.
-func (s *Story) alone(schedule []engine.Fault) (end func()) {
-	if len(s.Replicas()) > 0 || slices.ContainsFunc(schedule, listsAnew) {
-		drawing.Lock()
-		return drawing.Unlock
+// lockGlobalRand blocks until the run may start, and returns the function to call when it ends.
+func (s *Story) lockGlobalRand(schedule []engine.Fault) (end func()) {
+	if len(s.Replicas()) > 0 || slices.ContainsFunc(schedule, causesRelist) {
+		globalRandLock.Lock()
+		return globalRandLock.Unlock
 	}
-	drawing.RLock()
-	return drawing.RUnlock
+	globalRandLock.RLock()
+	return globalRandLock.RUnlock
 }
 
-// listsAnew says that an informer fails to list or to watch, and begins again.
-func listsAnew(f engine.Fault) bool {
+// causesRelist reports whether a fault makes an informer's list or watch fail, so that it starts
+// over.
+func causesRelist(f engine.Fault) bool {
 	asks := f.Verb() == "list" || f.Verb() == "watch"
 	return f.Effect == fault.Gone || f.Effect != nil && asks
 }

@@ -11,29 +11,29 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
-// A realPart is a stand-in, or a type of controller, in whose place the real program runs.
-type realPart struct {
+// A realProgram is a fake, or a controller type, that a real program replaces.
+type realProgram struct {
 	name    string
-	objects []story.Object // that its installation has, and the model does without
+	objects []story.Object // objects of its installation, which the model does not need
 }
 
-// A pace is the time that a stand-in takes to think. Real code takes no virtual time, and would
-// win races against all others that it loses in a cluster: so it hears of everything that much later.
+// A pace is the processing latency of a replaced fake. Real code takes no virtual time and would
+// win races that it loses in a real cluster, so its watch events are delayed by this much.
 type pace struct {
 	process string
-	think   time.Duration
+	latency time.Duration
 }
 
-// WithReal is the simulator in whose stories a real program plays a stand-in or a type of
-// controller, with the objects of some manifests. The stand-in's process becomes one of the
-// story's controllers, which Options.Runner has to run.
+// WithReal returns a simulator in which a real program replaces the named fake or controller type.
+// The objects in the manifests are installed with it. A replaced fake's process becomes one of the
+// scenario's controllers, and Options.Runner must run it.
 func (s *Simulator) WithReal(part string, manifests ...string) (*Simulator, error) {
 	objects, err := objectsOf(manifests)
 	if err == nil {
-		err = tryObjects(&story.Scenario{Given: story.Given{Objects: objects}}, s.resources)
+		err = dryRunObjects(&story.Scenario{Given: story.Given{Objects: objects}}, s.resources)
 	}
 	more := *s
-	more.real = append(slices.Clip(s.real), realPart{part, objects})
+	more.real = append(slices.Clip(s.real), realProgram{part, objects})
 	return &more, err
 }
 
@@ -58,11 +58,11 @@ func objectsOf(paths []string) (all []story.Object, _ error) {
 	return all, errors.Join(problems...)
 }
 
-// addReal makes room for the real programs whose parts the story has.
+// addReal substitutes the real programs for the fakes and controllers that the scenario uses.
 func (s *Story) addReal() {
 	for _, r := range s.sim.real {
-		if slices.Contains(s.playing, r.name) {
-			s.replaceStandIn(r.name)
+		if slices.Contains(s.activeFakes, r.name) {
+			s.replaceFake(r.name)
 		}
 		if slices.ContainsFunc(s.Controllers, func(c story.Controller) bool { return c.Type == r.name }) {
 			s.installed = append(s.installed, r.objects...)
@@ -70,24 +70,24 @@ func (s *Story) addReal() {
 	}
 }
 
-// replaceStandIn makes a controller of it, whose type is the stand-in's name.
-func (s *Story) replaceStandIn(name string) {
-	s.playing = slices.DeleteFunc(slices.Clone(s.playing), func(other string) bool { return other == name })
+// replaceFake turns a fake into a controller whose type is the fake's name.
+func (s *Story) replaceFake(name string) {
+	s.activeFakes = slices.DeleteFunc(slices.Clone(s.activeFakes), func(other string) bool { return other == name })
 	c := story.Controller{Name: s.sim.catalog.Processes[name], Type: name, Variant: story.Alone, Pos: s.Pos}
-	if !slices.Contains(s.Controllers, c) { // it is there if a search compiles the story anew
+	if !slices.Contains(s.Controllers, c) { // already present when a search recompiles the scenario
 		told := *s.Scenario
 		told.Controllers = append(slices.Clip(told.Controllers), c)
 		s.Scenario = &told
 	}
-	for _, d := range s.sim.standIns {
+	for _, d := range s.sim.fakes {
 		for _, setting := range d.Settings {
 			switch _, set := s.Given.Settings[setting.Key]; {
 			case d.Name != name:
 			case setting.Pace:
-				think, _ := time.ParseDuration(cmp.Or(s.settings()[setting.Key], setting.Default)) // both were checked
+				think, _ := time.ParseDuration(cmp.Or(s.settings()[setting.Key], setting.Default)) // both values have been validated
 				s.paces = append(s.paces, pace{c.Name, think})
 			case set:
-				s.unheeded = append(s.unheeded, Advice{Kind: IgnoredSetting, Subject: setting.Key, Names: []string{name}})
+				s.ignoredSettings = append(s.ignoredSettings, Advice{Kind: IgnoredSetting, Subject: setting.Key, Names: []string{name}})
 			}
 		}
 	}

@@ -12,8 +12,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
-// A real program in the place of a stand-in hears of things as much later as that one takes.
-func TestRealProgramHasThePaceOfItsStandIn(t *testing.T) {
+// A real program that replaces a fake receives watch events later by that fake's latency.
+func TestRealProgramHasTheLatencyOfItsFake(t *testing.T) {
 	m, err := sim.New(sim.Pack{Name: "keeper", Controllers: []sim.Subject{keeper}})
 	if err == nil {
 		m, err = m.WithReal("scheduler")
@@ -30,11 +30,11 @@ func TestRealProgramHasThePaceOfItsStandIn(t *testing.T) {
 		slow + "\ninformerClock: [{process: kube-scheduler, kind: ConfigMap, lag: 100ms}]": 400 * time.Millisecond,
 	} {
 		text := strings.Replace(kept, "timeline:", "given: {standIns: [scheduler]"+settings+"\ntimeline:", 1)
-		stories, err := m.Load(filepath.Join(testfiles.New(t, map[string]string{"kept.yaml": text}), "kept.yaml"))
+		scenarios, err := m.Load(filepath.Join(testfiles.New(t, map[string]string{"kept.yaml": text}), "kept.yaml"))
 		if err != nil {
 			t.Fatal(err)
 		}
-		steps := sim.Run(t, stories[0], "none", sim.Options{Subjects: []sim.Subject{keeper, asScheduler}}).Trace.Steps
+		steps := sim.Run(t, scenarios[0], "none", sim.Options{Subjects: []sim.Subject{keeper, asScheduler}}).Trace.Steps
 		for process, want := range map[string]time.Duration{"keeper": 2 * time.Millisecond, "kube-scheduler": want} {
 			i := slices.IndexFunc(steps, func(s engine.Step) bool {
 				return s.Point.Process == process && s.Point.Verb == engine.VerbDeliver && s.Point.Kind == "ConfigMap"

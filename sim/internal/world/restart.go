@@ -6,43 +6,43 @@ import (
 	"github.com/vmreplay/vmreplay/sim/election"
 )
 
-// How long kubelet takes to start a program again that ended: the first time at once, then
-// each time twice as long. Who ran for long begins anew.
+// These model the kubelet's crash-loop back-off. The first restart is almost immediate, later
+// delays double, and the back-off resets once a process has run for backoffReset.
 const (
 	firstRestart  = time.Second
 	secondRestart = 10 * time.Second
-	lastRestart   = 5 * time.Minute
-	runsWell      = 10 * time.Minute
+	maxRestart    = 5 * time.Minute
+	backoffReset  = 10 * time.Minute
 )
 
-// manyEnds of a process by itself in a row are no accident.
-const manyEnds = 3
+// crashLoopExits is the number of consecutive exits that counts as a crash loop.
+const crashLoopExits = 3
 
-// endings are how often a process ended by itself, in a row.
-type endings struct {
-	count int
-	first Exit          // when and why, for people
-	last  time.Duration // when
-	back  time.Duration // how long after that it starts again; 0 means never
+// An exitHistory tracks the consecutive exits of one process.
+type exitHistory struct {
+	count        int
+	first        Exit          // the first of the consecutive exits
+	last         time.Duration // the time of the last exit
+	restartDelay time.Duration // the delay before the restart; 0 if there is none
 }
 
-// exited starts a process again that ended by itself. Whatever it was at ends with it.
+// exited restarts a process that exited on its own, and drops its pending requests and watches.
 func (w *World) exited(process, text string) {
 	now := w.Engine.Elapsed()
-	e := w.ended[process]
-	if e == nil || now-e.last-e.back >= runsWell {
-		e = &endings{first: Exit{Process: process, At: now, Reason: text}}
-		w.ended[process] = e
+	e := w.exitHistories[process]
+	if e == nil || now-e.last-e.restartDelay >= backoffReset {
+		e = &exitHistory{first: Exit{Process: process, At: now, Reason: text}}
+		w.exitHistories[process] = e
 	}
 	after := firstRestart
 	if e.count > 0 {
-		after = min(secondRestart<<min(e.count-1, 10), lastRestart)
+		after = min(secondRestart<<min(e.count-1, 10), maxRestart)
 	}
-	if text != election.ErrDeposed.Error() { // else it did what it should
+	if text != election.ErrDeposed.Error() { // exiting after losing the leader election is correct
 		e.count++
 	}
-	e.last, e.back = now, after
+	e.last, e.restartDelay = now, after
 	if err := w.kill(process, after); err != nil {
-		e.back = 0 // a part of the cluster that nobody starts
+		e.restartDelay = 0 // this cluster component cannot be restarted
 	}
 }

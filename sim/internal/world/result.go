@@ -11,42 +11,44 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
-// Status says whether a run can be believed.
+// Status says whether a run produced a verdict.
 type Status string
 
-// A run is Judged, or it is one of the others and has no verdict.
+// The statuses of a run. Only a Judged run has a verdict.
 const (
 	Judged           Status = ""
-	Nondeterministic Status = "nondeterministic" // two runs of one story differ
-	Hung             Status = "hung"             // the bubble stopped making progress
+	Nondeterministic Status = "nondeterministic" // two runs with the same inputs differ
+	Hung             Status = "hung"             // the processes stopped making progress
 )
 
-// A Result is what one run of one story under one variant gave.
+// A Result is the outcome of one run of a scenario with one variant.
 type Result struct {
 	Story   *Story
 	Variant string
 	Seed    uint64
 	Status  Status
-	// Detail explains a Status that is not Judged.
+	// Detail explains any Status other than Judged.
 	Detail string
 	Checks []check.Result
 	Trace  *engine.Trace
-	// Value is what Options.Value was at the end of the run.
+	// Value is the value of the expression Options.Value at the end of the run.
 	Value string
-	// Unapplied are the points of the schedule at which nothing was changed.
+	// Unapplied lists the decision points of the faults that had no effect.
 	Unapplied []string
-	// Remarks are what a reader should know of a green run too, each about something else.
+	// Remarks are messages about gaps in the scenario that matter even if every check passes, one
+	// for each gap.
 	Remarks []string
 	// Advice holds the same information as Remarks, in the same order, as typed values.
 	Advice []Advice
 	// Exits are the processes that failed the no-panic or the no-exit check: a panic first, then by name.
 	Exits []Exit
-	// Branches are those that the code of source trees took, and Shared is as in lockstep.Report.
+	// Branches are the code branches that controllers built from source trees took. For Shared, see
+	// lockstep.Report.
 	Branches []lockstep.Branch
 	Shared   bool
 }
 
-// Failed are the names of the checks that do not hold, sorted.
+// Failed returns the sorted names of the checks that failed.
 func (r *Result) Failed() []string {
 	var names []string
 	for _, c := range r.Checks {
@@ -58,11 +60,11 @@ func (r *Result) Failed() []string {
 	return slices.Compact(names)
 }
 
-// Red says that some check does not hold.
+// Red reports whether any check failed.
 func (r *Result) Red() bool { return len(r.Failed()) > 0 }
 
-// Surprise says how the run differs from the verdict that the story has written
-// down for its variant; it is empty if it does not.
+// Surprise describes how the result differs from the verdict that the scenario expects for this
+// variant. It returns "" if they match.
 func (r *Result) Surprise() string {
 	if r.Status != Judged {
 		return string(r.Status)
@@ -71,18 +73,18 @@ func (r *Result) Surprise() string {
 	if slices.Equal(expected, failed) {
 		return ""
 	}
-	return fmt.Sprintf("expected %s, found %s", colour(expected), colour(failed))
+	return fmt.Sprintf("expected %s, found %s", verdictText(expected), verdictText(failed))
 }
 
-func colour(checks []string) string {
+func verdictText(checks []string) string {
 	if len(checks) == 0 {
 		return "green"
 	}
 	return "red by " + strings.Join(checks, ", ")
 }
 
-// Judge plays a story under a variant, and a second time if it fails: a failure
-// that does not repeat exactly is no verdict, it is a result of its own.
+// Judge is like Run, but repeats a failing run. If the two runs differ, the result's status is
+// Nondeterministic.
 func Judge(t *testing.T, story *Story, variant string, o Options) *Result {
 	first := Run(t, story, variant, o)
 	if first.Status != Judged || !first.Red() {
@@ -99,8 +101,8 @@ func Judge(t *testing.T, story *Story, variant string, o Options) *Result {
 	return r
 }
 
-// Confirm compares two runs of one story, variant and seed. It returns the first
-// one, as Nondeterministic if they differ.
+// Confirm compares two runs of the same scenario, variant and seed. It returns the first, marked
+// Nondeterministic if they differ. If the second has no verdict, it returns the second.
 func Confirm(first, second *Result) *Result {
 	if second.Status != Judged {
 		return second
@@ -113,7 +115,7 @@ func Confirm(first, second *Result) *Result {
 	return first
 }
 
-// Difference describes the first step in which two traces part.
+// Difference describes the first step at which two traces diverge.
 func Difference(a, b *engine.Trace) string {
 	for i := range max(len(a.Steps), len(b.Steps)) {
 		x, y := lineOf(a, i), lineOf(b, i)

@@ -19,52 +19,49 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
-// Options of a run. The zero value is a usable one.
+// Options configure a run. The zero value is valid.
 type Options struct {
-	// Seed decides everything that is random in a run.
+	// Seed determines all randomness in the run.
 	Seed uint64
-	// Schedule are faults beside those of the story's own schedule.
+	// Schedule holds faults to inject in addition to the scenario's own.
 	Schedule []engine.Fault
-	// Bound, if it is not 0, judges the run as one of a search: what must happen
-	// eventually has that long after the last event of the timeline and the last
-	// fault, the run lasts that long, and checks that are about the written
-	// schedule are left out.
+	// Bound, if not 0, evaluates the run as part of a search. Liveness checks then have this long
+	// after the last timeline event and the last fault, the run is extended accordingly, and checks
+	// that apply only to the scenario's own schedule are skipped.
 	Bound time.Duration
-	// Value is read at the end of the run, for Result.Value.
+	// Value is an expression to evaluate at the end of the run, for Result.Value.
 	Value *expr.Program
-	// Stuck is the real time without progress after which a run is given up; 0
-	// means lockstep's default.
+	// Stuck is the real time without progress after which the run is abandoned as hung. Zero means
+	// lockstep's default.
 	Stuck time.Duration
-	// Exchanges keeps the wording of requests and answers in the trace, and where in the code
-	// they come from, for runs that are to be looked at.
+	// Exchanges records the bodies and call stacks of requests, and their responses, in the trace.
+	// Set it for runs that will be inspected.
 	Exchanges bool
 	// Subjects replaces the controllers of the packs.
 	Subjects []Subject
-	// Runner makes the run, instead of lockstep.Run: a lockstep.Remote or Ensemble has
-	// controllers in processes of their own. What those have no program for runs here.
+	// Runner replaces lockstep.Run. A lockstep.Remote or Ensemble runs controllers in child
+	// processes. Programs that those children lack run in this process.
 	Runner Runner
-	// Second makes the run that confirms a failure, if it is not to be Runner: one in
-	// a process that nothing has run in before.
+	// Second, if set, replaces Runner for the run with which Judge confirms a failure. It should
+	// use a fresh process.
 	Second Runner
-	// Latency is how long requests, deliveries and calls take; the zero value means
-	// the engine's defaults.
-	Latency engine.Latency
-	// Limits end runs that would not end well; the zero value means the engine's
+	// Latency sets how long requests, watch events and calls take. The zero value means the
 	// defaults.
+	Latency engine.Latency
+	// Limits stop runs that do not converge. The zero value means the engine's defaults.
 	Limits engine.Limits
-	// Server makes the API server of the world, instead of a simulated one.
+	// Server, if set, creates the API server to use instead of the simulated one.
 	Server func(clock engine.Clock) (API, State)
-	// Definition finds the file with the CustomResourceDefinition of a kind that is
-	// missing, or ""; it may be nil.
+	// Definition returns the file that holds the CRD of a missing kind, or "". It may be nil.
 	Definition func(schema.GroupResource) string
 }
 
-// A Runner makes one run in a bubble, here or in another process.
+// A Runner executes one run in a synctest bubble, in this process or in another.
 type Runner func(newEngine func(start time.Time) lockstep.Engine, o lockstep.Options) lockstep.Report
 
-// Run plays a story once under a variant. t only serves to make the bubble.
+// Run runs a scenario once with the given variant. It uses t only to create the synctest bubble.
 func Run(t *testing.T, story *Story, variant string, o Options) *Result {
-	quiet()
+	overrideGlobals()
 	if story.Seed != nil {
 		o.Seed = *story.Seed
 	}
@@ -72,12 +69,12 @@ func Run(t *testing.T, story *Story, variant string, o Options) *Result {
 		o.Bound = story.Grace
 	}
 	r := &Result{Story: story, Variant: variant, Seed: o.Seed}
-	defer story.alone(o.schedule(story, variant))()
+	defer story.lockGlobalRand(o.schedule(story, variant))()
 	var w *World
 	var broken error
 	report := o.runner()(func(start time.Time) lockstep.Engine {
 		if w, broken = NewWorld(story, variant, start, o); broken != nil {
-			return ended{}
+			return finishedEngine{}
 		}
 		return w
 	}, lockstep.Options{
@@ -98,7 +95,7 @@ func Run(t *testing.T, story *Story, variant string, o Options) *Result {
 
 func (w *World) result(r *Result, report lockstep.Report, o *Options) {
 	r.Trace = w.Engine.Trace()
-	r.Checks = w.judge(report, o.Definition)
+	r.Checks = w.evaluate(report, o.Definition)
 	r.Value = w.value(o.Value)
 	r.Unapplied = w.Engine.Unapplied()
 	r.Advice, r.Exits = w.advice(), w.exits()
@@ -115,8 +112,8 @@ func (o *Options) runner() Runner {
 	return lockstep.Run
 }
 
-// schedule is all that goes wrong in a run. Only in a process of its own can chance end
-// otherwise: elsewhere such a fault changes nothing, and says so.
+// schedule returns all faults of a run. A chance fault can change the random numbers only in a
+// child process. Without a Runner it loses its effect, and is reported as unapplied.
 func (o *Options) schedule(story *Story, variant string) []engine.Fault {
 	all := slices.Concat(story.schedule(variant), o.Schedule)
 	for i, f := range all {
@@ -127,18 +124,18 @@ func (o *Options) schedule(story *Story, variant string) []engine.Fault {
 	return all
 }
 
-// latency is how long things take: as the options say, or else the story.
+// latency returns the latencies of a run. The options override the scenario's settings.
 func (o *Options) latency(story *Story) engine.Latency {
 	all, settings := o.Latency, story.settings()
-	request, _ := time.ParseDuration(settings[apiLatency]) // 0 if it is not set
+	request, _ := time.ParseDuration(settings[apiLatency]) // 0 if unset
 	deliver, _ := time.ParseDuration(settings[watchLatency])
 	all.Request, all.Deliver = cmp.Or(all.Request, request, latency.Request), cmp.Or(all.Deliver, deliver, latency.Watch)
 	return all
 }
 
-// horizon is how much longer than the story a run may take: faults delay its
-// end.
-func horizon(story *Story, variant string, o Options) time.Duration {
+// extraTime returns how far a search run extends beyond the scenario's end: the bound plus the
+// duration of its faults.
+func extraTime(story *Story, variant string, o Options) time.Duration {
 	if o.Bound == 0 {
 		return 0
 	}
@@ -149,20 +146,21 @@ func horizon(story *Story, variant string, o Options) time.Duration {
 	return sum
 }
 
-// ended is the engine of a run that cannot begin.
-type ended struct{}
+// finishedEngine is the engine of a run whose world could not be built. It ends at once.
+type finishedEngine struct{}
 
-func (ended) Quiesced(time.Duration, []lockstep.Arrival) lockstep.Turn {
+func (finishedEngine) Quiesced(time.Duration, []lockstep.Arrival) lockstep.Turn {
 	return lockstep.Turn{Done: true}
 }
 
-// Programs are the processes of a story under a variant, by name.
+// Programs returns the program of each process of a scenario, by process name.
 func Programs(story *Story, variant string) map[string]lockstep.Program {
-	quiet()
+	overrideGlobals()
 	return programs(story, variant, Options{})
 }
 
-// programs are the processes of a story: its controllers, and the programs of its cluster.
+// programs returns the programs of the scenario's controllers and of the cluster components that
+// run real code.
 func programs(story *Story, variant string, o Options) map[string]lockstep.Program {
 	subjects := o.Subjects
 	if subjects == nil {
@@ -179,15 +177,15 @@ func programs(story *Story, variant string, o Options) map[string]lockstep.Progr
 			}
 		}
 	}
-	for _, d := range story.sim.standIns {
-		if d.Run != nil && slices.Contains(story.playing, d.Name) {
+	for _, d := range story.sim.fakes {
+		if d.Run != nil && slices.Contains(story.activeFakes, d.Name) {
 			out[d.Process] = func(ctx context.Context, env *lockstep.Env) error { return d.Run(ctx, RESTConfig(env), o.Seed) }
 		}
 	}
 	return out
 }
 
-// value is what one field of an object is at the end, without the quotes of JSON.
+// value evaluates an expression on the final state, and strips the JSON quotes from the result.
 func (w *World) value(p *expr.Program) string {
 	if p == nil {
 		return ""

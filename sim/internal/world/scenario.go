@@ -14,36 +14,35 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// A Story is a scenario that is ready to run: everything in it that must be
-// compiled is. It is never changed, so runs may share it.
+// A Story is a compiled scenario. It is immutable, so concurrent runs may share it.
 type Story struct {
 	*story.Scenario
 	sim   *Simulator
 	spec  *check.Spec
-	whens map[int]*expr.Program // of the timeline's events, by index
-	// standIns are all that can play along, and playing those that do.
-	standIns []standin.Definition
-	playing  []string
-	// installed is what real programs need beside the given objects, and unheeded what the scenario
-	// says of stand-ins that they have replaced.
-	installed []story.Object
-	unheeded  []Advice
-	paces     []pace // of real programs in the place of stand-ins
+	whens map[int]*expr.Program // the conditions of timeline events, by index
+	// fakes are all the available fakes, and activeFakes names those that the scenario uses.
+	fakes       []standin.Definition
+	activeFakes []string
+	// installed holds the objects that real programs need in addition to the given ones.
+	// ignoredSettings holds the scenario's settings for fakes that real programs have replaced.
+	installed       []story.Object
+	ignoredSettings []Advice
+	paces           []pace // one for each real program that replaces a fake
 }
 
-// Compile makes a scenario ready to run.
+// Compile validates a parsed scenario and prepares it to run.
 func (m *Simulator) Compile(s *story.Scenario) (*Story, error) {
 	spec, err := check.Compile(s.Expect, s.Replicas(), m.catalog.Env)
 	if err != nil {
 		return nil, err
 	}
-	if err := tryObjects(s, m.resources); err != nil {
+	if err := dryRunObjects(s, m.resources); err != nil {
 		return nil, err
 	}
-	if err := electionIsHere(s); err != nil {
+	if err := checkLeaderElection(s); err != nil {
 		return nil, err
 	}
-	story := &Story{Scenario: s, sim: m, spec: spec, whens: map[int]*expr.Program{}, standIns: m.standIns, playing: s.Given.StandIns}
+	story := &Story{Scenario: s, sim: m, spec: spec, whens: map[int]*expr.Program{}, fakes: m.fakes, activeFakes: s.Given.StandIns}
 	story.addReal()
 	if err := story.addStages(); err != nil {
 		return nil, err
@@ -62,7 +61,7 @@ func (m *Simulator) Compile(s *story.Scenario) (*Story, error) {
 	return story, nil
 }
 
-// addStages has those that the scenario names played.
+// addStages loads the KWOK stages that the scenario names, and adds the fake that runs them.
 func (s *Story) addStages() error {
 	if len(s.Given.Stages) == 0 {
 		return nil
@@ -76,18 +75,17 @@ func (s *Story) addStages() error {
 		}
 		return err
 	}
-	s.standIns = append(slices.Clone(s.standIns), stages.StandIn(all))
-	s.playing = append(slices.Clone(s.playing), stages.Name)
+	s.fakes = append(slices.Clone(s.fakes), stages.StandIn(all))
+	s.activeFakes = append(slices.Clone(s.activeFakes), stages.Name)
 	return nil
 }
 
-// TypeTree is the type of the controllers whose code is in a source tree of their own:
-// package tree runs them.
+// TypeTree is the type of a controller that package tree builds from its own source tree.
 const TypeTree = story.TypeTree
 
-// electionIsHere refuses leader elections around a controller whose code is
-// elsewhere: its binding would have to start them.
-func electionIsHere(s *story.Scenario) error {
+// checkLeaderElection rejects leaderElection on a controller built from a source tree, because only
+// its binding could start the election.
+func checkLeaderElection(s *story.Scenario) error {
 	for _, c := range s.Controllers {
 		if c.Lease != "" && c.Type == TypeTree {
 			return fmt.Errorf("%s:%d:%d: leaderElection: a controller of type %s elects its leader in its own code", c.Pos.File, c.Pos.Line, c.Pos.Column, TypeTree)
@@ -96,10 +94,10 @@ func electionIsHere(s *story.Scenario) error {
 	return nil
 }
 
-// Simulator is what the story was compiled by.
+// Simulator returns the simulator that compiled the scenario.
 func (s *Story) Simulator() *Simulator { return s.sim }
 
-// Variants are the variants of the story's controllers, the unpatched one first.
+// Variants returns the variants of the scenario's controllers. The first is unpatched.
 func (s *Story) Variants() []string {
 	if s.Type() == "" {
 		return []string{story.Alone}
@@ -107,10 +105,10 @@ func (s *Story) Variants() []string {
 	return s.sim.catalog.Controllers[s.Type()]
 }
 
-// settings are the story's own, and the latencies of its profile.
+// settings returns the scenario's settings, completed with the latencies of its profile.
 func (s *Story) settings() map[string]string { return latency.Complete(s.Given.Settings) }
 
-// schedule is the story's own, for a variant.
+// schedule returns the scenario's own faults that apply to a variant.
 func (s *Story) schedule(variant string) []engine.Fault {
 	var all []engine.Fault
 	for _, p := range s.Schedule {
@@ -121,7 +119,7 @@ func (s *Story) schedule(variant string) []engine.Fault {
 	return all
 }
 
-// Expected are the checks that a variant is expected to fail; none means green.
+// Expected returns the sorted names of the checks that a variant is expected to fail.
 func (s *Story) Expected(variant string) []string {
 	for _, r := range s.Verdicts.Red {
 		if r.Variant == variant {

@@ -9,8 +9,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
-// A story about the cluster alone says what happens and what must hold, and no more.
-func TestShortStory(t *testing.T) {
+// A scenario without controllers needs only a timeline and checks.
+func TestMinimalScenario(t *testing.T) {
 	dir := testfiles.New(t, map[string]string{"short.yaml": `apiVersion: vmreplay/v1alpha1
 kind: Scenario
 metadata: {name: short}
@@ -20,11 +20,11 @@ timeline:
 expect:
   - {name: there, eventually: configmap("default/seen") != null, within: 3s}
 `})
-	stories, err := toySimulator(t).Load(filepath.Join(dir, "short.yaml"))
+	scenarios, err := toySimulator(t).Load(filepath.Join(dir, "short.yaml"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	short := stories[0]
+	short := scenarios[0]
 	if short.Until != time.Minute+5*time.Second || len(short.Variants()) != 1 {
 		t.Errorf("want one variant, and a minute more than 2s and 3s, got %v for %v", short.Variants(), short.Until)
 	}

@@ -17,24 +17,24 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/expr"
 )
 
-// A Simulator plays stories in a cluster with the products of its packs. It is
-// never changed, so runs may share it.
+// A Simulator loads scenarios for a cluster that has the products of its packs. It is immutable, so
+// concurrent runs may share it.
 type Simulator struct {
-	packs     []Pack   // the first one is the cluster without products
-	crds      []string // the files and folders that the kinds of custom are of
+	packs     []Pack   // the first pack is Kubernetes itself
+	crds      []string // the files and directories that define the custom kinds
 	custom    []apiserver.Resource
-	without   *Simulator        // the one that lacks those kinds, if they are there by default
-	usual     map[string]string // settings
-	around    story.Around      // of all stories that are loaded
-	real      []realPart
+	without   *Simulator        // the simulator without the default CRDs; nil if there are none
+	defaults  map[string]string // default settings
+	around    story.Around      // stubs and pod behaviour added to every loaded scenario
+	real      []realProgram
 	catalog   story.Catalog
 	resources []apiserver.Resource
-	standIns  []standin.Definition
+	fakes     []standin.Definition
 	systems   map[string]System
 }
 
-// bare is the pack of what every cluster has.
-func bare() Pack {
+// kubernetesPack returns the pack with the built-in kinds and the standard cluster components.
+func kubernetesPack() Pack {
 	return Pack{
 		Name:     "kubernetes",
 		Kinds:    append(apiserver.Builtin(), recordResource),
@@ -43,7 +43,7 @@ func bare() Pack {
 	}
 }
 
-// apiSettings are those of the API itself (story.FrontEnds, apiLatency).
+// apiSettings are the settings of the API server (see story.FrontEnds and apiLatency).
 var apiSettings = standin.Settings(struct {
 	FrontEnds int           `setting:"kube-apiserver.replicas" about:"front-ends of the API; with two or more, one may be behind the others"`
 	Latency   time.Duration `setting:"kube-apiserver.latency" about:"how long the API takes for a request; 1s is one that is overloaded"`
@@ -56,29 +56,30 @@ var profileSetting = standin.Setting{Key: latency.Profile, Default: "usual", Che
 
 const apiLatency, watchLatency = "kube-apiserver.latency", "kube-apiserver.watchLatency"
 
-// New makes a simulator. It fails if two packs have something of one name, or if
-// one is incomplete.
+// New returns a simulator for Kubernetes and the given packs. It fails if two packs define the same
+// name, or if a pack is incomplete.
 func New(packs ...Pack) (*Simulator, error) {
-	s := &Simulator{packs: append([]Pack{bare()}, packs...)}
+	s := &Simulator{packs: append([]Pack{kubernetesPack()}, packs...)}
 	if err := validate(s.packs); err != nil {
 		return nil, err
 	}
-	return s.ready()
+	return s.build()
 }
 
-// ready makes everything of the packs and the custom kinds.
-func (s *Simulator) ready() (*Simulator, error) {
+// build derives the simulator's resources, fakes, systems and catalog from its packs and custom
+// kinds.
+func (s *Simulator) build() (*Simulator, error) {
 	s.systems = map[string]System{}
 	for _, p := range s.packs {
 		s.resources = append(s.resources, p.Kinds...)
-		s.standIns = append(s.standIns, p.StandIns...)
+		s.fakes = append(s.fakes, p.StandIns...)
 		for _, system := range p.Systems {
 			s.systems[system.Name] = system
 		}
 	}
 	s.resources = append(s.resources, s.custom...)
-	s.standIns = cluster.InOrder(s.standIns)
-	s.catalog = s.describe()
+	s.fakes = cluster.InOrder(s.fakes)
+	s.catalog = s.newCatalog()
 	var err error
 	if s.catalog.Env, err = expr.NewEnv(s.catalog.Kinds); err != nil {
 		return nil, fmt.Errorf("the kinds cannot be declared for expressions: %w", err)
@@ -86,13 +87,13 @@ func (s *Simulator) ready() (*Simulator, error) {
 	return s, nil
 }
 
-// Catalog is what stories may name: controllers, kinds, stand-ins, settings.
+// Catalog returns the controllers, kinds, fakes and settings that scenarios may refer to.
 func (s *Simulator) Catalog() story.Catalog { return s.catalog }
 
-// Resources are the kinds that stories are about.
+// Resources returns the kinds that the simulated API server knows.
 func (s *Simulator) Resources() []apiserver.Resource { return s.resources }
 
-// Subjects are the controllers that stories can run, by type.
+// Subjects returns the controllers that scenarios can run, sorted by type.
 func (s *Simulator) Subjects() []Subject {
 	var all []Subject
 	for _, p := range s.packs {
@@ -102,17 +103,17 @@ func (s *Simulator) Subjects() []Subject {
 	return all
 }
 
-// Settings are what stories may set, by key.
+// Settings returns the settings that scenarios may set, sorted by key.
 func (s *Simulator) Settings() []standin.Setting {
 	all := append(slices.Clone(apiSettings), profileSetting)
-	for _, d := range s.standIns {
+	for _, d := range s.fakes {
 		all = append(all, d.Settings...)
 	}
 	slices.SortFunc(all, func(a, b standin.Setting) int { return cmp.Compare(a.Key, b.Key) })
 	return all
 }
 
-// Sources are the files that Load reads for some paths.
+// Sources returns the files that Load would read for the given paths.
 func (s *Simulator) Sources(paths ...string) ([]story.Source, error) {
 	var library story.Library
 	for _, p := range s.packs {
@@ -121,17 +122,16 @@ func (s *Simulator) Sources(paths ...string) ([]story.Source, error) {
 	return library.Open(paths)
 }
 
-// Load reads stories and makes them ready to run. Each path is a file or a folder;
-// without any, the stories are those that come with the module. A problem in one
-// file is a problem of the whole.
+// Load reads and compiles scenarios. Each path is a file or a directory. With no paths, it loads
+// the built-in scenarios. An error in any file fails the whole call.
 func (s *Simulator) Load(paths ...string) ([]*Story, error) {
 	sources, err := s.Sources(paths...)
 	if err != nil {
 		return nil, err
 	}
-	with := s.remembering()
+	with := s.cachedWith()
 	catalog := s.catalog
-	catalog.With = extending(with)
+	catalog.With = catalogFunc(with)
 	scenarios, err := story.LoadAll(sources, catalog)
 	if err != nil {
 		return nil, err
@@ -140,14 +140,14 @@ func (s *Simulator) Load(paths ...string) ([]*Story, error) {
 	for i, scenario := range scenarios {
 		m, err := with(scenario.Given.CRDs)
 		if err == nil {
-			m, err = m.expecting(scenario.Given.Later...)
+			m, err = m.withLaterKinds(scenario.Given.Later...)
 		}
 		if err != nil {
 			return nil, err
 		}
 		around := s.around
 		if !slices.Contains(scenario.Given.StandIns, kubelet.StandIn.Name) {
-			around.Pods = nil // nobody runs them
+			around.Pods = nil // pod behaviour needs the fake kubelet
 		}
 		scenario.Given.Around = scenario.Given.Before(around)
 		if stories[i], err = m.Compile(scenario); err != nil {
@@ -157,7 +157,7 @@ func (s *Simulator) Load(paths ...string) ([]*Story, error) {
 	return stories, nil
 }
 
-// call answers a controller's call to a system that is not Kubernetes.
+// call executes a controller's call to a pack's external system.
 func (s *Simulator) call(api API, system, op string, args []string) ([]byte, error) {
 	found, ok := s.systems[system]
 	if !ok {

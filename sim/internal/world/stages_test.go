@@ -25,8 +25,8 @@ expect:
   - {name: has-address, eventually: 'service("default/web").status.loadBalancer.ingress[0].ip != ""', within: 62s}
 `
 
-// TestStagesOfAStory: stages that a story names play along, alike in each run.
-func TestStagesOfAStory(t *testing.T) {
+// The stages that a scenario names take effect, identically in every run.
+func TestStagesOfAScenario(t *testing.T) {
 	simulator, err := sim.New()
 	if err != nil {
 		t.Fatal(err)
@@ -42,11 +42,11 @@ func TestStagesOfAStory(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	stories, err := load(folder)
+	scenarios, err := load(folder)
 	if err != nil {
 		t.Fatal(err)
 	}
-	first, second := sim.Run(t, stories[0], "none", sim.Options{Seed: 3}), sim.Run(t, stories[0], "none", sim.Options{Seed: 3})
+	first, second := sim.Run(t, scenarios[0], "none", sim.Options{Seed: 3}), sim.Run(t, scenarios[0], "none", sim.Options{Seed: 3})
 	if first.Red() || first.Trace.Hash != second.Trace.Hash {
 		t.Errorf("want the same green run twice, found %v with the hashes %x and %x", first.Failed(), first.Trace.Hash, second.Trace.Hash)
 	}

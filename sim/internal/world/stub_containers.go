@@ -9,36 +9,38 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 )
 
-// exec answers a command in a pod as the story says; nil if it says nothing, which is told in the end.
+// exec answers a command in a pod from given.exec. If no stub matches, it records advice and
+// returns nil.
 func (w *World) exec(pod map[string]any, command []string) any {
 	text := strings.Join(command, " ")
 	for _, e := range w.Story.Given.Exec {
-		if selects(e.Match, pod) && fits(e.Command, text) {
+		if selects(e.Match, pod) && matchesWildcard(e.Command, text) {
 			return map[string]any{"stdout": e.Stdout, "stderr": e.Stderr, "exitCode": e.ExitCode}
 		}
 	}
-	if r := []rune(text); len(r) > 60 { // of a long one, as scripts are, the beginning is enough
+	if r := []rune(text); len(r) > 60 { // shorten a long command, such as a script, to a prefix pattern
 		text = string(r[:50]) + "*"
 	}
-	w.lacks(UnansweredExec, text)
+	w.recordMissingStub(UnansweredExec, text)
 	return nil
 }
 
-// lacks remembers what is to be told of the containers in the end, with what to add.
-func (w *World) lacks(kind AdviceKind, subject string) {
-	if !slices.ContainsFunc(w.unsaid, func(a Advice) bool { return a.Kind == kind && a.Subject == subject }) {
-		w.unsaid = append(w.unsaid, Advice{Kind: kind, Subject: subject})
+// recordMissingStub adds advice about an unanswered command or log, once for each subject.
+func (w *World) recordMissingStub(kind AdviceKind, subject string) {
+	if !slices.ContainsFunc(w.missingStubs, func(a Advice) bool { return a.Kind == kind && a.Subject == subject }) {
+		w.missingStubs = append(w.missingStubs, Advice{Kind: kind, Subject: subject})
 	}
 }
 
-// log is what a container has printed, as the story says; if it says nothing, that is told in the end.
+// log returns a container's log from given.logs. If no stub matches, it records advice and returns
+// "".
 func (w *World) log(pod map[string]any, container string) string {
 	for _, l := range w.Story.Given.Logs {
 		if selects(l.Match, pod) && (l.Container == "" || l.Container == container) {
 			return l.Text
 		}
 	}
-	w.lacks(UnansweredLog, container)
+	w.recordMissingStub(UnansweredLog, container)
 	return ""
 }
 
@@ -48,8 +50,8 @@ func selects(match string, pod map[string]any) bool {
 	return err == nil && selector.Matches(labels.Set(of.GetLabels()))
 }
 
-// fits says whether a text is like a pattern, in which * stands for any text.
-func fits(pattern, text string) bool {
+// matchesWildcard reports whether text matches a pattern in which * stands for any text.
+func matchesWildcard(pattern, text string) bool {
 	like := "(?s)^" + strings.ReplaceAll(regexp.QuoteMeta(pattern), `\*`, ".*") + "$"
 	same, err := regexp.MatchString(like, text)
 	return same && err == nil

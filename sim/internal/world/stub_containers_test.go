@@ -13,7 +13,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
-const containersStory = `apiVersion: vmreplay/v1alpha1
+const containersScenario = `apiVersion: vmreplay/v1alpha1
 kind: Scenario
 metadata: {name: containers}
 given:
@@ -34,15 +34,15 @@ until: 5s
 expect: [{name: there, eventually: 'pod("default/a") != null', within: 1s}]
 `
 
-// TestContainersOfAStory: the API server has commands answered by the scenario, and logs, and says
-// what to add for others.
-func TestContainersOfAStory(t *testing.T) {
-	stories, err := toySimulator(t).Load(filepath.Join(testfiles.New(t, map[string]string{"containers.yaml": containersStory}), "containers.yaml"))
+// The API server answers exec and log requests from the scenario's stubs, and the result has advice
+// for the rest.
+func TestContainersOfAScenario(t *testing.T) {
+	scenarios, err := toySimulator(t).Load(filepath.Join(testfiles.New(t, map[string]string{"containers.yaml": containersScenario}), "containers.yaml"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	var answers []string
-	result := sim.Run(t, stories[0], "none", sim.Options{Subjects: []sim.Subject{{Type: "toy", Variants: []string{"none"}, Run: func(ctx context.Context, env *lockstep.Env, _ string) error {
+	result := sim.Run(t, scenarios[0], "none", sim.Options{Subjects: []sim.Subject{{Type: "toy", Variants: []string{"none"}, Run: func(ctx context.Context, env *lockstep.Env, _ string) error {
 		client := http.Client{Transport: env.Transport()}
 		for _, command := range []string{"command=dbctl&command=status&command=/a/b", "command=ls"} {
 			answer, err := client.Post("http://api/api/v1/namespaces/default/pods/a/exec?stdout=true&"+command, "", nil)
@@ -71,9 +71,9 @@ func TestContainersOfAStory(t *testing.T) {
 		!strings.HasSuffix(result.Remarks[1], `logs: [{container: "beside", text: ""}]`) {
 		t.Errorf("want to be told of the command without an answer, and of the empty log, found %q", result.Remarks)
 	}
-	// What a remark says to add can be added.
-	before, _, _ := strings.Cut(containersStory, "  exec:")
-	_, after, _ := strings.Cut(containersStory, "controllers:")
+	// The snippet in each remark must be valid in a scenario.
+	before, _, _ := strings.Cut(containersScenario, "  exec:")
+	_, after, _ := strings.Cut(containersScenario, "controllers:")
 	for _, remark := range result.Remarks {
 		_, lines, _ := strings.Cut(remark, "\n")
 		path := filepath.Join(testfiles.New(t, map[string]string{"containers.yaml": before + lines + "\ncontrollers:" + after}), "containers.yaml")

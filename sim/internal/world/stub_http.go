@@ -18,32 +18,33 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
-// systems are those of a story in a run.
-type systems struct {
-	world *World
-	past  past
-	// unanswered are the requests that nobody answered, by host, both as patterns.
+// systemStubs answers requests to the external systems that a scenario declares under
+// given.systems.
+type systemStubs struct {
+	world   *World
+	history recordHistory
+	// unanswered holds the requests that no stub answered, by host pattern.
 	unanswered map[string][]Route
-	neighbours map[string]bool // hosts that are programs of the run
+	peers      map[string]bool // hosts that a process of this run serves
 }
 
-func newSystems(w *World) *systems {
-	s := &systems{world: w, past: past{}, unanswered: map[string][]Route{}, neighbours: map[string]bool{}}
+func newSystemStubs(w *World) *systemStubs {
+	s := &systemStubs{world: w, history: recordHistory{}, unanswered: map[string][]Route{}, peers: map[string]bool{}}
 	w.API.Observe(func(c engine.Change) {
 		if c.Ref.Kind == recordKind {
-			s.past.add(c, w.Engine.Elapsed())
+			s.history.add(c, w.Engine.Elapsed())
 		}
 	})
 	return s
 }
 
-// serve answers a request to somebody else than the API server.
-func (s *systems) serve(r *engine.Request) *engine.Response {
+// serve answers a request to a host other than the API server.
+func (s *systemStubs) serve(r *engine.Request) *engine.Response {
 	at := r.Asked()
 	known := false
 	for i := range s.world.Story.Given.Systems {
 		system := &s.world.Story.Given.Systems[i]
-		if !isAt(system.Host, r.Host) {
+		if !matchesHost(system.Host, r.Host) {
 			continue
 		}
 		known = true
@@ -54,14 +55,14 @@ func (s *systems) serve(r *engine.Request) *engine.Response {
 			return answer
 		}
 	}
-	ask, host := question(r.Method, generated.ReplaceAllString(at, "-*")), alike(r.Host)
+	ask, host := routeFor(r.Method, generatedSuffix.ReplaceAllString(at, "-*")), hostPattern(r.Host)
 	if !known {
-		if answer := s.world.neighbour(r); answer != nil {
-			s.neighbours[r.Host] = true
-			delete(s.unanswered, host) // it was not up yet
+		if answer := s.world.forwardToPeer(r); answer != nil {
+			s.peers[r.Host] = true
+			delete(s.unanswered, host) // earlier requests came before the process was listening
 			return answer
 		}
-		if s.neighbours[r.Host] {
+		if s.peers[r.Host] {
 			return &engine.Response{Refused: true}
 		}
 	}
@@ -78,9 +79,9 @@ func (s *systems) serve(r *engine.Request) *engine.Response {
 	return reply(status, "no route of the scenario answers "+ask.inResponse(r.Method))
 }
 
-// question returns the route that would answer a request, or the zero Route if none can. A client that
-// only connects has not sent a request yet, so its route is a wildcard.
-func question(method, at string) Route {
+// routeFor returns the route that would answer a request, or the zero Route if none can. A client
+// that only connects has not sent a request yet, so its route is a wildcard.
+func routeFor(method, at string) Route {
 	switch {
 	case method == lockstep.ToConnect && at == "/":
 		return Route{}
@@ -101,24 +102,25 @@ func (r Route) inResponse(method string) string {
 	return r.Keyword + ": " + r.Target
 }
 
-// generated is what a name ends in that somebody made up, as generateName does. It is another
-// one in each run, and a story names it with a star.
-var generated = regexp.MustCompile(`-[bcdfghjklmnpqrstvwxz2456789]{5}\b`)
+// generatedSuffix matches the random suffix that generateName appends. It differs between runs, so
+// advice replaces it with a wildcard.
+var generatedSuffix = regexp.MustCompile(`-[bcdfghjklmnpqrstvwxz2456789]{5}\b`)
 
-// ordinal is what tells the pods of a StatefulSet apart in the names of their hosts, and address
-// is that of any pod.
+// ordinal matches the index in the host name of a StatefulSet's pod, and podAddress matches any pod
+// IP.
 var (
-	ordinal = regexp.MustCompile(`-\d+\.`)
-	address = regexp.MustCompile(`^` + regexp.QuoteMeta(kubelet.PodNetwork) + `\d+\.\d+`)
+	ordinal    = regexp.MustCompile(`-\d+\.`)
+	podAddress = regexp.MustCompile(`^` + regexp.QuoteMeta(kubelet.PodNetwork) + `\d+\.\d+`)
 )
 
-// alike is a pattern for a host and others like it.
-func alike(host string) string {
-	return address.ReplaceAllString(ordinal.ReplaceAllString(generated.ReplaceAllString(host, "-*"), "-*."), kubelet.PodNetwork+"*")
+// hostPattern replaces the parts of a host that vary between pods and runs with wildcards.
+func hostPattern(host string) string {
+	return podAddress.ReplaceAllString(ordinal.ReplaceAllString(generatedSuffix.ReplaceAllString(host, "-*"), "-*."), kubelet.PodNetwork+"*")
 }
 
-// isAt says whether a request's host is one that a story names.
-func isAt(pattern, host string) bool {
+// matchesHost reports whether a request's host matches a scenario's pattern. A pattern without a
+// port matches any port.
+func matchesHost(pattern, host string) bool {
 	if !strings.Contains(pattern, ":") {
 		host, _, _ = strings.Cut(host, ":")
 	}
@@ -126,9 +128,9 @@ func isAt(pattern, host string) bool {
 	return same && err == nil
 }
 
-func (s *systems) answer(system *story.System, r *engine.Request, at string) *engine.Response {
+func (s *systemStubs) answer(system *story.System, r *engine.Request, at string) *engine.Response {
 	for _, route := range system.Routes {
-		if route.Method == r.Method && asks(route, at) {
+		if route.Method == r.Method && matchesRoute(route, at) {
 			answer := reply(route.Status, route.Answer)
 			if answer.Header == nil {
 				answer.Header = map[string]string{}
@@ -143,24 +145,25 @@ func (s *systems) answer(system *story.System, r *engine.Request, at string) *en
 		of := &system.Records[i]
 		switch folder, name := path.Split(at); {
 		case at == of.Path:
-			return s.all(of, r)
+			return s.serveCollection(of, r)
 		case folder == of.Path+"/" && name != "":
-			return s.one(of, name, r)
+			return s.serveRecord(of, name, r)
 		}
 	}
 	return nil
 }
 
-// asks says whether a route is for what is asked of it.
-func asks(route story.Route, at string) bool {
+// matchesRoute reports whether a route matches the path, SQL statement or Redis command of a
+// request.
+func matchesRoute(route story.Route, at string) bool {
 	if lockstep.IsText(route.Method) {
-		return fits(strings.ToLower(strings.Join(strings.Fields(route.Path), " ")), strings.ToLower(at))
+		return matchesWildcard(strings.ToLower(strings.Join(strings.Fields(route.Path), " ")), strings.ToLower(at))
 	}
 	same, err := path.Match(route.Path, at)
 	return same && err == nil
 }
 
-// reply is an answer: a text as it is, all else as JSON.
+// reply builds a response. A string is sent as plain text, and any other content as JSON.
 func reply(status int, content any) *engine.Response {
 	if content == nil {
 		return &engine.Response{Status: status}
@@ -178,7 +181,7 @@ func reply(status int, content any) *engine.Response {
 }
 
 // advice returns one Advice for each host that left requests unanswered.
-func (s *systems) advice() (all []Advice) {
+func (s *systemStubs) advice() (all []Advice) {
 	for _, host := range slices.Sorted(maps.Keys(s.unanswered)) {
 		if slices.Contains(s.unanswered[host], Route{}) {
 			all = append(all, Advice{Kind: UnsupportedProtocol, Subject: host})
@@ -190,15 +193,16 @@ func (s *systems) advice() (all []Advice) {
 	return all
 }
 
-// neighbour has another program of the run answer, if one that runs is behind the request's host.
-func (w *World) neighbour(r *engine.Request) *engine.Response {
+// forwardToPeer sends the request to the process of this run that serves its host. It returns nil
+// if there is none.
+func (w *World) forwardToPeer(r *engine.Request) *engine.Response {
 	if w.post == nil {
 		return nil
 	}
 	scheme := cmp.Or(r.Header[lockstep.ForwardedProto], "http")
 	answer, err := w.post(lockstep.Letter{Method: r.Method, URL: scheme + "://" + r.Host + r.Path, Header: r.Header, Body: r.Body})
 	switch {
-	case errors.Is(err, lockstep.ErrNobody), errors.Is(err, lockstep.ErrDown): // or it is another one that is down
+	case errors.Is(err, lockstep.ErrNobody), errors.Is(err, lockstep.ErrDown): // the process that is down may not be the one for this host
 		return nil
 	case errors.Is(err, lockstep.ErrUnanswered):
 		panic(engine.ErrUnanswered)

@@ -20,7 +20,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
-const cloudStory = `apiVersion: vmreplay/v1alpha1
+const cloudScenario = `apiVersion: vmreplay/v1alpha1
 kind: Scenario
 metadata: {name: cloud}
 given:
@@ -40,10 +40,11 @@ expect:
   - {name: made, eventually: 'record("instances/a").data.size == 2', within: 5s}
 `
 
-// ask plays a story whose controller is a list of requests; each answer is a line.
-func ask(t *testing.T, text string, o sim.Options, requests func(do func(wait time.Duration, method, url, body string))) (*sim.Result, []string) {
+// runRequests runs a scenario whose controller sends the given requests, and returns one line for
+// each response.
+func runRequests(t *testing.T, text string, o sim.Options, requests func(do func(wait time.Duration, method, url, body string))) (*sim.Result, []string) {
 	t.Helper()
-	stories, err := toySimulator(t).Load(filepath.Join(testfiles.New(t, map[string]string{"cloud.yaml": text}), "cloud.yaml"))
+	scenarios, err := toySimulator(t).Load(filepath.Join(testfiles.New(t, map[string]string{"cloud.yaml": text}), "cloud.yaml"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -68,11 +69,11 @@ func ask(t *testing.T, text string, o sim.Options, requests func(do func(wait ti
 		<-ctx.Done()
 		return nil
 	}}}
-	return sim.Run(t, stories[0], "none", o), answers
+	return sim.Run(t, scenarios[0], "none", o), answers
 }
 
-// TestSystems: what a story says is answered, records are remembered and seen late, and all
-// else is refused and told.
+// Stubbed routes are answered, records are stored and read with a delay, and other requests fail
+// and produce advice.
 func TestSystems(t *testing.T) {
 	const cloud = "https://eu.example:8443"
 	requests := func(do func(time.Duration, string, string, string)) {
@@ -90,12 +91,12 @@ func TestSystems(t *testing.T) {
 		do(0, "DELETE", cloud+"/v1/instances/a", "")
 		do(0, "DELETE", cloud+"/v1/instances/a", "")
 		do(20*time.Second, "GET", cloud+"/v1/instances", "")
-		do(0, "POST", cloud+"/v1/plans", "{}") // which is in no namespace of the cluster
+		do(0, "POST", cloud+"/v1/plans", "{}") // the collection's name is not a namespace of the cluster
 		do(0, "GET", cloud+"/v2", "")
 		do(0, "GET", "http://other-b7kzd.example/", "")
 		do(0, "GET", "http://other-c9xwq.example/", "")
 	}
-	first, answers := ask(t, cloudStory, sim.Options{Seed: 1}, requests)
+	first, answers := runRequests(t, cloudScenario, sim.Options{Seed: 1}, requests)
 	want := []string{
 		`OK {"open":true}`, "No Content", "OK a text one", `Created {"name":"a","size":2}`, "Not Found", `OK {"name":"a","size":2}`,
 		`OK {"name":"a","size":3}`, `OK {"name":"a"}`, `Created {"name":"instances-3"}`, `Conflict records.systems.vmreplay "a" already exists`,
@@ -110,16 +111,16 @@ func TestSystems(t *testing.T) {
 	if first.Red() || strings.Count(remark, "no stub answers") != 2 || !strings.Contains(remark, added) {
 		t.Errorf("want a green run and the remark %q, found %v and %q", added, first.Failed(), remark)
 	}
-	if second, _ := ask(t, cloudStory, sim.Options{Seed: 1}, requests); second.Trace.Hash != first.Trace.Hash {
+	if second, _ := runRequests(t, cloudScenario, sim.Options{Seed: 1}, requests); second.Trace.Hash != first.Trace.Hash {
 		t.Error("want the same run twice")
 	}
 }
 
-// TestDatabasesAndRPC: statements and calls have routes, too, and who cannot be reached is told with
-// the route that he needs. A decision has the statement as it is written.
+// SQL statements, Redis commands and gRPC calls have routes too, and the advice for an unanswered
+// one gives the route to add. A decision point contains the statement verbatim.
 func TestDatabasesAndRPC(t *testing.T) {
 	lost := engine.Fault{Point: "asker: call users.example:5432 SELECT 'a?' SQL #1", Effect: fault.Lost(true)}
-	r, answers := ask(t, cloudStory, sim.Options{Seed: 1, Schedule: []engine.Fault{lost}}, func(do func(time.Duration, string, string, string)) {
+	r, answers := runRequests(t, cloudScenario, sim.Options{Seed: 1, Schedule: []engine.Fault{lost}}, func(do func(time.Duration, string, string, string)) {
 		do(time.Second, "CONNECT", "http://users.example:5432/sql", "")
 		do(0, "SQL", "http://users.example:5432/SELECT%20name%20FROM%20users%20where%20path%20=%20'/a%3F'", "")
 		do(0, "SQL", "http://users.example:5432/DROP%20TABLE%20users", "")
@@ -132,7 +133,7 @@ func TestDatabasesAndRPC(t *testing.T) {
 		do(0, "REDIS", "http://users.example:6379/INFO%20replication", "")
 		do(0, "REDIS", "http://users.example:6379/SET%20a%201", "")
 		do(0, "CONNECT", "http://cache.example:6379/redis", "")
-		do(0, "GET", "http://db-0.db.default/", "") // the pods of one program answer alike
+		do(0, "GET", "http://db-0.db.default/", "") // the pods of a StatefulSet share one host pattern
 		do(0, "GET", "http://db-11.db.default/", "")
 		do(0, "GET", "http://10.244.0.2:8080/", "")
 	})
@@ -152,7 +153,7 @@ func TestDatabasesAndRPC(t *testing.T) {
 	}
 }
 
-// TestSystemsFail: requests to systems go wrong like those to the API server.
+// Faults apply to requests to external systems as they do to API requests.
 func TestSystemsFail(t *testing.T) {
 	const post = "asker: call eu.example:8443 /v1/instances POST #1"
 	for name, c := range map[string]struct {
@@ -162,7 +163,7 @@ func TestSystemsFail(t *testing.T) {
 		"refused": {fault.Status(503), "Service Unavailable"}, "lost after it took effect": {fault.Lost(true), "broken"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			r, answers := ask(t, cloudStory, sim.Options{Seed: 1, Schedule: []engine.Fault{{Point: post, Effect: c.effect}}}, func(do func(time.Duration, string, string, string)) {
+			r, answers := runRequests(t, cloudScenario, sim.Options{Seed: 1, Schedule: []engine.Fault{{Point: post, Effect: c.effect}}}, func(do func(time.Duration, string, string, string)) {
 				do(time.Second, "POST", "https://eu.example:8443/v1/instances", `{"name": "a", "size": 2}`)
 			})
 			if len(answers) != 1 || !strings.HasPrefix(answers[0], c.answer) || len(r.Unapplied) > 0 || r.Red() != (name == "refused") {

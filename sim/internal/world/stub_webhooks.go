@@ -24,19 +24,19 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
-// webhook answers for a webhook: as the story says, or else as the program does that
-// serves it. It is apiserver.Webhooks.
+// webhook implements apiserver.Webhooks. It answers from the scenario's stub if there is one, and
+// otherwise calls the process that serves the webhook.
 func (w *World) webhook(to kind.Webhook, review []byte) ([]byte, error) {
 	all := w.Story.Given.Webhooks
 	if i := slices.IndexFunc(all, func(told story.Webhook) bool { return told.Name == to.Name }); i >= 0 {
-		return scripted(&all[i], review)
+		return stubWebhook(&all[i], review)
 	}
 	if w.post == nil {
 		return nil, apiserver.ErrUnserved
 	}
 	answer, err := w.post(lockstep.Letter{
 		Method: http.MethodPost, URL: to.URL, Header: map[string]string{"Content-Type": "application/json"}, Body: review,
-		Authorities: cmp.Or(to.Authorities, "none"), // as for a real server: those of its machine sign no webhook
+		Authorities: cmp.Or(to.Authorities, "none"), // without a caBundle, trust nothing: system roots never sign a webhook's certificate
 	})
 	switch {
 	case errors.Is(err, lockstep.ErrNobody):
@@ -54,7 +54,7 @@ func (w *World) webhook(to kind.Webhook, review []byte) ([]byte, error) {
 // Connect implements lockstep.Caller.
 func (w *World) Connect(post lockstep.Post) { w.post = post }
 
-func scripted(w *story.Webhook, review []byte) ([]byte, error) {
+func stubWebhook(w *story.Webhook, review []byte) ([]byte, error) {
 	if w.Down {
 		return nil, fmt.Errorf("dial tcp: %w", syscall.ECONNREFUSED)
 	}
@@ -77,7 +77,7 @@ func admit(w *story.Webhook, body []byte) ([]byte, error) {
 	if !answer.Allowed {
 		answer.Result = &metav1.Status{Message: w.Deny, Code: 403, Reason: metav1.StatusReasonForbidden}
 	}
-	if w.Patch != "" && review.Request.Operation != admissionv1.Delete { // there is nothing to be changed
+	if w.Patch != "" && review.Request.Operation != admissionv1.Delete { // a DELETE has no object to patch
 		patch, err := yaml.YAMLToJSON([]byte(w.Patch))
 		if err != nil {
 			return nil, err
@@ -88,7 +88,7 @@ func admit(w *story.Webhook, body []byte) ([]byte, error) {
 	return json.Marshal(review)
 }
 
-// convert changes nothing but the version.
+// convert answers a ConversionReview by changing only the apiVersion of each object.
 func convert(body []byte) ([]byte, error) {
 	var review apiextensionsv1.ConversionReview
 	if err := json.Unmarshal(body, &review); err != nil {
@@ -107,8 +107,9 @@ func convert(body []byte) ([]byte, error) {
 	return json.Marshal(review)
 }
 
-// skipped says which webhooks were.
-func (w *World) skipped() []Advice {
+// skippedWebhooks returns advice about the webhooks that the API server skipped because nothing
+// serves them.
+func (w *World) skippedWebhooks() []Advice {
 	server, ok := w.API.(interface{ Skipped() []string })
 	if !ok || len(server.Skipped()) == 0 {
 		return nil

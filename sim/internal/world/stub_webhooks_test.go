@@ -9,7 +9,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
-const hookedStory = `apiVersion: vmreplay/v1alpha1
+const hookedScenario = `apiVersion: vmreplay/v1alpha1
 kind: Scenario
 metadata: {name: hooked}
 given:
@@ -32,7 +32,7 @@ expect:
 until: 5s
 `
 
-func TestWebhooksOfAStory(t *testing.T) {
+func TestWebhooksOfAScenario(t *testing.T) {
 	for _, tc := range []struct{ name, webhooks, red, remark string }{
 		{"changes", `{name: maps.example.com, patch: "[{op: add, path: /data/by, value: webhook}]"}`, "", ""},
 		{"refuses", `{name: maps.example.com, deny: not today}`, `admission webhook "maps.example.com" denied the request: not today`, ""},
@@ -40,12 +40,12 @@ func TestWebhooksOfAStory(t *testing.T) {
 		{"unserved", ``, "data", "webhooks: [{name: maps.example.com}]"},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
-			text := strings.Replace(hookedStory, "WEBHOOKS", tc.webhooks, 1)
-			stories, err := toySimulator(t).Load(filepath.Join(testfiles.New(t, map[string]string{"hooked.yaml": text}), "hooked.yaml"))
+			text := strings.Replace(hookedScenario, "WEBHOOKS", tc.webhooks, 1)
+			scenarios, err := toySimulator(t).Load(filepath.Join(testfiles.New(t, map[string]string{"hooked.yaml": text}), "hooked.yaml"))
 			if err != nil {
 				t.Fatal(err)
 			}
-			r := sim.Judge(t, stories[0], "none", sim.Options{Seed: 1})
+			r := sim.Judge(t, scenarios[0], "none", sim.Options{Seed: 1})
 			var said []string
 			for _, c := range r.Checks {
 				if !c.OK {

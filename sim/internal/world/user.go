@@ -12,11 +12,12 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
-// A user does in a World what the timeline says: it is an event.World.
+// user implements event.World: it performs the timeline's events on a World. Its errors become step
+// outcomes, which are hashed, so their text must not change.
 type user struct{ *World }
 
-// act does what an event says. The outcome has the resourceVersion written.
-func (w *World) act(ev *story.Event) (engine.Outcome, error) {
+// perform executes a timeline event. The outcome holds the resourceVersion that it wrote, if any.
+func (w *World) perform(ev *story.Event) (engine.Outcome, error) {
 	before := w.API.Version()
 	if err := ev.Do.Do(user{w}); err != nil {
 		return engine.Outcome{}, err
@@ -28,11 +29,11 @@ func (w *World) act(ev *story.Event) (engine.Outcome, error) {
 	return out, nil
 }
 
-// errRefused is that of an object that a product, or the server, does not take as things are.
+// errRefused marks an object that a product or the server rejects in the cluster's current state.
 var errRefused = errors.New("400 BadRequest")
 
 func (u user) Apply(object map[string]any) error {
-	if lacks(u.state, u.Story.sim.custom, object) {
+	if awaitsCRD(u.state, u.Story.sim.custom, object) {
 		return fmt.Errorf("%w: nobody has defined the kind %s yet", errRefused, object["kind"])
 	}
 	for _, p := range u.Story.sim.packs {
@@ -60,8 +61,8 @@ func (u user) Delete(ref engine.Ref, opts metav1.DeleteOptions) error { return u
 
 func (u user) Bind(pod engine.Ref, node string) error { return u.API.Bind(pod, node) }
 
-// Evict asks for an eviction as kubectl drain does. A product may have an admission
-// webhook that denies it; what follows from that is up to the story.
+// Evict requests an eviction, as kubectl drain does. A product's admission webhook may deny it. The
+// scenario decides what follows a denial.
 func (u user) Evict(pod engine.Ref) error {
 	o, err := u.state.Get(pod)
 	if err != nil {

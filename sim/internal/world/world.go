@@ -14,40 +14,40 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
-// A World is one simulated cluster with everything that happens in it. It is
-// what a run's engine drives; it knows nothing of the bubble.
+// A World is the simulated cluster of one run. The engine drives it, and it does not depend on the
+// synctest bubble.
 type World struct {
 	Story   *Story
 	Variant string
 	API     API
 	Engine  *engine.Engine
 
-	state   State
-	cluster *cluster.Cluster
-	systems *systems
-	monitor *check.Monitor
-	script  *script
-	bound   time.Duration // of a search; 0 otherwise
-	ended   map[string]*endings
-	post    lockstep.Post // nil without a bubble
-	unsaid  []Advice      // what the scenario does not say of containers, and somebody asked
+	state         State
+	cluster       *cluster.Cluster
+	systems       *systemStubs
+	monitor       *check.Monitor
+	timeline      *timeline
+	bound         time.Duration // Options.Bound; 0 outside a search
+	exitHistories map[string]*exitHistory
+	post          lockstep.Post // calls a process's HTTP server; nil without a bubble
+	missingStubs  []Advice      // commands and logs that no stub answered
 }
 
-// wall is the engine's clock for the API server, which exists before the engine.
-type wall struct{ engine *engine.Engine }
+// engineClock gives the API server the engine's clock. The indirection is needed because the server
+// is created first.
+type engineClock struct{ engine *engine.Engine }
 
-func (w *wall) Elapsed() time.Duration { return w.engine.Elapsed() }
-func (w *wall) Wall() time.Time        { return w.engine.Wall() }
+func (w *engineClock) Elapsed() time.Duration { return w.engine.Elapsed() }
+func (w *engineClock) Wall() time.Time        { return w.engine.Wall() }
 
-// NewWorld builds a world as the story gives it, at the instant start of the
-// processes' clocks. An error is the story's: an object that the API server
-// refuses, a stand-in that cannot be built.
+// NewWorld builds the initial state of a scenario, with the processes' clocks at start. It fails if
+// the API server rejects one of the scenario's objects, or if a fake cannot be built.
 func NewWorld(story *Story, variant string, start time.Time, o Options) (*World, error) {
-	w := &World{Story: story, Variant: variant, bound: o.Bound, ended: map[string]*endings{}}
-	clock := &wall{}
+	w := &World{Story: story, Variant: variant, bound: o.Bound, exitHistories: map[string]*exitHistory{}}
+	clock := &engineClock{}
 	w.API, w.state = o.server(clock, w)
 	w.Engine = engine.New(engine.Config{
-		Seed: o.Seed, Start: start, End: story.Until + horizon(story, variant, o), Server: w.API,
+		Seed: o.Seed, Start: start, End: story.Until + extraTime(story, variant, o), Server: w.API,
 		Call: w.call, Systems: func(r *engine.Request) *engine.Response { return w.systems.serve(r) }, Local: w.local, Observe: w.observe,
 		Schedule: o.schedule(story, variant), Kill: w.kill, Steal: w.steal, Exited: w.exited,
 		PureReads: w.pureReads, Exchanges: o.Exchanges, Latency: o.latency(story), Limits: o.Limits,
@@ -55,26 +55,26 @@ func NewWorld(story *Story, variant string, start time.Time, o Options) (*World,
 	clock.engine = w.Engine
 	w.API.Observe(w.Engine.Committed)
 	for _, p := range story.paces {
-		w.Engine.Pace(p.process, p.think)
+		w.Engine.Pace(p.process, p.latency)
 	}
-	w.systems = newSystems(w)
-	for _, o := range slices.Concat(story.installed, story.Given.Objects) { // of one name, the scenario's stays
+	w.systems = newSystemStubs(w)
+	for _, o := range slices.Concat(story.installed, story.Given.Objects) { // the scenario's object replaces an installed one of the same name
 		if _, err := w.API.Load(o.Content); err != nil {
 			return nil, fmt.Errorf("%s:%d:%d: the object cannot be loaded: %w", o.Pos.File, o.Pos.Line, o.Pos.Column, err)
 		}
 	}
 	var err error
 	host := standin.Host{Gate: w.Engine, API: w.API}
-	if w.cluster, err = cluster.New(host, story.standIns, story.playing, story.settings()); err != nil {
+	if w.cluster, err = cluster.New(host, story.fakes, story.activeFakes, story.settings()); err != nil {
 		return nil, fmt.Errorf("%s: %w", story.Metadata.Name, err)
 	}
 	w.monitor = story.spec.Monitor(variant, w)
-	w.script = newScript(w)
+	w.timeline = newTimeline(w)
 	for _, c := range story.Controllers {
 		w.startAfter(c.Name, 0)
 	}
 	w.monitor.Start()
-	w.script.start()
+	w.timeline.start()
 	return w, nil
 }
 
@@ -85,10 +85,11 @@ func (w *World) Quiesced(now time.Duration, arrivals []lockstep.Arrival) lockste
 
 // Foresee implements lockstep.Foreseer.
 func (w *World) Foresee(idle func(process string) bool) (lockstep.Action, bool) {
-	return w.Engine.Foresee(func(process string) bool { return w.isController(process) && idle(process) }) // a tree may have a stand-in's namesake
+	return w.Engine.Foresee(func(process string) bool { return w.isController(process) && idle(process) }) // a source tree may have a program with the same name as a fake
 }
 
-// pureReads says that no read has to be converted by a webhook.
+// pureReads reports whether reads are free of side effects, which holds if none needs a conversion
+// webhook.
 func (w *World) pureReads() bool {
 	server, simulated := w.API.(*apiserver.Server)
 	return simulated && !server.Converts()
@@ -100,7 +101,7 @@ func (w *World) Discover(a *lockstep.Arrival) lockstep.Action {
 	return lockstep.Action{Kind: lockstep.Respond, Status: r.Status, Header: r.Header, Body: r.Body}
 }
 
-// startAfter starts a process, of a controller or a stand-in, some time from now.
+// startAfter starts the process of a controller or a fake after the given delay.
 func (w *World) startAfter(process string, after time.Duration) {
 	w.Engine.After(engine.Point{Process: process, Verb: engine.VerbStart}, after, func() engine.Outcome {
 		if w.isController(process) {
@@ -112,7 +113,7 @@ func (w *World) startAfter(process string, after time.Duration) {
 	})
 }
 
-// stop ends a process, of a controller or a stand-in.
+// stop kills the process of a controller or a fake.
 func (w *World) stop(process string) error {
 	if !w.isController(process) {
 		return w.cluster.Crash(process)
@@ -121,7 +122,7 @@ func (w *World) stop(process string) error {
 	return nil
 }
 
-// kill ends a process, and starts it again after some time.
+// kill stops a process and restarts it after the given delay.
 func (w *World) kill(process string, restart time.Duration) error {
 	if err := w.stop(process); err != nil {
 		return err
@@ -134,8 +135,8 @@ func (w *World) isController(process string) bool {
 	return slices.ContainsFunc(w.Story.Controllers, func(c story.Controller) bool { return c.Name == process })
 }
 
-// healed is when the last thing happened that was done to the cluster.
-func (w *World) healed() time.Duration { return max(w.script.last, w.Engine.Healed()) }
+// healed returns the time at which the last timeline event or fault ended.
+func (w *World) healed() time.Duration { return max(w.timeline.last, w.Engine.Healed()) }
 
 // Object implements expr.World.
 func (w *World) Object(kind, key string) map[string]any {
@@ -160,7 +161,7 @@ func (w *World) call(_, system, op string, args []string) ([]byte, error) {
 	return w.Story.sim.call(w.API, system, op, args)
 }
 
-// local says that a call takes no time.
+// local reports whether a call is answered from the client's cache, and so takes no virtual time.
 func (w *World) local(system, op string) bool {
 	s, ok := w.Story.sim.systems[system]
 	return ok && s.IsRead(op)
@@ -169,5 +170,5 @@ func (w *World) local(system, op string) bool {
 // observe is called after every step.
 func (w *World) observe(step *engine.Step) {
 	w.monitor.Observe(step)
-	w.script.observe(step)
+	w.timeline.observe(step)
 }

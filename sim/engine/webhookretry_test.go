@@ -10,13 +10,13 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// hooked is a server whose webhook needs three turns for an answer.
-type hooked struct {
+// slowWebhookServer has a webhook that responds only after three retries.
+type slowWebhookServer struct {
 	server
 	asked int
 }
 
-func (s *hooked) Serve(r *engine.Request) *engine.Response {
+func (s *slowWebhookServer) Serve(r *engine.Request) *engine.Response {
 	if r.Path == "/Pod/a" && s.asked < 3 {
 		s.asked++
 		panic(engine.ErrUnanswered)
@@ -24,9 +24,9 @@ func (s *hooked) Serve(r *engine.Request) *engine.Response {
 	return s.server.Serve(r)
 }
 
-// While a webhook has not answered, the request has not happened, and others go on.
+// A request has no effect until its webhook responds, and other requests proceed meanwhile.
 func TestUnanswered(t *testing.T) {
-	s := &hooked{}
+	s := &slowWebhookServer{}
 	e := engine.New(engine.Config{Server: s, End: time.Second})
 	log := drive(e, map[time.Duration][]lockstep.Arrival{0: {request(1, "p", "/Pod/a")}, 5 * time.Millisecond: {request(2, "p", "/Pod/b")}}, time.Second)
 	want := []string{"6ms p: get Pod b #1: 200", "71ms p: get Pod a #1: 200"}
