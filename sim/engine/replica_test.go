@@ -18,7 +18,7 @@ func TestStaleReplicaLists(t *testing.T) {
 		lists []list
 	}{
 		{"behind until it has caught up, counted from the first list", "list", []list{{70, 30}, {71, 30}, {99, 30}, {100, 0}, {500, 0}}},
-		{"what is no list is no matter of a replica", "watch", []list{{70, 0}, {71, 0}}},
+		{"only lists are stale", "watch", []list{{70, 0}, {71, 0}}},
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
@@ -29,14 +29,14 @@ func TestStaleReplicaLists(t *testing.T) {
 				f.markStale(r, RequestInfo{Verb: test.verb}, l.at)
 				f.markStale(other, RequestInfo{Verb: test.verb}, l.at)
 				if diff := cmp.Diff([]time.Duration{l.want, 0}, []time.Duration{r.Stale, other.Stale}); diff != "" {
-					t.Errorf("at %d, how far behind, and of another process (-want +got):\n%s", l.at, diff)
+					t.Errorf("at %d, staleness for this process and for another (-want +got):\n%s", l.at, diff)
 				}
 			}
 			f.restart("a", 0)
 			r := &Request{Process: "a"}
 			f.markStale(r, RequestInfo{Verb: "list"}, 70)
 			if r.Stale != 0 {
-				t.Error("a process that starts again, with nothing said, asks a replica that is behind")
+				t.Error("a process that restarted without lag still lists from a stale replica")
 			}
 		})
 	}

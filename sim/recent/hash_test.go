@@ -17,12 +17,12 @@ func TestContent(t *testing.T) {
 	seen := map[Hash]any{}
 	for _, v := range different {
 		if other, taken := seen[Content(v)]; taken {
-			t.Errorf("%#v and %#v have one hash", v, other)
+			t.Errorf("%#v and %#v have the same hash", v, other)
 		}
 		seen[Content(v)] = v
 	}
 	if Content(object{"a": int64(2)}) != Content(object{"a": 2.0}) {
-		t.Error("2 and 2.0 differ, and are one number in JSON")
+		t.Error("2 and 2.0 have different hashes, but are equal in JSON")
 	}
 	large := object{}
 	for i := range 100 {
@@ -30,7 +30,7 @@ func TestContent(t *testing.T) {
 	}
 	for range 20 { // Go randomizes the order of map iteration
 		if Content(large) != Content(maps.Clone(large)) {
-			t.Fatal("the order of keys counts")
+			t.Fatal("the hash depends on the order of keys")
 		}
 	}
 }

@@ -7,7 +7,7 @@ func TestForgetsWhatIsNotUsed(t *testing.T) {
 	const last = 10 * size
 	for i := range last {
 		if v, ok := m.Get(-1); i > 0 && (!ok || v != "used") {
-			t.Fatalf("after %d entries, found %q, %v of a key that is asked for again and again", i, v, ok)
+			t.Fatalf("after %d entries, found %q, %v for a key that is in constant use", i, v, ok)
 		}
 		m.Put(-1, "used")
 		m.Put(i, "new")
@@ -16,9 +16,9 @@ func TestForgetsWhatIsNotUsed(t *testing.T) {
 		}
 	}
 	if _, ok := m.Get(last / 2); ok {
-		t.Error("an entry of long ago is still there")
+		t.Error("an old entry was not evicted")
 	}
 	if _, ok := m.Get(last - 5); !ok {
-		t.Error("one of the last entries is gone")
+		t.Error("a recent entry was evicted")
 	}
 }

@@ -59,7 +59,7 @@ func (w *World) addUnapplied(results []check.Result) []check.Result {
 	if len(left) == 0 || w.Engine.Stopped().Cause != "" || w.Story.Grace > 0 {
 		return results
 	}
-	r := check.Result{Name: check.ScheduleApplies, Message: "nothing was changed at:", At: w.Engine.Trace().End, Pos: w.Story.Pos}
+	r := check.Result{Name: check.ScheduleApplies, Message: "these faults of the schedule had no effect:", At: w.Engine.Trace().End, Pos: w.Story.Pos}
 	if i := slices.IndexFunc(w.Story.Schedule, func(f story.Fault) bool { return f.Point == left[0] }); i >= 0 {
 		r.Pos = w.Story.Schedule[i].Pos
 	}
@@ -83,12 +83,12 @@ func (w *World) whyUnapplied(point string) string {
 		}
 		return &steps[i]
 	}
-	came := named(point)
-	if came == nil {
+	reached := named(point)
+	if reached == nil {
 		return notReached(point, steps)
 	}
-	text := fmt.Sprintf("came at %s, and what should be done to it changes nothing there", check.FormatTime(came.At))
-	theft := engine.Point{Process: engine.User, Verb: engine.VerbSteal, Kind: "Lease", Object: "of " + came.Point.Process, N: 1}
+	text := fmt.Sprintf("reached at %s, but the fault has no effect there", check.FormatTime(reached.At))
+	theft := engine.Point{Process: engine.User, Verb: engine.VerbSteal, Kind: "Lease", Object: "of " + reached.Point.Process, N: 1}
 	if s := named(theft.String()); s != nil && s.Class() != engine.ClassOK {
 		text += ": " + s.Outcome
 	}
@@ -101,7 +101,7 @@ func notReached(point string, steps []engine.Step) string {
 		points[i] = steps[i].Point.String()
 	}
 	if near := nearest.Word(point, points); near != "" {
-		return fmt.Sprintf("never came (did you mean %q?)", near)
+		return fmt.Sprintf("never reached (did you mean %q?)", near)
 	}
-	return "never came (vmreplay show --points prints those that do)"
+	return "never reached (vmreplay show --points lists the decision points of a run)"
 }

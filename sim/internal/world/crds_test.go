@@ -91,7 +91,7 @@ func TestCustomKinds(t *testing.T) {
 			}
 			r := sim.Judge(t, scenarios[0], "none", sim.Options{Seed: 1})
 			if failed := strings.Join(r.Failed(), ","); r.Status != sim.Judged || failed != check.TimelineHappens {
-				t.Fatalf("want a run that only the wrong edit makes red, got %s %s: %+v", r.Status, failed, r.Checks)
+				t.Fatalf("want only the invalid edit to fail the run, got %s %s: %+v", r.Status, failed, r.Checks)
 			}
 			const want = `Gadget.toys.example "g" is invalid: spec: Invalid value: the colour stays`
 			if text := messageOf(r, check.TimelineHappens); !strings.Contains(text, want) {
@@ -114,7 +114,7 @@ func TestCustomKindsInvalid(t *testing.T) {
 	story := strings.Replace(gadgetScenario, "given:\n", "given:\n  crds: [crds.yaml]\n", 1)
 	lost := testfiles.New(t, map[string]string{"gadget.yaml": story})
 	if _, err := toySimulator(t).Load(filepath.Join(lost, "gadget.yaml")); err == nil || !strings.Contains(err.Error(), "relative to the scenario's folder") {
-		t.Errorf("no such file: want to be told where it is looked for, got %v", err)
+		t.Errorf("no such file: want the error to say where it was searched, got %v", err)
 	}
 	for name, tc := range map[string]struct{ crds, want string }{
 		"twice":          {gadgets + "---\n" + strings.Replace(gadgets, "type: integer", "type: string", 1), "defined twice, first and otherwise at"},
@@ -125,7 +125,7 @@ func TestCustomKindsInvalid(t *testing.T) {
 			dir := testfiles.New(t, map[string]string{"gadget.yaml": story, "crds.yaml": tc.crds})
 			_, err := toySimulator(t).Load(filepath.Join(dir, "gadget.yaml"))
 			if err == nil || !strings.Contains(err.Error(), "gadget.yaml:5:9: crds: ") || !strings.Contains(err.Error(), tc.want) {
-				t.Errorf("want an error with %q at the story's line, got %v", tc.want, err)
+				t.Errorf("want an error with %q at the scenario's line, got %v", tc.want, err)
 			}
 		})
 	}

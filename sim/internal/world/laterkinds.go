@@ -50,12 +50,12 @@ func (s *Simulator) undefinedKind(k syntax.Later) (apiserver.Resource, error) {
 	case len(validation.IsDNS1035Label(r.Singular)) > 0:
 		return r, fmt.Errorf("expected the name of a kind, such as WebShop, found %q", k.Kind)
 	case i >= 0 && s.custom[i].Undefined():
-		return r, fmt.Errorf("expected each kind once, found %s again: for several versions, give its definition under crds, too", k.Kind)
+		return r, fmt.Errorf("expected each kind once, found %s again: for several versions, also list its CRD under crds", k.Kind)
 	case i >= 0:
 		r = s.custom[i]
 		r.Verbs, r.Definition = metav1.Verbs{}, nil
 	case slices.ContainsFunc(s.resources, same):
-		return r, fmt.Errorf("expected a kind that the cluster lacks, found %s, which it always has: leave it out", k.Kind)
+		return r, fmt.Errorf("expected a custom kind, found %s, which the cluster serves from the start: remove this entry", k.Kind)
 	}
 	return r, nil
 }
@@ -81,9 +81,9 @@ func (w *World) laterKindProblems() (all []string) {
 		spec := firstCRDSpec(w.Engine.Trace(), &r)
 		switch scope := standin.String(spec, "scope"); {
 		case spec == nil:
-			all = append(all, fmt.Sprintf("later: nobody defined the kind %s of %s", r.Kind, r.Group))
+			all = append(all, fmt.Sprintf("laterKinds: no CRD for the kind %s of %s was created during the run", r.Kind, r.Group))
 		case r.Namespaced != (scope == "Namespaced"):
-			all = append(all, fmt.Sprintf("later: the kind %s was defined with the scope %s: cluster: true is for those without a namespace", r.Kind, scope))
+			all = append(all, fmt.Sprintf("laterKinds: the CRD of %s has the scope %s: set clusterScoped: true if and only if the scope is Cluster", r.Kind, scope))
 		}
 	}
 	return all

@@ -16,7 +16,7 @@ const definedLater = `apiVersion: vmreplay/v1alpha1
 kind: Scenario
 metadata: {name: later}
 given:
-  later: [{apiVersion: toys.example/v1, kind: Gadget}]
+  laterKinds: [{apiVersion: toys.example/v1, kind: Gadget}]
 timeline:
   - at: 2s
     apply:
@@ -99,19 +99,19 @@ func TestLaterKindThatNeverComes(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if text := messageOf(sim.Run(t, scenarios[0], "none", sim.Options{}), check.TimelineHappens); !strings.Contains(text, "later: nobody defined the kind Mouse of toys.example") {
-		t.Errorf("want to be told of it, got %q", text)
+	if text := messageOf(sim.Run(t, scenarios[0], "none", sim.Options{}), check.TimelineHappens); !strings.Contains(text, "no CRD for the kind Mouse of toys.example") {
+		t.Errorf("want the missing CRD reported, got %q", text)
 	}
 }
 
 func TestLaterKindsInvalid(t *testing.T) {
 	const named = "{apiVersion: toys.example/v1, kind: Gadget}]"
 	for want, edit := range map[string][]string{
-		`later.yaml:5:11: later: expected the apiVersion of a custom kind, such as shop.example/v1, found "v1"`: {named, "{apiVersion: v1, kind: Gadget}]"},
-		`expected the name of a kind, such as WebShop, found "a b"`:                                             {named, "{apiVersion: toys.example/v1, kind: a b}]"},
+		`later.yaml:5:16: laterKinds: expected the apiVersion of a custom kind, such as shop.example/v1, found "v1"`: {named, "{apiVersion: v1, kind: Gadget}]"},
+		`expected the name of a kind, such as WebShop, found "a b"`:                                                  {named, "{apiVersion: toys.example/v1, kind: a b}]"},
 		"found Gadget again":                              {named, "{apiVersion: toys.example/v1, kind: Gadget}, {apiVersion: toys.example/v2, kind: Gadget}]"},
-		"found Ingress, which it always has":              {named, "{apiVersion: networking.k8s.io/v1, kind: Ingress}]"},
-		"one that a program defines is named under later": {"  later: [" + named, "  standIns: []", "kind: Gadget, meta", "kind: Thingamajig, meta"},
+		"found Ingress, which the cluster":                {named, "{apiVersion: networking.k8s.io/v1, kind: Ingress}]"},
+		"one that a program defines is named under later": {"  laterKinds: [" + named, "  fakes: []", "kind: Gadget, meta", "kind: Thingamajig, meta"},
 		`later.yaml:6:13: the API server refuses this object: kind "Gadget" is not served: nobody has defined it yet`: {named, named + "\n  objects: [{apiVersion: toys.example/v1, kind: Gadget, metadata: {name: g, namespace: default}}]"},
 	} {
 		if _, err := loadLater(t, edit...); err == nil || !strings.Contains(err.Error(), want) {

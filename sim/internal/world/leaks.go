@@ -17,7 +17,7 @@ func (w *World) leaks(all []string) string {
 		return ""
 	}
 	if began := entryFunction(left[0]); began != "" {
-		left = append(left, "if it may stay, say so under given: leaks: ["+strconv.Quote(began)+"]")
+		left = append(left, "to allow this goroutine, add under given: allowedLeaks: ["+strconv.Quote(began)+"]")
 	}
 	return strings.Join(left, "\n")
 }

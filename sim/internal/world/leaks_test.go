@@ -34,14 +34,14 @@ func TestAllowedLeaks(t *testing.T) {
 		return sim.Run(t, scenarios[0], "none", sim.Options{Seed: 1})
 	}
 	message := messageOf(play(""), check.NoLeak)
-	line := regexp.MustCompile(`leaks: \[.*\]`).FindString(message)
+	line := regexp.MustCompile(`allowedLeaks: \[.*\]`).FindString(message)
 	if !strings.Contains(line, "TestAllowedLeaks") {
-		t.Fatalf("want the line that lets it stay, got %q", message)
+		t.Fatalf("want the line that allows the leak, got %q", message)
 	}
 	if r := play("given: {" + line + "}\n"); r.Red() {
 		t.Errorf("with %s: %+v", line, r.Checks)
 	}
-	if r := play("given: {leaks: [other]}\n"); !r.Red() {
-		t.Error("a leak that is not named may stay")
+	if r := play("given: {allowedLeaks: [other]}\n"); !r.Red() {
+		t.Error("a leak passed although allowedLeaks does not name it")
 	}
 }

@@ -99,7 +99,7 @@ func (l *Live) programs() map[string]func(context.Context) {
 		if d.Run != nil {
 			all[d.Process] = func(ctx context.Context) {
 				if err := d.Run(ctx, configOf(d.Process, l.Handler), 1); err != nil && ctx.Err() == nil {
-					panic(fmt.Sprintf("%s, whose clients are right: %v", d.Process, err))
+					panic(fmt.Sprintf("the cluster's controller %s failed to start: %v", d.Process, err))
 				}
 			}
 		}

@@ -73,9 +73,9 @@ func (w *World) unserved(find func(schema.GroupResource) string) string {
 func (w *World) missing(of schema.GroupVersionResource, find func(schema.GroupResource) string) string {
 	name := of.GroupResource().String()
 	if of.Group == "" {
-		return fmt.Sprintf("%s of %s are asked for, which Kubernetes does not have", name, of.Version)
+		return fmt.Sprintf("a process requests %s of version %s, which Kubernetes does not have", name, of.Version)
 	}
-	text := fmt.Sprintf("%s of version %s are asked for, which the cluster does not have: in the scenario, add under given", name, of.Version)
+	text := fmt.Sprintf("a process requests %s of version %s, but the cluster has no such CRD: in the scenario, add under given", name, of.Version)
 	file := ""
 	if find != nil {
 		file = find(of.GroupResource())
@@ -119,7 +119,7 @@ func neverSynced(steps []engine.Step) []string {
 	var lines []string
 	for of, outcomes := range refusals {
 		if !synced[of] && len(outcomes) > 1 {
-			lines = append(lines, fmt.Sprintf("%s never gets to know any %s: its lists and watches are refused %d times, with %s", of.process, of.kind, len(outcomes), outcomes[0]))
+			lines = append(lines, fmt.Sprintf("the informer of %s for %s never syncs: the API server rejected all %d lists and watches with %s", of.process, of.kind, len(outcomes), outcomes[0]))
 		}
 	}
 	slices.Sort(lines)

@@ -104,7 +104,7 @@ func TestWaitForAKind(t *testing.T) {
 			return nil
 		})
 		if text := messageOf(r, check.Unserved); strings.Contains(text, "CustomResourceDefinition gadgets.toys.example") != (looks == 3) {
-			t.Errorf("after %d looks: got %s %v: %s", looks, r.Status, r.Failed(), text)
+			t.Errorf("after %d log lines: got %s %v: %s", looks, r.Status, r.Failed(), text)
 		}
 	}
 }
@@ -125,7 +125,7 @@ func TestInformerThatIsRefused(t *testing.T) {
 		}
 		return nil
 	})
-	if text := messageOf(r, check.Unserved); !strings.Contains(text, "toy-controller never gets to know any Pod: its lists and watches are refused 3 times") {
-		t.Errorf("want a run that says so, got %v: %s", r.Failed(), text)
+	if text := messageOf(r, check.Unserved); !strings.Contains(text, "the informer of toy-controller for Pod never syncs: the API server rejected all 3 lists") {
+		t.Errorf("want the unserved check to name the informer, got %v: %s", r.Failed(), text)
 	}
 }

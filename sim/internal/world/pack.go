@@ -78,7 +78,7 @@ func validate(packs []Pack) error {
 	for _, p := range packs {
 		for _, name := range p.names() {
 			if other, taken := owners[name]; taken {
-				problems = append(problems, fmt.Errorf("the packs %s and %s both have the %s", other, p.Name, name))
+				problems = append(problems, fmt.Errorf("the packs %s and %s both define the %s", other, p.Name, name))
 			}
 			owners[name] = p.Name
 		}
@@ -101,7 +101,7 @@ func (p *Pack) names() []string {
 		all = append(all, "kind "+keyOf(r), "function "+p.funcOf(r)+" in expressions")
 	}
 	for _, d := range p.StandIns {
-		all = append(all, "stand-in "+d.Name, "process "+d.Process)
+		all = append(all, "fake "+d.Name, "process "+d.Process)
 		for _, s := range d.Settings {
 			all = append(all, "setting "+s.Key)
 		}
@@ -110,7 +110,7 @@ func (p *Pack) names() []string {
 		all = append(all, "system "+s.Name)
 	}
 	for _, c := range p.Controllers {
-		all = append(all, "type of controller "+c.Type)
+		all = append(all, "controller type "+c.Type)
 	}
 	return all
 }

@@ -81,7 +81,7 @@ metadata: {name: painted, control: true}
 controllers:
   - {name: toy-controller, type: toy}
 given:
-  standIns: [painter]
+  fakes: [painter]
   settings: {painter.latency: 3s}
 expect:
   - name: red
@@ -121,9 +121,9 @@ func TestBadPacks(t *testing.T) {
 		packs []sim.Pack
 		want  string
 	}{
-		{"a pack twice", []sim.Pack{toy(), toy()}, "the packs toy and toy both have the name toy"},
-		{"one kind", []sim.Pack{toy(), kind}, "the packs toy and other both have the kind Box"},
-		{"a stand-in of the cluster", []sim.Pack{{Name: "other", StandIns: []standin.Definition{{Name: "kubelet"}}}}, "the packs kubernetes and other both have the stand-in kubelet"},
+		{"a pack twice", []sim.Pack{toy(), toy()}, "the packs toy and toy both define the name toy"},
+		{"one kind", []sim.Pack{toy(), kind}, "the packs toy and other both define the kind Box"},
+		{"a fake of the cluster", []sim.Pack{{Name: "other", StandIns: []standin.Definition{{Name: "kubelet"}}}}, "the packs kubernetes and other both define the fake kubelet"},
 		{"no schema", []sim.Pack{bare}, "the kind Bag of the pack bare has neither a schema nor a Go type"},
 	} {
 		t.Run(c.name, func(t *testing.T) {

@@ -20,7 +20,7 @@ func (s *Story) addPods() error {
 		return nil
 	}
 	if !slices.Contains(s.activeFakes, kubelet.StandIn.Name) {
-		return fmt.Errorf("%s:%d:%d: pods: nobody runs containers here: add the stand-in kubelet, or say standIns: cluster", given[0].Pos.File, given[0].Pos.Line, given[0].Pos.Column)
+		return fmt.Errorf("%s:%d:%d: pods: needs the fake kubelet: add kubelet to fakes, or set fakes: cluster", given[0].Pos.File, given[0].Pos.Line, given[0].Pos.Column)
 	}
 	s.fakes = slices.Clone(s.fakes)
 	s.fakes[slices.IndexFunc(s.fakes, func(d standin.Definition) bool { return d.Name == kubelet.StandIn.Name })] = kubelet.Of(behavioursOf(given))
@@ -70,7 +70,7 @@ func (w *World) unusedPodRules() (all []string) {
 		}
 		for _, word := range words {
 			needs := cmp.Or(map[string]string{"init": "init container", "unhealthy": "container with a probe"}[word], "container")
-			all = append(all, fmt.Sprintf("line %d: pods: %s had no effect: pods with %s had no %s for it, or an entry before says it too", p.Pos.Line, word, whichPods(p), needs))
+			all = append(all, fmt.Sprintf("line %d: pods: %s had no effect: no pod with %s had a matching %s, or an earlier entry overrides it", p.Pos.Line, word, whichPods(p), needs))
 		}
 	}
 	return all

@@ -32,8 +32,8 @@ func TestPodsWaitForConfiguration(t *testing.T) {
 50 Failed db=ContainerCreating`},
 		{"a binary file", "[]", []string{configAt("0s", "ConfigMap", "binaryData: {k: YQ==}"), mounts("configMap: {name: conf, items: [{key: k, path: k}]}")}, "\n3 Running Ready db=runs"},
 		{"optional", "[]", []string{mounts("configMap: {name: conf, optional: true}")}, "\n3 Running Ready db=runs"},
-		{"the story lets it start", `{startWithout: ["c*"]}`, []string{mounts("configMap: {name: conf}")}, "\n3 Running Ready db=runs"},
-		{"and has no pod", `{startWithout: ["*"]}`, nil, ""},
+		{"startWithout matches", `{startWithout: ["c*"]}`, []string{mounts("configMap: {name: conf}")}, "\n3 Running Ready db=runs"},
+		{"startWithout needs no pod", `{startWithout: ["*"]}`, nil, ""},
 		{"a variable holds back its container alone", "[]", []string{
 			reads("env: [{name: K, valueFrom: {secretKeyRef: {name: conf, key: k}}}]"), configAt("15s", "Secret", ""), configAt("35s", "Secret", `stringData: {k: ""}`),
 		}, `

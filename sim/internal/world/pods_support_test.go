@@ -18,7 +18,7 @@ func runPods(t *testing.T, standIns, pods string, events ...string) *sim.Result 
 	text := fmt.Sprintf(`apiVersion: vmreplay/v1alpha1
 kind: Scenario
 metadata: {name: pods}
-given: {standIns: %s, pods: %s}
+given: {fakes: %s, pods: %s}
 timeline: [%s]
 until: 100s
 expect: [{name: few, never: 'pods().size() > 2'}]

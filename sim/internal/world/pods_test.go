@@ -15,7 +15,7 @@ func TestPodLifecycles(t *testing.T) {
 		events               []string
 		want                 string
 	}{
-		{name: "nothing is said", pods: "[]", events: []string{
+		{name: "default behaviour", pods: "[]", events: []string{
 			podAt("1s", "a", `containers: [{name: c, image: db}, {name: d, image: log}]`),
 			podDeletedAt("10s"),
 		}, want: `
@@ -65,7 +65,7 @@ func TestPodLifecycles(t *testing.T) {
 1 Pending Init i=PodInitializing db=PodInitializing
 3 Pending Init i=runs db=PodInitializing
 11 Failed Init i=0 db=PodInitializing`},
-		{name: "a bad image is mended", pods: "{image: typo, pull: never}", events: []string{
+		{name: "a bad image is fixed", pods: "{image: typo, pull: never}", events: []string{
 			podAt("1s", "a", `containers: [{name: c, image: typo}, {name: d, image: log}]`),
 			podChangedAt("50s", `containers: [{name: c, image: db}, {name: d, image: log}]`),
 		}, want: `

@@ -27,9 +27,9 @@ func TestRealProgramHasTheLatencyOfItsFake(t *testing.T) {
 	for settings, want := range map[string]time.Duration{
 		"}":  7 * time.Millisecond,
 		slow: 302 * time.Millisecond,
-		slow + "\ninformerClock: [{process: kube-scheduler, kind: ConfigMap, lag: 100ms}]": 400 * time.Millisecond,
+		slow + "\ninformerDelays: [{process: kube-scheduler, kind: ConfigMap, lag: 100ms}]": 400 * time.Millisecond,
 	} {
-		text := strings.Replace(kept, "timeline:", "given: {standIns: [scheduler]"+settings+"\ntimeline:", 1)
+		text := strings.Replace(kept, "timeline:", "given: {fakes: [scheduler]"+settings+"\ntimeline:", 1)
 		scenarios, err := m.Load(filepath.Join(testfiles.New(t, map[string]string{"kept.yaml": text}), "kept.yaml"))
 		if err != nil {
 			t.Fatal(err)
@@ -40,7 +40,7 @@ func TestRealProgramHasTheLatencyOfItsFake(t *testing.T) {
 				return s.Point.Process == process && s.Point.Verb == engine.VerbDeliver && s.Point.Kind == "ConfigMap"
 			})
 			if i < 0 || steps[i].At != time.Second+want {
-				t.Errorf("settings %s: want %s to hear of the first ConfigMap after %s, found it as step %d of %v", settings, process, want, i, steps[max(i, 0)].At)
+				t.Errorf("settings %s: want %s to receive the first ConfigMap after %s, found it as step %d of %v", settings, process, want, i, steps[max(i, 0)].At)
 			}
 		}
 	}

@@ -96,7 +96,7 @@ func Judge(t *testing.T, story *Story, variant string, o Options) *Result {
 	o.Runner = o.Second
 	r := Confirm(first, Run(t, story, variant, o))
 	if r.Status == Nondeterministic {
-		r.Detail += "\nor what an earlier run left in a variable of a package: the second run had a process of its own, and with --isolate each has"
+		r.Detail += "\nanother possible cause is state that an earlier run left in a package variable: the second run used a fresh process, and --isolate gives every run one"
 	}
 	return r
 }
@@ -120,7 +120,7 @@ func Difference(a, b *engine.Trace) string {
 	for i := range max(len(a.Steps), len(b.Steps)) {
 		x, y := lineOf(a, i), lineOf(b, i)
 		if x != y {
-			return fmt.Sprintf("two runs part at step %d:\n  %s\n  %s\na map order, an unseeded random number or a goroutine that did not wait may be the cause", i+1, x, y)
+			return fmt.Sprintf("two runs diverge at step %d:\n  %s\n  %s\nlikely causes are map iteration order, an unseeded random number or a race between goroutines", i+1, x, y)
 		}
 	}
 	return "two runs take the same steps and end with different hashes"

@@ -45,14 +45,14 @@ func kubernetesPack() Pack {
 
 // apiSettings are the settings of the API server (see story.FrontEnds and apiLatency).
 var apiSettings = standin.Settings(struct {
-	FrontEnds int           `setting:"kube-apiserver.replicas" about:"front-ends of the API; with two or more, one may be behind the others"`
-	Latency   time.Duration `setting:"kube-apiserver.latency" about:"how long the API takes for a request; 1s is one that is overloaded"`
-	Watch     time.Duration `setting:"kube-apiserver.watchLatency" about:"how long an event takes from the API to a cache"`
-	Accounts  bool          `setting:"kube-apiserver.serviceAccounts" about:"whether a pod is refused that names a ServiceAccount which is not there"`
+	FrontEnds int           `setting:"kube-apiserver.replicas" about:"number of API server replicas; with two or more, one may serve stale data"`
+	Latency   time.Duration `setting:"kube-apiserver.latency" about:"how long the API server takes to answer a request; 1s models an overloaded server"`
+	Watch     time.Duration `setting:"kube-apiserver.watchLatency" about:"how long a watch event takes from the API server to an informer's cache"`
+	Accounts  bool          `setting:"kube-apiserver.serviceAccounts" about:"whether the API server rejects a pod whose ServiceAccount does not exist"`
 }{1, latency.Request, latency.Watch, false})
 
 var profileSetting = standin.Setting{Key: latency.Profile, Default: "usual", Check: latency.CheckProfile,
-	About: "fast, usual or loaded: how long all parts of the cluster take, but those that have a setting"}
+	About: "fast, usual or loaded: the default latencies of all cluster components; individual settings override them"}
 
 const apiLatency, watchLatency = "kube-apiserver.latency", "kube-apiserver.watchLatency"
 
@@ -82,7 +82,7 @@ func (s *Simulator) build() (*Simulator, error) {
 	s.catalog = s.newCatalog()
 	var err error
 	if s.catalog.Env, err = expr.NewEnv(s.catalog.Kinds); err != nil {
-		return nil, fmt.Errorf("the kinds cannot be declared for expressions: %w", err)
+		return nil, fmt.Errorf("declaring the kinds for CEL expressions: %w", err)
 	}
 	return s, nil
 }
@@ -157,7 +157,8 @@ func (s *Simulator) Load(paths ...string) ([]*Story, error) {
 	return stories, nil
 }
 
-// call executes a controller's call to a pack's external system.
+// call executes a controller's call to a pack's external system. Its error becomes a step outcome, which is
+// hashed, so the text must not change.
 func (s *Simulator) call(api API, system, op string, args []string) ([]byte, error) {
 	found, ok := s.systems[system]
 	if !ok {

@@ -51,6 +51,6 @@ func TestStagesOfAScenario(t *testing.T) {
 		t.Errorf("want the same green run twice, found %v with the hashes %x and %x", first.Failed(), first.Trace.Hash, second.Trace.Hash)
 	}
 	if _, err := load("none.yaml"); err == nil || !strings.Contains(err.Error(), "balanced.yaml:5:12: stages: ") || !strings.Contains(err.Error(), "none.yaml") {
-		t.Errorf("want the path that is not there, and where it is named, found %v", err)
+		t.Errorf("want the missing path and its position, found %v", err)
 	}
 }

@@ -65,11 +65,11 @@ func TestContainersOfAScenario(t *testing.T) {
 	}}}})
 	if len(answers) != 5 || answers[0] != `{"exitCode":3,"stderr":"","stdout":"fine"}` || !strings.Contains(answers[1], "add under given: exec:") || answers[2] != "ready\n" || answers[3] != "" ||
 		!strings.Contains(answers[4], "is waiting to start: ContainerCreating") {
-		t.Errorf("want an answer, a line to add, a log, none, and that it does not run yet, found %q", answers)
+		t.Errorf("want the stubbed output, advice, the stubbed log, an empty log and a waiting container, found %q", answers)
 	}
 	if len(result.Remarks) != 2 || !strings.HasPrefix(result.Remarks[0], `no stub answers the exec command "ls": `) || !strings.HasSuffix(result.Remarks[0], `exec: [{command: "ls", stdout: ""}]`) ||
 		!strings.HasSuffix(result.Remarks[1], `logs: [{container: "beside", text: ""}]`) {
-		t.Errorf("want to be told of the command without an answer, and of the empty log, found %q", result.Remarks)
+		t.Errorf("want remarks about the unanswered command and the missing log, found %q", result.Remarks)
 	}
 	// The snippet in each remark must be valid in a scenario.
 	before, _, _ := strings.Cut(containersScenario, "  exec:")

@@ -29,7 +29,7 @@ given:
   systems:
     - host: "*.example:8443"
       routes: [{get: /v1/zones/*, answer: {open: true}}, {head: /v1/plain, status: 204}, {get: /v1/plain, header: {ETag: one}, answer: a text}]
-      records: [{path: /v1/instances, name: instances, late: 5s, list: items}, {path: /v1/plans, name: plans}]
+      records: [{path: /v1/instances, name: instances, readDelay: 5s, list: items}, {path: /v1/plans, name: plans}]
     - host: users.example
       routes: [{sql: "Select name FROM  users WHERE *", answer: [{name: ann}]}, {grpc: /shop.Disks/*, answer: {size: 5}}, {redis: info *, answer: "role:master"}]
 controllers: [{name: asker, type: toy}]

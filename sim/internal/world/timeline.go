@@ -163,7 +163,7 @@ func (s *timeline) problems() (timeline []problem, informers []string) {
 	}
 	for _, c := range s.delays {
 		if !c.matched() {
-			informers = append(informers, fmt.Sprintf("line %d: nothing of %s's informer of %s was ever slowed or held", c.Pos.Line, c.Process, c.Kind))
+			informers = append(informers, fmt.Sprintf("line %d: the informer delay had no effect: no watch event of %s for %s matched it", c.Pos.Line, c.Process, c.Kind))
 		}
 	}
 	return timeline, informers
