@@ -14,7 +14,7 @@ import (
 )
 
 // knowing are the rooms that may know products: a room is the first folder below sim.
-var knowing = []string{"packs", "cmd", "conformance"}
+var knowing = []string{"packs", "cmd", "conformance", "scenario"}
 
 // productWords finds what the packs call their things.
 func productWords() *regexp.Regexp {
