@@ -131,5 +131,5 @@ func instantOf(t *testing.T, text any) time.Time {
 func TestClockOffsetOfNobody(t *testing.T) {
 	s := written(t, "until: 60s\nexpect:\n  - {name: time-passes, never: 1 == 2}\nschedule:\n  - {point: 'kube-ovn-controller: start #1', clock: 30s}\n")
 	r := playing(t, s, func(ctx context.Context, _ *lockstep.Env) error { <-ctx.Done(); return nil })
-	wantLines(t, finding(t, r, check.ScheduleApplies).Message, "nothing was changed at:", "start #1")
+	wantLines(t, finding(t, r, check.ScheduleApplies).Message, "these faults of the schedule had no effect:", "start #1")
 }

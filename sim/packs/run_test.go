@@ -187,7 +187,7 @@ func TestJudgeFindsNondeterminism(t *testing.T) {
 	if runs != 2 || r.Status != sim.Nondeterministic {
 		t.Fatalf("status is %q after %d runs, want %q after two", r.Status, runs, sim.Nondeterministic)
 	}
-	wantLines(t, r.Detail, "two runs part at step 2:", "get Pod default/p1 #1", "get Pod default/p2 #1")
+	wantLines(t, r.Detail, "two runs diverge at step 2:", "get Pod default/p1 #1", "get Pod default/p2 #1")
 }
 
 // What libraries draw from math/rand repeats with the seed, and only with it.

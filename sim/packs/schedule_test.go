@@ -74,7 +74,7 @@ func TestGrace(t *testing.T) {
 func TestScheduleMustApply(t *testing.T) {
 	s := storyOf(t, "ovn/already-scheduled.yaml")
 	r := sim.Run(t, s, "none", sim.Options{Schedule: []engine.Fault{{Point: "kube-ovn-controller: get Pod default/ghost #1", Effect: fault.Reset(true)}}})
-	wantLines(t, finding(t, r, check.ScheduleApplies).Message, "nothing was changed at:", "get Pod default/ghost #1")
+	wantLines(t, finding(t, r, check.ScheduleApplies).Message, "these faults of the schedule had no effect:", "get Pod default/ghost #1")
 }
 
 // A crash starts the controller, or a stand-in, again with an empty cache.

@@ -19,19 +19,19 @@ func TestWhyNothingWasChanged(t *testing.T) {
 	}{
 		{
 			"a misspelt process", "{point: 'kube-ovn-controler: list Pod #1', delay: 1s}",
-			`kube-ovn-controler: list Pod #1: never came (did you mean "kube-ovn-controller: list Pod #1"?)`,
+			`kube-ovn-controler: list Pod #1: never reached (did you mean "kube-ovn-controller: list Pod #1"?)`,
 		},
 		{
 			"more often than it comes", "{point: 'kube-ovn-controller: list Pod #7', delay: 1s}",
-			`kube-ovn-controller: list Pod #7: never came (did you mean "kube-ovn-controller: list Pod #1"?)`,
+			`kube-ovn-controller: list Pod #7: never reached (did you mean "kube-ovn-controller: list Pod #1"?)`,
 		},
 		{
 			"nothing like it", "{point: banana, delay: 1s}",
-			"banana: never came (vmreplay show --points prints those that do)",
+			"banana: never reached (vmreplay show --points lists the decision points of a run)",
 		},
 		{
 			"a list that breaks as a watch does", "{point: 'kube-ovn-controller: list Pod #1', break: again}",
-			"kube-ovn-controller: list Pod #1: came at 1ms, and what should be done to it changes nothing there",
+			"kube-ovn-controller: list Pod #1: reached at 1ms, but the fault has no effect there",
 		},
 	}
 	for _, test := range tests {
@@ -39,7 +39,7 @@ func TestWhyNothingWasChanged(t *testing.T) {
 			const checks = "\nexpect:\n  - {name: time-passes, never: 1 == 2}\nuntil: 20s"
 			story := written(t, fmt.Sprintf("schedule:\n  - %s%s\n", test.entry, checks))
 			found := finding(t, sim.Run(t, story, "none", sim.Options{}), check.ScheduleApplies)
-			wantLines(t, found.Message, "nothing was changed at:", test.want)
+			wantLines(t, found.Message, "these faults of the schedule had no effect:", test.want)
 			if diff := cmp.Diff(5, found.Pos.Column); diff != "" {
 				t.Errorf("column (-want +got):\n%s", diff)
 			}
@@ -51,5 +51,5 @@ func TestWhyNothingWasChanged(t *testing.T) {
 func TestWhyNoLeaseWasStolen(t *testing.T) {
 	r := electing(t, engine.Fault{Point: "ctl-2: start #1", Effect: fault.Steal(true)})
 	wantLines(t, finding(t, r, check.ScheduleApplies).Message,
-		"ctl-2: start #1: came at 0s, and what should be done to it changes nothing there: ")
+		"ctl-2: start #1: reached at 0s, but the fault has no effect there: ")
 }
