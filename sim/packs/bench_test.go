@@ -30,9 +30,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/event"
 )
 
-// A command that plays a pack collects its garbage as rarely, and has one thread
-// for one run at a time, too; GOGC and GOMAXPROCS in the environment count. The
-// tests look the other way: with the threads that Go gives them, races show.
+// TestMain makes garbage collection as rare as it is when the command runs a pack. For benchmarks
+// it also uses one thread, as the command does for one run at a time. Tests keep the default number
+// of threads so that races show. GOGC and GOMAXPROCS in the environment take precedence.
 func TestMain(m *testing.M) {
 	flag.Parse()
 	if os.Getenv("GOGC") == "" {
@@ -44,14 +44,14 @@ func TestMain(m *testing.M) {
 	m.Run()
 }
 
-// storyOf loads one scenario of the pack that comes with the module.
-func storyOf(tb testing.TB, name string) *sim.Story {
+// loadScenario loads one of the built-in scenarios.
+func loadScenario(tb testing.TB, name string) *sim.Story {
 	tb.Helper()
-	return stories(tb, name)[0]
+	return loadScenarios(tb, name)[0]
 }
 
-// stories loads a file of the pack, or a folder of them.
-func stories(tb testing.TB, path string) []*sim.Story {
+// loadScenarios loads a built-in scenario file, or a directory of them.
+func loadScenarios(tb testing.TB, path string) []*sim.Story {
 	tb.Helper()
 	all, err := packs.Simulator().Load("../../scenarios/" + path)
 	if err != nil {
@@ -60,7 +60,7 @@ func stories(tb testing.TB, path string) []*sim.Story {
 	return all
 }
 
-// run plays a story in the benchmark's loop and reports the cost of a step.
+// run runs a scenario in the benchmark's loop and reports the cost per step.
 func run(b *testing.B, s *sim.Story, variant string) {
 	b.Helper()
 	b.ReportAllocs()
@@ -74,7 +74,7 @@ func run(b *testing.B, s *sim.Story, variant string) {
 	b.ReportMetric(float64(b.N)/b.Elapsed().Seconds(), "runs/s")
 }
 
-// inTest gives a benchmark the *testing.T that a bubble needs.
+// inTest gives a benchmark the *testing.T that a synctest bubble needs.
 func inTest(b *testing.B, f func(*testing.T)) {
 	b.Helper()
 	if !testing.RunTests(func(string, string) (bool, error) { return true, nil }, []testing.InternalTest{{Name: "bubble", F: f}}) {
@@ -82,16 +82,16 @@ func inTest(b *testing.B, f func(*testing.T)) {
 	}
 }
 
-// One minute of virtual time. In "one attempt" everything is known at once; in
-// "retries" the target pod comes late and the key is retried until it is there,
-// some thirty requests of the controller. Gate and floor make the same requests
-// of the same controller; floor has no gate, no trace and no checks.
+// BenchmarkOneMinute measures one minute of virtual time. In "one attempt" the controller has all
+// it needs immediately. In "retries" the target pod appears late and the key is retried until then,
+// which takes about thirty requests. "gate" and "floor" run the same controller with the same
+// requests, but "floor" has no request scheduling, trace or checks.
 func BenchmarkOneMinute(b *testing.B) {
-	for _, bench := range []struct{ name, story string }{
+	for _, bench := range []struct{ name, scenario string }{
 		{"one attempt", "ovn/already-scheduled.yaml"},
 		{"retries", "ovn/target-pod-not-created.yaml"},
 	} {
-		s := storyOf(b, bench.story)
+		s := loadScenario(b, bench.scenario)
 		b.Run(bench.name+"/gate", func(b *testing.B) { run(b, s, "both") })
 		b.Run(bench.name+"/floor", func(b *testing.B) {
 			b.ReportAllocs()
@@ -105,22 +105,22 @@ func BenchmarkOneMinute(b *testing.B) {
 	}
 }
 
-// A migration that dead-locks until KubeVirt's time-out: 900 virtual seconds of
-// the whole stack of stand-ins.
+// BenchmarkDeadLock measures a migration that deadlocks until KubeVirt's timeout: 900 virtual
+// seconds with all fake components.
 func BenchmarkDeadLock(b *testing.B) {
-	run(b, storyOf(b, "ovn/dead-lock-until-the-time-out.yaml"), "none")
+	run(b, loadScenario(b, "ovn/dead-lock-until-the-time-out.yaml"), "none")
 }
 
-// A whole live migration with all stand-ins.
-func BenchmarkLiveMigration(b *testing.B) { run(b, storyOf(b, "ovn/live-migration.yaml"), "none") }
+// BenchmarkLiveMigration measures a complete live migration with all fake components.
+func BenchmarkLiveMigration(b *testing.B) { run(b, loadScenario(b, "ovn/live-migration.yaml"), "none") }
 
-// A VM from its creation to its correction, with controller-runtime's cache and
-// queue and every stand-in; one that starts at once, and a minute of it; and a day
-// of one that has long settled.
+// BenchmarkVM measures the Deckhouse model, with controller-runtime's cache and queue and all fake
+// components. The cases are a VM whose placement is corrected, a VM that starts normally, the same
+// limited to one minute, and the same left idle for a day.
 func BenchmarkVM(b *testing.B) {
-	corrected := storyOf(b, "deckhouse/node-selector-edited-after.yaml")
+	corrected := loadScenario(b, "deckhouse/node-selector-edited-after.yaml")
 	b.Run("corrected", func(b *testing.B) { run(b, corrected, "level") })
-	normal := storyOf(b, "deckhouse/scheduled-normally.yaml")
+	normal := loadScenario(b, "deckhouse/scheduled-normally.yaml")
 	b.Run("normal", func(b *testing.B) { run(b, normal, "level") })
 	minute := *normal
 	minute.Until = time.Minute
@@ -130,14 +130,14 @@ func BenchmarkVM(b *testing.B) {
 	b.Run("settled for a day", func(b *testing.B) { run(b, &day, "level") })
 }
 
-// Every story of a pack under every variant of its controller.
+// BenchmarkPack runs every scenario of a pack under every variant of its controller.
 func BenchmarkPack(b *testing.B) {
 	for _, pack := range []string{"ovn", "deckhouse"} {
 		b.Run(pack, func(b *testing.B) {
-			stories, runs := stories(b, pack), 0
+			scenarios, runs := loadScenarios(b, pack), 0
 			inTest(b, func(t *testing.T) {
 				for b.Loop() {
-					for _, s := range stories {
+					for _, s := range scenarios {
 						for _, variant := range s.Variants() {
 							sim.Run(t, s, variant, sim.Options{Seed: 1})
 							runs++
@@ -150,13 +150,13 @@ func BenchmarkPack(b *testing.B) {
 	}
 }
 
-// A controller that never stops asking, for ever another object: the run ends by
-// its budget of steps.
+// BenchmarkHotLoop measures a controller that requests different objects endlessly, until the run
+// exhausts its step budget.
 func BenchmarkHotLoop(b *testing.B) {
-	s := storyOf(b, "ovn/already-scheduled.yaml")
+	s := loadScenario(b, "ovn/already-scheduled.yaml")
 	spinning := sim.Subject{Type: "kube-ovn", Run: func(ctx context.Context, env *lockstep.Env, _ string) error {
 		for i := 0; ctx.Err() == nil; i++ {
-			ask(ctx, env, fmt.Sprintf("/api/v1/namespaces/default/pods/p%d", i%1000))
+			sendGet(ctx, env, fmt.Sprintf("/api/v1/namespaces/default/pods/p%d", i%1000))
 		}
 		return nil
 	}}
@@ -171,7 +171,7 @@ func BenchmarkHotLoop(b *testing.B) {
 	})
 }
 
-// floor is the story on a bare in-memory transport.
+// floor runs the scenario on a bare in-memory transport.
 func floor(t *testing.T, s *sim.Story) {
 	api := apiserver.New(apiserver.Options{Resources: append(append(apiserver.Builtin(), facts.Kinds()...), northbound.Resource())})
 	for _, o := range s.Given.Objects {
@@ -195,7 +195,7 @@ func floor(t *testing.T, s *sim.Story) {
 		if ev.At != nil {
 			time.Sleep(*ev.At - time.Since(start))
 		} else {
-			time.Sleep(ev.After) // once the one before has happened
+			time.Sleep(ev.After) // relative to the previous event
 		}
 		api.Locked(func() { act(t, api, ev) })
 	}
@@ -204,7 +204,7 @@ func floor(t *testing.T, s *sim.Story) {
 	time.Sleep(11 * time.Second)
 }
 
-// act does what an event of the two stories says.
+// act performs a timeline event of the two benchmark scenarios.
 func act(t *testing.T, api *apiserver.Server, ev *story.Event) {
 	var err error
 	switch do := ev.Do.(type) {
@@ -216,14 +216,14 @@ func act(t *testing.T, api *apiserver.Server, ev *story.Event) {
 			_, err = api.Patch(engine.ParseKey(do.Kind, do.Name), types.MergePatchType, data, do.Subresource)
 		}
 	default:
-		t.Fatalf("the stories of this benchmark have no %T", do)
+		t.Fatalf("the benchmark does not support timeline events of type %T", do)
 	}
 	if err != nil {
 		t.Error(err)
 	}
 }
 
-// bareOVN is a database with the one port that the story has.
+// bareOVN is a stub database that has only the scenario's one port.
 type bareOVN struct{}
 
 func (bareOVN) ListLogicalSwitchPorts(context.Context, map[string]string) ([]migration.LogicalSwitchPort, error) {

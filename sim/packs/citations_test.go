@@ -12,20 +12,20 @@ import (
 	"unicode"
 )
 
-// repository is where citations are looked for.
+// repository is the tree that is searched for citations.
 var repository = os.DirFS("../..")
 
 var (
-	// citation is a document and one of its headings. Within a document, its own
-	// name may be missing.
+	// citation matches a document name followed by a heading anchor. A link within a document may
+	// omit the name.
 	citation = regexp.MustCompile(`([\w./:-]*\.md)?#([a-z][\w-]*)`)
-	// mention is a comment that names a whole document.
+	// mention matches a comment that names a whole document.
 	mention = regexp.MustCompile(`(?m)^\s*(?://|#) .*?\b([\w-]+\.md)\b`)
 	link    = regexp.MustCompile(`\]\([^)]*\)`)
 )
 
-// TestCitations: whoever follows a citation in a comment, or a link of a document,
-// finds what is cited. Comments name a document by its base name.
+// TestCitations checks that every document and heading cited in a comment or linked from a document
+// exists. Comments refer to a document by its base name.
 func TestCitations(t *testing.T) {
 	documents, citing := files(t)
 	anchors := anchors{}
@@ -60,8 +60,7 @@ func TestCitations(t *testing.T) {
 	}
 }
 
-// files are the texts of the documents, by base name, and of the files that may cite
-// them.
+// files returns the text of all documents, by base name, and of all files that may cite them.
 func files(t *testing.T) (documents, citing map[string]string) {
 	t.Helper()
 	documents, citing = map[string]string{}, map[string]string{}
@@ -84,7 +83,7 @@ func files(t *testing.T) (documents, citing map[string]string) {
 			return nil
 		}
 		text, err := fs.ReadFile(repository, file)
-		into[key] += string(text) // of several README.md, each may be meant
+		into[key] += string(text) // a citation may mean any document with this base name
 		return err
 	})
 	if err != nil {
@@ -93,10 +92,10 @@ func files(t *testing.T) (documents, citing map[string]string) {
 	return documents, citing
 }
 
-// anchors are those of each document.
+// anchors maps each document to its heading anchors.
 type anchors map[string][]string
 
-// check fails if there is no such document, or no such heading in it.
+// check fails the test if the document or the heading does not exist.
 func (a anchors) check(t *testing.T, where, document, anchor string) {
 	t.Helper()
 	known, ok := a[document]
@@ -108,7 +107,7 @@ func (a anchors) check(t *testing.T, where, document, anchor string) {
 	}
 }
 
-// anchorsOf are the anchors that GitHub gives to the headings of a document.
+// anchorsOf returns the anchors that GitHub generates for a document's headings.
 func anchorsOf(document string) (all []string) {
 	for line := range strings.Lines(document) {
 		marks, title, _ := strings.Cut(line, " ")

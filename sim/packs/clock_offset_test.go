@@ -16,9 +16,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
-// aged tells how old a node is for a process, and writes down when it looked: once
-// as JSON and once as protobuf.
-func aged(contentType string) lockstep.Program {
+// reportAges returns a program that notes the age of a node, and of a timestamp that it writes
+// itself, according to its own clock. It uses the given content type.
+func reportAges(contentType string) lockstep.Program {
 	return func(ctx context.Context, env *lockstep.Env) error {
 		config := sim.RESTConfig(env)
 		config.ContentType = contentType
@@ -48,11 +48,11 @@ func aged(contentType string) lockstep.Program {
 	}
 }
 
-// A clock that is off shows in every comparison with a timestamp of the cluster,
-// and in every timestamp that the process writes; not in its own among themselves,
-// and not in its timers.
+// TestClockOffset checks that a skewed clock affects comparisons with the cluster's timestamps and
+// the timestamps that the process writes. It must not affect the process's timers or comparisons
+// between its own timestamps.
 func TestClockOffset(t *testing.T) {
-	s := written(t, "given: {fixtures: [ovn/two-nodes]}\nuntil: 60s\nexpect:\n  - {name: time-passes, never: 1 == 2}\n")
+	s := compileScenario(t, "given: {fixtures: [ovn/two-nodes]}\nuntil: 60s\nexpect:\n  - {name: time-passes, never: 1 == 2}\n")
 	const start = "kube-ovn-controller: start #1"
 	for _, contentType := range []string{"application/json", "application/vnd.kubernetes.protobuf"} {
 		for _, test := range []struct {
@@ -61,7 +61,7 @@ func TestClockOffset(t *testing.T) {
 		}{{0, "0s"}, {time.Minute, "1m0s"}, {-time.Minute, "-1m0s"}} {
 			t.Run(contentType+" "+test.clock.String(), func(t *testing.T) {
 				subject := sim.Subject{Type: "kube-ovn", Variants: []string{"none"}, Run: func(ctx context.Context, env *lockstep.Env, _ string) error {
-					return aged(contentType)(ctx, env)
+					return reportAges(contentType)(ctx, env)
 				}}
 				o := sim.Options{Subjects: []sim.Subject{subject}}
 				if test.clock != 0 {
@@ -88,8 +88,9 @@ func TestClockOffset(t *testing.T) {
 	}
 }
 
-// change is the only write of a kind.
-func change(t *testing.T, r *sim.Result, kind string) map[string]any {
+// firstOfKind returns the first object of a kind that was written in the run, or else the first in
+// the initial state.
+func firstOfKind(t *testing.T, r *sim.Result, kind string) map[string]any {
 	t.Helper()
 	for _, s := range r.Trace.Steps {
 		for _, c := range s.Changes {
@@ -109,13 +110,14 @@ func change(t *testing.T, r *sim.Result, kind string) map[string]any {
 
 func renewTime(t *testing.T, r *sim.Result) time.Time {
 	t.Helper()
-	return instantOf(t, change(t, r, "Lease")["spec"].(map[string]any)["renewTime"])
+	return instantOf(t, firstOfKind(t, r, "Lease")["spec"].(map[string]any)["renewTime"])
 }
 
-// started is the start of a run by the server's clock: when the nodes were created.
+// started returns the start of a run by the API server's clock, which is when the nodes were
+// created.
 func started(t *testing.T, r *sim.Result) time.Time {
 	t.Helper()
-	return instantOf(t, change(t, r, "Node")["metadata"].(map[string]any)["creationTimestamp"])
+	return instantOf(t, firstOfKind(t, r, "Node")["metadata"].(map[string]any)["creationTimestamp"])
 }
 
 func instantOf(t *testing.T, text any) time.Time {
@@ -127,9 +129,10 @@ func instantOf(t *testing.T, text any) time.Time {
 	return at
 }
 
-// A clock that no timestamp shows was never off.
-func TestClockOffsetOfNobody(t *testing.T) {
-	s := written(t, "until: 60s\nexpect:\n  - {name: time-passes, never: 1 == 2}\nschedule:\n  - {point: 'kube-ovn-controller: start #1', clock: 30s}\n")
-	r := playing(t, s, func(ctx context.Context, _ *lockstep.Env) error { <-ctx.Done(); return nil })
-	wantLines(t, finding(t, r, check.ScheduleApplies).Message, "these faults of the schedule had no effect:", "start #1")
+// TestClockOffsetWithoutEffect checks that a clock skew that affects no timestamp is reported as
+// not applied.
+func TestClockOffsetWithoutEffect(t *testing.T) {
+	s := compileScenario(t, "until: 60s\nexpect:\n  - {name: time-passes, never: 1 == 2}\nschedule:\n  - {point: 'kube-ovn-controller: start #1', clock: 30s}\n")
+	r := runProgram(t, s, func(ctx context.Context, _ *lockstep.Env) error { <-ctx.Done(); return nil })
+	wantLines(t, checkResult(t, r, check.ScheduleApplies).Message, "these faults of the schedule had no effect:", "start #1")
 }

@@ -20,11 +20,11 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
-// electing are two replicas that write an object of their own every second while
-// they lead.
-func electing(t *testing.T, schedule ...engine.Fault) *sim.Result {
+// runElection runs two replicas, each of which creates an object every second while it is the
+// leader.
+func runElection(t *testing.T, schedule ...engine.Fault) *sim.Result {
 	t.Helper()
-	story := replicated(t, "default/ctl")
+	scenario := replicated(t, "default/ctl")
 	work := func(ctx context.Context, env *lockstep.Env, _ string) error {
 		client, err := kubernetes.NewForConfig(sim.RESTConfig(env))
 		if err != nil {
@@ -32,7 +32,7 @@ func electing(t *testing.T, schedule ...engine.Fault) *sim.Result {
 		}
 		for i := 0; ctx.Err() == nil; i++ {
 			o := metav1.ObjectMeta{GenerateName: "beat-"}
-			// Neither the context nor an error stops it: only its end does.
+			// The request ignores cancellation and errors; only the end of the process stops it.
 			_, _ = client.CoreV1().ConfigMaps("default").Create(context.Background(), &corev1.ConfigMap{ObjectMeta: o}, metav1.CreateOptions{})
 			select {
 			case <-time.After(time.Second):
@@ -42,29 +42,29 @@ func electing(t *testing.T, schedule ...engine.Fault) *sim.Result {
 		return nil
 	}
 	o := sim.Options{Seed: 1, Schedule: schedule, Subjects: []sim.Subject{{Type: "kube-ovn", Variants: []string{"none"}, Run: work}}}
-	r := sim.Confirm(sim.Run(t, story, "none", o), sim.Run(t, story, "none", o))
+	r := sim.Confirm(sim.Run(t, scenario, "none", o), sim.Run(t, scenario, "none", o))
 	if r.Status != sim.Judged {
 		t.Fatal(summary(r))
 	}
 	return r
 }
 
-// replicated is a story of two replicas that elect a leader.
+// replicated returns a scenario with two replicas that elect a leader.
 func replicated(t *testing.T, lease string) *sim.Story {
 	t.Helper()
-	sc := loaded(t, "until: 120s\n")
+	sc := parseScenario(t, "until: 120s\n")
 	sc.Expect = []check.Check{{Name: "one-leads", Demand: &check.LeaderOnly{Lease: lease}}}
 	sc.Controllers = []story.Controller{
 		{Name: "ctl", Type: "kube-ovn", Lease: lease}, {Name: "ctl-2", Type: "kube-ovn", Lease: lease},
 	}
-	story, err := packs.Simulator().Compile(sc)
+	scenario, err := packs.Simulator().Compile(sc)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return story
+	return scenario
 }
 
-// beats are who wrote, in runs: "ctl 60".
+// beats returns each writing process with its number of consecutive writes, such as "ctl 60".
 func beats(r *sim.Result) []string {
 	var out []string
 	n, last := 0, ""
@@ -88,22 +88,22 @@ func beats(r *sim.Result) []string {
 }
 
 func TestOneLeads(t *testing.T) {
-	r := electing(t)
+	r := runElection(t)
 	if b := beats(r); len(b) != 1 || !strings.HasPrefix(b[0], "ctl ") || r.Red() {
 		t.Errorf("wrote: %q; %s", b, summary(r))
 	}
 }
 
-// The lease goes to the other one. Both write until the old leader's deadline for
-// its renewal is over; then it ends, and starts again as the one that waits.
+// TestStolenLease gives the lease to the other replica. Both write until the old leader's renewal
+// deadline passes; it then exits and restarts as a follower.
 func TestStolenLease(t *testing.T) {
 	const tenth = "ctl: create ConfigMap default #10"
-	r := electing(t, engine.Fault{Point: tenth, Effect: fault.Steal(true)})
+	r := runElection(t, engine.Fault{Point: tenth, Effect: fault.Steal(true)})
 	stolen := at(t, r, "user: steal Lease of ctl #1")
 	if stolen != at(t, r, tenth) || len(r.Unapplied) > 0 {
 		t.Errorf("stolen at %v; not applied: %q", stolen, r.Unapplied)
 	}
-	wantLines(t, finding(t, r, "one-leads").Message, tenth+" at ", "changes ConfigMap default/beat-", "but ctl-2 holds the lease default/ctl")
+	wantLines(t, checkResult(t, r, "one-leads").Message, tenth+" at ", "changes ConfigMap default/beat-", "but ctl-2 holds the lease default/ctl")
 	restarted := at(t, r, "ctl: start #2")
 	if after := restarted - stolen; after < 8*time.Second || after > 14*time.Second {
 		t.Errorf("the old leader starts again %v after the theft, want 10 s to renew and 1 s to start", after)
@@ -126,25 +126,26 @@ func TestStolenLease(t *testing.T) {
 	}
 }
 
-// A leader that is cut off gives up before its lease is over, as client-go means
-// it to: no two write at a time, but for what waited in line.
+// TestLeaderCutOff checks that a partitioned leader gives up before its lease expires, as client-go
+// intends. The two replicas never write at the same time, except for requests that were already
+// queued.
 func TestLeaderCutOff(t *testing.T) {
-	r := electing(t, engine.Fault{Point: "ctl: create ConfigMap default #10", Effect: fault.Pause(40 * time.Second)})
+	r := runElection(t, engine.Fault{Point: "ctl: create ConfigMap default #10", Effect: fault.Pause(40 * time.Second)})
 	b := beats(r)
 	if len(b) != 2 || !strings.HasPrefix(b[0], "ctl ") || !strings.HasPrefix(b[1], "ctl-2 ") || r.Red() {
 		t.Errorf("wrote: %q; %s", b, summary(r))
 	}
 }
 
-// Only who leads can be robbed.
+// TestNothingToSteal checks that a lease can be stolen only from its holder.
 func TestNothingToSteal(t *testing.T) {
-	r := electing(t, engine.Fault{Point: "ctl-2: get Lease default/ctl #2", Effect: fault.Steal(true)})
-	wantLines(t, finding(t, r, check.ScheduleApplies).Message, "ctl-2: get Lease default/ctl #2")
+	r := runElection(t, engine.Fault{Point: "ctl-2: get Lease default/ctl #2", Effect: fault.Steal(true)})
+	wantLines(t, checkResult(t, r, check.ScheduleApplies).Message, "ctl-2: get Lease default/ctl #2")
 	wantLines(t, strings.Join(linesOf(r, "user: steal"), "\n"), "ctl-2 does not lead: ctl holds Lease default/ctl")
 }
 
 func TestElectionInATree(t *testing.T) {
-	sc := loaded(t, "until: 10s\n")
+	sc := parseScenario(t, "until: 10s\n")
 	sc.Controllers = []story.Controller{{Name: "c", Type: sim.TypeTree, Lease: "default/c", Pos: story.Pos{File: "x.yaml", Line: 3, Column: 5}}}
 	if _, err := packs.Simulator().Compile(sc); err == nil || !strings.Contains(err.Error(), "x.yaml:3:5: leaderElection: a controller of type tree elects its leader in its own code") {
 		t.Errorf("error %v", err)

@@ -14,8 +14,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
-// withFaults plays a story with faults twice. It fails if the two runs
-// differ, if no fault applied, or if the run is that without.
+// withFaults runs a scenario twice with the given faults. It fails the test if the two runs differ,
+// a fault does not apply, or the result equals the baseline run.
 func withFaults(t *testing.T, s *sim.Story, variant string, schedule ...engine.Fault) *sim.Result {
 	t.Helper()
 	o := sim.Options{Seed: 1, Schedule: schedule, Bound: time.Minute}
@@ -27,12 +27,12 @@ func withFaults(t *testing.T, s *sim.Story, variant string, schedule ...engine.F
 		t.Fatalf("not applied: %q in\n%s", r.Unapplied, strings.Join(linesOf(r, ""), "\n"))
 	}
 	if plain := sim.Run(t, s, variant, sim.Options{Seed: 1, Bound: time.Minute}); plain.Trace.Hash == r.Trace.Hash {
-		t.Fatal("the run with faults is the one without")
+		t.Fatal("the faults did not change the run")
 	}
 	return r
 }
 
-// linesOf are the steps that begin with a text, each with its time and outcome.
+// linesOf returns the steps whose decision point starts with point, each with its time and outcome.
 func linesOf(r *sim.Result, point string) []string {
 	var out []string
 	for i := range r.Trace.Steps {
@@ -43,7 +43,7 @@ func linesOf(r *sim.Result, point string) []string {
 	return out
 }
 
-// at is when a point was granted.
+// at returns the time at which a decision point was granted.
 func at(t *testing.T, r *sim.Result, point string) time.Duration {
 	t.Helper()
 	i := slices.IndexFunc(r.Trace.Steps, func(s engine.Step) bool { return s.Point.String() == point })
@@ -60,22 +60,21 @@ const (
 	sourcePod = "default/virt-launcher-vm-source"
 )
 
-// Every fault, on the real clients of a controller: that it has its effect,
-// and which.
+// TestFaultsApply checks the effect of each fault on a controller's real clients.
 func TestFaultsApply(t *testing.T) {
 	tests := []struct {
-		name  string
-		story string
-		fault engine.Fault
-		want  []string // steps
+		name     string
+		scenario string
+		fault    engine.Fault
+		want     []string // steps
 	}{
-		{"a list is late, as a request is", "live-migration", engine.Fault{Point: ctl + "list Pod #1", Delay: time.Second}, []string{
+		{"a list is delayed like any request", "live-migration", engine.Fault{Point: ctl + "list Pod #1", Delay: time.Second}, []string{
 			"1.001s " + ctl + "list Pod #1: 200"}},
-		{"a request breaks off, and is not repeated at once", "live-migration", engine.Fault{Point: getVMIM + " #1", Effect: fault.Reset(true)}, []string{
+		{"a connection is reset, and the request is retried later", "live-migration", engine.Fault{Point: getVMIM + " #1", Effect: fault.Reset(true)}, []string{
 			getVMIM + " #1: connection reset", getVMIM + " #2: 200"}},
 		{"a call is made, and its reply is lost", "live-migration", engine.Fault{Point: setUpCall + " #1", Effect: fault.Lost(true)}, []string{
 			setUpCall + " #1: connection reset", "deliver LogicalSwitchPort vm.default MODIFIED #1"}},
-		{"a watch breaks and goes on", "live-migration", engine.Fault{Point: ctl + "deliver VirtualMachineInstanceMigration default/migration MODIFIED #1", Effect: fault.Again}, []string{
+		{"a watch breaks and resumes", "live-migration", engine.Fault{Point: ctl + "deliver VirtualMachineInstanceMigration default/migration MODIFIED #1", Effect: fault.Again}, []string{
 			"MODIFIED #1: watch broken", ctl + "watch VirtualMachineInstanceMigration #2: 200", ctl + "deliver VirtualMachineInstanceMigration default/migration MODIFIED #2: delivered"}},
 		{"a watch breaks with 410, and lists without a missed deletion", "live-migration", engine.Fault{Point: ctl + "deliver VirtualMachineInstanceMigration default/migration MODIFIED #1", Effect: fault.Gone}, []string{
 			"MODIFIED #1: watch broken", ctl + "list VirtualMachineInstanceMigration #2: 200"}},
@@ -85,12 +84,12 @@ func TestFaultsApply(t *testing.T) {
 			setUpCall + " #1: killed", ctl + "start #2: ok", setUpCall + " #2: ok"}},
 		{"the process dies after a call", "live-migration", engine.Fault{Point: setUpCall + " #1", Effect: fault.Crash{When: fault.After, Restart: time.Second}}, []string{
 			setUpCall + " #1: killed", "deliver LogicalSwitchPort vm.default MODIFIED #1", ctl + "start #2: ok"}},
-		{"a user does it again, in vain", "two-migrations", engine.Fault{Point: "user: delete Pod " + sourcePod + " #1", Effect: fault.Repeat(time.Minute)}, []string{
+		{"a user repeats an action, to no effect", "two-migrations", engine.Fault{Point: "user: delete Pod " + sourcePod + " #1", Effect: fault.Repeat(time.Minute)}, []string{
 			"user: delete Pod " + sourcePod + " #1: ok", "user: delete Pod " + sourcePod + " #2: pods \"virt-launcher-vm-source\" not found"}},
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
-			r := withFaults(t, storyOf(t, "ovn/"+test.story+".yaml"), "wake", test.fault)
+			r := withFaults(t, loadScenario(t, "ovn/"+test.scenario+".yaml"), "wake", test.fault)
 			all := strings.Join(linesOf(r, ""), "\n")
 			wantLines(t, all, test.want...)
 			if i := slices.IndexFunc(r.Checks, func(c check.Result) bool { return c.Name == check.TimelineHappens }); i >= 0 {
@@ -100,13 +99,13 @@ func TestFaultsApply(t *testing.T) {
 	}
 }
 
-// Every failure that an API server has, as client-go takes it: it asks again by
-// itself where the answer says when.
+// TestRefusalsApply checks how client-go handles each API server error. It retries by itself when
+// the response has a Retry-After header.
 func TestRefusalsApply(t *testing.T) {
 	tests := []struct {
 		status int
 		reason string
-		waits  bool // client-go itself waits as long as Retry-After says
+		waits  bool // client-go waits for Retry-After and retries by itself
 	}{
 		{http.StatusBadRequest, "BadRequest", false}, {http.StatusUnauthorized, "Unauthorized", false}, {http.StatusForbidden, "Forbidden", false},
 		{http.StatusNotFound, "NotFound", false}, {http.StatusConflict, "Conflict", false}, {http.StatusGone, "Expired", false},
@@ -116,19 +115,20 @@ func TestRefusalsApply(t *testing.T) {
 	}
 	for _, test := range tests {
 		t.Run(fmt.Sprint(test.status), func(t *testing.T) {
-			r := withFaults(t, storyOf(t, "ovn/live-migration.yaml"), "wake", engine.Fault{Point: getVMIM + " #1", Effect: fault.Status(test.status)})
+			r := withFaults(t, loadScenario(t, "ovn/live-migration.yaml"), "wake", engine.Fault{Point: getVMIM + " #1", Effect: fault.Status(test.status)})
 			wantLines(t, strings.Join(linesOf(r, getVMIM), "\n"), fmt.Sprintf("#1: %d %s", test.status, test.reason), "#2: 200")
 			after := at(t, r, getVMIM+" #2") - at(t, r, getVMIM+" #1")
 			if waited := after == 1001*time.Millisecond; waited != test.waits {
-				t.Errorf("asked again after %v, want the 1 s of Retry-After: %v", after, test.waits)
+				t.Errorf("retried after %v, want the 1 s of Retry-After: %v", after, test.waits)
 			}
 		})
 	}
 }
 
-// A process that is cut off neither asks nor hears; then all of it comes, in order.
+// TestPause checks that a partitioned process neither sends requests nor receives events, and that
+// everything arrives in order afterwards.
 func TestPause(t *testing.T) {
-	r := withFaults(t, storyOf(t, "ovn/live-migration.yaml"), "wake", engine.Fault{Point: setUpCall + " #1", Effect: fault.Pause(20 * time.Second)})
+	r := withFaults(t, loadScenario(t, "ovn/live-migration.yaml"), "wake", engine.Fault{Point: setUpCall + " #1", Effect: fault.Pause(20 * time.Second)})
 	end := at(t, r, setUpCall+" #1")
 	for _, s := range r.Trace.Steps {
 		if s.Point.Process == "kube-ovn-controller" && s.At > end-20*time.Second && s.At < end {
@@ -140,9 +140,10 @@ func TestPause(t *testing.T) {
 	}
 }
 
-// The n-th write of a controller, and what is around it.
+// TestFaultsOfWrites injects each fault at the controller's first three writes and checks whether
+// the write takes effect.
 func TestFaultsOfWrites(t *testing.T) {
-	s := storyOf(t, "deckhouse/scheduled-normally.yaml")
+	s := loadScenario(t, "deckhouse/scheduled-normally.yaml")
 	var writes []string
 	for _, step := range sim.Run(t, s, "level", sim.Options{Seed: 1}).Trace.Steps {
 		if step.Point.Process == "virtualization-controller" && len(step.Changes) > 0 {

@@ -19,12 +19,13 @@ var outside = make(chan struct{})
 
 const idle = "until: 60s\nexpect:\n  - name: time-passes\n    never: 1 == 2\n"
 
-// Whatever a controller does, its own run ends with a verdict and a reason.
+// TestControllersThatMisbehave checks that a run ends with a result and a reason, whatever the
+// controller does.
 func TestControllersThatMisbehave(t *testing.T) {
 	tests := []struct {
 		name    string
 		program lockstep.Program
-		check   string // the check that is red; empty where the run has no verdict
+		check   string // the check that fails; empty if the run has no verdict
 		status  sim.Status
 		says    []string
 	}{
@@ -64,17 +65,17 @@ func TestControllersThatMisbehave(t *testing.T) {
 			check: check.NoLeak, says: []string{"process kube-ovn-controller did not return"},
 		},
 		{
-			name: "asks for one object without end",
+			name: "requests one object forever",
 			program: func(ctx context.Context, env *lockstep.Env) error {
 				for ctx.Err() == nil {
-					ask(ctx, env, "/api/v1/namespaces/default/pods/x")
+					sendGet(ctx, env, "/api/v1/namespaces/default/pods/x")
 				}
 				return nil
 			},
 			check: check.HotLoop, says: []string{"kube-ovn-controller: get Pod default/x"},
 		},
 		{
-			name: "works on one key without end",
+			name: "requeues one key forever",
 			program: func(ctx context.Context, env *lockstep.Env) error {
 				queue := lockstep.Queue(env, "nodes", workqueue.NewTypedRateLimitingQueue(workqueue.DefaultTypedControllerRateLimiter[string]()))
 				go func() { <-ctx.Done(); queue.ShutDown() }()
@@ -90,7 +91,7 @@ func TestControllersThatMisbehave(t *testing.T) {
 			check: check.HotLoop, says: []string{"kube-ovn-controller: takes node-a from its queue nodes again and again"},
 		},
 		{
-			name: "logs without end",
+			name: "logs forever",
 			program: func(ctx context.Context, env *lockstep.Env) error {
 				for ctx.Err() == nil {
 					env.Note(lockstep.SourceLog, "info", "", "still here")
@@ -100,7 +101,7 @@ func TestControllersThatMisbehave(t *testing.T) {
 			check: check.HotLoop, says: []string{"kube-ovn-controller: within a second more than 100000 log lines and queue operations"},
 		},
 		{
-			name: "waits for the world outside",
+			name: "blocks on a channel outside the simulation",
 			program: func(context.Context, *lockstep.Env) error {
 				<-outside
 				return nil
@@ -110,26 +111,26 @@ func TestControllersThatMisbehave(t *testing.T) {
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
-			r := playing(t, written(t, idle), test.program)
+			r := runProgram(t, compileScenario(t, idle), test.program)
 			if r.Status != test.status {
 				t.Fatalf("status is %q, want %q: %s", r.Status, test.status, r.Detail)
 			}
 			text := r.Detail
 			if test.check != "" {
-				text = finding(t, r, test.check).Message
+				text = checkResult(t, r, test.check).Message
 			}
 			wantLines(t, text, test.says...)
 		})
 	}
-	t.Run("the others go on", func(t *testing.T) {
-		r := playing(t, written(t, idle), func(ctx context.Context, _ *lockstep.Env) error { <-ctx.Done(); return nil })
+	t.Run("later runs are unaffected", func(t *testing.T) {
+		r := runProgram(t, compileScenario(t, idle), func(ctx context.Context, _ *lockstep.Env) error { <-ctx.Done(); return nil })
 		if r.Red() || r.Status != sim.Judged {
 			t.Error(summary(r))
 		}
 	})
 }
 
-func ask(ctx context.Context, env *lockstep.Env, path string) {
+func sendGet(ctx context.Context, env *lockstep.Env, path string) {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://cluster"+path, nil)
 	if err != nil {
 		panic(err)
@@ -139,9 +140,9 @@ func ask(ctx context.Context, env *lockstep.Env, path string) {
 	}
 }
 
-// What a story plans and what never comes of it makes the story red: it would
-// prove nothing.
-func TestVacuousStories(t *testing.T) {
+// TestVacuousScenarios checks that a scenario fails if something it plans never happens, because
+// the run would prove nothing.
+func TestVacuousScenarios(t *testing.T) {
 	const holds = "until: 60s\nexpect:\n  - name: holds\n    never: 1 == 2\n"
 	tests := []struct{ name, body, check, says string }{
 		{
@@ -159,13 +160,13 @@ func TestVacuousStories(t *testing.T) {
 		},
 		{
 			"a lag of an informer that has nothing to deliver",
-			"informerClock:\n  - {process: kube-ovn-controller, kind: Node, lag: 20ms}\n", check.InformersApply, "kube-ovn-controller's informer of Node",
+			"informerDelays:\n  - {process: kube-ovn-controller, kind: Node, lag: 20ms}\n", check.InformersApply, "kube-ovn-controller's informer of Node",
 		},
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
-			r := sim.Run(t, written(t, test.body+holds), "none", sim.Options{})
-			wantLines(t, finding(t, r, test.check).Message, test.says)
+			r := sim.Run(t, compileScenario(t, test.body+holds), "none", sim.Options{})
+			wantLines(t, checkResult(t, r, test.check).Message, test.says)
 		})
 	}
 }

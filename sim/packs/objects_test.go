@@ -13,7 +13,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
-// doNothing is a controller that waits for its end.
+// doNothing is a controller that only waits to be stopped.
 func doNothing(ctx context.Context, _ *lockstep.Env) error {
 	<-ctx.Done()
 	return nil
@@ -32,8 +32,8 @@ const machine = `timeline:
         cpu: {cores: 1}
 `
 
-// What the schema of a kind refuses is reported where the field stands, and each
-// mistake of an object.
+// TestCompileSaysWhichFieldIsRefused checks that every schema violation in an object is reported at
+// the position of its field.
 func TestCompileSaysWhichFieldIsRefused(t *testing.T) {
 	const refuses = "the API server refuses this object: "
 	for _, c := range []struct {
@@ -56,7 +56,7 @@ func TestCompileSaysWhichFieldIsRefused(t *testing.T) {
 			[]string{`test.yaml:19:39: ` + refuses + `400 BadRequest: unknown field "spec.tolerations[1].kay"`}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			_, err := packs.Simulator().Compile(loaded(t, c.body+"until: 10s\n"))
+			_, err := packs.Simulator().Compile(parseScenario(t, c.body+"until: 10s\n"))
 			var got []string
 			if err != nil {
 				got = strings.Split(err.Error(), "\n")
@@ -73,10 +73,10 @@ func TestCompileSaysWhichFieldIsRefused(t *testing.T) {
 	}
 }
 
-// What is left out of an object is filled in, and a patch of the timeline is
-// answered as a request is.
-func TestTheTimelineIsHeldToTheSchemas(t *testing.T) {
-	story := written(t, machine+`  - at: 2s
+// TestTimelineIsValidatedBySchemas checks that objects in the timeline are defaulted, and that a
+// timeline patch is validated like any API request.
+func TestTimelineIsValidatedBySchemas(t *testing.T) {
+	scenario := compileScenario(t, machine+`  - at: 2s
     patch: {kind: VirtualMachine.virtualization.deckhouse.io, name: default/vm, merge: {spec: {runPolicy: Sometimes}}}
 until: 10s
 expect:
@@ -86,11 +86,11 @@ expect:
 `)
 	var hashes []uint64
 	for range 2 {
-		r := playing(t, story, doNothing)
-		if f := finding(t, r, "defaults"); !f.OK {
+		r := runProgram(t, scenario, doNothing)
+		if f := checkResult(t, r, "defaults"); !f.OK {
 			t.Error(f.Message)
 		}
-		if f := finding(t, r, check.TimelineHappens); !strings.Contains(f.Message, `spec.runPolicy: Unsupported value: "Sometimes"`) {
+		if f := checkResult(t, r, check.TimelineHappens); !strings.Contains(f.Message, `spec.runPolicy: Unsupported value: "Sometimes"`) {
 			t.Errorf("want the patch refused, found %q", f.Message)
 		}
 		hashes = append(hashes, r.Trace.Hash)
@@ -100,12 +100,12 @@ expect:
 	}
 }
 
-// A stand-in that crashed in the timeline does nothing, until it is back with an
-// empty cache.
-func TestStandInsCrashInTheTimeline(t *testing.T) {
-	story := written(t, `given:
+// TestFakesCrashInTheTimeline checks that a fake component that the timeline crashes does nothing
+// until it restarts with an empty cache.
+func TestFakesCrashInTheTimeline(t *testing.T) {
+	scenario := compileScenario(t, `given:
   fixtures: [deckhouse/cluster]
-  standIns: [scheduler]
+  fakes: [scheduler]
 timeline:
   - {at: 1s, crash: kube-scheduler}
   - {at: 2s, apply: {apiVersion: v1, kind: Pod, metadata: {name: late, namespace: default}, spec: {containers: [{name: c, image: i}]}}}
@@ -117,7 +117,7 @@ expect:
   - {name: waits, eventually: '!pod("default/late").spec.?nodeName.hasValue()', within: 500ms, of: before}
   - {name: bound, eventually: 'pod("default/late").spec.?nodeName.hasValue()', within: 5s, of: back}
 `)
-	r := playing(t, story, doNothing)
+	r := runProgram(t, scenario, doNothing)
 	if r.Red() {
 		t.Error(summary(r))
 	}
@@ -139,12 +139,12 @@ expect:
 }
 
 func TestSecondMigrationIsRefused(t *testing.T) {
-	r := playing(t, written(t, `given: {fixtures: [ovn/vm-on-node-a, ovn/pending-migration]}
+	r := runProgram(t, compileScenario(t, `given: {fixtures: [ovn/vm-on-node-a, ovn/pending-migration]}
 timeline:
   - {at: 1s, apply: {apiVersion: kubevirt.io/v1, kind: VirtualMachineInstanceMigration, metadata: {name: second, namespace: default}, spec: {vmiName: vm}}}
 until: 2s
 `), doNothing)
-	if got := finding(t, r, check.TimelineHappens).Message; !strings.Contains(got, "the migration default/migration of the machine vm has not ended") {
+	if got := checkResult(t, r, check.TimelineHappens).Message; !strings.Contains(got, "the migration default/migration of the machine vm has not ended") {
 		t.Errorf("want the webhook's refusal, got %q", got)
 	}
 }

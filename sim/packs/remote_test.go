@@ -16,11 +16,12 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs"
 )
 
-// envVariant tells the child which variant it runs, as a patched tree would.
+// envVariant is the environment variable that selects the child process's variant, in place of a
+// patched source tree.
 const envVariant = "TEST_VARIANT"
 
-// TestServeVMIM is the child of the tests below: this test binary, started again.
-// By itself it is no test.
+// TestServeVMIM is the entry point of the child process that the tests below start from this test
+// binary. It does nothing when run on its own.
 func TestServeVMIM(t *testing.T) {
 	if os.Getenv(envVariant) == "" {
 		return
@@ -34,7 +35,7 @@ func TestServeVMIM(t *testing.T) {
 	})
 }
 
-// remote is a Remote whose children are this test binary.
+// remote returns a Remote that starts this test binary as its child process.
 func remote(tb testing.TB, variant string) *lockstep.Remote {
 	r := &lockstep.Remote{Command: func() *exec.Cmd {
 		c := exec.Command(os.Args[0], "-test.run=^TestServeVMIM$")
@@ -45,11 +46,11 @@ func remote(tb testing.TB, variant string) *lockstep.Remote {
 	return r
 }
 
-// The same controller code, scenario and seed give the same run in this process
-// and in a child: hash, notes and verdicts.
+// TestChildRunsTheSame checks that the same controller, scenario and seed give the same hash, notes
+// and verdicts in this process and in a child process.
 func TestChildRunsTheSame(t *testing.T) {
 	for _, name := range []string{"ovn/target-pod-not-created.yaml", "ovn/target-node-unknown.yaml", "ovn/live-migration.yaml", "ovn/restart-in-scheduling.yaml"} {
-		s := storyOf(t, name)
+		s := loadScenario(t, name)
 		for _, variant := range []string{"none", "both", "wake"} {
 			t.Run(name+" "+variant, func(t *testing.T) {
 				in := sim.Run(t, s, variant, sim.Options{Seed: 7})
@@ -74,21 +75,23 @@ func TestChildRunsTheSame(t *testing.T) {
 	}
 }
 
-// One minute of virtual time in this process and in a child, by turns, so that what
-// else the machine does slows both down. A run in a child takes one core in all: one
-// side of the pipe waits while the other works. times/in-process is what the pipe
-// costs. child-runs/s is by the clock, and right where nothing else runs;
-// child-runs/s/core is by the processor time of both sides, the start of the child
-// included. The aim is 300.
+// BenchmarkOneMinuteSideBySide runs one virtual minute alternately in this process and in a child,
+// so that other load on the machine slows both equally. A run in a child uses one core in total,
+// because one side of the pipe waits while the other works.
+//
+//   - times/in-process is the overhead of the pipe.
+//   - child-runs/s uses wall time, and is accurate only on an idle machine.
+//   - child-runs/s/core uses the CPU time of both sides, including the child's startup. The target
+//     is 300.
 func BenchmarkOneMinuteSideBySide(b *testing.B) {
-	for _, bench := range []struct{ name, story string }{
+	for _, bench := range []struct{ name, scenario string }{
 		{"one attempt", "ovn/already-scheduled.yaml"},
 		{"retries", "ovn/target-pod-not-created.yaml"},
 	} {
 		b.Run(bench.name, func(b *testing.B) {
-			s, r := storyOf(b, bench.story), remote(b, "both")
+			s, r := loadScenario(b, bench.scenario), remote(b, "both")
 			before := processorTime(b, syscall.RUSAGE_CHILDREN)
-			if _, err := r.Programs(); err != nil { // the child is up before the clock runs
+			if _, err := r.Programs(); err != nil { // start the child before the timing begins
 				b.Fatal(err)
 			}
 			var in, out, parent time.Duration
@@ -107,7 +110,7 @@ func BenchmarkOneMinuteSideBySide(b *testing.B) {
 					steps += len(there.Trace.Steps)
 				}
 			})
-			r.Close() // the system counts the time of processes that have ended
+			r.Close() // the OS reports CPU time only for children that have exited
 			cpu := processorTime(b, syscall.RUSAGE_CHILDREN) - before
 			b.ReportMetric(float64(cpu.Microseconds())/float64(b.N), "child-cpu-µs/run")
 			b.ReportMetric(float64(parent.Microseconds())/float64(b.N), "parent-cpu-µs/run")
@@ -120,7 +123,7 @@ func BenchmarkOneMinuteSideBySide(b *testing.B) {
 	}
 }
 
-// processorTime is what a process, or all its children that have ended, used.
+// processorTime returns the CPU time used by this process or by all its exited children.
 func processorTime(b *testing.B, who int) time.Duration {
 	b.Helper()
 	var u syscall.Rusage

@@ -17,11 +17,11 @@ import (
 	"github.com/vmreplay/vmreplay/sim/report/timeline"
 )
 
-// A run is a pure function of story, variant and seed: everything that can be
-// seen of it is the same, byte for byte, except for the clock's year.
+// TestRunRepeats checks that a run is a pure function of scenario, variant and seed. Everything
+// observable is identical byte for byte, except for the clock's year.
 func TestRunRepeats(t *testing.T) {
 	for _, name := range []string{"ovn/target-node-unknown.yaml", "ovn/live-migration.yaml"} {
-		s := storyOf(t, name)
+		s := loadScenario(t, name)
 		for _, variant := range s.Variants() {
 			t.Run(name+" "+variant, func(t *testing.T) {
 				first := sim.Run(t, s, variant, sim.Options{Seed: 7})
@@ -42,10 +42,10 @@ func TestRunRepeats(t *testing.T) {
 	}
 }
 
-// An informer that has to list anew waits for a time that client-go draws from a source that
-// all runs of a process share: none may draw beside it.
+// TestRunsSideBySideRepeat covers an informer that relists. client-go takes the delay from a random
+// source shared by all runs in the process, so no other run may use that source at the same time.
 func TestRunsSideBySideRepeat(t *testing.T) {
-	s := storyOf(t, "ovn/port-lost-after-new-list.yaml")
+	s := loadScenario(t, "ovn/port-lost-after-new-list.yaml")
 	first := sim.Run(t, s, "none", sim.Options{Seed: 7})
 	for i := range 8 {
 		t.Run(fmt.Sprint(i), func(t *testing.T) {
@@ -59,7 +59,7 @@ func TestRunsSideBySideRepeat(t *testing.T) {
 	}
 }
 
-// text is the timeline without what writes changed: that may hold timestamps.
+// text renders the timeline without the contents of writes, which may contain timestamps.
 func text(t *testing.T, r *sim.Result) string {
 	t.Helper()
 	var b bytes.Buffer
@@ -69,11 +69,11 @@ func text(t *testing.T, r *sim.Result) string {
 	return b.String()
 }
 
-// The dropped case says why: the key, the attempt, what the handler saw, and
-// that the later pod enqueued nothing.
+// TestDroppedKeyIsExplained checks that the message for a dropped key names the key, the attempt,
+// what the handler saw, and the later pod event that enqueued nothing.
 func TestDroppedKeyIsExplained(t *testing.T) {
-	r := sim.Run(t, storyOf(t, "ovn/target-pod-not-created.yaml"), "none", sim.Options{})
-	c := finding(t, r, "set-up")
+	r := sim.Run(t, loadScenario(t, "ovn/target-pod-not-created.yaml"), "none", sim.Options{})
+	c := checkResult(t, r, "set-up")
 	if c.OK {
 		t.Fatal("the check holds, want it to fail")
 	}
@@ -84,11 +84,11 @@ func TestDroppedKeyIsExplained(t *testing.T) {
 	)
 }
 
-// The back-off is exact: 5, 10, 20 ms and so on up to 40.96 s from the end of an
-// attempt to the start of the next; the attempt that sets up starts 81.9 s after
-// the first one and 21.9 s after the bind.
+// TestBackOffIsExact checks the delays between the end of one attempt and the start of the next: 5,
+// 10, 20 ms and so on up to 40.96 s. The successful attempt starts 81.9 s after the first one and
+// 21.9 s after the pod is bound.
 func TestBackOffIsExact(t *testing.T) {
-	r := sim.Run(t, storyOf(t, "ovn/target-node-unknown.yaml"), "both", sim.Options{})
+	r := sim.Run(t, loadScenario(t, "ovn/target-node-unknown.yaml"), "both", sim.Options{})
 	var starts, ends []time.Duration
 	for _, n := range r.Trace.Notes {
 		if n.Source != "AddOrUpdateVMIMigration" || n.At < time.Second {
@@ -118,9 +118,9 @@ func TestBackOffIsExact(t *testing.T) {
 	}
 }
 
-// Runs may go on side by side: each has the hash that it has alone.
+// TestRunsSideBySide checks that concurrent runs have the same hashes as they do alone.
 func TestRunsSideBySide(t *testing.T) {
-	s := storyOf(t, "ovn/target-pod-not-created.yaml")
+	s := loadScenario(t, "ovn/target-pod-not-created.yaml")
 	want := map[string]uint64{}
 	for _, variant := range s.Variants() {
 		want[variant] = sim.Run(t, s, variant, sim.Options{}).Trace.Hash
@@ -143,10 +143,10 @@ func TestRunsSideBySide(t *testing.T) {
 }
 
 func TestSurprise(t *testing.T) {
-	s := storyOf(t, "ovn/target-pod-not-created.yaml")
+	s := loadScenario(t, "ovn/target-pod-not-created.yaml")
 	tests := []struct{ name, variant, want string }{
-		{"red as written", "none", ""},
-		{"green as written", "both", ""},
+		{"fails as expected", "none", ""},
+		{"passes as expected", "both", ""},
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
@@ -155,7 +155,7 @@ func TestSurprise(t *testing.T) {
 			}
 		})
 	}
-	t.Run("red by another check than written", func(t *testing.T) {
+	t.Run("fails an unexpected check", func(t *testing.T) {
 		r := sim.Run(t, s, "none", sim.Options{})
 		for i := range r.Checks {
 			if r.Checks[i].Name == "set-up" {
@@ -166,21 +166,22 @@ func TestSurprise(t *testing.T) {
 			t.Errorf("got %q, want %q", r.Surprise(), want)
 		}
 	})
-	t.Run("red, and nothing written", func(t *testing.T) {
-		r := sim.Run(t, written(t, "until: 10s\nexpect:\n  - name: impossible\n    always: 1 == 2\n"), "none", sim.Options{})
+	t.Run("fails unexpectedly", func(t *testing.T) {
+		r := sim.Run(t, compileScenario(t, "until: 10s\nexpect:\n  - name: impossible\n    always: 1 == 2\n"), "none", sim.Options{})
 		if want := "expected green, found red by impossible"; r.Surprise() != want {
 			t.Errorf("got %q, want %q", r.Surprise(), want)
 		}
 	})
 }
 
-// A failure that is another one the second time is no verdict.
+// TestJudgeFindsNondeterminism checks that a failing run that differs when repeated is reported as
+// nondeterministic.
 func TestJudgeFindsNondeterminism(t *testing.T) {
-	story := written(t, "until: 10s\nexpect:\n  - name: impossible\n    always: 1 == 2\n")
+	scenario := compileScenario(t, "until: 10s\nexpect:\n  - name: impossible\n    always: 1 == 2\n")
 	runs := 0
-	r := playing(t, story, func(ctx context.Context, env *lockstep.Env) error {
+	r := runProgram(t, scenario, func(ctx context.Context, env *lockstep.Env) error {
 		runs++
-		ask(ctx, env, fmt.Sprintf("/api/v1/namespaces/default/pods/p%d", runs))
+		sendGet(ctx, env, fmt.Sprintf("/api/v1/namespaces/default/pods/p%d", runs))
 		<-ctx.Done()
 		return nil
 	})
@@ -190,17 +191,17 @@ func TestJudgeFindsNondeterminism(t *testing.T) {
 	wantLines(t, r.Detail, "two runs diverge at step 2:", "get Pod default/p1 #1", "get Pod default/p2 #1")
 }
 
-// What libraries draw from math/rand repeats with the seed, and only with it.
+// TestJitterIsSeeded checks that the seed determines the values that libraries take from math/rand.
 func TestJitterIsSeeded(t *testing.T) {
-	story := written(t, "until: 10s\nexpect:\n  - name: holds\n    never: 1 == 2\n")
+	scenario := compileScenario(t, "until: 10s\nexpect:\n  - name: holds\n    never: 1 == 2\n")
 	hash := func(seed uint64) uint64 {
 		subject := sim.Subject{Type: "kube-ovn", Run: func(ctx context.Context, env *lockstep.Env, _ string) error {
 			time.Sleep(wait.Jitter(time.Second, 1))
-			ask(ctx, env, "/api/v1/namespaces/default/pods/x")
+			sendGet(ctx, env, "/api/v1/namespaces/default/pods/x")
 			<-ctx.Done()
 			return nil
 		}}
-		return sim.Run(t, story, "none", sim.Options{Seed: seed, Subjects: []sim.Subject{subject}}).Trace.Hash
+		return sim.Run(t, scenario, "none", sim.Options{Seed: seed, Subjects: []sim.Subject{subject}}).Trace.Hash
 	}
 	if a, b := hash(1), hash(1); a != b {
 		t.Errorf("the same seed gives the hashes %016x and %016x", a, b)
@@ -210,7 +211,8 @@ func TestJitterIsSeeded(t *testing.T) {
 	}
 }
 
-// Objects that the API server would refuse are mistakes of the file.
+// TestCompileRefusesObjects checks that objects the API server would reject are reported as errors
+// in the scenario file.
 func TestCompileRefusesObjects(t *testing.T) {
 	tests := []struct{ name, body, says string }{
 		{"given", "given: {objects: [{apiVersion: v1, kind: Pod, metadata: {name: x, namespace: default}, spec: {nodeName: [1]}}]}\n", "test.yaml:8:19: the API server refuses this object:"},
@@ -218,7 +220,7 @@ func TestCompileRefusesObjects(t *testing.T) {
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
-			_, err := packs.Simulator().Compile(loaded(t, test.body+"until: 10s\n"))
+			_, err := packs.Simulator().Compile(parseScenario(t, test.body+"until: 10s\n"))
 			if err == nil || !strings.HasPrefix(err.Error(), test.says) {
 				t.Errorf("got %v, want %q", err, test.says)
 			}
@@ -226,9 +228,10 @@ func TestCompileRefusesObjects(t *testing.T) {
 	}
 }
 
-// A month of a cluster in which nothing happens is a matter of seconds.
+// TestLongRunIsNotHung checks that a virtual month of an idle cluster completes and is not reported
+// as hung.
 func TestLongRunIsNotHung(t *testing.T) {
-	r := playing(t, written(t, "until: 720h\n"), func(ctx context.Context, _ *lockstep.Env) error { <-ctx.Done(); return nil })
+	r := runProgram(t, compileScenario(t, "until: 720h\n"), func(ctx context.Context, _ *lockstep.Env) error { <-ctx.Done(); return nil })
 	if r.Status != sim.Judged || r.Red() {
 		t.Error(summary(r))
 	}

@@ -11,8 +11,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
-// targetPod is the point at which Kube-OVN's cache sees the target pod of the
-// plain live migration; the pod's name is generated.
+// targetPod returns the decision point at which Kube-OVN's cache receives the target pod in the
+// basic live migration. The pod's name is generated, so it has to be looked up.
 func targetPod(t *testing.T, s *sim.Story) string {
 	t.Helper()
 	for _, step := range sim.Run(t, s, "none", sim.Options{}).Trace.Steps {
@@ -24,11 +24,11 @@ func targetPod(t *testing.T, s *sim.Story) string {
 	return ""
 }
 
-// One delivery 20 ms late makes Kube-OVN miss the target pod of the plain live
-// migration. The pod's next event, with its node, waits in line behind the first:
-// so the retry for a missing pod finds everything.
+// TestOneLateDeliveryBreaksTheMigration delays one watch event by 20 ms, so that Kube-OVN misses
+// the target pod. The pod's next event, which sets its node, is queued behind the first, so a
+// variant that retries for a missing pod finds both.
 func TestOneLateDeliveryBreaksTheMigration(t *testing.T) {
-	s := storyOf(t, "ovn/live-migration.yaml")
+	s := loadScenario(t, "ovn/live-migration.yaml")
 	late := []engine.Fault{{Point: targetPod(t, s), Delay: 20 * time.Millisecond}}
 	tests := []struct {
 		variant string
@@ -44,10 +44,10 @@ func TestOneLateDeliveryBreaksTheMigration(t *testing.T) {
 	}
 }
 
-// A search judges with grace: what comes late because of a delay is no finding,
-// what does not come within the bound after it is.
+// TestGrace checks the grace period that a search gives to checks. A result that is late only
+// because of an injected delay is not a finding, but one still missing after the bound is.
 func TestGrace(t *testing.T) {
-	s := storyOf(t, "ovn/target-pod-not-created.yaml")
+	s := loadScenario(t, "ovn/target-pod-not-created.yaml")
 	const point = "kube-ovn-controller: deliver Pod default/virt-launcher-vm-target ADDED #1"
 	tests := []struct {
 		name    string
@@ -56,9 +56,9 @@ func TestGrace(t *testing.T) {
 		bound   time.Duration
 		red     bool
 	}{
-		{"judged as written, a delay of 30 s is too much", "wake", 30 * time.Second, 0, true},
-		{"judged with grace, it is not", "wake", 30 * time.Second, time.Minute, false},
-		{"what is dropped stays dropped", "none", 30 * time.Second, time.Minute, true},
+		{"without grace, a delay of 30 s fails", "wake", 30 * time.Second, 0, true},
+		{"with grace, a delay of 30 s passes", "wake", 30 * time.Second, time.Minute, false},
+		{"a dropped key still fails", "none", 30 * time.Second, time.Minute, true},
 		{"the back-off has grown beyond the bound", "both", 400 * time.Second, time.Minute, true},
 	}
 	for _, test := range tests {
@@ -72,14 +72,14 @@ func TestGrace(t *testing.T) {
 }
 
 func TestScheduleMustApply(t *testing.T) {
-	s := storyOf(t, "ovn/already-scheduled.yaml")
+	s := loadScenario(t, "ovn/already-scheduled.yaml")
 	r := sim.Run(t, s, "none", sim.Options{Schedule: []engine.Fault{{Point: "kube-ovn-controller: get Pod default/ghost #1", Effect: fault.Reset(true)}}})
-	wantLines(t, finding(t, r, check.ScheduleApplies).Message, "these faults of the schedule had no effect:", "get Pod default/ghost #1")
+	wantLines(t, checkResult(t, r, check.ScheduleApplies).Message, "these faults of the schedule had no effect:", "get Pod default/ghost #1")
 }
 
-// A crash starts the controller, or a stand-in, again with an empty cache.
+// TestCrashByPoint checks that a crash restarts a controller or fake component with an empty cache.
 func TestCrashByPoint(t *testing.T) {
-	s := storyOf(t, "ovn/live-migration.yaml")
+	s := loadScenario(t, "ovn/live-migration.yaml")
 	for _, point := range []string{
 		"kube-ovn-controller: call ovn-nb vm.default set-migrate-options #1",
 		"virt-controller: update VirtualMachineInstanceMigration default/migration status #2",
@@ -96,10 +96,11 @@ func TestCrashByPoint(t *testing.T) {
 	}
 }
 
-// A scenario with grace is judged as the search judged it, whatever the options
-// say; that a variant does not come to a point of its schedule is no failure.
+// TestScenarioWithGrace checks that a scenario with a grace field is evaluated as the search
+// evaluated it, whatever the options say. A variant that never reaches a point in the schedule does
+// not fail because of that.
 func TestScenarioWithGrace(t *testing.T) {
-	s := written(t, `
+	s := compileScenario(t, `
 given: {fixtures: [ovn/vm-on-node-a]}
 schedule:
   - {point: "kube-ovn-controller: get Pod default/ghost #1", reset: true}
@@ -111,7 +112,7 @@ grace: 30s
 until: 10s
 expect:
   - {name: in-time, eventually: 'node("node-b").spec.unschedulable == true', within: 1s}
-  - {name: early, written: true, eventually: 'node("node-b").spec.unschedulable == true', within: 1s}
+  - {name: early, skipInSearch: true, eventually: 'node("node-b").spec.unschedulable == true', within: 1s}
 `)
 	r := sim.Judge(t, s, "none", sim.Options{Seed: 7})
 	if r.Red() || r.Seed != 1 || r.Trace.End != 40*time.Second || len(r.Unapplied) != 1 {

@@ -17,7 +17,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
-// playerOf plays a story of the packs.
+// playerOf returns a search.Player for a built-in scenario.
 func playerOf(t *testing.T, path, variant string) *search.Player {
 	t.Helper()
 	loaded, err := packs.Simulator().Load(path)
@@ -41,7 +41,8 @@ func searched(t *testing.T, path, variant string, o search.Options) *search.Repo
 	return r
 }
 
-// A request whose failure is not made good is one cause, however it fails and whatever is logged of it.
+// TestOneFailedRequestIsOneCause checks that a failed request from which the controller never
+// recovers is one cause, however it fails and whatever is logged.
 func TestOneFailedRequestIsOneCause(t *testing.T) {
 	p := playerOf(t, "scenarios/deckhouse/node-selector-edited-after.yaml", "placement")
 	causes := map[string]search.Cause{}
@@ -57,9 +58,10 @@ func TestOneFailedRequestIsOneCause(t *testing.T) {
 	}
 }
 
-// Where the written order fails, no harmless fault is blamed for that. A hot loop is another matter,
-// and is told by what it repeats, not by all that the run lacks after it.
-func TestWrittenOrderThatFails(t *testing.T) {
+// TestFailingBaselineRun checks that no harmless fault is blamed when the baseline run already
+// fails. A hot loop is a separate finding, described by what it repeats and not by everything that
+// the run lacks afterwards.
+func TestFailingBaselineRun(t *testing.T) {
 	r := searched(t, "scenarios/deckhouse/node-selector-edited-while.yaml", "placement", search.Options{Budget: 30, Depth: 1})
 	var written, loops int
 	for _, f := range r.Findings {
@@ -73,24 +75,26 @@ func TestWrittenOrderThatFails(t *testing.T) {
 		}
 	}
 	if written != 1 || loops == 0 {
-		t.Errorf("want the written order and a hot loop, found %d and %d", written, loops)
+		t.Errorf("want a failing baseline run and a hot loop, found %d and %d", written, loops)
 	}
 }
 
-// The line that is annotated is one that the failing run comes to.
-func TestWhoseLine(t *testing.T) {
+// TestReportedLineIsReached checks that the source line reported for a finding is one that the
+// failing run executes.
+func TestReportedLineIsReached(t *testing.T) {
 	r := searched(t, "scenarios/ovn/live-migration.yaml", "none", search.Options{Budget: 8, First: true})
 	if at := r.Findings[0].Code[0].At[0]; !strings.HasSuffix(at, "(*Controller).drop") {
 		t.Errorf("want where the key is dropped, found %s", at)
 	}
 }
 
-// The two races of Kube-OVN's released handler, and what each patch leaves of them.
+// TestRacesOfMigrations checks that a search finds the two races in Kube-OVN's released handler,
+// and what remains of them under each patch.
 func TestRacesOfMigrations(t *testing.T) {
 	const noPod, noNode = "no pod with label", "has no spec.nodeName"
 	tests := []struct {
 		variant string
-		whys    []string // of findings, in any order
+		whys    []string // expected findings, in any order
 	}{
 		{"none", []string{"dropped " + noPod, "dropped " + noNode}},
 		{"scheduling-retry", []string{"dropped " + noPod, "waits " + noNode}},
@@ -119,16 +123,17 @@ func TestRacesOfMigrations(t *testing.T) {
 	}
 }
 
-// What the retries leave: an older pod of the VM is deleted while its next migration
-// needs the options, and a phase leaves Scheduling before the retry.
+// TestRacesBeyondTheRetries covers the races that retries do not fix. An older pod of the VM is
+// deleted while the next migration needs the options, or the phase leaves Scheduling before the
+// retry.
 func TestRacesBeyondTheRetries(t *testing.T) {
-	tests := []struct{ story, check, why string }{
+	tests := []struct{ scenario, check, why string }{
 		{"two-migrations", "options-hold", "clean-migrate-options"},
 		{"network-without-readiness-gate", "is-set-up", "only Scheduling, Succeeded and Failed change ports"},
 	}
 	for _, test := range tests {
-		t.Run(test.story, func(t *testing.T) {
-			r := searched(t, "scenarios/ovn/"+test.story+".yaml", "both", search.Options{Budget: 10, Depth: 1, First: true})
+		t.Run(test.scenario, func(t *testing.T) {
+			r := searched(t, "scenarios/ovn/"+test.scenario+".yaml", "both", search.Options{Budget: 10, Depth: 1, First: true})
 			if len(r.Findings) != 1 || len(r.Findings[0].Schedule) > 2 {
 				t.Fatalf("%d findings", len(r.Findings))
 			}
@@ -139,7 +144,8 @@ func TestRacesBeyondTheRetries(t *testing.T) {
 	}
 }
 
-// Leaders are elected by a lease: what is random in that is the same in each search.
+// TestSearchesOfReplicasRepeat checks that a search is deterministic despite the randomness in
+// leader election.
 func TestSearchesOfReplicasRepeat(t *testing.T) {
 	text := func() string {
 		report, err := json.Marshal(searched(t, "scenarios/ovn/leader-election.yaml", "wake", search.Options{Budget: 12, Depth: 1}))
@@ -149,20 +155,20 @@ func TestSearchesOfReplicasRepeat(t *testing.T) {
 		return string(report)
 	}
 	if diff := cmp.Diff(text(), text()); diff != "" {
-		t.Errorf("a second search reports otherwise (-first +second):\n%s", diff)
+		t.Errorf("a second search gives a different report (-first +second):\n%s", diff)
 	}
 }
 
-// The races of Deckhouse's VM controller, found from a plain story alone: a node
-// selector that no node matches is corrected when everybody knows that the VM cannot
-// be scheduled.
+// TestRacesOfPlacement checks that a search finds the races in Deckhouse's VM controller from one
+// simple scenario. In it, a node selector that matches no node is corrected after all components
+// have seen that the VM is unschedulable.
 func TestRacesOfPlacement(t *testing.T) {
 	const (
 		path      = "scenarios/deckhouse/node-selector-edited-after.yaml"
 		starting  = "which is Starting: none of them takes a restart"
 		behind    = "which is ErrorUnschedulable: "
 		caches    = "nothing to delete: the caches do not agree on a pod"
-		refused   = "leaves out: delete Pod default/virt-launcher-vm-*, after a failure: delete Pod" // once, whichever way
+		refused   = "leaves out: delete Pod default/virt-launcher-vm-*, after a failure: delete Pod" // one finding, however the request fails
 		conflicts = "waits: a newer object was met"
 		halfDone  = "leaves out: delete Pod default/virt-launcher-vm-*, after a failure: update VirtualMachine"
 	)
@@ -194,7 +200,8 @@ func TestRacesOfPlacement(t *testing.T) {
 					t.Errorf("%q was found as %s", why, f.Title())
 				}
 			}
-			// The same update fails there, and it is another race, of more faults: the key comes back, to no avail.
+			// The same update fails here, but in a different race that takes more faults: the key
+			// is requeued and still makes no progress.
 			if test.variant == "placement" && !slices.ContainsFunc(r.Findings, func(f search.Finding) bool { return strings.Contains(f.Cause.String(), conflicts) }) {
 				t.Errorf("no finding says %q", conflicts)
 			}
@@ -202,8 +209,8 @@ func TestRacesOfPlacement(t *testing.T) {
 	}
 }
 
-// commandWorker makes workers of the command, which has no race detector in it: the
-// runs of a whole search would take minutes with it.
+// commandWorker builds the vmreplay command and returns a function that creates search workers from
+// it. The build has no race detector, with which a whole search would take minutes.
 func commandWorker(t *testing.T) func() (*exec.Cmd, error) {
 	t.Helper()
 	binary := filepath.Join(t.TempDir(), "vmreplay")

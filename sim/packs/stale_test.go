@@ -10,7 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
-const behindStory = `
+const staleScenario = `
 given: {fixtures: [ovn/two-nodes], settings: {kube-apiserver.replicas: 2}}
 timeline:
   - {at: 10s, apply: {apiVersion: v1, kind: Pod, metadata: {name: late, namespace: default}, spec: {containers: [{name: c, image: example.com/c}]}}}
@@ -20,23 +20,23 @@ expect:
   - {name: time-passes, never: 1 == 2}
 `
 
-// A process that starts again lists what it knew already, from a front-end that is
-// behind; the watch after it goes on when that one does.
+// TestStaleList restarts a process so that it lists from a lagging API server replica and gets an
+// older state than it had. Its watch resumes when that replica catches up.
 func TestStaleList(t *testing.T) {
 	const list, added = ctl + "list Pod #2", ctl + "deliver Pod default/late ADDED #2"
 	tests := []struct {
 		name    string
 		stale   time.Duration
 		applies bool
-		added   string // when the pod is seen; empty if it is in the list
+		added   string // when the pod's event arrives; empty if the list has the pod
 	}{
-		{"a second, since which nothing was written", time.Second, false, ""},
+		{"1 s, with no writes in that time", time.Second, false, ""},
 		{"5 s, before the pod was created", 5 * time.Second, true, "17.001s"},
-		{"longer than the run goes", time.Hour, true, "never"},
+		{"longer than the run", time.Hour, true, "never"},
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
-			s := written(t, behindStory+"schedule: [{point: '"+list+"', stale: "+test.stale.String()+"}]\n")
+			s := compileScenario(t, staleScenario+"schedule: [{point: '"+list+"', stale: "+test.stale.String()+"}]\n")
 			r := sim.Confirm(sim.Run(t, s, "none", sim.Options{}), sim.Run(t, s, "none", sim.Options{}))
 			if applied := len(r.Unapplied) == 0; r.Status != sim.Judged || applied != test.applies {
 				t.Fatalf("applied: %v, want %v: %s", applied, test.applies, summary(r))
@@ -54,11 +54,11 @@ func TestStaleList(t *testing.T) {
 	}
 }
 
-// A crash may have all lists of the new process come from such a front-end; the
-// run is healed when that one has caught up.
+// TestCrashOntoAStaleList checks a crash after which all lists come from a lagging API server
+// replica. The process recovers once the replica catches up.
 func TestCrashOntoAStaleList(t *testing.T) {
 	const point = ctl + "call ovn-nb vm.default set-migrate-options #1"
-	s := storyOf(t, "ovn/live-migration.yaml")
+	s := loadScenario(t, "ovn/live-migration.yaml")
 	plain := withFaults(t, s, "wake", engine.Fault{Point: point, Effect: fault.Crash{When: fault.After, Restart: time.Second}})
 	r := withFaults(t, s, "wake", engine.Fault{Point: point, Effect: fault.Crash{When: fault.After, Restart: time.Second, Stale: 30 * time.Second}})
 	if plain.Trace.Hash == r.Trace.Hash {
@@ -69,13 +69,13 @@ func TestCrashOntoAStaleList(t *testing.T) {
 		t.Errorf("listed at %v, and the migration is there at %v, want 30 s later", list, event)
 	}
 	if lines := linesOf(plain, added); len(lines) > 0 {
-		t.Errorf("without, the list has it: %q", lines)
+		t.Errorf("without staleness, want the migration in the list, found events: %q", lines)
 	}
 }
 
-// A front-end that was behind is so once: a process that starts again later, or
-// when it has caught up, lists what there is.
-func TestFrontEndCatchesUp(t *testing.T) {
+// TestStaleReplicaCatchesUp checks that a replica's lag applies to one restart only. A process that
+// restarts again, or after the replica has caught up, lists the current state.
+func TestStaleReplicaCatchesUp(t *testing.T) {
 	const point = ctl + "call ovn-nb vm.default set-migrate-options #1"
 	crash := engine.Fault{Point: point, Effect: fault.Crash{When: fault.After, Restart: time.Second, Stale: 3 * time.Second}}
 	tests := []struct {
@@ -83,14 +83,14 @@ func TestFrontEndCatchesUp(t *testing.T) {
 		again engine.Fault
 		stale bool
 	}{
-		{"while it is behind, the new process asks another", engine.Fault{Effect: fault.Crash{When: fault.Before, Restart: time.Second}}, false},
-		{"or this one", engine.Fault{Effect: fault.Crash{When: fault.Before, Restart: time.Second, Stale: 3 * time.Second}}, true},
+		{"the next process lists from a current replica", engine.Fault{Effect: fault.Crash{When: fault.Before, Restart: time.Second}}, false},
+		{"the next process lists from the stale replica too", engine.Fault{Effect: fault.Crash{When: fault.Before, Restart: time.Second, Stale: 3 * time.Second}}, true},
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
 			again := test.again
 			again.Point = ctl + "watch VirtualMachineInstanceMigration #2"
-			r := withFaults(t, storyOf(t, "ovn/live-migration.yaml"), "wake", crash, again)
+			r := withFaults(t, loadScenario(t, "ovn/live-migration.yaml"), "wake", crash, again)
 			if len(r.Unapplied) > 0 {
 				t.Fatal(summary(r))
 			}

@@ -17,17 +17,17 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
-// written makes a story from the part of a scenario that a test is about.
-func written(t *testing.T, body string) *sim.Story {
+// compileScenario compiles a scenario from a standard header and the body that a test provides.
+func compileScenario(t *testing.T, body string) *sim.Story {
 	t.Helper()
-	story, err := packs.Simulator().Compile(loaded(t, body))
+	scenario, err := packs.Simulator().Compile(parseScenario(t, body))
 	if err != nil {
 		t.Fatal(err)
 	}
-	return story
+	return scenario
 }
 
-func loaded(t *testing.T, body string) *story.Scenario {
+func parseScenario(t *testing.T, body string) *story.Scenario {
 	t.Helper()
 	text := `apiVersion: vmreplay/v1alpha1
 kind: Scenario
@@ -45,17 +45,17 @@ verdicts:
 	return s
 }
 
-// playing runs a story with a program in place of the controller.
-func playing(t *testing.T, story *sim.Story, program lockstep.Program) *sim.Result {
+// runProgram runs a scenario with program in place of the controller.
+func runProgram(t *testing.T, scenario *sim.Story, program lockstep.Program) *sim.Result {
 	t.Helper()
 	subject := sim.Subject{Type: "kube-ovn", Variants: []string{"none"}, Run: func(ctx context.Context, env *lockstep.Env, _ string) error {
 		return program(ctx, env)
 	}}
-	return sim.Judge(t, story, "none", sim.Options{Subjects: []sim.Subject{subject}, Stuck: time.Second})
+	return sim.Judge(t, scenario, "none", sim.Options{Subjects: []sim.Subject{subject}, Stuck: time.Second})
 }
 
-// finding is the result of one check; it fails the test if there is none.
-func finding(t *testing.T, r *sim.Result, name string) check.Result {
+// checkResult returns the result of the named check, and fails the test if there is none.
+func checkResult(t *testing.T, r *sim.Result, name string) check.Result {
 	t.Helper()
 	i := slices.IndexFunc(r.Checks, func(c check.Result) bool { return c.Name == name })
 	if i < 0 {

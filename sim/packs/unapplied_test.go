@@ -12,7 +12,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
-// An entry of a schedule that changes nothing says where it is written, and why.
+// TestWhyNothingWasChanged checks that a schedule entry that has no effect is reported with its
+// position and the reason.
 func TestWhyNothingWasChanged(t *testing.T) {
 	tests := []struct {
 		name, entry, want string
@@ -22,23 +23,23 @@ func TestWhyNothingWasChanged(t *testing.T) {
 			`kube-ovn-controler: list Pod #1: never reached (did you mean "kube-ovn-controller: list Pod #1"?)`,
 		},
 		{
-			"more often than it comes", "{point: 'kube-ovn-controller: list Pod #7', delay: 1s}",
+			"an occurrence that never happens", "{point: 'kube-ovn-controller: list Pod #7', delay: 1s}",
 			`kube-ovn-controller: list Pod #7: never reached (did you mean "kube-ovn-controller: list Pod #1"?)`,
 		},
 		{
-			"nothing like it", "{point: banana, delay: 1s}",
+			"no similar point", "{point: banana, delay: 1s}",
 			"banana: never reached (vmreplay show --points lists the decision points of a run)",
 		},
 		{
-			"a list that breaks as a watch does", "{point: 'kube-ovn-controller: list Pod #1', break: again}",
+			"a watch fault on a list", "{point: 'kube-ovn-controller: list Pod #1', break: again}",
 			"kube-ovn-controller: list Pod #1: reached at 1ms, but the fault has no effect there",
 		},
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
 			const checks = "\nexpect:\n  - {name: time-passes, never: 1 == 2}\nuntil: 20s"
-			story := written(t, fmt.Sprintf("schedule:\n  - %s%s\n", test.entry, checks))
-			found := finding(t, sim.Run(t, story, "none", sim.Options{}), check.ScheduleApplies)
+			scenario := compileScenario(t, fmt.Sprintf("schedule:\n  - %s%s\n", test.entry, checks))
+			found := checkResult(t, sim.Run(t, scenario, "none", sim.Options{}), check.ScheduleApplies)
 			wantLines(t, found.Message, "these faults of the schedule had no effect:", test.want)
 			if diff := cmp.Diff(5, found.Pos.Column); diff != "" {
 				t.Errorf("column (-want +got):\n%s", diff)
@@ -47,9 +48,10 @@ func TestWhyNothingWasChanged(t *testing.T) {
 	}
 }
 
-// Who leads nothing cannot lose it.
+// TestWhyNoLeaseWasStolen checks the report for an attempt to steal a lease from a process that
+// does not hold it.
 func TestWhyNoLeaseWasStolen(t *testing.T) {
-	r := electing(t, engine.Fault{Point: "ctl-2: start #1", Effect: fault.Steal(true)})
-	wantLines(t, finding(t, r, check.ScheduleApplies).Message,
+	r := runElection(t, engine.Fault{Point: "ctl-2: start #1", Effect: fault.Steal(true)})
+	wantLines(t, checkResult(t, r, check.ScheduleApplies).Message,
 		"ctl-2: start #1: reached at 0s, but the fault has no effect there: ")
 }

@@ -13,7 +13,7 @@ import (
 
 const apiPath = "/apis/virtualization.deckhouse.io/v1alpha2/"
 
-// fullMachine uses what the CRD of VirtualMachine has that the model does not know.
+// fullMachine is a VirtualMachine that uses CRD fields which the model's Go types lack.
 const fullMachine = `
 apiVersion: virtualization.deckhouse.io/v1alpha2
 kind: VirtualMachine
@@ -36,8 +36,8 @@ spec:
         - {weight: 1, virtualMachineAndPodAffinityTerm: {topologyKey: zone, labelSelector: {matchLabels: {app: db}}}}
 `
 
-// ask sends a JSON or YAML body to the API server, as a client does.
-func ask(t *testing.T, s *apiserver.Server, method, path, contentType, body string) (status int, answer string) {
+// send sends a request with a JSON or YAML body to the API server.
+func send(t *testing.T, s *apiserver.Server, method, path, contentType, body string) (status int, answer string) {
 	t.Helper()
 	text, err := yaml.YAMLToJSON([]byte(body))
 	if err != nil {
@@ -47,31 +47,31 @@ func ask(t *testing.T, s *apiserver.Server, method, path, contentType, body stri
 	return a.Status, string(a.Body)
 }
 
-// TestMachines: the API server answers as one with the product's CRDs does.
+// TestMachines checks that the API server defaults and validates VMs according to Deckhouse's CRDs.
 func TestMachines(t *testing.T) {
-	const least = "{cpu: {cores: 1}, memory: {size: 1Gi}, virtualMachineClassName: generic, blockDeviceRefs: [{kind: VirtualDisk, name: vm}]}"
+	const minimal = "{cpu: {cores: 1}, memory: {size: 1Gi}, virtualMachineClassName: generic, blockDeviceRefs: [{kind: VirtualDisk, name: vm}]}"
 	spec := func(s string) string {
 		return "{apiVersion: virtualization.deckhouse.io/v1alpha2, kind: VirtualMachine, metadata: {name: vm}, spec: " + s + "}"
 	}
-	with := func(field string) string { return spec(strings.TrimSuffix(least, "}") + ", " + field + "}") }
+	with := func(field string) string { return spec(strings.TrimSuffix(minimal, "}") + ", " + field + "}") }
 	for _, c := range []struct {
 		name, body string
 		status     int
 		want       []string
 	}{
-		{"least", spec(least), http.StatusCreated, []string{
+		{"minimal", spec(minimal), http.StatusCreated, []string{
 			`"runPolicy":"AlwaysOnUnlessStoppedManually"`, `"terminationGracePeriodSeconds":60`, `"osType":"Generic"`, `"disruptions":{"restartApprovalMode":"Manual"}`}},
 		{"full", fullMachine, http.StatusCreated, []string{`"bootloader":"EFIWithSecureBoot"`, `"sysprepRef":{"kind":"Secret","name":"answers"}`}},
 		{"unknown run policy", with("runPolicy: Sometimes"), http.StatusUnprocessableEntity, []string{`spec.runPolicy`, `Sometimes`}},
 		{"malformed affinity", with("affinity: near"), http.StatusUnprocessableEntity, []string{`spec.affinity`}},
 		{"no class, no cores, no disk", spec(`{virtualMachineClassName: "", cpu: {cores: 0}, memory: {size: 1Gi}}`), http.StatusUnprocessableEntity,
 			[]string{`spec.virtualMachineClassName`, `spec.cpu.cores`, `spec.blockDeviceRefs: Required value`}},
-		{"an old system with a new bootloader", with("osType: Legacy, bootloader: EFI"), http.StatusUnprocessableEntity,
+		{"legacy OS with an EFI bootloader", with("osType: Legacy, bootloader: EFI"), http.StatusUnprocessableEntity,
 			[]string{"The Legacy osType requires the BIOS bootloader."}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			s := apiserver.New(apiserver.Options{Resources: kinds()})
-			status, answer := ask(t, s, http.MethodPost, "namespaces/default/virtualmachines", "application/json", c.body)
+			status, answer := send(t, s, http.MethodPost, "namespaces/default/virtualmachines", "application/json", c.body)
 			if status != c.status {
 				t.Errorf("status %d, want %d: %s", status, c.status, answer)
 			}
@@ -84,15 +84,15 @@ func TestMachines(t *testing.T) {
 	}
 }
 
-// TestProcessorOfAClassIsImmutable: the rest of a class can be changed.
-func TestProcessorOfAClassIsImmutable(t *testing.T) {
+// TestClassCPUIsImmutable checks that a class's CPU cannot be changed, while its other fields can.
+func TestClassCPUIsImmutable(t *testing.T) {
 	s := apiserver.New(apiserver.Options{Resources: kinds()})
 	const class = "{apiVersion: virtualization.deckhouse.io/v1alpha2, kind: VirtualMachineClass, metadata: {name: generic}, spec: {cpu: {type: Host}}}"
-	if status, answer := ask(t, s, http.MethodPost, "virtualmachineclasses", "application/json", class); status != http.StatusCreated {
+	if status, answer := send(t, s, http.MethodPost, "virtualmachineclasses", "application/json", class); status != http.StatusCreated {
 		t.Fatalf("status %d, want a class: %s", status, answer)
 	}
 	edit := func(spec string) (int, string) {
-		return ask(t, s, http.MethodPatch, "virtualmachineclasses/generic", "application/merge-patch+json", "{spec: "+spec+"}")
+		return send(t, s, http.MethodPatch, "virtualmachineclasses/generic", "application/merge-patch+json", "{spec: "+spec+"}")
 	}
 	if status, answer := edit("{nodeSelector: {matchLabels: {zone: a}}}"); status != http.StatusOK {
 		t.Errorf("status %d, want another node selector: %s", status, answer)

@@ -7,13 +7,13 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
-// BenchmarkMigration is one migration that succeeds, within a minute, with all
-// stand-ins and a scripted network controller.
+// BenchmarkMigration measures one successful migration within a virtual minute, with all fake
+// components and a scripted network controller.
 func BenchmarkMigration(b *testing.B) {
 	b.ReportAllocs()
 	for b.Loop() {
 		w := newWorld(b, nil)
-		w.playKubeOVN()
+		w.startKubeOVN()
 		w.create(time.Second, migration)
 		w.Engine.Advance(time.Minute)
 		if w.phase() != facts.PhaseSucceeded {
@@ -22,8 +22,8 @@ func BenchmarkMigration(b *testing.B) {
 	}
 }
 
-// BenchmarkDeadlock is one migration without network set-up, up to its end after
-// 900 virtual seconds.
+// BenchmarkDeadlock measures one migration whose network is never set up, until it fails after 900
+// virtual seconds.
 func BenchmarkDeadlock(b *testing.B) {
 	b.ReportAllocs()
 	for b.Loop() {
@@ -36,7 +36,7 @@ func BenchmarkDeadlock(b *testing.B) {
 	}
 }
 
-// BenchmarkVMStart is one machine of KubeVirt, from its creation until it runs.
+// BenchmarkVMStart measures one KubeVirt VM from its creation until it runs.
 func BenchmarkVMStart(b *testing.B) {
 	b.ReportAllocs()
 	for b.Loop() {
@@ -49,7 +49,7 @@ func BenchmarkVMStart(b *testing.B) {
 	}
 }
 
-// BenchmarkSettledVM is a day in which nothing happens to a machine that runs.
+// BenchmarkSettledVM measures one virtual day of an idle, running VM.
 func BenchmarkSettledVM(b *testing.B) {
 	b.ReportAllocs()
 	for b.Loop() {

@@ -6,9 +6,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
-// cancelStories delete the migration in each phase
-// (kubevirt.md#failed-migrations).
-var cancelStories = []*story{
+// cancelScenarios delete the migration in each of its phases (kubevirt.md#failed-migrations).
+var cancelScenarios = []*scenario{
 	{name: "cancel in Pending, before the pod", during: facts.PhasePending, do: cancel,
 		phases: []string{"1.026s Pending", "1.039s Failed", "1.052s -"}, check: checkCancelledEarly},
 	{name: "cancel in Scheduling", during: facts.PhaseScheduling, do: cancel,
@@ -31,8 +30,8 @@ var cancelStories = []*story{
 
 func cancel(w *world) { w.Delete(facts.KindMigration, theMigration) }
 
-// checkCancelledEarly: before the hand-off the target pod is deleted, the
-// instance never heard of it.
+// checkCancelledEarly checks a cancellation before the hand-off: the target pod is deleted, and the
+// VMI has no migration state.
 func checkCancelledEarly(t *testing.T, w *world) {
 	w.gone(t, facts.KindMigration, theMigration)
 	w.want(t, facts.KindVMI, theVMI, nil, "status", "migrationState")
@@ -42,7 +41,7 @@ func checkCancelledEarly(t *testing.T, w *world) {
 	}
 }
 
-// checkAborted: after the hand-off the source cancels the job.
+// checkAborted checks a cancellation after the hand-off: the source aborts the transfer.
 func checkAborted(t *testing.T, w *world) {
 	w.gone(t, facts.KindMigration, theMigration)
 	w.want(t, facts.KindVMI, theVMI, true, "status", "migrationState", "abortRequested")

@@ -8,9 +8,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
-// interferenceStories are other things that happen to a migration under way
+// interferenceScenarios disrupt a migration in progress in ways other than cancelling it
 // (kubevirt.md#failed-migrations).
-var interferenceStories = []*story{
+var interferenceScenarios = []*scenario{
 	{name: "target evicted in Scheduling", during: facts.PhaseScheduling, do: evictTarget,
 		phases: []string{"1.026s Pending", "1.052s Scheduling", "1.065s Failed"}},
 	{name: "target evicted in Scheduled", during: facts.PhaseScheduled, do: evictTarget,
@@ -42,8 +42,8 @@ var interferenceStories = []*story{
 		phases: []string{"1.026s Pending", "1.052s Scheduling", "3.563s Scheduled", "3.589s PreparingTarget",
 			"4.094s TargetReady", "4.107s Running", "5.124s Failed"},
 		check: func(t *testing.T, w *world) { w.want(t, facts.KindVMI, theVMI, "Succeeded", "status", "phase") }},
-	// A target pod that the cache does not have yet is not deleted, and stays
-	// behind (kubevirt #7787).
+	// A target pod that is not in the cache yet is not deleted, and is orphaned
+	// (kubevirt/kubevirt#7787).
 	{name: "cancelled before the cache has the target pod", before: func(w *world) {
 		w.when(func() bool { return w.target() != nil }, func() {
 			w.Engine.Lag("virt-controller", standin.KindPod, "", time.Second)
@@ -54,12 +54,12 @@ var interferenceStories = []*story{
 			t.Error("want the target pod orphaned, found none")
 		}
 	}},
-	{name: "target node cordoned after binding", during: facts.PhaseScheduling, do: cordonTarget, phases: happyStories[0].phases},
+	{name: "target node cordoned after binding", during: facts.PhaseScheduling, do: cordonTarget, phases: happyScenarios[0].phases},
 	{name: "virt-controller restarts in Scheduled", during: facts.PhaseScheduled, do: restart("virt-controller"),
 		phases: []string{"1.026s Pending", "1.052s Scheduling", "3.563s Scheduled", "3.589s PreparingTarget",
 			"4.094s TargetReady", "4.107s Running", "14.1s Succeeded"}},
 	{name: "virt-controller restarts in PreparingTarget", during: facts.PhasePreparingTarget, do: restart("virt-controller"),
-		phases: happyStories[0].phases},
+		phases: happyScenarios[0].phases},
 	{name: "virt-handler restarts in Running", during: facts.PhaseRunning, do: restart("virt-handler"),
 		phases: []string{"1.026s Pending", "1.052s Scheduling", "3.563s Scheduled", "3.589s PreparingTarget",
 			"4.094s TargetReady", "4.107s Running", "14.126s Succeeded"}},
@@ -70,7 +70,7 @@ var interferenceStories = []*story{
 		"14.055s TargetReady", "14.068s Running", "24.061s Succeeded"}},
 	{name: "a second migration of the same instance fails at once", during: facts.PhaseRunning,
 		do:     func(w *world) { w.createMigration(5*time.Second, "second", nil) },
-		phases: happyStories[0].phases,
+		phases: happyScenarios[0].phases,
 		check: func(t *testing.T, w *world) {
 			w.want(t, facts.KindMigration, "default/second", facts.PhaseFailed, "status", "phase")
 		}},
@@ -97,7 +97,8 @@ func restart(process string) func(w *world) {
 	}
 }
 
-// checkStays: the machine is where it was, the migration failed on the instance.
+// checkStays checks that the VM is still on its original node and that the VMI's migration state is
+// failed.
 func checkStays(t *testing.T, w *world) {
 	w.want(t, facts.KindVMI, theVMI, "node-a", "status", "nodeName")
 	w.want(t, facts.KindVMI, theVMI, true, "status", "migrationState", "failed")
@@ -105,8 +106,7 @@ func checkStays(t *testing.T, w *world) {
 	w.want(t, facts.KindVMI, theVMI, facts.PhaseRunning, "status", "phase")
 }
 
-// checkOrphaned: the migration of an instance that is gone is deleted, but nobody
-// takes its finalizer off.
+// checkOrphaned checks that the migration of a deleted VMI is deleted too, but keeps its finalizer.
 func checkOrphaned(t *testing.T, w *world) {
 	w.want(t, facts.KindMigration, theMigration, []any{facts.FinalizerMigration}, "metadata", "finalizers")
 	if w.Object(facts.KindMigration, theMigration)["metadata"].(map[string]any)["deletionTimestamp"] == nil {

@@ -10,10 +10,10 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
-var timeoutStories = []*story{
+var timeoutScenarios = []*scenario{
 	{name: "dead-lock without network set-up ends after 900 s", noNetwork: true, until: 16 * time.Minute,
-		// The pod was created at 1.039 s and says 1 s: after 900 s it is deleted,
-		// and the next pass fails the migration.
+		// The pod is created at 1.039 s, with a creationTimestamp of 1 s. It is deleted 900 s
+		// later, and the next reconcile fails the migration.
 		phases: []string{"1.026s Pending", "1.052s Scheduling", "15m1.024s Failed"}, check: checkDeadlock},
 	{name: "pending pod time-out by annotation", noNetwork: true,
 		given:  annotated(facts.AnnotationPendingTimeout, "20"),
@@ -23,7 +23,8 @@ var timeoutStories = []*story{
 	{name: "unschedulable time-out by annotation", before: cordonTarget,
 		given:  annotated(facts.AnnotationUnschedulableTimeout, "10"),
 		phases: []string{"1.026s Pending", "1.052s Scheduling", "11.024s Failed"}},
-	// The scheduler looks at once, when the node still has its taint, and then backs off for 10 s.
+	// The scheduler retries immediately, while the node still has its taint, and then backs off for
+	// 10 s.
 	{name: "unschedulable, then uncordoned", before: cordonTarget,
 		during: facts.PhaseScheduling, do: func(w *world) {
 			w.At(10*time.Second, "uncordon", func() { w.Patch(standin.KindNode, "node-b", "", "spec: {unschedulable: null}") })
@@ -49,8 +50,7 @@ func checkDeadlock(t *testing.T, w *world) {
 	if chassis := w.port().Chassis; chassis != "node-a" {
 		t.Errorf("want the port still on node-a, found %q", chassis)
 	}
-	// CNI ADD waits 30 s, and a cycle takes 40 s, from the moment the pod is
-	// bound.
+	// Starting when the pod is bound, each CNI ADD waits 30 s, and a new one starts every 40 s.
 	failures := w.Steps("kubelet", "CNI ADD timed out after 30s")
 	if len(failures) != 22 {
 		t.Errorf("want 22 failed CNI ADDs within 900 s, found %d", len(failures))

@@ -9,7 +9,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
-// guest lets the user inside the machine shut it down, or crash it.
+// guest shuts down or crashes the VM from inside the guest at the given time.
 func guest(at time.Duration, action string) func(*world) {
 	return func(w *world) {
 		w.At(at, "guest", func() {
@@ -28,13 +28,13 @@ func both(fs ...func(*world)) func(*world) {
 
 func startManually(w *world) { started(w, facts.RunManual) }
 
-// TestLifecycle: what a machine goes through, from its creation on (A, C).
+// TestLifecycle checks the phases and statuses that a VM goes through after its creation.
 func TestLifecycle(t *testing.T) {
 	const crash, shutdown = facts.GuestCrash, facts.GuestShutdown
 	running := []string{"1.028s Pending", "1.056s Scheduling", "3.078s Scheduled", "4.083s Running"}
 	manually := []string{"1.514s Pending", "1.542s Scheduling", "3.564s Scheduled", "4.569s Running"}
 	add := func(to []string, more ...string) []string { return append(append([]string{}, to...), more...) }
-	playVM(t, []vmStory{
+	runVMScenarios(t, []vmScenario{
 		{name: "Always starts", machine: virtualMachine("Always", ""), phases: running,
 			statuses: []string{"1.029s Starting", "4.096s Running"}},
 		{name: "Manual waits to be asked", machine: virtualMachine("Manual", ""), phases: []string{}, statuses: []string{"1.027s Stopped"}},
@@ -79,10 +79,10 @@ func TestLifecycle(t *testing.T) {
 		}), phases: manually, check: func(t *testing.T, w *world) {
 			w.want(t, facts.KindVM, "default/vm", nil, "status", "stateChangeRequests")
 		}},
-		{name: "WaitAsReceiver waits, and goes when asked to", machine: virtualMachine("WaitAsReceiver", ""), do: func(w *world) {
+		{name: "WaitAsReceiver waits, and can be deleted", machine: virtualMachine("WaitAsReceiver", ""), do: func(w *world) {
 			w.At(10*time.Second, "delete", func() { w.Delete(facts.KindVM, "default/vm") })
 		}, phases: []string{"1.028s Pending", "1.054s WaitingForSync", "10.039s -"}, statuses: []string{"1.029s Starting", "1.067s WaitingForReceiver", "10.015s Terminating", "10.052s -"}},
-		{name: "Halted at last", machine: virtualMachine("Always", ""), do: func(w *world) { started(w, facts.RunHalted) },
+		{name: "halted after a start", machine: virtualMachine("Always", ""), do: func(w *world) { started(w, facts.RunHalted) },
 			statuses: []string{"1.029s Starting", "4.016s Stopping", "5.032s Stopped"}},
 		{name: "deleted while it runs", machine: virtualMachine("Always", ""), do: func(w *world) {
 			w.At(10*time.Second, "delete", func() { w.Delete(facts.KindVM, "default/vm") })
@@ -102,11 +102,10 @@ func TestLifecycle(t *testing.T) {
 	})
 }
 
-// TestPodScheduledSurvives: conditions that were mirrored from the instance stay
-// when it is gone (kubevirt.md#conditions); Ready and Failure have rules of their
-// own.
+// TestPodScheduledSurvives checks that conditions mirrored from the VMI remain after it is gone
+// (kubevirt.md#conditions). Ready and Failure follow their own rules.
 func TestPodScheduledSurvives(t *testing.T) {
-	playVM(t, []vmStory{{name: "story", machine: virtualMachine("Manual", "zone: nowhere"), do: both(startManually, func(w *world) {
+	runVMScenarios(t, []vmScenario{{name: "run", machine: virtualMachine("Manual", "zone: nowhere"), do: both(startManually, func(w *world) {
 		w.At(5*time.Second, "delete", func() { w.Delete(facts.KindVMI, "default/vm") })
 	}), check: func(t *testing.T, w *world) {
 		vm := w.Object(facts.KindVM, "default/vm")
@@ -116,10 +115,11 @@ func TestPodScheduledSurvives(t *testing.T) {
 	}}})
 }
 
-// TestStatusFields: created, ready and the run strategy seen last.
+// TestStatusFields checks status.created, status.ready, the generations and the last observed run
+// strategy.
 func TestStatusFields(t *testing.T) {
-	playVM(t, []vmStory{{name: "story", machine: virtualMachine("Always", ""), do: func(w *world) {
-		look := func(at time.Duration, want map[string]any) {
+	runVMScenarios(t, []vmScenario{{name: "run", machine: virtualMachine("Always", ""), do: func(w *world) {
+		checkAt := func(at time.Duration, want map[string]any) {
 			w.At(at, "look", func() {
 				found := map[string]any{}
 				for _, name := range []string{"created", "ready", "runStrategy", "desiredGeneration", "observedGeneration"} {
@@ -130,14 +130,14 @@ func TestStatusFields(t *testing.T) {
 				equal(w.T.(*testing.T), at.String(), want, found)
 			})
 		}
-		look(1030*time.Millisecond, map[string]any{}) // the instance is not in the cache
-		look(2*time.Second, map[string]any{"created": true, "runStrategy": "Always", "desiredGeneration": int64(1), "observedGeneration": int64(1)})
-		look(9*time.Second, map[string]any{"created": true, "ready": true, "runStrategy": "Always", "desiredGeneration": int64(1), "observedGeneration": int64(1)})
-		// The template is the same: the instance takes the new generation over.
+		checkAt(1030*time.Millisecond, map[string]any{}) // the VMI is not in the cache yet
+		checkAt(2*time.Second, map[string]any{"created": true, "runStrategy": "Always", "desiredGeneration": int64(1), "observedGeneration": int64(1)})
+		checkAt(9*time.Second, map[string]any{"created": true, "ready": true, "runStrategy": "Always", "desiredGeneration": int64(1), "observedGeneration": int64(1)})
+		// The template is unchanged, so the VMI adopts the new generation.
 		w.At(10*time.Second, "Manual", func() { w.Patch(facts.KindVM, "default/vm", "", "spec: {runStrategy: Manual}") })
-		look(11*time.Second, map[string]any{"created": true, "ready": true, "runStrategy": "Manual", "desiredGeneration": int64(2), "observedGeneration": int64(2)})
-		// Now it is not.
+		checkAt(11*time.Second, map[string]any{"created": true, "ready": true, "runStrategy": "Manual", "desiredGeneration": int64(2), "observedGeneration": int64(2)})
+		// The template changes, so the VMI keeps its generation.
 		otherModel(20 * time.Second)(w)
-		look(21*time.Second, map[string]any{"created": true, "ready": true, "runStrategy": "Manual", "desiredGeneration": int64(3), "observedGeneration": int64(2)})
+		checkAt(21*time.Second, map[string]any{"created": true, "ready": true, "runStrategy": "Manual", "desiredGeneration": int64(3), "observedGeneration": int64(2)})
 	}}})
 }

@@ -8,24 +8,23 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
-// zones puts node-b into the zone "here"; "nowhere" is the zone of no node.
+// zones puts node-b in the zone "here". No node is in the zone "nowhere".
 func zones(w *world) {
 	w.Patch(standin.KindNode, "node-b", "", "metadata: {labels: {zone: here}}")
 }
 
-// TestPlacementChange: the placement of a machine changes in each phase of its
-// instance, from a zone that is not there to one that is: the instance is patched
-// in any, its pod never (kubevirt.md#live-updates).
+// TestPlacementChange changes a VM's placement to an existing zone in each phase of its VMI. The
+// VMI is patched in every phase, but its pod never is (kubevirt.md#live-updates).
 func TestPlacementChange(t *testing.T) {
 	for _, c := range []struct {
 		name      string
-		selector  string // at first
+		selector  string // initial node selector
 		at        time.Duration
-		instance  string // its zone 50 ms later
-		pod       string // the zone of the pod in the end
-		status    string // in the end
+		instance  string // the VMI's zone 50 ms after the change
+		pod       string // the pod's final zone
+		status    string // final printable status
 		node      string
-		placement string // NodePlacementNotMatched in the end
+		placement string // final status of NodePlacementNotMatched
 	}{
 		{"before the instance", "zone: nowhere", 1020 * time.Millisecond, "here", "here", "Running", "node-b", "False"},
 		{"Pending, no pod yet", "zone: nowhere", 1030 * time.Millisecond, "here", "here", "Running", "node-b", "False"},
@@ -36,7 +35,7 @@ func TestPlacementChange(t *testing.T) {
 		{"Running", "", 10 * time.Second, "here", "-", "Running", "node-a", "True"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			playVM(t, []vmStory{{name: "story", machine: virtualMachine("Always", c.selector), do: func(w *world) {
+			runVMScenarios(t, []vmScenario{{name: "run", machine: virtualMachine("Always", c.selector), do: func(w *world) {
 				zones(w)
 				w.At(c.at, "change", func() {
 					w.Patch(facts.KindVM, "default/vm", "", "spec: {template: {spec: {nodeSelector: {zone: here}}}}")
@@ -56,10 +55,10 @@ func TestPlacementChange(t *testing.T) {
 	}
 }
 
-// TestOldPlacementMatches: corrected rules do not wake the scheduler; a node that
-// begins to match the pod's old rules does (kubevirt.md#unschedulable-vms).
+// TestOldPlacementMatches checks that correcting the VM's rules does not trigger the scheduler, but
+// a node that starts to match the pod's old rules does (kubevirt.md#unschedulable-vms).
 func TestOldPlacementMatches(t *testing.T) {
-	playVM(t, []vmStory{{name: "story", machine: virtualMachine("Always", "zone: nowhere"), until: 2 * time.Minute, do: func(w *world) {
+	runVMScenarios(t, []vmScenario{{name: "run", machine: virtualMachine("Always", "zone: nowhere"), until: 2 * time.Minute, do: func(w *world) {
 		zones(w)
 		w.At(5*time.Second, "change", func() {
 			w.Patch(facts.KindVM, "default/vm", "", "spec: {template: {spec: {nodeSelector: {zone: here}}}}")

@@ -9,7 +9,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
-// started makes the machine of a strategy run, if it does not by itself.
+// started schedules the step that a strategy needs: a start request for Manual, or the switch to
+// Halted.
 func started(w *world, strategy string) {
 	switch strategy {
 	case facts.RunManual:
@@ -19,7 +20,8 @@ func started(w *world, strategy string) {
 	}
 }
 
-// strategyAtCreation is what a machine is created with: a halted one ran before.
+// strategyAtCreation returns the strategy that a VM is created with. A VM that is to be halted runs
+// first.
 func strategyAtCreation(strategy string) string {
 	if strategy == facts.RunHalted {
 		return facts.RunAlways
@@ -35,21 +37,20 @@ func lastOf(values []string) string {
 	return value
 }
 
-// TestRecreation (kubevirt.md#unschedulable-vms): the placement of an
-// unschedulable machine is corrected at 5 s, and at the same instant somebody
-// deletes the pod or the instance. What becomes of it depends on the strategy.
+// TestRecreation corrects the placement of an unschedulable VM at 5 s and deletes its pod or VMI at
+// the same time. The outcome depends on the run strategy (kubevirt.md#unschedulable-vms).
 func TestRecreation(t *testing.T) {
 	for _, c := range []struct {
 		strategy string
-		delete   string // kind
-		status   string // in the end
-		phase    string // of the instance in the end; "-" if it is gone
+		delete   string // the kind to delete
+		status   string // final printable status
+		phase    string // final phase of the VMI; "-" if it is gone
 	}{
 		{facts.RunAlways, standin.KindPod, "Running", "Running"},
 		{facts.RunAlways, facts.KindVMI, "Running", "Running"},
 		{facts.RunRerunOnFailure, standin.KindPod, "Running", "Running"},
-		// It is not started again. The instance failed early, which is counted, so
-		// that CrashLoopBackOff comes before Stopped.
+		// The VM is not restarted. The VMI counts as a failed start, so the status is
+		// CrashLoopBackOff, which takes precedence over Stopped.
 		{facts.RunRerunOnFailure, facts.KindVMI, "CrashLoopBackOff", "-"},
 		{facts.RunManual, standin.KindPod, "ErrorUnschedulable", "Failed"},
 		{facts.RunManual, facts.KindVMI, "Stopped", "-"},
@@ -59,13 +60,13 @@ func TestRecreation(t *testing.T) {
 		{facts.RunHalted, facts.KindVMI, "Stopped", "-"},
 	} {
 		t.Run(c.strategy+", "+c.delete+" deleted", func(t *testing.T) {
-			s := vmStory{machine: virtualMachine(strategyAtCreation(c.strategy), "zone: nowhere"), until: 2 * time.Minute}
+			s := vmScenario{machine: virtualMachine(strategyAtCreation(c.strategy), "zone: nowhere"), until: 2 * time.Minute}
 			s.do = func(w *world) {
 				started(w, c.strategy)
 				w.At(5*time.Second, "correct and delete", func() {
 					w.place()
 					switch {
-					case c.strategy == facts.RunHalted: // deleted anyway
+					case c.strategy == facts.RunHalted: // halting already deletes the VMI
 					case c.delete == standin.KindPod:
 						w.Delete(standin.KindPod, w.launcherKey())
 					default:
@@ -87,10 +88,10 @@ func TestRecreation(t *testing.T) {
 	}
 }
 
-// TestSecondPod: if the controller still sees the instance in Pending when the pod
-// vanishes, because its own write of the phase conflicted, it creates another pod.
+// TestSecondPod checks that the controller creates another pod if the first disappears while the
+// VMI is still Pending, here because the phase update conflicted.
 func TestSecondPod(t *testing.T) {
-	playVM(t, []vmStory{{name: "story", machine: virtualMachine("Always", "zone: nowhere"), do: func(w *world) {
+	runVMScenarios(t, []vmScenario{{name: "run", machine: virtualMachine("Always", "zone: nowhere"), do: func(w *world) {
 		w.At(1055500*time.Microsecond, "touch", func() { w.Patch(facts.KindVMI, "default/vm", "", "metadata: {labels: {a: b}}") })
 		w.At(1057*time.Millisecond, "delete", func() { w.Delete(standin.KindPod, w.launcherKey()) })
 	}, phases: []string{"1.028s Pending", "1.069s Scheduling"}, check: func(t *testing.T, w *world) {
@@ -99,11 +100,11 @@ func TestSecondPod(t *testing.T) {
 	}}})
 }
 
-// TestRecreationInstants: under Always, the instance fails, is deleted and gone,
-// and after a back-off of 10 to 15 s there is a new one.
+// TestRecreationInstants checks the timing under Always: the VMI fails and is deleted, and a new
+// one is created after a back-off of 10 to 15 s.
 func TestRecreationInstants(t *testing.T) {
 	deletePod := func(w *world) { w.Delete(standin.KindPod, w.launcherKey()) }
-	playVM(t, []vmStory{
+	runVMScenarios(t, []vmScenario{
 		{name: "Always, pod deleted: back-off", machine: virtualMachine("Always", "zone: nowhere"),
 			do: func(w *world) { w.At(5*time.Second, "delete", func() { deletePod(w) }) },
 			statuses: []string{"1.029s Starting", "1.08s ErrorUnschedulable", "5.053s CrashLoopBackOff",
@@ -119,8 +120,8 @@ func TestRecreationInstants(t *testing.T) {
 					w.At(at*time.Second, "delete", func() { deletePod(w) })
 				}
 			},
-			// 12 s of 10-15, 51 s of 40-60, 90 s of 90-135, after the failures at 5.025,
-			// 25.025 and 100.025 s.
+			// The failures at 5.025, 25.025 and 100.025 s are followed by back-offs of 12 s (range
+			// 10-15), 51 s (40-60) and 90 s (90-135).
 			phases: []string{"1.028s Pending", "1.056s Scheduling", "5.013s Failed", "5.04s -",
 				"17.064s Pending", "17.092s Scheduling", "25.013s Failed", "25.04s -",
 				"1m16.064s Pending", "1m16.092s Scheduling", "1m40.013s Failed", "1m40.04s -",

@@ -8,7 +8,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
-// otherModel changes what cannot be updated live: every node has either model.
+// otherModel changes the CPU model, which cannot be updated live, at the given time.
 func otherModel(at time.Duration) func(w *world) {
 	return func(w *world) {
 		w.At(at, "change the CPU model", func() {
@@ -24,8 +24,8 @@ func restartRequired(w *world) string {
 
 const nonLive = "True a non-live-updatable field was changed in the template spec"
 
-// TestRestartRequired (kubevirt.md#deckhouses-fork): the fork restarts a machine
-// that must restart and is not scheduled yet, stock KubeVirt leaves it.
+// TestRestartRequired checks that the fork restarts an unscheduled VM that requires a restart, and
+// that upstream KubeVirt does not (kubevirt.md#deckhouses-fork).
 func TestRestartRequired(t *testing.T) {
 	manual := func(do ...func(*world)) func(*world) {
 		return func(w *world) {
@@ -41,7 +41,7 @@ func TestRestartRequired(t *testing.T) {
 	required := func(want string) func(*testing.T, *world) {
 		return func(t *testing.T, w *world) { equal(t, "RestartRequired", want, restartRequired(w)) }
 	}
-	playVM(t, []vmStory{
+	runVMScenarios(t, []vmScenario{
 		{name: "running: shown, nothing done", machine: virtualMachine("Manual", ""), do: manual(otherModel(10 * time.Second)),
 			phases: []string{"1.514s Pending", "1.542s Scheduling", "3.564s Scheduled", "4.569s Running"}, check: required(nonLive)},
 		{name: "unscheduled, fork: restarted", machine: virtualMachine("Manual", "zone: nowhere"), do: manual(otherModel(5 * time.Second)),
@@ -55,8 +55,8 @@ func TestRestartRequired(t *testing.T) {
 			phases: []string{"1.514s Pending", "1.542s Scheduling"}, check: required(nonLive)},
 		{name: "scheduled already, fork: left", machine: virtualMachine("Manual", ""), do: manual(otherModel(3600 * time.Millisecond)),
 			phases: []string{"1.514s Pending", "1.542s Scheduling", "3.564s Scheduled", "4.569s Running"}, check: required(nonLive)},
-		// The deletion of the instance is not in the cache when the request to
-		// start is: the request is dropped, and nothing starts the machine again.
+		// The cache has the start request before it has the VMI's deletion. The request is dropped,
+		// and nothing starts the VM again.
 		{name: "the fork's request to start is dropped", machine: virtualMachine("Manual", "zone: nowhere"),
 			do: manual(func(w *world) {
 				w.At(4*time.Second, "lag", func() { w.Engine.Lag("virt-controller", facts.KindVMI, "", time.Second) })
@@ -69,9 +69,9 @@ func TestRestartRequired(t *testing.T) {
 		{name: "RestartRequired blocks live updates", machine: virtualMachine("Manual", ""),
 			do:    manual(otherModel(10*time.Second), func(w *world) { zones(w) }, moved(20*time.Second)),
 			check: func(t *testing.T, w *world) { equal(t, "zone of the instance", "-", instanceZone(w)) }},
-		{name: "the difference goes, v1.6.2: the condition stays", machine: virtualMachine("Manual", ""),
+		{name: "the change is reverted, v1.6.2: the condition stays", machine: virtualMachine("Manual", ""),
 			do: manual(otherModel(10*time.Second), sameModel(20*time.Second)), check: required(nonLive)},
-		{name: "the difference goes, head: so does the condition", machine: virtualMachine("Manual", ""),
+		{name: "the change is reverted, head: the condition is cleared", machine: virtualMachine("Manual", ""),
 			settings: map[string]string{"kubevirt.version": "head"},
 			do:       manual(otherModel(10*time.Second), sameModel(20*time.Second)), check: required(" ")},
 		{name: "Stage: any difference counts, the instance is never patched", machine: virtualMachine("Manual", "zone: nowhere"),

@@ -15,11 +15,10 @@ import (
 // podProtection is the finalizer that Deckhouse puts on every launcher pod.
 const podProtection = "virtualization.deckhouse.io/pod-protection"
 
-// playDeckhouse does what Deckhouse's controller does under the run policy
-// AlwaysOn (deckhouse.md#recreation-of-a-pod), without its own delays: it protects
-// launchers, asks for a restart of an instance that failed, and lets go of pods
-// that have ended.
-func (w *world) playDeckhouse() {
+// startDeckhouse imitates Deckhouse's controller under the run policy AlwaysOn, without its delays
+// (deckhouse.md#recreation-of-a-pod). It adds a finalizer to launcher pods, requests a restart when
+// a VMI ends, and removes the finalizer from terminated pods.
+func (w *world) startDeckhouse() {
 	d := standin.New(w.Host(), "virtualization-controller")
 	merge := func(o change, patch map[string]any, subresource string) {
 		d.Run([]standin.Write{d.PatchMerge(o.Ref, patch, subresource)}, nil)
@@ -48,14 +47,14 @@ func (w *world) playDeckhouse() {
 	})
 }
 
-// TestWorkaround: KubeVirt's half of deckhouse.md#recreation-of-a-pod. The
-// template is corrected and the pod deleted at 5 s; the pod stays, because it is
-// protected, until the pod garbage collector has marked it as failed.
+// TestWorkaround checks KubeVirt's half of deckhouse.md#recreation-of-a-pod. The template is
+// corrected and the pod deleted at 5 s. The finalizer keeps the pod until the pod garbage collector
+// marks it as failed.
 func TestWorkaround(t *testing.T) {
-	play := func() (*world, []string) {
+	run := func() (*world, []string) {
 		w := newVMWorld(t, nil)
-		w.playDeckhouse()
-		story := w.chronicle()
+		w.startDeckhouse()
+		changes := w.recordChanges()
 		w.create(time.Second, virtualMachine("Manual", "zone: nowhere"))
 		started(w, "Manual")
 		w.At(5*time.Second, "correct", func() {
@@ -63,18 +62,18 @@ func TestWorkaround(t *testing.T) {
 			w.Delete(standin.KindPod, w.launcherKey())
 		})
 		w.Engine.Advance(time.Minute)
-		return w, story.lines
+		return w, changes.lines
 	}
-	w, lines := play()
-	if again, _ := play(); again.Engine.Trace().Hash != w.Engine.Trace().Hash {
+	w, lines := run()
+	if again, _ := run(); again.Engine.Trace().Hash != w.Engine.Trace().Hash {
 		t.Error("want the same trace twice")
 	}
 	want := []string{
 		"1.027s shows Stopped", "1.5s requests Start", "1.514s instance created, zone nowhere", "1.515s shows Starting",
 		"1.527s requests none", "1.54s pod created, zone nowhere", "1.542s instance Scheduling", "1.566s shows ErrorUnschedulable",
 		"5s pod in deletion",
-		"5.013s instance zone -", // in any phase
-		"5.026s instance Failed", // its first write conflicted with the placement's; ErrorUnschedulable stays
+		"5.013s instance zone -", // live updates apply in any phase
+		"5.026s instance Failed", // the first attempt conflicted with the placement patch; the status stays ErrorUnschedulable
 		"5.027s requests Stop, Start",
 		"5.039s instance in deletion",
 		"20.001s pod Failed", // by the garbage collector
@@ -84,30 +83,30 @@ func TestWorkaround(t *testing.T) {
 		"22.078s pod Running", "22.091s instance Scheduled", "23.096s instance Running", "23.109s shows Running",
 	}
 	if diff := cmp.Diff(want, lines); diff != "" {
-		t.Errorf("story (-want +found):\n%s", diff)
+		t.Errorf("changes (-want +found):\n%s", diff)
 	}
 }
 
-// TestWorkaroundWaits: the new instance comes 40 ms after the next look of the pod
-// garbage collector, whenever that is. Where nobody asks for a restart, as under
-// the run policy Manual, the instance stays Failed.
+// TestWorkaroundWaits checks that the new VMI is created 40 ms after the pod garbage collector's
+// next run, whenever that is. If no restart is requested, as under the run policy Manual, the VMI
+// stays Failed.
 func TestWorkaroundWaits(t *testing.T) {
 	for _, c := range []struct {
 		name, offset string
 		deckhouse    bool
-		want         string // the instance's last creation
+		want         string // when the last VMI was created
 		status       string
 	}{
 		{"half a second", "5.5s", true, "5.541s Pending", "Running"},
 		{"nearly 20 s", "4.9s", true, "24.941s Pending", "Running"},
 		{"the tick is at the very instant of the deletion", "5s", true, "25.041s Pending", "Running"},
-		{"nobody asks for a restart", "0s", false, "1.514s Pending", "ErrorUnschedulable"},
+		{"no restart is requested", "0s", false, "1.514s Pending", "ErrorUnschedulable"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			s := vmStory{machine: virtualMachine("Manual", "zone: nowhere"), settings: map[string]string{"pod-gc.offset": c.offset}}
+			s := vmScenario{machine: virtualMachine("Manual", "zone: nowhere"), settings: map[string]string{"pod-gc.offset": c.offset}}
 			s.do = func(w *world) {
 				if c.deckhouse {
-					w.playDeckhouse()
+					w.startDeckhouse()
 				}
 				started(w, "Manual")
 				w.At(5*time.Second, "correct", func() {

@@ -13,8 +13,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
-// virtualMachine is a machine of KubeVirt with a run strategy and a nodeSelector;
-// "zone: nowhere" fits no node.
+// virtualMachine returns a KubeVirt VM with the given run strategy and node selector. "zone:
+// nowhere" matches no node.
 func virtualMachine(strategy, selector string) string {
 	return strings.NewReplacer("STRATEGY", strategy, "SELECTOR", selector).Replace(`
 apiVersion: kubevirt.io/v1
@@ -30,7 +30,7 @@ spec:
 `)
 }
 
-// newVMWorld is a cluster without any machine.
+// newVMWorld returns a cluster without any VM.
 func newVMWorld(t testing.TB, settings map[string]string, schedule ...engine.Fault) *world {
 	t.Helper()
 	w := &world{Stage: clustertest.New(t, kinds, schedule...)}
@@ -43,7 +43,7 @@ func newVMWorld(t testing.TB, settings map[string]string, schedule ...engine.Fau
 	return w
 }
 
-// launcher is the newest launcher pod; nil if there is none.
+// launcher returns the newest launcher pod, or nil.
 func (w *world) launcher() map[string]any {
 	var newest map[string]any
 	for _, o := range w.API.List(standin.KindPod, "default") {
@@ -55,7 +55,7 @@ func (w *world) launcher() map[string]any {
 	return newest
 }
 
-// launcherKey is the key of the newest launcher pod.
+// launcherKey returns the key of the newest launcher pod.
 func (w *world) launcherKey() string {
 	w.T.Helper()
 	pod := w.launcher()
@@ -65,40 +65,40 @@ func (w *world) launcherKey() string {
 	return "default/" + standin.String(pod, "metadata", "name")
 }
 
-// request adds nothing: it sets what is asked of the machine, as a client does.
+// request replaces the VM's state change requests, as a client would.
 func (w *world) request(requests string) {
 	w.T.Helper()
 	w.Patch(facts.KindVM, "default/vm", standin.Status, "status: {stateChangeRequests: ["+requests+"]}")
 }
 
-// place gives the machine's template another nodeSelector: any node will do.
+// place removes the zone from the VM's node selector, so that any node matches.
 func (w *world) place() {
 	w.T.Helper()
 	w.Patch(facts.KindVM, "default/vm", "", "spec: {template: {spec: {nodeSelector: {zone: null}}}}")
 }
 
-// uid is the UID of an object; "" if there is none.
+// uid returns an object's UID, or "" if the object does not exist.
 func (w *world) uid(kind, key string) string {
 	return standin.String(w.Object(kind, key), "metadata", "uid")
 }
 
-// A vmStory is one run of a machine that is created at 1 s.
-type vmStory struct {
+// A vmScenario is one run of a VM that is created at 1 s.
+type vmScenario struct {
 	name     string
 	settings map[string]string
 	machine  string
-	do       func(w *world) // before anything moves
-	until    time.Duration  // default one minute
+	do       func(w *world) // runs before the simulation starts
+	until    time.Duration  // defaults to one minute
 
-	statuses []string // printableStatus, with instants; nil is not looked at
-	phases   []string // of the instance
+	statuses []string // expected printable statuses with their times; not checked if nil
+	phases   []string // the same for the VMI's phases
 	check    func(t *testing.T, w *world)
 }
 
-// playVM plays stories, each twice: it must take the same course.
-func playVM(t *testing.T, stories []vmStory) {
+// runVMScenarios runs each scenario twice and checks that both runs are identical.
+func runVMScenarios(t *testing.T, scenarios []vmScenario) {
 	t.Helper()
-	for _, s := range stories {
+	for _, s := range scenarios {
 		t.Run(s.name, func(t *testing.T) {
 			w, statuses, phases := s.run(t)
 			again, _, _ := s.run(t)
@@ -121,7 +121,7 @@ func playVM(t *testing.T, stories []vmStory) {
 	}
 }
 
-func (s *vmStory) run(t *testing.T) (w *world, statuses, phases []string) {
+func (s *vmScenario) run(t *testing.T) (w *world, statuses, phases []string) {
 	t.Helper()
 	w = newVMWorld(t, s.settings)
 	watched := w.Watch(facts.KindVM, "default/vm", "status", "printableStatus")
@@ -138,7 +138,7 @@ func (s *vmStory) run(t *testing.T) (w *world, statuses, phases []string) {
 	return w, *watched, *instance
 }
 
-// equal compares what was found with what is wanted.
+// equal fails the test if found differs from want.
 func equal(t *testing.T, what string, want, found any) {
 	t.Helper()
 	if diff := cmp.Diff(want, found); diff != "" {

@@ -18,7 +18,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/ovn/northbound"
 )
 
-// twoNodes and machine are a cluster in which a virtual machine runs on node-a.
+// twoNodes and machine define a cluster in which a VM runs on node-a.
 const twoNodes = `
 apiVersion: v1
 kind: Node
@@ -77,13 +77,13 @@ const (
 
 var kinds = append(facts.Kinds(), northbound.Resource())
 
-// startAll starts all stand-ins that there are for a cluster with KubeVirt and OVN.
+// startAll starts all fake components of a cluster with KubeVirt and OVN.
 func startAll(host standin.Host, settings map[string]string) (*cluster.Cluster, error) {
 	all := slices.Concat(cluster.StandIns(), kubevirt.Pack().StandIns, ovn.Pack().StandIns)
 	return cluster.New(host, all, cluster.Names(all), settings)
 }
 
-// A world is a run with all stand-ins.
+// A world is a simulated cluster with all fake components.
 type world struct {
 	*clustertest.Stage
 	cluster *cluster.Cluster
@@ -101,7 +101,7 @@ func newWorld(t testing.TB, settings map[string]string, schedule ...engine.Fault
 	return w
 }
 
-// create creates an object at an instant.
+// create creates an object at the given time.
 func (w *world) create(at time.Duration, doc string) {
 	w.At(at, "create", func() {
 		if _, err := w.API.Create(clustertest.Content(w.T, doc)); err != nil {
@@ -110,7 +110,7 @@ func (w *world) create(at time.Duration, doc string) {
 	})
 }
 
-// target is the target pod of the migration; nil if there is none.
+// target returns the migration's target pod, or nil.
 func (w *world) target() *apiserver.Object {
 	for _, o := range w.API.List(standin.KindPod, "default") {
 		if standin.String(o.Content(), "metadata", "annotations", facts.AnnotationMigrationName) != "" {
@@ -124,13 +124,13 @@ func (w *world) phase() string {
 	return standin.String(w.Object(facts.KindMigration, theMigration), "status", "phase")
 }
 
-// kubeOVN plays the network controller: what it should do, with retries.
+// kubeOVN is a scripted network controller that behaves correctly and retries on errors.
 type kubeOVN struct {
 	w *world
 	*standin.StandIn
 }
 
-func (w *world) playKubeOVN() {
+func (w *world) startKubeOVN() {
 	k := &kubeOVN{w: w, StandIn: standin.New(w.Host(), "kube-ovn-controller")}
 	queue := k.NewQueue(standin.QueueOptions{Kind: facts.KindMigration}, k.handle)
 	_, err := standin.Watch(k.StandIn, facts.KindMigration, apiserver.WatchOptions{}, facts.ReadMigration, func(ev standin.Event[facts.Migration]) {
@@ -163,7 +163,7 @@ func (k *kubeOVN) call(op string, args ...string) standin.Plan {
 	return standin.Plan{Err: err}
 }
 
-// port is the row as OpList answers it.
+// port returns the VM's port as OpList reports it.
 func (w *world) port() northbound.Row {
 	w.T.Helper()
 	answer, err := northbound.NewDB(w.API).Call(northbound.OpList, []string{"pod=" + theVMI})

@@ -13,8 +13,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/deckhouse/v1alpha2"
 )
 
-// buildKVVM makes KubeVirt's VM of a VM and its class, or brings the one that there
-// is up to date. The specs that it was built from go with it as annotations.
+// buildKVVM builds the KVVM for a VM and its class, starting from existing if that is not nil. It
+// records the two specs in annotations on the KVVM.
 func buildKVVM(vm *v1alpha2.VirtualMachine, class *v1alpha2.VirtualMachineClass, existing *kubevirtv1.VirtualMachine) (*kubevirtv1.VirtualMachine, error) {
 	kvvm := existing.DeepCopy()
 	if kvvm == nil {
@@ -43,7 +43,7 @@ func buildKVVM(vm *v1alpha2.VirtualMachine, class *v1alpha2.VirtualMachineClass,
 	return kvvm, annotateJSON(kvvm, AnnLastAppliedClassSpec, class.Spec)
 }
 
-// emptyKVVM is a KVVM that has only what is decided at its creation.
+// emptyKVVM returns a KVVM with only the fields that are set once, at creation.
 func emptyKVVM(vm *v1alpha2.VirtualMachine) *kubevirtv1.VirtualMachine {
 	owner := metav1.NewControllerRef(vm, v1alpha2.GroupVersion.WithKind(v1alpha2.VirtualMachineKind))
 	return &kubevirtv1.VirtualMachine{
@@ -56,9 +56,9 @@ func emptyKVVM(vm *v1alpha2.VirtualMachine) *kubevirtv1.VirtualMachine {
 	}
 }
 
-// firstRunStrategy lets KubeVirt itself start a VM that is to run from its
-// creation on; all other decisions are the power state handler's
-// (deckhouse.md#run-policies).
+// firstRunStrategy returns the run strategy of a new KVVM. KubeVirt itself starts an
+// AlwaysOnUnlessStoppedManually VM the first time; the power state handler makes all other
+// decisions (deckhouse.md#run-policies).
 func firstRunStrategy(p v1alpha2.RunPolicy) kubevirtv1.VirtualMachineRunStrategy {
 	if p == v1alpha2.AlwaysOnUnlessStoppedManually {
 		return kubevirtv1.RunStrategyAlways

@@ -12,17 +12,17 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/deckhouse/v1alpha2"
 )
 
-// An action is what it takes to apply a change.
+// An action is the step needed to apply a change.
 type action int
 
-// The actions, the mildest first.
+// The actions, from least to most disruptive.
 const (
-	applyNone action = iota // only the annotations follow
+	applyNone action = iota // only the annotations are updated
 	applyNow
 	applyByRestart
 )
 
-// A change is one field that differs from what was applied last.
+// A change is one field that differs from the last applied spec.
 type change struct {
 	v1alpha2.AwaitingChange
 	action action
@@ -40,8 +40,8 @@ const (
 	pathClassTolerations  = "VirtualMachineClass:spec.tolerations"
 )
 
-// changes are what the VM and its class have that the KVVM's annotations have not.
-// An annotation that is missing or no spec counts as an empty spec.
+// changes holds the differences between the specs of the VM and its class, and the last applied
+// specs in the KVVM's annotations. A missing or invalid annotation counts as an empty spec.
 type changes struct{ vm, class []change }
 
 func changesOf(vm *v1alpha2.VirtualMachine, class *v1alpha2.VirtualMachineClass, kvvm *kubevirtv1.VirtualMachine, gate bool) changes {
@@ -102,7 +102,7 @@ func differences(compared ...change) []change {
 
 func (c changes) all() []change { return slices.Concat(c.vm, c.class) }
 
-// String lists the paths.
+// String returns the changed paths, separated by commas.
 func (c changes) String() string {
 	var paths []string
 	for _, one := range c.all() {
@@ -113,7 +113,7 @@ func (c changes) String() string {
 
 func (c changes) empty() bool { return len(c.vm)+len(c.class) == 0 }
 
-// action is the strongest of the actions that the changes take.
+// action returns the most disruptive action that any of the changes needs.
 func (c changes) action() action {
 	strongest := applyNone
 	for _, one := range c.all() {
@@ -122,21 +122,21 @@ func (c changes) action() action {
 	return strongest
 }
 
-// touch says whether one of the paths changed.
-func (c changes) touch(paths ...string) bool {
+// includes reports whether any of the given paths changed.
+func (c changes) includes(paths ...string) bool {
 	return slices.ContainsFunc(c.all(), func(one change) bool { return slices.Contains(paths, one.Path) })
 }
 
-// restartUnplaced says whether a change takes a restart that has nothing to do with
-// the placement: a pod does not show it.
-func (c changes) restartUnplaced() bool {
+// nonPlacementRestart reports whether a change other than placement needs a restart. Such a change
+// cannot be detected by looking at the pod.
+func (c changes) nonPlacementRestart() bool {
 	placed := []string{pathAffinity, pathNodeSelector, pathTolerations, pathSpread, pathPriority, pathClassName, pathClassNodeSelector, pathClassTolerations}
 	return slices.ContainsFunc(c.all(), func(one change) bool {
 		return one.action == applyByRestart && !slices.Contains(placed, one.Path)
 	})
 }
 
-// awaitingRestart are those of the VM's changes that wait for a restart.
+// awaitingRestart returns the changes in list that need a restart.
 func awaitingRestart(list []change) []v1alpha2.AwaitingChange {
 	var waiting []v1alpha2.AwaitingChange
 	for _, one := range list {

@@ -12,12 +12,12 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/deckhouse/v1alpha2"
 )
 
-// classRetry is when a VM is looked at again whose class is not ready: the phase of a
-// class wakes nobody (deckhouse.md#what-wakes-the-controller).
+// classRetry is the requeue delay for a VM whose class is not ready. A change of the class's phase
+// enqueues no VM (deckhouse.md#what-triggers-the-controller).
 const classRetry = 2 * time.Second
 
-// handleClass says in the status whether the VM's class is ready: before, the VM is
-// not synchronized.
+// handleClass sets the condition that reports whether the VM's class is ready. The VM is not
+// synchronized until it is.
 func handleClass(ctx context.Context, s *state) (reconcile.Result, error) {
 	if s.deleting() {
 		return reconcile.Result{}, nil
@@ -39,7 +39,7 @@ func handleClass(ctx context.Context, s *state) (reconcile.Result, error) {
 	return reconcile.Result{RequeueAfter: classRetry}, nil
 }
 
-// dependenciesReady says whether all that the VM needs is ready.
+// dependenciesReady reports whether everything that the VM depends on is ready.
 func (s *state) dependenciesReady() bool {
 	return meta.IsStatusConditionTrue(s.changed.Status.Conditions, conditionClassReady)
 }

@@ -25,36 +25,35 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/deckhouse/v1alpha2"
 )
 
-// A Queue is the work queue of the controller: namespaces and names of VMs.
+// A Queue is the controller's work queue. It holds the namespaces and names of VMs.
 type Queue = workqueue.TypedRateLimitingInterface[reconcile.Request]
 
-// A Limiter says how long a VM waits for its next attempt after an error.
+// A Limiter determines how long a VM waits for its next reconcile after an error.
 type Limiter = workqueue.TypedRateLimiter[reconcile.Request]
 
-// Options say how the controller runs. The zero value is usable.
+// Options configures the controller. The zero value is valid.
 type Options struct {
 	// Variant is the set of patches; empty means None.
 	Variant Variant
-	// Logger takes what the controller says of itself; what controller-runtime
-	// says comes three levels further down.
+	// Logger receives the controller's logs, and controller-runtime's at verbosity 3 and above.
 	Logger logr.Logger
-	// NewQueue makes the work queue; nil means controller-runtime's priority
-	// queue. The limiter is Deckhouse's: 5 ms doubling up to 1000 s for each VM.
+	// NewQueue creates the work queue. If nil, the controller uses controller-runtime's priority
+	// queue. The limiter is Deckhouse's: 5 ms doubling up to 1000 s per VM.
 	NewQueue func(name string, limiter Limiter) Queue
 }
 
-// Times of deckhouse.md#queue-and-errors.
+// The back-off limits and cache timeout from deckhouse.md#queue-and-errors.
 const (
 	firstRetry       = 5 * time.Millisecond
 	lastRetry        = 1000 * time.Second
 	cacheSyncTimeout = 10 * time.Minute
 )
 
-// A Controller is one process of the controller. It runs once.
+// A Controller is one process of the controller. It can be run only once.
 type Controller struct{ manager manager.Manager }
 
-// New makes a controller that works on cfg's cluster. Nothing is read, and nothing
-// runs, before Run. It fails if cfg or the variant is wrong.
+// New creates a controller for the cluster at cfg. It reads and starts nothing until Run. New fails
+// if cfg or the variant is invalid.
 func New(cfg *rest.Config, o Options) (*Controller, error) {
 	variant, err := ParseVariant(string(o.Variant))
 	if err != nil {
@@ -71,7 +70,7 @@ func New(cfg *rest.Config, o Options) (*Controller, error) {
 		RecoverPanic:            ptr.To(true),
 		UsePriorityQueue:        ptr.To(true),
 		NeedLeaderElection:      ptr.To(false),
-		// Several controllers of one process may have this name.
+		// One OS process may run several controllers with this name.
 		SkipNameValidation: ptr.To(true),
 		RateLimiter:        workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](firstRetry, lastRetry),
 		NewQueue:           o.NewQueue,
@@ -86,26 +85,25 @@ func New(cfg *rest.Config, o Options) (*Controller, error) {
 	return &Controller{m}, nil
 }
 
-// Run runs the controller until ctx is done, and returns when its last handler has
-// ended. It returns nil then.
+// Run runs the controller until ctx is done. It returns nil after the last handler has finished.
 func (c *Controller) Run(ctx context.Context) error { return c.manager.Start(ctx) }
 
-// newManager makes the cached client and what runs it; it serves nothing.
+// newManager creates a manager with a cached client. Its metrics and health endpoints are disabled.
 func newManager(cfg *rest.Config, log logr.Logger) (manager.Manager, error) {
 	cfg = rest.CopyConfig(cfg)
 	if cfg.ContentType == "" {
 		cfg.ContentType, cfg.AcceptContentTypes = runtime.ContentTypeJSON, runtime.ContentTypeJSON
 	}
 	return manager.New(cfg, manager.Options{
-		Scheme:                 types(),
-		MapperProvider:         func(*rest.Config, *http.Client) (meta.RESTMapper, error) { return resources(), nil },
+		Scheme:                 sharedScheme(),
+		MapperProvider:         func(*rest.Config, *http.Client) (meta.RESTMapper, error) { return restMapper(), nil },
 		Logger:                 log.V(3).WithName("controller-runtime"),
 		Metrics:                metricsserver.Options{BindAddress: "0"},
 		HealthProbeBindAddress: "0",
 	})
 }
 
-// logsFor names in every log line the VM that it is about.
+// logsFor returns a log constructor that adds the VM's key to every log line.
 func logsFor(log logr.Logger) func(*reconcile.Request) logr.Logger {
 	return func(r *reconcile.Request) logr.Logger {
 		if r == nil {
@@ -115,9 +113,9 @@ func logsFor(log logr.Logger) func(*reconcile.Request) logr.Logger {
 	}
 }
 
-// types are the Go types of all kinds that the controller uses. They are collected
-// once: it takes longer than a short run of the controller.
-var types = sync.OnceValue(func() *runtime.Scheme {
+// sharedScheme returns the scheme with all kinds that the controller uses. It is built once,
+// because building it takes longer than a short run.
+var sharedScheme = sync.OnceValue(func() *runtime.Scheme {
 	s := runtime.NewScheme()
 	utilruntime.Must(corev1.AddToScheme(s))
 	utilruntime.Must(kubevirtv1.AddToScheme(s))
@@ -125,9 +123,9 @@ var types = sync.OnceValue(func() *runtime.Scheme {
 	return s
 })
 
-// resources maps the kinds to their resources without asking the API server: the
-// controller is useless in a cluster that does not serve exactly these.
-var resources = sync.OnceValue(func() meta.RESTMapper {
+// restMapper maps kinds to resources without API discovery. The controller only works in a cluster
+// that serves exactly these resources.
+var restMapper = sync.OnceValue(func() meta.RESTMapper {
 	groups := []schema.GroupVersion{corev1.SchemeGroupVersion, kubevirtv1.GroupVersion, v1alpha2.GroupVersion}
 	m := meta.NewDefaultRESTMapper(groups)
 	m.Add(corev1.SchemeGroupVersion.WithKind("Pod"), meta.RESTScopeNamespace)

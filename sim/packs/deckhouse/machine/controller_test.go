@@ -14,23 +14,23 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/deckhouse/v1alpha2"
 )
 
-// TestRuns repeats runs of the real controller of #1512 against scripted objects
-// (deckhouse.md#measured-verdicts).
+// TestRuns repeats measurements of the real controller at deckhouse/virtualization#1512 against
+// scripted objects (deckhouse.md#measured-behaviour).
 func TestRuns(t *testing.T) {
 	t.Run("edited while unschedulable", func(t *testing.T) {
 		inWorld(t, VMPlacement, func(w *world) {
-			w.wire.writes()
+			w.transport.writes()
 			freeVM(w)
-			w.wantActs(recreated...)
+			w.wantWrites(recreated...)
 		}, waiting(t)...)
 	})
 	t.Run("deletion refused once", func(t *testing.T) {
 		inWorld(t, VMPlacement, func(w *world) {
-			w.wire.writes()
-			w.wire.refuse("DELETE pod", 1)
+			w.transport.writes()
+			w.transport.refuse("DELETE pod", 1)
 			freeVM(w)
 			time.Sleep(24 * time.Hour)
-			w.wantActs(refused...)
+			w.wantWrites(refused...)
 		}, waiting(t)...)
 	})
 	t.Run("KVVM without owner", func(t *testing.T) {
@@ -44,12 +44,12 @@ func TestRuns(t *testing.T) {
 			})
 			w.idle()
 			if got, _ := get(w, vm); got.Status.Phase != v1alpha2.MachineStarting {
-				t.Errorf("the phase is %s: somebody woke the VM", got.Status.Phase)
+				t.Errorf("the phase is %s: the VM was enqueued unexpectedly", got.Status.Phase)
 			}
-			w.wire.writes()
+			w.transport.writes()
 			freeVM(w)
 			w.idle()
-			w.wantActs(onlyUpdated...)
+			w.wantWrites(onlyUpdated...)
 		}, newClass(), vm, kvvm, newKVVMI(), newPod(vm))
 	})
 	t.Run("activePods not yet there", func(t *testing.T) {
@@ -58,21 +58,21 @@ func TestRuns(t *testing.T) {
 		vm := newVM()
 		vm.Status.Phase = v1alpha2.MachinePending
 		inWorld(t, VMPlacement, func(w *world) {
-			w.wire.writes()
+			w.transport.writes()
 			freeVM(w)
 			w.idle()
-			w.wantActs(onlyUpdated...)
+			w.wantWrites(onlyUpdated...)
 		}, newClass(), vm, newKVVM(t, vm, kubevirtv1.VirtualMachineStatusUnschedulable), kvvmi, newPod(vm))
 	})
 	t.Run("cache of the VM behind its own status write", func(t *testing.T) {
-		// With requests of 1 ms and a cache 4 ms behind: a conflict, 100 µs, and so
-		// on; not the dozens of writes that an instant server sees.
+		// Requests take 1 ms and the cache lags by 4 ms, so each conflict is followed by a retry
+		// 100 µs later. A server without latency would see dozens of writes instead.
 		inWorld(t, VMPlacement, func(w *world) {
-			w.wire.writes()
-			release := w.wire.hold("vm")
+			w.transport.writes()
+			release := w.transport.hold("vm")
 			edit(w, newKVVM(t, newVM(), ""), func(k *kubevirtv1.VirtualMachine) { k.Status.PrintableStatus = kubevirtv1.VirtualMachineStatusRunning })
 			edit(w, newKVVMI(), func(i *kubevirtv1.VirtualMachineInstance) { i.Status.Phase = kubevirtv1.Scheduled })
-			sent := w.wire.writes()
+			sent := w.transport.writes()
 			release()
 			writes := len(slices.DeleteFunc(slices.Clone(sent), func(r string) bool { return r != "PUT vm/status" }))
 			if writes < 5 || writes > 20 {
@@ -82,7 +82,7 @@ func TestRuns(t *testing.T) {
 	})
 }
 
-// TestFreshVM: what the controller makes of a new VM, under every run policy.
+// TestFreshVM checks what the controller creates for a new VM under each run policy.
 func TestFreshVM(t *testing.T) {
 	for _, c := range []struct {
 		policy   v1alpha2.RunPolicy
@@ -98,7 +98,7 @@ func TestFreshVM(t *testing.T) {
 			vm := newVM(policy(c.policy))
 			vm.Finalizers = nil
 			inWorld(t, Placement, func(w *world) {
-				got := slices.DeleteFunc(w.wire.writes(), func(r string) bool { return r == "PUT vm/status" })
+				got := slices.DeleteFunc(w.transport.writes(), func(r string) bool { return r == "PUT vm/status" })
 				slices.Sort(got)
 				slices.Sort(c.want)
 				if diff := cmp.Diff(c.want, got); diff != "" {
@@ -109,46 +109,47 @@ func TestFreshVM(t *testing.T) {
 					t.Errorf("want a KVVM of strategy %s with its annotations and its owner, got %+v", c.strategy, kvvm)
 				}
 				w.idle()
-				w.wantActs()
+				w.wantWrites()
 			}, newClass(), vm)
 		})
 	}
 }
 
-// TestWithoutClass: the controller says so and waits until there is a class and it is
-// ready.
+// TestWithoutClass checks that the controller reports a missing class in the VM's status and waits
+// until the class exists and is ready.
 func TestWithoutClass(t *testing.T) {
 	vm := newVM()
 	inWorld(t, Placement, func(w *world) {
-		w.wantActs()
+		w.wantWrites()
 		got, _ := get(w, vm)
 		if got.Status.Phase != v1alpha2.MachinePending || len(got.Status.Conditions) == 0 || !strings.Contains(got.Status.Conditions[0].Message, `"generic" does not exist`) {
 			t.Errorf("want phase Pending and a condition that names the class, got %+v", got.Status)
 		}
 		time.Sleep(10 * time.Minute)
-		w.wantActs()
+		w.wantWrites()
 		class := newClass()
 		class.Status.Phase = "Pending"
 		w.put(class)
 		time.Sleep(time.Minute)
-		w.wantActs()
+		w.wantWrites()
 		w.put(newClass())
 		time.Sleep(classRetry)
-		w.wantActs("POST kvvm", startWrite)
+		w.wantWrites("POST kvvm", startWrite)
 	}, vm)
 }
 
-// TestDeletion: the VM stays until its KVVM is gone; its pods are let go.
+// TestDeletion checks that a deleted VM remains until its KVVM is gone, and that its pods lose
+// their finalizer.
 func TestDeletion(t *testing.T) {
 	inWorld(t, Placement, func(w *world) {
-		w.wire.writes()
+		w.transport.writes()
 		kvvm := newKVVM(t, newVM(), "")
 		edit(w, kvvm, func(k *kubevirtv1.VirtualMachine) {
 			k.Finalizers = append(k.Finalizers, "kubevirt.io/virtualMachineControllerFinalize")
 		})
 		w.remove(newVM())
 		w.idle()
-		w.wantActs("PATCH kvvm", "DELETE kvvm", "PATCH pod")
+		w.wantWrites("PATCH kvvm", "DELETE kvvm", "PATCH pod")
 		edit(w, kvvm, func(k *kubevirtv1.VirtualMachine) {
 			k.Status.PrintableStatus = kubevirtv1.VirtualMachineStatusTerminating
 		})
@@ -161,27 +162,27 @@ func TestDeletion(t *testing.T) {
 		if _, found := get(w, newVM()); found {
 			t.Error("the VM is still there")
 		}
-		w.wantActs("PATCH vm")
+		w.wantWrites("PATCH vm")
 	}, waiting(t)...)
 }
 
-// TestProtection: launcher pods that have not ended get a finalizer.
+// TestProtection checks that launcher pods have a finalizer until they end.
 func TestProtection(t *testing.T) {
 	objects := waiting(t)
 	pod := objects[len(objects)-1].(*corev1.Pod)
 	pod.Finalizers = nil
 	inWorld(t, Placement, func(w *world) {
-		w.wantActs("PATCH pod")
+		w.wantWrites("PATCH pod")
 		edit(w, pod, func(p *corev1.Pod) { p.Status.Phase = corev1.PodFailed })
-		w.wantActs("PATCH pod")
+		w.wantWrites("PATCH pod")
 		if got, _ := get(w, pod); len(got.Finalizers) != 0 {
 			t.Errorf("a pod that failed has the finalizers %q", got.Finalizers)
 		}
 	}, objects...)
 }
 
-// TestWakes: which events make the controller look at the VM.
-func TestWakes(t *testing.T) {
+// TestEventsThatEnqueue checks which events enqueue the VM.
+func TestEventsThatEnqueue(t *testing.T) {
 	for _, c := range []struct {
 		name string
 		act  func(*world)
@@ -190,7 +191,7 @@ func TestWakes(t *testing.T) {
 		{"pod cannot be scheduled", func(w *world) {
 			edit(w, newPod(newVM()), func(p *corev1.Pod) { p.Status.Conditions = nil })
 		}, false},
-		{"pod is going", func(w *world) { w.remove(newPod(newVM())) }, false},
+		{"pod is being deleted", func(w *world) { w.remove(newPod(newVM())) }, false},
 		{"phase of the pod", func(w *world) {
 			edit(w, newPod(newVM()), func(p *corev1.Pod) { p.Status.Phase = corev1.PodRunning })
 		}, true},
@@ -226,22 +227,22 @@ func TestWakes(t *testing.T) {
 			inWorld(t, Placement, func(w *world) {
 				before := w.attempts.Load()
 				c.act(w)
-				if woken := w.attempts.Load() > before; woken != c.want {
-					t.Errorf("woken: %v, want %v", woken, c.want)
+				if enqueued := w.attempts.Load() > before; enqueued != c.want {
+					t.Errorf("enqueued: %v, want %v", enqueued, c.want)
 				}
 			}, waiting(t)...)
 		})
 	}
 }
 
-// TestSettled: nothing is written about a VM that waits.
+// TestSettled checks that the controller sends no requests for a VM that is waiting for a node.
 func TestSettled(t *testing.T) {
 	for _, v := range []Variant{Placement, Level} {
 		t.Run(string(v), func(t *testing.T) {
 			inWorld(t, v, func(w *world) {
-				w.wire.writes()
-				time.Sleep(8 * time.Hour) // before the caches' first resync
-				if sent := w.wire.sent(); len(sent) != 0 {
+				w.transport.writes()
+				time.Sleep(8 * time.Hour) // ends before the caches' first resync
+				if sent := w.transport.sent(); len(sent) != 0 {
 					t.Errorf("requests of a settled VM: %q", sent)
 				}
 			}, waiting(t)...)
@@ -249,8 +250,8 @@ func TestSettled(t *testing.T) {
 	}
 }
 
-// TestRunsAlike: the same story gives the same requests, bodies included.
-func TestRunsAlike(t *testing.T) {
+// TestDeterministic checks that the same scenario produces the same writes, including their bodies.
+func TestDeterministic(t *testing.T) {
 	for _, v := range Variants() {
 		t.Run(string(v), func(t *testing.T) {
 			var runs [2][]string
@@ -260,7 +261,7 @@ func TestRunsAlike(t *testing.T) {
 					edit(w, newKVVMI(), func(i *kubevirtv1.VirtualMachineInstance) { i.Status.Phase = kubevirtv1.Failed })
 					edit(w, newPod(newVM()), func(p *corev1.Pod) { p.Status.Phase = corev1.PodFailed })
 					w.idle()
-					for _, r := range w.wire.sent() {
+					for _, r := range w.transport.sent() {
 						if !strings.HasPrefix(r, "GET ") && !strings.HasPrefix(r, "WATCH ") {
 							runs[i] = append(runs[i], r)
 						}
@@ -274,7 +275,7 @@ func TestRunsAlike(t *testing.T) {
 	}
 }
 
-// TestBadOptions: what New refuses.
+// TestBadOptions checks the arguments that New rejects.
 func TestBadOptions(t *testing.T) {
 	for _, c := range []struct {
 		name    string

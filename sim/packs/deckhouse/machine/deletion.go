@@ -13,14 +13,15 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 )
 
-// deletionRetry is when a VM that is being deleted is looked at again, unless its
-// grace period is shorter.
+// deletionRetry is the requeue delay for a VM that is being deleted. The VM's grace period is used
+// instead if it is shorter.
 const deletionRetry = 30 * time.Second
 
-// deletion keeps a VM until its KVVM is gone, and deletes that with it.
-type deletion struct{ client client.Client }
+// deletionHandler deletes the KVVM of a deleted VM, and keeps the VM with a finalizer until the
+// KVVM is gone.
+type deletionHandler struct{ client client.Client }
 
-func (h *deletion) handle(ctx context.Context, s *state) (reconcile.Result, error) {
+func (h *deletionHandler) handle(ctx context.Context, s *state) (reconcile.Result, error) {
 	if !s.deleting() {
 		controllerutil.AddFinalizer(s.changed, FinalizerVMCleanup)
 		return reconcile.Result{}, nil
@@ -46,8 +47,7 @@ func (h *deletion) handle(ctx context.Context, s *state) (reconcile.Result, erro
 	return reconcile.Result{RequeueAfter: again}, nil
 }
 
-// deleteObject deletes by name. Objects that are gone or being deleted already are
-// no error.
+// deleteObject deletes obj by name. It succeeds if the object is already gone or being deleted.
 func deleteObject(ctx context.Context, c client.Client, obj client.Object) error {
 	if obj.GetDeletionTimestamp() != nil {
 		return nil
@@ -75,19 +75,19 @@ func unprotect(ctx context.Context, c client.Client, obj client.Object, finalize
 	return setFinalizers(ctx, c, obj, rest)
 }
 
-// shutdown is how a VM ended, as far as its last pod tells.
+// shutdown describes how a VM stopped, according to its last pod.
 type shutdown struct {
-	// completed says that the instance and its last pod have both ended.
+	// completed is true if the KVVMI and its last pod have both ended.
 	completed bool
-	// reset says that the guest asked for a restart.
+	// reset is true if the guest requested a restart.
 	reset bool
 }
 
-// pods keeps launcher pods, by a finalizer, until they have ended: their status
-// then says whether the guest shut down or asked for a restart.
-type pods struct{ client client.Client }
+// podHandler keeps a finalizer on launcher pods until they have ended, because their final status
+// shows whether the guest shut down or requested a restart.
+type podHandler struct{ client client.Client }
 
-func (h *pods) handle(ctx context.Context, s *state) (reconcile.Result, error) {
+func (h *podHandler) handle(ctx context.Context, s *state) (reconcile.Result, error) {
 	all, err := s.pods(ctx)
 	if err != nil {
 		return reconcile.Result{}, err
@@ -109,7 +109,7 @@ func (h *pods) handle(ctx context.Context, s *state) (reconcile.Result, error) {
 	return reconcile.Result{}, nil
 }
 
-// shutdownOf looks at the newest of the pods, which are sorted by age.
+// shutdownOf derives the shutdown from the newest pod. The pods must be sorted oldest first.
 func shutdownOf(kvvmi *kubevirtv1.VirtualMachineInstance, all []corev1.Pod) shutdown {
 	if kvvmi == nil || !kvvmi.IsFinal() || len(all) == 0 {
 		return shutdown{}
@@ -118,7 +118,7 @@ func shutdownOf(kvvmi *kubevirtv1.VirtualMachineInstance, all []corev1.Pod) shut
 	return shutdown{completed: podIsFinal(last), reset: askedForReset(last)}
 }
 
-// Names of the container that the guest runs in: KubeVirt's, and that of
+// guestContainers are the names of the container that runs the guest, in KubeVirt and in
 // Deckhouse's fork.
 var guestContainers = []string{"compute", "d8v-compute"}
 

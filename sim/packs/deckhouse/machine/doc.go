@@ -1,47 +1,46 @@
-// Package machine is a model of the part of Deckhouse's VM controller that decides about
-// the placement and the power of VMs. It was written for this project and has no code of
-// Deckhouse. It takes over what decides how a race ends: which caches are read, which
-// events enqueue a VM, the order of the handlers, the queue and its back-off, and the
-// order of the writes (deckhouse.md). Disks, networks, migrations and everything else
-// are left out.
+// Package machine models the part of Deckhouse's VM controller that manages the placement and power
+// state of VMs. It was written for this project and contains no Deckhouse code. It reproduces what
+// determines the outcome of a race: which caches are read, which events enqueue a VM, the order of
+// the handlers, the queue and its back-off, and the order of the writes (deckhouse.md). Disks,
+// networks, migrations and everything else are omitted.
 //
-// VM is Deckhouse's VirtualMachine; KVVM and KVVMI are KubeVirt's VirtualMachine and
-// VirtualMachineInstance (deckhouse.md#words).
+// VM means Deckhouse's VirtualMachine. KVVM and KVVMI mean KubeVirt's VirtualMachine and
+// VirtualMachineInstance (deckhouse.md#terms).
 //
-// One pass over a VM runs these handlers in this order, then writes its status and
-// finalizers:
+// Each reconcile runs these handlers in order, and then writes the VM's status and finalizers:
 //
-//   - Deletion: the VM's finalizer; deletes the KVVM with the VM.
-//   - Class: the condition VirtualMachineClassReady.
-//   - Pod: keeps launcher pods, by a finalizer, until they have ended.
-//   - SyncKvvm: creates and updates the KVVM. Here the variants differ.
-//   - SyncPowerState: starts, stops and restarts by the run policy.
-//   - LifeCycle: the phase. So SyncKvvm sees the phase of an earlier pass.
+//   - Deletion manages the VM's finalizer and deletes the KVVM along with the VM.
+//   - Class sets the condition VirtualMachineClassReady.
+//   - Pod keeps a finalizer on launcher pods until they have ended.
+//   - SyncKvvm creates and updates the KVVM. This is where the variants differ.
+//   - SyncPowerState starts, stops and restarts the VM according to its run policy.
+//   - LifeCycle sets the phase. It runs last, so SyncKvvm sees the phase from an earlier reconcile.
 //
 // # Variants
 //
-// The variants are released, drafted and rejected versions of the controller, and the
-// design "level" of this project (deckhouse.md#variants). The others act on a change that
-// their first write makes invisible, so that they leave the pod for ever if anything
-// goes wrong after it. Level compares the pod itself with what VM and class ask for:
+// The variants are released, draft and rejected versions of the controller, and this project's own
+// design, "level" (deckhouse.md#variants). The upstream variants are edge-triggered: their first
+// write erases the difference that they react to, so any failure after it leaves the pod in place
+// forever. Variant level instead compares the pod itself with what the VM and its class specify:
 //
-//   - It looks at pods that have no node and that the scheduler refused. What KubeVirt
-//     and the API server add to every pod is no difference.
-//   - A pod is outdated, too, if something else changed that takes a restart: a VM that
-//     never ran has nothing to lose.
-//   - It updates the KVVM and notes the UID of the KVVMI that it gives up, then deletes
-//     the pod in the version that it has seen, then asks KubeVirt to replace the KVVMI.
-//     It can stop anywhere and go on later. A pod that was bound meanwhile stays.
-//   - Every error, a conflict too, is retried with back-off until the pod is as wanted,
-//     bound or being deleted.
-//   - A KVVMI that failed before its pod had a node is replaced under every run policy but
-//     AlwaysOff. The noted UID tells it from one that the user stopped.
-//   - While KubeVirt is about to create the KVVMI, changes that take a restart wait.
-//   - If a VM is switched off, a request to start that is still open is withdrawn.
+//   - It considers only pods that have no node and that the scheduler rejected. It ignores what
+//     KubeVirt and the API server add to every pod.
+//   - A pod is also outdated if any other change needs a restart, since a VM that never ran has
+//     nothing to lose.
+//   - It updates the KVVM and records there the UID of the KVVMI that it abandons. It then deletes
+//     the pod at the resourceVersion it read, and asks KubeVirt to replace the KVVMI. It can crash
+//     after any step and resume. A pod that was bound in the meantime is kept.
+//   - Every error, including a conflict, is retried with back-off until the pod matches, is bound
+//     or is being deleted.
+//   - A KVVMI that failed before its pod had a node is replaced under every run policy except
+//     AlwaysOff. The recorded UID distinguishes it from a KVVMI that the user stopped.
+//   - While KubeVirt is about to create the KVVMI, changes that need a restart are deferred.
+//   - When a VM is switched off, any pending start request is withdrawn.
 //
-// It cannot tell a removed default priority class, or a removed label of KubeVirt's own,
-// from what every pod has. And it does not bring back a VM whose KVVMI somebody else
-// deleted: under Manual and AlwaysOnUnlessStoppedManually that is how users stop a VM.
+// Variant level has two limits. It cannot detect the removal of a default priority class or of one
+// of KubeVirt's own labels, because every pod has those. It also does not restart a VM whose KVVMI
+// was deleted by another client, because that is how users stop a VM under Manual and
+// AlwaysOnUnlessStoppedManually.
 //
-// The package imports the API types of v1alpha2, and no other package of this module.
+// The package imports the v1alpha2 API types and no other package of this module.
 package machine

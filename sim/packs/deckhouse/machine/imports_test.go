@@ -6,9 +6,9 @@ import (
 	"testing"
 )
 
-// TestKnowsNothingOfTheSimulator: the controller is ordinary code; of this module it
-// may know the API types that it works with.
-func TestKnowsNothingOfTheSimulator(t *testing.T) {
+// TestDoesNotImportSimulator checks that the controller depends on no package of this module except
+// its API types.
+func TestDoesNotImportSimulator(t *testing.T) {
 	const module = "github.com/vmreplay/vmreplay/"
 	allowed := map[string]bool{
 		module + "sim/packs/deckhouse/machine":  true,

@@ -15,17 +15,15 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/deckhouse/v1alpha2"
 )
 
-// replaceStalePods is what variant level does about a pod that could not be
-// scheduled and is not as the VM wants it. It says whether there was one; an error
-// brings the VM back until there is none.
+// replaceStalePods implements variant Level: it replaces unschedulable pods that do not match the
+// VM. It reports whether there was such a pod. An error requeues the VM until none is left.
 //
-// Its order makes it safe to stop anywhere. The KVVM gets the rules that the next
-// pod is made of, and with them the UID of the instance that is given up: so the
-// power state handler knows, even after a crash, that a failure of that instance is
-// no decision of the user. Then the pod is deleted, if it still is the version that
-// was looked at: one that was bound since is left alone. Only if that succeeded, the
-// instance is asked to be replaced.
-func (h *syncKVVM) replaceStalePods(ctx context.Context, p *pass) (bool, error) {
+// The order of the steps makes a crash safe at any point. First the KVVM gets the rules for the
+// next pod, together with the UID of the abandoned KVVMI; the UID tells the power state handler,
+// even after a crash, that the user did not stop that KVVMI. Then the pod is deleted at the
+// resourceVersion that was read, so a pod that has since been bound is kept. Only after that
+// succeeds is KubeVirt asked to replace the KVVMI.
+func (h *syncKVVM) replaceStalePods(ctx context.Context, p *syncState) (bool, error) {
 	stale, err := p.stalePods(ctx)
 	if err != nil || len(stale) == 0 {
 		return err != nil, err
@@ -35,7 +33,7 @@ func (h *syncKVVM) replaceStalePods(ctx context.Context, p *pass) (bool, error) 
 		return true, err
 	}
 	metav1.SetMetaDataAnnotation(&kvvm.ObjectMeta, AnnReplacedInstance, string(p.kvvmi.UID))
-	h.say(p, fmt.Sprintf("pod %s could not be scheduled and is not as the VM wants it: the KVVM is updated and the pod deleted", stale[0].Name))
+	h.logDecision(p, fmt.Sprintf("pod %s could not be scheduled and is not as the VM wants it: the KVVM is updated and the pod deleted", stale[0].Name))
 	if err := h.write(ctx, p.kvvm, kvvm); err != nil {
 		return true, err
 	}
@@ -44,7 +42,7 @@ func (h *syncKVVM) replaceStalePods(ctx context.Context, p *pass) (bool, error) 
 		err := h.client.Delete(ctx, pod, client.Preconditions{UID: &pod.UID, ResourceVersion: ptr.To(pod.ResourceVersion)})
 		switch {
 		case apierrors.IsNotFound(err):
-			// Whoever was faster may have meant to stop the VM.
+			// Another client deleted the pod first, possibly to stop the VM.
 			return true, nil
 		case err != nil:
 			return true, fmt.Errorf("delete pod %s as it was at resourceVersion %s: %w", pod.Name, pod.ResourceVersion, err)
@@ -53,10 +51,10 @@ func (h *syncKVVM) replaceStalePods(ctx context.Context, p *pass) (bool, error) 
 	return true, requestReplacement(ctx, h.client, p.kvvm, p.kvvmi)
 }
 
-// stalePods are the instance's pods that the scheduler refused and that are not as
-// VM and class want them: by their placement, or because something else changed
-// that a running VM would have to be restarted for.
-func (p *pass) stalePods(ctx context.Context) ([]corev1.Pod, error) {
+// stalePods returns the KVVMI's pods that the scheduler rejected and that do not match the VM and
+// its class. A pod does not match if its placement differs, or if another change would require a
+// running VM to restart.
+func (p *syncState) stalePods(ctx context.Context) ([]corev1.Pod, error) {
 	if p.current.Spec.RunPolicy == v1alpha2.AlwaysOffPolicy || p.kvvmi == nil || p.kvvmi.DeletionTimestamp != nil || !beforeScheduled(p.kvvmi) {
 		return nil, nil
 	}
@@ -65,25 +63,24 @@ func (p *pass) stalePods(ctx context.Context) ([]corev1.Pod, error) {
 		return nil, err
 	}
 	wanted := wantedPlacement(&p.current.Spec, &p.class.Spec)
-	outdated := p.changes.restartUnplaced() || kvvmCondition(p.kvvm, string(kubevirtv1.VirtualMachineRestartRequired)).Status == corev1.ConditionTrue
+	outdated := p.changes.nonPlacementRestart() || kvvmCondition(p.kvvm, string(kubevirtv1.VirtualMachineRestartRequired)).Status == corev1.ConditionTrue
 	return slices.DeleteFunc(all, func(pod corev1.Pod) bool {
-		return !owned(&pod, p.kvvmi) || !waits(&pod) || !unschedulable(&pod, p.kvvmi) || !outdated && wanted.fits(&pod, p.kvvmi)
+		return !owned(&pod, p.kvvmi) || !awaitsNode(&pod) || !unschedulable(&pod, p.kvvmi) || !outdated && wanted.fits(&pod, p.kvvmi)
 	}), nil
 }
 
-// starting says whether changes that take a restart had better wait a moment:
-// KubeVirt is about to make the instance. Its fork stops an instance that such a
-// change meets before it is scheduled, and may then lose the request to start
-// another (kubevirt.md#deckhouses-fork). If KubeVirt fails to make the instance,
-// the changes may be what it takes.
-func (p *pass) starting() bool {
-	if p.kvvmi != nil || !p.changes.restartUnplaced() || kvvmCondition(p.kvvm, string(kubevirtv1.VirtualMachineFailure)).Status == corev1.ConditionTrue {
+// starting reports whether changes that need a restart should be deferred because KubeVirt is about
+// to create the KVVMI. Deckhouse's fork stops a KVVMI that gets such a change before it is
+// scheduled, and may then lose the request to start another (kubevirt.md#deckhouses-fork). If
+// KubeVirt fails to create the KVVMI, the changes are not deferred, because they may be the fix.
+func (p *syncState) starting() bool {
+	if p.kvvmi != nil || !p.changes.nonPlacementRestart() || kvvmCondition(p.kvvm, string(kubevirtv1.VirtualMachineFailure)).Status == corev1.ConditionTrue {
 		return false
 	}
 	return p.kvvm.Status.Created || runStrategy(p.kvvm) == kubevirtv1.RunStrategyAlways || startAsked(p.kvvm)
 }
 
-// beforeScheduled says whether the instance has no node yet.
+// beforeScheduled reports whether the KVVMI has no node yet.
 func beforeScheduled(kvvmi *kubevirtv1.VirtualMachineInstance) bool {
 	switch kvvmi.Status.Phase {
 	case kubevirtv1.VmPhaseUnset, kubevirtv1.Pending, kubevirtv1.Scheduling:
@@ -92,14 +89,14 @@ func beforeScheduled(kvvmi *kubevirtv1.VirtualMachineInstance) bool {
 	return false
 }
 
-// waits says whether the pod has no node and may still get one.
-func waits(pod *corev1.Pod) bool {
+// awaitsNode reports whether the pod has no node and may still get one.
+func awaitsNode(pod *corev1.Pod) bool {
 	return pod.Spec.NodeName == "" && pod.DeletionTimestamp == nil && !podIsFinal(pod)
 }
 
-// unschedulable says whether the scheduler gave up on the pod, by the pod itself or
-// by its instance, whichever cache is ahead. A pod that was not tried yet is left
-// to the scheduler.
+// unschedulable reports whether the scheduler rejected the pod. It checks the pod's condition and
+// falls back to the KVVMI's, since either cache may be ahead. It returns false for a pod that the
+// scheduler has not tried yet.
 func unschedulable(pod *corev1.Pod, kvvmi *kubevirtv1.VirtualMachineInstance) bool {
 	for _, c := range pod.Status.Conditions {
 		if c.Type == corev1.PodScheduled {
@@ -111,9 +108,9 @@ func unschedulable(pod *corev1.Pod, kvvmi *kubevirtv1.VirtualMachineInstance) bo
 	})
 }
 
-// neverPlaced says whether the instance failed before its pod had a node: because
-// variant level, or somebody else, deleted the pod. The VM then has still to get
-// what its user asked for, whatever the run policy says about failures.
+// neverPlaced reports whether the KVVMI failed before its pod had a node, which happens when
+// variant Level or another client deletes the pod. The start that the user requested is then still
+// outstanding, regardless of how the run policy treats failures.
 func (x situation) neverPlaced(ctx context.Context) (bool, error) {
 	if x.kvvmi.Status.Phase != kubevirtv1.Failed || x.kvvmi.Status.NodeName != "" {
 		return false, nil
@@ -121,7 +118,7 @@ func (x situation) neverPlaced(ctx context.Context) (bool, error) {
 	if x.kvvm.Annotations[AnnReplacedInstance] == string(x.kvvmi.UID) {
 		return true, nil
 	}
-	// The cache of the KVVM may be behind; the pod tells the same.
+	// The KVVM cache may be stale, but the pod carries the same information.
 	all, err := x.pods(ctx)
 	all = slices.DeleteFunc(all, func(pod corev1.Pod) bool { return !owned(&pod, x.kvvmi) })
 	return len(all) > 0 && all[len(all)-1].Spec.NodeName == "", err

@@ -15,7 +15,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/deckhouse/v1alpha2"
 )
 
-// containsAll says whether the text has all of the words.
+// containsAll reports whether text contains all of the words.
 func containsAll(text string, words ...string) bool {
 	for _, word := range words {
 		if !strings.Contains(text, word) {
@@ -25,12 +25,13 @@ func containsAll(text string, words ...string) bool {
 	return true
 }
 
-// TestLevelDeletesWhatItSaw: the deletion names the pod's UID and version.
+// TestLevelDeletesWhatItSaw checks that the delete request has the pod's UID and resourceVersion as
+// preconditions.
 func TestLevelDeletesWhatItSaw(t *testing.T) {
 	inWorld(t, Level, func(w *world) {
 		pod, _ := get(w, newPod(newVM()))
 		freeVM(w)
-		body := w.wire.body("DELETE pod")
+		body := w.transport.body("DELETE pod")
 		if !containsAll(body, `"uid":"uid-pod"`, `"resourceVersion":"`+pod.ResourceVersion+`"`) {
 			t.Errorf("the deletion is %s, want preconditions of UID uid-pod and version %s", body, pod.ResourceVersion)
 		}
@@ -41,12 +42,12 @@ func TestLevelDeletesWhatItSaw(t *testing.T) {
 	}, waiting(t)...)
 }
 
-// TestLevelLeavesBoundPods: the pod is bound, and the controller's cache of pods
-// does not know it yet.
+// TestLevelLeavesBoundPods checks that a bound pod survives when the controller's stale cache still
+// shows it unbound.
 func TestLevelLeavesBoundPods(t *testing.T) {
 	inWorld(t, Level, func(w *world) {
-		w.wire.writes()
-		release := w.wire.hold("pod")
+		w.transport.writes()
+		release := w.transport.hold("pod")
 		edit(w, newPod(newVM()), func(pod *corev1.Pod) { pod.Spec.NodeName, pod.Status.Conditions = "node-a", nil })
 		freeVM(w)
 		release()
@@ -55,16 +56,16 @@ func TestLevelLeavesBoundPods(t *testing.T) {
 		if !found || pod.DeletionTimestamp != nil {
 			t.Error("a bound pod was deleted")
 		}
-		sent := strings.Join(w.wire.writes(), ", ")
+		sent := strings.Join(w.transport.writes(), ", ")
 		if n := strings.Count(sent, "DELETE pod"); n == 0 || n > 4 {
 			t.Errorf("%d attempts to delete the pod: %s; want some that fail and no hot loop", n, sent)
 		}
 		w.idle()
-		w.wantActs()
+		w.wantWrites()
 	}, waiting(t)...)
 }
 
-// TestLevelAfterCrash: the process ends between the two writes.
+// TestLevelAfterCrash stops the controller between updating the KVVM and deleting the pod.
 func TestLevelAfterCrash(t *testing.T) {
 	for _, v := range []struct {
 		variant Variant
@@ -72,21 +73,21 @@ func TestLevelAfterCrash(t *testing.T) {
 	}{{Placement, untouched}, {Level, []string{"DELETE pod", restartWrite}}} {
 		t.Run(string(v.variant), func(t *testing.T) {
 			inWorld(t, v.variant, func(w *world) {
-				w.wire.writes()
-				w.wire.refuse("DELETE pod", 1)
-				w.wire.before("DELETE pod", w.end)
+				w.transport.writes()
+				w.transport.refuse("DELETE pod", 1)
+				w.transport.before("DELETE pod", w.end)
 				freeVM(w)
 				<-w.ended
-				w.wantActs(refused...)
+				w.wantWrites(refused...)
 				w.run(v.variant)
-				w.wantActs(v.want...)
+				w.wantWrites(v.want...)
 			}, waiting(t)...)
 		})
 	}
 }
 
-// TestLevelRestarts: the pod is deleted, and the request for another instance is
-// refused. When the instance fails it is made again, whatever the run policy.
+// TestLevelRestarts lets the pod deletion succeed and rejects the request for a new KVVMI. When the
+// old KVVMI fails, it must be replaced under every run policy that allows the VM to run.
 func TestLevelRestarts(t *testing.T) {
 	for _, c := range []struct {
 		policy v1alpha2.RunPolicy
@@ -96,28 +97,28 @@ func TestLevelRestarts(t *testing.T) {
 		{v1alpha2.ManualPolicy, []string{restartWrite}},
 		{v1alpha2.AlwaysOnUnlessStoppedManually, []string{restartWrite}},
 	} {
-		for _, how := range []string{"pod lingers", "pod gone", "cache of pods behind"} {
+		for _, how := range []string{"pod lingers", "pod gone", "stale pod cache"} {
 			t.Run(fmt.Sprintf("%s/%s", c.policy, how), func(t *testing.T) {
 				inWorld(t, Level, func(w *world) {
-					w.wire.writes()
-					w.wire.refuse(restartWrite, 1)
+					w.transport.writes()
+					w.transport.refuse(restartWrite, 1)
 					release := func() {}
-					if how == "cache of pods behind" {
-						release = w.wire.hold("pod")
+					if how == "stale pod cache" {
+						release = w.transport.hold("pod")
 					}
 					freeVM(w)
-					// While the cache has the pod as it was, its deletion is tried again.
+					// The controller retries the deletion while its cache still has the old pod.
 					want := []string{"PUT kvvm", "DELETE pod", restartWrite + " refused"}
-					if got := w.wire.writes(); len(got) < 3 || !slices.Equal(got[:3], want) {
+					if got := w.transport.writes(); len(got) < 3 || !slices.Equal(got[:3], want) {
 						t.Errorf("writes %q, want %q", got, want)
 					}
 					if how == "pod gone" {
 						edit(w, newPod(newVM()), func(pod *corev1.Pod) { pod.Status.Phase = corev1.PodFailed })
-						w.wantActs("PATCH pod")
+						w.wantWrites("PATCH pod")
 					}
 					edit(w, newKVVMI(), func(i *kubevirtv1.VirtualMachineInstance) { i.Status.Phase = kubevirtv1.Failed })
-					body := w.wire.body(restartWrite)
-					got := slices.DeleteFunc(w.wire.writes(), func(r string) bool { return r == "DELETE pod" || r == "PUT vm/status" })
+					body := w.transport.body(restartWrite)
+					got := slices.DeleteFunc(w.transport.writes(), func(r string) bool { return r == "DELETE pod" || r == "PUT vm/status" })
 					if !slices.Equal(got, c.want) {
 						t.Errorf("writes %q, want %q", got, c.want)
 					}
@@ -126,23 +127,23 @@ func TestLevelRestarts(t *testing.T) {
 					}
 					release()
 					w.idle()
-					w.wantActs()
+					w.wantWrites()
 				}, waiting(t, policy(c.policy))...)
 			})
 		}
 	}
 }
 
-// TestLevelRestartsBehindTheKVVM: the controller does not see its own writes to the
-// KVVM for a second. It still asks for the restart, and does not spin.
-func TestLevelRestartsBehindTheKVVM(t *testing.T) {
+// TestLevelRestartsWithStaleKVVM hides the controller's own KVVM writes from its cache for one
+// second. It must still request the restart, and must not hot-loop.
+func TestLevelRestartsWithStaleKVVM(t *testing.T) {
 	inWorld(t, Level, func(w *world) {
-		w.wire.writes()
-		release := w.wire.hold("kvvm")
+		w.transport.writes()
+		release := w.transport.hold("kvvm")
 		freeVM(w)
 		edit(w, newKVVMI(), func(i *kubevirtv1.VirtualMachineInstance) { i.Status.Phase = kubevirtv1.Failed })
 		w.idle()
-		body, sent := w.wire.body(restartWrite), w.wire.writes()
+		body, sent := w.transport.body(restartWrite), w.transport.writes()
 		if body != restartBody {
 			t.Errorf("the request for a restart is %q, want %q", body, restartBody)
 		}
@@ -152,13 +153,13 @@ func TestLevelRestartsBehindTheKVVM(t *testing.T) {
 		release()
 		w.idle()
 		w.idle()
-		w.wire.writes()
+		w.transport.writes()
 		w.idle()
-		w.wantActs()
+		w.wantWrites()
 	}, waiting(t, policy(v1alpha2.ManualPolicy))...)
 }
 
-// TestLevelChoice: what variant level replaces, and what it leaves alone.
+// TestLevelChoice checks which pods variant Level replaces and which it keeps.
 func TestLevelChoice(t *testing.T) {
 	for _, c := range []struct {
 		name string
@@ -177,11 +178,11 @@ func TestLevelChoice(t *testing.T) {
 			edit(w, newPod(newVM()), func(pod *corev1.Pod) { pod.OwnerReferences[0].UID = "uid-older" })
 			freeVM(w)
 		}, want: onlyUpdated},
-		{name: "a pod that is going", act: func(w *world) {
+		{name: "a pod that is being deleted", act: func(w *world) {
 			w.remove(newPod(newVM()))
 			freeVM(w)
 		}, want: onlyUpdated},
-		{name: "a pod that was not tried", act: func(w *world) {
+		{name: "a pod that the scheduler has not tried", act: func(w *world) {
 			edit(w, newKVVMI(), func(i *kubevirtv1.VirtualMachineInstance) { i.Status.Conditions = nil })
 			edit(w, newPod(newVM()), func(pod *corev1.Pod) { pod.Status.Conditions = nil })
 			freeVM(w)
@@ -197,30 +198,30 @@ func TestLevelChoice(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			inWorld(t, Level, func(w *world) {
-				w.wire.writes()
+				w.transport.writes()
 				c.act(w)
 				w.idle()
-				w.wantActs(c.want...)
+				w.wantWrites(c.want...)
 			}, waiting(t)...)
 		})
 	}
 }
 
-// TestLevelSeesPodsLate: the instance says that its pod cannot be scheduled before
-// the pod is in the cache.
+// TestLevelSeesPodsLate covers a KVVMI that reports an unschedulable pod before that pod is in the
+// cache.
 func TestLevelSeesPodsLate(t *testing.T) {
 	objects := waiting(t)
 	pod := objects[len(objects)-1]
 	inWorld(t, Level, func(w *world) {
-		w.wire.writes()
+		w.transport.writes()
 		freeVM(w)
-		w.wantActs(onlyUpdated...)
+		w.wantWrites(onlyUpdated...)
 		w.put(pod)
-		w.wantActs(replaced...)
+		w.wantWrites(replaced...)
 	}, objects[:len(objects)-1]...)
 }
 
-// TestFits: what KubeVirt and the API server add to a pod is no difference.
+// TestFits checks that placement.fits ignores what KubeVirt and the API server add to a pod.
 func TestFits(t *testing.T) {
 	term := func(keys ...string) *corev1.Affinity {
 		var all []corev1.NodeSelectorRequirement
@@ -238,7 +239,7 @@ func TestFits(t *testing.T) {
 	for _, c := range []struct {
 		name   string
 		wanted placement
-		asked  placement // by the instance
+		asked  placement // the placement in the KVVMI's spec
 		pod    corev1.PodSpec
 		want   bool
 	}{
@@ -246,7 +247,7 @@ func TestFits(t *testing.T) {
 		{name: "labels of KubeVirt", want: true, pod: corev1.PodSpec{NodeSelector: map[string]string{
 			"kubevirt.io/schedulable": "true", "cpu-model.node.kubevirt.io/Haswell": "true", "kubernetes.io/arch": "amd64"}}},
 		{name: "another architecture", pod: corev1.PodSpec{NodeSelector: map[string]string{"kubernetes.io/arch": "arm64"}}},
-		{name: "label too many", pod: corev1.PodSpec{NodeSelector: map[string]string{"zone": "a"}}},
+		{name: "extra label", pod: corev1.PodSpec{NodeSelector: map[string]string{"zone": "a"}}},
 		{name: "label missing", wanted: placement{nodeSelector: map[string]string{"zone": "a"}}},
 		{name: "label of another value", wanted: placement{nodeSelector: map[string]string{"zone": "a"}}, pod: corev1.PodSpec{NodeSelector: map[string]string{"zone": "b"}}},
 		{name: "affinity", want: true, wanted: placement{affinity: term("disk")}, pod: corev1.PodSpec{Affinity: term("disk")}},
@@ -258,14 +259,14 @@ func TestFits(t *testing.T) {
 		{name: "expression of KubeVirt that is wanted", wanted: placement{affinity: term("cpu-feature.node.kubevirt.io/vmx")}, pod: corev1.PodSpec{Affinity: term("cpu-feature.node.kubevirt.io/svm")}},
 		{name: "expression of KubeVirt that is wanted and there", want: true, wanted: placement{affinity: term("cpu-feature.node.kubevirt.io/vmx")}, pod: corev1.PodSpec{Affinity: term("cpu-feature.node.kubevirt.io/vmx")}},
 		{name: "affinity missing", wanted: placement{affinity: term("disk")}},
-		{name: "affinity too much", pod: corev1.PodSpec{Affinity: term("disk")}},
+		{name: "extra affinity", pod: corev1.PodSpec{Affinity: term("disk")}},
 		{name: "empty affinity", want: true, wanted: placement{affinity: &corev1.Affinity{PodAffinity: &corev1.PodAffinity{}}}},
 		{name: "tolerations in another order", want: true, wanted: placement{tolerations: []corev1.Toleration{gpu, notReady}}, pod: corev1.PodSpec{Tolerations: []corev1.Toleration{notReady, gpu}}},
 		{name: "tolerations of every pod", want: true, pod: corev1.PodSpec{Tolerations: []corev1.Toleration{notReady}}},
-		{name: "toleration too many", pod: corev1.PodSpec{Tolerations: []corev1.Toleration{gpu}}},
+		{name: "extra toleration", pod: corev1.PodSpec{Tolerations: []corev1.Toleration{gpu}}},
 		{name: "toleration missing", wanted: placement{tolerations: []corev1.Toleration{gpu}}},
 		{name: "spread", want: true, wanted: placement{topologySpreadConstraints: []corev1.TopologySpreadConstraint{spread}}, pod: corev1.PodSpec{TopologySpreadConstraints: []corev1.TopologySpreadConstraint{spread}}},
-		{name: "spread too much", pod: corev1.PodSpec{TopologySpreadConstraints: []corev1.TopologySpreadConstraint{spread}}},
+		{name: "extra spread constraint", pod: corev1.PodSpec{TopologySpreadConstraints: []corev1.TopologySpreadConstraint{spread}}},
 		{name: "priority class by default", want: true, pod: corev1.PodSpec{PriorityClassName: "default"}},
 		{name: "another priority class", wanted: placement{priorityClassName: "high"}, pod: corev1.PodSpec{PriorityClassName: "default"}},
 	} {
@@ -280,14 +281,14 @@ func TestFits(t *testing.T) {
 	}
 }
 
-// TestLevelRetries: the retries of a deletion that is refused back off.
+// TestLevelRetries checks that a rejected deletion is retried with back-off.
 func TestLevelRetries(t *testing.T) {
 	inWorld(t, Level, func(w *world) {
-		w.wire.writes()
-		w.wire.refuse("DELETE pod", 5)
+		w.transport.writes()
+		w.transport.refuse("DELETE pod", 5)
 		freeVM(w)
 		time.Sleep(time.Second)
-		w.wantActs("PUT kvvm", "DELETE pod refused", "DELETE pod refused", "DELETE pod refused", "DELETE pod refused", "DELETE pod refused", "DELETE pod", restartWrite)
+		w.wantWrites("PUT kvvm", "DELETE pod refused", "DELETE pod refused", "DELETE pod refused", "DELETE pod refused", "DELETE pod refused", "DELETE pod", restartWrite)
 		pod, found := get(w, newPod(newVM()))
 		if !found || pod.DeletionTimestamp == nil || pod.UID != apitypes.UID("uid-pod") {
 			t.Error("the pod was not deleted")
@@ -295,20 +296,20 @@ func TestLevelRetries(t *testing.T) {
 	}, waiting(t)...)
 }
 
-// TestLevelWaitsForTheInstance: more cores are asked for while KubeVirt makes the
-// instance. They wait; if it cannot be made, they do not.
+// TestLevelWaitsForTheInstance adds cores while KubeVirt is creating the KVVMI. The change is
+// deferred, unless creating the KVVMI fails.
 func TestLevelWaitsForTheInstance(t *testing.T) {
 	x := runningParts(t, v1alpha2.ManualPolicy)
 	instanceGone(x)
-	requestsThere(kubevirtv1.StartRequest)(x)
+	pendingRequests(kubevirtv1.StartRequest)(x)
 	inWorld(t, Level, func(w *world) {
-		w.wire.writes()
+		w.transport.writes()
 		changeVM(func(s *v1alpha2.VirtualMachineSpec) { s.CPU.Cores = 2 })(w)
-		w.wantActs()
+		w.wantWrites()
 		edit(w, x.kvvm, func(k *kubevirtv1.VirtualMachine) {
 			k.Status.Conditions = []kubevirtv1.VirtualMachineCondition{{Type: kubevirtv1.VirtualMachineFailure, Status: corev1.ConditionTrue, Reason: "FailedCreate"}}
 		})
 		time.Sleep(dependencyRetry)
-		w.wantActs(onlyUpdated...)
+		w.wantWrites(onlyUpdated...)
 	}, x.objects()...)
 }

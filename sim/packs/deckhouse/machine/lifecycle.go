@@ -13,8 +13,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/deckhouse/v1alpha2"
 )
 
-// handleLifeCycle sets the phase, the node and the condition Running. It comes after
-// all handlers that read the phase, so these see that of an earlier pass.
+// handleLifeCycle sets the phase, the node and the Running condition. It runs after all handlers
+// that read the phase, so they see the phase from an earlier reconcile.
 func handleLifeCycle(ctx context.Context, s *state) (reconcile.Result, error) {
 	status := &s.changed.Status
 	status.ObservedGeneration = s.current.Generation
@@ -23,7 +23,7 @@ func handleLifeCycle(ctx context.Context, s *state) (reconcile.Result, error) {
 		return reconcile.Result{}, nil
 	}
 	if status.Phase == "" {
-		// The write of this phase wakes the VM again.
+		// Writing this phase enqueues the VM again.
 		status.Phase = v1alpha2.MachinePending
 		s.setCondition(conditionRunning, metav1.ConditionUnknown, "Unknown", "")
 		return reconcile.Result{}, nil
@@ -39,8 +39,8 @@ func handleLifeCycle(ctx context.Context, s *state) (reconcile.Result, error) {
 	status.Phase = phaseOf(s.changed, kvvm, s.dependenciesReady())
 	if kvvm != nil {
 		if c := kvvmCondition(kvvm, conditionPodIsScheduled); c.Status == corev1.ConditionFalse {
-			// KubeVirt does not take this condition back when the instance goes,
-			// so a VM that is stopped can look Pending (kubevirt.md#conditions).
+			// KubeVirt does not clear this condition when the KVVMI is deleted, so a stopped VM can
+			// appear Pending (kubevirt.md#conditions).
 			status.Phase = v1alpha2.MachinePending
 			s.setCondition(conditionRunning, metav1.ConditionFalse, "PodNotStarted", fmt.Sprintf("%s: %s", c.Reason, c.Message))
 			return reconcile.Result{}, nil
@@ -50,12 +50,13 @@ func handleLifeCycle(ctx context.Context, s *state) (reconcile.Result, error) {
 	if kvvmi != nil && status.Phase != v1alpha2.MachineStopped {
 		status.Node = kvvmi.Status.NodeName
 	}
-	s.running(kvvmi)
+	s.setRunningCondition(kvvmi)
 	return reconcile.Result{}, nil
 }
 
-// running says whether the VM runs, and if not, what its instance is.
-func (s *state) running(kvvmi *kubevirtv1.VirtualMachineInstance) {
+// setRunningCondition sets the Running condition. If the VM is not running, the message gives the
+// KVVMI's phase.
+func (s *state) setRunningCondition(kvvmi *kubevirtv1.VirtualMachineInstance) {
 	switch {
 	case s.changed.Status.Phase == v1alpha2.MachineRunning:
 		s.setCondition(conditionRunning, metav1.ConditionTrue, "VirtualMachineRunning", "")
@@ -66,8 +67,8 @@ func (s *state) running(kvvmi *kubevirtv1.VirtualMachineInstance) {
 	}
 }
 
-// phases are the phases that follow from KubeVirt's printable status alone. All
-// that is not here is Pending (deckhouse.md#phases).
+// phases maps KubeVirt's printable status to the VM's phase. Any other status means Pending
+// (deckhouse.md#phases).
 var phases = map[kubevirtv1.VirtualMachinePrintableStatus]v1alpha2.MachinePhase{
 	kubevirtv1.VirtualMachineStatusStarting:    v1alpha2.MachineStarting,
 	kubevirtv1.VirtualMachineStatusRunning:     v1alpha2.MachineRunning,
@@ -78,12 +79,12 @@ var phases = map[kubevirtv1.VirtualMachinePrintableStatus]v1alpha2.MachinePhase{
 	kubevirtv1.VirtualMachineStatusMigrating:   v1alpha2.MachineMigrating,
 }
 
-// Reasons of the condition Synchronized with which a VM that starts counts as
+// createFailures are the reasons of the Synchronized condition that make a starting VM count as
 // Pending.
 var createFailures = []string{"FailedCreate", "FailedBackendStorageCreate"}
 
-// phaseOf is the phase of a VM, or, without one, that of its KVVM. Ready says
-// whether all that the VM depends on exists.
+// phaseOf returns the phase of a VM, or the phase implied by the KVVM alone if vm is nil. ready is
+// whether all of the VM's dependencies are ready.
 func phaseOf(vm *v1alpha2.VirtualMachine, kvvm *kubevirtv1.VirtualMachine, ready bool) v1alpha2.MachinePhase {
 	if kvvm == nil {
 		return v1alpha2.MachinePending
@@ -100,7 +101,7 @@ func phaseOf(vm *v1alpha2.VirtualMachine, kvvm *kubevirtv1.VirtualMachine, ready
 	return phase
 }
 
-// waitsToStart tells a VM that has not started yet from one that is stopped.
+// waitsToStart distinguishes a VM that has not started yet from one that was stopped.
 func waitsToStart(vm *v1alpha2.VirtualMachine, kvvm *kubevirtv1.VirtualMachine, ready bool) bool {
 	start, restart := kvvm.Annotations[AnnStartRequested] == requested, kvvm.Annotations[AnnRestartRequested] == requested
 	if !ready && start {

@@ -11,22 +11,22 @@ const prefix = "virtualization.deckhouse.io/"
 const (
 	// AnnLastAppliedSpec is the VM's spec that the KVVM was built from, as JSON.
 	AnnLastAppliedSpec = prefix + "vm.last-applied-spec"
-	// AnnLastAppliedClassSpec is the spec of the VM's class that it was built from.
+	// AnnLastAppliedClassSpec is the class's spec that the KVVM was built from, as JSON.
 	AnnLastAppliedClassSpec = prefix + "vmclass.last-applied-spec"
-	// AnnStartRequested asks, with the value "true", for the VM to be started.
+	// AnnStartRequested requests a start of the VM when set to "true".
 	AnnStartRequested = prefix + "vm-start-requested"
-	// AnnRestartRequested asks for the VM to be restarted.
+	// AnnRestartRequested requests a restart of the VM when set to "true".
 	AnnRestartRequested = prefix + "vm-restart-requested"
-	// AnnReplacedInstance is the UID of the KVVMI whose pod variant level deleted:
-	// when that instance fails, it is to be replaced whatever the run policy says.
+	// AnnReplacedInstance is the UID of the KVVMI whose pod variant Level deleted. When that KVVMI
+	// fails, it is replaced regardless of the run policy.
 	AnnReplacedInstance = prefix + "replaced-instance"
 )
 
 // Finalizers.
 const (
-	FinalizerVMCleanup      = prefix + "vm-cleanup"      // of the VM
-	FinalizerKVVMProtection = prefix + "kvvm-protection" // of the KVVM
-	FinalizerPodProtection  = prefix + "pod-protection"  // of launcher pods
+	FinalizerVMCleanup      = prefix + "vm-cleanup"      // on the VM
+	FinalizerKVVMProtection = prefix + "kvvm-protection" // on the KVVM
+	FinalizerPodProtection  = prefix + "pod-protection"  // on launcher pods
 )
 
 // Types of the VM's conditions.
@@ -35,8 +35,8 @@ const (
 	conditionRunning        = "Running"
 	conditionApplied        = "ConfigurationApplied"
 	conditionAwaitsRestart  = "AwaitingRestartToApplyConfiguration"
-	conditionPodIsScheduled = "PodScheduled" // of KubeVirt's objects
-	conditionSynchronized   = "Synchronized" // of KubeVirt's objects
+	conditionPodIsScheduled = "PodScheduled" // set on KubeVirt's objects
+	conditionSynchronized   = "Synchronized" // set on KubeVirt's objects
 )
 
 const requested = "true"

@@ -14,8 +14,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/deckhouse/v1alpha2"
 )
 
-// The objects of the stories: VM default/vm of class generic, whose node selector
-// no node matches; its pod vm-pod waits for one.
+// newClass returns the class "generic" of the test VM default/vm. No node matches that VM's node
+// selector, so its pod vm-pod stays pending.
 
 func newClass() *v1alpha2.VirtualMachineClass {
 	return &v1alpha2.VirtualMachineClass{
@@ -45,8 +45,7 @@ func policy(p v1alpha2.RunPolicy) func(*v1alpha2.VirtualMachine) {
 	return func(vm *v1alpha2.VirtualMachine) { vm.Spec.RunPolicy = p }
 }
 
-// newKVVM is what the controller makes of the VM, with the status that KubeVirt
-// gives it.
+// newKVVM returns the KVVM that the controller builds for vm, with the given printable status.
 func newKVVM(t *testing.T, vm *v1alpha2.VirtualMachine, status kubevirtv1.VirtualMachinePrintableStatus) *kubevirtv1.VirtualMachine {
 	t.Helper()
 	kvvm, err := buildKVVM(vm, newClass(), nil)
@@ -59,7 +58,7 @@ func newKVVM(t *testing.T, vm *v1alpha2.VirtualMachine, status kubevirtv1.Virtua
 	return kvvm
 }
 
-// newKVVMI is an instance whose pod cannot be scheduled.
+// newKVVMI returns a KVVMI whose pod is unschedulable.
 func newKVVMI() *kubevirtv1.VirtualMachineInstance {
 	kvvmi := &kubevirtv1.VirtualMachineInstance{
 		TypeMeta:   metav1.TypeMeta{APIVersion: "kubevirt.io/v1", Kind: "VirtualMachineInstance"},
@@ -73,7 +72,7 @@ func newKVVMI() *kubevirtv1.VirtualMachineInstance {
 	return kvvmi
 }
 
-// newPod is a launcher pod as KubeVirt makes it of the VM.
+// newPod returns the launcher pod that KubeVirt would create for vm.
 func newPod(vm *v1alpha2.VirtualMachine) *corev1.Pod {
 	place := wantedPlacement(&vm.Spec, &newClass().Spec)
 	pod := &corev1.Pod{
@@ -100,7 +99,7 @@ func newPod(vm *v1alpha2.VirtualMachine) *corev1.Pod {
 	return pod
 }
 
-// waiting are the objects of a VM whose pod waits for a node.
+// waiting returns the objects of a VM whose pod is waiting for a node.
 func waiting(t *testing.T, edits ...func(*v1alpha2.VirtualMachine)) []client.Object {
 	t.Helper()
 	vm := newVM(edits...)

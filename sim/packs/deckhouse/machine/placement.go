@@ -12,7 +12,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/deckhouse/v1alpha2"
 )
 
-// placement is all that decides which nodes a pod may run on.
+// placement holds all the fields that determine which nodes a pod may run on.
 type placement struct {
 	nodeSelector              map[string]string
 	affinity                  *corev1.Affinity
@@ -21,8 +21,8 @@ type placement struct {
 	priorityClassName         string
 }
 
-// wantedPlacement adds the rules of a VM and of its class up. Where both name a
-// label, the VM's own value counts.
+// wantedPlacement merges the placement rules of a VM and its class. If both select the same label,
+// the VM's value wins.
 func wantedPlacement(vm *v1alpha2.VirtualMachineSpec, class *v1alpha2.VirtualMachineClassSpec) placement {
 	p := placement{
 		affinity:                  wantedAffinity(vm.Affinity, class.NodeSelector.MatchExpressions),
@@ -38,7 +38,8 @@ func wantedPlacement(vm *v1alpha2.VirtualMachineSpec, class *v1alpha2.VirtualMac
 	return p
 }
 
-// wantedAffinity demands the class' expressions in each of the VM's alternatives.
+// wantedAffinity converts the VM's affinity and adds the class's expressions to each required node
+// selector term.
 func wantedAffinity(vm *v1alpha2.VMAffinity, class []corev1.NodeSelectorRequirement) *corev1.Affinity {
 	if vm == nil && len(class) == 0 {
 		return nil
@@ -85,10 +86,10 @@ func weighted(terms []v1alpha2.WeightedVirtualMachineAndPodTerm) []corev1.Weight
 	return all
 }
 
-// fits says whether a pod has this placement, apart from what KubeVirt and the API
-// server add to every launcher pod: labels of its own in the node selector and in
-// the required node affinity, the tolerations of nodes that fail, the default
-// priority class. What the instance itself asks for is nothing that KubeVirt added.
+// fits reports whether a pod has this placement. It ignores what KubeVirt and the API server add to
+// every launcher pod: KubeVirt's labels in the node selector and required node affinity,
+// tolerations for node failures, and the default priority class. Rules in the KVVMI's own spec do
+// not count as added.
 func (p placement) fits(pod *corev1.Pod, kvvmi *kubevirtv1.VirtualMachineInstance) bool {
 	spec := &pod.Spec
 	asked := append(expressions(p.affinity), expressions(kvvmi.Spec.Affinity)...)
@@ -99,16 +100,15 @@ func (p placement) fits(pod *corev1.Pod, kvvmi *kubevirtv1.VirtualMachineInstanc
 		(p.priorityClassName == "" || p.priorityClassName == spec.PriorityClassName)
 }
 
-// kubeVirtLabel says whether KubeVirt puts the label on nodes:
-// kubevirt.io/schedulable, cpu-model.node.kubevirt.io/Haswell and the like
-// (kubevirt.md#launcher-pods).
+// kubeVirtLabel reports whether key is a node label that KubeVirt sets, such as
+// kubevirt.io/schedulable or cpu-model.node.kubevirt.io/Haswell (kubevirt.md#launcher-pods).
 func kubeVirtLabel(key string) bool {
 	domain, _, ok := strings.Cut(key, "/")
 	return ok && (domain == "kubevirt.io" || strings.HasSuffix(domain, ".kubevirt.io"))
 }
 
-// sameSelector compares node selectors: every label that is wanted must be there,
-// and every other must be KubeVirt's, or the architecture of the instance.
+// sameSelector compares node selectors. Every wanted label must be present, and any other label
+// must be one that KubeVirt added: one of its own, or the KVVMI's architecture.
 func sameSelector(wanted, got map[string]string, kvvmi *kubevirtv1.VirtualMachineInstance) bool {
 	for key, value := range wanted {
 		if have, ok := got[key]; !ok || have != value {
@@ -126,7 +126,7 @@ func sameSelector(wanted, got map[string]string, kvvmi *kubevirtv1.VirtualMachin
 	return true
 }
 
-// expressions are those of the required node affinity.
+// expressions returns all match expressions of the required node affinity.
 func expressions(a *corev1.Affinity) []corev1.NodeSelectorRequirement {
 	if a == nil || a.NodeAffinity == nil || a.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution == nil {
 		return nil
@@ -138,8 +138,8 @@ func expressions(a *corev1.Affinity) []corev1.NodeSelectorRequirement {
 	return all
 }
 
-// askedAffinity takes the expressions that KubeVirt adds out of the required node
-// affinity, and what is empty then.
+// askedAffinity returns a copy of a without the expressions that KubeVirt adds to the required node
+// affinity, and without the fields that are then empty.
 func askedAffinity(a *corev1.Affinity, asked []corev1.NodeSelectorRequirement) *corev1.Affinity {
 	a = a.DeepCopy()
 	if a == nil {
@@ -184,10 +184,10 @@ func askedTerms(s *corev1.NodeSelector, asked []corev1.NodeSelectorRequirement) 
 	return s
 }
 
-// addedTolerations are the taints that every pod may be given a toleration of.
+// addedTolerations are the taint keys for which any pod may get a toleration automatically.
 var addedTolerations = []string{corev1.TaintNodeNotReady, corev1.TaintNodeUnreachable, corev1.TaintNodeMemoryPressure}
 
-// sameTolerations compares tolerations in any order.
+// sameTolerations compares tolerations, ignoring their order and any automatically added ones.
 func sameTolerations(wanted, got []corev1.Toleration) bool {
 	for _, t := range wanted {
 		if !hasToleration(got, t) {

@@ -10,23 +10,24 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/deckhouse/v1alpha2"
 )
 
-// Writes of a pass that lets the pod go.
+// The expected writes of a reconcile after a placement change.
 var (
 	onlyUpdated = []string{"PUT kvvm"}
 	recreated   = []string{"PUT kvvm", "DELETE pod"}
-	replaced    = []string{"PUT kvvm", "DELETE pod", restartWrite} // by variant level
+	replaced    = []string{"PUT kvvm", "DELETE pod", restartWrite} // by variant Level
 	refused     = []string{"PUT kvvm", "DELETE pod refused"}
 	untouched   []string
 )
 
-// TestVerdicts is the table of deckhouse.md#measured-verdicts: what each version
-// of the controller writes after the change.
+// TestVerdicts checks the table in deckhouse.md#measured-behaviour: what each version of the
+// controller writes after a change.
 func TestVerdicts(t *testing.T) {
 	for _, c := range []struct {
 		name string
-		// act makes the change, in a world where the pod waits for a node.
+		// act makes the change while the pod is waiting for a node.
 		act func(*world)
-		// vm1512 and vm2177 are the writes of #1512, and of #2177 and HEAD.
+		// The expected writes. vm1512 is for deckhouse/virtualization#1512; vm2177 is for
+		// deckhouse/virtualization#2177 and the main branch.
 		vm1512, vm2177, level []string
 	}{
 		{name: "1 nodeSelector", vm1512: recreated, vm2177: recreated, level: replaced,
@@ -57,7 +58,7 @@ func TestVerdicts(t *testing.T) {
 		{name: "7 deletion refused once",
 			vm1512: refused, vm2177: refused, level: []string{"PUT kvvm", "DELETE pod refused", "DELETE pod", restartWrite},
 			act: func(w *world) {
-				w.wire.refuse("DELETE pod", 1)
+				w.transport.refuse("DELETE pod", 1)
 				freeVM(w)
 			}},
 		{name: "8 activePods not yet there", vm1512: onlyUpdated, vm2177: onlyUpdated, level: replaced,
@@ -75,10 +76,10 @@ func TestVerdicts(t *testing.T) {
 			for _, suffix := range []Variant{"", gateSuffix} {
 				t.Run(fmt.Sprintf("%s/%s", c.name, v.variant+suffix), func(t *testing.T) {
 					inWorld(t, v.variant+suffix, func(w *world) {
-						w.wire.writes()
+						w.transport.writes()
 						c.act(w)
 						w.idle()
-						w.wantActs(v.want...)
+						w.wantWrites(v.want...)
 					}, waiting(t)...)
 				})
 			}
@@ -94,14 +95,13 @@ func changeClass(change func(*v1alpha2.VirtualMachineClassSpec)) func(*world) {
 	return func(w *world) { edit(w, newClass(), func(c *v1alpha2.VirtualMachineClass) { change(&c.Spec) }) }
 }
 
-// freeVM removes the rule that no node matches.
+// freeVM removes the VM's node selector, which no node matches.
 func freeVM(w *world) {
 	edit(w, newVM(), func(vm *v1alpha2.VirtualMachine) { vm.Spec.NodeSelector = nil })
 }
 
-// TestPhaseIsOlderThanTheSwitch: the VM is changed while the controller is about
-// to write that it is Pending.
-func TestPhaseIsOlderThanTheSwitch(t *testing.T) {
+// TestEditedBeforePhaseIsWritten edits the VM just before the controller writes the phase Pending.
+func TestEditedBeforePhaseIsWritten(t *testing.T) {
 	for _, v := range []struct {
 		variant Variant
 		want    []string
@@ -114,24 +114,24 @@ func TestPhaseIsOlderThanTheSwitch(t *testing.T) {
 			vm := newVM()
 			vm.Status.Phase = v1alpha2.MachineStarting
 			inWorld(t, v.variant, func(w *world) {
-				w.wire.writes()
-				w.wire.before("PUT vm/status", func() {
+				w.transport.writes()
+				w.transport.before("PUT vm/status", func() {
 					editNow(w, newVM(), func(vm *v1alpha2.VirtualMachine) { vm.Spec.NodeSelector = nil })
 				})
 				edit(w, newKVVM(t, vm, ""), func(k *kubevirtv1.VirtualMachine) {
 					k.Status.PrintableStatus = kubevirtv1.VirtualMachineStatusUnschedulable
 				})
 				w.idle()
-				w.wantActs(v.want...)
+				w.wantWrites(v.want...)
 			}, newClass(), vm, newKVVM(t, vm, kubevirtv1.VirtualMachineStatusStarting), newKVVMI(), newPod(vm))
 		})
 	}
 }
 
-// TestChangedBeforeUnschedulable: the change comes before KubeVirt says that the
-// VM cannot be scheduled. When the real controller was measured, the VM's phase
-// was Pending all the time. If it is Starting, the first pass that sees the KVVM
-// unschedulable still has that phase, and the change is lost in both editions.
+// TestChangedBeforeUnschedulable edits the VM before KubeVirt reports it unschedulable. In the
+// measurements of the real controller, the VM's phase was Pending throughout. If it is Starting,
+// the first reconcile that sees the unschedulable KVVM still has that phase, and the change is lost
+// in both editions.
 func TestChangedBeforeUnschedulable(t *testing.T) {
 	for _, v := range []struct {
 		variant Variant
@@ -161,17 +161,17 @@ func TestChangedBeforeUnschedulable(t *testing.T) {
 				kvvm.Status.Conditions = []kubevirtv1.VirtualMachineCondition{{Type: conditionPodIsScheduled, Status: corev1.ConditionFalse}}
 			}
 			inWorld(t, v.variant, func(w *world) {
-				w.wire.writes()
+				w.transport.writes()
 				freeVM(w)
 				w.idle()
-				w.wantActs(v.early...)
+				w.wantWrites(v.early...)
 				edit(w, newPod(vm), func(p *corev1.Pod) { p.Status.Conditions = newPod(vm).Status.Conditions })
 				edit(w, newKVVMI(), func(i *kubevirtv1.VirtualMachineInstance) { i.Status.Conditions = newKVVMI().Status.Conditions })
 				edit(w, kvvm, func(k *kubevirtv1.VirtualMachine) {
 					k.Status.PrintableStatus = kubevirtv1.VirtualMachineStatusUnschedulable
 				})
 				w.idle()
-				w.wantActs(v.later...)
+				w.wantWrites(v.later...)
 			}, newClass(), vm, kvvm, kvvmi, pod)
 		})
 	}

@@ -14,8 +14,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// interrupt stops a VM that may not start, and remembers that it shall.
-func (h *powerState) interrupt(ctx context.Context, x situation, decision power) error {
+// interrupt handles a VM that must not start yet. It stops the VM if a restart was due, and records
+// the pending start in an annotation.
+func (h *powerState) interrupt(ctx context.Context, x situation, decision powerAction) error {
 	if decision == restart {
 		if err := deleteObject(ctx, h.client, x.kvvmi); err != nil {
 			return err
@@ -30,7 +31,7 @@ func (h *powerState) annotateStart(ctx context.Context, x situation) error {
 	})
 }
 
-// clearRequests removes the annotations that asked for what was done.
+// clearRequests removes the start and restart annotations once they have been acted on.
 func (h *powerState) clearRequests(ctx context.Context, x situation) error {
 	return patchKVVM(ctx, h.client, x.kvvm, func(kvvm *kubevirtv1.VirtualMachine) {
 		delete(kvvm.Annotations, AnnStartRequested)
@@ -38,8 +39,8 @@ func (h *powerState) clearRequests(ctx context.Context, x situation) error {
 	})
 }
 
-// patchKVVM writes what change changes, if anything, whatever the version of the
-// KVVM is.
+// patchKVVM applies change to the KVVM with a merge patch, without a resourceVersion check. It
+// sends nothing if change has no effect.
 func patchKVVM(ctx context.Context, c client.Client, kvvm *kubevirtv1.VirtualMachine, change func(*kubevirtv1.VirtualMachine)) error {
 	changed := kvvm.DeepCopy()
 	change(changed)
@@ -60,8 +61,8 @@ type operation struct {
 
 type requests = []kubevirtv1.VirtualMachineStateChangeRequest
 
-// requestStart asks KubeVirt to start the VM. Another request that it has not dealt
-// with is an error: it would be lost.
+// requestStart asks KubeVirt to start the VM. It fails if a different request is pending, because
+// the patch would overwrite that request.
 func requestStart(ctx context.Context, c client.Client, kvvm *kubevirtv1.VirtualMachine) error {
 	wanted := requests{{Action: kubevirtv1.StartRequest}}
 	if there := kvvm.Status.StateChangeRequests; len(there) > 0 {
@@ -73,9 +74,8 @@ func requestStart(ctx context.Context, c client.Client, kvvm *kubevirtv1.Virtual
 	return patchRequests(ctx, c, kvvm, wanted, kvvm.Status.StartFailure != nil)
 }
 
-// requestRestart asks KubeVirt to replace that instance, unless it has a request
-// to deal with already. There is no test in the patch: a request that the cache
-// does not show yet is overwritten.
+// requestRestart asks KubeVirt to replace kvvmi, unless a request is already pending. The patch has
+// no test operation, so it overwrites a request that the cache does not show yet.
 func requestRestart(ctx context.Context, c client.Client, kvvm *kubevirtv1.VirtualMachine, kvvmi *kubevirtv1.VirtualMachineInstance) error {
 	if len(kvvm.Status.StateChangeRequests) > 0 {
 		return nil
@@ -83,9 +83,9 @@ func requestRestart(ctx context.Context, c client.Client, kvvm *kubevirtv1.Virtu
 	return patchRequests(ctx, c, kvvm, stopAndStart(kvvmi), false)
 }
 
-// requestReplacement asks KubeVirt to replace that instance, unless a request to stop
-// it is there. A lone request to start is overwritten: it is the one that made the
-// instance, or is none that could be lost.
+// requestReplacement asks KubeVirt to replace kvvmi, unless a stop request is pending. It
+// overwrites a lone start request, which either created this KVVMI or is covered by the new start
+// request.
 func requestReplacement(ctx context.Context, c client.Client, kvvm *kubevirtv1.VirtualMachine, kvvmi *kubevirtv1.VirtualMachineInstance) error {
 	if slices.ContainsFunc(kvvm.Status.StateChangeRequests, func(r kubevirtv1.VirtualMachineStateChangeRequest) bool {
 		return r.Action == kubevirtv1.StopRequest
@@ -101,8 +101,8 @@ func startAsked(kvvm *kubevirtv1.VirtualMachine) bool {
 	})
 }
 
-// withdrawRequests takes back the requests that the cache knows. Others that have
-// come since are an error, and looked at the next time.
+// withdrawRequests removes the requests that the cached KVVM has. If others have arrived since, the
+// patch fails and the next reconcile sees them.
 func withdrawRequests(ctx context.Context, c client.Client, kvvm *kubevirtv1.VirtualMachine) error {
 	const path = "/status/stateChangeRequests"
 	return patchStatus(ctx, c, kvvm, []operation{
@@ -117,7 +117,7 @@ func stopAndStart(kvvmi *kubevirtv1.VirtualMachineInstance) requests {
 func patchRequests(ctx context.Context, c client.Client, kvvm *kubevirtv1.VirtualMachine, wanted requests, forgetFailure bool) error {
 	patch := []operation{{Op: "add", Path: "/status/stateChangeRequests", Value: wanted}}
 	if equality.Semantic.DeepEqual(kvvm.Status, kubevirtv1.VirtualMachineStatus{}) {
-		// Nothing can be added to a status that is not there yet.
+		// A JSON patch cannot add a field to a status that does not exist yet.
 		patch[0] = operation{Op: "add", Path: "/status", Value: map[string]requests{"stateChangeRequests": wanted}}
 	}
 	if forgetFailure {

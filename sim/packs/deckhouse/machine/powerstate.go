@@ -16,7 +16,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/deckhouse/v1alpha2"
 )
 
-// powerState starts, stops and restarts the VM as its run policy says
+// powerState starts, stops and restarts the VM according to its run policy
 // (deckhouse.md#run-policies).
 type powerState struct {
 	client  client.Client
@@ -24,29 +24,28 @@ type powerState struct {
 	log     logr.Logger
 }
 
-// A power is what one pass does about the VM.
-type power int
+// A powerAction is what one reconcile does to the VM's power state.
+type powerAction int
 
 const (
-	leave power = iota
+	leave powerAction = iota
 	start
 	stop
 	restart
-	replace  // an instance that came to nothing
-	askLater // to start, by the annotation
+	replace  // replace a KVVMI that failed before it had a node
+	askLater // request a later start through the annotation
 )
 
-func (p power) String() string {
+func (p powerAction) String() string {
 	return [...]string{"leave", "start", "stop", "restart", "replace", "ask for a start"}[p]
 }
 
-// situation is what the decision is made of.
+// situation holds the inputs to the power state decision.
 type situation struct {
 	*state
 	kvvm  *kubevirtv1.VirtualMachine
 	kvvmi *kubevirtv1.VirtualMachineInstance
-	// unapplied says that the VM may not start: its configuration could not be
-	// applied.
+	// unapplied is true if the VM must not start because its configuration could not be applied.
 	unapplied bool
 }
 
@@ -75,8 +74,9 @@ func (h *powerState) handle(ctx context.Context, s *state) (reconcile.Result, er
 	return reconcile.Result{}, h.do(ctx, x, decision)
 }
 
-// ensureManual takes the decisions away from KubeVirt. A VM that is to run from its
-// creation on keeps strategy Always until its instance is seen.
+// ensureManual sets the KVVM's run strategy to Manual, so that KubeVirt does not start or stop it
+// on its own. An AlwaysOnUnlessStoppedManually VM keeps strategy Always until its KVVMI is in the
+// cache.
 func (h *powerState) ensureManual(ctx context.Context, s *state, kvvm *kubevirtv1.VirtualMachine, kvvmi *kubevirtv1.VirtualMachineInstance) error {
 	if s.current.Spec.RunPolicy == v1alpha2.AlwaysOnUnlessStoppedManually && kvvmi == nil {
 		return nil
@@ -89,7 +89,7 @@ func (h *powerState) ensureManual(ctx context.Context, s *state, kvvm *kubevirtv
 	})
 }
 
-func (h *powerState) decide(ctx context.Context, x situation) (power, error) {
+func (h *powerState) decide(ctx context.Context, x situation) (powerAction, error) {
 	policy := x.current.Spec.RunPolicy
 	if policy == v1alpha2.AlwaysOffPolicy {
 		if x.kvvmi != nil || h.variant.level() && startAsked(x.kvvm) {
@@ -116,8 +116,8 @@ func (h *powerState) decide(ctx context.Context, x situation) (power, error) {
 	return x.ended(ctx, policy)
 }
 
-// absent is the decision about a VM whose instance is not there or is going.
-func (x situation) absent(policy v1alpha2.RunPolicy) power {
+// absent decides the action for a VM whose KVVMI is missing or being deleted.
+func (x situation) absent(policy v1alpha2.RunPolicy) powerAction {
 	if x.kvvmi == nil && policy == v1alpha2.AlwaysOnPolicy {
 		switch {
 		case x.restarting():
@@ -138,8 +138,8 @@ func (x situation) absent(policy v1alpha2.RunPolicy) power {
 	return leave
 }
 
-// ended is the decision about a VM whose instance failed or succeeded.
-func (x situation) ended(ctx context.Context, policy v1alpha2.RunPolicy) (power, error) {
+// ended decides the action for a VM whose KVVMI has failed or succeeded.
+func (x situation) ended(ctx context.Context, policy v1alpha2.RunPolicy) (powerAction, error) {
 	switch policy {
 	case v1alpha2.AlwaysOnPolicy:
 		return restart, nil
@@ -154,9 +154,9 @@ func (x situation) ended(ctx context.Context, policy v1alpha2.RunPolicy) (power,
 	return leave, nil
 }
 
-// endedUnlessStopped takes an instance that succeeded for stopped by the guest,
-// unless somebody deleted its pod.
-func (x situation) endedUnlessStopped(ctx context.Context) (power, error) {
+// endedUnlessStopped implements ended for policy AlwaysOnUnlessStoppedManually. It treats a
+// succeeded KVVMI as shut down by the guest, unless its pod was deleted.
+func (x situation) endedUnlessStopped(ctx context.Context) (powerAction, error) {
 	if x.kvvmi.Status.Phase == kubevirtv1.Failed {
 		return restart, nil
 	}
@@ -174,13 +174,13 @@ func (x situation) endedUnlessStopped(ctx context.Context) (power, error) {
 	return leave, nil
 }
 
-// restarting says whether KubeVirt has still to stop the VM and to start it.
+// restarting reports whether a stop request and a start request are both pending.
 func (x situation) restarting() bool {
 	r := x.kvvm.Status.StateChangeRequests
 	return len(r) == 2 && r[0].Action == kubevirtv1.StopRequest && r[1].Action == kubevirtv1.StartRequest
 }
 
-func (h *powerState) do(ctx context.Context, x situation, decision power) error {
+func (h *powerState) do(ctx context.Context, x situation, decision powerAction) error {
 	if decision == leave {
 		return nil
 	}
@@ -206,10 +206,9 @@ func (h *powerState) do(ctx context.Context, x situation, decision power) error 
 	return h.clearRequests(ctx, x)
 }
 
-// stop deletes the instance. Variant level also withdraws a start that it asked for
-// before the VM was switched off: KubeVirt would make an instance for it, drop the
-// request only if it sees that instance before its deletion, and otherwise make
-// the next.
+// stop deletes the KVVMI. Variant Level also withdraws a start request from before the VM was
+// switched off. Otherwise KubeVirt would create a KVVMI for that request, and would keep creating
+// more unless it saw one before its deletion.
 func (h *powerState) stop(ctx context.Context, x situation) error {
 	if h.variant.level() && x.current.Spec.RunPolicy == v1alpha2.AlwaysOffPolicy && startAsked(x.kvvm) {
 		if err := withdrawRequests(ctx, h.client, x.kvvm); err != nil {

@@ -22,7 +22,7 @@ const (
 	restartBody  = `[{"op":"add","path":"/status/stateChangeRequests","value":[{"action":"Stop","uid":"uid-kvvmi"},{"action":"Start"}]}]`
 )
 
-// parts are the objects of a VM that a case changes; a nil one is not there.
+// parts holds the objects of a VM that a test case edits. A nil object does not exist.
 type parts struct {
 	vm    *v1alpha2.VirtualMachine
 	kvvm  *kubevirtv1.VirtualMachine
@@ -30,7 +30,7 @@ type parts struct {
 	pod   *corev1.Pod
 }
 
-// running are the parts of a VM that runs on node-a.
+// runningParts returns the objects of a VM that runs on node-a.
 func runningParts(t *testing.T, p v1alpha2.RunPolicy) *parts {
 	vm := newVM(policy(p))
 	vm.Status.Phase = v1alpha2.MachineRunning
@@ -71,7 +71,7 @@ func instanceGone(x *parts) {
 	x.kvvm.Status.PrintableStatus, x.kvvm.Status.Created = kubevirtv1.VirtualMachineStatusStopped, false
 }
 
-func instanceGoing(x *parts) {
+func instanceDeleting(x *parts) {
 	x.kvvmi.DeletionTimestamp = ptr.To(metav1.NewTime(time.Unix(1e9, 0)))
 }
 
@@ -79,7 +79,7 @@ func annotated(key string) func(*parts) {
 	return func(x *parts) { metav1.SetMetaDataAnnotation(&x.kvvm.ObjectMeta, key, requested) }
 }
 
-func requestsThere(actions ...kubevirtv1.StateChangeRequestAction) func(*parts) {
+func pendingRequests(actions ...kubevirtv1.StateChangeRequestAction) func(*parts) {
 	return func(x *parts) {
 		for _, a := range actions {
 			x.kvvm.Status.StateChangeRequests = append(x.kvvm.Status.StateChangeRequests, kubevirtv1.VirtualMachineStateChangeRequest{Action: a})
@@ -87,7 +87,7 @@ func requestsThere(actions ...kubevirtv1.StateChangeRequestAction) func(*parts) 
 	}
 }
 
-// TestPowerState is the table of deckhouse.md#run-policies.
+// TestPowerState checks the table in deckhouse.md#run-policies.
 func TestPowerState(t *testing.T) {
 	const (
 		on, off, manual, unless = v1alpha2.AlwaysOnPolicy, v1alpha2.AlwaysOffPolicy, v1alpha2.ManualPolicy, v1alpha2.AlwaysOnUnlessStoppedManually
@@ -100,17 +100,17 @@ func TestPowerState(t *testing.T) {
 		policy v1alpha2.RunPolicy
 		given  []change
 		want   []string
-		body   string // of the request for a change of state
+		body   string // body of the state change request
 	}{
 		{name: "runs", policy: on},
 		{name: "failed", policy: on, given: []change{instanceIn(failed), podGone}, want: []string{restartWrite}, body: restartBody},
 		{name: "succeeded", policy: on, given: []change{instanceIn(succeeded), podEnded("guest-shutdown")}, want: []string{releasePod, restartWrite}, body: restartBody},
-		{name: "failed, a request there", policy: on, given: []change{instanceIn(failed), podGone, requestsThere(kubevirtv1.StopRequest, kubevirtv1.StartRequest)}},
+		{name: "failed, request pending", policy: on, given: []change{instanceIn(failed), podGone, pendingRequests(kubevirtv1.StopRequest, kubevirtv1.StartRequest)}},
 		{name: "absent", policy: on, given: []change{instanceGone}, want: []string{startWrite}, body: startBody},
-		{name: "absent, restarting", policy: on, given: []change{instanceGone, requestsThere(kubevirtv1.StopRequest, kubevirtv1.StartRequest)}},
-		{name: "absent, start there", policy: on, given: []change{instanceGone, requestsThere(kubevirtv1.StartRequest)}},
-		{name: "going", policy: on, given: []change{instanceGoing}},
-		{name: "going, start asked for", policy: on, given: []change{instanceGoing, annotated(AnnStartRequested)}, want: []string{startWrite, "PATCH kvvm"}, body: startBody},
+		{name: "absent, restarting", policy: on, given: []change{instanceGone, pendingRequests(kubevirtv1.StopRequest, kubevirtv1.StartRequest)}},
+		{name: "absent, start pending", policy: on, given: []change{instanceGone, pendingRequests(kubevirtv1.StartRequest)}},
+		{name: "being deleted", policy: on, given: []change{instanceDeleting}},
+		{name: "being deleted, start asked for", policy: on, given: []change{instanceDeleting, annotated(AnnStartRequested)}, want: []string{startWrite, "PATCH kvvm"}, body: startBody},
 		{name: "restart asked for", policy: on, given: []change{annotated(AnnRestartRequested)}, want: []string{restartWrite, "PATCH kvvm"}, body: restartBody},
 
 		{name: "runs", policy: off, want: []string{"DELETE kvvmi"}},
@@ -141,24 +141,24 @@ func TestPowerState(t *testing.T) {
 				change(x)
 			}
 			inWorld(t, Placement, func(w *world) {
-				body := w.wire.body(startWrite)
+				body := w.transport.body(startWrite)
 				if diff := cmp.Diff(c.body, body); diff != "" {
 					t.Errorf("the request for a change of state (-want +got):\n%s", diff)
 				}
-				w.wantActs(c.want...)
+				w.wantWrites(c.want...)
 			}, x.objects()...)
 		})
 	}
 }
 
-// TestSucceededWithoutPod: an instance that succeeded, and no pod that says why, is
-// an error under AlwaysOnUnlessStoppedManually, retried with back-off.
+// TestSucceededWithoutPod checks that under AlwaysOnUnlessStoppedManually, a succeeded KVVMI
+// without a pod to show why it stopped is an error that is retried with back-off.
 func TestSucceededWithoutPod(t *testing.T) {
 	x := runningParts(t, v1alpha2.AlwaysOnUnlessStoppedManually)
 	instanceIn(kubevirtv1.Succeeded)(x)
 	podGone(x)
 	inWorld(t, Placement, func(w *world) {
-		w.wantActs()
+		w.wantWrites()
 		w.mu.Lock()
 		defer w.mu.Unlock()
 		failures := 0
@@ -167,54 +167,53 @@ func TestSucceededWithoutPod(t *testing.T) {
 				failures++
 			}
 		}
-		// 5, 10, 20 ms … and so on within one second.
+		// Retries come after 5, 10, 20 ms and so on, for one second.
 		if failures < 7 || failures > 9 {
 			t.Errorf("%d failed attempts within a second, want about 8", failures)
 		}
 	}, x.objects()...)
 }
 
-// TestTurnedOn: a VM with policy AlwaysOff gets AlwaysOnUnlessStoppedManually. It is
-// started only if the policy that was applied last is still in the cache when the
-// power state is looked at; an earlier handler of the same pass has just written
-// the new one.
+// TestTurnedOn changes a VM's policy from AlwaysOff to AlwaysOnUnlessStoppedManually. The VM starts
+// only if the power state handler still finds the old policy in the cached KVVM, although an
+// earlier handler in the same reconcile has just written the new one.
 func TestTurnedOn(t *testing.T) {
 	for _, c := range []struct {
 		name   string
 		behind bool
 		want   []string
 	}{
-		{"the cache is behind", true, []string{"PUT kvvm", "PATCH kvvm", startWrite, "PATCH kvvm"}},
-		{"the cache is not behind", false, onlyUpdated},
+		{"stale cache", true, []string{"PUT kvvm", "PATCH kvvm", startWrite, "PATCH kvvm"}},
+		{"current cache", false, onlyUpdated},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			x := runningParts(t, v1alpha2.AlwaysOffPolicy)
 			instanceGone(x)
 			inWorld(t, Placement, func(w *world) {
-				w.wire.writes()
+				w.transport.writes()
 				release := func() {}
 				if c.behind {
-					release = w.wire.hold("kvvm")
+					release = w.transport.hold("kvvm")
 				}
 				edit(w, newVM(), func(vm *v1alpha2.VirtualMachine) { vm.Spec.RunPolicy = v1alpha2.AlwaysOnUnlessStoppedManually })
 				release()
 				w.idle()
-				w.wantActs(c.want...)
+				w.wantWrites(c.want...)
 			}, x.objects()...)
 		})
 	}
 }
 
-// TestStartWhileOtherRequest: a start on top of another request is refused.
+// TestStartWhileOtherRequest checks that no start is requested while another request is pending.
 func TestStartWhileOtherRequest(t *testing.T) {
 	x := runningParts(t, v1alpha2.AlwaysOnPolicy)
 	instanceGone(x)
-	requestsThere(kubevirtv1.StopRequest)(x)
+	pendingRequests(kubevirtv1.StopRequest)(x)
 	inWorld(t, Placement, func(w *world) {
-		w.wantActs()
+		w.wantWrites()
 		edit(w, x.kvvm, func(k *kubevirtv1.VirtualMachine) { k.Status.StateChangeRequests = nil })
 		w.idle()
 		w.idle()
-		w.wantActs(startWrite)
+		w.wantWrites(startWrite)
 	}, x.objects()...)
 }

@@ -18,13 +18,12 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/deckhouse/v1alpha2"
 )
 
-// conflictRetry is when a VM is handled again after a write met a newer object
-// (deckhouse.md#queue-and-errors).
+// conflictRetry is the requeue delay after a write conflict (deckhouse.md#queue-and-errors).
 const conflictRetry = 100 * time.Microsecond
 
-// A concern is one handler of the chain. It may change what s.changed says of
-// status and finalizers, which is written when all handlers have ended.
-type concern struct {
+// A namedHandler is one step of a reconcile. It may edit the status and finalizers in s.changed,
+// which are written after all handlers have run.
+type namedHandler struct {
 	name   string
 	handle func(ctx context.Context, s *state) (reconcile.Result, error)
 }
@@ -32,21 +31,21 @@ type concern struct {
 type reconciler struct {
 	client   client.Client
 	variant  Variant
-	handlers []concern
+	handlers []namedHandler
 	log      logr.Logger
 }
 
 func newReconciler(c client.Client, v Variant, log logr.Logger) *reconciler {
-	return &reconciler{client: c, variant: v, log: log, handlers: []concern{
-		{"Deletion", (&deletion{c}).handle}, {"Class", handleClass}, {"Pod", (&pods{c}).handle},
+	return &reconciler{client: c, variant: v, log: log, handlers: []namedHandler{
+		{"Deletion", (&deletionHandler{c}).handle}, {"Class", handleClass}, {"Pod", (&podHandler{c}).handle},
 		{"SyncKvvm", (&syncKVVM{c, v, log}).handle}, {"SyncPowerState", (&powerState{c, v, log}).handle}, {"LifeCycle", handleLifeCycle},
 	}}
 }
 
-// Reconcile runs the handlers in their order. One that fails does not stop the
-// later ones. A conflict is no failure: the VM is handled again at once, with what
-// the caches have by then. Variant level takes it for one, and so backs off: a
-// cache that is behind would have it write thousands of times.
+// Reconcile runs the handlers in order. A failing handler does not stop the later ones. A conflict
+// is not treated as an error: the VM is requeued almost immediately and reconciled with whatever
+// the caches have then. Variant Level does treat it as an error and backs off, because a stale
+// cache would otherwise cause thousands of writes.
 func (r *reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
 	vm := &v1alpha2.VirtualMachine{}
 	if err := r.client.Get(ctx, req.NamespacedName, vm); err != nil {
@@ -55,14 +54,14 @@ func (r *reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 	s := &state{reader: r.client, current: vm, changed: vm.DeepCopy()}
 	var result reconcile.Result
 	var failed error
-	note := func(who string, again reconcile.Result, err error) {
+	note := func(handler string, again reconcile.Result, err error) {
 		switch {
 		case err == nil:
 		case apierrors.IsConflict(err) && !r.variant.level():
-			r.log.Info("a newer object was met, trying again", "key", req.String(), "handler", who)
+			r.log.Info("a newer object was met, trying again", "key", req.String(), "handler", handler)
 			again = reconcile.Result{RequeueAfter: conflictRetry}
 		default:
-			failed = errors.Join(failed, fmt.Errorf("%s: %w", who, err))
+			failed = errors.Join(failed, fmt.Errorf("%s: %w", handler, err))
 		}
 		result = sooner(result, again)
 	}
@@ -77,7 +76,7 @@ func (r *reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 	return result, nil
 }
 
-// sooner gives the result that asks for the earlier attempt.
+// sooner returns the result with the earlier requeue.
 func sooner(a, b reconcile.Result) reconcile.Result {
 	if a.RequeueAfter == 0 || b.RequeueAfter > 0 && b.RequeueAfter < a.RequeueAfter {
 		return b
@@ -99,14 +98,14 @@ func (r *reconciler) write(ctx context.Context, s *state) error {
 	return setFinalizers(ctx, r.client, s.current, finalizers)
 }
 
-// setFinalizers replaces the finalizers of an object, whatever its version is. An
-// object that is gone is as good as one without finalizers.
+// setFinalizers replaces an object's finalizers without a resourceVersion check. A missing object
+// is not an error.
 func setFinalizers(ctx context.Context, c client.Client, obj client.Object, finalizers []string) error {
 	patch, err := json.Marshal(map[string]any{"metadata": map[string]any{"finalizers": finalizers}})
 	if err != nil {
 		return err
 	}
-	obj = obj.DeepCopyObject().(client.Object) // the answer is written into it
+	obj = obj.DeepCopyObject().(client.Object) // Patch decodes the response into obj
 	if err := c.Patch(ctx, obj, client.RawPatch(apitypes.MergePatchType, patch)); client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("set the finalizers of %s %s: %w", kindOf(c, obj), client.ObjectKeyFromObject(obj), err)
 	}

@@ -14,14 +14,13 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/deckhouse/v1alpha2"
 )
 
-// state is what the handlers of one pass know. Everything but the VM is read from
-// the caches each time that it is asked for, so two handlers of one pass may see
-// different versions.
+// state is shared by the handlers of one reconcile. Every object except the VM is read from the
+// cache on each access, so two handlers in the same reconcile may see different versions.
 type state struct {
 	reader  client.Reader
-	current *v1alpha2.VirtualMachine // as it was when the pass began
+	current *v1alpha2.VirtualMachine // as it was when the reconcile began
 	changed *v1alpha2.VirtualMachine // as it will be written
-	// shutdown is what the pods handler found out about a VM that has ended.
+	// shutdown is set by podHandler for a VM that has stopped.
 	shutdown shutdown
 }
 
@@ -29,34 +28,34 @@ func (s *state) key() client.ObjectKey { return client.ObjectKeyFromObject(s.cur
 
 func (s *state) deleting() bool { return s.current.DeletionTimestamp != nil }
 
-// kvvm is KubeVirt's VM, or nil.
+// kvvm returns the VM's KVVM, or nil.
 func (s *state) kvvm(ctx context.Context) (*kubevirtv1.VirtualMachine, error) {
 	return read(ctx, s.reader, s.key(), &kubevirtv1.VirtualMachine{})
 }
 
-// kvvmi is KubeVirt's instance of the VM, or nil.
+// kvvmi returns the VM's KVVMI, or nil.
 func (s *state) kvvmi(ctx context.Context) (*kubevirtv1.VirtualMachineInstance, error) {
 	return read(ctx, s.reader, s.key(), &kubevirtv1.VirtualMachineInstance{})
 }
 
-// class is the VM's class, or nil.
+// class returns the VM's class, or nil.
 func (s *state) class(ctx context.Context) (*v1alpha2.VirtualMachineClass, error) {
 	return read(ctx, s.reader, client.ObjectKey{Name: s.current.Spec.VirtualMachineClassName}, &v1alpha2.VirtualMachineClass{})
 }
 
-// pods are all launcher pods of the VM, the oldest first.
+// pods returns all launcher pods of the VM, oldest first.
 func (s *state) pods(ctx context.Context) ([]corev1.Pod, error) {
 	var list corev1.PodList
 	err := s.reader.List(ctx, &list, client.InNamespace(s.current.Namespace), client.MatchingLabels{labelVMName: s.current.Name})
-	// The cache has no order.
+	// The cache returns pods in no particular order.
 	slices.SortFunc(list.Items, func(a, b corev1.Pod) int {
 		return cmp.Or(a.CreationTimestamp.Compare(b.CreationTimestamp.Time), cmp.Compare(a.Name, b.Name))
 	})
 	return list.Items, err
 }
 
-// pod is the pod that the instance counts as its own: one of its activePods, on the
-// node that it is on. It is nil while the two caches do not agree on one.
+// pod returns the KVVMI's current pod: one that is in its activePods and on its node. It returns
+// nil while the KVVMI and pod caches do not agree on one.
 func (s *state) pod(ctx context.Context) (*corev1.Pod, error) {
 	kvvmi, err := s.kvvmi(ctx)
 	if err != nil || kvvmi == nil {
@@ -81,7 +80,7 @@ func (s *state) pod(ctx context.Context) (*corev1.Pod, error) {
 	return &all[0], nil
 }
 
-// read takes an absent object for an answer.
+// read gets an object. It returns nil without an error if the object does not exist.
 func read[T client.Object](ctx context.Context, r client.Reader, key client.ObjectKey, obj T) (T, error) {
 	err := r.Get(ctx, key, obj)
 	if err == nil {
@@ -94,12 +93,12 @@ func read[T client.Object](ctx context.Context, r client.Reader, key client.Obje
 	return none, err
 }
 
-// podIsFinal says whether the pod has ended.
+// podIsFinal reports whether the pod has succeeded or failed.
 func podIsFinal(pod *corev1.Pod) bool {
 	return pod.Status.Phase == corev1.PodSucceeded || pod.Status.Phase == corev1.PodFailed
 }
 
-// owned says whether the instance controls the pod.
+// owned reports whether kvvmi controls the pod.
 func owned(pod *corev1.Pod, kvvmi *kubevirtv1.VirtualMachineInstance) bool {
 	owner := metav1.GetControllerOf(pod)
 	if owner != nil {

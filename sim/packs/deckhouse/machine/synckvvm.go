@@ -17,33 +17,32 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/deckhouse/v1alpha2"
 )
 
-// dependencyRetry is when a VM is looked at again that cannot be synchronized yet.
+// dependencyRetry is the requeue delay for a VM that cannot be synchronized yet.
 const dependencyRetry = time.Minute
 
-// syncKVVM makes KubeVirt's VM of the VM, and brings it up to date when that can be
-// done without harm.
+// syncKVVM creates the VM's KVVM, and updates it when that is safe.
 type syncKVVM struct {
 	client  client.Client
 	variant Variant
 	log     logr.Logger
 }
 
-// pass is what one call of the handler has read.
-type pass struct {
+// syncState holds what one call of the syncKVVM handler has read.
+type syncState struct {
 	*state
-	class   *v1alpha2.VirtualMachineClass
-	kvvm    *kubevirtv1.VirtualMachine
-	kvvmi   *kubevirtv1.VirtualMachineInstance
-	pod     *corev1.Pod
-	changes changes
-	again   time.Duration // when to look again; 0 is when something happens
+	class        *v1alpha2.VirtualMachineClass
+	kvvm         *kubevirtv1.VirtualMachine
+	kvvmi        *kubevirtv1.VirtualMachineInstance
+	pod          *corev1.Pod
+	changes      changes
+	requeueAfter time.Duration // requeue delay; 0 means wait for the next event
 }
 
 func (h *syncKVVM) handle(ctx context.Context, s *state) (reconcile.Result, error) {
 	if s.deleting() {
 		return reconcile.Result{}, nil
 	}
-	p := pass{state: s}
+	p := syncState{state: s}
 	var err error
 	if p.kvvm, err = s.kvvm(ctx); err != nil {
 		return reconcile.Result{}, err
@@ -70,12 +69,12 @@ func (h *syncKVVM) handle(ctx context.Context, s *state) (reconcile.Result, erro
 	default:
 		s.configured(awaitsRestart, "Waiting for a restart to apply the changes.")
 	}
-	return reconcile.Result{RequeueAfter: p.again}, err
+	return reconcile.Result{RequeueAfter: p.requeueAfter}, err
 }
 
-// sync takes the first case of deckhouse.md#how-changes-are-noticed that holds. It
-// says whether nothing is left to be applied by a restart.
-func (h *syncKVVM) sync(ctx context.Context, p *pass) (synced bool, err error) {
+// sync acts on the first matching case in deckhouse.md#how-changes-are-detected. It returns true if
+// no change is left waiting for a restart.
+func (h *syncKVVM) sync(ctx context.Context, p *syncState) (synced bool, err error) {
 	if p.kvvm == nil {
 		return true, h.create(ctx, p)
 	}
@@ -90,31 +89,31 @@ func (h *syncKVVM) sync(ctx context.Context, p *pass) (synced bool, err error) {
 			return err == nil, err
 		}
 		if p.starting() {
-			h.say(p, "changes wait until the instance is there")
-			p.again = dependencyRetry
+			h.logDecision(p, "changes wait until the instance is there")
+			p.requeueAfter = dependencyRetry
 			return false, nil
 		}
 	}
 	unschedulable := p.current.Status.Phase == v1alpha2.MachinePending && p.kvvm.Status.PrintableStatus == kubevirtv1.VirtualMachineStatusUnschedulable
 	switch {
 	case unschedulable && h.placementChanged(p):
-		h.say(p, "unschedulable and its placement changed: the KVVM is updated and recreated")
+		h.logDecision(p, "unschedulable and its placement changed: the KVVM is updated and recreated")
 		return h.recreate(ctx, p)
 	case stopped(p.kvvm, p.pod):
 		return true, h.update(ctx, p)
 	case p.changes.empty():
 		return true, nil
 	case p.changes.action() < applyByRestart || p.kvvmi == nil || phaseOf(nil, p.kvvm, true) == v1alpha2.MachinePending:
-		h.say(p, fmt.Sprintf("changes are applied to the KVVM, which is %s: %s", p.kvvm.Status.PrintableStatus, p.whyApplied()))
+		h.logDecision(p, fmt.Sprintf("changes are applied to the KVVM, which is %s: %s", p.kvvm.Status.PrintableStatus, p.whyApplied()))
 		return true, h.apply(ctx, p)
 	default:
-		h.say(p, "changes wait for a restart")
+		h.logDecision(p, "changes wait for a restart")
 		return false, nil
 	}
 }
 
-// whyApplied is the first of the reasons to apply changes.
-func (p *pass) whyApplied() string {
+// whyApplied returns the first reason why the changes can be applied immediately.
+func (p *syncState) whyApplied() string {
 	switch {
 	case p.changes.action() < applyByRestart:
 		return "none of them takes a restart"
@@ -124,8 +123,9 @@ func (p *pass) whyApplied() string {
 	return "no instance of it runs yet"
 }
 
-// placementChanged is where the variants differ (deckhouse.md#variants).
-func (h *syncKVVM) placementChanged(p *pass) bool {
+// placementChanged reports whether a placement field that the variant checks has changed. This is
+// where the variants differ (deckhouse.md#variants).
+func (h *syncKVVM) placementChanged(p *syncState) bool {
 	switch h.variant.base() {
 	case NodeSelector:
 		var current map[string]string
@@ -135,16 +135,16 @@ func (h *syncKVVM) placementChanged(p *pass) bool {
 		wanted := wantedPlacement(&p.current.Spec, &p.class.Spec).nodeSelector
 		return !equality.Semantic.DeepEqual(current, wanted)
 	case VMPlacement:
-		return p.changes.touch(pathAffinity, pathNodeSelector, pathTolerations)
+		return p.changes.includes(pathAffinity, pathNodeSelector, pathTolerations)
 	case Placement, DeleteKVVMI:
-		return p.changes.touch(pathAffinity, pathNodeSelector, pathTolerations, pathClassName, pathClassNodeSelector, pathClassTolerations)
+		return p.changes.includes(pathAffinity, pathNodeSelector, pathTolerations, pathClassName, pathClassNodeSelector, pathClassTolerations)
 	}
 	return false
 }
 
-// recreate updates the KVVM, and only then deletes what was made from it as it was
-// before. If there is nothing to be deleted in the caches, nothing is.
-func (h *syncKVVM) recreate(ctx context.Context, p *pass) (bool, error) {
+// recreate updates the KVVM and then deletes the pod or KVVMI that was created from its old spec.
+// It deletes nothing if that object is not in the caches.
+func (h *syncKVVM) recreate(ctx context.Context, p *syncState) (bool, error) {
 	if err := h.update(ctx, p); err != nil {
 		return false, err
 	}
@@ -155,18 +155,19 @@ func (h *syncKVVM) recreate(ctx context.Context, p *pass) (bool, error) {
 	case h.variant.base() != DeleteKVVMI && p.pod != nil:
 		err = deleteObject(ctx, h.client, p.pod)
 	default:
-		h.say(p, "nothing to delete: the caches do not agree on a pod")
+		h.logDecision(p, "nothing to delete: the caches do not agree on a pod")
 	}
 	return err == nil, err
 }
 
-// stopped says whether KubeVirt's VM is stopped and nothing of it runs.
+// stopped reports whether the KVVM is stopped and has no running pod.
 func stopped(kvvm *kubevirtv1.VirtualMachine, pod *corev1.Pod) bool {
 	return phaseOf(nil, kvvm, true) == v1alpha2.MachineStopped && (!kvvm.Status.Created || pod == nil || podIsFinal(pod))
 }
 
-// apply applies changes by the action that they take.
-func (h *syncKVVM) apply(ctx context.Context, p *pass) error {
+// apply writes the changes to the KVVM, or only updates its annotations if no change affects its
+// spec.
+func (h *syncKVVM) apply(ctx context.Context, p *syncState) error {
 	if p.changes.action() != applyNone {
 		return h.update(ctx, p)
 	}
@@ -180,7 +181,7 @@ func (h *syncKVVM) apply(ctx context.Context, p *pass) error {
 	return h.client.Update(ctx, kvvm)
 }
 
-func (h *syncKVVM) create(ctx context.Context, p *pass) error {
+func (h *syncKVVM) create(ctx context.Context, p *syncState) error {
 	kvvm, err := buildKVVM(p.current, p.class, nil)
 	if err != nil {
 		return err
@@ -192,7 +193,7 @@ func (h *syncKVVM) create(ctx context.Context, p *pass) error {
 }
 
 // update brings the KVVM and its annotations up to date.
-func (h *syncKVVM) update(ctx context.Context, p *pass) error {
+func (h *syncKVVM) update(ctx context.Context, p *syncState) error {
 	kvvm, err := buildKVVM(p.current, p.class, p.kvvm)
 	if err != nil {
 		return err
@@ -211,11 +212,11 @@ func (h *syncKVVM) write(ctx context.Context, old, kvvm *kubevirtv1.VirtualMachi
 	return nil
 }
 
-func (h *syncKVVM) say(p *pass, what string) {
+func (h *syncKVVM) logDecision(p *syncState, what string) {
 	h.log.Info(what, "key", p.key().String(), "phase", p.current.Status.Phase, "kvvm", p.kvvm.Status.PrintableStatus, "changes", p.changes.String())
 }
 
-// What there is to say of a VM's configuration.
+// A configuration is the state of a VM's spec: applied, not applied or waiting for a restart.
 type configuration int
 
 const (
@@ -224,8 +225,8 @@ const (
 	awaitsRestart
 )
 
-// configured puts it into the conditions, where VMs that run, or are about to stop,
-// say so: of others all is applied when they start.
+// configured records c in the VM's conditions. Only VMs that are running or stopping report
+// unapplied changes; other VMs get all changes when they start.
 func (s *state) configured(c configuration, message string) {
 	switch s.changed.Status.Phase {
 	case "", v1alpha2.MachinePending, v1alpha2.MachineStarting, v1alpha2.MachineStopped:

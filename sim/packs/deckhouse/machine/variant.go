@@ -24,19 +24,19 @@ const (
 
 const gateSuffix = "-ee"
 
-// About says in a few words what the variant is.
+// About returns a short description of the variant.
 func (v Variant) About() string {
 	if v.gate() {
-		return "the same as " + string(v.base()) + ", as the enterprise edition runs it"
+		return string(v.base()) + " with the enterprise edition's feature gate"
 	}
 	return map[Variant]string{
-		None:            "before virtualization#1512: an unschedulable VM stays as it is",
-		NodeSelector:    "the draft of #1512: a changed node selector recreates the pod",
-		VMPlacement:     "#1512 as released: so does any changed placement of the VM",
-		Placement:       "#2177: so does a changed placement of the VM's class",
-		DeleteKVVMI:     "like placement, but deletes KubeVirt's instance instead of its pod",
-		RestartRequired: "leaves it to KubeVirt to restart the VM",
-		Level:           "a fix of our own: compares the pod with what VM and class want",
+		None:            "before virtualization#1512: never recreates an unschedulable pod",
+		NodeSelector:    "draft of virtualization#1512: recreates the pod when the node selector changes",
+		VMPlacement:     "virtualization#1512 as released: recreates the pod when the VM's placement changes",
+		Placement:       "virtualization#2177: also recreates the pod when the class's placement changes",
+		DeleteKVVMI:     "like placement, but deletes the VMI instead of its pod",
+		RestartRequired: "relies on KubeVirt to restart the VM",
+		Level:           "vmreplay's own fix: compares the pod with the specs of the VM and its class",
 	}[v]
 }
 
@@ -49,7 +49,7 @@ func Variants() []Variant {
 	return all
 }
 
-// ParseVariant returns the variant of that name. The empty name is None.
+// ParseVariant returns the variant named s. The empty string means None.
 func ParseVariant(s string) (Variant, error) {
 	v := cmp.Or(Variant(s), None)
 	if !slices.Contains(Variants(), v) {
@@ -58,17 +58,18 @@ func ParseVariant(s string) (Variant, error) {
 	return v, nil
 }
 
-// gate says whether the feature gate AutoMigrationIfNodePlacementChanged is on.
+// gate reports whether the feature gate AutoMigrationIfNodePlacementChanged is on.
 func (v Variant) gate() bool { return strings.HasSuffix(string(v), gateSuffix) }
 
-// base is the variant without the gate.
+// base returns the variant without the feature gate's suffix.
 func (v Variant) base() Variant { return Variant(strings.TrimSuffix(string(v), gateSuffix)) }
 
-// level says whether the pod is compared with what is wanted.
+// level reports whether the variant is level-triggered: it compares the pod with the desired
+// placement.
 func (v Variant) level() bool { return v.base() == Level }
 
-// alwaysWrites says whether updating the KVVM writes even what is there already,
-// as all versions up to virtualization#1512 do.
+// alwaysWrites reports whether the variant updates the KVVM even if nothing changed, as all
+// versions up to deckhouse/virtualization#1512 do.
 func (v Variant) alwaysWrites() bool {
 	return slices.Contains([]Variant{None, NodeSelector, VMPlacement}, v.base())
 }

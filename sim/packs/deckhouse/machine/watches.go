@@ -20,20 +20,20 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/deckhouse/v1alpha2"
 )
 
-// watch says which events wake which VMs (deckhouse.md#what-wakes-the-controller).
+// watch registers the watches that enqueue VMs (deckhouse.md#what-triggers-the-controller).
 func watch(m manager.Manager, c controller.Controller, v Variant) error {
 	caches := m.GetCache()
 	owner := handler.TypedEnqueueRequestForOwner[*kubevirtv1.VirtualMachine](m.GetScheme(), m.GetRESTMapper(), &v1alpha2.VirtualMachine{}, handler.OnlyControllerOwner())
 	for _, s := range []source.Source{
 		source.Kind(caches, &v1alpha2.VirtualMachine{}, &handler.TypedEnqueueRequestForObject[*v1alpha2.VirtualMachine]{}),
 		source.Kind(caches, &kubevirtv1.VirtualMachine{}, owner, updates(func(a, b *kubevirtv1.VirtualMachine) bool {
-			return kvvmTells(a, b) || v.level() && a.Annotations[AnnReplacedInstance] != b.Annotations[AnnReplacedInstance]
+			return kvvmChanged(a, b) || v.level() && a.Annotations[AnnReplacedInstance] != b.Annotations[AnnReplacedInstance]
 		})),
-		source.Kind(caches, &kubevirtv1.VirtualMachineInstance{}, &handler.TypedEnqueueRequestForObject[*kubevirtv1.VirtualMachineInstance]{}, updates(kvvmiTells)),
+		source.Kind(caches, &kubevirtv1.VirtualMachineInstance{}, &handler.TypedEnqueueRequestForObject[*kubevirtv1.VirtualMachineInstance]{}, updates(kvvmiChanged)),
 		source.Kind(caches, &corev1.Pod{}, vmOfPod(), updates(func(a, b *corev1.Pod) bool {
-			return podTells(a, b) || v.level() && podWaited(a)
+			return podChanged(a, b) || v.level() && podWaited(a)
 		})),
-		source.Kind(caches, &v1alpha2.VirtualMachineClass{}, vmsOfClass(m.GetClient()), notDeleted(updates(classTells))),
+		source.Kind(caches, &v1alpha2.VirtualMachineClass{}, vmsOfClass(m.GetClient()), notDeleted(updates(classChanged))),
 	} {
 		if err := c.Watch(s); err != nil {
 			return err
@@ -42,10 +42,10 @@ func watch(m manager.Manager, c controller.Controller, v Variant) error {
 	return nil
 }
 
-// updates lets all creations and deletions pass, and those updates in which what
-// counts has changed.
-func updates[T any](tells func(before, after T) bool) predicate.TypedFuncs[T] {
-	return predicate.TypedFuncs[T]{UpdateFunc: func(e event.TypedUpdateEvent[T]) bool { return tells(e.ObjectOld, e.ObjectNew) }}
+// updates returns a predicate that accepts all creations and deletions, and the updates for which
+// changed returns true.
+func updates[T any](changed func(before, after T) bool) predicate.TypedFuncs[T] {
+	return predicate.TypedFuncs[T]{UpdateFunc: func(e event.TypedUpdateEvent[T]) bool { return changed(e.ObjectOld, e.ObjectNew) }}
 }
 
 func notDeleted[T any](p predicate.TypedFuncs[T]) predicate.TypedFuncs[T] {
@@ -53,7 +53,7 @@ func notDeleted[T any](p predicate.TypedFuncs[T]) predicate.TypedFuncs[T] {
 	return p
 }
 
-func kvvmTells(a, b *kubevirtv1.VirtualMachine) bool {
+func kvvmChanged(a, b *kubevirtv1.VirtualMachine) bool {
 	x, y := kvvmCondition(a, conditionSynchronized), kvvmCondition(b, conditionSynchronized)
 	return a.Status.PrintableStatus != b.Status.PrintableStatus ||
 		a.Status.Ready != b.Status.Ready ||
@@ -63,22 +63,22 @@ func kvvmTells(a, b *kubevirtv1.VirtualMachine) bool {
 		!equality.Semantic.DeepEqual(a.Status.VolumeSnapshotStatuses, b.Status.VolumeSnapshotStatuses)
 }
 
-func kvvmiTells(a, b *kubevirtv1.VirtualMachineInstance) bool {
+func kvvmiChanged(a, b *kubevirtv1.VirtualMachineInstance) bool {
 	return !equality.Semantic.DeepEqual(a.Status, b.Status) || !equality.Semantic.DeepEqual(a.Spec, b.Spec)
 }
 
-// annNetworksStatus is where the network plugin says which addresses a pod got.
+// annNetworksStatus is the annotation in which the network plugin reports a pod's addresses.
 const annNetworksStatus = "network.deckhouse.io/networks-status"
 
-func podTells(a, b *corev1.Pod) bool {
+func podChanged(a, b *corev1.Pod) bool {
 	return a.Status.Phase != b.Status.Phase || a.Annotations[annNetworksStatus] != b.Annotations[annNetworksStatus]
 }
 
-// podWaited says whether the pod had no node before its update, whatever the update
-// is: it may be what the deletion of an older version of the pod was refused for.
+// podWaited reports whether the pod had no node before an update. Any update of such a pod matters,
+// because it may be why a delete with an older resourceVersion was rejected.
 func podWaited(before *corev1.Pod) bool { return before.Spec.NodeName == "" }
 
-func classTells(a, b *v1alpha2.VirtualMachineClass) bool {
+func classChanged(a, b *v1alpha2.VirtualMachineClass) bool {
 	return !equality.Semantic.DeepEqual(a.Spec.NodeSelector, b.Spec.NodeSelector) ||
 		!equality.Semantic.DeepEqual(a.Spec.Tolerations, b.Spec.Tolerations)
 }
@@ -93,20 +93,20 @@ func vmOfPod() handler.TypedEventHandler[*corev1.Pod, reconcile.Request] {
 	})
 }
 
-// vmsOfClass wakes all VMs of a class, in the order of their names.
+// vmsOfClass enqueues all VMs of a class, sorted by name.
 func vmsOfClass(reader client.Reader) handler.TypedEventHandler[*v1alpha2.VirtualMachineClass, reconcile.Request] {
 	return handler.TypedEnqueueRequestsFromMapFunc(func(ctx context.Context, class *v1alpha2.VirtualMachineClass) []reconcile.Request {
 		var list v1alpha2.VirtualMachineList
 		if err := reader.List(ctx, &list); err != nil {
 			return nil // the cache is being shut down
 		}
-		var woken []reconcile.Request
+		var enqueue []reconcile.Request
 		for i := range list.Items {
 			if vm := &list.Items[i]; vm.Spec.VirtualMachineClassName == class.Name {
-				woken = append(woken, reconcile.Request{NamespacedName: client.ObjectKeyFromObject(vm)})
+				enqueue = append(enqueue, reconcile.Request{NamespacedName: client.ObjectKeyFromObject(vm)})
 			}
 		}
-		slices.SortFunc(woken, func(a, b reconcile.Request) int { return cmp.Compare(a.String(), b.String()) })
-		return woken
+		slices.SortFunc(enqueue, func(a, b reconcile.Request) int { return cmp.Compare(a.String(), b.String()) })
+		return enqueue
 	})
 }

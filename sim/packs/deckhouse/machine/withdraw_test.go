@@ -8,8 +8,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/deckhouse/v1alpha2"
 )
 
-// TestWithdrawnStart: a VM is switched off while KubeVirt is asked for a start.
-// The variant level takes the request back; the others leave it.
+// TestWithdrawnStart switches a VM off while a start request is pending. Variant Level withdraws
+// the request; the other variants leave it.
 func TestWithdrawnStart(t *testing.T) {
 	const withdrawal = `[{"op":"test","path":"/status/stateChangeRequests","value":[{"action":"Start"}]},{"op":"remove","path":"/status/stateChangeRequests"}]`
 	for _, c := range []struct {
@@ -31,12 +31,12 @@ func TestWithdrawnStart(t *testing.T) {
 			if c.absent {
 				instanceGone(x)
 			}
-			requestsThere(c.action...)(x)
+			pendingRequests(c.action...)(x)
 			inWorld(t, c.variant, func(w *world) {
-				if got := w.wire.body(startWrite); got != c.body {
+				if got := w.transport.body(startWrite); got != c.body {
 					t.Errorf("the request for a change of state is\n%s\nwant\n%s", got, c.body)
 				}
-				w.wantActs(c.want...)
+				w.wantWrites(c.want...)
 				kvvm, _ := get(w, x.kvvm)
 				if left := len(kvvm.Status.StateChangeRequests) > 0; left != (c.body == "") {
 					t.Errorf("requests left: %v, want %v", left, c.body == "")

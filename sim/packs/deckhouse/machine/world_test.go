@@ -31,8 +31,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
-// listFirst are client-go's feature gates without streamed lists, whose objects
-// come to a cache in random order.
+// listFirst disables client-go's streamed lists, whose objects reach a cache in random order.
 type listFirst struct{ features.Gates }
 
 func (g listFirst) Enabled(f features.Feature) bool {
@@ -46,7 +45,7 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// served are the kinds of the worlds' API servers.
+// served lists the resources of the tests' API servers.
 var served = append(append(apiserver.Builtin(), facts.Kinds()...),
 	apiserver.Resource{Group: "virtualization.deckhouse.io", Version: "v1alpha2", Plural: "virtualmachines", Singular: "virtualmachine",
 		Kind: "VirtualMachine", Key: "VirtualMachine.virtualization.deckhouse.io", Namespaced: true, Status: true,
@@ -55,15 +54,15 @@ var served = append(append(apiserver.Builtin(), facts.Kinds()...),
 		Kind: "VirtualMachineClass", Status: true,
 		New: func() runtime.Object { return new(v1alpha2.VirtualMachineClass) }})
 
-// world is a controller that runs in a bubble against an API server in memory. No
-// KubeVirt plays along: what it would do, the story does.
+// world runs a controller in a synctest bubble against an in-memory API server. KubeVirt is not
+// simulated; each test makes the writes that KubeVirt would.
 type world struct {
-	t     *testing.T
-	api   *apiserver.Server
-	wire  *wire
-	start time.Time
-	end   context.CancelFunc
-	ended chan error
+	t         *testing.T
+	api       *apiserver.Server
+	transport *interceptor
+	start     time.Time
+	end       context.CancelFunc
+	ended     chan error
 
 	attempts atomic.Int64
 
@@ -71,23 +70,23 @@ type world struct {
 	logs []string
 }
 
-type sinceNow struct{ start time.Time }
+type bubbleClock struct{ start time.Time }
 
-func (c sinceNow) Elapsed() time.Duration { return time.Since(c.start) }
-func (c sinceNow) Wall() time.Time        { return time.Now() }
+func (c bubbleClock) Elapsed() time.Duration { return time.Since(c.start) }
+func (c bubbleClock) Wall() time.Time        { return time.Now() }
 
-// inWorld runs a story with a controller of the variant in a bubble. The objects
-// are there before the controller starts.
-func inWorld(t *testing.T, v Variant, story func(*world), objects ...client.Object) {
+// inWorld runs scenario in a synctest bubble with a controller of variant v. The objects exist
+// before the controller starts.
+func inWorld(t *testing.T, v Variant, scenario func(*world), objects ...client.Object) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
-		server := apiserver.New(apiserver.Options{Clock: sinceNow{time.Now()}, Resources: served})
-		w := &world{t: t, api: server, wire: newWire(server.Transport()), start: time.Now()}
+		server := apiserver.New(apiserver.Options{Clock: bubbleClock{time.Now()}, Resources: served})
+		w := &world{t: t, api: server, transport: newInterceptor(server.Transport()), start: time.Now()}
 		w.put(objects...)
 		w.run(v)
-		story(w)
+		scenario(w)
 		w.stop()
-		time.Sleep(11 * time.Second) // what is due after the end is due by then
+		time.Sleep(11 * time.Second) // let timers that outlive the controller fire
 	})
 }
 
@@ -96,7 +95,7 @@ func (w *world) run(v Variant) {
 	w.t.Helper()
 	ctx, cancel := context.WithCancel(w.t.Context())
 	w.end, w.ended = cancel, make(chan error, 1)
-	c, err := New(&rest.Config{Host: "http://cluster", Transport: w.wire, QPS: -1}, Options{
+	c, err := New(&rest.Config{Host: "http://cluster", Transport: w.transport, QPS: -1}, Options{
 		Variant: v, Logger: funcr.NewJSON(w.logged, funcr.Options{}), NewQueue: w.newQueue,
 	})
 	if err != nil {
@@ -107,7 +106,7 @@ func (w *world) run(v Variant) {
 	w.idle()
 }
 
-// newQueue makes a queue that counts what is taken from it.
+// newQueue returns a queue that counts the keys taken from it.
 func (w *world) newQueue(name string, limiter Limiter) Queue {
 	return countingQueue{priorityqueue.New(name, func(o *priorityqueue.Opts[reconcile.Request]) { o.RateLimiter = limiter }), w}
 }
@@ -125,13 +124,13 @@ func (q countingQueue) GetWithPriority() (reconcile.Request, int, bool) {
 	return item, priority, shutdown
 }
 
-// idle lets the retries of conflicts and the like go by.
+// idle waits long enough for short retries, such as those after conflicts, to finish.
 func (w *world) idle() {
 	time.Sleep(time.Second)
 	synctest.Wait()
 }
 
-// settle lets the requests go by that follow from one event.
+// settle waits for the requests that one event triggers.
 func (w *world) settle() {
 	time.Sleep(10 * time.Millisecond)
 	synctest.Wait()
@@ -151,8 +150,8 @@ func (w *world) logged(line string) {
 	w.logs = append(w.logs, line)
 }
 
-// put creates or replaces objects, status included, and waits after each until the
-// controller is idle: two events at once would reach it in random order.
+// put creates or replaces objects, including their status. It waits for the controller to become
+// idle after each one, because simultaneous events would arrive in random order.
 func (w *world) put(objects ...client.Object) {
 	for _, obj := range objects {
 		w.putNow(obj)
@@ -160,7 +159,7 @@ func (w *world) put(objects ...client.Object) {
 	}
 }
 
-// putNow does not wait: for use in the middle of a handler.
+// putNow is like put but does not wait, so it can be called in the middle of a handler.
 func (w *world) putNow(obj client.Object) {
 	content := apiserver.ToContent(obj.DeepCopyObject())
 	w.api.Locked(func() {
@@ -178,7 +177,7 @@ func refOf(obj client.Object) engine.Ref {
 	return engine.Ref{Kind: kind, Namespace: obj.GetNamespace(), Name: obj.GetName()}
 }
 
-// edit changes an object as it is in the API server, and waits.
+// edit applies change to the API server's current version of obj, and waits for the controller.
 func edit[T client.Object](w *world, obj T, change func(T)) {
 	w.t.Helper()
 	editNow(w, obj, change)
@@ -198,7 +197,7 @@ func editNow[T client.Object](w *world, obj T, change func(T)) {
 	w.putNow(now)
 }
 
-// get reads an object from the API server into obj.
+// get returns the API server's current version of obj, and whether it exists.
 func get[T client.Object](w *world, obj T) (T, bool) {
 	w.t.Helper()
 	found := false
@@ -219,14 +218,14 @@ func get[T client.Object](w *world, obj T) (T, bool) {
 
 func newOf[T client.Object](obj T) T {
 	gvk := obj.GetObjectKind().GroupVersionKind()
-	o, err := types().New(gvk)
+	o, err := sharedScheme().New(gvk)
 	if err != nil {
 		panic(err)
 	}
 	return o.(T)
 }
 
-// remove deletes an object as a user would, and waits.
+// remove deletes an object as a user would, and waits for the controller.
 func (w *world) remove(obj client.Object) {
 	w.t.Helper()
 	w.api.Locked(func() {
@@ -237,11 +236,11 @@ func (w *world) remove(obj client.Object) {
 	w.settle()
 }
 
-// wantActs compares what the controller wrote since the last look, but for the VM's
-// own status.
-func (w *world) wantActs(want ...string) {
+// wantWrites checks the controller's writes since the last check, ignoring updates of the VM's own
+// status.
+func (w *world) wantWrites(want ...string) {
 	w.t.Helper()
-	got := slices.DeleteFunc(w.wire.writes(), func(r string) bool { return r == "PUT vm/status" })
+	got := slices.DeleteFunc(w.transport.writes(), func(r string) bool { return r == "PUT vm/status" })
 	if diff := cmp.Diff(want, got, cmpopts.EquateEmpty()); diff != "" {
 		w.t.Errorf("%v: writes (-want +got):\n%s", time.Since(w.start), diff)
 	}

@@ -30,8 +30,8 @@ func crd(t *testing.T, plural string) *apiextensionsv1.CustomResourceDefinition 
 	return c
 }
 
-// TestCRDs: the definitions name the kinds as the types do, and have all fields that
-// these have, all the way down.
+// TestCRDs checks that the CRDs use the same names as the Go types and contain all of their fields,
+// recursively.
 func TestCRDs(t *testing.T) {
 	for _, c := range []struct {
 		plural, kind string
@@ -54,13 +54,13 @@ func TestCRDs(t *testing.T) {
 	}
 }
 
-// leaves are types that the schema does not take apart as Go does.
+// leaves are types whose schema does not follow their Go fields.
 var leaves = []reflect.Type{reflect.TypeFor[metav1.ObjectMeta](), reflect.TypeFor[metav1.Time](), reflect.TypeFor[resource.Quantity]()}
 
-// left are fields of Kubernetes' types that the CRDs leave out.
-var left = []string{"minDomains", "nodeAffinityPolicy", "nodeTaintsPolicy", "matchLabelKeys"}
+// omitted lists the fields of Kubernetes types that the CRDs leave out.
+var omitted = []string{"minDomains", "nodeAffinityPolicy", "nodeTaintsPolicy", "matchLabelKeys"}
 
-// hasFields looks for the JSON fields of a type among the properties of a schema.
+// hasFields checks that every JSON field of typ is a property of schema.
 func hasFields(t *testing.T, path string, schema *apiextensionsv1.JSONSchemaProps, typ reflect.Type) {
 	t.Helper()
 	switch {
@@ -80,13 +80,13 @@ func hasFields(t *testing.T, path string, schema *apiextensionsv1.JSONSchemaProp
 		switch {
 		case ok:
 			hasFields(t, path+"."+name, &property, field)
-		case !slices.Contains(left, name):
+		case !slices.Contains(omitted, name):
 			t.Errorf("the CRD has no %s.%s", path, name)
 		}
 	}
 }
 
-// jsonFields are the types of the fields by their names in JSON.
+// jsonFields maps the JSON names of a struct's fields to their types.
 func jsonFields(typ reflect.Type) map[string]reflect.Type {
 	fields := map[string]reflect.Type{}
 	for f := range typ.Fields() {
@@ -102,7 +102,7 @@ func jsonFields(typ reflect.Type) map[string]reflect.Type {
 	return fields
 }
 
-// TestRunPolicies: the CRD takes the policies that the controller knows.
+// TestRunPolicies checks that the CRD accepts exactly the run policies that the controller handles.
 func TestRunPolicies(t *testing.T) {
 	spec := crd(t, VirtualMachineResource).Spec.Versions[0].Schema.OpenAPIV3Schema.Properties["spec"]
 	policy := spec.Properties["runPolicy"]
@@ -123,7 +123,7 @@ func TestRunPolicies(t *testing.T) {
 	}
 }
 
-// TestScheme: the types are registered.
+// TestScheme checks that AddToScheme registers all kinds.
 func TestScheme(t *testing.T) {
 	s := runtime.NewScheme()
 	if err := AddToScheme(s); err != nil {

@@ -9,13 +9,13 @@ import (
 	"k8s.io/utils/ptr"
 )
 
-// copier is a pointer to a T that can be copied in depth.
+// copier is a pointer to a T that can be deep-copied.
 type copier[T any] interface {
 	*T
 	DeepCopyInto(*T)
 }
 
-func copied[T any, P copier[T]](list []T) []T {
+func deepCopySlice[T any, P copier[T]](list []T) []T {
 	if list == nil {
 		return nil
 	}
@@ -26,7 +26,7 @@ func copied[T any, P copier[T]](list []T) []T {
 	return all
 }
 
-// A List is objects of one kind.
+// A List is a list of objects of one kind.
 type List[T any, P copier[T]] struct {
 	metav1.TypeMeta `json:",inline"`
 	metav1.ListMeta `json:"metadata"`
@@ -37,11 +37,11 @@ type List[T any, P copier[T]] struct {
 func (l *List[T, P]) DeepCopyObject() runtime.Object {
 	all := *l
 	l.ListMeta.DeepCopyInto(&all.ListMeta)
-	all.Items = copied[T, P](l.Items)
+	all.Items = deepCopySlice[T, P](l.Items)
 	return &all
 }
 
-// DeepCopyInto makes to a copy of the VM that shares nothing with it.
+// DeepCopyInto deep-copies the VM into to.
 func (vm *VirtualMachine) DeepCopyInto(to *VirtualMachine) {
 	*to = *vm
 	vm.ObjectMeta.DeepCopyInto(&to.ObjectMeta)
@@ -52,16 +52,16 @@ func (vm *VirtualMachine) DeepCopyInto(to *VirtualMachine) {
 	if a := spec.Affinity; a != nil {
 		spec.Affinity = &VMAffinity{a.NodeAffinity.DeepCopy(), a.VirtualMachineAndPodAffinity.DeepCopy(), a.VirtualMachineAndPodAntiAffinity.DeepCopy()}
 	}
-	spec.Tolerations = copied(spec.Tolerations)
-	spec.TopologySpreadConstraints = copied(spec.TopologySpreadConstraints)
+	spec.Tolerations = deepCopySlice(spec.Tolerations)
+	spec.TopologySpreadConstraints = deepCopySlice(spec.TopologySpreadConstraints)
 	if grace := spec.TerminationGracePeriodSeconds; grace != nil {
 		spec.TerminationGracePeriodSeconds = ptr.To(*grace)
 	}
 	to.Status.RestartAwaitingChanges = slices.Clone(to.Status.RestartAwaitingChanges)
-	to.Status.Conditions = copied(to.Status.Conditions)
+	to.Status.Conditions = deepCopySlice(to.Status.Conditions)
 }
 
-// DeepCopy is a copy of the VM that shares nothing with it.
+// DeepCopy returns a deep copy of the VM.
 func (vm *VirtualMachine) DeepCopy() *VirtualMachine {
 	to := &VirtualMachine{}
 	vm.DeepCopyInto(to)
@@ -71,26 +71,26 @@ func (vm *VirtualMachine) DeepCopy() *VirtualMachine {
 // DeepCopyObject implements runtime.Object.
 func (vm *VirtualMachine) DeepCopyObject() runtime.Object { return vm.DeepCopy() }
 
-// DeepCopy is a copy that shares nothing; of nil it is nil.
+// DeepCopy returns a deep copy of a, or nil if a is nil.
 func (a *VirtualMachineAndPodAffinity) DeepCopy() *VirtualMachineAndPodAffinity {
 	if a == nil {
 		return nil
 	}
-	to := &VirtualMachineAndPodAffinity{copied(a.Required), slices.Clone(a.Preferred)}
+	to := &VirtualMachineAndPodAffinity{deepCopySlice(a.Required), slices.Clone(a.Preferred)}
 	for i := range to.Preferred {
 		to.Preferred[i].Term = *to.Preferred[i].Term.DeepCopy()
 	}
 	return to
 }
 
-// DeepCopyInto makes to a copy of the class that shares nothing with it.
+// DeepCopyInto deep-copies the class into to.
 func (c *VirtualMachineClass) DeepCopyInto(to *VirtualMachineClass) {
 	*to = *c
 	c.ObjectMeta.DeepCopyInto(&to.ObjectMeta)
 	to.Spec.NodeSelector.MatchLabels = maps.Clone(to.Spec.NodeSelector.MatchLabels)
-	to.Spec.NodeSelector.MatchExpressions = copied(to.Spec.NodeSelector.MatchExpressions)
-	to.Spec.Tolerations = copied(to.Spec.Tolerations)
-	to.Status.Conditions = copied(to.Status.Conditions)
+	to.Spec.NodeSelector.MatchExpressions = deepCopySlice(to.Spec.NodeSelector.MatchExpressions)
+	to.Spec.Tolerations = deepCopySlice(to.Spec.Tolerations)
+	to.Status.Conditions = deepCopySlice(to.Status.Conditions)
 }
 
 // DeepCopyObject implements runtime.Object.

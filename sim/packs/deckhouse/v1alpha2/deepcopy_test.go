@@ -11,8 +11,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 )
 
-// TestDeepCopy: a copy of an object of which every field is set has the same fields,
-// and shares no memory with it. A field that is new and forgotten fails here.
+// TestDeepCopy sets every field of an object, then checks that its copy is equal and shares no
+// memory with it. It catches a new field that DeepCopyInto misses.
 func TestDeepCopy(t *testing.T) {
 	for _, object := range []runtime.Object{&VirtualMachine{}, &VirtualMachineClass{}, &VirtualMachineList{}, &VirtualMachineClassList{}} {
 		t.Run(fmt.Sprintf("%T", object), func(t *testing.T) {
@@ -26,14 +26,14 @@ func TestDeepCopy(t *testing.T) {
 	}
 }
 
-// fill sets every field that can be set to something.
+// fill sets every settable field to a non-zero value.
 func fill(v reflect.Value) {
 	switch v.Interface().(type) {
 	case metav1.Time:
 		v.Set(reflect.ValueOf(metav1.Unix(1, 0)))
 		return
 	case resource.Quantity:
-		v.Set(reflect.ValueOf(resource.MustParse("0.1e-20"))) // one that needs memory of its own
+		v.Set(reflect.ValueOf(resource.MustParse("0.1e-20"))) // a value that Quantity stores behind a pointer
 		return
 	}
 	switch v.Kind() {
@@ -62,7 +62,7 @@ func fill(v reflect.Value) {
 func shares(t *testing.T, path string, a, b reflect.Value) {
 	t.Helper()
 	if _, is := a.Interface().(metav1.Time); is {
-		return // its zone is everybody's
+		return // all times share their time zone
 	}
 	switch a.Kind() {
 	case reflect.Pointer, reflect.Slice, reflect.Map:

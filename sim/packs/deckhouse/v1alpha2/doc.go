@@ -1,7 +1,5 @@
-// Package v1alpha2 has the types of the API group virtualization.deckhouse.io
-// that the model of the VM controller works with: VirtualMachine and
-// VirtualMachineClass, with those fields of their CRDs that say where a VM may run,
-// whether it shall run, how large it is, and what became of it. A client of this
-// package would drop all other fields when it writes a whole object; the controller
-// writes only the status and the finalizers.
+// Package v1alpha2 contains the virtualization.deckhouse.io API types that the VM controller model
+// uses: VirtualMachine and VirtualMachineClass. They have only the CRD fields for placement, run
+// policy, size and status. Updating a whole object through these types would drop all other fields,
+// so the controller writes only status and finalizers.
 package v1alpha2

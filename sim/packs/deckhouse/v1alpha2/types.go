@@ -6,7 +6,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// VirtualMachine is a virtual machine as its user wants it.
+// VirtualMachine is a Deckhouse virtual machine.
 type VirtualMachine struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`
@@ -18,22 +18,22 @@ type VirtualMachine struct {
 // VirtualMachineList is a list of VirtualMachines.
 type VirtualMachineList = List[VirtualMachine, *VirtualMachine]
 
-// VirtualMachineSpec says what VM is wanted and where it may run.
+// VirtualMachineSpec describes the desired VM and where it may run.
 type VirtualMachineSpec struct {
-	// RunPolicy says when the VM shall run.
+	// RunPolicy determines when the VM should run.
 	RunPolicy RunPolicy `json:"runPolicy,omitempty"`
 
-	// VirtualMachineClassName is the class whose rules are added to those here.
+	// VirtualMachineClassName names the class whose placement rules are added to the VM's.
 	VirtualMachineClassName string `json:"virtualMachineClassName"`
 
 	CPU             CPUSpec          `json:"cpu"`
 	Memory          MemorySpec       `json:"memory"`
 	BlockDeviceRefs []BlockDeviceRef `json:"blockDeviceRefs"`
 
-	// NodeSelector are labels that a node must have.
+	// NodeSelector lists the labels that a node must have.
 	NodeSelector map[string]string `json:"nodeSelector,omitempty"`
 	Affinity     *VMAffinity       `json:"affinity,omitempty"`
-	// Tolerations are the taints that do not keep the VM from a node.
+	// Tolerations lets the VM run on nodes with matching taints.
 	Tolerations               []corev1.Toleration               `json:"tolerations,omitempty"`
 	TopologySpreadConstraints []corev1.TopologySpreadConstraint `json:"topologySpreadConstraints,omitempty"`
 	PriorityClassName         string                            `json:"priorityClassName,omitempty"`
@@ -42,8 +42,8 @@ type VirtualMachineSpec struct {
 	TerminationGracePeriodSeconds *int64 `json:"terminationGracePeriodSeconds,omitempty"`
 }
 
-// RunPolicy says when a VM shall run: always, never, when it is told to, or
-// always except after it was stopped.
+// RunPolicy determines when a VM should run: always, never, on request, or always unless it was
+// stopped manually.
 type RunPolicy string
 
 // The run policies.
@@ -70,27 +70,27 @@ type BlockDeviceRef struct {
 	Name string `json:"name"`
 }
 
-// VMAffinity attracts a VM to nodes, and to or from the VMs and pods on them.
+// VMAffinity holds a VM's node affinity, and its affinity and anti-affinity to other VMs and pods.
 type VMAffinity struct {
 	NodeAffinity                     *corev1.NodeAffinity          `json:"nodeAffinity,omitempty"`
 	VirtualMachineAndPodAffinity     *VirtualMachineAndPodAffinity `json:"virtualMachineAndPodAffinity,omitempty"`
 	VirtualMachineAndPodAntiAffinity *VirtualMachineAndPodAffinity `json:"virtualMachineAndPodAntiAffinity,omitempty"`
 }
 
-// VirtualMachineAndPodAffinity is a pod's affinity or anti-affinity, but for the name
-// of one field.
+// VirtualMachineAndPodAffinity is the same as a pod's affinity or anti-affinity, except for one
+// field name.
 type VirtualMachineAndPodAffinity struct {
 	Required  []corev1.PodAffinityTerm           `json:"requiredDuringSchedulingIgnoredDuringExecution,omitempty"`
 	Preferred []WeightedVirtualMachineAndPodTerm `json:"preferredDuringSchedulingIgnoredDuringExecution,omitempty"`
 }
 
-// WeightedVirtualMachineAndPodTerm is a term that counts so much.
+// WeightedVirtualMachineAndPodTerm is a preferred affinity term with its weight.
 type WeightedVirtualMachineAndPodTerm struct {
 	Weight int32                  `json:"weight"`
 	Term   corev1.PodAffinityTerm `json:"virtualMachineAndPodAffinityTerm"`
 }
 
-// VirtualMachineStatus is what became of the VM.
+// VirtualMachineStatus is the observed state of a VM.
 type VirtualMachineStatus struct {
 	Phase MachinePhase `json:"phase,omitempty"`
 	// Node is the node that the VM runs on.
@@ -122,7 +122,7 @@ const (
 	MachinePause       MachinePhase = "Pause"
 )
 
-// VirtualMachineClass has rules that all VMs of the class share.
+// VirtualMachineClass holds the rules shared by all VMs of a class.
 type VirtualMachineClass struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`
@@ -134,7 +134,7 @@ type VirtualMachineClass struct {
 // VirtualMachineClassList is a list of VirtualMachineClasses.
 type VirtualMachineClassList = List[VirtualMachineClass, *VirtualMachineClass]
 
-// VirtualMachineClassSpec says where VMs of the class may run.
+// VirtualMachineClassSpec describes where VMs of the class may run.
 type VirtualMachineClassSpec struct {
 	NodeSelector NodeSelector `json:"nodeSelector,omitempty"`
 	// Tolerations are added to those of the VM.
@@ -142,7 +142,7 @@ type VirtualMachineClassSpec struct {
 	CPU         ClassCPU            `json:"cpu"`
 }
 
-// NodeSelector selects nodes by their labels; all of it must match.
+// NodeSelector selects nodes by their labels. All labels and expressions must match.
 type NodeSelector struct {
 	MatchLabels      map[string]string                `json:"matchLabels,omitempty"`
 	MatchExpressions []corev1.NodeSelectorRequirement `json:"matchExpressions,omitempty"`
@@ -151,28 +151,28 @@ type NodeSelector struct {
 // ClassCPU is the processor that VMs of the class see.
 type ClassCPU struct {
 	Type CPUType `json:"type,omitempty"`
-	// Model is the name of the model, with type Model.
+	// Model names the CPU model when Type is CPUTypeModel.
 	Model string `json:"model,omitempty"`
 }
 
-// CPUType says where the model of the processor comes from.
+// CPUType selects where the CPU model comes from.
 type CPUType string
 
-// The types of processor that the controller tells apart.
+// The CPU types that the controller distinguishes.
 const (
 	CPUTypeHost            CPUType = "Host"
 	CPUTypeHostPassthrough CPUType = "HostPassthrough"
 	CPUTypeModel           CPUType = "Model"
 )
 
-// VirtualMachineClassStatus is what became of the class.
+// VirtualMachineClassStatus is the observed state of a class.
 type VirtualMachineClassStatus struct {
 	Phase      ClassPhase         `json:"phase"`
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
 }
 
-// ClassPhase says whether VMs of the class can be made.
+// ClassPhase shows whether VMs of the class can be created.
 type ClassPhase string
 
-// ClassReady is the phase of a class whose VMs can be made.
+// ClassReady is the phase of a class whose VMs can be created.
 const ClassReady ClassPhase = "Ready"

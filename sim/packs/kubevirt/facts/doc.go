@@ -1,7 +1,7 @@
-// Package facts reads, out of the API's objects, what the stand-ins need to
-// know: once per revision, straight from the decoded JSON,
-// because decoding whole typed objects would take most of a run's time.
+// Package facts extracts the fields that the fake KubeVirt components need from API objects. It
+// reads them once per object revision, directly from the decoded JSON, because decoding whole typed
+// objects would take most of a run's time.
 //
-// It also holds the names (labels, annotations, finalizers) that KubeVirt's
-// parts agree on. It knows the helpers of standin; it knows no stand-in.
+// It also defines the labels, annotations and finalizers that KubeVirt's components share. It uses
+// the helpers of package standin and depends on no fake component.
 package facts

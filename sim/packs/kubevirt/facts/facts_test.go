@@ -12,8 +12,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
-// TestPodReady: when KubeVirt takes a launcher for ready
-// (kubevirt.md#launcher-pods).
+// TestPodReady checks when KubeVirt considers a launcher pod ready (kubevirt.md#launcher-pods).
 func TestPodReady(t *testing.T) {
 	const running, ended = "state: {running: {}}", "state: {terminated: {exitCode: 0}}"
 	status := func(phase, compute, rest string) string {
@@ -99,7 +98,7 @@ status:
 	}
 }
 
-// TestMigrationPhases: what makes a migration fail depends on how far it is.
+// TestMigrationPhases checks the phase predicates, which determine what can fail a migration.
 func TestMigrationPhases(t *testing.T) {
 	for _, c := range []struct {
 		phase                      string

@@ -28,7 +28,7 @@ const (
 	LabelTargetNodeName   = "kubevirt.io/migrationTargetNodeName"
 	LabelVMIName          = "kubevirt.io/vmi-name"
 	LabelSchedulable      = "kubevirt.io/schedulable"
-	LabelMachineType      = "machine-type.node.kubevirt.io/q35" // the usual one
+	LabelMachineType      = "machine-type.node.kubevirt.io/q35" // the default machine type
 	LabelHostname         = "kubernetes.io/hostname"
 	LabelCPUModelPrefix   = "cpu-model.node.kubevirt.io/"
 	LabelCPUFeaturePrefix = "cpu-feature.node.kubevirt.io/"
@@ -43,17 +43,16 @@ const (
 	AnnotationUnschedulableTimeout = "kubevirt.io/migrationUnschedulablePodTimeoutSeconds"
 	AnnotationPendingTimeout       = "kubevirt.io/migrationPendingPodTimeoutSeconds"
 
-	// AnnotationGeneration is, on an instance, the generation of the virtual
-	// machine that its spec was made from.
+	// AnnotationGeneration is set on a VMI to the generation of the VM that its spec came from.
 	AnnotationGeneration = "kubevirt.io/vm-generation"
-	// AnnotationReceiver marks an instance that waits for a machine to come.
+	// AnnotationReceiver marks a VMI that waits to receive a migration from elsewhere.
 	AnnotationReceiver = "kubevirt.io/create-migration-target"
-	// AnnotationGuest is not KubeVirt's: it is the hand of the guest's user. With
-	// the value GuestShutdown or GuestCrash, the domain ends.
+	// AnnotationGuest is vmreplay's own annotation, which simulates an action inside the guest.
+	// Setting it to GuestShutdown or GuestCrash ends the domain.
 	AnnotationGuest = "vmreplay/guest"
 
-	// FinalizerVM is of the VM controller, on machines and on instances;
-	// FinalizerVMI, on instances, of the VMI controller.
+	// FinalizerVM is the VM controller's finalizer on VMs and VMIs. FinalizerVMI is the VMI
+	// controller's finalizer on VMIs.
 	FinalizerVM        = "kubevirt.io/virtualMachineControllerFinalize"
 	FinalizerVMI       = "kubevirt.io/foregroundDeleteVirtualMachine"
 	FinalizerMigration = "kubevirt.io/migrationJobFinalize"
@@ -62,12 +61,11 @@ const (
 	GateUnpaused = "kubevirt.io/virtual-machine-unpaused"
 	// Launcher is the value of LabelApp on launcher pods.
 	Launcher = "virt-launcher"
-	// Compute is the container that runs the virtual machine, ForkCompute its name
-	// in Deckhouse's fork.
+	// Compute is the name of the container that runs the VM. ForkCompute is its name in Deckhouse's
+	// fork.
 	Compute     = "compute"
 	ForkCompute = "d8v-compute"
-	// ObservedVersion is what AnnotationObservedVersion has after the first
-	// reconcile of an object.
+	// ObservedVersion is the value of AnnotationObservedVersion after an object's first reconcile.
 	ObservedVersion = "v1"
 )
 
@@ -93,7 +91,7 @@ const (
 	ActionStop  = "Stop"
 )
 
-// Phases of an instance, and of a migration.
+// Phases that VMIs and migrations share.
 const (
 	PhasePending   = "Pending"
 	PhaseRunning   = "Running"
@@ -101,8 +99,8 @@ const (
 	PhaseFailed    = "Failed"
 )
 
-// Further phases of a migration, in the order in which they are passed
-// (kubevirt.md#migration-phases); an instance has the first two as well.
+// The remaining phases of a migration, in order (kubevirt.md#migration-phases). A VMI also has the
+// first two.
 const (
 	PhaseScheduling      = "Scheduling"
 	PhaseScheduled       = "Scheduled"
@@ -110,16 +108,15 @@ const (
 	PhaseTargetReady     = "TargetReady"
 )
 
-// PhaseWaitingForSync is of an instance that receives a machine from elsewhere.
+// PhaseWaitingForSync is the phase of a VMI that waits to receive a migration from elsewhere.
 const PhaseWaitingForSync = "WaitingForSync"
 
-// Final tells whether a pod, an instance or a migration has ended.
+// Final reports whether phase is a terminal phase of a pod, VMI or migration.
 func Final(phase string) bool { return phase == PhaseSucceeded || phase == PhaseFailed }
 
-// Kinds are those that KubeVirt adds to a cluster. VirtualMachine and
-// VirtualMachineInstanceMigration have a status subresource,
-// VirtualMachineInstance has none: any write of it may change its status, and
-// such a write raises metadata.generation.
+// Kinds returns the resources that KubeVirt adds to a cluster. VirtualMachine and
+// VirtualMachineInstanceMigration have a status subresource. VirtualMachineInstance has none, so
+// any write can change its status, and a status change increments metadata.generation.
 func Kinds() []apiserver.Resource { return slices.Clone(kinds) }
 
 var kinds = []apiserver.Resource{

@@ -9,19 +9,19 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// A Pod is what KubeVirt's parts read of a pod.
+// A Pod holds the pod fields that KubeVirt's components read.
 type Pod struct {
 	standin.Pod
-	// Ready is when KubeVirt takes a launcher for ready (kubevirt.md#launcher-pods):
-	// phase Running, not being deleted, the compute container running and all others
-	// ready. The pod's own Ready condition, which depends on the readiness gate, does
-	// not matter.
+	// Ready is true if KubeVirt considers the launcher ready (kubevirt.md#launcher-pods): it is in
+	// phase Running and not being deleted, the compute container is running, and all other
+	// containers are ready. The pod's own Ready condition, which depends on the readiness gate, is
+	// ignored.
 	Ready bool
-	// ComputeEnded: the compute container has terminated.
+	// ComputeEnded is true if the compute container has terminated.
 	ComputeEnded bool
 }
 
-// ReadPod makes the facts of a pod.
+// ReadPod extracts a Pod from a revision.
 func ReadPod(r engine.Revision) *Pod {
 	p := &Pod{Pod: *standin.ReadPod(r)}
 	running := false
@@ -38,11 +38,11 @@ func ReadPod(r engine.Revision) *Pod {
 	return p
 }
 
-// IsCompute tells whether a container is the one that runs the virtual machine.
+// IsCompute reports whether container is the name of the container that runs the VM.
 func IsCompute(container string) bool { return container == Compute || container == ForkCompute }
 
-// InstanceUID is of the instance that a pod belongs to; "" if it belongs to none.
+// InstanceUID returns the UID of the VMI that owns the pod, or "" if there is none.
 func InstanceUID(p *standin.Pod) string { return cmp.Or(p.OwnerUID, p.Label(LabelCreatedBy)) }
 
-// Down tells whether the pod ended or its compute container did.
+// Down reports whether the pod or its compute container has terminated.
 func (p *Pod) Down() bool { return p.Final() || p.ComputeEnded }

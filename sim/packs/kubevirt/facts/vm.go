@@ -7,14 +7,14 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// A VM is what the stand-ins read of a VirtualMachine of KubeVirt.
+// A VM holds the VirtualMachine fields that the fake components read.
 type VM struct{ standin.Meta }
 
-// ReadVM makes the facts of a virtual machine.
+// ReadVM extracts a VM from a revision.
 func ReadVM(r engine.Revision) *VM { return &VM{standin.MetaOf(r)} }
 
-// RunStrategy is how a virtual machine wants to be run: spec.runStrategy, or
-// spec.running in its place. It fails if both are there.
+// RunStrategy returns a VM's run strategy, from spec.runStrategy or the older spec.running. It
+// fails if both are set.
 func RunStrategy(vm map[string]any) (string, error) {
 	strategy := standin.String(vm, "spec", "runStrategy")
 	running, old := standin.Field(vm, "spec", "running").(bool)
@@ -29,13 +29,13 @@ func RunStrategy(vm map[string]any) (string, error) {
 	return strategy, nil
 }
 
-// A StateChange is one of status.stateChangeRequests.
+// A StateChange is one entry of status.stateChangeRequests.
 type StateChange struct {
-	Action string // ActionStart, ActionStop
-	UID    string // of the instance to stop
+	Action string // ActionStart or ActionStop
+	UID    string // the VMI to stop
 }
 
-// StateChanges are the requests of a virtual machine, the next one first.
+// StateChanges returns a VM's pending requests in the order they will be handled.
 func StateChanges(vm map[string]any) []StateChange {
 	var all []StateChange
 	for _, r := range standin.Items(vm, "status", "stateChangeRequests") {
@@ -44,16 +44,16 @@ func StateChanges(vm map[string]any) []StateChange {
 	return all
 }
 
-// A Revision is what is read of a ControllerRevision: the spec of a virtual
-// machine at its start.
+// A Revision holds the fields of a ControllerRevision, which stores a VM's spec as it was when the
+// VM started.
 type Revision struct {
 	standin.Meta
 	OwnerUID string
 	Number   int64
-	Spec     map[string]any // of the virtual machine
+	Spec     map[string]any // the VM's spec
 }
 
-// ReadRevision makes the facts of a ControllerRevision.
+// ReadRevision extracts a Revision from a ControllerRevision.
 func ReadRevision(r engine.Revision) *Revision {
 	c := r.Content()
 	number, _ := standin.Int(c, "revision")

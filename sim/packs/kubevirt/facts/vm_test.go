@@ -9,7 +9,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
-// TestRunStrategy: runStrategy, or the older running, and not both.
+// TestRunStrategy checks that either runStrategy or the older running field is accepted, but not
+// both.
 func TestRunStrategy(t *testing.T) {
 	for _, c := range []struct {
 		name  string

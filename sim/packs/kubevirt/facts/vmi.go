@@ -8,18 +8,17 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// A VMI is what the stand-ins read of a VirtualMachineInstance.
+// A VMI holds the VirtualMachineInstance fields that the fake components read.
 type VMI struct {
 	standin.Meta
-	Phase    string // "" until the first write of KubeVirt
+	Phase    string // empty until KubeVirt first writes it
 	NodeName string
-	Owner    standin.Owner // the virtual machine
+	Owner    standin.Owner // the VM
 	// State is status.migrationState; nil if there is none.
 	State *MigrationState
 }
 
-// A MigrationState is status.migrationState, of the last migration or of the one
-// under way.
+// A MigrationState is status.migrationState. It describes the current or most recent migration.
 type MigrationState struct {
 	UID                  string
 	TargetNode           string
@@ -31,7 +30,7 @@ type MigrationState struct {
 	AbortRequested       bool
 }
 
-// ReadVMI makes the facts of an instance.
+// ReadVMI extracts a VMI from a revision.
 func ReadVMI(r engine.Revision) *VMI {
 	c := r.Content()
 	return &VMI{
@@ -62,20 +61,19 @@ func readState(m map[string]any) *MigrationState {
 	}
 }
 
-// Final tells whether the instance has ended.
+// Final reports whether the VMI has succeeded or failed.
 func (v *VMI) Final() bool { return Final(v.Phase) }
 
-// Unprocessed tells whether no pod was created yet, as far as the phase says.
+// Unprocessed reports whether the phase indicates that no pod has been created yet.
 func (v *VMI) Unprocessed() bool { return v.Phase == "" || v.Phase == PhasePending }
 
-// Migrating tells whether the domain is being moved.
+// Migrating reports whether the domain is being transferred.
 func (v *VMI) Migrating() bool { return v.State != nil && v.State.Started && !v.State.Ended }
 
-// defaultGrace is how many seconds a guest has to shut down where its instance
-// does not say.
+// defaultGrace is the guest's shutdown grace period in seconds, if the VMI does not set one.
 const defaultGrace = 30
 
-// GracePeriod is how many seconds the guest has to shut down.
+// GracePeriod returns how many seconds the guest has to shut down.
 func (v *VMI) GracePeriod() int64 {
 	if grace, ok := standin.Int(v.Content(), "spec", "terminationGracePeriodSeconds"); ok {
 		return grace
@@ -83,15 +81,15 @@ func (v *VMI) GracePeriod() int64 {
 	return defaultGrace
 }
 
-// Condition is one of the instance's conditions; nil if it has none of the type.
+// Condition returns the VMI's condition of the given type, or nil.
 func (v *VMI) Condition(kind string) map[string]any { return standin.Condition(v.Content(), kind) }
 
-// Has tells whether the instance has a condition with that status.
+// Has reports whether the VMI has a condition of the given type and status.
 func (v *VMI) Has(kind, status string) bool {
 	return standin.String(v.Condition(kind), "status") == status
 }
 
-// EnterPhase sets the phase of an instance, or of a migration, and when that was.
+// EnterPhase sets the phase of a VMI or migration and records the time of the transition.
 func EnterPhase(content map[string]any, phase string, now time.Time) {
 	if standin.String(content, "status", "phase") == phase {
 		return
@@ -102,8 +100,8 @@ func EnterPhase(content map[string]any, phase string, now time.Time) {
 	standin.Set(content, phase, "status", "phase")
 }
 
-// StateOf is the migration state if it belongs to the migration of that UID;
-// else nil.
+// StateOf returns the migration state if it belongs to the migration with the given UID, and nil
+// otherwise.
 func (v *VMI) StateOf(uid string) *MigrationState {
 	if v.State == nil || v.State.UID != uid {
 		return nil
@@ -111,14 +109,14 @@ func (v *VMI) StateOf(uid string) *MigrationState {
 	return v.State
 }
 
-// A Migration is what the stand-ins read of a VirtualMachineInstanceMigration.
+// A Migration holds the VirtualMachineInstanceMigration fields that the fake components read.
 type Migration struct {
 	standin.Meta
-	Phase   string // "" until it is accepted
+	Phase   string // empty until the migration is accepted
 	VMIName string
 }
 
-// ReadMigration makes the facts of a migration.
+// ReadMigration extracts a Migration from a revision.
 func ReadMigration(r engine.Revision) *Migration {
 	c := r.Content()
 	return &Migration{
@@ -128,11 +126,11 @@ func ReadMigration(r engine.Revision) *Migration {
 	}
 }
 
-// Final tells whether the migration has ended.
+// Final reports whether the migration has succeeded or failed.
 func (m *Migration) Final() bool { return Final(m.Phase) }
 
-// TargetCreated tells whether the migration is so far that a target pod must
-// exist: from Scheduling on.
+// TargetCreated reports whether the phase requires a target pod to exist, which is from Scheduling
+// through Running.
 func (m *Migration) TargetCreated() bool {
 	switch m.Phase {
 	case PhaseScheduling, PhaseScheduled, PhasePreparingTarget, PhaseTargetReady, PhaseRunning:
@@ -141,8 +139,8 @@ func (m *Migration) TargetCreated() bool {
 	return false
 }
 
-// HandedOver tells whether the phase says that virt-handler works on it: from
-// PreparingTarget on.
+// HandedOver reports whether the phase shows that virt-handler is working on the migration, which
+// is from PreparingTarget through Running.
 func (m *Migration) HandedOver() bool {
 	return m.Phase == PhasePreparingTarget || m.Phase == PhaseTargetReady || m.Phase == PhaseRunning
 }

@@ -11,35 +11,36 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/virtcontroller/machine"
 )
 
-// ProcessName is the process of the controller.
+// ProcessName is the name of virt-controller's process.
 const ProcessName = "virt-controller"
 
-// Defaults of the options.
+// Default values for Options.
 const (
-	// DefaultLatency makes the gaps between a migration's phases 13 ms, as was
-	// measured (kubevirt.md#measured-times).
+	// DefaultLatency produces the measured gap of 13 ms between a migration's phases
+	// (kubevirt.md#measured-times).
 	DefaultLatency = 10 * time.Millisecond
 	// KubeVirt's own defaults (kubevirt.md#migration-limits).
 	DefaultPerCluster = 5
 	DefaultPerNode    = 2
 )
 
-// migrationWorkers of the queue (kubevirt.md#queues-and-workers).
+// migrationWorkers is the number of workers for the migration queue
+// (kubevirt.md#queues-and-workers).
 const migrationWorkers = 3
 
-// Options are what may be set of the controller.
+// Options configures the controller.
 type Options = cache.Options
 
 // A Controller is one running virt-controller.
 type Controller struct {
 	*cache.Cache
-	queue     *standin.Queue // of migrations
+	queue     *standin.Queue // migration keys
 	machines  *machine.Controller
 	instances *instance.Controller
-	// creations are expected target pods, by the migration's key.
+	// creations tracks the expected target pod creations, by migration key.
 	creations standin.Expectations
-	// handedOff are UIDs of migrations handed to virt-handler, for the time until
-	// the instance's cache shows it. Lost with a restart.
+	// handedOff holds the UIDs of migrations handed to virt-handler, to cover the time until the
+	// cached VMI shows the hand-off. It is lost on restart.
 	handedOff map[string]bool
 }
 
@@ -84,20 +85,21 @@ func (c *Controller) podChanged(ev standin.Event[facts.Pod]) {
 	c.instances.PodChanged(ev)
 }
 
-// StandIn is virt-controller, for stories.
+// StandIn defines the fake virt-controller for use in scenarios.
 var StandIn = standin.Define(standin.Definition{Name: "virt-controller", Process: ProcessName, Stage: standin.ControlPlane},
 	Options{Latency: DefaultLatency, PerCluster: DefaultPerCluster, PerNode: DefaultPerNode},
 	func(s *standin.Site, o Options) (standin.Process, error) { return New(s.Host, o) },
 )
 
-// A pass is one reconcile of one migration, with what it read at its start.
-type pass struct {
+// A reconciliation holds the state of one reconcile of a migration, starting with the objects read
+// at its beginning.
+type reconciliation struct {
 	*Controller
 	key string
 	m   *facts.Migration
 	vmi *facts.VMI
-	// target is the target pod as listed before anything was done
-	// (kubevirt.md#migration-phases); nil if the cache has none.
+	// target is the target pod as it was in the cache before the reconcile acted, or nil
+	// (kubevirt.md#migration-phases).
 	target *facts.Pod
 	writes []standin.Write
 }
@@ -111,7 +113,7 @@ func (c *Controller) reconcile(key string) standin.Plan {
 	if w, ok := c.admit(m); ok {
 		return standin.Plan{Writes: []standin.Write{w}}
 	}
-	p := &pass{Controller: c, key: key, m: m, vmi: c.VMIs.Get(cache.InstanceKey(m))}
+	p := &reconciliation{Controller: c, key: key, m: m, vmi: c.VMIs.Get(cache.InstanceKey(m))}
 	if p.vmi == nil {
 		return p.withoutInstance()
 	}
@@ -120,7 +122,7 @@ func (c *Controller) reconcile(key string) standin.Plan {
 	if c.creations.Satisfied(key, c.Gate.Elapsed()) {
 		err = p.sync()
 	} else {
-		// A lost event would otherwise be waited for until something else happens.
+		// Without this requeue, a lost event would stall the migration until another event arrives.
 		c.queue.AddAfter(key, standin.ExpectationTimeout, "expectations expire after "+standin.ExpectationTimeout.String())
 	}
 	p.updateStatus()
@@ -130,10 +132,10 @@ func (c *Controller) reconcile(key string) standin.Plan {
 	return standin.Plan{Writes: p.writes, Err: err}
 }
 
-// admit writes what a migration must have from the start: the annotation of the
-// first reconcile and, where it was created without KubeVirt's webhooks, the label
-// and the finalizer that they add (kubevirt.md#admission-of-migrations). A real
-// cluster has the latter two before anybody sees the object.
+// admit returns the write that initializes a migration, if one is needed. It sets the annotation
+// that the first reconcile adds. It also sets the label and finalizer that KubeVirt's webhooks add
+// (kubevirt.md#admission-of-migrations), which in a real cluster are present before any client sees
+// the object.
 func (c *Controller) admit(m *facts.Migration) (standin.Write, bool) {
 	finalizer := m.Final() || m.Deleting || m.HasFinalizer(facts.FinalizerMigration)
 	if m.Annotation(facts.AnnotationObservedVersion) == facts.ObservedVersion && m.Label(facts.LabelVMIName) != "" && finalizer {
@@ -149,24 +151,23 @@ func (c *Controller) admit(m *facts.Migration) (standin.Write, bool) {
 	return c.Update(m.Ref, content, ""), true
 }
 
-// withoutInstance deletes the migration of an instance that is gone. If it is
-// being deleted already, nothing happens, and its finalizer stays.
-func (p *pass) withoutInstance() standin.Plan {
+// withoutInstance deletes a migration whose VMI is gone. If the migration is already being deleted,
+// it does nothing, and the finalizer remains.
+func (p *reconciliation) withoutInstance() standin.Plan {
 	if p.m.Deleting {
 		return standin.Plan{}
 	}
 	return standin.Plan{Writes: []standin.Write{p.Delete(p.m.Ref, p.m.UID, nil)}}
 }
 
-// isHandedOff tells whether virt-handler works on the migration.
-func (p *pass) isHandedOff() bool {
+// isHandedOff reports whether the migration has been handed to virt-handler.
+func (p *reconciliation) isHandedOff() bool {
 	return p.handedOff[p.m.UID] || p.vmi.StateOf(p.m.UID) != nil
 }
 
-// canMigrate tells whether no other migration of the instance is under way: its
-// migrationState is absent, this migration's own, or that of one that is final or
-// gone.
-func (p *pass) canMigrate() bool {
+// canMigrate reports whether no other migration of the VMI is in progress. That holds if the VMI's
+// migrationState is absent, is this migration's, or belongs to a finished or deleted migration.
+func (p *reconciliation) canMigrate() bool {
 	s := p.vmi.State
 	if s == nil || s.UID == "" || s.UID == p.m.UID {
 		return true

@@ -1,15 +1,14 @@
-// Package virtcontroller stands for KubeVirt's virt-controller: three controllers
-// over one cache, each with a queue of its own. Those of machines and of instances
-// are packages below this one; that of live migrations is here, the whole state
-// machine of a VirtualMachineInstanceMigration (kubevirt.md#migration-phases).
+// Package virtcontroller fakes KubeVirt's virt-controller: three controllers that share one cache,
+// each with its own queue. The VM and VMI controllers are in subpackages. This package holds the
+// migration controller, with the whole state machine of a VirtualMachineInstanceMigration
+// (kubevirt.md#migration-phases).
 //
-// The order of things is the contract, because other controllers depend on it:
-// one reconcile of a migration lists the target pods, then acts, then derives the
-// phase from the pods that it listed before. Where KubeVirt's versions differ in
-// migrations, the newer one is followed unless a comment says otherwise. Not
-// modelled: hotplug volumes, backend storage, decentralized migrations, migration
-// policies, the queue's priorities and its overall rate limit.
+// The order of steps is part of the contract, because other controllers depend on it. A reconcile
+// of a migration lists the target pods, then acts, then derives the phase from the pods that it
+// listed before acting. Where KubeVirt versions handle migrations differently, the package follows
+// the newer one unless a comment says otherwise. It does not model hotplug volumes, backend
+// storage, decentralized migrations, migration policies, queue priorities or the queue's overall
+// rate limit.
 //
-// The package knows standin, facts and what is below it; it knows no other
-// stand-in.
+// The package depends on standin, facts and its own subpackages, and on no other fake component.
 package virtcontroller

@@ -11,7 +11,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/virtcontroller"
 )
 
-// vmi is an instance on node-a, with its status' migrationState as YAML.
+// vmi returns a VMI on node-a. state is extra status YAML, such as a migrationState.
 func vmi(name, phase, state string) string {
 	return fmt.Sprintf(`
 apiVersion: kubevirt.io/v1
@@ -22,10 +22,10 @@ status: {phase: %[2]s, nodeName: node-a, activePods: {source-%[1]s: node-a}%[3]s
 `, name, phase, state)
 }
 
-// source is the pod that an instance runs in.
+// source returns the pod that the named VMI runs in.
 func source(name string) string { return pod("source-"+name, name, "Running", "node-a", "") }
 
-// target is the target pod of an instance's migration.
+// target returns the target pod for the named VMI's migration.
 func target(name, phase, meta string) string {
 	return pod("target-"+name, name, phase, "node-b", fmt.Sprintf(", annotations: {kubevirt.io/migrationJobName: %s}%s", name, meta))
 }
@@ -47,7 +47,7 @@ status: {phase: %[3]s, containerStatuses: [{name: compute, image: launcher, imag
 `, podName, name, phase, node, meta, job)
 }
 
-// mig is a migration of the instance of the same name, admitted already.
+// mig returns an already admitted migration of the VMI with the same name.
 func mig(name, phase, meta string) string {
 	return fmt.Sprintf(`
 apiVersion: kubevirt.io/v1
@@ -83,5 +83,5 @@ func phaseOf(s *clustertest.Stage, name string) string {
 	return standin.String(s.Object(facts.KindMigration, "default/"+name), "status", "phase")
 }
 
-// onePass is long enough for one reconcile and its writes, and too short for two.
-const onePass = 15 * time.Millisecond
+// oneReconcile is long enough for one reconcile and its writes, but too short for two.
+const oneReconcile = 15 * time.Millisecond

@@ -13,9 +13,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/virtcontroller"
 )
 
-// young is an instance that the controller has seen before, in some phase; it has
-// no node yet.
-func young(phase, meta, status string) string {
+// unplacedVMI returns a VMI in the given phase that the controller has already initialized and that
+// has no node yet.
+func unplacedVMI(phase, meta, status string) string {
 	return `
 apiVersion: kubevirt.io/v1
 kind: VirtualMachineInstance
@@ -26,8 +26,8 @@ status: {phase: "` + phase + `"` + status + `}
 `
 }
 
-// own is a pod of the instance.
-func own(status string) string {
+// ownedPod returns a pod owned by the VMI.
+func ownedPod(status string) string {
 	return `
 apiVersion: v1
 kind: Pod
@@ -60,43 +60,43 @@ func startWith(t *testing.T, o virtcontroller.Options, documents ...string) *clu
 	return s
 }
 
-// TestInstancePhases: virt-controller's part of kubevirt.md#phases-of-a-vmi, one
-// reconcile each.
+// TestInstancePhases checks virt-controller's part of kubevirt.md#phases-of-a-vmi, with one
+// reconcile per case.
 func TestInstancePhases(t *testing.T) {
-	terminating := strings.Replace(own("phase: Pending"), "uid: launcher,", "uid: launcher"+inDeletion+",", 1)
+	terminating := strings.Replace(ownedPod("phase: Pending"), "uid: launcher,", "uid: launcher"+inDeletion+",", 1)
 	migrating := strings.Replace(mig("vm", "Scheduling", ""), "uid: mig-vm", "uid: mig-other", 1)
-	ended := strings.Replace(own("phase: Succeeded"), "finalizers: [x/y], ", "", 1)
+	ended := strings.Replace(ownedPod("phase: Succeeded"), "finalizers: [x/y], ", "", 1)
 	const creation = "create Pod default/virt-launcher-vm-"
 	for _, c := range []struct {
 		name string
 		docs []string
 		want string // phase
-		deed string // a step that there must be; "!" one that there must not be
-		cond string // "PodScheduled" of the instance
+		step string // a step that must occur, or must not if prefixed with "!"
+		cond string // message of the VMI's PodScheduled condition
 	}{
-		{"no phase, no pod: pod and Scheduling in one reconcile", []string{young("", "", "")}, "Scheduling", creation, ""},
-		{"Pending, no pod: the same", []string{young("Pending", "", "")}, "Scheduling", creation, ""},
-		{"Pending, a pod in the cache", []string{young("Pending", "", ""), own("phase: Pending")}, "Scheduling", "!" + creation, ""},
-		{"Pending, in deletion, no pod", []string{young("Pending", inDeletion, "")}, "Failed", "!" + creation, ""},
-		{"Pending, a migration is active: no pod", []string{young("Pending", "", ""), migrating}, "Pending", "!" + creation, ""},
-		{"Pending, receiver: waits", []string{strings.Replace(young("Pending", "", ""), "annotations: {", `annotations: {kubevirt.io/create-migration-target: "true", `, 1)},
+		{"no phase, no pod: pod and Scheduling in one reconcile", []string{unplacedVMI("", "", "")}, "Scheduling", creation, ""},
+		{"Pending, no pod: the same", []string{unplacedVMI("Pending", "", "")}, "Scheduling", creation, ""},
+		{"Pending, a pod in the cache", []string{unplacedVMI("Pending", "", ""), ownedPod("phase: Pending")}, "Scheduling", "!" + creation, ""},
+		{"Pending, in deletion, no pod", []string{unplacedVMI("Pending", inDeletion, "")}, "Failed", "!" + creation, ""},
+		{"Pending, a migration is active: no pod", []string{unplacedVMI("Pending", "", ""), migrating}, "Pending", "!" + creation, ""},
+		{"Pending, receiver: waits", []string{strings.Replace(unplacedVMI("Pending", "", ""), "annotations: {", `annotations: {kubevirt.io/create-migration-target: "true", `, 1)},
 			"WaitingForSync", "!" + creation, ""},
-		{"Scheduling, pod unschedulable: copied", []string{young("Scheduling", "", ""), own(podNotPlaced)}, "Scheduling", "", "no node"},
-		{"Scheduling, it was copied before: not refreshed", []string{young("Scheduling", "", notPlaced), own(podNotPlaced)}, "Scheduling", "", "an older text"},
-		{"Scheduling, pod scheduled: removed", []string{young("Scheduling", "", notPlaced), own("phase: Pending")}, "Scheduling", "", ""},
-		{"Scheduling, pod ready", []string{young("Scheduling", "", notPlaced), own(podRunning)}, "Scheduled", "", ""},
-		{"Scheduling, pod ready, instance in deletion", []string{young("Scheduling", inDeletion, ""), own(podRunning)}, "Scheduling", "delete Pod default/launcher", ""},
-		{"Scheduling, no pod: none is created", []string{young("Scheduling", "", notPlaced)}, "Failed", "!" + creation, "an older text"},
-		{"Scheduling, pod in deletion", []string{young("Scheduling", "", notPlaced), terminating}, "Failed", "", ""},
-		{"Scheduling, pod failed", []string{young("Scheduling", "", ""), own("phase: Failed")}, "Failed", "", ""},
-		{"Scheduled, no pod", []string{young("Scheduled", "", ", nodeName: node-a")}, "Failed", "", ""},
-		{"Scheduled, pod on another node", []string{young("Scheduled", "", ", nodeName: node-b"), own(podRunning)}, "Failed", "", ""},
-		{"Running, no pod", []string{young("Running", "", ", nodeName: node-a")}, "Failed", "", ""},
-		{"Running, pod ended: virt-handler's business", []string{young("Running", "", ", nodeName: node-a"), own("phase: Succeeded")}, "Running", "", ""},
-		{"Running, in deletion: the pod is deleted", []string{young("Running", inDeletion, ", nodeName: node-a"), own(podRunning)}, "Running", "delete Pod default/launcher", ""},
-		{"in deletion, pod in deletion: let be", []string{young("Running", inDeletion, ", nodeName: node-a"), terminating}, "Running", "!delete Pod", ""},
-		{"Failed, a pod: kept, it is not deleted", []string{young("Failed", "", ""), own(podRunning)}, "Failed", "!delete Pod", ""},
-		{"Failed, in deletion, an ended pod: deleted", []string{young("Failed", inDeletion, ""), ended}, "Failed", "delete Pod default/launcher", ""},
+		{"Scheduling, pod unschedulable: copied", []string{unplacedVMI("Scheduling", "", ""), ownedPod(podNotPlaced)}, "Scheduling", "", "no node"},
+		{"Scheduling, it was copied before: not refreshed", []string{unplacedVMI("Scheduling", "", notPlaced), ownedPod(podNotPlaced)}, "Scheduling", "", "an older text"},
+		{"Scheduling, pod scheduled: removed", []string{unplacedVMI("Scheduling", "", notPlaced), ownedPod("phase: Pending")}, "Scheduling", "", ""},
+		{"Scheduling, pod ready", []string{unplacedVMI("Scheduling", "", notPlaced), ownedPod(podRunning)}, "Scheduled", "", ""},
+		{"Scheduling, pod ready, instance in deletion", []string{unplacedVMI("Scheduling", inDeletion, ""), ownedPod(podRunning)}, "Scheduling", "delete Pod default/launcher", ""},
+		{"Scheduling, no pod: none is created", []string{unplacedVMI("Scheduling", "", notPlaced)}, "Failed", "!" + creation, "an older text"},
+		{"Scheduling, pod in deletion", []string{unplacedVMI("Scheduling", "", notPlaced), terminating}, "Failed", "", ""},
+		{"Scheduling, pod failed", []string{unplacedVMI("Scheduling", "", ""), ownedPod("phase: Failed")}, "Failed", "", ""},
+		{"Scheduled, no pod", []string{unplacedVMI("Scheduled", "", ", nodeName: node-a")}, "Failed", "", ""},
+		{"Scheduled, pod on another node", []string{unplacedVMI("Scheduled", "", ", nodeName: node-b"), ownedPod(podRunning)}, "Failed", "", ""},
+		{"Running, no pod", []string{unplacedVMI("Running", "", ", nodeName: node-a")}, "Failed", "", ""},
+		{"Running, pod ended: left to virt-handler", []string{unplacedVMI("Running", "", ", nodeName: node-a"), ownedPod("phase: Succeeded")}, "Running", "", ""},
+		{"Running, in deletion: the pod is deleted", []string{unplacedVMI("Running", inDeletion, ", nodeName: node-a"), ownedPod(podRunning)}, "Running", "delete Pod default/launcher", ""},
+		{"in deletion, pod in deletion: not deleted again", []string{unplacedVMI("Running", inDeletion, ", nodeName: node-a"), terminating}, "Running", "!delete Pod", ""},
+		{"Failed, a pod: kept, it is not deleted", []string{unplacedVMI("Failed", "", ""), ownedPod(podRunning)}, "Failed", "!delete Pod", ""},
+		{"Failed, in deletion, an ended pod: deleted", []string{unplacedVMI("Failed", inDeletion, ""), ended}, "Failed", "delete Pod default/launcher", ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			s := startWith(t, virtcontroller.Options{}, c.docs...)
@@ -108,17 +108,17 @@ func TestInstancePhases(t *testing.T) {
 			if got := standin.String(standin.Condition(o, "PodScheduled"), "message"); got != c.cond && c.want != "Failed" {
 				t.Errorf("want PodScheduled %q, found %q", c.cond, got)
 			}
-			deed, mustNot := strings.CutPrefix(c.deed, "!")
-			if found := s.Deeds(deed); deed != "" && (len(found) == 0) != mustNot {
-				t.Errorf("want a step %q: %v, found %v", deed, !mustNot, s.Deeds())
+			step, mustNot := strings.CutPrefix(c.step, "!")
+			if found := s.Deeds(step); step != "" && (len(found) == 0) != mustNot {
+				t.Errorf("want a step %q: %v, found %v", step, !mustNot, s.Deeds())
 			}
 		})
 	}
 }
 
-// TestHandOff: what an instance has when it is handed over.
+// TestHandOff checks the fields that are set when a VMI is handed to virt-handler.
 func TestHandOff(t *testing.T) {
-	s := startWith(t, virtcontroller.Options{}, young("Scheduling", "", ""), own(podRunning))
+	s := startWith(t, virtcontroller.Options{}, unplacedVMI("Scheduling", "", ""), ownedPod(podRunning))
 	s.Engine.Advance(time.Second)
 	o := s.Object(facts.KindVMI, "default/vm")
 	found := []any{standin.String(o, "status", "nodeName"), standin.String(o, "metadata", "labels", "kubevirt.io/nodeName"),
@@ -129,11 +129,11 @@ func TestHandOff(t *testing.T) {
 	}
 }
 
-// TestFinalizer: an instance that ended loses its finalizer when the cache has no
-// pod of it; nobody owns this one, so the machine's finalizer goes too.
+// TestFinalizer checks that a finished VMI loses its finalizer once the cache has no pod of it.
+// This VMI has no owner, so the VM controller's finalizer is removed too.
 func TestFinalizer(t *testing.T) {
-	doc := strings.Replace(young("Failed", inDeletion, ""), "finalizers: [", "finalizers: [kubevirt.io/virtualMachineControllerFinalize, ", 1)
-	s := startWith(t, virtcontroller.Options{}, doc, own("phase: Failed"))
+	doc := strings.Replace(unplacedVMI("Failed", inDeletion, ""), "finalizers: [", "finalizers: [kubevirt.io/virtualMachineControllerFinalize, ", 1)
+	s := startWith(t, virtcontroller.Options{}, doc, ownedPod("phase: Failed"))
 	s.Engine.Advance(time.Second)
 	want := []any{"kubevirt.io/foregroundDeleteVirtualMachine"}
 	if diff := cmp.Diff(want, standin.Field(s.Object(facts.KindVMI, "default/vm"), "metadata", "finalizers")); diff != "" {
@@ -146,7 +146,7 @@ func TestFinalizer(t *testing.T) {
 	}
 }
 
-// TestReady: the reasons of the instance's condition Ready.
+// TestReady checks the reasons of the VMI's Ready condition.
 func TestReady(t *testing.T) {
 	const ready = podRunning + `, conditions: [{type: Ready, status: "True"}]`
 	for _, c := range []struct {
@@ -155,18 +155,18 @@ func TestReady(t *testing.T) {
 		want        string
 	}{
 		{"no pod", "Failed", "", "False PodNotExists"},
-		{"pod ended", "Failed", own("phase: Failed"), "False PodTerminating"},
-		{"guest not running", "Scheduling", own(ready), "False GuestNotRunning"},
-		{"pod without the condition", "Running", own(podRunning), "False PodConditionMissing"},
-		{"pod ready", "Running", own(ready), "True "},
+		{"pod ended", "Failed", ownedPod("phase: Failed"), "False PodTerminating"},
+		{"guest not running", "Scheduling", ownedPod(ready), "False GuestNotRunning"},
+		{"pod without the condition", "Running", ownedPod(podRunning), "False PodConditionMissing"},
+		{"pod ready", "Running", ownedPod(ready), "True "},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			docs := []string{young(c.phase, "", "")}
+			docs := []string{unplacedVMI(c.phase, "", "")}
 			if c.pod != "" {
 				docs = append(docs, c.pod)
 			}
 			s := startWith(t, virtcontroller.Options{}, docs...)
-			s.Engine.Advance(onePass)
+			s.Engine.Advance(oneReconcile)
 			r := standin.Condition(s.Object(facts.KindVMI, "default/vm"), "Ready")
 			if got := standin.String(r, "status") + " " + standin.String(r, "reason"); got != c.want {
 				t.Errorf("want %q, found %q", c.want, got)

@@ -12,8 +12,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
-// TestExpectations (kubevirt.md#expectations): while the created pod is not seen,
-// no other is created, and after 5 minutes the controller stops waiting.
+// TestExpectations checks that the controller creates no second pod while the first is missing from
+// its cache, and that it stops waiting after 5 minutes (kubevirt.md#expectations).
 func TestExpectations(t *testing.T) {
 	s := start(t, vmi("vm", "Running", ""), source("vm"), mig("vm", "Pending", ""))
 	s.Engine.Advance(10 * time.Millisecond)
@@ -40,8 +40,8 @@ func TestExpectations(t *testing.T) {
 	}
 }
 
-// TestAdmission: label, finalizer and annotation come in one write of their own,
-// and nothing else does.
+// TestAdmission checks that the label, finalizer and annotation are added in one write that changes
+// nothing else.
 func TestAdmission(t *testing.T) {
 	s := start(t, vmi("vm", "Running", ""), source("vm"), `
 apiVersion: kubevirt.io/v1
@@ -49,7 +49,7 @@ kind: VirtualMachineInstanceMigration
 metadata: {name: vm, namespace: default, finalizers: [x/y]}
 spec: {vmiName: vm}
 `)
-	s.Engine.Advance(onePass)
+	s.Engine.Advance(oneReconcile)
 	meta := standin.Map(s.Object(facts.KindMigration, "default/vm"), "metadata")
 	found := map[string]any{"labels": meta["labels"], "annotations": meta["annotations"], "finalizers": meta["finalizers"]}
 	want := map[string]any{
@@ -65,8 +65,8 @@ spec: {vmiName: vm}
 	}
 }
 
-// TestStatusConflict: a status write from a stale cache conflicts and is tried
-// again after the back-off.
+// TestStatusConflict checks that a status write based on a stale cache conflicts and is retried
+// with back-off.
 func TestStatusConflict(t *testing.T) {
 	s := start(t, vmi("vm", "Running", ""), source("vm"), mig("vm", "", ""))
 	s.At(11*time.Millisecond, "touch", func() { s.Patch(facts.KindMigration, "default/vm", "", "metadata: {labels: {a: b}}") })
@@ -86,21 +86,21 @@ func TestStatusConflict(t *testing.T) {
 	}
 }
 
-// TestEndTakesTwoPasses: the finalizer goes in the reconcile after the phase
-// became final.
-func TestEndTakesTwoPasses(t *testing.T) {
+// TestEndTakesTwoReconciles checks that the finalizer is removed in the reconcile after the phase
+// becomes final.
+func TestEndTakesTwoReconciles(t *testing.T) {
 	s := start(t, vmi("vm", "Failed", ""), source("vm"), mig("vm", "Pending", ""))
-	s.Engine.Advance(onePass)
+	s.Engine.Advance(oneReconcile)
 	if o := s.Object(facts.KindMigration, "default/vm"); phaseOf(s, "vm") != facts.PhaseFailed || standin.Field(o, "metadata", "finalizers") == nil {
-		t.Errorf("want Failed with the finalizer after one pass, found %v", o["metadata"])
+		t.Errorf("want Failed with the finalizer after one reconcile, found %v", o["metadata"])
 	}
-	s.Engine.Advance(2 * onePass)
+	s.Engine.Advance(2 * oneReconcile)
 	if o := s.Object(facts.KindMigration, "default/vm"); standin.Field(o, "metadata", "finalizers") != nil {
-		t.Errorf("want no finalizer after two passes, found %v", o["metadata"])
+		t.Errorf("want no finalizer after two reconciles, found %v", o["metadata"])
 	}
 }
 
-// TestGarbage: the 5 newest migrations that ended are kept for each instance.
+// TestGarbage checks that the 5 newest finished migrations of each VMI are kept.
 func TestGarbage(t *testing.T) {
 	docs := []string{vmi("vm", "Running", ""), source("vm")}
 	for i := range 7 {
@@ -124,7 +124,7 @@ status: {phase: Succeeded}
 	}
 }
 
-// TestInstance: what follows for an instance from its pods.
+// TestInstance checks how a VMI's pods affect it.
 func TestInstance(t *testing.T) {
 	gated := strings.Replace(source("vm"), "spec: {", "spec: {readinessGates: [{conditionType: kubevirt.io/virtual-machine-unpaused}], ", 1)
 	t.Run("active pods are all owned ones, completed too", func(t *testing.T) {

@@ -15,18 +15,18 @@ import (
 
 func created(s *clustertest.Stage) []string { return s.Deeds("create Pod") }
 
-// running is an instance on a node whose migration is under way.
+// running returns the objects of a VMI on node whose migration is in progress.
 func running(name, node string) []string {
 	at := func(doc string) string { return strings.ReplaceAll(doc, "node-a", node) }
 	return []string{at(vmi(name, "Running", "")), at(source(name)), target(name, "Pending", ""), mig(name, "Scheduling", "")}
 }
 
-// TestParallelMigrations: 5 in the cluster and 2 away from a node at a time; the
-// next one asks again every 5 s.
+// TestParallelMigrations checks the limits of 5 concurrent migrations per cluster and 2 per source
+// node. A migration over the limit is requeued every 5 s.
 func TestParallelMigrations(t *testing.T) {
 	for _, c := range []struct {
 		name string
-		busy []string // nodes that migrations are under way from
+		busy []string // source nodes of the migrations in progress
 		want []string
 	}{
 		{"nothing else", nil, []string{"13ms virt-controller: create Pod default/virt-launcher-vm- #1"}},
@@ -41,25 +41,25 @@ func TestParallelMigrations(t *testing.T) {
 				docs = append(docs, running(fmt.Sprintf("busy%d", i), node)...)
 			}
 			s := start(t, docs...)
-			// One of those under way ends after 3 s: nothing else wakes the one that
-			// waits, so it starts when it looks again.
+			// One running migration ends after 3 s. That does not enqueue the waiting one, which
+			// starts at its next requeue.
 			s.At(3*time.Second, "end", func() {
 				if len(c.busy) > 0 {
 					s.Patch(facts.KindMigration, "default/busy0", standin.Status, "status: {phase: Failed}")
 				}
 			})
 			s.Engine.Advance(8 * time.Second)
-			if diff := cmp.Diff(c.want, withoutRest(created(s))); diff != "" {
+			if diff := cmp.Diff(c.want, firstStep(created(s))); diff != "" {
 				t.Errorf("target pods (-want +found):\n%s", diff)
 			}
 		})
 	}
 }
 
-// withoutRest keeps the first step: what follows is no matter of this test.
-func withoutRest(steps []string) []string { return steps[:min(1, len(steps))] }
+// firstStep returns only the first step, since later ones do not matter to these tests.
+func firstStep(steps []string) []string { return steps[:min(1, len(steps))] }
 
-// TestWaitsBeforeTarget: what else a pending migration waits for
+// TestWaitsBeforeTarget checks the other conditions that a pending migration waits for
 // (kubevirt.md#migration-phases).
 func TestWaitsBeforeTarget(t *testing.T) {
 	second := strings.ReplaceAll(strings.ReplaceAll(source("vm"), "source-vm", "another-vm"), "2030-01-01T00", "2029-12-31T00")
@@ -74,7 +74,7 @@ func TestWaitsBeforeTarget(t *testing.T) {
 			func(s *clustertest.Stage) {
 				s.At(2500*time.Millisecond, "end", func() { s.Patch(standin.KindPod, "default/another-vm", standin.Status, "status: {phase: Succeeded}") })
 			}, []string{"3.043s virt-controller: create Pod default/virt-launcher-vm- #1"}},
-		{"a completed pod does not count (#12773)", []string{vmi("vm", "Running", ""), source("vm"),
+		{"a completed pod does not count (kubevirt#12773)", []string{vmi("vm", "Running", ""), source("vm"),
 			strings.ReplaceAll(second, "phase: Running", "phase: Succeeded"), mig("vm", "Pending", "")}, time.Second,
 			nil, []string{"13ms virt-controller: create Pod default/virt-launcher-vm- #1"}},
 		{"instance not running", []string{vmi("vm", "Scheduled", ""), source("vm"), mig("vm", "Pending", "")}, 10 * time.Second, nil, nil},
@@ -86,7 +86,7 @@ func TestWaitsBeforeTarget(t *testing.T) {
 				c.do(s)
 			}
 			s.Engine.Advance(c.until)
-			if diff := cmp.Diff(c.want, withoutRest(created(s)), cmp.Transformer("nil", nilIfEmpty)); diff != "" {
+			if diff := cmp.Diff(c.want, firstStep(created(s)), cmp.Transformer("nil", nilIfEmpty)); diff != "" {
 				t.Errorf("target pods (-want +found):\n%s", diff)
 			}
 		})
@@ -95,8 +95,8 @@ func TestWaitsBeforeTarget(t *testing.T) {
 
 func nilIfEmpty(s []string) string { return strings.Join(s, "\n") }
 
-// TestMigrationBackoff: 20 s, doubling with each failure in a row, and only for
-// migrations by eviction or workload update.
+// TestMigrationBackoff checks the back-off of 20 s that doubles with each consecutive failure. It
+// applies only to migrations caused by an eviction or a workload update.
 func TestMigrationBackoff(t *testing.T) {
 	const evacuation = `, kubevirt.io/evacuationMigration: node-a`
 	earlier := func(n int, phase, annotation string) string {
@@ -119,15 +119,15 @@ status: {phase: %[2]s, phaseTransitionTimestamps: [{phase: Failed, phaseTransiti
 		{"one failed", evacuation, []string{earlier(1, "Failed", evacuation)}, "20.011s"},
 		{"three failed", evacuation, []string{earlier(1, "Failed", evacuation), earlier(2, "Failed", evacuation), earlier(3, "Failed", evacuation)}, "1m20.011s"},
 		{"a success in between", evacuation, []string{earlier(1, "Failed", evacuation), earlier(2, "Succeeded", evacuation), earlier(3, "Failed", evacuation)}, "20.011s"},
-		{"one in between that has no end", evacuation, []string{earlier(1, "Failed", evacuation), earlier(2, "WaitingForSync", evacuation), earlier(3, "Failed", evacuation)}, "40.011s"},
-		{"the user's own do not count", evacuation, []string{earlier(1, "Failed", "")}, "13ms"},
-		{"the user's own never waits", "", []string{earlier(1, "Failed", evacuation)}, "13ms"},
+		{"an unfinished one in between", evacuation, []string{earlier(1, "Failed", evacuation), earlier(2, "WaitingForSync", evacuation), earlier(3, "Failed", evacuation)}, "40.011s"},
+		{"manual migrations do not count", evacuation, []string{earlier(1, "Failed", "")}, "13ms"},
+		{"a manual migration never waits", "", []string{earlier(1, "Failed", evacuation)}, "13ms"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			s := start(t, append([]string{vmi("vm", "Running", ""), source("vm"), mig("vm", "Pending", c.own)}, c.earlier...)...)
 			s.Engine.Advance(2 * time.Minute)
 			want := []string{c.want + " virt-controller: create Pod default/virt-launcher-vm- #1"}
-			if diff := cmp.Diff(want, withoutRest(created(s))); diff != "" {
+			if diff := cmp.Diff(want, firstStep(created(s))); diff != "" {
 				t.Errorf("target pods (-want +found):\n%s", diff)
 			}
 		})

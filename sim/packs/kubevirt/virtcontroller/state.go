@@ -8,10 +8,10 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/virtcontroller/cache"
 )
 
-// handOff tells virt-handler of a migration: the first write of the instance's
-// migrationState for it, and the label that the target's virt-handler looks for
+// handOff hands the migration to virt-handler. It writes the VMI's migrationState for the first
+// time and sets the label that the target node's virt-handler watches for
 // (kubevirt.md#migration-state).
-func (p *pass) handOff() {
+func (p *reconciliation) handOff() {
 	if p.isHandedOff() {
 		return
 	}
@@ -43,51 +43,51 @@ func (p *pass) handOff() {
 	})
 }
 
-// patchState changes fields of the instance's migrationState.
-func (p *pass) patchState(change func(state map[string]any), then func(error)) {
+// patchState changes fields of the VMI's migrationState.
+func (p *reconciliation) patchState(change func(state map[string]any), then func(error)) {
 	state := map[string]any{}
 	maps.Copy(state, standin.Map(p.vmi.Content(), "status", "migrationState"))
 	change(state)
 	p.patchInstance(p.replaceState(state), then)
 }
 
-// patchInstance writes the instance by JSON patch: it tests what it replaces, so
-// it fails only if somebody else changed the same fields (kubevirt.md#writes).
-func (p *pass) patchInstance(ops []standin.Op, then func(error)) {
+// patchInstance applies a JSON patch to the VMI. The patch tests the values it replaces, so it
+// fails only if another writer changed the same fields (kubevirt.md#writes).
+func (p *reconciliation) patchInstance(ops []standin.Op, then func(error)) {
 	w := p.PatchJSON(p.vmi.Ref, ops, "")
 	w.Then = then
 	p.do(w)
 }
 
-func (p *pass) replaceState(state map[string]any) []standin.Op {
+func (p *reconciliation) replaceState(state map[string]any) []standin.Op {
 	return standin.Replace("/status/migrationState", standin.Field(p.vmi.Content(), "status", "migrationState"), state)
 }
 
-func (p *pass) replaceLabels(labels map[string]any) []standin.Op {
+func (p *reconciliation) replaceLabels(labels map[string]any) []standin.Op {
 	return standin.Replace("/metadata/labels", standin.Field(p.vmi.Content(), "metadata", "labels"), labels)
 }
 
-// keepFinal is how many ended migrations of an instance are kept.
+// keepFinal is how many finished migrations are kept per VMI.
 const keepFinal = 5
 
-// finalize runs in the reconcile after the phase became final: it copies the
-// instance's migrationState, if it is this migration's, and drops the finalizer
-// (kubevirt.md#migration-state).
-func (p *pass) finalize() {
+// finalize runs in the reconcile after the phase becomes final. It copies the VMI's migrationState,
+// if that belongs to this migration, and removes the finalizer (kubevirt.md#migration-state).
+func (p *reconciliation) finalize() {
 	delete(p.handedOff, p.m.UID)
 	content := standin.Edit(p.m.Content())
 	if p.vmi.StateOf(p.m.UID) != nil && p.copyState(content) {
 		p.writes = append(p.writes, p.writeStatus(content))
 	}
 	if p.m.HasFinalizer(facts.FinalizerMigration) {
-		// It has the resourceVersion from before the status: a conflict, and another pass.
+		// This update uses the resourceVersion from before the status write, so it conflicts and
+		// causes another reconcile.
 		released := standin.Edit(p.m.Content())
 		standin.DropFinalizer(released, facts.FinalizerMigration)
 		p.writes = append(p.writes, p.Update(p.m.Ref, released, ""))
 	}
 }
 
-func (p *pass) copyState(content map[string]any) bool {
+func (p *reconciliation) copyState(content map[string]any) bool {
 	state := standin.Map(p.vmi.Content(), "status", "migrationState")
 	if standin.Equal(state, standin.Field(content, "status", "migrationState")) {
 		return false
@@ -96,8 +96,8 @@ func (p *pass) copyState(content map[string]any) bool {
 	return true
 }
 
-// collectGarbage deletes the oldest ended migrations of the instance.
-func (p *pass) collectGarbage() {
+// collectGarbage deletes the VMI's oldest finished migrations.
+func (p *reconciliation) collectGarbage() {
 	var ended []*facts.Migration
 	for _, m := range p.MigrationsOf(cache.InstanceKey(p.m)) {
 		if m.Final() && !m.Deleting {
@@ -116,7 +116,7 @@ func (p *pass) collectGarbage() {
 	}
 }
 
-// leftBehind is the name of the pod that nothing runs in since a migration ended, or "".
+// leftBehind returns the name of the pod that a finished migration left unused, or "".
 func leftBehind(m *facts.Migration) string {
 	switch state := standin.Map(m.Content(), "status", "migrationState"); {
 	case state["failed"] == true:

@@ -10,12 +10,12 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
-func TestFinalizerGoesInASecondPass(t *testing.T) {
+func TestFinalizerIsRemovedInASecondReconcile(t *testing.T) {
 	s := start(t, vmi("vm", "Running", ", migrationState: {migrationUid: mig-vm, completed: true}"), source("vm"), mig("vm", "Succeeded", ""))
 	finalizers := func() any {
 		return standin.Field(s.Object(facts.KindMigration, "default/vm"), "metadata", "finalizers")
 	}
-	if s.Engine.Advance(onePass); finalizers() == nil {
+	if s.Engine.Advance(oneReconcile); finalizers() == nil {
 		t.Error("want the first update to conflict with the status, found the finalizer gone")
 	}
 	if s.Engine.Advance(time.Second); finalizers() != nil {

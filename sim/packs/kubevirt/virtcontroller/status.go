@@ -5,13 +5,13 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
-// conditionAbort is set on a migration that is deleted before its end.
+// conditionAbort is set on a migration that is deleted before it finishes.
 const conditionAbort = "migrationAbortRequested"
 
-// updateStatus derives the next phase from what was read at the start of the pass,
-// first the failures (kubevirt.md#failed-migrations), then the progress
+// updateStatus derives the next phase from the objects read at the beginning of the reconcile. It
+// checks for failure first (kubevirt.md#failed-migrations) and then for progress
 // (kubevirt.md#migration-phases).
-func (p *pass) updateStatus() {
+func (p *reconciliation) updateStatus() {
 	if p.m.Final() {
 		p.finalize()
 		return
@@ -22,7 +22,7 @@ func (p *pass) updateStatus() {
 	switch {
 	case p.failed():
 		next = facts.PhaseFailed
-	case aborted: // 8: the condition alone
+	case aborted: // case 8: only the condition is set
 	default:
 		next = p.progress()
 	}
@@ -42,14 +42,14 @@ func (p *pass) updateStatus() {
 }
 
 // writeStatus writes a migration's status.
-func (p *pass) writeStatus(content map[string]any) standin.Write {
+func (p *reconciliation) writeStatus(content map[string]any) standin.Write {
 	return p.Update(p.m.Ref, content, standin.Status)
 }
 
-// setSourcePod notes the source pod, if the cache has it, in every write that
-// leaves the migration Pending: from then on status.migrationState is not nil, and
-// until the end it holds nothing else (kubevirt.md#migration-state).
-func (p *pass) setSourcePod(content map[string]any, next string) bool {
+// setSourcePod records the source pod, if it is cached, in every write that leaves the migration in
+// phase Pending. From then on status.migrationState is not nil, and it holds nothing else until the
+// migration finishes (kubevirt.md#migration-state).
+func (p *reconciliation) setSourcePod(content map[string]any, next string) bool {
 	source := p.CurrentPod(p.vmi)
 	if next != facts.PhasePending || source == nil {
 		return false
@@ -61,29 +61,29 @@ func (p *pass) setSourcePod(content map[string]any, next string) bool {
 	return true
 }
 
-// failed tells whether the migration has failed. The numbers are those of the list
-// in kubevirt.md#failed-migrations.
-func (p *pass) failed() bool {
+// failed reports whether the migration has failed. The case numbers refer to the list in
+// kubevirt.md#failed-migrations.
+func (p *reconciliation) failed() bool {
 	s := p.vmi.State
 	switch {
-	case p.vmi.Final(): // 2
+	case p.vmi.Final(): // case 2
 		return true
-	case p.m.Deleting && !p.isHandedOff(): // 3
+	case p.m.Deleting && !p.isHandedOff(): // case 3
 		return true
-	case p.target != nil && p.target.Final(): // 4
+	case p.target != nil && p.target.Final(): // case 4
 		return true
-	case p.m.TargetCreated() && p.target == nil: // 5
+	case p.m.TargetCreated() && p.target == nil: // case 5
 		return true
-	case p.m.HandedOver() && (s == nil || s.UID != p.m.UID): // 6
+	case p.m.HandedOver() && (s == nil || s.UID != p.m.UID): // case 6
 		return true
 	}
 	own := p.vmi.StateOf(p.m.UID)
-	return own != nil && own.Failed // 7
+	return own != nil && own.Failed // case 7
 }
 
-// progress is the next phase of a migration that has not failed
+// progress returns the next phase of a migration that has not failed
 // (kubevirt.md#migration-phases).
-func (p *pass) progress() string {
+func (p *reconciliation) progress() string {
 	s := p.vmi.StateOf(p.m.UID)
 	switch p.m.Phase {
 	case "":
@@ -103,7 +103,7 @@ func (p *pass) progress() string {
 		return when(s.Started, facts.PhaseRunning, p.m.Phase)
 	case facts.PhaseRunning:
 		p.markTargetReady(s)
-		return when(s.Completed && !p.unsettled(), facts.PhaseSucceeded, p.m.Phase)
+		return when(s.Completed && !p.changesOutstanding(), facts.PhaseSucceeded, p.m.Phase)
 	}
 	return p.m.Phase
 }
@@ -115,8 +115,8 @@ func when(condition bool, then, otherwise string) string {
 	return otherwise
 }
 
-// markTargetReady annotates the target pod when its domain is there.
-func (p *pass) markTargetReady(s *facts.MigrationState) {
+// markTargetReady annotates the target pod once its domain is ready.
+func (p *reconciliation) markTargetReady(s *facts.MigrationState) {
 	if !s.TargetReady || p.target.Annotation(facts.AnnotationTargetReady) != "" {
 		return
 	}
@@ -125,9 +125,9 @@ func (p *pass) markTargetReady(s *facts.MigrationState) {
 	p.do(p.PatchMerge(p.target.Ref, patch, ""))
 }
 
-// unsettled tells whether the instance still changes after its migration; until
-// then the migration is not over.
-func (p *pass) unsettled() bool {
+// changesOutstanding reports whether the VMI still has a hotplug or another required migration
+// outstanding. The migration does not succeed until those are done.
+func (p *reconciliation) changesOutstanding() bool {
 	for _, kind := range []string{"HotVCPUChange", "HotMemoryChange", "MigrationRequired"} {
 		c := standin.Condition(p.vmi.Content(), kind)
 		if c != nil && (kind == "HotVCPUChange" || standin.String(c, "status") == "True") {

@@ -7,7 +7,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
-// TestNextPhase: one reconcile from each phase. The numbers are those of the list
+// TestNextPhase runs one reconcile from each phase. The numbers in the case names refer to the list
 // in kubevirt.md#failed-migrations.
 func TestNextPhase(t *testing.T) {
 	const (
@@ -25,11 +25,11 @@ func TestNextPhase(t *testing.T) {
 	for _, c := range []struct {
 		name   string
 		phase  string // of the migration
-		vmi    string // phase of the instance
+		vmi    string // phase of the VMI
 		state  string
 		pods   []string
 		want   string
-		others string // a further object
+		others string // one more object
 	}{
 		{"accepted", "", "Running", nothing, []string{source("vm")}, "Pending", ""},
 		{"another migration is under way", "", "Running", others, []string{source("vm")}, "Failed", otherMigration("Running")},
@@ -62,7 +62,7 @@ func TestNextPhase(t *testing.T) {
 				docs = append(docs, c.others)
 			}
 			s := start(t, docs...)
-			s.Engine.Advance(onePass)
+			s.Engine.Advance(oneReconcile)
 			if got := phaseOf(s, "vm"); got != c.want {
 				t.Errorf("want phase %q, found %q; steps: %v", c.want, got, s.Deeds())
 			}
@@ -70,7 +70,7 @@ func TestNextPhase(t *testing.T) {
 	}
 }
 
-// otherMigration is one of the instance "vm", with the UID mig-other.
+// otherMigration returns a second migration of the VMI "vm", with the UID mig-other.
 func otherMigration(phase string) string {
 	return `
 apiVersion: kubevirt.io/v1
@@ -82,11 +82,11 @@ status: {phase: ` + phase + `}
 `
 }
 
-// TestSourcePodUnknown: the state stays nil while the source pod is not in the
+// TestSourcePodUnknown checks that migrationState stays nil while the source pod is not in the
 // cache.
 func TestSourcePodUnknown(t *testing.T) {
 	s := start(t, vmi("vm", "Running", ""), mig("vm", "", ""))
-	s.Engine.Advance(onePass)
+	s.Engine.Advance(oneReconcile)
 	if got := phaseOf(s, "vm"); got != facts.PhasePending {
 		t.Errorf("want Pending, found %q", got)
 	}

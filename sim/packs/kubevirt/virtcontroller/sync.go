@@ -11,9 +11,9 @@ import (
 
 var errOtherMigration = errors.New("the instance is not eligible: another migration of it is under way")
 
-// sync does what the present phase asks for. An error brings the key back with
-// back-off; the status is updated all the same.
-func (p *pass) sync() error {
+// sync performs the actions for the current phase. An error requeues the key with back-off, but the
+// status is still updated.
+func (p *reconciliation) sync() error {
 	s := p.vmi.StateOf(p.m.UID)
 	if p.vmi.Deleting || s != nil && s.Ended {
 		return nil
@@ -37,14 +37,14 @@ func (p *pass) sync() error {
 	return nil
 }
 
-// do adds a side effect. If it fails, the status is updated all the same, from
-// what was read at the start.
-func (p *pass) do(w standin.Write) {
+// do adds a write. If the write fails, the status is still updated from the objects read at the
+// beginning of the reconcile.
+func (p *reconciliation) do(w standin.Write) {
 	w.Continue = true
 	p.writes = append(p.writes, w)
 }
 
-func (p *pass) syncPending(cancelled bool) {
+func (p *reconciliation) syncPending(cancelled bool) {
 	switch {
 	case cancelled:
 		p.cancelTarget()
@@ -55,7 +55,7 @@ func (p *pass) syncPending(cancelled bool) {
 	}
 }
 
-func (p *pass) syncScheduling(cancelled bool) {
+func (p *reconciliation) syncScheduling(cancelled bool) {
 	switch {
 	case cancelled:
 		p.cancelTarget()
@@ -64,7 +64,7 @@ func (p *pass) syncScheduling(cancelled bool) {
 	}
 }
 
-func (p *pass) syncScheduled(cancelled bool) {
+func (p *reconciliation) syncScheduled(cancelled bool) {
 	switch {
 	case cancelled:
 		p.cancelTarget()
@@ -76,18 +76,18 @@ func (p *pass) syncScheduled(cancelled bool) {
 	}
 }
 
-// cancelTarget deletes the target pod of a migration that is deleted before its
-// hand-off. A pod that is not in the cache yet stays behind.
-func (p *pass) cancelTarget() {
+// cancelTarget deletes the target pod of a migration that was deleted before its hand-off. A pod
+// that is not in the cache yet is orphaned.
+func (p *reconciliation) cancelTarget() {
 	if p.target != nil && !p.target.Deleting {
 		p.do(p.Delete(p.target.Ref, "", nil))
 	}
 }
 
-// failLostTarget fails a migration on the instance whose target pod is gone before
-// the domain started to move; v1.6.2 does so only until the target has opened its
-// ports. Newer versions also do it for whatever migration has failed.
-func (p *pass) failLostTarget(s *facts.MigrationState) {
+// failLostTarget marks the VMI's migration state as failed if the target pod is gone before the
+// transfer starts. The real v1.6.2 does so only until the target has opened its ports. Newer
+// versions also do so for every failed migration.
+func (p *reconciliation) failLostTarget(s *facts.MigrationState) {
 	anyTime := p.Head && p.m.Phase == facts.PhaseFailed
 	if s == nil || s.Failed || (s.Started || s.Completed) && !anyTime {
 		return
@@ -106,30 +106,29 @@ func (p *pass) failLostTarget(s *facts.MigrationState) {
 	}, nil)
 }
 
-// signalAbort asks the source to cancel a migration that is deleted while it
-// runs.
-func (p *pass) signalAbort(s *facts.MigrationState) {
+// signalAbort asks the source to cancel a migration that was deleted while running.
+func (p *reconciliation) signalAbort(s *facts.MigrationState) {
 	if p.m.Deleting && s != nil && !s.AbortRequested {
 		p.patchState(func(state map[string]any) { state["abortRequested"] = true }, nil)
 	}
 }
 
-// Time-outs of a target pod, both from its creation
-// (kubevirt.md#migration-timeouts); annotations of the migration override them.
+// Timeouts for a target pod, both measured from its creation (kubevirt.md#migration-timeouts).
+// Annotations on the migration override them.
 const (
 	unschedulableTimeout = 300 * time.Second
 	pendingTimeout       = 900 * time.Second
 )
 
-// checkPendingPod deletes a target pod that is pending for too long, or comes back
-// when it would be. The deletion alone ends nothing: the next pass finds no pod
-// and fails the migration.
-func (p *pass) checkPendingPod() {
+// checkPendingPod deletes a target pod that has been pending for too long, or requeues the
+// migration for when the timeout expires. The deletion itself does not end the migration; the next
+// reconcile finds no pod and fails it.
+func (p *reconciliation) checkPendingPod() {
 	if p.target.Phase != facts.PhasePending || p.target.Deleting {
 		return
 	}
-	// creationTimestamp has whole seconds, so the age is up to one second more
-	// than real, as in the original.
+	// creationTimestamp is truncated to seconds, so the age can be up to one second too high, as in
+	// KubeVirt.
 	age := p.Gate.Wall().Sub(p.target.Created)
 	if p.target.Unschedulable && p.timedOut(age, "unschedulable", facts.AnnotationUnschedulableTimeout, unschedulableTimeout) {
 		return
@@ -137,7 +136,7 @@ func (p *pass) checkPendingPod() {
 	p.timedOut(age, "pending", facts.AnnotationPendingTimeout, pendingTimeout)
 }
 
-func (p *pass) timedOut(age time.Duration, what, annotation string, timeout time.Duration) bool {
+func (p *reconciliation) timedOut(age time.Duration, what, annotation string, timeout time.Duration) bool {
 	if seconds, err := strconv.Atoi(p.m.Annotation(annotation)); err == nil {
 		timeout = time.Duration(seconds) * time.Second
 	}

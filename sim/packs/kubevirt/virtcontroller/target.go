@@ -11,15 +11,15 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/virtcontroller/launcher"
 )
 
-// Delays before a pending migration looks again (kubevirt.md#migration-phases).
+// Requeue delays for a pending migration (kubevirt.md#migration-phases).
 const (
-	retryBusy  = time.Second     // other creations pending; more than one active pod
+	retryBusy  = time.Second     // other pod creations are pending, or the VMI has more than one active pod
 	retryLimit = 5 * time.Second // a limit of parallel migrations is reached
 )
 
-// syncTargetPod creates the target pod once nothing stands in the way, and asks in
-// KubeVirt's order.
-func (p *pass) syncTargetPod() {
+// syncTargetPod creates the target pod once nothing blocks it. It checks the preconditions in the
+// same order as KubeVirt.
+func (p *reconciliation) syncTargetPod() {
 	source := p.CurrentPod(p.vmi)
 	if source == nil || p.m.Deleting {
 		return
@@ -46,8 +46,8 @@ func (p *pass) syncTargetPod() {
 	p.createTarget(source)
 }
 
-// livePods counts the instance's pods that have not ended.
-func (p *pass) livePods() int {
+// livePods counts the VMI's pods that have not terminated.
+func (p *reconciliation) livePods() int {
 	n := 0
 	for _, pod := range p.PodsOf(p.vmi) {
 		if !pod.Final() {
@@ -57,10 +57,9 @@ func (p *pass) livePods() int {
 	return n
 }
 
-// limitReached counts the migrations under way (kubevirt.md#migration-limits): all
-// that have left Pending and are not final, and pending ones that own a target
-// pod.
-func (p *pass) limitReached() bool {
+// limitReached reports whether too many migrations are in progress (kubevirt.md#migration-limits).
+// It counts unfinished migrations past Pending, and pending ones that have a target pod.
+func (p *reconciliation) limitReached() bool {
 	running, outbound := 0, 0
 	for _, m := range p.Migrations.List() {
 		if m.Key() == p.key || !p.underWay(m) {
@@ -82,13 +81,12 @@ func (c *Controller) underWay(m *facts.Migration) bool {
 	return m.TargetCreated()
 }
 
-// backoffUnit is the delay after one failed migration. It doubles with each
-// further one in a row.
+// backoffUnit is the delay after one failed migration. It doubles with each consecutive failure.
 const backoffUnit = 20 * time.Second
 
-// backoffLeft is how long a migration by eviction or workload update still has to
-// wait because earlier ones of the instance failed; others never wait.
-func (p *pass) backoffLeft() time.Duration {
+// backoffLeft returns how much longer the migration must wait because earlier migrations of the VMI
+// failed. Only migrations caused by an eviction or a workload update wait.
+func (p *reconciliation) backoffLeft() time.Duration {
 	if !automatic(p.m) {
 		return 0
 	}
@@ -114,8 +112,8 @@ func automatic(m *facts.Migration) bool {
 		standin.Field(m.Content(), "metadata", "annotations", facts.AnnotationWorkloadUpdate) != nil
 }
 
-// newestFirst are the instance's other automatic migrations.
-func (p *pass) newestFirst() []*facts.Migration {
+// newestFirst returns the VMI's other automatic migrations, newest first.
+func (p *reconciliation) newestFirst() []*facts.Migration {
 	others := slices.DeleteFunc(p.MigrationsOf(cache.InstanceKey(p.m)), func(m *facts.Migration) bool {
 		return m.UID == p.m.UID || !automatic(m)
 	})
@@ -124,7 +122,7 @@ func (p *pass) newestFirst() []*facts.Migration {
 	return others
 }
 
-// sortByAge sorts the oldest first; of the same second, by name.
+// sortByAge sorts migrations oldest first, and by name within the same second.
 func sortByAge(list []*facts.Migration) {
 	slices.SortStableFunc(list, func(a, b *facts.Migration) int {
 		if n := a.Created.Compare(b.Created); n != 0 {
@@ -143,8 +141,8 @@ func failedAt(m *facts.Migration) time.Time {
 	return m.Created
 }
 
-// createTarget creates the target pod from the instance's present spec.
-func (p *pass) createTarget(source *facts.Pod) {
+// createTarget creates the target pod from the VMI's current spec.
+func (p *reconciliation) createTarget(source *facts.Pod) {
 	w := p.targetPod(source).Create(p.StandIn)
 	key := p.key
 	p.creations.ExpectCreations(key, 1, p.Gate.Elapsed())
@@ -156,9 +154,9 @@ func (p *pass) createTarget(source *facts.Pod) {
 	p.do(w)
 }
 
-// targetPod is a launcher like the source, which stays off the source's host.
-// The migration's added selector loses where the instance has the same key.
-func (p *pass) targetPod(source *facts.Pod) *launcher.Template {
+// targetPod returns a launcher pod like the source pod, but barred from the source's host. The
+// VMI's node selector takes precedence over the migration's addedNodeSelector.
+func (p *reconciliation) targetPod(source *facts.Pod) *launcher.Template {
 	container, image := facts.Compute, ""
 	for _, c := range standin.Items(source.Content(), "spec", "containers") {
 		if name := standin.String(c, "name"); facts.IsCompute(name) {

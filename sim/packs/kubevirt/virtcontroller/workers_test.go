@@ -12,9 +12,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
-// TestWorkers: each queue has as many as kubevirt.md#queues-and-workers says. A
-// dozen keys of a kind are there from the start: so many are taken at once, and
-// the others when a worker is free.
+// TestWorkers checks each queue's number of workers against kubevirt.md#queues-and-workers. Twelve
+// keys are queued from the start: one per worker is taken immediately, and the rest as workers
+// become free.
 func TestWorkers(t *testing.T) {
 	const machineOf = `
 apiVersion: kubevirt.io/v1
@@ -56,7 +56,7 @@ spec: {runStrategy: Halted, template: {spec: {domain: {devices: {}}}}}
 	}
 }
 
-// TestPodsWatched: the informer sees only pods with the label kubevirt.io.
+// TestPodsWatched checks that the informer sees only pods with the label kubevirt.io.
 func TestPodsWatched(t *testing.T) {
 	const bystander = `
 apiVersion: v1

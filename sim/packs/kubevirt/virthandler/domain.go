@@ -10,17 +10,17 @@ import (
 // watchdog is how long a launcher may be unresponsive.
 const watchdog = 30 * time.Second
 
-// A domain is one virtual machine on its node, while it starts or stops.
+// A domain tracks one VM on its node while it starts or stops.
 type domain struct {
-	uid      string // of the instance
+	uid      string // UID of the VMI
 	running  bool
 	stopping bool
 	timer
 }
 
-// A timer is what a domain, or its migration, waits for.
+// A timer is a pending delay of a domain or of its migration.
 type timer struct {
-	cancel func() // nil while it waits for nothing
+	cancel func() // nil if no delay is pending
 }
 
 func (t *timer) stop() {
@@ -30,7 +30,7 @@ func (t *timer) stop() {
 	}
 }
 
-// wait calls over after a delay, and then looks at the instance again.
+// wait calls over after delay, and then enqueues the VMI.
 func (v *Handler) wait(vmi *facts.VMI, t *timer, detail string, delay time.Duration, over func()) {
 	t.cancel = v.Timer(vmi.Ref, detail, delay, func() {
 		t.cancel = nil
@@ -39,8 +39,8 @@ func (v *Handler) wait(vmi *facts.VMI, t *timer, detail string, delay time.Durat
 	})
 }
 
-// domainOf is the domain of an instance. One of an earlier instance of the same
-// name is forgotten.
+// domainOf returns the domain of a VMI. It discards the domain of an earlier VMI with the same
+// name.
 func (v *Handler) domainOf(vmi *facts.VMI) *domain {
 	d := v.domains[vmi.Key()]
 	if d != nil && d.uid == vmi.UID {
@@ -54,8 +54,8 @@ func (v *Handler) domainOf(vmi *facts.VMI) *domain {
 	return d
 }
 
-// start takes an instance over from virt-controller: the label of the node and the
-// phase Scheduled are all of the hand-off (kubevirt.md#phases-of-a-vmi).
+// start takes over a VMI from virt-controller. The hand-off consists only of the node label and the
+// phase Scheduled (kubevirt.md#phases-of-a-vmi).
 func (v *Handler) start(vmi *facts.VMI) standin.Plan {
 	d := v.domainOf(vmi)
 	switch {
@@ -69,8 +69,8 @@ func (v *Handler) start(vmi *facts.VMI) standin.Plan {
 	return standin.Plan{}
 }
 
-// define starts the domain in its launcher. A launcher that does not answer is
-// waited for as long as the watchdog lets it.
+// define starts the domain in its launcher. It waits for an unresponsive launcher until the
+// watchdog expires.
 func (v *Handler) define(vmi *facts.VMI, d *domain) {
 	launcher := ""
 	if v.o.Launchers != nil {
@@ -79,7 +79,7 @@ func (v *Handler) define(vmi *facts.VMI, d *domain) {
 	if v.o.Launchers != nil && launcher == "" {
 		v.wait(vmi, &d.timer, "launcher unresponsive for "+watchdog.String(), watchdog, func() {
 			if v.o.Launchers.Find(vmi.UID, vmi.NodeName) == "" {
-				v.lost[vmi.Key()] = facts.PhaseFailed
+				v.finalPhases[vmi.Key()] = facts.PhaseFailed
 			}
 		})
 		return
@@ -95,20 +95,20 @@ func (v *Handler) define(vmi *facts.VMI, d *domain) {
 func (v *Handler) becomeRunning(content map[string]any) {
 	now := v.Gate.Wall()
 	facts.EnterPhase(content, facts.PhaseRunning, now)
-	standin.Set(content, "none", "status", "selinuxContext") // a migration waits until it is known
+	standin.Set(content, "none", "status", "selinuxContext") // a migration waits until this is set
 	standin.SetCondition(content, now, "LiveMigratable", "True", "", "")
 	standin.SetCondition(content, now, "StorageLiveMigratable", "True", "", "")
 }
 
-// guestActs tells whether the guest ends by itself. It does so once it runs.
+// guestActs reports whether the guest shuts down or crashes by itself, which it can do only once it
+// is running.
 func guestActs(vmi *facts.VMI) bool {
 	action := vmi.Annotation(facts.AnnotationGuest)
 	return vmi.Phase == facts.PhaseRunning && (action == facts.GuestShutdown || action == facts.GuestCrash)
 }
 
-// end ends the domain: at once as its guest does by itself, or, in a deletion,
-// when the guest has shut down. A guest that takes longer than its grace period is
-// destroyed.
+// end stops the domain. That is immediate if the guest stops by itself; on deletion it takes until
+// the guest has shut down. A guest that exceeds its grace period is destroyed.
 func (v *Handler) end(vmi *facts.VMI) {
 	d := v.domainOf(vmi)
 	if d.stopping || !(d.running || vmi.Phase == facts.PhaseScheduled) {
@@ -126,7 +126,7 @@ func (v *Handler) end(vmi *facts.VMI) {
 	v.wait(vmi, &d.timer, "guest stopped", min(v.o.Shutdown, grace), func() { v.exit(vmi, clean) })
 }
 
-// exit is the end of a domain, and of its launcher with it.
+// exit ends a domain and its launcher.
 func (v *Handler) exit(vmi *facts.VMI, clean bool) {
 	v.ended(vmi, clean)
 	if v.o.Launchers == nil {
@@ -137,19 +137,20 @@ func (v *Handler) exit(vmi *facts.VMI, clean bool) {
 	}
 }
 
-// ended notes how an instance ends whose domain is gone. One that never ran, or
-// did not shut down, has failed.
+// ended records the final phase of a VMI whose domain is gone. The phase is Failed if the domain
+// never ran or did not shut down cleanly.
 func (v *Handler) ended(vmi *facts.VMI, clean bool) {
-	if v.lost[vmi.Key()] != "" {
+	if v.finalPhases[vmi.Key()] != "" {
 		return
 	}
-	v.lost[vmi.Key()] = facts.PhaseFailed
+	v.finalPhases[vmi.Key()] = facts.PhaseFailed
 	if clean && vmi.Phase == facts.PhaseRunning {
-		v.lost[vmi.Key()] = facts.PhaseSucceeded
+		v.finalPhases[vmi.Key()] = facts.PhaseSucceeded
 	}
 }
 
-// domainLost ends an instance whose domain is gone, and its migration with it.
+// domainLost writes the final phase of a VMI whose domain is gone, and fails any migration in
+// progress.
 func (v *Handler) domainLost(vmi *facts.VMI, phase string) standin.Plan {
 	return standin.Plan{Writes: []standin.Write{v.write(vmi, func(content map[string]any) {
 		facts.EnterPhase(content, phase, v.Gate.Wall())

@@ -12,7 +12,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/virthandler"
 )
 
-// scheduled is an instance right after virt-controller handed it over.
+// scheduled is a VMI immediately after virt-controller handed it over.
 const scheduled = `
 apiVersion: kubevirt.io/v1
 kind: VirtualMachineInstance
@@ -21,7 +21,7 @@ spec: {domain: {devices: {}}}
 status: {phase: Scheduled, nodeName: node-a}
 `
 
-// TestDomain: virt-handler's part of kubevirt.md#phases-of-a-vmi.
+// TestDomain checks virt-handler's part of kubevirt.md#phases-of-a-vmi.
 func TestDomain(t *testing.T) {
 	launcher := func(uid, node string) *standin.Pod {
 		r := start(t, 0, "\napiVersion: v1\nkind: Pod\nmetadata: {name: launcher-on-"+node+", namespace: default, labels: {vm.kubevirt.io/name: vm, kubevirt.io/created-by: "+uid+
@@ -56,18 +56,18 @@ func TestDomain(t *testing.T) {
 			[]string{running, "10.005s Succeeded"}, []string{"10.003s default/launcher-on-node-a true"}},
 		{"the guest crashes", scheduled, false, guest(10*time.Second, "crash"),
 			[]string{running, "10.005s Failed"}, []string{"10.003s default/launcher-on-node-a false"}},
-		{"the guest does what is not known", scheduled, false, guest(10*time.Second, "dance"), []string{running}, nil},
+		{"an unknown guest action is ignored", scheduled, false, guest(10*time.Second, "dance"), []string{running}, nil},
 		{"a guest that is not running yet waits", scheduled, false, guest(500*time.Millisecond, "shutdown"),
 			[]string{running, "1.01s Succeeded"}, []string{"1.008s default/launcher-on-node-a true"}},
 		{"deleted: the guest is shut down", scheduled, false, remove(10 * time.Second),
 			[]string{running, "11.005s Succeeded"}, []string{"11.003s default/launcher-on-node-a true"}},
 		{"deleted before it runs", scheduled, false, remove(500 * time.Millisecond),
 			[]string{"1.505s Failed"}, []string{"1.503s default/launcher-on-node-a true"}},
-		{"its launcher ends well", scheduled, false, ends(10*time.Second, "vmi-1", "node-a", true), []string{running, "10.002s Succeeded"}, nil},
+		{"its launcher exits cleanly", scheduled, false, ends(10*time.Second, "vmi-1", "node-a", true), []string{running, "10.002s Succeeded"}, nil},
 		{"its launcher fails", scheduled, false, ends(10*time.Second, "vmi-1", "node-a", false), []string{running, "10.002s Failed"}, nil},
 		{"its launcher ends before the domain runs", scheduled, false, ends(500*time.Millisecond, "vmi-1", "node-a", true), []string{"502ms Failed"}, nil},
 		{"an earlier instance's launcher ends", scheduled, false, ends(10*time.Second, "vmi-0", "node-a", false), []string{running}, nil},
-		// "launcher unresponsive / watchdog (30 s)".
+		// An unresponsive launcher fails the VMI when the 30 s watchdog expires.
 		{"no launcher", scheduled, true, func(*run) {}, []string{"30.005s Failed"}, nil},
 		{"a launcher in time", scheduled, true, func(r *run) {
 			r.At(20*time.Second, "appear", func() { r.launchers.missing = false })
@@ -96,7 +96,7 @@ func TestDomain(t *testing.T) {
 	}
 }
 
-// TestGraceEnds: an instance that was destroyed after its grace period has failed.
+// TestGraceEnds checks that a VMI fails if it is destroyed at the end of its grace period.
 func TestGraceEnds(t *testing.T) {
 	for _, c := range []struct {
 		name     string
@@ -117,7 +117,7 @@ func TestGraceEnds(t *testing.T) {
 	}
 }
 
-// TestRunningFields: what others see of a domain that runs.
+// TestRunningFields checks what other components see once a domain is running.
 func TestRunningFields(t *testing.T) {
 	r := start(t, virthandler.DefaultTransfer, scheduled)
 	r.Engine.Advance(5 * time.Second)
@@ -126,6 +126,6 @@ func TestRunningFields(t *testing.T) {
 		t.Errorf("want LiveMigratable, found %q", got)
 	}
 	if diff := cmp.Diff([]string{"default/launcher-on-node-a"}, r.launchers.started); diff != "" {
-		t.Errorf("launchers that were told (-want +found):\n%s", diff)
+		t.Errorf("launchers notified (-want +found):\n%s", diff)
 	}
 }

@@ -12,64 +12,63 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
-// ProcessName is the process of the virt-handlers; one stands for all nodes.
+// ProcessName is the name of the one process that simulates the virt-handlers of all nodes.
 const ProcessName = "virt-handler"
 
-// Defaults of the options.
+// Default values for Options.
 const (
 	DefaultLatency  = time.Millisecond
 	DefaultPrepare  = 500 * time.Millisecond
-	DefaultTransfer = 10 * time.Second // usual: 5 to 120 s
-	DefaultStart    = time.Second      // usual: 1 to 5 s
+	DefaultTransfer = 10 * time.Second // typically 5 to 120 s
+	DefaultStart    = time.Second      // typically 1 to 5 s
 	DefaultShutdown = time.Second
 )
 
-// Launchers are the pods in which domains run, as their nodes see them.
+// Launchers is the nodes' view of the pods that domains run in.
 type Launchers interface {
 	// OnExit registers a function to call when a launcher is stopped.
 	OnExit(func(pod *standin.Pod, succeeded bool))
 	// Exit ends the launcher of a pod, given as "namespace/name".
 	Exit(pod string, succeeded bool)
-	// Find is the pod in which the launcher of an instance, given by its UID, runs
-	// on a node; "" if there is none.
+	// Find returns the pod that runs the launcher for the VMI with the given UID on node, or "" if
+	// there is none.
 	Find(vmi, node string) string
-	// Runs says whether the launcher of a pod, given as "namespace/name", runs.
+	// Runs reports whether the launcher of a pod, given as "namespace/name", is running.
 	Runs(pod string) bool
-	// Started tells the launcher of a pod that its domain runs.
+	// Started notifies a pod's launcher that its domain is running.
 	Started(pod string)
 }
 
-// Options are what may be set of virt-handler.
+// Options configures virt-handler.
 type Options struct {
 	Latency time.Duration `setting:"virt-handler.latency" pace:"true" about:"how long virt-handler takes from an event to its write"`
 	Start   time.Duration `setting:"virt-handler.start" about:"how long a domain takes to start"`
-	// Shutdown is cut short by the instance's grace period.
+	// Shutdown is capped by the VMI's grace period.
 	Shutdown time.Duration `setting:"virt-handler.shutdown" about:"how long a guest takes to shut down"`
-	Prepare  time.Duration `setting:"virt-handler.prepare" about:"how long a migration's target prepares"`
-	Transfer time.Duration `setting:"virt-handler.transfer" about:"how long the data phase of a migration takes"`
-	// Launchers may be nil: then no pod ends when its domain does, and none takes
-	// its domain with it.
+	Prepare  time.Duration `setting:"virt-handler.prepare" about:"how long a migration's target takes to prepare"`
+	Transfer time.Duration `setting:"virt-handler.transfer" about:"how long a migration takes to transfer the VM"`
+	// Launchers may be nil. In that case a pod does not exit when its domain ends, and a domain
+	// does not end when its pod exits.
 	Launchers Launchers
 }
 
-// A Handler is the running virt-handlers.
+// A Handler simulates the virt-handlers of all nodes.
 type Handler struct {
 	*standin.StandIn
 	o     Options
 	vmis  *standin.View[facts.VMI]
 	nodes *standin.View[corev1.Node]
 	queue *standin.Queue
-	jobs  map[string]*job // by the instance's key
-	// domains are those that were started or are being stopped, by the instance's
-	// key.
+	jobs  map[string]*job // by VMI key
+	// domains holds the domains that were started or are being stopped, by VMI key.
 	domains map[string]*domain
-	// lost are instances whose domain ended, by key: the phase that they end in.
-	lost map[string]string
+	// finalPhases maps the key of each VMI whose domain has ended to its final phase.
+	finalPhases map[string]string
 }
 
 // New starts the virt-handlers.
 func New(h standin.Host, o Options) (*Handler, error) {
-	v := &Handler{StandIn: standin.New(h, ProcessName), o: o, jobs: map[string]*job{}, domains: map[string]*domain{}, lost: map[string]string{}}
+	v := &Handler{StandIn: standin.New(h, ProcessName), o: o, jobs: map[string]*job{}, domains: map[string]*domain{}, finalPhases: map[string]string{}}
 	v.queue = v.NewQueue(standin.QueueOptions{Kind: facts.KindVMI, Latency: o.Latency}, v.reconcile)
 	if o.Launchers != nil {
 		o.Launchers.OnExit(v.launcherExited)
@@ -85,19 +84,19 @@ func New(h standin.Host, o Options) (*Handler, error) {
 			return
 		}
 		if ev.New.Label(facts.LabelNodeName) != "" || ev.New.Label(facts.LabelTargetNodeName) != "" {
-			v.queue.Add(ev.Key) // others are not on any node yet
+			v.queue.Add(ev.Key) // a VMI without these labels is not on a node yet
 		}
 	})
 	return v, err
 }
 
-// devices are what a node has for launcher pods, and they ask for: virt-handler's plug-ins
-// offer so many of each to kubelet.
+// devices are the devices that launcher pods request, with the number of each that virt-handler's
+// device plugins advertise to the kubelet.
 var devices = map[string]any{"devices.kubevirt.io/kvm": "1k", "devices.kubevirt.io/tun": "1k", "devices.kubevirt.io/vhost-net": "1k"}
 
-// nodeChanged marks a new node as fit for virtual machines, which launcher pods
-// select it by (kubevirt.md#launcher-pods), and gives it its devices. A label that is
-// there stays: such a node is as its story wants it.
+// nodeChanged advertises the devices of a new node and labels it as able to run VMs, which launcher
+// pods select on (kubevirt.md#launcher-pods). A node that already has the label is left as the
+// scenario defined it.
 func (v *Handler) nodeChanged(ev standin.Event[corev1.Node]) {
 	if ev.Old != nil || ev.New == nil {
 		return
@@ -111,7 +110,7 @@ func (v *Handler) nodeChanged(ev standin.Event[corev1.Node]) {
 	v.Run([]standin.Write{v.PatchMerge(node, patch, ""), v.PatchMerge(node, offered, standin.Status)}, nil)
 }
 
-// address is where a node receives migrations.
+// address returns the address at which a node receives migrations.
 func (v *Handler) address(node string) string {
 	if n := v.nodes.Get(node); n != nil {
 		for _, a := range n.Status.Addresses {
@@ -132,10 +131,10 @@ func (v *Handler) forget(key string) {
 	}
 	delete(v.jobs, key)
 	delete(v.domains, key)
-	delete(v.lost, key)
+	delete(v.finalPhases, key)
 }
 
-// launcherExited takes in that a launcher is gone, and its domain with it.
+// launcherExited handles the exit of a launcher, which also ends its domain.
 func (v *Handler) launcherExited(pod *standin.Pod, succeeded bool) {
 	key := pod.Sibling(pod.Label(facts.LabelVMName))
 	vmi := v.vmis.Get(key)

@@ -14,13 +14,13 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/virthandler"
 )
 
-// launchers note which pods end, and can end one.
+// launchers is a fake Launchers that records exits and lets a test trigger one.
 type launchers struct {
 	now    func() time.Duration
 	exits  []string
 	onExit func(*standin.Pod, bool)
-	// missing says that there is none to be found; started are those that were
-	// told that their domain runs; ended is one that does not run any more.
+	// missing makes Find fail. started records the calls to Started. ended names a launcher that is
+	// no longer running.
 	missing bool
 	started []string
 	ended   string
@@ -51,7 +51,7 @@ metadata: {name: node-b}
 status: {addresses: [{type: Hostname, address: node-b}, {type: InternalIP, address: 192.0.2.2}]}
 `
 
-// handedOff is an instance right after virt-controller's hand-off.
+// handedOff is a VMI immediately after virt-controller handed off its migration.
 const handedOff = `
 apiVersion: kubevirt.io/v1
 kind: VirtualMachineInstance
@@ -89,7 +89,7 @@ func startOptions(t *testing.T, o virthandler.Options, documents string) *run {
 	return r
 }
 
-// launcher is a pod of the machine.
+// launcher returns a launcher pod of the VM.
 func launcher(t *testing.T, name, node string) *standin.Pod {
 	t.Helper()
 	s := clustertest.New(t, facts.Kinds())
@@ -131,7 +131,7 @@ func TestMigration(t *testing.T) {
 		state    map[string]any // completed, failed, failureReason, abortStatus, abortRequested
 		exits    []string
 	}{
-		// 500 ms to prepare, 10 s to transfer, and one write after each event.
+		// Preparing takes 500 ms and the transfer 10 s, plus one write after each event.
 		{name: "succeeds", do: func(*testing.T, *run) {}, node: "node-b", state: good, exits: []string{"10.518s default/source true"}},
 		{name: "aborted while it prepares", do: abort(100 * time.Millisecond), node: "node-a", state: aborted, exits: []string{"104ms default/target false"}},
 		{name: "aborted while it transfers", do: abort(5 * time.Second), node: "node-a", state: aborted, exits: []string{"5.004s default/target false"}},
@@ -139,8 +139,8 @@ func TestMigration(t *testing.T) {
 			state: map[string]any{"completed": true, "abortRequested": true}, exits: []string{"10.521s default/source true"}},
 		{name: "target launcher lost", do: lose(5*time.Second, "target", "node-b", false), node: "node-a",
 			state: failed("the target domain was lost"), exits: []string{"5.002s default/target false"}},
-		// virt-controller fails a migration whose target ended before it was
-		// prepared; one that did in TargetReady is failed by its source.
+		// If the target exits before it is prepared, virt-controller fails the migration. If it
+		// exits in TargetReady, the source fails it.
 		{name: "target launcher ended before the hand-off", do: func(_ *testing.T, r *run) { r.launchers.ended = "default/target" },
 			node: "node-a", state: map[string]any{}},
 		{name: "target launcher ends while it prepares", do: func(_ *testing.T, r *run) {
@@ -153,7 +153,8 @@ func TestMigration(t *testing.T) {
 		{name: "source launcher lost", do: lose(5*time.Second, "source", "node-a", false), node: "node-a", phase: "Failed",
 			state: failed("the source domain was lost")},
 		{name: "an older launcher ends", do: lose(5*time.Second, "older", "node-c", false), node: "node-b", state: good, exits: []string{"10.518s default/source true"}},
-		// 150 s for each of the two 10⁹ bytes begun, looked at each 400 ms.
+		// The guest's memory rounds up to two units of 10⁹ bytes, at 150 s each. The source
+		// checks every 400 ms.
 		{name: "just in time", transfer: 300 * time.Second, do: func(*testing.T, *run) {}, node: "node-b", state: good, exits: []string{"5m0.518s default/source true"}},
 		{name: "too slow", transfer: 301 * time.Second, do: func(*testing.T, *run) {}, node: "node-a",
 			state: failed("Live migration is not completed after 5m0s and has been aborted"), exits: []string{"5m0.91s default/target false"}},
@@ -169,7 +170,7 @@ func TestMigration(t *testing.T) {
 			do: func(*testing.T, *run) {}, node: "node-a", state: map[string]any{}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			play := func() *run {
+			simulate := func() *run {
 				transfer, vmi := c.transfer, c.vmi
 				if transfer == 0 {
 					transfer = virthandler.DefaultTransfer
@@ -182,8 +183,8 @@ func TestMigration(t *testing.T) {
 				r.Engine.Advance(10 * time.Minute)
 				return r
 			}
-			r := play()
-			if play().Engine.Trace().Hash != r.Engine.Trace().Hash {
+			r := simulate()
+			if simulate().Engine.Trace().Hash != r.Engine.Trace().Hash {
 				t.Error("want the same trace twice")
 			}
 			vmi := r.Object(facts.KindVMI, "default/vm")
@@ -219,7 +220,7 @@ func phaseOr(phase string) string {
 	return phase
 }
 
-// TestFields: what a whole migration leaves behind.
+// TestFields checks the VMI's fields after a complete migration.
 func TestFields(t *testing.T) {
 	r := start(t, virthandler.DefaultTransfer, handedOff)
 	r.Engine.Advance(time.Minute)
@@ -245,8 +246,8 @@ func TestFields(t *testing.T) {
 	}
 }
 
-// TestConflict: the whole instance is written, so another's write in between
-// makes it conflict; it is tried again.
+// TestConflict checks that virt-handler retries when its update of the whole VMI conflicts with
+// another write.
 func TestConflict(t *testing.T) {
 	r := start(t, virthandler.DefaultTransfer, handedOff)
 	r.At(503500*time.Microsecond, "touch", func() { r.Patch(facts.KindVMI, "default/vm", "", "metadata: {labels: {a: b}}") })
@@ -259,7 +260,8 @@ func TestConflict(t *testing.T) {
 	}
 }
 
-// TestNodeLabel: nodes become schedulable for machines, unless they say otherwise.
+// TestNodeLabel checks that nodes are labelled as schedulable for VMs, unless they already have the
+// label.
 func TestNodeLabel(t *testing.T) {
 	r := start(t, virthandler.DefaultTransfer, handedOff)
 	r.Engine.Advance(time.Second)

@@ -10,25 +10,25 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
-// completionPerGB is how long a migration may take for each 10⁹ bytes of memory, and
-// monitorTick how often the source looks (kubevirt.md#migration-timeouts).
+// completionPerGB is how long a migration may take per 10⁹ bytes of memory. monitorTick is how
+// often the source checks that limit (kubevirt.md#migration-timeouts).
 const (
 	completionPerGB = 150 * time.Second
 	monitorTick     = 400 * time.Millisecond
 )
 
-// A job is one migration of a domain, on both nodes.
+// A job tracks one migration of a domain on both nodes.
 type job struct {
-	uid    string // of the migration
-	target string // pod
-	// prepared: the target can receive. started: the source sends. moved: the
-	// domain runs on the target. failure is why it never will.
+	uid    string // UID of the migration
+	target string // name of the target pod
+	// prepared is set when the target can receive, started when the source is sending, and moved
+	// when the domain runs on the target. failure is the reason if the migration failed.
 	prepared, started, moved bool
 	failure                  string
 	timer
 }
 
-// fail ends a job that has not moved the domain yet.
+// fail fails a job, unless it has already moved the domain.
 func (j *job) fail(reason string) {
 	if j.moved || j.failure != "" {
 		return
@@ -37,7 +37,7 @@ func (j *job) fail(reason string) {
 	j.failure = reason
 }
 
-// jobOf is the job of an instance's present migration.
+// jobOf returns the job for the VMI's current migration.
 func (v *Handler) jobOf(vmi *facts.VMI) *job {
 	j := v.jobs[vmi.Key()]
 	if j != nil && j.uid == vmi.State.UID {
@@ -46,22 +46,22 @@ func (v *Handler) jobOf(vmi *facts.VMI) *job {
 	if j != nil {
 		j.stop()
 	}
-	// After a restart of virt-handler the launchers still know how far they are.
+	// The launchers keep their progress across a restart of virt-handler.
 	j = &job{uid: vmi.State.UID, target: vmi.State.TargetPod, prepared: vmi.State.TargetAddress != "", moved: vmi.State.TargetReady}
 	v.jobs[vmi.Key()] = j
 	return j
 }
 
-// targetLost is the reason of a migration whose target launcher is gone.
+// targetLost is the failure reason of a migration whose target launcher is gone.
 const targetLost = "the target domain was lost"
 
-// targetRuns says whether there is a launcher that the domain can move to.
+// targetRuns reports whether the target launcher is running.
 func (v *Handler) targetRuns(vmi *facts.VMI) bool {
 	return v.o.Launchers == nil || v.o.Launchers.Runs(vmi.Sibling(vmi.State.TargetPod))
 }
 
-// prepare sets the target up, once. Without a launcher there is nothing to set up;
-// it is virt-controller that gives such a migration up.
+// prepare sets up the target once. It does nothing without a target launcher; virt-controller fails
+// such a migration.
 func (v *Handler) prepare(vmi *facts.VMI, j *job) {
 	if j.cancel != nil || !v.targetRuns(vmi) {
 		return
@@ -69,8 +69,7 @@ func (v *Handler) prepare(vmi *facts.VMI, j *job) {
 	v.wait(vmi, &j.timer, "migration target prepared", v.o.Prepare, func() { j.prepared = true })
 }
 
-// transfer moves the domain, once. It fails if the migration's time is over
-// before.
+// transfer starts moving the domain, once. The job fails if the completion timeout expires first.
 func (v *Handler) transfer(vmi *facts.VMI, j *job) {
 	if j.started {
 		return
@@ -90,8 +89,8 @@ func (v *Handler) transfer(vmi *facts.VMI, j *job) {
 	})
 }
 
-// completionTimeout is 150 s for each 10⁹ bytes begun of the guest's memory: two for
-// a guest of 1 GiB.
+// completionTimeout returns 150 s per 10⁹ bytes of guest memory, rounded up, so a 1 GiB guest
+// gets 300 s.
 func completionTimeout(vmi *facts.VMI) time.Duration {
 	memory := standin.String(vmi.Content(), "spec", "domain", "memory", "guest")
 	if memory == "" {

@@ -8,20 +8,20 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
-// A launcher ends by itself if its machine does not appear within 240 s and up to
-// 120 s more (kubevirt.md#launcher-pods).
+// A launcher exits by itself if its domain does not start within 240 s plus a jitter of up to 120 s
+// (kubevirt.md#launcher-pods).
 const (
 	machineWait   = 240 * time.Second
 	machineSpread = 120 // seconds
 )
 
-// pods are the Launchers of a cluster with kubelets.
+// pods implements Launchers on top of the fake kubelet.
 type pods struct {
 	*kubelet.Kubelet
 	exited func(pod *standin.Pod, succeeded bool)
 }
 
-// launchersOn are the launchers that kubelets run; nil without kubelets.
+// launchersOn returns the launchers that k runs, or nil if k is nil.
 func launchersOn(k *kubelet.Kubelet) Launchers {
 	if k == nil {
 		return nil
@@ -29,8 +29,8 @@ func launchersOn(k *kubelet.Kubelet) Launchers {
 	return &pods{Kubelet: k}
 }
 
-// OnExit implements Launchers. Launchers of which nobody hears wait for no machine:
-// nobody would start one.
+// OnExit implements Launchers. Launchers start waiting for their domains only after this call,
+// because without a virt-handler no domain would ever start.
 func (p *pods) OnExit(f func(pod *standin.Pod, succeeded bool)) {
 	p.exited = f
 	p.Tell(programs{p})
@@ -41,10 +41,10 @@ func (p *pods) Find(vmi, node string) string {
 	return p.Kubelet.Find(node, func(pod *standin.Pod) bool { return facts.InstanceUID(pod) == vmi })
 }
 
-// Started implements Launchers: the launcher no longer waits for its machine.
+// Started implements Launchers. The launcher stops waiting for its domain.
 func (p *pods) Started(pod string) { p.EndWait(pod) }
 
-// programs are the launchers as the kubelets know them.
+// programs receives the kubelet's notifications that a launcher started or exited.
 type programs struct{ *pods }
 
 func (p programs) Exited(pod *standin.Pod, succeeded bool) { p.exited(pod, succeeded) }
@@ -60,8 +60,8 @@ func (p programs) Started(pod *standin.Pod) {
 	})
 }
 
-// StandIn is the virt-handlers, for stories. Their launchers are in the pods of the
-// kubelets.
+// StandIn defines the fake virt-handlers for use in scenarios. Their launchers run in the fake
+// kubelet's pods.
 var StandIn = standin.Define(standin.Definition{Name: "virt-handler", Process: ProcessName, Stage: standin.ControlPlane},
 	Options{Latency: DefaultLatency, Prepare: DefaultPrepare, Transfer: DefaultTransfer, Start: DefaultStart, Shutdown: DefaultShutdown},
 	func(s *standin.Site, o Options) (standin.Process, error) {

@@ -22,7 +22,8 @@ spec: {nodeName: node-a, restartPolicy: Never, containers: [{name: compute, imag
 
 const runs = "status: {phase: Running, containerStatuses: [{name: compute, image: launcher, imageID: '', ready: true, restartCount: 0, state: {running: {}}}]}"
 
-// onKubelets are the launchers of a cluster with kubelets, of which somebody hears.
+// onKubelets starts a fake kubelet with the given pod, and returns its launchers with an exit
+// handler registered.
 func onKubelets(t *testing.T, pod string) (*clustertest.Stage, Launchers) {
 	t.Helper()
 	s := clustertest.New(t, nil)
@@ -36,8 +37,7 @@ func onKubelets(t *testing.T, pod string) (*clustertest.Stage, Launchers) {
 	return s, l
 }
 
-// TestMachineWait: a launcher whose machine never appears ends by itself after 240
-// to 360 s.
+// TestMachineWait checks that a launcher whose domain never starts exits after 240 to 360 s.
 func TestMachineWait(t *testing.T) {
 	virt := strings.Replace(podOnNode, "uid: pod-1", "uid: pod-1, labels: {kubevirt.io: virt-launcher, kubevirt.io/created-by: vmi-1}", 1)
 	remove := func(s *clustertest.Stage, _ Launchers) {
@@ -50,7 +50,7 @@ func TestMachineWait(t *testing.T) {
 		name  string
 		pod   string
 		do    func(*clustertest.Stage, Launchers)
-		waits int // timers of the wait
+		waits int // number of wait timers that fire
 		phase string
 	}{
 		{"no machine", virt, func(*clustertest.Stage, Launchers) {}, 2, "Failed"},

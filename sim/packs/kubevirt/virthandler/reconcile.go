@@ -6,21 +6,20 @@ import (
 	"maps"
 )
 
-// migrationPort is the port of the one connection that a migration uses here;
-// the real number differs from migration to migration.
+// migrationPort is the port of a migration's only connection. In a real cluster it differs for each
+// migration.
 const migrationPort = "49152"
 
-// reconcile takes the next step of an instance: of its start, its end or its
-// migration. Each step is one write of the whole object, which fails if the
-// instance changed meanwhile.
+// reconcile takes the next step in starting, stopping or migrating a VMI. Each step is one update
+// of the whole object, which conflicts if the VMI has changed since it was read.
 func (v *Handler) reconcile(key string) standin.Plan {
 	vmi := v.vmis.Get(key)
 	switch {
 	case vmi == nil || vmi.Final():
 		v.forget(key)
 		return standin.Plan{}
-	case v.lost[key] != "":
-		return v.domainLost(vmi, v.lost[key])
+	case v.finalPhases[key] != "":
+		return v.domainLost(vmi, v.finalPhases[key])
 	case vmi.Deleting || guestActs(vmi):
 		v.end(vmi)
 	case vmi.Phase == facts.PhaseScheduled:
@@ -35,8 +34,8 @@ func (v *Handler) reconcile(key string) standin.Plan {
 	return v.migrate(vmi, v.jobOf(vmi))
 }
 
-// migrate takes the next step of a migration. The order is what other controllers
-// see (kubevirt.md#transfer-of-the-domain).
+// migrate takes the next step of a migration. Other controllers observe the steps in this order
+// (kubevirt.md#transfer-of-the-domain).
 func (v *Handler) migrate(vmi *facts.VMI, j *job) standin.Plan {
 	s := vmi.State
 	if s.AbortRequested {
@@ -52,18 +51,18 @@ func (v *Handler) migrate(vmi *facts.VMI, j *job) standin.Plan {
 	case s.TargetAddress == "":
 		return v.prepared(vmi)
 	case !s.Started && !v.targetRuns(vmi):
-		// Nobody listens at the target's address.
+		// Nothing is listening at the target's address.
 		j.fail(targetLost)
 		return v.failed(vmi, j)
 	case !s.Started:
 		v.transfer(vmi, j)
 		return v.set(vmi, map[string]any{"startTimestamp": v.now()})
 	case !j.moved:
-		v.transfer(vmi, j) // goes on after a restart; else it runs already
+		v.transfer(vmi, j) // resumes the transfer after a restart; otherwise a no-op
 	case !s.TargetReady:
 		return v.set(vmi, map[string]any{"targetNodeDomainDetected": true, "targetNodeDomainReadyTimestamp": v.now()})
 	case vmi.NodeName != s.TargetNode:
-		return v.flip(vmi)
+		return v.switchNode(vmi)
 	default:
 		return v.complete(vmi)
 	}
@@ -72,17 +71,18 @@ func (v *Handler) migrate(vmi *facts.VMI, j *job) standin.Plan {
 
 func (v *Handler) now() string { return standin.Timestamp(v.Gate.Wall()) }
 
-// write updates the whole instance: it has no status subresource.
+// write updates the whole VMI, which has no status subresource.
 func (v *Handler) write(vmi *facts.VMI, change func(content map[string]any)) standin.Write {
 	content := standin.Edit(vmi.Content())
 	change(content)
-	probe(content)
+	addProbeTimes(content)
 	return v.Update(vmi.Ref, content, "")
 }
 
-// probe has all conditions say when they were probed, which is never: virt-handler's Go type
-// does so, and virt-controller compares them byte for byte.
-func probe(content map[string]any) {
+// addProbeTimes sets a null lastProbeTime on every condition that lacks one. The real
+// virt-handler's Go type serializes conditions that way, and virt-controller compares them byte for
+// byte.
+func addProbeTimes(content map[string]any) {
 	all := standin.Items(content, "status", "conditions")
 	list := make([]any, len(all))
 	for i, c := range all {
@@ -117,9 +117,9 @@ func (v *Handler) prepared(vmi *facts.VMI) standin.Plan {
 	})
 }
 
-// flip moves the instance to its new node (ackMigrationCompletion): before the
-// migration is completed.
-func (v *Handler) flip(vmi *facts.VMI) standin.Plan {
+// switchNode moves the VMI to its new node before the migration is marked completed, as KubeVirt's
+// ackMigrationCompletion does.
+func (v *Handler) switchNode(vmi *facts.VMI) standin.Plan {
 	node := vmi.State.TargetNode
 	return standin.Plan{Writes: []standin.Write{v.write(vmi, func(content map[string]any) {
 		standin.Set(content, node, "status", "nodeName")
@@ -128,14 +128,14 @@ func (v *Handler) flip(vmi *facts.VMI) standin.Plan {
 	})}}
 }
 
-// complete ends a migration that went well; the source launcher then exits.
+// complete marks a successful migration as completed. The source launcher then exits.
 func (v *Handler) complete(vmi *facts.VMI) standin.Plan {
 	w := v.setState(vmi, map[string]any{"completed": true, "endTimestamp": v.now()})
 	w.Then = v.exitAfter(vmi.Sibling(vmi.State.SourcePod), true)
 	return standin.Plan{Writes: []standin.Write{w}}
 }
 
-// failed ends a migration that did not; the target launcher then exits.
+// failed marks a migration as failed. The target launcher then exits.
 func (v *Handler) failed(vmi *facts.VMI, j *job) standin.Plan {
 	fields := map[string]any{"failed": true, "completed": true, "endTimestamp": v.now(), "failureReason": j.failure}
 	if vmi.State.AbortRequested {
@@ -154,7 +154,7 @@ func (v *Handler) exitAfter(pod string, succeeded bool) func(error) {
 	}
 }
 
-// cleanUp drops what marks the target node, after the end.
+// cleanUp removes the target node label after the migration has finished.
 func (v *Handler) cleanUp(vmi *facts.VMI) standin.Plan {
 	if j := v.jobs[vmi.Key()]; j != nil {
 		j.stop()

@@ -14,18 +14,18 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
-// api is the API server of a world.
+// api is the in-memory API server of a test.
 type api struct {
 	*apiserver.Server
 	t *testing.T
 }
 
-// newAPI serves the resources given; nil means those of KubeVirt, too.
+// newAPI returns a server for the given resources. Nil means the built-in and KubeVirt resources.
 func newAPI(t *testing.T, resources []apiserver.Resource) *api {
 	if resources == nil {
 		resources = append(apiserver.Builtin(), facts.Kinds()...)
 	}
-	return &api{apiserver.New(apiserver.Options{Clock: sinceNow{time.Now()}, Resources: resources}), t}
+	return &api{apiserver.New(apiserver.Options{Clock: bubbleClock{time.Now()}, Resources: resources}), t}
 }
 
 // put creates an object or replaces it, status included.
@@ -42,7 +42,7 @@ func (a *api) put(obj runtime.Object) {
 	})
 }
 
-// remove deletes an object at once.
+// remove deletes an object without a grace period.
 func (a *api) remove(obj runtime.Object) {
 	a.t.Helper()
 	m, kind := obj.(metav1.Object), obj.GetObjectKind().GroupVersionKind().Kind
@@ -54,7 +54,7 @@ func (a *api) remove(obj runtime.Object) {
 	})
 }
 
-type sinceNow struct{ start time.Time }
+type bubbleClock struct{ start time.Time }
 
-func (c sinceNow) Elapsed() time.Duration { return time.Since(c.start) }
-func (c sinceNow) Wall() time.Time        { return time.Now() }
+func (c bubbleClock) Elapsed() time.Duration { return time.Since(c.start) }
+func (c bubbleClock) Wall() time.Time        { return time.Now() }

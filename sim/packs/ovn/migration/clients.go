@@ -15,7 +15,7 @@ import (
 	kubevirtv1 "kubevirt.io/api/core/v1"
 )
 
-// Resource names in paths.
+// Resource names, as used in request paths.
 const (
 	podResource       = "pods"
 	instanceResource  = "virtualmachineinstances"
@@ -23,8 +23,8 @@ const (
 	migrationResource = "virtualmachineinstancemigrations"
 )
 
-// The codecs know only the two groups that are read. They are built once: a
-// complete clientset for every controller would cost more than a whole run.
+// These codecs cover only the two API groups that the controller reads. They are built once,
+// because building a full clientset per controller would take longer than a whole run.
 var (
 	coreCodecs     = newCodecs(corev1.AddToScheme)
 	kubevirtCodecs = newCodecs(kubevirtv1.AddToScheme)
@@ -36,7 +36,7 @@ func newCodecs(add func(*runtime.Scheme) error) runtime.NegotiatedSerializer {
 	return serializer.NewCodecFactory(scheme).WithoutConversion()
 }
 
-// clients are the REST clients of the two groups.
+// clients holds the REST clients for the core and KubeVirt API groups.
 type clients struct {
 	core, kubevirt *rest.RESTClient
 }
@@ -93,7 +93,7 @@ func get[T runtime.Object](ctx context.Context, c clients, resource, what, names
 	return into, nil
 }
 
-// servesMigrations asks the API server's discovery whether it knows migrations.
+// servesMigrations uses API discovery to check whether the migration resource exists.
 func (c clients) servesMigrations(ctx context.Context) (bool, error) {
 	body, err := c.kubevirt.Get().AbsPath("/apis/" + kubevirtv1.GroupVersion.String()).Do(ctx).Raw()
 	if apierrors.IsNotFound(err) {
@@ -102,7 +102,7 @@ func (c clients) servesMigrations(ctx context.Context) (bool, error) {
 	if err != nil {
 		return false, fmt.Errorf("discover %s: %w", kubevirtv1.GroupVersion, err)
 	}
-	// An APIResourceList; nothing but the names is wanted of it.
+	// The body is an APIResourceList, of which only the names are needed.
 	var list struct {
 		Resources []struct{ Name string }
 	}

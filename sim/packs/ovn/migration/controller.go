@@ -15,54 +15,55 @@ import (
 	kubevirtv1 "kubevirt.io/api/core/v1"
 )
 
-// crdPeriod is how often discovery is asked again for the migrations' CRD.
+// crdPeriod is the interval at which the controller polls discovery for the migration CRD.
 const crdPeriod = 10 * time.Second
 
-// Options say how the controller runs. The zero value is usable.
+// Options configures the controller. The zero value is valid.
 type Options struct {
 	// Variant is the set of patches; empty means None.
 	Variant Variant
-	// Logger takes what the controller says of itself, client-go's part included.
+	// Logger receives the logs of the controller and of client-go.
 	Logger logr.Logger
-	// NewQueue makes the two work queues; nil means named queues of client-go with
-	// its default rate limiter.
+	// NewQueue creates each of the two work queues. If nil, the controller uses named client-go
+	// queues with the default rate limiter.
 	NewQueue func(name string) workqueue.TypedRateLimitingInterface[string]
 	// Codecs wraps the codecs of the API clients. It may be nil.
 	Codecs func(runtime.NegotiatedSerializer) runtime.NegotiatedSerializer
-	// Restarted says that the process has just started. Only Wake then asks at once
-	// whether there are migrations; the others do so after the first period.
+	// Restarted marks a process that has just started, as opposed to one that has been running for
+	// a long time. After a restart only variant Wake polls for the migration CRD immediately; the
+	// other variants first wait one polling interval.
 	Restarted bool
 }
 
-// A reader reads single objects past all caches.
+// A reader reads single objects directly from the API server, bypassing the caches.
 type reader interface {
 	migration(ctx context.Context, namespace, name string) (*kubevirtv1.VirtualMachineInstanceMigration, error)
 	instance(ctx context.Context, namespace, name string) (*kubevirtv1.VirtualMachineInstance, error)
 	machine(ctx context.Context, namespace, name string) (*kubevirtv1.VirtualMachine, error)
 }
 
-// A Controller is one process of the controller. It runs once.
+// A Controller is one process of the controller. It can be run only once.
 type Controller struct {
-	variant Variant
-	late    bool // migrations are not looked for at once
-	log     logr.Logger
-	clients clients
-	live    reader
-	ovn     OVN
+	variant        Variant
+	delayDiscovery bool // wait one crdPeriod before the first poll for the CRD
+	log            logr.Logger
+	clients        clients
+	live           reader
+	ovn            OVN
 
 	pods, migrations         cache.SharedIndexInformer
 	migrationQueue, podQueue queue
-	// vanished are the VMs with a pod of which it was never seen that it was being deleted.
+	// vanished holds the VMs that lost a pod which the cache never showed with a deletionTimestamp.
 	vanished sync.Map
-	// turn holds a token while one of the two workers of variant wake decides and
-	// writes. It is a channel and no mutex, so that a worker that waits for its
-	// turn still ends with its context.
+	// turn is the lock that each of variant Wake's two workers holds while it decides and writes.
+	// It is a channel rather than a mutex so that a waiting worker still stops when its context is
+	// cancelled.
 	turn chan struct{}
 }
 
-// New makes a controller that reads from cfg's cluster and writes to ovn. Nothing
-// is read, and no worker runs, before Run; but Run must be called, because the
-// queues run already. It fails if cfg or the variant is wrong.
+// New creates a controller that reads from the cluster at cfg and writes to ovn. It reads nothing
+// and starts no workers until Run. The caller must call Run, because New already starts the queues'
+// goroutines. New fails if cfg or the variant is invalid.
 func New(cfg *rest.Config, ovn OVN, o Options) (*Controller, error) {
 	variant, err := ParseVariant(string(o.Variant))
 	if err != nil {
@@ -73,15 +74,15 @@ func New(cfg *rest.Config, ovn OVN, o Options) (*Controller, error) {
 		return nil, fmt.Errorf("migration: %w", err)
 	}
 	c := &Controller{
-		variant:    variant,
-		late:       o.Restarted && variant != Wake,
-		log:        o.Logger,
-		clients:    clients,
-		live:       clients,
-		ovn:        ovn,
-		pods:       newPodInformer(clients),
-		migrations: newMigrationInformer(clients),
-		turn:       make(chan struct{}, 1),
+		variant:        variant,
+		delayDiscovery: o.Restarted && variant != Wake,
+		log:            o.Logger,
+		clients:        clients,
+		live:           clients,
+		ovn:            ovn,
+		pods:           newPodInformer(clients),
+		migrations:     newMigrationInformer(clients),
+		turn:           make(chan struct{}, 1),
 	}
 	if err := c.addEventHandlers(); err != nil {
 		return nil, fmt.Errorf("migration: %w", err)
@@ -95,8 +96,7 @@ func New(cfg *rest.Config, ovn OVN, o Options) (*Controller, error) {
 	return c, nil
 }
 
-// Run runs the controller until ctx is done, and returns when its last goroutine
-// has ended. It returns nil then.
+// Run runs the controller until ctx is done. It returns nil after all its goroutines have stopped.
 func (c *Controller) Run(ctx context.Context) error {
 	ctx = logr.NewContext(ctx, c.log)
 	var running sync.WaitGroup
@@ -116,8 +116,8 @@ func (c *Controller) Run(ctx context.Context) error {
 	}
 	running.Go(func() { c.migrations.RunWithContext(ctx) })
 	if c.variant == Wake {
-		// It takes options away from ports that no migration in the cache needs, so
-		// it must have seen all of them first.
+		// Variant Wake removes options from ports that no cached migration needs, so the migration
+		// cache must sync before the workers start.
 		if !cache.WaitFor(ctx, "", c.migrations.HasSyncedChecker()) {
 			return nil
 		}
@@ -127,12 +127,12 @@ func (c *Controller) Run(ctx context.Context) error {
 	return nil
 }
 
-// awaitCRD returns when the API server serves migrations, or ctx is done
-// (kube-ovn.md#what-wakes-the-handler).
+// awaitCRD blocks until the API server serves the migration resource or ctx is done
+// (kube-ovn.md#what-triggers-the-handler).
 func (c *Controller) awaitCRD(ctx context.Context) error {
 	ticker := time.NewTicker(crdPeriod)
 	defer ticker.Stop()
-	if c.late {
+	if c.delayDiscovery {
 		if err := tick(ctx, ticker); err != nil {
 			return err
 		}

@@ -21,21 +21,21 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 )
 
-// TestWaitsForTheCRD: discovery is asked every 10 s; migrations that are there by
-// then are handled as soon as it answers.
+// TestWaitsForTheCRD checks that the controller polls discovery every 10 s and handles existing
+// migrations as soon as the CRD appears.
 func TestWaitsForTheCRD(t *testing.T) {
 	for _, v := range Variants() {
 		t.Run(string(v), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				without, with := newAPI(t, apiserver.Builtin()), newAPI(t, nil)
-				w := &world{t: t, api: with, wire: newWire(without.Transport()), ovn: newOVNTable(nil), start: time.Now()}
+				w := &world{t: t, api: with, transport: newInterceptor(without.Transport()), ovn: newFakeOVN(nil), start: time.Now()}
 				w.put(newVMI(), newPod(podOn("node-b")), newMigration())
 				without.put(newPod(podOn("node-b")))
 				w.run(v)
 				w.sleepUntil(25 * time.Second)
-				w.wire.mu.Lock()
-				w.wire.next = with.Transport()
-				w.wire.mu.Unlock()
+				w.transport.mu.Lock()
+				w.transport.next = with.Transport()
+				w.transport.mu.Unlock()
 				w.sleepUntil(time.Minute)
 				want := []time.Duration{30 * time.Second}
 				if diff := cmp.Diff(want, w.attemptsAt(MigrationQueue, migrationName)); diff != "" {
@@ -48,14 +48,14 @@ func TestWaitsForTheCRD(t *testing.T) {
 	}
 }
 
-func TestAnAPIServerWithoutAnswers(t *testing.T) {
+func TestUnreachableAPIServer(t *testing.T) {
 	for _, v := range Variants() {
 		t.Run(string(v), func(t *testing.T) {
 			inWorld(t, v, func(w *world) {
 				w.stop()
-				w.wire.mu.Lock()
-				w.wire.next = refusing{}
-				w.wire.mu.Unlock()
+				w.transport.mu.Lock()
+				w.transport.next = refusingTransport{}
+				w.transport.mu.Unlock()
 				w.run(v)
 				w.sleepUntil(time.Minute)
 			})
@@ -63,28 +63,28 @@ func TestAnAPIServerWithoutAnswers(t *testing.T) {
 	}
 }
 
-type refusing struct{}
+type refusingTransport struct{}
 
-func (refusing) RoundTrip(*http.Request) (*http.Response, error) {
+func (refusingTransport) RoundTrip(*http.Request) (*http.Response, error) {
 	return nil, errors.New("connection refused")
 }
 
-// TestRunLeavesNoGoroutine: when Run returns, everything that New and Run started
-// has ended, in the middle of whatever it was.
+// TestRunLeavesNoGoroutine checks that all goroutines started by New and Run have stopped when Run
+// returns, whatever they were doing.
 func TestRunLeavesNoGoroutine(t *testing.T) {
 	bound := newPod(podOn("node-b"))
 	tests := []struct {
-		name  string
-		story func(*world)
+		name     string
+		scenario func(*world)
 	}{
 		{"idle", func(*world) {}},
 		{"with a key in back-off", func(w *world) { w.put(newVMI(vmiOn("")), newMigration(), bound) }},
 		{"with a request under way", func(w *world) {
 			w.put(newVMI(), bound)
-			w.wire.before("GET /apis/kubevirt.io/v1/namespaces/default/virtualmachineinstances/vm", w.end)
+			w.transport.before("GET /apis/kubevirt.io/v1/namespaces/default/virtualmachineinstances/vm", w.end)
 			w.put(newMigration())
 		}},
-		{"while the other worker has its turn", func(w *world) {
+		{"while the other worker holds the lock", func(w *world) {
 			w.put(newVMI(), bound)
 			w.ovn.before = func(string) {
 				w.ovn.before = nil
@@ -100,9 +100,9 @@ func TestRunLeavesNoGoroutine(t *testing.T) {
 		for _, v := range Variants() {
 			t.Run(test.name+"/"+string(v), func(t *testing.T) {
 				inWorld(t, v, func(w *world) {
-					test.story(w)
+					test.scenario(w)
 					w.stop()
-					// The transport's part of a request may end a moment later.
+					// The transport's goroutine for a request may stop slightly later.
 					synctest.Wait()
 					if stacks := ownStacks(); len(stacks) > 0 {
 						t.Errorf("%d goroutines are left:\n%s", len(stacks), strings.Join(stacks, "\n\n"))
@@ -114,7 +114,8 @@ func TestRunLeavesNoGoroutine(t *testing.T) {
 	}
 }
 
-// ownStacks are the stacks of goroutines in the controller, its informers or queues.
+// ownStacks returns the stacks of the goroutines that belong to the controller, its informers or
+// its queues.
 func ownStacks() []string {
 	buffer := make([]byte, 1<<20)
 	all := strings.Split(string(buffer[:runtime.Stack(buffer, true)]), "\n\n")
@@ -123,9 +124,9 @@ func ownStacks() []string {
 	})
 }
 
-// TestSameStoryTwice: what a controller asks for and writes is a function of the
-// events, their times and order.
-func TestSameStoryTwice(t *testing.T) {
+// TestDeterministic checks that the controller's requests and writes depend only on the events,
+// their times and their order.
+func TestDeterministic(t *testing.T) {
 	for _, v := range Variants() {
 		t.Run(string(v), func(t *testing.T) {
 			type trace struct{ Requests, Attempts, Logs, Writes []string }
@@ -138,11 +139,11 @@ func TestSameStoryTwice(t *testing.T) {
 					w.put(newVMI(vmiOn("node-b"), stateOf(uid, "node-a", "node-b")), newMigration(phase(kubevirtv1.MigrationSucceeded)))
 					w.remove(sourcePod())
 					w.sleepUntil(time.Minute)
-					traces[i] = trace{w.wire.sent(), w.attempts, w.logs, w.ovn.written()}
+					traces[i] = trace{w.transport.sent(), w.attempts, w.logs, w.ovn.written()}
 				}, newPod(podNamed("older", 2), podOf("uid-older")))
 			}
-			// Here nothing puts requests in order: the watch of pods opens while
-			// discovery is asked.
+			// Nothing orders concurrent requests in this test: the pod watch opens at the same time
+			// as the discovery request.
 			for i := range traces {
 				slices.Sort(traces[i].Requests)
 			}
@@ -153,8 +154,8 @@ func TestSameStoryTwice(t *testing.T) {
 	}
 }
 
-// TestStartHandlesMigrationsInListOrder: a restart replays all migrations in the
-// order of the list, whichever order the cache's map has.
+// TestStartHandlesMigrationsInListOrder checks that a restarted controller handles all migrations
+// in list order, not in the iteration order of the cache's map.
 func TestStartHandlesMigrationsInListOrder(t *testing.T) {
 	for _, v := range Variants() {
 		t.Run(string(v), func(t *testing.T) {
@@ -180,7 +181,7 @@ func TestStartHandlesMigrationsInListOrder(t *testing.T) {
 	}
 }
 
-// TestReadsOnlyWhatItNeeds are the requests of one migration that is set up.
+// TestReadsOnlyWhatItNeeds checks the exact requests sent while one migration is set up.
 func TestReadsOnlyWhatItNeeds(t *testing.T) {
 	inWorld(t, None, func(w *world) {
 		w.put(newVMI(), newPod(podOn("node-b")), newMigration())
@@ -193,7 +194,7 @@ func TestReadsOnlyWhatItNeeds(t *testing.T) {
 			"GET /apis/kubevirt.io/v1/namespaces/default/virtualmachineinstancemigrations/migration",
 			"GET /apis/kubevirt.io/v1/namespaces/default/virtualmachineinstances/vm",
 		}
-		got := w.wire.sent()
+		got := w.transport.sent()
 		slices.Sort(got)
 		slices.Sort(want)
 		if diff := cmp.Diff(want, got); diff != "" {
@@ -202,8 +203,8 @@ func TestReadsOnlyWhatItNeeds(t *testing.T) {
 	})
 }
 
-// TestProtobufForCoreKindsOnly: the configuration's content type is respected where
-// the API server can serve it.
+// TestProtobufForCoreKindsOnly checks that the configured content type is used only for kinds that
+// the API server can serve in it.
 func TestProtobufForCoreKindsOnly(t *testing.T) {
 	got := map[string]string{}
 	cfg := &rest.Config{Host: "http://cluster", QPS: -1, ContentConfig: rest.ContentConfig{ContentType: k8sruntime.ContentTypeProtobuf},
@@ -230,8 +231,8 @@ type roundTripper func(*http.Request) (*http.Response, error)
 
 func (f roundTripper) RoundTrip(req *http.Request) (*http.Response, error) { return f(req) }
 
-// BenchmarkMigration is a minute in the life of a fresh controller that sets up one
-// migration, beside an API server without a gate.
+// BenchmarkMigration measures one virtual minute of a new controller that sets up one migration.
+// The API server answers requests directly, without the simulation's scheduler.
 func BenchmarkMigration(b *testing.B) {
 	for _, v := range []Variant{None, Both, Wake} {
 		b.Run(string(v), func(b *testing.B) {
@@ -244,7 +245,7 @@ func BenchmarkMigration(b *testing.B) {
 
 func oneMinute(b *testing.B, v Variant) {
 	server := &api{apiserver.New(apiserver.Options{}), &testing.T{}}
-	ovn := newOVNTable(nil)
+	ovn := newFakeOVN(nil)
 	ctx, cancel := context.WithCancel(context.Background())
 	c, err := New(&rest.Config{Host: "http://cluster", Transport: server.Transport(), QPS: -1}, ovn, Options{Variant: v})
 	if err != nil {

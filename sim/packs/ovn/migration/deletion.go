@@ -6,23 +6,23 @@ import (
 	"k8s.io/client-go/tools/cache"
 )
 
-// cleanPorts is the second queue's handler, of all variants but wake: when any launcher
-// pod of the VM was deleted it removes the options from all of its ports, even if another
-// pod of the VM is in the middle of a migration (kube-ovn.md#known-races), and the ports
-// themselves if it takes the VM for gone.
+// cleanPorts handles the pod queue in every variant except Wake. When any launcher pod of a VM is
+// deleted, it removes the migration options from all of the VM's ports, even if another pod of the
+// VM is migrating (kube-ovn.md#known-races). If it considers the VM gone, it also deletes the
+// ports.
 func (c *Controller) cleanPorts(ctx context.Context, vm string) error {
-	total, _, err := c.change(ctx, vm, always, func(port string) error {
+	total, _, err := c.updatePorts(ctx, vm, alwaysWrite, func(port string) error {
 		return c.ovn.CleanMigrateOptions(ctx, port)
 	})
 	if err != nil {
 		return err
 	}
 	c.log.Info("a launcher pod was deleted, migration options are removed", "key", vm, "ports", total)
-	stays, err := c.stays(ctx, vm)
+	stays, err := c.keepsPorts(ctx, vm)
 	if err != nil || stays {
 		return err
 	}
-	_, _, err = c.change(ctx, vm, always, func(port string) error {
+	_, _, err = c.updatePorts(ctx, vm, alwaysWrite, func(port string) error {
 		return c.ovn.DeleteLogicalSwitchPort(ctx, port)
 	})
 	if err == nil {
@@ -32,10 +32,10 @@ func (c *Controller) cleanPorts(ctx context.Context, vm string) error {
 	return err
 }
 
-// stays says whether a VM keeps its ports when one of its pods was deleted. Not all that have
-// to do: one without a VirtualMachine, and one whose pod went while nobody watched
-// (kube-ovn.md#bugs-of-the-newest-version).
-func (c *Controller) stays(ctx context.Context, vm string) (bool, error) {
+// keepsPorts reports whether a VM keeps its ports after one of its pods was deleted. Like upstream,
+// it wrongly returns false for a VMI without a VirtualMachine, and for a VM whose pod was deleted
+// while the watch was down (kube-ovn.md#bugs-in-the-newest-version).
+func (c *Controller) keepsPorts(ctx context.Context, vm string) (bool, error) {
 	if _, vanished := c.vanished.Load(vm); vanished {
 		return false, nil
 	}

@@ -1,39 +1,39 @@
-// Package migration is a model of the part of Kube-OVN that prepares the network for
-// the live migration of a VM. It was written for this project and has no code of
-// Kube-OVN. It takes over what decides how a race ends: what is read from the API
-// server and what from a cache, which events enqueue what, the queues and their
-// back-off, and each early return (kube-ovn.md). Everything else of Kube-OVN is left out.
+// Package migration models the part of Kube-OVN that prepares the network for the live migration of
+// a VM. It was written for this project and contains no Kube-OVN code. It reproduces what
+// determines the outcome of a race: which reads go to the API server and which to a cache, which
+// events enqueue which keys, the queues and their back-off, and every early return (kube-ovn.md).
+// The rest of Kube-OVN is omitted.
 //
-// Two queues have one worker each:
+// There are two queues, each with one worker:
 //
-//   - AddOrUpdateVMIMigration holds migrations. Its handler sets the migration options
-//     of the VM's ports, and takes them back at the end.
-//   - DeletePod holds VMs whose launcher pods were deleted. Its handler removes the
-//     options from the VM's ports.
+//   - AddOrUpdateVMIMigration holds migrations. Its handler sets the migration options on the VM's
+//     ports and resets them when the migration ends.
+//   - DeletePod holds VMs whose launcher pods were deleted. Its handler removes the options from
+//     the VM's ports.
 //
-// An error puts a key back with back-off; without an error it is forgotten, whether or
-// not anything was done. Each early return logs what was read and which condition was
-// false.
+// An error requeues the key with back-off. Otherwise the key is forgotten, even if the handler did
+// nothing. Every early return logs what the handler read and which condition was false.
 //
 // # Variants
 //
-// The variants are v1.15.10 without and with patches, and the design "wake" of this
-// project (kube-ovn.md#variants). That one reacts to state and not to events:
+// The variants are v1.15.10 with and without patches, and this project's own design, "wake"
+// (kube-ovn.md#variants). Variant wake is level-triggered:
 //
-//   - A pod wakes the migration that it was created for, and resets its back-off.
-//   - In every phase from Scheduling on, the handler compares the ports' options with
-//     what they ought to be, and writes the difference.
-//   - Options are removed only from ports that no unfinished migration needs. Whoever
-//     removes some wakes the unfinished migrations of the VM; the handler of migrations
-//     does not, because two migrations could then wake each other for ever.
-//   - The two workers take turns, so that neither decides about ports that the other is
+//   - A pod event enqueues the migration that the pod was created for and resets its back-off.
+//   - In every phase from Scheduling on, the handler compares the ports' options with the desired
+//     ones and writes the difference.
+//   - Options are removed only from ports that no unfinished migration needs. The pod queue's
+//     handler then enqueues the VM's unfinished migrations. The migration handler does not, because
+//     two migrations could enqueue each other forever.
+//   - The two workers share a lock, so neither makes a decision about ports that the other is
 //     changing.
-//   - Of several target pods, the one with a node counts, then the oldest, until the
-//     VMI names one.
+//   - Until the VMI names the target, the handler chooses among several target pods by preferring
+//     one with a node, then the oldest.
 //
-// It does not notice at once that the VM's own node becomes known, because it watches no
-// VMIs. And it does not set up migrations in phase Pending: one with hot-plugged volumes,
-// whose attachment pod waits for a target pod that waits for its network, still hangs.
+// Variant wake has two limits. It does not watch VMIs, so it does not notice immediately when the
+// VM's own node becomes known. It also does not set up migrations in phase Pending, so a migration
+// with hot-plugged volumes still hangs: its attachment pod waits for the target pod, which waits
+// for its network.
 //
 // The package imports no other package of this module.
 package migration

@@ -16,8 +16,8 @@ import (
 	kubevirtv1 "kubevirt.io/api/core/v1"
 )
 
-// The objects of the stories: VM default/vm runs in pod source on node-a and is to
-// move to pod target on node-b.
+// In these tests, VM default/vm runs in pod "source" on node-a and migrates to pod "target" on
+// node-b.
 const (
 	vmName        = "default/vm"
 	migrationName = "default/migration"
@@ -35,8 +35,8 @@ func build[T any](object T, edits []edit[T]) T {
 	return object
 }
 
-// newMigration is in phase Scheduling and knows its source pod, as every
-// migration does once KubeVirt accepted it.
+// newMigration returns a migration in phase Scheduling with its source pod set, as KubeVirt sets it
+// on every migration that it accepts.
 func newMigration(edits ...edit[*kubevirtv1.VirtualMachineInstanceMigration]) *kubevirtv1.VirtualMachineInstanceMigration {
 	m := &kubevirtv1.VirtualMachineInstanceMigration{
 		TypeMeta:   metav1.TypeMeta{APIVersion: "kubevirt.io/v1", Kind: "VirtualMachineInstanceMigration"},
@@ -60,7 +60,7 @@ func migrationNamed(name string, created int64) edit[*kubevirtv1.VirtualMachineI
 	}
 }
 
-// newMachine is a VM, which is there as long as nobody deletes it.
+// newMachine returns a VirtualMachine, which exists until a test deletes it.
 func newMachine(name string) *kubevirtv1.VirtualMachine {
 	return &kubevirtv1.VirtualMachine{
 		TypeMeta:   metav1.TypeMeta{APIVersion: "kubevirt.io/v1", Kind: "VirtualMachine"},
@@ -69,7 +69,7 @@ func newMachine(name string) *kubevirtv1.VirtualMachine {
 	}
 }
 
-// newVMI runs on node-a and has not been migrated.
+// newVMI returns a VMI that runs on node-a and has never migrated.
 func newVMI(edits ...edit[*kubevirtv1.VirtualMachineInstance]) *kubevirtv1.VirtualMachineInstance {
 	vmi := &kubevirtv1.VirtualMachineInstance{
 		TypeMeta:   metav1.TypeMeta{APIVersion: "kubevirt.io/v1", Kind: "VirtualMachineInstance"},
@@ -83,7 +83,7 @@ func vmiOn(node string) edit[*kubevirtv1.VirtualMachineInstance] {
 	return func(vmi *kubevirtv1.VirtualMachineInstance) { vmi.Status.NodeName = node }
 }
 
-// stateOf gives the VMI the migrationState of a migration between these nodes.
+// stateOf sets the VMI's migrationState to that of a migration from source to target.
 func stateOf(migration types.UID, source, target string) edit[*kubevirtv1.VirtualMachineInstance] {
 	return func(vmi *kubevirtv1.VirtualMachineInstance) {
 		vmi.Status.MigrationState = &kubevirtv1.VirtualMachineInstanceMigrationState{
@@ -92,7 +92,7 @@ func stateOf(migration types.UID, source, target string) edit[*kubevirtv1.Virtua
 	}
 }
 
-// newPod is the launcher pod of a migration's target; it is not bound.
+// newPod returns the target launcher pod of a migration, not yet bound to a node.
 func newPod(edits ...edit[*corev1.Pod]) *corev1.Pod {
 	pod := &corev1.Pod{
 		TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"},
@@ -126,30 +126,30 @@ func podOf(migration types.UID) edit[*corev1.Pod] {
 	}
 }
 
-// sourcePod is the pod that the VM runs in at first.
+// sourcePod returns the pod that the VM initially runs in.
 func sourcePod() *corev1.Pod {
 	return newPod(podNamed("source", 1), podOf(""), podOn("node-a"), func(pod *corev1.Pod) { pod.Status.Phase = corev1.PodRunning })
 }
 
 func instant(seconds int64) metav1.Time { return metav1.NewTime(time.Unix(seconds, 0).UTC()) }
 
-// ovnTable is an OVN that keeps its ports in memory, and a record of the writes.
-type ovnTable struct {
+// fakeOVN is an in-memory OVN that records its writes.
+type fakeOVN struct {
 	mu     sync.Mutex
 	ports  map[string]LogicalSwitchPort
 	writes []string
-	fail   error // of the next write
+	fail   error // returned by the next write
 	before func(op string)
 }
 
-func newOVNTable(options map[string]string) *ovnTable {
-	return &ovnTable{ports: map[string]LogicalSwitchPort{
+func newFakeOVN(options map[string]string) *fakeOVN {
+	return &fakeOVN{ports: map[string]LogicalSwitchPort{
 		portName: {Name: portName, ExternalIDs: map[string]string{PodID: vmName}, Options: options},
 		"other":  {Name: "other", ExternalIDs: map[string]string{PodID: "default/other"}},
 	}}
 }
 
-func (o *ovnTable) ListLogicalSwitchPorts(_ context.Context, ids map[string]string) ([]LogicalSwitchPort, error) {
+func (o *fakeOVN) ListLogicalSwitchPorts(_ context.Context, ids map[string]string) ([]LogicalSwitchPort, error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	var found []LogicalSwitchPort
@@ -163,23 +163,23 @@ func (o *ovnTable) ListLogicalSwitchPorts(_ context.Context, ids map[string]stri
 	return found, nil
 }
 
-func (o *ovnTable) SetMigrateOptions(_ context.Context, port, source, target string) error {
+func (o *fakeOVN) SetMigrateOptions(_ context.Context, port, source, target string) error {
 	return o.write("set", port, map[string]string{RequestedChassis: source + "," + target, ActivationStrategy: RARP})
 }
 
-func (o *ovnTable) ResetMigrateOptions(_ context.Context, port, chassis string) error {
+func (o *fakeOVN) ResetMigrateOptions(_ context.Context, port, chassis string) error {
 	return o.write("reset", port, map[string]string{RequestedChassis: chassis})
 }
 
-func (o *ovnTable) CleanMigrateOptions(_ context.Context, port string) error {
+func (o *fakeOVN) CleanMigrateOptions(_ context.Context, port string) error {
 	return o.write("clean", port, nil)
 }
 
-func (o *ovnTable) DeleteLogicalSwitchPort(_ context.Context, port string) error {
+func (o *fakeOVN) DeleteLogicalSwitchPort(_ context.Context, port string) error {
 	return o.write("delete", port, nil)
 }
 
-func (o *ovnTable) write(op, port string, options map[string]string) error {
+func (o *fakeOVN) write(op, port string, options map[string]string) error {
 	if o.before != nil {
 		o.before(op)
 	}
@@ -199,28 +199,28 @@ func (o *ovnTable) write(op, port string, options map[string]string) error {
 	return nil
 }
 
-// options is what the VM's port has: "requested-chassis activation-strategy".
-func (o *ovnTable) options() string {
+// options returns the options of the VM's port as "requested-chassis activation-strategy".
+func (o *fakeOVN) options() string {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	options := o.ports[portName].Options
 	return strings.TrimSpace(options[RequestedChassis] + " " + options[ActivationStrategy])
 }
 
-func (o *ovnTable) written() []string {
+func (o *fakeOVN) written() []string {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	return slices.Clone(o.writes)
 }
 
-// liveObjects is a reader of objects that stand still.
-type liveObjects struct {
+// fakeReader is a reader that serves a fixed set of objects.
+type fakeReader struct {
 	migrations []*kubevirtv1.VirtualMachineInstanceMigration
 	vmi        *kubevirtv1.VirtualMachineInstance
 	fail       error
 }
 
-func (l *liveObjects) migration(_ context.Context, namespace, name string) (*kubevirtv1.VirtualMachineInstanceMigration, error) {
+func (l *fakeReader) migration(_ context.Context, namespace, name string) (*kubevirtv1.VirtualMachineInstanceMigration, error) {
 	for _, m := range l.migrations {
 		if m.Namespace == namespace && m.Name == name {
 			return m, l.fail
@@ -229,13 +229,13 @@ func (l *liveObjects) migration(_ context.Context, namespace, name string) (*kub
 	return nil, fmt.Errorf("get migration: %w", apierrors.NewNotFound(kubevirtv1.Resource(migrationResource), name))
 }
 
-func (l *liveObjects) instance(_ context.Context, namespace, name string) (*kubevirtv1.VirtualMachineInstance, error) {
+func (l *fakeReader) instance(_ context.Context, namespace, name string) (*kubevirtv1.VirtualMachineInstance, error) {
 	if l.vmi == nil || l.vmi.Namespace != namespace || l.vmi.Name != name {
 		return nil, fmt.Errorf("get VMI: %w", apierrors.NewNotFound(kubevirtv1.Resource(instanceResource), name))
 	}
 	return l.vmi, nil
 }
 
-func (l *liveObjects) machine(_ context.Context, _, name string) (*kubevirtv1.VirtualMachine, error) {
+func (l *fakeReader) machine(_ context.Context, _, name string) (*kubevirtv1.VirtualMachine, error) {
 	return newMachine(name), nil
 }

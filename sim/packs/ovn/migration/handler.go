@@ -9,9 +9,9 @@ import (
 	kubevirtv1 "kubevirt.io/api/core/v1"
 )
 
-// handleMigration is the handler of all variants but wake: it acts on the phase
-// that the migration has now, which may be a later one than that of the event. A
-// nil error drops the key, whatever was found.
+// handleMigration handles the migration queue in every variant except Wake. It acts on the
+// migration's current phase, which may be later than the phase in the event. Returning nil drops
+// the key, even if the ports were not set up.
 func (c *Controller) handleMigration(ctx context.Context, key string) error {
 	namespace, name, err := cache.SplitMetaNamespaceKey(key)
 	if err != nil {
@@ -40,31 +40,31 @@ func (c *Controller) handleMigration(ctx context.Context, key string) error {
 	return nil
 }
 
-// setUp lets both nodes of the migration claim the VM's ports.
+// setUp allows both the source and the target node to claim the VM's ports.
 func (c *Controller) setUp(ctx context.Context, m *kubevirtv1.VirtualMachineInstanceMigration, vmi *kubevirtv1.VirtualMachineInstance) error {
 	pods := c.migrationPods(m)
 	if len(pods) == 0 {
 		return c.retryOrDrop(m, c.variant.retriesPod(), noPod(m))
 	}
-	// The first pod, whichever it is: the upstream handler does not look for the
-	// launcher among the attachment pods of hot-plugged volumes. Its cache lists them
-	// in the order of a map, another at each attempt; here they take turns.
+	// The upstream handler takes the first pod listed, without distinguishing the launcher from the
+	// attachment pods of hot-plugged volumes. Its cache lists pods in map order, which differs on
+	// each attempt. The model stays deterministic by rotating through the pods.
 	route := routeOf(m, vmi, pods[c.migrationQueue.NumRequeues(nameOf(m))%len(pods)])
 	if missing := route.unknown(); missing != "" {
 		return c.retryOrDrop(m, c.variant.retriesNode(), missing)
 	}
-	if route.stays() {
+	if route.sameNode() {
 		c.drop(m, reason("source and target node of migration %s are both %s", nameOf(m), route.source))
 		return nil
 	}
-	return c.writeRoute(ctx, m, route, always)
+	return c.writeRoute(ctx, m, route, alwaysWrite)
 }
 
-// writeRoute sets the migration options of those of the VM's ports that are not
-// right already.
+// writeRoute sets the migration options on the VM's ports, skipping those for which right returns
+// true.
 func (c *Controller) writeRoute(ctx context.Context, m *kubevirtv1.VirtualMachineInstanceMigration, r route, right func(LogicalSwitchPort) bool) error {
 	vm := vmOfMigration(m)
-	total, written, err := c.change(ctx, vm, right, func(port string) error {
+	total, written, err := c.updatePorts(ctx, vm, right, func(port string) error {
 		return c.ovn.SetMigrateOptions(ctx, port, r.source, r.target)
 	})
 	switch {
@@ -78,7 +78,7 @@ func (c *Controller) writeRoute(ctx context.Context, m *kubevirtv1.VirtualMachin
 	return nil
 }
 
-// finish gives the VM's ports to the node on which the VM is after the migration.
+// finish pins the VM's ports to the node that the VM is on after the migration.
 func (c *Controller) finish(ctx context.Context, m *kubevirtv1.VirtualMachineInstanceMigration, vmi *kubevirtv1.VirtualMachineInstance) error {
 	state := vmi.Status.MigrationState
 	if !owns(m, state) {
@@ -94,7 +94,7 @@ func (c *Controller) finish(ctx context.Context, m *kubevirtv1.VirtualMachineIns
 		return nil
 	}
 	vm := vmOfMigration(m)
-	total, _, err := c.change(ctx, vm, always, func(port string) error {
+	total, _, err := c.updatePorts(ctx, vm, alwaysWrite, func(port string) error {
 		return c.ovn.ResetMigrateOptions(ctx, port, chassis)
 	})
 	switch {
@@ -108,7 +108,8 @@ func (c *Controller) finish(ctx context.Context, m *kubevirtv1.VirtualMachineIns
 	return nil
 }
 
-// retryOrDrop returns the reason as an error if the variant retries in this case.
+// retryOrDrop returns reason as an error if retry is true. Otherwise it logs reason and returns
+// nil.
 func (c *Controller) retryOrDrop(m *kubevirtv1.VirtualMachineInstanceMigration, retry bool, reason string) error {
 	if retry {
 		return errors.New(reason)
@@ -117,10 +118,10 @@ func (c *Controller) retryOrDrop(m *kubevirtv1.VirtualMachineInstanceMigration, 
 	return nil
 }
 
-// drop explains an early return without an error.
+// drop logs why the handler returns early without an error.
 func (c *Controller) drop(m *kubevirtv1.VirtualMachineInstanceMigration, reason string) {
 	c.log.Info(reason, "key", nameOf(m), "vm", vmOfMigration(m), "phase", m.Status.Phase)
 }
 
-// gone says whether err is the API server's answer that there is no such object.
+// gone reports whether err is a NotFound error.
 func gone(err error) bool { return apierrors.IsNotFound(err) }

@@ -13,7 +13,7 @@ import (
 	kubevirtv1 "kubevirt.io/api/core/v1"
 )
 
-// handlerWorld is one direct call of a handler: what it reads and what came of it.
+// handlerWorld holds the inputs and results of one direct call to a handler.
 type handlerWorld struct {
 	migration *kubevirtv1.VirtualMachineInstanceMigration
 	vmi       *kubevirtv1.VirtualMachineInstance
@@ -22,14 +22,15 @@ type handlerWorld struct {
 	options   map[string]string
 	noPorts   bool
 
-	ovn  *ovnTable
+	ovn  *fakeOVN
 	logs []string
 }
 
-// controller makes a controller of the variant that reads the world and is not running.
+// controller returns a controller of the given variant that reads w's objects. It does not start
+// the controller.
 func (w *handlerWorld) controller(t *testing.T, v Variant) *Controller {
 	t.Helper()
-	w.ovn = newOVNTable(w.options)
+	w.ovn = newFakeOVN(w.options)
 	if w.noPorts {
 		delete(w.ovn.ports, portName)
 	}
@@ -40,7 +41,7 @@ func (w *handlerWorld) controller(t *testing.T, v Variant) *Controller {
 	}
 	t.Cleanup(c.migrationQueue.ShutDown)
 	t.Cleanup(c.podQueue.ShutDown)
-	live := &liveObjects{vmi: w.vmi}
+	live := &fakeReader{vmi: w.vmi}
 	if w.migration != nil {
 		live.migrations = append(live.migrations, w.migration)
 		w.others = append([]*kubevirtv1.VirtualMachineInstanceMigration{w.migration}, w.others...)
@@ -59,7 +60,7 @@ func (w *handlerWorld) controller(t *testing.T, v Variant) *Controller {
 	return c
 }
 
-// logInto collects the messages of information, without their values.
+// logInto returns a logger that appends each message, without its key-value pairs, to messages.
 func logInto(messages *[]string) logr.Logger {
 	return funcr.NewJSON(func(line string) { *messages = append(*messages, messageOf(line)) }, funcr.Options{})
 }
@@ -134,7 +135,7 @@ func TestEndOfAMigration(t *testing.T) {
 	tests := []struct {
 		name  string
 		world handlerWorld
-		want  result // of all variants but wake
+		want  result // for every variant except Wake
 		wake  result
 	}{
 		{"succeeded", handlerWorld{migration: succeeded, vmi: newVMI(vmiOn("node-b"), stateOf(uid, "node-a", "node-b")), options: moving},
@@ -177,7 +178,7 @@ func TestFailuresAreRetried(t *testing.T) {
 		name  string
 		world handlerWorld
 		spoil func(*Controller, *handlerWorld)
-		want  map[Variant]string // an empty one is no error
+		want  map[Variant]string // empty means no error
 	}{
 		{"the migration is gone", handlerWorld{vmi: newVMI()}, nil, map[Variant]string{
 			None: `get migration: virtualmachineinstancemigrations.kubevirt.io "migration" not found`}},
@@ -185,7 +186,7 @@ func TestFailuresAreRetried(t *testing.T) {
 			None: `get VMI: virtualmachineinstances.kubevirt.io "vm" not found`,
 			Wake: "source node of default/migration is not known yet: VMI default/vm does not exist"}},
 		{"the migration cannot be read", handlerWorld{migration: newMigration(), vmi: newVMI(), pods: bound},
-			func(c *Controller, _ *handlerWorld) { c.live.(*liveObjects).fail = fault },
+			func(c *Controller, _ *handlerWorld) { c.live.(*fakeReader).fail = fault },
 			map[Variant]string{None: "no leader", Wake: "no leader"}},
 		{"OVN refuses", handlerWorld{migration: newMigration(), vmi: newVMI(), pods: bound},
 			func(_ *Controller, w *handlerWorld) { w.ovn.fail = fault },
@@ -213,9 +214,9 @@ func TestFailuresAreRetried(t *testing.T) {
 	}
 }
 
-// result is what one call of a handler came to.
+// result is the outcome of one call to a handler.
 type result struct {
-	reason  string // what it said: the error, or else its last message
+	reason  string // the error text, or else the last log message
 	err     bool
 	options string
 }

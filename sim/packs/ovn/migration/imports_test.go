@@ -6,8 +6,8 @@ import (
 	"testing"
 )
 
-// TestKnowsNothingOfTheSimulator: the controller is ordinary code.
-func TestKnowsNothingOfTheSimulator(t *testing.T) {
+// TestDoesNotImportSimulator checks that the controller depends on no other package of this module.
+func TestDoesNotImportSimulator(t *testing.T) {
 	const module = "github.com/vmreplay/vmreplay/"
 	out, err := exec.Command("go", "list", "-deps", ".").CombinedOutput()
 	if err != nil {

@@ -10,9 +10,9 @@ import (
 	kubevirtv1 "kubevirt.io/api/core/v1"
 )
 
-// Resync periods. The real one of migrations is drawn from 12 to 24 hours; a drawn
-// number would differ from run to run, and a resync has no effect on either
-// informer.
+// Resync periods. Upstream picks the migration resync period at random between 12 and 24 hours. The
+// model fixes it, because a random value would differ between runs and a resync has no effect on
+// either informer.
 const (
 	podResync       = 0
 	migrationResync = 12 * time.Hour
@@ -20,7 +20,7 @@ const (
 
 // Names of the informers' indexes.
 const (
-	byMigration = "migration" // pods, by the UID of the migration that made them
+	byMigration = "migration" // pods, by the UID of the migration they were created for
 	byUID       = "uid"       // migrations, by their own UID
 	byVM        = "vm"        // pods and migrations, by "namespace/VM"
 )
@@ -45,19 +45,20 @@ func newMigrationInformer(c clients) cache.SharedIndexInformer {
 		})
 }
 
-// listWatch lists first and then watches. The controller's model uses client-go
-// 0.34, which does so; later versions stream the list through the watch, and hand
-// its objects to the handlers in random order.
+// listWatch makes an informer list first and then watch, as client-go 0.34 does in the upstream
+// controller. Later versions stream the list through the watch and pass its objects to the handlers
+// in random order.
 type listWatch struct{ *cache.ListWatch }
 
 func newListWatch(c cache.Getter, resource string) cache.ListerWatcher {
 	return listWatch{cache.NewListWatchFromClient(c, resource, metav1.NamespaceAll, fields.Everything())}
 }
 
-// IsWatchListSemanticsUnSupported is what client-go asks for before it streams.
+// IsWatchListSemanticsUnSupported tells client-go not to stream the list.
 func (listWatch) IsWatchListSemanticsUnSupported() bool { return true }
 
-// indexBy makes an index of one value; objects with the empty value are left out.
+// indexBy returns an index function with one value per object. Objects whose value is empty are not
+// indexed.
 func indexBy[T any](value func(T) string) cache.IndexFunc {
 	return func(obj any) ([]string, error) {
 		if o, ok := obj.(T); ok {
@@ -69,21 +70,21 @@ func indexBy[T any](value func(T) string) cache.IndexFunc {
 	}
 }
 
-// addEventHandlers says which events enqueue what.
+// addEventHandlers registers the informer event handlers that enqueue keys.
 func (c *Controller) addEventHandlers() error {
 	onMigration := cache.ResourceEventHandlerFuncs{
 		AddFunc:    func(obj any) { c.enqueueMigration(obj) },
 		UpdateFunc: c.migrationUpdated,
 	}
 	onPod := cache.ResourceEventHandlerFuncs{
-		DeleteFunc: func(obj any) { c.podDeleted(deleted(obj)) },
+		DeleteFunc: func(obj any) { c.podDeleted(unwrapTombstone(obj)) },
 	}
 	if c.variant == Wake {
 		onMigration.UpdateFunc = func(before, after any) {
 			c.migrationUpdated(before, after)
 			c.migrationEnded(before, after)
 		}
-		onMigration.DeleteFunc = func(obj any) { c.migrationDeleted(deleted(obj)) }
+		onMigration.DeleteFunc = func(obj any) { c.migrationDeleted(unwrapTombstone(obj)) }
 		onPod.AddFunc = func(obj any) { c.wakeMigration(obj) }
 		onPod.UpdateFunc = c.podUpdated
 	}
@@ -120,30 +121,31 @@ func (c *Controller) podDeleted(obj any) {
 		if pod.DeletionTimestamp == nil {
 			c.vanished.Store(vm, true)
 		}
-		c.podQueue.Add(vm) // in variant wake, this wakes the VM's migrations too
+		c.podQueue.Add(vm) // in variant Wake, the handler also enqueues the VM's migrations
 	} else if c.variant == Wake {
 		c.wakeMigration(pod)
 	}
 }
 
-// deleted unwraps the object of a deletion that a new list brought to light.
-func deleted(obj any) any {
+// unwrapTombstone returns the object inside a tombstone, which an informer delivers when a relist
+// reveals a deletion.
+func unwrapTombstone(obj any) any {
 	if tombstone, ok := obj.(cache.DeletedFinalStateUnknown); ok {
 		return tombstone.Obj
 	}
 	return obj
 }
 
-// Values of the label kubevirt.io of pods.
+// Values of the pod label kubevirt.io.
 const (
-	launcher   = "virt-launcher" // a VM runs in it
-	attachment = "hotplug-disk"  // it brings a hot-plugged volume to a launcher's node
+	launcher   = "virt-launcher" // a pod that runs a VM
+	attachment = "hotplug-disk"  // a pod that attaches a hot-plugged volume to a launcher's node
 )
 
-// migrationUID is the UID of the migration that the pod was made for, or empty.
+// migrationUID returns the UID of the migration that the pod was created for, or "".
 func migrationUID(pod *corev1.Pod) string { return pod.Labels[kubevirtv1.MigrationJobLabel] }
 
-// vmOfPod is the "namespace/VM" of a launcher pod, or empty for any other pod.
+// vmOfPod returns the "namespace/VM" key of a launcher pod, or "" for any other pod.
 func vmOfPod(pod *corev1.Pod) string {
 	app, labelled := pod.Labels[kubevirtv1.AppLabel]
 	if labelled && app != launcher {
@@ -164,6 +166,6 @@ func vmOfMigration(m *kubevirtv1.VirtualMachineInstanceMigration) string {
 	return vmKey(m.Namespace, m.Spec.VMIName)
 }
 
-// vmKey is the name of a VM in queues and in the ports' external IDs. A VM and its
-// VMI have the same name.
+// vmKey returns the key of a VM in queues and in the ports' external IDs. A VM and its VMI have the
+// same name.
 func vmKey(namespace, name string) string { return namespace + "/" + name }

@@ -7,25 +7,24 @@ import (
 	"slices"
 )
 
-// Options of a logical switch port that bear on migrations, and the external ID
-// that says whose port it is.
+// The logical switch port options that affect migrations, and the external ID that identifies a
+// port's VM.
 const (
 	// RequestedChassis is the chassis that may claim the port; during a migration
 	// there are two, "source,target".
 	RequestedChassis = "requested-chassis"
-	// ActivationStrategy says what makes OVN switch from the first chassis to the
-	// second.
+	// ActivationStrategy selects what makes OVN switch from the first chassis to the second.
 	ActivationStrategy = "activation-strategy"
-	// RARP is the strategy used: the target sends a reverse ARP when the VM runs.
+	// RARP is the activation strategy used: the target sends a reverse ARP once the VM runs there.
 	RARP = "rarp"
-	// PodID is the key of the external ID "namespace/VM" of a VM's ports.
+	// PodID is the key of the external ID that holds "namespace/VM" on a VM's ports.
 	PodID = "pod"
 )
 
-// OVN is the part of the client of OVN's northbound database that is needed.
+// OVN is the subset of the OVN northbound database client that the controller needs.
 type OVN interface {
-	// ListLogicalSwitchPorts returns the ports that have all of these external
-	// IDs, as the client's local cache has them.
+	// ListLogicalSwitchPorts returns the ports in the client's local cache that have all of the
+	// given external IDs.
 	ListLogicalSwitchPorts(ctx context.Context, externalIDs map[string]string) ([]LogicalSwitchPort, error)
 	// SetMigrateOptions sets requested-chassis to "source,target" and
 	// activation-strategy to rarp.
@@ -35,37 +34,37 @@ type OVN interface {
 	ResetMigrateOptions(ctx context.Context, port, chassis string) error
 	// CleanMigrateOptions removes both options.
 	CleanMigrateOptions(ctx context.Context, port string) error
-	// DeleteLogicalSwitchPort removes the port, if there is one.
+	// DeleteLogicalSwitchPort deletes the port if it exists.
 	DeleteLogicalSwitchPort(ctx context.Context, port string) error
 }
 
-// A LogicalSwitchPort is a row of the table of that name.
+// A LogicalSwitchPort is a row of OVN's logical switch port table.
 type LogicalSwitchPort struct {
 	Name                 string
 	ExternalIDs, Options map[string]string
 }
 
-// migrating says whether the port is set up for a migration between these nodes.
+// migrating reports whether the port is set up for a migration from source to target.
 func (p LogicalSwitchPort) migrating(source, target string) bool {
 	return p.Options[RequestedChassis] == source+","+target && p.Options[ActivationStrategy] == RARP
 }
 
-// pinned says whether the port needs no change to end up on that chassis alone. A
-// port without requested-chassis goes wherever the VM is.
+// pinned reports whether the port will end up on chassis alone without further changes. That
+// includes a port without requested-chassis, which follows the VM.
 func (p LogicalSwitchPort) pinned(chassis string) bool {
 	requested, set := p.Options[RequestedChassis]
 	_, strategy := p.Options[ActivationStrategy]
 	return !set || requested == chassis && !strategy
 }
 
-// clean says whether the port has none of the options.
+// clean reports whether the port has neither migration option.
 func (p LogicalSwitchPort) clean() bool {
 	_, requested := p.Options[RequestedChassis]
 	_, strategy := p.Options[ActivationStrategy]
 	return !requested && !strategy
 }
 
-// ports lists the ports of a VM by name. vm is "namespace/VM".
+// ports returns the ports of a VM, sorted by name. vm is "namespace/VM".
 func (c *Controller) ports(ctx context.Context, vm string) ([]LogicalSwitchPort, error) {
 	ports, err := c.ovn.ListLogicalSwitchPorts(ctx, map[string]string{PodID: vm})
 	if err != nil {
@@ -75,9 +74,9 @@ func (c *Controller) ports(ctx context.Context, vm string) ([]LogicalSwitchPort,
 	return ports, nil
 }
 
-// change calls write for every port of the VM that is not right yet, up to the
-// first error. It returns how many ports there are and how many it wrote.
-func (c *Controller) change(ctx context.Context, vm string, right func(LogicalSwitchPort) bool, write func(port string) error) (total, written int, err error) {
+// updatePorts calls write for each of the VM's ports for which right returns false, and stops at
+// the first error. It returns the number of ports and the number written.
+func (c *Controller) updatePorts(ctx context.Context, vm string, right func(LogicalSwitchPort) bool, write func(port string) error) (total, written int, err error) {
 	ports, err := c.ports(ctx, vm)
 	if err != nil {
 		return 0, 0, err
@@ -94,5 +93,5 @@ func (c *Controller) change(ctx context.Context, vm string, right func(LogicalSw
 	return len(ports), written, nil
 }
 
-// always is the right of callers that write whatever the port has.
-func always(LogicalSwitchPort) bool { return false }
+// alwaysWrite makes updatePorts write every port, whatever its current options.
+func alwaysWrite(LogicalSwitchPort) bool { return false }

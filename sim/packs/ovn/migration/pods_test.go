@@ -34,7 +34,7 @@ func TestVMOfPod(t *testing.T) {
 		{"launcher without the VM's name", newPod(labels(app, launcher), owned), "default/owner"},
 		{"the VM's name alone", newPod(labels(name, "vm")), "default/vm"},
 		{"attachment pod", newPod(labels(app, attachment, name, "vm"), owned), ""},
-		{"launcher of nothing", newPod(labels(app, launcher)), ""},
+		{"launcher without a VM", newPod(labels(app, launcher)), ""},
 		{"pod of something else", newPod(labels("app", "web"), owned), ""},
 	}
 	for _, test := range tests {
@@ -46,17 +46,17 @@ func TestVMOfPod(t *testing.T) {
 	}
 }
 
-// TestPodDeleted: what becomes of the options "node-a" and of a strategy that was
-// left behind, when a launcher pod of the VM goes.
+// TestPodDeleted checks what happens to a port with requested-chassis "node-a" and a leftover
+// activation strategy when a launcher pod of the VM is deleted.
 func TestPodDeleted(t *testing.T) {
 	other := newPod(podNamed("other", 5), podOf("uid-older"), podOn("node-c"))
 	ofVM := func(pod *corev1.Pod) { pod.Labels[kubevirtv1.DeprecatedVirtualMachineNameLabel] = "other" }
 	attaching := func(pod *corev1.Pod) { pod.Labels[kubevirtv1.AppLabel] = attachment }
 	removed := []string{"clean vm.default"}
 	tests := []struct {
-		name  string
-		story func(*world)
-		// The writes of the variants that are told apart here.
+		name     string
+		scenario func(*world)
+		// The expected writes: none is for every variant except Wake.
 		none, wake []string
 	}{
 		{"another pod of the VM", func(w *world) { w.put(newVMI(), sourcePod(), other); w.remove(other) },
@@ -91,7 +91,7 @@ func TestPodDeleted(t *testing.T) {
 				inWorld(t, v, func(w *world) {
 					w.ovn.ports[portName] = LogicalSwitchPort{Name: portName, ExternalIDs: map[string]string{PodID: vmName},
 						Options: map[string]string{RequestedChassis: "node-a", ActivationStrategy: RARP}}
-					test.story(w)
+					test.scenario(w)
 					want := test.none
 					if v == Wake {
 						want = test.wake
@@ -103,22 +103,22 @@ func TestPodDeleted(t *testing.T) {
 	}
 }
 
-// TestDeletionsThatANewListBringsToLight: a watch that broke may have missed the
-// deletion of a pod, or that and the creation of a namesake.
-func TestDeletionsThatANewListBringsToLight(t *testing.T) {
-	namesake := newPod(podOn("node-c"), func(pod *corev1.Pod) { pod.UID = "uid-namesake" })
+// TestDeletionsFoundByRelist covers a broken watch that missed a pod's deletion, or its deletion
+// and recreation under the same name.
+func TestDeletionsFoundByRelist(t *testing.T) {
+	replacement := newPod(podOn("node-c"), func(pod *corev1.Pod) { pod.UID = "uid-replacement" })
 	tests := []struct {
 		name  string
 		event func(*Controller)
 		want  int // VMs enqueued
 	}{
 		{"deleted", func(c *Controller) {
-			c.podDeleted(deleted(cache.DeletedFinalStateUnknown{Key: "default/target", Obj: newPod()}))
+			c.podDeleted(unwrapTombstone(cache.DeletedFinalStateUnknown{Key: "default/target", Obj: newPod()}))
 		}, 1},
 		{"deleted, the object is not known", func(c *Controller) {
-			c.podDeleted(deleted(cache.DeletedFinalStateUnknown{Key: "default/target"}))
+			c.podDeleted(unwrapTombstone(cache.DeletedFinalStateUnknown{Key: "default/target"}))
 		}, 0},
-		{"replaced by a namesake", func(c *Controller) { c.podUpdated(newPod(podOn("node-b")), namesake) }, 1},
+		{"replaced by a pod of the same name", func(c *Controller) { c.podUpdated(newPod(podOn("node-b")), replacement) }, 1},
 		{"not replaced", func(c *Controller) { c.podUpdated(newPod(), newPod(podOn("node-b"))) }, 0},
 	}
 	for _, test := range tests {
@@ -144,13 +144,13 @@ func TestTargetPod(t *testing.T) {
 		{"none", nil, ""},
 		{"pod of another migration", []*corev1.Pod{newPod(podOf("uid-older"))}, ""},
 		{"launcher before attachment pod", []*corev1.Pod{newPod(podNamed("a", 30), attaching), newPod(podNamed("b", 20), leaving)}, "b"},
-		{"the one that goes on", []*corev1.Pod{newPod(podNamed("a", 30), failed), newPod(podNamed("b", 30), leaving), newPod(podNamed("c", 20))}, "c"},
+		{"the one that is still live", []*corev1.Pod{newPod(podNamed("a", 30), failed), newPod(podNamed("b", 30), leaving), newPod(podNamed("c", 20))}, "c"},
 		{"the oldest", []*corev1.Pod{newPod(podNamed("a", 20)), newPod(podNamed("b", 30)), newPod(podNamed("c", 10))}, "c"},
 		{"the one with a node", []*corev1.Pod{newPod(podNamed("a", 20)), newPod(podNamed("b", 30), podOn("node-b"))}, "b"},
-		{"one with a node that is leaving is none", []*corev1.Pod{newPod(podNamed("a", 20)), newPod(podNamed("b", 30), podOn("node-b"), leaving)}, "a"},
+		{"a bound pod that is being deleted loses", []*corev1.Pod{newPod(podNamed("a", 20)), newPod(podNamed("b", 30), podOn("node-b"), leaving)}, "a"},
 		{"of the same age, the first by name", []*corev1.Pod{newPod(podNamed("b", 20)), newPod(podNamed("a", 20))}, "a"},
 		{"an attachment pod alone", []*corev1.Pod{newPod(podNamed("a", 20), attaching)}, ""},
-		{"a pod that does not say what it is", []*corev1.Pod{newPod(podNamed("a", 20), func(pod *corev1.Pod) { delete(pod.Labels, kubevirtv1.AppLabel) })}, "a"},
+		{"a pod without the app label", []*corev1.Pod{newPod(podNamed("a", 20), func(pod *corev1.Pod) { delete(pod.Labels, kubevirtv1.AppLabel) })}, "a"},
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {

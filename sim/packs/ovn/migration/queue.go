@@ -17,8 +17,7 @@ const (
 	PodQueue = "DeletePod"
 )
 
-// workerPeriod is the pause before a worker that ended starts again
-// (kube-ovn.md#queue).
+// workerPeriod is the delay before a worker that returned is started again (kube-ovn.md#queue).
 const workerPeriod = 50 * time.Millisecond
 
 type queue struct {
@@ -26,19 +25,18 @@ type queue struct {
 	workqueue.TypedRateLimitingInterface[string]
 }
 
-// defaultQueue makes a queue with the back-off that client-go gives to a caller
-// without wishes: 5 ms doubling up to 1000 s for a key, and 10 a second after a
-// burst of 100 for all.
+// defaultQueue returns a queue with client-go's default rate limiter: a per-key back-off of 5 ms
+// doubling up to 1000 s, and an overall limit of 10 per second with a burst of 100.
 func defaultQueue(name string) workqueue.TypedRateLimitingInterface[string] {
 	return workqueue.NewTypedRateLimitingQueueWithConfig(
 		workqueue.DefaultTypedControllerRateLimiter[string](),
 		workqueue.TypedRateLimitingQueueConfig[string]{Name: name})
 }
 
-// A handler does the work of one key. An error puts the key back with back-off.
+// A handler processes one key. An error requeues the key with back-off.
 type handler func(ctx context.Context, key string) error
 
-// handlers returns the variant's handlers of the two queues.
+// handlers returns the variant's handlers for the two queues.
 func (c *Controller) handlers() (migration, pod handler) {
 	if c.variant == Wake {
 		return c.settleMigration, c.settleVM
@@ -53,7 +51,7 @@ func (c *Controller) startWorkers(ctx context.Context, running *sync.WaitGroup) 
 	running.Go(func() { c.work(ctx, c.podQueue, pod) })
 }
 
-// work is one worker: it handles keys until ctx is done or the queue shuts down.
+// work runs one worker, which handles keys until ctx is done or the queue shuts down.
 func (c *Controller) work(ctx context.Context, q queue, handle handler) {
 	wait.UntilWithContext(ctx, func(ctx context.Context) {
 		for c.processNext(ctx, q, handle) {
@@ -61,7 +59,7 @@ func (c *Controller) work(ctx context.Context, q queue, handle handler) {
 	}, workerPeriod)
 }
 
-// processNext handles one key, and says whether there may be more.
+// processNext handles one key and reports whether the worker should continue.
 func (c *Controller) processNext(ctx context.Context, q queue, handle handler) bool {
 	key, shutdown := q.Get()
 	if shutdown {
@@ -69,8 +67,8 @@ func (c *Controller) processNext(ctx context.Context, q queue, handle handler) b
 	}
 	defer q.Done(key)
 	if ctx.Err() != nil {
-		// A queue hands out what it holds even after it was shut down; a process
-		// that was told to end starts no new work.
+		// A queue returns its remaining keys even after shutdown, but a process that is stopping
+		// must not start new work.
 		return false
 	}
 	err := handle(ctx, key)

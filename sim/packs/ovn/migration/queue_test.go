@@ -13,12 +13,12 @@ import (
 
 const ms = time.Millisecond
 
-// The fact that is missing appears here in all of the stories: no retry of the
-// default back-off (5, 15, 35, 75, 155, 315 ms ...) is due at this instant.
+// late is when the missing information appears in these tests. No retry of the default back-off (5,
+// 15, 35, 75, 155, 315 ms ...) falls on this instant.
 const late = 300 * ms
 
-// upTo are the attempts of a key that fails from the start until an instant,
-// followed by others.
+// upTo returns the attempt times of a key that keeps failing from time 0 until end, followed by
+// others.
 func upTo(end time.Duration, others ...time.Duration) []time.Duration {
 	attempts := []time.Duration{0}
 	for wait, at := 5*ms, 5*ms; at <= end; at += wait {
@@ -28,41 +28,41 @@ func upTo(end time.Duration, others ...time.Duration) []time.Duration {
 	return append(attempts, others...)
 }
 
-type course struct {
+type attemptLog struct {
 	attempts []time.Duration
-	set      time.Duration // when the options were set; never is -1
+	set      time.Duration // when the options were set, or never
 }
 
 const never = -1
 
-// TestMissingFactAppearsLate is the second table of kube-ovn.md#measured-verdicts:
-// the missing fact appears 300 ms later.
+// TestMissingFactAppearsLate checks the second table of kube-ovn.md#measured-behaviour, in which the
+// missing information appears 300 ms late.
 func TestMissingFactAppearsLate(t *testing.T) {
-	dropped := course{[]time.Duration{0}, never}
-	retried := course{upTo(315 * ms), 315 * ms}
+	dropped := attemptLog{[]time.Duration{0}, never}
+	retried := attemptLog{upTo(315 * ms), 315 * ms}
 	bound := newPod(podOn("node-b"))
 	tests := []struct {
 		name    string
 		objects []runtime.Object
 		late    []runtime.Object
-		want    map[Variant]course
+		want    map[Variant]attemptLog
 	}{
-		{"a pod created late", []runtime.Object{newVMI(), newMigration()}, []runtime.Object{bound}, map[Variant]course{
+		{"a pod created late", []runtime.Object{newVMI(), newMigration()}, []runtime.Object{bound}, map[Variant]attemptLog{
 			None: dropped, SchedulingRetry: dropped, TargetPodRetry: retried, Both: retried,
 			Wake: {upTo(155*ms, late, 315*ms), late}}},
-		{"b pod gets its node late", []runtime.Object{newVMI(), newPod(), newMigration()}, []runtime.Object{bound}, map[Variant]course{
+		{"b pod gets its node late", []runtime.Object{newVMI(), newPod(), newMigration()}, []runtime.Object{bound}, map[Variant]attemptLog{
 			None: dropped, SchedulingRetry: retried, TargetPodRetry: dropped, Both: retried,
 			Wake: {upTo(155*ms, late, 315*ms), late}}},
-		{"c source node known late", []runtime.Object{newVMI(vmiOn("")), bound, newMigration()}, []runtime.Object{newVMI()}, map[Variant]course{
+		{"c source node known late", []runtime.Object{newVMI(vmiOn("")), bound, newMigration()}, []runtime.Object{newVMI()}, map[Variant]attemptLog{
 			None: dropped, SchedulingRetry: retried, TargetPodRetry: dropped, Both: retried, Wake: retried}},
-		{"x2 state filled late", []runtime.Object{newVMI(), bound, newMigration(stateless)}, []runtime.Object{newMigration()}, map[Variant]course{
+		{"x2 state filled late", []runtime.Object{newVMI(), bound, newMigration(stateless)}, []runtime.Object{newMigration()}, map[Variant]attemptLog{
 			None: dropped, SchedulingRetry: dropped, TargetPodRetry: dropped, Both: dropped, Wake: {[]time.Duration{0}, 0}}},
 		{"x7 pod gets its node and the phase moves on", []runtime.Object{newVMI(), newPod(), newMigration()},
-			[]runtime.Object{bound, newMigration(phase(kubevirtv1.MigrationScheduled))}, map[Variant]course{
+			[]runtime.Object{bound, newMigration(phase(kubevirtv1.MigrationScheduled))}, map[Variant]attemptLog{
 				None: {[]time.Duration{0, late}, never}, SchedulingRetry: {upTo(155*ms, late, 315*ms), never},
 				TargetPodRetry: {[]time.Duration{0, late}, never}, Both: {upTo(155*ms, late, 315*ms), never},
 				Wake: {upTo(155*ms, late, late, 315*ms), late}}},
-		{"a and b, one after the other", []runtime.Object{newVMI(), newMigration()}, []runtime.Object{newPod(), bound}, map[Variant]course{
+		{"a and b, one after the other", []runtime.Object{newVMI(), newMigration()}, []runtime.Object{newPod(), bound}, map[Variant]attemptLog{
 			None: dropped, SchedulingRetry: dropped, TargetPodRetry: retried, Both: retried,
 			Wake: {upTo(155*ms, late, late, 305*ms), late}}},
 	}
@@ -71,7 +71,7 @@ func TestMissingFactAppearsLate(t *testing.T) {
 			t.Run(test.name+"/"+string(v), func(t *testing.T) {
 				inWorld(t, v, func(w *world) {
 					w.put(test.objects...)
-					got := course{set: never}
+					got := attemptLog{set: never}
 					w.ovn.before = func(op string) {
 						if op == "set" && got.set == never {
 							got.set = time.Since(w.start)
@@ -84,7 +84,7 @@ func TestMissingFactAppearsLate(t *testing.T) {
 					w.put(test.late...)
 					w.sleepUntil(late + 3*time.Second)
 					got.attempts = w.attemptsAt(MigrationQueue, migrationName)
-					if diff := cmp.Diff(test.want[v], got, cmp.AllowUnexported(course{})); diff != "" {
+					if diff := cmp.Diff(test.want[v], got, cmp.AllowUnexported(attemptLog{})); diff != "" {
 						t.Errorf("attempts and set-up (-want +got):\n%s", diff)
 					}
 				})
@@ -93,8 +93,9 @@ func TestMissingFactAppearsLate(t *testing.T) {
 	}
 }
 
-// TestPodBoundAfterAMinute: a back-off notices at twice the time (82 s for a pod
-// that is bound after 60 s), a pod event at once.
+// TestPodBoundAfterAMinute checks when the options are set for a pod that is bound after 60 s.
+// Retries with back-off can take up to twice as long (82 s here), while a pod event takes effect
+// immediately.
 func TestPodBoundAfterAMinute(t *testing.T) {
 	want := map[Variant]time.Duration{
 		None: never, TargetPodRetry: never,
@@ -118,8 +119,8 @@ func TestPodBoundAfterAMinute(t *testing.T) {
 	}
 }
 
-// TestBackOffIsCapped: a key that fails for ever is tried at ever longer distances,
-// up to 1000 s.
+// TestBackOffIsCapped checks that the retry interval of a key that always fails doubles up to 1000
+// s.
 func TestBackOffIsCapped(t *testing.T) {
 	inWorld(t, Both, func(w *world) {
 		w.put(newVMI(), newPod(), newMigration())
@@ -152,7 +153,7 @@ func TestEventsThatEnqueue(t *testing.T) {
 	tests := []struct {
 		name       string
 		act        func(*world)
-		want, wake int // attempts beside the first
+		want, wake int // attempts after the first
 	}{
 		{"same phase", func(w *world) { w.put(newMigration(labelled)) }, 0, 0},
 		{"another phase", func(w *world) { w.put(newMigration(phase(kubevirtv1.MigrationScheduled))) }, 1, 1},
@@ -164,7 +165,7 @@ func TestEventsThatEnqueue(t *testing.T) {
 		{"pod bound elsewhere", func(w *world) { w.put(newPod(podOn("node-c"))) }, 0, 1},
 		{"pod marked as deleted", func(w *world) { w.put(newPod(podOn("node-b"), leaving)) }, 0, 1},
 		{"pod deleted", func(w *world) { w.put(newPod(podOn("node-b"), leaving)); w.remove(bound) }, 0, 2},
-		{"pod of nothing", func(w *world) { w.put(sourcePod()) }, 0, 0},
+		{"pod of no migration", func(w *world) { w.put(sourcePod()) }, 0, 0},
 	}
 	for _, test := range tests {
 		for _, v := range []Variant{None, Both, Wake} {

@@ -11,16 +11,16 @@ import (
 	kubevirtv1 "kubevirt.io/api/core/v1"
 )
 
-// A route is where a migration takes its VM from and to, as far as that is known.
+// A route holds the source and target nodes of a migration, as far as they are known.
 type route struct {
 	source, target string
-	// Why the node is not known; empty if it is.
+	// noSource and noTarget explain why a node is unknown. They are empty if it is known.
 	noSource, noTarget string
 }
 
-// routeOf finds the nodes of a migration. The source is that of the VMI's
-// migrationState, if that is of this migration, else the node of the VMI; the
-// target is the node of the pod. vmi and pod may be nil.
+// routeOf determines the nodes of a migration. The source comes from the VMI's migrationState if
+// that belongs to this migration, and is otherwise the VMI's node. The target is the pod's node.
+// vmi and pod may be nil.
 func routeOf(m *kubevirtv1.VirtualMachineInstanceMigration, vmi *kubevirtv1.VirtualMachineInstance, pod *corev1.Pod) route {
 	var r route
 	if vmi != nil {
@@ -45,7 +45,7 @@ func routeOf(m *kubevirtv1.VirtualMachineInstanceMigration, vmi *kubevirtv1.Virt
 	return r
 }
 
-// unknown says which node is not known and why, or is empty.
+// unknown describes which node is unknown and why. It returns "" if both are known.
 func (r route) unknown() string {
 	if r.noSource != "" && r.noTarget != "" {
 		return r.noSource + "; " + r.noTarget
@@ -53,21 +53,21 @@ func (r route) unknown() string {
 	return r.noSource + r.noTarget
 }
 
-// stays says whether source and target are the same node.
-func (r route) stays() bool { return r.source == r.target }
+// sameNode reports whether source and target are the same node.
+func (r route) sameNode() bool { return r.source == r.target }
 
-// moves says whether both nodes are known and differ.
-func (r route) moves() bool { return r.source != "" && r.target != "" && !r.stays() }
+// moves reports whether both nodes are known and differ.
+func (r route) moves() bool { return r.source != "" && r.target != "" && !r.sameNode() }
 
-// owns says whether the state, which the VMI holds for its latest migration only,
-// is of this migration.
+// owns reports whether state belongs to migration m. A VMI holds only the state of its latest
+// migration.
 func owns(m *kubevirtv1.VirtualMachineInstanceMigration, state *kubevirtv1.VirtualMachineInstanceMigrationState) bool {
 	return state != nil && state.MigrationUID == m.UID
 }
 
-// migrationPods returns the pods in the cache that were made for the migration, by
-// name. An informer's cache lists them in random order; upstream takes the first of
-// those, here it is always the same one.
+// migrationPods returns the cached pods that were created for the migration, sorted by name. An
+// informer's cache lists them in random order and upstream takes the first; sorting keeps the model
+// deterministic.
 func (c *Controller) migrationPods(m *kubevirtv1.VirtualMachineInstanceMigration) []*corev1.Pod {
 	pods := indexed[*corev1.Pod](c.pods, byMigration, string(m.UID))
 	slices.SortFunc(pods, func(a, b *corev1.Pod) int {
@@ -76,7 +76,7 @@ func (c *Controller) migrationPods(m *kubevirtv1.VirtualMachineInstanceMigration
 	return pods
 }
 
-// indexed returns the informer's objects with that value in the index, unsorted.
+// indexed returns the informer's objects that have value in the given index, unsorted.
 func indexed[T any](informer cache.SharedIndexInformer, index, value string) []T {
 	if value == "" {
 		return nil
@@ -94,8 +94,8 @@ func indexed[T any](informer cache.SharedIndexInformer, index, value string) []T
 	return typed
 }
 
-// reason words why a handler returned early: users read it as the explanation of
-// what became of a key.
+// reason formats why a handler returned early. Users see the text as the explanation of what
+// happened to a key.
 func reason(format string, args ...any) string { return fmt.Sprintf(format, args...) }
 
 func noPod(m *kubevirtv1.VirtualMachineInstanceMigration) string {
@@ -120,7 +120,7 @@ func noSource(m *kubevirtv1.VirtualMachineInstanceMigration, vmi *kubevirtv1.Vir
 	return b.String()
 }
 
-// stateOfOther says why the VMI's migrationState says nothing of the migration.
+// stateOfOther explains why the VMI's migrationState does not describe migration m.
 func stateOfOther(m *kubevirtv1.VirtualMachineInstanceMigration, vmi *kubevirtv1.VirtualMachineInstance) string {
 	if vmi.Status.MigrationState == nil {
 		return reason("VMI %s has no status.migrationState", vmOfMigration(m))

@@ -11,8 +11,8 @@ import (
 	kubevirtv1 "kubevirt.io/api/core/v1"
 )
 
-// settleMigration is the handler of variant wake. It brings the VM's ports to what
-// the migration, as it is now, needs.
+// settleMigration handles the migration queue in variant Wake. It reconciles the VM's ports with
+// the migration's current state.
 func (c *Controller) settleMigration(ctx context.Context, key string) error {
 	namespace, name, err := cache.SplitMetaNamespaceKey(key)
 	if err != nil {
@@ -45,14 +45,14 @@ func (c *Controller) settleMigration(ctx context.Context, key string) error {
 	return c.settleUnfinished(ctx, m, vmi)
 }
 
-// settleUnfinished sets the migration's options, unless the ports are another
-// migration's. It takes nothing away.
+// settleUnfinished sets the migration's options, unless another migration owns the ports. It never
+// removes options.
 func (c *Controller) settleUnfinished(ctx context.Context, m *kubevirtv1.VirtualMachineInstanceMigration, vmi *kubevirtv1.VirtualMachineInstance) error {
 	route := c.plannedRoute(m, vmi)
 	if missing := route.unknown(); missing != "" {
 		return errors.New(missing)
 	}
-	if route.stays() {
+	if route.sameNode() {
 		c.drop(m, reason("source and target node of migration %s are both %s", nameOf(m), route.source))
 		return nil
 	}
@@ -65,7 +65,7 @@ func (c *Controller) settleUnfinished(ctx context.Context, m *kubevirtv1.Virtual
 	})
 }
 
-// settleEnded takes away what an ended migration left behind.
+// settleEnded removes the options that a finished migration left behind.
 func (c *Controller) settleEnded(ctx context.Context, m *kubevirtv1.VirtualMachineInstanceMigration, vmi *kubevirtv1.VirtualMachineInstance) error {
 	vm := vmOfMigration(m)
 	if owner := c.owner(vm, vmi, m); owner != nil {
@@ -75,8 +75,8 @@ func (c *Controller) settleEnded(ctx context.Context, m *kubevirtv1.VirtualMachi
 	return c.release(ctx, vm, nodeOf(vmi))
 }
 
-// settleVM is the second queue's handler of variant wake: a launcher pod, or a
-// migration, of the VM was deleted.
+// settleVM handles the pod queue in variant Wake. It runs after a launcher pod or a migration of
+// the VM was deleted.
 func (c *Controller) settleVM(ctx context.Context, vm string) error {
 	namespace, name, err := cache.SplitMetaNamespaceKey(vm)
 	if err != nil {
@@ -100,31 +100,31 @@ func (c *Controller) settleVM(ctx context.Context, vm string) error {
 	}
 	node := nodeOf(vmi)
 	if !c.hasLauncher(vm) {
-		// The VMI may be behind: with its last pod, the VM has ended.
+		// The VMI's status may be out of date: a VM without a live pod has stopped.
 		node = ""
 	}
 	return c.release(ctx, vm, node)
 }
 
-// release leaves the VM's ports to one node, or to whichever comes, if node is
-// empty. It writes only to ports that have options which say otherwise.
+// release pins the VM's ports to node, or removes their options if node is empty. It writes only
+// the ports that need a change.
 func (c *Controller) release(ctx context.Context, vm, node string) error {
 	right, write := LogicalSwitchPort.clean, c.ovn.CleanMigrateOptions
 	if node != "" {
 		right = func(p LogicalSwitchPort) bool { return p.pinned(node) }
 		write = func(ctx context.Context, port string) error { return c.ovn.ResetMigrateOptions(ctx, port, node) }
 	}
-	total, written, err := c.change(ctx, vm, right, func(port string) error { return write(ctx, port) })
+	total, written, err := c.updatePorts(ctx, vm, right, func(port string) error { return write(ctx, port) })
 	if err == nil {
 		c.log.Info("no migration needs the ports", "key", vm, "chassis", node, "ports", total, "written", written)
 	}
 	return err
 }
 
-// owner returns the unfinished migration that the VM's ports belong to: one whose
-// nodes are known and differ. If there are several, which KubeVirt allows only
-// until one of them is handed over, it is the one in the VMI's migrationState, else
-// the newest. live, if not nil, replaces its namesake of the cache.
+// owner returns the unfinished migration that owns the VM's ports, which is one whose nodes are
+// known and differ. KubeVirt allows several such migrations only until one is handed over; in that
+// case owner prefers the one in the VMI's migrationState, then the newest. If live is not nil, it
+// replaces the cached migration of the same name.
 func (c *Controller) owner(vm string, vmi *kubevirtv1.VirtualMachineInstance, live *kubevirtv1.VirtualMachineInstanceMigration) *kubevirtv1.VirtualMachineInstanceMigration {
 	var owner *kubevirtv1.VirtualMachineInstanceMigration
 	for _, m := range c.unfinished(vm, live) {
@@ -139,7 +139,7 @@ func (c *Controller) owner(vm string, vmi *kubevirtv1.VirtualMachineInstance, li
 	return owner
 }
 
-// unfinished returns the VM's unfinished migrations, the newest last.
+// unfinished returns the VM's unfinished migrations, oldest first.
 func (c *Controller) unfinished(vm string, live *kubevirtv1.VirtualMachineInstanceMigration) []*kubevirtv1.VirtualMachineInstanceMigration {
 	all := indexed[*kubevirtv1.VirtualMachineInstanceMigration](c.migrations, byVM, vm)
 	if live != nil {
@@ -153,8 +153,8 @@ func (c *Controller) unfinished(vm string, live *kubevirtv1.VirtualMachineInstan
 	return all
 }
 
-// plannedRoute is the route of a migration; its target is that of the VMI's
-// migrationState, if that is of this migration: then it is decided which pod it is.
+// plannedRoute returns the route of a migration. If the VMI's migrationState belongs to this
+// migration, KubeVirt has chosen the target pod, and the target node comes from that state.
 func (c *Controller) plannedRoute(m *kubevirtv1.VirtualMachineInstanceMigration, vmi *kubevirtv1.VirtualMachineInstance) route {
 	r := routeOf(m, vmi, c.targetPod(m))
 	if vmi == nil {
@@ -166,11 +166,11 @@ func (c *Controller) plannedRoute(m *kubevirtv1.VirtualMachineInstanceMigration,
 	return r
 }
 
-// targetPod returns the pod that the migration brings its VM to, or nil. Attachment
-// pods, which have the migration's label too, are none; pods that are on their way
-// out come last, and before them those without a node. virt-controller makes a second
-// pod if it does not hear of the first one for long: of equals the oldest counts, so
-// that a later pod takes nothing from one that waits for its network.
+// targetPod returns the pod that the VM migrates to, or nil. It skips attachment pods, which also
+// carry the migration's label. Pods that have ended or are being deleted rank lowest, and pods
+// without a node next. virt-controller creates a second pod if it does not see the first one for a
+// long time, so the oldest pod wins a tie: a later pod must not take the ports from one that is
+// waiting for its network.
 func (c *Controller) targetPod(m *kubevirtv1.VirtualMachineInstanceMigration) *corev1.Pod {
 	var best *corev1.Pod
 	for _, pod := range c.migrationPods(m) {
@@ -202,12 +202,12 @@ func rank(pod *corev1.Pod) int {
 	return r
 }
 
-// hasLauncher says whether the cache has a pod in which the VM may run.
+// hasLauncher reports whether the cache has a launcher pod of the VM that has not ended.
 func (c *Controller) hasLauncher(vm string) bool {
 	return slices.ContainsFunc(indexed[*corev1.Pod](c.pods, byVM, vm), func(pod *corev1.Pod) bool { return !ended(pod) })
 }
 
-// nodeOf returns the node on which the VM runs, or empty if it does not.
+// nodeOf returns the node that the VM runs on, or "" if it is not running.
 func nodeOf(vmi *kubevirtv1.VirtualMachineInstance) string {
 	if vmi == nil || vmi.IsFinal() {
 		return ""
@@ -215,7 +215,8 @@ func nodeOf(vmi *kubevirtv1.VirtualMachineInstance) string {
 	return vmi.Status.NodeName
 }
 
-// vmiOrNil is a live read that takes an absent VMI for an answer.
+// vmiOrNil reads a VMI from the API server. It returns nil without an error if the VMI does not
+// exist.
 func (c *Controller) vmiOrNil(ctx context.Context, namespace, name string) (*kubevirtv1.VirtualMachineInstance, error) {
 	vmi, err := c.live.instance(ctx, namespace, name)
 	if gone(err) {
@@ -224,7 +225,7 @@ func (c *Controller) vmiOrNil(ctx context.Context, namespace, name string) (*kub
 	return vmi, err
 }
 
-// takeTurn waits until the other worker does not decide about ports.
+// takeTurn acquires the lock that the two workers share, or fails when ctx is done.
 func (c *Controller) takeTurn(ctx context.Context) error {
 	select {
 	case c.turn <- struct{}{}:

@@ -18,14 +18,14 @@ const (
 	Wake            Variant = "wake"
 )
 
-// About says in a few words what the variant is.
+// About returns a short description of the variant.
 func (v Variant) About() string {
 	return map[Variant]string{
 		None:            "Kube-OVN v1.15.10 as released",
-		SchedulingRetry: "with kube-ovn#6834: retries while a node is not known",
+		SchedulingRetry: "with kube-ovn#6834: retries while a node is unknown",
 		TargetPodRetry:  "with cozystack#4253: retries while the target pod is not in the cache",
 		Both:            "with both patches",
-		Wake:            "a fix of our own: pods wake the migration, no retries needed",
+		Wake:            "vmreplay's own fix: pod events enqueue the migration, so no retries are needed",
 	}[v]
 }
 
@@ -34,7 +34,7 @@ func Variants() []Variant {
 	return []Variant{None, SchedulingRetry, TargetPodRetry, Both, Wake}
 }
 
-// ParseVariant returns the variant of that name. The empty name is None.
+// ParseVariant returns the variant named s. The empty string means None.
 func ParseVariant(s string) (Variant, error) {
 	v := cmp.Or(Variant(s), None)
 	if !slices.Contains(Variants(), v) {
@@ -43,8 +43,10 @@ func ParseVariant(s string) (Variant, error) {
 	return v, nil
 }
 
-// retriesNode says whether a node that is not known yet is an error.
+// retriesNode reports whether the variant returns an error, and so retries, while a node is
+// unknown.
 func (v Variant) retriesNode() bool { return v == SchedulingRetry || v == Both }
 
-// retriesPod says whether a target pod that is not in the cache is an error.
+// retriesPod reports whether the variant returns an error, and so retries, while the target pod is
+// not in the cache.
 func (v Variant) retriesPod() bool { return v == TargetPodRetry || v == Both }

@@ -49,7 +49,7 @@ func TestVariantsAreParsed(t *testing.T) {
 }
 
 func TestNewRefusesAnUnknownVariant(t *testing.T) {
-	if _, err := New(&rest.Config{}, newOVNTable(nil), Options{Variant: "all"}); err == nil {
+	if _, err := New(&rest.Config{}, newFakeOVN(nil), Options{Variant: "all"}); err == nil {
 		t.Error("New accepted the variant \"all\"")
 	}
 }

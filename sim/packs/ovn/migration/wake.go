@@ -5,11 +5,10 @@ import (
 	kubevirtv1 "kubevirt.io/api/core/v1"
 )
 
-// The events of variant wake that the other variants do not have.
+// This file holds the event handlers that only variant Wake has.
 
-// podUpdated wakes the pod's migration if one of the facts that settleMigration
-// reads changed. A launcher pod's status is written often, and what the kubelet
-// writes there is of no interest.
+// podUpdated enqueues the pod's migration if a field that settleMigration reads has changed. The
+// kubelet updates a launcher pod's status often, and those updates are irrelevant.
 func (c *Controller) podUpdated(before, after any) {
 	old, _ := before.(*corev1.Pod)
 	pod, _ := after.(*corev1.Pod)
@@ -24,12 +23,12 @@ func (c *Controller) podUpdated(before, after any) {
 		c.wakeMigration(old)
 	}
 	if old.UID != pod.UID {
-		// A new list skipped the deletion of a pod and the creation of its namesake.
+		// A relist hid the deletion of a pod and the creation of another with the same name.
 		c.podDeleted(old)
 	}
 }
 
-// podFacts are what decisions are made from.
+// podFacts holds the pod fields that the handlers base their decisions on.
 type podFacts struct {
 	uid, migration, app, node string
 	deleting, ended           bool
@@ -50,9 +49,9 @@ func ended(pod *corev1.Pod) bool {
 	return pod.Status.Phase == corev1.PodSucceeded || pod.Status.Phase == corev1.PodFailed
 }
 
-// wakeMigration enqueues the migration that the pod was made for at once, however
-// long its back-off has become. A migration that is not in the cache yet is
-// enqueued by its own ADDED, and the pod is in the cache by then.
+// wakeMigration immediately enqueues the migration that the pod was created for, regardless of its
+// back-off. A migration that is not in the cache yet is enqueued by its own ADDED event, and by
+// then the pod is in the cache.
 func (c *Controller) wakeMigration(obj any) {
 	pod, ok := obj.(*corev1.Pod)
 	if !ok {
@@ -70,11 +69,11 @@ func (c *Controller) wakeNow(m *kubevirtv1.VirtualMachineInstanceMigration) {
 	c.migrationQueue.Add(key)
 }
 
-// migrationEnded wakes the VM's other migrations, one of which may have waited for
-// this one's end. Only the event does so: the cache has the end by then, so that
-// none of them waits for it again. A handler that knew of the end from its live read
-// would wake migrations that see the old cache, and that may have ended too: they
-// would wake each other until the cache caught up.
+// migrationEnded enqueues the VM's other migrations when one finishes, because they may be waiting
+// for it. This happens in the event handler because the cache already shows the final phase then,
+// so the others do not wait again. A queue handler learns of the final phase from a live read. It
+// would enqueue migrations that still see a stale cache and may have finished too, and they would
+// enqueue each other until the cache caught up.
 func (c *Controller) migrationEnded(before, after any) {
 	old, _ := before.(*kubevirtv1.VirtualMachineInstanceMigration)
 	m, _ := after.(*kubevirtv1.VirtualMachineInstanceMigration)
@@ -84,16 +83,16 @@ func (c *Controller) migrationEnded(before, after any) {
 	c.wakeUnfinished(vmOfMigration(m))
 }
 
-// wakeUnfinished enqueues the VM's unfinished migrations. No migration's handler may
-// call it, or two of them could wake each other for ever.
+// wakeUnfinished enqueues the VM's unfinished migrations. The migration handler must not call it,
+// or two migrations could enqueue each other forever.
 func (c *Controller) wakeUnfinished(vm string) {
 	for _, m := range c.unfinished(vm, nil) {
 		c.wakeNow(m)
 	}
 }
 
-// migrationDeleted has the VM's ports looked at after a migration: one that
-// vanishes before it ends has no final phase that would do so.
+// migrationDeleted enqueues the migration's VM so that its ports are reconciled. A migration that
+// is deleted before it finishes never reaches a final phase that would trigger this.
 func (c *Controller) migrationDeleted(obj any) {
 	if m, ok := obj.(*kubevirtv1.VirtualMachineInstanceMigration); ok {
 		c.podQueue.Add(vmOfMigration(m))

@@ -9,38 +9,37 @@ import (
 	kubevirtv1 "kubevirt.io/api/core/v1"
 )
 
-// TestRacesOfOneVM are the known races (kube-ovn.md#known-races) and similar ones:
-// what the VM's port has at the end, for v1.15.10 with both patches and for the
-// variant wake.
+// TestRacesOfOneVM runs the known races (kube-ovn.md#known-races) and similar ones. It checks the
+// final options of the VM's port for v1.15.10 with both patches and for variant Wake.
 func TestRacesOfOneVM(t *testing.T) {
 	const next = types.UID("uid-next")
 	nextMigration := migrationNamed("next", 30)
 	nextPod := []edit[*corev1.Pod]{podNamed("target-2", 31), podOf(next), podOn("node-c")}
 	finalVMI := func(vmi *kubevirtv1.VirtualMachineInstance) { vmi.Status.Phase = kubevirtv1.Succeeded }
-	running := func(w *world) { // a migration that is set up
+	running := func(w *world) { // starts a migration whose port is set up
 		w.put(newVMI(), sourcePod(), newPod(podOn("node-b")), newMigration())
 	}
 	tests := []struct {
 		name       string
-		story      func(*world)
+		scenario   func(*world)
 		both, wake string
 	}{
 		{"pod watch behind the migration's", func(w *world) {
-			release := w.wire.hold(podResource)
+			release := w.transport.hold(podResource)
 			w.put(newVMI(), newPod(podOn("node-b")), newMigration())
 			w.sleepUntil(20 * ms)
 			release()
 			w.sleepUntil(time.Second)
 		}, movingOptions, movingOptions},
 		{"the same, and the phase moves on before the retry", func(w *world) {
-			release := w.wire.hold(podResource)
+			release := w.transport.hold(podResource)
 			w.put(newVMI(), newPod(podOn("node-b")), newMigration())
 			w.sleepUntil(20 * ms)
 			w.put(newMigration(phase(kubevirtv1.MigrationScheduled)))
 			release()
 		}, "", movingOptions},
 		{"the phase leaves Scheduling at once", func(w *world) {
-			release := w.wire.hold(migrationResource)
+			release := w.transport.hold(migrationResource)
 			w.put(newVMI(), newPod(podOn("node-b")), newMigration(phase(kubevirtv1.MigrationPending)))
 			w.put(newMigration(), newMigration(phase(kubevirtv1.MigrationScheduled)))
 			release()
@@ -53,7 +52,7 @@ func TestRacesOfOneVM(t *testing.T) {
 			w.put(newVMI(stateOf(next, "", "")), newMigration(phase(kubevirtv1.MigrationFailed)))
 		}, movingOptions, "node-a"},
 		{"the same, and the next migration is set up", func(w *world) {
-			release := w.wire.hold(migrationResource)
+			release := w.transport.hold(migrationResource)
 			running(w)
 			w.put(newMigration(phase(kubevirtv1.MigrationFailed)), newPod(nextPod...), newMigration(nextMigration))
 			release()
@@ -67,8 +66,8 @@ func TestRacesOfOneVM(t *testing.T) {
 		{"the same, with the migration's watch behind", func(w *world) {
 			older := newPod(podNamed("older", 2), podOf("uid-older"), podOn("node-c"))
 			w.put(older, newVMI(), newMigration(phase(kubevirtv1.MigrationPending)))
-			release := w.wire.hold(migrationResource)
-			w.put(newMigration(), newPod(podOn("node-b"))) // the pod's event sets it up
+			release := w.transport.hold(migrationResource)
+			w.put(newMigration(), newPod(podOn("node-b"))) // the pod event triggers the set-up
 			w.remove(older)
 			release()
 		}, movingOptions, movingOptions},
@@ -110,7 +109,7 @@ func TestRacesOfOneVM(t *testing.T) {
 		}, "", "node-b"},
 		{"the end is known late, and a pod goes meanwhile", func(w *world) {
 			running(w)
-			release := w.wire.hold(migrationResource)
+			release := w.transport.hold(migrationResource)
 			w.put(newVMI(vmiOn("node-b"), stateOf(uid, "node-a", "node-b")), newMigration(phase(kubevirtv1.MigrationSucceeded)))
 			w.remove(sourcePod())
 			w.sleepUntil(time.Second)
@@ -173,7 +172,7 @@ func TestRacesOfOneVM(t *testing.T) {
 					want = test.wake
 				}
 				inWorld(t, v, func(w *world) {
-					test.story(w)
+					test.scenario(w)
 					w.wantOptions(want)
 					w.sleepUntil(time.Hour)
 					w.wantOptions(want)
@@ -183,8 +182,8 @@ func TestRacesOfOneVM(t *testing.T) {
 	}
 }
 
-// TestWakeKeepsWhatAMigrationNeeds: from its set-up to its end, no event of
-// another pod or migration takes a migration's options away, not for a moment.
+// TestWakeKeepsWhatAMigrationNeeds checks that no event of another pod or migration removes a
+// migration's options, even briefly, between its set-up and its end.
 func TestWakeKeepsWhatAMigrationNeeds(t *testing.T) {
 	older := newPod(podNamed("older", 2), podOf("uid-older"), podOn("node-c"))
 	ended := newMigration(migrationNamed("ended", 2), phase(kubevirtv1.MigrationSucceeded))
@@ -205,8 +204,8 @@ func TestWakeKeepsWhatAMigrationNeeds(t *testing.T) {
 	})
 }
 
-// TestWorkersOfWakeTakeTurns: the pod of an earlier try is deleted while the
-// migration's handler is between its reads and its write, and the other way round.
+// TestWorkersOfWakeTakeTurns deletes the pod of an earlier attempt while the migration handler is
+// between its reads and its write, and then tests the opposite overlap.
 func TestWorkersOfWakeTakeTurns(t *testing.T) {
 	older := newPod(podNamed("older", 2), podOf("uid-older"), podOn("node-c"))
 	t.Run("deletion during a set-up", func(t *testing.T) {
@@ -215,7 +214,7 @@ func TestWorkersOfWakeTakeTurns(t *testing.T) {
 			w.ovn.before = func(op string) {
 				w.ovn.before = nil
 				w.api.remove(older)
-				time.Sleep(ms) // the deletion reaches the second worker meanwhile
+				time.Sleep(ms) // let the deletion reach the second worker
 			}
 			w.put(newMigration())
 			w.sleepUntil(time.Second)
@@ -232,7 +231,7 @@ func TestWorkersOfWakeTakeTurns(t *testing.T) {
 				w.ovn.before = nil
 				w.api.put(newPod(podOn("node-b")))
 				w.api.put(newMigration())
-				time.Sleep(ms) // both reach the controller before this write is done
+				time.Sleep(ms) // let both events reach the controller before this write completes
 			}
 			w.remove(older)
 			w.sleepUntil(time.Second)
@@ -242,8 +241,8 @@ func TestWorkersOfWakeTakeTurns(t *testing.T) {
 	})
 }
 
-// TestPodEventSkipsTheBackOff: however long the back-off has become, the pod's bind
-// leads to the set-up at once.
+// TestPodEventSkipsTheBackOff checks that binding the pod sets up the port immediately, however
+// long the back-off has grown.
 func TestPodEventSkipsTheBackOff(t *testing.T) {
 	for _, at := range []time.Duration{time.Minute, time.Hour, 24 * time.Hour} {
 		t.Run(at.String(), func(t *testing.T) {

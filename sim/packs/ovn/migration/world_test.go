@@ -18,45 +18,45 @@ import (
 	"k8s.io/client-go/util/workqueue"
 )
 
-// world is a controller that runs in a bubble against an API server in memory.
-// Time is counted from when the controller stood idle for the first time.
+// world runs a controller in a synctest bubble against an in-memory API server. Times are measured
+// from when the controller first became idle.
 type world struct {
-	t       *testing.T
-	variant Variant
-	api     *api
-	wire    *wire
-	ovn     *ovnTable
-	start   time.Time
-	end     context.CancelFunc
-	ended   chan error
+	t         *testing.T
+	variant   Variant
+	api       *api
+	transport *interceptor
+	ovn       *fakeOVN
+	start     time.Time
+	end       context.CancelFunc
+	ended     chan error
 
 	mu       sync.Mutex
-	attempts []string // "queue key time", of each
+	attempts []string // one "queue key time" entry per attempt
 	logs     []string
 }
 
-// inWorld runs a story with a controller of the variant in a bubble. The objects
-// are there before the controller starts.
-func inWorld(t *testing.T, v Variant, story func(*world), objects ...runtime.Object) {
+// inWorld runs scenario in a synctest bubble with a controller of variant v. The objects exist
+// before the controller starts.
+func inWorld(t *testing.T, v Variant, scenario func(*world), objects ...runtime.Object) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		server := newAPI(t, nil)
-		w := &world{t: t, api: server, wire: newWire(server.Transport()), ovn: newOVNTable(nil), start: time.Now()}
+		w := &world{t: t, api: server, transport: newInterceptor(server.Transport()), ovn: newFakeOVN(nil), start: time.Now()}
 		w.put(newMachine("vm"), newMachine("other"))
 		w.put(objects...)
 		w.run(v)
-		story(w)
+		scenario(w)
 		w.stop()
-		time.Sleep(time.Second) // what was on the wire gets off it
+		time.Sleep(time.Second) // let requests in flight finish
 	})
 }
 
-// run starts a controller; the world has none, or has stopped the one it had.
+// run starts a controller. Any previous controller must have been stopped.
 func (w *world) run(v Variant) {
 	w.t.Helper()
 	ctx, cancel := context.WithCancel(w.t.Context())
 	w.variant, w.end, w.ended = v, cancel, make(chan error)
-	c, err := New(&rest.Config{Host: "http://cluster", Transport: w.wire, QPS: -1}, w.ovn, Options{
+	c, err := New(&rest.Config{Host: "http://cluster", Transport: w.transport, QPS: -1}, w.ovn, Options{
 		Variant:  v,
 		Logger:   funcr.NewJSON(w.logged, funcr.Options{}),
 		NewQueue: func(name string) workqueue.TypedRateLimitingInterface[string] { return w.record(name) },
@@ -76,8 +76,8 @@ func (w *world) stop() {
 	}
 }
 
-// put creates or replaces objects, and waits after each until the controller is
-// idle: two events at once would reach it in random order.
+// put creates or replaces objects. It waits for the controller to become idle after each one,
+// because simultaneous events would arrive in random order.
 func (w *world) put(objects ...runtime.Object) {
 	for _, obj := range objects {
 		w.api.put(obj)
@@ -92,13 +92,14 @@ func (w *world) remove(objects ...runtime.Object) {
 	}
 }
 
-// sleep lets time pass until that time of the story.
+// sleepUntil advances virtual time to at, measured from the start of the test.
 func (w *world) sleepUntil(at time.Duration) {
 	time.Sleep(at - time.Since(w.start))
 	synctest.Wait()
 }
 
-// wantOptions compares what the VM's port has, as "requested-chassis activation-strategy".
+// wantOptions checks the options of the VM's port, given as "requested-chassis
+// activation-strategy".
 func (w *world) wantOptions(want string) {
 	w.t.Helper()
 	if got := w.ovn.options(); got != want {
@@ -119,7 +120,7 @@ func (w *world) logged(line string) {
 	w.logs = append(w.logs, messageOf(line))
 }
 
-// attemptsAt are the times at which a worker took the key from the queue.
+// attemptsAt returns the times at which a worker took key from the queue.
 func (w *world) attemptsAt(queue, key string) []time.Duration {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -136,7 +137,7 @@ func (w *world) attemptsAt(queue, key string) []time.Duration {
 	return times
 }
 
-// record makes a queue as the controller would and writes down what is taken from it.
+// record returns a default queue that records each key taken from it.
 func (w *world) record(name string) workqueue.TypedRateLimitingInterface[string] {
 	return &recordedQueue{defaultQueue(name), name, w}
 }
@@ -157,7 +158,7 @@ func (q *recordedQueue) Get() (string, bool) {
 	return key, shutdown
 }
 
-// messageOf takes the message, or the error, out of a log line in JSON.
+// messageOf extracts the message, and any error, from a JSON log line.
 func messageOf(line string) string {
 	var fields struct{ Msg, Error string }
 	if err := json.Unmarshal([]byte(line), &fields); err != nil {
@@ -169,24 +170,24 @@ func messageOf(line string) string {
 	return fields.Msg
 }
 
-// wire stands between the controller and the API server. It can hold watches back
-// and let a story act in the middle of a handler.
-type wire struct {
+// interceptor is a transport between the controller and the API server. It can hold back watch
+// events and run test code in the middle of a handler.
+type interceptor struct {
 	next http.RoundTripper
-	// delay, if there is one, is how long a request, or what a watch sends, takes.
+	// delay, if set, returns the latency of a request or watch event.
 	delay func(name string) time.Duration
 
 	mu       sync.Mutex
 	requests []string
 	hooks    map[string]func()        // run once, before the request of that name
-	held     map[string]chan struct{} // by resource; closed at the release
+	held     map[string]chan struct{} // by resource; closed on release
 }
 
-func newWire(next http.RoundTripper) *wire {
-	return &wire{next: next, hooks: map[string]func(){}, held: map[string]chan struct{}{}}
+func newInterceptor(next http.RoundTripper) *interceptor {
+	return &interceptor{next: next, hooks: map[string]func(){}, held: map[string]chan struct{}{}}
 }
 
-func (l *wire) RoundTrip(req *http.Request) (*http.Response, error) {
+func (l *interceptor) RoundTrip(req *http.Request) (*http.Response, error) {
 	name := req.Method + " " + req.URL.Path
 	watching := req.URL.Query().Get("watch") != ""
 	if watching {
@@ -210,21 +211,21 @@ func (l *wire) RoundTrip(req *http.Request) (*http.Response, error) {
 	return resp, err
 }
 
-func (l *wire) sent() []string {
+func (l *interceptor) sent() []string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return slices.Clone(l.requests)
 }
 
-// before has the story act once, before the next request of that name.
-func (l *wire) before(request string, act func()) {
+// before runs act once, before the next request of that name.
+func (l *interceptor) before(request string, act func()) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.hooks[request] = act
 }
 
-// hold keeps the resource's events from the controller; release lets them go on.
-func (l *wire) hold(resource string) (release func()) {
+// hold withholds the resource's watch events from the controller until release is called.
+func (l *interceptor) hold(resource string) (release func()) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	gate := make(chan struct{})
@@ -240,9 +241,9 @@ func (l *wire) hold(resource string) (release func()) {
 
 type heldBody struct {
 	readCloser
-	wire     *wire
-	resource string
-	ctx      context.Context
+	transport *interceptor
+	resource  string
+	ctx       context.Context
 }
 
 type readCloser = interface {
@@ -252,12 +253,12 @@ type readCloser = interface {
 
 func (b *heldBody) Read(p []byte) (int, error) {
 	n, err := b.readCloser.Read(p)
-	if b.wire.delay != nil {
-		time.Sleep(b.wire.delay("EVENT " + b.resource))
+	if b.transport.delay != nil {
+		time.Sleep(b.transport.delay("EVENT " + b.resource))
 	}
-	b.wire.mu.Lock()
-	gate := b.wire.held[b.resource]
-	b.wire.mu.Unlock()
+	b.transport.mu.Lock()
+	gate := b.transport.held[b.resource]
+	b.transport.mu.Unlock()
 	if gate != nil {
 		select {
 		case <-gate:

@@ -10,18 +10,18 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
-// ProcessName is the process of the ovn-controllers; one stands for all nodes.
+// ProcessName is the name of the one process that simulates the ovn-controllers of all nodes.
 const ProcessName = "ovn-controller"
 
-// Chassis are the ovn-controllers of all nodes. A chassis on which a port's
-// interface was plugged claims the port if requested-chassis lists it; where it
-// is not set, the chassis that has the port keeps it for as long as the
-// interface stays plugged there, and others wait.
+// Chassis simulates the ovn-controllers of all nodes. A chassis claims a port once the port's
+// interface is plugged there and requested-chassis lists the chassis. If requested-chassis is not
+// set, the current chassis keeps the port while the interface stays plugged there, and other
+// chassis wait.
 type Chassis struct {
 	*standin.StandIn
 	ports   *standin.View[Port]
-	plugged map[string][]string // port name -> chassis, in the order of plugging
-	claims  map[string]bool     // ports whose claim is being written
+	plugged map[string][]string // port name -> chassis, in the order they were plugged
+	claims  map[string]bool     // ports with a claim write in flight
 	changed []func()
 }
 
@@ -42,12 +42,10 @@ func NewChassis(h standin.Host) (*Chassis, error) {
 
 const byPod = "pod"
 
-// OnChange registers a function that is called whenever Installed may answer
-// something else than before.
+// OnChange registers f to be called whenever the result of Installed may have changed.
 func (c *Chassis) OnChange(f func()) { c.changed = append(c.changed, f) }
 
-// PortsOf are the names of the ports of a virtual machine instance, or of a pod,
-// given as "namespace/name".
+// PortsOf returns the port names of a VMI or pod, given as "namespace/name".
 func (c *Chassis) PortsOf(pod string) []string {
 	var names []string
 	for _, p := range c.ports.By(byPod, pod) {
@@ -64,15 +62,15 @@ func (c *Chassis) Plug(port, chassis string) {
 	}
 }
 
-// Unplug removes it, as CNI DEL does.
+// Unplug removes a port's interface from a chassis, as CNI DEL does.
 func (c *Chassis) Unplug(port, chassis string) {
 	c.plugged[port] = slices.DeleteFunc(c.plugged[port], func(n string) bool { return n == chassis })
 	c.claim(port)
 }
 
-// Installed tells whether the flows of a port are installed on a chassis, as far
-// as its ovn-controller has seen the database: what CNI ADD polls for
-// (ovn-installed). With "source,target" requested, that is so on both.
+// Installed reports whether a port's flows are installed on a chassis, according to the
+// ovn-controller's view of the database. CNI ADD polls for this (ovn-installed). If
+// requested-chassis is "source,target", the flows can be installed on both.
 func (c *Chassis) Installed(port, chassis string) bool {
 	p := c.ports.Get(port)
 	if p == nil || !slices.Contains(c.plugged[port], chassis) {
@@ -86,8 +84,8 @@ func (c *Chassis) Installed(port, chassis string) bool {
 
 func (c *Chassis) portChanged(ev standin.Event[Port]) {
 	if ev.Old == nil && ev.New.Chassis != "" {
-		// A port that is claimed when it is first seen is plugged there, whether or
-		// not somebody says so here.
+		// A port that is already claimed when first seen counts as plugged on that chassis, even if
+		// Plug was never called for it.
 		c.Plug(ev.Key, ev.New.Chassis)
 	}
 	c.claim(ev.Key)
@@ -96,7 +94,7 @@ func (c *Chassis) portChanged(ev standin.Event[Port]) {
 	}
 }
 
-// claim writes where a port is now, if that is not what its row says.
+// claim writes the port's current chassis to its row, if the row has a different one.
 func (c *Chassis) claim(port string) {
 	p := c.ports.Get(port)
 	if p == nil || c.claims[port] {
@@ -119,8 +117,8 @@ func (c *Chassis) claim(port string) {
 	c.Run([]standin.Write{write}, func(error) { delete(c.claims, port) })
 }
 
-// owner is the chassis that has a port. In a migration (two chassis requested)
-// the first one, the source, keeps it.
+// owner returns the chassis that should hold the port. During a migration, when two chassis are
+// requested, the first one (the source) keeps it.
 func (c *Chassis) owner(p *Port) string {
 	has := func(chassis string) bool {
 		return p.allows(chassis) && slices.Contains(c.plugged[p.Name], chassis)
@@ -141,10 +139,10 @@ func (c *Chassis) owner(p *Port) string {
 }
 
 type options struct {
-	GatesReadiness bool `setting:"network.gatesReadiness" about:"whether the network of a VM's pod waits for its port; false is a pod that gets ready without OVN, as with a secondary interface"`
+	GatesReadiness bool `setting:"network.gatesReadiness" about:"whether a VM's pod waits for its OVN port before it becomes ready; false models a secondary interface"`
 }
 
-// StandIn is the ovn-controllers, for stories.
+// StandIn defines the fake ovn-controllers for use in scenarios.
 var StandIn = standin.Define(standin.Definition{Name: "ovn", Process: ProcessName, Stage: standin.Network},
 	options{GatesReadiness: true},
 	func(s *standin.Site, o options) (standin.Process, error) {
@@ -156,11 +154,11 @@ var StandIn = standin.Define(standin.Definition{Name: "ovn", Process: ProcessNam
 	},
 )
 
-// network is what CNI ADD waits for.
+// network is the pod network that the fake kubelet's CNI ADD waits for.
 type network struct{ *Chassis }
 
-// PortsOf are the ports of a pod. Those of a virtual machine are named for it, so
-// both pods of a migration share them (kubevirt.md#launcher-pods).
+// PortsOf returns the port names of a pod. A VM's ports are named after the VM, so the source and
+// target pods of a migration share them (kubevirt.md#launcher-pods).
 func (n network) PortsOf(pod *standin.Pod) []string {
 	return n.Chassis.PortsOf(pod.Sibling(cmp.Or(pod.Label(facts.LabelVMName), pod.Ref.Name)))
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/ovn/northbound"
 )
 
-// TestChassis: where a port is claimed, and on which chassis it is installed.
+// TestChassis checks which chassis claims a port and on which chassis the port is installed.
 func TestChassis(t *testing.T) {
 	plug := func(nodes ...string) func(*northbound.Chassis) {
 		return func(c *northbound.Chassis) {
@@ -31,7 +31,7 @@ func TestChassis(t *testing.T) {
 	}{
 		{"the first that is plugged claims it", "", plug("node-b", "node-a"), "node-b", []string{"node-b"}},
 		{"without a request it stays where it is", "chassis: node-a", plug("node-b", "node-a"), "node-a", []string{"node-a"}},
-		{"and the target waits", "chassis: node-a", func(c *northbound.Chassis) { plug("node-a", "node-b")(c) }, "node-a", []string{"node-a"}},
+		{"without a request the target waits", "chassis: node-a", func(c *northbound.Chassis) { plug("node-a", "node-b")(c) }, "node-a", []string{"node-a"}},
 		{"requested on both, installed on both, claimed by the first", "{options: {requested-chassis: 'node-a,node-b'}, chassis: node-a}",
 			plug("node-b", "node-a"), "node-a", []string{"node-a", "node-b"}},
 		{"requested on the target alone", "{options: {requested-chassis: node-b}, chassis: node-a}",
@@ -87,7 +87,7 @@ func TestChassis(t *testing.T) {
 	}
 }
 
-// TestOnChange: a change is told when the ovn-controllers have seen it.
+// TestOnChange checks that the callback runs once the ovn-controllers have seen a change.
 func TestOnChange(t *testing.T) {
 	s := clustertest.New(t, []apiserver.Resource{northbound.Resource()})
 	s.Load(twoPorts)
@@ -95,15 +95,15 @@ func TestOnChange(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var told []string
-	chassis.OnChange(func() { told = append(told, fmt.Sprint(s.Engine.Elapsed())) })
+	var notified []string
+	chassis.OnChange(func() { notified = append(notified, fmt.Sprint(s.Engine.Elapsed())) })
 	s.At(time.Second, "set", func() {
 		if _, err := northbound.NewDB(s.API).Call(northbound.OpSetMigrateOptions, []string{"vm.default", "node-a", "node-b"}); err != nil {
 			t.Error(err)
 		}
 	})
 	s.Engine.Advance(time.Minute)
-	if diff := cmp.Diff([]string{"2ms", "2ms", "1.002s"}, told); diff != "" {
-		t.Errorf("told (-want +found):\n%s", diff)
+	if diff := cmp.Diff([]string{"2ms", "2ms", "1.002s"}, notified); diff != "" {
+		t.Errorf("notified (-want +found):\n%s", diff)
 	}
 }

@@ -15,48 +15,48 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// System is the name of the database in calls.
+// System is the name by which controllers address the database in Env.Call.
 const System = "ovn-nb"
 
 // Operations of the database.
 const (
-	// OpList lists rows by their external ids: "pod=default/vm", ... The answer
-	// is a JSON list of Row, sorted by name. Without arguments it lists all.
+	// OpList lists the rows that match the given external IDs, such as "pod=default/vm", or all
+	// rows if there are no arguments. It returns a JSON list of Row, sorted by name.
 	OpList = "list"
-	// OpSetMigrateOptions takes port, source chassis and target chassis: the port
-	// may then be on both, and the target waits for the reverse ARP.
+	// OpSetMigrateOptions takes a port, a source chassis and a target chassis. It allows the port
+	// on both chassis; the target activates it after a reverse ARP.
 	OpSetMigrateOptions = "set-migrate-options"
-	// OpResetMigrateOptions takes port and chassis: the port belongs to that
-	// chassis alone. A port without requested-chassis stays as it is.
+	// OpResetMigrateOptions takes a port and a chassis, and pins the port to that chassis. It
+	// leaves a port without requested-chassis unchanged.
 	OpResetMigrateOptions = "reset-migrate-options"
-	// OpCleanMigrateOptions takes a port and drops both options.
+	// OpCleanMigrateOptions takes a port and removes both migration options.
 	OpCleanMigrateOptions = "clean-migrate-options"
-	// OpDelete takes a port. One that is not there is no error.
+	// OpDelete takes a port and deletes it. A missing port is not an error.
 	OpDelete = "delete"
 )
 
-// IsRead tells whether a client answers the operation from its own copy of the
-// database: such a call takes no time.
+// IsRead reports whether op is a read. A real client serves reads from its local copy of the
+// database, so they take no virtual time.
 func IsRead(op string) bool { return reads[op] != nil }
 
 var reads = map[string]func(d *DB, args []string) ([]byte, error){OpList: (*DB).list}
 
-// A Row is a port in the answer to OpList. Its external ID "pod" is "namespace/name" of
-// the virtual machine instance, or of the pod, that it belongs to.
+// A Row is a port as returned by OpList. Its external ID "pod" is the "namespace/name" of the VMI
+// or pod that owns the port.
 type Row struct {
 	Name        string            `json:"name"`
 	ExternalIDs map[string]string `json:"externalIDs,omitempty"`
 	Options     map[string]string `json:"options,omitempty"`
-	Chassis     string            `json:"chassis,omitempty"` // where it is claimed now; "" if it is nowhere
+	Chassis     string            `json:"chassis,omitempty"` // the chassis that claimed the port; empty if none did
 }
 
-// A DB answers calls. Each is one transaction, and takes effect at once.
+// A DB serves calls to the database. Each call is one transaction and takes effect immediately.
 type DB struct{ api standin.API }
 
-// NewDB makes the database whose rows are in that server.
+// NewDB returns a database that stores its rows in api.
 func NewDB(api standin.API) *DB { return &DB{api} }
 
-// An operation is one that writes.
+// An operation describes a call that writes to the database.
 type operation struct {
 	args string
 	n    int
@@ -70,9 +70,8 @@ var operations = map[string]operation{
 	OpDelete:              {"port", 1, deletePort},
 }
 
-// Call executes one operation and returns its answer as JSON; writes answer
-// nothing. It fails for an unknown operation or port, for arguments that do not
-// fit, and where the server refuses the write.
+// Call executes one operation. Reads return JSON and writes return nil. Call fails if the operation
+// or port is unknown, the arguments are wrong, or the API server rejects the write.
 func (d *DB) Call(op string, args []string) ([]byte, error) {
 	if read := reads[op]; read != nil {
 		return read(d, args)
@@ -158,7 +157,8 @@ func cleanMigrateOptions(d *DB, args []string) error {
 	return d.change(args[0], map[string]string{OptionRequestedChassis: "", OptionActivation: ""})
 }
 
-// deletePort takes a port out of its groups, too: their references are weak ones.
+// deletePort deletes a port and removes it from its port groups, which hold only weak references in
+// OVN.
 func deletePort(d *DB, args []string) error {
 	for _, group := range d.api.List(portGroups.kind, "") {
 		if err := portGroups.set(d, group.Ref().Name, args[0], false); err != nil {
@@ -176,8 +176,8 @@ func (d *DB) drop(kind, name string) error {
 	return err
 }
 
-// change sets options, or drops those that are "". A row that is right already
-// is not written.
+// change sets the given options on a port and removes those whose value is empty. It skips the
+// write if nothing would change.
 func (d *DB) change(port string, options map[string]string) error {
 	o, err := d.row(port)
 	if err != nil {

@@ -28,7 +28,7 @@ options: {requested-chassis: node-c, arp_proxy: "true"}
 
 const vmRow = `[{"name":"vm.default","externalIDs":{"ls":"ovn-default","pod":"default/vm"},"chassis":"node-a"}]`
 
-// TestCall: what each operation does to a port (kube-ovn.md#ports).
+// TestCall checks the effect of each operation on a port (kube-ovn.md#ports).
 func TestCall(t *testing.T) {
 	type call struct {
 		op   string
@@ -38,9 +38,9 @@ func TestCall(t *testing.T) {
 	for _, c := range []struct {
 		name    string
 		calls   []call
-		options map[string]any // of vm.default afterwards
-		answer  string         // of the last call
-		err     string         // of the last call
+		options map[string]any // options of port vm.default after the calls
+		answer  string         // result of the last call
+		err     string         // error of the last call
 		writes  uint64
 	}{
 		{name: "list by external id", calls: []call{{northbound.OpList, []string{"pod=default/vm"}}}, answer: vmRow},

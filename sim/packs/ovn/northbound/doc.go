@@ -1,11 +1,10 @@
-// Package northbound stands for the OVN northbound database and for the ovn-controllers
-// of the nodes, as far as a live migration needs them.
+// Package northbound fakes the OVN northbound database and the nodes' ovn-controllers, to the
+// extent that a live migration needs them.
 //
-// The rows of the logical switch ports are objects of the internal kind
-// LogicalSwitchPort in the API server's own store, so that expressions, fixtures
-// and traces reach them like everything else. A DB answers the calls of a
-// network controller; Chassis are the ovn-controllers, which claim ports on their
-// nodes and which the kubelet's CNI ADD waits for.
+// Logical switch ports are stored in the simulated API server as objects of the internal kind
+// LogicalSwitchPort, so expressions, fixtures and traces treat them like any other object. DB
+// serves the calls of a network controller. Chassis simulates the ovn-controllers, which claim
+// ports on their nodes; the kubelet's CNI ADD waits for them.
 //
-// The package knows standin; it knows no other stand-in.
+// The package builds on package standin and does not depend on any other fake component.
 package northbound

@@ -10,7 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// Kind is the kind of the rows.
+// Kind is the kind under which port rows are stored.
 const Kind = "LogicalSwitchPort"
 
 var groupVersion = schema.GroupVersion{Group: "ovn.vmreplay", Version: "v1"}
@@ -18,17 +18,17 @@ var groupVersion = schema.GroupVersion{Group: "ovn.vmreplay", Version: "v1"}
 // APIVersion is the apiVersion of the rows.
 var APIVersion = groupVersion.String()
 
-// Options of a port that pin it to chassis.
+// Options that pin a port to one or more chassis.
 const (
-	// OptionRequestedChassis is one chassis, or "source,target" in a migration.
+	// OptionRequestedChassis holds one chassis, or "source,target" during a migration.
 	OptionRequestedChassis = "requested-chassis"
-	// OptionActivation is when the target takes over; ActivationRARP.
+	// OptionActivation controls when the target takes over. Its only value is ActivationRARP.
 	OptionActivation = "activation-strategy"
 	// ActivationRARP waits for the reverse ARP that QEMU sends when it resumes.
 	ActivationRARP = "rarp"
 )
 
-// Resource is the table of the rows, for apiserver.Options.
+// Resource returns the resource that holds the port rows, for apiserver.Options.
 func Resource() apiserver.Resource {
 	return apiserver.Resource{
 		Group: groupVersion.Group, Version: groupVersion.Version,
@@ -40,7 +40,7 @@ func Resource() apiserver.Resource {
 // A Port is one row, as the ovn-controllers read it.
 type Port struct {
 	Row
-	// Requested are the chassis of requested-chassis, in order.
+	// Requested lists the chassis in requested-chassis, in order.
 	Requested []string
 	Revision  engine.Revision
 }
@@ -55,8 +55,8 @@ func readPort(r engine.Revision) *Port {
 	return p
 }
 
-// allows tells whether a chassis may have the port: requested-chassis is not set,
-// or lists it.
+// allows reports whether a chassis may claim the port: requested-chassis is unset or lists the
+// chassis.
 func (p *Port) allows(chassis string) bool {
 	return len(p.Requested) == 0 || slices.Contains(p.Requested, chassis)
 }

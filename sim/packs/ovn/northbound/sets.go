@@ -14,11 +14,11 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// A setTable is one whose rows are named sets, which network policies refer to.
+// A setTable is a table whose rows are named sets that network policies refer to.
 type setTable struct {
-	word   string // in the names of operations
+	word   string // the table's name within operation names
 	kind   string
-	column string // with the members
+	column string // the column that holds the members
 }
 
 var (
@@ -26,7 +26,7 @@ var (
 	addressSets = setTable{"address-set", "AddressSet", "addresses"}
 )
 
-// Resources are all tables, for apiserver.Options.
+// Resources returns the resources for all tables, for apiserver.Options.
 func Resources() []apiserver.Resource {
 	return []apiserver.Resource{Resource(), portGroups.resource(), addressSets.resource()}
 }
@@ -46,7 +46,7 @@ func init() {
 	}
 }
 
-// list answers with the members of each set, by its name.
+// list returns a JSON object that maps each set's name to its members.
 func (t setTable) list(d *DB, args []string) ([]byte, error) {
 	if len(args) > 0 {
 		return nil, fmt.Errorf("%s list-%ss: want no arguments, found %q", System, t.word, args)
@@ -59,11 +59,11 @@ func (t setTable) list(d *DB, args []string) ([]byte, error) {
 }
 
 func (t setTable) members(o *apiserver.Object) []string {
-	all, _, _ := unstructured.NestedStringSlice(o.Content(), t.column) // a row that a story gives may have none
+	all, _, _ := unstructured.NestedStringSlice(o.Content(), t.column) // a row from a scenario may lack the column
 	return all
 }
 
-// create makes an empty set. One that is there stays as it is.
+// create creates an empty set. It leaves an existing set unchanged.
 func (t setTable) create(d *DB, args []string) error {
 	_, err := d.api.Create(map[string]any{"apiVersion": APIVersion, "kind": t.kind, "metadata": map[string]any{"name": args[0]}, t.column: []any{}})
 	if apierrors.IsAlreadyExists(err) {
@@ -83,7 +83,8 @@ func (t setTable) add(d *DB, args []string) error {
 
 func (t setTable) remove(d *DB, args []string) error { return t.set(d, args[0], args[1], false) }
 
-// set has a member in a set, or not. A row that is right already is not written.
+// set adds a member to a set if in is true, and removes it otherwise. It skips the write if nothing
+// would change.
 func (t setTable) set(d *DB, name, member string, in bool) error {
 	o, err := d.api.Get(engine.Ref{Kind: t.kind, Name: name})
 	if err != nil || slices.Contains(t.members(o), member) == in {

@@ -13,7 +13,7 @@ func TestSets(t *testing.T) {
 	for _, port := range []string{"a", "b"} {
 		s.Load("{apiVersion: ovn.vmreplay/v1, kind: LogicalSwitchPort, metadata: {name: " + port + "}}")
 	}
-	for _, step := range [][2]string{ // a call, and its answer or error
+	for _, step := range [][2]string{ // a call, and its expected result or error
 		{"add-to-port-group web a", `ovn-nb add-to-port-group web: portgroups.ovn.vmreplay "web" not found`},
 		{"create-port-group web"}, {"add-to-port-group web b"}, {"add-to-port-group web a"}, {"add-to-port-group web a"}, {"create-port-group web"},
 		{"add-to-port-group web c", `ovn-nb add-to-port-group web: no logical switch port "c": the database has a, b`},

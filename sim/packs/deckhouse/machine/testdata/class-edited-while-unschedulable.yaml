@@ -2,8 +2,8 @@ apiVersion: vmreplay/v1alpha1
 kind: Scenario
 metadata: {name: class-edited-while-unschedulable, labels: [kvvm]}
 description: |
-  The class gets another selector while the VM cannot be scheduled.
-  Scripted: no KubeVirt plays along.
+  The class gets a different selector while the VM is unschedulable. KubeVirt is
+  scripted, not simulated.
 given:
   objects:
     - apiVersion: virtualization.deckhouse.io/v1alpha2

@@ -2,8 +2,8 @@ apiVersion: vmreplay/v1alpha1
 kind: Scenario
 metadata: {name: edited-before-unschedulable, labels: [kvvm]}
 description: |
-  The rule is removed before anybody knows that no node matches it.
-  Scripted: no KubeVirt plays along.
+  The rule is removed before any component finds that no node matches it. KubeVirt is
+  scripted, not simulated.
 given:
   objects:
     - apiVersion: virtualization.deckhouse.io/v1alpha2

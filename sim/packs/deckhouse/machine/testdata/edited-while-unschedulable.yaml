@@ -2,8 +2,8 @@ apiVersion: vmreplay/v1alpha1
 kind: Scenario
 metadata: {name: edited-while-unschedulable, labels: [kvvm]}
 description: |
-  The rule that no node matches is removed, seconds after it was found out.
-  Scripted: no KubeVirt plays along.
+  The rule is removed seconds after the scheduler finds that no node matches it.
+  KubeVirt is scripted, not simulated.
 given:
   objects:
     - apiVersion: virtualization.deckhouse.io/v1alpha2

@@ -1,8 +1,8 @@
-// Package cache holds what virt-controller has seen of the cluster: one informer a
-// kind, shared by its controllers, each as stale as its own watch
+// Package cache holds virt-controller's view of the cluster. There is one informer per kind, shared
+// by all its controllers, and each can be stale independently of the others
 // (kubevirt.md#informers).
 //
-// It knows standin and facts.
+// It depends on packages standin and facts.
 package cache
 
 import (
@@ -16,27 +16,25 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
-// Options are what may be set of virt-controller.
+// Options configures virt-controller.
 type Options struct {
-	// Stock is not Deckhouse's fork (kubevirt.md#deckhouses-fork).
-	Stock bool `setting:"kubevirt.flavour" words:"fork,stock" about:"Deckhouse's fork of KubeVirt, or KubeVirt as released"`
-	// Head is a newer KubeVirt than v1.6.2:
-	// what ended migrations leave behind, expectations that come back when they expire, RestartRequired
-	// that goes with its cause.
-	Head bool `setting:"kubevirt.version" words:"v1.6.2,head" about:"the version: the one that the fork was made from, or a newer one"`
-	// Stage is the roll-out strategy (kubevirt.md#live-updates).
-	Stage bool `setting:"kubevirt.vmRolloutStrategy" words:"LiveUpdate,Stage" about:"what becomes of a changed template: it is carried over to a running instance where that is possible, or waits for the next start"`
+	// Stock selects upstream KubeVirt instead of Deckhouse's fork (kubevirt.md#deckhouses-fork).
+	Stock bool `setting:"kubevirt.flavour" words:"fork,stock" about:"which KubeVirt to simulate: Deckhouse's fork or the upstream release"`
+	// Head selects a KubeVirt newer than v1.6.2. Newer versions clean up after finished migrations,
+	// requeue a key when its expectations expire, and clear RestartRequired when its cause is gone.
+	Head bool `setting:"kubevirt.version" words:"v1.6.2,head" about:"the KubeVirt version: the one that the fork is based on, or a newer one"`
+	// Stage selects the rollout strategy Stage instead of LiveUpdate (kubevirt.md#live-updates).
+	Stage bool `setting:"kubevirt.vmRolloutStrategy" words:"LiveUpdate,Stage" about:"when a template change takes effect: immediately on the running VMI where possible, or at the next start"`
 
 	Latency    time.Duration `setting:"virt-controller.latency" pace:"true" about:"how long virt-controller takes from an event to the first write"`
-	PerCluster int           `setting:"virt-controller.parallelMigrationsPerCluster" about:"migrations that may be under way at a time"`
-	PerNode    int           `setting:"virt-controller.parallelOutboundMigrationsPerNode" about:"migrations away from one node that may be under way at a time"`
+	PerCluster int           `setting:"virt-controller.parallelMigrationsPerCluster" about:"the maximum number of concurrent migrations in the cluster"`
+	PerNode    int           `setting:"virt-controller.parallelOutboundMigrationsPerNode" about:"the maximum number of concurrent migrations away from one node"`
 }
 
-// Fork says whether it is Deckhouse's fork (kubevirt.md#deckhouses-fork).
+// Fork reports whether Deckhouse's fork is simulated (kubevirt.md#deckhouses-fork).
 func (o Options) Fork() bool { return !o.Stock }
 
-// A Cache is what the controllers of the process share: what it has seen, and how it
-// was started.
+// A Cache holds what virt-controller's controllers share: the informer caches and the options.
 type Cache struct {
 	*standin.StandIn
 	Options
@@ -48,7 +46,7 @@ type Cache struct {
 	Nodes      *standin.View[corev1.Node]
 }
 
-// Handlers are called after a change of the cache.
+// Handlers are the callbacks that run after the cache changes.
 type Handlers struct {
 	VM        func(standin.Event[facts.VM])
 	VMI       func(standin.Event[facts.VMI])
@@ -63,12 +61,12 @@ const (
 	byMigration = "migration"
 )
 
-// Open starts the informers. It fails if the server does not serve a kind.
+// Open starts the informers. It fails if the API server does not serve one of the kinds.
 func (c *Cache) Open(h Handlers) (err error) {
 	s := c.StandIn
 	watch(s, &err, &c.Migrations, facts.KindMigration, "", facts.ReadMigration, h.Migration)
 	watch(s, &err, &c.VMIs, facts.KindVMI, "", facts.ReadVMI, h.VMI)
-	// The informer sees pods with this label only.
+	// The pod informer watches only pods with this label.
 	watch(s, &err, &c.Pods, standin.KindPod, facts.LabelApp, facts.ReadPod, h.Pod)
 	watch(s, &err, &c.VMs, facts.KindVM, "", facts.ReadVM, h.VM)
 	watch(s, &err, &c.Revisions, facts.KindRevision, "", facts.ReadRevision, nil)
@@ -83,7 +81,7 @@ func (c *Cache) Open(h Handlers) (err error) {
 	return nil
 }
 
-// watch opens one view, unless an earlier one failed.
+// watch opens one view. It does nothing if *err is already set.
 func watch[T any](s *standin.StandIn, err *error, view **standin.View[T], kind, label string,
 	read func(engine.Revision) *T, handle func(standin.Event[T])) {
 	if *err == nil {
@@ -91,21 +89,21 @@ func watch[T any](s *standin.StandIn, err *error, view **standin.View[T], kind, 
 	}
 }
 
-// InstanceKey is the key of the instance that a migration moves.
+// InstanceKey returns the key of the VMI that a migration moves.
 func InstanceKey(m *facts.Migration) string { return m.Sibling(m.VMIName) }
 
-// MigrationsOf are the migrations of an instance, given by its key.
+// MigrationsOf returns the migrations of the VMI with the given key.
 func (c *Cache) MigrationsOf(instance string) []*facts.Migration {
 	return c.Migrations.By(byInstance, instance)
 }
 
-// PodsOf are all pods that an instance owns, ended ones included.
+// PodsOf returns all pods that a VMI owns, including terminated ones.
 func (c *Cache) PodsOf(vmi *facts.VMI) []*facts.Pod { return c.Pods.By(byOwner, vmi.UID) }
 
-// RevisionsOf are the ControllerRevisions of a virtual machine.
+// RevisionsOf returns the ControllerRevisions of a VM.
 func (c *Cache) RevisionsOf(vm *facts.VM) []*facts.Revision { return c.Revisions.By(byOwner, vm.UID) }
 
-// TargetOf finds the target pod of a migration; nil if there is none.
+// TargetOf returns the target pod of a migration, or nil.
 func (c *Cache) TargetOf(m *facts.Migration, vmi *facts.VMI) *facts.Pod {
 	for _, p := range c.Pods.By(byMigration, m.UID) {
 		if p.Label(facts.LabelCreatedBy) == vmi.UID && p.Label(facts.LabelApp) == facts.Launcher {
@@ -115,8 +113,8 @@ func (c *Cache) TargetOf(m *facts.Migration, vmi *facts.VMI) *facts.Pod {
 	return nil
 }
 
-// CurrentPod is the pod in which an instance runs: the newest owned one on its
-// node, or the newest of all while it has no node.
+// CurrentPod returns the pod that a VMI runs in. That is its newest pod on its node, or its newest
+// pod of all while it has no node.
 func (c *Cache) CurrentPod(vmi *facts.VMI) *facts.Pod {
 	var newest *facts.Pod
 	for _, p := range c.PodsOf(vmi) {
@@ -130,7 +128,7 @@ func (c *Cache) CurrentPod(vmi *facts.VMI) *facts.Pod {
 	return newest
 }
 
-// InstanceOf is the instance that a pod belongs to, if it was seen.
+// InstanceOf returns the VMI that owns a pod, or nil if it is not in the cache.
 func (c *Cache) InstanceOf(pod *facts.Pod) *facts.VMI {
 	name := pod.Label(facts.LabelVMName)
 	if name == "" {
@@ -143,7 +141,7 @@ func (c *Cache) InstanceOf(pod *facts.Pod) *facts.VMI {
 	return vmi
 }
 
-// OwnerVM is the virtual machine that owns an instance, if it was seen.
+// OwnerVM returns the VM that owns a VMI, or nil if it is not in the cache.
 func (c *Cache) OwnerVM(vmi *facts.VMI) *facts.VM {
 	if vmi.Owner.Kind != facts.KindVM {
 		return nil

@@ -12,15 +12,15 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/virtcontroller/launcher"
 )
 
-// Conditions of an instance.
+// Condition types of a VMI.
 const (
 	conditionReady        = "Ready"
 	conditionPodScheduled = "PodScheduled"
 	conditionSynchronized = "Synchronized"
 )
 
-// syncReady derives Ready from the pod (kubevirt.md#conditions).
-func (p *pass) syncReady(content map[string]any) {
+// syncReady derives the VMI's Ready condition from its pod (kubevirt.md#conditions).
+func (p *reconciliation) syncReady(content map[string]any) {
 	set := func(reason, message string) {
 		standin.UpdateCondition(content, standin.NewCondition(p.now(), conditionReady, "False", reason, message))
 	}
@@ -41,9 +41,9 @@ func (p *pass) syncReady(content map[string]any) {
 	}
 }
 
-// syncPodScheduled copies the pod's PodScheduled while it is False, once: what is
-// there is not refreshed. It goes when the pod is scheduled.
-func (p *pass) syncPodScheduled(content map[string]any) {
+// syncPodScheduled copies the pod's PodScheduled condition to the VMI while it is False. An
+// existing copy is not refreshed, and is removed once the pod is scheduled.
+func (p *reconciliation) syncPodScheduled(content map[string]any) {
 	scheduled := standin.Condition(p.pod.Content(), conditionPodScheduled)
 	if standin.String(scheduled, "status") != "False" {
 		standin.RemoveCondition(content, conditionPodScheduled)
@@ -51,14 +51,14 @@ func (p *pass) syncPodScheduled(content map[string]any) {
 	}
 	if standin.Condition(content, conditionPodScheduled) == nil {
 		c := maps.Clone(scheduled)
-		delete(c, "observedGeneration") // a pod's, and unknown to instances
+		delete(c, "observedGeneration") // VMI conditions do not have this field
 		standin.UpdateCondition(content, c)
 	}
 }
 
-// syncSynchronized shows why the sync failed, as long as it does for the same
-// reason.
-func (p *pass) syncSynchronized(content map[string]any, failure *syncError) {
+// syncSynchronized reports a sync failure in the Synchronized condition. It leaves the condition
+// unchanged while the reason stays the same.
+func (p *reconciliation) syncSynchronized(content map[string]any, failure *syncError) {
 	old := standin.Condition(content, conditionSynchronized)
 	isFalse := standin.String(old, "status") == "False"
 	switch {
@@ -70,7 +70,7 @@ func (p *pass) syncSynchronized(content map[string]any, failure *syncError) {
 	}
 }
 
-// gateClosed tells whether a pod still waits for its readiness gate.
+// gateClosed reports whether a pod is still waiting for its readiness gate.
 func gateClosed(p *facts.Pod) bool {
 	if p.Final() || p.Deleting {
 		return false
@@ -83,17 +83,16 @@ func gateClosed(p *facts.Pod) bool {
 	return false
 }
 
-func (p *pass) openGate(content map[string]any) bool {
+func (p *reconciliation) openGate(content map[string]any) bool {
 	return standin.SetCondition(content, p.now(), facts.GateUnpaused, "True", "NotPaused", "the virtual machine is not paused")
 }
 
 const conditionPlacement = "NodePlacementNotMatched"
 
-// syncPlacement is the fork's NodePlacementNotMatched
-// (kubevirt.md#deckhouses-fork): True if the instance's rules are no longer those
-// that its pod was made with, and its node does not satisfy them. Rules about
-// other pods are left out.
-func (p *pass) syncPlacement(content map[string]any) {
+// syncPlacement sets the fork's NodePlacementNotMatched condition (kubevirt.md#deckhouses-fork). It
+// is True if the VMI's placement rules differ from its pod's and its node does not satisfy them.
+// Pod affinity and anti-affinity are ignored.
+func (p *reconciliation) syncPlacement(content map[string]any) {
 	status := "False"
 	if p.placementChanged() && !p.nodeMatches() {
 		status = "True"
@@ -101,15 +100,15 @@ func (p *pass) syncPlacement(content map[string]any) {
 	standin.UpdateCondition(content, standin.NewCondition(p.now(), conditionPlacement, status, "", ""))
 }
 
-func (p *pass) placementChanged() bool {
+func (p *reconciliation) placementChanged() bool {
 	pod := p.pod.Content()
 	return !standin.Equal(launcher.NodeSelector(p.vmi), standin.Map(pod, "spec", "nodeSelector")) ||
 		!standin.Equal(standin.Field(p.vmi.Content(), "spec", "affinity", "nodeAffinity"), standin.Field(pod, "spec", "affinity", "nodeAffinity"))
 }
 
-// nodeMatches tells whether the instance's node satisfies its present rules. A
-// node that is gone, or rules that do not parse, match nothing.
-func (p *pass) nodeMatches() bool {
+// nodeMatches reports whether the VMI's node satisfies its current placement rules. It returns
+// false if the node is gone or the rules cannot be parsed.
+func (p *reconciliation) nodeMatches() bool {
 	node := p.Nodes.Get(p.vmi.NodeName)
 	if node == nil {
 		return false

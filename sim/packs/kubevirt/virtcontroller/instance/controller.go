@@ -11,20 +11,20 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/virtcontroller/cache"
 )
 
-// workers of the queue (kubevirt.md#queues-and-workers).
+// workers is the number of workers for the VMI queue (kubevirt.md#queues-and-workers).
 const workers = 10
 
-// A Controller reconciles instances.
+// A Controller reconciles VMIs.
 type Controller struct {
 	*cache.Cache
 	queue *standin.Queue
-	// pods are expected creations and deletions of pods, own are expected events of
-	// the instance after the controller's own writes.
+	// pods tracks expected pod creations and deletions. own tracks the VMI events expected after
+	// the controller's own writes.
 	pods, own standin.Expectations
 	lost      map[string]*lostNode
 }
 
-// New makes the controller. Whoever fills the cache calls the methods that end in
+// New creates the controller. The cache's owner must pass events to the methods whose names end in
 // Changed.
 func New(c *cache.Cache) *Controller {
 	i := &Controller{
@@ -34,21 +34,20 @@ func New(c *cache.Cache) *Controller {
 	return i
 }
 
-// VMIChanged takes in an event of an instance. Any event ends the wait for that
-// of an own write.
+// VMIChanged handles a VMI event. Any event satisfies the expectation set by the controller's own
+// write.
 func (c *Controller) VMIChanged(ev standin.Event[facts.VMI]) {
 	delete(c.own, ev.Key)
 	c.queue.Add(ev.Key)
 }
 
-// PodChanged takes in an event of a pod. That it is being deleted counts as its
-// deletion.
+// PodChanged handles a pod event. A pod with a deletionTimestamp counts as deleted.
 func (c *Controller) PodChanged(ev standin.Event[facts.Pod]) {
 	pod := ev.New
 	if pod == nil {
 		pod = ev.Old
 	}
-	c.look(pod.NodeName)
+	c.scheduleNodeCheck(pod.NodeName)
 	vmi := c.InstanceOf(pod)
 	if vmi == nil {
 		return
@@ -63,19 +62,20 @@ func (c *Controller) PodChanged(ev standin.Event[facts.Pod]) {
 	c.queue.Add(key)
 }
 
-// NodeChanged takes in an event of a node.
+// NodeChanged handles a node event.
 func (c *Controller) NodeChanged(ev standin.Event[corev1.Node]) { c.watchNode(ev) }
 
-// A pass is one reconcile of one instance, with what it read at its start.
-type pass struct {
+// A reconciliation holds the state of one reconcile of a VMI, starting with the objects read at its
+// beginning.
+type reconciliation struct {
 	*Controller
 	key string
 	vmi *facts.VMI
-	// pod is the current pod; after its creation the one that was just created.
+	// pod is the VMI's current pod, or the pod that this reconcile just created.
 	pod *facts.Pod
 }
 
-// A syncError is a failure that the instance's condition Synchronized shows.
+// A syncError is a failure that is reported in the VMI's Synchronized condition.
 type syncError struct {
 	reason string
 	error
@@ -88,7 +88,7 @@ func (c *Controller) reconcile(key string) standin.Plan {
 		delete(c.own, key)
 		return standin.Plan{}
 	}
-	p := &pass{Controller: c, key: key, vmi: vmi}
+	p := &reconciliation{Controller: c, key: key, vmi: vmi}
 	if vmi.Annotation(facts.AnnotationObservedVersion) != facts.ObservedVersion {
 		content := standin.Edit(vmi.Content())
 		standin.Set(content, facts.ObservedVersion, "metadata", "annotations", facts.AnnotationObservedVersion)
@@ -105,8 +105,8 @@ func (c *Controller) reconcile(key string) standin.Plan {
 	return p.sync()
 }
 
-// update writes the instance as a whole, and expects the event of that.
-func (p *pass) update(content map[string]any) standin.Write {
+// update writes the whole VMI and sets an expectation for the resulting event.
+func (p *reconciliation) update(content map[string]any) standin.Write {
 	w := p.Update(p.vmi.Ref, content, "")
 	p.own.ExpectCreations(p.key, 1, p.Gate.Elapsed())
 	w.Then = func(err error) {
@@ -117,9 +117,8 @@ func (p *pass) update(content map[string]any) standin.Write {
 	return w
 }
 
-// finish ends the pass: the status, and then the key comes back if the sync
-// failed.
-func (p *pass) finish(failure *syncError) standin.Plan {
+// finish ends the reconcile. It writes the status, and requeues the key if the sync failed.
+func (p *reconciliation) finish(failure *syncError) standin.Plan {
 	plan := standin.Plan{}
 	if p.pod != nil && gateClosed(p.pod) {
 		plan.Writes = append(plan.Writes, p.PatchLive(p.pod.Ref, p.pod.UID, standin.Status, p.openGate))
@@ -136,4 +135,4 @@ func (p *pass) finish(failure *syncError) standin.Plan {
 	return plan
 }
 
-func (p *pass) now() time.Time { return p.Gate.Wall() }
+func (p *reconciliation) now() time.Time { return p.Gate.Wall() }

@@ -1,14 +1,13 @@
-// Package instance stands for virt-controller's controller of
-// VirtualMachineInstances: it creates their launcher pods, derives their phase
-// from them, and lets them go when the pods are gone
-// (kubevirt.md#phases-of-a-vmi).
+// Package instance fakes virt-controller's VirtualMachineInstance (VMI) controller. It creates
+// launcher pods, derives each VMI's phase from its pod, and removes the VMI's finalizer when its
+// pods are gone (kubevirt.md#phases-of-a-vmi).
 //
-// One reconcile first acts (pods), then writes the status, and the pod that it
-// has just created takes it on to Scheduling. While the event of one of its own
-// writes is still to come, a reconcile does nothing at all.
+// A reconcile first creates or deletes pods and then writes the status, so a pod that it just
+// created moves the VMI to Scheduling. A reconcile does nothing while the event for one of the
+// controller's own writes is outstanding.
 //
-// Not modelled: volumes, topology hints, backend storage, attachment pods, CPU and
-// memory while they are being plugged.
+// It does not model volumes, topology hints, backend storage, attachment pods, or CPU and memory
+// hotplug in progress.
 //
-// It knows standin, facts, the cache and the renderer of launchers.
+// It depends on packages standin, facts, cache and launcher.
 package instance

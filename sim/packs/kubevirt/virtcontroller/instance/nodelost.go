@@ -10,22 +10,22 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
-// nodeTimeout is how long virt-handler of a node may stay silent, and nodeRecheck
-// how often its node is looked at again after that (kubevirt.md#phases-of-a-vmi).
+// nodeTimeout is how long a node's virt-handler may go without a heartbeat. nodeRecheck is how
+// often the node is checked after that (kubevirt.md#phases-of-a-vmi).
 const (
 	nodeTimeout = 5 * time.Minute
 	nodeRecheck = time.Minute
 )
 
-// A lostNode is one that is not ready, or gone: its virt-handler is taken to have
-// been silent since then.
+// A lostNode is a node that is not ready or was deleted. Its virt-handler is assumed to have sent
+// no heartbeat since then.
 type lostNode struct {
 	since  time.Duration
-	cancel func() // of the next look; nil if there is none
+	cancel func() // cancels the next check; nil if none is scheduled
 }
 
-// watchNode waits for a node that stopped being ready. The heartbeats of nodes
-// that are ready change nothing, so they are not played.
+// watchNode tracks nodes that stop being ready. Heartbeats of ready nodes have no effect, so they
+// are not simulated.
 func (c *Controller) watchNode(ev standin.Event[corev1.Node]) {
 	lost := c.lost[ev.Key]
 	switch {
@@ -36,13 +36,13 @@ func (c *Controller) watchNode(ev standin.Event[corev1.Node]) {
 		delete(c.lost, ev.Key)
 	case (ev.New == nil || !ready(ev.New)) && lost == nil:
 		c.lost[ev.Key] = &lostNode{since: c.Gate.Elapsed()}
-		c.look(ev.Key)
+		c.scheduleNodeCheck(ev.Key)
 	}
 }
 
-// look plans the next look at a lost node. It is called when the node is lost and
-// when one of its pods changes: looks in between would find nothing new.
-func (c *Controller) look(node string) {
+// scheduleNodeCheck schedules the next check of a lost node. It is called only when the node is
+// lost and when one of its pods changes, because checks in between would find nothing new.
+func (c *Controller) scheduleNodeCheck(node string) {
 	lost := c.lost[node]
 	if lost == nil || lost.cancel != nil {
 		return
@@ -58,7 +58,7 @@ func (c *Controller) look(node string) {
 	})
 }
 
-// ready tells whether a node is; one without the condition is.
+// ready reports whether a node is ready. A node without a Ready condition counts as ready.
 func ready(node *corev1.Node) bool {
 	for _, c := range node.Status.Conditions {
 		if c.Type == corev1.NodeReady {
@@ -68,7 +68,7 @@ func ready(node *corev1.Node) bool {
 	return true
 }
 
-// failStuck ends the instances on a lost node that have no live pod there.
+// failStuck fails the VMIs on a lost node that have no live pod there.
 func (c *Controller) failStuck(node string) {
 	var writes []standin.Write
 	for _, vmi := range c.VMIs.List() {

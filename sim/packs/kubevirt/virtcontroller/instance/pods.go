@@ -14,17 +14,17 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/virtcontroller/launcher"
 )
 
-// Reasons of the condition Synchronized.
+// Reasons for the Synchronized condition.
 const (
 	failedCreatePod = "FailedCreate"
 	failedDeletePod = "FailedDelete"
 )
 
-// keepFailed is how many failed launchers of an instance the fork keeps.
+// keepFailed is how many failed launcher pods per VMI the fork keeps.
 const keepFailed = 3
 
-// sync does what the instance needs of pods, before its status is written.
-func (p *pass) sync() standin.Plan {
+// sync creates or deletes the VMI's pods. The status is written afterwards.
+func (p *reconciliation) sync() standin.Plan {
 	switch {
 	case p.vmi.Deleting:
 		return p.deletePods(p.deletable())
@@ -34,15 +34,15 @@ func (p *pass) sync() standin.Plan {
 	return p.deleteFailed(p.surplus())
 }
 
-// deletable are the pods that an instance in deletion still has to delete:
-// those that are being deleted are let be until they have ended.
-func (p *pass) deletable() []*facts.Pod {
+// deletable returns the pods that a VMI being deleted still has to delete. It skips pods that are
+// already being deleted, until they have terminated.
+func (p *reconciliation) deletable() []*facts.Pod {
 	return slices.DeleteFunc(p.PodsOf(p.vmi), func(pod *facts.Pod) bool { return pod.Deleting && !pod.Final() })
 }
 
-// deletePods deletes one pod after another. Each expectation overwrites the one
-// before, so that only the last deletion is waited for (kubevirt.md#expectations).
-func (p *pass) deletePods(pods []*facts.Pod) standin.Plan {
+// deletePods deletes the pods one by one. Each expectation overwrites the previous one, so the
+// controller waits only for the last deletion (kubevirt.md#expectations).
+func (p *reconciliation) deletePods(pods []*facts.Pod) standin.Plan {
 	if len(pods) == 0 {
 		return p.finish(nil)
 	}
@@ -61,9 +61,8 @@ func (p *pass) deletePods(pods []*facts.Pod) standin.Plan {
 	})
 }
 
-// surplus are the failed launchers beyond those that the fork keeps, the newest
-// first.
-func (p *pass) surplus() []*facts.Pod {
+// surplus returns the failed launcher pods beyond those that the fork keeps, newest first.
+func (p *reconciliation) surplus() []*facts.Pod {
 	if !p.Fork() {
 		return nil
 	}
@@ -75,7 +74,7 @@ func (p *pass) surplus() []*facts.Pod {
 	return failed[keepFailed:]
 }
 
-func (p *pass) deleteFailed(pods []*facts.Pod) standin.Plan {
+func (p *reconciliation) deleteFailed(pods []*facts.Pod) standin.Plan {
 	if len(pods) == 0 {
 		return p.createPod()
 	}
@@ -92,9 +91,9 @@ func (p *pass) deleteFailed(pods []*facts.Pod) standin.Plan {
 
 var errMigrating = errors.New("active migration exists")
 
-// createPod creates the launcher, if there is no pod and the phase says that there
-// never was one: it is never created again (kubevirt.md#unschedulable-vms).
-func (p *pass) createPod() standin.Plan {
+// createPod creates the launcher pod if there is none and the phase shows that there never was one.
+// A launcher is never recreated (kubevirt.md#unschedulable-vms).
+func (p *reconciliation) createPod() standin.Plan {
 	if p.pod != nil || !p.vmi.Unprocessed() || p.vmi.Annotation(facts.AnnotationReceiver) == "true" {
 		return p.finish(nil)
 	}
@@ -115,15 +114,15 @@ func (p *pass) createPod() standin.Plan {
 	})
 }
 
-func (p *pass) container() string {
+func (p *reconciliation) container() string {
 	if p.Fork() {
 		return facts.ForkCompute
 	}
 	return facts.Compute
 }
 
-// labelPod gives the pod the instance's label of the node.
-func (p *pass) labelPod() (standin.Write, bool) {
+// labelPod returns the write that copies the VMI's node label to its pod, if one is needed.
+func (p *reconciliation) labelPod() (standin.Write, bool) {
 	if p.pod == nil || p.pod.Label(facts.LabelNodeName) == p.vmi.Label(facts.LabelNodeName) {
 		return standin.Write{}, false
 	}

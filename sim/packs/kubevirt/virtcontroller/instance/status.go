@@ -5,10 +5,10 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
-// writeStatus derives the instance's status from its pod and writes it: as a whole
-// while the controller owns the instance, field by field while virt-handler does
+// writeStatus derives the VMI's status from its pod and writes it. It updates the whole object
+// while the controller owns the VMI, and patches single fields while virt-handler does
 // (kubevirt.md#writes).
-func (p *pass) writeStatus(failure *syncError) standin.Plan {
+func (p *reconciliation) writeStatus(failure *syncError) standin.Plan {
 	content := standin.Edit(p.vmi.Content())
 	p.setActivePods(content)
 	p.syncReady(content)
@@ -23,7 +23,7 @@ func (p *pass) writeStatus(failure *syncError) standin.Plan {
 	case p.vmi.Phase == facts.PhaseWaitingForSync:
 		p.waitingForSync(content)
 	case handled:
-		p.handled(content)
+		p.handedOff(content)
 	}
 	plan := standin.Plan{}
 	if failure != nil {
@@ -42,12 +42,12 @@ func (p *pass) writeStatus(failure *syncError) standin.Plan {
 	return plan
 }
 
-func (p *pass) enter(content map[string]any, phase string) {
+func (p *reconciliation) enter(content map[string]any, phase string) {
 	facts.EnterPhase(content, phase, p.now())
 }
 
-// unprocessed is about the phases "" and Pending (kubevirt.md#phases-of-a-vmi).
-func (p *pass) unprocessed(content map[string]any) {
+// unprocessed updates the status in phases "" and Pending (kubevirt.md#phases-of-a-vmi).
+func (p *reconciliation) unprocessed(content map[string]any) {
 	switch {
 	case p.pod != nil:
 		p.enter(content, facts.PhaseScheduling)
@@ -60,8 +60,8 @@ func (p *pass) unprocessed(content map[string]any) {
 	}
 }
 
-// scheduling is about the phase Scheduling.
-func (p *pass) scheduling(content map[string]any) {
+// scheduling updates the status in phase Scheduling.
+func (p *reconciliation) scheduling(content map[string]any) {
 	if p.pod == nil {
 		p.enter(content, facts.PhaseFailed)
 		return
@@ -78,9 +78,9 @@ func (p *pass) scheduling(content map[string]any) {
 	}
 }
 
-// final: the instance may go when no pod of it is left in the cache. Nobody is
-// left to drop the machine's finalizer where the machine itself is gone.
-func (p *pass) final(content map[string]any) {
+// final removes the VMI finalizer once the cache has no pod of the VMI. It also removes the VM
+// controller's finalizer if the VM is gone, since nothing else would.
+func (p *reconciliation) final(content map[string]any) {
 	if len(p.PodsOf(p.vmi)) == 0 {
 		standin.DropFinalizer(content, facts.FinalizerVMI)
 	}
@@ -89,9 +89,9 @@ func (p *pass) final(content map[string]any) {
 	}
 }
 
-// waitingForSync: an instance that waits for a machine from elsewhere never ends;
-// in a deletion it just goes.
-func (p *pass) waitingForSync(content map[string]any) {
+// waitingForSync handles a VMI that waits to receive a migration. Such a VMI never reaches a final
+// phase, so a deletion removes its finalizers directly.
+func (p *reconciliation) waitingForSync(content map[string]any) {
 	switch {
 	case p.vmi.Deleting:
 		standin.DropFinalizer(content, facts.FinalizerVMI)
@@ -103,9 +103,9 @@ func (p *pass) waitingForSync(content map[string]any) {
 	}
 }
 
-// handled is about the phases Scheduled and Running, as far as they are the
-// controller's: a pod that ended but is still there is virt-handler's business.
-func (p *pass) handled(content map[string]any) {
+// handedOff makes the controller's updates in phases Scheduled and Running. A pod that has
+// terminated but still exists is left to virt-handler.
+func (p *reconciliation) handedOff(content map[string]any) {
 	if p.pod == nil {
 		standin.Set(content, facts.PhaseFailed, "status", "phase")
 		return
@@ -115,9 +115,9 @@ func (p *pass) handled(content map[string]any) {
 	}
 }
 
-// changes are the patch from what was read to content, with a test of what it
-// replaces.
-func (p *pass) changes(content map[string]any) []standin.Op {
+// changes returns the JSON patch from the VMI as read to content. The patch tests each value that
+// it replaces.
+func (p *reconciliation) changes(content map[string]any) []standin.Op {
 	var ops []standin.Op
 	for _, field := range []string{"conditions", "activePods", "phase"} {
 		was, is := standin.Field(p.vmi.Content(), "status", field), standin.Field(content, "status", field)
@@ -128,8 +128,8 @@ func (p *pass) changes(content map[string]any) []standin.Op {
 	return ops
 }
 
-// setActivePods lists all pods that the instance owns, ended ones too.
-func (p *pass) setActivePods(content map[string]any) {
+// setActivePods sets status.activePods to all pods that the VMI owns, including terminated ones.
+func (p *reconciliation) setActivePods(content map[string]any) {
 	active := map[string]any{}
 	for _, pod := range p.PodsOf(p.vmi) {
 		active[pod.UID] = pod.NodeName

@@ -1,8 +1,8 @@
-// Package launcher renders the pods in which virtual machines run, from the
-// present spec of an instance (kubevirt.md#launcher-pods). Both the controller of
-// instances and that of migrations create such pods.
+// Package launcher renders the pods that VMs run in from a VMI's current spec
+// (kubevirt.md#launcher-pods). Both the VMI controller and the migration controller create such
+// pods.
 //
-// It knows standin and facts.
+// It depends on packages standin and facts.
 package launcher
 
 import (
@@ -17,21 +17,20 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
-// DefaultImage is the image of launchers where nothing says otherwise.
+// DefaultImage is the default image of launcher pods.
 const DefaultImage = "virt-launcher"
 
-// graceMargin is how many seconds a launcher gets on top of its guest's grace
-// period.
+// graceMargin is how many seconds a launcher pod gets in addition to its guest's grace period.
 const graceMargin = 30
 
-// A Template is a launcher pod to be. Its maps may be changed.
+// A Template is a launcher pod that has not been created yet. Callers may modify its maps.
 type Template struct {
 	Labels, Annotations, Spec map[string]any
 	vmi                       *facts.VMI
 }
 
-// Render makes the launcher pod of an instance. container is the name of the
-// container that runs the machine, image what it runs; "" is DefaultImage.
+// Render returns the launcher pod for a VMI. container and image are the name and image of the
+// container that runs the VM; an empty image means DefaultImage.
 func Render(vmi *facts.VMI, container, image string) *Template {
 	t := &Template{vmi: vmi, Labels: map[string]any{}, Annotations: map[string]any{}}
 	for name, value := range standin.Map(vmi.Content(), "metadata", "labels") {
@@ -59,10 +58,10 @@ func Render(vmi *facts.VMI, container, image string) *Template {
 	return t
 }
 
-// Prefix is what the names of an instance's launcher pods begin with.
+// Prefix returns the name prefix of a VMI's launcher pods.
 func Prefix(vmi *facts.VMI) string { return "virt-launcher-" + vmi.Ref.Name + "-" }
 
-// Create is the write that creates the pod.
+// Create returns the write that creates the pod.
 func (t *Template) Create(s *standin.StandIn) standin.Write {
 	prefix := Prefix(t.vmi)
 	return s.Create(engine.Ref{Kind: standin.KindPod, Namespace: t.vmi.Ref.Namespace, Name: prefix}, map[string]any{
@@ -78,8 +77,8 @@ func (t *Template) Create(s *standin.StandIn) standin.Write {
 	})
 }
 
-// Avoid keeps the pod off every host on which a pod of the instance runs: the rule
-// of a migration's target.
+// Avoid adds an anti-affinity that keeps the pod off every host that runs a pod of the same VMI, as
+// a migration target requires.
 func (t *Template) Avoid() {
 	affinity := map[string]any{}
 	maps.Copy(affinity, standin.Map(t.Spec, "affinity"))
@@ -98,8 +97,8 @@ func (t *Template) Avoid() {
 	t.Spec["affinity"] = affinity
 }
 
-// NodeSelector is the instance's own, the CPU selectors, and the mark of nodes
-// that can run virtual machines (kubevirt.md#launcher-pods).
+// NodeSelector returns the launcher pod's node selector: the VMI's own, the CPU selectors, and the
+// label of nodes that can run VMs (kubevirt.md#launcher-pods).
 func NodeSelector(vmi *facts.VMI) map[string]any {
 	selector := map[string]any{}
 	maps.Copy(selector, standin.Map(vmi.Content(), "spec", "nodeSelector"))
@@ -116,9 +115,8 @@ func NodeSelector(vmi *facts.VMI) map[string]any {
 	return selector
 }
 
-// compute is the container of the virtual machine. It has what the instance
-// requests: 100 millicores for a virtual CPU and the guest's memory, where the
-// instance does not say otherwise; and the memory that the launcher needs itself.
+// compute returns the container that runs the VM. Its requests are the VMI's, which default to 100
+// millicores per virtual CPU and the guest's memory, plus the launcher's own memory overhead.
 func compute(vmi *facts.VMI, name, image string) map[string]any {
 	domain := standin.Map(vmi.Content(), "spec", "domain")
 	requests := map[string]any{"cpu": CPURequest(domain)}
@@ -133,22 +131,22 @@ func compute(vmi *facts.VMI, name, image string) map[string]any {
 	return map[string]any{"name": name, "image": image, "resources": map[string]any{"requests": requests}}
 }
 
-// overhead is the memory of a launcher beside that of its guest
+// overhead returns the memory that a launcher needs in addition to its guest's
 // (kubevirt.md#launcher-pods).
 func overhead(domain map[string]any, guest resource.Quantity) resource.Quantity {
 	const fixed, perCPU, pageTable = 280 << 20, 8 << 20, 512
 	return *resource.NewQuantity(fixed+VCPUs(domain)*perCPU+guest.Value()/pageTable, resource.BinarySI)
 }
 
-// AllocationRatio is how many virtual CPUs share one real one by default.
+// AllocationRatio is the default number of virtual CPUs per physical CPU.
 const AllocationRatio = 10
 
-// CPURequest is what a domain requests of real CPUs.
+// CPURequest returns a domain's default request for physical CPUs.
 func CPURequest(domain map[string]any) string {
 	return resource.NewMilliQuantity(VCPUs(domain)*1000/AllocationRatio, resource.DecimalSI).String()
 }
 
-// VCPUs is how many virtual CPUs a domain has.
+// VCPUs returns the number of virtual CPUs in a domain.
 func VCPUs(domain map[string]any) int64 {
 	cpus := int64(1)
 	for _, part := range []string{"cores", "sockets", "threads"} {

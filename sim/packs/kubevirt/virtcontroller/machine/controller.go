@@ -9,18 +9,18 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/virtcontroller/cache"
 )
 
-// workers of the queue (kubevirt.md#queues-and-workers).
+// workers is the number of workers for the VM queue (kubevirt.md#queues-and-workers).
 const workers = 3
 
 // A Controller reconciles virtual machines.
 type Controller struct {
 	*cache.Cache
 	queue *standin.Queue
-	// expected are creations and deletions of instances.
+	// expected tracks the expected creations and deletions of VMIs.
 	expected standin.Expectations
 }
 
-// New makes the controller. Whoever fills the cache calls the methods that end in
+// New creates the controller. The cache's owner must pass events to the methods whose names end in
 // Changed.
 func New(c *cache.Cache) *Controller {
 	m := &Controller{Cache: c, expected: standin.Expectations{}}
@@ -28,12 +28,12 @@ func New(c *cache.Cache) *Controller {
 	return m
 }
 
-// VMChanged takes in an event of a virtual machine.
+// VMChanged handles a VM event.
 func (c *Controller) VMChanged(ev standin.Event[facts.VM]) { c.queue.Add(ev.Key) }
 
-// VMIChanged takes in an event of an instance. That it is being deleted counts as
-// its deletion (kubevirt.md#expectations). An instance whose machine is not in the
-// cache wakes nobody: the machine's own event will.
+// VMIChanged handles a VMI event. A VMI with a deletionTimestamp counts as deleted
+// (kubevirt.md#expectations). A VMI whose VM is not in the cache enqueues nothing, because the VM's
+// own event will.
 func (c *Controller) VMIChanged(ev standin.Event[facts.VMI]) {
 	vmi := ev.New
 	if vmi == nil {
@@ -41,7 +41,7 @@ func (c *Controller) VMIChanged(ev standin.Event[facts.VMI]) {
 	}
 	if vmi.Owner == (standin.Owner{}) && ev.New != nil {
 		if c.VMs.Get(ev.Key) != nil && ev.Old == nil {
-			c.queue.Add(ev.Key) // to be adopted
+			c.queue.Add(ev.Key) // so that the VM adopts it
 		}
 		return
 	}
@@ -58,29 +58,29 @@ func (c *Controller) VMIChanged(ev standin.Event[facts.VMI]) {
 	c.queue.Add(vm.Key())
 }
 
-// A pass is one reconcile of one virtual machine. Its steps call each other in the
-// order of kubevirt.md#order-of-a-vm-pass.
-type pass struct {
+// A reconciliation holds the state of one reconcile of a VM. Its steps call each other in the order
+// given in kubevirt.md#order-of-a-vm-reconcile.
+type reconciliation struct {
 	*Controller
 	key string
 	vm  *facts.VM  // as read at the start
 	vmi *facts.VMI // as read at the start; nil if there is none
-	// content is the machine as it is in the controller's hands: changed by it, or
-	// as the server last returned it.
+	// content is the controller's working copy of the VM, with its own edits or as the API server
+	// last returned it.
 	content map[string]any
-	// began is the machine's spec at the instance's start, as the cache had it at
-	// the start of the pass; nil if it had none, or there is no instance.
-	began map[string]any
+	// specAtStart is the VM's spec from when its VMI was started, as cached at the beginning of the
+	// reconcile. It is nil if that is not cached or there is no VMI.
+	specAtStart map[string]any
 }
 
-// A syncError is a failure that the machine's condition Failure shows. The status
-// is written all the same, and then the key comes back with back-off.
+// A syncError is a failure that is reported in the VM's Failure condition. The status is still
+// written, and the key is then requeued with back-off.
 type syncError struct {
 	reason string
 	error
 }
 
-// Reasons of the condition Failure (kubevirt.md#conditions).
+// Reasons for the Failure condition (kubevirt.md#conditions).
 const (
 	failedCreate      = "FailedCreate"
 	failedDelete      = "FailedDelete"
@@ -97,7 +97,7 @@ func (c *Controller) reconcile(key string) standin.Plan {
 		delete(c.expected, key)
 		return standin.Plan{}
 	}
-	p := &pass{Controller: c, key: key, vm: vm, content: standin.Edit(vm.Content())}
+	p := &reconciliation{Controller: c, key: key, vm: vm, content: standin.Edit(vm.Content())}
 	if vm.Annotation(facts.AnnotationObservedVersion) != facts.ObservedVersion {
 		standin.Set(p.content, facts.ObservedVersion, "metadata", "annotations", facts.AnnotationObservedVersion)
 		return standin.Plan{Writes: []standin.Write{p.Update(vm.Ref, p.content, "")}}
@@ -105,9 +105,9 @@ func (c *Controller) reconcile(key string) standin.Plan {
 	return p.claim()
 }
 
-// claim finds the machine's instance. One of the same name that nobody owns is
-// adopted; one that another owns is not seen.
-func (p *pass) claim() standin.Plan {
+// claim finds the VM's VMI. It adopts a VMI of the same name that has no owner, and ignores one
+// that has a different owner.
+func (p *reconciliation) claim() standin.Plan {
 	vmi := p.VMIs.Get(p.key)
 	switch {
 	case vmi == nil || vmi.Owner.UID == p.vm.UID:
@@ -126,9 +126,9 @@ func (p *pass) claim() standin.Plan {
 	return p.sync()
 }
 
-// satisfied tells whether the cache shows all that the controller did. Where it
-// does not, newer versions look again when they stop waiting.
-func (p *pass) satisfied() bool {
+// satisfied reports whether the cache reflects all of the controller's creations and deletions. If
+// not, newer versions requeue the key for when the expectations expire.
+func (p *reconciliation) satisfied() bool {
 	if p.expected.Satisfied(p.key, p.Gate.Elapsed()) {
 		return true
 	}
@@ -138,12 +138,12 @@ func (p *pass) satisfied() bool {
 	return false
 }
 
-func (p *pass) sync() standin.Plan {
+func (p *reconciliation) sync() standin.Plan {
 	if !p.satisfied() {
 		return p.updateStatus(nil)
 	}
 	if p.vmi != nil {
-		p.began = p.startSpec()
+		p.specAtStart = p.startSpec()
 	}
 	if p.vm.Deleting {
 		return p.delete()
@@ -151,8 +151,8 @@ func (p *pass) sync() standin.Plan {
 	return p.addFinalizer()
 }
 
-// delete lets the machine go once its instance is gone (kubevirt.md#finalizers).
-func (p *pass) delete() standin.Plan {
+// delete removes the VM's finalizer once its VMI is gone (kubevirt.md#finalizers).
+func (p *reconciliation) delete() standin.Plan {
 	if p.vmi != nil {
 		return p.stop(func(failure *syncError) standin.Plan { return p.updateStatus(failure) })
 	}
@@ -162,18 +162,18 @@ func (p *pass) delete() standin.Plan {
 	return p.patchFinalizers(p.vm.WithoutFinalizer(facts.FinalizerVM), func() standin.Plan { return p.updateStatus(nil) })
 }
 
-func (p *pass) addFinalizer() standin.Plan {
+func (p *reconciliation) addFinalizer() standin.Plan {
 	if p.vm.HasFinalizer(facts.FinalizerVM) {
 		return p.bumpGeneration()
 	}
-	// A copy: the list is the cached object's.
+	// Copy the list, because it belongs to the cached object.
 	list := append([]any{}, p.vm.Finalizers()...)
 	return p.patchFinalizers(append(list, facts.FinalizerVM), p.bumpGeneration)
 }
 
-// patchFinalizers writes the finalizers and goes on with the machine as the server
-// returns it. A failure ends the pass before its status is written.
-func (p *pass) patchFinalizers(list []any, next func() standin.Plan) standin.Plan {
+// patchFinalizers writes the finalizers and continues with the VM that the API server returns. A
+// failure ends the reconcile without writing the status.
+func (p *reconciliation) patchFinalizers(list []any, next func() standin.Plan) standin.Plan {
 	was := standin.Field(p.vm.Content(), "metadata", "finalizers")
 	w := p.PatchJSON(p.vm.Ref, standin.Replace("/metadata/finalizers", was, list), "")
 	return standin.Then(w, func(patched *apiserver.Object, failed error) standin.Plan {
@@ -185,9 +185,9 @@ func (p *pass) patchFinalizers(list []any, next func() standin.Plan) standin.Pla
 	})
 }
 
-// runStrategy comes after the finalizer and the generation; a machine with two
-// strategies gets no further, not even to its status.
-func (p *pass) runStrategy() standin.Plan {
+// runStrategy runs after the finalizer and generation steps. If the VM sets both running and
+// runStrategy, the reconcile ends here without writing the status.
+func (p *reconciliation) runStrategy() standin.Plan {
 	strategy, err := facts.RunStrategy(p.content)
 	if err != nil {
 		return standin.Plan{Err: fmt.Errorf("fetching the run strategy: %w", err)}
@@ -195,9 +195,9 @@ func (p *pass) runStrategy() standin.Plan {
 	return p.syncRunStrategy(strategy)
 }
 
-// afterRunStrategy is the second half of the sync. What was just created or
-// deleted must be seen first.
-func (p *pass) afterRunStrategy() standin.Plan {
+// afterRunStrategy is the second half of the sync. It proceeds only if the cache already reflects
+// any VMI that was just created or deleted.
+func (p *reconciliation) afterRunStrategy() standin.Plan {
 	required := p.compareWithStart()
 	if !p.satisfied() {
 		return p.updateStatus(nil)

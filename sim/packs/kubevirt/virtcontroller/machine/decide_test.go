@@ -7,7 +7,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
-// vmiWith is an instance with the UID vmi-1: meta and status are further YAML.
+// vmiWith returns a VMI with the UID vmi-1. meta and status are extra YAML.
 func vmiWith(t *testing.T, meta, status string) *facts.VMI {
 	t.Helper()
 	s := clustertest.New(t, facts.Kinds())
@@ -23,7 +23,7 @@ status: {` + status + `}
 
 const deleting = `, finalizers: [x/y], deletionTimestamp: "2030-01-01T00:00:00Z"`
 
-// TestDecide is the table of kubevirt.md#run-strategies, cell by cell.
+// TestDecide checks every cell of the table in kubevirt.md#run-strategies.
 func TestDecide(t *testing.T) {
 	absent := (*facts.VMI)(nil)
 	running := vmiWith(t, "", "phase: Running")
@@ -74,8 +74,8 @@ func TestDecide(t *testing.T) {
 		{"Once, running", "Once", "Once", running, nil, nothing},
 		{"Once, Failed: stays", "Once", "Once", failed, nil, nothing},
 		{"Once, Succeeded", "Once", "Once", succeeded, nil, nothing},
-		// The table says that a stop request stops it; the code of no version does.
-		{"Once, stop request: not looked at", "Once", "Once", running, stopIt, nothing},
+		// No KubeVirt version acts on a stop request under strategy Once.
+		{"Once, stop request: ignored", "Once", "Once", running, stopIt, nothing},
 		{"WaitAsReceiver, absent", "WaitAsReceiver", "", absent, nil, start},
 		{"WaitAsReceiver, waiting", "WaitAsReceiver", "WaitAsReceiver", receiver, nil, nothing},
 		{"WaitAsReceiver, an instance that does not wait", "WaitAsReceiver", "WaitAsReceiver", running, nil, notAReceiver},
@@ -89,7 +89,8 @@ func TestDecide(t *testing.T) {
 	}
 }
 
-// TestTrims: which requests are done with (kubevirt.md#start-and-stop-requests).
+// TestTrims checks which state change requests count as handled
+// (kubevirt.md#start-and-stop-requests).
 func TestTrims(t *testing.T) {
 	running := vmiWith(t, "", "phase: Running")
 	for _, c := range []struct {

@@ -1,16 +1,13 @@
-// Package machine stands for virt-controller's controller of VirtualMachines: it
-// creates and deletes their instances as the run strategy asks, carries changes of
-// the template over to a running instance where that is possible, and shows it all
-// in the machine's status (kubevirt.md#order-of-a-vm-pass).
+// Package machine fakes virt-controller's VirtualMachine (VM) controller. It creates and deletes
+// VMIs according to the run strategy, applies template changes to a running VMI where possible, and
+// reports the result in the VM's status (kubevirt.md#order-of-a-vm-reconcile).
 //
-// What it decides is in pure functions (decide, printable, trims, ...); around
-// them a pass goes through the steps of one reconcile in their order, because
-// races depend on it: each write is a decision of its own, and each step sees what
-// the one before it left behind.
+// Decisions are made by pure functions such as decide, printable and trims. A reconciliation calls
+// them in KubeVirt's order, because races depend on that order: each write is scheduled separately,
+// and each step sees the result of the previous one.
 //
-// Not modelled: DataVolumes, instance types, volumes and interfaces that are
-// plugged, memory dumps, the firmware's UUID, adoption of the generation of
-// instances older than the controller.
+// It does not model DataVolumes, instance types, hot-plugged volumes and interfaces, memory dumps,
+// the firmware UUID, or adopting the generation of VMIs that predate the controller.
 //
-// It knows standin, facts, the cache and what launchers request.
+// It depends on packages standin, facts, cache and launcher.
 package machine

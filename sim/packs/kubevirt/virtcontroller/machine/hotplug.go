@@ -9,7 +9,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/virtcontroller/launcher"
 )
 
-// Conditions of an instance that the hotplug of CPU and memory asks about.
+// VMI conditions that CPU and memory hotplug depend on.
 const (
 	conditionVCPUChange   = "HotVCPUChange"
 	conditionMemoryChange = "HotMemoryChange"
@@ -22,15 +22,15 @@ var (
 	errMemoryMigrating = errors.New("memory hotplug is not allowed while VMI is migrating")
 )
 
-// migratable tells whether the instance can be moved, which plugging needs. Before
-// virt-handler has said so, it cannot.
-func (p *pass) migratable() bool {
+// migratable reports whether the VMI can be live-migrated, which hotplug requires. It is false
+// until virt-handler has set the condition.
+func (p *reconciliation) migratable() bool {
 	return p.vmi.Has("LiveMigratable", "True") || p.vmi.Has("StorageLiveMigratable", "True")
 }
 
-// updateCPU plugs sockets (kubevirt.md#live-updates): more, up to maxSockets. What
-// cannot be plugged needs a restart.
-func (p *pass) updateCPU() ([]standin.Write, error) {
+// updateCPU hot-plugs additional sockets, up to maxSockets (kubevirt.md#live-updates). Any other
+// socket change requires a restart.
+func (p *reconciliation) updateCPU() ([]standin.Write, error) {
 	template, own := standin.Map(p.content, "spec", "template", "spec", "domain"), standin.Map(p.vmi.Content(), "spec", "domain")
 	want, _ := standin.Int(template, "cpu", "sockets")
 	have, _ := standin.Int(own, "cpu", "sockets")
@@ -62,7 +62,7 @@ func (p *pass) updateCPU() ([]standin.Write, error) {
 	return nil, nil
 }
 
-// addTo raises what a domain requests, or its limit, of a resource.
+// addTo returns the patch that adds delta to a domain's request or limit for a resource.
 func addTo(domain map[string]any, part, name string, delta resource.Quantity) []standin.Op {
 	was := standin.Field(domain, "resources", part, name)
 	sum := quantity(was)
@@ -70,7 +70,7 @@ func addTo(domain map[string]any, part, name string, delta resource.Quantity) []
 	return standin.Replace("/spec/domain/resources/"+part+"/"+name, was, sum.String())
 }
 
-// quantity reads an amount; one that is not there, or does not parse, is nothing.
+// quantity parses a resource quantity. A missing or invalid value is zero.
 func quantity(value any) resource.Quantity {
 	text, _ := value.(string)
 	q, err := resource.ParseQuantity(text)
@@ -80,9 +80,9 @@ func quantity(value any) resource.Quantity {
 	return q
 }
 
-// updateMemory plugs memory (kubevirt.md#live-updates): more than at boot, up to
-// maxGuest.
-func (p *pass) updateMemory() ([]standin.Write, error) {
+// updateMemory hot-plugs memory, between the amount at boot and maxGuest
+// (kubevirt.md#live-updates).
+func (p *reconciliation) updateMemory() ([]standin.Write, error) {
 	template, own := standin.Map(p.content, "spec", "template", "spec", "domain"), p.vmi.Content()
 	for _, value := range []any{standin.Field(template, "memory", "guest"),
 		standin.Field(own, "spec", "domain", "memory", "guest"), standin.Field(own, "status", "memory", "guestCurrent")} {
@@ -123,9 +123,9 @@ func more(q resource.Quantity, than any) bool {
 	return than != nil && q.Cmp(other) > 0
 }
 
-// plugMemory raises the guest's memory and what the pod of a later migration
-// requests; a request is at least the guest's memory.
-func (p *pass) plugMemory(want resource.Quantity) []standin.Op {
+// plugMemory returns the patch that raises the guest's memory, and the memory request for the
+// target pod of a later migration. The request is never less than the guest's memory.
+func (p *reconciliation) plugMemory(want resource.Quantity) []standin.Op {
 	own := standin.Map(p.vmi.Content(), "spec", "domain")
 	current := quantity(standin.Field(p.vmi.Content(), "status", "memory", "guestCurrent"))
 	delta := want.DeepCopy()

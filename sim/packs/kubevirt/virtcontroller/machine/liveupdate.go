@@ -8,25 +8,24 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 )
 
-// A liveUpdate carries one part of the template over to the instance. A failure
-// keeps the later ones from being tried.
+// A liveUpdate applies one part of the VM's template to the VMI. If it fails, the later ones are
+// skipped.
 type liveUpdate struct {
-	reason string // of the condition Failure
+	reason string // reason for the Failure condition
 	what   string
-	// plan gives the patches of the instance's spec, or why there can be none now.
-	plan func(*pass) ([]standin.Write, error)
+	// plan returns the patches for the VMI's spec, or an error if the update is not possible yet.
+	plan func(*reconciliation) ([]standin.Write, error)
 }
 
-// liveUpdates are tried in this order, whatever the instance's phase
-// (kubevirt.md#live-updates).
+// liveUpdates are tried in this order, in every phase of the VMI (kubevirt.md#live-updates).
 var liveUpdates = []liveUpdate{
-	{cpuHotplugError, "CPU", (*pass).updateCPU},
-	{affinityError, "node affinity", (*pass).updateAffinity},
-	{tolerationsError, "tolerations", (*pass).updateTolerations},
-	{memoryHotplugFail, "memory", (*pass).updateMemory},
+	{cpuHotplugError, "CPU", (*reconciliation).updateCPU},
+	{affinityError, "node affinity", (*reconciliation).updateAffinity},
+	{tolerationsError, "tolerations", (*reconciliation).updateTolerations},
+	{memoryHotplugFail, "memory", (*reconciliation).updateMemory},
 }
 
-func (p *pass) liveUpdate(rest []liveUpdate) standin.Plan {
+func (p *reconciliation) liveUpdate(rest []liveUpdate) standin.Plan {
 	if len(rest) == 0 || p.vmi == nil || p.vmi.Deleting {
 		return p.restartUnscheduled()
 	}
@@ -54,28 +53,28 @@ var (
 	errTolerationsMigrating = errors.New("tolerations should not be changed during VMI migration")
 )
 
-// updateAffinity patches affinity and nodeSelector, each by itself: in between,
-// the instance has one of them new and the other old.
-func (p *pass) updateAffinity() ([]standin.Write, error) {
-	writes := append(p.carry("affinity", false), p.carry("nodeSelector", true)...)
+// updateAffinity patches affinity and nodeSelector separately, so the VMI briefly has a new value
+// for one and the old value for the other.
+func (p *reconciliation) updateAffinity() ([]standin.Write, error) {
+	writes := append(p.copyField("affinity", false), p.copyField("nodeSelector", true)...)
 	if len(writes) > 0 && p.vmi.Migrating() {
 		return nil, errAffinityMigrating
 	}
 	return writes, nil
 }
 
-func (p *pass) updateTolerations() ([]standin.Write, error) {
-	writes := p.carry("tolerations", true)
+func (p *reconciliation) updateTolerations() ([]standin.Write, error) {
+	writes := p.copyField("tolerations", true)
 	if len(writes) > 0 && p.vmi.Migrating() {
 		return nil, errTolerationsMigrating
 	}
 	return writes, nil
 }
 
-// carry is the patch that makes a field of the instance's spec that of the
-// template, if they differ. emptyIsNone says that an empty value means none. A
-// removal tests nothing.
-func (p *pass) carry(field string, emptyIsNone bool) []standin.Write {
+// copyField returns the patch that copies a field from the template to the VMI's spec, if the two
+// differ. If emptyIsNone is true, an empty value equals an absent one. A patch that removes the
+// field has no test operation.
+func (p *reconciliation) copyField(field string, emptyIsNone bool) []standin.Write {
 	want, have := standin.Field(p.content, "spec", "template", "spec", field), standin.Field(p.vmi.Content(), "spec", field)
 	if standin.Equal(want, have) || emptyIsNone && empty(want) && empty(have) {
 		return nil

@@ -6,8 +6,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
-// TestPrintable (kubevirt.md#printable-status): each case satisfies its row and as
-// many later ones as it can, so that a change of the order shows.
+// TestPrintable checks the table in kubevirt.md#printable-status. Each case matches its own row and
+// as many later rows as possible, so that reordering the rows fails the test.
 func TestPrintable(t *testing.T) {
 	const (
 		unschedulable = `conditions: [{type: PodScheduled, status: "False", reason: Unschedulable}]`
@@ -29,9 +29,9 @@ func TestPrintable(t *testing.T) {
 		{"row 2: its deletion is expected", view{stopping: true, vmi: vmi("", "phase: Scheduling, "+unschedulable)}, "Stopping"},
 		{"row 2: not for an ended one", view{stopping: true, vmi: vmi(deleting, "phase: Failed")}, "Stopped"},
 		{"row 3: migrating", view{vmi: vmi("", "phase: Running, "+migrating)}, "Migrating"},
-		{"row 3: no more", view{vmi: vmi("", "phase: Running, "+migrated)}, "Running"},
+		{"row 3: migration finished", view{vmi: vmi("", "phase: Running, "+migrated)}, "Running"},
 		{"row 4: paused", view{vmi: vmi("", "phase: Running, "+paused)}, "Paused"},
-		{"row 5: running, whatever else is said of it", view{vmi: vmi("", "phase: Running, "+unschedulable)}, "Running"},
+		{"row 5: running, whatever its conditions", view{vmi: vmi("", "phase: Running, "+unschedulable)}, "Running"},
 		{"row 6: no claim", view{vmi: vmi("", "phase: Pending, "+notSynchronized("FailedPvcNotFound"))}, "ErrorPvcNotFound"},
 		{"row 8: unschedulable", view{vmi: vmi("", "phase: Scheduling, "+unschedulable)}, "ErrorUnschedulable"},
 		{"row 8: also after it failed", view{failures: 1, strategy: "Always", vmi: vmi("", "phase: Failed, "+unschedulable)}, "ErrorUnschedulable"},

@@ -11,15 +11,14 @@ const conditionRestartRequired = "RestartRequired"
 
 const messageRestart = "a non-live-updatable field was changed in the template spec"
 
-// compareWithStart says that a restart is required if the template differs from
-// that of the start in more than what can be updated live
-// (kubevirt.md#restart-required). v1.6.2 only ever says so; newer versions also
-// take it back.
-func (p *pass) compareWithStart() (required bool) {
-	if p.began == nil {
+// compareWithStart sets RestartRequired if the template has changed since the VMI started in a way
+// that cannot be applied live (kubevirt.md#restart-required). v1.6.2 only sets the condition; newer
+// versions also clear it.
+func (p *reconciliation) compareWithStart() (required bool) {
+	if p.specAtStart == nil {
 		return false
 	}
-	before, now := standin.Map(p.began, "template", "spec"), standin.Map(p.content, "spec", "template", "spec")
+	before, now := standin.Map(p.specAtStart, "template", "spec"), standin.Map(p.content, "spec", "template", "spec")
 	if !p.Stage {
 		before = withLiveUpdates(before, now)
 	}
@@ -33,16 +32,15 @@ func (p *pass) compareWithStart() (required bool) {
 	return true
 }
 
-func (p *pass) requireRestart(message string) {
+func (p *reconciliation) requireRestart(message string) {
 	standin.UpdateCondition(p.content, standin.NewCondition(p.Gate.Wall(), conditionRestartRequired, "True", "", message))
 }
 
-// liveFields are what can be updated live besides CPU and memory, as far as it is
-// modelled (kubevirt.md#live-updates).
+// liveFields are the modelled fields, besides CPU and memory, that can be updated live
+// (kubevirt.md#live-updates).
 var liveFields = []string{"nodeSelector", "affinity", "tolerations"}
 
-// withLiveUpdates is the older spec with the newer values of what can be updated
-// live.
+// withLiveUpdates returns the spec before, with its live-updatable fields taken from now.
 func withLiveUpdates(before, now map[string]any) map[string]any {
 	merged := standin.Edit(before)
 	take := func(path ...string) {
@@ -64,8 +62,8 @@ func withLiveUpdates(before, now map[string]any) map[string]any {
 	return merged
 }
 
-// withoutEmpty leaves out lists and maps at the top that are empty: they mean the
-// same as none.
+// withoutEmpty returns spec without its empty top-level lists and maps, which are equivalent to
+// absent ones.
 func withoutEmpty(spec map[string]any) map[string]any {
 	out := map[string]any{}
 	for name, value := range spec {
@@ -76,7 +74,7 @@ func withoutEmpty(spec map[string]any) map[string]any {
 	return out
 }
 
-// empty tells whether a value is none, an empty list or an empty map.
+// empty reports whether value is nil, an empty list or an empty map.
 func empty(value any) bool {
 	switch x := value.(type) {
 	case nil:
@@ -89,11 +87,11 @@ func empty(value any) bool {
 	return false
 }
 
-// restartUnscheduled is the fork's: a machine that must restart, and whose
-// instance is not scheduled yet, restarts at once (kubevirt.md#deckhouses-fork).
-// First the request to start is written, then the instance is deleted: in between,
-// a pass that sees the request and not the deletion may drop the request.
-func (p *pass) restartUnscheduled() standin.Plan {
+// restartUnscheduled implements a feature of the fork: a VM that requires a restart and whose VMI
+// is not scheduled yet restarts immediately (kubevirt.md#deckhouses-fork). It writes a start
+// request and then deletes the VMI. A reconcile that sees the request but not the deletion may drop
+// the request.
+func (p *reconciliation) restartUnscheduled() standin.Plan {
 	condition := standin.Condition(p.content, conditionRestartRequired)
 	unscheduled := p.vmi != nil && (p.vmi.Unprocessed() || p.vmi.Phase == facts.PhaseScheduling)
 	if !p.Fork() || !unscheduled || standin.String(condition, "status") != "True" {
@@ -105,12 +103,12 @@ func (p *pass) restartUnscheduled() standin.Plan {
 	return p.addStartRequest(p.stopUnscheduled)
 }
 
-// endsWithStart tells whether the last request is to start.
+// endsWithStart reports whether the last request is a start request.
 func endsWithStart(requests []facts.StateChange) bool {
 	return len(requests) > 0 && requests[len(requests)-1].Action == facts.ActionStart
 }
 
-func (p *pass) stopUnscheduled(failed error) standin.Plan {
+func (p *reconciliation) stopUnscheduled(failed error) standin.Plan {
 	if failed != nil {
 		return p.updateStatus(&syncError{failedUpdate, fmt.Errorf("adding a start request: %w", failed)})
 	}

@@ -12,12 +12,12 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
-// startPrefix is what the names of a machine's start revisions begin with; its
-// generation follows.
+// startPrefix returns the name prefix of a VM's start revisions. The full name ends with the VM's
+// generation.
 func startPrefix(vm *facts.VM) string { return "revision-start-vm-" + vm.UID }
 
-// startRevisions are the revisions of starts that the cache has, by name.
-func (p *pass) startRevisions() []*facts.Revision {
+// startRevisions returns the VM's cached start revisions, sorted by name.
+func (p *reconciliation) startRevisions() []*facts.Revision {
 	var all []*facts.Revision
 	for _, r := range p.RevisionsOf(p.vm) {
 		if strings.HasPrefix(r.Ref.Name, startPrefix(p.vm)) {
@@ -27,9 +27,9 @@ func (p *pass) startRevisions() []*facts.Revision {
 	return all
 }
 
-// revise keeps the machine's spec for the start: older revisions go, and one of
-// the present generation is created unless the cache has it. It returns its name.
-func (p *pass) revise() (writes []standin.Write, name string) {
+// revise returns the writes that store the VM's spec for a start, and the name of the revision. It
+// deletes older revisions and creates one for the current generation unless the cache has it.
+func (p *reconciliation) revise() (writes []standin.Write, name string) {
 	generation := generationOf(p.content)
 	name = startPrefix(p.vm) + "-" + strconv.FormatInt(generation, 10)
 	if !p.Head {
@@ -58,7 +58,7 @@ func (p *pass) revise() (writes []standin.Write, name string) {
 	})), name
 }
 
-func (p *pass) dropRevisions() []standin.Write {
+func (p *reconciliation) dropRevisions() []standin.Write {
 	var writes []standin.Write
 	for _, r := range p.startRevisions() {
 		writes = append(writes, p.dropRevision(r))
@@ -66,15 +66,14 @@ func (p *pass) dropRevisions() []standin.Write {
 	return writes
 }
 
-func (p *pass) dropRevision(r *facts.Revision) standin.Write {
+func (p *reconciliation) dropRevision(r *facts.Revision) standin.Write {
 	w := p.Delete(r.Ref, "", nil)
 	w.Ignore = nil
 	return w
 }
 
-// startSpec is the machine's spec at its last start, as far as the cache knows;
-// nil if it does not.
-func (p *pass) startSpec() map[string]any {
+// startSpec returns the VM's spec as of its last start, or nil if that is not in the cache.
+func (p *reconciliation) startSpec() map[string]any {
 	var last *facts.Revision
 	for _, r := range p.startRevisions() {
 		if last == nil || r.Number > last.Number {
@@ -87,9 +86,9 @@ func (p *pass) startSpec() map[string]any {
 	return last.Spec
 }
 
-// bumpGeneration notes on the instance that the machine's new generation changes
-// nothing for it: the template is that of the instance's start.
-func (p *pass) bumpGeneration() standin.Plan {
+// bumpGeneration updates the VMI's generation annotation if the VM has a new generation but the
+// same template that the VMI started with.
+func (p *reconciliation) bumpGeneration() standin.Plan {
 	generation := strconv.FormatInt(generationOf(p.content), 10)
 	if p.vmi == nil || p.vmi.Annotation(facts.AnnotationGeneration) == generation || !p.startedWithTemplate() {
 		return p.runStrategy()
@@ -108,9 +107,8 @@ func (p *pass) bumpGeneration() standin.Plan {
 	})
 }
 
-// startedWithTemplate tells whether the revision that the instance names has the
-// present template.
-func (p *pass) startedWithTemplate() bool {
+// startedWithTemplate reports whether the VMI's revision has the VM's current template.
+func (p *reconciliation) startedWithTemplate() bool {
 	name := standin.String(p.vmi.Content(), "status", "virtualMachineRevisionName")
 	r := p.Revisions.Get(p.vmi.Sibling(name))
 	return r != nil && standin.Equal(standin.Map(r.Spec, "template"), standin.Map(p.content, "spec", "template"))

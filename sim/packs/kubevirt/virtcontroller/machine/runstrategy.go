@@ -9,8 +9,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
-// syncRunStrategy starts or stops the instance (kubevirt.md#run-strategies).
-func (p *pass) syncRunStrategy(strategy string) standin.Plan {
+// syncRunStrategy starts or stops the VMI (kubevirt.md#run-strategies).
+func (p *reconciliation) syncRunStrategy(strategy string) standin.Plan {
 	switch decide(strategy, standin.String(p.content, "status", "runStrategy"), p.vmi, p.next()) {
 	case start:
 		return p.start(strategy)
@@ -34,8 +34,8 @@ func (p *pass) syncRunStrategy(strategy string) standin.Plan {
 	return p.afterRunStrategy()
 }
 
-// next is the first of the machine's requests; nil if there is none.
-func (p *pass) next() *facts.StateChange {
+// next returns the VM's first state change request, or nil.
+func (p *reconciliation) next() *facts.StateChange {
 	requests := facts.StateChanges(p.content)
 	if len(requests) == 0 {
 		return nil
@@ -43,15 +43,15 @@ func (p *pass) next() *facts.StateChange {
 	return &requests[0]
 }
 
-func (p *pass) afterStop(failure *syncError) standin.Plan {
+func (p *reconciliation) afterStop(failure *syncError) standin.Plan {
 	if failure != nil {
 		return p.updateStatus(failure)
 	}
 	return p.afterRunStrategy()
 }
 
-// requestStart asks for the next start of a machine under RerunOnFailure.
-func (p *pass) requestStart(failure *syncError) standin.Plan {
+// requestStart requests the next start of a VM under RerunOnFailure.
+func (p *reconciliation) requestStart(failure *syncError) standin.Plan {
 	if failure != nil {
 		return p.updateStatus(failure)
 	}
@@ -63,11 +63,10 @@ func (p *pass) requestStart(failure *syncError) standin.Plan {
 	})
 }
 
-// addStartRequest appends a request to start. The patch tests nothing, and of what
-// it returns only the status is taken over: the resourceVersion in hand stays the
-// old one, so the status write of this pass will conflict if it has anything to
-// write.
-func (p *pass) addStartRequest(next func(error) standin.Plan) standin.Plan {
+// addStartRequest appends a start request with a patch that has no test operation. Only the status
+// is taken from the response, so the working copy keeps its old resourceVersion and any status
+// write later in this reconcile conflicts.
+func (p *reconciliation) addStartRequest(next func(error) standin.Plan) standin.Plan {
 	list, _ := standin.Field(p.content, "status", "stateChangeRequests").([]any)
 	list = append(append([]any{}, list...), map[string]any{"action": facts.ActionStart})
 	ops := []standin.Op{{Op: "add", Path: "/status/stateChangeRequests", Value: list}}
@@ -80,10 +79,10 @@ func (p *pass) addStartRequest(next func(error) standin.Plan) standin.Plan {
 	})
 }
 
-// unhalt makes a halted machine one that always runs, as a request to start it
-// asks for in the old API. The pass fails either way, as in the original: the
-// event of the write, or the retry, goes on.
-func (p *pass) unhalt() standin.Plan {
+// unhalt changes a halted VM's strategy to Always, which is what a start request means in the old
+// API. As in KubeVirt, the reconcile fails even if the write succeeds; the write's event or the
+// retry continues the work.
+func (p *reconciliation) unhalt() standin.Plan {
 	content := standin.Edit(p.content)
 	if standin.String(content, "spec", "runStrategy") != "" {
 		standin.Set(content, facts.RunAlways, "spec", "runStrategy")
@@ -100,23 +99,22 @@ func (p *pass) unhalt() standin.Plan {
 
 var errUnhalted = errors.New("the run strategy was changed from Halted")
 
-// An action is what the run strategy asks for.
+// An action is what the run strategy requires next.
 type action int
 
 const (
 	nothing      action = iota
-	start               // create the instance
-	startGated          // create it, but not before the back-off after failures is over
-	stop                // delete the instance
-	stopAndStart        // delete it and ask for another start
+	start               // create the VMI
+	startGated          // create the VMI once the start failure back-off has expired
+	stop                // delete the VMI
+	stopAndStart        // delete the VMI and request another start
 	unhalt              // change the strategy from Halted to Always
-	unknown             // the strategy means nothing
-	notAReceiver        // an instance that does not wait for a machine is there
+	unknown             // the strategy is not recognized
+	notAReceiver        // a VMI exists but is not waiting to receive a migration
 )
 
-// decide is what a run strategy does about an instance
-// (kubevirt.md#run-strategies). last is the strategy that the status shows, next
-// the first request, if any.
+// decide returns the action that a run strategy requires for a VMI (kubevirt.md#run-strategies).
+// last is the strategy recorded in the status, and next is the first state change request, if any.
 func decide(strategy, last string, vmi *facts.VMI, next *facts.StateChange) action {
 	stopAsked := vmi != nil && next != nil && next.Action == facts.ActionStop && next.UID == vmi.UID
 	startAsked := next != nil && next.Action == facts.ActionStart

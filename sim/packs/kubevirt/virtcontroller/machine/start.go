@@ -15,9 +15,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
-// start creates the instance from the template in hand: it forgets that a restart
-// was required, keeps the template in a ControllerRevision, and creates.
-func (p *pass) start(strategy string) standin.Plan {
+// start clears RestartRequired, stores the working copy's template in a ControllerRevision, and
+// creates the VMI from that template.
+func (p *reconciliation) start(strategy string) standin.Plan {
 	standin.RemoveCondition(p.content, conditionRestartRequired)
 	writes, revision := p.revise()
 	return standin.Plan{Writes: writes, Next: func(_ *apiserver.Object, failed error) standin.Plan {
@@ -28,7 +28,7 @@ func (p *pass) start(strategy string) standin.Plan {
 	}}
 }
 
-func (p *pass) createInstance(strategy, revision string) standin.Plan {
+func (p *reconciliation) createInstance(strategy, revision string) standin.Plan {
 	p.expected.ExpectCreations(p.key, 1, p.Gate.Elapsed())
 	ref := engine.Ref{Kind: facts.KindVMI, Namespace: p.vm.Ref.Namespace, Name: p.vm.Ref.Name}
 	return standin.Then(p.Create(ref, p.instance(strategy, revision)), func(_ *apiserver.Object, failed error) standin.Plan {
@@ -40,9 +40,9 @@ func (p *pass) createInstance(strategy, revision string) standin.Plan {
 	})
 }
 
-// instance is the instance to be created, as it is after KubeVirt's webhooks: they
-// add their finalizer, the phase Pending and what the hypervisor may grow to.
-func (p *pass) instance(strategy, revision string) map[string]any {
+// instance returns the VMI to create, including what KubeVirt's webhooks would add: their
+// finalizer, the phase Pending and the hotplug limits.
+func (p *reconciliation) instance(strategy, revision string) map[string]any {
 	template := standin.Map(p.content, "spec", "template")
 	meta := map[string]any{}
 	maps.Copy(meta, standin.Map(template, "metadata"))
@@ -68,16 +68,15 @@ func (p *pass) instance(strategy, revision string) map[string]any {
 	return content
 }
 
-// generationOf is a machine's metadata.generation.
+// generationOf returns a VM's metadata.generation.
 func generationOf(content map[string]any) int64 {
 	n, _ := standin.Int(content, "metadata", "generation")
 	return n
 }
 
-// stop deletes the instance, unless that was done before, and forgets that a
-// restart was required. v1.6.2 drops the revision of the start as well; if that
-// fails, it does not matter.
-func (p *pass) stop(next func(*syncError) standin.Plan) standin.Plan {
+// stop deletes the VMI, unless it is already being deleted, and clears RestartRequired. v1.6.2 also
+// deletes the start revision and ignores any error from that.
+func (p *reconciliation) stop(next func(*syncError) standin.Plan) standin.Plan {
 	if p.vmi.Deleting {
 		return next(nil)
 	}
@@ -99,12 +98,11 @@ func (p *pass) stop(next func(*syncError) standin.Plan) standin.Plan {
 	})
 }
 
-// hotplugRatio is how many times its CPU sockets and memory a guest may grow to
-// where nothing says otherwise.
+// hotplugRatio is the default factor by which a guest's CPU sockets and memory may grow.
 const hotplugRatio = 4
 
-// setLimits sets what KubeVirt's webhook works out for a new instance: how far CPU
-// and memory may be plugged, what memory is requested, and what the guest has.
+// setLimits sets the fields that KubeVirt's webhook computes for a new VMI: the CPU and memory
+// hotplug limits, the memory request, and the guest's memory status.
 func setLimits(vmi map[string]any, plug bool) {
 	domain := standin.Map(vmi, "spec", "domain")
 	if sockets, ok := standin.Int(domain, "cpu", "sockets"); ok && plug && standin.Field(domain, "cpu", "maxSockets") == nil {
@@ -125,21 +123,21 @@ func setLimits(vmi map[string]any, plug bool) {
 	standin.Set(vmi, map[string]any{"guestAtBoot": guest, "guestCurrent": guest, "guestRequested": guest}, "status", "memory")
 }
 
-// The back-off of starts: base·n² and up to half of that on top, at most the cap,
-// in whole seconds (kubevirt.md#start-back-off).
+// The start back-off is base·n² whole seconds plus a jitter of up to half of that, limited to the
+// cap (kubevirt.md#start-back-off).
 const (
 	startBackoffBase = 10 // seconds: max(300/30, 10)
 	startBackoffCap  = 300
 )
 
-// startBackoff is how many seconds to wait after the nth failed start in a row.
+// startBackoff returns how many seconds to wait after the nth consecutive failed start.
 func startBackoff(n int, random *rand.Rand) int {
 	delay := startBackoffBase * n * n
 	return min(delay+random.IntN(delay/2+1), startBackoffCap)
 }
 
-// startBackoffLeft is how long a start still has to wait. Timestamps have whole
-// seconds, and so has the wait.
+// startBackoffLeft returns how much longer a start must wait. The result is in whole seconds, like
+// the timestamps it is computed from.
 func startBackoffLeft(vm map[string]any, now time.Time) time.Duration {
 	retry := standin.Time(vm, "status", "startFailure", "retryAfterTimestamp")
 	if retry.IsZero() {
@@ -148,10 +146,10 @@ func startBackoffLeft(vm map[string]any, now time.Time) time.Duration {
 	return max(0, time.Duration(retry.Unix()-now.Unix())*time.Second)
 }
 
-// syncStartFailure counts instances that ended without ever having run, each once.
-// One that ran clears the count, and so does a strategy that does not retry.
-func (p *pass) syncStartFailure() {
-	strategy, _ := facts.RunStrategy(p.content) // two strategies do not get here
+// syncStartFailure counts, once each, the VMIs that ended without ever running. A VMI that ran
+// resets the count, as does a strategy that does not retry.
+func (p *reconciliation) syncStartFailure() {
+	strategy, _ := facts.RunStrategy(p.content) // the reconcile has already ended if this fails
 	switch {
 	case everRan(p.vmi) || !retries(strategy):
 		standin.Remove(p.content, "status", "startFailure")
@@ -170,13 +168,13 @@ func (p *pass) syncStartFailure() {
 	}, "status", "startFailure")
 }
 
-// retries tells whether a strategy starts a machine again by itself, as far as the
-// count of failures goes.
+// retries reports whether failed starts are counted under a strategy, because it restarts the VM
+// automatically.
 func retries(strategy string) bool {
 	return strategy == facts.RunAlways || strategy == facts.RunRerunOnFailure || strategy == facts.RunOnce
 }
 
-// everRan tells whether the instance has been in the phase Running.
+// everRan reports whether the VMI has ever been in phase Running.
 func everRan(vmi *facts.VMI) bool {
 	if vmi == nil {
 		return false

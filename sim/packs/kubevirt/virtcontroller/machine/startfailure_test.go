@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-// TestStartBackoff is the table of kubevirt.md#start-back-off: no draw is outside,
-// and both ends are drawn.
+// TestStartBackoff checks the table in kubevirt.md#start-back-off. Every sample must be within the
+// range, and both ends of the range must occur.
 func TestStartBackoff(t *testing.T) {
 	for _, c := range []struct{ n, least, most int }{
 		{1, 10, 15}, {2, 40, 60}, {3, 90, 135}, {4, 160, 240}, {5, 250, 300}, {6, 300, 300}, {20, 300, 300},
@@ -24,8 +24,8 @@ func TestStartBackoff(t *testing.T) {
 	}
 }
 
-// TestStartBackoffLeft: what is left has whole seconds, so that the start is in
-// the second that the timestamp names.
+// TestStartBackoffLeft checks that the remaining time is in whole seconds, so that the start
+// happens within the second that the timestamp names.
 func TestStartBackoffLeft(t *testing.T) {
 	vm := map[string]any{"status": map[string]any{"startFailure": map[string]any{"retryAfterTimestamp": "2030-01-01T00:00:10Z"}}}
 	at := func(offset time.Duration) time.Time { return time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC).Add(offset) }

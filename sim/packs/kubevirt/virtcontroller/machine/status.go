@@ -8,10 +8,10 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
-// updateStatus ends every pass but those that fail early: it derives the status
-// from the same instance that the pass began with, and lets an instance go that
-// has ended.
-func (p *pass) updateStatus(failure *syncError) standin.Plan {
+// updateStatus ends every reconcile that does not fail early. It derives the status from the VMI
+// that was read at the beginning, and removes the VM controller's finalizer from a VMI that has
+// ended.
+func (p *reconciliation) updateStatus(failure *syncError) standin.Plan {
 	p.setPresence()
 	if next := p.next(); next != nil && trims(*next, p.vmi) {
 		p.trim()
@@ -33,13 +33,14 @@ func (p *pass) updateStatus(failure *syncError) standin.Plan {
 	return plan
 }
 
-// released tells whether the machine has nothing more to learn from an instance.
+// released reports whether the VM controller no longer needs the VMI, so its finalizer can be
+// removed.
 func released(vmi *facts.VMI) bool {
 	return vmi.Final() || vmi.Deleting && vmi.Phase == facts.PhaseWaitingForSync
 }
 
-// set sets a field of the status; the zero value is no field.
-func (p *pass) set(value any, field string) {
+// set sets a status field, or removes it if value is the zero value.
+func (p *reconciliation) set(value any, field string) {
 	switch value {
 	case false, "", int64(0):
 		standin.Remove(p.content, "status", field)
@@ -48,10 +49,9 @@ func (p *pass) set(value any, field string) {
 	}
 }
 
-// setPresence says whether there is an instance and whether it is ready. The
-// strategy is noted from the first instance on, so that it tells whether the
-// machine was ever started.
-func (p *pass) setPresence() {
+// setPresence records whether a VMI exists and whether it is ready. The run strategy is recorded
+// only from the first VMI on, so its presence shows whether the VM was ever started.
+func (p *reconciliation) setPresence() {
 	p.set(p.vmi != nil, "created")
 	p.set(p.vmi != nil && p.vmi.Has(conditionReady, "True"), "ready")
 	if p.vmi != nil {
@@ -61,14 +61,14 @@ func (p *pass) setPresence() {
 		}
 	}
 	if p.vmi != nil || standin.String(p.content, "status", "runStrategy") != "" {
-		strategy, _ := facts.RunStrategy(p.vm.Content()) // two strategies do not get here
+		strategy, _ := facts.RunStrategy(p.vm.Content()) // the reconcile has already ended if this fails
 		p.set(strategy, "runStrategy")
 	}
 }
 
-// trims tells whether the first request is done with, as far as the cache shows
-// (kubevirt.md#start-and-stop-requests). An instance that is deleted already, but
-// not in the cache, makes it drop a request to start that was never acted on.
+// trims reports whether the first request has been handled, according to the cache
+// (kubevirt.md#start-and-stop-requests). If the cache does not show a VMI's deletion yet, it
+// returns true for a start request that was never acted on.
 func trims(next facts.StateChange, vmi *facts.VMI) bool {
 	if next.Action == facts.ActionStop {
 		return vmi == nil || next.UID != vmi.UID
@@ -76,8 +76,8 @@ func trims(next facts.StateChange, vmi *facts.VMI) bool {
 	return next.Action == facts.ActionStart && vmi != nil && !vmi.Deleting && !vmi.Final()
 }
 
-// trim drops the first request, and no other: those after it were not looked at.
-func (p *pass) trim() {
+// trim removes only the first request, because the later ones have not been examined.
+func (p *reconciliation) trim() {
 	list, _ := standin.Field(p.content, "status", "stateChangeRequests").([]any)
 	if len(list) == 1 {
 		standin.Remove(p.content, "status", "stateChangeRequests")
@@ -91,12 +91,12 @@ const (
 	conditionFailure = "Failure"
 )
 
-// own are the conditions of a machine that are not its instance's.
-var own = map[string]bool{conditionReady: true, conditionFailure: true, conditionRestartRequired: true}
+// ownConditions are the VM conditions that are not mirrored from the VMI.
+var ownConditions = map[string]bool{conditionReady: true, conditionFailure: true, conditionRestartRequired: true}
 
-// syncConditions mirrors the instance's conditions. While there is no instance,
-// what was mirrored from the last one stays (kubevirt.md#conditions).
-func (p *pass) syncConditions(failure *syncError) {
+// syncConditions mirrors the VMI's conditions. While there is no VMI, the conditions mirrored from
+// the last one remain (kubevirt.md#conditions).
+func (p *reconciliation) syncConditions(failure *syncError) {
 	p.syncReady()
 	p.syncFailure(failure)
 	if p.vmi == nil {
@@ -104,19 +104,19 @@ func (p *pass) syncConditions(failure *syncError) {
 	}
 	mirrored := map[string]bool{}
 	for _, c := range standin.Items(p.vmi.Content(), "status", "conditions") {
-		if kind := standin.String(c, "type"); !own[kind] {
+		if kind := standin.String(c, "type"); !ownConditions[kind] {
 			mirrored[kind] = true
 			standin.UpdateCondition(p.content, c)
 		}
 	}
 	for _, c := range standin.Items(p.content, "status", "conditions") {
-		if kind := standin.String(c, "type"); !own[kind] && !mirrored[kind] {
+		if kind := standin.String(c, "type"); !ownConditions[kind] && !mirrored[kind] {
 			standin.RemoveCondition(p.content, kind)
 		}
 	}
 }
 
-func (p *pass) syncReady() {
+func (p *reconciliation) syncReady() {
 	c := standin.NewCondition(p.Gate.Wall(), conditionReady, "False", "VMINotExists", "VMI does not exist")
 	if p.vmi != nil {
 		c["reason"], c["message"] = "VMIConditionMissing", "VMI is missing the Ready condition"
@@ -127,7 +127,7 @@ func (p *pass) syncReady() {
 	standin.UpdateCondition(p.content, c)
 }
 
-func (p *pass) syncFailure(failure *syncError) {
+func (p *reconciliation) syncFailure(failure *syncError) {
 	if failure == nil {
 		standin.RemoveCondition(p.content, conditionFailure)
 		return
@@ -135,17 +135,17 @@ func (p *pass) syncFailure(failure *syncError) {
 	standin.UpdateCondition(p.content, standin.NewCondition(p.Gate.Wall(), conditionFailure, "True", failure.reason, failure.Error()))
 }
 
-// A view is what the printable status depends on.
+// A view holds the inputs to the printable status.
 type view struct {
 	deleting           bool
 	strategy           string
 	vmi                *facts.VMI // nil if there is none
-	creating, stopping bool       // a creation or deletion of the instance is expected
-	failures           int64      // failed starts in a row
+	creating, stopping bool       // a creation or deletion of the VMI is expected
+	failures           int64      // consecutive failed starts
 }
 
-func (p *pass) printableStatus() string {
-	strategy, _ := facts.RunStrategy(p.content) // two strategies do not get here
+func (p *reconciliation) printableStatus() string {
+	strategy, _ := facts.RunStrategy(p.content) // the reconcile has already ended if this fails
 	failures, _ := standin.Int(p.content, "status", "startFailure", "consecutiveFailCount")
 	return printable(&view{
 		deleting: p.vm.Deleting, strategy: strategy, vmi: p.vmi, failures: failures,
@@ -153,14 +153,14 @@ func (p *pass) printableStatus() string {
 	})
 }
 
-// A row is one line of kubevirt.md#printable-status.
+// A row is one row of the table in kubevirt.md#printable-status.
 type row struct {
 	status  string
 	applies func(v *view) bool
 }
 
-// rows are in their order: the first that applies wins. Rows 7, 9 and 10 are about
-// DataVolumes and volumes that wait for their node, which are not modelled.
+// rows lists the statuses in order; the first that applies wins. It omits DataVolumeError,
+// Provisioning and WaitingForVolumeBinding, because volumes are not modelled.
 var rows = []row{
 	{"Terminating", func(v *view) bool { return v.deleting }},
 	{"Stopping", func(v *view) bool { return v.vmi != nil && !v.vmi.Final() && (v.vmi.Deleting || v.stopping) }},
@@ -183,7 +183,7 @@ var rows = []row{
 	}},
 }
 
-// printable is the printable status of a machine.
+// printable returns a VM's printable status.
 func printable(v *view) string {
 	for _, r := range rows {
 		if r.applies(v) {
@@ -197,7 +197,8 @@ func (v *view) in(phase string) bool { return v.vmi != nil && v.vmi.Phase == pha
 
 func (v *view) unsynchronized(reason string) bool { return v.isFalse("Synchronized", reason) }
 
-// isFalse tells whether the instance has a condition that is False for a reason.
+// isFalse reports whether the VMI has a condition of the given type that is False for the given
+// reason.
 func (v *view) isFalse(kind, reason string) bool {
 	return v.vmi != nil && v.vmi.Has(kind, "False") && standin.String(v.vmi.Condition(kind), "reason") == reason
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/virtcontroller"
 )
 
-// newKVM is a machine that was not seen before.
+// newKVM is a VM that the controller has not reconciled yet.
 const newKVM = `
 apiVersion: kubevirt.io/v1
 kind: VirtualMachine
@@ -21,7 +21,7 @@ spec: {runStrategy: Always, template: {metadata: {labels: {app: web}, annotation
   domain: {cpu: {sockets: 2}, memory: {guest: 1536Mi}, devices: {}}}}}
 `
 
-// TestStartedInstance: what the instance and the revision of a start have.
+// TestStartedInstance checks the contents of the VMI and the revision that a start creates.
 func TestStartedInstance(t *testing.T) {
 	s := startWith(t, virtcontroller.Options{}, newKVM)
 	s.Engine.Advance(29 * time.Millisecond)
@@ -53,16 +53,16 @@ func TestStartedInstance(t *testing.T) {
 	}
 }
 
-// TestMachineExpectations (kubevirt.md#expectations): while the created instance
-// is not seen, only the status is written: nothing is created again, whatever
-// happens, until 5 minutes are over.
+// TestMachineExpectations checks that the controller writes only the status while the VMI it
+// created is missing from its cache. It must not create another for 5 minutes, whatever events
+// arrive (kubevirt.md#expectations).
 func TestMachineExpectations(t *testing.T) {
 	for _, c := range []struct {
 		name string
 		head bool
-		want []string // attempts to create the instance
+		want []string // times of the attempts to create the VMI
 	}{
-		// The machine's event at 6 m finds the expectation expired.
+		// The VM event at 6 minutes finds the expectation expired.
 		{"v1.6.2", false, []string{"28ms", "6m0.014s"}},
 		{"head", true, []string{"28ms", "5m0.039s"}},
 	} {
@@ -93,8 +93,8 @@ func TestMachineExpectations(t *testing.T) {
 	}
 }
 
-// TestClaim: an instance that nobody owns is adopted, one of another machine is
-// not touched.
+// TestClaim checks that a VMI without an owner is adopted, and that a VMI of another VM is left
+// alone.
 func TestClaim(t *testing.T) {
 	orphan := func(owner string) string {
 		return `
@@ -106,11 +106,11 @@ status: {phase: Running, nodeName: node-a}
 `
 	}
 	for _, c := range []struct{ name, owner, want, status string }{
-		{"nobody's", "", "kvm", "Running"},
-		{"another's", ", ownerReferences: [{apiVersion: v1, kind: VirtualMachine, name: vm, uid: other, controller: true}]", "other", "Stopped"},
+		{"no owner", "", "kvm", "Running"},
+		{"another owner", ", ownerReferences: [{apiVersion: v1, kind: VirtualMachine, name: vm, uid: other, controller: true}]", "other", "Stopped"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			s := startWith(t, virtcontroller.Options{}, strings.Replace(newKVM, "Always", "Manual", 1), orphan(c.owner), own(podRunning))
+			s := startWith(t, virtcontroller.Options{}, strings.Replace(newKVM, "Always", "Manual", 1), orphan(c.owner), ownedPod(podRunning))
 			s.Engine.Advance(time.Second)
 			if got := standin.OwnerOf(s.Object(facts.KindVMI, "default/vm")).UID; got != c.want {
 				t.Errorf("want the owner %q, found %q", c.want, got)
@@ -122,8 +122,8 @@ status: {phase: Running, nodeName: node-a}
 	}
 }
 
-// TestConditionsMirrored: the machine has the instance's conditions for as long as
-// the instance has them, and keeps its own.
+// TestConditionsMirrored checks that the VM mirrors each VMI condition for as long as the VMI has
+// it, and keeps its own conditions.
 func TestConditionsMirrored(t *testing.T) {
 	docs := kvm(startedTemplate, "Running", migratable+`, {type: Paused, status: "True", reason: PausedByUser, message: m}`, "")
 	docs[0] += `status: {conditions: [{type: Failure, status: "True", reason: FailedCreate}, {type: Synchronized, status: "False", reason: old}]}`

@@ -7,16 +7,16 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
-// A chronicle is what happened to a machine, its instance and its pods, a line
-// each, with instants: "5.013s instance Failed".
-type chronicle struct {
+// A changeLog records the changes to a VM, its VMI and its pods, one timestamped line each, such as
+// "5.013s instance Failed".
+type changeLog struct {
 	w     *world
 	lines []string
 }
 
-// chronicle begins one.
-func (w *world) chronicle() *chronicle {
-	c := &chronicle{w: w}
+// recordChanges starts a changeLog.
+func (w *world) recordChanges() *changeLog {
+	c := &changeLog{w: w}
 	w.API.Observe(func(ch change) {
 		var before, after map[string]any
 		if ch.Before != nil {
@@ -38,7 +38,7 @@ func (w *world) chronicle() *chronicle {
 	return c
 }
 
-func (c *chronicle) life(what string, before, after map[string]any) {
+func (c *changeLog) life(what string, before, after map[string]any) {
 	switch {
 	case before == nil:
 		c.add(what + " created, zone " + field(after, "spec", "nodeSelector", "zone"))
@@ -53,17 +53,17 @@ func (c *chronicle) life(what string, before, after map[string]any) {
 	c.differ(what+" zone ", field(before, "spec", "nodeSelector", "zone"), field(after, "spec", "nodeSelector", "zone"))
 }
 
-func (c *chronicle) differ(what, before, after string) {
+func (c *changeLog) differ(what, before, after string) {
 	if before != after {
 		c.add(what + after)
 	}
 }
 
-func (c *chronicle) add(line string) {
+func (c *changeLog) add(line string) {
 	c.lines = append(c.lines, c.w.Engine.Elapsed().String()+" "+line)
 }
 
-// field is the text at a path; "-" if there is none.
+// field returns the string at path, or "-" if there is none.
 func field(content map[string]any, path ...string) string {
 	if s := standin.String(content, path...); s != "" {
 		return s

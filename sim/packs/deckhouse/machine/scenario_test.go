@@ -11,13 +11,13 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
-// stories are scripted ones: the simulator runs the controller, and no stand-in
-// plays along.
-func stories(tb testing.TB) []*sim.Story {
+// scenarios loads the scripted scenarios in testdata. They run the controller in the simulator
+// without any fake components.
+func scenarios(tb testing.TB) []*sim.Story {
 	tb.Helper()
 	names, err := filepath.Glob("testdata/*.yaml")
 	if err != nil || len(names) == 0 {
-		tb.Fatalf("no stories in testdata: %v", err)
+		tb.Fatalf("no scenarios in testdata: %v", err)
 	}
 	var all []*sim.Story
 	for _, name := range names {
@@ -25,29 +25,29 @@ func stories(tb testing.TB) []*sim.Story {
 		if err != nil {
 			tb.Fatal(err)
 		}
-		story, err := packs.Simulator().Compile(loaded)
+		s, err := packs.Simulator().Compile(loaded)
 		if err != nil {
 			tb.Fatal(err)
 		}
-		all = append(all, story)
+		all = append(all, s)
 	}
 	return all
 }
 
-// TestStories: every story gives, under every variant, the verdict that it has
-// written down, and takes the same steps a second time.
-func TestStories(t *testing.T) {
-	for _, story := range stories(t) {
-		for _, variant := range story.Variants() {
-			t.Run(story.Metadata.Name+"/"+variant, func(t *testing.T) {
-				first := sim.Run(t, story, variant, sim.Options{Seed: 1})
+// TestScenarios checks that every scenario gives its expected verdict under every variant, and that
+// a second run takes the same steps.
+func TestScenarios(t *testing.T) {
+	for _, s := range scenarios(t) {
+		for _, variant := range s.Variants() {
+			t.Run(s.Metadata.Name+"/"+variant, func(t *testing.T) {
+				first := sim.Run(t, s, variant, sim.Options{Seed: 1})
 				if surprise := first.Surprise(); surprise != "" {
 					t.Error(surprise)
 					for _, c := range first.Checks {
 						t.Logf("%s ok=%v %s", c.Name, c.OK, c.Message)
 					}
 				}
-				if r := sim.Confirm(first, sim.Run(t, story, variant, sim.Options{Seed: 1})); r.Status != sim.Judged {
+				if r := sim.Confirm(first, sim.Run(t, s, variant, sim.Options{Seed: 1})); r.Status != sim.Judged {
 					t.Errorf("%s: %s", r.Status, r.Detail)
 				}
 			})
@@ -55,15 +55,15 @@ func TestStories(t *testing.T) {
 	}
 }
 
-// BenchmarkOneMinute is a minute of a VM whose pod is replaced, in a fresh
-// simulator and with a fresh manager each time.
+// BenchmarkOneMinute measures one virtual minute of a VM whose pod is replaced, with a new
+// simulator and manager in each iteration.
 func BenchmarkOneMinute(b *testing.B) {
-	story := stories(b)[1]
+	s := scenarios(b)[1]
 	b.ReportAllocs()
 	steps := 0
 	body := func(t *testing.T) {
 		for b.Loop() {
-			steps += len(sim.Run(t, story, "level", sim.Options{Seed: 1}).Trace.Steps)
+			steps += len(sim.Run(t, s, "level", sim.Options{Seed: 1}).Trace.Steps)
 		}
 	}
 	if !testing.RunTests(func(string, string) (bool, error) { return true, nil }, []testing.InternalTest{{Name: "bubble", F: body}}) {

@@ -12,22 +12,21 @@ import (
 	"time"
 )
 
-// wire stands between the controller and the API server: it notes what is written,
-// holds watches back, refuses requests, and lets a story act in the middle of a
-// handler.
-type wire struct {
+// interceptor is a transport between the controller and the API server. It records requests, holds
+// back watch events, rejects requests, and runs test code in the middle of a handler.
+type interceptor struct {
 	next http.RoundTripper
 
 	mu       sync.Mutex
-	requests []string                 // all, in short: "PUT kvvm"
-	bodies   []string                 // of the same requests
+	requests []string                 // every request in short form, such as "PUT kvvm"
+	bodies   []string                 // the bodies of those requests
 	hooks    map[string]func()        // run once, before the request of that name
-	refused  map[string]int           // how many requests of that name are still refused
-	held     map[string]chan struct{} // by short resource; closed at the release
+	refused  map[string]int           // how many more requests of that name to reject
+	held     map[string]chan struct{} // by short resource name; closed on release
 }
 
-func newWire(next http.RoundTripper) *wire {
-	return &wire{next: next, hooks: map[string]func(){}, refused: map[string]int{}, held: map[string]chan struct{}{}}
+func newInterceptor(next http.RoundTripper) *interceptor {
+	return &interceptor{next: next, hooks: map[string]func(){}, refused: map[string]int{}, held: map[string]chan struct{}{}}
 }
 
 var shortNames = map[string]string{
@@ -38,7 +37,7 @@ var shortNames = map[string]string{
 	"/api/v1/pods": "pod",
 }
 
-// short names a resource: "kvvm" or "vm/status", and "kvvms" for a collection.
+// short abbreviates a request path to a name such as "kvvm" or "vm/status".
 func short(path string) string {
 	path = strings.Replace(path, "/namespaces/default", "", 1)
 	for prefix, name := range shortNames {
@@ -55,7 +54,7 @@ func short(path string) string {
 	return path
 }
 
-func (l *wire) RoundTrip(req *http.Request) (*http.Response, error) {
+func (l *interceptor) RoundTrip(req *http.Request) (*http.Response, error) {
 	resource := short(req.URL.Path)
 	name := req.Method + " " + resource
 	watching := req.URL.Query().Get("watch") != ""
@@ -73,11 +72,11 @@ func (l *wire) RoundTrip(req *http.Request) (*http.Response, error) {
 	}
 	l.mu.Lock()
 	hook, refuse := l.hooks[name], l.refused[name] > 0
-	said := name
+	record := name
 	if refuse {
-		said += " refused"
+		record += " refused"
 	}
-	l.requests, l.bodies = append(l.requests, said), append(l.bodies, body)
+	l.requests, l.bodies = append(l.requests, record), append(l.bodies, body)
 	delete(l.hooks, name)
 	if refuse {
 		l.refused[name]--
@@ -93,12 +92,12 @@ func (l *wire) RoundTrip(req *http.Request) (*http.Response, error) {
 	if err == nil && watching {
 		resp.Body = &heldBody{resp.Body, l, resource, req.Context()}
 	}
-	// The answer takes longer than the watch event, as a rule.
+	// The response usually arrives later than the watch event.
 	time.Sleep(time.Millisecond)
 	return resp, err
 }
 
-// refusal is the answer of an API server that has lost its storage.
+// refusal returns the response of an API server that cannot reach its storage.
 func refusal(req *http.Request) *http.Response {
 	const body = `{"kind":"Status","apiVersion":"v1","status":"Failure","reason":"InternalError","message":"no","code":500}`
 	return &http.Response{
@@ -109,8 +108,8 @@ func refusal(req *http.Request) *http.Response {
 	}
 }
 
-// writes are the requests since the last call that were not only reads.
-func (l *wire) writes() []string {
+// writes returns the write requests since the last call, and clears the record.
+func (l *interceptor) writes() []string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	var writes []string
@@ -123,8 +122,8 @@ func (l *wire) writes() []string {
 	return writes
 }
 
-// sent are all requests with their bodies.
-func (l *wire) sent() []string {
+// sent returns all recorded requests with their bodies.
+func (l *interceptor) sent() []string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	var all []string
@@ -134,8 +133,8 @@ func (l *wire) sent() []string {
 	return all
 }
 
-// body is the body of the last request of that name.
-func (l *wire) body(request string) string {
+// body returns the body of the last request of that name.
+func (l *interceptor) body(request string) string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for i, r := range slices.Backward(l.requests) {
@@ -146,22 +145,22 @@ func (l *wire) body(request string) string {
 	return ""
 }
 
-// before has the story act once, before the next request of that name.
-func (l *wire) before(request string, act func()) {
+// before runs act once, before the next request of that name.
+func (l *interceptor) before(request string, act func()) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.hooks[request] = act
 }
 
 // refuse answers the next n requests of that name with an error.
-func (l *wire) refuse(request string, n int) {
+func (l *interceptor) refuse(request string, n int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.refused[request] = n
 }
 
-// hold keeps the resource's events from the controller; release lets them go on.
-func (l *wire) hold(resource string) (release func()) {
+// hold withholds the resource's watch events from the controller until release is called.
+func (l *interceptor) hold(resource string) (release func()) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	gate := make(chan struct{})
@@ -177,16 +176,16 @@ func (l *wire) hold(resource string) (release func()) {
 
 type heldBody struct {
 	io.ReadCloser
-	wire     *wire
-	resource string
-	ctx      context.Context
+	transport *interceptor
+	resource  string
+	ctx       context.Context
 }
 
 func (b *heldBody) Read(p []byte) (int, error) {
 	n, err := b.ReadCloser.Read(p)
-	b.wire.mu.Lock()
-	gate := b.wire.held[b.resource]
-	b.wire.mu.Unlock()
+	b.transport.mu.Lock()
+	gate := b.transport.held[b.resource]
+	b.transport.mu.Unlock()
 	if gate != nil {
 		select {
 		case <-gate:

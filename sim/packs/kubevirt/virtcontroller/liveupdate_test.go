@@ -15,8 +15,8 @@ import (
 
 const startedTemplate = `{spec: {domain: {cpu: {sockets: 2}, memory: {guest: 1Gi}, resources: {requests: {cpu: 200m, memory: 1Gi}}, devices: {}}}}`
 
-// kvm is a machine that runs, with its instance and the revision of its start. The
-// template is what it is now; meta, conditions and state are of the instance.
+// kvm returns a running VM with its VMI, start revision and pod. template is the VM's current
+// template; phase, conditions and state belong to the VMI.
 func kvm(template, phase, conditions, state string) []string {
 	return []string{`
 apiVersion: kubevirt.io/v1
@@ -39,7 +39,7 @@ metadata: {name: vm, namespace: default, uid: vmi-vm, finalizers: [kubevirt.io/f
 spec: {domain: {cpu: {sockets: 2, maxSockets: 8}, memory: {guest: 1Gi, maxGuest: 4Gi}, resources: {requests: {cpu: 200m, memory: 1Gi}}, devices: {}}}
 status: {phase: ` + phase + `, nodeName: node-a, virtualMachineRevisionName: revision-start-vm-kvm-1, memory: {guestAtBoot: 1Gi, guestCurrent: 1Gi},
   conditions: [` + conditions + `]` + state + `}
-`, own(podRunning)}
+`, ownedPod(podRunning)}
 }
 
 const (
@@ -58,14 +58,14 @@ func conditionOf(s *clustertest.Stage, kind, condition string, fields ...string)
 	return strings.Join(out, " ")
 }
 
-// TestHotplug: more CPU sockets, up to maxSockets, and more memory, up to
-// maxGuest, are plugged; all else takes a restart (kubevirt.md#live-updates).
+// TestHotplug checks that more CPU sockets, up to maxSockets, and more memory, up to maxGuest, are
+// hot-plugged. Any other change requires a restart (kubevirt.md#live-updates).
 func TestHotplug(t *testing.T) {
 	for _, c := range []struct {
 		name                        string
 		template, conditions, state string
 		sockets                     int64
-		cpu, guest, memory          string // as they are then in the instance
+		cpu, guest, memory          string // expected values in the VMI
 		required, failure           string
 		phase                       string
 	}{
@@ -101,9 +101,8 @@ func TestHotplug(t *testing.T) {
 	}
 }
 
-// TestLiveUpdateOrder: affinity and nodeSelector are two writes, in that order,
-// then tolerations; an earlier failure keeps later ones back, and retries until it
-// is over.
+// TestLiveUpdateOrder checks that affinity, nodeSelector and tolerations are patched separately, in
+// that order. A failing update blocks the later ones and is retried until it succeeds.
 func TestLiveUpdateOrder(t *testing.T) {
 	placed := strings.Replace(startedTemplate, "{spec: {", `{spec: {nodeSelector: {zone: one}, tolerations: [{key: a, operator: Exists}],
   affinity: {nodeAffinity: {requiredDuringSchedulingIgnoredDuringExecution: {nodeSelectorTerms: [{matchExpressions: [{key: zone, operator: Exists}]}]}}}, `, 1)
@@ -126,7 +125,7 @@ func TestLiveUpdateOrder(t *testing.T) {
 			t.Errorf("patches (-want +found):\n%s", diff)
 		}
 	})
-	t.Run("a CPU that cannot be plugged now keeps the placement back", func(t *testing.T) {
+	t.Run("a blocked CPU hotplug holds back the placement update", func(t *testing.T) {
 		template := strings.Replace(placed, "sockets: 2", "sockets: 4", 1)
 		s := startWith(t, virtcontroller.Options{Stock: true}, kvm(template, "Running", migratable+`, {type: HotVCPUChange, status: "True"}`, "")...)
 		s.Engine.Advance(time.Second)
@@ -152,13 +151,13 @@ func TestLiveUpdateOrder(t *testing.T) {
 			if got := conditionOf(s, facts.KindVM, "Failure", "reason"); got != reason {
 				t.Errorf("want %s, found %q", reason, got)
 			}
-			// 5 ms doubling from failure to failure.
+			// The back-off starts at 5 ms and doubles with each failure.
 			if n := len(s.Deeds("timer VirtualMachine default/vm back-off")); n < 5 {
 				t.Errorf("want it tried again with back-off, found %d times", n)
 			}
 		})
 	}
-	t.Run("a placement that goes", func(t *testing.T) {
+	t.Run("a removed node selector", func(t *testing.T) {
 		docs := kvm(startedTemplate, "Running", migratable, "")
 		docs[2] = strings.Replace(docs[2], "spec: {", "spec: {nodeSelector: {zone: one}, ", 1)
 		s := startWith(t, virtcontroller.Options{}, docs...)

@@ -14,64 +14,62 @@ import (
 	kubevirtv1 "kubevirt.io/api/core/v1"
 )
 
-// TestRandomLives has a VM migrate three times, with random outcomes, pauses,
-// latencies, refusals of OVN, restarts of the controller and deletions of old
-// pods. The variant wake must never take from a migration what it needs, and must
-// leave the port right after every one. The other variants must fail here:
-// otherwise the test would prove nothing.
-func TestRandomLives(t *testing.T) {
-	const lives = 100
+// TestRandomLifecycles migrates a VM three times with random outcomes, pauses, latencies, OVN
+// errors, controller restarts and deletions of old pods. Variant Wake must never remove options
+// that a migration needs, and must leave the port correct after each migration. The other variants
+// must fail, or the test would prove nothing.
+func TestRandomLifecycles(t *testing.T) {
+	const runs = 100
 	for _, v := range []Variant{None, Both, Wake} {
 		t.Run(string(v), func(t *testing.T) {
 			t.Parallel()
 			failed := 0
-			for seed := range uint64(lives) {
-				complaints := live(t, v, seed)
-				if len(complaints) == 0 {
+			for seed := range uint64(runs) {
+				violations := runLifecycle(t, v, seed)
+				if len(violations) == 0 {
 					continue
 				}
 				failed++
 				if v == Wake {
-					t.Errorf("seed %d:\n  %s", seed, strings.Join(complaints, "\n  "))
+					t.Errorf("seed %d:\n  %s", seed, strings.Join(violations, "\n  "))
 				}
 			}
-			if v != Wake && failed < lives/4 {
-				t.Errorf("only %d of %d lives went wrong", failed, lives)
+			if v != Wake && failed < runs/4 {
+				t.Errorf("only %d of %d runs went wrong", failed, runs)
 			}
-			t.Logf("%d of %d lives went wrong", failed, lives)
+			t.Logf("%d of %d runs went wrong", failed, runs)
 		})
 	}
 }
 
-// life is what is true of the VM while it lives.
-type life struct {
+// lifecycle holds the actual state of the VM during one random run.
+type lifecycle struct {
 	*world
 	*rand.Rand
 	node string // where the VM runs
 	pods []*corev1.Pod
 
 	mu         sync.Mutex
-	needed     string // the options that an unfinished migration has and needs
-	complaints []string
+	needed     string // the options that an unfinished migration still needs
+	violations []string
 }
 
-func live(t *testing.T, v Variant, seed uint64) []string {
-	l := &life{Rand: rand.New(rand.NewPCG(seed, 1)), node: "node-a"}
+func runLifecycle(t *testing.T, v Variant, seed uint64) []string {
+	l := &lifecycle{Rand: rand.New(rand.NewPCG(seed, 1)), node: "node-a"}
 	inWorld(t, v, func(w *world) {
 		l.world = w
-		w.wire.delay = latencies(seed)
+		w.transport.delay = latencies(seed)
 		w.ovn.before = l.beforeWrite
 		l.start()
 		for i := range 3 {
 			l.migrate(i)
 		}
 	})
-	return l.complaints
+	return l.violations
 }
 
-// latencies gives every request and event its own latency up to 8 ms, which
-// depends on its name and on how often that name came before, not on who asks
-// first.
+// latencies gives each request and event a latency of up to 8 ms. The latency depends on the name
+// and on how often that name has occurred, not on which goroutine calls first.
 func latencies(seed uint64) func(name string) time.Duration {
 	var mu sync.Mutex
 	count := map[string]int{}
@@ -85,26 +83,26 @@ func latencies(seed uint64) func(name string) time.Duration {
 	}
 }
 
-func (l *life) beforeWrite(op string) {
-	time.Sleep(l.wire.delay("OVN " + op))
+func (l *lifecycle) beforeWrite(op string) {
+	time.Sleep(l.transport.delay("OVN " + op))
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.needed != "" && op != "set" && l.ovn.options() == l.needed {
-		l.complain("%s while a migration needs %q", op, l.needed)
+		l.violate("%s while a migration needs %q", op, l.needed)
 	}
 }
 
-func (l *life) complain(format string, args ...any) {
-	l.complaints = append(l.complaints, fmt.Sprintf("%v: ", time.Since(l.world.start))+fmt.Sprintf(format, args...))
+func (l *lifecycle) violate(format string, args ...any) {
+	l.violations = append(l.violations, fmt.Sprintf("%v: ", time.Since(l.world.start))+fmt.Sprintf(format, args...))
 }
 
-func (l *life) need(options string) {
+func (l *lifecycle) need(options string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.needed = options
 }
 
-func (l *life) start() {
+func (l *lifecycle) start() {
 	source := newPod(podNamed("pod-0", 1), podOf(""), podOn(l.node))
 	l.pods = []*corev1.Pod{source}
 	l.api.put(newVMI())
@@ -112,8 +110,8 @@ func (l *life) start() {
 	l.pause()
 }
 
-// pause lets up to 40 ms pass, and sometimes disturbs the controller.
-func (l *life) pause() {
+// pause waits up to 40 ms and sometimes injects a fault.
+func (l *lifecycle) pause() {
 	time.Sleep(time.Duration(l.Int64N(int64(40 * time.Millisecond))))
 	switch l.IntN(12) {
 	case 0:
@@ -128,8 +126,8 @@ func (l *life) pause() {
 	}
 }
 
-// dropPod deletes the oldest pod in which the VM does not run.
-func (l *life) dropPod() {
+// dropPod deletes the oldest pod that no longer runs the VM.
+func (l *lifecycle) dropPod() {
 	for i, pod := range l.pods {
 		if pod.Spec.NodeName != l.node && pod.Status.Phase == corev1.PodSucceeded {
 			l.api.remove(pod)
@@ -139,9 +137,8 @@ func (l *life) dropPod() {
 	}
 }
 
-// migrate is one migration from its creation to its end, in the order in which
-// KubeVirt writes.
-func (l *life) migrate(i int) {
+// migrate runs one migration from creation to end, writing objects in the same order as KubeVirt.
+func (l *lifecycle) migrate(i int) {
 	name, target := fmt.Sprintf("migration-%d", i), []string{"node-b", "node-c", "node-a"}[i]
 	if target == l.node {
 		target = "node-d"
@@ -185,18 +182,18 @@ func (l *life) migrate(i int) {
 	l.awaitRelease()
 }
 
-// awaitSetUp: the target pod cannot become ready, and the phase not change, before
-// the port is set up; it must be within 200 ms, which leaves room for one refusal.
-func (l *life) awaitSetUp(options string) {
+// awaitSetUp checks that the port is set up within 200 ms, which allows for one OVN error. Until
+// then the target pod cannot become ready and the phase cannot change.
+func (l *lifecycle) awaitSetUp(options string) {
 	time.Sleep(200 * time.Millisecond)
 	if got := l.ovn.options(); got != options {
-		l.complain("the port has %q and not %q, 200 ms after everything was known", got, options)
+		l.violate("the port has %q and not %q, 200 ms after everything was known", got, options)
 	}
 	l.need(options)
 	l.pause()
 }
 
-func (l *life) succeed(enter func(kubevirtv1.VirtualMachineInstanceMigrationPhase), id types.UID, target string) {
+func (l *lifecycle) succeed(enter func(kubevirtv1.VirtualMachineInstanceMigrationPhase), id types.UID, target string) {
 	source := l.node
 	enter(kubevirtv1.MigrationScheduled)
 	l.api.put(newVMI(vmiOn(source), stateOf(id, source, target)))
@@ -216,9 +213,9 @@ func (l *life) succeed(enter func(kubevirtv1.VirtualMachineInstanceMigrationPhas
 	enter(kubevirtv1.MigrationSucceeded)
 }
 
-// fail ends the migration before its hand-over, as every timeout does; its pod is
-// deleted at once, later or never.
-func (l *life) fail(enter func(kubevirtv1.VirtualMachineInstanceMigrationPhase), pod *corev1.Pod) {
+// fail ends the migration before its hand-over, as every timeout does. The target pod is deleted
+// immediately, later or never.
+func (l *lifecycle) fail(enter func(kubevirtv1.VirtualMachineInstanceMigrationPhase), pod *corev1.Pod) {
 	l.need("")
 	if l.IntN(2) == 0 {
 		l.api.remove(pod)
@@ -232,10 +229,10 @@ func (l *life) fail(enter func(kubevirtv1.VirtualMachineInstanceMigrationPhase),
 	enter(kubevirtv1.MigrationFailed)
 }
 
-// awaitRelease: after a migration the port is the VM's node's alone, or free.
-func (l *life) awaitRelease() {
+// awaitRelease checks that after a migration the port is pinned to the VM's node or has no options.
+func (l *lifecycle) awaitRelease() {
 	time.Sleep(200 * time.Millisecond)
 	if got := l.ovn.options(); got != "" && got != l.node {
-		l.complain("the port has %q, 200 ms after the migration's end; the VM is on %s", got, l.node)
+		l.violate("the port has %q, 200 ms after the migration's end; the VM is on %s", got, l.node)
 	}
 }

@@ -12,11 +12,11 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/ovn/northbound"
 )
 
-var happyStories = []*story{
+var happyScenarios = []*scenario{
 	{name: "succeeds", check: checkSucceeded,
-		// The gaps of 13 ms are those that were measured between Pending, the
-		// creation of the pod and Scheduling (kubevirt.md#measured-times); one
-		// more such gap comes before, for the first reconcile's own write.
+		// The 13 ms gaps were measured between Pending, the pod's creation and Scheduling
+		// (kubevirt.md#measured-times). One more gap comes first, for the write that the first
+		// reconcile makes.
 		phases: []string{"1.026s Pending", "1.052s Scheduling", "3.563s Scheduled", "3.589s PreparingTarget",
 			"4.094s TargetReady", "4.107s Running", "14.1s Succeeded"}},
 	{name: "pod ready without its port", settings: map[string]string{"network.gatesReadiness": "false"}, noNetwork: true,
@@ -47,7 +47,7 @@ func checkSucceeded(t *testing.T, w *world) {
 	w.want(t, facts.KindVMI, theVMI, map[string]any{facts.LabelNodeName: "node-b", "app": "web"}, "metadata", "labels")
 	w.want(t, standin.KindPod, "default/source", "Succeeded", "status", "phase")
 	w.want(t, facts.KindMigration, theMigration, nil, "metadata", "finalizers")
-	// The full state is copied in the reconcile after the phase became final.
+	// The full state is copied in the reconcile after the phase becomes final.
 	state := standin.Field(w.Object(facts.KindVMI, theVMI), "status", "migrationState")
 	w.want(t, facts.KindMigration, theMigration, state, "status", "migrationState")
 	row := northbound.Row{Name: thePort, ExternalIDs: map[string]string{"pod": theVMI},
@@ -57,11 +57,11 @@ func checkSucceeded(t *testing.T, w *world) {
 	}
 }
 
-// TestOrderOfTheEnd: the instance is on its new node before its migration is
-// completed, and the migration succeeds after that.
-func TestOrderOfTheEnd(t *testing.T) {
+// TestCompletionOrder checks that the VMI moves to its new node before its migration state is
+// completed, and that the migration succeeds after that.
+func TestCompletionOrder(t *testing.T) {
 	w := newWorld(t, nil)
-	w.playKubeOVN()
+	w.startKubeOVN()
 	w.createMigration(time.Second, "migration", nil)
 	var order []string
 	note := func(what string, is func() bool) {
@@ -91,19 +91,19 @@ func TestOrderOfTheEnd(t *testing.T) {
 	}
 }
 
-// TestWhatControllersSeeInScheduling: the facts that a network controller depends
-// on (kubevirt.md#migration-state).
+// TestWhatControllersSeeInScheduling checks the state that a network controller relies on
+// (kubevirt.md#migration-state).
 func TestWhatControllersSeeInScheduling(t *testing.T) {
 	w := newWorld(t, nil)
 	w.createMigration(time.Second, "migration", nil)
 	checked := false
 	w.when(func() bool { return w.phase() == facts.PhaseScheduling }, func() {
 		checked = true
-		// (a), (b): the state is there and holds the source pod only.
+		// The migration's state exists and holds only the source pod.
 		w.want(t, facts.KindMigration, theMigration, map[string]any{"sourcePod": "source"}, "status", "migrationState")
-		// (c): the instance knows nothing of this migration yet.
+		// The VMI has no state for this migration yet.
 		w.want(t, facts.KindVMI, theVMI, nil, "status", "migrationState")
-		// (d), and E "pod bind ~43 ms, Scheduling ~44 ms": the pod is bound before.
+		// The pod is already bound, as measured: binding at about 43 ms, Scheduling at about 44 ms.
 		if got := standin.String(w.target().Content(), "spec", "nodeName"); got != "node-b" {
 			t.Errorf("want the target pod bound to node-b, found %q", got)
 		}
@@ -114,7 +114,7 @@ func TestWhatControllersSeeInScheduling(t *testing.T) {
 	}
 }
 
-// TestTargetPod: what the target pod has of the instance and of the migration
+// TestTargetPod checks what the target pod inherits from the VMI and the migration
 // (kubevirt.md#launcher-pods).
 func TestTargetPod(t *testing.T) {
 	w := newWorld(t, nil)
@@ -173,18 +173,18 @@ spec:
 	}
 }
 
-// TestSecondMigration moves the machine back: the old state must not confuse the
-// new migration, and the completed source pod must not count as active (#12773).
+// TestSecondMigration migrates the VM back. The old state must not confuse the new migration, and
+// the completed source pod must not count as active (kubevirt/kubevirt#12773).
 func TestSecondMigration(t *testing.T) {
 	w := newWorld(t, nil)
-	w.playKubeOVN()
+	w.startKubeOVN()
 	w.createMigration(time.Second, "migration", nil)
 	w.Engine.Advance(time.Minute)
 	phases := w.Watch(facts.KindMigration, "default/back", "status", "phase")
 	w.createMigration(time.Minute, "back", nil)
 	w.Engine.Advance(61 * time.Second)
-	// The port belongs to node-b alone, so node-a's CNI ADD would wait; the test
-	// plays the set-up by hand.
+	// The port is pinned to node-b, so CNI ADD on node-a would wait. The test sets the port up
+	// itself.
 	if _, err := northbound.NewDB(w.API).Call(northbound.OpSetMigrateOptions, []string{thePort, "node-b", "node-a"}); err != nil {
 		t.Fatal(err)
 	}
@@ -195,10 +195,10 @@ func TestSecondMigration(t *testing.T) {
 	w.want(t, facts.KindVMI, theVMI, "node-a", "status", "nodeName")
 }
 
-// TestScheduleReachesStandIns: decisions of stand-ins can be delayed like any
-// other. Here the binding comes after Scheduling, so a network controller finds
-// the target pod without a node.
-func TestScheduleReachesStandIns(t *testing.T) {
+// TestScheduleReachesFakes checks that a schedule can delay the requests of fake components like
+// any others. Here the pod is bound after the migration enters Scheduling, so a network controller
+// finds a target pod without a node.
+func TestScheduleReachesFakes(t *testing.T) {
 	w := newWorld(t, nil)
 	w.createMigration(time.Second, "migration", nil)
 	w.Engine.Advance(2 * time.Second)
@@ -206,7 +206,7 @@ func TestScheduleReachesStandIns(t *testing.T) {
 
 	late := engine.Fault{Point: "kube-scheduler: create Pod " + pod + " binding #1", Delay: 2 * time.Second}
 	w = newWorld(t, nil, late)
-	w.playKubeOVN()
+	w.startKubeOVN()
 	phases := w.Watch(facts.KindMigration, theMigration, "status", "phase")
 	nodes := w.Watch(standin.KindPod, pod, "spec", "nodeName")
 	w.createMigration(time.Second, "migration", nil)

@@ -13,13 +13,13 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/virtcontroller"
 )
 
-// TestLostEvent: the event of the controller's own write is held. v1.6.2 waits for
-// another event once 5 minutes are over, newer versions come back by themselves.
+// TestLostEvent withholds the event for the controller's own write. After the 5 minute expectation
+// timeout, v1.6.2 waits for another event, while newer versions requeue the key themselves.
 func TestLostEvent(t *testing.T) {
 	for _, c := range []struct {
 		name string
 		head bool
-		poke time.Duration // when an event of a pod comes; 0 never
+		poke time.Duration // when a pod event arrives; 0 means never
 		want []string
 	}{
 		{"v1.6.2, no event", false, 0, nil},
@@ -28,18 +28,18 @@ func TestLostEvent(t *testing.T) {
 		{"head, no event", true, 0, []string{"5m0.043s"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			s := startWith(t, virtcontroller.Options{Head: c.head}, young("Pending", "", ""), own("phase: Pending"))
+			s := startWith(t, virtcontroller.Options{Head: c.head}, unplacedVMI("Pending", "", ""), ownedPod("phase: Pending"))
 			s.Engine.Advance(3 * time.Millisecond)
 			s.Engine.Hold("virt-controller", facts.KindVMI, "")
-			// A first event wakes the key while the expectation is open.
+			// An early event enqueues the key while the expectation is still unsatisfied.
 			s.At(20*time.Millisecond, "poke", func() { s.Patch(standin.KindPod, "default/launcher", "", "metadata: {labels: {a: b}}") })
 			if c.poke > 0 {
 				s.At(c.poke, "poke", func() { s.Patch(standin.KindPod, "default/launcher", "", "metadata: {labels: {a: c}}") })
 			}
 			s.Engine.Advance(8 * time.Minute)
-			// The second write is made from a cache that the first is not in.
+			// The second write conflicts, because the cache does not have the first.
 			var found []string
-			for _, step := range withoutRest(s.Deeds("update VirtualMachineInstance", "Conflict")) {
+			for _, step := range firstStep(s.Deeds("update VirtualMachineInstance", "Conflict")) {
 				at, _, _ := strings.Cut(step, " ")
 				found = append(found, at)
 			}
@@ -50,13 +50,13 @@ func TestLostEvent(t *testing.T) {
 	}
 }
 
-// TestFailedPods: the fork keeps the 3 newest failed launchers of an instance,
-// stock KubeVirt all.
+// TestFailedPods checks that the fork keeps the 3 newest failed launcher pods of a VMI, and that
+// upstream KubeVirt keeps all.
 func TestFailedPods(t *testing.T) {
-	docs := []string{young("Running", "", ", nodeName: node-a"), own(podRunning)}
+	docs := []string{unplacedVMI("Running", "", ", nodeName: node-a"), ownedPod(podRunning)}
 	for i := range 5 {
 		docs = append(docs, strings.NewReplacer("launcher,", fmt.Sprintf("failed%d,", i), "finalizers: [x/y], ", "",
-			"namespace: default,", fmt.Sprintf(`namespace: default, creationTimestamp: "2029-12-31T23:0%d:00Z",`, i)).Replace(own("phase: Failed")))
+			"namespace: default,", fmt.Sprintf(`namespace: default, creationTimestamp: "2029-12-31T23:0%d:00Z",`, i)).Replace(ownedPod("phase: Failed")))
 	}
 	for _, c := range []struct {
 		name  string
@@ -80,10 +80,10 @@ func TestFailedPods(t *testing.T) {
 	}
 }
 
-// TestContainerName: the fork has a name of its own for the compute container.
+// TestContainerName checks that the fork uses a different name for the compute container.
 func TestContainerName(t *testing.T) {
 	for stock, want := range map[bool]string{false: "d8v-compute", true: "compute"} {
-		s := startWith(t, virtcontroller.Options{Stock: stock}, young("Pending", "", ""))
+		s := startWith(t, virtcontroller.Options{Stock: stock}, unplacedVMI("Pending", "", ""))
 		s.Engine.Advance(time.Second)
 		pods := s.API.List(standin.KindPod, "default")
 		if len(pods) != 1 {
@@ -95,9 +95,9 @@ func TestContainerName(t *testing.T) {
 	}
 }
 
-// TestNodeLost: a node is lost after 5 minutes without a heartbeat, and looked at
-// each minute then. The instance's pod has ended, but nobody on the node says so
-// for the instance.
+// TestNodeLost checks that a node counts as lost after 5 minutes without a heartbeat and is then
+// checked every minute. The VMI's pod has terminated, but no virt-handler is left on the node to
+// update the VMI.
 func TestNodeLost(t *testing.T) {
 	const node = `
 apiVersion: v1
@@ -108,17 +108,17 @@ status: {conditions: [{type: Ready, status: "True"}]}
 	notReady := "status: {conditions: [{type: Ready, status: Unknown}]}"
 	for _, c := range []struct {
 		name   string
-		ended  time.Duration // of the pod; 0 never
-		back   time.Duration // of the node; 0 never
+		ended  time.Duration // when the pod terminates; 0 means never
+		back   time.Duration // when the node recovers; 0 means never
 		phases []string
 	}{
 		{"pod ended before", time.Minute, 0, []string{"6m0.003s Failed"}},
-		{"pod ends between two looks", 7*time.Minute + 10*time.Second, 0, []string{"8m0.003s Failed"}},
+		{"pod ends between two checks", 7*time.Minute + 10*time.Second, 0, []string{"8m0.003s Failed"}},
 		{"a live pod keeps the instance", 0, 0, nil},
 		{"the node is back in time", time.Minute, 5 * time.Minute, nil},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			s := startWith(t, virtcontroller.Options{}, young("Running", "", ", nodeName: node-a"), own(podRunning), node)
+			s := startWith(t, virtcontroller.Options{}, unplacedVMI("Running", "", ", nodeName: node-a"), ownedPod(podRunning), node)
 			phases := s.Watch(facts.KindVMI, "default/vm", "status", "phase")
 			*phases = nil
 			s.At(time.Minute, "lose", func() { s.Patch(standin.KindNode, "node-a", standin.Status, notReady) })
@@ -141,7 +141,7 @@ status: {conditions: [{type: Ready, status: "True"}]}
 				t.Errorf("phases (-want +found):\n%s", diff)
 			}
 			if timers := s.Deeds("timer Node"); len(timers) > 2 {
-				t.Errorf("want no look that finds nothing, found %v", timers)
+				t.Errorf("want no needless node check, found %v", timers)
 			}
 		})
 	}

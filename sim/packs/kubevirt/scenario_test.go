@@ -11,31 +11,31 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
-// A story is one run of the whole cluster, in which the migration is created at
-// 1 s: times since then are what the tests look at.
-type story struct {
+// A scenario is one run of the whole cluster in which a migration is created at 1 s. The tests
+// check the times of the events that follow.
+type scenario struct {
 	name     string
 	settings map[string]string
-	// given is merged into the migration; before is done before anything moves.
+	// given is merged into the migration's metadata. before runs before the simulation starts.
 	given  map[string]any
 	before func(w *world)
-	// noNetwork leaves the network set-up out.
+	// noNetwork disables the scripted network controller.
 	noNetwork bool
-	// during is done when the migration first has the phase.
+	// do runs when the migration first enters the phase during.
 	during string
 	do     func(w *world)
-	// until is how long the run goes on; default one minute.
+	// until is the length of the run; the default is one minute.
 	until time.Duration
 
-	phases []string // with instants
+	phases []string // expected phases, with their times
 	check  func(t *testing.T, w *world)
 }
 
-// run plays the story and returns what phases were seen.
-func (s *story) run(t *testing.T) (*world, []string) {
+// run runs the scenario and returns the phases that the migration went through.
+func (s *scenario) run(t *testing.T) (*world, []string) {
 	w := newWorld(t, s.settings)
 	if !s.noNetwork {
-		w.playKubeOVN()
+		w.startKubeOVN()
 	}
 	if s.before != nil {
 		s.before(w)
@@ -53,9 +53,9 @@ func (s *story) run(t *testing.T) (*world, []string) {
 	return w, *phases
 }
 
-// TestStories plays every story twice: it must take the same course.
-func TestStories(t *testing.T) {
-	for _, s := range slices.Concat(happyStories, timeoutStories, cancelStories, interferenceStories) {
+// TestScenarios runs every scenario twice and checks that both runs are identical.
+func TestScenarios(t *testing.T) {
+	for _, s := range slices.Concat(happyScenarios, timeoutScenarios, cancelScenarios, interferenceScenarios) {
 		t.Run(s.name, func(t *testing.T) {
 			w, phases := s.run(t)
 			again, _ := s.run(t)
@@ -72,7 +72,7 @@ func TestStories(t *testing.T) {
 	}
 }
 
-// createMigration creates a migration of the machine.
+// createMigration creates a migration of the VM at the given time.
 func (w *world) createMigration(at time.Duration, name string, given map[string]any) {
 	w.At(at, "create "+name, func() {
 		meta := map[string]any{"name": name, "namespace": "default"}
@@ -89,7 +89,7 @@ func (w *world) createMigration(at time.Duration, name string, given map[string]
 	})
 }
 
-// when calls do, once, right after the write that makes is true.
+// when calls do once, immediately after the first write for which the condition is returns true.
 func (w *world) when(is func() bool, do func()) {
 	done := false
 	w.API.Observe(func(change) {
@@ -100,7 +100,7 @@ func (w *world) when(is func() bool, do func()) {
 	})
 }
 
-// want compares one field of an object; nil means that it is not set.
+// want checks one field of an object. A nil value means that the field must be unset.
 func (w *world) want(t *testing.T, kind, key string, want any, path ...string) {
 	t.Helper()
 	if diff := cmp.Diff(want, standin.Field(w.Object(kind, key), path...)); diff != "" {
@@ -108,7 +108,7 @@ func (w *world) want(t *testing.T, kind, key string, want any, path ...string) {
 	}
 }
 
-// gone wants no object.
+// gone checks that an object does not exist.
 func (w *world) gone(t *testing.T, kind, key string) {
 	t.Helper()
 	if w.Object(kind, key) != nil {
