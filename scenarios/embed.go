@@ -1,11 +1,11 @@
-// Package scenarios holds the stories that come with the project, one YAML file
-// each, in one folder for each controller. README.md shows their language by
+// Package scenarios holds the built-in scenarios, one YAML file each, with one
+// directory per controller. docs/scenarios.md introduces the scenario language by
 // example.
 package scenarios
 
 import "embed"
 
-// FS holds all stories: "ovn/<name>.yaml".
+// FS holds all built-in scenarios, such as "ovn/<name>.yaml".
 //
 //go:embed */*.yaml
 var FS embed.FS

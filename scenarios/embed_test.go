@@ -10,8 +10,8 @@ import (
 	"github.com/vmreplay/vmreplay/scenarios"
 )
 
-// TestAllAreEmbedded: a file that is deeper in the tree than the pattern of the
-// embedding reaches would be missing from the command, and nobody would notice.
+// TestAllAreEmbedded checks that the embed pattern matches every scenario. A file in a
+// deeper directory would otherwise be silently missing from the command.
 func TestAllAreEmbedded(t *testing.T) {
 	found := 0
 	err := fs.WalkDir(os.DirFS("."), ".", func(name string, _ fs.DirEntry, err error) error {

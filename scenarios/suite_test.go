@@ -11,8 +11,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs"
 )
 
-// bubble is the suite's own test: a run needs one to make its bubble, and a spec
-// has none. Runs only borrow it; they never fail it.
+// bubble is the suite's *testing.T. A run needs one to create its synctest bubble, and a
+// Ginkgo spec has none. Runs only borrow it and never fail it.
 var bubble *testing.T
 
 func TestScenarios(t *testing.T) {
@@ -21,30 +21,30 @@ func TestScenarios(t *testing.T) {
 	RunSpecs(t, "scenarios")
 }
 
-// Every file, under every variant, gives the verdict that it has written down.
-// Choose with labels: --label-filter='kube-ovn && !slow'.
-var _ = Describe("the pack", func() {
-	for _, story := range pack() {
-		Describe(story.Pos.File, Label(labels(story)...), func() {
-			for _, variant := range story.Variants() {
-				It("under "+variant, func() {
-					r := sim.Judge(bubble, story, variant, sim.Options{Seed: 1})
-					Expect(r.Surprise()).To(BeEmpty(), "%s\n%s", explain(r), replay(story, variant))
+// Every scenario must give its expected verdict under every variant.
+// Select scenarios by label: --label-filter='kube-ovn && !slow'.
+var _ = Describe("built-in scenarios", func() {
+	for _, scenario := range builtIn() {
+		Describe(scenario.Pos.File, Label(labels(scenario)...), func() {
+			for _, variant := range scenario.Variants() {
+				It("variant "+variant, func() {
+					r := sim.Judge(bubble, scenario, variant, sim.Options{Seed: 1})
+					Expect(r.Surprise()).To(BeEmpty(), "%s\n%s", explain(r), replay(scenario, variant))
 				})
 			}
 		})
 	}
 })
 
-func pack() []*sim.Story {
-	stories, err := packs.Simulator().Load()
+func builtIn() []*sim.Story {
+	all, err := packs.Simulator().Load()
 	if err != nil {
 		panic(err)
 	}
-	return stories
+	return all
 }
 
-// labels are those of the file, and control where it is declared one.
+// labels returns a scenario's controller type and labels, plus "control" if it is marked as one.
 func labels(s *sim.Story) []string {
 	all := append([]string{s.Type()}, s.Metadata.Labels...)
 	if s.Metadata.Control {

@@ -3,15 +3,15 @@ kind: Scenario
 metadata:
   name: active-pods-behind
 description: |
-  A VM's node selector is corrected while the controller's cache of instances
-  does not list the VM's pod yet. KubeVirt's VirtualMachine is updated, and no
-  pod is found that could be deleted.
+  A VM's node selector is corrected before the controller's cached VMI lists the
+  VM's pod. The controller updates KubeVirt's VirtualMachine but finds no pod to
+  delete.
 given:
   fixtures: [deckhouse/cluster]
-  standIns: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
+  fakes: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
 controllers:
   - {name: virtualization-controller, type: deckhouse}
-informerClock:
+informerDelays:
   - process: virtualization-controller
     kind: VirtualMachineInstance
     hold: {from: instance-seen, until: 70s}
@@ -30,7 +30,7 @@ timeline:
         blockDeviceRefs: [{kind: VirtualDisk, name: vm}]
         terminationGracePeriodSeconds: 60
         nodeSelector: {zone: nowhere}
-  - name: instance-seen # as it was created, and not what became of it
+  - name: instance-seen # the cache sees its creation but no later update
     when: vmi("default/vm") != null
     after: 2500us
     mark: true

@@ -3,12 +3,12 @@ kind: Scenario
 metadata:
   name: affinity-edited-while
 description: |
-  A VM's affinity matches no node and is corrected while the news of that is on
-  its way. In the controller's cache KubeVirt's VirtualMachine says that the VM
-  cannot be scheduled, and the VM's own phase does not yet.
+  A VM's affinity matches no node and is corrected while the scheduling failure is still
+  propagating. In the controller's cache, KubeVirt's VirtualMachine is already
+  unschedulable but the VM's own phase is not yet Pending.
 given:
   fixtures: [deckhouse/cluster]
-  standIns: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
+  fakes: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
 controllers:
   - {name: virtualization-controller, type: deckhouse}
 timeline:

@@ -4,13 +4,13 @@ metadata:
   name: affinity-that-is-malformed
   control: true
 description: |
-  A VM's affinity has an operator that does not exist, and is removed a minute
-  later. The API server accepts the VM and refuses its pod. Nobody may retry in
-  a tight loop meanwhile, and in the end the VM starts under every variant:
-  there is no old pod that would have to go.
+  A VM's affinity has an invalid operator and is removed a minute later. The API
+  server accepts the VM but rejects its pod. No controller may hot-loop in the
+  meantime. The VM then starts under every variant, because there is no old pod to
+  delete.
 given:
   fixtures: [deckhouse/cluster]
-  standIns: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
+  fakes: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
 controllers:
   - {name: virtualization-controller, type: deckhouse}
 timeline:
@@ -45,7 +45,7 @@ expect:
     within: 60s
     of: edited
 
-  - name: no-pod-with-it # the real KubeVirt adds terms of its own
+  - name: no-pod-with-it # the real KubeVirt adds its own affinity terms
     never: >-
       pods().exists(p, p.spec.?affinity.?nodeAffinity.?requiredDuringSchedulingIgnoredDuringExecution.?nodeSelectorTerms.orValue([])
         .exists(term, term.matchExpressions.exists(e, e.key == "zone")))

@@ -4,10 +4,10 @@ metadata:
   name: class-appears
   control: true
 description: |
-  A VM's class is created two minutes after the VM. Then the VM starts.
+  A VM's class is created two minutes after the VM. The VM then starts.
 given:
   fixtures: [deckhouse/cluster]
-  standIns: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
+  fakes: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
 controllers:
   - {name: virtualization-controller, type: deckhouse}
 timeline:

@@ -4,11 +4,11 @@ metadata:
   name: class-does-not-exist
   control: true
 description: |
-  A VM is of a class that does not exist. The controller says so in a condition,
-  creates nothing, and does not retry in a tight loop.
+  A VM refers to a class that does not exist. The controller reports this in a
+  condition, creates nothing, and does not hot-loop.
 given:
   fixtures: [deckhouse/cluster]
-  standIns: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
+  fakes: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
 controllers:
   - {name: virtualization-controller, type: deckhouse}
 timeline:

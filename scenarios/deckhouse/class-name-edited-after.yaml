@@ -3,12 +3,12 @@ kind: Scenario
 metadata:
   name: class-name-edited-after
 description: |
-  A VM is of a class that fits no node, and its class is exchanged a minute
-  later. By then everybody knows that the VM cannot be scheduled. Its pod keeps
-  the old rules, so somebody has to replace it.
+  A VM's class fits no node, and the VM is moved to another class a minute later. By
+  then every component has seen that the VM is unschedulable. Its pod keeps the old
+  rules and must be replaced.
 given:
   fixtures: [deckhouse/cluster, deckhouse/class-nowhere]
-  standIns: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
+  fakes: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
 controllers:
   - {name: virtualization-controller, type: deckhouse}
 timeline:

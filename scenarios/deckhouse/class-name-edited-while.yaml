@@ -3,13 +3,13 @@ kind: Scenario
 metadata:
   name: class-name-edited-while
 description: |
-  A VM is of a class that fits no node, and its class is exchanged while the
-  news of that is on its way. In the controller's cache KubeVirt's
-  VirtualMachine says that the VM cannot be scheduled, and the VM's own phase
-  does not yet.
+  A VM's class fits no node, and the VM is moved to another class while the
+  scheduling failure is still propagating. In the controller's cache, KubeVirt's
+  VirtualMachine is already unschedulable but the VM's own phase is not yet
+  Pending.
 given:
   fixtures: [deckhouse/cluster, deckhouse/class-nowhere]
-  standIns: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
+  fakes: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
 controllers:
   - {name: virtualization-controller, type: deckhouse}
 timeline:

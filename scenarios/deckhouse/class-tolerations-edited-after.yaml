@@ -3,12 +3,12 @@ kind: Scenario
 metadata:
   name: class-tolerations-edited-after
 description: |
-  The class of a VM tolerates the taints of no node, and is corrected a minute
-  later. By then everybody knows that the VM cannot be scheduled. Its pod keeps
-  the old rules, so somebody has to replace it.
+  A VM's class lacks the toleration that every node requires, and is corrected a minute
+  later. By then every component has seen that the VM is unschedulable. Its pod keeps
+  the old rules and must be replaced.
 given:
   fixtures: [deckhouse/tainted-cluster]
-  standIns: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
+  fakes: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
 controllers:
   - {name: virtualization-controller, type: deckhouse}
 timeline:

@@ -3,13 +3,13 @@ kind: Scenario
 metadata:
   name: class-tolerations-edited-before
 description: |
-  The class of a VM tolerates the taints of no node, and is corrected before the
-  scheduler has looked at the pod. The controller hears of it when KubeVirt says
-  already that the VM cannot be scheduled, but the VM's own phase does not:
-  whoever relies on that phase leaves the pod as it is.
+  A VM's class lacks the toleration that every node requires, and is corrected before
+  the scheduler has seen the pod. The controller receives the edit when KubeVirt already
+  reports the VM unschedulable but the VM's own phase does not. A controller that relies
+  on that phase leaves the pod in place.
 given:
   fixtures: [deckhouse/tainted-cluster]
-  standIns: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
+  fakes: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
 controllers:
   - {name: virtualization-controller, type: deckhouse}
 timeline:

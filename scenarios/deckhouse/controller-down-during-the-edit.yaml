@@ -3,11 +3,11 @@ kind: Scenario
 metadata:
   name: controller-down-during-the-edit
 description: |
-  A VM's node selector is corrected while the controller is down. It starts ten
-  seconds later and finds the difference.
+  A VM's node selector is corrected while the controller is down. The controller starts
+  ten seconds later and detects the change.
 given:
   fixtures: [deckhouse/cluster]
-  standIns: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
+  fakes: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
 controllers:
   - {name: virtualization-controller, type: deckhouse}
 timeline:

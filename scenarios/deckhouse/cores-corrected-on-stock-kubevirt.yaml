@@ -3,12 +3,12 @@ kind: Scenario
 metadata:
   name: cores-corrected-on-stock-kubevirt
 description: |
-  A VM asks for more cores than any node has, and is corrected, on KubeVirt as
-  released. Without the fork's restart the condition RestartRequired stays, and
-  nobody restarts a VM that never ran.
+  A VM requests more cores than any node has and is corrected, on upstream KubeVirt.
+  Without the fork's automatic restart, the RestartRequired condition remains and
+  nothing restarts the VM, which never ran.
 given:
   fixtures: [deckhouse/cluster]
-  standIns: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
+  fakes: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
   settings:
     kubevirt.flavour: "stock"
 controllers:

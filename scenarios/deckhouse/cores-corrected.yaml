@@ -4,12 +4,12 @@ metadata:
   name: cores-corrected
   control: true
 description: |
-  A VM asks for more cores than any node has, and is corrected. That is no
-  placement rule, and takes a restart: Deckhouse's fork of KubeVirt restarts a
-  VM that is not scheduled yet.
+  A VM requests more cores than any node has and is corrected. This is not a placement
+  change, and it requires a restart. Deckhouse's fork of KubeVirt restarts a VM that is
+  not scheduled yet.
 given:
   fixtures: [deckhouse/cluster]
-  standIns: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
+  fakes: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
 controllers:
   - {name: virtualization-controller, type: deckhouse}
 timeline:

@@ -3,11 +3,11 @@ kind: Scenario
 metadata:
   name: crash-between-the-writes
 description: |
-  The controller crashes after it has updated KubeVirt's VirtualMachine and
-  before it has deleted the pod. Its new process sees no change any more.
+  The controller crashes after updating KubeVirt's VirtualMachine and before deleting
+  the pod. The restarted process no longer sees a change.
 given:
   fixtures: [deckhouse/cluster]
-  standIns: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
+  fakes: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
 controllers:
   - {name: virtualization-controller, type: deckhouse}
 timeline:

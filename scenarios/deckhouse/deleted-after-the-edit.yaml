@@ -8,7 +8,7 @@ description: |
   recreated.
 given:
   fixtures: [deckhouse/cluster]
-  standIns: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
+  fakes: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
 controllers:
   - {name: virtualization-controller, type: deckhouse}
 timeline:

@@ -4,11 +4,11 @@ metadata:
   name: deleted-in-the-foreground
   control: true
 description: |
-  A VM that waits for a node is deleted with foreground propagation. The garbage
-  collector deletes what the VM owns first, and only then lets it go.
+  A VM that is waiting for a node is deleted with foreground propagation. The garbage
+  collector deletes the VM's dependents first, and then the VM.
 given:
   fixtures: [deckhouse/cluster]
-  standIns: [scheduler, kubelet, virt-controller, virt-handler, pod-gc, garbage-collector]
+  fakes: [scheduler, kubelet, virt-controller, virt-handler, pod-gc, garbage-collector]
 controllers:
   - {name: virtualization-controller, type: deckhouse}
 timeline:

@@ -5,11 +5,11 @@ metadata:
   labels: [control]
   control: true
 description: |
-  A VM that waits for a node gets another run policy. That has nothing to do
-  with placement and takes no restart, so nobody may touch the pod.
+  The run policy of a VM that is waiting for a node is changed. That does not affect
+  placement or require a restart, so the pod must be left alone.
 given:
   fixtures: [deckhouse/cluster]
-  standIns: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
+  fakes: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
 controllers:
   - {name: virtualization-controller, type: deckhouse}
 timeline:

@@ -4,12 +4,12 @@ metadata:
   name: edited-back
   control: true
 description: |
-  A VM's node selector is corrected, and made impossible again half a second
-  later. The VM must not run anywhere, and its pod must have the rule that is in
-  force.
+  A VM's node selector is corrected, and made unsatisfiable again half a second
+  later. The VM must not run anywhere, and its pod must have the current
+  selector.
 given:
   fixtures: [deckhouse/cluster]
-  standIns: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
+  fakes: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
 controllers:
   - {name: virtualization-controller, type: deckhouse}
 timeline:

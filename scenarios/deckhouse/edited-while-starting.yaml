@@ -3,14 +3,14 @@ kind: Scenario
 metadata:
   name: edited-while-starting
 description: |
-  A VM's node selector is corrected while the VM is still starting. In the
-  enterprise edition the change is applied at once and recorded as applied, so
-  that nothing is left to notice when the VM turns out to be unschedulable. In
-  the community edition it waits for that, and is lost because the VM's own
-  phase is late.
+  A VM's node selector is corrected while the VM is still starting. The
+  enterprise edition applies the change immediately and records it as applied, so
+  it sees no change when the VM turns out to be unschedulable. The community
+  edition defers the change until then, and misses it because the VM's own phase
+  lags.
 given:
   fixtures: [deckhouse/cluster]
-  standIns: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
+  fakes: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
 controllers:
   - {name: virtualization-controller, type: deckhouse}
 timeline:

@@ -4,11 +4,11 @@ metadata:
   name: kubevirt-still-starting
   labels: [measured]
 description: |
-  A VM's node selector is corrected one pass before KubeVirt says that the VM
-  cannot be scheduled. The community edition waits for the second pass, updates
-  and deletes the pod. The enterprise edition applies the change in the first,
-  and leaves the pod. KubeVirt is not simulated: the story writes what it would,
-  and nothing else wakes the controller.
+  A VM's node selector is corrected one reconcile before KubeVirt reports the VM
+  unschedulable. The community edition waits for the second reconcile, then updates
+  KubeVirt's VirtualMachine and deletes the pod. The enterprise edition applies the
+  change in the first and leaves the pod. KubeVirt is not simulated: the scenario makes
+  its writes, and nothing else triggers the controller.
 given:
   fixtures: [deckhouse/cluster]
   objects:

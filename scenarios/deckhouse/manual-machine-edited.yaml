@@ -4,12 +4,12 @@ metadata:
   name: manual-machine-edited
   labels: [review]
 description: |
-  A VM with the run policy Manual, which was told to start, gets its node
-  selector corrected. Whoever deletes the pod or the instance leaves the VM
-  stopped: nobody asks for another start.
+  The node selector of a started VM with run policy Manual is corrected. A controller
+  that deletes the pod or the VMI leaves the VM stopped, because nothing requests
+  another start.
 given:
   fixtures: [deckhouse/cluster]
-  standIns: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
+  fakes: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
 controllers:
   - {name: virtualization-controller, type: deckhouse}
 timeline:

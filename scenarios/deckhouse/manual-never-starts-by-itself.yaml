@@ -5,11 +5,11 @@ metadata:
   labels: [control]
   control: true
 description: |
-  A VM with the run policy Manual, which nobody told to start, gets its node
-  selector corrected. It must not start.
+  The node selector of a VM with run policy Manual is corrected, but no start was
+  requested. The VM must not start.
 given:
   fixtures: [deckhouse/cluster]
-  standIns: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
+  fakes: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
 controllers:
   - {name: virtualization-controller, type: deckhouse}
 timeline:

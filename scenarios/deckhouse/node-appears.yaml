@@ -5,11 +5,11 @@ metadata:
   labels: [control]
   control: true
 description: |
-  A node appears that meets the rules of a waiting VM. The pod is bound, and
-  nobody needs to do anything.
+  A node that matches the rules of a waiting VM joins the cluster. The scheduler binds
+  the pod, and the controller has nothing to do.
 given:
   fixtures: [deckhouse/cluster]
-  standIns: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
+  fakes: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
 controllers:
   - {name: virtualization-controller, type: deckhouse}
 timeline:

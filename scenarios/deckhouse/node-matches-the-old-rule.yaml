@@ -3,12 +3,12 @@ kind: Scenario
 metadata:
   name: node-matches-the-old-rule
 description: |
-  A node begins to match a VM's old node selector at the very instant when the
-  selector is corrected. The pod is bound, and whoever deletes it now kills a VM
-  that starts.
+  A node starts to match a VM's old node selector at the moment the selector
+  is corrected. The pod is bound, so deleting it would kill a VM that is
+  starting.
 given:
   fixtures: [deckhouse/cluster]
-  standIns: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
+  fakes: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
 controllers:
   - {name: virtualization-controller, type: deckhouse}
 timeline:

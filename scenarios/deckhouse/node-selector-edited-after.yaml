@@ -3,12 +3,12 @@ kind: Scenario
 metadata:
   name: node-selector-edited-after
 description: |
-  A VM's node selector matches no node and is corrected a minute later. By then
-  everybody knows that the VM cannot be scheduled. Its pod keeps the old rules,
-  so somebody has to replace it. This is what virtualization#1512 was made for.
+  A VM's node selector matches no node and is corrected a minute later. By then every
+  component has seen that the VM is unschedulable. Its pod keeps the old rules and must
+  be replaced. This is the case that deckhouse/virtualization#1512 fixes.
 given:
   fixtures: [deckhouse/cluster]
-  standIns: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
+  fakes: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
 controllers:
   - {name: virtualization-controller, type: deckhouse}
 timeline:

@@ -3,12 +3,12 @@ kind: Scenario
 metadata:
   name: node-selector-of-a-cpu-feature
 description: |
-  A VM's node selector asks for a CPU feature that no node has, and is removed a
-  minute later. The label is one that KubeVirt itself adds to pods, so that a
-  controller may take the user's rule for KubeVirt's.
+  A VM's node selector requires a CPU feature that no node has, and is removed a minute
+  later. KubeVirt also adds labels of this kind to pods, so a controller may mistake the
+  user's rule for KubeVirt's.
 given:
   fixtures: [deckhouse/cluster]
-  standIns: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
+  fakes: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
 controllers:
   - {name: virtualization-controller, type: deckhouse}
 timeline:

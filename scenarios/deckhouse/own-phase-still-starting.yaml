@@ -4,10 +4,10 @@ metadata:
   name: own-phase-still-starting
   labels: [measured]
 description: |
-  A VM's node selector is corrected while the VM's own phase is still Starting.
-  The pass that sees the correction is the first to learn that the VM cannot be
-  scheduled: it updates KubeVirt's VirtualMachine and leaves the pod. KubeVirt
-  is not simulated: the story writes what it would, and nothing else wakes the
+  A VM's node selector is corrected while the VM's own phase is still Starting. The
+  reconcile that sees the correction is also the first to see that the VM is
+  unschedulable. It updates KubeVirt's VirtualMachine and leaves the pod. KubeVirt is
+  not simulated: the scenario makes its writes, and nothing else triggers the
   controller.
 given:
   fixtures: [deckhouse/cluster]

@@ -3,13 +3,13 @@ kind: Scenario
 metadata:
   name: phase-behind-kubevirt
 description: |
-  A VM's node selector is corrected while the VM's own phase lags behind
-  KubeVirt. KubeVirt says already that the VM cannot be scheduled, the phase is
-  still Starting. The phase is written at the end of a pass, so this pass
-  believes that no pod has to be deleted.
+  A VM's node selector is corrected while the VM's own phase lags behind KubeVirt.
+  KubeVirt already reports the VM unschedulable, but the phase is still Starting. The
+  phase is written at the end of a reconcile, so this reconcile sees no reason to delete
+  the pod.
 given:
   fixtures: [deckhouse/cluster]
-  standIns: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
+  fakes: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
 controllers:
   - {name: virtualization-controller, type: deckhouse}
 timeline:

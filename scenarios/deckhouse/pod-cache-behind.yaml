@@ -3,16 +3,16 @@ kind: Scenario
 metadata:
   name: pod-cache-behind
 description: |
-  A VM's node selector is corrected while the controller's cache of pods is
-  minutes behind. Whoever deletes the pod only in the version that he has seen
-  is refused again and again. He must not wait for his long back-off once the
-  cache has caught up.
+  A VM's node selector is corrected while the controller's pod cache is minutes
+  stale. A controller that deletes the pod with a resourceVersion precondition gets
+  repeated conflicts. It must not wait out its long back-off once the cache catches
+  up.
 given:
   fixtures: [deckhouse/cluster]
-  standIns: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
+  fakes: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
 controllers:
   - {name: virtualization-controller, type: deckhouse}
-informerClock:
+informerDelays:
   - process: virtualization-controller
     kind: Pod
     hold: {from: pod-seen, until: caught-up}
@@ -31,7 +31,7 @@ timeline:
         blockDeviceRefs: [{kind: VirtualDisk, name: vm}]
         terminationGracePeriodSeconds: 60
         nodeSelector: {zone: nowhere}
-  - name: pod-seen # as it was created, and not what became of it
+  - name: pod-seen # the cache sees its creation but no later update
     when: pods().size() > 0
     after: 2500us
     mark: true

@@ -3,12 +3,12 @@ kind: Scenario
 metadata:
   name: pod-deletion-fails-once
 description: |
-  The deletion of a VM's outdated pod fails once. KubeVirt's VirtualMachine was
-  updated before, and with it the record of what was applied last, so that the
-  retry sees no change.
+  The deletion of a VM's outdated pod fails once. The controller has already updated
+  KubeVirt's VirtualMachine and its last-applied annotation, so the retry sees no
+  change.
 given:
   fixtures: [deckhouse/cluster]
-  standIns: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
+  fakes: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
 controllers:
   - {name: virtualization-controller, type: deckhouse}
 timeline:

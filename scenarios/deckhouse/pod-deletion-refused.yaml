@@ -4,10 +4,10 @@ metadata:
   name: pod-deletion-refused
   labels: [measured]
 description: |
-  The deletion of a VM's outdated pod is refused once, in a story without
-  KubeVirt. The update before it has recorded the change as applied, so that the
-  next passes leave the pod. KubeVirt is not simulated: the story writes what it
-  would, and nothing else wakes the controller.
+  The deletion of a VM's outdated pod is rejected once, with KubeVirt scripted. The
+  preceding update recorded the change as applied, so later reconciles leave the pod.
+  KubeVirt is not simulated: the scenario makes its writes, and nothing else triggers
+  the controller.
 given:
   fixtures: [deckhouse/cluster]
   objects:

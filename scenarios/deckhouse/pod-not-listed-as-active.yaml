@@ -4,10 +4,10 @@ metadata:
   name: pod-not-listed-as-active
   labels: [measured]
 description: |
-  A VM's node selector is corrected before its instance lists the pod as active.
-  KubeVirt's VirtualMachine is updated, no pod is found, and that is no error to
-  the controller. KubeVirt is not simulated: the story writes what it would, and
-  nothing else wakes the controller.
+  A VM's node selector is corrected before its VMI lists the pod as active. The
+  controller updates KubeVirt's VirtualMachine, finds no pod, and does not treat that as
+  an error. KubeVirt is not simulated: the scenario makes its writes, and nothing else
+  triggers the controller.
 given:
   fixtures: [deckhouse/cluster]
   objects:

@@ -3,15 +3,15 @@ kind: Scenario
 metadata:
   name: pod-was-replaced
 description: |
-  A VM's pod was replaced by hand, and the controller does not know it yet when
-  the node selector is corrected. The pod that it deletes by name is gone, and
-  the one that waits in its place keeps the old rule.
+  A VM's pod is replaced by hand, and the node selector is corrected before the
+  controller sees that. The pod that the controller deletes by name is already gone, and
+  its replacement keeps the old rule.
 given:
   fixtures: [deckhouse/cluster]
-  standIns: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
+  fakes: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
 controllers:
   - {name: virtualization-controller, type: deckhouse}
-informerClock:
+informerDelays:
   - process: virtualization-controller
     kind: VirtualMachineInstance
     hold: {from: 30s, until: 71s}

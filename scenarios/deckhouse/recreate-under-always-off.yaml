@@ -5,12 +5,12 @@ metadata:
   labels: [review, control]
   control: true
 description: |
-  An unschedulable VM with the run policy AlwaysOff gets its node selector
-  corrected. It is not to run, so that there is nothing to recreate, and nothing
+  The node selector of an unschedulable VM with run policy AlwaysOff is
+  corrected. The VM should not run, so there is nothing to recreate and nothing
   may start.
 given:
   fixtures: [deckhouse/cluster]
-  standIns: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
+  fakes: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
 controllers:
   - {name: virtualization-controller, type: deckhouse}
 timeline:

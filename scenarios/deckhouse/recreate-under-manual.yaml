@@ -4,13 +4,13 @@ metadata:
   name: recreate-under-manual
   labels: [review]
 description: |
-  An unschedulable VM with the run policy Manual, which was told to start, gets
-  its node selector corrected. It must run in the end. The variants differ in
-  how they recreate it: placement deletes the pod, delete-kvvmi deletes the
-  instance, restart-required leaves it to Deckhouse's fork of KubeVirt.
+  The node selector of an unschedulable, started VM with run policy Manual is corrected.
+  It must end up running. The variants recreate it differently: placement deletes the
+  pod, delete-kvvmi deletes the VMI, and restart-required leaves it to Deckhouse's fork
+  of KubeVirt.
 given:
   fixtures: [deckhouse/cluster]
-  standIns: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
+  fakes: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
 controllers:
   - {name: virtualization-controller, type: deckhouse}
 timeline:

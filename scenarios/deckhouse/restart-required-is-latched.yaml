@@ -4,12 +4,12 @@ metadata:
   name: restart-required-is-latched
   control: true
 description: |
-  A running VM is changed in a way that takes a restart, and changed back. In
-  KubeVirt v1.6.2 the condition RestartRequired stays, and with it no later
-  change of placement reaches the instance.
+  A running VM gets a change that requires a restart, and the change is reverted. In
+  KubeVirt v1.6.2 the RestartRequired condition remains and blocks all later placement
+  changes from reaching the VMI.
 given:
   fixtures: [deckhouse/cluster]
-  standIns: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
+  fakes: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
   settings:
     kubevirt.version: "v1.6.2"
 controllers:

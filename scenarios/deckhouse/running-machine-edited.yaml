@@ -5,11 +5,11 @@ metadata:
   labels: [control]
   control: true
 description: |
-  A running VM gets a node selector that its node does not meet. It runs on:
-  nobody may restart it for that.
+  A running VM gets a node selector that its node does not match. It must keep running
+  without a restart.
 given:
   fixtures: [deckhouse/cluster]
-  standIns: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
+  fakes: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
 controllers:
   - {name: virtualization-controller, type: deckhouse}
 timeline:

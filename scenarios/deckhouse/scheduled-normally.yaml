@@ -5,11 +5,11 @@ metadata:
   labels: [control]
   control: true
 description: |
-  A VM is created with rules that a node meets, and starts. Nothing else
+  A VM is created with rules that a node matches, and starts. Nothing else
   happens.
 given:
   fixtures: [deckhouse/cluster]
-  standIns: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
+  fakes: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
 controllers:
   - {name: virtualization-controller, type: deckhouse}
 timeline:

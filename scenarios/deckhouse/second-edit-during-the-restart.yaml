@@ -3,11 +3,11 @@ kind: Scenario
 metadata:
   name: second-edit-during-the-restart
 description: |
-  A VM's node selector is corrected a second time while the VM is being
-  recreated. The first correction was wrong as well.
+  A VM's node selector is corrected a second time while the VM is being recreated. The
+  first correction also matched no node.
 given:
   fixtures: [deckhouse/cluster]
-  standIns: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
+  fakes: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
 controllers:
   - {name: virtualization-controller, type: deckhouse}
 timeline:

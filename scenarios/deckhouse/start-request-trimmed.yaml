@@ -4,16 +4,16 @@ metadata:
   name: start-request-trimmed
   control: true
 description: |
-  Deckhouse's fork of KubeVirt restarts a VM that is not scheduled yet, and
-  loses its own request to start. It writes the request and deletes the
-  instance. In its cache the instance is still there, so that the request looks
-  as if it had been carried out, and is dropped.
+  Deckhouse's fork of KubeVirt restarts an unscheduled VM and loses its
+  own start request. It writes the request and deletes the VMI. Its
+  stale cache still has the VMI, so the request looks fulfilled and is
+  dropped.
 given:
   fixtures: [deckhouse/cluster]
-  standIns: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
+  fakes: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
 controllers:
   - {name: virtualization-controller, type: deckhouse}
-informerClock:
+informerDelays:
   - {process: virt-controller, kind: VirtualMachineInstance, lag: 200ms}
 timeline:
   - name: created

@@ -3,14 +3,14 @@ kind: Scenario
 metadata:
   name: stopped-during-the-restart
 description: |
-  A VM is switched off while it is being restarted because of a corrected node
-  selector. KubeVirt was asked to stop the instance and to start another, and
-  nobody takes that back: KubeVirt creates an instance, the controller deletes
-  it before KubeVirt has counted the request as carried out, and so on without
-  end.
+  A VM is switched off while it is being restarted after a node selector
+  correction. The requests to stop the VMI and start another are never
+  withdrawn. KubeVirt creates a VMI, the controller deletes it before
+  KubeVirt counts the start request as fulfilled, and this repeats
+  forever.
 given:
   fixtures: [deckhouse/cluster]
-  standIns: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
+  fakes: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
 controllers:
   - {name: virtualization-controller, type: deckhouse}
 timeline:

@@ -3,12 +3,12 @@ kind: Scenario
 metadata:
   name: tolerations-edited-after
 description: |
-  A VM tolerates the taints of no node, and its tolerations are corrected a
-  minute later. By then everybody knows that the VM cannot be scheduled. Its pod
-  keeps the old rules, so somebody has to replace it.
+  A VM lacks the toleration that every node requires, and is corrected a minute later.
+  By then every component has seen that the VM is unschedulable. Its pod keeps the old
+  rules and must be replaced.
 given:
   fixtures: [deckhouse/tainted-cluster]
-  standIns: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
+  fakes: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
 controllers:
   - {name: virtualization-controller, type: deckhouse}
 timeline:

@@ -3,13 +3,13 @@ kind: Scenario
 metadata:
   name: topology-spread-edited-after
 description: |
-  A VM's topology spread constraints fit no node and are corrected a minute
-  later. By then everybody knows that the VM cannot be scheduled. Its pod keeps
-  the old rules, so somebody has to replace it. KubeVirt is the released one
-  here: Deckhouse's fork would restart the VM by itself.
+  A VM's topology spread constraints fit no node and are corrected a minute later. By
+  then every component has seen that the VM is unschedulable. Its pod keeps the old
+  rules and must be replaced. The scenario uses upstream KubeVirt, because Deckhouse's
+  fork would restart the VM by itself.
 given:
   fixtures: [deckhouse/cluster]
-  standIns: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
+  fakes: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
   settings:
     kubevirt.flavour: "stock"
 controllers:

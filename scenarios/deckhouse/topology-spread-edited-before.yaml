@@ -3,13 +3,13 @@ kind: Scenario
 metadata:
   name: topology-spread-edited-before
 description: |
-  A VM's topology spread constraints fit no node and are corrected before the
-  scheduler has looked at the pod. The controller hears of it when KubeVirt says
-  already that the VM cannot be scheduled, but the VM's own phase does not:
-  whoever relies on that phase leaves the pod as it is.
+  A VM's topology spread constraints fit no node and are corrected before the scheduler
+  has seen the pod. The controller receives the edit when KubeVirt already reports the
+  VM unschedulable but the VM's own phase does not. A controller that relies on that
+  phase leaves the pod in place.
 given:
   fixtures: [deckhouse/cluster]
-  standIns: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
+  fakes: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
   settings:
     kubevirt.flavour: "stock"
 controllers:

@@ -4,12 +4,12 @@ metadata:
   name: topology-spread-edited-while
 description: |
   A VM's topology spread constraints fit no node and are corrected while the
-  news of that is on its way. In the controller's cache KubeVirt's
-  VirtualMachine says that the VM cannot be scheduled, and the VM's own phase
-  does not yet.
+  scheduling failure is still propagating. In the controller's cache, KubeVirt's
+  VirtualMachine is already unschedulable but the VM's own phase is not yet
+  Pending.
 given:
   fixtures: [deckhouse/cluster]
-  standIns: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
+  fakes: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
   settings:
     kubevirt.flavour: "stock"
 controllers:

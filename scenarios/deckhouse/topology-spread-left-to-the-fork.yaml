@@ -4,13 +4,13 @@ metadata:
   name: topology-spread-left-to-the-fork
   control: true
 description: |
-  A VM's topology spread constraints fit no node and are removed, with
-  Deckhouse's fork of KubeVirt. Such a change takes a restart, and the fork
-  restarts a VM that is not scheduled yet: the VM starts, whatever the variant
-  does.
+  A VM's topology spread constraints fit no node and are removed, on
+  Deckhouse's fork of KubeVirt. The change requires a restart, and the fork
+  restarts a VM that is not scheduled yet, so the VM starts under every
+  variant.
 given:
   fixtures: [deckhouse/cluster]
-  standIns: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
+  fakes: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
 controllers:
   - {name: virtualization-controller, type: deckhouse}
 timeline:

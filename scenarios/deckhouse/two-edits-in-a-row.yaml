@@ -3,11 +3,11 @@ kind: Scenario
 metadata:
   name: two-edits-in-a-row
 description: |
-  A VM's node selector is corrected in two steps, 3 ms apart. Only the second
-  makes a node match.
+  A VM's node selector is corrected in two steps, 3 ms apart. Only the second step
+  matches a node.
 given:
   fixtures: [deckhouse/cluster]
-  standIns: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
+  fakes: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
 controllers:
   - {name: virtualization-controller, type: deckhouse}
 timeline:

@@ -3,12 +3,12 @@ kind: Scenario
 metadata:
   name: virt-controller-down-during-the-edit
 description: |
-  A VM's node selector is corrected while virt-controller is down. It starts
-  half a minute later with an empty cache; until then nobody acts on what was
-  done to KubeVirt's objects.
+  A VM's node selector is corrected while virt-controller is down. It restarts 30
+  seconds later with an empty cache; until then nothing acts on the changes to
+  KubeVirt's objects.
 given:
   fixtures: [deckhouse/cluster]
-  standIns: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
+  fakes: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
 controllers:
   - {name: virtualization-controller, type: deckhouse}
 timeline:

@@ -4,10 +4,10 @@ metadata:
   name: wrong-class-node-selector
   labels: [measured]
 description: |
-  The node selector of an unschedulable VM's class is corrected, in a story
-  without KubeVirt. The first release updates KubeVirt's VirtualMachine and
-  leaves the pod. KubeVirt is not simulated: the story writes what it would, and
-  nothing else wakes the controller.
+  The node selector of an unschedulable VM's class is corrected, with KubeVirt scripted.
+  The first release updates KubeVirt's VirtualMachine and leaves the pod. KubeVirt is
+  not simulated: the scenario makes its writes, and nothing else triggers the
+  controller.
 given:
   fixtures: [deckhouse/cluster, deckhouse/class-nowhere]
   objects:

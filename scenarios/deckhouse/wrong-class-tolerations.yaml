@@ -4,10 +4,10 @@ metadata:
   name: wrong-class-tolerations
   labels: [measured]
 description: |
-  The class of an unschedulable VM gets the toleration that it lacks, in a story
-  without KubeVirt. The first release updates KubeVirt's VirtualMachine and
-  leaves the pod. KubeVirt is not simulated: the story writes what it would, and
-  nothing else wakes the controller.
+  The class of an unschedulable VM gets its missing toleration, with KubeVirt scripted.
+  The first release updates KubeVirt's VirtualMachine and leaves the pod. KubeVirt is
+  not simulated: the scenario makes its writes, and nothing else triggers the
+  controller.
 given:
   fixtures: [deckhouse/tainted-cluster]
   objects:

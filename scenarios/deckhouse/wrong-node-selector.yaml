@@ -4,9 +4,9 @@ metadata:
   name: wrong-node-selector
   labels: [measured]
 description: |
-  The node selector of an unschedulable VM is corrected, in a story without
-  KubeVirt. KubeVirt's VirtualMachine is updated and the pod deleted. KubeVirt
-  is not simulated: the story writes what it would, and nothing else wakes the
+  The node selector of an unschedulable VM is corrected, with KubeVirt scripted. The
+  controller updates KubeVirt's VirtualMachine and deletes the pod. KubeVirt is not
+  simulated: the scenario makes its writes, and nothing else triggers the
   controller.
 given:
   fixtures: [deckhouse/cluster]

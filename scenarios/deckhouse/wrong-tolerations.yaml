@@ -4,9 +4,9 @@ metadata:
   name: wrong-tolerations
   labels: [measured]
 description: |
-  An unschedulable VM gets the toleration that it lacks, in a story without
-  KubeVirt. KubeVirt's VirtualMachine is updated and the pod deleted. KubeVirt
-  is not simulated: the story writes what it would, and nothing else wakes the
+  An unschedulable VM gets its missing toleration, with KubeVirt scripted. The
+  controller updates KubeVirt's VirtualMachine and deletes the pod. KubeVirt is not
+  simulated: the scenario makes its writes, and nothing else triggers the
   controller.
 given:
   fixtures: [deckhouse/tainted-cluster]

@@ -4,10 +4,10 @@ metadata:
   name: wrong-topology-spread
   labels: [measured]
 description: |
-  The topology spread constraints of an unschedulable VM are removed, in a story
-  without KubeVirt. All releases update KubeVirt's VirtualMachine and leave the
-  pod. KubeVirt is not simulated: the story writes what it would, and nothing
-  else wakes the controller.
+  The topology spread constraints of an unschedulable VM are removed, with KubeVirt
+  scripted. All releases update KubeVirt's VirtualMachine and leave the pod. KubeVirt is
+  not simulated: the scenario makes its writes, and nothing else triggers the
+  controller.
 given:
   fixtures: [deckhouse/cluster]
   objects:

@@ -5,8 +5,8 @@ metadata:
   labels: [tour, control]
   control: true
 description: |
-  Kube-OVN sees a live migration when its target pod is known and has a node.
-  The first attempt sets the port up, and no other follows.
+  Kube-OVN sees a live migration whose target pod is already cached and bound. The first
+  attempt sets up the port, and there is no retry.
 given:
   fixtures: [ovn/vm-on-node-a, ovn/pending-migration, ovn/target-pod-on-node-b]
 controllers:

@@ -4,8 +4,8 @@ metadata:
   name: bind-after-ten-minutes
   labels: [slow]
 description: |
-  The target pod of a live migration gets its node only after ten minutes. The
-  back-off has grown to eleven minutes by then. Who is woken by the pod does not
+  The target pod of a live migration is bound only after ten minutes. By then the retry
+  back-off has grown to eleven minutes. A controller that reacts to pod events does not
   depend on it.
 given:
   fixtures: [ovn/vm-on-node-a, ovn/pending-migration, ovn/target-pod-unbound]
@@ -43,7 +43,7 @@ expect:
       first: 5ms
       factor: 2
       cap: 1000s
-      # One at the start of the process, the first in Scheduling, and 17 retries.
+      # One attempt at process start, the first in Scheduling, and 17 retries.
       attempts: 19
 verdicts:
   green: [scheduling-retry, both, wake]

@@ -4,8 +4,8 @@ metadata:
   name: both-nodes-unknown
   labels: [tour]
 description: |
-  Kube-OVN sees a live migration before the VM's node and the target pod's are
-  known. The first appears after five seconds, the second after ten.
+  Kube-OVN sees a live migration before the nodes of the VM and the target pod are
+  known. The VM's node appears after five seconds, and the pod's after ten.
 given:
   fixtures: [ovn/vm-on-unknown-node, ovn/pending-migration, ovn/target-pod-unbound]
 controllers:

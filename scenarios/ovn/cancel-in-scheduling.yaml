@@ -4,11 +4,11 @@ metadata:
   name: cancel-in-scheduling
   control: true
 description: |
-  A live migration is cancelled in phase Scheduling. The VM stays where it is,
-  and its port must not keep two nodes.
+  A live migration is cancelled in phase Scheduling. The VM stays on its node, and its
+  port must not remain requested on both nodes.
 given:
   fixtures: [ovn/vm-on-node-a]
-  standIns: [scheduler, kubelet, ovn, virt-controller, virt-handler]
+  fakes: [scheduler, kubelet, ovn, virt-controller, virt-handler]
 controllers:
   - {name: kube-ovn-controller, type: kube-ovn}
 timeline:

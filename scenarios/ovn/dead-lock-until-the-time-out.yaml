@@ -4,15 +4,15 @@ metadata:
   name: dead-lock-until-the-time-out
   labels: [slow]
 description: |
-  A live migration hangs until KubeVirt gives it up after 15 minutes. The port
-  was never set up, so that the target pod gets no network and is never ready.
-  Nothing else ends it.
+  A live migration hangs until KubeVirt times it out after 15 minutes. The port was
+  never set up, so the target pod gets no network and never becomes ready. Only the
+  timeout ends it.
 given:
   fixtures: [ovn/vm-on-node-a]
-  standIns: [scheduler, kubelet, ovn, virt-controller, virt-handler]
+  fakes: [scheduler, kubelet, ovn, virt-controller, virt-handler]
 controllers:
   - {name: kube-ovn-controller, type: kube-ovn}
-informerClock:
+informerDelays:
   - {process: kube-ovn-controller, kind: Pod, lag: 20ms}
 timeline:
   - name: migrate

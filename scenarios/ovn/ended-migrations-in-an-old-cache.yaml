@@ -3,9 +3,9 @@ kind: Scenario
 metadata:
   name: ended-migrations-in-an-old-cache
 description: |
-  Two migrations of a VM have failed, and Kube-OVN's cache shows both as
-  unfinished for a minute. It must neither wake one for the other over and over,
-  nor forget what they left on the port.
+  Two migrations of a VM have failed, but Kube-OVN's stale cache shows both as
+  unfinished for a minute. They must not keep enqueuing each other, and their options
+  must be removed from the port.
 given:
   fixtures: [ovn/vm-on-node-a, ovn/pending-migration, ovn/target-pod-on-node-b]
   objects:
@@ -28,7 +28,7 @@ given:
         containers: [{name: compute, image: virt-launcher}]
 controllers:
   - {name: kube-ovn-controller, type: kube-ovn}
-informerClock:
+informerDelays:
   - process: kube-ovn-controller
     kind: VirtualMachineInstanceMigration
     hold: {from: 2s, until: heard}
@@ -64,8 +64,8 @@ expect:
     eventually: port("vm.default").options == {"requested-chassis":"node-a,node-b", "activation-strategy":"rarp"}
     within: 2s
 
-  # One attempt for the pod, one for the end of each migration, and one because the
-  # end of the first wakes the other.
+  # One attempt for the pod, one when each migration finishes, and one because the
+  # end of the first enqueues the second.
   - name: few-reads
     rate:
       process: kube-ovn-controller

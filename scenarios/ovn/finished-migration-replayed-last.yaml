@@ -3,13 +3,13 @@ kind: Scenario
 metadata:
   name: finished-migration-replayed-last
 description: |
-  Kube-OVN restarts while the target pod of a VM's second migration still starts.
-  Ten seconds later it sees the migrations again, and handles the finished first one
-  last. KubeVirt still shows the state of the first, so that the port is pinned to
-  the node that the VM is about to leave, and loses what the second migration needs.
+  Kube-OVN restarts while the target pod of a VM's second migration is still starting.
+  Ten seconds later it handles both migrations again, the finished first one last. The
+  VMI still has the state of the first, so the port is pinned to the node that the VM is
+  leaving and loses the options that the second migration needs.
 given:
   fixtures: [ovn/moved-to-node-b, ovn/finished-older]
-  standIns: [scheduler, kubelet, ovn, virt-controller, virt-handler]
+  fakes: [scheduler, kubelet, ovn, virt-controller, virt-handler]
   settings: {kubelet.startLatency: 20s}
 controllers:
   - {name: kube-ovn-controller, type: kube-ovn}

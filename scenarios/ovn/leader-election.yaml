@@ -5,12 +5,12 @@ metadata:
   labels: [leader-election]
   control: true
 description: |
-  A VM is migrated while two replicas of Kube-OVN elect a leader. There are two
-  API servers, of which one may be behind. Searches start from this story to
-  find out what happens when a leader is cut off, killed or loses its lease.
+  A VM is migrated while two replicas of Kube-OVN elect a leader. There are two API
+  servers, one of which may lag. Searches start from this scenario to test a leader that
+  is partitioned, killed or loses its lease.
 given:
   fixtures: [ovn/vm-on-node-a]
-  standIns: [scheduler, kubelet, ovn, virt-controller, virt-handler]
+  fakes: [scheduler, kubelet, ovn, virt-controller, virt-handler]
   settings: {kube-apiserver.replicas: 2}
 controllers:
   - {name: kube-ovn-controller, type: kube-ovn, replicas: 2, leaderElection: kube-system/kube-ovn-controller}
@@ -29,7 +29,7 @@ expect:
   - name: the-other-takes-over
     sometimes: lease("kube-system/kube-ovn-controller").spec.holderIdentity == "kube-ovn-controller-2"
   - name: succeeds
-    written: true
+    skipInSearch: true
     eventually: vmim("default/migration").status.phase == "Succeeded" && vmi("default/vm").status.nodeName == "node-b"
     within: 60s
     of: migrate

@@ -4,11 +4,11 @@ metadata:
   name: live-migration
   control: true
 description: |
-  A VM is migrated, and nothing unusual happens. The target pod has its node
-  before Kube-OVN hears of the migration. Searches start from this story.
+  A VM is migrated, and nothing unusual happens. The target pod is bound before Kube-OVN
+  sees the migration. Searches start from this scenario.
 given:
   fixtures: [ovn/vm-on-node-a]
-  standIns: [scheduler, kubelet, ovn, virt-controller, virt-handler]
+  fakes: [scheduler, kubelet, ovn, virt-controller, virt-handler]
 controllers:
   - {name: kube-ovn-controller, type: kube-ovn}
 timeline:
@@ -21,26 +21,26 @@ timeline:
       spec: {vmiName: vm}
 until: 120s
 expect:
-  # What holds in the order that is written.
+  # These checks describe the baseline run.
   - name: set-up
-    written: true
+    skipInSearch: true
     eventually: port("vm.default").options == {"requested-chassis":"node-a,node-b", "activation-strategy":"rarp"}
     within: 1s
     ofWhen: vmim("default/migration").status.phase == "Scheduling"
   - name: succeeds
-    written: true
+    skipInSearch: true
     eventually: vmim("default/migration").status.phase == "Succeeded" && vmi("default/vm").status.nodeName == "node-b"
     within: 60s
     of: migrate
   - name: port-follows
-    written: true
+    skipInSearch: true
     eventually: port("vm.default").options == {"requested-chassis":"node-b"} || !has(port("vm.default").options)
     within: 1s
     ofWhen: vmim("default/migration").status.phase == "Succeeded"
 
-  # What holds in every order. A migration may fail, if the cluster is slow, but
-  # not stay in Scheduling for ever; and once both nodes are known its port is set
-  # up, unless it has ended.
+  # These checks hold under every schedule. A migration may fail if the cluster is
+  # slow, but must not stay in Scheduling forever. Once both nodes are known, its port
+  # must be set up unless it has finished.
   - name: is-set-up
     eventually: |
       port("vm.default").options == {"requested-chassis":"node-a,node-b", "activation-strategy":"rarp"} ||
@@ -53,7 +53,7 @@ expect:
     eventually: vmim("default/migration").status.phase in ["Succeeded", "Failed"]
     within: 60s
     ofWhen: vmim("default/migration").status.phase == "Scheduling"
-  # A machine without a running pod on its node is gone, and its port nobody's.
+  # A VM without a running pod on its node is gone, so its port may be in any state.
   - name: port-is-left-to-the-machine
     eventually: |
       port("vm.default").?options.orValue({}) in [{}, {"requested-chassis":vmi("default/vm").status.nodeName}] ||

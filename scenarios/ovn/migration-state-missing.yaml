@@ -3,9 +3,9 @@ kind: Scenario
 metadata:
   name: migration-state-missing
 description: |
-  KubeVirt never wrote the status.migrationState of a live migration. The source
-  pod was not in virt-controller's cache at first, and the next write was lost.
-  Everything else is known, but Kube-OVN returns before it looks.
+  KubeVirt never writes the status.migrationState of a live migration. The source pod
+  was missing from virt-controller's cache at first, and the next write was lost.
+  Everything else is known, but Kube-OVN returns before checking it.
 given:
   fixtures: [ovn/vm-on-node-a, ovn/target-pod-on-node-b]
 controllers:

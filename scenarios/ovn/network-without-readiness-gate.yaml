@@ -4,15 +4,15 @@ metadata:
   name: network-without-readiness-gate
   control: true
 description: |
-  A VM is migrated whose pods become ready without waiting for OVN, as with a
-  secondary interface. The target pod has its node early enough for the port to
-  be set up.
+  A VM is migrated, and its pods become ready without waiting for OVN, as with a
+  secondary interface. The target pod is bound early enough for the port to be set
+  up.
 given:
   fixtures: [ovn/vm-on-node-a]
-  standIns: [scheduler, kubelet, ovn, virt-controller, virt-handler]
+  fakes: [scheduler, kubelet, ovn, virt-controller, virt-handler]
   settings:
     network.gatesReadiness: "false"
-    virt-handler.transfer: 150s # the most that the simulation allows for 1 GiB
+    virt-handler.transfer: 150s # the longest that the simulation allows for 1 GiB
 controllers:
   - {name: kube-ovn-controller, type: kube-ovn}
 timeline:
@@ -25,27 +25,27 @@ timeline:
       spec: {vmiName: vm}
 until: 240s
 expect:
-  # What holds in the order that is written.
+  # These checks describe the baseline run.
   - name: set-up
-    written: true
+    skipInSearch: true
     eventually: port("vm.default").options == {"requested-chassis":"node-a,node-b", "activation-strategy":"rarp"}
     within: 1s
     ofWhen: vmim("default/migration").status.phase == "Scheduling"
 
   - name: succeeds
-    written: true
+    skipInSearch: true
     eventually: vmim("default/migration").status.phase == "Succeeded" && vmi("default/vm").status.nodeName == "node-b"
     within: 180s
     of: migrate
 
   - name: port-follows
-    written: true
+    skipInSearch: true
     eventually: port("vm.default").options == {"requested-chassis":"node-b"}
     within: 1s
     ofWhen: vmim("default/migration").status.phase == "Succeeded"
 
-  # What holds in every order. The transfer takes so long that the migration is
-  # still under way when everything late has arrived. Then its port is set up.
+  # These checks hold under every schedule. The transfer is long enough that the migration
+  # is still running after all delayed events arrive, so its port must be set up.
   - name: is-set-up
     eventually: |
       port("vm.default").options == {"requested-chassis":"node-a,node-b", "activation-strategy":"rarp"} ||
@@ -54,7 +54,7 @@ expect:
     ofWhen: |
       vmim("default/migration").status.phase == "Scheduling" &&
       pods().exists(p, p.metadata.uid != "pod-source" && p.spec.?nodeName.orValue("") == "node-b")
-  # If the VM has no running pod on its node any more, its port belongs to nobody.
+  # A VM without a running pod on its node is gone, so its port may be in any state.
   - name: port-is-left-to-the-machine
     eventually: |
       port("vm.default").?options.orValue({}) in [{}, {"requested-chassis":vmi("default/vm").status.nodeName}] ||

@@ -3,13 +3,13 @@ kind: Scenario
 metadata:
   name: older-pod-deleted
 description: |
-  Somebody deletes a completed pod of an earlier migration while the VM is being
-  migrated again. Whichever launcher pod of a VM goes, the port loses its
-  migration options. Nothing sets them again, and the target pod waits for its
+  A user deletes the completed pod of an earlier migration while the VM is
+  being migrated again. Deleting any launcher pod of a VM removes the port's
+  migration options. Nothing sets them again, so the target pod waits for its
   network.
 given:
   fixtures: [ovn/moved-to-node-b, ovn/finished-first]
-  standIns: [scheduler, kubelet, ovn, virt-controller, virt-handler]
+  fakes: [scheduler, kubelet, ovn, virt-controller, virt-handler]
 controllers:
   - {name: kube-ovn-controller, type: kube-ovn}
 timeline:

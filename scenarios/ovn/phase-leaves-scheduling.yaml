@@ -3,12 +3,12 @@ kind: Scenario
 metadata:
   name: phase-leaves-scheduling
 description: |
-  A live migration leaves phase Scheduling before Kube-OVN's next retry. Its
-  pods do not wait for OVN, and the target pod gets its node a minute late.
-  Since the port is set up in Scheduling only, a retry is not enough.
+  A live migration leaves phase Scheduling before Kube-OVN's next retry. Its pods do not
+  wait for OVN, and the target pod is bound a minute late. The port is set up only in
+  Scheduling, so a retry is not enough.
 given:
   fixtures: [ovn/vm-on-node-a]
-  standIns: [scheduler, kubelet, ovn, virt-controller, virt-handler]
+  fakes: [scheduler, kubelet, ovn, virt-controller, virt-handler]
   settings:
     network.gatesReadiness: "false"
     scheduler.latency: "60s"

@@ -3,16 +3,16 @@ kind: Scenario
 metadata:
   name: pod-informer-behind
 description: |
-  Kube-OVN's cache of pods is 20 ms behind when a live migration starts. It sees
-  the migration before the target pod, and then the pod without a node, so that
-  each of the two patches alone does not help. The target pod waits for its
-  network, the network for Kube-OVN, and the migration for the pod.
+  Kube-OVN's pod cache is 20 ms stale when a live migration starts. It sees the
+  migration before the target pod, and then the pod without a node, so neither patch is
+  enough alone. The migration waits for the target pod, which waits for its network,
+  which waits for Kube-OVN.
 given:
   fixtures: [ovn/vm-on-node-a]
-  standIns: [scheduler, kubelet, ovn, virt-controller, virt-handler]
+  fakes: [scheduler, kubelet, ovn, virt-controller, virt-handler]
 controllers:
   - {name: kube-ovn-controller, type: kube-ovn}
-informerClock:
+informerDelays:
   - {process: kube-ovn-controller, kind: Pod, lag: 20ms}
 timeline:
   - name: migrate

@@ -3,10 +3,10 @@ kind: Scenario
 metadata:
   name: port-lost-after-new-list
 description: |
-  The completed pod of an earlier migration is deleted while the controller's
-  watch of pods is broken. The new list lacks the pod, and nobody has seen that
-  it was being deleted. The controller takes that for the end of the VM, and
-  deletes the port of the one that runs.
+  The completed pod of an earlier migration is deleted while the controller's pod watch
+  is broken. The pod is missing from the relist, and the controller never saw its
+  deletionTimestamp. It concludes that the VM is gone and deletes the running VM's
+  port.
 given:
   fixtures: [ovn/moved-to-node-b]
 controllers:

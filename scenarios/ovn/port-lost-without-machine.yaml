@@ -3,9 +3,9 @@ kind: Scenario
 metadata:
   name: port-lost-without-machine
 description: |
-  An instance that no VirtualMachine stands for was migrated. Somebody deletes
-  the completed pod that it left behind. Its port goes with the pod, although
-  the instance runs elsewhere.
+  A VMI that has no VirtualMachine was migrated. A user deletes the completed pod that
+  it left behind. The port is deleted with the pod, although the VMI is running on
+  another node.
 given:
   fixtures: [ovn/moved-to-node-b]
 controllers:

@@ -4,15 +4,15 @@ metadata:
   name: restart-heals
   control: true
 description: |
-  Kube-OVN has missed a live migration, and a restart ten seconds later repairs
-  it. The new process sees every migration again. So an operator who restarts it
-  never learns what was wrong.
+  Kube-OVN misses a live migration, and a restart ten seconds later repairs it. The new
+  process handles every migration again, so an administrator who restarts it never
+  learns what was wrong.
 given:
   fixtures: [ovn/vm-on-node-a]
-  standIns: [scheduler, kubelet, ovn, virt-controller, virt-handler]
+  fakes: [scheduler, kubelet, ovn, virt-controller, virt-handler]
 controllers:
   - {name: kube-ovn-controller, type: kube-ovn}
-informerClock:
+informerDelays:
   - {process: kube-ovn-controller, kind: Pod, lag: 20ms}
 timeline:
   - name: migrate
@@ -31,7 +31,7 @@ until: 120s
 expect:
   - name: set-up
     eventually: port("vm.default").options == {"requested-chassis":"node-a,node-b", "activation-strategy":"rarp"}
-    within: 11s # the new process looks for migrations after 10 s
+    within: 11s # the new process polls for the migration CRD after 10 s
     of: restart
 
   - name: succeeds

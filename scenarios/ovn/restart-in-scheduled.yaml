@@ -4,13 +4,13 @@ metadata:
   name: restart-in-scheduled
   control: true
 description: |
-  Kube-OVN restarts while a VM's second migration is in phase Scheduled. The new
-  process sees all migrations again ten seconds later, the finished first one before
-  the second. By then KubeVirt shows the state of the second, so that the first
-  changes nothing.
+  Kube-OVN restarts while a VM's second migration is in phase Scheduled. Ten seconds
+  later the new process handles all migrations again, starting with the finished first
+  one. By then the VMI has the state of the second, so handling the first changes
+  nothing.
 given:
   fixtures: [ovn/moved-to-node-b, ovn/finished-first]
-  standIns: [scheduler, kubelet, ovn, virt-controller, virt-handler]
+  fakes: [scheduler, kubelet, ovn, virt-controller, virt-handler]
 controllers:
   - {name: kube-ovn-controller, type: kube-ovn}
 timeline:

@@ -4,11 +4,11 @@ metadata:
   name: restart-in-succeeded
   control: true
 description: |
-  Kube-OVN restarts when a VM's second migration has succeeded. The new process
-  sees all migrations again, the finished first one before the second.
+  Kube-OVN restarts after a VM's second migration has succeeded. The new process handles
+  all migrations again, starting with the finished first one.
 given:
   fixtures: [ovn/moved-to-node-b, ovn/finished-first]
-  standIns: [scheduler, kubelet, ovn, virt-controller, virt-handler]
+  fakes: [scheduler, kubelet, ovn, virt-controller, virt-handler]
 controllers:
   - {name: kube-ovn-controller, type: kube-ovn}
 timeline:
@@ -33,7 +33,7 @@ expect:
 
   - name: port-follows
     eventually: port("vm.default").options == {"requested-chassis":"node-a"}
-    within: 11s # the new process looks for migrations after 10 s
+    within: 11s # the new process polls for the migration CRD after 10 s
     ofWhen: vmim("default/second").status.phase == "Succeeded"
 
   - name: options-hold

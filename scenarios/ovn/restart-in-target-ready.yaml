@@ -5,11 +5,11 @@ metadata:
   control: true
 description: |
   Kube-OVN restarts while a VM's second migration is in phase TargetReady. The
-  new process sees all migrations again, the finished first one before the
-  second.
+  new process handles all migrations again, starting with the finished first
+  one.
 given:
   fixtures: [ovn/moved-to-node-b, ovn/finished-first]
-  standIns: [scheduler, kubelet, ovn, virt-controller, virt-handler]
+  fakes: [scheduler, kubelet, ovn, virt-controller, virt-handler]
 controllers:
   - {name: kube-ovn-controller, type: kube-ovn}
 timeline:

@@ -3,15 +3,15 @@ kind: Scenario
 metadata:
   name: retries-a-deleted-migration
 description: |
-  A live migration is cancelled and gone before Kube-OVN, whose cache is 50 ms
-  behind, handles it. That the migration does not exist is an error like any
-  other to Kube-OVN, so that it tries again for ever.
+  A live migration is cancelled and deleted before Kube-OVN, whose cache is 50 ms
+  stale, handles it. Kube-OVN treats NotFound like any other error, so it retries
+  forever.
 given:
   fixtures: [ovn/vm-on-node-a]
-  standIns: [scheduler, kubelet, ovn, virt-controller, virt-handler]
+  fakes: [scheduler, kubelet, ovn, virt-controller, virt-handler]
 controllers:
   - {name: kube-ovn-controller, type: kube-ovn}
-informerClock:
+informerDelays:
   - {process: kube-ovn-controller, kind: VirtualMachineInstanceMigration, lag: 50ms}
 timeline:
   - name: migrate

@@ -3,10 +3,10 @@ kind: Scenario
 metadata:
   name: second-target-pod
 description: |
-  A live migration has two target pods. virt-controller did not hear of the
-  first for long, and created another. The first gets a node and waits for its
-  network there; later the second gets a third node. That must not take the
-  network from the first until the VM is handed over to the second.
+  A live migration has two target pods. virt-controller did not see the first for a long
+  time and created another. The first is bound and waits for its network; later the
+  second is bound to a third node. The first must keep its network until the VM is
+  handed over to the second.
 given:
   fixtures: [ovn/vm-on-node-a, ovn/pending-migration, ovn/target-pod-unbound]
   objects:
@@ -67,8 +67,8 @@ expect:
     eventually: port("vm.default").options == {"requested-chassis":"node-a,node-c", "activation-strategy":"rarp"}
     within: 1s
     of: handed-over
-# With retries the handler takes either pod in each attempt. Which checks fail then is a matter of
-# chance in the real code; none of its choices passes them all.
+# With retries, the handler may pick either pod on each attempt. In the real code it is random
+# which checks then fail, but no sequence of choices passes them all.
 verdicts:
   green: [wake]
   red:

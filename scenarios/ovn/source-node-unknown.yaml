@@ -4,9 +4,9 @@ metadata:
   name: source-node-unknown
   labels: [tour]
 description: |
-  Kube-OVN sees a live migration before KubeVirt says on which node the VM runs.
-  That is known ten seconds later. No informer watches instances, so that only a
-  retry can notice.
+  Kube-OVN sees a live migration before KubeVirt reports which node the VM runs on. The
+  node is reported ten seconds later. No informer watches VMIs, so only a retry can
+  notice.
 given:
   fixtures: [ovn/vm-on-unknown-node, ovn/pending-migration, ovn/target-pod-on-node-b]
 controllers:

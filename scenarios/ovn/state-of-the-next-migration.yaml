@@ -3,10 +3,10 @@ kind: Scenario
 metadata:
   name: state-of-the-next-migration
 description: |
-  Kube-OVN hears of the end of a migration only when the VM's next one was
-  handed over. KubeVirt shows the state of the second by then, so that the first
-  is skipped; the second is past Scheduling, and the port keeps the options of a
-  migration that is over.
+  Kube-OVN sees a migration finish only after the VM's next migration was handed
+  over. By then the VMI has the state of the second, so the first is skipped. The
+  second is past Scheduling, so the port keeps the options of the finished
+  migration.
 given:
   fixtures: [ovn/moved-to-node-b]
   objects:
@@ -36,7 +36,7 @@ given:
         containers: [{name: compute, image: virt-launcher}]
 controllers:
   - {name: kube-ovn-controller, type: kube-ovn}
-informerClock:
+informerDelays:
   - process: kube-ovn-controller
     kind: VirtualMachineInstanceMigration
     hold: {from: 500ms, until: heard}

@@ -4,11 +4,11 @@ metadata:
   name: state-of-the-previous-migration
   control: true
 description: |
-  A VM is migrated while KubeVirt still shows the state of its previous
-  migration, with other nodes. Kube-OVN tells the two apart by their UIDs.
+  A VM is migrated while its VMI still has the state of the previous migration, with
+  different nodes. Kube-OVN distinguishes the two by their UIDs.
 given:
   fixtures: [ovn/moved-to-node-b, ovn/finished-first]
-  standIns: [scheduler, kubelet, ovn, virt-controller, virt-handler]
+  fakes: [scheduler, kubelet, ovn, virt-controller, virt-handler]
 controllers:
   - {name: kube-ovn-controller, type: kube-ovn}
 timeline:

@@ -4,13 +4,13 @@ metadata:
   name: stolen-lease
   labels: [leader-election]
 description: |
-  The lease of Kube-OVN's leader is given to the other replica just before the
-  leader sets up a port. The leader notices only when it fails to renew, so that
-  both act for some seconds. Here that does no harm, because both do the same,
-  but it is seen.
+  Kube-OVN's lease is given to the other replica just before the leader sets up a
+  port. The leader notices only when its renewal fails, so both act for a few
+  seconds. That is harmless here because both make the same writes, but a check
+  detects it.
 given:
   fixtures: [ovn/vm-on-node-a]
-  standIns: [scheduler, kubelet, ovn, virt-controller, virt-handler]
+  fakes: [scheduler, kubelet, ovn, virt-controller, virt-handler]
 controllers:
   - {name: kube-ovn-controller, type: kube-ovn, replicas: 2, leaderElection: kube-system/kube-ovn-controller}
 timeline:

@@ -4,9 +4,9 @@ metadata:
   name: target-node-unknown
   labels: [tour]
 description: |
-  The target pod of a live migration gets its node a minute after Kube-OVN has
-  seen the migration. A retry notices late: delays double from 5 ms, so that the
-  first attempt after that minute follows a delay of 40.96 s.
+  The target pod of a live migration is bound a minute after Kube-OVN sees the
+  migration. Retries notice this late: the delay doubles from 5 ms, so the first attempt
+  after that minute follows a delay of 40.96 s.
 given:
   fixtures: [ovn/vm-on-node-a, ovn/pending-migration, ovn/target-pod-unbound]
 controllers:
@@ -43,8 +43,8 @@ expect:
       first: 5ms
       factor: 2
       cap: 1000s
-      # The one that the start of the process makes, which finds the migration
-      # still Pending, the first in Scheduling, and fourteen retries.
+      # One attempt at process start, which finds the migration still Pending,
+      # the first in Scheduling, and 14 retries.
       attempts: 16
 verdicts:
   green: [scheduling-retry, both, wake]

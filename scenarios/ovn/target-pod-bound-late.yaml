@@ -3,11 +3,11 @@ kind: Scenario
 metadata:
   name: target-pod-bound-late
 description: |
-  The target pod of a live migration gets its node 180 ms late. Kube-OVN sees
-  the migration when the pod is in its cache, but has no node.
+  The target pod of a live migration is bound 180 ms late. When Kube-OVN sees the
+  migration, the pod is in its cache but has no node.
 given:
   fixtures: [ovn/vm-on-node-a]
-  standIns: [scheduler, kubelet, ovn, virt-controller, virt-handler]
+  fakes: [scheduler, kubelet, ovn, virt-controller, virt-handler]
   settings:
     scheduler.latency: "180ms"
 controllers:

@@ -4,11 +4,11 @@ metadata:
   name: target-pod-evicted
   control: true
 description: |
-  The target pod of a live migration is evicted after the port was set up. The
-  migration fails, and the port must not keep two nodes.
+  The target pod of a live migration is evicted after the port was set up. The migration
+  fails, and the port must not remain requested on both nodes.
 given:
   fixtures: [ovn/vm-on-node-a]
-  standIns: [scheduler, kubelet, ovn, virt-controller, virt-handler]
+  fakes: [scheduler, kubelet, ovn, virt-controller, virt-handler]
 controllers:
   - {name: kube-ovn-controller, type: kube-ovn}
 timeline:

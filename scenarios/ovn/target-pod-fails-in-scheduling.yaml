@@ -3,9 +3,9 @@ kind: Scenario
 metadata:
   name: target-pod-fails-in-scheduling
 description: |
-  The target pod of a live migration fails before it is ready, and the migration
-  with it. The VM was never handed over, and knows nothing of this migration. So
-  its port is left to both nodes, of which only one has the VM.
+  The target pod of a live migration fails before it is ready, which fails the
+  migration. There was no hand-over, so the VMI has no state for this migration. The
+  port remains requested on both nodes, although only one runs the VM.
 given:
   fixtures: [ovn/vm-on-node-a, ovn/pending-migration, ovn/target-pod-on-node-b]
 controllers:

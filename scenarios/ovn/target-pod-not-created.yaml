@@ -4,9 +4,9 @@ metadata:
   name: target-pod-not-created
   labels: [tour]
 description: |
-  Kube-OVN sees a live migration ten seconds before its target pod. The pod
-  already has its node when it appears, and nothing happens to the migration any
-  more. Whoever has returned without an error never looks again.
+  Kube-OVN sees a live migration ten seconds before its target pod. The pod is already
+  bound when it appears, and the migration gets no further events. A handler that
+  returned without an error never runs again.
 given:
   fixtures: [ovn/vm-on-node-a, ovn/pending-migration]
 controllers:

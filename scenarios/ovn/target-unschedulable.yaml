@@ -5,12 +5,12 @@ metadata:
   labels: [slow]
   control: true
 description: |
-  A live migration has no other node to go to. The only one is cordoned, so that
-  KubeVirt deletes the target pod after 300 s and the migration fails. The VM
-  runs on, and its port has no migration options.
+  A live migration has no node to go to. The only other node is cordoned, so KubeVirt
+  deletes the target pod after 300 s and the migration fails. The VM keeps running, and
+  its port has no migration options.
 given:
   fixtures: [ovn/vm-on-node-a]
-  standIns: [scheduler, kubelet, ovn, virt-controller, virt-handler]
+  fakes: [scheduler, kubelet, ovn, virt-controller, virt-handler]
 controllers:
   - {name: kube-ovn-controller, type: kube-ovn}
 timeline:

@@ -8,7 +8,7 @@ description: |
   the first migration is deleted. Nothing unusual happens.
 given:
   fixtures: [ovn/vm-on-node-a]
-  standIns: [scheduler, kubelet, ovn, virt-controller, virt-handler]
+  fakes: [scheduler, kubelet, ovn, virt-controller, virt-handler]
 controllers:
   - {name: kube-ovn-controller, type: kube-ovn}
 timeline:
@@ -34,40 +34,40 @@ timeline:
       spec: {vmiName: vm}
 until: 120s
 expect:
-  # What holds in the order that is written.
+  # These checks describe the baseline run.
   - name: set-up
-    written: true
+    skipInSearch: true
     eventually: port("vm.default").options == {"requested-chassis":"node-a,node-b", "activation-strategy":"rarp"}
     within: 1s
     ofWhen: vmim("default/migration").status.phase == "Scheduling"
 
   - name: succeeds
-    written: true
+    skipInSearch: true
     eventually: vmim("default/migration").status.phase == "Succeeded" && vmi("default/vm").status.nodeName == "node-b"
     within: 29s
     of: migrate
 
   - name: set-up-back
-    written: true
+    skipInSearch: true
     eventually: port("vm.default").options == {"requested-chassis":"node-b,node-a", "activation-strategy":"rarp"}
     within: 1s
     ofWhen: vmim("default/second").status.phase == "Scheduling"
 
   - name: succeeds-back
-    written: true
+    skipInSearch: true
     eventually: vmim("default/second").status.phase == "Succeeded" && vmi("default/vm").status.nodeName == "node-a"
     within: 60s
     of: migrate-back
 
   - name: port-follows
-    written: true
+    skipInSearch: true
     eventually: port("vm.default").options == {"requested-chassis":"node-a"}
     within: 1s
     ofWhen: vmim("default/second").status.phase == "Succeeded"
 
-  # What holds in every order. A migration may fail, if the cluster is slow, but
-  # not stay in Scheduling for ever. Once both nodes are known, its port is set up,
-  # unless it has ended, and stays so while the VM moves.
+  # These checks hold under every schedule. A migration may fail if the cluster is
+  # slow, but must not stay in Scheduling forever. Once both nodes are known, its port
+  # must be set up unless it has finished, and must stay set up while the VM migrates.
   - name: is-set-up
     eventually: |
       vmim("default/migration").status.phase in ["Succeeded", "Failed"] || pods().exists(p,
@@ -100,7 +100,7 @@ expect:
     eventually: vmim("default/second").status.phase in ["Succeeded", "Failed"]
     within: 60s
     ofWhen: vmim("default/second").status.phase == "Scheduling"
-  # If the VM has no running pod on its node any more, its port belongs to nobody.
+  # A VM without a running pod on its node is gone, so its port may be in any state.
   - name: port-is-left-to-the-machine
     eventually: |
       port("vm.default").?options.orValue({}) in [{}, {"requested-chassis":vmi("default/vm").status.nodeName}] ||

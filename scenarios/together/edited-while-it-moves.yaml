@@ -3,10 +3,10 @@ kind: Scenario
 metadata:
   name: edited-while-it-moves
 description: |
-  A VM moves to another node when its owner restricts it to the node that it leaves.
+  A VM is restricted to its current node while it is migrating to another.
 given:
   fixtures: [deckhouse/machine, ovn/port]
-  standIns: [scheduler, kubelet, ovn, virt-controller, virt-handler, pod-gc]
+  fakes: [scheduler, kubelet, ovn, virt-controller, virt-handler, pod-gc]
 controllers:
   - {name: kube-ovn-controller, type: kube-ovn}
   - {name: virtualization-controller, type: deckhouse, variant: vm-placement}

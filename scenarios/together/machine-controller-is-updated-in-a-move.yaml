@@ -3,10 +3,10 @@ kind: Scenario
 metadata:
   name: machine-controller-is-updated-in-a-move
 description: |
-  While a VM moves and its placement changes, Deckhouse's controller is replaced by a newer release.
+  Deckhouse's controller is upgraded while a VM is migrating and its placement changes.
 given:
   fixtures: [deckhouse/machine, ovn/port]
-  standIns: [scheduler, kubelet, ovn, virt-controller, virt-handler, pod-gc]
+  fakes: [scheduler, kubelet, ovn, virt-controller, virt-handler, pod-gc]
 controllers:
   - {name: older, type: deckhouse, variant: vm-placement, leaderElection: default/virtualization}
   - {name: virtualization-controller, type: deckhouse, leaderElection: default/virtualization}

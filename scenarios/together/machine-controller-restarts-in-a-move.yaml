@@ -3,10 +3,10 @@ kind: Scenario
 metadata:
   name: machine-controller-restarts-in-a-move
 description: |
-  Deckhouse's controller is started again while a VM moves, and its placement changes.
+  Deckhouse's controller restarts while a VM is migrating and its placement changes.
 given:
   fixtures: [deckhouse/machine, ovn/port]
-  standIns: [scheduler, kubelet, ovn, virt-controller, virt-handler, pod-gc]
+  fakes: [scheduler, kubelet, ovn, virt-controller, virt-handler, pod-gc]
 controllers:
   - {name: kube-ovn-controller, type: kube-ovn}
   - {name: virtualization-controller, type: deckhouse, variant: vm-placement}

@@ -3,10 +3,10 @@ kind: Scenario
 metadata:
   name: moves-while-it-is-edited
 description: |
-  A VM's owner restricts it to the other node, and at once somebody moves it there.
+  A VM is restricted to the other node and immediately migrated there.
 given:
   fixtures: [deckhouse/machine, ovn/port]
-  standIns: [scheduler, kubelet, ovn, virt-controller, virt-handler, pod-gc]
+  fakes: [scheduler, kubelet, ovn, virt-controller, virt-handler, pod-gc]
 controllers:
   - {name: kube-ovn-controller, type: kube-ovn}
   - {name: virtualization-controller, type: deckhouse, variant: vm-placement}

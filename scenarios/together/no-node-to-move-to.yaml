@@ -3,10 +3,10 @@ kind: Scenario
 metadata:
   name: no-node-to-move-to
 description: |
-  There is no node for the VM that is to move. When there is one, its placement has changed.
+  A VM's migration has no node to go to. By the time a node is available, the VM's placement has changed.
 given:
   fixtures: [deckhouse/machine, ovn/port]
-  standIns: [scheduler, kubelet, ovn, virt-controller, virt-handler, pod-gc]
+  fakes: [scheduler, kubelet, ovn, virt-controller, virt-handler, pod-gc]
 controllers:
   - {name: kube-ovn-controller, type: kube-ovn}
   - {name: virtualization-controller, type: deckhouse, variant: vm-placement}

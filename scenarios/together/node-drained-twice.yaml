@@ -3,10 +3,10 @@ kind: Scenario
 metadata:
   name: node-drained-twice
 description: |
-  The VM has to leave its node, and a minute later the other one, as both are drained one after the other.
+  A VM's node is drained, and a minute later so is the node that it migrated to.
 given:
   fixtures: [deckhouse/machine, ovn/port]
-  standIns: [scheduler, kubelet, ovn, virt-controller, virt-handler, pod-gc]
+  fakes: [scheduler, kubelet, ovn, virt-controller, virt-handler, pod-gc]
 controllers:
   - {name: kube-ovn-controller, type: kube-ovn}
   - {name: virtualization-controller, type: deckhouse, variant: vm-placement}

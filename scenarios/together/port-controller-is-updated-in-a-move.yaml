@@ -3,11 +3,11 @@ kind: Scenario
 metadata:
   name: port-controller-is-updated-in-a-move
 description: |
-  While a VM moves, Kube-OVN's controller is replaced by a newer release: the old one ends, and the
-  new one leads when the lease is over.
+  Kube-OVN's controller is upgraded while a VM is migrating. The old process exits, and
+  the new one leads once the lease expires.
 given:
   fixtures: [deckhouse/machine, ovn/port]
-  standIns: [scheduler, kubelet, ovn, virt-controller, virt-handler, pod-gc]
+  fakes: [scheduler, kubelet, ovn, virt-controller, virt-handler, pod-gc]
 controllers:
   - {name: older, type: kube-ovn, variant: none, leaderElection: default/kube-ovn}
   - {name: kube-ovn-controller, type: kube-ovn, leaderElection: default/kube-ovn}

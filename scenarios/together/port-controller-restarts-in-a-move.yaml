@@ -3,10 +3,10 @@ kind: Scenario
 metadata:
   name: port-controller-restarts-in-a-move
 description: |
-  Kube-OVN's controller is started again while a VM moves.
+  Kube-OVN's controller restarts while a VM is migrating.
 given:
   fixtures: [deckhouse/machine, ovn/port]
-  standIns: [scheduler, kubelet, ovn, virt-controller, virt-handler, pod-gc]
+  fakes: [scheduler, kubelet, ovn, virt-controller, virt-handler, pod-gc]
 controllers:
   - {name: kube-ovn-controller, type: kube-ovn}
   - {name: virtualization-controller, type: deckhouse, variant: vm-placement}

@@ -3,10 +3,10 @@ kind: Scenario
 metadata:
   name: target-pod-deleted-in-preparing-target
 description: |
-  The VM's new pod is deleted when its migration is in PreparingTarget.
+  The target pod of a VM's migration is deleted in phase PreparingTarget.
 given:
   fixtures: [deckhouse/machine, ovn/port]
-  standIns: [scheduler, kubelet, ovn, virt-controller, virt-handler, pod-gc]
+  fakes: [scheduler, kubelet, ovn, virt-controller, virt-handler, pod-gc]
 controllers:
   - {name: kube-ovn-controller, type: kube-ovn}
   - {name: virtualization-controller, type: deckhouse, variant: vm-placement}

@@ -3,10 +3,10 @@ kind: Scenario
 metadata:
   name: target-pod-deleted-in-target-ready
 description: |
-  The VM's new pod is deleted when its migration is in TargetReady.
+  The target pod of a VM's migration is deleted in phase TargetReady.
 given:
   fixtures: [deckhouse/machine, ovn/port]
-  standIns: [scheduler, kubelet, ovn, virt-controller, virt-handler, pod-gc]
+  fakes: [scheduler, kubelet, ovn, virt-controller, virt-handler, pod-gc]
 controllers:
   - {name: kube-ovn-controller, type: kube-ovn}
   - {name: virtualization-controller, type: deckhouse, variant: vm-placement}
