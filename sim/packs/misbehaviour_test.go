@@ -160,7 +160,7 @@ func TestVacuousScenarios(t *testing.T) {
 		},
 		{
 			"a lag of an informer that has nothing to deliver",
-			"informerDelays:\n  - {process: kube-ovn-controller, kind: Node, lag: 20ms}\n", check.InformersApply, "kube-ovn-controller's informer of Node",
+			"informerDelays:\n  - {process: kube-ovn-controller, kind: Node, lag: 20ms}\n", check.InformersApply, "no watch event of kube-ovn-controller for Node",
 		},
 	}
 	for _, test := range tests {
