@@ -1,0 +1,103 @@
+package discover
+
+import (
+	"bytes"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+)
+
+// DropUnknownFlag removes a flag that the program rejected from its arguments, together with every
+// flag whose name appears nowhere in the repository's Go code: the Deployment is probably that of
+// another program. It returns the removed arguments, or nil if the pod does not set the flag.
+func (o *Operator) DropUnknownFlag(unknown string) (dropped []string) {
+	if unknown == "" || !setsFlag(o.Pod.Args, unknown) {
+		return nil
+	}
+	inSource := o.flagsInSource()
+	var kept []string
+	awaitsValue := false
+	for _, arg := range o.Pod.Args {
+		name := flagName(arg)
+		if name == "" && !awaitsValue || name != "" && name != unknown && inSource[name] {
+			kept, awaitsValue = append(kept, arg), false
+			continue
+		}
+		dropped, awaitsValue = append(dropped, arg), name != "" && !strings.Contains(arg, "=")
+	}
+	o.Pod.Args = kept
+	return dropped
+}
+
+// flagOf is the name of the flag that an argument sets, or "".
+func flagName(arg string) string {
+	name, isFlag := strings.CutPrefix(arg, "-")
+	if !isFlag {
+		return ""
+	}
+	name, _, _ = strings.Cut(strings.TrimPrefix(name, "-"), "=")
+	return name
+}
+
+// spoken are the flags of the program's pod whose names stand in the repository's code.
+func (o *Operator) flagsInSource() map[string]bool {
+	all := map[string]bool{}
+	_ = walkFiles(o.Dir, func(file string) error { // Find has read the same folders
+		if filepath.Ext(file) != ".go" {
+			return nil
+		}
+		text, _ := os.ReadFile(filepath.Join(o.Dir, file))
+		for _, arg := range o.Pod.Args {
+			if name := flagName(arg); name != "" && bytes.Contains(text, []byte(`"`+name+`"`)) {
+				all[name] = true
+			}
+		}
+		return nil
+	})
+	return all
+}
+
+// spared are arguments that get other values, as runs would take twice as long without.
+var flagOverrides = map[string]string{
+	// Nobody asks for metrics, and their certificate costs each run a second.
+	"--metrics-bind-address": "0",
+	"--diagnostics-address":  "0",
+	// Who is alone need not renew a lease every two seconds.
+	"--leader-elect":           "false",
+	"--enable-leader-election": "false",
+	"--leader-election":        "false",
+}
+
+// spare gives such arguments their other values. One that stood behind its flag goes: Go's package
+// flag would read nothing after it.
+func overrideFlags(args []string) (kept []string) {
+	for i := 0; i < len(args); i++ {
+		name, _, joined := strings.Cut(args[i], "=")
+		value := flagOverrides["--"+flagName(name)]
+		if value == "" {
+			kept = append(kept, args[i])
+			continue
+		}
+		if !setsFlag(kept, flagName(name)) { // a patch may repeat a flag of its base
+			kept = append(kept, name+"="+value)
+		}
+		if next := i + 1; !joined && next < len(args) && flagName(args[next]) == "" && (value != "false" || args[next] == "true" || args[next] == "false") {
+			i = next
+		}
+	}
+	return kept
+}
+
+// setsFlag reports whether one of the arguments sets the named flag.
+func setsFlag(args []string, name string) bool {
+	return slices.ContainsFunc(args, func(arg string) bool { return flagName(arg) == name })
+}
+
+// withUserArgs appends the user's arguments to those of the installation. The user's value for one
+// of the overridden flags replaces vmreplay's. Other flags may be repeatable, so both values stay.
+func withUserArgs(installed, user []string) []string {
+	return append(slices.DeleteFunc(installed, func(arg string) bool {
+		return flagOverrides["--"+flagName(arg)] != "" && setsFlag(user, flagName(arg))
+	}), user...)
+}

@@ -1,0 +1,45 @@
+package discover
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/testfiles"
+)
+
+// Dropping an unknown flag also drops the flags that the repository's code does not mention.
+func TestDropUnknownFlag(t *testing.T) {
+	dir := testfiles.New(t, map[string]string{"main.go": "package main\n\nvar _ = []string{\"teeth\", \"axle\"}\n"})
+	args := []string{"run", "--teeth=12", "--brake", "hard", "--oil=much"}
+	for unknown, want := range map[string][]string{"brake": {"run", "--teeth=12"}, "teeth": {"run"}, "wheel": args, "axle": args, "": args} {
+		o := &Operator{Dir: dir, Pod: lockstep.Pod{Args: args}}
+		if dropped := o.DropUnknownFlag(unknown); !slices.Equal(o.Pod.Args, want) || len(dropped) != len(args)-len(want) {
+			t.Errorf("%q: want the arguments %v, got %v without %v", unknown, want, o.Pod.Args, dropped)
+		}
+	}
+}
+
+// A flag that gets another value loses its own, wherever that stands, and nothing else.
+func TestOverrideFlags(t *testing.T) {
+	for given, want := range map[string]string{
+		"--metrics-bind-address=:8080 run":                                "--metrics-bind-address=0 run",
+		"--metrics-bind-address :8080 --workers 2":                        "--metrics-bind-address=0 --workers 2",
+		"-leader-elect run --diagnostics-address":                         "-leader-elect=false run --diagnostics-address=0",
+		"--leader-elect true --name leader-election":                      "--leader-elect=false --name leader-election",
+		"--leader-elect --metrics-bind-address :8080":                     "--leader-elect=false --metrics-bind-address=0",
+		"--metrics-bind-address=:8443 -v -v --metrics-bind-address :8080": "--metrics-bind-address=0 -v -v",
+	} {
+		if got := strings.Join(overrideFlags(strings.Fields(given)), " "); got != want {
+			t.Errorf("%s: want %s, got %s", given, want, got)
+		}
+	}
+}
+
+func TestUserArgsReplaceOverriddenFlags(t *testing.T) {
+	got := withUserArgs([]string{"--leader-elect=false", "--watch=a"}, []string{"-leader-elect", "--watch=b"})
+	if want := "--watch=a -leader-elect --watch=b"; strings.Join(got, " ") != want {
+		t.Errorf("want %s, got %q", want, got)
+	}
+}

@@ -1,0 +1,38 @@
+package discover
+
+import (
+	"slices"
+	"testing"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+)
+
+// A sample's claims get volumes: the storage classes that it and what is beside it name are there, each once.
+func TestStorageClasses(t *testing.T) {
+	claims := []any{map[string]any{"spec": map[string]any{"storageClassName": "fast"}}}
+	sample := Object{Unstructured: unstructured.Unstructured{Object: map[string]any{
+		"spec": map[string]any{"storage": map[string]any{"storageClass": "slow"}, "backup": map[string]any{"storageClass": "slow"}, "claims": claims},
+	}}}
+	beside := Object{Unstructured: unstructured.Unstructured{Object: map[string]any{"spec": map[string]any{"storageClassName": "own"}}}}
+	own := Object{Unstructured: unstructured.Unstructured{Object: map[string]any{"kind": "StorageClass", "metadata": map[string]any{"name": "own"}, "provisioner": "own.example"}}}
+	var names []string
+	for _, class := range (&Operator{Samples: []Sample{{Object: sample, Related: []Object{beside}}}, classes: []Object{own}}).storageClasses() {
+		names = append(names, class.GetName()+" "+class.Object["provisioner"].(string))
+	}
+	if !slices.Equal(names, []string{"fast volumes.example", "own own.example", "slow volumes.example", "cluster-default volumes.example"}) {
+		t.Errorf("want the classes fast and slow, and the repository's own, got %v", names)
+	}
+}
+
+func TestPodClasses(t *testing.T) {
+	naming := func(class string) Object {
+		return Object{Unstructured: unstructured.Unstructured{Object: map[string]any{"spec": map[string]any{"priorityClassName": class, "runtimeClassName": "box"}}}}
+	}
+	var names []string
+	for _, class := range (&Operator{Samples: []Sample{{Object: naming("high")}}, Installed: []Object{naming("system-node-critical"), naming("own")}}).podClasses() {
+		names = append(names, class.GetName())
+	}
+	if !slices.Equal(names, []string{"high", "own", "box"}) {
+		t.Errorf("want the classes that no cluster has, got %v", names)
+	}
+}

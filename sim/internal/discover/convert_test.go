@@ -1,0 +1,45 @@
+package discover
+
+import (
+	"reflect"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+)
+
+// A reference names a group where the stored version of a kind wants that. Others stay as they are.
+func TestRefer(t *testing.T) {
+	kind := concreteObjects("", []byte(`
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+spec:
+  group: other.example
+  names: {kind: House}
+  versions:
+  - {name: v1}
+  - name: v2
+    storage: true
+    schema: {openAPIV3Schema: {properties: {spec: {properties: {
+      door: {properties: {apiGroup: {type: string}, kind: {type: string}}},
+      rooms: {items: {properties: {apiGroup: {type: string}}}},
+      roof: {properties: {apiVersion: {type: string}}}}}}}}`))[0]
+	house := concreteObjects("", []byte(`{apiVersion: other.example/v1, kind: House, spec: {
+  door: {apiVersion: door.example/v1, kind: Door}, rooms: [{apiVersion: v1}], roof: {apiVersion: roof.example/v1}}}`))[0]
+	want := map[string]any{
+		"door": map[string]any{"apiGroup": "door.example", "kind": "Door"}, "rooms": []any{map[string]any{"apiGroup": ""}}, "roof": map[string]any{"apiVersion": "roof.example/v1"},
+	}
+	if diff := cmp.Diff(want, toStorageVersion(kind, house).Object["spec"]); diff != "" {
+		t.Errorf("(-want +got):\n%s", diff)
+	}
+}
+
+// What a reader is to encode himself is encoded; a server refuses it as it stands.
+func TestEncoded(t *testing.T) {
+	o := ParseObjects("a.md", []byte(`{apiVersion: v1, kind: Secret, metadata: {name: a}, data: {token: <your token>, name: YW5u}}`))[0]
+	if validateBuiltin(o) == nil {
+		t.Fatal("want a Secret that is refused")
+	}
+	if o = encodeSecretData(o); validateBuiltin(o) != nil || !reflect.DeepEqual(o.Object["data"], map[string]any{"token": "PHlvdXIgdG9rZW4+", "name": "YW5u"}) {
+		t.Errorf("want one that is taken, got %v: %v", o.Object["data"], validateBuiltin(o))
+	}
+}

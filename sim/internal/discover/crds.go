@@ -1,0 +1,223 @@
+package discover
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
+	apischema "k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/vmreplay/vmreplay/sim/apiserver"
+	"github.com/vmreplay/vmreplay/sim/apiserver/crd"
+)
+
+// kinds are the definitions of an installation, or else those of the tree. Patches of
+// kustomize look like definitions, and lack their names. wrong are those that no server takes.
+func (repo *repository) crds(installed []Object) (all []Object, wrong []string) {
+	problems := map[string]string{}
+	for _, o := range append(slices.Clone(installed), repo.objects...) {
+		names, _, _ := unstructured.NestedMap(o.Object, "spec", "names")
+		same := func(other Object) bool { return other.GetName() == o.GetName() || SameKind(o, other) }
+		if o.GetKind() != crdKind || len(names) == 0 || slices.ContainsFunc(all, same) || repo.locateObject(o).isExample() {
+			continue
+		}
+		if _, err := crd.Define(o.Object); err != nil {
+			problems[o.GetName()] = cmp.Or(problems[o.GetName()], fmt.Sprintf("the CRD %s, which the API server rejects: %v", o.GetName(), err))
+			continue
+		}
+		delete(problems, o.GetName())
+		all = append(all, o)
+	}
+	repo.addKustomizeLabels(all)
+	slices.SortFunc(all, func(a, b Object) int { return strings.Compare(a.GetName(), b.GetName()) })
+	return all, slices.Sorted(maps.Values(problems))
+}
+
+// rivals says that two definitions want one kind: a server serves the first.
+func SameKind(a, b Object) bool {
+	same := func(path ...string) bool {
+		x, _, _ := unstructured.NestedString(a.Object, path...)
+		y, _, _ := unstructured.NestedString(b.Object, path...)
+		return x == y
+	}
+	return same("spec", "group") && same("spec", "names", "kind")
+}
+
+// defines says that an object is a definition, and one that servers still take.
+func isValidCRD(o Object) bool {
+	if o.GetKind() != crdKind {
+		return false
+	}
+	_, err := crd.Define(o.Object)
+	return err == nil
+}
+
+// tested is the definition that tests or examples have of an object's kind; none, or one.
+func (repo *repository) exampleCRD(o Object) []Object {
+	i := slices.IndexFunc(repo.objects, func(d Object) bool {
+		return definesKindOf(d, o) && !repo.locateObject(d).isProposal() && isValidCRD(d)
+	})
+	if i < 0 {
+		return nil
+	}
+	return repo.objects[i : i+1]
+}
+
+// label gives definitions of files the labels that a kustomization puts on them: some operators
+// look there for what a kind can do.
+func (repo *repository) addKustomizeLabels(definitions []Object) {
+	built := map[string][]Object{}
+	for i, d := range definitions {
+		folder := path.Dir(filepath.ToSlash(d.From))
+		if path.Base(folder) == "bases" {
+			folder = path.Dir(folder)
+		}
+		if !isManifest(d.From) || !slices.Contains(repo.kustomizations, filepath.FromSlash(folder)) {
+			continue
+		}
+		if _, known := built[folder]; !known {
+			built[folder], _, _ = buildKustomization(repo.dir, folder) // who cannot be built has no labels
+		}
+		same := func(o Object) bool { return o.GetKind() == crdKind && o.GetName() == d.GetName() }
+		if at := slices.IndexFunc(built[folder], same); at >= 0 {
+			definitions[i].Unstructured = *d.DeepCopy()
+			definitions[i].SetLabels(built[folder][at].GetLabels())
+		}
+	}
+}
+
+const crdKind = "CustomResourceDefinition"
+
+// definitions counts the kinds that an installation defines.
+func countCRDs(all []Object) (n int) {
+	for _, object := range all {
+		if object.GetKind() == crdKind {
+			n++
+		}
+	}
+	return n
+}
+
+// of says that an object is of the kind that a definition makes.
+func definesKindOf(definition, object Object) bool {
+	group, _, _ := unstructured.NestedString(definition.Object, "spec", "group")
+	kind, _, _ := unstructured.NestedString(definition.Object, "spec", "names", "kind")
+	gvk := object.GroupVersionKind()
+	return gvk.Group == group && gvk.Kind == kind
+}
+
+// kindsOf are the names of the kinds that definitions make.
+func kindNames(definitions []Object) string {
+	names := make([]string, 0, len(definitions))
+	for _, d := range definitions {
+		name, _, _ := unstructured.NestedString(d.Object, "spec", "names", "kind")
+		names = append(names, name)
+	}
+	return strings.Join(names, ", ")
+}
+
+// specOf is the schema of the specification in the version of the sample.
+func SpecSchema(kind, sample Object) *apiextensionsv1.JSONSchemaProps {
+	var d apiextensionsv1.CustomResourceDefinition
+	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(kind.Object, &d); err != nil {
+		return nil
+	}
+	for _, v := range d.Spec.Versions {
+		if d.Spec.Group+"/"+v.Name == sample.GetAPIVersion() && v.Schema != nil && v.Schema.OpenAPIV3Schema != nil {
+			spec := v.Schema.OpenAPIV3Schema.Properties["spec"]
+			return &spec
+		}
+	}
+	return nil
+}
+
+// AddCRDFiles adds the CRDs in files of other projects, and returns the names of those that are new.
+func (o *Operator) AddCRDFiles(files []string) (added []string) {
+	for _, file := range files {
+		text, _ := readText(file) // the caller has just read it
+		added = append(added, o.addCRDs(slices.DeleteFunc(concreteObjects(file, text), func(d Object) bool { return d.GetKind() != crdKind }))...)
+	}
+	return added
+}
+
+// AddCRDs adds CRDs such as CRDFromGoTypes returns, and returns the names of those that are new.
+func (o *Operator) AddCRDs(contents []map[string]any) (added []string) {
+	all := make([]Object, len(contents))
+	for i, content := range contents {
+		all[i].Object = content
+	}
+	return o.addCRDs(all)
+}
+
+func (o *Operator) addCRDs(all []Object) (added []string) {
+	for _, d := range all {
+		if !slices.ContainsFunc(o.CRDs, func(known Object) bool { return known.GetName() == d.GetName() }) {
+			o.CRDs, added = append(o.CRDs, d), append(added, d.GetName())
+		}
+	}
+	return added
+}
+
+// CRDOf returns the CRD of a sample's kind. For a built-in kind it returns an equivalent object that
+// holds only the names and the scope. The sample must come from this operator.
+func (o *Operator) CRDOf(s *Sample) Object {
+	all := slices.Concat(o.CRDs, o.builtinCRDs)
+	if s.RuntimeCRD != nil {
+		all = append(all, *s.RuntimeCRD)
+	}
+	return all[slices.IndexFunc(all, func(d Object) bool { return definesKindOf(d, s.Object) })]
+}
+
+// declared are definitions of the kinds that a repository has examples and Go types of, but
+// installs none of: its tests define them, an API server of its own serves them, or the program
+// makes the definitions. Those are made of the Go types alone; of a group without any definition,
+// they are of all kinds, of which some may have no example.
+func (repo *repository) uninstalledCRDs(kinds []Object) (tested, typed []Object) {
+	looked := map[apischema.GroupKind]bool{}
+	groups := map[string]bool{}
+	for _, o := range repo.objects {
+		of := o.GroupVersionKind().GroupKind()
+		if looked[of] || !strings.Contains(of.Group, ".") || !repo.locateObject(o).isExample() || repo.locateObject(o).isProposal() || hasGroup(nil, of.Group) || isServed(kinds, o) {
+			continue
+		}
+		looked[of] = true
+		tested = append(tested, repo.exampleCRD(o)...)
+		groups[of.Group] = true
+	}
+	for _, group := range slices.Sorted(maps.Keys(groups)) {
+		var defined []Object // by whomever
+		for _, o := range repo.objects {
+			if hasGroup([]Object{o}, group) && isValidCRD(o) {
+				defined = append(defined, o)
+			}
+		}
+		its := goKinds(repo.dir, group)
+		for _, resource := range slices.Sorted(maps.Keys(its)) {
+			kind := apischema.GroupKind{Group: group, Kind: its[resource].kind}
+			isDefined := slices.ContainsFunc(defined, func(d Object) bool { return d.GetName() == resource+"."+group })
+			if isDefined || len(defined) > 0 && !looked[kind] {
+				continue
+			}
+			content := its[resource].toCRD(apischema.GroupResource{Group: group, Resource: resource})
+			typed = append(typed, Object{Unstructured: unstructured.Unstructured{Object: content}})
+		}
+	}
+	repo.addKustomizeLabels(tested)
+	return tested, typed
+}
+
+// isOf says that a group is Kubernetes' own, or has definitions.
+func hasGroup(kinds []Object, group string) bool {
+	return slices.ContainsFunc(apiserver.Builtin(), func(r apiserver.Resource) bool { return r.Group == group }) ||
+		slices.ContainsFunc(kinds, func(k Object) bool {
+			its, _, _ := unstructured.NestedString(k.Object, "spec", "group")
+			return its == group
+		})
+}

@@ -1,0 +1,92 @@
+package discover
+
+import (
+	"encoding/base64"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+)
+
+// env is the environment of the container: what the workload says itself, what it takes
+// from ConfigMaps and Secrets, and what a pod knows of itself.
+func (w *workload) env(all []Object) map[string]string {
+	env := map[string]string{}
+	for _, from := range w.container.EnvFrom {
+		data := map[string]string{}
+		switch {
+		case from.ConfigMapRef != nil:
+			data = dataOf("ConfigMap", from.ConfigMapRef.Name, all)
+		case from.SecretRef != nil:
+			data = dataOf("Secret", from.SecretRef.Name, all)
+		}
+		for key, value := range data {
+			env[from.Prefix+key] = value
+		}
+	}
+	for _, e := range w.container.Env {
+		if value, known := w.value(e.ValueFrom, all); known {
+			env[e.Name] = value
+		} else if e.ValueFrom == nil {
+			env[e.Name] = expand(e.Value, env)
+		}
+	}
+	return env
+}
+
+// value is what a variable takes from elsewhere. How much memory a container may have is
+// not known: nothing limits it here.
+func (w *workload) value(from *corev1.EnvVarSource, all []Object) (value string, known bool) {
+	switch {
+	case from == nil:
+	case from.FieldRef != nil:
+		namespace := w.namespace()
+		facts := map[string]string{"metadata.namespace": namespace, "metadata.name": podName, "spec.nodeName": nodeName, "status.podIP": "127.0.0.1",
+			"status.hostIP": "127.0.0.1", "spec.serviceAccountName": w.deployment.Spec.Template.Spec.ServiceAccountName}
+		return facts[from.FieldRef.FieldPath], true
+	case from.ConfigMapKeyRef != nil:
+		value, known = dataOf("ConfigMap", from.ConfigMapKeyRef.Name, all)[from.ConfigMapKeyRef.Key]
+	case from.SecretKeyRef != nil:
+		value, known = dataOf("Secret", from.SecretKeyRef.Name, all)[from.SecretKeyRef.Key]
+	}
+	return value, known
+}
+
+// expand puts variables where a text names them: "$(POD_NAMESPACE)". What an installer asks
+// its user for first has the default that stands there: "${DIAGNOSTICS:=:8443}".
+func expand(text string, env map[string]string) string {
+	text = shellDefault.ReplaceAllString(text, "$1")
+	var pairs []string
+	for _, name := range slices.Sorted(maps.Keys(env)) {
+		pairs = append(pairs, "$("+name+")", env[name])
+	}
+	return strings.NewReplacer(pairs...).Replace(text)
+}
+
+var shellDefault = regexp.MustCompile(`\$\{\w+:?[=-]([^}]*)\}`)
+
+// dataOf is what an installed ConfigMap or Secret has, by its keys.
+func dataOf(kind, name string, all []Object) map[string]string {
+	data := map[string]string{}
+	for _, object := range all {
+		if object.GetKind() != kind || object.GetName() != name {
+			continue
+		}
+		plain, _ := object.Object["stringData"].(map[string]any)
+		coded, _ := object.Object["data"].(map[string]any)
+		for key, value := range coded {
+			text := fmt.Sprint(value)
+			if decoded, err := base64.StdEncoding.DecodeString(text); err == nil && kind == "Secret" {
+				text = string(decoded)
+			}
+			data[key] = text
+		}
+		for key, value := range plain {
+			data[key] = fmt.Sprint(value)
+		}
+	}
+	return data
+}

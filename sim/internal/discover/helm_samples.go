@@ -1,0 +1,42 @@
+package discover
+
+import (
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+)
+
+// charted adds what the charts make that have kinds which no file shows: of some, a chart is how
+// their users get them, with all that belongs to them and is not there anyway.
+func (repo *repository) addChartSamples(kinds, installed []Object) {
+	lacking := slices.DeleteFunc(slices.Clone(kinds), func(kind Object) bool {
+		return slices.ContainsFunc(repo.objects, func(o Object) bool { return definesKindOf(kind, o) })
+	})
+	for _, folder := range repo.charts {
+		if !slices.ContainsFunc(lacking, func(kind Object) bool { return repo.chartCreates(folder, kind) }) {
+			continue
+		}
+		made, _, err := renderChart(repo.dir, folder)
+		if err != nil {
+			continue // one that cannot be made shows nothing
+		}
+		repo.objects = append(repo.objects, slices.DeleteFunc(made.objects, func(o Object) bool {
+			there := slices.ContainsFunc(installed, func(i Object) bool { return i.Ref() == o.Ref() })
+			return there && !slices.ContainsFunc(lacking, func(kind Object) bool { return definesKindOf(kind, o) })
+		})...)
+	}
+}
+
+// mentions says that a template of a chart makes an object of a kind.
+func (repo *repository) chartCreates(folder string, kind Object) bool {
+	name, _, _ := unstructured.NestedString(kind.Object, "spec", "names", "kind")
+	found := false
+	_ = walkFiles(filepath.Join(repo.dir, folder, "templates"), func(file string) error { // a chart may have no templates
+		text, _ := readText(filepath.Join(repo.dir, folder, "templates", file))
+		found = found || strings.Contains("\n"+string(text), "\nkind: "+name+"\n")
+		return nil
+	})
+	return found
+}

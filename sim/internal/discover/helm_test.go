@@ -1,0 +1,187 @@
+package discover
+
+import (
+	"bytes"
+	"fmt"
+	"log"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/testfiles"
+)
+
+// An operator that only a chart installs: of its Deployments, the one that runs the program
+// gives the pod, twice the same.
+func TestFindInChart(t *testing.T) {
+	const dir = "testdata/charted"
+	o, err := Find(dir, Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	pod := lockstep.Pod{
+		Args: []string{"--teeth=12", "--namespace=gears", "--kubernetes=37"}, Namespace: "gears", Image: map[string]string{}, Files: map[string]string{}, Services: map[string]string{},
+		Command: "/controller", Env: withPodEnv(map[string]string{"TEETH": "12", "NAMESPACE": "gears", "KEY": randomPlaceholder}, "gears"),
+	}
+	if diff := cmp.Diff(pod, o.Pod); diff != "" || o.Programs[0].Dir != "cmd/controller" || o.Source != "charts/gears with installCRDs=true" {
+		t.Errorf("want the controller's pod, found that of %s from %q (-want +got):\n%s", o.Programs[0].Dir, o.Source, diff)
+	}
+	if len(o.Companions) != 1 || o.Companions[0].Name != "gears-webhook" || o.Companions[0].Program != "cmd/webhook" || !slices.Equal(o.Companions[0].Pod.Args, []string{"--hooks"}) {
+		t.Errorf("want the webhooks' program beside it, found %+v", o.Companions)
+	}
+	if diff := cmp.Diff([]string{"ConfigMap gears/door", "ConfigMap gears/settings", "Secret gears/key", "Secret gears/page"}, installedNames(o)); diff != "" {
+		t.Errorf("what is installed (-want +got):\n%s", diff)
+	}
+	missing := strings.Join(o.Missing, "\n")
+	for _, want := range []string{"the chart database,", "`helm dependency build charts/gears`", "gears/templates/broken.yaml", "page.password is needed"} {
+		if !strings.Contains(missing, want) {
+			t.Errorf("want to be told of %s, found\n%s", want, missing)
+		}
+	}
+	if strings.Contains(missing, "metrics") {
+		t.Errorf("a chart that is switched off is not needed, found\n%s", missing)
+	}
+	if o, err = Find(dir, Options{Main: "cmd/webhook"}); err != nil || !slices.Equal(o.Pod.Args, []string{"--hooks"}) {
+		t.Errorf("--main cmd/webhook: want the arguments of its Deployment, found %v, %v", o.Pod.Args, err)
+	}
+	if o, err = Find(dir, Options{Deployment: "gears-webhook"}); err != nil || !slices.Equal(o.Pod.Args, []string{"--hooks"}) {
+		t.Errorf("--deployment gears-webhook: want its arguments for the first program, found %v", err)
+	}
+	if _, err = Find(dir, Options{Deployment: "none"}); err == nil || !strings.Contains(err.Error(), "there are gears, gears-webhook") {
+		t.Errorf("--deployment none: want those that are there, found %v", err)
+	}
+}
+
+// Of a link in a chart nothing is printed among what was found.
+func TestLinkInChart(t *testing.T) {
+	dir := t.TempDir()
+	testfiles.Write(t, filepath.Join(dir, "Chart.yaml"), "{apiVersion: v2, name: gears, version: 1.0.0}")
+	if err := os.Symlink("Chart.yaml", filepath.Join(dir, "link.yaml")); err != nil {
+		t.Fatal(err)
+	}
+	var printed bytes.Buffer
+	defer log.SetOutput(log.Writer())
+	log.SetOutput(&printed)
+	if c, err := loadChart(dir); err != nil || len(c.Files) != 1 || printed.Len() > 0 {
+		t.Errorf("want a chart with a file, and no words, got %v and %q", err, &printed)
+	}
+}
+
+// Documentation shows a whole Gear, only a test shows a Wheel, a chart makes a Ring, and nothing
+// shows a Spring.
+func TestExamples(t *testing.T) {
+	o, err := Find("testdata/charted", Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	var found []string
+	for _, s := range o.Samples {
+		found = append(found, s.GetKind()+" "+s.GetName()+" "+s.From)
+	}
+	if diff := cmp.Diff([]string{"Gear whole docs/gears.md:15", "Ring ring charts/ring", "Wheel tested test/e2e/all.yaml", "Spring example "}, found); diff != "" {
+		t.Fatalf("(-want +got):\n%s", diff)
+	}
+	if beside := o.Samples[0].Related; len(beside) != 1 || beside[0].GetName() != "beside" {
+		t.Errorf("want the ConfigMap of its block beside the Gear, found %v", beside)
+	}
+	if beside := o.Samples[1].Related; len(beside) != 1 || beside[0].GetKind() != "Secret" {
+		t.Errorf("want what the server takes of its chart beside the Ring, found %v", beside)
+	}
+	spring := o.Samples[3]
+	want := map[string]any{"teeth": int64(6), "size": "small", "metal": "EXAMPLE"}
+	if diff := cmp.Diff(want, spring.Object.Object["spec"]); diff != "" || !spring.Synthesized {
+		t.Errorf("want a Spring that is made up, and has what its schema asks for (-want +got):\n%s", diff)
+	}
+	if missing := strings.Join(o.Missing, "\n"); !strings.Contains(missing, "an example of Spring") {
+		t.Errorf("want to be told that it is made up, found\n%s", missing)
+	}
+}
+
+// A chart that installs the operator shows the examples in it, but not again what is there.
+func TestExamplesOfTheInstallation(t *testing.T) {
+	const dir = "testdata/charted"
+	o, err := Find(dir, Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	installed, _, err := renderChart(dir, "charts/ring")
+	if err != nil {
+		t.Fatal(err)
+	}
+	again := &repository{dir: dir, charts: []string{"charts/ring"}}
+	if again.addChartSamples(o.CRDs, installed.objects); len(again.objects) != 1 || again.objects[0].GetKind() != "Ring" {
+		t.Errorf("want the Ring alone, found %v", again.objects)
+	}
+}
+
+// What only the chart's platform sets is what it usually is; what only the platform has stands for a name;
+// and of all templates that fail nevertheless, one line tells.
+func TestChartOfAPlatform(t *testing.T) {
+	files := map[string]string{
+		"gears/Chart.yaml": "{apiVersion: v2, name: gears, version: 1.0.0}",
+		"gears/templates/_parts.tpl": `
+{{- define "isOn" }}{{ if hasKey .Values.gears "on" }}
+true
+{{ end }}{{ end }}
+{{- define "image" }}{{ $named := index . 0 }}{{ index $named.Values.global.digests "all" (last .) }}{{ end }}
+{{- define "labels" }}
+app: {{ index .Values.global.digests "all" "app" }}
+{{ end }}`,
+		"gears/templates/settings.yaml": `{{ if eq (include "isOn" . | trim) "true" }}
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: settings
+  labels:
+    {{- include "labels" . | nindent 4 }}
+data:
+  edition: "{{ .Values.global.platform.edition }}"
+  image: {{ include "image" (list . "gear") }}
+  range: {{ .Values.global.platform.podCIDR }}
+  ranges: {{ join "," .Values.global.platform.serviceCIDRs }}
+  every: "{{ .Values.more.settings | dig "every" "none" }}"
+  certificate: "{{ .Values.more.ca | b64enc }}"
+{{ end }}`,
+	}
+	for _, name := range []string{"a", "b", "c"} {
+		files["gears/templates/"+name+".yaml"] = `{{ index .Values.global.digests "` + name + `" 1 }}`
+	}
+	r, _, err := renderChart(testfiles.New(t, files), "gears")
+	if err != nil || len(r.objects) != 1 {
+		t.Fatalf("want the settings, found %v, %v", r, err)
+	}
+	want := map[string]any{"edition": "", "image": "gear", "range": "10.244.0.0/16", "ranges": "10.244.0.0/16", "every": "none", "certificate": ""}
+	if diff := cmp.Diff(want, r.objects[0].Object["data"]); diff != "" {
+		t.Errorf("(-want +got):\n%s", diff)
+	}
+	said := strings.Join(r.missing, "\n")
+	for _, want := range []string{"3 templates of the chart gears, which it cannot make by itself: the first is gears/templates/", "parts of the chart gears, which stand for a name or nothing: "} {
+		if len(r.missing) != 2 || !strings.Contains(said, want) {
+			t.Errorf("want %s..., found\n%s", want, said)
+		}
+	}
+}
+
+// Only the hooks that helm install leaves in the cluster are installed.
+func TestHelmHooks(t *testing.T) {
+	var template strings.Builder
+	for i, hook := range []string{"", "pre-install", "pre-upgrade, post-install", "test", "test-success", "pre-delete", "post-delete,pre-rollback", "pre-upgrade"} {
+		fmt.Fprintf(&template, "---\n{{- if true -}}\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: map-%d, annotations: {helm.sh/hook: %q}}\n{{ end }}\n", i, hook)
+	}
+	template.WriteString("---\n{apiVersion: batch/v1, kind: Job, metadata: {name: migrate, annotations: {helm.sh/hook: pre-install}}}\n")
+	r, _, err := renderChart(testfiles.New(t, map[string]string{
+		"gears/Chart.yaml": "{apiVersion: v2, name: gears, version: 1.0.0}", "gears/templates/all.yaml": template.String(),
+	}), "gears")
+	if err != nil {
+		t.Fatal(err)
+	}
+	want := []string{"ConfigMap gears/map-0", "ConfigMap gears/map-1", "ConfigMap gears/map-2"}
+	if diff := cmp.Diff(want, installedNames(&Operator{Installed: r.objects})); diff != "" {
+		t.Errorf("(-want +got):\n%s", diff)
+	}
+}

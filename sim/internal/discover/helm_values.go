@@ -1,0 +1,159 @@
+package discover
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"regexp"
+	"strconv"
+	"strings"
+
+	"helm.sh/helm/v3/pkg/chart"
+	"helm.sh/helm/v3/pkg/chartutil"
+)
+
+var (
+	errorPosition = regexp.MustCompile(`template: ([^:\s]+):(\d+):\d+: executing`)
+	valuePath     = regexp.MustCompile(`\.Values((?:\.\w+)+)`)
+)
+
+// mend has a chart go on where a template failed: some are written for a platform that sets values and
+// knows images. A part that says whether something is on says yes; values that are missing are what
+// they usually are, or empty; and any other part stands for the last name that it is given, or for
+// nothing where it has fields. part is the one that has another text now. It reports whether there was
+// something to mend.
+func workAround(c *chart.Chart, values chartutil.Values, failure string) (part string, ok bool) {
+	if part = stubNamedTemplate(c, failure, true); part != "" {
+		return part, true
+	}
+	if fillValues(c, values, failure) {
+		return "", true
+	}
+	part = stubNamedTemplate(c, failure, false)
+	return part, part != ""
+}
+
+// fill sets the values, and groups of them, for which a template failed. It reports whether one of
+// them was missing.
+func fillValues(c *chart.Chart, values chartutil.Values, failure string) (filled bool) {
+	all := errorPosition.FindAllStringSubmatchIndex(failure, -1)
+	if len(all) == 0 {
+		return false
+	}
+	at := all[len(all)-1]
+	paths := valuePath.FindAllStringSubmatch(failure[at[1]:], -1)
+	if len(paths) == 0 { // they stand before it, in a pipe
+		paths = valuePath.FindAllStringSubmatch(templateLine(c, failure[at[2]:at[3]], failure[at[4]:at[5]]), -1)
+	}
+	for _, path := range paths {
+		names := strings.Split(path[1], ".")[1:]
+		in, _ := values["Values"].(chartutil.Values)
+		for i, name := range names {
+			if in == nil {
+				break
+			}
+			if in[name] == nil {
+				in[name] = typicalGroup(c, "."+strings.Join(names[:i+1], ".")+".")
+				if i == len(names)-1 && !strings.Contains(failure, "expected map") && !strings.Contains(failure, "is nil, not map") {
+					in[name] = leafValue(name, failure)
+				}
+				filled = filled || in[name] != nil
+			}
+			in, _ = in[name].(map[string]any)
+		}
+	}
+	return filled
+}
+
+// wanted is what a value has to be that is no group: what it usually is, any text, or nothing at all.
+func leafValue(name, failure string) any {
+	if usual := typicalChartValue(name); usual != nil || !strings.Contains(failure, "expected string") {
+		return usual
+	}
+	return ""
+}
+
+// usualIn is what a chart's value of a name usually is, or nil.
+func typicalChartValue(name string) any {
+	if text := typicalValue(name); text != "" {
+		return text
+	}
+	if text := typicalValue(strings.TrimSuffix(name, "s")); text != "" {
+		return []any{text}
+	}
+	return nil
+}
+
+// usualOf is a group of values that nobody has set, with those that templates speak of and that have
+// usual texts.
+func typicalGroup(c *chart.Chart, group string) map[string]any {
+	all := map[string]any{}
+	for _, t := range c.Templates {
+		for _, path := range valuePath.FindAllSubmatch(t.Data, -1) {
+			name, isIn := strings.CutPrefix(string(path[1]), group)
+			if usual := typicalChartValue(name); isIn && usual != nil && !strings.Contains(name, ".") {
+				all[name] = usual
+			}
+		}
+	}
+	return all
+}
+
+// lineOf is a line of a template, or "".
+func templateLine(c *chart.Chart, name, number string) string {
+	n, _ := strconv.Atoi(number) // it is one
+	for _, t := range c.Templates {
+		if lines := strings.Split(string(t.Data), "\n"); c.ChartFullPath()+"/"+t.Name == name && n <= len(lines) {
+			return lines[n-1]
+		}
+	}
+	for _, d := range c.Dependencies() {
+		if line := templateLine(d, name, number); line != "" {
+			return line
+		}
+	}
+	return ""
+}
+
+var (
+	executingTemplate = regexp.MustCompile(`executing "([^"]+)" at <`)
+	defineAction      = regexp.MustCompile(`\{\{-?\s*define\s`)
+	yamlField         = regexp.MustCompile(`(?m)^\s*(- )?[\w.-]+:(\s|$)`)
+	trueLine          = regexp.MustCompile(`(?m)^\s*true\s*$`)
+)
+
+// replace changes the text of the named part that a template failed in, if it has one, and says which.
+func stubNamedTemplate(c *chart.Chart, failure string, switches bool) (part string) {
+	all := executingTemplate.FindAllStringSubmatch(failure, -1)
+	if len(all) == 0 {
+		return ""
+	}
+	name := all[len(all)-1][1]
+	own := regexp.MustCompile(`\{\{-?\s*define\s+"` + regexp.QuoteMeta(name) + `"\s*-?\}\}`)
+	for _, t := range c.Templates {
+		at, done := own.FindIndex(t.Data), fmt.Sprintf("{{ define %q }}", name+", that failed")
+		if at == nil || bytes.Contains(t.Data, []byte(done)) {
+			continue
+		}
+		body := t.Data[at[1]:]
+		if next := defineAction.FindIndex(body); next != nil {
+			body = body[:next[0]]
+		}
+		text := `{{ if kindIs "slice" . }}{{ last . }}{{ else }}name{{ end }}`
+		switch {
+		case trueLine.Match(body):
+			text = "true"
+		case switches:
+			continue
+		case yamlField.Match(body):
+			text = ""
+		}
+		t.Data = own.ReplaceAllLiteral(t.Data, []byte(done))
+		t.Data = fmt.Appendf(t.Data, "\n{{ define %q }}%s{{ end }}", name, text)
+		part = name
+	}
+	for _, d := range c.Dependencies() {
+		part = cmp.Or(stubNamedTemplate(d, failure, switches), part)
+	}
+	return part
+}

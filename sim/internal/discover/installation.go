@@ -1,0 +1,204 @@
+package discover
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+)
+
+// An installation is what one folder or file of a project installs.
+type installation struct {
+	source   string
+	objects  []Object
+	workload *workload // that runs the program
+	missing  []string  // what could not be made, and what to do
+}
+
+// install finds what the project's own installation makes, and takes the program's pod out
+// of it. A kustomization is taken for its place, other ways for the program that they run.
+// A container that calls another program of the repository tells better than names which one it is.
+func (o *Operator) findInstallation(repo *repository, c Options) ([]Object, error) {
+	p := repo.namesOf(&o.Programs[0])
+	p.deployment = c.Deployment
+	best, problems := repo.kustomizeInstallation(p)
+	o.Missing = append(o.Missing, problems.usual...)
+	if best == nil || best.workload.score <= 0 {
+		charts, lacks := repo.chartInstallations(p)
+		own, shown := repo.plainInstallations(p)
+		best = best.orBest(append(own, charts...), c.Deployment).orBest(shown, c.Deployment)
+		if best == nil && c.Deployment != "" {
+			return nil, fmt.Errorf("--deployment: expected one that the repository installs, found %q: there are %s", c.Deployment, p.skippedNames())
+		}
+		if best == nil {
+			o.Missing = append(slices.Concat(o.Missing, problems.other, lacks), fmt.Sprintf("a Deployment that runs %s: it runs without arguments", o.Programs[0].Dir))
+			return nil, nil
+		}
+	}
+	if i := o.programStartedBy(best.workload.container); i > 0 && c.Main == "" {
+		o.prefer(i)
+	}
+	o.Missing = slices.Concat(o.Missing, best.missing, best.workload.missingInitFiles())
+	o.Source, o.Pod = best.source, best.workload.pod(best.objects)
+	for i := range o.Programs {
+		p := &o.Programs[i]
+		p.Flags = append(p.Flags, repo.versionFlags(p.Dir, best.workload.container.Image)...)
+	}
+	for _, other := range best.objects {
+		if slices.Contains([]string{crdKind, "Deployment", best.workload.object.GetKind()}, other.GetKind()) {
+			continue
+		}
+		o.Installed = append(o.Installed, other)
+	}
+	o.ownObjects = best.workload.ownObjects()
+	o.Companions = o.findCompanions(best.workload, best.objects)
+	return best.objects, nil
+}
+
+// fit leaves out of the installation what the server refuses.
+func (o *Operator) dropRejected() {
+	o.Installed = slices.DeleteFunc(o.Installed, func(object Object) bool {
+		err := validateBuiltin(object)
+		for _, kind := range o.CRDs {
+			if definesKindOf(kind, object) {
+				err = validateCustom(kind, object)
+			}
+		}
+		if err != nil {
+			o.Missing = append(o.Missing, fmt.Sprintf("%s %s of the installation, which the server refuses: %v", object.GetKind(), object.GetName(), err))
+		}
+		return err != nil
+	})
+}
+
+// or is the installation, if it runs the program, or else the one of several that most likely does.
+func (i *installation) orBest(others []*installation, deployment string) *installation {
+	if i != nil && i.workload.score > 0 {
+		return i
+	}
+	for _, other := range others {
+		if fit := other.workload.score; (fit > 0 || deployment != "") && (i == nil || fit > i.workload.score) {
+			i = other
+		}
+	}
+	return i
+}
+
+// manifests are those for kubectl apply, each with what else is installed from its folder.
+// Those of examples, and those that only a script fills in, are for projects that have no others.
+func (repo *repository) plainInstallations(p *programNames) (own, examples []*installation) {
+	byFile := map[string][]Object{}
+	for _, object := range repo.objects {
+		byFile[object.From] = append(byFile[object.From], object)
+	}
+	for _, file := range slices.SortedFunc(maps.Keys(byFile), func(a, b string) int {
+		// Variants have longer names: install.yaml, install-v1beta1.yaml.
+		return cmp.Or(cmp.Compare(len(byFile[b]), len(byFile[a])), cmp.Compare(len(a), len(b)), strings.Compare(a, b))
+	}) {
+		w := bestWorkload(byFile[file], p)
+		if w == nil {
+			continue
+		}
+		folder := repo.folderManifests(file)
+		i := &installation{source: file, objects: repo.withFolder(w, folder, byFile[file]), workload: w}
+		if with := w.takeExtendedArgs(folder); with != "" {
+			i.source += " with " + with
+		}
+		if repo.locate(file).isExample() || w.hasShellVariables() {
+			examples = append(examples, i)
+		} else {
+			own = append(own, i)
+		}
+	}
+	return own, examples
+}
+
+// shellVariable is a whole value that a script fills in. Kubernetes' own have other brackets.
+var shellVariable = regexp.MustCompile(`^\$(\w+|\{\w+\})$`)
+
+func (w *workload) hasShellVariables() bool {
+	return slices.ContainsFunc(w.container.Env, func(e corev1.EnvVar) bool { return shellVariable.MatchString(e.Value) })
+}
+
+// folderOf are the manifests of the folder that a file is in.
+func (repo *repository) folderManifests(file string) []Object {
+	return slices.DeleteFunc(slices.Clone(repo.objects), func(o Object) bool {
+		return filepath.Dir(o.From) != filepath.Dir(file) || !isManifest(o.From)
+	})
+}
+
+// fullest takes a program's arguments from a file of its folder that has only the same Deployment, and
+// turns more on: that one is applied after the first. It returns the file's name, or "".
+func (w *workload) takeExtendedArgs(folder []Object) (with string) {
+	for _, other := range workloads(folder) {
+		from := other.object.From
+		if from == w.object.From || other.deployment.Name != w.deployment.Name || other.container.Name != w.container.Name {
+			continue
+		}
+		more := len(other.container.Args) > len(w.container.Args) && !slices.ContainsFunc(w.container.Args, func(arg string) bool {
+			return !slices.Contains(other.container.Args, arg)
+		})
+		whole := slices.ContainsFunc(folder, func(o Object) bool { return o.From == from && o.GetKind() != other.object.GetKind() })
+		if more && !whole {
+			w.container.Args, with = other.container.Args, filepath.Base(from)
+		}
+	}
+	return with
+}
+
+// around adds what the other manifests of a folder install: settings, other programs. Left out are
+// examples, and files with the same program once more: they are alternatives.
+func (repo *repository) withFolder(own *workload, folder, all []Object) []Object {
+	if slices.Contains(repo.kustomizations, filepath.Dir(own.object.From)) {
+		return all // there are patches among them
+	}
+	var alternatives []string
+	for _, w := range workloads(folder) {
+		if w.container.Image == own.container.Image || w.deployment.Name == own.deployment.Name {
+			alternatives = append(alternatives, w.object.From)
+		}
+	}
+	for _, o := range folder {
+		if !containsObject(all, &o) && builtinResource(o) != nil && !slices.Contains(alternatives, o.From) {
+			all = append(all, o)
+		}
+	}
+	return all
+}
+
+// rendered are the charts of Helm that run a program. lacks is what keeps others from it.
+func (repo *repository) chartInstallations(p *programNames) (all []*installation, lacks []string) {
+	folders := repo.withoutExamples(repo.charts)
+	slices.SortFunc(folders, compareDepth)
+	for _, folder := range slices.Compact(folders) {
+		r, set, err := renderChart(repo.dir, folder)
+		if err != nil {
+			lacks = append(lacks, fmt.Sprintf("what the chart %s installs: %v", folder, err))
+			continue
+		}
+		source := folder
+		if set != "" {
+			source += " with " + set + "=true"
+		}
+		if w := bestWorkload(r.objects, p); w != nil {
+			all = append(all, &installation{source, r.objects, w, r.missing})
+		} else {
+			lacks = append(lacks, r.missing...)
+		}
+	}
+	return all, lacks
+}
+
+// withoutExamples returns the folders that hold no documentation, samples or tests.
+func (repo *repository) withoutExamples(folders []string) []string {
+	return slices.DeleteFunc(slices.Clone(folders), func(folder string) bool { return repo.locate(folder).isExample() })
+}
+
+func compareDepth(a, b string) int {
+	return cmp.Or(cmp.Compare(strings.Count(a, "/"), strings.Count(b, "/")), strings.Compare(a, b))
+}

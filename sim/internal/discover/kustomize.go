@@ -1,0 +1,117 @@
+package discover
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"sigs.k8s.io/kustomize/api/konfig"
+	"sigs.k8s.io/kustomize/api/krusty"
+	"sigs.k8s.io/kustomize/api/types"
+	"sigs.k8s.io/kustomize/kyaml/filesys"
+	"sigs.k8s.io/yaml"
+)
+
+// usual are the folders from which projects install themselves, the best first.
+var installFolders = []string{"config/default", "config/manager", "config/operator", "manifests/cluster-install", "deploy", "manifests", "config"}
+
+// mostKustomizations is how many folders are built in search of the operator.
+const maxKustomizations = 40
+
+// kustomizeProblems are the messages about kustomizations that yielded no Deployment.
+type kustomizeProblems struct {
+	usual []string // about the usualFolders; always reported
+	other []string // about other folders; reported only if nothing else installs the operator
+}
+
+// kustomize returns the kustomization that installs the most CRDs, among those that install a
+// workload: some projects have a folder for each component and one for all. kubebuilder's
+// config/default ends the search.
+func (repo *repository) kustomizeInstallation(p *programNames) (best *installation, problems kustomizeProblems) {
+	place := func(folder string) int {
+		if slices.Contains(words(folder), "base") { // overlays complete it
+			return len(installFolders) + 2
+		}
+		return cmp.Or(slices.Index(installFolders, folder)+1, len(installFolders)+1)
+	}
+	folders := repo.withoutExamples(repo.kustomizations)
+	slices.SortFunc(folders, func(a, b string) int {
+		return cmp.Or(cmp.Compare(place(a), place(b)), compareDepth(a, b))
+	})
+	most := -1
+	for _, folder := range folders[:min(len(folders), maxKustomizations)] {
+		all, omitted, err := buildKustomization(repo.dir, folder)
+		kinds, w := countCRDs(all), bestWorkload(all, p)
+		switch {
+		case w == nil && place(folder) > len(installFolders):
+			problems.other = append(problems.other, omitted...)
+		case w == nil:
+			problems.usual = append(problems.usual, omitted...)
+			if err != nil {
+				problems.usual = append(problems.usual, fmt.Sprintf("%s, which kustomize cannot build: %v", folder, err))
+			}
+		// If each program has a folder of its own, the names decide.
+		case kinds > most || kinds == most && place(folder) == place(best.source) && w.score > best.workload.score:
+			best, most = &installation{source: folder, objects: all, workload: w, missing: omitted}, kinds
+		}
+		if best != nil && folder == installFolders[0] {
+			break
+		}
+	}
+	return best, problems
+}
+
+// kustomized builds a folder of the repository dir without using the network. omitted has a
+// message for each remote entry or Helm chart that was left out.
+func buildKustomization(dir, folder string) (all []Object, omitted []string, err error) {
+	if err := checkResourcesExist(dir, folder, map[string]bool{}); err != nil {
+		return nil, nil, err
+	}
+	// Kustomize would take a relative path such as github.com/a/b for a git address.
+	root, err := filesys.ConfirmDir(filesys.MakeFsOnDisk(), dir)
+	if err != nil {
+		return nil, nil, err
+	}
+	defer func(kept *os.File) { os.Stderr = kept }(os.Stderr)
+	os.Stderr = nil // kustomize prints deprecation warnings there, which do not concern vmreplay's user
+	options := krusty.MakeDefaultOptions()
+	options.LoadRestrictions = types.LoadRestrictionsNone
+	disk := &offlineFS{FileSystem: filesys.MakeFsOnDisk(), root: root.String()}
+	made, err := krusty.MakeKustomizer(options).Run(disk, root.Join(folder))
+	if err != nil {
+		return nil, disk.omitted, err
+	}
+	text, err := made.AsYaml()
+	return ParseObjects(folder, text), disk.omitted, err
+}
+
+// complain names a file of a kustomization that is not there, as one that the project generates before
+// it builds. Kustomize itself finds out after seconds, and names all that led there.
+func checkResourcesExist(dir, folder string, seen map[string]bool) error {
+	var k types.Kustomization
+	var file string
+	for _, name := range konfig.RecognizedKustomizationFileNames() {
+		if text, err := os.ReadFile(filepath.Join(dir, folder, name)); err == nil {
+			if file = filepath.Join(folder, name); yaml.Unmarshal(text, &k) != nil {
+				return nil // kustomize reports the syntax error
+			}
+		}
+	}
+	k.FixKustomization() // moves deprecated fields such as bases
+	seen[folder] = true
+	for _, entry := range slices.Concat(k.Resources, k.Components) {
+		at := filepath.Join(folder, entry)
+		switch info, err := os.Stat(filepath.Join(dir, at)); {
+		case seen[at] || filepath.IsAbs(entry) || remoteAddress.MatchString(entry):
+		case err != nil:
+			return fmt.Errorf("%s lists %s, which does not exist", file, entry)
+		case info.IsDir():
+			if err := checkResourcesExist(dir, at, seen); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}

@@ -1,0 +1,143 @@
+package discover
+
+import (
+	"bufio"
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
+	utilyaml "k8s.io/apimachinery/pkg/util/yaml"
+	"sigs.k8s.io/yaml"
+
+	"github.com/vmreplay/vmreplay/sim/apiserver/manifest"
+)
+
+// readText reads a file and normalizes its text.
+func readText(path string) ([]byte, error) {
+	text, err := os.ReadFile(path)
+	return normalizeText(text), err
+}
+
+// normalizeText converts text to UTF-8 with LF line endings and no byte order mark. Like kubectl,
+// it recognizes UTF-16 by the byte order mark.
+func normalizeText(text []byte) []byte {
+	if decoded, _, err := transform.Bytes(unicode.BOMOverride(transform.Nop), text); err == nil {
+		text = decoded
+	}
+	return bytes.ReplaceAll(text, []byte("\r\n"), []byte("\n"))
+}
+
+// documents returns the objects in a file of the repository, except those that are unrendered
+// templates. The data of a ConfigMap may contain templates for the program that reads it.
+func concreteObjects(from string, text []byte) []Object {
+	return slices.DeleteFunc(ParseObjects(from, text), func(o Object) bool {
+		content := maps.Clone(o.Object)
+		if o.GetKind() == "ConfigMap" {
+			delete(content, "data")
+		}
+		whole, _ := json.Marshal(content) // cannot fail: content was decoded from JSON
+		return o.GetKind() != crdKind && templateAction.Match(whole)
+	})
+}
+
+// templateAction matches an action of a Go template. It does not match the expressions that
+// controllers evaluate, such as "${{ outputs.commit }}" or "{{args.url}}".
+var templateAction = regexp.MustCompile(`(^|[^$])\{\{-?\s*([^A-Za-z\s]|\w+([^\w.[]|$))`)
+
+// objects returns the Kubernetes objects in a YAML or JSON text. It skips other documents:
+// repositories are full of values files, templates and settings.
+func ParseObjects(from string, text []byte) (all []Object) {
+	if !bytes.Contains(text, []byte("apiVersion")) {
+		return nil
+	}
+	contents, _ := splitDocuments(substituteVariables(text)) // syntaxProblem reports the errors that matter
+	for _, content := range contents {
+		o := Object{From: from}
+		if o.UnmarshalJSON(content) != nil || o.GetAPIVersion() == "" {
+			continue
+		}
+		if base := o.GetGenerateName(); base != "" && o.GetName() == "" { // scenarios refer to objects by name
+			o.SetName(strings.TrimRight(base, "-."))
+			o.SetGenerateName("")
+		}
+		if !o.IsList() {
+			all = append(all, o)
+			continue
+		}
+		_ = o.EachListItem(func(item runtime.Object) error { // the callback never fails
+			all = append(all, Object{Unstructured: *item.(*unstructured.Unstructured), From: from})
+			return nil
+		})
+	}
+	return all
+}
+
+// splitDocuments converts each document of a YAML or JSON text to JSON. It skips documents with
+// syntax errors and returns the first such error.
+func splitDocuments(text []byte) (all [][]byte, first error) {
+	if all, ok := splitJSON(text); ok {
+		return all, nil
+	}
+	reader, linesBefore := utilyaml.NewYAMLReader(bufio.NewReader(bytes.NewReader(text))), 0
+	for {
+		document, err := reader.Read()
+		if errors.Is(err, io.EOF) {
+			return all, first
+		}
+		var content []byte
+		if err == nil {
+			content, err = yaml.YAMLToJSON(document)
+		}
+		if err == nil {
+			all = append(all, content)
+		} else if first == nil {
+			first = atLine(err, document, linesBefore)
+		}
+		linesBefore += bytes.Count(document, []byte("\n")) + 1 // the reader drops the separator
+	}
+}
+
+// atLine returns the syntax error of a document with its line counted from the start of the file.
+func atLine(err error, document []byte, linesBefore int) error {
+	padded := append(bytes.Repeat([]byte("\n"), linesBefore), document...)
+	if _, again := yaml.YAMLToJSON(padded); again != nil {
+		err = again
+	}
+	if line, _ := manifest.TabIndent(padded, err); line > 0 {
+		return fmt.Errorf("line %d: %s", line, manifest.TabMessage)
+	}
+	return err
+}
+
+// splitJSON returns the values of a JSON stream, or false if text is not one.
+func splitJSON(text []byte) (all [][]byte, ok bool) {
+	for decoder := json.NewDecoder(bytes.NewReader(text)); ; {
+		var value json.RawMessage
+		if err := decoder.Decode(&value); err != nil {
+			return all, errors.Is(err, io.EOF)
+		}
+		all = append(all, value)
+	}
+}
+
+// syntaxProblem returns a message if a file that looks like a manifest cannot be parsed, or "".
+func syntaxProblem(file string, text []byte) string {
+	if !bytes.Contains(text, []byte("apiVersion")) || templateAction.Match(text) {
+		return ""
+	}
+	if _, err := splitDocuments(text); err != nil {
+		return fmt.Sprintf("the sample in %s, which cannot be parsed: %v", file, err)
+	}
+	return ""
+}

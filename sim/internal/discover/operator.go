@@ -1,0 +1,138 @@
+package discover
+
+import (
+	"fmt"
+	"path/filepath"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/lockstep"
+)
+
+// ProgramName is the name of the operator's process in scenarios and traces.
+const ProgramName = "operator"
+
+// An Operator describes how to run the operator of a repository.
+type Operator struct {
+	// Dir is the root of the repository. Other paths are relative to it.
+	Dir string
+	// Programs are the main packages, ordered by how likely each is the operator. The first one runs.
+	Programs []Program
+	// Source describes where the installation comes from, such as "config/default". It is empty if
+	// none was found.
+	Source string
+	// Pod holds the arguments, environment and files that the installation gives the program.
+	Pod lockstep.Pod
+	// Companions are the other processes of the repository that the installation starts.
+	Companions []Companion
+	// Installed are the objects of the installation, except CRDs and workloads.
+	Installed []Object
+	// CRDs define the operator's kinds, and any kinds of other projects that were added.
+	CRDs []Object
+	// Samples has one sample for each kind that has any.
+	Samples []Sample
+	// Missing has a message for each thing that was not found or was left out. Each is a noun phrase
+	// that completes "missing ...", usually followed by what to do.
+	Missing []string
+	// Stubs answer the operator's requests to systems outside the API server.
+	Stubs Stubs
+
+	repo        *repository
+	manifests   []Object // the objects in the repository's files
+	ownObjects  []Object // candidates for InstallOwnObjects
+	settings    []Object // candidates for InstallSettings
+	classes     []Object // the repository's StorageClasses, which samples may name
+	builtinCRDs []Object // describe the built-in kinds of the samples, if there are no CRDs
+}
+
+// Stubs holds the entries of a scenario's given.systems, given.exec and given.logs, by keyword.
+type Stubs map[string][]any
+
+// Find examines the repository, or the module of a repository, in dir.
+func Find(dir string, options Options) (*Operator, error) {
+	repo, err := options.scan(dir)
+	if err != nil {
+		return nil, err
+	}
+	o := &Operator{Dir: repo.dir, Programs: repo.rankPrograms(), repo: repo, manifests: repo.objects}
+	if err := o.selectProgram(dir, options.Main); err != nil {
+		return nil, err
+	}
+	installed, err := o.findInstallation(repo, options)
+	if err != nil {
+		return nil, err
+	}
+	o.Pod.Env, o.Pod.Args = withPodEnv(o.Pod.Env, o.Pod.Namespace), withUserArgs(o.Pod.Args, options.Args)
+	o.addImageFiles(repo)
+	o.findCRDs(installed)
+	o.dropRejected()
+	o.settings, o.classes = repo.settings(), repo.storageClasses()
+	if err := o.findSamples(installed, options.Kinds); err != nil {
+		return nil, err
+	}
+	if len(o.CRDs)+len(o.builtinCRDs) == 0 {
+		o.Missing = append(o.Missing, "CustomResourceDefinitions: in many repositories, `make manifests` generates them. If the operator has none, "+
+			"add a sample of a built-in kind with a label or annotation that the operator's code uses")
+	}
+	o.Missing = withoutDuplicates(o.Missing)
+	return o, nil
+}
+
+// selectProgram puts the program in the folder main first, if main is set. It fails if there is no
+// such program, or none at all in dir.
+func (o *Operator) selectProgram(dir, main string) error {
+	switch {
+	case main != "":
+		main = filepath.Clean(main)
+		i := slices.IndexFunc(o.Programs, func(p Program) bool { return p.Dir == main })
+		if i < 0 {
+			return fmt.Errorf("--main: expected a folder with a main function, found none in %s; the repository's programs are: %s", main, o.programDirs())
+		}
+		o.prefer(i)
+	case len(o.Programs) == 0 && len(o.repo.charts) > 0:
+		return fmt.Errorf("%s: expected the repository of an operator in Go, found only a Helm chart and no main function: vmreplay needs the operator's Go source", dir)
+	case len(o.Programs) == 0:
+		return fmt.Errorf("%s: expected the repository of an operator in Go, found no main function: pass the folder that holds the operator's go.mod", dir)
+	}
+	return nil
+}
+
+// findCRDs sets CRDs. installed are the objects of the installation.
+func (o *Operator) findCRDs(installed []Object) {
+	valid, problems := o.repo.crds(installed)
+	fromExamples, fromGoTypes := o.repo.uninstalledCRDs(valid)
+	o.CRDs, o.Missing = slices.Concat(valid, fromExamples, fromGoTypes), append(o.Missing, problems...)
+	if len(fromGoTypes) > 0 {
+		o.Missing = append(o.Missing, fmt.Sprintf("CRDs for %s: they are synthesized from the Go types, without a schema, so these objects are not validated. "+
+			"As for all custom resources, requests must use JSON", kindNames(fromGoTypes)))
+	}
+}
+
+// findSamples sets Samples, restricted to the given kinds if there are any.
+func (o *Operator) findSamples(installed []Object, kinds []string) error {
+	repo := o.repo
+	repo.addChartSamples(o.CRDs, installed)
+	repo.rbacGroups = rbacGroups(slices.Concat(installed, repo.objects))
+	var withoutSample []string
+	o.Samples, withoutSample = repo.samples(o.CRDs)
+	o.findPreviousSpecs()
+	if len(o.CRDs) == 0 {
+		o.Samples, o.builtinCRDs = repo.builtinSamples()
+	}
+	o.enableFeatures(repo)
+	unusable := repo.unusableSamples(o.CRDs, o.Samples)
+	if err := o.selectKinds(kinds); err != nil {
+		return err
+	}
+	o.reportSamples(unusable, withoutSample)
+	return nil
+}
+
+// withoutDuplicates keeps the first of equal messages: several kustomizations can share a base.
+func withoutDuplicates(messages []string) (kept []string) {
+	for _, message := range messages {
+		if !slices.Contains(kept, message) {
+			kept = append(kept, message)
+		}
+	}
+	return kept
+}

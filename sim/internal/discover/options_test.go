@@ -1,0 +1,66 @@
+package discover
+
+import (
+	"path/filepath"
+	"testing"
+
+	"github.com/vmreplay/vmreplay/sim/testfiles"
+)
+
+// The folder of a program stands for the repository that it is in.
+func TestChoiceOf(t *testing.T) {
+	root := testfiles.New(t, map[string]string{
+		"go.mod": "module example.com/op\n", "cmd/manager/main.go": "package main\n", "api/types.go": "package api\n",
+		"tool/go.mod": "module example.com/tool\n", "tool/main.go": "package main\n",
+	})
+	for _, tt := range []struct{ folder, main, root, program string }{
+		{".", "", ".", ""},
+		{"cmd/manager", "", ".", "cmd/manager"},
+		{"cmd/manager", "other", "cmd/manager", "other"},
+		{"api", "", "api", ""},
+		{"tool", "", "tool", ""},
+	} {
+		c := Options{Main: tt.main}
+		if got := c.Resolve(filepath.Join(root, tt.folder)); got != filepath.Join(root, tt.root) || c.Main != filepath.FromSlash(tt.program) {
+			t.Errorf("%s: the repository is %s, and the program %q; want %s and %q", tt.folder, got, c.Main, tt.root, tt.program)
+		}
+	}
+}
+
+// A module whose kinds lie beside it, in the same repository, has them.
+func TestFindAroundAModule(t *testing.T) {
+	dir := testfiles.New(t, map[string]string{
+		"crds/gears.yaml":          "{apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: gears.gears.example}, spec: {group: gears.example, scope: Namespaced, names: {kind: Gear, plural: gears}, versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object}}}]}}",
+		"src/go.mod":               "module gears.example",
+		"src/cmd/gear/main.go":     "package main\n\nfunc main() {}\n",
+		"src/cmd/operator/main.go": "package main\n\nfunc main() {}\n",
+	})
+	src := filepath.Join(dir, "src")
+	if o, err := Find(src, Options{}); err != nil || o.Dir != src || len(o.CRDs) != 0 {
+		t.Errorf("want the module alone while there is no repository, found %+v, %v", o, err)
+	}
+	r := gitRepository{t, dir}
+	r.git("init", "--quiet")
+	r.git("add", ".")
+	o, err := Find(src, Options{Main: "cmd/gear"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if o.Dir != dir || o.Programs[0].Dir != filepath.FromSlash("src/cmd/gear") || len(o.CRDs) != 1 {
+		t.Errorf("want a kind of %s for src/cmd/gear, found %d of %s for %s", dir, len(o.CRDs), o.Dir, o.Programs[0].Dir)
+	}
+}
+
+func TestOnly(t *testing.T) {
+	all := ParseObjects("", []byte("{apiVersion: a/v1, kind: Backup, metadata: {name: a}}\n---\n{apiVersion: a/v1, kind: Cluster, metadata: {name: b}}"))
+	o := &Operator{Samples: []Sample{{Object: all[0]}, {Object: all[1]}}}
+	if err := o.selectKinds(nil); err != nil || len(o.Samples) != 2 {
+		t.Errorf("want all where none is chosen, found %d, %v", len(o.Samples), err)
+	}
+	if err := o.selectKinds([]string{"cluster"}); err != nil || len(o.Samples) != 1 || o.Samples[0].GetKind() != "Cluster" {
+		t.Errorf("want the Cluster alone, found %v, %v", o.Samples, err)
+	}
+	if err := o.selectKinds([]string{"Backup"}); err == nil {
+		t.Error("want an error for a kind without an example")
+	}
+}

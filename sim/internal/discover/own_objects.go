@@ -1,0 +1,61 @@
+package discover
+
+import (
+	"maps"
+	"slices"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+)
+
+// InstallOwnObjects adds the operator's own Deployment, ReplicaSet and Pod to Installed if wanted
+// reports true for any of them. Some operators read their image there, or make their Deployment an
+// owner. It returns the added objects.
+func (o *Operator) InstallOwnObjects(wanted func(engine.Ref) bool) (added []Object) {
+	if !slices.ContainsFunc(o.ownObjects, func(own Object) bool { return wanted(own.Ref()) }) {
+		return nil
+	}
+	added, o.ownObjects = o.ownObjects, nil
+	o.Installed = append(o.Installed, added...)
+	return added
+}
+
+// self is what a cluster has of the operator: its pod, under what made it. Nobody makes another one: a
+// Deployment has the pod that it wants, and a StatefulSet, which would call it otherwise, wants none.
+func (w *workload) ownObjects() []Object {
+	own, pod := Object{Unstructured: *w.object.DeepCopy()}, Object{}
+	own.SetNamespace(w.namespace())
+	own.SetUID("operator")
+	template, _, _ := unstructured.NestedMap(own.Object, "spec", "template")
+	pod.SetUnstructuredContent(map[string]any{"apiVersion": "v1", "kind": "Pod", "metadata": map[string]any{}})
+	if meta, ok := template["metadata"].(map[string]any); ok {
+		pod.Object["metadata"] = meta
+	}
+	pod.SetName(podName)
+	pod.SetNamespace(w.namespace())
+	spec, _ := template["spec"].(map[string]any)
+	spec = maps.Clone(spec)
+	spec["nodeName"] = nodeName
+	pod.Object["spec"] = spec
+	pod.Object["status"] = map[string]any{
+		"phase": "Running", "podIP": "127.0.0.1", "podIPs": []any{map[string]any{"ip": "127.0.0.1"}},
+		"conditions": []any{map[string]any{"type": "Ready", "status": "True"}},
+	}
+	if own.GetKind() != "Deployment" {
+		_ = unstructured.SetNestedField(own.Object, int64(0), "spec", "replicas") // it was read there, as the next ones
+		return []Object{own, pod}
+	}
+	_ = unstructured.SetNestedField(own.Object, int64(1), "spec", "replicas")
+	set := Object{Unstructured: *own.DeepCopy()}
+	set.SetKind("ReplicaSet")
+	set.SetName(own.GetName() + "-1")
+	set.SetUID("operator-1")
+	set.SetOwnerReferences([]metav1.OwnerReference{*metav1.NewControllerRef(&own, own.GroupVersionKind())})
+	maps.DeleteFunc(set.Object["spec"].(map[string]any), func(field string, _ any) bool {
+		return !slices.Contains([]string{"replicas", "selector", "template"}, field)
+	})
+	pod.SetOwnerReferences([]metav1.OwnerReference{*metav1.NewControllerRef(&set, set.GroupVersionKind())})
+	return []Object{own, set, pod}
+}

@@ -1,0 +1,145 @@
+package discover
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/util/intstr"
+
+	"github.com/vmreplay/vmreplay/sim/lockstep"
+)
+
+// The operator runs in this pod, on this node.
+const (
+	podName  = "pod"
+	nodeName = "node-a"
+)
+
+// pod is what the program gets from its container.
+func (w *workload) pod(all []Object) lockstep.Pod {
+	d, c := w.deployment, w.container
+	p := lockstep.Pod{
+		Namespace: w.namespace(), ServiceAccount: d.Spec.Template.Spec.ServiceAccountName,
+		Env: w.env(all), Files: map[string]string{}, Services: services(d, c, all), WorkingDir: c.WorkingDir,
+	}
+	command := slices.Concat(withoutInit(c.Command), c.Args)
+	if len(command) > 0 && (len(c.Command) > 0 || w.isProgramPath(command[0])) {
+		p.Command, command = command[0], command[1:]
+	}
+	command, _ = w.withoutInitFiles(command)
+	for _, arg := range overrideFlags(command) {
+		p.Args = append(p.Args, expand(arg, p.Env))
+	}
+	for _, mount := range c.VolumeMounts {
+		volumes := d.Spec.Template.Spec.Volumes
+		i := slices.IndexFunc(volumes, func(v corev1.Volume) bool { return v.Name == mount.Name })
+		if i < 0 { // a StatefulSet claims it
+			volumes, i = []corev1.Volume{{}}, 0
+		}
+		switch v := volumes[i]; {
+		case v.Secret != nil:
+			p.Certificates = append(p.Certificates, mount.MountPath)
+			if v.Secret.Optional != nil && *v.Secret.Optional { // then the program makes it
+				if p.Secrets == nil {
+					p.Secrets = map[string]string{}
+				}
+				p.Secrets[v.Secret.SecretName] = mount.MountPath
+			}
+		case v.ConfigMap != nil:
+			maps.Copy(p.Files, configMapFiles(&mount, v.ConfigMap, all))
+		case v.Projected != nil:
+			for _, source := range v.Projected.Sources {
+				if source.Secret != nil && !slices.Contains(p.Certificates, mount.MountPath) {
+					p.Certificates = append(p.Certificates, mount.MountPath)
+				}
+				if of := source.ConfigMap; of != nil {
+					maps.Copy(p.Files, configMapFiles(&mount, &corev1.ConfigMapVolumeSource{LocalObjectReference: of.LocalObjectReference}, all))
+				}
+			}
+		case v.HostPath == nil && mount.MountPath != "/tmp": // everybody has that, and the machine its own
+			p.Files[strings.TrimSuffix(mount.MountPath, "/")+"/"] = ""
+		}
+	}
+	simplifyPod(&p)
+	return p
+}
+
+// calls says that the first argument of a container without a command is the program: some images begin
+// with what only starts it.
+func (w *workload) isProgramPath(arg string) bool {
+	name := path.Base(arg)
+	return path.IsAbs(arg) && (strings.HasPrefix(w.container.Name, name) || strings.HasPrefix(w.deployment.Name, name))
+}
+
+// alone spares a program the election of a leader where its environment or a mounted file has it
+// take part, as spared does for flags; and the search for who changes objects in its caches, which
+// takes three quarters of all runs. It reaches the server itself, and not by a process beside it that
+// gives kinds other names.
+func simplifyPod(p *lockstep.Pod) {
+	delete(p.Env, "KUBE_CACHE_MUTATION_DETECTOR")
+	delete(p.Env, "KUBECONFIG")
+	for name, value := range p.Env {
+		if value == "true" && strings.Contains(name, "LEADER_ELECT") && !strings.Contains(name, "DISABLE") {
+			p.Env[name] = "false"
+		}
+	}
+	for path, text := range p.Files {
+		p.Files[path] = strings.ReplaceAll(text, "leaderElect: true", "leaderElect: false")
+	}
+}
+
+// withUsual adds what most installations tell a pod of itself, and some programs end without.
+func withPodEnv(env map[string]string, namespace string) map[string]string {
+	all := map[string]string{"POD_NAME": podName, "POD_IP": "127.0.0.1", "NODE_NAME": nodeName}
+	for _, name := range []string{"POD_NAMESPACE", "OPERATOR_NAMESPACE"} {
+		all[name] = cmp.Or(namespace, "default")
+	}
+	maps.Copy(all, env)
+	return all
+}
+
+// services are the addresses of the Services before a container, and its ports there.
+func services(d *appsv1.Deployment, c *corev1.Container, all []Object) map[string]string {
+	ports := map[string]string{}
+	for _, object := range all {
+		var s corev1.Service
+		if object.GetKind() != "Service" || runtime.DefaultUnstructuredConverter.FromUnstructured(object.Object, &s) != nil || len(s.Spec.Selector) == 0 ||
+			!labels.SelectorFromSet(s.Spec.Selector).Matches(labels.Set(d.Spec.Template.Labels)) {
+			continue
+		}
+		for _, port := range s.Spec.Ports {
+			to := port.TargetPort
+			if i := slices.IndexFunc(c.Ports, func(p corev1.ContainerPort) bool { return p.Name == to.StrVal && p.Name != "" }); i >= 0 {
+				to = intstr.FromInt32(c.Ports[i].ContainerPort)
+			}
+			if to.IntValue() == 0 {
+				to = intstr.FromInt32(port.Port)
+			}
+			ports[fmt.Sprintf("%s.%s.svc:%d", s.Name, cmp.Or(s.Namespace, d.Namespace, "default"), port.Port)] = to.String()
+		}
+	}
+	return ports
+}
+
+// filesOf are those of a mounted ConfigMap, by their paths.
+func configMapFiles(mount *corev1.VolumeMount, volume *corev1.ConfigMapVolumeSource, all []Object) map[string]string {
+	files := map[string]string{}
+	for key, text := range dataOf("ConfigMap", volume.Name, all) {
+		switch {
+		case mount.SubPath == "":
+			files[filepath.Join(mount.MountPath, key)] = text
+		case mount.SubPath == key:
+			files[mount.MountPath] = text
+		}
+	}
+	return files
+}

@@ -1,0 +1,57 @@
+package discover
+
+import (
+	"testing"
+
+	"github.com/vmreplay/vmreplay/sim/testfiles"
+)
+
+// Of two programs the operator is the one that a chart beside it installs, or that is called so and
+// runs reconcilers; where nothing else tells them apart, the one that is called more plainly.
+func TestRank(t *testing.T) {
+	manager := []string{"", "sigs.k8s.io/controller-runtime"}
+	for _, c := range []struct {
+		mains map[string][]string
+		chart string
+		want  string
+	}{
+		{map[string][]string{"driver": manager, "gears": {"", "gears.example/operator"}}, "gears/charts", "gears"},
+		{map[string][]string{"driver": manager, "gears": {"", "gears.example/operator"}}, "charts", "driver"},
+		{map[string][]string{"big-gears": manager, "gears": manager}, "charts", "gears"},
+		{map[string][]string{"cmd/brake": {"", "lib.example/leaderelection", "lib.example/controller"}, "cmd/controller": {"", "gears.example/reconciler/gear"}}, "charts", "cmd/controller"},
+		{map[string][]string{"cmd/gear-brake": {"", "lib.example/leaderelection"}, "cmd/gear-controller": {"", "lib.example/leaderelection"}}, "charts", "cmd/gear-controller"},
+	} {
+		if got := (&repository{mains: c.mains, charts: []string{c.chart}}).rankPrograms()[0].Dir; got != c.want {
+			t.Errorf("of %v with a chart in %s: want %s, got %s", c.mains, c.chart, c.want, got)
+		}
+	}
+}
+
+// The main function of a large operator may leave it to a package to make the manager.
+func TestRankOfThinMain(t *testing.T) {
+	dir := testfiles.New(t, map[string]string{
+		"go.mod":              "module gears.example",
+		"main.go":             "package main\n\nimport \"gears.example/cmd/all\"\n",
+		"cmd/all/all.go":      "package all\n\nimport \"gears.example/internal/one\"\n",
+		"cmd/ring/main.go":    "package main\n\nimport ctrl \"sigs.k8s.io/controller-runtime\"\n",
+		"cmd/ring/Makefile":   "\tgo build ./cmd/ring\n\tgo build main.go\n",
+		"internal/one/one.go": "package one\n\nvar mgr, err = ctrl.NewManager(config, options)\n",
+	})
+	found, err := scanRepository(dir)
+	if err != nil || found.rankPrograms()[0].Dir != "." {
+		t.Errorf("want the program in the root, got %v and %+v", err, found.rankPrograms())
+	}
+}
+
+// Where several programs could be the operator, the container says which one it starts.
+func TestProgramThatIsStarted(t *testing.T) {
+	dir := testfiles.New(t, map[string]string{
+		"cmd/operator/main.go": "package main\nfunc main() {}\n", "cmd/gears-master/main.go": "package main\nfunc main() {}\n",
+		"deploy.yaml": `{apiVersion: apps/v1, kind: Deployment, metadata: {name: gears-operator}, spec: {template: {spec: {containers: [{name: master, image: gears, command: [/bin/gears-master]}]}}}}`,
+	})
+	for _, tt := range []struct{ main, want string }{{"", "cmd/gears-master"}, {"cmd/operator", "cmd/operator"}} {
+		if o, err := Find(dir, Options{Main: tt.main}); err != nil || o.Programs[0].Dir != tt.want {
+			t.Errorf("--main=%s: want %s, got %+v, %v", tt.main, tt.want, o, err)
+		}
+	}
+}

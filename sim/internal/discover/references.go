@@ -1,0 +1,126 @@
+package discover
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+)
+
+var (
+	// reads is a field that names a Secret or ConfigMap to be read: "tokenSecretRef".
+	readsField = regexp.MustCompile(`(?i)(secret|configmap)(key)?(ref|selector|reference)?$`)
+	// writes is one that names where something is put: "writeConnectionSecretToRef".
+	writesField = regexp.MustCompile(`(?i)^(write|publish|target|output|dest)`)
+)
+
+// AddMissingReferences synthesizes the Secrets and ConfigMaps that specs refer to and adds them to
+// Related: users have these objects, but repositories rarely publish them. exists reports whether
+// the cluster has an object already, notFound whether the operator looked for it without success.
+// It returns the added objects.
+func (s *Sample) AddMissingReferences(specs []any, exists, notFound func(engine.Ref) bool) (added []Object) {
+	for _, o := range append(referencedObjects(specs, s.NamespaceOrDefault()), s.referencesNotFound(specs, notFound)...) {
+		if !exists(o.Ref()) && !containsObject(s.Related, &o) {
+			added = append(added, o)
+		}
+	}
+	s.Related = append(s.Related, added...)
+	return added
+}
+
+// missed are the Secrets and ConfigMaps that any field names, and that the operator did not find. It
+// stops at the first: so what other fields called the same name is missed, too.
+func (s *Sample) referencesNotFound(specs any, notFound func(engine.Ref) bool) (all []Object) {
+	fields := map[string]bool{}
+	var visit func(field string, value any)
+	visit = func(field string, value any) {
+		switch v := value.(type) {
+		case map[string]any:
+			for _, key := range slices.Sorted(maps.Keys(v)) {
+				visit(key, v[key])
+			}
+		case []any:
+			for _, inner := range v {
+				visit(field, inner)
+			}
+		case string:
+			for _, kind := range []string{"Secret", "ConfigMap"} {
+				o, namesKind := placeholderObject(kind, v, s.NamespaceOrDefault(), nil), strings.Contains(strings.ToLower(field), strings.ToLower(kind))
+				if v != "" && (notFound(o.Ref()) || namesKind && fields[field]) && !containsObject(all, &o) {
+					all, fields[field] = append(all, o), true
+				}
+			}
+		}
+	}
+	visit("", specs)
+	visit("", specs) // what stood before the first that was missed
+	return all
+}
+
+// namedIn are the Secrets and ConfigMaps that a value refers to, with all keys that it reads.
+func referencedObjects(value any, namespace string) (all []Object) {
+	add := func(o Object) {
+		i := slices.IndexFunc(all, func(known Object) bool { return known.Ref() == o.Ref() })
+		if i < 0 {
+			all = append(all, o)
+			return
+		}
+		data, _ := all[i].Object["data"].(map[string]any)
+		more, _ := o.Object["data"].(map[string]any)
+		maps.Copy(data, more)
+	}
+	switch v := value.(type) {
+	case map[string]any:
+		for _, key := range slices.Sorted(maps.Keys(v)) {
+			field, _ := v[key].(map[string]any)
+			if name, _ := field["name"].(string); name != "" && readsField.MatchString(key) && !writesField.MatchString(key) {
+				add(placeholderObject(key, name, namespace, field))
+			}
+			for _, o := range referencedObjects(v[key], namespace) {
+				add(o)
+			}
+		}
+	case []any:
+		for _, inner := range v {
+			for _, o := range referencedObjects(inner, namespace) {
+				add(o)
+			}
+		}
+	}
+	return all
+}
+
+// referred is an object as a field refers to it. Nobody knows what stands in it.
+func placeholderObject(key, name, namespace string, field map[string]any) Object {
+	o := Object{}
+	o.SetUnstructuredContent(map[string]any{"apiVersion": "v1", "kind": "ConfigMap", "data": map[string]any{}})
+	if strings.Contains(strings.ToLower(key), "secret") {
+		o.SetKind("Secret")
+	}
+	text := map[string]string{"ConfigMap": "name", "Secret": "bmFtZQ=="}[o.GetKind()]
+	keys := []string{"username", "password"}
+	if one, _ := field["key"].(string); one != "" {
+		keys = []string{one}
+	}
+	for _, key := range keys {
+		o.Object["data"].(map[string]any)[key] = text
+	}
+	o.SetName(name)
+	o.SetNamespace(namespace)
+	if other, _ := field["namespace"].(string); other != "" {
+		o.SetNamespace(other)
+	}
+	return o
+}
+
+// names says that an example refers to an object beside it, which its user may make later.
+func (o *Object) RefersTo(other Object) bool {
+	spec, _ := json.Marshal(o.Object["spec"]) // what was read can be written
+	isSource := slices.Contains(slices.Collect(maps.Values(o.GetAnnotations())), other.NamespaceOrDefault()+"/"+other.GetName())
+	return isSource || other.GetKind() != "Namespace" && bytes.Contains(spec, fmt.Appendf(nil, "%q", other.GetName()))
+}

@@ -1,0 +1,34 @@
+package discover
+
+import (
+	"testing"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/vmreplay/vmreplay/sim/testfiles"
+)
+
+// An operator without kinds of its own is tried with what its documentation marks for it, and with
+// the Secret that this names.
+func TestMarked(t *testing.T) {
+	dir := testfiles.New(t, map[string]string{
+		"go.mod":  "module example.com/restarter\n",
+		"main.go": "package main\n\nconst wanted = \"restarter.example.com/on-change\"\n\nfunc main() { println(wanted) }\n",
+		"README.md": "# Restarter\n```yaml\napiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: web\n" +
+			"  annotations: {restarter.example.com/on-change: \"true\"}\nspec:\n  template:\n    metadata: {labels: {app: web}}\n" +
+			"    spec:\n      containers:\n      - {name: web, image: web, envFrom: [{secretRef: {name: login}}]}\n```\n",
+		"examples/other.yaml":  "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: other, annotations: {somebody.else/wants: \"true\"}}\n",
+		"examples/usual.yaml":  "apiVersion: v1\nkind: Service\nmetadata: {name: usual, labels: {app.kubernetes.io/name: web}}\nspec: {ports: [{port: 80}]}\n",
+		"examples/broken.yaml": "apiVersion: apps/v1\nkind: DaemonSet\nmetadata: {name: none, annotations: {restarter.example.com/on-change: \"true\"}}\nspec: {}\n",
+	})
+	o, err := Find(dir, Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if len(o.Samples) != 1 || o.Samples[0].GetKind() != "Deployment" || o.Samples[0].From != "README.md:3" {
+		t.Fatalf("want the Deployment of README.md alone, got %+v", o.Samples)
+	}
+	if selector, _, _ := unstructured.NestedString(o.Samples[0].Object.Object, "spec", "selector", "matchLabels", "app"); selector != "web" {
+		t.Errorf("want a selector for its pods, got %v", o.Samples[0].Object)
+	}
+}

@@ -1,0 +1,133 @@
+package discover
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	rbacv1 "k8s.io/api/rbac/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	apischema "k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/vmreplay/vmreplay/sim/apiserver/crd"
+)
+
+// foreign are the objects of other projects' kinds, by their files.
+func (repo *repository) foreignObjects(kinds []Object) map[string][]Object {
+	all := map[string][]Object{}
+	for _, o := range repo.objects {
+		if !isServed(kinds, o) {
+			all[o.From] = append(all[o.From], o)
+		}
+	}
+	return all
+}
+
+// known are the groups of kinds that roles allow to read.
+func rbacGroups(objects []Object) map[string]bool {
+	groups := map[string]bool{}
+	for _, o := range objects {
+		var role rbacv1.ClusterRole
+		if !strings.HasSuffix(o.GetKind(), "Role") || runtime.DefaultUnstructuredConverter.FromUnstructured(o.Object, &role) != nil {
+			continue
+		}
+		for _, rule := range role.Rules {
+			for _, group := range rule.APIGroups {
+				groups[group] = true
+			}
+		}
+	}
+	return groups
+}
+
+// Foreign are the kinds of other projects that examples have beside them.
+func (o *Operator) ForeignKinds() (all []apischema.GroupKind) {
+	for i := range o.Samples {
+		for _, f := range o.Samples[i].Foreign {
+			if of := f.GroupVersionKind().GroupKind(); !slices.Contains(all, of) {
+				all = append(all, of)
+			}
+		}
+	}
+	return all
+}
+
+// Adopt gives the examples their owners. An object of another project's kind has no
+// controller here. What such controllers do first is to own what their object refers to, and
+// many operators wait for that: so it is done from the start. Kinds that nobody defines are
+// left out.
+func (o *Operator) SetForeignOwners() {
+	for i := range o.Samples {
+		s := &o.Samples[i]
+		all := s.Foreign
+		s.Foreign = nil
+		for _, f := range all {
+			i := slices.IndexFunc(o.CRDs, func(kind Object) bool { return definesKindOf(kind, f) })
+			if i < 0 {
+				continue
+			}
+			f, err := asStored(o.CRDs[i], f)
+			if err != nil {
+				continue
+			}
+			if f.Cluster = isClusterScoped(o.CRDs, f); !f.Cluster {
+				f.SetNamespace(f.NamespaceOrDefault())
+			}
+			f.SetUID(uidOf(f))
+			s.Foreign = append(s.Foreign, f)
+			setOwner(f, &s.Object)
+			for k := range s.Related {
+				setOwner(f, &s.Related[k])
+			}
+		}
+	}
+}
+
+// stored is an object as the server keeps it: without the fields that only an older version of its kind had.
+func asStored(kind, o Object) (Object, error) {
+	r, err := crd.Define(kind.Object)
+	if err != nil {
+		return o, err
+	}
+	o = toStorageVersion(kind, o)
+	decoded, err := r.Rules.Code().Codec.Decode(o.Object)
+	if err != nil {
+		return o, err
+	}
+	o.Object, err = r.Rules.Code().Codec.Encode(decoded)
+	if err != nil {
+		return o, err
+	}
+	return o, validateCustom(kind, o)
+}
+
+func uidOf(f Object) types.UID { return types.UID(fmt.Sprintf("%s-%s", f.GetKind(), f.GetName())) }
+
+// own makes an object the owner of another one that it refers to.
+func setOwner(owner Object, o *Object) {
+	if !hasReference(owner.Object["spec"], o.GetKind(), o.GetName()) {
+		return
+	}
+	o.Unstructured = *o.DeepCopy()
+	o.SetOwnerReferences([]metav1.OwnerReference{*metav1.NewControllerRef(&owner, owner.GroupVersionKind())})
+}
+
+// refers says that a name stands beside a kind, anywhere in a value.
+func hasReference(value any, kind, name string) bool {
+	switch v := value.(type) {
+	case map[string]any:
+		if v["kind"] == kind && v["name"] == name {
+			return true
+		}
+		for _, inner := range v {
+			if hasReference(inner, kind, name) {
+				return true
+			}
+		}
+	case []any:
+		return slices.ContainsFunc(v, func(inner any) bool { return hasReference(inner, kind, name) })
+	}
+	return false
+}

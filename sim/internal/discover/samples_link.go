@@ -1,0 +1,107 @@
+package discover
+
+import (
+	"maps"
+	"slices"
+	"strings"
+)
+
+// link puts beside an example those of other kinds that it names, as a Backup does its Cluster: they
+// are there before. Made-up ones are made to name some: a field that is called as a kind is, like
+// "stage", "clusterName" or "clusterRef", refers to one.
+func linkSamples(samples []Sample, kinds []Object) {
+	done := map[*Sample]bool{}
+	var visit func(s *Sample)
+	visit = func(s *Sample) {
+		if done[s] {
+			return
+		}
+		done[s] = true
+		if !s.Synthesized {
+			for i := range samples {
+				if other := &samples[i]; !other.Synthesized && other.GetName() != s.GetName() && s.RefersTo(other.Object) && !s.groupHasKind(other, samples) {
+					visit(other)
+					s.addRelated(other)
+				}
+			}
+			for i := range s.alternatives {
+				visit(&s.alternatives[i])
+			}
+			return
+		}
+		next := Sample{Object: Object{Unstructured: *s.DeepCopy(), From: s.From, Cluster: s.Cluster}, Synthesized: true, Related: slices.Clone(s.Related)}
+		next.setReferences(next.Object.Object["spec"], func(kind string) *Sample {
+			i := slices.IndexFunc(samples, func(other Sample) bool {
+				return strings.EqualFold(other.GetKind(), kind) && !s.groupHasKind(&other, samples)
+			})
+			if i < 0 || &samples[i] == s {
+				return nil
+			}
+			visit(&samples[i])
+			return &samples[i]
+		})
+		if i := slices.IndexFunc(kinds, func(k Object) bool { return definesKindOf(k, s.Object) }); i >= 0 && validateCustom(kinds[i], next.Object) == nil {
+			*s = next
+		}
+	}
+	for i := range samples {
+		visit(&samples[i])
+	}
+}
+
+// hasOwn says that the group of an example has a kind that is called as that of another group's: an
+// operator that moves to a new group has all kinds twice.
+func (s *Sample) groupHasKind(other *Sample, samples []Sample) bool {
+	own := s.GroupVersionKind().GroupKind()
+	own.Kind = other.GetKind()
+	return other.GroupVersionKind().GroupKind() != own && slices.ContainsFunc(samples, func(o Sample) bool { return o.GroupVersionKind().GroupKind() == own })
+}
+
+// refer sets the names in a value, by the examples of kinds that example gives.
+func (s *Sample) setReferences(value any, example func(kind string) *Sample) {
+	fields, ok := value.(map[string]any)
+	if list, isList := value.([]any); isList {
+		for _, item := range list {
+			s.setReferences(item, example)
+		}
+	}
+	if !ok {
+		return
+	}
+	if kind, _ := fields["kind"].(string); kind != "" && fields["name"] != nil {
+		if other := example(kind); other != nil && s.addRelated(other) {
+			fields["name"] = other.GetName()
+		}
+		return
+	}
+	for _, name := range slices.Sorted(maps.Keys(fields)) {
+		inner := fields[name]
+		other := example(strings.TrimSuffix(strings.TrimSuffix(name, "Name"), "Ref"))
+		object, _ := inner.(map[string]any)
+		_, isText := inner.(string)
+		switch {
+		case other == nil || !isText && object["name"] == nil || !s.addRelated(other):
+			s.setReferences(inner, example)
+		case isText:
+			fields[name] = other.GetName()
+		default:
+			object["name"] = other.GetName()
+		}
+	}
+}
+
+// needs has another example beside this one, in one namespace. It says whether that can be.
+func (s *Sample) addRelated(other *Sample) bool {
+	if !s.Cluster && !other.Cluster {
+		if s.GetNamespace() != "" && s.NamespaceOrDefault() != other.NamespaceOrDefault() {
+			return false
+		}
+		s.SetNamespace(other.NamespaceOrDefault())
+	}
+	for _, o := range append(slices.Clone(other.Related), other.Object) {
+		if o.Ref() != s.Object.Ref() && !containsObject(s.Related, &o) {
+			s.Related = append(s.Related, o)
+		}
+	}
+	return true
+}

@@ -1,0 +1,65 @@
+package discover
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+)
+
+// What is made up names the examples that there are of other kinds, and has them beside it.
+func TestLink(t *testing.T) {
+	var kinds []Object
+	for kind, fields := range map[string]string{
+		"Mill": "{}", "Gear": "{millName: {type: string}, of: {type: object, properties: {kind: {type: string, enum: [Mill]}, name: {type: string}}, required: [kind, name]}}",
+		"Wheel": "{gearRef: {type: object, properties: {name: {type: string}}, required: [name]}, size: {type: string}}",
+		"Press": "{at: {type: string}}",
+	} {
+		kinds = append(kinds, ParseObjects("", fmt.Appendf(nil, `{apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: %[2]ss.gears.example}, spec: {
+  group: gears.example, scope: Namespaced, names: {kind: %[1]s, plural: %[2]ss, singular: %[2]s, listKind: %[1]sList},
+  versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object, properties: {spec: {type: object, properties: %[3]s, required: %[4]s}}}}}]}}`,
+			kind, strings.ToLower(kind), fields, map[string]string{"Mill": "[]", "Press": "[]", "Gear": "[millName, of]", "Wheel": "[gearRef, size]"}[kind]))...)
+	}
+	slices.SortFunc(kinds, func(a, b Object) int { return strings.Compare(b.GetName(), a.GetName()) }) // Wheel comes first
+	tree := &repository{objects: append(
+		ParseObjects("config/samples/mill.yaml", []byte(`{apiVersion: gears.example/v1, kind: Mill, metadata: {name: old, namespace: river}, spec: {}}`)),
+		ParseObjects("config/samples/press.yaml", []byte(`{apiVersion: gears.example/v1, kind: Press, metadata: {name: new}, spec: {at: old}}`))...)}
+	samples, _ := tree.samples(kinds)
+	found := map[string]any{}
+	for _, s := range samples {
+		var with []string
+		for _, o := range s.Related {
+			with = append(with, o.Ref().Key())
+		}
+		found[s.GetKind()] = []any{s.NamespaceOrDefault(), s.Object.Object["spec"], with}
+	}
+	want := map[string]any{
+		"Mill":  []any{"river", map[string]any{}, []string(nil)},
+		"Press": []any{"river", map[string]any{"at": "old"}, []string{"river/old"}}, // as its own example says
+		"Gear":  []any{"river", map[string]any{"millName": "old", "of": map[string]any{"kind": "Mill", "name": "old"}}, []string{"river/old"}},
+		"Wheel": []any{"river", map[string]any{"gearRef": map[string]any{"name": "example"}, "size": "example"}, []string{"river/old", "river/example"}},
+	}
+	if diff := cmp.Diff(want, found); diff != "" {
+		t.Errorf("(-want +got)\n%s", diff)
+	}
+}
+
+// Where an operator has all kinds in an old group and in a new one, an example has what it names from
+// its own.
+func TestLinkInOneGroup(t *testing.T) {
+	sample := func(group, kind, name, spec string) Sample {
+		return Sample{Object: ParseObjects("", fmt.Appendf(nil, "{apiVersion: %s/v1, kind: %s, metadata: {name: %s}, spec: {%s}}", group, kind, name, spec))[0]}
+	}
+	samples := []Sample{
+		sample("old.example", "Mill", "river", ""), sample("new.example", "Mill", "river", ""),
+		sample("old.example", "Gear", "one", "mill: river"), sample("new.example", "Gear", "one", "mill: river"),
+	}
+	linkSamples(samples, nil)
+	for _, s := range samples[2:] {
+		if len(s.Related) != 1 || s.Related[0].GetAPIVersion() != s.GetAPIVersion() {
+			t.Errorf("want the Mill of %s beside its Gear, found %v", s.GetAPIVersion(), s.Related)
+		}
+	}
+}

@@ -1,0 +1,31 @@
+package discover
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+// Whoever wrote an example that cannot be used is told why.
+func TestFaultyExamples(t *testing.T) {
+	for text, want := range map[string]string{
+		"apiVersion: operator.example/v1\nkind: Widget\nmetadata: {name: a}\nspec: {size: many}\n":                               "it refuses that of config/samples/widget.yaml: Widget.operator.example \"a\" is invalid: spec.size",
+		"apiVersion: v1\nkind: Secret\n---\napiVersion: operator.example/v1\nkind: Widget\nmetadata: {name: a}\nspec:\n\ta: 1\n": "config/samples/widget.yaml, which cannot be parsed: line 8: this line is indented with a tab",
+	} {
+		dir := t.TempDir()
+		if err := os.CopyFS(dir, os.DirFS("../../../fixtures/operator")); err != nil {
+			t.Fatal(err)
+		}
+		if err := os.WriteFile(filepath.Join(dir, "config/samples/widget.yaml"), []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		o, err := Find(dir, Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if missing := strings.Join(o.Missing, "\n"); !strings.Contains(missing, want) {
+			t.Errorf("want %q, found\n%s", want, missing)
+		}
+	}
+}

@@ -1,0 +1,97 @@
+package discover
+
+import (
+	"cmp"
+	"maps"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+)
+
+// SampleOfRuntimeKind returns a sample of a kind that the operator defines at run time; most of such
+// an operator's work is on objects of those kinds. created is a CRD that the operator created for s.
+// The result has, as its related object, the sample of s's kind that defines the result's kind. It is
+// nil if s does not name the kind of created, or if the repository has no such pair of samples.
+func (o *Operator) SampleOfRuntimeKind(s *Sample, created map[string]any) *Sample {
+	createdKind, _, _ := unstructured.NestedString(created, "spec", "names", "kind")
+	scope, _, _ := unstructured.NestedString(created, "spec", "scope")
+	path, cluster := pathTo(s.Object.Object["spec"], createdKind), scope == "Cluster"
+	if path == nil {
+		return nil
+	}
+	path = append([]string{"spec"}, path...)
+	var pairs [][2]Object // of one that defines, and one of its kind
+	for _, definer := range o.manifests {
+		name, _, _ := unstructured.NestedString(definer.Object, path...)
+		if definer.GroupVersionKind() != s.GroupVersionKind() || name == "" || o.repo.locateObject(definer).isInvalid() || definer.Object["status"] != nil {
+			continue
+		}
+		if i := slices.IndexFunc(o.manifests, func(x Object) bool { return o.isExampleOf(name, definer, x) }); i >= 0 {
+			pairs = append(pairs, [2]Object{definer, o.manifests[i]})
+		}
+	}
+	if len(pairs) == 0 {
+		return nil
+	}
+	best := slices.MinFunc(pairs, func(a, b [2]Object) int {
+		return cmp.Or(cmp.Compare(o.embeddedRank(a[0]), o.embeddedRank(b[0])), cmp.Compare(o.repo.locateObject(a[0]).rank(), o.repo.locateObject(b[0]).rank()), cmp.Compare(size(a[0]), size(b[0])))
+	})
+	definer, example := best[0], best[1]
+	definer.Cluster, example.Cluster = s.Cluster, cluster
+	gvk := example.GroupVersionKind()
+	plural, _ := meta.UnsafeGuessKindToResource(gvk)
+	kind := &Object{}
+	kind.Object = (&goKind{kind: gvk.Kind, versions: []string{gvk.Version}, cluster: cluster}).toCRD(plural.GroupResource())
+	return &Sample{Object: example, Related: []Object{definer}, RuntimeCRD: kind}
+}
+
+// pathTo is the first field that has a text, or nil.
+func pathTo(content any, text string) []string {
+	fields, _ := content.(map[string]any)
+	for _, name := range slices.Sorted(maps.Keys(fields)) {
+		if fields[name] == text {
+			return []string{name}
+		}
+		if below := pathTo(fields[name], text); below != nil {
+			return append([]string{name}, below...)
+		}
+	}
+	return nil
+}
+
+// isExampleOf says that an object is one that a user would make of the kind that another one defines.
+func (o *Operator) isExampleOf(kind string, definer, x Object) bool {
+	return x.GetKind() == kind && filepath.Dir(x.From) == filepath.Dir(definer.From) && x.GetName() != "" && strings.Contains(x.GroupVersionKind().Group, ".") &&
+		x.Object["status"] == nil && !o.repo.locateObject(x).isInvalid() && !o.repo.locateObject(x).has("assert", "asserts", "assertion", "assertions") && !isServed(o.CRDs, x)
+}
+
+// embeddedRank ranks what defines a kind by the objects that it has in it: best are those that any cluster
+// takes, as with none there is little to do, and with those of other projects nothing can be done.
+func (o *Operator) embeddedRank(definer Object) int {
+	const usual, none, foreign = 0, 1, 2
+	rank := none
+	var look func(any)
+	look = func(content any) {
+		switch x := content.(type) {
+		case []any:
+			for _, item := range x {
+				look(item)
+			}
+		case map[string]any:
+			inner := Object{Unstructured: unstructured.Unstructured{Object: x}}
+			switch {
+			case inner.GetKind() == "" || x["metadata"] == nil:
+				look(slices.Collect(maps.Values(x)))
+			case !isServed(o.CRDs, inner):
+				rank = foreign
+			case rank == none:
+				rank = usual
+			}
+		}
+	}
+	look(definer.Object["spec"])
+	return rank
+}

@@ -1,0 +1,176 @@
+package discover
+
+import (
+	"encoding/json"
+	"fmt"
+	"maps"
+	"math"
+	"regexp"
+	"slices"
+	"strings"
+
+	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+
+	"github.com/vmreplay/vmreplay/sim/apiserver/crd"
+)
+
+type schema = apiextensionsv1.JSONSchemaProps
+
+// mostAttempts is how many objects are made up of a kind until the server takes one.
+const maxAttempts = 24
+
+// madeUp is the smallest object of a kind that the server takes, if it can be told from the
+// schema. Where rules ask for one of several fields, each is tried.
+func synthesize(kind Object) (o Object, ok bool) {
+	var d apiextensionsv1.CustomResourceDefinition
+	r, err := crd.Define(kind.Object)
+	if err != nil || runtime.DefaultUnstructuredConverter.FromUnstructured(kind.Object, &d) != nil {
+		return o, false
+	}
+	i := slices.IndexFunc(d.Spec.Versions, func(v apiextensionsv1.CustomResourceDefinitionVersion) bool { return v.Name == r.Version })
+	if i < 0 || d.Spec.Versions[i].Schema == nil || d.Spec.Versions[i].Schema.OpenAPIV3Schema == nil {
+		return o, false
+	}
+	whole := d.Spec.Versions[i].Schema.OpenAPIV3Schema
+	if len(whole.Properties) == 0 && whole.XPreserveUnknownFields != nil { // it takes all, and tells nothing
+		return o, false
+	}
+	if _, has := whole.Properties["spec"]; has && !slices.Contains(whole.Required, "spec") {
+		whole.Required = append(whole.Required, "spec")
+	}
+	for attempt := range maxAttempts {
+		o = Object{}
+		o.SetUnstructuredContent(synthesizer(attempt).object(whole))
+		o.SetGroupVersionKind(r.GVK())
+		o.SetName("example")
+		if validateCustom(kind, o) == nil {
+			return o, true
+		}
+	}
+	return o, false
+}
+
+// An attempted object has other optional fields than the ones before: none at first.
+type synthesizer int
+
+// smallest is a value that a schema takes, with as little in it as may be.
+func (a synthesizer) minimal(s *schema) any {
+	var value any
+	switch {
+	case s.Default != nil && json.Unmarshal(s.Default.Raw, &value) == nil:
+		return value
+	case len(s.Enum) > 0:
+		for _, choice := range s.Enum {
+			if _ = json.Unmarshal(choice.Raw, &value); value != "" { // an empty word means none
+				break
+			}
+		}
+		return value
+	case s.XIntOrString:
+		return int64(1)
+	}
+	switch s.Type {
+	case "object":
+		return a.object(s)
+	case "array":
+		items := []any{}
+		for range deref(s.MinItems) {
+			items = append(items, a.minimal(s.Items.Schema))
+		}
+		return items
+	case "integer":
+		return int64(minimalNumber(s))
+	case "number":
+		return minimalNumber(s)
+	case "boolean":
+		return false
+	}
+	return matchingString(s)
+}
+
+func deref(n *int64) int64 {
+	if n == nil {
+		return 0
+	}
+	return *n
+}
+
+// object has the fields that are demanded and have no default.
+func (a synthesizer) object(s *schema) map[string]any {
+	fields := map[string]any{}
+	for _, name := range append(a.optionalFields(s), s.Required...) {
+		if field, known := s.Properties[name]; known && field.Default == nil {
+			fields[name] = a.minimal(&field)
+		}
+	}
+	if s.AdditionalProperties != nil && s.AdditionalProperties.Schema != nil {
+		for i := range deref(s.MinProperties) {
+			fields[fmt.Sprintf("example-%d", i+1)] = a.minimal(s.AdditionalProperties.Schema)
+		}
+	}
+	return fields
+}
+
+// asked are the fields that a rule speaks of.
+var ruleField = regexp.MustCompile(`\bself\.(\w+)`)
+
+// chosen are fields that a schema asks for in a way that does not say which: as one of
+// several alternatives, or in a rule.
+func (a synthesizer) optionalFields(s *schema) (names []string) {
+	for _, choices := range [][]schema{s.OneOf, s.AnyOf} {
+		if len(choices) > 0 {
+			names = append(names, choices[int(a)%len(choices)].Required...)
+		}
+	}
+	if len(s.XValidations) == 0 || a == 0 {
+		return names
+	}
+	var all []string
+	for _, rule := range s.XValidations {
+		for _, field := range ruleField.FindAllStringSubmatch(rule.Rule, -1) {
+			all = append(all, field[1])
+		}
+	}
+	all = append(all, slices.Sorted(maps.Keys(s.Properties))...)
+	return append(names, all[int(a-1)%len(all):][:1]...)
+}
+
+// number is one, or the next to it that is allowed.
+func minimalNumber(s *schema) float64 {
+	n := 1.0
+	if s.Minimum != nil {
+		if n = max(n, math.Ceil(*s.Minimum)); s.ExclusiveMinimum && n == *s.Minimum {
+			n++
+		}
+	}
+	if s.Maximum != nil {
+		n = min(n, *s.Maximum)
+	}
+	if s.MultipleOf != nil && *s.MultipleOf > 0 {
+		n = math.Ceil(n / *s.MultipleOf) * *s.MultipleOf
+	}
+	return n
+}
+
+// likely are texts of which one fits most patterns and formats.
+var candidateStrings = []string{"example", "example.com", "https://example.com", "1", "1s", "1Gi", "1.0.0", "v1.0.0", "10.0.0.1", "10.0.0.0/24", "2030-01-01T00:00:00Z",
+	"EXAMPLE", "UTC", "* * * * *", "example/example", "00:00", "ZXhhbXBsZQ==", "sha256:" + strings.Repeat("0", 64), strings.Repeat("0", 40)}
+
+var formatExamples = map[string]string{"date-time": "2030-01-01T00:00:00Z", "date": "2030-01-01", "duration": "1s", "uri": "https://example.com", "ipv4": "10.0.0.1", "ipv6": "fd00::1",
+	"cidr": "10.0.0.0/24", "email": "user@example.com", "hostname": "example.com", "uuid": "00000000-0000-4000-8000-000000000000", "byte": "ZXhhbXBsZQ=="}
+
+// word is a text that fits.
+func matchingString(s *schema) string {
+	if known := formatExamples[s.Format]; known != "" {
+		return known
+	}
+	pattern, err := regexp.Compile(s.Pattern)
+	for _, text := range candidateStrings {
+		long := int64(len(text)) >= deref(s.MinLength) && (s.MaxLength == nil || int64(len(text)) <= *s.MaxLength)
+		if err == nil && pattern.MatchString(text) && long {
+			return text
+		}
+	}
+	return strings.Repeat("x", int(max(1, deref(s.MinLength))))
+}

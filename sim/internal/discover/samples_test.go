@@ -1,0 +1,76 @@
+package discover
+
+import (
+	"encoding/json"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// A repository that shows a Gear shows with it what a ClusterGear is.
+func TestSampleOfAnotherScope(t *testing.T) {
+	const definition = `apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata: {name: gears.gears.example}
+spec:
+  group: gears.example
+  scope: Namespaced
+  names: {kind: Gear, plural: gears, singular: gear, listKind: GearList}
+  versions:
+    - name: v1
+      served: true
+      storage: true
+      schema: {openAPIV3Schema: {type: object, properties: {spec: {type: object, properties: {teeth: {type: integer}}}}}}`
+	wide := strings.NewReplacer("Namespaced", "Cluster", "gears.gears", "clustergears.gears", "kind: Gear,", "kind: ClusterGear,", "plural: gears", "plural: clustergears",
+		"singular: gear", "singular: clustergear", "GearList", "ClusterGearList").Replace(definition)
+	kinds := ParseObjects("", []byte(definition+"\n---\n"+wide))
+	found := &repository{objects: ParseObjects("docs/gear.yaml", []byte("{apiVersion: gears.example/v1, kind: Gear, metadata: {name: one, namespace: here}, spec: {teeth: 12}}"))}
+	all, bare := found.samples(kinds)
+	if len(all) != 2 || len(bare) > 0 {
+		t.Fatalf("want an example of both kinds, found %v, and none of %v", all, bare)
+	}
+	s := all[1]
+	if spec, _ := s.Object.Object["spec"].(map[string]any); s.GetKind() != "ClusterGear" || s.Synthesized || !s.Cluster || s.GetNamespace() != "" || spec["teeth"] != int64(12) {
+		t.Errorf("want a ClusterGear that is like the Gear, found %+v", s)
+	}
+}
+
+// What a proposal shows may never have come to be: any other file of the repository is better.
+func TestProposalsAreShownLast(t *testing.T) {
+	o := func(from string) Object { return Object{From: from} }
+	for _, better := range []string{"config/samples/gear.yaml", "docs/gear.md:3", "deploy/gear.yaml", "test/gear.yaml"} {
+		if proposal := "docs/proposals/gear.md:8"; new(repository).locateObject(o(better)).rank() >= new(repository).locateObject(o(proposal)).rank() {
+			t.Errorf("want %s before %s", better, proposal)
+		}
+	}
+}
+
+// A Secret that an example names is in another file of its folder.
+func TestBesideInTheFolder(t *testing.T) {
+	secret := "{apiVersion: v1, kind: Secret, metadata: {name: oil}, stringData: {from: FILE}}"
+	found := &repository{objects: slices.Concat(
+		ParseObjects("samples/secrets.yaml", []byte(strings.ReplaceAll(secret, "FILE", "beside"))),
+		ParseObjects("samples/gear.yaml", []byte("{apiVersion: gears.example/v1, kind: Gear, metadata: {name: one}, spec: {oilSecret: oil}}")),
+		ParseObjects("samples/other.yaml", []byte("{apiVersion: v1, kind: Secret, metadata: {name: water}}")),
+		ParseObjects("docs/oil.yaml", []byte(strings.ReplaceAll(secret, "FILE", "elsewhere"))))}
+	all := found.relatedObjects(found.objects[1], nil)
+	if text, _ := json.Marshal(all); len(all) != 1 || all[0].GetName() != "oil" || all[0].From != "samples/secrets.yaml" {
+		t.Errorf("want the Secret that is named, of the same folder, found %s", text)
+	}
+}
+
+// Nor does an example lack the objects of other kinds of the operator that it names, be there several.
+func TestBesideOfOwnKinds(t *testing.T) {
+	kinds := []Object{ParseObjects("", []byte(crdYAML("Flow", "gears.example")))[0], ParseObjects("", []byte(crdYAML("Step", "gears.example")))[0]}
+	found := &repository{objects: slices.Concat(
+		ParseObjects("samples/flow.yaml", []byte("{apiVersion: gears.example/v1, kind: Flow, metadata: {name: all, labels: {of: c}}, spec: {steps: [a, b, other]}}")),
+		ParseObjects("samples/flows.yaml", []byte("{apiVersion: gears.example/v1, kind: Flow, metadata: {name: other}}")),
+		ParseObjects("samples/steps.yaml", []byte("{apiVersion: gears.example/v1, kind: Step, metadata: {name: a}}\n---\n{apiVersion: gears.example/v1, kind: Step, metadata: {name: b}}\n---\n{apiVersion: gears.example/v1, kind: Step, metadata: {name: c}}")))}
+	var names []string
+	for _, o := range found.relatedObjects(found.objects[0], kinds) {
+		names = append(names, o.GetKind()+" "+o.GetName())
+	}
+	if !slices.Equal(names, []string{"Step a", "Step b"}) {
+		t.Errorf("want the two steps, found %v", names)
+	}
+}

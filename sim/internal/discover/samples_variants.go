@@ -1,0 +1,118 @@
+package discover
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+)
+
+// mostReferring bounds how many examples a kind has of what it can refer to.
+const maxReferenceVariants = 6
+
+// referring are examples that name a Secret or ConfigMap in a field that the sample does not
+// have. An operator has to watch what it reads, and the deeper a field, the more easily it is
+// forgotten there: so the deepest come first, and of those side by side only one.
+func (s *Sample) ReferenceVariants(kind Object) (all []*Sample) {
+	spec := SpecSchema(kind, s.Object)
+	if spec == nil || s.Synthesized {
+		return nil
+	}
+	paths := referencePaths(spec, nil)
+	slices.SortStableFunc(paths, func(a, b []string) int { return cmp.Compare(len(b), len(a)) })
+	given, _, _ := unstructured.NestedMap(s.Object.Object, "spec")
+	tried := map[string]bool{}
+	for _, path := range paths {
+		field := path[len(path)-1]
+		if tried[field] || len(all) == maxReferenceVariants || hasField(given, field) {
+			continue
+		}
+		fields, _ := synthesizer(0).minimalWithReference(spec, path, "example-"+strings.ToLower(field)).(map[string]any)
+		for name, value := range given {
+			// One object alone is often one of several alternatives, of which there may be one.
+			if _, object := value.(map[string]any); name != path[0] && (len(given) > 1 || !object || slices.Contains(spec.Required, name)) {
+				fields[name] = value
+			}
+		}
+		if next := s.withSpec(fields); validateCustom(kind, next.Object) == nil {
+			next.ReferenceField = "spec." + strings.Join(path, ".")
+			all, tried[field] = append(all, next), true
+		}
+	}
+	return all
+}
+
+// has says that a value has a field, however deep.
+func hasField(value any, field string) bool {
+	var children []any
+	switch v := value.(type) {
+	case map[string]any:
+		if v[field] != nil {
+			return true
+		}
+		children = slices.Collect(maps.Values(v))
+	case []any:
+		children = v
+	}
+	return slices.ContainsFunc(children, func(child any) bool { return hasField(child, field) })
+}
+
+// with is the sample with another specification, and with what that names.
+func (s *Sample) withSpec(spec map[string]any) *Sample {
+	next := &Sample{Object: Object{Unstructured: *s.DeepCopy(), Cluster: s.Cluster}, Base: s}
+	next.Object.Object["spec"] = spec
+	for _, other := range s.Related {
+		if next.RefersTo(other) {
+			next.Related = append(next.Related, other)
+		}
+	}
+	return next
+}
+
+// ofPods are fields that only pods, containers, volumes and sources of variables have.
+var podFields = []string{"containers", "terminationMessagePolicy", "emptyDir", "resourceFieldRef"}
+
+// references are the paths to fields that name what is read, one in each object. Those of pods
+// are left out: a kubelet reads them.
+func referencePaths(s *schema, path []string) (all [][]string) {
+	for s.Items != nil && s.Items.Schema != nil {
+		s = s.Items.Schema
+	}
+	if slices.ContainsFunc(podFields, func(field string) bool { _, has := s.Properties[field]; return has }) {
+		return nil
+	}
+	found := false
+	for _, name := range slices.Sorted(maps.Keys(s.Properties)) {
+		if name == "envFrom" {
+			continue
+		}
+		field, here := s.Properties[name], append(slices.Clone(path), name)
+		if _, named := field.Properties["name"]; !named || !readsField.MatchString(name) || writesField.MatchString(name) {
+			all = append(all, referencePaths(&field, here)...)
+		} else if !found {
+			all, found = append(all, here), true
+		}
+	}
+	return all
+}
+
+// along is the smallest value of a schema that has the field at the end of a path, which refers
+// to an object of that name.
+func (a synthesizer) minimalWithReference(s *schema, path []string, name string) any {
+	if s.Items != nil && s.Items.Schema != nil {
+		return []any{a.minimalWithReference(s.Items.Schema, path, name)}
+	}
+	fields := a.object(s)
+	if len(path) > 0 {
+		field := s.Properties[path[0]]
+		fields[path[0]] = a.minimalWithReference(&field, path[1:], name)
+		return fields
+	}
+	fields["name"] = name
+	if _, has := s.Properties["key"]; has {
+		fields["key"] = "example"
+	}
+	return fields
+}

@@ -1,0 +1,40 @@
+package discover
+
+import (
+	"path/filepath"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+)
+
+// settings are the kinds of which a program asks for single objects when it starts.
+var settingKinds = []string{"ConfigMap", "Secret", "Service", "ServiceAccount"}
+
+// settings are what the repository has to install, in whatever folder.
+func (repo *repository) settings() []Object {
+	return slices.DeleteFunc(slices.Clone(repo.objects), func(o Object) bool {
+		return !slices.Contains(settingKinds, o.GetKind()) || repo.locateObject(o).isExample()
+	})
+}
+
+// InstallSettings adds an object that the repository has outside the chosen installation to Installed,
+// together with the other settings of its folder: some projects are installed from several folders.
+// It returns the folder and the number of added objects. The folder is "" if there is no such object.
+func (o *Operator) InstallSettings(wanted engine.Ref) (folder string, added int) {
+	i := slices.IndexFunc(o.settings, func(has Object) bool { return has.Ref() == wanted && validateBuiltin(has) == nil })
+	if i < 0 {
+		return "", 0
+	}
+	folder = filepath.Dir(o.settings[i].From)
+	o.settings = slices.DeleteFunc(o.settings, func(has Object) bool {
+		if filepath.Dir(has.From) != folder {
+			return false
+		}
+		if !containsObject(o.Installed, &has) && validateBuiltin(has) == nil {
+			o.Installed = append(o.Installed, has)
+			added++
+		}
+		return true
+	})
+	return folder, added
+}

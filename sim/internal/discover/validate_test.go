@@ -1,0 +1,33 @@
+package discover
+
+import (
+	"strings"
+	"testing"
+)
+
+// An example is good if the server keeps all of it.
+func TestRefused(t *testing.T) {
+	kind := ParseObjects("kind.yaml", []byte(`apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata: {name: gears.example.com}
+spec:
+  group: example.com
+  scope: Namespaced
+  names: {kind: Gear, plural: gears}
+  versions:
+    - name: v1
+      served: true
+      storage: true
+      schema: {openAPIV3Schema: {type: object, properties: {spec: {type: object, properties: {teeth: {type: integer, minimum: 3}}}}}}
+`))[0]
+	for spec, want := range map[string]string{"teeth: 3": "", "teeth: 2": "greater than or equal to 3", "teeth: 3, colour: red": `unknown field "spec.colour"`} {
+		gear := ParseObjects("gear.yaml", []byte("{apiVersion: example.com/v1, kind: Gear, metadata: {name: a}, spec: {"+spec+"}}"))
+		if len(gear) != 1 {
+			t.Fatalf("%s is no object", spec)
+		}
+		err := validateCustom(kind, gear[0])
+		if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: want %q, found %v", spec, want, err)
+		}
+	}
+}

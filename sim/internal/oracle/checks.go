@@ -1,0 +1,89 @@
+package oracle
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/story/check"
+	"github.com/vmreplay/vmreplay/sim/story/syntax"
+)
+
+// These are the names of the checks that are derived from baseline runs. The IDs of findings depend
+// on the names of all checks, so none may change.
+const (
+	// NoMoreThanNeeded checks that there are never more objects than the baseline runs needed.
+	NoMoreThanNeeded = "no-more-than-needed"
+	// SameEnd checks that a run reaches the final state of the baseline runs.
+	SameEnd = "same-end"
+)
+
+// Checks holds what the baseline runs of a scenario showed. The zero value yields the general checks
+// only.
+type Checks struct {
+	// FinalState are the objects, and the fields of them, that every baseline run ended with.
+	FinalState []map[string]any
+	// AtMost are the highest numbers of objects that the baseline runs needed.
+	AtMost []check.Bound
+	// Periodic are the kinds of which the baseline runs kept creating objects.
+	Periodic []check.KeepsMaking
+	// Skipped names the general checks that fail even without faults. They are left out, so that the
+	// search can find other failures.
+	Skipped []string
+}
+
+// Timing describes the pace of a scenario, on which the general checks depend.
+type Timing struct {
+	Slow     bool // each API request takes a second
+	Periodic bool // the sample has a cron schedule
+}
+
+// general returns the checks that need no baseline run. They do not require that all activity stops:
+// retries with exponential backoff go on for minutes, and some operators record the time of each
+// reconcile.
+func (c *Checks) general(timing Timing) []map[string]any {
+	growth := "90s"
+	if timing.Slow { // starting several pods takes minutes
+		growth = "3m"
+	}
+	all := []map[string]any{
+		{"name": "deletions-end", "deletionsComplete": "2m"},
+		{"name": "complaints-end", "noStaleNotFound": "2m"},
+	}
+	if !timing.Periodic { // a cron schedule keeps causing new objects, writes and counts
+		all = append(all,
+			map[string]any{"name": "flapping-ends", "noFlapping": "90s"},
+			map[string]any{"name": "loops-end", "noWriteLoop": "90s"},
+			map[string]any{"name": "growth-ends", "noGrowth": growth},
+		)
+	}
+	return slices.DeleteFunc(all, func(entry map[string]any) bool { return slices.Contains(c.Skipped, entry["name"].(string)) })
+}
+
+// Expect returns the entries of a scenario's expect list.
+func (c *Checks) Expect(timing Timing) []map[string]any {
+	all := c.general(timing)
+	if len(c.AtMost) > 0 {
+		all = append(all, map[string]any{"name": NoMoreThanNeeded, "atMost": c.AtMost})
+	}
+	for _, k := range c.Periodic {
+		all = append(all, map[string]any{
+			"name": "keeps-making-" + strings.ToLower(strings.ReplaceAll(k.Kind, ".", "-")), "keepsCreating": k.Kind, "by": k.By, "every": syntax.ShortDuration(k.Every),
+		})
+	}
+	if len(c.FinalState) > 0 {
+		all = append(all, map[string]any{"name": SameEnd, "finalState": c.FinalState})
+	}
+	return all
+}
+
+// Skip leaves out the named checks and reports whether it did. It does nothing unless all of them are
+// general checks that are still in use.
+func (c *Checks) Skip(names []string, timing Timing) bool {
+	for _, name := range names {
+		if !slices.ContainsFunc(c.general(timing), func(entry map[string]any) bool { return entry["name"] == name }) {
+			return false
+		}
+	}
+	c.Skipped = slices.Concat(c.Skipped, names) // a new slice: scenarios share their Checks by copy
+	return len(names) > 0
+}

@@ -1,0 +1,46 @@
+package workload
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/vmreplay/vmreplay/sim/apiserver/crd"
+	"github.com/vmreplay/vmreplay/sim/internal/discover"
+)
+
+// Slips in the definitions of a repository keep nobody from trying it.
+func TestWriteCRDsCorrectsMistakes(t *testing.T) {
+	const sloppy = `{apiVersion: apiextensions.k8s.io/v1beta1, kind: CustomResourceDefinition, metadata: {name: widgets.example.com},
+  spec: {group: example.com, version: v1, scope: Cluster, names: {kind: Widget, plural: widgets},
+    versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object, readOnly: true}}}]}}`
+	text, dir := []byte(sloppy+"\n---\n"+strings.ReplaceAll(sloppy, "widgets", "others")), t.TempDir()
+	if found := crd.Skim(text); len(found) != 2 {
+		t.Errorf("want both found, got %d", len(found))
+	}
+	if err := WriteCRDs(dir, discover.ParseObjects("a.yaml", text)); err != nil {
+		t.Fatal(err)
+	}
+	if kinds, err := crd.Load(dir); err != nil || len(kinds) != 1 {
+		t.Errorf("want one kind, got %d, %v", len(kinds), err)
+	}
+}
+
+// A namespace of what belongs to none is ignored, as a server does it; what lacks one is beside
+// the operator.
+func TestInstallationNamespaces(t *testing.T) {
+	o := &discover.Operator{Installed: discover.ParseObjects("", []byte(`
+{apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRole, metadata: {name: a, namespace: gears}}
+---
+{apiVersion: v1, kind: ConfigMap, metadata: {name: b}}`))}
+	o.Pod.Namespace = "widgets"
+	dir := t.TempDir()
+	if err := WriteInstallation(dir, o); err != nil {
+		t.Fatal(err)
+	}
+	text, err := os.ReadFile(filepath.Join(dir, "fixtures/installation.yaml"))
+	if err != nil || strings.Contains(string(text), "namespace: gears") || !strings.Contains(string(text), "name: b\n    namespace: widgets") {
+		t.Errorf("want a ClusterRole without a namespace and a ConfigMap beside the operator, got %v\n%s", err, text)
+	}
+}

@@ -1,0 +1,81 @@
+package workload
+
+import (
+	"fmt"
+
+	"sigs.k8s.io/yaml"
+
+	"github.com/vmreplay/vmreplay/sim/internal/discover"
+)
+
+// YAML returns the scenario file. The file belongs in a folder next to those of CRDFile and
+// InstallationFile.
+func (s *Scenario) YAML() ([]byte, error) {
+	text, err := yaml.Marshal(map[string]any{"apiVersion": "vmreplay/v1alpha1", "kind": "Scenario", "metadata": map[string]any{"name": s.Name}})
+	if err != nil {
+		return nil, err
+	}
+	text = fmt.Appendf(text, "description: %q\n", s.Description()) // yaml.Marshal would wrap the line
+	// yaml.Marshal sorts keys, so the sections are marshaled one by one, in reading order.
+	for _, section := range []map[string]any{
+		{"given": s.given()}, {"controllers": s.controllers()}, {"timeline": s.timeline()}, {"until": s.times().until}, {"expect": s.Checks.Expect(s.timing())},
+	} {
+		lines, err := yaml.Marshal(section)
+		if err != nil {
+			return nil, err
+		}
+		text = append(text, lines...)
+	}
+	return text, nil
+}
+
+func (s *Scenario) given() map[string]any {
+	given := map[string]any{
+		"fixtures": []any{"installation"},
+		"fakes":    "cluster",
+		// Pods may mount Secrets that people create by hand, or programs that do not run here.
+		"pods": []any{map[string]any{"startWithout": []any{"*"}}},
+	}
+	if s.Project == "" && len(s.Operator.CRDs) > 0 {
+		given["crds"] = []any{"../crds"}
+	}
+	var objects []any
+	for _, f := range s.Sample.Foreign {
+		if f.GetUID() != "" { // discover.Operator.SetForeignOwners has accepted it
+			objects = append(objects, f.Object)
+		}
+	}
+	if s.preloaded() {
+		objects = append(objects, s.initialSample())
+	}
+	if len(objects) > 0 {
+		given["objects"] = objects
+	}
+	if s.Sample.RuntimeCRD != nil {
+		kind := map[string]any{"apiVersion": s.Sample.GetAPIVersion(), "kind": s.Sample.GetKind()}
+		if s.Sample.Cluster {
+			kind["clusterScoped"] = true
+		}
+		given["laterKinds"] = []any{kind}
+	}
+	for keyword, entries := range s.Operator.Stubs {
+		given[keyword] = entries
+	}
+	if s.Slow {
+		given["settings"] = map[string]any{"kube-apiserver.latency": "1s"}
+	}
+	return given
+}
+
+// controllers returns the entries for the operator and its companions.
+func (s *Scenario) controllers() []any {
+	own := map[string]any{"name": discover.ProgramName, "type": "tree"}
+	if s.Project != "" && len(s.Operator.Companions) > 0 { // vmreplay.yaml has several trees
+		own = map[string]any{"name": discover.ProgramName, "tree": s.Project}
+	}
+	all := []any{own}
+	for _, c := range s.Operator.Companions {
+		all = append(all, map[string]any{"name": c.Name, "tree": c.Name, "program": discover.ProgramName, "variant": "none"})
+	}
+	return all
+}
