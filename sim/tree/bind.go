@@ -13,9 +13,9 @@ import (
 	"slices"
 	"text/template"
 
+	"github.com/vmreplay/vmreplay/sim/internal/discover"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/nearest"
-	"github.com/vmreplay/vmreplay/sim/tree/operator"
 )
 
 //go:embed bindings/client-go.go.tmpl
@@ -81,7 +81,7 @@ func Bind(tree Tree, style string, pod lockstep.Pod) ([]byte, error) {
 	data := struct {
 		Name, Package, Folder, Program string
 		Pod                            lockstep.Pod
-	}{m.packageName, m.importPath, tree.Package, operator.ProgramName, lockstep.Pod{
+	}{m.packageName, m.importPath, tree.Package, discover.ProgramName, lockstep.Pod{
 		Command: pod.Command, Args: append([]string{}, pod.Args...), Certificates: append([]string{}, pod.Certificates...), Namespace: cmp.Or(pod.Namespace, "default"), ServiceAccount: cmp.Or(pod.ServiceAccount, "default"),
 		Env: maps.Collect(maps.All(pod.Env)), Files: maps.Collect(maps.All(pod.Files)), Services: maps.Collect(maps.All(pod.Services)),
 		Secrets: maps.Collect(maps.All(pod.Secrets)), Image: maps.Collect(maps.All(pod.Image)), WorkingDir: cmp.Or(pod.WorkingDir, "/"),

@@ -11,7 +11,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/tree/operator"
+	"github.com/vmreplay/vmreplay/sim/internal/discover"
 )
 
 // A binding is a test file that builds a controller from what lockstep gives it.
@@ -47,7 +47,7 @@ func TestVMReplay(t *testing.T) {
 // bind is the binding in a file, or one for a program's own main function.
 func (c *Config) bind() (*binding, error) {
 	if c.Main != nil {
-		return parseBinding("main_test.go", fmt.Appendf(nil, givenMain, lockstepPath, operator.ProgramName))
+		return parseBinding("main_test.go", fmt.Appendf(nil, givenMain, lockstepPath, discover.ProgramName))
 	}
 	text, err := os.ReadFile(c.Binding)
 	if err == nil && bytes.Contains(text, []byte("\n{{- if has ")) { // a pack's own, which serves several releases

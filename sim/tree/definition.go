@@ -14,7 +14,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/crd"
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
-	"github.com/vmreplay/vmreplay/sim/tree/operator"
+	"github.com/vmreplay/vmreplay/sim/internal/discover"
 )
 
 // foreign are folders of a source tree whose definitions are not its own.
@@ -66,7 +66,7 @@ func (s *Subject) Definition(of schema.GroupResource) string {
 
 // Declared makes a definition of a custom kind of the same places, of its Go type; or nil.
 func (s *Subject) Declared(of schema.GroupResource) map[string]any {
-	return operator.Declared(s.folders(), of)
+	return discover.CRDFromGoTypes(s.folders(), of)
 }
 
 // folders are that of the tree, and those of the modules that its package is built with.
@@ -138,7 +138,7 @@ func mentioning(dir, word string) iter.Seq2[string, []byte] {
 				return nil //nolint:nilerr // what cannot be read defines nothing
 			case entry.IsDir() && slices.Contains(foreign, entry.Name()):
 				return fs.SkipDir
-			case entry.IsDir() || filepath.Ext(name) != ".yaml" && filepath.Ext(name) != ".yml":
+			case entry.IsDir() || !slices.Contains([]string{".yaml", ".yml", ".json"}, strings.ToLower(filepath.Ext(name))):
 				return nil
 			}
 			text, _ := os.ReadFile(name) // as above

@@ -34,3 +34,14 @@ spec:
 		t.Errorf("want %s, got %v", file, got)
 	}
 }
+)
+
+func TestDefinitionInJSON(t *testing.T) {
+	dir := testfiles.New(t, map[string]string{"crds/houses.json": `{"apiVersion": "apiextensions.k8s.io/v1", "kind": "CustomResourceDefinition",
+	"metadata": {"name": "houses.other.example"}, "spec": {"group": "other.example", "scope": "Namespaced", "names": {"plural": "houses", "kind": "House"},
+	"versions": [{"name": "v1", "served": true, "storage": true, "schema": {"openAPIV3Schema": {"type": "object"}}}]}}`})
+	want := filepath.Join(dir, "crds/houses.json")
+	if got := Definition(dir, schema.GroupResource{Group: "other.example", Resource: "houses"}); got != want {
+		t.Errorf("want %s, got %q", want, got)
+	}
+}

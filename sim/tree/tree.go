@@ -13,7 +13,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/tree/operator"
+	"github.com/vmreplay/vmreplay/sim/internal/discover"
 )
 
 // newJSON complains of packages that Go 1.25 and 1.26 have only where an experiment is switched on.
@@ -50,7 +50,7 @@ type module struct {
 func (t *Tree) packageDir() string { return filepath.Join(t.Dir, t.Package) }
 
 // moduleDir is the folder of the package's module, or its own if it has none.
-func (t *Tree) moduleDir() string { return cmp.Or(operator.ModuleOf(t.packageDir()), t.packageDir()) }
+func (t *Tree) moduleDir() string { return cmp.Or(discover.ModuleOf(t.packageDir()), t.packageDir()) }
 
 // check demands that the tree and its package are there.
 func (t *Tree) check() error {
