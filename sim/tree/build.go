@@ -96,7 +96,7 @@ func (b *builder) compile(replace map[string]string, out string) (overlay string
 	if overlay, err = b.overlay(replace); err != nil {
 		return "", err
 	}
-	args := []string{"test", "-c", "-vet=off", "-overlay=" + overlay, "-o", out}
+	args := []string{"test", "-c", "-vet=off", "-overlay=" + overlay, "-o=" + out}
 	for _, lean := range []string{"-ldflags=-s -w", "-gcflags=all=-dwarf=false"} { // stacks do not need what debuggers do: linking takes half as long without
 		if name, _, _ := strings.Cut(lean, "="); !b.sets(name) {
 			args = append(args, lean)

@@ -22,7 +22,7 @@ var readerEdit = struct{ file, old, new, added string }{
 import _ "unsafe" // for go:linkname
 
 //go:linkname remembered encoding/json.remembered
-func remembered(data []byte, into any, by int, decode func([]byte, any) error) error
+func remembered(data []byte, into interface{}, by int, decode func([]byte, interface{}) error) error
 `,
 }
 

@@ -13,7 +13,7 @@ import (
 // changed Go. Where there is none, the binary is the one that runs, and warning says so.
 // progress is told of what takes long.
 func Rebuild(running string, progress io.Writer) (binary, warning string, err error) {
-	t := &Tree{Dir: ".", Package: "."}
+	t := &Tree{Dir: ".", Package: ".", Progress: progress}
 	if info, err := buildinfo.ReadFile(running); err == nil {
 		for _, s := range info.Settings {
 			if s.Key == "-tags" {

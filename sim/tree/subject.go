@@ -54,6 +54,9 @@ type Subject struct {
 // it, and the series applies, in one git apply and patch by patch.
 func Open(c Config) (*Subject, error) {
 	tree := c.Tree
+	if tree.Progress == nil {
+		tree.Progress = c.Progress
+	}
 	if err := tree.check(); err != nil {
 		return nil, err
 	}

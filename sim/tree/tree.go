@@ -1,26 +1,25 @@
 package tree
 
 import (
-	"bytes"
 	"cmp"
 	"encoding/json"
 	"fmt"
 	"go/version"
+	"io"
 	"os"
-	"os/exec"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/discover"
 )
 
-// newJSON complains of packages that Go 1.25 and 1.26 have only where an experiment is switched on.
-var newJSON = regexp.MustCompile(`encoding/json/(v2|jsontext): build constraints exclude all Go files`)
-
 // oldestGo is the first version of Go that has testing/synctest.
 const oldestGo = "go1.25"
+
+// suggestedGo is the supported toolchain that error messages recommend.
+const suggestedGo = "go1.26.0"
 
 // A Tree is a checkout of a controller: the user's own, and only ever read.
 type Tree struct {
@@ -32,6 +31,9 @@ type Tree struct {
 	ModFile string
 	// Flags are build flags for the go command: "-tags=integration".
 	Flags []string
+	// Progress receives a line whenever the go command has to download modules or a toolchain.
+	// If it is nil, Open uses Config.Progress.
+	Progress io.Writer
 
 	// readOnly says that the user's flags let go change go.mod and go.sum.
 	readOnly bool
@@ -39,6 +41,12 @@ type Tree struct {
 	goroot string
 	// experiment is what of Go the tree needs to have switched on.
 	experiment string
+	// localToolchain makes the go command ignore the toolchain line of go.mod.
+	localToolchain bool
+	// stallTimeout replaces defaultStallTimeout if it is not zero.
+	stallTimeout time.Duration
+	// stalled is the error of a download that timed out. Later downloads return it at once.
+	stalled error
 }
 
 // module is the part of a go list that the overlay needs.
@@ -70,6 +78,7 @@ func (t *Tree) check() error {
 	if t.ModFile != "" && !filepath.IsAbs(t.ModFile) {
 		t.ModFile = filepath.Join(t.Dir, t.ModFile)
 	}
+	t.selectToolchain()
 	set, err := t.run("env", "GOFLAGS")
 	if err != nil {
 		return err
@@ -91,40 +100,6 @@ func (t *Tree) buildFlags() []string {
 		flags = append(flags, "-mod=readonly")
 	}
 	return flags
-}
-
-// goCommand is a go command in the controller's package. The environment is the
-// user's: GOFLAGS, GOTOOLCHAIN, GOWORK and the rest mean what they mean to him.
-// Unless he has set GOGC, compilers collect their garbage rarely, which spares a fifth
-// of their time.
-func (t *Tree) goCommand(args ...string) *exec.Cmd {
-	program, own := "go", []string(nil)
-	if t.goroot != "" {
-		program, own = filepath.Join(t.goroot, "bin", "go"), []string{"GOROOT=" + t.goroot, "GOTOOLCHAIN=local"}
-	}
-	if t.experiment != "" {
-		own = append(own, "GOEXPERIMENT="+strings.Trim(os.Getenv("GOEXPERIMENT")+","+t.experiment, ","))
-	}
-	cmd := exec.Command(program, args...)
-	cmd.Dir = t.packageDir()
-	cmd.Env = slices.Concat([]string{"GOGC=400"}, cmd.Environ(), own)
-	return cmd
-}
-
-// run runs a go command and gives its output; the error has the first lines of
-// what it complained about.
-func (t *Tree) run(args ...string) ([]byte, error) {
-	cmd := t.goCommand(args...)
-	var out, problem bytes.Buffer
-	cmd.Stdout, cmd.Stderr = &out, &problem
-	if err := cmd.Run(); err != nil {
-		if t.experiment == "" && newJSON.Match(problem.Bytes()) {
-			t.experiment = "jsonv2" // as the tree's own build has it
-			return t.run(args...)
-		}
-		return nil, fmt.Errorf("go %s in %s:\n%s", args[0], t.packageDir(), firstLines(problem.String(), err))
-	}
-	return out.Bytes(), nil
 }
 
 // find asks go which package and module the controller is in.
@@ -161,7 +136,7 @@ func (t *Tree) environment() (map[string]string, error) {
 	}
 	found, _, _ := strings.Cut(env["GOVERSION"], " ")
 	if version.IsValid(found) && version.Compare(found, oldestGo) < 0 {
-		return nil, fmt.Errorf("%s: expected %s or later, because virtual time needs testing/synctest, found %s: GOTOOLCHAIN chooses another one", t.Dir, oldestGo, found)
+		return nil, fmt.Errorf("%s: expected %s or later, because virtual time needs testing/synctest, found %s: install a newer Go, or set GOTOOLCHAIN=%s to download one", t.Dir, oldestGo, found, suggestedGo)
 	}
 	return env, nil
 }

@@ -1,0 +1,142 @@
+package tree
+
+import (
+	"archive/zip"
+	"context"
+	"errors"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/testfiles"
+)
+
+const libMod = "module lib.example\n\ngo 1.22\n"
+
+// serveLib is a module proxy that has one module, lib.example v1.0.0.
+func serveLib(w http.ResponseWriter, r *http.Request) {
+	switch r.URL.Path {
+	case "/lib.example/@v/v1.0.0.info":
+		io.WriteString(w, `{"Version": "v1.0.0"}`)
+	case "/lib.example/@v/v1.0.0.mod":
+		io.WriteString(w, libMod)
+	case "/lib.example/@v/v1.0.0.zip":
+		archive := zip.NewWriter(w)
+		defer archive.Close()
+		for name, text := range map[string]string{"go.mod": libMod, "lib.go": "package lib\n\nconst Name = \"downloaded\"\n"} {
+			f, _ := archive.Create("lib.example@v1.0.0/" + name)
+			io.WriteString(f, text)
+		}
+	default:
+		http.NotFound(w, r)
+	}
+}
+
+// useProxy points the go command at a local module proxy and an empty module cache. It returns the
+// number of requests that the proxy has received.
+func useProxy(t *testing.T, handler http.HandlerFunc) *atomic.Int32 {
+	t.Helper()
+	var requests atomic.Int32
+	proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		requests.Add(1)
+		handler(w, r)
+	}))
+	t.Cleanup(proxy.Close)
+	t.Setenv("GOPROXY", proxy.URL)
+	t.Setenv("GOPRIVATE", "")
+	t.Setenv("GONOPROXY", "")
+	t.Setenv("GOSUMDB", "off")
+	t.Setenv("GOMODCACHE", t.TempDir())
+	t.Setenv("GOFLAGS", os.Getenv("GOFLAGS")+" -modcacherw")
+	return &requests
+}
+
+// requiringLib returns the tiny module with a binding that imports lib.example, which is in go.mod
+// and go.sum. Only the compile step loads the binding's imports.
+func requiringLib(t *testing.T) Config {
+	t.Helper()
+	c := tiny(t)
+	c.Kinds, c.PlainGo = []string{None}, true
+	testfiles.Write(t, filepath.Join(c.Tree.Dir, "go.mod"), tinyMod+"\nrequire lib.example v1.0.0\n")
+	testfiles.Write(t, c.Binding, strings.NewReplacer("Third()", "lib.Name", "\"testing\"\n", "\"testing\"\n\n\t\"lib.example\"\n").Replace(tinyBinding))
+	useProxy(t, serveLib)
+	goSays(t, c.Tree.Dir, "mod", "download", "lib.example")
+	return c
+}
+
+// A download is announced. Once the module cache has the module, builds do not use the network.
+func TestDownloadIsAnnounced(t *testing.T) {
+	c := requiringLib(t)
+	requests := useProxy(t, serveLib)
+	for _, downloads := range []bool{true, false} {
+		var progress strings.Builder
+		c.Tree.Progress, c.Cache = &progress, t.TempDir()
+		requests.Store(0)
+		s := open(t, c)
+		if err := s.Build(s.Sets); err != nil {
+			t.Fatal(err)
+		}
+		if got, want := said(t, s, None), "nothing nothing downloaded"; got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+		announced := strings.Contains(progress.String(), "downloading lib.example v1.0.0 to build "+filepath.Join(c.Tree.Dir, "ctl"))
+		if announced != downloads || (progress.Len() > 0) != downloads || (requests.Load() > 0) != downloads {
+			t.Errorf("want a download: %v, got %d requests and the progress output %q", downloads, requests.Load(), &progress)
+		}
+	}
+}
+
+func TestDownloadFailures(t *testing.T) {
+	tests := []struct {
+		name, want string
+		proxy      http.HandlerFunc // nil sets GOPROXY=off
+		timeout    time.Duration
+	}{
+		{"the proxy never answers", "go mod download", func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() }, 200 * time.Millisecond},
+		{"the proxy lacks the module", "404 Not Found", http.NotFound, 0},
+		{"downloads are disabled", "GOPROXY=off", nil, 0},
+	}
+	for _, test := range tests {
+		t.Run(test.name, func(t *testing.T) {
+			c := requiringLib(t)
+			if useProxy(t, test.proxy); test.proxy == nil {
+				t.Setenv("GOPROXY", "off")
+			}
+			var progress strings.Builder
+			c.Tree.Progress, c.Tree.stallTimeout = &progress, test.timeout
+			s := open(t, c)
+			err := s.Build(s.Sets)
+			if err == nil || !strings.Contains(err.Error(), test.want) || errors.Is(err, errDownloadStalled) != (test.timeout > 0) {
+				t.Errorf("got error %v, want %q in it", err, test.want)
+			}
+			if (progress.Len() > 0) != (test.proxy != nil) {
+				t.Errorf("unexpected progress output %q", &progress)
+			}
+		})
+	}
+}
+
+// A slow download continues for as long as the module cache grows.
+func TestWaitForStall(t *testing.T) {
+	sizes := []int64{0, 1, 2, 3, 3}
+	ticks := make(chan time.Time, len(sizes))
+	for range sizes {
+		ticks <- time.Time{}
+	}
+	calls := 0
+	size := func() int64 { calls++; return sizes[calls-1] }
+	if !waitForStall(t.Context(), ticks, size) || calls != len(sizes) {
+		t.Errorf("want a stall after %d measurements, got %d measurements", len(sizes), calls)
+	}
+	finished, cancel := context.WithCancel(t.Context())
+	cancel()
+	if waitForStall(finished, nil, func() int64 { return 0 }) {
+		t.Error("a finished download counts as stalled")
+	}
+}

@@ -1,0 +1,75 @@
+package tree
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// missingJSONv2 matches the go command's error for packages that Go 1.25 and 1.26 provide only
+// with GOEXPERIMENT=jsonv2.
+var missingJSONv2 = regexp.MustCompile(`encoding/json/(v2|jsontext): build constraints exclude all Go files`)
+
+// goCommand returns a go command that runs in the controller's package. It inherits the user's
+// environment, so GOFLAGS, GOTOOLCHAIN, GOWORK and the rest keep their meaning. GOGC defaults to
+// 400, which saves a fifth of the compile time.
+func (t *Tree) goCommand(ctx context.Context, args ...string) *exec.Cmd {
+	program, overrides := "go", []string(nil)
+	if t.goroot != "" {
+		program, overrides = filepath.Join(t.goroot, "bin", "go"), []string{"GOROOT=" + t.goroot}
+	}
+	if t.goroot != "" || t.localToolchain {
+		overrides = append(overrides, "GOTOOLCHAIN=local")
+	}
+	if t.experiment != "" {
+		overrides = append(overrides, "GOEXPERIMENT="+strings.Trim(os.Getenv("GOEXPERIMENT")+","+t.experiment, ","))
+	}
+	cmd := exec.CommandContext(ctx, program, args...)
+	cmd.Dir = t.packageDir()
+	cmd.Env = slices.Concat([]string{"GOGC=400"}, cmd.Environ(), overrides)
+	return cmd
+}
+
+// A goResult is the outcome of a go command.
+type goResult struct {
+	stdout, stderr []byte
+	err            error
+}
+
+// runOffline runs a go command with module and toolchain downloads disabled.
+func (t *Tree) runOffline(args ...string) goResult {
+	cmd := t.goCommand(context.Background(), args...)
+	cmd.Env = append(cmd.Env, "GOPROXY=off", "GONOPROXY=none")
+	var stdout, stderr bytes.Buffer
+	cmd.Stdout, cmd.Stderr = &stdout, &stderr
+	err := cmd.Run()
+	return goResult{stdout.Bytes(), stderr.Bytes(), err}
+}
+
+// run runs a go command and returns its standard output. The error holds the first lines of its
+// standard error. The command runs offline first, so that every
+// download is announced and has a timeout.
+func (t *Tree) run(args ...string) ([]byte, error) {
+	r := t.runOffline(args...)
+	if needsDownload.Match(r.stderr) {
+		r = t.retryOnline(args, r)
+	}
+	if r.err == nil {
+		return r.stdout, nil
+	}
+	if errors.Is(r.err, errDownloadStalled) {
+		return nil, r.err
+	}
+	if t.experiment == "" && missingJSONv2.Match(r.stderr) {
+		t.experiment = "jsonv2" // the tree's own build must enable it too
+		return t.run(args...)
+	}
+	return nil, fmt.Errorf("go %s in %s:\n%s", args[0], t.packageDir(), firstLines(string(r.stderr), r.err))
+}
