@@ -16,13 +16,13 @@ const reader = "sigs.k8s.io/json"
 var readerEdit = struct{ file, old, new, added string }{
 	"json.go",
 	"\nfunc UnmarshalCaseSensitivePreserveInts(data []byte, v interface{}) error {\n",
-	"\treturn remembered(data, v, 1, unmarshalAnew)\n}\n\nfunc unmarshalAnew(data []byte, v interface{}) error {\n",
+	"\treturn cachedDecode(data, v, 1, unmarshalUncached)\n}\n\nfunc unmarshalUncached(data []byte, v interface{}) error {\n",
 	`package json
 
 import _ "unsafe" // for go:linkname
 
-//go:linkname remembered encoding/json.remembered
-func remembered(data []byte, into interface{}, by int, decode func([]byte, interface{}) error) error
+//go:linkname cachedDecode encoding/json.cachedDecode
+func cachedDecode(data []byte, into interface{}, decoderID int, decode func([]byte, interface{}) error) error
 `,
 }
 

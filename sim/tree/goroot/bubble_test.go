@@ -22,14 +22,14 @@ import (
 	"unsafe" // for go:linkname, too
 )
 
-// seedRun is nil with an unchanged Go. The tests below are for a changed one: TestChangedGo
-// builds them with it.
+// seedRun is nil without the patched runtime. The tests below need it, so TestPatchedRuntime builds
+// and runs them with the patches.
 //
 //go:linkname seedRun runtime.vmreplaySeed
-var seedRun func(seed uint64, others [5]uint64)
+var seedRun func(seed uint64, streamSeeds [5]uint64)
 
-// What a package has before the first run: a source that is seeded by the time, a large map, a
-// channel that is never closed, and goroutines.
+// State that a package has before the first run: a random source seeded with the time, a large map,
+// a channel that is never closed, and a goroutine.
 var (
 	old   = rand.New(rand.NewSource(time.Now().UnixNano()))
 	large = func() map[string]int {
@@ -43,13 +43,14 @@ var (
 	once  sync.Once
 )
 
-// begun is the order of a map before the first run, however many others there were.
-var begun = fnv.New64()
+// initMapOrder hashes the order of a map during initialization, which must not depend on the number
+// of earlier iterations.
+var initMapOrder = fnv.New64()
 
 func init() {
 	go func() {
 		for range time.Tick(time.Millisecond) {
-			_ = make([]byte, 1e5) // keeps the collector busy
+			_ = make([]byte, 1e5) // keeps the garbage collector busy
 		}
 	}()
 	for range time.Now().Nanosecond() / 1e3 % 7 {
@@ -58,26 +59,26 @@ func init() {
 		}
 	}
 	for k := range map[int]int{1: 1, 2: 2, 3: 3, 4: 4, 5: 5, 6: 6, 7: 7} {
-		fmt.Fprint(begun, k)
+		fmt.Fprint(initMapOrder, k)
 	}
 }
 
-// Packages that fill cache lines rely on the size of a lock.
+// Packages that pad structs to a cache line depend on the size of a mutex.
 var _ [8]byte = [unsafe.Sizeof(sync.Mutex{})]byte{}
 
-// programs do what differs from run to run with an unchanged Go.
-var programs = map[string]func(say func(...any)){
-	"maps": func(say func(...any)) {
-		once.Do(func() { large[fmt.Sprint((rand.Int()+time.Now().Second())%100)]++ }) // the first run does more
+// programs are nondeterministic without the patched runtime.
+var programs = map[string]func(emit func(...any)){
+	"maps": func(emit func(...any)) {
+		once.Do(func() { large[fmt.Sprint((rand.Int()+time.Now().Second())%100)]++ }) // extra work in the first run only
 		small := map[int]int{1: 1, 2: 2, 3: 3}
-		say(slices.Collect(maps.Keys(small)), slices.Collect(maps.Keys(large)))
+		emit(slices.Collect(maps.Keys(small)), slices.Collect(maps.Keys(large)))
 		var m sync.Map
 		for k := range large {
 			m.Store(k, k)
 		}
-		m.Range(func(k, _ any) bool { say(k); return true })
+		m.Range(func(k, _ any) bool { emit(k); return true })
 	},
-	"pointers": func(say func(...any)) {
+	"pointers": func(emit func(...any)) {
 		type key struct {
 			p *int
 			i int
@@ -91,15 +92,15 @@ var programs = map[string]func(say func(...any)){
 				_ = make([]byte, 1e5)
 			}
 		}
-		say(slices.Collect(maps.Values(plain)), slices.Collect(maps.Values(inside)))
-		say(slices.Collect(maps.Values(mixed)), slices.Collect(maps.Values(either)))
+		emit(slices.Collect(maps.Values(plain)), slices.Collect(maps.Values(inside)))
+		emit(slices.Collect(maps.Values(mixed)), slices.Collect(maps.Values(either)))
 		for p, i := range plain {
 			if again := inside[p]; again != i {
-				say(p, "is lost")
+				emit(p, "is lost")
 			}
 		}
 	},
-	"select": func(say func(...any)) {
+	"select": func(emit func(...any)) {
 		a, b := make(chan int, 50), make(chan int, 50)
 		for i := range 50 {
 			a <- i
@@ -108,29 +109,29 @@ var programs = map[string]func(say func(...any)){
 		for range 50 {
 			select {
 			case i := <-a:
-				say(i)
+				emit(i)
 			case i := <-b:
-				say(i)
+				emit(i)
 			}
 		}
 	},
-	"numbers": func(say func(...any)) {
-		say(rand.Int(), old.Int(), crand.Text(), maphash.String(maphash.MakeSeed(), "x"))
-		key, err := rsa.GenerateKey(crand.Reader, 2048) // which is none that was searched for
+	"numbers": func(emit func(...any)) {
+		emit(rand.Int(), old.Int(), crand.Text(), maphash.String(maphash.MakeSeed(), "x"))
+		key, err := rsa.GenerateKey(crand.Reader, 2048) // a precomputed key
 		if err == nil {
 			err = key.Validate()
 		}
-		say(err, key.N)
+		emit(err, key.N)
 		rand.Seed(time.Now().UnixNano()) //nolint:staticcheck // programs do
-		say(rand.Int())
+		emit(rand.Int())
 	},
-	"timers": func(say func(...any)) {
+	"timers": func(emit func(...any)) {
 		for i := range 20 {
-			time.AfterFunc(time.Second, func() { say(i) })
+			time.AfterFunc(time.Second, func() { emit(i) })
 		}
 		time.Sleep(time.Minute)
 	},
-	"goroutines": func(say func(...any)) {
+	"goroutines": func(emit func(...any)) {
 		ctx, cancel := context.WithCancel(context.Background())
 		var mu sync.Mutex
 		var wg sync.WaitGroup
@@ -143,13 +144,13 @@ var programs = map[string]func(say func(...any)){
 				for range 3 {
 					mu.Lock()
 					n, _ := next()
-					say(i, n, len(make([]byte, 1e5)))
+					emit(i, n, len(make([]byte, 1e5)))
 					time.Sleep(time.Millisecond)
 					mu.Unlock()
 					runtime.Gosched()
 				}
 				<-child.Done()
-				say(i)
+				emit(i)
 			})
 		}
 		time.Sleep(time.Minute)
@@ -158,11 +159,11 @@ var programs = map[string]func(say func(...any)){
 	},
 }
 
-// play runs a program in a bubble and returns what it said.
-func play(t *testing.T, program func(say func(...any)), seed uint64, others [5]uint64) string {
+// runInBubble runs a program in a bubble and returns its output.
+func runInBubble(t *testing.T, program func(emit func(...any)), seed uint64, streamSeeds [5]uint64) string {
 	var b strings.Builder
 	synctest.Test(t, func(*testing.T) {
-		seedRun(seed, others)
+		seedRun(seed, streamSeeds)
 		done := make(chan bool)
 		go func() {
 			defer close(done)
@@ -173,25 +174,25 @@ func play(t *testing.T, program func(say func(...any)), seed uint64, others [5]u
 	return b.String()
 }
 
-// Runs of one seed are equal, side by side and in every process. Other seeds give other runs,
-// and so does another seed for one purpose.
-func TestBubbleRepeats(t *testing.T) {
+// Runs with the same seed are equal, also in parallel and in different processes. Changing the
+// seed, or the seed of one stream, changes the run.
+func TestBubbleIsDeterministic(t *testing.T) {
 	if seedRun == nil {
 		return
 	}
-	sum := begun
+	sum := initMapOrder
 	seeds := [][6]uint64{{1}, {3}, {1, 1}, {1, 0, 1}, {1, 0, 0, 1}}
 	differ := map[string]int{"maps": 3, "select": 3, "numbers": 2, "pointers": 3, "timers": 4, "goroutines": 4}
 	for _, name := range slices.Sorted(maps.Keys(programs)) {
 		runs := map[string]bool{}
 		for _, s := range seeds {
-			want := play(t, programs[name], s[0], [5]uint64(s[1:]))
+			want := runInBubble(t, programs[name], s[0], [5]uint64(s[1:]))
 			runs[want] = true
 			fmt.Fprint(sum, want)
 			var wg sync.WaitGroup
 			for range 20 {
 				wg.Go(func() {
-					if got := play(t, programs[name], s[0], [5]uint64(s[1:])); got != want {
+					if got := runInBubble(t, programs[name], s[0], [5]uint64(s[1:])); got != want {
 						t.Errorf("%s, seeds %v: two runs differ:\n%s\n%s", name, s, want, got)
 					}
 				})
@@ -205,9 +206,10 @@ func TestBubbleRepeats(t *testing.T) {
 	fmt.Printf("all runs: %x\n", sum.Sum(nil))
 }
 
-// Time passes for who waits for a lock, or for what never comes; and for who only looks at the
-// clock. A child that writes more than a pipe holds needs somebody who reads.
-func TestBubbleWaits(t *testing.T) {
+// Virtual time advances while a goroutine waits for a lock, waits on a channel that is never ready,
+// or busy-waits on the clock. A child process can write more than a pipe holds, because its reader
+// gets to run.
+func TestBubbleTimeAdvances(t *testing.T) {
 	if seedRun == nil {
 		return
 	}
@@ -228,14 +230,14 @@ func TestBubbleWaits(t *testing.T) {
 		}
 		for begin = time.Now(); time.Since(begin) < time.Minute; {
 		}
-		closed, told := make(chan int), make(chan int)
+		closed, sent := make(chan int), make(chan int)
 		close(closed)
-		go func() { told <- 1 }()
-		for heard := false; !heard; { // who never waits lets others run all the same
+		go func() { sent <- 1 }()
+		for received := false; !received; { // a loop that never blocks still lets other goroutines run
 			select {
 			case <-closed:
-			case <-told:
-				heard = true
+			case <-sent:
+				received = true
 			}
 		}
 		if out, err := exec.Command("head", "-c", "1000000", "/dev/zero").Output(); err != nil || len(out) != 1e6 {
@@ -244,12 +246,12 @@ func TestBubbleWaits(t *testing.T) {
 	})
 }
 
-// The heap is of huge pages, where the system has them.
+// The heap uses huge pages if the system supports them.
 func TestBubbleHeap(t *testing.T) {
 	if _, err := os.Stat("/sys/kernel/mm/transparent_hugepage/hpage_pmd_size"); seedRun == nil || err != nil {
 		return
 	}
-	heap := make([]byte, 1<<20) // before the mappings are read: the heap may grow for it
+	heap := make([]byte, 1<<20) // allocated before the mappings are read, since the heap may grow
 	maps, err := os.ReadFile("/proc/self/smaps")
 	if err != nil {
 		t.Fatal(err)

@@ -1,14 +1,15 @@
-// Package goroot changes a copy of some files of Go, so that what runs in a bubble of
-// testing/synctest repeats, whoever wrote it. `go build -overlay` puts the copies in the place
-// of the installed ones, which stay as they are.
+// Package goroot builds the patched runtime: modified copies of Go source files that make any code
+// in a testing/synctest bubble deterministic. `go build -overlay` compiles the copies in place of
+// the installed files, which are not modified.
 //
-// With them, one goroutine of a bubble runs at a time, and keeps its turn until it waits, yields
-// or ends. What is random comes from the run's seed: the order of maps, select, timers, random
-// numbers, keys of hashes. Who waits for a lock of his own bubble lets virtual time pass. And
-// who waits for an instant by reading the clock sees it come. JSON that was read before is copied,
-// which takes less. The folder added has the new code, the table edits the places that call it.
+// With the patches, one goroutine of a bubble runs at a time, until it blocks, yields or exits. All
+// randomness comes from the run's seed: map order, select, timer order, random numbers and hash
+// keys. Virtual time advances while a goroutine waits for a lock held in its own bubble or
+// busy-waits on the clock. Decoded JSON is cached for speed. The directory added holds the new
+// code, and the tables edits and podEdits insert the calls to it.
 //
-// What still differs from run to run: a real socket or pipe has its own time.
+// Real sockets and pipes remain nondeterministic, because they follow real time. See
+// docs/go-runtime.md for the details and for porting to a new Go release.
 package goroot
 
 import (
@@ -21,35 +22,35 @@ import (
 	"strings"
 )
 
-// versions are those of Go that the edits were tried with.
-const versions = "go1.25, go1.26 and go1.27"
+// supportedVersions lists the Go versions that the edits were tested with.
+const supportedVersions = "go1.25, go1.26 and go1.27"
 
 //go:embed added
 var added embed.FS
 
-// Files are the changed and the new files of a Go installation, by path. The error says which
-// versions of Go can be changed.
+// Files returns the patched and added files for a Go installation, keyed by path. If the patches do
+// not apply, the error names the supported Go versions.
 func Files(goroot string) (map[string][]byte, error) {
 	src := filepath.Join(goroot, "src")
 	files := map[string][]byte{}
-	for _, e := range slices.Concat(edits, surroundings) {
+	for _, e := range slices.Concat(edits, podEdits) {
 		path, text, err := read(files, src, e.file)
 		if err != nil {
 			return nil, err
 		}
 		before, after, found := strings.Cut(text, e.old)
 		if !found || strings.Contains(after, e.old) {
-			return nil, fmt.Errorf("expected the source of %s, found another one: %s has %d times %q", versions, path, strings.Count(text, e.old), e.old)
+			return nil, fmt.Errorf("cannot patch this Go (supported: %s): expected %q once in %s, found it %d times", supportedVersions, e.old, path, strings.Count(text, e.old))
 		}
 		files[path] = []byte(before + e.new + after)
 	}
-	for _, names := range hashes {
+	for _, names := range hashCallFiles {
 		path, text, err := read(files, src, names)
 		if err != nil {
 			return nil, err
 		}
-		if files[path] = []byte(hasher.Replace(text)); string(files[path]) == text {
-			return nil, fmt.Errorf("expected the source of %s, found another one: %s asks for no hash", versions, path)
+		if files[path] = []byte(hashCallReplacer.Replace(text)); string(files[path]) == text {
+			return nil, fmt.Errorf("cannot patch this Go (supported: %s): expected a call that hashes a map key in %s, found none", supportedVersions, path)
 		}
 	}
 	err := fs.WalkDir(added, "added", func(name string, d fs.DirEntry, err error) error {
@@ -63,8 +64,8 @@ func Files(goroot string) (map[string][]byte, error) {
 	return files, err
 }
 
-// read is the text, as it was changed so far, of the first of some files that this version of
-// Go has.
+// read returns the first file that exists among the "|"-separated names, with the edits made so
+// far.
 func read(changed map[string][]byte, src, names string) (path, text string, err error) {
 	for name := range strings.SplitSeq(names, "|") {
 		path = filepath.Join(src, filepath.FromSlash(name))
@@ -76,5 +77,5 @@ func read(changed map[string][]byte, src, names string) (path, text string, err 
 			return path, string(b), nil
 		}
 	}
-	return "", "", fmt.Errorf("expected the source of %s, found none: %w", versions, err)
+	return "", "", fmt.Errorf("cannot patch this Go (supported: %s): %w", supportedVersions, err)
 }

@@ -11,12 +11,12 @@ import (
 	"testing"
 )
 
-// The tests of bubble_test.go pass with the changed Go, and say the same in every process.
-func TestChangedGo(t *testing.T) {
+// The TestBubble tests pass with the patched runtime and print the same output in every process.
+func TestPatchedRuntime(t *testing.T) {
 	if seedRun != nil {
-		return // this is the changed Go
+		return // already running with the patched runtime
 	}
-	files, err := Files(installed(t))
+	files, err := Files(installedGoroot(t))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -35,33 +35,34 @@ func TestChangedGo(t *testing.T) {
 	output(t, "go", "test", "-c", "-vet=off", "-overlay="+filepath.Join(dir, "overlay.json"), "-o", binary, ".")
 	first, second := output(t, binary, "-test.run=Bubble"), output(t, binary, "-test.run=Bubble")
 	if first != second || !strings.Contains(first, "all runs: ") {
-		t.Errorf("two processes say different things, or nothing:\n%s\n%s", first, second)
+		t.Errorf("the output of two processes differs or is empty:\n%s\n%s", first, second)
 	}
 }
 
-// Whatever cannot be changed is named, with the versions that can.
-func TestOtherGo(t *testing.T) {
+// For an unsupported Go, the error names the file that cannot be patched and the supported
+// versions.
+func TestUnsupportedGo(t *testing.T) {
 	dir := t.TempDir()
-	for _, want := range []string{"synctest.go: no such file", `synctest.go has 0 times "type synctestBubble struct`} {
+	for _, want := range []string{"synctest.go: no such file", "synctest.go, found it 0 times"} {
 		_, err := Files(dir)
-		if err == nil || !strings.Contains(err.Error(), want) || !strings.Contains(err.Error(), versions) {
-			t.Errorf("error %v, want %q and %q in it", err, want, versions)
+		if err == nil || !strings.Contains(err.Error(), want) || !strings.Contains(err.Error(), supportedVersions) {
+			t.Errorf("error %v, want %q and %q in it", err, want, supportedVersions)
 		}
 		write(t, filepath.Join(dir, "src/runtime/synctest.go"), "package runtime\n")
 	}
 }
 
-func installed(t *testing.T) string { return strings.TrimSpace(output(t, "go", "env", "GOROOT")) }
+func installedGoroot(t *testing.T) string { return strings.TrimSpace(output(t, "go", "env", "GOROOT")) }
 
 func output(t *testing.T, name string, args ...string) string {
 	t.Helper()
 	cmd := exec.Command(name, args...)
 	cmd.Env = append(os.Environ(), "GOMAXPROCS="+strconv.Itoa(max(runtime.GOMAXPROCS(0), 2)))
-	var complaints strings.Builder
-	cmd.Stderr = &complaints
+	var stderr strings.Builder
+	cmd.Stderr = &stderr
 	out, err := cmd.Output()
 	if err != nil {
-		t.Fatalf("%s %s: %v\n%s%s", name, strings.Join(args, " "), err, out, &complaints)
+		t.Fatalf("%s %s: %v\n%s%s", name, strings.Join(args, " "), err, out, &stderr)
 	}
 	return string(out)
 }

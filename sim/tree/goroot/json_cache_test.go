@@ -24,8 +24,8 @@ type document struct {
 	Counts []int
 }
 
-// spoil changes whatever a document refers to.
-func (d *document) spoil() {
+// mutate changes every value that the document refers to.
+func (d *document) mutate() {
 	d.Labels["more"] = "x"
 	d.Amount.Bits()[0]++
 	d.More.(map[string]any)["list"].([]any)[1].(map[string]any)["x"] = "z"
@@ -37,9 +37,9 @@ func (d *document) spoil() {
 const text = `{"Name": "a", "When": "2026-01-02T03:04:05+06:00", "Labels": {"a": "1", "b": "2", "c": "3", "d": "4"}, "Amount": 123456789012345678901234567890,
 	"More": {"list": [1, {"x": "y"}], "none": null}, "Next": {"Name": "b"}, "By": {"one": {"Counts": [1]}}, "Counts": [1, 2, 3]}`
 
-// A document that is read again gives what it gave at first, and nobody else has a part of it. A
-// Decoder, which remembers nothing, gives the same.
-func TestBubbleReadsAgain(t *testing.T) {
+// A cached decode equals the result of a Decoder, which has no cache, and shares no memory with
+// earlier results.
+func TestBubbleCachedDecodeIsEqual(t *testing.T) {
 	if seedRun == nil {
 		return
 	}
@@ -59,52 +59,52 @@ func TestBubbleReadsAgain(t *testing.T) {
 			if got, want := slices.Collect(maps.Keys(got.Labels)), slices.Collect(maps.Keys(want.Labels)); !slices.Equal(got, want) {
 				t.Errorf("the labels are in the order %v, want %v", got, want)
 			}
-			got.spoil()
-			if err := json.Unmarshal([]byte(text), &want); err != nil || want.Next.Name != "b" { // into what is there
+			got.mutate()
+			if err := json.Unmarshal([]byte(text), &want); err != nil || want.Next.Name != "b" { // into a non-empty value
 				t.Errorf("error %v, next %+v", err, want.Next)
 			}
 		}
 	})
 }
 
-// What was read before is copied: it takes less.
-func TestBubbleReadsOnce(t *testing.T) {
+// Decoding a document again allocates less, because the result is copied.
+func TestBubbleCachedDecodeAllocatesLess(t *testing.T) {
 	if seedRun == nil {
 		return
 	}
 	long := []byte(`[` + strings.Repeat(`{"a": 1.5, "a": 2.5, "a": 3.5}, `, 100) + `{}]`)
-	anew := testing.AllocsPerRun(10, func() { _ = json.NewDecoder(bytes.NewReader(long)).Decode(new([]map[string]float64)) })
-	again := testing.AllocsPerRun(10, func() { _ = json.Unmarshal(long, new([]map[string]float64)) })
-	if again > anew/2 {
-		t.Errorf("%v allocations for what was read before, %v anew", again, anew)
+	uncached := testing.AllocsPerRun(10, func() { _ = json.NewDecoder(bytes.NewReader(long)).Decode(new([]map[string]float64)) })
+	cached := testing.AllocsPerRun(10, func() { _ = json.Unmarshal(long, new([]map[string]float64)) })
+	if cached > uncached/2 {
+		t.Errorf("%v allocations with the cache, %v without", cached, uncached)
 	}
 }
 
-// reads counts how often the code below runs.
-var reads int
+// unmarshalCalls counts the calls of UnmarshalJSON below.
+var unmarshalCalls int
 
-type counted struct{ Own own }
+type counted struct{ Own customString }
 
-type own string
+type customString string
 
-func (o *own) UnmarshalJSON(b []byte) error {
-	reads++
+func (o *customString) UnmarshalJSON(b []byte) error {
+	unmarshalCalls++
 	return json.Unmarshal(b, (*string)(o))
 }
 
-// Code of the program's own that reads runs every time, and so does who complains.
-func TestBubbleRunsWhatReads(t *testing.T) {
+// The cache skips neither the program's own unmarshalers nor decoding errors.
+func TestBubbleRunsOwnUnmarshalers(t *testing.T) {
 	if seedRun == nil {
 		return
 	}
 	for i := range 3 {
 		long := `{"Own": "` + strings.Repeat("x", 100) + `"}`
 		var c counted
-		if err := json.Unmarshal([]byte(long), &c); err != nil || reads != i+1 || len(c.Own) != 100 {
-			t.Errorf("time %d: error %v, %d reads, %q", i+1, err, reads, c.Own)
+		if err := json.Unmarshal([]byte(long), &c); err != nil || unmarshalCalls != i+1 || len(c.Own) != 100 {
+			t.Errorf("decode %d: error %v, %d calls, %q", i+1, err, unmarshalCalls, c.Own)
 		}
 		if err := json.Unmarshal([]byte(long[:len(long)-1]), new(document)); err == nil {
-			t.Error("half a document is read without an error")
+			t.Error("a truncated document decodes without an error")
 		}
 	}
 }

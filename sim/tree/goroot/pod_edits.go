@@ -1,13 +1,14 @@
 package goroot
 
-// surroundings are the edits by which a program's own main has a pod's files, a network in
-// memory and an end of its own, whichever libraries it uses. The hooks are nil unless
-// lockstep.Main sets them: then all is as with an unchanged Go.
-var surroundings = []edit{
+// podEdits let a program's own main function run as in a pod, whichever libraries it uses: they
+// redirect its files, give it an in-memory network and intercept its exit. The hooks are nil unless
+// lockstep.Main sets them, and with nil hooks the standard library behaves as usual.
+var podEdits = []edit{
 	{"net/http/roundtrip.go", "\nfunc (t *Transport) RoundTrip(req *Request) (*Response, error) {\n", "\nfunc (t *Transport) RoundTrip(req *Request) (*Response, error) {\n\tif vmreplayAnswer != nil {\n\t\tif by := vmreplayAnswer(req); by != nil {\n\t\t\treturn by.RoundTrip(req)\n\t\t}\n\t}\n"},
-	{"net/dial.go", "\nfunc (lc *ListenConfig) Listen(ctx context.Context, network, address string) (Listener, error) {\n", "\nfunc (lc *ListenConfig) Listen(ctx context.Context, network, address string) (Listener, error) {\n\tif vmreplayListen != nil {\n\t\treturn overTCP(vmreplayListen(network, address))\n\t}\n"},
-	// Programs take what listens for TCP for a *TCPListener, of which some want a *TCPConn. Others do
-	// without one, and better: that of gRPC reads from the socket itself.
+	{"net/dial.go", "\nfunc (lc *ListenConfig) Listen(ctx context.Context, network, address string) (Listener, error) {\n", "\nfunc (lc *ListenConfig) Listen(ctx context.Context, network, address string) (Listener, error) {\n\tif vmreplayListen != nil {\n\t\treturn asTCPListener(vmreplayListen(network, address))\n\t}\n"},
+	// Programs assume that a TCP listener is a *TCPListener, and some call AcceptTCP for a
+	// *TCPConn. Accept returns the in-memory connection itself, because gRPC would read directly
+	// from the socket of a *TCPConn.
 	{"net/tcpsock.go", "\nfunc (l *TCPListener) Accept() (Conn, error) {\n", "\nfunc (l *TCPListener) Accept() (Conn, error) {\n\tif l.ok() && l.fd.listener != nil {\n\t\treturn l.fd.listener.Accept()\n\t}\n"},
 	{"net/fd_posix.go", "\ntype netFD struct {\n", "\ntype netFD struct {\n\tlistener Listener\n\tconn Conn\n"},
 	{"net/fd_posix.go", "\nfunc (fd *netFD) Close() error {\n", "\nfunc (fd *netFD) Close() error {\n\tif fd.conn != nil {\n\t\treturn fd.conn.Close()\n\t}\n\tif fd.listener != nil {\n\t\treturn fd.listener.Close()\n\t}\n"},
@@ -17,42 +18,42 @@ var surroundings = []edit{
 	{"net/fd_posix.go", "\nfunc (fd *netFD) SetDeadline(t time.Time) error {\n", "\nfunc (fd *netFD) SetDeadline(t time.Time) error {\n\tif fd.conn != nil {\n\t\treturn fd.conn.SetDeadline(t)\n\t}\n"},
 	{"net/fd_posix.go", "\nfunc (fd *netFD) SetReadDeadline(t time.Time) error {\n", "\nfunc (fd *netFD) SetReadDeadline(t time.Time) error {\n\tif fd.conn != nil {\n\t\treturn fd.conn.SetReadDeadline(t)\n\t}\n"},
 	{"net/fd_posix.go", "\nfunc (fd *netFD) SetWriteDeadline(t time.Time) error {\n", "\nfunc (fd *netFD) SetWriteDeadline(t time.Time) error {\n\tif fd.conn != nil {\n\t\treturn fd.conn.SetWriteDeadline(t)\n\t}\n"},
-	{"net/fd_unix.go", "\nfunc (fd *netFD) accept() (netfd *netFD, err error) {\n", "\nfunc (fd *netFD) accept() (netfd *netFD, err error) {\n\tif fd.listener != nil {\n\t\treturn accepted(fd.listener.Accept())\n\t}\n"},
+	{"net/fd_unix.go", "\nfunc (fd *netFD) accept() (netfd *netFD, err error) {\n", "\nfunc (fd *netFD) accept() (netfd *netFD, err error) {\n\tif fd.listener != nil {\n\t\treturn acceptedFD(fd.listener.Accept())\n\t}\n"},
 	{"net/tcpsock_posix.go", "\nfunc (c *TCPConn) readFrom(r io.Reader) (int64, error) {\n", "\nfunc (c *TCPConn) readFrom(r io.Reader) (int64, error) {\n\tif c.fd.conn != nil {\n\t\treturn genericReadFrom(c, r)\n\t}\n"},
 	{"net/tcpsock_posix.go", "\nfunc (c *TCPConn) writeTo(w io.Writer) (int64, error) {\n", "\nfunc (c *TCPConn) writeTo(w io.Writer) (int64, error) {\n\tif c.fd.conn != nil {\n\t\treturn genericWriteTo(c, w)\n\t}\n"},
-	{"internal/poll/fd_unix.go", "\ntype FD struct {\n", "\ntype FD struct {\n\tInMemory bool // it has no options of sockets\n"},
+	{"internal/poll/fd_unix.go", "\ntype FD struct {\n", "\ntype FD struct {\n\tInMemory bool // socket options are ignored\n"},
 	{"internal/poll/sockopt.go", "\nfunc (fd *FD) SetsockoptInt(level, name, arg int) error {\n", "\nfunc (fd *FD) SetsockoptInt(level, name, arg int) error {\n\tif fd.InMemory {\n\t\treturn nil\n\t}\n"},
 	{"internal/poll/sockopt.go", "\nfunc (fd *FD) SetsockoptLinger(level, name int, l *syscall.Linger) error {\n", "\nfunc (fd *FD) SetsockoptLinger(level, name int, l *syscall.Linger) error {\n\tif fd.InMemory {\n\t\treturn nil\n\t}\n"},
 	{"net/tcpsock.go", "\nfunc (c *TCPConn) SyscallConn() (syscall.RawConn, error) {\n", "\nfunc (c *TCPConn) SyscallConn() (syscall.RawConn, error) {\n\tif c.ok() && c.fd.conn != nil {\n\t\treturn nil, syscall.EINVAL\n\t}\n"},
 	{"net/dial.go", "\nfunc (d *Dialer) DialContext(ctx context.Context, network, address string) (Conn, error) {\n", "\nfunc (d *Dialer) DialContext(ctx context.Context, network, address string) (Conn, error) {\n\tif vmreplayDial != nil {\n\t\treturn vmreplayDial(ctx, network, address)\n\t}\n"},
 	{"net/lookup.go", "\nfunc (r *Resolver) lookupIPAddr(ctx context.Context, network, host string) ([]IPAddr, error) {\n", "\nfunc (r *Resolver) lookupIPAddr(ctx context.Context, network, host string) ([]IPAddr, error) {\n\tif vmreplayLookup != nil {\n\t\treturn vmreplayLookup(host)\n\t}\n"},
 	{"net/lookup.go", "\nfunc (r *Resolver) LookupHost(ctx context.Context, host string) (addrs []string, err error) {\n", "\nfunc (r *Resolver) LookupHost(ctx context.Context, host string) (addrs []string, err error) {\n\tif vmreplayLookup != nil {\n\t\treturn vmreplayLookupHost(host)\n\t}\n"},
-	// Nobody has records of other types than addresses.
+	// DNS lookups of anything but addresses find no records.
 	{"net/dnsclient_unix.go", "\nfunc (r *Resolver) lookup(ctx context.Context, name string, qtype dnsmessage.Type, conf *dnsConfig) (dnsmessage.Parser, string, error) {\n", "\nfunc (r *Resolver) lookup(ctx context.Context, name string, qtype dnsmessage.Type, conf *dnsConfig) (dnsmessage.Parser, string, error) {\n\tif vmreplayLookup != nil {\n\t\treturn dnsmessage.Parser{}, \"\", newDNSError(errNoSuchHost, name, \"\")\n\t}\n"},
 	{"database/sql/sql.go", "\nfunc OpenDB(c driver.Connector) *DB {\n", "\nfunc OpenDB(c driver.Connector) *DB {\n\tif vmreplayDatabase != nil {\n\t\tc = vmreplayDatabase(c)\n\t}\n"},
-	{"os/file.go", "\nfunc OpenFile(name string, flag int, perm FileMode) (*File, error) {\n", "\nfunc OpenFile(name string, flag int, perm FileMode) (*File, error) {\n\tname = opened(name, flag)\n"},
-	{"os/file.go", "\nfunc openDir(name string) (*File, error) {\n", "\nfunc openDir(name string) (*File, error) {\n\tname = mounted(name)\n"},
-	{"os/file.go", "\nfunc Mkdir(name string, perm FileMode) error {\n", "\nfunc Mkdir(name string, perm FileMode) error {\n\tname = changed(name)\n"},
-	{"os/file.go", "\nfunc Rename(oldpath, newpath string) error {\n", "\nfunc Rename(oldpath, newpath string) error {\n\toldpath, newpath = changed(oldpath), changed(newpath)\n"},
-	{"os/file.go", "\nfunc Readlink(name string) (string, error) {\n", "\nfunc Readlink(name string) (string, error) {\n\tname = mounted(name)\n"},
-	{"os/path.go", "\nfunc RemoveAll(path string) error {\n", "\nfunc RemoveAll(path string) error {\n\tpath = changed(path)\n"},
-	{"os/file_unix.go", "\nfunc Remove(name string) error {\n", "\nfunc Remove(name string) error {\n\tname = changed(name)\n"},
-	{"os/file_unix.go", "\nfunc Truncate(name string, size int64) error {\n", "\nfunc Truncate(name string, size int64) error {\n\tname = changed(name)\n"},
-	{"os/file_unix.go", "\nfunc Link(oldname, newname string) error {\n", "\nfunc Link(oldname, newname string) error {\n\toldname, newname = mounted(oldname), changed(newname)\n"},
-	{"os/file_unix.go", "\nfunc Symlink(oldname, newname string) error {\n", "\nfunc Symlink(oldname, newname string) error {\n\tnewname = changed(newname)\n"},
-	{"os/file_posix.go", "\nfunc chmod(name string, mode FileMode) error {\n", "\nfunc chmod(name string, mode FileMode) error {\n\tname = changed(name)\n"},
-	{"os/file_posix.go", "\nfunc Chown(name string, uid, gid int) error {\n", "\nfunc Chown(name string, uid, gid int) error {\n\tname = changed(name)\n"},
-	{"os/file_posix.go", "\nfunc Lchown(name string, uid, gid int) error {\n", "\nfunc Lchown(name string, uid, gid int) error {\n\tname = changed(name)\n"},
-	{"os/file_posix.go", "\nfunc Chtimes(name string, atime time.Time, mtime time.Time) error {\n", "\nfunc Chtimes(name string, atime time.Time, mtime time.Time) error {\n\tname = changed(name)\n"},
-	{"os/stat.go", "\nfunc Stat(name string) (FileInfo, error) {\n", "\nfunc Stat(name string) (FileInfo, error) {\n\tname = mounted(name)\n"},
-	{"os/stat.go", "\nfunc Lstat(name string) (FileInfo, error) {\n", "\nfunc Lstat(name string) (FileInfo, error) {\n\tname = mounted(name)\n"},
+	{"os/file.go", "\nfunc OpenFile(name string, flag int, perm FileMode) (*File, error) {\n", "\nfunc OpenFile(name string, flag int, perm FileMode) (*File, error) {\n\tname = podOpenPath(name, flag)\n"},
+	{"os/file.go", "\nfunc openDir(name string) (*File, error) {\n", "\nfunc openDir(name string) (*File, error) {\n\tname = podReadPath(name)\n"},
+	{"os/file.go", "\nfunc Mkdir(name string, perm FileMode) error {\n", "\nfunc Mkdir(name string, perm FileMode) error {\n\tname = podWritePath(name)\n"},
+	{"os/file.go", "\nfunc Rename(oldpath, newpath string) error {\n", "\nfunc Rename(oldpath, newpath string) error {\n\toldpath, newpath = podWritePath(oldpath), podWritePath(newpath)\n"},
+	{"os/file.go", "\nfunc Readlink(name string) (string, error) {\n", "\nfunc Readlink(name string) (string, error) {\n\tname = podReadPath(name)\n"},
+	{"os/path.go", "\nfunc RemoveAll(path string) error {\n", "\nfunc RemoveAll(path string) error {\n\tpath = podWritePath(path)\n"},
+	{"os/file_unix.go", "\nfunc Remove(name string) error {\n", "\nfunc Remove(name string) error {\n\tname = podWritePath(name)\n"},
+	{"os/file_unix.go", "\nfunc Truncate(name string, size int64) error {\n", "\nfunc Truncate(name string, size int64) error {\n\tname = podWritePath(name)\n"},
+	{"os/file_unix.go", "\nfunc Link(oldname, newname string) error {\n", "\nfunc Link(oldname, newname string) error {\n\toldname, newname = podReadPath(oldname), podWritePath(newname)\n"},
+	{"os/file_unix.go", "\nfunc Symlink(oldname, newname string) error {\n", "\nfunc Symlink(oldname, newname string) error {\n\tnewname = podWritePath(newname)\n"},
+	{"os/file_posix.go", "\nfunc chmod(name string, mode FileMode) error {\n", "\nfunc chmod(name string, mode FileMode) error {\n\tname = podWritePath(name)\n"},
+	{"os/file_posix.go", "\nfunc Chown(name string, uid, gid int) error {\n", "\nfunc Chown(name string, uid, gid int) error {\n\tname = podWritePath(name)\n"},
+	{"os/file_posix.go", "\nfunc Lchown(name string, uid, gid int) error {\n", "\nfunc Lchown(name string, uid, gid int) error {\n\tname = podWritePath(name)\n"},
+	{"os/file_posix.go", "\nfunc Chtimes(name string, atime time.Time, mtime time.Time) error {\n", "\nfunc Chtimes(name string, atime time.Time, mtime time.Time) error {\n\tname = podWritePath(name)\n"},
+	{"os/stat.go", "\nfunc Stat(name string) (FileInfo, error) {\n", "\nfunc Stat(name string) (FileInfo, error) {\n\tname = podReadPath(name)\n"},
+	{"os/stat.go", "\nfunc Lstat(name string) (FileInfo, error) {\n", "\nfunc Lstat(name string) (FileInfo, error) {\n\tname = podReadPath(name)\n"},
 	{"os/file.go", "\nfunc (f *File) Write(b []byte) (n int, err error) {\n", "\nfunc (f *File) Write(b []byte) (n int, err error) {\n\tif vmreplayPrint != nil && (f == Stdout || f == Stderr) {\n\t\tvmreplayPrint(b)\n\t\treturn len(b), nil\n\t}\n"},
-	{"syscall/syscall_linux.go", "\nfunc Syscall(trap, a1, a2, a3 uintptr) (r1, r2 uintptr, err Errno) {\n", "\nfunc Syscall(trap, a1, a2, a3 uintptr) (r1, r2 uintptr, err Errno) {\n\tif trap == SYS_INOTIFY_ADD_WATCH && vmreplayWatched != nil {\n\t\ta2 = watched(a2)\n\t}\n"},
+	{"syscall/syscall_linux.go", "\nfunc Syscall(trap, a1, a2, a3 uintptr) (r1, r2 uintptr, err Errno) {\n", "\nfunc Syscall(trap, a1, a2, a3 uintptr) (r1, r2 uintptr, err Errno) {\n\tif trap == SYS_INOTIFY_ADD_WATCH && vmreplayWatched != nil {\n\t\ta2 = hostWatchPath(a2)\n\t}\n"},
 	{"internal/poll/fd_unix.go", "\nfunc (fd *FD) Read(p []byte) (int, error) {\n", "\nfunc (fd *FD) Read(p []byte) (int, error) {\n\tif vmreplayReads != nil && fd.isFile && fd.pd.pollable() {\n\t\tvmreplayReads(fd.Sysfd)\n\t}\n"},
 	{"os/sys.go", "\treturn hostname()\n", "\tif vmreplayMounted != nil {\n\t\treturn \"pod\", nil\n\t}\n\treturn hostname()\n"},
 	{"os/proc.go", "\nfunc Exit(code int) {\n", "\nfunc Exit(code int) {\n\tif vmreplayExit != nil {\n\t\tvmreplayExit(code)\n\t}\n"},
-	{"os/proc.go", "\tArgs = runtime_args()\n", "\tArgs = arguments(runtime_args())\n"},
-	{"testing/testing.go", "\t// TestMain may have already called flag.Parse.\n", "\tparse()\n"},
-	// The real one starts a goroutine that never counts as idle.
+	{"os/proc.go", "\tArgs = runtime_args()\n", "\tArgs = podArguments(runtime_args())\n"},
+	{"testing/testing.go", "\t// TestMain may have already called flag.Parse.\n", "\tparseTestFlags()\n"},
+	// The real Notify starts a goroutine that never counts as blocked.
 	{"os/signal/signal.go", "\t\tpanic(\"os/signal: Notify using nil channel\")\n\t}\n", "\t\tpanic(\"os/signal: Notify using nil channel\")\n\t}\n\tif vmreplayNoSignals {\n\t\treturn\n\t}\n"},
 }
