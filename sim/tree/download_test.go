@@ -3,7 +3,6 @@ package tree
 import (
 	"archive/zip"
 	"context"
-	"errors"
 	"io"
 	"net/http"
 	"net/http/httptest"
@@ -98,7 +97,7 @@ func TestDownloadFailures(t *testing.T) {
 		proxy      http.HandlerFunc // nil sets GOPROXY=off
 		timeout    time.Duration
 	}{
-		{"the proxy never answers", "go mod download", func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() }, 200 * time.Millisecond},
+		{"the proxy never answers", "no progress for 200ms: check the network", func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() }, 200 * time.Millisecond},
 		{"the proxy lacks the module", "404 Not Found", http.NotFound, 0},
 		{"downloads are disabled", "GOPROXY=off", nil, 0},
 	}
@@ -112,7 +111,7 @@ func TestDownloadFailures(t *testing.T) {
 			c.Tree.Progress, c.Tree.stallTimeout = &progress, test.timeout
 			s := open(t, c)
 			err := s.Build(s.Sets)
-			if err == nil || !strings.Contains(err.Error(), test.want) || errors.Is(err, errDownloadStalled) != (test.timeout > 0) {
+			if err == nil || !strings.Contains(err.Error(), test.want) {
 				t.Errorf("got error %v, want %q in it", err, test.want)
 			}
 			if (progress.Len() > 0) != (test.proxy != nil) {

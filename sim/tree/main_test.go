@@ -121,12 +121,14 @@ func TestMainOfOperator(t *testing.T) {
 
 // A surrounding answers all requests, and hears what the process says until it ends.
 type surrounding struct {
-	heard []string
-	again int // how often the program is started again
+	started bool
+	heard   []string
+	again   int // how often the program is started again
 }
 
 func (s *surrounding) Quiesced(now time.Duration, arrivals []lockstep.Arrival) lockstep.Turn {
-	if now == 0 && len(arrivals) == 0 {
+	if !s.started {
+		s.started = true
 		return lockstep.Turn{Actions: []lockstep.Action{{Kind: lockstep.Start, Process: "p"}}, Until: 4 * time.Hour}
 	}
 	turn := lockstep.Turn{Until: 4 * time.Hour, Done: now >= 4*time.Hour}
