@@ -1,5 +1,5 @@
-// A headless browser with a profile of its own: Debian's, or the one that
-// $CHROMIUM names.
+// Starts headless Chromium with a temporary profile: the binary that $CHROMIUM names, or else the
+// system's.
 import { mkdtempSync, rmSync, existsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -9,11 +9,11 @@ const places = [process.env.CHROMIUM, '/usr/bin/chromium', '/usr/bin/chromium-br
 
 export function executable() {
   const found = places.find((p) => p && existsSync(p));
-  if (!found) throw new Error('there is no Chromium: install the package chromium, or name the program in $CHROMIUM');
+  if (!found) throw new Error('Chromium was not found: install the package chromium, or set $CHROMIUM to its path');
   return found;
 }
 
-// launch starts the browser; close ends it and removes its profile.
+// launch starts the browser. The returned close function stops it and removes its profile.
 export async function launch(options = {}) {
   const profile = mkdtempSync(join(tmpdir(), 'vmreplay-browser-'));
   const context = await chromium.launchPersistentContext(profile, {

@@ -1,6 +1,6 @@
-// What must be true of the report's page. Each check gets open, which opens a
-// page in a new tab, settled, which waits for the drawing, and shot and keep, which
-// keep a screenshot and a text. Console errors and requests fail whichever check they come in.
+// The browser checks of the HTML report. Each check receives open, which opens a page in a new tab;
+// settled, which waits for drawing to finish; and shot and keep, which save a screenshot and a text
+// file. Any console error or network request fails the current check.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -8,16 +8,16 @@ import { measured, redraws } from './frames.mjs';
 
 const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
 
-// serious are the findings of axe-core that keep people out.
+// serious returns axe-core's serious and critical accessibility violations.
 async function serious(page) {
-  // Not as a script of the page: the page forbids itself all scripts but its own.
+  // The page's Content Security Policy would block a script element.
   await page.evaluate(axe);
   const found = await page.evaluate(() => window.axe.run(document, { resultTypes: ['violations'] }));
   return found.violations.filter((v) => ['serious', 'critical'].includes(v.impact))
     .map((v) => `${v.id}: ${v.help}: ${v.nodes.slice(0, 3).map((n) => `${n.target} ${n.failureSummary}`).join(' | ')}`);
 }
 
-// runOf finds the name of a run by its cell in the matrix.
+// runOf returns the anchor of a run, from its cell in the matrix.
 const runOf = (page, scenario, variant) => page.evaluate(([s, v]) => {
   for (const row of document.querySelectorAll('.matrix tbody tr')) {
     const variants = [...row.closest('table').querySelectorAll('thead th')].map((th) => th.textContent);
@@ -26,7 +26,7 @@ const runOf = (page, scenario, variant) => page.evaluate(([s, v]) => {
   throw new Error(`there is no scenario ${s}`);
 }, [scenario, variant]);
 
-async function story(open, variant, other, options) {
+async function openRun(open, variant, other, options) {
   const first = await open('pack');
   const a = await runOf(first, 'target-pod-not-created', variant);
   const b = other && (await runOf(first, 'target-pod-not-created', other));
@@ -60,20 +60,20 @@ export const checks = {
   },
 
   async lanes({ open }) {
-    const page = await story(open, 'none');
-    assert.deepEqual(await lanes(page), ['scenario', 'Pod', 'VirtualMachineInstanceMigration', 'acts', 'sees Pod', 'sees VirtualMachineInstanceMigration', 'queue AddOrUpdateVMIMigration', 'says']);
-    assert.ok((await page.locator('.gapbar').count()) >= 3, 'deliveries on their way are bars');
+    const page = await openRun(open, 'none');
+    assert.deepEqual(await lanes(page), ['scenario', 'Pod', 'VirtualMachineInstanceMigration', 'requests', 'watch Pod', 'watch VirtualMachineInstanceMigration', 'queue AddOrUpdateVMIMigration', 'logs']);
+    assert.ok((await page.locator('.gapbar').count()) >= 3, 'events in flight are drawn as bars');
     assert.equal(await page.locator('.violation').count(), 1, 'the instant of the violation');
   },
 
-  // Of what went wrong, the page says what it was: a lease that was stolen drops no key.
+  // The page shows the actual fault: a stolen lease is not drawn as a dropped key.
   async replicas({ open, shot }) {
     const first = await open('pack');
     const page = await open('pack', { hash: `#${await runOf(first, 'stolen-lease', 'wake')}` });
     const texts = await page.locator('.chart svg text').allTextContents();
     for (const process of ['kube-ovn-controller', 'kube-ovn-controller-2']) assert.ok(texts.includes(process), `${process} has no lanes`);
     assert.equal((await lanes(page)).filter((l) => l === 'queue AddOrUpdateVMIMigration').length, 2, 'each has a queue');
-    assert.equal(await page.locator('.chart .bolt').count(), 1, 'the decision before which the lease was stolen');
+    assert.equal(await page.locator('.chart .bolt').count(), 1, 'the step before which the lease was stolen');
     await page.locator('.chart .bolt').click();
     assert.match(await page.textContent('.details'), /comes just after another replica took the lease/);
     assert.deepEqual(texts.filter((t) => t.includes('dropped')), []);
@@ -82,7 +82,7 @@ export const checks = {
   },
 
   async filters({ open, settled }) {
-    const page = await story(open, 'none');
+    const page = await openRun(open, 'none');
     const all = await marks(page), listed = await page.textContent('.panel h3');
     await page.selectOption('#kind', 'Pod');
     await settled(page);
@@ -101,55 +101,55 @@ export const checks = {
     await page.selectOption('#process', '');
     await page.uncheck('#logs');
     await settled(page);
-    assert.ok(!(await lanes(page)).includes('says'));
+    assert.ok(!(await lanes(page)).includes('logs'));
   },
 
-  // A search's page opens on what it found, with the reasons and a picture of each.
+  // The page of a search starts with its findings, each with an explanation and a preview.
   async 'tells-what-is-wrong'({ open, settled, shot }) {
     const page = await open('found', { width: 1400, height: 900 });
     const first = page.locator('.wrong').first();
     assert.match(await first.textContent(), /when kube-ovn-controller: deliver Pod .* late/);
-    assert.deepEqual(await first.locator('h4').allTextContents(), ['Why it is red', 'Since when', 'What to change']);
+    assert.deepEqual(await first.locator('h4').allTextContents(), ['Why it fails', 'Since when', 'What to change']);
     const card = await first.boundingBox();
-    assert.ok(card.y + card.height < 900, 'all three are answered without scrolling');
+    assert.ok(card.y + card.height < 900, 'the whole card is visible without scrolling');
     assert.match(await first.textContent(), /In a real cluster that is a watch event that is late/);
-    await first.locator('.glimpse .arrow.dropped').waitFor();
-    assert.equal(await first.locator('.glimpse .bolt').count(), 1, 'the event that is late');
+    await first.locator('.preview .arrow.dropped').waitFor();
+    assert.equal(await first.locator('.preview .bolt').count(), 1, 'the event that is late');
     await shot(page, 'found');
-    await first.locator('.glimpse').click();
+    await first.locator('.preview').click();
     await page.waitForFunction(() => document.body.dataset.ready === location.hash);
     await page.click('#dropped');
     await settled(page);
     const box = await page.locator('.details h3').first().boundingBox();
-    assert.ok(box.y > 0 && box.y < 800, `what is selected is told beside the timeline, and not at ${box.y}`);
+    assert.ok(box.y > 0 && box.y < 800, `the details are next to the timeline, not at y = ${box.y}`);
     await shot(page, 'found-details');
     await page.selectOption('#compare', { label: 'live-migration (green)' });
     await page.waitForSelector('#parting');
-    assert.match(await page.textContent('#parting'), /live-migration: .*sees ADDED Pod/, 'beside the order that is written');
+    assert.match(await page.textContent('#parting'), /live-migration: .*sees ADDED Pod/, 'compared with the original scenario');
   },
 
-  // An address that was copied shows the same in another tab, and says what it cannot find.
+  // A copied URL shows the same view in another tab. A URL of a missing run gets a message.
   async 'links-last'({ open }) {
-    const page = await story(open, 'none');
+    const page = await openRun(open, 'none');
     await page.selectOption('#kind', 'Pod');
     await page.click('#dropped');
     await page.waitForFunction(() => location.hash.includes('@'));
-    const hash = await page.evaluate(() => location.hash), told = await page.textContent('.details');
+    const hash = await page.evaluate(() => location.hash), details = await page.textContent('.details');
     const again = await open('pack', { hash });
     assert.equal(await again.inputValue('#kind'), 'Pod');
-    assert.equal(await again.textContent('.details'), told);
+    assert.equal(await again.textContent('.details'), details);
     const lost = await open('pack', { hash: '#a-scenario-of-last-year/none' });
-    assert.match(await lost.textContent('#lost'), /no run that is called a-scenario-of-last-year\/none/);
+    assert.match(await lost.textContent('#lost'), /no run named a-scenario-of-last-year\/none/);
   },
 
   async zooms({ open, settled, shot }) {
-    const page = await story(open, 'target-pod-retry');
+    const page = await openRun(open, 'target-pod-retry');
     const width = () => page.evaluate(() => Math.max(...[...document.querySelectorAll('.att')].map((a) => Number(a.getAttribute('width')))));
     const before = await width(), all = await marks(page);
     for (let i = 0; i < 3; i++) await page.click('#zoom-in');
     await settled(page);
     assert.ok((await width()) > before * 1.8, 'bars are wider');
-    assert.ok((await marks(page)) < all, 'what is outside is not drawn');
+    assert.ok((await marks(page)) < all, 'marks outside the visible range are not drawn');
     await page.focus('.surface');
     await page.keyboard.press('0');
     await settled(page);
@@ -171,26 +171,26 @@ export const checks = {
   },
 
   async 'back-off'({ open, shot }) {
-    const page = await story(open, 'target-pod-retry');
-    assert.equal(await page.locator('.curve').count(), 2, 'one in the timeline, one in its key');
+    const page = await openRun(open, 'target-pod-retry');
+    assert.equal(await page.locator('.curve').count(), 2, 'one in the timeline, one in the legend');
     assert.equal(await page.locator('.cap').count(), 1);
-    assert.equal(await page.locator('.att.retry').count(), 12, '11 attempts that go back, and the key');
+    assert.equal(await page.locator('.att.retry').count(), 12, '11 requeued attempts, and the legend');
     await shot(page, 'back-off');
   },
 
   async 'finds-the-dropped-event'({ open, settled, shot }) {
-    const page = await story(open, 'none');
+    const page = await openRun(open, 'none');
     assert.equal(await page.locator('.arrow.dropped').count(), 1);
-    assert.ok((await page.locator('svg text.bad').allTextContents()).includes('should have woken default/migration'));
+    assert.ok((await page.locator('svg text.bad').allTextContents()).includes('should have enqueued default/migration'));
     await page.click('#dropped');
     await settled(page);
     const details = await page.textContent('.details');
     assert.match(details, /deliver Pod default\/virt-launcher-vm-target ADDED #1/);
-    assert.match(details, /it enqueued nothing; it should have woken default\/migration/);
+    assert.match(details, /enqueued nothing; it should have enqueued default\/migration/);
     assert.equal(await page.locator('.row[aria-selected=true]').count(), 1);
     for (let i = 0; i < 6; i++) await page.click('#zoom-in');
     await settled(page);
-    assert.equal(await page.locator('circle.sel').count(), 1, 'zooming keeps what is selected in sight');
+    assert.equal(await page.locator('circle.sel').count(), 1, 'zooming keeps the selection in view');
     await page.click('#fit');
     await page.selectOption('#mode', 'linear');
     for (let i = 0; i < 4; i++) await page.click('#zoom-in');
@@ -201,19 +201,19 @@ export const checks = {
     await page.fill('#object', 'nothing has this name');
     await page.click('#dropped');
     await settled(page);
-    assert.equal(await page.inputValue('#object'), '', 'a filter that hides the event is lifted');
+    assert.equal(await page.inputValue('#object'), '', 'a filter that hides the event is cleared');
     assert.equal(await page.locator('circle.sel').count(), 1);
     await page.locator('.att.dropped').first().click();
-    assert.match(await page.textContent('.details'), /nothing brings the key back/);
+    assert.match(await page.textContent('.details'), /never enqueued again/);
     await shot(page, 'dropped');
   },
 
   async 'goes-to-the-violation'({ open, settled }) {
-    const page = await story(open, 'none');
+    const page = await openRun(open, 'none');
     await page.click('#violation');
     await settled(page);
-    assert.match((await page.locator('svg text.bad').allTextContents()).join('\n'), /✕ .+, \d+(\.\d+)? (s|min)/, 'its instant in words');
-    assert.match(await page.textContent('.details'), /granted at/, 'the step at which it was is selected');
+    assert.match((await page.locator('svg text.bad').allTextContents()).join('\n'), /✕ .+, \d+(\.\d+)? (s|min)/, 'the time of the violation is labelled');
+    assert.match(await page.textContent('.details'), /executed at/, 'the step of the violation is selected');
     const other = await open('pack', { hash: `#${await runOf(await open('pack'), 'target-pod-not-created', 'none')}` });
     await other.click('#violation');
     const read = await other.locator('.vals tbody th').allTextContents();
@@ -221,7 +221,7 @@ export const checks = {
   },
 
   async 'shows-a-write-as-a-difference'({ open, settled, shot }) {
-    const page = await story(open, 'both');
+    const page = await openRun(open, 'both');
     await page.locator('.row', { hasText: 'patch status VirtualMachineInstanceMigration' }).first().click();
     await settled(page);
     const diff = page.locator('.diff').first();
@@ -231,21 +231,21 @@ export const checks = {
     await page.click('#unmask');
     assert.ok((await page.locator('.diff').first().textContent()).includes('resourceVersion'));
     await page.click('#unmask');
-    await page.fill('#object', 'vm.default'); // the line is further down than what is drawn
+    await page.fill('#object', 'vm.default'); // the row is not rendered until the list is filtered
     await settled(page);
     await page.locator('.row', { hasText: 'call set-migrate-options' }).click();
     await settled(page);
     const values = await page.locator('.vals').textContent();
     assert.match(values, /port\("vm\.default"\)\.options/);
     assert.match(values, /true/);
-    assert.match(await page.textContent('.details'), /Request and answer/);
+    assert.match(await page.textContent('.details'), /Request and response/);
     await shot(page, 'difference');
   },
 
   async compares({ open, settled, shot }) {
-    const page = await story(open, 'none', 'target-pod-retry');
+    const page = await openRun(open, 'none', 'target-pod-retry');
     assert.equal(await page.locator('.chart').count(), 2);
-    assert.match(await page.textContent('#parting'), /First difference: after 12 steps/);
+    assert.match(await page.textContent('#parting'), /First difference: after 12 identical steps/);
     const at = await page.locator('line.part').evaluateAll((lines) => lines.map((l) => Number(l.getAttribute('x1')).toFixed(1)));
     assert.equal(at.length, 2);
     assert.equal(at[0], at[1], 'both are aligned at the first difference');
@@ -259,7 +259,7 @@ export const checks = {
   },
 
   async keyboard({ open, settled }) {
-    const page = await story(open, 'none');
+    const page = await openRun(open, 'none');
     assert.match(await page.getAttribute('.surface', 'aria-label'), /^Timeline of .+, variant none\. /);
     await page.focus('#skip');
     await page.keyboard.press('Enter');
@@ -269,7 +269,7 @@ export const checks = {
     await page.keyboard.press('ArrowRight');
     await settled(page);
     assert.match(await page.textContent('.details h3'), /list Pod/);
-    assert.match(await page.textContent('#live'), /list Pod/, 'a screen reader is told');
+    assert.match(await page.textContent('#live'), /list Pod/, 'the selection is announced to screen readers');
     await page.focus('#events');
     await page.keyboard.press('End');
     await settled(page);
@@ -278,7 +278,7 @@ export const checks = {
   },
 
   async dark({ open, shot }) {
-    const page = await story(open, 'none', undefined, { scheme: 'dark' });
+    const page = await openRun(open, 'none', undefined, { scheme: 'dark' });
     const back = () => page.evaluate(() => getComputedStyle(document.body).backgroundColor);
     const dark = await back();
     await shot(page, 'dark');
@@ -287,7 +287,7 @@ export const checks = {
   },
 
   async narrow({ open, shot }) {
-    const page = await story(open, 'none', undefined, { width: 360, height: 800 });
+    const page = await openRun(open, 'none', undefined, { width: 360, height: 800 });
     const over = await page.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth);
     assert.ok(over <= 0, `the page is ${over} pixels too wide`);
     await shot(page, 'narrow', { fullPage: true });
@@ -295,7 +295,7 @@ export const checks = {
 
   async accessible({ open }) {
     for (const scheme of ['light', 'dark']) {
-      const page = await story(open, 'none', 'both', { scheme });
+      const page = await openRun(open, 'none', 'both', { scheme });
       await page.click('#dropped');
       assert.deepEqual(await serious(page), [], scheme);
     }
@@ -310,7 +310,7 @@ export const checks = {
       const turned = await page.evaluate(() => [...document.querySelectorAll('body :not(script)')]
         .flatMap((e) => [e.title || '', e.getAttribute('aria-label') || '', ...[...e.childNodes].filter((n) => n.nodeType === Node.TEXT_NODE).map((n) => n.data)])
         .filter((text) => /[\u2028-\u202e\u2066-\u2069]/.test(text)));
-      assert.deepEqual(turned, [], 'texts that turn the reading direction');
+      assert.deepEqual(turned, [], 'texts with unescaped direction marks');
     };
     await intact();
     assert.match(await page.textContent('.matrix'), /<img src=x onerror=window\.broken=1>/);
@@ -321,7 +321,7 @@ export const checks = {
       await settled(page);
     }
     assert.match(await page.textContent('.details'), /onerror/);
-    assert.match(await page.textContent('.details'), /\\u2028\\u202egnp\.\\u2066exe/, 'what a value holds can be read');
+    assert.match(await page.textContent('.details'), /\\u2028\\u202egnp\.\\u2066exe/, 'invisible characters are shown as escapes');
     assert.match(await page.textContent('#viewer-title'), /\\u202egnp/);
     await intact();
     await shot(page, 'hostile');
@@ -333,7 +333,7 @@ export const checks = {
     assert.ok(events >= 10000, `${events} events`);
     const elements = () => page.evaluate(() => document.querySelectorAll('.chart svg *').length);
     const rows = await page.locator('.row').count();
-    assert.ok(rows < 100, `${rows} lines of the list are there at once`);
+    assert.ok(rows < 100, `${rows} rows of the list are in the DOM`);
     for (let i = 0; i < 8; i++) {
       const n = await elements();
       assert.ok(n < 6000, `${n} elements are drawn`);
@@ -352,14 +352,14 @@ export const checks = {
     await shot(page, 'large');
   },
 
-  // Times depend on the machine and are kept, not judged. What is judged is what
-  // makes them: how much is drawn anew, and how often.
+  // Frame times depend on the machine, so they are saved but not asserted. The check asserts their
+  // causes instead: how much is redrawn, and how often.
   async 'ten-thousand-events-stay-smooth'({ open, settled, keep }) {
     const page = await open('large');
     const burst = async (name, act) => {
       const seen = await redraws(page, () => page.evaluate(act), settled);
-      assert.ok(seen.chart <= 1, `${name}: 50 of it in one frame draw the timeline ${seen.chart} times`);
-      assert.ok(seen.list <= 2, `${name}: 50 of it in one frame draw the list ${seen.list} times`);
+      assert.ok(seen.chart <= 1, `${name}: 50 events in one frame redraw the timeline ${seen.chart} times`);
+      assert.ok(seen.list <= 2, `${name}: 50 events in one frame redraw the list ${seen.list} times`);
       return seen;
     };
     const zoomed = await burst('zoom', () => {
@@ -384,7 +384,7 @@ export const checks = {
     await page.click('#fit');
     await settled(page);
     const found = await measured(page);
-    for (const [name, { elements }] of Object.entries(found)) assert.ok(elements < 3000, `${name}: ${elements} elements are made in one frame`);
+    for (const [name, { elements }] of Object.entries(found)) assert.ok(elements < 3000, `${name}: ${elements} elements are created in one frame`);
     keep('frames.json', `${JSON.stringify(found, null, 2)}\n`);
   },
 };

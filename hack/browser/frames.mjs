@@ -1,7 +1,7 @@
-// What a page does in a frame: how often it draws its parts anew, how many
-// elements it makes for that, and how long the frames take.
+// Measures rendering: how often the page redraws, how many elements it creates, and how long frames
+// take.
 
-// redraws counts how often timeline and list are drawn while something is done.
+// redraws counts how often the timeline and the list are redrawn during act.
 export async function redraws(page, act, settled) {
   await page.evaluate(() => {
     const seen = window.redrawn = { chart: 0, list: 0 };
@@ -21,8 +21,8 @@ export async function redraws(page, act, settled) {
   });
 }
 
-// measured uses the page as a hand would. By action it gives the number of frames,
-// their times in milliseconds, and the most elements made in one.
+// measured scrolls, zooms and types like a user. For each action it returns the number of frames,
+// their durations in milliseconds, and the most elements created in one frame.
 export async function measured(page) {
   await page.evaluate(() => {
     const all = window.frames_ = [];

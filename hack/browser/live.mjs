@@ -1,7 +1,6 @@
-// Checks that a page which `vmreplay watch` serves follows the files: nobody
-// loads it anew by hand.
+// Checks that the page of `vmreplay watch` updates itself when a scenario file changes.
 // usage: node live.mjs ADDRESS FILE SCREENSHOTS
-// FILE is a scenario with one run, which is green.
+// FILE is a scenario with one run, which passes.
 import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -12,19 +11,19 @@ const good = readFileSync(file, 'utf8');
 const impossible = 'expect:\n  - {name: impossible, eventually: "false", within: 5s}\n';
 
 const { context, close } = await launch();
-const said = [];
+const problemsSeen = [];
 try {
   const page = await context.newPage();
-  page.on('console', (m) => { if (m.type() === 'error' || m.type() === 'warning') said.push(`console: ${m.text()}`); });
-  page.on('pageerror', (e) => said.push(`exception: ${e.stack}`));
-  page.on('request', (r) => { if (!r.url().startsWith(address)) said.push(`request: ${r.url()}`); });
+  page.on('console', (m) => { if (m.type() === 'error' || m.type() === 'warning') problemsSeen.push(`console: ${m.text()}`); });
+  page.on('pageerror', (e) => problemsSeen.push(`exception: ${e.stack}`));
+  page.on('request', (r) => { if (!r.url().startsWith(address)) problemsSeen.push(`request: ${r.url()}`); });
   await page.goto(address);
   await page.locator('a.cell').click();
 
-  // becomes waits until the run's cell has a text, and the page is at rest.
+  // becomes waits until the page is ready and the run's cell shows the given text.
   const becomes = async (text) => {
     await page.waitForFunction((t) => document.body.dataset.ready && document.querySelector('a.cell')?.textContent === t, text);
-    assert.ok(new URL(page.url()).hash.startsWith(await page.getAttribute('a.cell', 'href')), 'the run that was open still is');
+    assert.ok(new URL(page.url()).hash.startsWith(await page.getAttribute('a.cell', 'href')), 'the same run is still open');
   };
   const problems = () => page.locator('#problem').count();
   const shot = (name) => page.screenshot({ path: join(resolve(screenshots), `${name}.png`) });
@@ -42,13 +41,13 @@ try {
   await page.waitForSelector('#problem');
   assert.match(await page.textContent('#problem'), /unknown field/);
   assert.match(await page.textContent('.sum'), /out of date/);
-  await becomes('red!'); // the last verdict stays beside the problem
+  await becomes('red!'); // the last verdict is still shown with the error
   await shot('live-problem');
 
   writeFileSync(file, good);
   await becomes('green');
-  assert.equal(await problems(), 0, 'the problem is over');
-  assert.deepEqual(said, []);
+  assert.equal(await problems(), 0, 'the error is gone');
+  assert.deepEqual(problemsSeen, []);
 } finally {
   await close();
 }

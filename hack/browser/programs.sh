@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Makes sure that there are Chromium and xmllint: Debian's, installed if this may be done.
+# Checks that Chromium and xmllint are installed. As root on Debian, it installs missing ones.
 set -euo pipefail
 missing=()
 for program in "${CHROMIUM:-}" /usr/bin/chromium /usr/bin/chromium-browser /usr/bin/google-chrome; do
@@ -9,7 +9,7 @@ done
 command -v xmllint >/dev/null || missing+=(libxml2-utils)
 if [[ ${#missing[@]} -eq 0 ]]; then exit 0; fi
 if [[ $(id -u) -ne 0 ]] || ! command -v apt-get >/dev/null; then
-  echo "programs.sh: Chromium or xmllint is missing: install what Debian calls ${missing[*]}; CHROMIUM may name a browser that is elsewhere" >&2
+  echo "programs.sh: Chromium or xmllint is missing: install the Debian packages ${missing[*]} or their equivalents, or set CHROMIUM to the path of a browser" >&2
   exit 1
 fi
 export DEBIAN_FRONTEND=noninteractive

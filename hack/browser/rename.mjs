@@ -1,5 +1,5 @@
-// Renames a scenario in the index of a report's page, as if the report were of a
-// scenario of that name.
+// Renames a scenario in the index of an HTML report, to test names that a scenario file cannot
+// have.
 // usage: node rename.mjs PAGE OLD NEW
 import { readFileSync, writeFileSync } from 'node:fs';
 import { gunzipSync, gzipSync } from 'node:zlib';
@@ -11,5 +11,5 @@ const page = readFileSync(file, 'utf8').replace(/(id="index">)([^<]*)/, (_, head
   for (const run of index.runs) if (run.scenario === from) { run.scenario = to; count++; }
   return head + gzipSync(JSON.stringify(index)).toString('base64url');
 });
-if (count !== 1) throw new Error(`${file}: the scenario ${from} is ${count} times in the index, not once`);
+if (count !== 1) throw new Error(`${file}: expected the scenario ${from} once in the index, found it ${count} times`);
 writeFileSync(file, page);

@@ -1,4 +1,4 @@
-// Takes the picture of README.md: the timeline of one run, as the report draws it.
+// Takes the screenshot of a run's timeline that the documentation shows.
 // usage: node picture.mjs REPORT.html PICTURE.png
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';

@@ -11,8 +11,8 @@ import (
 // message at 4,096 characters, which would remove the replay command at its end.
 const maxAnnotation = 4096
 
-// Annotations writes a workflow command of GitHub for each run that went
-// otherwise than written down: an error. What a baseline says is a notice.
+// Annotations writes GitHub workflow commands: an error for each unexpected run, and a notice for
+// each expected run that has notes on the baseline. Each message ends with the replay command.
 func Annotations(w io.Writer, rs []Result) error {
 	var b strings.Builder
 	for _, r := range rs {
@@ -36,8 +36,8 @@ func Annotations(w io.Writer, rs []Result) error {
 	return err
 }
 
-// placeOf is where a reviewer should look: at the code, else at the check that failed, else at
-// the scenario.
+// placeOf returns the location to annotate: the controller's code if known, else the failed check,
+// else the scenario file.
 func placeOf(r Result) (file string, line, column int) {
 	if r.CodeFile != "" {
 		return r.CodeFile, r.CodeLine, 1
@@ -50,12 +50,12 @@ func placeOf(r Result) (file string, line, column int) {
 	return r.Path, 1, 1
 }
 
-// githubText escapes what would end the command or begin another.
+// githubText escapes the characters that would end a workflow command or start another.
 func githubText(s string) string {
 	return strings.NewReplacer("%", "%25", "\r", "%0D", "\n", "%0A").Replace(s)
 }
 
-// githubProperty escapes what would end a property too.
+// githubProperty is githubText for a property value, where colons and commas are special too.
 func githubProperty(s string) string {
 	return strings.NewReplacer(":", "%3A", ",", "%2C").Replace(githubText(s))
 }

@@ -7,23 +7,26 @@ import (
 	"strings"
 )
 
-// A Pair is the run of a scenario on its models, and that with real programs in their place.
+// A Pair holds two runs of one scenario: one with model controllers, and one with the real
+// controllers in their place.
 type Pair struct {
 	Model, Real Result
-	Trees       []string // that the real programs come from
+	Trees       []string // the source trees of the real controllers
 }
 
-// Parts says that the runs do not end alike, or that not even the model does what is written down.
+// Parts reports whether the two runs differ in their failures, or the model's run is itself
+// unexpected.
 func (p Pair) Parts() bool {
 	return !p.Model.AsExpected() || len(onlyIn(p.Model, p.Real))+len(onlyIn(p.Real, p.Model)) > 0
 }
 
-// failsLike tells a check that was broken from one that had nothing to judge.
+// failsLike reports whether o is a failure of the same check as c. A violated check and a vacuous
+// one, which had nothing to evaluate, count as different failures.
 func (c Check) failsLike(o Check) bool {
 	return !o.OK && o.Name == c.Name && strings.HasPrefix(o.Message, "vacuous") == strings.HasPrefix(c.Message, "vacuous")
 }
 
-// onlyIn is what goes wrong in one run and not in the other, a text each.
+// onlyIn describes each failure of r that other does not have.
 func onlyIn(r, other Result) (texts []string) {
 	if r.Status == Hung || r.Status == Nondeterministic {
 		return []string{r.Status + ": " + r.Detail}
@@ -36,7 +39,8 @@ func onlyIn(r, other Result) (texts []string) {
 	return texts
 }
 
-// Compare writes a line for each pair, and then where some part. A quiet one has only those.
+// Compare writes a line for each pair, and then the details of the pairs that differ. With o.Quiet
+// it lists only those pairs.
 func Compare(w io.Writer, pairs []Pair, o TableOptions) error {
 	p := &printer{options: o}
 	parting := slices.DeleteFunc(slices.Clone(pairs), func(pair Pair) bool { return !pair.Parts() })
@@ -65,7 +69,7 @@ func Compare(w io.Writer, pairs []Pair, o TableOptions) error {
 }
 
 func pairGrid(pairs []Pair) *grid {
-	g := &grid{dispensable: 2}
+	g := &grid{optional: 2}
 	if len(pairs) > 0 {
 		g.add(headings("SCENARIO", "VARIANT", "MODEL", "REAL", "TREES", "REAL FAILS")...)
 	}
@@ -86,13 +90,14 @@ func pairGrid(pairs []Pair) *grid {
 	return g
 }
 
-// linesOfACheck say what was expected and what was found. The command tells the rest.
-const linesOfACheck = 4
+// maxCheckLines limits a check's message to its expected and actual values. The replay command
+// shows the rest.
+const maxCheckLines = 4
 
 func (p *printer) side(name string, r, other Result) {
-	p.line("  " + name + ": " + oneLine(r.Replay)) // a command is not wrapped
+	p.line("  " + name + ": " + oneLine(r.Replay)) // commands are not wrapped
 	for _, text := range onlyIn(r, other) {
 		lines := strings.Split(text, "\n")
-		p.block(4, strings.Join(lines[:min(len(lines), linesOfACheck)], "\n"))
+		p.block(4, strings.Join(lines[:min(len(lines), maxCheckLines)], "\n"))
 	}
 }

@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// Explain writes all about the results that are not as expected, and about all
-// failures if o is verbose: each with the command that repeats it.
+// Explain writes the details of unexpected results, and of all failures if o.Verbose is set. Each
+// ends with its replay command.
 func Explain(w io.Writer, rs []Result, o TableOptions) error {
 	p := &printer{options: o}
 	p.explain(rs, o)
@@ -23,7 +23,7 @@ func (p *printer) explain(rs []Result, o TableOptions) {
 	}
 }
 
-// details writes all about one result; the last line repeats it.
+// details writes everything about one result. The last line is its replay command.
 func (p *printer) details(r Result) {
 	title := fmt.Sprintf("%s, variant %s: %s", oneLine(r.Scenario), oneLine(r.Variant), outcome(r))
 	if !r.AsExpected() {
@@ -41,7 +41,8 @@ func (p *printer) details(r Result) {
 	}
 }
 
-// outcome is "fail, expected pass", or the state that left no verdict.
+// outcome returns a text such as "fail, expected pass". For a run without a verdict it starts with
+// the status.
 func outcome(r Result) string {
 	got := oneLine(r.Verdict)
 	switch {
@@ -59,8 +60,8 @@ func outcome(r Result) string {
 	return got + " as expected"
 }
 
-// explanations are texts in the order in which they help: why the verdict
-// differs, which checks failed, what else was seen.
+// explanations returns the texts that explain a result, most useful first: why the verdict is
+// unexpected, which checks failed, and further details.
 func explanations(r Result) []string {
 	var all []string
 	if r.Unexpected != "" {
@@ -77,7 +78,7 @@ func explanations(r Result) []string {
 	return all
 }
 
-// scheduleText lists the faults, for a reader.
+// scheduleText lists the injected faults.
 func scheduleText(r Result) []string {
 	if len(r.Schedule) == 0 {
 		return nil
@@ -85,8 +86,8 @@ func scheduleText(r Result) []string {
 	return []string{"faults:\n" + strings.Join(r.Schedule, "\n")}
 }
 
-// text is "file:line:column: name: message (at 1m1s)"; the time ends the first
-// line of the message.
+// text formats a check as "file:line:column: name: message (at 1m1s)". The time is appended to the
+// first line of the message.
 func (c Check) text() string {
 	first, rest, _ := strings.Cut(c.Message, "\n")
 	text := fmt.Sprintf("%s: %s (at %s)", oneLine(c.Name), first, c.At)

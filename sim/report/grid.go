@@ -5,10 +5,10 @@ import (
 	"unicode/utf8"
 )
 
-// gap is how many spaces stand between two columns.
+// gap is the number of spaces between two columns.
 const gap = 2
 
-// A style is the parameter of an ANSI colour sequence, or empty.
+// A style is the parameter of an ANSI colour sequence, or empty for no colour.
 type style string
 
 const (
@@ -26,18 +26,18 @@ func (s style) paint(text string, colour bool) string {
 	return "\x1b[" + string(s) + "m" + text + "\x1b[0m"
 }
 
-// A cell of a grid, on one line.
+// A cell is one single-line entry of a grid.
 type cell struct {
 	text  string
 	style style
 }
 
-// A grid is rows of cells in aligned columns.
+// A grid is a table of cells in aligned columns.
 type grid struct {
 	rows  [][]cell
-	right []bool // which columns are aligned to the right
-	// How many of the last columns may be left out where there is no room.
-	dispensable int
+	right []bool // which columns are right-aligned
+	// optional is the number of trailing columns that may be dropped on a narrow terminal.
+	optional int
 }
 
 func (g *grid) add(row ...cell) { g.rows = append(g.rows, row) }
@@ -55,8 +55,8 @@ func (g *grid) widths() []int {
 	return all
 }
 
-// fit makes the given columns narrower, in this order and down to least, until
-// a row takes at most width columns. A width of 0 means no limit.
+// fit narrows the given columns in order, each to no less than least, until a row fits into width.
+// A width of 0 means no limit.
 func (g *grid) fit(width, least int, columns ...int) {
 	widths := g.widths()
 	over := g.over(width)
@@ -72,7 +72,7 @@ func (g *grid) fit(width, least int, columns ...int) {
 	}
 }
 
-// over is by how much a row is wider than so many columns.
+// over returns by how many characters a row exceeds width.
 func (g *grid) over(width int) int {
 	over := -width - gap
 	for _, w := range g.widths() {
@@ -81,16 +81,16 @@ func (g *grid) over(width int) int {
 	return over
 }
 
-// drop leaves out the last columns, as many as may be and must.
+// drop removes optional columns from the end until the rows fit into width.
 func (g *grid) drop(width int) {
-	for ; width > 0 && g.dispensable > 0 && g.over(width) > 0; g.dispensable-- {
+	for ; width > 0 && g.optional > 0 && g.over(width) > 0; g.optional-- {
 		for i, row := range g.rows {
 			g.rows[i] = row[:len(row)-1]
 		}
 	}
 }
 
-// lines are the rows as text, without spaces at their ends.
+// lines returns the rows as text, without trailing spaces.
 func (g *grid) lines(colour bool) []string {
 	widths := g.widths()
 	all := make([]string, 0, len(g.rows))

@@ -9,8 +9,8 @@ import (
 	"slices"
 )
 
-// The fields of the JSON, here and in Result and Check, are an interface that scripts
-// rely on: add, never rename.
+// jsonReport is the JSON document. Scripts rely on its fields and on those of Result and Check: add
+// fields, but never rename them.
 type jsonReport struct {
 	OK      bool         `json:"ok"`
 	Results []jsonResult `json:"results"`
@@ -40,7 +40,7 @@ func JSON(w io.Writer, rs []Result) error {
 	return WriteJSON(w, report)
 }
 
-// WriteJSON writes a value as an indented document: all or, after an error, nothing.
+// WriteJSON writes a value as indented JSON. It writes nothing if encoding fails.
 func WriteJSON(w io.Writer, v any) error {
 	var b bytes.Buffer
 	e := json.NewEncoder(&b)
@@ -60,8 +60,8 @@ var (
 	matrixSchema []byte
 )
 
-// JSONSchema is the JSON schema of what JSON writes.
+// JSONSchema returns the JSON schema of the output of JSON.
 func JSONSchema() []byte { return slices.Clone(resultsSchema) }
 
-// MatrixSchema is the JSON schema of what MatrixJSON writes.
+// MatrixSchema returns the JSON schema of the output of MatrixJSON.
 func MatrixSchema() []byte { return slices.Clone(matrixSchema) }

@@ -9,8 +9,8 @@ import (
 	"strings"
 )
 
-// maxBody is how many bytes of a failure's text are kept: viewers refuse files
-// of many megabytes, and stacks are long.
+// maxBody limits the text of one failure, in bytes. Stack traces are long, and viewers reject files
+// of many megabytes.
 const maxBody = 16 << 10
 
 type junitSuites struct {
@@ -30,8 +30,8 @@ type junitSuite struct {
 	Cases    []junitCase `xml:"testcase"`
 }
 
-// There is no time: it would be read as real time, and the run has virtual
-// time only, which is a property.
+// junitCase has no time attribute, because viewers would show it as wall-clock time. The virtual
+// time is a property instead.
 type junitCase struct {
 	ClassName  string          `xml:"classname,attr"`
 	Name       string          `xml:"name,attr"`
@@ -50,13 +50,12 @@ type junitProperty struct {
 type junitFault struct {
 	Message string `xml:"message,attr"`
 	Type    string `xml:"type,attr"`
-	Body    string `xml:",cdata"` // printable, since nothing is escaped in it
+	Body    string `xml:",cdata"` // must be printable, because CDATA is not escaped
 }
 
-// JUnit writes a suite for each controller and a case for each scenario and
-// variant. A verdict that differs from the one written down is a failure; a run
-// that was nondeterministic or hung is an error. Names do not depend on
-// outcomes, so that cases of several reports can be joined.
+// JUnit writes a test suite for each controller and a test case for each scenario and variant. An
+// unexpected verdict is a failure; a nondeterministic or hung run is an error. Names do not depend
+// on outcomes, so cases can be matched across reports.
 func JUnit(w io.Writer, rs []Result) error {
 	all := junitSuites{Name: "vmreplay"}
 	index := map[string]int{}
@@ -113,8 +112,8 @@ func newJUnitCase(r Result) junitCase {
 	return c
 }
 
-// junitBody is the verdict, the explanations and, last, the command that
-// repeats the run: it is never cut off.
+// junitBody returns the verdict, the explanations and finally the replay command, which is never
+// truncated.
 func junitBody(r Result) string {
 	text := Printable(strings.Join(append([]string{outcome(r)}, append(explanations(r), scheduleText(r)...)...), "\n"))
 	text = truncate(text, maxBody)
@@ -124,7 +123,7 @@ func junitBody(r Result) string {
 	return "\n" + text + "\n"
 }
 
-// writeXML writes all or, after an error, nothing.
+// writeXML writes a value as indented XML. It writes nothing if encoding fails.
 func writeXML(w io.Writer, v any) error {
 	b := bytes.NewBufferString(xml.Header)
 	e := xml.NewEncoder(b)

@@ -73,7 +73,7 @@ func markdownRuns(rs []Result, room int) (sections []string, left int, omitted [
 	return sections, room, omitted
 }
 
-// MarkdownMatrix writes the matrix alone, a table for each controller.
+// MarkdownMatrix writes only the matrix, as one table for each controller.
 func MarkdownMatrix(w io.Writer, rs []Result) error {
 	var b strings.Builder
 	for _, block := range Blocks(rs) {
@@ -104,7 +104,7 @@ func markdownRun(r Result, details string) string {
 }
 
 func markdownBaseline(b *strings.Builder, rs []Result) {
-	heading := "\n### What the baseline says\n\n"
+	heading := "\n### Baseline\n\n"
 	for _, r := range rs {
 		for _, line := range r.Baseline {
 			fmt.Fprintf(b, "%s- %s: %s\n", heading, MarkdownText(r.Scenario), MarkdownText(line))
@@ -113,8 +113,8 @@ func markdownBaseline(b *strings.Builder, rs []Result) {
 	}
 }
 
-// fence writes a block of code that ends where it should: its fence is longer
-// than any in the text.
+// fence writes text as a code block. The fence is longer than any run of backticks in the text, so
+// the text cannot end the block.
 func fence(b *strings.Builder, text string) {
 	marks := "```"
 	for strings.Contains(text, marks) {
@@ -149,8 +149,7 @@ func (row *Row) markdownCell(variant string) string {
 	return c.String()
 }
 
-// MarkdownText is a text that stays one: what Markdown or HTML would take for a
-// sign of theirs is escaped.
+// MarkdownText returns s on one line, with Markdown and HTML syntax escaped.
 func MarkdownText(s string) string {
 	var b strings.Builder
 	for _, r := range oneLine(s) {

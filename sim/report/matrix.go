@@ -8,30 +8,30 @@ import (
 	"unicode/utf8"
 )
 
-// A Block is the part of the matrix that concerns one controller: its variants are
-// the columns, so those of another controller are none of its own.
+// A Block is the part of the matrix for one controller. Its columns are that controller's variants.
 type Block struct {
 	Controller string
 	Variants   []string
 	Rows       []*Row
-	about      map[string]string // what a variant is
+	about      map[string]string // the description of each variant
 }
 
-// A Row is one scenario; two files may have scenarios of the same name.
+// A Row holds the results of one scenario. Scenarios with the same name in different files get
+// separate rows.
 type Row struct {
 	Scenario, Path, Title string
-	first                 int      // result
+	first                 int      // the index of the row's first result
 	variants              []string // in the order of the results
 	cells                 map[string]Cell
 }
 
-// A Cell stands for all runs of a scenario under a variant.
+// A Cell summarizes all runs of one scenario with one variant.
 type Cell struct {
 	Ran        bool
-	Run        int // the index of the worst: an unexpected one, else a red one
+	Run        int // the index of the worst result: an unexpected one, else a failed one
 	Red        bool
 	Unexpected bool
-	value      string // instead of the colour
+	value      string // shown instead of "red" or "green", if set
 }
 
 func (c Cell) String() string {
@@ -48,7 +48,7 @@ type rowKey struct{ controller, scenario, path string }
 
 func keyOf(r Result) rowKey { return rowKey{r.Controller, r.Scenario, r.Path} }
 
-// Blocks are the parts of the matrix, in the order of the results.
+// Blocks groups results into the blocks of the matrix, in the order of the results.
 func Blocks(rs []Result) []*Block {
 	var blocks []*Block
 	rowOf := map[rowKey]*Row{}
@@ -73,7 +73,7 @@ func Blocks(rs []Result) []*Block {
 	return blocks
 }
 
-// Cells are those of a row, in the order of the block's variants.
+// Cells returns the cells of a row, in the order of the block's variants.
 func (b *Block) Cells(row *Row) []Cell {
 	cells := make([]Cell, len(b.Variants))
 	for i, v := range b.Variants {
@@ -82,7 +82,7 @@ func (b *Block) Cells(row *Row) []Cell {
 	return cells
 }
 
-// add counts a run: a cell is green only if all its runs are.
+// add merges result number i into its cell. A cell is green only if all its runs are.
 func (row *Row) add(i int, r Result) {
 	c := row.cells[r.Variant]
 	if !c.Ran {
@@ -96,15 +96,15 @@ func (row *Row) add(i int, r Result) {
 	row.cells[r.Variant] = c
 }
 
-// Matrix writes a row for each scenario and a column for each variant: green if
-// everything held, red if not, "!" behind a cell that is written down otherwise.
-// Each controller has its own block; a block that is too wide is continued below.
-// A quiet one has the rows with such a cell only.
+// Matrix writes a row for each scenario and a column for each variant. A cell is green if all
+// checks passed and red otherwise; "!" marks an unexpected verdict. Each controller has its own
+// block, and a block that is too wide continues below. With o.Quiet, only rows with an unexpected
+// cell are written.
 func Matrix(w io.Writer, rs []Result, o TableOptions) error {
 	p := &printer{options: o}
 	shown := rs
 	if o.Quiet {
-		shown = withSurprise(rs)
+		shown = inUnexpectedRows(rs)
 	}
 	for _, b := range Blocks(shown) {
 		for _, variants := range b.chunks(o.Width) {
@@ -113,30 +113,30 @@ func Matrix(w io.Writer, rs []Result, o TableOptions) error {
 		}
 	}
 	if !allAsExpected(rs) {
-		p.line("! differs from the verdict that is written down")
+		p.line("! marks a verdict that differs from the expected one")
 	}
 	p.summary(rs)
 	return p.flush(w)
 }
 
-// withSurprise are the results of the rows in which some cell is not as expected.
-func withSurprise(rs []Result) []Result {
-	surprised := map[rowKey]bool{}
+// inUnexpectedRows returns the results of the rows that have an unexpected cell.
+func inUnexpectedRows(rs []Result) []Result {
+	hasUnexpected := map[rowKey]bool{}
 	for _, r := range rs {
 		if !r.AsExpected() {
-			surprised[keyOf(r)] = true
+			hasUnexpected[keyOf(r)] = true
 		}
 	}
-	return slices.DeleteFunc(slices.Clone(rs), func(r Result) bool { return !surprised[keyOf(r)] })
+	return slices.DeleteFunc(slices.Clone(rs), func(r Result) bool { return !hasUnexpected[keyOf(r)] })
 }
 
-// chunks divides the variants into groups that fit beside the scenarios' names.
+// chunks splits the variants into groups that fit into width next to the scenario names.
 func (b *Block) chunks(width int) [][]string {
 	names := utf8.RuneCountInString(oneLine(b.Controller))
 	for _, row := range b.Rows {
 		names = max(names, utf8.RuneCountInString(oneLine(row.Scenario)))
 	}
-	names = min(names, max(width/2, leastColumn))
+	names = min(names, max(width/2, minColumnWidth))
 	var all [][]string
 	used := 0
 	for _, v := range b.Variants {
@@ -181,8 +181,7 @@ func (row *Row) cell(variant string) cell {
 	return cell{c.String(), good}
 }
 
-// MatrixJSON writes the same as JSON; the cells stand in the order of the
-// variants.
+// MatrixJSON writes the matrix as JSON, with the cells in the order of the variants.
 func MatrixJSON(w io.Writer, rs []Result) error {
 	type jsonRow struct {
 		Scenario string `json:"scenario"`
@@ -203,7 +202,7 @@ func MatrixJSON(w io.Writer, rs []Result) error {
 	return WriteJSON(w, report)
 }
 
-// MarshalJSON writes the cells as an object whose keys keep their order.
+// MarshalJSON encodes the cells as an object whose keys are in the order of the variants.
 func (row *Row) MarshalJSON() ([]byte, error) {
 	var b bytes.Buffer
 	for i, v := range row.variants {

@@ -7,9 +7,8 @@ import (
 	"unicode/utf8"
 )
 
-// Printable replaces what a terminal would obey, what changes the order in which a
-// text is read, and what XML cannot hold, by an escape that can be read. Line
-// breaks and tabs stay.
+// Printable replaces terminal control characters, characters that change the text direction, and
+// characters that are invalid in XML with readable escapes. It keeps line breaks and tabs.
 func Printable(s string) string {
 	var b strings.Builder
 	for i, r := range s {
@@ -29,7 +28,7 @@ func Printable(s string) string {
 	return b.String()
 }
 
-// oneLine is printable text without line breaks, for a cell or an attribute.
+// oneLine makes s printable and joins its lines, for use in a cell or an attribute.
 func oneLine(s string) string {
 	return strings.Join(strings.Fields(Printable(s)), " ")
 }
@@ -44,8 +43,8 @@ func truncate(s string, limit int) string {
 	return strings.ToValidUTF8(s[:max(limit-len(marker), 0)], "") + marker
 }
 
-// shorten cuts the middle out of a text that is wider than the given number of
-// columns: names differ at their ends.
+// shorten removes the middle of a text that is wider than width. It keeps both ends, because that
+// is where names usually differ.
 func shorten(s string, width int) string {
 	runes := []rune(s)
 	if len(runes) <= width {
@@ -59,10 +58,9 @@ func shorten(s string, width int) string {
 	return string(runes[:head]) + "…" + string(runes[len(runes)-tail:])
 }
 
-// Wrap makes a text printable and breaks it into lines of at most width columns,
-// at spaces; a width of 0 means no limit. A word that is longer stays whole, so that
-// paths and commands can be copied. Lines that the text has itself are kept, and
-// their indentation.
+// Wrap makes a text printable and breaks it at spaces into lines of at most width columns; 0 means
+// no limit. It does not break longer words, so paths and commands can be copied. Existing line
+// breaks and indentation are kept.
 func Wrap(s string, width int) []string {
 	var all []string
 	for line := range strings.SplitSeq(strings.TrimRight(Printable(s), "\n\t "), "\n") {
@@ -72,9 +70,8 @@ func Wrap(s string, width int) []string {
 	return all
 }
 
-// Fit is a whole text as Wrap breaks it, for tables and lists: what is left of a
-// line stands deeper than its beginning, and a command of this program stays in one
-// piece, so that it can be copied.
+// Fit wraps a text like Wrap, for tables and lists. It indents continuation lines, and does not
+// break a line that is a vmreplay command, so that it can be copied.
 func Fit(text string, width int) string {
 	var b strings.Builder
 	for line := range strings.Lines(Printable(text)) {
@@ -90,7 +87,7 @@ func Fit(text string, width int) string {
 	return b.String()
 }
 
-// wrapLine lets the lines after the first stand deeper by hanging.
+// wrapLine wraps one line. Continuation lines get hanging as extra indentation.
 func wrapLine(line string, width int, hanging string) []string {
 	if width <= 0 || utf8.RuneCountInString(line) <= width {
 		return []string{line}

@@ -14,8 +14,8 @@ import (
 	"pgregory.net/rapid"
 )
 
-// anyText also has what a stack or a controller's message should not have:
-// control characters, broken UTF-8, markup.
+// anyText generates text that includes control characters, invalid UTF-8 and markup, as a stack
+// trace or a controller's message might.
 func anyText() *rapid.Generator[string] {
 	return rapid.OneOf(
 		rapid.String(),
@@ -113,14 +113,14 @@ func TestJSONAlwaysParses(t *testing.T) {
 				t.Fatal(err)
 			}
 			if !json.Valid(b.Bytes()) {
-				t.Fatalf("no JSON: %s", b.Bytes())
+				t.Fatalf("invalid JSON: %s", b.Bytes())
 			}
 		}
 	})
 }
 
-// Whatever the texts are, tables have no control characters and no spaces at
-// the ends of lines, and their last line is the summary.
+// For any input, tables have no control characters or trailing spaces, and end with the summary
+// line.
 func TestTextIsClean(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		rs := anyResults(t)
@@ -146,11 +146,11 @@ func checkClean(t *rapid.T, text string) {
 		}
 	}
 	if last := lines[len(lines)-1]; !strings.HasSuffix(last, " unexpected") {
-		t.Fatalf("the last line is no summary: %q", last)
+		t.Fatalf("the last line is not the summary: %q", last)
 	}
 }
 
-// Rows fit from 80 columns on, however long the names are.
+// Rows fit a terminal of 80 or more columns, however long the names are.
 func TestRowsFit(t *testing.T) {
 	name := rapid.StringMatching(`[a-z-]{1,70}`)
 	rapid.Check(t, func(t *rapid.T) {
@@ -185,10 +185,10 @@ func TestFit(t *testing.T) {
 		{"nothing", "", 10, ""},
 		{"no limit", "a line that is long\n", 0, "a line that is long\n"},
 		{"short", "a\n\n  b\n", 10, "a\n\n  b\n"},
-		{"the rest stands deeper", "  - one two three\n", 10, "  - one\n    two\n    three\n"},
+		{"continuation lines are indented", "  - one two three\n", 10, "  - one\n    two\n    three\n"},
 		{"a command stays whole", "  vmreplay run file --variant none\n", 10, "  vmreplay run file --variant none\n"},
 		{"a word stays whole", "see scenarios/toy/live.yaml\n", 10, "see\n  scenarios/toy/live.yaml\n"},
-		{"not for a terminal to obey", "a\x1b[2J\n", 0, "a\\x1b[2J\n"},
+		{"control characters are escaped", "a\x1b[2J\n", 0, "a\\x1b[2J\n"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			if got := Fit(test.text, test.width); got != test.want {

@@ -12,14 +12,14 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-var update = flag.Bool("update", false, "write the golden files anew")
+var update = flag.Bool("update", false, "rewrite the golden files")
 
 const lost = `the widget never gets a network set-up
 last attempt of default/blue at 5.004s: read Pod default/target: not found
 Pod default/target ADDED at 5.207s did not enqueue it`
 
-// sample has a result of each sort: as expected green and red, unexpected red,
-// unexpected green, red by another check, hung, nondeterministic.
+// sample returns one result of each kind: expected pass and failure, unexpected failure, unexpected
+// pass, failure of the wrong check, hung, and nondeterministic.
 func sample() []Result {
 	ready := func(ok bool) Check {
 		return Check{
@@ -27,18 +27,18 @@ func sample() []Result {
 			File: "scenarios/widgets/pod-comes-late.yaml", Line: 31, Column: 5,
 		}
 	}
-	leak := Check{Name: "no-leak", OK: false, Message: "2 goroutines of widget-controller stay", At: time.Minute}
+	leak := Check{Name: "no-leak", OK: false, Message: "2 goroutines of widget-controller leaked", At: time.Minute}
 	result := func(scenario, controller, variant, verdict, expected string, checks ...Check) Result {
 		return Result{
 			Scenario: scenario, Path: "scenarios/" + controller + "/" + scenario + ".yaml",
-			Description: "The widget is seen before its pod. Nobody looks again.", About: "variant " + variant,
+			Description: "The widget is seen before its pod. It is never requeued.", About: "variant " + variant,
 			Controller: controller, Variant: variant, Verdict: verdict, Expected: expected,
 			Hash: 0xab54a98ceb1f0ad2, VirtualSeconds: 61.0021, Steps: 37, Checks: checks,
 			Replay: "vmreplay run scenarios/" + controller + "/" + scenario + ".yaml --variant " + variant + " --seed 1",
 		}
 	}
 	other := result("already-ready", "widgets", "none", Fail, Fail, leak)
-	other.Unexpected = "red by no-leak, but ready is written down"
+	other.Unexpected = "no-leak failed, but ready was expected to fail"
 	other.Status = Leak
 	hung := result("quota-removed", "gadgets", "none", Fail, Fail)
 	hung.Status = Hung
@@ -89,7 +89,7 @@ func TestGolden(t *testing.T) {
 				t.Fatal(err)
 			}
 			if !bytes.Equal(got.Bytes(), again.Bytes()) {
-				t.Error("the same results gave two texts")
+				t.Error("the same results gave different output")
 			}
 			compareGolden(t, filepath.Join("testdata", c.name), got.Bytes())
 		})
@@ -108,7 +108,7 @@ func compareGolden(t *testing.T, file string, got []byte) {
 		t.Fatal(err)
 	}
 	if diff := cmp.Diff(string(want), string(got)); diff != "" {
-		t.Errorf("%s differs (-want +got), write it anew with -update if that is right:\n%s", file, diff)
+		t.Errorf("%s differs (-want +got), rewrite it with -update if the change is intended:\n%s", file, diff)
 	}
 }
 
@@ -143,13 +143,13 @@ func TestAsExpected(t *testing.T) {
 		result Result
 		want   bool
 	}{
-		{"green as written", Result{Verdict: Pass, Expected: Pass}, true},
-		{"red as written", Result{Verdict: Fail, Expected: Fail}, true},
-		{"red, written green", Result{Verdict: Fail, Expected: Pass}, false},
-		{"green, written red", Result{Verdict: Pass, Expected: Fail}, false},
-		{"red by another check", Result{Verdict: Fail, Expected: Fail, Unexpected: "by no-leak"}, false},
-		{"a leak that is written down", Result{Verdict: Fail, Expected: Fail, Status: Leak}, true},
-		{"a panic that is written down", Result{Verdict: Fail, Expected: Fail, Status: Panic}, true},
+		{"expected pass", Result{Verdict: Pass, Expected: Pass}, true},
+		{"expected failure", Result{Verdict: Fail, Expected: Fail}, true},
+		{"unexpected failure", Result{Verdict: Fail, Expected: Pass}, false},
+		{"unexpected pass", Result{Verdict: Pass, Expected: Fail}, false},
+		{"a different check fails", Result{Verdict: Fail, Expected: Fail, Unexpected: "by no-leak"}, false},
+		{"an expected leak", Result{Verdict: Fail, Expected: Fail, Status: Leak}, true},
+		{"an expected panic", Result{Verdict: Fail, Expected: Fail, Status: Panic}, true},
 		{"hung", Result{Verdict: Fail, Expected: Fail, Status: Hung}, false},
 		{"nondeterministic", Result{Verdict: Pass, Expected: Pass, Status: Nondeterministic}, false},
 	}
@@ -162,7 +162,7 @@ func TestAsExpected(t *testing.T) {
 	}
 }
 
-// A cell stands for all runs of its scenario and variant.
+// A cell summarizes all runs of its scenario and variant.
 func TestMatrixCellIsRedIfAnyRunIs(t *testing.T) {
 	rs := []Result{
 		{Scenario: "a", Variant: "v", Verdict: Pass, Expected: Pass},

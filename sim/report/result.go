@@ -1,8 +1,7 @@
-// Package report turns results into text: a table, a matrix, JSON, JUnit XML.
-// It knows results only: whoever has run something fills them in.
+// Package report formats the results of runs as a table, a matrix, Markdown, GitHub annotations,
+// JSON or JUnit XML. It does not run anything: callers fill in the Results.
 //
-// All writers are pure: the same results give the same bytes, in the order of
-// the results given.
+// All writers are deterministic. The same results give the same bytes, in the order of the results.
 package report
 
 import (
@@ -10,15 +9,14 @@ import (
 	"time"
 )
 
-// Verdicts of a run, as Verdict and Expected hold them.
+// The values of Result.Verdict and Result.Expected.
 const (
 	Pass = "pass"
 	Fail = "fail"
 )
 
-// What a run's Status may say. A leak and a panic are findings that a scenario
-// may expect; a run that is nondeterministic or hangs never has a verdict that
-// counts.
+// The values of Result.Status. A scenario may expect a leak or a panic. A nondeterministic or hung
+// run never has a valid verdict.
 const (
 	Nondeterministic = "nondeterministic"
 	Hung             = "hung"
@@ -26,14 +24,14 @@ const (
 	Panic            = "panic"
 )
 
-// A Check is the outcome of one thing that had to hold.
+// A Check is the outcome of one check in one run.
 type Check struct {
 	Name    string        `json:"name"`
 	OK      bool          `json:"ok"`
-	Message string        `json:"message"` // what was expected and what was found; may have several lines
+	Message string        `json:"message"` // the expected and the actual state; may have several lines
 	At      time.Duration `json:"-"`       // virtual time since the start of the run
-	// Where the check is written down; Line and Column count from 1, File is
-	// empty for checks that every run makes by itself.
+	// File, Line and Column locate the check's definition. Line and Column count from 1. File is
+	// empty for built-in checks.
 	File   string `json:"file,omitempty"`
 	Line   int    `json:"line,omitempty"`
 	Column int    `json:"column,omitempty"`
@@ -45,52 +43,53 @@ type Result struct {
 	Path        string `json:"path,omitempty"`
 	Controller  string `json:"controller"`
 	Variant     string `json:"variant"`
-	Description string `json:"-"` // of the scenario
-	About       string `json:"-"` // what the variant is, in a few words
+	Description string `json:"-"` // the scenario's description
+	About       string `json:"-"` // a short description of the variant
 
 	Verdict  string `json:"verdict"` // Pass or Fail
 	Expected string `json:"expected"`
-	// Unexpected says why the verdict differs from the one written down. It may
-	// be set although Verdict equals Expected: red, but by another check.
+	// Unexpected says how the run differs from the scenario's expected verdict. It can be set even
+	// if Verdict equals Expected, when a different check failed.
 	Unexpected string `json:"unexpected,omitempty"`
 
-	Hash           uint64  `json:"-"` // of all that was observed
+	Hash           uint64  `json:"-"` // the hash of the run's trace
 	VirtualSeconds float64 `json:"virtualSeconds"`
 	Steps          int     `json:"steps"`
 	Checks         []Check `json:"-"`
 
-	Status string `json:"status,omitempty"` // empty, or one of the constants
-	Detail string `json:"detail,omitempty"` // a stack, or what the watchdog saw; may have several lines
-	Replay string `json:"replay,omitempty"` // the command that repeats the run
-	Value  string `json:"-"`                // what stands in a matrix instead of the colour, if it is not empty
-	// Schedule is the faults beyond those that the scenario has, a line each: of
-	// a failure that a search found, the shortest.
+	Status string `json:"status,omitempty"` // empty, Nondeterministic, Hung, Leak or Panic
+	Detail string `json:"detail,omitempty"` // a stack trace or the watchdog's diagnosis; may have several lines
+	Replay string `json:"replay,omitempty"` // the command that replays the run
+	Value  string `json:"-"`                // if set, shown in the matrix instead of "red" or "green"
+	// Schedule lists the faults injected in addition to the scenario's own, one per line. For a
+	// finding of a search it is the shortest schedule that fails.
 	Schedule []string `json:"schedule,omitempty"`
-	Remark   string   `json:"remark,omitempty"` // what a reader should know of a green run too
-	Cast     string   `json:"-"`                // who was real in the scenario of a model
-	// Cause is the ID of the cause that a search found, and Why are the sentences that
-	// say how the faults led to the failure.
+	Remark   string   `json:"remark,omitempty"` // a note that is shown even if the run passes
+	Cast     string   `json:"-"`                // which real controllers replaced the scenario's models
+	// Cause is the ID of a finding's cause. Why explains, in sentences, how the faults led to the
+	// failure.
 	Cause string   `json:"-"`
 	Why   []string `json:"-"`
-	// Answers have that and more, by what a reader asks.
+	// Answers is the fuller explanation of a finding, grouped by question.
 	Answers *Answers `json:"-"`
-	// CodeFile and CodeLine are where the code under test makes the difference, if that is known.
+	// CodeFile and CodeLine locate the cause in the controller's code, if known.
 	CodeFile string `json:"-"`
 	CodeLine int    `json:"-"`
-	// Baseline is what a search's baseline says: why a failure is expected, or which causes are gone.
+	// Baseline holds notes from the search's baseline file: why a failure is expected, or which
+	// known causes were not found.
 	Baseline []string `json:"baseline,omitempty"`
 }
 
-// Answers are what is said of a cause: why it is red, since when, and what to change.
+// Answers explains a finding: why the run fails, since when, and what to change.
 type Answers struct{ Why, Since, Change []Answer }
 
-// An Answer is a sentence, and the lines of code or of a file that it leads to.
+// An Answer is one sentence and the lines of code or configuration that it refers to.
 type Answer struct {
 	Text  string
 	Lines []string
 }
 
-// AsExpected reports whether the run went as it is written down.
+// AsExpected reports whether the run has the verdict that its scenario expects.
 func (r Result) AsExpected() bool {
 	switch r.Status {
 	case Nondeterministic, Hung:
@@ -99,7 +98,7 @@ func (r Result) AsExpected() bool {
 	return r.Unexpected == "" && r.Verdict == r.Expected
 }
 
-// Green reports whether everything held, whatever was expected.
+// Green reports whether all checks passed, regardless of the expected verdict.
 func (r Result) Green() bool {
 	if r.Verdict != Pass || r.Status != "" {
 		return false
@@ -107,10 +106,10 @@ func (r Result) Green() bool {
 	return !slices.ContainsFunc(r.Checks, func(c Check) bool { return !c.OK })
 }
 
-func allAsExpected(rs []Result) bool { return surprises(rs) == 0 }
+func allAsExpected(rs []Result) bool { return countUnexpected(rs) == 0 }
 
-// surprises is how many runs went otherwise than written down.
-func surprises(rs []Result) int {
+// countUnexpected returns the number of unexpected results.
+func countUnexpected(rs []Result) int {
 	n := 0
 	for _, r := range rs {
 		if !r.AsExpected() {

@@ -9,8 +9,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// A failure that a search found says which faults it needs, wherever it is told.
-func TestTheScheduleIsTold(t *testing.T) {
+// Every format lists the faults of a finding.
+func TestEveryFormatListsTheFaults(t *testing.T) {
 	const entry = "widget-controller: deliver Pod default/target ADDED #1: delayed by 1s"
 	rs := []Result{{Scenario: "s", Variant: "v", Verdict: Fail, Expected: Pass, Schedule: []string{entry}, Path: "s.yaml", Replay: "vmreplay run s.yaml"}}
 	cases := []struct {
@@ -55,7 +55,7 @@ func TestMarkdownText(t *testing.T) {
 	}
 }
 
-// A text cannot end the block of code that it stands in.
+// Text cannot end the code block that contains it.
 func TestFence(t *testing.T) {
 	var b strings.Builder
 	fence(&b, "a\n```\nb\n````")
@@ -65,7 +65,7 @@ func TestFence(t *testing.T) {
 	}
 }
 
-// A text cannot end the command, nor begin another.
+// Text cannot end a workflow command or start another.
 func TestAnnotationsAreOneLineEach(t *testing.T) {
 	rs := []Result{{
 		Scenario: "s,line=9", Variant: "v::", Path: "a,b:c%.yaml", Verdict: Fail, Expected: Pass,

@@ -2,7 +2,7 @@ package report
 
 import "strings"
 
-// Quote makes a path one word for a shell.
+// Quote quotes a path, if necessary, so that a shell reads it as one word.
 func Quote(path string) string {
 	if !strings.ContainsAny(path, " \t\n'\"\\$`&|;<>()*?[]{}#~!") {
 		return path

@@ -7,20 +7,20 @@ import (
 	"strings"
 )
 
-// The matrix of more scenarios than this fills the screen: of those, a summary
-// only counts.
-const fewScenarios = 12
+// maxMatrixRows is the largest number of scenarios for which Summary prints the matrix. For more it
+// prints only counts.
+const maxMatrixRows = 12
 
-// Summary tells a person how runs went: first, in full, what is not as written
-// down; then which variant passes what, and what it is; if nothing is unexpected,
-// what was meant to fail; then the sum.
+// Summary writes the results for a terminal, in this order: the details of unexpected runs; the
+// matrix and a description of each variant; the expected failures, if nothing is unexpected; and
+// the totals.
 func Summary(w io.Writer, rs []Result, o TableOptions) error {
 	p := &printer{options: o}
 	p.explain(rs, o)
 	p.line("")
 	few := true
 	for _, b := range Blocks(rs) {
-		if len(b.Rows) > fewScenarios {
+		if len(b.Rows) > maxMatrixRows {
 			few = false
 		} else {
 			for _, variants := range b.chunks(o.Width) {
@@ -31,15 +31,16 @@ func Summary(w io.Writer, rs []Result, o TableOptions) error {
 		p.variants(b)
 	}
 	if few && allAsExpected(rs) {
-		p.meant(rs)
+		p.expectedFailures(rs)
 	}
 	p.summary(rs)
 	return p.flush(w)
 }
 
-// variants says what each variant is, and of many scenarios how many it passes.
+// variants describes each variant. If there are too many scenarios for a matrix, it adds the
+// variant's counts.
 func (p *printer) variants(b *Block) {
-	many := len(b.Rows) > fewScenarios
+	many := len(b.Rows) > maxMatrixRows
 	if many {
 		p.line(fmt.Sprintf("%s, %d scenarios", oneLine(b.Controller), len(b.Rows)))
 	}
@@ -57,28 +58,29 @@ func (p *printer) variants(b *Block) {
 	}
 }
 
-// passes are the cells that count how a variant's runs went.
+// passes returns cells with a variant's numbers of passes, expected failures and unexpected
+// results.
 func (b *Block) passes(variant string) []cell {
-	red, unexpectedly, surprises := 0, 0, cell{}
+	red, unexpectedCount, unexpectedCell := 0, 0, cell{}
 	for _, row := range b.Rows {
 		if c := row.cells[variant]; c.Unexpected {
-			unexpectedly++
+			unexpectedCount++
 		} else if c.Red {
 			red++
 		}
 	}
-	if unexpectedly > 0 {
-		surprises = cell{fmt.Sprintf("%d %s", unexpectedly, unexpected), alarm}
+	if unexpectedCount > 0 {
+		unexpectedCell = cell{fmt.Sprintf("%d %s", unexpectedCount, unexpected), alarm}
 	}
 	return []cell{
-		{text: fmt.Sprintf("passes %d", len(b.Rows)-red-unexpectedly)},
-		{text: fmt.Sprintf("fails %d as it should", red)}, surprises,
+		{text: fmt.Sprintf("passes %d", len(b.Rows)-red-unexpectedCount)},
+		{text: fmt.Sprintf("fails %d as expected", red)}, unexpectedCell,
 	}
 }
 
-// meant lists the scenarios that some variant was meant to fail, and shows one
-// failure of the last.
-func (p *printer) meant(rs []Result) {
+// expectedFailures lists the scenarios that some variant fails as expected, and shows the details
+// of the last one.
+func (p *printer) expectedFailures(rs []Result) {
 	g, example := &grid{}, Result{}
 	for _, r := range rs {
 		if !r.Green() && r.AsExpected() && keyOf(r) != keyOf(example) {
@@ -87,7 +89,7 @@ func (p *printer) meant(rs []Result) {
 		}
 	}
 	if len(g.rows) > 0 {
-		p.line("Red, and meant to be:")
+		p.line("Expected failures:")
 		p.prose(g)
 		p.line("")
 		p.details(example)
@@ -95,7 +97,7 @@ func (p *printer) meant(rs []Result) {
 	}
 }
 
-// Title is the first sentence of a description.
+// Title returns the first sentence of a description.
 func Title(description string) string {
 	text := oneLine(description)
 	if first, _, more := strings.Cut(text, ". "); more {

@@ -7,10 +7,10 @@ import (
 	"testing"
 )
 
-// Of many scenarios a summary counts, and of each variant it says what it is.
-func TestSummaryOfMany(t *testing.T) {
+// For many scenarios, the summary prints counts and describes each variant.
+func TestSummaryOfManyScenarios(t *testing.T) {
 	var rs []Result
-	for i := range fewScenarios + 1 {
+	for i := range maxMatrixRows + 1 {
 		r := Result{Scenario: "s" + strconv.Itoa(i), Controller: "widgets", Variant: "none", About: "as released", Verdict: Fail, Expected: Fail}
 		if i < 3 {
 			r.Expected = Pass
@@ -26,14 +26,14 @@ func TestSummaryOfMany(t *testing.T) {
 	}
 	for _, want := range []string{
 		"UNEXPECTED s0, variant none", "widgets, 13 scenarios\n",
-		"  none  passes 2  fails 10 as it should  1 UNEXPECTED  as released\n", "13 runs: 12 as expected, 1 unexpected\n",
+		"  none  passes 2  fails 10 as expected  1 UNEXPECTED  as released\n", "13 runs: 12 as expected, 1 unexpected\n",
 	} {
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("%q is not in\n%s", want, out.String())
 		}
 	}
 	if !strings.HasPrefix(out.String(), unexpected) {
-		t.Errorf("what is unexpected does not come first:\n%s", out.String())
+		t.Errorf("the unexpected runs do not come first:\n%s", out.String())
 	}
 }
 

@@ -9,26 +9,26 @@ import (
 	"time"
 )
 
-// TableOptions say how a table or matrix looks.
+// TableOptions control the appearance of a table or matrix.
 type TableOptions struct {
-	Width   int  // columns of the terminal; 0 means no limit
-	Colour  bool // ANSI colours
-	Verbose bool // show the messages of expected failures too
-	Quiet   bool // only rows that went otherwise than written down
+	Width   int  // the terminal's width in columns; 0 means no limit
+	Colour  bool // use ANSI colours
+	Verbose bool // also show the messages of expected failures
+	Quiet   bool // show only the rows of unexpected results
 }
 
-// leastColumn is how far a column of names is cut on a narrow terminal, and
-// leastOfAll how far on one where not even columns can be left out.
+// On a narrow terminal, name columns shrink to minColumnWidth. If the table still does not fit
+// without its optional columns, they shrink to tightColumnWidth.
 const (
-	leastColumn = 12
-	leastOfAll  = 6
+	minColumnWidth   = 12
+	tightColumnWidth = 6
 )
 
-// unexpected is the word to look for in a long log.
+// unexpected marks an unexpected result. It is in capitals so that it is easy to find in a long
+// log.
 const unexpected = "UNEXPECTED"
 
-// Table writes a line for each result, then in full what went otherwise than
-// written down, then a summary.
+// Table writes a line for each result, then the details of unexpected results, then the totals.
 func Table(w io.Writer, rs []Result, o TableOptions) error {
 	p := &printer{options: o}
 	rows := rs
@@ -45,7 +45,7 @@ func Table(w io.Writer, rs []Result, o TableOptions) error {
 }
 
 func resultGrid(rs []Result) *grid {
-	g := &grid{right: []bool{false, false, false, false, true, true}, dispensable: 2}
+	g := &grid{right: []bool{false, false, false, false, true, true}, optional: 2}
 	if len(rs) > 0 {
 		g.add(headings("SCENARIO", "VARIANT", "VERDICT", "OUTCOME", "VIRTUAL", "STEPS")...)
 	}
@@ -62,8 +62,8 @@ func resultGrid(rs []Result) *grid {
 	return g
 }
 
-// List writes rows of texts in columns, the first row as a heading. The last column
-// is prose, which is cut where the terminal ends.
+// List writes rows of text in columns, with the first row as the heading. The last column is
+// truncated at the terminal's width.
 func List(w io.Writer, rows [][]string, o TableOptions) error {
 	p := &printer{options: o}
 	g := &grid{}
@@ -105,12 +105,12 @@ func outcomeCell(r Result) cell {
 	return cell{unexpected, alarm}
 }
 
-// virtual is a time to the millisecond, like 1m1.002s.
+// virtual formats a virtual time to the millisecond, as in 1m1.002s.
 func virtual(seconds float64) string {
 	return time.Duration(seconds * float64(time.Second)).Round(time.Millisecond).String()
 }
 
-// A printer gathers lines; nothing is written before all are there.
+// A printer buffers lines, so that the output is written at once.
 type printer struct {
 	options TableOptions
 	b       strings.Builder
@@ -122,19 +122,19 @@ func (p *printer) line(text string) {
 }
 
 func (p *printer) grid(g *grid, o TableOptions) {
-	g.fit(o.Width, leastColumn, 0, 1)
+	g.fit(o.Width, minColumnWidth, 0, 1)
 	g.drop(o.Width)
-	g.fit(o.Width, leastOfAll, 0, 1)
+	g.fit(o.Width, tightColumnWidth, 0, 1)
 	for _, line := range g.lines(o.Colour) {
 		p.line(line)
 	}
 }
 
-// prose writes a grid whose last column is sentences: they are cut at their end.
+// prose writes a grid whose last column holds sentences, and truncates them to fit.
 func (p *printer) prose(g *grid) {
 	if over := g.over(p.options.Width); p.options.Width > 0 && over > 0 {
 		widths := g.widths()
-		room := max(widths[len(widths)-1]-over, leastColumn)
+		room := max(widths[len(widths)-1]-over, minColumnWidth)
 		for _, row := range g.rows {
 			last := &row[len(row)-1]
 			if text := []rune(last.text); len(text) > room {
@@ -147,12 +147,11 @@ func (p *printer) prose(g *grid) {
 	}
 }
 
-// block writes a text below an indentation, wrapped; further lines stand
-// further in.
+// block writes an indented, wrapped text. Lines after the first are indented further.
 func (p *printer) block(indent int, text string) {
 	width := 0
 	if p.options.Width > 0 {
-		width = max(p.options.Width-indent-2, leastColumn)
+		width = max(p.options.Width-indent-2, minColumnWidth)
 	}
 	for i, line := range Wrap(text, width) {
 		if i == 1 {
@@ -168,13 +167,13 @@ func (p *printer) block(indent int, text string) {
 	}
 }
 
-// remarks writes each once.
+// remarks writes each distinct remark once.
 func (p *printer) remarks(rs []Result) {
-	told := map[string]bool{"": true}
+	printed := map[string]bool{"": true}
 	for _, r := range rs {
 		for _, remark := range []string{r.Remark, r.Cast} {
-			if !told[remark] {
-				told[remark] = true
+			if !printed[remark] {
+				printed[remark] = true
 				p.block(0, remark)
 			}
 		}
@@ -183,12 +182,12 @@ func (p *printer) remarks(rs []Result) {
 
 func (p *printer) summary(rs []Result) {
 	p.remarks(rs)
-	others := surprises(rs)
+	unexpectedCount := countUnexpected(rs)
 	s := good
-	if others > 0 {
+	if unexpectedCount > 0 {
 		s = alarm
 	}
-	text := fmt.Sprintf("%d %s: %d as expected, %d unexpected", len(rs), plural(len(rs), "run"), len(rs)-others, others)
+	text := fmt.Sprintf("%d %s: %d as expected, %d unexpected", len(rs), plural(len(rs), "run"), len(rs)-unexpectedCount, unexpectedCount)
 	p.line(s.paint(text, p.options.Colour))
 }
 

@@ -1,5 +1,3 @@
-// Package files writes reports into files, all of one call in one go. A file is
-// there whole or not at all.
-//
-// It knows every form of report and nothing of how the results came about.
+// Package files writes the reports that one command requests with --report. Each file is written
+// atomically. The package knows every report format, but not how results are produced.
 package files

@@ -19,15 +19,15 @@ func TestParse(t *testing.T) {
 		name    string
 		texts   []string
 		records bool
-		err     string // part of it; empty for none
+		err     string // a substring of the error; empty for no error
 	}{
 		{"none", nil, false, ""},
 		{"several with commas", []string{"html=a.html,junit=b.xml, github"}, true, ""},
 		{"several flags", []string{"json=a", "markdown=b"}, false, ""},
 		{"a trace needs records", []string{"trace=a"}, true, ""},
 		{"GitHub into a file", []string{"github=a"}, false, ""},
-		{"a misspelt form", []string{"htm=a"}, false, `unknown report "htm" (did you mean "html"?)`},
-		{"an unknown form", []string{"pdf=a"}, false, "expected one of html, junit, trace, markdown, json, github"},
+		{"a misspelt format", []string{"htm=a"}, false, `unknown report "htm" (did you mean "html"?)`},
+		{"an unknown format", []string{"pdf=a"}, false, "expected one of html, junit, trace, markdown, json, github"},
 		{"no path", []string{"html"}, false, "html: expected the path of a file: html=FILE"},
 		{"an empty path", []string{"junit="}, false, "junit: expected the path of a file"},
 		{"two of one path", []string{"html=a,json=a"}, false, "json=a: two reports cannot be one file"},
@@ -47,8 +47,8 @@ func TestParse(t *testing.T) {
 	}
 }
 
-// left are the names in a folder.
-func left(t *testing.T, folder string) []string {
+// fileNames returns the names of the entries of a directory.
+func fileNames(t *testing.T, folder string) []string {
 	t.Helper()
 	entries, err := os.ReadDir(folder)
 	if err != nil {
@@ -71,7 +71,7 @@ func TestWrite(t *testing.T) {
 	if err := s.Check(); err != nil {
 		t.Fatal(err)
 	}
-	if names := left(t, at("")); names != nil {
+	if names := fileNames(t, at("")); names != nil {
 		t.Errorf("the check left %v", names)
 	}
 	runs := []page.Run{{Result: report.Result{Scenario: "s", Variant: "v", Verdict: report.Fail, Expected: report.Pass}}}
@@ -80,7 +80,7 @@ func TestWrite(t *testing.T) {
 	if err != nil || len(written) != 5 {
 		t.Fatalf("%v, written: %v", err, written)
 	}
-	if diff := cmp.Diff([]string{"j.xml", "r.html", "r.json", "s.md", "t.json"}, left(t, at(""))); diff != "" {
+	if diff := cmp.Diff([]string{"j.xml", "r.html", "r.json", "s.md", "t.json"}, fileNames(t, at(""))); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 	if !strings.HasPrefix(stream.String(), "::error ") {
@@ -88,7 +88,7 @@ func TestWrite(t *testing.T) {
 	}
 }
 
-func TestCheckFindsWhatKeepsFilesFromBeingWritten(t *testing.T) {
+func TestCheckRejectsUnwritablePaths(t *testing.T) {
 	dir := t.TempDir()
 	if err := os.WriteFile(filepath.Join(dir, "file"), nil, 0o644); err != nil {
 		t.Fatal(err)
@@ -102,7 +102,7 @@ func TestCheckFindsWhatKeepsFilesFromBeingWritten(t *testing.T) {
 			t.Errorf("%s: %v", path, err)
 		}
 	}
-	if diff := cmp.Diff([]string{"file"}, left(t, dir)); diff != "" {
+	if diff := cmp.Diff([]string{"file"}, fileNames(t, dir)); diff != "" {
 		t.Errorf("the check left something (-want +got):\n%s", diff)
 	}
 }

@@ -15,48 +15,48 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/nearest"
 )
 
-// A form of report.
-type form struct {
+// A format is one kind of report.
+type format struct {
 	name   string
-	record bool // it shows what happened in the runs, not only how they ended
-	stream bool // it may do without a file
+	record bool // it needs the runs' timelines, not only their results
+	stream bool // it can be written to a stream instead of a file
 	write  func(w io.Writer, runs []page.Run, o page.Options) error
 }
 
-var forms = []form{
+var formats = []format{
 	{"html", true, false, page.Write},
-	{"junit", false, false, ofResults(report.JUnit)},
+	{"junit", false, false, fromResults(report.JUnit)},
 	{"trace", true, false, func(w io.Writer, runs []page.Run, _ page.Options) error { return perfetto.Write(w, runs) }},
-	{"markdown", false, false, ofResults(report.Markdown)},
-	{"json", false, false, ofResults(report.JSON)},
-	{"github", false, true, ofResults(report.Annotations)},
+	{"markdown", false, false, fromResults(report.Markdown)},
+	{"json", false, false, fromResults(report.JSON)},
+	{"github", false, true, fromResults(report.Annotations)},
 }
 
-func ofResults(write func(io.Writer, []report.Result) error) func(io.Writer, []page.Run, page.Options) error {
+func fromResults(write func(io.Writer, []report.Result) error) func(io.Writer, []page.Run, page.Options) error {
 	return func(w io.Writer, runs []page.Run, _ page.Options) error {
 		return write(w, page.Results(runs))
 	}
 }
 
-// Names are the forms that a set may have.
+// Names returns the names of all report formats.
 func Names() []string {
 	var all []string
-	for _, f := range forms {
+	for _, f := range formats {
 		all = append(all, f.name)
 	}
 	return all
 }
 
-// A Set is the reports that one call of the command writes.
+// A Set lists the reports that one command writes.
 type Set []target
 
 type target struct {
-	form
+	format
 	path string // empty for the stream
 }
 
-// Parse reads "html=out/report.html,junit=out/junit.xml,github". Each text may
-// hold several reports; a path cannot hold a comma.
+// Parse reads lists such as "html=out/report.html,junit=out/junit.xml,github". Each text may name
+// several reports, so a path cannot contain a comma.
 func Parse(texts []string) (Set, error) {
 	var s Set
 	for _, text := range texts {
@@ -66,7 +66,7 @@ func Parse(texts []string) (Set, error) {
 				return nil, err
 			}
 			if t.path != "" && slices.ContainsFunc(s, func(o target) bool { return sameFile(o.path, t.path) }) {
-				return nil, fmt.Errorf("%s: two reports cannot be one file", part)
+				return nil, fmt.Errorf("%s: two reports cannot be one file: give each its own path", part)
 			}
 			s = append(s, t)
 		}
@@ -74,11 +74,11 @@ func Parse(texts []string) (Set, error) {
 	return s, nil
 }
 
-// sameFile says whether two paths name one file, however they are spelled.
-func sameFile(a, b string) bool { return a != "" && whole(a) == whole(b) }
+// sameFile reports whether two paths refer to the same file.
+func sameFile(a, b string) bool { return a != "" && canonical(a) == canonical(b) }
 
-// whole is a path from the root, without links where there are any yet.
-func whole(path string) string {
+// canonical returns the absolute path, with symbolic links resolved as far as the path exists.
+func canonical(path string) string {
 	path, err := filepath.Abs(path)
 	if err != nil {
 		return path
@@ -94,7 +94,7 @@ func whole(path string) string {
 
 func parse(part string) (target, error) {
 	name, path, given := strings.Cut(part, "=")
-	for _, f := range forms {
+	for _, f := range formats {
 		switch {
 		case f.name != name:
 			continue
@@ -106,13 +106,13 @@ func parse(part string) (target, error) {
 	return target{}, nearest.Unknown("unknown report", name, Names())
 }
 
-// NeedsRecords says that some report shows what happened in the runs.
+// NeedsRecords reports whether any report shows the timelines of the runs.
 func (s Set) NeedsRecords() bool {
 	return slices.ContainsFunc(s, func(t target) bool { return t.record })
 }
 
-// Check finds, before anything is run, what would keep the files from being
-// written. It makes the folders that are missing.
+// Check verifies that all files can be written, so that a command can fail before it runs anything.
+// It creates missing directories.
 func (s Set) Check() error {
 	for _, t := range s {
 		if t.path == "" {
@@ -125,8 +125,8 @@ func (s Set) Check() error {
 	return nil
 }
 
-// Write writes all reports; those without a file go to stream. It returns the
-// paths of the files written, those before an error included.
+// Write writes all reports; those without a path go to stream. It returns the paths of the files
+// that it wrote, even if it also returns an error.
 func (s Set) Write(stream io.Writer, runs []page.Run, o page.Options) ([]string, error) {
 	var written []string
 	for _, t := range s {

@@ -12,31 +12,30 @@ import (
 	"github.com/vmreplay/vmreplay/sim/report/record"
 )
 
-// A bundle is the records of all variants of one scenario. They have most of
-// their steps and objects in common, so each distinct row is there once, and a
-// run is the numbers of its rows.
+// A bundle holds the records of all variants of one scenario. They share most steps and objects, so
+// the bundle stores each distinct row once, and a run as a list of row numbers.
 type bundle struct {
 	Lanes []record.Lane     `json:"lanes"`
 	Blobs []json.RawMessage `json:"blobs"`
-	// Lists are the distinct rows of each list.
+	// Lists maps the name of each list of a record to its distinct rows.
 	Lists map[string][]json.RawMessage `json:"lists"`
 	Runs  map[int]*bundled             `json:"runs"`
 
 	records []member
 	lanes   map[record.Lane]int
-	rows    map[row]int // the numbers of the distinct rows
+	rows    map[row]int // the number of each distinct row
 }
 
-// A row of a list, as JSON.
+// A row is one element of a list, as JSON.
 type row struct{ list, text string }
 
-// A member is a run before it is put into its bundle.
+// A member is a run that has not been encoded into its bundle yet.
 type member struct {
 	run    int
 	record *record.Record
 }
 
-// bundled is one run: of each list the rows as ranges.
+// bundled is one encoded run. It stores the row numbers of each list as ranges.
 type bundled struct {
 	End   float64          `json:"end"`
 	Lists map[string][]int `json:"lists"`
@@ -49,9 +48,9 @@ func newBundle() *bundle {
 	}
 }
 
-// sortBlobs gathers the objects of all runs, in the order of their texts: states
-// of one object stand together then, and compress to half. It returns their
-// numbers.
+// sortBlobs collects the objects of all runs and sorts them by their JSON. That puts revisions of
+// one object next to each other, which halves the compressed size. It returns the index of each
+// blob.
 func (b *bundle) sortBlobs() map[string]int {
 	at := map[string]int{}
 	for _, m := range b.records {
@@ -66,7 +65,7 @@ func (b *bundle) sortBlobs() map[string]int {
 	return at
 }
 
-// sortLanes gathers the lanes of all runs.
+// sortLanes collects and sorts the lanes of all runs.
 func (b *bundle) sortLanes() {
 	for _, m := range b.records {
 		for _, l := range m.record.Lanes {
@@ -82,7 +81,7 @@ func (b *bundle) sortLanes() {
 	}
 }
 
-// add takes a run in. What the record holds stays as it is.
+// add encodes a run into the bundle. It does not modify the record.
 func (b *bundle) add(run int, r *record.Record, at map[string]int) error {
 	lanes, blobs := make([]int, len(r.Lanes)), make([]int, len(r.Blobs))
 	for i, l := range r.Lanes {
@@ -110,7 +109,8 @@ func (b *bundle) add(run int, r *record.Record, at map[string]int) error {
 	return nil
 }
 
-// number is that of a row among the distinct ones of its list.
+// number returns the index of a row among the distinct rows of its list, adding the row if it is
+// new.
 func (b *bundle) number(list string, text []byte) int {
 	r := row{list, string(text)}
 	n, known := b.rows[r]
@@ -122,8 +122,8 @@ func (b *bundle) number(list string, text []byte) int {
 	return n
 }
 
-// ranges writes each row of consecutive numbers as a pair: the distance from the
-// end of the last pair, and how many they are.
+// ranges encodes each sequence of consecutive numbers as a pair: its offset from the end of the
+// previous sequence, and its length.
 func ranges(numbers []int) []int {
 	all, next := []int{}, 0
 	for i, n := range numbers {
@@ -137,7 +137,7 @@ func ranges(numbers []int) []int {
 	return all
 }
 
-// pack is the bundle as the page holds it.
+// pack returns the bundle in the form in which the page embeds it.
 func (b *bundle) pack() (string, error) {
 	b.sortLanes()
 	at := b.sortBlobs()
@@ -146,19 +146,20 @@ func (b *bundle) pack() (string, error) {
 			return "", err
 		}
 	}
-	return squeezed(b)
+	return compress(b)
 }
 
-// rowKey names a row of the matrix: one scenario of one file.
+// rowKey identifies a row of the matrix: one scenario in one file.
 type rowKey struct{ controller, scenario, path string }
 
-// bundling gathers the records of a page, a bundle for each scenario.
+// bundling groups the records of a page into one bundle per scenario.
 type bundling struct {
 	at  map[rowKey]int
 	all []*bundle
 }
 
-// add returns the number of the bundle that a run's record goes into, or -1.
+// add adds a run's record to its bundle and returns the bundle's index, or -1 if the run has no
+// record.
 func (b *bundling) add(i int, r Run) int {
 	if r.Record == nil {
 		return -1
@@ -185,16 +186,16 @@ func (b *bundling) pack() ([]string, error) {
 	return all, nil
 }
 
-// squeezed is a value as the page holds it: JSON, gzip, and base64 in the
-// alphabet that HTML leaves alone.
-func squeezed(value any) (string, error) {
+// compress encodes a value for embedding in the page: as JSON, then gzip, then URL-safe base64,
+// which needs no HTML escaping.
+func compress(value any) (string, error) {
 	var out bytes.Buffer
 	z, err := gzip.NewWriterLevel(&out, gzip.BestCompression)
 	if err != nil {
 		return "", err
 	}
 	e := json.NewEncoder(z)
-	e.SetEscapeHTML(false) // nothing of it is HTML before it is unpacked
+	e.SetEscapeHTML(false) // the compressed text is never parsed as HTML
 	if err := e.Encode(value); err != nil {
 		return "", err
 	}

@@ -1,9 +1,7 @@
-// Package page writes results and records as one HTML page that needs nothing
-// else: no network, no other file. Summary and matrix are plain HTML; the records
-// of the runs lie in it compressed, and a script of the page's own unpacks and
-// draws the one that is looked at.
+// Package page writes results and records as one self-contained HTML page that needs no network.
+// The summary and the matrix are plain HTML. The records are embedded in compressed form, and the
+// page's script unpacks and draws the one that the user opens.
 //
-// It knows results and records. All texts are data: html/template escapes what
-// is in the page, the script makes text nodes of what it draws, and the page
-// forbids itself every script but its own.
+// Text from a run is never interpreted as markup: html/template escapes the static part, the script
+// creates only text nodes from it, and the Content Security Policy blocks every other script.
 package page

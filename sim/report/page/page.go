@@ -19,26 +19,26 @@ import (
 	"github.com/vmreplay/vmreplay/sim/report/record"
 )
 
-// A Run is one result and, unless it could not be had, what happened in it.
+// A Run is one result and, if available, the record of its timeline.
 type Run struct {
 	report.Result
 	Record *record.Record
 }
 
-// Options of a page.
+// Options configure a page.
 type Options struct {
-	// Versions are for the foot of the page: what made it.
+	// Versions are the versions of vmreplay and its libraries, for the page's footer.
 	Versions []string
-	// Live is an address below which the page asks, as long as it is open, whether
-	// it is still the newest; empty for a page that is a file.
+	// Live is a URL that the open page polls to learn whether it is out of date. It is empty for a
+	// page that is written to a file.
 	Live string
-	// Problem is why the page does not show the newest state; empty if it does.
+	// Problem says why the page is out of date. It is empty if the page is current.
 	Problem string
 
-	limit int // instead of mostBytes
+	limit int // overrides maxTimelineBytes in tests
 }
 
-// Write writes the page, or after an error nothing.
+// Write writes the page. It writes nothing if rendering fails.
 func Write(w io.Writer, runs []Run, o Options) error {
 	view := view{Options: o, Blocks: report.Blocks(Results(runs)), Runs: []entry{}, Style: style(), Script: script(), Policy: policy(o)}
 	bundles := bundling{at: map[rowKey]int{}}
@@ -55,12 +55,12 @@ func Write(w io.Writer, runs []Run, o Options) error {
 			view.Baseline = append(view.Baseline, e)
 		}
 	}
-	view.Wrong = wrongs(view.Runs)
+	view.Failures = groupFailures(view.Runs)
 	var err error
 	if view.Bundles, err = bundles.pack(); err != nil {
 		return err
 	}
-	if err := view.fit(bundles.all, cmp.Or(o.limit, mostBytes)); err != nil {
+	if err := view.fit(bundles.all, cmp.Or(o.limit, maxTimelineBytes)); err != nil {
 		return err
 	}
 	if view.Index, err = packedIndex(view.Runs); err != nil {
@@ -74,7 +74,7 @@ func Write(w io.Writer, runs []Run, o Options) error {
 	return err
 }
 
-// Results are those of runs.
+// Results returns the results of the runs.
 func Results(runs []Run) []report.Result {
 	rs := make([]report.Result, len(runs))
 	for i, r := range runs {
@@ -88,9 +88,9 @@ type view struct {
 	Blocks     []*report.Block
 	Runs       []entry
 	Unexpected int
-	LeftOut    int // timelines
-	Wrong      []*wrong
-	Baseline   []entry // the runs of which a baseline says something
+	LeftOut    int // the number of dropped timelines
+	Failures   []*failure
+	Baseline   []entry // the runs that have notes on the baseline
 	Index      string
 	Bundles    []string
 	Style      template.CSS
@@ -101,9 +101,8 @@ type view struct {
 //go:embed assets
 var assets embed.FS
 
-// scripts are the parts of the page's program, in the order in which they need
-// each other.
-var scripts = []string{"dom", "time", "data", "yaml", "diff", "scale", "filter", "paint", "chart", "view", "details", "list", "compare", "address", "glimpse", "main"}
+// scripts are the page's JavaScript files, in dependency order.
+var scripts = []string{"dom", "time", "data", "yaml", "diff", "scale", "filter", "paint", "chart", "view", "details", "list", "compare", "url", "preview", "main"}
 
 var script = sync.OnceValue(func() template.JS {
 	var b strings.Builder
@@ -118,13 +117,13 @@ var script = sync.OnceValue(func() template.JS {
 var style = sync.OnceValue(func() template.CSS { return template.CSS(asset("page.css")) })
 
 var layout = sync.OnceValue(func() *template.Template {
-	// visible is what the script's function of that name does: a name must look
-	// like what it is.
+	// Like the JavaScript function of the same name, visible escapes invisible characters, so that
+	// a name cannot be disguised.
 	visible := template.FuncMap{"visible": report.Printable}
 	return template.Must(template.New("page").Funcs(visible).Parse(string(asset("page.html"))))
 })
 
-// asset reads an embedded file; that one is missing would be a mistake of the build.
+// asset returns an embedded file. It panics if the file is missing, which is a build error.
 func asset(name string) []byte {
 	b, err := assets.ReadFile("assets/" + name)
 	if err != nil {
@@ -133,8 +132,8 @@ func asset(name string) []byte {
 	return b
 }
 
-// policy allows the page's own script and style and nothing else: whatever a
-// name or a message holds, it cannot run and cannot call out.
+// policy returns a Content Security Policy that allows only the page's own script and style. Text
+// in a name or a message therefore cannot run code or make requests.
 func policy(o Options) string {
 	hash := func(text string) string {
 		sum := sha256.Sum256([]byte(text))
@@ -148,21 +147,22 @@ func policy(o Options) string {
 		hash(string(script())), hash(string(style())), connect)
 }
 
-// An entry is what the page says of a run beside its record.
+// An entry is the data of one run that the page has in addition to its record.
 type entry struct {
 	report.Result
 	Index       int          `json:"index"`
-	Anchor      template.URL `json:"anchor"`      // what an address calls it
-	Description string       `json:"description"` // that of the scenario, on one line
-	Verdict     string       `json:"verdict"`     // "red", "green" or the state that left no verdict
-	Note        string       `json:"note"`        // "as expected", or how it differs
+	Anchor      template.URL `json:"anchor"`      // the run's name in the URL fragment
+	Description string       `json:"description"` // the scenario's description, on one line
+	Verdict     string       `json:"verdict"`     // "red", "green", or the status of a run without a verdict
+	Note        string       `json:"note"`        // "as expected", or how the run differs
+	Surprise    bool         `json:"surprise"`    // the verdict is unexpected
 	Why         []string     `json:"why,omitempty"`
 	Virtual     string       `json:"virtual"`
 	Hash        string       `json:"hash"`
-	Bundle      int          `json:"bundle"` // where its record is; -1 if there is none
+	Bundle      int          `json:"bundle"` // the index of the bundle with its record, or -1
 }
 
-// anchor names a run so that a link to it is good in the next report, too.
+// anchor returns a name for a run that is stable across reports, so that links keep working.
 func anchor(r report.Result, taken map[string]int) template.URL {
 	name := notInAnchors.ReplaceAllString(r.Scenario, "-") + "/" + notInAnchors.ReplaceAllString(r.Variant, "-")
 	taken[name]++
@@ -180,7 +180,7 @@ func newEntry(i int, r Run) entry {
 		Virtual: time.Duration(r.VirtualSeconds * float64(time.Second)).Round(time.Millisecond).String(), Hash: fmt.Sprintf("%016x", r.Hash),
 	}
 	if !r.AsExpected() {
-		e.Note = "not as expected"
+		e.Surprise, e.Note = true, "not as expected"
 		if r.Unexpected != "" {
 			e.Note += ": " + r.Unexpected
 		}
@@ -188,7 +188,7 @@ func newEntry(i int, r Run) entry {
 	return e
 }
 
-// Title names the run.
+// Title returns the scenario and variant of the run.
 func (e entry) Title() string { return e.Scenario + ", variant " + e.Variant }
 
 func colour(r report.Result) string {
@@ -201,7 +201,7 @@ func colour(r report.Result) string {
 	return "red"
 }
 
-// packedIndex is what the page's script has to know before it opens a record.
+// packedIndex returns the compressed list of runs, which the script loads before any record.
 func packedIndex(entries []entry) (string, error) {
-	return squeezed(map[string]any{"runs": entries, "user": engine.User})
+	return compress(map[string]any{"runs": entries, "user": engine.User})
 }

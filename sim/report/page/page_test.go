@@ -13,7 +13,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/report/record"
 )
 
-const evil = `</script><script>broken()</script><img src=x onerror=broken()>"'` + "`${broken()}" + `<!-- &lt;`
+const hostile = `</script><script>broken()</script><img src=x onerror=broken()>"'` + "`${broken()}" + `<!-- &lt;`
 
 func aRecord(text string) *record.Record {
 	return &record.Record{
@@ -40,15 +40,15 @@ func sample(text string) []Run {
 func write(t *testing.T, runs []Run) string {
 	t.Helper()
 	var b bytes.Buffer
-	if err := Write(&b, runs, Options{Versions: []string{evil}, Problem: evil}); err != nil {
+	if err := Write(&b, runs, Options{Versions: []string{hostile}, Problem: hostile}); err != nil {
 		t.Fatal(err)
 	}
 	return b.String()
 }
 
-// What results and records hold stays text: the page has the elements that it
-// has with harmless texts.
-func TestNothingBreaksOut(t *testing.T) {
+// Text in results and records is never interpreted as markup: the page has the same elements as
+// with harmless text.
+func TestTextIsNeverMarkup(t *testing.T) {
 	elements := func(page string) (all []string) {
 		z := html.NewTokenizer(strings.NewReader(page))
 		for {
@@ -67,19 +67,19 @@ func TestNothingBreaksOut(t *testing.T) {
 			}
 		}
 	}
-	if diff := cmp.Diff(elements(write(t, sample("harmless"))), elements(write(t, sample(evil)))); diff != "" {
+	if diff := cmp.Diff(elements(write(t, sample("harmless"))), elements(write(t, sample(hostile)))); diff != "" {
 		t.Errorf("the elements of the page depend on its texts (-harmless +hostile):\n%s", diff)
 	}
 }
 
-// A name that turns the reading direction, or breaks the line for a script, is
-// shown with what it holds.
-func TestTextsLookLikeWhatTheyAre(t *testing.T) {
+// Characters that reverse the text direction, or that end a line in JavaScript, are shown as
+// escapes.
+func TestInvisibleCharactersAreEscaped(t *testing.T) {
 	const turned = "a\u202egnp.b\u2028c"
 	const shown = `a\u202egnp.b\u2028c`
 	found := 0
 	z := html.NewTokenizer(strings.NewReader(write(t, sample(turned))))
-	inside := "" // the element whose text comes
+	inside := "" // the element that contains the next text
 	for kind := z.Next(); kind != html.ErrorToken; kind = z.Next() {
 		token := z.Token()
 		texts := []string{}
@@ -87,7 +87,7 @@ func TestTextsLookLikeWhatTheyAre(t *testing.T) {
 		case html.StartTagToken:
 			inside = token.Data
 			for _, a := range token.Attr {
-				if !strings.HasPrefix(a.Key, "data-") { // those are for the script, which shows texts itself
+				if !strings.HasPrefix(a.Key, "data-") { // the script escapes data attributes itself
 					texts = append(texts, a.Val)
 				}
 			}
@@ -110,7 +110,7 @@ func TestTextsLookLikeWhatTheyAre(t *testing.T) {
 	}
 }
 
-func TestThePageNeedsNothingElse(t *testing.T) {
+func TestPageIsSelfContained(t *testing.T) {
 	var b bytes.Buffer
 	if err := Write(&b, sample("x"), Options{}); err != nil {
 		t.Fatal(err)
@@ -122,21 +122,21 @@ func TestThePageNeedsNothingElse(t *testing.T) {
 		}
 	}
 	if !strings.Contains(page, "default-src &#39;none&#39;; script-src &#39;sha256-") {
-		t.Error("the page does not forbid itself other scripts")
+		t.Error("the page does not block other scripts")
 	}
 }
 
-// svgNamespace is a name that looks like an address.
+// svgNamespace looks like a URL but is never fetched.
 const svgNamespace = "http://www.w3.org/2000/svg"
 
-func TestOnePageOfOneInput(t *testing.T) {
+func TestPageIsDeterministic(t *testing.T) {
 	first, second := write(t, sample("x")), write(t, sample("x"))
 	if first != second {
-		t.Error("the same runs gave two pages")
+		t.Error("the same runs gave different pages")
 	}
 }
 
-func TestRunsShareWhatTheyHaveInCommon(t *testing.T) {
+func TestBundleStoresSharedRowsOnce(t *testing.T) {
 	b := newBundle()
 	b.records = []member{{0, aRecord("x")}, {1, aRecord("x")}}
 	if _, err := b.pack(); err != nil {

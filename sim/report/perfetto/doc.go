@@ -1,8 +1,7 @@
-// Package perfetto writes records as a trace in Chrome's JSON format, which
-// ui.perfetto.dev and chrome://tracing open: a process for each process of a run,
-// a thread for each informer and each worker of a queue, slices for attempts,
-// writes and deliveries, and flow arrows from a write over the delivery to the
-// attempt that it led to.
+// Package perfetto writes records as a trace in Chrome's JSON format, for ui.perfetto.dev and
+// chrome://tracing. The trace has a process for each process of a run, and a thread for each
+// informer and queue worker. Reconcile attempts, writes and watch deliveries are slices. Flow
+// arrows lead from a write to its delivery, and on to the attempt that it triggered.
 //
 // Times are virtual, in microseconds.
 package perfetto

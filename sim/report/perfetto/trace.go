@@ -11,7 +11,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/report/record"
 )
 
-// Phases of events that are used here, as the format names them.
+// The event phases of the trace format that this package uses.
 const (
 	phaseMeta       = "M"
 	phaseSlice      = "X"
@@ -22,9 +22,9 @@ const (
 	phaseAsyncEnd   = "e"
 )
 
-// moment is the length of a slice for what takes no time: a flow arrow needs a
-// slice at both of its ends.
-const moment = 0.5
+// minSliceLength is the length of a slice for an instantaneous event. A flow arrow needs a slice at
+// both ends.
+const minSliceLength = 0.5
 
 type event struct {
 	Phase    string         `json:"ph"`
@@ -40,7 +40,7 @@ type event struct {
 	Args     map[string]any `json:"args,omitempty"`
 }
 
-// Write writes the records of all runs as one trace; runs without one are left out.
+// Write writes the records of all runs as one trace. It skips runs without a record.
 func Write(w io.Writer, runs []page.Run) error {
 	t := &tracer{}
 	for _, r := range runs {
@@ -63,15 +63,15 @@ func Write(w io.Writer, runs []page.Run) error {
 type tracer struct {
 	events    []event
 	processes int
-	flows     int // flows and asynchronous events share their numbers
+	flows     int // the last ID of a flow or an asynchronous event; they share one sequence
 }
 
-// A run in a trace: where its lanes are.
+// A run maps the lanes of one record to the processes and threads of the trace.
 type run struct {
 	*tracer
 	record  *record.Record
-	process []int // by lane
-	thread  []int // by lane: the first thread; further workers are above all lanes
+	process []int // indexed by lane
+	thread  []int // the first thread of each lane; further workers are numbered after all lanes
 }
 
 func (t *tracer) run(p page.Run) {
@@ -97,7 +97,7 @@ func (t *tracer) run(p page.Run) {
 	}
 }
 
-// lanes names processes and threads.
+// lanes creates and names the processes and threads.
 func (r *run) lanes(title string) {
 	last := "\x00"
 	for i, l := range r.record.Lanes {
@@ -114,7 +114,7 @@ func (r *run) lanes(title string) {
 	}
 }
 
-// meta says something of a process or a thread: its name, or where it stands.
+// meta adds a metadata event that sets the name or sort index of a process or thread.
 func (r *run) meta(what string, process, thread int, key string, value any) {
 	r.events = append(r.events, event{Phase: phaseMeta, Name: what, Process: process, Thread: thread, Args: map[string]any{key: value}})
 }
@@ -153,18 +153,18 @@ func (r *run) step(s *record.Step) {
 		args["fault"] = s.Fault
 	}
 	for _, c := range s.Changes {
-		r.slice(c.Lane, r.thread[c.Lane], s.At, moment, c.Type+" "+c.Key, "write", args)
+		r.slice(c.Lane, r.thread[c.Lane], s.At, minSliceLength, c.Type+" "+c.Key, "write", args)
 	}
 	if r.record.Lanes[s.Lane].Sort != record.LaneInformer {
 		r.instant(s.Lane, s.At, name, args)
 		return
 	}
-	r.slice(s.Lane, r.thread[s.Lane], s.At, moment, name, "deliver", args)
+	r.slice(s.Lane, r.thread[s.Lane], s.At, minSliceLength, name, "deliver", args)
 	if s.At > s.Raised {
-		// Several events of one watch may be on their way at once, so this is no
-		// slice of the thread.
+		// Several events of one watch can be in flight at once. Slices of a thread cannot overlap,
+		// so this is an asynchronous event.
 		r.flows++
-		gap := event{Phase: phaseAsyncBegin, Name: "on its way: " + s.Object, Category: "staleness", Process: r.process[s.Lane], Thread: r.thread[s.Lane], At: s.Raised, ID: r.flows}
+		gap := event{Phase: phaseAsyncBegin, Name: "in flight: " + s.Object, Category: "staleness", Process: r.process[s.Lane], Thread: r.thread[s.Lane], At: s.Raised, ID: r.flows}
 		r.events = append(r.events, gap)
 		gap.Phase, gap.At = phaseAsyncEnd, s.At
 		r.events = append(r.events, gap)
@@ -183,18 +183,18 @@ func (r *run) slice(lane, thread int, at, length float64, name, category string,
 	})
 }
 
-// attempts draws the work on keys, overlapping attempts on threads of their own.
-// It returns the thread of each attempt.
+// attempts adds a slice for each reconcile attempt, and puts overlapping attempts on separate
+// threads. It returns the thread of each attempt.
 func (r *run) attempts() []int {
 	threads := make([]int, len(r.record.Attempts))
-	ends := map[int][]float64{} // lane -> by worker, when it is free
+	ends := map[int][]float64{} // for each lane, the time at which each worker becomes free
 	for i, a := range r.record.Attempts {
 		lane := r.record.Keys[a.Key].Lane
 		worker := 0
 		for worker < len(ends[lane]) && ends[lane][worker] > a.From {
 			worker++
 		}
-		length := max(a.To-a.From, moment)
+		length := max(a.To-a.From, minSliceLength)
 		if worker == len(ends[lane]) {
 			ends[lane] = append(ends[lane], 0)
 		}
@@ -207,8 +207,8 @@ func (r *run) attempts() []int {
 	return threads
 }
 
-// worker is the thread of a queue's worker; those beyond the first are named
-// when they are first used.
+// worker returns the thread of a queue's worker. It names the threads of additional workers when
+// they are used.
 func (r *run) worker(lane, worker int) int {
 	if worker == 0 {
 		return r.thread[lane]
@@ -220,7 +220,7 @@ func (r *run) worker(lane, worker int) int {
 	return thread
 }
 
-// links draws the flow arrows.
+// links adds the flow arrows.
 func (r *run) links(threads []int) {
 	for _, l := range r.record.Links {
 		from := r.record.Steps[l.From]
@@ -243,7 +243,7 @@ func (r *run) links(threads []int) {
 	}
 }
 
-// storeLane is where the write stands that a step delivers.
+// storeLane returns the lane of the write in from that the step to delivers, or -1.
 func storeLane(from, to record.Step) int {
 	for _, c := range from.Changes {
 		if c.Kind == to.Kind && c.Key == to.Object {

@@ -3,18 +3,17 @@ package record
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
-// Of makes the record of a run.
+// Of builds the record of a run.
 func Of(s Source) *Record {
 	b := &builder{
 		source: s,
-		// Never nil: readers of the JSON need no special case.
+		// The lists are never nil, so they encode as [] and not as null.
 		out: &Record{
 			End: micros(s.Trace.End), Lanes: []Lane{}, Steps: []Step{}, Notes: []Note{}, Attempts: []Attempt{},
 			Links: []Link{}, Keys: []Key{}, Checks: []Check{}, Values: []Values{},
@@ -25,7 +24,7 @@ func Of(s Source) *Record {
 	for _, f := range s.Schedule {
 		b.faults[f.Point] = f
 	}
-	b.states()
+	b.addInitialObjects()
 	for i := range s.Trace.Steps {
 		b.step(i)
 	}
@@ -42,17 +41,17 @@ type builder struct {
 	out     *Record
 	lanes   map[Lane]int
 	blobs   *pool
-	written map[writeKey]int // which step wrote a version
+	written map[writeKey]int // the step that wrote each revision
 	faults  map[string]engine.Fault
 }
 
-// writeKey names one revision of one object.
+// writeKey identifies one revision of one object.
 type writeKey struct {
 	kind, key string
 	version   uint64
 }
 
-// lane finds a lane, or opens it.
+// lane returns the index of a lane, and adds the lane if it is new.
 func (b *builder) lane(process, sort, name string) int {
 	l := Lane{process, sort, name}
 	if i, known := b.lanes[l]; known {
@@ -63,11 +62,11 @@ func (b *builder) lane(process, sort, name string) int {
 	return b.lanes[l]
 }
 
-// laneOrder is how the lanes of one process stand below each other.
+// laneOrder is the order of one process's lanes, from top to bottom.
 var laneOrder = []string{LaneStore, LaneRequests, LaneInformer, LaneQueue, LaneLog}
 
-// CompareLanes is the order of lanes: the scenario's own steps first, then the
-// API server, then the processes by name.
+// CompareLanes orders lanes: the scenario's own steps first, then the API server, then the
+// processes by name.
 func CompareLanes(l, m Lane) int {
 	rank := func(l Lane) int {
 		switch l.Process {
@@ -83,7 +82,7 @@ func CompareLanes(l, m Lane) int {
 		cmp.Compare(slices.Index(laneOrder, l.Sort), slices.Index(laneOrder, m.Sort)), cmp.Compare(l.Name, m.Name))
 }
 
-// sorted is the record with its lanes in order.
+// sorted returns the record with its lanes in order.
 func (b *builder) sorted() *Record {
 	lanes := slices.Clone(b.out.Lanes)
 	slices.SortFunc(lanes, CompareLanes)
@@ -156,7 +155,7 @@ func (b *builder) attempt(key int, k *check.Key, i int) {
 	b.out.Attempts = append(b.out.Attempts, out)
 }
 
-// result reads from the notes of an attempt how it ended.
+// result derives the result of an attempt from its queue operations.
 func (b *builder) result(k *check.Key, a *check.Attempt) string {
 	if a.Running {
 		return Running
@@ -179,8 +178,8 @@ func (b *builder) result(k *check.Key, a *check.Attempt) string {
 	return result
 }
 
-// wakes links each delivery to the attempt that it led to: the next one of a key
-// that the process added right after the delivery.
+// wakes links each watch delivery to the attempt that it triggered: the next attempt for a key that
+// the process enqueued right after the delivery.
 func (b *builder) wakes() {
 	type place struct{ process, queue, key string }
 	attempts := map[place][]int{}
@@ -207,21 +206,17 @@ func (b *builder) wakes() {
 	}
 }
 
-// failedOutcome tells outcomes that are no success. What a stand-in says of its
-// own work is why it waits, which is no failure.
-func failedOutcome(verb, outcome string) bool {
-	if verb == engine.VerbWork || verb == engine.VerbTimer {
+// failed reports whether a step has an outcome other than success. The outcome of a fake's work or
+// timer says why the fake is waiting, which is not a failure.
+func failed(s *engine.Step) bool {
+	if s.Point.Verb == engine.VerbWork || s.Point.Verb == engine.VerbTimer {
 		return false
 	}
-	if outcome == "" || outcome == "ok" || outcome == "delivered" || strings.HasPrefix(outcome, "ok ") {
-		return false
-	}
-	return len(outcome) < 3 || outcome[0] != '2' || outcome[1] != '0'
+	return s.Outcome != "" && s.Class() != engine.ClassOK
 }
 
-// Renumbered is a record whose lanes and blobs have other numbers, for records
-// that share them: what was number i is number lanes[i], or blobs[i]. Lanes and
-// Blobs themselves are left out. The record itself stays as it is.
+// Renumbered returns a copy of the record for a shared table of lanes and blobs: lane i becomes
+// lanes[i], and blob i becomes blobs[i]. The copy has no Lanes and Blobs of its own.
 func (r *Record) Renumbered(lanes, blobs []int) *Record {
 	blob := func(i int) int {
 		if i < 0 {

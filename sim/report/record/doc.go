@@ -1,7 +1,7 @@
-// Package record turns the trace of a run into what a timeline draws: lanes,
-// points on them, attempts, waits, and what led to what. It knows traces, checks
-// and expressions; it does not know how a run is made, nor how a record is drawn.
+// Package record converts the trace of a run into the data that a timeline draws: lanes, steps,
+// reconcile attempts, back-off delays and causal links. It depends on traces, checks and
+// expressions, but not on how a run is executed or a record is drawn.
 //
-// A record is plain data and goes to JSON as it is. All times are virtual, in
-// microseconds since the start of the run.
+// A record is plain data that encodes directly to JSON. All times are virtual, in microseconds
+// since the start of the run.
 package record

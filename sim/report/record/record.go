@@ -9,12 +9,12 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/expr"
 )
 
-// A Record is one run. Indices refer to the lists of the record itself.
+// A Record is the timeline of one run. All indices refer to the record's own lists.
 type Record struct {
 	End   float64 `json:"end"`
 	Lanes []Lane  `json:"lanes"`
-	// Steps are in the order in which they were granted, all others by their
-	// beginning.
+	// Steps are in the order in which the engine granted them. The other lists are ordered by start
+	// time.
 	Steps    []Step    `json:"steps"`
 	Notes    []Note    `json:"notes"`
 	Attempts []Attempt `json:"attempts"`
@@ -22,31 +22,30 @@ type Record struct {
 	Keys     []Key     `json:"keys"`
 	Checks   []Check   `json:"checks"`
 	Values   []Values  `json:"values"`
-	// Blobs are the distinct states of objects, and the texts of requests and
-	// answers that are JSON, each once.
+	// Blobs holds each distinct object revision and JSON request or response body once.
 	Blobs []json.RawMessage `json:"blobs"`
 }
 
-// Sorts of lanes.
+// The values of Lane.Sort.
 const (
-	LaneStore    = "store"    // the writes of one kind, at the API server
-	LaneRequests = "requests" // what a process asks for and does
-	LaneInformer = "informer" // what the cache of a process sees of one kind
-	LaneQueue    = "queue"    // the work on the keys of one queue
-	LaneLog      = "log"      // what a process says
+	LaneStore    = "store"    // the API server's writes of one kind
+	LaneRequests = "requests" // the requests and calls of a process
+	LaneInformer = "informer" // the watch events of one kind that a process receives
+	LaneQueue    = "queue"    // the reconcile attempts of one work queue
+	LaneLog      = "log"      // the logs of a process
 )
 
-// A Lane is one line of the timeline. Lanes of one process stand together.
+// A Lane is one row of the timeline. The lanes of one process are adjacent.
 type Lane struct {
 	Process string `json:"process"` // empty for the API server
 	Sort    string `json:"sort"`
-	Name    string `json:"name,omitempty"` // a kind or a queue
+	Name    string `json:"name,omitempty"` // the name of a kind or a queue
 }
 
-// A Step is one granted decision.
+// A Step is one request, watch delivery or other action that the engine granted.
 type Step struct {
 	At      float64  `json:"at"`
-	Raised  float64  `json:"raised"` // of a delivery: when the server had it
+	Raised  float64  `json:"raised"` // for a delivery, when the API server committed the change
 	Lane    int      `json:"lane"`
 	Process string   `json:"process"`
 	Verb    string   `json:"verb"`
@@ -58,18 +57,17 @@ type Step struct {
 	Failed  bool     `json:"failed,omitempty"`
 	Version uint64   `json:"version,omitempty"`
 	Changes []Change `json:"changes,omitempty"`
-	// State is the blob of the object that was delivered or read; -1 if there is
-	// none.
+	// State is the blob of the object that was delivered or read, or -1.
 	State int `json:"state"`
-	// Exchange is there if the wording was kept.
+	// Exchange is set if the run recorded requests and responses.
 	Exchange *Exchange `json:"exchange,omitempty"`
-	// Fault says what a schedule did to the step; Held that a lag or a hold
-	// of the informer was in force.
+	// Fault describes the fault that was injected at the step. Held reports whether the scenario
+	// was delaying or holding the informer.
 	Fault string `json:"fault,omitempty"`
 	Held  bool   `json:"held,omitempty"`
 }
 
-// A Change is one write. Before and After are blobs, or -1.
+// A Change is one write. Before and After are blob indices, or -1.
 type Change struct {
 	Type    string `json:"type"`
 	Kind    string `json:"kind"`
@@ -80,25 +78,26 @@ type Change struct {
 	After   int    `json:"after"`
 }
 
-// An Exchange is a request or call, and its answer. Bodies are texts, or blobs
-// where they are JSON; -1 if there is none.
+// An Exchange is a request or call and its response. Body and Answer are blob indices, or -1 if the
+// body is absent or not stored as JSON.
 type Exchange struct {
 	Method string   `json:"method,omitempty"`
 	Path   string   `json:"path,omitempty"`
 	Args   []string `json:"args,omitempty"`
-	// Code is where in the controller's code it comes from, the innermost place first.
+	// Code is the call stack in the controller's code, innermost frame first.
 	Code   []string `json:"code,omitempty"`
 	Body   int      `json:"body"`
 	Answer int      `json:"answer"`
-	// Text is the answer where it is no JSON, Cut how many bytes were left out.
+	// Text is the start of a response that is not stored as JSON. Cut is the number of bytes
+	// omitted.
 	Text string `json:"text,omitempty"`
 	Cut  int    `json:"cut,omitempty"`
 }
 
-// A Note is what a process said, or did with a queue, between two steps.
+// A Note is a log line or a queue operation of a process, between two steps.
 type Note struct {
 	At      float64 `json:"at"`
-	After   int     `json:"after"` // steps that were granted before
+	After   int     `json:"after"` // the number of steps before the note
 	Lane    int     `json:"lane"`
 	Process string  `json:"process"`
 	Source  string  `json:"source"`
@@ -107,34 +106,34 @@ type Note struct {
 	Text    string  `json:"text,omitempty"`
 }
 
-// Results of an attempt.
+// The values of Attempt.Result.
 const (
-	Done     = "done"     // and nothing will bring the key back but an event
-	Retry    = "retry"    // it goes back by the rate limiter
-	Later    = "later"    // it goes back after a time that the handler chose
-	Again    = "again"    // it was added again while it was worked on
-	Running  = "running"  // the run ended before the attempt did
-	Finished = "finished" // the last one of a key in a run that converged
-	Dropped  = "dropped"  // the last one of a key in a run that did not
+	Done     = "done"     // not requeued; only a watch event will enqueue the key again
+	Retry    = "retry"    // requeued with rate limiting
+	Later    = "later"    // requeued after a delay that the handler chose
+	Again    = "again"    // enqueued again while it was being processed
+	Running  = "running"  // still in progress when the run ended
+	Finished = "finished" // the key's last attempt, in a run that converged
+	Dropped  = "dropped"  // the key's last attempt, in a run that did not converge
 )
 
-// An Attempt is the work on a key from the queue's get to its done.
+// An Attempt is one reconcile of a key, from the queue's Get to its Done.
 type Attempt struct {
 	Key    int     `json:"key"`
-	Number int     `json:"number"` // from 1
+	Number int     `json:"number"` // counts from 1
 	From   float64 `json:"from"`
 	To     float64 `json:"to"`
 	Result string  `json:"result"`
-	// Delay is what the back-off put before the attempt, Cap the most it can be;
-	// 0 if it was no retry.
+	// Delay is the back-off before the attempt, and Cap is the largest possible back-off. Both are
+	// 0 unless the attempt is a retry.
 	Delay float64 `json:"delay,omitempty"`
 	Cap   float64 `json:"cap,omitempty"`
-	// The steps between get and done: [first, last).
+	// The steps between Get and Done are the half-open range [FirstStep, LastStep).
 	FirstStep int `json:"firstStep"`
 	LastStep  int `json:"lastStep"`
 }
 
-// A Key is one key of one queue.
+// A Key is one key of one work queue.
 type Key struct {
 	Process string `json:"process"`
 	Queue   string `json:"queue"`
@@ -142,19 +141,19 @@ type Key struct {
 	Lane    int    `json:"lane"`
 	Fate    string `json:"fate"`
 	Dropped bool   `json:"dropped,omitempty"`
-	// Missed are steps: the deliveries after the last attempt of a dropped key
-	// that enqueued nothing. The first is the one that should have woken it.
+	// Missed lists the deliveries, as step indices, that came after the last attempt of a dropped
+	// key and enqueued nothing. The first one should have enqueued the key.
 	Missed []int `json:"missed,omitempty"`
 }
 
-// Sorts of links.
+// The values of Link.Sort.
 const (
-	LinkWrite = "write" // from the step of a write to the step that delivers it
-	LinkWake  = "wake"  // from a delivery to the attempt that it led to
+	LinkWrite = "write" // from a write to the step that delivers it
+	LinkWake  = "wake"  // from a delivery to the attempt that it triggered
 )
 
-// A Link says that one thing led to another: From is a step, To a step or, of a
-// wake, an attempt.
+// A Link connects a cause to its effect. From is a step. To is a step for LinkWrite, and an attempt
+// for LinkWake.
 type Link struct {
 	Sort string `json:"sort"`
 	From int    `json:"from"`
@@ -171,8 +170,8 @@ type Check struct {
 	Line    int     `json:"line,omitempty"`
 }
 
-// Values are what the condition of a check read from a step on. Only changes
-// are listed; Step is -1 for the start of the run.
+// Values holds the values that a check's condition reads, from one step on. A record has an entry
+// only where they change. Step is -1 for the start of the run.
 type Values struct {
 	Step  int      `json:"step"`
 	Check string   `json:"check"`
@@ -180,24 +179,24 @@ type Values struct {
 	Reads []string `json:"reads"` // "port("vm.default").options = absent"
 }
 
-// A Source is all that a record is made of.
+// A Source is the input from which a record is built.
 type Source struct {
 	Trace  *engine.Trace
 	Checks []check.Result
-	// Unconverged says that something never became true that had to: only then is
-	// a key that nobody works on any more one that was dropped.
+	// Unconverged reports that an expected state was never reached. Only then does a key that is no
+	// longer reconciled count as dropped.
 	Unconverged bool
 	Limiters    []check.Limiter
-	// Schedule are the faults of the run.
+	// Schedule lists the faults of the run.
 	Schedule []engine.Fault
-	// Slowed are the informers that had a clock of their own.
+	// Slowed lists the informers that the scenario delays or holds.
 	Slowed []Informer
-	// Conditions are what the checks are about.
+	// Conditions are the expressions of the checks.
 	Conditions []Condition
 }
 
-// An Informer is the watch of one process for one kind, or only the events of
-// one object of it.
+// An Informer identifies one process's watch of one kind. If Object is set, it covers only that
+// object's events.
 type Informer struct{ Process, Kind, Object string }
 
 func (i Informer) covers(p engine.Point) bool {
@@ -210,5 +209,5 @@ type Condition struct {
 	Program *expr.Program
 }
 
-// micros is a virtual time as records have it.
+// micros converts a virtual time to microseconds, the unit of records.
 func micros(d time.Duration) float64 { return float64(d) / float64(time.Microsecond) }

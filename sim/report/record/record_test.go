@@ -34,7 +34,8 @@ const (
 	bound   = "user: bind Pod default/target #1"
 )
 
-// sample is a run in which a pod is bound, seen late, worked on and dropped.
+// sample returns a run in which a pod is bound, the event arrives late, and the key is reconciled
+// and dropped.
 func sample() record.Source {
 	before, after := revision{7, ""}, revision{8, "node-b"}
 	bind := engine.Change{Type: engine.Modified, Ref: before.Ref(), Before: before, After: after}
@@ -102,10 +103,10 @@ func TestRecord(t *testing.T) {
 	}
 }
 
-// The key of a run that holds was done, not dropped.
-func TestNothingIsDroppedWhereAllHolds(t *testing.T) {
+// In a run that converged, the last attempt is finished, not dropped.
+func TestNothingIsDroppedInAConvergedRun(t *testing.T) {
 	s := sample()
-	s.Unconverged = false // whatever else failed
+	s.Unconverged = false // other checks still fail
 	r := record.Of(s)
 	if r.Attempts[0].Result != record.Finished || r.Keys[0].Dropped || r.Keys[0].Missed != nil {
 		t.Errorf("found %+v of %+v", r.Attempts[0], r.Keys[0])
@@ -132,7 +133,7 @@ func TestValuesFollowTheWrites(t *testing.T) {
 	}
 }
 
-func TestOneSourceGivesOneRecord(t *testing.T) {
+func TestRecordIsDeterministic(t *testing.T) {
 	text := func() string {
 		b, err := json.Marshal(record.Of(sample()))
 		if err != nil {

@@ -14,7 +14,7 @@ func (b *builder) step(i int) {
 	p := s.Point
 	out := Step{
 		At: micros(s.At), Raised: micros(s.Raised), Process: p.Process, Verb: p.Verb, Kind: p.Kind, Object: p.Object,
-		Detail: p.Detail, N: p.N, Outcome: s.Outcome, Failed: failedOutcome(p.Verb, s.Outcome), Version: s.Version, State: -1,
+		Detail: p.Detail, N: p.N, Outcome: s.Outcome, Failed: failed(s), Version: s.Version, State: -1,
 	}
 	if f, ok := b.faults[p.String()]; ok {
 		out.Fault = fault.Text(f)
@@ -62,25 +62,25 @@ func (b *builder) change(i int, c engine.Change) Change {
 	return out
 }
 
-// maxText is how much of a body is kept that is not JSON of bearable size.
+// maxText is the number of bytes kept of a response that is not JSON or exceeds maxJSON.
 const maxText = 2 << 10
 
 func (b *builder) exchange(x *engine.Exchange, out *Step) *Exchange {
 	e := &Exchange{Method: x.Method, Path: x.Path, Args: x.Args, Code: x.Callers, Body: -1, Answer: -1}
 	e.Body = b.body(x.Body, nil)
 	e.Answer = b.body(x.Answer, e)
-	// An answer that is one object of a known revision is that object.
+	// The response to a successful get is the object that was read.
 	if out.State < 0 && e.Answer >= 0 && out.Verb == "get" && !out.Failed {
 		out.State = e.Answer
 	}
 	return e
 }
 
-// maxJSON is the largest body that is kept as it is: lists can be long.
+// maxJSON is the size of the largest body that is stored whole. List responses can be much larger.
 const maxJSON = 16 << 10
 
-// body keeps a body as a blob if it is JSON. Of other bodies, and long ones, an
-// answer keeps the beginning as a text.
+// body stores a JSON body as a blob and returns its index. For any other or larger body it returns
+// -1, and stores the beginning as text in into, unless into is nil.
 func (b *builder) body(body []byte, into *Exchange) int {
 	if len(body) > 0 && len(body) <= maxJSON && json.Valid(body) {
 		return b.blobs.json(body)
@@ -92,7 +92,7 @@ func (b *builder) body(body []byte, into *Exchange) int {
 	return -1
 }
 
-// A pool holds each JSON text once, in one form: keys sorted, no spaces.
+// A pool stores each distinct JSON value once, with sorted keys and no spaces.
 type pool struct {
 	list       []json.RawMessage
 	byText     map[string]int
@@ -103,7 +103,7 @@ func newPool() *pool {
 	return &pool{list: []json.RawMessage{}, byText: map[string]int{}, byRevision: map[writeKey]int{}}
 }
 
-// object is the blob of one state of an object.
+// object returns the blob index of an object revision.
 func (p *pool) object(r engine.Revision) int {
 	key := writeKey{r.Ref().Kind, r.Ref().Key(), r.Version()}
 	if i, known := p.byRevision[key]; known {
@@ -113,7 +113,7 @@ func (p *pool) object(r engine.Revision) int {
 	return p.byRevision[key]
 }
 
-// json is the blob of a body. What the encoder cannot hold is kept as it came.
+// json returns the blob index of a body. A body that cannot be decoded is stored unchanged.
 func (p *pool) json(body []byte) int {
 	var value any
 	d := json.NewDecoder(bytes.NewReader(body))
@@ -127,7 +127,7 @@ func (p *pool) json(body []byte) int {
 func (p *pool) value(v any) int {
 	text, err := json.Marshal(v)
 	if err != nil {
-		panic("record: an object of JSON values is no JSON: " + err.Error())
+		panic("record: cannot encode an object as JSON: " + err.Error())
 	}
 	return p.add(text)
 }

@@ -7,8 +7,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// A world is the objects of a run at one of its steps, replayed from the trace.
-type world map[string]map[string]map[string]any // kind, key, content
+// A world holds the objects of a run at one step, reconstructed from the trace.
+type world map[string]map[string]map[string]any // kind -> key -> content
 
 // Object implements expr.World.
 func (w world) Object(kind, key string) map[string]any { return w[kind][key] }
@@ -33,8 +33,8 @@ func (w world) apply(c engine.Change) {
 	w[c.Ref.Kind][c.Ref.Key()] = c.After.Content()
 }
 
-// states remembers the objects of the start, so that reads of them can be told.
-func (b *builder) states() {
+// addInitialObjects stores the initial objects as blobs, so that reads can refer to them.
+func (b *builder) addInitialObjects() {
 	for _, c := range b.source.Trace.Given {
 		if c.After != nil {
 			b.blobs.object(c.After)
@@ -42,7 +42,7 @@ func (b *builder) states() {
 	}
 }
 
-// values follows what the conditions read through the run.
+// values records how the values that the conditions read change during the run.
 func (b *builder) values() {
 	w := world{}
 	for _, c := range b.source.Trace.Given {
@@ -64,7 +64,7 @@ func (b *builder) values() {
 func (b *builder) evaluate(w world, step int, last []*Values) {
 	for i, c := range b.source.Conditions {
 		v := &Values{Step: step, Check: c.Check, Reads: []string{}}
-		// An error is what is absent, which the values show.
+		// An error means that a value is absent, which Reads shows.
 		v.Holds, _ = c.Program.Eval(w)
 		for _, value := range c.Program.Values(w) {
 			v.Reads = append(v.Reads, value.String())

@@ -1,4 +1,4 @@
-// Package timeline prints the trace of a run as text: one line an event, in
-// columns that compare well and serve as goldens. It knows traces, and nothing of
-// how they come about, and how reports make texts printable.
+// Package timeline prints the trace of a run as text, one event per line. The aligned columns are
+// easy to diff and serve as golden files. The package depends on traces and on package report's
+// text helpers, but not on how a run is executed.
 package timeline

@@ -19,25 +19,25 @@ import (
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
-// Options choose what is printed.
+// Options select what Print writes.
 type Options struct {
-	// Notes adds what the processes say of themselves: queues and logs.
+	// Notes adds the processes' queue operations and logs.
 	Notes bool
-	// Fields adds what each write changed.
+	// Fields adds the fields that each write changed.
 	Fields bool
-	// Code adds where in the controller's code each request comes from, if the run kept it.
+	// Code adds the call stack of each request in the controller's code, if the run recorded it.
 	Code bool
-	// Points prints the names of decisions instead of columns: what a scenario's
-	// schedule refers to.
+	// Points prints the names of decision points instead of the table. A scenario's schedule refers
+	// to these names.
 	Points bool
-	// Width is how many columns there are; 0 means no limit. Where the table does
-	// not fit, each line of it is a paragraph.
+	// Width is the terminal's width; 0 means no limit. If the table does not fit, each row is
+	// printed as a wrapped paragraph.
 	Width int
 }
 
-// Print writes the run: time since its start, who, what, which object, and how
-// it ended. A delivery says which cache saw which resourceVersion and how long
-// after the server had it.
+// Print writes the time, actor, action, object and result of each step. For a watch delivery it
+// shows which process received which resourceVersion, and how long after the API server committed
+// it.
 func Print(w io.Writer, t *engine.Trace, o Options) error {
 	p := printer{w: bufio.NewWriter(w), options: o}
 	p.measure(t)
@@ -54,7 +54,7 @@ func Print(w io.Writer, t *engine.Trace, o Options) error {
 	return p.w.Flush()
 }
 
-// Time is a virtual time with all its digits: goldens must not round.
+// Time formats a virtual time to the microsecond, so that golden files are not rounded.
 func Time(d time.Duration) string {
 	s := fmt.Sprintf("%d.%06d", d/time.Second, d%time.Second/time.Microsecond)
 	return s + "s"
@@ -67,7 +67,7 @@ type printer struct {
 	narrow  bool // the table does not fit
 }
 
-// measure finds the columns' widths, and whether they fit.
+// measure computes the column widths and whether the table fits.
 func (p *printer) measure(t *engine.Trace) {
 	result := 0
 	p.widths = [4]int{len(Time(t.End)), len("ACTOR"), len("ACTION"), len("OBJECT")}
@@ -87,12 +87,12 @@ func (p *printer) measure(t *engine.Trace) {
 	p.narrow = p.options.Width > 0 && total > p.options.Width
 }
 
-// paragraph writes a text as far to the right as indent, and its further lines
-// further in, as wide as there is room.
+// paragraph writes an indented text, wrapped to the terminal's width. Lines after the first are
+// indented further.
 func (p *printer) paragraph(indent int, text string) {
 	width := 0
 	if p.options.Width > 0 {
-		width = max(p.options.Width-indent-2, leastWidth)
+		width = max(p.options.Width-indent-2, minWidth)
 	}
 	for i, line := range report.Wrap(text, width) {
 		if i == 1 {
@@ -102,8 +102,8 @@ func (p *printer) paragraph(indent int, text string) {
 	}
 }
 
-// leastWidth is what a paragraph takes on the narrowest terminal.
-const leastWidth = 20
+// minWidth is the smallest width to which a paragraph is wrapped.
+const minWidth = 20
 
 func (p *printer) line(columns ...string) {
 	var b strings.Builder
@@ -142,7 +142,7 @@ func (p *printer) step(s *engine.Step) {
 	}
 }
 
-// detail writes a line below a step, in the column of the action.
+// detail writes a line below a step, in the action column.
 func (p *printer) detail(text string) {
 	text = report.Printable(text)
 	if p.narrow {
@@ -152,7 +152,7 @@ func (p *printer) detail(text string) {
 	fmt.Fprintf(p.w, "%*s%s\n", p.widths[0]+p.widths[1]+6, "", text)
 }
 
-// columns are time, actor, action, object and result of a step.
+// columns returns the time, actor, action, object and result of a step.
 func columns(s *engine.Step) [5]string {
 	pt := s.Point
 	object := strings.TrimSpace(pt.Kind + " " + pt.Object)
@@ -173,7 +173,7 @@ func columns(s *engine.Step) [5]string {
 	return all
 }
 
-// notes writes the notes that came before step i and returns the next one's index.
+// notes writes the notes that precede step i, and returns the index of the next note.
 func (p *printer) notes(notes []engine.Note, from, i int) int {
 	for ; from < len(notes) && notes[from].After <= i; from++ {
 		if n := &notes[from]; p.options.Notes {
@@ -194,23 +194,23 @@ func noteText(n *engine.Note) string {
 	return strings.TrimSpace(fmt.Sprintf("%s queue %s: %s %s %s", n.Process, n.Source, n.Op, n.Key, text))
 }
 
-// masked are fields that change with every write and say nothing.
+// masked lists the fields that are not shown because they change with almost every write.
 var masked = map[string]bool{
 	"metadata.resourceVersion": true,
 	"metadata.generation":      true,
 	"metadata.managedFields":   true,
 }
 
-// widest is the longest value that is printed in full.
-const widest = 60
+// maxValueLength is the length of the longest value that is printed in full.
+const maxValueLength = 60
 
-// Fields lists what a write changed, a line a field: "status.phase: Pending ->
-// Scheduling". A created or deleted object has none, but an Event says something.
+// Fields describes what a write changed, one line per field: "status.phase: Pending -> Scheduling".
+// It returns nothing for a creation or deletion, except for a new Event, whose message it returns.
 func Fields(c engine.Change) []string {
 	if c.Before == nil && c.After != nil && strings.HasPrefix(c.Ref.Kind, "Event") {
 		event := c.After.Content()
-		said := cmp.Or(event["message"], event["note"]) // in its own group it is called so
-		if text, ok := said.(string); ok {
+		message := cmp.Or(event["message"], event["note"]) // events.k8s.io calls the field note
+		if text, ok := message.(string); ok {
 			return []string{fmt.Sprintf("says %v %v: %s", event["type"], event["reason"], strings.Join(strings.Fields(text), " "))}
 		}
 	}
@@ -276,8 +276,8 @@ func value(v any) string {
 
 func clip(s string) string {
 	s = strings.Join(strings.Fields(s), " ")
-	if r := []rune(s); len(r) > widest {
-		return string(r[:widest-1]) + "…"
+	if r := []rune(s); len(r) > maxValueLength {
+		return string(r[:maxValueLength-1]) + "…"
 	}
 	return s
 }

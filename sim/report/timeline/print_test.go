@@ -91,7 +91,7 @@ func TestPrint(t *testing.T) {
 	}
 }
 
-// A table that fits stays one.
+// A table that fits the terminal is not turned into paragraphs.
 func TestPrintFits(t *testing.T) {
 	printed := func(width int) string {
 		var b bytes.Buffer
@@ -112,7 +112,7 @@ func TestPrintFits(t *testing.T) {
 	}
 }
 
-// Names and messages are data: a terminal must not obey them.
+// Control characters in names and messages must not reach the terminal.
 func TestPrintEscapes(t *testing.T) {
 	const evil = "a\x1b[2J\u202eb\x07"
 	trace := sample()
@@ -155,7 +155,7 @@ func TestFields(t *testing.T) {
 	}
 }
 
-// What an Event says is why its writer is stuck.
+// An Event's message is shown, because it often says why a controller is stuck.
 func TestFieldsOfAnEvent(t *testing.T) {
 	for _, text := range []string{"message", "note"} {
 		after := revision{1, map[string]any{"type": "Warning", "reason": "Failed", text: "no\nnode"}}

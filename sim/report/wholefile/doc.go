@@ -1,4 +1,4 @@
-// Package wholefile writes files that are there whole or not at all, whatever the
-// disk says meanwhile: reports, findings, skeletons. Its errors name the path and
-// what is wrong with it. It knows no other package of the project.
+// Package wholefile writes reports, findings and templates so that a failed write never leaves a
+// partial file. Its errors name the path and the problem. It imports no other package of this
+// module.
 package wholefile

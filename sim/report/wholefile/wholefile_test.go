@@ -11,8 +11,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/report/wholefile"
 )
 
-// left are the names in a folder.
-func left(t *testing.T, folder string) []string {
+// fileNames returns the names of the entries of a directory.
+func fileNames(t *testing.T, folder string) []string {
 	t.Helper()
 	entries, err := os.ReadDir(folder)
 	if err != nil {
@@ -35,7 +35,7 @@ func TestReplace(t *testing.T) {
 		{"an old file", func(dir string) string { return filepath.Join(dir, "old") }, ""},
 		{"a link", func(dir string) string { return filepath.Join(dir, "link") }, ""},
 		{"a folder", func(dir string) string { return dir }, "is a folder"},
-		{"a device", func(string) string { return os.DevNull }, "is no regular file"},
+		{"a device", func(string) string { return os.DevNull }, "is not a regular file"},
 		{"below a file", func(dir string) string { return filepath.Join(dir, "old", "x") }, "cannot be written: not a directory"},
 		{"no folder", func(dir string) string { return filepath.Join(dir, "a", "b") }, "cannot be written: no such file or directory"},
 	}
@@ -57,13 +57,13 @@ func TestReplace(t *testing.T) {
 			} else if text, e := os.ReadFile(path); err != nil || e != nil || string(text) != "new text" {
 				t.Errorf("%v, %v, %q", err, e, text)
 			}
-			for _, name := range left(t, dir) {
+			for _, name := range fileNames(t, dir) {
 				if strings.HasPrefix(name, ".") {
 					t.Errorf("%s was left", name)
 				}
 			}
 			if info, e := os.Lstat(filepath.Join(dir, "link")); e != nil || info.Mode()&os.ModeSymlink == 0 {
-				t.Error("the link is a link no more")
+				t.Error("the symbolic link was replaced")
 			}
 		})
 	}
@@ -72,11 +72,11 @@ func TestReplace(t *testing.T) {
 func TestCreate(t *testing.T) {
 	tests := []struct {
 		name string
-		path string // below a folder that has the file "old"
-		err  string // part of it; empty for none
+		path string // relative to a directory that contains the file "old"
+		err  string // a substring of the error; empty for no error
 	}{
 		{"a new file", "new", ""},
-		{"an old file", "old", "is there already: nothing was written"},
+		{"an old file", "old", "already exists: nothing was written"},
 		{"no folder", "a/b", "cannot be written: there is no folder "},
 		{"below a file", "old/x", "cannot be written: not a directory"},
 	}
@@ -94,7 +94,7 @@ func TestCreate(t *testing.T) {
 			case test.err == "" || err == nil || !strings.Contains(err.Error(), test.err):
 				t.Errorf("the error is %v, expected %q", err, test.err)
 			}
-			if diff := cmp.Diff(want, left(t, dir)); diff != "" {
+			if diff := cmp.Diff(want, fileNames(t, dir)); diff != "" {
 				t.Errorf("files (-want +got):\n%s", diff)
 			}
 			if text, err := os.ReadFile(filepath.Join(dir, "old")); err != nil || string(text) != "old" {
@@ -112,8 +112,8 @@ func TestCheckFolder(t *testing.T) {
 	tests := []struct{ name, path, err string }{
 		{"a new one", "a/b", ""},
 		{"an old one", ".", ""},
-		{"a file", "file", "cannot be made: not a directory"},
-		{"below a file", "file/x", "cannot be made: not a directory"},
+		{"a file", "file", "cannot be created: not a directory"},
+		{"below a file", "file/x", "cannot be created: not a directory"},
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
@@ -123,7 +123,7 @@ func TestCheckFolder(t *testing.T) {
 			}
 		})
 	}
-	if diff := cmp.Diff([]string{"file"}, left(t, dir)); diff != "" {
+	if diff := cmp.Diff([]string{"file"}, fileNames(t, dir)); diff != "" {
 		t.Errorf("it left something (-want +got):\n%s", diff)
 	}
 }

@@ -1,6 +1,6 @@
-// A Chart draws one record into an SVG: only what is in the window, and of what
-// falls onto the same pixels one mark. So the number of elements depends on the
-// size of the screen and not on that of the run.
+// A Chart draws one record as SVG. It draws only the visible range and merges marks that overlap,
+// so the number of elements depends on the screen size and not on the length of the run. A position
+// is a coordinate on the time axis, as Scale computes it.
 const NEAR = 6, TOP = 40;
 
 class Chart {
@@ -8,7 +8,7 @@ class Chart {
     this.record = record;
     this.options = options; // { run, mode, filter, arrows, select, moved }
     this.svg = svg('svg', { 'aria-hidden': 'true' });
-    this.surface = el('div', { class: 'surface', tabindex: 0, role: 'group', 'aria-label': `Timeline of ${options.run}. Arrow keys go from event to event, plus and minus zoom, zero shows all.` }, this.svg);
+    this.surface = el('div', { class: 'surface', tabindex: 0, role: 'group', 'aria-label': `Timeline of ${options.run}. Arrow keys move between events, plus and minus zoom, and zero shows the whole run.` }, this.svg);
     this.root = el('div', { class: 'chart' }, name ? el('div', { class: 'name' }, name) : null, this.surface);
     this.selected = null;
     this.rebuild();
@@ -17,7 +17,7 @@ class Chart {
     new ResizeObserver(() => this.draw()).observe(this.surface);
   }
 
-  // rebuild takes new options in.
+  // rebuild applies changed options.
   rebuild() {
     const window = this.scale && { from: this.at(this.from), to: this.at(this.to) };
     this.scale = new Scale(this.record, this.options.mode);
@@ -25,7 +25,7 @@ class Chart {
     if (window) { this.from = this.scale.time(window.from); this.to = Math.max(this.scale.time(window.to), this.from + this.least()); this.draw(); }
   }
 
-  // at is the virtual time of a place: the inverse of the scale.
+  // at returns the virtual time at a position. It is the inverse of Scale.time.
   at(u) {
     if (this.scale.linear) return u;
     let lo = 0, hi = this.record.end;
@@ -37,7 +37,8 @@ class Chart {
 
   fit() { const pad = this.scale.last * 0.015; this.show(-pad, this.scale.last + pad); }
 
-  // free lets the window go beyond the run: two that are aligned need that.
+  // show sets the visible range. With free, the range may extend beyond the run, which is needed to
+  // align two runs.
   show(from, to, free) {
     if (free) { this.from = from; this.to = to; this.draw(); return; }
     const all = this.scale.last, least = this.least();
@@ -76,7 +77,7 @@ class Chart {
     this.svg.replaceChildren(svg('defs', {}, clip, head('accent'), head('bad')), this.labels(), inside);
   }
 
-  // place gives each lane its height.
+  // place computes the vertical position of each lane.
   place() {
     let y = TOP, group = null;
     this.groups = [];
@@ -106,13 +107,14 @@ class Chart {
     const room = (92 / (this.width - this.gutter)) * (this.to - this.from);
     return this.scale.ticks(this.from, this.to, room).map(([u, at], i, all) => {
       const x = this.x(u);
-      // At the right edge a label stands left of its line, where it needs room beside the one before.
+      // At the right edge a label goes to the left of its line, so skip it if it would overlap the
+      // previous label.
       if (i > 0 && x > this.width - 50 && x - this.x(all[i - 1][0]) < 150) return [];
       return [svg('line', { class: 'tick', x1: x, x2: x, y1: TOP - 4, y2: this.height }), svg('text', { x: x > this.width - 50 ? x - 3 : x + 3, y: TOP - 8, class: 'soft', 'text-anchor': x > this.width - 50 ? 'end' : 'start' }, span(at))];
     }).flat();
   }
 
-  // lane draws the part of a lane that is in the window.
+  // lane draws the visible part of a lane.
   lane(l) {
     const middle = l.tall ? l.y + 44 : l.y + l.height / 2;
     const bars = l.bars.filter((b) => b.to >= this.from && b.u <= this.to).map((b) => {
@@ -134,7 +136,7 @@ class Chart {
       last = to;
       const y = l.y + l.bar + a.row * ROW;
       out.push(svg('rect', { class: `att ${a.cls}`, x, y, width: Math.max(3, to - x), height: 11, rx: 2, 'data-sort': 'attempt', 'data-index': a.index }, svg('title', {}, a.title)));
-      const left = to + 80 > this.width; // where the words would be cut off
+      const left = to + 80 > this.width; // the label would be cut off on the right
       if (a.cls === 'dropped') out.push(svg('text', { x: left ? x - 3 : to + 3, y: y + 10, class: 'bad', 'text-anchor': left ? 'end' : 'start' }, '✕ dropped'));
     }
     return out;
@@ -165,7 +167,7 @@ class Chart {
       const m = l.marks[i], x = this.x(m.u);
       if (group && x - group.x < NEAR) {
         group.n++;
-        if (urgent(m.cls) > urgent(group.mark.cls)) group.mark = m;
+        if (severity(m.cls) > severity(group.mark.cls)) group.mark = m;
         if (m.bolt) group.bolt = m;
         continue;
       }
@@ -176,8 +178,8 @@ class Chart {
     return out;
   }
 
-  // arrows: what led to the selected event and to what it led, all of them if
-  // that is chosen, and always the events that should have woken a dropped key.
+  // arrows draws the links to and from the selected event, or all links if that option is on. It
+  // always draws the events that should have enqueued a dropped key.
   arrows() {
     const out = [], r = this.record, s = this.selected;
     const links = r.links.filter((l) => this.related(l, s));
@@ -215,7 +217,7 @@ class Chart {
     const u = this.scale.step(i), start = this.spot(this.record.steps[i].lane, u), end = this.spot(k.lane, u, true);
     if (!start || !end || start[0] < this.gutter || start[0] > this.width) return null;
     end[0] += 16;
-    const named = `should have woken ${k.name}`, says = 7.2 * named.length < this.width - this.gutter ? named : 'should have woken it';
+    const named = `should have enqueued ${k.name}`, says = 7.2 * named.length < this.width - this.gutter ? named : 'should have enqueued it';
     const room = 7.2 * says.length, left = end[0] + room > this.width && end[0] - room > this.gutter;
     const at = left ? end[0] : Math.max(this.gutter + 4, Math.min(end[0], this.width - room));
     const label = n === 0 && svg('text', { class: 'bad', x: at, y: this.top.get(k.lane).y + 16, 'text-anchor': left ? 'end' : 'start' }, says);
@@ -236,7 +238,7 @@ class Chart {
     return out;
   }
 
-  // parts marks where two runs part.
+  // parts marks the first step at which two compared runs differ.
   parts() {
     if (this.options.part === undefined) return null;
     const u = this.options.part < this.record.steps.length ? this.scale.step(this.options.part) - 0.4 : this.scale.last;
@@ -256,7 +258,7 @@ class Chart {
     return spot && svg('circle', { class: 'sel', cx: spot[0], cy: spot[1], r: 9 });
   }
 
-  // select marks an event and brings it into the window.
+  // select highlights an event and scrolls it into view.
   select(s) {
     this.selected = s;
     const u = this.where(), size = this.to - this.from;
@@ -264,7 +266,7 @@ class Chart {
     this.draw();
   }
 
-  // where is the place of the selected event on the axis, of whichever scale.
+  // where returns the position of the selected event on the current scale.
   where() {
     const s = this.selected;
     if (!s) return undefined;
@@ -307,7 +309,7 @@ class Chart {
   }
 }
 
-// lower is the first mark at or right of a place.
+// lower returns the index of the first mark at or after position u.
 function lower(marks, u) {
   let lo = 0, hi = marks.length;
   while (lo < hi) { const mid = (lo + hi) >> 1; if (marks[mid].u < u) lo = mid + 1; else hi = mid; }

@@ -1,6 +1,6 @@
-// Two runs of one scenario are the same up to a step; what interests is there.
+// Compares two runs of one scenario, which are identical up to some step.
 
-// firstDifference is the index of the first step in which two runs part, or -1.
+// firstDifference returns the index of the first step at which two runs differ, or -1.
 function firstDifference(a, b) {
   const line = (s) => s && JSON.stringify([s.at, pointName(s), s.outcome, s.version]);
   for (let i = 0; i < Math.max(a.steps.length, b.steps.length); i++) {
@@ -9,8 +9,7 @@ function firstDifference(a, b) {
   return -1;
 }
 
-// align shows both charts around the place at which they part, with as much of
-// the axis before and after it.
+// align gives both charts the same range around their first difference.
 function align(charts, part) {
   if (part < 0) { charts.forEach((c) => c.fit()); return; }
   const center = charts.map((c) => partPlace(c, part));
@@ -20,7 +19,7 @@ function align(charts, part) {
 
 function partPlace(chart, part) { return part < chart.record.steps.length ? chart.scale.step(part) : chart.scale.last; }
 
-// follow moves the other chart as one was moved, around the place of parting.
+// follow applies one chart's pan or zoom to the others, keeping their first difference aligned.
 function follow(moved, others, part) {
   for (const c of others) {
     if (c === moved) continue;
@@ -29,16 +28,16 @@ function follow(moved, others, part) {
   }
 }
 
-// nameBeside is what tells a run from another one: what a search found differs from the
-// order that is written by its name, and variants of a scenario differ by theirs.
-function nameBeside(run, other) { return run.scenario === other.scenario ? run.variant : run.scenario; }
+// distinctName returns the name that distinguishes a run from another: the variant if both have the
+// same scenario, else the scenario, as for a finding and the scenario that it came from.
+function distinctName(run, other) { return run.scenario === other.scenario ? run.variant : run.scenario; }
 
-// parting tells in words where two runs part.
+// parting returns the panel that describes the first difference between two runs.
 function parting(a, b, part) {
-  if (part < 0) return el('p', { class: 'soft', id: 'parting' }, 'The two runs take the same steps.');
+  if (part < 0) return el('p', { class: 'soft', id: 'parting' }, 'The two runs are identical.');
   const side = (run, other) => {
     const s = run.record.steps[part];
-    return el('div', {}, el('b', {}, nameBeside(run, other)), ': ', s ? `${instant(s.at)} ${s.process}: ${stepLine(s)}` : 'the run takes no more steps');
+    return el('div', {}, el('b', {}, distinctName(run, other)), ': ', s ? `${instant(s.at)} ${s.process}: ${stepLine(s)}` : 'the run has no more steps');
   };
-  return el('div', { class: 'panel', id: 'parting' }, el('h3', {}, `First difference: after ${part} ${part === 1 ? 'step' : 'steps'} that are the same`), el('div', { class: 'pair' }, side(a, b), side(b, a)));
+  return el('div', { class: 'panel', id: 'parting' }, el('h3', {}, `First difference: after ${part} identical ${part === 1 ? 'step' : 'steps'}`), el('div', { class: 'pair' }, side(a, b), side(b, a)));
 }

@@ -1,9 +1,8 @@
-// The index of the page says which runs there are. What happened in the runs of a
-// scenario lies in the page as one compressed text, a bundle; it is unpacked when
-// one of them is looked at.
+// The page's index lists the runs. The records of each scenario's runs are embedded as one
+// compressed bundle, which is unpacked when one of those runs is opened.
 const pack = { runs: [], user: '', bundle: null, opened: -1 };
 
-// unpack reads what the page holds compressed.
+// unpack decodes the compressed JSON in an element.
 async function unpack(node) {
   const packed = Uint8Array.from(atob(node.textContent.replace(/-/g, '+').replace(/_/g, '/')), (c) => c.charCodeAt(0));
   const stream = new Blob([packed]).stream().pipeThrough(new DecompressionStream('gzip'));
@@ -25,8 +24,8 @@ async function load(index) {
   return run;
 }
 
-// openBundle unpacks a bundle. The last one is kept: the next run that is looked at is most
-// probably another variant.
+// openBundle unpacks a bundle. It caches the last one, because the next run to be opened is usually
+// another variant of the same scenario.
 async function openBundle(number) {
   if (pack.opened !== number) {
     pack.bundle = await unpack(byID(`bundle-${number}`));
@@ -35,8 +34,8 @@ async function openBundle(number) {
   return pack.bundle;
 }
 
-// rows makes a list of a run from the rows of its bundle; each run has its own
-// copies, since the drawing adds to them.
+// rows rebuilds one of a run's lists from its bundle. It copies the rows, because prepare modifies
+// them.
 function rows(pool, pairs) {
   const out = [];
   let next = 0;
@@ -47,9 +46,9 @@ function rows(pool, pairs) {
   return out;
 }
 
-// prepare adds what the drawing asks for again and again.
+// prepare precomputes the indices and cross-references that drawing needs.
 function prepare(r) {
-  const seen = new Map(); // what each cache saw last
+  const seen = new Map(); // the last revision of each object in each cache
   r.steps.forEach((s, i) => {
     s.i = i; s.out = []; s.wakes = []; s.from = -1; s.previous = -1;
     if (s.verb !== 'deliver' || s.state < 0) return;
@@ -67,7 +66,7 @@ function prepare(r) {
   return r;
 }
 
-// items are all that can be selected, in the order in which it happened.
+// items returns the steps and notes in chronological order.
 function items(r) {
   const all = [];
   let note = 0;
@@ -87,10 +86,10 @@ function items(r) {
   return all;
 }
 
-// pointName is the name of a step's decision, as a schedule writes it.
+// pointName returns the name of a step's decision point, as it is written in a schedule.
 function pointName(s) { return `${s.process}: ${[s.verb, s.kind, s.object, s.detail].filter(Boolean).join(' ')} #${s.n}`; }
 
-// stepLine is a step in few words, without its process.
+// stepLine returns a short description of a step, without its process.
 function stepLine(s) {
   const object = [s.kind, s.object].filter(Boolean).join(' ');
   if (s.verb === 'deliver') return `sees ${s.detail} ${object}, ${span(s.at - s.raised)} after the server`;
@@ -110,7 +109,7 @@ function itemLine(r, item) {
 
 function itemProcess(r, item) { return (item.sort === 'step' ? r.steps : r.notes)[item.index].process; }
 
-// stepSort is how a step is drawn.
+// stepSort returns the category of a step, which determines its shape and colour.
 function stepSort(s) {
   if (s.verb === 'deliver') return 'deliver';
   if (s.verb === 'call') return 'call';

@@ -1,4 +1,4 @@
-// The panel that tells all about what was selected.
+// Details is the panel that describes the selected event.
 class Details {
   constructor(go) {
     this.go = go; // selects another event
@@ -41,16 +41,16 @@ class Details {
     return [
       el('h3', { class: 'mono' }, pointName(s)),
       this.facts([
-        ['granted at', instant(s.at)],
-        [s.verb === 'deliver' ? 'the server had it at' : 'asked at', s.at !== s.raised && s.process !== 'user' ? `${instant(s.raised)}, ${span(s.at - s.raised)} earlier` : ''],
+        ['executed at', instant(s.at)],
+        [s.verb === 'deliver' ? 'committed at' : 'sent at', s.at !== s.raised && s.process !== 'user' ? `${instant(s.raised)}, ${span(s.at - s.raised)} earlier` : ''],
         ['result', s.outcome], ['resourceVersion', s.version || ''],
-        ['informer', s.held ? 'its clock is slowed or held by the scenario' : ''],
+        ['informer', s.held ? 'delayed or held by the scenario' : ''],
         ['fault', s.fault],
         ['in the code', x && x.code && el('div', {}, x.code.map((at, i) => el('div', { class: 'mono' }, (i ? 'called at ' : '') + at)))],
-        ['missed', s.missed && `it enqueued nothing; it should have woken ${s.missed.map((k) => `${k.name} (queue ${k.queue})`).join(', ')}`],
+        ['missed', s.missed && `the event enqueued nothing; it should have enqueued ${s.missed.map((k) => `${k.name} (queue ${k.queue})`).join(', ')}`],
         ['written by', s.from >= 0 ? this.jump(`${instant(r.steps[s.from].at)} ${pointName(r.steps[s.from])}`, 'step', s.from) : ''],
-        ['seen by', this.jumps(s.out.map((i) => this.jump(`${instant(r.steps[i].at)} ${r.steps[i].process}, ${span(r.steps[i].at - s.at)} later`, 'step', i)))],
-        ['led to', this.jumps(s.wakes.map((i) => this.jump(`attempt ${r.attempts[i].number} of ${r.attempts[i].k.name}`, 'attempt', i)))],
+        ['delivered to', this.jumps(s.out.map((i) => this.jump(`${instant(r.steps[i].at)} ${r.steps[i].process}, ${span(r.steps[i].at - s.at)} later`, 'step', i)))],
+        ['triggered', this.jumps(s.wakes.map((i) => this.jump(`attempt ${r.attempts[i].number} of ${r.attempts[i].k.name}`, 'attempt', i)))],
       ]),
       (s.changes || []).map((c) => [el('h3', {}, `${c.type} ${c.kind} ${c.key}`), this.diff(c.before, c.after)]).flat(),
       s.changes ? null : this.state(s),
@@ -62,7 +62,7 @@ class Details {
   state(s) {
     if (s.state < 0) return null;
     if (s.verb !== 'deliver') return null;
-    const title = s.previous >= 0 ? 'Against what this cache saw before' : 'What the cache sees for the first time';
+    const title = s.previous >= 0 ? 'Changes since the previous revision in this cache' : 'First revision in this cache';
     return [el('h3', {}, title), this.diff(s.previous, s.state)];
   }
 
@@ -75,9 +75,9 @@ class Details {
   diff(before, after) {
     const a = this.blob(before), b = this.blob(after);
     const lines = before < 0 ? b.map((l) => ['+', l]) : after < 0 ? a.map((l) => ['-', l]) : shown(diffLines(a, b));
-    if (lines.every(([mark]) => mark === ' ' || mark === '…')) return el('p', { class: 'soft' }, 'Nothing but masked fields differs.');
+    if (lines.every(([mark]) => mark === ' ' || mark === '…')) return el('p', { class: 'soft' }, 'Only masked fields differ.');
     const names = { '+': 'add', '-': 'del', '…': 'skip' };
-    return el('div', { class: 'diff mono', tabindex: 0, role: 'region', 'aria-label': 'Object, as a difference' }, lines.map(([mark, line]) => el('div', { class: names[mark] }, `${mark} ${line}`)));
+    return el('div', { class: 'diff mono', tabindex: 0, role: 'region', 'aria-label': 'Diff of the object' }, lines.map(([mark, line]) => el('div', { class: names[mark] }, `${mark} ${line}`)));
   }
 
   exchange(s, x) {
@@ -87,10 +87,10 @@ class Details {
       const body = i >= 0 ? this.blob(i).join('\n') : text + (cut ? `\n… ${cut} more bytes` : '');
       return el('details', { open: title === 'Request body' }, el('summary', {}, title), el('div', { class: 'diff mono', tabindex: 0, role: 'region', 'aria-label': title }, el('pre', {}, body)));
     };
-    return [el('h3', {}, 'Request and answer'), el('pre', {}, asked), part('Request body', x.body), part(`Answer: ${s.outcome}`, x.answer, x.text, x.cut)];
+    return [el('h3', {}, 'Request and response'), el('pre', {}, asked), part('Request body', x.body), part(`Response: ${s.outcome}`, x.answer, x.text, x.cut)];
   }
 
-  // values are what the conditions of the checks read once the step was taken.
+  // values returns a table of the values that the checks' conditions read after a step.
   values(step) {
     const now = new Map(), before = new Map();
     for (const v of this.record.values) {
@@ -104,27 +104,27 @@ class Details {
       const reads = v.reads.map((line) => el('div', { class: old && !old.reads.includes(line) ? 'changed' : null }, line));
       return el('tr', {}, el('th', { scope: 'row' }, v.check), el('td', { class: old && old.holds !== v.holds ? 'changed' : null }, v.holds ? 'true' : 'false'), el('td', { class: 'mono' }, reads));
     });
-    return [el('h3', {}, 'What the checks read after it'), el('table', { class: 'vals' }, el('thead', {}, el('tr', {}, el('th', { scope: 'col' }, 'Check'), el('th', { scope: 'col' }, 'Condition'), el('th', { scope: 'col' }, 'Values'))), el('tbody', {}, rows))];
+    return [el('h3', {}, 'Check values after this step'), el('table', { class: 'vals' }, el('thead', {}, el('tr', {}, el('th', { scope: 'col' }, 'Check'), el('th', { scope: 'col' }, 'Condition'), el('th', { scope: 'col' }, 'Values'))), el('tbody', {}, rows))];
   }
 
   attempt(a) {
     const r = this.record, k = a.k;
     const own = r.steps.slice(a.firstStep, a.lastStep).filter((s) => s.process === k.process && s.verb !== 'deliver');
-    const said = r.notes.filter((n) => n.source === 'log' && n.process === k.process && n.after >= a.firstStep && n.after <= a.lastStep && n.at >= a.from && n.at <= a.to);
+    const logs = r.notes.filter((n) => n.source === 'log' && n.process === k.process && n.after >= a.firstStep && n.after <= a.lastStep && n.at >= a.from && n.at <= a.to);
     return [
       el('h3', { class: 'mono' }, `${k.process}: ${k.name}, attempt ${a.number} (queue ${k.queue})`),
       this.facts([
         ['from', instant(a.from)], ['to', instant(a.to)], ['took', span(a.to - a.from)],
         ['back-off before', a.delay ? `${span(a.delay)}${a.cap ? `, at most ${span(a.cap)}` : ''}` : ''],
-        ['result', RESULTS[a.result]], ['in the end', k.fate],
-        ['should have been woken by', k.missed && a.result === 'dropped' ? this.jumps(k.missed.map((i) => this.jump(`${instant(r.steps[i].at)} ${pointName(r.steps[i])}`, 'step', i))) : ''],
-        ['asked', this.jumps(own.map((s) => this.jump(`${instant(s.at)} ${stepLine(s)}`, 'step', s.i)))],
-        ['said', said.length ? el('div', {}, said.map((n) => el('div', {}, noteLine(n)))) : ''],
+        ['result', RESULTS[a.result]], ['final state', k.fate],
+        ['should have been enqueued by', k.missed && a.result === 'dropped' ? this.jumps(k.missed.map((i) => this.jump(`${instant(r.steps[i].at)} ${pointName(r.steps[i])}`, 'step', i))) : ''],
+        ['requests', this.jumps(own.map((s) => this.jump(`${instant(s.at)} ${stepLine(s)}`, 'step', s.i)))],
+        ['logs', logs.length ? el('div', {}, logs.map((n) => el('div', {}, noteLine(n)))) : ''],
       ]),
     ];
   }
 
   note(n) {
-    return [el('h3', { class: 'mono' }, `${n.process}: ${n.source}`), this.facts([['at', instant(n.at)], ['what', n.op], ['key', n.key]]), n.text ? el('pre', {}, n.text) : null];
+    return [el('h3', { class: 'mono' }, `${n.process}: ${n.source}`), this.facts([['at', instant(n.at)], ['operation', n.op], ['key', n.key]]), n.text ? el('pre', {}, n.text) : null];
   }
 }

@@ -1,8 +1,8 @@
-// MOST bounds the work of a comparison: two long texts that share little are
-// shown as all removed and all added.
-const MOST = 4e6;
+// MAX_TABLE bounds the work of a comparison. Two long texts with little in common are shown as
+// entirely removed and entirely added.
+const MAX_TABLE = 4e6;
 
-// diffLines compares two texts by lines: [' ' | '-' | '+', line] each.
+// diffLines compares two lists of lines and returns a [' ' | '-' | '+', line] pair for each.
 function diffLines(a, b) {
   let head = 0;
   while (head < a.length && head < b.length && a[head] === b[head]) head++;
@@ -13,9 +13,9 @@ function diffLines(a, b) {
   return [...a.slice(0, head).map(same), ...middle, ...a.slice(a.length - tail).map(same)];
 }
 
-// common is the longest common subsequence, by the table of the textbook.
+// common computes the diff from the longest common subsequence, by dynamic programming.
 function common(a, b) {
-  if (a.length * b.length > MOST) return [...a.map((l) => ['-', l]), ...b.map((l) => ['+', l])];
+  if (a.length * b.length > MAX_TABLE) return [...a.map((l) => ['-', l]), ...b.map((l) => ['+', l])];
   const w = b.length + 1;
   const t = new Uint32Array((a.length + 1) * w);
   for (let i = a.length - 1; i >= 0; i--) {
@@ -35,10 +35,10 @@ function common(a, b) {
   return out;
 }
 
-// CONTEXT is how many unchanged lines stay around a change.
+// CONTEXT is the number of unchanged lines shown around a change.
 const CONTEXT = 3;
 
-// shown leaves out the long unchanged parts: ['…', count] stands for them.
+// shown replaces each long unchanged section with one ['…', text] entry.
 function shown(lines) {
   const near = new Array(lines.length).fill(false);
   lines.forEach(([mark], i) => {
@@ -51,7 +51,7 @@ function shown(lines) {
     const from = i;
     while (i + 1 < lines.length && !near[i + 1]) i++;
     if (i - from < 2) out.push(...lines.slice(from, i + 1));
-    else out.push(['…', `${i - from + 1} lines are the same`]);
+    else out.push(['…', `${i - from + 1} unchanged lines`]);
   }
   return out;
 }

@@ -1,4 +1,4 @@
-// A filter says which steps, notes and attempts are shown.
+// makeFilter returns predicates that select the steps, notes and attempts to show.
 function makeFilter({ process = '', kind = '', object = '', logs = true }) {
   const wanted = object.trim().toLowerCase();
   const has = (text) => (text || '').toLowerCase().includes(wanted);

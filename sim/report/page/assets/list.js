@@ -1,5 +1,5 @@
-// A List shows the events as lines, of which only those in sight exist.
-const HIGH = 22;
+// A List shows one row per event. Only the visible rows exist in the DOM.
+const ROW_HEIGHT = 22;
 
 class List {
   constructor(choose) {
@@ -17,13 +17,14 @@ class List {
     new ResizeObserver(() => this.draw()).observe(this.box);
   }
 
-  // fill takes the events that pass the filter; differs marks those from a step on.
+  // fill lists the events that pass the filter. Steps from index part on are marked as differing
+  // from the compared run.
   fill(record, filter, part) {
     this.record = record;
     this.part = part;
     this.items = record.items.filter((x) => (x.sort === 'step' ? filter.step(record.steps[x.index]) : filter.note(record.notes[x.index])));
     this.title.textContent = `Events: ${this.items.length} of ${record.items.length}`;
-    this.inner.style.height = `${this.items.length * HIGH}px`;
+    this.inner.style.height = `${this.items.length * ROW_HEIGHT}px`;
     this.at = this.items.findIndex((x) => this.selected && x.sort === this.selected.sort && x.index === this.selected.index);
     this.draw();
   }
@@ -32,23 +33,23 @@ class List {
     this.selected = s;
     this.at = s ? this.items.findIndex((x) => x.sort === s.sort && x.index === s.index) : -1;
     if (this.at >= 0) {
-      const y = this.at * HIGH, box = this.box;
-      if (y < box.scrollTop || y > box.scrollTop + box.clientHeight - HIGH) box.scrollTop = y - box.clientHeight / 2;
+      const y = this.at * ROW_HEIGHT, box = this.box;
+      if (y < box.scrollTop || y > box.scrollTop + box.clientHeight - ROW_HEIGHT) box.scrollTop = y - box.clientHeight / 2;
     }
     this.draw();
   }
 
-  // move selects an event further down or up. Without one it starts at the top.
+  // move moves the selection down or up. Without a selection it starts at the top.
   move(by) {
     if (!this.items.length) return;
     const from = this.at ?? -1;
-    const to = Math.max(0, Math.min(this.items.length - 1, from < 0 ? (by > HIGH ? by : 0) : from + by));
+    const to = Math.max(0, Math.min(this.items.length - 1, from < 0 ? (by > ROW_HEIGHT ? by : 0) : from + by));
     this.choose(this.items[to]);
   }
 
   draw() {
-    const first = Math.max(0, Math.floor(this.box.scrollTop / HIGH) - 4);
-    const last = Math.min(this.items.length, first + Math.ceil(this.box.clientHeight / HIGH) + 8);
+    const first = Math.max(0, Math.floor(this.box.scrollTop / ROW_HEIGHT) - 4);
+    const last = Math.min(this.items.length, first + Math.ceil(this.box.clientHeight / ROW_HEIGHT) + 8);
     const rows = [];
     for (let i = first; i < last; i++) rows.push(this.row(i));
     this.inner.replaceChildren(...rows);
@@ -64,7 +65,7 @@ class List {
       class: `row ${item.sort}${bad ? ' failed' : ''}${differs ? ' differs' : ''}`, role: 'option', id: `event-${i}`, title: line,
       'aria-selected': String(i === this.at), 'aria-setsize': this.items.length, 'aria-posinset': i + 1, onclick: () => this.choose(item),
     }, el('span', {}, instant(item.at)), el('span', {}, itemProcess(r, item)), el('span', {}, line));
-    row.style.top = `${i * HIGH}px`;
+    row.style.top = `${i * ROW_HEIGHT}px`;
     return row;
   }
 }

@@ -11,13 +11,13 @@ byID('skip').addEventListener('click', () => {
   byID('viewer-title')?.focus({ preventScroll: true });
 });
 
-// What is shown of a run outlives a reload: a page that is served loads itself anew.
-const KEPT = 'vmreplay-shown';
-if (document.body.dataset.live) Object.assign(viewer.state, JSON.parse(sessionStorage.getItem(KEPT) || '{}'));
+// The page of `vmreplay watch` reloads itself, so the viewer's settings are kept in sessionStorage.
+const STORAGE_KEY = 'vmreplay-shown';
+if (document.body.dataset.live) Object.assign(viewer.state, JSON.parse(sessionStorage.getItem(STORAGE_KEY) || '{}'));
 
-// follows shows what the address names, or else what a reader most probably came for.
-function follows(first) {
-  const to = readAddress(location.hash);
+// openFromURL shows the run that the URL names, or else the default run.
+function openFromURL(first) {
+  const to = parseHash(location.hash);
   const lost = to && to.run < 0 ? to.anchor : '';
   viewer.open(to && !lost ? to : { run: worst(), other: -1, filter: {} }, lost).then(() => {
     if (to && !first) byID('viewer-title').focus({ preventScroll: true });
@@ -26,25 +26,25 @@ function follows(first) {
   });
 }
 
-// worst is what a reader most probably came for: a surprise, else a failure.
+// worst returns the default run: the first unexpected one, else the first that failed.
 function worst() {
   const by = (test) => pack.runs.findIndex(test);
-  const surprise = by((r) => r.note.startsWith('not')), red = by((r) => r.verdict !== 'green');
+  const surprise = by((r) => r.surprise), red = by((r) => r.verdict !== 'green');
   return surprise >= 0 ? surprise : Math.max(0, red);
 }
 
 loadIndex().then(() => {
-  addEventListener('hashchange', () => follows(false));
-  if (pack.runs.length) { follows(true); glimpses(); }
+  addEventListener('hashchange', () => openFromURL(false));
+  if (pack.runs.length) { openFromURL(true); drawPreviews(); }
 });
 
-// A page that is served asks whether there is a newer one, as long as it is open.
+// The page of `vmreplay watch` polls for a newer version while it is open.
 if (document.body.dataset.live) {
   (async () => {
     for (;;) {
       try {
         const answer = await fetch(document.body.dataset.live, { cache: 'no-store' });
-        if (answer.status === 205) { viewer.rename(); sessionStorage.setItem(KEPT, JSON.stringify(viewer.state)); location.reload(); return; }
+        if (answer.status === 205) { viewer.updateURL(); sessionStorage.setItem(STORAGE_KEY, JSON.stringify(viewer.state)); location.reload(); return; }
         if (!answer.ok) throw new Error(String(answer.status));
       } catch { await new Promise((done) => setTimeout(done, 1000)); }
     }

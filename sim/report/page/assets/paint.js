@@ -1,16 +1,15 @@
-// What is drawn in a lane: bars (deliveries on their way, attempts), marks
-// (instants) and curves (the back-off of a key). All are sorted by place, so that
-// a window of them is found by search and only that is drawn.
+// A lane contains bars (watch events in flight, reconcile attempts), marks (instants) and curves (a
+// key's back-off). They are sorted by position, so that a search finds the visible ones.
 const LANE = 22, ROW = 12, HEAD = 22;
 
 function laneName(lane) {
   switch (lane.sort) {
     case 'store': return lane.name;
-    case 'informer': return `sees ${lane.name}`;
+    case 'informer': return `watch ${lane.name}`;
     case 'queue': return `queue ${lane.name}`;
-    case 'log': return 'says';
+    case 'log': return 'logs';
   }
-  return lane.process === pack.user ? 'scenario' : 'acts';
+  return lane.process === pack.user ? 'scenario' : 'requests';
 }
 
 function groupName(lane) {
@@ -18,7 +17,7 @@ function groupName(lane) {
   return lane.process === pack.user ? '' : lane.process;
 }
 
-// arrange gives the lanes that have something to show, with all that is in them.
+// arrange returns the non-empty lanes with their bars, marks and curves.
 function arrange(record, scale, filter) {
   const lanes = record.lanes.map((lane, index) => ({ index, lane, bars: [], marks: [], attempts: [], curves: [], rows: 1 }));
   for (const s of record.steps) {
@@ -31,7 +30,7 @@ function arrange(record, scale, filter) {
     if (sort === 'deliver') lanes[s.lane].bars.push({ u: s.from >= 0 ? scale.step(s.from) : scale.time(s.raised), to: u, cls: s.held ? 'held' : '', index: s.i });
     lanes[s.lane].marks.push({ u, sort: 'step', index: s.i, shape: SHAPES[sort], cls: `${sort}${s.failed ? ' failed' : ''}${s.missed ? ' missed' : ''}`, title: stepLine(s), bolt: s.fault });
   }
-  // The queues of stand-ins tell their failures only: those are ticks.
+  // The queues of fakes record only their failures, which are drawn as ticks.
   const worked = new Set(record.attempts.map((a) => a.lane));
   record.notes.forEach((n, index) => {
     const queue = n.source !== 'log' && n.source !== 'process';
@@ -43,9 +42,9 @@ function arrange(record, scale, filter) {
     stack(l);
     curves(record, l);
     l.tall = l.curves.length > 0 || record.keys.some((k) => k.lane === l.index && k.missed);
-    l.bar = l.tall ? 40 : 6; // where the attempts are; the curve is above them
+    l.bar = l.tall ? 40 : 6; // the vertical offset of the attempts; the curve is above them
     l.height = LANE + (l.tall ? 36 : 0) + (l.rows - 1) * ROW;
-    // Bars begin before their mark: the window is searched by where they end.
+    // A bar starts before its mark, so the visible bars are found by where they end.
     for (const part of [l.marks, l.attempts]) part.sort((x, y) => x.u - y.u);
   }
   return lanes.filter((l) => l.marks.length || l.attempts.length);
@@ -61,11 +60,11 @@ function attemptBar(record, scale, a) {
 }
 
 const RESULTS = {
-  done: 'done', finished: 'done', retry: 'back to the queue by the rate limiter', later: 'back to the queue after a time of its own',
-  again: 'added again meanwhile', running: 'not at its end when the run was', dropped: 'done, and nothing brings the key back',
+  done: 'done', finished: 'done', retry: 'requeued with back-off', later: 'requeued after a delay',
+  again: 'enqueued again while it was running', running: 'still running when the run ended', dropped: 'done, and never enqueued again',
 };
 
-// stack puts attempts that overlap, of several workers, below each other.
+// stack assigns overlapping attempts of different workers to separate rows.
 function stack(l) {
   const ends = [];
   for (const a of l.attempts) {
@@ -77,8 +76,7 @@ function stack(l) {
   l.rows = Math.max(1, ends.length);
 }
 
-// curves follow the back-off of each key through its attempts, on a logarithmic
-// height between nothing and the cap.
+// curves plots each key's back-off over its attempts, on a logarithmic scale from zero to the cap.
 function curves(record, l) {
   const open = new Map();
   for (const a of l.attempts) {
@@ -93,7 +91,7 @@ function curves(record, l) {
   }
 }
 
-// shape draws one mark around a point.
+// shape draws one mark centred on a point.
 function shape(kind, x, y, r, attributes) {
   switch (kind) {
     case 'square': return svg('rect', { x: x - r + 0.5, y: y - r + 0.5, width: 2 * r - 1, height: 2 * r - 1, ...attributes });
@@ -105,8 +103,8 @@ function shape(kind, x, y, r, attributes) {
   return svg('circle', { cx: x, cy: y, r, ...attributes });
 }
 
-// urgent orders the marks of one place: the worst is seen.
-function urgent(cls) {
+// severity ranks a mark by severity. Where marks overlap, the most severe is drawn.
+function severity(cls) {
   if (cls.includes('missed')) return 4;
   if (cls.includes('failed') || cls.includes('error') || cls.includes('panic')) return 3;
   return cls.includes('write') || cls.includes('warning') || cls.includes('call') ? 2 : 1;

@@ -1,7 +1,7 @@
-// A Scale maps virtual time to places on the axis. Runs are bursts of
-// milliseconds with seconds of silence between them: to scale, all that happens
-// would be on a few pixels. So by default each step takes some room, and a gap
-// grows with the logarithm of its length; "true to scale" is there to choose.
+// A Scale maps virtual time to positions on the axis. A run consists of bursts of milliseconds
+// separated by idle seconds, so a linear axis would put all activity on a few pixels. By default
+// each step therefore gets a fixed width, and each gap a width that is logarithmic in its length.
+// The user can choose a linear axis instead.
 class Scale {
   constructor(record, mode) {
     this.steps = record.steps;
@@ -27,8 +27,8 @@ class Scale {
 
   step(i) { return this.place[i]; }
 
-  // between is the place of what happened at an instant between the grant of two
-  // steps: the note of a queue, the beginning of an attempt.
+  // between returns the position of something that happened between two steps, such as a queue
+  // operation or the start of an attempt.
   between(after, at) {
     if (this.linear) return at;
     const before = this.steps[after - 1], next = this.steps[after];
@@ -37,7 +37,8 @@ class Scale {
     return this.time(at);
   }
 
-  // time is the place of an instant, in front of the steps that happened then.
+  // time returns the position of an instant. If steps happened at that instant, it is that of the
+  // first.
   time(at) {
     if (this.linear) return at;
     const i = this.lower(at);
@@ -48,25 +49,25 @@ class Scale {
     return all === 0 ? start : start + ((stop - start) * Scale.gap(at - from)) / all;
   }
 
-  // lower is the first step at or after an instant.
+  // lower returns the index of the first step at or after an instant.
   lower(at) {
     let lo = 0, hi = this.steps.length;
     while (lo < hi) { const mid = (lo + hi) >> 1; if (this.steps[mid].at < at) lo = mid + 1; else hi = mid; }
     return lo;
   }
 
-  // ticks are instants worth a label between two places, at least room apart.
+  // ticks returns the [position, time] pairs to label between two positions, at least room apart.
   ticks(from, to, room) {
     if (this.linear) return this.round(from, to, room);
     const out = [];
     let free = from;
     const offer = (u, at) => { if (u >= free && u <= to) { out.push([u, at]); free = u + room; } };
     offer(0, 0);
-    // First the steps after a silence: there a reader looks for the time.
+    // Label the first step after each gap, which is where a reader looks for the time.
     for (let i = 0; i < this.steps.length; i++) {
       if (i === 0 || this.steps[i].at !== this.steps[i - 1].at) offer(this.place[i], this.steps[i].at);
     }
-    free += room; // the end's label is written to the left
+    free += room; // the last label extends to the left
     offer(this.last, this.end);
     return out;
   }

@@ -1,6 +1,6 @@
 // Virtual times are microseconds since the start of the run.
 
-// span is a length of time, as short as it can be without a loss that matters.
+// span formats a duration in the largest suitable unit, with up to three decimals.
 function span(us) {
   const s = Math.abs(us);
   if (s < 1000) return `${trim(us)} µs`;
@@ -11,5 +11,5 @@ function span(us) {
 
 function trim(n) { return String(+n.toFixed(3)); }
 
-// instant is a time with all its digits, so that columns align.
+// instant formats a time with six decimals, so that columns align.
 function instant(us) { return `${(us / 1e6).toFixed(6)}s`; }

@@ -1,4 +1,4 @@
-// A Viewer shows one run, or two beside each other.
+// A Viewer shows one run, or two side by side.
 class Viewer {
   constructor() {
     this.root = byID('viewer');
@@ -7,12 +7,12 @@ class Viewer {
     this.list = new List((s) => this.select(s));
   }
 
-  // open shows what an address names: a run; the other one, if there is one, beside it; the
-  // moment. lost is a run that this report does not have.
+  // open shows what a URL names: a run, optionally a second run to compare it with, and a selected
+  // event. lost is the name of a requested run that this report does not contain.
   async open({ run: index, other, filter, moment }, lost) {
     const token = (this.token = {});
     const run = await load(index), second = other < 0 ? null : await load(other);
-    if (token !== this.token) return; // another one was asked for meanwhile
+    if (token !== this.token) return; // a different run was requested in the meantime
     this.run = run;
     this.second = second && second.record ? second : null;
     this.selected = null;
@@ -25,18 +25,18 @@ class Viewer {
     for (const cell of document.querySelectorAll('.cell')) cell.classList.toggle('open', cell.getAttribute('href') === `#${run.anchor}`);
   }
 
-  // name puts what is shown into the address, so that it can be sent to somebody. Browsers
-  // refuse to have that done with every key that is held down.
-  name() {
-    clearTimeout(this.naming);
-    this.naming = setTimeout(() => this.rename(), 200);
+  // scheduleURLUpdate writes the current view into the URL after a short delay, so that it can be
+  // shared. Browsers reject an update for every repeat of a held key.
+  scheduleURLUpdate() {
+    clearTimeout(this.urlTimer);
+    this.urlTimer = setTimeout(() => this.updateURL(), 200);
   }
 
-  rename() {
-    clearTimeout(this.naming);
-    if (location.hash !== this.named) return; // a link was followed, and what it names will be open soon
+  updateURL() {
+    clearTimeout(this.urlTimer);
+    if (location.hash !== this.named) return; // the user followed a link, whose target is about to open
     const moment = this.selected && (!this.active || this.active === this.charts[0]) ? momentOf(this.run.record, this.selected) : '';
-    history.replaceState(null, '', writeAddress(this.run, this.second, this.state, moment));
+    history.replaceState(null, '', formatHash(this.run, this.second, this.state, moment));
     document.body.dataset.ready = this.named = location.hash;
   }
 
@@ -44,11 +44,11 @@ class Viewer {
     const run = this.run;
     this.root.hidden = false;
     const parts = [
-      this.lost ? el('p', { class: 'warn', id: 'lost' }, `This report has no run that is called ${this.lost}: the scenario or the variant has another name now, or was not played. This is another one.`) : null,
-      this.title(run), run.description ? el('p', { id: 'about' }, run.description) : null, this.story(run),
+      this.lost ? el('p', { class: 'warn', id: 'lost' }, `This report has no run named ${this.lost}: its scenario or variant was renamed or not run. Another run is shown instead.`) : null,
+      this.title(run), run.description ? el('p', { id: 'about' }, run.description) : null, this.explanation(run),
     ].flat().filter(Boolean);
     if (!run.record || run.record.steps.length === 0) {
-      this.root.replaceChildren(...parts, el('p', {}, 'There is no timeline of this run.'));
+      this.root.replaceChildren(...parts, el('p', {}, 'This run has no timeline.'));
       return;
     }
     this.part = this.second ? firstDifference(run.record, this.second.record) : undefined;
@@ -57,7 +57,7 @@ class Viewer {
       ...parts, this.controls(run),
       this.second ? parting(run, this.second, this.part) : null,
       el('div', { class: `view${this.second ? ' two' : ''}` },
-        el('div', { class: 'stage' }, el('div', { class: `charts${this.second ? ' two' : ''}` }, this.charts.map((c) => c.root)), keys(), this.list.root),
+        el('div', { class: 'stage' }, el('div', { class: `charts${this.second ? ' two' : ''}` }, this.charts.map((c) => c.root)), legend(), this.list.root),
         el('div', { class: 'side' }, this.details.root, this.checks(run.record))),
     ].filter(Boolean));
     this.refresh();
@@ -67,20 +67,20 @@ class Viewer {
   title(run) {
     return el('div', { class: 'title' },
       el('h2', { id: 'viewer-title', tabindex: -1 }, `${run.scenario}, variant ${run.variant}`),
-      el('span', { class: `tag ${run.verdict}${run.note.startsWith('not') ? ' surprise' : ''}` }, run.verdict),
-      el('span', { class: 'soft' }, `${run.note.startsWith('not') ? '' : `${run.note}, `}${run.virtual} of virtual time, ${run.steps} steps, hash ${run.hash}`),
+      el('span', { class: `tag ${run.verdict}${run.surprise ? ' surprise' : ''}` }, run.verdict),
+      el('span', { class: 'soft' }, `${run.surprise ? '' : `${run.note}, `}${run.virtual} of virtual time, ${run.steps} steps, hash ${run.hash}`),
       run.replay ? el('code', { id: 'replay' }, run.replay) : null);
   }
 
-  // story says in sentences how it came to what is wrong.
-  story(run) {
-    if (!run.note.startsWith('not')) return run.detail ? el('pre', { class: 'warn' }, run.detail) : null;
+  // explanation returns the faults and sentences that explain an unexpected run.
+  explanation(run) {
+    if (!run.surprise) return run.detail ? el('pre', { class: 'warn' }, run.detail) : null;
     if (!run.why) return [el('p', { class: 'warn' }, run.note), run.detail ? el('pre', { class: 'warn' }, run.detail) : null];
     const faults = (run.schedule || []).map((fault, i) => `${i ? 'and' : 'when'} ${fault}`);
     return el('ul', { class: 'warn', id: 'story' }, [...faults, ...run.why].map((line) => el('li', {}, line)));
   }
 
-  // checks come with those that failed first.
+  // checks lists the checks, failed ones first.
   checks(record) {
     const all = [...record.checks].sort((a, b) => a.ok - b.ok);
     const list = el('ul', { class: 'checks' }, all.map((c) => {
@@ -88,7 +88,7 @@ class Viewer {
       const line = [el('b', {}, `${c.ok ? '✓' : '✕'} ${c.name}`), `: ${first} `, el('span', { class: 'soft' }, `(${c.file ? `${c.file}:${c.line}, ` : ''}at ${span(c.at)})`)];
       return el('li', { class: c.ok ? null : 'no' }, rest.length ? el('details', { open: !c.ok }, el('summary', {}, line), el('pre', {}, rest.join('\n'))) : line);
     }));
-    return el('div', { class: 'panel' }, el('h3', {}, 'What had to hold'), list);
+    return el('div', { class: 'panel' }, el('h3', {}, 'Checks'), list);
   }
 
   controls(run) {
@@ -102,15 +102,15 @@ class Viewer {
     const others = pack.runs.filter((x) => x.path === run.path && x.index !== run.index);
     const press = (id, text, title, does) => el('button', { type: 'button', id, title, onclick: does }, text);
     const dropped = r.keys.find((k) => k.missed && k.missed.length), broken = r.checks.some((c) => !c.ok);
-    return el('div', { class: 'bar', role: 'group', 'aria-label': 'What the timeline shows' },
+    return el('div', { class: 'bar', role: 'group', 'aria-label': 'Timeline options' },
       choose('Process', 'process', processes), choose('Kind', 'kind', kinds),
       el('label', {}, 'Object', el('input', { id: 'object', type: 'search', value: s.object, placeholder: 'name or part of it', oninput: set('object') })),
       el('label', {}, el('input', { type: 'checkbox', id: 'logs', checked: s.logs, onchange: set('logs') }), 'logs'),
       el('label', {}, el('input', { type: 'checkbox', id: 'arrows', checked: s.arrows, onchange: set('arrows') }), 'all arrows'),
-      el('label', {}, 'Axis', el('select', { id: 'mode', onchange: set('mode') }, option('compact', 'silence shortened', s.mode === 'compact'), option('linear', 'true to scale', s.mode === 'linear'))),
+      el('label', {}, 'Axis', el('select', { id: 'mode', onchange: set('mode') }, option('compact', 'idle time compressed', s.mode === 'compact'), option('linear', 'linear', s.mode === 'linear'))),
       el('span', { class: 'gap' }),
-      others.length ? el('label', {}, 'Compare with', el('select', { id: 'compare', onchange: (e) => { location.hash = writeAddress(run, pack.runs[e.target.value], this.state, ''); } }, option('', 'nothing', !this.second), others.map((x) => option(x.index, `${nameBeside(x, run)} (${x.verdict})`, this.second === x)))) : null,
-      dropped ? press('dropped', 'Dropped event', 'go to the event that should have woken a key', () => this.goto(dropped.missed[0])) : null,
+      others.length ? el('label', {}, 'Compare with', el('select', { id: 'compare', onchange: (e) => { location.hash = formatHash(run, pack.runs[e.target.value], this.state, ''); } }, option('', 'nothing', !this.second), others.map((x) => option(x.index, `${distinctName(x, run)} (${x.verdict})`, this.second === x)))) : null,
+      dropped ? press('dropped', 'Dropped event', 'go to the event that should have enqueued a key', () => this.goto(dropped.missed[0])) : null,
       broken ? press('violation', 'Violation', 'go to the first check that failed', () => this.violation()) : null,
       this.details.mask,
       press('zoom-in', '+', 'zoom in', () => this.zoom(1.6)), press('zoom-out', '−', 'zoom out', () => this.zoom(1 / 1.6)), press('fit', 'All', 'show all', () => this.fit()));
@@ -125,8 +125,8 @@ class Viewer {
     return c;
   }
 
-  // changed takes new options in, once a frame however fast somebody types: each
-  // time all events are looked at anew.
+  // changed applies new options at most once per frame, however fast the user types, because each
+  // update scans all events.
   changed() {
     this.changing ||= requestAnimationFrame(() => { this.changing = 0; this.apply(); });
   }
@@ -135,7 +135,7 @@ class Viewer {
     for (const c of this.charts) { Object.assign(c.options, this.state, { filter: makeFilter(this.state) }); c.rebuild(); }
     if (this.second) align(this.charts, this.part);
     this.refresh();
-    this.name();
+    this.scheduleURLUpdate();
   }
 
   refresh() {
@@ -145,7 +145,7 @@ class Viewer {
     c.draw();
   }
 
-  // select shows an event everywhere: in its chart, the list and the details.
+  // select highlights an event in its chart, the list and the details panel.
   select(s, chart) {
     const c = chart || (this.charts.includes(this.active) ? this.active : this.charts[0]);
     if (c !== this.active) { this.active = c; this.list.selected = null; this.refresh(); }
@@ -153,9 +153,9 @@ class Viewer {
     this.charts.forEach((x) => x.select(x === c ? s : null));
     this.list.select(s);
     this.details.show(c.record, s);
-    this.name();
+    this.scheduleURLUpdate();
     const name = s.sort === 'step' ? pointName(c.record.steps[s.index]) : s.sort === 'note' ? noteLine(c.record.notes[s.index]) : c.record.attempts[s.index].k.name;
-    say(name);
+    announce(name);
   }
 
   step(by, chart) {
@@ -163,7 +163,7 @@ class Viewer {
     this.list.move(by);
   }
 
-  // goto selects a step of the run that was opened, and lifts a filter that hides it.
+  // goto selects a step of the first run, and clears any filter that hides it.
   goto(index) {
     const filter = makeFilter(this.state);
     if (filter.any && !filter.step(this.run.record.steps[index])) {
@@ -180,7 +180,7 @@ class Viewer {
     const u = c.scale.time(at), size = Math.min(c.to - c.from, c.scale.last / 3);
     c.show(u - size * 0.6, u + size * 0.4);
     follow(c, this.charts, this.part ?? -1);
-    say(`violated at ${span(at)}`);
+    announce(`violated at ${span(at)}`);
   }
 
   zoom(by) { this.charts[0].zoom(by); }
@@ -188,12 +188,12 @@ class Viewer {
   fit() { if (this.second) align(this.charts, this.part); else this.charts[0].fit(); }
 }
 
-// keys explains the marks.
-function keys() {
+// legend explains the marks.
+function legend() {
   const mark = (kind, cls, text) => el('span', {}, svg('svg', { viewBox: '0 0 16 12', 'aria-hidden': 'true' }, kind === 'gap' ? svg('rect', { class: 'gapbar', x: 0, y: 3, width: 16, height: 6 }) : kind === 'att' ? svg('rect', { class: `att ${cls}`, x: 1, y: 2, width: 14, height: 8, rx: 2 }) : kind === 'curve' ? svg('path', { class: 'curve', d: 'M0 11L6 9L10 5L15 1' }) : shape(kind, 8, 6, 4, { class: `m ${cls}` })), text);
   return el('div', { class: 'keys' },
     mark('square', 'store ADDED', 'created'), mark('square', 'store MODIFIED', 'changed'), mark('square', 'store DELETED', 'deleted'),
-    mark('circle', 'read', 'read'), mark('diamond', 'write', 'write'), mark('triangle', 'call', 'call'), mark('circle', 'failed', 'failed'), mark('diamond', 'user', 'the scenario'),
-    mark('gap', '', 'the server has it, the cache does not'), mark('circle', 'deliver', 'the cache sees it'), mark('circle', 'missed', 'enqueued nothing'),
-    mark('att', 'finished', 'attempt'), mark('att', 'retry', 'goes back'), mark('att', 'dropped', 'dropped'), mark('curve', '', 'back-off, up to its cap'), mark('bolt', 'bolt', 'a fault'));
+    mark('circle', 'read', 'read'), mark('diamond', 'write', 'write'), mark('triangle', 'call', 'call'), mark('circle', 'failed', 'failed'), mark('diamond', 'user', 'scenario event'),
+    mark('gap', '', 'cache is stale'), mark('circle', 'deliver', 'event reaches the cache'), mark('circle', 'missed', 'enqueued nothing'),
+    mark('att', 'finished', 'reconcile'), mark('att', 'retry', 'requeued'), mark('att', 'dropped', 'dropped'), mark('curve', '', 'back-off, up to its cap'), mark('bolt', 'bolt', 'injected fault'));
 }

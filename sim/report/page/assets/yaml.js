@@ -1,5 +1,5 @@
-// yamlLines prints a JSON value as the lines of a YAML document, keys sorted, the
-// fields that kubectl shows first in front.
+// yamlLines formats a JSON value as lines of YAML. The keys in FIRST come first, as in kubectl; the
+// others are sorted.
 const FIRST = ['apiVersion', 'kind', 'metadata', 'type', 'spec', 'status'];
 
 function yamlLines(value) {
@@ -32,7 +32,7 @@ function byKey(a, b) {
   return a < b ? -1 : 1;
 }
 
-// plain tells texts that YAML takes as they are.
+// plain reports whether a string needs no quotes in YAML.
 function plain(s) {
   return /^[A-Za-z_][\w./@-]*( [\w./@-]+)*$/.test(s) && !/^(true|false|null|yes|no|on|off|y|n)$/i.test(s);
 }
@@ -42,7 +42,8 @@ function scalar(v) {
   return plain(v) ? v : JSON.stringify(v);
 }
 
-// NOISE changes with every write, or differs in every run, and says nothing.
+// NOISE and STAMPS list the fields that are masked because they change with every write or differ
+// between runs.
 const NOISE = new Set(['managedFields', 'resourceVersion', 'generation', 'uid', 'creationTimestamp']);
 const STAMPS = new Set(['lastTransitionTime', 'lastProbeTime', 'lastHeartbeatTime', 'lastUpdateTime']);
 

@@ -1,9 +1,9 @@
-// The address names what is shown, in words that mean the same in the next report: the
-// run, the one beside it, what the timeline is filtered by, and the selected moment.
+// The URL fragment describes what is shown, by names that stay valid in the next report: the run,
+// the run that it is compared with, the filters, and the selected event.
 //   #live-migration/none+live-migration/both?kind=Pod&object=default/vm@1.054000s
 const FILTERS = ['process', 'kind', 'object'];
 
-function readAddress(hash) {
+function parseHash(hash) {
   const m = /^#([^+?@]+)(?:\+([^?@]+))?(?:\?([^@]*))?(?:@(.+))?$/.exec(hash);
   if (!m) return null;
   const index = (anchor) => (anchor ? pack.runs.findIndex((r) => r.anchor === anchor) : -1);
@@ -11,12 +11,12 @@ function readAddress(hash) {
   return { anchor: m[1], run: index(m[1]), other: index(m[2]), filter: Object.fromEntries(FILTERS.map((name) => [name, asked.get(name) || ''])), moment: m[4] };
 }
 
-function writeAddress(run, other, state, moment) {
+function formatHash(run, other, state, moment) {
   const asked = new URLSearchParams(FILTERS.filter((name) => state[name]).map((name) => [name, state[name]]));
   return `#${run.anchor}${other ? `+${other.anchor}` : ''}${asked.size ? `?${asked}` : ''}${moment ? `@${moment}` : ''}`;
 }
 
-// momentOf names an event by its time, and by its place among those of that time.
+// momentOf identifies an event by its time and by its position among the events at that time.
 function momentOf(r, selected) {
   const item = r.items.find((x) => x.sort === selected.sort && x.index === selected.index);
   if (!item) return instant(r.attempts[selected.index].from);
@@ -24,7 +24,8 @@ function momentOf(r, selected) {
   return instant(item.at) + (place ? `~${place + 1}` : '');
 }
 
-// atMoment finds the event again, or in another run the last one before that time.
+// atMoment returns the event that momentOf identified or, if this run lacks it, the last event
+// before that time.
 function atMoment(r, moment) {
   const [time, place] = moment.split('~');
   const at = Math.round(parseFloat(time) * 1e6);

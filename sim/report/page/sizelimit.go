@@ -2,13 +2,13 @@ package page
 
 import "slices"
 
-// mostBytes is how much of a page its timelines may be: a larger one is slow to open, and too
-// large to attach to an issue.
-const mostBytes = 20 << 20
+// maxTimelineBytes limits the total size of a page's timelines. A larger page is slow to open and
+// too large to attach to an issue.
+const maxTimelineBytes = 20 << 20
 
-// fit leaves timelines out until the packed bundles are within a limit, from the last one on:
-// first those of runs that went as expected. One always stays, so that a page of a single run
-// has it, however large.
+// fit drops timelines, last first, until the packed bundles fit the limit. It drops those of
+// expected runs before those of unexpected ones. It always keeps one, so that a page of a single
+// run has its timeline however large that is.
 func (v *view) fit(bundles []*bundle, limit int) (err error) {
 	size := 0
 	for _, text := range v.Bundles {

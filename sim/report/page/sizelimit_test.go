@@ -11,11 +11,11 @@ import (
 	"testing"
 )
 
-// A page that is too large loses the timelines that matter least, and says so.
+// A page that is too large drops its least important timelines and says so.
 func TestTooLarge(t *testing.T) {
-	const each = 20_000 // bytes of a timeline in the page, about
+	const each = 20_000 // the approximate size of one timeline in the page
 	var runs []Run
-	for i, name := range []string{"a", "B", "c", "D"} { // capitals are not as expected
+	for i, name := range []string{"a", "B", "c", "D"} { // capital letters are unexpected runs
 		noise := make([]byte, each*3/4)
 		rand.NewChaCha8([32]byte{byte(i)}).Read(noise)
 		r := Run{Record: aRecord("")}
@@ -30,9 +30,9 @@ func TestTooLarge(t *testing.T) {
 			t.Fatal(err)
 		}
 		lost := len(runs) - len(want)
-		told := strings.Contains(b.String(), fmt.Sprintf("lacks %d of its timelines", lost))
-		if got := withTimeline(t, b.String()); got != want || told != (lost > 0) || b.Len() > whole-lost*each*9/10 {
-			t.Errorf("room for %d: %d bytes of %d, timelines %s, want %s; told: %v", room, b.Len(), whole, got, want, told)
+		noted := strings.Contains(b.String(), fmt.Sprintf("%d of its timelines were left out", lost))
+		if got := withTimeline(t, b.String()); got != want || noted != (lost > 0) || b.Len() > whole-lost*each*9/10 {
+			t.Errorf("room for %d: %d bytes of %d, timelines %s, want %s; noted: %v", room, b.Len(), whole, got, want, noted)
 		}
 	}
 }

@@ -8,18 +8,18 @@ import (
 	"path/filepath"
 )
 
-// Replace writes a file as a whole: whoever reads it meanwhile sees the old one
-// or the new one, and after an error the old one is still there.
+// Replace writes a file atomically. A concurrent reader sees either the old or the new contents,
+// and an error leaves the old file in place.
 func Replace(path string, data []byte) error {
-	path, err := place(path)
+	path, err := resolve(path)
 	if err != nil {
 		return err
 	}
-	f, err := beside(path)
+	f, err := createTemp(path)
 	if err != nil {
 		return err
 	}
-	err = fill(f, data)
+	err = writeAndClose(f, data)
 	if err == nil {
 		err = os.Rename(f.Name(), path)
 	}
@@ -29,9 +29,9 @@ func Replace(path string, data []byte) error {
 	return nil
 }
 
-// fill writes all of an open file and closes it. It keeps the first error: the
-// later ones follow from it.
-func fill(f *os.File, data []byte) error {
+// writeAndClose writes data to f, syncs it and closes it. It returns the first error, since later
+// ones are consequences of it.
+func writeAndClose(f *os.File, data []byte) error {
 	_, err := f.Write(data)
 	if err == nil {
 		err = f.Sync()
@@ -42,8 +42,8 @@ func fill(f *os.File, data []byte) error {
 	return err
 }
 
-// beside makes a file in the folder of another.
-func beside(path string) (*os.File, error) {
+// createTemp creates a temporary file in the directory of path.
+func createTemp(path string) (*os.File, error) {
 	f, err := os.CreateTemp(filepath.Dir(path), "."+filepath.Base(path)+".*")
 	if err != nil {
 		return nil, fmt.Errorf("%s cannot be written: %w", path, reason(err))
@@ -55,8 +55,8 @@ func beside(path string) (*os.File, error) {
 	return f, nil
 }
 
-// place follows links and refuses what a file cannot take the place of.
-func place(path string) (string, error) {
+// resolve follows symbolic links. It fails if the path exists and is not a regular file.
+func resolve(path string) (string, error) {
 	if target, err := filepath.EvalSymlinks(path); err == nil {
 		path = target
 	}
@@ -69,29 +69,29 @@ func place(path string) (string, error) {
 	case info.IsDir():
 		return "", fmt.Errorf("%s is a folder: expected the path of a file", path)
 	case !info.Mode().IsRegular():
-		return "", fmt.Errorf("%s is no regular file: it would be replaced", path)
+		return "", fmt.Errorf("%s is not a regular file: choose another path", path)
 	}
 	return path, nil
 }
 
-// Check tells whether Replace could write a file, without touching what is
-// there. It makes the folder if that is missing.
+// Check verifies that Replace can write path, without modifying an existing file. It creates the
+// directory if that is missing.
 func Check(path string) error {
-	path, err := place(path)
+	path, err := resolve(path)
 	if err != nil {
 		return err
 	}
 	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
-		return fmt.Errorf("the folder of %s cannot be made: %w", path, reason(err))
+		return fmt.Errorf("the folder of %s cannot be created: %w", path, reason(err))
 	}
-	f, err := beside(path)
+	f, err := createTemp(path)
 	if err != nil {
 		return err
 	}
 	return errors.Join(f.Close(), os.Remove(f.Name()))
 }
 
-// reason is an error of the system without the path, which the message has.
+// reason strips the path from a file system error, because the caller's message already has it.
 func reason(err error) error {
 	var p *fs.PathError
 	if errors.As(err, &p) {
@@ -100,38 +100,37 @@ func reason(err error) error {
 	return err
 }
 
-// Create writes a file that is not there yet, and never replaces one. After an
-// error there is no file. It makes no folder: a path whose folder is missing is
-// most probably misspelt.
+// Create writes a new file and never overwrites an existing one. If writing fails, it removes the
+// file. It does not create directories, because a missing directory is usually a typo.
 func Create(path string, data []byte) error {
-	// O_EXCL: that the file is not there is found out and made sure in one step.
+	// O_EXCL checks and creates in one atomic step.
 	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o644)
 	switch {
 	case errors.Is(err, fs.ErrExist):
-		return fmt.Errorf("%s is there already: nothing was written", path)
+		return fmt.Errorf("%s already exists: nothing was written", path)
 	case errors.Is(err, fs.ErrNotExist):
 		return fmt.Errorf("%s cannot be written: there is no folder %s", path, filepath.Dir(path))
 	case err != nil:
 		return fmt.Errorf("%s cannot be written: %w", path, reason(err))
 	}
-	if err := fill(f, data); err != nil {
+	if err := writeAndClose(f, data); err != nil {
 		return errors.Join(fmt.Errorf("%s was not written: %w", path, reason(err)), os.Remove(path))
 	}
 	return nil
 }
 
-// Folder makes a folder if it is missing.
+// Folder creates a directory and its parents if they are missing.
 func Folder(path string) error {
 	if err := os.MkdirAll(path, 0o755); err != nil {
-		return fmt.Errorf("the folder %s cannot be made: %w", path, reason(err))
+		return fmt.Errorf("the folder %s cannot be created: %w", path, reason(err))
 	}
 	return nil
 }
 
-// CheckFolder tells whether a folder is there, or can be made, and takes files. It
-// leaves nothing behind.
+// CheckFolder verifies that a directory exists or can be created, and that it is writable. It
+// removes whatever it creates.
 func CheckFolder(path string) error {
-	var made []string // the deepest first
+	var made []string // the missing directories, deepest first
 	for at := filepath.Clean(path); ; at = filepath.Dir(at) {
 		if _, err := os.Lstat(at); !errors.Is(err, fs.ErrNotExist) {
 			break
