@@ -23,7 +23,7 @@ func (p Pair) Parts() bool {
 // failsLike reports whether o is a failure of the same check as c. A violated check and a vacuous
 // one, which had nothing to evaluate, count as different failures.
 func (c Check) failsLike(o Check) bool {
-	return !o.OK && o.Name == c.Name && strings.HasPrefix(o.Message, "vacuous") == strings.HasPrefix(c.Message, "vacuous")
+	return !o.OK && o.Name == c.Name && o.Vacuous == c.Vacuous
 }
 
 // onlyIn describes each failure of r that other does not have.

@@ -30,6 +30,9 @@ type Check struct {
 	OK      bool          `json:"ok"`
 	Message string        `json:"message"` // the expected and the actual state; may have several lines
 	At      time.Duration `json:"-"`       // virtual time since the start of the run
+	// Vacuous reports that the check had nothing to evaluate, so its result proves nothing.
+	Vacuous bool `json:"-"`
+
 	// File, Line and Column locate the check's definition. Line and Column count from 1. File is
 	// empty for built-in checks.
 	File   string `json:"file,omitempty"`

@@ -37,8 +37,8 @@ vmreplay run scenarios/widgets/pod-comes-late.yaml --variant wake --seed 1
       </properties>
       <failure message="fail (leak), but not as expected" type="verdict"><![CDATA[
 fail (leak), but not as expected
-red by no-leak, but ready is written down
-no-leak: 2 goroutines of widget-controller stay (at 1m0s)
+no-leak failed, but ready was expected to fail
+no-leak: 2 goroutines of widget-controller leaked (at 1m0s)
 vmreplay run scenarios/widgets/already-ready.yaml --variant none --seed 1
 ]]></failure>
     </testcase>

@@ -22,7 +22,7 @@ const el = (name, attributes, ...children) => put(document.createElement(name), 
 const svg = (name, attributes, ...children) => put(document.createElementNS(SVG, name), attributes, children);
 const byID = (id) => document.getElementById(id);
 
-// announce announces a text to screen readers.
+// announce sends a text to screen readers.
 function announce(text) { byID('live').textContent = visible(text); }
 
 function option(value, text, selected) { return el('option', { value, selected }, text); }
