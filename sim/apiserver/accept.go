@@ -17,7 +17,7 @@ import (
 )
 
 // A form is how a client wants its answer.
-type form struct {
+type responseFormat struct {
 	header map[string]string
 	object func(*route, *Object) ([]byte, error)
 	list   func(*route, page) ([]byte, error)
@@ -30,28 +30,28 @@ type form struct {
 var jsonHeader = map[string]string{"Content-Type": runtime.ContentTypeJSON}
 
 var (
-	wholeJSON = &form{
+	jsonFormat = &responseFormat{
 		header: jsonHeader, frame: jsonFrame,
 		object: func(_ *route, o *Object) ([]byte, error) { return o.JSON(), nil },
 		list: func(to *route, p page) ([]byte, error) {
 			return p.encode(to.as.Kind, to.as.apiVersion, (*Object).itemJSON), nil
 		},
 	}
-	metadataOnly = &form{
+	metadataJSONFormat = &responseFormat{
 		header: jsonHeader, frame: jsonFrame,
 		object: func(_ *route, o *Object) ([]byte, error) { return o.metadataJSON(), nil },
 		list: func(_ *route, p page) ([]byte, error) {
 			return p.encode("PartialObjectMetadata", "meta.k8s.io/v1", (*Object).metadataJSON), nil
 		},
 	}
-	asTable = &form{
+	tableFormat = &responseFormat{
 		header: jsonHeader, frame: jsonFrame,
 		object: func(to *route, o *Object) ([]byte, error) {
 			return to.table(page{objects: []*Object{o}, version: o.version})
 		},
 		list: (*route).table,
 	}
-	wholeYAML = &form{
+	yamlFormat = &responseFormat{
 		header: map[string]string{"Content-Type": runtime.ContentTypeYAML},
 		object: func(_ *route, o *Object) ([]byte, error) { return yaml.JSONToYAML(o.JSON()) },
 		list: func(to *route, p page) ([]byte, error) {
@@ -59,13 +59,13 @@ var (
 		},
 	}
 	// wholeProtobuf is for built-in kinds only.
-	wholeProtobuf    = protobufForm(func(to *route) schema.GroupVersionKind { return to.as.GVK() }, (*Object).decode)
-	metadataProtobuf = protobufForm(func(*route) schema.GroupVersionKind { return partialKind }, (*Object).partial)
+	protobufFormat         = newProtobufFormat(func(to *route) schema.GroupVersionKind { return to.as.GVK() }, (*Object).decode)
+	metadataProtobufFormat = newProtobufFormat(func(*route) schema.GroupVersionKind { return partialKind }, (*Object).partial)
 )
 
 // negotiate chooses the form of the answer.
 func (to *route) negotiate(accept string) (err error) {
-	if to.form, err = formOf(to.res, accept); err != nil || to.form != asTable {
+	if to.format, err = negotiateFormat(to.res, accept); err != nil || to.format != tableFormat {
 		return err
 	}
 	to.include = metav1.IncludeObjectPolicy(to.options.Get("includeObject"))
@@ -76,32 +76,32 @@ func (to *route) negotiate(accept string) (err error) {
 }
 
 // converted are the forms in JSON that are not the object itself.
-var converted = map[string]*form{"": wholeJSON, "PartialObjectMetadata": metadataOnly, "PartialObjectMetadataList": metadataOnly, "Table": asTable}
+var jsonFormats = map[string]*responseFormat{"": jsonFormat, "PartialObjectMetadata": metadataJSONFormat, "PartialObjectMetadataList": metadataJSONFormat, "Table": tableFormat}
 
 // formOf chooses the form of an answer by the request's Accept header. JSON is
 // preferred to protobuf where both will do: clients cannot tell the difference
 // but by its price.
-func formOf(res *resource, accept string) (*form, error) {
+func negotiateFormat(res *resource, accept string) (*responseFormat, error) {
 	if accept == "" || accept == "application/json, */*" || accept == runtime.ContentTypeJSON {
-		return wholeJSON, nil
+		return jsonFormat, nil
 	}
-	var protobuf *form
+	var protobuf *responseFormat
 	for clause := range strings.SplitSeq(accept, ",") {
 		as := parameter(clause, "as")
 		switch mediaType(clause) {
 		case runtime.ContentTypeJSON, "application/*", "*/*":
-			if f := converted[as]; f != nil && (protobuf != metadataProtobuf || f == metadataOnly) {
+			if f := jsonFormats[as]; f != nil && (protobuf != metadataProtobufFormat || f == metadataJSONFormat) {
 				return f, nil
 			}
 		case runtime.ContentTypeYAML:
 			if as == "" {
-				return wholeYAML, nil
+				return yamlFormat, nil
 			}
 		case runtime.ContentTypeProtobuf:
-			if converted[as] == metadataOnly {
-				protobuf = cmp.Or(protobuf, metadataProtobuf)
+			if jsonFormats[as] == metadataJSONFormat {
+				protobuf = cmp.Or(protobuf, metadataProtobufFormat)
 			} else if as == "" && !res.custom {
-				protobuf = cmp.Or(protobuf, wholeProtobuf)
+				protobuf = cmp.Or(protobuf, protobufFormat)
 			}
 		}
 	}
@@ -126,49 +126,49 @@ func notAcceptable() error {
 
 // encode gives an object in the version and the form that the client wants.
 func (to *route) encode(o *Object) ([]byte, error) {
-	o, err := to.shown(o)
+	o, err := to.toServedVersion(o)
 	if err != nil {
 		return nil, err
 	}
-	return to.form.object(to, o)
+	return to.format.object(to, o)
 }
 
-func (to *route) answer(status int, o *Object) (*engine.Response, error) {
+func (to *route) respond(status int, o *Object) (*engine.Response, error) {
 	body, err := to.encode(o)
-	return &engine.Response{Status: status, Header: to.form.header, Body: body, Version: o.version}, err
+	return &engine.Response{Status: status, Header: to.format.header, Body: body, Version: o.version}, err
 }
 
-func (to *route) answerList(p page) (_ *engine.Response, err error) {
+func (to *route) respondList(p page) (_ *engine.Response, err error) {
 	objects := p.objects
 	if to.view != nil {
 		objects = make([]*Object, len(objects))
 		for i, o := range p.objects {
-			if objects[i], err = to.shown(o); err != nil {
+			if objects[i], err = to.toServedVersion(o); err != nil {
 				return nil, err
 			}
 		}
 	}
 	p.objects = objects
-	body, err := to.form.list(to, p)
-	return &engine.Response{Status: http.StatusOK, Header: to.form.header, Body: body, Version: p.version, Stale: p.stale}, err
+	body, err := to.format.list(to, p)
+	return &engine.Response{Status: http.StatusOK, Header: to.format.header, Body: body, Version: p.version, Stale: p.stale}, err
 }
 
 // event is one line of a watch.
-func (to *route) event(eventType string, o *Object) []byte {
-	if to.form == wholeJSON && to.view == nil {
+func (to *route) eventFrame(eventType string, o *Object) []byte {
+	if to.format == jsonFormat && to.view == nil {
 		return o.watchFrame(eventType)
 	}
 	object, err := to.encode(o)
 	if err != nil {
-		return to.failure(err)
+		return to.errorFrame(err)
 	}
-	return to.form.frame(eventType, object)
+	return to.format.frame(eventType, object)
 }
 
 // failure is the last line of a watch that fails.
-func (to *route) failure(err error) []byte {
+func (to *route) errorFrame(err error) []byte {
 	status := statusOf(err)
-	if !to.form.binary {
+	if !to.format.binary {
 		return jsonFrame(engine.Error, kind.Marshal(status))
 	}
 	object, err := inProtobuf(metav1.Unversioned.WithKind("Status"), &status)

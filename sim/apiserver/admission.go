@@ -6,22 +6,22 @@ package apiserver
 
 // added are the fields that admission fills in: it comes after the server noted
 // who sent an object, so no manager owns them.
-var added = map[string][]string{
+var admissionDefaults = map[string][]string{
 	"Pod":     {"preemptionPolicy", "priority", "tolerations"},
 	"Service": {"clusterIPs", "ipFamilies", "ipFamilyPolicy"},
 }
 
 // admit completes an object that is about to be written; what is below it is
 // shared, and copied.
-func admit(res *resource, object map[string]any) {
-	if spec := tolerate(res, object); spec != nil {
-		fill(spec, "preemptionPolicy", "PreemptLowerPriority")
-		fill(spec, "priority", int64(0))
+func applyAdmissionDefaults(res *resource, object map[string]any) {
+	if spec := addDefaultTolerations(res, object); spec != nil {
+		setDefault(spec, "preemptionPolicy", "PreemptLowerPriority")
+		setDefault(spec, "priority", int64(0))
 	}
 }
 
 // tolerate gives a pod a spec of its own with the usual tolerations; nil for anything else.
-func tolerate(res *resource, object map[string]any) map[string]any {
+func addDefaultTolerations(res *resource, object map[string]any) map[string]any {
 	spec := child(object, "spec")
 	if !res.graceful || spec == nil {
 		return nil
@@ -31,14 +31,14 @@ func tolerate(res *resource, object map[string]any) map[string]any {
 	return spec
 }
 
-func fill(m map[string]any, key string, value any) {
+func setDefault(m map[string]any, key string, value any) {
 	if m[key] == nil {
 		m[key] = value
 	}
 }
 
 // tolerations are five minutes on a node that is lost.
-var tolerations = []any{
+var defaultTolerations = []any{
 	map[string]any{"key": "node.kubernetes.io/not-ready", "operator": "Exists", "effect": "NoExecute", "tolerationSeconds": int64(300)},
 	map[string]any{"key": "node.kubernetes.io/unreachable", "operator": "Exists", "effect": "NoExecute", "tolerationSeconds": int64(300)},
 }
@@ -48,8 +48,8 @@ func withTolerations(given any) any {
 	if !ok && given != nil {
 		return given // decoding it says what is wrong
 	}
-	all := append(make([]any, 0, len(list)+len(tolerations)), list...)
-	for _, t := range tolerations {
+	all := append(make([]any, 0, len(list)+len(defaultTolerations)), list...)
+	for _, t := range defaultTolerations {
 		if !tolerates(list, text(t.(map[string]any), "key")) {
 			all = append(all, t)
 		}

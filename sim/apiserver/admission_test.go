@@ -9,7 +9,7 @@ import (
 )
 
 // reviewed is a server with objects that have a say in admission.
-func reviewed(t testing.TB, webhooks Webhooks, manifests ...string) *Server {
+func newAdmissionServer(t testing.TB, webhooks Webhooks, manifests ...string) *Server {
 	t.Helper()
 	s := New(Options{Clock: &testClock{}, Seed: 1, Webhooks: webhooks})
 	for _, text := range manifests {
@@ -21,7 +21,7 @@ func reviewed(t testing.TB, webhooks Webhooks, manifests ...string) *Server {
 }
 
 // tell gives what a client is told.
-func tell(t *testing.T, s *Server, method, path, body string) (*engine.Response, string) {
+func sendRequest(t *testing.T, s *Server, method, path, body string) (*engine.Response, string) {
 	t.Helper()
 	r := s.Serve(&engine.Request{Method: method, Path: path, Body: []byte(body)})
 	var said struct{ Message string }
@@ -53,11 +53,11 @@ metadata: {name: limit}
 spec: {policyName: limit, validationActions: [Deny], paramRef: {name: limits, parameterNotFoundAction: Deny}}`
 
 func TestValidatingPolicy(t *testing.T) {
-	s := reviewed(t, nil, `{apiVersion: v1, kind: ConfigMap, metadata: {name: limits, namespace: default}, data: {max: "1"}}`, limitPolicy, limitBinding)
-	if r, said := tell(t, s, "POST", configMaps, `{"metadata":{"name":"a"},"data":{"a":"1"}}`); r.Status != 201 {
+	s := newAdmissionServer(t, nil, `{apiVersion: v1, kind: ConfigMap, metadata: {name: limits, namespace: default}, data: {max: "1"}}`, limitPolicy, limitBinding)
+	if r, said := sendRequest(t, s, "POST", configMaps, `{"metadata":{"name":"a"},"data":{"a":"1"}}`); r.Status != 201 {
 		t.Errorf("want one key taken, got %d: %s", r.Status, said)
 	}
-	r, said := tell(t, s, "PUT", configMaps+"/a", `{"metadata":{"name":"a"},"data":{"a":"1","b":"2"}}`)
+	r, said := sendRequest(t, s, "PUT", configMaps+"/a", `{"metadata":{"name":"a"},"data":{"a":"1","b":"2"}}`)
 	want := `configmaps "a" is forbidden: ValidatingAdmissionPolicy 'limit' with binding 'limit' denied request: at most 1 keys`
 	if r.Status != 422 || said != want {
 		t.Errorf("want 422 %s\ngot  %d %s", want, r.Status, said)
@@ -83,8 +83,8 @@ spec:
 const labelBinding = `{apiVersion: admissionregistration.k8s.io/v1, kind: MutatingAdmissionPolicyBinding, metadata: {name: label}, spec: {policyName: label}}`
 
 func TestMutatingPolicy(t *testing.T) {
-	s := reviewed(t, nil, labelPolicy, labelBinding)
-	r, said := tell(t, s, "POST", "/api/v1/namespaces/default/pods", `{"metadata":{"name":"a"},"spec":{"containers":[{"name":"c","image":"i"}]}}`)
+	s := newAdmissionServer(t, nil, labelPolicy, labelBinding)
+	r, said := sendRequest(t, s, "POST", "/api/v1/namespaces/default/pods", `{"metadata":{"name":"a"},"spec":{"containers":[{"name":"c","image":"i"}]}}`)
 	if r.Status != 201 || !strings.Contains(string(r.Body), `"labels":{"by":"policy"}`) || !strings.Contains(string(r.Body), `"priorityClassName":"high"`) {
 		t.Errorf("want the label and the class, got %d %s\n%s", r.Status, said, r.Body)
 	}
@@ -107,7 +107,7 @@ const keepBinding = `{apiVersion: admissionregistration.k8s.io/v1, kind: Validat
 
 func TestPolicyOfWhatIsNotStored(t *testing.T) {
 	pod := `{apiVersion: v1, kind: Pod, metadata: {name: a, namespace: default}, spec: {nodeName: node, containers: [{name: c, image: i}]}}`
-	s := reviewed(t, nil, pod, `{apiVersion: v1, kind: ConfigMap, metadata: {name: a, namespace: default}}`, keepPolicy, keepBinding)
+	s := newAdmissionServer(t, nil, pod, `{apiVersion: v1, kind: ConfigMap, metadata: {name: a, namespace: default}}`, keepPolicy, keepBinding)
 	if _, err := s.Create(object(t, `{apiVersion: apps/v1, kind: Deployment, metadata: {name: a, namespace: default}, spec: {selector: {matchLabels: {a: b}},
   template: {metadata: {labels: {a: b}}, spec: {containers: [{name: c, image: i}]}}}}`)); err != nil {
 		t.Fatal(err)
@@ -121,7 +121,7 @@ func TestPolicyOfWhatIsNotStored(t *testing.T) {
 		{"DELETE", configMaps + "/a", "", "no ConfigMap"},
 		{"PUT", scale, `{"apiVersion":"autoscaling/v1","kind":"Scale","metadata":{"name":"a"},"spec":{"replicas":2}}`, "no Scale"},
 	} {
-		if r, said := tell(t, s, tc.method, tc.path, tc.body); r.Status != 422 || !strings.HasSuffix(said, tc.want) {
+		if r, said := sendRequest(t, s, tc.method, tc.path, tc.body); r.Status != 422 || !strings.HasSuffix(said, tc.want) {
 			t.Errorf("%s %s: want 422 %s, got %d %s", tc.method, tc.path, tc.want, r.Status, said)
 		}
 	}

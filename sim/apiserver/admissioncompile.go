@@ -14,14 +14,14 @@ import (
 // out when the policy is applied.
 
 // A program compiles the expressions of one policy, which share its variables.
-type program struct {
+type policyCompiler struct {
 	*cel.CompositedCompiler
 	cel.OptionalVariableDeclarations
 }
 
-func newProgram(params *admissionv1.ParamKind, variables []admissionv1.Variable) (program, error) {
+func newPolicyCompiler(params *admissionv1.ParamKind, variables []admissionv1.Variable) (policyCompiler, error) {
 	compiler, err := cel.NewCompositedCompiler(environment.MustBaseEnvSet(environment.DefaultCompatibilityVersion()))
-	p := program{compiler, cel.OptionalVariableDeclarations{HasParams: params != nil, HasAuthorizer: true}}
+	p := policyCompiler{compiler, cel.OptionalVariableDeclarations{HasParams: params != nil, HasAuthorizer: true}}
 	for i := range variables {
 		if err == nil {
 			p.CompileAndStoreVariable(&validating.Variable{Name: variables[i].Name, Expression: variables[i].Expression}, p.OptionalVariableDeclarations, environment.StoredExpressions)
@@ -30,7 +30,7 @@ func newProgram(params *admissionv1.ParamKind, variables []admissionv1.Variable)
 	return p, err
 }
 
-func conditions[T any](p program, of []T, expression func(*T) cel.ExpressionAccessor) cel.ConditionEvaluator {
+func compileConditions[T any](p policyCompiler, of []T, expression func(*T) cel.ExpressionAccessor) cel.ConditionEvaluator {
 	all := make([]cel.ExpressionAccessor, len(of))
 	for i := range of {
 		all[i] = expression(&of[i])
@@ -38,11 +38,11 @@ func conditions[T any](p program, of []T, expression func(*T) cel.ExpressionAcce
 	return p.CompileCondition(all, p.OptionalVariableDeclarations, environment.StoredExpressions)
 }
 
-func (p program) matcher(name string, when []admissionv1.MatchCondition, failure *admissionv1.FailurePolicyType) matchconditions.Matcher {
+func (p policyCompiler) matcher(name string, when []admissionv1.MatchCondition, failure *admissionv1.FailurePolicyType) matchconditions.Matcher {
 	if len(when) == 0 {
 		return nil
 	}
-	evaluator := conditions(p, when, func(c *admissionv1.MatchCondition) cel.ExpressionAccessor {
+	evaluator := compileConditions(p, when, func(c *admissionv1.MatchCondition) cel.ExpressionAccessor {
 		return (*matchconditions.MatchCondition)(c)
 	})
 	return matchconditions.NewMatcher(evaluator, failure, "policy", "validate", name)
@@ -50,19 +50,19 @@ func (p program) matcher(name string, when []admissionv1.MatchCondition, failure
 
 func compileValidating(policy *validating.Policy) validating.Validator {
 	spec := &policy.Spec
-	p, err := newProgram(spec.ParamKind, spec.Variables)
+	p, err := newPolicyCompiler(spec.ParamKind, spec.Variables)
 	if err != nil {
 		return validating.NewValidator(nil, nil, nil, nil, spec.FailurePolicy, err)
 	}
-	checks := conditions(p, spec.Validations, func(v *admissionv1.Validation) cel.ExpressionAccessor {
+	checks := compileConditions(p, spec.Validations, func(v *admissionv1.Validation) cel.ExpressionAccessor {
 		return &validating.ValidationCondition{Expression: v.Expression, Message: v.Message, Reason: v.Reason}
 	})
-	notes := conditions(p, spec.AuditAnnotations, func(a *admissionv1.AuditAnnotation) cel.ExpressionAccessor {
+	notes := compileConditions(p, spec.AuditAnnotations, func(a *admissionv1.AuditAnnotation) cel.ExpressionAccessor {
 		return &validating.AuditAnnotationCondition{Key: a.Key, ValueExpression: a.ValueExpression}
 	})
 	matcher := p.matcher(policy.Name, spec.MatchConditions, spec.FailurePolicy)
 	p.HasAuthorizer = false // messages cannot ask it
-	messages := conditions(p, spec.Validations, func(v *admissionv1.Validation) cel.ExpressionAccessor {
+	messages := compileConditions(p, spec.Validations, func(v *admissionv1.Validation) cel.ExpressionAccessor {
 		if v.MessageExpression == "" {
 			return nil
 		}
@@ -73,7 +73,7 @@ func compileValidating(policy *validating.Policy) validating.Validator {
 
 func compileMutating(policy *mutating.Policy) mutating.PolicyEvaluator {
 	spec := &policy.Spec
-	p, err := newProgram(spec.ParamKind, spec.Variables)
+	p, err := newPolicyCompiler(spec.ParamKind, spec.Variables)
 	if err != nil {
 		return mutating.PolicyEvaluator{Error: err}
 	}

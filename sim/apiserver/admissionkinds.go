@@ -21,7 +21,7 @@ import (
 
 // admissionKinds answers about kinds.
 type admissionKinds struct {
-	asIs
+	noopConverter
 	*Server
 }
 
@@ -89,12 +89,12 @@ func (k admissionKinds) GetTypeConverter(gvk schema.GroupVersionKind) managedfie
 
 // namespaces are those of the store. One that is not there is as kube-apiserver
 // would have made it.
-type namespaces struct {
+type namespaceLister struct {
 	corelisters.NamespaceLister
 	s *Server
 }
 
-func (n namespaces) Get(name string) (*corev1.Namespace, error) {
+func (n namespaceLister) Get(name string) (*corev1.Namespace, error) {
 	if o := n.s.lookUp("Namespace", name); o != nil {
 		return As[corev1.Namespace](o), nil
 	}
@@ -104,25 +104,25 @@ func (n namespaces) Get(name string) (*corev1.Namespace, error) {
 }
 
 // params are the objects that a policy is configured by, as an informer has them.
-type params struct {
+type paramInformer struct {
 	cache.SharedIndexInformer // nobody runs it
 	s                         *Server
 	res                       *resource
 	namespace                 string
 }
 
-var _ informers.GenericInformer = params{}
+var _ informers.GenericInformer = paramInformer{}
 
-func (params) HasSynced() bool                       { return true }
-func (p params) Informer() cache.SharedIndexInformer { return p }
-func (p params) Lister() cache.GenericLister         { return p }
-func (p params) ByNamespace(namespace string) cache.GenericNamespaceLister {
+func (paramInformer) HasSynced() bool                       { return true }
+func (p paramInformer) Informer() cache.SharedIndexInformer { return p }
+func (p paramInformer) Lister() cache.GenericLister         { return p }
+func (p paramInformer) ByNamespace(namespace string) cache.GenericNamespaceLister {
 	p.namespace = namespace
 	return p
 }
 
 // Get implements cache.GenericNamespaceLister.
-func (p params) Get(name string) (runtime.Object, error) {
+func (p paramInformer) Get(name string) (runtime.Object, error) {
 	if o := p.s.store(p.res).get(engine.Ref{Namespace: p.namespace, Name: name}.Key()); o != nil {
 		return asObject(o.content), nil
 	}
@@ -130,7 +130,7 @@ func (p params) Get(name string) (runtime.Object, error) {
 }
 
 // List implements cache.GenericNamespaceLister.
-func (p params) List(selector labels.Selector) (all []runtime.Object, err error) {
+func (p paramInformer) List(selector labels.Selector) (all []runtime.Object, err error) {
 	for _, o := range within(p.s.store(p.res).objects, p.namespace) {
 		if u := (&unstructured.Unstructured{Object: o.content}); selector.Matches(labels.Set(u.GetLabels())) {
 			all = append(all, u)

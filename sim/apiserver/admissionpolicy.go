@@ -18,8 +18,8 @@ import (
 )
 
 // askPolicies has the ValidatingAdmissionPolicies judge a write.
-func (r *review) askPolicies() error {
-	hooks := hooksOf(r.Server, "ValidatingAdmissionPolicy", validating.NewValidatingAdmissionPolicyAccessor,
+func (r *review) validatePolicies() error {
+	hooks := policyHooks(r.Server, "ValidatingAdmissionPolicy", validating.NewValidatingAdmissionPolicyAccessor,
 		validating.NewValidatingAdmissionPolicyBindingAccessor, compileValidating)
 	if len(hooks) == 0 {
 		return nil
@@ -29,7 +29,7 @@ func (r *review) askPolicies() error {
 
 // applyPolicies has the MutatingAdmissionPolicies change a write.
 func (r *review) applyPolicies() error {
-	hooks := hooksOf(r.Server, "MutatingAdmissionPolicy", mutating.NewMutatingAdmissionPolicyAccessor,
+	hooks := policyHooks(r.Server, "MutatingAdmissionPolicy", mutating.NewMutatingAdmissionPolicyAccessor,
 		mutating.NewMutatingAdmissionPolicyBindingAccessor, compileMutating)
 	if len(hooks) == 0 {
 		return nil
@@ -43,25 +43,25 @@ func (r *review) kinds() admissionKinds { return admissionKinds{Server: r.Server
 func (admissionKinds) Run(context.Context) {}
 
 // hooksOf are the policies of a kind that are bound, in the order of their names.
-func hooksOf[P, B runtime.Object, E any](s *Server, kind string, policyOf func(P) generic.PolicyAccessor, bindingOf func(B) generic.BindingAccessor,
+func policyHooks[P, B runtime.Object, E any](s *Server, kind string, policyOf func(P) generic.PolicyAccessor, bindingOf func(B) generic.BindingAccessor,
 	compile func(P) E) (hooks []generic.PolicyHook[P, B, E]) {
 	bindings := map[string][]B{}
-	for _, binding := range s.typed(kind + "Binding") {
+	for _, binding := range s.typedObjects(kind + "Binding") {
 		to := bindingOf(binding.(B)).GetPolicyName().Name
 		bindings[to] = append(bindings[to], binding.(B))
 	}
 	if len(bindings) == 0 {
 		return nil
 	}
-	for o, typed := range s.typed(kind) {
+	for o, typed := range s.typedObjects(kind) {
 		policy := typed.(P)
 		of := policyOf(policy)
 		if len(bindings[of.GetName()]) == 0 {
 			continue
 		}
-		hook := generic.PolicyHook[P, B, E]{Policy: policy, Bindings: bindings[of.GetName()], Evaluator: compiled(o, policy, compile)}
+		hook := generic.PolicyHook[P, B, E]{Policy: policy, Bindings: bindings[of.GetName()], Evaluator: compileCached(o, policy, compile)}
 		if by := of.GetParamKind(); by != nil {
-			hook.ParamInformer, hook.ParamScope, hook.ConfigurationError = s.paramsOf(by)
+			hook.ParamInformer, hook.ParamScope, hook.ConfigurationError = s.paramInformerFor(by)
 		}
 		hooks = append(hooks, hook)
 	}
@@ -69,7 +69,7 @@ func hooksOf[P, B runtime.Object, E any](s *Server, kind string, policyOf func(P
 }
 
 // typed are all objects of a built-in kind with their Go values, in the order of their names.
-func (s *Server) typed(kind string) iter.Seq2[*Object, runtime.Object] {
+func (s *Server) typedObjects(kind string) iter.Seq2[*Object, runtime.Object] {
 	return func(yield func(*Object, runtime.Object) bool) {
 		for _, o := range s.List(kind, "") { // who is called with one may write others
 			if typed, err := o.decode(); err == nil && !yield(o, typed) { // it was decoded when it was stored
@@ -85,7 +85,7 @@ var evaluators = lru.New(1024)
 
 // compiled remembers by state, which runs have in common, what is made of a policy or of the
 // configuration of webhooks.
-func compiled[P runtime.Object, E any](o *Object, of P, compile func(P) E) E {
+func compileCached[P runtime.Object, E any](o *Object, of P, compile func(P) E) E {
 	if known, ok := evaluators.Get(o.State()); ok {
 		return known.(E)
 	}
@@ -95,14 +95,14 @@ func compiled[P runtime.Object, E any](o *Object, of P, compile func(P) E) E {
 }
 
 // paramsOf finds the objects that policies are configured by.
-func (s *Server) paramsOf(by *admissionv1.ParamKind) (params, meta.RESTScope, error) {
+func (s *Server) paramInformerFor(by *admissionv1.ParamKind) (paramInformer, meta.RESTScope, error) {
 	gvk := schema.FromAPIVersionAndKind(by.APIVersion, by.Kind)
 	res := s.catalog.byType[gvk]
 	switch {
 	case res == nil:
-		return params{}, nil, fmt.Errorf("failed to find resource referenced by paramKind: '%v'", gvk)
+		return paramInformer{}, nil, fmt.Errorf("failed to find resource referenced by paramKind: '%v'", gvk)
 	case res.Namespaced:
-		return params{s: s, res: res}, meta.RESTScopeNamespace, nil
+		return paramInformer{s: s, res: res}, meta.RESTScopeNamespace, nil
 	}
-	return params{s: s, res: res}, meta.RESTScopeRoot, nil
+	return paramInformer{s: s, res: res}, meta.RESTScopeRoot, nil
 }

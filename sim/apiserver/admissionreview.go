@@ -28,27 +28,27 @@ type review struct {
 	ctx     context.Context
 	matcher *matching.Matcher
 
-	changes int            // made so far
-	asked   map[string]int // the changes that were made when a webhook had answered
+	changes     int            // made so far
+	changesSeen map[string]int // the changes that were made when a webhook had answered
 }
 
 // reviewers are the kinds by which policies ask to see writes.
-var reviewers = []string{"ValidatingAdmissionPolicyBinding", "MutatingAdmissionPolicyBinding"}
+var policyBindingKinds = []string{"ValidatingAdmissionPolicyBinding", "MutatingAdmissionPolicyBinding"}
 
 // reviews says that somebody may want to look at writes of a kind. It is asked at each write, of
 // which most concern no webhook.
-func (s *Server) reviews(res *resource) bool {
+func (s *Server) needsReview(res *resource) bool {
 	if res.Internal || res.Group == "admissionregistration.k8s.io" { // nobody locks himself out
 		return false
 	}
-	for _, r := range s.catalog.reviewers {
+	for _, r := range s.catalog.policyBindings {
 		if len(s.store(r).objects) > 0 {
 			return true
 		}
 	}
 	for _, kind := range []string{"ValidatingWebhookConfiguration", "MutatingWebhookConfiguration"} {
-		for o, configuration := range s.typed(kind) {
-			if slices.ContainsFunc(compiled(o, configuration, compileWebhooks), func(h hook) bool { return h.mayConcern(res.Plural) }) {
+		for o, configuration := range s.typedObjects(kind) {
+			if slices.ContainsFunc(compileCached(o, configuration, compileWebhooks), func(h hook) bool { return h.mayConcern(res.Plural) }) {
 				return true
 			}
 		}
@@ -57,10 +57,10 @@ func (s *Server) reviews(res *resource) bool {
 }
 
 // connections are the subresources that are connected to.
-var connections = map[string]bool{"exec": true, "attach": true, "portforward": true, "proxy": true}
+var connectSubresources = map[string]bool{"exec": true, "attach": true, "portforward": true, "proxy": true}
 
 // review starts the review of a write; object and old are nil where there is none.
-func (s *Server) review(res *resource, meta, object, old map[string]any, w write, options runtime.Object) *review {
+func (s *Server) newReview(res *resource, meta, object, old map[string]any, w write, options runtime.Object) *review {
 	as, operation := res, admission.Create
 	if w.at.as != nil {
 		as = w.at.as
@@ -71,14 +71,14 @@ func (s *Server) review(res *resource, meta, object, old map[string]any, w write
 		gvk = schema.GroupVersionKind{Group: cmp.Or(body.Group, gvk.Group), Version: cmp.Or(body.Version, gvk.Version), Kind: body.Kind}
 	}
 	switch {
-	case connections[w.subresource]:
+	case connectSubresources[w.subresource]:
 		operation = admission.Connect
 	case object == nil:
 		operation = admission.Delete
 	case old != nil:
 		operation = admission.Update
 	}
-	r := &review{Server: s, ctx: context.Background(), matcher: matching.NewMatcher(namespaces{s: s}, nil), asked: map[string]int{}}
+	r := &review{Server: s, ctx: context.Background(), matcher: matching.NewMatcher(namespaceLister{s: s}, nil), changesSeen: map[string]int{}}
 	if w.query != nil {
 		r.ctx = warning.WithWarningRecorder(r.ctx, &w.query.warnings)
 	}
@@ -99,16 +99,16 @@ func asObject(content map[string]any) runtime.Object {
 // it. Whoever looks at it sees the defaults of its kind. What it gives is as little
 // shared as what it takes.
 func (s *Server) mutate(res *resource, object, meta map[string]any, old *Object, w write) (changed, changedMeta map[string]any, err error) {
-	if err := s.hear(res, object, old, w, true); err != nil || w.reviewed || !s.reviews(res) {
+	if err := s.runPlugins(res, object, old, w, true); err != nil || w.reviewed || !s.needsReview(res) {
 		return object, meta, err
 	}
 	if w.subresource == "" {
-		admit(res, object)
+		applyAdmissionDefaults(res, object)
 	}
 	if changed, err = res.Rules.Code().Complete(object); err != nil {
 		return nil, nil, err
 	}
-	r := s.review(res, meta, changed, old.contentOrNil(), w, w.options(old != nil))
+	r := s.newReview(res, meta, changed, old.contentOrNil(), w, w.options(old != nil))
 	for again := true; again; {
 		if err := r.mutate(); err != nil {
 			return nil, nil, err
@@ -118,25 +118,25 @@ func (s *Server) mutate(res *resource, object, meta map[string]any, old *Object,
 			round.SetIsReinvoke()
 		}
 	}
-	return res.own(r.GetObject().(*unstructured.Unstructured).Object)
+	return res.copyForWrite(r.GetObject().(*unstructured.Unstructured).Object)
 }
 
 // validate has a write judged as it would be stored.
 func (s *Server) validate(res *resource, content map[string]any, old *Object, w write) error {
-	if err := s.hear(res, content, old, w, false); err != nil || w.reviewed || !s.reviews(res) {
+	if err := s.runPlugins(res, content, old, w, false); err != nil || w.reviewed || !s.needsReview(res) {
 		return err
 	}
-	return s.review(res, child(content, "metadata"), content, old.contentOrNil(), w, w.options(old != nil)).validate()
+	return s.newReview(res, child(content, "metadata"), content, old.contentOrNil(), w, w.options(old != nil)).validate()
 }
 
 // reviewDeletion asks all of them, as there is nothing to be changed.
 func (s *Server) reviewDeletion(o *Object, opts metav1.DeleteOptions) error {
-	if err := checkMortal(o); err != nil || !s.reviews(o.res) {
+	if err := checkNamespaceDeletable(o); err != nil || !s.needsReview(o.res) {
 		return err
 	}
 	options := opts // most deletions do not come here, and keep theirs to themselves
 	options.TypeMeta = metav1.TypeMeta{APIVersion: "meta.k8s.io/v1", Kind: "DeleteOptions"}
-	r := s.review(o.res, o.meta(), nil, o.content, write{dryRun: len(opts.DryRun) > 0}, &options)
+	r := s.newReview(o.res, o.meta(), nil, o.content, write{dryRun: len(opts.DryRun) > 0}, &options)
 	if err := r.callWebhooks("MutatingWebhookConfiguration"); err != nil {
 		return err
 	}
@@ -146,12 +146,12 @@ func (s *Server) reviewDeletion(o *Object, opts metav1.DeleteOptions) error {
 // reviewSent reviews what is sent to a subresource and stored nowhere: an eviction, a
 // binding, the options of a connection; or in another object, as a scale is.
 // It gives that as admission has left it.
-func (s *Server) reviewSent(to *route, w write, content, old map[string]any) (map[string]any, error) {
-	if !s.reviews(to.res) {
+func (s *Server) reviewSubresource(to *route, w write, content, old map[string]any) (map[string]any, error) {
+	if !s.needsReview(to.res) {
 		return content, nil
 	}
 	meta := map[string]any{"namespace": to.namespace, "name": cmp.Or(to.name, text(child(content, "metadata"), "name"))}
-	r := s.review(to.res, meta, content, old, w, w.options(old != nil))
+	r := s.newReview(to.res, meta, content, old, w, w.options(old != nil))
 	r.GetObject().GetObjectKind().SetGroupVersionKind(r.GetKind())
 	if err := r.mutate(); err != nil {
 		return nil, err
@@ -181,7 +181,7 @@ func (w write) options(update bool) runtime.Object {
 func (r *review) mutate() error {
 	before := r.GetObject().(*unstructured.Unstructured).Object
 	if err := r.applyPolicies(); err != nil {
-		return statusOr(err)
+		return asStatusError(err)
 	}
 	if !equal(before, r.GetObject().(*unstructured.Unstructured).Object) {
 		r.changes++
@@ -190,14 +190,14 @@ func (r *review) mutate() error {
 }
 
 func (r *review) validate() error {
-	if err := r.askPolicies(); err != nil {
-		return statusOr(err)
+	if err := r.validatePolicies(); err != nil {
+		return asStatusError(err)
 	}
 	return r.callWebhooks("ValidatingWebhookConfiguration")
 }
 
 // statusOr keeps the errors of policies that have a status.
-func statusOr(err error) error {
+func asStatusError(err error) error {
 	if _, ok := err.(apierrors.APIStatus); ok {
 		return err
 	}

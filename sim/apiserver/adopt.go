@@ -11,7 +11,7 @@ import (
 // fails for a kind that this server does not serve, and for content without a
 // resourceVersion.
 func (s *Server) Adopt(content map[string]any) (*Object, error) {
-	res, content, err := s.received(content)
+	res, content, err := s.resolveContent(content)
 	if err != nil {
 		return nil, err
 	}

@@ -7,7 +7,7 @@ import (
 )
 
 // taken are the addresses and node ports that Services have, but for one.
-func (s *Server) taken(res *resource, but engine.Ref) (taken []string) {
+func (s *Server) allocated(res *resource, but engine.Ref) (taken []string) {
 	if res.Rules.Code().Allocate == nil {
 		return nil
 	}

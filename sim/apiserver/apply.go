@@ -15,7 +15,7 @@ import (
 func (s *Server) apply(res *resource, ref engine.Ref, data []byte, w write) (*Object, bool, error) {
 	intent, err := decodeYAML(data)
 	if err == nil && w.at.view != nil {
-		intent, err = w.at.stored(intent)
+		intent, err = w.at.toStorageVersion(intent)
 	}
 	if err != nil {
 		return nil, false, err
@@ -29,7 +29,7 @@ func (s *Server) apply(res *resource, ref engine.Ref, data []byte, w write) (*Ob
 	if !create {
 		before = s.managedState(old)
 	}
-	content, err := s.merged(res, before, intent, w)
+	content, err := s.mergeApply(res, before, intent, w)
 	if err != nil {
 		return nil, false, err
 	}
@@ -47,7 +47,7 @@ func (s *Server) apply(res *resource, ref engine.Ref, data []byte, w write) (*Ob
 
 // stored is an intent in the version in which its kind is stored. A real server merges in the
 // version of the request: there, managedFields name that one.
-func (at endpoint) stored(intent map[string]any) (map[string]any, error) {
+func (at endpoint) toStorageVersion(intent map[string]any) (map[string]any, error) {
 	if text(intent, "apiVersion") != at.as.apiVersion {
 		return nil, badRequest("invalid object type: %v, Kind=%v", intent["apiVersion"], intent["kind"])
 	}
@@ -66,8 +66,8 @@ func decodeYAML(data []byte) (map[string]any, error) {
 }
 
 // merged gives the object with the intent applied, managedFields included.
-func (s *Server) merged(res *resource, before, intent map[string]any, w write) (map[string]any, error) {
-	result, err := res.managers.write(managing{by: author{w.manager, w.subresource}, intent: true, force: w.force}, before, intent)
+func (s *Server) mergeApply(res *resource, before, intent map[string]any, w write) (map[string]any, error) {
+	result, err := res.managers.write(managedWrite{by: managerID{w.manager, w.subresource}, intent: true, force: w.force}, before, intent)
 	if err != nil {
 		return nil, &apierrors.StatusError{ErrStatus: statusOf(err)}
 	}

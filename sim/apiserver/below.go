@@ -21,11 +21,11 @@ import (
 
 // belowHandlers serve the subresources that are no part of the object, by name and
 // method.
-var belowHandlers map[string]map[string]handler
+var subresourceHandlers map[string]map[string]handler
 
 func init() { // the handlers use it
 	nothing := map[string]handler{http.MethodGet: (*Server).serveContainer, http.MethodPost: (*Server).serveContainer}
-	belowHandlers = map[string]map[string]handler{
+	subresourceHandlers = map[string]map[string]handler{
 		"scale": {http.MethodGet: (*Server).serveScale, http.MethodPut: (*Server).updateScale, http.MethodPatch: (*Server).updateScale},
 		"token": {http.MethodPost: (*Server).serveToken},
 		"log":   {http.MethodGet: (*Server).serveContainer},
@@ -38,36 +38,36 @@ func init() { // the handlers use it
 
 // The kinds that are sent to subresources, and stored nowhere.
 var (
-	bindingKind  = sentKind("", "Binding")
-	evictionKind = sentKind("policy", "Eviction")
-	scaleKind    = sentKind("autoscaling", "Scale")
-	tokenKind    = sentKind("authentication.k8s.io", "TokenRequest")
+	bindingKind  = requestOnlyKind("", "Binding")
+	evictionKind = requestOnlyKind("policy", "Eviction")
+	scaleKind    = requestOnlyKind("autoscaling", "Scale")
+	tokenKind    = requestOnlyKind("authentication.k8s.io", "TokenRequest")
 )
 
-func sentKind(group, name string) *resource {
+func requestOnlyKind(group, name string) *resource {
 	r := Resource{Group: group, Version: "v1", Kind: name}
 	r.New = func() runtime.Object { return builtin.New(r.GVK()) }
 	return newResource(r, 0)
 }
 
 // sent is the body of a request, once admission has had its say.
-func (s *Server) sent(as *resource, to *route, q *query, r *engine.Request) (map[string]any, error) {
+func (s *Server) admittedBody(as *resource, to *route, q *query, r *engine.Request) (map[string]any, error) {
 	content, err := decodeBody(as, r.Header["Content-Type"], r.Body)
 	if err != nil {
 		return nil, err
 	}
-	return s.reviewSent(to, q.writing(to, r), runtime.DeepCopyJSON(content), nil)
+	return s.reviewSubresource(to, q.newWrite(to, r), runtime.DeepCopyJSON(content), nil)
 }
 
 // hasSubresource says that a subresource is served.
 func (r *resource) hasSubresource(name string) bool {
-	return name == "" || belowHandlers[name] != nil && slices.ContainsFunc(r.Subresources, func(s kind.Subresource) bool { return s.Name == name }) ||
+	return name == "" || subresourceHandlers[name] != nil && slices.ContainsFunc(r.Subresources, func(s kind.Subresource) bool { return s.Name == name }) ||
 		r.Rules.Code().Below[name] != nil
 }
 
 // nothingRuns is the answer to whoever wants something of a program.
-func nothingRuns() error {
-	return refusal(http.StatusNotImplemented, "",
+func noContainersError() error {
+	return statusError(http.StatusNotImplemented, "",
 		"the containers of a simulated cluster do not run: nothing can be asked of them")
 }
 
@@ -75,7 +75,7 @@ func (s *Server) serveProxy(to *route, _ *query, _ *engine.Request) (*engine.Res
 	if _, err := s.find(to.res, to.ref(), ""); err != nil {
 		return nil, err
 	}
-	return nil, nothingRuns()
+	return nil, noContainersError()
 }
 
 // serveContainer answers whoever wants something of a container. None runs, and the
@@ -85,8 +85,8 @@ func (s *Server) serveContainer(to *route, q *query, r *engine.Request) (*engine
 	if err != nil {
 		return nil, err
 	}
-	if connections[to.subresource] {
-		if _, err := s.reviewSent(to, q.writing(to, r), map[string]any{"container": to.options.Get("container")}, nil); err != nil {
+	if connectSubresources[to.subresource] {
+		if _, err := s.reviewSubresource(to, q.newWrite(to, r), map[string]any{"container": to.options.Get("container")}, nil); err != nil {
 			return nil, err
 		}
 	}
@@ -98,9 +98,9 @@ func (s *Server) serveContainer(to *route, q *query, r *engine.Request) (*engine
 	case text(spec, "nodeName") != "" && to.subresource == "log" && s.log != nil:
 		return s.serveLog(pod, to.options.Get("container"))
 	case text(spec, "nodeName") != "" && to.subresource == "exec":
-		return s.execute(pod, to.options["command"])
+		return s.serveExec(pod, to.options["command"])
 	case text(spec, "nodeName") != "":
-		return nil, nothingRuns()
+		return nil, noContainersError()
 	case to.subresource == "log":
 		return &engine.Response{Status: http.StatusOK, Header: textHeader}, nil
 	}
@@ -108,14 +108,14 @@ func (s *Server) serveContainer(to *route, q *query, r *engine.Request) (*engine
 }
 
 // execute has a command answered by who plays the containers.
-func (s *Server) execute(pod *Object, command []string) (*engine.Response, error) {
+func (s *Server) serveExec(pod *Object, command []string) (*engine.Response, error) {
 	if s.exec != nil {
 		if did := s.exec(pod.content, command); did != nil {
 			body, err := json.Marshal(did)
-			return answer(http.StatusOK, body), err
+			return jsonResponse(http.StatusOK, body), err
 		}
 	}
-	return nil, refusal(http.StatusNotImplemented, "", fmt.Sprintf(
+	return nil, statusError(http.StatusNotImplemented, "", fmt.Sprintf(
 		"nothing is executed in the containers of a simulated cluster: to have pod %s answer, add under given: exec: [{command: %q, stdout: \"\"}]",
 		pod.ref.Key(), strings.Join(command, " ")))
 }
@@ -134,7 +134,7 @@ func (s *Server) serveToken(to *route, q *query, r *engine.Request) (*engine.Res
 	if err != nil {
 		return nil, err
 	}
-	content, err := s.sent(tokenKind, to, q, r)
+	content, err := s.admittedBody(tokenKind, to, q, r)
 	if err != nil {
 		return nil, err
 	}
@@ -148,7 +148,7 @@ func (s *Server) serveToken(to *route, q *query, r *engine.Request) (*engine.Res
 			field.Invalid(field.NewPath("spec", "expirationSeconds"), seconds, "may not specify a duration less than 10 minutes")})
 	}
 	if spec["expirationSeconds"] = seconds; spec["audiences"] == nil {
-		spec["audiences"] = []any{ownAudience}
+		spec["audiences"] = []any{defaultAudience}
 	}
 	now := s.clock.Wall().UTC()
 	end := now.Add(time.Duration(seconds) * time.Second)
@@ -158,5 +158,5 @@ func (s *Server) serveToken(to *route, q *query, r *engine.Request) (*engine.Res
 	answered := map[string]any{"apiVersion": "authentication.k8s.io/v1", "kind": "TokenRequest", "spec": spec,
 		"metadata": map[string]any{"name": to.name, "namespace": to.namespace, "uid": account.UID(), "creationTimestamp": s.now()},
 		"status":   map[string]any{"token": encode([]byte(`{"alg":"none"}`)) + "." + encode(claims) + ".", "expirationTimestamp": end.Format(time.RFC3339)}}
-	return answer(http.StatusCreated, kind.AppendJSON(nil, answered)), nil
+	return jsonResponse(http.StatusCreated, kind.AppendJSON(nil, answered)), nil
 }

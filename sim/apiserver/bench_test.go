@@ -166,7 +166,7 @@ func BenchmarkLoad(b *testing.B) {
 
 // BenchmarkReviewed is what an update pays where policies have their say.
 func BenchmarkReviewed(b *testing.B) {
-	s := reviewed(b, nil, `{apiVersion: v1, kind: ConfigMap, metadata: {name: limits, namespace: default}, data: {max: "1"}}`,
+	s := newAdmissionServer(b, nil, `{apiVersion: v1, kind: ConfigMap, metadata: {name: limits, namespace: default}, data: {max: "1"}}`,
 		`{apiVersion: v1, kind: ConfigMap, metadata: {name: a, namespace: default}}`, limitPolicy, limitBinding, labelPolicy, labelBinding)
 	b.ReportAllocs()
 	for i := 0; b.Loop(); i++ {

@@ -41,7 +41,7 @@ func (s *Server) bind(ref engine.Ref, b binding) error {
 	if len(b.annotations) > 0 {
 		meta["annotations"] = merge(child(meta, "annotations"), b.annotations)
 	}
-	s.locate(meta, b.node)
+	s.addTopologyLabels(meta, b.node)
 	next := with(pod.content, "metadata", meta)
 	next["spec"] = with(child(pod.content, "spec"), "nodeName", b.node)
 	next["status"] = s.withCondition(child(pod.content, "status"), map[string]any{"type": "PodScheduled", "status": "True"})
@@ -50,16 +50,16 @@ func (s *Server) bind(ref engine.Ref, b binding) error {
 }
 
 // topology are the labels of nodes that their pods have, too.
-var topology = []string{"topology.kubernetes.io/zone", "topology.kubernetes.io/region"}
+var topologyLabels = []string{"topology.kubernetes.io/zone", "topology.kubernetes.io/region"}
 
 // locate labels a pod with where its node is, as the admission plug-in PodTopologyLabels does.
-func (s *Server) locate(meta map[string]any, node string) {
+func (s *Server) addTopologyLabels(meta map[string]any, node string) {
 	o := s.lookUp("Node", node)
 	if o == nil {
 		return
 	}
 	where := maps.Clone(child(o.meta(), "labels"))
-	maps.DeleteFunc(where, func(key string, _ any) bool { return !slices.Contains(topology, key) })
+	maps.DeleteFunc(where, func(key string, _ any) bool { return !slices.Contains(topologyLabels, key) })
 	if len(where) > 0 {
 		meta["labels"] = merge(child(meta, "labels"), where)
 	}
@@ -106,11 +106,11 @@ func (s *Server) withCondition(status, condition map[string]any) map[string]any 
 
 // serveBinding answers POST pods/x/binding, and POST bindings.
 func (s *Server) serveBinding(to *route, q *query, r *engine.Request) (*engine.Response, error) {
-	content, err := s.sent(bindingKind, to, q, r)
+	content, err := s.admittedBody(bindingKind, to, q, r)
 	if err != nil {
 		return nil, err
 	}
-	_, meta, err := bindingKind.own(content)
+	_, meta, err := bindingKind.copyForWrite(content)
 	if err != nil {
 		return nil, err
 	}
@@ -119,5 +119,5 @@ func (s *Server) serveBinding(to *route, q *query, r *engine.Request) (*engine.R
 		return nil, badRequest("name in URL does not match name in Binding object")
 	}
 	err = s.bind(pod, binding{node: text(child(content, "target"), "name"), uid: text(meta, "uid"), annotations: child(meta, "annotations"), dryRun: q.dryRun()})
-	return success(http.StatusCreated, s.version, nil), err
+	return successResponse(http.StatusCreated, s.version, nil), err
 }

@@ -17,23 +17,23 @@ import (
 )
 
 // A body is one that was decoded before, of an object of a kind.
-type body struct {
+type bodyKey struct {
 	recent.Hash
 	schema.GroupVersionKind
 	contentType string
 }
 
 // bodies are what the runs of this process wrote: most of them write the same.
-var bodies recent.Memo[body, map[string]any]
+var decodedBodies recent.Memo[bodyKey, map[string]any]
 
 // decodeBody decodes the object in a request's body. It is shared: never modify it.
 func decodeBody(res *resource, contentType string, text []byte) (map[string]any, error) {
-	this := body{recent.Text(text), res.gk.WithVersion(res.Version), contentType}
-	return bodies.Get(this, func() (map[string]any, error) { return decodeNew(res, contentType, text) })
+	this := bodyKey{recent.Text(text), res.gk.WithVersion(res.Version), contentType}
+	return decodedBodies.Get(this, func() (map[string]any, error) { return decodeUncached(res, contentType, text) })
 }
 
 // decodeNew decodes. Custom resources have no protobuf form.
-func decodeNew(res *resource, contentType string, body []byte) (map[string]any, error) {
+func decodeUncached(res *resource, contentType string, body []byte) (map[string]any, error) {
 	switch mediaType(contentType) {
 	case "", runtime.ContentTypeJSON:
 		return decodeObject(body)

@@ -14,18 +14,18 @@ import (
 // A catalog is everything that depends on the set of resources alone. Servers
 // of the same set share one, so that a server costs little to make.
 type catalog struct {
-	given     []Resource
-	resources []*resource
-	byKind    map[string]*resource // by what references call them
-	byType    map[schema.GroupVersionKind]*resource
-	byPath    map[schema.GroupVersionResource]endpoint
-	served    []endpoint
-	converts  bool              // a webhook stands behind one of them
-	reviewers []*resource       // see admissionreview.go
-	discovery map[string][]byte // by path, without slashes at the ends
-	openAPI   func() map[string][]byte
-	swagger   func() swagger
-	furniture furniture
+	given          []Resource
+	resources      []*resource
+	byKind         map[string]*resource // by what references call them
+	byType         map[schema.GroupVersionKind]*resource
+	byPath         map[schema.GroupVersionResource]endpoint
+	served         []endpoint
+	converts       bool              // a webhook stands behind one of them
+	policyBindings []*resource       // see admissionreview.go
+	discovery      map[string][]byte // by path, without slashes at the ends
+	openAPI        func() map[string][]byte
+	swagger        func() swagger
+	bootstrap      bootstrapCache
 }
 
 // An endpoint is where a kind is served. What is in another version than the
@@ -92,8 +92,8 @@ func newCatalog(given []Resource) *catalog {
 		c.byKind[res.key] = res
 		c.byType[r.GVK()] = res
 		c.serve(res)
-		if slices.Contains(reviewers, res.key) {
-			c.reviewers = append(c.reviewers, res)
+		if slices.Contains(policyBindingKinds, res.key) {
+			c.policyBindings = append(c.policyBindings, res)
 		}
 	}
 	if slices.ContainsFunc(c.resources, func(r *resource) bool { return !r.custom && !r.Internal }) {
@@ -102,7 +102,7 @@ func newCatalog(given []Resource) *catalog {
 		}
 	}
 	c.discovery = discoveryDocuments(c)
-	c.openAPI, c.swagger = sync.OnceValue(c.describe), sync.OnceValue(c.describeOlder)
+	c.openAPI, c.swagger = sync.OnceValue(c.buildOpenAPIV3), sync.OnceValue(c.buildOpenAPIV2)
 	return c
 }
 
@@ -127,7 +127,7 @@ func (c *catalog) serve(res *resource) {
 func (e endpoint) groupVersion() schema.GroupVersion { return e.as.GVK().GroupVersion() }
 
 // shown is an object in the version of the endpoint.
-func (e endpoint) shown(o *Object) (*Object, error) {
+func (e endpoint) toServedVersion(o *Object) (*Object, error) {
 	if e.view == nil {
 		return o, nil
 	}

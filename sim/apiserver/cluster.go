@@ -22,11 +22,11 @@ var (
 	//go:embed namespace.yaml
 	namespaceObjects string
 	//go:embed ca.crt
-	authority string
+	caCertificate string
 )
 
 func objectsIn(documents, namespace string) (all []map[string]any) {
-	documents = strings.NewReplacer("$namespace", namespace, "$ca", strconv.Quote(authority)).Replace(documents)
+	documents = strings.NewReplacer("$namespace", namespace, "$ca", strconv.Quote(caCertificate)).Replace(documents)
 	for document := range strings.SplitSeq(documents, "\n---\n") {
 		content, err := decodeYAML([]byte(document))
 		if err != nil {
@@ -38,41 +38,41 @@ func objectsIn(documents, namespace string) (all []map[string]any) {
 }
 
 // A furniture is what servers of one catalog begin with that start at one time.
-type furniture struct {
+type bootstrapCache struct {
 	sync.Mutex
-	model *Server
-	ready map[int][]Object // by the index of their resource
+	server *Server
+	ready  map[int][]Object // by the index of their resource
 }
 
 // furnish gives a server what each cluster has of a kind, when somebody first asks for that. Runs
 // start at the same time, so they share it, but for the views that a server makes of its objects.
-func (s *Server) furnish(res *resource, st *store) {
+func (s *Server) bootstrapStore(res *resource, st *store) {
 	began := s.clock.Wall().Add(-s.clock.Elapsed()).Truncate(time.Second)
-	if res.gk == definitionKind {
-		s.ownDefinitions(res, timestamp(began))
+	if res.gk == crdKind {
+		s.bootstrapCRDs(res, timestamp(began))
 	} else if !res.custom {
-		own := slices.Clone(s.first.furnitureOf(res, began))
+		own := slices.Clone(s.initialCatalog.bootstrapObjects(res, began))
 		for i := range own {
 			st.objects = append(st.objects, &own[i])
 		}
 	}
 }
 
-func (c *catalog) furnitureOf(res *resource, began time.Time) []Object {
-	f := &c.furniture
+func (c *catalog) bootstrapObjects(res *resource, began time.Time) []Object {
+	f := &c.bootstrap
 	f.Lock()
 	defer f.Unlock()
-	if f.model == nil || !f.model.clock.Wall().Equal(began) {
-		f.model, f.ready = modelOf(c, began), map[int][]Object{}
+	if f.server == nil || !f.server.clock.Wall().Equal(began) {
+		f.server, f.ready = newBootstrapServer(c, began), map[int][]Object{}
 	}
 	all, known := f.ready[res.index]
 	if known {
 		return all
 	}
 	for _, role := range builtin.Policy(res.Kind) { // they are many, and few runs ask
-		f.model.beginWith(ToContent(role))
+		f.server.loadBootstrap(ToContent(role))
 	}
-	for _, o := range f.model.List(res.key, "") {
+	for _, o := range f.server.List(res.key, "") {
 		o = o.at(1)
 		o.State()
 		o.itemJSON()
@@ -82,8 +82,8 @@ func (c *catalog) furnitureOf(res *resource, began time.Time) []Object {
 	return all
 }
 
-func modelOf(c *catalog, now time.Time) *Server {
-	s := New(Options{Clock: stopped{now}, Resources: c.given})
+func newBootstrapServer(c *catalog, now time.Time) *Server {
+	s := New(Options{Clock: fixedClock{now}, Resources: c.given})
 	s.cluster = true
 	contents := objectsIn(clusterObjects, "")
 	told := map[schema.GroupVersion]bool{}
@@ -95,12 +95,12 @@ func modelOf(c *catalog, now time.Time) *Server {
 		}
 	}
 	for _, content := range contents {
-		s.beginWith(content)
+		s.loadBootstrap(content)
 	}
 	return s
 }
 
-func (s *Server) beginWith(content map[string]any) {
+func (s *Server) loadBootstrap(content map[string]any) {
 	if s.catalog.byType[schema.FromAPIVersionAndKind(text(content, "apiVersion"), text(content, "kind"))] == nil {
 		return // a small server
 	}
@@ -109,26 +109,26 @@ func (s *Server) beginWith(content map[string]any) {
 	}
 }
 
-type stopped struct{ at time.Time }
+type fixedClock struct{ at time.Time }
 
-func (stopped) Elapsed() time.Duration { return 0 }
-func (s stopped) Wall() time.Time      { return s.at }
+func (fixedClock) Elapsed() time.Duration { return 0 }
+func (s fixedClock) Wall() time.Time      { return s.at }
 
 // accompany adds what comes with a new object, as part of the write in hand: they have one
 // revision, and are told of in order.
-func (s *Server) accompany(o *Object) {
+func (s *Server) createNamespaceDefaults(o *Object) {
 	if !s.cluster || o.res.gk != namespaceKind {
 		return
 	}
-	telling, version := s.telling, s.version
-	s.telling = true
+	telling, version := s.notifying, s.version
+	s.notifying = true
 	for _, content := range objectsIn(namespaceObjects, o.ref.Name) {
 		if res := s.catalog.byKind[text(content, "kind")]; res != nil {
 			s.version = version - 1
 			_, _ = s.create(res, content, write{manager: "kube-controller-manager"}) // it may be there already
 		}
 	}
-	s.telling, s.version = telling, version
+	s.notifying, s.version = telling, version
 }
 
 // priorities order the built-in groups and their versions among APIServices.

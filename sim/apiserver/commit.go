@@ -12,7 +12,7 @@ type commit struct {
 // Content must be new, down to its metadata.
 func (s *Server) write(res *resource, before *Object, content map[string]any) *Object {
 	s.version++
-	s.identity.loose = s.identity.loose[:0]
+	s.identity.uncommitted = s.identity.uncommitted[:0]
 	after := newObject(res, content, s.version)
 	after.written = s.clock.Wall()
 	eventType := engine.Added
@@ -21,30 +21,30 @@ func (s *Server) write(res *resource, before *Object, content map[string]any) *O
 	}
 	st := s.store(res)
 	st.put(after)
-	s.note(st, record{eventType, after, before})
+	s.recordWrite(st, record{eventType, after, before})
 	if before == nil {
-		s.accompany(after)
-	} else if res.gk == definitionKind && !equal(before.content["spec"], content["spec"]) {
-		s.hangUp(after)
+		s.createNamespaceDefaults(after)
+	} else if res.gk == crdKind && !equal(before.content["spec"], content["spec"]) {
+		s.closeWatches(after)
 	}
-	s.tellAll()
+	s.notifyPending()
 	return after
 }
 
 // erase commits the end of an object. The event carries its last state.
-func (s *Server) erase(last *Object) *Object {
+func (s *Server) remove(last *Object) *Object {
 	s.version++
 	st := s.store(last.res)
 	st.remove(last.key)
 	final := last.at(s.version)
-	defer s.erased(last)
-	s.note(st, record{engine.Deleted, final, last})
-	s.tellAll()
+	defer s.afterRemove(last)
+	s.recordWrite(st, record{engine.Deleted, final, last})
+	s.notifyPending()
 	return final
 }
 
-func (s *Server) note(st *store, r record) {
-	st.remember(r, s.history)
+func (s *Server) recordWrite(st *store, r record) {
+	st.appendLog(r, s.history)
 	s.times = append(s.times, instant{s.clock.Elapsed(), s.version})
 	s.pending = append(s.pending, commit{st, r})
 }
@@ -52,21 +52,21 @@ func (s *Server) note(st *store, r record) {
 // tellAll tells of the writes that are pending. If they were made while an earlier one
 // is being told (by an observer), they wait their turn, so that everybody sees the same
 // order.
-func (s *Server) tellAll() {
-	if s.telling {
+func (s *Server) notifyPending() {
+	if s.notifying {
 		return
 	}
-	s.telling = true
+	s.notifying = true
 	for len(s.pending) > 0 {
 		next := s.pending[0]
 		s.pending = s.pending[1:]
-		s.tell(next)
+		s.notify(next)
 	}
 	s.pending = nil
-	s.telling = false
+	s.notifying = false
 }
 
-func (s *Server) tell(c commit) {
+func (s *Server) notify(c commit) {
 	change := engine.Change{Type: c.record.eventType, Ref: c.record.object.ref}
 	if c.record.previous != nil {
 		change.Before = c.record.previous
@@ -78,6 +78,6 @@ func (s *Server) tell(c commit) {
 		f(change)
 	}
 	for _, w := range c.store.watches {
-		w.tell(c.record)
+		w.notify(c.record)
 	}
 }

@@ -54,25 +54,25 @@ func equal(a, b any) bool {
 	switch x := a.(type) {
 	case map[string]any:
 		y, ok := b.(map[string]any)
-		return ok && len(x) == len(y) && (same(x, y) || maps.EqualFunc(x, y, equal))
+		return ok && len(x) == len(y) && (identical(x, y) || maps.EqualFunc(x, y, equal))
 	case []any:
 		y, ok := b.([]any)
-		return ok && len(x) == len(y) && (same(x, y) || slices.EqualFunc(x, y, equal))
+		return ok && len(x) == len(y) && (identical(x, y) || slices.EqualFunc(x, y, equal))
 	}
 	return a == b
 }
 
 // same says that two maps or lists are one.
-func same(a, b any) bool { return reflect.ValueOf(a).Pointer() == reflect.ValueOf(b).Pointer() }
+func identical(a, b any) bool { return reflect.ValueOf(a).Pointer() == reflect.ValueOf(b).Pointer() }
 
 // whyNotJSON says where the first value is that decoded JSON cannot hold: an int, for
 // example, or a map[string]string. It gives "" if all is well.
-func whyNotJSON(path string, v any) (why string) {
+func findNonJSON(path string, v any) (why string) {
 	switch x := v.(type) {
 	case nil, string, bool, int64:
 	case map[string]any:
 		for k, e := range x {
-			if found := whyNotJSON(k, e); found != "" && (why == "" || found < why) {
+			if found := findNonJSON(k, e); found != "" && (why == "" || found < why) {
 				why = found // the same in every run
 			}
 		}
@@ -81,7 +81,7 @@ func whyNotJSON(path string, v any) (why string) {
 		}
 	case []any:
 		for i, e := range x {
-			if found := whyNotJSON("", e); found != "" {
+			if found := findNonJSON("", e); found != "" {
 				return fmt.Sprintf("%s[%d]%s", path, i, found)
 			}
 		}

@@ -18,7 +18,7 @@ import (
 func (s *Server) servedAs(gvk schema.GroupVersionKind) endpoint {
 	for _, e := range s.catalog.served {
 		if e.as.GVK() == gvk {
-			return s.converted(e)
+			return s.withConversionWebhook(e)
 		}
 	}
 	return endpoint{}
@@ -29,7 +29,7 @@ func (s *Server) Converts() bool { return s.catalog.converts }
 
 // converted has a webhook convert between the versions of a kind, where its
 // definition wants that.
-func (s *Server) converted(at endpoint) endpoint {
+func (s *Server) withConversionWebhook(at endpoint) endpoint {
 	if at.view == nil || at.view.Converter.Name == "" {
 		return at
 	}

@@ -12,7 +12,7 @@ import (
 // kind's Go type is a 400, here and in all writes. Errors are
 // *apierrors.StatusError, as for all direct access.
 func (s *Server) Create(content map[string]any) (*Object, error) {
-	res, content, err := s.received(content)
+	res, content, err := s.resolveContent(content)
 	if err != nil {
 		return nil, err
 	}
@@ -21,8 +21,8 @@ func (s *Server) Create(content map[string]any) (*Object, error) {
 
 // received finds the resource that content says it is of, and gives the content in the version
 // in which that is stored.
-func (s *Server) received(content map[string]any) (*resource, map[string]any, error) {
-	if why := whyNotJSON("content", content); why != "" {
+func (s *Server) resolveContent(content map[string]any) (*resource, map[string]any, error) {
+	if why := findNonJSON("content", content); why != "" {
 		return nil, nil, apierrors.NewBadRequest(why)
 	}
 	said := schema.FromAPIVersionAndKind(text(content, "apiVersion"), text(content, "kind"))
@@ -57,11 +57,11 @@ const nameAttempts = 8
 var systemFields = []string{"uid", "creationTimestamp", "deletionTimestamp", "deletionGracePeriodSeconds", "selfLink", "resourceVersion"}
 
 func (s *Server) create(res *resource, content map[string]any, w write) (*Object, error) {
-	object, meta, err := res.own(content)
+	object, meta, err := res.copyForWrite(content)
 	if err != nil {
 		return nil, err
 	}
-	if err := s.checkHome(res, text(meta, "name"), text(meta, "namespace")); err != nil {
+	if err := s.checkCreatable(res, text(meta, "name"), text(meta, "namespace")); err != nil {
 		return nil, err
 	}
 	if v := text(meta, "resourceVersion"); v != "" && v != "0" && !w.dryRun {
@@ -70,8 +70,8 @@ func (s *Server) create(res *resource, content map[string]any, w write) (*Object
 	if object, meta, err = s.mutate(res, object, meta, nil, w); err != nil {
 		return nil, err
 	}
-	generated := s.complete(res, meta)
-	s.spread(res, object, meta)
+	generated := s.generateName(res, meta)
+	s.dedupeEventName(res, object, meta)
 	for _, system := range systemFields {
 		delete(meta, system)
 	}
@@ -80,33 +80,33 @@ func (s *Server) create(res *resource, content map[string]any, w write) (*Object
 	}
 	ref := refOf(res, meta)
 	meta["uid"] = s.identity.uid(res.key, ref.Key())
-	admit(res, object)
+	applyAdmissionDefaults(res, object)
 	if res.graceful {
-		s.locate(meta, text(child(object, "spec"), "nodeName"))
+		s.addTopologyLabels(meta, text(child(object, "spec"), "nodeName"))
 	}
-	state, err := res.Rules.Create(object, s.taken(res, ref))
+	state, err := res.Rules.Create(object, s.allocated(res, ref))
 	if err != nil {
 		return nil, err
 	}
 	w.query.warn(state.Warnings)
 	meta["creationTimestamp"] = s.now()
-	next := &Object{res: res, ref: ref, key: ref.Key(), content: s.stored(state.State, meta)}
+	next := &Object{res: res, ref: ref, key: ref.Key(), content: s.withRunMetadata(state.State, meta)}
 	if err := s.validate(res, next.content, nil, w); err != nil {
 		return nil, err
 	}
 	if s.store(res).get(ref.Key()) != nil {
 		return nil, alreadyExists(res, ref.Name, generated)
 	}
-	if err := s.charge(res, state.Content, w); err != nil {
+	if err := s.chargeQuota(res, state.Content, w); err != nil {
 		return nil, err
 	}
 	if w.dryRun {
 		return next, nil
 	}
 	o := s.write(res, nil, next.content)
-	o.keep(state.State)
-	o.by = w.author()
-	return s.loaded(o)
+	o.cacheState(state.State)
+	o.writer = w.managerID()
+	return s.serveIfCRD(o)
 }
 
 func alreadyExists(res *resource, name string, generated bool) error {
@@ -117,7 +117,7 @@ func alreadyExists(res *resource, name string, generated bool) error {
 }
 
 // complete makes a name of metadata.generateName, if there is no name.
-func (s *Server) complete(res *resource, meta map[string]any) bool {
+func (s *Server) generateName(res *resource, meta map[string]any) bool {
 	base := text(meta, "generateName")
 	if base == "" || text(meta, "name") != "" {
 		return false

@@ -16,28 +16,28 @@ import (
 
 // define serves what a new or changed definition says, and notes that in its status
 // as the controllers of a real server do a moment later.
-func (s *Server) define(o *Object) error {
+func (s *Server) serveCRD(o *Object) error {
 	r, err := crd.Define(o.content)
 	if err != nil {
 		return err
 	}
 	names, accepted := s.acceptNames(o, &r)
-	status := s.withDefinitionCondition(with(child(o.content, "status"), "acceptedNames", names), accepted)
-	established := definitionCondition{"Established", "False", "NotAccepted", "not all names are accepted"}
-	if accepted.status == "True" || s.kindDefinedBy(o) != nil {
-		established = definitionCondition{"Established", "True", "InitialNamesAccepted", "the initial names have been accepted"}
+	status := s.withCRDCondition(with(child(o.content, "status"), "acceptedNames", names), accepted)
+	established := crdCondition{"Established", "False", "NotAccepted", "not all names are accepted"}
+	if accepted.status == "True" || s.resourceOfCRD(o) != nil {
+		established = crdCondition{"Established", "True", "InitialNamesAccepted", "the initial names have been accepted"}
 		s.serveKind(r)
-		s.reread(s.kindDefinedBy(o))
+		s.applyNewSchema(s.resourceOfCRD(o))
 	}
-	status = s.withDefinitionCondition(status, established)
+	status = s.withCRDCondition(status, established)
 	_, err = s.update(o, with(o.content, "status", status), write{subresource: "status", put: true, manager: "kube-apiserver"})
 	return err
 }
 
-type definitionCondition struct{ name, status, reason, message string }
+type crdCondition struct{ name, status, reason, message string }
 
 // withDefinitionCondition is the status of a definition with a condition set.
-func (s *Server) withDefinitionCondition(status map[string]any, c definitionCondition) map[string]any {
+func (s *Server) withCRDCondition(status map[string]any, c crdCondition) map[string]any {
 	conditions, _ := status["conditions"].([]any)
 	conditions = slices.Clone(conditions)
 	next := map[string]any{"type": c.name, "status": c.status, "reason": c.reason, "message": c.message, "lastTransitionTime": s.now()}
@@ -52,7 +52,7 @@ func (s *Server) withDefinitionCondition(status map[string]any, c definitionCond
 
 // acceptNames gives a definition the names that no other kind of its group has. Of
 // several conflicts a real server tells the last.
-func (s *Server) acceptNames(o *Object, r *Resource) (map[string]any, definitionCondition) {
+func (s *Server) acceptNames(o *Object, r *Resource) (map[string]any, crdCondition) {
 	var taken []string
 	for _, e := range s.catalog.served {
 		if other := e.res; other.Group == r.Group && other.Plural != r.Plural {
@@ -60,7 +60,7 @@ func (s *Server) acceptNames(o *Object, r *Resource) (map[string]any, definition
 		}
 	}
 	names, had := child(child(o.content, "spec"), "names"), child(child(o.content, "status"), "acceptedNames")
-	accepted := definitionCondition{"NamesAccepted", "True", "NoConflicts", "no conflicts found"}
+	accepted := crdCondition{"NamesAccepted", "True", "NoConflicts", "no conflicts found"}
 	for _, field := range []string{"plural", "singular", "kind", "listKind"} {
 		if name := text(names, field); name != text(had, field) && slices.Contains(taken, name) {
 			names = with(names, field, had[field])
@@ -72,7 +72,7 @@ func (s *Server) acceptNames(o *Object, r *Resource) (map[string]any, definition
 }
 
 // kindDefinedBy is the kind of a definition, or nil if it is not served.
-func (s *Server) kindDefinedBy(o *Object) *resource {
+func (s *Server) resourceOfCRD(o *Object) *resource {
 	name := schema.ParseGroupResource(o.ref.Name)
 	for _, e := range s.catalog.served {
 		if e.res.gr == name && e.res.index >= 0 {
@@ -100,7 +100,7 @@ func (s *Server) serveKind(r Resource) {
 // reread puts the objects of a kind under its new schema. A real server fills in
 // defaults and prunes whenever it reads from its storage: that is no write, so there
 // is no new resourceVersion and no event.
-func (s *Server) reread(res *resource) {
+func (s *Server) applyNewSchema(res *resource) {
 	st := s.store(res)
 	for i, o := range st.objects {
 		if o.res.Rules == res.Rules || o.res.Version != res.Version { // a schema is that of one version
@@ -112,14 +112,14 @@ func (s *Server) reread(res *resource) {
 			content = o.content // the next write is told what does not fit
 		}
 		st.objects[i] = &Object{res: res, ref: o.ref, key: o.key, version: o.version,
-			content: with(content, "metadata", o.meta()), original: original, by: o.by, written: o.written}
+			content: with(content, "metadata", o.meta()), original: original, writer: o.writer, written: o.written}
 	}
 }
 
 // hangUp ends the watches that clients have of a kind whose definition changes, as a real server does,
 // which makes its cache anew. They cannot go on from where they were, so they list under the new schema.
-func (s *Server) hangUp(definition *Object) {
-	res := s.kindDefinedBy(definition)
+func (s *Server) closeWatches(definition *Object) {
+	res := s.resourceOfCRD(definition)
 	if res == nil {
 		return
 	}

@@ -12,7 +12,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 )
 
-const widgetDefinition = `
+const widgetCRD = `
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata: {name: widgets.example.com}
@@ -41,7 +41,7 @@ func TestDefinitions(t *testing.T) {
 	if diff := cmp.Diff([]string{"example.com/v1, Resource=widgets"}, missing); diff != "" {
 		t.Errorf("unserved (-want +got):\n%s", diff)
 	}
-	definition := mustCreate(t, s, widgetDefinition)
+	definition := mustCreate(t, s, widgetCRD)
 	if now, err := s.Get(definition.Ref()); err != nil || !strings.Contains(string(now.JSON()), `"type":"Established"`) {
 		t.Errorf("want an established definition, got %v, %v", now, err)
 	}
@@ -60,18 +60,18 @@ func TestDefinitions(t *testing.T) {
 }
 
 const (
-	definitionsPath = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions/"
-	widgetsPath     = "/apis/example.com/v1/namespaces/default/widgets"
-	heldWidget      = `{"apiVersion":"example.com/v1","kind":"Widget","metadata":{"name":"w","finalizers":["example.com/hold"]},"spec":{}}`
+	crdsPath    = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions/"
+	widgetsPath = "/apis/example.com/v1/namespaces/default/widgets"
+	heldWidget  = `{"apiVersion":"example.com/v1","kind":"Widget","metadata":{"name":"w","finalizers":["example.com/hold"]},"spec":{}}`
 )
 
 func TestDefinitionWaitsForItsObjects(t *testing.T) {
-	kinds, err := crd.Read([]byte(widgetDefinition))
+	kinds, err := crd.Read([]byte(widgetCRD))
 	if err != nil {
 		t.Fatal(err)
 	}
 	s := New(Options{Cluster: true, Resources: slices.Concat(Builtin(), kinds)})
-	const definition = definitionsPath + "widgets.example.com"
+	const definition = crdsPath + "widgets.example.com"
 	mustServe(t, s, 200, "DELETE", definition+"?dryRun=All", "")
 	mustServe(t, s, 201, "POST", widgetsPath, heldWidget)
 	mustServe(t, s, 200, "DELETE", definition, "")
@@ -89,10 +89,10 @@ func TestDefinitionWaitsForItsObjects(t *testing.T) {
 
 func TestNewDefinitionOfOldObjects(t *testing.T) {
 	s, _ := newTestServer(t)
-	mustCreate(t, s, widgetDefinition)
+	mustCreate(t, s, widgetCRD)
 	before := mustServe(t, s, 201, "POST", widgetsPath, heldWidget)
 	for _, color := range []string{"red", "blue"} { // the first is never stored
-		if _, err := s.Load(object(t, strings.Replace(widgetDefinition, "{size:", "{color: {type: string, default: "+color+"}, size:", 1))); err != nil {
+		if _, err := s.Load(object(t, strings.Replace(widgetCRD, "{size:", "{color: {type: string, default: "+color+"}, size:", 1))); err != nil {
 			t.Fatal(err)
 		}
 		if got := mustServe(t, s, 200, "GET", widgetsPath+"/w", ""); child(got, "spec")["color"] != color || !equal(got["metadata"], before["metadata"]) {
@@ -106,21 +106,21 @@ func TestNewDefinitionOfOldObjects(t *testing.T) {
 
 func TestTwoDefinitionsOfOneKind(t *testing.T) {
 	s, _ := newTestServer(t)
-	mustCreate(t, s, widgetDefinition)
-	mustCreate(t, s, strings.ReplaceAll(widgetDefinition, "widgets", "others"))
-	if got := do(s, "GET", definitionsPath+"others.example.com", ""); strings.Count(string(got.Body), `"status":"False"`) != 2 {
+	mustCreate(t, s, widgetCRD)
+	mustCreate(t, s, strings.ReplaceAll(widgetCRD, "widgets", "others"))
+	if got := do(s, "GET", crdsPath+"others.example.com", ""); strings.Count(string(got.Body), `"status":"False"`) != 2 {
 		t.Errorf("want it neither accepted nor established, got %s", got.Body)
 	}
 	if got := do(s, "GET", "/apis/example.com/v1/others", ""); got.Status != 404 {
 		t.Errorf("want the kind not served, got %d %s", got.Status, got.Body)
 	}
-	mustServe(t, s, 200, "DELETE", definitionsPath+"widgets.example.com", "")
+	mustServe(t, s, 200, "DELETE", crdsPath+"widgets.example.com", "")
 	mustServe(t, s, 200, "GET", "/apis/example.com/v1/others", "")
 }
 
 // The kinds that a cluster begins with have definitions, too, with their labels.
 func TestOwnDefinitions(t *testing.T) {
-	kinds, err := crd.Read([]byte(strings.Replace(widgetDefinition, "{name: widgets.example.com}", "{name: widgets.example.com, labels: {contract: v1}}", 1)))
+	kinds, err := crd.Read([]byte(strings.Replace(widgetCRD, "{name: widgets.example.com}", "{name: widgets.example.com, labels: {contract: v1}}", 1)))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -166,7 +166,7 @@ func TestReviews(t *testing.T) {
 }
 
 func TestUnknownAnchor(t *testing.T) {
-	_, err := crd.Read([]byte(strings.Replace(widgetDefinition, "*schema", "*other", 1)))
+	_, err := crd.Read([]byte(strings.Replace(widgetCRD, "*schema", "*other", 1)))
 	if err == nil || !strings.HasPrefix(err.Error(), "13:59: ") {
 		t.Errorf("want the place of the alias, got %v", err)
 	}
@@ -174,11 +174,11 @@ func TestUnknownAnchor(t *testing.T) {
 
 func TestNewDefinitionEndsWatches(t *testing.T) {
 	s, _ := newTestServer(t)
-	mustCreate(t, s, widgetDefinition)
+	mustCreate(t, s, widgetCRD)
 	from := widgetsPath + "?watch=true&resourceVersion=3"
 	lines := collect(do(s, "GET", from, "").Watch)
 	for ends, patch := range []string{`{"metadata":{"labels":{"a":"b"}}}`, `{"spec":{"names":{"shortNames":["w"]}}}`} {
-		mustServe(t, s, 200, "PATCH", definitionsPath+"widgets.example.com", patch)
+		mustServe(t, s, 200, "PATCH", crdsPath+"widgets.example.com", patch)
 		if open, next := lines(), collect(do(s, "GET", from, "").Watch)(); len(open) != ends || len(next) != ends {
 			t.Errorf("after %s: want %d errors each, got %v on the open watch and %v on the next", patch, ends, open, next)
 		}

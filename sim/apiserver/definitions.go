@@ -7,12 +7,12 @@ import (
 )
 
 // definitionKind is the kind by which a server is told of others.
-var definitionKind = schema.GroupKind{Group: "apiextensions.k8s.io", Kind: "CustomResourceDefinition"}
+var crdKind = schema.GroupKind{Group: "apiextensions.k8s.io", Kind: "CustomResourceDefinition"}
 
 // ownDefinitions gives a server the definitions of its custom kinds as objects, when
 // somebody first asks for any: controllers look there for a label, or whether there is a
 // kind at all. Like all that a cluster begins with, they take no revision.
-func (s *Server) ownDefinitions(of *resource, began string) {
+func (s *Server) bootstrapCRDs(of *resource, began string) {
 	for _, r := range s.catalog.given {
 		if r.Definition == nil {
 			continue

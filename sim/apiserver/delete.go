@@ -35,19 +35,19 @@ func (s *Server) delete(res *resource, ref engine.Ref, opts metav1.DeleteOptions
 	if err := s.reviewDeletion(o, opts); err != nil {
 		return nil, false, err
 	}
-	return s.end(o, opts)
+	return s.executeDeletion(o, opts)
 }
 
 // end carries a deletion out.
-func (s *Server) end(o *Object, opts metav1.DeleteOptions) (after *Object, gone bool, err error) {
+func (s *Server) executeDeletion(o *Object, opts metav1.DeleteOptions) (after *Object, gone bool, err error) {
 	if err := checkPropagation(opts); err != nil {
 		return nil, false, err
 	}
-	if o.res.gk == definitionKind && o.meta()["deletionTimestamp"] == nil {
-		return s.terminate(o, len(opts.DryRun) > 0), false, nil
+	if o.res.gk == crdKind && o.meta()["deletionTimestamp"] == nil {
+		return s.terminateCRD(o, len(opts.DryRun) > 0), false, nil
 	}
 	waits := propagationFinalizers(o, opts)
-	change, gone := s.deletion(o, opts.GracePeriodSeconds)
+	change, gone := s.planDeletion(o, opts.GracePeriodSeconds)
 	if gone && len(waits) > 0 {
 		gone = false
 		change = &deletionMark{at: s.clock.Wall()}
@@ -65,7 +65,7 @@ func (s *Server) end(o *Object, opts metav1.DeleteOptions) (after *Object, gone 
 		o = s.mark(o, *change)
 	}
 	if gone {
-		o = s.erase(o)
+		o = s.remove(o)
 	}
 	return o, gone, nil
 }
@@ -96,8 +96,8 @@ type deletionMark struct {
 // deletion decides what a deletion does: mark the object, remove it, or both (a
 // graceful deletion without time is two writes), or nothing, if an earlier one
 // is still running.
-func (s *Server) deletion(o *Object, asked *int64) (*deletionMark, bool) {
-	held := o.isHeld()
+func (s *Server) planDeletion(o *Object, asked *int64) (*deletionMark, bool) {
+	held := o.hasFinalizers()
 	if !o.res.graceful {
 		if !held {
 			return nil, true
@@ -108,12 +108,12 @@ func (s *Server) deletion(o *Object, asked *int64) (*deletionMark, bool) {
 		grace := podGrace(o, asked)
 		return &deletionMark{at: s.clock.Wall().Add(seconds(grace)), grace: grace}, grace == 0 && !held
 	}
-	return s.repeatedDeletion(o, asked, held)
+	return s.planRepeatedDeletion(o, asked, held)
 }
 
 // repeatedDeletion decides on a pod that is being deleted already: its time can
 // only become shorter.
-func (s *Server) repeatedDeletion(o *Object, asked *int64, held bool) (*deletionMark, bool) {
+func (s *Server) planRepeatedDeletion(o *Object, asked *int64, held bool) (*deletionMark, bool) {
 	running, _ := integer(o.meta(), "deletionGracePeriodSeconds")
 	if running == 0 {
 		return nil, !held

@@ -164,7 +164,7 @@ func TestPodWithFinalizer(t *testing.T) {
 
 func TestDeletePreconditions(t *testing.T) {
 	s, _ := newTestServer(t)
-	pod := mustCreate(t, s, errorsWorld)
+	pod := mustCreate(t, s, minimalPod)
 	uid, other := types.UID(pod.UID()), types.UID("other")
 	version, stale := "2", "1"
 	for _, tc := range []struct {
@@ -187,7 +187,7 @@ func TestDeletePreconditions(t *testing.T) {
 
 func TestDeleteAnswers(t *testing.T) {
 	s, _ := newTestServer(t)
-	mustCreate(t, s, errorsWorld)
+	mustCreate(t, s, minimalPod)
 	mustCreate(t, s, "{apiVersion: v1, kind: ConfigMap, metadata: {name: c, namespace: default}}")
 	if got := mustServe(t, s, 200, "DELETE", "/api/v1/namespaces/default/pods/a", ""); got["kind"] != "Pod" {
 		t.Errorf("want the pod, got %v", got)

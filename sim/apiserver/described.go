@@ -11,7 +11,7 @@ import (
 
 // describe gives the documents of OpenAPI v3, by path. Few clients ask for them,
 // and they are made for the first one.
-func (c *catalog) describe() map[string][]byte {
+func (c *catalog) buildOpenAPIV3() map[string][]byte {
 	byPath := map[string][]Resource{}
 	for _, e := range c.served {
 		path := listPath(e.groupVersion().String())
@@ -35,7 +35,7 @@ type swagger struct {
 	err          error
 }
 
-func (c *catalog) describeOlder() (s swagger) {
+func (c *catalog) buildOpenAPIV2() (s swagger) {
 	s.text, s.binary, s.err = openapi.Swagger(c.openAPI())
 	return s
 }
@@ -50,10 +50,10 @@ func (s *Server) serveOpenAPI(path, accept string) (*engine.Response, error) {
 		if strings.Contains(accept, "com.github.proto-openapi.spec.v2") {
 			return &engine.Response{Status: http.StatusOK, Header: swaggerHeader, Body: all.binary}, nil
 		}
-		return answer(http.StatusOK, all.text), nil
+		return jsonResponse(http.StatusOK, all.text), nil
 	}
 	if document, ok := s.catalog.openAPI()[strings.Trim(strings.TrimPrefix(path, openAPIPath+"v3"), "/")]; ok {
-		return answer(http.StatusOK, document), nil
+		return jsonResponse(http.StatusOK, document), nil
 	}
 	return pageNotFound(), nil
 }

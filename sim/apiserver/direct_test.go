@@ -234,7 +234,7 @@ func TestInternalKinds(t *testing.T) {
 
 func TestListAndGet(t *testing.T) {
 	s, _ := newTestServer(t)
-	watchWorld(t, s)
+	writeConfigMapHistory(t, s)
 	var keys []string
 	for _, o := range s.List("ConfigMap", "") {
 		keys = append(keys, o.Ref().Key())

@@ -46,7 +46,7 @@ func discoveryDocuments(c *catalog) map[string][]byte {
 	for _, all := range []apidiscoveryv2.APIGroupDiscoveryList{core, named} {
 		groups, lists, _ := discovery.SplitGroupsAndResources(all)
 		for gv, list := range lists {
-			docs[listPath(gv.String())] = kind.Marshal(older(gv, list))
+			docs[listPath(gv.String())] = kind.Marshal(legacyResourceList(gv, list))
 		}
 		if len(all.Items) > 0 && all.Items[0].Name == "" {
 			continue // the core group is in no list of groups
@@ -63,7 +63,7 @@ func discoveryDocuments(c *catalog) map[string][]byte {
 
 // older is a list of resources as it was before there was aggregated discovery: it
 // leaves out what its own version is.
-func older(gv schema.GroupVersion, list *metav1.APIResourceList) *metav1.APIResourceList {
+func legacyResourceList(gv schema.GroupVersion, list *metav1.APIResourceList) *metav1.APIResourceList {
 	list.TypeMeta = metav1.TypeMeta{Kind: "APIResourceList", APIVersion: "v1"}
 	if gv.Group == "" {
 		list.APIVersion = "" // of before there were others
@@ -84,7 +84,7 @@ func older(gv schema.GroupVersion, list *metav1.APIResourceList) *metav1.APIReso
 func groupsOf(c *catalog) (core, named apidiscoveryv2.APIGroupDiscoveryList) {
 	about := metav1.TypeMeta{Kind: "APIGroupDiscoveryList", APIVersion: apidiscoveryv2.SchemeGroupVersion.String()}
 	core.TypeMeta, named.TypeMeta = about, about
-	for _, e := range slices.SortedStableFunc(slices.Values(c.served), inOrder) {
+	for _, e := range slices.SortedStableFunc(slices.Values(c.served), compareDiscoveryOrder) {
 		gv, list := e.groupVersion(), &named
 		if gv.Group == "" {
 			list = &core
@@ -101,7 +101,7 @@ func groupsOf(c *catalog) (core, named apidiscoveryv2.APIGroupDiscoveryList) {
 			*versions = append(*versions, apidiscoveryv2.APIVersionDiscovery{Version: gv.Version, Freshness: apidiscoveryv2.DiscoveryFreshnessCurrent})
 		}
 		version := &(*versions)[i]
-		version.Resources = append(version.Resources, discovered(e))
+		version.Resources = append(version.Resources, discoveryEntry(e))
 		slices.SortFunc(version.Resources, func(a, b apidiscoveryv2.APIResourceDiscovery) int { return strings.Compare(a.Resource, b.Resource) })
 	}
 	return core, named
@@ -109,7 +109,7 @@ func groupsOf(c *catalog) (core, named apidiscoveryv2.APIGroupDiscoveryList) {
 
 // inOrder has the versions as a kube-apiserver lists them: where a name is in several
 // groups, clients take the first. Groups of custom resources come last, by name.
-func inOrder(a, b endpoint) int {
+func compareDiscoveryOrder(a, b endpoint) int {
 	order, x, y := builtin.Versions(), a.groupVersion(), b.groupVersion()
 	i, j := slices.Index(order, x), slices.Index(order, y)
 	if i < 0 && j < 0 {
@@ -128,7 +128,7 @@ func listPath(groupVersion string) string {
 // customVerbs are those of a custom resource, as a kube-apiserver orders them.
 var customVerbs = metav1.Verbs{"delete", "deletecollection", "get", "list", "patch", "create", "update", "watch"}
 
-func discovered(e endpoint) apidiscoveryv2.APIResourceDiscovery {
+func discoveryEntry(e endpoint) apidiscoveryv2.APIResourceDiscovery {
 	r, itself := e.res, &metav1.GroupVersionKind{Kind: e.res.Kind}
 	if r.custom { // built-in ones do not say what they are
 		itself.Group, itself.Version = e.groupVersion().Group, e.groupVersion().Version

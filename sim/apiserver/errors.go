@@ -27,12 +27,12 @@ func badRequest(format string, args ...any) error {
 
 // byCode is an error about no resource in particular, in the words that belong to
 // its code.
-func byCode(code int) error {
+func genericError(code int) error {
 	return apierrors.NewGenericServerResponse(code, "", schema.GroupResource{}, "", "", 0, false)
 }
 
 // noSuchPath is the answer to a path that leads nowhere.
-func noSuchPath() error { return byCode(http.StatusNotFound) }
+func noSuchPath() error { return genericError(http.StatusNotFound) }
 
 // noSuchSubresource is the answer to a subresource that a kind does not have. Of
 // custom resources it is the object that is said to be missing.
@@ -44,14 +44,14 @@ func (r *resource) noSuchSubresource(name string) error {
 }
 
 // refusal is an error that kube-apiserver words itself.
-func refusal(code int32, reason metav1.StatusReason, message string) *apierrors.StatusError {
+func statusError(code int32, reason metav1.StatusReason, message string) *apierrors.StatusError {
 	return &apierrors.StatusError{ErrStatus: metav1.Status{Status: metav1.StatusFailure, Code: code, Reason: reason, Message: message}}
 }
 
 // plainError is a 500 without a reason: an error that kube-apiserver passes on as
 // it is.
 func plainError(message string) *apierrors.StatusError {
-	return refusal(http.StatusInternalServerError, "", message)
+	return statusError(http.StatusInternalServerError, "", message)
 }
 
 // statusOf gives the Status that describes an error.
@@ -65,7 +65,7 @@ func statusOf(err error) metav1.Status {
 	return status
 }
 
-func failure(err error) *engine.Response {
+func errorResponse(err error) *engine.Response {
 	status := statusOf(err)
 	header := jsonHeader
 	if status.Details != nil && status.Details.RetryAfterSeconds > 0 {
@@ -76,12 +76,12 @@ func failure(err error) *engine.Response {
 }
 
 // success is the answer to a write that has no object to show.
-func success(code int, version uint64, details *metav1.StatusDetails) *engine.Response {
+func successResponse(code int, version uint64, details *metav1.StatusDetails) *engine.Response {
 	status := metav1.Status{TypeMeta: metav1.TypeMeta{Kind: "Status", APIVersion: "v1"}, Status: metav1.StatusSuccess, Details: details}
 	if code != http.StatusOK {
 		status.Code = int32(code)
 	}
-	response := answer(code, append(kind.Marshal(status), '\n'))
+	response := jsonResponse(code, append(kind.Marshal(status), '\n'))
 	response.Version = version
 	return response
 }

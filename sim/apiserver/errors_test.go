@@ -10,7 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-const errorsWorld = `
+const minimalPod = `
 apiVersion: v1
 kind: Pod
 metadata: {name: a, namespace: default}
@@ -87,7 +87,7 @@ func TestFailures(t *testing.T) {
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			s, _ := newTestServer(t)
-			mustCreate(t, s, errorsWorld)
+			mustCreate(t, s, minimalPod)
 			if tc.path == vms+"/vm" {
 				mustCreate(t, s, "{apiVersion: toys.example.com/v1, kind: Widget, metadata: {name: vm, namespace: default}}")
 			}

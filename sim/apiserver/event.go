@@ -9,7 +9,7 @@ import (
 // spread gives an Event whose name another one has the next free name. Clients call Events by
 // the nanosecond in which they are made, and in virtual time that is one for many. The same
 // Event once more, as after a lost answer, keeps its name, and is refused as everywhere.
-func (s *Server) spread(res *resource, event, meta map[string]any) {
+func (s *Server) dedupeEventName(res *resource, event, meta map[string]any) {
 	if res.gr.Resource != "events" {
 		return
 	}

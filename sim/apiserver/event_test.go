@@ -8,7 +8,7 @@ import (
 // Two Events of one instant are both there. A repeated one is refused, and so is one whose name
 // tells no time.
 func TestEventsOfOneInstant(t *testing.T) {
-	s := reviewed(t, nil)
+	s := newAdmissionServer(t, nil)
 	for i, c := range []struct {
 		name, reason string
 		status       int
@@ -22,7 +22,7 @@ func TestEventsOfOneInstant(t *testing.T) {
 		{"pod.add", "Ready", 409, ""},
 	} {
 		event := fmt.Sprintf(`{"metadata":{"name":%q},"reason":%q,"involvedObject":{"namespace":"default"}}`, c.name, c.reason)
-		r, said := tell(t, s, "POST", "/api/v1/namespaces/default/events", event)
+		r, said := sendRequest(t, s, "POST", "/api/v1/namespaces/default/events", event)
 		var made string
 		if r.Status == 201 {
 			made = text(child(object(t, string(r.Body)), "metadata"), "name")

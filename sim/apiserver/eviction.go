@@ -32,7 +32,7 @@ func (s *Server) Evict(ref engine.Ref, opts metav1.DeleteOptions) error {
 	if !dryRun {
 		o = s.markDisrupted(o)
 	}
-	_, _, err = s.end(o, opts)
+	_, _, err = s.executeDeletion(o, opts)
 	return err
 }
 
@@ -78,7 +78,7 @@ func (s *Server) spendBudget(o *Object, dryRun bool) error {
 
 // serveEviction answers POST pods/x/eviction.
 func (s *Server) serveEviction(to *route, q *query, r *engine.Request) (*engine.Response, error) {
-	content, err := s.sent(evictionKind, to, q, r)
+	content, err := s.admittedBody(evictionKind, to, q, r)
 	if err != nil {
 		return nil, err
 	}
@@ -99,5 +99,5 @@ func (s *Server) serveEviction(to *route, q *query, r *engine.Request) (*engine.
 	if err := s.Evict(to.ref(), opts); err != nil {
 		return nil, err
 	}
-	return success(http.StatusCreated, s.version, nil), nil
+	return successResponse(http.StatusCreated, s.version, nil), nil
 }

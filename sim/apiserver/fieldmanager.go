@@ -18,7 +18,7 @@ import (
 // that object keeps metadata.managedFields.
 
 // An author is who made a state of an object, as managedFields tell it.
-type author struct {
+type managerID struct {
 	manager     string
 	subresource string
 }
@@ -26,7 +26,9 @@ type author struct {
 // directManager is the manager of writes that came over no wire.
 const directManager = "cluster"
 
-func (w write) author() author { return author{cmp.Or(w.manager, directManager), w.subresource} }
+func (w write) managerID() managerID {
+	return managerID{cmp.Or(w.manager, directManager), w.subresource}
+}
 
 // resetFields are what a write through an endpoint cannot set, so its sender
 // does not manage it either.
@@ -43,17 +45,17 @@ func (r *resource) resetFields(subresource string) map[fieldpath.APIVersion]fiel
 
 // asIs does not convert, default or type objects: each kind has one version
 // here, and content is what its JSON decodes to.
-type asIs struct{}
+type noopConverter struct{}
 
-func (asIs) Convert(_, _, _ any) error { return nil }
-func (asIs) ConvertToVersion(in runtime.Object, _ runtime.GroupVersioner) (runtime.Object, error) {
+func (noopConverter) Convert(_, _, _ any) error { return nil }
+func (noopConverter) ConvertToVersion(in runtime.Object, _ runtime.GroupVersioner) (runtime.Object, error) {
 	return in, nil
 }
-func (asIs) ConvertFieldLabel(_ schema.GroupVersionKind, label, value string) (string, string, error) {
+func (noopConverter) ConvertFieldLabel(_ schema.GroupVersionKind, label, value string) (string, string, error) {
 	return label, value, nil
 }
-func (asIs) Default(runtime.Object) {}
-func (asIs) New(kind schema.GroupVersionKind) (runtime.Object, error) {
+func (noopConverter) Default(runtime.Object) {}
+func (noopConverter) New(kind schema.GroupVersionKind) (runtime.Object, error) {
 	u := &unstructured.Unstructured{}
 	u.SetGroupVersionKind(kind)
 	return u, nil
@@ -62,7 +64,7 @@ func (asIs) New(kind schema.GroupVersionKind) (runtime.Object, error) {
 // manage tracks what a write that is no apply changed, and writes it into the
 // metadata of next, which is not shared yet. Objects that nobody ever applied are
 // left alone.
-func (s *Server) manage(next, old *Object, w write) {
+func (s *Server) updateManagedFields(next, old *Object, w write) {
 	if w.applied {
 		return
 	}
@@ -76,7 +78,7 @@ func (s *Server) manage(next, old *Object, w write) {
 	if w.subresource == "" && isSet && isReset(given) {
 		return
 	}
-	managed, _ := old.res.managers.write(managing{by: w.author()}, old.content, next.content) // only an apply is refused
+	managed, _ := old.res.managers.write(managedWrite{by: w.managerID()}, old.content, next.content) // only an apply is refused
 	setManaged(meta, managed, before, s.now())
 }
 
@@ -118,19 +120,19 @@ func (s *Server) managedState(o *Object) map[string]any {
 	if o.meta()["managedFields"] != nil {
 		return o.content
 	}
-	past, whole := s.store(o.res).lineage(o)
+	past, whole := s.store(o.res).revisionsOf(o)
 	if !whole {
 		// The library then takes all fields for those of "before-first-apply".
 		return o.content
 	}
 	var fields any
-	live := o.res.nothing()
+	live := o.res.emptyObject()
 	for _, state := range past {
-		if state.by.manager == "" {
+		if state.writer.manager == "" {
 			live = with(state.content, "metadata", with(state.meta(), "managedFields", fields))
 			continue
 		}
-		managed, _ := o.res.managers.write(managing{by: state.by}, live, o.res.asSent(state.content))
+		managed, _ := o.res.managers.write(managedWrite{by: state.writer}, live, o.res.withoutAdmissionDefaults(state.content))
 		meta := maps.Clone(state.meta())
 		setManaged(meta, managed, fields, timestamp(state.written))
 		fields = meta["managedFields"]
@@ -141,7 +143,7 @@ func (s *Server) managedState(o *Object) map[string]any {
 
 // nothing is what an object that is not there compares to. Of a built-in kind it
 // is the empty Go value, whose spec is there already, so nobody owns it.
-func (r *resource) nothing() map[string]any {
+func (r *resource) emptyObject() map[string]any {
 	if r.custom || r.New == nil {
 		return map[string]any{"apiVersion": r.apiVersion, "kind": r.Kind, "metadata": map[string]any{}}
 	}
@@ -149,8 +151,8 @@ func (r *resource) nothing() map[string]any {
 }
 
 // asSent is content without what the server itself put in.
-func (r *resource) asSent(content map[string]any) map[string]any {
-	for _, key := range added[r.Kind] {
+func (r *resource) withoutAdmissionDefaults(content map[string]any) map[string]any {
+	for _, key := range admissionDefaults[r.Kind] {
 		if spec := child(content, "spec"); spec[key] != nil {
 			content = with(content, "spec", with(spec, key, nil))
 		}
@@ -160,7 +162,7 @@ func (r *resource) asSent(content map[string]any) map[string]any {
 
 // lineage gives the states that an object went through, from its creation on;
 // whole is false if the history does not go back that far.
-func (s *store) lineage(o *Object) (states []*Object, whole bool) {
+func (s *store) revisionsOf(o *Object) (states []*Object, whole bool) {
 	for _, r := range slices.Backward(s.log) {
 		if r.object.key != o.key {
 			continue

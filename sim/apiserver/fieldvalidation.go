@@ -25,7 +25,7 @@ func (q *query) strict() bool {
 }
 
 // odd words the fields that count: none are told as warnings.
-func (q *query) odd(found []string) string {
+func (q *query) strictError(found []string) string {
 	if q.write.FieldValidation == metav1.FieldValidationWarn {
 		q.warn(found)
 		return ""
@@ -41,7 +41,7 @@ func (q *query) checkBody(res *resource, text []byte) error {
 	if !q.strict() {
 		return nil
 	}
-	if odd := q.odd(res.Rules.Code().Codec.Odd(text)); odd != "" {
+	if odd := q.strictError(res.Rules.Code().Codec.Odd(text)); odd != "" {
 		return badRequest("%s in version %q cannot be handled as a %s: %s", res.Kind, res.Version, res.Kind, odd)
 	}
 	return nil
@@ -53,13 +53,13 @@ func (q *query) checkPatched(res *resource, pt types.PatchType, patch []byte, co
 		return nil
 	}
 	text := kind.AppendJSON(nil, content)
-	if odd := q.odd(append(oddInPatch(pt, patch), res.Rules.Code().Codec.Odd(text)...)); odd != "" {
+	if odd := q.strictError(append(strictPatchErrors(pt, patch), res.Rules.Code().Codec.Odd(text)...)); odd != "" {
 		return apierrors.NewInvalid(schema.GroupKind{}, "", field.ErrorList{field.Invalid(field.NewPath("patch"), string(text), odd)})
 	}
 	return nil
 }
 
-func oddInPatch(pt types.PatchType, patch []byte) (all []string) {
+func strictPatchErrors(pt types.PatchType, patch []byte) (all []string) {
 	var operations []struct {
 		Op    string `json:"op"`
 		From  string `json:"from"`
@@ -85,7 +85,7 @@ func (q *query) warn(all []string) {
 }
 
 // warned adds the warnings of a request to its answer.
-func (q *query) warned(r *engine.Response) *engine.Response {
+func (q *query) withWarnings(r *engine.Response) *engine.Response {
 	if len(q.warnings) == 0 {
 		return r
 	}

@@ -14,30 +14,30 @@ import (
 // generateName has the same name and UID in every order of the other writes, so
 // the names of decision points survive a change of the schedule.
 type identity struct {
-	seed  uint64
-	drawn map[string]uint64
-	loose []string // what was drawn since the last write
+	seed        uint64
+	counts      map[string]uint64
+	uncommitted []string // what was drawn since the last write
 }
 
 func (d *identity) source(use, kind, key string) *rand.Rand {
 	id := use + " " + kind + " " + key
-	if d.drawn == nil {
-		d.drawn = make(map[string]uint64)
+	if d.counts == nil {
+		d.counts = make(map[string]uint64)
 	}
-	d.drawn[id]++
-	d.loose = append(d.loose, id)
+	d.counts[id]++
+	d.uncommitted = append(d.uncommitted, id)
 	h := fnv.New64a()
 	h.Write([]byte(id))
-	h.Write(strconv.AppendUint([]byte{' '}, d.drawn[id], 10))
+	h.Write(strconv.AppendUint([]byte{' '}, d.counts[id], 10))
 	return rand.New(rand.NewPCG(d.seed, h.Sum64()))
 }
 
 // undo has what was drawn since the last write drawn again.
-func (d *identity) undo() {
-	for _, id := range d.loose {
-		d.drawn[id]--
+func (d *identity) rollback() {
+	for _, id := range d.uncommitted {
+		d.counts[id]--
 	}
-	d.loose = nil
+	d.uncommitted = nil
 }
 
 // uid is a random UUID (version 4) for the next object of this name.

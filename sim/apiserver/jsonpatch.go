@@ -19,10 +19,10 @@ const maxJSONPatchOperations = 10_000
 // patched has what JSON patches made, by what they were applied to: runs of one story
 // apply the same ones thousands of times, and the library decodes and encodes the whole
 // object for each.
-var patched recent.Memo[[2]recent.Hash, map[string]any]
+var jsonPatchResults recent.Memo[[2]recent.Hash, map[string]any]
 
-func applyKnownJSONPatch(old *Object, data []byte) (map[string]any, error) {
-	content, err := patched.Get([2]recent.Hash{recent.Text(old.JSON()), recent.Text(data)}, func() (map[string]any, error) { return applyJSONPatch(old, data) })
+func applyCachedJSONPatch(old *Object, data []byte) (map[string]any, error) {
+	content, err := jsonPatchResults.Get([2]recent.Hash{recent.Text(old.JSON()), recent.Text(data)}, func() (map[string]any, error) { return applyJSONPatch(old, data) })
 	return maps.Clone(content), err // who writes it may say its kind in it
 }
 

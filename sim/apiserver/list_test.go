@@ -121,7 +121,7 @@ func TestPaging(t *testing.T) {
 
 func TestListOfThePast(t *testing.T) {
 	s, _ := newTestServer(t)
-	watchWorld(t, s)
+	writeConfigMapHistory(t, s)
 	for _, tc := range []struct{ name, query, want, version string }{
 		{"exactly", "resourceVersion=3&resourceVersionMatch=Exact", "default/a default/b", "3"},
 		{"exactly, before a deletion", "resourceVersion=5&resourceVersionMatch=Exact", "a-first/c default/a default/b", "5"},

@@ -16,16 +16,16 @@ import (
 // enforced as on requests, for the status as well. Content equal to what is
 // stored writes nothing. The content is shared from then on, as with Create.
 func (s *Server) Load(content map[string]any) (*Object, error) {
-	res, content, err := s.received(content)
+	res, content, err := s.resolveContent(content)
 	if err != nil {
 		return nil, err
 	}
-	object, meta, err := res.own(content)
+	object, meta, err := res.copyForWrite(content)
 	if err != nil {
 		return nil, err
 	}
-	s.found(text(meta, "namespace"))
-	s.complete(res, meta)
+	s.ensureNamespace(text(meta, "namespace"))
+	s.generateName(res, meta)
 	ref := refOf(res, meta)
 	old := s.store(res).get(ref.Key())
 	given := maps.Clone(meta)
@@ -41,7 +41,7 @@ func (s *Server) Load(content map[string]any) (*Object, error) {
 		delete(meta, system)
 	}
 	meta["uid"] = given["uid"]
-	next, err := s.completed(res, object)
+	next, err := s.prepareLoaded(res, object)
 	if err != nil {
 		return nil, err
 	}
@@ -53,35 +53,35 @@ func (s *Server) Load(content map[string]any) (*Object, error) {
 	}
 	if old == nil {
 		delete(final, "resourceVersion")
-		return s.loaded(s.write(res, nil, next))
+		return s.serveIfCRD(s.write(res, nil, next))
 	}
-	if _, chosen := integer(meta, "generation"); !chosen && final["generation"] != nil && wantsOther(next, old) {
+	if _, chosen := integer(meta, "generation"); !chosen && final["generation"] != nil && specChanged(next, old) {
 		generation, _ := integer(old.meta(), "generation")
 		final["generation"] = generation + 1
 	}
 	if equal(next, old.content) {
 		return old, nil
 	}
-	return s.loaded(s.write(res, old, next))
+	return s.serveIfCRD(s.write(res, old, next))
 }
 
 // Apply is Load by a user, at whose writes admission has its say.
 func (s *Server) Apply(content map[string]any) (*Object, error) {
-	res, content, err := s.received(content)
+	res, content, err := s.resolveContent(content)
 	if err != nil {
 		return nil, err
 	}
-	object, meta, err := res.own(content)
+	object, meta, err := res.copyForWrite(content)
 	if err != nil {
 		return nil, err
 	}
 	old := s.store(res).get(refOf(res, meta).Key())
 	if old == nil {
-		s.found(text(meta, "namespace"))
-		if err := s.checkHome(res, text(meta, "name"), text(meta, "namespace")); err != nil {
+		s.ensureNamespace(text(meta, "namespace"))
+		if err := s.checkCreatable(res, text(meta, "name"), text(meta, "namespace")); err != nil {
 			return nil, err
 		}
-		if err := s.charge(res, object, write{}); err != nil {
+		if err := s.chargeQuota(res, object, write{}); err != nil {
 			return nil, err
 		}
 	}
@@ -101,33 +101,33 @@ func (s *Server) Apply(content map[string]any) (*Object, error) {
 }
 
 // loaded serves the kind that a definition brings.
-func (s *Server) loaded(o *Object) (*Object, error) {
-	if o.res.gk == definitionKind {
-		return o, s.define(o)
+func (s *Server) serveIfCRD(o *Object) (*Object, error) {
+	if o.res.gk == crdKind {
+		return o, s.serveCRD(o)
 	}
 	return o, nil
 }
 
 // completed is a new object as its rules want it, with its status.
-func (s *Server) completed(res *resource, object map[string]any) (map[string]any, error) {
-	admit(res, object)
-	state, err := res.Rules.Create(object, s.taken(res, refOf(res, child(object, "metadata"))))
+func (s *Server) prepareLoaded(res *resource, object map[string]any) (map[string]any, error) {
+	applyAdmissionDefaults(res, object)
+	state, err := res.Rules.Create(object, s.allocated(res, refOf(res, child(object, "metadata"))))
 	if err != nil {
 		return nil, err
 	}
 	if state.TellsTime { // rules that follow want to read a time
-		state.State = res.Rules.State(s.timed(state.Content).(map[string]any))
+		state.State = res.Rules.State(s.withCurrentTime(state.Content).(map[string]any))
 	}
-	if status := object["status"]; says(status) && res.Rules.Code().Below["status"] != nil {
+	if status := object["status"]; hasStatus(status) && res.Rules.Code().Below["status"] != nil {
 		if state, err = res.Rules.Update(with(state.Content, "status", status), state.State, "status", nil); err != nil {
 			return nil, err
 		}
 	}
-	return s.stored(state.State, nil), nil
+	return s.withRunMetadata(state.State, nil), nil
 }
 
 // says is false of the empty status that many examples have.
-func says(status any) bool {
+func hasStatus(status any) bool {
 	fields, ok := status.(map[string]any)
 	return status != nil && (!ok || len(fields) > 0)
 }
@@ -146,7 +146,7 @@ func inherit(object, meta map[string]any, old *Object) {
 }
 
 // wantsOther says that a replacement changes what the user wants.
-func wantsOther(next map[string]any, old *Object) bool {
+func specChanged(next map[string]any, old *Object) bool {
 	wanted := func(content map[string]any) map[string]any {
 		c := maps.Clone(content)
 		delete(c, "metadata")

@@ -37,7 +37,7 @@ func (s *Server) checkNamespace(res *resource, name, namespace string) error {
 }
 
 // checkMortal refuses to delete the namespaces that a cluster needs.
-func checkMortal(o *Object) error {
+func checkNamespaceDeletable(o *Object) error {
 	if o.res.gk != namespaceKind {
 		return nil
 	}
@@ -46,7 +46,7 @@ func checkMortal(o *Object) error {
 }
 
 // found makes the namespace of an object that a story gives: where one is, there is the other.
-func (s *Server) found(namespace string) {
+func (s *Server) ensureNamespace(namespace string) {
 	home := s.catalog.byKind["Namespace"]
 	if !s.cluster || home == nil || namespace == "" || s.store(home).get(namespace) != nil {
 		return

@@ -37,7 +37,7 @@ type Object struct {
 	typed runtime.Object
 
 	// by made this state, and when; without a manager it was the server itself.
-	by      author
+	writer  managerID
 	written time.Time
 }
 
@@ -107,7 +107,7 @@ func (o *Object) State() *kind.State {
 }
 
 // keep remembers the state that the content was made of.
-func (o *Object) keep(state *kind.State) {
+func (o *Object) cacheState(state *kind.State) {
 	if !state.TellsTime {
 		o.state = state
 	}
@@ -150,11 +150,11 @@ func (o *Object) decode() (runtime.Object, error) {
 	if !has {
 		return o.typed, nil // a table of another system, without metadata
 	}
-	return o.typed, o.sign(accessor.GetObjectMeta())
+	return o.typed, o.setRunMetadata(accessor.GetObjectMeta())
 }
 
 // sign fills in the metadata that is this run's own.
-func (o *Object) sign(view metav1.Object) error {
+func (o *Object) setRunMetadata(view metav1.Object) error {
 	view.SetResourceVersion(text(o.meta(), "resourceVersion"))
 	if created, err := time.Parse(time.RFC3339, text(o.meta(), "creationTimestamp")); err == nil {
 		view.SetCreationTimestamp(metav1.Time{Time: created.Local()})
@@ -189,7 +189,7 @@ func As[T any](r engine.Revision) *T {
 }
 
 // custom are the Go types of kinds that are not built in, of all servers so far.
-var custom sync.Map // of reflect.Type to schema.GroupVersionKind
+var customTypes sync.Map // of reflect.Type to schema.GroupVersionKind
 
 // ToContent converts a typed object to content with apiVersion and kind set, for
 // Create, Update and Load. It panics for an object that does not say its apiVersion
@@ -221,7 +221,7 @@ func toContent(obj runtime.Object) (map[string]any, error) {
 }
 
 func kindOf(obj runtime.Object) (schema.GroupVersionKind, error) {
-	if gvk, ok := custom.Load(reflect.TypeOf(obj)); ok {
+	if gvk, ok := customTypes.Load(reflect.TypeOf(obj)); ok {
 		return gvk.(schema.GroupVersionKind), nil
 	}
 	known, _, err := builtin.Scheme.ObjectKinds(obj)

@@ -22,7 +22,7 @@ type patcher func(old *Object, data []byte) (map[string]any, error)
 func (r *resource) patcher(pt types.PatchType) patcher {
 	switch {
 	case pt == types.JSONPatchType:
-		return applyKnownJSONPatch
+		return applyCachedJSONPatch
 	case pt == types.MergePatchType:
 		return applyMergePatch
 	case pt == types.StrategicMergePatchType && !r.custom:
@@ -55,7 +55,7 @@ func (s *Server) patch(res *resource, ref engine.Ref, pt types.PatchType, data [
 	if err != nil {
 		return nil, false, err
 	}
-	shown, err := w.at.shown(old)
+	shown, err := w.at.toServedVersion(old)
 	if err != nil {
 		return nil, false, err
 	}
@@ -80,7 +80,7 @@ func unsupportedPatchType(res *resource) error {
 	if res.custom {
 		return negotiation.NewUnsupportedMediaTypeError([]string{string(types.JSONPatchType), string(types.MergePatchType), string(types.ApplyPatchType)})
 	}
-	return refusal(http.StatusUnsupportedMediaType, metav1.StatusReasonUnsupportedMediaType, "415: Unsupported Media Type")
+	return statusError(http.StatusUnsupportedMediaType, metav1.StatusReasonUnsupportedMediaType, "415: Unsupported Media Type")
 }
 
 // applyMergePatch applies RFC 7386.

@@ -16,45 +16,45 @@ import (
 )
 
 // ProtectStorage has new claims and volumes get their finalizers. It is for who takes them away again.
-func (s *Server) ProtectStorage() { s.protects = true }
+func (s *Server) ProtectStorage() { s.protectStorage = true }
 
 // A hearing is one write before plug-ins of kube-apiserver, which either change or judge it.
-type hearing struct {
+type pluginChain struct {
 	*Server
 	res      *resource
 	object   map[string]any
 	old      *Object
-	changing bool
+	mutating bool
 
 	plugins []string
 	read    []*Object // by them
 }
 
 // A matter is all that the outcome of a hearing depends on.
-type matter struct {
+type pluginInput struct {
 	object, old                recent.Hash
-	changing                   bool
+	mutating                   bool
 	subresource, plugins, read string
 }
 
-type ruling struct {
+type pluginResult struct {
 	changed  map[string]any
 	warnings kind.Warnings
 }
 
 // rulings are remembered for all runs of the process, as the results of rules are.
-var rulings recent.Memo[matter, ruling]
+var pluginResults recent.Memo[pluginInput, pluginResult]
 
 // hear has the plug-ins judge an object, or complete it: then it owns its top and its metadata.
-func (s *Server) hear(res *resource, object map[string]any, old *Object, w write, changing bool) error {
+func (s *Server) runPlugins(res *resource, object map[string]any, old *Object, w write, changing bool) error {
 	if res.custom || w.reviewed || w.subresource == "status" {
 		return nil
 	}
-	h := hearing{Server: s, res: res, object: object, old: old, changing: changing}
-	if h.summon(); h.plugins == nil {
+	h := pluginChain{Server: s, res: res, object: object, old: old, mutating: changing}
+	if h.selectPlugins(); h.plugins == nil {
 		return nil
 	}
-	ruled, err := rulings.Get(h.matter(w.subresource), func() (ruling, error) { return h.rule(w.subresource) })
+	ruled, err := pluginResults.Get(h.input(w.subresource), func() (pluginResult, error) { return h.run(w.subresource) })
 	w.query.warn(ruled.warnings)
 	if ruled.changed != nil {
 		set(object, "spec", ruled.changed["spec"])
@@ -65,24 +65,24 @@ func (s *Server) hear(res *resource, object map[string]any, old *Object, w write
 	return err
 }
 
-func (h *hearing) matter(subresource string) matter {
+func (h *pluginChain) input(subresource string) pluginInput {
 	var read []byte
 	for _, o := range h.read {
 		read = binary.BigEndian.AppendUint64(read, uint64(o.State().ID))
 	}
-	m := matter{object: kind.Identify(h.object), changing: h.changing, subresource: subresource, plugins: strings.Join(h.plugins, " "), read: string(read)}
+	m := pluginInput{object: kind.Identify(h.object), mutating: h.mutating, subresource: subresource, plugins: strings.Join(h.plugins, " "), read: string(read)}
 	if h.old != nil {
 		m.old = h.old.State().ID
 	}
 	return m
 }
 
-func (h *hearing) rule(subresource string) (ruled ruling, err error) {
+func (h *pluginChain) run(subresource string) (ruled pluginResult, err error) {
 	var before runtime.Object
 	res, codec, operation := h.res, h.res.Rules.Code().Codec, admission.Create
 	object := maps.Clone(h.object)
-	if h.changing && subresource == "" {
-		tolerate(res, object) // before a RuntimeClass adds its own
+	if h.mutating && subresource == "" {
+		addDefaultTolerations(res, object) // before a RuntimeClass adds its own
 	}
 	typed, err := codec.Decode(object)
 	if h.old != nil && err == nil {
@@ -98,8 +98,8 @@ func (h *hearing) rule(subresource string) (ruled ruling, err error) {
 	}
 	ref := refOf(res, child(object, "metadata"))
 	a := admission.NewAttributesRecord(typed, before, res.GVK(), ref.Namespace, ref.Name, res.gr.WithVersion(res.Version), subresource, operation, nil, false, kind.Everybody)
-	err = builtin.Admit(warning.WithWarningRecorder(context.Background(), &ruled.warnings), h.plugins, read, a, h.changing)
-	if err == nil && h.changing {
+	err = builtin.Admit(warning.WithWarningRecorder(context.Background(), &ruled.warnings), h.plugins, read, a, h.mutating)
+	if err == nil && h.mutating {
 		ruled.changed, err = codec.Encode(typed)
 	}
 	return ruled, err

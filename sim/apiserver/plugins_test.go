@@ -57,12 +57,12 @@ func TestRulingsAreRemembered(t *testing.T) {
 	for range 2 {
 		s := New(Options{Cluster: true})
 		pod := object(t, "{apiVersion: v1, kind: Pod, metadata: {name: a, namespace: default}, spec: {priorityClassName: system-node-critical}}")
-		if err := s.hear(s.catalog.byKind["Pod"], pod, nil, write{}, true); err != nil {
+		if err := s.runPlugins(s.catalog.byKind["Pod"], pod, nil, write{}, true); err != nil {
 			t.Fatal(err)
 		}
 		specs = append(specs, pod["spec"])
 	}
-	if !same(specs[0], specs[1]) {
+	if !identical(specs[0], specs[1]) {
 		t.Error("the plug-ins were asked the same twice")
 	}
 }

@@ -28,8 +28,8 @@ func inProtobuf(gvk schema.GroupVersionKind, typed runtime.Object) ([]byte, erro
 }
 
 // protobufForm answers with what typed makes of an object, which is of the kind that as says.
-func protobufForm(as func(*route) schema.GroupVersionKind, typed func(*Object) (runtime.Object, error)) *form {
-	return &form{
+func newProtobufFormat(as func(*route) schema.GroupVersionKind, typed func(*Object) (runtime.Object, error)) *responseFormat {
+	return &responseFormat{
 		header: map[string]string{"Content-Type": runtime.ContentTypeProtobuf}, frame: protobufFrame, binary: true,
 		list: func(to *route, p page) ([]byte, error) { return protobufList(as(to), p, typed) },
 		object: func(to *route, o *Object) ([]byte, error) {

@@ -73,7 +73,7 @@ func (q *query) checkWrite(r *engine.Request) error {
 }
 
 // writing says how a request writes.
-func (q *query) writing(to *route, r *engine.Request) write {
+func (q *query) newWrite(to *route, r *engine.Request) write {
 	w := write{at: to.endpoint, subresource: to.subresource, dryRun: q.dryRun(), manager: q.write.FieldManager, query: q,
 		force: q.write.Force != nil && *q.write.Force}
 	if w.manager == "" {

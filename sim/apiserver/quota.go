@@ -17,7 +17,7 @@ import (
 // namespace's quotas leave, and is added to what is used. Quotas count by their
 // status, which the quota controller copies from the spec: one without a status
 // limits nothing.
-func (s *Server) charge(res *resource, object map[string]any, w write) error {
+func (s *Server) chargeQuota(res *resource, object map[string]any, w write) error {
 	meta := child(object, "metadata")
 	all, measure := s.List("ResourceQuota", text(meta, "namespace")), builtin.Quota(res.gr)
 	if len(all) == 0 || measure == nil || !res.Namespaced {
@@ -56,7 +56,7 @@ func (s *Server) Recount(ref engine.Ref) error {
 		return nil
 	}
 	q := As[corev1.ResourceQuota](o).DeepCopy()
-	used, err := s.used(q)
+	used, err := s.quotaUsage(q)
 	if err != nil || equality.Semantic.DeepEqual(q.Spec.Hard, q.Status.Hard) && quota.Equals(q.Status.Used, used) {
 		return err
 	}
@@ -66,7 +66,7 @@ func (s *Server) Recount(ref engine.Ref) error {
 }
 
 // used is what there is of all that a quota limits.
-func (s *Server) used(q *corev1.ResourceQuota) (corev1.ResourceList, error) {
+func (s *Server) quotaUsage(q *corev1.ResourceQuota) (corev1.ResourceList, error) {
 	names := quota.ResourceNames(q.Spec.Hard)
 	counted := q.DeepCopy() // what counts is said by what is limited, as the status has it
 	counted.Status.Hard = q.Spec.Hard

@@ -33,7 +33,7 @@ type resource struct {
 	custom bool
 	// graceful: deletion gives the owner time to end (Pod).
 	graceful bool
-	managers *managers
+	managers *fieldManagers
 }
 
 // Builtin gives the kinds that every cluster has.
@@ -64,9 +64,9 @@ func newResource(r Resource, index int) *resource {
 	default:
 		res.Rules = crd.RulesOf(&r)
 	}
-	res.managers = &managers{res: res}
+	res.managers = &fieldManagers{res: res}
 	if res.custom && r.New != nil {
-		custom.Store(reflect.TypeOf(r.New()), gvk)
+		customTypes.Store(reflect.TypeOf(r.New()), gvk)
 	}
 	return res
 }

@@ -19,7 +19,7 @@ var (
 )
 
 // reviews are the answers by kind; the empty ones depend on the request.
-var reviews = map[string]map[string]any{
+var reviewStatuses = map[string]map[string]any{
 	"SelfSubjectAccessReview":  allowed,
 	"SubjectAccessReview":      allowed,
 	"LocalSubjectAccessReview": allowed,
@@ -32,13 +32,13 @@ var reviews = map[string]map[string]any{
 
 // user is who sent the request that is served, if that is known.
 func (s *Server) user() user.Info {
-	if s.asker == "" {
+	if s.requestUser == "" {
 		return kind.Everybody
 	}
-	return userCalled(s.asker)
+	return userNamed(s.requestUser)
 }
 
-func userCalled(name string) user.Info {
+func userNamed(name string) user.Info {
 	var groups []string
 	if namespace, _, err := serviceaccount.SplitUsername(name); err == nil {
 		groups = serviceaccount.MakeGroupNames(namespace)
@@ -52,7 +52,7 @@ func (s *Server) serveReview(to *route, q *query, r *engine.Request) (*engine.Re
 		return nil, err
 	}
 	content["apiVersion"], content["kind"] = to.res.apiVersion, to.res.Kind
-	status := reviews[to.res.Kind]
+	status := reviewStatuses[to.res.Kind]
 	switch to.res.Kind {
 	case "SelfSubjectReview":
 		status = map[string]any{"userInfo": userContent(s.user())}
@@ -61,7 +61,7 @@ func (s *Server) serveReview(to *route, q *query, r *engine.Request) (*engine.Re
 			return nil, err
 		}
 	}
-	return to.answer(http.StatusCreated, &Object{res: to.res, content: with(content, "status", status)})
+	return to.respond(http.StatusCreated, &Object{res: to.res, content: with(content, "status", status)})
 }
 
 func userContent(who user.Info) map[string]any {

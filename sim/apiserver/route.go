@@ -22,45 +22,45 @@ import (
 // A route is where a request leads, and how it wants to be answered.
 type route struct {
 	endpoint // without a resource where none is served
-	parsed
+	parsedRequest
 	namespace   string
 	name        string
 	subresource string
-	form        *form
+	format      *responseFormat
 	include     metav1.IncludeObjectPolicy // of a table
-	told        bool                       // which columns a table has
+	sentColumns bool                       // which columns a table has
 }
 
 var paths = request.RequestInfoFactory{APIPrefixes: sets.NewString("api", "apis"), GrouplessAPIPrefixes: sets.NewString("api")}
 
 // A parsed is what a method and a path say by themselves. It is shared: never modify it.
-type parsed struct {
+type parsedRequest struct {
 	info    *request.RequestInfo
 	options url.Values // nil for what is no path
 }
 
 // requests are those that the runs of this process made: each is named before it is served, and most
 // are made again.
-var requests recent.Memo[[2]string, parsed]
+var requests recent.Memo[[2]string, parsedRequest]
 
 // parse reads a request by the code of kube-apiserver.
-func parse(method, path string) (parsed, error) {
-	return requests.Get([2]string{method, path}, func() (parsed, error) {
+func parse(method, path string) (parsedRequest, error) {
+	return requests.Get([2]string{method, path}, func() (parsedRequest, error) {
 		at, err := url.ParseRequestURI(path)
 		if err != nil {
-			return parsed{info: &request.RequestInfo{Verb: strings.ToLower(method), Path: path}}, err
+			return parsedRequest{info: &request.RequestInfo{Verb: strings.ToLower(method), Path: path}}, err
 		}
 		options := at.Query()
 		at.RawQuery = ""
 		info, err := paths.NewRequestInfo(&http.Request{Method: method, URL: at})
-		return parsed{info, options}, err
+		return parsedRequest{info, options}, err
 	})
 }
 
 // route finds out where a request leads.
 func (s *Server) route(r *engine.Request) *route {
 	asked, err := parse(r.Method, r.Path)
-	to, info := &route{parsed: asked, form: wholeJSON}, asked.info
+	to, info := &route{parsedRequest: asked, format: jsonFormat}, asked.info
 	if err != nil || !info.IsResourceRequest {
 		return to
 	}
@@ -75,7 +75,7 @@ func (s *Server) route(r *engine.Request) *route {
 	}
 	// Only whole collections go over all namespaces.
 	if e.res.Namespaced && (to.namespace != "" || to.name == "") || !e.res.Namespaced && to.namespace == "" {
-		to.endpoint = s.converted(e)
+		to.endpoint = s.withConversionWebhook(e)
 	}
 	return to
 }
@@ -135,7 +135,7 @@ func (s *Server) Unserved() []schema.GroupVersionResource { return s.unserved }
 
 // miss notes a request that led nowhere. Questions of discovery are no such:
 // clients may ask whether something is there.
-func (s *Server) miss(to *route) {
+func (s *Server) recordUnserved(to *route) {
 	if of := to.resource(); to.info.IsResourceRequest && s.catalog.byPath[of].res == nil && !slices.Contains(s.unserved, of) {
 		s.unserved = append(s.unserved, of)
 	}

@@ -22,14 +22,14 @@ func scaleOf(o *Object) map[string]any {
 		set(meta, key, o.meta()[key])
 	}
 	replicas := func(path string) any {
-		if n, found, err := unstructured.NestedInt64(o.content, steps(path)...); found && err == nil {
+		if n, found, err := unstructured.NestedInt64(o.content, splitPath(path)...); found && err == nil {
 			return n
 		}
 		return int64(0)
 	}
 	status := map[string]any{"replicas": replicas(at.StatusReplicasPath)}
 	if at.LabelSelectorPath != nil {
-		selector, _, _ := unstructured.NestedFieldNoCopy(o.content, steps(*at.LabelSelectorPath)...)
+		selector, _, _ := unstructured.NestedFieldNoCopy(o.content, splitPath(*at.LabelSelectorPath)...)
 		set(status, "selector", selectorText(selector))
 	}
 	return map[string]any{"apiVersion": "autoscaling/v1", "kind": "Scale", "metadata": meta,
@@ -37,7 +37,7 @@ func scaleOf(o *Object) map[string]any {
 }
 
 // steps are those of a path like ".spec.replicas".
-func steps(path string) []string { return strings.Split(strings.TrimPrefix(path, "."), ".") }
+func splitPath(path string) []string { return strings.Split(strings.TrimPrefix(path, "."), ".") }
 
 // selectorText is a selector as text, as which custom resources have it already.
 func selectorText(v any) any {
@@ -55,7 +55,7 @@ func selectorText(v any) any {
 	return metav1.FormatLabelSelector(&selector)
 }
 
-func answerScale(o *Object) *engine.Response {
+func scaleResponse(o *Object) *engine.Response {
 	return &engine.Response{Status: http.StatusOK, Header: jsonHeader, Body: kind.AppendJSON(nil, scaleOf(o)), Version: o.version}
 }
 
@@ -64,7 +64,7 @@ func (s *Server) serveScale(to *route, _ *query, _ *engine.Request) (*engine.Res
 	if err != nil {
 		return nil, err
 	}
-	return answerScale(o), nil
+	return scaleResponse(o), nil
 }
 
 func (s *Server) updateScale(to *route, q *query, r *engine.Request) (*engine.Response, error) {
@@ -82,9 +82,9 @@ func (s *Server) updateScale(to *route, q *query, r *engine.Request) (*engine.Re
 		}
 		wanted, err = apply(&Object{res: scaleKind, ref: old.ref, content: scaleOf(old)}, r.Body)
 	}
-	w := q.writing(to, r)
+	w := q.newWrite(to, r)
 	if err == nil {
-		wanted, err = s.reviewSent(to, w, runtime.DeepCopyJSON(wanted), scaleOf(old))
+		wanted, err = s.reviewSubresource(to, w, runtime.DeepCopyJSON(wanted), scaleOf(old))
 	}
 	if err != nil {
 		return nil, err
@@ -95,7 +95,7 @@ func (s *Server) updateScale(to *route, q *query, r *engine.Request) (*engine.Re
 			field.Invalid(field.NewPath("spec", "replicas"), replicas, "must be greater than or equal to 0")})
 	}
 	content := runtime.DeepCopyJSON(old.content)
-	if err := unstructured.SetNestedField(content, replicas, steps(to.res.Scale.SpecReplicasPath)...); err != nil {
+	if err := unstructured.SetNestedField(content, replicas, splitPath(to.res.Scale.SpecReplicasPath)...); err != nil {
 		return nil, badRequest("%v", err)
 	}
 	if seen := text(child(wanted, "metadata"), "resourceVersion"); seen != "" {
@@ -106,5 +106,5 @@ func (s *Server) updateScale(to *route, q *query, r *engine.Request) (*engine.Re
 	if err != nil {
 		return nil, err
 	}
-	return answerScale(o), nil
+	return scaleResponse(o), nil
 }

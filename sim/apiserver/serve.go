@@ -20,11 +20,11 @@ import (
 // Serve implements engine.Server. Failures are answered with a Status, never
 // with a panic. Header and Body of the answer are shared: never modify them.
 func (s *Server) Serve(r *engine.Request) *engine.Response {
-	s.asker = r.Header[lockstep.RemoteUser]
-	defer func() { s.asker = "" }() // who changes objects without a request is somebody else
+	s.requestUser = r.Header[lockstep.RemoteUser]
+	defer func() { s.requestUser = "" }() // who changes objects without a request is somebody else
 	response, err := s.serve(r)
 	if err != nil {
-		return failure(err)
+		return errorResponse(err)
 	}
 	return response
 }
@@ -42,7 +42,7 @@ func (s *Server) serve(r *engine.Request) (*engine.Response, error) {
 	}
 	handle := handlerOf(to, r.Method)
 	if handle == nil && !to.res.custom {
-		return nil, byCode(http.StatusMethodNotAllowed)
+		return nil, genericError(http.StatusMethodNotAllowed)
 	}
 	if handle == nil {
 		return nil, apierrors.NewMethodNotSupported(to.res.gr, strings.ToLower(r.Method))
@@ -59,9 +59,9 @@ func (s *Server) serve(r *engine.Request) (*engine.Response, error) {
 	}
 	response, err := handle(s, to, q, r)
 	if err != nil {
-		response = failure(err)
+		response = errorResponse(err)
 	}
-	return q.warned(response), nil
+	return q.withWarnings(response), nil
 }
 
 // maxBody is kube-apiserver's limit for the body of a request, in bytes.
@@ -77,12 +77,12 @@ func (s *Server) serveOther(to *route, r *engine.Request) (*engine.Response, err
 		if all := s.catalog.discovery[aggregatedType+path]; all != nil && wantsAggregated(r.Header["Accept"]) {
 			return &engine.Response{Status: http.StatusOK, Header: aggregatedHeader, Body: all}, nil
 		}
-		return answer(http.StatusOK, found), nil
+		return jsonResponse(http.StatusOK, found), nil
 	}
 	if to.options == nil {
 		return nil, badRequest("no path: %s", r.Path)
 	}
-	s.miss(to)
+	s.recordUnserved(to)
 	gv := to.resource().GroupVersion()
 	switch {
 	case path == "healthz" || path == "readyz" || path == "livez":
@@ -115,14 +115,14 @@ var (
 func handlerOf(to *route, method string) handler {
 	switch {
 	case to.res.gk == bindingKind.gk && to.name == "":
-		return belowHandlers["binding"][method]
+		return subresourceHandlers["binding"][method]
 	case to.res.index < 0: // not stored
-		if method == http.MethodPost && reviews[to.res.Kind] != nil {
+		if method == http.MethodPost && reviewStatuses[to.res.Kind] != nil {
 			return (*Server).serveReview
 		}
 		return nil
 	case to.subresource != "" && (to.res.Rules.Code().Below[to.subresource] == nil || method == http.MethodDelete):
-		return belowHandlers[to.subresource][method]
+		return subresourceHandlers[to.subresource][method]
 	case to.name != "":
 		return objectHandlers[method]
 	case !to.res.deletesMany() && method == http.MethodDelete:
@@ -133,7 +133,7 @@ func handlerOf(to *route, method string) handler {
 	return collectionHandlers[method]
 }
 
-func answer(status int, body []byte) *engine.Response {
+func jsonResponse(status int, body []byte) *engine.Response {
 	return &engine.Response{Status: status, Header: jsonHeader, Body: body}
 }
 
@@ -142,7 +142,7 @@ func (s *Server) serveGet(to *route, _ *query, _ *engine.Request) (*engine.Respo
 	if err != nil {
 		return nil, err
 	}
-	return to.answer(http.StatusOK, o)
+	return to.respond(http.StatusOK, o)
 }
 
 func (s *Server) serveCreate(to *route, q *query, r *engine.Request) (*engine.Response, error) {
@@ -150,11 +150,11 @@ func (s *Server) serveCreate(to *route, q *query, r *engine.Request) (*engine.Re
 	if err != nil {
 		return nil, err
 	}
-	o, err := s.create(to.res, content, q.writing(to, r))
+	o, err := s.create(to.res, content, q.newWrite(to, r))
 	if err != nil {
 		return nil, err
 	}
-	return to.answer(http.StatusCreated, o)
+	return to.respond(http.StatusCreated, o)
 }
 
 // decodeFor decodes a body and fills in the namespace of the path. What is below its metadata, or
@@ -196,7 +196,7 @@ func (s *Server) serveUpdate(to *route, q *query, r *engine.Request) (*engine.Re
 	if err != nil {
 		return nil, err
 	}
-	w, status := q.writing(to, r), http.StatusOK
+	w, status := q.newWrite(to, r), http.StatusOK
 	w.put = true
 	o, err := s.find(to.res, to.ref(), to.subresource)
 	switch upsert := apierrors.IsNotFound(err) && to.subresource == "" && to.res.Rules.Code().Strategy.AllowCreateOnUpdate(context.Background()); {
@@ -211,19 +211,19 @@ func (s *Server) serveUpdate(to *route, q *query, r *engine.Request) (*engine.Re
 	if err != nil {
 		return nil, err
 	}
-	return to.answer(status, o)
+	return to.respond(status, o)
 }
 
 func (s *Server) servePatch(to *route, q *query, r *engine.Request) (*engine.Response, error) {
 	pt := types.PatchType(mediaType(r.Header["Content-Type"]))
-	o, created, err := s.patch(to.res, to.ref(), pt, r.Body, q.writing(to, r))
+	o, created, err := s.patch(to.res, to.ref(), pt, r.Body, q.newWrite(to, r))
 	if err != nil {
 		return nil, err
 	}
 	if created {
-		return to.answer(http.StatusCreated, o)
+		return to.respond(http.StatusCreated, o)
 	}
-	return to.answer(http.StatusOK, o)
+	return to.respond(http.StatusOK, o)
 }
 
 func (s *Server) serveDelete(to *route, _ *query, r *engine.Request) (*engine.Response, error) {
@@ -236,8 +236,8 @@ func (s *Server) serveDelete(to *route, _ *query, r *engine.Request) (*engine.Re
 		return nil, err
 	}
 	if !gone || to.res.ReturnsDeleted {
-		return to.answer(http.StatusOK, o)
+		return to.respond(http.StatusOK, o)
 	}
-	return success(http.StatusOK, o.version,
+	return successResponse(http.StatusOK, o.version,
 		&metav1.StatusDetails{Name: o.ref.Name, Group: o.res.Group, Kind: o.res.Plural, UID: types.UID(o.UID())}), nil
 }

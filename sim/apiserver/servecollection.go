@@ -20,11 +20,11 @@ func (s *Server) serveCollection(to *route, q *query, r *engine.Request) (*engin
 	if err != nil {
 		return nil, err
 	}
-	return to.answerList(p)
+	return to.respondList(p)
 }
 
 func (s *Server) serveWatch(to *route, q *query) (*engine.Response, error) {
-	if to.form.frame == nil {
+	if to.format.frame == nil {
 		return nil, notAcceptable()
 	}
 	w, err := s.watch(to, WatchOptions{
@@ -38,8 +38,8 @@ func (s *Server) serveWatch(to *route, q *query) (*engine.Response, error) {
 	if w.from == 0 && q.list.SendInitialEvents != nil && !*q.list.SendInitialEvents {
 		w.from, w.initial = s.version, false // from now on
 	}
-	header := to.form.header
-	if to.form.binary {
+	header := to.format.header
+	if to.format.binary {
 		header = map[string]string{"Content-Type": header["Content-Type"] + ";stream=watch"}
 	}
 	return &engine.Response{Status: http.StatusOK, Header: header, Watch: w}, nil
@@ -61,5 +61,5 @@ func (s *Server) serveDeleteCollection(to *route, q *query, r *engine.Request) (
 			return nil, err
 		}
 	}
-	return to.answerList(p)
+	return to.respondList(p)
 }

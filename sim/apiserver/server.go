@@ -50,19 +50,19 @@ type Server struct {
 	times   []instant // of the writes, by time
 	identity
 
-	cluster   bool
-	accounts  bool
-	protects  bool     // see ProtectStorage
-	first     *catalog // what it began with, if that was what a cluster has
-	webhooks  Webhooks
-	exec      func(pod map[string]any, command []string) any
-	log       func(pod map[string]any, container string) string
-	skipped   []string
-	asker     string // who sent the request that is served, if he says so
-	unserved  []schema.GroupVersionResource
-	observers []func(engine.Change)
-	pending   []commit // writes that nobody was told of yet
-	telling   bool
+	cluster        bool
+	checkAccounts  bool
+	protectStorage bool     // see ProtectStorage
+	initialCatalog *catalog // what it began with, if that was what a cluster has
+	webhooks       Webhooks
+	exec           func(pod map[string]any, command []string) any
+	log            func(pod map[string]any, container string) string
+	skipped        []string
+	requestUser    string // who sent the request that is served, if he says so
+	unserved       []schema.GroupVersionResource
+	observers      []func(engine.Change)
+	pending        []commit // writes that nobody was told of yet
+	notifying      bool
 
 	clients *httpapi.Handler
 }
@@ -73,10 +73,10 @@ var _ engine.Server = (*Server)(nil)
 // tables, so one can be made for every run.
 func New(o Options) *Server {
 	if o.Clock == nil {
-		o.Clock = stopped{time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)}
+		o.Clock = fixedClock{time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)}
 	}
 	if o.Resources == nil {
-		o.Resources = everything
+		o.Resources = defaultResources
 	}
 	if o.History == 0 {
 		o.History = defaultHistory
@@ -88,22 +88,22 @@ func New(o Options) *Server {
 		catalog: c,
 		stores:  make([]store, len(c.resources)),
 		// Clients take version 0 for "any", so the empty server is at 1.
-		version:  1,
-		identity: identity{seed: o.Seed},
-		webhooks: o.Webhooks,
-		exec:     o.Exec,
-		log:      o.Log,
-		accounts: o.ServiceAccounts,
-		cluster:  o.Cluster,
+		version:       1,
+		identity:      identity{seed: o.Seed},
+		webhooks:      o.Webhooks,
+		exec:          o.Exec,
+		log:           o.Log,
+		checkAccounts: o.ServiceAccounts,
+		cluster:       o.Cluster,
 	}
 	if o.Cluster {
-		s.first = c
+		s.initialCatalog = c
 	}
 	s.clients = httpapi.New(s)
 	return s
 }
 
-var everything = Builtin()
+var defaultResources = Builtin()
 
 // Version is the resourceVersion of the last write; 1 before the first.
 func (s *Server) Version() uint64 { return s.version }
@@ -133,15 +133,15 @@ func (s *Server) Compact(kind string) error {
 		return err
 	}
 	st := s.store(res)
-	st.forget(len(st.log))
+	st.compact(len(st.log))
 	return nil
 }
 
 func (s *Server) store(r *resource) *store {
 	st := &s.stores[r.index]
-	if !st.furnished && s.first != nil {
-		st.furnished = true
-		s.furnish(r, st)
+	if !st.bootstrapped && s.initialCatalog != nil {
+		st.bootstrapped = true
+		s.bootstrapStore(r, st)
 	}
 	return st
 }

@@ -15,7 +15,7 @@ type store struct {
 	dropped uint64
 	watches []*watch // in the order of their opening
 
-	furnished bool // with what each cluster has
+	bootstrapped bool // with what each cluster has
 }
 
 // A record is one write as watches see it.
@@ -52,14 +52,14 @@ func (s *store) remove(key string) {
 }
 
 // remember adds a write to the log, and forgets the oldest beyond the limit.
-func (s *store) remember(r record, limit int) {
+func (s *store) appendLog(r record, limit int) {
 	s.log = append(s.log, r)
 	if len(s.log) > limit {
-		s.forget(len(s.log) - limit)
+		s.compact(len(s.log) - limit)
 	}
 }
 
-func (s *store) forget(n int) {
+func (s *store) compact(n int) {
 	if n > 0 {
 		s.dropped = max(s.dropped, s.log[n-1].object.version)
 		s.log = s.log[n:]

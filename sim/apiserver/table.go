@@ -44,10 +44,10 @@ func (to *route) table(p page) ([]byte, error) {
 		}
 		table.ColumnDefinitions = printed.ColumnDefinitions
 	}
-	if to.told {
+	if to.sentColumns {
 		table.ColumnDefinitions = nil
 	}
-	to.told = true
+	to.sentColumns = true
 	return json.Marshal(table)
 }
 

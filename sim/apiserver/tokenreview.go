@@ -14,18 +14,18 @@ import (
 )
 
 const (
-	ownAudience = "https://kubernetes.default.svc"
-	adminToken  = "vmreplay" // in the kubeconfig of package loopback
+	defaultAudience = "https://kubernetes.default.svc"
+	adminToken      = "vmreplay" // in the kubeconfig of package loopback
 )
 
 // Authority is the certificate that comes with a token, and that each namespace has in kube-root-ca.crt.
-func Authority() string { return authority }
+func Authority() string { return caCertificate }
 
 // reviewToken is the status of a TokenReview.
 func (s *Server) reviewToken(spec map[string]any) (map[string]any, error) {
 	audiences, _ := spec["audiences"].([]any)
 	if len(audiences) == 0 {
-		audiences = []any{ownAudience}
+		audiences = []any{defaultAudience}
 	}
 	var who user.Info
 	switch token := text(spec, "token"); token {
@@ -39,12 +39,12 @@ func (s *Server) reviewToken(spec map[string]any) (map[string]any, error) {
 		claims := tokenClaims(token)
 		meant, said := claims["aud"].([]any)
 		if !said { // the token of a Secret, which has no end either
-			meant = []any{ownAudience}
+			meant = []any{defaultAudience}
 		}
 		audiences = slices.DeleteFunc(slices.Clone(audiences), func(wanted any) bool {
 			return !slices.ContainsFunc(meant, func(a any) bool { return equal(a, wanted) })
 		})
-		who = s.bearer(claims)
+		who = s.tokenUser(claims)
 	}
 	if who == nil || len(audiences) == 0 {
 		return map[string]any{"user": map[string]any{}, "error": "invalid bearer token"}, nil
@@ -67,7 +67,7 @@ func tokenClaims(token string) map[string]any {
 }
 
 // bearer is the account of a token; nil if that is gone, or the time is over.
-func (s *Server) bearer(claims map[string]any) user.Info {
+func (s *Server) tokenUser(claims map[string]any) user.Info {
 	namespace, name, err := serviceaccount.SplitUsername(text(claims, "sub"))
 	if end, ends := integer(claims, "exp"); err != nil || ends && s.clock.Wall().Unix() > end {
 		return nil
@@ -75,5 +75,5 @@ func (s *Server) bearer(claims map[string]any) user.Info {
 	if _, err := s.Get(engine.Ref{Kind: "ServiceAccount", Namespace: namespace, Name: name}); err != nil {
 		return nil
 	}
-	return userCalled(text(claims, "sub"))
+	return userNamed(text(claims, "sub"))
 }

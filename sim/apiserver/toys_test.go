@@ -10,7 +10,7 @@ import (
 
 // The tests of this package store toys, too: custom resources with and without a
 // status endpoint.
-func init() { everything = append(everything, toys...) }
+func init() { defaultResources = append(defaultResources, toys...) }
 
 var toyVersion = schema.GroupVersion{Group: "toys.example.com", Version: "v1"}
 

@@ -65,7 +65,7 @@ func TestTransportEnds(t *testing.T) {
 	}
 
 	s.Locked(func() {
-		watchWorld(t, s)
+		writeConfigMapHistory(t, s)
 		if err := s.Compact("ConfigMap"); err != nil {
 			t.Error(err)
 		}

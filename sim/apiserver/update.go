@@ -17,7 +17,7 @@ import (
 // covers. If the content has a resourceVersion, it must be the current one. An
 // update that changes nothing writes nothing. The content is shared from then on.
 func (s *Server) Update(content map[string]any, subresource string) (*Object, error) {
-	res, content, err := s.received(content)
+	res, content, err := s.resolveContent(content)
 	if err != nil {
 		return nil, err
 	}
@@ -47,7 +47,7 @@ func (s *Server) update(old *Object, content map[string]any, w write) (*Object, 
 	if res.Namespaced && text(child(content, "metadata"), "namespace") == "" {
 		content = with(content, "metadata", with(child(content, "metadata"), "namespace", old.ref.Namespace))
 	}
-	next, meta, err := res.own(content)
+	next, meta, err := res.copyForWrite(content)
 	if err != nil {
 		return nil, err
 	}
@@ -61,38 +61,38 @@ func (s *Server) update(old *Object, content map[string]any, w write) (*Object, 
 		return nil, cmp.Or(res.Rules.Fits(next), err)
 	}
 	if w.subresource == "" {
-		admit(res, next)
+		applyAdmissionDefaults(res, next)
 	}
 	if text(meta, "uid") == "" {
 		set(meta, "uid", old.meta()["uid"])
 	}
-	state, err := res.Rules.Update(next, old.State(), w.subresource, s.taken(res, old.ref))
+	state, err := res.Rules.Update(next, old.State(), w.subresource, s.allocated(res, old.ref))
 	if err != nil {
 		return nil, err
 	}
 	w.query.warn(state.Warnings)
 	meta["creationTimestamp"] = old.meta()["creationTimestamp"]
-	unsaved := &Object{res: res, ref: old.ref, key: old.key, version: old.version, content: s.stored(state.State, meta)}
+	unsaved := &Object{res: res, ref: old.ref, key: old.key, version: old.version, content: s.withRunMetadata(state.State, meta)}
 	unsaved.meta()["resourceVersion"] = old.meta()["resourceVersion"]
 	if err := s.validate(res, unsaved.content, old, w); err != nil {
 		return nil, err
 	}
-	s.manage(unsaved, old, w)
+	s.updateManagedFields(unsaved, old, w)
 	if state.ID == old.State().ID && equal(unsaved.meta()["managedFields"], old.meta()["managedFields"]) {
 		return old, nil
 	}
 	if w.dryRun {
 		return unsaved, nil
 	}
-	if isFinal(old, unsaved) {
-		s.erase(old)
+	if completesDeletion(old, unsaved) {
+		s.remove(old)
 		return unsaved, nil
 	}
 	o := s.write(res, old, unsaved.content)
-	o.keep(state.State)
-	o.by = w.author()
-	if res.gk == definitionKind && w.subresource == "" {
-		return o, s.define(o)
+	o.cacheState(state.State)
+	o.writer = w.managerID()
+	if res.gk == crdKind && w.subresource == "" {
+		return o, s.serveCRD(o)
 	}
 	return o, nil
 }
@@ -143,8 +143,8 @@ func checkPreconditions(old *Object, meta map[string]any, w write) error {
 
 // isFinal says that an object goes with this update: it is being deleted, no
 // grace period runs, and no finalizer is left.
-func isFinal(old, next *Object) bool {
-	if old.meta()["deletionTimestamp"] == nil || next.isHeld() {
+func completesDeletion(old, next *Object) bool {
+	if old.meta()["deletionTimestamp"] == nil || next.hasFinalizers() {
 		return false
 	}
 	grace, ok := integer(old.meta(), "deletionGracePeriodSeconds")
@@ -152,7 +152,7 @@ func isFinal(old, next *Object) bool {
 }
 
 // isHeld says that finalizers keep an object from going. A namespace has more of them, in its spec.
-func (o *Object) isHeld() bool {
+func (o *Object) hasFinalizers() bool {
 	list, _ := o.meta()["finalizers"].([]any)
 	if o.res.gk == namespaceKind {
 		more, _ := child(o.content, "spec")["finalizers"].([]any)

@@ -34,7 +34,7 @@ func (s *Server) Watch(kind string, o WatchOptions) (engine.Watch, error) {
 			return nil, err
 		}
 	}
-	return s.watch(&route{endpoint: endpoint{res: res, as: res}, form: wholeJSON}, o)
+	return s.watch(&route{endpoint: endpoint{res: res, as: res}, format: jsonFormat}, o)
 }
 
 func (s *Server) watch(to *route, o WatchOptions) (*watch, error) {
@@ -124,11 +124,11 @@ func (w *watch) replay(st *store) bool {
 
 func (w *watch) expire(st *store) {
 	err := apierrors.NewResourceExpired(fmt.Sprintf("too old resource version: %d (%d)", w.from, st.dropped))
-	w.sink(engine.Event{Type: engine.Error, Frame: func() []byte { return w.to.failure(err) }})
+	w.sink(engine.Event{Type: engine.Error, Frame: func() []byte { return w.to.errorFrame(err) }})
 }
 
 // tell passes a write on, unless the watch saw it when it was opened.
-func (w *watch) tell(r record) {
+func (w *watch) notify(r record) {
 	if r.object.version > w.seen {
 		w.seen = r.object.version
 		w.filter(r)
@@ -156,7 +156,7 @@ func (w *watch) send(eventType string, o, previous *Object) {
 	if w.closed {
 		return
 	}
-	event := engine.Event{Type: eventType, Revision: o, Frame: func() []byte { return w.to.event(eventType, o) }}
+	event := engine.Event{Type: eventType, Revision: o, Frame: func() []byte { return w.to.eventFrame(eventType, o) }}
 	if previous != nil {
 		event.Previous = previous
 	}

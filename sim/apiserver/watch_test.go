@@ -13,7 +13,7 @@ import (
 
 // watchWorld writes: a (2), b (3), a changed (4), c in another namespace (5),
 // b deleted (6).
-func watchWorld(t testing.TB, s *Server) {
+func writeConfigMapHistory(t testing.TB, s *Server) {
 	t.Helper()
 	config := func(namespace, name, label string) string {
 		return "{apiVersion: v1, kind: ConfigMap, metadata: {name: " + name + ", namespace: " + namespace + ", labels: {l: " + label + "}}}"
@@ -59,7 +59,7 @@ func TestWatch(t *testing.T) {
 	} {
 		t.Run(tc.name+", afterwards", func(t *testing.T) {
 			s, _ := newTestServer(t)
-			watchWorld(t, s)
+			writeConfigMapHistory(t, s)
 			w, err := s.Watch("ConfigMap", tc.options)
 			if err != nil {
 				t.Fatal(err)
@@ -78,7 +78,7 @@ func TestWatch(t *testing.T) {
 				t.Fatal(err)
 			}
 			events := collect(w)
-			watchWorld(t, s)
+			writeConfigMapHistory(t, s)
 			if diff := cmp.Diff(tc.want, events()); diff != "" {
 				t.Errorf("events (-want +got):\n%s", diff)
 			}
@@ -102,7 +102,7 @@ func TestDeletedEvents(t *testing.T) {
 		t.Fatal(err)
 	}
 	w.Open(func(e engine.Event) { got = append(got, e) })
-	watchWorld(t, s)
+	writeConfigMapHistory(t, s)
 	left, gone := got[2], got[4]
 	if l := text(child(child(left.Revision.Content(), "metadata"), "labels"), "l"); l != "red" || left.Revision.Version() != 4 || left.Previous.Version() != 2 {
 		t.Errorf("left the selection: want label red at version 4 after 2, got %s at %d after %d", l, left.Revision.Version(), left.Previous.Version())
@@ -119,7 +119,7 @@ func TestDeletedEvents(t *testing.T) {
 
 func TestInitialEventsEnd(t *testing.T) {
 	s, _ := newTestServer(t)
-	watchWorld(t, s)
+	writeConfigMapHistory(t, s)
 	w, err := s.Watch("ConfigMap", WatchOptions{SendInitialEvents: true, AllowBookmarks: true})
 	if err != nil {
 		t.Fatal(err)
@@ -140,7 +140,7 @@ func TestInitialEventsEnd(t *testing.T) {
 
 func TestHistoryLimit(t *testing.T) {
 	s := New(Options{History: 2})
-	watchWorld(t, s)
+	writeConfigMapHistory(t, s)
 	for _, tc := range []struct {
 		name, from string
 		want       []string
@@ -163,7 +163,7 @@ func TestHistoryLimit(t *testing.T) {
 
 func TestTooOldIsGone(t *testing.T) {
 	s, _ := newTestServer(t)
-	watchWorld(t, s)
+	writeConfigMapHistory(t, s)
 	if err := s.Compact("ConfigMap"); err != nil {
 		t.Fatal(err)
 	}
@@ -185,7 +185,7 @@ func TestTooOldIsGone(t *testing.T) {
 // Without initial events a watch that names no version starts now.
 func TestWatchFromNow(t *testing.T) {
 	s, _ := newTestServer(t)
-	watchWorld(t, s)
+	writeConfigMapHistory(t, s)
 	response := do(s, "GET", "/api/v1/configmaps?watch=true&sendInitialEvents=false&resourceVersionMatch=NotOlderThan", "")
 	if response.Watch == nil {
 		t.Fatalf("want a watch, got %d %s", response.Status, response.Body)
@@ -236,7 +236,7 @@ func TestChanges(t *testing.T) {
 	s.Observe(func(c engine.Change) {
 		got = append(got, strings.Join([]string{c.Type, c.Ref.Key(), version(c.Before), version(c.After)}, " "))
 	})
-	watchWorld(t, s)
+	writeConfigMapHistory(t, s)
 	want := []string{"ADDED default/a - 2", "ADDED default/b - 3", "MODIFIED default/a 2 4", "ADDED a-first/c - 5", "DELETED default/b 3 -"}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("changes (-want +got):\n%s", diff)

@@ -62,8 +62,8 @@ func compileWebhooks(configuration runtime.Object) (hooks []hook) {
 // callWebhooks asks all webhooks of a kind that want to know of a write, one after the
 // other, and ends with the first that refuses it.
 func (r *review) callWebhooks(kind string) error {
-	for o, configuration := range r.typed(kind) {
-		for _, h := range compiled(o, configuration, compileWebhooks) {
+	for o, configuration := range r.typedObjects(kind) {
+		for _, h := range compileCached(o, configuration, compileWebhooks) {
 			if err := r.callWebhook(h); err != nil {
 				return err
 			}
@@ -73,15 +73,15 @@ func (r *review) callWebhooks(kind string) error {
 }
 
 // again says that a webhook wants to see what changed since it was asked.
-func (r *review) again(h hook) bool {
-	changes, asked := r.asked[h.GetUID()]
+func (r *review) needsReinvocation(h hook) bool {
+	changes, asked := r.changesSeen[h.GetUID()]
 	w, _ := h.GetMutatingWebhook()
 	return asked && changes < r.changes && w.ReinvocationPolicy != nil && *w.ReinvocationPolicy == registration.IfNeededReinvocationPolicy
 }
 
 func (r *review) callWebhook(h hook) error {
 	matches, resource, kind, err := r.matcher.Matches(r, r.kinds(), h)
-	if err != nil || !matches || r.GetReinvocationContext().IsReinvoke() && !r.again(h) {
+	if err != nil || !matches || r.GetReinvocationContext().IsReinvoke() && !r.needsReinvocation(h) {
 		return err
 	}
 	seen, err := admission.NewVersionedAttributes(r, kind, r.kinds())
@@ -101,7 +101,7 @@ func (r *review) callWebhook(h hook) error {
 	if effects := h.GetSideEffects(); r.IsDryRun() && (effects == nil || *effects != registration.SideEffectClassNone && *effects != registration.SideEffectClassNoneOnDryRun) {
 		return webhookerrors.NewDryRunUnsupportedErr(h.GetName())
 	}
-	answer, err := r.ask(h, seen, &generic.WebhookInvocation{Webhook: h, Resource: resource, Subresource: r.GetSubresource(), Kind: kind})
+	answer, err := r.sendReview(h, seen, &generic.WebhookInvocation{Webhook: h, Resource: resource, Subresource: r.GetSubresource(), Kind: kind})
 	switch {
 	case errors.Is(err, ErrUnserved):
 		return nil
@@ -117,6 +117,6 @@ func (r *review) callWebhook(h hook) error {
 		return webhookerrors.ToStatusErr(h.GetName(), answer.Result)
 	}
 	err = r.patch(h, seen, answer.Patch)
-	r.asked[h.GetUID()] = r.changes
+	r.changesSeen[h.GetUID()] = r.changes
 	return err
 }

@@ -63,7 +63,7 @@ func scripted(t *testing.T, asked *[]string, answer func(name string, q *admissi
 // Webhooks of operators let only the operator's own account write some objects.
 func TestWebhooksSeeWhoAsks(t *testing.T) {
 	var asked, users []string
-	s := reviewed(t, scripted(t, &asked, func(_ string, q *admissionv1.AdmissionRequest, _ *admissionv1.AdmissionResponse) error {
+	s := newAdmissionServer(t, scripted(t, &asked, func(_ string, q *admissionv1.AdmissionRequest, _ *admissionv1.AdmissionResponse) error {
 		users = append(users, q.UserInfo.Username+" of "+strings.Join(q.UserInfo.Groups, ", "))
 		return nil
 	}), validatingHook)
@@ -83,18 +83,18 @@ func TestWebhooksSeeWhoAsks(t *testing.T) {
 func TestWebhooksAreAskedInOrder(t *testing.T) {
 	var asked []string
 	patchType := admissionv1.PatchTypeJSONPatch
-	s := reviewed(t, scripted(t, &asked, func(name string, q *admissionv1.AdmissionRequest, a *admissionv1.AdmissionResponse) error {
+	s := newAdmissionServer(t, scripted(t, &asked, func(name string, q *admissionv1.AdmissionRequest, a *admissionv1.AdmissionResponse) error {
 		if name == "second.example.com" && q.Operation == admissionv1.Create {
 			a.Patch, a.PatchType = []byte(`[{"op":"add","path":"/data","value":{"by":"second"}}]`), &patchType
 		}
 		return nil
 	}), mutatingHooks, validatingHook)
-	r, said := tell(t, s, "POST", configMaps, `{"metadata":{"name":"a"}}`)
+	r, said := sendRequest(t, s, "POST", configMaps, `{"metadata":{"name":"a"}}`)
 	if r.Status != 201 || !strings.Contains(string(r.Body), `"data":{"by":"second"}`) {
 		t.Errorf("want the data of the second webhook, got %d %s %s", r.Status, said, r.Body)
 	}
-	tell(t, s, "DELETE", configMaps+"/a", "")
-	tell(t, s, "POST", configMaps, `{"metadata":{"name":"left-alone"}}`)
+	sendRequest(t, s, "DELETE", configMaps+"/a", "")
+	sendRequest(t, s, "POST", configMaps, `{"metadata":{"name":"left-alone"}}`)
 	want := []string{"first.example.com CREATE", "second.example.com CREATE", "first.example.com CREATE", "check.example.com CREATE",
 		"first.example.com DELETE", "second.example.com DELETE", "check.example.com DELETE"}
 	if !slices.Equal(asked, want) {
@@ -105,19 +105,19 @@ func TestWebhooksAreAskedInOrder(t *testing.T) {
 func TestWebhookRefuses(t *testing.T) {
 	var asked []string
 	var late bool
-	s := reviewed(t, scripted(t, &asked, func(_ string, _ *admissionv1.AdmissionRequest, a *admissionv1.AdmissionResponse) error {
+	s := newAdmissionServer(t, scripted(t, &asked, func(_ string, _ *admissionv1.AdmissionRequest, a *admissionv1.AdmissionResponse) error {
 		if late {
 			return context.DeadlineExceeded
 		}
 		a.Allowed, a.Result = false, &metav1.Status{Message: "no (*int64)(0xc000123456)"}
 		return nil
 	}), validatingHook)
-	r, said := tell(t, s, "POST", configMaps, `{"metadata":{"name":"a"}}`)
+	r, said := sendRequest(t, s, "POST", configMaps, `{"metadata":{"name":"a"}}`)
 	if want := `admission webhook "check.example.com" denied the request: no (*int64)(0x…)`; r.Status != 400 || said != want {
 		t.Errorf("want 400 %s\ngot  %d %s", want, r.Status, said)
 	}
 	late = true
-	r, said = tell(t, s, "POST", configMaps, `{"metadata":{"name":"a"}}`)
+	r, said = sendRequest(t, s, "POST", configMaps, `{"metadata":{"name":"a"}}`)
 	want := `Internal error occurred: failed calling webhook "check.example.com": failed to call webhook: Post "https://hooks.system.svc:443/check?timeout=10s": context deadline exceeded`
 	if r.Status != 500 || said != want {
 		t.Errorf("want 500 %s\ngot  %d %s", want, r.Status, said)
@@ -128,7 +128,7 @@ func TestWebhookRefuses(t *testing.T) {
 func TestWebhooksHaveNoSayInStatus(t *testing.T) {
 	var asked []string
 	patchType := admissionv1.PatchTypeJSONPatch
-	s := reviewed(t, scripted(t, &asked, func(_ string, _ *admissionv1.AdmissionRequest, a *admissionv1.AdmissionResponse) error {
+	s := newAdmissionServer(t, scripted(t, &asked, func(_ string, _ *admissionv1.AdmissionRequest, a *admissionv1.AdmissionResponse) error {
 		a.Patch, a.PatchType = []byte(`[{"op":"add","path":"/status","value":{"phase":null}},{"op":"add","path":"/spec","value":{"by":"webhook"}}]`), &patchType
 		return nil
 	}), strings.ReplaceAll(mutatingHooks, `apiGroups: [""], apiVersions: [v1], operations: ["*"], resources: [configmaps]`,
@@ -161,9 +161,9 @@ spec:
 }
 
 func TestUnservedWebhooksAreSkipped(t *testing.T) {
-	s := reviewed(t, nil, validatingHook)
+	s := newAdmissionServer(t, nil, validatingHook)
 	for _, name := range []string{"a", "b"} {
-		if r, said := tell(t, s, "POST", configMaps, `{"metadata":{"name":"`+name+`"}}`); r.Status != 201 {
+		if r, said := sendRequest(t, s, "POST", configMaps, `{"metadata":{"name":"`+name+`"}}`); r.Status != 201 {
 			t.Errorf("want it taken, got %d %s", r.Status, said)
 		}
 	}
@@ -189,7 +189,7 @@ spec:
 
 func TestConversionWebhook(t *testing.T) {
 	renamed := map[string]string{"example.com/v1": "size", "example.com/v1beta1": "length"}
-	s := reviewed(t, func(_ kind.Webhook, body []byte) ([]byte, error) {
+	s := newAdmissionServer(t, func(_ kind.Webhook, body []byte) ([]byte, error) {
 		var review apiextensionsv1.ConversionReview
 		if err := json.Unmarshal(body, &review); err != nil {
 			return nil, err
@@ -202,11 +202,11 @@ func TestConversionWebhook(t *testing.T) {
 			ConvertedObjects: []runtime.RawExtension{{Raw: kind.AppendJSON(nil, o)}}}
 		return json.Marshal(review)
 	}, versioned)
-	r, said := tell(t, s, "POST", "/apis/example.com/v1beta1/namespaces/default/widgets", `{"apiVersion":"example.com/v1beta1","kind":"Widget","metadata":{"name":"a"},"length":3}`)
+	r, said := sendRequest(t, s, "POST", "/apis/example.com/v1beta1/namespaces/default/widgets", `{"apiVersion":"example.com/v1beta1","kind":"Widget","metadata":{"name":"a"},"length":3}`)
 	if r.Status != 201 || !strings.Contains(string(r.Body), `"length":3`) {
 		t.Errorf("want the length, got %d %s %s", r.Status, said, r.Body)
 	}
-	if r, _ := tell(t, s, "GET", "/apis/example.com/v1/namespaces/default/widgets/a", ""); !strings.Contains(string(r.Body), `"size":3`) {
+	if r, _ := sendRequest(t, s, "GET", "/apis/example.com/v1/namespaces/default/widgets/a", ""); !strings.Contains(string(r.Body), `"size":3`) {
 		t.Errorf("want the size, got %s", r.Body)
 	}
 	applied, err := s.Apply(object(t, `{apiVersion: example.com/v1beta1, kind: Widget, metadata: {name: b, namespace: default}, length: 4}`))
@@ -226,7 +226,7 @@ func TestConversionWebhook(t *testing.T) {
 		t.Errorf("want that an intent is of the version of its path, got %d %s", r.Status, r.Body)
 	}
 	s.webhooks = nil
-	if r, said := tell(t, s, "GET", "/apis/example.com/v1beta1/namespaces/default/widgets/a", ""); r.Status != 500 || !strings.Contains(said, "webhooks: [{name: widgets.example.com}]") {
+	if r, said := sendRequest(t, s, "GET", "/apis/example.com/v1beta1/namespaces/default/widgets/a", ""); r.Status != 500 || !strings.Contains(said, "webhooks: [{name: widgets.example.com}]") {
 		t.Errorf("want what to do, got %d %s", r.Status, said)
 	}
 }

@@ -35,7 +35,7 @@ var ErrUnserved = errors.New("nobody serves the webhook")
 func (s *Server) Skipped() []string { return s.skipped }
 
 // ask puts the question to who serves the webhook.
-func (r *review) ask(h hook, seen *admission.VersionedAttributes, invocation *generic.WebhookInvocation) (*request.AdmissionResponse, error) {
+func (r *review) sendReview(h hook, seen *admission.VersionedAttributes, invocation *generic.WebhookInvocation) (*request.AdmissionResponse, error) {
 	uid := types.UID(r.identity.uid("AdmissionReview", h.GetUID()))
 	question := request.CreateV1AdmissionReview(uid, seen, invocation)
 	question.SetGroupVersionKind(admissionv1.SchemeGroupVersion.WithKind("AdmissionReview"))
@@ -51,7 +51,7 @@ func (r *review) ask(h hook, seen *admission.VersionedAttributes, invocation *ge
 		}
 		return nil, err
 	case errors.Is(err, engine.ErrUnanswered):
-		r.identity.undo() // the next attempt asks the same, to the letter
+		r.identity.rollback() // the next attempt asks the same, to the letter
 		panic(engine.ErrUnanswered)
 	case err != nil:
 		return nil, fmt.Errorf("failed to call webhook: %w", &url.Error{Op: "Post", URL: to.URL, Err: err})
@@ -73,12 +73,12 @@ func (s *Server) post(to kind.Webhook, question, answer any) error {
 	if err != nil {
 		return err
 	}
-	return json.Unmarshal(pointer.ReplaceAll(body, []byte("(0x…)")), answer)
+	return json.Unmarshal(pointerText.ReplaceAll(body, []byte("(0x…)")), answer)
 }
 
 // pointer is what Go prints of one: some refuse an object with all its fields in the message, and
 // each run has others.
-var pointer = regexp.MustCompile(`\(0xc[0-9a-f]{9}\)`)
+var pointerText = regexp.MustCompile(`\(0xc[0-9a-f]{9}\)`)
 
 // patch applies what a mutating webhook wants changed.
 func (r *review) patch(h hook, seen *admission.VersionedAttributes, patch []byte) error {

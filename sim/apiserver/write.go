@@ -15,7 +15,7 @@ var metadataPath = field.NewPath("metadata")
 // own copies content as far as a write changes it: the object itself and its
 // metadata, both filled in where the type is left out. Content of another kind is
 // refused, and a namespace where there is none is dropped.
-func (r *resource) own(content map[string]any) (object, meta map[string]any, err error) {
+func (r *resource) copyForWrite(content map[string]any) (object, meta map[string]any, err error) {
 	if v := text(content, "apiVersion"); v != "" && v != r.apiVersion {
 		return nil, nil, badRequest("the API version in the data (%s) does not match the expected API version (%s)", v, r.apiVersion)
 	}
@@ -48,10 +48,10 @@ func (r *resource) own(content map[string]any) (object, meta map[string]any, err
 }
 
 // stored gives content that has a state, with the metadata that is the run's own.
-func (s *Server) stored(state *kind.State, own map[string]any) map[string]any {
+func (s *Server) withRunMetadata(state *kind.State, own map[string]any) map[string]any {
 	content := maps.Clone(state.Content)
 	if state.TellsTime {
-		content = s.timed(content).(map[string]any)
+		content = s.withCurrentTime(content).(map[string]any)
 	}
 	meta := make(map[string]any, len(child(content, "metadata"))+len(kind.Own))
 	maps.Copy(meta, child(content, "metadata"))
@@ -63,18 +63,18 @@ func (s *Server) stored(state *kind.State, own map[string]any) map[string]any {
 }
 
 // timed fills in the present time where rules want it.
-func (s *Server) timed(v any) any {
+func (s *Server) withCurrentTime(v any) any {
 	switch x := v.(type) {
 	case map[string]any:
 		c := make(map[string]any, len(x))
 		for key, value := range x {
-			c[key] = s.timed(value)
+			c[key] = s.withCurrentTime(value)
 		}
 		return c
 	case []any:
 		c := make([]any, 0, len(x))
 		for _, value := range x {
-			c = append(c, s.timed(value))
+			c = append(c, s.withCurrentTime(value))
 		}
 		return c
 	case string:

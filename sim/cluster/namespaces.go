@@ -16,12 +16,12 @@ import (
 // nothing is in it any more.
 type namespaces struct {
 	*standin.StandIn
-	server territory
+	server namespaceContents
 	queue  *standin.Queue
 }
 
 // A territory is an API server that knows what is in a namespace: the simulated one.
-type territory interface {
+type namespaceContents interface {
 	Inside(namespace string) []engine.Ref
 }
 
@@ -29,18 +29,18 @@ const namespaceKind = "Namespace"
 
 // lookAgain is how long the controller leaves what it deleted alone, if finalizers or pods
 // need their time: half of the 30 s that pods have, and a second.
-const lookAgain = 16 * time.Second
+const recheckInterval = 16 * time.Second
 
 var namespacesStandIn = standin.Define(standin.Definition{Name: "namespaces", Process: "namespace-controller", Stage: standin.ControlPlane},
 	struct{}{}, newNamespaces)
 
 func newNamespaces(s *standin.Site, _ struct{}) (standin.Process, error) {
-	server, ok := s.API.(territory)
+	server, ok := s.API.(namespaceContents)
 	if !ok {
 		return nil, fmt.Errorf("want the simulated API server, which tells what is in a namespace, found a %T", s.API)
 	}
 	n := &namespaces{StandIn: standin.New(s.Host, "namespace-controller"), server: server}
-	n.queue = n.NewQueue(standin.QueueOptions{Kind: namespaceKind, Latency: 10 * time.Millisecond, Workers: 10}, n.empty)
+	n.queue = n.NewQueue(standin.QueueOptions{Kind: namespaceKind, Latency: 10 * time.Millisecond, Workers: 10}, n.reconcile)
 	return n, s.Follow(namespaceKind, func(c engine.Change) {
 		if c.After != nil && standin.Field(c.After.Content(), "metadata", "deletionTimestamp") != nil {
 			n.queue.Add(c.Ref.Name)
@@ -49,7 +49,7 @@ func newNamespaces(s *standin.Site, _ struct{}) (standin.Process, error) {
 }
 
 // empty deletes what is in a namespace, and lets it go when that is gone.
-func (n *namespaces) empty(name string) standin.Plan {
+func (n *namespaces) reconcile(name string) standin.Plan {
 	ref := engine.Ref{Kind: namespaceKind, Name: name}
 	o, err := n.API.Get(ref)
 	if err != nil || standin.Field(o.Content(), "metadata", "deletionTimestamp") == nil {
@@ -57,7 +57,7 @@ func (n *namespaces) empty(name string) standin.Plan {
 	}
 	var writes []standin.Write
 	for _, inside := range n.server.Inside(name) {
-		if n.isGoing(inside) {
+		if n.isDeleting(inside) {
 			continue
 		}
 		w := n.Delete(inside, "", nil)
@@ -66,15 +66,15 @@ func (n *namespaces) empty(name string) standin.Plan {
 	}
 	return standin.Plan{Writes: writes, Next: func(*apiserver.Object, error) standin.Plan {
 		if left := n.server.Inside(name); len(left) > 0 {
-			n.queue.AddAfter(name, lookAgain, "what is left in the namespace")
-			return standin.Plan{Writes: []standin.Write{n.explain(ref, o.UID(), left)}}
+			n.queue.AddAfter(name, recheckInterval, "what is left in the namespace")
+			return standin.Plan{Writes: []standin.Write{n.reportRemaining(ref, o.UID(), left)}}
 		}
-		return standin.Plan{Writes: []standin.Write{n.release(ref)}}
+		return standin.Plan{Writes: []standin.Write{n.finalize(ref)}}
 	}}
 }
 
 // explain writes into a namespace's status what is left in it, and which finalizers hold that.
-func (n *namespaces) explain(ref engine.Ref, uid string, left []engine.Ref) standin.Write {
+func (n *namespaces) reportRemaining(ref engine.Ref, uid string, left []engine.Ref) standin.Write {
 	kinds, finalizers := map[string]int{}, map[string]int{}
 	for _, inside := range left {
 		o, err := n.API.Get(inside)
@@ -115,13 +115,13 @@ func remaining(kind string, all map[string]int, some, begins, each, none, nothin
 	return [4]string{kind, "True", some, begins + strings.Join(texts, ", ")}
 }
 
-func (n *namespaces) isGoing(ref engine.Ref) bool {
+func (n *namespaces) isDeleting(ref engine.Ref) bool {
 	o, err := n.API.Get(ref)
 	return err != nil || standin.Field(o.Content(), "metadata", "deletionTimestamp") != nil
 }
 
 // release takes the controller's finalizer away, which is in a namespace's spec.
-func (n *namespaces) release(ref engine.Ref) standin.Write {
+func (n *namespaces) finalize(ref engine.Ref) standin.Write {
 	return standin.Write{Verb: "update", Ref: ref, Detail: "finalize", Do: func() (*apiserver.Object, error) {
 		o, err := n.API.Get(ref)
 		if err != nil {

@@ -14,13 +14,13 @@ import (
 // it limits, and how much of that is used. Without it a quota limits nothing.
 type quotas struct {
 	*standin.StandIn
-	server counting
+	server quotaCounter
 	queue  *standin.Queue
 	all    map[string][]engine.Ref // by namespace
 }
 
 // A counting server knows what objects count for in quotas: the simulated one.
-type counting interface {
+type quotaCounter interface {
 	Observe(f func(engine.Change))
 	Recount(quota engine.Ref) error
 }
@@ -31,34 +31,34 @@ var quotasStandIn = standin.Define(standin.Definition{Name: "quotas", Process: "
 	struct{}{}, newQuotas)
 
 func newQuotas(s *standin.Site, _ struct{}) (standin.Process, error) {
-	server, ok := s.API.(counting)
+	server, ok := s.API.(quotaCounter)
 	if !ok {
 		return nil, fmt.Errorf("want the simulated API server, which counts for quotas, found a %T", s.API)
 	}
 	q := &quotas{StandIn: standin.New(s.Host, "resourcequota-controller"), server: server, all: map[string][]engine.Ref{}}
-	q.queue = q.NewQueue(standin.QueueOptions{Kind: quotaKind, Latency: 10 * time.Millisecond, Workers: 5}, q.count)
+	q.queue = q.NewQueue(standin.QueueOptions{Kind: quotaKind, Latency: 10 * time.Millisecond, Workers: 5}, q.reconcile)
 	for _, o := range s.API.List(quotaKind, "") {
-		q.seen(engine.Change{Ref: o.Ref(), After: o})
+		q.onChange(engine.Change{Ref: o.Ref(), After: o})
 	}
-	server.Observe(q.seen)
+	server.Observe(q.onChange)
 	return q, nil
 }
 
 // seen counts again where a quota was written, or less of something is there. What comes is
 // counted by the API server.
-func (q *quotas) seen(c engine.Change) {
+func (q *quotas) onChange(c engine.Change) {
 	if c.Ref.Kind == quotaKind {
-		q.known(c)
+		q.onQuotaChange(c)
 		return
 	}
-	if c.Before != nil && (c.After == nil || ended(c.After) && !ended(c.Before)) {
+	if c.Before != nil && (c.After == nil || isFinishedPod(c.After) && !isFinishedPod(c.Before)) {
 		for _, quota := range q.all[c.Ref.Namespace] {
 			q.queue.Add(quota.Key())
 		}
 	}
 }
 
-func (q *quotas) known(c engine.Change) {
+func (q *quotas) onQuotaChange(c engine.Change) {
 	others := slices.DeleteFunc(slices.Clone(q.all[c.Ref.Namespace]), func(r engine.Ref) bool { return r == c.Ref })
 	if c.After != nil {
 		others = append(others, c.Ref)
@@ -70,12 +70,12 @@ func (q *quotas) known(c engine.Change) {
 }
 
 // ended says that a pod needs nothing any more.
-func ended(r engine.Revision) bool {
+func isFinishedPod(r engine.Revision) bool {
 	phase := standin.String(r.Content(), "status", "phase")
 	return r.Ref().Kind == standin.KindPod && (phase == "Succeeded" || phase == "Failed")
 }
 
-func (q *quotas) count(key string) standin.Plan {
+func (q *quotas) reconcile(key string) standin.Plan {
 	ref := engine.ParseKey(quotaKind, key)
 	if o, err := q.API.Get(ref); err != nil || standin.Field(o.Content(), "metadata", "deletionTimestamp") != nil {
 		return standin.Plan{}

@@ -9,12 +9,12 @@ import (
 )
 
 //go:embed working.yaml
-var furniture string
+var defaultObjects string
 
 // Working is a cluster that works by itself: the names of its stand-ins and programs, and
 // the objects that it has, unless a story brings its own of their kind.
 func Working() (standIns []string, objects []map[string]any) {
-	for document := range strings.SplitSeq(furniture, "\n---\n") {
+	for document := range strings.SplitSeq(defaultObjects, "\n---\n") {
 		var object map[string]any
 		if err := yaml.Unmarshal([]byte(document), &object); err != nil {
 			panic("cluster: working.yaml: " + err.Error())

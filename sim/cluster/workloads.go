@@ -26,7 +26,7 @@ var workloadsStandIn = standin.Define(standin.Definition{Name: "workloads", Proc
 	workloadOptions{Latency: latency.Workload}, newWorkloads)
 
 // ready gives the status of a workload that has all that it wants, by its kind.
-var ready = map[string]func(o *standin.Meta, now time.Time) map[string]any{
+var readyStatus = map[string]func(o *standin.Meta, now time.Time) map[string]any{
 	"Deployment": func(o *standin.Meta, now time.Time) map[string]any {
 		return replicas(o, now, "replicas", "updatedReplicas", "readyReplicas", "availableReplicas")
 	},
@@ -78,7 +78,7 @@ func (w *workloads) watch(kind string) error {
 		if o == nil || isReady(o) {
 			return standin.Plan{}
 		}
-		status := ready[kind](o, w.Gate.Wall())
+		status := readyStatus[kind](o, w.Gate.Wall())
 		if kind != "Job" {
 			status["observedGeneration"], _ = standin.Int(o.Content(), "metadata", "generation")
 		}

@@ -26,7 +26,7 @@ import (
 // strategies are the rules of one kind.
 type strategies struct {
 	main           rest.RESTCreateUpdateStrategy
-	below          subresources
+	subresources   subresources
 	returnsDeleted bool // DELETE answers with the object
 	allocate       func(ctx context.Context, object, old runtime.Object, taken []string) error
 }

@@ -20,13 +20,13 @@ import (
 // for that, if any, with its new status.
 func MayEvict(decoded runtime.Object, all []policyv1.PodDisruptionBudget) (*policyv1.PodDisruptionBudget, error) {
 	pod, asked := decoded.(*api.Pod), &budgets{all: all}
-	rest, err := pods.NewStorage(storedIn(onePod{pod: pod}), nil, nil, asked, nil)
+	rest, err := pods.NewStorage(restOptions(singlePodStorage{pod: pod}), nil, nil, asked, nil)
 	if err != nil {
 		return nil, err
 	}
 	ctx := request.WithNamespace(context.Background(), pod.Namespace)
 	answer, err := rest.Eviction.Create(ctx, pod.Name, &policy.Eviction{ObjectMeta: pod.ObjectMeta}, nil, &metav1.CreateOptions{})
-	if errors.Is(err, errGranted) {
+	if errors.Is(err, errEvictionAllowed) {
 		return asked.spent, nil
 	}
 	if err == nil {
@@ -36,20 +36,20 @@ func MayEvict(decoded runtime.Object, all []policyv1.PodDisruptionBudget) (*poli
 }
 
 // errGranted ends an eviction at its first write to the pod: the rest would go by the wall clock.
-var errGranted = errors.New("the pod may go")
+var errEvictionAllowed = errors.New("the pod may go")
 
-type onePod struct {
+type singlePodStorage struct {
 	storage.Interface
 	pod *api.Pod
 }
 
-func (o onePod) Get(_ context.Context, _ string, _ storage.GetOptions, into runtime.Object) error {
+func (o singlePodStorage) Get(_ context.Context, _ string, _ storage.GetOptions, into runtime.Object) error {
 	*into.(*api.Pod) = *o.pod
 	return nil
 }
 
-func (onePod) GuaranteedUpdate(context.Context, string, runtime.Object, bool, *storage.Preconditions, storage.UpdateFunc, runtime.Object) error {
-	return errGranted
+func (singlePodStorage) GuaranteedUpdate(context.Context, string, runtime.Object, bool, *storage.Preconditions, storage.UpdateFunc, runtime.Object) error {
+	return errEvictionAllowed
 }
 
 type budgets struct {

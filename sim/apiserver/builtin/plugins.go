@@ -50,7 +50,7 @@ var plugins = sync.OnceValue(func() *admission.Plugins {
 func Admit(ctx context.Context, names []string, objects []any, write admission.Attributes, changing bool) (err error) {
 	chain := make([]admission.Interface, len(names))
 	for i, name := range names {
-		if chain[i], err = plugins().InitPlugin(name, nil, shelf{objects: objects}); err != nil {
+		if chain[i], err = plugins().InitPlugin(name, nil, staticInformers{objects: objects}); err != nil {
 			return err
 		}
 	}
@@ -61,13 +61,13 @@ func Admit(ctx context.Context, names []string, objects []any, write admission.A
 }
 
 // A shelf is a factory of informers that nobody runs.
-type shelf struct {
+type staticInformers struct {
 	informers.SharedInformerFactory
 	objects []any
 }
 
 // Initialize implements admission.PluginInitializer.
-func (s shelf) Initialize(plugin admission.Interface) {
+func (s staticInformers) Initialize(plugin admission.Interface) {
 	if wants, ok := plugin.(initializer.WantsEffectiveVersion); ok {
 		wants.InspectEffectiveVersion(compatibility.DefaultBuildEffectiveVersion())
 	}
@@ -84,45 +84,45 @@ func (s shelf) Initialize(plugin admission.Interface) {
 
 // client is whom plug-ins ask for what their cache does not have: it is not there.
 var client = sync.OnceValue(func() kubernetes.Interface {
-	return kubernetes.NewForConfigOrDie(&rest.Config{Transport: empty{}, QPS: -1})
+	return kubernetes.NewForConfigOrDie(&rest.Config{Transport: notFoundTransport{}, QPS: -1})
 })
 
-type empty struct{}
+type notFoundTransport struct{}
 
-func (empty) RoundTrip(*http.Request) (*http.Response, error) {
+func (notFoundTransport) RoundTrip(*http.Request) (*http.Response, error) {
 	return &http.Response{StatusCode: http.StatusNotFound, Body: http.NoBody}, nil
 }
 
-func (s shelf) Core() core.Interface             { return core.New(s, "", nil) }
-func (s shelf) Networking() networking.Interface { return networking.New(s, "", nil) }
-func (s shelf) Node() node.Interface             { return node.New(s, "", nil) }
-func (s shelf) Scheduling() scheduling.Interface { return scheduling.New(s, "", nil) }
-func (s shelf) Storage() storage.Interface       { return storage.New(s, "", nil) }
+func (s staticInformers) Core() core.Interface             { return core.New(s, "", nil) }
+func (s staticInformers) Networking() networking.Interface { return networking.New(s, "", nil) }
+func (s staticInformers) Node() node.Interface             { return node.New(s, "", nil) }
+func (s staticInformers) Scheduling() scheduling.Interface { return scheduling.New(s, "", nil) }
+func (s staticInformers) Storage() storage.Interface       { return storage.New(s, "", nil) }
 
-func (s shelf) InformerFor(of runtime.Object, _ internalinterfaces.NewInformerFunc) cache.SharedIndexInformer {
+func (s staticInformers) InformerFor(of runtime.Object, _ internalinterfaces.NewInformerFunc) cache.SharedIndexInformer {
 	its := slices.DeleteFunc(slices.Clone(s.objects), func(o any) bool { return reflect.TypeOf(o) != reflect.TypeOf(of) })
-	return filled{has: listing{of: of, objects: its}}
+	return staticInformer{has: staticIndexer{of: of, objects: its}}
 }
 
-type filled struct {
+type staticInformer struct {
 	cache.SharedIndexInformer
-	has listing
+	has staticIndexer
 }
 
-func (filled) HasSynced() bool             { return true }
-func (f filled) GetIndexer() cache.Indexer { return f.has }
+func (staticInformer) HasSynced() bool             { return true }
+func (f staticInformer) GetIndexer() cache.Indexer { return f.has }
 
 // A listing is a cache that keeps the order of its objects, which are of one namespace.
-type listing struct {
+type staticIndexer struct {
 	cache.Indexer
 	of      runtime.Object
 	objects []any
 }
 
-func (l listing) List() []any                      { return l.objects }
-func (l listing) Index(string, any) ([]any, error) { return l.objects, nil }
+func (l staticIndexer) List() []any                      { return l.objects }
+func (l staticIndexer) Index(string, any) ([]any, error) { return l.objects, nil }
 
-func (l listing) GetByKey(key string) (any, bool, error) {
+func (l staticIndexer) GetByKey(key string) (any, bool, error) {
 	for _, o := range l.objects {
 		if its, err := cache.MetaNamespaceKeyFunc(o); err != nil || its == key {
 			return o, err == nil, err

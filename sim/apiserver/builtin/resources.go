@@ -25,14 +25,14 @@ var recorded []byte
 func Resources() []kind.Resource { return slices.Clone(all().stored) }
 
 // Requests are the kinds that are only sent: bindings and reviews.
-func Requests() []kind.Resource { return slices.Clone(all().sent) }
+func Requests() []kind.Resource { return slices.Clone(all().requestOnly) }
 
 // Versions are all that are served, in the order in which discovery lists them.
 func Versions() []schema.GroupVersion { return all().versions }
 
 type kinds struct {
-	stored, sent []kind.Resource
-	versions     []schema.GroupVersion
+	stored, requestOnly []kind.Resource
+	versions            []schema.GroupVersion
 }
 
 var all = sync.OnceValue(func() kinds {
@@ -61,19 +61,19 @@ var scale = apiextensionsv1.CustomResourceSubresourceScale{
 
 // sameObjects are the groups whose objects are those of another one: the version
 // that comes first in the recording is the one that is stored.
-var sameObjects = map[schema.GroupResource]schema.GroupResource{
+var storageAliases = map[schema.GroupResource]schema.GroupResource{
 	{Group: "events.k8s.io", Resource: "events"}: {Resource: "events"},
 }
 
 func (k *kinds) add(gv schema.GroupVersion, r metav1.APIResource) {
 	plural, below, isBelow := strings.Cut(r.Name, "/")
 	gr := schema.GroupResource{Group: gv.Group, Resource: plural}
-	if same, ok := sameObjects[gr]; ok {
+	if same, ok := storageAliases[gr]; ok {
 		gr = same
 	}
 	in := &k.stored
 	if _, ok := table[gr]; !ok {
-		in = &k.sent
+		in = &k.requestOnly
 	}
 	i := slices.IndexFunc(*in, func(o kind.Resource) bool { return o.Group == gr.Group && o.Plural == plural })
 	switch {
@@ -109,7 +109,7 @@ func newResource(gv schema.GroupVersion, r metav1.APIResource) kind.Resource {
 	res.ReturnsDeleted = rules.returnsDeleted
 	res.Field = func(label string) (kind.Field, error) { return field(gvk, label) }
 	res.Rules = kind.NewRules(gv.WithResource(r.Name), func() *kind.Code {
-		return &kind.Code{Codec: codec(gvk), Strategy: rules.main, Below: rules.below, Allocate: rules.allocate, Types: typesOf(gv)}
+		return &kind.Code{Codec: codec(gvk), Strategy: rules.main, Below: rules.subresources, Allocate: rules.allocate, Types: typesOf(gv)}
 	})
 	return res
 }

@@ -22,9 +22,9 @@ import (
 // allocate gives a Service its addresses and ports, by the code of Kubernetes'
 // storage of Services. That gets no store: which are taken, it is told.
 func allocate(ctx context.Context, service, old runtime.Object, taken []string) error {
-	given := &handedOut{taken: slices.Clone(taken)}
-	rest, _, _, err := services.NewREST(storedIn(nil), api.IPv4Protocol,
-		map[api.IPFamily]ipallocator.Interface{api.IPv4Protocol: addresses{handedOut: given}}, ports{handedOut: given}, nil, nil, nil)
+	given := &allocations{taken: slices.Clone(taken)}
+	rest, _, _, err := services.NewREST(restOptions(nil), api.IPv4Protocol,
+		map[api.IPFamily]ipallocator.Interface{api.IPv4Protocol: ipAllocator{allocations: given}}, portAllocator{allocations: given}, nil, nil, nil)
 	if err != nil {
 		return err
 	}
@@ -36,7 +36,7 @@ func allocate(ctx context.Context, service, old runtime.Object, taken []string) 
 	return err
 }
 
-func storedIn(store storage.Interface) generic.RESTOptions {
+func restOptions(store storage.Interface) generic.RESTOptions {
 	return generic.RESTOptions{ResourcePrefix: "any", StorageConfig: &storagebackend.ConfigForResource{},
 		Decorator: func(*storagebackend.ConfigForResource, string, func(runtime.Object) (string, error), func() runtime.Object, func() runtime.Object,
 			storage.AttrFunc, storage.IndexerFuncs, *cache.Indexers) (storage.Interface, factory.DestroyFunc, error) {
@@ -45,9 +45,9 @@ func storedIn(store storage.Interface) generic.RESTOptions {
 }
 
 // handedOut are addresses and ports that Services have.
-type handedOut struct{ taken []string }
+type allocations struct{ taken []string }
 
-func (h *handedOut) take(what string) bool {
+func (h *allocations) take(what string) bool {
 	if slices.Contains(h.taken, what) {
 		return false
 	}
@@ -58,19 +58,19 @@ func (h *handedOut) take(what string) bool {
 // addresses hands out the lowest free one from 10.0.0.2 on: the first is that of the
 // API server. Whoever asks for an address gets it from any range, as stories come
 // from clusters with ranges of their own.
-type addresses struct {
+type ipAllocator struct {
 	ipallocator.Interface
-	*handedOut
+	*allocations
 }
 
-func (a addresses) Allocate(ip net.IP) error {
+func (a ipAllocator) Allocate(ip net.IP) error {
 	if !a.take(ip.String()) {
 		return ipallocator.ErrAllocated
 	}
 	return nil
 }
 
-func (a addresses) AllocateNext() (net.IP, error) {
+func (a ipAllocator) AllocateNext() (net.IP, error) {
 	for n := 2; n < 1<<16; n++ {
 		if ip := net.IPv4(10, 0, byte(n>>8), byte(n)); a.take(ip.String()) {
 			return ip, nil
@@ -79,17 +79,17 @@ func (a addresses) AllocateNext() (net.IP, error) {
 	return nil, ipallocator.ErrFull
 }
 
-func (addresses) Release(net.IP) error { return nil }
+func (ipAllocator) Release(net.IP) error { return nil }
 
 // ports hands out the lowest free one of the nodes.
-type ports struct {
+type portAllocator struct {
 	portallocator.Interface
-	*handedOut
+	*allocations
 }
 
 const firstPort, lastPort = 30000, 32767
 
-func (p ports) Allocate(port int) error {
+func (p portAllocator) Allocate(port int) error {
 	switch {
 	case port < firstPort || port > lastPort:
 		return &portallocator.ErrNotInRange{ValidPorts: "30000-32767"}
@@ -99,7 +99,7 @@ func (p ports) Allocate(port int) error {
 	return nil
 }
 
-func (p ports) AllocateNext() (int, error) {
+func (p portAllocator) AllocateNext() (int, error) {
 	for port := firstPort; port <= lastPort; port++ {
 		if p.take(strconv.Itoa(port)) {
 			return port, nil
@@ -108,4 +108,4 @@ func (p ports) AllocateNext() (int, error) {
 	return 0, portallocator.ErrFull
 }
 
-func (ports) Release(int) error { return nil }
+func (portAllocator) Release(int) error { return nil }

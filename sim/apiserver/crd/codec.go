@@ -18,23 +18,23 @@ import (
 
 // A codec completes content by the schema of its version, if it has one.
 type codec struct {
-	gvk    schema.GroupVersionKind
-	schema *structuralschema.Structural
-	fits   func() runtime.Object // the Go type that content must fit, if any
-	broken error                 // why nothing can be decoded
+	gvk       schema.GroupVersionKind
+	schema    *structuralschema.Structural
+	goType    func() runtime.Object // the Go type that content must fit, if any
+	schemaErr error                 // why nothing can be decoded
 }
 
-func (c codec) refuse(err error) error {
+func (c codec) decodeError(err error) error {
 	return apierrors.NewBadRequest(fmt.Sprintf("%s in version %q cannot be handled as a %s: %v", c.gvk.Kind, c.gvk.Version, c.gvk.Kind, err))
 }
 
 // Decode implements kind.Codec.
 func (c codec) Decode(content map[string]any) (runtime.Object, error) {
-	if c.broken != nil {
-		return nil, c.broken
+	if c.schemaErr != nil {
+		return nil, c.schemaErr
 	}
-	if c.fits != nil {
-		if _, err := kind.Typed(content, c.fits); err != nil {
+	if c.goType != nil {
+		if _, err := kind.Typed(content, c.goType); err != nil {
 			return nil, err
 		}
 	}
@@ -48,14 +48,14 @@ func (c codec) Decode(content map[string]any) (runtime.Object, error) {
 func (c codec) complete(content map[string]any) error {
 	meta, found, err := objectmeta.GetObjectMeta(content, false)
 	if err != nil {
-		return c.refuse(err)
+		return c.decodeError(err)
 	}
 	if c.schema != nil {
 		defaulting.PruneNonNullableNullsWithoutDefaults(content, c.schema)
 		defaulting.Default(content, c.schema)
 		pruning.Prune(content, c.schema, true)
 		if err := objectmeta.Coerce(nil, content, c.schema, true, false); err != nil {
-			return c.refuse(err)
+			return c.decodeError(err)
 		}
 	}
 	if found {

@@ -24,14 +24,14 @@ import (
 
 // definitions are the rules for the definitions themselves: they refuse schemas that
 // are not structural and CEL rules that do not compile or cost too much.
-var definitions = sync.OnceValue(func() *kind.Rules {
+var crdRules = sync.OnceValue(func() *kind.Rules {
 	all := builtin.Resources()
 	return all[slices.IndexFunc(all, func(r kind.Resource) bool { return r.Kind == "CustomResourceDefinition" })].Rules
 })
 
 // made are the kinds made so far, by the state of their definition: compiling a
 // schema takes much longer than a run.
-var made sync.Map // of the ID of a kind.State to kind.Resource
+var kindCache sync.Map // of the ID of a kind.State to kind.Resource
 
 // Define gives the kind that a definition is of. Its stored version is the one that
 // objects are kept in; all others that are served are views of it.
@@ -52,12 +52,12 @@ func define(content map[string]any) (kind.Resource, map[string]any, error) {
 			known[part] = meta[part]
 		}
 	}
-	state, err := definitions().Create(map[string]any{"apiVersion": content["apiVersion"], "kind": content["kind"],
+	state, err := crdRules().Create(map[string]any{"apiVersion": content["apiVersion"], "kind": content["kind"],
 		"metadata": known, "spec": content["spec"]}, nil)
 	if err != nil {
 		return kind.Resource{}, nil, err
 	}
-	if known, ok := made.Load(state.ID); ok {
+	if known, ok := kindCache.Load(state.ID); ok {
 		return known.(kind.Resource), state.Content, nil
 	}
 	if size := len(kind.AppendJSON(nil, state.Content)); size > maxSize {
@@ -69,7 +69,7 @@ func define(content map[string]any) (kind.Resource, map[string]any, error) {
 	}
 	r, err := resourceOf(d, func() (*definition, error) { return d, nil })
 	if err == nil {
-		made.Store(state.ID, r)
+		kindCache.Store(state.ID, r)
 	}
 	return r, state.Content, err
 }
@@ -105,7 +105,7 @@ func resourceOf(d *definition, whole func() (*definition, error)) (kind.Resource
 		}
 		return builder.BuildOpenAPIV3(d, stored.Name, builder.Options{})
 	}
-	r.Definition = sync.OnceValue(func() map[string]any { return shown(whole) })
+	r.Definition = sync.OnceValue(func() map[string]any { return acceptedCRD(whole) })
 	r.Rules = kind.NewRules(r.GVK().GroupVersion().WithResource(r.Plural), func() *kind.Code { return codeOf(&r, whole) })
 	for i := range served {
 		if served[i].Name != stored.Name {
@@ -116,7 +116,7 @@ func resourceOf(d *definition, whole func() (*definition, error)) (kind.Resource
 }
 
 // shown is a definition as an object that a server has accepted.
-func shown(whole func() (*definition, error)) map[string]any {
+func acceptedCRD(whole func() (*definition, error)) map[string]any {
 	d, err := whole()
 	if err != nil {
 		return map[string]any{}

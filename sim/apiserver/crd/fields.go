@@ -40,8 +40,8 @@ func Tidy(content map[string]any) (map[string]any, error) {
 // An inspection compares a definition with its Go type. A strict decoder would stop
 // at 100 fields, vendors' too, and not say in which item of a list a type is wrong.
 type inspection struct {
-	unknown []unknownField
-	misfits field.ErrorList
+	unknown    []unknownField
+	typeErrors field.ErrorList
 }
 
 type unknownField struct {
@@ -67,7 +67,7 @@ func inspect(content map[string]any) (in inspection) {
 }
 
 // shapes are what people call the types.
-var shapes = map[reflect.Kind]string{reflect.Bool: "true or false", reflect.String: "a text", reflect.Slice: "a list",
+var typeNames = map[reflect.Kind]string{reflect.Bool: "true or false", reflect.String: "a text", reflect.Slice: "a list",
 	reflect.Map: "a mapping", reflect.Struct: "a mapping", reflect.Int32: "a number", reflect.Int64: "a number", reflect.Float64: "a number"}
 
 func (in *inspection) value(v any, t reflect.Type, path *field.Path) {
@@ -78,8 +78,8 @@ func (in *inspection) value(v any, t reflect.Type, path *field.Path) {
 	if v == nil || t == reflect.TypeFor[[]byte]() || reflect.PointerTo(t).Implements(reflect.TypeFor[json.Unmarshaler]()) {
 		return
 	}
-	if want, found := shapes[t.Kind()], shapes[reflect.TypeOf(v).Kind()]; want != found {
-		in.misfits = append(in.misfits, field.TypeInvalid(path, field.OmitValueType{}, fmt.Sprintf("want %s, found %s", want, found)))
+	if want, found := typeNames[t.Kind()], typeNames[reflect.TypeOf(v).Kind()]; want != found {
+		in.typeErrors = append(in.typeErrors, field.TypeInvalid(path, field.OmitValueType{}, fmt.Sprintf("want %s, found %s", want, found)))
 		return
 	}
 	switch v := v.(type) {
@@ -98,14 +98,14 @@ func (in *inspection) mapping(m map[string]any, t reflect.Type, path *field.Path
 			in.value(m[name], t.Elem(), path.Key(name))
 		} else if inner := fieldsOf(t)[name]; inner != nil {
 			in.value(m[name], inner, path.Child(name))
-		} else if !isVendors(name) {
+		} else if !isVendorExtension(name) {
 			in.unknown = append(in.unknown, unknownField{m, path, name})
 		}
 	}
 }
 
 // isVendors says that a field is for somebody's own tools, as x-examples is.
-func isVendors(name string) bool {
+func isVendorExtension(name string) bool {
 	return strings.HasPrefix(name, "x-") && !strings.HasPrefix(name, "x-kubernetes-")
 }
 

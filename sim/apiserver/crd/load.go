@@ -51,14 +51,14 @@ func Skim(text []byte) []kind.Resource {
 }
 
 type loader struct {
-	found    []kind.Resource
-	places   map[string]defined // by the names of the definitions
-	patches  []patch
-	problems []error
-	flaws    []error // are refused too, but each kind is known in spite of them
+	found        []kind.Resource
+	places       map[string]loadedCRD // by the names of the definitions
+	patches      []patch
+	problems     []error
+	strictErrors []error // are refused too, but each kind is known in spite of them
 }
 
-type defined struct {
+type loadedCRD struct {
 	kind  kind.Resource
 	place string // in its text, line:column
 	whole []byte // the definition as JSON
@@ -78,22 +78,22 @@ func (l *loader) result() ([]kind.Resource, error) {
 	for _, p := range l.patches {
 		if _, whole := l.places[manifest.Value(manifest.Value(p.node, "metadata"), "name").Value]; !whole {
 			_, err := l.define(p.file, p.node)
-			l.refuse(p.file, p.node, err)
+			l.report(p.file, p.node, err)
 		}
 	}
-	if err := errors.Join(append(l.flaws, l.problems...)...); err != nil {
+	if err := errors.Join(append(l.strictErrors, l.problems...)...); err != nil {
 		return nil, err
 	}
 	return l.found, nil
 }
 
 func (l *loader) read(file string, text []byte) {
-	all, known := recall(text)
+	all, known := readCache(text)
 	if !known {
-		before := len(l.flaws) + len(l.problems) + len(l.patches)
+		before := len(l.strictErrors) + len(l.problems) + len(l.patches)
 		all = l.parse(file, text)
-		if len(l.flaws)+len(l.problems)+len(l.patches) == before {
-			remember(text, all)
+		if len(l.strictErrors)+len(l.problems)+len(l.patches) == before {
+			writeCache(text, all)
 		}
 	}
 	for _, d := range all {
@@ -101,7 +101,7 @@ func (l *loader) read(file string, text []byte) {
 	}
 }
 
-func (l *loader) add(file string, d defined) {
+func (l *loader) add(file string, d loadedCRD) {
 	name, here := d.kind.Plural+"."+d.kind.Group, strings.TrimPrefix(file+":"+d.place, ":")
 	if other, twice := l.places[name]; twice {
 		if !bytes.Equal(d.whole, other.whole) { // manifests of an installation repeat them
@@ -112,18 +112,18 @@ func (l *loader) add(file string, d defined) {
 	for i := range l.found {
 		if other := &l.found[i]; other.Kind == d.kind.Kind && other.Group == d.kind.Group {
 			first := other.Plural + "." + other.Group
-			l.flaws = append(l.flaws, fmt.Errorf("%s: %s has the kind %s, as %s at %s has: leave one out", here, name, other.Kind, first, l.places[first].place))
+			l.strictErrors = append(l.strictErrors, fmt.Errorf("%s: %s has the kind %s, as %s at %s has: leave one out", here, name, other.Kind, first, l.places[first].place))
 		}
 	}
 	if l.places == nil {
-		l.places = map[string]defined{}
+		l.places = map[string]loadedCRD{}
 	}
 	d.place = here
 	l.places[name] = d
 	l.found = append(l.found, d.kind)
 }
 
-func (l *loader) parse(file string, text []byte) (all []defined) {
+func (l *loader) parse(file string, text []byte) (all []loadedCRD) {
 	objects, err := manifest.Objects(file, text)
 	for _, node := range objects {
 		if k := manifest.Value(node, "kind"); k == nil || k.Value != "CustomResourceDefinition" {
@@ -135,20 +135,20 @@ func (l *loader) parse(file string, text []byte) (all []defined) {
 		}
 		d, err := l.define(file, node)
 		if err != nil {
-			l.refuse(file, node, err)
+			l.report(file, node, err)
 			continue
 		}
 		all = append(all, d)
 	}
 	if err != nil {
-		l.misread(file, text, err)
+		l.reportSyntaxError(file, text, err)
 	}
 	return all
 }
 
 // misread notes that a text is no YAML. Charts have many such files beside their
 // definitions.
-func (l *loader) misread(file string, text []byte, err error) {
+func (l *loader) reportSyntaxError(file string, text []byte, err error) {
 	template := bytes.Contains(text, []byte("{{"))
 	switch {
 	case template && bytes.Contains(text, []byte("kind: CustomResourceDefinition")):
@@ -158,46 +158,46 @@ func (l *loader) misread(file string, text []byte, err error) {
 	}
 }
 
-func (l *loader) define(file string, node *yaml.Node) (defined, error) {
+func (l *loader) define(file string, node *yaml.Node) (loadedCRD, error) {
 	content, err := manifest.Content(node)
 	if err != nil {
-		return defined{}, err
+		return loadedCRD{}, err
 	}
 	found := inspect(content)
-	l.noteFlaws(file, node, content, found.unknown)
+	l.checkStrict(file, node, content, found.unknown)
 	r, whole, err := define(content)
-	if err != nil && len(found.misfits) > 0 {
-		err = apierrors.NewInvalid(schema.GroupKind{}, "", found.misfits)
+	if err != nil && len(found.typeErrors) > 0 {
+		err = apierrors.NewInvalid(schema.GroupKind{}, "", found.typeErrors)
 	}
-	return defined{r, manifest.Place("", node), kind.AppendJSON(nil, whole)}, err
+	return loadedCRD{r, manifest.Place("", node), kind.AppendJSON(nil, whole)}, err
 }
 
 // noteFlaws notes what kubectl refuses before any rule is asked.
-func (l *loader) noteFlaws(file string, node *yaml.Node, content map[string]any, unknown []unknownField) {
+func (l *loader) checkStrict(file string, node *yaml.Node, content map[string]any, unknown []unknownField) {
 	if given, _ := content["apiVersion"].(string); given != apiVersion {
-		l.flaws = append(l.flaws, fmt.Errorf("%s: apiVersion: want %s, found %q: servers take no other since Kubernetes 1.22",
+		l.strictErrors = append(l.strictErrors, fmt.Errorf("%s: apiVersion: want %s, found %q: servers take no other since Kubernetes 1.22",
 			manifest.Place(file, manifest.At(node, "apiVersion")), apiVersion, given))
 		return // it has other fields
 	}
 	for _, f := range unknown {
-		l.flaws = append(l.flaws, fmt.Errorf("%s: unknown field %q: correct its name, or leave it out", manifest.Place(file, f.at(node)), f.path.Child(f.name)))
+		l.strictErrors = append(l.strictErrors, fmt.Errorf("%s: unknown field %q: correct its name, or leave it out", manifest.Place(file, f.at(node)), f.path.Child(f.name)))
 	}
 }
 
 // refuse names each problem at its own place.
-func (l *loader) refuse(file string, node *yaml.Node, err error) {
+func (l *loader) report(file string, node *yaml.Node, err error) {
 	status, ok := errors.AsType[*apierrors.StatusError](err)
 	if !ok || status.ErrStatus.Details == nil || len(status.ErrStatus.Details.Causes) == 0 {
 		l.problems = append(l.problems, fmt.Errorf("%s: %w", manifest.Place(file, node), err))
 		return
 	}
 	for _, c := range status.ErrStatus.Details.Causes {
-		field := asWritten.Replace(c.Field)
+		field := externalFieldPaths.Replace(c.Field)
 		l.problems = append(l.problems, fmt.Errorf("%s: %s: %s", manifest.Place(file, manifest.At(node, field)), field, c.Message))
 	}
 }
 
 // asWritten names fields as a definition has them: rules see what all versions have
 // in common above them.
-var asWritten = strings.NewReplacer("spec.validation.", "spec.versions[0].schema.", "spec.subresources", "spec.versions[0].subresources",
+var externalFieldPaths = strings.NewReplacer("spec.validation.", "spec.versions[0].schema.", "spec.subresources", "spec.versions[0].subresources",
 	"spec.additionalPrinterColumns", "spec.versions[0].additionalPrinterColumns")

@@ -18,7 +18,7 @@ import (
 // decoded when an object of its kind is first written.
 
 // A note is an entry of the first line.
-type note struct {
+type cacheEntry struct {
 	Place   string
 	Outline *definition
 	Size    int // of the whole definition
@@ -26,8 +26,8 @@ type note struct {
 
 // worthIt is how long a text must be to be kept, and keepFor how long it is.
 const (
-	worthIt = 2 << 10
-	keepFor = 30 * 24 * time.Hour
+	minCachedSize = 2 << 10
+	cacheTTL      = 30 * 24 * time.Hour
 )
 
 // started is when the program did, for the age of files.
@@ -35,7 +35,7 @@ var started = time.Now() //nolint:forbidigo // nothing in a run depends on it
 
 // notes is the folder for what this program found good: another build may have
 // other rules. It is empty where there is none, and nothing is kept then.
-func notes() string {
+func cacheDir() string {
 	base, err := os.UserCacheDir()
 	program, err2 := os.Executable()
 	if err != nil || err2 != nil {
@@ -48,19 +48,19 @@ func notes() string {
 	return filepath.Join(base, "vmreplay", "crds", fmt.Sprintf("%x-%x", build.ModTime().UnixNano(), build.Size()))
 }
 
-func noteOf(text []byte) string {
+func cachePath(text []byte) string {
 	sum := sha256.Sum256(text)
-	return filepath.Join(notes(), hex.EncodeToString(sum[:16]))
+	return filepath.Join(cacheDir(), hex.EncodeToString(sum[:16]))
 }
 
 // recall gives the definitions of a text, if it is known.
-func recall(text []byte) (all []defined, known bool) {
-	if len(text) < worthIt || notes() == "" {
+func readCache(text []byte) (all []loadedCRD, known bool) {
+	if len(text) < minCachedSize || cacheDir() == "" {
 		return nil, false
 	}
-	kept, err := os.ReadFile(noteOf(text))
+	kept, err := os.ReadFile(cachePath(text))
 	first, rest, _ := bytes.Cut(kept, []byte("\n"))
-	var entries []note
+	var entries []cacheEntry
 	if err != nil || json.Unmarshal(first, &entries) != nil {
 		return nil, false
 	}
@@ -74,17 +74,17 @@ func recall(text []byte) (all []defined, known bool) {
 		if err != nil {
 			return nil, false
 		}
-		all = append(all, defined{r, n.Place, whole})
+		all = append(all, loadedCRD{r, n.Place, whole})
 	}
 	return all, true
 }
 
 // remember keeps the definitions of a text. Nothing is lost where that fails.
-func remember(text []byte, all []defined) {
-	if len(text) < worthIt || notes() == "" {
+func writeCache(text []byte, all []loadedCRD) {
+	if len(text) < minCachedSize || cacheDir() == "" {
 		return
 	}
-	entries, wholes := []note{}, []byte{}
+	entries, wholes := []cacheEntry{}, []byte{}
 	for _, d := range all {
 		outline := new(definition)
 		if json.Unmarshal(d.whole, outline) != nil {
@@ -93,15 +93,15 @@ func remember(text []byte, all []defined) {
 		for i := range outline.Spec.Versions {
 			outline.Spec.Versions[i].Schema = nil
 		}
-		entries = append(entries, note{d.place, outline, len(d.whole)})
+		entries = append(entries, cacheEntry{d.place, outline, len(d.whole)})
 		wholes = append(wholes, d.whole...)
 	}
 	first, err := json.Marshal(entries)
-	if err != nil || os.MkdirAll(notes(), 0o755) != nil {
+	if err != nil || os.MkdirAll(cacheDir(), 0o755) != nil {
 		return
 	}
-	forget()
-	path := noteOf(text)
+	pruneCache()
+	path := cachePath(text)
 	fresh := fmt.Sprintf("%s.%d", path, os.Getpid())
 	if os.WriteFile(fresh, append(append(first, '\n'), wholes...), 0o644) == nil {
 		_ = os.Rename(fresh, path)
@@ -109,11 +109,11 @@ func remember(text []byte, all []defined) {
 }
 
 // forget deletes what was kept long ago, for programs that may be gone.
-var forget = sync.OnceFunc(func() {
-	builds := filepath.Dir(notes())
+var pruneCache = sync.OnceFunc(func() {
+	builds := filepath.Dir(cacheDir())
 	entries, err := os.ReadDir(builds)
 	for _, e := range entries {
-		if info, infoErr := e.Info(); err == nil && infoErr == nil && info.ModTime().Add(keepFor).Before(started) {
+		if info, infoErr := e.Info(); err == nil && infoErr == nil && info.ModTime().Add(cacheTTL).Before(started) {
 			_ = os.RemoveAll(filepath.Join(builds, e.Name()))
 		}
 	}

@@ -29,7 +29,7 @@ func RulesOf(r *kind.Resource) *kind.Rules {
 		status = &apiextensions.CustomResourceSubresourceStatus{}
 	}
 	strategy := customresource.NewStrategy(crdserverscheme.NewUnstructuredObjectTyper(), r.Namespaced, r.GVK(), nil, nil, nil, status, nil, nil)
-	code := &kind.Code{Codec: codec{gvk: r.GVK(), fits: r.New}, Strategy: strategy, Types: managedfields.NewDeducedTypeConverter}
+	code := &kind.Code{Codec: codec{gvk: r.GVK(), goType: r.New}, Strategy: strategy, Types: managedfields.NewDeducedTypeConverter}
 	if r.Status {
 		code.Below = map[string]rest.RESTUpdateStrategy{"status": customresource.NewStatusStrategy(strategy)}
 	}
@@ -47,7 +47,7 @@ func codeOf(r *kind.Resource, whole func() (*definition, error)) *kind.Code {
 		}
 	}
 	code := *RulesOf(r).Code()
-	code.Codec = codec{broken: apierrors.NewInternalError(fmt.Errorf("the schema of %s.%s cannot be served: %w", r.Plural, r.Group, err))}
+	code.Codec = codec{schemaErr: apierrors.NewInternalError(fmt.Errorf("the schema of %s.%s cannot be served: %w", r.Plural, r.Group, err))}
 	return &code
 }
 

@@ -51,10 +51,10 @@ verdicts:
   green: [none]
 `
 
-func labelledStory(t *testing.T) *sim.Story {
+func labelledScenario(t *testing.T) *sim.Story {
 	t.Helper()
 	files := fstest.MapFS{"labelled.yaml": {Data: []byte(labelled)}}
-	simulator, err := sim.New(sim.Pack{Name: "toy", Controllers: []sim.Subject{labeller(onConfig)}})
+	simulator, err := sim.New(sim.Pack{Name: "toy", Controllers: []sim.Subject{labeller(configClient)}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -70,12 +70,12 @@ func labelledStory(t *testing.T) *sim.Story {
 }
 
 // behindRoute is the clientset of a unit test, behind the gate.
-func behindRoute(env *lockstep.Env) (kubernetes.Interface, error) {
+func routedClient(env *lockstep.Env) (kubernetes.Interface, error) {
 	c := kubefake.NewClientset()
 	return c, fake.Route(&c.Fake, sim.RESTConfig(env), scheme.Scheme)
 }
 
-func onConfig(env *lockstep.Env) (kubernetes.Interface, error) {
+func configClient(env *lockstep.Env) (kubernetes.Interface, error) {
 	return kubernetes.NewForConfig(sim.RESTConfig(env))
 }
 
@@ -123,9 +123,9 @@ func label(ctx context.Context, client kubernetes.Interface, name string) error 
 	return err
 }
 
-func play(t *testing.T, clientOf func(*lockstep.Env) (kubernetes.Interface, error), schedule ...engine.Fault) *sim.Result {
+func run(t *testing.T, clientOf func(*lockstep.Env) (kubernetes.Interface, error), schedule ...engine.Fault) *sim.Result {
 	t.Helper()
-	return sim.Run(t, labelledStory(t), "none", sim.Options{Seed: 1, Schedule: schedule, Subjects: []sim.Subject{labeller(clientOf)}})
+	return sim.Run(t, labelledScenario(t), "none", sim.Options{Seed: 1, Schedule: schedule, Subjects: []sim.Subject{labeller(clientOf)}})
 }
 
 func pointsOf(r *sim.Result) []string {
@@ -151,7 +151,7 @@ func TestReplayInABubble(t *testing.T) {
 		{"an update fails", []engine.Fault{failure}, 2},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			one, two := play(t, behindRoute, c.schedule...), play(t, behindRoute, c.schedule...)
+			one, two := run(t, routedClient, c.schedule...), run(t, routedClient, c.schedule...)
 			if one.Red() || len(one.Unapplied) > 0 {
 				t.Fatalf("want green and all of the schedule applied, found %v and %v", one.Checks, one.Unapplied)
 			}
@@ -167,7 +167,7 @@ func TestReplayInABubble(t *testing.T) {
 			if n != c.updates {
 				t.Errorf("want %d updates of b, found %d in %v", c.updates, n, pointsOf(one))
 			}
-			if diff := cmp.Diff(pointsOf(play(t, onConfig, c.schedule...)), pointsOf(one)); diff != "" {
+			if diff := cmp.Diff(pointsOf(run(t, configClient, c.schedule...)), pointsOf(one)); diff != "" {
 				t.Errorf("decisions on a rest.Config (-) and behind a route (+):\n%s", diff)
 			}
 			if !slices.ContainsFunc(pointsOf(one), func(p string) bool { return strings.Contains(p, "deliver Pod default/b ADDED #1") }) {

@@ -12,7 +12,7 @@ import (
 
 // inOrder sorts what is wrong with an object: some rules go over maps, and runs must
 // be equal.
-func inOrder(err error) error {
+func sortCauses(err error) error {
 	status, ok := errors.AsType[*apierrors.StatusError](err)
 	if !ok || status.ErrStatus.Details == nil || len(status.ErrStatus.Details.Causes) < 2 {
 		return err

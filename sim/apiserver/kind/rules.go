@@ -29,9 +29,9 @@ type Rules struct {
 	resource schema.GroupVersionResource
 	code     func() *Code
 
-	results recent.Memo[write, Result]
-	states  recent.Memo[recent.Hash, *State]
-	fitting recent.Memo[recent.Hash, struct{}]
+	results    recent.Memo[write, Result]
+	states     recent.Memo[recent.Hash, *State]
+	fitResults recent.Memo[recent.Hash, struct{}]
 }
 
 // Code is what Kubernetes has for a kind.
@@ -101,7 +101,7 @@ func (w *Warnings) AddWarning(_, text string) {
 func (r *Rules) State(content map[string]any) *State {
 	which := Identify(content)
 	state, _ := r.states.Get(which, func() (*State, error) {
-		return &State{Content: bare(content), ID: which, TellsTime: tellsTime(content)}, nil
+		return &State{Content: withoutRunMetadata(content), ID: which, TellsTime: containsNow(content)}, nil
 	})
 	return state
 }
@@ -113,12 +113,12 @@ func (r *Rules) Create(content map[string]any, taken []string) (Result, error) {
 	if code.Strategy == nil {
 		return Result{State: r.State(content)}, nil
 	}
-	return r.remember(write{next: Identify(content), taken: strings.Join(taken, " ")}, content, nil, func(warnings *Warnings) (runtime.Object, error) {
+	return r.cached(write{next: Identify(content), taken: strings.Join(taken, " ")}, content, nil, func(warnings *Warnings) (runtime.Object, error) {
 		object, accessor, err := r.decode(content)
 		if err != nil {
 			return nil, err
 		}
-		accessor.SetCreationTimestamp(someTime)
+		accessor.SetCreationTimestamp(fixedCreationTime)
 		ctx := warning.WithWarningRecorder(r.context(accessor, "create", ""), warnings)
 		if code.Allocate != nil {
 			if err := code.Allocate(ctx, object, nil, taken); err != nil {
@@ -141,7 +141,7 @@ func (r *Rules) Update(content map[string]any, old *State, subresource string, t
 		strategy = code.Below[subresource]
 	}
 	this := write{subresource: subresource, next: Identify(content), old: old.ID, taken: strings.Join(taken, " ")}
-	return r.remember(this, content, old.Content, func(warnings *Warnings) (runtime.Object, error) {
+	return r.cached(this, content, old.Content, func(warnings *Warnings) (runtime.Object, error) {
 		object, accessor, err := r.decode(content)
 		if err != nil {
 			return nil, err
@@ -151,7 +151,7 @@ func (r *Rules) Update(content map[string]any, old *State, subresource string, t
 			return nil, err
 		}
 		for _, a := range []metav1.Object{accessor, accessorBefore} {
-			a.SetCreationTimestamp(someTime)
+			a.SetCreationTimestamp(fixedCreationTime)
 			a.SetResourceVersion("1") // which one is the store's concern
 		}
 		ctx := warning.WithWarningRecorder(r.context(accessorBefore, "update", subresource), warnings)
@@ -165,10 +165,10 @@ func (r *Rules) Update(content map[string]any, old *State, subresource string, t
 }
 
 // someTime is when all objects were made as far as rules can see.
-var someTime = metav1.Unix(0, 0)
+var fixedCreationTime = metav1.Unix(0, 0)
 
 func (r *Rules) decode(content map[string]any) (runtime.Object, metav1.Object, error) {
-	object, err := r.code().Codec.Decode(bare(content))
+	object, err := r.code().Codec.Decode(withoutRunMetadata(content))
 	if err != nil {
 		return nil, nil, err
 	}
@@ -176,18 +176,18 @@ func (r *Rules) decode(content map[string]any) (runtime.Object, metav1.Object, e
 	return object, accessor, err
 }
 
-func (r *Rules) remember(this write, content, old map[string]any, apply func(*Warnings) (runtime.Object, error)) (Result, error) {
+func (r *Rules) cached(this write, content, old map[string]any, apply func(*Warnings) (runtime.Object, error)) (Result, error) {
 	return r.results.Get(this, func() (made Result, _ error) {
 		object, err := apply(&made.Warnings)
 		if err != nil {
-			return Result{}, inOrder(err)
+			return Result{}, sortCauses(err)
 		}
 		stored, err := r.code().Codec.Encode(object)
 		if err != nil {
 			return Result{}, err
 		}
-		stored = bare(stored)
-		untime(stored, content, old)
+		stored = withoutRunMetadata(stored)
+		maskWallClock(stored, content, old)
 		slices.Sort(made.Warnings) // some come out of maps
 		made.State = r.State(stored)
 		return made, nil
@@ -207,8 +207,8 @@ func (r *Rules) Fits(content map[string]any) error {
 	if codec == nil {
 		return nil
 	}
-	_, err := r.fitting.Get(Identify(content), func() (struct{}, error) {
-		_, err := codec.Decode(bare(content))
+	_, err := r.fitResults.Get(Identify(content), func() (struct{}, error) {
+		_, err := codec.Decode(withoutRunMetadata(content))
 		return struct{}{}, err
 	})
 	return err
@@ -230,7 +230,7 @@ func (r *Rules) context(object metav1.Object, verb, subresource string) context.
 
 // untime replaces the times that rules read off the wall clock by Now: a run has
 // a clock of its own. Those are in nothing that the rules were given.
-func untime(stored any, given ...any) {
+func maskWallClock(stored any, given ...any) {
 	known := map[any]bool{}
 	eachTime(given, func(in map[string]any, key string) { known[in[key]] = true })
 	eachTime(stored, func(in map[string]any, key string) {
@@ -240,7 +240,7 @@ func untime(stored any, given ...any) {
 	})
 }
 
-func tellsTime(content any) (found bool) {
+func containsNow(content any) (found bool) {
 	eachTime(content, func(in map[string]any, key string) { found = found || in[key] == Now })
 	return found
 }
@@ -249,7 +249,7 @@ func eachTime(content any, do func(in map[string]any, key string)) {
 	switch x := content.(type) {
 	case map[string]any:
 		for key, value := range x {
-			if _, isText := value.(string); isText && clocks[key] {
+			if _, isText := value.(string); isText && timeFields[key] {
 				do(x, key)
 				continue
 			}
@@ -263,4 +263,4 @@ func eachTime(content any, do func(in map[string]any, key string)) {
 }
 
 // clocks are the fields that rules write times into.
-var clocks = map[string]bool{"lastTransitionTime": true, "lastUpdateTime": true, "lastPhaseTransitionTime": true, "timeAdded": true}
+var timeFields = map[string]bool{"lastTransitionTime": true, "lastUpdateTime": true, "lastPhaseTransitionTime": true, "timeAdded": true}

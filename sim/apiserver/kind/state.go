@@ -60,10 +60,10 @@ func Typed(content map[string]any, empty func() runtime.Object) (runtime.Object,
 }
 
 // Identify gives the hash of content, whose own metadata does not count.
-func Identify(content map[string]any) recent.Hash { return recent.Content(bare(content)) }
+func Identify(content map[string]any) recent.Hash { return recent.Content(withoutRunMetadata(content)) }
 
 // bare is content without its own metadata.
-func bare(content map[string]any) map[string]any {
+func withoutRunMetadata(content map[string]any) map[string]any {
 	meta, _ := content["metadata"].(map[string]any)
 	lacksAll := true
 	for _, key := range Own {

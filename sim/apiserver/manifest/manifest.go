@@ -45,7 +45,7 @@ func Objects(file string, text []byte) (all []*yaml.Node, err error) {
 	}
 	for _, document := range documents {
 		if document.ShortTag() != "!!null" {
-			all = append(all, unlisted(document)...)
+			all = append(all, flattenLists(document)...)
 		}
 	}
 	return all, err
@@ -93,20 +93,20 @@ func Alias(text []byte, err error) (line, column int) {
 	return 1 + bytes.Count(text[:at[3]], []byte("\n")), 1 + utf8.RuneCount(text[at[2]:at[3]])
 }
 
-func unlisted(node *yaml.Node) (all []*yaml.Node) {
+func flattenLists(node *yaml.Node) (all []*yaml.Node) {
 	k, items := Value(node, "kind"), Value(node, "items")
 	if k == nil || items == nil || !strings.HasSuffix(k.Value, "List") {
 		return []*yaml.Node{node}
 	}
 	for _, item := range items.Content {
-		all = append(all, unlisted(item)...)
+		all = append(all, flattenLists(item)...)
 	}
 	return all
 }
 
 // Content is an object as decoded JSON.
 func Content(node *yaml.Node) (content map[string]any, err error) {
-	asKubectlReads(node)
+	resolveYAML11Booleans(node)
 	var decoded map[string]any
 	if err := node.Decode(&decoded); err != nil {
 		return nil, err
@@ -119,9 +119,9 @@ func Content(node *yaml.Node) (content map[string]any, err error) {
 }
 
 // asKubectlReads makes booleans of the words that were some in YAML 1.1.
-func asKubectlReads(node *yaml.Node) {
+func resolveYAML11Booleans(node *yaml.Node) {
 	for i, child := range node.Content {
-		asKubectlReads(child)
+		resolveYAML11Booleans(child)
 		if node.Kind == yaml.MappingNode && i%2 == 0 && child.Tag == "!!bool" {
 			child.Tag = "!!str"
 		}

@@ -11,7 +11,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 )
 
-var about = object{"title": "Kubernetes", "version": "v1.37.2"}
+var apiInfo = object{"title": "Kubernetes", "version": "v1.37.2"}
 
 // Root is the list of documents, by their path: "apis/apps/v1". Clients keep a
 // document as long as its address is the same.
@@ -47,7 +47,7 @@ func Document(path string, kinds []kind.Resource) ([]byte, error) {
 		maps.Copy(paths, own.Paths)
 	}
 	return kind.Marshal(object{
-		"openapi": "3.0.0", "info": about,
+		"openapi": "3.0.0", "info": apiInfo,
 		"paths": paths, "components": object{"schemas": types},
 	}), nil
 }

@@ -29,13 +29,13 @@ func Swagger(documents map[string][]byte) (text, binary []byte, err error) {
 			return nil, nil, fmt.Errorf("%s: %w", path, err)
 		}
 		for name, schema := range document.Components.Schemas {
-			definitions[name] = older(schema)
+			definitions[name] = toV2Schema(schema)
 		}
 		for path, methods := range document.Paths {
-			paths[path] = olderOperations(methods)
+			paths[path] = toV2Operations(methods)
 		}
 	}
-	text = kind.Marshal(object{"swagger": "2.0", "info": about, "paths": paths, "definitions": definitions})
+	text = kind.Marshal(object{"swagger": "2.0", "info": apiInfo, "paths": paths, "definitions": definitions})
 	parsed, err := openapiv2.ParseDocument(text)
 	if err != nil {
 		return nil, nil, err
@@ -46,24 +46,24 @@ func Swagger(documents map[string][]byte) (text, binary []byte, err error) {
 
 // older says a schema in the words that v2 has, and leaves out what kubectl cannot read
 // there, as a kube-apiserver does.
-func older(schema object) object {
+func toV2Schema(schema object) object {
 	found := object{}
 	for key, value := range schema {
 		of, _ := value.(object)
 		switch {
 		case of != nil && (key == "items" || key == "additionalProperties"):
-			value = older(of)
+			value = toV2Schema(of)
 		case key == "properties":
 			properties := object{}
 			for name, property := range of {
-				properties[name] = older(property.(object))
+				properties[name] = toV2Schema(property.(object))
 			}
 			value = properties
 		case key == "$ref":
 			value = strings.Replace(value.(string), "#/components/schemas/", "#/definitions/", 1)
 		case key == "allOf": // a reference with words beside it
 			if only, ok := value.([]any)[0].(object); ok && only["$ref"] != nil {
-				maps.Copy(found, older(only))
+				maps.Copy(found, toV2Schema(only))
 			}
 		}
 		found[key] = value
@@ -79,7 +79,7 @@ func older(schema object) object {
 }
 
 // olderOperations keep what clients look up in them: the kind, and the options.
-func olderOperations(methods map[string]any) object {
+func toV2Operations(methods map[string]any) object {
 	found := object{}
 	for method, value := range methods {
 		operation, ok := value.(object)

@@ -16,9 +16,9 @@ type schemas object
 
 // What Go types of Kubernetes say of themselves.
 type (
-	namer     interface{ OpenAPIModelName() string }
-	documents interface{ SwaggerDoc() map[string]string }
-	scalar    interface {
+	namer      interface{ OpenAPIModelName() string }
+	documenter interface{ SwaggerDoc() map[string]string }
+	scalar     interface {
 		OpenAPISchemaType() []string
 		OpenAPISchemaFormat() string
 	}
@@ -72,7 +72,7 @@ func (s schemas) define(name string, t reflect.Type) {
 
 func (s schemas) structure(t reflect.Type) object {
 	var words map[string]string
-	if d, ok := reflect.Zero(t).Interface().(documents); ok {
+	if d, ok := reflect.Zero(t).Interface().(documenter); ok {
 		words = d.SwaggerDoc()
 	}
 	properties, required := object{}, []string{}
@@ -81,7 +81,7 @@ func (s schemas) structure(t reflect.Type) object {
 		if name == "" || name == "-" {
 			continue
 		}
-		properties[name] = described(s.of(field.Type), words[name], field.Tag)
+		properties[name] = withFieldDocs(s.of(field.Type), words[name], field.Tag)
 		if !strings.Contains(options, "omitempty") && !strings.Contains(options, "omitzero") {
 			required = append(required, name)
 		}
@@ -96,7 +96,7 @@ func (s schemas) structure(t reflect.Type) object {
 }
 
 // described adds what is said of a field to the schema of its type.
-func described(schema object, words string, tag reflect.StructTag) object {
+func withFieldDocs(schema object, words string, tag reflect.StructTag) object {
 	found := object{}
 	maps.Copy(found, schema)
 	if found["$ref"] != nil { // nothing may stand beside a reference

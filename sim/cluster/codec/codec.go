@@ -15,11 +15,11 @@ import (
 
 // Remember wraps the codecs of a client. What it gives is what they give.
 func Remember(codecs runtime.NegotiatedSerializer) runtime.NegotiatedSerializer {
-	r := remembering{NegotiatedSerializer: codecs}
+	r := cachingSerializer{NegotiatedSerializer: codecs}
 	for _, info := range codecs.SupportedMediaTypes() {
 		if info.MediaType == runtime.ContentTypeJSON {
 			stream := *info.StreamSerializer
-			info.Serializer, stream.Serializer, stream.Framer = decoder{info.Serializer}, decoder{stream.Serializer}, lines{stream.Framer}
+			info.Serializer, stream.Serializer, stream.Framer = decoder{info.Serializer}, decoder{stream.Serializer}, lineFramer{stream.Framer}
 			info.StreamSerializer = &stream
 		}
 		r.media = append(r.media, info)
@@ -27,29 +27,29 @@ func Remember(codecs runtime.NegotiatedSerializer) runtime.NegotiatedSerializer 
 	return r
 }
 
-type remembering struct {
+type cachingSerializer struct {
 	runtime.NegotiatedSerializer
 	media []runtime.SerializerInfo
 }
 
 // SupportedMediaTypes implements runtime.NegotiatedSerializer.
-func (r remembering) SupportedMediaTypes() []runtime.SerializerInfo { return r.media }
+func (r cachingSerializer) SupportedMediaTypes() []runtime.SerializerInfo { return r.media }
 
 // A text is what was decoded, by what, and into what.
-type text struct {
+type cacheKey struct {
 	recent.Hash
 	by   runtime.Serializer
 	into reflect.Type
 }
 
-type meaning struct {
+type cacheEntry struct {
 	object runtime.Object // never changed, nor handed out
 	kind   schema.GroupVersionKind
 }
 
 var (
-	mu    sync.Mutex
-	known recent.Map[text, meaning]
+	mu      sync.Mutex
+	decoded recent.Map[cacheKey, cacheEntry]
 )
 
 type decoder struct{ runtime.Serializer }
@@ -59,12 +59,12 @@ func (d decoder) Decode(data []byte, defaults *schema.GroupVersionKind, into run
 	if defaults != nil || into != nil && !reflect.ValueOf(into).Elem().IsZero() {
 		return d.Serializer.Decode(data, defaults, into)
 	}
-	this := text{recent.Text(data), d.Serializer, reflect.TypeOf(into)}
+	this := cacheKey{recent.Text(data), d.Serializer, reflect.TypeOf(into)}
 	mu.Lock()
-	m, ok := known.Get(this)
+	m, ok := decoded.Get(this)
 	mu.Unlock()
 	if !ok {
-		return d.learn(this, data, into)
+		return d.decodeAndCache(this, data, into)
 	}
 	object := m.object.DeepCopyObject()
 	if into != nil {
@@ -76,14 +76,14 @@ func (d decoder) Decode(data []byte, defaults *schema.GroupVersionKind, into run
 
 // learn decodes what is new. An error, and an object in the place of the one that was asked
 // for, are rare, and are not kept.
-func (d decoder) learn(this text, data []byte, into runtime.Object) (runtime.Object, *schema.GroupVersionKind, error) {
+func (d decoder) decodeAndCache(this cacheKey, data []byte, into runtime.Object) (runtime.Object, *schema.GroupVersionKind, error) {
 	object, kind, err := d.Serializer.Decode(data, nil, into)
 	if err != nil || kind == nil || into != nil && object != into {
 		return object, kind, err
 	}
-	m := meaning{object.DeepCopyObject(), *kind}
+	m := cacheEntry{object.DeepCopyObject(), *kind}
 	mu.Lock()
 	defer mu.Unlock()
-	known.Put(this, m)
+	decoded.Put(this, m)
 	return object, kind, nil
 }

@@ -9,10 +9,10 @@ import (
 
 // lines reads the events of a watch by their lines, which is how servers write them.
 // Kubernetes' own framer looks for the end of each object instead, character by character.
-type lines struct{ runtime.Framer }
+type lineFramer struct{ runtime.Framer }
 
 // NewFrameReader implements runtime.Framer.
-func (lines) NewFrameReader(r io.ReadCloser) io.ReadCloser {
+func (lineFramer) NewFrameReader(r io.ReadCloser) io.ReadCloser {
 	return &lineReader{Closer: r, text: bufio.NewReader(r)}
 }
 

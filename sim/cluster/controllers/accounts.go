@@ -21,8 +21,8 @@ import (
 // The API server furnishes new namespaces, so controllers are needed only for what is lost
 // later (kubernetes.md#service-accounts).
 var (
-	lacksAccount   = lacks("ServiceAccount", "default", func(map[string]any) bool { return true })
-	lacksAuthority = lacks("ConfigMap", rootcacertpublisher.RootCACertConfigMapName, func(o map[string]any) bool {
+	lacksAccount = lacks("ServiceAccount", "default", func(map[string]any) bool { return true })
+	lacksRootCA  = lacks("ConfigMap", rootcacertpublisher.RootCACertConfigMapName, func(o map[string]any) bool {
 		data := standin.Map(o, "data")
 		return len(data) == 1 && data[core.ServiceAccountRootCAKey] == apiserver.Authority()
 	})
@@ -47,28 +47,28 @@ func holdsToken(secret map[string]any) bool {
 	return standin.String(secret, "type") == string(core.SecretTypeServiceAccountToken)
 }
 
-func accounts(c *cluster) (loop, error) {
+func accounts(c *controllerContext) (loop, error) {
 	a, err := serviceaccount.NewServiceAccountsController(logr.Discard(), c.core().ServiceAccounts(), c.core().Namespaces(), c.client,
 		serviceaccount.DefaultServiceAccountsControllerOptions())
 	return a.Run, err
 }
 
-func publisher(c *cluster) (loop, error) {
+func publisher(c *controllerContext) (loop, error) {
 	p, err := rootcacertpublisher.NewPublisher(c.core().ConfigMaps(), c.core().Namespaces(), c.client, []byte(apiserver.Authority()))
 	return p.Run, err
 }
 
-func tokens(c *cluster) (loop, error) {
+func tokens(c *controllerContext) (loop, error) {
 	t, err := serviceaccount.NewTokensController(logr.Discard(), c.core().ServiceAccounts(), c.core().Secrets(), c.client,
-		serviceaccount.TokensControllerOptions{TokenGenerator: unsigned{}, RootCA: []byte(apiserver.Authority())})
+		serviceaccount.TokensControllerOptions{TokenGenerator: unsignedTokens{}, RootCA: []byte(apiserver.Authority())})
 	return t.Run, err
 }
 
 // unsigned makes tokens as the simulated API server takes them.
-type unsigned struct{}
+type unsignedTokens struct{}
 
 // GenerateToken implements token.TokenGenerator.
-func (unsigned) GenerateToken(_ context.Context, public *jwt.Claims, private any) (string, error) {
+func (unsignedTokens) GenerateToken(_ context.Context, public *jwt.Claims, private any) (string, error) {
 	claims := map[string]any{"iss": token.LegacyIssuer, "sub": public.Subject}
 	text, err := json.Marshal(private)
 	if err = cmp.Or(err, json.Unmarshal(text, &claims)); err != nil {

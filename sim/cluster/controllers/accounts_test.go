@@ -12,7 +12,7 @@ import (
 
 // What each namespace has comes back, also if it went while its controller was down.
 func TestFurnitureComesBack(t *testing.T) {
-	play(t, `
+	runTwice(t, `
 timeline:
   - {at: 1s, delete: {kind: ServiceAccount, name: kube-public/default}}
   - {at: 1s, name: deleted, delete: {kind: ServiceAccount, name: default/default}}
@@ -29,7 +29,7 @@ expect:
 
 // A pod waits for a token, which the API server takes, and which goes with its account.
 func TestTokenInSecret(t *testing.T) {
-	r := play(t, `
+	r := runTwice(t, `
   objects:
     - {apiVersion: v1, kind: Secret, metadata: {namespace: default, name: given}, stringData: {key: text}}
     - apiVersion: v1
@@ -64,7 +64,7 @@ expect:
 }
 
 func TestNamespacesStartNobody(t *testing.T) {
-	r := play(t, `
+	r := runTwice(t, `
   objects:
     - {apiVersion: v1, kind: Namespace, metadata: {name: given}}
     - {apiVersion: v1, kind: Secret, metadata: {namespace: implied, name: plain}}

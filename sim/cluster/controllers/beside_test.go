@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-const three = `apiVersion: apps/v1, kind: Deployment, metadata: {namespace: NS, name: web}, spec: {replicas: 3, selector: {matchLabels: {app: web}}, template: {metadata: {labels: {app: web}}, spec: {containers: [{name: web, image: web}]}}}`
+const threeReplicas = `apiVersion: apps/v1, kind: Deployment, metadata: {namespace: NS, name: web}, spec: {replicas: 3, selector: {matchLabels: {app: web}}, template: {metadata: {labels: {app: web}}, spec: {containers: [{name: web, image: web}]}}}`
 
 // What light stand-ins do for the controllers: a namespace is emptied, a quota limits, and nodes
 // lose their pods.
@@ -14,7 +14,7 @@ func TestBesideControllers(t *testing.T) {
 		{"a namespace goes when nothing is in it any more", `
 timeline:
   - {at: 1s, apply: {apiVersion: v1, kind: Namespace, metadata: {name: shop}}}
-  - {at: 1s, apply: {` + strings.Replace(three, "NS", "shop", 1) + `}}
+  - {at: 1s, apply: {` + strings.Replace(threeReplicas, "NS", "shop", 1) + `}}
   - {at: 1s, apply: {apiVersion: v1, kind: ConfigMap, metadata: {namespace: shop, name: held, finalizers: [example.com/held]}}}
   - {at: 10s, delete: {kind: Namespace, name: shop}}
   - {at: 60s, name: released, patch: {kind: ConfigMap, name: shop/held, merge: {metadata: {finalizers: null}}}}
@@ -36,7 +36,7 @@ expect:
 timeline:
   - {at: 1s, apply: {apiVersion: v1, kind: Pod, metadata: {namespace: default, name: first}, spec: {containers: [{name: c, image: c}]}}}
   - {at: 5s, apply: {apiVersion: v1, kind: ResourceQuota, metadata: {namespace: default, name: few}, spec: {hard: {pods: "3"}}}}
-  - {at: 10s, apply: {` + strings.Replace(three, "NS", "default", 1) + `}}
+  - {at: 10s, apply: {` + strings.Replace(threeReplicas, "NS", "default", 1) + `}}
   - {at: 60s, name: gone, delete: {kind: Pod, name: default/first}}
 until: 20m
 expect:
@@ -46,7 +46,7 @@ expect:
 `},
 		{"a node that is not ready loses its pods after five minutes", `
 timeline:
-  - {at: 1s, apply: {` + strings.Replace(three, "NS", "default", 1) + `}}
+  - {at: 1s, apply: {` + strings.Replace(threeReplicas, "NS", "default", 1) + `}}
   - {at: 10s, name: lost, patch: {kind: Node, name: node-a, subresource: status, merge: {status: {conditions: [{type: Ready, status: Unknown}]}}}}
 until: 7m
 expect:
@@ -73,6 +73,6 @@ schedule:
   - {point: "kube-scheduler: deliver Node node-a MODIFIED #1", delay: 60s}
 `},
 	} {
-		t.Run(test.name, func(t *testing.T) { play(t, test.story) })
+		t.Run(test.name, func(t *testing.T) { runTwice(t, test.story) })
 	}
 }

@@ -11,12 +11,12 @@ import (
 )
 
 // binder is the controller that binds claims to volumes, and asks drivers for new ones.
-func binder(c *cluster) (loop, error) {
+func binder(c *controllerContext) (loop, error) {
 	c.core().PersistentVolumeClaims().Informer()
 	c.core().PersistentVolumes().Informer()
-	for i, turn := range []time.Duration{claimsTurn, volumesTurn} {
+	for i, turn := range []time.Duration{claimSlot, volumeSlot} {
 		own := &c.informers.all[i].cache
-		own.Indexer = inTurns{own.Indexer, turn}
+		own.Indexer = staggeredIndexer{own.Indexer, turn}
 	}
 	b, err := persistentvolume.NewController(c, persistentvolume.ControllerParameters{
 		KubeClient: c.client, SyncPeriod: 15 * time.Second, EnableDynamicProvisioning: true,
@@ -30,7 +30,7 @@ func binder(c *cluster) (loop, error) {
 	// cannot be handed to it, and lists in the order of a map.
 	field := reflect.ValueOf(b).Elem().FieldByName("volumes").FieldByName("store")
 	volumes := reflect.NewAt(field.Type(), field.Addr().UnsafePointer()).Interface().(*cache.Indexer)
-	*volumes = ordered{*volumes, c.informers.seed}
+	*volumes = orderedIndexer{*volumes, c.informers.seed}
 	return func(ctx context.Context, _ int) { b.Run(ctx) }, nil
 }
 
@@ -38,27 +38,27 @@ func binder(c *cluster) (loop, error) {
 // fill each other's queues, and start further goroutines: side by side, no two runs would be alike.
 // Each begins its work with a look into a cache, and waits there for a microsecond of its own.
 const (
-	claimsTurn = (1 + iota) * time.Microsecond
-	volumesTurn
-	resyncTurn
-	round
+	claimSlot = (1 + iota) * time.Microsecond
+	volumeSlot
+	resyncSlot
+	slotCycle
 )
 
-type inTurns struct {
+type staggeredIndexer struct {
 	cache.Indexer
-	turn time.Duration
+	slot time.Duration
 }
 
-func (c inTurns) GetByKey(key string) (any, bool, error) {
-	await(c.turn)
+func (c staggeredIndexer) GetByKey(key string) (any, bool, error) {
+	awaitSlot(c.slot)
 	return c.Indexer.GetByKey(key)
 }
 
-func (c inTurns) List() []any {
-	await(resyncTurn)
+func (c staggeredIndexer) List() []any {
+	awaitSlot(resyncSlot)
 	return c.Indexer.List()
 }
 
-func await(turn time.Duration) {
-	time.Sleep(round - (time.Duration(time.Now().UnixNano())-turn)%round) //nolint:forbidigo // in a bubble, where it is virtual
+func awaitSlot(turn time.Duration) {
+	time.Sleep(slotCycle - (time.Duration(time.Now().UnixNano())-turn)%slotCycle) //nolint:forbidigo // in a bubble, where it is virtual
 }

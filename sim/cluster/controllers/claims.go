@@ -19,22 +19,22 @@ import (
 // order, too.
 type setClient struct {
 	client
-	wanted *sync.Map // claims that are not made yet, by namespace and name
+	deferred *sync.Map // claims that are not made yet, by namespace and name
 }
 
-func (c setClient) CoreV1() corev1.CoreV1Interface { return setCore{c.client.CoreV1(), c.wanted} }
+func (c setClient) CoreV1() corev1.CoreV1Interface { return setCore{c.client.CoreV1(), c.deferred} }
 
 type setCore struct {
 	corev1.CoreV1Interface
-	wanted *sync.Map
+	deferred *sync.Map
 }
 
 func (c setCore) PersistentVolumeClaims(namespace string) corev1.PersistentVolumeClaimInterface {
-	return setClaims{c.CoreV1Interface.PersistentVolumeClaims(namespace), c.wanted}
+	return setClaims{c.CoreV1Interface.PersistentVolumeClaims(namespace), c.deferred}
 }
 
 func (c setCore) Pods(namespace string) corev1.PodInterface {
-	return setPods{c.CoreV1Interface.Pods(namespace), c.CoreV1Interface.PersistentVolumeClaims(namespace), c.wanted}
+	return setPods{c.CoreV1Interface.Pods(namespace), c.CoreV1Interface.PersistentVolumeClaims(namespace), c.deferred}
 }
 
 func (c setCore) Events(namespace string) corev1.EventInterface {
@@ -43,36 +43,36 @@ func (c setCore) Events(namespace string) corev1.EventInterface {
 
 type setClaims struct {
 	corev1.PersistentVolumeClaimInterface
-	wanted *sync.Map
+	deferred *sync.Map
 }
 
 func (c setClaims) Create(_ context.Context, claim *core.PersistentVolumeClaim, _ metav1.CreateOptions) (*core.PersistentVolumeClaim, error) {
-	c.wanted.Store(claim.Namespace+"/"+claim.Name, claim.DeepCopy())
+	c.deferred.Store(claim.Namespace+"/"+claim.Name, claim.DeepCopy())
 	return claim, nil
 }
 
 type setPods struct {
 	corev1.PodInterface
-	claims corev1.PersistentVolumeClaimInterface
-	wanted *sync.Map
+	claims   corev1.PersistentVolumeClaimInterface
+	deferred *sync.Map
 }
 
 func (p setPods) Create(ctx context.Context, pod *core.Pod, o metav1.CreateOptions) (*core.Pod, error) {
-	if err := p.claim(ctx, pod); err != nil {
+	if err := p.createClaims(ctx, pod); err != nil {
 		return nil, err
 	}
 	return p.PodInterface.Create(ctx, pod, o)
 }
 
 func (p setPods) Update(ctx context.Context, pod *core.Pod, o metav1.UpdateOptions) (*core.Pod, error) {
-	if err := p.claim(ctx, pod); err != nil {
+	if err := p.createClaims(ctx, pod); err != nil {
 		return nil, err
 	}
 	return p.PodInterface.Update(ctx, pod, o)
 }
 
 // claim makes what the pod needs. Its claims are the first volumes.
-func (p setPods) claim(ctx context.Context, pod *core.Pod) error {
+func (p setPods) createClaims(ctx context.Context, pod *core.Pod) error {
 	volumes := pod.Spec.Volumes
 	n := slices.IndexFunc(volumes, func(v core.Volume) bool {
 		return v.PersistentVolumeClaim == nil || !strings.HasSuffix(v.PersistentVolumeClaim.ClaimName, "-"+pod.Name)
@@ -83,7 +83,7 @@ func (p setPods) claim(ctx context.Context, pod *core.Pod) error {
 	slices.SortFunc(volumes, func(a, b core.Volume) int { return cmp.Compare(a.Name, b.Name) })
 	var errs []error
 	for _, v := range volumes {
-		if claim, is := p.wanted.LoadAndDelete(pod.Namespace + "/" + v.PersistentVolumeClaim.ClaimName); is {
+		if claim, is := p.deferred.LoadAndDelete(pod.Namespace + "/" + v.PersistentVolumeClaim.ClaimName); is {
 			_, err := p.claims.Create(ctx, claim.(*core.PersistentVolumeClaim), metav1.CreateOptions{})
 			errs = append(errs, err)
 		}

@@ -35,7 +35,7 @@ func (c client) DiscoveryV1() discoveryv1.DiscoveryV1Interface {
 	return discoveryv1.New(c.groups[discovery.SchemeGroupVersion])
 }
 
-var remembered = codec.Remember(scheme.Codecs.WithoutConversion())
+var cachingCodecs = codec.Remember(scheme.Codecs.WithoutConversion())
 
 func newClient(config *rest.Config) (client, error) {
 	transport, err := rest.HTTPClientFor(config)
@@ -54,7 +54,7 @@ func newClient(config *rest.Config) (client, error) {
 
 func newGroup(config *rest.Config, transport *http.Client, group schema.GroupVersion) (rest.Interface, error) {
 	own := rest.CopyConfig(config)
-	own.GroupVersion, own.NegotiatedSerializer, own.APIPath = &group, remembered, "/apis"
+	own.GroupVersion, own.NegotiatedSerializer, own.APIPath = &group, cachingCodecs, "/apis"
 	if group.Group == "" {
 		own.APIPath = "/api"
 	}

@@ -35,7 +35,7 @@ func loadIn(t testing.TB, standIns, text string) *sim.Story {
 }
 
 // play runs a story twice, which must take the same steps, and hold.
-func play(t *testing.T, text string) *sim.Result {
+func runTwice(t *testing.T, text string) *sim.Result {
 	t.Helper()
 	story := load(t, text)
 	first, second := sim.Run(t, story, "none", sim.Options{Seed: 7}), sim.Run(t, story, "none", sim.Options{Seed: 7})
@@ -91,14 +91,14 @@ expect:
 
 // A Deployment's pods are exchanged by the controllers that this needs, and no others start.
 func TestRollingUpdate(t *testing.T) {
-	if got := strings.Join(started(play(t, web)), " "); got != "deployment-controller replicaset-controller" {
+	if got := strings.Join(started(runTwice(t, web)), " "); got != "deployment-controller replicaset-controller" {
 		t.Errorf("want two controllers started, got %s", got)
 	}
 }
 
 // Ordered pods with a volume each, one pod a node, and endpoints of those that are ready.
 func TestPodsOfEachSort(t *testing.T) {
-	play(t, `
+	runTwice(t, `
 timeline:
   - at: 1s
     apply: {apiVersion: v1, kind: Service, metadata: {namespace: default, name: db}, spec: {clusterIP: None, selector: {app: db}, ports: [{port: 5432}]}}
@@ -149,7 +149,7 @@ func TestServicesOfOnePod(t *testing.T) {
 // A Job's pods end; what fails is tried again, and in the end given up; what runs out of
 // pods or volumes waits, and nothing spins.
 func TestWhatDoesNotGoWell(t *testing.T) {
-	play(t, `
+	runTwice(t, `
   pods:
     - {match: app=broken, fails: {exitCode: 3, after: 1s}}
     - {match: app=shaky, fails: {after: 5s, times: 2}}
@@ -187,7 +187,7 @@ expect:
 
 // A budget lets one pod go after the other, as soon as enough others are ready.
 func TestPodsThatHaveToGo(t *testing.T) {
-	play(t, `
+	runTwice(t, `
 timeline:
   - at: 1s
     apply:
@@ -218,7 +218,7 @@ func TestPartLeftOut(t *testing.T) {
 
 // A story about one pod pays for no controller.
 func TestNobodyStartsForNothing(t *testing.T) {
-	r := play(t, `
+	r := runTwice(t, `
 timeline:
   - at: 1s
     apply: {apiVersion: v1, kind: Pod, metadata: {namespace: default, name: web}, spec: {containers: [{name: web, image: web}]}}

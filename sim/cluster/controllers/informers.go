@@ -24,7 +24,7 @@ type informers struct {
 type informer struct {
 	cache.SharedIndexInformer
 	of    reflect.Type
-	cache ordered
+	cache orderedIndexer
 }
 
 func (i *informer) GetIndexer() cache.Indexer { return i.cache }
@@ -39,7 +39,7 @@ func (f *informers) InformerFor(object runtime.Object, create internalinterfaces
 		}
 	}
 	made := create(f.client, 0)
-	i := &informer{made, of, ordered{made.GetIndexer(), f.seed}}
+	i := &informer{made, of, orderedIndexer{made.GetIndexer(), f.seed}}
 	f.all = append(f.all, i)
 	return i
 }

@@ -11,14 +11,14 @@ import (
 
 // ordered is a cache that lists in an order which depends on the run's seed alone: as
 // little as with a map's can anybody rely on it.
-type ordered struct {
+type orderedIndexer struct {
 	cache.Indexer
 	seed uint64
 }
 
-func (o ordered) List() []any { return o.sorted(o.Indexer.List()) }
+func (o orderedIndexer) List() []any { return o.sorted(o.Indexer.List()) }
 
-func (o ordered) Index(name string, object any) ([]any, error) {
+func (o orderedIndexer) Index(name string, object any) ([]any, error) {
 	all, err := o.Indexer.Index(name, object)
 	return o.sorted(all), err
 }
@@ -27,37 +27,37 @@ func (o ordered) Index(name string, object any) ([]any, error) {
 // all at once. Without that, each of 1,000 pods that become ready would have them all looked
 // through anew. See kubernetes.md#latencies.
 const (
-	many      = 100
-	perObject = 10 * time.Microsecond
+	largeListSize = 100
+	perObject     = 10 * time.Microsecond
 )
 
-func (o ordered) ByIndex(name, value string) ([]any, error) {
+func (o orderedIndexer) ByIndex(name, value string) ([]any, error) {
 	all, err := o.Indexer.ByIndex(name, value)
-	if len(all) >= many {
+	if len(all) >= largeListSize {
 		time.Sleep(time.Duration(len(all)) * perObject) //nolint:forbidigo // in a bubble, where it is virtual
 	}
 	return o.sorted(all), err
 }
 
-func (o ordered) ListKeys() []string { return sortKeys(o, o.Indexer.ListKeys()) }
+func (o orderedIndexer) ListKeys() []string { return sortKeys(o, o.Indexer.ListKeys()) }
 
-func (o ordered) IndexKeys(name, value string) ([]string, error) {
+func (o orderedIndexer) IndexKeys(name, value string) ([]string, error) {
 	all, err := o.Indexer.IndexKeys(name, value)
 	return sortKeys(o, all), err
 }
 
-func (o ordered) ListIndexFuncValues(name string) []string {
+func (o orderedIndexer) ListIndexFuncValues(name string) []string {
 	return sortKeys(o, o.Indexer.ListIndexFuncValues(name))
 }
 
-func sortKeys(o ordered, keys []string) []string {
-	slices.SortFunc(keys, func(a, b string) int { return cmp.Or(cmp.Compare(o.place(a), o.place(b)), cmp.Compare(a, b)) })
+func sortKeys(o orderedIndexer, keys []string) []string {
+	slices.SortFunc(keys, func(a, b string) int { return cmp.Or(cmp.Compare(o.rank(a), o.rank(b)), cmp.Compare(a, b)) })
 	return keys
 }
 
 // sorted sorts objects, whose places are worked out once. Names are compared only where two places
 // are equal, which is next to never: a controller may list thousands of pods for each that changes.
-func (o ordered) sorted(objects []any) []any {
+func (o orderedIndexer) sorted(objects []any) []any {
 	type placed struct {
 		place  uint64
 		object any
@@ -68,7 +68,7 @@ func (o ordered) sorted(objects []any) []any {
 	all := make([]placed, len(objects))
 	for i, object := range objects {
 		meta := object.(metav1.Object)
-		all[i] = placed{o.place(meta.GetNamespace(), meta.GetName()), object}
+		all[i] = placed{o.rank(meta.GetNamespace(), meta.GetName()), object}
 	}
 	slices.SortFunc(all, func(a, b placed) int {
 		if a.place != b.place {
@@ -83,7 +83,7 @@ func (o ordered) sorted(objects []any) []any {
 }
 
 // place is FNV-1a of a key, begun with the seed.
-func (o ordered) place(parts ...string) uint64 {
+func (o orderedIndexer) rank(parts ...string) uint64 {
 	place := 14695981039346656037 ^ o.seed
 	for _, part := range parts {
 		for i := range len(part) {

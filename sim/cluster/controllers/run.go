@@ -38,23 +38,23 @@ func StandIns() []standin.Definition {
 }
 
 // A cluster is what a controller is made of: its context, its client and its informers.
-type cluster struct {
+type controllerContext struct {
 	context.Context
 	config    *rest.Config
 	client    client
 	informers *informers
 }
 
-func (c *cluster) apps() appsv1.Interface   { return apps.New(c.informers, "", nil).V1() }
-func (c *cluster) batch() batchv1.Interface { return batch.New(c.informers, "", nil).V1() }
-func (c *cluster) core() corev1.Interface   { return core.New(c.informers, "", nil).V1() }
-func (c *cluster) discovery() discoveryv1.Interface {
+func (c *controllerContext) apps() appsv1.Interface   { return apps.New(c.informers, "", nil).V1() }
+func (c *controllerContext) batch() batchv1.Interface { return batch.New(c.informers, "", nil).V1() }
+func (c *controllerContext) core() corev1.Interface   { return core.New(c.informers, "", nil).V1() }
+func (c *controllerContext) discovery() discoveryv1.Interface {
 	return discovery.New(c.informers, "", nil).V1()
 }
-func (c *cluster) policy() policyv1.Interface { return policy.New(c.informers, "", nil).V1() }
+func (c *controllerContext) policy() policyv1.Interface { return policy.New(c.informers, "", nil).V1() }
 
 // scales is the client for how many pods something has, whatever its kind is.
-func (c *cluster) scales() (scale.ScalesGetter, meta.RESTMapper, error) {
+func (c *controllerContext) scales() (scale.ScalesGetter, meta.RESTMapper, error) {
 	kinds := restmapper.NewDeferredDiscoveryRESTMapper(memory.NewMemCacheClient(c.client.Discovery()))
 	scales, err := scale.NewForConfig(c.config, kinds, dynamic.LegacyAPIPathResolverFunc, scale.NewDiscoveryScaleKindResolver(c.client.Discovery()))
 	return scales, kinds, err
@@ -62,13 +62,13 @@ func (c *cluster) scales() (scale.ScalesGetter, meta.RESTMapper, error) {
 
 // run is one process of a controller. It has one worker, but for abreast: what several do to one object has no
 // order that repeats.
-func run(ctx context.Context, config *rest.Config, seed uint64, start func(*cluster) (loop, error)) error {
+func run(ctx context.Context, config *rest.Config, seed uint64, start func(*controllerContext) (loop, error)) error {
 	ctx = klog.NewContext(ctx, logr.Discard())
 	client, err := newClient(config)
 	if err != nil {
 		return err
 	}
-	c := &cluster{Context: ctx, config: config, client: client, informers: &informers{client: client, seed: seed}}
+	c := &controllerContext{Context: ctx, config: config, client: client, informers: &informers{client: client, seed: seed}}
 	loop, err := start(c)
 	if err != nil {
 		return err

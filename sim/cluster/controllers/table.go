@@ -29,52 +29,52 @@ import (
 var table = []struct {
 	name, kinds string
 	needed      standin.Need
-	start       func(*cluster) (loop, error)
+	start       func(*controllerContext) (loop, error)
 }{
-	{"deployment-controller", "Deployment", each, func(c *cluster) (loop, error) {
+	{"deployment-controller", "Deployment", anyObject, func(c *controllerContext) (loop, error) {
 		d, err := deployment.NewDeploymentController(c, c.apps().Deployments(), c.apps().ReplicaSets(), c.core().Pods(), c.client)
 		return d.Run, err
 	}},
-	{"replicaset-controller", "ReplicaSet", each, func(c *cluster) (loop, error) {
+	{"replicaset-controller", "ReplicaSet", anyObject, func(c *controllerContext) (loop, error) {
 		return replicaset.NewReplicaSetController(c, c.apps().ReplicaSets(), c.core().Pods(), c.client, replicaset.BurstReplicas).Run, nil
 	}},
-	{"statefulset-controller", "StatefulSet", each, func(c *cluster) (loop, error) {
+	{"statefulset-controller", "StatefulSet", anyObject, func(c *controllerContext) (loop, error) {
 		return statefulset.NewStatefulSetController(c, c.core().Pods(), c.apps().StatefulSets(), c.core().PersistentVolumeClaims(),
 			c.apps().ControllerRevisions(), setClient{c.client, &sync.Map{}}).Run, nil
 	}},
-	{"daemonset-controller", "DaemonSet", each, func(c *cluster) (loop, error) {
+	{"daemonset-controller", "DaemonSet", anyObject, func(c *controllerContext) (loop, error) {
 		d, err := daemon.NewDaemonSetsController(c, c.apps().DaemonSets(), c.apps().ControllerRevisions(), c.core().Pods(), c.core().Nodes(),
 			c.client, flowcontrol.NewBackOff(time.Second, 15*time.Minute))
 		return d.Run, err
 	}},
-	{"job-controller", "Job", each, func(c *cluster) (loop, error) {
+	{"job-controller", "Job", anyObject, func(c *controllerContext) (loop, error) {
 		j, err := job.NewController(c, c.client, c.core().Pods(), c.batch().Jobs(), nil, nil)
 		return j.Run, err
 	}},
-	{"cronjob-controller", "CronJob", each, func(c *cluster) (loop, error) {
+	{"cronjob-controller", "CronJob", anyObject, func(c *controllerContext) (loop, error) {
 		j, err := cronjob.NewControllerV2(c, c.batch().Jobs(), c.batch().CronJobs(), c.client)
 		return j.Run, err
 	}},
-	{"ttl-after-finished-controller", "Job", one(expires), func(c *cluster) (loop, error) {
+	{"ttl-after-finished-controller", "Job", objectWhere(hasTTL), func(c *controllerContext) (loop, error) {
 		return ttlafterfinished.New(c, c.batch().Jobs(), c.client).Run, nil
 	}},
-	{"replicationcontroller-controller", "ReplicationController", each, func(c *cluster) (loop, error) {
+	{"replicationcontroller-controller", "ReplicationController", anyObject, func(c *controllerContext) (loop, error) {
 		return replication.NewReplicationManager(c, c.core().Pods(), c.core().ReplicationControllers(), c.client, replication.BurstReplicas).Run, nil
 	}},
-	{"disruption-controller", "PodDisruptionBudget", each, func(c *cluster) (loop, error) {
+	{"disruption-controller", "PodDisruptionBudget", anyObject, func(c *controllerContext) (loop, error) {
 		scales, kinds, err := c.scales()
 		return disruption.NewDisruptionController(c, c.core().Pods(), c.policy().PodDisruptionBudgets(), c.core().ReplicationControllers(),
 			c.apps().ReplicaSets(), c.apps().Deployments(), c.apps().StatefulSets(), c.client, kinds, scales, c.client.Discovery()).Run, err
 	}},
-	{"endpoints-controller", "Service", one(selects), func(c *cluster) (loop, error) {
-		return abreast(endpoint.NewEndpointController(c, c.core().Pods(), c.core().Services(), c.core().Endpoints(), c.client, 0).Run), nil
+	{"endpoints-controller", "Service", objectWhere(hasSelector), func(c *controllerContext) (loop, error) {
+		return withParallelWorkers(endpoint.NewEndpointController(c, c.core().Pods(), c.core().Services(), c.core().Endpoints(), c.client, 0).Run), nil
 	}},
-	{"endpointslice-controller", "Service", one(selects), func(c *cluster) (loop, error) {
-		return abreast(endpointslice.NewController(c, c.core().Pods(), c.core().Services(), c.core().Nodes(), c.discovery().EndpointSlices(),
+	{"endpointslice-controller", "Service", objectWhere(hasSelector), func(c *controllerContext) (loop, error) {
+		return withParallelWorkers(endpointslice.NewController(c, c.core().Pods(), c.core().Services(), c.core().Nodes(), c.discovery().EndpointSlices(),
 			100, c.client, 0).Run), nil
 	}},
-	{"persistentvolume-binder-controller", "PersistentVolumeClaim PersistentVolume", each, binder},
-	{"ephemeral-volume-controller", "Pod", one(bringsClaims), func(c *cluster) (loop, error) {
+	{"persistentvolume-binder-controller", "PersistentVolumeClaim PersistentVolume", anyObject, binder},
+	{"ephemeral-volume-controller", "Pod", objectWhere(hasEphemeralVolume), func(c *controllerContext) (loop, error) {
 		e, err := ephemeral.NewController(c, c.client, c.core().Pods(), c.core().PersistentVolumeClaims())
 		if err != nil {
 			return nil, err
@@ -82,15 +82,15 @@ var table = []struct {
 		return e.Run, nil
 	}},
 	{"serviceaccount-controller", "Namespace ServiceAccount", lacksAccount, accounts},
-	{"root-ca-certificate-publisher-controller", "Namespace ConfigMap", lacksAuthority, publisher},
-	{"serviceaccount-token-controller", "Secret", one(holdsToken), tokens},
+	{"root-ca-certificate-publisher-controller", "Namespace ConfigMap", lacksRootCA, publisher},
+	{"serviceaccount-token-controller", "Secret", objectWhere(holdsToken), tokens},
 }
 
 // each object needs the controller.
-func each(_ standin.API, c engine.Change) bool { return c.After != nil }
+func anyObject(_ standin.API, c engine.Change) bool { return c.After != nil }
 
 // one object needs the controller of which something is true.
-func one(that func(object map[string]any) bool) standin.Need {
+func objectWhere(that func(object map[string]any) bool) standin.Need {
 	return func(_ standin.API, c engine.Change) bool { return c.After != nil && that(c.After.Content()) }
 }
 
@@ -100,19 +100,21 @@ type loop func(ctx context.Context, workers int)
 // abreast has the Services of a pod looked at side by side, as kube-controller-manager does.
 // Their keys come out of a map: one after the other, they would have another order each time,
 // while requests of one instant are put in order.
-func abreast(run loop) loop {
+func withParallelWorkers(run loop) loop {
 	return func(ctx context.Context, _ int) { run(ctx, 5) }
 }
 
 // expires says that a Job is deleted some time after its end.
-func expires(job map[string]any) bool {
+func hasTTL(job map[string]any) bool {
 	return standin.Field(job, "spec", "ttlSecondsAfterFinished") != nil
 }
 
 // selects says that a Service has endpoints that somebody has to find.
-func selects(service map[string]any) bool { return standin.Field(service, "spec", "selector") != nil }
+func hasSelector(service map[string]any) bool {
+	return standin.Field(service, "spec", "selector") != nil
+}
 
 // bringsClaims says that claims are to be made for a pod, which go with it.
-func bringsClaims(pod map[string]any) bool {
+func hasEphemeralVolume(pod map[string]any) bool {
 	return slices.ContainsFunc(standin.Items(pod, "spec", "volumes"), func(v map[string]any) bool { return v["ephemeral"] != nil })
 }

@@ -11,7 +11,7 @@ import (
 )
 
 // stored fills in the objects that stories of volumes have in common.
-var stored = strings.NewReplacer(
+var expandObjects = strings.NewReplacer(
 	"CLAIM", "apiVersion: v1, kind: PersistentVolumeClaim, metadata: {namespace: default, name: data}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}",
 	"POD", "apiVersion: v1, kind: Pod, metadata: {namespace: default, name: db}, spec: {containers: [{name: c, image: c}], volumes: [{name: data, persistentVolumeClaim: {claimName: data}}]}",
 	"CLASS", `apiVersion: storage.k8s.io/v1, kind: StorageClass, metadata: {name: own, annotations: {storageclass.kubernetes.io/is-default-class: "true"}}`,
@@ -21,7 +21,7 @@ var stored = strings.NewReplacer(
 
 // Who names the drivers has the binder, too.
 func TestVolumesAlone(t *testing.T) {
-	r := sim.Run(t, loadIn(t, "[volumes]", stored(`
+	r := sim.Run(t, loadIn(t, "[volumes]", expandObjects(`
   settings: {volumes.latency: 5s}
   objects: [{CLASS, provisioner: example.com/disks}, {CLAIM}]
 timeline:
@@ -33,14 +33,14 @@ expect:
 	if r.Red() {
 		t.Error(r.Checks)
 	}
-	if at := reached(r, "Bound"); at < 5*time.Second {
+	if at := firstInPhase(r, "Bound"); at < 5*time.Second {
 		t.Errorf("a claim is bound at %v, before its volume can be there", at)
 	}
 }
 
 // A claim stays while a pod has it, and its volume after that, if the class says so.
 func TestVolumeInUse(t *testing.T) {
-	play(t, stored(`
+	runTwice(t, expandObjects(`
   objects: [{CLASS, provisioner: disks.example, reclaimPolicy: Retain}, {CLAIM}, {POD}]
 timeline:
   - {at: 10s, delete: {kind: PersistentVolumeClaim, name: default/data}}
@@ -54,7 +54,7 @@ expect:
 }
 
 func TestVolumeGrows(t *testing.T) {
-	play(t, stored(`
+	runTwice(t, expandObjects(`
   objects: [{CLAIM}]
 timeline:
   - {at: 10s, name: asked, GROW}
@@ -66,7 +66,7 @@ expect:
   - {name: grown, eventually: 'DATA.status.capacity.storage == "2Gi" && DATA.status.conditions.all(c, c.type == "Unused")', within: 5s, of: mounted}
   - {name: comes-to-rest, settles: 10s}
 `))
-	r := sim.Run(t, load(t, stored("\n  objects: [{CLASS, provisioner: disks.example}, {CLAIM}]\ntimeline: [{at: 10s, GROW}]\n")), "none", sim.Options{})
+	r := sim.Run(t, load(t, expandObjects("\n  objects: [{CLASS, provisioner: disks.example}, {CLAIM}]\ntimeline: [{at: 10s, GROW}]\n")), "none", sim.Options{})
 	if !strings.Contains(fmt.Sprint(r.Checks), "must support resize") {
 		t.Errorf("want growth refused where the class does not allow it, got %v", r.Checks)
 	}
@@ -74,7 +74,7 @@ expect:
 
 // A volume is made where its first pod goes, and later pods have to go there.
 func TestVolumeWaitsForItsPod(t *testing.T) {
-	play(t, stored(`
+	runTwice(t, expandObjects(`
   objects: [{CLASS, provisioner: disks.example, volumeBindingMode: WaitForFirstConsumer}, {CLAIM}]
 timeline:
   - {at: 1s, cordon: node-a}
@@ -101,7 +101,7 @@ func TestVolumesThatAreThere(t *testing.T) {
 `, i)
 		}
 		for range 5 {
-			play(t, stored(text+`timeline: [{at: 1s, apply: {CLAIM}}, {at: 1s, apply: {POD}}]
+			runTwice(t, expandObjects(text+`timeline: [{at: 1s, apply: {CLAIM}}, {at: 1s, apply: {POD}}]
 expect: [{name: beside-it, eventually: 'pod("default/db").spec.nodeName == "node-c" && DATA.spec.volumeName.startsWith("disk-")', within: 5s}]
 `))
 		}
@@ -113,10 +113,10 @@ expect: [{name: beside-it, eventually: 'pod("default/db").spec.nodeName == "node
 func TestBinderRepeats(t *testing.T) {
 	text := "\n  settings: {volumes.latency: 20s}\n  objects:\n"
 	for i := range 6 {
-		text += strings.Replace(stored("    - {CLAIM}\n"), "name: data", fmt.Sprint("name: data-", i), 1)
+		text += strings.Replace(expandObjects("    - {CLAIM}\n"), "name: data", fmt.Sprint("name: data-", i), 1)
 	}
 	for range 10 {
-		play(t, text+`timeline:
+		runTwice(t, text+`timeline:
   - {at: 19s, crash: persistentvolume-binder-controller}
   - {at: 25s, restart: persistentvolume-binder-controller}
 expect: [{name: bound, eventually: 'persistentvolumeclaims().all(c, c.status.phase == "Bound")', within: 30s}]
@@ -129,17 +129,17 @@ func TestClaimsAreEdited(t *testing.T) {
 	const claim = "patch: {kind: PersistentVolumeClaim, name: default/data, merge: "
 	for _, c := range []struct{ class, timeline, end string }{
 		{"volumeBindingMode: WaitForFirstConsumer", "{at: 1s, " + claim + "{metadata: {annotations: {volume.kubernetes.io/selected-node: null}}}}}", `pod("default/db").status.phase == "Running"`},
-		{"allowVolumeExpansion: true", "{at: 10s, apply: {" + strings.Replace(stored("CLAIM"), "1Gi", "2Gi", 1) + "}}", `DATA.status.capacity.storage == "2Gi"`},
+		{"allowVolumeExpansion: true", "{at: 10s, apply: {" + strings.Replace(expandObjects("CLAIM"), "1Gi", "2Gi", 1) + "}}", `DATA.status.capacity.storage == "2Gi"`},
 		{"allowVolumeExpansion: true", "{at: 10s, " + claim + "{spec: {resources: {requests: {storage: 5Gi}}}}}}, {at: 15s, GROW}", `DATA.status.capacity.storage == "5Gi"`},
 		{"allowedTopologies: [{matchLabelExpressions: [{key: topology.kubernetes.io/zone, values: [zone-b]}]}]", "{at: 1s, cordon: node-c}", `pod("default/db").spec.nodeName == "node-b"`},
 	} {
-		play(t, stored(fmt.Sprintf("\n  objects: [{CLASS, provisioner: example.com/my_disks, %s}, {CLAIM}, {POD}]\ntimeline: [%s]\nexpect: [{name: ends, eventually: '%s', within: 30s}]\n",
+		runTwice(t, expandObjects(fmt.Sprintf("\n  objects: [{CLASS, provisioner: example.com/my_disks, %s}, {CLAIM}, {POD}]\ntimeline: [%s]\nexpect: [{name: ends, eventually: '%s', within: 30s}]\n",
 			c.class, c.timeline, c.end)))
 	}
 }
 
 func TestEphemeralClaimOfSomebodyElse(t *testing.T) {
-	play(t, strings.Replace(stored(`
+	runTwice(t, strings.Replace(expandObjects(`
   objects:
     - {CLAIM}
     - {apiVersion: v1, kind: Pod, metadata: {namespace: default, name: db}, spec: {containers: [{name: c, image: c}],
@@ -149,7 +149,7 @@ expect: [{name: waits, eventually: 'pod("default/db").status.conditions[0].messa
 }
 
 func TestEphemeralVolume(t *testing.T) {
-	play(t, `
+	runTwice(t, `
   objects:
     - {apiVersion: v1, kind: Pod, metadata: {namespace: default, name: db}, spec: {containers: [{name: c, image: c}],
        volumes: [{name: tmp, ephemeral: {volumeClaimTemplate: {spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}}}]}}
@@ -166,17 +166,17 @@ func TestLatencies(t *testing.T) {
 	for settings, want := range map[string]string{
 		"latencies: fast": "904ms", "latencies: usual": "2.011s", "latencies: loaded": "5.18s", "latencies: loaded, kubelet.startLatency: 0s": "880ms",
 	} {
-		r := play(t, "\n  settings: {"+settings+`}
+		r := runTwice(t, "\n  settings: {"+settings+`}
 timeline: [{at: 5s, apply: {apiVersion: v1, kind: Pod, metadata: {namespace: default, name: web}, spec: {containers: [{name: web, image: web}]}}}]
 `)
-		if got := reached(r, "Running") - 5*time.Second; got.String() != want {
+		if got := firstInPhase(r, "Running") - 5*time.Second; got.String() != want {
 			t.Errorf("%s: want the pod to run after %s, got %v", settings, want, got)
 		}
 	}
 }
 
 // reached is when an object first had a phase; 0 if none had.
-func reached(r *sim.Result, phase string) time.Duration {
+func firstInPhase(r *sim.Result, phase string) time.Duration {
 	for _, s := range r.Trace.Steps {
 		for _, c := range s.Changes {
 			if c.After != nil && standin.String(c.After.Content(), "status", "phase") == phase {
@@ -189,7 +189,7 @@ func reached(r *sim.Result, phase string) time.Duration {
 
 // The second pod of a claim that is for one waits until the first is gone.
 func TestVolumeForOnePod(t *testing.T) {
-	play(t, strings.NewReplacer("ReadWriteOnce", "ReadWriteOncePod", "NEXT", strings.Replace(stored("POD"), "name: db", "name: next", 1)).Replace(stored(`
+	runTwice(t, strings.NewReplacer("ReadWriteOnce", "ReadWriteOncePod", "NEXT", strings.Replace(expandObjects("POD"), "name: db", "name: next", 1)).Replace(expandObjects(`
   objects: [{CLAIM}, {POD}, {NEXT}]
 timeline:
   - {at: 10s, apply: {apiVersion: v1, kind: Node, metadata: {name: node-d}}}

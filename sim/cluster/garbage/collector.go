@@ -66,16 +66,16 @@ func New(h standin.Host, o Options) (*Collector, error) {
 		}
 	}
 	for _, ref := range related {
-		c.consider(ref)
+		c.enqueue(ref)
 	}
-	return c, h.Observe(c.seen)
+	return c, h.Observe(c.onChange)
 }
 
 // seen looks at all for whom a write can have changed something: the object, those that it owns,
 // and those that waited for it.
-func (c *Collector) seen(change engine.Change) {
+func (c *Collector) onChange(change engine.Change) {
 	before, after := change.Before, change.After
-	if before != nil && after != nil && awaits(before) == awaits(after) && standin.Equal(references(before), references(after)) {
+	if before != nil && after != nil && pendingFinalizer(before) == pendingFinalizer(after) && standin.Equal(references(before), references(after)) {
 		return
 	}
 	last, owners := cmp.Or(after, before), ownersOf(before)
@@ -86,22 +86,22 @@ func (c *Collector) seen(change engine.Change) {
 	}
 	if after != nil {
 		c.link(after)
-		c.consider(change.Ref)
+		c.enqueue(change.Ref)
 	}
-	if after == nil || awaits(after) != "" {
+	if after == nil || pendingFinalizer(after) != "" {
 		for _, dependent := range c.dependents(last) {
-			c.consider(dependent)
+			c.enqueue(dependent)
 		}
 	}
 	for _, o := range owners {
 		if waits := c.waiting[o.uid()]; waits != nil {
-			c.consider(waits.Ref())
+			c.enqueue(waits.Ref())
 		}
 	}
 }
 
 func (c *Collector) link(object engine.Revision) {
-	if awaits(object) != "" {
+	if pendingFinalizer(object) != "" {
 		c.waiting[uidOf(object)] = object
 	}
 	for _, o := range ownersOf(object) {
@@ -124,7 +124,7 @@ const workers = 20
 
 // consider queues an object if something is to be done about it. What that is, is decided anew
 // when its turn has come.
-func (c *Collector) consider(ref engine.Ref) {
+func (c *Collector) enqueue(ref engine.Ref) {
 	if len(c.writes(ref)) == 0 {
 		return
 	}

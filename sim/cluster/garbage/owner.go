@@ -50,7 +50,7 @@ func deleting(r engine.Revision) bool {
 }
 
 // awaits is the finalizer of an object that is being deleted.
-func awaits(r engine.Revision) string {
+func pendingFinalizer(r engine.Revision) string {
 	if !deleting(r) {
 		return ""
 	}
@@ -64,16 +64,16 @@ func (c *Collector) resolve(o owner, dependent engine.Ref) (engine.Ref, bool) {
 }
 
 // A standing is what has become of the owners of an object, by their UIDs.
-type standing struct {
-	staying, gone      []string
+type ownerStates struct {
+	live, gone         []string
 	waiting, orphaning []string // deleted in the foreground, and without their dependents
 	// unknown says that one cannot be looked for.
 	unknown bool
 }
 
-func (c *Collector) standingOf(dependent engine.Revision) (s standing) {
+func (c *Collector) classifyOwners(dependent engine.Revision) (s ownerStates) {
 	for _, o := range ownersOf(dependent) {
-		if waits := c.waiting[o.uid()]; waits != nil && awaits(waits) == orphan {
+		if waits := c.waiting[o.uid()]; waits != nil && pendingFinalizer(waits) == orphan {
 			s.orphaning = append(s.orphaning, o.uid())
 			continue
 		}
@@ -82,11 +82,11 @@ func (c *Collector) standingOf(dependent engine.Revision) (s standing) {
 			s.unknown = true
 			continue
 		}
-		among := &s.staying
+		among := &s.live
 		switch found, err := c.API.Get(ref); {
 		case err != nil || found.UID() != o.uid():
 			among = &s.gone
-		case awaits(found) == foreground:
+		case pendingFinalizer(found) == foreground:
 			among = &s.waiting
 		}
 		*among = append(*among, o.uid())

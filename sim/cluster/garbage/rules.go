@@ -19,20 +19,20 @@ func (c *Collector) writes(ref engine.Ref) []standin.Write {
 	if err != nil {
 		return nil
 	}
-	owners := c.standingOf(o)
+	owners := c.classifyOwners(o)
 	lost := slices.Concat(owners.gone, owners.waiting)
 	switch {
 	case len(owners.orphaning) > 0:
-		return c.disown(o, owners.orphaning)
+		return c.removeOwners(o, owners.orphaning)
 	case deleting(o):
-		return c.release(o)
+		return c.removeFinalizer(o)
 	case owners.unknown || len(lost) == 0:
 		return nil
-	case len(owners.staying) > 0:
-		return c.disown(o, lost)
+	case len(owners.live) > 0:
+		return c.removeOwners(o, lost)
 	case len(owners.waiting) == 0 || len(c.owned[o.UID()]) == 0:
 		return c.remove(o, policies[finalizer(o)])
-	case c.mayCircle(o):
+	case c.mayDeadlock(o):
 		return c.unblock(o)
 	}
 	return c.remove(o, metav1.DeletePropagationForeground)
@@ -44,7 +44,7 @@ var policies = map[string]metav1.DeletionPropagation{
 }
 
 // release lets an object go that has no dependents to wait for any more.
-func (c *Collector) release(o *apiserver.Object) []standin.Write {
+func (c *Collector) removeFinalizer(o *apiserver.Object) []standin.Write {
 	held := finalizer(o)
 	if held == "" {
 		return nil
@@ -59,11 +59,11 @@ func (c *Collector) release(o *apiserver.Object) []standin.Write {
 
 // mayCircle says that an object blocks an owner, and would itself wait for a dependent that waits
 // already. That could be the owner.
-func (c *Collector) mayCircle(o *apiserver.Object) bool {
+func (c *Collector) mayDeadlock(o *apiserver.Object) bool {
 	return slices.ContainsFunc(ownersOf(o), func(o owner) bool { return standin.Bool(o, blocks) }) &&
 		slices.ContainsFunc(c.dependents(o), func(ref engine.Ref) bool {
 			dependent, err := c.API.Get(ref)
-			return err == nil && awaits(dependent) == foreground
+			return err == nil && pendingFinalizer(dependent) == foreground
 		})
 }
 
@@ -74,7 +74,7 @@ func (c *Collector) unblock(o *apiserver.Object) []standin.Write {
 	})
 }
 
-func (c *Collector) disown(o *apiserver.Object, uids []string) []standin.Write {
+func (c *Collector) removeOwners(o *apiserver.Object, uids []string) []standin.Write {
 	return c.editOwners(o, func(o owner) bool { return !slices.Contains(uids, o.uid()) })
 }
 

@@ -49,7 +49,7 @@ type Init struct {
 }
 
 // about is what of a behaviour goes for a container of a pod that matches.
-func (b Behaviour) about(c container) Behaviour {
+func (b Behaviour) forContainer(c container) Behaviour {
 	switch {
 	case b.Image != "" && b.Image != c.image():
 		return Behaviour{}
@@ -66,7 +66,7 @@ func (b Behaviour) about(c container) Behaviour {
 }
 
 // told is what behaviours say of a container: of each thing, the first that says it counts.
-func told(all []Behaviour, pod map[string]any, c container) (is Behaviour) {
+func behaviourFor(all []Behaviour, pod map[string]any, c container) (is Behaviour) {
 	if len(all) == 0 {
 		return is
 	}
@@ -75,7 +75,7 @@ func told(all []Behaviour, pod map[string]any, c container) (is Behaviour) {
 		if !b.Match.Matches(has) {
 			continue
 		}
-		b = b.about(c)
+		b = b.forContainer(c)
 		is = Behaviour{
 			Image: cmp.Or(is.Image, b.Image),
 			Ready: cmp.Or(is.Ready, b.Ready), Pull: cmp.Or(is.Pull, b.Pull), Stops: cmp.Or(is.Stops, b.Stops),
@@ -86,22 +86,24 @@ func told(all []Behaviour, pod map[string]any, c container) (is Behaviour) {
 	return is
 }
 
-func (g *group) told() Behaviour { return told(g.w.k.o.Pods, g.w.pod.Content(), g.containers[0]) }
+func (g *group) behaviour() Behaviour {
+	return behaviourFor(g.w.k.o.Pods, g.w.pod.Content(), g.containers[0])
+}
 
 // still says whether what happens in the first so many runs happens in this one.
-func (g *group) still(times int) bool { return times == 0 || g.runs <= times }
+func (g *group) withinRuns(times int) bool { return times == 0 || g.runs <= times }
 
 // initTakes is how long init containers run of which nothing is said.
-const initTakes = time.Second
+const defaultInitDuration = time.Second
 
 // plannedExit is how this run of the containers ends by itself; nil if it does not.
 func (g *group) plannedExit(is Behaviour) *Exit {
-	exit, takes := is.Exit, initTakes
+	exit, takes := is.Exit, defaultInitDuration
 	if is.Init != nil {
 		exit, takes = is.Init.Exit, cmp.Or(is.Init.Takes, takes)
 	}
 	switch {
-	case exit != nil && g.still(exit.Times):
+	case exit != nil && g.withinRuns(exit.Times):
 		return exit
 	case g.role() == initial:
 		return &Exit{After: takes}

@@ -16,7 +16,7 @@ const (
 
 // addNetwork begins CNI ADD.
 func (w *worker) addNetwork() {
-	w.to(network)
+	w.setState(network)
 	w.added = w.k.Gate.Elapsed()
 	w.plug()
 	if w.installed() {
@@ -27,7 +27,7 @@ func (w *worker) addNetwork() {
 }
 
 func (w *worker) networkFailed() {
-	w.to(retrying)
+	w.setState(retrying)
 	w.unplug()
 	w.timer("sandbox retry after "+sandboxRetry.String(), sandboxRetry, w.addNetwork)
 }

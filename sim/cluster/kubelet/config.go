@@ -25,28 +25,28 @@ var sources = []struct{ kind, volume, env, envKey string }{
 
 // mount gives the pod its volumes, and then its network. failed is how often that was tried in vain.
 func (w *worker) mount(failed int) {
-	why := w.lacksVolume()
+	why := w.missingVolume()
 	if why == "" {
 		w.addNetwork()
 		return
 	}
-	w.to(mounting)
+	w.setState(mounting)
 	if failed == 0 {
 		w.detailed = true
-		w.arrange()
+		w.buildGroups()
 		w.reportPending()
 	}
 	w.timer("mount retry: "+why, mountBackoff.Delay(failed+1), func() { w.mount(failed + 1) })
 }
 
 // lacksVolume says why a volume cannot be mounted, or "". One that no container mounts is not looked at.
-func (w *worker) lacksVolume() (why string) {
+func (w *worker) missingVolume() (why string) {
 	for _, volume := range standin.Items(w.pod.Content(), "spec", "volumes") {
 		for _, part := range append(standin.Items(volume, "projected", "sources"), volume) {
 			for _, s := range sources {
 				if ref := standin.Map(part, s.volume); ref != nil {
 					for _, c := range w.mounters(standin.String(volume, "name")) {
-						why = cmp.Or(why, w.lacks(c, s.kind, ref))
+						why = cmp.Or(why, w.missingRef(c, s.kind, ref))
 					}
 				}
 			}
@@ -64,14 +64,14 @@ func (w *worker) mounters(volume string) []container {
 // configure has those containers wait whose environment cannot be made. It says whether any is left to start.
 func (g *group) configure() bool {
 	for _, c := range g.containers {
-		why := g.w.lacksEnv(c)
+		why := g.w.missingEnv(c)
 		if why == "" {
 			continue
 		}
-		g.w.detail()
-		alone := g.single(c)
-		if alone.lacks != why {
-			alone.lacks = why
+		g.w.enableDetail()
+		alone := g.split(c)
+		if alone.missingEnv != why {
+			alone.missingEnv = why
 			alone.report(waitingState("CreateContainerConfigError", why))
 		}
 		alone.timer("retry: "+why, envRetry, alone.launch)
@@ -79,27 +79,27 @@ func (g *group) configure() bool {
 			return false
 		}
 	}
-	g.lacks = ""
+	g.missingEnv = ""
 	return true
 }
 
 // lacksEnv says why the environment of a container cannot be made, or "".
-func (w *worker) lacksEnv(c container) (why string) {
+func (w *worker) missingEnv(c container) (why string) {
 	for _, from := range standin.Items(c.spec, "envFrom") {
 		for _, s := range sources {
-			why = cmp.Or(why, w.lacks(c, s.kind, standin.Map(from, s.env)))
+			why = cmp.Or(why, w.missingRef(c, s.kind, standin.Map(from, s.env)))
 		}
 	}
 	for _, variable := range standin.Items(c.spec, "env") {
 		for _, s := range sources {
-			why = cmp.Or(why, w.lacks(c, s.kind, standin.Map(variable, "valueFrom", s.envKey)))
+			why = cmp.Or(why, w.missingRef(c, s.kind, standin.Map(variable, "valueFrom", s.envKey)))
 		}
 	}
 	return why
 }
 
 // lacks says, as a kubelet does, what is missing of an object that a container refers to, or "".
-func (w *worker) lacks(c container, kind string, ref map[string]any) string {
+func (w *worker) missingRef(c container, kind string, ref map[string]any) string {
 	name := cmp.Or(standin.String(ref, "name"), standin.String(ref, "secretName"))
 	if name == "" || standin.Bool(ref, "optional") || w.startsWithout(c, name) {
 		return ""
@@ -121,7 +121,7 @@ func (w *worker) lacks(c container, kind string, ref map[string]any) string {
 }
 
 func (w *worker) startsWithout(c container, name string) bool {
-	return slices.ContainsFunc(told(w.k.o.Pods, w.pod.Content(), c).StartWithout, func(pattern string) bool {
+	return slices.ContainsFunc(behaviourFor(w.k.o.Pods, w.pod.Content(), c).StartWithout, func(pattern string) bool {
 		matches, _ := path.Match(pattern, name) // a story with a wrong pattern is refused
 		return matches
 	})

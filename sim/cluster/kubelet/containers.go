@@ -27,10 +27,10 @@ func (r role) lists() (spec, status string) {
 
 // A container is one of a pod, as the kubelet has last taken it in.
 type container struct {
-	spec    map[string]any
-	role    role
-	index   int   // in its list of the spec
-	earlier int64 // its starts before the kubelet adopted it
+	spec          map[string]any
+	role          role
+	index         int   // in its list of the spec
+	priorRestarts int64 // its starts before the kubelet adopted it
 }
 
 func (c container) name() string          { return standin.String(c.spec, "name") }
@@ -70,10 +70,10 @@ func isSidecar(spec map[string]any) bool {
 }
 
 // arrange makes the groups of the pod: one for all containers, unless they may differ.
-func (w *worker) arrange() {
+func (w *worker) buildGroups() {
 	all := containersOf(w.pod.Content())
 	w.detailed = w.detailed || w.deadline > 0 || slices.ContainsFunc(all, func(c container) bool {
-		is := told(w.k.o.Pods, w.pod.Content(), c)
+		is := behaviourFor(w.k.o.Pods, w.pod.Content(), c)
 		return c.role != regular || c.has(startup) || is.Image != "" || is.Pull != nil || is.Stops != nil || is.Unhealthy != nil
 	})
 	if !w.detailed {
@@ -99,7 +99,7 @@ func (w *worker) advance() {
 }
 
 // pass lets the containers go ahead that waited for an init container.
-func (g *group) pass() {
+func (g *group) unblockNext() {
 	if g.role() != regular && !g.passed {
 		g.passed = true
 		g.w.advance()
@@ -112,11 +112,11 @@ func (w *worker) initialized() bool {
 }
 
 // some says whether something is true of any regular container.
-func (w *worker) some(is func(*group) bool) bool {
+func (w *worker) anyRegular(is func(*group) bool) bool {
 	return slices.ContainsFunc(w.groups, func(g *group) bool { return g.role() == regular && is(g) })
 }
 
 // runs says whether the pod's program runs, and was not asked to stop.
 func (w *worker) runs() bool {
-	return w.state == active && w.some(func(g *group) bool { return g.stage == running })
+	return w.state == active && w.anyRegular(func(g *group) bool { return g.stage == running })
 }

@@ -13,9 +13,9 @@ const (
 	queued   stage = iota // behind an init container
 	starting              // they wait for their back-off, their image or the runtime
 	running
-	dying  // they alone have got SIGTERM
-	exited // the kubelet has not noticed yet
-	done   // they are not started again
+	terminating // they alone have got SIGTERM
+	exited      // the kubelet has not noticed yet
+	done        // they are not started again
 )
 
 // A group is containers of a pod that do everything at the same time. Most pods are one
@@ -31,15 +31,15 @@ type group struct {
 	code        int           // with which they ended last
 	crashes     int           // ends that were followed by the next soon
 	failedPulls int           // in a row
-	lacks       string        // what was reported as missing for their environment
+	missingEnv  string        // what was reported as missing for their environment
 	passed      bool          // of an init container: the next need not wait for it
 }
 
 func (g *group) role() role  { return g.containers[0].role }
-func (g *group) alive() bool { return g.stage == running || g.stage == dying }
+func (g *group) alive() bool { return g.stage == running || g.stage == terminating }
 
 // to enters a stage; what the stage before waited for no longer happens.
-func (g *group) to(s stage) {
+func (g *group) setStage(s stage) {
 	g.stage = s
 	g.cancel()
 	if !g.w.runs() {
@@ -69,7 +69,7 @@ func (g *group) wait(detail string, delay time.Duration, run func()) {
 
 // launch gets the containers' images and starts them.
 func (g *group) launch() {
-	g.to(starting)
+	g.setStage(starting)
 	if g.pull() {
 		g.create()
 	}
@@ -85,18 +85,18 @@ func (g *group) create() {
 func (g *group) started() {
 	w := g.w
 	first := g.role() == regular && !w.runs()
-	g.to(running)
+	g.setStage(running)
 	if first && w.k.programs != nil {
 		w.k.programs.Started(w.pod)
 	}
 	g.runs, g.began = g.runs+1, w.k.Gate.Elapsed()
-	is := g.told()
+	is := g.behaviour()
 	h := g.health(is)
 	if h.started == 0 && g.role() == sidecar {
-		g.pass()
+		g.unblockNext()
 	}
 	g.reportRunning(h.started == 0, h.ready == 0)
-	g.follow(h)
+	g.scheduleProbes(h)
 	if exit := g.plannedExit(is); exit != nil {
 		g.timer("end", exit.After, func() { g.exit(exit.Code) })
 	}
@@ -112,12 +112,12 @@ func (g *group) adopt() {
 	}
 	for i, c := range g.containers {
 		restarts, _ := standin.Int(c.status(g.w.pod.Content()), "restartCount")
-		g.containers[i].earlier = restarts
+		g.containers[i].priorRestarts = restarts
 	}
 	g.runs, g.began = 1, g.w.k.Gate.Elapsed()
-	if ill := g.told().Unhealthy; ill != nil {
+	if ill := g.behaviour().Unhealthy; ill != nil {
 		var h health
-		h.decline(g.containers[0], ill)
-		g.follow(h)
+		h.failAfterStart(g.containers[0], ill)
+		g.scheduleProbes(h)
 	}
 }

@@ -25,7 +25,7 @@ func (g *group) keepImages() {
 
 // pull says whether the image is there. If not, it sees to what follows.
 func (g *group) pull() bool {
-	takes, c := g.told().Pull, g.containers[0]
+	takes, c := g.behaviour().Pull, g.containers[0]
 	if takes == nil {
 		return true
 	}
@@ -68,15 +68,15 @@ func (w *worker) syncImages() {
 	for _, g := range w.groups {
 		for _, c := range g.containers {
 			if now := c.in(w.pod); now.image() != c.image() {
-				w.detail()
-				g.single(c).replace(now)
+				w.enableDetail()
+				g.split(c).replace(now)
 			}
 		}
 	}
 }
 
 // detail has a pod reported in detail from now on.
-func (w *worker) detail() {
+func (w *worker) enableDetail() {
 	unreported := !w.detailed && w.groups[0].runs == 0
 	w.detailed = true
 	if unreported {
@@ -85,7 +85,7 @@ func (w *worker) detail() {
 }
 
 // single takes a container out of its group, so that the others go on undisturbed.
-func (g *group) single(c container) *group {
+func (g *group) split(c container) *group {
 	if len(g.containers) == 1 {
 		return g
 	}

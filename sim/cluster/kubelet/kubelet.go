@@ -80,7 +80,7 @@ type Kubelet struct {
 func New(h standin.Host, o Options) (*Kubelet, error) {
 	k := &Kubelet{StandIn: standin.New(h, ProcessName), o: o, workers: map[string]*worker{}, images: map[nodeImage]bool{}, hostIPs: map[string]string{}}
 	if o.Network == nil {
-		k.o.Network = open{}
+		k.o.Network = noNetwork{}
 	}
 	k.o.Network.OnChange(k.networkChanged)
 	err := h.Follow(standin.KindNode, k.nodeChanged)
@@ -92,20 +92,20 @@ func New(h standin.Host, o Options) (*Kubelet, error) {
 }
 
 // open is a network without ports.
-type open struct{}
+type noNetwork struct{}
 
-func (open) PortsOf(*standin.Pod) []string { return nil }
-func (open) Plug(string, string)           {}
-func (open) Unplug(string, string)         {}
-func (open) Installed(string, string) bool { return true }
-func (open) OnChange(func())               {}
+func (noNetwork) PortsOf(*standin.Pod) []string { return nil }
+func (noNetwork) Plug(string, string)           {}
+func (noNetwork) Unplug(string, string)         {}
+func (noNetwork) Installed(string, string) bool { return true }
+func (noNetwork) OnChange(func())               {}
 
 // Tell has programs hear of the pods from now on, in place of who did before.
 func (k *Kubelet) Tell(programs Programs) { k.programs = programs }
 
 func (k *Kubelet) podChanged(ev standin.Event[standin.Pod]) {
 	if w := k.workers[ev.Key]; w != nil && (ev.New == nil || ev.New.UID != w.pod.UID) {
-		w.vanish()
+		w.podRemoved()
 		delete(k.workers, ev.Key)
 	}
 	if ev.New == nil || ev.New.NodeName == "" {

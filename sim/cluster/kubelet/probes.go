@@ -34,33 +34,33 @@ func (g *group) health(is Behaviour) (h health) {
 		h.ready = *is.Ready
 	}
 	h.ready = later(h.ready, h.started)
-	if is.Unhealthy != nil && g.still(is.Unhealthy.Times) {
-		h.suffer(g.containers[0], is.Unhealthy)
+	if is.Unhealthy != nil && g.withinRuns(is.Unhealthy.Times) {
+		h.applyFailure(g.containers[0], is.Unhealthy)
 	}
 	return h
 }
 
 // suffer puts an illness into the life of a container, where it may hold up the beginning.
-func (h *health) suffer(c container, ill *Illness) {
+func (h *health) applyFailure(c container, ill *Illness) {
 	if c.has(startup) && ill.covers(h.started) {
-		if at := ill.noticed(c, startup, 0); at > 0 {
+		if at := ill.thresholdReached(c, startup, 0); at > 0 {
 			*h = health{started: Never, ready: Never, killed: at, killer: startup}
 			return
 		}
-		h.started = ill.cured(c, startup)
+		h.started = ill.recoveredAt(c, startup)
 		h.ready = later(h.ready, h.started)
 	}
 	if c.has(readiness) && ill.covers(h.ready) {
-		h.ready = ill.cured(c, readiness)
+		h.ready = ill.recoveredAt(c, readiness)
 	}
-	h.decline(c, ill)
+	h.failAfterStart(c, ill)
 }
 
 // decline is what an illness does to a container that has started.
-func (h *health) decline(c container, ill *Illness) {
-	h.killed, h.killer = ill.noticed(c, liveness, h.started), liveness
-	if at := ill.noticed(c, readiness, h.ready); at > 0 && h.ready != Never {
-		h.unready, h.recovered = at, max(0, ill.cured(c, readiness))
+func (h *health) failAfterStart(c container, ill *Illness) {
+	h.killed, h.killer = ill.thresholdReached(c, liveness, h.started), liveness
+	if at := ill.thresholdReached(c, readiness, h.ready); at > 0 && h.ready != Never {
+		h.unready, h.recovered = at, max(0, ill.recoveredAt(c, readiness))
 	}
 }
 
@@ -69,7 +69,7 @@ func (ill *Illness) covers(at time.Duration) bool {
 }
 
 // noticed is when a probe that counts from some time on has failed often enough; 0 if never.
-func (ill *Illness) noticed(c container, probe string, from time.Duration) time.Duration {
+func (ill *Illness) thresholdReached(c container, probe string, from time.Duration) time.Duration {
 	at := max(ill.After, from, c.delay(probe)) + c.periods(probe, "failureThreshold", 3)
 	if !c.has(probe) || ill.For > 0 && at > ill.After+ill.For {
 		return 0
@@ -78,7 +78,7 @@ func (ill *Illness) noticed(c container, probe string, from time.Duration) time.
 }
 
 // cured is when a probe has succeeded often enough again.
-func (ill *Illness) cured(c container, probe string) time.Duration {
+func (ill *Illness) recoveredAt(c container, probe string) time.Duration {
 	if ill.For == 0 {
 		return Never
 	}
@@ -108,28 +108,28 @@ func later(a, b time.Duration) time.Duration {
 }
 
 // follow has all happen that the probes will find.
-func (g *group) follow(h health) {
+func (g *group) scheduleProbes(h health) {
 	if h.started > 0 {
 		g.timer("passed its "+startup, h.started, func() {
-			g.pass()
+			g.unblockNext()
 			g.report(func(c map[string]any, _ time.Time) { c["started"] = true })
 		})
 	}
-	g.turn("ready", h.ready, true)
-	g.turn("failed its "+readiness, h.unready, false)
-	g.turn("ready again", h.recovered, true)
+	g.scheduleReadiness("ready", h.ready, true)
+	g.scheduleReadiness("failed its "+readiness, h.unready, false)
+	g.scheduleReadiness("ready again", h.recovered, true)
 	if h.killed > 0 {
 		g.timer("failed its "+h.killer, h.killed, func() {
 			own, _ := standin.Int(g.containers[0].spec, h.killer, "terminationGracePeriodSeconds")
 			g.kill(cmp.Or(seconds(own), g.w.grace()), g.ended)
 			if h.unready >= h.killed { // the other probe goes on while it stops
-				g.turn("failed its "+readiness, max(h.unready-h.killed, time.Millisecond), false)
+				g.scheduleReadiness("failed its "+readiness, max(h.unready-h.killed, time.Millisecond), false)
 			}
 		})
 	}
 }
 
-func (g *group) turn(what string, after time.Duration, ready bool) {
+func (g *group) scheduleReadiness(what string, after time.Duration, ready bool) {
 	if after > 0 {
 		g.timer(what, after, func() { g.report(func(c map[string]any, _ time.Time) { c["ready"] = ready }) })
 	}

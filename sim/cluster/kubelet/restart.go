@@ -16,7 +16,7 @@ const relist = time.Second
 const (
 	firstBackoff = 10 * time.Second
 	maxBackoff   = 5 * time.Minute
-	calm         = 2 * maxBackoff // after so long a run it begins anew
+	backoffReset = 2 * maxBackoff // after so long a run it begins anew
 )
 
 // backoff is how long containers wait that have ended so often in a row: the first time not.
@@ -29,7 +29,7 @@ func backoff(crashes int) time.Duration {
 
 // exit is the end of the containers by themselves.
 func (g *group) exit(code int) {
-	g.to(exited)
+	g.setStage(exited)
 	g.code = code
 	now := g.w.k.Gate.Elapsed()
 	delay := (now+relist)/relist*relist - now
@@ -43,15 +43,15 @@ func (g *group) ended() {
 		g.restart()
 		return
 	}
-	g.to(done)
-	if g.role() == initial && g.code != 0 || !w.some(func(g *group) bool { return g.stage != done }) {
+	g.setStage(done)
+	if g.role() == initial && g.code != 0 || !w.anyRegular(func(g *group) bool { return g.stage != done }) {
 		w.terminate()
 		if w.state == stopping { // sidecars take their time
 			g.report(g.endedState())
 		}
 		return
 	}
-	g.pass()
+	g.unblockNext()
 	g.report(g.endedState())
 }
 
@@ -71,12 +71,12 @@ func (g *group) restarts() bool {
 
 // restart starts the containers again, sooner or later.
 func (g *group) restart() {
-	if g.w.k.Gate.Elapsed()-g.began >= calm {
+	if g.w.k.Gate.Elapsed()-g.began >= backoffReset {
 		g.crashes = 0
 	}
 	g.crashes++
 	delay := backoff(g.crashes)
-	g.to(starting)
+	g.setStage(starting)
 	if delay == 0 {
 		g.report(crashedState(g.code, "ContainerCreating"))
 		g.launch()
@@ -88,7 +88,7 @@ func (g *group) restart() {
 
 // kill stops the containers of a pod that goes on.
 func (g *group) kill(grace time.Duration, then func()) {
-	g.to(dying)
+	g.setStage(terminating)
 	takes, inTime := g.stopsWithin(grace)
 	g.timer("stopped", takes, func() {
 		g.code = killed
@@ -96,7 +96,7 @@ func (g *group) kill(grace time.Duration, then func()) {
 			g.code = interrupted
 		}
 		if g.role() == regular && !g.w.runs() {
-			g.w.tellExit(false)
+			g.w.notifyExit(false)
 		}
 		then()
 	})

@@ -50,7 +50,7 @@ func terminated(code int, now time.Time) map[string]any {
 
 // newStatus is what every status of a container has.
 func (c container) newStatus(restarts int) map[string]any {
-	return map[string]any{"name": c.name(), "image": c.image(), "imageID": "", "restartCount": c.earlier + int64(restarts), "resources": c.resources()}
+	return map[string]any{"name": c.name(), "image": c.image(), "imageID": "", "restartCount": c.priorRestarts + int64(restarts), "resources": c.resources()}
 }
 
 // find is the list of statuses for a container, and its place there or -1.

@@ -30,7 +30,7 @@ func (w *worker) reportPending() {
 func (g *group) reportRunning(started, ready bool) {
 	w, containers, restarts := g.w, g.containers, g.runs-1
 	sandbox, initialized := w.sandbox(), w.initialized()
-	pending := w.some(func(g *group) bool { return g.runs == 0 })
+	pending := w.anyRegular(func(g *group) bool { return g.runs == 0 })
 	w.write(func(content map[string]any, now time.Time) bool {
 		for _, c := range containers {
 			status := c.newStatus(restarts)

@@ -21,12 +21,12 @@ const (
 func (w *worker) stop() {
 	switch {
 	case w.state == ended:
-		w.drop()
+		w.deletePod()
 	case w.state == stopping:
 		if w.detailed && w.grace() < w.allowed { // deleted again, with less patience
 			w.awaitStop()
 		}
-	case !w.detailed && w.some(func(g *group) bool { return g.stage == exited }): // the relist ends it
+	case !w.detailed && w.anyRegular(func(g *group) bool { return g.stage == exited }): // the relist ends it
 	default:
 		w.terminate()
 	}
@@ -44,7 +44,7 @@ func (w *worker) terminate() {
 
 // awaitStop waits for the containers, and then for the sidecars from the last to the first.
 func (w *worker) awaitStop() {
-	w.to(stopping)
+	w.setState(stopping)
 	w.allowed = w.grace()
 	var all time.Duration
 	for _, g := range slices.Backward(w.groups) {
@@ -62,8 +62,8 @@ func (w *worker) awaitStop() {
 		}
 	}
 	w.timer("containers stopped", max(0, w.signalled+all-w.k.Gate.Elapsed()), func() {
-		if w.some((*group).alive) {
-			w.tellExit(!w.failed())
+		if w.anyRegular((*group).alive) {
+			w.notifyExit(!w.failed())
 		}
 		w.finish()
 	})
@@ -71,7 +71,7 @@ func (w *worker) awaitStop() {
 
 // stopsWithin is how long the containers go on after SIGTERM, and whether they escape SIGKILL.
 func (g *group) stopsWithin(grace time.Duration) (takes time.Duration, inTime bool) {
-	takes = *cmp.Or(g.told().Stops, &g.w.k.o.StopLatency)
+	takes = *cmp.Or(g.behaviour().Stops, &g.w.k.o.StopLatency)
 	if takes == Never || takes > grace {
 		return grace, false
 	}
@@ -92,30 +92,30 @@ func (w *worker) grace() time.Duration {
 
 // failed says whether a pod whose containers are gone has failed. Sidecars have no say.
 func (w *worker) failed() bool {
-	return w.expired || w.some(func(g *group) bool { return g.stage < running || g.code != 0 })
+	return w.expired || w.anyRegular(func(g *group) bool { return g.stage < running || g.code != 0 })
 }
 
 // finish writes the last status of a pod whose containers are gone.
 func (w *worker) finish() {
 	w.end()
 	if w.groups == nil {
-		w.arrange() // it has not got its network
+		w.buildGroups() // it has not got its network
 	}
 	w.write(w.endedStatus, func(error) {
 		if w.pod.Deleting {
-			w.drop()
+			w.deletePod()
 		}
 	})
 }
 
 // end frees what the pod had on the node.
 func (w *worker) end() {
-	w.to(ended)
+	w.setState(ended)
 	w.unplug()
 }
 
 // drop sends the final delete, once.
-func (w *worker) drop() {
+func (w *worker) deletePod() {
 	if w.deleting {
 		return
 	}
@@ -125,10 +125,10 @@ func (w *worker) drop() {
 }
 
 // vanish is the end of a pod whose object is gone.
-func (w *worker) vanish() {
-	ran := w.state == active && w.some((*group).alive)
+func (w *worker) podRemoved() {
+	ran := w.state == active && w.anyRegular((*group).alive)
 	w.end()
 	if ran {
-		w.tellExit(false)
+		w.notifyExit(false)
 	}
 }

@@ -9,14 +9,14 @@ import (
 // Unused tells what a behaviour says in vain, after those before it, in a run with these
 // pods: the words of a story that went for no container, and whether it was about any.
 func (b Behaviour) Unused(before []Behaviour, pods []map[string]any) (words []string, matched bool) {
-	words = b.words()
+	words = b.keywords()
 	for _, pod := range pods {
 		if !b.Match.Matches(standin.LabelsOf(pod)) {
 			continue
 		}
 		for _, c := range containersOf(pod) {
 			matched = matched || b.Image == "" || b.Image == c.image()
-			said, taken := b.about(c).words(), told(before, pod, c).words()
+			said, taken := b.forContainer(c).keywords(), behaviourFor(before, pod, c).keywords()
 			words = slices.DeleteFunc(words, func(word string) bool {
 				return slices.Contains(said, word) && !slices.Contains(taken, word)
 			})
@@ -29,7 +29,7 @@ func (b Behaviour) Unused(before []Behaviour, pods []map[string]any) (words []st
 }
 
 // words are what a behaviour says something of, as stories call it.
-func (b Behaviour) words() (all []string) {
+func (b Behaviour) keywords() (all []string) {
 	add := func(word string, said bool) {
 		if said {
 			all = append(all, word)

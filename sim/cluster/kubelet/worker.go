@@ -54,7 +54,7 @@ func (w *worker) update(pod *standin.Pod) {
 	switch {
 	case pod.Final() && w.state != ended:
 		w.end()
-	case pod.Phase == corev1.PodRunning && w.state <= active && !w.some(func(g *group) bool { return g.runs > 0 }):
+	case pod.Phase == corev1.PodRunning && w.state <= active && !w.anyRegular(func(g *group) bool { return g.runs > 0 }):
 		w.adopt()
 	}
 	w.syncDeadline()
@@ -71,7 +71,7 @@ func (w *worker) update(pod *standin.Pod) {
 }
 
 // to enters a state; what the state before waited for no longer happens.
-func (w *worker) to(s state) {
+func (w *worker) setState(s state) {
 	w.state = s
 	if w.poll != nil {
 		w.poll()
@@ -102,9 +102,9 @@ func (w *worker) timer(detail string, delay time.Duration, run func()) {
 
 // adopt takes over a pod that runs already.
 func (w *worker) adopt() {
-	w.to(active)
+	w.setState(active)
 	w.ip = standin.String(w.pod.Content(), "status", "podIP")
-	w.arrange()
+	w.buildGroups()
 	for _, g := range w.groups {
 		g.adopt()
 	}
@@ -113,15 +113,15 @@ func (w *worker) adopt() {
 
 // start starts the containers of a pod that has its network.
 func (w *worker) start() {
-	w.to(active)
-	w.arrange()
+	w.setState(active)
+	w.buildGroups()
 	if w.detailed {
 		w.reportPending()
 	}
 	w.advance()
 }
 
-func (w *worker) tellExit(succeeded bool) {
+func (w *worker) notifyExit(succeeded bool) {
 	if w.k.programs != nil {
 		w.k.programs.Exited(w.pod, succeeded)
 	}

@@ -14,7 +14,7 @@ type change func(content map[string]any, now time.Time) bool
 // write sends a change of the pod's status; done may be nil.
 func (w *worker) write(c change, done func(error)) {
 	if w.detailed {
-		w.k.Run([]standin.Write{w.inOrder(c)}, done)
+		w.k.Run([]standin.Write{w.orderedWrite(c)}, done)
 		return
 	}
 	w.k.Run([]standin.Write{w.status(c)}, done)
@@ -28,7 +28,7 @@ func (w *worker) status(c change) standin.Write {
 
 // inOrder is a write that takes along the changes before it which are late or were lost.
 // A real kubelet sends whole statuses, and never an older one after a newer.
-func (w *worker) inOrder(c change) standin.Write {
+func (w *worker) orderedWrite(c change) standin.Write {
 	w.unwritten = append(w.unwritten, &c)
 	due := func() int { return slices.Index(w.unwritten, &c) + 1 }
 	write := w.status(func(content map[string]any, now time.Time) (changed bool) {

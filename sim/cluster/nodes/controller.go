@@ -27,83 +27,83 @@ type controller struct {
 	*standin.StandIn
 	queue *standin.Queue
 	// troubled are the nodes with something wrong, by name.
-	troubled map[string]bool
+	unhealthy map[string]bool
 	// lost are the nodes whose pods were told not to be ready: once, as kubelet may know better.
-	lost map[string]bool
+	markedUnready map[string]bool
 	// since is when a pod, by UID, began to tolerate what others do not stay with: the next one of
 	// its name begins anew.
-	since map[types.UID]time.Duration
+	toleratingSince map[types.UID]time.Duration
 }
 
 func newController(h standin.Host) (*controller, error) {
-	c := &controller{StandIn: standin.New(h, processName), troubled: map[string]bool{}, lost: map[string]bool{}, since: map[types.UID]time.Duration{}}
-	c.queue = c.NewQueue(standin.QueueOptions{Kind: standin.KindNode, Latency: 10 * time.Millisecond, Workers: 8}, c.look)
+	c := &controller{StandIn: standin.New(h, processName), unhealthy: map[string]bool{}, markedUnready: map[string]bool{}, toleratingSince: map[types.UID]time.Duration{}}
+	c.queue = c.NewQueue(standin.QueueOptions{Kind: standin.KindNode, Latency: 10 * time.Millisecond, Workers: 8}, c.reconcile)
 	for _, o := range h.API.List(standin.KindNode, "") {
-		c.noticed(o)
+		c.onChange(o)
 	}
 	return c, h.Observe(func(change engine.Change) {
 		if change.After != nil {
-			c.noticed(change.After)
+			c.onChange(change.After)
 		}
 	})
 }
 
 // noticed looks at nodes that have, or had, something wrong, and at pods that are there.
-func (c *controller) noticed(r engine.Revision) {
+func (c *controller) onChange(r engine.Revision) {
 	switch r.Ref().Kind {
 	case standin.KindNode:
 		n := apiserver.As[corev1.Node](r)
-		wrong := len(due(n)) > 0 || len(expelling(n)) > 0
-		if wrong || c.troubled[n.Name] {
+		wrong := len(wantedTaints(n)) > 0 || len(noExecuteTaints(n)) > 0
+		if wrong || c.unhealthy[n.Name] {
 			c.queue.Add(n.Name)
 		}
-		c.troubled[n.Name] = wrong
+		c.unhealthy[n.Name] = wrong
 	case standin.KindPod:
-		if node := standin.String(r.Content(), "spec", "nodeName"); c.troubled[node] {
+		if node := standin.String(r.Content(), "spec", "nodeName"); c.unhealthy[node] {
 			c.queue.Add(node)
 		}
 	}
 }
 
 // look does for one node what is to be done.
-func (c *controller) look(name string) standin.Plan {
+func (c *controller) reconcile(name string) standin.Plan {
 	ref := engine.Ref{Kind: standin.KindNode, Name: name}
 	o, err := c.API.Get(ref)
 	if err != nil {
 		return standin.Plan{}
 	}
 	n := apiserver.As[corev1.Node](o)
-	if taints, same := settled(n, metav1.NewTime(c.Gate.Wall())); !same {
+	if taints, same := reconciledTaints(n, metav1.NewTime(c.Gate.Wall())); !same {
 		return standin.Plan{Writes: []standin.Write{c.PatchMerge(ref, map[string]any{"spec": map[string]any{"taints": taints}}, "")}}
 	}
-	news := !isReady(n) && !c.lost[name]
-	c.lost[name] = !isReady(n)
-	taints := expelling(n)
+	news := !isReady(n) && !c.markedUnready[name]
+	c.markedUnready[name] = !isReady(n)
+	taints := noExecuteTaints(n)
 	var writes []standin.Write
 	for _, o := range c.API.List(standin.KindPod, "") {
 		if pod := apiserver.As[corev1.Pod](o); pod.Spec.NodeName == name {
 			if news {
-				writes = append(writes, c.PatchLive(o.Ref(), o.UID(), standin.Status, c.unready))
+				writes = append(writes, c.PatchLive(o.Ref(), o.UID(), standin.Status, c.markUnready))
 			}
-			writes = append(writes, c.expel(name, taints, o, pod)...)
+			writes = append(writes, c.evict(name, taints, o, pod)...)
 		}
 	}
 	return standin.Plan{Writes: writes}
 }
 
 // expel has a pod go, at once or later, if it does not stay with the node's taints.
-func (c *controller) expel(node string, taints []corev1.Taint, o *apiserver.Object, pod *corev1.Pod) []standin.Write {
+func (c *controller) evict(node string, taints []corev1.Taint, o *apiserver.Object, pod *corev1.Pod) []standin.Write {
 	if pod.DeletionTimestamp != nil {
 		return nil
 	}
-	switch left := c.stays(taints, pod); {
-	case left == forEver:
+	switch left := c.tolerationLeft(taints, pod); {
+	case left == forever:
 		return nil
 	case left > 0:
 		c.queue.AddAfter(node, left, "the toleration of a pod")
 		return nil
 	}
-	return []standin.Write{c.PatchLive(o.Ref(), o.UID(), standin.Status, c.expelled), c.Delete(o.Ref(), o.UID(), nil)}
+	return []standin.Write{c.PatchLive(o.Ref(), o.UID(), standin.Status, c.markEvicted), c.Delete(o.Ref(), o.UID(), nil)}
 }
 
 func isReady(n *corev1.Node) bool {
@@ -113,37 +113,37 @@ func isReady(n *corev1.Node) bool {
 }
 
 // unready has a pod's content say that it is not ready. It tells whether that is news.
-func (c *controller) unready(content map[string]any) bool {
+func (c *controller) markUnready(content map[string]any) bool {
 	ready := standin.Condition(content, string(corev1.PodReady))
 	return ready != nil && standin.SetCondition(content, c.Gate.Wall(), string(corev1.PodReady), "False",
 		standin.String(ready, "reason"), standin.String(ready, "message"))
 }
 
 // expelled has a pod's content say why it goes.
-func (c *controller) expelled(content map[string]any) bool {
+func (c *controller) markEvicted(content map[string]any) bool {
 	return standin.SetCondition(content, c.Gate.Wall(), string(corev1.DisruptionTarget), "True", "DeletionByTaintManager",
 		"Taint manager: deleting due to NoExecute taint")
 }
 
-const forEver = time.Duration(math.MaxInt64)
+const forever = time.Duration(math.MaxInt64)
 
 // stays is how long a pod still tolerates taints that not all stay with.
-func (c *controller) stays(taints []corev1.Taint, pod *corev1.Pod) time.Duration {
+func (c *controller) tolerationLeft(taints []corev1.Taint, pod *corev1.Pod) time.Duration {
 	if len(taints) == 0 {
-		delete(c.since, pod.UID)
-		return forEver
+		delete(c.toleratingSince, pod.UID)
+		return forever
 	}
 	all, used := helper.GetMatchingTolerations(logr.Discard(), taints, pod.Spec.Tolerations)
 	if !all {
 		return 0
 	}
-	if _, known := c.since[pod.UID]; !known {
-		c.since[pod.UID] = c.Gate.Elapsed()
+	if _, known := c.toleratingSince[pod.UID]; !known {
+		c.toleratingSince[pod.UID] = c.Gate.Elapsed()
 	}
-	left := forEver
+	left := forever
 	for _, t := range used {
 		if t.TolerationSeconds != nil {
-			left = min(left, c.since[pod.UID]+time.Duration(*t.TolerationSeconds)*time.Second-c.Gate.Elapsed())
+			left = min(left, c.toleratingSince[pod.UID]+time.Duration(*t.TolerationSeconds)*time.Second-c.Gate.Elapsed())
 		}
 	}
 	return max(left, 0)

@@ -8,7 +8,7 @@ import (
 )
 
 // signs are the conditions of nodes that become taints, by the status in which they do.
-var signs = map[corev1.NodeConditionType]map[corev1.ConditionStatus]string{
+var conditionTaints = map[corev1.NodeConditionType]map[corev1.ConditionStatus]string{
 	corev1.NodeReady:              {corev1.ConditionFalse: corev1.TaintNodeNotReady, corev1.ConditionUnknown: corev1.TaintNodeUnreachable},
 	corev1.NodeMemoryPressure:     {corev1.ConditionTrue: corev1.TaintNodeMemoryPressure},
 	corev1.NodeDiskPressure:       {corev1.ConditionTrue: corev1.TaintNodeDiskPressure},
@@ -17,9 +17,9 @@ var signs = map[corev1.NodeConditionType]map[corev1.ConditionStatus]string{
 }
 
 // keys are those of the taints that are ours: others belong to whoever made them.
-var keys = func() []string {
+var managedTaintKeys = func() []string {
 	all := []string{corev1.TaintNodeUnschedulable}
-	for _, of := range signs {
+	for _, of := range conditionTaints {
 		for _, key := range of {
 			all = append(all, key)
 		}
@@ -28,9 +28,9 @@ var keys = func() []string {
 }()
 
 // due are the taints that a node should have of ours.
-func due(n *corev1.Node) (all []corev1.Taint) {
+func wantedTaints(n *corev1.Node) (all []corev1.Taint) {
 	for _, c := range n.Status.Conditions {
-		key := signs[c.Type][c.Status]
+		key := conditionTaints[c.Type][c.Status]
 		if key == "" {
 			continue
 		}
@@ -46,14 +46,14 @@ func due(n *corev1.Node) (all []corev1.Taint) {
 }
 
 // settled are a node's taints as they should be, and whether they are. What is new has its time.
-func settled(n *corev1.Node, now metav1.Time) (taints []corev1.Taint, same bool) {
-	wanted := due(n)
+func reconciledTaints(n *corev1.Node, now metav1.Time) (taints []corev1.Taint, same bool) {
+	wanted := wantedTaints(n)
 	for _, t := range n.Spec.Taints {
 		i := slices.IndexFunc(wanted, func(w corev1.Taint) bool { return w.MatchTaint(&t) })
 		if i >= 0 {
 			wanted = slices.Delete(wanted, i, i+1)
 		}
-		if i >= 0 || !slices.Contains(keys, t.Key) {
+		if i >= 0 || !slices.Contains(managedTaintKeys, t.Key) {
 			taints = append(taints, t)
 		}
 	}
@@ -66,6 +66,6 @@ func settled(n *corev1.Node, now metav1.Time) (taints []corev1.Taint, same bool)
 }
 
 // expelling are the taints that no pod stays with which does not tolerate them.
-func expelling(n *corev1.Node) []corev1.Taint {
+func noExecuteTaints(n *corev1.Node) []corev1.Taint {
 	return slices.DeleteFunc(slices.Clone(n.Spec.Taints), func(t corev1.Taint) bool { return t.Effect != corev1.TaintEffectNoExecute })
 }

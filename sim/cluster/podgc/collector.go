@@ -44,7 +44,7 @@ type Collector struct {
 	// garbage are the pods to look at, by key.
 	garbage map[string]bool
 	// gone is when a tick first missed a node.
-	gone map[string]time.Duration
+	missingSince map[string]time.Duration
 	// next is the tick that is planned; 0 if none is.
 	next   time.Duration
 	cancel func()
@@ -54,7 +54,7 @@ const byNode = "node"
 
 // New starts a collector.
 func New(h standin.Host, o Options) (*Collector, error) {
-	c := &Collector{StandIn: standin.New(h, ProcessName), o: o, garbage: map[string]bool{}, gone: map[string]time.Duration{}}
+	c := &Collector{StandIn: standin.New(h, ProcessName), o: o, garbage: map[string]bool{}, missingSince: map[string]time.Duration{}}
 	var err error
 	c.nodes, err = standin.Watch(c.StandIn, standin.KindNode, apiserver.WatchOptions{}, apiserver.As[corev1.Node], c.nodeChanged)
 	if err != nil {
@@ -68,26 +68,26 @@ func New(h standin.Host, o Options) (*Collector, error) {
 	return c, nil
 }
 
-func (c *Collector) podChanged(ev standin.Event[standin.Pod]) { c.note(ev.Key, ev.New) }
+func (c *Collector) podChanged(ev standin.Event[standin.Pod]) { c.track(ev.Key, ev.New) }
 
 func (c *Collector) nodeChanged(ev standin.Event[corev1.Node]) {
 	if ev.New != nil {
-		delete(c.gone, ev.Key)
+		delete(c.missingSince, ev.Key)
 	}
 	if (ev.New == nil) == (ev.Old == nil) || c.pods == nil {
 		return
 	}
 	for _, p := range c.pods.By(byNode, ev.Key) {
-		c.note(p.Key(), p)
+		c.track(p.Key(), p)
 	}
 }
 
 // note tells whether there is anything to do for a pod, and plans or calls off
 // the next tick.
-func (c *Collector) note(key string, p *standin.Pod) {
+func (c *Collector) track(key string, p *standin.Pod) {
 	if p != nil && (unscheduled(p) || c.orphaned(p)) {
 		c.garbage[key] = true
-		c.plan(0)
+		c.scheduleTick(0)
 		return
 	}
 	delete(c.garbage, key)
@@ -107,7 +107,7 @@ func (c *Collector) orphaned(p *standin.Pod) bool {
 }
 
 // plan sets the timer of the next tick that is not before an instant.
-func (c *Collector) plan(notBefore time.Duration) {
+func (c *Collector) scheduleTick(notBefore time.Duration) {
 	at := c.tickAfter(max(c.Gate.Elapsed(), notBefore-1))
 	if c.next != 0 && c.next <= at {
 		return
@@ -131,8 +131,8 @@ func (c *Collector) tick() {
 	c.next = 0
 	var writes []standin.Write
 	for _, key := range slices.Sorted(maps.Keys(c.garbage)) {
-		if p := c.pods.Get(key); unscheduled(p) || c.released(p.NodeName) {
-			writes = append(writes, c.end(p)...)
+		if p := c.pods.Get(key); unscheduled(p) || c.nodeGone(p.NodeName) {
+			writes = append(writes, c.terminate(p)...)
 		}
 	}
 	c.Run(writes, nil)
@@ -141,24 +141,24 @@ func (c *Collector) tick() {
 // released tells whether a node has been gone for long enough; where it has not,
 // a later tick is planned. As the real one does, the collector asks the API server
 // before it acts: its view of nodes may be behind, and then the node's event comes.
-func (c *Collector) released(node string) bool {
+func (c *Collector) nodeGone(node string) bool {
 	now := c.Gate.Elapsed()
-	since, known := c.gone[node]
+	since, known := c.missingSince[node]
 	if !known {
 		since = now
-		c.gone[node] = now
+		c.missingSince[node] = now
 	}
 	if now >= since+quarantine {
 		_, err := c.API.Get(engine.Ref{Kind: standin.KindNode, Name: node})
 		return apierrors.IsNotFound(err)
 	}
-	c.plan(since + quarantine)
+	c.scheduleTick(since + quarantine)
 	return false
 }
 
 // end marks a pod as failed and deletes it without grace. That one of both fails
 // is nothing to the collector: the pod's event brings it back.
-func (c *Collector) end(p *standin.Pod) []standin.Write {
+func (c *Collector) terminate(p *standin.Pod) []standin.Write {
 	var writes []standin.Write
 	if !p.Final() {
 		failed := c.PatchMerge(p.Ref, map[string]any{"status": map[string]any{"phase": string(corev1.PodFailed)}}, standin.Status)

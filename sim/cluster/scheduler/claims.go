@@ -22,7 +22,7 @@ import (
 // of kube-scheduler, which cannot be used here: it waits in goroutines of its own.
 
 // disks is what the scheduler knows of claims and volumes.
-type disks struct {
+type storageState struct {
 	claims  *standin.View[corev1.PersistentVolumeClaim]
 	volumes *standin.View[corev1.PersistentVolume]
 	classes *standin.View[storagev1.StorageClass]
@@ -31,16 +31,16 @@ type disks struct {
 }
 
 // watchDisks is called for the first pod that has claims.
-func (s *Scheduler) watchDisks() error {
-	s.disks = &disks{preparing: map[string]bool{}}
-	err := errors.Join(watch(s, standin.KindClaim, &s.disks.claims), watch(s, standin.KindVolume, &s.disks.volumes), watch(s, standin.KindClass, &s.disks.classes))
-	s.cluster.objects.claims.view = s.disks.claims
+func (s *Scheduler) watchStorage() error {
+	s.storage = &storageState{preparing: map[string]bool{}}
+	err := errors.Join(watch(s, standin.KindClaim, &s.storage.claims), watch(s, standin.KindVolume, &s.storage.volumes), watch(s, standin.KindClass, &s.storage.classes))
+	s.handle.objects.claims.view = s.storage.claims
 	return err
 }
 
 func watch[T any](s *Scheduler, kind string, view **standin.View[T]) (err error) {
 	*view, err = standin.Watch(s.StandIn, kind, apiserver.WatchOptions{}, apiserver.As[T], func(ev standin.Event[T]) {
-		s.disksChanged(isReserved(ev.Old) && !isReserved(ev.New))
+		s.storageChanged(isReserved(ev.Old) && !isReserved(ev.New))
 	})
 	return err
 }
@@ -64,8 +64,8 @@ func isForeign(claim *corev1.PersistentVolumeClaim, pod *corev1.Pod) bool {
 }
 
 // needsOf are the claims of a pod; or why it can run nowhere because of them.
-func (d *disks) needsOf(p *standin.Pod) (n needs, lacks string) {
-	n.disks = d
+func (d *storageState) filterFor(p *standin.Pod) (n volumeFilter, lacks string) {
+	n.storageState = d
 	for _, key := range standin.ClaimsOf(p.Revision) {
 		switch claim := d.claims.Get(key); {
 		case claim == nil:
@@ -77,7 +77,7 @@ func (d *disks) needsOf(p *standin.Pod) (n needs, lacks string) {
 		case claim.Status.Phase == corev1.ClaimBound || claim.Status.Phase == corev1.ClaimPending && claim.Annotations[storage.AnnBindCompleted] != "":
 			n.bound = append(n.bound, claim)
 		case d.waitsForPod(claim):
-			n.open = append(n.open, claim)
+			n.unbound = append(n.unbound, claim)
 		default:
 			return n, "pod has unbound immediate PersistentVolumeClaims"
 		}
@@ -85,11 +85,11 @@ func (d *disks) needsOf(p *standin.Pod) (n needs, lacks string) {
 	return n, ""
 }
 
-func (d *disks) classOf(claim *corev1.PersistentVolumeClaim) *storagev1.StorageClass {
+func (d *storageState) classOf(claim *corev1.PersistentVolumeClaim) *storagev1.StorageClass {
 	return d.classes.Get(storage.GetPersistentVolumeClaimClass(claim))
 }
 
-func (d *disks) waitsForPod(claim *corev1.PersistentVolumeClaim) bool {
+func (d *storageState) waitsForPod(claim *corev1.PersistentVolumeClaim) bool {
 	class := d.classOf(claim)
 	return claim.Spec.VolumeName == "" && class != nil && *class.VolumeBindingMode == storagev1.VolumeBindingWaitForFirstConsumer
 }
@@ -102,9 +102,9 @@ func (s *Scheduler) waitForClaims(p *standin.Pod, reason string) standin.Plan {
 
 // disksChanged has the pods tried again that a claim, a volume or a class may have helped, and
 // all that wait for volumes if a reservation was lost.
-func (s *Scheduler) disksChanged(lost bool) {
-	for _, key := range slices.Sorted(maps.Keys(s.disks.preparing)) {
-		if n, lacks := s.disks.needsOf(s.pods.Get(key)); lost || lacks != "" || len(n.open) == 0 {
+func (s *Scheduler) storageChanged(lost bool) {
+	for _, key := range slices.Sorted(maps.Keys(s.storage.preparing)) {
+		if n, lacks := s.storage.filterFor(s.pods.Get(key)); lost || lacks != "" || len(n.unbound) == 0 {
 			s.forget(key)
 			s.active.Add(key)
 		}
@@ -118,8 +118,8 @@ func (s *Scheduler) retryForVolumes() {
 		if p == nil || e.leaving || !e.plugins.Has(names.VolumeBinding) {
 			continue
 		}
-		if _, lacks := s.disks.needsOf(p); lacks == "" {
-			s.leave(key, e)
+		if _, lacks := s.storage.filterFor(p); lacks == "" {
+			s.activate(key, e)
 		}
 	}
 }

@@ -128,17 +128,17 @@ func TestEvaluate(t *testing.T) {
 			pod: "metadata: {namespace: default, labels: {vm: one}}\nspec: {" + near + "}", wantNode: "node-a"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			cluster := newCluster()
+			cluster := newPluginHandle()
 			for _, name := range []string{"node-a", "node-b", "node-c"} {
 				if rest, ok := c.nodes[name]; ok {
-					cluster.rooms.of(name).SetNode(roomy(node(t, name, rest)))
-					cluster.rooms.inOrder = append(cluster.rooms.inOrder, cluster.rooms.of(name))
+					cluster.snapshot.nodeInfo(name).SetNode(withDefaultCapacity(node(t, name, rest)))
+					cluster.snapshot.inOrder = append(cluster.snapshot.inOrder, cluster.snapshot.nodeInfo(name))
 				}
 			}
 			for i, p := range c.pods {
 				pod := parse[corev1.Pod](t, p)
 				pod.Spec.NodeName = "node-a"
-				if err := cluster.rooms.place(strconv.Itoa(i), pod); err != nil {
+				if err := cluster.snapshot.place(strconv.Itoa(i), pod); err != nil {
 					t.Fatal(err)
 				}
 			}
@@ -146,7 +146,7 @@ func TestEvaluate(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			found, refusal := evaluate(plugins, parse[corev1.Pod](t, c.pod), cluster.rooms.inOrder)
+			found, refusal := evaluate(plugins, parse[corev1.Pod](t, c.pod), cluster.snapshot.inOrder)
 			if found != c.wantNode {
 				t.Errorf("want node %q, found %q", c.wantNode, found)
 			}

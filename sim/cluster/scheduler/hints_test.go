@@ -17,7 +17,7 @@ func TestNodeHints(t *testing.T) {
 	const wantsSSD, wantsCPU = "spec: {nodeSelector: {disk: ssd}}", "spec: {containers: [{name: c, resources: {requests: {cpu: '2'}}}]}"
 	const apart = "spec: {affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: zone, labelSelector: {}}]}}}"
 	const spread = "spec: {topologySpreadConstraints: [{maxSkew: 1, topologyKey: zone, whenUnsatisfiable: DoNotSchedule, labelSelector: {}}]}"
-	plugins, err := newPlugins(newCluster())
+	plugins, err := newPlugins(newPluginHandle())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -51,9 +51,9 @@ func TestNodeHints(t *testing.T) {
 		{"node added for affinity", names.InterPodAffinity, apart, "-", "", true},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			ev := standin.Event[corev1.Node]{New: roomy(node(t, "node-a", c.after))}
+			ev := standin.Event[corev1.Node]{New: withDefaultCapacity(node(t, "node-a", c.after))}
 			if c.before != "-" {
-				ev.Old = roomy(node(t, "node-a", c.before))
+				ev.Old = withDefaultCapacity(node(t, "node-a", c.before))
 			}
 			got := nodeChange(ev).helps(parse[corev1.Pod](t, c.pod), sets.New(c.plugin), plugins)
 			if got != c.want {

@@ -15,33 +15,33 @@ import (
 )
 
 // needs are the claims of one pod, as a filter of nodes.
-type needs struct {
-	*disks
-	bound []*corev1.PersistentVolumeClaim
-	open  []*corev1.PersistentVolumeClaim // they get their volumes when the pod has a node
+type volumeFilter struct {
+	*storageState
+	bound   []*corev1.PersistentVolumeClaim
+	unbound []*corev1.PersistentVolumeClaim // they get their volumes when the pod has a node
 }
 
 // Name implements fwk.Plugin.
-func (needs) Name() string { return names.VolumeBinding }
+func (volumeFilter) Name() string { return names.VolumeBinding }
 
 // Filter implements fwk.FilterPlugin.
-func (n needs) Filter(_ context.Context, _ fwk.CycleState, _ *corev1.Pod, node fwk.NodeInfo) *fwk.Status {
+func (n volumeFilter) Filter(_ context.Context, _ fwk.CycleState, _ *corev1.Pod, node fwk.NodeInfo) *fwk.Status {
 	for _, claim := range n.bound {
 		// A story without the binder may give a claim as bound, and leave its volume out.
 		if v := n.volumes.Get(claim.Spec.VolumeName); v != nil && storage.CheckNodeAffinity(v, node.Node().Labels) != nil {
 			return fwk.NewStatus(fwk.UnschedulableAndUnresolvable, "node(s) didn't match PersistentVolume's node affinity")
 		}
 	}
-	if _, ok := n.on(node.Node()); !ok {
+	if _, ok := n.volumesOn(node.Node()); !ok {
 		return fwk.NewStatus(fwk.UnschedulableAndUnresolvable, "node(s) didn't find available persistent volumes to bind")
 	}
 	return nil
 }
 
 // on finds a volume on a node for each open claim, or nil where one is to be made.
-func (n needs) on(node *corev1.Node) (found []*corev1.PersistentVolume, ok bool) {
+func (n volumeFilter) volumesOn(node *corev1.Node) (found []*corev1.PersistentVolume, ok bool) {
 	taken := map[string]*corev1.PersistentVolume{}
-	for _, claim := range n.open {
+	for _, claim := range n.unbound {
 		if selected, has := claim.Annotations[storage.AnnSelectedNode]; has && selected != node.Name {
 			return nil, false
 		}
@@ -59,9 +59,9 @@ func (n needs) on(node *corev1.Node) (found []*corev1.PersistentVolume, ok bool)
 
 // prepare reserves the volumes of a node for a pod's open claims, and orders those that are missing.
 // If another pod was first at one, the write has a conflict.
-func (s *Scheduler) prepare(n needs, node string) (plan standin.Plan) {
-	volumes, _ := n.on(s.nodes.Get(node))
-	for i, claim := range n.open {
+func (s *Scheduler) reserveVolumes(n volumeFilter, node string) (plan standin.Plan) {
+	volumes, _ := n.volumesOn(s.nodes.Get(node))
+	for i, claim := range n.unbound {
 		if volumes[i] == nil {
 			content := apiserver.ToContent(claim)
 			standin.Set(content, node, "metadata", "annotations", storage.AnnSelectedNode)

@@ -74,12 +74,12 @@ func (s *Scheduler) hint(key string, c change) {
 		return
 	}
 	if c.helps(typed(p), e.plugins, s.plugins) {
-		s.leave(key, e)
+		s.activate(key, e)
 	}
 }
 
 // leave makes a parked pod active as soon as its back-off is over.
-func (s *Scheduler) leave(key string, e *parked) {
+func (s *Scheduler) activate(key string, e *parked) {
 	e.leaving = true
 	s.planFlush()
 	now := s.Gate.Elapsed()
@@ -118,7 +118,7 @@ func (s *Scheduler) flushParked() {
 	s.flush = nil
 	for _, key := range s.parkedKeys() {
 		if e := s.parked[key]; !e.leaving && e.flushAt() <= s.Gate.Elapsed() {
-			s.leave(key, e)
+			s.activate(key, e)
 		}
 	}
 	s.planFlush()

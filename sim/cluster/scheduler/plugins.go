@@ -47,7 +47,7 @@ type plugin struct {
 	events []fwk.ClusterEventWithHint
 }
 
-func newPlugins(c *cluster) ([]plugin, error) {
+func newPlugins(c *pluginHandle) ([]plugin, error) {
 	features := feature.Features{EnableNodeInclusionPolicyInPodTopologySpread: true, EnableMatchLabelKeysInPodTopologySpread: true}
 	var all []plugin
 	for _, p := range profile {
@@ -66,32 +66,32 @@ func newPlugins(c *cluster) ([]plugin, error) {
 
 // A cluster is what the plugins see: nodes, pods, claims and namespaces as they are to the
 // present attempt. They ask for nothing else that a Handle has.
-type cluster struct {
+type pluginHandle struct {
 	fwk.Handle
-	rooms   *rooms
-	objects factory
+	snapshot *snapshot
+	objects  factory
 }
 
-func newCluster() *cluster {
+func newPluginHandle() *pluginHandle {
 	known := toolscache.NewIndexer(toolscache.MetaNamespaceKeyFunc, nil)
-	return &cluster{rooms: newRooms(), objects: factory{namespaces: namespaces{known: known}, claims: &claimCache{}}}
+	return &pluginHandle{snapshot: newSnapshot(), objects: factory{namespaces: namespaces{known: known}, claims: &claimCache{}}}
 }
 
-func (c *cluster) SnapshotSharedLister() fwk.SharedLister                 { return c.rooms }
-func (c *cluster) SharedInformerFactory() informers.SharedInformerFactory { return c.objects }
-func (c *cluster) Parallelizer() fwk.Parallelizer                         { return inTurn{} }
+func (c *pluginHandle) SnapshotSharedLister() fwk.SharedLister                 { return c.snapshot }
+func (c *pluginHandle) SharedInformerFactory() informers.SharedInformerFactory { return c.objects }
+func (c *pluginHandle) Parallelizer() fwk.Parallelizer                         { return sequential{} }
 
 // inTurn does one piece after the other: a stand-in starts no goroutine.
-type inTurn struct{}
+type sequential struct{}
 
-func (inTurn) Until(_ context.Context, pieces int, do workqueue.DoWorkPieceFunc, _ string) {
+func (sequential) Until(_ context.Context, pieces int, do workqueue.DoWorkPieceFunc, _ string) {
 	for i := range pieces {
 		do(i)
 	}
 }
 
 // meet makes the plugins know the namespaces.
-func (c *cluster) meet(namespaces []*apiserver.Object) error {
+func (c *pluginHandle) setNamespaces(namespaces []*apiserver.Object) error {
 	known := make([]any, len(namespaces))
 	for i, n := range namespaces {
 		known[i] = apiserver.As[corev1.Namespace](n)
@@ -107,9 +107,11 @@ var unlimited = corev1.ResourceList{
 	corev1.ResourceEphemeralStorage: *resource.NewQuantity(1<<60, resource.BinarySI), corev1.ResourcePods: *resource.NewQuantity(1<<30, resource.DecimalSI),
 }
 
-func readNode(r engine.Revision) *corev1.Node { return roomy(apiserver.As[corev1.Node](r)) }
+func readNode(r engine.Revision) *corev1.Node {
+	return withDefaultCapacity(apiserver.As[corev1.Node](r))
+}
 
-func roomy(node *corev1.Node) *corev1.Node {
+func withDefaultCapacity(node *corev1.Node) *corev1.Node {
 	own := *node
 	own.Status.Allocatable = maps.Clone(unlimited)
 	maps.Copy(own.Status.Allocatable, node.Status.Allocatable)

@@ -16,19 +16,19 @@ import (
 
 // rooms are the nodes as the plugins see them: with what runs there. They follow what
 // changes, for to count all pods anew for each that comes makes a thousand a million.
-type rooms struct {
+type snapshot struct {
 	fwk.SharedLister // nobody asks for anything but nodes and claims
 	byName           map[string]*framework.NodeInfo
 	placed           map[string]*corev1.Pod // as their nodes know them, by key
 	inOrder          []fwk.NodeInfo         // those that there are, for the present attempt
 }
 
-func newRooms() *rooms {
-	return &rooms{byName: map[string]*framework.NodeInfo{}, placed: map[string]*corev1.Pod{}}
+func newSnapshot() *snapshot {
+	return &snapshot{byName: map[string]*framework.NodeInfo{}, placed: map[string]*corev1.Pod{}}
 }
 
 // of is the room of a node, which may be unknown so far: its pods can be seen earlier.
-func (r *rooms) of(node string) *framework.NodeInfo {
+func (r *snapshot) nodeInfo(node string) *framework.NodeInfo {
 	if r.byName[node] == nil {
 		r.byName[node] = framework.NewNodeInfo()
 	}
@@ -36,38 +36,38 @@ func (r *rooms) of(node string) *framework.NodeInfo {
 }
 
 // place notes what a pod has become; nil for one that takes no room, or none any more.
-func (r *rooms) place(key string, pod *corev1.Pod) error {
+func (r *snapshot) place(key string, pod *corev1.Pod) error {
 	if old := r.placed[key]; old != nil {
-		if err := r.of(old.Spec.NodeName).RemovePod(klog.Logger{}, old); err != nil {
+		if err := r.nodeInfo(old.Spec.NodeName).RemovePod(klog.Logger{}, old); err != nil {
 			return err
 		}
 		delete(r.placed, key)
 	}
 	if pod != nil {
-		r.of(pod.Spec.NodeName).AddPod(pod)
+		r.nodeInfo(pod.Spec.NodeName).AddPod(pod)
 		r.placed[key] = pod
 	}
 	return nil
 }
 
 // catchUp brings the rooms to what the scheduler has seen by now, and has decided itself.
-func (s *Scheduler) catchUp() error {
+func (s *Scheduler) updateSnapshot() error {
 	for _, key := range slices.Sorted(maps.Keys(s.changed)) {
-		if err := s.cluster.rooms.place(key, s.taking(key)); err != nil {
+		if err := s.handle.snapshot.place(key, s.placedPod(key)); err != nil {
 			return err
 		}
 	}
 	clear(s.changed)
-	s.cluster.rooms.inOrder = s.cluster.rooms.inOrder[:0]
+	s.handle.snapshot.inOrder = s.handle.snapshot.inOrder[:0]
 	for _, node := range s.nodes.List() {
-		s.cluster.rooms.inOrder = append(s.cluster.rooms.inOrder, s.cluster.rooms.of(node.Name))
+		s.handle.snapshot.inOrder = append(s.handle.snapshot.inOrder, s.handle.snapshot.nodeInfo(node.Name))
 	}
 	return nil
 }
 
 // taking is a pod with the node on which it takes room, which may be one that it is not seen
 // to be bound to yet.
-func (s *Scheduler) taking(key string) *corev1.Pod {
+func (s *Scheduler) placedPod(key string) *corev1.Pod {
 	p := s.pods.Get(key)
 	if p == nil || p.Final() {
 		return nil
@@ -80,36 +80,36 @@ func (s *Scheduler) taking(key string) *corev1.Pod {
 	return &pod
 }
 
-func (r *rooms) NodeInfos() fwk.NodeInfoLister { return r }
-func (r *rooms) List() ([]fwk.NodeInfo, error) { return r.inOrder, nil }
+func (r *snapshot) NodeInfos() fwk.NodeInfoLister { return r }
+func (r *snapshot) List() ([]fwk.NodeInfo, error) { return r.inOrder, nil }
 
-func (r *rooms) StorageInfos() fwk.StorageInfoLister { return r }
+func (r *snapshot) StorageInfos() fwk.StorageInfoLister { return r }
 
-func (r *rooms) IsPVCUsedByPods(key string) bool {
+func (r *snapshot) IsPVCUsedByPods(key string) bool {
 	return slices.ContainsFunc(r.inOrder, func(room fwk.NodeInfo) bool { return room.GetPVCRefCounts()[key] > 0 })
 }
 
-func (r *rooms) Get(node string) (fwk.NodeInfo, error) {
+func (r *snapshot) Get(node string) (fwk.NodeInfo, error) {
 	if room := r.byName[node]; room != nil && room.Node() != nil {
 		return room, nil
 	}
 	return nil, fmt.Errorf("there is no node %s", node)
 }
 
-func (r *rooms) HavePodsWithAffinityList() ([]fwk.NodeInfo, error) {
+func (r *snapshot) HavePodsWithAffinityList() ([]fwk.NodeInfo, error) {
 	return r.with(fwk.NodeInfo.GetPodsWithAffinity), nil
 }
 
-func (r *rooms) HavePodsWithRequiredAntiAffinityList() ([]fwk.NodeInfo, error) {
+func (r *snapshot) HavePodsWithRequiredAntiAffinityList() ([]fwk.NodeInfo, error) {
 	return r.with(fwk.NodeInfo.GetPodsWithRequiredAntiAffinity), nil
 }
 
-func (r *rooms) HavePodsWithRequiredNonHostScopedAntiAffinityList() ([]fwk.NodeInfo, error) {
+func (r *snapshot) HavePodsWithRequiredNonHostScopedAntiAffinityList() ([]fwk.NodeInfo, error) {
 	return r.with(fwk.NodeInfo.GetPodsWithRequiredNonHostScopedAntiAffinity), nil
 }
 
 // with are the nodes that have some pods of a sort.
-func (r *rooms) with(sort func(fwk.NodeInfo) []fwk.PodInfo) (all []fwk.NodeInfo) {
+func (r *snapshot) with(sort func(fwk.NodeInfo) []fwk.PodInfo) (all []fwk.NodeInfo) {
 	for _, room := range r.inOrder {
 		if len(sort(room)) > 0 {
 			all = append(all, room)
@@ -120,9 +120,9 @@ func (r *rooms) with(sort func(fwk.NodeInfo) []fwk.PodInfo) (all []fwk.NodeInfo)
 
 func (s *Scheduler) nodeChanged(ev standin.Event[corev1.Node]) {
 	if ev.New != nil {
-		s.cluster.rooms.of(ev.Key).SetNode(ev.New)
+		s.handle.snapshot.nodeInfo(ev.Key).SetNode(ev.New)
 	} else {
-		s.cluster.rooms.of(ev.Key).RemoveNode()
+		s.handle.snapshot.nodeInfo(ev.Key).RemoveNode()
 	}
 	s.hintAll(nodeChange(ev))
 	if ev.New != nil && (ev.Old == nil || !maps.Equal(ev.Old.Labels, ev.New.Labels)) {

@@ -32,14 +32,14 @@ type Scheduler struct {
 	nodes *standin.View[corev1.Node]
 	pods  *standin.View[standin.Pod]
 	// disks is nil until a pod has claims.
-	disks *disks
+	storage *storageState
 	// active are the pods to try next.
 	active *standin.Queue
 	// assumed are nodes of pods that were bound but are not seen bound yet.
 	assumed map[string]string
 	// changed are the pods that may take room elsewhere than at the last attempt.
 	changed map[string]bool
-	cluster *cluster
+	handle  *pluginHandle
 	plugins []plugin
 	parking
 }
@@ -50,11 +50,11 @@ func New(h standin.Host, o Options) (*Scheduler, error) {
 		StandIn: standin.New(h, ProcessName),
 		assumed: map[string]string{},
 		changed: map[string]bool{},
-		cluster: newCluster(),
+		handle:  newPluginHandle(),
 		parking: parking{parked: map[string]*parked{}},
 	}
 	var err error
-	if s.plugins, err = newPlugins(s.cluster); err != nil {
+	if s.plugins, err = newPlugins(s.handle); err != nil {
 		return nil, err
 	}
 	s.active = s.NewQueue(standin.QueueOptions{Kind: standin.KindPod, Latency: o.Latency, Backoff: podBackoff}, s.attempt)
@@ -86,28 +86,28 @@ func (s *Scheduler) attempt(key string) standin.Plan {
 	if !pending(p) || s.assumed[key] != "" {
 		return standin.Plan{}
 	}
-	if s.disks == nil && len(standin.ClaimsOf(p.Revision)) > 0 {
+	if s.storage == nil && len(standin.ClaimsOf(p.Revision)) > 0 {
 		s.active.Add(key)
-		return standin.Plan{Err: s.watchDisks()}
+		return standin.Plan{Err: s.watchStorage()}
 	}
-	needs, lacks := s.disks.needsOf(p)
+	needs, lacks := s.storage.filterFor(p)
 	if lacks != "" {
 		return s.waitForClaims(p, lacks)
 	}
-	if err := cmp.Or(s.catchUp(), s.cluster.meet(s.API.List("Namespace", ""))); err != nil {
+	if err := cmp.Or(s.updateSnapshot(), s.handle.setNamespaces(s.API.List("Namespace", ""))); err != nil {
 		return standin.Plan{Err: err}
 	}
-	node, refusal := evaluate(append(slices.Clip(s.plugins), plugin{FilterPlugin: needs}), typed(p), s.cluster.rooms.inOrder)
+	node, refusal := evaluate(append(slices.Clip(s.plugins), plugin{FilterPlugin: needs}), typed(p), s.handle.snapshot.inOrder)
 	if node == "" {
 		s.park(p, refusal.Diagnosis.UnschedulablePlugins)
 		return s.report(p, message(refusal))
 	}
 	s.unpark(key)
-	if len(needs.open) == 0 {
+	if len(needs.unbound) == 0 {
 		return s.assume(key, node, standin.Plan{Writes: []standin.Write{s.Bind(p.Ref, node)}})
 	}
-	s.disks.preparing[key] = true
-	return s.assume(key, node, s.prepare(needs, node))
+	s.storage.preparing[key] = true
+	return s.assume(key, node, s.reserveVolumes(needs, node))
 }
 
 // assume has a pod take room on a node from now on, unless a plan fails.
@@ -125,8 +125,8 @@ func (s *Scheduler) assume(key, node string, plan standin.Plan) standin.Plan {
 func (s *Scheduler) forget(key string) {
 	delete(s.assumed, key)
 	s.changed[key] = true
-	if s.disks != nil {
-		delete(s.disks.preparing, key)
+	if s.storage != nil {
+		delete(s.storage.preparing, key)
 	}
 }
 

@@ -14,7 +14,7 @@ type subject struct {
 	now     time.Time
 	started time.Time // when the stage controller started
 	rand    *rand.Rand
-	plain   any // the content as jq takes it
+	forJQ   any // the content as jq takes it
 }
 
 // A query finds values in an object. What fails finds nothing.
@@ -31,10 +31,10 @@ func compileJQ(text string) (query, error) {
 		return nil, err
 	}
 	return func(s *subject) (all []any) {
-		if s.plain == nil {
-			s.plain = plain(s.content)
+		if s.forJQ == nil {
+			s.forJQ = toJQ(s.content)
 		}
-		found := code.Run(s.plain, float64(s.now.UnixMicro())/1e6)
+		found := code.Run(s.forJQ, float64(s.now.UnixMicro())/1e6)
 		for v, more := found.Next(); more; v, more = found.Next() {
 			if _, failed := v.(error); failed {
 				return nil
@@ -48,18 +48,18 @@ func compileJQ(text string) (query, error) {
 }
 
 // plain is decoded JSON with the numbers that jq knows.
-func plain(v any) any {
+func toJQ(v any) any {
 	switch x := v.(type) {
 	case map[string]any:
 		all := make(map[string]any, len(x))
 		for key, value := range x {
-			all[key] = plain(value)
+			all[key] = toJQ(value)
 		}
 		return all
 	case []any:
 		all := make([]any, len(x))
 		for i, value := range x {
-			all[i] = plain(value)
+			all[i] = toJQ(value)
 		}
 		return all
 	case int64:

@@ -19,7 +19,7 @@ func runTwice(t *testing.T, spec string) (map[string]any, string) {
 	var objects [2]map[string]any
 	var steps [2]string
 	for i := range 2 {
-		s, err := play(t, stage(widget, spec))
+		s, err := startStages(t, stage(widget, spec))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -34,7 +34,7 @@ func runTwice(t *testing.T, spec string) (map[string]any, string) {
 
 // after90s is a stage that writes the result of a template pipeline to status.value after 90 s.
 func after90s(pipeline string) string {
-	return anyOne + "delay: {durationMilliseconds: 90000}\nnext:\n  statusTemplate: |\n    phase: Done\n    value: {{ " + pipeline + " | Quote }}"
+	return notDone + "delay: {durationMilliseconds: 90000}\nnext:\n  statusTemplate: |\n    phase: Done\n    value: {{ " + pipeline + " | Quote }}"
 }
 
 // setLocalZone makes the machine's time zone differ from UTC for one test.
@@ -94,7 +94,7 @@ func TestTemplateCannotModifyStoredObject(t *testing.T) {
 }
 
 func TestNamedTimeZoneFailsTheWrite(t *testing.T) {
-	s, err := play(t, stage(widget, after90s(`dateInZone "15" now "Asia/Tokyo"`)))
+	s, err := startStages(t, stage(widget, after90s(`dateInZone "15" now "Asia/Tokyo"`)))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -106,13 +106,13 @@ func TestNamedTimeZoneFailsTheWrite(t *testing.T) {
 func TestUnsupportedFunctionsAreRejectedByName(t *testing.T) {
 	names := strings.Fields(`env expandenv getHostByName bcrypt htpasswd genPrivateKey genCA genCAWithKey
 		genSelfSignedCert genSelfSignedCertWithKey genSignedCert genSignedCertWithKey`)
-	_, err := play(t, stage(widget, after90s(strings.Join(names, " | "))))
+	_, err := startStages(t, stage(widget, after90s(strings.Join(names, " | "))))
 	for _, name := range names {
 		if want := fmt.Sprintf("stage.yaml:6:3: spec: template function %q is not supported, because ", name); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("want %q, got %v", want, err)
 		}
 	}
-	if _, err = play(t, stage(widget, after90s(`env "A"`))); err == nil || strings.Count(err.Error(), "not supported") != 1 {
+	if _, err = startStages(t, stage(widget, after90s(`env "A"`))); err == nil || strings.Count(err.Error(), "not supported") != 1 {
 		t.Errorf("want only env rejected, got %v", err)
 	}
 }
@@ -148,7 +148,7 @@ func TestDelayExpressions(t *testing.T) {
 		{`jq: {expression: 'now | strflocaltime("%H2s")'}`, `2\.00\ds`},
 	} {
 		t.Run(c.from, func(t *testing.T) {
-			_, steps := runTwice(t, anyOne+"delay: {durationMilliseconds: 9000, durationFrom: {"+c.from+"}}\n"+done)
+			_, steps := runTwice(t, notDone+"delay: {durationMilliseconds: 9000, durationFrom: {"+c.from+"}}\n"+done)
 			if !regexp.MustCompile("^" + c.want + " .*stage under-test").MatchString(steps) {
 				t.Errorf("want the stage after %s, got\n%s", c.want, steps)
 			}

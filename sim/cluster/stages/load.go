@@ -25,7 +25,7 @@ type Stage struct {
 	place string // of its file
 	spec  spec
 
-	takes     []func(*subject) bool
+	selectors []func(*subject) bool
 	weight    value
 	delay     value
 	jitter    value // nil if there is none
@@ -70,7 +70,7 @@ func (l *loader) read(file string, text []byte) {
 			continue
 		}
 		if version.Value != apiVersion {
-			l.refuse("apiVersion", "want %s, found %s", apiVersion, version.Value)
+			l.report("apiVersion", "want %s, found %s", apiVersion, version.Value)
 			continue
 		}
 		l.stage()
@@ -78,7 +78,7 @@ func (l *loader) read(file string, text []byte) {
 }
 
 // refuse notes what is wrong with a field.
-func (l *loader) refuse(field, format string, args ...any) {
+func (l *loader) report(field, format string, args ...any) {
 	l.problems = append(l.problems, fmt.Errorf("%s: %s: %s", manifest.Place(l.file, manifest.At(l.node, field)), field, fmt.Sprintf(format, args...)))
 }
 
@@ -93,10 +93,10 @@ func (l *loader) stage() {
 		s.spec.Steps = append(d.Spec.Next.steps(), s.spec.Steps...)
 	}
 	if s.name == "" {
-		l.refuse("metadata.name", "want a name")
+		l.report("metadata.name", "want a name")
 	}
 	if i := slices.IndexFunc(l.found, func(o *Stage) bool { return o.name == s.name }); i >= 0 {
-		l.refuse("metadata.name", "%s is there twice: first at %s", s.name, l.found[i].place)
+		l.report("metadata.name", "%s is there twice: first at %s", s.name, l.found[i].place)
 	}
 	l.kindOf(s)
 	l.compile(s)
@@ -108,13 +108,13 @@ func (l *loader) stage() {
 func (l *loader) decode() *document {
 	content, err := manifest.Content(l.node)
 	if err != nil {
-		l.refuse("spec", "%v", err)
+		l.report("spec", "%v", err)
 		return nil
 	}
 	var d document
 	unknown, err := kjson.UnmarshalStrict(kind.AppendJSON(nil, content), &d)
 	if err != nil {
-		l.refuse("spec", "%v", err)
+		l.report("spec", "%v", err)
 		return nil
 	}
 	for _, problem := range unknown {
@@ -122,7 +122,7 @@ func (l *loader) decode() *document {
 		if at, ok := errors.AsType[kjson.FieldError](problem); ok {
 			field = at.FieldPath()
 		}
-		l.refuse(field, "this field is not supported")
+		l.report(field, "this field is not supported")
 	}
 	return &d
 }
@@ -132,14 +132,14 @@ func (l *loader) kindOf(s *Stage) {
 	ref := s.spec.ResourceRef
 	group, err := schema.ParseGroupVersion(cmp.Or(ref.APIGroup, "v1"))
 	if err != nil {
-		l.refuse("spec.resourceRef.apiGroup", "%v", err)
+		l.report("spec.resourceRef.apiGroup", "%v", err)
 		return
 	}
 	i := slices.IndexFunc(l.served, func(r apiserver.Resource) bool {
 		return r.Kind == ref.Kind && r.Group == group.Group
 	})
 	if i < 0 {
-		l.refuse("spec.resourceRef", "the cluster has no kind %q of %s: give its CustomResourceDefinition, too", ref.Kind, group)
+		l.report("spec.resourceRef", "the cluster has no kind %q of %s: give its CustomResourceDefinition, too", ref.Kind, group)
 		return
 	}
 	s.kind = cmp.Or(l.served[i].Key, l.served[i].Kind)

@@ -12,11 +12,11 @@ import (
 // compile makes functions of all expressions and templates of a stage.
 func (l *loader) compile(s *Stage) {
 	if s.spec.Selector != nil {
-		s.takes = []func(*subject) bool{
+		s.selectors = []func(*subject) bool{
 			has("labels", s.spec.Selector.MatchLabels), has("annotations", s.spec.Selector.MatchAnnotations),
 		}
 		for i, r := range s.spec.Selector.MatchExpressions {
-			s.takes = append(s.takes, l.requirement(fmt.Sprintf("spec.selector.matchExpressions[%d]", i), r))
+			s.selectors = append(s.selectors, l.requirement(fmt.Sprintf("spec.selector.matchExpressions[%d]", i), r))
 		}
 	}
 	delay := &s.spec.Delay
@@ -66,7 +66,7 @@ func (l *loader) requirement(field string, r requirement) func(*subject) bool {
 		field, r.jq = field+".jq", *r.JQ
 	}
 	q := l.query(field+".key", compileJQ, r.Key)
-	in := func(s *subject) bool { return slices.ContainsFunc(q(s), r.isOne) }
+	in := func(s *subject) bool { return slices.ContainsFunc(q(s), r.hasValue) }
 	exists := func(s *subject) bool { return len(q(s)) > 0 }
 	test := map[string]func(*subject) bool{
 		"In": in, "NotIn": func(s *subject) bool { return !in(s) },
@@ -74,15 +74,15 @@ func (l *loader) requirement(field string, r requirement) func(*subject) bool {
 	}[r.Operator]
 	switch ofValues := r.Operator == "In" || r.Operator == "NotIn"; {
 	case test == nil:
-		l.refuse(field+".operator", "want In, NotIn, Exists or DoesNotExist, found %q", r.Operator)
+		l.report(field+".operator", "want In, NotIn, Exists or DoesNotExist, found %q", r.Operator)
 	case ofValues != (len(r.Values) > 0):
-		l.refuse(field+".values", "In and NotIn have values, Exists and DoesNotExist have none")
+		l.report(field+".values", "In and NotIn have values, Exists and DoesNotExist have none")
 	}
 	return test
 }
 
 // isOne says whether something found is one of the values. Numbers with a fraction never are.
-func (r *requirement) isOne(found any) bool {
+func (r *requirement) hasValue(found any) bool {
 	switch found.(type) {
 	case string, bool, int:
 		return slices.Contains(r.Values, fmt.Sprint(found))
@@ -93,7 +93,7 @@ func (r *requirement) isOne(found any) bool {
 func (l *loader) query(field string, compile func(string) (query, error), text string) query {
 	q, err := compile(text)
 	if err != nil {
-		l.refuse(field, "%v", err)
+		l.report(field, "%v", err)
 	}
 	return q
 }

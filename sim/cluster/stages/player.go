@@ -20,13 +20,13 @@ func StandIn(all []*Stage) standin.Definition {
 	return standin.Define(standin.Definition{Name: Name, Process: Process, Stage: standin.ControlPlane}, struct{}{},
 		func(s *standin.Site, _ struct{}) (standin.Process, error) {
 			c := standin.New(s.Host, Process)
-			byKind := map[string]*player{}
+			byKind := map[string]*controller{}
 			for _, stage := range all {
 				p := byKind[stage.kind]
 				if p == nil {
-					p = &player{StandIn: c, started: c.Gate.Wall(), jobs: map[string]*job{}}
+					p = &controller{StandIn: c, started: c.Gate.Wall(), jobs: map[string]*job{}}
 					byKind[stage.kind] = p
-					view, err := standin.Watch(c, stage.kind, apiserver.WatchOptions{}, metaOf, p.see)
+					view, err := standin.Watch(c, stage.kind, apiserver.WatchOptions{}, metaOf, p.onEvent)
 					if err != nil {
 						return nil, err
 					}
@@ -41,7 +41,7 @@ func StandIn(all []*Stage) standin.Definition {
 func metaOf(r engine.Revision) *standin.Meta { m := standin.MetaOf(r); return &m }
 
 // A player plays the stages of one kind.
-type player struct {
+type controller struct {
 	*standin.StandIn
 	started time.Time
 	stages  []*Stage
@@ -51,14 +51,14 @@ type player struct {
 
 // A job is what is under way with an object.
 type job struct {
-	version uint64 // of the object that was looked at last; older ones do not count
-	cancel  func() // of the stage that is to come; nil if none is
-	playing bool
-	missed  bool // something happened to the object meanwhile
+	version   uint64 // of the object that was looked at last; older ones do not count
+	cancel    func() // of the stage that is to come; nil if none is
+	executing bool
+	missed    bool // something happened to the object meanwhile
 }
 
 // see chooses anew whenever an object changed.
-func (p *player) see(ev standin.Event[standin.Meta]) {
+func (p *controller) onEvent(ev standin.Event[standin.Meta]) {
 	j := p.jobs[ev.Key]
 	if j == nil {
 		j = &job{}
@@ -66,20 +66,20 @@ func (p *player) see(ev standin.Event[standin.Meta]) {
 	}
 	switch {
 	case ev.New == nil:
-		p.drop(j)
+		p.cancelPending(j)
 		delete(p.jobs, ev.Key)
-	case j.playing:
+	case j.executing:
 		j.missed = true
 	case ev.New.Revision.Version() > j.version:
-		p.choose(j, ev.New)
+		p.scheduleNext(j, ev.New)
 	}
 }
 
-func (p *player) subject(o *standin.Meta) *subject {
+func (p *controller) subject(o *standin.Meta) *subject {
 	return &subject{content: o.Content(), now: p.Gate.Wall(), started: p.started, rand: p.Gate.Rand()}
 }
 
-func (p *player) drop(j *job) {
+func (p *controller) cancelPending(j *job) {
 	if j.cancel != nil {
 		j.cancel()
 		j.cancel = nil
@@ -87,24 +87,24 @@ func (p *player) drop(j *job) {
 }
 
 // choose finds the stage that comes next, and when.
-func (p *player) choose(j *job, o *standin.Meta) {
-	p.drop(j)
+func (p *controller) scheduleNext(j *job, o *standin.Meta) {
+	p.cancelPending(j)
 	j.version = o.Revision.Version()
 	of := p.subject(o)
-	stage := p.next(of)
+	stage := p.pickStage(of)
 	if stage == nil {
 		return
 	}
 	point := engine.Point{Verb: engine.VerbTimer, Kind: o.Ref.Kind, Object: o.Key(), Detail: "stage " + stage.name}
-	j.cancel = p.After(point, stage.wait(p, of), func() engine.Outcome {
+	j.cancel = p.After(point, stage.pickDelay(p, of), func() engine.Outcome {
 		j.cancel = nil
-		p.play(j, stage, o)
+		p.execute(j, stage, o)
 		return engine.Outcome{Text: standin.OK}
 	})
 }
 
 // next draws one of the stages that take an object, by their weights.
-func (p *player) next(of *subject) *Stage {
+func (p *controller) pickStage(of *subject) *Stage {
 	if of.content["kind"] == standin.KindPod && standin.String(of.content, "spec", "nodeName") == "" {
 		return nil // no node runs it
 	}
@@ -112,7 +112,7 @@ func (p *player) next(of *subject) *Stage {
 	var weights []int64
 	sum := int64(0)
 	for _, s := range p.stages {
-		if slices.ContainsFunc(s.takes, func(takes func(*subject) bool) bool { return !takes(of) }) {
+		if slices.ContainsFunc(s.selectors, func(takes func(*subject) bool) bool { return !takes(of) }) {
 			continue
 		}
 		weight := max(0, s.weight(of))
@@ -134,7 +134,7 @@ func (p *player) next(of *subject) *Stage {
 }
 
 // wait draws how long it takes until a stage is played.
-func (s *Stage) wait(p *player, of *subject) time.Duration {
+func (s *Stage) pickDelay(p *controller, of *subject) time.Duration {
 	delay := s.delay(of)
 	if s.jitter != nil {
 		switch until := s.jitter(of); {
@@ -148,20 +148,20 @@ func (s *Stage) wait(p *player, of *subject) time.Duration {
 }
 
 // play does what a stage says, one write after another.
-func (p *player) play(j *job, stage *Stage, o *standin.Meta) {
-	j.playing, j.missed = true, false
+func (p *controller) execute(j *job, stage *Stage, o *standin.Meta) {
+	j.executing, j.missed = true, false
 	left := o // the object as the stage left it
 	p.Run(p.writes(stage, o, func(written *apiserver.Object) { left = metaOf(written) }), func(error) {
-		j.playing = false
+		j.executing = false
 		now := p.view.Get(o.Key())
 		switch {
 		case now == nil || p.jobs[o.Key()] != j: // it is gone
 		case now.Revision.Version() >= left.Revision.Version():
 			if j.missed {
-				p.choose(j, now)
+				p.scheduleNext(j, now)
 			}
 		case stage.spec.Immediate:
-			p.choose(j, left)
+			p.scheduleNext(j, left)
 		default:
 			j.version = left.Revision.Version() - 1 // what it wrote is still to be seen
 		}

@@ -73,7 +73,7 @@ metadata: {name: front, namespace: default}
 spec: {type: LoadBalancer, ports: [{port: 80}]}
 `
 
-func play(t *testing.T, text string) (*clustertest.Stage, error) {
+func startStages(t *testing.T, text string) (*clustertest.Stage, error) {
 	t.Helper()
 	custom, err := crd.Read([]byte(widgets))
 	if err != nil {
@@ -102,7 +102,7 @@ func stage(ref, spec string) string {
 
 const (
 	pod, node, widget, claim = "v1 Pod", "v1 Node", "example.com/v1 Widget", "v1 PersistentVolumeClaim"
-	anyOne                   = "selector: {matchExpressions: [{key: .status.phase, operator: NotIn, values: [Done]}]}\n"
+	notDone                  = "selector: {matchExpressions: [{key: .status.phase, operator: NotIn, values: [Done]}]}\n"
 	done                     = "next: {statusTemplate: 'phase: Done'}"
 	isDone                   = `.status.phase == "Done"`
 )
@@ -114,7 +114,7 @@ func TestStages(t *testing.T) {
 		after          time.Duration
 		want           string // about the object, in jq; empty if it is gone
 	}{
-		{"any phase but one", widget, anyOne + done, 0, isDone},
+		{"any phase but one", widget, notDone + done, 0, isDone},
 		{"a label", widget, "selector: {matchLabels: {size: big}, matchExpressions: [{key: .status, operator: DoesNotExist}]}\n" + done, 0, isDone},
 		{"an annotation", widget, "selector: {matchAnnotations: {phase-after: 3s}, matchExpressions: [{key: .status, operator: DoesNotExist}]}\n" + done, 0, isDone},
 		{"a field that exists", widget, "selector: {matchExpressions: [{key: .spec.parts, operator: Exists}, {key: .status, operator: DoesNotExist}]}\n" + done, 0, isDone},
@@ -123,19 +123,19 @@ func TestStages(t *testing.T) {
 		{"a number", widget, "selector: {matchExpressions: [{key: .spec.replicas, operator: In, values: ['3']}, {key: .status, operator: DoesNotExist}]}\n" + done, 0, isDone},
 		{"jq in its newer form", widget, "selector: {matchExpressions: [{jq: {key: .status, operator: DoesNotExist}}]}\n" + done, 0, isDone},
 		{"CEL", widget, "selector: {matchExpressions: [{cel: {expression: '!has(self.status)'}}, {cel: {expression: self.spec.replicas > 2}}]}\n" + done, 0, isDone},
-		{"a delay", widget, anyOne + "delay: {durationMilliseconds: 5000}\n" + done, 5 * time.Second, isDone},
-		{"a delay with jitter", widget, anyOne + "delay: {durationMilliseconds: 5000, jitterDurationMilliseconds: 5001}\n" + done, 5 * time.Second, isDone},
-		{"a shorter jitter is the delay", widget, anyOne + "delay: {durationMilliseconds: 5000, jitterDurationMilliseconds: 1000}\n" + done, time.Second, isDone},
-		{"a delay from an annotation", widget, anyOne + "delay: {durationMilliseconds: 1, durationFrom: {expressionFrom: '.metadata.annotations[\"phase-after\"]'}}\n" + done, 3 * time.Second, isDone},
-		{"a delay until an instant", widget, anyOne + "delay: {durationFrom: {expressionFrom: .metadata.annotations.until}}\n" + done, 9 * time.Second, isDone},
-		{"a delay whose field is missing", widget, anyOne + "delay: {durationMilliseconds: 2000, durationFrom: {expressionFrom: .metadata.annotations.none}}\n" + done, 2 * time.Second, isDone},
-		{"a delay by CEL", widget, anyOne + "delay: {durationFrom: {cel: {expression: 'duration(\"4s\")'}}}\n" + done, 4 * time.Second, isDone},
-		{"a weight", widget, anyOne + "weight: 10\nweightFrom: {jq: {expression: .spec.replicas}}\n" + done, 0, isDone},
-		{"a finalizer is added", widget, anyOne + "next: {finalizers: {add: [{value: example.com/new}]}}", 0, `.metadata.finalizers | length == 3`},
-		{"a finalizer is removed", widget, anyOne + "next: {finalizers: {remove: [{value: example.com/hold}]}}", 0, `.metadata.finalizers == ["example.com/other"]`},
-		{"all finalizers are removed", widget, anyOne + "next: {finalizers: {empty: true}}", 0, `.metadata.finalizers | length == 0`},
-		{"finalizers go, and the object too", widget, anyOne + "next: {finalizers: {empty: true}, delete: true}", 0, ""},
-		{"another subresource", widget, anyOne + "next: {statusTemplate: 'phase: Done', statusSubresource: status, statusPatchAs: {username: somebody}}", 0, isDone},
+		{"a delay", widget, notDone + "delay: {durationMilliseconds: 5000}\n" + done, 5 * time.Second, isDone},
+		{"a delay with jitter", widget, notDone + "delay: {durationMilliseconds: 5000, jitterDurationMilliseconds: 5001}\n" + done, 5 * time.Second, isDone},
+		{"a shorter jitter is the delay", widget, notDone + "delay: {durationMilliseconds: 5000, jitterDurationMilliseconds: 1000}\n" + done, time.Second, isDone},
+		{"a delay from an annotation", widget, notDone + "delay: {durationMilliseconds: 1, durationFrom: {expressionFrom: '.metadata.annotations[\"phase-after\"]'}}\n" + done, 3 * time.Second, isDone},
+		{"a delay until an instant", widget, notDone + "delay: {durationFrom: {expressionFrom: .metadata.annotations.until}}\n" + done, 9 * time.Second, isDone},
+		{"a delay whose field is missing", widget, notDone + "delay: {durationMilliseconds: 2000, durationFrom: {expressionFrom: .metadata.annotations.none}}\n" + done, 2 * time.Second, isDone},
+		{"a delay by CEL", widget, notDone + "delay: {durationFrom: {cel: {expression: 'duration(\"4s\")'}}}\n" + done, 4 * time.Second, isDone},
+		{"a weight", widget, notDone + "weight: 10\nweightFrom: {jq: {expression: .spec.replicas}}\n" + done, 0, isDone},
+		{"a finalizer is added", widget, notDone + "next: {finalizers: {add: [{value: example.com/new}]}}", 0, `.metadata.finalizers | length == 3`},
+		{"a finalizer is removed", widget, notDone + "next: {finalizers: {remove: [{value: example.com/hold}]}}", 0, `.metadata.finalizers == ["example.com/other"]`},
+		{"all finalizers are removed", widget, notDone + "next: {finalizers: {empty: true}}", 0, `.metadata.finalizers | length == 0`},
+		{"finalizers go, and the object too", widget, notDone + "next: {finalizers: {empty: true}, delete: true}", 0, ""},
+		{"another subresource", widget, notDone + "next: {statusTemplate: 'phase: Done', statusSubresource: status, statusPatchAs: {username: somebody}}", 0, isDone},
 		{"a patch of the specification", widget, "selector: {matchExpressions: [{key: .spec.ready, operator: In, values: ['false']}]}\nnext: {patches: [{root: spec, template: 'ready: true', type: merge}]}", 0, `.spec.ready`},
 		{"a JSON patch", widget, "selector: {matchExpressions: [{key: .spec.ready, operator: In, values: ['false']}]}\nnext: {patches: [{root: spec, template: '[{op: replace, path: /ready, value: true}]', type: json}]}", 0, `.spec.ready`},
 		{"steps", claim, `
@@ -209,7 +209,7 @@ next:
 		{"a Service gets its address", "v1 Service", "selector: {matchExpressions: [{key: .spec.type, operator: In, values: [LoadBalancer]}, {key: '.status.loadBalancer.ingress.[].ip', operator: DoesNotExist}]}\ndelay: {durationMilliseconds: 30000}\nnext: {statusTemplate: 'loadBalancer: {ingress: [{ip: 192.0.2.1}]}'}", 30 * time.Second, `.status.loadBalancer.ingress[0].ip == "192.0.2.1"`},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			s, err := play(t, stage(c.of, c.spec))
+			s, err := startStages(t, stage(c.of, c.spec))
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -255,7 +255,7 @@ func holds(t *testing.T, s *clustertest.Stage, of, want string) bool {
 
 // TestTriggersItself: a stage that takes what it has just written ends the run, by name.
 func TestTriggersItself(t *testing.T) {
-	s, err := play(t, stage(widget, "selector: {}\nnext: {statusTemplate: 'at: {{ Now | Quote }}'}"))
+	s, err := startStages(t, stage(widget, "selector: {}\nnext: {statusTemplate: 'at: {{ Now | Quote }}'}"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -267,9 +267,9 @@ func TestTriggersItself(t *testing.T) {
 
 // TestWeights: among several stages the run's seed draws, by their weights.
 func TestWeights(t *testing.T) {
-	heavy := stage(widget, "weight: 1\n"+anyOne+done)
-	light := strings.NewReplacer("under-test", "other", "phase: Done", "phase: Never").Replace(stage(widget, "weight: 0\n"+anyOne+done))
-	s, err := play(t, light+"\n---\n"+heavy)
+	heavy := stage(widget, "weight: 1\n"+notDone+done)
+	light := strings.NewReplacer("under-test", "other", "phase: Done", "phase: Never").Replace(stage(widget, "weight: 0\n"+notDone+done))
+	s, err := startStages(t, light+"\n---\n"+heavy)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -281,7 +281,7 @@ func TestWeights(t *testing.T) {
 // TestRefused: what is wrong, or not supported, is told where it stands.
 func TestRefused(t *testing.T) {
 	for _, c := range []struct{ of, spec, want string }{
-		{widget, anyOne + "next: {reboot: true}", "11:18: spec.next.reboot: this field is not supported"},
+		{widget, notDone + "next: {reboot: true}", "11:18: spec.next.reboot: this field is not supported"},
 		{widget, "selector: {matchExpressions: [{key: '.a |', operator: Exists}]}", "10:39: spec.selector.matchExpressions[0].key: "},
 		{widget, "selector: {matchExpressions: [{key: .a, operator: Near}]}", `want In, NotIn, Exists or DoesNotExist, found "Near"`},
 		{widget, "selector: {matchExpressions: [{key: .a, operator: In}]}", "In and NotIn have values"},
@@ -290,7 +290,7 @@ func TestRefused(t *testing.T) {
 		{widget, "delay: soon", "spec: "},
 		{"example.com/v1 Gadget", done, `7:5: spec.resourceRef: the cluster has no kind "Gadget" of example.com/v1`},
 	} {
-		if _, err := play(t, stage(c.of, c.spec)); err == nil || !strings.Contains(err.Error(), c.want) {
+		if _, err := startStages(t, stage(c.of, c.spec)); err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s: want %q, found %v", c.spec, c.want, err)
 		}
 	}

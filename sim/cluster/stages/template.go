@@ -37,12 +37,12 @@ func (l *loader) template(s *Stage, p *patch) {
 		return
 	}
 	if _, err := parseWithout(); err != nil {
-		l.refuse("spec", "invalid template: %v", err)
+		l.report("spec", "invalid template: %v", err)
 		return
 	}
 	for _, name := range names {
 		if _, err := parseWithout(name); err != nil {
-			l.refuse("spec", "template function %q is not supported, because %s: use a fixed value", name, unsupported[name])
+			l.report("spec", "template function %q is not supported, because %s: use a fixed value", name, unsupported[name])
 		}
 	}
 }

@@ -20,7 +20,7 @@ var patchTypes = map[string]types.PatchType{
 
 // writes are what a stage does to an object, and says of it. left is told of the object
 // whenever it was written.
-func (p *player) writes(stage *Stage, o *standin.Meta, left func(*apiserver.Object)) (all []standin.Write) {
+func (p *controller) writes(stage *Stage, o *standin.Meta, left func(*apiserver.Object)) (all []standin.Write) {
 	own := func(w standin.Write) {
 		do := w.Do
 		w.Do = func() (*apiserver.Object, error) {
@@ -34,7 +34,7 @@ func (p *player) writes(stage *Stage, o *standin.Meta, left func(*apiserver.Obje
 	}
 	for _, s := range stage.spec.Steps {
 		if s.Event != nil {
-			all = append(all, p.tell(o, s.Event))
+			all = append(all, p.createEvent(o, s.Event))
 		}
 		if s.Finalizers != nil {
 			own(p.PatchLive(o.Ref, o.UID, "", s.Finalizers.change))
@@ -53,7 +53,7 @@ func (p *player) writes(stage *Stage, o *standin.Meta, left func(*apiserver.Obje
 }
 
 // patch changes the object by a template.
-func (p *player) patch(stage *Stage, by *patch, o *standin.Meta) standin.Write {
+func (p *controller) patch(stage *Stage, by *patch, o *standin.Meta) standin.Write {
 	kind := patchTypes[by.Type]
 	if kind == "" {
 		kind = types.MergePatchType
@@ -64,7 +64,7 @@ func (p *player) patch(stage *Stage, by *patch, o *standin.Meta) standin.Write {
 	return standin.Write{Verb: "patch", Ref: o.Ref, Detail: by.Subresource, Do: func() (*apiserver.Object, error) {
 		data, err := stage.templates[by.Template].json(p.subject(o))
 		if err == nil && by.Root != "" {
-			data, err = below(by.Root, kind, data)
+			data, err = underRoot(by.Root, kind, data)
 		}
 		if err != nil {
 			return nil, err
@@ -74,7 +74,7 @@ func (p *player) patch(stage *Stage, by *patch, o *standin.Meta) standin.Write {
 }
 
 // below makes a patch of a field one of the object.
-func below(root string, kind types.PatchType, data []byte) ([]byte, error) {
+func underRoot(root string, kind types.PatchType, data []byte) ([]byte, error) {
 	if kind != types.JSONPatchType {
 		return json.Marshal(map[string]json.RawMessage{root: data})
 	}
@@ -90,7 +90,7 @@ func below(root string, kind types.PatchType, data []byte) ([]byte, error) {
 }
 
 // apply writes an object of which the template is the whole, whether it is there or not.
-func (p *player) apply(stage *Stage, by *patch, o *standin.Meta) standin.Write {
+func (p *controller) apply(stage *Stage, by *patch, o *standin.Meta) standin.Write {
 	return standin.Write{Verb: "apply", Ref: o.Ref, Detail: "stage " + stage.name, Do: func() (*apiserver.Object, error) {
 		data, err := stage.templates[by.Template].json(p.subject(o))
 		if err != nil {
@@ -133,7 +133,7 @@ func (f *finalizers) change(content map[string]any) bool {
 }
 
 // tell writes an Event about an object. Nobody minds if it is refused.
-func (p *player) tell(o *standin.Meta, e *event) standin.Write {
+func (p *controller) createEvent(o *standin.Meta, e *event) standin.Write {
 	ref := engine.Ref{Kind: "Event", Namespace: o.Ref.Namespace, Name: o.Ref.Name + "."}
 	if ref.Namespace == "" {
 		ref.Namespace = "default"

@@ -89,7 +89,7 @@ func Edit(content map[string]any) map[string]any {
 func Set(content map[string]any, value any, path ...string) {
 	last := len(path) - 1
 	for _, name := range path[:last] {
-		content = own(content, name)
+		content = copyChild(content, name)
 	}
 	content[path[last]] = value
 }
@@ -101,7 +101,7 @@ func Remove(content map[string]any, path ...string) {
 		return
 	}
 	for _, name := range path[:last] {
-		content = own(content, name)
+		content = copyChild(content, name)
 	}
 	delete(content, path[last])
 }
@@ -115,7 +115,7 @@ func SetList(content map[string]any, list []any, path ...string) {
 	Set(content, list, path...)
 }
 
-func own(m map[string]any, name string) map[string]any {
+func copyChild(m map[string]any, name string) map[string]any {
 	child, _ := m[name].(map[string]any)
 	c := make(map[string]any, len(child)+1)
 	maps.Copy(c, child)

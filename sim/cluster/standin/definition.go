@@ -87,7 +87,7 @@ func Settings(defaults any) []Setting {
 	var all []Setting
 	for field, value := range reflect.ValueOf(defaults).Fields() {
 		if key, is := field.Tag.Lookup("setting"); is {
-			all = append(all, Setting{Key: key, Default: show(field, value), About: about(field), Pace: field.Tag.Get("pace") == "true", Check: func(text string) error {
+			all = append(all, Setting{Key: key, Default: format(field, value), About: description(field), Pace: field.Tag.Get("pace") == "true", Check: func(text string) error {
 				_, err := parse(field, text)
 				return err
 			}})
@@ -139,7 +139,7 @@ func parse(field reflect.StructField, text string) (any, error) {
 		}
 		return n, nil
 	}
-	off, on := words(field)
+	off, on := boolNames(field)
 	if text != off && text != on {
 		return nil, fmt.Errorf("want %s or %s, found %q", off, on, text)
 	}
@@ -147,24 +147,24 @@ func parse(field reflect.StructField, text string) (any, error) {
 }
 
 // show writes a value as parse takes it.
-func show(field reflect.StructField, value reflect.Value) string {
-	if off, on := words(field); value.Kind() == reflect.Bool {
+func format(field reflect.StructField, value reflect.Value) string {
+	if off, on := boolNames(field); value.Kind() == reflect.Bool {
 		return map[bool]string{false: off, true: on}[value.Bool()]
 	}
 	return fmt.Sprint(value.Interface())
 }
 
-func about(field reflect.StructField) string {
+func description(field reflect.StructField) string {
 	text := field.Tag.Get("about")
 	if _, own := field.Tag.Lookup("words"); own {
-		off, on := words(field)
+		off, on := boolNames(field)
 		return fmt.Sprintf("%s or %s: %s", off, on, text)
 	}
 	return text
 }
 
 // words are what false and true are called.
-func words(field reflect.StructField) (off, on string) {
+func boolNames(field reflect.StructField) (off, on string) {
 	off, on, _ = strings.Cut(cmp.Or(field.Tag.Get("words"), "false,true"), ",")
 	return off, on
 }

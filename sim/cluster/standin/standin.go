@@ -37,7 +37,7 @@ type StandIn struct {
 	Process string
 
 	feeds    []func()
-	offers   map[uint64]func() // cancels of what is under way
+	pending  map[uint64]func() // cancels of what is under way
 	next     uint64
 	queues   []*Queue
 	unsynced int // views that still wait for their initial state
@@ -46,7 +46,7 @@ type StandIn struct {
 
 // New makes a process that does nothing yet.
 func New(h Host, process string) *StandIn {
-	return &StandIn{Host: h, Process: process, offers: map[uint64]func(){}}
+	return &StandIn{Host: h, Process: process, pending: map[uint64]func(){}}
 }
 
 // Stop kills the process: its watches close, and its timers, queue and writes
@@ -57,16 +57,16 @@ func (s *StandIn) Stop() {
 		stop()
 	}
 	s.feeds = nil
-	for id, cancel := range s.offers { // dropping has no order that could show
+	for id, cancel := range s.pending { // dropping has no order that could show
 		cancel()
-		delete(s.offers, id)
+		delete(s.pending, id)
 	}
 }
 
 // After has run called when the decision p, due after delay, is granted. The
 // returned function takes it back; it may be called at any time.
 func (s *StandIn) After(p engine.Point, delay time.Duration, run func() engine.Outcome) (cancel func()) {
-	return s.offer(p, run, func(p engine.Point, run func() engine.Outcome) func() {
+	return s.schedule(p, run, func(p engine.Point, run func() engine.Outcome) func() {
 		return s.Gate.After(p, delay, run)
 	})
 }
@@ -85,10 +85,10 @@ func (s *StandIn) Timer(ref engine.Ref, detail string, delay time.Duration, run 
 const OK = "ok"
 
 func (s *StandIn) submit(p engine.Point, run func() engine.Outcome) {
-	s.offer(p, run, s.Gate.Submit)
+	s.schedule(p, run, s.Gate.Submit)
 }
 
-func (s *StandIn) offer(p engine.Point, run func() engine.Outcome,
+func (s *StandIn) schedule(p engine.Point, run func() engine.Outcome,
 	raise func(engine.Point, func() engine.Outcome) func()) (cancel func()) {
 	if s.stopped {
 		return func() {}
@@ -96,13 +96,13 @@ func (s *StandIn) offer(p engine.Point, run func() engine.Outcome,
 	p.Process = s.Process
 	s.next++
 	id := s.next
-	s.offers[id] = raise(p, func() engine.Outcome {
-		delete(s.offers, id)
+	s.pending[id] = raise(p, func() engine.Outcome {
+		delete(s.pending, id)
 		return run()
 	})
 	return func() {
-		if cancel, ok := s.offers[id]; ok {
-			delete(s.offers, id)
+		if cancel, ok := s.pending[id]; ok {
+			delete(s.pending, id)
 			cancel()
 		}
 	}

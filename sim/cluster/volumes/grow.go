@@ -8,14 +8,14 @@ import (
 )
 
 // conditions are those by which a claim tells how far its growth is.
-var conditions = map[corev1.ClaimResourceStatus]corev1.PersistentVolumeClaimConditionType{
+var resizeConditions = map[corev1.ClaimResourceStatus]corev1.PersistentVolumeClaimConditionType{
 	corev1.PersistentVolumeClaimControllerResizeInProgress: corev1.PersistentVolumeClaimResizing,
 	corev1.PersistentVolumeClaimNodeResizePending:          corev1.PersistentVolumeClaimFileSystemResizePending,
 }
 
 // grow takes the next step for a claim that asks for more than it has. First the volume grows, and
 // then its file system, which needs a pod that has it mounted.
-func (d *driver) grow(claim *corev1.PersistentVolumeClaim) []standin.Write {
+func (d *driver) expand(claim *corev1.PersistentVolumeClaim) []standin.Write {
 	wanted, promised := claim.Spec.Resources.Requests.Storage(), claim.Status.AllocatedResources.Storage()
 	if claim.Status.Phase != corev1.ClaimBound || wanted.Cmp(*claim.Status.Capacity.Storage()) <= 0 {
 		return nil
@@ -29,23 +29,23 @@ func (d *driver) grow(claim *corev1.PersistentVolumeClaim) []standin.Write {
 	size := map[string]any{"storage": wanted.String()}
 	switch stage := claim.Status.AllocatedResourceStatuses[corev1.ResourceStorage]; {
 	case stage == "" || !wanted.Equal(*promised):
-		return []standin.Write{d.advance(claim, corev1.PersistentVolumeClaimControllerResizeInProgress, size)}
+		return []standin.Write{d.setResizeStatus(claim, corev1.PersistentVolumeClaimControllerResizeInProgress, size)}
 	case stage == corev1.PersistentVolumeClaimControllerResizeInProgress:
 		volume := engine.Ref{Kind: standin.KindVolume, Name: claim.Spec.VolumeName}
 		return []standin.Write{
 			d.PatchMerge(volume, map[string]any{"spec": map[string]any{"capacity": size}}, ""),
-			d.advance(claim, corev1.PersistentVolumeClaimNodeResizePending, size),
+			d.setResizeStatus(claim, corev1.PersistentVolumeClaimNodeResizePending, size),
 		}
 	case d.users.any(refOf(claim), func(p *standin.Pod) bool { return p.NodeName != "" && !p.Final() }):
-		return []standin.Write{d.advance(claim, "", size)}
+		return []standin.Write{d.setResizeStatus(claim, "", size)}
 	}
 	return nil
 }
 
 // advance writes the stage that growth has reached; none is its end.
-func (d *driver) advance(claim *corev1.PersistentVolumeClaim, to corev1.ClaimResourceStatus, size map[string]any) standin.Write {
+func (d *driver) setResizeStatus(claim *corev1.PersistentVolumeClaim, to corev1.ClaimResourceStatus, size map[string]any) standin.Write {
 	return d.PatchLive(refOf(claim), string(claim.UID), standin.Status, func(content map[string]any) bool {
-		for _, condition := range conditions {
+		for _, condition := range resizeConditions {
 			standin.RemoveCondition(content, string(condition))
 		}
 		if to == "" {
@@ -55,7 +55,7 @@ func (d *driver) advance(claim *corev1.PersistentVolumeClaim, to corev1.ClaimRes
 		}
 		standin.Set(content, size, "status", "allocatedResources")
 		standin.Set(content, string(to), "status", "allocatedResourceStatuses", "storage")
-		return standin.SetCondition(content, d.Gate.Wall(), string(conditions[to]), "True", "", "")
+		return standin.SetCondition(content, d.Gate.Wall(), string(resizeConditions[to]), "True", "", "")
 	})
 }
 

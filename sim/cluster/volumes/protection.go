@@ -18,15 +18,15 @@ var Protection = standin.Define(standin.Definition{Name: protector, Process: pro
 
 type protection struct {
 	*standin.StandIn
-	users users
+	users claimUsers
 }
 
 func newProtection(s *standin.Site, _ struct{}) (standin.Process, error) {
 	if server, ok := s.API.(interface{ ProtectStorage() }); ok {
 		server.ProtectStorage()
 	}
-	p := &protection{standin.New(s.Host, protector), users{}}
-	claims, volumes := p.guard(standin.KindClaim, p.claim), p.guard(standin.KindVolume, p.volume)
+	p := &protection{standin.New(s.Host, protector), claimUsers{}}
+	claims, volumes := p.newQueue(standin.KindClaim, p.claim), p.newQueue(standin.KindVolume, p.volume)
 	return p, errors.Join(
 		p.users.follow(s.Host, claims),
 		s.Follow(standin.KindClaim, func(c engine.Change) { claims(c.Ref.Key()) }),
@@ -35,7 +35,7 @@ func newProtection(s *standin.Site, _ struct{}) (standin.Process, error) {
 }
 
 // guard makes the queue of a kind, and gives what puts a key into it for which something is due.
-func (p *protection) guard(kind string, writes func(*standin.Meta) []standin.Write) (consider func(key string)) {
+func (p *protection) newQueue(kind string, writes func(*standin.Meta) []standin.Write) (consider func(key string)) {
 	plan := func(key string) standin.Plan {
 		o, err := p.API.Get(engine.ParseKey(kind, key))
 		if err != nil {
@@ -52,12 +52,12 @@ func (p *protection) guard(kind string, writes func(*standin.Meta) []standin.Wri
 }
 
 func (p *protection) volume(v *standin.Meta) []standin.Write {
-	return p.hold(v, "kubernetes.io/pv-protection", isBound(v))
+	return p.syncFinalizer(v, "kubernetes.io/pv-protection", isBound(v))
 }
 
 func (p *protection) claim(c *standin.Meta) []standin.Write {
 	used := p.users.any(c.Ref, func(pod *standin.Pod) bool { return pod.NodeName != "" && !waitsFor(pod, c) })
-	return append(p.hold(c, "kubernetes.io/pvc-protection", used), p.tellUse(c)...)
+	return append(p.syncFinalizer(c, "kubernetes.io/pvc-protection", used), p.updateUnused(c)...)
 }
 
 // waitsFor says that a pod is only there until its ephemeral claim is gone.
@@ -69,7 +69,7 @@ func waitsFor(pod *standin.Pod, claim *standin.Meta) bool {
 func isBound(o *standin.Meta) bool { return standin.String(o.Content(), "status", "phase") == "Bound" }
 
 // hold has a finalizer on an object until that is deleted, and no longer used.
-func (p *protection) hold(o *standin.Meta, finalizer string, used bool) []standin.Write {
+func (p *protection) syncFinalizer(o *standin.Meta, finalizer string, used bool) []standin.Write {
 	content := standin.Edit(o.Content())
 	switch held := o.HasFinalizer(finalizer); {
 	case !held && !o.Deleting:
@@ -83,7 +83,7 @@ func (p *protection) hold(o *standin.Meta, finalizer string, used bool) []standi
 }
 
 // tellUse keeps a bound claim's condition Unused true to its pods.
-func (p *protection) tellUse(c *standin.Meta) []standin.Write {
+func (p *protection) updateUnused(c *standin.Meta) []standin.Write {
 	status, reason, message := "True", "NoPodsUsingPVC", "No pods are currently referencing this PVC"
 	if p.users.any(c.Ref, func(pod *standin.Pod) bool { return !pod.Final() }) {
 		status, reason, message = "False", "PodUsingPVC", "A pod is currently referencing this PVC"

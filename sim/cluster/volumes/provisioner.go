@@ -31,15 +31,15 @@ type driver struct {
 	*standin.StandIn
 	claims  *standin.View[corev1.PersistentVolumeClaim]
 	volumes *standin.View[corev1.PersistentVolume]
-	users   users
+	users   claimUsers
 	queue   *standin.Queue // of claims
 }
 
 func newDriver(s *standin.Site, o options) (_ standin.Process, err error) {
-	d := &driver{StandIn: standin.New(s.Host, provisioner), users: users{}}
-	d.queue = d.NewQueue(standin.QueueOptions{Kind: standin.KindClaim, Latency: o.Latency, Workers: 100}, d.serve)
+	d := &driver{StandIn: standin.New(s.Host, provisioner), users: claimUsers{}}
+	d.queue = d.NewQueue(standin.QueueOptions{Kind: standin.KindClaim, Latency: o.Latency, Workers: 100}, d.reconcile)
 	d.claims, err = standin.Watch(d.StandIn, standin.KindClaim, apiserver.WatchOptions{}, apiserver.As[corev1.PersistentVolumeClaim],
-		func(ev standin.Event[corev1.PersistentVolumeClaim]) { d.consider(ev.Key) })
+		func(ev standin.Event[corev1.PersistentVolumeClaim]) { d.enqueue(ev.Key) })
 	if err != nil {
 		return nil, err
 	}
@@ -53,23 +53,23 @@ func newDriver(s *standin.Site, o options) (_ standin.Process, err error) {
 	if err != nil {
 		return nil, err
 	}
-	return d, d.users.follow(s.Host, d.consider)
+	return d, d.users.follow(s.Host, d.enqueue)
 }
 
-func (d *driver) consider(claim string) {
-	if d.serve(claim).Due() {
+func (d *driver) enqueue(claim string) {
+	if d.reconcile(claim).Due() {
 		d.queue.Add(claim)
 	}
 }
 
-func (d *driver) serve(key string) standin.Plan {
+func (d *driver) reconcile(key string) standin.Plan {
 	switch claim := d.claims.Get(key); {
 	case claim == nil || claim.DeletionTimestamp != nil:
 		return standin.Plan{}
 	case claim.Spec.VolumeName == "":
 		return d.provision(claim)
 	default:
-		return standin.Plan{Writes: d.grow(claim)}
+		return standin.Plan{Writes: d.expand(claim)}
 	}
 }
 

@@ -9,10 +9,10 @@ import (
 
 // users are the pods that name a claim, by its key and their names. They are no view: that would
 // cost a step for each write of any pod.
-type users map[string]map[string]*standin.Pod
+type claimUsers map[string]map[string]*standin.Pod
 
 // follow keeps them up to date, and tells of each claim whose pods have changed.
-func (u users) follow(h standin.Host, changed func(claim string)) error {
+func (u claimUsers) follow(h standin.Host, changed func(claim string)) error {
 	return h.Follow(standin.KindPod, func(c engine.Change) {
 		last := cmp.Or(c.After, c.Before)
 		for _, claim := range standin.ClaimsOf(last) {
@@ -27,7 +27,7 @@ func (u users) follow(h standin.Host, changed func(claim string)) error {
 	})
 }
 
-func (u users) any(claim engine.Ref, is func(*standin.Pod) bool) bool {
+func (u claimUsers) any(claim engine.Ref, is func(*standin.Pod) bool) bool {
 	for _, pod := range u[claim.Key()] {
 		if is(pod) {
 			return true
