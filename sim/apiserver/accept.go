@@ -16,17 +16,18 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// A form is how a client wants its answer.
+// A responseFormat is an encoding that a client can request with the Accept header.
 type responseFormat struct {
 	header map[string]string
 	object func(*route, *Object) ([]byte, error)
 	list   func(*route, page) ([]byte, error)
-	// frame makes an event of what object gives; nil for a form without watches.
+	// frame wraps an encoded object in a watch event. It is nil if the format does not support
+	// watches.
 	frame  func(eventType string, object []byte) []byte
 	binary bool
 }
 
-// jsonHeader is the header of most answers. It is shared: nobody modifies it.
+// jsonHeader is the header of most responses. It is shared and must not be modified.
 var jsonHeader = map[string]string{"Content-Type": runtime.ContentTypeJSON}
 
 var (
@@ -58,12 +59,12 @@ var (
 			return yaml.JSONToYAML(p.encode(to.as.Kind, to.as.apiVersion, (*Object).itemJSON))
 		},
 	}
-	// wholeProtobuf is for built-in kinds only.
+	// protobufFormat is available for built-in kinds only.
 	protobufFormat         = newProtobufFormat(func(to *route) schema.GroupVersionKind { return to.as.GVK() }, (*Object).decode)
 	metadataProtobufFormat = newProtobufFormat(func(*route) schema.GroupVersionKind { return partialKind }, (*Object).partial)
 )
 
-// negotiate chooses the form of the answer.
+// negotiate chooses the format of the response.
 func (to *route) negotiate(accept string) (err error) {
 	if to.format, err = negotiateFormat(to.res, accept); err != nil || to.format != tableFormat {
 		return err
@@ -75,12 +76,11 @@ func (to *route) negotiate(accept string) (err error) {
 	return nil
 }
 
-// converted are the forms in JSON that are not the object itself.
+// jsonFormats maps the "as" parameter of a JSON media type to its format.
 var jsonFormats = map[string]*responseFormat{"": jsonFormat, "PartialObjectMetadata": metadataJSONFormat, "PartialObjectMetadataList": metadataJSONFormat, "Table": tableFormat}
 
-// formOf chooses the form of an answer by the request's Accept header. JSON is
-// preferred to protobuf where both will do: clients cannot tell the difference
-// but by its price.
+// negotiateFormat chooses a format from the Accept header. If the client accepts both, it prefers
+// JSON to protobuf: the client gets the same object, and JSON is cheaper here.
 func negotiateFormat(res *resource, accept string) (*responseFormat, error) {
 	if accept == "" || accept == "application/json, */*" || accept == runtime.ContentTypeJSON {
 		return jsonFormat, nil
@@ -124,7 +124,7 @@ func notAcceptable() error {
 	return negotiation.NewNotAcceptableError([]string{runtime.ContentTypeJSON, runtime.ContentTypeYAML, runtime.ContentTypeProtobuf})
 }
 
-// encode gives an object in the version and the form that the client wants.
+// encode returns an object in the API version and format that the client requested.
 func (to *route) encode(o *Object) ([]byte, error) {
 	o, err := to.toServedVersion(o)
 	if err != nil {
@@ -153,7 +153,7 @@ func (to *route) respondList(p page) (_ *engine.Response, err error) {
 	return &engine.Response{Status: http.StatusOK, Header: to.format.header, Body: body, Version: p.version, Stale: p.stale}, err
 }
 
-// event is one line of a watch.
+// eventFrame encodes one watch event.
 func (to *route) eventFrame(eventType string, o *Object) []byte {
 	if to.format == jsonFormat && to.view == nil {
 		return o.watchFrame(eventType)
@@ -165,7 +165,7 @@ func (to *route) eventFrame(eventType string, o *Object) []byte {
 	return to.format.frame(eventType, object)
 }
 
-// failure is the last line of a watch that fails.
+// errorFrame encodes the ERROR event that ends a failed watch.
 func (to *route) errorFrame(err error) []byte {
 	status := statusOf(err)
 	if !to.format.binary {
@@ -173,7 +173,7 @@ func (to *route) errorFrame(err error) []byte {
 	}
 	object, err := inProtobuf(metav1.Unversioned.WithKind("Status"), &status)
 	if err != nil {
-		return nil // the client sees a watch that ends
+		return nil // the client sees the watch end
 	}
 	return protobufFrame(engine.Error, object)
 }
@@ -187,7 +187,7 @@ func jsonFrame(eventType string, object []byte) []byte {
 
 const metadataPrefix = `{"apiVersion":"meta.k8s.io/v1","kind":"PartialObjectMetadata","metadata":`
 
-// metadataJSON is an object with nothing but its metadata.
+// metadataJSON encodes the object as PartialObjectMetadata.
 func (o *Object) metadataJSON() []byte {
 	b := append(make([]byte, 0, 512), metadataPrefix...)
 	return append(kind.AppendJSON(b, o.meta()), '}')

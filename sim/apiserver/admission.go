@@ -1,18 +1,18 @@
 package apiserver
 
-// Admission, as far as kube-apiserver's plug-ins fill in what rules do not: the
-// defaults of DefaultTolerationSeconds and, for pods without a class, of Priority. Each pod
-// gets them, and would have to be decoded once more for the plug-ins themselves.
+// This file reimplements the defaults of two admission plugins: DefaultTolerationSeconds and, for
+// pods without a priority class, Priority. They apply to every pod, and running the real plugins
+// would mean decoding each pod once more.
 
-// added are the fields that admission fills in: it comes after the server noted
-// who sent an object, so no manager owns them.
+// admissionDefaults lists, by kind, the spec fields that admission fills in. Admission runs after
+// field ownership is recorded, so no manager owns them.
 var admissionDefaults = map[string][]string{
 	"Pod":     {"preemptionPolicy", "priority", "tolerations"},
 	"Service": {"clusterIPs", "ipFamilies", "ipFamilyPolicy"},
 }
 
-// admit completes an object that is about to be written; what is below it is
-// shared, and copied.
+// applyAdmissionDefaults fills in the defaults of an object that is about to be written. Nested
+// maps are shared, so it copies those that it changes.
 func applyAdmissionDefaults(res *resource, object map[string]any) {
 	if spec := addDefaultTolerations(res, object); spec != nil {
 		setDefault(spec, "preemptionPolicy", "PreemptLowerPriority")
@@ -20,7 +20,8 @@ func applyAdmissionDefaults(res *resource, object map[string]any) {
 	}
 }
 
-// tolerate gives a pod a spec of its own with the usual tolerations; nil for anything else.
+// addDefaultTolerations replaces a pod's spec with a copy that has the default tolerations, and
+// returns the copy. It returns nil for other kinds.
 func addDefaultTolerations(res *resource, object map[string]any) map[string]any {
 	spec := child(object, "spec")
 	if !res.graceful || spec == nil {
@@ -37,7 +38,7 @@ func setDefault(m map[string]any, key string, value any) {
 	}
 }
 
-// tolerations are five minutes on a node that is lost.
+// defaultTolerations let a pod stay for five minutes on a node that is not ready or unreachable.
 var defaultTolerations = []any{
 	map[string]any{"key": "node.kubernetes.io/not-ready", "operator": "Exists", "effect": "NoExecute", "tolerationSeconds": int64(300)},
 	map[string]any{"key": "node.kubernetes.io/unreachable", "operator": "Exists", "effect": "NoExecute", "tolerationSeconds": int64(300)},
@@ -46,7 +47,7 @@ var defaultTolerations = []any{
 func withTolerations(given any) any {
 	list, ok := given.([]any)
 	if !ok && given != nil {
-		return given // decoding it says what is wrong
+		return given // decoding reports the wrong type later
 	}
 	all := append(make([]any, 0, len(list)+len(defaultTolerations)), list...)
 	for _, t := range defaultTolerations {
@@ -57,7 +58,7 @@ func withTolerations(given any) any {
 	return all
 }
 
-// tolerates says that a list tolerates the eviction for a taint already.
+// tolerates reports whether the list already tolerates the NoExecute taint with this key.
 func tolerates(list []any, key string) bool {
 	for _, e := range list {
 		t, _ := e.(map[string]any)

@@ -8,7 +8,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// reviewed is a server with objects that have a say in admission.
+// newAdmissionServer returns a server with the given objects, typically policies and webhook
+// configurations.
 func newAdmissionServer(t testing.TB, webhooks Webhooks, manifests ...string) *Server {
 	t.Helper()
 	s := New(Options{Clock: &testClock{}, Seed: 1, Webhooks: webhooks})
@@ -20,7 +21,7 @@ func newAdmissionServer(t testing.TB, webhooks Webhooks, manifests ...string) *S
 	return s
 }
 
-// tell gives what a client is told.
+// sendRequest serves a request and returns the response and its Status message.
 func sendRequest(t *testing.T, s *Server, method, path, body string) (*engine.Response, string) {
 	t.Helper()
 	r := s.Serve(&engine.Request{Method: method, Path: path, Body: []byte(body)})

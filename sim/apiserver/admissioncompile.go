@@ -10,10 +10,10 @@ import (
 	"k8s.io/apiserver/pkg/cel/environment"
 )
 
-// Policies are compiled with Kubernetes' compiler; a mistake in an expression comes
-// out when the policy is applied.
+// Admission policies are compiled with Kubernetes' own compiler. An invalid expression is reported
+// when the policy is evaluated.
 
-// A program compiles the expressions of one policy, which share its variables.
+// A policyCompiler compiles the expressions of one policy, which share the policy's variables.
 type policyCompiler struct {
 	*cel.CompositedCompiler
 	cel.OptionalVariableDeclarations
@@ -61,7 +61,7 @@ func compileValidating(policy *validating.Policy) validating.Validator {
 		return &validating.AuditAnnotationCondition{Key: a.Key, ValueExpression: a.ValueExpression}
 	})
 	matcher := p.matcher(policy.Name, spec.MatchConditions, spec.FailurePolicy)
-	p.HasAuthorizer = false // messages cannot ask it
+	p.HasAuthorizer = false // message expressions cannot use the authorizer
 	messages := compileConditions(p, spec.Validations, func(v *admissionv1.Validation) cel.ExpressionAccessor {
 		if v.MessageExpression == "" {
 			return nil

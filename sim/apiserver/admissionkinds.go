@@ -16,10 +16,10 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// Kubernetes' admission code asks a server about its kinds and objects by several
-// interfaces. All objects are unstructured to it.
+// This file implements the interfaces through which Kubernetes' admission code looks up kinds and
+// objects. All objects are passed as unstructured.
 
-// admissionKinds answers about kinds.
+// admissionKinds implements admission.ObjectInterfaces for the server's kinds.
 type admissionKinds struct {
 	noopConverter
 	*Server
@@ -35,20 +35,20 @@ func (k admissionKinds) GetObjectDefaulter() runtime.ObjectDefaulter            
 func (k admissionKinds) GetObjectConvertor() runtime.ObjectConvertor                   { return k }
 func (k admissionKinds) GetEquivalentResourceMapper() runtime.EquivalentResourceMapper { return k }
 
-// Default implements runtime.ObjectDefaulter. What does not fit the kind stays as it
-// is: the kind's rules refuse it.
+// Default implements runtime.ObjectDefaulter. It leaves an object that cannot be decoded unchanged;
+// validation rejects that object later.
 func (k admissionKinds) Default(o runtime.Object) {
 	u := o.(*unstructured.Unstructured)
 	res := k.catalog.byType[u.GroupVersionKind()]
 	if res == nil {
-		return // another version, which is completed when it is stored
+		return // not the storage version: defaults are applied when the object is stored
 	}
 	if content, err := res.Rules.Code().Complete(u.Object); err == nil {
 		u.Object = content
 	}
 }
 
-// Convert implements runtime.ObjectConvertor: between two versions of one kind.
+// Convert implements runtime.ObjectConvertor for two versions of the same kind.
 func (k admissionKinds) Convert(in, out, _ any) (err error) {
 	from, to := in.(*unstructured.Unstructured), out.(*unstructured.Unstructured)
 	content := from.Object
@@ -87,8 +87,8 @@ func (k admissionKinds) GetTypeConverter(gvk schema.GroupVersionKind) managedfie
 	return nil
 }
 
-// namespaces are those of the store. One that is not there is as kube-apiserver
-// would have made it.
+// namespaceLister reads namespaces from the store. For a missing one it returns the namespace as
+// kube-apiserver would create it.
 type namespaceLister struct {
 	corelisters.NamespaceLister
 	s *Server
@@ -103,9 +103,9 @@ func (n namespaceLister) Get(name string) (*corev1.Namespace, error) {
 	return made, nil
 }
 
-// params are the objects that a policy is configured by, as an informer has them.
+// paramInformer presents the stored parameter objects of a policy as an informer.
 type paramInformer struct {
-	cache.SharedIndexInformer // nobody runs it
+	cache.SharedIndexInformer // never started
 	s                         *Server
 	res                       *resource
 	namespace                 string

@@ -17,7 +17,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver/builtin"
 )
 
-// askPolicies has the ValidatingAdmissionPolicies judge a write.
+// validatePolicies evaluates the ValidatingAdmissionPolicies for a write.
 func (r *review) validatePolicies() error {
 	hooks := policyHooks(r.Server, "ValidatingAdmissionPolicy", validating.NewValidatingAdmissionPolicyAccessor,
 		validating.NewValidatingAdmissionPolicyBindingAccessor, compileValidating)
@@ -27,7 +27,7 @@ func (r *review) validatePolicies() error {
 	return validating.NewDispatcher(builtin.Allow{}, generic.NewPolicyMatcher(r.matcher)).Dispatch(r.ctx, r, r.kinds(), hooks)
 }
 
-// applyPolicies has the MutatingAdmissionPolicies change a write.
+// applyPolicies applies the MutatingAdmissionPolicies to a write.
 func (r *review) applyPolicies() error {
 	hooks := policyHooks(r.Server, "MutatingAdmissionPolicy", mutating.NewMutatingAdmissionPolicyAccessor,
 		mutating.NewMutatingAdmissionPolicyBindingAccessor, compileMutating)
@@ -42,7 +42,7 @@ func (r *review) kinds() admissionKinds { return admissionKinds{Server: r.Server
 // Run implements patch.TypeConverterManager.
 func (admissionKinds) Run(context.Context) {}
 
-// hooksOf are the policies of a kind that are bound, in the order of their names.
+// policyHooks returns the policies of a kind that have a binding, sorted by name.
 func policyHooks[P, B runtime.Object, E any](s *Server, kind string, policyOf func(P) generic.PolicyAccessor, bindingOf func(B) generic.BindingAccessor,
 	compile func(P) E) (hooks []generic.PolicyHook[P, B, E]) {
 	bindings := map[string][]B{}
@@ -68,23 +68,23 @@ func policyHooks[P, B runtime.Object, E any](s *Server, kind string, policyOf fu
 	return hooks
 }
 
-// typed are all objects of a built-in kind with their Go values, in the order of their names.
+// typedObjects yields each object of a built-in kind with its typed form, sorted by name.
 func (s *Server) typedObjects(kind string) iter.Seq2[*Object, runtime.Object] {
 	return func(yield func(*Object, runtime.Object) bool) {
-		for _, o := range s.List(kind, "") { // who is called with one may write others
-			if typed, err := o.decode(); err == nil && !yield(o, typed) { // it was decoded when it was stored
+		for _, o := range s.List(kind, "") { // List returns a copy, so the caller may write while iterating
+			if typed, err := o.decode(); err == nil && !yield(o, typed) { // decoding succeeded when the object was stored
 				return
 			}
 		}
 	}
 }
 
-// evaluators are what policies and webhooks compile to, for all runs of the process:
-// that takes longer than many a run.
+// evaluators caches compiled policies and webhooks across all runs of the process, because
+// compiling can take longer than a run.
 var evaluators = lru.New(1024)
 
-// compiled remembers by state, which runs have in common, what is made of a policy or of the
-// configuration of webhooks.
+// compileCached compiles a policy or webhook configuration. The cache key is the object's State,
+// which runs share.
 func compileCached[P runtime.Object, E any](o *Object, of P, compile func(P) E) E {
 	if known, ok := evaluators.Get(o.State()); ok {
 		return known.(E)
@@ -94,7 +94,7 @@ func compileCached[P runtime.Object, E any](o *Object, of P, compile func(P) E) 
 	return made
 }
 
-// paramsOf finds the objects that policies are configured by.
+// paramInformerFor returns the informer and the scope of a policy's paramKind.
 func (s *Server) paramInformerFor(by *admissionv1.ParamKind) (paramInformer, meta.RESTScope, error) {
 	gvk := schema.FromAPIVersionAndKind(by.APIVersion, by.Kind)
 	res := s.catalog.byType[gvk]

@@ -17,28 +17,27 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 )
 
-// What the cluster's own objects say about writes: admission policies and webhooks.
-// Kubernetes' plug-ins run as plain functions over the store, without the informers
-// and goroutines that a real server has for them.
+// This file runs dynamic admission: admission policies and webhooks. Kubernetes' plugins are called
+// as plain functions over the store, without the informers and goroutines of a real server.
 
-// A review is one write on its way past them.
+// A review is the dynamic admission of one write.
 type review struct {
 	admission.Attributes
 	*Server
 	ctx     context.Context
 	matcher *matching.Matcher
 
-	changes     int            // made so far
-	changesSeen map[string]int // the changes that were made when a webhook had answered
+	changes     int            // number of mutations so far
+	changesSeen map[string]int // by webhook, the value of changes after its last response
 }
 
-// reviewers are the kinds by which policies ask to see writes.
+// policyBindingKinds are the kinds whose objects activate admission policies.
 var policyBindingKinds = []string{"ValidatingAdmissionPolicyBinding", "MutatingAdmissionPolicyBinding"}
 
-// reviews says that somebody may want to look at writes of a kind. It is asked at each write, of
-// which most concern no webhook.
+// needsReview reports whether a policy or webhook may apply to writes of a kind. It is the fast
+// path: most writes match no webhook.
 func (s *Server) needsReview(res *resource) bool {
-	if res.Internal || res.Group == "admissionregistration.k8s.io" { // nobody locks himself out
+	if res.Internal || res.Group == "admissionregistration.k8s.io" { // exempt, so that a broken webhook can always be removed
 		return false
 	}
 	for _, r := range s.catalog.policyBindings {
@@ -56,10 +55,10 @@ func (s *Server) needsReview(res *resource) bool {
 	return false
 }
 
-// connections are the subresources that are connected to.
+// connectSubresources are the subresources whose admission operation is CONNECT.
 var connectSubresources = map[string]bool{"exec": true, "attach": true, "portforward": true, "proxy": true}
 
-// review starts the review of a write; object and old are nil where there is none.
+// newReview starts the review of a write. object is nil for a delete, and old is nil for a create.
 func (s *Server) newReview(res *resource, meta, object, old map[string]any, w write, options runtime.Object) *review {
 	as, operation := res, admission.Create
 	if w.at.as != nil {
@@ -87,7 +86,8 @@ func (s *Server) newReview(res *resource, meta, object, old map[string]any, w wr
 	return r
 }
 
-// asObject keeps nothing nil: an interface with a nil pointer is not.
+// asObject wraps content as unstructured. For nil content it returns a nil interface, not an
+// interface that holds a nil pointer.
 func asObject(content map[string]any) runtime.Object {
 	if content == nil {
 		return nil
@@ -95,9 +95,9 @@ func asObject(content map[string]any) runtime.Object {
 	return &unstructured.Unstructured{Object: content}
 }
 
-// mutate has a write changed by who may, before the kind's rules complete and check
-// it. Whoever looks at it sees the defaults of its kind. What it gives is as little
-// shared as what it takes.
+// mutate runs mutating admission, which precedes the kind's strategy and validation. Policies and
+// webhooks see the object with its defaults. Like the arguments, the returned object and its
+// metadata are not shared, so the caller may modify them.
 func (s *Server) mutate(res *resource, object, meta map[string]any, old *Object, w write) (changed, changedMeta map[string]any, err error) {
 	if err := s.runPlugins(res, object, old, w, true); err != nil || w.reviewed || !s.needsReview(res) {
 		return object, meta, err
@@ -121,7 +121,7 @@ func (s *Server) mutate(res *resource, object, meta map[string]any, old *Object,
 	return res.copyForWrite(r.GetObject().(*unstructured.Unstructured).Object)
 }
 
-// validate has a write judged as it would be stored.
+// validate runs validating admission on the object as it would be stored.
 func (s *Server) validate(res *resource, content map[string]any, old *Object, w write) error {
 	if err := s.runPlugins(res, content, old, w, false); err != nil || w.reviewed || !s.needsReview(res) {
 		return err
@@ -129,12 +129,13 @@ func (s *Server) validate(res *resource, content map[string]any, old *Object, w 
 	return s.newReview(res, child(content, "metadata"), content, old.contentOrNil(), w, w.options(old != nil)).validate()
 }
 
-// reviewDeletion asks all of them, as there is nothing to be changed.
+// reviewDeletion runs mutating and validating admission in one step, because a delete has no object
+// to mutate.
 func (s *Server) reviewDeletion(o *Object, opts metav1.DeleteOptions) error {
 	if err := checkNamespaceDeletable(o); err != nil || !s.needsReview(o.res) {
 		return err
 	}
-	options := opts // most deletions do not come here, and keep theirs to themselves
+	options := opts // a copy, so that opts stays on the stack for deletes that return above
 	options.TypeMeta = metav1.TypeMeta{APIVersion: "meta.k8s.io/v1", Kind: "DeleteOptions"}
 	r := s.newReview(o.res, o.meta(), nil, o.content, write{dryRun: len(opts.DryRun) > 0}, &options)
 	if err := r.callWebhooks("MutatingWebhookConfiguration"); err != nil {
@@ -143,9 +144,8 @@ func (s *Server) reviewDeletion(o *Object, opts metav1.DeleteOptions) error {
 	return r.validate()
 }
 
-// reviewSent reviews what is sent to a subresource and stored nowhere: an eviction, a
-// binding, the options of a connection; or in another object, as a scale is.
-// It gives that as admission has left it.
+// reviewSubresource runs admission on a subresource body that is not stored as such: an Eviction, a
+// Binding, connect options or a Scale. It returns the body after mutation.
 func (s *Server) reviewSubresource(to *route, w write, content, old map[string]any) (map[string]any, error) {
 	if !s.needsReview(to.res) {
 		return content, nil
@@ -166,7 +166,7 @@ func (o *Object) contentOrNil() map[string]any {
 	return o.content
 }
 
-// options are what a client asked for beside the object.
+// options returns the CreateOptions or UpdateOptions of the write.
 func (w write) options(update bool) runtime.Object {
 	var dryRun []string
 	if w.dryRun {
@@ -196,7 +196,7 @@ func (r *review) validate() error {
 	return r.callWebhooks("ValidatingWebhookConfiguration")
 }
 
-// statusOr keeps the errors of policies that have a status.
+// asStatusError returns API status errors unchanged and wraps others as internal errors.
 func asStatusError(err error) error {
 	if _, ok := err.(apierrors.APIStatus); ok {
 		return err

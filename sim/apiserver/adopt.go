@@ -6,10 +6,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// Adopt makes an object of what another API server answered or sent, numbers as
-// int64 or float64. It keeps that server's resourceVersion and is not stored. It
-// fails for a kind that this server does not serve, and for content without a
-// resourceVersion.
+// Adopt wraps content received from another API server as an Object, without storing it. Numbers
+// must be int64 or float64. The Object keeps the other server's resourceVersion. Adopt fails if
+// this server does not serve the kind or the content has no resourceVersion.
 func (s *Server) Adopt(content map[string]any) (*Object, error) {
 	res, content, err := s.resolveContent(content)
 	if err != nil {

@@ -6,7 +6,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// taken are the addresses and node ports that Services have, but for one.
+// allocated returns the cluster IPs and node ports in use by all Services except one.
 func (s *Server) allocated(res *resource, but engine.Ref) (taken []string) {
 	if res.Rules.Code().Allocate == nil {
 		return nil

@@ -10,8 +10,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// apply is server-side apply: data is the whole intent of one manager, and an
-// object that is not there is created. The second result says that it was.
+// apply performs server-side apply. data is the manager's complete applied configuration. A missing
+// object is created, which the second result reports.
 func (s *Server) apply(res *resource, ref engine.Ref, data []byte, w write) (*Object, bool, error) {
 	intent, err := decodeYAML(data)
 	if err == nil && w.at.view != nil {
@@ -45,8 +45,8 @@ func (s *Server) apply(res *resource, ref engine.Ref, data []byte, w write) (*Ob
 	return o, true, err
 }
 
-// stored is an intent in the version in which its kind is stored. A real server merges in the
-// version of the request: there, managedFields name that one.
+// toStorageVersion converts an applied configuration to the kind's storage version. A real server
+// merges in the version of the request instead, and records that version in managedFields.
 func (at endpoint) toStorageVersion(intent map[string]any) (map[string]any, error) {
 	if text(intent, "apiVersion") != at.as.apiVersion {
 		return nil, badRequest("invalid object type: %v, Kind=%v", intent["apiVersion"], intent["kind"])
@@ -55,7 +55,7 @@ func (at endpoint) toStorageVersion(intent map[string]any) (map[string]any, erro
 }
 
 func decodeYAML(data []byte) (map[string]any, error) {
-	if json.Valid(data) { // most clients send this kind of YAML, which is read much faster
+	if json.Valid(data) { // most clients send JSON, which is much faster to parse
 		return decodeObject(data)
 	}
 	converted, err := yaml.YAMLToJSON(data)
@@ -65,7 +65,7 @@ func decodeYAML(data []byte) (map[string]any, error) {
 	return decodeObject(converted)
 }
 
-// merged gives the object with the intent applied, managedFields included.
+// mergeApply returns the object with the applied configuration merged in and managedFields updated.
 func (s *Server) mergeApply(res *resource, before, intent map[string]any, w write) (map[string]any, error) {
 	result, err := res.managers.write(managedWrite{by: managerID{w.manager, w.subresource}, intent: true, force: w.force}, before, intent)
 	if err != nil {
@@ -76,7 +76,8 @@ func (s *Server) mergeApply(res *resource, before, intent map[string]any, w writ
 	return with(result, "metadata", meta), nil
 }
 
-// completeIdentity gives an object that apply creates the name of its path.
+// completeIdentity sets the name and namespace from the request path on an object that apply
+// creates.
 func completeIdentity(content map[string]any, ref engine.Ref) error {
 	meta := child(content, "metadata")
 	if name := text(meta, "name"); name != "" && name != ref.Name {

@@ -19,11 +19,11 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// belowHandlers serve the subresources that are no part of the object, by name and
-// method.
+// subresourceHandlers serve the subresources that are not a part of the stored object, by name and
+// HTTP method.
 var subresourceHandlers map[string]map[string]handler
 
-func init() { // the handlers use it
+func init() { // avoids an initialization cycle: the handlers refer to the map
 	nothing := map[string]handler{http.MethodGet: (*Server).serveContainer, http.MethodPost: (*Server).serveContainer}
 	subresourceHandlers = map[string]map[string]handler{
 		"scale": {http.MethodGet: (*Server).serveScale, http.MethodPut: (*Server).updateScale, http.MethodPatch: (*Server).updateScale},
@@ -36,7 +36,7 @@ func init() { // the handlers use it
 	}
 }
 
-// The kinds that are sent to subresources, and stored nowhere.
+// These kinds are request bodies of subresources and are never stored.
 var (
 	bindingKind  = requestOnlyKind("", "Binding")
 	evictionKind = requestOnlyKind("policy", "Eviction")
@@ -50,7 +50,7 @@ func requestOnlyKind(group, name string) *resource {
 	return newResource(r, 0)
 }
 
-// sent is the body of a request, once admission has had its say.
+// admittedBody decodes the body of a request and passes it through admission.
 func (s *Server) admittedBody(as *resource, to *route, q *query, r *engine.Request) (map[string]any, error) {
 	content, err := decodeBody(as, r.Header["Content-Type"], r.Body)
 	if err != nil {
@@ -59,13 +59,13 @@ func (s *Server) admittedBody(as *resource, to *route, q *query, r *engine.Reque
 	return s.reviewSubresource(to, q.newWrite(to, r), runtime.DeepCopyJSON(content), nil)
 }
 
-// hasSubresource says that a subresource is served.
+// hasSubresource reports whether the subresource is served.
 func (r *resource) hasSubresource(name string) bool {
 	return name == "" || subresourceHandlers[name] != nil && slices.ContainsFunc(r.Subresources, func(s kind.Subresource) bool { return s.Name == name }) ||
 		r.Rules.Code().Below[name] != nil
 }
 
-// nothingRuns is the answer to whoever wants something of a program.
+// noContainersError is the response to a request that needs a running container.
 func noContainersError() error {
 	return statusError(http.StatusNotImplemented, "",
 		"the containers of a simulated cluster do not run: nothing can be asked of them")
@@ -78,8 +78,8 @@ func (s *Server) serveProxy(to *route, _ *query, _ *engine.Request) (*engine.Res
 	return nil, noContainersError()
 }
 
-// serveContainer answers whoever wants something of a container. None runs, and the
-// answer says so.
+// serveContainer serves log, exec, attach and portforward. No container runs, so the response comes
+// from Options.Log or Options.Exec, or is an error that says so.
 func (s *Server) serveContainer(to *route, q *query, r *engine.Request) (*engine.Response, error) {
 	pod, err := s.find(to.res, to.ref(), "")
 	if err != nil {
@@ -107,7 +107,7 @@ func (s *Server) serveContainer(to *route, q *query, r *engine.Request) (*engine
 	return nil, badRequest("pod %s does not have a host assigned", to.name)
 }
 
-// execute has a command answered by who plays the containers.
+// serveExec gets the result of a command from Options.Exec.
 func (s *Server) serveExec(pod *Object, command []string) (*engine.Response, error) {
 	if s.exec != nil {
 		if did := s.exec(pod.content, command); did != nil {
@@ -127,8 +127,7 @@ func hasContainer(spec *corev1.PodSpec, name string) bool {
 
 const shortestToken = 10 * time.Minute
 
-// serveToken gives a token of a ServiceAccount. It has the form of a real one, but no
-// signature; only a TokenReview looks at it.
+// serveToken issues a ServiceAccount token. It is an unsigned JWT, and only TokenReview checks it.
 func (s *Server) serveToken(to *route, q *query, r *engine.Request) (*engine.Response, error) {
 	account, err := s.find(to.res, to.ref(), "")
 	if err != nil {

@@ -118,7 +118,7 @@ func BenchmarkCreateDelete(b *testing.B) {
 	}
 }
 
-// BenchmarkWatchFrame is a write and the frame that three watches send of it.
+// BenchmarkWatchFrame measures one write and its event on three watches.
 func BenchmarkWatchFrame(b *testing.B) {
 	s := benchServer(b, 1)
 	size := 0
@@ -139,7 +139,7 @@ func BenchmarkWatchFrame(b *testing.B) {
 	}
 }
 
-// BenchmarkTypedView is what a stand-in pays for the first look at a revision.
+// BenchmarkTypedView measures a fake's first typed access to a revision.
 func BenchmarkTypedView(b *testing.B) {
 	s := benchServer(b, 1)
 	o := s.List("Pod", "")[0]
@@ -152,7 +152,7 @@ func BenchmarkTypedView(b *testing.B) {
 	}
 }
 
-// BenchmarkLoad is one fixture, loaded into a new server for every run.
+// BenchmarkLoad measures loading one fixture into a new server, as every run does.
 func BenchmarkLoad(b *testing.B) {
 	content := object(b, fmt.Sprintf(benchPod, 0))
 	b.ReportAllocs()
@@ -164,7 +164,7 @@ func BenchmarkLoad(b *testing.B) {
 	}
 }
 
-// BenchmarkReviewed is what an update pays where policies have their say.
+// BenchmarkReviewed measures an update with admission policies installed.
 func BenchmarkReviewed(b *testing.B) {
 	s := newAdmissionServer(b, nil, `{apiVersion: v1, kind: ConfigMap, metadata: {name: limits, namespace: default}, data: {max: "1"}}`,
 		`{apiVersion: v1, kind: ConfigMap, metadata: {name: a, namespace: default}}`, limitPolicy, limitBinding, labelPolicy, labelBinding)

@@ -13,9 +13,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// Bind places a pod on a node, as pods/binding does: it sets spec.nodeName and
-// the condition PodScheduled. A pod that is placed already, or being deleted,
-// gives a conflict. Whether the node exists is not looked at.
+// Bind assigns a pod to a node, as pods/binding does: it sets spec.nodeName and the PodScheduled
+// condition. It returns a conflict if the pod is already assigned or is being deleted. It does not
+// check that the node exists.
 func (s *Server) Bind(pod engine.Ref, node string) error {
 	return s.bind(pod, binding{node: node})
 }
@@ -49,10 +49,11 @@ func (s *Server) bind(ref engine.Ref, b binding) error {
 	return nil
 }
 
-// topology are the labels of nodes that their pods have, too.
+// topologyLabels are the node labels that are copied to the node's pods.
 var topologyLabels = []string{"topology.kubernetes.io/zone", "topology.kubernetes.io/region"}
 
-// locate labels a pod with where its node is, as the admission plug-in PodTopologyLabels does.
+// addTopologyLabels copies the node's zone and region to a pod, like the PodTopologyLabels
+// admission plugin.
 func (s *Server) addTopologyLabels(meta map[string]any, node string) {
 	o := s.lookUp("Node", node)
 	if o == nil {
@@ -87,8 +88,8 @@ func checkBinding(pod *Object, b binding) error {
 	return nil
 }
 
-// withCondition gives a status that has a new condition. The time of the transition
-// changes only if its value does.
+// withCondition returns a copy of status with the condition set. lastTransitionTime changes only if
+// the condition's status does.
 func (s *Server) withCondition(status, condition map[string]any) map[string]any {
 	conditions, _ := status["conditions"].([]any)
 	condition["lastProbeTime"], condition["lastTransitionTime"] = nil, s.now()
@@ -104,7 +105,7 @@ func (s *Server) withCondition(status, condition map[string]any) map[string]any 
 	return with(status, "conditions", conditions)
 }
 
-// serveBinding answers POST pods/x/binding, and POST bindings.
+// serveBinding serves POST pods/x/binding and POST bindings.
 func (s *Server) serveBinding(to *route, q *query, r *engine.Request) (*engine.Response, error) {
 	content, err := s.admittedBody(bindingKind, to, q, r)
 	if err != nil {

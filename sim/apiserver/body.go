@@ -16,23 +16,24 @@ import (
 	"github.com/vmreplay/vmreplay/sim/recent"
 )
 
-// A body is one that was decoded before, of an object of a kind.
+// A bodyKey identifies a request body in decodedBodies.
 type bodyKey struct {
 	recent.Hash
 	schema.GroupVersionKind
 	contentType string
 }
 
-// bodies are what the runs of this process wrote: most of them write the same.
+// decodedBodies caches decoded request bodies across all runs of the process, since most runs send
+// the same ones.
 var decodedBodies recent.Memo[bodyKey, map[string]any]
 
-// decodeBody decodes the object in a request's body. It is shared: never modify it.
+// decodeBody decodes the object in a request body. The result is shared and must not be modified.
 func decodeBody(res *resource, contentType string, text []byte) (map[string]any, error) {
 	this := bodyKey{recent.Text(text), res.gk.WithVersion(res.Version), contentType}
 	return decodedBodies.Get(this, func() (map[string]any, error) { return decodeUncached(res, contentType, text) })
 }
 
-// decodeNew decodes. Custom resources have no protobuf form.
+// decodeUncached decodes a body by its content type. Custom resources do not support protobuf.
 func decodeUncached(res *resource, contentType string, body []byte) (map[string]any, error) {
 	switch mediaType(contentType) {
 	case "", runtime.ContentTypeJSON:
@@ -67,7 +68,7 @@ func bodyTypes(res *resource) []string {
 	return []string{runtime.ContentTypeJSON, runtime.ContentTypeYAML, runtime.ContentTypeProtobuf}
 }
 
-// mediaType is a Content-Type without its parameters.
+// mediaType strips the parameters from a Content-Type.
 func mediaType(contentType string) string {
 	name, _, _ := strings.Cut(contentType, ";")
 	return strings.TrimSpace(name)
@@ -78,7 +79,7 @@ func decodeObject(body []byte) (map[string]any, error) {
 	if err := utiljson.Unmarshal(body, &object); err != nil {
 		return nil, badRequest("error decoding the body as JSON: %v", err)
 	}
-	if object == nil { // "null" is an object without anything
+	if object == nil { // treat "null" as an empty object
 		object = map[string]any{}
 	}
 	return object, nil

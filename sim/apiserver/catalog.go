@@ -11,34 +11,33 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 )
 
-// A catalog is everything that depends on the set of resources alone. Servers
-// of the same set share one, so that a server costs little to make.
+// A catalog holds everything that depends only on the set of resources. Servers with the same set
+// share one, which makes creating a server cheap.
 type catalog struct {
 	given          []Resource
 	resources      []*resource
-	byKind         map[string]*resource // by what references call them
+	byKind         map[string]*resource // by engine.Ref.Kind
 	byType         map[schema.GroupVersionKind]*resource
 	byPath         map[schema.GroupVersionResource]endpoint
 	served         []endpoint
-	converts       bool              // a webhook stands behind one of them
-	policyBindings []*resource       // see admissionreview.go
-	discovery      map[string][]byte // by path, without slashes at the ends
+	converts       bool              // some kind has a conversion webhook
+	policyBindings []*resource       // the served policyBindingKinds
+	discovery      map[string][]byte // by path, without leading and trailing slashes
 	openAPI        func() map[string][]byte
 	swagger        func() swagger
 	bootstrap      bootstrapCache
 }
 
-// An endpoint is where a kind is served. What is in another version than the
-// stored one goes through a view, and looks like an object of another resource.
+// An endpoint is one served API version of a kind. For a version other than the storage version,
+// view converts the objects and as is the resource that clients see.
 type endpoint struct {
 	res  *resource
 	view *kind.View
 	as   *resource
 }
 
-// catalogs holds the catalogs made so far. Few sets exist in one program: a
-// linear search is enough, and the cap keeps a test that invents sets from
-// growing it for ever.
+// catalogs caches the catalogs created so far. A program uses few sets of resources, so a linear
+// search is enough. maxCatalogs bounds the cache in tests that generate sets.
 var catalogs struct {
 	sync.Mutex
 	all []*catalog
@@ -126,7 +125,7 @@ func (c *catalog) serve(res *resource) {
 
 func (e endpoint) groupVersion() schema.GroupVersion { return e.as.GVK().GroupVersion() }
 
-// shown is an object in the version of the endpoint.
+// toServedVersion converts an object to the endpoint's API version.
 func (e endpoint) toServedVersion(o *Object) (*Object, error) {
 	if e.view == nil {
 		return o, nil

@@ -13,8 +13,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver/builtin"
 )
 
-// Every cluster has some objects before anybody writes one, and each new namespace
-// gets some. Nobody who does not look at them can tell: they take no revision.
+// These files hold the bootstrap objects: those that every cluster starts with, and those that
+// every new namespace gets. They consume no resourceVersion, so they do not affect a run that never
+// reads them.
 
 var (
 	//go:embed cluster.yaml
@@ -37,15 +38,16 @@ func objectsIn(documents, namespace string) (all []map[string]any) {
 	return all
 }
 
-// A furniture is what servers of one catalog begin with that start at one time.
+// A bootstrapCache holds the bootstrap objects for servers with the same catalog and start time.
 type bootstrapCache struct {
 	sync.Mutex
 	server *Server
-	ready  map[int][]Object // by the index of their resource
+	ready  map[int][]Object // by resource.index
 }
 
-// furnish gives a server what each cluster has of a kind, when somebody first asks for that. Runs
-// start at the same time, so they share it, but for the views that a server makes of its objects.
+// bootstrapStore adds the bootstrap objects of a kind when its store is first used. All runs start
+// at the same time, so they share the content. Each server gets its own Object values, because
+// those cache encodings lazily.
 func (s *Server) bootstrapStore(res *resource, st *store) {
 	began := s.clock.Wall().Add(-s.clock.Elapsed()).Truncate(time.Second)
 	if res.gk == crdKind {
@@ -69,7 +71,7 @@ func (c *catalog) bootstrapObjects(res *resource, began time.Time) []Object {
 	if known {
 		return all
 	}
-	for _, role := range builtin.Policy(res.Kind) { // they are many, and few runs ask
+	for _, role := range builtin.Policy(res.Kind) { // loaded on demand: there are many roles, and few runs read them
 		f.server.loadBootstrap(ToContent(role))
 	}
 	for _, o := range f.server.List(res.key, "") {
@@ -102,7 +104,7 @@ func newBootstrapServer(c *catalog, now time.Time) *Server {
 
 func (s *Server) loadBootstrap(content map[string]any) {
 	if s.catalog.byType[schema.FromAPIVersionAndKind(text(content, "apiVersion"), text(content, "kind"))] == nil {
-		return // a small server
+		return // this server does not serve the kind
 	}
 	if _, err := s.Load(content); err != nil {
 		panic("apiserver: an object of every cluster: " + err.Error())
@@ -114,8 +116,8 @@ type fixedClock struct{ at time.Time }
 func (fixedClock) Elapsed() time.Duration { return 0 }
 func (s fixedClock) Wall() time.Time      { return s.at }
 
-// accompany adds what comes with a new object, as part of the write in hand: they have one
-// revision, and are told of in order.
+// createNamespaceDefaults creates the default objects of a new namespace as part of the current
+// write. They share the namespace's resourceVersion, and observers are notified in order.
 func (s *Server) createNamespaceDefaults(o *Object) {
 	if !s.cluster || o.res.gk != namespaceKind {
 		return
@@ -125,13 +127,13 @@ func (s *Server) createNamespaceDefaults(o *Object) {
 	for _, content := range objectsIn(namespaceObjects, o.ref.Name) {
 		if res := s.catalog.byKind[text(content, "kind")]; res != nil {
 			s.version = version - 1
-			_, _ = s.create(res, content, write{manager: "kube-controller-manager"}) // it may be there already
+			_, _ = s.create(res, content, write{manager: "kube-controller-manager"}) // the object may already exist
 		}
 	}
 	s.notifying, s.version = telling, version
 }
 
-// priorities order the built-in groups and their versions among APIServices.
+// priorities holds groupPriorityMinimum and versionPriority of each built-in APIService.
 var priorities = map[string][2]int64{
 	"v1": {18000, 1}, "apps/v1": {17800, 15}, "events.k8s.io/v1": {17750, 15}, "authentication.k8s.io/v1": {17700, 15},
 	"authorization.k8s.io/v1": {17600, 15}, "autoscaling/v2": {17500, 30}, "autoscaling/v1": {17500, 15}, "batch/v1": {17400, 15},
@@ -141,7 +143,7 @@ var priorities = map[string][2]int64{
 	"resource.k8s.io/v1": {16200, 21}, "flowcontrol.apiserver.k8s.io/v1": {16100, 21}, "storagemigration.k8s.io/v1": {15800, 15},
 }
 
-// apiService is how the aggregation layer knows a version of a group.
+// apiService returns the APIService that registers a group version with the aggregation layer.
 func apiService(gv schema.GroupVersion, custom bool) map[string]any {
 	managed, priority := "onstart", priorities[gv.String()]
 	if custom {

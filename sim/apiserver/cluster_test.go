@@ -44,7 +44,8 @@ func TestClusterHasItsObjects(t *testing.T) {
 	}
 }
 
-// A new namespace and what it gets are one write, which each watch sees as its own.
+// A new namespace and its default objects share one resourceVersion, and the watch of each kind
+// sees its own event.
 func TestNamespaceGetsItsObjects(t *testing.T) {
 	s := New(Options{Clock: &testClock{}, Seed: 1, Cluster: true})
 	var told []string

@@ -2,14 +2,14 @@ package apiserver
 
 import "github.com/vmreplay/vmreplay/sim/engine"
 
-// A commit is one write that observers and watches are to be told of.
+// A commit is a write of which observers and watches have yet to be notified.
 type commit struct {
 	store  *store
 	record record
 }
 
-// write commits a new state of an object; before is nil if it did not exist.
-// Content must be new, down to its metadata.
+// write commits a new revision of an object. before is nil for a create. content and its metadata
+// map must not be shared.
 func (s *Server) write(res *resource, before *Object, content map[string]any) *Object {
 	s.version++
 	s.identity.uncommitted = s.identity.uncommitted[:0]
@@ -31,7 +31,7 @@ func (s *Server) write(res *resource, before *Object, content map[string]any) *O
 	return after
 }
 
-// erase commits the end of an object. The event carries its last state.
+// remove commits the removal of an object. The event carries the object's last state.
 func (s *Server) remove(last *Object) *Object {
 	s.version++
 	st := s.store(last.res)
@@ -49,9 +49,8 @@ func (s *Server) recordWrite(st *store, r record) {
 	s.pending = append(s.pending, commit{st, r})
 }
 
-// tellAll tells of the writes that are pending. If they were made while an earlier one
-// is being told (by an observer), they wait their turn, so that everybody sees the same
-// order.
+// notifyPending delivers the pending writes. A write that an observer makes during a notification
+// is queued behind it, so all observers and watches see the same order.
 func (s *Server) notifyPending() {
 	if s.notifying {
 		return

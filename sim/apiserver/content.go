@@ -8,9 +8,9 @@ import (
 	"slices"
 )
 
-// Helpers over decoded JSON: map[string]any, []any, string, bool, int64, float64
-// and nil. All of it is shared between revisions, so none of them modifies what
-// it is given; with copies the maps on the way to what changes.
+// The helpers in this file work on decoded JSON: map[string]any, []any, string, bool, int64,
+// float64 and nil. Revisions share these values, so only set modifies its argument. To change a
+// nested field, copy each map on the path using with.
 
 func child(m map[string]any, key string) map[string]any {
 	c, _ := m[key].(map[string]any)
@@ -32,7 +32,7 @@ func integer(m map[string]any, key string) (n int64, ok bool) {
 	return 0, false
 }
 
-// with gives a copy of m in which key has a value; nil removes the key.
+// with returns a copy of m with key set to value. A nil value removes the key.
 func with(m map[string]any, key string, value any) map[string]any {
 	c := make(map[string]any, len(m)+1)
 	maps.Copy(c, m)
@@ -40,7 +40,7 @@ func with(m map[string]any, key string, value any) map[string]any {
 	return c
 }
 
-// set changes m, which must not be shared yet; nil removes the key.
+// set modifies m, which must not be shared yet. A nil value removes the key.
 func set(m map[string]any, key string, value any) {
 	if value == nil {
 		delete(m, key)
@@ -62,18 +62,18 @@ func equal(a, b any) bool {
 	return a == b
 }
 
-// same says that two maps or lists are one.
+// identical reports whether two maps or slices share the same memory.
 func identical(a, b any) bool { return reflect.ValueOf(a).Pointer() == reflect.ValueOf(b).Pointer() }
 
-// whyNotJSON says where the first value is that decoded JSON cannot hold: an int, for
-// example, or a map[string]string. It gives "" if all is well.
+// findNonJSON describes the first value that is not valid decoded JSON, such as an int or a
+// map[string]string. It returns "" if there is none.
 func findNonJSON(path string, v any) (why string) {
 	switch x := v.(type) {
 	case nil, string, bool, int64:
 	case map[string]any:
 		for k, e := range x {
 			if found := findNonJSON(k, e); found != "" && (why == "" || found < why) {
-				why = found // the same in every run
+				why = found // pick the smallest, so that map order does not matter
 			}
 		}
 		if why != "" {

@@ -18,7 +18,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 )
 
-// mediaTypes notes the Content-Types of requests.
+// mediaTypes records the Content-Types of requests.
 type mediaTypes struct {
 	http.RoundTripper
 	mu   sync.Mutex

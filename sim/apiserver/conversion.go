@@ -14,7 +14,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 )
 
-// servedAs is where a kind is served in one version.
+// servedAs returns the endpoint that serves a kind in the given version.
 func (s *Server) servedAs(gvk schema.GroupVersionKind) endpoint {
 	for _, e := range s.catalog.served {
 		if e.as.GVK() == gvk {
@@ -24,11 +24,11 @@ func (s *Server) servedAs(gvk schema.GroupVersionKind) endpoint {
 	return endpoint{}
 }
 
-// Converts says that some kind is converted by a webhook, which may then be called for a read, too.
+// Converts reports whether any kind has a conversion webhook. If so, reads can call a webhook too.
 func (s *Server) Converts() bool { return s.catalog.converts }
 
-// converted has a webhook convert between the versions of a kind, where its
-// definition wants that.
+// withConversionWebhook makes the endpoint convert through the CRD's conversion webhook, if it has
+// one.
 func (s *Server) withConversionWebhook(at endpoint) endpoint {
 	if at.view == nil || at.view.Converter.Name == "" {
 		return at
@@ -67,7 +67,7 @@ func (s *Server) convert(view *kind.View, content map[string]any, to string) (ma
 	if err != nil {
 		return nil, err
 	}
-	meta := maps.Clone(child(content, "metadata")) // of which it may change no more than this
+	meta := maps.Clone(child(content, "metadata")) // the webhook may change only labels and annotations
 	for _, key := range []string{"labels", "annotations"} {
 		set(meta, key, child(after, "metadata")[key])
 	}

@@ -7,10 +7,10 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// Create stores a new object. The content is shared from then on: the caller may
-// not modify it, but may give it to other servers. Content that does not fit the
-// kind's Go type is a 400, here and in all writes. Errors are
-// *apierrors.StatusError, as for all direct access.
+// Create stores a new object. The server keeps references into content, so the caller must not
+// modify it afterwards, but may pass it to other servers. Like every write, Create returns a 400
+// for content that does not fit the kind's Go type. Errors of all direct calls are
+// *apierrors.StatusError.
 func (s *Server) Create(content map[string]any) (*Object, error) {
 	res, content, err := s.resolveContent(content)
 	if err != nil {
@@ -19,8 +19,8 @@ func (s *Server) Create(content map[string]any) (*Object, error) {
 	return s.create(res, content, write{})
 }
 
-// received finds the resource that content says it is of, and gives the content in the version
-// in which that is stored.
+// resolveContent finds the resource for the content's apiVersion and kind, and converts the content
+// to the storage version.
 func (s *Server) resolveContent(content map[string]any) (*resource, map[string]any, error) {
 	if why := findNonJSON("content", content); why != "" {
 		return nil, nil, apierrors.NewBadRequest(why)
@@ -37,23 +37,23 @@ func (s *Server) resolveContent(content map[string]any) (*resource, map[string]a
 	return r, content, err
 }
 
-// write says how a write reached the server.
+// A write holds the options of one write.
 type write struct {
-	at          endpoint // of a request
+	at          endpoint // zero for direct calls
 	subresource string
 	put         bool // a whole object, not a patch
 	dryRun      bool
 	manager     string
-	force       bool   // an apply takes over fields of others
-	query       *query // of a request
-	applied     bool   // an apply: the managedFields are computed already
-	reviewed    bool   // admission had its say already
+	force       bool   // an apply may take over fields of other managers
+	query       *query // nil for direct calls
+	applied     bool   // server-side apply has already computed managedFields
+	reviewed    bool   // admission has already run
 }
 
-// nameAttempts is how often kube-apiserver tries another generated name.
+// nameAttempts is how many generated names kube-apiserver tries before it gives up.
 const nameAttempts = 8
 
-// systemFields are what nobody can set in a new object.
+// systemFields are the metadata fields that a client cannot set on create.
 var systemFields = []string{"uid", "creationTimestamp", "deletionTimestamp", "deletionGracePeriodSeconds", "selfLink", "resourceVersion"}
 
 func (s *Server) create(res *resource, content map[string]any, w write) (*Object, error) {
@@ -116,7 +116,8 @@ func alreadyExists(res *resource, name string, generated bool) error {
 	return apierrors.NewAlreadyExists(res.gr, name)
 }
 
-// complete makes a name of metadata.generateName, if there is no name.
+// generateName sets a name from metadata.generateName if the object has none, and reports whether
+// it did.
 func (s *Server) generateName(res *resource, meta map[string]any) bool {
 	base := text(meta, "generateName")
 	if base == "" || text(meta, "name") != "" {

@@ -155,7 +155,7 @@ func TestLeaseIsCreatedByPut(t *testing.T) {
 	}
 }
 
-// Agents on nodes have privileged containers, which each installer of clusters allows.
+// Node agents need privileged containers, and every cluster installer allows them.
 func TestPrivilegedContainers(t *testing.T) {
 	s, _ := newTestServer(t)
 	mustCreate(t, s, "{apiVersion: v1, kind: Pod, metadata: {name: agent, namespace: default}, spec: {containers: [{name: c, image: i, securityContext: {privileged: true}}]}}")

@@ -12,10 +12,10 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// Kinds come and go with their CustomResourceDefinitions while a server runs.
+// Creating and deleting CRDs adds and removes kinds while the server runs.
 
-// define serves what a new or changed definition says, and notes that in its status
-// as the controllers of a real server do a moment later.
+// serveCRD starts serving a new or changed CRD and updates its status, which the controllers of a
+// real server do a moment later.
 func (s *Server) serveCRD(o *Object) error {
 	r, err := crd.Define(o.content)
 	if err != nil {
@@ -36,7 +36,7 @@ func (s *Server) serveCRD(o *Object) error {
 
 type crdCondition struct{ name, status, reason, message string }
 
-// withDefinitionCondition is the status of a definition with a condition set.
+// withCRDCondition returns a copy of a CRD's status with the condition set.
 func (s *Server) withCRDCondition(status map[string]any, c crdCondition) map[string]any {
 	conditions, _ := status["conditions"].([]any)
 	conditions = slices.Clone(conditions)
@@ -50,8 +50,8 @@ func (s *Server) withCRDCondition(status map[string]any, c crdCondition) map[str
 	return with(status, "conditions", conditions)
 }
 
-// acceptNames gives a definition the names that no other kind of its group has. Of
-// several conflicts a real server tells the last.
+// acceptNames returns those names of a CRD that no other kind in its group uses, and the
+// NamesAccepted condition. Like a real server, it reports the last of several conflicts.
 func (s *Server) acceptNames(o *Object, r *Resource) (map[string]any, crdCondition) {
 	var taken []string
 	for _, e := range s.catalog.served {
@@ -71,7 +71,7 @@ func (s *Server) acceptNames(o *Object, r *Resource) (map[string]any, crdConditi
 	return names, accepted
 }
 
-// kindDefinedBy is the kind of a definition, or nil if it is not served.
+// resourceOfCRD returns the resource that a CRD defines, or nil if it is not served.
 func (s *Server) resourceOfCRD(o *Object) *resource {
 	name := schema.ParseGroupResource(o.ref.Name)
 	for _, e := range s.catalog.served {
@@ -82,7 +82,7 @@ func (s *Server) resourceOfCRD(o *Object) *resource {
 	return nil
 }
 
-// serveKind adds a kind or replaces it: its objects stay where they are.
+// serveKind adds or replaces a kind. Its stored objects are kept.
 func (s *Server) serveKind(r Resource) {
 	given := slices.Clone(s.catalog.given)
 	i := slices.IndexFunc(given, func(o Resource) bool {
@@ -97,27 +97,27 @@ func (s *Server) serveKind(r Resource) {
 	s.catalog = catalogOf(given)
 }
 
-// reread puts the objects of a kind under its new schema. A real server fills in
-// defaults and prunes whenever it reads from its storage: that is no write, so there
-// is no new resourceVersion and no event.
+// applyNewSchema defaults and prunes the stored objects of a kind with its new schema. A real
+// server does this on every read from storage. It is not a write, so there is no new
+// resourceVersion and no event.
 func (s *Server) applyNewSchema(res *resource) {
 	st := s.store(res)
 	for i, o := range st.objects {
-		if o.res.Rules == res.Rules || o.res.Version != res.Version { // a schema is that of one version
+		if o.res.Rules == res.Rules || o.res.Version != res.Version { // a schema applies to one version only
 			continue
 		}
 		original := cmp.Or(o.original, o)
 		content, err := res.Rules.Code().Complete(original.content)
 		if err != nil {
-			content = o.content // the next write is told what does not fit
+			content = o.content // the next write reports the error
 		}
 		st.objects[i] = &Object{res: res, ref: o.ref, key: o.key, version: o.version,
 			content: with(content, "metadata", o.meta()), original: original, writer: o.writer, written: o.written}
 	}
 }
 
-// hangUp ends the watches that clients have of a kind whose definition changes, as a real server does,
-// which makes its cache anew. They cannot go on from where they were, so they list under the new schema.
+// closeWatches ends the client watches of a kind whose CRD changed, as a real server does when it
+// rebuilds its watch cache. Clients cannot resume, so they relist under the new schema.
 func (s *Server) closeWatches(definition *Object) {
 	res := s.resourceOfCRD(definition)
 	if res == nil {
@@ -126,7 +126,7 @@ func (s *Server) closeWatches(definition *Object) {
 	st := s.store(res)
 	st.dropped = s.version
 	for _, w := range st.watches {
-		if w.to.info != nil { // stand-ins make no requests, and would not come back
+		if w.to.info != nil { // HTTP watches only: fakes watch directly and would not reconnect
 			w.Close()
 			w.sink(engine.Event{Type: engine.Error, Frame: func() []byte { return nil }})
 		}

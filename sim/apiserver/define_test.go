@@ -27,7 +27,7 @@ spec:
   - {name: v1beta1, served: true, storage: false, schema: *schema}
 `
 
-// A kind is served from its definition on, by its own rules, and until that is gone.
+// A kind is served and validated from the creation of its CRD until the CRD's deletion.
 func TestDefinitions(t *testing.T) {
 	s, _ := newTestServer(t)
 	const widgets = "/apis/example.com/v1/namespaces/default/widgets"
@@ -91,7 +91,7 @@ func TestNewDefinitionOfOldObjects(t *testing.T) {
 	s, _ := newTestServer(t)
 	mustCreate(t, s, widgetCRD)
 	before := mustServe(t, s, 201, "POST", widgetsPath, heldWidget)
-	for _, color := range []string{"red", "blue"} { // the first is never stored
+	for _, color := range []string{"red", "blue"} { // the default "red" is never persisted
 		if _, err := s.Load(object(t, strings.Replace(widgetCRD, "{size:", "{color: {type: string, default: "+color+"}, size:", 1))); err != nil {
 			t.Fatal(err)
 		}
@@ -118,7 +118,7 @@ func TestTwoDefinitionsOfOneKind(t *testing.T) {
 	mustServe(t, s, 200, "GET", "/apis/example.com/v1/others", "")
 }
 
-// The kinds that a cluster begins with have definitions, too, with their labels.
+// The custom kinds that a server starts with have CRD objects too, including their labels.
 func TestOwnDefinitions(t *testing.T) {
 	kinds, err := crd.Read([]byte(strings.Replace(widgetCRD, "{name: widgets.example.com}", "{name: widgets.example.com, labels: {contract: v1}}", 1)))
 	if err != nil {

@@ -6,12 +6,12 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 )
 
-// definitionKind is the kind by which a server is told of others.
+// crdKind is the group and kind of CRDs.
 var crdKind = schema.GroupKind{Group: "apiextensions.k8s.io", Kind: "CustomResourceDefinition"}
 
-// ownDefinitions gives a server the definitions of its custom kinds as objects, when
-// somebody first asks for any: controllers look there for a label, or whether there is a
-// kind at all. Like all that a cluster begins with, they take no revision.
+// bootstrapCRDs stores a CRD object for each custom kind of the server when CRDs are first
+// accessed. Controllers read CRDs to check a label or whether a kind exists. Like all bootstrap
+// objects, these consume no resourceVersion.
 func (s *Server) bootstrapCRDs(of *resource, began string) {
 	for _, r := range s.catalog.given {
 		if r.Definition == nil {

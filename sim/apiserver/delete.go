@@ -12,8 +12,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// Delete deletes an object: at once, or, if finalizers hold it or it is a pod
-// that may end gracefully, by marking it with a deletionTimestamp.
+// Delete removes an object. If the object has finalizers or is a pod with a grace period, Delete
+// only sets its deletionTimestamp.
 func (s *Server) Delete(ref engine.Ref, opts metav1.DeleteOptions) error {
 	res, err := s.kind(ref.Kind)
 	if err != nil {
@@ -23,7 +23,7 @@ func (s *Server) Delete(ref engine.Ref, opts metav1.DeleteOptions) error {
 	return err
 }
 
-// delete gives the object as it then is, or as it last was if it is gone.
+// delete returns the object after the deletion, or its last state if it was removed.
 func (s *Server) delete(res *resource, ref engine.Ref, opts metav1.DeleteOptions) (o *Object, gone bool, err error) {
 	o = s.store(res).get(ref.Key())
 	if o == nil {
@@ -38,7 +38,7 @@ func (s *Server) delete(res *resource, ref engine.Ref, opts metav1.DeleteOptions
 	return s.executeDeletion(o, opts)
 }
 
-// end carries a deletion out.
+// executeDeletion deletes an object without running admission.
 func (s *Server) executeDeletion(o *Object, opts metav1.DeleteOptions) (after *Object, gone bool, err error) {
 	if err := checkPropagation(opts); err != nil {
 		return nil, false, err
@@ -71,7 +71,7 @@ func (s *Server) executeDeletion(o *Object, opts metav1.DeleteOptions) (after *O
 }
 
 func checkDeletePreconditions(o *Object, p *metav1.Preconditions) error {
-	if p == nil || p.ResourceVersion == nil && p.UID != nil && string(*p.UID) == o.UID() { // as with most
+	if p == nil || p.ResourceVersion == nil && p.UID != nil && string(*p.UID) == o.UID() { // the common case
 		return nil
 	}
 	if p.UID != nil && !o.res.deletesMany() && string(*p.UID) != o.UID() {
@@ -85,17 +85,16 @@ func checkDeletePreconditions(o *Object, p *metav1.Preconditions) error {
 	return err
 }
 
-// A deletionMark is what a deletion writes into an object that stays for now.
+// A deletionMark holds the metadata that a deletion sets on an object that is not removed yet.
 type deletionMark struct {
 	at    time.Time
 	grace int64 // seconds
-	// finalizers are to hold the object for the garbage collector.
+	// finalizers are added so that the object waits for the garbage collector.
 	finalizers []any
 }
 
-// deletion decides what a deletion does: mark the object, remove it, or both (a
-// graceful deletion without time is two writes), or nothing, if an earlier one
-// is still running.
+// planDeletion returns the mark to write, if any, and whether to remove the object. A graceful
+// deletion with a grace period of 0 does both, in two writes. A repeated deletion may do neither.
 func (s *Server) planDeletion(o *Object, asked *int64) (*deletionMark, bool) {
 	held := o.hasFinalizers()
 	if !o.res.graceful {
@@ -111,8 +110,8 @@ func (s *Server) planDeletion(o *Object, asked *int64) (*deletionMark, bool) {
 	return s.planRepeatedDeletion(o, asked, held)
 }
 
-// repeatedDeletion decides on a pod that is being deleted already: its time can
-// only become shorter.
+// planRepeatedDeletion handles a pod that is already terminating. Its grace period can only be
+// shortened.
 func (s *Server) planRepeatedDeletion(o *Object, asked *int64, held bool) (*deletionMark, bool) {
 	running, _ := integer(o.meta(), "deletionGracePeriodSeconds")
 	if running == 0 {
@@ -128,15 +127,15 @@ func (s *Server) planRepeatedDeletion(o *Object, asked *int64, held bool) (*dele
 	now := s.clock.Wall()
 	at := deletionTime(o).Add(seconds(grace - running))
 	if at.Before(now) {
-		// The time asked for is over already: someone else still has to end
-		// the pod, unless no time at all was asked for.
+		// The new grace period has already elapsed. The kubelet must still finish the deletion,
+		// unless the requested period was 0.
 		at, grace = now, min(grace, 1)
 	}
 	return &deletionMark{at: at, grace: grace}, grace == 0 && !held
 }
 
-// podGrace is how long a pod may take to end, in seconds: none if it has no node
-// or has ended (kubernetes.md#deletion-of-pods).
+// podGrace returns a pod's grace period in seconds. It is 0 if the pod has no node or has finished
+// (docs/cluster.md#deletion-of-pods).
 func podGrace(o *Object, asked *int64) int64 {
 	spec := child(o.content, "spec")
 	phase := text(child(o.content, "status"), "phase")
@@ -146,11 +145,11 @@ func podGrace(o *Object, asked *int64) int64 {
 	if asked != nil {
 		return atLeastOne(*asked)
 	}
-	grace, _ := integer(spec, "terminationGracePeriodSeconds") // which has a default
+	grace, _ := integer(spec, "terminationGracePeriodSeconds") // always set by defaulting
 	return atLeastOne(grace)
 }
 
-// atLeastOne makes a negative grace period 1, as kube-apiserver does.
+// atLeastOne replaces a negative grace period with 1, as kube-apiserver does.
 func atLeastOne(grace int64) int64 {
 	if grace < 0 {
 		return 1
@@ -161,13 +160,13 @@ func atLeastOne(grace int64) int64 {
 func seconds(n int64) time.Duration { return time.Duration(n) * time.Second }
 
 func deletionTime(o *Object) time.Time {
-	// A timestamp that is no time is as good as one that has passed.
+	// An invalid timestamp is treated as one in the past.
 	t, _ := time.Parse(time.RFC3339, text(o.meta(), "deletionTimestamp"))
 	return t
 }
 
-// mark writes a deletion into an object. The first raises the generation; one
-// that is there already only moves forward in time.
+// mark writes a deletionMark. The first deletion increments the generation; a later one can only
+// move the deletionTimestamp earlier.
 func (s *Server) mark(o *Object, m deletionMark) *Object {
 	next := marked(o, m)
 	if equal(next, o.content) {
@@ -190,7 +189,7 @@ func marked(o *Object, m deletionMark) map[string]any {
 		meta["finalizers"] = append(slices.Clip(held), m.finalizers...)
 	}
 	next := with(o.content, "metadata", meta)
-	if !o.res.deletesMany() { // a namespace: it is not graceful, and says in its status that it ends
+	if !o.res.deletesMany() { // a namespace has no grace period, and reports its deletion in status.phase
 		delete(meta, "deletionGracePeriodSeconds")
 		next["status"] = with(child(o.content, "status"), "phase", "Terminating")
 	}

@@ -16,7 +16,7 @@ func TestPodDeletion(t *testing.T) {
 	ten, zero, negative := int64(10), int64(0), int64(-5)
 	for _, tc := range []struct {
 		name, pod string
-		deletions []*int64 // grace periods asked for, one second apart
+		deletions []*int64 // requested grace periods, one second apart
 		events    []string
 		stays     bool
 		grace     int64
@@ -91,7 +91,7 @@ func TestFinalizers(t *testing.T) {
 	s, clock := newTestServer(t)
 	vm := mustCreate(t, s, "{apiVersion: toys.example.com/v1, kind: Widget, metadata: {name: vm, namespace: default, finalizers: [a/b, c/d]}}")
 	events := watchFrom(t, s, "Widget", vm)
-	for range 2 { // the second changes nothing
+	for range 2 { // the second delete changes nothing
 		if err := s.Delete(vm.Ref(), metav1.DeleteOptions{}); err != nil {
 			t.Fatal(err)
 		}
@@ -132,7 +132,7 @@ func TestFinalizers(t *testing.T) {
 	}
 }
 
-// A pod with a finalizer and a grace period needs both to be over.
+// A pod is removed only when its finalizers are gone and its grace period is over.
 func TestPodWithFinalizer(t *testing.T) {
 	s, _ := newTestServer(t)
 	pod := mustCreate(t, s, "{apiVersion: v1, kind: Pod, metadata: {name: p, namespace: default, finalizers: [a/b]}, spec: {nodeName: node-a}}")
@@ -214,7 +214,7 @@ func TestDeleteCollection(t *testing.T) {
 	}
 }
 
-// watchFrom watches a kind from the state of an object on.
+// watchFrom watches a kind from the resourceVersion of an object.
 func watchFrom(t testing.TB, s *Server, kind string, o *Object) func() []string {
 	t.Helper()
 	w, err := s.Watch(kind, WatchOptions{ResourceVersion: text(o.meta(), "resourceVersion")})

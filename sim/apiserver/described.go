@@ -9,8 +9,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// describe gives the documents of OpenAPI v3, by path. Few clients ask for them,
-// and they are made for the first one.
+// buildOpenAPIV3 returns the OpenAPI v3 documents by path. Few clients request them, so they are
+// built on first use.
 func (c *catalog) buildOpenAPIV3() map[string][]byte {
 	byPath := map[string][]Resource{}
 	for _, e := range c.served {
@@ -21,7 +21,7 @@ func (c *catalog) buildOpenAPIV3() map[string][]byte {
 	for path, kinds := range byPath {
 		document, err := openapi.Document(path, kinds)
 		if err != nil {
-			continue // as on a real server, the kind is served without a description
+			continue // like a real server, serve the kinds without a schema document
 		}
 		documents[path] = document
 	}
@@ -29,7 +29,7 @@ func (c *catalog) buildOpenAPIV3() map[string][]byte {
 	return documents
 }
 
-// swagger is the document of OpenAPI v2, as JSON and as protobuf.
+// swagger holds the OpenAPI v2 document as JSON and as protobuf.
 type swagger struct {
 	text, binary []byte
 	err          error
@@ -40,7 +40,7 @@ func (c *catalog) buildOpenAPIV2() (s swagger) {
 	return s
 }
 
-// serveOpenAPI answers below /openapi.
+// serveOpenAPI serves the paths under /openapi.
 func (s *Server) serveOpenAPI(path, accept string) (*engine.Response, error) {
 	if path == openAPIPath+"v2" {
 		all := s.catalog.swagger()

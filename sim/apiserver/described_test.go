@@ -7,7 +7,7 @@ import (
 	"k8s.io/kube-openapi/pkg/util/proto"
 )
 
-// Older clients read all kinds in one document of OpenAPI v2.
+// Older clients read all kinds from a single OpenAPI v2 document.
 func TestOpenAPIv2(t *testing.T) {
 	s := New(Options{Resources: append(Builtin(), toys...)})
 	document, err := discovery.NewDiscoveryClientForConfigOrDie(clientConfig(s)).OpenAPISchema()

@@ -40,7 +40,7 @@ status: {phase: Running}
 	want := object(t, untouched)
 	child(want, "metadata")["resourceVersion"] = "2"
 	got := with(loaded.Content(), "spec", map[string]any{"nodeName": child(loaded.Content(), "spec")["nodeName"]})
-	want["spec"] = map[string]any{"nodeName": "node-a"} // and defaults
+	want["spec"] = map[string]any{"nodeName": "node-a"} // the defaults are not compared
 	child(want, "status")["qosClass"] = "BestEffort"
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("loaded (-want +got):\n%s", diff)
@@ -136,8 +136,8 @@ func TestBind(t *testing.T) {
 	}
 }
 
-// A condition that is there already is changed in place, and its time only with
-// its value.
+// Binding updates an existing PodScheduled condition in place, and changes its lastTransitionTime
+// only if its status changes.
 func TestBindChangesTheCondition(t *testing.T) {
 	const since = "2029-01-01T00:00:00Z"
 	for _, tc := range []struct{ name, value, since string }{
@@ -202,7 +202,7 @@ func TestTypedViews(t *testing.T) {
 	As[corev1.Pod](updated)
 }
 
-// Rows of another system live in the same store, and HTTP never shows them.
+// Internal kinds are kept in the same store but are never served over HTTP.
 func TestInternalKinds(t *testing.T) {
 	s := New(Options{Resources: append(Builtin(), rowKind)})
 	row := mustCreate(t, s, `{kind: DatabaseRow, metadata: {name: web.default}, options: {requested-chassis: node-a}}`)

@@ -15,25 +15,25 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 )
 
-// Discovery tells of all kinds in two answers, /api and /apis, to whoever accepts
-// that; others go from version to version.
+// aggregatedType is the media type of aggregated discovery, which returns all kinds in two
+// responses, /api and /apis. Clients that do not accept it request each group version.
 
 const aggregatedType = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList"
 
 var aggregatedHeader = map[string]string{"Content-Type": aggregatedType}
 
-// wantsAggregated says whether a client prefers one answer for all.
+// wantsAggregated reports whether the client prefers aggregated discovery.
 func wantsAggregated(accept string) bool {
 	first, _, _ := strings.Cut(accept, ",")
 	return parameter(first, "as") == "APIGroupDiscoveryList" && parameter(first, "v") == "v2"
 }
 
-// Version is that of Kubernetes, whose rules the server has.
+// Version is the Kubernetes version whose behaviour the server has.
 const Version = "v1.37.2"
 
-// discoveryDocuments encodes what discovery clients read, by path: the lists of
-// versions and groups, each group, and each group's list of resources.
-// The aggregated ones are "api" and "apis" behind aggregatedType.
+// discoveryDocuments encodes the discovery responses by path: the lists of versions and groups,
+// each group, and the resources of each group version. The keys of the aggregated documents are
+// aggregatedType followed by "api" or "apis".
 func discoveryDocuments(c *catalog) map[string][]byte {
 	core, named := groupsOf(c)
 	docs := map[string][]byte{
@@ -49,7 +49,7 @@ func discoveryDocuments(c *catalog) map[string][]byte {
 			docs[listPath(gv.String())] = kind.Marshal(legacyResourceList(gv, list))
 		}
 		if len(all.Items) > 0 && all.Items[0].Name == "" {
-			continue // the core group is in no list of groups
+			continue // /apis does not list the core group
 		}
 		groups.TypeMeta = metav1.TypeMeta{Kind: "APIGroupList", APIVersion: "v1"}
 		docs["apis"] = kind.Marshal(groups)
@@ -61,12 +61,12 @@ func discoveryDocuments(c *catalog) map[string][]byte {
 	return docs
 }
 
-// older is a list of resources as it was before there was aggregated discovery: it
-// leaves out what its own version is.
+// legacyResourceList converts a resource list to the form of non-aggregated discovery, which omits
+// a resource's group and version if they equal the list's.
 func legacyResourceList(gv schema.GroupVersion, list *metav1.APIResourceList) *metav1.APIResourceList {
 	list.TypeMeta = metav1.TypeMeta{Kind: "APIResourceList", APIVersion: "v1"}
 	if gv.Group == "" {
-		list.APIVersion = "" // of before there were others
+		list.APIVersion = "" // the core group predates this field
 	}
 	for i := range list.APIResources {
 		r := &list.APIResources[i]
@@ -80,7 +80,7 @@ func legacyResourceList(gv schema.GroupVersion, list *metav1.APIResourceList) *m
 	return list
 }
 
-// groupsOf are the core group and all others, as a kube-apiserver orders them.
+// groupsOf returns the core group and the named groups, in kube-apiserver's order.
 func groupsOf(c *catalog) (core, named apidiscoveryv2.APIGroupDiscoveryList) {
 	about := metav1.TypeMeta{Kind: "APIGroupDiscoveryList", APIVersion: apidiscoveryv2.SchemeGroupVersion.String()}
 	core.TypeMeta, named.TypeMeta = about, about
@@ -107,15 +107,16 @@ func groupsOf(c *catalog) (core, named apidiscoveryv2.APIGroupDiscoveryList) {
 	return core, named
 }
 
-// inOrder has the versions as a kube-apiserver lists them: where a name is in several
-// groups, clients take the first. Groups of custom resources come last, by name.
+// compareDiscoveryOrder orders group versions as kube-apiserver lists them. The order matters: if
+// several groups have a resource name, clients use the first. Custom groups come last, sorted by
+// name.
 func compareDiscoveryOrder(a, b endpoint) int {
 	order, x, y := builtin.Versions(), a.groupVersion(), b.groupVersion()
 	i, j := slices.Index(order, x), slices.Index(order, y)
 	if i < 0 && j < 0 {
 		return strings.Compare(x.Group, y.Group)
 	}
-	return cmp.Compare(uint(i), uint(j)) // what is not found is the greatest
+	return cmp.Compare(uint(i), uint(j)) // as a uint, -1 (not found) sorts last
 }
 
 func listPath(groupVersion string) string {
@@ -125,12 +126,12 @@ func listPath(groupVersion string) string {
 	return "apis/" + groupVersion
 }
 
-// customVerbs are those of a custom resource, as a kube-apiserver orders them.
+// customVerbs are the verbs of a custom resource, in kube-apiserver's order.
 var customVerbs = metav1.Verbs{"delete", "deletecollection", "get", "list", "patch", "create", "update", "watch"}
 
 func discoveryEntry(e endpoint) apidiscoveryv2.APIResourceDiscovery {
 	r, itself := e.res, &metav1.GroupVersionKind{Kind: e.res.Kind}
-	if r.custom { // built-in ones do not say what they are
+	if r.custom { // built-in kinds omit their group and version
 		itself.Group, itself.Version = e.groupVersion().Group, e.groupVersion().Version
 	}
 	found := apidiscoveryv2.APIResourceDiscovery{Resource: r.Plural, ResponseKind: itself, Scope: apidiscoveryv2.ScopeCluster,

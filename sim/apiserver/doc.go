@@ -1,28 +1,33 @@
-// Package apiserver is the simulated kube-apiserver: a single-threaded object
-// that stores Kubernetes objects and answers API requests as the real server
-// does, without a socket, a goroutine or a look at the wall clock.
+// Package apiserver is the simulated kube-apiserver. It stores Kubernetes objects and serves API
+// requests as the real server does, but is single-threaded and uses no socket, goroutine or wall
+// clock.
 //
-// The truth is lossless: an object is the map that its JSON decodes to, so that
-// fields that no Go type knows survive. Every state of an object is one
-// immutable [Object]; its wire bytes and its typed view are made on demand, once.
-// Writes copy only the maps on the way to what they change, so content is shared
-// between revisions, and with whoever gave it: nobody may modify it.
+// Storage is lossless: an object is the map that its JSON decodes to, so fields that no Go type
+// knows survive. Each revision of an object is an immutable [Object], whose wire encoding and typed
+// view are computed once, on demand. A write copies only the maps on the path to what it changes.
+// Content is therefore shared between revisions and with the caller that supplied it, and must
+// never be modified.
 //
-// It knows the engine's contracts (clock, revisions, events, requests) and
-// Kubernetes' own machinery, and nothing of the processes, of the stand-ins or of
-// the scenario language.
+// The package depends on the engine's interfaces (clock, revisions, events, requests) and on
+// Kubernetes' own code. It does not depend on processes, fakes or the scenario language.
 //
-// # What differs from kube-apiserver
+// # Differences from kube-apiserver
 //
-// Package conformance compares both and has the list. Beyond it: admission policies
-// and webhooks have their say, and of the plug-ins that are built in there are those of
-// summon.go, DefaultTolerationSeconds, NamespaceLifecycle, PodTopologyLabels and ResourceQuota.
-// ServiceAccount is an option, looks only at pods that name one, and mounts no token.
-// TaintNodesByCondition is not there, and every request is authorized. Clients are warned of
-// what they write, but not of deprecated versions.
-// Schemas of custom resources (package crd) are enforced on requests where they are
-// given, not on what stand-ins write. Field
-// managers are tracked from an object's first apply on, and what came before is
-// read out of the history. In a run a watch ends only when one side closes it:
-// timeoutSeconds is ignored. Controllers of the controller manager are in package cluster.
+// Package conformance compares the two servers and lists the differences. In addition:
+//
+//   - Admission policies and webhooks run. The built-in admission plugins are those in
+//     pluginselection.go, DefaultTolerationSeconds, NamespaceLifecycle, PodTopologyLabels and
+//     ResourceQuota. TaintNodesByCondition is missing.
+//   - The ServiceAccount plugin is optional, checks only pods that name an account, and mounts no
+//     token.
+//   - Every request is authorized.
+//   - Clients get warnings about the objects that they write, but not about deprecated API
+//     versions.
+//   - The schema of a custom resource (package crd) is enforced on requests if a CRD was given, but
+//     not on what fakes write.
+//   - Field managers are tracked from an object's first server-side apply. Earlier ownership is
+//     reconstructed from the object's history.
+//   - In a run, a watch ends only when one side closes it: timeoutSeconds is ignored.
+//
+// The controllers of kube-controller-manager are in package cluster.
 package apiserver

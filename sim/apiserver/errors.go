@@ -25,17 +25,16 @@ func badRequest(format string, args ...any) error {
 	return apierrors.NewBadRequest(fmt.Sprintf(format, args...))
 }
 
-// byCode is an error about no resource in particular, in the words that belong to
-// its code.
+// genericError returns an error with the standard message for a status code, naming no resource.
 func genericError(code int) error {
 	return apierrors.NewGenericServerResponse(code, "", schema.GroupResource{}, "", "", 0, false)
 }
 
-// noSuchPath is the answer to a path that leads nowhere.
+// noSuchPath is the 404 for an unknown path.
 func noSuchPath() error { return genericError(http.StatusNotFound) }
 
-// noSuchSubresource is the answer to a subresource that a kind does not have. Of
-// custom resources it is the object that is said to be missing.
+// noSuchSubresource is the 404 for a subresource that the kind lacks. For a custom resource,
+// kube-apiserver reports the object as not found.
 func (r *resource) noSuchSubresource(name string) error {
 	if r.custom {
 		return notFound(r, name)
@@ -43,18 +42,17 @@ func (r *resource) noSuchSubresource(name string) error {
 	return noSuchPath()
 }
 
-// refusal is an error that kube-apiserver words itself.
+// statusError returns an API error with exactly this code, reason and message.
 func statusError(code int32, reason metav1.StatusReason, message string) *apierrors.StatusError {
 	return &apierrors.StatusError{ErrStatus: metav1.Status{Status: metav1.StatusFailure, Code: code, Reason: reason, Message: message}}
 }
 
-// plainError is a 500 without a reason: an error that kube-apiserver passes on as
-// it is.
+// plainError is a 500 without a reason, which kube-apiserver returns for an ordinary Go error.
 func plainError(message string) *apierrors.StatusError {
 	return statusError(http.StatusInternalServerError, "", message)
 }
 
-// statusOf gives the Status that describes an error.
+// statusOf converts an error to a Status.
 func statusOf(err error) metav1.Status {
 	var known apierrors.APIStatus
 	if !errors.As(err, &known) {
@@ -69,13 +67,13 @@ func errorResponse(err error) *engine.Response {
 	status := statusOf(err)
 	header := jsonHeader
 	if status.Details != nil && status.Details.RetryAfterSeconds > 0 {
-		// Clients wait so long, and then try again on their own.
+		// client-go waits for Retry-After and then retries automatically.
 		header = map[string]string{"Content-Type": runtime.ContentTypeJSON, "Retry-After": strconv.Itoa(int(status.Details.RetryAfterSeconds))}
 	}
 	return &engine.Response{Status: int(status.Code), Header: header, Body: append(kind.Marshal(status), '\n'), Reason: string(status.Reason)}
 }
 
-// success is the answer to a write that has no object to show.
+// successResponse is the response to a write that returns no object.
 func successResponse(code int, version uint64, details *metav1.StatusDetails) *engine.Response {
 	status := metav1.Status{TypeMeta: metav1.TypeMeta{Kind: "Status", APIVersion: "v1"}, Status: metav1.StatusSuccess, Details: details}
 	if code != http.StatusOK {
@@ -86,8 +84,7 @@ func successResponse(code int, version uint64, details *metav1.StatusDetails) *e
 	return response
 }
 
-// pageNotFound is the answer to a path that no part of the server knows: no
-// Status, but text.
+// pageNotFound is the plain-text 404 for a path that no handler matches.
 func pageNotFound() *engine.Response {
 	return &engine.Response{Status: http.StatusNotFound, Header: textHeader, Body: []byte("404 page not found\n"),
 		Reason: string(metav1.StatusReasonNotFound)}

@@ -6,9 +6,9 @@ import (
 	"strings"
 )
 
-// spread gives an Event whose name another one has the next free name. Clients call Events by
-// the nanosecond in which they are made, and in virtual time that is one for many. The same
-// Event once more, as after a lost answer, keeps its name, and is refused as everywhere.
+// dedupeEventName gives an Event the next free name if a different Event has its name. Clients name
+// Events after the current nanosecond, and in virtual time many Events share one. A repeat of the
+// same Event, as after a lost response, keeps its name and is rejected as on a real server.
 func (s *Server) dedupeEventName(res *resource, event, meta map[string]any) {
 	if res.gr.Resource != "events" {
 		return
@@ -17,7 +17,7 @@ func (s *Server) dedupeEventName(res *resource, event, meta map[string]any) {
 	dot := strings.LastIndexByte(name, '.') + 1
 	at, err := strconv.ParseUint(name[dot:], 16, 64)
 	if err != nil || at < 1e18 {
-		return // it is called otherwise: that would be a time before 2002
+		return // the suffix is not a timestamp: it would be before 2002
 	}
 	same := func(o *Object) bool {
 		return !slices.ContainsFunc([]string{"type", "reason", "message", "action"}, func(field string) bool {

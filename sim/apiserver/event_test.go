@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// Two Events of one instant are both there. A repeated one is refused, and so is one whose name
-// tells no time.
+// Two different Events with the same timestamped name are both stored. A repeated Event is
+// rejected, and so is a duplicate name without a timestamp.
 func TestEventsOfOneInstant(t *testing.T) {
 	s := newAdmissionServer(t, nil)
 	for i, c := range []struct {

@@ -14,9 +14,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// Evict deletes a pod as pods/eviction does: unless a PodDisruptionBudget that
-// selects the pod has no disruption left, which is a 429. One that it takes is
-// subtracted from the budget's status. Pods that do not run need no budget.
+// Evict deletes a pod as pods/eviction does. It returns a 429 if a PodDisruptionBudget that selects
+// the pod allows no more disruptions; otherwise it subtracts one from the budget's status. Pods
+// that are not running need no budget.
 func (s *Server) Evict(ref engine.Ref, opts metav1.DeleteOptions) error {
 	o, err := s.Get(ref)
 	if err != nil {
@@ -36,7 +36,7 @@ func (s *Server) Evict(ref engine.Ref, opts metav1.DeleteOptions) error {
 	return err
 }
 
-// markDisrupted tells why the pod ends, for whoever watches it.
+// markDisrupted sets the DisruptionTarget condition, which shows watchers why the pod is deleted.
 func (s *Server) markDisrupted(o *Object) *Object {
 	next := with(o.content, "status", s.withCondition(child(o.content, "status"), map[string]any{"type": string(corev1.DisruptionTarget),
 		"status": "True", "reason": "EvictionByEvictionAPI", "message": "Eviction API: evicting"}))
@@ -64,7 +64,7 @@ func (s *Server) spendBudget(o *Object, dryRun bool) error {
 	if spent == nil || dryRun {
 		return err
 	}
-	// Its new times are those of the wall clock.
+	// Kubernetes' code wrote wall-clock times; replace them with the run's time.
 	old, now := s.lookUp("PodDisruptionBudget", spent.Namespace+"/"+spent.Name), metav1.NewTime(s.clock.Wall())
 	spent.Status.DisruptedPods[o.ref.Name] = now
 	for i, c := range spent.Status.Conditions {
@@ -76,7 +76,7 @@ func (s *Server) spendBudget(o *Object, dryRun bool) error {
 	return err
 }
 
-// serveEviction answers POST pods/x/eviction.
+// serveEviction serves POST pods/x/eviction.
 func (s *Server) serveEviction(to *route, q *query, r *engine.Request) (*engine.Response, error) {
 	content, err := s.admittedBody(evictionKind, to, q, r)
 	if err != nil {

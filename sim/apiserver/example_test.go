@@ -13,8 +13,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// An ordinary client talks to a server through its transport; a stand-in uses
-// the server directly.
+// An ordinary client reaches the server through its transport, while a fake calls the server
+// directly.
 func Example() {
 	server := apiserver.New(apiserver.Options{Seed: 1})
 	server.Observe(func(c engine.Change) { fmt.Println(c.Type, c.Ref) })

@@ -12,26 +12,25 @@ import (
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 )
 
-// Who manages which field is known to few: it is asked for by server-side apply
-// alone. So nothing is computed until an object is first applied; then what its
-// managers did before is read out of the history. From there on every write of
-// that object keeps metadata.managedFields.
+// Only server-side apply needs field ownership, so it is not computed until an object is first
+// applied. At that point the earlier managers are reconstructed from the object's history. From
+// then on, every write of the object maintains metadata.managedFields.
 
-// An author is who made a state of an object, as managedFields tell it.
+// A managerID identifies the writer of a revision in managedFields.
 type managerID struct {
 	manager     string
 	subresource string
 }
 
-// directManager is the manager of writes that came over no wire.
+// directManager is the field manager of direct calls, as opposed to HTTP requests.
 const directManager = "cluster"
 
 func (w write) managerID() managerID {
 	return managerID{cmp.Or(w.manager, directManager), w.subresource}
 }
 
-// resetFields are what a write through an endpoint cannot set, so its sender
-// does not manage it either.
+// resetFields returns the fields that a write to this subresource cannot set, and that its manager
+// therefore does not own.
 func (r *resource) resetFields(subresource string) map[fieldpath.APIVersion]fieldpath.Filter {
 	strategy := any(r.Rules.Code().Strategy)
 	if subresource != "" {
@@ -43,8 +42,8 @@ func (r *resource) resetFields(subresource string) map[fieldpath.APIVersion]fiel
 	return nil
 }
 
-// asIs does not convert, default or type objects: each kind has one version
-// here, and content is what its JSON decodes to.
+// noopConverter neither converts nor defaults objects: each kind is stored in one version, as
+// unstructured content.
 type noopConverter struct{}
 
 func (noopConverter) Convert(_, _, _ any) error { return nil }
@@ -61,9 +60,8 @@ func (noopConverter) New(kind schema.GroupVersionKind) (runtime.Object, error) {
 	return u, nil
 }
 
-// manage tracks what a write that is no apply changed, and writes it into the
-// metadata of next, which is not shared yet. Objects that nobody ever applied are
-// left alone.
+// updateManagedFields records the ownership changes of a write other than an apply in the metadata
+// of next, which must not be shared yet. It skips objects that were never applied.
 func (s *Server) updateManagedFields(next, old *Object, w write) {
 	if w.applied {
 		return
@@ -78,12 +76,12 @@ func (s *Server) updateManagedFields(next, old *Object, w write) {
 	if w.subresource == "" && isSet && isReset(given) {
 		return
 	}
-	managed, _ := old.res.managers.write(managedWrite{by: w.managerID()}, old.content, next.content) // only an apply is refused
+	managed, _ := old.res.managers.write(managedWrite{by: w.managerID()}, old.content, next.content) // only an apply can fail
 	setManaged(meta, managed, before, s.now())
 }
 
-// isReset says that a client wants the tracking to start anew: the list has no
-// entry, or one that is empty.
+// isReset reports whether the client asks to clear managedFields: the list is empty or has a single
+// empty entry.
 func isReset(list []any) bool {
 	if len(list) == 0 {
 		return true
@@ -92,8 +90,8 @@ func isReset(list []any) bool {
 	return len(list) == 1 && len(only) == 0
 }
 
-// setManaged takes over the managedFields that the library computed, but not its
-// clock: entries that are as they were keep their time, others get that of the write.
+// setManaged copies the managedFields that the library computed, replacing its wall-clock times.
+// Unchanged entries keep their time, and the others get the time of the write.
 func setManaged(meta, managed map[string]any, before any, written string) {
 	list, _ := child(managed, "metadata")["managedFields"].([]any)
 	known, _ := before.([]any)
@@ -114,15 +112,15 @@ func setManaged(meta, managed map[string]any, before any, written string) {
 	meta["managedFields"] = timed
 }
 
-// managedState is an object with the managedFields that its history gives, if it
-// does not have them yet.
+// managedState returns an object's content with managedFields, reconstructing them from its history
+// if it has none yet.
 func (s *Server) managedState(o *Object) map[string]any {
 	if o.meta()["managedFields"] != nil {
 		return o.content
 	}
 	past, whole := s.store(o.res).revisionsOf(o)
 	if !whole {
-		// The library then takes all fields for those of "before-first-apply".
+		// The library then attributes all fields to the manager "before-first-apply".
 		return o.content
 	}
 	var fields any
@@ -141,8 +139,8 @@ func (s *Server) managedState(o *Object) map[string]any {
 	return with(o.content, "metadata", with(o.meta(), "managedFields", fields))
 }
 
-// nothing is what an object that is not there compares to. Of a built-in kind it
-// is the empty Go value, whose spec is there already, so nobody owns it.
+// emptyObject returns the object that a create is compared with. For a built-in kind it is the zero
+// Go value, which already has a spec, so no manager owns the spec field itself.
 func (r *resource) emptyObject() map[string]any {
 	if r.custom || r.New == nil {
 		return map[string]any{"apiVersion": r.apiVersion, "kind": r.Kind, "metadata": map[string]any{}}
@@ -150,7 +148,7 @@ func (r *resource) emptyObject() map[string]any {
 	return ToContent(r.New())
 }
 
-// asSent is content without what the server itself put in.
+// withoutAdmissionDefaults returns content without the fields that the server filled in.
 func (r *resource) withoutAdmissionDefaults(content map[string]any) map[string]any {
 	for _, key := range admissionDefaults[r.Kind] {
 		if spec := child(content, "spec"); spec[key] != nil {
@@ -160,8 +158,8 @@ func (r *resource) withoutAdmissionDefaults(content map[string]any) map[string]a
 	return content
 }
 
-// lineage gives the states that an object went through, from its creation on;
-// whole is false if the history does not go back that far.
+// revisionsOf returns an object's revisions since its creation. whole is false if the log does not
+// go back that far.
 func (s *store) revisionsOf(o *Object) (states []*Object, whole bool) {
 	for _, r := range slices.Backward(s.log) {
 		if r.object.key != o.key {

@@ -16,15 +16,16 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// Fields that a kind does not have are dropped. What becomes of the request is the
-// client's choice, by the option fieldValidation: kubectl wants it refused. Whoever
-// does not ask gets no warning here, for that would cost each write.
+// strict reports whether the request's fieldValidation option asks about unknown and duplicate
+// fields, as kubectl does. Unknown fields are dropped in any case. A request without the option
+// gets no warning here, because the check would slow down every write.
 
 func (q *query) strict() bool {
 	return q.write.FieldValidation == metav1.FieldValidationStrict || q.write.FieldValidation == metav1.FieldValidationWarn
 }
 
-// odd words the fields that count: none are told as warnings.
+// strictError returns the error text for the given field problems. With fieldValidation=Warn it
+// adds them as warnings instead and returns "".
 func (q *query) strictError(found []string) string {
 	if q.write.FieldValidation == metav1.FieldValidationWarn {
 		q.warn(found)
@@ -36,7 +37,7 @@ func (q *query) strictError(found []string) string {
 	return "strict decoding error: " + strings.Join(found, ", ")
 }
 
-// checkBody refuses a whole object with odd fields.
+// checkBody rejects an object with unknown or duplicate fields.
 func (q *query) checkBody(res *resource, text []byte) error {
 	if !q.strict() {
 		return nil
@@ -47,7 +48,7 @@ func (q *query) checkBody(res *resource, text []byte) error {
 	return nil
 }
 
-// checkPatched refuses a patch that has odd fields, or gives an object some.
+// checkPatched rejects a patch if the patch or its result has unknown or duplicate fields.
 func (q *query) checkPatched(res *resource, pt types.PatchType, patch []byte, content map[string]any) error {
 	if !q.strict() {
 		return nil
@@ -70,21 +71,21 @@ func strictPatchErrors(pt types.PatchType, patch []byte) (all []string) {
 	if pt == types.JSONPatchType {
 		into, prefix = &operations, "json patch "
 	}
-	odd, _ := json.UnmarshalStrict(patch, into) // it was applied
+	odd, _ := json.UnmarshalStrict(patch, into) // the patch was already applied, so it parses
 	for _, o := range odd {
 		all = append(all, prefix+o.Error())
 	}
 	return all
 }
 
-// warn has a client told something. Who writes without a request has no query.
+// warn adds warnings to the response. q is nil for direct calls.
 func (q *query) warn(all []string) {
 	for i := 0; q != nil && i < len(all); i++ {
 		q.warnings.AddWarning("", all[i])
 	}
 }
 
-// warned adds the warnings of a request to its answer.
+// withWarnings adds the request's warnings to the response headers.
 func (q *query) withWarnings(r *engine.Response) *engine.Response {
 	if len(q.warnings) == 0 {
 		return r
@@ -93,7 +94,7 @@ func (q *query) withWarnings(r *engine.Response) *engine.Response {
 	for _, w := range q.warnings {
 		all = append(all, "299 - "+strconv.Quote(w))
 	}
-	r.Header = maps.Clone(r.Header) // it is shared
+	r.Header = maps.Clone(r.Header) // the header map is shared
 	r.Header["Warning"] = strings.Join(all, ", ")
 	return r
 }

@@ -9,8 +9,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// FuzzServe sends one arbitrary request to a small world: whatever comes, the
-// server does not panic, answers failures with a Status, and stays in order.
+// FuzzServe sends one arbitrary request to a server with two objects. The server must not panic,
+// must report failures as a Status, and must keep its objects valid.
 func FuzzServe(f *testing.F) {
 	for _, seed := range [][4]string{
 		{"GET", "/api/v1/namespaces/default/pods/a", "", ""},

@@ -15,8 +15,8 @@ func checkPropagation(opts metav1.DeleteOptions) error {
 	return invalidOptions("DeleteOptions", metavalidation.ValidateDeleteOptions(&opts))
 }
 
-// propagationFinalizers are what a deletion adds, for the garbage collector to
-// remove once it is done with the dependents.
+// propagationFinalizers returns the finalizers that a deletion adds. The garbage collector removes
+// them when it has handled the dependents.
 func propagationFinalizers(o *Object, opts metav1.DeleteOptions) []any {
 	held, _ := o.meta()["finalizers"].([]any)
 	name := ""
@@ -36,8 +36,8 @@ func propagationFinalizers(o *Object, opts metav1.DeleteOptions) []any {
 	return []any{name}
 }
 
-// All are the objects of the cluster, of all kinds. What it began with, which belongs to nobody, is
-// left out where nobody has asked for its kind yet.
+// All yields the objects of all kinds. It omits the bootstrap objects of kinds that have not been
+// accessed yet; those have no owners.
 func (s *Server) All() iter.Seq[*Object] {
 	return func(yield func(*Object) bool) {
 		for _, r := range s.catalog.resources {
@@ -50,8 +50,8 @@ func (s *Server) All() iter.Seq[*Object] {
 	}
 }
 
-// Resolve says which object a reference means that stands in an object of some namespace. It
-// means none if its kind is not served, or needs a namespace where there is none.
+// Resolve returns the object that an owner reference in the given namespace points to. It reports
+// false if the kind is not served, or is namespaced while namespace is empty.
 func (s *Server) Resolve(kind schema.GroupVersionKind, namespace, name string) (engine.Ref, bool) {
 	res := s.catalog.byType[kind]
 	if res == nil {

@@ -6,7 +6,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// Get gives the current state of an object.
+// Get returns the current revision of an object.
 func (s *Server) Get(ref engine.Ref) (*Object, error) {
 	res, err := s.kind(ref.Kind)
 	if err != nil {
@@ -15,8 +15,8 @@ func (s *Server) Get(ref engine.Ref) (*Object, error) {
 	return s.find(res, ref, "")
 }
 
-// List gives all objects of a kind, of one namespace or of all (""), sorted by
-// namespace/name. A kind that is not served has none.
+// List returns the objects of a kind in one namespace, or in all if namespace is "", sorted by
+// namespace/name. It returns nil for a kind that is not served.
 func (s *Server) List(kind, namespace string) []*Object {
 	res := s.catalog.byKind[kind]
 	if res == nil {
@@ -25,7 +25,7 @@ func (s *Server) List(kind, namespace string) []*Object {
 	return slices.Clone(within(s.store(res).objects, namespace))
 }
 
-// lookUp gives an object, or nil if there is none, or not even its kind.
+// lookUp returns an object, or nil if the object or its kind does not exist.
 func (s *Server) lookUp(kind, key string) *Object {
 	if res := s.catalog.byKind[kind]; res != nil {
 		return s.store(res).get(key)

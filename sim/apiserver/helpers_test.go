@@ -13,14 +13,14 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// testClock is a clock that tests move by hand.
+// testClock is a clock that tests advance explicitly.
 type testClock struct{ elapsed time.Duration }
 
 var epoch = time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)
 
 func (c *testClock) Elapsed() time.Duration { return c.elapsed }
 
-// Wall is half a second off, so that truncation shows.
+// Wall adds half a second, so that tests notice missing truncation.
 func (c *testClock) Wall() time.Time { return epoch.Add(c.elapsed + 500*time.Millisecond) }
 
 func newTestServer(t testing.TB) (*Server, *testClock) {
@@ -50,11 +50,11 @@ func object(t testing.TB, text string) map[string]any {
 	return content
 }
 
-// oneContainer is what typed pods run.
+// oneContainer is a minimal valid pod spec.
 var oneContainer = corev1.PodSpec{Containers: []corev1.Container{{Name: "c", Image: "i"}}}
 
-// withContainers gives a pod something to run, if it has nothing: mostly it is no
-// matter here what it is.
+// withContainers adds a container to a pod spec that has none, since most tests do not care about
+// containers.
 func withContainers(spec map[string]any) map[string]any {
 	if spec["containers"] != nil {
 		return spec
@@ -84,7 +84,7 @@ func mustCreate(t testing.TB, s *Server, text string) *Object {
 	return o
 }
 
-// collect opens a watch and gives a function that takes the lines so far, short:
+// collect opens a watch and returns a function that drains the events received so far, in the form
 // "ADDED default/a 5".
 func collect(w engine.Watch) (lines func() []string) {
 	var got []string

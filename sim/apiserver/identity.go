@@ -9,14 +9,14 @@ import (
 	"github.com/google/uuid"
 )
 
-// identity makes the random parts of metadata. Each is drawn from the seed, the
-// object's own name and a count, and not from one stream: the third pod of a
-// generateName has the same name and UID in every order of the other writes, so
-// the names of decision points survive a change of the schedule.
+// identity generates UIDs and name suffixes. Each is derived from the seed, the object's name and a
+// counter instead of one shared stream. The third pod with a given generateName thus has the same
+// name and UID however other writes are ordered, so decision points keep their names when the
+// schedule changes.
 type identity struct {
 	seed        uint64
 	counts      map[string]uint64
-	uncommitted []string // what was drawn since the last write
+	uncommitted []string // the counters incremented since the last write
 }
 
 func (d *identity) source(use, kind, key string) *rand.Rand {
@@ -32,7 +32,7 @@ func (d *identity) source(use, kind, key string) *rand.Rand {
 	return rand.New(rand.NewPCG(d.seed, h.Sum64()))
 }
 
-// undo has what was drawn since the last write drawn again.
+// rollback restores the counters to the last write, so the same values are generated again.
 func (d *identity) rollback() {
 	for _, id := range d.uncommitted {
 		d.counts[id]--
@@ -40,7 +40,7 @@ func (d *identity) rollback() {
 	d.uncommitted = nil
 }
 
-// uid is a random UUID (version 4) for the next object of this name.
+// uid returns a random version 4 UUID for the next object with this name.
 func (d *identity) uid(kind, key string) string {
 	r := d.source("uid", kind, key)
 	var b uuid.UUID
@@ -51,15 +51,15 @@ func (d *identity) uid(kind, key string) string {
 	return b.String()
 }
 
-// What kube-apiserver appends to generateName: five characters of an alphabet
-// without vowels and look-alikes, to at most 58 of the base.
+// kube-apiserver cuts generateName to 58 characters and appends five from an alphabet without
+// vowels and look-alike characters.
 const (
 	suffixAlphabet = "bcdfghjklmnpqrstvwxz2456789"
 	suffixLength   = 5
 	maxBaseLength  = 63 - suffixLength
 )
 
-// name completes a generateName.
+// name appends a random suffix to a generateName.
 func (d *identity) name(kind, namespace, base string) string {
 	if len(base) > maxBaseLength {
 		base = base[:maxBaseLength]

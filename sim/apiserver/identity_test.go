@@ -35,7 +35,7 @@ func TestSameSeedSameBytes(t *testing.T) {
 	}
 }
 
-// Failures about several things at once name them in one order.
+// An error with several causes always lists them in the same order.
 func TestFailuresAreDeterministic(t *testing.T) {
 	for _, tc := range []struct{ name, body string }{
 		{"invalid labels", `{"metadata":{"name":"a","labels":{"a b":"1","c d":"2","e f":"3","g":"h i"}}}`},
@@ -97,7 +97,7 @@ func TestGeneratedNames(t *testing.T) {
 	}
 }
 
-// A new object of an old name is another object.
+// An object that is recreated with the same name gets a new UID.
 func TestRecreationGetsAnotherUID(t *testing.T) {
 	s, _ := newTestServer(t)
 	const path = "/api/v1/namespaces/default/pods"

@@ -19,7 +19,7 @@ import (
 	"k8s.io/client-go/tools/cache"
 )
 
-// recorder notes requests and can refuse watch lists and break watches.
+// recorder records requests, and can reject streamed lists and break watches.
 type recorder struct {
 	http.RoundTripper
 	noWatchList bool
@@ -54,8 +54,8 @@ func (r *recorder) RoundTrip(request *http.Request) (*http.Response, error) {
 		verb = "watch"
 	}
 	if verb == "watch-list" && r.noWatchList {
-		// Without the match the server refuses it, with the 422 that a server
-		// without the feature gives.
+		// Without resourceVersionMatch the server returns 422, like a server without the WatchList
+		// feature.
 		q.Del("resourceVersionMatch")
 		request = request.Clone(request.Context())
 		request.URL.RawQuery = q.Encode()
@@ -117,8 +117,8 @@ func TestInformers(t *testing.T) {
 	}
 }
 
-// An informer whose watch breaks, and that comes back after the history is gone,
-// lists again and ends with the same state.
+// An informer whose watch breaks and whose history was compacted relists and reaches the current
+// state.
 func TestInformerRecoversFromGone(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, _ := newTestServer(t)
@@ -128,7 +128,7 @@ func TestInformerRecoversFromGone(t *testing.T) {
 		defer stop()
 		seen()
 		s.Locked(func() {
-			close(r.bodies[0].broken) // before the events that wake its reader
+			close(r.bodies[0].broken) // before the events that would wake the reader
 			if err := s.Delete(s.List("Pod", "")[0].Ref(), metav1.DeleteOptions{}); err != nil {
 				t.Error(err)
 			}
@@ -146,7 +146,7 @@ func TestInformerRecoversFromGone(t *testing.T) {
 		if got != "delete old, add new" && got != "add new, delete old" {
 			t.Errorf("want old deleted and new added, got %s", got)
 		}
-		// A reflector that saw nothing of its first watch lists at once.
+		// A reflector that received no event on its first watch relists immediately.
 		direct, again := []string{"watch-list", "watch-list"}, []string{"watch-list", "watch", "watch-list"}
 		if !cmp.Equal(direct, r.requests) && !cmp.Equal(again, r.requests) {
 			t.Errorf("requests: want %v or %v, got %v", again, direct, r.requests)
@@ -158,8 +158,8 @@ func podNamed(name string) string {
 	return "{apiVersion: v1, kind: Pod, metadata: {name: " + name + ", namespace: default}}"
 }
 
-// startInformer runs a pod informer in the bubble and waits until it is synced.
-// seen takes the events so far.
+// startInformer runs a pod informer in the synctest bubble and waits until it has synced. seen
+// drains the events received so far.
 func startInformer(t *testing.T, s *Server, r *recorder) (seen func() []string, store cache.Store, stop func()) {
 	t.Helper()
 	cfg := clientConfig(s)
@@ -186,7 +186,7 @@ func startInformer(t *testing.T, s *Server, r *recorder) (seen func() []string, 
 	done := make(chan struct{})
 	factory.Start(done)
 	for !informer.HasSynced() {
-		time.Sleep(time.Second) // virtual
+		time.Sleep(time.Second) // virtual time
 	}
 	synctest.Wait()
 	seen = func() []string {
@@ -196,7 +196,7 @@ func startInformer(t *testing.T, s *Server, r *recorder) (seen func() []string, 
 		events = nil
 		return taken
 	}
-	initial := seen() // in the order of a map of the informer
+	initial := seen() // the informer delivers them in map order
 	slices.Sort(initial)
 	events = initial
 	return seen, informer.GetStore(), func() {

@@ -16,18 +16,17 @@ import (
 // maxJSONPatchOperations is kube-apiserver's limit.
 const maxJSONPatchOperations = 10_000
 
-// patched has what JSON patches made, by what they were applied to: runs of one story
-// apply the same ones thousands of times, and the library decodes and encodes the whole
-// object for each.
+// jsonPatchResults caches results by object and patch. Runs of one scenario apply the same patches
+// thousands of times, and the library decodes and encodes the whole object each time.
 var jsonPatchResults recent.Memo[[2]recent.Hash, map[string]any]
 
 func applyCachedJSONPatch(old *Object, data []byte) (map[string]any, error) {
 	content, err := jsonPatchResults.Get([2]recent.Hash{recent.Text(old.JSON()), recent.Text(data)}, func() (map[string]any, error) { return applyJSONPatch(old, data) })
-	return maps.Clone(content), err // who writes it may say its kind in it
+	return maps.Clone(content), err // the caller may set apiVersion and kind
 }
 
-// applyJSONPatch applies RFC 6902. An operation that fails (a test, a missing path)
-// gives 422, and the object stays as it was.
+// applyJSONPatch applies an RFC 6902 patch. If an operation fails, such as a test or a missing
+// path, it returns a 422 and the object is unchanged.
 func applyJSONPatch(old *Object, data []byte) (map[string]any, error) {
 	if !json.Valid(data) {
 		return nil, errNoJSON

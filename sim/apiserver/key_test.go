@@ -10,7 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// TestKindsOfOneName: two groups may have a kind of the same name.
+// TestKindsOfOneName checks that two groups can have a kind with the same name.
 func TestKindsOfOneName(t *testing.T) {
 	other := Resource{Group: "example.com", Version: "v1", Plural: "widgets", Singular: "widget",
 		Kind: "Widget", Key: "ExampleWidget", Namespaced: true}

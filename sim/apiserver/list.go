@@ -10,17 +10,17 @@ import (
 	"k8s.io/apiserver/pkg/storage"
 )
 
-// A page is the answer to a list request.
+// A page is the result of a list request.
 type page struct {
 	objects   []*Object
 	version   uint64
 	next      string // continue token, if there is more
-	remaining int    // objects after this page; -1 if it is not said
-	stale     bool   // the kind was written to since
+	remaining int    // number of objects after this page; -1 if not reported
+	stale     bool   // the kind has newer writes than this page shows
 }
 
-// list answers a list request; ago is how long ago the front-end stopped that answers.
-// All pages of one list show the state at the time of the first.
+// list serves a list request. ago is how far the serving replica's watch cache lags. All pages of
+// one list show the state at the time of the first page.
 func (s *Server) list(to *route, q *query, ago time.Duration) (page, error) {
 	sel, err := newSelection(to.res, to.namespace, q.list.LabelSelector, q.list.FieldSelector)
 	if err != nil {
@@ -58,12 +58,12 @@ func (s *Server) list(to *route, q *query, ago time.Duration) (page, error) {
 		p.remaining++
 	}
 	if !sel.everything() {
-		p.remaining = -1 // the real server does not count through a selector
+		p.remaining = -1 // the real server reports no count if there is a selector
 	}
 	return p, nil
 }
 
-// listFrom decides of which version a list is, and where it starts.
+// listFrom returns the resourceVersion to list at and the key to start from.
 func (s *Server) listFrom(o *metav1.ListOptions) (version uint64, start string, err error) {
 	exact, start, err := storage.ValidateListOptions("/", versions, storage.ListOptions{
 		ResourceVersion: o.ResourceVersion, ResourceVersionMatch: o.ResourceVersionMatch, Recursive: true,
@@ -72,7 +72,7 @@ func (s *Server) listFrom(o *metav1.ListOptions) (version uint64, start string, 
 	if err != nil {
 		return 0, "", err
 	}
-	asked, _ := versions.ParseResourceVersion(o.ResourceVersion) // it is valid
+	asked, _ := versions.ParseResourceVersion(o.ResourceVersion) // validated above
 	if asked = max(asked, uint64(exact)); asked > s.version {
 		return 0, "", storage.NewTooLargeResourceVersionError(asked, s.version, 1)
 	}
@@ -84,7 +84,7 @@ func (s *Server) listFrom(o *metav1.ListOptions) (version uint64, start string, 
 
 var versions storage.APIObjectVersioner
 
-// continueAt is the token by which a client asks for the rest of a list.
+// continueAt returns the continue token for the rest of a list, starting at key.
 func continueAt(key string, version int64) string {
 	token, err := storage.EncodeContinue("/"+key, "/", version)
 	if err != nil {
@@ -93,8 +93,8 @@ func continueAt(key string, version int64) string {
 	return token
 }
 
-// continueExpired is the answer to a page of a state that is forgotten. It comes
-// with a token that goes on in the present state.
+// continueExpired is the 410 for a continue token whose version was compacted. It carries a token
+// that continues at the current version.
 func continueExpired(start string) error {
 	err := apierrors.NewResourceExpired("The provided continue parameter is too old " +
 		"to display a consistent list result. You can start a new list without " +
@@ -107,7 +107,7 @@ func continueExpired(start string) error {
 	return err
 }
 
-// encode gives the list as it goes over the wire.
+// encode returns the list as JSON.
 func (p page) encode(kind, apiVersion string, item func(*Object) []byte) []byte {
 	size := 256
 	for _, o := range p.objects {

@@ -89,7 +89,7 @@ func TestPaging(t *testing.T) {
 		for _, p := range page.Items {
 			names = append(names, p.Name)
 		}
-		// Later writes do not show: all pages are of the same moment.
+		// Later writes are not visible: all pages show the same resourceVersion.
 		if err := pods.Delete(ctx, fmt.Sprint("p", 4-n), metav1.DeleteOptions{}); err != nil {
 			t.Fatal(err)
 		}

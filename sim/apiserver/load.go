@@ -8,13 +8,13 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 )
 
-// Load stores an object as it is given, for fixtures and scripts: it creates or
-// replaces it, without optimistic locking, and keeps what a client could not
-// set: status, uid, finalizers, creationTimestamp, deletionTimestamp, generation.
-// What is left out of these is filled in as by Create; of an object that exists
-// already, its status, uid, timestamps and generation stay. The kind's rules are
-// enforced as on requests, for the status as well. Content equal to what is
-// stored writes nothing. The content is shared from then on, as with Create.
+// Load creates or replaces an object for fixtures and scenarios, without optimistic locking. It
+// keeps fields that a client could not set: status, uid, finalizers, creationTimestamp,
+// deletionTimestamp and generation. Omitted ones are filled in as by Create, except that an
+// existing object keeps its status, uid, timestamps and generation.
+//
+// The object, including its status, is validated as in a request. Content equal to the stored
+// object writes nothing. As with Create, the caller must not modify content afterwards.
 func (s *Server) Load(content map[string]any) (*Object, error) {
 	res, content, err := s.resolveContent(content)
 	if err != nil {
@@ -65,7 +65,7 @@ func (s *Server) Load(content map[string]any) (*Object, error) {
 	return s.serveIfCRD(s.write(res, old, next))
 }
 
-// Apply is Load by a user, at whose writes admission has its say.
+// Apply is Load on behalf of a user: the write passes through admission.
 func (s *Server) Apply(content map[string]any) (*Object, error) {
 	res, content, err := s.resolveContent(content)
 	if err != nil {
@@ -85,13 +85,13 @@ func (s *Server) Apply(content map[string]any) (*Object, error) {
 			return nil, err
 		}
 	}
-	if old != nil && res.key == "PersistentVolumeClaim" && content["status"] == nil { // to replace it would take its volume away
+	if old != nil && res.key == "PersistentVolumeClaim" && content["status"] == nil { // replacing the claim would unbind its volume
 		return s.Patch(old.ref, types.MergePatchType, kind.AppendJSON(nil, content), "")
 	}
 	if object, _, err = s.mutate(res, object, meta, old, write{}); err != nil {
 		return nil, err
 	}
-	if res.Rules.Code().Below["status"] != nil { // webhooks have no say in it
+	if res.Rules.Code().Below["status"] != nil { // webhooks cannot change the status
 		set(object, "status", content["status"])
 	}
 	if err := s.validate(res, object, old, write{}); err != nil {
@@ -100,7 +100,7 @@ func (s *Server) Apply(content map[string]any) (*Object, error) {
 	return s.Load(object)
 }
 
-// loaded serves the kind that a definition brings.
+// serveIfCRD starts serving the kind if o is a CRD.
 func (s *Server) serveIfCRD(o *Object) (*Object, error) {
 	if o.res.gk == crdKind {
 		return o, s.serveCRD(o)
@@ -108,14 +108,14 @@ func (s *Server) serveIfCRD(o *Object) (*Object, error) {
 	return o, nil
 }
 
-// completed is a new object as its rules want it, with its status.
+// prepareLoaded defaults and validates an object as a create, and then applies its status.
 func (s *Server) prepareLoaded(res *resource, object map[string]any) (map[string]any, error) {
 	applyAdmissionDefaults(res, object)
 	state, err := res.Rules.Create(object, s.allocated(res, refOf(res, child(object, "metadata"))))
 	if err != nil {
 		return nil, err
 	}
-	if state.TellsTime { // rules that follow want to read a time
+	if state.TellsTime { // the status update below needs real timestamps
 		state.State = res.Rules.State(s.withCurrentTime(state.Content).(map[string]any))
 	}
 	if status := object["status"]; hasStatus(status) && res.Rules.Code().Below["status"] != nil {
@@ -126,13 +126,13 @@ func (s *Server) prepareLoaded(res *resource, object map[string]any) (map[string
 	return s.withRunMetadata(state.State, nil), nil
 }
 
-// says is false of the empty status that many examples have.
+// hasStatus reports whether a status is set. The "status: {}" of many samples does not count.
 func hasStatus(status any) bool {
 	fields, ok := status.(map[string]any)
 	return status != nil && (!ok || len(fields) > 0)
 }
 
-// inherit fills in what a replacement leaves out.
+// inherit copies the fields that a replacement omits from the old object.
 func inherit(object, meta map[string]any, old *Object) {
 	for _, key := range []string{"uid", "creationTimestamp", "deletionTimestamp", "deletionGracePeriodSeconds", "generation"} {
 		if meta[key] == nil {
@@ -145,7 +145,8 @@ func inherit(object, meta map[string]any, old *Object) {
 	}
 }
 
-// wantsOther says that a replacement changes what the user wants.
+// specChanged reports whether a replacement changes anything besides metadata and the status
+// subresource.
 func specChanged(next map[string]any, old *Object) bool {
 	wanted := func(content map[string]any) map[string]any {
 		c := maps.Clone(content)

@@ -9,7 +9,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// serveLog gives what a container has printed, once it runs. Without a name it is the pod's first.
+// serveLog returns the log of a container that has started. The default is the pod's first
+// container.
 func (s *Server) serveLog(pod *Object, container string) (*engine.Response, error) {
 	typed := As[corev1.Pod](pod)
 	container = cmp.Or(container, typed.Spec.Containers[0].Name)

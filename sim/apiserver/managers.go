@@ -8,16 +8,16 @@ import (
 	"github.com/vmreplay/vmreplay/sim/recent"
 )
 
-// Managers say who manages which field of the objects of one kind, by the code of Kubernetes.
-// Controllers apply the same intent to the same object over and over, and runs of one story
-// have the same objects: so results are remembered by content, for all runs of the process.
+// fieldManagers computes managedFields for one kind with Kubernetes' own code. Controllers apply
+// the same configuration repeatedly, and runs of one scenario have the same objects, so results are
+// cached by content across all runs of the process.
 type fieldManagers struct {
 	res           *resource
-	bySubresource recent.Memo[string, *managedfields.FieldManager] // when they are needed: they hold the whole schema
+	bySubresource recent.Memo[string, *managedfields.FieldManager] // created on demand: each holds the whole schema
 	results       recent.Memo[managedWrite, runtime.Object]
 }
 
-// A managing is one write: of an intent, or of a whole object.
+// A managedWrite identifies one write: an apply if intent is set, otherwise an update.
 type managedWrite struct {
 	by         managerID
 	intent     bool
@@ -38,7 +38,8 @@ func (m *fieldManagers) of(subresource string) (*managedfields.FieldManager, err
 	})
 }
 
-// write gives the object with its managedFields after a write. It is shared: never modify it.
+// write returns the object with its managedFields after a write. The result is shared and must not
+// be modified.
 func (m *fieldManagers) write(this managedWrite, live, next map[string]any) (map[string]any, error) {
 	this.live, this.next = recent.Content(live), recent.Content(next)
 	object, err := m.results.Get(this, func() (runtime.Object, error) {

@@ -16,8 +16,8 @@ import (
 
 var namespaceKind = schema.GroupKind{Kind: "Namespace"}
 
-// checkNamespace is the admission plug-in NamespaceLifecycle: nothing new comes into a
-// namespace that is not there, or on its way out. What is no part of the cluster is in none.
+// checkNamespace implements the NamespaceLifecycle admission plugin: it rejects a create in a
+// namespace that is missing or terminating. Internal kinds are exempt.
 func (s *Server) checkNamespace(res *resource, name, namespace string) error {
 	home := s.catalog.byKind["Namespace"]
 	if !s.cluster || home == nil || namespace == "" || res.Internal {
@@ -36,7 +36,7 @@ func (s *Server) checkNamespace(res *resource, name, namespace string) error {
 	return err
 }
 
-// checkMortal refuses to delete the namespaces that a cluster needs.
+// checkNamespaceDeletable rejects the deletion of system namespaces.
 func checkNamespaceDeletable(o *Object) error {
 	if o.res.gk != namespaceKind {
 		return nil
@@ -45,17 +45,17 @@ func checkNamespaceDeletable(o *Object) error {
 	return builtin.Admit(context.Background(), []string{"NamespaceLifecycle"}, nil, deletion, true)
 }
 
-// found makes the namespace of an object that a story gives: where one is, there is the other.
+// ensureNamespace creates the namespace of a scenario's object if it is missing.
 func (s *Server) ensureNamespace(namespace string) {
 	home := s.catalog.byKind["Namespace"]
 	if !s.cluster || home == nil || namespace == "" || s.store(home).get(namespace) != nil {
 		return
 	}
 	content := map[string]any{"apiVersion": "v1", "kind": "Namespace", "metadata": map[string]any{"name": namespace}}
-	_, _ = s.create(home, content, write{manager: "vmreplay"}) // a name that no namespace can have is the object's mistake, too
+	_, _ = s.create(home, content, write{manager: "vmreplay"}) // an invalid namespace name is reported when the object is validated
 }
 
-// Inside are the objects of a namespace, of all kinds.
+// Inside returns the objects of all kinds in a namespace.
 func (s *Server) Inside(namespace string) (all []engine.Ref) {
 	for _, res := range s.catalog.resources {
 		if res.Namespaced && !res.Internal {

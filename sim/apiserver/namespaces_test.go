@@ -10,8 +10,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// Nothing new comes into a namespace that is not there, or on its way out. Where a story has an
-// object, there is its namespace.
+// Creating an object in a missing or terminating namespace fails. Load creates the namespace of a
+// scenario's object.
 func TestNamespaceLifecycle(t *testing.T) {
 	s := New(Options{Clock: &testClock{}, Seed: 1, Cluster: true})
 	const note = "{apiVersion: v1, kind: ConfigMap, metadata: {name: a, namespace: shop}}"
@@ -39,7 +39,7 @@ func TestNamespaceLifecycle(t *testing.T) {
 	}
 }
 
-// A pod has the zone of its node, and a Job the labels of its pods.
+// A pod inherits the zone label of its node, and a Job the labels of its pod template.
 func TestLabelsOfOthers(t *testing.T) {
 	s := New(Options{Clock: &testClock{}, Seed: 1, Cluster: true})
 	mustCreate(t, s, "{apiVersion: v1, kind: Node, metadata: {name: one, labels: {topology.kubernetes.io/zone: z, other: x}}}")

@@ -17,8 +17,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// An Object is one immutable state of one object. Its views are made on first
-// use, so it is as little safe for concurrent use as the server.
+// An Object is one immutable revision of an object. Its encodings and typed view are computed on
+// first use, so, like the server, it is not safe for concurrent use.
 type Object struct {
 	res     *resource
 	ref     engine.Ref
@@ -33,18 +33,19 @@ type Object struct {
 	frameType string
 	frame     []byte
 
-	state *kind.State // what runs have in common; nil until it is needed
+	state *kind.State // shared between runs; computed on demand
 	typed runtime.Object
 
-	// by made this state, and when; without a manager it was the server itself.
+	// writer is the manager that wrote this revision, at the time written. It is empty if the
+	// server did.
 	writer  managerID
 	written time.Time
 }
 
 var _ engine.Revision = (*Object)(nil)
 
-// newObject takes content whose metadata names the object and may still be
-// changed: it gets the resourceVersion.
+// newObject wraps content and sets its resourceVersion. The metadata must hold the object's name
+// and must not be shared yet.
 func newObject(res *resource, content map[string]any, version uint64) *Object {
 	meta := child(content, "metadata")
 	meta["resourceVersion"] = strconv.FormatUint(version, 10)
@@ -52,17 +53,16 @@ func newObject(res *resource, content map[string]any, version uint64) *Object {
 	return &Object{res: res, ref: ref, key: ref.Key(), version: version, content: content}
 }
 
-// Ref names the object.
+// Ref returns the object's kind, namespace and name.
 func (o *Object) Ref() engine.Ref { return o.ref }
 
-// Version is the resourceVersion.
+// Version returns the resourceVersion.
 func (o *Object) Version() uint64 { return o.version }
 
-// Content is the object as decoded JSON. It is shared: never modify it.
+// Content returns the object as decoded JSON. It is shared and must not be modified.
 func (o *Object) Content() map[string]any { return o.content }
 
-// JSON is the object as it goes over the wire, with sorted keys. It is shared:
-// never modify it.
+// JSON returns the wire encoding, with sorted keys. It is shared and must not be modified.
 func (o *Object) JSON() []byte {
 	if o.wire == nil {
 		o.wire = kind.AppendJSON(make([]byte, 0, 1024), o.content)
@@ -70,9 +70,8 @@ func (o *Object) JSON() []byte {
 	return o.wire
 }
 
-// itemJSON is the object as a list holds it. Lists of built-in kinds leave the
-// kind of their items out, and so do typed clients' caches that are filled by
-// them.
+// itemJSON returns the object as a list item. Items of built-in kinds omit apiVersion and kind, so
+// the caches of typed clients that were filled from a list lack them too.
 func (o *Object) itemJSON() []byte {
 	if o.res.custom {
 		return o.JSON()
@@ -90,15 +89,15 @@ func (o *Object) itemJSON() []byte {
 	return o.item
 }
 
-// GroupResource is what requests call its kind.
+// GroupResource returns the group and resource of the object's kind.
 func (o *Object) GroupResource() schema.GroupResource { return o.res.gr }
 
-// UID is metadata.uid.
+// UID returns metadata.uid.
 func (o *Object) UID() string { return text(o.meta(), "uid") }
 
 func (o *Object) meta() map[string]any { return child(o.content, "metadata") }
 
-// State is the object without what is this run's own.
+// State returns the object without its run-specific metadata.
 func (o *Object) State() *kind.State {
 	if o.state == nil {
 		o.state = o.res.Rules.State(o.content)
@@ -106,22 +105,22 @@ func (o *Object) State() *kind.State {
 	return o.state
 }
 
-// keep remembers the state that the content was made of.
+// cacheState stores the State that the content was built from, unless that has time placeholders.
 func (o *Object) cacheState(state *kind.State) {
 	if !state.TellsTime {
 		o.state = state
 	}
 }
 
-// at gives the same state with another resourceVersion: the last state of an
-// object carries the version of the write that removed it.
+// at returns a copy with another resourceVersion. The last state of a deleted object carries the
+// version of the write that removed it.
 func (o *Object) at(version uint64) *Object {
 	meta := with(o.meta(), "resourceVersion", strconv.FormatUint(version, 10))
 	return &Object{res: o.res, ref: o.ref, key: o.key, version: version,
 		content: with(o.content, "metadata", meta), state: o.state}
 }
 
-// watchFrame is the object as a line of a watch.
+// watchFrame returns the object as a JSON watch event.
 func (o *Object) watchFrame(eventType string) []byte {
 	if o.frameType != eventType {
 		o.frameType, o.frame = eventType, jsonFrame(eventType, o.JSON())
@@ -129,9 +128,9 @@ func (o *Object) watchFrame(eventType string) []byte {
 	return o.frame
 }
 
-// decode gives the typed view. What runs have in common is decoded once for all of
-// them: views are shared and never modified. The error names the field that does
-// not fit.
+// decode returns the typed view. The part that runs have in common is decoded once for all of them,
+// so views share data and must not be modified. An error names the field that does not fit the
+// type.
 func (o *Object) decode() (runtime.Object, error) {
 	if o.typed != nil {
 		return o.typed, nil
@@ -148,12 +147,12 @@ func (o *Object) decode() (runtime.Object, error) {
 	o.typed = view.Interface().(runtime.Object)
 	accessor, has := o.typed.(metav1.ObjectMetaAccessor)
 	if !has {
-		return o.typed, nil // a table of another system, without metadata
+		return o.typed, nil // an internal kind without metadata
 	}
 	return o.typed, o.setRunMetadata(accessor.GetObjectMeta())
 }
 
-// sign fills in the metadata that is this run's own.
+// setRunMetadata sets the run-specific metadata on a typed view.
 func (o *Object) setRunMetadata(view metav1.Object) error {
 	view.SetResourceVersion(text(o.meta(), "resourceVersion"))
 	if created, err := time.Parse(time.RFC3339, text(o.meta(), "creationTimestamp")); err == nil {
@@ -169,9 +168,9 @@ func (o *Object) setRunMetadata(view metav1.Object) error {
 	return err
 }
 
-// As gives the typed view of a revision: As[corev1.Pod](r). It is decoded once
-// per revision and shared: never modify it. It panics if the kind has another
-// type, or if the object's content does not fit the type.
+// As returns the typed view of a revision, as in As[corev1.Pod](r). The view is decoded once per
+// revision and shared, so it must not be modified. As panics if the kind has another Go type or the
+// content does not fit the type.
 func As[T any](r engine.Revision) *T {
 	o, ok := r.(*Object)
 	if !ok {
@@ -188,13 +187,12 @@ func As[T any](r engine.Revision) *T {
 	return view
 }
 
-// custom are the Go types of kinds that are not built in, of all servers so far.
-var customTypes sync.Map // of reflect.Type to schema.GroupVersionKind
+// customTypes records the Go types of the custom kinds of all servers created so far.
+var customTypes sync.Map // reflect.Type -> schema.GroupVersionKind
 
-// ToContent converts a typed object to content with apiVersion and kind set, for
-// Create, Update and Load. It panics for an object that does not say its apiVersion
-// and kind itself, if its type is neither a built-in one nor that of a server's
-// resource.
+// ToContent converts a typed object to content for Create, Update and Load, with apiVersion and
+// kind set. It panics if the object's TypeMeta is empty and its type is neither built in nor that
+// of a server's resource.
 func ToContent(obj runtime.Object) map[string]any {
 	content, err := toContent(obj)
 	if err != nil {

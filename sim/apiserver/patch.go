@@ -14,11 +14,11 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// A patcher applies one type of patch and gives the object that results, which may be
-// shared. It modifies nothing that it is given.
+// A patcher applies one type of patch without modifying its arguments. The result may share data
+// with them.
 type patcher func(old *Object, data []byte) (map[string]any, error)
 
-// patcher is nil for the types that a kind does not take.
+// patcher returns nil if the kind does not support the patch type.
 func (r *resource) patcher(pt types.PatchType) patcher {
 	switch {
 	case pt == types.JSONPatchType:
@@ -31,8 +31,8 @@ func (r *resource) patcher(pt types.PatchType) patcher {
 	return nil
 }
 
-// Patch changes a part of an object, or of its subresource ("status"). Server-side
-// apply creates an object that is not there.
+// Patch patches an object or one of its subresources, such as "status". Server-side apply creates a
+// missing object.
 func (s *Server) Patch(ref engine.Ref, pt types.PatchType, data []byte, subresource string) (*Object, error) {
 	res, err := s.kind(ref.Kind)
 	if err != nil {
@@ -42,7 +42,7 @@ func (s *Server) Patch(ref engine.Ref, pt types.PatchType, data []byte, subresou
 	return o, err
 }
 
-// patch also says whether the object was created.
+// patch is Patch for requests. It also reports whether the object was created.
 func (s *Server) patch(res *resource, ref engine.Ref, pt types.PatchType, data []byte, w write) (o *Object, created bool, err error) {
 	if pt == types.ApplyPatchType {
 		return s.apply(res, ref, data, w)
@@ -75,7 +75,7 @@ func (s *Server) patch(res *resource, ref engine.Ref, pt types.PatchType, data [
 	return o, false, err
 }
 
-// unsupportedPatchType is a 415; built-in kinds say less in it.
+// unsupportedPatchType is the 415 response. It lists the supported types only for custom resources.
 func unsupportedPatchType(res *resource) error {
 	if res.custom {
 		return negotiation.NewUnsupportedMediaTypeError([]string{string(types.JSONPatchType), string(types.MergePatchType), string(types.ApplyPatchType)})
@@ -83,7 +83,7 @@ func unsupportedPatchType(res *resource) error {
 	return statusError(http.StatusUnsupportedMediaType, metav1.StatusReasonUnsupportedMediaType, "415: Unsupported Media Type")
 }
 
-// applyMergePatch applies RFC 7386.
+// applyMergePatch applies an RFC 7386 merge patch.
 func applyMergePatch(old *Object, data []byte) (map[string]any, error) {
 	patch, err := decodePatch(data)
 	if err != nil {
@@ -105,7 +105,7 @@ func decodePatch(data []byte) (map[string]any, error) {
 
 var errNoJSON = apierrors.NewBadRequest("invalid JSON patch")
 
-// merge gives target changed by patch, sharing what stays the same.
+// merge returns target with a merge patch applied. The result shares the unchanged parts.
 func merge(target, patch map[string]any) map[string]any {
 	merged := make(map[string]any, len(target)+len(patch))
 	maps.Copy(merged, target)

@@ -55,7 +55,7 @@ spec: {running: true, list: [1, 2], template: {spec: {nodeSelector: {zone: a}}}}
 	}
 }
 
-// A client that wants odd fields refused gets told of those in its patch too.
+// With fieldValidation=Strict, duplicate fields in the patch itself are rejected too.
 func TestStrictPatch(t *testing.T) {
 	s, _ := newTestServer(t)
 	mustCreate(t, s, "{apiVersion: v1, kind: ConfigMap, metadata: {name: a, namespace: default}}")
@@ -74,7 +74,7 @@ func TestStrictPatch(t *testing.T) {
 	}
 }
 
-// The merge of maps does what the library does that kube-apiserver uses.
+// merge must give the same results as the merge patch library that kube-apiserver uses.
 func TestMergeAgreesWithLibrary(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		target, patch := jsonObject(t, "target", 3, false), jsonObject(t, "patch", 3, true)
@@ -96,7 +96,7 @@ func TestMergeAgreesWithLibrary(t *testing.T) {
 	})
 }
 
-// jsonObject draws a small object; nulls only where they are asked for.
+// jsonObject generates a small object, which contains nulls only if nulls is set.
 func jsonObject(t *rapid.T, label string, depth int, nulls bool) map[string]any {
 	m := map[string]any{}
 	for _, k := range rapid.SliceOfNDistinct(rapid.SampledFrom([]string{"a", "b", "c"}), 0, 3, rapid.ID[string]).Draw(t, label) {

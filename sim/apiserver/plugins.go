@@ -15,10 +15,12 @@ import (
 	"github.com/vmreplay/vmreplay/sim/recent"
 )
 
-// ProtectStorage has new claims and volumes get their finalizers. It is for who takes them away again.
+// ProtectStorage makes the server add protection finalizers to new claims and volumes. The
+// controller that removes those finalizers calls it.
 func (s *Server) ProtectStorage() { s.protectStorage = true }
 
-// A hearing is one write before plug-ins of kube-apiserver, which either change or judge it.
+// A pluginChain runs kube-apiserver's built-in admission plugins on one write, in either the
+// mutating or the validating phase.
 type pluginChain struct {
 	*Server
 	res      *resource
@@ -27,10 +29,10 @@ type pluginChain struct {
 	mutating bool
 
 	plugins []string
-	read    []*Object // by them
+	read    []*Object // the objects that the plugins read
 }
 
-// A matter is all that the outcome of a hearing depends on.
+// A pluginInput holds everything that the result of a pluginChain depends on.
 type pluginInput struct {
 	object, old                recent.Hash
 	mutating                   bool
@@ -42,10 +44,11 @@ type pluginResult struct {
 	warnings kind.Warnings
 }
 
-// rulings are remembered for all runs of the process, as the results of rules are.
+// pluginResults caches results across all runs of the process, as kind.Rules does.
 var pluginResults recent.Memo[pluginInput, pluginResult]
 
-// hear has the plug-ins judge an object, or complete it: then it owns its top and its metadata.
+// runPlugins runs the mutating or the validating admission plugins. Mutation modifies object and
+// its metadata map, so these must not be shared.
 func (s *Server) runPlugins(res *resource, object map[string]any, old *Object, w write, changing bool) error {
 	if res.custom || w.reviewed || w.subresource == "status" {
 		return nil
@@ -82,7 +85,7 @@ func (h *pluginChain) run(subresource string) (ruled pluginResult, err error) {
 	res, codec, operation := h.res, h.res.Rules.Code().Codec, admission.Create
 	object := maps.Clone(h.object)
 	if h.mutating && subresource == "" {
-		addDefaultTolerations(res, object) // before a RuntimeClass adds its own
+		addDefaultTolerations(res, object) // before a RuntimeClass adds its own tolerations
 	}
 	typed, err := codec.Decode(object)
 	if h.old != nil && err == nil {

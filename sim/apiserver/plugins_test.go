@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// Whether a controller creates an object or a user applies it, the plug-ins have their say.
+// Admission plugins run both when a controller creates an object and when a user applies one.
 func TestPlugins(t *testing.T) {
 	const (
 		pod      = "{apiVersion: v1, kind: Pod, metadata: {name: a, namespace: default}, spec: {containers: [{name: c, image: i}], "

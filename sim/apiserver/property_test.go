@@ -14,7 +14,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// model is what a simple reading of the API's rules says that there is.
+// model is a simple reference implementation of the API's rules.
 type model struct {
 	s       *Server
 	objects map[engine.Ref]*modelObject
@@ -24,7 +24,7 @@ type model struct {
 type modelObject struct {
 	label       string
 	version     uint64
-	held        bool // by a finalizer
+	held        bool // has a finalizer
 	terminating bool
 }
 
@@ -177,10 +177,9 @@ func (m *model) check(t *rapid.T) {
 	}
 }
 
-// TestAnyWatchReplaysToTheList makes random writes, and then: a list of any
-// moment, changed by the events of a watch from that moment, is the present
-// list; the events come in strictly rising versions; and a watch that was open
-// meanwhile saw exactly what a later one replays.
+// TestAnyWatchReplaysToTheList makes random writes and then checks three properties. A list at any
+// version plus the watch events since that version equals the current list. Event versions strictly
+// increase. A watch that was open during the writes saw exactly what a later watch replays.
 func TestAnyWatchReplaysToTheList(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		m := newModel()

@@ -27,7 +27,8 @@ func inProtobuf(gvk schema.GroupVersionKind, typed runtime.Object) ([]byte, erro
 	return body.Bytes(), nil
 }
 
-// protobufForm answers with what typed makes of an object, which is of the kind that as says.
+// newProtobufFormat returns a format that converts objects with typed and encodes them as the kind
+// that as returns.
 func newProtobufFormat(as func(*route) schema.GroupVersionKind, typed func(*Object) (runtime.Object, error)) *responseFormat {
 	return &responseFormat{
 		header: map[string]string{"Content-Type": runtime.ContentTypeProtobuf}, frame: protobufFrame, binary: true,
@@ -73,12 +74,11 @@ func protobufList(gvk schema.GroupVersionKind, p page, typed func(*Object) (runt
 	return inProtobuf(gvk, list)
 }
 
-// protobufFrame is an event for clients that accept nothing but protobuf: it comes
-// behind its length.
+// protobufFrame encodes a length-prefixed watch event, for clients that accept only protobuf.
 func protobufFrame(eventType string, object []byte) []byte {
 	event, err := (&metav1.WatchEvent{Type: eventType, Object: runtime.RawExtension{Raw: object}}).Marshal()
 	if err != nil {
-		return nil // the client sees a watch that ends
+		return nil // the client sees the watch end
 	}
 	return append(binary.BigEndian.AppendUint32(nil, uint32(len(event))), event...)
 }

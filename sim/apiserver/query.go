@@ -20,8 +20,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// A query has the options of a request. Those of a patch include those of all other
-// writes but deletions.
+// A query holds the options of a request. PatchOptions serves for creates and updates too, because
+// it is a superset of their options.
 type query struct {
 	list     metav1.ListOptions
 	write    metav1.PatchOptions
@@ -50,16 +50,16 @@ func invalidOptions(kind string, errs field.ErrorList) error {
 	return apierrors.NewInvalid(schema.GroupKind{Group: metav1.GroupName, Kind: kind}, "", errs)
 }
 
-// checkList refuses combinations that mean nothing for lists or watches.
+// checkList rejects invalid combinations of list and watch options.
 func (q *query) checkList() error {
 	return invalidOptions("ListOptions", listvalidation.ValidateListOptions(&internalversion.ListOptions{Watch: q.list.Watch, Continue: q.list.Continue,
 		ResourceVersion: q.list.ResourceVersion, ResourceVersionMatch: q.list.ResourceVersionMatch, SendInitialEvents: q.list.SendInitialEvents}, true))
 }
 
-// optionKinds are what kube-apiserver calls the queries of its methods.
+// optionKinds maps an HTTP method to the kind of its options, for error messages.
 var optionKinds = map[string]string{http.MethodPost: "CreateOptions", http.MethodPut: "UpdateOptions", http.MethodPatch: "PatchOptions"}
 
-// checkWrite refuses options of writes that do not exist.
+// checkWrite rejects invalid write options.
 func (q *query) checkWrite(r *engine.Request) error {
 	kind, writes := optionKinds[r.Method]
 	if !writes {
@@ -72,7 +72,7 @@ func (q *query) checkWrite(r *engine.Request) error {
 	return invalidOptions(kind, validation.ValidatePatchOptions(&options, patch))
 }
 
-// writing says how a request writes.
+// newWrite returns the write options of a request.
 func (q *query) newWrite(to *route, r *engine.Request) write {
 	w := write{at: to.endpoint, subresource: to.subresource, dryRun: q.dryRun(), manager: q.write.FieldManager, query: q,
 		force: q.write.Force != nil && *q.write.Force}
@@ -82,7 +82,7 @@ func (q *query) newWrite(to *route, r *engine.Request) write {
 	return w
 }
 
-// deleteOptions are in the body of a deletion, or, if that is empty, in the query.
+// deleteOptions reads the DeleteOptions from the body, or from the query if the body is empty.
 func deleteOptions(to *route, body []byte) (*metav1.DeleteOptions, error) {
 	options, err := &metav1.DeleteOptions{}, error(nil)
 	if len(body) == 0 {

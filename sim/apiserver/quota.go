@@ -13,10 +13,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// charge is the admission plug-in ResourceQuota: a new object must fit what its
-// namespace's quotas leave, and is added to what is used. Quotas count by their
-// status, which the quota controller copies from the spec: one without a status
-// limits nothing.
+// chargeQuota implements the ResourceQuota admission plugin: a new object must fit the remaining
+// quota of its namespace, and is added to the usage. Limits are read from the quota's status, which
+// the quota controller copies from the spec, so a quota without a status limits nothing.
 func (s *Server) chargeQuota(res *resource, object map[string]any, w write) error {
 	meta := child(object, "metadata")
 	all, measure := s.List("ResourceQuota", text(meta, "namespace")), builtin.Quota(res.gr)
@@ -48,8 +47,7 @@ func (s *Server) chargeQuota(res *resource, object map[string]any, w write) erro
 	return nil
 }
 
-// Recount brings the status of a quota up to date with what there is, as the quota
-// controller does.
+// Recount updates a quota's status from the existing objects, as the quota controller does.
 func (s *Server) Recount(ref engine.Ref) error {
 	o := s.lookUp(ref.Kind, ref.Key())
 	if o == nil {
@@ -65,10 +63,10 @@ func (s *Server) Recount(ref engine.Ref) error {
 	return err
 }
 
-// used is what there is of all that a quota limits.
+// quotaUsage returns the current usage of each resource that a quota limits.
 func (s *Server) quotaUsage(q *corev1.ResourceQuota) (corev1.ResourceList, error) {
 	names := quota.ResourceNames(q.Spec.Hard)
-	counted := q.DeepCopy() // what counts is said by what is limited, as the status has it
+	counted := q.DeepCopy() // evaluators read the limits from the status
 	counted.Status.Hard = q.Spec.Hard
 	all := corev1.ResourceList{}
 	for _, name := range names {

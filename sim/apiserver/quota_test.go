@@ -12,7 +12,7 @@ func TestQuota(t *testing.T) {
 	s, _ := newTestServer(t)
 	quota := mustCreate(t, s, "{apiVersion: v1, kind: ResourceQuota, metadata: {name: q, namespace: default}, spec: {hard: {pods: '2', requests.cpu: '3'}}}")
 	pod := "{apiVersion: v1, kind: Pod, metadata: {name: %s, namespace: default}, spec: {containers: [{name: c, image: i, resources: {requests: {cpu: '%d'}}}]}}"
-	mustCreate(t, s, fmt.Sprintf(pod, "a", 1)) // nobody has counted yet
+	mustCreate(t, s, fmt.Sprintf(pod, "a", 1)) // the quota has no status yet
 	if _, err := s.Patch(quota.Ref(), types.MergePatchType, []byte(`{"status":{"hard":{"pods":"2","requests.cpu":"3"},"used":{"pods":"1","requests.cpu":"1"}}}`), "status"); err != nil {
 		t.Fatal(err)
 	}

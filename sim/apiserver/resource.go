@@ -14,29 +14,28 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 )
 
-// A Resource is one kind of object that the server stores. Keys are unique within
-// a server.
+// A Resource is one kind of object that the server stores. Its Key must be unique within a server.
 type Resource = kind.Resource
 
-// resource is a Resource with all that follows from it, computed once.
+// resource is a Resource with precomputed derived values.
 type resource struct {
 	Resource
 
-	index      int // the slot of its store in every server
+	index      int // index into Server.stores
 	apiVersion string
-	itemPrefix []byte // of the JSON of an object: what an item of a list leaves out
+	itemPrefix []byte // the start of an object's JSON that list items omit
 	gk         schema.GroupKind
 	gr         schema.GroupResource
-	key        string // of references
-	// custom says that a CustomResourceDefinition defines the kind: the real
-	// server then treats it by its generic rules for custom resources.
+	key        string // the kind's name in an engine.Ref
+	// custom is set for a kind that a CRD defines. The real server applies its generic custom
+	// resource strategy to those.
 	custom bool
-	// graceful: deletion gives the owner time to end (Pod).
+	// graceful is set if deletion has a grace period, which only Pod has.
 	graceful bool
 	managers *fieldManagers
 }
 
-// Builtin gives the kinds that every cluster has.
+// Builtin returns the kinds that every cluster has.
 func Builtin() []Resource { return builtin.Resources() }
 
 var podKind = schema.GroupKind{Kind: "Pod"}
@@ -71,7 +70,7 @@ func newResource(r Resource, index int) *resource {
 	return res
 }
 
-// deletesMany says that several objects of the kind can be deleted with one request.
+// deletesMany reports whether the kind supports deletecollection.
 func (r *resource) deletesMany() bool {
 	return r.Verbs == nil || slices.Contains(r.Verbs, "deletecollection")
 }

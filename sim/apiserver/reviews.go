@@ -10,15 +10,16 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// What is only sent is answered, and not stored. Everybody may do everything here; programs in a pod
-// have its account, and all others are the administrator.
+// Reviews are answered but not stored. Every action is allowed. A program in a pod is authenticated
+// as the pod's ServiceAccount, and any other client as the administrator.
 
 var (
 	allowed = map[string]any{"allowed": true}
 	all     = []any{"*"}
 )
 
-// reviews are the answers by kind; the empty ones depend on the request.
+// reviewStatuses holds the response status by kind. serveReview computes the empty ones from the
+// request.
 var reviewStatuses = map[string]map[string]any{
 	"SelfSubjectAccessReview":  allowed,
 	"SubjectAccessReview":      allowed,
@@ -30,7 +31,7 @@ var reviewStatuses = map[string]map[string]any{
 	"TokenReview":       {},
 }
 
-// user is who sent the request that is served, if that is known.
+// user returns the sender of the current request, or the administrator if it is unknown.
 func (s *Server) user() user.Info {
 	if s.requestUser == "" {
 		return kind.Everybody

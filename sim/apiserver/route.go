@@ -19,31 +19,32 @@ import (
 	"github.com/vmreplay/vmreplay/sim/recent"
 )
 
-// A route is where a request leads, and how it wants to be answered.
+// A route is the target of a request and the response format that it asks for.
 type route struct {
-	endpoint // without a resource where none is served
+	endpoint // res is nil if the path names no served resource
 	parsedRequest
 	namespace   string
 	name        string
 	subresource string
 	format      *responseFormat
-	include     metav1.IncludeObjectPolicy // of a table
-	sentColumns bool                       // which columns a table has
+	include     metav1.IncludeObjectPolicy // for Table responses
+	sentColumns bool                       // a Table response has already included the column definitions
 }
 
 var paths = request.RequestInfoFactory{APIPrefixes: sets.NewString("api", "apis"), GrouplessAPIPrefixes: sets.NewString("api")}
 
-// A parsed is what a method and a path say by themselves. It is shared: never modify it.
+// A parsedRequest holds what can be derived from the method and path alone. It is shared and must
+// not be modified.
 type parsedRequest struct {
 	info    *request.RequestInfo
-	options url.Values // nil for what is no path
+	options url.Values // nil if the path is invalid
 }
 
-// requests are those that the runs of this process made: each is named before it is served, and most
-// are made again.
+// requests caches parsed requests across all runs of the process. Each request is parsed for
+// Describe and again for Serve, and most requests repeat.
 var requests recent.Memo[[2]string, parsedRequest]
 
-// parse reads a request by the code of kube-apiserver.
+// parse parses a request with kube-apiserver's RequestInfoFactory.
 func parse(method, path string) (parsedRequest, error) {
 	return requests.Get([2]string{method, path}, func() (parsedRequest, error) {
 		at, err := url.ParseRequestURI(path)
@@ -57,7 +58,7 @@ func parse(method, path string) (parsedRequest, error) {
 	})
 }
 
-// route finds out where a request leads.
+// route resolves the target of a request.
 func (s *Server) route(r *engine.Request) *route {
 	asked, err := parse(r.Method, r.Path)
 	to, info := &route{parsedRequest: asked, format: jsonFormat}, asked.info
@@ -73,7 +74,7 @@ func (s *Server) route(r *engine.Request) *route {
 	if info.Resource == "namespaces" && info.Namespace == info.Name {
 		to.namespace = ""
 	}
-	// Only whole collections go over all namespaces.
+	// A namespaced kind can be addressed without a namespace only as a collection.
 	if e.res.Namespaced && (to.namespace != "" || to.name == "") || !e.res.Namespaced && to.namespace == "" {
 		to.endpoint = s.withConversionWebhook(e)
 	}
@@ -88,9 +89,9 @@ func (to *route) ref() engine.Ref {
 	return engine.Ref{Kind: to.res.key, Namespace: to.namespace, Name: to.name}
 }
 
-// Describe implements engine.Server. Name is also filled in where the path does
-// not hold it: of an object to be created, from the body; of a list or watch of
-// a single object, from the field selector. A generateName is no name.
+// Describe implements engine.Server. If the path has no name, Name comes from the body of a create,
+// or from the field selector of a list or watch of one object. A generateName does not count as a
+// name.
 func (s *Server) Describe(r *engine.Request) engine.RequestInfo {
 	to := s.route(r)
 	if to.res == nil {
@@ -112,10 +113,11 @@ func (s *Server) Describe(r *engine.Request) engine.RequestInfo {
 	return info
 }
 
-// protobufMagic begins every protobuf body of Kubernetes.
+// protobufMagic is the prefix of every Kubernetes protobuf body.
 var protobufMagic = []byte("k8s\x00")
 
-// nameIn reads metadata.name of a body; decoding all of it says what is wrong with it.
+// nameIn returns metadata.name from a request body, or "". Errors are reported later, when the
+// whole body is decoded.
 func nameIn(body []byte) string {
 	var envelope runtime.Unknown
 	var typed metav1.PartialObjectMetadata
@@ -129,12 +131,12 @@ func nameIn(body []byte) string {
 	return object.Metadata.Name
 }
 
-// Unserved are the resources that clients asked for and the server does not have,
-// in the order of the first request: mostly a CustomResourceDefinition is missing.
+// Unserved returns the resources that clients requested but the server does not have, in the order
+// of their first request. The usual cause is a missing CRD.
 func (s *Server) Unserved() []schema.GroupVersionResource { return s.unserved }
 
-// miss notes a request that led nowhere. Questions of discovery are no such:
-// clients may ask whether something is there.
+// recordUnserved records a request for an unknown resource. Discovery requests do not count,
+// because clients use them to test whether a resource exists.
 func (s *Server) recordUnserved(to *route) {
 	if of := to.resource(); to.info.IsResourceRequest && s.catalog.byPath[of].res == nil && !slices.Contains(s.unserved, of) {
 		s.unserved = append(s.unserved, of)

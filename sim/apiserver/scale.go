@@ -15,7 +15,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// scaleOf is what autoscalers see of an object.
+// scaleOf returns the Scale subresource of an object.
 func scaleOf(o *Object) map[string]any {
 	at, meta := o.res.Scale, map[string]any{}
 	for _, key := range []string{"name", "namespace", "uid", "resourceVersion", "creationTimestamp"} {
@@ -36,10 +36,10 @@ func scaleOf(o *Object) map[string]any {
 		"spec": map[string]any{"replicas": replicas(at.SpecReplicasPath)}, "status": status}
 }
 
-// steps are those of a path like ".spec.replicas".
+// splitPath splits a path such as ".spec.replicas" into field names.
 func splitPath(path string) []string { return strings.Split(strings.TrimPrefix(path, "."), ".") }
 
-// selectorText is a selector as text, as which custom resources have it already.
+// selectorText formats a label selector as a string. Custom resources already store it as one.
 func selectorText(v any) any {
 	m, ok := v.(map[string]any)
 	if !ok {
@@ -47,7 +47,7 @@ func selectorText(v any) any {
 	}
 	var selector metav1.LabelSelector
 	if m["matchLabels"] == nil && m["matchExpressions"] == nil {
-		m = map[string]any{"matchLabels": m} // of a ReplicationController
+		m = map[string]any{"matchLabels": m} // a ReplicationController has a plain label map
 	}
 	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(m, &selector); err != nil {
 		return nil
@@ -90,7 +90,7 @@ func (s *Server) updateScale(to *route, q *query, r *engine.Request) (*engine.Re
 		return nil, err
 	}
 	replicas, _ := integer(child(wanted, "spec"), "replicas")
-	if replicas < 0 && !to.res.custom { // a custom resource has its own rules
+	if replicas < 0 && !to.res.custom { // a custom resource is validated by its schema
 		return nil, apierrors.NewInvalid(scaleKind.gk, to.name, field.ErrorList{
 			field.Invalid(field.NewPath("spec", "replicas"), replicas, "must be greater than or equal to 0")})
 	}

@@ -35,8 +35,8 @@ func newSelection(res *resource, namespace, labelSelector, fieldSelector string)
 	return sel, nil
 }
 
-// selectable says where a field is that objects can be selected by, and refuses
-// others in the words of kube-apiserver.
+// selectable returns the location of a field that field selectors support. For other fields it
+// returns kube-apiserver's error.
 func (r *resource) selectable(label string) (kind.Field, error) {
 	switch {
 	case label == "metadata.name" || label == "metadata.namespace" && r.Namespaced:
@@ -47,7 +47,7 @@ func (r *resource) selectable(label string) (kind.Field, error) {
 	return r.Field(label)
 }
 
-// everything says that the selection depends on the namespace alone.
+// everything reports whether the selection has no label or field selector.
 func (sel selection) everything() bool { return sel.labels.Empty() && sel.fields.Empty() }
 
 func (sel selection) matches(o *Object) bool {
@@ -72,7 +72,7 @@ type fieldView struct{ o *Object }
 func (v fieldView) Has(string) bool { return true }
 
 func (v fieldView) Get(label string) string {
-	at, _ := v.o.res.selectable(label) // newSelection asked already
+	at, _ := v.o.res.selectable(label) // newSelection has validated the label
 	if value, found, _ := unstructured.NestedFieldNoCopy(v.o.content, strings.Split(at.Path, ".")...); found && value != nil && value != "" {
 		return fmt.Sprint(value)
 	}

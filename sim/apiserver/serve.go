@@ -17,11 +17,11 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// Serve implements engine.Server. Failures are answered with a Status, never
-// with a panic. Header and Body of the answer are shared: never modify them.
+// Serve implements engine.Server. It reports failures as a Status and does not panic on them. The
+// response's Header and Body are shared and must not be modified.
 func (s *Server) Serve(r *engine.Request) *engine.Response {
 	s.requestUser = r.Header[lockstep.RemoteUser]
-	defer func() { s.requestUser = "" }() // who changes objects without a request is somebody else
+	defer func() { s.requestUser = "" }() // later direct calls must not inherit this user
 	response, err := s.serve(r)
 	if err != nil {
 		return errorResponse(err)
@@ -67,7 +67,7 @@ func (s *Server) serve(r *engine.Request) (*engine.Response, error) {
 // maxBody is kube-apiserver's limit for the body of a request, in bytes.
 const maxBody = 3 << 20
 
-// serveOther answers what is about no object: discovery, descriptions and health.
+// serveOther serves requests that are not for a resource: discovery, OpenAPI and health checks.
 func (s *Server) serveOther(to *route, r *engine.Request) (*engine.Response, error) {
 	path := strings.Trim(to.info.Path, "/")
 	if found := s.catalog.discovery[path]; found != nil {
@@ -90,14 +90,15 @@ func (s *Server) serveOther(to *route, r *engine.Request) (*engine.Response, err
 	case strings.HasPrefix(path, openAPIPath):
 		return s.serveOpenAPI(path, r.Header["Accept"])
 	case slices.ContainsFunc(s.catalog.served, func(e endpoint) bool { return !e.res.custom && e.groupVersion() == gv }):
-		return nil, noSuchPath() // versions of built-in kinds answer for themselves what they do not know
+		return nil, noSuchPath() // built-in group versions return a Status for unknown resources
 	}
 	return pageNotFound(), nil
 }
 
 type handler func(*Server, *route, *query, *engine.Request) (*engine.Response, error)
 
-// The methods of a collection, of an object and of a part of it.
+// These maps hold the handlers by HTTP method: for collections, and for objects and their
+// subresources such as status.
 var (
 	collectionHandlers = map[string]handler{
 		http.MethodGet:    (*Server).serveCollection,
@@ -116,7 +117,7 @@ func handlerOf(to *route, method string) handler {
 	switch {
 	case to.res.gk == bindingKind.gk && to.name == "":
 		return subresourceHandlers["binding"][method]
-	case to.res.index < 0: // not stored
+	case to.res.index < 0: // a request-only kind
 		if method == http.MethodPost && reviewStatuses[to.res.Kind] != nil {
 			return (*Server).serveReview
 		}
@@ -128,7 +129,7 @@ func handlerOf(to *route, method string) handler {
 	case !to.res.deletesMany() && method == http.MethodDelete:
 		return nil
 	case to.res.Namespaced && to.namespace == "" && method != http.MethodGet:
-		return nil // only reading goes over all namespaces
+		return nil // only reads can span all namespaces
 	}
 	return collectionHandlers[method]
 }
@@ -157,8 +158,8 @@ func (s *Server) serveCreate(to *route, q *query, r *engine.Request) (*engine.Re
 	return to.respond(http.StatusCreated, o)
 }
 
-// decodeFor decodes a body and fills in the namespace of the path. What is below its metadata, or
-// beside it, is shared.
+// decodeFor decodes a request body and sets the namespace from the path. Only the top-level map and
+// the metadata map are copies; everything else is shared.
 func (s *Server) decodeFor(to *route, q *query, r *engine.Request) (map[string]any, error) {
 	content, err := decodeBody(to.res, r.Header["Content-Type"], r.Body)
 	if err != nil {

@@ -8,7 +8,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// The second server answers out of what the first has remembered.
+// The requests run twice, so that the second server uses the results that the first one cached.
 func TestRareRequests(t *testing.T) {
 	const (
 		binding = `{"metadata":{"name":"a"},"target":{"name":"n"}}`

@@ -8,7 +8,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// serveCollection answers lists and watches.
+// serveCollection serves lists and watches.
 func (s *Server) serveCollection(to *route, q *query, r *engine.Request) (*engine.Response, error) {
 	if err := q.checkList(); err != nil {
 		return nil, err
@@ -36,7 +36,7 @@ func (s *Server) serveWatch(to *route, q *query) (*engine.Response, error) {
 		return nil, err
 	}
 	if w.from == 0 && q.list.SendInitialEvents != nil && !*q.list.SendInitialEvents {
-		w.from, w.initial = s.version, false // from now on
+		w.from, w.initial = s.version, false // start at the current version
 	}
 	header := to.format.header
 	if to.format.binary {
@@ -45,8 +45,7 @@ func (s *Server) serveWatch(to *route, q *query) (*engine.Response, error) {
 	return &engine.Response{Status: http.StatusOK, Header: header, Watch: w}, nil
 }
 
-// serveDeleteCollection deletes what a list gives, one after the other, and
-// answers with the list.
+// serveDeleteCollection lists the matching objects, deletes them one by one, and returns the list.
 func (s *Server) serveDeleteCollection(to *route, q *query, r *engine.Request) (*engine.Response, error) {
 	opts, err := deleteOptions(to, r.Body)
 	if err != nil {

@@ -13,27 +13,27 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// Options are what a server is made of.
+// Options configure a Server.
 type Options struct {
-	// Clock gives the timestamps; nil stands still at 2000-01-01T00:00:00Z.
+	// Clock supplies timestamps. If it is nil, the time is fixed at 2000-01-01T00:00:00Z.
 	Clock engine.Clock
-	// Seed decides all UIDs and generated names.
+	// Seed determines all UIDs and generated names.
 	Seed uint64
 	// Resources are the kinds served; nil means Builtin.
 	Resources []Resource
-	// History is how many writes of each resource the server remembers for
-	// watches and for lists of the past; 0 means 10,000. A watch from before
-	// them fails with 410 Gone.
+	// History is how many writes per resource the server keeps for watches and for lists at an
+	// older resourceVersion; 0 means 10,000. A watch from an earlier version fails with 410 Gone.
 	History int
-	// Cluster has the server begin with what every cluster has (cluster.yaml).
+	// Cluster makes the server start with the objects that every cluster has (cluster.yaml).
 	Cluster bool
-	// ServiceAccounts has pods refused that name an account which is not there.
+	// ServiceAccounts makes the server reject pods that name a missing ServiceAccount.
 	ServiceAccounts bool
-	// Webhooks answer for the cluster's webhooks; nil skips them all.
+	// Webhooks calls the cluster's webhooks. If it is nil, all webhooks are skipped.
 	Webhooks Webhooks
-	// Exec answers a command in a container; nil, or a nil answer, means that nobody does.
+	// Exec returns the result of a command in a container. If Exec is nil or returns nil, the
+	// request fails.
 	Exec func(pod map[string]any, command []string) any
-	// Log is what a container has printed; nil means that no container runs.
+	// Log returns a container's log. If it is nil, log requests for pods on a node fail.
 	Log func(pod map[string]any, container string) string
 }
 
@@ -47,21 +47,21 @@ type Server struct {
 	catalog *catalog
 	stores  []store // by resource.index
 	version uint64
-	times   []instant // of the writes, by time
+	times   []instant // when each version was written, in order
 	identity
 
 	cluster        bool
 	checkAccounts  bool
 	protectStorage bool     // see ProtectStorage
-	initialCatalog *catalog // what it began with, if that was what a cluster has
+	initialCatalog *catalog // the catalog at creation if Options.Cluster is set, otherwise nil
 	webhooks       Webhooks
 	exec           func(pod map[string]any, command []string) any
 	log            func(pod map[string]any, container string) string
 	skipped        []string
-	requestUser    string // who sent the request that is served, if he says so
+	requestUser    string // the user of the current request, if it names one
 	unserved       []schema.GroupVersionResource
 	observers      []func(engine.Change)
-	pending        []commit // writes that nobody was told of yet
+	pending        []commit // writes not yet delivered to observers and watches
 	notifying      bool
 
 	clients *httpapi.Handler
@@ -69,8 +69,8 @@ type Server struct {
 
 var _ engine.Server = (*Server)(nil)
 
-// New makes an empty server. Servers of the same resources share all static
-// tables, so one can be made for every run.
+// New returns an empty server. Servers with the same resources share all static tables, so it is
+// cheap enough to create one for every run.
 func New(o Options) *Server {
 	if o.Clock == nil {
 		o.Clock = fixedClock{time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)}
@@ -87,7 +87,7 @@ func New(o Options) *Server {
 		history: o.History,
 		catalog: c,
 		stores:  make([]store, len(c.resources)),
-		// Clients take version 0 for "any", so the empty server is at 1.
+		// To clients, version 0 means "any", so an empty server is at version 1.
 		version:       1,
 		identity:      identity{seed: o.Seed},
 		webhooks:      o.Webhooks,
@@ -105,28 +105,28 @@ func New(o Options) *Server {
 
 var defaultResources = Builtin()
 
-// Version is the resourceVersion of the last write; 1 before the first.
+// Version returns the resourceVersion of the last write, or 1 before the first.
 func (s *Server) Version() uint64 { return s.version }
 
-// Observe registers a function that is told of every write, synchronously and in
-// order. A write that an observer makes itself is told after the one in hand.
+// Observe registers f to be called for every write, synchronously and in order. A write that an
+// observer makes is delivered after the current one.
 func (s *Server) Observe(f func(engine.Change)) { s.observers = append(s.observers, f) }
 
-// Transport serves clients directly, without a gate or a socket. It is safe for
-// concurrent use; direct access to the server at the same time is not, except
-// within Locked.
+// Transport returns a RoundTripper that serves clients immediately, without the engine's gate or a
+// socket. It is safe for concurrent use. While clients use it, call the server directly only within
+// Locked.
 func (s *Server) Transport() http.RoundTripper { return s.clients }
 
-// Handler is Transport for clients that come over a socket.
+// Handler is like Transport, for clients that connect over a socket.
 func (s *Server) Handler() http.Handler { return s.clients }
 
-// Locked runs f while no request is served through Transport: for tests that
-// look into a server which clients are using.
+// Locked runs f while no request is served through Transport. Tests use it to inspect a server that
+// clients are using.
 func (s *Server) Locked(f func()) { s.clients.Locked(f) }
 
-// Compact forgets the history of a kind, as a real server's storage does after
-// some minutes: watches and lists from an earlier resourceVersion get 410 Gone.
-// Open watches do not notice. An unknown kind is an error.
+// Compact discards the history of a kind, as etcd compaction does after some minutes: watches and
+// lists from an earlier resourceVersion get 410 Gone. Open watches are unaffected. An unknown kind
+// is an error.
 func (s *Server) Compact(kind string) error {
 	res, err := s.kind(kind)
 	if err != nil {
@@ -146,7 +146,7 @@ func (s *Server) store(r *resource) *store {
 	return st
 }
 
-// kind finds a resource by what references call its kind.
+// kind finds a resource by the kind's name in an engine.Ref.
 func (s *Server) kind(name string) (*resource, error) {
 	if r := s.catalog.byKind[name]; r != nil {
 		return r, nil
@@ -157,7 +157,7 @@ func (s *Server) kind(name string) (*resource, error) {
 	return nil, apierrors.NewBadRequest(fmt.Sprintf("kind %q is not served: want one of the kinds that the server was made with", name))
 }
 
-// undefined finds a kind that is not served without a definition, or nil.
+// undefined returns the named kind if it is known but currently has no CRD, otherwise nil.
 func (s *Server) undefined(name string) *resource {
 	if i := slices.IndexFunc(s.catalog.resources, func(r *resource) bool { return r.key == name && r.Undefined() }); i >= 0 {
 		return s.catalog.resources[i]
@@ -165,8 +165,8 @@ func (s *Server) undefined(name string) *resource {
 	return nil
 }
 
-// now is the timestamp of a write.
+// now returns the current time as an API timestamp.
 func (s *Server) now() string { return timestamp(s.clock.Wall()) }
 
-// timestamp is a time to the second, as in metav1.Time.
+// timestamp formats a time like metav1.Time, truncated to seconds.
 func timestamp(t time.Time) string { return t.UTC().Truncate(time.Second).Format(time.RFC3339) }

@@ -2,18 +2,18 @@ package apiserver
 
 import "time"
 
-// An API front-end answers a list that takes any state from its own watch cache,
-// which may be behind what others have seen. All other reads wait until it has
-// caught up, so nothing of it shows in them.
+// A kube-apiserver replica serves a list with resourceVersion=0 from its own watch cache, which can
+// be older than what the client has already seen. All other reads wait for the cache to catch up,
+// so they are never stale.
 
-// An instant is when a version was written.
+// An instant records when a version was written.
 type instant struct {
 	at      time.Duration
 	version uint64
 }
 
-// versionBefore is the version that the server had some time ago, or that of the
-// start of the run, if that was later.
+// versionBefore returns the server's version at the given time ago, but no earlier than the start
+// of the run.
 func (s *Server) versionBefore(ago time.Duration) uint64 {
 	at := max(s.clock.Elapsed()-ago, 0)
 	version := uint64(1)
@@ -26,7 +26,7 @@ func (s *Server) versionBefore(ago time.Duration) uint64 {
 	return version
 }
 
-// wroteSince says that there was a write after a version.
+// wroteSince reports whether the store has a write after the version.
 func (s *store) wroteSince(version uint64) bool {
 	records, ok := s.since(version)
 	return !ok || len(records) > 0

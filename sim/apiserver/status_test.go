@@ -14,7 +14,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// withoutNodeInfo leaves out what Go's types always write.
+// withoutNodeInfo drops the fields that the Go type of a Node's status always encodes.
 func withoutNodeInfo(status any) any {
 	if m, ok := status.(map[string]any); ok && m["nodeInfo"] != nil {
 		return map[string]any{"phase": m["phase"]}
@@ -26,9 +26,9 @@ func TestStatusIsolation(t *testing.T) {
 	for _, tc := range []struct {
 		name, path, gvk string
 		subresource     bool
-		createKeeps     any   // status after a creation that gives one
-		mainChanges     bool  // does a write of the status to the object itself count?
-		generation      int64 // after such a write; 0 if it is not kept
+		createKeeps     any   // status after a create that includes one
+		mainChanges     bool  // whether a write to the main resource changes the status
+		generation      int64 // after such a write; 0 if the kind has no generation
 	}{
 		{"Pod", "/api/v1/namespaces/default/pods", `"apiVersion":"v1","kind":"Pod"`, true, map[string]any{"phase": "Pending", "qosClass": "BestEffort"}, false, 1},
 		{"Node", "/api/v1/nodes", `"apiVersion":"v1","kind":"Node"`, true, map[string]any{"phase": "given"}, false, 0},
@@ -75,8 +75,7 @@ func TestStatusIsolation(t *testing.T) {
 	}
 }
 
-// Labels travel with a status update of a built-in kind, and not with one of a
-// custom resource.
+// A status update can change the labels of a built-in kind, but not those of a custom resource.
 func TestMetadataThroughStatus(t *testing.T) {
 	for _, tc := range []struct {
 		name, path, gvk string
@@ -119,8 +118,7 @@ func TestGeneration(t *testing.T) {
 	}
 }
 
-// mustServe serves a request that must be answered with a code, and gives the
-// body decoded.
+// mustServe serves a request, checks the status code, and returns the decoded body.
 func mustServe(t testing.TB, s *Server, code int, method, path, body string) map[string]any {
 	t.Helper()
 	got := do(s, method, path, body)
@@ -134,7 +132,8 @@ func mustServe(t testing.TB, s *Server, code int, method, path, body string) map
 	return content
 }
 
-// Kubernetes' rules note when something happened, by the machine's clock: a run has its own.
+// Kubernetes' strategies take timestamps from the wall clock. The server must replace them with the
+// run's time.
 func TestTimesThatRulesNote(t *testing.T) {
 	s, _ := newTestServer(t)
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)

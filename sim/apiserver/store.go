@@ -6,23 +6,23 @@ import (
 	"strings"
 )
 
-// A store holds the objects of one resource, and the writes of the recent past.
+// A store holds the objects of one resource and a log of recent writes.
 type store struct {
 	objects []*Object // sorted by key
 	log     []record  // in resourceVersion order
 	// dropped is the resourceVersion of the newest write that the log no longer
 	// holds: watches cannot start before it.
 	dropped uint64
-	watches []*watch // in the order of their opening
+	watches []*watch // in the order in which they were opened
 
-	bootstrapped bool // with what each cluster has
+	bootstrapped bool // the bootstrap objects have been added
 }
 
 // A record is one write as watches see it.
 type record struct {
 	eventType string
-	object    *Object // the new state; of a deletion, the last state at the deletion's version
-	previous  *Object // nil for an addition
+	object    *Object // the new state; for a deletion, the last state with the deletion's version
+	previous  *Object // nil for a create
 }
 
 func (s *store) search(key string) (int, bool) {
@@ -51,7 +51,7 @@ func (s *store) remove(key string) {
 	}
 }
 
-// remember adds a write to the log, and forgets the oldest beyond the limit.
+// appendLog adds a write to the log and drops the oldest writes beyond the limit.
 func (s *store) appendLog(r record, limit int) {
 	s.log = append(s.log, r)
 	if len(s.log) > limit {
@@ -66,7 +66,7 @@ func (s *store) compact(n int) {
 	}
 }
 
-// since gives the writes after a version; ok is false if some are forgotten.
+// since returns the writes after a version. ok is false if some of them were compacted.
 func (s *store) since(version uint64) (records []record, ok bool) {
 	if version < s.dropped {
 		return nil, false
@@ -75,8 +75,8 @@ func (s *store) since(version uint64) (records []record, ok bool) {
 	return s.log[i:], true
 }
 
-// at gives the objects as they were at a version, by taking back the writes
-// since; ok is false if some of them are forgotten.
+// at returns the objects as of a version, by undoing the later writes. ok is false if some of those
+// were compacted.
 func (s *store) at(version uint64) (objects []*Object, ok bool) {
 	records, ok := s.since(version)
 	if !ok || len(records) == 0 {
@@ -93,7 +93,7 @@ func (s *store) at(version uint64) (objects []*Object, ok bool) {
 	return past.objects, true
 }
 
-// within gives the part of sorted objects that is in a namespace, or all.
+// within returns the part of a sorted list that is in a namespace, or the whole list for "".
 func within(objects []*Object, namespace string) []*Object {
 	if namespace == "" {
 		return objects

@@ -10,15 +10,14 @@ import (
 	"k8s.io/apimachinery/pkg/util/strategicpatch"
 )
 
-// applyStrategicPatch applies a strategic merge patch: lists are merged by the
-// keys that the Go type names. Custom resources have no such type, so they do not
-// take it.
+// applyStrategicPatch applies a strategic merge patch, which merges lists by the keys that the Go
+// type declares. Custom resources have no such type and do not support it.
 func applyStrategicPatch(old *Object, data []byte) (map[string]any, error) {
 	patch, err := decodePatch(data)
 	if err != nil {
 		return nil, err
 	}
-	// The library modifies what it is given.
+	// The library modifies its arguments.
 	merged, err := strategicpatch.StrategicMergeMapPatch(runtime.DeepCopyJSON(old.content), patch, old.res.New())
 	switch {
 	case err == nil:

@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// summon finds the plug-ins that may have something to say of a write, in kube-apiserver's order, and
-// what they read. For most writes there are none, and nothing is decoded.
+// selectPlugins selects the admission plugins that may affect a write, in kube-apiserver's order,
+// and the objects that they read. Most writes need none, which avoids decoding the object.
 func (h *pluginChain) selectPlugins() {
 	meta, isNew := child(h.object, "metadata"), h.old == nil
 	namespace := text(meta, "namespace")
@@ -33,7 +33,7 @@ func (h *pluginChain) selectPlugins() {
 	case "Namespace":
 		h.addPlugin("PodSecurity", !h.mutating && hasPodSecurityLabels(meta), h.List("Pod", text(meta, "name")))
 	case "CronJob", "DaemonSet", "Deployment", "Job", "PodTemplate", "ReplicaSet", "ReplicationController", "StatefulSet":
-		h.addPodSecurity(namespace) // which warns of their pods
+		h.addPodSecurity(namespace) // PodSecurity warns about their pod templates
 	}
 }
 
@@ -65,7 +65,7 @@ func (h *pluginChain) addPodSecurity(namespace string) {
 	h.addPlugin("PodSecurity", !h.mutating && home != nil && hasPodSecurityLabels(home.meta()), []*Object{home})
 }
 
-// secured says that a namespace asks for a Pod Security Standard.
+// hasPodSecurityLabels reports whether a namespace has a Pod Security Standard label.
 func hasPodSecurityLabels(meta map[string]any) bool {
 	for label := range child(meta, "labels") {
 		if strings.HasPrefix(label, "pod-security.kubernetes.io/") {

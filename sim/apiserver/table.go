@@ -9,9 +9,9 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 )
 
-// Tables are what kubectl shows: the server chooses the columns of a kind.
+// kubectl get requests a Table, for which the server chooses the columns of each kind.
 
-// included says what a row holds of its object, by the option includeObject.
+// included maps the includeObject option to the encoding of the object in each row.
 var included = map[metav1.IncludeObjectPolicy]func(*Object) []byte{
 	"":                     (*Object).metadataJSON,
 	metav1.IncludeMetadata: (*Object).metadataJSON,
@@ -19,7 +19,7 @@ var included = map[metav1.IncludeObjectPolicy]func(*Object) []byte{
 	metav1.IncludeNone:     func(*Object) []byte { return nil },
 }
 
-// table makes a row of each object. The first table of a watch has the columns.
+// table encodes one row per object. In a watch, only the first table has column definitions.
 func (to *route) table(p page) ([]byte, error) {
 	table := &metav1.Table{TypeMeta: metav1.TypeMeta{Kind: "Table", APIVersion: "meta.k8s.io/v1"}, Rows: []metav1.TableRow{}}
 	table.ResourceVersion, table.Continue = strconv.FormatUint(p.version, 10), p.next
@@ -37,7 +37,7 @@ func (to *route) table(p page) ([]byte, error) {
 			table.Rows = append(table.Rows, row)
 		}
 	}
-	if len(p.objects) == 0 { // an empty table has the columns of any object
+	if len(p.objects) == 0 { // take the columns of an empty table from a placeholder object
 		printed, err := to.as.cells(map[string]any{"apiVersion": to.as.apiVersion, "kind": to.as.Kind, "metadata": map[string]any{}})
 		if err != nil {
 			return nil, err

@@ -15,13 +15,14 @@ import (
 
 const (
 	defaultAudience = "https://kubernetes.default.svc"
-	adminToken      = "vmreplay" // in the kubeconfig of package loopback
+	adminToken      = "vmreplay" // the token in package loopback's kubeconfig
 )
 
-// Authority is the certificate that comes with a token, and that each namespace has in kube-root-ca.crt.
+// Authority returns the CA certificate that accompanies tokens and that each namespace has in
+// kube-root-ca.crt.
 func Authority() string { return caCertificate }
 
-// reviewToken is the status of a TokenReview.
+// reviewToken returns the status of a TokenReview.
 func (s *Server) reviewToken(spec map[string]any) (map[string]any, error) {
 	audiences, _ := spec["audiences"].([]any)
 	if len(audiences) == 0 {
@@ -33,12 +34,12 @@ func (s *Server) reviewToken(spec map[string]any) (map[string]any, error) {
 		return nil, badRequest("token is required for TokenReview in authentication")
 	case adminToken:
 		who = kind.Everybody
-	case lockstep.Token: // all programs have the same, so it is taken for that of who asks
+	case lockstep.Token: // all programs share this token, so attribute it to the requesting user
 		who = s.user()
 	default:
 		claims := tokenClaims(token)
 		meant, said := claims["aud"].([]any)
-		if !said { // the token of a Secret, which has no end either
+		if !said { // a legacy Secret token has neither audience nor expiry
 			meant = []any{defaultAudience}
 		}
 		audiences = slices.DeleteFunc(slices.Clone(audiences), func(wanted any) bool {
@@ -52,7 +53,7 @@ func (s *Server) reviewToken(spec map[string]any) (map[string]any, error) {
 	return map[string]any{"authenticated": true, "user": userContent(who), "audiences": audiences}, nil
 }
 
-// tokenClaims are what serveToken wrote into a token; junk has none.
+// tokenClaims returns the claims of a token from serveToken, or nil for a malformed token.
 func tokenClaims(token string) map[string]any {
 	parts := strings.Split(token, ".")
 	if len(parts) != 3 || parts[2] != "" {
@@ -66,7 +67,8 @@ func tokenClaims(token string) map[string]any {
 	return claims
 }
 
-// bearer is the account of a token; nil if that is gone, or the time is over.
+// tokenUser returns a token's ServiceAccount user, or nil if the account is gone or the token has
+// expired.
 func (s *Server) tokenUser(claims map[string]any) user.Info {
 	namespace, name, err := serviceaccount.SplitUsername(text(claims, "sub"))
 	if end, ends := integer(claims, "exp"); err != nil || ends && s.clock.Wall().Unix() > end {

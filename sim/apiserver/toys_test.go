@@ -8,8 +8,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 )
 
-// The tests of this package store toys, too: custom resources with and without a
-// status endpoint.
+// The tests of this package also use toy kinds: custom resources with and without a status
+// subresource.
 func init() { defaultResources = append(defaultResources, toys...) }
 
 var toyVersion = schema.GroupVersion{Group: "toys.example.com", Version: "v1"}

@@ -12,8 +12,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// A view that takes parts over from an earlier one equals one decoded afresh,
-// whatever was written in between and whichever revisions were looked at.
+// A typed view that shares data with earlier ones must equal a freshly decoded one, for any
+// sequence of writes and reads.
 func TestViewsEqualFreshOnes(t *testing.T) {
 	patches := map[string][]string{
 		"Pod": {
@@ -66,8 +66,8 @@ func TestViewsEqualFreshOnes(t *testing.T) {
 	})
 }
 
-// withPatch is the content that a client sends that read o and changed it. It
-// shares nothing with o.
+// withPatch returns the content that a client sends after reading and modifying o. It shares
+// nothing with o.
 func withPatch(o *Object, patch string) map[string]any {
 	var changes, content map[string]any
 	for data, into := range map[string]*map[string]any{patch: &changes, string(o.JSON()): &content} {

@@ -10,15 +10,15 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// A deleted definition stays, and its kind is served, until the last object is gone:
-// controllers have to get at their finalizers. See pkg/controller/finalizer of
-// apiextensions-apiserver.
+// A deleted CRD remains, and its kind is served, until the last custom resource is gone, so that
+// controllers can remove their finalizers. See pkg/controller/finalizer in apiextensions-apiserver.
 
 func isCleanup(finalizer any) bool {
 	return finalizer == apiextensionsv1.CustomResourceCleanupFinalizer
 }
 
-// terminate is the first deletion of a definition.
+// terminateCRD handles the first delete of a CRD: it marks the CRD and deletes its custom
+// resources.
 func (s *Server) terminateCRD(o *Object, dryRun bool) *Object {
 	meta := with(o.meta(), "deletionTimestamp", s.now())
 	if held, _ := meta["finalizers"].([]any); !slices.ContainsFunc(held, isCleanup) {
@@ -38,20 +38,20 @@ func (s *Server) terminateCRD(o *Object, dryRun bool) *Object {
 	}
 	for _, listed := range slices.Clone(s.store(res).objects) {
 		if object := s.store(res).get(listed.key); object != nil {
-			_, _, _ = s.executeDeletion(object, metav1.DeleteOptions{}) // only options can be wrong: admission is not asked
+			_, _, _ = s.executeDeletion(object, metav1.DeleteOptions{}) // cannot fail: the options are valid and admission does not run
 		}
 	}
 	return o
 }
 
-// terminating is new content of a definition, which says how far its deletion is.
+// withTerminatingCondition returns a copy of a CRD with its Terminating condition set.
 func (s *Server) withTerminatingCondition(content map[string]any, status, reason, message string) map[string]any {
 	next := with(content, "status", s.withCRDCondition(child(content, "status"), crdCondition{"Terminating", status, reason, message}))
 	next["metadata"] = maps.Clone(child(content, "metadata"))
 	return next
 }
 
-// deletedDefinition is that of a kind while it is being deleted, or nil.
+// terminatingCRD returns a kind's CRD if it is being deleted, otherwise nil.
 func (s *Server) terminatingCRD(res *resource) *Object {
 	definitions := s.catalog.byKind[crdKind.Kind]
 	if res.Definition == nil || definitions == nil {
@@ -63,7 +63,8 @@ func (s *Server) terminatingCRD(res *resource) *Object {
 	return nil
 }
 
-// checkHome refuses a new object whose kind or namespace takes none.
+// checkCreatable rejects a create if the CRD is terminating, or the namespace is missing or
+// terminating.
 func (s *Server) checkCreatable(res *resource, name, namespace string) error {
 	if s.terminatingCRD(res) != nil {
 		return apierrors.NewForbidden(res.gr, name, errors.New("create not allowed while custom resource definition is terminating"))
@@ -71,7 +72,8 @@ func (s *Server) checkCreatable(res *resource, name, namespace string) error {
 	return s.checkNamespace(res, name, namespace)
 }
 
-// erased lets a kind go with its definition, and a deleted definition with its last object.
+// afterRemove stops serving a kind when its CRD is removed, and finishes the deletion of a CRD when
+// its last custom resource is removed.
 func (s *Server) afterRemove(last *Object) {
 	if last.res.gk == crdKind {
 		s.unserveCRD(last)
@@ -80,7 +82,7 @@ func (s *Server) afterRemove(last *Object) {
 	}
 }
 
-// cleanedUp takes the server's own finalizer off a definition.
+// finishCRDCleanup removes the server's cleanup finalizer from a CRD.
 func (s *Server) finishCRDCleanup(o *Object) {
 	held, _ := o.meta()["finalizers"].([]any)
 	if held = slices.DeleteFunc(slices.Clone(held), isCleanup); len(held) == 0 {
@@ -92,18 +94,18 @@ func (s *Server) finishCRDCleanup(o *Object) {
 	s.write(o.res, o, content)
 }
 
-// undefine serves a kind no more, and gives its names to who waits for them.
+// unserveCRD stops serving a kind and retries the CRDs whose names conflicted with it.
 func (s *Server) unserveCRD(o *Object) {
 	res := s.resourceOfCRD(o)
 	if res == nil {
 		return
 	}
 	r := s.catalog.given[res.index]
-	r.Verbs = metav1.Verbs{} // its place stays: others are counted by theirs
+	r.Verbs = metav1.Verbs{} // keep the entry, because stores are indexed by position
 	s.serveKind(r)
 	for _, other := range slices.Clone(s.store(o.res).objects) {
 		if s.resourceOfCRD(other) == nil {
-			_ = s.serveCRD(other) // who wrote it was told what is wrong with it
+			_ = s.serveCRD(other) // any error was returned to the client that wrote the CRD
 		}
 	}
 }

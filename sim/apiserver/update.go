@@ -13,9 +13,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// Update replaces an object, or the part of it that a subresource ("status")
-// covers. If the content has a resourceVersion, it must be the current one. An
-// update that changes nothing writes nothing. The content is shared from then on.
+// Update replaces an object, or the part that a subresource such as "status" covers. If content has
+// a resourceVersion, it must be the current one. An update that changes nothing writes nothing. The
+// caller must not modify content afterwards.
 func (s *Server) Update(content map[string]any, subresource string) (*Object, error) {
 	res, content, err := s.resolveContent(content)
 	if err != nil {
@@ -28,7 +28,7 @@ func (s *Server) Update(content map[string]any, subresource string) (*Object, er
 	return s.update(old, content, write{subresource: subresource, put: true})
 }
 
-// find gives the object that a write below a subresource is about.
+// find returns an object, after checking that its kind has the subresource.
 func (s *Server) find(res *resource, ref engine.Ref, subresource string) (*Object, error) {
 	if subresource != "" && res.Rules.Code().Below[subresource] == nil {
 		return nil, res.noSuchSubresource(ref.Name)
@@ -39,9 +39,8 @@ func (s *Server) find(res *resource, ref engine.Ref, subresource string) (*Objec
 	return nil, notFound(res, ref.Name)
 }
 
-// update stores content as the next state of an object. If that removes the last
-// finalizer of an object that is being deleted, the object is gone; what is
-// returned then was never stored.
+// update stores content as the next revision of an object. If that removes the last finalizer of a
+// terminating object, the object is removed, and the returned revision was never stored.
 func (s *Server) update(old *Object, content map[string]any, w write) (*Object, error) {
 	res := old.res
 	if res.Namespaced && text(child(content, "metadata"), "namespace") == "" {
@@ -141,8 +140,8 @@ func checkPreconditions(old *Object, meta map[string]any, w write) error {
 	return nil
 }
 
-// isFinal says that an object goes with this update: it is being deleted, no
-// grace period runs, and no finalizer is left.
+// completesDeletion reports whether an update removes the object: it is terminating, has no grace
+// period, and has no finalizer left.
 func completesDeletion(old, next *Object) bool {
 	if old.meta()["deletionTimestamp"] == nil || next.hasFinalizers() {
 		return false
@@ -151,7 +150,8 @@ func completesDeletion(old, next *Object) bool {
 	return !ok || grace == 0
 }
 
-// isHeld says that finalizers keep an object from going. A namespace has more of them, in its spec.
+// hasFinalizers reports whether finalizers block the object's removal. For a namespace,
+// spec.finalizers count too.
 func (o *Object) hasFinalizers() bool {
 	list, _ := o.meta()["finalizers"].([]any)
 	if o.res.gk == namespaceKind {

@@ -15,22 +15,22 @@ import (
 // WatchOptions say what a watch covers and where it starts.
 type WatchOptions struct {
 	Namespace, LabelSelector, FieldSelector string
-	// ResourceVersion is where the watch starts: after that write. With "" or
-	// "0" it starts with the present state, as ADDED events sorted by key.
+	// ResourceVersion makes the watch start after that write. With "" or "0" it starts with the
+	// current state, as ADDED events sorted by key.
 	ResourceVersion string
-	// SendInitialEvents starts with the present state in any case.
+	// SendInitialEvents starts with the current state regardless of ResourceVersion.
 	SendInitialEvents bool
-	// AllowBookmarks asks for BOOKMARK events. One follows the present state,
-	// with the annotation k8s.io/initial-events-end.
+	// AllowBookmarks requests BOOKMARK events. The initial events end with one that has the
+	// annotation k8s.io/initial-events-end.
 	AllowBookmarks bool
 }
 
-// Watch prepares a watch; Open starts it. If the start is forgotten already, its
-// first and only event is an ERROR with the Status 410 Gone.
+// Watch prepares a watch; Open starts it. If the start version was compacted, the only event is an
+// ERROR with the Status 410 Gone.
 func (s *Server) Watch(kind string, o WatchOptions) (engine.Watch, error) {
 	res, err := s.kind(kind)
 	if err != nil {
-		if res = s.undefined(kind); res == nil { // else it hears of objects once there can be some
+		if res = s.undefined(kind); res == nil { // a kind without a CRD can be watched; events follow once it has one
 			return nil, err
 		}
 	}
@@ -59,11 +59,11 @@ type watch struct {
 	server    *Server
 	to        *route
 	from      uint64 // start after this version
-	initial   bool   // start with the present state
+	initial   bool   // start with the current state
 	bookmarks bool
 
 	sink   func(engine.Event)
-	seen   uint64 // the last write that the watch knows of, sent or not
+	seen   uint64 // version of the last write processed, whether or not it was sent
 	closed bool
 }
 
@@ -90,7 +90,7 @@ func (w *watch) Close() {
 	w.closed = true
 	st := w.server.store(w.to.res)
 	if i := slices.Index(st.watches, w); i >= 0 {
-		// A copy: somebody may be walking over the old list.
+		// Copy the slice, because notify may be iterating over it.
 		st.watches = slices.Delete(slices.Clone(st.watches), i, i+1)
 	}
 }
@@ -106,15 +106,15 @@ func (w *watch) sendState(st *store) {
 	}
 }
 
-// replay sends the writes since the start; it fails if they are forgotten.
+// replay sends the writes since the start version. It reports false if they were compacted.
 func (w *watch) replay(st *store) bool {
 	records, ok := st.since(w.from)
 	if !ok {
 		w.expire(st)
 		return false
 	}
-	// A client may know a future that this server has not seen: it gets what
-	// comes after that.
+	// A client may start from a version that this server has not reached yet. It gets only the
+	// writes after that version.
 	w.seen = max(w.seen, w.from)
 	for _, r := range slices.Clone(records) {
 		w.filter(r)
@@ -127,7 +127,7 @@ func (w *watch) expire(st *store) {
 	w.sink(engine.Event{Type: engine.Error, Frame: func() []byte { return w.to.errorFrame(err) }})
 }
 
-// tell passes a write on, unless the watch saw it when it was opened.
+// notify processes a write, unless Open already covered it.
 func (w *watch) notify(r record) {
 	if r.object.version > w.seen {
 		w.seen = r.object.version
@@ -135,8 +135,8 @@ func (w *watch) notify(r record) {
 	}
 }
 
-// filter sends what a write means to this watch: an object that begins to match
-// is added, and one that no longer does is deleted, in its last matching state.
+// filter sends the event that a write causes for this watch's selectors. An object that starts to
+// match is ADDED, and one that stops matching is DELETED with its last matching state.
 func (w *watch) filter(r record) {
 	before := r.previous != nil && w.matches(r.previous)
 	after := r.eventType != engine.Deleted && w.matches(r.object)
@@ -163,7 +163,7 @@ func (w *watch) send(eventType string, o, previous *Object) {
 	w.sink(event)
 }
 
-// sendBookmark tells the client how far it is.
+// sendBookmark sends the current resourceVersion to the client.
 func (w *watch) sendBookmark(annotations map[string]any) {
 	meta := map[string]any{"resourceVersion": strconv.FormatUint(w.server.version, 10)}
 	if annotations != nil {
@@ -175,9 +175,9 @@ func (w *watch) sendBookmark(annotations map[string]any) {
 	}, nil)
 }
 
-// SendBookmarks sends a BOOKMARK with the present resourceVersion to every open
-// watch that allows them, as a real server does about once a minute. The server has
-// no timer: whoever runs it decides when.
+// SendBookmarks sends a BOOKMARK with the current resourceVersion to every open watch that allows
+// them, as a real server does about once a minute. The server has no timer, so the caller decides
+// when.
 func (s *Server) SendBookmarks() {
 	for i := range s.stores {
 		for _, w := range s.stores[i].watches {

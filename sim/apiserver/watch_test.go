@@ -11,8 +11,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// watchWorld writes: a (2), b (3), a changed (4), c in another namespace (5),
-// b deleted (6).
+// writeConfigMapHistory creates a (version 2) and b (3), changes a (4), creates c in another
+// namespace (5), and deletes b (6).
 func writeConfigMapHistory(t testing.TB, s *Server) {
 	t.Helper()
 	config := func(namespace, name, label string) string {
@@ -92,8 +92,8 @@ func TestWatch(t *testing.T) {
 	}
 }
 
-// An object that leaves a selection is deleted in its last matching state, at
-// the version of the write that made it leave.
+// An object that stops matching a selector is reported as DELETED with its last matching state, at
+// the version of the write that changed it.
 func TestDeletedEvents(t *testing.T) {
 	s, _ := newTestServer(t)
 	var got []engine.Event
@@ -182,7 +182,7 @@ func TestTooOldIsGone(t *testing.T) {
 	}
 }
 
-// Without initial events a watch that names no version starts now.
+// A watch with sendInitialEvents=false and no resourceVersion starts at the current version.
 func TestWatchFromNow(t *testing.T) {
 	s, _ := newTestServer(t)
 	writeConfigMapHistory(t, s)
@@ -195,7 +195,7 @@ func TestWatchFromNow(t *testing.T) {
 	}
 }
 
-// A write that an observer makes is told after the one in hand, to everybody.
+// A write that an observer makes is delivered to all observers and watches after the current one.
 func TestWritesOfObserversKeepTheOrder(t *testing.T) {
 	s, _ := newTestServer(t)
 	var observed []string

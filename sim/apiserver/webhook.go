@@ -33,7 +33,8 @@ func (h hook) GetMatchResources() registration.MatchResources {
 	return m
 }
 
-// mayConcern says that a rule speaks of a resource, of whatever group: some kinds have several.
+// mayConcern reports whether a rule names the resource. It ignores the group, because some kinds
+// are served in several.
 func (h hook) mayConcern(plural string) bool {
 	return slices.ContainsFunc(h.GetRules(), func(rule registration.RuleWithOperations) bool {
 		return slices.ContainsFunc(rule.Resources, func(resource string) bool {
@@ -43,8 +44,8 @@ func (h hook) mayConcern(plural string) bool {
 	})
 }
 
-// compileWebhooks gives what Kubernetes' code reads webhooks by: selectors and match
-// conditions are compiled when they are first needed.
+// compileWebhooks wraps each webhook in Kubernetes' accessor, which compiles selectors and match
+// conditions on first use.
 func compileWebhooks(configuration runtime.Object) (hooks []hook) {
 	switch c := configuration.(type) {
 	case *registration.MutatingWebhookConfiguration:
@@ -59,8 +60,8 @@ func compileWebhooks(configuration runtime.Object) (hooks []hook) {
 	return hooks
 }
 
-// callWebhooks asks all webhooks of a kind that want to know of a write, one after the
-// other, and ends with the first that refuses it.
+// callWebhooks calls the matching webhooks of all configurations of a kind in order, and stops at
+// the first rejection.
 func (r *review) callWebhooks(kind string) error {
 	for o, configuration := range r.typedObjects(kind) {
 		for _, h := range compileCached(o, configuration, compileWebhooks) {
@@ -72,7 +73,8 @@ func (r *review) callWebhooks(kind string) error {
 	return nil
 }
 
-// again says that a webhook wants to see what changed since it was asked.
+// needsReinvocation reports whether a webhook has reinvocationPolicy IfNeeded and the object
+// changed after it was called.
 func (r *review) needsReinvocation(h hook) bool {
 	changes, asked := r.changesSeen[h.GetUID()]
 	w, _ := h.GetMutatingWebhook()

@@ -44,7 +44,7 @@ webhooks:
 - name: check.example.com
   clientConfig: {service: {name: hooks, namespace: system, path: /check}}` + hookRules
 
-// scripted answers webhooks by a function, and remembers who was asked.
+// scripted answers webhook calls with a function and records each call in asked.
 func scripted(t *testing.T, asked *[]string, answer func(name string, q *admissionv1.AdmissionRequest, a *admissionv1.AdmissionResponse) error) Webhooks {
 	return func(to kind.Webhook, body []byte) ([]byte, error) {
 		var review admissionv1.AdmissionReview
@@ -60,7 +60,7 @@ func scripted(t *testing.T, asked *[]string, answer func(name string, q *admissi
 	}
 }
 
-// Webhooks of operators let only the operator's own account write some objects.
+// Some operators' webhooks allow only the operator's own ServiceAccount to write certain objects.
 func TestWebhooksSeeWhoAsks(t *testing.T) {
 	var asked, users []string
 	s := newAdmissionServer(t, scripted(t, &asked, func(_ string, q *admissionv1.AdmissionRequest, _ *admissionv1.AdmissionResponse) error {
@@ -124,7 +124,8 @@ func TestWebhookRefuses(t *testing.T) {
 	}
 }
 
-// A webhook in Go gives back a whole object, with a status that the user never wrote.
+// A webhook written in Go re-encodes the whole object, so its patch can add a status that the user
+// never wrote.
 func TestWebhooksHaveNoSayInStatus(t *testing.T) {
 	var asked []string
 	patchType := admissionv1.PatchTypeJSONPatch
@@ -217,7 +218,7 @@ func TestConversionWebhook(t *testing.T) {
 		return s.Serve(&engine.Request{Method: "PATCH", Path: "/apis/example.com/v1beta1/namespaces/default/widgets/c?fieldManager=a", Header: map[string]string{"Content-Type": "application/apply-patch+yaml"},
 			Body: fmt.Appendf(nil, `{"apiVersion":"example.com/%s","kind":"Widget","metadata":{"name":"c"},%q:5}`, version, field)})
 	}
-	for _, status := range []int{201, 200} { // who makes it, and who says the same of it again
+	for _, status := range []int{201, 200} { // the first apply creates the object, and the second repeats it
 		if r := apply("v1beta1", "length"); r.Status != status || !strings.Contains(string(r.Body), `"length":5`) {
 			t.Errorf("want %d and the length that was applied, got %d %s", status, r.Status, r.Body)
 		}

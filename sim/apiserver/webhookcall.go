@@ -20,21 +20,21 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// Webhooks answer what the server asks its webhooks: review is the AdmissionReview or
-// the ConversionReview as it goes over the wire, and so is the answer. An error
-// is one of the network, as context.DeadlineExceeded is; ErrUnserved says that nobody
-// serves the webhook, and engine.ErrUnanswered that it is to be asked the same again.
+// Webhooks performs the server's webhook calls. review and the result are an encoded
+// AdmissionReview or ConversionReview. An error, such as context.DeadlineExceeded, is treated as a
+// network error, with two exceptions: ErrUnserved means that no process serves the webhook, and
+// engine.ErrUnanswered means that the same call must be repeated later.
 type Webhooks func(to kind.Webhook, review []byte) ([]byte, error)
 
-// ErrUnserved has a webhook skipped, whatever its failurePolicy: an operator's
-// manifests can be applied where its webhooks do not run.
+// ErrUnserved makes the server skip a webhook regardless of its failurePolicy, so that an
+// operator's manifests can be applied without running its webhooks.
 var ErrUnserved = errors.New("nobody serves the webhook")
 
-// Skipped are the webhooks that should have been asked, and nobody serves, in the order
-// in which they were needed.
+// Skipped returns the webhooks that matched a write but were not served, in the order of their
+// first match.
 func (s *Server) Skipped() []string { return s.skipped }
 
-// ask puts the question to who serves the webhook.
+// sendReview sends an AdmissionReview to a webhook and verifies the response.
 func (r *review) sendReview(h hook, seen *admission.VersionedAttributes, invocation *generic.WebhookInvocation) (*request.AdmissionResponse, error) {
 	uid := types.UID(r.identity.uid("AdmissionReview", h.GetUID()))
 	question := request.CreateV1AdmissionReview(uid, seen, invocation)
@@ -51,7 +51,7 @@ func (r *review) sendReview(h hook, seen *admission.VersionedAttributes, invocat
 		}
 		return nil, err
 	case errors.Is(err, engine.ErrUnanswered):
-		r.identity.rollback() // the next attempt asks the same, to the letter
+		r.identity.rollback() // the retry must send an identical request
 		panic(engine.ErrUnanswered)
 	case err != nil:
 		return nil, fmt.Errorf("failed to call webhook: %w", &url.Error{Op: "Post", URL: to.URL, Err: err})
@@ -64,7 +64,7 @@ func (r *review) sendReview(h hook, seen *admission.VersionedAttributes, invocat
 	return checked, nil
 }
 
-// post sends a review as it would go over the wire.
+// post encodes a review, calls the webhook and decodes its response.
 func (s *Server) post(to kind.Webhook, question, answer any) error {
 	if s.webhooks == nil {
 		return ErrUnserved
@@ -76,11 +76,11 @@ func (s *Server) post(to kind.Webhook, question, answer any) error {
 	return json.Unmarshal(pointerText.ReplaceAll(body, []byte("(0x…)")), answer)
 }
 
-// pointer is what Go prints of one: some refuse an object with all its fields in the message, and
-// each run has others.
+// pointerText matches a Go pointer as fmt prints it. Some webhooks print the whole object in a
+// rejection, and the addresses differ between runs.
 var pointerText = regexp.MustCompile(`\(0xc[0-9a-f]{9}\)`)
 
-// patch applies what a mutating webhook wants changed.
+// patch applies the JSON patch of a mutating webhook.
 func (r *review) patch(h hook, seen *admission.VersionedAttributes, patch []byte) error {
 	if len(patch) == 0 {
 		return nil

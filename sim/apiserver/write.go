@@ -12,9 +12,9 @@ import (
 
 var metadataPath = field.NewPath("metadata")
 
-// own copies content as far as a write changes it: the object itself and its
-// metadata, both filled in where the type is left out. Content of another kind is
-// refused, and a namespace where there is none is dropped.
+// copyForWrite copies the parts of content that a write modifies: the top-level map and the
+// metadata. It fills in a missing apiVersion and kind, rejects content of another kind, and drops
+// the namespace of a cluster-scoped object.
 func (r *resource) copyForWrite(content map[string]any) (object, meta map[string]any, err error) {
 	if v := text(content, "apiVersion"); v != "" && v != r.apiVersion {
 		return nil, nil, badRequest("the API version in the data (%s) does not match the expected API version (%s)", v, r.apiVersion)
@@ -47,7 +47,7 @@ func (r *resource) copyForWrite(content map[string]any) (object, meta map[string
 	return object, meta, nil
 }
 
-// stored gives content that has a state, with the metadata that is the run's own.
+// withRunMetadata returns a state's content with the run-specific metadata from own added.
 func (s *Server) withRunMetadata(state *kind.State, own map[string]any) map[string]any {
 	content := maps.Clone(state.Content)
 	if state.TellsTime {
@@ -62,7 +62,7 @@ func (s *Server) withRunMetadata(state *kind.State, own map[string]any) map[stri
 	return content
 }
 
-// timed fills in the present time where rules want it.
+// withCurrentTime returns a copy of v with each kind.Now placeholder replaced by the current time.
 func (s *Server) withCurrentTime(v any) any {
 	switch x := v.(type) {
 	case map[string]any:

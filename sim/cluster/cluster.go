@@ -16,18 +16,18 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cluster/volumes"
 )
 
-// StandIns are those for the parts that every cluster has.
+// StandIns returns the fakes and controllers for the components that every cluster has.
 func StandIns() []standin.Definition {
 	light := []standin.Definition{scheduler.StandIn, kubelet.StandIn, podgc.StandIn, garbage.StandIn, volumes.StandIn, volumes.Protection,
 		workloadsStandIn, namespacesStandIn, quotasStandIn, nodes.StandIn}
 	return append(light, controllers.StandIns()...)
 }
 
-// A Cluster is the stand-ins of one run.
+// A Cluster holds the fakes of one run.
 type Cluster struct {
 	site     *standin.Site
 	settings map[string]string
-	// running are those that play along, in the order of their start.
+	// running lists the fakes in the order in which they started.
 	running []*running
 }
 
@@ -36,9 +36,8 @@ type running struct {
 	process standin.Process
 }
 
-// New starts those of the stand-ins that are named. Their caches fill from what
-// host.API holds by then and later. It fails for an unknown name, for a wrong value
-// of a setting, and if the server does not serve a kind that a stand-in watches.
+// New starts the named fakes. Their caches are filled from host.API. It fails for an unknown name,
+// for an invalid setting, and if the server does not serve a kind that a fake watches.
 func New(host standin.Host, all []standin.Definition, names []string, settings map[string]string) (*Cluster, error) {
 	c := &Cluster{site: &standin.Site{Host: host}, settings: settings}
 	for _, name := range names {
@@ -61,13 +60,13 @@ func New(host standin.Host, all []standin.Definition, names []string, settings m
 	return c, nil
 }
 
-// InOrder are stand-ins in the order of their start: a run must not depend on the
-// order in which a story names them.
+// InOrder sorts fakes into their start order. A run must not depend on the order in which a
+// scenario lists them.
 func InOrder(all []standin.Definition) []standin.Definition {
 	return slices.SortedStableFunc(slices.Values(all), func(a, b standin.Definition) int { return cmp.Compare(a.Stage, b.Stage) })
 }
 
-// Names are the names of stand-ins, sorted.
+// Names returns the sorted names of the fakes.
 func Names(all []standin.Definition) []string {
 	var names []string
 	for _, d := range all {
@@ -84,8 +83,8 @@ func (c *Cluster) start(r *running) (err error) {
 	return nil
 }
 
-// Crash kills a stand-in's process, given by the name in decision points: it
-// forgets everything and stays down.
+// Crash kills a fake's process, given by its name in decision points. The process loses its state
+// and stays down.
 func (c *Cluster) Crash(process string) error {
 	r, err := c.find(process)
 	if err != nil {
@@ -95,8 +94,7 @@ func (c *Cluster) Crash(process string) error {
 	return nil
 }
 
-// Restart is Crash, and then a start with empty caches: every object is seen as
-// new.
+// Restart crashes a process and starts it again with empty caches, so it sees every object as new.
 func (c *Cluster) Restart(process string) error {
 	r, err := c.find(process)
 	if err != nil {
@@ -106,7 +104,8 @@ func (c *Cluster) Restart(process string) error {
 	return c.start(r)
 }
 
-// find finds a process that can be killed.
+// find returns a process that can be killed. Its error is part of run hashes and must not be
+// reworded.
 func (c *Cluster) find(process string) (*running, error) {
 	var can []string
 	for _, r := range c.running {
@@ -121,7 +120,7 @@ func (c *Cluster) find(process string) (*running, error) {
 	return nil, fmt.Errorf("no stand-in process %q that can be killed: in this run there are %s", process, cmp.Or(strings.Join(can, ", "), "none"))
 }
 
-// Stop kills all stand-ins.
+// Stop kills all fakes.
 func (c *Cluster) Stop() {
 	for _, r := range c.running {
 		r.process.Stop()

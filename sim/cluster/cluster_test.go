@@ -51,9 +51,9 @@ func TestNewErrors(t *testing.T) {
 	}
 }
 
-// TestNewWithoutKinds: every stand-in that watches kinds needs them to be served.
+// TestNewWithoutKinds checks that a fake fails to start if a kind that it watches is not served.
 func TestNewWithoutKinds(t *testing.T) {
-	for _, name := range names[1:] { // the first one watches none
+	for _, name := range names[1:] { // the garbage collector watches no particular kind
 		s := clustertest.New(t, nil)
 		s.API = apiserver.New(apiserver.Options{Resources: []apiserver.Resource{}})
 		_, err := cluster.New(s.Host(), cluster.StandIns(), []string{name}, nil)
@@ -98,7 +98,7 @@ func TestSettings(t *testing.T) {
 	}
 }
 
-// start starts stand-ins around a pod that is to be placed.
+// start starts the fakes with one node and one unscheduled pod.
 func start(t *testing.T, names []string) (*clustertest.Stage, *cluster.Cluster) {
 	t.Helper()
 	s := clustertest.New(t, nil)
@@ -114,8 +114,8 @@ func phase(s *clustertest.Stage) string {
 	return standin.String(s.Object("Pod", "default/web"), "status", "phase")
 }
 
-// TestCrash: what lives on nodes cannot be killed; a scheduler that is down places
-// nothing, and one that starts again does.
+// TestCrash checks that node components cannot be killed, and that pods are scheduled only after a
+// crashed scheduler restarts.
 func TestCrash(t *testing.T) {
 	s, c := start(t, names)
 	for _, kill := range []func(string) error{c.Crash, c.Restart} {
@@ -140,10 +140,10 @@ func TestCrash(t *testing.T) {
 	}
 }
 
-// TestStop: a cluster that is stopped does nothing more.
+// TestStop checks that a stopped cluster takes no more steps.
 func TestStop(t *testing.T) {
 	s, c := start(t, names)
-	s.Engine.Advance(time.Second) // the containers are being started
+	s.Engine.Advance(time.Second) // the containers are starting
 	c.Stop()
 	before := len(s.Steps())
 	s.Engine.Advance(time.Hour)
@@ -152,7 +152,7 @@ func TestStop(t *testing.T) {
 	}
 }
 
-// TestOrderOfNames: a run does not depend on how its stand-ins are listed.
+// TestOrderOfNames checks that a run does not depend on the order in which its fakes are listed.
 func TestOrderOfNames(t *testing.T) {
 	backwards := slices.Clone(names)
 	slices.Reverse(backwards)

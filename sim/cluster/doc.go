@@ -1,5 +1,5 @@
-// Package cluster starts the stand-ins of a run: the programs of a cluster that play
-// along with the controllers under test. Those that every cluster has are in the
-// folders below it; others are given by whoever starts the run. To add one, write
-// its folder with package standin, and list its StandIn.
+// Package cluster starts the fakes of a run: simulated cluster components that run alongside the
+// controllers under test. In Go names a fake is called a StandIn. The subpackages hold the fakes
+// that every cluster has, and the caller can supply more. To add one, write a package based on
+// package standin and list its definition in StandIns.
 package cluster

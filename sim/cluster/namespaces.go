@@ -12,23 +12,23 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// namespaces stand for the namespace controller: a namespace that is deleted goes when
-// nothing is in it any more.
+// namespaces fakes the namespace controller: it empties a deleted namespace and then finalizes it.
 type namespaces struct {
 	*standin.StandIn
 	server namespaceContents
 	queue  *standin.Queue
 }
 
-// A territory is an API server that knows what is in a namespace: the simulated one.
+// namespaceContents is an API server that can list everything in a namespace, as the simulated one
+// can.
 type namespaceContents interface {
 	Inside(namespace string) []engine.Ref
 }
 
 const namespaceKind = "Namespace"
 
-// lookAgain is how long the controller leaves what it deleted alone, if finalizers or pods
-// need their time: half of the 30 s that pods have, and a second.
+// recheckInterval is how long the controller waits for finalizers and terminating pods: half the
+// default pod grace period of 30 s, plus one second.
 const recheckInterval = 16 * time.Second
 
 var namespacesStandIn = standin.Define(standin.Definition{Name: "namespaces", Process: "namespace-controller", Stage: standin.ControlPlane},
@@ -48,7 +48,7 @@ func newNamespaces(s *standin.Site, _ struct{}) (standin.Process, error) {
 	})
 }
 
-// empty deletes what is in a namespace, and lets it go when that is gone.
+// reconcile deletes the contents of a terminating namespace, and finalizes it once it is empty.
 func (n *namespaces) reconcile(name string) standin.Plan {
 	ref := engine.Ref{Kind: namespaceKind, Name: name}
 	o, err := n.API.Get(ref)
@@ -73,7 +73,8 @@ func (n *namespaces) reconcile(name string) standin.Plan {
 	}}
 }
 
-// explain writes into a namespace's status what is left in it, and which finalizers hold that.
+// reportRemaining writes the remaining resources and their finalizers to the namespace's
+// conditions.
 func (n *namespaces) reportRemaining(ref engine.Ref, uid string, left []engine.Ref) standin.Write {
 	kinds, finalizers := map[string]int{}, map[string]int{}
 	for _, inside := range left {
@@ -103,7 +104,8 @@ func (n *namespaces) reportRemaining(ref engine.Ref, uid string, left []engine.R
 	})
 }
 
-// remaining is a condition about what is left, with how much there is of it.
+// remaining returns the type, status, reason and message of a condition that counts the remaining
+// items.
 func remaining(kind string, all map[string]int, some, begins, each, none, nothing string) [4]string {
 	if len(all) == 0 {
 		return [4]string{kind, "False", none, nothing}
@@ -120,7 +122,7 @@ func (n *namespaces) isDeleting(ref engine.Ref) bool {
 	return err != nil || standin.Field(o.Content(), "metadata", "deletionTimestamp") != nil
 }
 
-// release takes the controller's finalizer away, which is in a namespace's spec.
+// finalize removes the "kubernetes" finalizer from the namespace's spec.
 func (n *namespaces) finalize(ref engine.Ref) standin.Write {
 	return standin.Write{Verb: "update", Ref: ref, Detail: "finalize", Do: func() (*apiserver.Object, error) {
 		o, err := n.API.Get(ref)

@@ -10,8 +10,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// quotas stand for the quota controller, which says in the status of a ResourceQuota what
-// it limits, and how much of that is used. Without it a quota limits nothing.
+// quotas fakes the quota controller, which writes a ResourceQuota's limits and usage to its status.
+// Without it, a quota limits nothing.
 type quotas struct {
 	*standin.StandIn
 	server quotaCounter
@@ -19,7 +19,7 @@ type quotas struct {
 	all    map[string][]engine.Ref // by namespace
 }
 
-// A counting server knows what objects count for in quotas: the simulated one.
+// A quotaCounter is an API server that can compute quota usage, as the simulated one can.
 type quotaCounter interface {
 	Observe(f func(engine.Change))
 	Recount(quota engine.Ref) error
@@ -44,8 +44,8 @@ func newQuotas(s *standin.Site, _ struct{}) (standin.Process, error) {
 	return q, nil
 }
 
-// seen counts again where a quota was written, or less of something is there. What comes is
-// counted by the API server.
+// onChange queues a recount when a quota changes, an object is deleted, or a pod finishes. The API
+// server itself counts new objects.
 func (q *quotas) onChange(c engine.Change) {
 	if c.Ref.Kind == quotaKind {
 		q.onQuotaChange(c)
@@ -69,7 +69,7 @@ func (q *quotas) onQuotaChange(c engine.Change) {
 	}
 }
 
-// ended says that a pod needs nothing any more.
+// isFinishedPod reports whether r is a pod that has succeeded or failed.
 func isFinishedPod(r engine.Revision) bool {
 	phase := standin.String(r.Content(), "status", "phase")
 	return r.Ref().Kind == standin.KindPod && (phase == "Succeeded" || phase == "Failed")

@@ -11,8 +11,8 @@ import (
 //go:embed working.yaml
 var defaultObjects string
 
-// Working is a cluster that works by itself: the names of its stand-ins and programs, and
-// the objects that it has, unless a story brings its own of their kind.
+// Working describes a complete working cluster. It returns the names of its fakes and programs, and
+// its default objects. A scenario's own objects of a kind replace the defaults of that kind.
 func Working() (standIns []string, objects []map[string]any) {
 	for document := range strings.SplitSeq(defaultObjects, "\n---\n") {
 		var object map[string]any
@@ -21,6 +21,6 @@ func Working() (standIns []string, objects []map[string]any) {
 		}
 		objects = append(objects, object)
 	}
-	// Workloads have real controllers here, which make pods.
+	// Omit the workloads fake: this cluster has the real controllers, which create pods.
 	return slices.DeleteFunc(Names(StandIns()), func(name string) bool { return name == workloadsStandIn.Name }), objects
 }

@@ -10,9 +10,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// workloads stand for the controllers of Deployments, StatefulSets, DaemonSets and Jobs,
-// as far as an operator waits for what they say: each is ready some time after it was
-// written. There are no pods.
+// workloads fakes the controllers of Deployments, StatefulSets, DaemonSets and Jobs for operators
+// that only wait for their status. Each workload becomes ready some time after it is written. No
+// pods are created.
 type workloads struct {
 	*standin.StandIn
 	latency time.Duration
@@ -25,7 +25,7 @@ type workloadOptions struct {
 var workloadsStandIn = standin.Define(standin.Definition{Name: "workloads", Process: "workload-controller", Stage: standin.ControlPlane},
 	workloadOptions{Latency: latency.Workload}, newWorkloads)
 
-// ready gives the status of a workload that has all that it wants, by its kind.
+// readyStatus holds, by kind, a function that returns the status of a fully ready workload.
 var readyStatus = map[string]func(o *standin.Meta, now time.Time) map[string]any{
 	"Deployment": func(o *standin.Meta, now time.Time) map[string]any {
 		return replicas(o, now, "replicas", "updatedReplicas", "readyReplicas", "availableReplicas")
@@ -96,7 +96,8 @@ func (w *workloads) watch(kind string) error {
 	return nil
 }
 
-// isReady says that nothing was written since the status was.
+// isReady reports whether the status is up to date with the workload's generation. A Job is up to
+// date if it is complete or suspended.
 func isReady(o *standin.Meta) bool {
 	if o.Ref.Kind == "Job" {
 		return standin.Condition(o.Content(), "Complete") != nil || standin.Bool(o.Content(), "spec", "suspend")

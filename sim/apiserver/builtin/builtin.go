@@ -1,8 +1,7 @@
-// Package builtin has the kinds of a kube-apiserver without extensions, with its own
-// code for what it does with them. It is the one place that knows the Go packages of
-// k8s.io/kubernetes, which promise nothing from release to release: what each kind is
-// called is data, recorded from a real server by hack/discovery.sh, and what is done
-// with it is one line of a table.
+// Package builtin provides the built-in kinds of kube-apiserver, with Kubernetes' own strategies
+// for them. It isolates the API server's use of k8s.io/kubernetes, whose Go API can change in every
+// release. The names of the kinds are data that hack/discovery.sh records from a real server, and
+// the strategies of each kind are one line of a table.
 package builtin
 
 import (
@@ -23,19 +22,19 @@ import (
 	"k8s.io/kubernetes/pkg/registry/admissionregistration/resolver"
 )
 
-// strategies are the rules of one kind.
+// strategies holds the registry strategies of one kind.
 type strategies struct {
 	main           rest.RESTCreateUpdateStrategy
 	subresources   subresources
-	returnsDeleted bool // DELETE answers with the object
+	returnsDeleted bool // DELETE returns the object
 	allocate       func(ctx context.Context, object, old runtime.Object, taken []string) error
 }
 
 type subresources = map[string]rest.RESTUpdateStrategy
 
-// Scheme knows all kinds: those that a kube-apiserver delegates to its extension and
-// aggregation servers too. Their rules allow privileged containers, as each installer of
-// clusters has it: agents on nodes need them.
+// Scheme has all built-in kinds, including those of the extension and aggregation servers.
+// Validation allows privileged containers, as every cluster installer configures, because node
+// agents need them.
 var Scheme = func() *runtime.Scheme {
 	capabilities.Setup(true, 0)
 	apiextensions.Install(legacyscheme.Scheme)
@@ -43,13 +42,13 @@ var Scheme = func() *runtime.Scheme {
 	return legacyscheme.Scheme
 }()
 
-// What strategies ask of a server beside the objects.
+// anyKind resolves every kind to a resource, for strategies that need a resolver.
 
 var anyKind = resolver.ResourceResolverFunc(func(gvk schema.GroupVersionKind) (schema.GroupVersionResource, error) {
 	return gvk.GroupVersion().WithResource(gvk.Kind), nil
 })
 
-// Allow lets everybody do everything.
+// Allow is an authorizer that allows every request.
 type Allow struct{}
 
 // Authorize implements authorizer.UnconditionalAuthorizer.

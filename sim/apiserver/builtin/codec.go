@@ -14,7 +14,7 @@ type codec schema.GroupVersionKind
 
 func (c codec) gvk() schema.GroupVersionKind { return schema.GroupVersionKind(c) }
 
-// New makes an empty object of a built-in kind.
+// New returns an empty object of a built-in kind.
 func New(gvk schema.GroupVersionKind) runtime.Object {
 	object, err := Scheme.New(gvk)
 	if err != nil {
@@ -30,7 +30,8 @@ func (c codec) Decode(content map[string]any) (runtime.Object, error) {
 		return nil, err
 	}
 	Scheme.Default(object)
-	// A Job's labels are those of its pods: one map, in which its strategy writes more.
+	// The unsafe conversion keeps maps shared. A Job's labels and those of its pod template are one
+	// map, to which the Job strategy adds more.
 	return Scheme.UnsafeConvertToVersion(object, runtime.InternalGroupVersioner)
 }
 
@@ -40,7 +41,7 @@ func (c codec) Encode(object runtime.Object) (map[string]any, error) {
 	if err != nil {
 		return nil, err
 	}
-	Scheme.Default(versioned) // as whoever reads it from a storage
+	Scheme.Default(versioned) // as a read from storage does
 	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(versioned)
 	if err != nil {
 		return nil, err
@@ -49,7 +50,7 @@ func (c codec) Encode(object runtime.Object) (map[string]any, error) {
 	return content, nil
 }
 
-// newView serves objects of one version in another.
+// newView returns a view that serves objects of the storage version in another version.
 func newView(stored, shown schema.GroupVersionKind) kind.View {
 	return kind.View{Group: shown.Group, Version: shown.Version, New: func() runtime.Object { return New(shown) }, In: convert(shown, stored), Out: convert(stored, shown)}
 }
@@ -68,7 +69,7 @@ func convert(from, to schema.GroupVersionKind) func(map[string]any) (map[string]
 func (c codec) Odd(text []byte) []string {
 	odd, err := json.UnmarshalStrict(text, New(c.gvk()))
 	if err != nil {
-		return nil // it is refused for that
+		return nil // decoding rejects the object with this error
 	}
 	var all []string
 	for _, o := range odd {

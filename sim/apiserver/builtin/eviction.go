@@ -16,8 +16,8 @@ import (
 	pods "k8s.io/kubernetes/pkg/registry/core/pod/storage"
 )
 
-// MayEvict asks Kubernetes' storage of pods whether budgets let a pod go. It gives the one that pays
-// for that, if any, with its new status.
+// MayEvict runs Kubernetes' eviction code to check whether the budgets allow evicting a pod. It
+// returns the budget that was charged, if any, with its new status.
 func MayEvict(decoded runtime.Object, all []policyv1.PodDisruptionBudget) (*policyv1.PodDisruptionBudget, error) {
 	pod, asked := decoded.(*api.Pod), &budgets{all: all}
 	rest, err := pods.NewStorage(restOptions(singlePodStorage{pod: pod}), nil, nil, asked, nil)
@@ -35,7 +35,8 @@ func MayEvict(decoded runtime.Object, all []policyv1.PodDisruptionBudget) (*poli
 	return nil, err
 }
 
-// errGranted ends an eviction at its first write to the pod: the rest would go by the wall clock.
+// errEvictionAllowed aborts the eviction at its first write to the pod, because the remaining steps
+// use the wall clock.
 var errEvictionAllowed = errors.New("the pod may go")
 
 type singlePodStorage struct {

@@ -36,7 +36,7 @@ import (
 	inuse "k8s.io/kubernetes/plugin/pkg/admission/storage/storageobjectinuseprotection"
 )
 
-// plugins are kube-apiserver's for admission.
+// plugins registers the supported admission plugins of kube-apiserver.
 var plugins = sync.OnceValue(func() *admission.Plugins {
 	all := admission.NewPlugins()
 	for _, register := range []func(*admission.Plugins){lifecycle.Register, limitranger.Register, serviceaccount.Register, podsecurity.Register,
@@ -46,7 +46,8 @@ var plugins = sync.OnceValue(func() *admission.Plugins {
 	return all
 })
 
-// Admit has plug-ins change a write, or judge it, in a cluster that has some objects and no others.
+// Admit runs the named admission plugins on a write: the mutating phase if changing is set,
+// otherwise the validating phase. The plugins see a cluster that contains only the given objects.
 func Admit(ctx context.Context, names []string, objects []any, write admission.Attributes, changing bool) (err error) {
 	chain := make([]admission.Interface, len(names))
 	for i, name := range names {
@@ -60,7 +61,8 @@ func Admit(ctx context.Context, names []string, objects []any, write admission.A
 	return admission.NewChainHandler(chain...).Validate(ctx, write, nil)
 }
 
-// A shelf is a factory of informers that nobody runs.
+// staticInformers is an informer factory over a fixed list of objects. Its informers are never
+// started.
 type staticInformers struct {
 	informers.SharedInformerFactory
 	objects []any
@@ -78,11 +80,12 @@ func (s staticInformers) Initialize(plugin admission.Interface) {
 		wants.SetExternalKubeClientSet(client())
 	}
 	if accounts, ok := plugin.(*serviceaccount.Plugin); ok {
-		accounts.MountServiceAccountToken = false // chance would name its volume
+		accounts.MountServiceAccountToken = false // the token volume would get a random name
 	}
 }
 
-// client is whom plug-ins ask for what their cache does not have: it is not there.
+// client returns a clientset that answers every request with 404. Plugins use it after a cache
+// miss.
 var client = sync.OnceValue(func() kubernetes.Interface {
 	return kubernetes.NewForConfigOrDie(&rest.Config{Transport: notFoundTransport{}, QPS: -1})
 })
@@ -112,7 +115,8 @@ type staticInformer struct {
 func (staticInformer) HasSynced() bool             { return true }
 func (f staticInformer) GetIndexer() cache.Indexer { return f.has }
 
-// A listing is a cache that keeps the order of its objects, which are of one namespace.
+// A staticIndexer is a cache that lists its objects in a fixed order. They are all in one
+// namespace.
 type staticIndexer struct {
 	cache.Indexer
 	of      runtime.Object
@@ -128,7 +132,7 @@ func (l staticIndexer) GetByKey(key string) (any, bool, error) {
 			return o, err == nil, err
 		}
 	}
-	if _, ok := l.of.(*corev1.ServiceAccount); ok { // told of a mere miss, its plug-in draws a random number and sleeps
+	if _, ok := l.of.(*corev1.ServiceAccount); ok { // on a plain miss, the ServiceAccount plugin sleeps for a random time
 		return nil, false, fmt.Errorf("serviceaccount %q not found", path.Base(key))
 	}
 	return nil, false, nil

@@ -8,7 +8,8 @@ import (
 	"k8s.io/kubernetes/plugin/pkg/auth/authorizer/rbac/bootstrappolicy"
 )
 
-// Policy gives the roles, or their bindings, that a kube-apiserver begins with, in any order.
+// Policy returns kube-apiserver's bootstrap roles or role bindings of one kind, in no particular
+// order.
 func Policy(kind string) []runtime.Object {
 	switch kind {
 	case "ClusterRole":

@@ -13,15 +13,14 @@ import (
 	"k8s.io/kubernetes/pkg/printers/storage"
 )
 
-// A printer makes the rows that kubectl shows of a kind.
+// A printer produces the table rows that kubectl shows for a kind.
 type printer schema.GroupResource
 
 var columns = sync.OnceValue(func() rest.TableConvertor {
 	return storage.TableConvertor{TableGenerator: printers.NewTableGenerator().With(internalversion.AddHandlers)}
 })
 
-// ConvertToTable implements rest.TableConvertor. Of a kind without columns of its own
-// there are name and age.
+// ConvertToTable implements rest.TableConvertor. A kind without its own columns gets name and age.
 func (p printer) ConvertToTable(ctx context.Context, object, options runtime.Object) (*metav1.Table, error) {
 	if table, err := columns().ConvertToTable(ctx, object, options); err == nil {
 		return table, nil

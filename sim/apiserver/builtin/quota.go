@@ -9,8 +9,7 @@ import (
 	"k8s.io/kubernetes/pkg/quota/v1/evaluator/core"
 )
 
-// Quota measures what objects of a resource count for in a ResourceQuota; nil means
-// nothing.
+// Quota returns the ResourceQuota evaluator of a resource, or nil if quotas do not count it.
 func Quota(gr schema.GroupResource) quota.Evaluator {
 	if gr.Resource == "events" {
 		return nil
@@ -23,7 +22,7 @@ func Quota(gr schema.GroupResource) quota.Evaluator {
 
 var evaluators = sync.OnceValue(func() quota.Registry {
 	all, err := core.NewEvaluators(nil, nil, func(r schema.GroupVersionResource) bool {
-		return r.Resource != "resourceclaims" // which are counted with the help of informers
+		return r.Resource != "resourceclaims" // their evaluator needs informers
 	})
 	if err != nil {
 		panic("builtin: " + err.Error())

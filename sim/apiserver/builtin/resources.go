@@ -21,13 +21,13 @@ import (
 //go:embed discovery.json
 var recorded []byte
 
-// Resources are the kinds that are stored.
+// Resources returns the built-in kinds that are stored.
 func Resources() []kind.Resource { return slices.Clone(all().stored) }
 
-// Requests are the kinds that are only sent: bindings and reviews.
+// Requests returns the kinds that are accepted in requests but never stored: bindings and reviews.
 func Requests() []kind.Resource { return slices.Clone(all().requestOnly) }
 
-// Versions are all that are served, in the order in which discovery lists them.
+// Versions returns the served group versions in discovery order.
 func Versions() []schema.GroupVersion { return all().versions }
 
 type kinds struct {
@@ -54,13 +54,13 @@ var all = sync.OnceValue(func() kinds {
 	return k
 })
 
-// scale is where all built-in kinds have their replicas.
+// scale holds the paths of the scale subresource, which are the same for all built-in kinds.
 var scale = apiextensionsv1.CustomResourceSubresourceScale{
 	SpecReplicasPath: ".spec.replicas", StatusReplicasPath: ".status.replicas", LabelSelectorPath: new(".spec.selector"),
 }
 
-// sameObjects are the groups whose objects are those of another one: the version
-// that comes first in the recording is the one that is stored.
+// storageAliases maps a resource to another one that holds the same objects. The version that comes
+// first in discovery.json is the storage version.
 var storageAliases = map[schema.GroupResource]schema.GroupResource{
 	{Group: "events.k8s.io", Resource: "events"}: {Resource: "events"},
 }
@@ -116,8 +116,8 @@ func newResource(gv schema.GroupVersion, r metav1.APIResource) kind.Resource {
 
 var types = sync.OnceValue(func() managedfields.TypeConverter { return applyconfigurations.NewTypeConverter(Scheme) })
 
-// typesOf gives the types of server-side apply. Those of the kinds that a
-// kube-apiserver delegates are in no Go package: they are deduced.
+// typesOf returns the type converter for server-side apply. No Go package has the schemas of the
+// extension and aggregation kinds, so those are deduced.
 func typesOf(gv schema.GroupVersion) func() managedfields.TypeConverter {
 	if clientgo.Scheme.IsVersionRegistered(gv) {
 		return types
@@ -125,8 +125,8 @@ func typesOf(gv schema.GroupVersion) func() managedfields.TypeConverter {
 	return managedfields.NewDeducedTypeConverter
 }
 
-// fields are the selectors whose value is not where their name says, or not empty
-// where it is left out.
+// fields lists the field selectors whose path differs from their name, or whose value for a missing
+// field is not "".
 var fields = map[string]kind.Field{
 	"source":             {Path: "source.component"},
 	"spec.hostNetwork":   {Path: "spec.hostNetwork", Zero: "false"},

@@ -19,8 +19,8 @@ import (
 	services "k8s.io/kubernetes/pkg/registry/core/service/storage"
 )
 
-// allocate gives a Service its addresses and ports, by the code of Kubernetes'
-// storage of Services. That gets no store: which are taken, it is told.
+// allocate assigns a Service's cluster IPs and node ports with Kubernetes' Service registry code.
+// That code gets no storage; taken lists the values in use.
 func allocate(ctx context.Context, service, old runtime.Object, taken []string) error {
 	given := &allocations{taken: slices.Clone(taken)}
 	rest, _, _, err := services.NewREST(restOptions(nil), api.IPv4Protocol,
@@ -44,7 +44,7 @@ func restOptions(store storage.Interface) generic.RESTOptions {
 		}}
 }
 
-// handedOut are addresses and ports that Services have.
+// allocations holds the IPs and ports that Services use.
 type allocations struct{ taken []string }
 
 func (h *allocations) take(what string) bool {
@@ -55,9 +55,8 @@ func (h *allocations) take(what string) bool {
 	return true
 }
 
-// addresses hands out the lowest free one from 10.0.0.2 on: the first is that of the
-// API server. Whoever asks for an address gets it from any range, as stories come
-// from clusters with ranges of their own.
+// ipAllocator assigns the lowest free IP from 10.0.0.2; 10.0.0.1 is the API server's. It accepts a
+// requested IP from any range, because scenarios come from clusters with different service CIDRs.
 type ipAllocator struct {
 	ipallocator.Interface
 	*allocations
@@ -81,7 +80,7 @@ func (a ipAllocator) AllocateNext() (net.IP, error) {
 
 func (ipAllocator) Release(net.IP) error { return nil }
 
-// ports hands out the lowest free one of the nodes.
+// portAllocator assigns the lowest free node port.
 type portAllocator struct {
 	portallocator.Interface
 	*allocations

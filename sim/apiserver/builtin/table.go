@@ -66,7 +66,7 @@ import (
 	"k8s.io/kubernetes/pkg/registry/storagemigration/storagemigration"
 	"k8s.io/utils/clock"
 
-	// Each of them adds the kinds of a group to the scheme, with their defaults.
+	// Each of these packages adds the kinds and defaults of one API group to the scheme.
 	_ "k8s.io/kubernetes/pkg/apis/admissionregistration/install"
 	_ "k8s.io/kubernetes/pkg/apis/apps/install"
 	_ "k8s.io/kubernetes/pkg/apis/authentication/install"
@@ -89,8 +89,8 @@ import (
 	_ "k8s.io/kubernetes/pkg/apis/storagemigration/install"
 )
 
-// table has the rules of each built-in kind, by the name of its resource. What is
-// served beyond it (bindings, reviews) is not stored.
+// table holds the strategies of each built-in kind by resource. Served resources that it does not
+// list (bindings, reviews) are not stored.
 var table = map[schema.GroupResource]strategies{
 	{Resource: "configmaps"}:             {main: configmap.Strategy},
 	{Resource: "endpoints"}:              {main: endpoint.Strategy},

@@ -16,12 +16,12 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 )
 
-// A codec completes content by the schema of its version, if it has one.
+// A codec defaults and prunes content with the schema of its version, if there is one.
 type codec struct {
 	gvk       schema.GroupVersionKind
 	schema    *structuralschema.Structural
 	goType    func() runtime.Object // the Go type that content must fit, if any
-	schemaErr error                 // why nothing can be decoded
+	schemaErr error                 // if set, every Decode fails with it
 }
 
 func (c codec) decodeError(err error) error {

@@ -1,5 +1,5 @@
-// Package crd makes kinds of CustomResourceDefinitions: what they are called, and
-// their rules, all by the real server's own libraries.
+// Package crd builds kinds from CRDs: their names, defaulting and validation. It uses the libraries
+// of the real server.
 package crd
 
 import (
@@ -22,32 +22,32 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 )
 
-// definitions are the rules for the definitions themselves: they refuse schemas that
-// are not structural and CEL rules that do not compile or cost too much.
+// crdRules returns the rules for CRD objects themselves. They reject non-structural schemas, and
+// CEL rules that do not compile or are too expensive.
 var crdRules = sync.OnceValue(func() *kind.Rules {
 	all := builtin.Resources()
 	return all[slices.IndexFunc(all, func(r kind.Resource) bool { return r.Kind == "CustomResourceDefinition" })].Rules
 })
 
-// made are the kinds made so far, by the state of their definition: compiling a
-// schema takes much longer than a run.
-var kindCache sync.Map // of the ID of a kind.State to kind.Resource
+// kindCache caches kinds by the state of their CRD, because compiling a schema takes much longer
+// than a run.
+var kindCache sync.Map // kind.State.ID -> kind.Resource
 
-// Define gives the kind that a definition is of. Its stored version is the one that
-// objects are kept in; all others that are served are views of it.
+// Define returns the kind that a CRD defines. Objects are kept in the storage version, and the
+// other served versions become views.
 func Define(content map[string]any) (kind.Resource, error) {
 	r, _, err := define(content)
 	return r, err
 }
 
-// maxSize is the most that a real server takes in one request.
+// maxSize is a real server's limit for the size of a request.
 const maxSize = 3 << 20
 
-// define also gives the definition with its defaults.
+// define is Define, and also returns the CRD with its defaults.
 func define(content map[string]any) (kind.Resource, map[string]any, error) {
 	meta, _ := content["metadata"].(map[string]any)
 	known := map[string]any{"name": meta["name"], "uid": "any"}
-	for _, part := range []string{"annotations", "labels"} { // groups of k8s.io need an approval there
+	for _, part := range []string{"annotations", "labels"} { // groups under k8s.io need an approval annotation
 		if meta[part] != nil {
 			known[part] = meta[part]
 		}
@@ -79,8 +79,8 @@ type (
 	version    = apiextensionsv1.CustomResourceDefinitionVersion
 )
 
-// resourceOf needs d without its schemas; whole gives it with them, when an object
-// of the kind is first written or described.
+// resourceOf builds a kind from d, which may lack its schemas. whole returns the CRD with schemas;
+// it is called when the kind is first written or its OpenAPI document is needed.
 func resourceOf(d *definition, whole func() (*definition, error)) (kind.Resource, error) {
 	served := slices.DeleteFunc(slices.Clone(d.Spec.Versions), func(v version) bool { return !v.Served })
 	if len(served) == 0 {
@@ -115,7 +115,7 @@ func resourceOf(d *definition, whole func() (*definition, error)) (kind.Resource
 	return r, nil
 }
 
-// shown is a definition as an object that a server has accepted.
+// acceptedCRD returns the CRD as an object, with the status of an established CRD.
 func acceptedCRD(whole func() (*definition, error)) map[string]any {
 	d, err := whole()
 	if err != nil {
@@ -139,7 +139,7 @@ func acceptedCRD(whole func() (*definition, error)) map[string]any {
 	return content
 }
 
-// describe adds what follows from the columns and the subresources.
+// describe sets the kind's printer columns and scale subresource.
 func describe(r *kind.Resource, v *version) (err error) {
 	if len(v.AdditionalPrinterColumns) == 0 {
 		v.AdditionalPrinterColumns = []apiextensionsv1.CustomResourceColumnDefinition{{Name: "Age", Type: "date",
@@ -155,7 +155,7 @@ func describe(r *kind.Resource, v *version) (err error) {
 	return nil
 }
 
-// newView serves a kind in another version: without a webhook, only its name differs.
+// newView serves a kind in another version. Without a conversion webhook, only apiVersion changes.
 func newView(d *definition, stored schema.GroupVersionKind, version string) kind.View {
 	kept, shown := stored.GroupVersion().String(), schema.GroupVersion{Group: stored.Group, Version: version}.String()
 	rename := func(from, to string) func(map[string]any) (map[string]any, error) {
@@ -189,8 +189,8 @@ func selectable(fields []apiextensionsv1.SelectableField) func(string) (kind.Fie
 	}
 }
 
-// Merge gives base with the schemas, the names and the subresources of defined,
-// which keep the Go types of base. Kinds that base lacks are appended.
+// Merge returns base with each kind replaced by its counterpart in defined, which supplies schemas,
+// names and subresources. The Go types of base are kept. Kinds that base lacks are appended.
 func Merge(base, defined []kind.Resource) []kind.Resource {
 	merged := slices.Clone(base)
 	for _, d := range defined {

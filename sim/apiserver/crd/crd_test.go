@@ -43,7 +43,7 @@ func TestRequests(t *testing.T) {
 	for _, tc := range []struct {
 		name, spec string
 		code       int
-		want       string // a part of the answer
+		want       string // a substring of the response
 	}{
 		{"defaults", `{}`, http.StatusCreated, `"spec":{"size":3}`},
 		{"unknown fields are dropped", `{"weight":1}`, http.StatusCreated, `"spec":{"size":3}`},
@@ -90,7 +90,7 @@ func TestFieldsOfVendors(t *testing.T) {
 	}
 }
 
-// kubectl of any age finds out what a kind is like.
+// TestOpenAPIDocuments checks that both old and new versions of kubectl can get a kind's schema.
 func TestDescribed(t *testing.T) {
 	resources, err := crd.Read([]byte(strings.Replace(widgets, "color: {", "free: {type: object, nullable: true, x-kubernetes-preserve-unknown-fields: true}\n              color: {", 1)))
 	if err != nil {

@@ -16,11 +16,12 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver/manifest"
 )
 
-// apiVersion is the only one of definitions since Kubernetes 1.22.
+// apiVersion is the only API version of CRDs since Kubernetes 1.22.
 const apiVersion = "apiextensions.k8s.io/v1"
 
-// Tidy is a definition without what a file of it would be refused for though its kind
-// can be served: for those of others, which the user cannot mend.
+// Tidy returns a copy of a CRD without unknown fields and with the current apiVersion. Load would
+// reject the original although its kind can be served. Tidy is for third-party CRDs, which the user
+// cannot fix.
 func Tidy(content map[string]any) (map[string]any, error) {
 	text, err := json.Marshal(content)
 	if err != nil {
@@ -37,8 +38,9 @@ func Tidy(content map[string]any) (map[string]any, error) {
 	return tidy, nil
 }
 
-// An inspection compares a definition with its Go type. A strict decoder would stop
-// at 100 fields, vendors' too, and not say in which item of a list a type is wrong.
+// An inspection holds the result of comparing a CRD with its Go type. A strict decoder would stop
+// after 100 unknown fields, counting vendor extensions, and would not report which list item has a
+// wrong type.
 type inspection struct {
 	unknown    []unknownField
 	typeErrors field.ErrorList
@@ -46,11 +48,11 @@ type inspection struct {
 
 type unknownField struct {
 	in   map[string]any
-	path *field.Path // of in
+	path *field.Path // the path of the map in
 	name string
 }
 
-// at is where the name of the field stands.
+// at returns the YAML node of the field's key.
 func (f unknownField) at(root *yaml.Node) *yaml.Node {
 	node := manifest.At(root, f.path.String())
 	for i := 0; i < len(node.Content); i += 2 {
@@ -66,7 +68,7 @@ func inspect(content map[string]any) (in inspection) {
 	return in
 }
 
-// shapes are what people call the types.
+// typeNames holds the names of Go kinds in error messages.
 var typeNames = map[reflect.Kind]string{reflect.Bool: "true or false", reflect.String: "a text", reflect.Slice: "a list",
 	reflect.Map: "a mapping", reflect.Struct: "a mapping", reflect.Int32: "a number", reflect.Int64: "a number", reflect.Float64: "a number"}
 
@@ -74,7 +76,8 @@ func (in *inspection) value(v any, t reflect.Type, path *field.Path) {
 	if t.Kind() == reflect.Pointer {
 		t = t.Elem()
 	}
-	// A real server is not strict in what decodes itself, as the items of a schema do.
+	// A real server does not decode strictly inside types with a custom unmarshaler, such as a
+	// schema's items.
 	if v == nil || t == reflect.TypeFor[[]byte]() || reflect.PointerTo(t).Implements(reflect.TypeFor[json.Unmarshaler]()) {
 		return
 	}
@@ -104,14 +107,14 @@ func (in *inspection) mapping(m map[string]any, t reflect.Type, path *field.Path
 	}
 }
 
-// isVendors says that a field is for somebody's own tools, as x-examples is.
+// isVendorExtension reports whether a field is an extension for other tools, such as x-examples.
 func isVendorExtension(name string) bool {
 	return strings.HasPrefix(name, "x-") && !strings.HasPrefix(name, "x-kubernetes-")
 }
 
-var structs sync.Map // of reflect.Type to what fieldsOf gives
+var structs sync.Map // caches fieldsOf by reflect.Type
 
-// fieldsOf are the types of a struct's fields, by their names in JSON.
+// fieldsOf returns the types of a struct's fields by JSON name.
 func fieldsOf(t reflect.Type) map[string]reflect.Type {
 	if known, ok := structs.Load(t); ok {
 		return known.(map[string]reflect.Type)

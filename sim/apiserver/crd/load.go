@@ -14,9 +14,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver/manifest"
 )
 
-// Load gives the kinds of all CRDs in files, and in the .yaml, .yml and .json files
-// below folders. Other objects may stand beside them. An error names all that is
-// wrong, each with its file, line and column; nothing is loaded then.
+// Load returns the kinds of all CRDs in the given files, and in the .yaml, .yml and .json files
+// under the given directories. It ignores other objects. If anything is invalid, Load returns no
+// kinds, and the error lists every problem with its file, line and column.
 func Load(paths ...string) ([]kind.Resource, error) {
 	var l loader
 	for _, path := range paths {
@@ -32,7 +32,7 @@ func Load(paths ...string) ([]kind.Resource, error) {
 	return l.result()
 }
 
-// Read gives the kinds of the CRDs in one YAML or JSON text.
+// Read returns the kinds of the CRDs in YAML or JSON text.
 func Read(text []byte) ([]kind.Resource, error) {
 	var l loader
 	if l.read("", text); l.seen() == 0 {
@@ -41,7 +41,8 @@ func Read(text []byte) ([]kind.Resource, error) {
 	return l.result()
 }
 
-// Skim gives the kinds in a text that can be served, if need be after Tidy.
+// Skim returns the kinds of the CRDs in text, tolerating the problems that Tidy removes. It returns
+// nil for any other problem.
 func Skim(text []byte) []kind.Resource {
 	var l loader
 	if l.read("", text); len(l.problems) > 0 {
@@ -52,26 +53,25 @@ func Skim(text []byte) []kind.Resource {
 
 type loader struct {
 	found        []kind.Resource
-	places       map[string]loadedCRD // by the names of the definitions
+	places       map[string]loadedCRD // by CRD name
 	patches      []patch
 	problems     []error
-	strictErrors []error // are refused too, but each kind is known in spite of them
+	strictErrors []error // rejected too, but they do not prevent building the kind
 }
 
 type loadedCRD struct {
 	kind  kind.Resource
-	place string // in its text, line:column
-	whole []byte // the definition as JSON
+	place string // line:column in the source text
+	whole []byte // the complete CRD as JSON
 }
 
-// A patch looks like a definition, but lacks most of it: kustomize makes it a part
-// of the whole one, which stands elsewhere.
+// A patch is a CRD object without spec.names: a kustomize patch for a complete CRD in another file.
 type patch struct {
 	file string
 	node *yaml.Node
 }
 
-// seen is how many definitions were met.
+// seen counts the CRDs encountered so far, valid or not.
 func (l *loader) seen() int { return len(l.found) + len(l.patches) + len(l.problems) }
 
 func (l *loader) result() ([]kind.Resource, error) {
@@ -104,7 +104,7 @@ func (l *loader) read(file string, text []byte) {
 func (l *loader) add(file string, d loadedCRD) {
 	name, here := d.kind.Plural+"."+d.kind.Group, strings.TrimPrefix(file+":"+d.place, ":")
 	if other, twice := l.places[name]; twice {
-		if !bytes.Equal(d.whole, other.whole) { // manifests of an installation repeat them
+		if !bytes.Equal(d.whole, other.whole) { // identical copies are fine: installation manifests repeat CRDs
 			l.problems = append(l.problems, fmt.Errorf("%s: the CustomResourceDefinition %s is defined twice, first and otherwise at %s: leave one out", here, name, other.place))
 		}
 		return
@@ -146,8 +146,8 @@ func (l *loader) parse(file string, text []byte) (all []loadedCRD) {
 	return all
 }
 
-// misread notes that a text is no YAML. Charts have many such files beside their
-// definitions.
+// reportSyntaxError records that a file is not valid YAML. It ignores Helm templates without a CRD,
+// since charts have many of them.
 func (l *loader) reportSyntaxError(file string, text []byte, err error) {
 	template := bytes.Contains(text, []byte("{{"))
 	switch {
@@ -172,19 +172,19 @@ func (l *loader) define(file string, node *yaml.Node) (loadedCRD, error) {
 	return loadedCRD{r, manifest.Place("", node), kind.AppendJSON(nil, whole)}, err
 }
 
-// noteFlaws notes what kubectl refuses before any rule is asked.
+// checkStrict records the errors for which kubectl rejects a CRD before validation.
 func (l *loader) checkStrict(file string, node *yaml.Node, content map[string]any, unknown []unknownField) {
 	if given, _ := content["apiVersion"].(string); given != apiVersion {
 		l.strictErrors = append(l.strictErrors, fmt.Errorf("%s: apiVersion: want %s, found %q: servers take no other since Kubernetes 1.22",
 			manifest.Place(file, manifest.At(node, "apiVersion")), apiVersion, given))
-		return // it has other fields
+		return // other versions have different fields
 	}
 	for _, f := range unknown {
 		l.strictErrors = append(l.strictErrors, fmt.Errorf("%s: unknown field %q: correct its name, or leave it out", manifest.Place(file, f.at(node)), f.path.Child(f.name)))
 	}
 }
 
-// refuse names each problem at its own place.
+// report records each cause of a validation error at the position of its field.
 func (l *loader) report(file string, node *yaml.Node, err error) {
 	status, ok := errors.AsType[*apierrors.StatusError](err)
 	if !ok || status.ErrStatus.Details == nil || len(status.ErrStatus.Details.Causes) == 0 {
@@ -197,7 +197,7 @@ func (l *loader) report(file string, node *yaml.Node, err error) {
 	}
 }
 
-// asWritten names fields as a definition has them: rules see what all versions have
-// in common above them.
+// externalFieldPaths maps field paths in validation errors to those in the file. Validation runs on
+// the internal type, which moves fields that all versions share to the top of the spec.
 var externalFieldPaths = strings.NewReplacer("spec.validation.", "spec.versions[0].schema.", "spec.subresources", "spec.versions[0].subresources",
 	"spec.additionalPrinterColumns", "spec.versions[0].additionalPrinterColumns")

@@ -12,29 +12,29 @@ import (
 	"time"
 )
 
-// To read, complete and check the definitions of some operators takes seconds. So
-// what was found good is kept in the user's cache, by the text that it is of: first
-// a line that tells of all definitions but their schemas, then each whole, which is
-// decoded when an object of its kind is first written.
+// Parsing, defaulting and validating the CRDs of some operators takes seconds, so valid CRDs are
+// cached in the user's cache directory, keyed by the hash of the source text. The first line of a
+// cache file lists the CRDs without their schemas. The complete CRDs follow, and each is decoded
+// only when an object of its kind is first written.
 
-// A note is an entry of the first line.
+// A cacheEntry describes one CRD in the first line of a cache file.
 type cacheEntry struct {
 	Place   string
 	Outline *definition
-	Size    int // of the whole definition
+	Size    int // length of the complete CRD in bytes
 }
 
-// worthIt is how long a text must be to be kept, and keepFor how long it is.
+// minCachedSize is the size of the smallest text that is cached, and cacheTTL how long it is kept.
 const (
 	minCachedSize = 2 << 10
 	cacheTTL      = 30 * 24 * time.Hour
 )
 
-// started is when the program did, for the age of files.
+// started is the start time of the program, used for the age of cache files.
 var started = time.Now() //nolint:forbidigo // nothing in a run depends on it
 
-// notes is the folder for what this program found good: another build may have
-// other rules. It is empty where there is none, and nothing is kept then.
+// cacheDir returns the cache directory of this binary; another build may validate differently. It
+// returns "" if there is none, which disables the cache.
 func cacheDir() string {
 	base, err := os.UserCacheDir()
 	program, err2 := os.Executable()
@@ -53,7 +53,7 @@ func cachePath(text []byte) string {
 	return filepath.Join(cacheDir(), hex.EncodeToString(sum[:16]))
 }
 
-// recall gives the definitions of a text, if it is known.
+// readCache returns the cached CRDs of a text, if any.
 func readCache(text []byte) (all []loadedCRD, known bool) {
 	if len(text) < minCachedSize || cacheDir() == "" {
 		return nil, false
@@ -79,7 +79,7 @@ func readCache(text []byte) (all []loadedCRD, known bool) {
 	return all, true
 }
 
-// remember keeps the definitions of a text. Nothing is lost where that fails.
+// writeCache caches the CRDs of a text. It ignores errors, since the cache is only an optimization.
 func writeCache(text []byte, all []loadedCRD) {
 	if len(text) < minCachedSize || cacheDir() == "" {
 		return
@@ -108,7 +108,7 @@ func writeCache(text []byte, all []loadedCRD) {
 	}
 }
 
-// forget deletes what was kept long ago, for programs that may be gone.
+// pruneCache deletes cache directories older than cacheTTL, whose binaries may no longer exist.
 var pruneCache = sync.OnceFunc(func() {
 	builds := filepath.Dir(cacheDir())
 	entries, err := os.ReadDir(builds)

@@ -13,7 +13,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// long is a definition of a size that is worth keeping.
+// long returns a CRD that is large enough to be cached.
 func long(name string) []byte {
 	text := strings.ReplaceAll(widgets, "widgets", name+"s")
 	text = strings.ReplaceAll(text, "Widget", name)
@@ -60,8 +60,8 @@ func create(kinds []apiserver.Resource, plural, kind, spec string) *engine.Respo
 		Body: fmt.Appendf(nil, `{"apiVersion":"example.com/v1","kind":%q,"metadata":{"name":"w"},"spec":%s}`, kind, spec)})
 }
 
-// Folders of kubebuilder's shape have patches beside the definitions, charts have
-// templates, and an installation repeats all in one file.
+// TestLoadPicksCRDsFromMixedFiles covers kubebuilder layouts with patches next to the CRDs, charts
+// with templates, and installation manifests that repeat the CRDs.
 func TestLoadTakesDefinitionsOutOfOthers(t *testing.T) {
 	dir := t.TempDir()
 	write := func(name, text string) {
@@ -86,7 +86,7 @@ func TestLoadTakesDefinitionsOutOfOthers(t *testing.T) {
 	}
 }
 
-// BenchmarkLoad starts with 200 kinds that were seen before.
+// BenchmarkLoad loads 200 cached CRDs.
 func BenchmarkLoad(b *testing.B) {
 	b.Setenv("XDG_CACHE_HOME", b.TempDir())
 	dir := b.TempDir()

@@ -21,8 +21,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 )
 
-// RulesOf are the rules of a custom resource of which no definition is known: all
-// content is allowed that fits the Go type, if there is one.
+// RulesOf returns the rules of a custom resource without a CRD. They accept any content that fits
+// the Go type, if there is one.
 func RulesOf(r *kind.Resource) *kind.Rules {
 	var status *apiextensions.CustomResourceSubresourceStatus
 	if r.Status {
@@ -36,8 +36,8 @@ func RulesOf(r *kind.Resource) *kind.Rules {
 	return kind.NewRules(r.GVK().GroupVersion().WithResource(r.Plural), func() *kind.Code { return code })
 }
 
-// codeOf is that of one version of a definition, which has been checked. Where its
-// schema cannot be served all the same, each request is told so.
+// codeOf compiles the storage version of a validated CRD. If the schema still cannot be compiled,
+// every write of the kind fails with that error.
 func codeOf(r *kind.Resource, whole func() (*definition, error)) *kind.Code {
 	d, err := whole()
 	if err == nil {
@@ -91,8 +91,8 @@ func compile(d *definition, v *version) (*kind.Code, error) {
 	return code, nil
 }
 
-// typesOf builds the types of server-side apply from the same document that the
-// real server publishes. What cannot be built is applied without types, as there.
+// typesOf builds the type converter for server-side apply from the OpenAPI document that the real
+// server publishes. Like the real server, it falls back to deduced types on failure.
 func typesOf(d *definition, version string) managedfields.TypeConverter {
 	document, err := builder.BuildOpenAPIV3(d, version, builder.Options{})
 	if err != nil {

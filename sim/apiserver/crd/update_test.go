@@ -46,7 +46,7 @@ spec:
               seen: {type: integer, maximum: 9}
 `
 
-// withGadget is a server with the gadget g.
+// withGadget returns a server that holds a Gadget named g.
 func withGadget(resources []apiserver.Resource, content string) *apiserver.Server {
 	s := apiserver.New(apiserver.Options{Seed: 1, Resources: resources})
 	s.Serve(&engine.Request{Method: http.MethodPost, Path: "/apis/example.com/v1/namespaces/default/gadgets",
@@ -54,12 +54,12 @@ func withGadget(resources []apiserver.Resource, content string) *apiserver.Serve
 	return s
 }
 
-// update puts the gadget, as it is now but for the content; subresource is "" or
-// "/status".
+// update PUTs the Gadget with the given content and its current resourceVersion. subresource is ""
+// or "/status".
 func update(s *apiserver.Server, subresource, content string) *engine.Response {
 	path := "/apis/example.com/v1/namespaces/default/gadgets/g"
 	var now struct{ Metadata metav1.ObjectMeta }
-	// What is no JSON has no version, and then the update is refused.
+	// If the body is not JSON, the resourceVersion is empty and the update fails.
 	_ = json.Unmarshal(s.Serve(&engine.Request{Method: http.MethodGet, Path: path}).Body, &now)
 	return s.Serve(&engine.Request{Method: http.MethodPut, Path: path + subresource,
 		Body: fmt.Appendf(nil, `{"apiVersion":"example.com/v1","kind":"Gadget","metadata":{"name":"g","resourceVersion":%q}%s}`,
@@ -75,12 +75,12 @@ func readGadgets(t *testing.T) []apiserver.Resource {
 	return resources
 }
 
-// An endpoint judges what it can change, and nothing else.
+// TestUpdates checks that each endpoint validates only the fields that it can change.
 func TestUpdates(t *testing.T) {
 	for _, tc := range []struct {
 		name, subresource, content string
 		code                       int
-		want                       string // a part of the answer
+		want                       string // a substring of the response
 	}{
 		{"the spec", "", `,"spec":{"size":4}`, http.StatusOK, `"spec":{"size":4},"status":{"phase":"Old"}`},
 		{"defaults of the spec", "", `,"spec":{}`, http.StatusOK, `"spec":{"size":3},"status":{"phase":"Old"}`},
@@ -95,7 +95,7 @@ func TestUpdates(t *testing.T) {
 		t.Run(tc.name, func(t *testing.T) {
 			s := withGadget(readGadgets(t), `,"spec":{"color":"red"}`)
 			update(s, "/status", `,"status":{"phase":"Old"}`)
-			for range 2 { // the second time, the value is known
+			for range 2 { // the second update hits the cache
 				got := update(s, tc.subresource, tc.content)
 				if got.Status != tc.code || !strings.Contains(string(got.Body), tc.want) {
 					t.Errorf("want %d with %q, got %d %s", tc.code, tc.want, got.Status, got.Body)
@@ -105,7 +105,8 @@ func TestUpdates(t *testing.T) {
 	}
 }
 
-// What other runs wrote before changes no answer.
+// TestCachedResultsDoNotChangeResponses checks that the writes of earlier runs do not affect later
+// ones.
 func TestSchemasRememberNothingThatMatters(t *testing.T) {
 	used := readGadgets(t)
 	rapid.Check(t, func(r *rapid.T) {

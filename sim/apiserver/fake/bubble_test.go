@@ -69,7 +69,7 @@ func labelledScenario(t *testing.T) *sim.Story {
 	return story
 }
 
-// behindRoute is the clientset of a unit test, behind the gate.
+// routedClient returns a fake clientset whose requests go through the engine's gate.
 func routedClient(env *lockstep.Env) (kubernetes.Interface, error) {
 	c := kubefake.NewClientset()
 	return c, fake.Route(&c.Fake, sim.RESTConfig(env), scheme.Scheme)
@@ -79,7 +79,7 @@ func configClient(env *lockstep.Env) (kubernetes.Interface, error) {
 	return kubernetes.NewForConfig(sim.RESTConfig(env))
 }
 
-// labeller is a controller that labels pods, and tries again when that fails.
+// labeller returns a controller that labels pods and retries on failure.
 func labeller(clientOf func(*lockstep.Env) (kubernetes.Interface, error)) sim.Subject {
 	return sim.Subject{Type: "toy", Variants: []string{"none"}, Run: func(ctx context.Context, env *lockstep.Env, _ string) error {
 		client, err := clientOf(env)
@@ -138,14 +138,14 @@ func pointsOf(r *sim.Result) []string {
 	return all
 }
 
-// TestReplayInABubble: a controller that was built on a fake clientset is gated
-// and replayed like one that was built on a rest.Config.
+// TestReplayInABubble checks that a controller built on a fake clientset is scheduled and replayed
+// exactly like one built on a rest.Config.
 func TestReplayInABubble(t *testing.T) {
 	failure := engine.Fault{Point: "labeller: update Pod default/b #1", Effect: fault.Status(500)}
 	for _, c := range []struct {
 		name     string
 		schedule []engine.Fault
-		updates  int // of the pod b
+		updates  int // updates of pod b
 	}{
 		{"undisturbed", nil, 1},
 		{"an update fails", []engine.Fault{failure}, 2},

@@ -1,27 +1,10 @@
-// Package fake puts a client, such as one of the simulated API server, behind
-// client-go's fake clientsets. Unit tests that build their controllers on
-// k8s.io/client-go/kubernetes/fake, or on any generated fake, keep their fixtures
-// and get the semantics of a real server; if the client's transport is a gate,
-// their controllers are gated and replayed like those that were built on a
-// rest.Config.
+// Package fake routes client-go's fake clientsets to an API server, such as the simulated one. Unit
+// tests that use k8s.io/client-go/kubernetes/fake, or any generated fake, keep their fixtures and
+// get the semantics of a real server. If the rest.Config is that of a simulated run, the
+// controller's requests are scheduled and replayed like those of any other client.
 //
-// It knows client-go alone: the client is given as a rest.Config.
-//
-// # What the plain fake gets wrong
-//
-//	                                             plain fake      behind a Route
-//	update on a stale resourceVersion            accepted        409 Conflict
-//	resourceVersion                              not kept        kept
-//	uid, creationTimestamp, generation           not set         set
-//	generateName                                 empty names     names
-//	finalizers                                   object is gone  object stays, marked
-//	graceful deletion of pods                    object is gone  object stays, marked
-//	status through the main endpoint             changed         left alone
-//	field selectors in lists                     ignored         heeded
-//	watch from a list's resourceVersion          misses events   no gap
-//	deletion preconditions                       ignored         409 Conflict
-//	names and labels                             not validated   422 Invalid
-//	PodDisruptionBudgets in evictions            ignored         429 TooManyRequests
+// The package depends only on client-go: the server is given as a rest.Config.
+// docs/fake-clientset.md compares a plain fake with a routed one.
 package fake
 
 import (
@@ -38,11 +21,10 @@ import (
 	clienttesting "k8s.io/client-go/testing"
 )
 
-// Route sends all that a fake clientset is asked to the server of a rest.Config.
-// scheme must know the fake's types: it is the one that the fake itself uses.
-// Reactors that are prepended later still come first. An object that was given to
-// the fake's constructor is in the fake's own tracker, which nobody asks any more:
-// create it through the clientset instead.
+// Route sends all requests of a fake clientset to the server in config. scheme must be the scheme
+// that the fake uses. Reactors that are prepended later still run first. Objects passed to the
+// fake's constructor stay in its tracker, which is no longer consulted: create them through the
+// clientset instead.
 func Route(f *clienttesting.Fake, config *rest.Config, scheme *runtime.Scheme) error {
 	client, err := dynamic.NewForConfig(config)
 	if err != nil {
@@ -60,9 +42,9 @@ type router struct {
 	scheme *runtime.Scheme
 }
 
-// unlocked runs a request without the lock that a fake holds while it reacts. A
-// request that waits at a gate would otherwise keep all others from arriving
-// there, and a goroutine that waits for a mutex keeps virtual time from passing.
+// unlocked runs a request without the lock that a fake holds while its reactors run. Otherwise a
+// request that waits at the engine's gate would block all other requests, and a goroutine that
+// waits for a mutex stops virtual time from advancing.
 func (r router) unlocked(request func()) {
 	r.fake.Unlock()
 	defer r.fake.Lock()
@@ -117,7 +99,7 @@ func subresources(a clienttesting.Action) []string {
 	return nil
 }
 
-// create also serves what is posted below an object: bindings and evictions.
+// create also handles POSTs to subresources: bindings and evictions.
 func (r router) create(ctx context.Context, a clienttesting.CreateActionImpl) (bool, runtime.Object, error) {
 	given, err := r.untyped(a.Object, a)
 	if err != nil {
@@ -130,7 +112,7 @@ func (r router) create(ctx context.Context, a clienttesting.CreateActionImpl) (b
 	if err != nil {
 		return true, nil, err
 	}
-	if u.GetKind() == "Status" { // that it was done is all that the server says
+	if u.GetKind() == "Status" { // the server reported only success
 		return true, a.Object, nil
 	}
 	typed, err := r.typed(u)
@@ -146,7 +128,7 @@ func (r router) list(ctx context.Context, a clienttesting.ListActionImpl) (bool,
 	return true, list, err
 }
 
-// untyped gives an object of the fake as the server takes it.
+// untyped converts a typed object to unstructured, with its apiVersion and kind set.
 func (r router) untyped(o runtime.Object, a clienttesting.Action) (*unstructured.Unstructured, error) {
 	kinds, _, err := r.scheme.ObjectKinds(o)
 	if err != nil {
@@ -181,8 +163,8 @@ func (r router) watch(a clienttesting.Action) (handled bool, ret watch.Interface
 	return true, r.typedWatch(ret), nil
 }
 
-// typedWatch is a watch of typed objects. Unlike a watch.Filter it ends with Stop,
-// also while an event waits that nobody will take any more.
+// typedWatch converts a watch's objects to their Go types. Unlike watch.Filter, it ends on Stop
+// even while an event is waiting to be received.
 func (r router) typedWatch(from watch.Interface) watch.Interface {
 	result := make(chan watch.Event)
 	w := watch.NewProxyWatcher(result)

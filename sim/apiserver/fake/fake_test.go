@@ -36,8 +36,8 @@ func pod(name string) *corev1.Pod {
 		Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "c", Image: "example.com/c:1"}}}}
 }
 
-// TestSemantics is the table of the package's documentation: what a plain fake
-// does, and what one does whose requests are routed.
+// TestSemantics compares a plain fake with a routed one, as the table in docs/fake-clientset.md
+// does.
 func TestSemantics(t *testing.T) {
 	for _, tc := range []struct {
 		name          string
@@ -169,7 +169,7 @@ func budgets(t *testing.T, c *clientgofake.Clientset) string {
 	return reason(c.PolicyV1().Evictions("default").Evict(t.Context(), &policyv1.Eviction{ObjectMeta: metav1.ObjectMeta{Name: "p", Namespace: "default"}}))
 }
 
-// TestInformer lets an informer of a fake clientset see what happens, by watch.
+// TestInformer checks that an informer on a routed fake receives watch events.
 func TestInformer(t *testing.T) {
 	c := routed(t)
 	seen := make(chan string, 10)
@@ -198,11 +198,11 @@ func TestInformer(t *testing.T) {
 		t.Errorf("events (-want +got):\n%s", diff)
 	}
 	for last := ""; last != "delete p"; {
-		last = <-seen // the deletion may be an update first
+		last = <-seen // an update may precede the delete
 	}
 }
 
-// TestWatch looks at what a watch of the fake delivers: typed objects.
+// TestWatch checks that a watch delivers typed objects.
 func TestWatch(t *testing.T) {
 	c := routed(t)
 	create(t, c, pod("p"))

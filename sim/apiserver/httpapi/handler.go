@@ -1,7 +1,6 @@
-// Package httpapi lets ordinary HTTP clients talk to an engine.Server, which knows
-// neither sockets nor goroutines: in memory, as an http.RoundTripper, or from
-// outside, as an http.Handler. Requests are served one after the other; watches are
-// streams.
+// Package httpapi adapts an engine.Server, which uses neither sockets nor goroutines, to ordinary
+// HTTP clients: in memory as an http.RoundTripper, or over the network as an http.Handler. Requests
+// are served one at a time, and watches are streamed.
 package httpapi
 
 import (
@@ -15,8 +14,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// A Handler serves clients at once, without a gate. It is safe for concurrent use;
-// touching the server at the same time is not, except within Locked.
+// A Handler serves requests immediately, without the engine's gate. It is safe for concurrent use.
+// While clients use it, call the server directly only within Locked.
 type Handler struct {
 	server engine.Server
 	mu     sync.Mutex
@@ -27,18 +26,19 @@ var (
 	_ http.RoundTripper = (*Handler)(nil)
 )
 
-// New makes a handler in front of a server.
+// New returns a Handler for a server.
 func New(server engine.Server) *Handler { return &Handler{server: server} }
 
-// Locked runs f while no request is served: for whoever looks into a server, or
-// changes it, while clients use it.
+// Locked runs f while no request is served. Use it to read or change a server that clients are
+// using.
 func (h *Handler) Locked(f func()) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	f()
 }
 
-// Unlocked runs f in the middle of a request, while others are served.
+// Unlocked releases the lock while f runs, so that other requests are served. Call it only while
+// serving a request.
 func (h *Handler) Unlocked(f func()) {
 	h.mu.Unlock()
 	defer h.mu.Lock()
@@ -54,7 +54,7 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	response, err := h.RoundTrip(r)
 	if err != nil {
-		return // the client is gone, or did not send all that it promised
+		return // the client disconnected or sent an incomplete body
 	}
 	defer response.Body.Close()
 	maps.Copy(w.Header(), response.Header)
@@ -62,7 +62,7 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	flusher, buffer := http.NewResponseController(w), make([]byte, 32<<10)
 	for err == nil {
 		if response.ContentLength < 0 {
-			_ = flusher.Flush() // what cannot be flushed fails at the next Write
+			_ = flusher.Flush() // if flushing fails, so does the next Write
 		}
 		var n int
 		n, err = response.Body.Read(buffer)

@@ -12,8 +12,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// RoundTrip implements http.RoundTripper. Watch events wait in memory until they are
-// read.
+// RoundTrip implements http.RoundTripper. Watch events are buffered in memory until they are read.
 func (h *Handler) RoundTrip(r *http.Request) (*http.Response, error) {
 	request, err := newRequest(r)
 	if err != nil {
@@ -58,7 +57,7 @@ func newRequest(r *http.Request) (*engine.Request, error) {
 	return request, errors.Join(err, r.Body.Close())
 }
 
-// open starts a watch; the server is locked.
+// open starts a watch. The caller must hold h.mu.
 func (h *Handler) open(ctx context.Context, w engine.Watch) io.ReadCloser {
 	b := &watchBody{ctx: ctx, wake: make(chan struct{}, 1), done: make(chan struct{})}
 	w.Open(func(e engine.Event) { b.append(e.Frame(), e.Type == engine.Error) })
@@ -66,17 +65,17 @@ func (h *Handler) open(ctx context.Context, w engine.Watch) io.ReadCloser {
 	return b
 }
 
-// A watchBody is the body of a watch: what is sent waits in it for the reader.
+// A watchBody is the response body of a watch. It buffers events for the reader.
 type watchBody struct {
 	ctx  context.Context
-	wake chan struct{} // holds a token if there is something new
+	wake chan struct{} // signals that pending has new data
 	done chan struct{} // closed by Close
 	stop func()
 	once sync.Once
 
 	mu      sync.Mutex
 	pending []byte
-	ended   bool // nothing follows what is pending
+	ended   bool // no more data follows pending
 }
 
 func (b *watchBody) append(frame []byte, last bool) {
@@ -90,8 +89,8 @@ func (b *watchBody) append(frame []byte, last bool) {
 	}
 }
 
-// Read waits for an event. It ends with the request's context, with Close, and
-// after an ERROR event.
+// Read blocks until there is an event. The stream ends when the request's context is done, on
+// Close, and after an ERROR event.
 func (b *watchBody) Read(p []byte) (int, error) {
 	for {
 		if n, ended := b.take(p); n > 0 || len(p) == 0 {

@@ -9,12 +9,12 @@ import (
 	"unicode/utf8"
 )
 
-// AppendJSON encodes decoded JSON (maps, slices, strings, booleans, int64, float64
-// and nil; others make it panic) with sorted keys, so equal values have equal
-// bytes. It exists because encoding
-// takes a large part of a request's time: it is several times faster than
-// encoding/json, which has to reflect on every value. The bytes are the same as
-// there: some controllers compare a ControllerRevision's with those that they sent.
+// AppendJSON encodes decoded JSON (maps, slices, strings, booleans, int64, float64 and nil) and
+// panics on other types. Keys are sorted, so equal values have equal bytes.
+//
+// Encoding is a large part of a request's cost, and AppendJSON is several times faster than
+// encoding/json, which uses reflection. The output is identical to encoding/json's, because some
+// controllers compare the bytes of a ControllerRevision with those that they sent.
 func AppendJSON(dst []byte, v any) []byte {
 	switch x := v.(type) {
 	case nil:
@@ -43,7 +43,7 @@ func AppendJSON(dst []byte, v any) []byte {
 }
 
 func appendMap(dst []byte, m map[string]any) []byte {
-	var few [16]string // most objects have few fields: no allocation
+	var few [16]string // avoids an allocation for the usual small maps
 	keys := few[:0]
 	for k := range m {
 		keys = append(keys, k)
@@ -60,7 +60,7 @@ func appendMap(dst []byte, m map[string]any) []byte {
 	return append(dst, '}')
 }
 
-// Marshal is encoding/json for what can always be encoded.
+// Marshal is json.Marshal for values that can always be encoded. It panics on an error.
 func Marshal(v any) []byte {
 	text, err := json.Marshal(v)
 	if err != nil {
@@ -69,7 +69,7 @@ func Marshal(v any) []byte {
 	return text
 }
 
-// plain are the bytes that stand for themselves in a string.
+// plain marks the bytes that need no escaping in a JSON string.
 var plain = func() (all [256]bool) {
 	for c := ' '; c < utf8.RuneSelf; c++ {
 		all[c] = !strings.ContainsRune(`"\<>&`, c)
@@ -80,7 +80,7 @@ var plain = func() (all [256]bool) {
 func appendString(dst []byte, s string) []byte {
 	for i := range len(s) {
 		if !plain[s[i]] {
-			return append(dst, Marshal(s)...) // few need escapes
+			return append(dst, Marshal(s)...) // rare: the string needs escaping
 		}
 	}
 	return append(append(append(dst, '"'), s...), '"')

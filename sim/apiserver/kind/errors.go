@@ -10,8 +10,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// inOrder sorts what is wrong with an object: some rules go over maps, and runs must
-// be equal.
+// sortCauses sorts the causes of a validation error and rebuilds its message. Some validators
+// iterate over maps, and runs must be deterministic.
 func sortCauses(err error) error {
 	status, ok := errors.AsType[*apierrors.StatusError](err)
 	if !ok || status.ErrStatus.Details == nil || len(status.ErrStatus.Details.Causes) < 2 {

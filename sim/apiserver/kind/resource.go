@@ -1,7 +1,6 @@
-// Package kind says what an API server knows of one kind of object: its names, its
-// endpoints, and the rules by which writes of it are completed and checked. The
-// rules are Kubernetes' own registry strategies; package builtin has those of the
-// built-in kinds, package crd makes those of custom resources.
+// Package kind describes one kind of object to the API server: its names, its endpoints, and the
+// rules that default and validate writes. The rules are Kubernetes' own registry strategies.
+// Package builtin provides them for built-in kinds, and package crd for custom resources.
 package kind
 
 import (
@@ -16,72 +15,72 @@ import (
 // A Resource is one kind of object that a server stores.
 type Resource struct {
 	Group, Version, Plural, Singular, Kind string
-	// Key names the kind in an engine.Ref, and so in traces and conditions; empty
-	// means Kind, or, if another kind has that name already, Kind.Group.
+	// Key is the kind's name in an engine.Ref, and thus in traces and conditions. The default is
+	// Kind, or Kind.Group if another kind already has that name.
 	Key string
 
 	ShortNames, Categories []string
 	Namespaced             bool
-	// Status says that the kind has a status subresource: then the main
-	// endpoint never changes the status, and "status" changes nothing else.
+	// Status is set if the kind has a status subresource. The main endpoint then never changes the
+	// status, and the subresource changes nothing else.
 	Status bool
-	// Internal marks a table of another system that is kept in the same store.
-	// It is never served over HTTP and never discovered.
+	// Internal marks a table of an external system that is kept in the same store. It is not served
+	// over HTTP and does not appear in discovery.
 	Internal bool
-	// New makes an empty typed form; nil for kinds without one.
+	// New returns an empty typed object. It is nil for kinds without a Go type.
 	New func() runtime.Object
 
-	// Rules complete and check what is written; nil means those of a custom
-	// resource whose schema allows everything.
+	// Rules default and validate writes. If nil, the kind is treated as a custom resource whose
+	// schema allows everything.
 	Rules *Rules
-	// Verbs of the kind itself; nil means all. A kind that cannot be listed is
-	// not stored.
+	// Verbs are the verbs of the main resource; nil means all. A kind that cannot be listed is not
+	// stored.
 	Verbs metav1.Verbs
-	// Subresources beside "status".
+	// Subresources lists the subresources other than "status".
 	Subresources []Subresource
 	// Views are the other versions in which the kind is served.
 	Views []View
-	// Field finds a field that objects can be selected by, besides their name and
-	// namespace; nil means that there are none.
+	// Field resolves a field selector label other than name and namespace. It is nil if the kind
+	// supports no others.
 	Field func(label string) (Field, error)
-	// Scale is where an object with the subresource "scale" has its replicas.
+	// Scale holds the field paths of the "scale" subresource, if the kind has one.
 	Scale *apiextensionsv1.CustomResourceSubresourceScale
-	// OpenAPI describes the kind; nil means that New does.
+	// OpenAPI returns the kind's OpenAPI document. If nil, the document is derived from the Go
+	// type.
 	OpenAPI func() (*spec3.OpenAPI, error)
-	// Definition is the CustomResourceDefinition, as a server shows it; nil for other kinds.
-	// It is shared: never modify it.
+	// Definition returns the kind's CRD as a server serves it; it is nil for kinds without a CRD.
+	// The result is shared and must not be modified.
 	Definition func() map[string]any
 	// Table chooses the columns that kubectl shows; nil means name and age.
 	Table rest.TableConvertor
-	// ReturnsDeleted says that a deletion answers with the object, not a Status.
+	// ReturnsDeleted is set if DELETE returns the object instead of a Status.
 	ReturnsDeleted bool
 }
 
-// A Subresource is one endpoint below an object, as discovery tells of it.
+// A Subresource describes one subresource for discovery.
 type Subresource struct {
 	Name  string
 	Body  schema.GroupVersionKind
 	Verbs metav1.Verbs
 }
 
-// A Field is where the value of a field selector is. Zero is the value where there
-// is nothing.
+// A Field holds the path that a field selector reads. Zero is the value of a missing field.
 type Field struct{ Path, Zero string }
 
-// A View is another version of a kind than the one that is stored. In brings what
-// a client sent into the stored version, Out what is stored into this one.
+// A View is a served version of a kind other than its storage version. In converts to the storage
+// version, and Out converts from it.
 type View struct {
 	Group, Version string
-	New            func() runtime.Object // nil without a typed form
+	New            func() runtime.Object // nil if there is no Go type
 	In, Out        func(content map[string]any) (map[string]any, error)
-	// Converter is the webhook that does it instead, if one does.
+	// Converter is the conversion webhook, if any. It replaces In and Out.
 	Converter Webhook
 }
 
-// Undefined says that the definition of a custom kind is gone, or is yet to come.
+// Undefined reports whether the CRD of a custom kind was deleted or has not been created yet.
 func (r *Resource) Undefined() bool { return r.Verbs != nil && len(r.Verbs) == 0 }
 
-// GVK is the kind as objects name it.
+// GVK returns the kind's group, version and name.
 func (r *Resource) GVK() schema.GroupVersionKind {
 	return schema.GroupVersionKind{Group: r.Group, Version: r.Version, Kind: r.Kind}
 }

@@ -21,10 +21,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/recent"
 )
 
-// Rules complete and check what is written of one kind, by the code of Kubernetes.
-// What they say depends on the objects alone, and runs of one story write the same
-// thousands of times: so results are remembered by content, for all runs of the
-// process.
+// Rules default and validate the writes of one kind with Kubernetes' own code. Results depend only
+// on the objects, and runs of one scenario repeat the same writes thousands of times, so results
+// are cached by content across all runs of the process.
 type Rules struct {
 	resource schema.GroupVersionResource
 	code     func() *Code
@@ -34,30 +33,30 @@ type Rules struct {
 	fitResults recent.Memo[recent.Hash, struct{}]
 }
 
-// Code is what Kubernetes has for a kind.
+// Code holds the Kubernetes code that implements a kind.
 type Code struct {
 	Codec Codec
-	// Strategy is nil for tables of other systems, whose content is stored as it is.
+	// Strategy is nil for internal kinds, whose content is stored unchanged.
 	Strategy rest.RESTCreateUpdateStrategy
-	// Below are the strategies of subresources that change a part of the object.
+	// Below holds the strategies of subresources that update a part of the object, by name.
 	Below map[string]rest.RESTUpdateStrategy
-	// Allocate gives an object what its cluster hands out, as the address of a
-	// Service; taken is what others have. Nil if it gets nothing.
+	// Allocate assigns cluster-wide values, such as a Service's IP; taken lists those that other
+	// objects use. It is nil for kinds that need none.
 	Allocate func(ctx context.Context, object, old runtime.Object, taken []string) error
-	// Types of server-side apply.
+	// Types returns the type converter for server-side apply.
 	Types func() managedfields.TypeConverter
 }
 
-// NewRules calls code when something is written for the first time: to compile the
-// schema of a custom resource takes longer than a run.
+// NewRules returns Rules that call code on first use, because compiling the schema of a custom
+// resource takes longer than a run.
 func NewRules(resource schema.GroupVersionResource, code func() *Code) *Rules {
 	return &Rules{resource: resource, code: sync.OnceValue(code)}
 }
 
-// Code gives the code that the rules are of.
+// Code returns the code behind the rules.
 func (r *Rules) Code() *Code { return r.code() }
 
-// Complete gives content with the defaults of its kind.
+// Complete returns content with the kind's defaults applied.
 func (c *Code) Complete(content map[string]any) (map[string]any, error) {
 	object, err := c.Codec.Decode(content)
 	if err != nil {
@@ -71,7 +70,7 @@ type Codec interface {
 	// Decode also fills in the defaults of the kind.
 	Decode(content map[string]any) (runtime.Object, error)
 	Encode(object runtime.Object) (map[string]any, error)
-	// Odd says which fields of a JSON text the kind does not have, or has once.
+	// Odd returns an error text for each unknown or duplicate field in JSON text.
 	Odd(text []byte) []string
 }
 
@@ -81,13 +80,13 @@ type write struct {
 	taken       string
 }
 
-// A Result is what rules make of a write.
+// A Result is the state to store after a write, with its warnings.
 type Result struct {
 	*State
 	Warnings
 }
 
-// Warnings are what a client is told beside its answer.
+// Warnings are sent to the client in the response headers.
 type Warnings []string
 
 // AddWarning implements warning.Recorder.
@@ -97,7 +96,7 @@ func (w *Warnings) AddWarning(_, text string) {
 	}
 }
 
-// State gives the state that content is of.
+// State returns the shared State of content.
 func (r *Rules) State(content map[string]any) *State {
 	which := Identify(content)
 	state, _ := r.states.Get(which, func() (*State, error) {
@@ -106,8 +105,8 @@ func (r *Rules) State(content map[string]any) *State {
 	return state
 }
 
-// Create gives the state that is stored of a new object, which has its name and
-// UID already. For taken, see Allocate.
+// Create defaults and validates a new object, which must already have its name and UID. For taken,
+// see Code.Allocate.
 func (r *Rules) Create(content map[string]any, taken []string) (Result, error) {
 	code := r.code()
 	if code.Strategy == nil {
@@ -129,8 +128,7 @@ func (r *Rules) Create(content map[string]any, taken []string) (Result, error) {
 	})
 }
 
-// Update gives the state that is stored of an object after a write to it or to a
-// subresource.
+// Update defaults and validates a write to an object or one of its subresources.
 func (r *Rules) Update(content map[string]any, old *State, subresource string, taken []string) (Result, error) {
 	code := r.code()
 	if code.Strategy == nil {
@@ -152,7 +150,7 @@ func (r *Rules) Update(content map[string]any, old *State, subresource string, t
 		}
 		for _, a := range []metav1.Object{accessor, accessorBefore} {
 			a.SetCreationTimestamp(fixedCreationTime)
-			a.SetResourceVersion("1") // which one is the store's concern
+			a.SetResourceVersion("1") // a placeholder: the store checks the real version
 		}
 		ctx := warning.WithWarningRecorder(r.context(accessorBefore, "update", subresource), warnings)
 		if code.Allocate != nil && subresource == "" {
@@ -164,7 +162,7 @@ func (r *Rules) Update(content map[string]any, old *State, subresource string, t
 	})
 }
 
-// someTime is when all objects were made as far as rules can see.
+// fixedCreationTime is the creationTimestamp that strategies see on every object.
 var fixedCreationTime = metav1.Unix(0, 0)
 
 func (r *Rules) decode(content map[string]any) (runtime.Object, metav1.Object, error) {
@@ -188,20 +186,20 @@ func (r *Rules) cached(this write, content, old map[string]any, apply func(*Warn
 		}
 		stored = withoutRunMetadata(stored)
 		maskWallClock(stored, content, old)
-		slices.Sort(made.Warnings) // some come out of maps
+		slices.Sort(made.Warnings) // some are produced in map order
 		made.State = r.State(stored)
 		return made, nil
 	})
 }
 
-// Orphans says that a deletion that does not say what becomes of the dependents
-// leaves them, as that of a Job does.
+// Orphans reports whether a delete without a propagation policy orphans the dependents, as it does
+// for a Job.
 func (r *Rules) Orphans() bool {
 	strategy, ok := r.code().Strategy.(rest.GarbageCollectionDeleteStrategy)
 	return ok && strategy.DefaultGarbageCollectionPolicy(r.context(&metav1.ObjectMeta{}, "delete", "")) == rest.OrphanDependents
 }
 
-// Fits says what keeps content from being of the kind at all.
+// Fits returns an error if content cannot be decoded as the kind.
 func (r *Rules) Fits(content map[string]any) error {
 	codec := r.code().Codec
 	if codec == nil {
@@ -214,10 +212,10 @@ func (r *Rules) Fits(content map[string]any) error {
 	return err
 }
 
-// Everybody is the administrator here.
+// Everybody is the default user, a cluster administrator.
 var Everybody = &user.DefaultInfo{Name: "admin", Groups: []string{user.SystemPrivilegedGroup, user.AllAuthenticated}}
 
-// context is that of a request, as far as strategies look at it.
+// context returns a request context with the values that strategies read.
 func (r *Rules) context(object metav1.Object, verb, subresource string) context.Context {
 	ctx := klog.NewContext(context.Background(), logr.Discard()) // strategies log duplicate errors
 	ctx = request.WithNamespace(ctx, object.GetNamespace())
@@ -228,8 +226,8 @@ func (r *Rules) context(object metav1.Object, verb, subresource string) context.
 	})
 }
 
-// untime replaces the times that rules read off the wall clock by Now: a run has
-// a clock of its own. Those are in nothing that the rules were given.
+// maskWallClock replaces the timestamps that a strategy took from the wall clock with Now, because
+// a run has its own clock. It recognizes them by their absence from the given objects.
 func maskWallClock(stored any, given ...any) {
 	known := map[any]bool{}
 	eachTime(given, func(in map[string]any, key string) { known[in[key]] = true })
@@ -262,5 +260,5 @@ func eachTime(content any, do func(in map[string]any, key string)) {
 	}
 }
 
-// clocks are the fields that rules write times into.
+// timeFields are the fields in which strategies write timestamps.
 var timeFields = map[string]bool{"lastTransitionTime": true, "lastUpdateTime": true, "lastPhaseTransitionTime": true, "timeAdded": true}

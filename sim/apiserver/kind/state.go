@@ -13,13 +13,12 @@ import (
 	"github.com/vmreplay/vmreplay/sim/recent"
 )
 
-// A State is what an object says, without what each run writes into it. Runs of
-// one story go through the same states: they share them, and nobody may modify
-// them.
+// A State is an object's content without its run-specific metadata. Runs of one scenario pass
+// through the same states and share them, so a State must not be modified.
 type State struct {
-	// Content lacks the metadata that Own names.
+	// Content omits the metadata fields listed in Own.
 	Content map[string]any
-	// TellsTime says that Content holds Now somewhere.
+	// TellsTime is set if Content contains the placeholder Now.
 	TellsTime bool
 	// ID is the same for equal states.
 	ID recent.Hash
@@ -29,15 +28,13 @@ type State struct {
 	err   error
 }
 
-// Own are the parts of the metadata that are a run's own: rules neither read nor
-// write them.
+// Own lists the run-specific metadata fields. Rules neither read nor write them.
 var Own = []string{"resourceVersion", "creationTimestamp", "managedFields"}
 
-// Now stands in a State where the server notes when it was written.
+// Now is the placeholder in a State for the time of the write.
 const Now = "now"
 
-// Typed gives the state as the Go type of its kind, which empty makes. It is decoded
-// once.
+// Typed returns the state decoded into the Go type that empty returns. It decodes only once.
 func (s *State) Typed(empty func() runtime.Object) (runtime.Object, error) {
 	s.once.Do(func() { s.typed, s.err = Typed(s.Content, empty) })
 	return s.typed, s.err
@@ -51,7 +48,8 @@ func Typed(content map[string]any, empty func() runtime.Object) (runtime.Object,
 	if err == nil {
 		return object, nil
 	}
-	// The decoder of JSON names the field, and of several always the same one.
+	// Use the JSON decoder's error: it names the field, and always the same one if several are
+	// wrong.
 	if named := json.Unmarshal(AppendJSON(nil, content), empty()); named != nil {
 		err = named
 	}
@@ -59,10 +57,10 @@ func Typed(content map[string]any, empty func() runtime.Object) (runtime.Object,
 	return nil, apierrors.NewBadRequest(fmt.Sprintf("%s in version %q cannot be handled as a %s: %v", gvk.Kind, gvk.Version, gvk.Kind, err))
 }
 
-// Identify gives the hash of content, whose own metadata does not count.
+// Identify returns the hash of content, ignoring run-specific metadata.
 func Identify(content map[string]any) recent.Hash { return recent.Content(withoutRunMetadata(content)) }
 
-// bare is content without its own metadata.
+// withoutRunMetadata returns content without the fields in Own.
 func withoutRunMetadata(content map[string]any) map[string]any {
 	meta, _ := content["metadata"].(map[string]any)
 	lacksAll := true

@@ -7,15 +7,15 @@ import (
 	"k8s.io/utils/ptr"
 )
 
-// A Webhook is whom the server calls.
+// A Webhook is the target of an admission or conversion call.
 type Webhook struct {
-	Name string // or that of the CustomResourceDefinition whose objects it converts
+	Name string // for a conversion webhook, the name of the CRD
 	URL  string
-	// Authorities are the certificates, as PEM, of those by whom its own must be signed.
+	// Authorities is the PEM CA bundle that verifies the webhook's serving certificate.
 	Authorities string
 }
 
-// WebhookOf gives the webhook at a URL, or behind a Service.
+// WebhookOf returns the Webhook for a client config, which holds a URL or a Service.
 func WebhookOf(name string, at registration.WebhookClientConfig) Webhook {
 	w := Webhook{Name: name, Authorities: string(at.CABundle)}
 	switch of := at.Service; {

@@ -1,12 +1,12 @@
-// Package loopback gives programs of this machine, kubectl and test suites among
-// them, an API server over HTTPS:
+// Package loopback serves an API server over HTTPS to local programs, such as kubectl and test
+// suites:
 //
 //	api := apiserver.New(apiserver.Options{})
 //	server, err := loopback.Listen(api.Handler(), 0)
 //	defer server.Close()
 //	clients := kubernetes.NewForConfigOrDie(server.Config())
 //
-// Nobody beyond this machine can reach it, and whoever can may do everything.
+// The server is reachable only from this machine, and every client has full access.
 package loopback
 
 import (
@@ -25,12 +25,12 @@ import (
 	"k8s.io/client-go/util/cert"
 )
 
-// Name is what a kubeconfig calls the cluster, its user and its context.
+// Name is the name of the cluster, user and context in the kubeconfig.
 const Name = "vmreplay"
 
 const address = "127.0.0.1"
 
-// A Server is a listening one.
+// A Server is a running HTTPS server.
 type Server struct {
 	http        *http.Server
 	url         string
@@ -38,7 +38,7 @@ type Server struct {
 	ended       chan error
 }
 
-// Listen serves a handler on a port of 127.0.0.1; 0 means any that is free.
+// Listen serves a handler on a port of 127.0.0.1. Port 0 picks a free port.
 func Listen(h http.Handler, port int) (*Server, error) {
 	certificate, key, err := cert.GenerateSelfSignedCertKey(address, nil, []string{"localhost"})
 	if err != nil {
@@ -61,26 +61,26 @@ func Listen(h http.Handler, port int) (*Server, error) {
 	return s, nil
 }
 
-// URL is where the server listens.
+// URL returns the server's address.
 func (s *Server) URL() string { return s.url }
 
-// Config is how clients in Go reach the server.
+// Config returns the configuration for Go clients.
 func (s *Server) Config() *rest.Config {
 	return &rest.Config{Host: s.url, TLSClientConfig: rest.TLSClientConfig{CAData: s.certificate}}
 }
 
-// Kubeconfig is how all others do.
+// Kubeconfig returns a kubeconfig file for the server.
 func (s *Server) Kubeconfig() ([]byte, error) {
 	config := clientcmdapi.NewConfig()
 	config.Clusters[Name] = &clientcmdapi.Cluster{Server: s.url, CertificateAuthorityData: s.certificate}
-	// Nobody checks the token, but without one kubectl asks for a password.
+	// The token is not checked, but without one kubectl asks for a password.
 	config.AuthInfos[Name] = &clientcmdapi.AuthInfo{Token: Name}
 	config.Contexts[Name] = &clientcmdapi.Context{Cluster: Name, AuthInfo: Name}
 	config.CurrentContext = Name
 	return clientcmd.Write(*config)
 }
 
-// Close ends the server and all its connections, open watches included.
+// Close stops the server and closes all connections, including open watches.
 func (s *Server) Close() error {
 	err := s.http.Close()
 	if ended := <-s.ended; !errors.Is(ended, http.ErrServerClosed) {

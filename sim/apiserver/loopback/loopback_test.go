@@ -14,8 +14,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver/loopback"
 )
 
-// An ordinary client with the kubeconfig writes, and watches until its timeout, until
-// it stops, or until the server ends.
+// TestClients writes and watches through the kubeconfig. A watch must end on its timeout, when the
+// client stops it, and when the server closes.
 func TestClients(t *testing.T) {
 	server, err := loopback.Listen(apiserver.New(apiserver.Options{}).Handler(), 0)
 	if err != nil {
@@ -58,7 +58,7 @@ func TestClients(t *testing.T) {
 	}
 }
 
-// next is the next event of a watch, or nil at its end.
+// next returns the next event of a watch, or nil if the watch has ended.
 func next(t *testing.T, w watch.Interface) *watch.Event {
 	t.Helper()
 	select {

@@ -1,4 +1,5 @@
-// Package manifest reads the files that kubectl takes, and knows where their fields stand.
+// Package manifest parses the YAML and JSON files that kubectl accepts, and keeps the position of
+// each field.
 package manifest
 
 import (
@@ -20,7 +21,7 @@ import (
 	utiljson "k8s.io/apimachinery/pkg/util/json"
 )
 
-// Files reads a file, or the .yaml, .yml and .json files below a folder.
+// Files calls read for a file, or for each .yaml, .yml and .json file under a directory.
 func Files(path string, read func(name string, text []byte)) error {
 	return filepath.WalkDir(path, func(name string, entry fs.DirEntry, err error) error {
 		if err != nil || entry.IsDir() || name != path && !slices.Contains([]string{".yaml", ".yml", ".json"}, filepath.Ext(name)) {
@@ -80,7 +81,8 @@ func syntaxError(file string, text []byte, err error) error {
 
 var unknownAnchor = regexp.MustCompile(`unknown anchor '(.*)' referenced`)
 
-// Alias finds the one whose anchor the parser missed, which does not say where. For other errors line is 0.
+// Alias locates the alias behind an "unknown anchor" error, for which the parser gives no position.
+// For other errors, line is 0.
 func Alias(text []byte, err error) (line, column int) {
 	name := unknownAnchor.FindStringSubmatch(err.Error())
 	if name == nil {
@@ -104,7 +106,7 @@ func flattenLists(node *yaml.Node) (all []*yaml.Node) {
 	return all
 }
 
-// Content is an object as decoded JSON.
+// Content converts an object to decoded JSON.
 func Content(node *yaml.Node) (content map[string]any, err error) {
 	resolveYAML11Booleans(node)
 	var decoded map[string]any
@@ -118,7 +120,8 @@ func Content(node *yaml.Node) (content map[string]any, err error) {
 	return content, utiljson.Unmarshal(text, &content)
 }
 
-// asKubectlReads makes booleans of the words that were some in YAML 1.1.
+// resolveYAML11Booleans turns words such as yes and off into booleans, because kubectl reads YAML
+// 1.1.
 func resolveYAML11Booleans(node *yaml.Node) {
 	for i, child := range node.Content {
 		resolveYAML11Booleans(child)
@@ -137,12 +140,12 @@ func resolveYAML11Booleans(node *yaml.Node) {
 	}
 }
 
-// Place is where a node stands: file:line:column.
+// Place formats a node's position as file:line:column.
 func Place(file string, node *yaml.Node) string {
 	return strings.TrimPrefix(fmt.Sprintf("%s:%d:%d", file, node.Line, node.Column), ":")
 }
 
-// Value gives the value of a key, or nil.
+// Value returns the value of a key in a mapping, or nil.
 func Value(node *yaml.Node, key string) *yaml.Node {
 	if node == nil {
 		return nil
@@ -158,8 +161,7 @@ func Value(node *yaml.Node, key string) *yaml.Node {
 	return nil
 }
 
-// At finds the node of a field like spec.versions[0].name, or the last one on the
-// way that is there.
+// At returns the node at a path such as spec.versions[0].name, or its deepest existing ancestor.
 func At(node *yaml.Node, path string) *yaml.Node {
 	for _, part := range strings.FieldsFunc(path, func(r rune) bool { return r == '.' || r == '[' || r == ']' }) {
 		next := Value(node, part)

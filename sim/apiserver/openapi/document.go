@@ -13,8 +13,8 @@ import (
 
 var apiInfo = object{"title": "Kubernetes", "version": "v1.37.2"}
 
-// Root is the list of documents, by their path: "apis/apps/v1". Clients keep a
-// document as long as its address is the same.
+// Root returns the index of the documents, whose keys are paths such as "apis/apps/v1". Each URL
+// includes a hash, because clients cache a document until its URL changes.
 func Root(documents map[string][]byte) []byte {
 	paths := object{}
 	for path, document := range documents {
@@ -23,7 +23,7 @@ func Root(documents map[string][]byte) []byte {
 	return kind.Marshal(object{"paths": paths})
 }
 
-// Document describes the kinds of one version, which is served at a path.
+// Document returns the OpenAPI v3 document of the group version served at path.
 func Document(path string, kinds []kind.Resource) ([]byte, error) {
 	types, paths := schemas{}, object{}
 	for i := range kinds {
@@ -59,8 +59,8 @@ func pathOf(version string, r *kind.Resource) string {
 	return "/" + version + "/" + r.Plural + "/{name}"
 }
 
-// operations are what clients look up: how a kind is read, and with which options it
-// is changed.
+// operations returns the parts of a path item that clients use: the GET response, and the options
+// of PATCH.
 func (s schemas) operations(r *kind.Resource) object {
 	body := object{"type": "object"}
 	this := object{"group": r.Group, "version": r.Version, "kind": r.Kind}

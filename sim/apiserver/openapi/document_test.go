@@ -9,7 +9,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver/openapi"
 )
 
-// Every built-in kind is described, and whatever a schema refers to is there.
+// TestDocument builds the document of all built-in kinds and checks that every $ref resolves.
 func TestDocument(t *testing.T) {
 	text, err := openapi.Document("api/v1", builtin.Resources())
 	if err != nil {

@@ -13,13 +13,13 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 )
 
-// Swagger gives the documents of OpenAPI v3, by their path, as the one of v2, which
-// older clients ask for: in JSON, and in protobuf, as client-go wants it.
+// Swagger merges the OpenAPI v3 documents, keyed by path, into the single v2 document that older
+// clients request. It returns JSON, and the protobuf that client-go uses.
 func Swagger(documents map[string][]byte) (text, binary []byte, err error) {
 	definitions, paths := object{}, object{}
 	for _, path := range slices.Sorted(maps.Keys(documents)) {
 		if path == "" {
-			continue // the list of the others
+			continue // the index document
 		}
 		var document struct {
 			Paths      map[string]map[string]any
@@ -44,8 +44,8 @@ func Swagger(documents map[string][]byte) (text, binary []byte, err error) {
 	return text, binary, err
 }
 
-// older says a schema in the words that v2 has, and leaves out what kubectl cannot read
-// there, as a kube-apiserver does.
+// toV2Schema converts a schema to OpenAPI v2. Like kube-apiserver, it omits what kubectl cannot
+// read in v2.
 func toV2Schema(schema object) object {
 	found := object{}
 	for key, value := range schema {
@@ -61,7 +61,7 @@ func toV2Schema(schema object) object {
 			value = properties
 		case key == "$ref":
 			value = strings.Replace(value.(string), "#/components/schemas/", "#/definitions/", 1)
-		case key == "allOf": // a reference with words beside it
+		case key == "allOf": // a reference wrapped to carry a description
 			if only, ok := value.([]any)[0].(object); ok && only["$ref"] != nil {
 				maps.Copy(found, toV2Schema(only))
 			}
@@ -78,13 +78,14 @@ func toV2Schema(schema object) object {
 	return found
 }
 
-// olderOperations keep what clients look up in them: the kind, and the options.
+// toV2Operations converts operations, keeping only what clients use: the kind and the query
+// parameters.
 func toV2Operations(methods map[string]any) object {
 	found := object{}
 	for method, value := range methods {
 		operation, ok := value.(object)
 		if !ok {
-			continue // the parameters of the path
+			continue // the path's parameters, not an operation
 		}
 		options := []any{}
 		given, _ := operation["parameters"].([]any)

@@ -1,6 +1,6 @@
-// Package openapi describes kinds as an API server publishes them: what kubectl
-// explains, and by which it finds out what the server can. Custom resources bring
-// their document along; those with a Go type are described by it.
+// Package openapi builds the OpenAPI documents that an API server publishes. kubectl uses them for
+// explain and to detect server features. Custom resources supply their own document; other kinds
+// are described from their Go type.
 package openapi
 
 import (
@@ -14,7 +14,7 @@ type object = map[string]any
 // schemas are the definitions of a document, by name.
 type schemas object
 
-// What Go types of Kubernetes say of themselves.
+// Kubernetes' Go types describe themselves through these interfaces.
 type (
 	namer      interface{ OpenAPIModelName() string }
 	documenter interface{ SwaggerDoc() map[string]string }
@@ -24,7 +24,7 @@ type (
 	}
 )
 
-// of gives the schema of a type, and adds what it refers to.
+// of returns the schema of a type, and adds the definitions that it refers to.
 func (s schemas) of(t reflect.Type) object {
 	zero := reflect.Zero(t).Interface()
 	name, isNamed := zero.(namer)
@@ -55,10 +55,10 @@ var scalars = map[reflect.Kind]object{
 }
 
 func (s schemas) define(name string, t reflect.Type) {
-	s[name] = object{} // types that contain themselves refer to it already
+	s[name] = object{} // a placeholder that ends the recursion for recursive types
 	if as, ok := reflect.Zero(t).Interface().(scalar); ok {
 		found := object{}
-		if types := as.OpenAPISchemaType(); len(types) > 0 { // without one it is any value
+		if types := as.OpenAPISchemaType(); len(types) > 0 { // without a type, any value is valid
 			found["type"] = types[0]
 		}
 		if format := as.OpenAPISchemaFormat(); format != "" {
@@ -95,11 +95,11 @@ func (s schemas) structure(t reflect.Type) object {
 	return found
 }
 
-// described adds what is said of a field to the schema of its type.
+// withFieldDocs adds a field's description and patch strategy to the schema of its type.
 func withFieldDocs(schema object, words string, tag reflect.StructTag) object {
 	found := object{}
 	maps.Copy(found, schema)
-	if found["$ref"] != nil { // nothing may stand beside a reference
+	if found["$ref"] != nil { // $ref allows no sibling keys
 		found = object{"allOf": []any{schema}}
 	}
 	for key, value := range map[string]string{

@@ -1,6 +1,5 @@
-// Package clustertest is where the stand-ins' tests play: an engine without processes,
-// an API server, and ways to load objects and to read the trace. Only tests
-// import it; it knows no stand-in.
+// Package clustertest is the test harness for fakes: an engine without processes, an API server,
+// and helpers that load objects and read the trace. Only tests import it, and it imports no fake.
 package clustertest
 
 import (
@@ -20,13 +19,13 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// Start is the processes' clock at the start of every run here.
+// Start is the virtual wall-clock time at which every run starts.
 var Start = time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)
 
 // A Change is one commit of the API server.
 type Change = engine.Change
 
-// A Stage is one run.
+// A Stage is the environment of one test run.
 type Stage struct {
 	T      testing.TB
 	API    *apiserver.Server
@@ -38,8 +37,8 @@ type clock struct{ engine *engine.Engine }
 func (c *clock) Elapsed() time.Duration { return c.engine.Elapsed() }
 func (c *clock) Wall() time.Time        { return c.engine.Wall() }
 
-// New makes an empty stage, on which there may be kinds beside those that every
-// cluster has. Single decisions can be delayed by a schedule.
+// New returns an empty Stage that serves the built-in kinds and the given ones. schedule can delay
+// individual decisions.
 func New(t testing.TB, kinds []apiserver.Resource, schedule ...engine.Fault) *Stage {
 	c := &clock{}
 	s := &Stage{T: t}
@@ -53,10 +52,11 @@ func New(t testing.TB, kinds []apiserver.Resource, schedule ...engine.Fault) *St
 	return s
 }
 
-// Host is what stand-ins are built on.
+// Host returns the Host on which to start fakes.
 func (s *Stage) Host() standin.Host { return standin.Host{Gate: s.Engine, API: s.API} }
 
-// Load stores objects given as YAML documents, with all that they say.
+// Load stores the objects of YAML documents with Server.Load, which keeps their status and
+// metadata.
 func (s *Stage) Load(documents string) {
 	s.T.Helper()
 	for _, doc := range strings.Split(documents, "\n---\n") {
@@ -69,11 +69,10 @@ func (s *Stage) Load(documents string) {
 	}
 }
 
-// parsed are the documents that were decoded before: benchmarks are not to
-// measure a YAML parser.
+// parsed caches decoded documents, so that benchmarks do not measure the YAML parser.
 var parsed sync.Map
 
-// Content decodes one YAML document the way that the API server keeps it.
+// Content decodes one YAML document into the form that the API server stores.
 func Content(t testing.TB, doc string) map[string]any {
 	t.Helper()
 	if c, ok := parsed.Load(doc); ok {
@@ -84,14 +83,14 @@ func Content(t testing.TB, doc string) map[string]any {
 		t.Fatalf("a test's object is no YAML: %v\n%s", err, doc)
 	}
 	var content map[string]any
-	if err := json.Unmarshal(text, &content); err != nil { // whole numbers stay whole
+	if err := json.Unmarshal(text, &content); err != nil { // decodes integers as int64
 		t.Fatalf("a test's object is no map: %v\n%s", err, doc)
 	}
 	parsed.Store(doc, runtime.DeepCopyJSON(content))
 	return content
 }
 
-// At has f called at an instant of the run, as a step of a timeline.
+// At schedules f as a timeline step at the given time of the run.
 func (s *Stage) At(at time.Duration, name string, f func()) {
 	p := engine.Point{Process: "timeline", Verb: engine.VerbDo, Detail: name}
 	s.Engine.After(p, at-s.Engine.Elapsed(), func() engine.Outcome {
@@ -100,8 +99,8 @@ func (s *Stage) At(at time.Duration, name string, f func()) {
 	})
 }
 
-// Object is an object as it is now; nil if there is none. key is
-// "namespace/name", or "name".
+// Object returns an object's current content, or nil if it does not exist. key is "namespace/name"
+// or "name".
 func (s *Stage) Object(kind, key string) map[string]any {
 	o, err := s.API.Get(engine.ParseKey(kind, key))
 	if err != nil {
@@ -110,7 +109,7 @@ func (s *Stage) Object(kind, key string) map[string]any {
 	return o.Content()
 }
 
-// Patch merges YAML into an object's endpoint or subresource.
+// Patch applies YAML as a merge patch to an object or its subresource.
 func (s *Stage) Patch(kind, key, subresource, doc string) {
 	s.T.Helper()
 	content := Content(s.T, doc)
@@ -120,7 +119,7 @@ func (s *Stage) Patch(kind, key, subresource, doc string) {
 	}
 }
 
-// Delete deletes an object, which must be there.
+// Delete deletes an object, which must exist.
 func (s *Stage) Delete(kind, key string) {
 	s.T.Helper()
 	write := standin.New(s.Host(), "timeline").Delete(engine.ParseKey(kind, key), "", nil)
@@ -129,8 +128,8 @@ func (s *Stage) Delete(kind, key string) {
 	}
 }
 
-// Watch notes every value that a field of an object takes, with its instant:
-// "13ms Pending". An object that is gone, or a field that is not set, is "-".
+// Watch records each value of an object's field with its time, as in "13ms Pending". A deleted
+// object or unset field is recorded as "-".
 func (s *Stage) Watch(kind, key string, path ...string) *[]string {
 	values, last := &[]string{}, "-"
 	s.API.Observe(func(c engine.Change) {
@@ -151,13 +150,13 @@ func (s *Stage) Watch(kind, key string, path ...string) *[]string {
 	return values
 }
 
-// Steps are the granted decisions whose name contains all parts, each with its
-// instant and, where it did not go well, its outcome.
+// Steps returns the executed steps whose text contains all parts. Each has its time and, if it
+// failed, its outcome.
 func (s *Stage) Steps(parts ...string) []string {
 	return s.steps(func(engine.Point) bool { return true }, parts)
 }
 
-// Deeds are the Steps but the deliveries: what was done, not what was heard.
+// Deeds is Steps without the deliveries of watch events.
 func (s *Stage) Deeds(parts ...string) []string {
 	return s.steps(func(p engine.Point) bool { return p.Verb != engine.VerbDeliver }, parts)
 }

@@ -1,6 +1,6 @@
-// Package codec has clients of programs in this process decode what they have decoded before
-// by copying it. A search plays thousands of runs, and most of what a controller reads in one
-// it has read in another: to copy an object costs far less than to decode it.
+// Package codec caches decoded objects for in-process clients. A search executes thousands of runs,
+// in which a controller mostly reads the same objects, and copying an object is far cheaper than
+// decoding it.
 package codec
 
 import (
@@ -13,7 +13,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/recent"
 )
 
-// Remember wraps the codecs of a client. What it gives is what they give.
+// Remember adds the cache to a client's codecs. The results are the same as without it.
 func Remember(codecs runtime.NegotiatedSerializer) runtime.NegotiatedSerializer {
 	r := cachingSerializer{NegotiatedSerializer: codecs}
 	for _, info := range codecs.SupportedMediaTypes() {
@@ -35,7 +35,7 @@ type cachingSerializer struct {
 // SupportedMediaTypes implements runtime.NegotiatedSerializer.
 func (r cachingSerializer) SupportedMediaTypes() []runtime.SerializerInfo { return r.media }
 
-// A text is what was decoded, by what, and into what.
+// A cacheKey identifies the input, serializer and target type of a Decode call.
 type cacheKey struct {
 	recent.Hash
 	by   runtime.Serializer
@@ -43,7 +43,7 @@ type cacheKey struct {
 }
 
 type cacheEntry struct {
-	object runtime.Object // never changed, nor handed out
+	object runtime.Object // never modified; callers get copies
 	kind   schema.GroupVersionKind
 }
 
@@ -74,8 +74,8 @@ func (d decoder) Decode(data []byte, defaults *schema.GroupVersionKind, into run
 	return object, &m.kind, nil
 }
 
-// learn decodes what is new. An error, and an object in the place of the one that was asked
-// for, are rare, and are not kept.
+// decodeAndCache handles a cache miss. It does not cache the rare cases: errors, and results of
+// another type than into.
 func (d decoder) decodeAndCache(this cacheKey, data []byte, into runtime.Object) (runtime.Object, *schema.GroupVersionKind, error) {
 	object, kind, err := d.Serializer.Decode(data, nil, into)
 	if err != nil || kind == nil || into != nil && object != into {

@@ -13,8 +13,8 @@ import (
 
 const pod = `{"apiVersion":"v1","kind":"Pod","metadata":{"name":"a","labels":{"app":"x"}},"spec":{"containers":[{"name":"c","resources":{"limits":{"cpu":"100m"}}}]}}`
 
-// What is remembered is what the codecs give, however often it is asked for, and whatever
-// those who got it before have done to theirs.
+// Cached results must equal those of the plain codecs, even after earlier callers modified their
+// copies.
 func TestRememberedIsDecoded(t *testing.T) {
 	plain := scheme.Codecs.WithoutConversion()
 	for _, test := range []struct {

@@ -7,8 +7,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 )
 
-// lines reads the events of a watch by their lines, which is how servers write them.
-// Kubernetes' own framer looks for the end of each object instead, character by character.
+// lineFramer splits a watch stream at newlines, since servers write one event per line. Kubernetes'
+// own framer scans each JSON object character by character instead.
 type lineFramer struct{ runtime.Framer }
 
 // NewFrameReader implements runtime.Framer.
@@ -19,10 +19,10 @@ func (lineFramer) NewFrameReader(r io.ReadCloser) io.ReadCloser {
 type lineReader struct {
 	io.Closer
 	text *bufio.Reader
-	rest []byte // of a line that the last buffer was too short for
+	rest []byte // remainder of a line that did not fit the last buffer
 }
 
-// Read gives a line. With io.ErrShortBuffer it gives the beginning of one.
+// Read returns one line, or the start of one together with io.ErrShortBuffer.
 func (r *lineReader) Read(into []byte) (int, error) {
 	if r.rest == nil {
 		line, err := r.text.ReadBytes('\n')

@@ -12,7 +12,7 @@ import (
 	"k8s.io/client-go/kubernetes/scheme"
 )
 
-// A watch gives one event a line, however long it is, and ends as the connection does.
+// Each line of a watch is one event, however long it is, and the stream ends with the connection.
 func TestWatchIsReadByLines(t *testing.T) {
 	long := strings.Repeat("x", 100_000)
 	text := `{"type":"ADDED","object":{"name":"a"}}` + "\n" + `{"type":"MODIFIED","object":{"name":"` + long + `"}}` + "\n" + `{"type":"DELETED","object":{"name":"a"}}`

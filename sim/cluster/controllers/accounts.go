@@ -18,8 +18,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// The API server furnishes new namespaces, so controllers are needed only for what is lost
-// later (kubernetes.md#service-accounts).
+// The API server creates the default objects of a new namespace, so these controllers are needed
+// only if one is later deleted or changed (docs/cluster.md#service-accounts).
 var (
 	lacksAccount = lacks("ServiceAccount", "default", func(map[string]any) bool { return true })
 	lacksRootCA  = lacks("ConfigMap", rootcacertpublisher.RootCACertConfigMapName, func(o map[string]any) bool {
@@ -28,7 +28,8 @@ var (
 	})
 )
 
-// lacks says that a namespace which stays does not have an object as it should be.
+// lacks returns a Need that holds if the named object is missing or wrong in a namespace that is
+// not terminating.
 func lacks(kind, name string, right func(map[string]any) bool) standin.Need {
 	return func(api standin.API, c engine.Change) bool {
 		if c.Ref.Kind == kind && c.Ref.Name != name {
@@ -64,7 +65,7 @@ func tokens(c *controllerContext) (loop, error) {
 	return t.Run, err
 }
 
-// unsigned makes tokens as the simulated API server takes them.
+// unsignedTokens generates the unsigned tokens that the simulated API server accepts.
 type unsignedTokens struct{}
 
 // GenerateToken implements token.TokenGenerator.

@@ -10,7 +10,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// What each namespace has comes back, also if it went while its controller was down.
+// A namespace's default objects are restored, even if they were deleted while their controller was
+// down.
 func TestFurnitureComesBack(t *testing.T) {
 	runTwice(t, `
 timeline:
@@ -27,7 +28,8 @@ expect:
 `)
 }
 
-// A pod waits for a token, which the API server takes, and which goes with its account.
+// A pod waits for a token Secret. The API server accepts the token, and the Secret is deleted with
+// its ServiceAccount.
 func TestTokenInSecret(t *testing.T) {
 	r := runTwice(t, `
   objects:

@@ -7,8 +7,8 @@ import (
 
 const threeReplicas = `apiVersion: apps/v1, kind: Deployment, metadata: {namespace: NS, name: web}, spec: {replicas: 3, selector: {matchLabels: {app: web}}, template: {metadata: {labels: {app: web}}, spec: {containers: [{name: web, image: web}]}}}`
 
-// What light stand-ins do for the controllers: a namespace is emptied, a quota limits, and nodes
-// lose their pods.
+// TestFakesWithRealControllers runs the namespace, quota and node fakes together with the real
+// workload controllers.
 func TestBesideControllers(t *testing.T) {
 	for _, test := range []struct{ name, story string }{
 		{"a namespace goes when nothing is in it any more", `

@@ -10,7 +10,7 @@ import (
 	"k8s.io/kubernetes/pkg/controller/volume/persistentvolume"
 )
 
-// binder is the controller that binds claims to volumes, and asks drivers for new ones.
+// binder creates the controller that binds claims to volumes and requests new volumes from drivers.
 func binder(c *controllerContext) (loop, error) {
 	c.core().PersistentVolumeClaims().Informer()
 	c.core().PersistentVolumes().Informer()
@@ -26,17 +26,18 @@ func binder(c *controllerContext) (loop, error) {
 	if err != nil {
 		return nil, err
 	}
-	// Of several volumes that fit equally well it takes the first in a cache of its own, which
-	// cannot be handed to it, and lists in the order of a map.
+	// Among equally good volumes, the binder picks the first in a private cache, which lists in map
+	// order and cannot be injected. Replace it through reflection.
 	field := reflect.ValueOf(b).Elem().FieldByName("volumes").FieldByName("store")
 	volumes := reflect.NewAt(field.Type(), field.Addr().UnsafePointer()).Interface().(*cache.Indexer)
 	*volumes = orderedIndexer{*volumes, c.informers.seed}
 	return func(ctx context.Context, _ int) { b.Run(ctx) }, nil
 }
 
-// The binder has a worker for claims, one for volumes, and a loop that queues all of them again. They
-// fill each other's queues, and start further goroutines: side by side, no two runs would be alike.
-// Each begins its work with a look into a cache, and waits there for a microsecond of its own.
+// The binder has a claim worker, a volume worker and a resync loop. They add to each other's queues
+// and start more goroutines, so running them concurrently would be nondeterministic. Each starts
+// its work with a cache read, which therefore sleeps until a microsecond slot reserved for that
+// goroutine.
 const (
 	claimSlot = (1 + iota) * time.Microsecond
 	volumeSlot

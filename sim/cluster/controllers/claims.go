@@ -13,13 +13,12 @@ import (
 	corev1 "k8s.io/client-go/kubernetes/typed/core/v1"
 )
 
-// StatefulSets' controller makes the claims of a pod in the order of a map, which is another one
-// in each run, and lists them like that in the pod. With this client they are made in the order
-// of their names, right before the pod. Events about them are left out: they come in the map's
-// order, too.
+// setClient is the client of the StatefulSet controller, which creates a pod's claims and lists
+// them in the pod in map order. setClient defers the claims and creates them in name order, just
+// before the pod. It drops the Events about claims, which are in map order too.
 type setClient struct {
 	client
-	deferred *sync.Map // claims that are not made yet, by namespace and name
+	deferred *sync.Map // claims not yet created, by namespace/name
 }
 
 func (c setClient) CoreV1() corev1.CoreV1Interface { return setCore{c.client.CoreV1(), c.deferred} }
@@ -71,7 +70,8 @@ func (p setPods) Update(ctx context.Context, pod *core.Pod, o metav1.UpdateOptio
 	return p.PodInterface.Update(ctx, pod, o)
 }
 
-// claim makes what the pod needs. Its claims are the first volumes.
+// createClaims creates the pod's deferred claims, and sorts them in the pod. They are its first
+// volumes.
 func (p setPods) createClaims(ctx context.Context, pod *core.Pod) error {
 	volumes := pod.Spec.Volumes
 	n := slices.IndexFunc(volumes, func(v core.Volume) bool {

@@ -19,8 +19,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cluster/codec"
 )
 
-// A client is client-go's own, but that it remembers what it has decoded of the groups that
-// the controllers watch.
+// A client is a client-go clientset that caches decoded objects for the API groups that the
+// controllers watch.
 type client struct {
 	*kubernetes.Clientset
 	groups map[schema.GroupVersion]rest.Interface

@@ -10,7 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// load makes a story in a working cluster ready to run, given without its header.
+// load compiles a scenario, given without its header, that uses the full cluster.
 func load(t testing.TB, text string) *sim.Story {
 	t.Helper()
 	return loadIn(t, "cluster", text)
@@ -34,7 +34,7 @@ func loadIn(t testing.TB, standIns, text string) *sim.Story {
 	return stories[0]
 }
 
-// play runs a story twice, which must take the same steps, and hold.
+// runTwice runs a scenario twice. Both runs must take the same steps, and all checks must pass.
 func runTwice(t *testing.T, text string) *sim.Result {
 	t.Helper()
 	story := load(t, text)
@@ -50,7 +50,7 @@ func runTwice(t *testing.T, text string) *sim.Result {
 	return first
 }
 
-// started are the programs that a run started.
+// started returns the controllers that a run started.
 func started(r *sim.Result) (all []string) {
 	for _, s := range r.Trace.Steps {
 		if s.Point.Verb == engine.VerbStart {
@@ -60,7 +60,7 @@ func started(r *sim.Result) (all []string) {
 	return all
 }
 
-// count is how many steps of a run are of some kind.
+// count returns the number of steps that match.
 func count(r *sim.Result, of func(engine.Point) bool) (n int) {
 	for _, s := range r.Trace.Steps {
 		if of(s.Point) {
@@ -89,14 +89,15 @@ expect:
   - {name: comes-to-rest, settles: 30s}
 `
 
-// A Deployment's pods are exchanged by the controllers that this needs, and no others start.
+// A rolling update starts the Deployment and ReplicaSet controllers and no others.
 func TestRollingUpdate(t *testing.T) {
 	if got := strings.Join(started(runTwice(t, web)), " "); got != "deployment-controller replicaset-controller" {
 		t.Errorf("want two controllers started, got %s", got)
 	}
 }
 
-// Ordered pods with a volume each, one pod a node, and endpoints of those that are ready.
+// TestStatefulSetDaemonSetAndEndpoints covers a StatefulSet with claims, a DaemonSet, and the
+// endpoints of ready pods.
 func TestPodsOfEachSort(t *testing.T) {
 	runTwice(t, `
 timeline:
@@ -129,7 +130,7 @@ expect:
 `)
 }
 
-// Several Services may have the same pods; which is looked at first is no matter of chance.
+// When several Services select the same pod, they are reconciled in a deterministic order.
 func TestServicesOfOnePod(t *testing.T) {
 	var services strings.Builder
 	services.WriteString("\ntimeline:\n")
@@ -146,8 +147,8 @@ func TestServicesOfOnePod(t *testing.T) {
 	}
 }
 
-// A Job's pods end; what fails is tried again, and in the end given up; what runs out of
-// pods or volumes waits, and nothing spins.
+// TestFailingWorkloads checks that Jobs complete, retry and finally fail, that slow and crashing
+// pods report their state, and that a pod without a volume waits without a hot loop.
 func TestWhatDoesNotGoWell(t *testing.T) {
 	runTwice(t, `
   pods:
@@ -185,7 +186,7 @@ expect:
 `)
 }
 
-// A budget lets one pod go after the other, as soon as enough others are ready.
+// A PodDisruptionBudget allows one eviction at a time, once enough other pods are ready.
 func TestPodsThatHaveToGo(t *testing.T) {
 	runTwice(t, `
 timeline:
@@ -205,7 +206,7 @@ expect:
 `)
 }
 
-// What a story takes out of a working cluster is left to the story.
+// A controller that a scenario excludes from the cluster does not start.
 func TestPartLeftOut(t *testing.T) {
 	story := load(t, web)
 	whole := sim.Run(t, story, "none", sim.Options{Seed: 7})
@@ -216,7 +217,7 @@ func TestPartLeftOut(t *testing.T) {
 	}
 }
 
-// A story about one pod pays for no controller.
+// A scenario with a single pod starts no controller.
 func TestNobodyStartsForNothing(t *testing.T) {
 	r := runTwice(t, `
 timeline:
@@ -237,7 +238,7 @@ func BenchmarkRollingUpdate(b *testing.B) {
 	}
 }
 
-// The claims of a StatefulSet's pods come out of a map: all runs have them in one order.
+// The StatefulSet controller creates claims in map order, but every run must have the same order.
 func TestClaimsOfSets(t *testing.T) {
 	story := load(t, `
 timeline:
@@ -275,7 +276,7 @@ expect:
 	}
 }
 
-// A controller of many pods sees the news of several at once.
+// A controller with many pods handles several pod events in one reconcile.
 func TestManyPods(t *testing.T) {
 	r := sim.Run(t, load(t, strings.ReplaceAll(manyPods, "1000", "500")), "none", sim.Options{Seed: 7})
 	updates := count(r, func(p engine.Point) bool { return p.Process == "replicaset-controller" && p.Verb == "update" })
@@ -297,7 +298,7 @@ expect:
   - {name: all, eventually: 'deployment("default/web").status.?readyReplicas.orValue(0) == 1000', within: 1m}
 `
 
-// BenchmarkManyPods has a thousand pods become ready.
+// BenchmarkManyPods runs a Deployment until its 1,000 pods are ready.
 func BenchmarkManyPods(b *testing.B) {
 	story := load(b, manyPods)
 	for b.Loop() {

@@ -1,7 +1,7 @@
-// Package controllers has the controllers of kube-controller-manager as programs of a
-// run: the real ones, unmodified. To add one, write its line in the table.
+// Package controllers runs the real, unmodified controllers of kube-controller-manager as programs
+// of a run. To add one, add a line to table.
 //
-// Each is a process of its own, so that it can be late, or crash, by itself, and starts
-// when the first object is there that it is about. With sim/apiserver and the scheduler
-// it is what knows k8s.io/kubernetes, whose Go API may change with each minor release.
+// Each controller is a separate process, so it can be delayed or crashed on its own. It starts when
+// the first object appears that needs it. This package, sim/apiserver and the scheduler are the
+// ones that import k8s.io/kubernetes, whose Go API can change in every minor release.
 package controllers

@@ -10,9 +10,9 @@ import (
 	"k8s.io/client-go/tools/cache"
 )
 
-// informers are those of one process, one a kind. client-go's own factory would do, but
-// for the order in which its caches list: a map's, which differs from run to run, and
-// decides which of several equal pods a ReplicaSet deletes.
+// informers is the informer factory of one process, with one informer per kind. client-go's factory
+// is unsuitable because its caches list in map order, which differs between runs and decides which
+// of several equal pods a ReplicaSet deletes.
 type informers struct {
 	client  kubernetes.Interface
 	seed    uint64
@@ -20,7 +20,7 @@ type informers struct {
 	running sync.WaitGroup
 }
 
-// An informer is one of client-go's with a cache that lists in order.
+// An informer is a client-go informer whose cache lists in a deterministic order.
 type informer struct {
 	cache.SharedIndexInformer
 	of    reflect.Type
@@ -44,7 +44,8 @@ func (f *informers) InformerFor(object runtime.Object, create internalinterfaces
 	return i
 }
 
-// InformerName implements internalinterfaces.SharedInformerFactory: nobody reads metrics.
+// InformerName implements internalinterfaces.SharedInformerFactory. The name is only for metrics,
+// which are unused.
 func (f *informers) InformerName() *cache.InformerName { return nil }
 
 // Start implements internalinterfaces.SharedInformerFactory.

@@ -9,8 +9,8 @@ import (
 	"k8s.io/client-go/tools/cache"
 )
 
-// ordered is a cache that lists in an order which depends on the run's seed alone: as
-// little as with a map's can anybody rely on it.
+// orderedIndexer is a cache whose list order depends only on the run's seed. The order is
+// deterministic, but as arbitrary as map order.
 type orderedIndexer struct {
 	cache.Indexer
 	seed uint64
@@ -23,9 +23,9 @@ func (o orderedIndexer) Index(name string, object any) ([]any, error) {
 	return o.sorted(all), err
 }
 
-// Who looks through many objects needs time for it, in which more news arrive that it then sees
-// all at once. Without that, each of 1,000 pods that become ready would have them all looked
-// through anew. See kubernetes.md#latencies.
+// Listing many objects takes virtual time, during which more events arrive that the controller then
+// handles in one reconcile. Otherwise each of 1,000 pods that becomes ready would cause a scan of
+// all of them. See docs/cluster.md#latencies.
 const (
 	largeListSize = 100
 	perObject     = 10 * time.Microsecond
@@ -55,8 +55,9 @@ func sortKeys(o orderedIndexer, keys []string) []string {
 	return keys
 }
 
-// sorted sorts objects, whose places are worked out once. Names are compared only where two places
-// are equal, which is next to never: a controller may list thousands of pods for each that changes.
+// sorted sorts objects by rank, which it computes once per object. It compares names only in the
+// rare case of equal ranks. Speed matters: a controller may list thousands of pods for each pod
+// that changes.
 func (o orderedIndexer) sorted(objects []any) []any {
 	type placed struct {
 		place  uint64
@@ -82,7 +83,7 @@ func (o orderedIndexer) sorted(objects []any) []any {
 	return objects
 }
 
-// place is FNV-1a of a key, begun with the seed.
+// rank returns the FNV-1a hash of a key, seeded with the run's seed.
 func (o orderedIndexer) rank(parts ...string) uint64 {
 	place := 14695981039346656037 ^ o.seed
 	for _, part := range parts {

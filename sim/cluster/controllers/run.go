@@ -26,7 +26,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 )
 
-// StandIns are the controllers, for stories.
+// StandIns returns the definitions by which scenarios name the controllers.
 func StandIns() []standin.Definition {
 	var all []standin.Definition
 	for _, c := range table {
@@ -37,7 +37,7 @@ func StandIns() []standin.Definition {
 	return all
 }
 
-// A cluster is what a controller is made of: its context, its client and its informers.
+// A controllerContext holds what a controller is built from: its context, client and informers.
 type controllerContext struct {
 	context.Context
 	config    *rest.Config
@@ -53,15 +53,15 @@ func (c *controllerContext) discovery() discoveryv1.Interface {
 }
 func (c *controllerContext) policy() policyv1.Interface { return policy.New(c.informers, "", nil).V1() }
 
-// scales is the client for how many pods something has, whatever its kind is.
+// scales returns a client for the scale subresource of any kind.
 func (c *controllerContext) scales() (scale.ScalesGetter, meta.RESTMapper, error) {
 	kinds := restmapper.NewDeferredDiscoveryRESTMapper(memory.NewMemCacheClient(c.client.Discovery()))
 	scales, err := scale.NewForConfig(c.config, kinds, dynamic.LegacyAPIPathResolverFunc, scale.NewDiscoveryScaleKindResolver(c.client.Discovery()))
 	return scales, kinds, err
 }
 
-// run is one process of a controller. It has one worker, but for abreast: what several do to one object has no
-// order that repeats.
+// run runs one controller process. It uses one worker, except under withParallelWorkers, because
+// several workers would write to one object in a nondeterministic order.
 func run(ctx context.Context, config *rest.Config, seed uint64, start func(*controllerContext) (loop, error)) error {
 	ctx = klog.NewContext(ctx, logr.Discard())
 	client, err := newClient(config)

@@ -24,8 +24,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// table has the controllers, each with the kinds that it is about and how
-// kube-controller-manager makes it, with its defaults.
+// table lists each controller with the kinds that start it and its constructor, which uses the
+// defaults of kube-controller-manager.
 var table = []struct {
 	name, kinds string
 	needed      standin.Need
@@ -86,35 +86,35 @@ var table = []struct {
 	{"serviceaccount-token-controller", "Secret", objectWhere(holdsToken), tokens},
 }
 
-// each object needs the controller.
+// anyObject is the Need of a controller that starts for any object of its kinds.
 func anyObject(_ standin.API, c engine.Change) bool { return c.After != nil }
 
-// one object needs the controller of which something is true.
+// objectWhere returns a Need that holds for the objects that match a predicate.
 func objectWhere(that func(object map[string]any) bool) standin.Need {
 	return func(_ standin.API, c engine.Change) bool { return c.After != nil && that(c.After.Content()) }
 }
 
-// A loop is a controller's Run.
+// A loop is a controller's Run method.
 type loop func(ctx context.Context, workers int)
 
-// abreast has the Services of a pod looked at side by side, as kube-controller-manager does.
-// Their keys come out of a map: one after the other, they would have another order each time,
-// while requests of one instant are put in order.
+// withParallelWorkers reconciles the Services of a pod concurrently, as kube-controller-manager
+// does. Their keys are queued in map order, so a single worker would be nondeterministic, whereas
+// the engine sorts requests that arrive at the same instant.
 func withParallelWorkers(run loop) loop {
 	return func(ctx context.Context, _ int) { run(ctx, 5) }
 }
 
-// expires says that a Job is deleted some time after its end.
+// hasTTL reports whether a Job is deleted some time after it finishes.
 func hasTTL(job map[string]any) bool {
 	return standin.Field(job, "spec", "ttlSecondsAfterFinished") != nil
 }
 
-// selects says that a Service has endpoints that somebody has to find.
+// hasSelector reports whether a Service's endpoints are managed by the controllers.
 func hasSelector(service map[string]any) bool {
 	return standin.Field(service, "spec", "selector") != nil
 }
 
-// bringsClaims says that claims are to be made for a pod, which go with it.
+// hasEphemeralVolume reports whether a pod needs claims that are created and deleted with it.
 func hasEphemeralVolume(pod map[string]any) bool {
 	return slices.ContainsFunc(standin.Items(pod, "spec", "volumes"), func(v map[string]any) bool { return v["ephemeral"] != nil })
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 )
 
-// stored fills in the objects that stories of volumes have in common.
+// expandObjects replaces placeholders with the objects that the volume scenarios share.
 var expandObjects = strings.NewReplacer(
 	"CLAIM", "apiVersion: v1, kind: PersistentVolumeClaim, metadata: {namespace: default, name: data}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}",
 	"POD", "apiVersion: v1, kind: Pod, metadata: {namespace: default, name: db}, spec: {containers: [{name: c, image: c}], volumes: [{name: data, persistentVolumeClaim: {claimName: data}}]}",
@@ -19,7 +19,7 @@ var expandObjects = strings.NewReplacer(
 	"DATA", `persistentvolumeclaim("default/data")`,
 ).Replace
 
-// Who names the drivers has the binder, too.
+// Naming the volumes fake also starts the binder.
 func TestVolumesAlone(t *testing.T) {
 	r := sim.Run(t, loadIn(t, "[volumes]", expandObjects(`
   settings: {volumes.latency: 5s}
@@ -38,7 +38,8 @@ expect:
 	}
 }
 
-// A claim stays while a pod has it, and its volume after that, if the class says so.
+// A deleted claim remains while a pod uses it. With reclaimPolicy Retain, its volume remains
+// afterwards.
 func TestVolumeInUse(t *testing.T) {
 	runTwice(t, expandObjects(`
   objects: [{CLASS, provisioner: disks.example, reclaimPolicy: Retain}, {CLAIM}, {POD}]
@@ -72,7 +73,7 @@ expect:
 	}
 }
 
-// A volume is made where its first pod goes, and later pods have to go there.
+// A volume is provisioned in the zone of its first pod, and later pods must be scheduled there.
 func TestVolumeWaitsForItsPod(t *testing.T) {
 	runTwice(t, expandObjects(`
   objects: [{CLASS, provisioner: disks.example, volumeBindingMode: WaitForFirstConsumer}, {CLAIM}]
@@ -91,7 +92,8 @@ expect:
 `))
 }
 
-// Which of several equal volumes a claim gets is the same in each run, whoever chooses.
+// A claim gets the same one of several equal volumes in every run, whether the binder or the
+// scheduler chooses.
 func TestVolumesThatAreThere(t *testing.T) {
 	for _, mode := range []string{"Immediate", "WaitForFirstConsumer"} {
 		text := "\n  objects:\n    - {CLASS, provisioner: kubernetes.io/no-provisioner, volumeBindingMode: " + mode + "}\n"
@@ -108,8 +110,8 @@ expect: [{name: beside-it, eventually: 'pod("default/db").spec.nodeName == "node
 	}
 }
 
-// Claims that wait for their driver while the binder resyncs and restarts are what its goroutines
-// would race for.
+// The binder's goroutines would race for claims that wait for their driver while the binder resyncs
+// and restarts.
 func TestBinderRepeats(t *testing.T) {
 	text := "\n  settings: {volumes.latency: 20s}\n  objects:\n"
 	for i := range 6 {
@@ -124,7 +126,7 @@ expect: [{name: bound, eventually: 'persistentvolumeclaims().all(c, c.status.pha
 	}
 }
 
-// What users do to a claim while the cluster works on it.
+// TestClaimsAreEdited edits a claim while it is being provisioned or expanded.
 func TestClaimsAreEdited(t *testing.T) {
 	const claim = "patch: {kind: PersistentVolumeClaim, name: default/data, merge: "
 	for _, c := range []struct{ class, timeline, end string }{
@@ -160,9 +162,9 @@ expect:
 `)
 }
 
-// A profile sets all latencies, but those that the story sets itself.
+// A latency profile sets all latencies except those that the scenario sets explicitly.
 func TestLatencies(t *testing.T) {
-	// Two events, an attempt of the scheduler, two requests, and the start of the containers.
+	// Each total is two watch events, one scheduling attempt, two requests and the container start.
 	for settings, want := range map[string]string{
 		"latencies: fast": "904ms", "latencies: usual": "2.011s", "latencies: loaded": "5.18s", "latencies: loaded, kubelet.startLatency: 0s": "880ms",
 	} {
@@ -175,7 +177,7 @@ timeline: [{at: 5s, apply: {apiVersion: v1, kind: Pod, metadata: {namespace: def
 	}
 }
 
-// reached is when an object first had a phase; 0 if none had.
+// firstInPhase returns the time at which any object first had the phase, or 0 if none did.
 func firstInPhase(r *sim.Result, phase string) time.Duration {
 	for _, s := range r.Trace.Steps {
 		for _, c := range s.Changes {
@@ -187,7 +189,7 @@ func firstInPhase(r *sim.Result, phase string) time.Duration {
 	return 0
 }
 
-// The second pod of a claim that is for one waits until the first is gone.
+// The second pod of a ReadWriteOncePod claim waits until the first is gone.
 func TestVolumeForOnePod(t *testing.T) {
 	runTwice(t, strings.NewReplacer("ReadWriteOnce", "ReadWriteOncePod", "NEXT", strings.Replace(expandObjects("POD"), "name: db", "name: next", 1)).Replace(expandObjects(`
   objects: [{CLAIM}, {POD}, {NEXT}]

@@ -16,21 +16,21 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// ProcessName is the process of the collector.
+// ProcessName is the collector's name in decision points.
 const ProcessName = "garbage-collector"
 
-// Options are what may be set of the collector.
+// Options configure the collector.
 type Options struct {
 	Latency time.Duration `setting:"garbage-collector.latency" pace:"true" about:"how long the garbage collector takes from an owner's end to the deletion of a dependent"`
 }
 
-// StandIn is the collector, for stories.
+// StandIn is the definition by which scenarios name the collector.
 var StandIn = standin.Define(standin.Definition{Name: "garbage-collector", Process: ProcessName, Stage: standin.Collector},
 	Options{Latency: latency.Garbage},
 	func(s *standin.Site, o Options) (standin.Process, error) { return New(s.Host, o) },
 )
 
-// A Server is an API server that shows all of its kinds at once: the simulated one.
+// A Server is an API server that can enumerate the objects of all kinds, as the simulated one can.
 type Server interface {
 	All() iter.Seq[*apiserver.Object]
 	Resolve(kind schema.GroupVersionKind, namespace, name string) (engine.Ref, bool)
@@ -42,15 +42,16 @@ type Collector struct {
 	o      Options
 	server Server
 	queues map[string]*standin.Queue // by kind
-	// owned are the objects that name a UID as their owner, and whether they block its deletion.
+	// owned maps an owner's UID to its dependents, and each dependent to its blockOwnerDeletion.
 	owned map[string]map[engine.Ref]bool
-	// waiting are the objects whose deletion waits for the collector, by UID.
+	// waiting holds the objects whose deletion waits for the collector, by UID.
 	waiting map[string]engine.Revision
-	// gone are the UIDs of owners that were seen to go: their kind may go right after them.
+	// gone holds the UIDs of owners whose deletion was observed. Their CRD may be deleted right
+	// after them.
 	gone map[string]bool
 }
 
-// New starts a collector, which first looks at what is there already.
+// New starts a collector, which first processes the existing objects.
 func New(h standin.Host, o Options) (*Collector, error) {
 	server, ok := h.API.(Server)
 	if !ok {
@@ -71,8 +72,8 @@ func New(h standin.Host, o Options) (*Collector, error) {
 	return c, h.Observe(c.onChange)
 }
 
-// seen looks at all for whom a write can have changed something: the object, those that it owns,
-// and those that waited for it.
+// onChange re-examines the objects that a write can affect: the object itself, its dependents, and
+// the owners that wait for it.
 func (c *Collector) onChange(change engine.Change) {
 	before, after := change.Before, change.After
 	if before != nil && after != nil && pendingFinalizer(before) == pendingFinalizer(after) && standin.Equal(references(before), references(after)) {
@@ -112,7 +113,7 @@ func (c *Collector) link(object engine.Revision) {
 	}
 }
 
-// dependents are the objects that name one as their owner, in order.
+// dependents returns the objects that have the given owner, sorted.
 func (c *Collector) dependents(of engine.Revision) []engine.Ref {
 	return slices.SortedFunc(maps.Keys(c.owned[uidOf(of)]), func(a, b engine.Ref) int {
 		return cmp.Or(cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name))
@@ -122,8 +123,8 @@ func (c *Collector) dependents(of engine.Revision) []engine.Ref {
 // workers is kube-controller-manager's --concurrent-gc-syncs.
 const workers = 20
 
-// consider queues an object if something is to be done about it. What that is, is decided anew
-// when its turn has come.
+// enqueue queues an object if it needs a write. The write is computed again when the key is
+// processed.
 func (c *Collector) enqueue(ref engine.Ref) {
 	if len(c.writes(ref)) == 0 {
 		return

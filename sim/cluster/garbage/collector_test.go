@@ -29,7 +29,7 @@ metadata: {name: %[1]s, namespace: default, uid: %[1]s-1%[3]s, ownerReferences: 
 `, name, of, meta)
 }
 
-// left are the names of the objects that are there, those in deletion with a "-".
+// left returns the names of the remaining objects, with "-" appended to terminating ones.
 func left(s *clustertest.Stage) []string {
 	names := []string{}
 	for _, o := range s.API.List("ConfigMap", "default") {
@@ -46,7 +46,7 @@ func TestCollector(t *testing.T) {
 	background, foreground, orphan := metav1.DeletePropagationBackground, metav1.DeletePropagationForeground, metav1.DeletePropagationOrphan
 	for _, c := range []struct {
 		name    string
-		policy  *metav1.DeletionPropagation // of the deletion of the owner; nil for none
+		policy  *metav1.DeletionPropagation // used to delete the owner; nil means that it is not deleted
 		others  []string
 		want    []string
 		crashed bool
@@ -125,7 +125,7 @@ spec: {containers: [{name: compute, image: i}]}
 	}
 }
 
-// What an object owned goes with it, although its definition goes in the same instant.
+// Dependents are deleted with their owner even if the owner's CRD is removed at the same instant.
 func TestOwnerGoesWithItsKind(t *testing.T) {
 	s := clustertest.New(t, nil)
 	s.Load(`{apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: gadgets.example.com}, spec: {group: example.com, scope: Namespaced,

@@ -1,8 +1,8 @@
-// Package garbage stands for the garbage collector of kube-controller-manager, by the rules of
-// kubernetes.md#garbage-collection.
+// Package garbage fakes the garbage collector of kube-controller-manager, following the rules in
+// docs/cluster.md#garbage-collection.
 //
-// The real one keeps a cache of every kind, which would cost each run over a hundred requests, and
-// takes dependents in the order of a map. This one hears of writes as they are made, and has steps
-// only for an object that it has to write. Each is a decision of its own, so the dependents of one
-// owner can go in any order.
+// The real collector caches every kind, which would cost over a hundred requests per run, and
+// processes dependents in map order. The fake observes writes directly and takes steps only for
+// objects that it must write. Each step is a separate decision, so the dependents of one owner can
+// be deleted in any order.
 package garbage

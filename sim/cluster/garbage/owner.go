@@ -31,10 +31,10 @@ func ownersOf(r engine.Revision) (all []owner) {
 	return all
 }
 
-// The finalizers by which a deletion waits for the collector.
+// These finalizers make a deletion wait for the collector.
 const orphan, foreground = metav1.FinalizerOrphanDependents, metav1.FinalizerDeleteDependents
 
-// finalizer is the one of these that an object has, or "".
+// finalizer returns the object's orphan or foreground finalizer, or "".
 func finalizer(r engine.Revision) string {
 	meta := standin.Meta{Revision: r}
 	for _, name := range []string{orphan, foreground} {
@@ -49,7 +49,7 @@ func deleting(r engine.Revision) bool {
 	return standin.Field(r.Content(), "metadata", "deletionTimestamp") != nil
 }
 
-// awaits is the finalizer of an object that is being deleted.
+// pendingFinalizer returns the orphan or foreground finalizer of a terminating object, or "".
 func pendingFinalizer(r engine.Revision) string {
 	if !deleting(r) {
 		return ""
@@ -57,17 +57,17 @@ func pendingFinalizer(r engine.Revision) string {
 	return finalizer(r)
 }
 
-// resolve says where an owner would be: beside its dependent, or in no namespace.
+// resolve returns the Ref of an owner, which is in the dependent's namespace or cluster-scoped.
 func (c *Collector) resolve(o owner, dependent engine.Ref) (engine.Ref, bool) {
 	kind := schema.FromAPIVersionAndKind(standin.String(o, "apiVersion"), standin.String(o, "kind"))
 	return c.server.Resolve(kind, dependent.Namespace, standin.String(o, "name"))
 }
 
-// A standing is what has become of the owners of an object, by their UIDs.
+// ownerStates holds the UIDs of an object's owners, grouped by the owners' state.
 type ownerStates struct {
 	live, gone         []string
-	waiting, orphaning []string // deleted in the foreground, and without their dependents
-	// unknown says that one cannot be looked for.
+	waiting, orphaning []string // being deleted with Foreground and with Orphan propagation
+	// unknown is set if some owner reference cannot be resolved.
 	unknown bool
 }
 

@@ -12,7 +12,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// writes are what is to be done with an object next. Whatever follows from them is seen like any
+// writes returns the next writes for an object. Follow-up work is triggered by onChange, as for any
 // other write.
 func (c *Collector) writes(ref engine.Ref) []standin.Write {
 	o, err := c.API.Get(ref)
@@ -38,12 +38,12 @@ func (c *Collector) writes(ref engine.Ref) []standin.Write {
 	return c.remove(o, metav1.DeletePropagationForeground)
 }
 
-// policies say how an object is deleted, by the finalizer that it has.
+// policies maps an object's finalizer to the propagation policy with which it is deleted.
 var policies = map[string]metav1.DeletionPropagation{
 	"": metav1.DeletePropagationBackground, orphan: metav1.DeletePropagationOrphan, foreground: metav1.DeletePropagationForeground,
 }
 
-// release lets an object go that has no dependents to wait for any more.
+// removeFinalizer removes the collector's finalizer once the object has no dependents to wait for.
 func (c *Collector) removeFinalizer(o *apiserver.Object) []standin.Write {
 	held := finalizer(o)
 	if held == "" {
@@ -57,8 +57,8 @@ func (c *Collector) removeFinalizer(o *apiserver.Object) []standin.Write {
 	return c.patch(o, func(content map[string]any) { standin.DropFinalizer(content, held) })
 }
 
-// mayCircle says that an object blocks an owner, and would itself wait for a dependent that waits
-// already. That could be the owner.
+// mayDeadlock reports whether an object blocks an owner's deletion and has a dependent that is
+// already in foreground deletion. That dependent could be the owner, in a cycle.
 func (c *Collector) mayDeadlock(o *apiserver.Object) bool {
 	return slices.ContainsFunc(ownersOf(o), func(o owner) bool { return standin.Bool(o, blocks) }) &&
 		slices.ContainsFunc(c.dependents(o), func(ref engine.Ref) bool {
@@ -99,7 +99,7 @@ func (c *Collector) patch(o *apiserver.Object, change func(content map[string]an
 	return []standin.Write{w}
 }
 
-// remove deletes an object, unless it has got other owners by then.
+// remove deletes an object, unless its owners have changed by the time of the write.
 func (c *Collector) remove(o *apiserver.Object, policy metav1.DeletionPropagation) []standin.Write {
 	return []standin.Write{{Verb: "delete", Ref: o.Ref(), Ignore: apierrors.IsNotFound, Do: func() (*apiserver.Object, error) {
 		options := metav1.NewPreconditionDeleteOptions(o.UID())

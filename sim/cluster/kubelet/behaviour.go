@@ -9,63 +9,65 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 )
 
-// A Behaviour is what the containers of some pods do. By default init containers and those
-// of a Job end well after a while, and all others run until they are stopped. What is nil
-// is left to the next Behaviour.
+// A Behaviour describes what the containers of matching pods do. By default, init containers and
+// the containers of a Job succeed after a while, and all others run until they are stopped. A nil
+// field is taken from the next matching Behaviour.
 type Behaviour struct {
 	Match labels.Selector
-	Image string // only the containers with it; "" means all
-	// Ready is how long after their start they are ready, Pull how long their image takes to
-	// reach a node, and Stops how long they go on after SIGTERM. Each may be Never.
+	Image string // only containers with this image; "" means all
+	// Ready is the time from a container's start to its readiness, Pull the time to pull its image,
+	// and Stops the time from SIGTERM to its exit. Each may be Never.
 	Ready, Pull, Stops *time.Duration
 	Exit               *Exit
 	Unhealthy          *Illness
 	Init               *Init
-	// StartWithout are patterns for the names of Secrets and ConfigMaps that they do not wait for.
+	// StartWithout holds name patterns of Secrets and ConfigMaps that the containers do not wait
+	// for.
 	StartWithout []string
 }
 
-// Never is a time that does not come.
+// Never is the duration of something that never happens.
 const Never = time.Duration(-1)
 
-// An Exit is how containers end by themselves.
+// An Exit describes how containers exit on their own.
 type Exit struct {
 	Code  int
-	After time.Duration // since their start
-	Times int           // how often; 0 means always
+	After time.Duration // since the container started
+	Times int           // number of runs that exit this way; 0 means all
 }
 
-// An Illness is a time in which the probes of containers fail.
+// An Illness is a period during which a container's probes fail.
 type Illness struct {
-	After time.Duration // since their start
-	For   time.Duration // 0 means until they end
-	Times int           // after how many starts; 0 means all
+	After time.Duration // since the container started
+	For   time.Duration // 0 means until the container exits
+	Times int           // number of runs that are affected; 0 means all
 }
 
-// Init is what init containers do.
+// Init describes what init containers do.
 type Init struct {
-	Takes time.Duration // when they end well; 0 means the usual
+	Takes time.Duration // duration of a successful run; 0 means the default
 	Exit  *Exit
 }
 
-// about is what of a behaviour goes for a container of a pod that matches.
+// forContainer returns the part of a Behaviour that applies to one container of a matching pod.
 func (b Behaviour) forContainer(c container) Behaviour {
 	switch {
 	case b.Image != "" && b.Image != c.image():
 		return Behaviour{}
 	case c.role == initial:
 		return Behaviour{Pull: b.Pull, Stops: b.Stops, Init: b.Init, StartWithout: b.StartWithout}
-	case c.role == sidecar && b.Image == "": // who says that a pod fails does not mean its proxy
+	case c.role == sidecar && b.Image == "": // a rule for the whole pod is not meant for sidecars such as a proxy
 		return Behaviour{Pull: b.Pull, StartWithout: b.StartWithout}
 	}
 	b.Init = nil
 	if !c.has(readiness) && !c.has(liveness) && !c.has(startup) {
-		b.Unhealthy = nil // nobody would notice
+		b.Unhealthy = nil // no probe could detect it
 	}
 	return b
 }
 
-// told is what behaviours say of a container: of each thing, the first that says it counts.
+// behaviourFor merges the Behaviours that apply to a container. For each field, the first one that
+// sets it wins.
 func behaviourFor(all []Behaviour, pod map[string]any, c container) (is Behaviour) {
 	if len(all) == 0 {
 		return is
@@ -90,13 +92,14 @@ func (g *group) behaviour() Behaviour {
 	return behaviourFor(g.w.k.o.Pods, g.w.pod.Content(), g.containers[0])
 }
 
-// still says whether what happens in the first so many runs happens in this one.
+// withinRuns reports whether the current run is among the first times runs; 0 means all runs.
 func (g *group) withinRuns(times int) bool { return times == 0 || g.runs <= times }
 
-// initTakes is how long init containers run of which nothing is said.
+// defaultInitDuration is how long init containers run unless a Behaviour sets a time.
 const defaultInitDuration = time.Second
 
-// plannedExit is how this run of the containers ends by itself; nil if it does not.
+// plannedExit returns how the current run of the containers exits on its own, or nil if it does
+// not.
 func (g *group) plannedExit(is Behaviour) *Exit {
 	exit, takes := is.Exit, defaultInitDuration
 	if is.Init != nil {

@@ -5,16 +5,15 @@ import (
 	"time"
 )
 
-// CNI ADD polls every 500 ms for at most 30 s whether the ports are installed; a
-// failed sandbox is tried again after 10 s, so a cycle takes 40 s
-// (kubernetes.md#kubelet).
+// CNI ADD polls every 500 ms, for at most 30 s, until the ports are installed. A failed sandbox is
+// retried after 10 s, so one cycle takes 40 s (docs/cluster.md#kubelet).
 const (
 	pollInterval = 500 * time.Millisecond
 	addTimeout   = 30 * time.Second
 	sandboxRetry = 10 * time.Second
 )
 
-// addNetwork begins CNI ADD.
+// addNetwork starts CNI ADD.
 func (w *worker) addNetwork() {
 	w.setState(network)
 	w.added = w.k.Gate.Elapsed()
@@ -32,8 +31,8 @@ func (w *worker) networkFailed() {
 	w.timer("sandbox retry after "+sandboxRetry.String(), sandboxRetry, w.addNetwork)
 }
 
-// networkChanged finds the poll that will see the change. Polls that can see
-// nothing new never happen.
+// networkChanged schedules the first poll that will see the installed ports. Polls that would see
+// no change are skipped.
 func (w *worker) networkChanged() {
 	if w.state != network || w.poll != nil || !w.installed() {
 		return

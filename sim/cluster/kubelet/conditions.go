@@ -7,8 +7,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 )
 
-// setConditions sets what follows from the containers. If they are ready, so is the pod, as
-// far as its readiness gates are open.
+// setConditions sets the pod conditions that depend on the containers. The pod is Ready if its
+// containers are ready and all readiness gates are true.
 func setConditions(content map[string]any, now time.Time, initialized, ready bool) bool {
 	if initialized {
 		standin.SetCondition(content, now, "Initialized", "True", "", "")
@@ -30,7 +30,7 @@ func notReady(content map[string]any, now time.Time, reason string) bool {
 	return true
 }
 
-// allReady says whether no container or sidecar is reported as not ready.
+// allReady reports whether every container and sidecar that has a status is ready.
 func allReady(content map[string]any) bool {
 	return !slices.ContainsFunc(containersOf(content), func(c container) bool {
 		status := c.status(content)
@@ -46,13 +46,13 @@ func (w *worker) syncReady() {
 	w.readying = true
 	w.write(func(content map[string]any, now time.Time) bool {
 		if w.detailed && !readyChanged(content) {
-			return false // a probe has failed meanwhile
+			return false // a probe failed in the meantime
 		}
 		return setReady(content, now)
 	}, func(error) { w.readying = false })
 }
 
-// setReady sets the Ready condition: all containers and all readiness gates.
+// setReady sets the Ready condition of a pod with ready containers from its readiness gates.
 func setReady(content map[string]any, now time.Time) bool {
 	if gatesOpen(content) {
 		return standin.SetCondition(content, now, "Ready", "True", "", "")
@@ -60,9 +60,9 @@ func setReady(content map[string]any, now time.Time) bool {
 	return standin.SetCondition(content, now, "Ready", "False", "ReadinessGatesNotReady", "")
 }
 
-// readyChanged tells whether the Ready condition of a running pod is not what its
-// readiness gates say. Pods without containers' statuses are scripted; theirs is
-// left alone.
+// readyChanged reports whether a running pod's Ready condition disagrees with its readiness gates.
+// It ignores pods without a true ContainersReady condition, such as those whose status a scenario
+// writes.
 func readyChanged(content map[string]any) bool {
 	ready := standin.Condition(content, "ContainersReady")
 	if ready == nil || standin.String(ready, "status") != "True" {

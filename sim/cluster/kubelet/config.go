@@ -12,18 +12,21 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// A kubelet is not woken by a Secret or a ConfigMap that comes: it tries again (kubernetes.md#kubelet).
+// envRetry is the retry interval after a missing Secret or ConfigMap. The kubelet polls; it is not
+// notified when the object appears (docs/cluster.md#kubelet).
 const envRetry = 10 * time.Second
 
 var mountBackoff = standin.Backoff{First: 500 * time.Millisecond, Cap: 2*time.Minute + 2*time.Second}
 
-// sources are the kinds that containers take their configuration from, with the fields that name one.
+// sources lists the kinds from which containers read configuration, with the pod fields that refer
+// to them.
 var sources = []struct{ kind, volume, env, envKey string }{
 	{"ConfigMap", "configMap", "configMapRef", "configMapKeyRef"},
 	{"Secret", "secret", "secretRef", "secretKeyRef"},
 }
 
-// mount gives the pod its volumes, and then its network. failed is how often that was tried in vain.
+// mount mounts the pod's volumes and then sets up its network. failed is the number of failed
+// attempts so far.
 func (w *worker) mount(failed int) {
 	why := w.missingVolume()
 	if why == "" {
@@ -39,7 +42,8 @@ func (w *worker) mount(failed int) {
 	w.timer("mount retry: "+why, mountBackoff.Delay(failed+1), func() { w.mount(failed + 1) })
 }
 
-// lacksVolume says why a volume cannot be mounted, or "". One that no container mounts is not looked at.
+// missingVolume returns why a volume cannot be mounted, or "". It ignores volumes that no container
+// mounts.
 func (w *worker) missingVolume() (why string) {
 	for _, volume := range standin.Items(w.pod.Content(), "spec", "volumes") {
 		for _, part := range append(standin.Items(volume, "projected", "sources"), volume) {
@@ -61,7 +65,8 @@ func (w *worker) mounters(volume string) []container {
 	})
 }
 
-// configure has those containers wait whose environment cannot be made. It says whether any is left to start.
+// configure puts containers whose environment cannot be resolved into a waiting state. It reports
+// whether the group has containers left to start.
 func (g *group) configure() bool {
 	for _, c := range g.containers {
 		why := g.w.missingEnv(c)
@@ -83,7 +88,7 @@ func (g *group) configure() bool {
 	return true
 }
 
-// lacksEnv says why the environment of a container cannot be made, or "".
+// missingEnv returns why a container's environment cannot be resolved, or "".
 func (w *worker) missingEnv(c container) (why string) {
 	for _, from := range standin.Items(c.spec, "envFrom") {
 		for _, s := range sources {
@@ -98,7 +103,8 @@ func (w *worker) missingEnv(c container) (why string) {
 	return why
 }
 
-// lacks says, as a kubelet does, what is missing of an object that a container refers to, or "".
+// missingRef returns the kubelet's message for a missing object or key that a container refers to,
+// or "".
 func (w *worker) missingRef(c container, kind string, ref map[string]any) string {
 	name := cmp.Or(standin.String(ref, "name"), standin.String(ref, "secretName"))
 	if name == "" || standin.Bool(ref, "optional") || w.startsWithout(c, name) {
@@ -122,7 +128,7 @@ func (w *worker) missingRef(c container, kind string, ref map[string]any) string
 
 func (w *worker) startsWithout(c container, name string) bool {
 	return slices.ContainsFunc(behaviourFor(w.k.o.Pods, w.pod.Content(), c).StartWithout, func(pattern string) bool {
-		matches, _ := path.Match(pattern, name) // a story with a wrong pattern is refused
+		matches, _ := path.Match(pattern, name) // patterns are validated when the scenario is loaded
 		return matches
 	})
 }

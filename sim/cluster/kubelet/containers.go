@@ -8,16 +8,16 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 )
 
-// A role is what a container is to its pod.
+// A role distinguishes regular, init and sidecar containers.
 type role int
 
 const (
 	regular role = iota
-	initial      // has to end well before the next one starts
-	sidecar      // has to start before the next one does, and runs as long as the pod
+	initial      // must succeed before the next container starts
+	sidecar      // must start before the next container does, and runs as long as the pod
 )
 
-// lists are where containers of a role are in a pod's spec and status.
+// lists returns the spec and status fields that hold the containers of this role.
 func (r role) lists() (spec, status string) {
 	if r == regular {
 		return "containers", "containerStatuses"
@@ -25,19 +25,19 @@ func (r role) lists() (spec, status string) {
 	return "initContainers", "initContainerStatuses"
 }
 
-// A container is one of a pod, as the kubelet has last taken it in.
+// A container is one of a pod's containers, with the spec that the kubelet last processed.
 type container struct {
 	spec          map[string]any
 	role          role
-	index         int   // in its list of the spec
-	priorRestarts int64 // its starts before the kubelet adopted it
+	index         int   // position in its list in the spec
+	priorRestarts int64 // restarts before the kubelet adopted it
 }
 
 func (c container) name() string          { return standin.String(c.spec, "name") }
 func (c container) image() string         { return standin.String(c.spec, "image") }
 func (c container) has(probe string) bool { return c.spec[probe] != nil }
 
-// in is the container as another revision of its pod has it.
+// in returns the container with its spec taken from another revision of the pod.
 func (c container) in(pod *standin.Pod) container {
 	name, _ := c.role.lists()
 	if list, _ := standin.Field(pod.Content(), "spec", name).([]any); c.index < len(list) {
@@ -46,7 +46,7 @@ func (c container) in(pod *standin.Pod) container {
 	return c
 }
 
-// containersOf are all containers of a pod, in the order of their start.
+// containersOf returns all containers of a pod in start order.
 func containersOf(pod map[string]any) (all []container) {
 	for i, spec := range standin.Items(pod, "spec", "initContainers") {
 		c := container{spec: spec, role: initial, index: i}
@@ -59,7 +59,7 @@ func containersOf(pod map[string]any) (all []container) {
 	for i, spec := range specs {
 		all = append(all, container{spec: spec, index: i})
 	}
-	if len(specs) == 0 { // a sketch of a pod, which a story was given, runs all the same
+	if len(specs) == 0 { // a scenario's minimal pod without containers still runs
 		all = append(all, container{})
 	}
 	return all
@@ -69,7 +69,8 @@ func isSidecar(spec map[string]any) bool {
 	return standin.String(spec, "restartPolicy") == string(corev1.ContainerRestartPolicyAlways)
 }
 
-// arrange makes the groups of the pod: one for all containers, unless they may differ.
+// buildGroups puts all of the pod's containers in one group, or each in its own if they may behave
+// differently.
 func (w *worker) buildGroups() {
 	all := containersOf(w.pod.Content())
 	w.detailed = w.detailed || w.deadline > 0 || slices.ContainsFunc(all, func(c container) bool {
@@ -86,7 +87,8 @@ func (w *worker) buildGroups() {
 	}
 }
 
-// advance starts the containers whose turn it is: the next init container, or all others.
+// advance starts the next init container, or the regular containers once the init containers are
+// done.
 func (w *worker) advance() {
 	for _, g := range w.groups {
 		if g.stage == queued {
@@ -98,7 +100,7 @@ func (w *worker) advance() {
 	}
 }
 
-// pass lets the containers go ahead that waited for an init container.
+// unblockNext starts the containers that waited for this init container or sidecar.
 func (g *group) unblockNext() {
 	if g.role() != regular && !g.passed {
 		g.passed = true
@@ -106,17 +108,17 @@ func (g *group) unblockNext() {
 	}
 }
 
-// initialized says whether no init container holds back the others.
+// initialized reports whether no init container blocks the others.
 func (w *worker) initialized() bool {
 	return !slices.ContainsFunc(w.groups, func(g *group) bool { return g.role() != regular && !g.passed })
 }
 
-// some says whether something is true of any regular container.
+// anyRegular reports whether the predicate holds for any group of regular containers.
 func (w *worker) anyRegular(is func(*group) bool) bool {
 	return slices.ContainsFunc(w.groups, func(g *group) bool { return g.role() == regular && is(g) })
 }
 
-// runs says whether the pod's program runs, and was not asked to stop.
+// runs reports whether a regular container is running and the pod has not been asked to stop.
 func (w *worker) runs() bool {
 	return w.state == active && w.anyRegular(func(g *group) bool { return g.stage == running })
 }

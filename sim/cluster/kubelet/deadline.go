@@ -4,7 +4,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 )
 
-// syncDeadline follows activeDeadlineSeconds, which can be set or lowered at any time.
+// syncDeadline updates the timer for activeDeadlineSeconds, which can be set or lowered at any
+// time.
 func (w *worker) syncDeadline() {
 	n, _ := standin.Int(w.pod.Content(), "spec", "activeDeadlineSeconds")
 	if seconds(n) == w.deadline || w.state >= stopping {
@@ -30,7 +31,7 @@ func (w *worker) endDeadline() {
 	}
 }
 
-// expiredStatus says why a pod has failed, in the words of the real kubelet.
+// expiredStatus sets the real kubelet's reason and message for an exceeded deadline.
 func expiredStatus(content map[string]any) {
 	standin.Set(content, "DeadlineExceeded", "status", "reason")
 	standin.Set(content, "Pod was active on the node longer than the specified deadline", "status", "message")

@@ -1,15 +1,14 @@
-// Package kubelet stands for the kubelets of all nodes: it starts the containers
-// of bound pods, reports their state, and ends pods that are deleted.
+// Package kubelet fakes the kubelets of all nodes. It starts the containers of bound pods, reports
+// their status, and terminates deleted pods.
 //
-// A worker has a pod's network, deadline and end. Its containers are in groups, each of
-// which pulls, starts, is probed and starts again by itself, as a Behaviour says.
+// A worker handles one pod's network, deadline and termination. The pod's containers form groups,
+// and each group pulls, starts, is probed and restarts independently, as a Behaviour specifies.
 //
-// CNI ADD of a virtual machine's pod waits until the network says that the pod's
-// ports are installed on the node. Where they never are, the pod never becomes
-// ready: that is the dead-lock of a live migration without network set-up.
+// For a virtual machine's pod, CNI ADD waits until the network reports that the pod's ports are
+// installed on the node. If they never are, the pod never becomes ready. This is the deadlock of a
+// live migration whose network is not set up.
 //
-// Of the statuses of a real kubelet, only those are written that a controller
-// waits for: what holds containers up, their start, their readiness, the end. The
-// package knows standin and facts; the network and who knows the programs reach it through
-// the interfaces below.
+// The fake writes only the statuses that controllers wait for: why containers are waiting, their
+// start, their readiness and their exit. The package imports no other fake. The network and the
+// programs in containers are connected through the Network and Programs interfaces.
 package kubelet

@@ -6,39 +6,39 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 )
 
-// A stage is where containers are between two starts.
+// A stage is the lifecycle state of a group of containers.
 type stage int
 
 const (
-	queued   stage = iota // behind an init container
-	starting              // they wait for their back-off, their image or the runtime
+	queued   stage = iota // waiting for an init container
+	starting              // waiting for back-off, the image or the runtime
 	running
-	terminating // they alone have got SIGTERM
-	exited      // the kubelet has not noticed yet
-	done        // they are not started again
+	terminating // this group got SIGTERM while the pod keeps running
+	exited      // the kubelet has not noticed the exit yet
+	done        // will not be restarted
 )
 
-// A group is containers of a pod that do everything at the same time. Most pods are one
-// group, so that the steps of a run do not grow with their containers.
+// A group is a set of a pod's containers that change state together. Most pods have one group, so
+// the number of steps in a run does not grow with the number of containers.
 type group struct {
 	w *worker
-	// containers are replaced and not edited, as writes that are under way read them.
+	// containers is replaced rather than modified, because pending writes read it.
 	containers  []container
 	stage       stage
-	timers      []func()      // cancel what the present stage waits for
-	runs        int           // how often they were started
-	began       time.Duration // when last
-	code        int           // with which they ended last
-	crashes     int           // ends that were followed by the next soon
-	failedPulls int           // in a row
-	missingEnv  string        // what was reported as missing for their environment
-	passed      bool          // of an init container: the next need not wait for it
+	timers      []func()      // cancel the timers of the current stage
+	runs        int           // number of starts
+	began       time.Duration // time of the last start
+	code        int           // last exit code
+	crashes     int           // consecutive short runs, for back-off
+	failedPulls int           // consecutive failed image pulls
+	missingEnv  string        // the last reported reason why the environment cannot be resolved
+	passed      bool          // this init container no longer blocks the next container
 }
 
 func (g *group) role() role  { return g.containers[0].role }
 func (g *group) alive() bool { return g.stage == running || g.stage == terminating }
 
-// to enters a stage; what the stage before waited for no longer happens.
+// setStage enters a stage and cancels the timers of the previous one.
 func (g *group) setStage(s stage) {
 	g.stage = s
 	g.cancel()
@@ -54,7 +54,7 @@ func (g *group) cancel() {
 	g.timers = nil
 }
 
-// timer is a step of the containers, whose name begins with theirs.
+// timer schedules a step whose name is prefixed with "containers" or the container's name.
 func (g *group) timer(what string, delay time.Duration, run func()) {
 	who := "containers "
 	if g.w.detailed && len(g.containers) == 1 {
@@ -67,7 +67,7 @@ func (g *group) wait(detail string, delay time.Duration, run func()) {
 	g.timers = append(g.timers, g.w.k.Timer(g.w.pod.Ref, detail, delay, run))
 }
 
-// launch gets the containers' images and starts them.
+// launch pulls the containers' images and starts them.
 func (g *group) launch() {
 	g.setStage(starting)
 	if g.pull() {
@@ -102,7 +102,7 @@ func (g *group) started() {
 	}
 }
 
-// adopt takes over containers that were started by somebody else.
+// adopt takes over containers that this kubelet did not start.
 func (g *group) adopt() {
 	g.stage, g.passed = running, true
 	g.keepImages()

@@ -9,21 +9,21 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 )
 
-// A nodeImage is an image on a node, where it outlives the pod that asked for it.
+// A nodeImage is an image on a node. It stays after the pod that pulled it is gone.
 type nodeImage struct{ node, image string }
 
-// keepImages notes that the node has the images of the containers.
+// keepImages records that the node has the containers' images.
 func (g *group) keepImages() {
 	g.failedPulls = 0
 	if len(g.w.k.o.Pods) == 0 {
-		return // every image is there at once
+		return // without Behaviours, every image is always present
 	}
 	for _, c := range g.containers {
 		g.w.k.images[nodeImage{g.w.pod.NodeName, c.image()}] = true
 	}
 }
 
-// pull says whether the image is there. If not, it sees to what follows.
+// pull reports whether the image is present. If not, it schedules the pull or its failure.
 func (g *group) pull() bool {
 	takes, c := g.behaviour().Pull, g.containers[0]
 	if takes == nil {
@@ -33,12 +33,12 @@ func (g *group) pull() bool {
 	present := g.w.k.images[nodeImage{g.w.pod.NodeName, c.image()}]
 	switch {
 	case present && (policy != corev1.PullAlways || *takes != Never):
-		return true // Always needs the registry's answer, but no layers
+		return true // Always contacts the registry but downloads no layers
 	case policy == corev1.PullNever:
 		if g.failedPulls == 0 {
 			g.report(waitingState("ErrImageNeverPull", fmt.Sprintf("Container image %q is not present with pull policy of Never", c.image())))
 		}
-		g.retryPull() // another pod may bring it
+		g.retryPull() // another pod may pull the image
 	case *takes == Never:
 		g.timer("failed to pull its image", g.w.k.o.StartLatency, g.pullFailed)
 	default:
@@ -56,14 +56,14 @@ func (g *group) pullFailed() {
 	g.retryPull()
 }
 
-// retryPull waits as after crashes, but from the first failure on.
+// retryPull backs off as for crashes, except that the first failure already has a delay.
 func (g *group) retryPull() {
 	g.failedPulls++
 	delay := backoff(g.failedPulls + 1)
 	g.timer("image back-off "+delay.String(), delay, g.launch)
 }
 
-// syncImages follows images that were changed in the pod.
+// syncImages handles changes of container images in the pod spec.
 func (w *worker) syncImages() {
 	for _, g := range w.groups {
 		for _, c := range g.containers {
@@ -75,7 +75,7 @@ func (w *worker) syncImages() {
 	}
 }
 
-// detail has a pod reported in detail from now on.
+// enableDetail switches the pod to detailed status reporting.
 func (w *worker) enableDetail() {
 	unreported := !w.detailed && w.groups[0].runs == 0
 	w.detailed = true
@@ -84,7 +84,7 @@ func (w *worker) enableDetail() {
 	}
 }
 
-// single takes a container out of its group, so that the others go on undisturbed.
+// split moves a container into its own group, so that the others are unaffected.
 func (g *group) split(c container) *group {
 	if len(g.containers) == 1 {
 		return g
@@ -96,17 +96,18 @@ func (g *group) split(c container) *group {
 	return &alone
 }
 
-// replace gives a container another image. One that runs is started again whatever the
-// restartPolicy is, but an init container may finish; the back-off was the old image's.
+// replace changes a container's image. A running container is restarted regardless of
+// restartPolicy, but an init container may finish first. The back-off is reset, since it belonged
+// to the old image.
 func (g *group) replace(c container) {
 	if g.stage == running && c.role != initial {
-		g.kill(g.w.grace(), g.restart) // it stops as the old image does
+		g.kill(g.w.grace(), g.restart) // stopping uses the old image's Behaviour
 	}
 	g.containers, g.crashes, g.failedPulls = []container{c}, 0, 0
 	switch g.stage {
 	case starting:
 		g.launch()
 	case exited:
-		g.exit(g.code) // it may have left its timer with the others
+		g.exit(g.code) // after a split, the timer stayed with the original group
 	}
 }

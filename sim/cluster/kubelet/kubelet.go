@@ -9,32 +9,32 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 )
 
-// ProcessName is the process of the kubelets; one stands for all nodes.
+// ProcessName is the name in decision points of the single process that represents all kubelets.
 const ProcessName = "kubelet"
 
 // A Network installs the ports of pods on nodes.
 type Network interface {
-	// PortsOf are the ports of a pod.
+	// PortsOf returns the ports of a pod.
 	PortsOf(pod *standin.Pod) []string
 	// Plug and Unplug add and remove a port's interface on a node.
 	Plug(port, node string)
 	Unplug(port, node string)
-	// Installed tells whether traffic of the port reaches the node.
+	// Installed reports whether the port's traffic reaches the node.
 	Installed(port, node string) bool
 	// OnChange registers a function to call when Installed may have changed.
 	OnChange(func())
 }
 
-// Programs are what runs in containers, for who knows more of it than the kubelet.
+// Programs is implemented by a fake that models the programs inside containers.
 type Programs interface {
 	// Started is called when the kubelet has started the containers of a pod.
 	Started(pod *standin.Pod)
-	// Exited is called when the containers of a pod are stopped by the kubelet, or
-	// vanish with a pod that was deleted by force: before any of it reaches the API.
+	// Exited is called when the kubelet stops a pod's containers or the pod is force-deleted,
+	// before the change is written to the API.
 	Exited(pod *standin.Pod, succeeded bool)
 }
 
-// Options are what may be set of the kubelet.
+// Options configure the kubelet.
 type Options struct {
 	StartLatency time.Duration `setting:"kubelet.startLatency" about:"how long a kubelet takes from a pod's network to its running containers"`
 	// StopLatency is cut short by the pod's grace period.
@@ -42,15 +42,16 @@ type Options struct {
 	JobLatency  time.Duration `setting:"kubelet.jobLatency" about:"how long the containers of a Job's pod run until they end well"`
 	// Network is what CNI ADD waits for; with nil it succeeds at once.
 	Network Network
-	// Pods are what the containers of some pods do; of each thing, the first that says it counts.
+	// Pods describes what the containers of matching pods do. For each field, the first Behaviour
+	// that sets it wins.
 	Pods []Behaviour
 }
 
-// StandIn is the kubelets, for stories.
+// StandIn is the definition by which scenarios name the kubelet.
 var StandIn = Of(nil)
 
-// Of is the kubelets of a story that says what some containers do. CNI ADD waits for the
-// Network that another stand-in offers.
+// Of returns the kubelet definition for a scenario with the given Behaviours. CNI ADD waits for the
+// Network that another fake offers, if any.
 func Of(pods []Behaviour) standin.Definition {
 	return standin.Define(standin.Definition{Name: "kubelet", Process: ProcessName, Stage: standin.Node},
 		Options{StartLatency: latency.PodStart, StopLatency: latency.PodStop, JobLatency: time.Second, Pods: pods},
@@ -63,16 +64,16 @@ func Of(pods []Behaviour) standin.Definition {
 	)
 }
 
-// A Kubelet is the running kubelets.
+// A Kubelet is the running fake for the kubelets of all nodes.
 type Kubelet struct {
 	*standin.StandIn
 	o        Options
 	pods     *standin.View[standin.Pod]
 	workers  map[string]*worker // by the pod's key
-	programs Programs           // nil if nobody knows more of them
-	images   map[nodeImage]bool // what the nodes have pulled
+	programs Programs           // nil until Tell is called
+	images   map[nodeImage]bool // the images that nodes have pulled
 	hostIPs  map[string]string  // by node
-	// addresses is how many pods have got one so far.
+	// addresses counts the pod IPs assigned so far.
 	addresses uint16
 }
 
@@ -91,7 +92,7 @@ func New(h standin.Host, o Options) (*Kubelet, error) {
 	return k, err
 }
 
-// open is a network without ports.
+// noNetwork is a Network without ports.
 type noNetwork struct{}
 
 func (noNetwork) PortsOf(*standin.Pod) []string { return nil }
@@ -100,7 +101,8 @@ func (noNetwork) Unplug(string, string)         {}
 func (noNetwork) Installed(string, string) bool { return true }
 func (noNetwork) OnChange(func())               {}
 
-// Tell has programs hear of the pods from now on, in place of who did before.
+// Tell registers programs to be notified of container starts and exits, replacing any earlier
+// registration.
 func (k *Kubelet) Tell(programs Programs) { k.programs = programs }
 
 func (k *Kubelet) podChanged(ev standin.Event[standin.Pod]) {
@@ -119,11 +121,10 @@ func (k *Kubelet) podChanged(ev standin.Event[standin.Pod]) {
 	w.update(ev.New)
 }
 
-// Find is the pod, as "namespace/name", that runs on a node and that is wanted; ""
-// if there is none.
+// Find returns the "namespace/name" of a running pod on the node for which wanted is true, or "".
 func (k *Kubelet) Find(node string, wanted func(*standin.Pod) bool) string {
 	found := ""
-	for key, w := range k.workers { // the least key does not depend on the order
+	for key, w := range k.workers { // pick the smallest key, so that map order does not matter
 		if !w.runs() || w.pod.NodeName != node || !wanted(w.pod) {
 			continue
 		}
@@ -134,15 +135,15 @@ func (k *Kubelet) Find(node string, wanted func(*standin.Pod) bool) string {
 	return found
 }
 
-// Runs says whether the containers of a pod, given as "namespace/name", run.
+// Runs reports whether the containers of a pod, given as "namespace/name", are running.
 func (k *Kubelet) Runs(pod string) bool {
 	w := k.workers[pod]
 	return w != nil && w.runs()
 }
 
-// Wait has the program in a running pod, given as "namespace/name", wait: over is
-// called after delay, unless the containers end or EndWait is called before. A
-// program waits for one thing at a time.
+// Wait starts a timer for the program in a running pod, given as "namespace/name". over is called
+// after delay, unless the containers exit or EndWait is called first. A pod has at most one such
+// timer at a time.
 func (k *Kubelet) Wait(pod, detail string, delay time.Duration, over func()) {
 	w := k.workers[pod]
 	w.waiting = k.Timer(w.pod.Ref, detail, delay, func() {
@@ -151,14 +152,14 @@ func (k *Kubelet) Wait(pod, detail string, delay time.Duration, over func()) {
 	})
 }
 
-// EndWait ends what the program in a pod waits for, if it does.
+// EndWait cancels the timer that Wait started, if any.
 func (k *Kubelet) EndWait(pod string) {
 	if w := k.workers[pod]; w != nil {
 		w.endWait()
 	}
 }
 
-// networkChanged lets the pods that wait for their network look again.
+// networkChanged re-checks the pods that wait for their network.
 func (k *Kubelet) networkChanged() {
 	keys := make([]string, 0, len(k.workers))
 	for key := range k.workers {
@@ -170,8 +171,8 @@ func (k *Kubelet) networkChanged() {
 	}
 }
 
-// Exit ends the containers of a running pod, given as "namespace/name", from
-// inside: the kubelet notices at its next look at the node's containers.
+// Exit makes the containers of a running pod, given as "namespace/name", exit on their own. The
+// kubelet notices at its next relist.
 func (k *Kubelet) Exit(pod string, succeeded bool) {
 	if !k.Runs(pod) {
 		return

@@ -113,7 +113,7 @@ func TestKubelet(t *testing.T) {
 		pod     string
 		do      func(r *run)
 		want    []string
-		phase   string // "" is a pod that is gone
+		phase   string // "" if the pod is gone
 		plugged []string
 		exits   []string
 	}{
@@ -121,7 +121,7 @@ func TestKubelet(t *testing.T) {
 			want: []string{"2.002s " + timer + "containers started #1", "2.003s " + patch + "1"}, phase: "Running"},
 		{name: "a port that is there", pod: withPort, do: func(r *run) { r.wire.installed = true },
 			want: []string{"2.002s " + timer + "containers started #1", "2.003s " + patch + "1"}, phase: "Running", plugged: []string{"node-a"}},
-		// E: "KO CNI wait ≤30 s, poll 500 ms": polls at 2 ms + n·500 ms.
+		// CNI ADD polls at 2 ms + n·500 ms, for at most 30 s.
 		{name: "the poll after the port came", pod: withPort, do: install(1234 * time.Millisecond),
 			want:  []string{"1.502s " + timer + "CNI ADD poll #1", "3.502s " + timer + "containers started #1", "3.503s " + patch + "1"},
 			phase: "Running", plugged: []string{"node-a"}},
@@ -134,8 +134,7 @@ func TestKubelet(t *testing.T) {
 			install(2100 * time.Millisecond)(r)
 		}, want: []string{"1.502s " + timer + "CNI ADD poll #1", "2.502s " + timer + "CNI ADD poll #2",
 			"4.502s " + timer + "containers started #1", "4.503s " + patch + "1"}, phase: "Running", plugged: []string{"node-a"}},
-		// 30 s of waiting for the ports, then 10 s until the sandbox is tried
-		// again.
+		// CNI ADD waits 30 s for the ports, and the sandbox is retried 10 s later.
 		{name: "a port that never comes", pod: withPort, do: func(*run) {}, want: []string{
 			"30.002s " + timer + "CNI ADD timed out after 30s #1", "40.002s " + timer + "sandbox retry after 10s #1",
 			"1m10.002s " + timer + "CNI ADD timed out after 30s #2", "1m20.002s " + timer + "sandbox retry after 10s #2",
@@ -148,7 +147,7 @@ func TestKubelet(t *testing.T) {
 			"30.002s " + timer + "CNI ADD timed out after 30s #1", "40.002s " + timer + "sandbox retry after 10s #1",
 			"42.002s " + timer + "containers started #1", "42.003s " + patch + "1",
 		}, phase: "Running", plugged: []string{"node-a"}},
-		// kubernetes.md#deletion-of-pods
+		// See docs/cluster.md#deletion-of-pods.
 		{name: "a running pod is deleted", pod: runningPod, do: remove(10 * time.Second), want: []string{
 			"11.002s " + timer + "containers stopped #1", "11.003s " + patch + "1", "11.004s kubelet: delete Pod default/one #1",
 		}, exits: []string{"11.002s default/one true"}},
@@ -164,7 +163,7 @@ func TestKubelet(t *testing.T) {
 			})
 		}, want: []string{"10.002s " + timer + "containers stopped #1", "10.003s " + patch + "1 => 404 NotFound",
 			"10.004s kubelet: delete Pod default/one #1 => 404 NotFound"}, exits: []string{"10.002s default/one false"}},
-		// E: "PLEG relist 1 s".
+		// The kubelet relists containers every second.
 		{name: "the containers end by themselves", pod: runningPod, do: func(r *run) {
 			r.At(10200*time.Millisecond, "exit", func() { r.kubelet.Exit("default/one", true) })
 		}, want: []string{"11s " + timer + "containers exited (relist 1s) #1", "11.001s " + patch + "1"}, phase: "Succeeded"},

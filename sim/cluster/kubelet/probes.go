@@ -7,20 +7,20 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 )
 
-// The probes of a container, as its spec calls them.
+// These are the field names of a container's probes.
 const (
 	startup   = "startupProbe"
 	readiness = "readinessProbe"
 	liveness  = "livenessProbe"
 )
 
-// health is when the probes change their minds, counted from the containers' start. It is
-// worked out beforehand: probes that find nothing new never happen, so idle pods are free.
+// health holds the times, relative to the container start, at which probe results change. They are
+// computed in advance, so probes with an unchanged result take no steps and idle pods cost nothing.
 type health struct {
 	started, ready time.Duration // may be Never
-	// These are 0 if they do not happen.
+	// These are 0 if the transition does not happen.
 	unready, recovered, killed time.Duration
-	killer                     string // the probe
+	killer                     string // the probe whose failure kills the container
 }
 
 func (g *group) health(is Behaviour) (h health) {
@@ -40,7 +40,7 @@ func (g *group) health(is Behaviour) (h health) {
 	return h
 }
 
-// suffer puts an illness into the life of a container, where it may hold up the beginning.
+// applyFailure adds a period of failing probes, which can also delay startup and readiness.
 func (h *health) applyFailure(c container, ill *Illness) {
 	if c.has(startup) && ill.covers(h.started) {
 		if at := ill.thresholdReached(c, startup, 0); at > 0 {
@@ -56,7 +56,7 @@ func (h *health) applyFailure(c container, ill *Illness) {
 	h.failAfterStart(c, ill)
 }
 
-// decline is what an illness does to a container that has started.
+// failAfterStart applies a period of failing probes to a container that has started.
 func (h *health) failAfterStart(c container, ill *Illness) {
 	h.killed, h.killer = ill.thresholdReached(c, liveness, h.started), liveness
 	if at := ill.thresholdReached(c, readiness, h.ready); at > 0 && h.ready != Never {
@@ -68,7 +68,8 @@ func (ill *Illness) covers(at time.Duration) bool {
 	return at >= ill.After && (ill.For == 0 || at < ill.After+ill.For)
 }
 
-// noticed is when a probe that counts from some time on has failed often enough; 0 if never.
+// thresholdReached returns when a probe that is active from the given time reaches its
+// failureThreshold, or 0 if it never does.
 func (ill *Illness) thresholdReached(c container, probe string, from time.Duration) time.Duration {
 	at := max(ill.After, from, c.delay(probe)) + c.periods(probe, "failureThreshold", 3)
 	if !c.has(probe) || ill.For > 0 && at > ill.After+ill.For {
@@ -77,7 +78,7 @@ func (ill *Illness) thresholdReached(c container, probe string, from time.Durati
 	return at
 }
 
-// cured is when a probe has succeeded often enough again.
+// recoveredAt returns when a probe reaches its successThreshold after the failures end.
 func (ill *Illness) recoveredAt(c container, probe string) time.Duration {
 	if ill.For == 0 {
 		return Never
@@ -90,14 +91,15 @@ func (c container) delay(probe string) time.Duration {
 	return seconds(n)
 }
 
-// periods is how long a probe takes to reach a threshold.
+// periods returns how long a probe takes to reach a threshold.
 func (c container) periods(probe, threshold string, usual int64) time.Duration {
 	period, _ := standin.Int(c.spec, probe, "periodSeconds")
 	n, _ := standin.Int(c.spec, probe, threshold)
 	return seconds(cmp.Or(period, 10) * cmp.Or(n, usual))
 }
 
-// seconds ends at some decades: people write huge numbers for "never", which would overflow.
+// seconds converts n to a duration, capped at about 34 years. Users write huge numbers to mean
+// "never", which would overflow.
 func seconds(n int64) time.Duration { return time.Duration(min(n, 1<<30)) * time.Second }
 
 func later(a, b time.Duration) time.Duration {
@@ -107,7 +109,7 @@ func later(a, b time.Duration) time.Duration {
 	return max(a, b)
 }
 
-// follow has all happen that the probes will find.
+// scheduleProbes schedules the transitions in h.
 func (g *group) scheduleProbes(h health) {
 	if h.started > 0 {
 		g.timer("passed its "+startup, h.started, func() {
@@ -122,7 +124,7 @@ func (g *group) scheduleProbes(h health) {
 		g.timer("failed its "+h.killer, h.killed, func() {
 			own, _ := standin.Int(g.containers[0].spec, h.killer, "terminationGracePeriodSeconds")
 			g.kill(cmp.Or(seconds(own), g.w.grace()), g.ended)
-			if h.unready >= h.killed { // the other probe goes on while it stops
+			if h.unready >= h.killed { // the readiness probe continues while the container stops
 				g.scheduleReadiness("failed its "+readiness, max(h.unready-h.killed, time.Millisecond), false)
 			}
 		})

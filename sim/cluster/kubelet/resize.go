@@ -6,10 +6,11 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 )
 
-// resources are in a container's status, too: by that the API server knows that its node can resize it.
+// resources returns the container's resources. They are copied to its status, from which the API
+// server infers that the node supports resizing.
 func (c container) resources() any { return c.spec["resources"] }
 
-// syncResources follows a resize. Each is granted at once, and restarts nothing.
+// syncResources handles in-place resizes. Each is granted immediately and restarts nothing.
 func (w *worker) syncResources() {
 	for _, g := range w.groups {
 		for i, c := range g.containers {

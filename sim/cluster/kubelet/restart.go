@@ -8,18 +8,19 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 )
 
-// relist is how often the kubelet looks at the containers of its node
-// (kubernetes.md#kubelet).
+// relist is the interval at which the kubelet checks the containers of its node
+// (docs/cluster.md#kubelet).
 const relist = time.Second
 
-// Back-off of containers that end again and again (kubernetes.md#kubelet).
+// These constants define the back-off of crashing containers (docs/cluster.md#kubelet).
 const (
 	firstBackoff = 10 * time.Second
 	maxBackoff   = 5 * time.Minute
-	backoffReset = 2 * maxBackoff // after so long a run it begins anew
+	backoffReset = 2 * maxBackoff // a run of this length resets the back-off
 )
 
-// backoff is how long containers wait that have ended so often in a row: the first time not.
+// backoff returns the restart delay after the given number of consecutive crashes. The first
+// restart is immediate.
 func backoff(crashes int) time.Duration {
 	if crashes <= 1 {
 		return 0
@@ -27,7 +28,7 @@ func backoff(crashes int) time.Duration {
 	return min(firstBackoff<<min(crashes-2, 10), maxBackoff)
 }
 
-// exit is the end of the containers by themselves.
+// exit records that the containers exited on their own.
 func (g *group) exit(code int) {
 	g.setStage(exited)
 	g.code = code
@@ -36,7 +37,8 @@ func (g *group) exit(code int) {
 	g.timer("exited (relist "+relist.String()+")", delay, g.ended)
 }
 
-// ended decides what follows the end of the containers.
+// ended handles the exit of the containers: it restarts them, continues with the next ones, or
+// terminates the pod.
 func (g *group) ended() {
 	w := g.w
 	if !w.pod.Deleting && g.restarts() {
@@ -46,7 +48,7 @@ func (g *group) ended() {
 	g.setStage(done)
 	if g.role() == initial && g.code != 0 || !w.anyRegular(func(g *group) bool { return g.stage != done }) {
 		w.terminate()
-		if w.state == stopping { // sidecars take their time
+		if w.state == stopping { // sidecars are still stopping
 			g.report(g.endedState())
 		}
 		return
@@ -55,7 +57,7 @@ func (g *group) ended() {
 	g.report(g.endedState())
 }
 
-// restarts says whether the containers are started again after their end.
+// restarts reports whether the containers are restarted after they exit.
 func (g *group) restarts() bool {
 	policy := corev1.RestartPolicy(standin.String(g.w.pod.Content(), "spec", "restartPolicy"))
 	switch {
@@ -69,7 +71,7 @@ func (g *group) restarts() bool {
 	return true
 }
 
-// restart starts the containers again, sooner or later.
+// restart restarts the containers, after a back-off if one is due.
 func (g *group) restart() {
 	if g.w.k.Gate.Elapsed()-g.began >= backoffReset {
 		g.crashes = 0
@@ -86,7 +88,7 @@ func (g *group) restart() {
 	g.wait("back-off "+delay.String(), delay, g.launch)
 }
 
-// kill stops the containers of a pod that goes on.
+// kill stops this group's containers while the pod keeps running.
 func (g *group) kill(grace time.Duration, then func()) {
 	g.setStage(terminating)
 	takes, inTime := g.stopsWithin(grace)

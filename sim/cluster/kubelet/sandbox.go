@@ -10,13 +10,14 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// PodNetwork is what the addresses of all pods begin with.
+// PodNetwork is the prefix of all pod IPs.
 const PodNetwork = "10.244."
 
-// A sandbox is where a pod is reached. An address that there is not is "".
+// A sandbox holds a pod's addresses. An unassigned address is "".
 type sandbox struct{ podIP, hostIP string }
 
-// sandbox is the pod's, which gets its address when it is first reported with its volumes.
+// sandbox returns the pod's addresses. The pod IP is assigned at the first status report after the
+// volumes are mounted.
 func (w *worker) sandbox() sandbox {
 	if w.ip == "" && w.state != mounting {
 		w.k.addresses++
@@ -25,7 +26,7 @@ func (w *worker) sandbox() sandbox {
 	return sandbox{w.ip, w.k.hostIPs[w.pod.NodeName]}
 }
 
-// nodeChanged notes a node's address, which a real kubelet knows without asking.
+// nodeChanged records a node's address, which a real kubelet knows without an API request.
 func (k *Kubelet) nodeChanged(c engine.Change) {
 	if c.After == nil {
 		return

@@ -20,7 +20,7 @@ func waitingState(reason, message string) edit {
 	}
 }
 
-// crashedState is that of a container that is started again.
+// crashedState sets the status of a container that exited and will be restarted.
 func crashedState(code int, reason string) edit {
 	return func(c map[string]any, now time.Time) {
 		waitingState(reason, "")(c, now)
@@ -28,8 +28,8 @@ func crashedState(code int, reason string) edit {
 	}
 }
 
-// endedState is that of containers that are not started again. An init container that has
-// done its work counts as ready.
+// endedState sets the status of containers that will not be restarted. A successful init container
+// counts as ready.
 func (g *group) endedState() edit {
 	code, ready := g.code, g.role() == initial && g.passed
 	if g.stage < running {
@@ -48,12 +48,13 @@ func terminated(code int, now time.Time) map[string]any {
 	return map[string]any{"terminated": map[string]any{"exitCode": int64(code), "reason": reason, "finishedAt": standin.Timestamp(now)}}
 }
 
-// newStatus is what every status of a container has.
+// newStatus returns the fields that every container status has.
 func (c container) newStatus(restarts int) map[string]any {
 	return map[string]any{"name": c.name(), "image": c.image(), "imageID": "", "restartCount": c.priorRestarts + int64(restarts), "resources": c.resources()}
 }
 
-// find is the list of statuses for a container, and its place there or -1.
+// find returns the pod's status list for the container's role, and the container's index in it or
+// -1.
 func (c container) find(pod map[string]any) ([]any, int) {
 	_, name := c.role.lists()
 	list, _ := standin.Field(pod, "status", name).([]any)
@@ -63,7 +64,7 @@ func (c container) find(pod map[string]any) ([]any, int) {
 	})
 }
 
-// status is the container's in its pod; nil if there is none.
+// status returns the container's status in the pod, or nil.
 func (c container) status(pod map[string]any) (status map[string]any) {
 	if list, i := c.find(pod); i >= 0 {
 		status, _ = list[i].(map[string]any)

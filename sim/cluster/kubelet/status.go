@@ -8,7 +8,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 )
 
-// reportPending writes the status of a pod whose containers all wait.
+// reportPending writes the status of a pod whose containers are all waiting.
 func (w *worker) reportPending() {
 	sandbox, initialized := w.sandbox(), w.initialized()
 	waits := waitingState("PodInitializing", "")
@@ -26,7 +26,8 @@ func (w *worker) reportPending() {
 	}, nil)
 }
 
-// reportRunning writes that the containers were started. The pod is Running when all were.
+// reportRunning writes that the group's containers have started. The pod is Running once all
+// regular containers have.
 func (g *group) reportRunning(started, ready bool) {
 	w, containers, restarts := g.w, g.containers, g.runs-1
 	sandbox, initialized := w.sandbox(), w.initialized()
@@ -49,11 +50,12 @@ func (g *group) reportRunning(started, ready bool) {
 	}, nil)
 }
 
-// report writes a change of the containers, and what follows from it for the pod.
+// report applies an edit to the group's container statuses and updates the pod conditions.
 func (g *group) report(e edit) {
 	containers, initialized := g.containers, g.w.initialized()
 	g.w.write(func(content map[string]any, now time.Time) bool {
-		// Tried on a ready one, it tells of containers too that a story gave no status.
+		// Apply the edit to a ready sample, to learn its effect on readiness even for containers
+		// that a scenario gave no status.
 		sample := map[string]any{"ready": true}
 		e(sample, now)
 		for _, c := range containers {
@@ -63,11 +65,11 @@ func (g *group) report(e edit) {
 	}, nil)
 }
 
-// endedStatus is the last status of a pod.
+// endedStatus sets the final status of a pod.
 func (w *worker) endedStatus(content map[string]any, now time.Time) bool {
 	for _, g := range w.groups {
 		for _, c := range g.containers {
-			// What has never run, or has ended before, stays as it is.
+			// Containers that never ran or already terminated keep their status.
 			if !w.detailed || g.runs > 0 && standin.Map(c.status(content), "state", "terminated") == nil {
 				c.edit(content, now, g.endedState())
 			}

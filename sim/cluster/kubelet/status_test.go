@@ -13,8 +13,8 @@ import (
 
 var podRef = engine.Ref{Kind: standin.KindPod, Namespace: "default", Name: "one"}
 
-// TestReadiness: the readiness of the containers, and the pod's, which waits for the
-// readiness gate, are two things.
+// TestReadiness checks that ContainersReady and Ready are separate: only Ready waits for the
+// readiness gate.
 func TestReadiness(t *testing.T) {
 	r := start(t, withPort)
 	r.wire.installed = true
@@ -45,11 +45,11 @@ func TestReadiness(t *testing.T) {
 	}
 }
 
-// TestKilled: containers that do not end within the grace period are killed.
+// TestKilled checks that containers are killed if they do not exit within the grace period.
 func TestKilled(t *testing.T) {
 	for _, c := range []struct {
 		name string
-		stop time.Duration // that the containers need
+		stop time.Duration // time that the containers need to stop
 		want string
 	}{
 		{"just in time", 10 * time.Second, "11.002s default/one true"},

@@ -10,29 +10,29 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 )
 
-// Exit codes of containers that did not end by themselves.
+// These are the exit codes of containers that the kubelet stops.
 const (
 	killed      = 137 // SIGKILL
 	interrupted = 143 // SIGTERM
 )
 
-// stop is the kubelet's part in a deletion: SIGTERM, the pod's last status, and
-// the delete that makes the API server drop it (kubernetes.md#deletion-of-pods).
+// stop performs the kubelet's part of a pod deletion: SIGTERM, the final status, and the delete
+// that removes the pod from the API server (docs/cluster.md#deletion-of-pods).
 func (w *worker) stop() {
 	switch {
 	case w.state == ended:
 		w.deletePod()
 	case w.state == stopping:
-		if w.detailed && w.grace() < w.allowed { // deleted again, with less patience
+		if w.detailed && w.grace() < w.allowed { // deleted again with a shorter grace period
 			w.awaitStop()
 		}
-	case !w.detailed && w.anyRegular(func(g *group) bool { return g.stage == exited }): // the relist ends it
+	case !w.detailed && w.anyRegular(func(g *group) bool { return g.stage == exited }): // the next relist terminates the pod
 	default:
 		w.terminate()
 	}
 }
 
-// terminate ends the pod, when all that still runs in it has stopped.
+// terminate stops the remaining containers and then finishes the pod.
 func (w *worker) terminate() {
 	if !slices.ContainsFunc(w.groups, (*group).alive) {
 		w.finish()
@@ -42,7 +42,7 @@ func (w *worker) terminate() {
 	w.awaitStop()
 }
 
-// awaitStop waits for the containers, and then for the sidecars from the last to the first.
+// awaitStop waits for the containers to stop, and then for the sidecars in reverse order.
 func (w *worker) awaitStop() {
 	w.setState(stopping)
 	w.allowed = w.grace()
@@ -69,7 +69,8 @@ func (w *worker) awaitStop() {
 	})
 }
 
-// stopsWithin is how long the containers go on after SIGTERM, and whether they escape SIGKILL.
+// stopsWithin returns how long the containers run after SIGTERM, and whether they exit before
+// SIGKILL.
 func (g *group) stopsWithin(grace time.Duration) (takes time.Duration, inTime bool) {
 	takes = *cmp.Or(g.behaviour().Stops, &g.w.k.o.StopLatency)
 	if takes == Never || takes > grace {
@@ -78,7 +79,7 @@ func (g *group) stopsWithin(grace time.Duration) (takes time.Duration, inTime bo
 	return takes, true
 }
 
-// grace is how long the containers may take to stop.
+// grace returns the pod's grace period.
 func (w *worker) grace() time.Duration {
 	n, ok := standin.Int(w.pod.Content(), "metadata", "deletionGracePeriodSeconds")
 	if !ok {
@@ -90,16 +91,16 @@ func (w *worker) grace() time.Duration {
 	return seconds(n)
 }
 
-// failed says whether a pod whose containers are gone has failed. Sidecars have no say.
+// failed reports whether a pod whose containers have exited has failed. Sidecars do not count.
 func (w *worker) failed() bool {
 	return w.expired || w.anyRegular(func(g *group) bool { return g.stage < running || g.code != 0 })
 }
 
-// finish writes the last status of a pod whose containers are gone.
+// finish writes the final status of a pod whose containers have exited.
 func (w *worker) finish() {
 	w.end()
 	if w.groups == nil {
-		w.buildGroups() // it has not got its network
+		w.buildGroups() // the pod never got its network
 	}
 	w.write(w.endedStatus, func(error) {
 		if w.pod.Deleting {
@@ -108,13 +109,13 @@ func (w *worker) finish() {
 	})
 }
 
-// end frees what the pod had on the node.
+// end releases the pod's resources on the node.
 func (w *worker) end() {
 	w.setState(ended)
 	w.unplug()
 }
 
-// drop sends the final delete, once.
+// deletePod sends the final delete, at most once.
 func (w *worker) deletePod() {
 	if w.deleting {
 		return
@@ -124,7 +125,7 @@ func (w *worker) deletePod() {
 	w.k.Run([]standin.Write{w.k.Delete(w.pod.Ref, w.pod.UID, &now)}, nil)
 }
 
-// vanish is the end of a pod whose object is gone.
+// podRemoved cleans up after a pod whose API object is gone.
 func (w *worker) podRemoved() {
 	ran := w.state == active && w.anyRegular((*group).alive)
 	w.end()

@@ -6,8 +6,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 )
 
-// Unused tells what a behaviour says in vain, after those before it, in a run with these
-// pods: the words of a story that went for no container, and whether it was about any.
+// Unused returns the scenario keywords of b that had no effect on any of the pods, either because
+// they apply to no container or because a Behaviour in before overrides them. matched reports
+// whether b selected any container.
 func (b Behaviour) Unused(before []Behaviour, pods []map[string]any) (words []string, matched bool) {
 	words = b.keywords()
 	for _, pod := range pods {
@@ -28,7 +29,7 @@ func (b Behaviour) Unused(before []Behaviour, pods []map[string]any) (words []st
 	return words, matched
 }
 
-// words are what a behaviour says something of, as stories call it.
+// keywords returns the scenario keywords of the fields that b sets.
 func (b Behaviour) keywords() (all []string) {
 	add := func(word string, said bool) {
 		if said {

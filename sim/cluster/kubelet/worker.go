@@ -8,47 +8,48 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 )
 
-// state is where a pod is on its node.
+// A state is the lifecycle state of a pod on its node.
 type state int
 
 const (
 	fresh    state = iota
-	mounting       // a volume lacks its Secret or ConfigMap
+	mounting       // a volume's Secret or ConfigMap is missing
 	network        // CNI ADD waits for the ports
-	retrying       // CNI ADD failed; the sandbox is tried again later
-	active         // the containers start, run, and start again
-	stopping       // SIGTERM was sent to all
+	retrying       // CNI ADD failed; the sandbox will be retried
+	active         // the containers start, run and restart
+	stopping       // all containers got SIGTERM
 	ended
 )
 
-// A worker takes care of one pod, as the kubelet's pod worker does.
+// A worker manages one pod, like the kubelet's pod worker.
 type worker struct {
 	k      *Kubelet
 	pod    *standin.Pod
 	state  state
 	ports  []string
-	added  time.Duration // when the present CNI ADD began
+	added  time.Duration // when the current CNI ADD started
 	poll   func()        // cancels the next poll of CNI ADD; nil if there is none
-	timers []func()      // cancel what the present state waits for
+	timers []func()      // cancel the timers of the current state
 	ip     string
-	groups []*group // the containers, in the order of their start
-	// detailed says that the containers may differ, and that their waiting is reported too.
+	groups []*group // the containers in start order
+	// detailed is set if the containers may behave differently. Their waiting states are then
+	// reported too.
 	detailed  bool
-	unwritten []*change     // of a detailed pod's status, the oldest first
-	deadline  time.Duration // activeDeadlineSeconds; 0 if there are none
-	expiry    func()        // cancels the wait for it
+	unwritten []*change     // pending status changes of a detailed pod, oldest first
+	deadline  time.Duration // activeDeadlineSeconds; 0 if unset
+	expiry    func()        // cancels the deadline timer
 	expired   bool
-	// signalled is when SIGTERM was sent, and allowed the grace period that counts.
+	// signalled is when SIGTERM was sent, and allowed is the grace period in effect.
 	signalled, allowed time.Duration
-	// waiting cancels what the program in the containers waits for; nil if it is nothing.
+	// waiting cancels the timer of Kubelet.Wait; nil if there is none.
 	waiting func()
-	// deleting says that the final delete was sent.
+	// deleting is set once the final delete was sent.
 	deleting bool
-	// readying says that a write of the Ready condition is under way.
+	// readying is set while a write of the Ready condition is pending.
 	readying bool
 }
 
-// update takes in a new revision of the pod.
+// update processes a new revision of the pod.
 func (w *worker) update(pod *standin.Pod) {
 	w.pod = pod
 	switch {
@@ -70,7 +71,7 @@ func (w *worker) update(pod *standin.Pod) {
 	}
 }
 
-// to enters a state; what the state before waited for no longer happens.
+// setState enters a state and cancels the timers of the previous one.
 func (w *worker) setState(s state) {
 	w.state = s
 	if w.poll != nil {
@@ -100,7 +101,7 @@ func (w *worker) timer(detail string, delay time.Duration, run func()) {
 	w.timers = append(w.timers, w.k.Timer(w.pod.Ref, detail, delay, run))
 }
 
-// adopt takes over a pod that runs already.
+// adopt takes over a pod that is already running.
 func (w *worker) adopt() {
 	w.setState(active)
 	w.ip = standin.String(w.pod.Content(), "status", "podIP")

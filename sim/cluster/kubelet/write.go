@@ -8,7 +8,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 )
 
-// A change edits a pod's status, and says whether there is something to write.
+// A change edits a pod's status and reports whether there is anything to write.
 type change func(content map[string]any, now time.Time) bool
 
 // write sends a change of the pod's status; done may be nil.
@@ -26,8 +26,8 @@ func (w *worker) status(c change) standin.Write {
 	})
 }
 
-// inOrder is a write that takes along the changes before it which are late or were lost.
-// A real kubelet sends whole statuses, and never an older one after a newer.
+// orderedWrite returns a write that also includes all earlier changes that were delayed or lost. A
+// real kubelet sends whole statuses, and never an older one after a newer one.
 func (w *worker) orderedWrite(c change) standin.Write {
 	w.unwritten = append(w.unwritten, &c)
 	due := func() int { return slices.Index(w.unwritten, &c) + 1 }

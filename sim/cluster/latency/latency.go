@@ -1,5 +1,5 @@
-// Package latency has how long the parts of a cluster take: usually, in a fast cluster, and in
-// a loaded one. kubernetes.md#latencies says where the figures come from.
+// Package latency defines the latencies of cluster components in three profiles: fast, usual and
+// loaded. docs/cluster.md#latencies gives the sources of the figures.
 package latency
 
 import (
@@ -10,7 +10,8 @@ import (
 
 const ms = time.Millisecond
 
-// The usual latencies. Each is declared with its setting, and as fast, usual and loaded.
+// These variables hold the usual latencies. Each declaration lists the setting and its fast, usual
+// and loaded values.
 var (
 	Request    = of("kube-apiserver.latency", ms/2, ms, 90*ms)
 	Watch      = of("kube-apiserver.watchLatency", ms, 2*ms, 300*ms)
@@ -32,7 +33,7 @@ func of(setting string, fast, usual, loaded time.Duration) time.Duration {
 	return usual
 }
 
-// CheckProfile says what is wrong with the name of a profile, or nil.
+// CheckProfile returns an error if name is not a profile.
 func CheckProfile(name string) error {
 	if profiles[name] == nil {
 		return fmt.Errorf("want fast, usual or loaded, found %q", name)
@@ -40,7 +41,7 @@ func CheckProfile(name string) error {
 	return nil
 }
 
-// Complete gives settings with those of the profile that they choose. What is set by itself wins.
+// Complete adds the latencies of the chosen profile to settings. Explicit settings take precedence.
 func Complete(settings map[string]string) map[string]string {
 	profile := profiles[settings[Profile]]
 	if len(profile) == 0 {

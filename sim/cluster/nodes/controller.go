@@ -16,22 +16,23 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// processName is the process of the controllers.
+// processName is the controller's name in decision points.
 const processName = "node-lifecycle-controller"
 
-// StandIn are the controllers, for stories.
+// StandIn is the definition by which scenarios name the controller.
 var StandIn = standin.Define(standin.Definition{Name: "nodes", Process: processName, Stage: standin.ControlPlane}, struct{}{},
 	func(s *standin.Site, _ struct{}) (standin.Process, error) { return newController(s.Host) })
 
 type controller struct {
 	*standin.StandIn
 	queue *standin.Queue
-	// troubled are the nodes with something wrong, by name.
+	// unhealthy marks, by name, the nodes that need a condition taint or have a NoExecute taint.
 	unhealthy map[string]bool
-	// lost are the nodes whose pods were told not to be ready: once, as kubelet may know better.
+	// markedUnready marks the nodes whose pods were set to not ready. That is done only once,
+	// because the kubelet may report otherwise.
 	markedUnready map[string]bool
-	// since is when a pod, by UID, began to tolerate what others do not stay with: the next one of
-	// its name begins anew.
+	// toleratingSince records when each pod began to tolerate a NoExecute taint. The key is the
+	// UID, so a new pod with the same name gets the full time.
 	toleratingSince map[types.UID]time.Duration
 }
 
@@ -48,7 +49,8 @@ func newController(h standin.Host) (*controller, error) {
 	})
 }
 
-// noticed looks at nodes that have, or had, something wrong, and at pods that are there.
+// onChange queues a node if it is or was unhealthy, or if one of its pods changed while it is
+// unhealthy.
 func (c *controller) onChange(r engine.Revision) {
 	switch r.Ref().Kind {
 	case standin.KindNode:
@@ -65,7 +67,7 @@ func (c *controller) onChange(r engine.Revision) {
 	}
 }
 
-// look does for one node what is to be done.
+// reconcile updates a node's taints, and then marks or evicts its pods.
 func (c *controller) reconcile(name string) standin.Plan {
 	ref := engine.Ref{Kind: standin.KindNode, Name: name}
 	o, err := c.API.Get(ref)
@@ -91,7 +93,8 @@ func (c *controller) reconcile(name string) standin.Plan {
 	return standin.Plan{Writes: writes}
 }
 
-// expel has a pod go, at once or later, if it does not stay with the node's taints.
+// evict deletes a pod that does not tolerate the taints, or requeues the node for when the
+// toleration expires.
 func (c *controller) evict(node string, taints []corev1.Taint, o *apiserver.Object, pod *corev1.Pod) []standin.Write {
 	if pod.DeletionTimestamp != nil {
 		return nil
@@ -112,14 +115,14 @@ func isReady(n *corev1.Node) bool {
 	})
 }
 
-// unready has a pod's content say that it is not ready. It tells whether that is news.
+// markUnready sets a pod's Ready condition to False and reports whether that changed it.
 func (c *controller) markUnready(content map[string]any) bool {
 	ready := standin.Condition(content, string(corev1.PodReady))
 	return ready != nil && standin.SetCondition(content, c.Gate.Wall(), string(corev1.PodReady), "False",
 		standin.String(ready, "reason"), standin.String(ready, "message"))
 }
 
-// expelled has a pod's content say why it goes.
+// markEvicted sets a pod's DisruptionTarget condition.
 func (c *controller) markEvicted(content map[string]any) bool {
 	return standin.SetCondition(content, c.Gate.Wall(), string(corev1.DisruptionTarget), "True", "DeletionByTaintManager",
 		"Taint manager: deleting due to NoExecute taint")
@@ -127,7 +130,7 @@ func (c *controller) markEvicted(content map[string]any) bool {
 
 const forever = time.Duration(math.MaxInt64)
 
-// stays is how long a pod still tolerates taints that not all stay with.
+// tolerationLeft returns how much longer a pod tolerates the NoExecute taints.
 func (c *controller) tolerationLeft(taints []corev1.Taint, pod *corev1.Pod) time.Duration {
 	if len(taints) == 0 {
 		delete(c.toleratingSince, pod.UID)

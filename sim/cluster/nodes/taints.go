@@ -7,7 +7,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// signs are the conditions of nodes that become taints, by the status in which they do.
+// conditionTaints maps a node condition's type and status to the key of the taint that it causes.
 var conditionTaints = map[corev1.NodeConditionType]map[corev1.ConditionStatus]string{
 	corev1.NodeReady:              {corev1.ConditionFalse: corev1.TaintNodeNotReady, corev1.ConditionUnknown: corev1.TaintNodeUnreachable},
 	corev1.NodeMemoryPressure:     {corev1.ConditionTrue: corev1.TaintNodeMemoryPressure},
@@ -16,7 +16,8 @@ var conditionTaints = map[corev1.NodeConditionType]map[corev1.ConditionStatus]st
 	corev1.NodeNetworkUnavailable: {corev1.ConditionTrue: corev1.TaintNodeNetworkUnavailable},
 }
 
-// keys are those of the taints that are ours: others belong to whoever made them.
+// managedTaintKeys are the keys of the taints that this controller adds and removes. It leaves
+// others alone.
 var managedTaintKeys = func() []string {
 	all := []string{corev1.TaintNodeUnschedulable}
 	for _, of := range conditionTaints {
@@ -27,7 +28,7 @@ var managedTaintKeys = func() []string {
 	return all
 }()
 
-// due are the taints that a node should have of ours.
+// wantedTaints returns the managed taints that a node should have.
 func wantedTaints(n *corev1.Node) (all []corev1.Taint) {
 	for _, c := range n.Status.Conditions {
 		key := conditionTaints[c.Type][c.Status]
@@ -45,7 +46,8 @@ func wantedTaints(n *corev1.Node) (all []corev1.Taint) {
 	return all
 }
 
-// settled are a node's taints as they should be, and whether they are. What is new has its time.
+// reconciledTaints returns all taints that a node should have, and whether it already has them. New
+// taints get timeAdded.
 func reconciledTaints(n *corev1.Node, now metav1.Time) (taints []corev1.Taint, same bool) {
 	wanted := wantedTaints(n)
 	for _, t := range n.Spec.Taints {
@@ -65,7 +67,7 @@ func reconciledTaints(n *corev1.Node, now metav1.Time) (taints []corev1.Taint, s
 	return taints, same
 }
 
-// expelling are the taints that no pod stays with which does not tolerate them.
+// noExecuteTaints returns the node's taints that evict pods.
 func noExecuteTaints(n *corev1.Node) []corev1.Taint {
 	return slices.DeleteFunc(slices.Clone(n.Spec.Taints), func(t corev1.Taint) bool { return t.Effect != corev1.TaintEffectNoExecute })
 }

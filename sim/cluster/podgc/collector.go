@@ -13,23 +13,23 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// ProcessName is the process of the collector.
+// ProcessName is the collector's name in decision points.
 const ProcessName = "kube-controller-manager"
 
-// period is how often the collector looks, and quarantine how long a node must
-// have been gone (kubernetes.md#pod-garbage-collection).
+// period is the interval between collections, and quarantine is how long a node must be missing
+// before its pods are deleted (docs/cluster.md#pod-garbage-collection).
 const (
 	period     = 20 * time.Second
 	quarantine = 40 * time.Second
 )
 
-// Options are what may be set of the collector.
+// Options configure the collector.
 type Options struct {
-	// Offset is less than a period.
+	// Offset must be less than the period of 20 s.
 	Offset time.Duration `setting:"pod-gc.offset" below:"20s" about:"when the pod garbage collector looks first; then it does every 20 s"`
 }
 
-// StandIn is the collector, for stories.
+// StandIn is the definition by which scenarios name the collector.
 var StandIn = standin.Define(standin.Definition{Name: "pod-gc", Process: ProcessName, Stage: standin.Collector},
 	Options{},
 	func(s *standin.Site, o Options) (standin.Process, error) { return New(s.Host, o) },
@@ -41,11 +41,11 @@ type Collector struct {
 	o     Options
 	pods  *standin.View[standin.Pod]
 	nodes *standin.View[corev1.Node]
-	// garbage are the pods to look at, by key.
+	// garbage holds the keys of the pods that may need collecting.
 	garbage map[string]bool
-	// gone is when a tick first missed a node.
+	// missingSince records, by node, the first tick at which the node was missing.
 	missingSince map[string]time.Duration
-	// next is the tick that is planned; 0 if none is.
+	// next is the time of the scheduled tick, or 0 if there is none.
 	next   time.Duration
 	cancel func()
 }
@@ -82,8 +82,7 @@ func (c *Collector) nodeChanged(ev standin.Event[corev1.Node]) {
 	}
 }
 
-// note tells whether there is anything to do for a pod, and plans or calls off
-// the next tick.
+// track records whether a pod needs collecting, and schedules or cancels the next tick.
 func (c *Collector) track(key string, p *standin.Pod) {
 	if p != nil && (unscheduled(p) || c.orphaned(p)) {
 		c.garbage[key] = true
@@ -97,16 +96,15 @@ func (c *Collector) track(key string, p *standin.Pod) {
 	}
 }
 
-// unscheduled tells whether a pod is in deletion and was never bound. Once it has
-// ended, there is nothing more to do for it.
+// unscheduled reports whether a pod is terminating, was never bound, and has not finished yet.
 func unscheduled(p *standin.Pod) bool { return p.Deleting && p.NodeName == "" && !p.Final() }
 
-// orphaned tells whether a pod's node is gone.
+// orphaned reports whether a pod's node is gone.
 func (c *Collector) orphaned(p *standin.Pod) bool {
 	return p.NodeName != "" && !(p.Deleting && p.Final()) && c.nodes.Get(p.NodeName) == nil
 }
 
-// plan sets the timer of the next tick that is not before an instant.
+// scheduleTick sets the timer for the first tick at or after notBefore.
 func (c *Collector) scheduleTick(notBefore time.Duration) {
 	at := c.tickAfter(max(c.Gate.Elapsed(), notBefore-1))
 	if c.next != 0 && c.next <= at {
@@ -119,7 +117,7 @@ func (c *Collector) scheduleTick(notBefore time.Duration) {
 	c.cancel = c.Timer(engine.Ref{Kind: standin.KindPod}, "collect garbage (every "+period.String()+")", at-c.Gate.Elapsed(), c.tick)
 }
 
-// tickAfter is the first tick after an instant.
+// tickAfter returns the time of the first tick after t.
 func (c *Collector) tickAfter(t time.Duration) time.Duration {
 	if t < c.o.Offset {
 		return c.o.Offset
@@ -138,9 +136,9 @@ func (c *Collector) tick() {
 	c.Run(writes, nil)
 }
 
-// released tells whether a node has been gone for long enough; where it has not,
-// a later tick is planned. As the real one does, the collector asks the API server
-// before it acts: its view of nodes may be behind, and then the node's event comes.
+// nodeGone reports whether a node has been missing for the quarantine; if not, it schedules a later
+// tick. Like the real collector, it confirms with the API server first. If its node cache was
+// stale, the node's event is still to come.
 func (c *Collector) nodeGone(node string) bool {
 	now := c.Gate.Elapsed()
 	since, known := c.missingSince[node]
@@ -156,8 +154,8 @@ func (c *Collector) nodeGone(node string) bool {
 	return false
 }
 
-// end marks a pod as failed and deletes it without grace. That one of both fails
-// is nothing to the collector: the pod's event brings it back.
+// terminate marks a pod as Failed and deletes it with a grace period of 0. Errors are not retried:
+// the pod's next event queues it again.
 func (c *Collector) terminate(p *standin.Pod) []standin.Write {
 	var writes []standin.Write
 	if !p.Final() {

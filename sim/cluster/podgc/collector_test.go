@@ -29,8 +29,8 @@ status: {phase: ` + phase + `}
 `
 }
 
-// TestNodesUnseen: a collector whose view of nodes is behind asks the API server
-// before it takes a pod for orphaned.
+// TestNodesUnseen checks that a collector with a stale node cache asks the API server before it
+// treats a pod as orphaned.
 func TestNodesUnseen(t *testing.T) {
 	s := clustertest.New(t, nil, engine.Fault{Point: "kube-controller-manager: deliver Node node-a ADDED #1", Delay: 5 * time.Minute})
 	s.Load(node + "---" + pod("", "nodeName: node-a, ", "Running"))
@@ -47,8 +47,8 @@ func TestNodesUnseen(t *testing.T) {
 	}
 }
 
-// TestCollector: a pod in deletion that never had a node fails at the next look,
-// one whose node is gone after 40 s more.
+// TestCollector checks that a terminating pod without a node fails at the next tick, and a pod
+// whose node is gone 40 s after that.
 func TestCollector(t *testing.T) {
 	const (
 		held  = ", finalizers: [x/y]"
@@ -70,7 +70,7 @@ func TestCollector(t *testing.T) {
 		offset time.Duration
 		do     func(s *clustertest.Stage)
 		want   []string
-		phase  string // in the end; "" if it is gone
+		phase  string // final phase; "" if the pod is gone
 	}{
 		{"unscheduled, held by a finalizer", pod(held, "", "Pending"), 0, deletePod(5 * time.Second),
 			[]string{"20s " + tick + "1", "20.001s " + fail, "20.002s " + gone}, "Failed"},

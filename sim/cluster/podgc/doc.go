@@ -1,11 +1,8 @@
-// Package podgc stands for the pod garbage collector of kube-controller-manager:
-// every 20 s it ends the pods that nobody else will
-// (kubernetes.md#pod-garbage-collection). Those are pods in deletion that were
-// never bound, so that no kubelet knows them, and pods of nodes that have been
-// gone for 40 s. A finalizer on such a pod is what makes others wait for it.
+// Package podgc fakes the pod garbage collector of kube-controller-manager. Every 20 s it
+// terminates the pods that no kubelet will (docs/cluster.md#pod-garbage-collection): terminating
+// pods that were never bound, and pods whose node has been gone for 40 s. Other controllers wait
+// for it when such a pod has a finalizer.
 //
-// Ticks that would find nothing are not played. Not modelled: the limit on ended
-// pods, and nodes that are out of service.
-//
-// The package knows standin and facts; it knows no other stand-in.
+// Ticks that would find nothing are skipped. The fake does not model the limit on terminated pods
+// or out-of-service nodes. The package imports no other fake.
 package podgc

@@ -18,19 +18,20 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// A pod runs only where its claims have volumes, or can get some. That is the plugin VolumeBinding
-// of kube-scheduler, which cannot be used here: it waits in goroutines of its own.
+// A pod can run only on a node where its claims have volumes or can get them. This file replaces
+// kube-scheduler's VolumeBinding plugin, which cannot be used because it waits in its own
+// goroutines.
 
-// disks is what the scheduler knows of claims and volumes.
+// storageState is the scheduler's cache of claims, volumes and storage classes.
 type storageState struct {
 	claims  *standin.View[corev1.PersistentVolumeClaim]
 	volumes *standin.View[corev1.PersistentVolume]
 	classes *standin.View[storagev1.StorageClass]
-	// preparing are the pods that have their place on a node, and wait for their volumes there.
+	// preparing holds the pods that are assumed on a node and wait for their volumes there.
 	preparing map[string]bool
 }
 
-// watchDisks is called for the first pod that has claims.
+// watchStorage starts the storage watches. It is called for the first pod that has claims.
 func (s *Scheduler) watchStorage() error {
 	s.storage = &storageState{preparing: map[string]bool{}}
 	err := errors.Join(watch(s, standin.KindClaim, &s.storage.claims), watch(s, standin.KindVolume, &s.storage.volumes), watch(s, standin.KindClass, &s.storage.classes))
@@ -45,7 +46,7 @@ func watch[T any](s *Scheduler, kind string, view **standin.View[T]) (err error)
 	return err
 }
 
-// isReserved says that a claim has its node, or a volume its claim.
+// isReserved reports whether a claim has a selected node, or a volume has a claim.
 func isReserved(object any) bool {
 	switch o := object.(type) {
 	case *corev1.PersistentVolumeClaim:
@@ -56,14 +57,16 @@ func isReserved(object any) bool {
 	return false
 }
 
-// isForeign says that a claim only has the name of one of the pod's ephemeral ones.
+// isForeign reports whether a claim has the name of one of the pod's ephemeral claims but belongs
+// to something else.
 func isForeign(claim *corev1.PersistentVolumeClaim, pod *corev1.Pod) bool {
 	return slices.ContainsFunc(pod.Spec.Volumes, func(v corev1.Volume) bool {
 		return v.Ephemeral != nil && ephemeral.VolumeClaimName(pod, &v) == claim.Name && ephemeral.VolumeIsForPod(pod, claim) != nil
 	})
 }
 
-// needsOf are the claims of a pod; or why it can run nowhere because of them.
+// filterFor returns the node filter for a pod's claims, or the reason why they make the pod
+// unschedulable on every node.
 func (d *storageState) filterFor(p *standin.Pod) (n volumeFilter, lacks string) {
 	n.storageState = d
 	for _, key := range standin.ClaimsOf(p.Revision) {
@@ -100,8 +103,8 @@ func (s *Scheduler) waitForClaims(p *standin.Pod, reason string) standin.Plan {
 	return s.report(p, fmt.Sprintf("0/%d nodes are available: %s", len(s.nodes.List()), reason))
 }
 
-// disksChanged has the pods tried again that a claim, a volume or a class may have helped, and
-// all that wait for volumes if a reservation was lost.
+// storageChanged retries the pods that a change of a claim, volume or class may help. If lost is
+// set, a reservation was lost, and it retries all pods that wait for volumes.
 func (s *Scheduler) storageChanged(lost bool) {
 	for _, key := range slices.Sorted(maps.Keys(s.storage.preparing)) {
 		if n, lacks := s.storage.filterFor(s.pods.Get(key)); lost || lacks != "" || len(n.unbound) == 0 {

@@ -1,8 +1,8 @@
-// Package scheduler stands for kube-scheduler: it binds pods to nodes, and keeps what it
-// could not place until an event may help. Which node suits a pod, and which event
-// helps, is decided by the plugins of kube-scheduler itself: those of cordons, taints,
-// node affinity, resource requests, volumes for one pod, topology spread and pod (anti-)affinity.
+// Package scheduler fakes kube-scheduler. It binds pods to nodes, and parks unschedulable pods
+// until an event may help. kube-scheduler's own plugins decide which nodes fit and which events
+// help: those for cordons, taints, node affinity, resource requests, ReadWriteOncePod volumes,
+// topology spread and pod (anti-)affinity.
 //
-// It scores nothing: of the nodes that fit, the first by name is taken. It preempts
-// nobody. The package knows standin; it knows no other stand-in.
+// There is no scoring and no preemption: a pod goes to the first node by name that fits. The
+// package imports no other fake.
 package scheduler

@@ -10,18 +10,17 @@ import (
 	"k8s.io/kubernetes/pkg/scheduler/framework/plugins/names"
 )
 
-// evaluate finds the first of the nodes on which a pod may run. If there is none, it
-// says why, and which plugins refused them.
+// evaluate returns the first node that passes all filters. If there is none, it returns the reasons
+// and the plugins that rejected the nodes.
 func evaluate(plugins []plugin, pod *corev1.Pod, nodes []fwk.NodeInfo) (node string, refusal *framework.FitError) {
 	refusal = &framework.FitError{NumAllNodes: len(nodes), Diagnosis: framework.Diagnosis{
 		NodeToStatus: framework.NewDefaultNodeToStatus(), UnschedulablePlugins: sets.New[string](),
 	}}
 	if len(nodes) == 0 {
-		// The first node that comes may help, whatever it is.
+		// Any new node may help.
 		refusal.Diagnosis.UnschedulablePlugins.Insert(names.NodeUnschedulable)
 	}
-	// What the plugins say of the pod alone: that it is none of their business, or
-	// that no node will do.
+	// PreFilter looks at the pod alone. A plugin can skip the pod or reject it for all nodes.
 	ctx, cycle := context.Background(), framework.NewCycleState()
 	before := make([]*fwk.Status, len(plugins))
 	for i, p := range plugins {
@@ -52,8 +51,8 @@ func evaluate(plugins []plugin, pod *corev1.Pod, nodes []fwk.NodeInfo) (node str
 	return "", refusal
 }
 
-// message is the text of the PodScheduled condition: how many nodes have each reason,
-// and the same for why preemption does not help.
+// message returns the text of the PodScheduled condition: the number of nodes per reason, for both
+// filtering and preemption.
 func message(refusal *framework.FitError) string {
 	if refusal.NumAllNodes == 0 {
 		return "no nodes available to schedule pods"

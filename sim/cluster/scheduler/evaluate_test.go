@@ -23,7 +23,7 @@ func parse[T any](t *testing.T, doc string) *T {
 	return &out
 }
 
-// node is a node of that name; rest is merged as YAML lines.
+// node returns a node with the given name and the other fields from YAML.
 func node(t *testing.T, name, rest string) *corev1.Node {
 	n := parse[corev1.Node](t, rest+"\n")
 	n.Name = name

@@ -11,8 +11,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 )
 
-// A factory is one of informers as far as the plugins use it: for namespaces and claims. The real
-// one would bring informers and clients of every kind into the program.
+// factory implements the part of an informer factory that the plugins use: namespaces and claims.
+// The real factory would link the informers and clients of every kind into the program.
 type factory struct {
 	informers.SharedInformerFactory
 	core.Interface
@@ -41,7 +41,7 @@ type namespaces struct {
 
 func (n namespaces) Lister() listers.NamespaceLister { return listers.NewNamespaceLister(n.known) }
 
-// A claimCache finds claims by name in the scheduler's view, which is there once a pod has some.
+// A claimCache looks up claims in the scheduler's view, which exists once a pod has claims.
 type claimCache struct {
 	corev1informers.TypedPersistentVolumeClaimInformer
 	toolscache.Indexer

@@ -12,22 +12,22 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 )
 
-// A change is something that happened to a node or a pod, as the plugins are told of
-// it. before or after is nil where there was nothing, or is nothing any more.
+// A change is a node or pod event in the form that queueing hints take. before is nil for an add,
+// and after is nil for a delete.
 type change struct {
 	events        []fwk.ClusterEvent
 	before, after any
 }
 
-// helps says whether a change may make a pod schedulable, in the eyes of one of the
-// plugins that refused it (kubernetes.md#queueing-hints).
+// helps reports whether any plugin that rejected the pod expects the change to make it schedulable
+// (docs/cluster.md#queueing-hints).
 func (c change) helps(pod *corev1.Pod, refused sets.Set[string], plugins []plugin) bool {
 	for _, p := range plugins {
 		for _, e := range p.events {
 			if !refused.Has(p.Name()) || !slices.ContainsFunc(c.events, func(is fwk.ClusterEvent) bool { return framework.MatchClusterEvents(e.Event, is) }) {
 				continue
 			}
-			if e.QueueingHintFn == nil { // each such event may help
+			if e.QueueingHintFn == nil { // without a hint function, every matching event may help
 				return true
 			}
 			if hint, err := e.QueueingHintFn(klog.Logger{}, pod, c.before, c.after); hint == fwk.Queue || err != nil {
@@ -38,7 +38,8 @@ func (c change) helps(pod *corev1.Pod, refused sets.Set[string], plugins []plugi
 	return false
 }
 
-// nodeChange is nil for an update that says nothing to the scheduler.
+// nodeChange converts a node event. The result has no events if the update is irrelevant to
+// scheduling.
 func nodeChange(ev standin.Event[corev1.Node]) change {
 	switch {
 	case ev.Old == nil:
@@ -49,14 +50,14 @@ func nodeChange(ev standin.Event[corev1.Node]) change {
 	return change{framework.NodeSchedulingPropertiesChange(ev.New, ev.Old), ev.Old, ev.New}
 }
 
-// ownChange is an update of the pod that waits.
+// ownChange converts an update of the unschedulable pod itself.
 func ownChange(before, after *standin.Pod) change {
 	old, now := typed(before), typed(after)
 	return change{framework.PodSchedulingPropertiesChange(now, old, true), old, now}
 }
 
-// boundChange is a pod that came to a node, or left one: an ended pod takes no room any
-// more. Other updates change nothing.
+// boundChange converts the event of a pod that arrives on a node or leaves it; a finished pod
+// counts as having left. The result is empty for other updates.
 func boundChange(ev standin.Event[standin.Pod]) change {
 	before, after := onNode(ev.Old), onNode(ev.New)
 	switch {
@@ -68,5 +69,5 @@ func boundChange(ev standin.Event[standin.Pod]) change {
 	return change{}
 }
 
-// onNode tells whether a pod takes room on a node.
+// onNode reports whether a pod uses resources on a node.
 func onNode(p *standin.Pod) bool { return p != nil && p.NodeName != "" && !p.Final() }

@@ -9,8 +9,8 @@ import (
 	"k8s.io/kubernetes/pkg/scheduler/framework/plugins/names"
 )
 
-// TestNodeHints: a node wakes a pod only if it did not match the pod's own rules
-// before and does now. The hints are those of kube-scheduler's plugins.
+// TestNodeHints checks kube-scheduler's queueing hints: a node event requeues a pod only if the
+// node did not meet the pod's constraints before and does afterwards.
 func TestNodeHints(t *testing.T) {
 	const ssd, cordoned, tainted = "metadata: {labels: {disk: ssd}}", "spec: {unschedulable: true}", "spec: {taints: [{key: gpu, effect: NoSchedule}]}"
 	const small, large = "status: {allocatable: {cpu: '1'}}", "status: {allocatable: {cpu: '4'}}"
@@ -23,7 +23,7 @@ func TestNodeHints(t *testing.T) {
 	}
 	for _, c := range []struct {
 		name, plugin, pod string
-		before, after     string // before "-" is a node that was added
+		before, after     string // before is "-" for a new node
 		want              bool
 	}{
 		{"label comes", names.NodeAffinity, wantsSSD, "", ssd, true},

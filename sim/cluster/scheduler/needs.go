@@ -14,11 +14,11 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// needs are the claims of one pod, as a filter of nodes.
+// A volumeFilter is the filter plugin for the claims of one pod.
 type volumeFilter struct {
 	*storageState
 	bound   []*corev1.PersistentVolumeClaim
-	unbound []*corev1.PersistentVolumeClaim // they get their volumes when the pod has a node
+	unbound []*corev1.PersistentVolumeClaim // these get their volumes once the pod has a node
 }
 
 // Name implements fwk.Plugin.
@@ -27,7 +27,7 @@ func (volumeFilter) Name() string { return names.VolumeBinding }
 // Filter implements fwk.FilterPlugin.
 func (n volumeFilter) Filter(_ context.Context, _ fwk.CycleState, _ *corev1.Pod, node fwk.NodeInfo) *fwk.Status {
 	for _, claim := range n.bound {
-		// A story without the binder may give a claim as bound, and leave its volume out.
+		// A scenario without the binder may have a bound claim and omit its volume.
 		if v := n.volumes.Get(claim.Spec.VolumeName); v != nil && storage.CheckNodeAffinity(v, node.Node().Labels) != nil {
 			return fwk.NewStatus(fwk.UnschedulableAndUnresolvable, "node(s) didn't match PersistentVolume's node affinity")
 		}
@@ -38,7 +38,8 @@ func (n volumeFilter) Filter(_ context.Context, _ fwk.CycleState, _ *corev1.Pod,
 	return nil
 }
 
-// on finds a volume on a node for each open claim, or nil where one is to be made.
+// volumesOn returns a volume on the node for each unbound claim, with nil for one that must be
+// provisioned.
 func (n volumeFilter) volumesOn(node *corev1.Node) (found []*corev1.PersistentVolume, ok bool) {
 	taken := map[string]*corev1.PersistentVolume{}
 	for _, claim := range n.unbound {
@@ -57,8 +58,8 @@ func (n volumeFilter) volumesOn(node *corev1.Node) (found []*corev1.PersistentVo
 	return found, true
 }
 
-// prepare reserves the volumes of a node for a pod's open claims, and orders those that are missing.
-// If another pod was first at one, the write has a conflict.
+// reserveVolumes reserves the node's volumes for a pod's unbound claims, and requests provisioning
+// of the missing ones. If another pod reserved a volume first, the write conflicts.
 func (s *Scheduler) reserveVolumes(n volumeFilter, node string) (plan standin.Plan) {
 	volumes, _ := n.volumesOn(s.nodes.Get(node))
 	for i, claim := range n.unbound {

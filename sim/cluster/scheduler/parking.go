@@ -10,19 +10,21 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 )
 
-// Times of kube-scheduler's queue (kubernetes.md#scheduling-queue).
+// podBackoff and the constants below are the timings of kube-scheduler's queue
+// (docs/cluster.md#scheduling-queue).
 var podBackoff = standin.Backoff{First: time.Second, Cap: 10 * time.Second} // podInitialBackoff, podMaxBackoff
 
 const (
-	// backoffTick is how often pods whose back-off is over are made active.
+	// backoffTick is the interval at which pods whose back-off has expired move to the active
+	// queue.
 	backoffTick = time.Second
-	// maxParked is how long an unschedulable pod waits for a helpful event, and
-	// flushTick how often that is checked.
+	// maxParked is how long an unschedulable pod waits for a helpful event, and flushTick is the
+	// interval at which that is checked.
 	maxParked = 5 * time.Minute
 	flushTick = 30 * time.Second
 )
 
-// parking holds the pods that could not be placed.
+// parking holds the unschedulable pods.
 type parking struct {
 	parked map[string]*parked
 	flush  func() // cancels the timer of the next flush; nil if there is none
@@ -30,14 +32,14 @@ type parking struct {
 
 // A parked pod was tried and found unschedulable.
 type parked struct {
-	plugins  sets.Set[string] // that refused it
+	plugins  sets.Set[string] // the plugins that rejected the pod
 	attempts int
-	last     time.Duration // of the last attempt
-	leaving  bool          // a helpful event happened; back-off, then active
-	cancel   func()        // of the back-off's timer
+	last     time.Duration // time of the last attempt
+	leaving  bool          // a helpful event occurred; the pod becomes active after its back-off
+	cancel   func()        // cancels the back-off timer
 }
 
-// park keeps a pod after a failed attempt.
+// park records a pod as unschedulable after a failed attempt.
 func (s *Scheduler) park(p *standin.Pod, plugins sets.Set[string]) {
 	e := s.parked[p.Key()]
 	if e == nil {
@@ -61,7 +63,7 @@ func (s *Scheduler) unpark(key string) {
 	s.planFlush()
 }
 
-// hintAll takes the pods out of the parking that a change may help.
+// hintAll activates the parked pods that a change may help.
 func (s *Scheduler) hintAll(c change) {
 	for _, key := range s.parkedKeys() {
 		s.hint(key, c)
@@ -78,7 +80,7 @@ func (s *Scheduler) hint(key string, c change) {
 	}
 }
 
-// leave makes a parked pod active as soon as its back-off is over.
+// activate moves a parked pod to the active queue as soon as its back-off has expired.
 func (s *Scheduler) activate(key string, e *parked) {
 	e.leaving = true
 	s.planFlush()
@@ -95,8 +97,8 @@ func (s *Scheduler) activate(key string, e *parked) {
 	})
 }
 
-// planFlush sets the one timer of the next flush that will find something; while
-// nothing is parked there is none.
+// planFlush sets a single timer for the next flush that will activate a pod. There is no timer
+// while no pod is parked.
 func (s *Scheduler) planFlush() {
 	if s.flush != nil {
 		s.flush()
@@ -124,12 +126,13 @@ func (s *Scheduler) flushParked() {
 	s.planFlush()
 }
 
-// flushAt is the first check at which the pod has been parked for too long.
+// flushAt returns the time of the first flush at which the pod has been parked for more than
+// maxParked.
 func (e *parked) flushAt() time.Duration { return tickAt(e.last+maxParked+1, flushTick) }
 
 func (s *Scheduler) parkedKeys() []string { return slices.Sorted(maps.Keys(s.parked)) }
 
-// tickAt is the first multiple of period that is not before t.
+// tickAt rounds t up to a multiple of period.
 func tickAt(t, period time.Duration) time.Duration {
 	return (t + period - 1) / period * period
 }

@@ -25,9 +25,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// profile is the plugins of kube-scheduler that decide where a pod may run, in the
-// order and with the arguments of its default profile. Those that look at ports,
-// the places of volumes and devices are left out.
+// profile lists kube-scheduler's filter plugins, with the order and arguments of its default
+// profile. The plugins for host ports, volume placement and devices are omitted.
 var profile = []struct {
 	create func(context.Context, runtime.Object, fwk.Handle, feature.Features) (fwk.Plugin, error)
 	args   runtime.Object
@@ -41,7 +40,7 @@ var profile = []struct {
 	{interpodaffinity.New, &config.InterPodAffinityArgs{HardPodAffinityWeight: 1}},
 }
 
-// A plugin refuses nodes, and knows the events after which it may not any more.
+// A plugin is a filter plugin together with the events that may change its result.
 type plugin struct {
 	fwk.FilterPlugin
 	events []fwk.ClusterEventWithHint
@@ -64,8 +63,8 @@ func newPlugins(c *pluginHandle) ([]plugin, error) {
 	return all, nil
 }
 
-// A cluster is what the plugins see: nodes, pods, claims and namespaces as they are to the
-// present attempt. They ask for nothing else that a Handle has.
+// A pluginHandle gives plugins the nodes, pods, claims and namespaces for the current attempt. They
+// use no other part of fwk.Handle.
 type pluginHandle struct {
 	fwk.Handle
 	snapshot *snapshot
@@ -81,7 +80,7 @@ func (c *pluginHandle) SnapshotSharedLister() fwk.SharedLister                 {
 func (c *pluginHandle) SharedInformerFactory() informers.SharedInformerFactory { return c.objects }
 func (c *pluginHandle) Parallelizer() fwk.Parallelizer                         { return sequential{} }
 
-// inTurn does one piece after the other: a stand-in starts no goroutine.
+// sequential is a Parallelizer without concurrency, because fakes start no goroutines.
 type sequential struct{}
 
 func (sequential) Until(_ context.Context, pieces int, do workqueue.DoWorkPieceFunc, _ string) {
@@ -90,7 +89,7 @@ func (sequential) Until(_ context.Context, pieces int, do workqueue.DoWorkPieceF
 	}
 }
 
-// meet makes the plugins know the namespaces.
+// setNamespaces replaces the namespaces that plugins see.
 func (c *pluginHandle) setNamespaces(namespaces []*apiserver.Object) error {
 	known := make([]any, len(namespaces))
 	for i, n := range namespaces {
@@ -99,9 +98,8 @@ func (c *pluginHandle) setNamespaces(namespaces []*apiserver.Object) error {
 	return c.objects.namespaces.known.Replace(known, "")
 }
 
-// unlimited is what a node has of what its status leaves open: a fixture that states
-// only some of its capacity limits nothing else. An extended resource that is not
-// there is not there.
+// unlimited is the capacity of each standard resource that a node's status omits, so a fixture
+// limits only the resources that it lists. An omitted extended resource is unavailable.
 var unlimited = corev1.ResourceList{
 	corev1.ResourceCPU: *resource.NewQuantity(1<<40, resource.DecimalSI), corev1.ResourceMemory: *resource.NewQuantity(1<<60, resource.BinarySI),
 	corev1.ResourceEphemeralStorage: *resource.NewQuantity(1<<60, resource.BinarySI), corev1.ResourcePods: *resource.NewQuantity(1<<30, resource.DecimalSI),

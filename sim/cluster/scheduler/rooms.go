@@ -14,20 +14,21 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 )
 
-// rooms are the nodes as the plugins see them: with what runs there. They follow what
-// changes, for to count all pods anew for each that comes makes a thousand a million.
+// snapshot holds the nodes and their pods as plugins see them. It is updated incrementally, because
+// rebuilding it for each new pod would take quadratic time.
 type snapshot struct {
-	fwk.SharedLister // nobody asks for anything but nodes and claims
+	fwk.SharedLister // nil: plugins use only the node and storage listers
 	byName           map[string]*framework.NodeInfo
-	placed           map[string]*corev1.Pod // as their nodes know them, by key
-	inOrder          []fwk.NodeInfo         // those that there are, for the present attempt
+	placed           map[string]*corev1.Pod // the pods as they were added to their nodes, by key
+	inOrder          []fwk.NodeInfo         // the existing nodes, for the current attempt
 }
 
 func newSnapshot() *snapshot {
 	return &snapshot{byName: map[string]*framework.NodeInfo{}, placed: map[string]*corev1.Pod{}}
 }
 
-// of is the room of a node, which may be unknown so far: its pods can be seen earlier.
+// nodeInfo returns the entry of a node and creates it if needed, since a node's pods can be seen
+// before the node.
 func (r *snapshot) nodeInfo(node string) *framework.NodeInfo {
 	if r.byName[node] == nil {
 		r.byName[node] = framework.NewNodeInfo()
@@ -35,7 +36,7 @@ func (r *snapshot) nodeInfo(node string) *framework.NodeInfo {
 	return r.byName[node]
 }
 
-// place notes what a pod has become; nil for one that takes no room, or none any more.
+// place replaces the pod with this key. pod is nil if it uses no node's resources.
 func (r *snapshot) place(key string, pod *corev1.Pod) error {
 	if old := r.placed[key]; old != nil {
 		if err := r.nodeInfo(old.Spec.NodeName).RemovePod(klog.Logger{}, old); err != nil {
@@ -50,7 +51,8 @@ func (r *snapshot) place(key string, pod *corev1.Pod) error {
 	return nil
 }
 
-// catchUp brings the rooms to what the scheduler has seen by now, and has decided itself.
+// updateSnapshot applies the pod changes that the scheduler has observed or assumed since the last
+// attempt.
 func (s *Scheduler) updateSnapshot() error {
 	for _, key := range slices.Sorted(maps.Keys(s.changed)) {
 		if err := s.handle.snapshot.place(key, s.placedPod(key)); err != nil {
@@ -65,8 +67,8 @@ func (s *Scheduler) updateSnapshot() error {
 	return nil
 }
 
-// taking is a pod with the node on which it takes room, which may be one that it is not seen
-// to be bound to yet.
+// placedPod returns a pod with the node whose resources it uses, which may be an assumed node. It
+// returns nil if there is none.
 func (s *Scheduler) placedPod(key string) *corev1.Pod {
 	p := s.pods.Get(key)
 	if p == nil || p.Final() {
@@ -108,7 +110,7 @@ func (r *snapshot) HavePodsWithRequiredNonHostScopedAntiAffinityList() ([]fwk.No
 	return r.with(fwk.NodeInfo.GetPodsWithRequiredNonHostScopedAntiAffinity), nil
 }
 
-// with are the nodes that have some pods of a sort.
+// with returns the nodes for which the given accessor returns any pods.
 func (r *snapshot) with(sort func(fwk.NodeInfo) []fwk.PodInfo) (all []fwk.NodeInfo) {
 	for _, room := range r.inOrder {
 		if len(sort(room)) > 0 {

@@ -12,15 +12,15 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 )
 
-// ProcessName is the process of the scheduler.
+// ProcessName is the scheduler's name in decision points.
 const ProcessName = "kube-scheduler"
 
-// Options are what may be set of the scheduler.
+// Options configure the scheduler.
 type Options struct {
 	Latency time.Duration `setting:"scheduler.latency" pace:"true" about:"how long kube-scheduler takes for one attempt"`
 }
 
-// StandIn is the scheduler, for stories.
+// StandIn is the definition by which scenarios name the scheduler.
 var StandIn = standin.Define(standin.Definition{Name: "scheduler", Process: ProcessName, Stage: standin.ControlPlane},
 	Options{Latency: latency.Scheduling},
 	func(s *standin.Site, o Options) (standin.Process, error) { return New(s.Host, o) },
@@ -31,13 +31,13 @@ type Scheduler struct {
 	*standin.StandIn
 	nodes *standin.View[corev1.Node]
 	pods  *standin.View[standin.Pod]
-	// disks is nil until a pod has claims.
+	// storage is nil until a pod has claims.
 	storage *storageState
-	// active are the pods to try next.
+	// active is the queue of pods to schedule.
 	active *standin.Queue
-	// assumed are nodes of pods that were bound but are not seen bound yet.
+	// assumed maps a pod to its chosen node until the binding shows up in the cache.
 	assumed map[string]string
-	// changed are the pods that may take room elsewhere than at the last attempt.
+	// changed holds the pods whose placement may have changed since the last attempt.
 	changed map[string]bool
 	handle  *pluginHandle
 	plugins []plugin
@@ -66,11 +66,10 @@ func New(h standin.Host, o Options) (*Scheduler, error) {
 	return s, err
 }
 
-// typed decodes a pod; only attempts and hints need to.
+// typed decodes a pod. Only attempts and queueing hints need the typed form.
 func typed(p *standin.Pod) *corev1.Pod { return apiserver.As[corev1.Pod](p.Revision) }
 
-// pending tells whether a pod is for this scheduler to place. One that is being
-// deleted is skipped.
+// pending reports whether this scheduler should schedule the pod. It skips terminating pods.
 func pending(p *standin.Pod) bool {
 	if p == nil || p.NodeName != "" || p.Final() || p.Deleting {
 		return false
@@ -80,7 +79,7 @@ func pending(p *standin.Pod) bool {
 		len(standin.Items(p.Content(), "spec", "schedulingGates")) == 0
 }
 
-// attempt tries to place one pod.
+// attempt tries to schedule one pod.
 func (s *Scheduler) attempt(key string) standin.Plan {
 	p := s.pods.Get(key)
 	if !pending(p) || s.assumed[key] != "" {
@@ -110,7 +109,7 @@ func (s *Scheduler) attempt(key string) standin.Plan {
 	return s.assume(key, node, s.reserveVolumes(needs, node))
 }
 
-// assume has a pod take room on a node from now on, unless a plan fails.
+// assume counts a pod against a node's resources, and undoes that if the plan fails.
 func (s *Scheduler) assume(key, node string, plan standin.Plan) standin.Plan {
 	s.assumed[key], s.changed[key] = node, true
 	return standin.Plan{Writes: plan.Writes, Next: func(_ *apiserver.Object, failed error) standin.Plan {
@@ -121,7 +120,7 @@ func (s *Scheduler) assume(key, node string, plan standin.Plan) standin.Plan {
 	}}
 }
 
-// forget ends what was assumed of a pod.
+// forget undoes assume.
 func (s *Scheduler) forget(key string) {
 	delete(s.assumed, key)
 	s.changed[key] = true
@@ -130,7 +129,7 @@ func (s *Scheduler) forget(key string) {
 	}
 }
 
-// report writes why a pod is unschedulable, if its status does not say so yet.
+// report writes why a pod is unschedulable, unless its status already says so.
 func (s *Scheduler) report(p *standin.Pod, message string) standin.Plan {
 	unschedulable := func(content map[string]any) bool {
 		return standin.SetCondition(content, s.Gate.Wall(), string(corev1.PodScheduled), "False", corev1.PodReasonUnschedulable, message)
@@ -150,7 +149,7 @@ func (s *Scheduler) podChanged(ev standin.Event[standin.Pod]) {
 	switch {
 	case pending(ev.New) && !pending(ev.Old):
 		s.active.Add(ev.Key)
-	case len(s.parked) == 0: // nobody waits for an event
+	case len(s.parked) == 0: // no pod waits for an event
 	case pending(ev.New):
 		s.hint(ev.Key, ownChange(ev.Old, ev.New))
 	default:

@@ -37,7 +37,7 @@ func TestScheduler(t *testing.T) {
 		name  string
 		play  func(s *clustertest.Stage)
 		until time.Duration
-		want  []string // steps of pods, but deliveries
+		want  []string // the steps for pods, without watch events
 	}{
 		{"binds after 5 ms", func(s *clustertest.Stage) {
 			s.Load(nodeYAML("node-a", ""))
@@ -55,7 +55,6 @@ func TestScheduler(t *testing.T) {
 			"8ms kube-scheduler: create Pod default/one binding #1",
 			"13ms kube-scheduler: work Pod default/two #1",
 			"14ms kube-scheduler: create Pod default/two binding #1"}},
-		// It is skipped while it is being deleted.
 		{"skips a pod that is being deleted", func(s *clustertest.Stage) {
 			s.Load(nodeYAML("node-a", ""))
 			s.Load(podYAML("one", `, finalizers: [x/y], deletionTimestamp: "2030-01-01T00:00:00Z"`, ""))
@@ -70,7 +69,7 @@ func TestScheduler(t *testing.T) {
 			s.At(time.Second, "create", func() { s.Load(podYAML("one", `, finalizers: [x/y]`, "")) })
 			s.At(time.Second+3*time.Millisecond, "delete", func() { s.Delete("Pod", "default/one") })
 		}, time.Minute, []string{"1.007s kube-scheduler: work Pod default/one #1"}},
-		// The back-off is 1 s, doubling up to 10 s, and is looked at each second.
+		// The back-off starts at 1 s, doubles up to 10 s, and is checked every second.
 		{"each helpful event is an attempt, with growing back-off", func(s *clustertest.Stage) {
 			s.Load(nodeYAML("node-a", "spec: {unschedulable: true}"))
 			s.Load(podYAML("one", "", ", nodeSelector: {disk: ssd}"))
@@ -92,8 +91,7 @@ func TestScheduler(t *testing.T) {
 			"19.005s kube-scheduler: work Pod default/one #5",
 			"30s kube-scheduler: timer Pod default/one back-off 10s #1",
 			"30.005s kube-scheduler: work Pod default/one #6"}},
-		// Tried again 5 minutes after the last attempt, which is looked at each
-		// 30 s.
+		// The pod is retried 5 minutes after the last attempt, which is checked every 30 s.
 		{"without events, after five minutes", func(s *clustertest.Stage) {
 			s.Load(nodeYAML("node-a", "spec: {unschedulable: true}"))
 			s.Load(podYAML("one", "", ""))

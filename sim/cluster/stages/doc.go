@@ -1,7 +1,8 @@
-// Package stages plays the part of whatever only changes its status after a while, as
-// files in the format of KWOK's Stage say it: which objects, how long later, and what
-// becomes of them. Users have folders of them, which work here unchanged.
+// Package stages fakes components that only change an object after a delay. It runs files in KWOK's
+// Stage format, which specify the objects to select, the delay, and the change. Existing KWOK
+// stages work unchanged, except that template functions that cannot be deterministic are rejected
+// (docs/cluster.md#kwok-stages).
 //
-// It differs from KWOK in this: a stage whose object has changed so that no stage takes
-// it any more is not played, and who writes (impersonation) makes no difference.
+// Unlike in KWOK, a pending stage is cancelled if its object changes so that no stage matches, and
+// impersonation has no effect.
 package stages

@@ -8,19 +8,20 @@ import (
 	"github.com/itchyny/gojq"
 )
 
-// A subject is an object that stages look at.
+// A subject is the input of expressions and templates: an object, with the run's clock and
+// randomness.
 type subject struct {
 	content map[string]any
 	now     time.Time
 	started time.Time // when the stage controller started
 	rand    *rand.Rand
-	forJQ   any // the content as jq takes it
+	forJQ   any // content converted for jq, on demand
 }
 
-// A query finds values in an object. What fails finds nothing.
+// A query returns values from an object. It returns nothing if the evaluation fails.
 type query func(*subject) []any
 
-// compileJQ makes a query of a jq expression. The time in it is that of the run.
+// compileJQ compiles a jq expression. Its clock is the run's, and its local time zone is UTC.
 func compileJQ(text string) (query, error) {
 	parsed, err := gojq.Parse("def now: $now; def localtime: gmtime; def strflocaltime(f): strftime(f); " + text)
 	if err != nil {
@@ -47,7 +48,7 @@ func compileJQ(text string) (query, error) {
 	}, nil
 }
 
-// plain is decoded JSON with the numbers that jq knows.
+// toJQ converts the numbers in decoded JSON to the types that gojq supports.
 func toJQ(v any) any {
 	switch x := v.(type) {
 	case map[string]any:

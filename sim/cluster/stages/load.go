@@ -18,11 +18,11 @@ import (
 
 const apiVersion, stageKind = "kwok.x-k8s.io/v1alpha1", "Stage"
 
-// A Stage is one that can be played.
+// A Stage is a loaded and compiled KWOK Stage.
 type Stage struct {
 	name  string
-	kind  string // of its objects
-	place string // of its file
+	kind  string // the kind that it selects
+	place string // file:line:column
 	spec  spec
 
 	selectors []func(*subject) bool
@@ -32,9 +32,9 @@ type Stage struct {
 	templates map[string]*template
 }
 
-// Load reads the stages of files and folders, in which other objects may stand beside
-// them. They are about kinds that the cluster serves. An error names all that is wrong or
-// not supported, each with its file, line and column.
+// Load reads the stages in files and directories, and ignores other objects. Each stage must refer
+// to a served kind. The error lists everything that is invalid or unsupported, each with its file,
+// line and column.
 func Load(served []apiserver.Resource, paths ...string) ([]*Stage, error) {
 	l := loader{served: served}
 	for _, path := range paths {
@@ -77,7 +77,7 @@ func (l *loader) read(file string, text []byte) {
 	}
 }
 
-// refuse notes what is wrong with a field.
+// report records a problem with a field.
 func (l *loader) report(field, format string, args ...any) {
 	l.problems = append(l.problems, fmt.Errorf("%s: %s: %s", manifest.Place(l.file, manifest.At(l.node, field)), field, fmt.Sprintf(format, args...)))
 }
@@ -100,7 +100,7 @@ func (l *loader) stage() {
 	}
 	l.kindOf(s)
 	l.compile(s)
-	if len(l.problems) == before && s.spec.Selector != nil { // one without selects nothing
+	if len(l.problems) == before && s.spec.Selector != nil { // a stage without a selector matches nothing
 		l.found = append(l.found, s)
 	}
 }
@@ -127,7 +127,7 @@ func (l *loader) decode() *document {
 	return &d
 }
 
-// kindOf finds the kind that a stage is about.
+// kindOf resolves the stage's resourceRef to a served kind.
 func (l *loader) kindOf(s *Stage) {
 	ref := s.spec.ResourceRef
 	group, err := schema.ParseGroupVersion(cmp.Or(ref.APIGroup, "v1"))

@@ -9,7 +9,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 )
 
-// compile makes functions of all expressions and templates of a stage.
+// compile compiles all expressions and templates of a stage.
 func (l *loader) compile(s *Stage) {
 	if s.spec.Selector != nil {
 		s.selectors = []func(*subject) bool{
@@ -45,7 +45,7 @@ func milliseconds(n *int64) int64 {
 	return int64(time.Duration(*n) * time.Millisecond)
 }
 
-// has demands labels or annotations.
+// has returns a selector that requires the given labels or annotations.
 func has(field string, wanted map[string]string) func(*subject) bool {
 	return func(s *subject) bool {
 		for name, value := range wanted {
@@ -81,7 +81,7 @@ func (l *loader) requirement(field string, r requirement) func(*subject) bool {
 	return test
 }
 
-// isOne says whether something found is one of the values. Numbers with a fraction never are.
+// hasValue reports whether a result is one of r.Values. A floating-point number never matches.
 func (r *requirement) hasValue(found any) bool {
 	switch found.(type) {
 	case string, bool, int:
@@ -98,13 +98,14 @@ func (l *loader) query(field string, compile func(string) (query, error), text s
 	return q
 }
 
-// A value is a number that may stand in the object.
+// A value computes a weight or duration, possibly from the object.
 type value func(*subject) int64
 
 // A converter turns the result of an expression into a weight or a duration, or reports false.
 type converter func(found any, now time.Time) (int64, bool)
 
-// value reads it with an expression, unless there is none or it finds nothing.
+// value returns a value that evaluates e. It falls back to otherwise if e is nil or has no usable
+// result.
 func (l *loader) value(field string, e *expression, otherwise int64, read converter) value {
 	var q query
 	switch {
@@ -132,7 +133,7 @@ func number(found any, _ time.Time) (int64, bool) {
 	return n, err == nil
 }
 
-// duration reads a duration, or the time until an instant.
+// duration converts a duration, or a timestamp to the time remaining until then.
 func duration(found any, now time.Time) (int64, bool) {
 	switch x := found.(type) {
 	case time.Duration:

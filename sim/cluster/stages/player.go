@@ -9,13 +9,13 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// Name is how stories speak of the stand-in.
+// Name is the fake's name in scenarios.
 const Name = "stages"
 
-// Process is how decision points speak of it.
+// Process is the fake's name in decision points.
 const Process = "stage-controller"
 
-// StandIn is what plays some stages.
+// StandIn returns the definition of a fake that runs the given stages.
 func StandIn(all []*Stage) standin.Definition {
 	return standin.Define(standin.Definition{Name: Name, Process: Process, Stage: standin.ControlPlane}, struct{}{},
 		func(s *standin.Site, _ struct{}) (standin.Process, error) {
@@ -40,7 +40,7 @@ func StandIn(all []*Stage) standin.Definition {
 
 func metaOf(r engine.Revision) *standin.Meta { m := standin.MetaOf(r); return &m }
 
-// A player plays the stages of one kind.
+// A controller runs the stages of one kind.
 type controller struct {
 	*standin.StandIn
 	started time.Time
@@ -49,15 +49,15 @@ type controller struct {
 	jobs    map[string]*job // by key
 }
 
-// A job is what is under way with an object.
+// A job is the controller's state for one object.
 type job struct {
-	version   uint64 // of the object that was looked at last; older ones do not count
-	cancel    func() // of the stage that is to come; nil if none is
+	version   uint64 // the last resourceVersion processed; older ones are ignored
+	cancel    func() // cancels the pending stage; nil if there is none
 	executing bool
-	missed    bool // something happened to the object meanwhile
+	missed    bool // the object changed while a stage was executing
 }
 
-// see chooses anew whenever an object changed.
+// onEvent chooses the next stage again whenever an object changes.
 func (p *controller) onEvent(ev standin.Event[standin.Meta]) {
 	j := p.jobs[ev.Key]
 	if j == nil {
@@ -86,7 +86,7 @@ func (p *controller) cancelPending(j *job) {
 	}
 }
 
-// choose finds the stage that comes next, and when.
+// scheduleNext picks the next stage for an object and sets its timer.
 func (p *controller) scheduleNext(j *job, o *standin.Meta) {
 	p.cancelPending(j)
 	j.version = o.Revision.Version()
@@ -103,10 +103,10 @@ func (p *controller) scheduleNext(j *job, o *standin.Meta) {
 	})
 }
 
-// next draws one of the stages that take an object, by their weights.
+// pickStage picks one of the matching stages at random, by weight.
 func (p *controller) pickStage(of *subject) *Stage {
 	if of.content["kind"] == standin.KindPod && standin.String(of.content, "spec", "nodeName") == "" {
-		return nil // no node runs it
+		return nil // the pod is not scheduled yet
 	}
 	var take []*Stage
 	var weights []int64
@@ -133,7 +133,7 @@ func (p *controller) pickStage(of *subject) *Stage {
 	return nil
 }
 
-// wait draws how long it takes until a stage is played.
+// pickDelay returns the stage's delay, including random jitter.
 func (s *Stage) pickDelay(p *controller, of *subject) time.Duration {
 	delay := s.delay(of)
 	if s.jitter != nil {
@@ -147,15 +147,15 @@ func (s *Stage) pickDelay(p *controller, of *subject) time.Duration {
 	return time.Duration(max(0, delay))
 }
 
-// play does what a stage says, one write after another.
+// execute performs the writes of a stage in order.
 func (p *controller) execute(j *job, stage *Stage, o *standin.Meta) {
 	j.executing, j.missed = true, false
-	left := o // the object as the stage left it
+	left := o // the object after the stage's last write
 	p.Run(p.writes(stage, o, func(written *apiserver.Object) { left = metaOf(written) }), func(error) {
 		j.executing = false
 		now := p.view.Get(o.Key())
 		switch {
-		case now == nil || p.jobs[o.Key()] != j: // it is gone
+		case now == nil || p.jobs[o.Key()] != j: // the object was deleted
 		case now.Revision.Version() >= left.Revision.Version():
 			if j.missed {
 				p.scheduleNext(j, now)
@@ -163,7 +163,7 @@ func (p *controller) execute(j *job, stage *Stage, o *standin.Meta) {
 		case stage.spec.Immediate:
 			p.scheduleNext(j, left)
 		default:
-			j.version = left.Revision.Version() - 1 // what it wrote is still to be seen
+			j.version = left.Revision.Version() - 1 // wait for the event of the stage's own write
 		}
 	})
 }

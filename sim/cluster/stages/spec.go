@@ -4,7 +4,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// The format, as far as something follows from it here.
+// document is the supported part of KWOK's Stage format.
 
 type document struct {
 	metav1.TypeMeta `json:",inline"`
@@ -38,7 +38,8 @@ type selector struct {
 	MatchExpressions []requirement     `json:"matchExpressions"`
 }
 
-// A requirement says of what an expression finds that it is there, or one of some values.
+// A requirement tests whether an expression has a result, or whether the result is among some
+// values.
 type requirement struct {
 	jq
 	CEL *expressionText `json:"cel"`
@@ -51,7 +52,7 @@ type jq struct {
 	Values   []string `json:"values"`
 }
 
-// An expression finds a value in an object. ExpressionFrom is jq, too.
+// An expression computes a value from an object. ExpressionFrom is jq too.
 type expression struct {
 	ExpressionFrom string          `json:"expressionFrom"`
 	JQ             *expressionText `json:"jq"`
@@ -62,7 +63,7 @@ type expressionText struct {
 	Expression string `json:"expression"`
 }
 
-// next is what becomes of the object, in the order of its fields.
+// next is the older format for a stage's actions, which run in the order of these fields.
 type next struct {
 	Event             *event      `json:"event"`
 	Finalizers        *finalizers `json:"finalizers"`
@@ -73,7 +74,7 @@ type next struct {
 	Patches           []patch     `json:"patches"`
 }
 
-// steps are the same in the newer form.
+// steps converts next to the newer format, a list of steps.
 func (n *next) steps() []step {
 	all := []step{{Event: n.Event, Finalizers: n.Finalizers, Delete: n.Delete}}
 	if n.StatusTemplate != "" {
@@ -94,7 +95,7 @@ type step struct {
 	Finalizers *finalizers `json:"finalizers"`
 	Delete     bool        `json:"delete"`
 	Patch      *patch      `json:"patch"`
-	Apply      *patch      `json:"apply"` // of an object that may be another one, and new
+	Apply      *patch      `json:"apply"` // may create or change a different object
 }
 
 type event struct {

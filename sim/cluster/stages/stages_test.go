@@ -36,7 +36,7 @@ spec:
       schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}
 `
 
-// The objects that stages of the table are about.
+// objects holds the objects that the stages under test select.
 const objects = `
 apiVersion: v1
 kind: Pod
@@ -93,7 +93,7 @@ func startStages(t *testing.T, text string) (*clustertest.Stage, error) {
 	return s, err
 }
 
-// stage is a manifest with a name, as files have it.
+// stage returns a complete Stage manifest.
 func stage(ref, spec string) string {
 	group, kind, _ := strings.Cut(ref, " ")
 	return fmt.Sprintf("apiVersion: kwok.x-k8s.io/v1alpha1\nkind: Stage\nmetadata:\n  name: under-test\nspec:\n  resourceRef:\n    apiGroup: %s\n    kind: %s\n%s",
@@ -107,12 +107,12 @@ const (
 	isDone                   = `.status.phase == "Done"`
 )
 
-// TestStages: each stage has its effect, at its time and not before.
+// TestStages checks that each stage takes effect at its time and not before.
 func TestStages(t *testing.T) {
 	for _, c := range []struct {
 		name, of, spec string
 		after          time.Duration
-		want           string // about the object, in jq; empty if it is gone
+		want           string // a jq condition on the object; empty if the object must be gone
 	}{
 		{"any phase but one", widget, notDone + done, 0, isDone},
 		{"a label", widget, "selector: {matchLabels: {size: big}, matchExpressions: [{key: .status, operator: DoesNotExist}]}\n" + done, 0, isDone},
@@ -253,7 +253,8 @@ func holds(t *testing.T, s *clustertest.Stage, of, want string) bool {
 	return found == true
 }
 
-// TestTriggersItself: a stage that takes what it has just written ends the run, by name.
+// TestTriggersItself checks that a stage that matches its own output stops the run as a hot loop
+// that names the stage.
 func TestTriggersItself(t *testing.T) {
 	s, err := startStages(t, stage(widget, "selector: {}\nnext: {statusTemplate: 'at: {{ Now | Quote }}'}"))
 	if err != nil {
@@ -265,7 +266,7 @@ func TestTriggersItself(t *testing.T) {
 	}
 }
 
-// TestWeights: among several stages the run's seed draws, by their weights.
+// TestWeights checks that the choice among matching stages follows their weights.
 func TestWeights(t *testing.T) {
 	heavy := stage(widget, "weight: 1\n"+notDone+done)
 	light := strings.NewReplacer("under-test", "other", "phase: Done", "phase: Never").Replace(stage(widget, "weight: 0\n"+notDone+done))
@@ -278,7 +279,7 @@ func TestWeights(t *testing.T) {
 	}
 }
 
-// TestRefused: what is wrong, or not supported, is told where it stands.
+// TestInvalidStages checks that invalid and unsupported fields are reported with their position.
 func TestRefused(t *testing.T) {
 	for _, c := range []struct{ of, spec, want string }{
 		{widget, notDone + "next: {reboot: true}", "11:18: spec.next.reboot: this field is not supported"},

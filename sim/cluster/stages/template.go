@@ -17,7 +17,7 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// A template makes YAML of an object.
+// A template renders YAML from an object.
 type template struct {
 	text  *texttemplate.Template
 	place string
@@ -65,7 +65,7 @@ func (t *template) json(s *subject) ([]byte, error) {
 	return made, nil
 }
 
-// nodeIP is the address of nodes that have none of their own.
+// nodeIP is the address that templates get for every node.
 const nodeIP = "10.0.0.1"
 
 // functions returns KWOK's own template functions, and those of sprig that use the run's clock and seed.
@@ -88,7 +88,7 @@ func functions(s *subject) texttemplate.FuncMap {
 	return all
 }
 
-// podIP is an address that a pod keeps, and hardly shares.
+// podIP derives a pod's IP from its UID. The address is stable, and collisions are unlikely.
 func podIP(_ any, host bool, uid, name, namespace string) string {
 	if host {
 		return nodeIP
@@ -99,7 +99,7 @@ func podIP(_ any, host bool, uid, name, namespace string) string {
 	return fmt.Sprintf("10.%d.%d.%d", 1+n>>16%250, n>>8%256, 1+n%254)
 }
 
-// quote writes a value as a string in YAML.
+// quote formats a value as a quoted YAML string.
 func quote(v any) string {
 	text, err := json.Marshal(v)
 	if err != nil {
@@ -111,7 +111,7 @@ func quote(v any) string {
 	return strconv.Quote(string(text))
 }
 
-// indented writes a value as YAML, by levels of two spaces.
+// indented formats a value as YAML, indented by two spaces per level.
 func indented(v any, levels ...int) (string, error) {
 	text, err := yaml.Marshal(v)
 	if err != nil || len(levels) != 1 || levels[0] <= 0 {
@@ -120,7 +120,7 @@ func indented(v any, levels ...int) (string, error) {
 	return strings.ReplaceAll("\n"+string(text), "\n", "\n"+strings.Repeat("  ", levels[0])), nil
 }
 
-// nodeConditions are those of a node that is well.
+// nodeConditions returns the conditions of a healthy node.
 func nodeConditions() []any {
 	var all []any
 	for _, c := range [][4]string{

@@ -18,8 +18,8 @@ var patchTypes = map[string]types.PatchType{
 	"json": types.JSONPatchType, "merge": types.MergePatchType, "strategic": types.StrategicMergePatchType, "apply": types.ApplyPatchType,
 }
 
-// writes are what a stage does to an object, and says of it. left is told of the object
-// whenever it was written.
+// writes returns the writes of a stage, including its Events. left is called with the object after
+// each write to it.
 func (p *controller) writes(stage *Stage, o *standin.Meta, left func(*apiserver.Object)) (all []standin.Write) {
 	own := func(w standin.Write) {
 		do := w.Do
@@ -52,7 +52,7 @@ func (p *controller) writes(stage *Stage, o *standin.Meta, left func(*apiserver.
 	return all
 }
 
-// patch changes the object by a template.
+// patch returns a write that patches the object with a rendered template.
 func (p *controller) patch(stage *Stage, by *patch, o *standin.Meta) standin.Write {
 	kind := patchTypes[by.Type]
 	if kind == "" {
@@ -73,7 +73,7 @@ func (p *controller) patch(stage *Stage, by *patch, o *standin.Meta) standin.Wri
 	}}
 }
 
-// below makes a patch of a field one of the object.
+// underRoot turns a patch of the field root into a patch of the whole object.
 func underRoot(root string, kind types.PatchType, data []byte) ([]byte, error) {
 	if kind != types.JSONPatchType {
 		return json.Marshal(map[string]json.RawMessage{root: data})
@@ -89,7 +89,7 @@ func underRoot(root string, kind types.PatchType, data []byte) ([]byte, error) {
 	return json.Marshal(operations)
 }
 
-// apply writes an object of which the template is the whole, whether it is there or not.
+// apply returns a write that creates or updates the complete object that a template renders.
 func (p *controller) apply(stage *Stage, by *patch, o *standin.Meta) standin.Write {
 	return standin.Write{Verb: "apply", Ref: o.Ref, Detail: "stage " + stage.name, Do: func() (*apiserver.Object, error) {
 		data, err := stage.templates[by.Template].json(p.subject(o))
@@ -114,7 +114,7 @@ func (p *controller) apply(stage *Stage, by *patch, o *standin.Meta) standin.Wri
 	}}
 }
 
-// change is what becomes of the finalizers. It says whether any did.
+// change edits the finalizers and reports whether they changed.
 func (f *finalizers) change(content map[string]any) bool {
 	before, _ := standin.Field(content, "metadata", "finalizers").([]any)
 	after := slices.DeleteFunc(slices.Clone(before), func(name any) bool {
@@ -132,7 +132,7 @@ func (f *finalizers) change(content map[string]any) bool {
 	return true
 }
 
-// tell writes an Event about an object. Nobody minds if it is refused.
+// createEvent returns a write that creates an Event for an object. Errors are ignored.
 func (p *controller) createEvent(o *standin.Meta, e *event) standin.Write {
 	ref := engine.Ref{Kind: "Event", Namespace: o.Ref.Namespace, Name: o.Ref.Name + "."}
 	if ref.Namespace == "" {

@@ -10,8 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// busy is an API server to which somebody else writes between a read and a write,
-// some times.
+// busy is an API server on which another client writes right after each of the first times reads.
 type busy struct {
 	*apiserver.Server
 	stage *clustertest.Stage
@@ -27,8 +26,8 @@ func (b *busy) Get(ref engine.Ref) (*apiserver.Object, error) {
 	return o, err
 }
 
-// TestPatchLiveOnABusyServer: on a server with other clients, what is live at the
-// read may be old at the write.
+// TestPatchLiveOnABusyServer checks that PatchLive retries if another client writes between its
+// read and its write.
 func TestPatchLiveOnABusyServer(t *testing.T) {
 	s := clustertest.New(t, nil)
 	s.Load(configMapOne)

@@ -2,7 +2,7 @@ package standin
 
 import "time"
 
-// Condition finds one of status.conditions; nil if it is not there.
+// Condition returns the entry of status.conditions with the given type, or nil.
 func Condition(content map[string]any, kind string) map[string]any {
 	for _, c := range Items(content, "status", "conditions") {
 		if String(c, "type") == kind {
@@ -12,9 +12,9 @@ func Condition(content map[string]any, kind string) map[string]any {
 	return nil
 }
 
-// SetCondition puts a condition into an edited object, in the place of an older
-// one of its type. lastTransitionTime is kept where the status stays the same.
-// It tells whether anything changed.
+// SetCondition sets a condition in an object copied with Edit, replacing any condition of the same
+// type. It keeps lastTransitionTime if the status is unchanged, and reports whether anything
+// changed.
 func SetCondition(content map[string]any, now time.Time, kind, status, reason, message string) bool {
 	c := NewCondition(now, kind, status, reason, message)
 	if old := Condition(content, kind); String(old, "status") == status && String(old, "lastTransitionTime") != "" {
@@ -23,7 +23,7 @@ func SetCondition(content map[string]any, now time.Time, kind, status, reason, m
 	return UpdateCondition(content, c)
 }
 
-// NewCondition makes a condition that changed just now.
+// NewCondition returns a condition with lastTransitionTime set to now.
 func NewCondition(now time.Time, kind, status, reason, message string) map[string]any {
 	c := map[string]any{"type": kind, "status": status, "lastTransitionTime": Timestamp(now)}
 	if reason != "" {
@@ -35,8 +35,8 @@ func NewCondition(now time.Time, kind, status, reason, message string) map[strin
 	return c
 }
 
-// UpdateCondition puts a condition into an edited object as it is, unless one with
-// its status, reason and message is there: so many controllers do. It tells
+// UpdateCondition stores c unchanged in an object copied with Edit, unless a condition with the
+// same type, status, reason and message exists. Many controllers behave this way. It reports
 // whether anything changed.
 func UpdateCondition(content map[string]any, c map[string]any) bool {
 	old := Condition(content, String(c, "type"))
@@ -58,8 +58,8 @@ func UpdateCondition(content map[string]any, c map[string]any) bool {
 	return true
 }
 
-// RemoveCondition takes a condition out of an edited object. It tells whether
-// there was one.
+// RemoveCondition removes a condition from an object copied with Edit, and reports whether it
+// existed.
 func RemoveCondition(content map[string]any, kind string) bool {
 	if Condition(content, kind) == nil {
 		return false

@@ -8,10 +8,10 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 )
 
-// The functions below read decoded JSON. A field that is missing, or of another
-// type, reads as the zero value: the API server has validated what it stores.
+// The functions below read decoded JSON. A missing field, or one of another type, reads as the zero
+// value, since the API server has validated what it stores.
 
-// Field is the value at a path, or nil.
+// Field returns the value at a path, or nil.
 func Field(content map[string]any, path ...string) any {
 	var v any = content
 	for _, name := range path {
@@ -24,25 +24,25 @@ func Field(content map[string]any, path ...string) any {
 	return v
 }
 
-// String is the string at a path.
+// String returns the string at a path.
 func String(content map[string]any, path ...string) string {
 	s, _ := Field(content, path...).(string)
 	return s
 }
 
-// Bool is the boolean at a path.
+// Bool returns the boolean at a path.
 func Bool(content map[string]any, path ...string) bool {
 	b, _ := Field(content, path...).(bool)
 	return b
 }
 
-// Map is the object at a path.
+// Map returns the object at a path.
 func Map(content map[string]any, path ...string) map[string]any {
 	m, _ := Field(content, path...).(map[string]any)
 	return m
 }
 
-// Items are the objects of the list at a path.
+// Items returns the objects in the list at a path.
 func Items(content map[string]any, path ...string) []map[string]any {
 	list, _ := Field(content, path...).([]any)
 	items := make([]map[string]any, 0, len(list))
@@ -54,7 +54,7 @@ func Items(content map[string]any, path ...string) []map[string]any {
 	return items
 }
 
-// Int is the whole number at a path, and whether there is one.
+// Int returns the integer at a path, and whether there is one.
 func Int(content map[string]any, path ...string) (int64, bool) {
 	switch n := Field(content, path...).(type) {
 	case int64:
@@ -65,18 +65,18 @@ func Int(content map[string]any, path ...string) (int64, bool) {
 	return 0, false
 }
 
-// Time is the timestamp at a path; the zero time if there is none.
+// Time returns the timestamp at a path, or the zero time.
 func Time(content map[string]any, path ...string) time.Time {
 	t, _ := time.Parse(time.RFC3339, String(content, path...))
 	return t
 }
 
-// Timestamp writes an instant as API objects do: UTC, whole seconds.
+// Timestamp formats a time as API objects do: in UTC, with whole seconds.
 func Timestamp(t time.Time) string { return t.UTC().Format(time.RFC3339) }
 
-// Edit copies an object so that Set and Remove may change the copy. Metadata,
-// where the API server writes too, is copied in depth; all else is shared with
-// the original until it is set.
+// Edit returns a copy of an object that Set and Remove may modify. Metadata is copied deeply,
+// because the API server writes to it too. Everything else is shared with the original until it is
+// set.
 func Edit(content map[string]any) map[string]any {
 	c := maps.Clone(content)
 	if meta, ok := content["metadata"].(map[string]any); ok {
@@ -85,7 +85,7 @@ func Edit(content map[string]any) map[string]any {
 	return c
 }
 
-// Set puts a value at a path of an edited object, copying the maps on the way.
+// Set sets the value at a path in an object copied with Edit. It copies each map on the path.
 func Set(content map[string]any, value any, path ...string) {
 	last := len(path) - 1
 	for _, name := range path[:last] {
@@ -94,7 +94,7 @@ func Set(content map[string]any, value any, path ...string) {
 	content[path[last]] = value
 }
 
-// Remove takes the field at a path out of an edited object.
+// Remove removes the field at a path from an object copied with Edit.
 func Remove(content map[string]any, path ...string) {
 	last := len(path) - 1
 	if Field(content, path...) == nil {
@@ -106,7 +106,7 @@ func Remove(content map[string]any, path ...string) {
 	delete(content, path[last])
 }
 
-// SetList is Set for a list that is left out when it is empty.
+// SetList is Set for a list, but removes the field if the list is empty.
 func SetList(content map[string]any, list []any, path ...string) {
 	if len(list) == 0 {
 		Remove(content, path...)

@@ -43,7 +43,7 @@ func TestReaders(t *testing.T) {
 	}
 }
 
-// TestEditSharesNothingThatChanges: the original stays as it is.
+// TestEditSharesNothingThatChanges checks that modifying the copy leaves the original unchanged.
 func TestEditSharesNothingThatChanges(t *testing.T) {
 	original := func() map[string]any {
 		return map[string]any{

@@ -13,51 +13,53 @@ import (
 	"k8s.io/client-go/rest"
 )
 
-// A Definition is a stand-in that stories can name. Define makes one.
+// A Definition describes a fake that scenarios can name. Use Define to create one.
 type Definition struct {
-	Name    string // in stories: "scheduler"
-	Process string // in decision points: "kube-scheduler"
+	Name    string // name in scenarios: "scheduler"
+	Process string // name in decision points: "kube-scheduler"
 	Stage   Stage
-	// Brings are the stand-ins without which it has nothing to do: who names it has them, too.
+	// Brings lists the fakes that this one depends on. Naming this fake in a scenario starts them
+	// too.
 	Brings []string
-	// Settings are what a story may choose about it.
+	// Settings lists what a scenario can configure.
 	Settings []Setting
-	// Start starts it in a cluster. Settings that are not its own are left to others.
+	// Start starts the fake. It ignores the settings of other fakes.
 	Start func(s *Site, settings map[string]string) (Process, error)
-	// Run is one process of a real program (see Program); nil for a stand-in.
+	// Run runs one process of a real program (see Program). It is nil for a fake.
 	Run func(ctx context.Context, config *rest.Config, seed uint64) error
 }
 
-// A Stage is when a stand-in starts. Those of one stage start in the order in
-// which they are listed.
+// A Stage determines when a fake starts. Fakes of the same stage start in the order in which they
+// are listed.
 type Stage int
 
-// The stages, in their order.
+// The stages, in start order.
 const (
-	Network      Stage = iota // what pods on nodes wait for
-	Node                      // what runs pods
-	ControlPlane              // what decides about objects
-	Collector                 // what tidies up after all others
+	Network      Stage = iota // network components, which pods wait for
+	Node                      // components that run pods
+	ControlPlane              // schedulers and controllers
+	Collector                 // garbage collectors
 )
 
-// Crashes says whether the process can be killed: not if it is the memory of what
-// runs on the nodes.
+// Crashes reports whether the process can be killed. Network and node fakes cannot, because they
+// hold the only record of what runs on the nodes.
 func (d *Definition) Crashes() bool { return d.Stage >= ControlPlane }
 
-// A Process is a stand-in that runs.
+// A Process is a running fake.
 type Process interface{ Stop() }
 
-// A Site is the cluster that stand-ins start in: its gate and API server, and what
-// those that started before offer without the API, as parts of one node do.
+// A Site is the environment in which fakes start: the gate, the API server, and the values that
+// earlier fakes offer. Offers model communication that bypasses the API, as between components of
+// one node.
 type Site struct {
 	Host
 	offers []any
 }
 
-// Offer lets stand-ins that start later find something by its type.
+// Offer makes a value available, by its type, to fakes that start later.
 func (s *Site) Offer(v any) { s.offers = append(s.offers, v) }
 
-// Offered finds what was offered last and is a T; the zero value if nothing is.
+// Offered returns the most recently offered value of type T, or the zero value.
 func Offered[T any](s *Site) T {
 	for _, v := range slices.Backward(s.offers) {
 		if found, ok := v.(T); ok {
@@ -68,21 +70,21 @@ func Offered[T any](s *Site) T {
 	return none
 }
 
-// A Setting is something about the cluster that a story may choose.
+// A Setting is a cluster parameter that a scenario can set.
 type Setting struct {
 	Key     string // "scheduler.latency"
-	Default string // as a story would write it: "5ms"
-	About   string // in one line, for the reference of the language
-	// Pace says that it is how long the stand-in thinks about an event: a real program in its place gets that time.
+	Default string // in scenario syntax: "5ms"
+	About   string // one-line description for the scenario reference
+	// Pace is set if the setting is the fake's processing time per event. A real program that
+	// replaces the fake gets the same latency.
 	Pace bool
-	// Check says what is wrong with a value, or nil.
+	// Check returns an error if a value is invalid.
 	Check func(value string) error
 }
 
-// Settings are the fields of a struct that a story may choose, with their defaults:
-// those with the tags setting, which is the key, and about, which says what it is. A
-// bool may have words for false and for true, as "fork,stock", and a duration something
-// that it has to be below, or pace:"true".
+// Settings derives settings and their defaults from the tagged fields of a struct. The tag
+// "setting" holds the key, and "about" the description. A bool can name its false and true values,
+// as in words:"fork,stock". A duration can have an upper bound, as in below:"20s", or pace:"true".
 func Settings(defaults any) []Setting {
 	var all []Setting
 	for field, value := range reflect.ValueOf(defaults).Fields() {
@@ -96,8 +98,8 @@ func Settings(defaults any) []Setting {
 	return all
 }
 
-// Define completes a definition by how the stand-in starts with its options, and what
-// these are by default.
+// Define completes a Definition with the settings of defaults, and with a Start function that
+// parses them and calls start.
 func Define[O any](d Definition, defaults O, start func(*Site, O) (Process, error)) Definition {
 	d.Settings = Settings(defaults)
 	d.Start = func(s *Site, settings map[string]string) (Process, error) {
@@ -119,12 +121,12 @@ func Define[O any](d Definition, defaults O, start func(*Site, O) (Process, erro
 	return d
 }
 
-// parse reads a value as a story writes it.
+// parse parses a setting's value in scenario syntax.
 func parse(field reflect.StructField, text string) (any, error) {
 	switch field.Type {
 	case reflect.TypeFor[time.Duration]():
 		d, err := time.ParseDuration(text)
-		limit, _ := time.ParseDuration(field.Tag.Get("below")) // 0 for none
+		limit, _ := time.ParseDuration(field.Tag.Get("below")) // 0 means no limit
 		switch {
 		case err != nil || d < 0:
 			return nil, fmt.Errorf("want a duration of at least 0 such as 500ms or 2s, found %q", text)
@@ -146,7 +148,7 @@ func parse(field reflect.StructField, text string) (any, error) {
 	return text == on, nil
 }
 
-// show writes a value as parse takes it.
+// format is the inverse of parse.
 func format(field reflect.StructField, value reflect.Value) string {
 	if off, on := boolNames(field); value.Kind() == reflect.Bool {
 		return map[bool]string{false: off, true: on}[value.Bool()]
@@ -163,7 +165,7 @@ func description(field reflect.StructField) string {
 	return text
 }
 
-// words are what false and true are called.
+// boolNames returns the names of a setting's false and true values.
 func boolNames(field reflect.StructField) (off, on string) {
 	off, on, _ = strings.Cut(cmp.Or(field.Tag.Get("words"), "false,true"), ",")
 	return off, on

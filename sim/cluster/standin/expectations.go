@@ -2,13 +2,12 @@ package standin
 
 import "time"
 
-// ExpectationTimeout is how long the events of a controller's own writes are
-// waited for.
+// ExpectationTimeout is how long a controller waits for the watch events of its own writes.
 const ExpectationTimeout = 5 * time.Minute
 
-// Expectations are a controller's own creations and deletions whose events are
-// still to come, by the key at work: until then its cache must not be taken for
-// the truth (kubernetes.md#expectations).
+// Expectations tracks, by reconcile key, a controller's own creates and deletes whose watch events
+// have not arrived. Until they do, the controller must not trust its cache
+// (docs/cluster.md#expectations).
 type Expectations map[string]expectation
 
 type expectation struct {
@@ -17,19 +16,17 @@ type expectation struct {
 	since     time.Duration
 }
 
-// ExpectCreations waits for n creations, and for nothing that was expected
-// before: a new expectation overwrites the old one.
+// ExpectCreations expects n creates, replacing any earlier expectation for the key.
 func (e Expectations) ExpectCreations(key string, n int, now time.Duration) {
 	e[key] = expectation{creations: n, since: now}
 }
 
-// ExpectDeletion waits for the deletion of one object, and for nothing that was
-// expected before.
+// ExpectDeletion expects the deletion of one object, replacing any earlier expectation for the key.
 func (e Expectations) ExpectDeletion(key, object string, now time.Duration) {
 	e[key] = expectation{deletions: map[string]bool{object: true}, since: now}
 }
 
-// CreationObserved notes a creation that was waited for, or one that failed.
+// CreationObserved records that an expected create was observed or failed.
 func (e Expectations) CreationObserved(key string) {
 	if x, ok := e[key]; ok && x.creations > 0 {
 		x.creations--
@@ -37,22 +34,21 @@ func (e Expectations) CreationObserved(key string) {
 	}
 }
 
-// DeletionObserved notes a deletion that was waited for, or one that failed.
+// DeletionObserved records that an expected delete was observed or failed.
 func (e Expectations) DeletionObserved(key, object string) {
 	delete(e[key].deletions, object)
 }
 
-// Creating and Deleting tell whether a creation or deletion is waited for; that
-// it has been for too long does not matter to them.
+// Creating reports whether a create is expected, even if the expectation has timed out.
 func (e Expectations) Creating(key string) bool { return e[key].creations > 0 }
 
-// Deleting is described at Creating.
+// Deleting reports whether a delete is expected, even if the expectation has timed out.
 func (e Expectations) Deleting(key string) bool { return len(e[key].deletions) > 0 }
 
-// Satisfied tells whether nothing is waited for any more.
+// Satisfied reports whether the key's expectations are fulfilled or have timed out.
 func (e Expectations) Satisfied(key string, now time.Duration) bool { return !e[key].open(now) }
 
-// AnyOpen tells whether anything is waited for, whatever the key.
+// AnyOpen reports whether any key has unsatisfied expectations.
 func (e Expectations) AnyOpen(now time.Duration) bool {
 	for _, x := range e {
 		if x.open(now) {

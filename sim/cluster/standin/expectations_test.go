@@ -7,8 +7,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 )
 
-// TestExpectations: they end after 5 minutes, and a newer one replaces the older
-// one.
+// TestExpectations checks that expectations time out after 5 minutes, and that a newer one replaces
+// an older one.
 func TestExpectations(t *testing.T) {
 	const key, pod = "default/vm", "default/pod"
 	for _, c := range []struct {

@@ -8,7 +8,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// newProcess is a process on an empty stage.
+// newProcess returns a process in an empty test cluster.
 func newProcess(t *testing.T) (*clustertest.Stage, *standin.StandIn) {
 	s := clustertest.New(t, nil)
 	return s, standin.New(s.Host(), "part")

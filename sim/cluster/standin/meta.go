@@ -11,18 +11,18 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// Meta is what stand-ins read of any object.
+// Meta holds the metadata that fakes read from any object.
 type Meta struct {
 	Revision engine.Revision
 	Ref      engine.Ref
 	UID      string
-	// Deleting says that a deletionTimestamp is set.
+	// Deleting is true if deletionTimestamp is set.
 	Deleting bool
 	Created  time.Time
 }
 
-// MetaOf reads it, once per revision: decoding whole typed objects would take most
-// of a run's time.
+// MetaOf extracts the Meta of a revision. Fakes call it once per revision instead of decoding typed
+// objects, which would take most of a run's time.
 func MetaOf(r engine.Revision) Meta {
 	c := r.Content()
 	return Meta{
@@ -34,18 +34,18 @@ func MetaOf(r engine.Revision) Meta {
 	}
 }
 
-// Content is the object as decoded JSON; never modify it.
+// Content returns the object as decoded JSON. It must not be modified.
 func (m *Meta) Content() map[string]any { return m.Revision.Content() }
 
-// Key is "namespace/name", or "name".
+// Key returns "namespace/name" or "name".
 func (m *Meta) Key() string { return m.Ref.Key() }
 
-// Label is the value of a label; "" if it is not set.
+// Label returns the value of a label, or "".
 func (m *Meta) Label(name string) string {
 	return String(m.Content(), "metadata", "labels", name)
 }
 
-// LabelsOf are the labels of an object, for selectors.
+// LabelsOf returns an object's labels for use with selectors.
 func LabelsOf(content map[string]any) labels.Set {
 	all := labels.Set{}
 	for name, value := range Map(content, "metadata", "labels") {
@@ -54,20 +54,20 @@ func LabelsOf(content map[string]any) labels.Set {
 	return all
 }
 
-// Annotation is the value of an annotation; "" if it is not set.
+// Annotation returns the value of an annotation, or "".
 func (m *Meta) Annotation(name string) string {
 	return String(m.Content(), "metadata", "annotations", name)
 }
 
-// HasFinalizer tells whether a finalizer is set.
+// HasFinalizer reports whether the object has the finalizer.
 func (m *Meta) HasFinalizer(name string) bool {
 	return slices.Contains(m.Finalizers(), any(name))
 }
 
-// An Owner is the controller that owns an object; the zero value if none does.
+// An Owner is an object's controlling owner. It is the zero value if there is none.
 type Owner struct{ Kind, Name, UID string }
 
-// OwnerOf reads the controller among an object's ownerReferences.
+// OwnerOf returns the controller among an object's ownerReferences.
 func OwnerOf(content map[string]any) Owner {
 	for _, o := range Items(content, "metadata", "ownerReferences") {
 		if Bool(o, "controller") {
@@ -77,8 +77,7 @@ func OwnerOf(content map[string]any) Owner {
 	return Owner{}
 }
 
-// ControllerRef is an ownerReference that makes an object the controller of
-// another.
+// ControllerRef returns an ownerReference that names owner as the controller.
 func ControllerRef(apiVersion string, owner *Meta) map[string]any {
 	return map[string]any{
 		"apiVersion": apiVersion, "kind": owner.Ref.Kind, "name": owner.Ref.Name, "uid": owner.UID,
@@ -86,52 +85,52 @@ func ControllerRef(apiVersion string, owner *Meta) map[string]any {
 	}
 }
 
-// Finalizers are the object's finalizers as JSON has them; nil if there are none.
+// Finalizers returns the object's finalizers as decoded JSON, or nil.
 func (m *Meta) Finalizers() []any {
 	list, _ := Field(m.Content(), "metadata", "finalizers").([]any)
 	return list
 }
 
-// WithoutFinalizer are the finalizers but one.
+// WithoutFinalizer returns a copy of the finalizers without the named one.
 func (m *Meta) WithoutFinalizer(name string) []any {
 	return slices.DeleteFunc(slices.Clone(m.Finalizers()), func(f any) bool { return f == name })
 }
 
-// DropFinalizer takes a finalizer out of an edited object.
+// DropFinalizer removes a finalizer from an object copied with Edit.
 func DropFinalizer(content map[string]any, name string) {
 	list, _ := Field(content, "metadata", "finalizers").([]any)
 	SetList(content, slices.DeleteFunc(slices.Clone(list), func(f any) bool { return f == name }), "metadata", "finalizers")
 }
 
-// Sibling is the key of another object in the same namespace.
+// Sibling returns the key of another object in the same namespace.
 func (m *Meta) Sibling(name string) string {
 	return engine.Ref{Namespace: m.Ref.Namespace, Name: name}.Key()
 }
 
-// Kinds that nearly every stand-in watches.
+// These are the kinds that nearly every fake watches.
 const (
 	KindPod  = "Pod"
 	KindNode = "Node"
 )
 
-// Kinds of storage.
+// These are the storage kinds.
 const (
 	KindClaim  = "PersistentVolumeClaim"
 	KindVolume = "PersistentVolume"
 	KindClass  = "StorageClass"
 )
 
-// A Pod is what stand-ins read of a pod.
+// A Pod holds the pod fields that fakes read.
 type Pod struct {
 	Meta
 	NodeName string
-	Phase    corev1.PodPhase // none reads as Pending
-	OwnerUID string          // of the controller that owns it
-	// Unschedulable: PodScheduled=False for the reason Unschedulable.
+	Phase    corev1.PodPhase // Pending if unset
+	OwnerUID string          // UID of the controlling owner
+	// Unschedulable is true if PodScheduled is False with the reason Unschedulable.
 	Unschedulable bool
 }
 
-// ReadPod makes the facts of a pod.
+// ReadPod extracts a Pod from a revision.
 func ReadPod(r engine.Revision) *Pod {
 	c := r.Content()
 	scheduled := Condition(c, "PodScheduled")
@@ -145,10 +144,10 @@ func ReadPod(r engine.Revision) *Pod {
 	}
 }
 
-// Final tells whether the pod has ended.
+// Final reports whether the pod has succeeded or failed.
 func (p *Pod) Final() bool { return p.Phase == corev1.PodSucceeded || p.Phase == corev1.PodFailed }
 
-// ClaimsOf are the keys of a pod's claims.
+// ClaimsOf returns the keys of a pod's claims.
 func ClaimsOf(pod engine.Revision) (all []string) {
 	for _, v := range Items(pod.Content(), "spec", "volumes") {
 		if claim := String(v, "persistentVolumeClaim", "claimName"); claim != "" {

@@ -11,8 +11,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 )
 
-// TestNext: a plan goes on with what its writes came to, and a key is at work
-// until the last of it is done.
+// TestNext checks that Plan.Next receives the result of the writes, and that the key stays busy
+// until the last plan is done.
 func TestNext(t *testing.T) {
 	s, p := newProcess(t)
 	s.Load(configMapOne)
@@ -34,7 +34,7 @@ func TestNext(t *testing.T) {
 		})
 	})
 	q.Add("default/one")
-	q.Add("default/one") // waits for its turn
+	q.Add("default/one") // the key is already queued
 	s.Engine.Advance(7 * time.Millisecond)
 	want := []string{
 		"0s part: work ConfigMap default/one #1",

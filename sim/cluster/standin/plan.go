@@ -10,39 +10,38 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// A Plan is what a reconcile wants done: writes, one after another. A write that
-// fails ends the plan.
+// A Plan is the result of a reconcile: writes to execute in order. A failed write ends the plan.
 type Plan struct {
 	Writes []Write
-	// Err is what the reconcile itself failed with; the key comes back with
-	// back-off after the writes.
+	// Err is the reconcile's own error. If it is set, the key is requeued with back-off after the
+	// writes.
 	Err error
-	// Next, if not nil, goes on when the writes are done, in place of Err. It is
-	// told what the last one returned, which may be nil, and the first failure.
+	// Next, if set, returns the plan that follows the writes, and Err is ignored. It receives the
+	// result of the last write, which may be nil, and the first error.
 	Next func(last *apiserver.Object, failed error) Plan
 }
 
-// Due says that there is something to do, or to try again.
+// Due reports whether the plan has writes or an error to retry.
 func (p Plan) Due() bool { return len(p.Writes) > 0 || p.Err != nil }
 
-// Then is the plan of one write, with what comes after it.
+// Then returns a plan with one write, followed by next.
 func Then(w Write, next func(written *apiserver.Object, failed error) Plan) Plan {
 	return Plan{Writes: []Write{w}, Next: next}
 }
 
-// A Write is one API write: one decision at the gate.
+// A Write is one API write, which is one decision at the engine's gate.
 type Write struct {
 	Verb   string // create, update, patch, delete
 	Ref    engine.Ref
 	Detail string // subresource
-	// Do executes it.
+	// Do executes the write.
 	Do func() (*apiserver.Object, error)
-	// Continue says that the plan goes on if this write fails; the failure then
-	// counts at the end of the plan.
+	// Continue makes the plan go on if this write fails. The error is then reported at the end of
+	// the plan.
 	Continue bool
-	// Ignore says which failures count as success.
+	// Ignore reports which errors count as success.
 	Ignore func(error) bool
-	// Then, if not nil, is told how it went.
+	// Then, if set, is called with the result of the write.
 	Then func(error)
 }
 
@@ -56,7 +55,7 @@ func (s *StandIn) Run(writes []Write, done func(error)) {
 	})
 }
 
-// execute carries out a plan with all that comes after it.
+// execute runs a plan and the plans that follow it.
 func (s *StandIn) execute(plan Plan, done func(error)) {
 	s.run(plan.Writes, nil, nil, func(last *apiserver.Object, failed error) {
 		switch {
@@ -70,8 +69,8 @@ func (s *StandIn) execute(plan Plan, done func(error)) {
 	})
 }
 
-// run executes the rest of a plan: previous is what the last write returned,
-// failed the first failure so far.
+// run executes the remaining writes of a plan. previous is the result of the last write, and failed
+// is the first error so far.
 func (s *StandIn) run(writes []Write, previous *apiserver.Object, failed error, done func(*apiserver.Object, error)) {
 	if len(writes) == 0 {
 		done(previous, failed)
@@ -111,7 +110,8 @@ func outcome(obj *apiserver.Object, err error) engine.Outcome {
 	return out
 }
 
-// describe shortens an API error to what traces show: "409 Conflict".
+// describe returns an error as traces show it. An API error is shortened to the form "409
+// Conflict".
 func describe(err error) string {
 	var status apierrors.APIStatus
 	if errors.As(err, &status) {

@@ -75,7 +75,7 @@ func TestRun(t *testing.T) {
 	}
 }
 
-// TestPoints: names are what a reader expects.
+// TestPoints checks the names of the decision points of writes.
 func TestPoints(t *testing.T) {
 	s, p := newProcess(t)
 	s.Load(`

@@ -9,12 +9,12 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// A Need says whether a change leaves work for a program.
+// A Need reports whether a change requires a program to run.
 type Need func(API, engine.Change) bool
 
-// Program defines a part of the cluster that is a real program, and runs beside the
-// controllers under test. It starts with the first change of its kinds that it is needed for, so
-// that who has none does not pay for it. What is there already counts as just added.
+// Program defines a cluster component that is a real program, which runs alongside the controllers
+// under test. It starts at the first change of one of its kinds for which needed is true, so
+// scenarios that do not need it do not pay for it. Existing objects count as just added.
 func Program(process string, kinds []string, needed Need, run func(ctx context.Context, config *rest.Config, seed uint64) error) Definition {
 	return Definition{Name: process, Process: process, Stage: ControlPlane, Run: run, Start: func(s *Site, _ map[string]string) (Process, error) {
 		p := &program{StandIn: New(s.Host, process)}
@@ -31,7 +31,7 @@ func Program(process string, kinds []string, needed Need, run func(ctx context.C
 	}}
 }
 
-// Follow is Observe for one kind, and begins with the objects that are there.
+// Follow is Observe for one kind. It first calls f for each existing object.
 func (h Host) Follow(kind string, f func(engine.Change)) error {
 	for _, o := range h.API.List(kind, "") {
 		f(engine.Change{Type: engine.Added, Ref: o.Ref(), After: o})
@@ -43,7 +43,8 @@ func (h Host) Follow(kind string, f func(engine.Change)) error {
 	})
 }
 
-// Observe has the API server tell of each write as it is made, which costs a run no step.
+// Observe calls f synchronously for every write of the API server. Unlike a watch, it adds no steps
+// to the run.
 func (h Host) Observe(f func(engine.Change)) error {
 	server, ok := h.API.(interface{ Observe(func(engine.Change)) })
 	if !ok {
@@ -53,7 +54,7 @@ func (h Host) Observe(f func(engine.Change)) error {
 	return nil
 }
 
-// A program is one that is up in the bubble, or waits for its first object.
+// A program is a real program that is running in the synctest bubble or waiting to be needed.
 type program struct {
 	*StandIn
 	up bool

@@ -7,29 +7,28 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// A Queue hands keys to a reconcile function, as a work queue with its workers
-// does: a key that waits is not queued twice, and a key at work is never at work
-// twice at once. The workers start when all views of the process have their
-// initial state, as controllers wait for their informers' caches.
+// A Queue passes keys to a reconcile function, like a client-go work queue with its workers. A
+// waiting key is not queued twice, and a key is never reconciled concurrently. Workers start once
+// all views of the process have synced, as controllers wait for their informers.
 type Queue struct {
 	s         *StandIn
 	o         QueueOptions
 	reconcile func(key string) Plan
 
 	waiting []string
-	dirty   map[string]bool // waits, or comes back when it is done
+	dirty   map[string]bool // queued, or to be requeued when its reconcile is done
 	busy    map[string]bool
 	fails   map[string]int
 	later   map[string]*delayed
 }
 
-// QueueOptions say how a queue works.
+// QueueOptions configure a Queue.
 type QueueOptions struct {
-	Kind string // of the objects that keys name
-	// Latency is the time from taking a key to reading the caches; the first
-	// write is raised at that moment.
+	Kind string // the kind that the keys refer to
+	// Latency is the time from dequeuing a key to running the reconcile, which reads the caches and
+	// submits its first write at that moment.
 	Latency time.Duration
-	// Workers is how many keys may be at work at once; default 1.
+	// Workers is how many keys can be reconciled at once; default 1.
 	Workers int
 	// Backoff is the delay after failures; default ItemBackoff.
 	Backoff Backoff
@@ -40,7 +39,7 @@ type delayed struct {
 	cancel func()
 }
 
-// NewQueue makes a queue of the process.
+// NewQueue creates a work queue for the process.
 func (s *StandIn) NewQueue(o QueueOptions, reconcile func(key string) Plan) *Queue {
 	o.Workers = max(o.Workers, 1)
 	if o.Backoff == (Backoff{}) {
@@ -66,8 +65,8 @@ func (q *Queue) Add(key string) {
 	}
 }
 
-// AddAfter queues a key after a delay. A key that is due earlier already stays
-// so, a later one is brought forward. why names the timer.
+// AddAfter queues a key after a delay. If the key is already scheduled, the earlier time wins. why
+// is the timer's name in the trace.
 func (q *Queue) AddAfter(key string, delay time.Duration, why string) {
 	if delay <= 0 {
 		q.Add(key)
@@ -88,10 +87,10 @@ func (q *Queue) AddAfter(key string, delay time.Duration, why string) {
 	q.later[key] = d
 }
 
-// Forget ends the back-off of a key.
+// Forget resets the back-off of a key.
 func (q *Queue) Forget(key string) { delete(q.fails, key) }
 
-// start puts idle workers to work, once the caches are filled.
+// start assigns waiting keys to idle workers, once the caches have synced.
 func (q *Queue) start() {
 	if q.s.unsynced > 0 {
 		return
@@ -106,8 +105,8 @@ func (q *Queue) start() {
 	}
 }
 
-// work runs one reconcile. Events that arrived since the key was taken are in
-// the caches by now, so they need no further one.
+// work runs one reconcile. Events that arrived since the key was dequeued are already in the
+// caches, so they need no further reconcile.
 func (q *Queue) work(key string) engine.Outcome {
 	delete(q.dirty, key)
 	plan := q.reconcile(key)
@@ -146,11 +145,11 @@ type Backoff struct {
 	First, Cap time.Duration
 }
 
-// ItemBackoff is the per-item limiter of client-go's default rate limiter: 5 ms
-// doubling to 1000 s (kubernetes.md#work-queue-back-off).
+// ItemBackoff is the per-item limiter of client-go's default rate limiter: 5 ms, doubling up to
+// 1000 s (docs/cluster.md#work-queue-back-off).
 var ItemBackoff = Backoff{First: 5 * time.Millisecond, Cap: 1000 * time.Second}
 
-// Delay is how long to wait after the nth failure in a row, from 1.
+// Delay returns the delay after the nth consecutive failure, counting from 1.
 func (b Backoff) Delay(n int) time.Duration {
 	d := b.First
 	for ; n > 1 && d < b.Cap; n-- {

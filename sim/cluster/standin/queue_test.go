@@ -11,7 +11,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 )
 
-// TestBackoff: 5 ms doubling up to 1000 s.
+// TestBackoff checks the default back-off: 5 ms, doubling up to 1000 s.
 func TestBackoff(t *testing.T) {
 	for _, c := range []struct {
 		name string
@@ -33,7 +33,7 @@ func TestBackoff(t *testing.T) {
 	}
 }
 
-// record makes a queue that notes when it works on which key.
+// record returns a queue that logs the time and key of each reconcile.
 func record(s *clustertest.Stage, p *standin.StandIn, o standin.QueueOptions, plan func(key string) standin.Plan) (*standin.Queue, *[]string) {
 	var log []string
 	o.Kind = "ConfigMap"
@@ -96,7 +96,7 @@ func TestQueue(t *testing.T) {
 	}
 }
 
-// TestQueueAddWhileBusy: a key that is added while it is at work comes back once.
+// TestQueueAddWhileBusy checks that a key added during its own reconcile is requeued once.
 func TestQueueAddWhileBusy(t *testing.T) {
 	s, p := newProcess(t)
 	s.Load(configMapOne)
@@ -119,8 +119,7 @@ func TestQueueAddWhileBusy(t *testing.T) {
 	}
 }
 
-// TestQueueWaitsForCaches: no worker starts before every view has its initial
-// state.
+// TestQueueWaitsForCaches checks that no worker starts before every view has synced.
 func TestQueueWaitsForCaches(t *testing.T) {
 	s, p := newProcess(t)
 	s.Load(configMapOne)
@@ -135,7 +134,7 @@ func TestQueueWaitsForCaches(t *testing.T) {
 	}
 }
 
-// TestStop: nothing that a killed process had under way happens.
+// TestStop checks that a killed process drops all its pending work.
 func TestStop(t *testing.T) {
 	s, p := newProcess(t)
 	s.Load(configMapOne)

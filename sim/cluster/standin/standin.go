@@ -10,8 +10,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// An API is what stand-ins ask of an API server: the simulated one, or a client of
-// a real one.
+// API is the interface through which fakes use an API server: the simulated one, or a client of a
+// real one.
 type API interface {
 	Get(ref engine.Ref) (*apiserver.Object, error)
 	List(kind, namespace string) []*apiserver.Object
@@ -23,55 +23,55 @@ type API interface {
 	Watch(kind string, o apiserver.WatchOptions) (engine.Watch, error)
 }
 
-// A Host is where stand-ins live: the engine's gate and the API server.
+// A Host holds what fakes run on: the engine's gate and the API server.
 type Host struct {
 	Gate engine.Gate
 	API  API
 }
 
-// A StandIn is one process of the simulated cluster. All that it has under way
-// ends with Stop, as when a process is killed.
+// A StandIn is the process of one fake. Stop drops all its pending work, as when a process is
+// killed.
 type StandIn struct {
 	Host
-	// Process is its name in decision points: "kube-scheduler".
+	// Process is the fake's name in decision points: "kube-scheduler".
 	Process string
 
 	feeds    []func()
-	pending  map[uint64]func() // cancels of what is under way
+	pending  map[uint64]func() // cancel functions of the pending decisions
 	next     uint64
 	queues   []*Queue
-	unsynced int // views that still wait for their initial state
+	unsynced int // number of views that have not synced yet
 	stopped  bool
 }
 
-// New makes a process that does nothing yet.
+// New returns an idle process.
 func New(h Host, process string) *StandIn {
 	return &StandIn{Host: h, Process: process, pending: map[uint64]func(){}}
 }
 
-// Stop kills the process: its watches close, and its timers, queue and writes
-// under way are dropped. It may be called more than once.
+// Stop kills the process: it closes its watches and drops its timers, queued keys and pending
+// writes. It may be called more than once.
 func (s *StandIn) Stop() {
 	s.stopped = true
 	for _, stop := range s.feeds {
 		stop()
 	}
 	s.feeds = nil
-	for id, cancel := range s.pending { // dropping has no order that could show
+	for id, cancel := range s.pending { // the order of cancellation has no visible effect
 		cancel()
 		delete(s.pending, id)
 	}
 }
 
-// After has run called when the decision p, due after delay, is granted. The
-// returned function takes it back; it may be called at any time.
+// After schedules the decision p after delay, and calls run when the engine grants it. The returned
+// function cancels the decision and may be called at any time.
 func (s *StandIn) After(p engine.Point, delay time.Duration, run func() engine.Outcome) (cancel func()) {
 	return s.schedule(p, run, func(p engine.Point, run func() engine.Outcome) func() {
 		return s.Gate.After(p, delay, run)
 	})
 }
 
-// Timer is After for a delay of the process' own. detail says what is over:
+// Timer is After for one of the process's own timers. detail names the timer in the trace, as in
 // "pending target pod timeout 900s".
 func (s *StandIn) Timer(ref engine.Ref, detail string, delay time.Duration, run func()) (cancel func()) {
 	p := engine.Point{Verb: engine.VerbTimer, Kind: ref.Kind, Object: ref.Key(), Detail: detail}
@@ -81,7 +81,7 @@ func (s *StandIn) Timer(ref engine.Ref, detail string, delay time.Duration, run 
 	})
 }
 
-// OK is the outcome of what went well.
+// OK is the outcome of a successful step.
 const OK = "ok"
 
 func (s *StandIn) submit(p engine.Point, run func() engine.Outcome) {
@@ -108,7 +108,7 @@ func (s *StandIn) schedule(p engine.Point, run func() engine.Outcome,
 	}
 }
 
-// synced notes that one more view has its initial state.
+// synced records that one more view has its initial state.
 func (s *StandIn) synced() {
 	s.unsynced--
 	for _, q := range s.queues {

@@ -8,28 +8,25 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// A View is the cache of one kind, as its process has seen it so far. T holds
-// what the process reads of an object; it is made once for each revision
-// delivered and never modified.
+// A View is a process's cache of one kind. T holds the fields that the process reads; it is built
+// once per delivered revision and never modified.
 type View[T any] struct {
 	keys    []string // sorted
 	objects map[string]*T
 	indexes map[string]*index[T]
 	read    func(engine.Revision) *T
 	handle  func(Event[T])
-	synced  func() // to be called once, when the initial state is in
+	synced  func() // called once, when the initial state has arrived
 }
 
-// An Event is one change of a view. Old is nil where the object was not in the
-// view before, New where it is gone.
+// An Event is one change of a view. Old is nil for an add, and New is nil for a delete.
 type Event[T any] struct {
 	Key      string // "namespace/name", or "name"
 	Old, New *T
 }
 
-// Watch opens a view of a kind. read makes the objects; handle, if not nil, is
-// called after every change of the view. An error means that there is no such
-// kind, or that the options do not parse.
+// Watch opens a view of a kind. read builds a T from each revision, and handle, if not nil, is
+// called after every change. Watch fails if the kind is unknown or the options are invalid.
 func Watch[T any](s *StandIn, kind string, o apiserver.WatchOptions, read func(engine.Revision) *T, handle func(Event[T])) (*View[T], error) {
 	v := &View[T]{objects: map[string]*T{}, read: read, handle: handle, synced: s.synced}
 	o.SendInitialEvents, o.AllowBookmarks = true, true
@@ -48,7 +45,7 @@ func (v *View[T]) deliver(ev engine.Event) {
 		v.put(ev.Revision.Ref().Key(), v.read(ev.Revision))
 	case engine.Deleted:
 		v.put(ev.Revision.Ref().Key(), nil)
-	case engine.Bookmark: // the first one ends the initial state
+	case engine.Bookmark: // the first bookmark ends the initial state
 		if v.synced != nil {
 			v.synced()
 			v.synced = nil
@@ -81,10 +78,10 @@ func (v *View[T]) put(key string, now *T) {
 	}
 }
 
-// Get is the object of a key; nil if the view has none.
+// Get returns the object with the key, or nil.
 func (v *View[T]) Get(key string) *T { return v.objects[key] }
 
-// List are all objects, sorted by key.
+// List returns all objects, sorted by key.
 func (v *View[T]) List() []*T {
 	out := make([]*T, len(v.keys))
 	for i, key := range v.keys {
@@ -93,7 +90,7 @@ func (v *View[T]) List() []*T {
 	return out
 }
 
-// Index lets By find objects by a value that of gives; "" leaves one out.
+// Index adds an index for By. of returns an object's index value, or "" to omit the object.
 func (v *View[T]) Index(name string, of func(*T) string) {
 	if v.indexes == nil {
 		v.indexes = map[string]*index[T]{}
@@ -105,7 +102,7 @@ func (v *View[T]) Index(name string, of func(*T) string) {
 	v.indexes[name] = ix
 }
 
-// By are the objects whose indexed value is value, sorted by key.
+// By returns the objects that have the value in the named index, sorted by key.
 func (v *View[T]) By(name, value string) []*T {
 	keys := v.indexes[name].keys[value]
 	out := make([]*T, len(keys))
@@ -115,7 +112,7 @@ func (v *View[T]) By(name, value string) []*T {
 	return out
 }
 
-// An index holds the keys of a view by a value, sorted.
+// An index maps each value to the sorted keys of its objects.
 type index[T any] struct {
 	of   func(*T) string
 	keys map[string][]string

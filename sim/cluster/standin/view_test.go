@@ -83,7 +83,7 @@ func TestView(t *testing.T) {
 	}
 }
 
-// TestViewIndexLater: an index that is made when there are objects holds them.
+// TestViewIndexLater checks that an index includes the objects that existed before it was added.
 func TestViewIndexLater(t *testing.T) {
 	s, p := newProcess(t)
 	s.Load(configMapOne + "\n---\n" + configMapTwo)

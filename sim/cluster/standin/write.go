@@ -17,27 +17,28 @@ import (
 // Status is the subresource of most status writes.
 const Status = "status"
 
-// Create writes a new object. With generateName the point shows the prefix.
+// Create returns a write that creates an object. With generateName, the decision point shows the
+// prefix.
 func (s *StandIn) Create(ref engine.Ref, content map[string]any) Write {
 	return Write{Verb: "create", Ref: ref, Do: func() (*apiserver.Object, error) {
 		return s.API.Create(content)
 	}}
 }
 
-// Update writes an object as a whole. It fails with Conflict if the object
-// changed since the revision that content was made from.
+// Update returns a write that replaces an object. It fails with Conflict if the object changed
+// after the revision that content is based on.
 func (s *StandIn) Update(ref engine.Ref, content map[string]any, subresource string) Write {
 	return Write{Verb: "update", Ref: ref, Detail: subresource, Do: func() (*apiserver.Object, error) {
 		return s.API.Update(content, subresource)
 	}}
 }
 
-// PatchJSON writes a JSON patch (RFC 6902).
+// PatchJSON returns a write that applies a JSON patch (RFC 6902).
 func (s *StandIn) PatchJSON(ref engine.Ref, ops []Op, subresource string) Write {
 	return s.patch(ref, types.JSONPatchType, ops, subresource)
 }
 
-// PatchMerge writes a JSON merge patch (RFC 7386).
+// PatchMerge returns a write that applies a JSON merge patch (RFC 7386).
 func (s *StandIn) PatchMerge(ref engine.Ref, patch map[string]any, subresource string) Write {
 	return s.patch(ref, types.MergePatchType, patch, subresource)
 }
@@ -52,13 +53,12 @@ func (s *StandIn) patch(ref engine.Ref, pt types.PatchType, body any, subresourc
 	}}
 }
 
-// PatchLive changes the object as it is at that moment, which can never fail
-// with Conflict: what a merge by the API server amounts to. It fails with NotFound if
-// the object is gone or another one, of another UID, has its name. change
-// returns false if there is nothing to write.
+// PatchLive returns a write that edits the object's state at the time of the write. Like a
+// server-side merge, it never fails with Conflict. It fails with NotFound if the object is gone or
+// was recreated with another UID. change returns false if there is nothing to write.
 func (s *StandIn) PatchLive(ref engine.Ref, uid, subresource string, change func(content map[string]any) bool) Write {
 	return Write{Verb: "patch", Ref: ref, Detail: subresource, Do: func() (*apiserver.Object, error) {
-		// A server that others write to at the same time may have moved on.
+		// On a server with other clients, the object may change between the read and the update.
 		for {
 			written, err := s.patchLive(ref, uid, subresource, change)
 			if !apierrors.IsConflict(err) {
@@ -83,7 +83,7 @@ func (s *StandIn) patchLive(ref engine.Ref, uid, subresource string, change func
 	return s.API.Update(content, subresource)
 }
 
-// Delete deletes an object. uid, if not empty, is a precondition.
+// Delete returns a write that deletes an object. uid, if not empty, is a precondition.
 func (s *StandIn) Delete(ref engine.Ref, uid string, grace *int64) Write {
 	return Write{Verb: "delete", Ref: ref, Ignore: apierrors.IsNotFound, Do: func() (*apiserver.Object, error) {
 		opts := metav1.DeleteOptions{GracePeriodSeconds: grace}
@@ -95,7 +95,7 @@ func (s *StandIn) Delete(ref engine.Ref, uid string, grace *int64) Write {
 	}}
 }
 
-// Bind binds a pod to a node.
+// Bind returns a write that binds a pod to a node.
 func (s *StandIn) Bind(pod engine.Ref, node string) Write {
 	return Write{Verb: "create", Ref: pod, Detail: "binding", Do: func() (*apiserver.Object, error) {
 		return nil, s.API.Bind(pod, node)
@@ -109,8 +109,8 @@ type Op struct {
 	Value any    `json:"value,omitempty"`
 }
 
-// Replace are the operations that exchange a value which must still be was; nil
-// means that there was none, and such an addition tests nothing.
+// Replace returns the JSON patch operations that test for the value was and replace it. If was is
+// nil, it returns a single add without a test.
 func Replace(path string, was, is any) []Op {
 	if was == nil {
 		return []Op{{Op: "add", Path: path, Value: is}}

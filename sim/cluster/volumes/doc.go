@@ -1,4 +1,4 @@
-// Package volumes stands for storage drivers, which make, grow and delete volumes, and for the
-// controllers that keep claims and volumes while they are in use (kubernetes.md#volumes).
-// Kubernetes' own controller binds the two: it is in package controllers.
+// Package volumes fakes storage drivers, which provision, expand and delete volumes, and the
+// controllers that protect claims and volumes in use (docs/cluster.md#volumes). Binding is done by
+// Kubernetes' own controller, in package controllers.
 package volumes

@@ -7,24 +7,24 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// conditions are those by which a claim tells how far its growth is.
+// resizeConditions maps each stage of an expansion to the claim condition that reports it.
 var resizeConditions = map[corev1.ClaimResourceStatus]corev1.PersistentVolumeClaimConditionType{
 	corev1.PersistentVolumeClaimControllerResizeInProgress: corev1.PersistentVolumeClaimResizing,
 	corev1.PersistentVolumeClaimNodeResizePending:          corev1.PersistentVolumeClaimFileSystemResizePending,
 }
 
-// grow takes the next step for a claim that asks for more than it has. First the volume grows, and
-// then its file system, which needs a pod that has it mounted.
+// expand returns the next writes for a claim that requests more than its capacity. The volume is
+// expanded first, and then its file system, which requires a pod that has it mounted.
 func (d *driver) expand(claim *corev1.PersistentVolumeClaim) []standin.Write {
 	wanted, promised := claim.Spec.Resources.Requests.Storage(), claim.Status.AllocatedResources.Storage()
 	if claim.Status.Phase != corev1.ClaimBound || wanted.Cmp(*claim.Status.Capacity.Storage()) <= 0 {
 		return nil
 	}
 	if v := d.volumes.Get(claim.Spec.VolumeName); v != nil && v.Spec.CSI == nil {
-		return nil // it has no driver
+		return nil // not a CSI volume
 	}
 	if promised.Cmp(*wanted) > 0 {
-		wanted = promised // no volume shrinks
+		wanted = promised // volumes never shrink
 	}
 	size := map[string]any{"storage": wanted.String()}
 	switch stage := claim.Status.AllocatedResourceStatuses[corev1.ResourceStorage]; {
@@ -42,7 +42,7 @@ func (d *driver) expand(claim *corev1.PersistentVolumeClaim) []standin.Write {
 	return nil
 }
 
-// advance writes the stage that growth has reached; none is its end.
+// setResizeStatus writes the stage that the expansion has reached; "" means that it is complete.
 func (d *driver) setResizeStatus(claim *corev1.PersistentVolumeClaim, to corev1.ClaimResourceStatus, size map[string]any) standin.Write {
 	return d.PatchLive(refOf(claim), string(claim.UID), standin.Status, func(content map[string]any) bool {
 		for _, condition := range resizeConditions {

@@ -11,9 +11,9 @@ import (
 
 const protector = "volume-protection"
 
-// Protection keeps a deleted claim while a pod has it, and a deleted volume while a claim has it.
-// Kubernetes' own controller of claims takes them in batches whose size depends on a race between
-// its workers, so its runs would not repeat.
+// Protection fakes the controllers that keep a deleted claim while a pod uses it, and a deleted
+// volume while it is bound. Kubernetes' own claim controller is nondeterministic: it processes
+// claims in batches whose size depends on a race between its workers.
 var Protection = standin.Define(standin.Definition{Name: protector, Process: protector, Stage: standin.ControlPlane}, struct{}{}, newProtection)
 
 type protection struct {
@@ -34,7 +34,8 @@ func newProtection(s *standin.Site, _ struct{}) (standin.Process, error) {
 	)
 }
 
-// guard makes the queue of a kind, and gives what puts a key into it for which something is due.
+// newQueue creates the queue for a kind. The returned function queues a key if its object needs a
+// write.
 func (p *protection) newQueue(kind string, writes func(*standin.Meta) []standin.Write) (consider func(key string)) {
 	plan := func(key string) standin.Plan {
 		o, err := p.API.Get(engine.ParseKey(kind, key))
@@ -60,7 +61,8 @@ func (p *protection) claim(c *standin.Meta) []standin.Write {
 	return append(p.syncFinalizer(c, "kubernetes.io/pvc-protection", used), p.updateUnused(c)...)
 }
 
-// waitsFor says that a pod is only there until its ephemeral claim is gone.
+// waitsFor reports whether a pod remains only because it waits for the deletion of its ephemeral
+// claim.
 func waitsFor(pod *standin.Pod, claim *standin.Meta) bool {
 	grace, deleted := standin.Int(pod.Content(), "metadata", "deletionGracePeriodSeconds")
 	return deleted && grace == 0 && standin.OwnerOf(claim.Content()).UID == pod.UID
@@ -68,7 +70,7 @@ func waitsFor(pod *standin.Pod, claim *standin.Meta) bool {
 
 func isBound(o *standin.Meta) bool { return standin.String(o.Content(), "status", "phase") == "Bound" }
 
-// hold has a finalizer on an object until that is deleted, and no longer used.
+// syncFinalizer keeps a finalizer on an object until the object is terminating and unused.
 func (p *protection) syncFinalizer(o *standin.Meta, finalizer string, used bool) []standin.Write {
 	content := standin.Edit(o.Content())
 	switch held := o.HasFinalizer(finalizer); {
@@ -82,7 +84,7 @@ func (p *protection) syncFinalizer(o *standin.Meta, finalizer string, used bool)
 	return []standin.Write{p.Update(o.Ref, content, "")}
 }
 
-// tellUse keeps a bound claim's condition Unused true to its pods.
+// updateUnused sets a bound claim's Unused condition from the pods that refer to it.
 func (p *protection) updateUnused(c *standin.Meta) []standin.Write {
 	status, reason, message := "True", "NoPodsUsingPVC", "No pods are currently referencing this PVC"
 	if p.users.any(c.Ref, func(pod *standin.Pod) bool { return !pod.Final() }) {

@@ -22,7 +22,7 @@ type options struct {
 	Latency time.Duration `setting:"volumes.latency" about:"how long it takes to make, grow or delete a volume"`
 }
 
-// StandIn is the drivers of all storage classes, for stories.
+// StandIn is the definition by which scenarios name the fake driver for all storage classes.
 var StandIn = standin.Define(
 	standin.Definition{Name: "volumes", Process: provisioner, Stage: standin.ControlPlane, Brings: []string{"persistentvolume-binder-controller"}},
 	options{Latency: latency.Volume}, newDriver)
@@ -32,7 +32,7 @@ type driver struct {
 	claims  *standin.View[corev1.PersistentVolumeClaim]
 	volumes *standin.View[corev1.PersistentVolume]
 	users   claimUsers
-	queue   *standin.Queue // of claims
+	queue   *standin.Queue // keys of claims
 }
 
 func newDriver(s *standin.Site, o options) (_ standin.Process, err error) {
@@ -73,8 +73,8 @@ func (d *driver) reconcile(key string) standin.Plan {
 	}
 }
 
-// provision makes a volume for a claim when the binder has found none, and asks a driver.
-// Drivers make none by a selector.
+// provision creates a volume for a claim once the binder has found none and requests one. Drivers
+// do not provision claims with a selector.
 func (d *driver) provision(claim *corev1.PersistentVolumeClaim) standin.Plan {
 	name, asked := "pvc-"+string(claim.UID), claim.Annotations[storage.AnnStorageProvisioner]
 	if asked == "" || claim.Spec.Selector != nil || d.volumes.Get(name) != nil {
@@ -105,11 +105,11 @@ func (d *driver) provision(claim *corev1.PersistentVolumeClaim) standin.Plan {
 	return standin.Plan{Writes: []standin.Write{create}}
 }
 
-// driverName is a provisioner's name as a CSI driver may have it.
+// driverName converts a provisioner name to a valid CSI driver name.
 var driverName = strings.NewReplacer("/", ".", "_", "-").Replace
 
-// affinity keeps a volume in the zone of the node that it was made for, as clouds do, or else in the
-// first place that its class allows.
+// affinity restricts a volume to the zone of the selected node, as cloud providers do. Without a
+// selected node, it uses the class's first allowed topology.
 func (d *driver) affinity(class *storagev1.StorageClass, node string) *corev1.VolumeNodeAffinity {
 	var term corev1.NodeSelectorTerm
 	within := func(label string, values ...string) {
@@ -137,7 +137,7 @@ func (d *driver) zoneOf(node string) string {
 	return ""
 }
 
-// reclaim deletes a volume that a driver has made, when its claim is gone.
+// reclaim deletes a dynamically provisioned volume after its claim is gone.
 func (d *driver) reclaim(name string) standin.Plan {
 	v := d.volumes.Get(name)
 	if v == nil || v.DeletionTimestamp != nil || v.Status.Phase != corev1.VolumeReleased ||

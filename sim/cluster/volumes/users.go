@@ -7,11 +7,11 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// users are the pods that name a claim, by its key and their names. They are no view: that would
-// cost a step for each write of any pod.
+// claimUsers holds the pods that refer to each claim, by claim key and pod name. It is not a View,
+// because a view would add a step for every write of any pod.
 type claimUsers map[string]map[string]*standin.Pod
 
-// follow keeps them up to date, and tells of each claim whose pods have changed.
+// follow keeps u up to date, and calls changed for each claim whose pods changed.
 func (u claimUsers) follow(h standin.Host, changed func(claim string)) error {
 	return h.Follow(standin.KindPod, func(c engine.Change) {
 		last := cmp.Or(c.After, c.Before)
