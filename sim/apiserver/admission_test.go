@@ -25,11 +25,11 @@ func newAdmissionServer(t testing.TB, webhooks Webhooks, manifests ...string) *S
 func sendRequest(t *testing.T, s *Server, method, path, body string) (*engine.Response, string) {
 	t.Helper()
 	r := s.Serve(&engine.Request{Method: method, Path: path, Body: []byte(body)})
-	var said struct{ Message string }
-	if err := json.Unmarshal(r.Body, &said); err != nil {
+	var message struct{ Message string }
+	if err := json.Unmarshal(r.Body, &message); err != nil {
 		t.Fatal(err)
 	}
-	return r, said.Message
+	return r, message.Message
 }
 
 const configMaps = "/api/v1/namespaces/default/configmaps"
@@ -55,16 +55,16 @@ spec: {policyName: limit, validationActions: [Deny], paramRef: {name: limits, pa
 
 func TestValidatingPolicy(t *testing.T) {
 	s := newAdmissionServer(t, nil, `{apiVersion: v1, kind: ConfigMap, metadata: {name: limits, namespace: default}, data: {max: "1"}}`, limitPolicy, limitBinding)
-	if r, said := sendRequest(t, s, "POST", configMaps, `{"metadata":{"name":"a"},"data":{"a":"1"}}`); r.Status != 201 {
-		t.Errorf("want one key taken, got %d: %s", r.Status, said)
+	if r, message := sendRequest(t, s, "POST", configMaps, `{"metadata":{"name":"a"},"data":{"a":"1"}}`); r.Status != 201 {
+		t.Errorf("want one key accepted, got %d: %s", r.Status, message)
 	}
-	r, said := sendRequest(t, s, "PUT", configMaps+"/a", `{"metadata":{"name":"a"},"data":{"a":"1","b":"2"}}`)
+	r, message := sendRequest(t, s, "PUT", configMaps+"/a", `{"metadata":{"name":"a"},"data":{"a":"1","b":"2"}}`)
 	want := `configmaps "a" is forbidden: ValidatingAdmissionPolicy 'limit' with binding 'limit' denied request: at most 1 keys`
-	if r.Status != 422 || said != want {
-		t.Errorf("want 422 %s\ngot  %d %s", want, r.Status, said)
+	if r.Status != 422 || message != want {
+		t.Errorf("want 422 %s\ngot  %d %s", want, r.Status, message)
 	}
 	if _, err := s.Apply(object(t, `{apiVersion: v1, kind: ConfigMap, metadata: {name: b, namespace: default}, data: {a: "1", b: "2"}}`)); err == nil {
-		t.Error("want a user's apply refused as well")
+		t.Error("want a user's apply rejected too")
 	}
 }
 
@@ -85,9 +85,9 @@ const labelBinding = `{apiVersion: admissionregistration.k8s.io/v1, kind: Mutati
 
 func TestMutatingPolicy(t *testing.T) {
 	s := newAdmissionServer(t, nil, labelPolicy, labelBinding)
-	r, said := sendRequest(t, s, "POST", "/api/v1/namespaces/default/pods", `{"metadata":{"name":"a"},"spec":{"containers":[{"name":"c","image":"i"}]}}`)
+	r, message := sendRequest(t, s, "POST", "/api/v1/namespaces/default/pods", `{"metadata":{"name":"a"},"spec":{"containers":[{"name":"c","image":"i"}]}}`)
 	if r.Status != 201 || !strings.Contains(string(r.Body), `"labels":{"by":"policy"}`) || !strings.Contains(string(r.Body), `"priorityClassName":"high"`) {
-		t.Errorf("want the label and the class, got %d %s\n%s", r.Status, said, r.Body)
+		t.Errorf("want the label and the class, got %d %s\n%s", r.Status, message, r.Body)
 	}
 }
 
@@ -106,7 +106,7 @@ spec:
 
 const keepBinding = `{apiVersion: admissionregistration.k8s.io/v1, kind: ValidatingAdmissionPolicyBinding, metadata: {name: keep}, spec: {policyName: keep, validationActions: [Deny]}}`
 
-func TestPolicyOfWhatIsNotStored(t *testing.T) {
+func TestPoliciesApplyToSubresources(t *testing.T) {
 	pod := `{apiVersion: v1, kind: Pod, metadata: {name: a, namespace: default}, spec: {nodeName: node, containers: [{name: c, image: i}]}}`
 	s := newAdmissionServer(t, nil, pod, `{apiVersion: v1, kind: ConfigMap, metadata: {name: a, namespace: default}}`, keepPolicy, keepBinding)
 	if _, err := s.Create(object(t, `{apiVersion: apps/v1, kind: Deployment, metadata: {name: a, namespace: default}, spec: {selector: {matchLabels: {a: b}},
@@ -122,8 +122,8 @@ func TestPolicyOfWhatIsNotStored(t *testing.T) {
 		{"DELETE", configMaps + "/a", "", "no ConfigMap"},
 		{"PUT", scale, `{"apiVersion":"autoscaling/v1","kind":"Scale","metadata":{"name":"a"},"spec":{"replicas":2}}`, "no Scale"},
 	} {
-		if r, said := sendRequest(t, s, tc.method, tc.path, tc.body); r.Status != 422 || !strings.HasSuffix(said, tc.want) {
-			t.Errorf("%s %s: want 422 %s, got %d %s", tc.method, tc.path, tc.want, r.Status, said)
+		if r, message := sendRequest(t, s, tc.method, tc.path, tc.body); r.Status != 422 || !strings.HasSuffix(message, tc.want) {
+			t.Errorf("%s %s: want 422 %s, got %d %s", tc.method, tc.path, tc.want, r.Status, message)
 		}
 	}
 }

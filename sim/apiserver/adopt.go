@@ -20,7 +20,7 @@ func (s *Server) Adopt(content map[string]any) (*Object, error) {
 		return nil, badRequest("%v", err)
 	}
 	if version == 0 {
-		return nil, apierrors.NewBadRequest("an object of another server has a metadata.resourceVersion: found none")
+		return nil, apierrors.NewBadRequest("cannot adopt an object without metadata.resourceVersion")
 	}
 	ref := engine.Ref{Kind: res.key, Namespace: text(meta, "namespace"), Name: text(meta, "name")}
 	return &Object{res: res, ref: ref, key: ref.Key(), version: version, content: content}, nil

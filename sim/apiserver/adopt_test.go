@@ -22,7 +22,7 @@ func TestAdopt(t *testing.T) {
 	}{
 		{"another server's pod", "Pod", "4711", false},
 		{"no version", "Pod", "", true},
-		{"a version that is none", "Pod", "new", true},
+		{"an invalid version", "Pod", "new", true},
 		{"an unknown kind", "Gizmo", "1", true},
 	} {
 		t.Run(c.name, func(t *testing.T) {

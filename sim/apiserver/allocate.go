@@ -7,12 +7,12 @@ import (
 )
 
 // allocated returns the cluster IPs and node ports in use by all Services except one.
-func (s *Server) allocated(res *resource, but engine.Ref) (taken []string) {
+func (s *Server) allocated(res *resource, except engine.Ref) (taken []string) {
 	if res.Rules.Code().Allocate == nil {
 		return nil
 	}
 	for _, o := range s.store(res).objects {
-		if o.ref == but {
+		if o.ref == except {
 			continue
 		}
 		spec := child(o.content, "spec")

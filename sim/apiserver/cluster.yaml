@@ -1,5 +1,5 @@
-# What every cluster has from its start, beside its APIServices, its roles and what each namespace
-# has (namespace.yaml). $ca is ca.crt: nobody has its key.
+# The objects that every cluster starts with, in addition to its APIServices, its roles and the defaults
+# of each namespace (namespace.yaml). $ca stands for ca.crt, whose private key is not kept.
 apiVersion: v1
 kind: Namespace
 metadata: {name: default}

@@ -25,15 +25,15 @@ func (s *Server) resolveContent(content map[string]any) (*resource, map[string]a
 	if why := findNonJSON("content", content); why != "" {
 		return nil, nil, apierrors.NewBadRequest(why)
 	}
-	said := schema.FromAPIVersionAndKind(text(content, "apiVersion"), text(content, "kind"))
-	if r := s.catalog.byType[said]; r != nil {
+	gvk := schema.FromAPIVersionAndKind(text(content, "apiVersion"), text(content, "kind"))
+	if r := s.catalog.byType[gvk]; r != nil {
 		return r, content, nil
 	}
-	if at := s.servedAs(said); at.view != nil {
+	if at := s.servedAs(gvk); at.view != nil {
 		stored, err := at.view.In(content)
 		return at.res, stored, err
 	}
-	r, err := s.kind(said.Kind)
+	r, err := s.kind(gvk.Kind)
 	return r, content, err
 }
 

@@ -58,7 +58,7 @@ func TestTypedClientWithEitherBody(t *testing.T) {
 				t.Fatal(err)
 			}
 			if diff := cmp.Diff(updated, got); diff != "" {
-				t.Errorf("GET differs from the answer to PUT (-put +get):\n%s", diff)
+				t.Errorf("GET differs from the response to PUT (-put +get):\n%s", diff)
 			}
 			if err := pods.Delete(ctx, "a", *metav1.NewDeleteOptions(0)); err != nil {
 				t.Fatal(err)

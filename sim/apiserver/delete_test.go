@@ -24,13 +24,13 @@ func TestPodDeletion(t *testing.T) {
 	}{
 		{"not scheduled: gone at once, in two writes", "", []*int64{nil},
 			[]string{"MODIFIED default/p 3", "DELETED default/p 4"}, false, 0, ""},
-		{"not scheduled, whatever grace is asked for", "", []*int64{&ten},
+		{"not scheduled: the grace period is ignored", "", []*int64{&ten},
 			[]string{"MODIFIED default/p 3", "DELETED default/p 4"}, false, 0, ""},
 		{"scheduled: 30 seconds by default", scheduled, []*int64{nil},
 			[]string{"MODIFIED default/p 3"}, true, 30, "2030-01-01T00:00:30Z"},
 		{"scheduled: the pod's own period", `spec: {nodeName: node-a, terminationGracePeriodSeconds: 3}`, []*int64{nil},
 			[]string{"MODIFIED default/p 3"}, true, 3, "2030-01-01T00:00:03Z"},
-		{"scheduled: the period asked for", scheduled, []*int64{&ten},
+		{"scheduled: the requested period", scheduled, []*int64{&ten},
 			[]string{"MODIFIED default/p 3"}, true, 10, "2030-01-01T00:00:10Z"},
 		{"negative means one", scheduled, []*int64{&negative},
 			[]string{"MODIFIED default/p 3"}, true, 1, "2030-01-01T00:00:01Z"},
@@ -185,7 +185,7 @@ func TestDeletePreconditions(t *testing.T) {
 	}
 }
 
-func TestDeleteAnswers(t *testing.T) {
+func TestDeleteResponses(t *testing.T) {
 	s, _ := newTestServer(t)
 	mustCreate(t, s, minimalPod)
 	mustCreate(t, s, "{apiVersion: v1, kind: ConfigMap, metadata: {name: c, namespace: default}}")

@@ -30,7 +30,7 @@ func TestDescribe(t *testing.T) {
 		{"create", "POST", pods, `{"kind":"Pod", "spec":{"name":"no"},"metadata": {"labels":{"name":"no"}, "name" : "a"}}`, pod("create", "a", "")},
 		{"create with escapes", "POST", pods, `{"metadata":{"x":"\"{","name":"\u0061"}}`, pod("create", "a", "")},
 		{"create with a generated name", "POST", pods, `{"metadata":{"generateName":"a-"}}`, pod("create", "", "")},
-		{"create from nonsense", "POST", pods, `{"metadata":{"name`, pod("create", "", "")},
+		{"create with a truncated body", "POST", pods, `{"metadata":{"name`, pod("create", "", "")},
 		{"create a binding", "POST", pods + "/a/binding", "{}", pod("create", "a", "binding")},
 		{"update", "PUT", pods + "/a/status", "{}", pod("update", "a", "status")},
 		{"patch", "PATCH", pods + "/a", "{}", pod("patch", "a", "")},
@@ -40,7 +40,7 @@ func TestDescribe(t *testing.T) {
 		{"status of a namespace", "GET", "/api/v1/namespaces/default/status", "", engine.RequestInfo{Verb: "get", Kind: "Namespace", Name: "default", Subresource: "status"}},
 		{"a node", "PATCH", "/api/v1/nodes/node%2Da", "", engine.RequestInfo{Verb: "patch", Kind: "Node", Name: "node-a"}},
 		{"discovery", "GET", "/apis/toys.example.com/v1?timeout=32s", "", engine.RequestInfo{Verb: "get"}},
-		{"nowhere", "GET", "/x//y", "", engine.RequestInfo{Verb: "get"}},
+		{"unknown path", "GET", "/x//y", "", engine.RequestInfo{Verb: "get"}},
 		{"bad query", "GET", pods + "?watch=%zz", "", pod("list", "", "")},
 	} {
 		t.Run(tc.name, func(t *testing.T) {

@@ -46,7 +46,7 @@ status: {phase: Running}
 		t.Errorf("loaded (-want +got):\n%s", diff)
 	}
 	if now := string(kind.AppendJSON(nil, given)); now != untouched {
-		t.Errorf("Load modified what it was given: %s", now)
+		t.Errorf("Load modified its argument: %s", now)
 	}
 	if again, err := s.Load(given); err != nil || again != loaded {
 		t.Errorf("loading the same again: want the same revision, got %v, %v", again, err)
@@ -64,11 +64,11 @@ status: {phase: Running}
 		t.Errorf("metadata after a replacement (-want +got):\n%s", diff)
 	}
 	if text(child(replaced.content, "status"), "phase") != "Running" {
-		t.Errorf("the status that the replacement leaves out is gone: %v", replaced.content["status"])
+		t.Errorf("want the old status kept when the replacement omits it, got: %v", replaced.content["status"])
 	}
 }
 
-func TestLoadRefuses(t *testing.T) {
+func TestLoadErrors(t *testing.T) {
 	for _, tc := range []struct{ name, yaml, message string }{
 		{"unknown kind", "{apiVersion: v1, kind: Gizmo, metadata: {name: x}}", `kind "Gizmo" is not served`},
 		{"no namespace", "{apiVersion: v1, kind: Pod, metadata: {name: x}}", "metadata.namespace is missing"},
@@ -90,7 +90,7 @@ func TestLoadRefuses(t *testing.T) {
 	s, _ := newTestServer(t)
 	_, err := s.Load(map[string]any{"apiVersion": "v1", "kind": "Node", "metadata": map[string]any{"name": "n", "labels": map[string]string{}}})
 	if err == nil || !strings.Contains(err.Error(), "content.metadata.labels is a map[string]string") {
-		t.Errorf("content that is no decoded JSON: got %v", err)
+		t.Errorf("content that is not decoded JSON: got %v", err)
 	}
 }
 
@@ -99,7 +99,7 @@ func TestBind(t *testing.T) {
 	pod := mustCreate(t, s, podNamed("p"))
 	path := "/api/v1/namespaces/default/pods/p/binding"
 	if got := do(s, "POST", path, `{"metadata":{"name":"p"},"target":{}}`); got.Status != 500 {
-		t.Errorf("binding to nothing: want 500, got %d %s", got.Status, got.Body)
+		t.Errorf("binding without a target: want 500, got %d %s", got.Status, got.Body)
 	}
 	if got := do(s, "POST", path, `{"metadata":{"name":"p","uid":"other"},"target":{"name":"node-a"}}`); got.Status != 409 {
 		t.Errorf("binding of an earlier pod: want 409, got %d %s", got.Status, got.Body)
@@ -132,7 +132,7 @@ func TestBind(t *testing.T) {
 		t.Errorf("binding of a gated pod: got %v", err)
 	}
 	if err := s.Bind(engine.Ref{Kind: "Pod", Namespace: "default", Name: "none"}, "node-a"); !apierrors.IsNotFound(err) {
-		t.Errorf("binding of no pod: got %v", err)
+		t.Errorf("binding of a missing pod: got %v", err)
 	}
 }
 

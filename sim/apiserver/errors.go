@@ -15,6 +15,10 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
+// The text of every error that the server returns must stay as it is. An error of a timeline event
+// becomes the outcome of its step, which is part of the run's hash, and controllers copy errors into
+// objects.
+
 func notFound(res *resource, name string) error { return apierrors.NewNotFound(res.gr, name) }
 
 func conflict(res *resource, name, format string, args ...any) error {

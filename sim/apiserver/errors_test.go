@@ -54,7 +54,7 @@ func TestFailures(t *testing.T) {
 			"the API version in the data (v2) does not match the expected API version (v1)"},
 		{"resourceVersion at creation", "POST", pods, "", `{"metadata":{"name":"b","resourceVersion":"5"}}`, 500, "",
 			"resourceVersion should not be set on objects to be created"},
-		{"no JSON", "POST", pods, "", `{`, 400, "BadRequest", "error decoding the body as JSON: unexpected end of JSON input"},
+		{"invalid JSON", "POST", pods, "", `{`, 400, "BadRequest", "error decoding the body as JSON: unexpected end of JSON input"},
 		{"CBOR", "POST", pods, "application/cbor", `x`, 415, "UnsupportedMediaType",
 			"the body of the request was in an unknown format - accepted media types include: application/json, application/yaml, application/vnd.kubernetes.protobuf"},
 		{"protobuf for a custom resource", "POST", vms, "application/vnd.kubernetes.protobuf", `x`, 415, "UnsupportedMediaType",
@@ -77,7 +77,7 @@ func TestFailures(t *testing.T) {
 			`ListOptions.meta.k8s.io "" is invalid: sendInitialEvents: Forbidden: sendInitialEvents is forbidden for list`},
 		{"initial events without match", "GET", pods + "?watch=true&sendInitialEvents=true", "", "", 422, "Invalid",
 			`ListOptions.meta.k8s.io "" is invalid: resourceVersionMatch: Forbidden: sendInitialEvents requires setting resourceVersionMatch to NotOlderThan`},
-		{"continue of nothing", "GET", pods + "?limit=1&continue=e30", "", "", 400, "BadRequest", `invalid continue token: continue key is not valid: server does not recognize this encoded version `},
+		{"invalid continue token", "GET", pods + "?limit=1&continue=e30", "", "", 400, "BadRequest", `invalid continue token: continue key is not valid: server does not recognize this encoded version `},
 		{"guarded update without version", "PUT", vms + "/vm", "", `{"apiVersion":"toys.example.com/v1","kind":"Widget","metadata":{"name":"vm"}}`, 422, "Invalid",
 			`widgets.toys.example.com "vm" is invalid: metadata.resourceVersion: Invalid value: 0: must be specified for an update`},
 		{"name of a label", "PATCH", pod, "application/merge-patch+json", `{"metadata":{"labels":{"a b":"c"}}}`, 422, "Invalid",
@@ -95,7 +95,7 @@ func TestFailures(t *testing.T) {
 				Header: map[string]string{"Content-Type": tc.contentType}})
 			var status metav1.Status
 			if err := json.Unmarshal(got.Body, &status); err != nil {
-				t.Fatalf("the answer is no Status: %v: %s", err, got.Body)
+				t.Fatalf("the response is not a Status: %v: %s", err, got.Body)
 			}
 			want := metav1.Status{TypeMeta: metav1.TypeMeta{Kind: "Status", APIVersion: "v1"},
 				Status: "Failure", Code: tc.code, Reason: tc.reason, Message: tc.message, Details: status.Details}

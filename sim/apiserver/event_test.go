@@ -7,7 +7,7 @@ import (
 
 // Two different Events with the same timestamped name are both stored. A repeated Event is
 // rejected, and so is a duplicate name without a timestamp.
-func TestEventsOfOneInstant(t *testing.T) {
+func TestEventNameCollisions(t *testing.T) {
 	s := newAdmissionServer(t, nil)
 	for i, c := range []struct {
 		name, reason string
@@ -22,13 +22,13 @@ func TestEventsOfOneInstant(t *testing.T) {
 		{"pod.add", "Ready", 409, ""},
 	} {
 		event := fmt.Sprintf(`{"metadata":{"name":%q},"reason":%q,"involvedObject":{"namespace":"default"}}`, c.name, c.reason)
-		r, said := sendRequest(t, s, "POST", "/api/v1/namespaces/default/events", event)
+		r, message := sendRequest(t, s, "POST", "/api/v1/namespaces/default/events", event)
 		var made string
 		if r.Status == 201 {
 			made = text(child(object(t, string(r.Body)), "metadata"), "name")
 		}
 		if r.Status != c.status || made != c.made {
-			t.Errorf("event %d: want %d %s, got %d %s %s", i, c.status, c.made, r.Status, made, said)
+			t.Errorf("event %d: want %d %s, got %d %s %s", i, c.status, c.made, r.Status, made, message)
 		}
 	}
 }

@@ -42,8 +42,8 @@ func (q *query) checkBody(res *resource, text []byte) error {
 	if !q.strict() {
 		return nil
 	}
-	if odd := q.strictError(res.Rules.Code().Codec.Odd(text)); odd != "" {
-		return badRequest("%s in version %q cannot be handled as a %s: %s", res.Kind, res.Version, res.Kind, odd)
+	if problems := q.strictError(res.Rules.Code().Codec.Odd(text)); problems != "" {
+		return badRequest("%s in version %q cannot be handled as a %s: %s", res.Kind, res.Version, res.Kind, problems)
 	}
 	return nil
 }
@@ -54,8 +54,8 @@ func (q *query) checkPatched(res *resource, pt types.PatchType, patch []byte, co
 		return nil
 	}
 	text := kind.AppendJSON(nil, content)
-	if odd := q.strictError(append(strictPatchErrors(pt, patch), res.Rules.Code().Codec.Odd(text)...)); odd != "" {
-		return apierrors.NewInvalid(schema.GroupKind{}, "", field.ErrorList{field.Invalid(field.NewPath("patch"), string(text), odd)})
+	if problems := q.strictError(append(strictPatchErrors(pt, patch), res.Rules.Code().Codec.Odd(text)...)); problems != "" {
+		return apierrors.NewInvalid(schema.GroupKind{}, "", field.ErrorList{field.Invalid(field.NewPath("patch"), string(text), problems)})
 	}
 	return nil
 }
@@ -71,8 +71,8 @@ func strictPatchErrors(pt types.PatchType, patch []byte) (all []string) {
 	if pt == types.JSONPatchType {
 		into, prefix = &operations, "json patch "
 	}
-	odd, _ := json.UnmarshalStrict(patch, into) // the patch was already applied, so it parses
-	for _, o := range odd {
+	problems, _ := json.UnmarshalStrict(patch, into) // the patch was already applied, so it parses
+	for _, o := range problems {
 		all = append(all, prefix+o.Error())
 	}
 	return all

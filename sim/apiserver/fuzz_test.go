@@ -67,6 +67,6 @@ func FuzzServe(f *testing.F) {
 func checkJSONBytes(t *testing.T, data []byte) {
 	t.Helper()
 	if !json.Valid(data) {
-		t.Fatalf("no JSON: %q", data)
+		t.Fatalf("invalid JSON: %q", data)
 	}
 }

@@ -27,7 +27,7 @@ func TestSameSeedSameBytes(t *testing.T) {
 	first := run(7)
 	for range 20 {
 		if diff := cmp.Diff(first, run(7)); diff != "" {
-			t.Fatalf("the same seed gave other bytes:\n%s", diff)
+			t.Fatalf("the same seed gave different bytes:\n%s", diff)
 		}
 	}
 	if first == run(8) {

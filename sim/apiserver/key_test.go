@@ -15,8 +15,8 @@ func TestKindsOfOneName(t *testing.T) {
 	other := Resource{Group: "example.com", Version: "v1", Plural: "widgets", Singular: "widget",
 		Kind: "Widget", Key: "ExampleWidget", Namespaced: true}
 	s := New(Options{Resources: append(slices.Clone(toys), other)})
-	var told []string
-	s.Observe(func(c engine.Change) { told = append(told, c.Ref.String()) })
+	var observed []string
+	s.Observe(func(c engine.Change) { observed = append(observed, c.Ref.String()) })
 	for _, apiVersion := range []string{"toys.example.com/v1", "example.com/v1"} {
 		content := map[string]any{"apiVersion": apiVersion, "kind": "Widget", "metadata": map[string]any{"name": "vm", "namespace": "default"}}
 		if apiVersion == "toys.example.com/v1" {
@@ -31,15 +31,15 @@ func TestKindsOfOneName(t *testing.T) {
 		}
 	}
 	info := s.Describe(&engine.Request{Method: "GET", Path: "/apis/example.com/v1/namespaces/default/widgets/vm"})
-	told = append(told, info.Kind)
+	observed = append(observed, info.Kind)
 	if err := s.Delete(engine.ParseKey("ExampleWidget", "default/vm"), metav1.DeleteOptions{}); err != nil {
 		t.Error(err)
 	}
 	if _, err := s.Get(engine.ParseKey("Widget", "default/vm")); err != nil {
-		t.Errorf("the namesake went too: %v", err)
+		t.Errorf("the kind with the same name was deleted too: %v", err)
 	}
 	want := []string{"Widget default/vm", "ExampleWidget default/vm", "ExampleWidget", "ExampleWidget default/vm"}
-	if diff := cmp.Diff(want, told); diff != "" {
+	if diff := cmp.Diff(want, observed); diff != "" {
 		t.Errorf("references (-want +got):\n%s", diff)
 	}
 }

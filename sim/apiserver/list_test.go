@@ -119,14 +119,14 @@ func TestPaging(t *testing.T) {
 	}
 }
 
-func TestListOfThePast(t *testing.T) {
+func TestListAtOlderVersion(t *testing.T) {
 	s, _ := newTestServer(t)
 	writeConfigMapHistory(t, s)
 	for _, tc := range []struct{ name, query, want, version string }{
 		{"exactly", "resourceVersion=3&resourceVersionMatch=Exact", "default/a default/b", "3"},
 		{"exactly, before a deletion", "resourceVersion=5&resourceVersionMatch=Exact", "a-first/c default/a default/b", "5"},
 		{"at least", "resourceVersion=3&resourceVersionMatch=NotOlderThan", "a-first/c default/a", "6"},
-		{"at least, unsaid", "resourceVersion=3", "a-first/c default/a", "6"},
+		{"at least, by default", "resourceVersion=3", "a-first/c default/a", "6"},
 		{"with a limit", "resourceVersion=3&limit=5", "default/a default/b", "3"},
 		{"any", "resourceVersion=0&limit=500", "a-first/c default/a", "6"},
 	} {

@@ -1,4 +1,4 @@
-# What kube-controller-manager makes in each new namespace.
+# The objects that kube-controller-manager creates in each new namespace.
 apiVersion: v1
 kind: ServiceAccount
 metadata: {name: default, namespace: $namespace}

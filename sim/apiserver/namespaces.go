@@ -19,13 +19,13 @@ var namespaceKind = schema.GroupKind{Kind: "Namespace"}
 // checkNamespace implements the NamespaceLifecycle admission plugin: it rejects a create in a
 // namespace that is missing or terminating. Internal kinds are exempt.
 func (s *Server) checkNamespace(res *resource, name, namespace string) error {
-	home := s.catalog.byKind["Namespace"]
-	if !s.cluster || home == nil || namespace == "" || res.Internal {
+	namespaces := s.catalog.byKind["Namespace"]
+	if !s.cluster || namespaces == nil || namespace == "" || res.Internal {
 		return nil
 	}
-	o := s.store(home).get(namespace)
+	o := s.store(namespaces).get(namespace)
 	if o == nil {
-		return apierrors.NewNotFound(schema.GroupResource{Resource: home.Plural}, namespace)
+		return apierrors.NewNotFound(schema.GroupResource{Resource: namespaces.Plural}, namespace)
 	}
 	if o.meta()["deletionTimestamp"] == nil {
 		return nil
@@ -47,12 +47,12 @@ func checkNamespaceDeletable(o *Object) error {
 
 // ensureNamespace creates the namespace of a scenario's object if it is missing.
 func (s *Server) ensureNamespace(namespace string) {
-	home := s.catalog.byKind["Namespace"]
-	if !s.cluster || home == nil || namespace == "" || s.store(home).get(namespace) != nil {
+	namespaces := s.catalog.byKind["Namespace"]
+	if !s.cluster || namespaces == nil || namespace == "" || s.store(namespaces).get(namespace) != nil {
 		return
 	}
 	content := map[string]any{"apiVersion": "v1", "kind": "Namespace", "metadata": map[string]any{"name": namespace}}
-	_, _ = s.create(home, content, write{manager: "vmreplay"}) // an invalid namespace name is reported when the object is validated
+	_, _ = s.create(namespaces, content, write{manager: "vmreplay"}) // an invalid namespace name is reported when the object is validated
 }
 
 // Inside returns the objects of all kinds in a namespace.

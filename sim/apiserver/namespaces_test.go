@@ -35,12 +35,12 @@ func TestNamespaceLifecycle(t *testing.T) {
 		inside = append(inside, ref.String())
 	}
 	if diff := cmp.Diff([]string{"ConfigMap shop/a", "ConfigMap shop/given", "ConfigMap shop/kube-root-ca.crt", "ServiceAccount shop/default"}, inside); diff != "" {
-		t.Errorf("what is inside (-want +found):\n%s", diff)
+		t.Errorf("namespace contents (-want +found):\n%s", diff)
 	}
 }
 
 // A pod inherits the zone label of its node, and a Job the labels of its pod template.
-func TestLabelsOfOthers(t *testing.T) {
+func TestInheritedLabels(t *testing.T) {
 	s := New(Options{Clock: &testClock{}, Seed: 1, Cluster: true})
 	mustCreate(t, s, "{apiVersion: v1, kind: Node, metadata: {name: one, labels: {topology.kubernetes.io/zone: z, other: x}}}")
 	mustCreate(t, s, "{apiVersion: v1, kind: Pod, metadata: {name: early, namespace: default}, spec: {nodeName: one, containers: [{name: c, image: c}]}}")

@@ -49,20 +49,20 @@ var pluginResults recent.Memo[pluginInput, pluginResult]
 
 // runPlugins runs the mutating or the validating admission plugins. Mutation modifies object and
 // its metadata map, so these must not be shared.
-func (s *Server) runPlugins(res *resource, object map[string]any, old *Object, w write, changing bool) error {
+func (s *Server) runPlugins(res *resource, object map[string]any, old *Object, w write, mutating bool) error {
 	if res.custom || w.reviewed || w.subresource == "status" {
 		return nil
 	}
-	h := pluginChain{Server: s, res: res, object: object, old: old, mutating: changing}
+	h := pluginChain{Server: s, res: res, object: object, old: old, mutating: mutating}
 	if h.selectPlugins(); h.plugins == nil {
 		return nil
 	}
-	ruled, err := pluginResults.Get(h.input(w.subresource), func() (pluginResult, error) { return h.run(w.subresource) })
-	w.query.warn(ruled.warnings)
-	if ruled.changed != nil {
-		set(object, "spec", ruled.changed["spec"])
+	result, err := pluginResults.Get(h.input(w.subresource), func() (pluginResult, error) { return h.run(w.subresource) })
+	w.query.warn(result.warnings)
+	if result.changed != nil {
+		set(object, "spec", result.changed["spec"])
 		for _, key := range []string{"annotations", "finalizers"} {
-			set(child(object, "metadata"), key, child(ruled.changed, "metadata")[key])
+			set(child(object, "metadata"), key, child(result.changed, "metadata")[key])
 		}
 	}
 	return err
@@ -80,7 +80,7 @@ func (h *pluginChain) input(subresource string) pluginInput {
 	return m
 }
 
-func (h *pluginChain) run(subresource string) (ruled pluginResult, err error) {
+func (h *pluginChain) run(subresource string) (result pluginResult, err error) {
 	var before runtime.Object
 	res, codec, operation := h.res, h.res.Rules.Code().Codec, admission.Create
 	object := maps.Clone(h.object)
@@ -97,13 +97,13 @@ func (h *pluginChain) run(subresource string) (ruled pluginResult, err error) {
 		read[i], err = h.read[i].decode()
 	}
 	if err != nil {
-		return ruled, err
+		return result, err
 	}
 	ref := refOf(res, child(object, "metadata"))
 	a := admission.NewAttributesRecord(typed, before, res.GVK(), ref.Namespace, ref.Name, res.gr.WithVersion(res.Version), subresource, operation, nil, false, kind.Everybody)
-	err = builtin.Admit(warning.WithWarningRecorder(context.Background(), &ruled.warnings), h.plugins, read, a, h.mutating)
+	err = builtin.Admit(warning.WithWarningRecorder(context.Background(), &result.warnings), h.plugins, read, a, h.mutating)
 	if err == nil && h.mutating {
-		ruled.changed, err = codec.Encode(typed)
+		result.changed, err = codec.Encode(typed)
 	}
-	return ruled, err
+	return result, err
 }

@@ -52,7 +52,7 @@ func TestPlugins(t *testing.T) {
 	}
 }
 
-func TestRulingsAreRemembered(t *testing.T) {
+func TestPluginResultsAreCached(t *testing.T) {
 	var specs []any
 	for range 2 {
 		s := New(Options{Cluster: true})
@@ -63,6 +63,6 @@ func TestRulingsAreRemembered(t *testing.T) {
 		specs = append(specs, pod["spec"])
 	}
 	if !identical(specs[0], specs[1]) {
-		t.Error("the plug-ins were asked the same twice")
+		t.Error("want the second result from the cache")
 	}
 }

@@ -65,10 +65,10 @@ func (s *Server) serveReview(to *route, q *query, r *engine.Request) (*engine.Re
 	return to.respond(http.StatusCreated, &Object{res: to.res, content: with(content, "status", status)})
 }
 
-func userContent(who user.Info) map[string]any {
+func userContent(info user.Info) map[string]any {
 	groups := []any{}
-	for _, group := range who.GetGroups() {
+	for _, group := range info.GetGroups() {
 		groups = append(groups, group)
 	}
-	return map[string]any{"username": who.GetName(), "groups": groups}
+	return map[string]any{"username": info.GetName(), "groups": groups}
 }

@@ -37,7 +37,7 @@ func TestRareRequests(t *testing.T) {
 	}
 }
 
-func TestEvictionGoesByTheServersClock(t *testing.T) {
+func TestEvictionUsesServerClock(t *testing.T) {
 	s, _ := newTestServer(t)
 	for _, given := range []string{
 		"{apiVersion: v1, kind: Pod, metadata: {name: a, namespace: default}, status: {phase: Running}}",
@@ -49,6 +49,6 @@ func TestEvictionGoesByTheServersClock(t *testing.T) {
 	}
 	mustServe(t, s, 201, "POST", "/api/v1/namespaces/default/pods/a/eviction", `{"metadata":{"name":"a"}}`)
 	if status := fmt.Sprint(s.lookUp("PodDisruptionBudget", "default/b").content["status"]); strings.Count(status, s.now()) != 2 {
-		t.Errorf("want the pod and the condition noted at %s, got %s", s.now(), status)
+		t.Errorf("want disruptedPods and the condition to have the time %s, got %s", s.now(), status)
 	}
 }

@@ -47,7 +47,7 @@ func TestStatusIsolation(t *testing.T) {
 
 			mustServe(t, s, 200, "PATCH", tc.path+"/x", `{"status":{"phase":"changed"}}`)
 			if changed := text(child(stored(), "status"), "phase") == "changed"; changed != tc.mainChanges {
-				t.Errorf("a write of the status to the object itself: want it to count: %v, it did: %v", tc.mainChanges, changed)
+				t.Errorf("status changed through the main resource: want %v, got %v", tc.mainChanges, changed)
 			}
 			if got, _ := integer(child(stored(), "metadata"), "generation"); got != tc.generation {
 				t.Errorf("generation after that: want %d, got %d", tc.generation, got)
@@ -104,8 +104,8 @@ func TestGeneration(t *testing.T) {
 		{"labels of a Widget", "/apis/toys.example.com/v1/namespaces/default/widgets", `{"apiVersion":"toys.example.com/v1","kind":"Widget","metadata":{"name":"x"}}`, `{"metadata":{"labels":{"a":"b"}}}`, 1},
 		{"generation itself", "/apis/toys.example.com/v1/namespaces/default/widgets", `{"apiVersion":"toys.example.com/v1","kind":"Widget","metadata":{"name":"x"}}`, `{"metadata":{"generation":7}}`, 1},
 		{"image of a pod", "/api/v1/namespaces/default/pods", `{"metadata":{"name":"x"},"spec":{"containers":[{"name":"c","image":"a"}]}}`, `{"spec":{"containers":[{"name":"c","image":"b"}]}}`, 2},
-		{"the same quantity of a pod in other words", "/api/v1/namespaces/default/pods", `{"metadata":{"name":"x"},"spec":{"containers":[{"name":"c","image":"a","resources":{"limits":{"cpu":"1"}}}]}}`, `{"spec":{"containers":[{"name":"c","image":"a","resources":{"limits":{"cpu":"1000m"}}}]}}`, 1},
-		{"that of a ConfigMap is not counted", "/api/v1/namespaces/default/configmaps", `{"metadata":{"name":"x","generation":3}}`, `{"data":{"a":"b"}}`, 3},
+		{"an equal quantity in another notation", "/api/v1/namespaces/default/pods", `{"metadata":{"name":"x"},"spec":{"containers":[{"name":"c","image":"a","resources":{"limits":{"cpu":"1"}}}]}}`, `{"spec":{"containers":[{"name":"c","image":"a","resources":{"limits":{"cpu":"1000m"}}}]}}`, 1},
+		{"a ConfigMap's generation is not incremented", "/api/v1/namespaces/default/configmaps", `{"metadata":{"name":"x","generation":3}}`, `{"data":{"a":"b"}}`, 3},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			s, _ := newTestServer(t)
@@ -134,7 +134,7 @@ func mustServe(t testing.TB, s *Server, code int, method, path, body string) map
 
 // Kubernetes' strategies take timestamps from the wall clock. The server must replace them with the
 // run's time.
-func TestTimesThatRulesNote(t *testing.T) {
+func TestStrategyTimestampsUseServerClock(t *testing.T) {
 	s, _ := newTestServer(t)
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {

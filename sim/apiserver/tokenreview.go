@@ -28,29 +28,29 @@ func (s *Server) reviewToken(spec map[string]any) (map[string]any, error) {
 	if len(audiences) == 0 {
 		audiences = []any{defaultAudience}
 	}
-	var who user.Info
+	var subject user.Info
 	switch token := text(spec, "token"); token {
 	case "":
 		return nil, badRequest("token is required for TokenReview in authentication")
 	case adminToken:
-		who = kind.Everybody
+		subject = kind.Everybody
 	case lockstep.Token: // all programs share this token, so attribute it to the requesting user
-		who = s.user()
+		subject = s.user()
 	default:
 		claims := tokenClaims(token)
-		meant, said := claims["aud"].([]any)
-		if !said { // a legacy Secret token has neither audience nor expiry
-			meant = []any{defaultAudience}
+		intended, hasAudience := claims["aud"].([]any)
+		if !hasAudience { // a legacy Secret token has neither audience nor expiry
+			intended = []any{defaultAudience}
 		}
 		audiences = slices.DeleteFunc(slices.Clone(audiences), func(wanted any) bool {
-			return !slices.ContainsFunc(meant, func(a any) bool { return equal(a, wanted) })
+			return !slices.ContainsFunc(intended, func(a any) bool { return equal(a, wanted) })
 		})
-		who = s.tokenUser(claims)
+		subject = s.tokenUser(claims)
 	}
-	if who == nil || len(audiences) == 0 {
+	if subject == nil || len(audiences) == 0 {
 		return map[string]any{"user": map[string]any{}, "error": "invalid bearer token"}, nil
 	}
-	return map[string]any{"authenticated": true, "user": userContent(who), "audiences": audiences}, nil
+	return map[string]any{"authenticated": true, "user": userContent(subject), "audiences": audiences}, nil
 }
 
 // tokenClaims returns the claims of a token from serveToken, or nil for a malformed token.

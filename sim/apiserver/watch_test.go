@@ -54,7 +54,7 @@ func TestWatch(t *testing.T) {
 		{"a namespace", WatchOptions{ResourceVersion: "1", Namespace: "a-first"}, []string{"ADDED a-first/c 5"}},
 		{"labels that change", WatchOptions{ResourceVersion: "1", LabelSelector: "l=red"},
 			[]string{"ADDED default/a 2", "ADDED default/b 3", "DELETED default/a 4", "ADDED a-first/c 5", "DELETED default/b 6"}},
-		{"labels that come", WatchOptions{ResourceVersion: "1", LabelSelector: "l=blue"}, []string{"ADDED default/a 4"}},
+		{"labels that start to match", WatchOptions{ResourceVersion: "1", LabelSelector: "l=blue"}, []string{"ADDED default/a 4"}},
 		{"a field", WatchOptions{ResourceVersion: "1", FieldSelector: "metadata.name=b"}, []string{"ADDED default/b 3", "DELETED default/b 6"}},
 	} {
 		t.Run(tc.name+", afterwards", func(t *testing.T) {
@@ -212,7 +212,7 @@ func TestWritesOfObserversKeepTheOrder(t *testing.T) {
 			}
 			t.Cleanup(func() {
 				if got := events(); got != nil {
-					t.Errorf("the write was told twice: %v", got)
+					t.Errorf("the write was delivered twice: %v", got)
 				}
 			})
 		}

@@ -61,7 +61,7 @@ func scripted(t *testing.T, asked *[]string, answer func(name string, q *admissi
 }
 
 // Some operators' webhooks allow only the operator's own ServiceAccount to write certain objects.
-func TestWebhooksSeeWhoAsks(t *testing.T) {
+func TestWebhooksSeeRequestUser(t *testing.T) {
 	var asked, users []string
 	s := newAdmissionServer(t, scripted(t, &asked, func(_ string, q *admissionv1.AdmissionRequest, _ *admissionv1.AdmissionResponse) error {
 		users = append(users, q.UserInfo.Username+" of "+strings.Join(q.UserInfo.Groups, ", "))
@@ -80,7 +80,7 @@ func TestWebhooksSeeWhoAsks(t *testing.T) {
 	}
 }
 
-func TestWebhooksAreAskedInOrder(t *testing.T) {
+func TestWebhookCallOrder(t *testing.T) {
 	var asked []string
 	patchType := admissionv1.PatchTypeJSONPatch
 	s := newAdmissionServer(t, scripted(t, &asked, func(name string, q *admissionv1.AdmissionRequest, a *admissionv1.AdmissionResponse) error {
@@ -89,20 +89,20 @@ func TestWebhooksAreAskedInOrder(t *testing.T) {
 		}
 		return nil
 	}), mutatingHooks, validatingHook)
-	r, said := sendRequest(t, s, "POST", configMaps, `{"metadata":{"name":"a"}}`)
+	r, message := sendRequest(t, s, "POST", configMaps, `{"metadata":{"name":"a"}}`)
 	if r.Status != 201 || !strings.Contains(string(r.Body), `"data":{"by":"second"}`) {
-		t.Errorf("want the data of the second webhook, got %d %s %s", r.Status, said, r.Body)
+		t.Errorf("want the data of the second webhook, got %d %s %s", r.Status, message, r.Body)
 	}
 	sendRequest(t, s, "DELETE", configMaps+"/a", "")
 	sendRequest(t, s, "POST", configMaps, `{"metadata":{"name":"left-alone"}}`)
 	want := []string{"first.example.com CREATE", "second.example.com CREATE", "first.example.com CREATE", "check.example.com CREATE",
 		"first.example.com DELETE", "second.example.com DELETE", "check.example.com DELETE"}
 	if !slices.Equal(asked, want) {
-		t.Errorf("want the first asked again after the change of the second:\n%v\ngot\n%v", want, asked)
+		t.Errorf("want the first webhook reinvoked after the second one's mutation:\n%v\ngot\n%v", want, asked)
 	}
 }
 
-func TestWebhookRefuses(t *testing.T) {
+func TestWebhookRejection(t *testing.T) {
 	var asked []string
 	var late bool
 	s := newAdmissionServer(t, scripted(t, &asked, func(_ string, _ *admissionv1.AdmissionRequest, a *admissionv1.AdmissionResponse) error {
@@ -112,21 +112,21 @@ func TestWebhookRefuses(t *testing.T) {
 		a.Allowed, a.Result = false, &metav1.Status{Message: "no (*int64)(0xc000123456)"}
 		return nil
 	}), validatingHook)
-	r, said := sendRequest(t, s, "POST", configMaps, `{"metadata":{"name":"a"}}`)
-	if want := `admission webhook "check.example.com" denied the request: no (*int64)(0x…)`; r.Status != 400 || said != want {
-		t.Errorf("want 400 %s\ngot  %d %s", want, r.Status, said)
+	r, message := sendRequest(t, s, "POST", configMaps, `{"metadata":{"name":"a"}}`)
+	if want := `admission webhook "check.example.com" denied the request: no (*int64)(0x…)`; r.Status != 400 || message != want {
+		t.Errorf("want 400 %s\ngot  %d %s", want, r.Status, message)
 	}
 	late = true
-	r, said = sendRequest(t, s, "POST", configMaps, `{"metadata":{"name":"a"}}`)
+	r, message = sendRequest(t, s, "POST", configMaps, `{"metadata":{"name":"a"}}`)
 	want := `Internal error occurred: failed calling webhook "check.example.com": failed to call webhook: Post "https://hooks.system.svc:443/check?timeout=10s": context deadline exceeded`
-	if r.Status != 500 || said != want {
-		t.Errorf("want 500 %s\ngot  %d %s", want, r.Status, said)
+	if r.Status != 500 || message != want {
+		t.Errorf("want 500 %s\ngot  %d %s", want, r.Status, message)
 	}
 }
 
 // A webhook written in Go re-encodes the whole object, so its patch can add a status that the user
 // never wrote.
-func TestWebhooksHaveNoSayInStatus(t *testing.T) {
+func TestWebhooksCannotChangeStatus(t *testing.T) {
 	var asked []string
 	patchType := admissionv1.PatchTypeJSONPatch
 	s := newAdmissionServer(t, scripted(t, &asked, func(_ string, _ *admissionv1.AdmissionRequest, a *admissionv1.AdmissionResponse) error {
@@ -164,8 +164,8 @@ spec:
 func TestUnservedWebhooksAreSkipped(t *testing.T) {
 	s := newAdmissionServer(t, nil, validatingHook)
 	for _, name := range []string{"a", "b"} {
-		if r, said := sendRequest(t, s, "POST", configMaps, `{"metadata":{"name":"`+name+`"}}`); r.Status != 201 {
-			t.Errorf("want it taken, got %d %s", r.Status, said)
+		if r, message := sendRequest(t, s, "POST", configMaps, `{"metadata":{"name":"`+name+`"}}`); r.Status != 201 {
+			t.Errorf("want the write accepted, got %d %s", r.Status, message)
 		}
 	}
 	if got := s.Skipped(); !slices.Equal(got, []string{"check.example.com"}) {
@@ -203,16 +203,16 @@ func TestConversionWebhook(t *testing.T) {
 			ConvertedObjects: []runtime.RawExtension{{Raw: kind.AppendJSON(nil, o)}}}
 		return json.Marshal(review)
 	}, versioned)
-	r, said := sendRequest(t, s, "POST", "/apis/example.com/v1beta1/namespaces/default/widgets", `{"apiVersion":"example.com/v1beta1","kind":"Widget","metadata":{"name":"a"},"length":3}`)
+	r, message := sendRequest(t, s, "POST", "/apis/example.com/v1beta1/namespaces/default/widgets", `{"apiVersion":"example.com/v1beta1","kind":"Widget","metadata":{"name":"a"},"length":3}`)
 	if r.Status != 201 || !strings.Contains(string(r.Body), `"length":3`) {
-		t.Errorf("want the length, got %d %s %s", r.Status, said, r.Body)
+		t.Errorf("want the length, got %d %s %s", r.Status, message, r.Body)
 	}
 	if r, _ := sendRequest(t, s, "GET", "/apis/example.com/v1/namespaces/default/widgets/a", ""); !strings.Contains(string(r.Body), `"size":3`) {
 		t.Errorf("want the size, got %s", r.Body)
 	}
 	applied, err := s.Apply(object(t, `{apiVersion: example.com/v1beta1, kind: Widget, metadata: {name: b, namespace: default}, length: 4}`))
 	if err != nil || applied.Content()["size"] != int64(4) {
-		t.Errorf("want what a story applies converted like a client's, got %v, %v", applied, err)
+		t.Errorf("want a scenario's object converted like a client's, got %v, %v", applied, err)
 	}
 	apply := func(version, field string) *engine.Response {
 		return s.Serve(&engine.Request{Method: "PATCH", Path: "/apis/example.com/v1beta1/namespaces/default/widgets/c?fieldManager=a", Header: map[string]string{"Content-Type": "application/apply-patch+yaml"},
@@ -224,10 +224,10 @@ func TestConversionWebhook(t *testing.T) {
 		}
 	}
 	if r := apply("v1", "size"); r.Status != 400 || !strings.Contains(string(r.Body), "invalid object type") {
-		t.Errorf("want that an intent is of the version of its path, got %d %s", r.Status, r.Body)
+		t.Errorf("want 400 for an apply whose apiVersion differs from the path, got %d %s", r.Status, r.Body)
 	}
 	s.webhooks = nil
-	if r, said := sendRequest(t, s, "GET", "/apis/example.com/v1beta1/namespaces/default/widgets/a", ""); r.Status != 500 || !strings.Contains(said, "webhooks: [{name: widgets.example.com}]") {
-		t.Errorf("want what to do, got %d %s", r.Status, said)
+	if r, message := sendRequest(t, s, "GET", "/apis/example.com/v1beta1/namespaces/default/widgets/a", ""); r.Status != 500 || !strings.Contains(message, "webhooks: [{name: widgets.example.com}]") {
+		t.Errorf("want an error that names the remedy, got %d %s", r.Status, message)
 	}
 }

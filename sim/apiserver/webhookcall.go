@@ -37,14 +37,14 @@ func (s *Server) Skipped() []string { return s.skipped }
 // sendReview sends an AdmissionReview to a webhook and verifies the response.
 func (r *review) sendReview(h hook, seen *admission.VersionedAttributes, invocation *generic.WebhookInvocation) (*request.AdmissionResponse, error) {
 	uid := types.UID(r.identity.uid("AdmissionReview", h.GetUID()))
-	question := request.CreateV1AdmissionReview(uid, seen, invocation)
-	question.SetGroupVersionKind(admissionv1.SchemeGroupVersion.WithKind("AdmissionReview"))
+	payload := request.CreateV1AdmissionReview(uid, seen, invocation)
+	payload.SetGroupVersionKind(admissionv1.SchemeGroupVersion.WithKind("AdmissionReview"))
 	var answer admissionv1.AdmissionReview
 	to := kind.WebhookOf(h.GetName(), h.GetClientConfig())
 	if timeout := h.GetTimeoutSeconds(); timeout != nil {
 		to.URL += fmt.Sprintf("?timeout=%ds", *timeout)
 	}
-	switch err := r.post(to, question, &answer); {
+	switch err := r.post(to, payload, &answer); {
 	case errors.Is(err, ErrUnserved):
 		if !slices.Contains(r.skipped, h.GetName()) {
 			r.skipped = append(r.skipped, h.GetName())
@@ -65,11 +65,11 @@ func (r *review) sendReview(h hook, seen *admission.VersionedAttributes, invocat
 }
 
 // post encodes a review, calls the webhook and decodes its response.
-func (s *Server) post(to kind.Webhook, question, answer any) error {
+func (s *Server) post(to kind.Webhook, payload, answer any) error {
 	if s.webhooks == nil {
 		return ErrUnserved
 	}
-	body, err := s.webhooks(to, kind.Marshal(question))
+	body, err := s.webhooks(to, kind.Marshal(payload))
 	if err != nil {
 		return err
 	}

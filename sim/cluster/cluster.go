@@ -43,7 +43,7 @@ func New(host standin.Host, all []standin.Definition, names []string, settings m
 	for _, name := range names {
 		i := slices.IndexFunc(all, func(d standin.Definition) bool { return d.Name == name })
 		if i < 0 {
-			return nil, fmt.Errorf("no stand-in %q: there are %s", name, strings.Join(Names(all), ", "))
+			return nil, fmt.Errorf("unknown fake %q: want one of %s", name, strings.Join(Names(all), ", "))
 		}
 	}
 	for _, d := range InOrder(all) {
@@ -78,7 +78,7 @@ func Names(all []standin.Definition) []string {
 
 func (c *Cluster) start(r *running) (err error) {
 	if r.process, err = r.Start(c.site, c.settings); err != nil {
-		return fmt.Errorf("stand-in %s: %w", r.Name, err)
+		return fmt.Errorf("fake %s: %w", r.Name, err)
 	}
 	return nil
 }

@@ -35,9 +35,9 @@ func TestNewErrors(t *testing.T) {
 		settings map[string]string
 		want     string
 	}{
-		{"unknown stand-in", []string{"kublet"}, nil, `no stand-in "kublet": there are ` + strings.Join(cluster.Names(cluster.StandIns()), ", ")},
+		{"unknown fake", []string{"kublet"}, nil, `unknown fake "kublet": want one of ` + strings.Join(cluster.Names(cluster.StandIns()), ", ")},
 		{"wrong value", names, map[string]string{"scheduler.latency": "fast"},
-			`stand-in scheduler: setting scheduler.latency: want a duration of at least 0 such as 500ms or 2s, found "fast"`},
+			`fake scheduler: setting scheduler.latency: want a duration of at least 0 such as 500ms or 2s, found "fast"`},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			_, err := cluster.New(clustertest.New(t, nil).Host(), cluster.StandIns(), c.names, c.settings)
@@ -57,7 +57,7 @@ func TestNewWithoutKinds(t *testing.T) {
 		s := clustertest.New(t, nil)
 		s.API = apiserver.New(apiserver.Options{Resources: []apiserver.Resource{}})
 		_, err := cluster.New(s.Host(), cluster.StandIns(), []string{name}, nil)
-		if err == nil || !strings.HasPrefix(err.Error(), "stand-in "+name+": ") {
+		if err == nil || !strings.HasPrefix(err.Error(), "fake "+name+": ") {
 			t.Errorf("%s: want an error that names it, found %v", name, err)
 		}
 	}
@@ -87,7 +87,7 @@ func TestSettings(t *testing.T) {
 		}
 		for _, value := range append(c.right, setting.Default) {
 			if err := setting.Check(value); err != nil {
-				t.Errorf("%s: %q: want it right, found %v", c.key, value, err)
+				t.Errorf("%s: %q: want it accepted, found %v", c.key, value, err)
 			}
 		}
 		for _, value := range c.wrong {
@@ -121,7 +121,7 @@ func TestCrash(t *testing.T) {
 	for _, kill := range []func(string) error{c.Crash, c.Restart} {
 		err := kill("kubelet")
 		if err == nil || !strings.HasSuffix(err.Error(), "in this run there are kube-scheduler, kube-controller-manager, garbage-collector") {
-			t.Errorf("want an error that names those that can be killed, found %v", err)
+			t.Errorf("want an error that lists the processes that can be killed, found %v", err)
 		}
 	}
 	if err := c.Crash("kube-scheduler"); err != nil {
@@ -148,7 +148,7 @@ func TestStop(t *testing.T) {
 	before := len(s.Steps())
 	s.Engine.Advance(time.Hour)
 	if after := len(s.Steps()); before == 0 || after != before {
-		t.Errorf("want some steps, and none after the end, found %v", s.Steps()[before:])
+		t.Errorf("want some steps before Stop and none after, found %v", s.Steps()[before:])
 	}
 }
 

@@ -37,7 +37,7 @@ var namespacesStandIn = standin.Define(standin.Definition{Name: "namespaces", Pr
 func newNamespaces(s *standin.Site, _ struct{}) (standin.Process, error) {
 	server, ok := s.API.(namespaceContents)
 	if !ok {
-		return nil, fmt.Errorf("want the simulated API server, which tells what is in a namespace, found a %T", s.API)
+		return nil, fmt.Errorf("want the simulated API server, which can list the contents of a namespace, found a %T", s.API)
 	}
 	n := &namespaces{StandIn: standin.New(s.Host, "namespace-controller"), server: server}
 	n.queue = n.NewQueue(standin.QueueOptions{Kind: namespaceKind, Latency: 10 * time.Millisecond, Workers: 10}, n.reconcile)

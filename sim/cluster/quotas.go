@@ -33,7 +33,7 @@ var quotasStandIn = standin.Define(standin.Definition{Name: "quotas", Process: "
 func newQuotas(s *standin.Site, _ struct{}) (standin.Process, error) {
 	server, ok := s.API.(quotaCounter)
 	if !ok {
-		return nil, fmt.Errorf("want the simulated API server, which counts for quotas, found a %T", s.API)
+		return nil, fmt.Errorf("want the simulated API server, which can compute quota usage, found a %T", s.API)
 	}
 	q := &quotas{StandIn: standin.New(s.Host, "resourcequota-controller"), server: server, all: map[string][]engine.Ref{}}
 	q.queue = q.NewQueue(standin.QueueOptions{Kind: quotaKind, Latency: 10 * time.Millisecond, Workers: 5}, q.reconcile)

@@ -1,4 +1,4 @@
-# What a working cluster has besides its programs, unless a story brings its own of that kind.
+# The default objects of a working cluster. A scenario's own objects of a kind replace those of that kind.
 apiVersion: v1
 kind: Node
 metadata: {name: node-a, labels: {kubernetes.io/hostname: node-a, kubernetes.io/os: linux, topology.kubernetes.io/zone: zone-a}}

@@ -19,7 +19,7 @@ type workloads struct {
 }
 
 type workloadOptions struct {
-	Latency time.Duration `setting:"workloads.latency" about:"how long a Deployment, StatefulSet, DaemonSet or Job takes to be ready"`
+	Latency time.Duration `setting:"workloads.latency" about:"how long a Deployment, StatefulSet, DaemonSet or Job takes to become ready"`
 }
 
 var workloadsStandIn = standin.Define(standin.Definition{Name: "workloads", Process: "workload-controller", Stage: standin.ControlPlane},

@@ -22,7 +22,7 @@ func TestWorkloads(t *testing.T) {
 	s.Load("{apiVersion: batch/v1, kind: Job, metadata: {name: a, namespace: d}, spec: {template: {spec: {restartPolicy: Never, containers: [{name: c, image: i}]}}}}")
 	s.Engine.Advance(4 * time.Second)
 	if got, _ := standin.Int(s.Object("Job", "d/a"), "status", "succeeded"); got != 0 {
-		t.Error("a Job is over before its time")
+		t.Error("the Job completed before workloads.latency elapsed")
 	}
 	s.Engine.Advance(10 * time.Second)
 	for kind, want := range map[string]struct {

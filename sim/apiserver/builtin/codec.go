@@ -67,12 +67,12 @@ func convert(from, to schema.GroupVersionKind) func(map[string]any) (map[string]
 
 // Odd implements kind.Codec.
 func (c codec) Odd(text []byte) []string {
-	odd, err := json.UnmarshalStrict(text, New(c.gvk()))
+	problems, err := json.UnmarshalStrict(text, New(c.gvk()))
 	if err != nil {
 		return nil // decoding rejects the object with this error
 	}
 	var all []string
-	for _, o := range odd {
+	for _, o := range problems {
 		all = append(all, o.Error())
 	}
 	return all

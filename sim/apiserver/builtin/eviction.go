@@ -37,7 +37,7 @@ func MayEvict(decoded runtime.Object, all []policyv1.PodDisruptionBudget) (*poli
 
 // errEvictionAllowed aborts the eviction at its first write to the pod, because the remaining steps
 // use the wall clock.
-var errEvictionAllowed = errors.New("the pod may go")
+var errEvictionAllowed = errors.New("eviction allowed")
 
 type singlePodStorage struct {
 	storage.Interface

@@ -72,12 +72,12 @@ func (codec) Encode(object runtime.Object) (map[string]any, error) {
 // Odd implements kind.Codec.
 func (c codec) Odd(text []byte) []string {
 	var content map[string]any
-	odd, err := json.UnmarshalStrict(text, &content)
+	problems, err := json.UnmarshalStrict(text, &content)
 	if err != nil || c.schema == nil {
 		return nil
 	}
 	var all []string
-	for _, o := range odd {
+	for _, o := range problems {
 		all = append(all, o.Error())
 	}
 	track := structuralschema.UnknownFieldPathOptions{TrackUnknownFieldPaths: true}

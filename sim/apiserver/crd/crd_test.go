@@ -62,15 +62,15 @@ func TestRequests(t *testing.T) {
 	}
 }
 
-func TestReadSaysWhatIsWrong(t *testing.T) {
+func TestReadErrors(t *testing.T) {
 	for _, tc := range []struct{ name, text, want string }{
 		{"another kind", "{apiVersion: v1, kind: Pod}", "want CustomResourceDefinitions, found none"},
-		{"no YAML", "{", "yaml: line 1"},
-		{"twice", widgets + "---" + strings.Replace(widgets, "red", "blue", 1), "24:1: the CustomResourceDefinition widgets.example.com is defined twice, first and otherwise at 2:1"},
-		{"a word that is a boolean", strings.Replace(widgets, "enum: [red, green]", "default: no", 1), `22:46: spec.versions[0].schema.openAPIV3Schema.properties[spec].properties[color].default: Invalid value: "boolean"`},
+		{"invalid YAML", "{", "yaml: line 1"},
+		{"twice", widgets + "---" + strings.Replace(widgets, "red", "blue", 1), "24:1: the CustomResourceDefinition widgets.example.com is defined twice, with different content at 2:1"},
+		{"a YAML 1.1 boolean", strings.Replace(widgets, "enum: [red, green]", "default: no", 1), `22:46: spec.versions[0].schema.openAPIV3Schema.properties[spec].properties[color].default: Invalid value: "boolean"`},
 		{"an unknown field", strings.Replace(widgets, "validations", "validation", 1), `19:13: unknown field "spec.versions[0].schema.openAPIV3Schema.properties[spec].x-kubernetes-validation"`},
 		{"an unknown field at the top", widgets + "specs: {}", `23:1: unknown field "specs"`},
-		{"one kind twice", widgets + "---" + strings.ReplaceAll(widgets, "widgets", "others"), "24:1: others.example.com has the kind Widget, as widgets.example.com at 2:1 has"},
+		{"one kind twice", widgets + "---" + strings.ReplaceAll(widgets, "widgets", "others"), "24:1: others.example.com defines the kind Widget, which widgets.example.com at 2:1 already defines"},
 		{"an old version", strings.Replace(widgets, "io/v1", "io/v1beta1", 1), "2:13: apiVersion: want apiextensions.k8s.io/v1, found"},
 		{"a wrong type", strings.Replace(widgets, "served: true", "served: [1]", 1), "11:13: spec.versions[0].served: Invalid value: want true or false, found a list"},
 		{"too large", strings.Replace(widgets, "default: 3", "description: "+strings.Repeat("a", 3<<20), 1), "2:1: widgets.example.com is too large"},
@@ -84,14 +84,14 @@ func TestReadSaysWhatIsWrong(t *testing.T) {
 	}
 }
 
-func TestFieldsOfVendors(t *testing.T) {
+func TestVendorExtensionsAreAccepted(t *testing.T) {
 	if _, err := crd.Read([]byte(strings.Replace(widgets, "default: 3", "x-examples: [3]", 1))); err != nil {
 		t.Error(err)
 	}
 }
 
 // TestOpenAPIDocuments checks that both old and new versions of kubectl can get a kind's schema.
-func TestDescribed(t *testing.T) {
+func TestOpenAPIDocuments(t *testing.T) {
 	resources, err := crd.Read([]byte(strings.Replace(widgets, "color: {", "free: {type: object, nullable: true, x-kubernetes-preserve-unknown-fields: true}\n              color: {", 1)))
 	if err != nil {
 		t.Fatal(err)

@@ -69,7 +69,7 @@ func inspect(content map[string]any) (in inspection) {
 }
 
 // typeNames holds the names of Go kinds in error messages.
-var typeNames = map[reflect.Kind]string{reflect.Bool: "true or false", reflect.String: "a text", reflect.Slice: "a list",
+var typeNames = map[reflect.Kind]string{reflect.Bool: "true or false", reflect.String: "a string", reflect.Slice: "a list",
 	reflect.Map: "a mapping", reflect.Struct: "a mapping", reflect.Int32: "a number", reflect.Int64: "a number", reflect.Float64: "a number"}
 
 func (in *inspection) value(v any, t reflect.Type, path *field.Path) {

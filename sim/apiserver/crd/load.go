@@ -105,14 +105,14 @@ func (l *loader) add(file string, d loadedCRD) {
 	name, here := d.kind.Plural+"."+d.kind.Group, strings.TrimPrefix(file+":"+d.place, ":")
 	if other, twice := l.places[name]; twice {
 		if !bytes.Equal(d.whole, other.whole) { // identical copies are fine: installation manifests repeat CRDs
-			l.problems = append(l.problems, fmt.Errorf("%s: the CustomResourceDefinition %s is defined twice, first and otherwise at %s: leave one out", here, name, other.place))
+			l.problems = append(l.problems, fmt.Errorf("%s: the CustomResourceDefinition %s is defined twice, with different content at %s: remove one", here, name, other.place))
 		}
 		return
 	}
 	for i := range l.found {
 		if other := &l.found[i]; other.Kind == d.kind.Kind && other.Group == d.kind.Group {
 			first := other.Plural + "." + other.Group
-			l.strictErrors = append(l.strictErrors, fmt.Errorf("%s: %s has the kind %s, as %s at %s has: leave one out", here, name, other.Kind, first, l.places[first].place))
+			l.strictErrors = append(l.strictErrors, fmt.Errorf("%s: %s defines the kind %s, which %s at %s already defines: remove one", here, name, other.Kind, first, l.places[first].place))
 		}
 	}
 	if l.places == nil {
@@ -152,7 +152,7 @@ func (l *loader) reportSyntaxError(file string, text []byte, err error) {
 	template := bytes.Contains(text, []byte("{{"))
 	switch {
 	case template && bytes.Contains(text, []byte("kind: CustomResourceDefinition")):
-		l.problems = append(l.problems, fmt.Errorf("%s: a template of Helm, and not YAML yet: give what `helm template --include-crds` prints", file))
+		l.problems = append(l.problems, fmt.Errorf("%s: this is a Helm template, not YAML: use the output of `helm template --include-crds`", file))
 	case !template:
 		l.problems = append(l.problems, err)
 	}
@@ -175,12 +175,12 @@ func (l *loader) define(file string, node *yaml.Node) (loadedCRD, error) {
 // checkStrict records the errors for which kubectl rejects a CRD before validation.
 func (l *loader) checkStrict(file string, node *yaml.Node, content map[string]any, unknown []unknownField) {
 	if given, _ := content["apiVersion"].(string); given != apiVersion {
-		l.strictErrors = append(l.strictErrors, fmt.Errorf("%s: apiVersion: want %s, found %q: servers take no other since Kubernetes 1.22",
+		l.strictErrors = append(l.strictErrors, fmt.Errorf("%s: apiVersion: want %s, found %q: other versions were removed in Kubernetes 1.22",
 			manifest.Place(file, manifest.At(node, "apiVersion")), apiVersion, given))
 		return // other versions have different fields
 	}
 	for _, f := range unknown {
-		l.strictErrors = append(l.strictErrors, fmt.Errorf("%s: unknown field %q: correct its name, or leave it out", manifest.Place(file, f.at(node)), f.path.Child(f.name)))
+		l.strictErrors = append(l.strictErrors, fmt.Errorf("%s: unknown field %q: correct or remove it", manifest.Place(file, f.at(node)), f.path.Child(f.name)))
 	}
 }
 

@@ -107,7 +107,7 @@ func TestUpdates(t *testing.T) {
 
 // TestCachedResultsDoNotChangeResponses checks that the writes of earlier runs do not affect later
 // ones.
-func TestSchemasRememberNothingThatMatters(t *testing.T) {
+func TestCachedResultsDoNotChangeResponses(t *testing.T) {
 	used := readGadgets(t)
 	rapid.Check(t, func(r *rapid.T) {
 		shared, fresh := withGadget(used, ""), withGadget(readGadgets(t), "")
@@ -119,7 +119,7 @@ func TestSchemasRememberNothingThatMatters(t *testing.T) {
 			want := update(fresh, subresource, content)
 			got := update(shared, subresource, content)
 			if diff := cmp.Diff(string(want.Body), string(got.Body)); diff != "" {
-				r.Fatalf("the answer of a server whose schema was used before differs (-fresh +used):\n%s", diff)
+				r.Fatalf("the response differs when the schema has cached results (-fresh +used):\n%s", diff)
 			}
 		}
 	})

@@ -62,11 +62,11 @@ func labelledScenario(t *testing.T) *sim.Story {
 	if err != nil {
 		t.Fatal(err)
 	}
-	story, err := simulator.Compile(loaded)
+	scenario, err := simulator.Compile(loaded)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return story
+	return scenario
 }
 
 // routedClient returns a fake clientset whose requests go through the engine's gate.
@@ -147,13 +147,13 @@ func TestReplayInABubble(t *testing.T) {
 		schedule []engine.Fault
 		updates  int // updates of pod b
 	}{
-		{"undisturbed", nil, 1},
+		{"no fault", nil, 1},
 		{"an update fails", []engine.Fault{failure}, 2},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			one, two := run(t, routedClient, c.schedule...), run(t, routedClient, c.schedule...)
 			if one.Red() || len(one.Unapplied) > 0 {
-				t.Fatalf("want green and all of the schedule applied, found %v and %v", one.Checks, one.Unapplied)
+				t.Fatalf("want all checks to pass and all faults applied, found %v and %v", one.Checks, one.Unapplied)
 			}
 			if one.Trace.Hash != two.Trace.Hash {
 				t.Error(sim.Difference(one.Trace, two.Trace))
@@ -168,10 +168,10 @@ func TestReplayInABubble(t *testing.T) {
 				t.Errorf("want %d updates of b, found %d in %v", c.updates, n, pointsOf(one))
 			}
 			if diff := cmp.Diff(pointsOf(run(t, configClient, c.schedule...)), pointsOf(one)); diff != "" {
-				t.Errorf("decisions on a rest.Config (-) and behind a route (+):\n%s", diff)
+				t.Errorf("steps with a rest.Config (-) and with a routed fake (+):\n%s", diff)
 			}
 			if !slices.ContainsFunc(pointsOf(one), func(p string) bool { return strings.Contains(p, "deliver Pod default/b ADDED #1") }) {
-				t.Error("the informer's events do not wait at the gate")
+				t.Error("the informer's events are not scheduled by the engine")
 			}
 		})
 	}

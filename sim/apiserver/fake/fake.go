@@ -132,7 +132,7 @@ func (r router) list(ctx context.Context, a clienttesting.ListActionImpl) (bool,
 func (r router) untyped(o runtime.Object, a clienttesting.Action) (*unstructured.Unstructured, error) {
 	kinds, _, err := r.scheme.ObjectKinds(o)
 	if err != nil {
-		return nil, apierrors.NewBadRequest(fmt.Sprintf("a fake clientset was given a %T for %s: %v", o, a.GetResource(), err))
+		return nil, apierrors.NewBadRequest(fmt.Sprintf("the scheme passed to fake.Route does not know the type %T, used for %s: %v", o, a.GetResource(), err))
 	}
 	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(o)
 	if err != nil {

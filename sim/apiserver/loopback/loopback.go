@@ -42,11 +42,11 @@ type Server struct {
 func Listen(h http.Handler, port int) (*Server, error) {
 	certificate, key, err := cert.GenerateSelfSignedCertKey(address, nil, []string{"localhost"})
 	if err != nil {
-		return nil, fmt.Errorf("making a certificate: %w", err)
+		return nil, fmt.Errorf("generating a certificate: %w", err)
 	}
 	pair, err := tls.X509KeyPair(certificate, key)
 	if err != nil {
-		return nil, fmt.Errorf("using the certificate: %w", err)
+		return nil, fmt.Errorf("loading the certificate: %w", err)
 	}
 	listener, err := net.Listen("tcp", fmt.Sprintf("%s:%d", address, port))
 	if err != nil {

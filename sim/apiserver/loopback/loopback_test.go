@@ -68,7 +68,7 @@ func next(t *testing.T, w watch.Interface) *watch.Event {
 		}
 		return &e
 	case <-time.After(30 * time.Second):
-		t.Fatal("the watch neither sends nor ends")
+		t.Fatal("timed out waiting for an event or the end of the watch")
 		return nil
 	}
 }

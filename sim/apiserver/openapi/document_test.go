@@ -24,7 +24,7 @@ func TestDocument(t *testing.T) {
 	schemas := document.Components.Schemas
 	for part := range strings.SplitSeq(string(text), `"#/components/schemas/`) {
 		if name, _, _ := strings.Cut(part, `"`); !strings.HasPrefix(part, "{") && schemas[name] == nil {
-			t.Errorf("%s is referred to and not there", name)
+			t.Errorf("%s is referenced but not defined", name)
 		}
 	}
 	port, _ := json.Marshal(schemas["io.k8s.api.core.v1.ContainerPort"])

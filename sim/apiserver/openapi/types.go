@@ -71,9 +71,9 @@ func (s schemas) define(name string, t reflect.Type) {
 }
 
 func (s schemas) structure(t reflect.Type) object {
-	var words map[string]string
+	var docs map[string]string
 	if d, ok := reflect.Zero(t).Interface().(documenter); ok {
-		words = d.SwaggerDoc()
+		docs = d.SwaggerDoc()
 	}
 	properties, required := object{}, []string{}
 	for _, field := range reflect.VisibleFields(t) {
@@ -81,13 +81,13 @@ func (s schemas) structure(t reflect.Type) object {
 		if name == "" || name == "-" {
 			continue
 		}
-		properties[name] = withFieldDocs(s.of(field.Type), words[name], field.Tag)
+		properties[name] = withFieldDocs(s.of(field.Type), docs[name], field.Tag)
 		if !strings.Contains(options, "omitempty") && !strings.Contains(options, "omitzero") {
 			required = append(required, name)
 		}
 	}
 	found := object{"type": "object"}
-	for key, value := range map[string]any{"description": words[""], "properties": properties, "required": required} {
+	for key, value := range map[string]any{"description": docs[""], "properties": properties, "required": required} {
 		if reflect.ValueOf(value).Len() > 0 {
 			found[key] = value
 		}
@@ -96,14 +96,14 @@ func (s schemas) structure(t reflect.Type) object {
 }
 
 // withFieldDocs adds a field's description and patch strategy to the schema of its type.
-func withFieldDocs(schema object, words string, tag reflect.StructTag) object {
+func withFieldDocs(schema object, docs string, tag reflect.StructTag) object {
 	found := object{}
 	maps.Copy(found, schema)
 	if found["$ref"] != nil { // $ref allows no sibling keys
 		found = object{"allOf": []any{schema}}
 	}
 	for key, value := range map[string]string{
-		"description": words, "x-kubernetes-patch-strategy": tag.Get("patchStrategy"), "x-kubernetes-patch-merge-key": tag.Get("patchMergeKey"),
+		"description": docs, "x-kubernetes-patch-strategy": tag.Get("patchStrategy"), "x-kubernetes-patch-merge-key": tag.Get("patchMergeKey"),
 	} {
 		if value != "" {
 			found[key] = value

@@ -80,11 +80,11 @@ func Content(t testing.TB, doc string) map[string]any {
 	}
 	text, err := yaml.YAMLToJSON([]byte(doc))
 	if err != nil {
-		t.Fatalf("a test's object is no YAML: %v\n%s", err, doc)
+		t.Fatalf("the test object is not valid YAML: %v\n%s", err, doc)
 	}
 	var content map[string]any
 	if err := json.Unmarshal(text, &content); err != nil { // decodes integers as int64
-		t.Fatalf("a test's object is no map: %v\n%s", err, doc)
+		t.Fatalf("the test object is not a mapping: %v\n%s", err, doc)
 	}
 	parsed.Store(doc, runtime.DeepCopyJSON(content))
 	return content
@@ -165,7 +165,7 @@ func (s *Stage) steps(wanted func(engine.Point) bool, parts []string) []string {
 	var out []string
 	for _, step := range s.Engine.Trace().Steps {
 		line := step.At.String() + " " + step.Point.String()
-		if step.Outcome != standin.OK && step.Outcome != "delivered" {
+		if step.Outcome != standin.OK && step.Outcome != engine.OutcomeDelivered {
 			line += " => " + step.Outcome
 		}
 		if wanted(step.Point) && !slices.ContainsFunc(parts, func(part string) bool { return !strings.Contains(line, part) }) {

@@ -15,7 +15,7 @@ const pod = `{"apiVersion":"v1","kind":"Pod","metadata":{"name":"a","labels":{"a
 
 // Cached results must equal those of the plain codecs, even after earlier callers modified their
 // copies.
-func TestRememberedIsDecoded(t *testing.T) {
+func TestCachedEqualsDecoded(t *testing.T) {
 	plain := scheme.Codecs.WithoutConversion()
 	for _, test := range []struct {
 		name, text string
@@ -25,7 +25,7 @@ func TestRememberedIsDecoded(t *testing.T) {
 		{"an object", pod, func() runtime.Object { return nil }, false},
 		{"into an object", pod, func() runtime.Object { return &corev1.Pod{} }, false},
 		{"into one that has fields", pod, func() runtime.Object { return &corev1.Pod{Spec: corev1.PodSpec{NodeName: "n"}} }, false},
-		{"a status in the place of an object", `{"apiVersion":"v1","kind":"Status","status":"Failure","code":404}`, func() runtime.Object { return &corev1.Pod{} }, false},
+		{"a Status instead of the object", `{"apiVersion":"v1","kind":"Status","status":"Failure","code":404}`, func() runtime.Object { return &corev1.Pod{} }, false},
 		{"an event of a watch", `{"type":"ADDED","object":` + pod + `}`, func() runtime.Object { return &metav1.WatchEvent{} }, true},
 		{"an unknown kind", `{"apiVersion":"example.com/v1","kind":"Gadget"}`, func() runtime.Object { return nil }, false},
 		{"no object", `{"kind"`, func() runtime.Object { return nil }, false},
@@ -47,7 +47,7 @@ func TestRememberedIsDecoded(t *testing.T) {
 			for range 3 {
 				gotObject, gotKind, gotErr := decode(Remember(plain))
 				if diff := cmp.Diff([]any{object, kind, err}, []any{gotObject, gotKind, gotErr}); diff != "" {
-					t.Fatalf("decoded (-by the codecs +remembered):\n%s", diff)
+					t.Fatalf("decoded (-plain +cached):\n%s", diff)
 				}
 				if p, ok := gotObject.(*corev1.Pod); ok && p.Labels != nil {
 					p.Labels["app"], p.Spec.Containers[0].Name = "changed", "changed"

@@ -30,17 +30,17 @@ var (
 
 // lacks returns a Need that holds if the named object is missing or wrong in a namespace that is
 // not terminating.
-func lacks(kind, name string, right func(map[string]any) bool) standin.Need {
+func lacks(kind, name string, valid func(map[string]any) bool) standin.Need {
 	return func(api standin.API, c engine.Change) bool {
 		if c.Ref.Kind == kind && c.Ref.Name != name {
 			return false
 		}
 		namespace := cmp.Or(c.Ref.Namespace, c.Ref.Name)
-		if o, err := api.Get(engine.Ref{Kind: kind, Namespace: namespace, Name: name}); err == nil && right(o.Content()) {
+		if o, err := api.Get(engine.Ref{Kind: kind, Namespace: namespace, Name: name}); err == nil && valid(o.Content()) {
 			return false
 		}
-		home, err := api.Get(engine.Ref{Kind: "Namespace", Name: namespace})
-		return err == nil && standin.Field(home.Content(), "metadata", "deletionTimestamp") == nil
+		ns, err := api.Get(engine.Ref{Kind: "Namespace", Name: namespace})
+		return err == nil && standin.Field(ns.Content(), "metadata", "deletionTimestamp") == nil
 	}
 }
 

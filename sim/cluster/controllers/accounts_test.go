@@ -12,7 +12,7 @@ import (
 
 // A namespace's default objects are restored, even if they were deleted while their controller was
 // down.
-func TestFurnitureComesBack(t *testing.T) {
+func TestNamespaceDefaultsAreRestored(t *testing.T) {
 	runTwice(t, `
 timeline:
   - {at: 1s, delete: {kind: ServiceAccount, name: kube-public/default}}
@@ -61,11 +61,11 @@ expect:
 		Body: []byte(`{"apiVersion": "authentication.k8s.io/v1", "kind": "TokenReview", "spec": {"token": "` + string(token) + `"}}`),
 	})
 	if !strings.Contains(string(review.Body), "system:serviceaccount:default:default") {
-		t.Errorf("want the token to be its account's, got %s", review.Body)
+		t.Errorf("want the token to authenticate its ServiceAccount, got %s", review.Body)
 	}
 }
 
-func TestNamespacesStartNobody(t *testing.T) {
+func TestNamespacesStartNoController(t *testing.T) {
 	r := runTwice(t, `
   objects:
     - {apiVersion: v1, kind: Namespace, metadata: {name: given}}

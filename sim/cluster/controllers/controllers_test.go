@@ -27,18 +27,18 @@ func loadIn(t testing.TB, standIns, text string) *sim.Story {
 	if err != nil {
 		t.Fatal(err)
 	}
-	stories, err := simulator.Load(file)
+	scenarios, err := simulator.Load(file)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return stories[0]
+	return scenarios[0]
 }
 
 // runTwice runs a scenario twice. Both runs must take the same steps, and all checks must pass.
 func runTwice(t *testing.T, text string) *sim.Result {
 	t.Helper()
-	story := load(t, text)
-	first, second := sim.Run(t, story, "none", sim.Options{Seed: 7}), sim.Run(t, story, "none", sim.Options{Seed: 7})
+	scenario := load(t, text)
+	first, second := sim.Run(t, scenario, "none", sim.Options{Seed: 7}), sim.Run(t, scenario, "none", sim.Options{Seed: 7})
 	if r := sim.Confirm(first, second); r.Status != sim.Judged {
 		t.Fatal(r.Status, r.Detail)
 	}
@@ -98,7 +98,7 @@ func TestRollingUpdate(t *testing.T) {
 
 // TestStatefulSetDaemonSetAndEndpoints covers a StatefulSet with claims, a DaemonSet, and the
 // endpoints of ready pods.
-func TestPodsOfEachSort(t *testing.T) {
+func TestStatefulSetDaemonSetAndEndpoints(t *testing.T) {
 	runTwice(t, `
 timeline:
   - at: 1s
@@ -138,10 +138,10 @@ func TestServicesOfOnePod(t *testing.T) {
 		services.WriteString("  - {at: 1s, apply: {apiVersion: v1, kind: Service, metadata: {namespace: default, name: " + name + "}, spec: {selector: {app: web}, ports: [{port: 80}]}}}\n")
 	}
 	services.WriteString("  - {at: 2s, apply: {apiVersion: v1, kind: Pod, metadata: {namespace: default, name: web, labels: {app: web}}, spec: {containers: [{name: c, image: c}]}}}\nuntil: 20s\n")
-	story := load(t, services.String())
-	first := sim.Run(t, story, "none", sim.Options{Seed: 7})
+	scenario := load(t, services.String())
+	first := sim.Run(t, scenario, "none", sim.Options{Seed: 7})
 	for range 20 {
-		if r := sim.Confirm(first, sim.Run(t, story, "none", sim.Options{Seed: 7})); r.Status != sim.Judged {
+		if r := sim.Confirm(first, sim.Run(t, scenario, "none", sim.Options{Seed: 7})); r.Status != sim.Judged {
 			t.Fatal(r.Status, r.Detail)
 		}
 	}
@@ -149,7 +149,7 @@ func TestServicesOfOnePod(t *testing.T) {
 
 // TestFailingWorkloads checks that Jobs complete, retry and finally fail, that slow and crashing
 // pods report their state, and that a pod without a volume waits without a hot loop.
-func TestWhatDoesNotGoWell(t *testing.T) {
+func TestFailingWorkloads(t *testing.T) {
 	runTwice(t, `
   pods:
     - {match: app=broken, fails: {exitCode: 3, after: 1s}}
@@ -187,7 +187,7 @@ expect:
 }
 
 // A PodDisruptionBudget allows one eviction at a time, once enough other pods are ready.
-func TestPodsThatHaveToGo(t *testing.T) {
+func TestEvictionsRespectBudget(t *testing.T) {
 	runTwice(t, `
 timeline:
   - at: 1s
@@ -207,18 +207,18 @@ expect:
 }
 
 // A controller that a scenario excludes from the cluster does not start.
-func TestPartLeftOut(t *testing.T) {
-	story := load(t, web)
-	whole := sim.Run(t, story, "none", sim.Options{Seed: 7})
-	story = loadIn(t, "[cluster, -replicaset-controller]", web)
-	without := sim.Run(t, story, "none", sim.Options{Seed: 7})
+func TestExcludedController(t *testing.T) {
+	scenario := load(t, web)
+	whole := sim.Run(t, scenario, "none", sim.Options{Seed: 7})
+	scenario = loadIn(t, "[cluster, -replicaset-controller]", web)
+	without := sim.Run(t, scenario, "none", sim.Options{Seed: 7})
 	if got := strings.Join(started(without), " "); got != "deployment-controller" || whole.Red() || !without.Red() {
-		t.Errorf("want the Deployment's controller alone, and no pods, got %s: %v", got, without.Failed())
+		t.Errorf("want only the Deployment controller, and no pods, got %s: %v", got, without.Failed())
 	}
 }
 
 // A scenario with a single pod starts no controller.
-func TestNobodyStartsForNothing(t *testing.T) {
+func TestSinglePodStartsNoController(t *testing.T) {
 	r := runTwice(t, `
 timeline:
   - at: 1s
@@ -232,15 +232,15 @@ expect:
 }
 
 func BenchmarkRollingUpdate(b *testing.B) {
-	story := load(b, web)
+	scenario := load(b, web)
 	for b.Loop() {
-		sim.Run(new(testing.T), story, "none", sim.Options{Seed: 7})
+		sim.Run(new(testing.T), scenario, "none", sim.Options{Seed: 7})
 	}
 }
 
 // The StatefulSet controller creates claims in map order, but every run must have the same order.
-func TestClaimsOfSets(t *testing.T) {
-	story := load(t, `
+func TestStatefulSetClaimOrder(t *testing.T) {
+	scenario := load(t, `
 timeline:
   - at: 1s
     apply:
@@ -261,16 +261,16 @@ expect:
   - {name: ready, eventually: 'statefulset("default/db").status.?readyReplicas.orValue(0) == 2 && persistentvolumeclaims().size() == 8', within: 2m}
   - {name: comes-to-rest, settles: 30s}
 `)
-	first := sim.Run(t, story, "none", sim.Options{Seed: 7})
+	first := sim.Run(t, scenario, "none", sim.Options{Seed: 7})
 	if first.Red() {
 		t.Fatal(first.Failed())
 	}
 	events := count(first, func(p engine.Point) bool { return p.Process == "statefulset-controller" && p.Kind == "Event" })
 	if events != 2 {
-		t.Errorf("want an event of each pod, and none of its claims, got %d", events)
+		t.Errorf("want one Event per pod and none for claims, got %d", events)
 	}
 	for range 8 {
-		if r := sim.Confirm(first, sim.Run(t, story, "none", sim.Options{Seed: 7})); r.Status != sim.Judged {
+		if r := sim.Confirm(first, sim.Run(t, scenario, "none", sim.Options{Seed: 7})); r.Status != sim.Judged {
 			t.Fatal(r.Status, r.Detail)
 		}
 	}
@@ -300,9 +300,9 @@ expect:
 
 // BenchmarkManyPods runs a Deployment until its 1,000 pods are ready.
 func BenchmarkManyPods(b *testing.B) {
-	story := load(b, manyPods)
+	scenario := load(b, manyPods)
 	for b.Loop() {
-		if r := sim.Run(new(testing.T), story, "none", sim.Options{Seed: 7}); r.Red() {
+		if r := sim.Run(new(testing.T), scenario, "none", sim.Options{Seed: 7}); r.Red() {
 			b.Fatal(r.Failed())
 		}
 	}

@@ -34,7 +34,7 @@ expect:
 		t.Error(r.Checks)
 	}
 	if at := firstInPhase(r, "Bound"); at < 5*time.Second {
-		t.Errorf("a claim is bound at %v, before its volume can be there", at)
+		t.Errorf("a claim is bound at %v, before volumes.latency elapsed", at)
 	}
 }
 
@@ -69,7 +69,7 @@ expect:
 `))
 	r := sim.Run(t, load(t, expandObjects("\n  objects: [{CLASS, provisioner: disks.example}, {CLAIM}]\ntimeline: [{at: 10s, GROW}]\n")), "none", sim.Options{})
 	if !strings.Contains(fmt.Sprint(r.Checks), "must support resize") {
-		t.Errorf("want growth refused where the class does not allow it, got %v", r.Checks)
+		t.Errorf("want expansion rejected if the class does not allow it, got %v", r.Checks)
 	}
 }
 
@@ -94,7 +94,7 @@ expect:
 
 // A claim gets the same one of several equal volumes in every run, whether the binder or the
 // scheduler chooses.
-func TestVolumesThatAreThere(t *testing.T) {
+func TestStaticVolumeChoiceIsDeterministic(t *testing.T) {
 	for _, mode := range []string{"Immediate", "WaitForFirstConsumer"} {
 		text := "\n  objects:\n    - {CLASS, provisioner: kubernetes.io/no-provisioner, volumeBindingMode: " + mode + "}\n"
 		for i := range 5 {
@@ -112,7 +112,7 @@ expect: [{name: beside-it, eventually: 'pod("default/db").spec.nodeName == "node
 
 // The binder's goroutines would race for claims that wait for their driver while the binder resyncs
 // and restarts.
-func TestBinderRepeats(t *testing.T) {
+func TestBinderIsDeterministic(t *testing.T) {
 	text := "\n  settings: {volumes.latency: 20s}\n  objects:\n"
 	for i := range 6 {
 		text += strings.Replace(expandObjects("    - {CLAIM}\n"), "name: data", fmt.Sprint("name: data-", i), 1)
@@ -140,7 +140,7 @@ func TestClaimsAreEdited(t *testing.T) {
 	}
 }
 
-func TestEphemeralClaimOfSomebodyElse(t *testing.T) {
+func TestEphemeralClaimWithOtherOwner(t *testing.T) {
 	runTwice(t, strings.Replace(expandObjects(`
   objects:
     - {CLAIM}

@@ -21,7 +21,7 @@ const ProcessName = "garbage-collector"
 
 // Options configure the collector.
 type Options struct {
-	Latency time.Duration `setting:"garbage-collector.latency" pace:"true" about:"how long the garbage collector takes from an owner's end to the deletion of a dependent"`
+	Latency time.Duration `setting:"garbage-collector.latency" pace:"true" about:"time from an owner's deletion until the garbage collector deletes a dependent"`
 }
 
 // StandIn is the definition by which scenarios name the collector.
@@ -55,7 +55,7 @@ type Collector struct {
 func New(h standin.Host, o Options) (*Collector, error) {
 	server, ok := h.API.(Server)
 	if !ok {
-		return nil, fmt.Errorf("want the simulated API server, which shows all of its objects, found a %T", h.API)
+		return nil, fmt.Errorf("want the simulated API server, which can list the objects of all kinds, found a %T", h.API)
 	}
 	c := &Collector{StandIn: standin.New(h, ProcessName), o: o, server: server,
 		queues: map[string]*standin.Queue{}, owned: map[string]map[engine.Ref]bool{}, waiting: map[string]engine.Revision{}, gone: map[string]bool{}}

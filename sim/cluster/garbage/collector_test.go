@@ -52,15 +52,15 @@ func TestCollector(t *testing.T) {
 		crashed bool
 	}{
 		{name: "nothing is deleted", others: []string{owner, dependent("child", "owner", "")}, want: []string{"child", "owner"}},
-		{name: "an owner that never was", others: []string{dependent("child", "owner", "")}, want: []string{}},
+		{name: "an owner that never existed", others: []string{dependent("child", "owner", "")}, want: []string{}},
 		{name: "background, two levels", policy: &background, others: []string{owner, dependent("child", "owner", ""), dependent("grandchild", "child", "")}, want: []string{}},
 		{name: "foreground", policy: &foreground, others: []string{owner, dependent("child", "owner", ""), dependent("grandchild", "child", "")}, want: []string{}},
-		{name: "foreground, a dependent is held", policy: &foreground, others: []string{owner, dependent("child", "owner", ", finalizers: [x/y]")}, want: []string{"child-", "owner-"}},
-		{name: "foreground, a dependent is held that does not block", policy: &foreground, want: []string{"child-"},
+		{name: "foreground, a dependent has a finalizer", policy: &foreground, others: []string{owner, dependent("child", "owner", ", finalizers: [x/y]")}, want: []string{"child-", "owner-"}},
+		{name: "foreground, a non-blocking dependent has a finalizer", policy: &foreground, want: []string{"child-"},
 			others: []string{owner, strings.Replace(dependent("child", "owner", ", finalizers: [x/y]"), "true", "false", 1)}},
 		{name: "foreground, a dependent has a second owner", policy: &foreground, want: []string{"child", "second"}, others: []string{owner, strings.ReplaceAll(owner, "owner", "second"),
 			strings.Replace(dependent("child", "owner", ""), "}]", "}, {apiVersion: v1, kind: ConfigMap, name: second, uid: second-1}]", 1)}},
-		{name: "foreground, in a circle", policy: &foreground, others: []string{dependent("owner", "child", ""), dependent("child", "owner", "")}, want: []string{}},
+		{name: "foreground, an ownership cycle", policy: &foreground, others: []string{dependent("owner", "child", ""), dependent("child", "owner", "")}, want: []string{}},
 		{name: "an owner in another namespace", others: []string{strings.Replace(owner, "default", "other", 1), dependent("child", "owner", "")}, want: []string{}},
 		{name: "an owner of a kind that is not served", others: []string{strings.Replace(dependent("child", "owner", ""), "kind: ConfigMap,", "kind: Gadget,", 1)}, want: []string{"child"}},
 		{name: "orphan", policy: &orphan, others: []string{owner, dependent("child", "owner", "")}, want: []string{"child"}},
@@ -93,7 +93,7 @@ func TestCollector(t *testing.T) {
 				quiet := len(s.Steps())
 				s.Engine.Advance(24 * time.Hour)
 				if steps := s.Steps(); len(steps) != quiet {
-					t.Errorf("want no round without a write, found %q", steps[quiet:])
+					t.Errorf("want no steps once there is nothing to write, found %q", steps[quiet:])
 				}
 				traces = append(traces, s.Steps())
 			}
@@ -105,7 +105,7 @@ func TestCollector(t *testing.T) {
 }
 
 // A pod whose owner was deleted is deleted, too.
-func TestPodOfAnInstanceThatIsGone(t *testing.T) {
+func TestPodWithDeletedOwner(t *testing.T) {
 	s := clustertest.New(t, nil)
 	s.Load(`
 apiVersion: v1
@@ -126,7 +126,7 @@ spec: {containers: [{name: compute, image: i}]}
 }
 
 // Dependents are deleted with their owner even if the owner's CRD is removed at the same instant.
-func TestOwnerGoesWithItsKind(t *testing.T) {
+func TestOwnerDeletedWithItsCRD(t *testing.T) {
 	s := clustertest.New(t, nil)
 	s.Load(`{apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: gadgets.example.com}, spec: {group: example.com, scope: Namespaced,
   names: {kind: Gadget, plural: gadgets}, versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object}}}]}}`)
@@ -140,6 +140,6 @@ func TestOwnerGoesWithItsKind(t *testing.T) {
 	s.Delete("CustomResourceDefinition", "gadgets.example.com")
 	s.Engine.Advance(time.Minute)
 	if after := left(s); len(before) != 1 || len(after) != 0 {
-		t.Errorf("want the dependent until its owner's kind is deleted, found %v and then %v", before, after)
+		t.Errorf("want the dependent to exist until its owner's CRD is deleted, found %v and then %v", before, after)
 	}
 }

@@ -56,11 +56,11 @@ func (g *group) cancel() {
 
 // timer schedules a step whose name is prefixed with "containers" or the container's name.
 func (g *group) timer(what string, delay time.Duration, run func()) {
-	who := "containers "
+	prefix := "containers "
 	if g.w.detailed && len(g.containers) == 1 {
-		who = "container " + g.containers[0].name() + " "
+		prefix = "container " + g.containers[0].name() + " "
 	}
-	g.wait(who+what, delay, run)
+	g.wait(prefix+what, delay, run)
 }
 
 func (g *group) wait(detail string, delay time.Duration, run func()) {

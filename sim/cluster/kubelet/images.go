@@ -90,10 +90,10 @@ func (g *group) split(c container) *group {
 		return g
 	}
 	g.containers = slices.DeleteFunc(slices.Clone(g.containers), func(o container) bool { return o.index == c.index })
-	alone := *g
-	alone.containers, alone.timers = []container{c}, nil
-	g.w.groups = append(g.w.groups, &alone)
-	return &alone
+	separate := *g
+	separate.containers, separate.timers = []container{c}, nil
+	g.w.groups = append(g.w.groups, &separate)
+	return &separate
 }
 
 // replace changes a container's image. A running container is restarted regardless of

@@ -36,10 +36,10 @@ type Programs interface {
 
 // Options configure the kubelet.
 type Options struct {
-	StartLatency time.Duration `setting:"kubelet.startLatency" about:"how long a kubelet takes from a pod's network to its running containers"`
+	StartLatency time.Duration `setting:"kubelet.startLatency" about:"time from a pod's network setup until its containers run"`
 	// StopLatency is cut short by the pod's grace period.
-	StopLatency time.Duration `setting:"kubelet.stopLatency" about:"how long containers take to end after SIGTERM"`
-	JobLatency  time.Duration `setting:"kubelet.jobLatency" about:"how long the containers of a Job's pod run until they end well"`
+	StopLatency time.Duration `setting:"kubelet.stopLatency" about:"how long containers take to exit after SIGTERM"`
+	JobLatency  time.Duration `setting:"kubelet.jobLatency" about:"how long the containers of a Job's pod run before they succeed"`
 	// Network is what CNI ADD waits for; with nil it succeeds at once.
 	Network Network
 	// Pods describes what the containers of matching pods do. For each field, the first Behaviour

@@ -119,7 +119,7 @@ func TestKubelet(t *testing.T) {
 	}{
 		{name: "a pod without ports starts at once", pod: plainPod, do: func(*run) {},
 			want: []string{"2.002s " + timer + "containers started #1", "2.003s " + patch + "1"}, phase: "Running"},
-		{name: "a port that is there", pod: withPort, do: func(r *run) { r.wire.installed = true },
+		{name: "a port that is already installed", pod: withPort, do: func(r *run) { r.wire.installed = true },
 			want: []string{"2.002s " + timer + "containers started #1", "2.003s " + patch + "1"}, phase: "Running", plugged: []string{"node-a"}},
 		// CNI ADD polls at 2 ms + n·500 ms, for at most 30 s.
 		{name: "the poll after the port came", pod: withPort, do: install(1234 * time.Millisecond),
@@ -164,21 +164,21 @@ func TestKubelet(t *testing.T) {
 		}, want: []string{"10.002s " + timer + "containers stopped #1", "10.003s " + patch + "1 => 404 NotFound",
 			"10.004s kubelet: delete Pod default/one #1 => 404 NotFound"}, exits: []string{"10.002s default/one false"}},
 		// The kubelet relists containers every second.
-		{name: "the containers end by themselves", pod: runningPod, do: func(r *run) {
+		{name: "the containers exit on their own", pod: runningPod, do: func(r *run) {
 			r.At(10200*time.Millisecond, "exit", func() { r.kubelet.Exit("default/one", true) })
 		}, want: []string{"11s " + timer + "containers exited (relist 1s) #1", "11.001s " + patch + "1"}, phase: "Succeeded"},
-		{name: "they end with an error, and the pod is deleted meanwhile", pod: runningPod, do: func(r *run) {
+		{name: "the containers fail, and the pod is deleted before the relist", pod: runningPod, do: func(r *run) {
 			r.At(10200*time.Millisecond, "exit", func() { r.kubelet.Exit("default/one", false) })
 			remove(10500 * time.Millisecond)(r)
 		}, want: []string{"11s " + timer + "containers exited (relist 1s) #1", "11.001s " + patch + "1", "11.002s kubelet: delete Pod default/one #1"}},
-		{name: "somebody else ends the pod", pod: runningPod, do: func(r *run) {
+		{name: "another client marks the pod as failed", pod: runningPod, do: func(r *run) {
 			r.At(10*time.Second, "end", func() { r.Patch("Pod", "default/one", standin.Status, "status: {phase: Failed}") })
 		}, phase: "Failed"},
-		{name: "and deletes it", pod: runningPod, do: func(r *run) {
+		{name: "another client marks the pod as failed and deletes it", pod: runningPod, do: func(r *run) {
 			r.At(10*time.Second, "end", func() { r.Patch("Pod", "default/one", standin.Status, "status: {phase: Failed}") })
 			remove(20 * time.Second)(r)
 		}, want: []string{"20.003s kubelet: delete Pod default/one #1 => 404 NotFound"}},
-		{name: "somebody else starts it", pod: withPort, do: func(r *run) {
+		{name: "another client marks the pod as running", pod: withPort, do: func(r *run) {
 			r.At(10*time.Second, "start", func() { r.Patch("Pod", "default/one", standin.Status, "status: {phase: Running}") })
 		}, phase: "Running", plugged: []string{"node-a", "node-a"}},
 		{name: "the readiness gate opens", pod: withPort, do: func(r *run) {

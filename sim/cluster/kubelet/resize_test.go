@@ -20,6 +20,6 @@ func TestResize(t *testing.T) {
 	r.Engine.Advance(6 * time.Second)
 	status := standin.Items(r.Object("Pod", "default/one"), "status", "containerStatuses")[0]
 	if standin.String(status, "resources", "requests", "cpu") != "2" || !standin.Bool(status, "ready") {
-		t.Errorf("want it to run on with two processors, found %v", status)
+		t.Errorf("want a ready container with 2 CPUs, found %v", status)
 	}
 }

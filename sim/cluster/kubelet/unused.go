@@ -9,31 +9,31 @@ import (
 // Unused returns the scenario keywords of b that had no effect on any of the pods, either because
 // they apply to no container or because a Behaviour in before overrides them. matched reports
 // whether b selected any container.
-func (b Behaviour) Unused(before []Behaviour, pods []map[string]any) (words []string, matched bool) {
-	words = b.keywords()
+func (b Behaviour) Unused(before []Behaviour, pods []map[string]any) (keywords []string, matched bool) {
+	keywords = b.keywords()
 	for _, pod := range pods {
 		if !b.Match.Matches(standin.LabelsOf(pod)) {
 			continue
 		}
 		for _, c := range containersOf(pod) {
 			matched = matched || b.Image == "" || b.Image == c.image()
-			said, taken := b.forContainer(c).keywords(), behaviourFor(before, pod, c).keywords()
-			words = slices.DeleteFunc(words, func(word string) bool {
-				return slices.Contains(said, word) && !slices.Contains(taken, word)
+			set, overridden := b.forContainer(c).keywords(), behaviourFor(before, pod, c).keywords()
+			keywords = slices.DeleteFunc(keywords, func(keyword string) bool {
+				return slices.Contains(set, keyword) && !slices.Contains(overridden, keyword)
 			})
 		}
-		if matched && len(words) == 0 {
+		if matched && len(keywords) == 0 {
 			break
 		}
 	}
-	return words, matched
+	return keywords, matched
 }
 
 // keywords returns the scenario keywords of the fields that b sets.
 func (b Behaviour) keywords() (all []string) {
-	add := func(word string, said bool) {
-		if said {
-			all = append(all, word)
+	add := func(keyword string, set bool) {
+		if set {
+			all = append(all, keyword)
 		}
 	}
 	add("pull", b.Pull != nil)

@@ -78,13 +78,13 @@ func (c *controller) reconcile(name string) standin.Plan {
 	if taints, same := reconciledTaints(n, metav1.NewTime(c.Gate.Wall())); !same {
 		return standin.Plan{Writes: []standin.Write{c.PatchMerge(ref, map[string]any{"spec": map[string]any{"taints": taints}}, "")}}
 	}
-	news := !isReady(n) && !c.markedUnready[name]
+	becameUnready := !isReady(n) && !c.markedUnready[name]
 	c.markedUnready[name] = !isReady(n)
 	taints := noExecuteTaints(n)
 	var writes []standin.Write
 	for _, o := range c.API.List(standin.KindPod, "") {
 		if pod := apiserver.As[corev1.Pod](o); pod.Spec.NodeName == name {
-			if news {
+			if becameUnready {
 				writes = append(writes, c.PatchLive(o.Ref(), o.UID(), standin.Status, c.markUnready))
 			}
 			writes = append(writes, c.evict(name, taints, o, pod)...)

@@ -26,7 +26,7 @@ const (
 // Options configure the collector.
 type Options struct {
 	// Offset must be less than the period of 20 s.
-	Offset time.Duration `setting:"pod-gc.offset" below:"20s" about:"when the pod garbage collector looks first; then it does every 20 s"`
+	Offset time.Duration `setting:"pod-gc.offset" below:"20s" about:"time of the pod garbage collector's first pass; it repeats every 20 s"`
 }
 
 // StandIn is the definition by which scenarios name the collector.

@@ -84,12 +84,12 @@ func TestCollector(t *testing.T) {
 			s.At(10*time.Second, "let go", func() { s.Patch(standin.KindPod, "default/one", "", "metadata: {finalizers: null}") })
 		}, nil, ""},
 		{"unscheduled, not in deletion", pod(held, "", "Pending"), 0, func(*clustertest.Stage) {}, nil, "Pending"},
-		{"bound, in deletion: the kubelet's business", pod(held, bound, "Running"), 0, deletePod(5 * time.Second), nil, "Running"},
+		{"bound, in deletion: left to the kubelet", pod(held, bound, "Running"), 0, deletePod(5 * time.Second), nil, "Running"},
 		{"orphaned", pod("", bound, "Running"), 0, deleteNode,
 			[]string{"40s " + tick + "1", "1m20s " + tick + "2", "1m20.001s " + fail, "1m20.002s " + gone}, ""},
 		{"orphaned, and ended before", pod("", bound, "Succeeded"), 0, deleteNode,
 			[]string{"40s " + tick + "1", "1m20s " + tick + "2", "1m20.001s " + gone}, ""},
-		{"the node is back in quarantine", pod("", bound, "Running"), 0, func(s *clustertest.Stage) {
+		{"the node returns during the quarantine", pod("", bound, "Running"), 0, func(s *clustertest.Stage) {
 			deleteNode(s)
 			s.At(time.Minute, "back", func() { s.Load(node) })
 		}, []string{"40s " + tick + "1"}, "Running"},

@@ -67,7 +67,7 @@ func isForeign(claim *corev1.PersistentVolumeClaim, pod *corev1.Pod) bool {
 
 // filterFor returns the node filter for a pod's claims, or the reason why they make the pod
 // unschedulable on every node.
-func (d *storageState) filterFor(p *standin.Pod) (n volumeFilter, lacks string) {
+func (d *storageState) filterFor(p *standin.Pod) (n volumeFilter, reason string) {
 	n.storageState = d
 	for _, key := range standin.ClaimsOf(p.Revision) {
 		switch claim := d.claims.Get(key); {
@@ -107,7 +107,7 @@ func (s *Scheduler) waitForClaims(p *standin.Pod, reason string) standin.Plan {
 // set, a reservation was lost, and it retries all pods that wait for volumes.
 func (s *Scheduler) storageChanged(lost bool) {
 	for _, key := range slices.Sorted(maps.Keys(s.storage.preparing)) {
-		if n, lacks := s.storage.filterFor(s.pods.Get(key)); lost || lacks != "" || len(n.unbound) == 0 {
+		if n, reason := s.storage.filterFor(s.pods.Get(key)); lost || reason != "" || len(n.unbound) == 0 {
 			s.forget(key)
 			s.active.Add(key)
 		}
@@ -121,7 +121,7 @@ func (s *Scheduler) retryForVolumes() {
 		if p == nil || e.leaving || !e.plugins.Has(names.VolumeBinding) {
 			continue
 		}
-		if _, lacks := s.storage.filterFor(p); lacks == "" {
+		if _, reason := s.storage.filterFor(p); reason == "" {
 			s.activate(key, e)
 		}
 	}

@@ -69,7 +69,7 @@ func TestEvaluate(t *testing.T) {
 		{name: "node affinity", nodes: map[string]string{"node-a": "", "node-b": "metadata: {labels: {disk: ssd}}"},
 			pod:      "spec: {affinity: {nodeAffinity: {requiredDuringSchedulingIgnoredDuringExecution: {nodeSelectorTerms: [{matchExpressions: [{key: disk, operator: In, values: [ssd]}]}]}}}}",
 			wantNode: "node-b"},
-		{name: "room taken by others", nodes: map[string]string{"node-a": "status: {allocatable: {cpu: '2', memory: 4Gi}}"},
+		{name: "resources used by other pods", nodes: map[string]string{"node-a": "status: {allocatable: {cpu: '2', memory: 4Gi}}"},
 			pods: []string{"spec: {containers: [{name: c, resources: {requests: {cpu: 1500m, memory: 1Gi}}}]}"},
 			pod:  "spec: {containers: [{name: c, resources: {requests: {cpu: '1', memory: 3Gi}}}]}",
 			wantMessage: "0/1 nodes are available: 1 Insufficient cpu." + tail +
@@ -123,8 +123,8 @@ func TestEvaluate(t *testing.T) {
 		{name: "spread: a zone that the node selector excludes does not count", nodes: map[string]string{"node-a": "metadata: {labels: {zone: z1}}",
 			"node-b": "metadata: {labels: {zone: z2}}"},
 			pods: []string{vmPod}, pod: "metadata: {namespace: default, labels: {vm: one}}\nspec: {nodeSelector: {zone: z1}, " + spread + "}", wantNode: "node-a"},
-		{name: "spread that need not hold", nodes: map[string]string{"node-a": ""}, pod: "spec: {" + strings.Replace(spread, "DoNotSchedule", "ScheduleAnyway", 1) + "}", wantNode: "node-a"},
-		{name: "the first of a group that seeks its own kind", nodes: map[string]string{"node-a": "metadata: {labels: {zone: z1}}"},
+		{name: "spread with ScheduleAnyway", nodes: map[string]string{"node-a": ""}, pod: "spec: {" + strings.Replace(spread, "DoNotSchedule", "ScheduleAnyway", 1) + "}", wantNode: "node-a"},
+		{name: "the first pod of a group with affinity to itself", nodes: map[string]string{"node-a": "metadata: {labels: {zone: z1}}"},
 			pod: "metadata: {namespace: default, labels: {vm: one}}\nspec: {" + near + "}", wantNode: "node-a"},
 	} {
 		t.Run(c.name, func(t *testing.T) {

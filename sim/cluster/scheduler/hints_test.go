@@ -26,15 +26,15 @@ func TestNodeHints(t *testing.T) {
 		before, after     string // before is "-" for a new node
 		want              bool
 	}{
-		{"label comes", names.NodeAffinity, wantsSSD, "", ssd, true},
+		{"label added", names.NodeAffinity, wantsSSD, "", ssd, true},
 		{"label was there", names.NodeAffinity, wantsSSD, ssd, ssd + "\nspec: {podCIDR: 10.0.0.0/24}", false},
-		{"label goes", names.NodeAffinity, wantsSSD, ssd, "", false},
+		{"label removed", names.NodeAffinity, wantsSSD, ssd, "", false},
 		{"matching node added", names.NodeAffinity, wantsSSD, "-", ssd, true},
 		{"other node added", names.NodeAffinity, wantsSSD, "-", "", false},
 		{"uncordoned", names.NodeUnschedulable, "{}", cordoned, "", true},
 		{"cordoned", names.NodeUnschedulable, "{}", "", cordoned, false},
 		{"never was cordoned", names.NodeUnschedulable, "{}", "", ssd, false},
-		{"taint goes", names.TaintToleration, "{}", tainted, "", true},
+		{"taint removed", names.TaintToleration, "{}", tainted, "", true},
 		{"taint stays", names.TaintToleration, "{}", tainted, tainted, false},
 		{"tainted node added", names.TaintToleration, "{}", "-", tainted, false},
 		{"node grows", names.NodeResourcesFit, wantsCPU, small, large, true},

@@ -17,7 +17,7 @@ const ProcessName = "kube-scheduler"
 
 // Options configure the scheduler.
 type Options struct {
-	Latency time.Duration `setting:"scheduler.latency" pace:"true" about:"how long kube-scheduler takes for one attempt"`
+	Latency time.Duration `setting:"scheduler.latency" pace:"true" about:"how long kube-scheduler takes for one scheduling attempt"`
 }
 
 // StandIn is the definition by which scenarios name the scheduler.
@@ -89,24 +89,24 @@ func (s *Scheduler) attempt(key string) standin.Plan {
 		s.active.Add(key)
 		return standin.Plan{Err: s.watchStorage()}
 	}
-	needs, lacks := s.storage.filterFor(p)
-	if lacks != "" {
-		return s.waitForClaims(p, lacks)
+	filter, reason := s.storage.filterFor(p)
+	if reason != "" {
+		return s.waitForClaims(p, reason)
 	}
 	if err := cmp.Or(s.updateSnapshot(), s.handle.setNamespaces(s.API.List("Namespace", ""))); err != nil {
 		return standin.Plan{Err: err}
 	}
-	node, refusal := evaluate(append(slices.Clip(s.plugins), plugin{FilterPlugin: needs}), typed(p), s.handle.snapshot.inOrder)
+	node, refusal := evaluate(append(slices.Clip(s.plugins), plugin{FilterPlugin: filter}), typed(p), s.handle.snapshot.inOrder)
 	if node == "" {
 		s.park(p, refusal.Diagnosis.UnschedulablePlugins)
 		return s.report(p, message(refusal))
 	}
 	s.unpark(key)
-	if len(needs.unbound) == 0 {
+	if len(filter.unbound) == 0 {
 		return s.assume(key, node, standin.Plan{Writes: []standin.Write{s.Bind(p.Ref, node)}})
 	}
 	s.storage.preparing[key] = true
-	return s.assume(key, node, s.reserveVolumes(needs, node))
+	return s.assume(key, node, s.reserveVolumes(filter, node))
 }
 
 // assume counts a pod against a node's resources, and undoes that if the plan fails.

@@ -45,7 +45,7 @@ func TestScheduler(t *testing.T) {
 		}, time.Second, []string{
 			"7ms kube-scheduler: work Pod default/one #1",
 			"8ms kube-scheduler: create Pod default/one binding #1"}},
-		{"a bound pod takes room before it is seen bound", func(s *clustertest.Stage) {
+		{"an assumed pod uses resources before its binding is observed", func(s *clustertest.Stage) {
 			s.Load(nodeYAML("node-a", small))
 			s.Load(nodeYAML("node-b", small))
 			s.Load(podYAML("one", "", ""))
@@ -102,7 +102,7 @@ func TestScheduler(t *testing.T) {
 			"5m30.005s kube-scheduler: work Pod default/one #2",
 			"11m0s kube-scheduler: timer Pod unschedulable for 5m0s #2",
 			"11m0.005s kube-scheduler: work Pod default/one #3"}},
-		{"a pod that ends makes room", func(s *clustertest.Stage) {
+		{"a finished pod frees resources", func(s *clustertest.Stage) {
 			s.Load(nodeYAML("node-a", small))
 			s.Load(podYAML("big", "", ", nodeName: node-a"))
 			s.Load(podYAML("one", "", ""))

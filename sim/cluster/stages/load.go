@@ -93,10 +93,10 @@ func (l *loader) stage() {
 		s.spec.Steps = append(d.Spec.Next.steps(), s.spec.Steps...)
 	}
 	if s.name == "" {
-		l.report("metadata.name", "want a name")
+		l.report("metadata.name", "a name is required")
 	}
 	if i := slices.IndexFunc(l.found, func(o *Stage) bool { return o.name == s.name }); i >= 0 {
-		l.report("metadata.name", "%s is there twice: first at %s", s.name, l.found[i].place)
+		l.report("metadata.name", "the stage %s is already defined at %s", s.name, l.found[i].place)
 	}
 	l.kindOf(s)
 	l.compile(s)
@@ -139,7 +139,7 @@ func (l *loader) kindOf(s *Stage) {
 		return r.Kind == ref.Kind && r.Group == group.Group
 	})
 	if i < 0 {
-		l.report("spec.resourceRef", "the cluster has no kind %q of %s: give its CustomResourceDefinition, too", ref.Kind, group)
+		l.report("spec.resourceRef", "the cluster has no kind %q of %s: add its CRD", ref.Kind, group)
 		return
 	}
 	s.kind = cmp.Or(l.served[i].Key, l.served[i].Kind)

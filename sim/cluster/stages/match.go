@@ -76,7 +76,7 @@ func (l *loader) requirement(field string, r requirement) func(*subject) bool {
 	case test == nil:
 		l.report(field+".operator", "want In, NotIn, Exists or DoesNotExist, found %q", r.Operator)
 	case ofValues != (len(r.Values) > 0):
-		l.report(field+".values", "In and NotIn have values, Exists and DoesNotExist have none")
+		l.report(field+".values", "In and NotIn require values; Exists and DoesNotExist allow none")
 	}
 	return test
 }

@@ -134,9 +134,9 @@ func TestStages(t *testing.T) {
 		{"a finalizer is added", widget, notDone + "next: {finalizers: {add: [{value: example.com/new}]}}", 0, `.metadata.finalizers | length == 3`},
 		{"a finalizer is removed", widget, notDone + "next: {finalizers: {remove: [{value: example.com/hold}]}}", 0, `.metadata.finalizers == ["example.com/other"]`},
 		{"all finalizers are removed", widget, notDone + "next: {finalizers: {empty: true}}", 0, `.metadata.finalizers | length == 0`},
-		{"finalizers go, and the object too", widget, notDone + "next: {finalizers: {empty: true}, delete: true}", 0, ""},
+		{"finalizers are removed and the object is deleted", widget, notDone + "next: {finalizers: {empty: true}, delete: true}", 0, ""},
 		{"another subresource", widget, notDone + "next: {statusTemplate: 'phase: Done', statusSubresource: status, statusPatchAs: {username: somebody}}", 0, isDone},
-		{"a patch of the specification", widget, "selector: {matchExpressions: [{key: .spec.ready, operator: In, values: ['false']}]}\nnext: {patches: [{root: spec, template: 'ready: true', type: merge}]}", 0, `.spec.ready`},
+		{"a patch of the spec", widget, "selector: {matchExpressions: [{key: .spec.ready, operator: In, values: ['false']}]}\nnext: {patches: [{root: spec, template: 'ready: true', type: merge}]}", 0, `.spec.ready`},
 		{"a JSON patch", widget, "selector: {matchExpressions: [{key: .spec.ready, operator: In, values: ['false']}]}\nnext: {patches: [{root: spec, template: '[{op: replace, path: /ready, value: true}]', type: json}]}", 0, `.spec.ready`},
 		{"steps", claim, `
 selector: {matchExpressions: [{cel: {expression: self.spec.storageClassName == 'slow'}}, {cel: {expression: '!has(self.spec.volumeName)'}}]}
@@ -216,7 +216,7 @@ next:
 			if c.after > 0 {
 				s.Engine.Advance(c.after - 1)
 				if holds(t, s, c.of, c.want) {
-					t.Fatalf("it happens before %v", c.after)
+					t.Fatalf("the stage took effect before %v", c.after)
 				}
 			}
 			s.Engine.Advance(c.after + 20*time.Millisecond)
@@ -280,12 +280,12 @@ func TestWeights(t *testing.T) {
 }
 
 // TestInvalidStages checks that invalid and unsupported fields are reported with their position.
-func TestRefused(t *testing.T) {
+func TestInvalidStages(t *testing.T) {
 	for _, c := range []struct{ of, spec, want string }{
 		{widget, notDone + "next: {reboot: true}", "11:18: spec.next.reboot: this field is not supported"},
 		{widget, "selector: {matchExpressions: [{key: '.a |', operator: Exists}]}", "10:39: spec.selector.matchExpressions[0].key: "},
 		{widget, "selector: {matchExpressions: [{key: .a, operator: Near}]}", `want In, NotIn, Exists or DoesNotExist, found "Near"`},
-		{widget, "selector: {matchExpressions: [{key: .a, operator: In}]}", "In and NotIn have values"},
+		{widget, "selector: {matchExpressions: [{key: .a, operator: In}]}", "In and NotIn require values"},
 		{widget, "selector: {matchExpressions: [{cel: {expression: Moon()}}]}", "undeclared reference to 'Moon'"},
 		{widget, "selector: {}\nnext: {statusTemplate: '{{ moon }}'}", `function "moon" not defined`},
 		{widget, "delay: soon", "spec: "},

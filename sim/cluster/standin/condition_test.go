@@ -44,7 +44,7 @@ func TestRemoveCondition(t *testing.T) {
 		standin.SetCondition(content, time.Time{}, kind, "True", "", "")
 	}
 	if standin.RemoveCondition(content, "C") || !standin.RemoveCondition(content, "A") {
-		t.Error("want A removed, and C not there")
+		t.Error("want RemoveCondition to report true for A and false for C")
 	}
 	if standin.Condition(content, "A") != nil || standin.Condition(content, "B") == nil {
 		t.Errorf("want B left alone, found %v", content)

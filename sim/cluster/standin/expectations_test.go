@@ -32,7 +32,7 @@ func TestExpectations(t *testing.T) {
 			e.ExpectDeletion(key, pod, 0)
 			e.DeletionObserved(key, pod)
 		}, 0, true, false, false},
-		{"seen without being expected", func(e standin.Expectations) { e.CreationObserved(key); e.DeletionObserved(key, pod) }, 0, true, false, false},
+		{"observed without being expected", func(e standin.Expectations) { e.CreationObserved(key); e.DeletionObserved(key, pod) }, 0, true, false, false},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			e := standin.Expectations{}

@@ -29,7 +29,7 @@ func TestNext(t *testing.T) {
 				}
 				return standin.Plan{Writes: []standin.Write{set("3")}, Err: errors.New("in the end")}
 			})
-			next.Err = errors.New("nobody sees this one")
+			next.Err = errors.New("ignored because Next is set")
 			return next
 		})
 	})

@@ -28,7 +28,7 @@ func TestRun(t *testing.T) {
 		{"a failure ends the plan", func(_ *clustertest.Stage, p *standin.StandIn) []standin.Write {
 			return []standin.Write{p.PatchMerge(absent, set("2"), ""), p.PatchMerge(configMap, set("3"), "")}
 		}, []string{"1ms part: patch ConfigMap default/absent #1 => 404 NotFound"}, true},
-		{"or counts at its end", func(_ *clustertest.Stage, p *standin.StandIn) []standin.Write {
+		{"with Continue, the failure is reported at the end", func(_ *clustertest.Stage, p *standin.StandIn) []standin.Write {
 			first := p.PatchMerge(absent, set("2"), "")
 			first.Continue = true
 			return []standin.Write{first, p.PatchMerge(configMap, set("3"), "")}
@@ -41,20 +41,20 @@ func TestRun(t *testing.T) {
 			s.Patch("ConfigMap", "default/one", "", "data: {a: other}")
 			return []standin.Write{p.Update(configMap, stale, "")}
 		}, []string{"1ms part: update ConfigMap default/one #1 => 409 Conflict"}, true},
-		{"a live patch never does", func(s *clustertest.Stage, p *standin.StandIn) []standin.Write {
+		{"a live patch never conflicts", func(s *clustertest.Stage, p *standin.StandIn) []standin.Write {
 			s.Patch("ConfigMap", "default/one", "", "data: {a: other}")
 			return []standin.Write{p.PatchLive(configMap, "uid-1", "", func(content map[string]any) bool {
 				standin.Set(content, "live", "data", "a")
 				return true
 			})}
 		}, []string{"1ms part: patch ConfigMap default/one #1"}, false},
-		{"but not into another object of the name", func(_ *clustertest.Stage, p *standin.StandIn) []standin.Write {
+		{"a live patch fails for a recreated object", func(_ *clustertest.Stage, p *standin.StandIn) []standin.Write {
 			return []standin.Write{p.PatchLive(configMap, "uid-0", "", func(map[string]any) bool { return true })}
 		}, []string{"1ms part: patch ConfigMap default/one #1 => 404 NotFound"}, true},
-		{"a patch that tests something else fails", func(_ *clustertest.Stage, p *standin.StandIn) []standin.Write {
+		{"a JSON patch with a failing test", func(_ *clustertest.Stage, p *standin.StandIn) []standin.Write {
 			return []standin.Write{p.PatchJSON(configMap, standin.Replace("/data/a", "9", "2"), "")}
 		}, []string{"1ms part: patch ConfigMap default/one #1 => 422 Invalid"}, true},
-		{"a patch that tests what is there", func(_ *clustertest.Stage, p *standin.StandIn) []standin.Write {
+		{"a JSON patch with a passing test", func(_ *clustertest.Stage, p *standin.StandIn) []standin.Write {
 			return []standin.Write{p.PatchJSON(configMap, standin.Replace("/data/a", "1", "2"), "")}
 		}, []string{"1ms part: patch ConfigMap default/one #1"}, false},
 	} {

@@ -48,7 +48,7 @@ func (h Host) Follow(kind string, f func(engine.Change)) error {
 func (h Host) Observe(f func(engine.Change)) error {
 	server, ok := h.API.(interface{ Observe(func(engine.Change)) })
 	if !ok {
-		return fmt.Errorf("want an API server that tells of its writes, found a %T", h.API)
+		return fmt.Errorf("want an API server that supports Observe, found a %T", h.API)
 	}
 	server.Observe(f)
 	return nil

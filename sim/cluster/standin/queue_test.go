@@ -69,7 +69,7 @@ func TestQueue(t *testing.T) {
 				q.AddAfter("a", time.Second, "early")
 				q.AddAfter("a", 2*time.Second, "later")
 			}, []string{"1s a"}},
-		{"no delay is at once", standin.QueueOptions{}, nothing,
+		{"a delay of 0 queues immediately", standin.QueueOptions{}, nothing,
 			func(_ *clustertest.Stage, q *standin.Queue) { q.AddAfter("a", 0, "now") }, []string{"0s a"}},
 		{"failures back off, success ends it", standin.QueueOptions{},
 			func(string) standin.Plan {
@@ -139,7 +139,7 @@ func TestStop(t *testing.T) {
 	s, p := newProcess(t)
 	s.Load(configMapOne)
 	q, log := record(s, p, standin.QueueOptions{Latency: time.Second}, nothing)
-	watchConfigMaps(t, p, func(standin.Event[config]) { t.Error("want no event after the end, found one") })
+	watchConfigMaps(t, p, func(standin.Event[config]) { t.Error("want no event after Stop, found one") })
 	q.Add("a")
 	q.AddAfter("b", time.Millisecond, "timer")
 	p.Run([]standin.Write{p.Delete(configMap, "", nil)}, nil)

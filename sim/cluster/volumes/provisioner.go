@@ -19,7 +19,7 @@ import (
 const provisioner = "volume-provisioner"
 
 type options struct {
-	Latency time.Duration `setting:"volumes.latency" about:"how long it takes to make, grow or delete a volume"`
+	Latency time.Duration `setting:"volumes.latency" about:"how long it takes to provision, expand or delete a volume"`
 }
 
 // StandIn is the definition by which scenarios name the fake driver for all storage classes.

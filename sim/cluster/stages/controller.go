@@ -108,26 +108,26 @@ func (p *controller) pickStage(of *subject) *Stage {
 	if of.content["kind"] == standin.KindPod && standin.String(of.content, "spec", "nodeName") == "" {
 		return nil // the pod is not scheduled yet
 	}
-	var take []*Stage
+	var matching []*Stage
 	var weights []int64
 	sum := int64(0)
 	for _, s := range p.stages {
-		if slices.ContainsFunc(s.selectors, func(takes func(*subject) bool) bool { return !takes(of) }) {
+		if slices.ContainsFunc(s.selectors, func(selects func(*subject) bool) bool { return !selects(of) }) {
 			continue
 		}
 		weight := max(0, s.weight(of))
-		take, weights, sum = append(take, s), append(weights, weight), sum+weight
+		matching, weights, sum = append(matching, s), append(weights, weight), sum+weight
 	}
 	switch {
-	case len(take) < 2:
-		return append(take, nil)[0]
+	case len(matching) < 2:
+		return append(matching, nil)[0]
 	case sum == 0:
-		return take[p.Gate.Rand().IntN(len(take))]
+		return matching[p.Gate.Rand().IntN(len(matching))]
 	}
-	drawn := p.Gate.Rand().Int64N(sum)
+	point := p.Gate.Rand().Int64N(sum)
 	for i, weight := range weights {
-		if drawn -= weight; drawn < 0 {
-			return take[i]
+		if point -= weight; point < 0 {
+			return matching[i]
 		}
 	}
 	return nil

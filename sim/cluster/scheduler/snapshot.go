@@ -88,12 +88,12 @@ func (r *snapshot) List() ([]fwk.NodeInfo, error) { return r.inOrder, nil }
 func (r *snapshot) StorageInfos() fwk.StorageInfoLister { return r }
 
 func (r *snapshot) IsPVCUsedByPods(key string) bool {
-	return slices.ContainsFunc(r.inOrder, func(room fwk.NodeInfo) bool { return room.GetPVCRefCounts()[key] > 0 })
+	return slices.ContainsFunc(r.inOrder, func(info fwk.NodeInfo) bool { return info.GetPVCRefCounts()[key] > 0 })
 }
 
 func (r *snapshot) Get(node string) (fwk.NodeInfo, error) {
-	if room := r.byName[node]; room != nil && room.Node() != nil {
-		return room, nil
+	if info := r.byName[node]; info != nil && info.Node() != nil {
+		return info, nil
 	}
 	return nil, fmt.Errorf("there is no node %s", node)
 }
@@ -112,9 +112,9 @@ func (r *snapshot) HavePodsWithRequiredNonHostScopedAntiAffinityList() ([]fwk.No
 
 // with returns the nodes for which the given accessor returns any pods.
 func (r *snapshot) with(sort func(fwk.NodeInfo) []fwk.PodInfo) (all []fwk.NodeInfo) {
-	for _, room := range r.inOrder {
-		if len(sort(room)) > 0 {
-			all = append(all, room)
+	for _, info := range r.inOrder {
+		if len(sort(info)) > 0 {
+			all = append(all, info)
 		}
 	}
 	return all

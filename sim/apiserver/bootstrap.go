@@ -31,7 +31,7 @@ func objectsIn(documents, namespace string) (all []map[string]any) {
 	for document := range strings.SplitSeq(documents, "\n---\n") {
 		content, err := decodeYAML([]byte(document))
 		if err != nil {
-			panic("apiserver: an object of every cluster is no YAML: " + document)
+			panic("apiserver: a bootstrap object is not valid YAML: " + document)
 		}
 		all = append(all, content)
 	}
@@ -88,11 +88,11 @@ func newBootstrapServer(c *catalog, now time.Time) *Server {
 	s := New(Options{Clock: fixedClock{now}, Resources: c.given})
 	s.cluster = true
 	contents := objectsIn(clusterObjects, "")
-	told := map[schema.GroupVersion]bool{}
+	registered := map[schema.GroupVersion]bool{}
 	for _, e := range c.served {
 		gv := e.groupVersion()
-		if _, known := priorities[gv.String()]; !told[gv] && (known || e.res.custom) {
-			told[gv] = true
+		if _, known := priorities[gv.String()]; !registered[gv] && (known || e.res.custom) {
+			registered[gv] = true
 			contents = append(contents, apiService(gv, e.res.custom))
 		}
 	}
@@ -107,7 +107,7 @@ func (s *Server) loadBootstrap(content map[string]any) {
 		return // this server does not serve the kind
 	}
 	if _, err := s.Load(content); err != nil {
-		panic("apiserver: an object of every cluster: " + err.Error())
+		panic("apiserver: loading a bootstrap object: " + err.Error())
 	}
 }
 
@@ -122,7 +122,7 @@ func (s *Server) createNamespaceDefaults(o *Object) {
 	if !s.cluster || o.res.gk != namespaceKind {
 		return
 	}
-	telling, version := s.notifying, s.version
+	notifying, version := s.notifying, s.version
 	s.notifying = true
 	for _, content := range objectsIn(namespaceObjects, o.ref.Name) {
 		if res := s.catalog.byKind[text(content, "kind")]; res != nil {
@@ -130,7 +130,7 @@ func (s *Server) createNamespaceDefaults(o *Object) {
 			_, _ = s.create(res, content, write{manager: "kube-controller-manager"}) // the object may already exist
 		}
 	}
-	s.notifying, s.version = telling, version
+	s.notifying, s.version = notifying, version
 }
 
 // priorities holds groupPriorityMinimum and versionPriority of each built-in APIService.

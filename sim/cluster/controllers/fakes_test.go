@@ -9,9 +9,9 @@ const threeReplicas = `apiVersion: apps/v1, kind: Deployment, metadata: {namespa
 
 // TestFakesWithRealControllers runs the namespace, quota and node fakes together with the real
 // workload controllers.
-func TestBesideControllers(t *testing.T) {
-	for _, test := range []struct{ name, story string }{
-		{"a namespace goes when nothing is in it any more", `
+func TestFakesWithRealControllers(t *testing.T) {
+	for _, test := range []struct{ name, scenario string }{
+		{"a deleted namespace is removed once it is empty", `
 timeline:
   - {at: 1s, apply: {apiVersion: v1, kind: Namespace, metadata: {name: shop}}}
   - {at: 1s, apply: {` + strings.Replace(threeReplicas, "NS", "shop", 1) + `}}
@@ -23,7 +23,7 @@ expect:
   - {name: goes, eventually: 'namespaces().all(n, n.metadata.name != "shop")', within: 30s, of: released}
   - {name: is-empty, eventually: 'pods().size() == 0 && configmaps().all(c, c.metadata.namespace != "shop")', within: 30s, of: released}
 `},
-		{"a namespace goes that was deleted while its controller was down", `
+		{"a namespace deleted while its controller was down is removed", `
 timeline:
   - {at: 1s, apply: {apiVersion: v1, kind: Namespace, metadata: {name: shop}}}
   - {at: 2s, crash: namespace-controller}
@@ -32,7 +32,7 @@ timeline:
 expect:
   - {name: goes, eventually: 'ns("shop") == null', within: 10s, of: back}
 `},
-		{"a quota counts what was there before it, and what comes later", `
+		{"a quota counts both existing and new pods", `
 timeline:
   - {at: 1s, apply: {apiVersion: v1, kind: Pod, metadata: {namespace: default, name: first}, spec: {containers: [{name: c, image: c}]}}}
   - {at: 5s, apply: {apiVersion: v1, kind: ResourceQuota, metadata: {namespace: default, name: few}, spec: {hard: {pods: "3"}}}}
@@ -54,7 +54,7 @@ expect:
   - {name: elsewhere, eventually: 'pods().size() == 3 && pods().all(p, p.spec.nodeName != "node-a" && p.metadata.labels["topology.kubernetes.io/zone"] != "zone-a")', within: 6m, of: lost}
   - {name: not-before, never: 'pods().exists(p, has(p.metadata.deletionTimestamp)) && node("node-a").status.conditions[0].status == "True"'}
 `},
-		{"the next pod of a name may stay as long as the first, on a node that the scheduler does not know to be lost", `
+		{"a recreated pod gets its full toleration on a node that the scheduler still sees as ready", `
 timeline:
   - at: 1s
     apply:
@@ -73,6 +73,6 @@ schedule:
   - {point: "kube-scheduler: deliver Node node-a MODIFIED #1", delay: 60s}
 `},
 	} {
-		t.Run(test.name, func(t *testing.T) { runTwice(t, test.story) })
+		t.Run(test.name, func(t *testing.T) { runTwice(t, test.scenario) })
 	}
 }

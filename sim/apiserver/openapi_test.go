@@ -27,6 +27,6 @@ func TestOpenAPIv2(t *testing.T) {
 		t.Errorf("want spec to be a described PodSpec, found %v", pod.Fields["spec"])
 	}
 	if text := do(s, "GET", "/openapi/v2", ""); text.Status != 200 || text.Body[0] != '{' {
-		t.Errorf("want JSON for who asks for nothing else, got %d %.80s", text.Status, text.Body)
+		t.Errorf("want JSON by default, got %d %.80s", text.Status, text.Body)
 	}
 }

@@ -28,11 +28,11 @@ spec:
 `
 
 // A kind is served and validated from the creation of its CRD until the CRD's deletion.
-func TestDefinitions(t *testing.T) {
+func TestCRDLifecycle(t *testing.T) {
 	s, _ := newTestServer(t)
 	const widgets = "/apis/example.com/v1/namespaces/default/widgets"
 	if got := do(s, "GET", widgets, ""); got.Status != 404 {
-		t.Errorf("before its definition: want 404, got %d %s", got.Status, got.Body)
+		t.Errorf("before the CRD exists: want 404, got %d %s", got.Status, got.Body)
 	}
 	var missing []string
 	for _, r := range s.Unserved() {
@@ -43,7 +43,7 @@ func TestDefinitions(t *testing.T) {
 	}
 	definition := mustCreate(t, s, widgetCRD)
 	if now, err := s.Get(definition.Ref()); err != nil || !strings.Contains(string(now.JSON()), `"type":"Established"`) {
-		t.Errorf("want an established definition, got %v, %v", now, err)
+		t.Errorf("want an established CRD, got %v, %v", now, err)
 	}
 	mustServe(t, s, 201, "POST", widgets, `{"apiVersion":"example.com/v1","kind":"Widget","metadata":{"name":"w"},"spec":{"color":"red"}}`)
 	got := mustServe(t, s, 200, "GET", strings.Replace(widgets, "v1", "v1beta1", 1)+"/w", "")
@@ -51,11 +51,11 @@ func TestDefinitions(t *testing.T) {
 		t.Errorf("want the other version, got %v; spec (-want +got):\n%s", got["apiVersion"], diff)
 	}
 	if got := do(s, "PATCH", widgets+"/w", `{"spec":{"size":1}}`); got.Status != 422 || !strings.Contains(string(got.Body), "widgets only grow") {
-		t.Errorf("a change against a rule: want 422, got %d %s", got.Status, got.Body)
+		t.Errorf("a change that violates a CEL rule: want 422, got %d %s", got.Status, got.Body)
 	}
 	mustServe(t, s, 200, "DELETE", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions/widgets.example.com", "")
 	if got := do(s, "GET", widgets, ""); got.Status != 404 {
-		t.Errorf("after its definition: want 404, got %d %s", got.Status, got.Body)
+		t.Errorf("after the CRD is deleted: want 404, got %d %s", got.Status, got.Body)
 	}
 }
 
@@ -65,7 +65,7 @@ const (
 	heldWidget  = `{"apiVersion":"example.com/v1","kind":"Widget","metadata":{"name":"w","finalizers":["example.com/hold"]},"spec":{}}`
 )
 
-func TestDefinitionWaitsForItsObjects(t *testing.T) {
+func TestCRDDeletionWaitsForObjects(t *testing.T) {
 	kinds, err := crd.Read([]byte(widgetCRD))
 	if err != nil {
 		t.Fatal(err)
@@ -78,7 +78,7 @@ func TestDefinitionWaitsForItsObjects(t *testing.T) {
 	mustServe(t, s, 200, "DELETE", definition, "")
 	mustServe(t, s, 403, "POST", widgetsPath, heldWidget)
 	if _, err := s.Apply(object(t, "{apiVersion: example.com/v1, kind: Widget, metadata: {name: late, namespace: default}}")); !apierrors.IsForbidden(err) {
-		t.Errorf("want a story's object forbidden too, got %v", err)
+		t.Errorf("want a scenario's object forbidden too, got %v", err)
 	}
 	mustServe(t, s, 200, "PATCH", widgetsPath+"/w", `{"metadata":{"finalizers":null}}`)
 	mustServe(t, s, 404, "GET", definition, "")
@@ -87,7 +87,7 @@ func TestDefinitionWaitsForItsObjects(t *testing.T) {
 	}
 }
 
-func TestNewDefinitionOfOldObjects(t *testing.T) {
+func TestSchemaChangeAppliesToStoredObjects(t *testing.T) {
 	s, _ := newTestServer(t)
 	mustCreate(t, s, widgetCRD)
 	before := mustServe(t, s, 201, "POST", widgetsPath, heldWidget)
@@ -104,7 +104,7 @@ func TestNewDefinitionOfOldObjects(t *testing.T) {
 	}
 }
 
-func TestTwoDefinitionsOfOneKind(t *testing.T) {
+func TestCRDNameConflict(t *testing.T) {
 	s, _ := newTestServer(t)
 	mustCreate(t, s, widgetCRD)
 	mustCreate(t, s, strings.ReplaceAll(widgetCRD, "widgets", "others"))
@@ -119,7 +119,7 @@ func TestTwoDefinitionsOfOneKind(t *testing.T) {
 }
 
 // The custom kinds that a server starts with have CRD objects too, including their labels.
-func TestOwnDefinitions(t *testing.T) {
+func TestBootstrapCRDs(t *testing.T) {
 	kinds, err := crd.Read([]byte(strings.Replace(widgetCRD, "{name: widgets.example.com}", "{name: widgets.example.com, labels: {contract: v1}}", 1)))
 	if err != nil {
 		t.Fatal(err)
@@ -127,7 +127,7 @@ func TestOwnDefinitions(t *testing.T) {
 	s := New(Options{Cluster: true, Resources: slices.Concat(Builtin(), kinds)})
 	const definitions = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
 	if items := mustServe(t, s, 200, "GET", definitions, "")["items"].([]any); len(items) != 1 || s.Version() != 1 {
-		t.Errorf("want one definition and no revision, got %v at %d", items, s.Version())
+		t.Errorf("want one CRD and resourceVersion 1, got %v at %d", items, s.Version())
 	}
 	got := mustServe(t, s, 200, "GET", definitions+"/widgets.example.com", "")
 	if labels := child(child(got, "metadata"), "labels"); labels["contract"] != "v1" {
@@ -144,12 +144,12 @@ func TestOtherVersionsOfBuiltinKinds(t *testing.T) {
 	mustServe(t, s, 201, "POST", v1, `{"apiVersion":"autoscaling/v1","kind":"HorizontalPodAutoscaler","metadata":{"name":"h"},
 		"spec":{"maxReplicas":3,"targetCPUUtilizationPercentage":50,"scaleTargetRef":{"apiVersion":"apps/v1","kind":"Deployment","name":"d"}}}`)
 	if got := mustServe(t, s, 200, "GET", v2+"/h", ""); child(got, "spec")["metrics"] == nil {
-		t.Errorf("want the goal as a metric, got %v", got["spec"])
+		t.Errorf("want the CPU target converted to a metric, got %v", got["spec"])
 	}
 	mustServe(t, s, 200, "PATCH", v1+"/h", `{"spec":{"targetCPUUtilizationPercentage":70}}`)
 	list := mustServe(t, s, 200, "GET", v1, "")
 	if item := list["items"].([]any)[0].(map[string]any); child(item, "spec")["targetCPUUtilizationPercentage"] != int64(70) {
-		t.Errorf("want the patched goal, got %v", item)
+		t.Errorf("want the patched CPU target, got %v", item)
 	}
 }
 
@@ -161,18 +161,18 @@ func TestReviews(t *testing.T) {
 		t.Errorf("want allowed, got %v", got)
 	}
 	if got := do(s, "GET", "/api/v1/componentstatuses", ""); got.Status != 405 {
-		t.Errorf("what is not stored cannot be listed: want 405, got %d %s", got.Status, got.Body)
+		t.Errorf("listing a kind that is not stored: want 405, got %d %s", got.Status, got.Body)
 	}
 }
 
 func TestUnknownAnchor(t *testing.T) {
 	_, err := crd.Read([]byte(strings.Replace(widgetCRD, "*schema", "*other", 1)))
 	if err == nil || !strings.HasPrefix(err.Error(), "13:59: ") {
-		t.Errorf("want the place of the alias, got %v", err)
+		t.Errorf("want the position of the alias, got %v", err)
 	}
 }
 
-func TestNewDefinitionEndsWatches(t *testing.T) {
+func TestCRDChangeEndsWatches(t *testing.T) {
 	s, _ := newTestServer(t)
 	mustCreate(t, s, widgetCRD)
 	from := widgetsPath + "?watch=true&resourceVersion=3"

@@ -11,7 +11,7 @@ import (
 func TestClusterHasItsObjects(t *testing.T) {
 	s := New(Options{Clock: &testClock{}, Seed: 1, Cluster: true, Resources: append(Builtin(), toys...)})
 	if s.Version() != 1 {
-		t.Errorf("what each cluster has takes revisions: the server is at %d", s.Version())
+		t.Errorf("want bootstrap objects to consume no resourceVersion, but the server is at %d", s.Version())
 	}
 	for kind, want := range map[string][]string{
 		"Namespace":      {"default", "kube-node-lease", "kube-public", "kube-system"},
@@ -48,8 +48,8 @@ func TestClusterHasItsObjects(t *testing.T) {
 // sees its own event.
 func TestNamespaceGetsItsObjects(t *testing.T) {
 	s := New(Options{Clock: &testClock{}, Seed: 1, Cluster: true})
-	var told []string
-	s.Observe(func(c engine.Change) { told = append(told, c.Ref.String()) })
+	var observed []string
+	s.Observe(func(c engine.Change) { observed = append(observed, c.Ref.String()) })
 	watched := map[string]func() []string{}
 	for _, kind := range []string{"Namespace", "ConfigMap", "ServiceAccount"} {
 		w, err := s.Watch(kind, WatchOptions{ResourceVersion: "1"})
@@ -62,8 +62,8 @@ func TestNamespaceGetsItsObjects(t *testing.T) {
 	if s.Version() != 2 {
 		t.Errorf("want one revision, the server is at %d", s.Version())
 	}
-	if diff := cmp.Diff([]string{"Namespace shop", "ServiceAccount shop/default", "ConfigMap shop/kube-root-ca.crt"}, told); diff != "" {
-		t.Errorf("observers were told (-want +got):\n%s", diff)
+	if diff := cmp.Diff([]string{"Namespace shop", "ServiceAccount shop/default", "ConfigMap shop/kube-root-ca.crt"}, observed); diff != "" {
+		t.Errorf("observed writes (-want +got):\n%s", diff)
 	}
 	for kind, want := range map[string]string{"Namespace": "ADDED shop 2", "ConfigMap": "ADDED shop/kube-root-ca.crt 2", "ServiceAccount": "ADDED shop/default 2"} {
 		if diff := cmp.Diff([]string{want}, watched[kind]()); diff != "" {
@@ -76,12 +76,12 @@ func TestNamespaceGetsItsObjects(t *testing.T) {
 	}
 }
 
-func TestRolesComeWhenAskedFor(t *testing.T) {
+func TestRolesAreLoadedOnDemand(t *testing.T) {
 	s := New(Options{Cluster: true})
 	mustCreate(t, s, "{apiVersion: v1, kind: Pod, metadata: {name: a, namespace: default}}")
 	for o := range s.All() {
 		if o.res.Group == "rbac.authorization.k8s.io" {
-			t.Fatalf("nobody asked for %s", o.ref)
+			t.Fatalf("want no roles before they are accessed, got %s", o.ref)
 		}
 	}
 	for kind, key := range map[string]string{"ClusterRole": "system:auth-delegator", "ClusterRoleBinding": "cluster-admin",

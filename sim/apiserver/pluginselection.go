@@ -50,8 +50,8 @@ func (h *pluginChain) selectPodPlugins(namespace string, spec map[string]any) {
 	h.addPlugin("RuntimeClass", h.old == nil && (spec["runtimeClassName"] != nil || spec["overhead"] != nil), h.List("RuntimeClass", ""))
 }
 
-func (h *pluginChain) addPlugin(plugin string, matters bool, reads []*Object) {
-	if matters {
+func (h *pluginChain) addPlugin(plugin string, applies bool, reads []*Object) {
+	if applies {
 		h.plugins, h.read = append(h.plugins, plugin), append(h.read, reads...)
 	}
 }
@@ -61,8 +61,8 @@ func (h *pluginChain) changesSpec() bool {
 }
 
 func (h *pluginChain) addPodSecurity(namespace string) {
-	home := h.lookUp("Namespace", namespace)
-	h.addPlugin("PodSecurity", !h.mutating && home != nil && hasPodSecurityLabels(home.meta()), []*Object{home})
+	ns := h.lookUp("Namespace", namespace)
+	h.addPlugin("PodSecurity", !h.mutating && ns != nil && hasPodSecurityLabels(ns.meta()), []*Object{ns})
 }
 
 // hasPodSecurityLabels reports whether a namespace has a Pod Security Standard label.

@@ -20,11 +20,11 @@ func long(name string) []byte {
 	return []byte(text + strings.Repeat("# as long as those of real operators\n", 1000))
 }
 
-func TestWhatWasFoundGoodIsRemembered(t *testing.T) {
+func TestValidCRDsAreCached(t *testing.T) {
 	cache := t.TempDir()
 	t.Setenv("XDG_CACHE_HOME", cache)
 	text := long("thing")
-	for _, when := range []string{"new", "remembered"} {
+	for _, when := range []string{"uncached", "cached"} {
 		kinds, err := crd.Read(text)
 		if err != nil || len(kinds) != 1 {
 			t.Fatalf("%s: want one kind, got %v, %v", when, kinds, err)
@@ -36,7 +36,7 @@ func TestWhatWasFoundGoodIsRemembered(t *testing.T) {
 	}
 	kept, err := filepath.Glob(filepath.Join(cache, "vmreplay", "crds", "*", "*"))
 	if err != nil || len(kept) != 1 {
-		t.Fatalf("want one text kept, found %v, %v", kept, err)
+		t.Fatalf("want one cache file, found %v, %v", kept, err)
 	}
 	whole, err := os.ReadFile(kept[0])
 	if err != nil {
@@ -50,7 +50,7 @@ func TestWhatWasFoundGoodIsRemembered(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got := create(kinds, "things", "thing", `{"size":1}`); got.Status != http.StatusInternalServerError || !strings.Contains(string(got.Body), "cannot be served") {
-		t.Errorf("a damaged schema: want that it cannot be served, got %d %s", got.Status, got.Body)
+		t.Errorf("a damaged schema: want a 500 that says that it cannot be served, got %d %s", got.Status, got.Body)
 	}
 }
 
@@ -62,7 +62,7 @@ func create(kinds []apiserver.Resource, plural, kind, spec string) *engine.Respo
 
 // TestLoadPicksCRDsFromMixedFiles covers kubebuilder layouts with patches next to the CRDs, charts
 // with templates, and installation manifests that repeat the CRDs.
-func TestLoadTakesDefinitionsOutOfOthers(t *testing.T) {
+func TestLoadPicksCRDsFromMixedFiles(t *testing.T) {
 	dir := t.TempDir()
 	write := func(name, text string) {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
@@ -72,7 +72,7 @@ func TestLoadTakesDefinitionsOutOfOthers(t *testing.T) {
 	patch := "kind: CustomResourceDefinition\nmetadata: {name: widgets.example.com}\nspec: {conversion: {strategy: None}}\n"
 	write("a-patch.yaml", patch)
 	if _, err := crd.Load(dir); err == nil || !strings.Contains(err.Error(), "a-patch.yaml:3:7: spec.names.plural: Required value") {
-		t.Errorf("a patch of nothing: want what it lacks, got %v", err)
+		t.Errorf("a patch without its CRD: want the missing fields reported, got %v", err)
 	}
 	write("bases.yaml", widgets)
 	write("install.yaml", "{apiVersion: v1, kind: Namespace}\n---"+widgets)
@@ -82,7 +82,7 @@ func TestLoadTakesDefinitionsOutOfOthers(t *testing.T) {
 	}
 	write("template.yaml", "{{ if .Values.on }}\nkind: CustomResourceDefinition\n{{ end }}\n")
 	if _, err := crd.Load(dir); err == nil || !strings.Contains(err.Error(), "helm template --include-crds") {
-		t.Errorf("a definition in a template: want what to do, got %v", err)
+		t.Errorf("a CRD in a Helm template: want an error that names the remedy, got %v", err)
 	}
 }
 

@@ -1,0 +1,26 @@
+package fake_test
+
+import (
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+)
+
+// TestPageShowsExample checks that the Go block of docs/fake-clientset.md is example_test.go.
+func TestPageShowsExample(t *testing.T) {
+	page, err := os.ReadFile("../../../docs/fake-clientset.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	example, err := os.ReadFile("example_test.go")
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, block, _ := strings.Cut(string(page), "```go\n")
+	block, _, _ = strings.Cut(block, "```\n")
+	if diff := cmp.Diff(string(example), block); diff != "" {
+		t.Errorf("copy the example into the page (-example +page):\n%s", diff)
+	}
+}
