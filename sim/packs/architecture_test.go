@@ -2,6 +2,7 @@ package packs_test
 
 import (
 	"io/fs"
+	"maps"
 	"os"
 	"os/exec"
 	"path"
@@ -13,10 +14,52 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs"
 )
 
-// knowing are the rooms that may know products: a room is the first folder below sim.
-var knowing = []string{"packs", "cmd", "conformance", "scenario"}
+const simPath = "github.com/vmreplay/vmreplay/sim"
 
-// productWords finds what the packs call their things.
+// productAware lists the components that may name a product or import a product's packages.
+var productAware = []string{"packs", "cmd", "conformance", "scenario"}
+
+// layers lists the components from the bottom up. A component must not depend on one in a higher
+// layer, directly or indirectly. A helper package need not be listed: the components that import it
+// constrain it.
+var layers = []struct {
+	name       string
+	components []string
+}{
+	{"scheduling", []string{"lockstep", "election", "engine"}},
+	{"simulation", []string{".", "apiserver", "cluster", "story", "internal/world"}},
+	{"analysis", []string{
+		"project", "report", "search", "tree",
+		"internal/diagnose", "internal/discover", "internal/finding", "internal/oracle", "internal/rootcause", "internal/workload",
+	}},
+	{"application", []string{
+		"cmd", "conformance", "packs", "scenario",
+		"internal/explain", "internal/explore", "internal/gotest", "internal/plan", "internal/replay",
+		"internal/skeleton", "internal/try", "internal/watch",
+	}},
+}
+
+// componentOf returns the component of a directory below sim. A component is a top-level directory
+// of sim or of sim/internal, or "." for sim itself.
+func componentOf(dir string) string {
+	first, rest, _ := strings.Cut(dir, "/")
+	if first == "internal" {
+		return first + "/" + componentOf(rest)
+	}
+	return first
+}
+
+// layerOf returns the index in layers of a component, or -1 if it is not listed.
+func layerOf(component string) int {
+	for i, layer := range layers {
+		if slices.Contains(layer.components, component) {
+			return i
+		}
+	}
+	return -1
+}
+
+// productWords matches the names of the packs and of their kinds, processes and controllers.
 func productWords() *regexp.Regexp {
 	var words []string
 	for _, p := range packs.All() {
@@ -37,18 +80,18 @@ func productWords() *regexp.Regexp {
 	return regexp.MustCompile(`(?i)\b(` + strings.Join(words, "|") + `)`)
 }
 
-// TestGeneralPackagesNameNoProduct: not in code, comments or tests.
+// TestGeneralPackagesNameNoProduct checks the code, comments and tests of every component that is
+// not in productAware.
 func TestGeneralPackagesNameNoProduct(t *testing.T) {
 	products := productWords()
-	err := fs.WalkDir(os.DirFS(".."), ".", func(name string, d fs.DirEntry, err error) error {
-		room := roomOf(path.Dir(name))
-		if err != nil || slices.Contains(knowing, room) || path.Ext(name) != ".go" {
+	err := fs.WalkDir(os.DirFS(".."), ".", func(name string, _ fs.DirEntry, err error) error {
+		if err != nil || slices.Contains(productAware, componentOf(path.Dir(name))) || path.Ext(name) != ".go" {
 			return err
 		}
 		text, err := os.ReadFile("../" + name)
 		for i, line := range strings.Split(string(text), "\n") {
 			if found := products.FindString(line); found != "" {
-				t.Errorf("sim/%s:%d names a product, %s: move it to the pack, or speak of everyday kinds", name, i+1, found)
+				t.Errorf("sim/%s:%d names the product term %q: move the code to its pack, or use a built-in kind", name, i+1, found)
 			}
 		}
 		return err
@@ -58,62 +101,88 @@ func TestGeneralPackagesNameNoProduct(t *testing.T) {
 	}
 }
 
-// roomOf is the room of a package, given by its folder within sim.
-func roomOf(folder string) string {
-	room, rest, _ := strings.Cut(folder, "/")
-	if room == "internal" { // each of its subdirectories counts on its own
-		return room + "/" + roomOf(rest)
-	}
-	return room
+// dirOf returns the directory of a package relative to sim, and whether the package is within sim.
+func dirOf(importPath string) (string, bool) {
+	rest, ok := strings.CutPrefix(importPath+"/", simPath+"/")
+	return path.Clean(rest), ok
 }
 
-// TestImportsPointOneWay: rooms have no cycle, products are known where they may be,
-// and lockstep, which lives in other people's processes, needs the standard library
-// only.
-func TestImportsPointOneWay(t *testing.T) {
-	const module = "github.com/vmreplay/vmreplay/sim"
+// listImports maps the directory of each package within sim to the paths that its non-test files
+// import.
+func listImports(t *testing.T) map[string][]string {
+	t.Helper()
 	out, err := exec.CommandContext(t.Context(), "go", "list", "-f", `{{.ImportPath}} {{join .Imports " "}}`, "../...").Output()
 	if err != nil {
 		t.Fatal(err)
 	}
-	rooms := map[string][]string{}
+	imports := map[string][]string{}
 	for line := range strings.Lines(string(out)) {
 		fields := strings.Fields(line)
-		from := roomOf(strings.TrimPrefix(strings.TrimPrefix(fields[0], module), "/"))
-		for _, imported := range fields[1:] {
-			inside, ok := strings.CutPrefix(imported, module)
-			to := roomOf(strings.TrimPrefix(inside, "/"))
-			if from == "lockstep" && to != from && strings.Contains(imported, ".") {
-				t.Errorf("%s imports %s: want the standard library only", fields[0], imported)
+		dir, _ := dirOf(fields[0])
+		imports[dir] = fields[1:]
+	}
+	return imports
+}
+
+// TestImportsPointOneWay checks that the components have no import cycle and respect the layers.
+func TestImportsPointOneWay(t *testing.T) {
+	graph := map[string][]string{}
+	for dir, imports := range listImports(t) {
+		from := componentOf(dir)
+		for _, imported := range imports {
+			if to, ok := dirOf(imported); ok && componentOf(to) != from {
+				graph[from] = append(graph[from], componentOf(to))
 			}
-			if !ok || to == from {
-				continue
-			}
-			if to == "packs" && !slices.Contains(knowing, from) {
-				t.Errorf("%s imports %s: want products known in %v only", fields[0], imported, knowing)
-			}
-			rooms[from] = append(rooms[from], to)
 		}
 	}
-	for room := range rooms {
-		if way := wayBack(rooms, []string{room}); way != nil {
-			t.Errorf("imports go in a circle: sim/%s", strings.Join(way, " -> sim/"))
+	if !slices.Contains(graph["engine"], "lockstep") {
+		t.Fatalf("want engine to import lockstep, found %v: has the module path changed?", graph["engine"])
+	}
+	for _, from := range slices.Sorted(maps.Keys(graph)) {
+		if chain := findChain(graph, from, func(to string) bool { return to == from }); chain != "" {
+			t.Errorf("import cycle: %s", chain)
+		}
+		layer := layerOf(from)
+		if chain := findChain(graph, from, func(to string) bool { return layerOf(to) > layer }); layer >= 0 && chain != "" {
+			t.Errorf("the %s layer depends on a higher one: %s; pass the value in, or move the shared code down", layers[layer].name, chain)
 		}
 	}
 }
 
-// wayBack is a way that leads to its first room again; nil if there is none.
-func wayBack(rooms map[string][]string, way []string) []string {
-	for _, next := range rooms[way[len(way)-1]] {
-		if next == way[0] {
-			return append(way, next)
-		}
-		if slices.Contains(way, next) {
-			continue
-		}
-		if found := wayBack(rooms, append(slices.Clone(way), next)); found != nil {
-			return found
+// findChain returns the shortest chain of imports from a component to one that matches, or "" if
+// there is none.
+func findChain(graph map[string][]string, from string, matches func(component string) bool) string {
+	chains := map[string]string{from: path.Join("sim", from)}
+	for queue := []string{from}; len(queue) > 0; queue = queue[1:] {
+		for _, next := range slices.Sorted(slices.Values(graph[queue[0]])) {
+			chain := chains[queue[0]] + " -> " + path.Join("sim", next)
+			if matches(next) {
+				return chain
+			}
+			if chains[next] == "" {
+				chains[next] = chain
+				queue = append(queue, next)
+			}
 		}
 	}
-	return nil
+	return ""
+}
+
+// TestRestrictedImports checks the rules for direct imports that the layers do not express.
+func TestRestrictedImports(t *testing.T) {
+	for dir, imports := range listImports(t) {
+		from := componentOf(dir)
+		for _, imported := range imports {
+			to, inSim := dirOf(imported)
+			switch {
+			case from == "lockstep" && strings.Contains(imported, ".") && (!inSim || componentOf(to) != from):
+				t.Errorf("sim/%s imports %s: want only the standard library, because lockstep is compiled into users' modules", dir, imported)
+			case !inSim:
+			case to == "packs" && layerOf(from) != layerOf("packs"):
+				t.Errorf("sim/%s imports the list of packs: want that only in the application layer; take a *sim.Simulator instead", dir)
+			case strings.HasPrefix(to, "packs/") && !slices.Contains(productAware, from):
+				t.Errorf("sim/%s imports the product package %s: want that only in %v", dir, imported, productAware)
+			}
+		}
+	}
 }
