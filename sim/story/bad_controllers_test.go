@@ -5,19 +5,19 @@ import "testing"
 func TestBadControllers(t *testing.T) {
 	testBad(t, []bad{
 		{
-			name: "a name that is no label",
+			name: "name that is not a DNS label",
 			text: `controllers: [{name: "a b", type: toy}]`,
-			want: `story.yaml:1:22: the name of a process is a DNS label such as web-controller: ` + notALabel,
+			want: `story.yaml:1:22: a process name must be a DNS label such as web-controller: ` + notALabel,
 		},
 		{
-			name: "a name that is the scenario's own",
+			name: "reserved name",
 			text: `controllers: [{name: user, type: toy}]`,
-			want: `story.yaml:1:22: the process "user" is the scenario itself: choose another name`,
+			want: `story.yaml:1:22: the process name "user" is reserved: choose another name`,
 		},
 		{
 			name: "no controller",
 			text: `controllers: []`,
-			want: `story.yaml:1:14: a scenario has at least one controller, found none`,
+			want: `story.yaml:1:14: controllers: expected at least one, found none`,
 		},
 		{
 			name: "unknown type of controller",
@@ -27,7 +27,7 @@ func TestBadControllers(t *testing.T) {
 		{
 			name: "controller without a type",
 			text: `controllers: [{name: ctl}]`,
-			want: `story.yaml:1:15: the controller does not say what it runs: expected type or tree`,
+			want: `story.yaml:1:15: the controller does not specify what it runs: expected type or tree`,
 		},
 		{
 			name: "two types of controllers",
@@ -35,7 +35,7 @@ func TestBadControllers(t *testing.T) {
 controllers:
 - {name: ctl, type: toy}
 - {name: other, type: other}`,
-			want: `story.yaml:3:3: a scenario has the variants of one type of controller: other is of type other, but ctl of type toy: say which variant one of them has`,
+			want: `story.yaml:3:3: a scenario tests the variants of one controller type, but other has type other and ctl has type toy: set variant on one of them`,
 		},
 		{
 			name: "unknown variant of a controller",
@@ -46,9 +46,9 @@ controllers:
 			want: `story.yaml:3:37: unknown variant "nonne" (did you mean "none"?)`,
 		},
 		{
-			name: "no controller whose variant varies",
+			name: "all controllers pinned",
 			text: `controllers: [{name: ctl, type: toy, variant: none}]`,
-			want: `story.yaml:1:15: every controller names its variant: leave it out of the one whose variants the scenario is about`,
+			want: `story.yaml:1:15: every controller is pinned to a variant: remove variant from the controller under test`,
 		},
 		{
 			name: "two controllers of one name",
@@ -56,14 +56,14 @@ controllers:
 controllers:
 - {name: ctl, type: toy}
 - {name: ctl, type: toy}`,
-			want: `story.yaml:3:10: the process "ctl" is here twice: first on line 2`,
+			want: `story.yaml:3:10: the process "ctl" is declared twice: first on line 2`,
 		},
 		{
-			name: "controller with the name of a stand-in",
+			name: "controller with the name of a fake",
 			text: `
 controllers: [{name: kubelet, type: toy}]
-given: {standIns: [kubelet]}`,
-			want: `story.yaml:1:22: the process "kubelet" is a stand-in already`,
+given: {fakes: [kubelet]}`,
+			want: `story.yaml:1:22: the process name "kubelet" is already used by a fake`,
 		},
 		{
 			name: "too many replicas",
@@ -76,91 +76,91 @@ given: {standIns: [kubelet]}`,
 controllers:
 - {name: ctl, type: toy, replicas: 2}
 - {name: ctl-2, type: toy}`,
-			want: `story.yaml:3:10: the process "ctl-2" is here twice: first on line 2`,
+			want: `story.yaml:3:10: the process "ctl-2" is declared twice: first on line 2`,
 		},
 		{
 			name: "a lease without a namespace",
 			text: `controllers: [{name: ctl, type: toy, leaderElection: ctl}]`,
-			want: `story.yaml:1:54: a Lease has a namespace: expected "namespace/name", found "ctl"`,
+			want: `story.yaml:1:54: a Lease is namespaced: expected "namespace/name", found "ctl"`,
 		},
 		{
-			name: "the only leader of an unknown lease",
+			name: "leaderOnly with an unknown lease",
 			text: `
 controllers: [{name: ctl, type: toy, leaderElection: default/ctl}]
 expect: [{name: fine, leaderOnly: default/clt}]`,
-			want: `story.yaml:2:35: unknown lease of a leaderElection "default/clt" (did you mean "default/ctl"?)`,
+			want: `story.yaml:2:35: unknown leaderElection lease "default/clt" (did you mean "default/ctl"?)`,
 		},
 		{
-			name: "one front-end that is behind",
+			name: "stale read with one API server",
 			text: `schedule: [{point: "ctl: list Pod #1", stale: 5s}]`,
-			want: `story.yaml:1:40: stale: a single kube-apiserver is never behind: expected kube-apiserver.replicas: 2 in given.settings`,
+			want: `story.yaml:1:40: stale: a stale read needs several kube-apiserver replicas: expected kube-apiserver.replicas: 2 in given.settings`,
 		},
 		{
-			name: "a lease that nobody leads by",
+			name: "steal without leader election",
 			text: `schedule: [{point: "ctl: list Pod #1", steal: true}]`,
-			want: `story.yaml:1:40: steal: no controller leads by a lease: expected one with replicas and leaderElection`,
+			want: `story.yaml:1:40: steal: no controller uses leader election: expected one with replicas and leaderElection`,
 		},
 		{
-			name: "a clock that is right",
+			name: "clock skew of zero",
 			text: `schedule: [{point: "ctl: start #1", clock: 0s}]`,
 			want: `story.yaml:1:44: clock: expected an offset like 30s or -30s, found "0s"`,
 		},
 		{
-			name: "a list that breaks off, and is stale",
+			name: "reset combined with stale",
 			text: `
 given: {settings: {kube-apiserver.replicas: 2}}
 schedule: [{point: "ctl: list Pod #1", stale: 5s, reset: true}]`,
-			want: `story.yaml:2:51: "reset" cannot stand beside "stale": a fault does one thing, and may be late`,
+			want: `story.yaml:2:51: "reset" cannot be combined with "stale": a fault has one effect and an optional delay`,
 		},
 		{
-			name: "clock of an unknown process",
-			text: `informerClock: [{process: ctrl, kind: Pod, lag: 1s}]`,
-			want: `story.yaml:1:27: unknown process "ctrl" (did you mean "ctl"?)`,
+			name: "delay for an unknown process",
+			text: `informerDelays: [{process: ctrl, kind: Pod, lag: 1s}]`,
+			want: `story.yaml:1:28: unknown process "ctrl" (did you mean "ctl"?)`,
 		},
 		{
-			name: "clock without anything",
-			text: `informerClock: [{}]`,
+			name: "empty informer delay",
+			text: `informerDelays: [{}]`,
 			want: `
-story.yaml:1:17: the informer's clock does not say what happens to the informer: expected lag or hold
-story.yaml:1:17: the informer's clock needs the field "kind"
-story.yaml:1:17: the informer's clock needs the field "process"`,
+story.yaml:1:18: the informer delay does not specify what happens to the informer: expected lag or hold
+story.yaml:1:18: the informer delay needs the field "kind"
+story.yaml:1:18: the informer delay needs the field "process"`,
 		},
 		{
-			name: "clock with lag and hold",
-			text: `informerClock: [{process: ctl, kind: Pod, lag: 1s, hold: {from: 1s}}]`,
-			want: `story.yaml:1:52: "hold" cannot stand beside "lag": only one of lag or hold says what happens to the informer`,
+			name: "delay with lag and hold",
+			text: `informerDelays: [{process: ctl, kind: Pod, lag: 1s, hold: {from: 1s}}]`,
+			want: `story.yaml:1:53: "hold" cannot be combined with "lag": use only one of lag or hold to specify what happens to the informer`,
 		},
 		{
-			name: "clock of a key without a namespace",
-			text: `informerClock: [{process: ctl, kind: Pod, object: target, lag: 1s}]`,
-			want: `story.yaml:1:51: a Pod has a namespace: expected "namespace/name", found "target"`,
+			name: "delay for a key without a namespace",
+			text: `informerDelays: [{process: ctl, kind: Pod, object: target, lag: 1s}]`,
+			want: `story.yaml:1:52: a Pod is namespaced: expected "namespace/name", found "target"`,
 		},
 		{
 			name: "two lags of one informer",
 			text: `
-informerClock:
+informerDelays:
 - {process: ctl, kind: Pod, lag: 1s}
 - {process: ctl, kind: Pod, lag: 2s}`,
-			want: `story.yaml:3:3: this informer has a lag already, on line 2`,
+			want: `story.yaml:3:3: this informer already has a lag, on line 2`,
 		},
 		{
 			name: "hold that ends before it begins",
-			text: `informerClock: [{process: ctl, kind: Pod, hold: {from: 5s, until: 2s}}]`,
-			want: `story.yaml:1:67: a hold ends after it begins: until is 2s, from is 5s`,
+			text: `informerDelays: [{process: ctl, kind: Pod, hold: {from: 5s, until: 2s}}]`,
+			want: `story.yaml:1:68: a hold must end after it begins: until is 2s, from is 5s`,
 		},
 		{
 			name: "hold from an unknown event until beyond the end",
-			text: `informerClock: [{process: ctl, kind: Pod, hold: {from: drained, until: 2m}}]`,
+			text: `informerDelays: [{process: ctl, kind: Pod, hold: {from: drained, until: 2m}}]`,
 			want: `
-story.yaml:1:56: unknown event "drained": there is none here
-story.yaml:1:72: until: 2m is beyond the end of the run: until is 1m`,
+story.yaml:1:57: unknown event "drained": none is defined
+story.yaml:1:73: until: 2m is beyond the end of the run: until is 1m`,
 		},
 		{
-			name: "clock of a stand-in by another name than its process'",
+			name: "delay that names a fake instead of its process",
 			text: `
-informerClock: [{process: scheduler, kind: Pod, lag: 1s}]
-given: {standIns: [scheduler, kubelet]}`,
-			want: `story.yaml:1:27: unknown process "scheduler": expected ctl, kube-scheduler or kubelet`,
+informerDelays: [{process: scheduler, kind: Pod, lag: 1s}]
+given: {fakes: [scheduler, kubelet]}`,
+			want: `story.yaml:1:28: unknown process "scheduler": expected ctl, kube-scheduler or kubelet`,
 		},
 	})
 }

@@ -7,7 +7,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// checks are the words for checks, as errors list them.
+// checks lists the check keywords as error messages do.
 var checks = syntax.Either(check.Words.Names())
 
 func TestBadExpect(t *testing.T) {
@@ -17,19 +17,19 @@ func TestBadExpect(t *testing.T) {
 			text: `
 until: 1m
 expect: [{name: fine, quiet: {from: 60s}}]`,
-			want: `story.yaml:2:37: quiet: nothing can happen from 1m on: that is the end of the run`,
+			want: `story.yaml:2:37: quiet: from is 1m, which is the end of the run: expected an earlier instant`,
 		},
 		{
-			name: "check without anything",
+			name: "empty check",
 			text: `expect: [{}]`,
 			want: `
-story.yaml:1:10: the check does not say what it checks: expected ` + checks + `
+story.yaml:1:10: the check does not specify what it checks: expected ` + checks + `
 story.yaml:1:10: the check needs the field "name"`,
 		},
 		{
-			name: "check of two sorts",
+			name: "check with two assertions",
 			text: `expect: [{name: fine, always: 'true', never: 'true'}]`,
-			want: `story.yaml:1:39: "never" cannot stand beside "always": only one of ` + checks + ` says what it checks`,
+			want: `story.yaml:1:39: "never" cannot be combined with "always": use only one of ` + checks + ` to specify what it checks`,
 		},
 		{
 			name: "eventually without within",
@@ -40,11 +40,11 @@ story.yaml:1:10: the check needs the field "name"`,
 			name: "within of a never",
 			text: `expect: [{name: fine, never: 'true', within: 5s, of: 5s, ofWhen: 'true', for: 5s}]`,
 			want: `
-story.yaml:1:38: "within" goes with eventually only
-story.yaml:1:50: "of" goes with eventually only
-story.yaml:1:58: "ofWhen" cannot stand beside "of": only one of of or ofWhen says since when
-story.yaml:1:58: "ofWhen" goes with eventually only
-story.yaml:1:74: "for" goes with stays only`,
+story.yaml:1:38: "within" is only valid with eventually
+story.yaml:1:50: "of" is only valid with eventually
+story.yaml:1:58: "ofWhen" cannot be combined with "of": use only one of of or ofWhen to specify the trigger
+story.yaml:1:58: "ofWhen" is only valid with eventually
+story.yaml:1:74: "for" is only valid with stays`,
 		},
 		{
 			name: "deadline beyond the end",
@@ -57,7 +57,7 @@ story.yaml:1:74: "for" goes with stays only`,
 expect:
 - {name: fine, never: 'false'}
 - {name: fine, never: 'false'}`,
-			want: `story.yaml:3:10: the check "fine" is here twice: first on line 2`,
+			want: `story.yaml:3:10: the check "fine" is declared twice: first on line 2`,
 		},
 		{
 			name: "check with the name of a built-in one",
@@ -65,7 +65,7 @@ expect:
 expect:
 - {name: fine, never: 'false'}
 - {name: no-leak, never: 'false'}`,
-			want: `story.yaml:3:10: every run makes the check "no-leak" by itself: choose another name`,
+			want: `story.yaml:3:10: "no-leak" is the name of a built-in check: choose another name`,
 		},
 		{
 			name: "check of an unknown variant",
@@ -75,15 +75,15 @@ expect:
 		{
 			name: "check of no variant",
 			text: `expect: [{name: fine, never: 'false', variants: []}]`,
-			want: `story.yaml:1:49: variants: expected at least one; without the field it is for all`,
+			want: `story.yaml:1:49: variants: expected at least one; omit the field to select all`,
 		},
 		{
-			name: "check that is not made for the variant it should turn red",
+			name: "red by a check of other variants",
 			text: `expect: [{name: fine, never: 'false', variants: [wake, both]}]`,
-			want: `story.yaml:7:82: the check "fine" is not made for variant "none", so it cannot be red by it: its variants are wake or both`,
+			want: `story.yaml:7:82: the check "fine" does not apply to variant "none", so it cannot fail there: it is restricted to wake or both`,
 		},
 		{
-			name: "back-off without anything",
+			name: "empty backoff",
 			text: `expect: [{name: fine, backoff: {}}]`,
 			want: `
 story.yaml:1:32: backoff needs the field "cap"
@@ -114,7 +114,7 @@ story.yaml:1:87: per: 0s is too short: expected more than 0`,
 		{
 			name: "quiet from an unknown event",
 			text: `expect: [{name: fine, quiet: {from: draned}}]`,
-			want: `story.yaml:1:37: unknown event "draned": there is none here`,
+			want: `story.yaml:1:37: unknown event "draned": none is defined`,
 		},
 	})
 }

@@ -55,7 +55,7 @@ timeline:
 			want: `story.yaml:3:11: when: unknown name "widgit" (did you mean "widget"?)`,
 		},
 		{
-			name: "expression without an end",
+			name: "unterminated expression",
 			text: `
 timeline:
 - when: pod("a/b") != null &&
@@ -98,12 +98,12 @@ timeline:
 			want: `story.yaml:5:11: when: unknown name "widgit" (did you mean "widget"?)`,
 		},
 		{
-			name: "not true or false",
+			name: "not a boolean",
 			text: `expect: [{name: fine, never: 'pods().size()'}]`,
-			want: `story.yaml:1:31: never: the expression must be true or false; found one of type int`,
+			want: `story.yaml:1:31: never: expected a boolean expression, found one of type int`,
 		},
 		{
-			name: "no expression but a list",
+			name: "list instead of an expression",
 			text: `expect: [{name: fine, never: [a]}]`,
 			want: `story.yaml:1:30: never: expected an expression, found a list`,
 		},

@@ -39,7 +39,7 @@ metadata: {name: story}`,
 			want: `story.yaml:1:13: expected apiVersion: vmreplay/v1alpha1, found the text "v1"`,
 		},
 		{
-			name:  "nothing needed is there",
+			name:  "required fields missing",
 			whole: true,
 			text: `
 apiVersion: vmreplay/v1alpha1
@@ -50,10 +50,10 @@ story.yaml:1:1: the scenario needs the field "metadata"`,
 		{
 			name: "name is not the file's",
 			text: `metadata: {name: tale}`,
-			want: `story.yaml:1:18: the scenario's name is its file's name: expected "story", found "tale"`,
+			want: `story.yaml:1:18: metadata.name must match the file name: expected "story", found "tale"`,
 		},
 		{
-			name: "name is no text",
+			name: "name is not a string",
 			text: `metadata: {name: 5}`,
 			want: `story.yaml:1:18: name: expected text, found the number 5`,
 		},
@@ -65,22 +65,22 @@ story.yaml:1:1: the scenario needs the field "metadata"`,
 		{
 			name: "label twice",
 			text: `metadata: {name: story, labels: [a, a]}`,
-			want: `story.yaml:1:37: label: "a" is here twice`,
+			want: `story.yaml:1:37: label: "a" is listed twice`,
 		},
 		{
 			name: "duplicate field",
 			text: `
 until: 1s
 until: 2s`,
-			want: `story.yaml:2:1: field "until" is here twice: first on line 1`,
+			want: `story.yaml:2:1: field "until" appears twice: first on line 1`,
 		},
 		{
-			name: "field name is no text",
+			name: "field name is not a string",
 			text: `metadata: {name: story, 1: a}`,
 			want: `story.yaml:1:25: expected text as the name of a field, found the number 1`,
 		},
 		{
-			name: "control is no boolean",
+			name: "control is not a boolean",
 			text: `metadata: {name: story, control: maybe}`,
 			want: `story.yaml:1:34: control: expected true or false, found the text "maybe"`,
 		},
@@ -100,7 +100,7 @@ until: 2s`,
 			want: `story.yaml:1:8: until: 0s is too short: expected more than 0`,
 		},
 		{
-			name: "until is no duration",
+			name: "until is not a duration",
 			text: `until: soon`,
 			want: `story.yaml:1:8: until: expected a duration like 61s, 250ms or 1m30s, found the text "soon"`,
 		},
@@ -118,9 +118,9 @@ verdicts: {green: [wake], red: {non: [fine]}}`,
 			want: `
 story.yaml:1:8: until: expected a duration like 61s, 250ms or 1m30s, found the text "soon"
 story.yaml:2:28: unknown process "ctrl" (did you mean "ctl"?)
-story.yaml:3:11: the verdicts do not name variant "both": is it green or red?
-story.yaml:3:11: the verdicts do not name variant "scheduling-retry": is it green or red?
-story.yaml:3:11: the verdicts do not name variant "target-pod-retry": is it green or red?
+story.yaml:3:11: variant "both" has no verdict: list it under green or red
+story.yaml:3:11: variant "scheduling-retry" has no verdict: list it under green or red
+story.yaml:3:11: variant "target-pod-retry" has no verdict: list it under green or red
 story.yaml:3:33: unknown variant "non" (did you mean "none"?)`,
 		},
 		{

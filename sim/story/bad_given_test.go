@@ -29,17 +29,17 @@ given:
 		{
 			name: "fixture twice",
 			text: `given: {fixtures: [base/two-nodes, base/two-nodes]}`,
-			want: `story.yaml:1:36: fixture: "base/two-nodes" is here twice`,
+			want: `story.yaml:1:36: fixture: "base/two-nodes" is listed twice`,
 		},
 		{
-			name: "unknown stand-in",
-			text: `given: {standIns: [kubelt]}`,
-			want: `story.yaml:1:20: unknown stand-in "kubelt" (did you mean "kubelet"?); see vmreplay explain stand-ins`,
+			name: "unknown fake",
+			text: `given: {fakes: [kubelt]}`,
+			want: `story.yaml:1:17: unknown fake "kubelt" (did you mean "kubelet"?); see vmreplay explain fakes`,
 		},
 		{
-			name: "a stand-in to leave out that is not there",
-			text: `given: {standIns: [kubelet, scheduler, -kubelt]}`,
-			want: `story.yaml:1:40: unknown stand-in to leave out "kubelt" (did you mean "kubelet"?); see vmreplay explain stand-ins`,
+			name: "a fake to remove that does not exist",
+			text: `given: {fakes: [kubelet, scheduler, -kubelt]}`,
+			want: `story.yaml:1:37: unknown fake to remove "kubelt" (did you mean "kubelet"?); see vmreplay explain fakes`,
 		},
 		{
 			name: "unknown setting",
@@ -57,24 +57,24 @@ given:
 			want: `story.yaml:1:26: setting "note": expected a value, found nothing`,
 		},
 		{
-			name: "webhook that refuses and changes",
+			name: "webhook with deny and patch",
 			text: `given: {webhooks: [{name: a.example.com, deny: no, patch: "[]"}]}`,
-			want: `story.yaml:1:52: "patch" cannot stand beside "deny": only one of deny, patch or down says what the webhook answers`,
+			want: `story.yaml:1:52: "patch" cannot be combined with "deny": use only one of deny, patch or down to specify what the webhook answers`,
 		},
 		{
-			name: "webhook that answers twice",
+			name: "webhook that is listed twice",
 			text: `given: {webhooks: [{name: a.example.com}, {name: a.example.com, down: true}]}`,
-			want: `story.yaml:1:43: webhook "a.example.com" answers twice: first at story.yaml:1:20`,
+			want: `story.yaml:1:43: webhook "a.example.com" is listed twice: first at story.yaml:1:20`,
 		},
 		{
-			name: "patch of a webhook that is none",
+			name: "invalid webhook patch",
 			text: `given: {webhooks: [{name: a.example.com, patch: "[{path: /a}]"}]}`,
 			want: `story.yaml:1:49: patch: expected operations like {op: add, path: /metadata/labels/a, value: b}, found one without op`,
 		},
 		{
 			name: "list of objects",
 			text: "given: {objects: [{apiVersion: v1, kind: List, items: []}]}",
-			want: `story.yaml:1:42: a List is no object: expected its items in its place`,
+			want: `story.yaml:1:42: a List is not supported here: write its items as separate objects`,
 		},
 		{
 			name: "object of an unknown kind",
@@ -89,15 +89,15 @@ given:
 		{
 			name: "object without a namespace",
 			text: `given: {objects: [{apiVersion: v1, kind: Pod, metadata: {name: a}}]}`,
-			want: `story.yaml:1:57: a Pod has a namespace: expected the field "namespace"`,
+			want: `story.yaml:1:57: a Pod is namespaced: expected the field "namespace"`,
 		},
 		{
 			name: "cluster-scoped object with a namespace",
 			text: `given: {objects: [{apiVersion: v1, kind: Node, metadata: {name: a, namespace: b}}]}`,
-			want: `story.yaml:1:79: a Node has no namespace: remove the field`,
+			want: `story.yaml:1:79: a Node is cluster-scoped: remove the namespace`,
 		},
 		{
-			name: "object without anything",
+			name: "empty object",
 			text: `given: {objects: [{}]}`,
 			want: `
 story.yaml:1:19: an object needs the field "apiVersion"
@@ -110,12 +110,12 @@ story.yaml:1:19: an object needs the field "metadata"`,
 			want: `story.yaml:1:58: the metadata of an object needs the field "name"`,
 		},
 		{
-			name: "object is no mapping",
+			name: "object is not a mapping",
 			text: `given: {objects: [text]}`,
 			want: `story.yaml:1:19: the object: expected a mapping, found the text "text"`,
 		},
 		{
-			name: "metadata of an object is no mapping",
+			name: "metadata is not a mapping",
 			text: `given: {objects: [{apiVersion: v1, kind: Node, metadata: a}]}`,
 			want: `story.yaml:1:58: metadata: expected a mapping, found the text "a"`,
 		},
@@ -125,20 +125,20 @@ story.yaml:1:19: an object needs the field "metadata"`,
 			want: `story.yaml:1:65: name: expected text, found the number 1`,
 		},
 		{
-			name: "object that a fixture gave",
+			name: "object already in a fixture",
 			text: `
 given:
   fixtures: [base/two-nodes]
   objects: [{apiVersion: v1, kind: Node, metadata: {name: node-b}}]`,
-			want: `story.yaml:3:13: Node node-b is given twice: first at fixtures/base/two-nodes.yaml:5:3`,
+			want: `story.yaml:3:13: Node node-b is defined twice: first at fixtures/base/two-nodes.yaml:5:3`,
 		},
 		{
-			name: "no number in JSON",
+			name: "number that JSON cannot represent",
 			text: `given: {objects: [{apiVersion: v1, kind: Node, metadata: {name: a}, x: .nan}]}`,
 			want: `story.yaml:1:72: expected a JSON value, found the number .nan`,
 		},
 		{
-			name: "tag that JSON has not",
+			name: "tag that JSON lacks",
 			text: `given: {objects: [{apiVersion: v1, kind: Node, metadata: {name: a}, x: !!binary aGk=}]}`,
 			want: `story.yaml:1:72: expected a JSON value, found "aGk=" with the tag !!binary`,
 		},
@@ -151,10 +151,10 @@ given:
     kind: Node
     metadata: {name: a}
     spec: {a: 1, a: 2}`,
-			want: `story.yaml:6:18: field "a" is here twice: first on line 6`,
+			want: `story.yaml:6:18: field "a" appears twice: first on line 6`,
 		},
 		{
-			name: "merge of no mapping",
+			name: "merge of a non-mapping",
 			text: `given: {objects: [{<<: 5, apiVersion: v1, kind: Node, metadata: {name: a}}]}`,
 			want: `story.yaml:1:24: expected a mapping to merge, found the number 5`,
 		},

@@ -9,9 +9,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
-// A bad scenario and what is said of it. Text replaces fields of the smallest
-// scenario, from the first line on, or is the whole file. Both may start with a
-// line break that does not count.
+// A bad is an invalid scenario and the expected error. text replaces fields of the base scenario
+// and starts on line 1, or is the whole file if whole is set. A leading newline in text or want is
+// ignored.
 type bad struct {
 	name  string
 	whole bool
@@ -29,7 +29,7 @@ func testBad(t *testing.T, cases []bad) {
 			}
 			s, err := load(t, text, fixtureFiles())
 			if err == nil {
-				t.Fatal("the scenario loads")
+				t.Fatal("got no error")
 			}
 			if s != nil {
 				t.Error("got a scenario beside the error")

@@ -5,11 +5,11 @@ import "testing"
 func TestBadTimeline(t *testing.T) {
 	testBad(t, []bad{
 		{
-			name: "event without anything",
+			name: "empty event",
 			text: `timeline: [{}]`,
 			want: `
-story.yaml:1:12: the event does not say what happens: expected apply, bind, cordon, crash, delete, evict, mark, patch, restart or uncordon
-story.yaml:1:12: the event does not say when it happens: expected at, when or once`,
+story.yaml:1:12: the event does not specify what happens: expected apply, bind, cordon, crash, delete, evict, mark, patch, restart or uncordon
+story.yaml:1:12: the event does not specify when it happens: expected at, when or once`,
 		},
 		{
 			name: "event with two times and two actions",
@@ -20,8 +20,8 @@ timeline:
   crash: ctl
   restart: ctl`,
 			want: `
-story.yaml:3:3: "when" cannot stand beside "at": only one of at, when or once says when it happens
-story.yaml:5:3: "restart" cannot stand beside "crash": only one of apply, bind, cordon, crash, delete, evict, mark, patch, restart or uncordon says what happens`,
+story.yaml:3:3: "when" cannot be combined with "at": use only one of at, when or once to specify when it happens
+story.yaml:5:3: "restart" cannot be combined with "crash": use only one of apply, bind, cordon, crash, delete, evict, mark, patch, restart or uncordon to specify what happens`,
 		},
 		{
 			name: "event beyond the end",
@@ -31,7 +31,7 @@ story.yaml:5:3: "restart" cannot stand beside "crash": only one of apply, bind, 
 		{
 			name: "after without once",
 			text: `timeline: [{at: 1s, after: 1s, restart: ctl}]`,
-			want: `story.yaml:1:21: "after" goes with when or once only`,
+			want: `story.yaml:1:21: "after" is only valid with when or once`,
 		},
 		{
 			name: "after beyond the end",
@@ -52,7 +52,7 @@ timeline:
 timeline:
 - {name: drained, at: 1s, restart: ctl}
 - {name: drained, at: 2s, restart: ctl}`,
-			want: `story.yaml:3:10: the event "drained" is here twice: first on line 2`,
+			want: `story.yaml:3:10: the event "drained" is declared twice: first on line 2`,
 		},
 		{
 			name: "events wait for each other",
@@ -74,12 +74,12 @@ timeline:
 		{
 			name: "event with the name of a duration",
 			text: `timeline: [{name: 5s, at: 1s, restart: ctl}]`,
-			want: `story.yaml:1:19: the name of an event starts with a letter, or it would be read as a duration: found "5s"`,
+			want: `story.yaml:1:19: an event name must start with a letter, or it would be read as a duration: found "5s"`,
 		},
 		{
 			name: "mark without a name",
 			text: `timeline: [{at: 1s, mark: true}]`,
-			want: `story.yaml:1:21: a mark needs a name: it is there to be referred to`,
+			want: `story.yaml:1:21: a mark needs a name, so that checks and events can refer to it`,
 		},
 		{
 			name: "mark is false",
@@ -87,23 +87,23 @@ timeline:
 			want: `story.yaml:1:36: mark: expected true, found false`,
 		},
 		{
-			name: "crash of what runs on the nodes",
+			name: "crash of a fake that holds node state",
 			text: `
 timeline: [{at: 1s, crash: kubelet}]
-given: {standIns: [kubelet, garbage-collector]}`,
-			want: `story.yaml:1:28: crash: kubelet holds what runs on the nodes, and does not crash: in this scenario ctl, garbage-collector can`,
+given: {fakes: [kubelet, garbage-collector]}`,
+			want: `story.yaml:1:28: crash: kubelet holds the state of the nodes and cannot crash: expected one of ctl, garbage-collector`,
 		},
 		{
-			name: "crash of a stand-in by the name of its part",
+			name: "crash that names a fake instead of its process",
 			text: `
 timeline: [{at: 1s, restart: scheduler}]
-given: {standIns: [scheduler]}`,
-			want: `story.yaml:1:30: restart: expected the process "kube-scheduler" of the stand-in scheduler`,
+given: {fakes: [scheduler]}`,
+			want: `story.yaml:1:30: restart: expected the process "kube-scheduler" of the fake scheduler`,
 		},
 		{
-			name: "crash of a stand-in that does not play along",
+			name: "crash of an unlisted fake",
 			text: `timeline: [{at: 1s, crash: garbage-colector}]
-given: {standIns: [garbage-collector, pod-gc]}`,
+given: {fakes: [garbage-collector, pod-gc]}`,
 			want: `story.yaml:1:28: unknown process "garbage-colector" (did you mean "garbage-collector"?)`,
 		},
 		{
@@ -116,14 +116,14 @@ given: {fixtures: [base/two-nodes]}`,
 		{
 			name: "eviction without a namespace",
 			text: `timeline: [{at: 1s, evict: target}]`,
-			want: `story.yaml:1:28: a Pod has a namespace: expected "namespace/name", found "target"`,
+			want: `story.yaml:1:28: a Pod is namespaced: expected "namespace/name", found "target"`,
 		},
 		{
-			name: "deletion of nothing, and of one by two means",
+			name: "delete with neither or both of name and selector",
 			text: `timeline: [{at: 1s, delete: {kind: Pod}}, {at: 1s, delete: {kind: Pod, name: a/b, selector: x=y}}]`,
 			want: `
-story.yaml:1:29: the deletion does not say which objects go: expected name or selector
-story.yaml:1:83: "selector" cannot stand beside "name": only one of name or selector says which objects go`,
+story.yaml:1:29: the deletion does not specify which objects to delete: expected name or selector
+story.yaml:1:83: "selector" cannot be combined with "name": use only one of name or selector to specify which objects to delete`,
 		},
 		{
 			name: "eviction by a wrong selector",
@@ -134,11 +134,11 @@ story.yaml:1:83: "selector" cannot stand beside "name": only one of name or sele
 			name: "binding to a key with a namespace",
 			text: `timeline: [{at: 1s, bind: {pod: a/b/c, node: default/node-a}}]`,
 			want: `
-story.yaml:1:33: a Pod has a namespace: expected "namespace/name", found "a/b/c"
-story.yaml:1:46: a Node has no namespace: expected its name alone, found "default/node-a"`,
+story.yaml:1:33: a Pod is namespaced: expected "namespace/name", found "a/b/c"
+story.yaml:1:46: a Node is cluster-scoped: expected a name without a namespace, found "default/node-a"`,
 		},
 		{
-			name: "patch without anything",
+			name: "empty patch",
 			text: `timeline: [{at: 1s, patch: {}}]`,
 			want: `
 story.yaml:1:28: the patch needs the field "kind"
@@ -161,7 +161,7 @@ story.yaml:1:78: merge: expected a mapping, found the number 5`,
 		{
 			name: "deletion with half a second of grace",
 			text: `timeline: [{at: 1s, delete: {kind: Pod, name: a/b, gracePeriod: 1500ms}}]`,
-			want: `story.yaml:1:65: gracePeriod: Kubernetes counts whole seconds, found 1500ms`,
+			want: `story.yaml:1:65: gracePeriod: expected whole seconds, found 1500ms`,
 		},
 		{
 			name: "beyond the end of whole hours",

@@ -12,7 +12,7 @@ func TestBadVerdicts(t *testing.T) {
 		{
 			name: "control with a red variant",
 			text: `metadata: {name: story, control: true}`,
-			want: `story.yaml:1:34: a control is red for no variant, but the verdicts expect none red`,
+			want: `story.yaml:1:34: every variant must pass a control scenario, but the verdicts expect none to fail`,
 		},
 		{
 			name: "unknown variant in the verdicts",
@@ -22,12 +22,12 @@ func TestBadVerdicts(t *testing.T) {
 		{
 			name: "variant without a verdict",
 			text: `verdicts: {green: [scheduling-retry, both, wake], red: {none: [fine]}}`,
-			want: `story.yaml:1:11: the verdicts do not name variant "target-pod-retry": is it green or red?`,
+			want: `story.yaml:1:11: variant "target-pod-retry" has no verdict: list it under green or red`,
 		},
 		{
 			name: "variant with two verdicts",
 			text: `verdicts: {green: [none, scheduling-retry, target-pod-retry, both, wake], red: {none: [fine]}}`,
-			want: `story.yaml:1:81: variant "none" has a verdict already, on line 1`,
+			want: `story.yaml:1:81: variant "none" already has a verdict, on line 1`,
 		},
 		{
 			name: "unknown check in the verdicts",
@@ -37,9 +37,9 @@ story.yaml:1:82: unknown check "find" (did you mean "fine"?)
 story.yaml:1:88: unknown check "no-leek" (did you mean "no-leak"?)`,
 		},
 		{
-			name: "red by no check",
+			name: "red without a check",
 			text: `verdicts: {green: [scheduling-retry, target-pod-retry, both, wake], red: {none: []}}`,
-			want: `story.yaml:1:75: variant "none" is red by no check: name at least one`,
+			want: `story.yaml:1:75: variant "none" is red but lists no failing check: name at least one`,
 		},
 		{
 			name: "red is a list",

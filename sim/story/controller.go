@@ -15,20 +15,21 @@ import (
 
 // A Controller is one process that runs code under test.
 type Controller struct {
-	Name string // of the process: "web-controller"
-	Type string // of the code
-	// Variant is the one that it always runs. Of those without it, each run chooses.
+	Name string // the process name: "web-controller"
+	Type string // selects the code to run
+	// Variant pins the controller to one variant. If it is empty, the controller uses the variant
+	// of the run.
 	Variant string
-	// Tree is the name of the source tree that its code comes from; empty for the one of
-	// the command line. Program is what the tree calls it, if not Name.
+	// Tree names the source tree of the code; empty means the one given on the command line.
+	// Program is the name of the program in that tree, if it differs from Name.
 	Tree, Program string
-	// Lease is the key of the Lease by which the replicas elect a leader; empty
-	// for those that do not. Only the leader works.
+	// Lease is the key of the Lease for leader election, or empty if there is no election. Only the
+	// leader reconciles.
 	Lease string
 	Pos   Pos
 }
 
-// replicas is a controller as files have it: one process, or several of numbered
+// replicas is one entry under controllers. It expands to one process, or to several with numbered
 // names.
 type replicas struct {
 	Controller
@@ -45,16 +46,15 @@ func (r *replicas) all() []Controller {
 	return all
 }
 
-// mostReplicas is more than anybody runs of one controller.
-const mostReplicas = 10
+// maxReplicas is a generous limit on the replicas of one controller.
+const maxReplicas = 10
 
-// reserved are the processes as which the timeline and the informers' clocks
-// stand in traces.
+// reserved lists the process names that traces use for the timeline and for informer delays.
 var reserved = []string{engine.User, engine.InformerClock}
 
 func (d *document) controllers(to *[]Controller) syntax.Field {
 	var all []replicas
-	f := syntax.List(d.Reader, "controllers", "the processes that run the code under test: several of one type are its replicas, and others can play along; without any, the scenario is about the cluster alone", &all, d.controller)
+	f := syntax.List(d.Reader, "controllers", "the processes that run the code under test; several of the same type are replicas; without this section, only the simulated cluster runs", &all, d.controller)
 	schema := f.Schema
 	f.Schema = func() syntax.Schema {
 		s := schema()
@@ -62,9 +62,9 @@ func (d *document) controllers(to *[]Controller) syntax.Field {
 		return s
 	}
 	f = f.Explained(
-		`Replicas can elect a leader by a Lease, with client-go's own code and its usual durations: a lease of 15 s, 10 s to renew it, a try every 2 s. Only the leader works; one that is deposed ends at once, and starts again a second later. The type "tree" is code in a source tree of its own, which run and gate are given with --tree and --binding: its name is one that the binding serves, and its variants are sets of patches (all, none, only-X, without-X).
+		`Replicas can use leader election, which runs client-go's code with its usual settings: a 15 s lease, a 10 s renew deadline and a 2 s retry period. Only the leader reconciles. A leader that loses the Lease exits at once and restarts a second later. The type "tree" runs code from a source tree, which you pass to run or gate with --tree and --binding. The controller's name must then be a program that the binding serves, and its variants are sets of patches (all, none, only-X, without-X).
 
-A scenario has the variants of one type. A controller of another type plays along, in the variant that it names. So does one of another tree, with all patches if it names no set of them.`,
+A scenario tests the variants of one controller type. A controller of another type must be pinned to a variant. A controller from another tree runs with all of its patches unless it is pinned.`,
 		`controllers:
   - name: web-controller
     type: toy
@@ -81,23 +81,23 @@ A scenario has the variants of one type. A controller of another type plays alon
 		for _, c := range all {
 			*to = append(*to, c.all()...)
 		}
-		playAlong(*to)
-		d.oneType(n, *to)
+		pinOtherTrees(*to)
+		d.checkTypes(n, *to)
 	})
 }
 
 func (d *document) controller(c *replicas) syntax.Mapping {
 	types := slices.Sorted(maps.Keys(d.Catalog.Controllers))
-	kind := d.Word("type", "the code that it runs; which variant of it, each run chooses", "type of controller", &c.Type, types)
-	lease := d.Key("leaderElection", "the Lease by which the replicas elect a leader: only that one works", &c.Lease, new("Lease"))
+	kind := d.Word("type", "the code to run; each run selects a variant of it", "type of controller", &c.Type, types)
+	lease := d.Key("leaderElection", "the Lease for leader election; only the leader reconciles", &c.Lease, new("Lease"))
 	return syntax.Mapping{What: "the controller", At: &c.Pos, Fields: syntax.Fields{
-		d.Name("name", "the process", &c.Name, d.processName).Needed(),
+		d.Name("name", "the process name", &c.Name, d.processName).Needed(),
 		d.acceptOldTypes(kind),
-		d.Name("tree", "the source tree that its code comes from, as vmreplay.yaml or --trees calls it", &c.Tree, func(n syntax.Name) { c.Type = TypeTree }),
-		d.Text("program", "the program of the tree that it runs, if that has another name", &c.Program),
-		d.Number("replicas", "short for so many controllers of numbered names", &c.count, 1, mostReplicas),
-		d.Name("variant", "the variant that it runs in every run; of the others, each run chooses", &c.Variant, func(n syntax.Name) {
-			d.Later(func() { d.hasVariant(c.Type, n) })
+		d.Name("tree", "the source tree of the code, by its name in vmreplay.yaml or --trees", &c.Tree, func(n syntax.Name) { c.Type = TypeTree }),
+		d.Text("program", "the program in that tree, if it differs from name", &c.Program),
+		d.Number("replicas", "the number of processes; the additional ones are named NAME-2, NAME-3 and so on", &c.count, 1, maxReplicas),
+		d.Name("variant", "pins the controller to this variant in every run", &c.Variant, func(n syntax.Name) {
+			d.Later(func() { d.checkVariant(c.Type, n) })
 		}),
 		lease.Then(func(n *yaml.Node) {
 			if c.Lease != "" && !d.Leases.Has(c.Lease) {
@@ -113,56 +113,57 @@ func (d *document) controller(c *replicas) syntax.Mapping {
 
 func (d *document) processName(name syntax.Name) {
 	if problems := validation.IsDNS1123Label(name.Text); name.Text != "" && len(problems) > 0 {
-		d.Errorf(name.Pos, "the name of a process is a DNS label such as web-controller: %s", problems[0])
+		d.Errorf(name.Pos, "a process name must be a DNS label such as web-controller: %s", problems[0])
 	} else if slices.Contains(reserved, name.Text) {
-		d.Errorf(name.Pos, "the process %q is the scenario itself: choose another name", name.Text)
+		d.Errorf(name.Pos, "the process name %q is reserved: choose another name", name.Text)
 	}
 	d.Declare(&d.Controllers, name)
 	d.Later(func() {
 		if d.StandIns.Has(name.Text) {
-			d.Errorf(name.Pos, "the process %q is a stand-in already", name.Text)
+			d.Errorf(name.Pos, "the process name %q is already used by a fake", name.Text)
 		}
 	})
 }
 
-// hasVariant demands that a type of controller has a variant. Those of a source tree are sets
-// of its patches.
-func (d *document) hasVariant(kind string, variant syntax.Name) {
+// checkVariant reports an error if a controller type lacks the variant. The variants of a source
+// tree are sets of patches and are not checked here.
+func (d *document) checkVariant(kind string, variant syntax.Name) {
 	if known := d.Catalog.Controllers[kind]; len(known) > 0 {
 		d.IsOneOf(variant, "variant", known)
 	}
 }
 
-// oneType demands at least one controller, and one type whose variant each run chooses.
-func (d *document) oneType(n *yaml.Node, all []Controller) {
+// checkTypes requires at least one controller, and that all controllers without a pinned variant
+// have the same type.
+func (d *document) checkTypes(n *yaml.Node, all []Controller) {
 	if len(all) == 0 {
 		d.Controllers.Broken = true
 		if n.Kind == yaml.SequenceNode {
-			d.Errorf(d.Pos(n), "a scenario has at least one controller, found none")
+			d.Errorf(d.Pos(n), "controllers: expected at least one, found none")
 		}
 		return
 	}
-	first := varying(all)
+	first := firstUnpinned(all)
 	if first == nil {
-		d.Errorf(all[0].Pos, "every controller names its variant: leave it out of the one whose variants the scenario is about")
+		d.Errorf(all[0].Pos, "every controller is pinned to a variant: remove variant from the controller under test")
 		return
 	}
 	d.Variants = slices.Clone(d.Catalog.Controllers[first.Type])
 	for _, c := range all {
 		if c.Variant == "" && c.Type != first.Type && c.Type != "" && first.Type != "" {
-			d.Errorf(c.Pos, "a scenario has the variants of one type of controller: %s is of type %s, but %s of type %s: say which variant one of them has", c.Name, c.Type, first.Name, first.Type)
+			d.Errorf(c.Pos, "a scenario tests the variants of one controller type, but %s has type %s and %s has type %s: set variant on one of them", c.Name, c.Type, first.Name, first.Type)
 			d.Variants = nil
 		}
 	}
 }
 
-// TypeTree is the type of the controllers whose code is in a source tree of their own. Its
-// variants are sets of patches, which only that tree's series of patches says.
+// TypeTree is the type of controllers that are built from a source tree. Their variants are sets of
+// that tree's patches.
 const TypeTree = "tree"
 
-// playAlong has controllers of other trees than the first one run all their patches.
-func playAlong(all []Controller) {
-	first := varying(all)
+// pinOtherTrees pins controllers from trees other than the one under test to the variant "all".
+func pinOtherTrees(all []Controller) {
+	first := firstUnpinned(all)
 	for i, c := range all {
 		if c.Type == TypeTree && c.Variant == "" && c.Tree != first.Tree {
 			all[i].Variant = "all"
@@ -170,8 +171,8 @@ func playAlong(all []Controller) {
 	}
 }
 
-// varying is the first controller whose variant each run chooses, or nil.
-func varying(all []Controller) *Controller {
+// firstUnpinned returns the first controller without a pinned variant, or nil.
+func firstUnpinned(all []Controller) *Controller {
 	i := slices.IndexFunc(all, func(c Controller) bool { return c.Variant == "" })
 	if i < 0 {
 		return nil
@@ -179,14 +180,14 @@ func varying(all []Controller) *Controller {
 	return &all[i]
 }
 
-// Type is that of the controllers whose variant each run chooses, or "" if there are none.
-func (s *Scenario) Type() string { return s.varies().Type }
+// Type returns the type of the controllers without a pinned variant, or "" if there are none.
+func (s *Scenario) Type() string { return s.underTest().Type }
 
-// Tree is the name of the source tree that those come from, if they name one.
-func (s *Scenario) Tree() string { return s.varies().Tree }
+// Tree returns the name of the source tree of the controllers without a pinned variant, or "".
+func (s *Scenario) Tree() string { return s.underTest().Tree }
 
-func (s *Scenario) varies() Controller {
-	if c := varying(s.Controllers); c != nil {
+func (s *Scenario) underTest() Controller {
+	if c := firstUnpinned(s.Controllers); c != nil {
 		return *c
 	}
 	return Controller{}

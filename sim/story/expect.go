@@ -8,8 +8,8 @@ import (
 )
 
 func (d *document) expect(to *[]check.Check) syntax.Field {
-	return syntax.List(d.Reader, "expect", "what must hold", to, d.check).Explained(
-		`Each check has a name and demands one thing.`,
+	return syntax.List(d.Reader, "expect", "the checks that must pass", to, d.check).Explained(
+		`Each check has a name and one assertion.`,
 		`expect:
   - name: pod-runs
     eventually: pod("default/web").status.phase == "Running"
@@ -18,13 +18,13 @@ func (d *document) expect(to *[]check.Check) syntax.Field {
     never: pods().size() > 2`)
 }
 
-// check has the fields that all checks have, and those of every word for one.
+// check returns the mapping of one check: the common fields plus those of every check keyword.
 func (d *document) check(c *check.Check) syntax.Mapping {
 	choice := check.Words.Choice(d.Reader)
 	fields := syntax.Fields{
-		d.Name("name", "what reports and verdicts call it", &c.Name, func(name syntax.Name) { d.declareCheck(name, c) }).Needed(),
-		d.OnlyFor("the check is made for these only", &c.Variants),
-		d.Bool("skipInSearch", "the check is about the order that is written down: a search for others leaves it out", &c.Written).Formerly("written"),
+		d.Name("name", "the name used in reports and verdicts", &c.Name, func(name syntax.Name) { d.declareCheck(name, c) }).Needed(),
+		d.OnlyFor("restricts the check to these variants", &c.Variants),
+		d.Bool("skipInSearch", "the check applies only to the schedule as written, so a search skips it", &c.Written).Formerly("written"),
 	}
 	return syntax.Mapping{What: "the check", At: &c.Pos, Fields: append(fields, choice.Fields...), Rules: append(choice.Rules,
 		syntax.Declares(&d.Checks),
@@ -37,10 +37,11 @@ func (d *document) check(c *check.Check) syntax.Mapping {
 	)}
 }
 
-// declareCheck takes in the name of a check; its variants may be read only later.
+// declareCheck registers the name of a check. It stores a pointer because the check's variants may
+// not have been read yet.
 func (d *document) declareCheck(name syntax.Name, c *check.Check) {
 	if slices.Contains(slices.Concat(check.Owed.Names(), check.Told.Names()), name.Text) {
-		d.Errorf(name.Pos, "every run makes the check %q by itself: choose another name", name.Text)
+		d.Errorf(name.Pos, "%q is the name of a built-in check: choose another name", name.Text)
 		return
 	}
 	d.Declare(&d.Checks, name)

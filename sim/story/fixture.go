@@ -10,8 +10,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// fixture loads a fixture, and before it those that it includes. One that was
-// loaded before gives nothing more. Chain are the fixtures that led here.
+// fixture returns the objects of a fixture, preceded by those of the fixtures that it includes. It
+// returns nothing for a fixture that is already loaded. chain lists the fixtures that include this
+// one.
 func (l *loader) fixture(name syntax.Name, chain []string) []Object {
 	if i := slices.Index(chain, name.Text); i >= 0 {
 		cycle := append(slices.Clone(chain[i:]), name.Text)
@@ -40,9 +41,9 @@ func (f *fixture) mapping(r *syntax.Reader) syntax.Mapping {
 	var description string
 	var includes []string
 	return syntax.Mapping{What: "the fixture", Fields: append(r.Header(APIVersion, KindFixture),
-		r.Description("what it is, in a sentence", &description),
-		r.Names("include", "fixtures whose objects come before", "fixture", &includes, func(all []syntax.Name) { f.includes = all }),
-		r.Objects("objects", "objects as in manifests", &f.objects),
+		r.Description("a one-sentence description", &description),
+		r.Names("include", "fixtures to load before this one", "fixture", &includes, func(all []syntax.Name) { f.includes = all }),
+		r.Objects("objects", "Kubernetes objects", &f.objects),
 	)}
 }
 
@@ -63,7 +64,7 @@ func (l *loader) readFixture(name syntax.Name, chain []string) []Object {
 	return append(all, f.objects...)
 }
 
-// fixtureExists checks a fixture's name before anything is opened.
+// fixtureExists validates a fixture's name and reports whether its file exists, without opening it.
 func (l *loader) fixtureExists(name syntax.Name) bool {
 	if path.IsAbs(name.Text) || slices.Contains(strings.Split(name.Text, "/"), "..") {
 		l.Errorf(name.Pos, "fixture %q: expected a name below the folder fixtures of the scenario's tree, like base/two-nodes", name.Text)
@@ -89,23 +90,23 @@ func (l *loader) fixtureExists(name syntax.Name) bool {
 	case fs.ValidPath(file) && !errors.Is(err, fs.ErrNotExist):
 		l.Errorf(name.Pos, "fixture %q: %v", name.Text, syntax.Cause(err))
 	case hasEnding && slices.Contains(all, bare):
-		l.Errorf(name.Pos, "fixture %q: a fixture is named without the ending of its file: expected %q", name.Text, bare)
+		l.Errorf(name.Pos, "fixture %q: omit the file extension: expected %q", name.Text, bare)
 	case slices.Contains(all, name.Text):
-		l.Errorf(name.Pos, "fixture %q: its file is a link to nothing", name.Text)
+		l.Errorf(name.Pos, "fixture %q: its file is a broken symlink", name.Text)
 	default:
 		l.Unknown(name.Pos, "fixture", name.Text, all)
 	}
 	return false
 }
 
-// fixtureNames are all names that could be given.
+// fixtureNames returns the names of all available fixtures.
 func fixtureNames(fsys fs.FS) []string {
 	var all []string
 	_ = fs.WalkDir(fsys, ".", func(name string, entry fs.DirEntry, err error) error {
 		if file, isFixture := strings.CutSuffix(name, ".yaml"); err == nil && !entry.IsDir() && isFixture {
 			all = append(all, file)
 		}
-		return nil // what cannot be listed cannot be suggested
+		return nil // skip unreadable directories: the names only serve as suggestions
 	})
 	return all
 }

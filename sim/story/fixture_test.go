@@ -46,7 +46,7 @@ fixtures/astray.yaml:3:17: unknown fixture "buttom" (did you mean "bottom"?)`},
 		{name: "bad field", given: "[bad]", want: `fixtures/bad.yaml:3:1: unknown field of the fixture "objekts" (did you mean "objects"?); see vmreplay explain objects`},
 		{name: "bad object", given: "[badobj]", want: `fixtures/badobj.yaml:3:34: unknown kind "Nod" (did you mean "Pod"?)`},
 		{name: "no fixture", given: "[scenario]", want: `fixtures/scenario.yaml:3:7: expected kind: Fixture, found the text "Scenario"`},
-		{name: "ending", given: "[bottom.yaml]", want: `story.yaml:1:20: fixture "bottom.yaml": a fixture is named without the ending of its file: expected "bottom"`},
+		{name: "ending", given: "[bottom.yaml]", want: `story.yaml:1:20: fixture "bottom.yaml": omit the file extension: expected "bottom"`},
 		{name: "no clean path", given: "[./bottom]", want: `story.yaml:1:20: unknown fixture "./bottom" (did you mean "bottom"?)`},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -73,7 +73,7 @@ fixtures/astray.yaml:3:17: unknown fixture "buttom" (did you mean "bottom"?)`},
 
 func TestNoFixturesAtAll(t *testing.T) {
 	_, err := load(t, with(base, "given: {fixtures: [a]}"), nil)
-	want := `story.yaml:1:20: unknown fixture "a": there is none here`
+	want := `story.yaml:1:20: unknown fixture "a": none is defined`
 	if err == nil || err.Error() != want {
 		t.Errorf("got %v, want %s", err, want)
 	}

@@ -9,8 +9,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
-// FuzzLoad: whatever a file holds, it is a scenario, or every problem has a
-// position in it; and it is the same when it is read again.
+// FuzzLoad checks that any input gives either a scenario or errors with positions, and the same
+// result when loaded again.
 func FuzzLoad(f *testing.F) {
 	text, err := os.ReadFile("testdata/full/full.yaml")
 	if err != nil {

@@ -11,31 +11,30 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// Given is the world at the start.
+// Given is the initial state of the cluster.
 type Given struct {
-	// CRDs are files and folders with the CustomResourceDefinitions of the kinds that
-	// the scenario has beside those of the catalog.
+	// CRDs lists files and directories with CRDs that the scenario adds to the kinds of the
+	// catalog.
 	CRDs []string
-	// Later are the kinds that the cluster lacks at first.
+	// Later lists the kinds whose CRDs are created during the run.
 	Later []syntax.Later
-	// Fixtures are names of fixture files, "base/two-nodes" for
-	// fixtures/base/two-nodes.yaml.
+	// Fixtures lists fixture names: "base/two-nodes" refers to fixtures/base/two-nodes.yaml.
 	Fixtures []string
-	// Objects are all objects, those of the fixtures first, in order.
+	// Objects holds all initial objects in order, starting with those from fixtures.
 	Objects []Object
-	// StandIns are the parts of the cluster that play along, by name.
+	// StandIns names the fakes, the simulated cluster components, that run.
 	StandIns []string
-	// Settings change what the stand-ins and the gate do by default; the keys
-	// are those of the catalog, the values still text.
+	// Settings overrides defaults of the fakes and the API server. The keys come from the catalog,
+	// and the values are not parsed yet.
 	Settings map[string]string
 	Around
 }
 
-// FrontEnds is the setting that says how many API front-ends there are. One is
-// never behind itself.
+// FrontEnds is the key of the setting for the number of kube-apiserver replicas. Stale reads need
+// at least two.
 const FrontEnds = "kube-apiserver.replicas"
 
-// FrontEnds is how many API front-ends the scenario declares.
+// FrontEnds returns the number of kube-apiserver replicas in the scenario.
 func (g *Given) FrontEnds() int {
 	if n, err := strconv.Atoi(g.Settings[FrontEnds]); err == nil {
 		return n
@@ -46,17 +45,17 @@ func (g *Given) FrontEnds() int {
 func (d *document) given(g *Given) syntax.Field {
 	var fixtures []syntax.Name
 	var own []Object
-	var works *Pos // of "fakes: cluster"
-	f := d.Mapping("given", "what is there at the start", syntax.Mapping{What: "given", Fields: append(syntax.Fields{
-		d.Names("crds", "files and folders with CustomResourceDefinitions, whose kinds the cluster then has; they are relative to the scenario's file. Where neither it, the project nor --crds names any, a source tree gives those in its config/crd, crds, charts/*/crds, deploy and api; [] does without those", "path", new([]string), func([]syntax.Name) {}),
+	var works *Pos // the position of "fakes: cluster", if present
+	f := d.Mapping("given", "the initial state of the cluster", syntax.Mapping{What: "given", Fields: append(syntax.Fields{
+		d.Names("crds", "files and directories with CRDs to install, relative to the scenario file. If the scenario, the project file and --crds name none, the CRDs in a source tree's config/crd, crds, charts/*/crds, deploy and api are installed; [] disables that", "path", new([]string), func([]syntax.Name) {}),
 		d.later(&g.Later),
-		d.Names("fixtures", "files with objects: base/two-nodes is fixtures/base/two-nodes.yaml", "fixture", &g.Fixtures, func(all []syntax.Name) { fixtures = all }),
-		d.Objects("objects", "objects, after those of the fixtures; a status, a UID or a deletionTimestamp is kept", &own),
-		d.standIns(&g.StandIns, &works),
+		d.Names("fixtures", "shared files of objects: base/two-nodes refers to fixtures/base/two-nodes.yaml", "fixture", &g.Fixtures, func(all []syntax.Name) { fixtures = all }),
+		d.Objects("objects", "objects to create after those of the fixtures; their status, UID and deletionTimestamp are preserved", &own),
+		d.fakes(&g.StandIns, &works),
 		d.Settings(&g.Settings),
 	}, d.around(&g.Around)...)})
 	f = f.Explained(
-		`Files of CustomResourceDefinitions may have other objects too, which are left out. Objects are what kubectl apply -f takes; what the API server would refuse is refused at its line. No object is given twice. Fixtures are files in the folder "fixtures" next to the scenario or above it, or else those that come with vmreplay; one may include others, and each is loaded once.`,
+		`Other objects in CRD files are ignored. Objects are written as for kubectl apply -f, and each may appear only once. If the API server would reject one, the error points to its line. Fixtures are looked up in the nearest directory named "fixtures" next to or above the scenario, then among those built into vmreplay. A fixture may include others, and each is loaded once.`,
 		`given:
   fixtures: [base/two-nodes]
   objects:
@@ -74,15 +73,15 @@ func (d *document) given(g *Given) syntax.Field {
 		}
 		g.Objects = append(g.Objects, own...)
 		if works != nil {
-			g.Objects = append(d.furniture(g.Objects, *works), g.Objects...)
+			g.Objects = append(d.defaultObjects(g.Objects, *works), g.Objects...)
 		}
 		d.objectsAreUnique(g.Objects)
 		d.FrontEnds = g.FrontEnds()
 	})
 }
 
-// crds takes in the kinds of the CustomResourceDefinitions that the scenario names. That
-// comes before all else is read, which may be about them.
+// crds adds the kinds from the scenario's CRD files to the catalog. It runs before the rest of the
+// file is read, since any part may refer to those kinds.
 func (d *document) crds() []string {
 	given := d.Field(d.Root, "given")
 	if given == nil {
@@ -90,11 +89,11 @@ func (d *document) crds() []string {
 	}
 	named := d.Field(given, "crds")
 	if named == nil || named.Kind != yaml.SequenceNode {
-		return nil // what is wrong with it is said when it is read
+		return nil // the error is reported when the field is read
 	}
-	paths := []string{} // an empty list says that there are none
+	paths := []string{} // not nil: an empty list disables the default CRDs
 	for _, n := range named.Content {
-		paths = append(paths, d.beside(syntax.Name{Text: n.Value, Pos: d.Pos(n)}))
+		paths = append(paths, d.resolvePath(syntax.Name{Text: n.Value, Pos: d.Pos(n)}))
 	}
 	if err := d.Define(paths); err != nil {
 		if errors.Is(err, fs.ErrNotExist) {
@@ -111,7 +110,7 @@ func (d *document) objectsAreUnique(objects []Object) {
 		name := o.Content["kind"].(string) + " " + o.Key()
 		id := o.Content["apiVersion"].(string) + " " + name
 		if at, taken := first[id]; taken {
-			d.Errorf(o.Pos, "%s is given twice: first at %s", name, at)
+			d.Errorf(o.Pos, "%s is defined twice: first at %s", name, at)
 			continue
 		}
 		first[id] = o.Pos

@@ -30,7 +30,7 @@ func full(t *testing.T) *story.Scenario {
 	return all[0]
 }
 
-// TestGolden pins down what becomes of every field of the language.
+// TestGolden compares the parsed form of a scenario that uses every field with a golden file.
 func TestGolden(t *testing.T) {
 	const file = "testdata/full.golden.json"
 	got, err := json.MarshalIndent(full(t), "", "  ")
@@ -61,7 +61,8 @@ func TestLoadingTwiceGivesTheSame(t *testing.T) {
 	}
 }
 
-// TestAliasesAreCopied: objects are modified by their owner, one after the other.
+// TestAliasesAreCopied checks that objects from one YAML anchor share no maps, since callers modify
+// them.
 func TestAliasesAreCopied(t *testing.T) {
 	s := full(t)
 	applied := s.Timeline[3].Do.(*event.Apply).Object.Content["spec"].(map[string]any)

@@ -7,13 +7,14 @@ import (
 	"path/filepath"
 )
 
-// A folder is a file system whose files errors and reports show below a name.
+// A folder is a file system with a path prefix for display in errors and reports.
 type folder struct {
 	fs.FS
 	shown string
 }
 
-// OnDisk is a folder that is shown as it was typed.
+// OnDisk returns the file system of a directory. Messages show its files below dir, exactly as
+// given.
 func OnDisk(dir string) fs.FS { return folder{os.DirFS(dir), dir} }
 
 func (f folder) Display(name string) string {
@@ -23,25 +24,25 @@ func (f folder) Display(name string) string {
 func (f folder) Stat(name string) (fs.FileInfo, error)      { return fs.Stat(f.FS, name) }
 func (f folder) ReadDir(name string) ([]fs.DirEntry, error) { return fs.ReadDir(f.FS, name) }
 
-// layers are folders of which an earlier one hides the files of a later.
+// layers overlays several directories. A file in an earlier one hides the same file in later ones.
 type layers []folder
 
 func (l layers) Open(name string) (fs.File, error)     { return l.holding(name).Open(name) }
 func (l layers) Stat(name string) (fs.FileInfo, error) { return l.holding(name).Stat(name) }
 func (l layers) Display(name string) string            { return l.holding(name).Display(name) }
 
-// ReadDir lists what any of them has.
+// ReadDir lists the entries of all layers.
 func (l layers) ReadDir(name string) ([]fs.DirEntry, error) {
 	var all []fs.DirEntry
 	for _, f := range l {
-		entries, _ := f.ReadDir(name) // one may lack it
+		entries, _ := f.ReadDir(name) // a layer may not have this directory
 		all = append(all, entries...)
 	}
 	return all, nil
 }
 
-// holding is the first layer that has the file, or that has one it must not
-// give: a later layer never stands in for that.
+// holding returns the first layer that has the file, even if it denies access: an error does not
+// fall through to a later layer.
 func (l layers) holding(name string) folder {
 	for _, f := range l {
 		if _, err := f.Stat(name); !errors.Is(err, fs.ErrNotExist) {
@@ -51,18 +52,18 @@ func (l layers) holding(name string) folder {
 	return l[len(l)-1]
 }
 
-var errOutside = errors.New("the path leads outside the scenario's tree")
+var errOutside = errors.New("the path leads outside the scenario's directory tree")
 
-// confined is the folder "fixtures" of a scenario's tree, which is an absolute path
-// without links. Links may lead to anything in the tree, but not out of it.
+// confined is the fixtures directory of a scenario tree. tree is an absolute path without symlinks.
+// Symlinks may point anywhere inside the tree but not outside it.
 type confined struct{ tree string }
 
 func (c confined) Open(name string) (fs.File, error) {
 	return os.OpenInRoot(c.tree, filepath.Join("fixtures", filepath.FromSlash(name)))
 }
 
-// Stat is there so that a pipe is recognised without being opened, and a link out of
-// the tree as such.
+// Stat lets callers detect a pipe without opening it. It returns errOutside for a symlink that
+// leaves the tree.
 func (c confined) Stat(name string) (fs.FileInfo, error) {
 	root, err := os.OpenRoot(c.tree)
 	if err != nil {
@@ -74,8 +75,8 @@ func (c confined) Stat(name string) (fs.FileInfo, error) {
 	if err == nil || errors.Is(err, fs.ErrPermission) {
 		return info, err
 	}
-	// A root does not say in a way that can be tested that it refused to leave the tree.
-	// It did if the file is there for everybody else.
+	// os.Root has no exported error for a path that escapes it. That is the cause if the file is
+	// accessible without the root.
 	if _, statErr := os.Stat(filepath.Join(c.tree, inside)); statErr == nil {
 		return nil, errOutside
 	}

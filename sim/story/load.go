@@ -14,15 +14,14 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// Load reads the scenario in one file of fsys. Fixtures are read from fixtures:
-// the fixture "base/two-nodes" is its file base/two-nodes.yaml. Names are
-// checked against cat. The error is an Errors
-// with all problems of the file and of the fixtures it names.
+// Load reads the scenario in one file of fsys. It reads fixtures from fixtures, where
+// "base/two-nodes" is the file base/two-nodes.yaml, and checks names against cat. The error is an
+// Errors with all problems in the file and its fixtures.
 //
-// File names in positions are as fsys knows them, unless it is syntax.Named.
+// Positions use the file names of fsys, unless it implements syntax.Named.
 func Load(fsys fs.FS, file string, fixtures fs.FS, cat Catalog) (*Scenario, error) {
 	if _, isNamed := fixtures.(syntax.Named); fixtures != nil && !isNamed {
-		fixtures = folder{fixtures, "fixtures"} // a scenario may have the same path below its own
+		fixtures = folder{fixtures, "fixtures"} // the prefix distinguishes a fixture from a scenario with the same path
 	}
 	l := &loader{Scope: syntax.NewScope(cat), fixtures: fixtures, loaded: map[string]bool{}, checks: map[string]*check.Check{}}
 	var s *Scenario
@@ -42,8 +41,8 @@ func Load(fsys fs.FS, file string, fixtures fs.FS, cat Catalog) (*Scenario, erro
 	return s, nil
 }
 
-// LoadAll reads the scenarios of several files. It returns those that could be
-// read, in the order given, beside an Errors for the others.
+// LoadAll reads several scenarios. It returns those that it could read, in the given order, and an
+// Errors for the others.
 func LoadAll(sources []Source, cat Catalog) ([]*Scenario, error) {
 	var all []*Scenario
 	var errs Errors
@@ -74,46 +73,46 @@ func LoadTree(fsys fs.FS, root string, fixtures fs.FS, cat Catalog) ([]*Scenario
 	return LoadAll(sources, cat)
 }
 
-// A loader gathers what one scenario consists of, over all its files.
+// A loader holds the state of loading one scenario and its fixtures.
 type loader struct {
 	*syntax.Scope
 	fixtures    fs.FS
-	loaded      map[string]bool         // fixtures
+	loaded      map[string]bool         // the fixtures loaded so far
 	checks      map[string]*check.Check // by name
-	redIsBroken bool                    // so that it is not known which variants are red
+	redIsBroken bool                    // verdicts.red is invalid, so the failing variants are unknown
 }
 
-// A document is the file of a scenario.
+// A document reads one scenario file.
 type document struct {
 	*syntax.Reader
 	load *loader
-	name string // of the file, without folder and ending
+	name string // the file name without directory and extension
 }
 
-// longest is how long a run may take in virtual time. A run of a month takes
-// seconds; what needs more is a mistake in the unit.
-const longest = 30 * 24 * time.Hour
+// maxUntil limits the length of a run in virtual time. A month takes seconds to simulate, and
+// anything longer probably has the wrong unit.
+const maxUntil = 30 * 24 * time.Hour
 
-// scenario is the whole file.
+// scenario returns the top-level mapping of the file.
 func (d *document) scenario(s *Scenario) syntax.Mapping {
 	control := Pos{}
-	until := d.Duration("until", "the length of the run, in virtual time; nothing in the file may lie beyond it", &s.Until, 1).Explained(
-		"Without it, the run is a minute longer than all durations of the file together.", "until: 15m")
+	until := d.Duration("until", "the length of the run in virtual time; no instant in the file may be later", &s.Until, 1).Explained(
+		"The default is the sum of all durations in the file plus one minute.", "until: 15m")
 	fields := append(d.Header(APIVersion, KindScenario),
 		d.metadata(&s.Metadata, &control).Needed(),
-		d.Description("the story in a sentence or two", &s.Description).Explained("", "description: A pod is bound before its controller has seen it."),
+		d.Description("what the scenario tests, in a sentence or two", &s.Description).Explained("", "description: A pod is bound before its controller has seen it."),
 		d.given(&s.Given),
 		d.controllers(&s.Controllers),
 		d.timeline(&s.Timeline),
-		d.informerClock(&s.Informers),
+		d.informerDelays(&s.Informers),
 		d.schedule(&s.Schedule),
 		syntax.Optional(&s.Seed, d.seed),
-		d.Duration("grace", "the run is judged as those of a search, with so much time", &s.Grace, 1).Explained(
-			`What must happen eventually has that long after everything was healed (the last event, the last fault), however early it would be due, and the run lasts as much longer. An eventually whose cause never comes holds, and checks of the written order are left out. That a variant does not come to all faults or events is no failure. The files that vmreplay explore writes have it.`,
+		d.Duration("grace", "evaluates the run as a search does, with this grace period", &s.Grace, 1).Explained(
+			`Every deadline is extended to at least this long after the last event or fault, and the run is extended to match. An eventually check whose trigger never happens passes, and checks that apply only to the written schedule are skipped. A variant need not reach every fault or event. vmreplay explore sets grace in the files that it writes.`,
 			"grace: 1m"),
 		until.Then(func(n *yaml.Node) {
-			if d.Until = s.Until; s.Until > longest {
-				d.Errorf(d.Pos(n), "until: a run takes at most %s, found %s", syntax.ShortDuration(longest), n.Value)
+			if d.Until = s.Until; s.Until > maxUntil {
+				d.Errorf(d.Pos(n), "until: expected at most %s, found %s", syntax.ShortDuration(maxUntil), n.Value)
 			}
 		}),
 		d.expect(&s.Expect),
@@ -121,38 +120,38 @@ func (d *document) scenario(s *Scenario) syntax.Mapping {
 	)
 	return syntax.Mapping{What: "the scenario", Fields: fields, Rules: []syntax.Rule{syntax.Also(func(f *syntax.Found) {
 		if _, ok := f.At("until"); !ok {
-			s.Until = min(d.Lasts+time.Minute, longest)
+			s.Until = min(d.Lasts+time.Minute, maxUntil)
 		}
 		if _, ok := f.At("controllers"); !ok {
 			d.Variants = []string{Alone}
 		}
-		d.Later(func() { d.controlIsRight(s, control) })
+		d.Later(func() { d.checkControl(s, control) })
 	})}}
 }
 
-// seed is the seed that a scenario fixes.
+// seed returns the field that fixes the scenario's random seed.
 func (d *document) seed(to *uint64) syntax.Field {
 	seed := int(*to)
-	return d.Int("seed", "decides all that is random, generated names among it; without it, the run's --seed does", &seed, 0).Then(func(*yaml.Node) {
+	return d.Int("seed", "the random seed, which also determines generated names; defaults to --seed", &seed, 0).Then(func(*yaml.Node) {
 		*to = uint64(seed)
 	}).Explained("", "seed: 7")
 }
 
-// metadata tells also where control stands.
+// metadata returns the metadata field. It stores the position of metadata.control in control.
 func (d *document) metadata(md *Metadata, control *Pos) syntax.Field {
-	return d.Mapping("metadata", "what the scenario is called", syntax.Mapping{What: "metadata", At: control, Fields: syntax.Fields{
-		d.Name("name", "the name of the file, without its ending", &md.Name, func(name syntax.Name) {
+	return d.Mapping("metadata", "the name and labels of the scenario", syntax.Mapping{What: "metadata", At: control, Fields: syntax.Fields{
+		d.Name("name", "the file name without its extension", &md.Name, func(name syntax.Name) {
 			if name.Text != "" && name.Text != d.name {
-				d.Errorf(name.Pos, "the scenario's name is its file's name: expected %q, found %q", d.name, name.Text)
+				d.Errorf(name.Pos, "metadata.name must match the file name: expected %q, found %q", d.name, name.Text)
 			}
 		}).Needed(),
-		d.Texts("labels", "free words, to choose scenarios by", "label", &md.Labels),
-		d.Bool("control", "the scenario shows what stays whole: verdicts that expect a variant to fail are refused, and a gate closes if a set of patches does", &md.Control).Then(func(n *yaml.Node) { *control = d.Pos(n) }),
+		d.Texts("labels", "arbitrary labels for selecting scenarios with --label", "label", &md.Labels),
+		d.Bool("control", "marks a control scenario, which every variant must pass: verdicts cannot expect a failure, and vmreplay gate fails if any set of patches does", &md.Control).Then(func(n *yaml.Node) { *control = d.Pos(n) }),
 	}}).Explained("", "metadata:\n  name: pod-bound-late\n  labels: [informer-lag]")
 }
 
-func (d *document) controlIsRight(s *Scenario, at Pos) {
+func (d *document) checkControl(s *Scenario, at Pos) {
 	if s.Metadata.Control && len(s.Verdicts.Red) > 0 {
-		d.Errorf(at, "a control is red for no variant, but the verdicts expect %s red", s.Verdicts.Red[0].Variant)
+		d.Errorf(at, "every variant must pass a control scenario, but the verdicts expect %s to fail", s.Verdicts.Red[0].Variant)
 	}
 }

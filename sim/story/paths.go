@@ -13,36 +13,35 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// A Source is a file with a scenario and where its fixtures are.
+// A Source locates a scenario file and the fixtures available to it.
 type Source struct {
 	FS       fs.FS
-	Name     string // within FS
+	Name     string // the path within FS
 	Fixtures fs.FS
 
 	renames     *syntax.Renames // from the library; nil if it has none
 	deprecation Deprecation     // set if the file was found by a path of an earlier release
 }
 
-// Path is how reports and positions name the file.
+// Path returns the file name as shown in reports and positions.
 func (s Source) Path() string { return syntax.Display(s.FS, s.Name) }
 
-// A Library is the scenarios that are built into a program, and the fixtures for
-// all scenarios. It may be empty.
+// A Library holds the scenarios and fixtures that are built into a program. It may be empty.
 type Library struct {
 	Scenarios, Fixtures embed.FS
 	// Renames, if not nil, applies to all scenarios that Open finds, built in or not.
 	Renames *syntax.Renames
 }
 
-// library is the folder of a library's scenarios in the project.
+// library is the directory under which built-in scenarios are shown.
 const library = "scenarios"
 
-// Open finds the scenarios of a command line: each path is a file or a folder on
-// disk. A scenario's tree is the nearest folder above it that holds a folder
-// "fixtures"; its fixtures are looked for there first, then in the library.
-// Without paths the scenarios are those of the library; a path that is not on disk
-// may also name a part of it, as reports print it: "scenarios/FOLDER/NAME.yaml".
-// The error is an Errors.
+// Open finds the scenarios in the given files and directories, or all built-in scenarios if paths
+// is empty. A path that does not exist on disk may refer to built-in scenarios in the form that
+// reports print: "scenarios/DIR/NAME.yaml".
+//
+// A scenario's tree is the nearest ancestor directory that contains a directory "fixtures".
+// Fixtures are looked up there first, then in the library. The error is an Errors.
 func (l Library) Open(paths []string) ([]Source, error) {
 	if len(paths) == 0 {
 		all, err := l.builtIn(".")
@@ -78,7 +77,7 @@ func (l Library) open(p string) ([]Source, error) {
 	if err == nil && info.IsDir() {
 		dir, name = p, "."
 	}
-	// What is in the library starts with its folder, and ends with a name there.
+	// A built-in path is the library's directory followed by a name within it.
 	within, isNamed := strings.CutPrefix(filepath.ToSlash(filepath.Clean(p))+"/", library+"/")
 	if within = path.Clean(within); isNamed && errors.Is(err, fs.ErrNotExist) {
 		if _, err := fs.Stat(l.Scenarios, within); err == nil {
@@ -97,8 +96,8 @@ func (l Library) builtIn(name string) ([]Source, error) {
 
 func (l Library) fixtures() folder { return folder{l.Fixtures, "fixtures"} }
 
-// fixturesFor are the fixtures that the scenario in a file may name. They are shown
-// relative to the current folder if the file is.
+// fixturesFor returns the fixtures available to the scenario in file. If file is a relative path,
+// messages show the fixtures with relative paths too.
 func (l Library) fixturesFor(file string) fs.FS {
 	for dir := filepath.Dir(file); ; dir = filepath.Join(dir, "..") {
 		own, tree := filepath.Join(dir, "fixtures"), absolute(dir)
@@ -113,8 +112,7 @@ func (l Library) fixturesFor(file string) fs.FS {
 	}
 }
 
-// absolute is the path from the root of the disk. Where the current folder is
-// not known any more, it is the path as it is.
+// absolute returns the absolute form of p, or p itself if the working directory is unknown.
 func absolute(p string) string {
 	if abs, err := filepath.Abs(p); err == nil {
 		return abs
@@ -122,9 +120,9 @@ func absolute(p string) string {
 	return p
 }
 
-// find finds the scenarios of a folder and those below it, sorted by path; or the one
-// file that root is. Folders named "fixtures", and those whose names start with "." or
-// "_", hold none. A folder without scenarios is an error.
+// find returns the scenarios below the directory root, sorted by path, or root itself if it is a
+// file. It skips directories named "fixtures" or starting with "." or "_". It fails if a directory
+// has no scenarios.
 func find(fsys fs.FS, root string, fixtures func(file string) fs.FS) ([]Source, error) {
 	source := func(name string) Source {
 		return Source{FS: fsys, Name: name, Fixtures: fixtures(syntax.Display(fsys, name))}
@@ -148,11 +146,11 @@ func find(fsys fs.FS, root string, fixtures func(file string) fs.FS) ([]Source, 
 		case path.Ext(name) == ".yaml":
 			all = append(all, source(name))
 		case path.Ext(name) == ".yml":
-			report(name, "scenarios are files that end in .yaml: rename it")
+			report(name, "scenario files must end in .yaml: rename it")
 		}
 		return nil
 	}
-	_ = fs.WalkDir(fsys, root, walk) // walk itself reports what goes wrong
+	_ = fs.WalkDir(fsys, root, walk) // walk reports its own errors
 	if len(all) == 0 && len(errs) == 0 {
 		report(root, "there is no scenario in this folder: expected a file that ends in .yaml")
 	}

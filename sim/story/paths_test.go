@@ -16,11 +16,11 @@ import (
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
-// library is the one of the project.
+// library is the project's built-in library.
 var library = story.Library{Scenarios: scenarios.FS, Fixtures: fixtures.FS}
 
-// builtIn is the name of a fixture that comes along and that these tests can load,
-// whatever the packs hold.
+// builtIn returns the name of a built-in fixture that loads with the test catalog, independent of
+// the packs' content.
 func builtIn(t *testing.T) string {
 	t.Helper()
 	var found string
@@ -38,7 +38,7 @@ func builtIn(t *testing.T) string {
 	return found
 }
 
-// disk writes files below a new folder, makes it the current one and returns it.
+// disk writes files into a new directory, changes into it and returns its path.
 func disk(t *testing.T, texts map[string]string) string {
 	t.Helper()
 	dir, err := filepath.EvalSymlinks(testfiles.New(t, texts))
@@ -65,7 +65,7 @@ func loadPaths(t *testing.T, paths ...string) ([]*story.Scenario, error) {
 	return story.LoadAll(sources, catalog())
 }
 
-// using is a scenario that names a fixture in its first line.
+// using returns a scenario that refers to a fixture on its first line.
 func using(name, fixture string) string {
 	return with(base, "given: {fixtures: ["+fixture+"]}\nmetadata: {name: "+name+"}")
 }
@@ -104,8 +104,8 @@ func TestOpen(t *testing.T) {
 	}
 }
 
-// Reports print paths of the pack as they are in the project; they must do
-// without a checkout, too.
+// TestOpenLibrary checks that the paths that reports print for built-in scenarios work without a
+// checkout.
 func TestOpenLibrary(t *testing.T) {
 	t.Chdir(t.TempDir())
 	all, err := fs.Glob(scenarios.FS, "*/*.yaml")
@@ -114,7 +114,7 @@ func TestOpenLibrary(t *testing.T) {
 	}
 	for _, c := range []struct {
 		name, path string
-		want       int // 0: no such file
+		want       int // 0 means that the file does not exist
 	}{
 		{"one scenario", "scenarios/" + all[0], 1},
 		{"written with a dot", "./scenarios/" + all[0], 1},
@@ -157,8 +157,7 @@ func TestEmptyFolder(t *testing.T) {
 	}
 }
 
-// TestFixturesStayInTheTree: a scenario from elsewhere must not get at the files
-// of whoever runs it.
+// TestFixturesStayInTheTree checks that an untrusted scenario cannot read files outside its tree.
 func TestFixturesStayInTheTree(t *testing.T) {
 	disk(t, map[string]string{
 		"outside/secret.yaml":       fixture("objects: []"),
@@ -177,14 +176,14 @@ func TestFixturesStayInTheTree(t *testing.T) {
 	link(t, "nowhere.yaml", "tree/fixtures/dangling.yaml")
 	link(t, "/etc/hostname", "tree/fixtures/absolute.yaml")
 	for _, c := range []struct {
-		name string // of the scenario
+		name string // the scenario's name
 		want string
 	}{
 		{"escape", `tree/escape.yaml:1:20: fixture "escape": a link leads to a file outside the scenario's tree`},
 		{"through-folder", `tree/through-folder.yaml:1:20: fixture "folder/secret": a link leads to a file outside the scenario's tree`},
 		{"through-include", `tree/fixtures/own.yaml:3:11: fixture "escape": a link leads to a file outside the scenario's tree`},
 		{"absolute", `tree/absolute.yaml:1:20: fixture "absolute": a link leads to a file outside the scenario's tree`},
-		{"dangling", `tree/dangling.yaml:1:20: fixture "dangling": its file is a link to nothing`},
+		{"dangling", `tree/dangling.yaml:1:20: fixture "dangling": its file is a broken symlink`},
 		{"link-within", ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -198,8 +197,8 @@ func TestFixturesStayInTheTree(t *testing.T) {
 	}
 }
 
-// TestOwnFixturesComeFirst: a tree's fixture hides that of the embedded pack;
-// what the tree lacks is taken from there.
+// TestOwnFixturesComeFirst checks that a tree's fixture overrides a built-in one, and that the
+// other built-in ones remain available.
 func TestOwnFixturesComeFirst(t *testing.T) {
 	shared := builtIn(t)
 	disk(t, map[string]string{
@@ -236,7 +235,7 @@ func TestOwnFixturesComeFirst(t *testing.T) {
 	}
 }
 
-// TestEmbeddedPack: without paths, the stories that are built in.
+// TestEmbeddedPack checks that Open without paths returns the built-in scenarios.
 func TestEmbeddedPack(t *testing.T) {
 	sources, err := library.Open(nil)
 	if err != nil {
@@ -254,6 +253,6 @@ func TestEmbeddedPack(t *testing.T) {
 		want = append(want, filepath.ToSlash(file[len("../../scenarios/"):]))
 	}
 	if diff := cmp.Diff(want, got); diff != "" || len(got) == 0 {
-		t.Errorf("stories (-want +got):\n%s", diff)
+		t.Errorf("scenarios (-want +got):\n%s", diff)
 	}
 }

@@ -11,48 +11,47 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// Pods are some whose containers do something else than those of all others.
+// Pods overrides the default behaviour of the containers in selected pods.
 type Pods struct {
 	Match string // a label selector
-	Image string // only the containers with it
-	// Ready is how long after their start the containers are ready, Pull how long their image
-	// takes, and Stops how long they go on after SIGTERM. Nil says nothing of it, and less
-	// than 0 is never.
+	Image string // selects only containers with this image
+	// Ready is the time from container start to readiness, Pull the time to pull the image, and
+	// Stops the time from SIGTERM to exit. nil keeps the default, and a negative value means never.
 	Ready, Pull, Stops *time.Duration
 	Fails              *Failure
 	Unhealthy          *Illness
 	Init               *Init
-	StartWithout       []string // patterns for names of Secrets and ConfigMaps
+	StartWithout       []string // name patterns of Secrets and ConfigMaps that the pods do not wait for
 	Pos                Pos
 }
 
-// An Illness is a time in which the probes of containers fail.
+// An Illness is a period during which a container's probes fail.
 type Illness struct {
-	After time.Duration // since their start
-	For   time.Duration // 0 means until they end
-	Times int           // after how many starts; 0 means all
+	After time.Duration // measured from the container's start
+	For   time.Duration // 0 means until the container exits
+	Times int           // the number of container starts affected; 0 means all
 }
 
-// Init is what init containers do.
+// Init describes the behaviour of init containers.
 type Init struct {
-	Takes time.Duration // 0 says nothing of it
+	Takes time.Duration // 0 keeps the default
 	Fails *Failure
 }
 
-// A Failure is how containers end by themselves.
+// A Failure describes how a container exits on its own.
 type Failure struct {
 	ExitCode int
-	After    time.Duration // since their start
-	Times    int           // how often; 0 means always
+	After    time.Duration // measured from the container's start
+	Times    int           // the number of exits; 0 means every time
 }
 
-const podsText = `The kubelet does it, which has to be among the stand-ins. An entry says which containers by match, by image or by both; one entry alone needs no list. Where several say the same thing of a container, the first counts, and what counts for no container makes the run red. Sidecars are meant only by pull, and by entries that name their image.
+const podsText = `This needs the kubelet fake. An entry selects containers by match, image or both; a single entry need not be in a list. If several entries set the same field for a container, the first wins. An entry that affects no container fails the run. Sidecars are affected only by pull and by entries that name their image.
 
-Init containers and the containers of a Job's pod end well after a second, if nothing else is said. Containers that end again and again are started later and later, as real ones are: after 10 s, 20 s and so on up to 5 minutes. So is an image tried again that cannot be pulled. One that was pulled stays on its node for later pods.
+By default, init containers and the containers of a Job's pod succeed after one second. A container that keeps exiting is restarted with backoff: after 10 s, 20 s and so on up to 5 minutes. Failed image pulls are retried in the same way. A pulled image stays on its node for later pods.
 
-A pod waits for the Secrets, ConfigMaps and keys that it mounts or takes variables from, unless they are optional or any entry names them in startWithout. An entry that says only this needs no match, and is for all pods then.
+A pod waits for the Secrets, ConfigMaps and keys that it mounts or reads variables from, unless they are optional or an entry lists them in startWithout. An entry with only startWithout may omit match, and then applies to all pods.
 
-Only probes notice that a container is unhealthy, after periodSeconds times failureThreshold: a readiness probe makes it unready, a liveness or startup probe has it killed.`
+An unhealthy container is detected only by its probes, after periodSeconds times failureThreshold. A readiness probe marks it unready, and a liveness or startup probe kills it.`
 
 const podsExample = `given:
   fakes: cluster
@@ -66,19 +65,19 @@ const podsExample = `given:
 
 func (d *document) pods(to *[]Pods) syntax.Field {
 	var one Pods
-	return syntax.List(d.Reader, "pods", "what the containers of some pods do: by default they are ready at once, and run until they are stopped", to, d.somePods).
-		OrMapping(d.Mapping("pods", "", d.somePods(&one)).Then(func(*yaml.Node) { *to = append(*to, one) })).
+	return syntax.List(d.Reader, "pods", "overrides the behaviour of containers, which by default are ready at once and run until they are stopped", to, d.podsEntry).
+		OrMapping(d.Mapping("pods", "", d.podsEntry(&one)).Then(func(*yaml.Node) { *to = append(*to, one) })).
 		Explained(podsText, podsExample)
 }
 
-func (d *document) somePods(p *Pods) syntax.Mapping {
+func (d *document) podsEntry(p *Pods) syntax.Mapping {
 	does := syntax.Fields{
-		d.afterOrNever("pull", "when their image has reached a node that did not have it", &p.Pull),
+		d.afterOrNever("pull", "when the image pull completes on a node that lacks the image", &p.Pull),
 		d.initContainers(&p.Init),
-		d.afterOrNever("ready", "when their containers are ready", &p.Ready),
-		d.illness(&p.Unhealthy),
+		d.afterOrNever("ready", "when the containers become ready", &p.Ready),
+		d.unhealthy(&p.Unhealthy),
 		d.failure(&p.Fails),
-		d.afterOrNever("stops", "when they end after SIGTERM, unless the grace period is over before", &p.Stops),
+		d.afterOrNever("stops", "when the containers exit after SIGTERM, unless the grace period ends first", &p.Stops),
 	}
 	selects := syntax.Also(func(f *syntax.Found) {
 		has := func(name string) bool {
@@ -91,14 +90,14 @@ func (d *document) somePods(p *Pods) syntax.Mapping {
 		}
 	})
 	return syntax.Mapping{What: "an entry of pods", At: &p.Pos, Rules: []syntax.Rule{selects}, Fields: append(syntax.Fields{
-		d.Selector("match", "which pods; needed unless an image is named", &p.Match),
-		d.Text("image", "only the containers with this image, as the pod spells it", &p.Image),
+		d.Selector("match", "selects the pods; required unless image is set", &p.Match),
+		d.Text("image", "selects containers by image, exactly as written in the pod", &p.Image),
 		d.startWithout(&p.StartWithout),
 	}, does...)}
 }
 
 func (d *document) startWithout(to *[]string) syntax.Field {
-	return d.Names("startWithout", "the Secrets and ConfigMaps that they do not wait for; * stands for any text", "name", to, func(all []syntax.Name) {
+	return d.Names("startWithout", "Secrets and ConfigMaps that the pods do not wait for; * matches any text", "name", to, func(all []syntax.Name) {
 		for _, name := range all {
 			if _, err := path.Match(name.Text, ""); err != nil {
 				d.Errorf(name.Pos, `startWithout: expected a name, or a pattern such as "*-tls", found %q`, name.Text)
@@ -109,31 +108,31 @@ func (d *document) startWithout(to *[]string) syntax.Field {
 
 func (d *document) failure(to **Failure) syntax.Field {
 	fails := &Failure{ExitCode: 1}
-	return d.Mapping("fails", "the containers end by themselves, and are started again as the pod's restartPolicy says", syntax.Mapping{What: "fails", Fields: syntax.Fields{
-		d.Number("exitCode", "what they end with; 1 by default, and 0 is no failure", &fails.ExitCode, 0, 255),
-		d.Duration("after", "how long after their start", &fails.After, 0),
-		d.Int("times", "how often; always by default", &fails.Times, 1),
+	return d.Mapping("fails", "the containers exit, and are restarted according to the pod's restartPolicy", syntax.Mapping{What: "fails", Fields: syntax.Fields{
+		d.Number("exitCode", "the exit code; defaults to 1, and 0 means success", &fails.ExitCode, 0, 255),
+		d.Duration("after", "the time from container start to exit", &fails.After, 0),
+		d.Int("times", "the number of exits; defaults to every start", &fails.Times, 1),
 	}}).Then(func(*yaml.Node) { *to = fails })
 }
 
 func (d *document) initContainers(to **Init) syntax.Field {
 	each := &Init{}
-	return d.Mapping("init", "what each of their init containers does", syntax.Mapping{What: "init", Fields: syntax.Fields{
-		d.Duration("takes", "how long it runs until it ends well; 1s by default", &each.Takes, time.Millisecond),
+	return d.Mapping("init", "the behaviour of each init container", syntax.Mapping{What: "init", Fields: syntax.Fields{
+		d.Duration("takes", "how long it runs before it succeeds; defaults to 1s", &each.Takes, time.Millisecond),
 		d.failure(&each.Fails),
 	}}).Then(func(*yaml.Node) { *to = each })
 }
 
-func (d *document) illness(to **Illness) syntax.Field {
+func (d *document) unhealthy(to **Illness) syntax.Field {
 	ill := &Illness{}
-	return d.Mapping("unhealthy", "the probes of their containers fail", syntax.Mapping{What: "unhealthy", Fields: syntax.Fields{
-		d.Duration("after", "how long after their start", &ill.After, 0),
-		d.Duration("for", "how long; until they end by default", &ill.For, time.Millisecond),
-		d.Int("times", "after how many of their starts; all by default", &ill.Times, 1),
+	return d.Mapping("unhealthy", "the containers' probes fail", syntax.Mapping{What: "unhealthy", Fields: syntax.Fields{
+		d.Duration("after", "the time from container start until the probes fail", &ill.After, 0),
+		d.Duration("for", "how long the probes fail; defaults to until the container exits", &ill.For, time.Millisecond),
+		d.Int("times", "the number of container starts affected; defaults to all", &ill.Times, 1),
 	}}).Then(func(*yaml.Node) { *to = ill })
 }
 
-// afterOrNever is a field that says when something happens to containers.
+// afterOrNever returns a field whose value is "after DURATION" or "never".
 func (d *document) afterOrNever(name, about string, to **time.Duration) syntax.Field {
 	return syntax.Field{
 		Name: name, About: about, Type: "after 5s, or never",

@@ -21,16 +21,16 @@ func TestUnreadableFiles(t *testing.T) {
 		{"comments only", "# nothing\n", "1:1: the file is empty"},
 		{"nothing", "~\n", "1:1: expected a Scenario (a mapping with apiVersion and kind), found nothing"},
 		{"two documents", with(base, "") + "---\na: 1\n", "9:1: a second document starts here: expected one document in a file"},
-		{"no UTF-8", "kind: Scenario\nx: \xff\n", "2:4: the file is no UTF-8 text"},
-		{"UTF-16", "\xff\xfek\x00", "1:1: the file is no UTF-8 text"},
+		{"no UTF-8", "kind: Scenario\nx: \xff\n", "2:4: the file is not valid UTF-8"},
+		{"UTF-16", "\xff\xfek\x00", "1:1: the file is not valid UTF-8"},
 		{"tab as indentation", "a:\n\tb: 1\n", "2:1: bad YAML: this line is indented with a tab: YAML allows only spaces"},
 		{"tab after a value", "a:\n  b: 1\n\tc: 1\n", "3:1: bad YAML: this line is indented with a tab: YAML allows only spaces"},
 		{"document after an empty one", with(base, "") + "---\n---\na: 1\n", "10:1: a second document starts here: expected one document in a file"},
 		{"unknown anchor", "# c: *b\na: [&bc 1, *bc, *b]\n", "2:17: bad YAML: unknown anchor 'b' referenced"},
-		{"alias in its own anchor", "a: &b [*b]\n", "1:8: the alias *b stands inside its own anchor"},
+		{"alias in its own anchor", "a: &b [*b]\n", "1:8: the alias *b is used inside its own anchor"},
 		{"too deep", strings.Repeat("[", 20_000), "1:1: bad YAML: exceeded max depth of 10000"},
-		{"alias bomb", bomb(), "6:45: the alias *a4 brings the file to more than 100000 aliased values"},
-		{"long alias bomb", longBomb(), "1:2305: the alias *a brings the file to more than 100000 aliased values"},
+		{"alias bomb", bomb(), "6:45: the alias *a4 expands the file's aliases to more than 100000 values"},
+		{"long alias bomb", longBomb(), "1:2305: the alias *a expands the file's aliases to more than 100000 values"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			_, err := load(t, c.text, nil)
@@ -55,7 +55,7 @@ func TestTrailingSeparatorAndEmptyDescription(t *testing.T) {
 	}
 }
 
-// bomb stands for ten to the tenth values.
+// bomb expands to 10^10 values.
 func bomb() string {
 	var b strings.Builder
 	b.WriteString("a0: &a0 x\n")
@@ -66,19 +66,19 @@ func bomb() string {
 	return b.String()
 }
 
-// longBomb stands for a thousand times a thousand values.
+// longBomb expands to a million values.
 func longBomb() string {
 	return "[&a [" + strings.Repeat("1,", 1000) + "]" + strings.Repeat(",*a", 1000) + "]"
 }
 
-// A hugeFile fails the test if anybody reads it.
+// A hugeFile fails the test if it is read.
 type hugeFile struct {
 	fs.File
 	t *testing.T
 }
 
 func (h hugeFile) Read([]byte) (int, error) {
-	h.t.Error("the file is read")
+	h.t.Error("the file was read")
 	return 0, errors.New("not for reading")
 }
 
@@ -101,7 +101,7 @@ func TestHugeFileIsNotRead(t *testing.T) {
 	}
 }
 
-// TestFileThatGrows: the size that is told may be wrong.
+// TestFileThatGrows covers a file that is larger than its Stat size.
 func TestFileThatGrows(t *testing.T) {
 	growing := growingFS{files(map[string]string{"story.yaml": strings.Repeat("#", 2<<20)})}
 	_, err := story.Load(growing, "story.yaml", nil, catalog())
@@ -136,7 +136,7 @@ func TestNoFile(t *testing.T) {
 	}
 }
 
-// A closedFS has files that nobody may read.
+// A closedFS denies read access to its files.
 type closedFS struct{ fstest.MapFS }
 
 func (closedFS) Open(name string) (fs.File, error) {
@@ -158,7 +158,7 @@ func TestFileThatMayNotBeRead(t *testing.T) {
 	}
 }
 
-// TestLargestFile: a file of just 1 MiB loads.
+// TestLargestFile checks that a file of exactly 1 MiB loads.
 func TestLargestFile(t *testing.T) {
 	text := with(base, "")
 	text += strings.Repeat("#", 1<<20-len(text))

@@ -8,19 +8,19 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// A Fault changes one decision of the run.
+// A Fault is a fault injected at one decision point of the run.
 type Fault struct {
 	engine.Fault
-	// Variants restricts the fault to these; empty means all. A decision that only
-	// some variants make can be changed in their runs only.
+	// Variants restricts the fault to these variants; empty means all. It is needed for a decision
+	// point that only some variants reach.
 	Variants []string
 	Pos      Pos
 }
 
 func (d *document) schedule(to *[]Fault) syntax.Field {
-	f := syntax.List(d.Reader, "schedule", "what goes wrong in the run, decision by decision", to, d.fault)
+	f := syntax.List(d.Reader, "schedule", "the faults to inject, each at one decision point", to, d.fault)
 	f = f.Explained(
-		`Every request, every delivery and every step of a stand-in is a decision with a name, which vmreplay show --points prints; "#2" is the second of that name. A fault changes one of them. One that applies to nothing makes the run red, and says why.`,
+		`Every request, watch event and step of a fake is a named decision point. vmreplay show --points prints the names; "#2" means the second occurrence. A fault that never takes effect fails the run, and the report says why.`,
 		`schedule:
   - point: "web-controller: deliver Pod default/web ADDED #1"
     delay: 1s
@@ -29,7 +29,7 @@ seed: 7`)
 		at := map[string]Pos{}
 		for _, f := range *to {
 			if first, twice := at[f.Point]; twice && f.Point != "" {
-				d.Errorf(f.Pos, "the point %q has a fault already, on line %d", f.Point, first.Line)
+				d.Errorf(f.Pos, "the point %q already has a fault, on line %d", f.Point, first.Line)
 			}
 			at[f.Point] = f.Pos
 		}
@@ -39,6 +39,6 @@ seed: 7`)
 func (d *document) fault(f *Fault) syntax.Mapping {
 	m := fault.Entry(d.Reader, &f.Fault)
 	m.At = &f.Pos
-	m.Fields = append(m.Fields, d.OnlyFor("only in the runs of these", &f.Variants))
+	m.Fields = append(m.Fields, d.OnlyFor("restricts the fault to these variants", &f.Variants))
 	return m
 }

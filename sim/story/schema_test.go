@@ -56,14 +56,14 @@ func TestSchemaRefuses(t *testing.T) {
 	for _, c := range []struct{ name, text string }{
 		{"unknown field", "metdata: {name: story}"},
 		{"unknown variant", "verdicts: {green: [noone]}"},
-		{"unknown stand-in", "given: {standIns: [kubelt]}"},
+		{"unknown fake", "given: {fakes: [kubelt]}"},
 		{"unknown setting", "given: {settings: {nothing: 5ms}}"},
 		{"unknown kind", "given: {objects: [{apiVersion: v1, kind: Pode, metadata: {name: a}}]}"},
 		{"object without a name", "given: {objects: [{apiVersion: v1, kind: Pod, metadata: {}}]}"},
 		{"number for a duration", "until: 60"},
 		{"event without a time", "timeline: [{crash: ctl}]"},
 		{"event with two actions", "timeline: [{at: 1s, crash: ctl, restart: ctl}]"},
-		{"check of two sorts", "expect: [{name: fine, always: 'true', never: 'false'}]"},
+		{"check with two assertions", "expect: [{name: fine, always: 'true', never: 'false'}]"},
 		{"other kind", "kind: Story"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -74,8 +74,8 @@ func TestSchemaRefuses(t *testing.T) {
 	}
 }
 
-// TestSchemaHasEveryField compares the schema with the scenario in which every
-// field stands once, and the examples of the words.
+// TestSchemaHasEveryField checks that each field of the schema appears in testdata/full/full.yaml
+// or in a keyword's example.
 func TestSchemaHasEveryField(t *testing.T) {
 	text, err := os.ReadFile("testdata/full/full.yaml")
 	if err != nil {
@@ -101,7 +101,7 @@ func everyField(s *spec.Schema, see func(string)) {
 			continue
 		}
 		see(name)
-		if name != "red" { // its fields are variants
+		if name != "red" { // its keys are variant names
 			everyField(&property, see)
 		}
 	}

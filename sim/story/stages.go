@@ -7,18 +7,18 @@ import (
 )
 
 func (d *document) stages(to *[]syntax.Name) syntax.Field {
-	return d.Names("stages", "files and folders in the format of KWOK's Stage: what changes its status by itself after a while", "path", new([]string), func(all []syntax.Name) {
+	return d.Names("stages", "files and directories with KWOK Stage objects, which change the status of objects after a delay", "path", new([]string), func(all []syntax.Name) {
 		for _, name := range all {
-			*to = append(*to, syntax.Name{Text: d.beside(name), Pos: name.Pos})
+			*to = append(*to, syntax.Name{Text: d.resolvePath(name), Pos: name.Pos})
 		}
 	}).Explained(
-		`A stage says which objects it takes, how long later, and what becomes of them: a status, finalizers, an Event, deletion. Folders that you have for KWOK work as they are; what is not supported is refused at its place. Of pods, it takes those that have a node. The process is called stage-controller; it reads a cache of its own, and writes as everybody does. Paths are relative to the scenario's file.`,
+		`A stage selects objects and, after a delay, sets their status or finalizers, records an Event, or deletes them. Existing KWOK directories work unchanged; an unsupported feature is reported with its position. Stages apply only to pods that are bound to a node. They run in the process stage-controller, which has its own cache and writes through the API like any controller. Paths are relative to the scenario file.`,
 		`given:
   stages: [stages/widget-becomes-ready.yaml]`)
 }
 
-// beside is a path as the scenario's file has it, which is relative to its folder.
-func (d *document) beside(name syntax.Name) string {
+// resolvePath resolves a path relative to the directory of the scenario file.
+func (d *document) resolvePath(name syntax.Name) string {
 	p := filepath.FromSlash(name.Text)
 	if !filepath.IsAbs(p) {
 		p = filepath.Join(filepath.Dir(name.Pos.File), p)

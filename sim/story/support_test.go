@@ -16,7 +16,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// catalog is a small world: what scenarios of these tests can name.
+// catalog returns the small catalog that these tests use.
 func catalog() story.Catalog {
 	env, err := expr.NewEnv(kinds)
 	if err != nil {
@@ -56,7 +56,7 @@ func kind(group, version, name string, namespaced bool) story.Kind {
 	return story.Kind{Name: name, Kind: name, Namespaced: namespaced, Func: lower, Names: []string{lower}, Served: []schema.GroupVersion{{Group: group, Version: version}}}
 }
 
-// fixtureFiles are fixtures that every scenario of these tests can name.
+// fixtureFiles returns the fixtures that these tests use.
 func fixtureFiles() fstest.MapFS {
 	const twoNodes = `apiVersion: vmreplay/v1alpha1
 kind: Fixture
@@ -75,7 +75,7 @@ func files(texts map[string]string) fstest.MapFS {
 	return all
 }
 
-// base is the smallest scenario, by its fields.
+// base holds the top-level fields of a minimal scenario.
 var base = []part{
 	{"apiVersion", "apiVersion: vmreplay/v1alpha1\n"},
 	{"kind", "kind: Scenario\n"},
@@ -86,10 +86,10 @@ var base = []part{
 	{"verdicts", "verdicts: {green: [scheduling-retry, target-pod-retry, both, wake], red: {none: [fine]}}\n"},
 }
 
-// A part is a field of a file, with its text.
+// A part is one top-level field of a file, with its text.
 type part struct{ field, text string }
 
-// split cuts a text into the top-level fields that stand in it.
+// split splits YAML text into its top-level fields.
 func split(text string) []part {
 	var parts []part
 	for line := range strings.Lines(text) {
@@ -104,8 +104,8 @@ func split(text string) []part {
 	return parts
 }
 
-// with is the text of a file in which some fields are replaced by others. The
-// replacements come first, so that lines in errors are those of the replacement.
+// with returns a file in which some fields are replaced. The replacement comes first, so that line
+// numbers in errors refer to it.
 func with(fields []part, replacement string) string {
 	replaced := split(replacement)
 	text := replacement
@@ -120,7 +120,7 @@ func with(fields []part, replacement string) string {
 	return text
 }
 
-// load reads the text of story.yaml.
+// load loads text as the file story.yaml.
 func load(t testing.TB, text string, fixtures fs.FS) (*story.Scenario, error) {
 	t.Helper()
 	return story.Load(files(map[string]string{"story.yaml": text}), "story.yaml", fixtures, catalog())

@@ -9,53 +9,53 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// A System is somebody else than the API server who answers requests.
+// A System is a stub for an external service that controllers call.
 type System struct {
-	Host    string // may have a *
+	Host    string // may contain the wildcard *
 	Routes  []Route
 	Records []Records
 	Pos     Pos
 }
 
-// A Route is one answer that is always the same.
+// A Route is a fixed response to matching requests.
 type Route struct {
-	Method, Path string // the path may have a * for a part, a statement or command for any text
+	Method, Path string // * matches one path segment, or any text in a statement or command
 	Status       int
 	Header       map[string]string
-	Answer       any // nil for none, a text as it is, all else as JSON
+	Answer       any // nil for no body; a string is sent as is, anything else as JSON
 	Pos          Pos
 }
 
-// Records are what a system remembers below a path.
+// Records is a REST collection that a System stores below a path.
 type Records struct {
 	Path, Name string
-	Key        string        // the field that a record is found by
-	List       string        // the field of the answer that has all; "" for a plain list
-	Late       time.Duration // until a change is seen
+	Key        string        // the field that identifies a record
+	List       string        // the field that wraps a list response; "" for a bare list
+	Late       time.Duration // the time until a write is visible to reads
 	Pos        Pos
 }
 
-// methods are those of routes.
+// methods lists the keywords that select a route's method or protocol.
 var methods = []string{"get", "post", "put", "patch", "delete", "head", "grpc", "sql", "redis"}
 
-const pathText = "the path, where * stands for one part of it"
+const pathText = "the path; * matches one segment"
 
-// methodTexts explain what has no path of HTTP.
+// methodTexts describes the methods that do not take an HTTP path.
 var methodTexts = map[string]string{
-	"grpc":  "a method of gRPC, such as /shop.Catalog/Find; the answer is its message as JSON, or a list of them for a stream",
-	"sql":   "a statement for a database, where * stands for any text; the answer has a row, or a list of rows",
-	"redis": "a command for Redis, or for who speaks its protocol, where * stands for any text: \"INFO *\"; without an answer it is OK, and with nothing but the status 404 there is no value",
+	"grpc":  "a gRPC method such as /shop.Catalog/Find; answer is the response message as JSON, or a list of messages for a stream",
+	"sql":   "an SQL statement, in which * matches any text; answer is a row or a list of rows",
+	"redis": "a command in the Redis protocol, in which * matches any text: \"INFO *\"; without answer the reply is OK, or nil if status is 404",
 }
 
 func (d *document) systems(to *[]System) syntax.Field {
-	return syntax.List(d.Reader, "systems", "who else answers requests of the controllers: a cloud, a queue, a database, the API of what runs in pods", to, func(s *System) syntax.Mapping {
+	return syntax.List(d.Reader, "systems", "stubs for the external services that controllers call, such as a cloud API, a queue, a database or an application in a pod", to, func(s *System) syntax.Mapping {
 		return syntax.Mapping{What: "the system", At: &s.Pos, Fields: syntax.Fields{
-			d.Name("host", "its name, where * stands for any part: \"*.queues.svc:15672\"; without a port, any is meant", &s.Host, d.isHost).Needed(),
-			syntax.List(d.Reader, "routes", "answers that are always the same", &s.Routes, d.route),
-			syntax.List(d.Reader, "records", "what it remembers below a path: POST and PUT write, PATCH merges, GET reads one or all, DELETE forgets", &s.Records, d.records),
+			d.Name("host", "the host name, in which * matches any text: \"*.queues.svc:15672\"; without a port, every port matches", &s.Host, d.isHost).Needed(),
+			syntax.List(d.Reader, "routes", "fixed responses", &s.Routes, d.route),
+			syntax.List(d.Reader, "records", "REST collections that the stub stores: POST and PUT write, PATCH merges, GET reads one record or all, and DELETE removes", &s.Records, d.records),
 		}}
 	}).Explained(
-		`Requests reach these systems from a program's own main function: by HTTP and HTTPS, by gRPC, by the protocol of Redis, and by database/sql with any driver. HTTP does so from whoever takes Env.Systems as the transport of his client, too. They are decisions like API requests: a search has them late, refused, or lost after they took effect. Routes come before records. A host that is not here may be another program of the run, which answers by HTTP and gRPC at the addresses that its services name; all others refuse, and the report lists them. Records are objects of the kind Record, called NAME/KEY, with the data below "data": conditions read them, the timeline can patch them, and stages make them ready after a while.`,
+		`A program that runs its own main function reaches the stubs over HTTP, HTTPS, gRPC, the Redis protocol, and database/sql with any driver. A binding reaches them over HTTP by using Env.Systems as its client's transport. Like API requests, these calls are decision points: a search can delay them, reject them, or drop their response. Routes take precedence over records. A host that is not listed may belong to another program in the run, which serves HTTP and gRPC at the addresses of its Services. Connections to all other hosts are refused, and the report lists them. Each record is an object of kind Record named NAME/KEY, with its content under "data", so expressions can read it, the timeline can patch it, and stages can update it.`,
 		`given:
   systems:
     - host: cloud.example
@@ -73,7 +73,7 @@ func (d *document) systems(to *[]System) syntax.Field {
 
 func (d *document) isHost(name syntax.Name) {
 	if strings.Contains(name.Text, "/") {
-		d.Errorf(name.Pos, "expected the name of a host, like cloud.example, found %q: paths stand under routes and records", name.Text)
+		d.Errorf(name.Pos, "expected a host name like cloud.example, found %q: paths belong under routes or records", name.Text)
 	}
 }
 
@@ -89,20 +89,20 @@ func (d *document) route(r *Route) syntax.Mapping {
 		}))
 	}
 	fields = append(fields,
-		d.Number("status", "of the answer; without it, 200. Who calls by gRPC gets the code that stands for it, by SQL or as Redis an error from 400 on", &r.Status, 100, 599),
-		d.TextsByName("header", "more of the answer by HTTP: {ETag: \"1\"}", &r.Header),
-		d.Value("answer", "the answer: a text as it is, all else as JSON", &r.Answer))
-	return syntax.Mapping{What: "the route", At: &r.Pos, Fields: fields, Rules: []syntax.Rule{syntax.ExactlyOne("what is asked", methods...)}}
+		d.Number("status", "the HTTP status; defaults to 200. gRPC clients get the equivalent code, and SQL and Redis clients get an error for 400 and above", &r.Status, 100, 599),
+		d.TextsByName("header", "HTTP response headers: {ETag: \"1\"}", &r.Header),
+		d.Value("answer", "the response body; a string is sent as is, anything else as JSON", &r.Answer))
+	return syntax.Mapping{What: "the route", At: &r.Pos, Fields: fields, Rules: []syntax.Rule{syntax.ExactlyOne("which request it matches", methods...)}}
 }
 
 func (d *document) records(r *Records) syntax.Mapping {
 	r.Key = "name"
 	return syntax.Mapping{What: "the records", At: &r.Pos, Fields: syntax.Fields{
-		d.Name("path", "where they are: /v1/instances has /v1/instances/a", &r.Path, d.isPath).Needed(),
-		d.Text("name", "how conditions call them: instances for record(\"instances/a\")", &r.Name).Needed(),
-		d.Text("key", "the field of a record that is its name in paths; who posts one without it gets a name; without this, \"name\"", &r.Key),
-		d.Text("list", "the field of the answer that has all records; without it, the answer is a list", &r.List),
-		d.Duration("readDelay", "how long it takes until a change is seen by who reads", &r.Late, 0).Formerly("late"),
+		d.Name("path", "the path of the collection: /v1/instances contains /v1/instances/a", &r.Path, d.isPath).Needed(),
+		d.Text("name", "the name of the collection in expressions: instances for record(\"instances/a\")", &r.Name).Needed(),
+		d.Text("key", "the field that identifies a record in paths; defaults to \"name\". A POST without it gets a generated value", &r.Key),
+		d.Text("list", "the field that wraps the records in a list response; by default the response is a bare list", &r.List),
+		d.Duration("readDelay", "the time until a write is visible to reads", &r.Late, 0).Formerly("late"),
 	}}
 }
 

@@ -11,19 +11,19 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// An Event is one thing that a user, or the script, does.
-// Exactly one of At, When, Once says when.
+// An Event is one user action in the timeline. Exactly one of At, When and Once determines its
+// time.
 type Event struct {
-	Name  string // for others to refer to; optional
+	Name  string // optional; lets other parts of the scenario refer to the event
 	At    *time.Duration
 	When  *Expr  // the first time that the expression is true
-	Once  string // when the event of that name has happened
+	Once  string // when the named event has happened
 	After time.Duration
 	Do    event.Action
 	Pos   Pos
 }
 
-// Point is the decision of the run in which the event happens.
+// Point returns the decision point at which the event happens.
 func (e *Event) Point() engine.Point {
 	p := e.Do.Point(e.Name)
 	p.Process = engine.User
@@ -31,9 +31,9 @@ func (e *Event) Point() engine.Point {
 }
 
 func (d *document) timeline(to *[]Event) syntax.Field {
-	f := syntax.List(d.Reader, "timeline", "what happens, without latency, whatever the processes do", to, d.event)
-	return f.Then(func(*yaml.Node) { d.Later(func() { d.onceIsAcyclic(*to) }) }).Explained(
-		`An event says when, in one of three ways, and does one thing.`,
+	f := syntax.List(d.Reader, "timeline", "user actions, which take effect without latency and independently of the processes", to, d.event)
+	return f.Then(func(*yaml.Node) { d.Later(func() { d.checkOnceCycles(*to) }) }).Explained(
+		`Each event has one action, and one of at, when and once to set its time.`,
 		`timeline:
   - name: drained
     at: 5s
@@ -49,15 +49,15 @@ func (d *document) timeline(to *[]Event) syntax.Field {
 func (d *document) event(e *Event) syntax.Mapping {
 	choice := event.Words.Choice(d.Reader)
 	times := syntax.Fields{
-		d.Name("name", "for others to refer to", &e.Name, d.eventName),
+		d.Name("name", "lets checks and other events refer to this event", &e.Name, d.eventName),
 		syntax.Optional(&e.At, func(at *time.Duration) syntax.Field {
-			return d.Span("at", "when it happens, since the start of the run", at, 0)
+			return d.Span("at", "the time since the start of the run", at, 0)
 		}),
 		syntax.Optional(&e.When, func(when *Expr) syntax.Field {
-			return d.Expr("when", "it happens when this is true for the first time", when)
+			return d.Expr("when", "the event happens the first time that this expression is true", when)
 		}),
-		d.Event("once", "it happens when that event has happened", &e.Once),
-		d.Span("after", "so much later than when or once say", &e.After, 0),
+		d.Event("once", "the event happens once the named event has happened", &e.Once),
+		d.Span("after", "a delay added to when or once", &e.After, 0),
 	}
 	return syntax.Mapping{What: "the event", At: &e.Pos, Fields: append(times, choice.Fields...), Rules: append(choice.Rules,
 		syntax.ExactlyOne("when it happens", "at", "when", "once"),
@@ -73,13 +73,13 @@ func (d *document) event(e *Event) syntax.Mapping {
 
 func (d *document) eventName(name syntax.Name) {
 	if syntax.LooksLikeDuration(name.Text) {
-		d.Errorf(name.Pos, "the name of an event starts with a letter, or it would be read as a duration: found %q", name.Text)
+		d.Errorf(name.Pos, "an event name must start with a letter, or it would be read as a duration: found %q", name.Text)
 	}
 	d.Declare(&d.Events, name)
 }
 
-// onceIsAcyclic reports each ring of events that wait for each other, once.
-func (d *document) onceIsAcyclic(events []Event) {
+// checkOnceCycles reports each cycle of events that wait for each other, once per cycle.
+func (d *document) checkOnceCycles(events []Event) {
 	waits := map[string]Event{}
 	for _, e := range events {
 		if e.Name != "" && e.Once != "" {

@@ -12,11 +12,10 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// tables are all words of the language but its parts.
+// tables lists all keyword tables. The sections of a scenario are not in a table.
 var tables = []*syntax.Table{event.Words, check.Words, fault.Words, check.Owed, check.Told}
 
-// A Topic is what people can ask about the language: a part of a scenario, or a
-// word that one can say in it.
+// A Topic documents one section of a scenario or one keyword.
 type Topic struct {
 	Name string
 	// Aliases are earlier names of the topic. Files may use them, but listings omit them.
@@ -24,16 +23,16 @@ type Topic struct {
 	Family  string // "check"
 	Text    string
 	Fields  syntax.Fields
-	// Words are what the entries of this part can say, beside the fields.
+	// Words lists the keywords that an entry of this section can use in addition to Fields.
 	Words   []string
-	Example string // as it stands in a scenario
+	Example string // YAML as it appears in a scenario
 }
 
-// Part is the family of the parts of a scenario.
+// Part is the Family of the top-level sections of a scenario.
 const Part = "part of a scenario"
 
-// Topics are all topics: the parts in the order of the file, then the words by
-// family. The catalog completes the names that fields can have.
+// Topics returns the documentation of the language: first the sections in file order, then the
+// keywords by family. cat supplies the allowed values of fields.
 func Topics(cat Catalog) []Topic {
 	d := empty(cat)
 	var all []Topic
@@ -43,7 +42,7 @@ func Topics(cat Catalog) []Topic {
 			continue
 		}
 		for _, inner := range f.Inner() {
-			if inner.Example != "" { // there is more to say of it
+			if inner.Example != "" { // the field has documentation of its own
 				all = append(all, d.part(inner))
 			}
 		}
@@ -83,17 +82,17 @@ func (d *document) word(table *syntax.Table, w syntax.Word) Topic {
 	t.Aliases = t.Fields[0].Aliases()
 	t.Example = table.In + ":\n  - " + strings.ReplaceAll(w.Example, "\n", "\n    ")
 	if demand, ok := part.(check.Demand); ok && demand.Traits().Exact {
-		t.Text += " It is about the order of events that is written down: a search for others leaves it out."
+		t.Text += " It applies only to the schedule as written, so a search skips it."
 	}
 	return t
 }
 
-// sentence is half a sentence as a whole one, with a space behind it.
+// sentence capitalizes a phrase and appends a period and a space.
 func sentence(half string) string { return strings.ToUpper(half[:1]) + half[1:] + ". " }
 
-// JSONSchema is a JSON schema of scenarios and fixtures, for editors: it
-// completes the fields and the names of the catalog. It knows the form of a
-// file and not how its parts refer to each other, so it finds less than Load.
+// JSONSchema returns a JSON schema for scenarios and fixtures, with which editors complete fields
+// and catalog names. The schema does not check references between parts of a file, so it finds
+// fewer errors than Load.
 func JSONSchema(cat Catalog) []byte {
 	d := empty(cat)
 	root := syntax.Schema{
@@ -103,12 +102,12 @@ func JSONSchema(cat Catalog) []byte {
 	}
 	text, err := json.MarshalIndent(root, "", "  ")
 	if err != nil {
-		panic(fmt.Sprintf("a schema of maps, lists and texts became no JSON: %v", err))
+		panic(fmt.Sprintf("encoding the JSON schema: %v", err))
 	}
 	return append(text, '\n')
 }
 
-// empty is a document without a file, to ask for fields.
+// empty returns a document without a file, for listing fields.
 func empty(cat Catalog) *document {
 	return &document{Reader: &syntax.Reader{Scope: syntax.NewScope(cat)}, load: &loader{}}
 }

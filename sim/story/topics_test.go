@@ -7,13 +7,13 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
-// world is what the examples of the language are about. In it no variant fails, so
-// that an example may replace the checks; but its own metadata and verdicts need one
-// that does.
+// world is the scenario that the documentation examples are inserted into. With control, no variant
+// is expected to fail, so an example may replace the checks. The examples of metadata and verdicts
+// need failing instead.
 const (
 	world = `given:
   fixtures: [base/two-nodes]
-  standIns: [scheduler, kubelet]
+  fakes: [scheduler, kubelet]
   settings: {kube-apiserver.replicas: 2}
 controllers: [{name: web-controller, type: toy, replicas: 2, leaderElection: default/web}]
 timeline: [{name: pod-bound, at: 1s, mark: true}]
@@ -28,7 +28,7 @@ verdicts: {green: [scheduling-retry, target-pod-retry, both, wake], red: {none: 
 `
 )
 
-// TestExamples loads the example of every word as a part of a scenario.
+// TestExamples loads the example of every topic as part of a scenario.
 func TestExamples(t *testing.T) {
 	for _, topic := range story.Topics(catalog()) {
 		t.Run(topic.Family+"/"+topic.Name, func(t *testing.T) {
@@ -36,7 +36,7 @@ func TestExamples(t *testing.T) {
 			case !strings.HasSuffix(strings.TrimSpace(topic.Text), "."):
 				t.Errorf("expected sentences, found %q", topic.Text)
 			case topic.Example == "" && len(topic.Fields) == 0:
-				return // a check that every run makes
+				return // a built-in check
 			case !strings.Contains(topic.Example, topic.Name+":"):
 				t.Fatalf("expected an example with %s, found\n%s", topic.Name, topic.Example)
 			}

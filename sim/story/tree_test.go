@@ -9,7 +9,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
-// smallest is the smallest scenario of a name.
+// smallest returns a minimal scenario with the given name.
 func smallest(name string) string { return with(base, "metadata: {name: "+name+"}") }
 
 func TestLoadTree(t *testing.T) {
@@ -42,7 +42,7 @@ func TestLoadTree(t *testing.T) {
 		{name: "no scenario", root: "none", want: "none:1:1: there is no scenario in this folder: expected a file that ends in .yaml"},
 		{name: "only fixtures below", root: "a/fixtures", want: "a/fixtures/y.yaml:2:7: expected kind: Scenario, found the text \"Fixture\""},
 		{name: "missing", root: "c", want: "c:1:1: there is no such file"},
-		{name: "other ending", root: "yml", want: "yml/wrong.yml:1:1: scenarios are files that end in .yaml: rename it"},
+		{name: "other ending", root: "yml", want: "yml/wrong.yml:1:1: scenario files must end in .yaml: rename it"},
 		{name: "good and bad", root: "mixed", names: []string{"good"}, want: `mixed/bad.yaml:1:1: expected a Scenario, found a file without the field "apiVersion": write apiVersion: vmreplay/v1alpha1
 mixed/bad.yaml:1:1: expected a Scenario, found a file without the field "kind": write kind: Scenario
 mixed/worse.yaml:2:8: until: expected a duration like 61s, found the number 5 without a unit`},

@@ -1,13 +1,12 @@
-// Package story is the language of the scenarios: its parts, and the loader that
-// turns a YAML file into them or says where and why it cannot.
+// Package story defines the scenario language and loads scenarios from YAML files. Errors give the
+// position and the reason.
 //
-// How a field is read, described and written is in package syntax. Each event, check
-// and fault is one file of package event, check or fault; it adds itself to the table
-// of its family, from which files are read, editors complete and vmreplay explains.
-// To add one, write its file, with an example, and its test.
+// Package syntax reads, documents and writes individual fields. Each event, check and fault is one
+// file in package event, check or fault. It registers itself in that package's keyword table, which
+// drives the loader, the JSON schema and vmreplay explain. To add a keyword, write such a file with
+// an example, and a test.
 //
-// What a scenario may name (kinds, controllers, stand-ins, settings) the package is
-// told by a Catalog.
+// A Catalog supplies the kinds, controllers, fakes and settings that a scenario can refer to.
 package story
 
 import (
@@ -18,7 +17,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// APIVersion and the kinds of the files.
+// The API version and the kinds of scenario and fixture files.
 const (
 	APIVersion   = "vmreplay/v1alpha1"
 	KindScenario = "Scenario"
@@ -26,42 +25,42 @@ const (
 )
 
 type (
-	// Pos is where something stands in a file.
+	// Pos is a position in a file.
 	Pos = syntax.Pos
-	// Error is one problem of one file.
+	// Error is one problem in a file.
 	Error = syntax.Error
-	// Errors are all problems that were found.
+	// Errors is a list of problems.
 	Errors = syntax.Errors
-	// Catalog is what exists outside the file: names are checked against it.
+	// Catalog lists the names that a scenario can refer to.
 	Catalog = syntax.Catalog
 	// Kind is a kind of object.
 	Kind = expr.Kind
 	// Object is one object, as decoded JSON.
 	Object = syntax.Object
-	// Expr is a condition and where it stands.
+	// Expr is a CEL expression and its position.
 	Expr = syntax.Expr
 	// Instant is a point in virtual time.
 	Instant = syntax.Instant
 )
 
-// Alone is the variant of a scenario without controllers, which is about the cluster alone.
+// Alone is the only variant of a scenario without controllers.
 const Alone = "none"
 
-// A Scenario is one story: what is there, what happens, what must hold.
+// A Scenario describes an initial state, a timeline of events, and the checks that must pass.
 type Scenario struct {
 	Metadata    Metadata
 	Description string
 	Given       Given
 	Controllers []Controller
 	Timeline    []Event
-	Informers   []InformerClock // informerClock
-	// Schedule are faults of single decisions, by name. Names of generated objects
-	// depend on the seed, so a scenario with a schedule may fix it.
+	Informers   []InformerClock // the keyword informerDelays
+	// Schedule lists faults by decision point. Generated object names depend on the seed, so a
+	// scenario with a schedule may also set Seed.
 	Schedule []Fault
 	Seed     *uint64
-	// Grace, if it is not 0, has the run judged as one of a search: what must
-	// happen eventually has that long after the last event and the last
-	// fault, and checks that are about the written schedule are left out.
+	// Grace, if not 0, evaluates the run as a search does: deadlines are extended to this long
+	// after the last event or fault, and checks that apply only to the written schedule are
+	// skipped.
 	Grace time.Duration
 	// Until is the length of the run, in virtual time.
 	Until    time.Duration
@@ -74,7 +73,7 @@ type Scenario struct {
 	Pos Pos
 }
 
-// Replicas are the processes that elect a leader, by the key of their Lease.
+// Replicas returns the processes that take part in leader election, by the key of their Lease.
 func (s *Scenario) Replicas() map[string][]string {
 	all := map[string][]string{}
 	for _, c := range s.Controllers {
@@ -85,10 +84,10 @@ func (s *Scenario) Replicas() map[string][]string {
 	return all
 }
 
-// Metadata names a scenario. Name equals the file's name without its ending.
+// Metadata identifies a scenario. Name equals the file name without its extension.
 type Metadata struct {
 	Name   string
 	Labels []string
-	// Control declares that no variant is expected red.
+	// Control declares that every variant is expected to pass.
 	Control bool
 }

@@ -6,7 +6,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// TestValues: objects hold what apimachinery makes of the same JSON.
+// TestValues checks that objects decode to the same values as apimachinery gives for the equivalent
+// JSON.
 func TestValues(t *testing.T) {
 	for _, c := range []struct {
 		name string
@@ -19,7 +20,7 @@ func TestValues(t *testing.T) {
 		{"beyond int64", "9223372036854775808", float64(9223372036854775808)},
 		{"beyond uint64", "18446744073709551616", float64(18446744073709551616)},
 		{"fraction", "0.5", 0.5},
-		{"fraction of nothing", "1.0", 1.0},
+		{"fraction of zero", "1.0", 1.0},
 		{"exponent", "1e3", 1000.0},
 		{"hexadecimal", "0x10", int64(16)},
 		{"boolean", "true", true},

@@ -9,8 +9,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// Verdicts say which variants are expected green, and which red by which
-// checks. Every variant of the controllers is named exactly once.
+// Verdicts lists the variants that are expected to pass (Green) and to fail (Red). Each variant of
+// the controllers appears exactly once.
 type Verdicts struct {
 	Green []string
 	Red   []Red
@@ -27,13 +27,13 @@ type Red struct {
 func (d *document) verdicts(v *Verdicts) syntax.Field {
 	var named []syntax.Name
 	name := func(more []syntax.Name) { named = append(named, more...) }
-	green := d.Names("green", "the variants that pass", "variant", &v.Green, name)
+	green := d.Names("green", "the variants that are expected to pass", "variant", &v.Green, name)
 	green.Schema = func() syntax.Schema { return syntax.ListOf(syntax.Words(d.Catalog.Variants())) }
-	f := d.Mapping("verdicts", "what is expected of each variant; without it, all pass", syntax.Mapping{
+	f := d.Mapping("verdicts", "the expected result for each variant; by default, all must pass", syntax.Mapping{
 		What: "verdicts", At: &v.Pos, Fields: syntax.Fields{green, d.red(&v.Red, name)},
 	})
 	f = f.Explained(
-		`Each variant of the controllers is named once. For code in a source tree, the verdicts need not name all sets of patches: red: {without-X: [check]} is true of every set that lacks X, and a set of which nothing is said is green.`,
+		`List each variant of the controllers exactly once. For a source tree you need not list every set of patches: red: {without-X: [check]} applies to every set that lacks patch X, and any other set is expected to pass.`,
 		`verdicts:
   green: [scheduling-retry, target-pod-retry, both, wake]
   red:
@@ -45,7 +45,7 @@ func (d *document) verdicts(v *Verdicts) syntax.Field {
 
 func (d *document) red(to *[]Red, name func([]syntax.Name)) syntax.Field {
 	return syntax.Field{
-		Name: "red", About: "the variants that fail, each with exactly the checks that fail", Type: "a mapping of variants to lists of checks",
+		Name: "red", About: "the variants that are expected to fail, each with the exact list of failing checks", Type: "a mapping of variants to lists of checks",
 		Schema: func() syntax.Schema {
 			return syntax.MapOf(d.Catalog.Variants(), syntax.Schema{"type": "array", "minItems": 1, "items": syntax.Schema{"type": "string", "minLength": 1}})
 		},
@@ -54,23 +54,22 @@ func (d *document) red(to *[]Red, name func([]syntax.Name)) syntax.Field {
 			d.load.redIsBroken = !ok
 			for _, p := range pairs {
 				variant := d.NameOf(p)
-				*to = append(*to, d.redBy(variant, d.ReadTexts(p.Value, "check")))
+				*to = append(*to, d.expectedFailure(variant, d.ReadTexts(p.Value, "check")))
 				name([]syntax.Name{variant})
 			}
 		},
 	}
 }
 
-func (d *document) redBy(variant syntax.Name, checks []syntax.Name) Red {
+func (d *document) expectedFailure(variant syntax.Name, checks []syntax.Name) Red {
 	if len(checks) == 0 {
-		d.Errorf(variant.Pos, "variant %q is red by no check: name at least one", variant.Text)
+		d.Errorf(variant.Pos, "variant %q is red but lists no failing check: name at least one", variant.Text)
 	}
 	d.Later(func() { d.checksApply(checks, variant.Text) })
 	return Red{Variant: variant.Text, Checks: syntax.Texts(checks), Pos: variant.Pos}
 }
 
-// checksApply demands that the checks by which a variant is red exist and are
-// made for it.
+// checksApply verifies that the checks that a variant is expected to fail exist and apply to it.
 func (d *document) checksApply(checks []syntax.Name, variant string) {
 	for _, name := range checks {
 		of, declared := d.load.checks[name.Text]
@@ -79,12 +78,12 @@ func (d *document) checksApply(checks []syntax.Name, variant string) {
 		case !declared:
 			d.Unknown(name.Pos, "check", name.Text, slices.Concat(d.Checks.All(), check.Owed.Names()))
 		case !of.MadeFor(variant):
-			d.Errorf(name.Pos, "the check %q is not made for variant %q, so it cannot be red by it: its variants are %s", name.Text, variant, syntax.Either(of.Variants))
+			d.Errorf(name.Pos, "the check %q does not apply to variant %q, so it cannot fail there: it is restricted to %s", name.Text, variant, syntax.Either(of.Variants))
 		}
 	}
 }
 
-// variantsAreNamedOnce demands that the verdicts tell every variant's colour.
+// variantsAreNamedOnce verifies that the verdicts list every variant exactly once.
 func (d *document) variantsAreNamedOnce(named []syntax.Name, at Pos) {
 	if d.Variants == nil {
 		return
@@ -96,7 +95,7 @@ func (d *document) variantsAreNamedOnce(named []syntax.Name, at Pos) {
 		earlier, again := first[name.Text]
 		switch {
 		case again:
-			d.Errorf(name.Pos, "variant %q has a verdict already, on line %d", name.Text, earlier.Line)
+			d.Errorf(name.Pos, "variant %q already has a verdict, on line %d", name.Text, earlier.Line)
 		case !d.IsOneOf(name, "variant", d.Variants):
 			misspelt[syntax.NearestWord(name.Text, d.Variants)] = true
 		default:
@@ -108,7 +107,7 @@ func (d *document) variantsAreNamedOnce(named []syntax.Name, at Pos) {
 	}
 	for _, variant := range d.Variants {
 		if _, ok := first[variant]; !ok && !misspelt[variant] {
-			d.Errorf(at, "the verdicts do not name variant %q: is it green or red?", variant)
+			d.Errorf(at, "variant %q has no verdict: list it under green or red", variant)
 		}
 	}
 }

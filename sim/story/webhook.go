@@ -7,11 +7,11 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// A Webhook is what a webhook answers that no program serves: it allows everything,
-// unless one of its other fields says more.
+// A Webhook stubs a webhook that no running program serves. It allows every request unless Deny,
+// Patch or Down is set.
 type Webhook struct {
-	Name  string // of the webhook, or of the CustomResourceDefinition that it converts
-	Deny  string // the message
+	Name  string // the webhook's name, or the CRD's name for a conversion webhook
+	Deny  string // the rejection message
 	Patch string // RFC 6902, in YAML or JSON
 	Down  bool
 	Pos   Pos
@@ -22,17 +22,17 @@ func (d *document) webhooks(to *[]Webhook) syntax.Field {
 		return syntax.Mapping{
 			What: "the webhook", At: &w.Pos,
 			Fields: syntax.Fields{
-				d.Text("name", "the name within its configuration; of a conversion, that of the CustomResourceDefinition", &w.Name).Needed(),
-				d.Text("deny", "it refuses what it is asked about, with this message", &w.Deny),
-				d.Name("patch", "it changes what it is asked about, by a JSON patch", &w.Patch, d.isJSONPatch),
-				d.True("down", "nobody answers: its failurePolicy says what becomes of the request", &w.Down),
+				d.Text("name", "the webhook's name in its configuration, or the CRD's name for a conversion webhook", &w.Name).Needed(),
+				d.Text("deny", "rejects every request with this message", &w.Deny),
+				d.Name("patch", "mutates every object with this JSON patch", &w.Patch, d.isJSONPatch),
+				d.True("down", "the webhook is unreachable, so its failurePolicy applies", &w.Down),
 			},
 			Rules: []syntax.Rule{syntax.AtMostOne("what the webhook answers", "deny", "patch", "down")},
 		}
 	}
-	return syntax.List(d.Reader, "webhooks", "what the cluster's webhooks answer; without more than a name, that all is well", to, item).
-		Then(func(*yaml.Node) { d.answerOnce(*to) }).Explained(
-		`Webhooks of MutatingWebhookConfigurations, ValidatingWebhookConfigurations and CustomResourceDefinitions are asked as by a real server, at everybody's writes, and answer what is said here. One that is not here, and that no program of the run serves, is skipped, whatever its failurePolicy, and the report says so. AdmissionPolicies need nothing of this: they have their say.`,
+	return syntax.List(d.Reader, "webhooks", "stubs for webhooks; an entry with only a name allows every request", to, item).
+		Then(func(*yaml.Node) { d.checkUniqueWebhooks(*to) }).Explained(
+		`The API server calls the webhooks of MutatingWebhookConfigurations, ValidatingWebhookConfigurations and CRDs by the same rules as a real one, for writes from any client. A webhook that has no stub and that no program in the run serves is skipped regardless of its failurePolicy, and the report mentions it. Admission policies are enforced without any stub.`,
 		`given:
   webhooks:
     - name: allows.example.com
@@ -56,11 +56,11 @@ func (d *document) isJSONPatch(text syntax.Name) {
 	}
 }
 
-func (d *document) answerOnce(all []Webhook) {
+func (d *document) checkUniqueWebhooks(all []Webhook) {
 	first := map[string]Pos{}
 	for _, w := range all {
 		if at, taken := first[w.Name]; taken {
-			d.Errorf(w.Pos, "webhook %q answers twice: first at %s", w.Name, at)
+			d.Errorf(w.Pos, "webhook %q is listed twice: first at %s", w.Name, at)
 			continue
 		}
 		first[w.Name] = w.Pos

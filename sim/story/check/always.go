@@ -8,33 +8,33 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// Always holds if the expression is true at every write of what it reads.
+// Always passes if the expression is true after every write to the objects that it reads.
 type Always struct{ Expr syntax.Expr }
 
 var _ = syntax.Add[Always](Words, syntax.Word{
 	Name:  "always",
-	About: "An expression is true at every write of the run.",
+	About: "The expression must be true after every write of the run.",
 	Example: `name: keeps-two-pods
 always: pods().size() >= 2`,
 })
 
-// Fields are those of the language.
+// Fields implements syntax.Part.
 func (a *Always) Fields(r *syntax.Reader) syntax.Fields {
-	return syntax.Fields{r.Expr("always", "what is true at every write", &a.Expr)}
+	return syntax.Fields{r.Expr("always", "the expression that must always be true", &a.Expr)}
 }
 
-// Traits are what others have to know of it.
+// Traits implements Demand.
 func (a *Always) Traits() Traits { return Traits{Condition: a.Expr} }
 
 func (a *Always) watch(c *compiled) state { return &invariant{compiled: c, wanted: true} }
 
-// An invariant is broken by the first moment at which the condition is not as wanted:
-// true for always, false for never.
+// An invariant tracks an always or never check. It fails the first time that the condition differs
+// from wanted, which is true for always and false for never.
 type invariant struct {
 	*compiled
 	wanted  bool
-	applied bool    // the condition could be evaluated
-	broken  *Result // by the first such moment
+	applied bool    // the condition could be evaluated at least once
+	broken  *Result // the first violation, if any
 }
 
 func (c *invariant) update(m *Monitor, at time.Duration, step *engine.Step) {
@@ -58,14 +58,14 @@ func (c *invariant) finish(m *Monitor, t *engine.Trace) Result {
 	case c.broken != nil:
 		return *c.broken
 	case c.wanted:
-		return c.holds(t.End, "true at every write")
+		return c.holds(t.End, "true after every write")
 	case c.applied:
-		return c.holds(t.End, "true at no write")
+		return c.holds(t.End, "false after every write")
 	}
 	err := m.slots[c.expr].err
 	hint := ""
 	if isAbsent(err) {
-		hint = "if the object need not exist, say so: OBJECT != null && ..."
+		hint = "if the object may be absent, add a guard: OBJECT != null && ..."
 	}
-	return c.failsVacuous(t.End, fmt.Sprintf("it could not be evaluated once; at the end of the run %v", err), hint)
+	return c.failsVacuous(t.End, fmt.Sprintf("the expression could never be evaluated; at the end of the run %v", err), hint)
 }

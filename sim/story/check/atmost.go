@@ -10,12 +10,12 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// AtMost allows at most so many objects at a time.
+// AtMost limits the number of objects that exist at the same time.
 type AtMost struct{ Bounds []Bound }
 
-// A Bound is how many objects of a kind there may be at a time: under any one owner of a
-// kind, or made by a process. Their names do not matter. Of what a schedule makes there may
-// be Count at From, and Count more Every so long: never more than it was time for.
+// A Bound limits how many objects of a kind exist at once, regardless of their names: either per
+// owner of kind Under, or among those that the process By created. For objects that are created
+// periodically, the limit is Count at time From and grows by Count after each interval Every.
 type Bound struct {
 	Count int             `json:"count"`
 	Kind  string          `json:"kind"`
@@ -25,7 +25,7 @@ type Bound struct {
 	From  metav1.Duration `json:"from,omitzero"`
 }
 
-// at is how many there may be at a moment of the run.
+// at returns the limit at the given time.
 func (b *Bound) at(now time.Duration) int {
 	if b.Every.Duration == 0 || now < b.From.Duration {
 		return b.Count
@@ -35,8 +35,9 @@ func (b *Bound) at(now time.Duration) int {
 
 var _ = syntax.Add[AtMost](Words, syntax.Word{
 	Name: "atMost",
-	About: "There are never more objects than are needed: of a kind under any one owner of another kind, or of a kind made by a process. " +
-		"What is being deleted does not count, and names do not matter. What a schedule makes has an every: then there may be so many more each time.",
+	About: "Limits how many objects of a kind exist at once, either per owner of another kind or among those that a process created. " +
+		"Terminating objects do not count, and names are ignored. For objects that are created periodically, set every: the limit then" +
+		" grows by count in each period.",
 	Example: `name: no-more-than-needed
 atMost:
   - {count: 3, kind: Pod, under: Node}
@@ -44,50 +45,50 @@ atMost:
   - {count: 1, kind: Pod, under: Widget, every: 1m, from: 59s}`,
 })
 
-// Fields are those of the language.
+// Fields implements syntax.Part.
 func (a *AtMost) Fields(r *syntax.Reader) syntax.Fields {
-	return syntax.Fields{syntax.List(r, "atMost", "how many objects there may be at a time", &a.Bounds, func(b *Bound) syntax.Mapping {
+	return syntax.Fields{syntax.List(r, "atMost", "the limits", &a.Bounds, func(b *Bound) syntax.Mapping {
 		return syntax.Mapping{What: "the bound", Fields: syntax.Fields{
-			r.Int("count", "how many there may be", &b.Count, 0).Needed(),
-			r.Kind("kind", "of which kind", &b.Kind).Needed(),
-			r.Kind("under", "under each owner of this kind", &b.Under),
-			r.Process("by", "made by this process", &b.By),
-			r.Duration("every", "after each such time there may be so many more", &b.Every.Duration, 1),
-			r.Duration("from", "since when that time is counted; from the start if it is not said", &b.From.Duration, 0),
-		}, Rules: []syntax.Rule{syntax.ExactlyOne("whose they are", "under", "by")}}
+			r.Int("count", "the maximum number of objects", &b.Count, 0).Needed(),
+			r.Kind("kind", "the kind to count", &b.Kind).Needed(),
+			r.Kind("under", "count per owner of this kind", &b.Under),
+			r.Process("by", "count the objects that this process created", &b.By),
+			r.Duration("every", "the period after which the limit grows by count", &b.Every.Duration, 1),
+			r.Duration("from", "when the first period begins; defaults to the start of the run", &b.From.Duration, 0),
+		}, Rules: []syntax.Rule{syntax.ExactlyOne("which objects to count", "under", "by")}}
 	})}
 }
 
-// Traits are what others have to know of it.
+// Traits implements Demand.
 func (a *AtMost) Traits() Traits { return Traits{} }
 
-func (a *AtMost) watch(c *compiled) state { return atEnd{c, a.judge} }
+func (a *AtMost) watch(c *compiled) state { return atEnd{c, a.evaluate} }
 
-func (a *AtMost) judge(c *compiled, _ *Monitor, t *engine.Trace) Result {
+func (a *AtMost) evaluate(c *compiled, _ *Monitor, t *engine.Trace) Result {
 	allowed := map[Bound]*Bound{}
 	for i := range a.Bounds {
 		b := &a.Bounds[i]
 		allowed[Bound{Kind: b.Kind, Under: b.Under, By: b.By}] = b
 	}
-	there := newCensus(t)
+	there := newObjectCounter(t)
 	for i := range t.Steps {
 		s := &t.Steps[i]
 		for j := range s.Changes {
-			for _, f := range there.take(s.Point.Process, &s.Changes[j]) {
+			for _, f := range there.apply(s.Point.Process, &s.Changes[j]) {
 				bound := allowed[f.bound()]
 				if all := there.members[f]; bound != nil && len(all) > bound.at(s.At) {
-					return c.failsAfter(s.At, s, fmt.Sprintf("%s at %s makes one too many %s: expected at most %d, found %d",
+					return c.failsAfter(s.At, s, fmt.Sprintf("%s at %s creates too many objects of kind %s: expected at most %d, found %d",
 						s.Point, FormatTime(s.At), f, bound.at(s.At), len(all)), fmt.Sprintf("  %v", all))
 				}
 			}
 		}
 	}
-	return c.holds(t.End, "there were never more than that")
+	return c.holds(t.End, "no limit was exceeded")
 }
 
-func (f family) String() string {
+func (f objectGroup) String() string {
 	if f.by != "" {
-		return fmt.Sprintf("%s of %s", f.kind, f.by)
+		return fmt.Sprintf("%s by %s", f.kind, f.by)
 	}
-	return fmt.Sprintf("%s under %s", f.kind, f.owner)
+	return fmt.Sprintf("%s owned by %s", f.kind, f.owner)
 }

@@ -12,28 +12,28 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// Backoff demands exact times between the attempts of one key: the delay from
-// the end of an attempt to the start of the next.
+// Backoff requires exact delays between the attempts to reconcile one key, measured from the end of
+// one attempt to the start of the next.
 type Backoff struct {
 	Limiter
-	// Attempts is how many attempts there must be; 0 means at least two.
+	// Attempts is the required number of attempts; 0 means at least two.
 	Attempts int
 }
 
-// A Limiter is the per-key back-off of a queue: the delays are First, First*Factor, ...
-// up to Cap. Empty names match everything.
+// A Limiter describes the per-key backoff of a work queue: the delays are First, First*Factor, and
+// so on up to Cap. An empty Process, Queue or Key matches any.
 type Limiter struct {
 	Process, Queue, Key string
 
 	First  time.Duration
 	Factor int
-	Cap    time.Duration // 0 means none
+	Cap    time.Duration // 0 means no limit
 }
 
-// defaultLimiter is client-go's: 5 ms, doubled, up to 1,000 s.
+// defaultLimiter is client-go's default: 5 ms, doubling up to 1,000 s.
 var defaultLimiter = Limiter{First: 5 * time.Millisecond, Factor: 2, Cap: 1000 * time.Second}
 
-// Delay is the delay after the given number of earlier failures.
+// Delay returns the delay after the given number of earlier failures.
 func (l Limiter) Delay(failures int) time.Duration {
 	most := cmp.Or(l.Cap, math.MaxInt64)
 	delay := float64(l.First) * math.Pow(float64(max(1, l.Factor)), float64(failures))
@@ -49,7 +49,7 @@ func (l Limiter) covers(k *Key) bool {
 		(l.Key == "" || l.Key == k.Name)
 }
 
-// Limiters are what the back-off checks of a scenario say of its queues.
+// Limiters returns the limiters that the backoff checks among checks describe.
 func Limiters(checks []Check) []Limiter {
 	var all []Limiter
 	for i := range checks {
@@ -61,8 +61,9 @@ func Limiters(checks []Check) []Limiter {
 }
 
 var _ = syntax.Add[Backoff](Words, syntax.Word{
-	Name:  "backoff",
-	About: "A key is tried again after growing delays: from the end of an attempt to the start of the next they are first, first*factor, and so on up to cap.",
+	Name: "backoff",
+	About: "A work queue key must be retried with exponential backoff. The delays from the end of one attempt to the start of the next " +
+		"are first, first*factor, and so on up to cap.",
 	Example: `name: delays-grow
 backoff:
   process: web-controller
@@ -74,30 +75,30 @@ backoff:
   attempts: 4`,
 })
 
-// Fields are those of the language.
+// Fields implements syntax.Part.
 func (b *Backoff) Fields(r *syntax.Reader) syntax.Fields {
 	longest := func(f *syntax.Found) {
 		if at, _ := f.At("cap"); b.Cap > 0 && b.Cap < b.First {
 			r.Errorf(at, "cap: the longest delay (%s) is shorter than the first (%s)", syntax.ShortDuration(b.Cap), syntax.ShortDuration(b.First))
 		}
 	}
-	return syntax.Fields{r.Mapping("backoff", "the key, and its delays", syntax.Mapping{What: "backoff", Fields: syntax.Fields{
-		r.Process("process", "whose queue it is", &b.Process).Needed(),
+	return syntax.Fields{r.Mapping("backoff", "the key and its expected delays", syntax.Mapping{What: "backoff", Fields: syntax.Fields{
+		r.Process("process", "the process that owns the queue", &b.Process).Needed(),
 		r.Text("queue", "the name of the queue", &b.Queue).Needed(),
-		r.Text("key", "the key in it", &b.Key).Needed(),
+		r.Text("key", "the key in the queue", &b.Key).Needed(),
 		r.Duration("first", "the first delay", &b.First, 1).Needed(),
-		r.Int("factor", "how much longer each delay is than the one before", &b.Factor, 1).Needed(),
+		r.Int("factor", "the multiplier from one delay to the next", &b.Factor, 1).Needed(),
 		r.Duration("cap", "the longest delay", &b.Cap, 1).Needed(),
-		r.Int("attempts", "how many there must be; without it, at least two", &b.Attempts, 0),
+		r.Int("attempts", "the exact number of attempts; by default, at least two", &b.Attempts, 0),
 	}, Rules: []syntax.Rule{syntax.Also(longest)}})}
 }
 
-// Traits are what others have to know of it.
+// Traits implements Demand.
 func (b *Backoff) Traits() Traits { return Traits{Exact: true} }
 
-func (b *Backoff) watch(c *compiled) state { return atEnd{c, b.judge} }
+func (b *Backoff) watch(c *compiled) state { return atEnd{c, b.evaluate} }
 
-func (b *Backoff) judge(c *compiled, m *Monitor, t *engine.Trace) Result {
+func (b *Backoff) evaluate(c *compiled, m *Monitor, t *engine.Trace) Result {
 	var attempts []Attempt
 	for _, k := range Keys(t, t.End, b.Limiter) {
 		if b.covers(k) {
@@ -114,7 +115,7 @@ func (b *Backoff) judge(c *compiled, m *Monitor, t *engine.Trace) Result {
 		}
 	}
 	if n == b.Attempts && n > 0 || n >= 2 && b.Attempts == 0 {
-		return c.holds(attempts[n-1].Start, fmt.Sprintf("%d attempts, each after its exact delay", n))
+		return c.holds(attempts[n-1].Start, fmt.Sprintf("%d attempts, each after the expected delay", n))
 	}
 	demand := "at least 2"
 	if b.Attempts > 0 {
@@ -123,12 +124,11 @@ func (b *Backoff) judge(c *compiled, m *Monitor, t *engine.Trace) Result {
 	return c.fails(t.End, expected, fmt.Sprintf("expected %s attempts, found %d", demand, n), delays(attempts, 0))
 }
 
-// waited is how long the i-th attempt came after the one before.
+// waited returns the time between the end of attempt i-1 and the start of attempt i.
 func waited(attempts []Attempt, i int) time.Duration { return attempts[i].Start - attempts[i-1].End }
 
-// delays prints what was waited before each attempt, with one of them marked as
-// wrong, or none if that is 0. Of very many it shows those around the wrong one, or
-// the last.
+// delays formats the delay before each attempt and marks the one at index wrong, unless that is 0.
+// If there are many, it shows only those around the wrong one, or the last ones.
 func delays(attempts []Attempt, wrong int) string {
 	const before, after = 12, 6
 	from, to := max(1, len(attempts)-2*before), len(attempts)
@@ -144,8 +144,8 @@ func delays(attempts []Attempt, wrong int) string {
 		switch {
 		case i == wrong:
 			text = fmt.Sprintf(">>%s<< (expected %s)", text, FormatTime(attempts[i].Delay))
-		case attempts[i].Delay == 0: // after a success or a restart
-			text = fmt.Sprintf("(forgotten, %s)", text)
+		case attempts[i].Delay == 0: // the backoff was reset by a success or a restart
+			text = fmt.Sprintf("(backoff reset, %s)", text)
 		}
 		all = append(all, text)
 	}

@@ -8,7 +8,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// A queue writes the notes of one key of a work queue, as a controller would.
+// A queue records the trace notes of one work queue key, as a controller would.
 type queue struct {
 	trace *engine.Trace
 	now   time.Duration
@@ -19,7 +19,7 @@ func (q *queue) note(op string) {
 		At: q.now, Process: "c", Source: "widgets", Op: op, Key: "d/m", After: len(q.trace.Steps)})
 }
 
-// attempt works for a millisecond, after a wait.
+// attempt waits, then reconciles for one millisecond.
 func (q *queue) attempt(wait time.Duration, end ...string) {
 	q.now += wait
 	q.note(lockstep.QueueGet)
@@ -46,28 +46,28 @@ func TestBackoff(t *testing.T) {
 			for _, wait := range []time.Duration{0, 5 * ms, 10 * ms, 20 * ms, 40 * ms, 40 * ms} {
 				q.fail(wait)
 			}
-		}, verdict{true, 120 * ms, "6 attempts, each after its exact delay"}},
-		{"just under a microsecond off", 0, func(q *queue) { q.fail(0); q.fail(5*ms + us - 1) }, verdict{true, 6*ms + us - 1, "2 attempts, each after its exact delay"}},
+		}, verdict{true, 120 * ms, "6 attempts, each after the expected delay"}},
+		{"just under a microsecond off", 0, func(q *queue) { q.fail(0); q.fail(5*ms + us - 1) }, verdict{true, 6*ms + us - 1, "2 attempts, each after the expected delay"}},
 		{"a microsecond late", 0, func(q *queue) { q.fail(0); q.fail(5 * ms); q.fail(10*ms + us); q.fail(20 * ms) },
 			verdict{false, 17*ms + us, widgetDelays + "found 4 attempts; the delay before attempt 3 is wrong:\n  5ms, >>10.001ms<< (expected 10ms), 20ms"}},
 		{"a microsecond early", 0, func(q *queue) { q.fail(0); q.fail(5*ms - us) },
 			verdict{false, 6*ms - us, widgetDelays + "found 2 attempts; the delay before attempt 2 is wrong:\n  >>4.999ms<< (expected 5ms)"}},
-		{"anew after a success", 0, func(q *queue) { q.fail(0); q.fail(5 * ms); q.succeed(10 * ms); q.fail(s); q.fail(5 * ms) },
-			verdict{true, s + 24*ms, "5 attempts, each after its exact delay"}},
-		{"not anew after a success", 0, func(q *queue) { q.fail(0); q.succeed(5 * ms); q.fail(s); q.fail(10 * ms) },
-			verdict{false, s + 18*ms, widgetDelays + "found 4 attempts; the delay before attempt 4 is wrong:\n  5ms, (forgotten, 1s), >>10ms<< (expected 5ms)"}},
-		{"anew after a restart", 0, func(q *queue) {
+		{"reset after a success", 0, func(q *queue) { q.fail(0); q.fail(5 * ms); q.succeed(10 * ms); q.fail(s); q.fail(5 * ms) },
+			verdict{true, s + 24*ms, "5 attempts, each after the expected delay"}},
+		{"not reset after a success", 0, func(q *queue) { q.fail(0); q.succeed(5 * ms); q.fail(s); q.fail(10 * ms) },
+			verdict{false, s + 18*ms, widgetDelays + "found 4 attempts; the delay before attempt 4 is wrong:\n  5ms, (backoff reset, 1s), >>10ms<< (expected 5ms)"}},
+		{"reset after a restart", 0, func(q *queue) {
 			q.fail(0)
 			q.fail(5 * ms)
 			q.now += s
 			q.trace.Steps = append(q.trace.Steps, engine.Step{Point: engine.Point{Process: "c", Verb: engine.VerbStart}, At: q.now})
 			q.fail(3 * ms)
 			q.fail(5 * ms)
-		}, verdict{true, s + 16*ms, "4 attempts, each after its exact delay"}},
-		{"as many as demanded", 2, func(q *queue) { q.fail(0); q.fail(5 * ms) }, verdict{true, 6 * ms, "2 attempts, each after its exact delay"}},
+		}, verdict{true, s + 16*ms, "4 attempts, each after the expected delay"}},
+		{"as many as demanded", 2, func(q *queue) { q.fail(0); q.fail(5 * ms) }, verdict{true, 6 * ms, "2 attempts, each after the expected delay"}},
 		{"fewer than demanded", 3, func(q *queue) { q.fail(0); q.fail(5 * ms) }, verdict{false, 10 * s, widgetDelays + "expected 3 attempts, found 2\n  5ms"}},
 		{"more than demanded", 1, func(q *queue) { q.fail(0); q.fail(5 * ms) }, verdict{false, 10 * s, widgetDelays + "expected 1 attempts, found 2\n  5ms"}},
-		{"one is no back-off", 0, func(q *queue) { q.fail(0) }, verdict{false, 10 * s, widgetDelays + "expected at least 2 attempts, found 1"}},
+		{"a single attempt", 0, func(q *queue) { q.fail(0) }, verdict{false, 10 * s, widgetDelays + "expected at least 2 attempts, found 1"}},
 		{"none", 0, func(q *queue) {}, verdict{false, 10 * s, widgetDelays + "expected at least 2 attempts, found 0"}},
 	}
 	for _, tt := range tests {
@@ -118,7 +118,7 @@ func TestLimiterDelay(t *testing.T) {
 	}
 }
 
-// TestBackoffWithJitter: a real clock is not exact, but a wrong delay is wrong.
+// TestBackoffWithJitter checks that small clock errors are tolerated but a wrong delay still fails.
 func TestBackoffWithJitter(t *testing.T) {
 	for _, c := range []struct {
 		name string

@@ -8,74 +8,74 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// A Check is one thing that must hold.
+// A Check is one assertion about a run.
 type Check struct {
 	Name string
-	// Written says that the check is about the schedule that is written down: a
-	// search for others leaves it out.
+	// Written restricts the check to the schedule as written in the scenario; a search skips it. It
+	// is the keyword skipInSearch.
 	Written bool
-	// Variants restricts the check to these; empty means all.
+	// Variants restricts the check to these variants; empty means all.
 	Variants []string
 	Demand   Demand
 	Pos      syntax.Pos
 }
 
-// A Demand is what a check demands. Each word for one is a type in a file of its
-// own, which adds itself to Words: its fields, what it says to people, and how a
-// run is judged by it.
+// A Demand is the assertion of a check. Each implementation has its own file, which registers its
+// keyword in Words and defines its fields, its description and how it is evaluated.
 type Demand interface {
 	syntax.Part
 	Traits() Traits
-	// watch starts to judge one run.
+	// watch returns the state that evaluates the assertion during one run.
 	watch(*compiled) state
 }
 
-// Words are the words for what a check can demand.
+// Words is the table of check keywords.
 var Words = &syntax.Table{Family: "check", In: "expect"}
 
-// Traits are what others have to know of a demand.
+// Traits describe a Demand to the monitor and the search.
 type Traits struct {
-	// Condition is the expression that it is about, if it is about one.
+	// Condition is the expression that the check evaluates, if it has one.
 	Condition syntax.Expr
-	// From is the instant from which it counts. Cause is an expression instead: it
-	// counts from the first moment at which that is true.
+	// From is the instant from which the check applies. If Cause is set instead, the check applies
+	// from the first time that this expression is true.
 	From  syntax.Instant
 	Cause syntax.Expr
-	// Lasts is how long the run must go on from there.
+	// Lasts is how long the run must continue after that.
 	Lasts time.Duration
-	// Exact demands are about exact times or numbers of requests: they make sense
-	// for the order of events that is written down, and a search leaves them out.
+	// Exact is set for checks of exact times or request counts. They only make sense for the
+	// schedule as written, so a search skips them.
 	Exact bool
-	// End demands are about what a run leads to: what a user did not do cannot be seen there.
+	// End is set for checks of a run's end result. They cannot be evaluated if a timeline event did
+	// not happen.
 	End bool
-	// Recurs says that it is about work that comes again and again: at whichever time that goes
-	// wrong, it does so for one cause.
+	// Recurs is set for checks of periodic work. Their failures have the same cause, whichever
+	// period fails.
 	Recurs bool
 }
 
-// Searchable says that the check makes sense for every order of events.
+// Searchable reports whether the check applies to every schedule.
 func (c *Check) Searchable() bool { return !c.Written && !c.Demand.Traits().Exact }
 
-// MadeFor says whether the check is made in the runs of a variant.
+// MadeFor reports whether the check applies to runs of the given variant.
 func (c *Check) MadeFor(variant string) bool {
 	return len(c.Variants) == 0 || slices.Contains(c.Variants, variant)
 }
 
-// A state is what is known of one check so far.
+// A state holds the progress of one check during a run.
 type state interface {
-	// update is called at the start (step is nil) and after steps that may have
-	// changed a condition, or in which an event happened.
+	// update is called at the start of the run, with a nil step, and after each step that may have
+	// changed a condition or that ran a timeline event.
 	update(m *Monitor, at time.Duration, step *engine.Step)
 	finish(m *Monitor, t *engine.Trace) Result
 	check() *Check
 }
 
-// atEnd is for demands that are decided at the end of a run, from its trace.
+// atEnd is the state of a check that is evaluated from the trace when the run has ended.
 type atEnd struct {
 	*compiled
-	judge func(*compiled, *Monitor, *engine.Trace) Result
+	evaluate func(*compiled, *Monitor, *engine.Trace) Result
 }
 
 func (atEnd) update(*Monitor, time.Duration, *engine.Step) {}
 
-func (a atEnd) finish(m *Monitor, t *engine.Trace) Result { return a.judge(a.compiled, m, t) }
+func (a atEnd) finish(m *Monitor, t *engine.Trace) Result { return a.evaluate(a.compiled, m, t) }

@@ -6,8 +6,8 @@ import (
 	"slices"
 )
 
-// Conditions are those of a status, by their types, if that is what a list has. Their order
-// says nothing, and one that is False is as good as none.
+// Conditions indexes a list of status conditions by type. It returns nil if an item is not a
+// condition. Comparisons ignore the order of conditions and treat a missing one as False.
 func Conditions(list any) map[string]map[string]any {
 	all, _ := list.([]any)
 	found := make(map[string]map[string]any, len(all))
@@ -22,12 +22,12 @@ func Conditions(list any) map[string]map[string]any {
 	return found
 }
 
-// unmet says which conditions are not as they were expected.
-func unmet(at string, want, found map[string]map[string]any) (lines []string) {
+// conditionDiffs describes the conditions in found that do not match want.
+func conditionDiffs(at string, want, found map[string]map[string]any) (lines []string) {
 	for _, name := range slices.Sorted(maps.Keys(want)) {
 		switch c := found[name]; {
 		case c != nil:
-			lines = append(lines, lacks(at+"."+name, want[name], c)...)
+			lines = append(lines, fieldDiffs(at+"."+name, want[name], c)...)
 		case want[name]["status"] != "False":
 			lines = append(lines, fmt.Sprintf("%s.%s: expected %v, found none", at, name, want[name]))
 		}

@@ -10,28 +10,29 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// DeletionsEnd demands that what is being deleted is gone some time later.
+// DeletionsEnd requires that every terminating object is removed within a time limit. Its keyword
+// is deletionsComplete.
 type DeletionsEnd struct{ Within time.Duration }
 
 var _ = syntax.Add[DeletionsEnd](Words, syntax.Word{
 	Name:  "deletionsComplete",
-	About: "Every object that is being deleted is gone some time later: nobody forgets its finalizer.",
-	Example: `name: deletions-end
+	About: "Every terminating object must be gone within the given time. This finds finalizers that are never removed.",
+	Example: `name: deletions-complete
 deletionsComplete: 1m`,
 })
 
-// Fields are those of the language.
+// Fields implements syntax.Part.
 func (d *DeletionsEnd) Fields(r *syntax.Reader) syntax.Fields {
-	return syntax.Fields{r.Span("deletionsComplete", "how long it may take", &d.Within, 1).Formerly("deletionsEnd")}
+	return syntax.Fields{r.Span("deletionsComplete", "how long a deletion may take", &d.Within, 1).Formerly("deletionsEnd")}
 }
 
-// Traits are what others have to know of it.
+// Traits implements Demand.
 func (d *DeletionsEnd) Traits() Traits { return Traits{Lasts: d.Within} }
 
-func (d *DeletionsEnd) watch(c *compiled) state { return atEnd{c, d.judge} }
+func (d *DeletionsEnd) watch(c *compiled) state { return atEnd{c, d.evaluate} }
 
-func (d *DeletionsEnd) judge(c *compiled, m *Monitor, t *engine.Trace) Result {
-	since := map[engine.Ref]time.Duration{} // it is being deleted
+func (d *DeletionsEnd) evaluate(c *compiled, m *Monitor, t *engine.Trace) Result {
+	since := map[engine.Ref]time.Duration{} // when each object started terminating
 	last := map[engine.Ref]engine.Revision{}
 	see := func(at time.Duration, all []engine.Change) {
 		for _, c := range all {
@@ -53,14 +54,14 @@ func (d *DeletionsEnd) judge(c *compiled, m *Monitor, t *engine.Trace) Result {
 		}
 	}
 	if len(stuck) == 0 {
-		return c.holds(t.End, "every deletion came to its end")
+		return c.holds(t.End, "every deletion completed")
 	}
 	slices.SortFunc(stuck, func(a, b engine.Ref) int {
 		return cmp.Or(cmp.Compare(since[a], since[b]), cmp.Compare(a.String(), b.String()))
 	})
 	var lines []string
 	for _, ref := range stuck {
-		lines = append(lines, fmt.Sprintf("%s is being deleted since %s, and still there: nobody removes its finalizers %v",
+		lines = append(lines, fmt.Sprintf("%s has been terminating since %s: its finalizers %v are never removed",
 			ref, FormatTime(since[ref]), metadataOf(last[ref])["finalizers"]))
 	}
 	return c.fails(m.deadline(since[stuck[0]]+d.Within), lines...)

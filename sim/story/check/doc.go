@@ -1,12 +1,10 @@
-// Package check holds the oracles: it says whether a run satisfies the checks
-// of its scenario, and where it does not, why.
+// Package check evaluates the checks of a scenario against a run and explains failures.
 //
-// A Spec is the compiled checks of one scenario; a Monitor watches one run by
-// them. Conditions are evaluated after every step that changed an object of a
-// kind that they read, never by polling. What only requests and queues tell
-// (rates, back-offs, quiet) is read from the trace at the end.
+// A Spec holds the compiled checks of a scenario, and a Monitor evaluates them during one run. The
+// monitor does not poll: it evaluates a condition after each step that changed an object that the
+// condition reads. Checks on requests and work queues (rate, backoff, quiet) are evaluated from the
+// trace at the end.
 //
-// The package knows scenarios, expressions and the engine's traces. It knows
-// nothing of the API server or of the parts of the cluster: objects come through
-// World.
+// The package depends on the scenario syntax, expressions and the engine's traces. It does not
+// depend on the API server or the fakes, and reads objects through expr.World.
 package check

@@ -9,41 +9,40 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// Eventually holds if the expression is true at some moment from the cause on,
-// and at the latest Within after it.
+// Eventually passes if the expression is true at some time between its trigger and Within later.
 type Eventually struct {
 	Expr   syntax.Expr
 	Within time.Duration
-	// Of is the cause; without one it is the start of the run. OfWhen is a cause given
-	// as an expression instead: the first moment at which it is true.
+	// Of is the trigger; the default is the start of the run. If OfWhen is set instead, the trigger
+	// is the first time that this expression is true.
 	Of     syntax.Instant
 	OfWhen syntax.Expr
-	// Lasting demands that it is still true at the end of the run, and has been
-	// so since before the deadline.
+	// Lasting also requires that the expression stays true from before the deadline until the end
+	// of the run.
 	Lasting bool
 }
 
 var _ = syntax.Add[Eventually](Words, syntax.Word{
 	Name:  "eventually",
-	About: "An expression is true at some moment, at the latest so long after its cause.",
+	About: "The expression must become true within a time limit after a trigger.",
 	Example: `name: pod-runs
 eventually: pod("default/web").status.phase == "Running"
 within: 20s
 of: pod-bound`,
 })
 
-// Fields are those of the language.
+// Fields implements syntax.Part.
 func (e *Eventually) Fields(r *syntax.Reader) syntax.Fields {
 	return syntax.Fields{
-		r.Expr("eventually", "what must become true", &e.Expr),
-		r.Span("within", "how long it may take from the cause on", &e.Within, 0).Needed(),
-		r.Instant("of", "the cause; without it, the start of the run", &e.Of),
-		r.Expr("ofWhen", "the cause is the first moment at which this is true", &e.OfWhen),
-		r.Bool("lasting", "and it is still true at the end, without a break since before the deadline", &e.Lasting),
+		r.Expr("eventually", "the expression that must become true", &e.Expr),
+		r.Span("within", "the time limit, measured from the trigger", &e.Within, 0).Needed(),
+		r.Instant("of", "the trigger; defaults to the start of the run", &e.Of),
+		r.Expr("ofWhen", "the trigger is the first time that this expression is true", &e.OfWhen),
+		r.Bool("lasting", "the expression must also stay true from before the deadline until the end of the run", &e.Lasting),
 	}
 }
 
-// Rules are those between its fields: the run must reach the deadline.
+// Rules implements syntax.Ruled. The deadline must not be after the end of the run.
 func (e *Eventually) Rules(r *syntax.Reader) []syntax.Rule {
 	inTime := func(f *syntax.Found) {
 		at, _ := f.At("within")
@@ -54,23 +53,22 @@ func (e *Eventually) Rules(r *syntax.Reader) []syntax.Rule {
 			}
 		})
 	}
-	return []syntax.Rule{syntax.AtMostOne("since when", "of", "ofWhen"), syntax.Also(inTime)}
+	return []syntax.Rule{syntax.AtMostOne("the trigger", "of", "ofWhen"), syntax.Also(inTime)}
 }
 
-// Traits are what others have to know of it.
+// Traits implements Demand.
 func (e *Eventually) Traits() Traits {
 	return Traits{Condition: e.Expr, From: e.Of, Cause: e.OfWhen, Lasts: e.Within}
 }
 
 func (e *Eventually) watch(c *compiled) state { return &eventually{compiled: c, demand: e} }
 
-// eventually waits for its cause, then for the first moment at which the
-// condition is true.
+// eventually tracks an Eventually check: it waits for the trigger, then for the condition.
 type eventually struct {
 	*compiled
-	demand *Eventually
-	cause  instant
-	truth  instant // the first moment from the cause on
+	demand  *Eventually
+	trigger instant
+	truth   instant // when the condition was first true after the trigger
 }
 
 func (c *eventually) update(m *Monitor, at time.Duration, step *engine.Step) {
@@ -79,23 +77,22 @@ func (c *eventually) update(m *Monitor, at time.Duration, step *engine.Step) {
 		return
 	}
 	c.truth = instant{}
-	if !c.cause.known {
-		c.cause = c.causeBy(m, at)
-		// Where the cause is older than the step, the state before the step was in
-		// force at the cause. In the event's own step, what counts is the state that it
-		// left.
-		older := step != nil && c.when < 0 && (c.from.Event == "" || step.At != c.cause.at)
-		if c.cause.known && older && condition.before && (!c.demand.Lasting || condition.now) {
-			c.truth = c.cause
+	if !c.trigger.known {
+		c.trigger = c.triggerTime(m, at)
+		// If the trigger came before this step, the previous state was current at the time of the
+		// trigger. If the trigger is this step's own event, only the resulting state counts.
+		older := step != nil && c.when < 0 && (c.from.Event == "" || step.At != c.trigger.at)
+		if c.trigger.known && older && condition.before && (!c.demand.Lasting || condition.now) {
+			c.truth = c.trigger
 		}
 	}
-	if c.cause.known && !c.truth.known && condition.now {
+	if c.trigger.known && !c.truth.known && condition.now {
 		c.truth = instant{true, at}
 	}
 }
 
-// causeBy is when the cause happened, if it has by now.
-func (c *eventually) causeBy(m *Monitor, now time.Duration) instant {
+// triggerTime returns when the trigger happened, if it has happened by now.
+func (c *eventually) triggerTime(m *Monitor, now time.Duration) instant {
 	if c.when >= 0 {
 		return instant{m.slots[c.when].now, now}
 	}
@@ -103,28 +100,28 @@ func (c *eventually) causeBy(m *Monitor, now time.Duration) instant {
 }
 
 func (c *eventually) finish(m *Monitor, t *engine.Trace) Result {
-	if !c.cause.known && c.when < 0 {
-		// The state of the end was in force all the time since the last update.
-		if c.cause = c.causeBy(m, t.End); c.cause.known && m.slots[c.expr].now {
-			c.truth = c.cause
+	if !c.trigger.known && c.when < 0 {
+		// Nothing changed since the last update, so the final state was current at the trigger.
+		if c.trigger = c.triggerTime(m, t.End); c.trigger.known && m.slots[c.expr].now {
+			c.truth = c.trigger
 		}
 	}
-	if !c.cause.known {
-		return c.withoutCause(m, t.End)
+	if !c.trigger.known {
+		return c.withoutTrigger(m, t.End)
 	}
-	deadline := m.deadline(c.cause.at + c.demand.Within)
+	deadline := m.deadline(c.trigger.at + c.demand.Within)
 	if c.truth.known && c.truth.at <= deadline {
-		return c.holds(c.truth.at, fmt.Sprintf("true at %s, %s after %s", FormatTime(c.truth.at), FormatTime(c.truth.at-c.cause.at), c.causeText()))
+		return c.holds(c.truth.at, fmt.Sprintf("true at %s, %s after %s", FormatTime(c.truth.at), FormatTime(c.truth.at-c.trigger.at), c.triggerText()))
 	}
 	if m.grace != nil && t.End < deadline {
-		// In another order than the written one, the cause may come so late that the
-		// run, which lasts until all was healed and its bound is over, says nothing.
+		// Under another schedule, the trigger may come so late that the run ends before the
+		// deadline: it lasts only until the grace period is over. The check is then inconclusive.
 		return c.untested(t.End, fmt.Sprintf("the run ended at %s, before %s", FormatTime(t.End), FormatTime(deadline)))
 	}
 	decided := min(deadline, t.End)
-	head := c.tooLate(m, deadline)
+	head := c.missedDeadline(m, deadline)
 	if c.demand.Lasting {
-		head += "; and it must stay true"
+		head += "; it must also stay true"
 	}
 	if t.End < deadline {
 		head += fmt.Sprintf("; the run ended at %s", FormatTime(t.End))
@@ -136,30 +133,29 @@ func (c *eventually) finish(m *Monitor, t *engine.Trace) Result {
 	return c.fails(decided, slices.Concat([]string{head}, found, explain(t, decided, m.spec.limiters))...)
 }
 
-// tooLate says by when the condition had to be true, and why by then.
-func (c *eventually) tooLate(m *Monitor, deadline time.Duration) string {
-	if deadline > c.cause.at+c.demand.Within {
-		return fmt.Sprintf("not true by %s: %s after all was healed at %s (its cause: %s at %s)", FormatTime(deadline),
-			FormatTime(m.grace.Bound), FormatTime(m.grace.Healed), c.causeText(), FormatTime(c.cause.at))
+// missedDeadline describes the deadline and where it comes from.
+func (c *eventually) missedDeadline(m *Monitor, deadline time.Duration) string {
+	if deadline > c.trigger.at+c.demand.Within {
+		return fmt.Sprintf("not true by %s, which is %s after the last fault or event ended at %s (trigger: %s at %s)", FormatTime(deadline),
+			FormatTime(m.grace.Bound), FormatTime(m.grace.Healed), c.triggerText(), FormatTime(c.trigger.at))
 	}
-	return fmt.Sprintf("not true within %s of %s at %s, so by %s",
-		FormatTime(c.demand.Within), c.causeText(), FormatTime(c.cause.at), FormatTime(deadline))
+	return fmt.Sprintf("not true within %s of %s at %s (deadline %s)",
+		FormatTime(c.demand.Within), c.triggerText(), FormatTime(c.trigger.at), FormatTime(deadline))
 }
 
-// withoutCause is the result of a check whose cause never came. In the order that is
-// written down, such a check proves nothing and so it fails; in another order
-// there may be nothing to demand.
-func (c *eventually) withoutCause(m *Monitor, end time.Duration) Result {
+// withoutTrigger returns the result of a check whose trigger never happened. Under the written
+// schedule that is a failure, because the check proves nothing. Under other schedules it passes.
+func (c *eventually) withoutTrigger(m *Monitor, end time.Duration) Result {
 	switch {
 	case m.grace != nil:
-		return c.untested(end, "its cause never came")
+		return c.untested(end, "the trigger never happened")
 	case c.when < 0:
 		return c.neverBegan(end)
 	}
-	return c.failsVacuous(end, "its cause was never true: "+oneLine(c.demand.OfWhen.Source), m.endLines(c.when)...)
+	return c.failsVacuous(end, "the trigger was never true: "+oneLine(c.demand.OfWhen.Source), m.endLines(c.when)...)
 }
 
-// neverBegan fails a check because the instant that it counts from never came.
+// neverBegan returns the failure of a check whose start instant never came.
 func (c *compiled) neverBegan(end time.Duration) Result {
 	if c.from.Event != "" {
 		return c.failsVacuous(end, fmt.Sprintf("the event %q never happened", c.from.Event))
@@ -167,7 +163,7 @@ func (c *compiled) neverBegan(end time.Duration) Result {
 	return c.failsVacuous(end, fmt.Sprintf("the run ended at %s, before %s", FormatTime(end), FormatTime(c.from.Offset)))
 }
 
-func (c *eventually) causeText() string {
+func (c *eventually) triggerText() string {
 	switch {
 	case c.when >= 0:
 		return oneLine(c.demand.OfWhen.Source)

@@ -37,21 +37,21 @@ func TestEventually(t *testing.T) {
 		{"exactly at the bound", within(5 * ms), func(r *run) { r.start().pod(5*ms, "Running") }, s,
 			verdict{true, 5 * ms, "true at 5ms, 5ms after the start"}},
 		{"a microsecond late", within(5 * ms), func(r *run) { r.start().pod(5*ms+us, "Running") }, s,
-			verdict{false, 5 * ms, "not true within 5ms of the start at 0s, so by 5ms\ntrue at 5.001ms, 1µs too late"}},
+			verdict{false, 5 * ms, "not true within 5ms of the start at 0s (deadline 5ms)\ntrue at 5.001ms, 1µs too late"}},
 		{"never", within(5 * ms), func(r *run) { r.start().pod(2*ms, "Pending") }, s,
-			verdict{false, 5 * ms, "not true within 5ms of the start at 0s, so by 5ms\nat the end of the run:\n  pod(\"d/p\").status.phase = \"Pending\""}},
+			verdict{false, 5 * ms, "not true within 5ms of the start at 0s (deadline 5ms)\nat the end of the run:\n  pod(\"d/p\").status.phase = \"Pending\""}},
 		{"the run is too short", within(2 * s), func(r *run) { r.start() }, s,
-			verdict{false, s, "not true within 2s of the start at 0s, so by 2s; the run ended at 1s\nat the end of the run:\n  pod(\"d/p\") = absent"}},
+			verdict{false, s, "not true within 2s of the start at 0s (deadline 2s); the run ended at 1s\nat the end of the run:\n  pod(\"d/p\") = absent"}},
 
 		{"true after the event's own step", ofEvent, func(r *run) { r.start().event(20*ms, "change", "Running") }, s,
 			verdict{true, 20 * ms, `true at 20ms, 0s after event "change"`}},
 		{"true only until the event's own step", ofEvent, func(r *run) { r.start().pod(ms, "Running").event(20*ms, "change", "Pending") }, s,
-			verdict{false, 30 * ms, "not true within 10ms of event \"change\" at 20ms, so by 30ms\nat the end of the run:\n  pod(\"d/p\").status.phase = \"Pending\""}},
+			verdict{false, 30 * ms, "not true within 10ms of event \"change\" at 20ms (deadline 30ms)\nat the end of the run:\n  pod(\"d/p\").status.phase = \"Pending\""}},
 		{"exactly at the bound of the event", ofEvent, func(r *run) { r.start().event(20*ms, "change", "Pending").pod(30*ms, "Running") }, s,
 			verdict{true, 30 * ms, `true at 30ms, 10ms after event "change"`}},
 		{"the first of two events counts", ofEvent, func(r *run) {
 			r.start().event(20*ms, "change", "Pending").event(40*ms, "change", "Running")
-		}, s, verdict{false, 30 * ms, "not true within 10ms of event \"change\" at 20ms, so by 30ms\ntrue at 40ms, 10ms too late"}},
+		}, s, verdict{false, 30 * ms, "not true within 10ms of event \"change\" at 20ms (deadline 30ms)\ntrue at 40ms, 10ms too late"}},
 		{"an event between steps", ofEvent, func(r *run) {
 			r.start().pod(ms, "Running")
 			r.monitor.Happened("change", 20*ms)
@@ -69,29 +69,29 @@ func TestEventually(t *testing.T) {
 		{"true until the instant comes", ofOffset, func(r *run) { r.start().pod(ms, "Running").pod(100*ms, "Failed") }, s,
 			verdict{true, 100 * ms, "true at 100ms, 0s after the instant 100ms"}},
 		{"true until just before the instant", ofOffset, func(r *run) { r.start().pod(ms, "Running").pod(100*ms-us, "") }, s,
-			verdict{false, 110 * ms, "not true within 10ms of the instant 100ms at 100ms, so by 110ms\nat the end of the run:\n  pod(\"d/p\") = absent"}},
+			verdict{false, 110 * ms, "not true within 10ms of the instant 100ms at 100ms (deadline 110ms)\nat the end of the run:\n  pod(\"d/p\") = absent"}},
 		{"the instant is after the end", ofOffset, func(r *run) { r.start().pod(ms, "Running") }, 50 * ms,
 			verdict{false, 50 * ms, "vacuous: the run ended at 50ms, before 100ms"}},
 
 		{"of a condition", ofWhen, func(r *run) { r.start().node(20*ms, "Ready").pod(30*ms, "Running") }, s,
 			verdict{true, 30 * ms, `true at 30ms, 10ms after node("n").status.phase == "Ready"`}},
 		{"a microsecond too long after a condition", ofWhen, func(r *run) { r.start().node(20*ms, "Ready").node(21*ms, "").pod(30*ms+us, "Running") }, s,
-			verdict{false, 30 * ms, "not true within 10ms of node(\"n\").status.phase == \"Ready\" at 20ms, so by 30ms\ntrue at 30.001ms, 1µs too late"}},
+			verdict{false, 30 * ms, "not true within 10ms of node(\"n\").status.phase == \"Ready\" at 20ms (deadline 30ms)\ntrue at 30.001ms, 1µs too late"}},
 		{"before the condition only", ofWhen, func(r *run) { r.start().pod(ms, "Running").pod(2*ms, "Failed").node(20*ms, "Ready") }, s,
-			verdict{false, 30 * ms, "not true within 10ms of node(\"n\").status.phase == \"Ready\" at 20ms, so by 30ms\nat the end of the run:\n  pod(\"d/p\").status.phase = \"Failed\""}},
-		{"the condition never came", ofWhen, func(r *run) { r.start().pod(ms, "Running").node(ms, "NotReady") }, s,
-			verdict{false, s, "vacuous: its cause was never true: node(\"n\").status.phase == \"Ready\"\nat the end of the run:\n  node(\"n\").status.phase = \"NotReady\""}},
+			verdict{false, 30 * ms, "not true within 10ms of node(\"n\").status.phase == \"Ready\" at 20ms (deadline 30ms)\nat the end of the run:\n  pod(\"d/p\").status.phase = \"Failed\""}},
+		{"the trigger is never true", ofWhen, func(r *run) { r.start().pod(ms, "Running").node(ms, "NotReady") }, s,
+			verdict{false, s, "vacuous: the trigger was never true: node(\"n\").status.phase == \"Ready\"\nat the end of the run:\n  node(\"n\").status.phase = \"NotReady\""}},
 
 		{"lasting, to the end", lasting, func(r *run) { r.start().pod(ms, "Running").node(2*ms, "Ready") }, s,
 			verdict{true, ms, "true at 1ms, 1ms after the start"}},
 		{"lasting, after a break in time", lasting, func(r *run) { r.start().pod(ms, "Running").pod(2*ms, "").pod(3*ms, "Running") }, s,
 			verdict{true, 3 * ms, "true at 3ms, 3ms after the start"}},
 		{"lasting, with a break after the bound", lasting, func(r *run) { r.start().pod(ms, "Running").pod(20*ms, "").pod(21*ms, "Running") }, s,
-			verdict{false, 10 * ms, "not true within 10ms of the start at 0s, so by 10ms; and it must stay true\ntrue at 21ms, 11ms too late"}},
+			verdict{false, 10 * ms, "not true within 10ms of the start at 0s (deadline 10ms); it must also stay true\ntrue at 21ms, 11ms too late"}},
 		{"lasting, but it did not last", lasting, func(r *run) { r.start().pod(ms, "Running").pod(20*ms, "Failed") }, s,
-			verdict{false, 10 * ms, "not true within 10ms of the start at 0s, so by 10ms; and it must stay true\nat the end of the run:\n  pod(\"d/p\").status.phase = \"Failed\""}},
+			verdict{false, 10 * ms, "not true within 10ms of the start at 0s (deadline 10ms); it must also stay true\nat the end of the run:\n  pod(\"d/p\").status.phase = \"Failed\""}},
 		{"lasting, broken by the event's own step", lastingOf, func(r *run) { r.start().pod(ms, "Running").event(20*ms, "change", "Pending") }, s,
-			verdict{false, 30 * ms, "not true within 10ms of event \"change\" at 20ms, so by 30ms; and it must stay true\nat the end of the run:\n  pod(\"d/p\").status.phase = \"Pending\""}},
+			verdict{false, 30 * ms, "not true within 10ms of event \"change\" at 20ms (deadline 30ms); it must also stay true\nat the end of the run:\n  pod(\"d/p\").status.phase = \"Pending\""}},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -105,12 +105,12 @@ func TestEventually(t *testing.T) {
 func TestEventuallyNamesAMistakeInTheExpression(t *testing.T) {
 	r := newRun(t, Check{Name: "c", Demand: &Eventually{Expr: expression(`pod("d/p").status.phase < 3`), Within: s}})
 	r.start().pod(ms, "Running")
-	wantVerdict(t, r.finish(2*s), verdict{false, s, "not true within 1s of the start at 0s, so by 1s\nat the end of the run:\n" +
-		"  pod(\"d/p\").status.phase = \"Running\"\n  pod(\"d/p\").status.phase < 3: the values are not of types that go together"})
+	wantVerdict(t, r.finish(2*s), verdict{false, s, "not true within 1s of the start at 0s (deadline 1s)\nat the end of the run:\n" +
+		"  pod(\"d/p\").status.phase = \"Running\"\n  pod(\"d/p\").status.phase < 3: the operand types are incompatible"})
 }
 
-// With grace, what a check counts from need not come, or not in time: in another
-// order there may be nothing to demand. Such a result says that it is vacuous.
+// TestVacuousWithGrace checks that, with a grace period, a missing or late trigger gives a vacuous
+// pass: another schedule may never exercise the check.
 func TestVacuousWithGrace(t *testing.T) {
 	ofEvent := Eventually{Expr: expression(running), Within: s, Of: syntax.Instant{Event: "change"}}
 	ready := expression(`node("n").status.phase == "Ready"`)

@@ -12,69 +12,69 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// FlappingEnds demands that no object goes back and forth between the same states for
-// ever, and so comes no nearer to where it should be.
+// FlappingEnds requires that no object keeps alternating between the same states. Its keyword is
+// noFlapping.
 type FlappingEnds struct{ Within time.Duration }
 
-// flaps is how often an object may come back to a state that it had before.
-const flaps = 2
+// maxFlaps is how many times an object may return to an earlier state.
+const maxFlaps = 2
 
 var _ = syntax.Add[FlappingEnds](Words, syntax.Word{
 	Name: "noFlapping",
-	About: "Some time after the last event of the timeline, no object goes back and forth: a condition that is removed and set again, two writers that disagree, " +
-		"an object that is deleted and made again. From then on none comes back to an earlier state more than two times; timestamps and versions do not count. " +
-		"Who tries something again after ever longer times may write it down each time.",
-	Example: `name: flapping-ends
+	About: "Starting the given time after the last timeline event, no object may return to an earlier state more than twice. This finds a" +
+		" condition that is removed and set again, two writers that disagree, and an object that is deleted and recreated. Timestamps " +
+		"and versions are ignored. Writes that record retries under exponential backoff are allowed.",
+	Example: `name: no-flapping
 noFlapping: 1m`,
 })
 
-// Fields are those of the language.
+// Fields implements syntax.Part.
 func (f *FlappingEnds) Fields(r *syntax.Reader) syntax.Fields {
-	return syntax.Fields{r.Span("noFlapping", "how long after the last event it may take", &f.Within, 1).Formerly("flappingEnds")}
+	return syntax.Fields{r.Span("noFlapping", "the time allowed for convergence after the last timeline event", &f.Within, 1).Formerly("flappingEnds")}
 }
 
-// Traits are what others have to know of it.
+// Traits implements Demand.
 func (f *FlappingEnds) Traits() Traits { return Traits{Lasts: f.Within} }
 
-func (f *FlappingEnds) watch(c *compiled) state { return c.afterwards(f.Within, f.judge) }
+func (f *FlappingEnds) watch(c *compiled) state { return c.afterSettling(f.Within, f.evaluate) }
 
-func (f *FlappingEnds) judge(a *aftermath) Result {
+func (f *FlappingEnds) evaluate(a *settledPeriod) Result {
 	type past struct {
 		states map[string]bool
 		now    string
-		back   int // how often it came back to one of them
+		back   int // how many times it returned to an earlier state
 	}
 	objects := map[engine.Ref]*past{}
 	for i := range a.steps {
 		s := &a.steps[i]
 		for _, c := range s.Changes {
-			if !counts(c) {
+			if !isSignificant(c) {
 				continue
 			}
 			o := objects[c.Ref]
 			if o == nil {
-				before := essence(c.Before)
+				before := normalizedState(c.Before)
 				o = &past{states: map[string]bool{before: true}, now: before}
 				objects[c.Ref] = o
 			}
-			now := essence(c.After)
+			now := normalizedState(c.After)
 			if now != o.now && o.states[now] {
 				o.back++
 			}
 			o.states[now], o.now = true, now
-			if o.back > flaps && !a.fades(c.Ref) {
-				return a.failsAfter(s.At, s, fmt.Sprintf("%s goes back and forth between the same %d states, here by %s at %s: expected an end by %s",
+			if o.back > maxFlaps && !a.backsOff(c.Ref) {
+				return a.failsAfter(s.At, s, fmt.Sprintf("%s keeps alternating between %d states, for example in %s at %s: expected it to converge by %s",
 					c.Ref, len(o.states), s.Point, FormatTime(s.At), FormatTime(a.from)))
 			}
 		}
 	}
-	return a.holds(a.end, "nothing went back and forth after "+FormatTime(a.from))
+	return a.holds(a.end, "no object flapped after "+FormatTime(a.from))
 }
 
-// fades says that an object rests for ever longer times in between: of three in a row, each is half
-// as long again as the one before.
-func (a *aftermath) fades(of engine.Ref) bool {
-	const long = 10 * time.Second // what is shorter belongs to one attempt
+// backsOff reports whether the writes to an object follow a backoff: among the last three gaps,
+// each is at least 1.5 times the previous one.
+func (a *settledPeriod) backsOff(of engine.Ref) bool {
+	const long = 10 * time.Second // shorter gaps are within one attempt
 	var rests []time.Duration
 	last := time.Duration(0)
 	for i := range a.all {
@@ -92,11 +92,11 @@ func (a *aftermath) fades(of engine.Ref) bool {
 	return 2*rests[1] >= 3*rests[0] && 2*rests[2] >= 3*rests[1]
 }
 
-var moment = regexp.MustCompile(`\d\d\d\d-\d\d-\d\dT\d\d:\d\d:\d\d[^"]*`)
+var timestamp = regexp.MustCompile(`\d\d\d\d-\d\d-\d\dT\d\d:\d\d:\d\d[^"]*`)
 
-// essence is an object as a text, without what every write changes. It is empty for one
-// that is not there.
-func essence(r engine.Revision) string {
+// normalizedState serializes an object without timestamps and the metadata that every write
+// changes. It returns "" for a deleted object.
+func normalizedState(r engine.Revision) string {
 	if r == nil {
 		return ""
 	}
@@ -110,7 +110,7 @@ func essence(r engine.Revision) string {
 	}
 	text, err := json.Marshal(content)
 	if err != nil {
-		panic("an object became no JSON: " + err.Error())
+		panic("encoding an object as JSON: " + err.Error())
 	}
-	return moment.ReplaceAllString(string(text), "")
+	return timestamp.ReplaceAllString(string(text), "")
 }

@@ -8,33 +8,34 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// GrowthEnds demands that the number of objects does not grow for ever.
+// GrowthEnds requires that the number of objects stops growing. Its keyword is noGrowth.
 type GrowthEnds struct{ Within time.Duration }
 
-// growing is how many new objects of a kind are no late-comers any more.
-const growing = 3
+// growthThreshold is the number of additional objects of a kind at which the check fails. Fewer may
+// just be late.
+const growthThreshold = 3
 
 var _ = syntax.Add[GrowthEnds](Words, syntax.Word{
 	Name: "noGrowth",
-	About: "Some time after the last event of the timeline, no process goes on making objects: from then on there are never three more of a kind. " +
-		"Leases and Events do not count.",
-	Example: `name: growth-ends
+	About: "Starting the given time after the last timeline event, no process may increase the number of objects of a kind by three or " +
+		"more. Leases and Events do not count.",
+	Example: `name: no-growth
 noGrowth: 1m`,
 })
 
-// Fields are those of the language.
+// Fields implements syntax.Part.
 func (g *GrowthEnds) Fields(r *syntax.Reader) syntax.Fields {
-	return syntax.Fields{r.Span("noGrowth", "how long after the last event it may take", &g.Within, 1).Formerly("growthEnds")}
+	return syntax.Fields{r.Span("noGrowth", "the time allowed for convergence after the last timeline event", &g.Within, 1).Formerly("growthEnds")}
 }
 
-// Traits are what others have to know of it.
+// Traits implements Demand.
 func (g *GrowthEnds) Traits() Traits { return Traits{Lasts: g.Within} }
 
-func (g *GrowthEnds) watch(c *compiled) state { return c.afterwards(g.Within, g.judge) }
+func (g *GrowthEnds) watch(c *compiled) state { return c.afterSettling(g.Within, g.evaluate) }
 
-func (g *GrowthEnds) judge(a *aftermath) Result {
+func (g *GrowthEnds) evaluate(a *settledPeriod) Result {
 	type sort struct{ process, kind string }
-	made := map[engine.Ref]sort{} // and still there
+	made := map[engine.Ref]sort{} // new objects that still exist
 	more := map[sort]int{}
 	for i := range a.steps {
 		s := &a.steps[i]
@@ -43,21 +44,21 @@ func (g *GrowthEnds) judge(a *aftermath) Result {
 			case c.Type == engine.Deleted && ours:
 				delete(made, c.Ref)
 				more[of]--
-			case c.Type == engine.Added && counts(c):
+			case c.Type == engine.Added && isSignificant(c):
 				of = sort{s.Point.Process, c.Ref.Kind}
 				made[c.Ref] = of
-				if more[of]++; more[of] == growing {
-					return a.failsAfter(s.At, s, fmt.Sprintf("%s makes one %s after the other, the last at %s: expected no more from %s on",
-						of.process, of.kind, FormatTime(a.lastMade(of.process, of.kind)), FormatTime(a.from)))
+				if more[of]++; more[of] == growthThreshold {
+					return a.failsAfter(s.At, s, fmt.Sprintf("%s keeps creating %s objects, the last at %s: expected no growth after %s",
+						of.process, of.kind, FormatTime(a.lastCreation(of.process, of.kind)), FormatTime(a.from)))
 				}
 			}
 		}
 	}
-	return a.holds(a.end, "nothing grew after "+FormatTime(a.from))
+	return a.holds(a.end, "the number of objects stopped growing by "+FormatTime(a.from))
 }
 
-// lastMade is when a process made an object of a kind for the last time.
-func (a *aftermath) lastMade(process, kind string) (at time.Duration) {
+// lastCreation returns when the process last created an object of the kind.
+func (a *settledPeriod) lastCreation(process, kind string) (at time.Duration) {
 	for i := range a.steps {
 		for _, c := range a.steps[i].Changes {
 			if a.steps[i].Point.Process == process && c.Type == engine.Added && c.Ref.Kind == kind {

@@ -18,7 +18,7 @@ const (
 	s  = time.Second
 )
 
-// objects is a World of maps: kind, then key.
+// objects is a World backed by maps, indexed by kind and key.
 type objects map[string]map[string]map[string]any
 
 func (o objects) Object(kind, key string) map[string]any { return o[kind][key] }
@@ -36,7 +36,7 @@ func (o objects) Objects(kind string) []map[string]any {
 	return list
 }
 
-// set puts an object of a phase there; an empty phase removes it.
+// set stores an object with the given phase, or removes it if the phase is empty.
 func (o objects) set(kind, key, phase string) {
 	if o[kind] == nil {
 		o[kind] = map[string]map[string]any{}
@@ -92,7 +92,7 @@ func (r *run) step(at time.Duration, kind, key, phase string) {
 	})
 }
 
-// pod sets the phase of the one pod that most tests are about.
+// pod sets the phase of the pod that most tests use.
 func (r *run) pod(at time.Duration, phase string) *run {
 	r.step(at, "Pod", "d/p", phase)
 	return r
@@ -104,7 +104,7 @@ func (r *run) node(at time.Duration, phase string) *run {
 	return r
 }
 
-// event lets an event of the timeline happen, which sets the pod's phase.
+// event runs a timeline event that sets the pod's phase.
 func (r *run) event(at time.Duration, name, phase string) *run {
 	r.monitor.Happened(name, at)
 	return r.pod(at, phase)
@@ -120,7 +120,7 @@ func (r *run) finish(end time.Duration) []Result {
 	return r.monitor.Finish(&r.trace)
 }
 
-// verdict is what tests compare of a result.
+// A verdict is the part of a Result that tests compare.
 type verdict struct {
 	OK      bool
 	At      time.Duration

@@ -9,8 +9,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// A Key is what the notes of a process tell of one key of one of its queues, until an
-// instant.
+// A Key is the history of one work queue key up to some time, reconstructed from the trace.
 type Key struct {
 	Process, Queue, Name string
 	Attempts             []Attempt
@@ -18,33 +17,33 @@ type Key struct {
 	trace    *engine.Trace
 	until    time.Duration
 	limiter  Limiter
-	failures int     // rate-limited retries since the key was last forgotten
-	queued   instant // waits to be taken, since when
-	retry    waiting
-	lost     instant // the process stopped, and the queue with it
+	failures int     // rate-limited requeues since the last Forget
+	queued   instant // when it was enqueued, if it is in the queue
+	retry    delayedAdd
+	lost     instant // when its process stopped, discarding the queue
 }
 
-// An Attempt is the work on a key from the queue's get to its done.
+// An Attempt is one reconcile of a key, from the queue's Get to its Done.
 type Attempt struct {
 	Start, End time.Duration
-	Running    bool // it had not ended by then
-	// Delay is what the back-off put between the attempt before and this one, and
-	// Cap is the most it can be; both are 0 if no back-off led to this attempt.
+	Running    bool // it had not finished by the end of the history
+	// Delay is the backoff before this attempt, and Cap is the largest possible backoff. Both are 0
+	// if the attempt was not a rate-limited retry.
 	Delay, Cap time.Duration
-	// FirstStep and LastStep bound the steps between get and done: [first, last).
+	// FirstStep and LastStep are the half-open range of the steps between Get and Done.
 	FirstStep, LastStep int
-	// FirstNote and LastNote are the notes of get and done.
+	// FirstNote and LastNote are the indexes of the notes for Get and Done.
 	FirstNote, LastNote int
 }
 
-// waiting is a key's place among the delayed ones.
-type waiting struct {
+// A delayedAdd is a key's entry in the delaying queue.
+type delayedAdd struct {
 	known   bool
 	due     time.Duration
-	limited bool // by the rate limiter, not by an add-after
+	limited bool // added by AddRateLimited, not by AddAfter
 }
 
-// last is the latest attempt, or nil.
+// last returns the latest attempt, or nil.
 func (k *Key) last() *Attempt {
 	if len(k.Attempts) == 0 {
 		return nil
@@ -52,11 +51,10 @@ func (k *Key) last() *Attempt {
 	return &k.Attempts[len(k.Attempts)-1]
 }
 
-// Keys are the keys of all queues of a run until an instant, sorted by process, queue
-// and name. Limiters say how the queues back off; without them it is client-go's
-// default.
+// Keys returns the history of every work queue key up to the given time, sorted by process, queue
+// and name. limiters describe the backoff of the queues; the default is client-go's.
 func Keys(t *engine.Trace, until time.Duration, limiters ...Limiter) []*Key {
-	h := historian{trace: t, until: until, limiters: limiters, byName: map[[3]string]*Key{}}
+	h := historyBuilder{trace: t, until: until, limiters: limiters, byName: map[[3]string]*Key{}}
 	for i := range t.Notes {
 		if t.Notes[i].At > until {
 			break
@@ -76,32 +74,32 @@ func Keys(t *engine.Trace, until time.Duration, limiters ...Limiter) []*Key {
 	return h.all
 }
 
-// A historian reads the notes and steps of a trace, one after the other.
-type historian struct {
+// A historyBuilder builds Keys from the notes and steps of a trace, in order.
+type historyBuilder struct {
 	trace    *engine.Trace
 	until    time.Duration
 	limiters []Limiter
 	byName   map[[3]string]*Key // process, queue, name
 	all      []*Key
-	step     int // steps passed so far
+	step     int // the number of steps processed
 }
 
-// passSteps moves over the steps before the given one, to see processes stop:
-// their queues end with them.
-func (h *historian) passSteps(before int) {
+// passSteps processes the steps before the given index. It looks for processes that stop, since
+// that discards their queues.
+func (h *historyBuilder) passSteps(before int) {
 	for ; h.step < min(before, len(h.trace.Steps)) && h.trace.Steps[h.step].At <= h.until; h.step++ {
 		s := &h.trace.Steps[h.step]
 		switch s.Point.Verb {
 		case engine.VerbStart, engine.VerbStop:
 			h.stopped(s.Point.Process, s.At)
-		case "crash", "restart": // of the timeline
+		case "crash", "restart": // timeline events
 			h.stopped(s.Point.Object, s.At)
 		}
 	}
 }
 
-// stopped empties what a process held in memory; past attempts stay known.
-func (h *historian) stopped(process string, at time.Duration) {
+// stopped discards the queue state of a process but keeps its past attempts.
+func (h *historyBuilder) stopped(process string, at time.Duration) {
 	for _, k := range h.all {
 		if k.Process != process {
 			continue
@@ -109,17 +107,17 @@ func (h *historian) stopped(process string, at time.Duration) {
 		if a := k.last(); a != nil && a.Running {
 			a.Running, a.End, a.LastNote, a.LastStep = false, at, a.FirstNote, a.FirstStep
 		}
-		k.lost, k.queued, k.retry, k.failures = instant{true, at}, instant{}, waiting{}, 0
+		k.lost, k.queued, k.retry, k.failures = instant{true, at}, instant{}, delayedAdd{}, 0
 	}
 }
 
-func (h *historian) note(i int) {
+func (h *historyBuilder) note(i int) {
 	n := &h.trace.Notes[i]
 	switch n.Source {
 	case lockstep.SourceLog:
 		return
 	case engine.SourceProcess:
-		// At its end, a run stops every process; nothing is lost by that.
+		// Every process is stopped at the end of the run; that does not count as losing keys.
 		if n.At < h.trace.End {
 			h.stopped(n.Process, n.At)
 		}
@@ -149,7 +147,7 @@ func (h *historian) note(i int) {
 	}
 }
 
-func (h *historian) key(n *engine.Note) *Key {
+func (h *historyBuilder) key(n *engine.Note) *Key {
 	name := [3]string{n.Process, n.Source, n.Key}
 	k := h.byName[name]
 	if k == nil {
@@ -164,11 +162,10 @@ func (h *historian) key(n *engine.Note) *Key {
 	return k
 }
 
-// wait puts the key among the delayed ones. It keeps the earlier due time, as
-// client-go's delaying queue does.
+// wait schedules a delayed add. Like client-go's delaying queue, it keeps the earlier due time.
 func (k *Key) wait(due time.Duration, limited bool) {
 	if !k.retry.known || due < k.retry.due {
-		k.retry = waiting{true, due, limited}
+		k.retry = delayedAdd{true, due, limited}
 	}
 }
 
@@ -178,9 +175,9 @@ func (k *Key) get(i int, n *engine.Note) {
 		a.Delay, a.Cap = k.limiter.Delay(k.failures-1), k.limiter.Cap
 	}
 	k.Attempts = append(k.Attempts, a)
-	// A key that nobody added came out of the delayed ones.
+	// If the key was not added directly, it came from the delaying queue.
 	if k.retry.due <= n.At || !k.queued.known {
-		k.retry = waiting{}
+		k.retry = delayedAdd{}
 	}
 	k.queued = instant{}
 }

@@ -7,13 +7,14 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// hotWindow is what the engine's limit of requests of one name counts over.
+// hotWindow is the window in which the engine counts identical requests.
 const hotWindow = time.Second
 
-// WhyStopped explains a run that the engine stopped because a limit was exceeded:
-// which decision was repeated, how often and when. That is the one that hit the
-// limit of its name, or else the commonest in the densest second of the run.
-// Deliveries do not count: they are what a loop causes.
+// WhyStopped explains why the engine stopped a run that exceeded a limit: which decision point
+// repeated, how often and when. That is the point that hit its own limit, or else the most frequent
+// one in the busiest second. Watch events are ignored, because they are only the effect of a loop.
+//
+// The first line, up to its last colon, is part of the ID of a cause and must not change.
 func WhyStopped(t *engine.Trace, stop engine.Stop) string {
 	if stop.Point.Verb == engine.VerbTake {
 		return fmt.Sprintf("%s: takes %s from its queue %s again and again, and asks for nothing: stopped at %s",
@@ -38,15 +39,15 @@ func WhyStopped(t *engine.Trace, stop engine.Stop) string {
 		hot = fmt.Sprintf("%s: %d times between %s and %s", name, len(inside), FormatTime(first), FormatTime(last))
 	}
 	everywhere, total := mostFrequent(t.Steps, busy)
-	return joinLines(head, hot, fmt.Sprintf("  commonest in the whole run: %s: %d times, of %d decisions", everywhere, total, len(busy)))
+	return joinLines(head, hot, fmt.Sprintf("  most frequent in the whole run: %s: %d of %d steps", everywhere, total, len(busy)))
 }
 
-// isRequest tells the API verbs from the engine's own.
+// isRequest reports whether verb is an API verb and not one of the engine's own.
 func isRequest(verb string) bool {
 	return verb == "get" || verb == "list" || verb == "watch" || engine.IsWrite(verb)
 }
 
-// indexes are the steps whose points are wanted, in order.
+// indexes returns the indexes of the steps whose point satisfies want.
 func indexes(steps []engine.Step, want func(engine.Point) bool) []int {
 	var found []int
 	for i := range steps {
@@ -57,9 +58,8 @@ func indexes(steps []engine.Step, want func(engine.Point) bool) []int {
 	return found
 }
 
-// mostFrequent finds the commonest name among steps, and how often it occurs;
-// of several the first in the alphabet. Names are points without their numbers: that
-// is what a loop repeats.
+// mostFrequent returns the most frequent point name among the given steps, and its count. Ties go
+// to the alphabetically first name. A name omits the occurrence number, so a loop repeats it.
 func mostFrequent(steps []engine.Step, indexes []int) (string, int) {
 	counts := map[string]int{}
 	for _, i := range indexes {
@@ -74,10 +74,11 @@ func mostFrequent(steps []engine.Step, indexes []int) (string, int) {
 	return best, counts[best]
 }
 
-// densest are the first of the steps within less than per that are the most.
+// densest returns the largest group of the given steps that spans less than per; the first if there
+// are several.
 func densest(steps []engine.Step, indexes []int, per time.Duration) []int {
 	var best []int
-	per = max(per, 1) // a step is alone in no time
+	per = max(per, 1) // a window contains at least its own step
 	from := 0
 	for to := range indexes {
 		for steps[indexes[to]].At-steps[indexes[from]].At >= per {

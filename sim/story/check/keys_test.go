@@ -9,8 +9,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-func TestKeysTellWhatWasDropped(t *testing.T) {
-	trace := droppedStory()
+func TestKeysReportDroppedKey(t *testing.T) {
+	trace := droppedKeyTrace()
 	keys := Keys(trace, trace.End)
 	var k *Key
 	for i := range keys {
@@ -25,14 +25,14 @@ func TestKeysTellWhatWasDropped(t *testing.T) {
 	for _, of := range k.Missed() {
 		missed = append(missed, trace.Steps[of[0]].Point.Object)
 	}
-	// The first of each object, as in the words of Dropped.
+	// Compare the first event for each object, as the explanation prints it.
 	if diff := cmp.Diff([]string{"default/target", "node-b"}, missed); diff != "" {
 		t.Errorf("missed deliveries (-want +got):\n%s", diff)
 	}
 }
 
-func TestKeysTellTheBackOff(t *testing.T) {
-	var y told
+func TestKeysReportBackoff(t *testing.T) {
+	var y traceBuilder
 	y.queue(0, "a", lockstep.QueueAdd, lockstep.QueueGet, lockstep.QueueRateLimited, lockstep.QueueDone)
 	y.queue(5*ms, "a", lockstep.QueueGet, lockstep.QueueRateLimited, lockstep.QueueDone)
 	y.queue(15*ms, "a", lockstep.QueueGet, lockstep.QueueForget, lockstep.QueueDone)

@@ -10,37 +10,35 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// A Monitor watches one run by the checks of a Spec. It belongs to the
-// goroutine of the run's engine. The order of calls is Start, then Happened and
-// Observe as the run goes, then Finish once.
+// A Monitor evaluates the checks of a Spec during one run. Only the engine's goroutine may use it.
+// Call Start first, then Happened and Observe during the run, then Finish once.
 type Monitor struct {
 	spec   *Spec
-	world  expr.World // the present objects of the cluster
+	world  expr.World // the current objects of the cluster
 	states []state
-	slots  []slot             // by program
-	events map[string]instant // of the timeline, that happened
-	caused bool               // one did since the last Observe
+	slots  []slot             // indexed like Spec.programs
+	events map[string]instant // the timeline events that have happened
+	caused bool               // an event happened since the last Observe
 	turn   int
 	grace  *Grace
 	jitter time.Duration
 }
 
-// Grace is how a run with faults is judged: what must happen eventually has time
-// until a bound after everything was healed, however early it would be due. Checks
-// of exact times and numbers (backoff, rate, quiet) are about the schedule that
-// is written down, and so are those that say so; they are left out.
+// Grace relaxes the checks for a run with faults. Every deadline is extended to at least Bound
+// after Healed, the time when the last fault or event was over. Checks of exact times and counts
+// (backoff, rate, quiet) and checks with skipInSearch are skipped.
 type Grace struct {
 	Healed, Bound time.Duration
 }
 
-// Forgive lets Finish judge with grace.
+// Forgive makes Finish apply the grace period g.
 func (m *Monitor) Forgive(g Grace) { m.grace = &g }
 
-// Jitter tells by how much the clock of the run may be off: delays that virtual
-// time keeps to the microsecond need not be more exact than that.
+// Jitter sets the inaccuracy of the run's clock. Delays that are exact to the microsecond in
+// virtual time may then deviate by up to d.
 func (m *Monitor) Jitter(d time.Duration) { m.jitter = d }
 
-// deadline is when something that is due at an instant must have happened.
+// deadline returns due, extended to the end of the grace period if there is one.
 func (m *Monitor) deadline(due time.Duration) time.Duration {
 	if m.grace == nil {
 		return due
@@ -48,31 +46,31 @@ func (m *Monitor) deadline(due time.Duration) time.Duration {
 	return max(due, m.grace.Healed+m.grace.Bound)
 }
 
-// A slot is the present value of one program.
+// A slot holds the current value of one expression.
 type slot struct {
 	used   bool
-	before bool // before the step
+	before bool // the value before the current step
 	now    bool
 	err    error
-	turn   int // of the last evaluation
+	turn   int // the turn of the last evaluation
 }
 
-// applied tells whether the program could be evaluated: its objects are there.
-// A field that is not set is an ordinary state; an object that never exists, or
-// a mistake in the expression, would make a check hold that checks nothing.
+// applied reports whether the expression could be evaluated. An unset field is a normal state. A
+// missing object or an error in the expression is not, and could make a check pass without testing
+// anything.
 func (s *slot) applied() bool {
 	absent, ok := errors.AsType[*expr.Absent](s.err)
 	return s.err == nil || ok && !absent.Object
 }
 
-// An instant is when an event happened, if it did.
+// An instant is the time at which something happened, if known is set.
 type instant struct {
 	known bool
 	at    time.Duration
 }
 
-// Monitor starts to watch a run of one variant. Checks that are restricted to
-// other variants are left out.
+// Monitor returns a monitor for a run of the given variant. It omits checks that are restricted to
+// other variants.
 func (s *Spec) Monitor(variant string, w expr.World) *Monitor {
 	m := &Monitor{spec: s, world: w, slots: make([]slot, len(s.programs)), events: map[string]instant{}}
 	for i := range s.checks {
@@ -90,7 +88,7 @@ func (s *Spec) Monitor(variant string, w expr.World) *Monitor {
 	return m
 }
 
-// Start evaluates every condition over the world that the run starts with.
+// Start evaluates every condition against the initial state of the cluster.
 func (m *Monitor) Start() {
 	m.turn++
 	for i := range m.slots {
@@ -99,15 +97,14 @@ func (m *Monitor) Start() {
 	m.update(0, nil)
 }
 
-// Happened says that an event of the timeline happened. Only the first time
-// counts.
+// Happened records that a timeline event happened. Only its first occurrence counts.
 func (m *Monitor) Happened(event string, at time.Duration) {
 	if !m.events[event].known {
 		m.events[event], m.caused = instant{true, at}, true
 	}
 }
 
-// begins is when an instant of a scenario came, if it did by now.
+// begins resolves an instant of the scenario to a time, if it has been reached by now.
 func (m *Monitor) begins(i syntax.Instant, now time.Duration) instant {
 	if i.Event != "" {
 		return m.events[i.Event]
@@ -115,8 +112,8 @@ func (m *Monitor) begins(i syntax.Instant, now time.Duration) instant {
 	return instant{i.Offset <= now, i.Offset}
 }
 
-// Observe takes in one step, after it was taken. Most steps change nothing that
-// a condition reads: for them it costs next to nothing and allocates nothing.
+// Observe updates the checks after a step. It is cheap and does not allocate if the step changed
+// nothing that a condition reads, which is the common case.
 func (m *Monitor) Observe(step *engine.Step) {
 	if len(step.Changes) == 0 && !m.caused {
 		return
@@ -140,7 +137,7 @@ func (m *Monitor) Observe(step *engine.Step) {
 	}
 }
 
-// evaluate evaluates a program once a turn; it returns false if there is no need.
+// evaluate evaluates an expression at most once per turn. It reports whether it did.
 func (m *Monitor) evaluate(program int) bool {
 	s := &m.slots[program]
 	if !s.used || s.turn == m.turn {
@@ -157,7 +154,7 @@ func (m *Monitor) update(at time.Duration, step *engine.Step) {
 	}
 }
 
-// Finish gives the verdicts, in the order of the file.
+// Finish returns the results, in the order of the checks in the file.
 func (m *Monitor) Finish(t *engine.Trace) []Result {
 	results := make([]Result, 0, len(m.states))
 	for _, s := range m.states {
@@ -168,8 +165,7 @@ func (m *Monitor) Finish(t *engine.Trace) []Result {
 	return results
 }
 
-// valueLines are the lines of a message that say what a program reads at the
-// moment.
+// valueLines formats the values that an expression currently reads, one per line.
 func (m *Monitor) valueLines(program int) []string {
 	var lines []string
 	for _, v := range m.spec.programs[program].Values(m.world) {
@@ -178,8 +174,8 @@ func (m *Monitor) valueLines(program int) []string {
 	return lines
 }
 
-// endLines are valueLines for the end of the run, with the error if the program
-// could not even be evaluated. What is absent the values show already.
+// endLines is like valueLines at the end of the run, and adds the evaluation error if there is one.
+// It omits an error about something absent that the values already show.
 func (m *Monitor) endLines(program int) []string {
 	lines := m.valueLines(program)
 	if err := m.slots[program].err; err != nil && (len(lines) == 0 || !isAbsent(err)) {
@@ -204,7 +200,7 @@ func (c *compiled) fails(at time.Duration, lines ...string) Result {
 	return Result{Name: c.Name, Message: joinLines(lines...), At: at, Pos: c.Pos}
 }
 
-// failsAfter fails a check at a write: the step may be whose fault it is.
+// failsAfter returns a failure that records the step that may have caused it.
 func (c *compiled) failsAfter(at time.Duration, step *engine.Step, lines ...string) Result {
 	r := c.fails(at, lines...)
 	if step != nil {
@@ -220,14 +216,14 @@ func (c *compiled) failsVacuous(at time.Duration, reason string, details ...stri
 	return r
 }
 
-// untested is the result of a check that was never put to the test.
+// untested returns a passing result for a check that the run did not exercise.
 func (c *compiled) untested(at time.Duration, message string) Result {
 	r := c.holds(at, message)
 	r.Vacuous = true
 	return r
 }
 
-// when says at which moment of the run something was found.
+// when describes a moment of the run for a message.
 func when(at time.Duration, step *engine.Step) string {
 	if step == nil {
 		return "at the start"

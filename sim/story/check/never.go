@@ -2,22 +2,22 @@ package check
 
 import "github.com/vmreplay/vmreplay/sim/story/syntax"
 
-// Never holds if the expression is true at no write of what it reads.
+// Never passes if the expression is false after every write to the objects that it reads.
 type Never struct{ Expr syntax.Expr }
 
 var _ = syntax.Add[Never](Words, syntax.Word{
 	Name:  "never",
-	About: "An expression is true at no write of the run.",
+	About: "The expression must be false after every write of the run.",
 	Example: `name: no-third-pod
 never: pods().size() > 2`,
 })
 
-// Fields are those of the language.
+// Fields implements syntax.Part.
 func (n *Never) Fields(r *syntax.Reader) syntax.Fields {
-	return syntax.Fields{r.Expr("never", "what is true at no write", &n.Expr)}
+	return syntax.Fields{r.Expr("never", "the expression that must never be true", &n.Expr)}
 }
 
-// Traits are what others have to know of it.
+// Traits implements Demand.
 func (n *Never) Traits() Traits { return Traits{Condition: n.Expr} }
 
 func (n *Never) watch(c *compiled) state { return &invariant{compiled: c} }

@@ -11,12 +11,12 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// A history of states, as a naive reader would record it: state i is in force
-// from at[i] until at[i+1], both included, and the last one until the end.
+// A history is a naive record of states: state i is current from at[i] to at[i+1] inclusive, and
+// the last one until the end.
 type states struct {
 	at           []time.Duration
-	truth, cause []bool // of the condition, of the cause given as a condition
-	event        int    // the state that the event left, or -1
+	truth, cause []bool // the values of the condition and of the trigger expression
+	event        int    // the state after the event, or -1
 	end          time.Duration
 }
 
@@ -37,8 +37,8 @@ func drawStates(t *rapid.T) states {
 	return h
 }
 
-// eventually is the definition: the first moment, from the cause on, of a state
-// in which the condition is true.
+// eventually is the reference implementation: it returns the first time, at or after the trigger,
+// at which the condition is true.
 func (h states) eventually(e *Eventually) bool {
 	first, cause := 0, time.Duration(0)
 	switch {
@@ -123,8 +123,8 @@ func TestEventuallyEqualsItsDefinition(t *testing.T) {
 	})
 }
 
-// tooMany is the definition of a rate: some request has too many before it, or
-// at the same instant, within less than the window.
+// tooMany is the reference implementation of rate: it reports whether some request has too many
+// others before it or at the same instant within the window.
 func tooMany(at []time.Duration, r *Rate) bool {
 	for i := range at {
 		inside := 0
@@ -180,9 +180,9 @@ func TestTheSameRunGivesTheSameResults(t *testing.T) {
 			rt.Fatalf("the same run gave two results:\n%s", diff)
 		}
 	})
-	first := explain(droppedStory(), time.Hour, nil)
+	first := explain(droppedKeyTrace(), time.Hour, nil)
 	for range 50 {
-		if diff := cmp.Diff(first, explain(droppedStory(), time.Hour, nil)); diff != "" {
+		if diff := cmp.Diff(first, explain(droppedKeyTrace(), time.Hour, nil)); diff != "" {
 			t.Fatalf("the same trace gave two explanations:\n%s", diff)
 		}
 	}

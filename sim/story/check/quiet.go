@@ -7,7 +7,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// Quiet demands that no process (or the given one) writes from an instant on.
+// Quiet requires that there are no writes after an instant, by Process or, if that is empty, by any
+// process.
 type Quiet struct {
 	Process string
 	From    syntax.Instant
@@ -15,34 +16,34 @@ type Quiet struct {
 
 var _ = syntax.Add[Quiet](Words, syntax.Word{
 	Name:  "quiet",
-	About: "Nobody writes anything from an instant on.",
-	Example: `name: calm
+	About: "There must be no writes after the given instant.",
+	Example: `name: no-late-writes
 quiet:
   process: web-controller
   from: 40s`,
 })
 
-// Fields are those of the language.
+// Fields implements syntax.Part.
 func (q *Quiet) Fields(r *syntax.Reader) syntax.Fields {
 	somethingIsLeft := func(*syntax.Found) {
 		r.Later(func() {
 			if q.From.Event == "" && q.From.Pos != (syntax.Pos{}) && r.Until > 0 && q.From.Offset == r.Until {
-				r.Errorf(q.From.Pos, "quiet: nothing can happen from %s on: that is the end of the run", syntax.ShortDuration(q.From.Offset))
+				r.Errorf(q.From.Pos, "quiet: from is %s, which is the end of the run: expected an earlier instant", syntax.ShortDuration(q.From.Offset))
 			}
 		})
 	}
-	return syntax.Fields{r.Mapping("quiet", "who writes nothing, and since when", syntax.Mapping{What: "quiet", Fields: syntax.Fields{
-		r.Process("process", "who writes nothing; without it, nobody does", &q.Process),
-		r.Instant("from", "since when", &q.From).Needed(),
+	return syntax.Fields{r.Mapping("quiet", "the process and the instant", syntax.Mapping{What: "quiet", Fields: syntax.Fields{
+		r.Process("process", "the process that must not write; defaults to all processes", &q.Process),
+		r.Instant("from", "the instant after which writes fail the check", &q.From).Needed(),
 	}, Rules: []syntax.Rule{syntax.Also(somethingIsLeft)}})}
 }
 
-// Traits are what others have to know of it.
+// Traits implements Demand.
 func (q *Quiet) Traits() Traits { return Traits{From: q.From, Exact: true} }
 
-func (q *Quiet) watch(c *compiled) state { return atEnd{c, q.judge} }
+func (q *Quiet) watch(c *compiled) state { return atEnd{c, q.evaluate} }
 
-func (q *Quiet) judge(c *compiled, m *Monitor, t *engine.Trace) Result {
+func (q *Quiet) evaluate(c *compiled, m *Monitor, t *engine.Trace) Result {
 	from := m.begins(c.from, t.End)
 	if !from.known {
 		return c.neverBegan(t.End)
@@ -63,9 +64,8 @@ func (q *Quiet) judge(c *compiled, m *Monitor, t *engine.Trace) Result {
 		fmt.Sprintf("  %d writes until %s, %d of them: %s", len(writes), FormatTime(last.At), n, key))
 }
 
-// isBrokenBy tells the steps that break the quiet: requests that write, even if in
-// vain, and whatever else committed a change. What the timeline does is the
-// scenario's own doing.
+// isBrokenBy reports whether a step violates the check: any write request, even a no-op, and any
+// other step that changed an object. Timeline events do not count.
 func (q *Quiet) isBrokenBy(s *engine.Step) bool {
 	process := s.Point.Process
 	if process == engine.User || s.Point.Verb == engine.VerbDo || q.Process != "" && q.Process != process {

@@ -8,8 +8,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// Rate allows at most AtMost requests that match within any window Per.
-// Empty fields match everything.
+// Rate allows at most AtMost matching requests in any window of length Per. An empty field matches
+// any request.
 type Rate struct {
 	Process string
 	Verb    string // an API verb, or "write" for create, update, patch and delete
@@ -20,8 +20,9 @@ type Rate struct {
 }
 
 var _ = syntax.Add[Rate](Words, syntax.Word{
-	Name:  "rate",
-	About: "There are at most so many requests in any window of time. It fails if nothing matches, because then it limits nothing.",
+	Name: "rate",
+	About: "Limits the number of matching requests in any time window. The check fails if no request matches, because it would then test " +
+		"nothing.",
 	Example: `name: few-reads
 rate:
   process: web-controller
@@ -31,28 +32,28 @@ rate:
   per: 1s`,
 })
 
-// Fields are those of the language.
+// Fields implements syntax.Part.
 func (r *Rate) Fields(in *syntax.Reader) syntax.Fields {
-	return syntax.Fields{in.Mapping("rate", "the requests, and how many there may be", syntax.Mapping{What: "rate", Fields: syntax.Fields{
-		in.Process("process", "whose requests; without it, of all", &r.Process),
-		in.OneOf("verb", "only these; write is create, update, patch and delete", &r.Verb,
+	return syntax.Fields{in.Mapping("rate", "the requests to count and their limit", syntax.Mapping{What: "rate", Fields: syntax.Fields{
+		in.Process("process", "only requests of this process; defaults to all processes", &r.Process),
+		in.OneOf("verb", "only requests with this verb; write means create, update, patch and delete", &r.Verb,
 			"get", "list", "watch", "create", "update", "patch", "delete", "deletecollection", "write"),
-		in.Kind("kind", "only those for this kind", &r.Kind),
+		in.Kind("kind", "only requests for this kind", &r.Kind),
 		in.APIVersion(),
-		in.Key("object", "only those for this object", &r.Object, &r.Kind),
-		in.Int("atMost", "how many there may be", &r.AtMost, 0).Needed(),
-		in.Duration("per", "in how much time", &r.Per, 1).Needed(),
+		in.Key("object", "only requests for this object", &r.Object, &r.Kind),
+		in.Int("atMost", "the maximum number of requests", &r.AtMost, 0).Needed(),
+		in.Duration("per", "the length of the window", &r.Per, 1).Needed(),
 	}})}
 }
 
-// Traits are what others have to know of it.
+// Traits implements Demand.
 func (r *Rate) Traits() Traits { return Traits{Exact: true} }
 
-func (r *Rate) watch(c *compiled) state { return atEnd{c, r.judge} }
+func (r *Rate) watch(c *compiled) state { return atEnd{c, r.evaluate} }
 
-func (r *Rate) judge(c *compiled, _ *Monitor, t *engine.Trace) Result {
+func (r *Rate) evaluate(c *compiled, _ *Monitor, t *engine.Trace) Result {
 	var matched []int
-	per := max(r.Per, 1) // a step is alone in no time
+	per := max(r.Per, 1) // a window contains at least its own step
 	from := 0
 	for i := range t.Steps {
 		if !r.matches(&t.Steps[i].Point) {
@@ -68,7 +69,7 @@ func (r *Rate) judge(c *compiled, _ *Monitor, t *engine.Trace) Result {
 		}
 	}
 	if len(matched) == 0 && r.AtMost > 0 {
-		return c.failsVacuous(t.End, "nothing matched, so nothing was limited; write atMost: 0 to demand that")
+		return c.failsVacuous(t.End, "no request matched; if none is expected, write atMost: 0")
 	}
 	most := densest(t.Steps, matched, per)
 	return c.holds(t.End, fmt.Sprintf("%d requests, at most %d within %s", len(matched), len(most), FormatTime(r.Per)))
@@ -81,7 +82,7 @@ func (r *Rate) exceeded(c *compiled, t *engine.Trace, inside []int) Result {
 		fmt.Sprintf("%d requests within %s, from %s to %s; at most %d are allowed",
 			len(inside), FormatTime(r.Per), FormatTime(first.At), FormatTime(last.At), r.AtMost),
 		fmt.Sprintf("  %d of them: %s", n, key),
-		fmt.Sprintf("  the one too many: %s at %s", last.Point, FormatTime(last.At)))
+		fmt.Sprintf("  first over the limit: %s at %s", last.Point, FormatTime(last.At)))
 }
 
 func (r *Rate) matches(p *engine.Point) bool {

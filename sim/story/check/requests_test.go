@@ -8,12 +8,12 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// request is a step that asks for something and changes nothing.
+// request returns a step with a request that changes nothing.
 func request(process, verb, kind, object string, at time.Duration) engine.Step {
 	return engine.Step{Point: engine.Point{Process: process, Verb: verb, Kind: kind, Object: object, N: 1}, At: at, Outcome: "200"}
 }
 
-// gets are reads of one object at the given instants.
+// gets returns reads of one object at the given instants.
 func gets(at ...time.Duration) []engine.Step {
 	var steps []engine.Step
 	for _, a := range at {
@@ -34,24 +34,24 @@ func TestRate(t *testing.T) {
 		{"few", two, gets(ms, 2*ms), verdict{true, s, "2 requests, at most 2 within 10ms"}},
 		{"exactly a window apart", two, gets(0, 5*ms, 10*ms, 15*ms), verdict{true, s, "4 requests, at most 2 within 10ms"}},
 		{"a microsecond closer", two, gets(us, 5*ms, 10*ms, 15*ms),
-			verdict{false, 10 * ms, "3 requests within 10ms, from 1µs to 10ms; at most 2 are allowed\n  3 of them: c: get Pod d/p\n  the one too many: c: get Pod d/p #1 at 10ms"}},
+			verdict{false, 10 * ms, "3 requests within 10ms, from 1µs to 10ms; at most 2 are allowed\n  3 of them: c: get Pod d/p\n  first over the limit: c: get Pod d/p #1 at 10ms"}},
 		{"none allowed", Rate{Per: s}, gets(5 * ms),
-			verdict{false, 5 * ms, "1 requests within 1s, from 5ms to 5ms; at most 0 are allowed\n  1 of them: c: get Pod d/p\n  the one too many: c: get Pod d/p #1 at 5ms"}},
+			verdict{false, 5 * ms, "1 requests within 1s, from 5ms to 5ms; at most 0 are allowed\n  1 of them: c: get Pod d/p\n  first over the limit: c: get Pod d/p #1 at 5ms"}},
 		{"the key is named", two, append(gets(ms, 2*ms), request("c", "list", "Node", "", 2*ms)),
-			verdict{false, 2 * ms, "3 requests within 10ms, from 1ms to 2ms; at most 2 are allowed\n  2 of them: c: get Pod d/p\n  the one too many: c: list Node #1 at 2ms"}},
+			verdict{false, 2 * ms, "3 requests within 10ms, from 1ms to 2ms; at most 2 are allowed\n  2 of them: c: get Pod d/p\n  first over the limit: c: list Node #1 at 2ms"}},
 		{"of another process", Rate{Process: "x", Per: s}, gets(ms), verdict{true, s, "0 requests, at most 0 within 1s"}},
 		{"of another verb", Rate{Verb: "list", Per: s}, gets(ms), verdict{true, s, "0 requests, at most 0 within 1s"}},
 		{"of another kind", Rate{Kind: "Node", Per: s}, gets(ms), verdict{true, s, "0 requests, at most 0 within 1s"}},
 		{"of another object", Rate{Object: "d/q", Per: s}, gets(ms), verdict{true, s, "0 requests, at most 0 within 1s"}},
-		{"reads are no writes", write, gets(ms), verdict{true, s, "0 requests, at most 0 within 1s"}},
+		{"reads are not writes", write, gets(ms), verdict{true, s, "0 requests, at most 0 within 1s"}},
 		{"writes", write, []engine.Step{request("c", "patch", "Pod", "d/p", ms)},
-			verdict{false, ms, "1 requests within 1s, from 1ms to 1ms; at most 0 are allowed\n  1 of them: c: patch Pod d/p\n  the one too many: c: patch Pod d/p #1 at 1ms"}},
-		{"deliveries are no requests", Rate{Per: s}, []engine.Step{request("c", engine.VerbDeliver, "Pod", "d/p", ms)},
+			verdict{false, ms, "1 requests within 1s, from 1ms to 1ms; at most 0 are allowed\n  1 of them: c: patch Pod d/p\n  first over the limit: c: patch Pod d/p #1 at 1ms"}},
+		{"watch events are not requests", Rate{Per: s}, []engine.Step{request("c", engine.VerbDeliver, "Pod", "d/p", ms)},
 			verdict{true, s, "0 requests, at most 0 within 1s"}},
-		{"the timeline is no process", write, []engine.Step{request("user", "patch", "Pod", "d/p", ms)},
+		{"timeline events are not counted", write, []engine.Step{request("user", "patch", "Pod", "d/p", ms)},
 			verdict{true, s, "0 requests, at most 0 within 1s"}},
 		{"no window", Rate{AtMost: 1}, gets(ms, ms, 2*ms),
-			verdict{false, ms, "2 requests within 0s, from 1ms to 1ms; at most 1 are allowed\n  2 of them: c: get Pod d/p\n  the one too many: c: get Pod d/p #1 at 1ms"}},
+			verdict{false, ms, "2 requests within 0s, from 1ms to 1ms; at most 1 are allowed\n  2 of them: c: get Pod d/p\n  first over the limit: c: get Pod d/p #1 at 1ms"}},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -123,10 +123,10 @@ func TestWhyStopped(t *testing.T) {
 		want  string
 	}{
 		{"the limit of one name", storm, engine.Stop{Cause: engine.StopHotLoop, Point: update},
-			"c: update Pod d/p: 4 times between 1m0s and 60.003s\n  commonest in the whole run: c: get Pod d/p: 6 times, of 10 decisions"},
+			"c: update Pod d/p: 4 times between 1m0s and 60.003s\n  most frequent in the whole run: c: get Pod d/p: 6 of 10 steps"},
 		{"the limit of all steps", storm, engine.Stop{Cause: engine.StopBudget, Point: engine.Point{Process: "x"}},
-			"the run took more than its 18 steps; what it did most in its densest second:\nc: update Pod d/p: 4 times between 1m0s and 60.003s\n  commonest in the whole run: c: get Pod d/p: 6 times, of 10 decisions"},
-		{"a key that is taken for nothing", calm, engine.Stop{Cause: engine.StopHotLoop, Point: engine.Point{Process: "c", Verb: engine.VerbTake, Kind: "q", Object: "d/p"}},
+			"the run took more than its 18 steps; what it did most in its densest second:\nc: update Pod d/p: 4 times between 1m0s and 60.003s\n  most frequent in the whole run: c: get Pod d/p: 6 of 10 steps"},
+		{"a key dequeued without requests", calm, engine.Stop{Cause: engine.StopHotLoop, Point: engine.Point{Process: "c", Verb: engine.VerbTake, Kind: "q", Object: "d/p"}},
 			"c: takes d/p from its queue q again and again, and asks for nothing: stopped at 1m0s"},
 		{"only deliveries", []engine.Step{request("c", engine.VerbDeliver, "Pod", "d/p", ms)}, engine.Stop{Cause: engine.StopBudget},
 			"the run was stopped at 1m0s after 1 deliveries and nothing else"},

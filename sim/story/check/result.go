@@ -9,43 +9,43 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// A Result is the verdict of one check over one run.
+// A Result is the outcome of one check in one run.
 type Result struct {
 	Name string
 	OK   bool
-	// Message says what was found: one line if the check holds, several, none
-	// longer than 160 columns, if it does not.
+	// Message describes what was found. It is one line if the check passed, and may be several
+	// lines of at most 160 columns if it failed.
 	Message string
 	// Vacuous reports that the run did not exercise the check, for example because its
 	// trigger never happened. Such a check fails or passes depending on its type and on
 	// whether the run has a grace period.
 	Vacuous bool
-	// After is the step after which a check of every write was violated: it may be
-	// whose fault it is. It is zero for other checks.
+	// After is the step that violated the check, and thus a likely cause. It is set only for checks
+	// that are evaluated after each write.
 	After engine.Point
-	// At is when the check was decided or violated, since the run's start.
+	// At is the time since the start of the run at which the check passed or failed.
 	At  time.Duration
 	Pos syntax.Pos
 }
 
-// FormatTime prints a virtual time exactly and compactly: whole minutes as
-// "15m0s", below a second as "5ms", everything else in seconds, "81.945s".
+// FormatTime formats a virtual time exactly and compactly: "15m0s" for whole minutes, "5ms" below
+// one second, and otherwise in seconds, as in "81.945s".
 func FormatTime(d time.Duration) string {
 	if d < time.Second || d%time.Minute == 0 {
 		return d.String()
 	}
-	digits := strconv.FormatFloat(d.Seconds(), 'f', 9, 64) // more would show how inexact a float64 is
+	digits := strconv.FormatFloat(d.Seconds(), 'f', 9, 64) // more digits would show float64 rounding errors
 	return strings.TrimRight(strings.TrimRight(digits, "0"), ".") + "s"
 }
 
-// Bounds of a message: the columns of a line, and into how many lines one that
-// is longer is broken before the rest is cut off.
+// Limits of a message: the width of a line, and the number of lines into which a long line is
+// wrapped before it is truncated.
 const (
 	maxColumns = 160
 	maxBreaks  = 4
 )
 
-// joinLines makes a message of lines, those that are too long broken.
+// joinLines joins the non-empty lines into a message and wraps long ones.
 func joinLines(lines ...string) string {
 	var all []string
 	for _, line := range lines {
@@ -56,8 +56,8 @@ func joinLines(lines ...string) string {
 	return strings.Join(all, "\n")
 }
 
-// wrap breaks a line at spaces into lines of at most maxColumns; the later ones
-// are indented four columns more.
+// wrap breaks a line at spaces into lines of at most maxColumns. Continuation lines are indented by
+// four more columns.
 func wrap(line string) []string {
 	letters := []rune(line)
 	body := strings.TrimLeft(line, " ")

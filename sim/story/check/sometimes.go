@@ -7,23 +7,24 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// Sometimes notes whether the expression was ever true. No run fails by it; a search tells
-// if it was true in none.
+// Sometimes records whether the expression was ever true. It never fails a run, but a search
+// reports it if it was true in none of its runs.
 type Sometimes struct{ Expr syntax.Expr }
 
 var _ = syntax.Add[Sometimes](Words, syntax.Word{
-	Name:  "sometimes",
-	About: "An expression is true at some moment of some run of a search. No run fails by it, but a search that never came there says so: it may have shown less than it seems.",
+	Name: "sometimes",
+	About: "The expression should be true at some time in at least one run of a search. It never fails a run, but the search reports it " +
+		"if no run reached that state, since the search then tested less than intended.",
 	Example: `name: the-other-takes-over
 sometimes: lease("default/web").spec.holderIdentity == "web-2"`,
 })
 
-// Fields are those of the language.
+// Fields implements syntax.Part.
 func (s *Sometimes) Fields(r *syntax.Reader) syntax.Fields {
-	return syntax.Fields{r.Expr("sometimes", "what should come about", &s.Expr)}
+	return syntax.Fields{r.Expr("sometimes", "the expression that some run should reach", &s.Expr)}
 }
 
-// Traits are what others have to know of it.
+// Traits implements Demand.
 func (s *Sometimes) Traits() Traits { return Traits{Condition: s.Expr} }
 
 func (s *Sometimes) watch(c *compiled) state { return &sometimes{compiled: c} }
@@ -43,5 +44,5 @@ func (c *sometimes) finish(_ *Monitor, t *engine.Trace) Result {
 	if c.reached.known {
 		return c.holds(c.reached.at, "true at "+FormatTime(c.reached.at))
 	}
-	return c.untested(t.End, "not true in this order of events")
+	return c.untested(t.End, "never true in this run")
 }

@@ -13,8 +13,8 @@ func TestSometimes(t *testing.T) {
 		want    verdict
 		vacuous bool
 	}{
-		{"never", []string{"Pending"}, verdict{true, 9 * s, "not true in this order of events"}, true},
-		{"there is no such object", nil, verdict{true, 9 * s, "not true in this order of events"}, true},
+		{"never", []string{"Pending"}, verdict{true, 9 * s, "never true in this run"}, true},
+		{"there is no such object", nil, verdict{true, 9 * s, "never true in this run"}, true},
 		{"for a moment", []string{"Pending", "Running", "Failed"}, verdict{true, 2 * s, "true at 2s"}, false},
 		{"twice", []string{"Running", "Failed", "Running"}, verdict{true, s, "true at 1s"}, false},
 	}

@@ -7,36 +7,36 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// A Spec is the compiled checks of one scenario. It does not change, so runs and
-// goroutines share it.
+// A Spec holds the compiled checks of one scenario. It is immutable, so concurrent runs may share
+// it.
 type Spec struct {
-	replicas map[string][]string // processes that elect a leader, by lease
+	replicas map[string][]string // the processes that compete for each Lease
 	checks   []compiled
-	programs []*expr.Program  // each expression once, however many checks use it
-	byKind   map[string][]int // kind -> programs that read it
-	limiters []Limiter        // what the back-off checks say of the queues
+	programs []*expr.Program  // distinct expressions, shared between checks
+	byKind   map[string][]int // the indexes of the programs that read each kind
+	limiters []Limiter        // from the backoff checks
 }
 
-// A compiled check knows its expressions by index.
+// A compiled check refers to its expressions by their index in Spec.programs.
 type compiled struct {
 	*Check
-	from syntax.Instant // from which it counts
-	expr int            // of the condition, or -1
-	when int            // of the cause given as an expression, or -1
+	from syntax.Instant // the instant from which the check applies
+	expr int            // the condition, or -1
+	when int            // the trigger expression, or -1
 }
 
 func (c *compiled) check() *Check { return c.Check }
 
-// Compile compiles the checks of a scenario. Replicas are the processes that elect
-// a leader, by their lease. The error names the place of the expression that is
-// wrong; within an expression, lines and columns count from its start.
+// Compile compiles the checks of a scenario. replicas maps each Lease to the processes that compete
+// for it. An error gives the position of the invalid expression in the file, followed by a line and
+// column relative to the start of the expression.
 func Compile(checks []Check, replicas map[string][]string, env *expr.Env) (*Spec, error) {
 	s := &Spec{byKind: map[string][]int{}, replicas: replicas, limiters: Limiters(checks)}
-	known := map[string]int{} // program by source
+	known := map[string]int{} // program index by source text
 	for i := range checks {
 		check := &checks[i]
 		if check.Demand == nil {
-			return nil, fmt.Errorf("%s: check %q demands nothing: expected %s", check.Pos, check.Name, syntax.Either(Words.Names()))
+			return nil, fmt.Errorf("%s: check %q has no assertion: expected %s", check.Pos, check.Name, syntax.Either(Words.Names()))
 		}
 		traits := check.Demand.Traits()
 		c := compiled{Check: check, from: traits.From}
@@ -45,7 +45,7 @@ func Compile(checks []Check, replicas map[string][]string, env *expr.Env) (*Spec
 			return nil, fmt.Errorf("%w (in check %q)", err, check.Name)
 		}
 		if c.when, err = s.program(traits.Cause, env, known); err != nil {
-			return nil, fmt.Errorf("%w (in the cause of check %q)", err, check.Name)
+			return nil, fmt.Errorf("%w (in the trigger of check %q)", err, check.Name)
 		}
 		s.checks = append(s.checks, c)
 	}

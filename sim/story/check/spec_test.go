@@ -21,9 +21,9 @@ func TestCompileErrors(t *testing.T) {
 		{"condition", Check{Name: "c", Demand: &Never{bad}},
 			`x.yaml:7:3: expression 1:4: unknown name "pdo"; did you mean "pod"? (in check "c")`},
 		{"cause", Check{Name: "c", Demand: &Eventually{Expr: good, OfWhen: bad}},
-			`x.yaml:7:3: expression 1:4: unknown name "pdo"; did you mean "pod"? (in the cause of check "c")`},
+			`x.yaml:7:3: expression 1:4: unknown name "pdo"; did you mean "pod"? (in the trigger of check "c")`},
 		{"no kind of check", Check{Name: "c", Pos: at},
-			`x.yaml:7:3: check "c" demands nothing: expected ` + syntax.Either(Words.Names())},
+			`x.yaml:7:3: check "c" has no assertion: expected ` + syntax.Either(Words.Names())},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -61,7 +61,7 @@ func TestResultsAreThoseOfTheVariantInTheOrderOfTheFile(t *testing.T) {
 
 func TestObserveEvaluatesOnlyWhatAStepCanChange(t *testing.T) {
 	r := newRun(t, Check{Name: "c", Demand: &Never{expression(`pod("d/p") != null`)}}).start()
-	r.world.set("Pod", "d/p", "Running") // without a change, nobody looks
+	r.world.set("Pod", "d/p", "Running") // no change is reported, so nothing is evaluated
 	r.node(ms, "Ready")
 	if r.monitor.slots[0].now {
 		t.Error("a change of a Node evaluated an expression that reads Pods")

@@ -8,8 +8,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// Stays holds if the expression, once true, stays true for the given time, or
-// to the end of the run if For is 0. It fails if the expression is never true.
+// Stays passes if the expression, once true, stays true for the duration For, or until the end of
+// the run if For is 0. It fails if the expression is never true.
 type Stays struct {
 	Expr syntax.Expr
 	For  time.Duration
@@ -17,33 +17,32 @@ type Stays struct {
 
 var _ = syntax.Add[Stays](Words, syntax.Word{
 	Name:  "stays",
-	About: "An expression is true at some moment, and stays so from then on.",
+	About: "The expression must become true and then stay true.",
 	Example: `name: node-stays
 stays: pod("default/web").spec.nodeName == "node-a"
 for: 10s`,
 })
 
-// Fields are those of the language.
+// Fields implements syntax.Part.
 func (s *Stays) Fields(r *syntax.Reader) syntax.Fields {
 	return syntax.Fields{
-		r.Expr("stays", "what stays true once it is", &s.Expr),
-		r.Span("for", "for how long; without it, to the end of the run", &s.For, 1),
+		r.Expr("stays", "the expression that must stay true once it is true", &s.Expr),
+		r.Span("for", "how long it must stay true; defaults to the end of the run", &s.For, 1),
 	}
 }
 
-// Traits are what others have to know of it.
+// Traits implements Demand.
 func (s *Stays) Traits() Traits { return Traits{Condition: s.Expr, Lasts: s.For} }
 
 func (s *Stays) watch(c *compiled) state { return &stays{compiled: c, demand: s} }
 
-// stays waits for the first moment at which the condition is true, then for the
-// first at which it is not.
+// stays tracks a Stays check: it waits for the condition to become true, then to become false.
 type stays struct {
 	*compiled
 	demand *Stays
 	from   instant
 	until  instant
-	lines  []string // about the moment until
+	lines  []string // describe the moment at which it became false
 	last   *engine.Step
 }
 
@@ -61,11 +60,11 @@ func (c *stays) update(m *Monitor, at time.Duration, step *engine.Step) {
 
 func (c *stays) finish(m *Monitor, t *engine.Trace) Result {
 	if !c.from.known && m.grace != nil {
-		// In another order than the written one there may be nothing to stay.
-		return c.untested(t.End, "never true, so there was nothing to stay")
+		// Under another schedule, the condition may legitimately never become true.
+		return c.untested(t.End, "never true, so the check did not apply")
 	}
 	if !c.from.known {
-		return c.fails(t.End, append([]string{"never true, so it cannot stay so"}, m.endLines(c.expr)...)...)
+		return c.fails(t.End, append([]string{"never true: expected it to become true and stay true"}, m.endLines(c.expr)...)...)
 	}
 	end := t.End
 	if c.until.known {
@@ -82,6 +81,6 @@ func (c *stays) finish(m *Monitor, t *engine.Trace) Result {
 		return c.fails(t.End, fmt.Sprintf("true from %s, but the run ended at %s, before %s had passed",
 			FormatTime(c.from.at), FormatTime(t.End), FormatTime(demanded)))
 	}
-	c.lines[0] = fmt.Sprintf("true from %s, but only for %s: no longer %s", FormatTime(c.from.at), FormatTime(lasted), c.lines[0])
+	c.lines[0] = fmt.Sprintf("true from %s, but only for %s: became false %s", FormatTime(c.from.at), FormatTime(lasted), c.lines[0])
 	return c.failsAfter(c.until.at, c.last, c.lines...)
 }

@@ -5,12 +5,12 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// Apply creates an object, or replaces what is there, its status included.
+// Apply creates or replaces an object, including its status.
 type Apply struct{ Object *syntax.Object }
 
 var _ = syntax.Add[Apply](Words, syntax.Word{
 	Name:  "apply",
-	About: "An object is created, or replaces the one that is there, its status included.",
+	About: "Creates an object or replaces the existing one, including its status.",
 	Example: `at: 7s
 apply:
   apiVersion: v1
@@ -18,15 +18,15 @@ apply:
   metadata: {namespace: default, name: bystander}`,
 })
 
-// Fields are those of the language.
+// Fields implements syntax.Part.
 func (a *Apply) Fields(r *syntax.Reader) syntax.Fields {
 	return syntax.Fields{r.Object("apply", "the object", &a.Object)}
 }
 
-// Point is the decision of the run that it is.
+// Point implements Action.
 func (a *Apply) Point(string) engine.Point {
 	return engine.Point{Verb: "apply", Kind: a.Object.Kind, Object: a.Object.Key()}
 }
 
-// Do does it.
+// Do implements Action.
 func (a *Apply) Do(w World) error { return w.Apply(a.Object.Content) }

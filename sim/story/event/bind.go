@@ -10,23 +10,23 @@ type Bind struct{ Pod, Node string }
 
 var _ = syntax.Add[Bind](Words, syntax.Word{
 	Name:  "bind",
-	About: "A pod is bound to a node, as kube-scheduler does it.",
+	About: "Binds a pod to a node, as kube-scheduler does.",
 	Example: `at: 9s
 bind: {pod: default/web, node: node-b}`,
 })
 
-// Fields are those of the language.
+// Fields implements syntax.Part.
 func (b *Bind) Fields(r *syntax.Reader) syntax.Fields {
-	return syntax.Fields{r.Mapping("bind", "which pod, and where", syntax.Mapping{What: "the binding", Fields: syntax.Fields{
+	return syntax.Fields{r.Mapping("bind", "the pod and the node", syntax.Mapping{What: "the binding", Fields: syntax.Fields{
 		r.Key("pod", "the pod", &b.Pod, new("Pod")).Needed(),
 		r.Key("node", "the node", &b.Node, new("Node")).Needed(),
 	}})}
 }
 
-// Point is the decision of the run that it is.
+// Point implements Action.
 func (b *Bind) Point(string) engine.Point {
 	return engine.Point{Verb: "bind", Kind: "Pod", Object: b.Pod, Detail: b.Node}
 }
 
-// Do does it.
+// Do implements Action.
 func (b *Bind) Do(w World) error { return w.Bind(engine.ParseKey("Pod", b.Pod), b.Node) }

@@ -10,22 +10,22 @@ type Cordon struct{ Node string }
 
 var _ = syntax.Add[Cordon](Words, syntax.Word{
 	Name:  "cordon",
-	About: "A node takes no new pods any more, as after kubectl cordon.",
+	About: "Marks a node unschedulable, as kubectl cordon does.",
 	Example: `at: 5s
 cordon: node-a`,
 })
 
-// Fields are those of the language.
+// Fields implements syntax.Part.
 func (c *Cordon) Fields(r *syntax.Reader) syntax.Fields {
 	return syntax.Fields{r.Node("cordon", "the node", &c.Node)}
 }
 
-// Point is the decision of the run that it is.
+// Point implements Action.
 func (c *Cordon) Point(string) engine.Point {
 	return engine.Point{Verb: "cordon", Kind: "Node", Object: c.Node}
 }
 
-// Do does it.
+// Do implements Action.
 func (c *Cordon) Do(w World) error { return setUnschedulable(w, c.Node, true) }
 
 func setUnschedulable(w World, node string, value any) error {

@@ -10,20 +10,20 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// Delete deletes one object by its name, or all that a selector finds: a name that
-// was generated depends on the seed.
+// Delete deletes one object by name, or all objects that match a selector. Selectors are useful
+// because generated names depend on the seed.
 type Delete struct {
 	Kind, Name  string // Name is "namespace/name" or "name"; empty with Selector
 	Selector    string // a label selector: "app=web"
 	GracePeriod *time.Duration
-	// Propagation is Background, Foreground or Orphan, or empty: then the server
-	// decides. The last two wait for the garbage collector.
+	// Propagation is Background, Foreground, Orphan, or empty for the server's default. Foreground
+	// and Orphan need the garbage collector.
 	Propagation string
 }
 
 var _ = syntax.Add[Delete](Words, syntax.Word{
 	Name:  "delete",
-	About: "An object is deleted, or all that a label selector finds.",
+	About: "Deletes one object, or all objects that match a label selector.",
 	Example: `at: 8s
 delete:
   kind: Pod
@@ -31,30 +31,30 @@ delete:
   gracePeriod: 0s`,
 })
 
-// Fields are those of the language.
+// Fields implements syntax.Part.
 func (d *Delete) Fields(r *syntax.Reader) syntax.Fields {
-	return syntax.Fields{r.Mapping("delete", "which objects go, and how", syntax.Mapping{What: "the deletion", Fields: syntax.Fields{
+	return syntax.Fields{r.Mapping("delete", "the objects to delete and the delete options", syntax.Mapping{What: "the deletion", Fields: syntax.Fields{
 		r.Kind("kind", "the kind of the objects", &d.Kind).Needed(),
 		r.APIVersion(),
 		r.Key("name", "the object", &d.Name, &d.Kind),
-		r.Selector("selector", "all with these labels, at least one: for names that are generated", &d.Selector),
+		r.Selector("selector", "all objects with these labels, for generated names; at least one must match", &d.Selector),
 		syntax.Optional(&d.GracePeriod, func(period *time.Duration) syntax.Field {
-			return r.Duration("gracePeriod", "whole seconds; without it, as long as the pod says", period, 0).Then(func(n *yaml.Node) {
+			return r.Duration("gracePeriod", "whole seconds; defaults to the pod's own grace period", period, 0).Then(func(n *yaml.Node) {
 				if *period%time.Second != 0 {
-					r.Errorf(r.Pos(n), "gracePeriod: Kubernetes counts whole seconds, found %s", n.Value)
+					r.Errorf(r.Pos(n), "gracePeriod: expected whole seconds, found %s", n.Value)
 				}
 			})
 		}),
-		r.OneOf("propagation", "what becomes of dependents; the last two wait for the garbage collector", &d.Propagation, "Background", "Foreground", "Orphan"),
-	}, Rules: []syntax.Rule{syntax.ExactlyOne("which objects go", "name", "selector")}})}
+		r.OneOf("propagation", "the propagation policy; Foreground and Orphan need the garbage collector", &d.Propagation, "Background", "Foreground", "Orphan"),
+	}, Rules: []syntax.Rule{syntax.ExactlyOne("which objects to delete", "name", "selector")}})}
 }
 
-// Point is the decision of the run that it is.
+// Point implements Action.
 func (d *Delete) Point(string) engine.Point {
 	return engine.Point{Verb: "delete", Kind: d.Kind, Object: d.Name, Detail: d.Selector}
 }
 
-// Do does it.
+// Do implements Action.
 func (d *Delete) Do(w World) error {
 	var opts metav1.DeleteOptions
 	if d.GracePeriod != nil {

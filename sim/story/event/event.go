@@ -1,5 +1,8 @@
-// Package event holds what a user does in a scenario's timeline. Each word is one
-// file: its fields, its name among the decisions of a run, and its effect.
+// Package event implements the user actions in a scenario's timeline. Each keyword has one file,
+// which defines its fields, its decision point and its effect.
+//
+// The errors that actions return become step outcomes, which are hashed, so their text must not
+// change.
 package event
 
 import (
@@ -14,36 +17,36 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// An Action is what happens in an event.
+// An Action is the effect of a timeline event.
 type Action interface {
 	syntax.Part
-	// Point is the decision of the run that it is. Name is the event's own.
+	// Point returns the decision point at which the action runs. name is the name of the event.
 	Point(name string) engine.Point
 	Do(World) error
 }
 
-// Words are the words for what can happen. A new one adds itself here.
+// Words is the table of event keywords. Each action registers itself here.
 var Words = &syntax.Table{Family: "event", In: "timeline"}
 
-// A World is what actions act on: all at that instant, without latency.
+// A World is the cluster that actions change. Its operations take effect at once, without latency.
 type World interface {
-	// Objects are the present objects of a kind.
+	// Objects returns the current objects of a kind.
 	Objects(kind string) []map[string]any
-	// Apply creates an object, or replaces what is there, its status included.
+	// Apply creates or replaces an object, including its status.
 	Apply(object map[string]any) error
-	// Patch is a JSON merge patch (RFC 7386) by a user.
+	// Patch applies a JSON merge patch (RFC 7386) as a user.
 	Patch(ref engine.Ref, subresource string, merge map[string]any) error
 	Delete(ref engine.Ref, opts metav1.DeleteOptions) error
 	Bind(pod engine.Ref, node string) error
 	Evict(pod engine.Ref) error
-	// Crash ends a process, of a controller or a stand-in; Restart starts it again,
-	// with an empty cache.
+	// Crash kills the process of a controller or fake. Restart also starts it again, with an empty
+	// cache.
 	Crash(process string) error
 	Restart(process string) error
 }
 
-// each does something with the object of a name, or with all that a selector
-// finds: at least one.
+// each calls do for the named object, or for every object that matches selector. It fails if the
+// selector matches nothing.
 func each(w World, kind, name, selector string, do func(engine.Ref) error) error {
 	if selector == "" {
 		return do(engine.ParseKey(kind, name))

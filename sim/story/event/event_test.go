@@ -12,35 +12,35 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// A diary is a World that writes down what is done to it. It has two pods.
-type diary struct{ lines []string }
+// A recordingWorld is a World with two pods that records the calls made to it.
+type recordingWorld struct{ lines []string }
 
-func (d *diary) note(format string, args ...any) error {
+func (d *recordingWorld) note(format string, args ...any) error {
 	d.lines = append(d.lines, fmt.Sprintf(format, args...))
 	return nil
 }
 
-func (d *diary) Objects(string) []map[string]any {
+func (d *recordingWorld) Objects(string) []map[string]any {
 	pod := func(name string) map[string]any {
 		return map[string]any{"metadata": map[string]any{"namespace": "d", "name": name, "labels": map[string]any{"app": "web"}}}
 	}
 	return []map[string]any{pod("a"), pod("b")}
 }
 
-func (d *diary) Apply(o map[string]any) error { return d.note("apply %v", o) }
-func (d *diary) Patch(ref engine.Ref, sub string, merge map[string]any) error {
+func (d *recordingWorld) Apply(o map[string]any) error { return d.note("apply %v", o) }
+func (d *recordingWorld) Patch(ref engine.Ref, sub string, merge map[string]any) error {
 	return d.note("patch %s %s%s %v", ref.Kind, ref.Key(), sub, merge)
 }
 
-func (d *diary) Delete(ref engine.Ref, opts metav1.DeleteOptions) error {
+func (d *recordingWorld) Delete(ref engine.Ref, opts metav1.DeleteOptions) error {
 	return d.note("delete %s after %d", ref.Key(), *opts.GracePeriodSeconds)
 }
-func (d *diary) Bind(pod engine.Ref, node string) error {
+func (d *recordingWorld) Bind(pod engine.Ref, node string) error {
 	return d.note("bind %s to %s", pod.Key(), node)
 }
-func (d *diary) Evict(pod engine.Ref) error   { return d.note("evict %s", pod.Key()) }
-func (d *diary) Crash(process string) error   { return d.note("crash %s", process) }
-func (d *diary) Restart(process string) error { return d.note("restart %s", process) }
+func (d *recordingWorld) Evict(pod engine.Ref) error   { return d.note("evict %s", pod.Key()) }
+func (d *recordingWorld) Crash(process string) error   { return d.note("crash %s", process) }
+func (d *recordingWorld) Restart(process string) error { return d.note("restart %s", process) }
 
 func TestActions(t *testing.T) {
 	pod := &syntax.Object{Kind: "Pod", Content: map[string]any{"metadata": map[string]any{"namespace": "d", "name": "a"}}}
@@ -65,7 +65,7 @@ func TestActions(t *testing.T) {
 			if got := strings.Join(strings.Fields(strings.Join([]string{p.Verb, p.Kind, p.Object, p.Detail}, " ")), " "); got != c.point {
 				t.Errorf("the decision is %q, want %q", got, c.point)
 			}
-			var d diary
+			var d recordingWorld
 			if err := c.action.Do(&d); err != nil {
 				t.Fatal(err)
 			}
@@ -77,7 +77,7 @@ func TestActions(t *testing.T) {
 }
 
 func TestNothingIsSelected(t *testing.T) {
-	err := (&Evict{Selector: "app=shop"}).Do(&diary{})
+	err := (&Evict{Selector: "app=shop"}).Do(&recordingWorld{})
 	if want := "there is no Pod with the labels app=shop"; err == nil || err.Error() != want {
 		t.Errorf("got %v, want %s", err, want)
 	}

@@ -5,29 +5,29 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// Evict asks for the eviction of a pod as kubectl drain does, or of all that a
-// selector finds.
+// Evict requests the eviction of a pod, or of all pods that match a selector, as kubectl drain
+// does.
 type Evict struct{ Name, Selector string }
 
 var _ = syntax.Add[Evict](Words, syntax.Word{
 	Name:  "evict",
-	About: "A pod is evicted as kubectl drain does it: budgets, and whoever else admits evictions, may deny it.",
+	About: "Evicts a pod, as kubectl drain does. A PodDisruptionBudget or an admission hook may deny the eviction.",
 	Example: `at: 10s
 evict: default/web`,
 })
 
-// Fields are those of the language.
+// Fields implements syntax.Part.
 func (e *Evict) Fields(r *syntax.Reader) syntax.Fields {
 	const about = "the pod, or a selector of pods"
 	return syntax.Fields{r.Key("evict", about, &e.Name, new("Pod")).OrMapping(r.Mapping("evict", about, syntax.Mapping{
-		What: "the eviction", Fields: syntax.Fields{r.Selector("selector", "all pods with these labels, at least one", &e.Selector).Needed()},
+		What: "the eviction", Fields: syntax.Fields{r.Selector("selector", "all pods with these labels; at least one must match", &e.Selector).Needed()},
 	}))}
 }
 
-// Point is the decision of the run that it is.
+// Point implements Action.
 func (e *Evict) Point(string) engine.Point {
 	return engine.Point{Verb: "evict", Kind: "Pod", Object: e.Name, Detail: e.Selector}
 }
 
-// Do does it.
+// Do implements Action.
 func (e *Evict) Do(w World) error { return each(w, "Pod", e.Name, e.Selector, w.Evict) }

@@ -5,33 +5,33 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// Mark does nothing: the event's name marks an instant.
+// Mark has no effect. It gives a name to an instant.
 type Mark struct{ Mark bool }
 
 var _ = syntax.Add[Mark](Words, syntax.Word{
 	Name:  "mark",
-	About: "Nothing happens: the event is there for its name, which marks an instant.",
+	About: "Does nothing. It gives a name to an instant, so that checks and other events can refer to it.",
 	Example: `name: pod-bound
 when: pod("default/web").spec.nodeName != ""
 mark: true`,
 })
 
-// Fields are those of the language.
+// Fields implements syntax.Part.
 func (m *Mark) Fields(r *syntax.Reader) syntax.Fields {
 	return syntax.Fields{r.True("mark", "always true", &m.Mark)}
 }
 
-// Rules are those between its fields and the event's.
+// Rules implements syntax.Ruled. A mark must have a name.
 func (m *Mark) Rules(r *syntax.Reader) []syntax.Rule {
 	return []syntax.Rule{syntax.Also(func(f *syntax.Found) {
 		_, named := f.At("name")
 		if at, ok := f.At("mark"); ok && !named {
-			r.Errorf(at, "a mark needs a name: it is there to be referred to")
+			r.Errorf(at, "a mark needs a name, so that checks and events can refer to it")
 		}
 	})}
 }
 
-// Point is the decision of the run that it is.
+// Point implements Action.
 func (m *Mark) Point(name string) engine.Point { return engine.Point{Verb: "mark", Object: name} }
 
 // Do does nothing.

@@ -14,7 +14,7 @@ type Patch struct {
 
 var _ = syntax.Add[Patch](Words, syntax.Word{
 	Name:  "patch",
-	About: "Fields of an object are changed, by a JSON merge patch.",
+	About: "Changes an object with a JSON merge patch.",
 	Example: `at: 6s
 patch:
   kind: Pod
@@ -23,23 +23,23 @@ patch:
   merge: {status: {phase: Failed}}`,
 })
 
-// Fields are those of the language.
+// Fields implements syntax.Part.
 func (p *Patch) Fields(r *syntax.Reader) syntax.Fields {
-	return syntax.Fields{r.Mapping("patch", "the object, and what becomes of it", syntax.Mapping{What: "the patch", Fields: syntax.Fields{
+	return syntax.Fields{r.Mapping("patch", "the object and the patch", syntax.Mapping{What: "the patch", Fields: syntax.Fields{
 		r.Kind("kind", "the kind of the object", &p.Kind).Needed(),
 		r.APIVersion(),
 		r.Key("name", "the object", &p.Name, &p.Kind).Needed(),
-		r.OneOf("subresource", "only of kinds that have one", &p.Subresource, "status"),
-		r.Tree("merge", "what is merged into the object; null removes a field", &p.Merge).Needed(),
+		r.OneOf("subresource", "the subresource to patch, if the kind has it", &p.Subresource, "status"),
+		r.Tree("merge", "the fields to merge into the object; null removes a field", &p.Merge).Needed(),
 	}})}
 }
 
-// Point is the decision of the run that it is.
+// Point implements Action.
 func (p *Patch) Point(string) engine.Point {
 	return engine.Point{Verb: "patch", Kind: p.Kind, Object: p.Name, Detail: p.Subresource}
 }
 
-// Do does it.
+// Do implements Action.
 func (p *Patch) Do(w World) error {
 	return w.Patch(engine.ParseKey(p.Kind, p.Name), p.Subresource, p.Merge)
 }

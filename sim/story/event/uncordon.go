@@ -10,20 +10,20 @@ type Uncordon struct{ Node string }
 
 var _ = syntax.Add[Uncordon](Words, syntax.Word{
 	Name:  "uncordon",
-	About: "A node takes pods again.",
+	About: "Marks a node schedulable again.",
 	Example: `at: 5s
 uncordon: node-a`,
 })
 
-// Fields are those of the language.
+// Fields implements syntax.Part.
 func (u *Uncordon) Fields(r *syntax.Reader) syntax.Fields {
 	return syntax.Fields{r.Node("uncordon", "the node", &u.Node)}
 }
 
-// Point is the decision of the run that it is.
+// Point implements Action.
 func (u *Uncordon) Point(string) engine.Point {
 	return engine.Point{Verb: "uncordon", Kind: "Node", Object: u.Node}
 }
 
-// Do does it.
+// Do implements Action.
 func (u *Uncordon) Do(w World) error { return setUnschedulable(w, u.Node, nil) }

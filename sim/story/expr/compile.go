@@ -16,16 +16,15 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/nearest"
 )
 
-// Compile checks and plans an expression. The error is an *Error: a syntax or
-// type error, an unknown name, a key of the wrong form, or a result that is not
-// true or false.
+// Compile type-checks and compiles an expression. The error is an *Error for a syntax or type
+// error, an unknown name, a malformed key, or a result that is not a boolean.
 func (e *Env) Compile(source string) (*Program, error) {
 	checked, issues := e.cel.Compile(source)
 	if err := issues.Err(); err != nil {
 		return nil, e.explain(source, issues.Errors())
 	}
 	if t := checked.OutputType(); t.Kind() != types.BoolKind && t.Kind() != types.DynKind {
-		return nil, &Error{Line: 1, Column: 1, Message: fmt.Sprintf("the expression must be true or false; found one of type %s", t)}
+		return nil, &Error{Line: 1, Column: 1, Message: fmt.Sprintf("expected a boolean expression, found one of type %s", t)}
 	}
 	tree := checked.NativeRep()
 	reads, err := e.reads(tree)
@@ -47,8 +46,8 @@ func (e *Env) Compile(source string) (*Program, error) {
 	return program, nil
 }
 
-// CompileValue compiles an expression of which one value is wanted: the field of
-// an object, or the list of all objects of a kind.
+// CompileValue compiles an expression that selects one value: a field of an object, or the list of
+// all objects of a kind.
 func (e *Env) CompileValue(source string) (*Program, error) {
 	const want = `expected one field of an object, such as gadget("default/red").status.phase`
 	p, err := e.Compile("(" + source + ") == null")
@@ -67,8 +66,8 @@ var (
 	syntax     = "Syntax error: "
 )
 
-// explain turns the first of CEL's issues, in the order of the source, into an
-// error in the words of this package.
+// explain converts the CEL issue that comes first in the source to an *Error with a clearer
+// message.
 func (e *Env) explain(source string, issues []*common.Error) error {
 	if len(issues) == 0 {
 		return &Error{Line: 1, Column: 1, Message: "not an expression"}
@@ -76,7 +75,7 @@ func (e *Env) explain(source string, issues []*common.Error) error {
 	first := slices.MinFunc(issues, func(a, b *common.Error) int {
 		return cmp.Or(a.Location.Line()-b.Location.Line(), a.Location.Column()-b.Location.Column())
 	})
-	// Limits (size, depth) have no location.
+	// Errors about size and depth limits have no location.
 	err := &Error{Line: max(1, first.Location.Line()), Column: max(1, first.Location.Column()+1), Message: first.Message}
 	if strings.TrimSpace(source) == "" {
 		err.Message = "expected an expression, found nothing"
@@ -94,7 +93,7 @@ func (e *Env) unknown(name string) (message, hint string) {
 	if r, ok := e.readers[name]; ok {
 		return fmt.Sprintf("%s is a function: write %s", name, r.usage()), ""
 	}
-	var hidden []string // behind each other, or behind a word of CEL
+	var hidden []string // kinds without a function, because their names collide with each other or with CEL's
 	for _, kind := range Fulls(Called(name, e.kinds)) {
 		hidden = append(hidden, fmt.Sprintf("%s(%q)", allObjects, kind))
 	}
@@ -111,7 +110,7 @@ func (e *Env) misapplied(name, types string) string {
 	return fmt.Sprintf("%s cannot be applied to %s", operator(name), types)
 }
 
-// operator strips CEL's placeholders: _==_ is == in a source.
+// operator strips CEL's placeholders from an operator name: _==_ becomes ==.
 func operator(name string) string {
 	if bare := strings.Trim(name, "_"); strings.ContainsAny(name, "_@") && bare != "" {
 		return bare
@@ -126,5 +125,5 @@ func (r reader) usage() string {
 	return fmt.Sprintf("%s(%s)", r.kind.Func, r.kind.keyForm())
 }
 
-// errNotBool is the error of a dynamic expression that is something else.
-var errNotBool = errors.New("the expression is not true or false")
+// errNotBool is returned if a dynamically typed expression does not evaluate to a boolean.
+var errNotBool = errors.New("the expression is not a boolean")

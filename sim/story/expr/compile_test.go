@@ -27,7 +27,7 @@ func TestCompileErrors(t *testing.T) {
 		{"empty name", `pod("a/") == null`, Error{1, 5, `the key of a Pod is "namespace/name"; found "a/"`, ""}},
 		{"type error", `1 < "a"`, Error{1, 3, `< cannot be applied to (int, string)`, ""}},
 		{"type error in the second line", "true &&\n  1 < \"a\"", Error{2, 5, `< cannot be applied to (int, string)`, ""}},
-		{"not a boolean", `pods().size()`, Error{1, 1, `the expression must be true or false; found one of type int`, ""}},
+		{"not a boolean", `pods().size()`, Error{1, 1, `expected a boolean expression, found one of type int`, ""}},
 		{"nothing", "  ", Error{1, 3, `expected an expression, found nothing`, ""}},
 	}
 	for _, tt := range tests {
@@ -71,7 +71,7 @@ func TestNewEnv(t *testing.T) {
 		{"two kinds with one function", []Kind{{Name: "Pod", Func: "pod"}, {Name: "PodX", Func: "pod"}}, "both claim the function pod"},
 		{"a plural taken", []Kind{{Name: "Pod", Func: "pod"}, {Name: "Pods", Func: "pods"}}, "both claim the function pods"},
 		{"a function of CEL", []Kind{{Name: "Size", Func: "size"}}, "size is a function of CEL itself"},
-		{"no name", []Kind{{Name: "X", Func: "a-b"}}, `the function "a-b" is no CEL name`},
+		{"no name", []Kind{{Name: "X", Func: "a-b"}}, `the function "a-b" is not a valid CEL name`},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {

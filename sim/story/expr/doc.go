@@ -1,15 +1,14 @@
-// Package expr is the language of conditions: CEL expressions over the objects
-// of a cluster. Each kind is a function of a key, and a plural of it lists:
+// Package expr evaluates conditions, which are CEL expressions over the objects of a cluster. Each
+// kind has a function that gets an object by key, and a plural function that lists all objects:
 //
 //	widget("default/blue").status.phase == "Scheduling"
 //	pod("default/target") != null
 //	pod("default/target").?spec.?nodeName.orValue("") == "node-b"
 //	pods().exists(p, p.metadata.name.startsWith("web-"))
 //
-// An expression is compiled once and evaluated very often, at writes of the
-// kinds that it reads, so evaluation reads objects only where it needs them.
+// An expression is compiled once and evaluated after every write to a kind that it reads, so
+// evaluation fetches objects lazily.
 //
-// The package knows the standard library, cel-go and the finder of misspelt
-// words, and nothing else of the project: where kinds and objects come from is
-// the caller's business.
+// The only package of this module that expr imports is nearest. The caller supplies kinds and
+// objects.
 package expr

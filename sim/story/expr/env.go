@@ -13,13 +13,13 @@ import (
 	"github.com/google/cel-go/ext"
 )
 
-// A World is the objects that an expression is evaluated over. What it returns
-// is shared and never modified.
+// A World provides the objects that an expression reads. The returned values are shared and must
+// not be modified.
 type World interface {
-	// Object is the present state of one object as decoded JSON, or nil if
-	// there is none. The key is "namespace/name", or "name".
+	// Object returns an object as decoded JSON, or nil if it does not exist. The key is
+	// "namespace/name" or "name".
 	Object(kind, key string) map[string]any
-	// Objects are all objects of a kind, sorted by key.
+	// Objects returns all objects of a kind, sorted by key.
 	Objects(kind string) []map[string]any
 }
 
@@ -29,15 +29,15 @@ type Env struct {
 	cel     *cel.Env
 	kinds   []Kind
 	readers map[string]reader // by function name
-	words   []string          // every name that can be called, sorted
+	words   []string          // all callable names, sorted
 }
 
-// envs holds the environments made so far, by their kinds: declaring CEL's
-// standard library takes milliseconds, and nearly all callers want the same.
+// envs caches environments by their kinds. Declaring CEL's standard library takes milliseconds, and
+// most callers use the same kinds.
 var envs sync.Map // string -> *Env
 
-// NewEnv returns the environment of the given kinds. It fails if two kinds claim
-// the same function, or a function's name is taken by CEL itself.
+// NewEnv returns the environment for the given kinds. It fails if two kinds have the same function
+// name, or if CEL already defines that name.
 func NewEnv(kinds []Kind) (*Env, error) {
 	kinds = slices.Clone(kinds)
 	slices.SortFunc(kinds, func(a, b Kind) int { return strings.Compare(a.Name, b.Name) })
@@ -53,7 +53,7 @@ func NewEnv(kinds []Kind) (*Env, error) {
 	return known.(*Env), nil
 }
 
-// standard is CEL without any kinds.
+// standard returns the CEL environment without any kinds.
 var standard = sync.OnceValues(func() (*cel.Env, error) {
 	return cel.NewEnv(
 		cel.OptionalTypes(),
@@ -62,18 +62,18 @@ var standard = sync.OnceValues(func() (*cel.Env, error) {
 	)
 })
 
-// reserved are the words that CEL keeps for itself.
+// reserved lists CEL's reserved words and this package's generic functions.
 var reserved = strings.Fields("as break const continue else false for function if import in let loop namespace null package return true var void while object objects")
 
 var taken = sync.OnceValue(func() []string {
 	base, err := standard()
 	if err != nil {
-		return nil // whoever makes an environment is told
+		return nil // NewEnv reports the error
 	}
 	return append(callable(base), reserved...)
 })
 
-// IsFree says that CEL has no use of its own for the name of a kind's function.
+// IsFree reports whether name is a valid function name that CEL does not already use.
 func IsFree(name string) bool { return isName(name) && !slices.Contains(taken(), name) }
 
 func newEnv(kinds []Kind) (*Env, error) {
@@ -97,7 +97,7 @@ func newEnv(kinds []Kind) (*Env, error) {
 			options = append(options, function(name, cel.DynType, cel.StringType), function(Plural(name), cel.ListType(cel.DynType)))
 		}
 	}
-	for _, k := range kinds { // CEL keeps "namespace" for itself, but not "namespaces"
+	for _, k := range kinds { // CEL reserves "namespace" but not "namespaces"
 		one := strings.ToLower(k.Kind)
 		if all := Plural(one); k.Standard && !IsFree(one) && env.readers[all].kind.Name == "" {
 			env.readers[all] = reader{kind: k, list: true}
@@ -112,10 +112,10 @@ func newEnv(kinds []Kind) (*Env, error) {
 	return env, nil
 }
 
-// claim reserves a function of a kind, and its plural.
+// claim reserves a function name and its plural for a kind.
 func (e *Env) claim(k Kind, function string) error {
 	if !isName(function) {
-		return fmt.Errorf("kind %s: the function %q is no CEL name: expected letters, digits and _", k.Name, function)
+		return fmt.Errorf("kind %s: the function %q is not a valid CEL name: expected letters, digits and _", k.Name, function)
 	}
 	for _, name := range []string{function, Plural(function)} {
 		if other, taken := e.readers[name]; taken {
@@ -129,15 +129,15 @@ func (e *Env) claim(k Kind, function string) error {
 	return nil
 }
 
-// function gives CEL the types of a function that reads objects. Its binding is never
-// reached: Compile plans reads of the World in its place.
+// function declares the signature of a function that reads objects. Its implementation is never
+// called, because Compile replaces each call with a read of the World.
 func function(name string, result *cel.Type, args ...*cel.Type) cel.EnvOption {
 	unplanned := func(...ref.Val) ref.Val { return types.NewErr("the objects cannot be read here") }
 	return cel.Function(name, cel.Overload(name+"_read", args, result, cel.FunctionBinding(unplanned)))
 }
 
-// callable lists what can be called by name: CEL's functions without its
-// operators (their names hold other characters), and its macros.
+// callable lists CEL's named functions and macros. It omits operators, whose names are not
+// identifiers.
 func callable(env *cel.Env) []string {
 	var words []string
 	for name := range env.Functions() {

@@ -119,10 +119,10 @@ func TestEval(t *testing.T) {
 		{"absent in a comprehension", `pods().all(p, p.spec.nodeName == "node-a")`, false, `p.spec.nodeName is not set`},
 		{"absent object of a computed key", `pod("default/" + "x").spec.nodeName == ""`, false, `pod("default/" + "x").spec is not set`},
 		{"key of another type", `pod(widget("default/blue").status.retries) == null`, false, `pod(widget("default/blue").status.retries): the key is a int, not a string`},
-		{"not a boolean", `pod("default/source").spec.nodeName`, false, `the expression is not true or false: found a string`},
+		{"not a boolean", `pod("default/source").spec.nodeName`, false, `the expression is not a boolean: found a string`},
 		{"order of different types", `widget("default/blue").status.phase < 3`, false,
-			`widget("default/blue").status.phase < 3: the values are not of types that go together`},
-		{"mistake in a comprehension", `pods().exists(p, p.status < 3)`, false, `p.status < 3: the values are not of types that go together`},
+			`widget("default/blue").status.phase < 3: the operand types are incompatible`},
+		{"mistake in a comprehension", `pods().exists(p, p.status < 3)`, false, `p.status < 3: the operand types are incompatible`},
 		{"field of a string", `pod("default/source").spec.nodeName.x == ""`, false, `pod("default/source").spec.nodeName.x is not set`},
 		{"division by zero", `1 / (widget("default/blue").status.retries - 3) == 1`, false, `1 / (widget("default/blue").status.retries - 3): division by zero`},
 	}
@@ -175,7 +175,7 @@ func TestEvalSaysWhetherTheObjectIsAbsent(t *testing.T) {
 	}
 }
 
-// An expression that would loop for minutes ends with an error.
+// TestEvalIsBounded checks that an expression that would loop for minutes returns an error.
 func TestEvalIsBounded(t *testing.T) {
 	source := "1 == 2"
 	for i := range 12 {
@@ -185,7 +185,7 @@ func TestEvalIsBounded(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := p.Eval(objects{}); err == nil || !strings.Contains(err.Error(), "50000 rounds") {
+	if _, err := p.Eval(objects{}); err == nil || !strings.Contains(err.Error(), "50000 loop iterations") {
 		t.Errorf("got %v, want an error about the loops", err)
 	}
 }
@@ -213,7 +213,7 @@ func TestKinds(t *testing.T) {
 	}
 }
 
-// A condition is looked at again when an object changes that it may read, and only then.
+// TestReads checks that a condition is reevaluated exactly when an object that it may read changes.
 func TestReads(t *testing.T) {
 	p, err := testEnv(t).Compile(`pod("a/b") == null && node("x") == null && widgets().exists(w, node(w.spec.on) != null)`)
 	if err != nil {

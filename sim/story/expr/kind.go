@@ -9,23 +9,24 @@ import (
 
 // A Kind is one kind of object that expressions can read.
 type Kind struct {
-	Name       string // that no other kind has: "Widget"
-	Kind       string // what objects call it: two groups may have kinds of one name
+	Name       string // unique among all kinds: "Widget"
+	Kind       string // the kind field of its objects, which kinds in different groups may share
 	Namespaced bool   // keys are "namespace/name", otherwise "name"
 
-	// Func is its function in expressions: "widget"; "" if something else has that
-	// name. Alias is another name of it, or "".
+	// Func is the kind's function in expressions, such as "widget", or "" if that name is taken.
+	// Alias is an optional second name for the function.
 	Func, Alias string
-	// Names are what kubectl calls it, in lower case: "widget", "widgets", "wd".
+	// Names are the names that kubectl accepts, in lower case: "widget", "widgets", "wd".
 	Names []string
-	// Served are the versions in which it is served, the usual one first.
+	// Served lists the served versions, starting with the preferred one.
 	Served []schema.GroupVersion
-	// Standard kinds come with every cluster: their names are never ambiguous.
+	// Standard is set for built-in Kubernetes kinds. They take precedence over others with the same
+	// name.
 	Standard bool
 }
 
-// Called are the kinds that a name means, as kubectl takes it: Widget, widgets, wd,
-// widgets.toys.example or widgets.v1.toys.example. More than one is ambiguous.
+// Called returns the kinds that match a name in any form that kubectl accepts: Widget, widgets, wd,
+// widgets.toys.example or widgets.v1.toys.example. Several results mean that the name is ambiguous.
 func Called(name string, kinds []Kind) []Kind {
 	short, group, full := strings.Cut(strings.ToLower(name), ".")
 	var all []Kind
@@ -40,20 +41,20 @@ func Called(name string, kinds []Kind) []Kind {
 	return all
 }
 
-// isOf takes a group, or one behind a version.
+// isOf reports whether the kind is served in group, which is "GROUP" or "VERSION.GROUP".
 func (k Kind) isOf(group string) bool {
 	return slices.ContainsFunc(k.Served, func(v schema.GroupVersion) bool {
 		return group == v.Group || group == strings.TrimSuffix(v.Version+"."+v.Group, ".")
 	})
 }
 
-// Full is a name that no other kind has.
+// Full returns the name of the kind qualified by its group.
 func (k Kind) Full() string {
 	short, _, _ := strings.Cut(k.Name, ".")
 	return strings.TrimSuffix(short+"."+k.Served[0].Group, ".")
 }
 
-// Fulls are names among which to choose.
+// Fulls returns the qualified names of the kinds, sorted.
 func Fulls(kinds []Kind) []string {
 	var all []string
 	for _, k := range kinds {
@@ -63,8 +64,8 @@ func Fulls(kinds []Kind) []string {
 	return all
 }
 
-// Plural is the name of the function that lists all objects of a kind, by that of its
-// function: "widgets", "policies".
+// Plural returns the name of the list function that belongs to a kind's function: "widgets",
+// "policies".
 func Plural(function string) string {
 	stem, isY := strings.CutSuffix(function, "y")
 	if isY && stem != "" && !strings.ContainsRune("aeiou", rune(stem[len(stem)-1])) {

@@ -22,7 +22,7 @@ var boxes = []Kind{
 	{Name: "Pod.sea.example", Namespaced: true, Names: []string{"pod", "pods"}, Served: served("sea.example", "v1")},
 }
 
-// Kinds are called as kubectl takes them.
+// TestCalled checks that kinds are resolved as kubectl resolves them.
 func TestCalled(t *testing.T) {
 	for name, want := range map[string]string{
 		"Box": "Box.post.example, Box.toys.example", "bx": "Box.toys.example",
@@ -60,7 +60,7 @@ func TestObjectOfAnyKind(t *testing.T) {
 		`object("box", "default/b") == null`:        `1:8: "box" is the name of several kinds: expected one of Box.post.example, Box.toys.example`,
 		`objects("bux").size() == 1`:                `1:9: unknown kind "bux"`,
 		`object("boxes.toys.example", "b") == null`: `the key of a Box is "namespace/name"; found "b"`,
-		`objects(string(1)) == []`:                  "the kind is written as a text",
+		`objects(string(1)) == []`:                  "the kind must be a string literal",
 	} {
 		if _, err := env.Compile(source); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: want %q, got %v", source, want, err)
@@ -68,7 +68,8 @@ func TestObjectOfAnyKind(t *testing.T) {
 	}
 }
 
-// Kinds of one name hide each other, and the error says how they are read.
+// TestHiddenKinds checks that kinds with the same name get no function, and that the error shows
+// how to read them.
 func TestHiddenKinds(t *testing.T) {
 	kind := func(group string) Kind {
 		return Kind{Name: "House." + group, Kind: "House", Names: []string{"house", "houses"}, Served: []schema.GroupVersion{{Group: group, Version: "v1"}}}

@@ -9,28 +9,28 @@ import (
 	"github.com/google/cel-go/parser"
 )
 
-// A path is a chain of fields in a source, such as
-// widget("default/blue").status.phase, to say what of it is absent and what
-// its value is. A path that starts at a list, a computed key or a variable has a
-// text but no value outside an evaluation.
+// A path is a chain of field selections in an expression, such as
+// widget("default/blue").status.phase. Messages use it to show a value or the part that is absent.
+// A path that starts at a list element, a computed key or a variable has no value outside an
+// evaluation.
 type path struct {
 	reader
 	known bool // starts at an object with a constant key, or at a list
 	root  string
-	gone  *Absent // the error if the object is not there
+	gone  *Absent // the error if the object does not exist
 	links []link
 }
 
-// A link is one step along a path.
+// A link is one selection in a path.
 type link struct {
-	field  string // of an object
-	index  int64  // of a list, where number is set
+	field  string // a field name
+	index  int64  // a list index, if number is set
 	number bool
-	absent *Absent // the error if it is not there
+	absent *Absent // the error if the field or element does not exist
 }
 
-// findPaths returns the longest paths of a source, in its order, and which of
-// them each node belongs to.
+// findPaths returns the maximal paths of an expression in source order, and the path that each node
+// belongs to.
 func findPaths(tree *ast.AST, reads map[int64]reader) ([]*path, map[int64]*path) {
 	f := pathFinder{reads: reads, tree: tree, byNode: map[int64]*path{}}
 	f.visit(ast.NavigateAST(tree))
@@ -54,8 +54,8 @@ func (f *pathFinder) visit(node ast.NavigableExpr) {
 	}
 }
 
-// path reads the chain that ends at node; top is the end of the longest chain
-// that node is part of. It returns nil if node starts no chain.
+// path returns the chain of selections that ends at node, or nil if there is none. top is the end
+// of the longest chain that contains node.
 func (f *pathFinder) path(node, top ast.NavigableExpr) *path {
 	operand, next, ok := step(node)
 	if !ok {
@@ -71,7 +71,7 @@ func (f *pathFinder) path(node, top ast.NavigableExpr) *path {
 	return p
 }
 
-// start begins a path at a node that is no step of a chain.
+// start begins a path at a node that is not a selection.
 func (f *pathFinder) start(node ast.NavigableExpr, followed bool) *path {
 	p := &path{}
 	read, reads := f.reads[node.ID()]
@@ -92,7 +92,7 @@ func (f *pathFinder) start(node ast.NavigableExpr, followed bool) *path {
 	return p
 }
 
-// source is the text of a node, or "" if it has none.
+// source returns the source text of a node, or "" if it has none.
 func source(node ast.Expr, tree *ast.AST) string {
 	text, err := parser.Unparse(node, tree.SourceInfo())
 	if err != nil {
@@ -101,8 +101,8 @@ func source(node ast.Expr, tree *ast.AST) string {
 	return text
 }
 
-// step splits a node into what it selects from and the field or index that it
-// selects; ok is false if it selects nothing, or something computed.
+// step splits a selection into its operand and the selected field or index. ok is false if node is
+// not a selection or the index is computed.
 func step(node ast.NavigableExpr) (operand ast.NavigableExpr, l link, ok bool) {
 	children := node.Children()
 	if node.Kind() == ast.SelectKind {
@@ -131,7 +131,7 @@ func (l link) String() string {
 	return "[" + strconv.Quote(l.field) + "]"
 }
 
-// text is the path up to and including its first n links.
+// text returns the source text of the path up to and including its first n links.
 func (p *path) text(n int) string {
 	s := p.root
 	for _, l := range p.links[:n] {
@@ -140,8 +140,8 @@ func (p *path) text(n int) string {
 	return s
 }
 
-// resolve follows the path, or gives the list at which it starts. If something is
-// absent, it returns what.
+// resolve returns the value of the path, or the whole list if the path starts at one. If part of
+// the path does not exist, it returns an *Absent for that part.
 func (p *path) resolve(w World) (any, *Absent) {
 	if p.list {
 		return w.Objects(p.kind.Name), nil

@@ -22,17 +22,17 @@ type Program struct {
 	cel    cel.Program
 	loops  bool
 	kinds  []string
-	named  map[string][]string // the objects that are read, of kinds of which no others are
+	named  map[string][]string // the keys read, for kinds that are read only by constant keys
 	tree   *ast.AST
 	paths  []*path
 	byNode map[int64]*path
 }
 
-// Kinds are the names of the kinds whose objects the program can read, sorted.
+// Kinds returns the sorted names of the kinds that the program can read.
 func (p *Program) Kinds() []string { return slices.Clone(p.kinds) }
 
-// Reads tells whether the program can read an object. Its key is "namespace/name", or
-// "name" for one of the cluster.
+// Reads reports whether the program can read the given object. The key is "namespace/name", or
+// "name" for a cluster-scoped object.
 func (p *Program) Reads(kind, key string) bool {
 	if named, ok := p.named[kind]; ok {
 		return slices.Contains(named, key)
@@ -40,9 +40,9 @@ func (p *Program) Reads(kind, key string) bool {
 	return slices.Contains(p.kinds, kind)
 }
 
-// Eval says whether the expression is true in w. An object or field that is not
-// there, where the expression neither tests nor defaults it, gives false and an
-// *Absent error. Any other error is a mistake in the expression.
+// Eval reports whether the expression is true in w. If it reads a missing object or field without a
+// guard or default, Eval returns false and an *Absent error. Any other error is a bug in the
+// expression.
 func (p *Program) Eval(w World) (bool, error) {
 	value, err := p.eval(map[string]any{worldName: w})
 	if err != nil {
@@ -54,14 +54,13 @@ func (p *Program) Eval(w World) (bool, error) {
 	return false, fmt.Errorf("%w: found a %s", errNotBool, value.Type().TypeName())
 }
 
-// maxRounds ends the evaluation of an expression that would take seconds: nested loops
-// over lists.
+// maxRounds limits the loop iterations of one evaluation, since nested loops over lists can take
+// seconds.
 const maxRounds = 50_000
 
-// ended makes CEL stop at the first look at whether it shall, which it takes after
-// maxRounds rounds of all loops together. To have it count the cost of each step would
-// take as long as the steps.
-var ended = func() context.Context {
+// canceled makes CEL stop at its first interrupt check, which comes after maxRounds iterations of
+// all loops together. CEL's cost tracking would double the evaluation time.
+var canceled = func() context.Context {
 	ctx, end := context.WithCancel(context.Background())
 	end()
 	return ctx
@@ -72,14 +71,14 @@ func (p *Program) eval(vars map[string]any) (ref.Val, error) {
 		value, _, err := p.cel.Eval(vars)
 		return value, err
 	}
-	value, _, err := p.cel.ContextEval(ended, vars)
+	value, _, err := p.cel.ContextEval(canceled, vars)
 	if errors.Is(err, interpreter.InterruptError{}) {
-		return nil, fmt.Errorf("its loops take more than %d rounds", maxRounds)
+		return nil, fmt.Errorf("the expression needs more than %d loop iterations", maxRounds)
 	}
 	return value, err
 }
 
-// explain names what an evaluation failed at.
+// explain converts an evaluation error to one that names the failing part of the expression.
 func (p *Program) explain(w World, err error) error {
 	failure, ok := errors.AsType[*types.Err](err)
 	if !ok {
@@ -90,11 +89,11 @@ func (p *Program) explain(w World, err error) error {
 			return absent
 		}
 	}
-	return &mistake{p, failure}
+	return &evalError{p, failure}
 }
 
-// absence is what of a path is not there, or nil if the failure is another. Of
-// a path whose start is known to CEL alone, CEL's own error tells.
+// absence returns the missing part of the path, or nil if the failure has another cause. If the
+// start of the path is known only during evaluation, it relies on CEL's error message.
 func (p *path) absence(w World, failure error) *Absent {
 	if p.known && !p.list {
 		_, absent := p.resolve(w)
@@ -109,24 +108,24 @@ func (p *path) absence(w World, failure error) *Absent {
 	return nil
 }
 
-// A mistake is an evaluation that no state of the cluster explains. Its text is
-// made when somebody reads it: a condition that fails at every write costs little.
-type mistake struct {
+// An evalError is an evaluation failure that is not caused by a missing object or field. Its
+// message is built lazily, so that a condition that fails after every write stays cheap.
+type evalError struct {
 	program *Program
 	failure *types.Err
 }
 
-func (m *mistake) Unwrap() error { return m.failure }
+func (m *evalError) Unwrap() error { return m.failure }
 
-func (m *mistake) Error() string {
+func (m *evalError) Error() string {
 	reason := m.failure.Error()
 	if strings.HasPrefix(reason, "no such overload") {
-		reason = "the values are not of types that go together"
+		reason = "the operand types are incompatible"
 	}
 	return m.program.part(m.failure.NodeID()) + ": " + reason
 }
 
-// part is the source of one node, or all of it.
+// part returns the source text of a node, or else of the whole expression.
 func (p *Program) part(node int64) string {
 	is := func(e ast.NavigableExpr) bool { return e.ID() == node }
 	if found := ast.MatchDescendants(ast.NavigateAST(p.tree), is); len(found) > 0 {
@@ -135,9 +134,9 @@ func (p *Program) part(node int64) string {
 	return p.source
 }
 
-// An Error says why a source is no expression.
+// An Error describes why an expression does not compile.
 type Error struct {
-	Line, Column int    // within the source, from 1
+	Line, Column int    // relative to the expression, starting at 1
 	Message      string // what was expected and what was found
 	Hint         string // the nearest valid word, or empty
 }
@@ -150,11 +149,11 @@ func (e *Error) Error() string {
 	return s
 }
 
-// An Absent error says that an evaluation ended at something that is not there
-// (yet): the ordinary state of a cluster, unlike any other error of Eval.
+// An Absent error means that an evaluation read an object or field that does not exist. Unlike
+// other errors from Eval, it is a normal state of a cluster.
 type Absent struct {
 	Path   string // widget("default/blue").status.phase
-	Object bool   // the object itself is not there, not only a field
+	Object bool   // the whole object is missing, not just a field
 }
 
 func (e *Absent) Error() string {

@@ -15,11 +15,11 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/nearest"
 )
 
-// A reader is what a function reads: one object of a kind, or the list of all.
+// A reader describes what a function call reads: one object of a kind, or the list of all.
 type reader struct {
 	kind Kind
 	list bool
-	key  string // of the object, or empty if the source computes it
+	key  string // the object's key, or empty if it is computed
 }
 
 // The functions that read objects of any kind: object("widgets.toys.example",
@@ -29,8 +29,7 @@ const (
 	allObjects = "objects"
 )
 
-// reads are the calls in a source that read objects, by node. The error is that of a
-// kind or key that there cannot be.
+// reads returns the calls that read objects, by node ID. It fails on an invalid kind or key.
 func (e *Env) reads(tree *ast.AST) (map[int64]reader, error) {
 	reads := map[int64]reader{}
 	for _, node := range ast.MatchDescendants(ast.NavigateAST(tree), ast.KindMatcher(ast.CallKind)) {
@@ -59,8 +58,8 @@ func (e *Env) reads(tree *ast.AST) (map[int64]reader, error) {
 	return reads, nil
 }
 
-// readOf gives the kinds that are read, sorted, and the objects of those of which only
-// objects are that the source names.
+// readOf returns the sorted kinds that are read. For each kind that is read only by constant keys,
+// it also returns those keys.
 func readOf(reads map[int64]reader) (kinds []string, named map[string][]string) {
 	named = map[string][]string{}
 	for _, r := range reads {
@@ -71,12 +70,12 @@ func readOf(reads map[int64]reader) (kinds []string, named map[string][]string) 
 	return kinds, named
 }
 
-// kindOf is the kind that is named in the source.
+// kindOf resolves the kind argument of object or objects.
 func (e *Env) kindOf(named ast.Expr) (Kind, *Error) {
 	name, isText := constant(named)
 	switch found := Called(name, e.kinds); {
 	case !isText:
-		return Kind{}, &Error{Message: `the kind is written as a text, such as "deployments.apps"`}
+		return Kind{}, &Error{Message: `the kind must be a string literal, such as "deployments.apps"`}
 	case len(found) == 0:
 		return Kind{}, &Error{Message: fmt.Sprintf("unknown kind %q", name), Hint: nearest.Word(name, Fulls(e.kinds))}
 	case len(found) > 1:
@@ -86,7 +85,7 @@ func (e *Env) kindOf(named ast.Expr) (Kind, *Error) {
 	}
 }
 
-// checkKey finds constant keys that no object of the kind can have.
+// checkKey returns an error for a constant key that has the wrong form for the kind.
 func (k Kind) checkKey(e ast.Expr) *Error {
 	key, known := constant(e)
 	namespace, name, slash := strings.Cut(key, "/")
@@ -114,18 +113,18 @@ func constant(e ast.Expr) (text string, ok bool) {
 	return text, ok
 }
 
-// worldName is the variable under which an evaluation finds its World. It is no
-// CEL name, so no source can reach it.
+// worldName is the variable that holds the World during an evaluation. It is not a valid
+// identifier, so expressions cannot refer to it.
 const worldName = "@world"
 
-// A planned read takes the place of the call of a function that reads objects.
+// A planned read replaces a call of a function that reads objects.
 type planned struct {
 	interpreter.Interpretable // the call
 	reader
 	key interpreter.Interpretable // nil for a list
 }
 
-// plan puts reads of the World in the place of the calls that read objects.
+// plan returns a decorator that replaces the calls in reads with reads of the World.
 func plan(reads map[int64]reader) interpreter.InterpretableDecorator {
 	return func(step interpreter.Interpretable) (interpreter.Interpretable, error) {
 		call, isCall := step.(interpreter.InterpretableCall)
@@ -160,9 +159,9 @@ func (p *planned) Eval(vars interpreter.Activation) ref.Val {
 	}
 }
 
-// content shows decoded JSON to CEL, one level at a time and without copying.
-// CEL's own adapter would iterate maps in Go's random order, and an expression
-// such as port("x").options.map(k, k)[0] would differ from run to run.
+// content adapts decoded JSON to CEL lazily and without copying. CEL's own adapter iterates over
+// maps in Go's random order, which would make an expression such as port("x").options.map(k, k)[0]
+// nondeterministic.
 type content struct{}
 
 func (c content) NativeToValue(value any) ref.Val {
@@ -175,7 +174,7 @@ func (c content) NativeToValue(value any) ref.Val {
 	return types.DefaultTypeAdapter.NativeToValue(value)
 }
 
-// sortedMap is a map that iterates in the order of its keys.
+// sortedMap is a map that iterates in key order.
 type sortedMap struct {
 	traits.Mapper
 	native map[string]any

@@ -8,20 +8,19 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 )
 
-// A Value is what one object-reading part of an expression is at the moment.
+// A Value is the current value of one part of an expression that reads objects.
 type Value struct {
 	Source string // widget("default/blue").status.phase
-	Text   string // its value as JSON, or "absent"; names for a list of objects
+	Text   string // JSON, or "absent"; for a list of objects, their names
 }
 
 func (v Value) String() string { return v.Source + " = " + v.Text }
 
-// maxText bounds Value.Text in letters: a message is to be read.
+// maxText limits Value.Text, in characters, to keep messages readable.
 const maxText = 100
 
-// Values are the parts of the expression that read objects of constant keys, and
-// its lists of objects, with what they are in w, each once, in the order of the
-// source.
+// Values returns the value in w of each path that starts at a constant key or at a list of objects.
+// Each appears once, in source order.
 func (p *Program) Values(w World) []Value {
 	var values []Value
 	seen := map[string]bool{}

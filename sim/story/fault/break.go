@@ -5,33 +5,34 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// Break ends a watch in place of a delivery.
+// Break closes a watch instead of delivering an event.
 type Break string
 
-// How a watch ends: the client watches again from where it was, or is told that it
-// is too late for that (410 Gone), and lists.
+// After Again, the client resumes the watch from its last resourceVersion. After Gone, it gets 410
+// Gone and relists.
 const (
 	Again Break = "again"
 	Gone  Break = "gone"
 )
 
 var _ = register[Break](syntax.Word{
-	Name:  "break",
-	About: "The watch ends in place of the event. With again the client watches on from there; with gone it is too late for that, and it lists.",
+	Name: "break",
+	About: "The watch is closed instead of delivering the event. With again, the client resumes from its last resourceVersion. With gone," +
+		" it gets 410 Gone and relists.",
 	Example: `point: "web-controller: deliver Pod default/web MODIFIED #1"
 break: gone`,
 }, Search{
 	Order: 1,
-	Means: "a watch that ends, as each does after some minutes, or when an API server restarts",
+	Means: "a watch that is closed, as happens every few minutes and when an API server restarts",
 	Try: func(m Moment) []engine.Effect {
 		return only(m.Verb == engine.VerbDeliver, Again, Gone)
 	},
 	Instead: Again,
 })
 
-// Fields are those of the language.
+// Fields implements syntax.Part.
 func (b *Break) Fields(r *syntax.Reader) syntax.Fields {
-	return syntax.Fields{r.OneOf("break", "the watch ends before the event, and goes on from there, or the client has to list", (*string)(b), string(Again), string(Gone))}
+	return syntax.Fields{r.OneOf("break", "whether the client can resume the closed watch (again) or must relist (gone)", (*string)(b), string(Again), string(Gone))}
 }
 
 // Apply implements engine.Effect.
@@ -40,9 +41,9 @@ func (b Break) Apply(d *engine.Decision) engine.Outcome { return d.Break(b == Go
 // Text implements Effect.
 func (b Break) Text() string {
 	if b == Gone {
-		return "meets a broken watch, and it is too late to go on (410): the client lists"
+		return "is not sent: the watch closes with 410 Gone, and the client relists"
 	}
-	return "meets a broken watch, which goes on from there"
+	return "is interrupted: the watch closes, and the client resumes it"
 }
 
 // Smaller implements smaller.

@@ -10,9 +10,9 @@ import (
 func TestClock(t *testing.T) {
 	check(t, want{
 		entry: "clock: -30s", effect: Clock(-30 * time.Second),
-		text:  "finds the clock of its process 30s behind, from then on",
+		text:  "runs with its process's clock 30s behind from then on",
 		at:    "ctl: list Pod #1",
-		steps: undisturbed,
+		steps: baseline,
 		tried: []string{"ctl: start #1"},
 		less: []engine.Effect{
 			Clock(-5 * time.Millisecond), Clock(-20 * time.Millisecond), Clock(-100 * time.Millisecond), Clock(-500 * time.Millisecond),

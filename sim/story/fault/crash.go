@@ -8,27 +8,27 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// Crash ends the process, which starts again with an empty cache.
+// Crash kills the process and restarts it with an empty cache.
 type Crash struct {
 	When    string // Before or After
 	Restart time.Duration
-	// Stale has it list from a replica of kube-apiserver that is that far behind,
-	// until that one has caught up.
+	// Stale makes the restarted process list from a kube-apiserver replica that lags by this much,
+	// until the replica has caught up.
 	Stale time.Duration
 }
 
-// A process dies before its decision is carried out, or just after.
+// Values of Crash.When: the process dies before or just after the request is executed.
 const (
 	Before = "before"
 	After  = "after"
 )
 
-// restart is how long after a crash a process starts again, in a search.
+// restart is the downtime of a crashed process in a search.
 const restart = time.Second
 
 var _ = register[Crash](syntax.Word{
 	Name:  "crash",
-	About: "The process dies, in place of the request or call or right after it, and starts again with an empty cache.",
+	About: "The process is killed just before or just after the request or call is executed, and restarts with an empty cache.",
 	Example: `point: "web-controller: create Pod default/web #1"
 crash: after
 restart: 5s`,
@@ -40,12 +40,12 @@ restart: 5s`,
 	},
 })
 
-// Fields are those of the language.
+// Fields implements syntax.Part.
 func (c *Crash) Fields(r *syntax.Reader) syntax.Fields {
 	return syntax.Fields{
-		r.OneOf("crash", "the process dies before it is executed, or after", &c.When, Before, After),
-		r.Duration("restart", "how long after the crash the process starts again", &c.Restart, 0),
-		r.Duration(stale, "what it lists then is that old", &c.Stale, 1),
+		r.OneOf("crash", "whether the process is killed before or after the request is executed", &c.When, Before, After),
+		r.Duration("restart", "the time from the crash to the restart", &c.Restart, 0),
+		r.Duration(stale, "how stale the lists of the restarted process are", &c.Stale, 1),
 	}
 }
 
@@ -57,18 +57,18 @@ func (c Crash) Apply(d *engine.Decision) engine.Outcome {
 	return d.Kill(c.Restart, c.Stale)
 }
 
-// Lasts is how much longer a run can take.
+// Lasts returns how much the fault can extend a run.
 func (c Crash) Lasts() time.Duration { return c.Restart + c.Stale }
 
 // Text implements Effect.
 func (c Crash) Text() string {
-	text := "is executed, and its process dies at once"
+	text := "is executed, and then its process crashes"
 	if c.When == Before {
-		text = "is not executed: its process dies before"
+		text = "is not executed, because its process crashes"
 	}
-	text += fmt.Sprintf(", and starts again %s later", syntax.ShortDuration(c.Restart))
+	text += fmt.Sprintf(" and restarts %s later", syntax.ShortDuration(c.Restart))
 	if c.Stale > 0 {
-		text += ", on the state of " + syntax.ShortDuration(c.Stale) + " ago"
+		text += ", listing state that is " + syntax.ShortDuration(c.Stale) + " old"
 	}
 	return text
 }

@@ -10,14 +10,14 @@ import (
 func TestCrash(t *testing.T) {
 	check(t, want{
 		entry: "crash: after, restart: 1s", effect: Crash{When: After, Restart: time.Second},
-		text:  "is executed, and its process dies at once, and starts again 1s later",
+		text:  "is executed, and then its process crashes and restarts 1s later",
 		at:    "ctl: update Pod a #1",
 		steps: but(4, "21ms ctl: update Pod a #1: killed"),
 		tried: []string{"ctl: update Pod a #1", "ctl: update Lease a #1", "ctl: call dns #1"},
 	})
 	check(t, want{
 		entry: "crash: after, restart: 1s, stale: 30s", effect: Crash{After, time.Second, 30 * time.Second},
-		text:  "is executed, and its process dies at once, and starts again 1s later, on the state of 30s ago",
+		text:  "is executed, and then its process crashes and restarts 1s later, listing state that is 30s old",
 		at:    "ctl: update Pod a #1",
 		steps: but(4, "21ms ctl: update Pod a #1: killed"),
 		tried: []string{"ctl: update Pod a #1"},

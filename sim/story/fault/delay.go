@@ -7,31 +7,32 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// A delay goes with every fault, and is no effect of its own.
+// A delay postpones a decision. It is not an Effect, and can be combined with any fault.
 type delay struct{ by time.Duration }
 
 var _ = syntax.Add[delay](Words, syntax.Word{
 	Name:  "delay",
-	About: "The decision comes that much later. What follows a delivery on its watch waits behind it.",
+	About: "Postpones the request, watch event or step. Later events on the same watch queue behind a delayed one.",
 	Example: `point: "web-controller: deliver Pod default/web ADDED #1"
 delay: 1s`,
 })
 
-// Fields are those of the language.
+// Fields implements syntax.Part.
 func (d *delay) Fields(r *syntax.Reader) syntax.Fields {
-	return syntax.Fields{r.Duration("delay", "it comes that much later", &d.by, 1)}
+	return syntax.Fields{r.Duration("delay", "the length of the delay", &d.by, 1)}
 }
 
-// ladder are the delays that are tried, the most telling first: one that outlasts a
-// stand-in's work, one that outlasts nearly everything, one that outlasts short time-outs
-// and grown back-offs, and one that only reorders neighbours.
-var ladder = []time.Duration{time.Second, 400 * time.Second, time.Minute, 20 * time.Millisecond}
+// eventDelays are the delays that a search tries, most revealing first. They outlast, in order: the
+// work of a fake, nearly everything, and short timeouts and grown backoffs. The last one only
+// reorders adjacent steps.
+var eventDelays = []time.Duration{time.Second, 400 * time.Second, time.Minute, 20 * time.Millisecond}
 
-// inFlight are the delays of requests and calls: kube-apiserver gives a request up
-// after a minute, so none is executed later than that.
-var inFlight = []time.Duration{time.Second, 20 * time.Millisecond, 30 * time.Second}
+// requestDelays are the delays for requests and calls. All are below one minute, after which
+// kube-apiserver times a request out.
+var requestDelays = []time.Duration{time.Second, 20 * time.Millisecond, 30 * time.Second}
 
-// isInFlight says that a decision is a request or a call, and no event or step of a process.
+// isInFlight reports whether a decision point is a request or call, as opposed to a watch event or
+// an internal step.
 func isInFlight(p engine.Point) bool {
 	switch p.Verb {
 	case engine.VerbDeliver, engine.VerbWork, engine.VerbTimer, engine.VerbStart:
@@ -40,17 +41,17 @@ func isInFlight(p engine.Point) bool {
 	return p.Process != engine.User
 }
 
-// Delays are those that a search tries at a decision.
+// Delays returns the delays that a search tries at a decision point.
 func Delays(p engine.Point) []time.Duration {
 	if isInFlight(p) {
-		return inFlight
+		return requestDelays
 	}
-	return ladder
+	return eventDelays
 }
 
-// Late are the faults of a decision that is only late. The first three of the ladder tell
-// different things, and have their turn together. A slow request breaks less than one that
-// fails, and waits until that was tried.
+// Late returns the pure delay faults for a decision point. The first three eventDelays reveal
+// different bugs, so they share the first round. A slow request reveals less than a failed one, so
+// its delays come in later rounds.
 func Late(p engine.Point) []Trial {
 	var all []Trial
 	for i, d := range Delays(p) {

@@ -8,14 +8,14 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// Entry is what an entry of a schedule may hold. It is read into a fault.
+// Entry returns the mapping that reads one entry of a schedule into to.
 func Entry(r *syntax.Reader, to *engine.Fault) syntax.Mapping {
 	c := Words.Choice(r)
 	choose := func(f *syntax.Found) {
 		var late bool
 		var effects []engine.Effect
 		var names []string
-		for _, p := range alone(c.Said(f)) {
+		for _, p := range standalone(c.Said(f)) {
 			if d, ok := p.(*delay); ok {
 				to.Delay, late = d.by, true
 				continue
@@ -27,7 +27,7 @@ func Entry(r *syntax.Reader, to *engine.Fault) syntax.Mapping {
 			to.Effect = effects[0]
 		case len(effects) > 1:
 			slices.SortFunc(names, func(a, b string) int { return syntax.ComparePos(at(f, a), at(f, b)) })
-			r.Errorf(at(f, names[1]), "%q cannot stand beside %q: a fault does one thing, and may be late", names[1], names[0])
+			r.Errorf(at(f, names[1]), "%q cannot be combined with %q: a fault has one effect and an optional delay", names[1], names[0])
 		case !late && !f.Meant(Words.Names()):
 			r.Errorf(f.Pos, "the fault does nothing: expected %s", syntax.Either(Words.Names()))
 		}
@@ -40,7 +40,7 @@ func Entry(r *syntax.Reader, to *engine.Fault) syntax.Mapping {
 }
 
 func pointField(r *syntax.Reader, to *string) syntax.Field {
-	return r.Text("point", "the decision, as vmreplay show --points prints it", to).Needed()
+	return r.Text("point", "the decision point, as printed by vmreplay show --points", to).Needed()
 }
 
 func at(f *syntax.Found, name string) syntax.Pos {
@@ -48,7 +48,7 @@ func at(f *syntax.Found, name string) syntax.Pos {
 	return pos
 }
 
-// needs checks, once all of the story is read, what a field needs that is there.
+// needs returns a rule that calls check once the whole scenario is read, if the field is set.
 func needs(r *syntax.Reader, field string, check func(syntax.Pos)) []syntax.Rule {
 	return []syntax.Rule{syntax.Also(func(f *syntax.Found) {
 		if pos, ok := f.At(field); ok {
@@ -57,12 +57,12 @@ func needs(r *syntax.Reader, field string, check func(syntax.Pos)) []syntax.Rule
 	})}
 }
 
-// wordOf is the word of a part: its first field.
+// wordOf returns the keyword of a part, which is the name of its first field.
 func wordOf(p syntax.Part) string { return p.Fields(nil)[0].Name }
 
-// alone leaves out the parts that are only fields of another one: in "crash" with
-// "stale", the latter is a field of the crash and no fault of its own.
-func alone(said []syntax.Part) []syntax.Part {
+// standalone removes the parts that are fields of another part. For example, "stale" next to
+// "crash" is a field of the crash and not a separate fault.
+func standalone(said []syntax.Part) []syntax.Part {
 	return slices.DeleteFunc(slices.Clone(said), func(p syntax.Part) bool {
 		return slices.ContainsFunc(said, func(other syntax.Part) bool {
 			return other != p && slices.Contains(other.Fields(nil).Names(), wordOf(p))
@@ -70,7 +70,7 @@ func alone(said []syntax.Part) []syntax.Part {
 	})
 }
 
-// fieldsOf are the fields of an entry for a fault, with their values.
+// fieldsOf returns the schedule fields of a fault, bound to its values.
 func fieldsOf(f engine.Fault) syntax.Fields {
 	late := &delay{f.Delay}
 	all := append(syntax.Fields{pointField(nil, &f.Point)}, late.Fields(nil)...)
@@ -80,7 +80,7 @@ func fieldsOf(f engine.Fault) syntax.Fields {
 	return all
 }
 
-// Text says what happens to the decision of a fault, going on from its name.
+// Text describes a fault as a phrase that follows the name of its decision point.
 func Text(f engine.Fault) string {
 	var all []string
 	if f.Delay > 0 {

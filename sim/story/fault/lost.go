@@ -5,24 +5,23 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// Lost is a reply that never arrives: what was asked is done, and who asked cannot
-// know.
+// Lost executes a request but drops its response, so the caller cannot know that it succeeded.
 type Lost bool
 
 var _ = register[Lost](syntax.Word{
 	Name:  "lost",
-	About: "The request or call is executed, but the connection breaks before the reply arrives.",
+	About: "The request or call is executed, but the connection breaks before the response arrives.",
 	Example: `point: "web-controller: create Pod default/web #1"
 lost: true`,
 }, Search{
 	Order: 4,
-	Means: "a connection that breaks before the answer is there, as when an API server restarts",
+	Means: "a connection that breaks before the response arrives, as when an API server restarts",
 	Try:   func(m Moment) []engine.Effect { return only(m.changes(), Lost(true)) },
 })
 
-// Fields are those of the language.
+// Fields implements syntax.Part.
 func (l *Lost) Fields(r *syntax.Reader) syntax.Fields {
-	return syntax.Fields{r.True("lost", "executed, but the reply is lost", (*bool)(l))}
+	return syntax.Fields{r.True("lost", "drops the response after the request is executed", (*bool)(l))}
 }
 
 // Apply implements engine.Effect.

@@ -7,17 +7,17 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// A Moment is a decision of a process under test, or of the user, as a search
-// knows it.
+// A Moment is a decision point of a process under test or of the user, with the context that a
+// search needs to choose faults.
 type Moment struct {
 	engine.Point
-	Instant bool // a call that the client answers itself
-	Elects  bool // the process elects a leader
-	Lags    bool // kube-apiserver has replicas, which may be behind
-	Chance  bool // the process can be given other chances
+	Instant bool // a call that the client answers from its own memory
+	Elects  bool // the process uses leader election
+	Lags    bool // kube-apiserver has several replicas, which may lag
+	Chance  bool // the runtime randomness of the process can be reseeded
 }
 
-// isRequest says that the process asks the API server.
+// isRequest reports whether the moment is a request to the API server.
 func (m Moment) isRequest() bool {
 	switch m.Verb {
 	case engine.VerbDeliver, engine.VerbCall, engine.VerbStart, engine.VerbStop:
@@ -26,36 +26,35 @@ func (m Moment) isRequest() bool {
 	return m.Process != engine.User
 }
 
-// isCall says that the process asks a system that is not Kubernetes.
+// isCall reports whether the moment is a call to an external system.
 func (m Moment) isCall() bool { return m.Verb == engine.VerbCall && !m.Instant }
 
-// byHTTP says that it does so by a request, whose method is the detail.
+// byHTTP reports whether the moment is an HTTP call. Detail is then the method.
 func (m Moment) byHTTP() bool {
 	return m.isCall() && m.Detail != "" && strings.ToUpper(m.Detail) == m.Detail
 }
 
-// changes says that the process may change something outside.
+// changes reports whether the request or call may change external state.
 func (m Moment) changes() bool {
 	reads := m.byHTTP() && (m.Detail == http.MethodGet || m.Detail == http.MethodHead)
 	return m.isCall() && !reads || m.isRequest() && engine.IsWrite(m.Verb)
 }
 
-// works says that it does so in its work, and not to elect a leader.
+// works is like changes, but excludes leader election.
 func (m Moment) works() bool { return m.changes() && m.Kind != "Lease" }
 
 // A Trial is a fault that a search tries.
 type Trial struct {
 	engine.Fault
-	// Turn is how many others of the decision are tried before it: each sort of fault has
-	// its first turn before any has its second, and what is rare comes later.
+	// Turn is the round in which a search tries the fault at its decision point. Each type of fault
+	// gets a first try before any gets a second, and rare types start in later rounds.
 	Turn int
 }
 
-// Try are the faults that a search tries at a decision: it is late, or something else
-// befalls it.
+// Try returns the delays and other faults that a search tries at the moment.
 func (m Moment) Try() []Trial {
 	all := Late(m.Point)
-	for _, s := range sorts {
+	for _, s := range faultTypes {
 		if s.Try == nil {
 			continue
 		}
@@ -66,7 +65,7 @@ func (m Moment) Try() []Trial {
 	return all
 }
 
-// only gives the effects if a condition holds, and none otherwise.
+// only returns the effects if the condition holds, and nil otherwise.
 func only(so bool, effects ...engine.Effect) []engine.Effect {
 	if so {
 		return effects

@@ -7,26 +7,26 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// Repeat has a user do something a second time, that much later.
+// Repeat runs a timeline event a second time after this delay.
 type Repeat time.Duration
 
 var _ = register[Repeat](syntax.Word{
 	Name:  "repeat",
-	About: "An event of the timeline happens once more, that much later. That it fails then is no fault of the story.",
+	About: "Runs a timeline event a second time after the given delay. If the repetition fails, that does not fail the run.",
 	Example: `point: "user: delete Pod default/web #1"
 repeat: 1s`,
 }, Search{
 	Order: 6,
-	Means: "a user or a script that does the same again",
+	Means: "a user or script that repeats an action",
 	Try: func(m Moment) []engine.Effect {
-		// While the first time is still worked on, and when all is over.
+		// Repeat once while the first is still being handled, and once after convergence.
 		return only(m.Process == engine.User && m.Verb != "mark", Repeat(time.Second), Repeat(time.Minute))
 	},
 })
 
-// Fields are those of the language.
+// Fields implements syntax.Part.
 func (a *Repeat) Fields(r *syntax.Reader) syntax.Fields {
-	return syntax.Fields{r.Duration("repeat", "an event of the timeline happens once more, that much later", (*time.Duration)(a), 1)}
+	return syntax.Fields{r.Duration("repeat", "the delay before the timeline event is repeated", (*time.Duration)(a), 1)}
 }
 
 // Apply implements engine.Effect.
@@ -35,7 +35,7 @@ func (a Repeat) Apply(d *engine.Decision) engine.Outcome {
 	return d.Run()
 }
 
-// Lasts is how much longer a run can take.
+// Lasts returns how much the fault can extend a run.
 func (a Repeat) Lasts() time.Duration { return time.Duration(a) }
 
 // Text implements Effect.

@@ -5,7 +5,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// Reset is a connection that breaks before anything is executed.
+// Reset breaks the connection before the request is executed.
 type Reset bool
 
 var _ = register[Reset](syntax.Word{
@@ -20,13 +20,13 @@ reset: true`,
 	Instead: Reset(true),
 })
 
-// Fields are those of the language.
+// Fields implements syntax.Part.
 func (b *Reset) Fields(r *syntax.Reader) syntax.Fields {
-	return syntax.Fields{r.True("reset", "the connection breaks before it is executed", (*bool)(b))}
+	return syntax.Fields{r.True("reset", "breaks the connection before the request is executed", (*bool)(b))}
 }
 
 // Apply implements engine.Effect.
 func (Reset) Apply(d *engine.Decision) engine.Outcome { return d.Reset() }
 
 // Text implements Effect.
-func (Reset) Text() string { return "breaks off before it is executed" }
+func (Reset) Text() string { return "fails with a connection reset before it is executed" }

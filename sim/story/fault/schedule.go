@@ -9,8 +9,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// A Schedule is the faults of one run, at most one a decision. In YAML and JSON it
-// is what a story has under that name.
+// A Schedule lists the faults of one run, at most one per decision point. Its YAML and JSON form is
+// that of a scenario's schedule section.
 type Schedule []engine.Fault
 
 // MarshalYAML implements yaml.Marshaler.
@@ -36,14 +36,14 @@ func (s Schedule) MarshalJSON() ([]byte, error) {
 	return json.Marshal(list)
 }
 
-// UnmarshalJSON implements json.Unmarshaler. JSON is YAML, too.
+// UnmarshalJSON implements json.Unmarshaler. It uses the YAML reader, since JSON is valid YAML.
 func (s *Schedule) UnmarshalJSON(text []byte) error {
 	var list yaml.Node
 	if err := yaml.Unmarshal(text, &list); err != nil {
 		return err
 	}
 	r := &syntax.Reader{Scope: syntax.NewScope(syntax.Catalog{})}
-	r.FrontEnds, r.Leases.Broken = 2, true // whatever the story has
+	r.FrontEnds, r.Leases.Broken = 2, true // there is no scenario to check against, so allow stale and steal
 	*s = Schedule{}
 	r.ReadList(list.Content[0], "schedule", func(n *yaml.Node) {
 		var f engine.Fault

@@ -7,19 +7,19 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// Stale answers a list that takes any state (resourceVersion=0) from a replica of
-// kube-apiserver that is that far behind. The watch that follows goes on when it
-// has caught up.
+// Stale serves a list with resourceVersion=0 from a kube-apiserver replica that lags by this much.
+// The following watch continues once the replica has caught up.
 type Stale time.Duration
 
-// behind is how far a replica is behind, in a search.
+// behind is the lag of a replica in a search.
 const behind = 30 * time.Second
 
-const stale = "stale" // the field, which a crash has, too
+const stale = "stale" // also a field of crash
 
 var _ = register[Stale](syntax.Word{
-	Name:  "stale",
-	About: "A replica of kube-apiserver that is that far behind answers the list, if that takes any state (resourceVersion=0); its watch goes on when the replica has caught up. With crash, it answers all such lists of the process that starts again.",
+	Name: "stale",
+	About: "A list with resourceVersion=0 is served by a kube-apiserver replica that lags by the given time. The following watch " +
+		"continues once the replica has caught up. Combined with crash, this applies to all such lists of the restarted process.",
 	Example: `point: "web-controller: list Pod #2"
 stale: 30s`,
 }, Search{
@@ -36,16 +36,16 @@ stale: 30s`,
 	},
 })
 
-// Fields are those of the language.
+// Fields implements syntax.Part.
 func (s *Stale) Fields(r *syntax.Reader) syntax.Fields {
-	return syntax.Fields{r.Duration(stale, "a list is answered by a replica of kube-apiserver that is that far behind", (*time.Duration)(s), 1)}
+	return syntax.Fields{r.Duration(stale, "the lag of the kube-apiserver replica that serves the list", (*time.Duration)(s), 1)}
 }
 
-// Rules say what else the story needs.
+// Rules implements syntax.Ruled. The scenario needs several kube-apiserver replicas.
 func (s *Stale) Rules(r *syntax.Reader) []syntax.Rule {
 	return needs(r, "stale", func(at syntax.Pos) {
 		if r.FrontEnds < 2 {
-			r.Errorf(at, "stale: a single kube-apiserver is never behind: expected kube-apiserver.replicas: 2 in given.settings")
+			r.Errorf(at, "stale: a stale read needs several kube-apiserver replicas: expected kube-apiserver.replicas: 2 in given.settings")
 		}
 	})
 }
@@ -53,10 +53,10 @@ func (s *Stale) Rules(r *syntax.Reader) []syntax.Rule {
 // Apply implements engine.Effect.
 func (s Stale) Apply(d *engine.Decision) engine.Outcome { return d.Lag(s.Lasts()) }
 
-// Lasts is how much longer a run can take.
+// Lasts returns how much the fault can extend a run.
 func (s Stale) Lasts() time.Duration { return time.Duration(s) }
 
 // Text implements Effect.
 func (s Stale) Text() string {
-	return "is answered with the state of " + syntax.ShortDuration(s.Lasts()) + " before"
+	return "returns state that is " + syntax.ShortDuration(s.Lasts()) + " old"
 }

@@ -10,9 +10,9 @@ import (
 func TestStale(t *testing.T) {
 	check(t, want{
 		entry: "stale: 30s", effect: Stale(30 * time.Second),
-		text:  "is answered with the state of 30s before",
+		text:  "returns state that is 30s old",
 		at:    "ctl: list Pod #1",
-		steps: []string{undisturbed[0], undisturbed[1], undisturbed[2], undisturbed[4], "30.001s ctl: deliver Pod ADDED #1: delivered"},
+		steps: []string{baseline[0], baseline[1], baseline[2], baseline[4], "30.001s ctl: deliver Pod ADDED #1: delivered"},
 		tried: []string{"ctl: list Pod #1"},
 		less: []engine.Effect{
 			Stale(5 * time.Millisecond), Stale(20 * time.Millisecond), Stale(100 * time.Millisecond), Stale(500 * time.Millisecond),

@@ -9,24 +9,23 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// Status refuses a request, unexecuted, with a failure of that HTTP status.
+// Status rejects a request with this HTTP status, without executing it.
 type Status int
 
 var _ = register[Status](syntax.Word{
 	Name:  "status",
-	About: "The API server, or another system that is asked by HTTP, refuses the request with that status, and does not execute it.",
+	About: "The API server, or an external HTTP service, rejects the request with this status and does not execute it.",
 	Example: `point: "web-controller: update Pod default/web #1"
 status: 409`,
 }, Search{
 	Order:   2,
-	Means:   "a request that is refused once: by a conflict, a quota, or an API server that is overloaded",
-	Try:     refusals,
+	Means:   "a request that is rejected once because of a conflict, a quota or an overloaded API server",
+	Try:     rejections,
 	Instead: Status(http.StatusInternalServerError),
 })
 
-// Failures that an API server gives to a request that is right. A live read of an
-// object that is there is never answered with 404; discovery is, before a CRD is
-// established.
+// Errors that a real API server can return for a valid request. A live read of an existing object
+// never gets 404, but discovery does until a CRD is established.
 var (
 	readFailures      = []engine.Effect{Status(500), Status(403), Status(429), Status(503)}
 	writeFailures     = slices.Concat([]engine.Effect{Status(409), Status(422)}, readFailures)
@@ -35,7 +34,7 @@ var (
 	discoveryFailures = slices.Concat([]engine.Effect{Status(404)}, readFailures)
 )
 
-func refusals(m Moment) []engine.Effect {
+func rejections(m Moment) []engine.Effect {
 	switch {
 	case m.byHTTP():
 		return systemFailures
@@ -51,9 +50,9 @@ func refusals(m Moment) []engine.Effect {
 	return readFailures
 }
 
-// Fields are those of the language.
+// Fields implements syntax.Part.
 func (s *Status) Fields(r *syntax.Reader) syntax.Fields {
-	return syntax.Fields{r.Number("status", "refused with that HTTP status", (*int)(s), 400, 599)}
+	return syntax.Fields{r.Number("status", "the HTTP status of the rejection", (*int)(s), 400, 599)}
 }
 
 // Apply implements engine.Effect.

@@ -5,13 +5,13 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// Steal hands the lease that the process leads by to the next replica, just before
-// this decision. The old leader learns of it when it renews.
+// Steal gives the leader's Lease to the next replica just before this decision point. The old
+// leader notices at its next renewal.
 type Steal bool
 
 var _ = register[Steal](syntax.Word{
 	Name:  "steal",
-	About: "Another replica takes the lease that the process leads by, just before the decision. The old leader learns of it when it renews.",
+	About: "Another replica takes the leader's Lease just before this decision point. The old leader notices at its next renewal.",
 	Example: `point: "web-controller-1: update Pod default/web #1"
 steal: true`,
 }, Search{
@@ -20,16 +20,16 @@ steal: true`,
 	Try:   func(m Moment) []engine.Effect { return only(m.works() && m.Elects, Steal(true)) },
 })
 
-// Fields are those of the language.
+// Fields implements syntax.Part.
 func (s *Steal) Fields(r *syntax.Reader) syntax.Fields {
-	return syntax.Fields{r.True("steal", "another replica takes the lease of the process just before", (*bool)(s))}
+	return syntax.Fields{r.True("steal", "gives the leader's Lease to another replica", (*bool)(s))}
 }
 
-// Rules say what else the story needs.
+// Rules implements syntax.Ruled. The scenario needs a controller with leader election.
 func (s *Steal) Rules(r *syntax.Reader) []syntax.Rule {
 	return needs(r, "steal", func(at syntax.Pos) {
 		if len(r.Leases.All()) == 0 && !r.Leases.Broken {
-			r.Errorf(at, "steal: no controller leads by a lease: expected one with replicas and leaderElection")
+			r.Errorf(at, "steal: no controller uses leader election: expected one with replicas and leaderElection")
 		}
 	})
 }
@@ -38,4 +38,4 @@ func (s *Steal) Rules(r *syntax.Reader) []syntax.Rule {
 func (Steal) Apply(d *engine.Decision) engine.Outcome { return d.StealLease() }
 
 // Text implements Effect.
-func (Steal) Text() string { return "comes just after another replica took the lease of its process" }
+func (Steal) Text() string { return "happens just after another replica took over the lease" }

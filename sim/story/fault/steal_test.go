@@ -5,9 +5,9 @@ import "testing"
 func TestSteal(t *testing.T) {
 	check(t, want{
 		entry: "steal: true", effect: Steal(true),
-		text:  "comes just after another replica took the lease of its process",
+		text:  "happens just after another replica took over the lease",
 		at:    "ctl: update Pod a #1",
-		steps: but(4, "21ms user: steal Lease of ctl #1: ok", undisturbed[4]),
+		steps: but(4, "21ms user: steal Lease of ctl #1: ok", baseline[4]),
 		tried: []string{"ctl: update Pod a #1"},
 	})
 }

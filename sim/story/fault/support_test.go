@@ -14,19 +14,19 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// A want is what a test wants of a sort of fault.
+// A want holds the expectations for one type of fault.
 type want struct {
-	entry  string // as a story writes it, without its point
+	entry  string // the schedule entry, without its point
 	effect engine.Effect
 	text   string
-	at     string // the decision of the small run that has it
+	at     string // the decision point of the small run at which it is injected
 	steps  []string
-	tried  []string // the decisions at which a search tries it
+	tried  []string // the decision points at which a search tries it
 	less   []engine.Effect
 }
 
-// check holds a sort of fault against what is wanted of it: how it is read,
-// written and told, what it does, where it is tried, and how it becomes smaller.
+// check verifies how a type of fault is parsed, written and described, what it does, where a search
+// tries it, and how it shrinks.
 func check(t *testing.T, w want) {
 	t.Helper()
 	f := engine.Fault{Point: w.at, Effect: w.effect}
@@ -49,7 +49,7 @@ func check(t *testing.T, w want) {
 	}
 	same(t, "written", wanted, written)
 	same(t, "text", w.text, Text(f))
-	same(t, "steps", w.steps, played(t, f))
+	same(t, "steps", w.steps, stepsWith(t, f))
 	same(t, "smaller", w.less, less(w.effect))
 	same(t, "tried at", w.tried, triedAt(w.effect))
 }
@@ -61,7 +61,7 @@ func same(t *testing.T, what string, want, got any) {
 	}
 }
 
-// moments are decisions of every sort.
+// moments has one decision point of each type.
 var moments = []Moment{
 	{Point: engine.Point{Process: "ctl", Verb: engine.VerbStart, N: 1}, Chance: true},
 	{Point: engine.Point{Process: "ctl", Verb: engine.VerbStart, N: 2}},
@@ -86,7 +86,7 @@ func triedAt(e engine.Effect) []string {
 	return all
 }
 
-// server answers whatever it is asked, with a watch where that is what is asked.
+// server answers every request, and opens a watch for a watch request.
 type server struct{ watch *watch }
 
 type watch struct{ sink func(engine.Event) }
@@ -108,9 +108,9 @@ func (s *server) Serve(r *engine.Request) *engine.Response {
 
 func (s *server) JSON(r *engine.Request) ([]byte, error) { return r.Body, nil }
 
-// played is a small run with a fault, as steps: a process lists and watches, a user
-// brings about an event, and the process updates an object.
-func played(t *testing.T, f engine.Fault) []string {
+// stepsWith returns the steps of a small run with a fault: a process lists and watches, a user
+// causes an event, and the process updates an object.
+func stepsWith(t *testing.T, f engine.Fault) []string {
 	t.Helper()
 	s := &server{}
 	e := engine.New(engine.Config{
@@ -148,17 +148,17 @@ func played(t *testing.T, f engine.Fault) []string {
 	return steps
 }
 
-// undisturbed are the steps of the small run without a fault.
-var undisturbed = []string{
+// baseline lists the steps of the small run without a fault.
+var baseline = []string{
 	"1ms ctl: list Pod #1: 200", "2ms ctl: watch Pod #1: 200", "10ms user: create #1: ok", "12ms ctl: deliver Pod ADDED #1: delivered", "21ms ctl: update Pod a #1: 200",
 }
 
-// but is the undisturbed run with the i-th step replaced by others.
+// but returns the baseline with step i replaced by others.
 func but(i int, steps ...string) []string {
-	return slices.Concat(undisturbed[:i], steps, undisturbed[i+1:])
+	return slices.Concat(baseline[:i], steps, baseline[i+1:])
 }
 
-// refused is what is wrong with an entry of a schedule.
+// refused returns the error for an invalid schedule entry.
 func refused(t *testing.T, entry string) string {
 	t.Helper()
 	r := &syntax.Reader{Scope: syntax.NewScope(syntax.Catalog{})}

@@ -5,20 +5,20 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// Twice is a request that a proxy sends again when its connection breaks: it is
-// executed two times, and the process has the second answer.
+// Twice executes a request twice and returns the second response, as when a proxy retries after a
+// broken connection.
 type Twice bool
 
 var _ = register[Twice](syntax.Word{
 	Name:  "twice",
-	About: "The request or call is executed two times, as when a proxy sends it again; the process gets the second answer.",
+	About: "The request or call is executed twice, as when a proxy retries it. The process gets the second response.",
 	Example: `point: "web-controller: create Pod default/web #1"
 twice: true`,
-}, Search{Order: 11, Means: "a proxy that sends a request again"})
+}, Search{Order: 11, Means: "a proxy that retries a request"})
 
-// Fields are those of the language.
+// Fields implements syntax.Part.
 func (t *Twice) Fields(r *syntax.Reader) syntax.Fields {
-	return syntax.Fields{r.True("twice", "executed two times, and answered the second time", (*bool)(t))}
+	return syntax.Fields{r.True("twice", "executes the request twice and returns the second response", (*bool)(t))}
 }
 
 // Apply implements engine.Effect.
@@ -31,4 +31,4 @@ func (Twice) Apply(d *engine.Decision) engine.Outcome {
 }
 
 // Text implements Effect.
-func (Twice) Text() string { return "is executed two times" }
+func (Twice) Text() string { return "is executed twice" }

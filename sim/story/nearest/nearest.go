@@ -1,6 +1,6 @@
-// Package nearest finds the word that somebody probably meant. Everything that
-// reports an unknown name uses it, so that all errors suggest alike. It knows no
-// other package of the project.
+// Package nearest suggests the valid word that is closest to a misspelled one. All errors about
+// unknown names use it, so that their suggestions are consistent. It imports no other package of
+// this module.
 package nearest
 
 import (
@@ -8,8 +8,8 @@ import (
 	"strings"
 )
 
-// Unknown is the error for a word that is none of the valid ones. what says what it
-// should be: "--label: unknown label".
+// Unknown returns the error for a word that is not in valid. what starts the message, as in
+// "--label: unknown label".
 func Unknown(what, got string, valid []string) error {
 	if near := Word(got, valid); near != "" {
 		return fmt.Errorf("%s %q (did you mean %q?)", what, got, near)
@@ -17,11 +17,10 @@ func Unknown(what, got string, valid []string) error {
 	return fmt.Errorf("%s %q: expected one of %s", what, got, strings.Join(valid, ", "))
 }
 
-// Word returns the word of valid that got is most likely a slip of: the one with
-// the smallest Damerau-Levenshtein distance (a swap of two neighbouring letters
-// counts as one edit). Of several it prefers those as long as got, then the
-// alphabetically first. It returns "" if even the best one differs in more than
-// a third of the longer word's letters, or in all letters of a very short one.
+// Word returns the word in valid with the smallest Damerau-Levenshtein distance from got; swapping
+// two adjacent letters counts as one edit. Ties go to words of the same length as got, then to the
+// alphabetically first. Word returns "" if the best match differs in more than a third of the
+// longer word's letters, or in all letters of a very short word.
 func Word(got string, valid []string) string {
 	var best candidate
 	letters := []rune(got)
@@ -49,7 +48,7 @@ func (c candidate) before(o candidate) bool {
 	if c.distance != o.distance {
 		return c.distance < o.distance
 	}
-	// A wrong key is the commoner slip, and it keeps the length: jobz is jobs
+	// Hitting the wrong key is the most common typo and keeps the length, so jobz suggests jobs
 	// rather than job.
 	if c.otherLength != o.otherLength {
 		return o.otherLength
@@ -57,8 +56,8 @@ func (c candidate) before(o candidate) bool {
 	return c.word < o.word
 }
 
-// distance is the optimal string alignment distance: Damerau-Levenshtein in
-// which no part is edited twice, which is all that typing slips need.
+// distance returns the optimal string alignment distance, a Damerau-Levenshtein variant that edits
+// no substring twice. That is sufficient for typos.
 func distance(a, b []rune) int {
 	before, previous, current := make([]int, len(b)+1), make([]int, len(b)+1), make([]int, len(b)+1)
 	for j := range previous {

@@ -7,49 +7,50 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/expr"
 )
 
-// A Catalog is what exists outside the file: names are checked against it.
+// A Catalog lists what a scenario can refer to. The loader checks names against it.
 type Catalog struct {
 	Controllers map[string][]string // type -> variants
 	Kinds       []expr.Kind
-	Env         *expr.Env // compiles expressions about the kinds
+	Env         *expr.Env // compiles expressions over Kinds
 	StandIns    []string
-	// Cluster is what the one word "cluster" means among stand-ins.
+	// Cluster is what the shorthand "cluster" expands to in the list of fakes.
 	Cluster Cluster
-	// Processes are the process names of stand-ins that are called otherwise
-	// in given: "scheduler" runs as "kube-scheduler".
+	// Processes maps the name of a fake to its process name, where they differ: "scheduler" runs as
+	// "kube-scheduler".
 	Processes map[string]string
-	// Brings are the stand-ins that come with one, by its name.
+	// Brings maps a fake to the fakes that it requires.
 	Brings map[string][]string
-	// Killable are the processes of stand-ins that can crash and start again.
+	// Killable lists the processes of fakes that can crash and restart.
 	Killable []string
-	Settings map[string]func(value string) error // key -> is the value right?
-	// Usual are the settings of every scenario that does not say otherwise.
+	Settings map[string]func(value string) error // the validator for each key
+	// Usual holds the settings that apply unless a scenario overrides them.
 	Usual map[string]string
-	// With is the catalog with the kinds of CustomResourceDefinitions in files and
-	// folders; nil means that there is no way.
+	// With returns a catalog that also has the kinds of the CRDs in the given files and
+	// directories. It is nil if CRDs are not supported.
 	With func(crds []string) (Catalog, error)
-	// Expecting is the catalog with a kind that comes later; it may be nil, too.
+	// Expecting returns a catalog that also has a kind whose CRD is created during the run. It may
+	// be nil.
 	Expecting func(Later) (Catalog, error)
 	// Renames translates the names of an earlier release.
 	Renames Renames
 }
 
-// A Later is a custom kind that somebody defines while a story runs.
+// A Later is a custom kind whose CRD is created during the run.
 type Later struct {
 	APIVersion string `yaml:"apiVersion"`
 	Kind       string `yaml:"kind"`
-	Plural     string `yaml:"plural"`  // empty for the usual one
-	Cluster    bool   `yaml:"cluster"` // its objects have no namespace
+	Plural     string `yaml:"plural"`  // empty for the regular plural
+	Cluster    bool   `yaml:"cluster"` // the kind is cluster-scoped
 }
 
-// A Cluster is one that works by itself.
+// A Cluster lists the fakes and objects of a working cluster.
 type Cluster struct {
 	StandIns []string
-	// Objects are what it has, unless a scenario brings its own of their kind.
+	// Objects are default objects. A scenario that has objects of the same kind replaces them.
 	Objects []map[string]any
 }
 
-// Kind is the kind of a name; it is empty if there is none.
+// Kind returns the kind with the given name, or the zero Kind.
 func (c *Catalog) Kind(name string) expr.Kind {
 	if i := slices.IndexFunc(c.Kinds, func(k expr.Kind) bool { return k.Name == name }); i >= 0 {
 		return c.Kinds[i]
@@ -57,7 +58,7 @@ func (c *Catalog) Kind(name string) expr.Kind {
 	return expr.Kind{}
 }
 
-// kindNames are ways to name each kind.
+// kindNames returns all accepted spellings of all kinds.
 func (c *Catalog) kindNames() []string {
 	var all []string
 	for _, k := range c.Kinds {
@@ -71,7 +72,7 @@ func (c *Catalog) kindNames() []string {
 	return all
 }
 
-// objectKinds are the kinds by the names that objects have for them.
+// objectKinds returns the values allowed in an object's kind field.
 func (c *Catalog) objectKinds() []string {
 	var all []string
 	for _, k := range c.Kinds {
@@ -80,7 +81,7 @@ func (c *Catalog) objectKinds() []string {
 	return all
 }
 
-// Variants are those of all types of controllers.
+// Variants returns the variants of all controller types.
 func (c *Catalog) Variants() []string {
 	var all []string
 	for _, variants := range c.Controllers {

@@ -13,15 +13,15 @@ func isBreak(r rune) bool {
 	return r == '\n' || r == '\r' || r == '\u0085' || r == '\u2028' || r == '\u2029'
 }
 
-// A cursor walks through the file's text of one scalar.
+// A cursor iterates over the source text of one YAML scalar.
 type cursor struct {
-	text         []byte // the rest
+	text         []byte // the remaining text
 	line, column int
 	style        yaml.Style
 }
 
-// scalarCursor stands where the content of a scalar begins: behind its anchor
-// and tag, its opening quote or the line of its block indicator.
+// scalarCursor returns a cursor at the start of a scalar's content: after its anchor, its tag, and
+// its opening quote or block indicator line.
 func (r *Reader) scalarCursor(n *yaml.Node) *cursor {
 	c := &cursor{text: r.raw, line: 1, column: 1, style: n.Style}
 	for len(c.text) > 0 && (c.line < n.Line || c.line == n.Line && c.column < n.Column) {
@@ -45,7 +45,7 @@ func (r *Reader) scalarCursor(n *yaml.Node) *cursor {
 	return c
 }
 
-// peek is the next character, or 0 at the end.
+// peek returns the next character, or 0 at the end.
 func (c *cursor) peek() rune {
 	if len(c.text) == 0 {
 		return 0
@@ -67,8 +67,7 @@ func (c *cursor) next() rune {
 	return r
 }
 
-// visible goes behind the next character that is no white space, and returns
-// where that one stands.
+// visible advances past the next non-space character and returns that character's position.
 func (c *cursor) visible() (line, column int) {
 	for len(c.text) > 0 {
 		line, column = c.line, c.column
@@ -77,7 +76,7 @@ func (c *cursor) visible() (line, column int) {
 		case r == '\\' && c.style&yaml.DoubleQuotedStyle != 0:
 			r = c.escaped()
 		case r == '\'' && c.style&yaml.SingleQuotedStyle != 0:
-			c.next() // a quote is written twice
+			c.next() // a single quote is escaped by doubling it
 		}
 		if !unicode.IsSpace(r) {
 			return line, column
@@ -86,7 +85,7 @@ func (c *cursor) visible() (line, column int) {
 	return c.line, c.column
 }
 
-// escaped reads the rest of an escape of a double-quoted scalar.
+// escaped reads the rest of an escape sequence in a double-quoted scalar.
 func (c *cursor) escaped() rune {
 	r := c.next()
 	digits := map[rune]int{'x': 2, 'u': 4, 'U': 8}[r]
@@ -104,10 +103,9 @@ func (c *cursor) escaped() rune {
 	return rune(code)
 }
 
-// place translates a line and column of a scalar's value, from 1, into the
-// file's. Quotes, escapes, folding and indentation change the white space of a
-// value and nothing else, so it counts the other characters: the k-th of the
-// value is the k-th of the file's text from the scalar on.
+// place converts a 1-based line and column in a scalar's value to a position in the file. Quoting,
+// escapes, folding and indentation only affect white space, so place counts the other characters:
+// the k-th in the value is the k-th in the file after the start of the scalar.
 func (r *Reader) place(n *yaml.Node, line, column int) Pos {
 	before, onSpace := 0, true
 	for _, letter := range n.Value {

@@ -1,6 +1,6 @@
-// Package syntax reads YAML files whose mistakes are told with their positions,
-// and has the kinds of values that the language of the stories consists of.
+// Package syntax reads YAML files, reports errors with their positions, and provides the value
+// types of the scenario language.
 //
-// A part of the language declares its fields once, as Fields. Reading, the JSON
-// schema, the reference and writing back come from that.
+// Each part of the language declares its Fields once. That declaration drives parsing, the JSON
+// schema, the reference documentation and serialization.
 package syntax

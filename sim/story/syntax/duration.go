@@ -7,7 +7,7 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// Duration is a field with a virtual time that is at least least.
+// Duration returns a field for a duration of virtual time with the minimum least.
 func (r *Reader) Duration(name, about string, to *time.Duration, least time.Duration) Field {
 	return Field{
 		Name: name, About: about, Type: "a duration like 250ms, 61s or 1m30s",
@@ -17,14 +17,14 @@ func (r *Reader) Duration(name, about string, to *time.Duration, least time.Dura
 	}
 }
 
-// Span is a Duration within the run: not longer than it.
+// Span is like Duration, but the value must not exceed the length of the run.
 func (r *Reader) Span(name, about string, to *time.Duration, least time.Duration) Field {
 	return r.Duration(name, about, to, least).Then(func(n *yaml.Node) { r.beforeEnd(n, name, *to) })
 }
 
 func writeDuration(d time.Duration) any { return ShortDuration(d) }
 
-// Offset is a field with a duration that may be negative, but is not 0.
+// Offset returns a field for a non-zero duration that may be negative.
 func (r *Reader) Offset(name, about string, to *time.Duration) Field {
 	return Field{
 		Name: name, About: about, Type: "an offset like 30s or -30s",
@@ -41,7 +41,7 @@ func (r *Reader) Offset(name, about string, to *time.Duration) Field {
 	}
 }
 
-// duration reads a virtual time; it is 0 after a report.
+// duration reads a duration. It returns 0 after reporting an error.
 func (r *Reader) duration(n *yaml.Node, what string, least time.Duration) time.Duration {
 	at := r.Pos(n)
 	n = resolve(n)
@@ -66,15 +66,15 @@ func (r *Reader) duration(n *yaml.Node, what string, least time.Duration) time.D
 	return 0
 }
 
-// An Instant is a point in virtual time: an offset from the run's start, or the
-// moment at which the timeline's event of that name happened.
+// An Instant is a point in virtual time: an offset from the start of the run, or the time of the
+// named timeline event.
 type Instant struct {
 	Offset time.Duration
 	Event  string
 	Pos    Pos
 }
 
-// Instant is a field with a duration since the run's start, or the name of an event.
+// Instant returns a field for an offset from the start of the run or the name of an event.
 func (r *Reader) Instant(name, about string, to *Instant) Field {
 	return Field{
 		Name: name, About: about, Type: "a duration since the start of the run, or the name of an event",
@@ -94,13 +94,13 @@ func (r *Reader) instant(n *yaml.Node, what string) Instant {
 	return Instant{Event: event.Text, Pos: event.Pos}
 }
 
-// LooksLikeDuration tells durations from names of events, which start with a letter.
+// LooksLikeDuration distinguishes durations from event names, which start with a letter.
 func LooksLikeDuration(s string) bool {
 	return s != "" && strings.ContainsRune("0123456789+-.", rune(s[0]))
 }
 
-// beforeEnd reports, once the length of the run is known, an instant that the
-// run does not reach.
+// beforeEnd reports an error if offset is after the end of the run. It defers the check until the
+// length of the run is known.
 func (r *Reader) beforeEnd(n *yaml.Node, what string, offset time.Duration) {
 	at, text := r.Pos(n), resolve(n).Value
 	r.Later(func() {
@@ -110,7 +110,7 @@ func (r *Reader) beforeEnd(n *yaml.Node, what string, offset time.Duration) {
 	})
 }
 
-// ShortDuration is 5m instead of Go's 5m0s.
+// ShortDuration formats a duration without trailing zero units: 5m instead of 5m0s.
 func ShortDuration(v time.Duration) string {
 	s := v.String()
 	if strings.HasSuffix(s, "m0s") {

@@ -9,7 +9,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/nearest"
 )
 
-// Pos is where something stands in a file; lines and columns count from 1.
+// Pos is a position in a file. Lines and columns start at 1.
 type Pos struct {
 	File         string
 	Line, Column int
@@ -17,15 +17,15 @@ type Pos struct {
 
 func (p Pos) String() string { return fmt.Sprintf("%s:%d:%d", p.File, p.Line, p.Column) }
 
-// An Error is one problem of one file.
+// An Error is one problem in a file.
 type Error struct {
 	Pos     Pos
 	Message string
 	Hint    string // the word that was probably meant, or empty
-	Topic   string // what vmreplay explain tells more about, or empty
+	Topic   string // a related topic of vmreplay explain, or empty
 }
 
-// Error is one line: file:line:column: message (did you mean "x"?)
+// Error returns one line: file:line:column: message (did you mean "x"?)
 func (e *Error) Error() string {
 	line := e.Pos.String() + ": " + e.Message
 	if e.Hint != "" {
@@ -37,10 +37,10 @@ func (e *Error) Error() string {
 	return line
 }
 
-// Errors are all problems that were found, sorted by position and each once.
+// Errors is a list of distinct problems, sorted by position.
 type Errors []*Error
 
-// Error is one line for each problem.
+// Error returns one line for each problem.
 func (e Errors) Error() string {
 	lines := make([]string, len(e))
 	for i, err := range e {
@@ -58,8 +58,8 @@ func (e Errors) Unwrap() []error {
 	return all
 }
 
-// OrNil sorts the problems and drops repetitions: a mapping that is read twice
-// (through an alias, or by two scenarios of a tree) reports its problems twice.
+// OrNil sorts the problems, removes duplicates, and returns nil if there are none. Duplicates arise
+// when a mapping is read twice, through a YAML alias or by two scenarios that share a fixture.
 func (e Errors) OrNil() error {
 	if len(e) == 0 {
 		return nil
@@ -70,13 +70,13 @@ func (e Errors) OrNil() error {
 	return slices.CompactFunc(e, func(a, b *Error) bool { return *a == *b })
 }
 
-// ComparePos orders positions as people read them.
+// ComparePos orders positions by file, line and column.
 func ComparePos(a, b Pos) int {
 	return cmp.Or(cmp.Compare(a.File, b.File), cmp.Compare(a.Line, b.Line), cmp.Compare(a.Column, b.Column))
 }
 
-// maxErrors is how many problems of a scenario are told. Nobody reads more, and
-// looking for near words in a large file full of unknown ones takes minutes.
+// maxErrors limits the problems reported for one scenario. More would not be read, and computing
+// suggestions for a large file of unknown names takes minutes.
 const maxErrors = 100
 
 func (s *Scope) report(e *Error) {
@@ -85,7 +85,7 @@ func (s *Scope) report(e *Error) {
 	}
 }
 
-// Tired says that problems are only counted from now on.
+// Tired reports whether the error limit is exceeded, so that further problems are only counted.
 func (s *Scope) Tired() bool { return s.problems > maxErrors }
 
 // Errorf reports a problem.
@@ -93,16 +93,17 @@ func (s *Scope) Errorf(at Pos, format string, args ...any) {
 	s.report(&Error{Pos: at, Message: fmt.Sprintf(format, args...)})
 }
 
-// maxListed is how many valid words an error spells out.
+// maxListed is the largest number of valid words that an error lists.
 const maxListed = 16
 
-// Unknown reports a name that is none of the valid ones, with the nearest of
-// them, or with all if none is near and they are few.
+// Unknown reports a name that is not in valid. It suggests the closest valid name, or lists them
+// all if none is close and there are few.
 func (s *Scope) Unknown(at Pos, what, got string, valid []string) {
 	s.unknown(&Error{Pos: at}, what, got, valid)
 }
 
-// UnknownIn is Unknown for names that a topic of vmreplay explain lists.
+// UnknownIn is like Unknown, and also refers to a topic of vmreplay explain that lists the valid
+// names.
 func (s *Scope) UnknownIn(topic string, name Name, what string, valid []string) {
 	s.unknown(&Error{Pos: name.Pos, Topic: topic}, what, name.Text, valid)
 }
@@ -118,16 +119,16 @@ func (s *Scope) unknown(e *Error, what, got string, valid []string) {
 	switch {
 	case e.Hint != "":
 	case len(valid) == 0:
-		e.Message += ": there is none here"
+		e.Message += ": none is defined"
 	case len(valid) <= maxListed:
 		e.Message += ": expected " + Either(valid)
 	case what == "kind":
-		e.Message += ": a custom resource needs its CustomResourceDefinition, by --crds PATH or by crds under given; one that a program defines is named under laterKinds"
+		e.Message += ": for a custom resource, add its CRD with --crds PATH or given.crds; if a program creates the CRD, list the kind under given.laterKinds"
 	}
 	s.report(e)
 }
 
-// NearestWord also takes a word for meant that differs in its capitals only.
+// NearestWord is like nearest.Word, but prefers a word that differs only in case.
 func NearestWord(got string, valid []string) string {
 	for _, word := range valid {
 		if strings.EqualFold(word, got) {
@@ -137,7 +138,7 @@ func NearestWord(got string, valid []string) string {
 	return nearest.Word(got, valid)
 }
 
-// Either is "a, b or c".
+// Either joins words as "a, b or c".
 func Either(words []string) string {
 	if len(words) < 2 {
 		return strings.Join(words, "")

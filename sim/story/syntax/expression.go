@@ -8,13 +8,13 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// An Expr is a CEL expression and where it stands.
+// An Expr is a CEL expression and its position.
 type Expr struct {
 	Source string
 	Pos    Pos
 }
 
-// Expr is a field with an expression.
+// Expr returns a field for a CEL expression.
 func (r *Reader) Expr(name, about string, to *Expr) Field {
 	return Field{
 		Name: name, About: about, Type: "a CEL expression",
@@ -23,7 +23,7 @@ func (r *Reader) Expr(name, about string, to *Expr) Field {
 	}
 }
 
-// expr reads an expression and compiles it, to find its mistakes now.
+// expr reads an expression and compiles it to report errors early.
 func (r *Reader) expr(n *yaml.Node, what string) Expr {
 	e := Expr{Pos: r.Pos(n)}
 	n = resolve(n)
@@ -42,7 +42,8 @@ func (r *Reader) expr(n *yaml.Node, what string) Expr {
 	return e
 }
 
-// compile compiles each expression once: aliases can bring in a long one very often.
+// compile compiles an expression and caches the result, because YAML aliases can repeat a long
+// expression many times.
 func (s *Scope) compile(source string) error {
 	err, known := s.compiled[source]
 	if !known {

@@ -7,22 +7,21 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// A Field is one field of a mapping. It is declared once: reading, the JSON
-// schema, the reference and writing back come from that.
+// A Field declares one field of a mapping. The declaration drives parsing, the JSON schema, the
+// reference documentation and serialization.
 type Field struct {
 	Name  string
-	About string // for people: what it means, half a sentence
-	Type  string // for people: "a duration like 61s"
-	// Schema describes the value to editors.
+	About string // a phrase that describes the field
+	Type  string // a phrase that describes the value: "a duration like 61s"
+	// Schema returns the JSON schema of the value.
 	Schema func() Schema
 	Read   func(*yaml.Node)
-	// Write is the value for YAML; there is false if the field is left out. Only
-	// fields of faults have it: those a search writes.
+	// Write returns the value to serialize; there is false if the field is omitted. Only the fields
+	// of faults need it, because a search writes those.
 	Write func() (value any, there bool)
-	// Text and Example are for parts of a scenario, of which there is more to say: some
-	// sentences, and YAML as it stands in a file.
+	// Text and Example are the longer description and the YAML example of a section of a scenario.
 	Text, Example string
-	// Inner are the fields of the mapping that it holds, or of each in its list.
+	// Inner returns the fields of the nested mapping, or of each item of the list.
 	Inner func() Fields
 
 	needed  bool
@@ -41,19 +40,19 @@ func (f Field) Aliases() []string { return f.aliases }
 // IsNamed reports whether name is the name of the field or one of its aliases.
 func (f Field) IsNamed(name string) bool { return f.Name == name || slices.Contains(f.aliases, name) }
 
-// Needed demands that the field is there.
+// Needed marks the field as required.
 func (f Field) Needed() Field {
 	f.needed = true
 	return f
 }
 
-// IsNeeded says whether the field must be there.
+// IsNeeded reports whether the field is required.
 func (f Field) IsNeeded() bool { return f.needed }
 
-// Fields are those of a mapping, in the order in which people read them.
+// Fields lists the fields of a mapping in documentation order.
 type Fields []Field
 
-// Names are the names of the fields.
+// Names returns the names of the fields.
 func (f Fields) Names() []string {
 	all := make([]string, len(f))
 	for i := range f {
@@ -62,7 +61,7 @@ func (f Fields) Names() []string {
 	return all
 }
 
-// Deep are the fields, each before those of the mapping that it holds.
+// Deep iterates over the fields and their nested fields, depth first.
 func (f Fields) Deep() iter.Seq[Field] {
 	return func(yield func(Field) bool) { f.walk(yield) }
 }
@@ -85,7 +84,7 @@ func (f Fields) find(name string) *Field {
 	return nil
 }
 
-// Write is the mapping as YAML, without the fields that are left out.
+// Write returns the fields as a YAML mapping, without those that are omitted.
 func (f Fields) Write() *yaml.Node {
 	m := &yaml.Node{Kind: yaml.MappingNode}
 	for _, field := range f {
@@ -95,15 +94,14 @@ func (f Fields) Write() *yaml.Node {
 		}
 		n := &yaml.Node{}
 		if err := n.Encode(value); err != nil {
-			panic("a plain value became no YAML: " + err.Error())
+			panic("encoding a field as YAML: " + err.Error())
 		}
 		m.Content = append(m.Content, &yaml.Node{Kind: yaml.ScalarNode, Tag: "!!str", Value: field.Name}, n)
 	}
 	return m
 }
 
-// written is what Write of a field gives whose zero value means that it is not
-// there.
+// written returns a Write function that omits the field if it has the zero value.
 func written[T comparable](to *T, value func(T) any) func() (any, bool) {
 	return func() (any, bool) {
 		var zero T
@@ -111,13 +109,13 @@ func written[T comparable](to *T, value func(T) any) func() (any, bool) {
 	}
 }
 
-// Explained adds what there is to say of a part of a scenario, and an example.
+// Explained adds a longer description and an example to the field.
 func (f Field) Explained(text, example string) Field {
 	f.Text, f.Example = text, example
 	return f
 }
 
-// Then does more once the field was read.
+// Then adds a function that is called after the field is read.
 func (f Field) Then(more func(*yaml.Node)) Field {
 	read := f.Read
 	f.Read = func(n *yaml.Node) {
@@ -127,8 +125,8 @@ func (f Field) Then(more func(*yaml.Node)) Field {
 	return f
 }
 
-// Optional is a field of which it matters whether it is there: then to points to
-// its value.
+// Optional returns a field that distinguishes unset from zero: *to stays nil unless the field is
+// set.
 func Optional[T any](to **T, field func(*T) Field) Field {
 	value := new(T)
 	f := field(value)

@@ -16,8 +16,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver/manifest"
 )
 
-// maxSize is the largest file that is read. The largest that anybody wrote by
-// hand has some kilobytes, so a larger one is no scenario but a mistake.
+// maxSize is the size limit for a file. Hand-written scenarios have a few kilobytes, so a larger
+// file is probably not a scenario.
 const maxSize = 1 << 20
 
 // A Reader reads one YAML file of a scenario.
@@ -25,14 +25,14 @@ type Reader struct {
 	*Scope
 	Root *yaml.Node
 
-	around *yaml.Node // the mapping that is being read
-	file   string     // as errors show it
+	parent *yaml.Node // the mapping that is being read
+	file   string     // the name shown in errors
 	raw    []byte
 }
 
-// Open parses one file. It returns nil if it reported a problem.
+// Open parses one file. It returns nil after reporting an error.
 //
-// File names in positions are as fsys knows them, unless it is Named.
+// Positions use the file names of fsys, unless it implements Named.
 func (s *Scope) Open(fsys fs.FS, name string) *Reader {
 	r := &Reader{Scope: s, file: Display(fsys, name)}
 	text, err := readLimited(fsys, name)
@@ -47,10 +47,10 @@ func (s *Scope) Open(fsys fs.FS, name string) *Reader {
 	return r
 }
 
-// Named file systems tell how the user calls their files.
+// Named is implemented by file systems that have their own file names for messages.
 type Named interface{ Display(name string) string }
 
-// Display is how errors call a file.
+// Display returns the name of a file as shown in errors.
 func Display(fsys fs.FS, name string) string {
 	if named, ok := fsys.(Named); ok {
 		return named.Display(name)
@@ -60,8 +60,8 @@ func Display(fsys fs.FS, name string) string {
 
 func (r *Reader) start() Pos { return Pos{File: r.file, Line: 1, Column: 1} }
 
-// readLimited looks at the size first, so that a huge file is refused without
-// being read, and a pipe or device without being opened.
+// readLimited calls Stat first, so that it rejects a huge file without reading it, and a pipe or
+// device without opening it.
 func readLimited(fsys fs.FS, name string) ([]byte, error) {
 	info, err := fs.Stat(fsys, name)
 	switch {
@@ -91,8 +91,7 @@ func readLimited(fsys fs.FS, name string) ([]byte, error) {
 	return text, nil
 }
 
-// Cause leaves out the path of an error of the file system: the position names
-// it already.
+// Cause strips the path from a file system error, since the position already names the file.
 func Cause(err error) error {
 	if path, ok := errors.AsType[*fs.PathError](err); ok {
 		err = path.Err
@@ -109,7 +108,7 @@ func (r *Reader) isText() bool {
 	for len(r.raw)-len(c.text) < bad {
 		c.next()
 	}
-	r.Errorf(Pos{File: r.file, Line: c.line, Column: c.column}, "the file is no UTF-8 text")
+	r.Errorf(Pos{File: r.file, Line: c.line, Column: c.column}, "the file is not valid UTF-8")
 	return false
 }
 
@@ -141,8 +140,8 @@ func (r *Reader) parse() bool {
 	}
 }
 
-// decode turns a panic of the parser into an error: it has some on malformed
-// comments, and a bad file must never end the program.
+// decode converts a parser panic to an error. The parser panics on some malformed comments, and a
+// bad file must not crash the program.
 func decode(decoder *yaml.Decoder, into *yaml.Node) (err error) {
 	defer func() {
 		if r := recover(); r != nil {
@@ -154,7 +153,7 @@ func decode(decoder *yaml.Decoder, into *yaml.Node) (err error) {
 
 var yamlLine = regexp.MustCompile(`^line (\d+): `)
 
-// yamlError reports a syntax error. The parser tells its line, not its column.
+// yamlError reports a syntax error. The parser provides a line but no column.
 func (r *Reader) yamlError(err error) {
 	at, message := r.start(), strings.TrimPrefix(err.Error(), "yaml: ")
 	if m := yamlLine.FindStringSubmatch(message); m != nil {
@@ -169,8 +168,8 @@ func (r *Reader) yamlError(err error) {
 	r.Errorf(at, "bad YAML: %s", message)
 }
 
-// IsA checks that a file is of the wanted version and kind. If it is not, its
-// fields would all be unknown, so it should not be read any further.
+// IsA reports whether a file has the given apiVersion and kind, and records an error if not. The
+// caller should then stop reading, because every field would be unknown.
 func (r *Reader) IsA(version, kind string) bool {
 	if r.Root.Kind != yaml.MappingNode {
 		r.Errorf(r.Pos(r.Root), "expected a %s (a mapping with apiVersion and kind), found %s", kind, Describe(r.Root))
@@ -192,7 +191,7 @@ func (r *Reader) IsA(version, kind string) bool {
 	return right
 }
 
-// Header are the fields that IsA has checked.
+// Header returns the fields apiVersion and kind, whose values IsA checks.
 func (r *Reader) Header(version, kind string) Fields {
 	constant := func(name, value string) Field {
 		return Field{

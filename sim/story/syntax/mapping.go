@@ -2,16 +2,15 @@ package syntax
 
 import "go.yaml.in/yaml/v3"
 
-// A Mapping is what a mapping may hold.
+// A Mapping declares the fields and rules of a YAML mapping.
 type Mapping struct {
-	What   string // how errors call it: "the event"
-	At     *Pos   // becomes where it stands; may be nil
+	What   string // its name in errors: "the event"
+	At     *Pos   // if not nil, receives its position
 	Fields Fields
-	Rules  []Rule // between its fields
+	Rules  []Rule // constraints between its fields
 }
 
-// Read reads a mapping. A problem of a field is reported, and the others are read
-// all the same.
+// Read reads a mapping. It reports errors in a field and continues with the other fields.
 func (r *Reader) Read(n *yaml.Node, m Mapping) *Found {
 	f := &Found{r: r, what: m.What, Pos: r.Pos(n), at: map[string]Pos{}, typos: map[string]bool{}}
 	if m.At != nil {
@@ -22,9 +21,9 @@ func (r *Reader) Read(n *yaml.Node, m Mapping) *Found {
 		f.at = nil
 		return f
 	}
-	outer := r.around
-	r.around = n
-	defer func() { r.around = outer }()
+	outer := r.parent
+	r.parent = n
+	defer func() { r.parent = outer }()
 	for _, e := range r.pairs(n) {
 		at := r.Pos(e.Key)
 		field := m.Fields.find(e.Key.Value)
@@ -50,7 +49,7 @@ func (r *Reader) Read(n *yaml.Node, m Mapping) *Found {
 	return f
 }
 
-// Mapping is a field that holds a mapping.
+// Mapping returns a field for a nested mapping.
 func (r *Reader) Mapping(name, about string, m Mapping) Field {
 	return Field{
 		Name: name, About: about, Type: "a mapping",
@@ -60,7 +59,7 @@ func (r *Reader) Mapping(name, about string, m Mapping) Field {
 	}
 }
 
-// OrMapping is a field that holds a plain value, or a mapping.
+// OrMapping returns a field that reads a mapping with m, and any other value with f.
 func (f Field) OrMapping(m Field) Field {
 	plain := f.Read
 	f.Read = func(n *yaml.Node) {
@@ -76,7 +75,7 @@ func (f Field) OrMapping(m Field) Field {
 	return f
 }
 
-// List is a field with a list of mappings.
+// List returns a field for a list of mappings.
 func List[T any](r *Reader, name, about string, to *[]T, item func(*T) Mapping) Field {
 	return Field{
 		Name: name, About: about, Type: "a list",

@@ -7,12 +7,12 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// Pos is where a node stands.
+// Pos returns the position of a node.
 func (r *Reader) Pos(n *yaml.Node) Pos {
 	return Pos{File: r.file, Line: max(1, n.Line), Column: max(1, n.Column)}
 }
 
-// resolve follows an alias to what it stands for.
+// resolve follows YAML aliases to their target.
 func resolve(n *yaml.Node) *yaml.Node {
 	for n.Kind == yaml.AliasNode {
 		n = n.Alias
@@ -22,7 +22,7 @@ func resolve(n *yaml.Node) *yaml.Node {
 
 func isNull(n *yaml.Node) bool { return n.Kind == yaml.ScalarNode && n.ShortTag() == "!!null" }
 
-// Describe describes a node to somebody who wrote something else than expected.
+// Describe describes a node for the "found ..." part of an error message.
 func Describe(n *yaml.Node) string {
 	switch {
 	case n.Kind == yaml.MappingNode:
@@ -42,8 +42,8 @@ func Describe(n *yaml.Node) string {
 // A Pair is one field of a mapping.
 type Pair struct{ Key, Value *yaml.Node }
 
-// pairs are the fields of a mapping in their order, then those merged in by
-// "<<" that it does not have itself. Keys are text, and each is there once.
+// pairs returns the fields of a mapping in order, followed by those merged with "<<" that it does
+// not override. It reports keys that are not strings or are duplicates.
 func (r *Reader) pairs(n *yaml.Node) []Pair {
 	first := map[string]*yaml.Node{}
 	var all, merged []Pair
@@ -55,7 +55,7 @@ func (r *Reader) pairs(n *yaml.Node) []Pair {
 		case key.Kind != yaml.ScalarNode || key.ShortTag() != "!!str" && key.ShortTag() != "!!timestamp":
 			r.Errorf(r.Pos(n.Content[i]), "expected text as the name of a field, found %s", Describe(key))
 		case first[key.Value] != nil:
-			r.Errorf(r.Pos(n.Content[i]), "field %q is here twice: first on line %d", key.Value, first[key.Value].Line)
+			r.Errorf(r.Pos(n.Content[i]), "field %q appears twice: first on line %d", key.Value, first[key.Value].Line)
 		default:
 			first[key.Value] = key
 			all = append(all, Pair{key, value})
@@ -70,11 +70,11 @@ func (r *Reader) pairs(n *yaml.Node) []Pair {
 	return all
 }
 
-// NameOf is the key of a pair.
+// NameOf returns the key of a pair with its position.
 func (r *Reader) NameOf(p Pair) Name { return Name{p.Key.Value, r.Pos(p.Key)} }
 
-// ReadPairs reads a mapping whose keys are names, not fields; ok is false after a
-// report that something else was expected.
+// ReadPairs reads a mapping with arbitrary keys. If n is not a mapping, it reports an error and ok
+// is false.
 func (r *Reader) ReadPairs(n *yaml.Node, what, expected string) (all []Pair, ok bool) {
 	at := r.Pos(n)
 	if n = resolve(n); n.Kind != yaml.MappingNode {
@@ -84,8 +84,8 @@ func (r *Reader) ReadPairs(n *yaml.Node, what, expected string) (all []Pair, ok 
 	return r.pairs(n), true
 }
 
-// merged are the fields that a "<<" brings in: those of a mapping, or of
-// several, of which earlier ones win.
+// merged returns the fields that a "<<" merges from a mapping or a list of mappings. Earlier
+// mappings take precedence.
 func (r *Reader) merged(n *yaml.Node) []Pair {
 	switch n.Kind {
 	case yaml.MappingNode:
@@ -105,21 +105,21 @@ func (r *Reader) merged(n *yaml.Node) []Pair {
 	return nil
 }
 
-// maxAliased is how many nodes all aliases of a file may stand for together.
-// A few lines of nested aliases can stand for billions.
+// maxAliased limits the total number of nodes that the aliases of a file expand to. A few lines of
+// nested aliases can expand to billions.
 const maxAliased = 100_000
 
-// aliasesAreSmall refuses aliases that contain themselves or that expand to
-// more than maxAliased nodes, so that everything after it may follow aliases.
+// aliasesAreSmall rejects recursive aliases and aliases that expand to more than maxAliased nodes,
+// so that later code can follow aliases safely.
 func (r *Reader) aliasesAreSmall() bool {
 	aliased := 0
-	// Outer is the alias that leads to a node, if one does, and open are the anchors on
-	// the way there.
+	// outer is the outermost alias that leads to n, if any, and open lists the anchors being
+	// expanded.
 	var small func(n, outer *yaml.Node, open []*yaml.Node) bool
 	small = func(n, outer *yaml.Node, open []*yaml.Node) bool {
 		if n.Kind == yaml.AliasNode {
 			if slices.Contains(open, n.Alias) {
-				r.Errorf(r.Pos(n), "the alias *%s stands inside its own anchor", n.Value)
+				r.Errorf(r.Pos(n), "the alias *%s is used inside its own anchor", n.Value)
 				return false
 			}
 			if outer == nil {
@@ -131,7 +131,7 @@ func (r *Reader) aliasesAreSmall() bool {
 			aliased++
 		}
 		if aliased > maxAliased {
-			r.Errorf(r.Pos(outer), "the alias *%s brings the file to more than %d aliased values", outer.Value, maxAliased)
+			r.Errorf(r.Pos(outer), "the alias *%s expands the file's aliases to more than %d values", outer.Value, maxAliased)
 			return false
 		}
 		return !slices.ContainsFunc(n.Content, func(child *yaml.Node) bool { return !small(child, outer, open) })

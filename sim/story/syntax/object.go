@@ -11,25 +11,24 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/expr"
 )
 
-// An Object is one Kubernetes object, as decoded JSON (numbers int64 or float64),
-// or one record of a system beside the cluster.
+// An Object is a Kubernetes object, or a record of an external system, as decoded JSON. Numbers are
+// int64 or float64.
 type Object struct {
-	Kind    string // as the catalog calls it
+	Kind    string // the name in the catalog
 	Content map[string]any
 	Pos     Pos
-	// Fields are the positions of its fields by their paths, for At.
+	// Fields maps field paths to their positions, for At.
 	Fields map[string]Pos `json:"-"`
 }
 
-// Key is "namespace/name" or "name".
+// Key returns "namespace/name" or "name".
 func (o *Object) Key() string {
 	content := unstructured.Unstructured{Object: o.Content}
 	return strings.TrimPrefix(content.GetNamespace()+"/"+content.GetName(), "/")
 }
 
-// At is where a field of an object stands, by the path that the API server has
-// for it: "spec.tolerations[0].effect". Of a field that is not there, it is where
-// the innermost one around it stands.
+// At returns the position of a field, given its path in the API server's notation:
+// "spec.tolerations[0].effect". For a missing field it returns the position of the closest parent.
 func (o *Object) At(path string) Pos {
 	for path != "" {
 		if at, ok := o.Fields[path]; ok {
@@ -40,7 +39,7 @@ func (o *Object) At(path string) Pos {
 	return o.Pos
 }
 
-// Object is a field with a Kubernetes object; to stays nil if it is none.
+// Object returns a field for a Kubernetes object. *to stays nil if the value is invalid.
 func (r *Reader) Object(name, about string, to **Object) Field {
 	return Field{
 		Name: name, About: about, Type: "an object as in a manifest",
@@ -49,7 +48,7 @@ func (r *Reader) Object(name, about string, to **Object) Field {
 	}
 }
 
-// Objects is a field with a list of Kubernetes objects.
+// Objects returns a field for a list of Kubernetes objects.
 func (r *Reader) Objects(name, about string, to *[]Object) Field {
 	return Field{
 		Name: name, About: about, Type: "a list of objects as in manifests",
@@ -80,7 +79,7 @@ func (c *Catalog) objectSchema() Schema {
 	}
 }
 
-// Tree is a field with any mapping, as decoded JSON.
+// Tree returns a field for an arbitrary mapping, decoded as JSON.
 func (r *Reader) Tree(name, about string, to *map[string]any) Field {
 	return Field{
 		Name: name, About: about, Type: "a mapping",
@@ -89,8 +88,8 @@ func (r *Reader) Tree(name, about string, to *map[string]any) Field {
 	}
 }
 
-// object decodes one Kubernetes object and checks what identifies it. It
-// returns nil after a report.
+// object decodes a Kubernetes object and validates its kind, name and namespace. It returns nil
+// after reporting an error.
 func (r *Reader) object(n *yaml.Node) *Object {
 	problems := r.problems
 	o := &Object{Content: r.tree(n, "the object"), Pos: r.Pos(n)}
@@ -109,7 +108,7 @@ func (r *Reader) object(n *yaml.Node) *Object {
 	return o
 }
 
-// positions notes where all values of a mapping stand, by their paths.
+// positions records the position of every nested value by its path.
 func (r *Reader) positions(all map[string]Pos, path string, n *yaml.Node) {
 	n = resolve(n)
 	switch n.Kind {
@@ -128,11 +127,11 @@ func (r *Reader) positions(all map[string]Pos, path string, n *yaml.Node) {
 	}
 }
 
-// identify checks what identifies an object, and returns its kind.
+// identify validates the apiVersion, kind, name and namespace of an object, and returns its kind.
 func (r *Reader) identify(n *yaml.Node) string {
 	version, kind := r.member(n, "an object", "apiVersion"), r.member(n, "an object", "kind")
 	if kind.Text == "List" {
-		r.Errorf(kind.Pos, "a List is no object: expected its items in its place")
+		r.Errorf(kind.Pos, "a List is not supported here: write its items as separate objects")
 		return ""
 	}
 	k := r.objectKind(version, kind)
@@ -149,17 +148,17 @@ func (r *Reader) identify(n *yaml.Node) string {
 	namespace := r.Field(metadata, "namespace")
 	switch {
 	case namespace != nil && k.Name != "" && !k.Namespaced:
-		r.Errorf(r.Pos(namespace), "a %s has no namespace: remove the field", kind.Text)
+		r.Errorf(r.Pos(namespace), "a %s is cluster-scoped: remove the namespace", kind.Text)
 	case namespace != nil:
 		r.ReadText(namespace, "namespace")
 	case k.Namespaced:
-		r.Errorf(r.Pos(metadata), "a %s has a namespace: expected the field %q", kind.Text, "namespace")
+		r.Errorf(r.Pos(metadata), "a %s is namespaced: expected the field %q", kind.Text, "namespace")
 	}
 	return k.Name
 }
 
-// objectKind finds the kind of an object by what the object says of itself; it is empty
-// after a report.
+// objectKind looks up a kind by an object's apiVersion and kind. It returns the zero Kind after
+// reporting an error.
 func (r *Reader) objectKind(version, kind Name) expr.Kind {
 	var versions []string
 	for _, k := range r.Catalog.Kinds {
@@ -182,7 +181,7 @@ func (r *Reader) objectKind(version, kind Name) expr.Kind {
 	return expr.Kind{}
 }
 
-// Field is the value of a field of a mapping, or nil.
+// Field returns the value of a field of a mapping, or nil.
 func (r *Reader) Field(n *yaml.Node, name string) *yaml.Node {
 	for _, e := range r.pairs(resolve(n)) {
 		if e.Key.Value == name {
@@ -192,7 +191,7 @@ func (r *Reader) Field(n *yaml.Node, name string) *yaml.Node {
 	return nil
 }
 
-// member reads a text that must be there.
+// member reads a required string field.
 func (r *Reader) member(n *yaml.Node, what, name string) Name {
 	value := r.Field(n, name)
 	if value == nil {

@@ -10,28 +10,28 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/expr"
 )
 
-// Fields that name what the scenario or the cluster has.
+// This file has the fields that refer to something in the scenario or the cluster.
 
-// Kind is a field with a kind of object, as kubectl takes it.
+// Kind returns a field for a kind, in any form that kubectl accepts.
 func (r *Reader) Kind(name, about string, to *string) Field {
 	f := r.Name(name, about, to, func(n Name) { *to = r.kindCalled(n) })
-	f.Type = "a kind like Pod, pods, or Pod.GROUP where several groups have one of that name"
+	f.Type = "a kind like Pod or pods, or KIND.GROUP if the name is ambiguous"
 	f.Schema = func() Schema { return Words(r.Catalog.kindNames()) }
 	return f
 }
 
-// APIVersion is a field that may stand beside a kind, as in a manifest.
+// APIVersion returns an optional field that qualifies the kind next to it, as in a manifest.
 func (r *Reader) APIVersion() Field {
-	return r.Name("apiVersion", "that of the kind, which can stand here as in a manifest", new(string), func(Name) {})
+	return r.Name("apiVersion", "optionally qualifies the kind, as in a manifest", new(string), func(Name) {})
 }
 
-// kindCalled is the kind in the catalog that a file means.
+// kindCalled resolves a kind in the file to its name in the catalog.
 func (r *Reader) kindCalled(n Name) string {
 	if n.Text == "" {
 		return ""
 	}
 	found := expr.Called(n.Text, r.Catalog.Kinds)
-	if v := r.Field(r.around, "apiVersion"); v != nil {
+	if v := r.Field(r.parent, "apiVersion"); v != nil {
 		group, version, hasGroup := strings.Cut(v.Value, "/")
 		if !hasGroup {
 			group, version = "", v.Value
@@ -57,14 +57,14 @@ func (r *Reader) kindCalled(n Name) string {
 	return n.Text
 }
 
-// Key is a field with the key of an object of a kind: "namespace/name", or "name".
+// Key returns a field for the key of an object of the given kind: "namespace/name" or "name".
 func (r *Reader) Key(name, about string, to, kind *string) Field {
-	f := r.Name(name, about, to, func(n Name) { r.Later(func() { r.keyFits(*kind, n) }) })
+	f := r.Name(name, about, to, func(n Name) { r.Later(func() { r.checkKey(*kind, n) }) })
 	f.Type = "namespace/name, or name where the kind has no namespace"
 	return f
 }
 
-func (r *Reader) keyFits(kind string, key Name) {
+func (r *Reader) checkKey(kind string, key Name) {
 	k := r.Catalog.Kind(kind)
 	if k.Name == "" || key.Text == "" {
 		return
@@ -72,13 +72,13 @@ func (r *Reader) keyFits(kind string, key Name) {
 	namespace, name, slash := strings.Cut(key.Text, "/")
 	switch {
 	case k.Namespaced && (!slash || namespace == "" || name == "" || strings.Contains(name, "/")):
-		r.Errorf(key.Pos, "a %s has a namespace: expected \"namespace/name\", found %q", kind, key.Text)
+		r.Errorf(key.Pos, "a %s is namespaced: expected \"namespace/name\", found %q", kind, key.Text)
 	case !k.Namespaced && slash:
-		r.Errorf(key.Pos, "a %s has no namespace: expected its name alone, found %q", kind, key.Text)
+		r.Errorf(key.Pos, "a %s is cluster-scoped: expected a name without a namespace, found %q", kind, key.Text)
 	}
 }
 
-// Selector is a field with a label selector.
+// Selector returns a field for a label selector.
 func (r *Reader) Selector(name, about string, to *string) Field {
 	f := r.Name(name, about, to, func(n Name) {
 		if _, err := labels.Parse(n.Text); err != nil {
@@ -89,30 +89,30 @@ func (r *Reader) Selector(name, about string, to *string) Field {
 	return f
 }
 
-// Event is a field with the name of an event of the timeline.
+// Event returns a field for the name of a timeline event.
 func (r *Reader) Event(name, about string, to *string) Field {
 	f := r.Name(name, about, to, func(n Name) { r.Refer(n, "event", &r.Events) })
 	f.Type = "the name of an event"
 	return f
 }
 
-// Node is a field with the name of a node that the scenario itself brings in:
-// nobody else makes nodes.
+// Node returns a field for the name of a node. The scenario must define the node, because nothing
+// else creates nodes.
 func (r *Reader) Node(name, about string, to *string) Field {
 	f := r.Name(name, about, to, func(n Name) { r.Refer(n, "node", &r.Nodes) })
 	f.Type = "the name of a node"
 	return f
 }
 
-// Process is a field with the name of a controller or of the process of a stand-in.
+// Process returns a field for the process name of a controller or fake.
 func (r *Reader) Process(name, about string, to *string) Field {
 	f := r.Name(name, about, to, func(n Name) { r.Refer(n, "process", &r.Controllers, &r.StandIns) })
 	f.Type = "a process"
 	return f
 }
 
-// Mortal is a field with a process that can crash: of a controller, or of a
-// stand-in that the scenario has, unless it is the memory of what runs on the nodes.
+// Mortal returns a field for a process that can crash: a controller, or one of the scenario's fakes
+// other than those that hold the state of the nodes.
 func (r *Reader) Mortal(name, about string, to *string) Field {
 	f := r.Name(name, about, to, func(n Name) { r.Later(func() { r.canCrash(name, n) }) })
 	f.Type = "a process"
@@ -124,16 +124,16 @@ func (r *Reader) canCrash(what string, process Name) {
 	switch {
 	case r.StandIns.Has(name) && slices.Contains(r.Catalog.Killable, name):
 	case r.StandIns.Has(name):
-		r.Errorf(process.Pos, "%s: %s holds what runs on the nodes, and does not crash: in this scenario %s can", what, name, strings.Join(r.mortal(), ", "))
+		r.Errorf(process.Pos, "%s: %s holds the state of the nodes and cannot crash: expected one of %s", what, name, strings.Join(r.crashable(), ", "))
 	case r.StandIns.Has(r.Catalog.Processes[name]):
-		r.Errorf(process.Pos, "%s: expected the process %q of the stand-in %s", what, r.Catalog.Processes[name], name)
+		r.Errorf(process.Pos, "%s: expected the process %q of the fake %s", what, r.Catalog.Processes[name], name)
 	default:
 		r.Refer(process, "process", &r.Controllers, &r.StandIns)
 	}
 }
 
-// mortal are the processes of the scenario that can crash.
-func (r *Reader) mortal() []string {
+// crashable returns the processes of the scenario that can crash.
+func (r *Reader) crashable() []string {
 	all := slices.Clone(r.Controllers.All())
 	for _, process := range r.StandIns.All() {
 		if slices.Contains(r.Catalog.Killable, process) {
@@ -143,7 +143,7 @@ func (r *Reader) mortal() []string {
 	return all
 }
 
-// OnlyFor is the field "variants": what it stands in is there for these only.
+// OnlyFor returns the field "variants", which restricts its entry to the listed variants.
 func (r *Reader) OnlyFor(about string, to *[]string) Field {
 	f := r.Names("variants", about, "variant", to, func(all []Name) {
 		r.Later(func() {
@@ -157,7 +157,7 @@ func (r *Reader) OnlyFor(about string, to *[]string) Field {
 	f.Schema = func() Schema { return ListOf(Words(r.Catalog.Variants())) }
 	return f.Then(func(n *yaml.Node) {
 		if n.Kind == yaml.SequenceNode && len(n.Content) == 0 {
-			r.Errorf(r.Pos(n), "variants: expected at least one; without the field it is for all")
+			r.Errorf(r.Pos(n), "variants: expected at least one; omit the field to select all")
 		}
 	})
 }

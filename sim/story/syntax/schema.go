@@ -12,15 +12,15 @@ const durationPattern = `[0-9.]+(ns|us|µs|ms|s|m|h)([0-9.]+(ns|us|µs|ms|s|m|h)
 
 func textSchema() Schema { return Schema{"type": "string", "minLength": 1} }
 
-// ListOf is the schema of a list.
+// ListOf returns the schema of a list.
 func ListOf(item Schema) Schema { return Schema{"type": "array", "items": item} }
 
-// Words is the schema of a text that is one of several.
+// Words returns the schema of a string enumeration.
 func Words(all []string) Schema {
 	return Schema{"type": "string", "enum": slices.Compact(slices.Sorted(slices.Values(all)))}
 }
 
-// MapOf is the schema of a mapping from names to values of one sort.
+// MapOf returns the schema of a mapping whose allowed keys share one value schema.
 func MapOf(keys []string, value Schema) Schema {
 	properties := map[string]Schema{}
 	for _, key := range keys {
@@ -29,7 +29,7 @@ func MapOf(keys []string, value Schema) Schema {
 	return Schema{"type": "object", "additionalProperties": false, "properties": properties}
 }
 
-// Schema is that of the mapping: it has these fields and no others.
+// Schema returns the schema of the mapping. It allows no undeclared fields.
 func (m Mapping) Schema() Schema {
 	properties := map[string]Schema{}
 	var needed []string
@@ -84,7 +84,7 @@ func (f Field) aliasSchema() Schema {
 	return s
 }
 
-// described is the schema with what people should know of the field.
+// described returns the schema of the field with its description.
 func (f Field) described() Schema {
 	s := maps.Clone(f.Schema())
 	if f.About != "" {

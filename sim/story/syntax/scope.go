@@ -8,15 +8,15 @@ import (
 	"time"
 )
 
-// A Scope is what the parts of one scenario know of each other, over all its
-// files: the names that they declare, and the problems that were found so far.
+// A Scope is the state shared by all files of one scenario: the declared names and the errors found
+// so far.
 type Scope struct {
 	Catalog Catalog
 
 	Until     time.Duration // the length of the run; 0 if it is not known
-	Lasts     time.Duration // all durations together that were read so far
-	FrontEnds int           // of the API
-	Variants  []string      // of the controllers; nil if they are not known
+	Lasts     time.Duration // the sum of all durations read so far
+	FrontEnds int           // the number of kube-apiserver replicas
+	Variants  []string      // the variants of the controllers; nil if unknown
 
 	Controllers, StandIns, Events, Checks, Nodes, Leases Names
 
@@ -27,30 +27,30 @@ type Scope struct {
 	Outdated bool
 
 	errs     Errors
-	problems int              // how many were found, told or not
-	compiled map[string]error // what is wrong with the expressions so far
-	deferred []func()         // what can be checked only when all files are read
+	problems int              // the number of errors, including those beyond the limit
+	compiled map[string]error // the compile result of each expression
+	deferred []func()         // checks that run after all files are read
 }
 
-// NewScope is an empty one. Names are checked against the catalog.
+// NewScope returns an empty scope that checks names against cat.
 func NewScope(cat Catalog) *Scope {
 	return &Scope{
 		Catalog: cat, compiled: map[string]error{},
-		Controllers: Names{Sort: "process"}, StandIns: Names{Sort: "stand-in"},
+		Controllers: Names{Sort: "process"}, StandIns: Names{Sort: "fake"},
 		Events: Names{Sort: "event"}, Checks: Names{Sort: "check"},
 		Nodes: Names{Sort: "node"}, Leases: Names{Sort: "lease"},
 	}
 }
 
-// Define takes in the kinds of CustomResourceDefinitions.
+// Define adds the kinds from CRD files to the catalog.
 func (s *Scope) Define(crds []string) error { return extend(s, s.Catalog.With, crds) }
 
-// Expect takes in a kind that comes later.
+// Expect adds a kind whose CRD is created during the run to the catalog.
 func (s *Scope) Expect(kind Later) error { return extend(s, s.Catalog.Expecting, kind) }
 
 func extend[T any](s *Scope, by func(T) (Catalog, error), more T) error {
 	if by == nil {
-		return errors.New("custom kinds cannot be taken in here")
+		return errors.New("custom kinds are not supported here")
 	}
 	cat, err := by(more)
 	if err == nil {
@@ -60,11 +60,11 @@ func extend[T any](s *Scope, by func(T) (Catalog, error), more T) error {
 	return err
 }
 
-// Later puts off a check until all files are read, and all names known.
+// Later defers a check until all files are read and all names are known.
 func (s *Scope) Later(check func()) { s.deferred = append(s.deferred, check) }
 
-// Finish makes the checks that were put off. The error is an Errors with all
-// problems; file is where it says that there are more of them.
+// Finish runs the deferred checks and returns all problems as an Errors. If there are too many, it
+// adds an error about that at the start of file.
 func (s *Scope) Finish(file string) error {
 	for len(s.deferred) > 0 {
 		check := s.deferred[0]
@@ -78,16 +78,16 @@ func (s *Scope) Finish(file string) error {
 	return s.errs.OrNil()
 }
 
-// Problems is how many problems were found so far.
+// Problems returns the number of problems found so far.
 func (s *Scope) Problems() int { return s.problems }
 
-// A Name is a text and where it stands.
+// A Name is a string and its position.
 type Name struct {
 	Text string
 	Pos  Pos
 }
 
-// Texts are the names without their positions.
+// Texts returns the names without their positions.
 func Texts(names []Name) []string {
 	var all []string
 	for _, n := range names {
@@ -96,23 +96,23 @@ func Texts(names []Name) []string {
 	return all
 }
 
-// Names are the things of one sort that a scenario declares, and where.
+// Names is the set of names of one category that a scenario declares, with their positions.
 type Names struct {
 	Sort string // "event"
-	// Broken is set when a declaration could not be read, so that a name that
-	// is not here may still be right.
+	// Broken is set if a declaration could not be read, so that a name missing from the set may
+	// still be valid.
 	Broken bool
 
 	at map[string]Pos
 }
 
-// Has says whether a name was declared.
+// Has reports whether a name was declared.
 func (n *Names) Has(name string) bool {
 	_, ok := n.at[name]
 	return ok
 }
 
-// Add takes in a name without looking whether it is taken.
+// Add adds a name without checking for duplicates.
 func (n *Names) Add(name Name) {
 	if n.at == nil {
 		n.at = map[string]Pos{}
@@ -120,23 +120,23 @@ func (n *Names) Add(name Name) {
 	n.at[name.Text] = name.Pos
 }
 
-// All are the names, sorted.
+// All returns the names, sorted.
 func (n *Names) All() []string { return slices.Sorted(maps.Keys(n.at)) }
 
-// Declare adds a name, or reports that it is taken.
+// Declare adds a name, or reports it as a duplicate.
 func (s *Scope) Declare(to *Names, name Name) {
 	if name.Text == "" {
 		to.Broken = true
 		return
 	}
 	if first, taken := to.at[name.Text]; taken {
-		s.Errorf(name.Pos, "the %s %q is here twice: first on line %d", to.Sort, name.Text, first.Line)
+		s.Errorf(name.Pos, "the %s %q is declared twice: first on line %d", to.Sort, name.Text, first.Line)
 		return
 	}
 	to.Add(name)
 }
 
-// Refer checks, once all files are read, that a name is declared in them.
+// Refer checks that a name is declared in one of the sets, after all files are read.
 func (s *Scope) Refer(name Name, what string, to ...*Names) {
 	if name.Text == "" {
 		return
@@ -153,7 +153,7 @@ func (s *Scope) Refer(name Name, what string, to ...*Names) {
 	})
 }
 
-// IsOneOf checks a name against a fixed list.
+// IsOneOf reports whether a name is in valid, and records an error if not.
 func (s *Scope) IsOneOf(name Name, what string, valid []string) bool {
 	if name.Text == "" {
 		return false

@@ -7,11 +7,11 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// Settings is a field with what the stand-ins and the API do otherwise than usual.
+// Settings returns the field that overrides defaults of the fakes and the API server.
 func (r *Reader) Settings(to *map[string]string) Field {
 	keys := slices.Collect(maps.Keys(r.Catalog.Settings))
 	return Field{
-		Name: "settings", About: "what the stand-ins and the API do, instead of their defaults", Type: "a mapping",
+		Name: "settings", About: "overrides defaults of the fakes and the API server", Type: "a mapping",
 		Schema: func() Schema {
 			anyScalar := Schema{"type": []string{"string", "number", "boolean"}}
 			return MapOf(keys, anyScalar)
@@ -23,15 +23,15 @@ func (r *Reader) Settings(to *map[string]string) Field {
 			}
 			for _, p := range pairs {
 				if key := r.NameOf(p); r.IsOneOf(key, "setting", keys) {
-					(*to)[key.Text] = p.Value.Value // whatever YAML makes of it
-					r.settingIsRight(key.Text, p.Value)
+					(*to)[key.Text] = p.Value.Value // the raw text, whatever its YAML type
+					r.checkSetting(key.Text, p.Value)
 				}
 			}
 		},
 	}
 }
 
-func (r *Reader) settingIsRight(key string, value *yaml.Node) {
+func (r *Reader) checkSetting(key string, value *yaml.Node) {
 	if value.Kind != yaml.ScalarNode || value.ShortTag() == "!!null" {
 		r.Errorf(r.Pos(value), "setting %q: expected a value, found %s", key, Describe(value))
 	} else if right := r.Catalog.Settings[key]; right != nil {

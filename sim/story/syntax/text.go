@@ -9,7 +9,7 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// ReadText reads a text that is not empty; it returns an empty name after a report.
+// ReadText reads a non-empty string. It returns an empty name after reporting an error.
 func (r *Reader) ReadText(n *yaml.Node, what string) Name {
 	name := Name{Pos: r.Pos(n)}
 	n = resolve(n)
@@ -18,7 +18,7 @@ func (r *Reader) ReadText(n *yaml.Node, what string) Name {
 	case !isText:
 		r.Errorf(name.Pos, "%s: expected text, found %s", what, Describe(n))
 	case n.Value == "":
-		r.Errorf(name.Pos, "%s: expected text, found an empty one", what)
+		r.Errorf(name.Pos, "%s: expected text, found an empty string", what)
 	case what == "name" && strings.ContainsFunc(n.Value, unicode.IsControl):
 		r.Errorf(name.Pos, "name: expected a line of text, found %q", n.Value)
 	default:
@@ -27,8 +27,7 @@ func (r *Reader) ReadText(n *yaml.Node, what string) Name {
 	return name
 }
 
-// Name is a field with a text that more is to be said of: then is called with it
-// and its position.
+// Name returns a string field that calls then with the value and its position.
 func (r *Reader) Name(name, about string, to *string, then func(Name)) Field {
 	return Field{
 		Name: name, About: about, Type: "text", Schema: textSchema,
@@ -41,12 +40,12 @@ func (r *Reader) Name(name, about string, to *string, then func(Name)) Field {
 	}
 }
 
-// Text is a field with any text.
+// Text returns a field for a non-empty string.
 func (r *Reader) Text(name, about string, to *string) Field {
 	return r.Name(name, about, to, func(Name) {})
 }
 
-// AnyText is a field with a text that may be empty.
+// AnyText returns a field for a string that may be empty.
 func (r *Reader) AnyText(name, about string, to *string) Field {
 	f := r.Text(name, about, to)
 	f.Schema = func() Schema { return Schema{"type": "string"} }
@@ -74,12 +73,12 @@ func (r *Reader) readAnyText(n *yaml.Node, what string) string {
 	return r.ReadText(n, what).Text
 }
 
-// OneOf is a field with one of several words.
+// OneOf returns a field whose value is one of words.
 func (r *Reader) OneOf(name, about string, to *string, words ...string) Field {
 	return r.Word(name, about, name, to, words)
 }
 
-// Word is a field with one of several words; what they are, errors say.
+// Word is like OneOf, but errors refer to the value as what.
 func (r *Reader) Word(name, about, what string, to *string, words []string) Field {
 	f := r.Name(name, about, to, func(n Name) { r.IsOneOf(n, what, words) })
 	f.Type = Either(words)
@@ -87,7 +86,7 @@ func (r *Reader) Word(name, about, what string, to *string, words []string) Fiel
 	return f
 }
 
-// ReadTexts reads a list of texts, each of them once.
+// ReadTexts reads a list of distinct strings.
 func (r *Reader) ReadTexts(n *yaml.Node, what string) []Name {
 	var all []Name
 	there := map[string]bool{}
@@ -96,7 +95,7 @@ func (r *Reader) ReadTexts(n *yaml.Node, what string) []Name {
 		switch {
 		case name.Text == "":
 		case there[name.Text]:
-			r.Errorf(name.Pos, "%s: %q is here twice", what, name.Text)
+			r.Errorf(name.Pos, "%s: %q is listed twice", what, name.Text)
 		default:
 			there[name.Text] = true
 			all = append(all, name)
@@ -105,8 +104,8 @@ func (r *Reader) ReadTexts(n *yaml.Node, what string) []Name {
 	return all
 }
 
-// Names is a field with a list of texts that more is to be said of; what is one of
-// them.
+// Names returns a field for a list of strings that calls then with the values and their positions.
+// what names one item in errors.
 func (r *Reader) Names(name, about, what string, to *[]string, then func([]Name)) Field {
 	return Field{
 		Name: name, About: about, Type: "a list",
@@ -119,7 +118,7 @@ func (r *Reader) Names(name, about, what string, to *[]string, then func([]Name)
 	}
 }
 
-// Texts is a field with a list of any texts.
+// Texts returns a field for a list of strings.
 func (r *Reader) Texts(name, about, what string, to *[]string) Field {
 	return r.Names(name, about, what, to, func([]Name) {})
 }
@@ -135,12 +134,12 @@ func (r *Reader) ReadList(n *yaml.Node, what string, read func(*yaml.Node)) {
 	}
 }
 
-// Int is a field with a whole number that is at least least.
+// Int returns a field for an integer with the minimum least.
 func (r *Reader) Int(name, about string, to *int, least int) Field {
 	return r.Number(name, about, to, least, math.MaxInt)
 }
 
-// Number is a field with a whole number in a range.
+// Number returns a field for an integer in a range.
 func (r *Reader) Number(name, about string, to *int, least, most int) Field {
 	return Field{
 		Name: name, About: about, Type: "a whole number",
@@ -168,7 +167,7 @@ func (r *Reader) Number(name, about string, to *int, least, most int) Field {
 	}
 }
 
-// Bool is a field that is true or false.
+// Bool returns a boolean field.
 func (r *Reader) Bool(name, about string, to *bool) Field {
 	return Field{
 		Name: name, About: about, Type: "true or false",
@@ -186,7 +185,7 @@ func (r *Reader) Bool(name, about string, to *bool) Field {
 	}
 }
 
-// True is a field that is true wherever it is there.
+// True returns a boolean field that must be true if it is present.
 func (r *Reader) True(name, about string, to *bool) Field {
 	f := r.Bool(name, about, to)
 	f.Type = "true"
@@ -201,7 +200,7 @@ func (r *Reader) True(name, about string, to *bool) Field {
 	return f
 }
 
-// TextsByName is a field with a text for each name, which may be empty.
+// TextsByName returns a field for a mapping from names to strings, which may be empty.
 func (r *Reader) TextsByName(name, about string, to *map[string]string) Field {
 	return Field{
 		Name: name, About: about, Type: "a mapping from names to texts",

@@ -7,9 +7,9 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// value decodes a node as apimachinery decodes JSON: maps with text keys, lists,
-// int64 or float64, bool, text, nil. YAML's timestamps stay text, and so do the
-// words of YAML 1.1 that look like booleans ("yes", "off").
+// value decodes a node to the types that apimachinery uses for JSON: string-keyed maps, lists,
+// int64, float64, bool, string and nil. Timestamps and YAML 1.1 booleans such as "yes" and "off"
+// stay strings.
 func (r *Reader) value(n *yaml.Node) any {
 	n = resolve(n)
 	switch n.Kind {
@@ -43,7 +43,7 @@ func (r *Reader) scalar(n *yaml.Node) any {
 	case int:
 		return int64(v)
 	case uint64:
-		return float64(v) // as apimachinery does with what int64 cannot hold
+		return float64(v) // apimachinery does the same for numbers that overflow int64
 	case float64:
 		if math.IsNaN(v) || math.IsInf(v, 0) {
 			r.Errorf(r.Pos(n), "expected a JSON value, found the number %s", n.Value)
@@ -53,7 +53,7 @@ func (r *Reader) scalar(n *yaml.Node) any {
 	return v
 }
 
-// tree decodes a mapping node; it returns nil after a report.
+// tree decodes a mapping node. It returns nil after reporting an error.
 func (r *Reader) tree(n *yaml.Node, what string) map[string]any {
 	at := r.Pos(n)
 	if n = resolve(n); n.Kind != yaml.MappingNode {
@@ -63,7 +63,7 @@ func (r *Reader) tree(n *yaml.Node, what string) map[string]any {
 	return r.value(n).(map[string]any)
 }
 
-// Value is a field with anything, as decoded JSON.
+// Value returns a field for any value, decoded as JSON.
 func (r *Reader) Value(name, about string, to *any) Field {
 	return Field{
 		Name: name, About: about, Type: "any value",

@@ -36,32 +36,32 @@ func wantGolden(t *testing.T, name, got string) {
 
 const process = "web-controller"
 
-// A told story writes the trace of one process.
-type told struct{ engine.Trace }
+// A traceBuilder builds the trace of one process.
+type traceBuilder struct{ engine.Trace }
 
-func (y *told) deliver(at time.Duration, kind, object, event string) {
+func (y *traceBuilder) deliver(at time.Duration, kind, object, event string) {
 	y.Steps = append(y.Steps, engine.Step{
 		Point: engine.Point{Process: process, Verb: engine.VerbDeliver, Kind: kind, Object: object, Detail: event, N: 1}, At: at, Outcome: "delivered"})
 }
 
-func (y *told) request(at time.Duration, verb, kind, object, outcome string) {
+func (y *traceBuilder) request(at time.Duration, verb, kind, object, outcome string) {
 	y.Steps = append(y.Steps, engine.Step{Point: engine.Point{Process: process, Verb: verb, Kind: kind, Object: object, N: 1}, At: at, Outcome: outcome})
 }
 
-func (y *told) queue(at time.Duration, key string, ops ...string) {
+func (y *traceBuilder) queue(at time.Duration, key string, ops ...string) {
 	for _, op := range ops {
 		y.Notes = append(y.Notes, engine.Note{At: at, Process: process, Source: "widgets", Op: op, Key: key, After: len(y.Steps)})
 	}
 }
 
-func (y *told) log(at time.Duration, level, text string) {
+func (y *traceBuilder) log(at time.Duration, level, text string) {
 	y.Notes = append(y.Notes, engine.Note{At: at, Process: process, Source: lockstep.SourceLog, Op: level, Text: text, After: len(y.Steps)})
 }
 
-// droppedStory is a race: the handler sees the
-// widget before the target pod, gives up, and nothing enqueues the key again.
-func droppedStory() *engine.Trace {
-	var y told
+// droppedKeyTrace builds a race: the handler sees the widget before the target pod and gives up,
+// and nothing enqueues the key again.
+func droppedKeyTrace() *engine.Trace {
+	var y traceBuilder
 	y.deliver(3*ms, "Widget", "default/widget", engine.Added)
 	y.queue(3*ms, "default/widget", lockstep.QueueAdd, lockstep.QueueGet)
 	y.request(4*ms, "get", "Widget", "default/widget", "200")
@@ -90,7 +90,7 @@ func droppedStory() *engine.Trace {
 }
 
 func TestDroppedKeyIsExplained(t *testing.T) {
-	lines := explain(droppedStory(), time.Hour, nil)
+	lines := explain(droppedKeyTrace(), time.Hour, nil)
 	for _, line := range lines {
 		if n := len([]rune(line)); n > 160 {
 			t.Errorf("a line of %d columns: %s", n, line)
@@ -103,88 +103,88 @@ func TestEventuallyAppendsTheExplanationUntilItsDeadline(t *testing.T) {
 	r := newRun(t, Check{Name: "set-up", Demand: &Eventually{
 		Expr: expression(running), Within: 500 * ms, Of: syntax.Instant{Offset: 61 * s}}})
 	r.start().pod(ms, "Pending")
-	results := r.monitor.Finish(droppedStory())
+	results := r.monitor.Finish(droppedKeyTrace())
 	wantGolden(t, "eventually.golden", results[0].Message+"\n")
 }
 
-func TestDroppedFates(t *testing.T) {
+func TestExplainKeyStates(t *testing.T) {
 	const key = "d/m"
 	tests := []struct {
 		name     string
 		limiters []Limiter
-		play     func(y *told)
+		play     func(y *traceBuilder)
 		want     []string
 	}{
-		{"nothing noted", nil, func(y *told) {}, nil},
-		{"a stand-in that notes failures only", nil, func(y *told) { y.queue(ms, key, lockstep.QueueRateLimited) }, nil},
-		{"done, neither forgotten nor put back", nil, func(y *told) { y.queue(ms, key, lockstep.QueueAdd, lockstep.QueueGet, lockstep.QueueDone) },
-			[]string{"d/m was dropped: attempt 1, from 1ms to 1ms, did not put it back (web-controller, queue widgets)"}},
-		{"what an attempt without a step logged", nil, func(y *told) {
+		{"no queue operations", nil, func(y *traceBuilder) {}, nil},
+		{"a fake that records only failures", nil, func(y *traceBuilder) { y.queue(ms, key, lockstep.QueueRateLimited) }, nil},
+		{"done without forget or requeue", nil, func(y *traceBuilder) { y.queue(ms, key, lockstep.QueueAdd, lockstep.QueueGet, lockstep.QueueDone) },
+			[]string{"d/m was dropped: attempt 1, from 1ms to 1ms, did not requeue it (web-controller, queue widgets)"}},
+		{"logs of an attempt without steps", nil, func(y *traceBuilder) {
 			y.Notes = append(y.Notes, engine.Note{At: ms, Process: process, Source: lockstep.SourceLog, Op: "info", Text: "not ready"})
 			y.queue(ms, key, lockstep.QueueAdd, lockstep.QueueGet, lockstep.QueueForget, lockstep.QueueDone)
 		}, []string{
-			"d/m was dropped: attempt 1, from 1ms to 1ms, did not put it back (web-controller, queue widgets)",
+			"d/m was dropped: attempt 1, from 1ms to 1ms, did not requeue it (web-controller, queue widgets)",
 			"  info: not ready",
 		}},
-		{"what wrote something may be done", nil, func(y *told) {
+		{"an attempt that wrote may be done", nil, func(y *traceBuilder) {
 			y.queue(ms, key, lockstep.QueueAdd, lockstep.QueueGet)
 			y.Steps = append(y.Steps, engine.Step{Point: engine.Point{Process: process, Verb: "update", Kind: "Pod", Object: "d/p", N: 1}, At: 2 * ms, Outcome: "200", Changes: []engine.Change{{}}})
 			y.queue(2*ms, key, lockstep.QueueForget, lockstep.QueueDone)
 		}, []string{
-			"d/m is done, or was dropped: attempt 1, from 1ms to 2ms, wrote something and did not put it back (web-controller, queue widgets)",
-			"  asked update Pod d/p at 2ms: 200",
+			"d/m is done, or was dropped: attempt 1, from 1ms to 2ms, wrote something and did not requeue it (web-controller, queue widgets)",
+			"  request: update Pod d/p at 2ms: 200",
 		}},
-		{"queued", nil, func(y *told) { y.queue(ms, key, lockstep.QueueAdd); y.queue(2*ms, key, lockstep.QueueAdd) },
-			[]string{"d/m is queued since 1ms (web-controller, queue widgets)"}},
-		{"in work", nil, func(y *told) { y.queue(ms, key, lockstep.QueueAdd, lockstep.QueueGet) },
-			[]string{"d/m is in work since 1ms (attempt 1) (web-controller, queue widgets)"}},
-		{"added while in work", nil, func(y *told) {
+		{"queued", nil, func(y *traceBuilder) { y.queue(ms, key, lockstep.QueueAdd); y.queue(2*ms, key, lockstep.QueueAdd) },
+			[]string{"d/m has been queued since 1ms (web-controller, queue widgets)"}},
+		{"in work", nil, func(y *traceBuilder) { y.queue(ms, key, lockstep.QueueAdd, lockstep.QueueGet) },
+			[]string{"d/m has been reconciling since 1ms (attempt 1) (web-controller, queue widgets)"}},
+		{"added while in work", nil, func(y *traceBuilder) {
 			y.queue(ms, key, lockstep.QueueAdd, lockstep.QueueGet, lockstep.QueueAdd, lockstep.QueueForget, lockstep.QueueDone)
-		}, []string{"d/m is queued since 1ms (web-controller, queue widgets)"}},
-		{"the first retry", nil, func(y *told) {
+		}, []string{"d/m has been queued since 1ms (web-controller, queue widgets)"}},
+		{"the first retry", nil, func(y *traceBuilder) {
 			y.queue(ms, key, lockstep.QueueAdd, lockstep.QueueGet, lockstep.QueueRateLimited, lockstep.QueueDone)
 		},
 			[]string{"d/m waits for its retry at 6ms: attempt 1 failed at 1ms (web-controller, queue widgets)"}},
-		{"a retry after a success", nil, func(y *told) {
+		{"a retry after a success", nil, func(y *traceBuilder) {
 			y.queue(ms, key, lockstep.QueueAdd, lockstep.QueueGet, lockstep.QueueRateLimited, lockstep.QueueDone)
 			y.queue(6*ms, key, lockstep.QueueGet, lockstep.QueueForget, lockstep.QueueDone)
 			y.queue(s, key, lockstep.QueueAdd, lockstep.QueueGet, lockstep.QueueRateLimited, lockstep.QueueDone)
 		}, []string{"d/m waits for its retry at 1.005s: attempt 3 failed at 1s (web-controller, queue widgets)"}},
-		{"a retry as the queue's limiter has it", []Limiter{{Process: "x", First: 7 * s}, {Queue: "widgets", First: 2 * s}},
-			func(y *told) {
+		{"a retry with the queue's limiter", []Limiter{{Process: "x", First: 7 * s}, {Queue: "widgets", First: 2 * s}},
+			func(y *traceBuilder) {
 				y.queue(ms, key, lockstep.QueueAdd, lockstep.QueueGet, lockstep.QueueRateLimited, lockstep.QueueDone)
 			},
 			[]string{"d/m waits for its retry at 2.001s: attempt 1 failed at 1ms (web-controller, queue widgets)"}},
-		{"a retry that came earlier than thought", nil, func(y *told) {
+		{"a retry that came earlier than thought", nil, func(y *traceBuilder) {
 			y.queue(ms, key, lockstep.QueueAdd, lockstep.QueueGet, lockstep.QueueRateLimited, lockstep.QueueDone)
 			y.queue(2*ms, key, lockstep.QueueGet, lockstep.QueueForget, lockstep.QueueDone)
-		}, []string{"d/m was dropped: attempt 2, from 2ms to 2ms, did not put it back (web-controller, queue widgets)"}},
-		{"a retry that an event overtook", nil, func(y *told) {
+		}, []string{"d/m was dropped: attempt 2, from 2ms to 2ms, did not requeue it (web-controller, queue widgets)"}},
+		{"a retry that an event overtook", nil, func(y *traceBuilder) {
 			y.queue(ms, key, lockstep.QueueAdd, lockstep.QueueGet, lockstep.QueueRateLimited, lockstep.QueueDone)
 			y.queue(2*ms, key, lockstep.QueueAdd, lockstep.QueueGet, lockstep.QueueForget, lockstep.QueueDone)
 		}, []string{"d/m waits for its retry at 6ms: attempt 2 failed at 2ms (web-controller, queue widgets)"}},
-		{"later, by request", nil, func(y *told) {
+		{"requeue after a delay", nil, func(y *traceBuilder) {
 			y.queue(ms, key, lockstep.QueueAdd, lockstep.QueueGet, lockstep.QueueForget)
 			y.Notes = append(y.Notes, engine.Note{At: ms, Process: process, Source: "widgets", Op: lockstep.QueueAddAfter, Key: key, Text: "1m30s"})
 			y.queue(ms, key, lockstep.QueueDone)
-		}, []string{"d/m waits until 90.001s (web-controller, queue widgets)"}},
-		{"lost in a crash", nil, func(y *told) {
+		}, []string{"d/m is requeued for 90.001s (web-controller, queue widgets)"}},
+		{"lost in a crash", nil, func(y *traceBuilder) {
 			y.queue(ms, key, lockstep.QueueAdd, lockstep.QueueGet, lockstep.QueueRateLimited, lockstep.QueueDone)
 			y.Steps = append(y.Steps, engine.Step{Point: engine.Point{Process: "user", Verb: "crash", Object: process}, At: 2 * ms})
-		}, []string{"d/m was lost with the process at 2ms (web-controller, queue widgets)"}},
-		{"worked on again after a crash", nil, func(y *told) {
+		}, []string{"d/m was lost when the process stopped at 2ms (web-controller, queue widgets)"}},
+		{"reconciled again after a crash", nil, func(y *traceBuilder) {
 			y.queue(ms, key, lockstep.QueueAdd, lockstep.QueueGet)
 			y.Steps = append(y.Steps, engine.Step{Point: engine.Point{Process: process, Verb: engine.VerbStop}, At: 2 * ms})
 			y.queue(3*ms, key, lockstep.QueueAdd, lockstep.QueueGet, lockstep.QueueForget, lockstep.QueueDone)
-		}, []string{"d/m was dropped: attempt 2, from 3ms to 3ms, did not put it back (web-controller, queue widgets)"}},
-		{"every process stops at the end", nil, func(y *told) {
+		}, []string{"d/m was dropped: attempt 2, from 3ms to 3ms, did not requeue it (web-controller, queue widgets)"}},
+		{"every process stops at the end", nil, func(y *traceBuilder) {
 			y.queue(ms, key, lockstep.QueueAdd)
 			y.Notes = append(y.Notes, engine.Note{At: 100 * s, Process: process, Source: engine.SourceProcess, Op: engine.OpExit})
-		}, []string{"d/m is queued since 1ms (web-controller, queue widgets)"}},
+		}, []string{"d/m has been queued since 1ms (web-controller, queue widgets)"}},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			var y told
+			var y traceBuilder
 			tt.play(&y)
 			y.End = 100 * s
 			if diff := cmp.Diff(tt.want, explain(&y.Trace, y.End, tt.limiters)); diff != "" {
@@ -195,7 +195,7 @@ func TestDroppedFates(t *testing.T) {
 }
 
 func TestDroppedNamesOnlyDeliveriesThatEnqueuedNothing(t *testing.T) {
-	var y told
+	var y traceBuilder
 	y.queue(0, "d/m", lockstep.QueueAdd, lockstep.QueueGet, lockstep.QueueForget, lockstep.QueueDone)
 	for i, object := range []string{"d/a", "d/b", "d/c", "d/d", "d/e", "d/f", "d/g", "d/h", "d/i", "d/j", "d/k"} {
 		y.deliver(time.Duration(i)*ms, "Pod", object, engine.Added)
@@ -205,12 +205,12 @@ func TestDroppedNamesOnlyDeliveriesThatEnqueuedNothing(t *testing.T) {
 	}
 	y.End = s
 	got := explain(&y.Trace, y.End, nil)
-	want := []string{"d/m was dropped: attempt 1, from 0s to 0s, did not put it back (web-controller, queue widgets)"}
+	want := []string{"d/m was dropped: attempt 1, from 0s to 0s, did not requeue it (web-controller, queue widgets)"}
 	for _, line := range []string{"d/a ADDED at 0s", "d/c ADDED at 2ms", "d/d ADDED at 3ms", "d/e ADDED at 4ms",
 		"d/f ADDED at 5ms", "d/g ADDED at 6ms", "d/h ADDED at 7ms", "d/i ADDED at 8ms"} {
 		want = append(want, "  later deliver Pod "+line+" enqueued nothing")
 	}
-	want = append(want, "  and so did deliveries of 2 more objects", "d/x is queued since 1ms (web-controller, queue widgets)")
+	want = append(want, "  watch events for 2 more objects also enqueued nothing", "d/x has been queued since 1ms (web-controller, queue widgets)")
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("explanation (-want +got):\n%s", diff)
 	}

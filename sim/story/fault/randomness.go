@@ -9,21 +9,22 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// Chance has what Go leaves to chance end otherwise, in all of the run.
+// Chance reseeds one source of Go runtime randomness for the whole run.
 type Chance struct {
 	Of   string
 	Draw int
 }
 
 var _ = register[Chance](syntax.Word{
-	Name:  "chance",
-	About: "What Go leaves to chance ends otherwise, from the beginning of the run: the order in which maps are iterated over, which of several ready cases a select takes, or which goroutine runs first. Only for a controller in its own source tree.",
+	Name: "chance",
+	About: "Reseeds one source of Go runtime randomness for the whole run: map iteration order, the choice among ready select cases, or " +
+		"goroutine scheduling order. It applies only to controllers that are built from a source tree.",
 	Example: `point: "web-controller: start #1"
 chance: maps
 draw: 2`,
 }, Search{
 	Order: 12,
-	Means: "chance: the same program may do so in any run",
+	Means: "Go runtime randomness, which can differ in any run of the same program",
 	Try: func(m Moment) []engine.Effect {
 		var all []engine.Effect
 		for draw := 1; draw <= 3; draw++ {
@@ -35,25 +36,26 @@ draw: 2`,
 	},
 })
 
-// chances are the sorts of chance, and what a finding says of them.
+// chances lists the sources of randomness, each with its description in a finding.
 var chances = map[string]struct {
 	purpose int
 	text    string
 }{
-	"maps":       {lockstep.Maps, "runs with its maps in another order"},
-	"selects":    {lockstep.Selects, "runs with selects that take another ready case"},
-	"goroutines": {lockstep.Goroutines, "runs with its goroutines in another order"},
+	"maps":       {lockstep.Maps, "runs with a different map iteration order"},
+	"selects":    {lockstep.Selects, "runs with different choices among ready select cases"},
+	"goroutines": {lockstep.Goroutines, "runs with a different goroutine order"},
 }
 
-// Fields are those of the language.
+// Fields implements syntax.Part.
 func (c *Chance) Fields(r *syntax.Reader) syntax.Fields {
 	return syntax.Fields{
-		r.OneOf("chance", "what chance decides otherwise in all of the run", &c.Of, slices.Sorted(maps.Keys(chances))...),
-		r.Int("draw", "which of the other ends it has", &c.Draw, 1),
+		r.OneOf("chance", "the source of randomness to reseed", &c.Of, slices.Sorted(maps.Keys(chances))...),
+		r.Int("draw", "the seed; each value gives a different order", &c.Draw, 1),
 	}
 }
 
-// Apply implements engine.Effect: the run was given its chances when it began.
+// Apply implements engine.Effect. It has nothing to do, because the seeds are set when the run
+// starts.
 func (c Chance) Apply(d *engine.Decision) engine.Outcome {
 	d.Applied(0)
 	return d.Run()
@@ -62,7 +64,7 @@ func (c Chance) Apply(d *engine.Decision) engine.Outcome {
 // Text implements Effect.
 func (c Chance) Text() string { return chances[c.Of].text }
 
-// Chances are those of a run with a schedule.
+// Chances returns the runtime seeds that a schedule selects.
 func Chances(all []engine.Fault) (c lockstep.Chances) {
 	for _, f := range all {
 		if e, ok := f.Effect.(Chance); ok {

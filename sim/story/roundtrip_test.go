@@ -11,8 +11,8 @@ import (
 	yamlv3 "go.yaml.in/yaml/v3"
 )
 
-// TestFaultsAreWrittenAsTheyAreRead: what the fields of a fault read from its example,
-// they write again.
+// TestFaultsAreWrittenAsTheyAreRead checks that each fault's example survives a round trip through
+// its fields.
 func TestFaultsAreWrittenAsTheyAreRead(t *testing.T) {
 	for _, word := range fault.Words.Words() {
 		t.Run(word.Name, func(t *testing.T) {

@@ -7,9 +7,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// Means says what a fault corresponds to in a real cluster.
+// Means describes what a fault corresponds to in a real cluster.
 func Means(f engine.Fault) string {
-	for _, s := range sorts {
+	for _, s := range faultTypes {
 		if f.Effect != nil && s.of == reflect.TypeOf(f.Effect) {
 			return s.Means
 		}
@@ -17,18 +17,19 @@ func Means(f engine.Fault) string {
 	late := f.Delay
 	switch {
 	case f.Process() == engine.User:
-		return "a user who acts at another moment"
+		return "a user who acts at a different time"
 	case f.Verb() != engine.VerbDeliver:
 		return "a request or a reaction that takes longer, as on a busy server"
 	case late <= 5*time.Second:
-		return "a watch event that is late by a little, as on any busy API server or controller"
+		return "a slightly late watch event, as on any busy API server or controller"
 	case late <= time.Minute:
 		return "a watch that stalls for seconds, as when an API server restarts or the network drops packets"
 	}
 	return "a watch that hangs for minutes, until its connection times out: rare, but it happens"
 }
 
-// Shorter is the longest delay that was tried in vain before this one; 0 if there is none.
+// Shorter returns the longest delay below the fault's that shrinking tried without reproducing the
+// failure, or 0 if there is none.
 func Shorter(f engine.Fault) time.Duration {
 	all := shorter(f.Delay)
 	if f.Effect != nil || len(all) == 0 {

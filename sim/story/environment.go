@@ -6,22 +6,22 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// Around is what controllers find beside the parts of the cluster. A project can say it for
-// all of its scenarios.
+// Around describes the environment of the controllers, apart from the fakes. A project file can set
+// it for all of its scenarios.
 type Around struct {
-	// Stages are files and folders of stages.
+	// Stages lists files and directories with KWOK stages.
 	Stages []syntax.Name
-	// Pods are what the containers of some pods do.
+	// Pods overrides the behaviour of the containers of selected pods.
 	Pods []Pods
-	// Webhooks are what webhooks answer that no program serves.
+	// Webhooks stubs the webhooks that no running program serves.
 	Webhooks []Webhook
-	// Systems are who else answers HTTP requests.
+	// Systems stubs external services.
 	Systems []System
-	// Exec are what commands in pods say.
+	// Exec stubs commands that are executed in pods.
 	Exec []Exec
-	// Logs are what containers have printed.
+	// Logs stubs container logs.
 	Logs []Log
-	// Leaks are functions whose goroutines may stay when their process has ended.
+	// Leaks lists functions whose goroutines may outlive their process.
 	Leaks []string
 }
 
@@ -29,10 +29,11 @@ func (d *document) around(a *Around) syntax.Fields {
 	return syntax.Fields{d.pods(&a.Pods), d.stages(&a.Stages), d.webhooks(&a.Webhooks), d.systems(&a.Systems), d.exec(&a.Exec), d.logs(&a.Logs), d.leaks(&a.Leaks)}
 }
 
-// AroundFields are its fields in a file that is no scenario.
+// AroundFields returns the fields of Around, for use in a file other than a scenario.
 func AroundFields(r *syntax.Reader, a *Around) syntax.Fields { return (&document{Reader: r}).around(a) }
 
-// Before is both together. Of two that answer for one thing, the first does.
+// Before merges a and b. If both have an entry that matches something, the one from a takes
+// precedence.
 func (a Around) Before(b Around) Around {
 	for _, stage := range b.Stages {
 		if !slices.ContainsFunc(a.Stages, func(s syntax.Name) bool { return s.Text == stage.Text }) {

@@ -9,7 +9,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-func TestFates(t *testing.T) {
+func TestKeyStates(t *testing.T) {
 	type fate struct {
 		Name  string
 		State State
@@ -34,7 +34,7 @@ func TestFates(t *testing.T) {
 		note(4*ms, "q", lockstep.QueueAdd, "d", ""),
 	}}
 	for i := range trace.Notes {
-		trace.Notes[i].After = i // a step between every two notes
+		trace.Notes[i].After = i // one step between consecutive notes
 		trace.Steps = append(trace.Steps, engine.Step{At: trace.Notes[i].At})
 	}
 	tests := []struct {

@@ -8,7 +8,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// Bounds of an explanation: what a reader takes in at once.
+// Limits that keep an explanation short enough to read.
 const (
 	maxKeys       = 20
 	maxLogs       = 5
@@ -16,13 +16,11 @@ const (
 	maxDeliveries = 8
 )
 
-// explain explains a run that came to rest unconverged: for every key of every
-// queue, what became of its last attempt. A key that is gone was dropped: then it
-// says what the attempt logged and asked for, and which later deliveries to the
-// process enqueued nothing. A key that waits says until when.
+// explain describes the last attempt for every key of every work queue, for a run that went idle
+// without converging. For a dropped key it lists the attempt's logs and requests, and the later
+// watch events that enqueued nothing. For a key that waits, it gives the retry time.
 //
-// It returns lines of at most 160 columns; those about the key above them are
-// indented.
+// The lines are at most 160 columns wide. Details are indented below their key.
 func explain(t *engine.Trace, until time.Duration, limiters []Limiter) []string {
 	var lines []string
 	all := Keys(t, until, limiters...)
@@ -49,38 +47,38 @@ func (k *Key) explain() []string {
 	if !k.gone() {
 		return lines
 	}
-	lines = append(lines, lastOf(k.asked(), maxReads)...)
+	lines = append(lines, lastOf(k.requests(), maxReads)...)
 	missed := k.Missed()
 	for _, of := range missed[:min(len(missed), maxDeliveries)] {
 		first := &k.trace.Steps[of[0]]
 		line := fmt.Sprintf("  later %s at %s enqueued nothing", first.Point.Action(), FormatTime(first.At))
 		if len(of) > 1 {
-			line += fmt.Sprintf(", nor did %d more of it", len(of)-1)
+			line += fmt.Sprintf(", nor did %d more events for that object", len(of)-1)
 		}
 		lines = append(lines, line)
 	}
 	if len(missed) > maxDeliveries {
-		lines = append(lines, fmt.Sprintf("  and so did deliveries of %d more objects", len(missed)-maxDeliveries))
+		lines = append(lines, fmt.Sprintf("  watch events for %d more objects also enqueued nothing", len(missed)-maxDeliveries))
 	}
 	return lines
 }
 
 func lastOf[T any](all []T, n int) []T { return all[max(0, len(all)-n):] }
 
-// asked is what the process asked for during the last attempt.
-func (k *Key) asked() []string {
+// requests describes the requests that the process made during the last attempt.
+func (k *Key) requests() []string {
 	var lines []string
 	a := k.last()
 	for i := a.FirstStep; i < a.LastStep; i++ {
 		s := &k.trace.Steps[i]
 		if s.Point.Process == k.Process && (isRequest(s.Point.Verb) || s.Point.Verb == engine.VerbCall) {
-			lines = append(lines, fmt.Sprintf("  asked %s at %s: %s", s.Point.Action(), FormatTime(s.At), s.Outcome))
+			lines = append(lines, fmt.Sprintf("  request: %s at %s: %s", s.Point.Action(), FormatTime(s.At), s.Outcome))
 		}
 	}
 	return lines
 }
 
-// oneLine keeps a log text within its line.
+// oneLine replaces control characters with spaces, so that a log message fits on one line.
 func oneLine(s string) string {
 	return strings.TrimSpace(strings.Map(func(r rune) rune { return max(r, ' ') }, s))
 }

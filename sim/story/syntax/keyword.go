@@ -8,23 +8,23 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// A Part is something that a scenario can say, with fields of its own.
+// A Part is an element of the scenario language that has its own fields.
 type Part interface{ Fields(*Reader) Fields }
 
-// Ruled is a part with rules between its fields.
+// Ruled is implemented by parts that have constraints between their fields.
 type Ruled interface{ Rules(*Reader) []Rule }
 
-// A Word is one of the language: a check, an event, a fault, a part of the file.
-// What people read of it, and how it is read from a file, comes from here.
+// A Word is a keyword of the language, such as a check, an event or a fault. It provides the
+// documentation and the parser for that keyword.
 type Word struct {
-	Name    string // of its field
-	About   string // what it means, in a sentence or two
-	Example string // YAML, as it can stand in a scenario
-	// New is an empty one; nil for what no file says.
+	Name    string // the name of its field
+	About   string // a description in a sentence or two
+	Example string // YAML as it appears in a scenario
+	// New returns an empty Part. It is nil for built-in checks, which files cannot declare.
 	New func() Part
 }
 
-// origin is what a word can be found by in the source.
+// origin returns a string that helps to find the keyword's definition in the source.
 func (w Word) origin() string {
 	if w.New == nil {
 		return fmt.Sprintf("%q", w.About)
@@ -32,14 +32,14 @@ func (w Word) origin() string {
 	return fmt.Sprintf("%T", w.New())
 }
 
-// A Table has all words of a family. A word adds itself where it is defined.
+// A Table holds the keywords of one family. Each keyword registers itself where it is defined.
 type Table struct {
 	Family string // "check"
-	In     string // the part of a scenario that lists them; empty for what no file says
+	In     string // the section of a scenario that uses the keywords; empty for built-in checks
 	words  []Word
 }
 
-// NewTable is a table of words that need no file of their own.
+// NewTable returns a table with the given keywords.
 func NewTable(family string, words ...Word) *Table {
 	t := &Table{Family: family}
 	for _, w := range words {
@@ -48,21 +48,21 @@ func NewTable(family string, words ...Word) *Table {
 	return t
 }
 
-// Add takes in a word. A wrong one stops the program at its start, and not when a
-// scenario is first read.
+// Add registers a keyword. It panics on an invalid or duplicate one, so that the mistake shows at
+// startup and not when a scenario is first read.
 func (t *Table) Add(w Word) Word {
 	if t.In != "" && (w.New == nil || w.New() == nil) {
 		panic(fmt.Sprintf("the %s %s has no schema: want a New that gives a Part, found none", t.Family, w.Name))
 	}
 	i, taken := slices.BinarySearchFunc(t.words, w.Name, func(w Word, name string) int { return cmp.Compare(w.Name, name) })
 	if taken {
-		panic(fmt.Sprintf("two words for a %s are called %s, %s and %s: rename one", t.Family, w.Name, t.words[i].origin(), w.origin()))
+		panic(fmt.Sprintf("two %s keywords are named %s, %s and %s: rename one", t.Family, w.Name, t.words[i].origin(), w.origin()))
 	}
 	t.words = slices.Insert(t.words, i, w)
 	return w
 }
 
-// Add takes in the word of a part.
+// Add registers a keyword whose Part is a *T.
 func Add[T any](to *Table, w Word) Word {
 	w.New = func() Part {
 		part, _ := any(new(T)).(Part)
@@ -71,10 +71,10 @@ func Add[T any](to *Table, w Word) Word {
 	return to.Add(w)
 }
 
-// Words are all words, sorted by name.
+// Words returns all keywords, sorted by name.
 func (t *Table) Words() []Word { return t.words }
 
-// Names are the names of all words, sorted.
+// Names returns the names of all keywords, sorted.
 func (t *Table) Names() []string {
 	all := make([]string, len(t.words))
 	for i := range t.words {
@@ -83,17 +83,17 @@ func (t *Table) Names() []string {
 	return all
 }
 
-// A Choice is an entry of a file that can say any word of a table: it has the
-// fields of all of them.
+// A Choice reads a list entry that may use any keyword of a table. It has the fields of all
+// keywords.
 type Choice struct {
 	Fields Fields
-	Rules  []Rule // a field that is no word goes with those that have it
+	Rules  []Rule // allow an auxiliary field only with a keyword that has it
 
 	names []string
 	parts []Part
 }
 
-// Choice is an empty entry, to be read.
+// Choice returns a Choice for reading one entry.
 func (t *Table) Choice(r *Reader) *Choice {
 	c := &Choice{names: t.Names()}
 	owners := map[string][]string{}
@@ -116,8 +116,8 @@ func (t *Table) Choice(r *Reader) *Choice {
 	return c
 }
 
-// add takes in a field of a word. What it needs, it needs only where it is said; a
-// field that two words have is read by both.
+// add adds a field of a keyword. A required field is required only if that keyword is used. A field
+// that two keywords share is read into both.
 func (c *Choice) add(f Field, word string) {
 	if f.needed {
 		f.needed = false
@@ -139,7 +139,7 @@ func (c *Choice) add(f Field, word string) {
 	}
 }
 
-// Said are the words that stand in the entry, in the order of the table.
+// Said returns the parts whose keywords appear in the entry, in table order.
 func (c *Choice) Said(f *Found) []Part {
 	var said []Part
 	for i, name := range c.names {

@@ -10,14 +10,15 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// Ends demands that objects are there at the end of the run, and have what is written
-// of them.
+// Ends requires that the given objects exist at the end of the run and have the given fields. Its
+// keyword is finalState.
 type Ends struct{ Objects []syntax.Object }
 
 var _ = Words.Add(syntax.Word{
-	Name:  "finalState",
-	About: "At the end of the run these objects are there, and have the fields that are written here. What else they have does not count, nor does the order of conditions, and of what else has a name each; a condition that is to be False may be missing.",
-	Example: `name: same-end
+	Name: "finalState",
+	About: "At the end of the run, these objects must exist and have the listed fields. Other fields are ignored, and so is the order of " +
+		"conditions and of list items with distinct names. A condition that is expected to be False may be missing.",
+	Example: `name: final-state
 finalState:
   - apiVersion: v1
     kind: Pod
@@ -26,23 +27,23 @@ finalState:
 	New: func() syntax.Part { return new(Ends) },
 })
 
-// Fields are those of the language.
+// Fields implements syntax.Part.
 func (e *Ends) Fields(r *syntax.Reader) syntax.Fields {
-	return syntax.Fields{r.Objects("finalState", "the objects, as far as they matter", &e.Objects).Formerly("ends")}
+	return syntax.Fields{r.Objects("finalState", "the expected objects, with only the fields to compare", &e.Objects).Formerly("ends")}
 }
 
-// Traits are what others have to know of it.
+// Traits implements Demand.
 func (e *Ends) Traits() Traits { return Traits{End: true} }
 
-func (e *Ends) watch(c *compiled) state { return atEnd{c, e.judge} }
+func (e *Ends) watch(c *compiled) state { return atEnd{c, e.evaluate} }
 
-func (e *Ends) judge(c *compiled, m *Monitor, t *engine.Trace) Result {
+func (e *Ends) evaluate(c *compiled, m *Monitor, t *engine.Trace) Result {
 	var lines []string
 	for _, want := range e.Objects {
 		name := want.Kind + " " + want.Key()
 		found := m.world.Object(want.Kind, want.Key())
 		if found == nil {
-			lines = append(lines, name+" is not there")
+			lines = append(lines, name+" does not exist")
 			continue
 		}
 		fields := maps.Clone(want.Content)
@@ -50,31 +51,31 @@ func (e *Ends) judge(c *compiled, m *Monitor, t *engine.Trace) Result {
 		delete(meta, "name")
 		delete(meta, "namespace")
 		fields["metadata"] = meta
-		lines = append(lines, lacks(name, fields, found)...)
+		lines = append(lines, fieldDiffs(name, fields, found)...)
 	}
 	if len(lines) > 0 {
 		return c.fails(t.End, lines...)
 	}
-	return c.holds(t.End, fmt.Sprintf("%d objects are as they should be", len(e.Objects)))
+	return c.holds(t.End, fmt.Sprintf("%d objects match", len(e.Objects)))
 }
 
-// lacks says in which fields an object is not like another one.
-func lacks(at string, want, found any) (lines []string) {
+// fieldDiffs describes the fields of want that found lacks or has with another value.
+func fieldDiffs(at string, want, found any) (lines []string) {
 	switch w := want.(type) {
 	case map[string]any:
 		f, _ := found.(map[string]any)
 		for _, key := range slices.Sorted(maps.Keys(w)) {
-			lines = append(lines, lacks(at+"."+key, w[key], f[key])...)
+			lines = append(lines, fieldDiffs(at+"."+key, w[key], f[key])...)
 		}
 		return lines
 	case []any:
 		if conditions := Conditions(w); len(conditions) > 0 {
-			return unmet(at, conditions, Conditions(found))
+			return conditionDiffs(at, conditions, Conditions(found))
 		}
 		if f, ok := found.([]any); ok && len(f) == len(w) {
 			f = Aligned(w, f)
 			for i := range w {
-				lines = append(lines, lacks(fmt.Sprintf("%s[%d]", at, i), w[i], f[i])...)
+				lines = append(lines, fieldDiffs(fmt.Sprintf("%s[%d]", at, i), w[i], f[i])...)
 			}
 			return lines
 		}
@@ -86,8 +87,9 @@ func lacks(at string, want, found any) (lines []string) {
 	return []string{fmt.Sprintf("%s: expected %v, found %v", at, want, cmp.Or(found, "nothing"))}
 }
 
-// Aligned is a list in the order of another one, if all that is in them has names, as variables of a
-// container do: some controllers put them there as they come out of a map.
+// Aligned reorders list to match as, provided that all items have distinct names, as the
+// environment variables of a container do. Some controllers build such lists in map iteration
+// order.
 func Aligned(as, list []any) []any {
 	nameOf := func(item any) string {
 		fields, _ := item.(map[string]any)
@@ -106,7 +108,7 @@ func Aligned(as, list []any) []any {
 	return aligned
 }
 
-// number is a value's, whichever type it was read as; nil of others.
+// number converts an int64 or float64 to float64. It returns nil for other types.
 func number(value any) any {
 	switch v := value.(type) {
 	case int64:

@@ -10,13 +10,13 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// wholeCluster is one word for all stand-ins that a working cluster has.
+// wholeCluster is the shorthand for all fakes of a working cluster.
 const wholeCluster = "cluster"
 
-// standIns is the field with the parts of the cluster that play along. works is where
-// the story asks for a cluster that works.
-func (d *document) standIns(to *[]string, works **Pos) syntax.Field {
-	f := d.Names("fakes", "the parts of the cluster that play along; what is not listed is not there, and neither is what a \"-\" takes out", "stand-in", to, func(all []syntax.Name) {
+// fakes returns the field that lists the fakes to run. If the list contains wholeCluster, it stores
+// that position in works.
+func (d *document) fakes(to *[]string, works **Pos) syntax.Field {
+	f := d.Names("fakes", "the simulated cluster components to run; unlisted ones do not run, and a \"-\" prefix removes one listed earlier", "fake", to, func(all []syntax.Name) {
 		var parts []syntax.Name
 		for _, name := range all {
 			switch out, isOut := strings.CutPrefix(name.Text, "-"); {
@@ -28,8 +28,8 @@ func (d *document) standIns(to *[]string, works **Pos) syntax.Field {
 					parts = append(parts, syntax.Name{Text: part, Pos: name.Pos})
 				}
 			default:
-				d.isStandIn(name, "stand-in", append([]string{wholeCluster}, d.Catalog.StandIns...))
-				parts = append(append(parts, name), d.broughtBy(name, all)...)
+				d.checkFake(name, "fake", append([]string{wholeCluster}, d.Catalog.StandIns...))
+				parts = append(append(parts, name), d.dependencies(name, all)...)
 			}
 		}
 		for _, part := range parts {
@@ -37,7 +37,7 @@ func (d *document) standIns(to *[]string, works **Pos) syntax.Field {
 		}
 		*to = syntax.Texts(parts)
 	})
-	f.Type = "a list, or cluster for one that works by itself: pods run, workloads have pods, claims get volumes, services have endpoints"
+	f.Type = "a list, or cluster for a working cluster in which pods run, workloads get pods, claims get volumes and Services get endpoints"
 	f.Schema = func() syntax.Schema {
 		known := append([]string{wholeCluster}, d.Catalog.StandIns...)
 		for _, part := range d.Catalog.Cluster.StandIns {
@@ -56,14 +56,14 @@ func (d *document) standIns(to *[]string, works **Pos) syntax.Field {
 	return f.Formerly("standIns")
 }
 
-func (d *document) isStandIn(name syntax.Name, what string, valid []string) {
+func (d *document) checkFake(name syntax.Name, what string, valid []string) {
 	if name.Text != "" && !slices.Contains(valid, name.Text) {
-		d.UnknownIn("stand-ins", name, what, valid)
+		d.UnknownIn("fakes", name, what, valid)
 	}
 }
 
-// broughtBy are the parts that come with one, and are not named themselves.
-func (d *document) broughtBy(name syntax.Name, named []syntax.Name) (all []syntax.Name) {
+// dependencies returns the fakes that a fake requires and that are not listed explicitly.
+func (d *document) dependencies(name syntax.Name, named []syntax.Name) (all []syntax.Name) {
 	for _, part := range d.Catalog.Brings[name.Text] {
 		if !slices.Contains(syntax.Texts(named), part) {
 			all = append(all, syntax.Name{Text: part, Pos: name.Pos})
@@ -72,17 +72,18 @@ func (d *document) broughtBy(name syntax.Name, named []syntax.Name) (all []synta
 	return all
 }
 
-// without takes a part out of those that are listed before it.
+// without removes a fake from those listed before it.
 func (d *document) without(parts []syntax.Name, out syntax.Name) []syntax.Name {
 	left := slices.DeleteFunc(slices.Clone(parts), func(part syntax.Name) bool { return part.Text == out.Text })
 	if len(left) == len(parts) {
-		d.isStandIn(out, "stand-in to leave out", syntax.Texts(parts))
+		d.checkFake(out, "fake to remove", syntax.Texts(parts))
 	}
 	return left
 }
 
-// furniture is what a working cluster has of the kinds of which the story has none.
-func (d *document) furniture(own []Object, pos Pos) (all []Object) {
+// defaultObjects returns the default objects of a working cluster, except for kinds of which the
+// scenario has its own objects.
+func (d *document) defaultObjects(own []Object, pos Pos) (all []Object) {
 	for _, content := range d.Catalog.Cluster.Objects {
 		has := func(o Object) bool { return o.Content["kind"] == content["kind"] }
 		if slices.ContainsFunc(own, has) {

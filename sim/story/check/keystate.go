@@ -8,19 +8,19 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// A State says where a key is.
+// A State is the position of a key in its work queue.
 type State string
 
-// Where a key can be.
+// The states of a key. They appear in JSON reports and in the IDs of causes, and must not change.
 const (
-	KeyDropped State = "dropped" // in no queue: nothing brings it back but a new event
-	KeyWaits   State = "waits"   // for its retry, or among the delayed ones
+	KeyDropped State = "dropped" // not in the queue; only a new event enqueues it again
+	KeyWaits   State = "waits"   // waiting for a retry or a delayed requeue
 	KeyQueued  State = "queued"
 	KeyInWork  State = "in work"
-	KeyLost    State = "lost" // with its process
+	KeyLost    State = "lost" // its process stopped
 )
 
-// State is where the key is; empty if it never was anywhere.
+// State returns the state of the key, or "" if the trace does not show one.
 func (k *Key) State() State {
 	last := k.last()
 	switch {
@@ -31,7 +31,7 @@ func (k *Key) State() State {
 	case k.queued.known:
 		return KeyQueued
 	case k.retry.limited && last == nil:
-		return "" // a stand-in's queue, which notes its failures only
+		return "" // the queue of a fake, which records only failures
 	case k.retry.known:
 		return KeyWaits
 	case last != nil:
@@ -40,32 +40,32 @@ func (k *Key) State() State {
 	return ""
 }
 
-// Fate is what became of the key, in words; empty if it never was anywhere.
+// Fate describes the state of the key in a sentence. It returns "" if the key has no state.
 func (k *Key) Fate() string {
 	n, last := len(k.Attempts), k.last()
 	switch k.State() {
 	case KeyInWork:
-		return fmt.Sprintf("%s is in work since %s (attempt %d)", k.Name, FormatTime(last.Start), n)
+		return fmt.Sprintf("%s has been reconciling since %s (attempt %d)", k.Name, FormatTime(last.Start), n)
 	case KeyLost:
-		return fmt.Sprintf("%s was lost with the process at %s", k.Name, FormatTime(k.lost.at))
+		return fmt.Sprintf("%s was lost when the process stopped at %s", k.Name, FormatTime(k.lost.at))
 	case KeyQueued:
-		return fmt.Sprintf("%s is queued since %s", k.Name, FormatTime(k.queued.at))
+		return fmt.Sprintf("%s has been queued since %s", k.Name, FormatTime(k.queued.at))
 	case KeyWaits:
 		if k.retry.limited {
 			return fmt.Sprintf("%s waits for its retry at %s: attempt %d failed at %s", k.Name, FormatTime(k.retry.due), n, FormatTime(last.End))
 		}
-		return fmt.Sprintf("%s waits until %s", k.Name, FormatTime(k.retry.due))
+		return fmt.Sprintf("%s is requeued for %s", k.Name, FormatTime(k.retry.due))
 	case KeyDropped:
 		fate, wrote := "was dropped", ""
 		if k.wrote(last) {
 			fate, wrote = "is done, or was dropped", "wrote something and "
 		}
-		return fmt.Sprintf("%s %s: attempt %d, from %s to %s, %sdid not put it back", k.Name, fate, n, FormatTime(last.Start), FormatTime(last.End), wrote)
+		return fmt.Sprintf("%s %s: attempt %d, from %s to %s, %sdid not requeue it", k.Name, fate, n, FormatTime(last.Start), FormatTime(last.End), wrote)
 	}
 	return ""
 }
 
-// wrote tells whether the process changed something in an attempt.
+// wrote reports whether the process changed an object during the attempt.
 func (k *Key) wrote(a *Attempt) bool {
 	for i := a.FirstStep; i < a.LastStep; i++ {
 		if s := &k.trace.Steps[i]; s.Point.Process == k.Process && len(s.Changes) > 0 {
@@ -75,7 +75,8 @@ func (k *Key) wrote(a *Attempt) bool {
 	return false
 }
 
-// Logs are what the process logged during the last attempt, if that has ended.
+// Logs returns the log lines of the process during the last attempt, or nil if that is still
+// running.
 func (k *Key) Logs() []engine.Note {
 	a := k.last()
 	if a == nil || a.Running {
@@ -91,9 +92,9 @@ func (k *Key) Logs() []engine.Note {
 	return logs
 }
 
-// firstLog is the first note that may be a log line of an attempt. What a process
-// logs between two steps comes before what its queues do there; an attempt that
-// took no step at all has its lines before its own first note.
+// firstLog returns the index of the first note that can be a log line of the attempt. Between two
+// steps, the trace lists a process's log lines before its queue operations. An attempt that spans
+// no step therefore has its log lines before its own first note.
 func (k *Key) firstLog(a *Attempt) int {
 	first, notes := a.FirstNote, k.trace.Notes
 	for a.FirstStep == a.LastStep && first > 0 && notes[first-1].After == a.FirstStep && notes[first-1].At == a.Start {
@@ -102,7 +103,7 @@ func (k *Key) firstLog(a *Attempt) int {
 	return first
 }
 
-// Said are the log lines of the process that name the key, in the whole run.
+// Said returns all log lines of the process that mention the key.
 func (k *Key) Said() []string {
 	var lines []string
 	for i := range k.trace.Notes {
@@ -114,7 +115,7 @@ func (k *Key) Said() []string {
 	return lines
 }
 
-// Last is when the last attempt ended, or began if it is in work.
+// Last returns when the last attempt ended, or when it started if it is still running.
 func (k *Key) Last() time.Duration {
 	switch last := k.last(); {
 	case last == nil:
@@ -126,14 +127,14 @@ func (k *Key) Last() time.Duration {
 	}
 }
 
-// gone says that nothing will bring a key back that was worked on but a new event.
+// gone reports whether the key was processed and only a new event would enqueue it again.
 func (k *Key) gone() bool {
 	state := k.State()
 	return len(k.Attempts) > 0 && (state == KeyDropped || state == KeyLost)
 }
 
-// Missed are the deliveries to the process after the last attempt of a key that is
-// gone which enqueued nothing, as indexes of steps, by object.
+// Missed returns the watch events that the process received after the last attempt of a dropped or
+// lost key and that enqueued nothing. They are step indexes, grouped by object.
 func (k *Key) Missed() [][]int {
 	if !k.gone() {
 		return nil
@@ -157,8 +158,7 @@ func (k *Key) Missed() [][]int {
 	return all
 }
 
-// enqueuing are the numbers of granted steps after which the process put
-// something into a queue.
+// enqueuing returns the numbers of the steps after which the process enqueued a key.
 func (k *Key) enqueuing() map[int]bool {
 	steps := map[int]bool{}
 	for i := range k.trace.Notes {

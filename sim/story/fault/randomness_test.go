@@ -10,13 +10,13 @@ import (
 func TestChance(t *testing.T) {
 	check(t, want{
 		entry: "chance: maps, draw: 2", effect: Chance{"maps", 2},
-		text:  "runs with its maps in another order",
+		text:  "runs with a different map iteration order",
 		at:    "ctl: list Pod #1",
-		steps: undisturbed,
+		steps: baseline,
 		tried: []string{"ctl: start #1"},
 	})
 	got := Chances([]engine.Fault{{Effect: Clock(1)}, {}, {Effect: Chance{"goroutines", 3}}, {Effect: Chance{Of: "maps"}}})
 	if want := (lockstep.Chances{lockstep.Maps: 1, lockstep.Goroutines: 3}); got != want {
-		t.Errorf("the run has the chances %v, want %v", got, want)
+		t.Errorf("got the runtime seeds %v, want %v", got, want)
 	}
 }

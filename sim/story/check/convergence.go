@@ -9,18 +9,18 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// An aftermath is what still happens when everything has to be at rest.
-type aftermath struct {
+// A settledPeriod is the final part of a run, in which the cluster should have converged.
+type settledPeriod struct {
 	*compiled
 	from  time.Duration
-	steps []engine.Step // after that
-	all   []engine.Step // of the run
-	end   time.Duration // of the run
+	steps []engine.Step // the steps after from
+	all   []engine.Step // all steps of the run
+	end   time.Duration // the end of the run
 }
 
-// afterwards starts a check of what never ends: nothing is done to the cluster any
-// more, and the time is over that this may be in work.
-func (c *compiled) afterwards(within time.Duration, judge func(*aftermath) Result) state {
+// afterSettling returns the state of a convergence check. It calls evaluate with the part of the run
+// that begins the given time after the last timeline event.
+func (c *compiled) afterSettling(within time.Duration, evaluate func(*settledPeriod) Result) state {
 	return atEnd{c, func(c *compiled, m *Monitor, t *engine.Trace) Result {
 		cause := time.Duration(0)
 		for i := range t.Steps {
@@ -30,17 +30,18 @@ func (c *compiled) afterwards(within time.Duration, judge func(*aftermath) Resul
 		}
 		from := m.deadline(cause + within)
 		if t.End <= from {
-			r := c.untested(t.End, fmt.Sprintf("the run ended at %s, before anything had to be at rest", FormatTime(t.End)))
+			r := c.untested(t.End, fmt.Sprintf("the run ended at %s, before the cluster had to converge", FormatTime(t.End)))
 			r.OK = m.grace != nil
 			return r
 		}
 		first, _ := slices.BinarySearchFunc(t.Steps, from+1, func(s engine.Step, at time.Duration) int { return cmp.Compare(s.At, at) })
-		return judge(&aftermath{c, from, t.Steps[first:], t.Steps, t.End})
+		return evaluate(&settledPeriod{c, from, t.Steps[first:], t.Steps, t.End})
 	}}
 }
 
-// counts tells what a controller does from what goes on for ever.
-func counts(c engine.Change) bool {
+// isSignificant reports whether a change counts as controller activity, that is, is not a
+// heartbeat.
+func isSignificant(c engine.Change) bool {
 	var content map[string]any
 	if r := cmp.Or(c.After, c.Before); r != nil {
 		content = r.Content()
@@ -48,8 +49,8 @@ func counts(c engine.Change) bool {
 	return !Heartbeat(c.Ref, content)
 }
 
-// Heartbeat says that an object is written for ever, whatever controllers do: Leases and
-// Events, and the objects by which client-go elected leaders before it had Leases.
+// Heartbeat reports whether an object is written periodically even in a converged cluster: Leases,
+// Events, and the ConfigMaps and Endpoints that older client-go versions use for leader election.
 func Heartbeat(ref engine.Ref, content map[string]any) bool {
 	if ref.Kind != "ConfigMap" && ref.Kind != "Endpoints" {
 		return ref.Kind == "Lease" || ref.Kind == "Event"

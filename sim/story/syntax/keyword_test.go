@@ -13,9 +13,9 @@ type (
 
 func TestWrongWords(t *testing.T) {
 	for want, add := range map[string]func(*Table){
-		"called a, *syntax.onePart and *syntax.otherPart": func(to *Table) { Add[otherPart](to, Word{Name: "a"}) },
-		"the check b has no schema":                       func(to *Table) { to.Add(Word{Name: "b"}) },
-		"the check c has no schema":                       func(to *Table) { Add[int](to, Word{Name: "c"}) },
+		"named a, *syntax.onePart and *syntax.otherPart": func(to *Table) { Add[otherPart](to, Word{Name: "a"}) },
+		"the check b has no schema":                      func(to *Table) { to.Add(Word{Name: "b"}) },
+		"the check c has no schema":                      func(to *Table) { Add[int](to, Word{Name: "c"}) },
 	} {
 		t.Run(want, func(t *testing.T) {
 			table := &Table{Family: "check", In: "expect"}

@@ -7,31 +7,32 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// Recreated allows a process to replace what it made at most so often.
+// Recreated limits how often a process deletes an object that it created and creates a replacement.
+// Its keyword is maxRecreations.
 type Recreated struct{ AtMost int }
 
 var _ = syntax.Add[Recreated](Words, syntax.Word{
 	Name: "maxRecreations",
-	About: "No process makes objects and deletes them over and over: of a kind under one owner, it makes a new one after it deleted one at most so often. " +
-		"Names do not matter.",
-	Example: `name: keeps-what-it-makes
+	About: "Limits how often a process deletes an object that it created and then creates another of the same kind with the same owners. " +
+		"Names are ignored.",
+	Example: `name: few-recreations
 maxRecreations: 5`,
 })
 
-// Fields are those of the language.
+// Fields implements syntax.Part.
 func (r *Recreated) Fields(in *syntax.Reader) syntax.Fields {
-	return syntax.Fields{in.Int("maxRecreations", "how often a process may do so", &r.AtMost, 0).Formerly("recreated")}
+	return syntax.Fields{in.Int("maxRecreations", "the maximum number of recreations", &r.AtMost, 0).Formerly("recreated")}
 }
 
-// Traits are what others have to know of it.
+// Traits implements Demand.
 func (r *Recreated) Traits() Traits { return Traits{} }
 
-func (r *Recreated) watch(c *compiled) state { return atEnd{c, r.judge} }
+func (r *Recreated) watch(c *compiled) state { return atEnd{c, r.evaluate} }
 
-func (r *Recreated) judge(c *compiled, _ *Monitor, t *engine.Trace) Result {
+func (r *Recreated) evaluate(c *compiled, _ *Monitor, t *engine.Trace) Result {
 	type place struct{ process, kind, owner string }
 	made := map[engine.Ref]place{}
-	empty := map[place]bool{} // the process deleted one, and made none since
+	empty := map[place]bool{} // the process deleted an object here and has not replaced it yet
 	again := map[place]int{}
 	for i := range t.Steps {
 		s := &t.Steps[i]
@@ -42,23 +43,23 @@ func (r *Recreated) judge(c *compiled, _ *Monitor, t *engine.Trace) Result {
 			case its && gone:
 				delete(made, change.Ref)
 				empty[at] = empty[at] || at.process == s.Point.Process
-			case change.Type == engine.Added && counts(change):
+			case change.Type == engine.Added && isSignificant(change):
 				at = place{s.Point.Process, change.Ref.Kind, ownersOf(change.After)}
 				if made[change.Ref] = at; empty[at] {
 					empty[at] = false
 					again[at]++
 				}
 				if again[at] > r.AtMost {
-					return c.failsAfter(s.At, s, fmt.Sprintf("%s makes %s at %s after it deleted another one %d times: expected at most %d",
+					return c.failsAfter(s.At, s, fmt.Sprintf("%s creates %s at %s, replacing an object that it deleted; this happened %d times: expected at most %d",
 						at.process, change.Ref, FormatTime(s.At), again[at], r.AtMost))
 				}
 			}
 		}
 	}
-	return c.holds(t.End, fmt.Sprintf("nothing was made again more than %d times", r.AtMost))
+	return c.holds(t.End, fmt.Sprintf("no object was recreated more than %d times", r.AtMost))
 }
 
-// ownersOf identifies the owners of an object.
+// ownersOf returns the UIDs of an object's owners as one string.
 func ownersOf(r engine.Revision) (uids string) {
 	owners, _ := metadataOf(r)["ownerReferences"].([]any)
 	for _, o := range owners {

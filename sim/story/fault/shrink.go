@@ -7,32 +7,33 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// smaller is an effect of which there are simpler ones of the same sort, and which is
-// no duration: of those the shorter ones are.
+// smaller is implemented by effects that have simpler forms of the same type. Effects that are
+// durations do not need it: they shrink to shorter durations.
 type smaller interface {
-	// Smaller are those, the simplest first.
+	// Smaller returns the simpler forms, simplest first.
 	Smaller() []engine.Effect
 }
 
-// rungs are the durations that shrinking tries.
-var rungs = []time.Duration{
+// shrinkDurations are the durations that shrinking tries.
+var shrinkDurations = []time.Duration{
 	5 * time.Millisecond, 20 * time.Millisecond, 100 * time.Millisecond, 500 * time.Millisecond,
 	time.Second, 5 * time.Second, 20 * time.Second, time.Minute, 2 * time.Minute, 5 * time.Minute,
 }
 
-// strides are the delays that are tried in place of an effect. Of one that does, shorter ones are tried next.
-var strides = []time.Duration{20 * time.Millisecond, time.Second, 20 * time.Second}
+// substituteDelays are the delays that shrinking tries in place of an effect. If one reproduces the
+// failure, shorter ones are tried next.
+var substituteDelays = []time.Duration{20 * time.Millisecond, time.Second, 20 * time.Second}
 
 func shorter(than time.Duration) []time.Duration {
-	for i, d := range rungs {
+	for i, d := range shrinkDurations {
 		if d >= than {
-			return rungs[:i]
+			return shrinkDurations[:i]
 		}
 	}
-	return rungs
+	return shrinkDurations
 }
 
-// less are the simpler effects of the same sort.
+// less returns the simpler effects of the same type.
 func less(e engine.Effect) []engine.Effect {
 	if s, ok := e.(smaller); ok {
 		return s.Smaller()
@@ -52,10 +53,10 @@ func less(e engine.Effect) []engine.Effect {
 	return all
 }
 
-// Simpler are the faults of the same decision that are simpler than one, the simplest sort first: that
-// it is late, what happens more often, and less of the same. Each sort begins with the weakest.
+// Simpler returns simpler faults for the same decision point, in groups: delays, then more common
+// types of fault, then weaker forms of the same fault. Each group starts with its weakest fault.
 func Simpler(f engine.Fault) [][]engine.Fault {
-	late := strides
+	late := substituteDelays
 	if f.Effect == nil {
 		late = shorter(f.Delay)
 	}
@@ -67,7 +68,7 @@ func Simpler(f engine.Fault) [][]engine.Fault {
 	if f.Effect == nil {
 		return all
 	}
-	for _, s := range sorts {
+	for _, s := range faultTypes {
 		if s.of == reflect.TypeOf(f.Effect) {
 			break
 		}
