@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"go/ast"
+	"go/build/constraint"
 	"go/parser"
 	"go/token"
 	"os"
@@ -65,7 +66,7 @@ func parseBinding(path string, text []byte) (*binding, error) {
 	if err != nil {
 		return nil, fmt.Errorf("--binding: %w", err)
 	}
-	b := &binding{path: path, text: text, pkg: file.Name.Name, imports: importsOf(file)}
+	b := &binding{path: path, text: withoutBuildConstraint(text, int(file.Package-file.FileStart)), pkg: file.Name.Name, imports: importsOf(file)}
 	b.elects = speaksOf(file, b.imports[electionPath], "Of") || calls(file, "Lease")
 	name := b.imports[lockstepPath]
 	if name == "" {
@@ -75,6 +76,25 @@ func parseBinding(path string, text []byte) (*binding, error) {
 		return nil, err
 	}
 	return b, nil
+}
+
+// withoutBuildConstraint disables the build constraints in the first header bytes of a binding. A
+// binding may have "//go:build ignore" to hide it from the user's own go commands, and must still
+// be compiled here. A minimum Go version is kept, and no line moves.
+func withoutBuildConstraint(text []byte, header int) []byte {
+	var out []byte
+	for line := range bytes.Lines(text[:header]) {
+		expr, err := constraint.Parse(strings.TrimSpace(string(line)))
+		switch {
+		case err != nil: // not a constraint
+			out = append(out, line...)
+		case constraint.IsGoBuild(string(line)) && constraint.GoVersion(expr) != "":
+			out = fmt.Appendf(out, "//go:build %s\n", constraint.GoVersion(expr))
+		default:
+			out = append(out, "//\n"...)
+		}
+	}
+	return append(out, text[header:]...)
 }
 
 func importsOf(file *ast.File) map[string]string {

@@ -34,7 +34,6 @@ spec:
 		t.Errorf("want %s, got %v", file, got)
 	}
 }
-)
 
 func TestDefinitionInJSON(t *testing.T) {
 	dir := testfiles.New(t, map[string]string{"crds/houses.json": `{"apiVersion": "apiextensions.k8s.io/v1", "kind": "CustomResourceDefinition",

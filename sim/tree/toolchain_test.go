@@ -45,14 +45,15 @@ func makeReadOnly(t *testing.T, dir string) {
 }
 
 // The installed Go builds an operator whatever its go and toolchain lines are, without a download
-// and without writing to the repository. The binding's file name needs no particular suffix.
+// and without writing to the repository. The binding's file name needs no particular suffix,
+// and its build constraint is ignored.
 func TestGoAndToolchainLines(t *testing.T) {
 	for _, lines := range []string{"", "go 1.21", "go 1.24.0\ntoolchain go1.24.3", "go 1.24.0\ntoolchain go1.999.0"} {
 		t.Run(lines, func(t *testing.T) {
 			requests := useProxy(t, http.NotFound)
 			t.Setenv("GOTOOLCHAIN", "auto")
 			dir := testfiles.New(t, map[string]string{
-				"go.mod": "module tiny.example\n\n" + lines + "\n", "main.go": sleepingMain, "vmreplay/operator.go.txt": mainBinding,
+				"go.mod": "module tiny.example\n\n" + lines + "\n", "main.go": sleepingMain, "vmreplay/operator.go.txt": "//go:build ignore\n\n" + mainBinding,
 			})
 			makeReadOnly(t, dir)
 			before := state(t, dir)
