@@ -20,7 +20,7 @@ func (r *Report) Answers(f *Finding, checks []report.Check, baseline string) *re
 		if c.File != "" && !isBuiltIn(c.Name) {
 			where = fmt.Sprintf("%s:%d", c.File, c.Line)
 		}
-		say(&a.Why, fmt.Sprintf("The check %s (%s) fails at %s, %s.", c.Name, where, check.FormatTime(c.At), f.when()))
+		say(&a.Why, fmt.Sprintf("The check %s (%s) fails at %s, %s.", c.Name, where, check.FormatTime(c.At), r.findingView(f).When()))
 	}
 	code := f.Code.Tell()
 	for _, line := range append(f.lines(), f.Why...) {
@@ -35,7 +35,7 @@ func (r *Report) Answers(f *Finding, checks []report.Check, baseline string) *re
 		say(&a.Change, place.What+":", place.At...)
 	}
 	if baseline == "" {
-		say(&a.Since, "This search cannot tell. With --baseline, explore tells new causes from old ones.")
+		say(&a.Since, "This search cannot tell. With --baseline, it separates new findings from known ones.")
 	} else {
 		say(&a.Since, "It is new: "+baseline+" does not have it. If the same search finds "+f.ID+" before your change too, the change is not to blame.")
 	}
@@ -43,14 +43,14 @@ func (r *Report) Answers(f *Finding, checks []report.Check, baseline string) *re
 	if f.File == "" {
 		say(&a.Change, "To see whether a change helps, search with --out DIR: that leaves a scenario which replays this order.")
 	}
-	say(&a.Change, "To accept it for now, add it to the causes of the baseline:",
-		fmt.Sprintf("- {id: %q, scenario: %s, budget: %d, depth: %d, reason: %s, owner: %s}", f.ID, r.Scenario, r.budgetFor(f), r.Depth, blankReason, blankOwner))
+	say(&a.Change, "To accept it, search with --update-baseline, or add it to the causes of the baseline:",
+		fmt.Sprintf("- {id: %q, scenario: %s, budget: %d, depth: %d, reason: %s, owner: %s}", f.ID, r.Scenario, r.BudgetFor(f), r.Depth, blankReason, blankOwner))
 	return &a
 }
 
-// budgetFor is the budget with which a finding is found again. That of a search which time has
-// ended may have no end.
-func (r *Report) budgetFor(f *Finding) int {
+// BudgetFor returns a budget with which a search finds f again. It differs from the report's if
+// the search ended early, because a search with a time limit has no finite budget.
+func (r *Report) BudgetFor(f *Finding) int {
 	if r.Interrupted {
 		return min(r.Budget, max(DefaultBudget, 2*f.First))
 	}

@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
 
 	"go.yaml.in/yaml/v3"
 
@@ -12,35 +13,53 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// A Known is a cause that is known and accepted for now: a search tells it, and does not
-// fail for it.
+// Known is an entry of a baseline file: a finding that a search reports but does not fail for.
 type Known struct {
-	ID       string `json:"id"`
+	ID string `json:"id"`
+	// Scenario restricts the entry to one scenario. If it is empty, the entry holds for all.
 	Scenario string `json:"scenario"`
 	Reason   string `json:"reason"`
 	Owner    string `json:"owner"`
-	// Budget and Depth are those of a search which finds it: a smaller one cannot tell that it is gone.
+	// Budget and Depth are those of a search that finds it. A smaller search cannot call it gone.
 	Budget int `json:"budget"`
 	Depth  int `json:"depth"`
 }
 
-// What a page has in the place of a reason and an owner.
+// Covers reports whether the entry accepts the finding id in a scenario.
+func (k *Known) Covers(id, scenario string) bool {
+	return k.ID == id && (k.Scenario == "" || k.Scenario == scenario)
+}
+
+// blankReason and blankOwner are the blanks in the entry that the HTML report suggests.
 const blankReason, blankOwner = "WHY", "WHO"
 
-// ReadBaseline reads the file in which a project keeps the causes that it knows.
+// ReadBaseline reads a baseline file.
 func ReadBaseline(path string) (all []Known, err error) {
 	scope := syntax.NewScope(syntax.Catalog{})
 	seen := map[[2]string]syntax.Pos{}
 	dir, name := filepath.Split(path)
-	if r := scope.Open(story.OnDisk(filepath.Clean(dir)), name); r != nil && r.IsA(story.APIVersion, "Baseline") {
+	if r := scope.Open(story.OnDisk(filepath.Clean(dir)), name); r != nil && !isNewer(r) && r.IsA(story.APIVersion, "Baseline") {
 		r.Read(r.Root, syntax.Mapping{What: "the baseline", Fields: append(r.Header(story.APIVersion, "Baseline"),
-			syntax.List(r, "causes", "the causes that are known", &all, func(k *Known) syntax.Mapping { return k.read(r, seen) }).Needed(),
+			syntax.List(r, "causes", "the accepted findings", &all, func(k *Known) syntax.Mapping { return k.read(r, seen) }).Needed(),
 		)})
 	}
 	return all, scope.Finish(path)
 }
 
-// read reads an entry. seen has where those before it stand.
+// isNewer reports an error if the file has a version of the format that this release does not know.
+func isNewer(r *syntax.Reader) bool {
+	if r.Root.Kind != yaml.MappingNode {
+		return false
+	}
+	n := r.Field(r.Root, "apiVersion")
+	if n == nil || n.Value == story.APIVersion || !strings.HasPrefix(n.Value, "vmreplay/v") {
+		return false
+	}
+	r.Errorf(r.Pos(n), "expected apiVersion: %s, found %s: a newer release wrote this baseline; upgrade vmreplay", story.APIVersion, n.Value)
+	return true
+}
+
+// read declares the fields of an entry. seen holds the positions of the earlier entries.
 func (k *Known) read(r *syntax.Reader, seen map[[2]string]syntax.Pos) syntax.Mapping {
 	var at syntax.Pos
 	k.Budget, k.Depth = DefaultBudget, DefaultDepth
@@ -51,49 +70,50 @@ func (k *Known) read(r *syntax.Reader, seen map[[2]string]syntax.Pos) syntax.Map
 			}
 		}
 	}
-	id := r.Text("id", "its identifier, as explore prints it", &k.ID)
-	id.Read = func(n *yaml.Node) { // to YAML some are numbers
+	id := r.Text("id", "the ID that try or explore prints", &k.ID)
+	id.Read = func(n *yaml.Node) { // YAML reads some IDs as numbers
 		if k.ID = n.Value; !identifier.MatchString(k.ID) {
 			r.Errorf(r.Pos(n), "id: expected eight hexadecimal digits, as explore prints them, found %s", syntax.Describe(n))
 		}
 		r.Later(func() {
 			if before, twice := seen[[2]string{k.ID, k.Scenario}]; twice {
-				r.Errorf(at, "expected each cause once, found %s of %s in line %d already", k.ID, k.Scenario, before.Line)
+				r.Errorf(at, "expected each cause once, found %s in line %d already", strings.TrimSuffix(fmt.Sprintf("%s of %s", k.ID, k.Scenario), " of "), before.Line)
 			}
 			seen[[2]string{k.ID, k.Scenario}] = at
 		})
 	}
 	return syntax.Mapping{What: "the cause", At: &at, Fields: syntax.Fields{
 		id.Needed(),
-		r.Text("scenario", "the name of the scenario that was searched", &k.Scenario).Needed(),
-		r.Int("budget", "that of a search which finds it; a smaller one does not call it gone", &k.Budget, 1),
-		r.Int("depth", "that of such a search", &k.Depth, 1),
-		r.Name("reason", "why it is accepted for now", &k.Reason, filled(blankReason, "why it is accepted for now")).Needed(),
-		r.Name("owner", "who mends it", &k.Owner, filled(blankOwner, "who mends it")).Needed(),
+		r.Text("scenario", "the scenario for which the entry holds; without it, all", &k.Scenario),
+		r.Int("budget", "the budget of a search that finds it; a smaller search does not call it gone", &k.Budget, 1),
+		r.Int("depth", "the depth of that search", &k.Depth, 1),
+		r.Name("reason", "why it is accepted", &k.Reason, filled(blankReason, "why it is accepted")).Needed(),
+		r.Name("owner", "who will fix it", &k.Owner, filled(blankOwner, "who will fix it")),
 	}}
 }
 
 var identifier = regexp.MustCompile(`^[0-9a-f]{8}$`)
 
-// Compare marks the findings that are known, and notes the known causes that are gone. A
-// search that ended early, or has runs without a verdict, cannot tell those.
+// Compare marks the findings that the baseline accepts, and records the entries for this scenario
+// that were not found. A search that ended early or had inconclusive runs records none. Entries
+// without a scenario are never recorded, because another scenario may still find them.
 func (r *Report) Compare(known []Known) {
 	for _, k := range known {
 		i := slices.IndexFunc(r.Findings, func(f Finding) bool { return f.ID == k.ID })
-		switch own := k.Scenario == r.Scenario; {
-		case i >= 0 && own:
+		switch {
+		case i >= 0 && k.Covers(k.ID, r.Scenario):
 			r.Findings[i].Known, r.Findings[i].KnownUnder = &k, ""
 		case i >= 0 && r.Findings[i].Known == nil:
 			r.Findings[i].KnownUnder = k.Scenario
-		case own && !r.Interrupted && len(r.NoVerdict) == 0:
+		case k.Scenario == r.Scenario && !r.Interrupted && len(r.NoVerdict) == 0:
 			r.Missed = append(r.Missed, k)
 		}
 	}
 	r.settleGone()
 }
 
-// settleGone calls gone what was missed, once no other shard can find it, unless it takes a
-// larger search.
+// settleGone moves entries from Missed to Gone once all shards are in, if the search was at least
+// as large as the one that found them.
 func (r *Report) settleGone() {
 	if len(r.Shards) < r.Of {
 		return
@@ -109,37 +129,15 @@ func (r *Report) settleGone() {
 	}
 }
 
-// unmet are the causes of the baseline that the whole search is too small for.
-func (r *Report) unmet() []Known {
+// unconfirmed returns the entries that were not found by a search too small to call them gone.
+func (r *Report) unconfirmed() []Known {
 	if len(r.Shards) < r.Of {
 		return nil
 	}
 	return r.Missed
 }
 
-// Baseline is what a baseline says of a finding, if it says anything.
-func (f *Finding) Baseline() []string {
-	switch {
-	case f.Known != nil:
-		return []string{fmt.Sprintf("known: %s (%s)", f.Known.Reason, f.Known.Owner)}
-	case f.KnownUnder != "":
-		return []string{fmt.Sprintf("known under %s: renamed? Then change the scenario of %s in the baseline; if not, it needs an entry of its own", f.KnownUnder, f.ID)}
-	}
-	return nil
-}
-
-// Baseline tells of the causes that were not found, a line each.
-func (r *Report) Baseline() (lines []string) {
-	for _, k := range r.Gone {
-		lines = append(lines, fmt.Sprintf("gone: %s (%s, %s): it can leave the baseline", k.ID, k.Reason, k.Owner))
-	}
-	for _, k := range r.unmet() {
-		lines = append(lines, fmt.Sprintf("not met: %s (%s, %s): it takes budget %d and depth %d to say that it is gone", k.ID, k.Reason, k.Owner, k.Budget, k.Depth))
-	}
-	return lines
-}
-
-// New is how many findings are in no baseline.
+// New returns the number of findings that the baseline does not accept.
 func (r *Report) New() int {
 	n := 0
 	for i := range r.Findings {

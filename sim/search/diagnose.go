@@ -17,11 +17,8 @@ import (
 // broke a check is to blame only if what differs may follow from it.
 func (p *Player) cause(r *sim.Result) Cause {
 	failed := p.firstFailed(r)
-	switch {
-	case isBuiltIn(failed.Name):
-		return builtIn(failed)
-	case p.failsAnyway(failed.Name): // what else happens in the run is not to blame
-		return Cause{Check: failed.Name}
+	if isBuiltIn(failed.Name) || p.failsAnyway(failed.Name) { // the run's faults are not to blame
+		return FaultFreeCause(failed)
 	}
 	d, at, differs := p.differs(r)
 	var c Cause
@@ -52,6 +49,14 @@ func (p *Player) cause(r *sim.Result) Cause {
 // stepOf is the index of a decision, or -1.
 func stepOf(steps []engine.Step, point engine.Point) int {
 	return slices.IndexFunc(steps, func(s engine.Step) bool { return s.Point == point })
+}
+
+// FaultFreeCause returns the cause that a search reports for a check that fails without any fault.
+func FaultFreeCause(failed *check.Result) Cause {
+	if isBuiltIn(failed.Name) {
+		return builtIn(failed)
+	}
+	return Cause{Check: failed.Name}
 }
 
 // builtIn is the cause for a check that every run makes: its message has it.

@@ -2,6 +2,7 @@ package search
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"io/fs"
 	"path/filepath"
@@ -12,6 +13,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/yamledit"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/wholefile"
 	"github.com/vmreplay/vmreplay/sim/story"
@@ -19,88 +21,85 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// Write writes the scenario of a finding into a folder, reads it back and plays
-// it: the file fails exactly as the search's run did. source is the file of the
-// story that was searched from. It fills in the finding's File.
+// Write saves the scenario of a finding in dir and sets f.File. It then loads and runs the file
+// to verify that it fails exactly as the search's run did. source is the file of the scenario that
+// was searched.
 func (s *Search) Write(f *Finding, source story.Source, dir string) error {
-	text, err := fs.ReadFile(source.FS, source.Name)
+	path := filepath.Join(dir, s.report.SavedName(f)+".yaml")
+	text, err := s.Render(f, source, path)
 	if err != nil {
 		return err
 	}
 	if err := wholefile.Folder(dir); err != nil {
 		return err
 	}
-	f.File = filepath.Join(dir, f.name(s.report)+".yaml")
-	out, err := s.render(f, text, source.Fixtures)
-	if err != nil {
-		return fmt.Errorf("%s: %w", f.File, err)
-	}
-	if err := wholefile.Replace(f.File, out); err != nil {
-		f.File = "" // a report must not name what is not there
+	if err := wholefile.Replace(path, text); err != nil {
 		return err
 	}
-	return s.verify(f)
+	f.File = path
+	return s.Verify(f)
 }
 
-// notForFiles is what a check's name may have, and a file's should not.
+// notForFiles matches the characters of a check's name that a file name should not have.
 var notForFiles = regexp.MustCompile(`[^A-Za-z0-9._-]+`)
 
-// name is the name of the finding's scenario: the same wherever it is found.
-func (f *Finding) name(r *Report) string {
+// SavedName returns the name of the finding's saved scenario, which ends with its ID.
+func (r *Report) SavedName(f *Finding) string {
 	return fmt.Sprintf("%s-%s-%s-%s", r.Scenario, r.Variant, notForFiles.ReplaceAllString(f.Cause.Check, "-"), f.ID)
 }
 
-// render is the text of the finding's scenario.
-func (s *Search) render(f *Finding, text []byte, fixed fs.FS) ([]byte, error) {
-	var doc yaml.Node
-	if err := yaml.Unmarshal(text, &doc); err != nil {
+// Render returns the text that Write would save at path.
+func (s *Search) Render(f *Finding, source story.Source, path string) ([]byte, error) {
+	text, err := fs.ReadFile(source.FS, source.Name)
+	if err != nil {
 		return nil, err
 	}
-	root := content(doc.Content[0])
-	doc.HeadComment, root.HeadComment = "", ""
-	remove(field(root, "timeline"), f.reduced.events)
-	remove(field(root, "informerClock"), f.reduced.clocks)
-	remove(field(root, "expect"), append(s.player.unsearched(), f.reduced.checks...))
-	for _, name := range []string{"timeline", "informerClock", "expect"} {
-		if list := field(root, name); list != nil && len(list.Content) == 0 {
-			drop(root, name)
+	doc, err := yamledit.Parse(text)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", source.Path(), err)
+	}
+	root := doc.Root
+	doc.Node.HeadComment, root.HeadComment = "", ""
+	for name, dropped := range map[string][]int{
+		"timeline": f.reduced.events, "informerDelays": f.reduced.clocks, "informerClock": f.reduced.clocks,
+		"expect": append(s.player.unsearched(), f.reduced.checks...),
+	} {
+		list := yamledit.Field(root, name)
+		if yamledit.Remove(list, dropped); list != nil && len(list.Content) == 0 {
+			yamledit.Delete(root, name)
 		}
 	}
-	metadata := field(root, "metadata")
-	set(metadata, "name", f.name(s.report), "")
-	drop(metadata, "control")
-	if !sameEverywhere(s.player.Story.Given.Fixtures, fixed, s.o.Fixtures) {
-		s.inline(field(root, "given"))
+	metadata := yamledit.Field(root, "metadata")
+	yamledit.Set(metadata, "name", s.report.SavedName(f), "")
+	yamledit.Delete(metadata, "control")
+	if !sameEverywhere(s.player.Story.Given.Fixtures, source.Fixtures, s.o.Fixtures) {
+		s.inline(yamledit.Field(root, "given"))
 	}
-	s.files(root, filepath.Dir(f.File))
-	add(root, "schedule", f.Schedule, "until")
-	set(root, "seed", s.report.Seed, "until")
-	set(root, "grace", s.report.Bound, "until")
-	set(root, "until", f.Until, "")
-	again := s.player.test(f.File)
-	if again != "" {
-		drop(root, "verdicts")
-	} else {
-		again = fmt.Sprintf("vmreplay run %s --variant %s --verbose%s", report.Quote(f.File), s.report.Variant, s.report.Flags)
-		verdicts, err := s.verdicts(f)
-		if err != nil {
-			return nil, err
-		}
-		set(root, "verdicts", verdicts, "")
+	s.files(root, filepath.Dir(path))
+	yamledit.Append(root, "schedule", f.Schedule, "until")
+	yamledit.Set(root, "seed", s.report.Seed, "until")
+	yamledit.Set(root, "grace", s.report.Bound, "until")
+	yamledit.Set(root, "until", f.Until, "")
+	if err := s.setVerdicts(root, f); err != nil {
+		return nil, fmt.Errorf("%s: %w", path, err)
 	}
+	body, err := doc.Bytes()
+	replay := cmp.Or(s.player.test(path), fmt.Sprintf("vmreplay run %s --variant %s --verbose%s", report.Quote(path), s.report.Variant, s.report.Flags))
+	return fmt.Appendf(nil, "%s%s\n# %s\n", s.header(f), body, replay), err
+}
 
-	var out bytes.Buffer
-	out.WriteString(f.head(s.report, s.player.test(s.report.Path)))
-	if tree := s.player.Tree; tree != nil && len(tree.Models) > 0 {
-		fmt.Fprintf(&out, "# No tree stands for %s: those verdicts are the model's, and say nothing of the real code.\n", strings.Join(tree.Models, ", "))
+// regression reports whether a saved finding expects the searched variant to pass.
+func (s *Search) regression() bool { return s.o.Regression || s.player.test(s.report.Path) != "" }
+
+// setVerdicts records how each variant fares under the finding's schedule.
+func (s *Search) setVerdicts(root *yaml.Node, f *Finding) error {
+	if s.regression() && len(s.player.variants()) <= 1 {
+		yamledit.Delete(root, "verdicts")
+		return nil
 	}
-	e := yaml.NewEncoder(&out)
-	e.SetIndent(2)
-	if err := e.Encode(&doc); err != nil {
-		return nil, err
-	}
-	fmt.Fprintf(&out, "\n# %s\n", again)
-	return out.Bytes(), e.Close()
+	verdicts, err := s.verdicts(f)
+	yamledit.Set(root, "verdicts", verdicts, "")
+	return err
 }
 
 // files names those that the scenario has beside it, as they are found from a folder.
@@ -111,7 +110,7 @@ func (s *Search) files(root *yaml.Node, dir string) {
 			seen = append(seen, sim.SeenFrom(dir, path))
 		}
 		if len(seen) > 0 {
-			set(given(root), field, seen, "")
+			yamledit.Set(given(root), field, seen, "")
 		}
 	}
 	name("crds", s.player.Story.Simulator().NamedCRDs())
@@ -120,59 +119,34 @@ func (s *Search) files(root *yaml.Node, dir string) {
 
 // given is that part of a scenario, which may be new.
 func given(root *yaml.Node) *yaml.Node {
-	if field(root, "given") == nil {
-		set(root, "given", map[string]any{}, "controllers")
+	if yamledit.Field(root, "given") == nil {
+		yamledit.Set(root, "given", map[string]any{}, "controllers")
 	}
-	return field(root, "given")
+	return yamledit.Field(root, "given")
 }
 
-// head is the comment that tells the story of a finding. test is the command of the Go test
-// that made it, if one did.
-func (f *Finding) head(r *Report, test string) string {
-	var b strings.Builder
-	say := func(format string, args ...any) {
-		for line := range strings.SplitSeq(fmt.Sprintf(format, args...), "\n") {
-			b.WriteString(strings.TrimRight("# "+line, " ") + "\n")
-		}
-	}
-	if test != "" {
-		say("An order of events in which %s fails. Found by", r.Scenario)
-		say("  %s", test)
+// header returns the comment at the top of a saved finding.
+func (s *Search) header(f *Finding) string {
+	r := s.report
+	foundBy := cmp.Or(s.player.test(r.Path), fmt.Sprintf("vmreplay explore %s --variant %s --seed %d --budget %d --depth %d%s", report.Quote(r.Path), r.Variant, r.Seed, r.Budget, r.Depth, r.Flags))
+	view := r.findingView(f)
+	view.Replay, view.Notes, view.Known = "", nil, false
+	text := "Found by\n  " + foundBy + "\n\n" + view.Text() + "\n"
+	if s.regression() {
+		text += "This scenario is a regression test: it fails until the bug is fixed."
 	} else {
-		say("An order of events that breaks variant %s in %s. Found by", r.Variant, r.Scenario)
-		say("  vmreplay explore %s --variant %s --seed %d --budget %d --depth %d%s", report.Quote(r.Path), r.Variant, r.Seed, r.Budget, r.Depth, r.Flags)
+		text += "The verdicts expect this failure, so `vmreplay run` passes while the bug is there.\nMove a variant to green once it is fixed."
 	}
-	say("")
-	if len(f.Story) == 0 {
-		say("It is the order that the story has written down.")
+	if tree := s.player.Tree; tree != nil && len(tree.Models) > 0 {
+		text += "\nNo source tree replaces " + strings.Join(tree.Models, ", ") + ": those verdicts are the model's, not the real code's."
 	}
-	for i, line := range f.Story {
-		say("%d. %s.", i+1, line)
-	}
-	if f.Cause.Key != "" && f.Cause.Why != "" {
-		say("")
-		say("Then %s of queue %s of %s %s:\n  %s", f.Cause.Key, f.Cause.Queue, f.Cause.Process, becameOf[f.Cause.State], f.Cause.Why)
-	}
-	say("")
-	for _, line := range f.Why {
-		say("%s", line)
-	}
-	say("")
-	say("%s: %s", f.Cause.Check, f.Message)
-	say("")
-	if test != "" {
-		say("The test plays it from now on, and fails until the code is mended.")
-		return b.String()
-	}
-	say("The verdicts are those of all variants on this very order, so that `vmreplay run` passes while %s fails", r.Variant)
-	say("like this. It tells when that changes: move a variant to green once it is mended.")
-	return b.String()
+	return yamledit.Comment(text)
 }
 
-// becameOf says what became of a key in the middle of a sentence.
-var becameOf = map[check.State]string{
-	check.KeyDropped: "is dropped", check.KeyWaits: "waits", check.KeyQueued: "is queued",
-	check.KeyInWork: "is in work", check.KeyLost: "is lost with its process",
+// keyStates describes the state of a queue key, as the end of a sentence.
+var keyStates = map[check.State]string{
+	check.KeyDropped: "is never requeued", check.KeyWaits: "is waiting for its retry", check.KeyQueued: "is queued",
+	check.KeyInWork: "is being reconciled", check.KeyLost: "is lost when its process exits",
 }
 
 // verdictsOf is the verdicts of a scenario as a file has them.
@@ -197,6 +171,10 @@ func (p *Player) unsearched() []int {
 func (s *Search) verdicts(f *Finding) (*verdictsOf, error) {
 	v := &verdictsOf{Red: map[string][]string{}}
 	for _, variant := range s.player.variants() {
+		if variant == s.report.Variant && s.regression() {
+			v.Green = append(v.Green, variant)
+			continue
+		}
 		runner, err := s.player.runnerOf(variant)
 		if err != nil {
 			return nil, err
@@ -263,20 +241,22 @@ func (s *Search) inline(given *yaml.Node) {
 	for _, o := range s.player.Story.Given.Objects {
 		objects = append(objects, o.Content)
 	}
-	drop(given, "fixtures")
-	set(given, "objects", objects, "")
+	yamledit.Delete(given, "fixtures")
+	yamledit.Set(given, "objects", objects, "")
 }
 
-// verify reads the written scenario and plays it.
-func (s *Search) verify(f *Finding) error {
+// Verify loads and runs f.File, and fails unless the run is identical to the search's.
+func (s *Search) Verify(f *Finding) error {
 	written, err := s.player.Story.Simulator().Load(f.File)
 	if err != nil {
 		return fmt.Errorf("the scenario that was written is not right: %w", err)
 	}
 	r := sim.Run(s.player.t, written[0], s.report.Variant, sim.Options{Subjects: s.player.Subjects, Runner: s.player.runner})
 	surprise := r.Surprise()
-	if s.player.test(f.File) != "" { // it has no verdicts
-		surprise = ""
+	if s.regression() {
+		if surprise = ""; !r.Red() {
+			surprise = "every check passes"
+		}
 	}
 	if r.Status != sim.Judged || r.Trace.Hash != f.hash || surprise != "" {
 		return fmt.Errorf("%s: the scenario that was written does not fail as the search's run did: hash %016x, expected %016x; %s",

@@ -130,9 +130,6 @@ func stories(of fault.Schedule) []string {
 	return all
 }
 
-// Title is a finding in one line.
-func (f *Finding) Title() string { return f.Cause.String() + ", " + f.when() }
-
 // lines are what a check that every run makes has to say: no file has its words.
 func (f *Finding) lines() []string {
 	if !isBuiltIn(f.Cause.Check) {
@@ -140,11 +137,4 @@ func (f *Finding) lines() []string {
 	}
 	first, _, _ := strings.Cut(f.Message, "\n")
 	return []string{first + "."}
-}
-
-func (f *Finding) when() string {
-	if len(f.Story) == 0 {
-		return "in the order that is written"
-	}
-	return "when " + strings.Join(f.Story, ", and ")
 }

@@ -13,6 +13,8 @@ type Report struct {
 	Scenario string `json:"scenario"`
 	Path     string `json:"path"`
 	Variant  string `json:"variant"`
+	// Sample is the file of the sample from which try generated the scenario.
+	Sample string `json:"sample,omitempty"`
 	// Flags is what a command needs besides to play this in a source tree.
 	Flags string `json:"flags,omitempty"`
 	// Module is the folder that the files of the code are in.
@@ -117,6 +119,10 @@ type Finding struct {
 	Until   string   `json:"until"`
 	// File is the scenario that was written, if one was.
 	File string `json:"file,omitempty"`
+	// Replay is the command that replays the finding, if it is not the default for File.
+	Replay string `json:"replay,omitempty"`
+	// Notes are assumptions that the finding depends on.
+	Notes []string `json:"notes,omitempty"`
 
 	difference Difference // from its neighbour
 	reduced    reduction

@@ -38,6 +38,9 @@ type Options struct {
 	Known func(*Cause) bool
 	// Found is called with each finding as soon as it is shrunk. It may be nil.
 	Found func(*Finding)
+	// Regression makes Write save a finding as a regression test: the searched variant is expected
+	// to pass, so the replay fails until the bug is fixed. Otherwise the file expects the failure.
+	Regression bool
 	// Progress is called after every schedule. It may be nil.
 	Progress func(Progress)
 }
@@ -108,6 +111,9 @@ func NewSearch(p *Player, runner Runner, o Options) *Search {
 		},
 	}
 }
+
+// Report returns the report so far.
+func (s *Search) Report() *Report { return s.report }
 
 // Do searches until the budget is used or ctx ends.
 // The report is of what was done until then. An error means that the runner
@@ -269,7 +275,7 @@ func (s *Search) play(ctx context.Context, from int, p phase) error {
 // over says that the search need not go on.
 func (s *Search) over() bool {
 	for id := range s.failing {
-		if s.o.First && !slices.ContainsFunc(s.o.Baseline, func(k Known) bool { return k.ID == id && k.Scenario == s.report.Scenario }) {
+		if s.o.First && !slices.ContainsFunc(s.o.Baseline, func(k Known) bool { return k.Covers(id, s.report.Scenario) }) {
 			return true
 		}
 	}

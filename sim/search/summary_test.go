@@ -13,7 +13,7 @@ import (
 )
 
 func reviewed() []*Report {
-	r := &Report{Scenario: "web", Path: "scenarios/web.yaml", Module: "../op", Schedules: Counts{Singles: 40}, Gone: []Known{{"c", "web", "slow", "bob", 40, 2}}}
+	r := &Report{Scenario: "web", Path: "scenarios/web.yaml", Module: "my op", Schedules: Counts{Singles: 40}, Gone: []Known{{"c", "web", "slow", "bob", 40, 2}}}
 	r.Coverage.NeverJudged = []string{"ends"}
 	r.Findings = []Finding{
 		{ID: "a", Cause: Cause{Check: "is-served"}, Known: &Known{"a", "web", "harmless", "ann", 40, 2}},
@@ -27,11 +27,11 @@ func TestSummary(t *testing.T) {
 	if err := Summary(&text, reviewed()); err != nil {
 		t.Fatal(err)
 	}
-	want := "1 new, 1 known, 1 gone, in 40 orders of events\n" +
-		"- **new** in web: one-child, when it is late; at ../op/ctl/page.go:88; in 3 of 40 orders (`b`)\n" +
-		"- never put to the test in web: ends\n" +
-		"- gone from web: `c`, slow (bob)\n" +
-		"- known in web: `a`, harmless (ann)\n"
+	want := "1 new, 1 known, 1 gone, in 40 schedules\n" +
+		"- **new** in web: one-child, when it is late; at my op/ctl/page.go:88; in 3 of 40 schedules (`b`)\n" +
+		"- gone: `c`, slow (bob)\n" +
+		"- never evaluated in web: ends\n" +
+		"- known in web: `a`, is-served\n"
 	if diff := cmp.Diff(want, text.String()); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
@@ -45,7 +45,9 @@ func TestSummary(t *testing.T) {
 	}
 }
 
+// Code scanning must not get a result for a finding that is gone, and needs a rule for each other.
 func TestSARIF(t *testing.T) {
+	t.Chdir(t.TempDir())
 	var text strings.Builder
 	if err := SARIF(&text, reviewed()); err != nil {
 		t.Fatal(err)
@@ -53,7 +55,11 @@ func TestSARIF(t *testing.T) {
 	var log struct {
 		Version string
 		Runs    []struct {
+			Tool struct {
+				Driver struct{ Rules []struct{ ID string } }
+			}
 			Results []struct {
+				PartialFingerprints          struct{ PrimaryLocationLineHash string }
 				RuleID, Level, BaselineState string
 				Message                      struct{ Text string }
 				Locations                    []struct {
@@ -69,14 +75,16 @@ func TestSARIF(t *testing.T) {
 		t.Fatal(err)
 	}
 	var got []string
-	for _, r := range log.Runs[0].Results {
+	for i, r := range log.Runs[0].Results {
+		if log.Runs[0].Tool.Driver.Rules[i].ID != r.RuleID || r.PartialFingerprints.PrimaryLocationLineHash != r.RuleID+":1" {
+			t.Errorf("result %s lacks its rule or its fingerprint", r.RuleID)
+		}
 		at := r.Locations[0].PhysicalLocation
 		got = append(got, strings.Join([]string{r.RuleID, r.Level, r.BaselineState, r.Message.Text, at.ArtifactLocation.URI, fmt.Sprint(at.Region.StartLine)}, "|"))
 	}
 	want := []string{
-		"a|note|unchanged|is-served, in the order that is written\nknown: harmless (ann)|scenarios/web.yaml|1",
-		"b|error|new|one-child, when it is late\nIt does this.|../op/ctl/page.go|88",
-		"c|none|absent|not found any more: slow|scenarios/web.yaml|1",
+		"a|note|unchanged|is-served, when no fault is injected\nknown: harmless (ann)|scenarios/web.yaml|1",
+		"b|error|new|one-child, when it is late\nIt does this.|my%20op/ctl/page.go|88",
 	}
 	if diff := cmp.Diff(want, got); diff != "" || log.Version != "2.1.0" {
 		t.Errorf("version %s (-want +got):\n%s", log.Version, diff)

@@ -1,32 +1,58 @@
 package main
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
+	"os"
+	"os/signal"
+	"syscall"
 	"testing"
 
 	"github.com/spf13/cobra"
+
+	"github.com/vmreplay/vmreplay/sim/internal/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/replay"
 )
 
 // Exit codes.
 const (
-	exitOK         = 0 // every verdict is as it is written down
-	exitUnexpected = 1 // a verdict differs from the one written down
-	exitBadInput   = 2 // bad input or usage; nothing was run
-	exitNoVerdict  = 3 // a run is nondeterministic or hung
+	exitOK           = 0 // every run went as expected, or a search found nothing new
+	exitFailed       = 1 // a run did not go as expected, or a search found something new
+	exitBadInput     = 2 // bad input or usage
+	exitInconclusive = 3 // a run hung or was nondeterministic
 )
 
-// An app is one call of the command.
+// An app holds the state of one invocation.
 type app struct {
-	t        *testing.T
-	out, err io.Writer
-	quiet    bool // say only what went otherwise than written down
-	verbose  bool // explain the failures that were expected too
+	t              *testing.T
+	out, err       io.Writer
+	quiet, verbose bool
+	reportSpecs    []string // the values of --report
 }
 
-// An exit ends the command with a code, without a message of its own.
+// An exit is an error that sets the exit code and prints nothing.
 type exit int
+
+// exitFor returns the exit for a verdict, or nil for exit code 0.
+func exitFor(v replay.Verdict) error {
+	switch v {
+	case replay.Failed:
+		return exit(exitFailed)
+	case replay.Inconclusive:
+		return exit(exitInconclusive)
+	}
+	return nil
+}
+
+// untilSignal returns a context that the first SIGINT or SIGTERM cancels. A second signal kills
+// the process.
+func untilSignal() (context.Context, context.CancelFunc) {
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	context.AfterFunc(ctx, stop)
+	return ctx, stop
+}
 
 func (e exit) Error() string { return fmt.Sprintf("exit code %d", int(e)) }
 
@@ -38,32 +64,31 @@ func (a *app) main(args []string) int {
 	root.SetArgs(append([]string{}, args...)) // nil would mean the arguments of the process
 	err := root.Execute()
 	var code exit
-	judged := err == nil || errors.As(err, &code)
+	finished := err == nil || errors.As(err, &code)
 	switch {
-	case judged && out.failed != nil:
+	case finished && out.failed != nil:
 		err = out.failed
-	case judged:
+	case finished:
 		return int(code)
 	}
 	a.fail(err)
 	return exitBadInput
 }
 
-const manual = `vmreplay runs the real code of Kubernetes controllers against a simulated
-cluster in virtual time. Every API request and every watch event waits until the
-simulation grants it, so a run is a pure function of scenario, variant and seed.
+const manual = `vmreplay runs real Kubernetes controller code against a simulated cluster in virtual time.
+It searches for schedules of faults that break the controller, and replays them
+deterministically. Start with "vmreplay try" in an operator's repository.
 
-PATH is a scenario file, or a folder with such files; without one, the scenarios
-that are built in are used. A scenario says what is there, what happens, what
-must hold, and which variant of its controller is expected to fail.
+PATH is a scenario file or a folder of scenarios. The default is the scenarios that
+vmreplay.yaml lists, or else the built-in ones.
 
-Exit codes: 0 all verdicts are as written down, 1 one differs, 2 bad input,
-3 a run is nondeterministic or hung.`
+Exit codes: 0 every run went as expected, 1 one did not, 2 bad input, 3 a run hung or was
+nondeterministic.`
 
 func (a *app) root() *cobra.Command {
 	root := &cobra.Command{
 		Use:           "vmreplay",
-		Short:         "replay the event orders that break Kubernetes controllers",
+		Short:         "find and replay the schedules that break Kubernetes controllers",
 		Long:          manual,
 		SilenceUsage:  true,
 		SilenceErrors: true,
@@ -74,14 +99,14 @@ func (a *app) root() *cobra.Command {
 	root.SetErr(a.err)
 	versionFlag(root)
 	root.AddCommand(
-		a.runCommand(), a.listCommand(), a.matrixCommand(), a.showCommand(), a.exploreCommand(), a.mergeCommand(), a.workerCommand(), a.besideCommand(),
+		a.runCommand(), a.listCommand(), a.matrixCommand(), a.showCommand(), a.exploreCommand(), a.mergeCommand(), a.workerCommand(), a.goTestCommand(),
 		a.gateCommand(), a.compareCommand(), a.tryCommand(), a.initCommand(), a.bindCommand(), a.validateCommand(), a.newCommand(), a.explainCommand(), a.schemaCommand(),
 		a.watchCommand(), a.serveCommand(), a.versionCommand(),
 	)
 	return root
 }
 
-// isCommand refuses what stands where a command should.
+// isCommand rejects an unknown command.
 func isCommand(root *cobra.Command, args []string) error {
 	if len(args) == 0 {
 		return nil
@@ -92,5 +117,5 @@ func isCommand(root *cobra.Command, args []string) error {
 			names = append(names, c.Name())
 		}
 	}
-	return unknown("vmreplay", "command", args[0], names)
+	return plan.Unknown("vmreplay", "command", args[0], names)
 }

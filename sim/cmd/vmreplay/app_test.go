@@ -12,6 +12,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/vmreplay/vmreplay/sim/internal/replay"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
@@ -57,8 +58,8 @@ func TestExitCodes(t *testing.T) {
 		{"unknown controller", []string{"run", "--controller", "kube-ovm"}, exitBadInput, "", `unknown type of controller "kube-ovm" (did you mean "kube-ovn"?)`},
 		{"unknown format", []string{"run", "--format", "jason"}, exitBadInput, "", `unknown format "jason" (did you mean "json"?)`},
 		{"matrix has no junit", []string{"matrix", "--format", "junit"}, exitBadInput, "", "expected one of json, table"},
-		{"no repetition", []string{"run", "--repeat", "0"}, exitBadInput, "", "--repeat: expected a number from 1 on, found 0"},
-		{"no jobs", []string{"run", "--jobs", "-1"}, exitBadInput, "", "--jobs: expected a number from 1 on, found -1"},
+		{"no repetition", []string{"run", "--repeat", "0"}, exitBadInput, "", "--repeat: expected at least 1, found 0"},
+		{"no jobs", []string{"run", "--jobs", "-1"}, exitBadInput, "", "--jobs: expected at least 1, found -1"},
 		{"no such file", []string{"run", "nowhere.yaml"}, exitBadInput, "", "nowhere.yaml:1:1: there is no such file"},
 		{"show without a variant", []string{"show", story}, exitBadInput, "", `"variant" not set`},
 		{"show of many", []string{"show", "scenarios/ovn", "--variant", "none"}, exitBadInput, "", "show takes one scenario"},
@@ -78,7 +79,7 @@ func TestExitCodes(t *testing.T) {
 }
 
 // What the runs gave decides the code; the worst of them counts.
-func TestFinish(t *testing.T) {
+func TestExitCodeOfResults(t *testing.T) {
 	good := report.Result{Verdict: report.Pass, Expected: report.Pass}
 	expectedRed := report.Result{Verdict: report.Fail, Expected: report.Fail}
 	surprise := report.Result{Verdict: report.Fail, Expected: report.Pass, Unexpected: "expected green, found red"}
@@ -88,22 +89,14 @@ func TestFinish(t *testing.T) {
 		code    int
 	}{
 		{"all as expected", []report.Result{good, expectedRed}, exitOK},
-		{"one differs", []report.Result{good, surprise}, exitUnexpected},
-		{"hung", []report.Result{surprise, {Status: report.Hung}}, exitNoVerdict},
-		{"nondeterministic", []report.Result{{Status: report.Nondeterministic}, good}, exitNoVerdict},
+		{"one differs", []report.Result{good, surprise}, exitFailed},
+		{"hung", []report.Result{surprise, {Status: report.Hung}}, exitInconclusive},
+		{"nondeterministic", []report.Result{{Status: report.Nondeterministic}, good}, exitInconclusive},
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
-			var out bytes.Buffer
-			code := exitOK
-			if err := (&app{out: &out}).finish(test.results, report.JSON); err != nil {
-				var e exit
-				if !errors.As(err, &e) {
-					t.Fatalf("got the error %v, want an exit code", err)
-				}
-				code = int(e)
-			}
-			if code != test.code {
+			code, _ := errors.AsType[exit](exitFor(replay.VerdictOf(test.results)))
+			if int(code) != test.code {
 				t.Errorf("exit code %d, want %d", code, test.code)
 			}
 		})

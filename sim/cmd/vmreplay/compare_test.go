@@ -11,7 +11,7 @@ import (
 // inTrees goes into a copy of testdata/trees that has more files.
 func inTrees(t *testing.T, files map[string]string) {
 	t.Helper()
-	t.Setenv("XDG_CACHE_HOME", filepath.Join(os.TempDir(), "vmreplay-test-cache")) // the changed Go is compiled once
+	shareBuildCache(t)
 	dir := t.TempDir()
 	if err := os.CopyFS(dir, os.DirFS("testdata/trees")); err != nil {
 		t.Fatal(err)
@@ -47,7 +47,7 @@ trees:
 const ofModels = `apiVersion: vmreplay/v1alpha1
 kind: Scenario
 metadata: {name: models}
-given: {standIns: [scheduler], settings: {scheduler.latency: 1s}}
+given: {fakes: [scheduler], settings: {scheduler.latency: 1s}}
 controllers: [{name: ports, type: kube-ovn}]
 until: 10s
 expect:
@@ -58,7 +58,7 @@ expect:
 const ownLicence = `apiVersion: vmreplay/v1alpha1
 kind: Scenario
 metadata: {name: own}
-given: {standIns: [scheduler], objects: [{apiVersion: v1, kind: Secret, metadata: {name: licence, namespace: default, labels: {of: mine}}}]}
+given: {fakes: [scheduler], objects: [{apiVersion: v1, kind: Secret, metadata: {name: licence, namespace: default, labels: {of: mine}}}]}
 controllers: [{name: ports, type: kube-ovn}]
 expect: [{name: not-mine, never: 'secret("default/licence").metadata.?labels.hasValue()'}]
 `
@@ -67,21 +67,21 @@ const licence = "apiVersion: v1\nkind: Secret\nmetadata: {name: licence, namespa
 
 func TestCompare(t *testing.T) {
 	inTrees(t, map[string]string{"vmreplay.yaml": castOfTwo, "models.yaml": ofModels, "installed.yaml": licence, "own.yaml": ownLicence})
-	answers(t, "compare models.yaml", exitUnexpected,
+	answers(t, "compare models.yaml", exitFailed,
 		"models none pass pass maker, copier", "models both pass fail! maker, copier", "2 runs: 1 alike, 1 not",
 		"real: vmreplay show models.yaml --variant both --seed 1 --real all not-blue fails at 1.4",
-		"3 of the runs: left out, as no tree stands for their variant of kube-ovn", "names both, none")
+		"3 of the runs: skipped, because no tree replaces their variant of kube-ovn", "name both, none")
 	answers(t, "compare models.yaml --real maker", exitOK, "2 runs: 2 alike")
-	answers(t, "show models.yaml --variant both --real all", exitUnexpected, "kube-scheduler create ConfigMap default/second")
+	answers(t, "show models.yaml --variant both --real all", exitFailed, "kube-scheduler create ConfigMap default/second")
 	answers(t, "run models.yaml --variant none --real all --repeat 20", exitOK, "ports is the tree maker with the patch set none, kube-scheduler is the tree copier")
-	answers(t, "run models.yaml --trees vmreplay.yaml", exitOK, "no tree of vmreplay.yaml runs, only models")
-	answers(t, "compare own.yaml --variant none --trees vmreplay.yaml", exitUnexpected, "own none fail fail! maker, copier not-mine",
+	answers(t, "run models.yaml --trees vmreplay.yaml", exitOK, "only models run, and no source tree of vmreplay.yaml")
+	answers(t, "compare own.yaml --variant none --trees vmreplay.yaml", exitFailed, "own none fail fail! maker, copier not-mine",
 		"model: vmreplay show own.yaml --variant none --seed 1 --trees vmreplay.yaml not as the scenario says")
-	answers(t, "explore models.yaml --variant both --real all --budget 5 --jobs 1 --out found", exitFound, "not-blue")
+	answers(t, "explore models.yaml --variant both --real all --budget 5 --jobs 1 --out found --expect-red", exitFailed, "not-blue")
 	answers(t, "run found --real all", exitOK, "0 unexpected")
-	answers(t, "run found", exitUnexpected, "variant both: pass")
+	answers(t, "run found", exitFailed, "variant both: pass")
 	found, _ := filepath.Glob("found/*.yaml")
-	if text, err := os.ReadFile(found[0]); !strings.Contains(string(text), "No tree stands for scheduling-retry, target-pod-retry, wake") {
+	if text, err := os.ReadFile(found[0]); !strings.Contains(string(text), "No source tree replaces scheduling-retry, target-pod-retry, wake") {
 		t.Errorf("want the model's verdicts marked, got %v\n%s", err, text)
 	}
 }
@@ -90,7 +90,7 @@ func TestCompare(t *testing.T) {
 func TestSettingsOfAStandInThatIsReal(t *testing.T) {
 	story := strings.Replace(ofModels, "[scheduler], settings: {scheduler.latency: 1s}", "[kubelet], settings: {kubelet.startLatency: 1s}", 1)
 	inTrees(t, map[string]string{"vmreplay.yaml": strings.Replace(castOfTwo, "scheduler", "kubelet", 1), "models.yaml": story, "installed.yaml": licence})
-	answers(t, "run models.yaml --variant none --real all", exitOK, "kubelet.startLatency is a setting of the stand-in kubelet: the real program does not read it")
+	answers(t, "run models.yaml --variant none --real all", exitOK, "the setting kubelet.startLatency has no effect")
 }
 
 // The patches of one tree are varied while the others play their parts.
@@ -98,7 +98,7 @@ func TestGateOfACast(t *testing.T) {
 	story := ofModels + "verdicts: {red: {both: [not-blue]}, green: [none, scheduling-retry, target-pod-retry, wake]}\n"
 	inTrees(t, map[string]string{"vmreplay.yaml": castOfTwo, "models.yaml": story, "installed.yaml": licence})
 	answers(t, "gate --real all --scenarios models.yaml", exitOK, "kube-ovn none only-blue models green red", "OWNS", "2 runs: 2 as expected")
-	answers(t, "gate --real maker --scenarios models.yaml", exitUnexpected, "changes no verdict")
+	answers(t, "gate --real maker --scenarios models.yaml", exitFailed, "changes no verdict")
 	answers(t, "gate --real all --tree copier --scenarios models.yaml", exitBadInput, `unknown tree with patches that plays a controller "copier"`)
 }
 
@@ -111,7 +111,7 @@ func TestCastsThatDoNotFit(t *testing.T) {
 		{", as: [none=none, all=both]", "", "", "expected which variants of kube-ovn the tree is"},
 		{"plays: scheduler", "plays: kube-ovn, as: [none=both]", "", "the trees maker and copier both play kube-ovn, variant both"},
 		{"plays: scheduler", "plays: scheduler, as: [none=both]", "", "the stand-in scheduler has no variants"},
-		{"plays: scheduler", "plays: kubelet", "--real copier", "left out, as none of the trees has a part"},
+		{"plays: scheduler", "plays: kubelet", "--real copier", "skipped, because they use none of the trees"},
 		{"type: kube-ovn", "type: kube-ovn, leaderElection: default/ports", "", "models.yaml:5:15: ports elects a leader"},
 		{"plays: scheduler, ", "", "", "expected plays beside them"},
 		{"name: licence", "name: Licence", "", "installed.yaml:1:1: the API server refuses"},

@@ -3,21 +3,18 @@ package main
 import (
 	"github.com/spf13/cobra"
 
+	"github.com/vmreplay/vmreplay/sim/internal/plan"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/report/files"
-	"github.com/vmreplay/vmreplay/sim/story/nearest"
 )
 
-// complete lets a shell complete what a command that plays scenarios takes: its scenarios, and the names of its
-// flags' values.
-func (s *selection) complete(c *cobra.Command) {
-	completeVariants(c, all)
-	completeWords(c, "controller", types()...)
-	takesScenarios(c)
+// completeSelection adds shell completion for --variant and --controller.
+func completeSelection(c *cobra.Command) {
+	completeVariants(c, plan.All)
+	completeWords(c, "controller", plan.ControllerTypes()...)
 }
 
-// completeVariants completes --variant: with the variants of all controllers, and
-// further words.
+// completeVariants completes --variant with the variants of all controllers and further values.
 func completeVariants(c *cobra.Command, further ...string) {
 	for _, subject := range packs.Simulator().Subjects() {
 		further = append(further, subject.Variants...)
@@ -35,7 +32,7 @@ func completeWords(c *cobra.Command, flag string, words ...string) {
 	completeFlag(c, flag, words, cobra.ShellCompDirectiveNoFileComp)
 }
 
-// completeReports completes the forms of --report; the path comes behind them.
+// completeReports completes the formats of --report, up to the equals sign.
 func completeReports(c *cobra.Command) {
 	var forms []string
 	for _, name := range files.Names() {
@@ -50,30 +47,6 @@ func completeFlag(c *cobra.Command, flag string, words []string, how cobra.Shell
 	}
 	answer := func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) { return words, how }
 	if err := c.RegisterFlagCompletionFunc(flag, answer); err != nil {
-		panic(err) // it is registered twice: a mistake of the program
+		panic(err) // the flag was registered twice, which is a bug
 	}
-}
-
-// types are the controllers that are built in.
-func types() []string {
-	var out []string
-	for _, s := range packs.Simulator().Subjects() {
-		out = append(out, s.Type)
-	}
-	return out
-}
-
-// about says what a variant of a built-in controller is.
-func about(controller, variant string) string {
-	for _, s := range packs.Simulator().Subjects() {
-		if s.Type == controller {
-			return s.About[variant]
-		}
-	}
-	return ""
-}
-
-// unknown is the error for a word that is none of the valid ones.
-func unknown(flag, what, got string, valid []string) error {
-	return nearest.Unknown(flag+": unknown "+what, got, valid)
 }

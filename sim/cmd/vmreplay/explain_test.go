@@ -4,18 +4,18 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/vmreplay/vmreplay/sim/internal/explain"
 	"github.com/vmreplay/vmreplay/sim/packs"
-	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
 // Each word that explain lists or completes can be explained.
 func TestExplainKnowsItsWords(t *testing.T) {
-	words := namesOf(topics(packs.Simulator()))
+	words := explain.Names(explain.Topics(packs.Simulator()))
 	if len(words) < 100 {
 		t.Errorf("only %d words", len(words))
 	}
 	for _, word := range words {
-		if text, err := explain(word, topics(packs.Simulator())); err != nil || len(text) < 20 {
+		if text, err := explain.Keyword(word, explain.Topics(packs.Simulator())); err != nil || len(text) < 20 {
 			t.Errorf("%s is listed and not explained: %v\n%s", word, err, text)
 		}
 	}
@@ -33,8 +33,8 @@ func TestExplainOfAFamily(t *testing.T) {
 		{"plural", "faults", exitOK, "faults:\n  break\n  chance\n  clock\n", "settings:", ""},
 		{"singular", "fault", exitOK, "faults:\n  break\n  chance\n  clock\n", "settings:", ""},
 		{"of several", "check", exitOK, "checks that every run makes:\n  hot-loop\n", "faults:", ""},
-		{"nothing like it", "shard", exitBadInput, "", "", `explain: unknown word "shard": expected one of those that vmreplay explain lists`},
-		{"a slip", "backof", exitBadInput, "", "", `explain: unknown word "backof" (did you mean "backoff"?)`},
+		{"nothing like it", "shard", exitBadInput, "", "", `explain: unknown keyword "shard": expected one of those that vmreplay explain lists`},
+		{"a slip", "backof", exitBadInput, "", "", `explain: unknown keyword "backof" (did you mean "backoff"?)`},
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
@@ -63,7 +63,7 @@ func TestExplain(t *testing.T) {
 	}
 	for _, test := range tests {
 		t.Run(test.word, func(t *testing.T) {
-			text, err := explain(test.word, topics(packs.Simulator()))
+			text, err := explain.Keyword(test.word, explain.Topics(packs.Simulator()))
 			for _, part := range test.has {
 				if !strings.Contains(text, part) {
 					t.Errorf("expected %q in:\n%s%v", part, text, err)
@@ -76,22 +76,9 @@ func TestExplain(t *testing.T) {
 // The whole reference has a section for every word.
 func TestExplainAll(t *testing.T) {
 	_, out, _ := call(t, "explain", "--all")
-	for _, topic := range topics(packs.Simulator()) {
+	for _, topic := range explain.Topics(packs.Simulator()) {
 		if !strings.Contains(out, "\n### "+topic.Name+"\n") && !strings.Contains(out, "\n- `"+topic.Name+"`: ") {
 			t.Errorf("%s is not in the reference", topic.Name)
-		}
-	}
-}
-
-// The skeleton names every check.
-func TestSkeletonNamesEveryCheck(t *testing.T) {
-	text, err := fill("a", "kube-ovn", "ctl", []string{"none"})
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, word := range check.Words.Names() {
-		if !strings.Contains(string(text), word) {
-			t.Errorf("%s is not in the skeleton", word)
 		}
 	}
 }

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/search"
 )
 
@@ -25,7 +24,7 @@ func TestBaselineInReports(t *testing.T) {
 	for form := range red {
 		args = append(args, "--report", form+"="+filepath.Join(dir, form))
 	}
-	for want, c := range map[int]struct{ under, says string }{exitNothing: {story, "known: harmless (ann)"}, exitFound: {"old", "known under old: renamed?"}} {
+	for want, c := range map[int]struct{ under, says string }{exitOK: {story, "known: harmless (ann)"}, exitFailed: {"old", "only for the scenario old"}} {
 		known := filepath.Join(dir, "known.yaml")
 		os.WriteFile(known, fmt.Appendf(nil, `{apiVersion: vmreplay/v1alpha1, kind: Baseline, causes: [
   {id: %q, scenario: %s, reason: harmless, owner: ann}, {id: 0badc0de, scenario: %s, budget: 1, reason: slow, owner: bob}]}`, found[0].Findings[0].ID, c.under, story), 0o600)
@@ -35,21 +34,12 @@ func TestBaselineInReports(t *testing.T) {
 		for form, sign := range red {
 			data, _ := os.ReadFile(filepath.Join(dir, form))
 			text := strings.ReplaceAll(string(data), `\`, "")
-			before, _, gone := strings.Cut(text, "gone: 0badc0de (slow, bob)")
-			isNew := want == exitFound
+			before, _, gone := strings.Cut(text, "gone: 0badc0de, slow (bob)")
+			isNew := want == exitFailed
 			if !gone || !strings.Contains(text, c.says) || strings.Contains(text, sign) != isNew || strings.Contains(before, "new: ") != isNew {
 				t.Errorf("%s: want %q, what is gone, and first something new: %v\n%.3000s", form, c.says, isNew, text)
 			}
 		}
-	}
-}
-
-func TestAnnotationAtTheCode(t *testing.T) {
-	r := report.Result{Checks: []report.Check{{File: "web.yaml", Line: 7}}}
-	new(hunt).describe(&r, &search.Report{Module: "op"}, &search.Finding{Code: search.Code{{At: []string{"ctl/page.go:88 (*R).make"}}}})
-	var b strings.Builder
-	if err := report.Annotations(&b, []report.Result{r}); err != nil || !strings.HasPrefix(b.String(), "::error file=op/ctl/page.go,line=88,") {
-		t.Errorf("error %v: %s", err, &b)
 	}
 }
 
@@ -59,7 +49,7 @@ func TestJournalsOfSeveralScenarios(t *testing.T) {
 	args := []string{"explore", "scenarios/ovn/live-migration.yaml", "scenarios/ovn/same-node.yaml", "--variant=wake", "--budget=2", "--jobs=1", "--resume", "--out", dir}
 	first, obstacle := filepath.Join(dir, ".live-migration-wake.journal"), filepath.Join(dir, ".same-node-wake.journal")
 	os.Mkdir(obstacle, 0o700)
-	for _, want := range []int{exitBadInput, exitNothing} {
+	for _, want := range []int{exitBadInput, exitOK} {
 		code, _, said := call(t, args...)
 		if _, err := os.Stat(first); code != want || (err == nil) != (want == exitBadInput) {
 			t.Fatalf("exit code %d, want %d; the first journal: %v\n%s", code, want, err, said)
@@ -71,7 +61,7 @@ func TestJournalsOfSeveralScenarios(t *testing.T) {
 // A write that breaks a check is one cause, whether a late event or a crash led to it.
 func TestOneWriteIsOneCause(t *testing.T) {
 	_, out, err := call(t, "explore", "scenarios/ovn/two-migrations.yaml", "--variant=both", "--budget=44", "--depth=1", "--jobs=1")
-	if strings.Count(out, "options-hold: ") != 1 {
+	if strings.Count(out, ": options-hold  [") != 1 {
 		t.Errorf("want one cause for options-hold:\n%s%s", out, err)
 	}
 }

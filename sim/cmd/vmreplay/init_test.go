@@ -5,46 +5,112 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/google/go-cmp/cmp"
 )
 
-// What init finds of an operator is what commands then take; it never replaces a file.
+// After init, commands need no flags in any folder of the repository. A second init changes nothing.
 func TestInit(t *testing.T) {
-	dir := filepath.Join(t.TempDir(), "operator")
-	if err := os.CopyFS(dir, os.DirFS("../../../fixtures/operator")); err != nil {
-		t.Fatal(err)
-	}
-	if err := os.WriteFile(filepath.Join(dir, "Makefile"), []byte("build:\n\tgo build -tags=widgets ./cmd\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	if code, out, err := call(t, "init", dir, "--", "--provider=fake", "--fast"); code != exitOK || !strings.Contains(out, "vmreplay run --report github") {
-		t.Fatalf("want exit code 0 and a workflow, got %d\n%s%s", code, out, err)
-	}
-	text, err := os.ReadFile(filepath.Join(dir, "vmreplay.yaml"))
-	for _, want := range []string{`hooks.widgets.svc:443: "9443"`, "buildFlags: [-tags=widgets]", "- --provider=fake\n        - --fast\n"} { // a Service, how it is built, and what was added
-		if err != nil || !strings.Contains(string(text), want) {
-			t.Errorf("want %s, got %v\n%s", want, err, text)
+	r := newRepository(t, "")
+	r.write("Makefile", "build:\n\tgo build -tags=widgets ./cmd\n")
+	r.replace("go.mod", "go 1.25", "go 1.24.0")
+	expect(t, []string{"init", r.dir, "--", "-hooks=false"}, exitOK, "vmreplay try --baseline vmreplay/baseline.yaml", `go-version: "1.26"`)
+	for file, texts := range map[string][]string{
+		"vmreplay.yaml":                          {`hooks.widgets.svc:443: "9443"`, "buildFlags: [-tags=widgets]", "- -hooks=false\n", "crds: [config/crd]"},
+		"vmreplay/scenarios/widget-created.yaml": {"name: no-more-than-needed", "name: same-end", "../../config/crd"},
+	} {
+		for _, text := range texts {
+			if !strings.Contains(r.read(file), text) {
+				t.Errorf("want %q in %s:\n%s", text, file, r.read(file))
+			}
 		}
 	}
-	t.Chdir(filepath.Join(dir, "cmd"))
-	if code, out, err := call(t, "list"); code != exitOK || !strings.Contains(out, "widget-created") {
-		t.Errorf("list: want the scenarios that were written, got %d\n%s%s", code, out, err)
-	}
-	if code, _, err := call(t, "init", ".."); code != exitBadInput || !strings.Contains(err, "is there already") {
-		t.Errorf("want exit code 2 for a second file, got %d\n%s", code, err)
+	first := r.files()
+	t.Chdir(r.path("cmd"))
+	expect(t, []string{"list"}, exitOK, "widget-created")
+	expect(t, []string{"run"}, exitOK)
+	expect(t, []string{"init"}, exitOK)
+	expect(t, []string{"init", "..", "--", "-hooks=false"}, exitOK)
+	expect(t, []string{"try", "--budget", "1", "--keep", "../vmreplay"}, exitOK)
+	if diff := cmp.Diff(first, r.files()); diff != "" {
+		t.Errorf("repeating init and try changed files:\n%s", diff)
 	}
 }
 
-// Kinds that are in no file, as only a chart makes them, are written down.
+// In either order, try --keep and init leave a repository in which run replays the finding.
+func TestInitAndKeepInAnyOrder(t *testing.T) {
+	keep, setup := []string{"try", "--budget", "10", "--keep", "vmreplay"}, []string{"init"}
+	for name, steps := range map[string][][]string{"keep first": {keep, setup}, "init first": {setup, keep}} {
+		t.Run(name, func(t *testing.T) {
+			r := newRepository(t, "stale")
+			t.Chdir(r.dir)
+			for _, step := range steps {
+				expect(t, step, map[string]int{"try": exitFailed, "init": exitOK}[step[0]])
+			}
+			shell(t, "go vet ./... && go test ./... && GOFLAGS=-mod=mod GOPROXY=off go mod tidy -diff", exitOK)
+			expect(t, []string{"run"}, exitFailed, "no-more-than-needed")
+			expect(t, []string{"explore", "vmreplay/scenarios/widget-created.yaml", "--budget", "10"}, exitFailed, "no-more-than-needed")
+			// A budget of 1 searches nothing, so only the saved finding can fail this.
+			expect(t, []string{"try", "--budget", "1"}, exitFailed, "this is a saved finding")
+			r.replace("cmd/widgets.go", `o.mistake == "stale" || `, "")
+			expect(t, []string{"run"}, exitOK)
+		})
+	}
+}
+
+// The user's edits survive init and try --keep, and try uses them together with later changes of
+// the installation.
+func TestInitKeepsEdits(t *testing.T) {
+	r := newRepository(t, "")
+	t.Chdir(r.dir)
+	r.write("vmreplay.yml", "# Ours.\napiVersion: vmreplay/v1alpha1\nkind: Project\nsystems: [{host: shop.example, routes: [{get: /parts}]}] # the shop\n")
+	expect(t, []string{"init"}, exitOK)
+	r.replace("vmreplay.yml", "      env:\n", "      env:\n        REGION: north # for the shop\n")
+	const scenario = "vmreplay/scenarios/widget-deleted.yaml"
+	r.replace(scenario, "expect:\n", "expect:\n  - {name: no-widget, never: 'widget(\"default/example\") != null'}\n")
+	edited := r.read(scenario)
+	r.replace(managerFile, "args: [", "args: [-hooks=false, ")
+	expect(t, []string{"try", "--budget", "1", "--keep", "vmreplay"}, exitFailed,
+		"FOUND      widget-deleted: no-widget", "kept       "+scenario, "the installation has changed since init")
+	expect(t, []string{"init"}, exitOK, "kept       "+scenario)
+	if got := r.read(scenario); got != edited {
+		t.Errorf("the edited scenario was replaced:\n%s", got)
+	}
+	for _, text := range []string{"# Ours.", "# the shop", "REGION: north # for the shop", "-hooks=false", "findings: vmreplay/found"} {
+		if !strings.Contains(r.read("vmreplay.yml"), text) {
+			t.Errorf("want %q in\n%s", text, r.read("vmreplay.yml"))
+		}
+	}
+	r.write("vmreplay.yaml", r.read("vmreplay.yml"))
+	before := r.files()
+	for _, command := range []string{"init", "try", "run"} {
+		expect(t, []string{command}, exitBadInput, "vmreplay.yml", "vmreplay.yaml")
+	}
+	if diff := cmp.Diff(before, r.files()); diff != "" {
+		t.Errorf("bad input changed files:\n%s", diff)
+	}
+}
+
+// An operator that does not build costs no learned check.
+func TestInitKeepsLearnedChecksIfTheBuildFails(t *testing.T) {
+	r := newRepository(t, "")
+	expect(t, []string{"init", r.dir}, exitOK)
+	r.write("cmd/broken.go", "package main\n\nvar _ = missing\n")
+	before := r.files()
+	expect(t, []string{"init", r.dir}, exitOK, "the operator did not run", "undefined: missing")
+	if diff := cmp.Diff(before, r.files()); diff != "" {
+		t.Errorf("files changed:\n%s", diff)
+	}
+}
+
+// CRDs that only a chart renders are saved beside the scenarios.
 func TestInitOfChart(t *testing.T) {
+	shareBuildCache(t)
 	dir := filepath.Join(t.TempDir(), "gears")
-	if err := os.CopyFS(dir, os.DirFS("../../tree/operator/testdata/charted")); err != nil {
+	if err := os.CopyFS(dir, os.DirFS("../../internal/discover/testdata/charted")); err != nil {
 		t.Fatal(err)
 	}
-	if code, out, err := call(t, "init", dir); code != exitOK || !strings.Contains(out, "Spring (made up)") {
-		t.Fatalf("want exit code 0 and a Spring that is made up, got %d\n%s%s", code, out, err)
-	}
+	expect(t, []string{"init", dir}, exitOK, "Spring (synthesized)")
 	t.Chdir(dir)
-	if code, out, err := call(t, "validate", "vmreplay/stories"); code != exitOK {
-		t.Errorf("validate: want scenarios that know their kinds, got %d\n%s%s", code, out, err)
-	}
+	expect(t, []string{"validate", "vmreplay/stories"}, exitOK)
 }

@@ -54,7 +54,7 @@ func TestKindsOfTheChosenTree(t *testing.T) {
 	both := func(size string) string { return definitionOf("Gear", size) + "---\n" + definitionOf("Axle", size) }
 	inTrees(t, map[string]string{"own.yaml": ofOwnKinds, "maker/crds/all.yaml": both("2"), "copier/crds/all.yaml": both("1")})
 	answers(t, "run own.yaml --trees trees.yaml --tree copier", exitOK, "1 as expected")
-	answers(t, "run own.yaml --trees trees.yaml --tree maker", exitUnexpected, "red by as-defined")
+	answers(t, "run own.yaml --trees trees.yaml --tree maker", exitFailed, "red by as-defined")
 }
 
 // So it has where the project names the tree, for commands that run nothing too.

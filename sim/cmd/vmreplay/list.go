@@ -7,70 +7,63 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/plan"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
 func (a *app) listCommand() *cobra.Command {
-	s := selection{variant: all}
+	s := plan.Selection{Variant: plan.All}
 	var variants bool
 	c := &cobra.Command{
 		Use:   "list [PATH...]",
-		Short: "list scenarios with what they are about, or the variants of the controllers",
-		Long: `list prints a line for each scenario: its name, its labels and what it is about.
-run, matrix and list take --label to choose scenarios. With --variants it prints
-the variants of each controller, and what each is.`,
+		Short: "list the scenarios, or the variants of the controllers",
+		Long: `list prints the name, labels and description of each scenario. run, matrix and list take
+--label to select scenarios. With --variants it describes the variants of each controller.`,
 		Example: `  vmreplay list
   vmreplay list --label control --controller kube-ovn
   vmreplay list --variants`,
 		RunE: func(_ *cobra.Command, paths []string) error {
-			if err := s.check(); err != nil {
+			if err := s.Validate(); err != nil {
 				return err
 			}
 			rows := variantList(&s)
 			if !variants {
-				stories, err := s.load(paths)
+				scenarios, err := s.Load(paths)
+				if err == nil {
+					scenarios, err = s.Filter(scenarios)
+				}
 				if err != nil {
 					return err
 				}
-				if rows, err = s.list(stories); err != nil {
-					return err
-				}
+				rows = scenarioList(scenarios)
 			}
 			return report.List(a.out, rows, a.tableOptions(false))
 		},
 	}
-	s.storyFlags(c.Flags())
+	filterFlags(c.Flags(), &s)
 	c.Flags().BoolVar(&variants, "variants", false, "list the variants of the controllers instead")
-	s.complete(c)
+	completeSelection(c)
+	takesScenarios(c, true)
 	return c
 }
 
-// list has a row for each story that the selection takes, also for those of
-// controllers that are not built in.
-func (s *selection) list(stories []*sim.Story) ([][]string, error) {
-	rows := [][]string{{"SCENARIO", "CONTROLLER", "LABELS", "WHAT IT IS ABOUT"}}
-	for _, story := range stories {
-		if s.takes(story) {
-			rows = append(rows, []string{
-				story.Metadata.Name, cmp.Or(story.Type(), "-"), cmp.Or(strings.Join(story.Metadata.Labels, ","), "-"), report.Title(story.Description),
-			})
-		}
-	}
-	if len(rows) == 1 {
-		return nil, s.none(stories)
-	}
-	return rows, nil
-}
-
-func variantList(s *selection) [][]string {
-	rows := [][]string{{"CONTROLLER", "VARIANT", "WHAT IT IS"}}
+func variantList(s *plan.Selection) [][]string {
+	rows := [][]string{{"CONTROLLER", "VARIANT", "DESCRIPTION"}}
 	for _, subject := range packs.Simulator().Subjects() {
 		for _, v := range subject.Variants {
-			if s.controller == "" || s.controller == subject.Type {
+			if s.Controller == "" || s.Controller == subject.Type {
 				rows = append(rows, []string{subject.Type, v, subject.About[v]})
 			}
 		}
+	}
+	return rows
+}
+
+func scenarioList(scenarios []*sim.Story) [][]string {
+	rows := [][]string{{"SCENARIO", "CONTROLLER", "LABELS", "DESCRIPTION"}}
+	for _, s := range scenarios {
+		rows = append(rows, []string{s.Metadata.Name, cmp.Or(s.Type(), "-"), cmp.Or(strings.Join(s.Metadata.Labels, ","), "-"), report.Title(s.Description)})
 	}
 	return rows
 }

@@ -22,20 +22,20 @@ import (
 // 800 another 5%. A search runs for hours in several processes and uses the lower value.
 // Running a set of scenarios once is short and uses the higher one.
 const (
-	heapGrowth     = 400
-	packHeapGrowth = 800
+	searchGCPercent = 400
+	runGCPercent    = 800
 )
 
-// growHeap sets the garbage collection target, unless the user set GOGC.
-func growHeap(percent int) {
+// setGCPercent sets the garbage collection target, unless the user set GOGC.
+func setGCPercent(percent int) {
 	if os.Getenv("GOGC") == "" {
 		debug.SetGCPercent(percent)
 	}
 }
 
 func main() {
-	growHeap(heapGrowth)
-	sideBySide(1)
+	setGCPercent(searchGCPercent)
+	setMaxProcs(1)
 	args := os.Args[1:]
 	os.Args = os.Args[:1] // testing.Main would try to parse the arguments as test flags
 	program := func(t *testing.T) {
@@ -48,10 +48,10 @@ func main() {
 	)
 }
 
-// sideBySide sets GOMAXPROCS to the number of concurrent runs, unless the user set it. Only one
+// setMaxProcs sets GOMAXPROCS to the number of concurrent runs, unless the user set it. Only one
 // goroutine of a run is active at a time; extra threads move it between cores, which makes
 // runs about 20% slower.
-func sideBySide(runs int) {
+func setMaxProcs(runs int) {
 	if os.Getenv("GOMAXPROCS") == "" {
 		runtime.GOMAXPROCS(min(runs, runtime.NumCPU()))
 	}

@@ -3,25 +3,24 @@ package main
 import (
 	"fmt"
 	"io"
-	"runtime"
 
 	"github.com/spf13/cobra"
 
+	"github.com/vmreplay/vmreplay/sim/internal/plan"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
 func (a *app) matrixCommand() *cobra.Command {
-	s := selection{variant: all, everySet: true}
+	s := plan.Selection{Variant: plan.All, EverySet: true}
 	var format, value string
-	var tree treeFlags
-	var o outputs
+	r := a.runner()
 	c := &cobra.Command{
 		Use:   "matrix [PATH...]",
-		Short: "print which variant is green on which scenario: what each patch owns",
-		Long: `matrix replays each scenario under every variant of its controller and prints a
-row a scenario and a column a variant. A variant is a set of patches; a case that
-turns green with a patch, and red without it, is owned by that patch. Of a controller
-in a source tree, the variants are the sets of its patches.`,
+		Short: "print which variant passes which scenario",
+		Long: `matrix replays each scenario under every variant of its controller, and prints one row
+per scenario and one column per variant: green passes, red fails. The variants of a
+source tree are its patch sets. A patch owns a scenario that passes with the patch and
+fails without it.`,
 		Example: `  vmreplay matrix scenarios/ovn
   vmreplay matrix scenarios/deckhouse --value 'dvm("default/vm").status.phase'
   vmreplay matrix --format json`,
@@ -31,32 +30,31 @@ in a source tree, the variants are the sets of its patches.`,
 				return err
 			}
 			if value != "" {
-				s.source = tree
-				m, err := s.simulator()
+				m, err := s.Simulator()
 				if err != nil {
 					return err
 				}
-				if o.value, err = m.Catalog().Env.CompileValue(value); err != nil {
+				if r.Reports.Value, err = m.Catalog().Env.CompileValue(value); err != nil {
 					return fmt.Errorf("--value: %w", err)
 				}
 			}
-			return a.replay(&s, &tree, paths, 1, runtime.NumCPU(), write, &o)
+			return a.replay(r, &s, paths, write)
 		},
 	}
-	s.storyFlags(c.Flags())
-	tree.flags(c.Flags())
-	c.Flags().Uint64Var(&s.seed, "seed", 1, "decides all that is random in a run")
+	filterFlags(c.Flags(), &s)
+	a.treeFlags(c, &s)
+	c.Flags().Uint64Var(&r.Seed, "seed", 1, seedUsage)
 	c.Flags().StringVar(&format, "format", "table", "table or json")
-	c.Flags().StringVar(&value, "value", "", "print a field at the end of the run instead of the colour")
-	o.flags(c)
-	a.volume(c.Flags(), quietRuns, verboseRuns)
-	s.complete(c)
+	c.Flags().StringVar(&value, "value", "", "print this field of an object at the end of each run, instead of green or red")
+	a.reportFlag(c)
+	a.verbosityFlags(c.Flags(), quietRuns, verboseRuns)
+	completeSelection(c)
 	completeWords(c, "format", "table", "json")
+	takesScenarios(c, true)
 	return c
 }
 
-// matrix writes the matrix for a person, and then what is not as expected, with
-// the command that repeats it.
+// matrix writes the matrix, followed by the unexpected runs and the commands that replay them.
 func (a *app) matrix(w io.Writer, rs []report.Result) error {
 	o := a.tableOptions(a.verbose)
 	if err := report.Matrix(w, rs, o); err != nil {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/vmreplay/vmreplay/sim/internal/explore"
 	"github.com/vmreplay/vmreplay/sim/search"
 )
 
@@ -13,16 +14,16 @@ func (a *app) mergeCommand() *cobra.Command {
 	var format string
 	c := &cobra.Command{
 		Use:   "merge REPORT...",
-		Short: "join the reports of the shards of a search",
-		Long: `merge reads reports of "vmreplay explore --shard i/n --format json" and prints the
-report of the whole. All shards must be of the same search.
+		Short: "merge the reports of a sharded search",
+		Long: `merge reads reports of "vmreplay explore --shard i/n --format json" and prints one
+report. It needs every shard of the same search.
 
-Exit codes are those of explore: 0 nothing was found, 1 something was, 2 bad input,
-3 a run is nondeterministic or hung.`,
+Exit codes: 0 no new finding, 1 a new finding, 2 bad input, 3 a run hung or was
+nondeterministic.`,
 		Example: `  vmreplay merge shard-*.json`,
 		Args:    cobra.MinimumNArgs(1),
 		RunE: func(_ *cobra.Command, files []string) error {
-			write, err := a.reportFormat(format)
+			write, err := a.searchWriter(format)
 			if err != nil {
 				return err
 			}
@@ -38,11 +39,14 @@ Exit codes are those of explore: 0 nothing was found, 1 something was, 2 bad inp
 			if err != nil {
 				return err
 			}
-			return conclude(a.out, merged, write)
+			if err := write(a.out, merged); err != nil {
+				return err
+			}
+			return exitFor(explore.VerdictOf(merged))
 		},
 	}
-	c.Flags().StringVar(&format, "format", "table", "table, json, summary or sarif")
-	completeWords(c, "format", "table", "json", "summary", "sarif")
+	searchFormatFlag(c, &format)
+	c.Flags().BoolVarP(&a.verbose, "verbose", "v", false, "also print the statistics of each search")
 	return c
 }
 

@@ -9,12 +9,12 @@ import (
 	"github.com/vmreplay/vmreplay/sim/search"
 )
 
-// A meter shows how far a search is: a line that is written over on a terminal,
-// a line every few seconds elsewhere. It writes to standard error.
+// A meter shows the progress of a search on standard error: one line that is redrawn on a terminal,
+// or a new line every few seconds otherwise.
 type meter struct {
 	w        io.Writer
 	name     string
-	limit    time.Duration // of --for; 0 means none
+	limit    time.Duration // the value of --for; 0 means no limit
 	terminal bool
 	width    int
 	began    time.Time
@@ -22,21 +22,24 @@ type meter struct {
 	last     search.Progress
 }
 
-// How often the meter is shown.
+// Intervals between two updates of the meter.
 const (
 	onTerminal = 100 * time.Millisecond
 	onLines    = 10 * time.Second
 )
 
-func (a *app) meter(name string, limit time.Duration) *meter {
-	if a.quiet {
-		return &meter{w: io.Discard, name: name, began: time.Now(), shown: time.Now()}
+// meter returns the progress display for a session's searches. With total, each search ends with
+// a line that gives its duration and rate.
+func (a *app) meter(total bool) func(string, time.Duration) (func(search.Progress), func()) {
+	return func(name string, limit time.Duration) (func(search.Progress), func()) {
+		m := &meter{w: a.err, name: name, limit: limit, began: time.Now(), shown: time.Now()}
+		if a.quiet {
+			m.w = io.Discard
+		} else if f := terminal(a.err); f != nil {
+			m.terminal, m.width = true, width(f)
+		}
+		return m.show, func() { m.end(total) }
 	}
-	m := &meter{w: a.err, name: name, limit: limit, began: time.Now(), shown: time.Now()}
-	if f := terminal(a.err); f != nil {
-		m.terminal, m.width = true, width(f)
-	}
-	return m
 }
 
 func (m *meter) show(p search.Progress) {
@@ -63,22 +66,19 @@ func (m *meter) write(now time.Time) {
 	fmt.Fprintf(m.w, "\r%s\x1b[K", line)
 }
 
-// end leaves a line with what it took, unless others tell that.
-func (m *meter) end(told bool) {
+func (m *meter) end(total bool) {
 	if m.terminal {
 		fmt.Fprint(m.w, "\r\x1b[K")
 	}
-	if told {
-		return
+	if took := time.Since(m.began); total {
+		fmt.Fprintf(m.w, "%s: %d schedules in %s, %.0f/s\n", m.name, m.last.Done, took.Round(100*time.Millisecond), rate(m.last.Done, took))
 	}
-	took := time.Since(m.began)
-	fmt.Fprintf(m.w, "%s: %d schedules in %s, %.0f/s\n", m.name, m.last.Done, took.Round(100*time.Millisecond), rate(m.last.Done, took))
 }
 
 func rate(n int, took time.Duration) float64 { return float64(n) / max(took.Seconds(), 0.001) }
 
-// meterLine is a bar with the schedules, their rate, the decisions with faults,
-// what failed and the time that is left.
+// meterLine renders a bar with the number and rate of schedules, the decision points covered, the
+// failures and the remaining time.
 func meterLine(name string, p search.Progress, took, limit time.Duration) string {
 	const cells = 20
 	share := float64(p.Done) / float64(max(p.Total, 1))
@@ -87,7 +87,7 @@ func meterLine(name string, p search.Progress, took, limit time.Duration) string
 		share, left = float64(took)/float64(limit), limit-took
 	}
 	full := min(cells, int(share*cells))
-	return fmt.Sprintf("%s [%s%s] %s: %d schedules, %.0f/s, %d of %d points, %d failed, %d causes, %s left",
+	return fmt.Sprintf("%s [%s%s] %s: %d schedules, %.0f/s, %d of %d points, %d failed, %d findings, %s left",
 		name, strings.Repeat("#", full), strings.Repeat(".", cells-full), p.Phase, p.Done, rate(p.Done, took),
 		p.Points, p.Of, p.Red, p.Causes, max(left, 0).Round(time.Second))
 }

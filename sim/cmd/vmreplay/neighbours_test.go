@@ -2,7 +2,6 @@ package main
 
 import (
 	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
@@ -12,7 +11,7 @@ import (
 // A program asks another one of the run, which needs the API server for its answer: the same in
 // each of many runs.
 func TestNeighbours(t *testing.T) {
-	t.Setenv("XDG_CACHE_HOME", filepath.Join(os.TempDir(), "vmreplay-test-cache")) // the changed Go is compiled once
+	shareBuildCache(t)
 	t.Chdir("testdata/neighbours")
 	code, out, err := call(t, "show", "bought.yaml")
 	if code != exitOK || !strings.Contains(out, "buyer  call GET  shop /color                  404\n") ||
@@ -78,7 +77,7 @@ func main() {
 
 // So it is by gRPC, with the types that both programs have.
 func TestNeighboursByRPC(t *testing.T) {
-	t.Setenv("XDG_CACHE_HOME", filepath.Join(os.TempDir(), "vmreplay-test-cache"))
+	shareBuildCache(t)
 	own, err := os.ReadFile("../../../go.mod")
 	if err != nil {
 		t.Fatal(err)

@@ -83,7 +83,7 @@ func write(t *testing.T, dir string, files map[string]string) {
 // With a vmreplay.yaml no command needs a flag, wherever in the project it is typed.
 func TestProject(t *testing.T) {
 	t.Setenv("LANG", "C")
-	t.Setenv("XDG_CACHE_HOME", filepath.Join(os.TempDir(), "vmreplay-test-cache")) // the changed Go is compiled once
+	shareBuildCache(t)
 	dir := t.TempDir()
 	write(t, dir, noted)
 	t.Chdir(filepath.Join(dir, "cmd"))
@@ -97,7 +97,7 @@ func TestProject(t *testing.T) {
 		{"matrix", "written  green", exitOK},
 		{"show", "ConfigMap default/note", exitOK},
 		{"gate", "1 run: 1 as expected", exitOK},
-		{"explore --budget 60", "is refused", exitFound},
+		{"explore --budget 60", "is refused", exitFailed},
 	} {
 		code, out, err := call(t, strings.Fields(test.args)...)
 		if code != test.code || !strings.Contains(out, test.out) {

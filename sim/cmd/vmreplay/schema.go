@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/vmreplay/vmreplay/sim/internal/plan"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/project"
 	"github.com/vmreplay/vmreplay/sim/report"
@@ -15,7 +16,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
-// schemas are what vmreplay schema can print.
+// schemas maps the arguments of vmreplay schema to their JSON schemas.
 var schemas = map[string]func() []byte{
 	"scenario": func() []byte { return story.JSONSchema(packs.Simulator().Catalog()) },
 	"project":  func() []byte { return project.JSONSchema(packs.Simulator().Catalog()) },
@@ -29,10 +30,10 @@ func (a *app) schemaCommand() *cobra.Command {
 	names := slices.Sorted(maps.Keys(schemas))
 	return &cobra.Command{
 		Use:   "schema [" + strings.Join(names, "|") + "]",
-		Short: "print the JSON schema of scenarios, for editors, or of what a command writes as JSON",
-		Long: `schema prints a JSON schema. An editor that speaks YAML completes fields and names
-with that of scenarios; that of a project is for vmreplay.yaml. The others are of what --format json writes: results by run
-(and by --report json=FILE everywhere), the rest by the command of that name.`,
+		Short: "print the JSON schema of scenarios, of vmreplay.yaml or of a command's JSON output",
+		Long: `schema prints a JSON schema. Editors use "scenario" to complete scenario files, and
+"project" for vmreplay.yaml. "results" describes run --format json and --report json=FILE.
+The others describe --format json of the command with that name; "explore" also covers try.`,
 		Example: `  vmreplay schema > scenario.schema.json
   vmreplay schema results`,
 		Args:      cobra.MaximumNArgs(1),
@@ -44,7 +45,7 @@ with that of scenarios; that of a project is for vmreplay.yaml. The others are o
 			}
 			schema, known := schemas[name]
 			if !known {
-				return unknown("schema", "schema", name, names)
+				return plan.Unknown("schema", "schema", name, names)
 			}
 			_, err := a.out.Write(schema())
 			return err

@@ -25,8 +25,8 @@ func TestJSONIsAsItsSchemaSays(t *testing.T) {
 		{"run", "results", exitOK, "run scenarios/ovn/stolen-lease.yaml scenarios/ovn/two-migrations.yaml " + story + " --format json"},
 		{"matrix", "matrix", exitOK, "matrix --label tour --format json"},
 		{"matrix of a value", "matrix", exitOK, "matrix " + story + ` --format json --value vmim("default/migration").status.phase`},
-		{"explore that finds something", "explore", exitFound, "explore scenarios/ovn/live-migration.yaml --variant scheduling-retry --budget 30 --jobs 1 --format json"},
-		{"explore that finds nothing", "explore", exitNothing, "explore scenarios/ovn/same-node.yaml --variant wake --budget 10 --jobs 1 --format json"},
+		{"explore that finds something", "explore", exitFailed, "explore scenarios/ovn/live-migration.yaml --variant scheduling-retry --budget 30 --jobs 1 --format json"},
+		{"explore that finds nothing", "explore", exitOK, "explore scenarios/ovn/same-node.yaml --variant wake --budget 10 --jobs 1 --format json"},
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {

@@ -17,6 +17,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/apiserver/loopback"
 	"github.com/vmreplay/vmreplay/sim/cluster"
+	"github.com/vmreplay/vmreplay/sim/internal/plan"
 	"github.com/vmreplay/vmreplay/sim/report/wholefile"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
@@ -29,7 +30,7 @@ const (
 
 // serveFlags select the cluster to serve, and how to serve it.
 type serveFlags struct {
-	customKinds
+	source                     plan.Source
 	scenario, time, kubeconfig string
 	at, length                 time.Duration
 	port                       int
@@ -84,7 +85,7 @@ func (a *app) serveCommand() *cobra.Command {
 
 // clusterFlags registers the flags that determine the contents of the cluster.
 func (f *serveFlags) clusterFlags(flags *pflag.FlagSet) {
-	f.kindFlags(flags)
+	crdFlag(flags, &f.source)
 	flags.BoolVar(&f.bare, "bare", false, "serve only an API server, as envtest does: no nodes and no controllers")
 	flags.StringVar(&f.scenario, "scenario", "", "serve the cluster of this scenario file")
 	flags.StringVar(&f.scenario, "story", "", "the former name of --scenario")
@@ -96,7 +97,7 @@ func (f *serveFlags) clusterFlags(flags *pflag.FlagSet) {
 func (a *app) serve(ctx context.Context, f *serveFlags) error {
 	switch {
 	case f.time != timeRunning && f.time != timeStill:
-		return unknown("--time", "mode", f.time, []string{timeRunning, timeStill})
+		return plan.Unknown("--time", "mode", f.time, []string{timeRunning, timeStill})
 	case f.length < 0:
 		return fmt.Errorf("--for: expected a duration such as 30s, found %s", f.length)
 	case len(f.command) > 0 && f.kubeconfig == "-":
@@ -111,7 +112,7 @@ func (a *app) serve(ctx context.Context, f *serveFlags) error {
 		ctx, cancel = context.WithTimeout(ctx, f.length)
 		defer cancel()
 	}
-	sideBySide(2)
+	setMaxProcs(2)
 	live, err := f.cluster()
 	if err != nil {
 		return err
@@ -154,7 +155,7 @@ func (f *serveFlags) cluster() (*sim.Live, error) {
 
 // loadScenario returns the scenario whose cluster is served.
 func (f *serveFlags) loadScenario() (*sim.Story, error) {
-	m, err := f.simulator()
+	m, err := f.source.Simulator()
 	if err != nil {
 		return nil, err
 	}

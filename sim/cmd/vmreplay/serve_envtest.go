@@ -117,7 +117,7 @@ func (f *serveFlags) runFakeBinary(ctx context.Context, assets envtest.Assets, w
 	if name == envtest.Etcd {
 		return assets.RunEtcd(ctx, args)
 	}
-	sideBySide(2)
+	setMaxProcs(2)
 	return assets.RunAPIServer(ctx, args, func() (http.Handler, error) {
 		// go test runs in the package's directory, but paths in flags and the search for
 		// vmreplay.yaml are relative to where serve was started.

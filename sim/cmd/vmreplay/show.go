@@ -2,74 +2,58 @@ package main
 
 import (
 	"fmt"
-	"io"
 
 	"github.com/spf13/cobra"
 
-	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/replay"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/timeline"
 )
 
 func (a *app) showCommand() *cobra.Command {
-	var s selection
+	var s plan.Selection
 	var brief, points, code bool
-	var tree treeFlags
+	r := a.runner()
 	c := &cobra.Command{
 		Use:   "show PATH",
 		Short: "print the timeline of one run",
-		Long: `show replays one scenario under one variant and prints what happened: virtual
-time, who, what, which object, what each cache saw and how long after the server
-had it, what each write changed, what went through the queues, what was logged;
-and below it the verdict.`,
+		Long: `show replays one scenario under one variant and prints every step in virtual time:
+requests and the fields that they changed, watch events and their delay, work queue
+operations and log lines. The verdict follows.`,
 		Example: `  vmreplay show scenarios/ovn/target-pod-not-created.yaml --variant none`,
 		Args:    cobra.ExactArgs(1),
 		RunE: func(_ *cobra.Command, paths []string) error {
-			o := timeline.Options{Notes: !brief && !points, Fields: !brief, Points: points, Code: code}
-			chosen, err := s.choose(&tree, paths)
+			p, err := s.Plan(paths)
 			if err != nil {
 				return err
 			}
-			defer chosen.close()
-			if len(chosen.cells) != 1 {
-				return fmt.Errorf("%s: show takes one scenario and one variant, found %d runs: name a file", paths[0], len(chosen.cells))
+			defer p.Close()
+			if len(p.Cases) != 1 {
+				return fmt.Errorf("%s: show takes one scenario and one variant, found %d runs: name a file", paths[0], len(p.Cases))
 			}
-			return a.show(chosen.cells[0], &s, o)
+			o := timeline.Options{Notes: !brief && !points, Fields: !brief, Points: points, Code: code, Width: a.tableOptions(false).Width}
+			result, err := r.Show(a.out, &p.Cases[0], o)
+			results := []report.Result{result}
+			if err == nil && !a.quiet {
+				fmt.Fprintln(a.out)
+				err = report.Table(a.out, results, a.tableOptions(true))
+			}
+			if err != nil {
+				return err
+			}
+			return exitFor(replay.VerdictOf(results))
 		},
 	}
-	c.Flags().StringVar(&s.variant, "variant", "", "the variant of the controller, if it has several, or the set of patches of a tree (default: all patches)")
-	tree.flags(c.Flags())
-	s.kindFlags(c.Flags())
-	c.Flags().Uint64Var(&s.seed, "seed", 1, "decides all that is random in a run")
-	c.Flags().BoolVar(&brief, "brief", false, "one line a step: no queues, logs and fields")
-	c.Flags().BoolVar(&code, "code", false, "say where in the controller's code each request comes from")
-	c.Flags().BoolVar(&points, "points", false, "print the names of the decisions, for a scenario's schedule")
-	a.volume(c.Flags(), "print the timeline and not the verdict below it", "")
-	s.complete(c)
+	c.Flags().StringVar(&s.Variant, "variant", "", oneVariantUsage)
+	a.treeFlags(c, &s)
+	crdFlag(c.Flags(), &s.Source)
+	c.Flags().Uint64Var(&r.Seed, "seed", 1, seedUsage)
+	c.Flags().BoolVar(&brief, "brief", false, "one line per step, without queue operations, logs and fields")
+	c.Flags().BoolVar(&code, "code", false, "print the source line of each request")
+	c.Flags().BoolVar(&points, "points", false, "print the names of the decision points, for use in a scenario's schedule")
+	a.verbosityFlags(c.Flags(), "print the timeline without the verdict", "")
+	completeSelection(c)
+	takesScenarios(c, false)
 	return c
-}
-
-func (a *app) show(c cell, s *selection, o timeline.Options) error {
-	o.Width = a.tableOptions(false).Width
-	run := c.options(s.seed)
-	run.Exchanges = o.Code
-	r := sim.Judge(a.t, c.story, c.variant, run)
-	if err := timeline.Print(a.out, r.Trace, o); err != nil {
-		return err
-	}
-	result := toReport(r)
-	result.Replay += c.flags
-	result.Cast = c.cast
-	return a.finish([]report.Result{result}, a.verdictBelow)
-}
-
-// verdictBelow writes what stands below a timeline.
-func (a *app) verdictBelow(w io.Writer, rs []report.Result) error {
-	if a.quiet {
-		return nil
-	}
-	if _, err := fmt.Fprintln(w); err != nil {
-		return err
-	}
-	return report.Table(w, rs, a.tableOptions(true))
 }

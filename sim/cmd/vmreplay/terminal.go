@@ -15,22 +15,21 @@ import (
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
-// What the flags of the volume do where runs are judged.
+// Usage texts of --quiet and --verbose for the commands that replay scenarios.
 const (
-	quietRuns   = "print only what is not as expected, and the sum"
-	verboseRuns = "print every run, and explain the failures that were expected too"
+	quietRuns   = "print only the unexpected runs and the total"
+	verboseRuns = "print every run, and also explain the expected failures"
 )
 
-// volume are the flags that say how much is told: every command that runs or
-// checks something has --quiet, and those that have more to say have --verbose.
-func (a *app) volume(f *pflag.FlagSet, quiet, verbose string) {
+// verbosityFlags adds --quiet, and --verbose if it has a usage text.
+func (a *app) verbosityFlags(f *pflag.FlagSet, quiet, verbose string) {
 	f.BoolVarP(&a.quiet, "quiet", "q", false, quiet)
 	if verbose != "" {
 		f.BoolVarP(&a.verbose, "verbose", "v", false, verbose)
 	}
 }
 
-// table writes results for a person.
+// table writes results for a terminal.
 func (a *app) table(w io.Writer, rs []report.Result) error {
 	if a.verbose || a.quiet {
 		return report.Table(w, rs, a.tableOptions(a.verbose))
@@ -38,8 +37,8 @@ func (a *app) table(w io.Writer, rs []report.Result) error {
 	return report.Summary(w, rs, a.tableOptions(false))
 }
 
-// tableOptions fits tables to the terminal; elsewhere they are as wide as they
-// are, and never coloured.
+// tableOptions fits tables to the terminal. If output is redirected, they are neither wrapped nor
+// colored.
 func (a *app) tableOptions(verbose bool) report.TableOptions {
 	o := report.TableOptions{Verbose: verbose, Quiet: a.quiet}
 	f, ok := a.out.(*output).Writer.(*os.File)
@@ -54,8 +53,8 @@ func (a *app) tableOptions(verbose bool) report.TableOptions {
 	return o
 }
 
-// An output is standard output. It remembers that something could not be written:
-// not everybody who prints can say so, and help that is cut off is no success.
+// An output wraps standard output and remembers the first write error. Some writers, such as
+// cobra's help, drop errors, and truncated output must not exit with 0.
 type output struct {
 	io.Writer
 	failed error
@@ -67,7 +66,7 @@ func (o *output) Write(text []byte) (int, error) {
 		return n, nil
 	}
 	if path, ok := errors.AsType[*fs.PathError](err); ok {
-		err = path.Err // the path is one of the system's names for it
+		err = path.Err // the path is only /dev/stdout
 	}
 	if o.failed == nil {
 		o.failed = fmt.Errorf("standard output was not written: %w", err)
@@ -75,16 +74,15 @@ func (o *output) Write(text []byte) (int, error) {
 	return n, o.failed
 }
 
-// A progress bar tells on a terminal how far long work is. Elsewhere it is not
-// there: nothing of it reaches a log.
+// A progress is a progress bar. It is shown only on a terminal, so that it never reaches a log.
 type progress struct {
 	mu    sync.Mutex
-	out   *os.File // nil for no bar
+	out   *os.File // nil hides the bar
 	done  int
 	total int
 }
 
-// progress begins a bar for so many pieces of work.
+// progress starts a bar for total steps.
 func (a *app) progress(total int) *progress {
 	p := &progress{total: total}
 	if f := terminal(a.err); f != nil && !a.quiet && total > 1 {
@@ -93,7 +91,7 @@ func (a *app) progress(total int) *progress {
 	return p
 }
 
-// terminal is the terminal that a writer is, or nil.
+// terminal returns w as a file if it is a terminal, or else nil.
 func terminal(w io.Writer) *os.File {
 	f, ok := w.(*os.File)
 	if !ok || !term.IsTerminal(int(f.Fd())) || os.Getenv("TERM") == "dumb" {
@@ -102,7 +100,7 @@ func terminal(w io.Writer) *os.File {
 	return f
 }
 
-// add counts one piece that is done.
+// add counts one finished step.
 func (p *progress) add() {
 	if p.out == nil {
 		return
@@ -113,8 +111,8 @@ func (p *progress) add() {
 	fmt.Fprintf(p.out, "\r%s", p.line(width(p.out)))
 }
 
-// line is as wide as fits, and never as wide as the terminal: some begin a new
-// line then.
+// line renders the bar. It leaves the last column free, because some terminals wrap when it is
+// filled.
 func (p *progress) line(width int) string {
 	count := fmt.Sprintf(" %d/%d", p.done, p.total)
 	room := min(40, width-len(count)-3)
@@ -125,7 +123,7 @@ func (p *progress) line(width int) string {
 	return "[" + strings.Repeat("=", full) + strings.Repeat(" ", room-full) + "]" + count
 }
 
-// end takes the bar away.
+// end erases the bar.
 func (p *progress) end() {
 	if p.out != nil && p.done > 0 {
 		fmt.Fprintf(p.out, "\r%s\r", strings.Repeat(" ", min(width(p.out)-1, 80)))

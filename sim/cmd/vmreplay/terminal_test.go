@@ -6,6 +6,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/vmreplay/vmreplay/sim/internal/plan"
 )
 
 func TestCaret(t *testing.T) {
@@ -78,7 +79,7 @@ func TestListenLocal(t *testing.T) {
 // A skeleton of every type of controller, and of none, is a scenario that runs as it says.
 func TestSkeletonsRun(t *testing.T) {
 	t.Chdir(t.TempDir())
-	for _, controller := range append(types(), "") {
+	for _, controller := range append(plan.ControllerTypes(), "") {
 		if code, _, err := call(t, "new", "scenario", "a"+controller, "--controller", controller); code != exitOK {
 			t.Fatal(err)
 		}

@@ -5,34 +5,35 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/plan"
 )
 
 // One story with the controllers of two trees, and with each alone, by turns.
 func BenchmarkTwoTrees(b *testing.B) {
 	b.Chdir("testdata/lines")
-	growHeap(heapGrowth)
-	chosen, err := (&selection{variant: all}).choose(&treeFlags{}, []string{"moved-and-noted.yaml"})
+	setGCPercent(searchGCPercent)
+	chosen, err := (&plan.Selection{Variant: plan.All}).Plan([]string{"moved-and-noted.yaml"})
 	if err != nil {
 		b.Fatal(err)
 	}
-	defer chosen.close()
-	c := chosen.cells[0]
-	stories := []*sim.Story{c.story}
-	for i := range c.story.Controllers {
-		one := *c.story.Scenario
+	defer chosen.Close()
+	c := chosen.Cases[0]
+	scenarios := []*sim.Story{c.Scenario}
+	for i := range c.Scenario.Controllers {
+		one := *c.Scenario.Scenario
 		one.Controllers, one.Expect = one.Controllers[i:i+1], one.Expect[i:i+1]
-		alone, err := c.story.Simulator().Compile(&one)
+		alone, err := c.Scenario.Simulator().Compile(&one)
 		if err != nil {
 			b.Fatal(err)
 		}
-		stories = append(stories, alone)
+		scenarios = append(scenarios, alone)
 	}
 	const inARow = 20 // as in a search, which plays one story again and again
 	round := func(took *[3]time.Duration) {
-		for i, s := range stories {
+		for i, s := range scenarios {
 			begin := time.Now()
 			for range inARow {
-				if r := sim.Run(nil, s, c.variant, c.options(1)); r.Status != sim.Judged || r.Red() {
+				if r := sim.Run(nil, s, c.Variant, c.Options(1)); r.Status != sim.Judged || r.Red() {
 					b.Fatal(r.Detail, r.Failed())
 				}
 			}

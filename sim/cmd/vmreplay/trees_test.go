@@ -10,7 +10,7 @@ import (
 // Controllers of two source trees, each a module of its own, act in one cluster: the same in
 // each of many runs. The patches of one are varied.
 func TestSeveralTrees(t *testing.T) {
-	t.Setenv("XDG_CACHE_HOME", filepath.Join(os.TempDir(), "vmreplay-test-cache")) // the changed Go is compiled once
+	shareBuildCache(t)
 	const trees, story = "testdata/trees/trees.yaml", "testdata/trees/copied.yaml"
 	code, out, err := call(t, "matrix", story, "--trees", trees)
 	if code != exitOK || !strings.Contains(out, "copied  red   green") || !strings.HasPrefix(out, "maker ") {
@@ -19,7 +19,7 @@ func TestSeveralTrees(t *testing.T) {
 	if code, out, err := call(t, "run", story, "--trees", trees, "--repeat", "200"); code != exitOK {
 		t.Errorf("want 200 equal runs, got %d\n%s%s", code, out, err)
 	}
-	answers(t, "run "+story+" --trees "+trees, exitOK, "only the tree with all its patches is played")
+	answers(t, "run "+story+" --trees "+trees, exitOK, "running the tree with all its patches")
 	for _, wrong := range []struct{ old, new, text string }{
 		{"tree: copier", "tree: copyer", `copied.yaml:7:5: testdata/trees/trees.yaml: unknown tree "copyer" (did you mean "copier"?)`},
 		{"tree: copier, program: controller", "tree: copier, program: copier", `copied.yaml:7:5: expected a process that testdata/trees/binding_test.go.txt serves (controller), found "copier"`},
@@ -126,7 +126,7 @@ func live(process string) {
 `
 	t.Setenv("NOTES", notes)
 	inTrees(t, map[string]string{"binding_test.go.txt": editedBinding(t, "live(env.Process())"), "maker/ctl/fate.go": fate, "copier/ctl/fate.go": fate})
-	answers(t, "explore copied.yaml --trees trees.yaml --jobs 1 --budget 30", exitNoVerdict, "in which copier ran", "30 schedules")
+	answers(t, "explore copied.yaml --trees trees.yaml --jobs 1 --budget 30", exitInconclusive, "in which copier ran", "30 schedules")
 	for process, want := range map[string]int{"maker": 1, "copier": 2} {
 		if found, _ := filepath.Glob(filepath.Join(notes, process+"-*")); len(found) != want {
 			t.Errorf("want %d processes of %s, found %v", want, process, found)

@@ -1,168 +1,54 @@
 package main
 
 import (
-	"bytes"
-	"errors"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strconv"
 	"strings"
 	"syscall"
 	"testing"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim"
-	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/google/go-cmp/cmp"
+
 	"github.com/vmreplay/vmreplay/sim/search"
-	"github.com/vmreplay/vmreplay/sim/tree/operator"
 )
 
-// An operator that trusts its cache is found out with no line written, and the finding can
-// be played again; the careful one passes. Its webhook is called: it decides on the color.
-func TestTry(t *testing.T) {
-	t.Setenv("XDG_CACHE_HOME", filepath.Join(os.TempDir(), "vmreplay-test-cache")) // the changed Go is compiled once
-	dir, kept := filepath.Join(t.TempDir(), "operator"), filepath.Join(t.TempDir(), "kept")
-	if err := os.CopyFS(dir, os.DirFS("../../../fixtures/operator")); err != nil {
-		t.Fatal(err)
+const duplicate = "FOUND      widget-created: no-more-than-needed  ["
+
+// An operator that trusts its stale cache is found without configuration, and reported once. The
+// saved finding fails while the bug is there, and passes once it is fixed.
+func TestTrySavesARegressionTest(t *testing.T) {
+	r := newRepository(t, "stale")
+	before := r.files()
+	kept, page := filepath.Join(t.TempDir(), "kept files"), filepath.Join(t.TempDir(), "found.html")
+	out := expect(t, []string{"try", r.dir, "--budget", "20", "--keep", kept, "--report", "html=" + page}, exitFailed, duplicate, "1 new finding, 0 known")
+	if diff := cmp.Diff(before, r.files()); diff != "" {
+		t.Errorf("try changed the repository:\n%s", diff)
 	}
-	page := filepath.Join(t.TempDir(), "found.html")
-	code, out, err := call(t, "try", dir, "--budget", "20", "--keep", kept, "--report", "html="+page)
-	if code != exitUnexpected || !strings.Contains(out, "FOUND      widget-created: no-more-than-needed") || !strings.Contains(out, "as in widget-created") {
-		t.Fatalf("want exit code 1 and one ConfigMap too many, told once, got %d\n%s%s", code, out, err)
+	if text := readFile(t, page); !strings.Contains(text, "widget-created, ") {
+		t.Errorf("want a page that opens on the finding, got %d bytes", len(text))
 	}
-	if text, err := os.ReadFile(page); err != nil || !strings.Contains(string(text), "What is wrong") || !strings.Contains(string(text), "widget-created, ") {
-		t.Errorf("want a page that opens on the finding, got %v and %d bytes", err, len(text))
+	if text := readFile(t, filepath.Join(kept, "scenarios/widget-created.yaml")); !strings.Contains(text, "color: grey") {
+		t.Errorf("want a Widget that the webhook has made grey, got\n%s", text)
 	}
-	if story, err := os.ReadFile(filepath.Join(kept, "stories/widget-created.yaml")); err != nil || !strings.Contains(string(story), "color: grey") {
-		t.Errorf("want a Widget that the webhook has made grey, got %v\n%s", err, story)
-	}
-	_, command, _ := strings.Cut(out, "again    vmreplay ")
-	command, _, _ = strings.Cut(command, "\n")
-	if code, out, err := call(t, strings.Fields(command)...); code != exitOK || !strings.Contains(out, "1 as expected") {
-		t.Errorf("%s: want the failure that it is written for, got %d\n%s%s", command, code, out, err)
-	}
-	pods := filepath.Join(kept, "stories/pods.yaml")
-	if err := os.WriteFile(pods, []byte(podsBesideIt), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	if code, out, err := call(t, "run", pods, "--tree", dir, "--package", "./cmd", "--binding", filepath.Join(kept, "operator_test.go")); code != exitOK {
-		t.Errorf("want ready pods beside the operator, got %d\n%s%s", code, out, err)
-	}
-	manifest := filepath.Join(dir, "config/manager/manager.yaml")
-	text, problem := os.ReadFile(manifest)
-	if problem != nil {
-		t.Fatal(problem)
-	}
-	mistake := func(name string) {
-		if err := os.WriteFile(manifest, []byte(strings.Replace(string(text), "value: stale", "value: "+strconv.Quote(name), 1)), 0o600); err != nil {
-			t.Fatal(err)
-		}
-	}
-	// What always goes wrong is found, too: it does not where caches know what was written.
-	mistake("hasty")
-	if code, out, err := call(t, "try", dir, "--budget", "1"); code != exitUnexpected || !strings.Contains(out, "FOUND      widget-created: no-more-than-needed\n  when     nothing is disturbed") {
-		t.Errorf("the hasty operator: want one ConfigMap too many, got %d\n%s%s", code, out, err)
-	}
-	// What an object names may be made after it.
-	mistake("deaf")
-	if code, out, err := call(t, "try", dir, "--budget", "1"); code != exitUnexpected || !strings.Contains(out, "FOUND      widget-created-first: same-end\n  when     what the Widget names is made after it") {
-		t.Errorf("the deaf operator: want that it never learns of the Secret, got %d\n%s%s", code, out, err)
-	}
-	// Also where the example names nothing.
-	sample := filepath.Join(dir, "config/samples/widget.yaml")
-	whole, problem := os.ReadFile(sample)
-	if problem != nil {
-		t.Fatal(problem)
-	}
-	example := func(text string) {
-		if err := os.WriteFile(sample, []byte(text), 0o600); err != nil {
-			t.Fatal(err)
-		}
-	}
-	example("{apiVersion: operator.example/v1, kind: Widget, metadata: {name: example}, spec: {size: 1}}")
-	if code, out, err := call(t, "try", dir, "--budget", "1"); code != exitUnexpected || !strings.Contains(out, "FOUND      widget-labelsecretref-created-first: same-end\n  of       a Widget that is made up to have spec.labelSecretRef") {
-		t.Errorf("the deaf operator: want a Widget that names a Secret, got %d\n%s%s", code, out, err)
-	}
-	// Who waits for others that nobody plays has an empty answer.
-	mistake("")
-	example("{apiVersion: operator.example/v1, kind: Widget, metadata: {name: example}, spec: {size: 1, shop: 'http://shop.example/parts'}}")
-	const assumed = "assumed    an empty answer, with which the Widget gets further, as nobody answers at shop.example: write this into "
-	if code, out, err := call(t, "try", dir, "--budget", "1"); code != exitOK || strings.Count(out, assumed) != 1 || strings.Contains(out, "missing    ") {
-		t.Errorf("want %q once, got %d\n%s%s", assumed, code, out, err)
-	}
-	// What is done each minute goes on, whatever is refused or lost.
-	mistake("jams")
-	example("{apiVersion: operator.example/v1, kind: Widget, metadata: {name: example}, spec: {size: 1, schedule: '0 * * * *'}}")
-	if code, out, err := call(t, "try", dir, "--budget", "10"); code != exitUnexpected || !strings.Contains(out, "FOUND      widget-created: keeps-making-configmap\n") {
-		t.Errorf("the operator that jams: want that its reports stop, got %d\n%s%s", code, out, err)
-	}
-	mistake("")
-	if code, out, err := call(t, "try", dir, "--budget", "1"); code != exitOK {
-		t.Errorf("the careful operator with a schedule: want exit code 0, got %d\n%s%s", code, out, err)
-	}
-	example(string(whole))
-	code, out, err = call(t, "try", dir, "--budget", strconv.Itoa(glance+1))
-	if code != exitOK || strings.Count(out, ": 30 orders of events, 0 failed") != 8 || strings.Count(out, ": 31 orders of events, 0 failed") != 8 {
-		t.Errorf("the careful operator: want exit code 0 and a second look at each story after the first at all, got %d\n%s%s", code, out, err)
-	}
+	replay := lineAfter(t, out, "  replay   ")
+	shell(t, replay+" --repeat 2", exitFailed)
+
+	// The folder still has the layout and the binding of the last release.
+	write(t, kept, map[string]string{"stories/pods.yaml": statefulSetScenario})
+	expect(t, []string{"run", filepath.Join(kept, "stories/pods.yaml"), "--tree", r.dir, "--package", "./cmd", "--binding", filepath.Join(kept, "operator_test.go")}, exitOK)
+
+	r.replace("cmd/widgets.go", `o.mistake == "stale" || `, "")
+	shell(t, replay, exitOK)
 }
 
-// All that an installation starts is running: here a second Deployment of the operator's own program
-// serves the webhooks, and another one never starts, which is told and keeps nobody else from it.
-func TestTryOfSeveralProcesses(t *testing.T) {
-	t.Setenv("XDG_CACHE_HOME", filepath.Join(os.TempDir(), "vmreplay-test-cache")) // the changed Go is compiled once
-	dir, kept := filepath.Join(t.TempDir(), "operator"), filepath.Join(t.TempDir(), "kept")
-	if err := os.CopyFS(dir, os.DirFS("../../../fixtures/operator")); err != nil {
-		t.Fatal(err)
-	}
-	change := func(file string, edit func(string) string) {
-		path := filepath.Join(dir, "config/manager", file)
-		text, err := os.ReadFile(path)
-		if err == nil {
-			err = os.WriteFile(path, []byte(edit(string(text))), 0o600)
-		}
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
-	change("webhook.yaml", func(text string) string { return strings.Replace(text, "{app: manager}", "{app: hooks}", 1) })
-	change("manager.yaml", func(text string) string {
-		text = strings.Replace(text, "value: stale", `value: ""`, 1)
-		other := func(name, flag string) string {
-			text := strings.NewReplacer("name: manager", "name: "+name, "app: manager", "app: "+name, "-mistake=$(MISTAKE)", flag).Replace(text)
-			return "\n---\n" + text
-		}
-		return text + other("hooks", "-hooks") + other("lost", "-no-such-flag")
-	})
-	code, out, err := call(t, "try", dir, "--budget", "1", "--keep", kept)
-	if code != exitOK || !strings.Contains(out, "beside it  hooks, which is cmd: -hooks") || strings.Count(out, "left out   lost ended by itself") != 1 || strings.Contains(out, "webhooks were skipped") {
-		t.Fatalf("want nothing found with a process that serves the webhooks, got %d\n%s%s", code, out, err)
-	}
-	story, problem := os.ReadFile(filepath.Join(kept, "stories/widget-created.yaml"))
-	if problem != nil || !strings.Contains(string(story), "color: grey") {
-		t.Errorf("want a Widget that the webhook has made grey, got %v\n%s", problem, story)
-	}
-	_, command, _ := strings.Cut(out, "to play it again:\n  vmreplay ")
-	command, _, _ = strings.Cut(command, "\n")
-	command = strings.Replace(command, "stories ", "stories/widget-created.yaml --repeat 20 ", 1)
-	if code, out, err := call(t, strings.Fields(command)...); code != exitOK {
-		t.Errorf("%s: want equal runs, got %d\n%s%s", command, code, out, err)
-	}
-	if err := os.WriteFile(filepath.Join(dir, "cmd/broken.go"), []byte("package main\n\nvar _ = nobody\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	if code, out, err := call(t, "try", dir); code != exitBadInput || strings.Contains(out, "left out") || strings.Count(err, "undefined: nobody") != 1 {
-		t.Errorf("want to be told once that it does not compile, got %d\n%s%s", code, out, err)
-	}
-}
-
-// podsBesideIt has Kubernetes' own controllers make pods while the operator runs in a process
-// of its own.
-const podsBesideIt = `apiVersion: vmreplay/v1alpha1
+// statefulSetScenario has Kubernetes' own controllers create pods while the operator runs in a
+// separate process.
+const statefulSetScenario = `apiVersion: vmreplay/v1alpha1
 kind: Scenario
 metadata: {name: pods}
-given: {crds: [../crds], fixtures: [installation], standIns: cluster}
+given: {crds: [../crds], fixtures: [installation], fakes: cluster}
 controllers: [{name: operator, type: tree}]
 timeline:
   - at: 10s
@@ -175,70 +61,158 @@ expect:
   - {name: ready, eventually: 'statefulset("default/db").status.?readyReplicas.orValue(0) == 2', within: 30s}
 `
 
-// An operator that ends before it looks at anything is no finding: it lacks something, and is told
-// where that goes.
-func TestTryNoStart(t *testing.T) {
-	t.Setenv("XDG_CACHE_HOME", filepath.Join(os.TempDir(), "vmreplay-test-cache"))
-	dir := t.TempDir()
-	if err := os.CopyFS(dir, os.DirFS("../../../fixtures/operator")); err != nil {
+func TestTryFindsMistakes(t *testing.T) {
+	const cron = "{size: 1, schedule: '0 * * * *'}"
+	for _, test := range []struct {
+		name, mistake, sample, flags string
+		code                         int
+		want                         []string
+	}{
+		{"a duplicate without any fault", "hasty", "", "--budget 1", exitFailed, []string{duplicate, "trigger  no fault is injected"}},
+		{"a reference that comes later", "deaf", "", "--budget 1", exitFailed, []string{"FOUND      widget-created-first: same-end", "the Widget is created before the objects that it refers to"}},
+		{"a reference that the sample lacks", "deaf", "{size: 1}", "--budget 1", exitFailed, []string{"FOUND      widget-labelsecretref-created-first: same-end", "a sample with spec.labelSecretRef added"}},
+		{"a cron job that stops", "jams", cron, "--budget 10", exitFailed, []string{"FOUND      widget-created: keeps-making-configmap"}},
+		{"a correct cron job", "", cron, "--budget 1", exitOK, []string{"nothing was found"}},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			r := newRepository(t, test.mistake)
+			if test.sample != "" {
+				r.sample(test.sample)
+			}
+			out := r.try(test.flags+" --out "+t.TempDir(), test.code, test.want...)
+			if test.code == exitFailed {
+				shell(t, lineAfter(t, out, "  replay   "), exitFailed)
+			}
+		})
+	}
+}
+
+func TestTryGivesEveryScenarioAQuickPassFirst(t *testing.T) {
+	out := newRepository(t, "").try("--budget 31", exitOK)
+	quick, full, _ := strings.Cut(out, "the full search follows")
+	if strings.Count(quick, ": 30 schedules, 0 failed") != 8 || strings.Count(full, ": 31 schedules, 0 failed") != 8 {
+		t.Errorf("want two passes over eight scenarios, got\n%s", out)
+	}
+}
+
+func TestTryAssumesEmptyAnswers(t *testing.T) {
+	r := newRepository(t, "")
+	r.sample("{size: 1, shop: 'http://shop.example/parts'}")
+	const assumed = "assumed    an empty answer, with which the Widget gets further, because no stub answers requests to shop.example: write this into "
+	if out := r.try("--budget 1", exitOK); strings.Count(out, assumed) != 1 || strings.Contains(out, "missing    ") {
+		t.Errorf("want %q once, got\n%s", assumed, out)
+	}
+}
+
+// With another format than table, standard output has only that format, and two searches agree.
+func TestTryFormats(t *testing.T) {
+	r := newRepository(t, "stale")
+	out := r.try("--budget 10 --format json", exitFailed, duplicate)
+	if err := fitsSchema(schemas["explore"](), []byte(out)); err != nil {
+		t.Error(err)
+	}
+	if diff := cmp.Diff(out, r.try("--budget 10 --format json --jobs 1", exitFailed)); diff != "" {
+		t.Errorf("two searches differ:\n%s", diff)
+	}
+	reports, err := search.ReadReports([]byte(out))
+	if err != nil || len(reports[0].Findings) != 1 {
+		t.Fatalf("want one finding in the first scenario: %v\n%s", err, out)
+	}
+	if err := os.Mkdir(r.path(".git"), 0o700); err != nil {
 		t.Fatal(err)
 	}
-	main := filepath.Join(dir, "cmd/main.go")
-	text, err := os.ReadFile(main)
-	if err == nil {
-		err = os.WriteFile(main, []byte(strings.Replace(string(text), "func main() {", "func main() {\n\tneed()", 1)), 0o600)
+	t.Chdir(r.path("config"))
+	r.try("--budget 10 --format sarif", exitFailed, `"ruleId": "`+reports[0].Findings[0].ID+`"`, `"uri": "cmd/client.go"`)
+}
+
+// A companion that the installation starts runs too: here one serves the webhooks. Another one
+// never starts, which is reported and does not stop the search.
+func TestTryWithCompanions(t *testing.T) {
+	r := newRepository(t, "")
+	r.replace("config/manager/webhook.yaml", "{app: manager}", "{app: hooks}")
+	manager := r.read(managerFile)
+	companion := func(name, flag string) string {
+		return "\n---\n" + strings.NewReplacer("name: manager", "name: "+name, "app: manager", "app: "+name, "-mistake=$(MISTAKE)", flag).Replace(manager)
 	}
-	if err == nil {
-		err = errors.Join(operator.Put(dir, "templates/gear.yaml", []byte("gears")), operator.Put(dir, "Dockerfile", []byte("FROM small\nWORKDIR /app\nCOPY templates templates\nENTRYPOINT [\"/app/cmd\"]\n")))
+	r.write(managerFile, manager+companion("hooks", "-hooks")+companion("lost", "-no-such-flag"))
+	kept := t.TempDir()
+	out := r.try("--budget 1 --keep "+kept, exitOK, "companion  hooks, built from cmd: -hooks")
+	if strings.Count(out, "skipped    lost ") != 1 || strings.Contains(out, "webhooks were skipped") {
+		t.Fatalf("want one companion skipped, and one that serves the webhooks, got\n%s", out)
 	}
-	if err != nil {
-		t.Fatal(err)
+	if text := readFile(t, filepath.Join(kept, "scenarios/widget-created.yaml")); !strings.Contains(text, "color: grey") {
+		t.Errorf("want a Widget that the webhook has made grey, got\n%s", text)
 	}
+	shell(t, strings.Replace(lineAfter(t, out, "to run them:\n"), "scenarios ", "scenarios/widget-created.yaml --repeat 20 ", 1), exitOK)
+
+	expect(t, []string{"init", r.dir}, exitOK)
+	t.Chdir(r.dir)
+	expect(t, []string{"run", "vmreplay/scenarios/widget-created.yaml"}, exitOK)
+
+	r.write("cmd/broken.go", "package main\n\nvar _ = missing\n")
+	if code, out, err := call(t, "try", r.dir); code != exitBadInput || strings.Contains(out, "skipped") || strings.Count(err, "undefined: missing") != 1 {
+		t.Errorf("want the compiler's error once, got %d\n%s%s", code, out, err)
+	}
+}
+
+// An operator that exits before it reads any sample is not a finding: the error says what it lacks.
+func TestTryExplainsWhyTheOperatorDoesNotStart(t *testing.T) {
+	r := newRepository(t, "stale")
+	r.replace("cmd/main.go", "func main() {", "func main() {\n\tneed()")
+	r.write("templates/gear.yaml", "gears")
+	r.write("Dockerfile", "FROM small\nWORKDIR /app\nCOPY templates templates\nENTRYPOINT [\"/app/cmd\"]\n")
 	for _, lacks := range []struct{ code, out, err string }{
 		{`func need() { panic("URL is not set") }`, "", "  panic: URL is not set\n"},
-		{"import (\n\"net\"\n\"os\"\n)\nfunc need() {\nif c, err := net.Dial(\"tcp\", \"db:5432\"); err != nil { os.Exit(1) } else { c.Write([]byte(\"hello\")); if _, err := c.Read(make([]byte, 1)); err != nil { os.Exit(1) } }\n}", "nobody answers at db:5432, and no scenario can", "listed above"},
+		{"import (\n\"net\"\n\"os\"\n)\nfunc need() {\nif c, err := net.Dial(\"tcp\", \"db:5432\"); err != nil { os.Exit(1) } else { c.Write([]byte(\"hello\")); if _, err := c.Read(make([]byte, 1)); err != nil { os.Exit(1) } }\n}", "requests to db:5432 cannot be stubbed", "listed above"},
 		{"import \"os\"\nfunc need() {\ntext, err := os.ReadFile(\"templates/gear.yaml\")\nif err != nil { panic(err) }\npanic(\"its image has \" + string(text))\n}", "", "panic: its image has gears\n"},
 	} {
-		if err := os.WriteFile(filepath.Join(dir, "cmd/need.go"), []byte("package main\n"+lacks.code), 0o600); err != nil {
-			t.Fatal(err)
-		}
-		code, out, err := call(t, "try", dir)
+		r.write("cmd/need.go", "package main\n"+lacks.code)
+		code, out, err := call(t, "try", r.dir)
 		if code != exitBadInput || strings.Contains(out, "FOUND") || !strings.Contains(out, lacks.out) || !strings.Contains(err, lacks.err) || strings.Contains(err, "TestVMReplay") {
-			t.Errorf("want to be told once what keeps it from starting, got %d\n%s%s", code, out, err)
+			t.Errorf("want %q and %q, got %d\n%s%s", lacks.out, lacks.err, code, out, err)
 		}
 	}
 }
 
-// A signal ends the search, and not what is told of it.
-func TestTryStopped(t *testing.T) {
-	t.Setenv("XDG_CACHE_HOME", filepath.Join(os.TempDir(), "vmreplay-test-cache"))
-	kept := t.TempDir()
+// A signal ends the search but not its report, and --resume completes it with the same result as
+// an uninterrupted search.
+func TestTryInterruptedAndResumed(t *testing.T) {
+	r := newRepository(t, "")
+	out, page := t.TempDir(), filepath.Join(t.TempDir(), "found.html")
+	journal := filepath.Join(out, ".widget-created-none.journal")
 	go func() {
 		for t.Context().Err() == nil {
-			if _, err := os.Stat(filepath.Join(kept, "stories")); err == nil { // it searches
+			if text, _ := os.ReadFile(journal); strings.Count(string(text), "\n") > 3 {
 				_ = syscall.Kill(os.Getpid(), syscall.SIGINT)
 				return
 			}
 			time.Sleep(time.Millisecond)
 		}
 	}()
-	page := filepath.Join(t.TempDir(), "found.html")
-	code, out, err := call(t, "try", "../../../fixtures/operator", "--keep", kept, "--report", "html="+page)
-	if _, unwritten := os.Stat(page); code != exitNoVerdict || unwritten != nil || !strings.Contains(out, "stopped    early") || !strings.Contains(out, "kept       in") {
-		t.Errorf("want exit code 3, a page, and where the files are, got %d, %v\n%s%s", code, unwritten, out, err)
+	flags := "--budget 8 --format json --out " + out
+	r.try(flags+" --report html="+page, exitInconclusive, "interrupted: the results are incomplete")
+	for _, path := range []string{page, journal} {
+		if _, err := os.Stat(path); err != nil {
+			t.Error(err)
+		}
+	}
+	if diff := cmp.Diff(r.try(flags+" --resume", exitOK), r.try(flags, exitOK)); diff != "" {
+		t.Errorf("the resumed search differs:\n%s", diff)
+	}
+	if _, err := os.Stat(journal); err == nil {
+		t.Error("the journal of a complete search is still there")
 	}
 }
 
-// What users have since the last release lacks what only today's webhook writes.
+func TestTryWithATimeLimit(t *testing.T) {
+	newRepository(t, "").try("--for 50ms --format summary", exitOK, "0 new, 0 known, 0 gone", "ended early")
+}
+
+// An object from the last release lacks the default that only the current webhook sets.
 func TestTryUpgrade(t *testing.T) {
-	t.Setenv("XDG_CACHE_HOME", filepath.Join(os.TempDir(), "vmreplay-test-cache"))
-	dir := t.TempDir()
-	if err := os.CopyFS(dir, os.DirFS("../../../fixtures/operator")); err != nil {
-		t.Fatal(err)
-	}
+	r := newRepository(t, "trusts")
 	history := exec.Command("bash", "-ec", `
 git() { command git -c user.name=a -c user.email=a@example.org -c commit.gpgsign=false -c tag.gpgsign=false "$@"; }
-sed -i.today 's/value: stale/value: trusts/' config/manager/manager.yaml
 mv config/manager/webhook.yaml webhook
 sed -i.today 's/size: 1/size: 2/' config/samples/widget.yaml
 git init --quiet
@@ -248,134 +222,58 @@ git tag v1.0.0
 mv webhook config/manager/webhook.yaml
 mv config/samples/widget.yaml.today config/samples/widget.yaml
 git commit --quiet --all --message=today`)
-	history.Dir = dir
+	history.Dir = r.dir
 	if out, err := history.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
-	code, out, err := call(t, "try", dir, "--budget", "1")
-	if code != exitUnexpected || strings.Count(out, "FOUND") != 1 || !strings.Contains(out, "FOUND      widget-upgraded: no-panic\n  when     the Widget is as v1.0.0 showed it") {
-		t.Errorf("want an operator that panics at a Widget without a color, and at no other, got %d\n%s%s", code, out, err)
+	r.try("--budget 1", exitFailed, "FOUND      widget-upgraded: no-panic", "the Widget exists as in release v1.0.0", "1 new finding, 0 known")
+}
+
+// A sample that the operator rejects is replaced by another, and an unknown flag is dropped.
+func TestTryReplacesASample(t *testing.T) {
+	r := newRepository(t, "")
+	r.sample("{size: 1, color: blue}")
+	r.write("docs/widget.yaml", "{apiVersion: operator.example/v1, kind: Widget, metadata: {name: example}, spec: {size: 2, color: red}}")
+	r.replace(managerFile, "args: [", "args: [--speed=high, ")
+	out := r.try("--budget 1", exitOK, "skipped    --speed=high: the program does not know this flag.",
+		"replaced   the Widget in config/samples/widget.yaml with the one in docs/widget.yaml; with the first:\n  the Widget reports error: there is no blue\n")
+	if strings.Count(out, "the Widget reports") != 1 {
+		t.Errorf("want no trouble with the second sample, got\n%s", out)
 	}
 }
 
-// An example of which the operator only complains gives way to one that shows more of its work, and
-// an argument that it does not know is no reason not to start it.
-func TestTryAnotherExample(t *testing.T) {
-	t.Setenv("XDG_CACHE_HOME", filepath.Join(os.TempDir(), "vmreplay-test-cache")) // the changed Go is compiled once
-	dir := filepath.Join(t.TempDir(), "operator")
-	if err := os.CopyFS(dir, os.DirFS("../../../fixtures/operator")); err != nil {
-		t.Fatal(err)
-	}
-	for name, spec := range map[string]string{"config/samples/widget.yaml": "{size: 1, color: blue}", "docs/widget.yaml": "{size: 2, color: red}"} {
-		if err := operator.Put(dir, name, []byte("{apiVersion: operator.example/v1, kind: Widget, metadata: {name: example}, spec: "+spec+"}")); err != nil {
-			t.Fatal(err)
-		}
-	}
-	manager := filepath.Join(dir, "config/manager/manager.yaml")
-	text, err := os.ReadFile(manager)
-	if err == nil {
-		err = os.WriteFile(manager, []byte(strings.Replace(string(text), "args: [", "args: [--speed=high, ", 1)), 0o600)
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	const forgotten = "left out   --speed=high: the program does not know that."
-	const want = "instead    of the Widget in config/samples/widget.yaml, that in docs/widget.yaml: of the first,\n  the Widget says error: there is no blue\n"
-	if _, out, err := call(t, "try", dir, "--budget", "1"); !strings.Contains(out, want) || !strings.Contains(out, forgotten) || strings.Contains(out, "but the Widget says") {
-		t.Errorf("want\n%s\nand\n%s\ngot\n%s%s", want, forgotten, out, err)
+// An operator that creates CRDs at run time gets a sample of one such kind.
+func TestTryKindThatTheOperatorDefines(t *testing.T) {
+	shareBuildCache(t)
+	kept := t.TempDir()
+	answers(t, "try testdata/definer --budget 1 --keep "+kept, exitOK,
+		"samples Shed (examples/maps/object.yaml), of a kind that the operator defines for the Blueprint in examples/maps/example.yaml",
+		"ran shed-created:", "ran shed-deleted:")
+	if text := readFile(t, filepath.Join(kept, "scenarios/shed-created.yaml")); !strings.Contains(strings.Join(strings.Fields(text), " "), "kind: ConfigMap metadata: name: one") {
+		t.Errorf("want the Shed's ConfigMap in the final state:\n%s", text)
 	}
 }
 
-// Where all examples of a kind have some trouble, one that gets much further is taken.
-func TestBetters(t *testing.T) {
-	first, best := attempt{trouble: "no key", steps: 50}, attempt{trouble: "no disk", steps: 150}
-	for want, others := range map[bool][]attempt{
-		true:  {{steps: 50}, {steps: 200, trouble: "no disk"}},
-		false: {{steps: 40}, {steps: 120, trouble: "no disk"}, {steps: 900, wrong: 1}, {}},
-	} {
-		for _, other := range others {
-			if got := other.betters(&first, &best); got != want {
-				t.Errorf("%+v: got %v, want %v", other, got, want)
-			}
-		}
-	}
-}
-
-// What cannot be tried is told after the line that says where it was looked for.
-func TestTryRefuses(t *testing.T) {
+func TestTryRejectsBadInput(t *testing.T) {
+	const operator = "../../../fixtures/operator"
+	newer := t.TempDir()
+	write(t, newer, map[string]string{"known.yaml": "{apiVersion: vmreplay/v2, kind: Baseline, findings: []}"})
 	for _, wrong := range []struct{ args, text string }{
-		{t.TempDir(), "found no main function"},
+		{t.TempDir(), "no main function"},
 		{"nowhere", "expected the folder of an operator's repository"},
-		{"../../../fixtures/operator --main cmd/none", "there are cmd"},
-		{"../../../fixtures/operator --kind Wigdet", `--kind: the repository has no example of a "Wigdet" (did you mean "Widget"?)`},
-		{"../../../fixtures/operator --budget 0", "--budget"},
+		{operator + " --main cmd/none", "cmd/none"},
+		{operator + " --kind Wigdet", `"Wigdet" (did you mean "Widget"?)`},
+		{operator + " --budget 0", "--budget"},
+		{operator + " --format jsn", `did you mean "json"?`},
+		{operator + " --resume", "--resume: expected --out"},
+		{operator + " --update-baseline", "expected --baseline FILE"},
+		{operator + " --baseline nowhere.yaml", "add --update-baseline to create it"},
+		{operator + " --update-baseline --baseline " + newer + "/known.yaml", "a newer release wrote this baseline"},
+		{operator + " --keep " + newer + "/known.yaml/kept", "not a directory"},
 	} {
 		code, out, err := call(t, append([]string{"try"}, strings.Fields(wrong.args)...)...)
 		if code != exitBadInput || strings.Count(out, "\n") > 1 || !strings.Contains(err, wrong.text) {
 			t.Errorf("try %s: want exit code 2 and %q, got %d\n%s%s", wrong.args, wrong.text, code, out, err)
 		}
-	}
-}
-
-// Who did not answer is told once, whatever else was asked of him later, and so is all else that a
-// run remarks. What a whole file is like is shown first.
-func TestMiss(t *testing.T) {
-	var out bytes.Buffer
-	a, try := &app{out: &out}, trial{found: &operator.Operator{Dir: t.TempDir()}}
-	host := func(name, asked string) string {
-		return "nobody answers at " + name + ": " + sim.AddSystems + "\n  systems: [" + asked + "]"
-	}
-	try.miss(a, []string{"webhooks were skipped", host("db", "one"), host("queue", "two")})
-	try.miss(a, []string{"webhooks were skipped", host("db", "three")})
-	if got := out.String(); strings.Count(got, "missing    ") != 3 || strings.Count(got, "webhooks were skipped") != 1 || strings.Count(got, "kind: Project\n  systems: [one]") != 1 ||
-		!strings.Contains(got, "add to "+filepath.Join(try.found.Dir, "vmreplay.yaml")+", and try again:\n  systems: [two]") {
-		t.Errorf("want each once, and one whole file, found\n%s", got)
-	}
-}
-
-// Why a process panicked stands below the line that says so.
-func TestPanicOf(t *testing.T) {
-	const message = "hooks panicked: exit status 2\n  panic: no oil\n  goroutine 1 [running]:\nlost ended by itself\nother ended by itself\npanic: of the other"
-	for end, want := range map[string]string{"hooks panicked: exit status 2\n": "  panic: no oil\n", "lost ended by itself\n": ""} {
-		if got := panicOf(message, end); got != want {
-			t.Errorf("%q: want %q, got %q", end, want, got)
-		}
-	}
-}
-
-// A race that another story had, with objects of other names, is the same one.
-func TestRace(t *testing.T) {
-	of := func(write string) string {
-		return race(&search.Cause{Check: "same-end", Difference: &search.Difference{Process: "operator", Write: write}})
-	}
-	if of("patch Gear default/a status, which sets status.phase") != of("patch Gear other/b-1 status, which sets status.phase") {
-		t.Error("other names, and another race")
-	}
-	if of("patch Gear default/a status, which sets status.phase") == of("patch Gear default/a status, which sets status.size") {
-		t.Error("another field, and the same race")
-	}
-	if a, b := (&search.Cause{Check: "no-exit"}), (&search.Cause{Check: "no-panic"}); race(a) == race(b) {
-		t.Error("two causes without a difference are one race")
-	}
-}
-
-// One mistake is told once, however long its numbers are and wherever that wraps its text.
-func TestSentence(t *testing.T) {
-	for _, lines := range [][]string{{"it makes two: expected", "  at most 1", "more"}, {"it makes two:", "  expected at most", "  1"}} {
-		if got := sentence(lines); got != "it makes two: expected at most 1" {
-			t.Errorf("%q: found %q", lines, got)
-		}
-	}
-}
-
-// What an operator updates in vain is told once.
-func TestInVain(t *testing.T) {
-	var run engine.Trace
-	for range 9 {
-		run.Steps = append(run.Steps, engine.Step{Point: engine.Point{Process: operator.ProgramName, Verb: "update", Kind: "Service", Object: "a/b"}, Outcome: "200"})
-	}
-	trying, story := &trial{told: map[string]string{}}, &operator.Story{Name: "gear-created", Sample: &operator.Sample{}}
-	if first, second := trying.inVain(story, &run), trying.inVain(story, &run); !strings.Contains(first, "updates the same Service again") || second != "" {
-		t.Errorf("want it once, found %q and %q", first, second)
 	}
 }

@@ -9,49 +9,50 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/plan"
 )
 
 func (a *app) validateCommand() *cobra.Command {
-	var kinds customKinds
+	var source plan.Source
 	c := &cobra.Command{
 		Use:     "validate PATH...",
 		Short:   "check scenario files without running them",
 		Example: `  vmreplay validate scenarios/ovn`,
 		Args:    cobra.MinimumNArgs(1),
 		RunE: func(_ *cobra.Command, paths []string) error {
-			stories, err := kinds.load(paths)
+			scenarios, err := source.Load(paths)
 			if err == nil {
-				err = kinds.source.knowsAll(stories)
+				err = source.Trees.CheckNames(scenarios)
 			}
 			if err != nil {
 				return err
 			}
-			_, err = io.WriteString(a.out, a.valid(stories))
+			_, err = io.WriteString(a.out, a.valid(scenarios))
 			return err
 		},
 	}
-	kinds.kindFlags(c.Flags())
-	kinds.source.treesFlag(c.Flags())
-	a.volume(c.Flags(), "print only what is wrong", "also name each scenario that is valid")
-	takesScenarios(c)
+	crdFlag(c.Flags(), &source)
+	treesFileFlag(c.Flags(), &source.Trees)
+	a.verbosityFlags(c.Flags(), "print only errors", "also name each scenario that is valid")
+	takesScenarios(c, true)
 	return c
 }
 
-// valid says that stories are valid.
-func (a *app) valid(stories []*sim.Story) string {
+// valid returns the message for scenarios that are all valid.
+func (a *app) valid(scenarios []*sim.Story) string {
 	if a.quiet {
 		return ""
 	}
 	var b strings.Builder
 	if a.verbose {
-		for _, s := range stories {
+		for _, s := range scenarios {
 			fmt.Fprintf(&b, "%s: valid, for %d variants of %s\n", onOneLine(s.Pos.File), len(s.Variants()), cmp.Or(s.Type(), "the cluster alone"))
 		}
 	}
-	if len(stories) == 1 {
+	if len(scenarios) == 1 {
 		b.WriteString("1 scenario is valid\n")
 	} else {
-		fmt.Fprintf(&b, "%d scenarios are valid\n", len(stories))
+		fmt.Fprintf(&b, "%d scenarios are valid\n", len(scenarios))
 	}
 	return b.String()
 }

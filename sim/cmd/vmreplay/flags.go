@@ -1,0 +1,125 @@
+package main
+
+import (
+	"fmt"
+	"io"
+	"maps"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/vmreplay/vmreplay/sim/internal/plan"
+)
+
+const (
+	seedUsage        = "the seed of all randomness in a run"
+	oneVariantUsage  = "the controller's variant, if it has several, or a source tree's patch set (default: all patches)"
+	parallelRunUsage = "the number of parallel runs; it does not change the results"
+)
+
+// crdFlag adds --crds.
+func crdFlag(f *pflag.FlagSet, s *plan.Source) {
+	f.StringArrayVar(&s.CRDs, "crds", nil, "a file or folder with CRDs to install; may be repeated (default: the source tree's; see vmreplay explain crds)")
+}
+
+// filterFlags adds the flags that select scenarios.
+func filterFlags(f *pflag.FlagSet, s *plan.Selection) {
+	f.StringVar(&s.Controller, "controller", "", "only scenarios for this type of controller: "+strings.Join(plan.ControllerTypes(), ", "))
+	f.StringVar(&s.Label, "label", "", "only scenarios with this label (see: vmreplay list)")
+	crdFlag(f, &s.Source)
+}
+
+// selectionFlags adds the flags that select scenarios, a variant and a seed.
+func selectionFlags(f *pflag.FlagSet, s *plan.Selection, seed *uint64) {
+	filterFlags(f, s)
+	f.StringVar(&s.Variant, "variant", plan.All, "the controller's variant, or all (see: vmreplay list --variants)")
+	f.Uint64Var(seed, "seed", 1, seedUsage)
+}
+
+func treesFileFlag(f *pflag.FlagSet, t *plan.Trees) {
+	f.StringVar(&t.File, "trees", "", "a file like vmreplay.yaml that lists source trees; its CRDs and settings apply too, its scenarios do not")
+}
+
+// allTreesFlags adds the flags that apply to every source tree. realDefault is the default of --real.
+func (a *app) allTreesFlags(c *cobra.Command, s *plan.Selection, realDefault ...string) {
+	f, t := c.Flags(), &s.Trees
+	treesFileFlag(f, t)
+	f.BoolVar(&t.Isolate, "isolate", false, "start a fresh controller process for every run")
+	f.BoolVar(&t.PlainGo, "plain-go", false, "build without the patched Go runtime; runs may then be nondeterministic")
+	f.StringSliceVar(&t.Real, "real", realDefault, "run these trees of vmreplay.yaml, or all, instead of the models and fakes that they replace (see: vmreplay compare --help)")
+	c.PreRun = func(c *cobra.Command, _ []string) {
+		if c.Hidden { // a worker process leaves all messages to its parent
+			return
+		}
+		t.Warnings, t.Progress = a.err, a.buildProgress()
+		s.DefaultVariant = !c.Flags().Changed("variant")
+	}
+}
+
+// buildProgress returns the writer for messages about slow builds, or nil with --quiet.
+func (a *app) buildProgress() io.Writer {
+	if a.quiet {
+		return nil
+	}
+	return os.Stderr
+}
+
+// treeFlags adds the flags that describe the source tree under test.
+func (a *app) treeFlags(c *cobra.Command, s *plan.Selection) {
+	a.allTreesFlags(c, s)
+	f, t := c.Flags(), &s.Trees
+	f.StringVar(&t.Dir, "tree", "", "the controller's source tree, which is only read: a folder, or a name from vmreplay.yaml")
+	f.StringVar(&t.Package, "package", "", "the folder of the controller's package in the tree (default: the tree's root)")
+	f.StringVar(&t.Binding, "binding", "", "the Go test file that starts the controller (see: vmreplay bind)")
+	f.StringVar(&t.Patches, "patches", "", "a glob of patch files, applied in the order of their names: 'DIR/*.diff'")
+	f.StringVar(&t.ModFile, "modfile", "", "a file of the tree to use instead of its go.mod")
+	f.StringArrayVar(&t.BuildFlags, "build-flag", nil, "a flag for go test -c, such as -tags=integration; may be repeated")
+	f.StringArrayVar(&t.As, "as", nil, "SET=VARIANT: also run a built-in controller's scenarios on the tree, and expect that variant's verdicts for this patch set; may be repeated")
+}
+
+// takesScenarios makes a command use the project's scenarios when it is given no path. With
+// findings, it also uses the project's saved findings.
+func takesScenarios(c *cobra.Command, findings bool) {
+	validate, run := c.Args, c.RunE
+	c.Args = cobra.ArbitraryArgs // validated below, once the defaults are filled in
+	c.RunE = func(c *cobra.Command, paths []string) error {
+		if len(paths) == 0 {
+			p, err := plan.Project(".")
+			if err != nil {
+				return err
+			}
+			if paths = p.Scenarios; findings {
+				paths = slices.Concat(paths, plan.SavedFindings(p))
+			}
+		}
+		if validate != nil {
+			if err := validate(c, paths); err != nil {
+				return err
+			}
+		}
+		return run(c, paths)
+	}
+	c.ValidArgsFunction = completeScenarios
+}
+
+// formats maps the values of --format to their writers.
+type formats[T any] map[string]func(io.Writer, T) error
+
+// writer returns the writer that --format names.
+func writer[T any](name string, known formats[T]) (func(io.Writer, T) error, error) {
+	if w, ok := known[name]; ok {
+		return w, nil
+	}
+	return nil, plan.Unknown("--format", "format", name, slices.Sorted(maps.Keys(known)))
+}
+
+// positive validates a flag that is a count.
+func positive(flag string, n int) error {
+	if n < 1 {
+		return fmt.Errorf("%s: expected at least 1, found %d", flag, n)
+	}
+	return nil
+}

@@ -1,0 +1,40 @@
+package main
+
+import (
+	"io"
+	"os"
+
+	"github.com/spf13/cobra"
+
+	"github.com/vmreplay/vmreplay/sim/internal/gotest"
+)
+
+// goTestCommand is the command that package replaytest starts from a Go test.
+func (a *app) goTestCommand() *cobra.Command {
+	t := gotest.Test{T: a.t, Inputs: a.out, Log: a.err}
+	var worker bool
+	c := &cobra.Command{
+		Use:    gotest.Command + " SCENARIO -- COMMAND",
+		Hidden: true,
+		Args:   cobra.MinimumNArgs(2),
+		RunE: func(_ *cobra.Command, args []string) error {
+			if t.Argv = args[1:]; worker {
+				return t.Serve(os.Stdin, a.out)
+			}
+			go func() { // exit when the test does
+				_, _ = io.Copy(io.Discard, os.Stdin)
+				os.Exit(exitInconclusive)
+			}()
+			verdict, err := t.Run(args[0])
+			if err != nil {
+				return err
+			}
+			return exitFor(verdict)
+		},
+	}
+	c.Flags().IntVar(&t.Budget, "orders", 0, "the number of schedules to search")
+	c.Flags().StringVar(&t.Replay, "again", "", "the command that replays SCENARIO")
+	c.Flags().BoolVar(&t.Verbose, "verbose", false, "print the timeline of a failing run")
+	c.Flags().BoolVar(&worker, "worker", false, "run schedules for another process's search; COMMAND is built with the patched runtime")
+	return c
+}

@@ -1,0 +1,134 @@
+package main
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"testing"
+)
+
+// shareBuildCache lets all tests reuse one patched runtime and its compiled packages.
+func shareBuildCache(t testing.TB) {
+	t.Helper()
+	t.Setenv("XDG_CACHE_HOME", filepath.Join(os.TempDir(), "vmreplay-test-cache"))
+}
+
+// A repository is a copy of fixtures/operator that a test may change.
+type repository struct {
+	t   *testing.T
+	dir string
+}
+
+const managerFile = "config/manager/manager.yaml"
+
+// newRepository copies the fixture, with one of its mistakes or "" for none. The folder's name has
+// a space, which every printed command must quote.
+func newRepository(t *testing.T, mistake string) *repository {
+	t.Helper()
+	shareBuildCache(t)
+	r := &repository{t, filepath.Join(t.TempDir(), "my operator")}
+	if err := os.CopyFS(r.dir, os.DirFS("../../../fixtures/operator")); err != nil {
+		t.Fatal(err)
+	}
+	r.replace(managerFile, "value: stale", "value: "+strconv.Quote(mistake))
+	return r
+}
+
+func (r *repository) path(name string) string { return filepath.Join(r.dir, name) }
+
+func (r *repository) read(name string) string {
+	r.t.Helper()
+	return readFile(r.t, r.path(name))
+}
+
+func (r *repository) write(name, text string) {
+	r.t.Helper()
+	write(r.t, r.dir, map[string]string{name: text})
+}
+
+func (r *repository) replace(name, old, text string) {
+	r.t.Helper()
+	before := r.read(name)
+	if !strings.Contains(before, old) {
+		r.t.Fatalf("%s does not contain %q:\n%s", name, old, before)
+	}
+	r.write(name, strings.Replace(before, old, text, 1))
+}
+
+// sample replaces the spec of the repository's sample.
+func (r *repository) sample(spec string) {
+	r.write("config/samples/widget.yaml", "{apiVersion: operator.example/v1, kind: Widget, metadata: {name: example}, spec: "+spec+"}")
+}
+
+// files returns the content of every file, by path.
+func (r *repository) files() map[string]string {
+	r.t.Helper()
+	all := map[string]string{}
+	err := filepath.WalkDir(r.dir, func(path string, entry os.DirEntry, err error) error {
+		if err == nil && entry.Type().IsRegular() {
+			all[strings.TrimPrefix(path, r.dir)] = readFile(r.t, path)
+		}
+		return err
+	})
+	if err != nil {
+		r.t.Fatal(err)
+	}
+	return all
+}
+
+// try runs "vmreplay try" on the repository; see expect.
+func (r *repository) try(flags string, code int, texts ...string) string {
+	r.t.Helper()
+	return expect(r.t, append([]string{"try", r.dir}, strings.Fields(flags)...), code, texts...)
+}
+
+// expect runs a command line, and checks its exit code and that its output contains the texts. It
+// returns standard output.
+func expect(t *testing.T, args []string, code int, texts ...string) string {
+	t.Helper()
+	got, out, err := call(t, args...)
+	if got != code {
+		t.Fatalf("%q: want exit code %d, got %d\n%s%s", args, code, got, out, err)
+	}
+	for _, text := range texts {
+		if !strings.Contains(out+err, text) {
+			t.Errorf("%q: want %q in\n%s%s", args, text, out, err)
+		}
+	}
+	return out
+}
+
+// shell runs a command that vmreplay has printed in a real shell, and checks its exit code.
+func shell(t *testing.T, command string, code int) {
+	t.Helper()
+	self, err := os.Executable()
+	if err != nil {
+		t.Fatal(err)
+	}
+	cmd := exec.Command("bash", "-c", `vmreplay() { "$0" "$@"; }; `+command, self)
+	if out, _ := cmd.CombinedOutput(); cmd.ProcessState.ExitCode() != code {
+		t.Errorf("%s: want exit code %d, got %d\n%s", command, code, cmd.ProcessState.ExitCode(), out)
+	}
+}
+
+// lineAfter returns the rest of the first line of text that contains prefix.
+func lineAfter(t *testing.T, text, prefix string) string {
+	t.Helper()
+	_, rest, found := strings.Cut(text, prefix)
+	if !found {
+		t.Fatalf("want %q in\n%s", prefix, text)
+	}
+	line, _, _ := strings.Cut(rest, "\n")
+	return line
+}
+
+func readFile(t *testing.T, path string) string {
+	t.Helper()
+	text, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text)
+}

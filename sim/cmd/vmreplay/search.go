@@ -1,0 +1,108 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"runtime"
+
+	"github.com/spf13/cobra"
+
+	"github.com/vmreplay/vmreplay/sim/internal/baseline"
+	"github.com/vmreplay/vmreplay/sim/internal/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/replay"
+	"github.com/vmreplay/vmreplay/sim/report"
+	"github.com/vmreplay/vmreplay/sim/search"
+)
+
+const searchExitCodes = `Exit codes: 0 no new finding, 1 a new finding, 2 bad input, 3 a run hung or was
+nondeterministic, or a signal stopped the search before it found anything.`
+
+// searchFlags adds the flags that try and explore share.
+func (a *app) searchFlags(c *cobra.Command, s *explore.Session, budget int, format *string) {
+	f := c.Flags()
+	f.IntVar(&s.Options.Budget, "budget", budget, "the number of schedules to run for each scenario")
+	f.DurationVar(&s.For, "for", 0, "stop searching each scenario after this time; without --budget, search until then")
+	f.IntVar(&s.Jobs, "jobs", runtime.NumCPU(), "the number of worker processes, at most four per core; it does not change the findings")
+	f.StringVar(&s.Out, "out", "", "save each finding in this folder, as a scenario that fails until the bug is fixed")
+	f.StringVar(&s.Baseline, "baseline", "", "a file of known findings; only other findings fail the search")
+	f.BoolVar(&s.UpdateBaseline, "update-baseline", false, "add new findings to the baseline, remove those that are gone, and exit with 0")
+	f.BoolVar(&s.Resume, "resume", false, "continue an interrupted search; needs --out and the same flags")
+	searchFormatFlag(c, format)
+	a.reportFlag(c)
+}
+
+func searchFormatFlag(c *cobra.Command, format *string) {
+	c.Flags().StringVar(format, "format", "table", "table, json, summary (ten lines of Markdown) or sarif")
+	completeWords(c, "format", "table", "json", "summary", "sarif")
+}
+
+// prepareSearch validates the flags of searchFlags, and checks that all output can be written.
+func (a *app) prepareSearch(c *cobra.Command, s *explore.Session) error {
+	if s.For > 0 && !c.Flags().Changed("budget") {
+		s.Options.Budget = explore.Unlimited
+	}
+	err := errors.Join(positive("--budget", s.Options.Budget), positive("--jobs", s.Jobs))
+	if s.For < 0 {
+		err = errors.Join(err, fmt.Errorf("--for: expected a duration of at least 0, found %s", s.For))
+	}
+	if err != nil {
+		return err
+	}
+	if err := s.Prepare(); err != nil {
+		return err
+	}
+	return a.prepareReports(&s.Reports)
+}
+
+// searchWriter returns the writer for the reports of searches.
+func (a *app) searchWriter(format string) (func(io.Writer, []*search.Report) error, error) {
+	return writer(format, formats[[]*search.Report]{
+		"sarif":   search.SARIF,
+		"summary": search.Summary,
+		"json":    func(w io.Writer, rs []*search.Report) error { return report.WriteJSON(w, rs) },
+		"table": func(w io.Writer, rs []*search.Report) error {
+			_, err := io.WriteString(w, report.Fit(search.Text(rs, a.verbose), a.tableOptions(false).Width))
+			return err
+		},
+	})
+}
+
+// concludeSearch writes the results of a session, updates the baseline if asked to, and returns
+// the exit code.
+func (a *app) concludeSearch(s *explore.Session, result *explore.Result, interrupted bool, write func(io.Writer, []*search.Report) error) error {
+	verdict, failure := explore.VerdictOf(result.Reports), result.Unsaved
+	var change baseline.Change
+	if s.UpdateBaseline {
+		var err error
+		change, err = baseline.Update(s.Baseline, result.Reports)
+		if failure = errors.Join(failure, err); verdict == replay.Failed {
+			verdict = replay.Passed
+		}
+	}
+	if interrupted && verdict == replay.Passed {
+		verdict = replay.Inconclusive
+	}
+	code := a.conclude(&s.Reports, result.Runs, verdict, func() error { return write(a.out, result.Reports) })
+	if interrupted {
+		fmt.Fprintln(a.err, "interrupted: the results are incomplete")
+	}
+	if s.UpdateBaseline && failure == nil {
+		fmt.Fprintf(a.err, "updated %s: %s added, %d removed\n", onOneLine(s.Baseline), finding.Plural(change.Added, "finding"), change.Removed)
+	}
+	if _, isCode := errors.AsType[exit](code); failure != nil && (isCode || code == nil) {
+		return failure
+	}
+	return errors.Join(code, failure)
+}
+
+// searchError prints the failure of a worker process, which makes the search inconclusive. Other
+// errors are bad input.
+func (a *app) searchError(err error) error {
+	if _, ok := errors.AsType[explore.WorkerError](err); ok {
+		a.fail(err)
+		return exit(exitInconclusive)
+	}
+	return err
+}

@@ -1,0 +1,212 @@
+// Package explore runs the searches of one command: it starts the worker processes, keeps the
+// journals, saves the findings and compares them with the baseline.
+package explore
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"runtime"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/vmreplay/vmreplay/fixtures"
+	"github.com/vmreplay/vmreplay/sim/internal/baseline"
+	"github.com/vmreplay/vmreplay/sim/internal/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/replay"
+	"github.com/vmreplay/vmreplay/sim/report/page"
+	"github.com/vmreplay/vmreplay/sim/report/wholefile"
+	"github.com/vmreplay/vmreplay/sim/search"
+)
+
+// Unlimited is the budget of a search that only its time limit ends.
+const Unlimited = 1_000_000_000
+
+// OperatorBound is how long an operator may take to converge after the last fault. Some requeue
+// only after minutes.
+const OperatorBound = 5 * time.Minute
+
+// workersPerCore bounds Jobs. Each worker costs memory and about a second of CPU at start, and
+// more workers than cores are no faster.
+const workersPerCore = 4
+
+// A Session searches one scenario after another with the same settings.
+type Session struct {
+	// T is needed only to create synctest bubbles.
+	T         *testing.T
+	Selection plan.Selection
+	Options   search.Options
+	Seed      uint64
+	// Bound is the virtual time after the last fault within which every check must hold.
+	Bound time.Duration
+	// For limits the real time of each scenario's search; 0 means no limit.
+	For  time.Duration
+	Jobs int
+	// Out is the folder for findings and journals; "" saves nothing.
+	Out    string
+	Resume bool
+	// Baseline is the path of the baseline file, and UpdateBaseline reports that the caller is
+	// going to update it.
+	Baseline       string
+	UpdateBaseline bool
+	// Coverage is the folder for coverage counters, or "".
+	Coverage string
+	Reports  replay.Reports
+	// Meter, if set, is called before each search. It returns functions that show its progress
+	// and its end.
+	Meter func(scenario string, limit time.Duration) (show func(search.Progress), done func())
+	// Save, if set, is called for each finding instead of saving it in Out.
+	Save func(*search.Search, *Start, *search.Finding) error
+
+	journals   []journal
+	unfinished bool // a time limit or a signal ended a search
+}
+
+// A WorkerError reports that a search could not run its schedules, so its result is unknown.
+type WorkerError struct{ error }
+
+func (e WorkerError) Unwrap() error { return e.error }
+
+// Prepare reads the baseline, and checks before any search that the findings can be saved.
+func (s *Session) Prepare() (err error) {
+	if s.Resume && s.Out == "" {
+		return errors.New("--resume: expected --out with the folder of the search that was interrupted")
+	}
+	if s.Options.Baseline, err = baseline.Open(s.Baseline, s.UpdateBaseline); err != nil {
+		return err
+	}
+	if s.Out != "" {
+		if err := wholefile.CheckFolder(s.Out); err != nil {
+			return fmt.Errorf("--out: %w", err)
+		}
+	}
+	s.Jobs = min(s.Jobs, s.Options.Budget, workersPerCore*runtime.NumCPU())
+	return prepareCoverage(s.Coverage)
+}
+
+// A Result holds the reports of a session.
+type Result struct {
+	Reports []*search.Report
+	// Runs are what the report files show, if any were requested.
+	Runs []page.Run
+	// Unsaved is the error, if any, that kept findings or journals from being written. The reports
+	// are valid in spite of it.
+	Unsaved error
+}
+
+// Run searches the scenarios in paths until ctx ends. everyScenario reports that paths are all the
+// scenarios of the project, so that baseline entries without a scenario can be called gone.
+func (s *Session) Run(ctx context.Context, paths []string, everyScenario bool) (*Result, error) {
+	starts, done, err := s.Starts(paths)
+	if err != nil {
+		return nil, err
+	}
+	defer done()
+	var result Result
+	for i := range starts {
+		r, err := s.Search(ctx, &starts[i])
+		if r == nil {
+			return nil, errors.Join(err, s.Close(false))
+		}
+		result.Reports, result.Unsaved = append(result.Reports, r), errors.Join(result.Unsaved, err)
+		if ctx.Err() != nil || (s.Options.First && r.New() > 0) {
+			break
+		}
+	}
+	if everyScenario && len(result.Reports) == len(starts) {
+		s.markUnfound(result.Reports)
+	}
+	for i, r := range result.Reports {
+		result.Runs = append(result.Runs, s.Runs(&starts[i], r)...)
+	}
+	if s.Baseline != "" {
+		result.Runs = NewFirst(result.Runs)
+	}
+	result.Unsaved = errors.Join(result.Unsaved, s.Close(ctx.Err() == nil))
+	return &result, nil
+}
+
+// markUnfound handles the baseline entries that hold for all scenarios. Each search handles the
+// entries for its own scenario.
+func (s *Session) markUnfound(reports []*search.Report) {
+	for _, k := range s.Options.Baseline {
+		found := func(r *search.Report) bool {
+			return slices.ContainsFunc(r.Findings, func(f search.Finding) bool { return f.ID == k.ID })
+		}
+		if k.Scenario == "" && !slices.ContainsFunc(reports, found) {
+			baseline.MarkUnfound(k, reports)
+		}
+	}
+}
+
+// Search searches one scenario and saves its findings. If only saving fails, it returns both a
+// report and an error.
+func (s *Session) Search(ctx context.Context, start *Start) (*search.Report, error) {
+	player, err := search.NewPlayer(s.T, search.Setting{Story: start.Scenario, Variant: start.Variant, Seed: s.seed(start), Bound: s.Bound, Tree: start.Tree})
+	if err != nil {
+		return nil, err
+	}
+	runner, stop, err := s.runner(player)
+	if err != nil {
+		return nil, err
+	}
+	defer stop()
+	if s.Out != "" {
+		journal, err := s.openJournal(player)
+		if err != nil {
+			return nil, err
+		}
+		runner = journal.Runner(runner)
+	}
+	if s.For > 0 {
+		limited, cancel := context.WithTimeout(ctx, s.For)
+		defer cancel()
+		ctx = limited
+	}
+	o := s.Options
+	o.Fixtures = fixtures.FS
+	if s.Meter != nil {
+		var done func()
+		o.Progress, done = s.Meter(start.Scenario.Metadata.Name, s.For)
+		defer done()
+	}
+	var unsaved error
+	var running *search.Search
+	o.Found = func(f *search.Finding) {
+		switch {
+		case s.Save != nil:
+			unsaved = errors.Join(unsaved, s.Save(running, start, f))
+		case s.Out != "" && unsaved == nil: // report a full disk once
+			unsaved = running.Write(f, start.Source, s.Out)
+		}
+	}
+	running = search.NewSearch(player, runner, o)
+	report, err := running.Do(ctx)
+	if err != nil {
+		return nil, WorkerError{err}
+	}
+	s.unfinished = s.unfinished || ctx.Err() != nil
+	return report, unsaved
+}
+
+// seed returns the scenario's own seed, or else the session's.
+func (s *Session) seed(start *Start) uint64 {
+	if own := start.Scenario.Seed; own != nil {
+		return *own
+	}
+	return s.Seed
+}
+
+// VerdictOf returns the overall outcome of searches.
+func VerdictOf(reports []*search.Report) (v replay.Verdict) {
+	for _, r := range reports {
+		switch {
+		case len(r.NoVerdict) > 0:
+			return replay.Inconclusive
+		case r.New() > 0:
+			v = replay.Failed
+		}
+	}
+	return v
+}

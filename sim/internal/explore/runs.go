@@ -1,0 +1,72 @@
+package explore
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/report"
+	"github.com/vmreplay/vmreplay/sim/report/page"
+	"github.com/vmreplay/vmreplay/sim/search"
+)
+
+// Runs returns the runs that the report files show for one search: the run without faults, and
+// the smallest schedule of each finding. It returns nil if no report file was requested.
+func (s *Session) Runs(start *Start, found *search.Report) []page.Run {
+	if len(s.Reports.Files) == 0 {
+		return nil
+	}
+	o := s.Reports.Options(sim.Options{Seed: s.Seed, Bound: s.Bound})
+	if start.Tree != nil {
+		var err error
+		if o.Runner, err = start.Tree.Runner(start.Variant); err != nil {
+			panic("the patch set that was searched is not built: " + err.Error())
+		}
+	}
+	// The scenario's verdicts apply to its own time limits, which a search replaces.
+	faultFree := s.Reports.Run(sim.Run(s.T, start.Scenario, start.Variant, o))
+	faultFree.Expected, faultFree.Unexpected, faultFree.Baseline = faultFree.Verdict, "", found.Baseline()
+	all := []page.Run{faultFree}
+	for i := range found.Findings {
+		f := &found.Findings[i]
+		o.Schedule = f.Schedule
+		r := s.Reports.Run(sim.Run(s.T, start.Scenario, start.Variant, o), f.Schedule...)
+		s.Describe(&r.Result, found, f)
+		all = append(all, r)
+	}
+	return append(all, inconclusiveRuns(faultFree.Result, found)...)
+}
+
+// inconclusiveRuns lists the runs of a search that hung or were nondeterministic. They fail the
+// search, so its reports must show them, but running them again would give a different run.
+func inconclusiveRuns(faultFree report.Result, found *search.Report) (all []page.Run) {
+	for _, n := range found.NoVerdict {
+		all = append(all, page.Run{Result: report.Result{
+			Scenario: fmt.Sprintf("%s, schedule %d", faultFree.Scenario, n.Number), Path: faultFree.Path, Controller: faultFree.Controller, Variant: faultFree.Variant,
+			Verdict: report.Fail, Expected: report.Pass, Status: n.Status, Detail: n.Detail, Schedule: n.Story(),
+		}})
+	}
+	return all
+}
+
+// Describe adds the search's analysis to the run of a finding. A known finding is marked as
+// expected, so that the report files agree with the exit code.
+func (s *Session) Describe(r *report.Result, found *search.Report, f *search.Finding) {
+	r.Scenario += ", " + f.ID
+	r.Detail, r.Cause, r.Why, r.Baseline = f.Title(), f.ID, f.Why, f.Baseline()
+	r.Answers = found.Answers(f, r.Checks, s.Baseline)
+	r.CodeFile, r.CodeLine = found.Line(f)
+	r.Replay = found.ReplayCommand(f)
+	r.Verdict, r.Expected, r.Unexpected = report.Fail, report.Pass, f.Cause.Summary()
+	if f.Known != nil {
+		r.Expected, r.Unexpected = report.Fail, ""
+	} else if s.Baseline != "" {
+		r.Unexpected = "new: " + r.Unexpected
+	}
+}
+
+// NewFirst moves the runs that fail a search to the front.
+func NewFirst(runs []page.Run) []page.Run {
+	fresh := slices.DeleteFunc(slices.Clone(runs), page.Run.AsExpected)
+	return append(fresh, slices.DeleteFunc(runs, func(r page.Run) bool { return !r.AsExpected() })...)
+}

@@ -1,0 +1,90 @@
+package explore
+
+import (
+	"errors"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/plan"
+	"github.com/vmreplay/vmreplay/sim/packs"
+	"github.com/vmreplay/vmreplay/sim/search"
+	"github.com/vmreplay/vmreplay/sim/story"
+	"github.com/vmreplay/vmreplay/sim/tree"
+)
+
+// A Start is a scenario to search from.
+type Start struct {
+	Scenario *sim.Story
+	Source   story.Source
+	Variant  string
+	Tree     *search.Tree // nil for built-in controllers
+}
+
+var errOutAs = errors.New("--out: a scenario of a built-in controller has no verdicts for sets of patches: leave out --as or --out, or search with --real (see: vmreplay compare --help)")
+
+// Starts loads the scenarios in paths and builds their source trees. The caller must call done.
+func (s *Session) Starts(paths []string) (starts []Start, done func(), err error) {
+	if s.Out != "" && len(s.Selection.Trees.As) > 0 {
+		return nil, nil, errOutAs
+	}
+	sources, err := packs.Simulator().Sources(paths...)
+	if err != nil {
+		return nil, nil, err
+	}
+	p, err := s.Selection.Plan(paths)
+	if err != nil {
+		return nil, nil, err
+	}
+	if s.Selection.Variant == plan.All && p.Subject == nil && slices.ContainsFunc(p.Cases, func(c plan.Case) bool { return len(c.Scenario.Variants()) > 1 }) {
+		p.Close()
+		return nil, nil, errors.New("--variant: a search is of one variant: vmreplay list --variants names them")
+	}
+	for _, c := range p.Cases {
+		start := Start{Scenario: c.Scenario, Variant: c.Variant}
+		switch {
+		case p.Cast != nil:
+			start.Tree = s.castTree(p.Cast, c)
+		case c.Runner != nil && s.Out != "" && c.Scenario.Type() != sim.TypeTree: // the project has an "as" key
+			p.Close()
+			return nil, nil, errOutAs
+		case c.Runner != nil:
+			start.Tree = s.subjectTree(p.Subject, c.Scenario)
+		}
+		start.Source = sources[slices.IndexFunc(sources, func(s story.Source) bool { return s.Path() == c.Scenario.Pos.File })]
+		starts = append(starts, start)
+	}
+	return starts, p.Close, nil
+}
+
+// subjectTree builds patch sets on demand. Sets other than the searched one are needed only for
+// the verdicts of a saved finding.
+func (s *Session) subjectTree(subject *tree.Subject, scenario *sim.Story) *search.Tree {
+	sets := map[string]tree.Set{}
+	t := &search.Tree{Flags: s.Selection.Trees.Flags(), Module: sim.SeenFrom(".", subject.Module())}
+	for _, set := range subject.Sets {
+		sets[set.Name] = set
+		t.Sets = append(t.Sets, set.Name)
+	}
+	t.Runner = func(name string) (sim.Runner, error) {
+		if err := subject.Build([]tree.Set{sets[name]}); err != nil {
+			return nil, err
+		}
+		return subject.Runner(name, scenario.Controllers...), nil
+	}
+	return t
+}
+
+// castTree runs real programs for the variants that they replace, and models for the others.
+func (s *Session) castTree(cast tree.Cast, c plan.Case) *search.Tree {
+	models := slices.DeleteFunc(slices.Clone(c.Scenario.Variants()), func(variant string) bool {
+		_, ok := (&plan.Case{Scenario: c.Scenario, Variant: variant}).RunsOn(cast)
+		return ok
+	})
+	return &search.Tree{
+		Models: models, Flags: s.Selection.Trees.Flags(), Module: sim.SeenFrom(".", c.Actors(cast)[0].Module()), Sets: c.Scenario.Variants(),
+		Runner: func(variant string) (sim.Runner, error) {
+			e, err := cast.Ensemble(c.Scenario.Controllers, variant)
+			return e.Run, err
+		},
+	}
+}

@@ -1,0 +1,69 @@
+package explore
+
+import (
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"syscall"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/search"
+)
+
+// WorkerCommand is the hidden command with which vmreplay starts itself as a worker process.
+const WorkerCommand = "explore-worker"
+
+// Serve runs the schedules that the parent process requests on in, until in is closed.
+func (s *Session) Serve(in io.Reader, out io.Writer) error {
+	return search.Serve(s.T, in, out, func(task *search.Task) (*sim.Story, *search.Tree, error) {
+		s.Selection.Variant = task.Variant
+		starts, _, err := s.Starts([]string{task.Path})
+		if err != nil {
+			return nil, nil, err
+		}
+		return starts[0].Scenario, starts[0].Tree, nil
+	})
+}
+
+// runner returns the pool that runs the schedules of one search. The caller must call stop.
+func (s *Session) runner(p *search.Player) (runner search.Runner, stop func(), err error) {
+	workers := s.Jobs
+	if s.Jobs == 1 || p.Tree != nil { // this process has already started the tree's programs
+		runner = p.Runner()
+		workers--
+	}
+	pool, err := search.NewPool(workers, p.Task(), s.workerCommand)
+	if err != nil {
+		return nil, nil, err
+	}
+	runner = append(runner, pool.Runner()...)
+	if s.Coverage == "" {
+		return runner, pool.Close, nil
+	}
+	return runner, func() {
+		if err := pool.Finish(); err != nil && s.Selection.Trees.Warnings != nil {
+			fmt.Fprintln(s.Selection.Trees.Warnings, "warning: a worker process did not write its coverage counters:", err)
+		}
+	}, nil
+}
+
+func (s *Session) workerCommand() (*exec.Cmd, error) {
+	cmd, err := Self(append([]string{WorkerCommand, "--of", s.Selection.ProjectDir}, s.Selection.Args()...)...)
+	if err == nil && s.Coverage != "" {
+		cmd.Env = append(os.Environ(), "GOCOVERDIR="+s.Coverage)
+	}
+	return cmd, err
+}
+
+// Self returns a command that runs this executable in its own process group. Ctrl-C then reaches
+// only the parent, which reports what its workers have done so far.
+func Self(args ...string) (*exec.Cmd, error) {
+	program, err := os.Executable()
+	if err != nil {
+		return nil, err
+	}
+	cmd := exec.Command(program, args...)
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+	return cmd, nil
+}

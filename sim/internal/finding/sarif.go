@@ -1,0 +1,96 @@
+package finding
+
+import (
+	"encoding/json"
+	"io"
+	"net/url"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+)
+
+// WriteSARIF writes the findings as SARIF 2.1.0 for code scanning. Each ID is one rule with one
+// result. Baseline entries that are gone are left out: GitHub ignores baselineState, and closes an
+// alert when its result is missing.
+func WriteSARIF(w io.Writer, searches []Search) error {
+	root := RepositoryRoot(".")
+	rules, results := []any{}, []map[string]any{}
+	index := map[string]int{}
+	for _, s := range searches {
+		for i := range s.Findings {
+			f := &s.Findings[i]
+			at, seen := index[f.ID]
+			switch {
+			case !seen:
+				index[f.ID] = len(results)
+				rules, results = append(rules, f.rule()), append(results, f.result(root, s.File))
+			case !f.Known && results[at]["level"] != "error":
+				results[at] = f.result(root, s.File)
+			}
+		}
+	}
+	e := json.NewEncoder(w)
+	e.SetIndent("", "  ")
+	return e.Encode(map[string]any{
+		"$schema": "https://json.schemastore.org/sarif-2.1.0.json", "version": "2.1.0",
+		"runs": []any{map[string]any{"tool": map[string]any{"driver": map[string]any{"name": "vmreplay", "rules": rules}}, "results": results}},
+	})
+}
+
+func (f *Finding) rule() any {
+	help := "Replay the finding, fix the controller, and replay it again. To accept it, add " + f.ID + " to the baseline with --update-baseline."
+	return map[string]any{
+		"id": f.ID, "name": f.Check,
+		"shortDescription": sarifText(f.Title()), "fullDescription": sarifText(f.Title() + ", " + f.When()), "help": sarifText(help),
+	}
+}
+
+func (f *Finding) result(root, fallback string) map[string]any {
+	level, state := "error", "new"
+	if f.Known {
+		level, state = "note", "unchanged"
+	}
+	var locations []any
+	for _, l := range append(slices.Clone(f.Locations), Location{fallback, 1}) {
+		locations = append(locations, map[string]any{"physicalLocation": map[string]any{
+			"artifactLocation": map[string]any{"uri": uri(root, l.File)}, "region": map[string]any{"startLine": l.Line},
+		}})
+	}
+	return map[string]any{
+		"ruleId": f.ID, "level": level, "baselineState": state,
+		"message":   sarifText(strings.Join(slices.Concat([]string{f.Title() + ", " + f.When()}, f.Notes, f.Analysis), "\n")),
+		"locations": locations[:1], "relatedLocations": locations,
+		// GitHub matches alerts by primaryLocationLineHash only.
+		"partialFingerprints": map[string]any{"cause/v1": f.ID, "primaryLocationLineHash": f.ID + ":1"},
+	}
+}
+
+func sarifText(text string) any { return map[string]any{"text": text} }
+
+// uri returns file relative to root, percent-encoded.
+func uri(root, file string) string {
+	if abs, err := filepath.Abs(file); err == nil {
+		if rel, err := filepath.Rel(root, abs); err == nil {
+			file = rel
+		}
+	}
+	return (&url.URL{Path: filepath.ToSlash(file)}).String()
+}
+
+// RepositoryRoot returns the absolute path of the git repository that contains dir, or of dir
+// itself if there is none.
+func RepositoryRoot(dir string) string {
+	start, err := filepath.Abs(dir)
+	if err != nil {
+		return dir
+	}
+	for at := start; ; at = filepath.Dir(at) {
+		if _, err := os.Stat(filepath.Join(at, ".git")); err == nil {
+			return at
+		}
+		if at == filepath.Dir(at) {
+			return start
+		}
+	}
+}

@@ -1,0 +1,159 @@
+package plan
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/story"
+	"github.com/vmreplay/vmreplay/sim/tree"
+)
+
+// open validates the source tree under test, with its binding and patches, and every other tree
+// that the scenarios run beside it.
+func (t *Trees) open(setKinds []string, scenarios []*sim.Story) (*tree.Subject, error) {
+	if err := cmp.Or(t.checkDir(), t.adoptNamedTree(scenarios)); err != nil {
+		return nil, err
+	}
+	c, err := t.Config()
+	if err != nil {
+		return nil, err
+	}
+	c.Kinds = setKinds
+	subject, err := tree.Open(c.Config)
+	if err != nil {
+		return nil, err
+	}
+	if err := t.joinCompanions(subject, scenarios); err != nil {
+		subject.Close()
+		return nil, err
+	}
+	return subject, nil
+}
+
+// joinCompanions opens the trees that the scenarios run with a fixed patch set.
+func (t *Trees) joinCompanions(subject *tree.Subject, scenarios []*sim.Story) error {
+	for _, s := range scenarios {
+		for _, c := range s.Controllers {
+			if c.Type != sim.TypeTree || c.Variant == "" || subject.Joined(c.Tree, c.Variant) {
+				continue
+			}
+			if err := t.join(subject, c.Tree, c.Variant); err != nil {
+				return fmt.Errorf("%s:%d:%d: %w", c.Pos.File, c.Pos.Line, c.Pos.Column, err)
+			}
+		}
+	}
+	return nil
+}
+
+func (t *Trees) join(subject *tree.Subject, name, set string) error {
+	other := t // without a name, it is another patch set of the same tree
+	if name != "" {
+		if err := t.checkName(name); err != nil {
+			return err
+		}
+		other = &Trees{Dir: name, File: t.File, Isolate: t.Isolate, PlainGo: t.PlainGo, Progress: t.Progress}
+	}
+	c, err := other.Config()
+	if err != nil {
+		return err
+	}
+	opened, err := tree.Open(c.Config)
+	if err != nil {
+		return err
+	}
+	return subject.Join(opened, name, set)
+}
+
+// build compiles the patch sets and returns the cases of the scenarios under them.
+func (t *Trees) build(subject *tree.Subject, sets []tree.Set, scenarios []*sim.Story) ([]Case, error) {
+	c, err := t.Config()
+	if err != nil {
+		return nil, err
+	}
+	as, err := tree.ParseAs(subject.Patches, c.As)
+	if err != nil {
+		return nil, err
+	}
+	var errs []error
+	replacesModel := slices.ContainsFunc(sets, func(s tree.Set) bool { return as[s.Name] != "" })
+	for _, sc := range scenarios {
+		if sc.Type() == sim.TypeTree || replacesModel && (len(sc.Replicas()) == 0 || subject.Elects()) {
+			errs = append(errs, subject.Serves(sc.Scenario))
+		}
+	}
+	if err := errors.Join(errs...); err != nil {
+		return nil, err
+	}
+	if err := subject.Build(sets); err != nil {
+		return nil, err
+	}
+	if err := subject.BuildOthers(); err != nil {
+		return nil, err
+	}
+	return t.cases(subject, sets, as, scenarios)
+}
+
+func (t *Trees) cases(subject *tree.Subject, sets []tree.Set, as map[string]string, scenarios []*sim.Story) (cases []Case, _ error) {
+	var errs []error
+	skipped := map[string]int{} // number of scenarios, by patch set
+	for _, sc := range scenarios {
+		if len(sc.Replicas()) > 0 && sc.Type() != sim.TypeTree && !subject.Elects() {
+			t.warn("%s is skipped: its controllers elect a leader, and the binding has neither election.Of(program) nor env.Lease()", sc.Pos.File)
+			continue
+		}
+		adapted, expected, err := adapt(sc, subject, sets, as)
+		for _, set := range sets {
+			if err == nil && !slices.ContainsFunc(expected, func(s tree.Set) bool { return s.Name == set.Name }) {
+				skipped[set.Name]++
+			}
+		}
+		if err == nil && len(expected) > 0 {
+			err = subject.Serves(sc.Scenario)
+		}
+		if err != nil {
+			errs = append(errs, err)
+			continue
+		}
+		for _, set := range expected {
+			cases = append(cases, Case{
+				Scenario: adapted, Variant: set.Name, Flags: t.Flags(),
+				Runner: subject.Runner(set.Name, adapted.Controllers...), Isolated: subject.Alone(set.Name, adapted.Controllers...),
+				Definition: subject.Definition, Declared: subject.Declared,
+			})
+		}
+	}
+	if err := errors.Join(errs...); err != nil {
+		return nil, err
+	}
+	for _, set := range slices.Sorted(maps.Keys(skipped)) {
+		t.warn("%d scenarios of built-in controllers are skipped for the patch set %s: name the variant that it behaves like with --as %s=VARIANT", skipped[set], set, set)
+	}
+	if len(cases) == 0 {
+		return nil, fmt.Errorf("none of the scenarios is of a controller of type %q, or of a variant that --as names", sim.TypeTree)
+	}
+	return cases, nil
+}
+
+// adapt makes the source tree run the scenario's controllers. It also returns the patch sets for
+// which the adapted scenario has verdicts.
+func adapt(original *sim.Story, subject *tree.Subject, sets []tree.Set, as map[string]string) (*sim.Story, []tree.Set, error) {
+	var sc *story.Scenario
+	var err error
+	switch {
+	case original.Type() == sim.TypeTree:
+		sc, err = tree.Expect(original.Scenario, subject.Patches, sets)
+	case len(as) > 0 && original.Type() != "":
+		sc, sets, err = tree.As(original.Scenario, as, sets, original.Variants())
+	default:
+		return original, nil, nil
+	}
+	if err != nil {
+		return nil, nil, err
+	}
+	adapted, err := original.Simulator().Compile(sc)
+	return adapted, sets, err
+}

@@ -1,0 +1,17 @@
+package replay
+
+import (
+	"io"
+
+	"github.com/vmreplay/vmreplay/sim/internal/plan"
+	"github.com/vmreplay/vmreplay/sim/report"
+	"github.com/vmreplay/vmreplay/sim/report/timeline"
+)
+
+// Show runs one case, writes its timeline to w and returns its result.
+func (r *Runner) Show(w io.Writer, c *plan.Case, o timeline.Options) (report.Result, error) {
+	run := c.Options(r.Seed)
+	run.Exchanges = o.Code
+	result := r.evaluate(c, run)
+	return r.report(c, result).Result, timeline.Print(w, result.Trace, o)
+}

@@ -1,0 +1,178 @@
+package try
+
+import (
+	"fmt"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/diagnose"
+	"github.com/vmreplay/vmreplay/sim/internal/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/internal/yamledit"
+	"github.com/vmreplay/vmreplay/sim/search"
+	"github.com/vmreplay/vmreplay/sim/story/check"
+	"github.com/vmreplay/vmreplay/sim/story/fault"
+)
+
+// faultFreeFailure handles a generated scenario that fails without any fault. retry reports that the
+// failing checks were removed, so that the scenario can be searched with the others. It returns an
+// error if the operator does not even start.
+func (s *session) faultFreeFailure(sc *workload.Scenario, r *sim.Result) (retry bool, _ error) {
+	about := s.newReport(sc)
+	if r.Status != sim.Judged {
+		s.inconclusive(about, r)
+		s.skipped[sc.Sample] = s.skipped[sc.Sample] || sc.Plain() // its other scenarios would hang too
+		return false, nil
+	}
+	failed := slices.DeleteFunc(slices.Clone(r.Checks), func(c check.Result) bool { return c.OK })
+	named := func(names ...string) int {
+		return slices.IndexFunc(failed, func(c check.Result) bool { return slices.Contains(names, c.Name) })
+	}
+	if i := named(check.NoPanic, check.NoExit); i >= 0 && !diagnose.RequestsKind(sc.Sample, r.Trace) {
+		return false, s.startError(failed[i].Message, r.Trace)
+	}
+	if i := named(check.TimelineHappens); i >= 0 && (sc.Action == workload.Edit || sc.SampleFirst || len(r.Failed()) == 1) { // the server or a webhook rejects the user's change
+		s.skip(sc, failed[i].Message)
+		return false, nil
+	}
+	var names []string
+	known := true
+	for _, c := range primary(failed) {
+		names = append(names, c.Name)
+		if s.replacedByUser(sc) {
+			continue
+		}
+		f := faultFreeFinding(r, &c, sc.Sample.Process())
+		f.Story, f.Notes = triggerOf(sc), s.assumptions(sc)
+		if c.Name == oracle.NoMoreThanNeeded {
+			f.Why = append([]string{"With a cache that never lags behind its own writes, the operator stays within this bound."}, f.Why...)
+		}
+		if err := s.record(about, f, func(string) ([]byte, error) { return standalone(r, about.SavedName(f)) }, nil); err != nil {
+			return false, err
+		}
+		s.findings.failedAsWritten(about, f, s.pageRuns(r))
+		known = known && f.Known != nil
+	}
+	retry = sc.SkipChecks(names)
+	s.findings.blocked = s.findings.blocked || !retry && !known
+	return retry, nil
+}
+
+// primary returns the failed checks without those that merely follow from another, one per name.
+func primary(failed []check.Result) []check.Result {
+	for _, fatal := range []string{check.HotLoop, check.NoPanic} { // these end a run before other checks can pass
+		if i := slices.IndexFunc(failed, func(c check.Result) bool { return c.Name == fatal }); i >= 0 {
+			return failed[i : i+1]
+		}
+	}
+	slices.SortStableFunc(failed, func(a, b check.Result) int { return strings.Compare(a.Name, b.Name) })
+	failed = slices.CompactFunc(failed, func(a, b check.Result) bool { return a.Name == b.Name })
+	if len(failed) > 1 {
+		return slices.DeleteFunc(failed, func(c check.Result) bool { return c.Name == check.TimelineHappens })
+	}
+	return failed
+}
+
+// faultFreeFinding describes a check that fails in a scenario as it is written.
+func faultFreeFinding(r *sim.Result, c *check.Result, processes ...string) *search.Finding {
+	f := &search.Finding{
+		Cause: search.FaultFreeCause(c), Runs: 1, Message: withoutHarness(c.Message), Until: r.Story.Until.String(),
+		Schedule: fault.Schedule{}, Story: []string{}, Why: []string{}, Code: search.Code{},
+	}
+	f.ID = f.Cause.ID()
+	if c.Name != check.TimelineHappens { // otherwise the user's action failed, not the operator's code
+		under := map[string]bool{}
+		for _, p := range processes {
+			under[p] = true
+		}
+		f.Code = append(f.Code, search.CodeAt(r.Trace, c.At, under)...)
+		f.Why = append(f.Why, f.Code.Tell()...)
+	}
+	return f
+}
+
+// triggerOf describes what is special about a generated scenario.
+func triggerOf(sc *workload.Scenario) []string {
+	kind := sc.Sample.GetKind()
+	switch {
+	case sc.Slow:
+		return []string{"the API server is overloaded: each request takes a second"}
+	case sc.SampleFirst:
+		return []string{"the " + kind + " is created before the objects that it refers to"}
+	case sc.Previous != nil:
+		return []string{"the " + kind + " exists as in release " + sc.Previous.Release + ", and the current sample is applied over it after two minutes"}
+	case sc.Like != nil && sc.Sample.Process() == discover.ProgramName:
+		return []string{"the operator restarts once"}
+	case sc.Like != nil:
+		return []string{sc.Sample.Process() + " restarts once"}
+	}
+	return []string{}
+}
+
+// standalone returns the scenario of a run under a new name, with its seed and without fixtures.
+func standalone(r *sim.Result, name string) ([]byte, error) {
+	text, err := os.ReadFile(r.Story.Pos.File)
+	if err != nil {
+		return nil, err
+	}
+	doc, err := yamledit.Parse(text)
+	if err != nil {
+		return nil, err
+	}
+	var objects []map[string]any
+	for _, o := range r.Story.Given.Objects {
+		objects = append(objects, o.Content)
+	}
+	given := yamledit.Field(doc.Root, "given")
+	yamledit.Delete(given, "fixtures")
+	yamledit.Set(given, "objects", objects, "")
+	yamledit.Set(yamledit.Field(doc.Root, "metadata"), "name", name, "")
+	yamledit.Set(doc.Root, "seed", r.Seed, "until")
+	return doc.Bytes()
+}
+
+// inconclusive records a run without faults that hung or was nondeterministic.
+func (s *session) inconclusive(about *search.Report, r *sim.Result) {
+	e := s.findings.entry(about)
+	n := search.NoVerdict{Status: string(r.Status), Detail: r.Detail, Schedule: fault.Schedule{}}
+	e.report.NoVerdict, e.runs = append(e.report.NoVerdict, n), s.pageRuns(r)
+	s.announceInconclusive(about, &n)
+}
+
+func (s *session) announceInconclusive(r *search.Report, n *search.NoVerdict) {
+	if s.firstTime(symptomOf(n.Status, n.Detail)) {
+		s.OnFinding(r.NoVerdictText(n))
+	}
+}
+
+// startError explains why the operator exits before it reads any sample, and where to fix that.
+func (s *session) startError(message string, run *engine.Trace) error {
+	lines := strings.Split(withoutHarness(message), "\n")
+	for _, line := range lastLogLines(run, discover.ProgramName) {
+		lines = append(lines, "  "+line)
+	}
+	lines = slices.DeleteFunc(lines, func(line string) bool { return strings.TrimSpace(line) == "" })
+	advice := "Add the missing args, env or mounts to the Deployment in " + s.operator.Source + "."
+	switch {
+	case s.tree != nil:
+		advice = "Add the missing args, env or files to its Deployment, or to the tree " + s.tree.Name + " in " + s.project.Path + "."
+	case s.operator.Source == "":
+		advice = "The repository has no Deployment from which args, env and mounts could be taken."
+	}
+	if s.unanswered {
+		advice = "The systems that did not answer are listed above. " + advice
+	}
+	return fmt.Errorf("the operator does not start: %s\n%s --deployment selects another Deployment, and arguments after \"--\" are passed to the operator", strings.Join(lines, "\n"), advice)
+}
+
+// harnessFrames matches the frames of the generated test in a Go stack trace.
+var harnessFrames = regexp.MustCompile(`(?m)^.*\bTestVMReplay\b.*\n\s.*\n?`)
+
+func withoutHarness(message string) string {
+	return strings.TrimSpace(harnessFrames.ReplaceAllString(message, ""))
+}

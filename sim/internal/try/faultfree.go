@@ -1,0 +1,126 @@
+package try
+
+import (
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/tree"
+)
+
+// conditions are the settings of a series of runs without faults.
+type conditions struct {
+	latency engine.Latency
+	seeds   uint64
+	// extra is how much longer than the scenario each run lasts.
+	extra time.Duration
+	// maxSteps bounds each run; 0 means the engine's limit.
+	maxSteps int
+}
+
+var (
+	// normal are the conditions under which a failing check is a finding.
+	normal = conditions{seeds: 3}
+	// probe is one short run that shows how far a sample gets.
+	probe = conditions{seeds: 1, maxSteps: maxProbeSteps}
+)
+
+// maxRepairs bounds how often the inputs of one series are extended. An operator that asks for
+// something new in every run would otherwise never be searched.
+const maxRepairs = 500
+
+// A series is the outcome of running a scenario without faults.
+type series struct {
+	// traces are the runs, one per seed. It is nil unless all passed.
+	traces []*engine.Trace
+	// last is the last run, or nil if the scenario could not run.
+	last *sim.Result
+}
+
+// runFaultFree runs a scenario under several seeds. Whenever a run shows that the operator lacks
+// something that can be supplied, it supplies that and starts over.
+func (s *session) runFaultFree(sc *workload.Scenario, with conditions) (series, error) {
+	for range maxRepairs {
+		result, retry, err := s.runSeries(sc, with)
+		if err != nil || !retry {
+			return result, err
+		}
+		if err := s.writeInputs(); err != nil {
+			return series{}, err
+		}
+	}
+	s.skip(sc, fmt.Sprintf("the operator still asks for more after %d additions", maxRepairs))
+	return series{}, nil
+}
+
+// runSeries is one attempt of runFaultFree. retry reports that the inputs have changed.
+func (s *session) runSeries(sc *workload.Scenario, with conditions) (result series, retry bool, _ error) {
+	p, retry, err := s.planScenario(sc)
+	if p == nil {
+		return result, retry, err
+	}
+	defer p.Close()
+	c := &p.Cases[0]
+	var traces []*engine.Trace
+	for seed := range with.seeds {
+		o := s.Search.Reports.Options(c.Options(seed + 1))
+		o.Latency, o.Bound, o.Limits.Steps = with.latency, with.extra, with.maxSteps
+		missing := missingCRDs{source: c}
+		o.Definition = missing.find
+		r := sim.Judge(s.Search.T, c.Scenario, c.Variant, o)
+		if result.last = r; s.repair(sc, r, &missing, with != probe) {
+			return result, true, nil
+		}
+		if r.Status == sim.Judged && !r.Red() {
+			s.started = true
+			traces = append(traces, r.Trace)
+			continue
+		}
+		if with != normal {
+			return result, false, nil
+		}
+		o.Exchanges = true // records the source lines of requests
+		retry, err := s.faultFreeFailure(sc, sim.Judge(s.Search.T, c.Scenario, c.Variant, o))
+		return result, retry, err
+	}
+	result.traces = traces
+	return result, false, nil
+}
+
+// planScenario builds the programs of a scenario. The plan is nil if the scenario cannot run.
+// retry reports that a companion was dropped.
+func (s *session) planScenario(sc *workload.Scenario) (p *plan.Plan, retry bool, _ error) {
+	path, err := s.writeScenario(sc)
+	if err != nil {
+		return nil, false, err
+	}
+	selection := s.selection()
+	p, err = selection.Plan([]string{path})
+	build, isBuild := errors.AsType[*tree.BuildError](err)
+	switch {
+	case err == nil:
+		return p, false, nil
+	case s.ctx.Err() != nil: // the signal has killed the build
+		return nil, false, nil
+	case isBuild && s.operator.RemoveCompanion(build.Tree):
+		s.notifyf(Skipped, "%s, which does not compile: %v", build.Tree, err)
+		return nil, true, nil
+	case isBuild: // every other scenario would fail the same way
+		return nil, false, err
+	}
+	s.skip(sc, err.Error())
+	return nil, false, nil
+}
+
+// skip reports why a scenario cannot run. If it only creates the sample, the sample's other
+// scenarios cannot run either.
+func (s *session) skip(sc *workload.Scenario, why string) {
+	if s.firstTime([2]string{sc.Name, why}) {
+		s.notify(Skipped, sc.Name+": "+why)
+	}
+	s.skipped[sc.Sample] = s.skipped[sc.Sample] || sc.Plain()
+}

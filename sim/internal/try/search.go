@@ -1,0 +1,113 @@
+package try
+
+import (
+	"cmp"
+	"errors"
+	"path/filepath"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/report/page"
+	"github.com/vmreplay/vmreplay/sim/search"
+	"github.com/vmreplay/vmreplay/sim/tree"
+)
+
+// searchGenerated searches generated scenarios with a budget each.
+func (s *session) searchGenerated(budget int, scenarios ...*workload.Scenario) error {
+	for _, sc := range scenarios {
+		if s.ctx.Err() != nil || s.installing || s.replacedByUser(sc) {
+			continue
+		}
+		path, err := s.writeScenario(sc)
+		if err != nil {
+			return err
+		}
+		if err := s.search(s.selection(), path, s.newReport(sc), s.assumptions(sc), budget); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// search searches the scenario at path. about identifies it in the reports, and notes apply to
+// each of its findings. A second search with a larger budget continues the first.
+func (s *session) search(selection plan.Selection, path string, about *search.Report, notes []string, budget int) error {
+	e := &s.searcher
+	e.Selection, e.Options.Budget = selection, budget
+	e.Options.Known = func(c *search.Cause) bool { return s.findings.repeats(about, *c) }
+	e.Save = func(running *search.Search, start *explore.Start, f *search.Finding) error {
+		f.Notes = notes
+		return s.record(about, f, func(path string) ([]byte, error) { return running.Render(f, start.Source, path) }, running.Verify)
+	}
+	starts, done, err := e.Starts([]string{path})
+	if err != nil {
+		return err
+	}
+	defer done()
+	r, err := e.Search(s.ctx, &starts[0])
+	if r == nil {
+		return err
+	}
+	s.findings.unsaved = errors.Join(s.findings.unsaved, err)
+	r.Path, r.Sample, r.Flags = about.Path, about.Sample, ""
+	s.findings.searched(r)
+	for i := range r.NoVerdict {
+		s.announceInconclusive(r, &r.NoVerdict[i])
+	}
+	s.findings.entry(r).runs = e.Runs(&starts[0], s.findings.report(r))
+	s.notifyf(Searched, "%s: %s, %d failed", r.Scenario, finding.Plural(r.Schedules.Total(), "schedule"), r.Schedules.Red)
+	return nil
+}
+
+// newReport returns the report of a generated scenario that has only run without faults.
+func (s *session) newReport(sc *workload.Scenario) *search.Report {
+	path := filepath.Join(scenariosFolder, sc.Name+".yaml")
+	if s.files.keep != "" {
+		path = filepath.Join(scenariosIn(s.files.keep), sc.Name+".yaml")
+	}
+	r := s.faultFreeReport(sc.Name, path)
+	r.Sample = relative(filepath.Join(s.operator.Dir, cmp.Or(sc.Sample.From, "go.mod")))
+	return r
+}
+
+// faultFreeReport returns the report of a search that consists of the run without faults.
+func (s *session) faultFreeReport(name, path string) *search.Report {
+	none := []string{}
+	return &search.Report{
+		Scenario: name, Path: path, Variant: tree.None, Module: sim.SeenFrom(".", cmp.Or(discover.ModuleOf(filepath.Join(s.operator.Dir, s.operator.Programs[0].Dir)), s.operator.Dir)),
+		Seed: 1, Budget: 1, Depth: 1, Bound: explore.OperatorBound.String(), Shards: []int{1}, Of: 1,
+		Schedules: search.Counts{Written: 1}, PCT: search.PCT{Depth: 1}, NeverApplied: none, NoVerdict: []search.NoVerdict{},
+		Coverage: search.Coverage{PerturbedPoints: none, Decisions: none, Rules: none, States: none, Judged: none, NeverJudged: none, NeverReached: none},
+	}
+}
+
+// pageRuns converts a run for the report files, if any were requested.
+func (s *session) pageRuns(r *sim.Result) []page.Run {
+	if len(s.Search.Reports.Files) == 0 {
+		return nil
+	}
+	run := s.Search.Reports.Run(r)
+	run.Replay = "" // it would name a temporary file
+	return []page.Run{run}
+}
+
+// assumptions returns the guesses that a scenario's findings depend on.
+func (s *session) assumptions(sc *workload.Scenario) (notes []string) {
+	switch kind := sc.Sample.GetKind(); {
+	case sc.Sample.Synthesized:
+		notes = append(notes, "the "+kind+" is synthesized, because the repository has no sample")
+	case sc.Sample.Base != nil:
+		notes = append(notes, "the "+kind+" is a sample with "+sc.Sample.ReferenceField+" added")
+	}
+	if s.unanswered {
+		notes = append(notes, "something that the operator calls is missing (see above), which may be the reason")
+	}
+	if len(s.operator.Stubs) > 0 {
+		notes = append(notes, "something that the operator calls gives empty answers (see above), which may be the reason")
+	}
+	return notes
+}

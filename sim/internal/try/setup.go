@@ -1,0 +1,85 @@
+package try
+
+import (
+	_ "embed"
+	"fmt"
+	"go/version"
+	"os"
+	"path/filepath"
+	"runtime"
+	"runtime/debug"
+	"strconv"
+	"strings"
+	"text/template"
+
+	"golang.org/x/mod/modfile"
+	"golang.org/x/mod/semver"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/plan"
+)
+
+//go:embed setup.txt
+var setupText string
+
+// A Setup describes how CI runs vmreplay in a repository that init has set up.
+type Setup struct {
+	// Command searches, replays the saved findings and applies the baseline.
+	Command string
+	// Dir is the folder in which it runs, relative to the root of the git repository.
+	Dir string
+	// Go is the Go release that builds both vmreplay and the operator, such as "1.26".
+	Go string
+	// Version is the version of vmreplay to install.
+	Version string
+}
+
+func (s *session) setup(baseline string) *Setup {
+	dir := s.operator.Dir
+	args := []string{"--baseline", sim.SeenFrom(dir, baseline)}
+	if s.budget != DefaultBudget {
+		args = append(args, "--budget", strconv.Itoa(s.budget))
+	}
+	if len(s.Choice.Kinds) > 0 {
+		args = append(args, "--kind", strings.Join(s.Choice.Kinds, ","))
+	}
+	if s.Choice.Deployment != "" {
+		args = append(args, "--deployment", s.Choice.Deployment)
+	}
+	return &Setup{
+		Command: "vmreplay try" + plan.ShellArgs(args), Dir: sim.SeenFrom(finding.RepositoryRoot(dir), dir),
+		Go: goRelease(discover.ModuleOf(filepath.Join(dir, s.operator.Programs[0].Dir))), Version: ownVersion(),
+	}
+}
+
+// goRelease returns the newer of the Go that built vmreplay and the one that a module requires. The
+// module's own go line may be too old for vmreplay.
+func goRelease(module string) string {
+	release := version.Lang(runtime.Version())
+	if text, err := os.ReadFile(filepath.Join(module, "go.mod")); err == nil {
+		if f, err := modfile.ParseLax("go.mod", text, nil); err == nil && f.Go != nil && version.Compare("go"+f.Go.Version, release) > 0 {
+			release = version.Lang("go" + f.Go.Version)
+		}
+	}
+	return strings.TrimPrefix(release, "go")
+}
+
+// ownVersion returns the version from which go install builds this program again, or "latest" for
+// a build of a modified checkout.
+func ownVersion() string {
+	if info, ok := debug.ReadBuildInfo(); ok && semver.IsValid(info.Main.Version) && semver.Build(info.Main.Version) == "" {
+		return info.Main.Version
+	}
+	return "latest"
+}
+
+// Instructions returns the GitHub workflow and the pre-commit hook for the user to add.
+func (s *Setup) Instructions() string {
+	var b strings.Builder
+	if err := template.Must(template.New("").Parse(setupText)).Execute(&b, s); err != nil {
+		panic(fmt.Sprint("the template of init is invalid: ", err))
+	}
+	return b.String()
+}

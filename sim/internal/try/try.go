@@ -1,0 +1,101 @@
+// Package try runs one invocation of "vmreplay try" or "vmreplay init". It discovers the operator,
+// generates scenarios, learns their checks from runs without faults, searches them and collects the
+// findings. It prints nothing itself.
+package try
+
+import (
+	"context"
+	"errors"
+	"io"
+	"os"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/internal/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/explore"
+	"github.com/vmreplay/vmreplay/sim/project"
+	"github.com/vmreplay/vmreplay/sim/search"
+)
+
+// DefaultBudget is the number of schedules per scenario.
+const DefaultBudget = 200
+
+// maxDelay bounds injected delays. After half a minute, many controllers deliberately stop waiting
+// for their caches.
+const maxDelay = 20 * time.Second
+
+// Options configure one invocation.
+type Options struct {
+	// Dir is the operator's repository, or the folder of its main package.
+	Dir    string
+	Choice discover.Options
+	// Keep is the folder in which generated scenarios and findings are saved, or "".
+	Keep string
+	// Search holds the budget, the baseline and the other settings that try shares with explore.
+	// The caller has prepared it.
+	Search *explore.Session
+	// BuildProgress receives messages about slow builds. It may be nil.
+	BuildProgress io.Writer
+	// OnNotice is called for each step, and OnFinding with the text of each finding as it is found.
+	OnNotice  func(Notice)
+	OnFinding func(text string)
+}
+
+// A session is the state of one invocation.
+type session struct {
+	*Options
+	ctx      context.Context
+	operator *discover.Operator
+	project  *project.File
+	// tree is the project's entry for the operator, or nil.
+	tree *project.Tree
+	// installing reports that this is init: nothing is searched, and the project file is written.
+	installing bool
+	files      workspace
+	findings   collector
+
+	// searcher is Options.Search with the settings of try.
+	searcher explore.Session
+	budget   int
+
+	started      bool // a run has passed, so every process can start
+	kindsChecked bool // samples of kinds that the operator never reads have been skipped
+	skipped      map[*discover.Sample]bool
+	idle         map[*discover.Sample]bool // samples for which the operator writes nothing
+	noticed      map[any]bool              // keys of the notices that are shown only once
+	unanswered   bool                      // the operator called something that no stub answers
+}
+
+// Run searches the operator until ctx ends. What was found until then is returned.
+func Run(ctx context.Context, o *Options) (*explore.Result, error) {
+	s, err := open(ctx, o, "")
+	if err != nil {
+		return nil, err
+	}
+	defer os.RemoveAll(s.files.temp)
+	err = s.runGenerated()
+	if err == nil {
+		err = s.runProject()
+	}
+	if ctx.Err() != nil { // the signal may have killed a build too, which is not an error
+		err = nil
+	}
+	if err != nil {
+		return nil, errors.Join(err, s.searcher.Close(false))
+	}
+	result := s.result()
+	result.Unsaved = errors.Join(result.Unsaved, s.searcher.Close(ctx.Err() == nil || o.Search.Out == ""))
+	s.summarize(result.Reports)
+	return result, nil
+}
+
+// configureSearch derives the searcher from the user's settings. The collector applies the
+// baseline, because one finding may span several scenarios.
+func (s *session) configureSearch() {
+	s.searcher, s.budget = *s.Search, s.Search.Options.Budget
+	s.findings.baseline = s.Search.Options.Baseline
+	s.searcher.Options = search.Options{Depth: search.DefaultDepth, Longest: maxDelay, Regression: true}
+	s.searcher.Seed, s.searcher.Bound = 1, explore.OperatorBound
+	if s.searcher.Out == "" { // the second pass continues from the journals of the first
+		s.searcher.Out = s.files.temp
+	}
+}

@@ -1,0 +1,206 @@
+package search
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/report"
+)
+
+// Table writes reports for a terminal, with the statistics of each search.
+func Table(w io.Writer, reports []*Report) error {
+	_, err := io.WriteString(w, Text(reports, true))
+	return err
+}
+
+// Text renders reports for a terminal. verbose adds the statistics of each search.
+func Text(reports []*Report, verbose bool) string {
+	var texts []string
+	for _, s := range views(reports) {
+		texts = append(texts, s.Text(verbose))
+	}
+	return strings.Join(texts, "\n")
+}
+
+// Summary writes at most ten lines of Markdown: the findings that are new, gone and known.
+func Summary(w io.Writer, reports []*Report) error { return finding.WriteSummary(w, views(reports)) }
+
+// SARIF writes the findings as SARIF 2.1.0, which code hosts show in a pull request.
+func SARIF(w io.Writer, reports []*Report) error { return finding.WriteSARIF(w, views(reports)) }
+
+// FindingText renders one finding of the report for a terminal.
+func (r *Report) FindingText(f *Finding) string { return r.findingView(f).Text() }
+
+// NoVerdictText renders one inconclusive run of the report for a terminal.
+func (r *Report) NoVerdictText(n *NoVerdict) string { return r.noVerdictView(n).Text() }
+
+// Baseline describes the baseline entries that the search did not find, one line each.
+func (r *Report) Baseline() []string {
+	s := finding.Search{Gone: entries(r.Gone), Unconfirmed: entries(r.unconfirmed())}
+	return s.BaselineNotes()
+}
+
+// Baseline returns what the baseline file says about the finding, if anything.
+func (f *Finding) Baseline() []string {
+	switch {
+	case f.Known != nil:
+		return []string{"known: " + finding.Entry(*f.Known).Label()}
+	case f.KnownUnder != "":
+		return []string{fmt.Sprintf("the baseline lists %s only for the scenario %s: remove the entry's scenario to accept it everywhere", f.ID, f.KnownUnder)}
+	}
+	return nil
+}
+
+// Title describes the finding and its trigger in one line.
+func (f *Finding) Title() string {
+	view := (&Report{}).findingView(f)
+	return view.Title() + ", " + view.When()
+}
+
+// Summary describes the cause in one line. Unlike String, which defines the ID, it is meant for
+// people and may change.
+func (c Cause) Summary() string {
+	return (&finding.Finding{Check: c.Check, Cause: c.explanation()}).Title()
+}
+
+// explanation is Summary without the name of the check.
+func (c Cause) explanation() string {
+	switch d := c.Difference; {
+	case d != nil:
+		return d.explanation()
+	case c.Key == "":
+		return c.Why
+	case c.Why == "":
+		return fmt.Sprintf("key %s of queue %s %s", c.Key, c.Queue, keyStates[c.State])
+	}
+	return fmt.Sprintf("key %s of queue %s %s: %s", c.Key, c.Queue, keyStates[c.State], c.Why)
+}
+
+func (d Difference) explanation() string {
+	text := fmt.Sprintf("%s makes an extra write (%s)", d.Process, d.Write)
+	if d.Omitted {
+		text = fmt.Sprintf("%s skips a write (%s)", d.Process, d.Write)
+	}
+	switch {
+	case d.Unheard != "":
+		text += " because it never receives the event " + d.Unheard
+	case d.Unknown != "":
+		text += " while its cache of " + d.Unknown + " is stale"
+	case d.Failed != "":
+		text += " after a failed request (" + d.Failed + ")"
+	}
+	return text
+}
+
+func views(reports []*Report) []finding.Search {
+	all := make([]finding.Search, len(reports))
+	for i, r := range reports {
+		s := &all[i]
+		*s = finding.Search{
+			Scenario: r.Scenario, Variant: r.Variant, File: cmp.Or(r.Sample, r.Path),
+			Schedules: r.Schedules.Total(), Failed: r.Schedules.Red, Interrupted: r.Interrupted,
+			Gone: entries(r.Gone), Unconfirmed: entries(r.unconfirmed()), Statistics: r.statistics(),
+		}
+		if len(r.Shards) == r.Of { // another shard may have evaluated them
+			s.NeverEvaluated, s.NeverTrue = r.Coverage.NeverJudged, r.Coverage.NeverReached
+		}
+		for i := range r.Findings {
+			s.Findings = append(s.Findings, *r.findingView(&r.Findings[i]))
+		}
+		for i := range r.NoVerdict {
+			s.Inconclusive = append(s.Inconclusive, *r.noVerdictView(&r.NoVerdict[i]))
+		}
+	}
+	return all
+}
+
+func entries(known []Known) (all []finding.Entry) {
+	for _, k := range known {
+		all = append(all, finding.Entry(k))
+	}
+	return all
+}
+
+func (r *Report) findingView(f *Finding) *finding.Finding {
+	view := &finding.Finding{
+		ID: f.ID, Scenario: r.Scenario, Check: f.Cause.Check, Cause: f.Cause.explanation(),
+		Trigger: f.Story, Effect: strings.Split(f.Message, "\n"), Analysis: f.Why,
+		Notes: slices.Concat(f.Notes, f.Baseline()), Known: f.Known != nil, Runs: f.Runs, Replay: r.ReplayCommand(f),
+	}
+	for _, at := range f.Code.first() {
+		view.Locations = append(view.Locations, r.locate(at))
+	}
+	return view
+}
+
+func (r *Report) noVerdictView(n *NoVerdict) *finding.Finding {
+	return &finding.Finding{Scenario: r.Scenario, Check: n.Status, Trigger: n.Story(), Effect: strings.Split(n.Detail, "\n")}
+}
+
+// ReplayCommand returns the command that replays a finding, or "" if the finding was not saved.
+func (r *Report) ReplayCommand(f *Finding) string {
+	if f.Replay != "" || f.File == "" {
+		return f.Replay
+	}
+	return fmt.Sprintf("vmreplay run %s --variant %s%s", report.Quote(f.File), r.Variant, r.Flags)
+}
+
+// Line returns the likeliest source line of a finding. file is empty if none is known.
+func (r *Report) Line(f *Finding) (file string, line int) {
+	if code := f.Code.first(); len(code) > 0 {
+		l := r.locate(code[0])
+		return l.File, l.Line
+	}
+	return "", 0
+}
+
+// locate resolves a position of the form "file:line function" against the module's folder.
+func (r *Report) locate(at string) finding.Location {
+	where, _, _ := strings.Cut(at, " ")
+	file, number, _ := strings.Cut(where, ":")
+	line, _ := strconv.Atoi(number) // without a valid number, the file is still right
+	return finding.Location{File: filepath.Join(r.Module, file), Line: max(line, 1)}
+}
+
+// maxUnapplied is how many faults without effect the statistics list.
+const maxUnapplied = 5
+
+func (r *Report) statistics() (lines []string) {
+	say := func(format string, args ...any) { lines = append(lines, fmt.Sprintf(format, args...)) }
+	c, shards := r.Schedules, ""
+	if len(r.Shards) < r.Of {
+		shards = fmt.Sprintf(", shards %s of %d", joinInts(r.Shards), r.Of)
+	}
+	say("seed %d, budget %d, depth %d, bound %s%s", r.Seed, r.Budget, r.Depth, r.Bound, shards)
+	say("schedules  %d without faults, %d with a repeated fault, %d with one fault, %d with two, %d by PCT, %d random",
+		c.Written, c.Together, c.Singles, c.Pairs, c.PCT, c.Random)
+	say("pairs      %d pairs of faults: %d pruned as duplicates, %d as independent, %d as mutually exclusive; %d candidates",
+		r.Pairs.All, r.Pairs.SameOrder, r.Pairs.Independent, r.Pairs.Exclusive, r.Pairs.Kept)
+	say("PCT        each schedule finds a bug of depth %d with a probability of at least 1/(n k^%d) = %.3g, for n = %d threads and k = %d decision points",
+		r.PCT.Depth, r.PCT.Depth-1, r.PCT.Probability, r.PCT.Threads, r.PCT.Decisions)
+	say("coverage   faults at %d of %d decision points; reached %d kinds of decision point, %d enqueue rules, %d phases",
+		r.Coverage.Perturbed, r.Coverage.Points, len(r.Coverage.Decisions), len(r.Coverage.Rules), len(r.Coverage.States))
+	if r.Unapplied > 0 {
+		say("unapplied  %d schedules had a fault at a point that the run never reached", r.Unapplied)
+	}
+	for _, line := range r.NeverApplied[:min(len(r.NeverApplied), maxUnapplied)] {
+		say("  never applied: %s", line)
+	}
+	if more := len(r.NeverApplied) - maxUnapplied; more > 0 {
+		say("  and %d more", more)
+	}
+	if r.Unplayed > 0 {
+		say("incomplete %d schedules prevented an event of the timeline, and failed no other check", r.Unplayed)
+	}
+	return lines
+}
+
+func joinInts(list []int) string {
+	return strings.ReplaceAll(strings.Trim(fmt.Sprint(list), "[]"), " ", ", ")
+}
