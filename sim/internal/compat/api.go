@@ -3,7 +3,6 @@ package compat
 import (
 	"errors"
 	"fmt"
-	"go/constant"
 	"go/types"
 	"slices"
 	"strings"
@@ -119,11 +118,7 @@ func (l *lister) own(o types.Object) bool {
 func (l *lister) object(name string, o types.Object) {
 	switch o := o.(type) {
 	case *types.Const:
-		value := " = " + o.Val().ExactString()
-		if o.Type() == types.Typ[types.UntypedString] && strings.Contains(constant.StringVal(o.Val()), " ") {
-			value = "" // prose may be reworded
-		}
-		l.add(name, "const ", o.Type(), value)
+		l.add(name, "const ", o.Type(), " = "+o.Val().ExactString())
 	case *types.Var:
 		l.add(name, "var ", o.Type(), "")
 	case *types.Func:

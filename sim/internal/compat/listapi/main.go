@@ -1,5 +1,5 @@
 // Command listapi prints the listing of the exported API of the module in the working
-// directory. hack/record-release.sh calls it to write the api.txt of a release.
+// directory. Its output is the api.txt of a release.
 package main
 
 import (

@@ -1,0 +1,109 @@
+package compat
+
+import (
+	"encoding/json"
+	"errors"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/rogpeppe/go-internal/testscript"
+)
+
+// The files that a release wrote keep their meaning. Each txtar file of a release holds such
+// files and a script that uses them; hack/record-release.sh writes both.
+func TestReleasedFiles(t *testing.T) {
+	path := filepath.Dir(binary(t)) + string(os.PathListSeparator) + os.Getenv("PATH")
+	goEnv, err := exec.CommandContext(t.Context(), "go", "env", "-json", "GOCACHE", "GOMODCACHE", "GOFLAGS", "GOTOOLCHAIN", "CGO_ENABLED").Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	vars := map[string]string{"PATH": path, "HOME": t.TempDir(), "GOPROXY": "off"}
+	if err := json.Unmarshal(goEnv, &vars); err != nil {
+		t.Fatal(err)
+	}
+	eachRelease(t, "hashes.txt", func(t *testing.T, listing string) {
+		scripts, _ := filepath.Glob(filepath.Join(filepath.Dir(listing), "*.txtar"))
+		if len(scripts) == 0 {
+			t.Fatalf("expected txtar files next to %s, found none", listing)
+		}
+		testscript.Run(t, testscript.Params{
+			Files: scripts,
+			Setup: func(env *testscript.Env) error {
+				for name, value := range vars {
+					env.Setenv(name, value)
+				}
+				return nil
+			},
+			Cmds: map[string]func(*testscript.TestScript, bool, []string){
+				"checkout": cmdCheckout, "exits": cmdExits, "extends": cmdExtends, "hardlink": cmdHardlink, "resumed": cmdResumed,
+			},
+		})
+	})
+}
+
+// cmdCheckout implements "checkout DIR": it copies the files of a directory of the checkout.
+func cmdCheckout(ts *testscript.TestScript, _ bool, args []string) {
+	ts.Check(os.CopyFS(ts.MkAbs("."), os.DirFS(filepath.Join(checkout, args[0]))))
+}
+
+// cmdExits implements "exits CODE COMMAND...": the command must end with this exit code.
+func cmdExits(ts *testscript.TestScript, _ bool, args []string) {
+	code, err := 0, ts.Exec(args[1], args[2:]...)
+	if exit, ok := errors.AsType[*exec.ExitError](err); ok {
+		code, err = exit.ExitCode(), nil
+	}
+	ts.Check(err)
+	if strconv.Itoa(code) != args[0] {
+		ts.Fatalf("expected exit code %s, found %d", args[0], code)
+	}
+}
+
+// cmdExtends implements "extends CURRENT RELEASED" for two JSON reports; see missing.
+func cmdExtends(ts *testscript.TestScript, _ bool, args []string) {
+	var current, released any
+	ts.Check(json.Unmarshal([]byte(ts.ReadFile(args[0])), &current))
+	ts.Check(json.Unmarshal([]byte(ts.ReadFile(args[1])), &released))
+	if problem := missing("", released, current); problem != "" {
+		ts.Fatalf("%s: %s", args[1], problem)
+	}
+}
+
+// cmdHardlink implements "hardlink FILE LINK". A finished search removes its journal, and the
+// link keeps the content.
+func cmdHardlink(ts *testscript.TestScript, _ bool, args []string) {
+	ts.Check(os.Link(ts.MkAbs(args[0]), ts.MkAbs(args[1])))
+}
+
+// cmdResumed implements "resumed BEFORE AFTER" for two states of a journal: the search kept all
+// complete entries, added others, and ran none of the recorded schedules again.
+func cmdResumed(ts *testscript.TestScript, _ bool, args []string) {
+	before, schedules := journalEntries(ts.ReadFile(args[0]))
+	added, kept := strings.CutPrefix(ts.ReadFile(args[1]), before)
+	_, rerun := journalEntries(added)
+	if len(schedules) < 2 || !kept || len(rerun) == 0 {
+		ts.Fatalf("expected the %d entries of %s and further ones in %s", len(schedules), args[0], args[1])
+	}
+	for schedule := range rerun {
+		if schedules[schedule] {
+			ts.Fatalf("the search ran a schedule again that the journal had: %s", schedule)
+		}
+	}
+}
+
+// journalEntries returns the complete lines at the start of a journal, and their schedules.
+func journalEntries(journal string) (complete string, schedules map[string]bool) {
+	schedules = map[string]bool{}
+	for line := range strings.Lines(journal) {
+		var entry struct{ Schedule string }
+		if json.Unmarshal([]byte(line), &entry) != nil {
+			break
+		}
+		complete += line
+		schedules[entry.Schedule] = true
+	}
+	return complete, schedules
+}

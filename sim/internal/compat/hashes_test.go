@@ -1,0 +1,95 @@
+package compat
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+)
+
+// Every built-in scenario of a release gives its released hash under every variant, unless
+// corrections.txt has the new hash and the model correction that changed it.
+func TestReleasedHashes(t *testing.T) {
+	current := currentHashes(t)
+	eachRelease(t, "hashes.txt", func(t *testing.T, path string) {
+		corrections, err := ReadListing(filepath.Join(filepath.Dir(path), "corrections.txt"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, problem := range hashProblems(readListing(t, path), corrections, current) {
+			t.Error(problem)
+		}
+	})
+}
+
+// currentHashes runs all built-in scenarios and returns the hashes by "PATH VARIANT".
+func currentHashes(t *testing.T) Listing {
+	var stderr bytes.Buffer
+	cmd := exec.CommandContext(t.Context(), binary(t), "run", "--format", "json")
+	cmd.Dir, cmd.Stderr = t.TempDir(), &stderr
+	out, runErr := cmd.Output() // other tests check the verdicts
+	var report struct {
+		Results []struct{ Path, Variant, Hash string }
+	}
+	if err := json.Unmarshal(out, &report); err != nil {
+		t.Fatalf("vmreplay run: expected a JSON report: %v (%v)\n%s", err, runErr, &stderr)
+	}
+	hashes := Listing{}
+	for _, r := range report.Results {
+		hashes[r.Path+" "+r.Variant] = r.Hash
+	}
+	return hashes
+}
+
+// hashProblems compares the current hashes with the released ones and their corrections.
+func hashProblems(released, corrections, current Listing) (problems []string) {
+	want := Listing{}
+	for path, variants := range released {
+		for entry := range strings.FieldsSeq(variants) {
+			variant, hash, _ := strings.Cut(entry, "=")
+			want[path+" "+variant] = hash
+		}
+	}
+	for _, run := range slices.Sorted(maps.Keys(corrections)) {
+		hash, reason, _ := strings.Cut(corrections[run], " ")
+		if want[run] == "" || want[run] == hash || strings.TrimSpace(reason) == "" {
+			problems = append(problems, fmt.Sprintf("corrections.txt: %s: expected a released run, a new hash and a reason, found %q", run, corrections[run]))
+			continue
+		}
+		want[run] = hash
+	}
+	for _, b := range breaks(want, current, func(want, got string) bool { return want == got }) {
+		problems = append(problems, b.String())
+	}
+	return problems
+}
+
+func TestHashesChangeOnlyWithCorrections(t *testing.T) {
+	released := Listing{"a.yaml": "none=01 all=02"}
+	changed := Listing{"a.yaml none": "01", "a.yaml all": "03"}
+	for name, test := range map[string]struct {
+		corrections, current Listing
+		want                 []string
+	}{
+		"scenario added": {nil, Listing{"a.yaml none": "01", "a.yaml all": "02", "b.yaml none": "09"}, nil},
+		"corrected":      {Listing{"a.yaml all": "03 pods start later"}, changed, nil},
+		"changed":        {nil, changed, []string{"a.yaml all was changed: expected 02, found 03"}},
+		"changed again":  {Listing{"a.yaml all": "04 pods start later"}, changed, []string{"a.yaml all was changed: expected 04, found 03"}},
+		"removed":        {nil, Listing{"a.yaml none": "01"}, []string{"a.yaml all was removed: expected 02"}},
+		"no reason": {Listing{"a.yaml all": "03"}, changed, []string{
+			`corrections.txt: a.yaml all: expected a released run, a new hash and a reason, found "03"`,
+			"a.yaml all was changed: expected 02, found 03",
+		}},
+	} {
+		if diff := cmp.Diff(test.want, hashProblems(released, test.corrections, test.current)); diff != "" {
+			t.Errorf("%s (-want +got):\n%s", name, diff)
+		}
+	}
+}

@@ -1,0 +1,76 @@
+package compat
+
+import (
+	"encoding/json"
+	"fmt"
+	"maps"
+	"path"
+	"reflect"
+	"slices"
+	"testing"
+)
+
+// fixedFields are the JSON fields whose values must stay the same. Other fields must keep their
+// type only: they hold prose, source positions, or counts that a better search changes.
+var fixedFields = []string{
+	"ok", "scenario", "variant", "controller", "verdict", "expected", "status", "name",
+	"id", "check", "state", "seed", "budget", "depth", "bound", "of", "interrupted",
+}
+
+// missing describes the first part of a released JSON value that the current one lacks, or
+// returns "". New fields and list items are allowed, and the order of lists is free.
+func missing(at string, released, current any) string {
+	if released == nil {
+		return ""
+	}
+	if reflect.TypeOf(released) != reflect.TypeOf(current) {
+		return fmt.Sprintf("%s: expected a value like %.80s, found %.80s", at, fmt.Sprint(released), fmt.Sprint(current))
+	}
+	switch released := released.(type) {
+	case map[string]any:
+		for _, key := range slices.Sorted(maps.Keys(released)) {
+			if problem := missing(at+"/"+key, released[key], current.(map[string]any)[key]); problem != "" {
+				return problem
+			}
+		}
+	case []any:
+		for i, item := range released {
+			items := current.([]any)
+			if slices.ContainsFunc(items, func(got any) bool { return missing("", item, got) == "" }) {
+				continue
+			}
+			if i >= len(items) {
+				return fmt.Sprintf("%s: expected item %d, found %d items", at, i, len(items))
+			}
+			return missing(fmt.Sprintf("%s/%d", at, i), item, items[i])
+		}
+	default:
+		fixed := slices.Contains(fixedFields, path.Base(at)) || path.Base(path.Dir(at)) == "cells" // of a matrix
+		if fixed && released != current {
+			return fmt.Sprintf("%s: expected %v, found %v", at, released, current)
+		}
+	}
+	return ""
+}
+
+func TestJSONChanges(t *testing.T) {
+	decode := func(text string) (v any) {
+		if err := json.Unmarshal([]byte(text), &v); err != nil {
+			t.Fatal(err)
+		}
+		return v
+	}
+	released := decode(`{"findings": [{"id": "a", "message": "late"}]}`)
+	for current, want := range map[string]string{
+		`{"findings": [{"id": "b", "message": ""}, {"id": "a", "message": "delayed", "new": 1}]}`: "",
+
+		`{"findings": [{"id": "b", "message": "late"}]}`:   "/findings/0/id: expected a, found b",
+		`{"findings": [{"id": "a", "text": "late"}]}`:      "/findings/0/message: expected a value like late, found <nil>",
+		`{"findings": [{"id": "a", "message": ["late"]}]}`: "/findings/0/message: expected a value like late, found [late]",
+		`{"findings": []}`: "/findings: expected item 0, found 0 items",
+	} {
+		if got := missing("", released, decode(current)); got != want {
+			t.Errorf("%s: expected %q, found %q", current, want, got)
+		}
+	}
+}
