@@ -11,15 +11,14 @@ import (
 	"k8s.io/client-go/rest"
 )
 
-// Admission policies, written as what is in their spec. Each is bound to its case's
-// namespace and is about ConfigMaps there; of these,
-// "b" has more data than "a".
+// A policy is an admission policy, given by its spec. It is bound to the case's namespace and
+// matches the ConfigMaps there, of which "b" has more data than "a".
 
 type policy struct {
 	name     string
 	mutating bool
-	spec     string // but matchConstraints
-	binding  string // what its binding has beside the name
+	spec     string // without matchConstraints
+	binding  string // the binding's spec, without the policy name
 }
 
 const deny = `validationActions: [Deny]`
@@ -29,7 +28,7 @@ var policies = []policy{
 	{name: "no message", spec: `validations: [{expression: "size(object.data) < 2"}]`, binding: deny},
 	{name: "message expression", spec: `validations: [{expression: "size(object.data) < 2", reason: Forbidden, messageExpression: "'found ' + string(size(object.data))"}]`, binding: deny},
 	{name: "message expression that fails", spec: `validations: [{expression: "size(object.data) < 2", message: plain, messageExpression: "string(object.data.none)"}]`, binding: deny},
-	{name: "two that do not hold", spec: `validations: [{expression: "size(object.data) < 2", message: first}, {expression: "!has(object.data.b)", message: second}]`, binding: deny},
+	{name: "two failing validations", spec: `validations: [{expression: "size(object.data) < 2", message: first}, {expression: "!has(object.data.b)", message: second}]`, binding: deny},
 	{name: "warn", spec: `validations: [{expression: "size(object.data) < 2", message: one key}]`, binding: `validationActions: [Warn]`},
 	{name: "audit", spec: `{validations: [{expression: "size(object.data) < 2"}], auditAnnotations: [{key: keys, valueExpression: "string(size(object.data))"}]}`, binding: `validationActions: [Audit]`},
 	{name: "variables", spec: `{variables: [{name: keys, expression: "size(object.data)"}, {name: many, expression: "variables.keys > 1"}], validations: [{expression: "!variables.many"}]}`, binding: deny},
@@ -48,16 +47,16 @@ var policies = []policy{
 		binding: `{validationActions: [Deny], paramRef: {name: none, parameterNotFoundAction: Deny}}`},
 	{name: "missing params, allow", spec: `{paramKind: {apiVersion: v1, kind: ConfigMap}, validations: [{expression: "false"}]}`,
 		binding: `{validationActions: [Deny], paramRef: {name: none, parameterNotFoundAction: Allow}}`},
-	{name: "params of no kind", spec: `{paramKind: {apiVersion: example.com/v1, kind: Nothing}, validations: [{expression: "true"}]}`,
+	{name: "params of an unknown kind", spec: `{paramKind: {apiVersion: example.com/v1, kind: Nothing}, validations: [{expression: "true"}]}`,
 		binding: `{validationActions: [Deny], paramRef: {name: none, parameterNotFoundAction: Allow}}`},
 
 	{name: "apply configuration", mutating: true, spec: `{reinvocationPolicy: Never, mutations: [{patchType: ApplyConfiguration, applyConfiguration: {expression: 'Object{metadata: Object.metadata{labels: {"by": "policy"}}}'}}]}`},
 	{name: "JSON patch", mutating: true, spec: `{reinvocationPolicy: Never, mutations: [{patchType: JSONPatch, jsonPatch: {expression: '[JSONPatch{op: "add", path: "/metadata/annotations", value: {"keys": string(size(request.name))}}]'}}]}`},
 	{name: "JSON patch whose test fails", mutating: true, spec: `{reinvocationPolicy: Never, mutations: [{patchType: JSONPatch, jsonPatch: {expression: '[JSONPatch{op: "test", path: "/metadata/name", value: "b"}, JSONPatch{op: "add", path: "/metadata/annotations", value: {"is": "b"}}]'}}]}`},
-	{name: "JSON patch into nothing", mutating: true, spec: `{reinvocationPolicy: Never, mutations: [{patchType: JSONPatch, jsonPatch: {expression: '[JSONPatch{op: "add", path: "/none/there", value: "1"}]'}}]}`},
+	{name: "JSON patch of a missing path", mutating: true, spec: `{reinvocationPolicy: Never, mutations: [{patchType: JSONPatch, jsonPatch: {expression: '[JSONPatch{op: "add", path: "/none/there", value: "1"}]'}}]}`},
 	{name: "mutation that fails", mutating: true, spec: `{reinvocationPolicy: Never, mutations: [{patchType: ApplyConfiguration, applyConfiguration: {expression: 'Object{metadata: Object.metadata{labels: {"b": object.data.b}}}'}}]}`},
 	{name: "mutation that fails and is ignored", mutating: true, spec: `{failurePolicy: Ignore, reinvocationPolicy: Never, mutations: [{patchType: ApplyConfiguration, applyConfiguration: {expression: 'Object{metadata: Object.metadata{labels: {"b": object.data.b}}}'}}]}`},
-	{name: "field that is not there", mutating: true, spec: `{reinvocationPolicy: Never, mutations: [{patchType: ApplyConfiguration, applyConfiguration: {expression: 'Object{spec: Object.spec{none: 1}}'}}]}`},
+	{name: "unknown field", mutating: true, spec: `{reinvocationPolicy: Never, mutations: [{patchType: ApplyConfiguration, applyConfiguration: {expression: 'Object{spec: Object.spec{none: 1}}'}}]}`},
 	{name: "mutation with missing params", mutating: true, spec: `{paramKind: {apiVersion: v1, kind: ConfigMap}, reinvocationPolicy: Never, mutations: [{patchType: ApplyConfiguration, applyConfiguration: {expression: 'Object{metadata: Object.metadata{labels: params.data}}'}}]}`,
 		binding: `{paramRef: {name: none, parameterNotFoundAction: Deny}}`},
 	{name: "mutation with params and variables", mutating: true, spec: `{paramKind: {apiVersion: v1, kind: ConfigMap}, variables: [{name: most, expression: params.data.most}], matchConditions: [{name: b, expression: "request.name == 'b'"}],
@@ -65,11 +64,11 @@ var policies = []policy{
 		binding: `{paramRef: {name: limits, parameterNotFoundAction: Deny}}`},
 }
 
-// mistakes are policies that are refused.
-var mistakes = []policy{
+// invalidPolicies are policies that the server rejects.
+var invalidPolicies = []policy{
 	{name: "undeclared", spec: `validations: [{expression: "objekt.a == 1"}]`},
 	{name: "types", spec: `validations: [{expression: "1 + 'a' == 2"}]`},
-	{name: "not a truth", spec: `validations: [{expression: "'a'"}]`},
+	{name: "not a boolean", spec: `validations: [{expression: "'a'"}]`},
 	{name: "syntax", spec: `{variables: [{name: v, expression: "a +"}], validations: [{expression: "true"}]}`},
 	{name: "params without a kind", spec: `validations: [{expression: "params.a == 1"}]`},
 	{name: "type of a patch", mutating: true, spec: `{reinvocationPolicy: Never, mutations: [{patchType: ApplyConfiguration, applyConfiguration: {expression: '"a"'}}]}`},
@@ -79,8 +78,8 @@ var admissionCases = func() (all []testCase) {
 	for _, p := range policies {
 		all = append(all, testCase{name: "admission: " + p.name, run: p.run})
 	}
-	return append(all, testCase{name: "admission: mistakes", run: func(t *trial) {
-		for i, m := range mistakes {
+	return append(all, testCase{name: "admission: mistakes", run: func(t *caseRun) {
+		for i, m := range invalidPolicies {
 			o := t.object("%s", m.text())
 			o.SetName(t.named(string(rune('a' + i))))
 			_, _ = t.resourceOf(o).Create(t.ctx, o, createOptions)
@@ -95,7 +94,7 @@ func (p *policy) kind() string {
 	return "ValidatingAdmissionPolicy"
 }
 
-// text is the policy in YAML; its flow mappings and bare fields are both a spec.
+// text returns the policy as YAML. Its spec may be a flow mapping or a list of bare fields.
 func (p *policy) text() string {
 	return "apiVersion: admissionregistration.k8s.io/v1\nkind: " + p.kind() + "\nmetadata: {name: NS}\nspec:" + indented(p.spec)
 }
@@ -107,9 +106,9 @@ func indented(spec string) string {
 	return "\n  " + spec
 }
 
-// enforce creates a policy with its binding, and returns when it counts: a real server
-// takes its policies in some time after they are created, all together.
-func (t *trial) enforce(p policy) {
+// enforce creates a policy and its binding, and waits until they take effect. A real server loads
+// new policies after a delay, all at once.
+func (t *caseRun) enforce(p policy) {
 	t.tb.Helper()
 	marker := policy{name: "marker", mutating: p.mutating, spec: `validations: [{expression: "object.metadata.name != 'probe'"}]`, binding: deny}
 	if p.mutating {
@@ -133,7 +132,7 @@ func (t *trial) enforce(p policy) {
 		need(t.resourceOf(b).Create(t.ctx, b, createOptions))(t)
 	}
 	probe := t.object(`{apiVersion: v1, kind: ConfigMap, metadata: {name: probe}, data: {a: "1"}}`)
-	for { // until one of them refuses it
+	for { // until a policy denies the probe
 		_, err := t.configMaps().Create(t.ctx, probe, metav1.CreateOptions{DryRun: []string{metav1.DryRunAll}})
 		if err != nil && (strings.Contains(err.Error(), t.named("a")) || strings.Contains(err.Error(), t.named("b"))) {
 			return
@@ -141,11 +140,11 @@ func (t *trial) enforce(p policy) {
 		if t.ctx.Err() != nil {
 			t.tb.Fatalf("%s: the policies are not enforced: %v", t.server.name, err)
 		}
-		time.Sleep(50 * time.Millisecond) // nothing else tells
+		time.Sleep(50 * time.Millisecond) // there is no event to wait for
 	}
 }
 
-func (p policy) run(t *trial) {
+func (p policy) run(t *caseRun) {
 	t.create(`{apiVersion: v1, kind: ConfigMap, metadata: {name: limits, labels: {limits: "yes"}}, data: {most: "1"}}`)
 	t.enforce(p)
 	t.rec.reset()
@@ -159,7 +158,7 @@ func (p policy) run(t *trial) {
 	_ = maps.Delete(t.ctx, "a", metav1.DeleteOptions{})
 }
 
-// warnings puts what a client is warned of into the transcript.
-type warnings struct{ *trial }
+// warnings records the warnings that a client receives in the transcript.
+type warnings struct{ *caseRun }
 
 func (w warnings) HandleWarningHeader(_ int, _, text string) { w.note("warning", text) }

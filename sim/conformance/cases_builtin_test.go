@@ -14,8 +14,8 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// builtins are small valid objects of the kinds that controllers write, each
-// "VERSION KIND FIELDS". All else is made from them.
+// builtins are small valid objects of the kinds that controllers write, each as "VERSION KIND
+// FIELDS". The generated cases are derived from them.
 var builtins = []string{
 	`v1 ConfigMap {data: {a: "1"}, binaryData: {b: MQ==}, immutable: false}`,
 	`v1 Endpoints {subsets: [{addresses: [{ip: 10.1.2.3, nodeName: node}], ports: [{name: p, port: 80, protocol: TCP}]}]}`,
@@ -62,8 +62,8 @@ var builtins = []string{
 	`resource.k8s.io/v1 ResourceClaim {spec: {devices: {requests: [{name: r, exactly: {deviceClassName: d, count: 1, allocationMode: ExactCount}}]}}}`,
 }
 
-// parts stand in builtins for what several kinds have. The rules of webhooks are for
-// kinds that no other case has: kube-apiserver would call them.
+// parts expands the placeholders in builtins. The webhook rules match kinds that no other case
+// uses, because kube-apiserver would call the webhooks.
 var parts = strings.NewReplacer(
 	"SELECTOR", "selector: {matchLabels: {app: x}}",
 	"TEMPLATE", "template: {metadata: {labels: {app: x}}, spec: {containers: [{name: c, image: i}]}}",
@@ -73,8 +73,8 @@ var parts = strings.NewReplacer(
 	"REQUEST", base64.StdEncoding.EncodeToString(certificateRequest()),
 )
 
-// generatedCases change every field of every sample in all ways that fit its type:
-// a new object and an update with it must be answered alike.
+// generatedCases returns cases that change every field of every sample in each way that fits its
+// type. Both servers must give the same response to a create and to an update with the change.
 func generatedCases() (cases []testCase) {
 	var all []map[string]any
 	for _, text := range builtins {
@@ -91,8 +91,8 @@ func generatedCases() (cases []testCase) {
 		version, kind := valid["apiVersion"].(string), valid["kind"].(string)
 		delete(valid, "apiVersion")
 		delete(valid, "kind")
-		add := func(name string, run func(*trial, maker)) {
-			cases = append(cases, testCase{name: "generated " + kind + "/" + name, run: func(t *trial) {
+		add := func(name string, run func(*caseRun, maker)) {
+			cases = append(cases, testCase{name: "generated " + kind + "/" + name, run: func(t *caseRun) {
 				run(t, func(name string, content map[string]any) *unstructured.Unstructured {
 					o := &unstructured.Unstructured{Object: runtime.DeepCopyJSON(content)}
 					o.SetAPIVersion(version)
@@ -102,9 +102,9 @@ func generatedCases() (cases []testCase) {
 				})
 			}})
 		}
-		add("life", func(t *trial, build maker) { life(t, build("a", valid)) })
+		add("life", func(t *caseRun, build maker) { lifecycle(t, build("a", valid)) })
 		for _, v := range variants(valid) {
-			add(v.name, func(t *trial, build maker) {
+			add(v.name, func(t *caseRun, build maker) {
 				r := t.resourceOf(build("", valid))
 				_, _ = r.Create(t.ctx, build("a", v.content), metav1.CreateOptions{DryRun: []string{"All"}})
 				_, err := r.Create(t.ctx, build("b", valid), createOptions)
@@ -117,11 +117,11 @@ func generatedCases() (cases []testCase) {
 	return cases
 }
 
-// A maker makes an object of a case's kind.
+// A maker builds an object of a case's kind.
 type maker = func(name string, content map[string]any) *unstructured.Unstructured
 
-// life is what every kind goes through.
-func life(t *trial, o *unstructured.Unstructured) {
+// lifecycle runs the operations that every kind supports.
+func lifecycle(t *caseRun, o *unstructured.Unstructured) {
 	r := t.resourceOf(o)
 	name := o.GetName()
 	unknown := o.DeepCopy()
@@ -146,11 +146,11 @@ type variant struct {
 	content map[string]any
 }
 
-// variants are an object with one field left out or changed each.
+// variants returns copies of an object, each with one field removed or changed.
 func variants(valid map[string]any) (all []variant) {
 	var walk func(at string, value any, set func(any))
 	walk = func(at string, value any, set func(any)) {
-		for _, other := range others(value) {
+		for _, other := range invalidValues(value) {
 			set(other)
 			all = append(all, variant{fmt.Sprintf("%s=%v", at, other), runtime.DeepCopyJSON(valid)})
 		}
@@ -172,8 +172,8 @@ func variants(valid map[string]any) (all []variant) {
 	return all
 }
 
-// others are values that may be wrong where a value is right.
-func others(value any) []any {
+// invalidValues returns possibly invalid replacements for a valid value.
+func invalidValues(value any) []any {
 	switch x := value.(type) {
 	case map[string]any:
 		return []any{nil, "text"}

@@ -29,122 +29,122 @@ func podSpec() corev1.PodSpec {
 	return corev1.PodSpec{Containers: []corev1.Container{{Name: "c", Image: "example.com/c:1"}}}
 }
 
-// clientCases are the verbs and options that client libraries use.
+// clientCases cover the verbs and options that client libraries use.
 var clientCases = slices.Concat([]testCase{
 	throughClients("typed, all verbs", func(c *clients) {
 		maps := c.typed.CoreV1().ConfigMaps(c.ns)
 		made, err := maps.Create(c.ctx, configMapOf("a"), metav1.CreateOptions{})
-		c.tell(made, err)
-		c.tell(maps.Create(c.ctx, configMapOf("a"), metav1.CreateOptions{}))
+		c.noteResult(made, err)
+		c.noteResult(maps.Create(c.ctx, configMapOf("a"), metav1.CreateOptions{}))
 		made.Data["a"] = "2"
-		c.tell(maps.Update(c.ctx, made, metav1.UpdateOptions{}))
-		c.tell(maps.Update(c.ctx, made, metav1.UpdateOptions{})) // it is stale by now
-		c.tell(maps.Patch(c.ctx, "a", types.StrategicMergePatchType, []byte(`{"data":{"b":"3"}}`), metav1.PatchOptions{}))
-		c.tell(maps.Get(c.ctx, "a", metav1.GetOptions{}))
-		c.tell(maps.List(c.ctx, metav1.ListOptions{}))
-		c.tell(nil, maps.Delete(c.ctx, "a", metav1.DeleteOptions{Preconditions: metav1.NewUIDPreconditions("other")}))
-		c.tell(nil, maps.Delete(c.ctx, "a", metav1.DeleteOptions{Preconditions: &metav1.Preconditions{UID: &made.UID}}))
-		c.tell(nil, maps.Delete(c.ctx, "a", metav1.DeleteOptions{}))
-		c.tell(maps.Get(c.ctx, "a", metav1.GetOptions{}))
+		c.noteResult(maps.Update(c.ctx, made, metav1.UpdateOptions{}))
+		c.noteResult(maps.Update(c.ctx, made, metav1.UpdateOptions{})) // the resourceVersion is stale
+		c.noteResult(maps.Patch(c.ctx, "a", types.StrategicMergePatchType, []byte(`{"data":{"b":"3"}}`), metav1.PatchOptions{}))
+		c.noteResult(maps.Get(c.ctx, "a", metav1.GetOptions{}))
+		c.noteResult(maps.List(c.ctx, metav1.ListOptions{}))
+		c.noteResult(nil, maps.Delete(c.ctx, "a", metav1.DeleteOptions{Preconditions: metav1.NewUIDPreconditions("other")}))
+		c.noteResult(nil, maps.Delete(c.ctx, "a", metav1.DeleteOptions{Preconditions: &metav1.Preconditions{UID: &made.UID}}))
+		c.noteResult(nil, maps.Delete(c.ctx, "a", metav1.DeleteOptions{}))
+		c.noteResult(maps.Get(c.ctx, "a", metav1.GetOptions{}))
 	}),
 	throughClients("dynamic, all verbs", func(c *clients) {
 		maps := c.dynamic.Resource(configMapsAt).Namespace(c.ns)
 		made, err := maps.Create(c.ctx, c.object(`{apiVersion: v1, kind: ConfigMap, metadata: {name: a}}`), metav1.CreateOptions{})
-		c.tell(made, err)
+		c.noteResult(made, err)
 		made.SetLabels(map[string]string{"app": "x"})
-		c.tell(maps.Update(c.ctx, made, metav1.UpdateOptions{}))
-		c.tell(maps.Patch(c.ctx, "a", types.MergePatchType, []byte(`{"data":{"b":"3"}}`), metav1.PatchOptions{}))
-		c.tell(maps.Patch(c.ctx, "a", types.JSONPatchType, []byte(`[{"op":"test","path":"/data/b","value":"4"}]`), metav1.PatchOptions{}))
-		c.tell(maps.List(c.ctx, metav1.ListOptions{}))
-		c.tell(nil, maps.DeleteCollection(c.ctx, metav1.DeleteOptions{}, metav1.ListOptions{LabelSelector: "app in (x,y)"}))
-		c.tell(maps.List(c.ctx, metav1.ListOptions{}))
+		c.noteResult(maps.Update(c.ctx, made, metav1.UpdateOptions{}))
+		c.noteResult(maps.Patch(c.ctx, "a", types.MergePatchType, []byte(`{"data":{"b":"3"}}`), metav1.PatchOptions{}))
+		c.noteResult(maps.Patch(c.ctx, "a", types.JSONPatchType, []byte(`[{"op":"test","path":"/data/b","value":"4"}]`), metav1.PatchOptions{}))
+		c.noteResult(maps.List(c.ctx, metav1.ListOptions{}))
+		c.noteResult(nil, maps.DeleteCollection(c.ctx, metav1.DeleteOptions{}, metav1.ListOptions{LabelSelector: "app in (x,y)"}))
+		c.noteResult(maps.List(c.ctx, metav1.ListOptions{}))
 	}),
 	throughClients("metadata, all verbs", func(c *clients) {
 		maps := c.metadata.Resource(configMapsAt).Namespace(c.ns)
-		need(c.typed.CoreV1().ConfigMaps(c.ns).Create(c.ctx, configMapOf("a"), metav1.CreateOptions{}))(c.trial)
-		c.tell(maps.Get(c.ctx, "a", metav1.GetOptions{}))
-		c.tell(maps.Patch(c.ctx, "a", types.MergePatchType, []byte(`{"metadata":{"labels":{"app":"z"}}}`), metav1.PatchOptions{}))
+		need(c.typed.CoreV1().ConfigMaps(c.ns).Create(c.ctx, configMapOf("a"), metav1.CreateOptions{}))(c.caseRun)
+		c.noteResult(maps.Get(c.ctx, "a", metav1.GetOptions{}))
+		c.noteResult(maps.Patch(c.ctx, "a", types.MergePatchType, []byte(`{"metadata":{"labels":{"app":"z"}}}`), metav1.PatchOptions{}))
 		list, err := maps.List(c.ctx, metav1.ListOptions{})
-		c.tell(list, err)
+		c.noteResult(list, err)
 		w, err := maps.Watch(c.ctx, metav1.ListOptions{ResourceVersion: list.ResourceVersion})
-		c.tell(nil, maps.Delete(c.ctx, "a", metav1.DeleteOptions{}))
+		c.noteResult(nil, maps.Delete(c.ctx, "a", metav1.DeleteOptions{}))
 		c.events(1, w, err)
-		c.tell(maps.Get(c.ctx, "a", metav1.GetOptions{}))
+		c.noteResult(maps.Get(c.ctx, "a", metav1.GetOptions{}))
 	}),
 	throughClients("options of writes", func(c *clients) {
 		maps := c.typed.CoreV1().ConfigMaps(c.ns)
 		dry := []string{metav1.DryRunAll}
-		c.tell(maps.Create(c.ctx, configMapOf("a"), metav1.CreateOptions{DryRun: dry}))
-		c.tell(maps.Get(c.ctx, "a", metav1.GetOptions{}))
-		c.tell(maps.Create(c.ctx, &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{GenerateName: "generated-"}}, metav1.CreateOptions{}))
-		made := need(maps.Create(c.ctx, configMapOf("a"), metav1.CreateOptions{}))(c.trial)
+		c.noteResult(maps.Create(c.ctx, configMapOf("a"), metav1.CreateOptions{DryRun: dry}))
+		c.noteResult(maps.Get(c.ctx, "a", metav1.GetOptions{}))
+		c.noteResult(maps.Create(c.ctx, &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{GenerateName: "generated-"}}, metav1.CreateOptions{}))
+		made := need(maps.Create(c.ctx, configMapOf("a"), metav1.CreateOptions{}))(c.caseRun)
 		made.Data = nil
-		c.tell(maps.Update(c.ctx, made, metav1.UpdateOptions{DryRun: dry}))
-		c.tell(maps.Patch(c.ctx, "a", types.MergePatchType, []byte(`{"data":null}`), metav1.PatchOptions{DryRun: dry}))
-		c.tell(nil, maps.Delete(c.ctx, "a", metav1.DeleteOptions{DryRun: dry}))
-		c.tell(maps.Get(c.ctx, "a", metav1.GetOptions{}))
-		c.tell(maps.Create(c.ctx, configMapOf("b"), metav1.CreateOptions{DryRun: []string{"Some"}}))
-		c.tell(maps.Create(c.ctx, configMapOf("b"), metav1.CreateOptions{FieldValidation: "Some"}))
+		c.noteResult(maps.Update(c.ctx, made, metav1.UpdateOptions{DryRun: dry}))
+		c.noteResult(maps.Patch(c.ctx, "a", types.MergePatchType, []byte(`{"data":null}`), metav1.PatchOptions{DryRun: dry}))
+		c.noteResult(nil, maps.Delete(c.ctx, "a", metav1.DeleteOptions{DryRun: dry}))
+		c.noteResult(maps.Get(c.ctx, "a", metav1.GetOptions{}))
+		c.noteResult(maps.Create(c.ctx, configMapOf("b"), metav1.CreateOptions{DryRun: []string{"Some"}}))
+		c.noteResult(maps.Create(c.ctx, configMapOf("b"), metav1.CreateOptions{FieldValidation: "Some"}))
 	}),
 	throughClients("field validation", func(c *clients) {
 		maps := c.dynamic.Resource(configMapsAt).Namespace(c.ns)
 		machines := c.resource("kubevirt.io/v1", "VirtualMachineInstanceMigration")
 		for _, level := range []string{metav1.FieldValidationIgnore, metav1.FieldValidationWarn, metav1.FieldValidationStrict, ""} {
 			odd := c.object(`{apiVersion: v1, kind: ConfigMap, metadata: {name: a, colour: red}, date: {a: "1"}}`)
-			c.tell(maps.Create(c.ctx, odd, metav1.CreateOptions{FieldValidation: level}))
-			c.tell(maps.Patch(c.ctx, "a", types.MergePatchType, []byte(`{"date":{"b":"3"}}`), metav1.PatchOptions{FieldValidation: level}))
-			c.tell(maps.Patch(c.ctx, "a", types.StrategicMergePatchType, []byte(`{"date":{"b":"3"}}`), metav1.PatchOptions{FieldValidation: level}))
-			c.tell(maps.Patch(c.ctx, "a", types.ApplyPatchType, []byte(`{"apiVersion":"v1","kind":"ConfigMap","date":{"b":"3"}}`), metav1.PatchOptions{FieldValidation: level, FieldManager: "m"}))
+			c.noteResult(maps.Create(c.ctx, odd, metav1.CreateOptions{FieldValidation: level}))
+			c.noteResult(maps.Patch(c.ctx, "a", types.MergePatchType, []byte(`{"date":{"b":"3"}}`), metav1.PatchOptions{FieldValidation: level}))
+			c.noteResult(maps.Patch(c.ctx, "a", types.StrategicMergePatchType, []byte(`{"date":{"b":"3"}}`), metav1.PatchOptions{FieldValidation: level}))
+			c.noteResult(maps.Patch(c.ctx, "a", types.ApplyPatchType, []byte(`{"apiVersion":"v1","kind":"ConfigMap","date":{"b":"3"}}`), metav1.PatchOptions{FieldValidation: level, FieldManager: "m"}))
 			odd = c.object(`{apiVersion: kubevirt.io/v1, kind: VirtualMachineInstanceMigration, metadata: {name: m}, spec: {vmName: vm}}`)
-			c.tell(machines.Create(c.ctx, odd, metav1.CreateOptions{FieldValidation: level}))
-			c.tell(machines.Patch(c.ctx, "m", types.MergePatchType, []byte(`{"spec":{"b":"3"}}`), metav1.PatchOptions{FieldValidation: level}))
+			c.noteResult(machines.Create(c.ctx, odd, metav1.CreateOptions{FieldValidation: level}))
+			c.noteResult(machines.Patch(c.ctx, "m", types.MergePatchType, []byte(`{"spec":{"b":"3"}}`), metav1.PatchOptions{FieldValidation: level}))
 			_ = maps.Delete(c.ctx, "a", metav1.DeleteOptions{})
 			_ = machines.Delete(c.ctx, "m", metav1.DeleteOptions{})
 		}
 	}),
-	throughClients("server-side apply, and managers that disagree", func(c *clients) {
+	throughClients("server-side apply, and conflicting managers", func(c *clients) {
 		maps := c.typed.CoreV1().ConfigMaps(c.ns)
 		intent := func(value string) *corev1ac.ConfigMapApplyConfiguration {
 			return corev1ac.ConfigMap("a", c.ns).WithData(map[string]string{"a": value})
 		}
-		c.tell(maps.Apply(c.ctx, intent("1"), metav1.ApplyOptions{FieldManager: "one"}))
-		c.tell(maps.Apply(c.ctx, intent("2"), metav1.ApplyOptions{FieldManager: "two"}))
-		c.tell(maps.Apply(c.ctx, intent("2"), metav1.ApplyOptions{FieldManager: "two", Force: true}))
-		c.tell(maps.Apply(c.ctx, intent("2"), metav1.ApplyOptions{}))
-		owned := need(maps.Get(c.ctx, "a", metav1.GetOptions{}))(c.trial)
-		c.tell(corev1ac.ExtractConfigMap(owned, "one"))
-		c.tell(corev1ac.ExtractConfigMap(owned, "two"))
+		c.noteResult(maps.Apply(c.ctx, intent("1"), metav1.ApplyOptions{FieldManager: "one"}))
+		c.noteResult(maps.Apply(c.ctx, intent("2"), metav1.ApplyOptions{FieldManager: "two"}))
+		c.noteResult(maps.Apply(c.ctx, intent("2"), metav1.ApplyOptions{FieldManager: "two", Force: true}))
+		c.noteResult(maps.Apply(c.ctx, intent("2"), metav1.ApplyOptions{}))
+		owned := need(maps.Get(c.ctx, "a", metav1.GetOptions{}))(c.caseRun)
+		c.noteResult(corev1ac.ExtractConfigMap(owned, "one"))
+		c.noteResult(corev1ac.ExtractConfigMap(owned, "two"))
 	}),
 	throughClients("pages of a list", func(c *clients) {
 		maps := c.typed.CoreV1().ConfigMaps(c.ns)
 		for _, name := range []string{"a", "b", "c", "d", "e"} {
-			need(maps.Create(c.ctx, configMapOf(name), metav1.CreateOptions{}))(c.trial)
+			need(maps.Create(c.ctx, configMapOf(name), metav1.CreateOptions{}))(c.caseRun)
 		}
-		page := need(maps.List(c.ctx, metav1.ListOptions{Limit: 2}))(c.trial)
-		c.tell(page, nil)
-		c.ok(maps.Delete(c.ctx, "d", metav1.DeleteOptions{})) // a list is of one moment
+		page := need(maps.List(c.ctx, metav1.ListOptions{Limit: 2}))(c.caseRun)
+		c.noteResult(page, nil)
+		c.ok(maps.Delete(c.ctx, "d", metav1.DeleteOptions{})) // later pages must still contain it
 		for page.Continue != "" {
-			page = need(maps.List(c.ctx, metav1.ListOptions{Limit: 2, Continue: page.Continue}))(c.trial)
-			c.tell(page, nil)
+			page = need(maps.List(c.ctx, metav1.ListOptions{Limit: 2, Continue: page.Continue}))(c.caseRun)
+			c.noteResult(page, nil)
 		}
-		c.tell(maps.List(c.ctx, metav1.ListOptions{Limit: 1, LabelSelector: "app!=a"}))
-		c.tell(maps.List(c.ctx, metav1.ListOptions{Continue: "nonsense"}))
+		c.noteResult(maps.List(c.ctx, metav1.ListOptions{Limit: 1, LabelSelector: "app!=a"}))
+		c.noteResult(maps.List(c.ctx, metav1.ListOptions{Continue: "nonsense"}))
 	}),
 	throughClients("selectors", func(c *clients) {
 		pods := c.typed.CoreV1().Pods(c.ns)
 		for _, name := range []string{"a", "b"} {
-			need(pods.Create(c.ctx, &corev1.Pod{ObjectMeta: labelled(name), Spec: podSpec()}, metav1.CreateOptions{}))(c.trial)
+			need(pods.Create(c.ctx, &corev1.Pod{ObjectMeta: labelled(name), Spec: podSpec()}, metav1.CreateOptions{}))(c.caseRun)
 		}
 		for _, labels := range []string{"app=a", "app in (a,b),app!=a", "!app", "app in", "app>1"} {
-			c.tell(pods.List(c.ctx, metav1.ListOptions{LabelSelector: labels}))
+			c.noteResult(pods.List(c.ctx, metav1.ListOptions{LabelSelector: labels}))
 		}
 		for _, fields := range []string{"metadata.name=a", "status.phase!=Pending", "spec.nodeName=", "spec.hostname=a", "a"} {
-			c.tell(pods.List(c.ctx, metav1.ListOptions{FieldSelector: fields}))
+			c.noteResult(pods.List(c.ctx, metav1.ListOptions{FieldSelector: fields}))
 		}
 	}),
 	throughClients("watches", func(c *clients) {
 		maps := c.typed.CoreV1().ConfigMaps(c.ns)
-		made := need(maps.Create(c.ctx, configMapOf("a"), metav1.CreateOptions{}))(c.trial)
+		made := need(maps.Create(c.ctx, configMapOf("a"), metav1.CreateOptions{}))(c.caseRun)
 		yes, second := true, int64(1)
 		w, err := maps.Watch(c.ctx, metav1.ListOptions{SendInitialEvents: &yes, AllowWatchBookmarks: true, ResourceVersionMatch: metav1.ResourceVersionMatchNotOlderThan})
 		c.events(2, w, err)
@@ -153,76 +153,76 @@ var clientCases = slices.Concat([]testCase{
 		w, err = maps.Watch(c.ctx, metav1.ListOptions{TimeoutSeconds: &second})
 		c.events(2, w, err)
 		w, err = maps.Watch(c.ctx, metav1.ListOptions{ResourceVersion: made.ResourceVersion, LabelSelector: "app=a"})
-		need(maps.Patch(c.ctx, "a", types.MergePatchType, []byte(`{"data":{"b":"3"}}`), metav1.PatchOptions{}))(c.trial)
-		need(maps.Patch(c.ctx, "a", types.MergePatchType, []byte(`{"metadata":{"labels":{"app":"b"}}}`), metav1.PatchOptions{}))(c.trial)
+		need(maps.Patch(c.ctx, "a", types.MergePatchType, []byte(`{"data":{"b":"3"}}`), metav1.PatchOptions{}))(c.caseRun)
+		need(maps.Patch(c.ctx, "a", types.MergePatchType, []byte(`{"metadata":{"labels":{"app":"b"}}}`), metav1.PatchOptions{}))(c.caseRun)
 		c.events(2, w, err)
 		w, err = maps.Watch(c.ctx, metav1.ListOptions{ResourceVersion: "nonsense"})
 		c.events(1, w, err)
 	}),
 	throughClients("scale", func(c *clients) {
 		deployments := c.typed.AppsV1().Deployments(c.ns)
-		need(deployments.Create(c.ctx, deploymentOf("a"), metav1.CreateOptions{}))(c.trial)
+		need(deployments.Create(c.ctx, deploymentOf("a"), metav1.CreateOptions{}))(c.caseRun)
 		scale, err := deployments.GetScale(c.ctx, "a", metav1.GetOptions{})
-		c.tell(scale, err)
+		c.noteResult(scale, err)
 		scale = &autoscalingv1.Scale{ObjectMeta: metav1.ObjectMeta{Name: "a", Namespace: c.ns}, Spec: autoscalingv1.ScaleSpec{Replicas: 5}}
-		c.tell(deployments.UpdateScale(c.ctx, "a", scale, metav1.UpdateOptions{}))
-		c.tell(deployments.Get(c.ctx, "a", metav1.GetOptions{}))
+		c.noteResult(deployments.UpdateScale(c.ctx, "a", scale, metav1.UpdateOptions{}))
+		c.noteResult(deployments.Get(c.ctx, "a", metav1.GetOptions{}))
 		scale.Spec.Replicas = -1
-		c.tell(deployments.UpdateScale(c.ctx, "a", scale, metav1.UpdateOptions{}))
-		c.tell(deployments.Patch(c.ctx, "a", types.MergePatchType, []byte(`{"spec":{"replicas":2}}`), metav1.PatchOptions{}, "scale"))
-		c.tell(deployments.Patch(c.ctx, "a", types.StrategicMergePatchType, []byte(`{"spec":{"replicas":4}}`), metav1.PatchOptions{}, "scale"))
-		c.tell(deployments.GetScale(c.ctx, "b", metav1.GetOptions{}))
+		c.noteResult(deployments.UpdateScale(c.ctx, "a", scale, metav1.UpdateOptions{}))
+		c.noteResult(deployments.Patch(c.ctx, "a", types.MergePatchType, []byte(`{"spec":{"replicas":2}}`), metav1.PatchOptions{}, "scale"))
+		c.noteResult(deployments.Patch(c.ctx, "a", types.StrategicMergePatchType, []byte(`{"spec":{"replicas":4}}`), metav1.PatchOptions{}, "scale"))
+		c.noteResult(deployments.GetScale(c.ctx, "b", metav1.GetOptions{}))
 	}),
 	throughClients("token", func(c *clients) {
 		accounts := c.typed.CoreV1().ServiceAccounts(c.ns)
-		need(accounts.Create(c.ctx, &corev1.ServiceAccount{ObjectMeta: labelled("a")}, metav1.CreateOptions{}))(c.trial)
+		need(accounts.Create(c.ctx, &corev1.ServiceAccount{ObjectMeta: labelled("a")}, metav1.CreateOptions{}))(c.caseRun)
 		asked := &authenticationv1.TokenRequest{Spec: authenticationv1.TokenRequestSpec{ExpirationSeconds: new(int64(3600))}}
 		given, err := accounts.CreateToken(c.ctx, "a", asked, metav1.CreateOptions{})
 		if err == nil {
 			c.note("there is a token", given.Status.Token != "")
 			given.Status.Token, given.Spec.Audiences = "", nil
 		}
-		c.tell(given, err)
-		c.tell(accounts.CreateToken(c.ctx, "b", asked, metav1.CreateOptions{}))
+		c.noteResult(given, err)
+		c.noteResult(accounts.CreateToken(c.ctx, "b", asked, metav1.CreateOptions{}))
 	}),
 	throughClients("approval", func(c *clients) {
 		requests := c.typed.CertificatesV1().CertificateSigningRequests()
 		made, err := requests.Create(c.ctx, signingRequest(c.ns), metav1.CreateOptions{})
-		c.tell(made, err)
+		c.noteResult(made, err)
 		if err != nil {
 			return
 		}
 		made.Status.Conditions = []certificatesv1.CertificateSigningRequestCondition{{Type: certificatesv1.CertificateApproved, Status: corev1.ConditionTrue, Reason: "Test"}}
-		c.tell(requests.UpdateApproval(c.ctx, made.Name, made, metav1.UpdateOptions{}))
+		c.noteResult(requests.UpdateApproval(c.ctx, made.Name, made, metav1.UpdateOptions{}))
 	}),
 	throughClients("binding and eviction", func(c *clients) {
 		pods := c.typed.CoreV1().Pods(c.ns)
-		need(pods.Create(c.ctx, &corev1.Pod{ObjectMeta: labelled("a"), Spec: podSpec()}, metav1.CreateOptions{}))(c.trial)
+		need(pods.Create(c.ctx, &corev1.Pod{ObjectMeta: labelled("a"), Spec: podSpec()}, metav1.CreateOptions{}))(c.caseRun)
 		to := &corev1.Binding{ObjectMeta: metav1.ObjectMeta{Name: "a"}, Target: corev1.ObjectReference{Kind: "Node", Name: "n"}}
-		c.tell(nil, pods.Bind(c.ctx, to, metav1.CreateOptions{}))
-		c.tell(nil, pods.Bind(c.ctx, to, metav1.CreateOptions{}))
-		c.tell(pods.Get(c.ctx, "a", metav1.GetOptions{}))
-		c.tell(nil, pods.EvictV1(c.ctx, &policyv1.Eviction{ObjectMeta: metav1.ObjectMeta{Name: "a"}}))
-		c.tell(nil, pods.EvictV1(c.ctx, &policyv1.Eviction{ObjectMeta: metav1.ObjectMeta{Name: "b"}}))
-		c.tell(pods.Get(c.ctx, "a", metav1.GetOptions{}))
+		c.noteResult(nil, pods.Bind(c.ctx, to, metav1.CreateOptions{}))
+		c.noteResult(nil, pods.Bind(c.ctx, to, metav1.CreateOptions{}))
+		c.noteResult(pods.Get(c.ctx, "a", metav1.GetOptions{}))
+		c.noteResult(nil, pods.EvictV1(c.ctx, &policyv1.Eviction{ObjectMeta: metav1.ObjectMeta{Name: "a"}}))
+		c.noteResult(nil, pods.EvictV1(c.ctx, &policyv1.Eviction{ObjectMeta: metav1.ObjectMeta{Name: "b"}}))
+		c.noteResult(pods.Get(c.ctx, "a", metav1.GetOptions{}))
 	}),
-	throughClients("logs of a pod that runs nowhere", func(c *clients) {
+	throughClients("logs of an unscheduled pod", func(c *clients) {
 		pods := c.typed.CoreV1().Pods(c.ns)
-		need(pods.Create(c.ctx, &corev1.Pod{ObjectMeta: labelled("a"), Spec: podSpec()}, metav1.CreateOptions{}))(c.trial)
+		need(pods.Create(c.ctx, &corev1.Pod{ObjectMeta: labelled("a"), Spec: podSpec()}, metav1.CreateOptions{}))(c.caseRun)
 		text, err := pods.GetLogs("a", &corev1.PodLogOptions{}).DoRaw(c.ctx)
-		c.tell(string(text), err)
+		c.noteResult(string(text), err)
 		_, err = pods.GetLogs("b", &corev1.PodLogOptions{}).DoRaw(c.ctx)
-		c.tell(nil, err)
+		c.noteResult(nil, err)
 		_, err = pods.GetLogs("a", &corev1.PodLogOptions{Container: "x"}).DoRaw(c.ctx)
-		c.tell(nil, err)
+		c.noteResult(nil, err)
 	}),
 	throughClients("status of a custom resource", func(c *clients) {
 		r := c.resource("kubevirt.io/v1", "VirtualMachineInstanceMigration")
-		made := need(r.Create(c.ctx, c.object(vmimYAML, "m"), metav1.CreateOptions{}))(c.trial)
+		made := need(r.Create(c.ctx, c.object(vmimYAML, "m"), metav1.CreateOptions{}))(c.caseRun)
 		c.ok(unstructured.SetNestedField(made.Object, "Running", "status", "phase"))
-		c.tell(r.UpdateStatus(c.ctx, made, metav1.UpdateOptions{}))
-		c.tell(r.Get(c.ctx, "m", metav1.GetOptions{}, "status"))
-		c.tell(r.ApplyStatus(c.ctx, "m", c.object(`{apiVersion: kubevirt.io/v1, kind: VirtualMachineInstanceMigration, metadata: {name: m}, status: {phase: Failed}}`),
+		c.noteResult(r.UpdateStatus(c.ctx, made, metav1.UpdateOptions{}))
+		c.noteResult(r.Get(c.ctx, "m", metav1.GetOptions{}, "status"))
+		c.noteResult(r.ApplyStatus(c.ctx, "m", c.object(`{apiVersion: kubevirt.io/v1, kind: VirtualMachineInstanceMigration, metadata: {name: m}, status: {phase: Failed}}`),
 			metav1.ApplyOptions{FieldManager: "m", Force: true}))
 	}),
 }, discoveryCases, formCases, cacheCases)

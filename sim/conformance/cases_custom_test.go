@@ -14,7 +14,7 @@ import (
 
 const shapesFolder = "testdata/shapes"
 
-// shapes are an object of every definition in the folder, as its annotation has it.
+// shapes returns the sample object in the annotation of each CRD in shapesFolder.
 func shapes() (all []map[string]any) {
 	files, err := filepath.Glob(filepath.Join(shapesFolder, "*.yaml"))
 	if err != nil || len(files) == 0 {
@@ -36,9 +36,9 @@ func shapes() (all []map[string]any) {
 	return all
 }
 
-// customCases are about what only custom resources have.
+// customCases cover features that only custom resources have.
 var customCases = []testCase{
-	{name: "custom resources: several versions", run: func(t *trial) {
+	{name: "custom resources: several versions", run: func(t *caseRun) {
 		t.create("{apiVersion: shapes.example.com/v1, kind: Version, metadata: {name: a}, spec: {size: 2}}")
 		const path = "/apis/shapes.example.com/%s/namespaces/NS/versions"
 		for _, version := range []string{"v1beta1", "v1", "v1alpha1"} {
@@ -50,7 +50,7 @@ var customCases = []testCase{
 			t.raw("POST", at, `{"apiVersion":"shapes.example.com/v1","kind":"Version","metadata":{"name":"other"}}`, "Content-Type", "application/json")
 		}
 	}},
-	{name: "custom resources: scale", run: func(t *trial) {
+	{name: "custom resources: scale", run: func(t *caseRun) {
 		o := t.create("{apiVersion: shapes.example.com/v1, kind: Scaled, metadata: {name: NS-a}, spec: {replicas: 2}}")
 		r := t.resourceOf(o)
 		_, _ = r.Patch(t.ctx, o.GetName(), types.MergePatchType, []byte(`{"status":{"replicas":1,"selector":"a=b"}}`), patchOptions, "status")
@@ -59,7 +59,7 @@ var customCases = []testCase{
 		_, _ = r.Patch(t.ctx, o.GetName(), types.MergePatchType, []byte(`{"spec":{"replicas":-5}}`), patchOptions, "scale")
 		_, _ = r.Get(t.ctx, o.GetName(), metav1.GetOptions{})
 	}},
-	{name: "custom resources: selectors and columns", run: func(t *trial) {
+	{name: "custom resources: selectors and columns", run: func(t *caseRun) {
 		for name, fields := range []string{"color: red, size: 1", "color: blue", "size: 2"} {
 			t.create("{apiVersion: shapes.example.com/v1, kind: Column, metadata: {name: n%d}, spec: {%s}}", name, fields)
 		}
@@ -73,7 +73,7 @@ var customCases = []testCase{
 		}
 		t.rawGet("/apis/shapes.example.com/v1/namespaces/NS/columns?limit=1", "application/json;as=Table;v=v1;g=meta.k8s.io")
 	}},
-	{name: "custom resources: lists that are maps, applied", managed: true, run: func(t *trial) {
+	{name: "custom resources: lists that are maps, applied", managed: true, run: func(t *caseRun) {
 		apply := func(manager, ports string) {
 			o := t.object("{apiVersion: shapes.example.com/v1, kind: Collection, metadata: {name: a}, spec: {ports: [%s], tags: [%s]}}", ports, manager)
 			_, err := t.resourceOf(o).Apply(t.ctx, "a", o, metav1.ApplyOptions{FieldManager: manager})
@@ -84,7 +84,7 @@ var customCases = []testCase{
 		apply("three", "{port: 80, name: b}")
 		apply("one", "{port: 82}")
 	}},
-	{name: "custom resources: changes that rules refuse", run: func(t *trial) {
+	{name: "custom resources: changes that rules refuse", run: func(t *caseRun) {
 		o := t.create("{apiVersion: shapes.example.com/v1, kind: Rule, metadata: {name: a}, spec: {low: 1, high: 2, class: a, size: 3}}")
 		for _, spec := range []string{`{"low":3}`, `{"class":"b"}`, `{"class":null}`, `{"size":2}`, `{"size":4}`, `{"low":null}`, `{"names":["b"]}`, `{"high":0,"class":"c","size":0}`} {
 			_, _ = t.resourceOf(o).Patch(t.ctx, "a", types.MergePatchType, []byte(`{"spec":`+spec+`}`), patchOptions)

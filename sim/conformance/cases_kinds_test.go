@@ -15,48 +15,47 @@ var (
 	patchOptions  = metav1.PatchOptions{FieldManager: "patcher"}
 )
 
-// kindCases are told of every kind: each checks what that kind does where others
-// do something else.
+// kindCases run for every kind, since kinds differ in how they handle each operation.
 var kindCases = slices.Concat(
-	perKind("create, get, list", func(t *trial, s sample) {
+	perKind("create, get, list", func(t *caseRun, s sample) {
 		o := s.create(t, "a")
 		r := t.resourceOf(o)
 		_, _ = r.Get(t.ctx, o.GetName(), metav1.GetOptions{})
-		_, _ = r.List(t.ctx, metav1.ListOptions{LabelSelector: s.own(t)})
+		_, _ = r.List(t.ctx, metav1.ListOptions{LabelSelector: s.ownSelector(t)})
 	}),
-	perKind("created twice", func(t *trial, s sample) {
+	perKind("created twice", func(t *caseRun, s sample) {
 		o := s.create(t, "a")
 		o.SetResourceVersion("")
 		_, err := t.resourceOf(o).Create(t.ctx, o, createOptions)
 		t.noteError("told", err)
 	}),
-	perKind("created with a resourceVersion", func(t *trial, s sample) {
+	perKind("created with a resourceVersion", func(t *caseRun, s sample) {
 		o := s.object(t, "a")
 		o.SetResourceVersion("5")
 		_, err := t.resourceOf(o).Create(t.ctx, o, createOptions)
 		t.noteError("told", err)
 	}),
-	perKind("a name that is refused", func(t *trial, s sample) {
+	perKind("invalid name", func(t *caseRun, s sample) {
 		o := s.object(t, "a")
 		o.SetName(s.badName)
 		_, err := t.resourceOf(o).Create(t.ctx, o, createOptions)
 		t.noteError("told", err)
 	}),
-	perKind("labels and annotations that are refused", func(t *trial, s sample) {
+	perKind("invalid labels and annotations", func(t *caseRun, s sample) {
 		o := s.object(t, "a")
 		o.SetLabels(map[string]string{"-a": "1", "b": "-", "app": "x"})
 		o.SetAnnotations(map[string]string{"a b": "1"})
 		o.SetFinalizers([]string{"short"})
 		_, _ = t.resourceOf(o).Create(t.ctx, o, createOptions)
 	}),
-	perKind("generateName", func(t *trial, s sample) {
+	perKind("generateName", func(t *caseRun, s sample) {
 		o := s.object(t, "a")
 		o.SetName("")
 		o.SetGenerateName("generated-")
 		got := need(t.resourceOf(o).Create(t.ctx, o, createOptions))(t)
 		t.note("length of the name", len(got.GetName()))
 	}),
-	perKind("what a client may not set", func(t *trial, s sample) {
+	perKind("what a client may not set", func(t *caseRun, s sample) {
 		o := s.object(t, "a")
 		o.SetUID("11111111-2222-3333-4444-555555555555")
 		o.SetGeneration(7)
@@ -67,12 +66,12 @@ var kindCases = slices.Concat(
 		got := need(t.resourceOf(o).Create(t.ctx, o, createOptions))(t)
 		t.note("uid is kept", got.GetUID() == o.GetUID())
 	}),
-	perKind("update that changes nothing", func(t *trial, s sample) {
+	perKind("update that changes nothing", func(t *caseRun, s sample) {
 		o := s.create(t, "a")
 		got := need(t.resourceOf(o).Update(t.ctx, o, updateOptions))(t)
 		t.note("version stays", got.GetResourceVersion() == o.GetResourceVersion())
 	}),
-	perKind("generation", func(t *trial, s sample) {
+	perKind("generation", func(t *caseRun, s sample) {
 		o := s.create(t, "a")
 		r := t.resourceOf(o)
 		for _, patch := range []string{`{"metadata":{"labels":{"b":"1"}}}`, s.change, s.change, s.status} {
@@ -82,7 +81,7 @@ var kindCases = slices.Concat(
 			_, _ = r.Patch(t.ctx, o.GetName(), types.MergePatchType, []byte(patch), patchOptions)
 		}
 	}),
-	perKind("update on a stale resourceVersion", func(t *trial, s sample) {
+	perKind("update on a stale resourceVersion", func(t *caseRun, s sample) {
 		o := s.create(t, "a")
 		r := t.resourceOf(o)
 		need(r.Patch(t.ctx, o.GetName(), types.MergePatchType, []byte(s.change), patchOptions))(t)
@@ -90,24 +89,24 @@ var kindCases = slices.Concat(
 		_, err := r.Update(t.ctx, o, updateOptions)
 		t.noteError("told", err)
 	}),
-	perKind("update without a resourceVersion", func(t *trial, s sample) {
+	perKind("update without a resourceVersion", func(t *caseRun, s sample) {
 		o := s.create(t, "a")
 		o.SetResourceVersion("")
 		o.SetLabels(map[string]string{"app": "y"})
 		_, _ = t.resourceOf(o).Update(t.ctx, o, updateOptions)
 	}),
-	perKind("update of an object that is not there", func(t *trial, s sample) {
+	perKind("update of an object that is not there", func(t *caseRun, s sample) {
 		o := s.object(t, "absent")
 		_, err := t.resourceOf(o).Update(t.ctx, o, updateOptions)
 		t.noteError("told", err)
 	}),
-	perKind("update with another uid", func(t *trial, s sample) {
+	perKind("update with another uid", func(t *caseRun, s sample) {
 		o := s.create(t, "a")
 		o.SetUID("11111111-2222-3333-4444-555555555555")
 		_, err := t.resourceOf(o).Update(t.ctx, o, updateOptions)
 		t.noteError("told", err)
 	}),
-	perKind("status subresource", func(t *trial, s sample) {
+	perKind("status subresource", func(t *caseRun, s sample) {
 		o := s.create(t, "a")
 		r := t.resourceOf(o)
 		status := s.status
@@ -121,7 +120,7 @@ var kindCases = slices.Concat(
 		_, err := r.UpdateStatus(t.ctx, got, updateOptions)
 		t.noteError("told", err)
 	}),
-	perKind("patches by their types", func(t *trial, s sample) {
+	perKind("patches by their types", func(t *caseRun, s sample) {
 		o := s.create(t, "a")
 		r := t.resourceOf(o)
 		for pt, patch := range map[types.PatchType]string{types.JSONPatchType: `[{"op":"add","path":"/metadata/labels/b","value":"1"}]`} {
@@ -131,7 +130,7 @@ var kindCases = slices.Concat(
 		_, _ = r.Patch(t.ctx, o.GetName(), types.StrategicMergePatchType, []byte(`{"metadata":{"labels":{"c":"1"},"finalizers":["example.com/a"],"$setElementOrder/finalizers":["example.com/a"]}}`), patchOptions)
 		_, _ = r.Patch(t.ctx, o.GetName(), "application/x-unknown", []byte(`{}`), patchOptions)
 	}),
-	perKind("another namespace than the request's", func(t *trial, s sample) {
+	perKind("another namespace than the request's", func(t *caseRun, s sample) {
 		o := s.object(t, "a")
 		r := t.resourceOf(o)
 		elsewhere := o.DeepCopy()
@@ -148,7 +147,7 @@ var kindCases = slices.Concat(
 		_, err = r.Apply(t.ctx, o.GetName(), o, metav1.ApplyOptions{FieldManager: "other", Force: true})
 		t.noteError("told", err)
 	}),
-	perKind("malformed patches", func(t *trial, s sample) {
+	perKind("malformed patches", func(t *caseRun, s sample) {
 		o := s.create(t, "a")
 		r := t.resourceOf(o)
 		for _, p := range []struct {
@@ -164,10 +163,10 @@ var kindCases = slices.Concat(
 			_, _ = r.Patch(t.ctx, o.GetName(), p.pt, []byte(p.data), patchOptions)
 		}
 	}),
-	perKind("deletion", func(t *trial, s sample) {
+	perKind("deletion", func(t *caseRun, s sample) {
 		o := s.create(t, "a")
 		r := t.resourceOf(o)
-		if s.kind != "Namespace" { // its deletion is another one's work
+		if s.kind != "Namespace" { // a controller finishes its deletion
 			_ = r.Delete(t.ctx, o.GetName(), metav1.DeleteOptions{})
 		}
 		_, _ = r.Get(t.ctx, o.GetName()+"x", metav1.GetOptions{})
@@ -175,7 +174,7 @@ var kindCases = slices.Concat(
 		t.noteError("told", err)
 		_ = r.Delete(t.ctx, o.GetName()+"x", metav1.DeleteOptions{})
 	}),
-	perKind("deletion that a finalizer holds", func(t *trial, s sample) {
+	perKind("deletion that a finalizer holds", func(t *caseRun, s sample) {
 		o := s.object(t, "a")
 		o.SetFinalizers([]string{"example.com/hold"})
 		r := t.resourceOf(o)
@@ -188,7 +187,7 @@ var kindCases = slices.Concat(
 			_, _ = r.Get(t.ctx, o.GetName(), metav1.GetOptions{})
 		}
 	}),
-	perKind("deletion with preconditions", func(t *trial, s sample) {
+	perKind("deletion with preconditions", func(t *caseRun, s sample) {
 		o := s.create(t, "a")
 		r := t.resourceOf(o)
 		other, version := types.UID("11111111-2222-3333-4444-555555555555"), "1"
@@ -197,7 +196,7 @@ var kindCases = slices.Concat(
 			t.noteError("told", err)
 		}
 	}),
-	perKind("dry run", func(t *trial, s sample) {
+	perKind("dry run", func(t *caseRun, s sample) {
 		o := s.object(t, "a")
 		r := t.resourceOf(o)
 		_, _ = r.Create(t.ctx, o, metav1.CreateOptions{DryRun: []string{"All"}})
@@ -212,17 +211,17 @@ var kindCases = slices.Concat(
 		_, err := r.Patch(t.ctx, o.GetName(), types.MergePatchType, []byte(s.change), metav1.PatchOptions{DryRun: []string{"Some"}})
 		t.noteError("told", err)
 	}),
-	perKind("field selectors", func(t *trial, s sample) {
+	perKind("field selectors", func(t *caseRun, s sample) {
 		o := s.create(t, "a")
 		r := t.resourceOf(o)
 		for _, selector := range []string{"metadata.name=" + o.GetName(), "metadata.name!=" + o.GetName(), s.selector, "spec.none=x", "a"} {
 			if selector != "" {
-				_, err := r.List(t.ctx, metav1.ListOptions{FieldSelector: selector, LabelSelector: s.own(t)})
+				_, err := r.List(t.ctx, metav1.ListOptions{FieldSelector: selector, LabelSelector: s.ownSelector(t)})
 				t.noteError("told", err)
 			}
 		}
 	}),
-	perKind("deletion of a collection", func(t *trial, s sample) {
+	perKind("deletion of a collection", func(t *caseRun, s sample) {
 		if s.kind == "Namespace" {
 			t.note("a collection of namespaces", "cannot be deleted")
 			_ = t.resource("v1", "Namespace").DeleteCollection(t.ctx, metav1.DeleteOptions{}, metav1.ListOptions{LabelSelector: "none=none"})
@@ -231,32 +230,32 @@ var kindCases = slices.Concat(
 		o := s.create(t, "a")
 		s.create(t, "b")
 		r := t.resourceOf(o)
-		_ = r.DeleteCollection(t.ctx, metav1.DeleteOptions{}, metav1.ListOptions{LabelSelector: s.own(t), FieldSelector: "metadata.name=" + o.GetName()})
-		_, _ = r.List(t.ctx, metav1.ListOptions{LabelSelector: s.own(t)})
+		_ = r.DeleteCollection(t.ctx, metav1.DeleteOptions{}, metav1.ListOptions{LabelSelector: s.ownSelector(t), FieldSelector: "metadata.name=" + o.GetName()})
+		_, _ = r.List(t.ctx, metav1.ListOptions{LabelSelector: s.ownSelector(t)})
 	}),
-	perKind("as a table", func(t *trial, s sample) {
+	perKind("as a table", func(t *caseRun, s sample) {
 		o := s.create(t, "a")
 		code, contentType := t.rawGet(t.pathOf(o), "application/json;as=Table;v=v1;g=meta.k8s.io")
 		t.note("table", []any{code, contentType})
 	}),
-	perKind("metadata only", func(t *trial, s sample) {
+	perKind("metadata only", func(t *caseRun, s sample) {
 		o := s.create(t, "a")
 		t.rawGet(t.pathOf(o), "application/json;as=PartialObjectMetadata;v=v1;g=meta.k8s.io")
-		t.rawGet(t.collectionOf(o)+"?labelSelector="+s.own(t), "application/json;as=PartialObjectMetadataList;v=v1;g=meta.k8s.io")
+		t.rawGet(t.collectionOf(o)+"?labelSelector="+s.ownSelector(t), "application/json;as=PartialObjectMetadataList;v=v1;g=meta.k8s.io")
 	}),
-	perKind("only protobuf is accepted", func(t *trial, s sample) {
+	perKind("only protobuf is accepted", func(t *caseRun, s sample) {
 		o := s.create(t, "a")
 		code, contentType := t.rawGet(t.pathOf(o), "application/vnd.kubernetes.protobuf")
 		if code != http.StatusOK {
-			contentType = "" // of a failure it is whatever can be had
+			contentType = "" // an error may come in any content type
 		}
 		t.note("protobuf", []any{code, contentType})
 	}),
 )
 
-// own is a label selector for the case's own objects; those without a namespace
-// are shared with other cases.
-func (s sample) own(t *trial) string {
+// ownSelector returns a label selector for the case's objects. Cluster-scoped objects of other
+// cases are visible too.
+func (s sample) ownSelector(t *caseRun) string {
 	if s.namespaced() {
 		return "app=x"
 	}
@@ -265,7 +264,7 @@ func (s sample) own(t *trial) string {
 
 // appliedKindCases keep the field managers in the transcript.
 var appliedKindCases = managedFields(slices.Concat(
-	perKind("server-side apply", func(t *trial, s sample) {
+	perKind("server-side apply", func(t *caseRun, s sample) {
 		o := s.object(t, "a")
 		r := t.resourceOf(o)
 		apply := func(o *unstructured.Unstructured, manager string, force bool) {
@@ -280,8 +279,8 @@ var appliedKindCases = managedFields(slices.Concat(
 		o.SetLabels(nil)
 		apply(o, "two", false)
 	}),
-	perKind("server-side apply after create and patch", func(t *trial, s sample) {
-		t.rec.pause() // who manages what is known from the first apply on
+	perKind("server-side apply after create and patch", func(t *caseRun, s sample) {
+		t.rec.pause() // field managers are tracked from the first apply on
 		o := s.create(t, "a")
 		r := t.resourceOf(o)
 		need(r.Patch(t.ctx, o.GetName(), types.MergePatchType, []byte(s.change), patchOptions))(t)

@@ -5,7 +5,8 @@ import (
 	"strings"
 )
 
-// storageCases are claims and their volumes. Classes and volumes have the name of their case.
+// storageCases cover claims and their volumes. Storage classes and volumes are named after their
+// case.
 var storageCases = []workload{
 	steps("claim-of-the-default-class", claimOf("")),
 	steps("claim-of-no-class", claimOf(`storageClassName: "",`)),
@@ -63,7 +64,7 @@ func steps(name string, events ...string) workload {
 	return workload{name: name, events: strings.Join(events, "\n")}
 }
 
-// at is an event at another time.
+// at returns an event with its time replaced.
 func at(when, event string) string {
 	_, rest, _ := strings.Cut(event, ",")
 	return fmt.Sprintf("{at: %s,%s", when, rest)

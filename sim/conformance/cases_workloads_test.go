@@ -5,8 +5,9 @@ import (
 	"strings"
 )
 
-// oddOnes are the workloads that are not of one shape: Jobs, and what looks for the pods of others.
-var oddOnes = []workload{
+// otherWorkloads are the cases outside the longRunning matrix: Jobs, and objects that select the
+// pods of others.
+var otherWorkloads = []workload{
 	job("one-pod", "", "", ""),
 	job("three-pods-two-at-a-time", "", "completions: 3, parallelism: 2,", ""),
 	job("any-pod-will-do", "", "parallelism: 2,", ""),
@@ -49,8 +50,8 @@ var oddOnes = []workload{
 	{name: "budget-without-pods", events: disruption("minAvailable: 1")},
 	{name: "budget-edited", events: disruption("minAvailable: 1") + two + "\n{at: ACTED, patch: {kind: PodDisruptionBudget, name: NS/ID, merge: {spec: {minAvailable: 2}}}}"},
 
-	{name: "pod-is-adopted", events: bare + "\n{at: ACTED, apply: " + runners[4].object + "}"},
-	{name: "pod-is-released", events: bare + "\n{at: ACTED, apply: " + runners[4].object + "}\n{at: AGAIN, patch: {kind: Pod, name: NS/bare, merge: {metadata: {labels: {case: other}}}}}"},
+	{name: "pod-is-adopted", events: bare + "\n{at: ACTED, apply: " + longRunning[4].object + "}"},
+	{name: "pod-is-released", events: bare + "\n{at: ACTED, apply: " + longRunning[4].object + "}\n{at: AGAIN, patch: {kind: Pod, name: NS/bare, merge: {metadata: {labels: {case: other}}}}}"},
 	{name: "dependent-of-nobody", events: `{at: CREATED, apply: {apiVersion: v1, kind: ConfigMap, metadata: {namespace: NS, name: ID, ownerReferences: [{apiVersion: v1, kind: ConfigMap, name: gone, uid: 6f1c1e5e-7d0c-4f0e-9d3c-0d5e1f2a3b4c}]}}}`},
 	{name: "namespace-deleted", events: deploy("") + "\n{at: ACTED, delete: {kind: Namespace, name: NS}}"},
 	{name: "namespace-deleted-where-a-finalizer-holds", events: held + "\n{at: ACTED, delete: {kind: Namespace, name: NS}}"},
@@ -58,7 +59,7 @@ var oddOnes = []workload{
 
 	{name: "quota", events: quota + three},
 	{name: "quota-raised", events: quota + three + "\n{name: ID, at: AGAIN, patch: {kind: ResourceQuota, name: NS/ID, merge: {spec: {hard: {pods: \"5\"}}}}}" +
-		"\n{once: ID, after: 2s, patch: {kind: ReplicaSet, name: NS/ID, merge: {spec: {replicas: 4}}}}"}, // who was refused waits long
+		"\n{once: ID, after: 2s, patch: {kind: ReplicaSet, name: NS/ID, merge: {spec: {replicas: 4}}}}"}, // skips the controller's long backoff after a rejection
 	{name: "quota-after-pods", events: strings.TrimSpace(two) + "\n" + strings.Replace(quota, "CREATED", "ACTED", 1)},
 	{name: "quota-of-less", events: quota + three + "\n{at: AGAIN, patch: {kind: ReplicaSet, name: NS/ID, merge: {spec: {replicas: 1}}}}"},
 
@@ -78,11 +79,11 @@ var oddOnes = []workload{
 	{name: "two-deployments-of-one-selector", events: deploy("") + "\n" + strings.Replace(deploy(""), "name: ID}", "name: other}", 1)},
 }
 
-// two are two pods.
-var two = "\n{at: CREATED, apply: " + runners[4].object + "}"
+// two creates a ReplicaSet with two pods.
+var two = "\n{at: CREATED, apply: " + longRunning[4].object + "}"
 
-// three are three pods, once what was made before them is known.
-var three = "\n{at: ACTED, apply: " + runner("apps/v1", "ReplicaSet", "replicas: 3,") + "}"
+// three creates a ReplicaSet with three pods, after the controllers have seen the earlier objects.
+var three = "\n{at: ACTED, apply: " + longRunningObject("apps/v1", "ReplicaSet", "replicas: 3,") + "}"
 
 const bare = `{at: CREATED, apply: {apiVersion: v1, kind: Pod, metadata: {namespace: NS, name: bare, labels: {case: NS}}, spec: {containers: [{name: c, image: "c:1"}]}}}`
 
@@ -90,8 +91,8 @@ const held = `{at: CREATED, apply: {apiVersion: v1, kind: ConfigMap, metadata: {
 
 const quota = `{at: CREATED, apply: {apiVersion: v1, kind: ResourceQuota, metadata: {namespace: NS, name: ID}, spec: {hard: {pods: "2", count/replicasets.apps: "4"}}}}`
 
-// node is one that only the pods of its case are on: one stays with everything, one with a node that is not ready for
-// some seconds, and one as long as pods do that say nothing.
+// node creates a node for the pods of its case only. One pod tolerates everything, one tolerates a
+// not-ready node for five seconds, and one has the default tolerations.
 var node = `{at: CREATED, apply: {apiVersion: v1, kind: Node, metadata: {name: NS}, spec: {taints: [{key: case, effect: NoSchedule}]}, status: {conditions: [{type: Ready, status: "True"}, {type: MemoryPressure, status: "False"}]}}}` +
 	onNode("stays", "{operator: Exists}") + onNode("goes", "{key: node.kubernetes.io/not-ready, operator: Exists, effect: NoExecute, tolerationSeconds: 5}") + onNode("plain", "")
 
@@ -115,5 +116,5 @@ func disruption(spec string) string {
 }
 
 func deploy(spec string) string {
-	return "{at: CREATED, apply: " + runner("apps/v1", "Deployment", spec) + "}"
+	return "{at: CREATED, apply: " + longRunningObject("apps/v1", "Deployment", spec) + "}"
 }

@@ -15,11 +15,10 @@ import (
 	"k8s.io/client-go/rest"
 )
 
-// clients are the libraries that controllers talk through. A case of theirs notes
-// what they return, and nothing of what went over the wire: in which form an answer
-// comes is the server's choice.
+// clients are the client libraries that controllers use. A case built on them records their return
+// values instead of the HTTP traffic, because the server may choose the encoding of a response.
 type clients struct {
-	*trial
+	*caseRun
 	config    *rest.Config
 	typed     kubernetes.Interface
 	dynamic   dynamic.Interface
@@ -30,10 +29,10 @@ type clients struct {
 	warnings []string
 }
 
-// throughClients makes a case of what client libraries return.
+// throughClients returns a case that records what the client libraries return.
 func throughClients(name string, run func(*clients)) testCase {
-	return testCase{name: "clients: " + name, run: func(t *trial) {
-		c := &clients{trial: t, config: rest.CopyConfig(t.server.config)}
+	return testCase{name: "clients: " + name, run: func(t *caseRun) {
+		c := &clients{caseRun: t, config: rest.CopyConfig(t.server.config)}
 		c.config.UserAgent, c.config.QPS, c.config.WarningHandler = "tester", -1, c
 		c.typed = need(kubernetes.NewForConfig(c.config))(t)
 		c.dynamic = need(dynamic.NewForConfig(c.config))(t)
@@ -53,8 +52,8 @@ func (c *clients) HandleWarningHeader(_ int, _, text string) {
 	c.warnings = append(c.warnings, text)
 }
 
-// tell notes what a call returned.
-func (c *clients) tell(result any, err error) {
+// noteResult records the result or error of a call.
+func (c *clients) noteResult(result any, err error) {
 	var status apierrors.APIStatus
 	switch {
 	case errors.As(err, &status):
@@ -66,14 +65,14 @@ func (c *clients) tell(result any, err error) {
 	}
 }
 
-// events notes the next events of a watch, or, if it should end before, its end.
+// events records the next n events of a watch, or its end if it closes earlier.
 func (c *clients) events(n int, w watch.Interface, err error) {
 	if err != nil {
-		c.tell(nil, err)
+		c.noteResult(nil, err)
 		return
 	}
 	defer w.Stop()
-	late := time.After(patience)
+	late := time.After(waitTimeout)
 	for range n {
 		select {
 		case e, ok := <-w.ResultChan():
@@ -89,9 +88,9 @@ func (c *clients) events(n int, w watch.Interface, err error) {
 	}
 }
 
-// accepting is a client that asks for answers in some form.
+// accepting returns a transport that sends the given Accept header.
 func (c *clients) accepting(accept string) http.RoundTripper {
-	return acceptor{need(rest.TransportFor(c.config))(c.trial), accept}
+	return acceptor{need(rest.TransportFor(c.config))(c.caseRun), accept}
 }
 
 type acceptor struct {

@@ -52,9 +52,8 @@ func message(body any) any {
 	return m["message"]
 }
 
-// diffValues compares decoded JSON. What is empty counts as absent: whether a
-// server writes "status: {}" or "count: 0" or leaves it out means nothing to a
-// client with Go types, except where zero is a value of a pointer.
+// diffValues compares decoded JSON. Empty values count as absent: a typed client cannot distinguish
+// "status: {}" or "count: 0" from a missing field, unless the field is a pointer.
 func diffValues(path string, a, b any) []difference {
 	if isEmpty(a) && isEmpty(b) || isZero(path, a) && isZero(path, b) {
 		return nil
@@ -121,7 +120,7 @@ func isEmpty(v any) bool {
 	return v == ""
 }
 
-// show prints a value with what is empty left out.
+// show formats a value without its empty fields.
 func show(v any) string {
 	switch x := v.(type) {
 	case map[string]any:

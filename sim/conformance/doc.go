@@ -1,49 +1,50 @@
-// Package conformance shows that the simulation does not lie: the same calls of
-// ordinary clients run against a real kube-apiserver with its etcd and against
-// the simulated one, random clusters go through the real kube-scheduler and the
-// stand-in, the stand-in for OVN's northbound database is compared with a real
-// ovsdb-server, and the stories of the pack are played on real servers in real
-// time. It knows all of the simulator and nobody knows it.
+// Package conformance compares the simulation with real servers. It may import all of the
+// simulator, and no package imports it. There are five comparisons:
+//   - API cases make the same client calls against a real kube-apiserver with etcd and against the
+//     simulated API server.
+//   - Workload cases run against a real kube-controller-manager and against the simulated cluster.
+//     They cover workloads and their dependents, namespaces, quotas and nodes. All run concurrently
+//     on one real server, each in its own namespace, and must reach the same final state.
+//   - Random clusters go through the real kube-scheduler and the fake one.
+//   - Random operations go to a real ovsdb-server and to the fake OVN northbound database.
+//   - Built-in scenarios run on real servers in real time.
 //
-// What becomes of workloads, of what belongs to them, of namespaces, quotas and nodes is done by the
-// real kube-controller-manager on one side, and by the simulated cluster on the other: all cases are
-// played side by side on one real server, each in a namespace of its own, and must end alike.
+// # API cases
 //
-// A case is written once. Everything that its clients are told is recorded as a
-// transcript of requests and answers, from which only what cannot be equal is
-// taken out: UIDs become numbers in the order of their appearance, times become
-// "time", and resourceVersions their rank, so that their order still counts. Two
-// transcripts that differ fail the suite, unless the difference stands in the
-// list of known differences with its reason.
+// Each case records its requests and responses in a transcript. Only values that cannot be equal
+// are masked: UIDs are numbered in order of appearance, timestamps become "time", and
+// resourceVersions become their rank, so that their order is still compared. A difference between
+// the transcripts fails the suite unless knownDifferences lists it with a reason.
 //
-// A story is played by the very programs of the simulated run: the reference
-// controllers and the stand-ins are clients of a real server, each event of the
-// timeline happens when its time has come, and nothing waits for a gate. OVN's
-// database alone, which no API server has, stays in memory. What a story gives
-// with UIDs and status of its own is put into etcd, and what happened is read from
-// etcd's history, the one place that has all kinds in one order. The verdict of
-// every check, the order of phases of every migration, instance and pod and all
-// final objects must equal those of the simulated run. Three rules say which runs are left out, and
-// the closing table counts them:
-//   - a story with a hold, a lag or a schedule forces an order, which nothing can
-//     do to a real server;
-//   - a run that ends another way if the simulated server, its watches or the
-//     timeline are some milliseconds slower is a race, which a real server decides
-//     by chance;
-//   - what takes longer than the time given (-story-time) is not begun.
+// # Scenarios
 //
-// A real server keeps no order between two watches, so now and then it meets a race that the
-// undisturbed run has not. Such a run must equal, in all of the above, the simulated one in which
-// one watch is behind. It is then played again, and has to equal the undisturbed one; the
-// closing table names it.
+// A real run uses the same programs as the simulated one. The built-in controllers and the fakes
+// are clients of a real server, timeline events happen in real time, and no request waits to be
+// granted. Only OVN's database stays in memory. Objects for which a scenario sets a UID or a status
+// are written directly to etcd. The run is read back from etcd's history, the only source that
+// orders the writes of all kinds. The verdict of every check, the sequence of phases of every
+// migration, VM instance and pod, and all final objects must equal those of the simulated run.
 //
-// Times are those of a real clock: a back-off may be off by a tenth of a second.
-// A run ends five seconds after the last write of the simulated one, unless a
-// check counts requests: nothing happens up to the story's end then, and that is
-// not waited for.
+// By default a small sample runs; -all-scenarios selects all. The summary counts the runs that are
+// excluded:
+//   - A scenario with a hold, a lag or a schedule forces an order of events, which is impossible on
+//     a real server.
+//   - A scenario with the fake garbage collector depends on the simulated server.
+//   - A run whose outcome changes when requests, watches or the timeline are a few milliseconds
+//     slower is a race, which a real server decides at random.
+//   - A run that does not fit into -scenario-time is not started.
 //
-// `make conformance` builds the real programs, once, and runs all of it. Plain
-// `go test` needs none of them: it checks that the cases are well-formed, that
-// the simulated server answers each of them the same way twice, and by what rules
-// stories are chosen and compared.
+// A real server does not order two watches, so a real run sometimes hits a race that the baseline
+// run does not. It must then equal a simulated run in which one watch lags. The run is repeated,
+// must equal the baseline run this time, and is named in the summary.
+//
+// Real timers are imprecise, so a backoff may be off by 100 ms. A real run ends five seconds after
+// the last write of the simulated run, since nothing changes later. If a check counts requests, it
+// lasts until the end of the scenario.
+//
+// # Running
+//
+// `make conformance` builds the real servers once and runs all comparisons. Plain `go test` needs
+// no real server. It checks that the cases are well-formed, that the simulated server is
+// deterministic, and the rules that select and compare scenarios.
 package conformance

@@ -19,12 +19,12 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// A liveProcess is a controller that is an ordinary client of a real server. It
-// implements lockstep.Host: what it does is written down, and nothing waits.
+// A liveProcess is a controller that runs as an ordinary client of a real server. It implements
+// lockstep.Host by recording what the controller does, without holding anything back.
 type liveProcess struct {
 	host   *liveHost
 	name   string
-	ctx    context.Context //nolint:containedctx // it is the process' life
+	ctx    context.Context //nolint:containedctx // it lives as long as the process
 	cancel context.CancelFunc
 	dead   atomic.Bool
 	done   chan struct{}
@@ -41,7 +41,7 @@ func startLive(h *liveHost, name string, args []string) *liveProcess {
 		if err != nil {
 			exit.Text = err.Error()
 		}
-		p.tell(exit)
+		p.deliver(exit)
 	}()
 	return p
 }
@@ -51,26 +51,26 @@ func (p *liveProcess) stop() {
 	p.cancel()
 }
 
-func (p *liveProcess) tell(a lockstep.Arrival) {
+func (p *liveProcess) deliver(a lockstep.Arrival) {
 	a.Process = p.name
 	if !p.dead.Load() {
-		p.host.tell(a)
+		p.host.deliver(a)
 	}
 }
 
 // Note implements lockstep.Host.
 func (p *liveProcess) Note(source, op, key, text string) {
-	p.tell(lockstep.Arrival{Kind: lockstep.Note, Source: source, Op: op, Key: key, Text: text})
+	p.deliver(lockstep.Arrival{Kind: lockstep.Note, Source: source, Op: op, Key: key, Text: text})
 }
 
 var errDead = errors.New("the process was killed")
 
-// Call implements lockstep.Host: the other systems are in the run's memory.
+// Call implements lockstep.Host. External systems are faked in memory.
 func (p *liveProcess) Call(ctx context.Context, system, op string, args []string) ([]byte, error) {
 	if p.dead.Load() {
 		return nil, errDead
 	}
-	answer := p.host.ask(lockstep.Arrival{Kind: lockstep.Call, Process: p.name, System: system, Op: op, Args: args})
+	answer := p.host.call(lockstep.Arrival{Kind: lockstep.Call, Process: p.name, System: system, Op: op, Args: args})
 	select {
 	case a := <-answer:
 		if a.Error != "" {
@@ -84,7 +84,7 @@ func (p *liveProcess) Call(ctx context.Context, system, op string, args []string
 	}
 }
 
-// Transport implements lockstep.Host: it leads to the real server.
+// Transport implements lockstep.Host. It sends requests to the real server.
 func (p *liveProcess) Transport() http.RoundTripper { return liveTransport{p} }
 
 type liveTransport struct{ p *liveProcess }
@@ -99,14 +99,14 @@ func (t liveTransport) RoundTrip(req *http.Request) (*http.Response, error) {
 		return nil, err
 	}
 	ctx, cancel := context.WithCancel(req.Context())
-	context.AfterFunc(t.p.ctx, cancel) // the connections of a killed process break
+	context.AfterFunc(t.p.ctx, cancel) // killing a process breaks its connections
 	out := req.Clone(ctx)
 	if out.URL, err = t.target(req.URL); err != nil {
 		cancel()
 		return nil, err
 	}
 	out.Host, out.Body = "", io.NopCloser(bytes.NewReader(body))
-	resp, err := t.p.host.api.pair.transport.RoundTrip(out)
+	resp, err := t.p.host.api.plane.transport.RoundTrip(out)
 	if err != nil {
 		cancel()
 		return nil, err
@@ -116,7 +116,7 @@ func (t liveTransport) RoundTrip(req *http.Request) (*http.Response, error) {
 }
 
 func (t liveTransport) target(from *url.URL) (*url.URL, error) {
-	to, err := url.Parse(t.p.host.api.pair.config.Host)
+	to, err := url.Parse(t.p.host.api.plane.config.Host)
 	if err != nil {
 		return nil, err
 	}
@@ -143,7 +143,7 @@ func (b *endingBody) Close() error {
 	return b.ReadCloser.Close()
 }
 
-// record writes a request and how it went into the trace.
+// record adds a request and its status to the trace.
 func (t liveTransport) record(req *http.Request, body []byte, resp *http.Response) error {
 	text := strconv.Itoa(resp.StatusCode)
 	if resp.StatusCode >= http.StatusBadRequest {
@@ -160,13 +160,13 @@ func (t liveTransport) record(req *http.Request, body []byte, resp *http.Respons
 	asked := &engine.Request{Process: t.p.name, Method: req.Method, Path: req.URL.RequestURI(), Body: body,
 		Header: map[string]string{"Content-Type": req.Header.Get("Content-Type")}}
 	if !t.p.dead.Load() {
-		t.p.host.post(func() { t.p.host.asked(asked, text) })
+		t.p.host.post(func() { t.p.host.recordRequest(asked, text) })
 	}
 	return nil
 }
 
-// asked makes a request of a process a step of the run.
-func (h *liveHost) asked(r *engine.Request, outcome string) {
+// recordRequest adds a request of a process to the run as a step.
+func (h *liveHost) recordRequest(r *engine.Request, outcome string) {
 	info := h.api.Describe(r)
 	p := engine.Point{Process: r.Process, Verb: info.Verb, Kind: info.Kind, Detail: info.Subresource,
 		Object: engine.Ref{Namespace: info.Namespace, Name: info.Name}.Key()}

@@ -107,7 +107,7 @@ func (a *liveAPI) send(method, path string, content map[string]any) (*apiserver.
 	return a.request(method, path, jsonType, data)
 }
 
-// request makes a request whose answer is an object.
+// request sends a request whose response is an object.
 func (a *liveAPI) request(method, path, contentType string, body []byte) (*apiserver.Object, error) {
 	content, err := a.exchange(method, path, contentType, body)
 	if err != nil {
@@ -116,9 +116,9 @@ func (a *liveAPI) request(method, path, contentType string, body []byte) (*apise
 	return a.memory.Adopt(content)
 }
 
-// exchange makes a request and decodes the answer; a Status of failure is an error.
+// exchange sends a request and decodes the response. It returns a failure Status as an error.
 func (a *liveAPI) exchange(method, path, contentType string, body []byte) (map[string]any, error) {
-	req, err := http.NewRequestWithContext(a.ctx, method, a.pair.config.Host+path, bytes.NewReader(body))
+	req, err := http.NewRequestWithContext(a.ctx, method, a.plane.config.Host+path, bytes.NewReader(body))
 	if err != nil {
 		return nil, err
 	}
@@ -126,7 +126,7 @@ func (a *liveAPI) exchange(method, path, contentType string, body []byte) (map[s
 		req.Header.Set("Content-Type", contentType)
 	}
 	req.Header.Set("Accept", jsonType)
-	resp, err := a.pair.client.Do(req)
+	resp, err := a.plane.client.Do(req)
 	if err != nil {
 		return nil, err
 	}
@@ -150,12 +150,12 @@ func failureOf(method, path string, answer []byte) error {
 	return &apierrors.StatusError{ErrStatus: status}
 }
 
-// kinds finds the endpoints of kinds by what references call them.
+// kinds maps the kind names used in references to their resources.
 type kinds map[string]apiserver.Resource
 
-// storyKinds are the kinds whose objects come and go with a story; of others, the
-// API server has some of its own.
-func storyKinds() kinds {
+// scenarioKinds returns the kinds whose objects are deleted between scenarios. Of other kinds, the
+// API server has objects of its own.
+func scenarioKinds() kinds {
 	k := kinds{}
 	for _, r := range packs.Simulator().Resources() {
 		builtin := r.Kind == "Pod" || r.Kind == "Node" || r.Kind == "ControllerRevision" || r.Kind == "PodDisruptionBudget"
@@ -166,7 +166,7 @@ func storyKinds() kinds {
 	return k
 }
 
-// served are the kinds of the API server, sorted.
+// served returns the sorted kinds that the real API server serves.
 func (k kinds) served() []string {
 	var all []string
 	for _, kind := range slices.Sorted(maps.Keys(k)) {
@@ -179,7 +179,7 @@ func (k kinds) served() []string {
 
 func (k kinds) internal(kind string) bool { return k[kind].Internal }
 
-// path is the endpoint of a kind's collection, or of an object.
+// path returns the URL path of an object, or of a collection if ref has no name.
 func (k kinds) path(ref engine.Ref, subresource string) string {
 	r := k[ref.Kind]
 	parts := []string{"/apis", r.Group, r.Version}
@@ -198,7 +198,7 @@ func (k kinds) path(ref engine.Ref, subresource string) string {
 	return strings.Join(parts, "/")
 }
 
-// prefix is where etcd has a kind; nodes have kept their first name there.
+// prefix returns the etcd key prefix of a kind. Nodes are stored under their former name.
 func (k kinds) prefix(kind string) string {
 	r := k[kind]
 	switch {
@@ -210,7 +210,7 @@ func (k kinds) prefix(kind string) string {
 	return "/registry/" + r.Group + "/" + r.Plural + "/"
 }
 
-// refOf names what content describes.
+// refOf returns a reference to the object in content.
 func (k kinds) refOf(content map[string]any) engine.Ref {
 	meta, _ := content["metadata"].(map[string]any)
 	ref := engine.Ref{Namespace: textOf(meta, "namespace"), Name: textOf(meta, "name")}

@@ -13,15 +13,14 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// A liveHost drives a World in real time. What arrives from the network is done
-// by one goroutine, as the engine wants it; the processes are ordinary clients
-// and wait for nobody.
+// A liveHost drives a World in real time. One goroutine handles everything that arrives from the
+// network, as the engine requires. The processes are ordinary clients and are never held back.
 type liveHost struct {
 	world     *sim.World
 	api       *liveAPI
 	programs  map[string]lockstep.Program
 	processes map[string]*liveProcess
-	answers   map[uint64]chan lockstep.Action // of calls, by exchange
+	answers   map[uint64]chan lockstep.Action // of pending calls, by exchange ID
 	exchanges uint64
 
 	mu       sync.Mutex
@@ -32,23 +31,22 @@ type liveHost struct {
 	wake     chan struct{}
 }
 
-// jitter is how late a timer may fire, and news of it be written down, on a machine
-// whose processors have several servers to run.
+// jitter is how late a timer may fire and be recorded on a machine that runs several servers.
 const jitter = 100 * time.Millisecond
 
-// runLive plays a story on a real server for some time; what comes after that,
-// up to the story's end, is taken to be without events.
-func runLive(ctx context.Context, p *pair, story *sim.Story, variant string, length time.Duration) (*sim.Result, error) {
+// runLive runs a scenario on a real server for the given length of time. It assumes that nothing
+// happens between then and the end of the scenario.
+func runLive(ctx context.Context, p *controlPlane, scenario *sim.Story, variant string, length time.Duration) (*sim.Result, error) {
 	from, err := p.clear(ctx)
 	if err != nil {
 		return nil, err
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	h := &liveHost{programs: sim.Programs(story, variant), processes: map[string]*liveProcess{},
+	h := &liveHost{programs: sim.Programs(scenario, variant), processes: map[string]*liveProcess{},
 		answers: map[uint64]chan lockstep.Action{}, wake: make(chan struct{}, 1)}
 	start := time.Now()
-	h.world, err = sim.NewWorld(story, variant, start, sim.Options{Server: func(clock engine.Clock) (sim.API, sim.State) {
+	h.world, err = sim.NewWorld(scenario, variant, start, sim.Options{Server: func(clock engine.Clock) (sim.API, sim.State) {
 		h.api = newLiveAPI(ctx, p, h, clock, start)
 		return h.api, h.api.state()
 	}})
@@ -63,8 +61,8 @@ func runLive(ctx context.Context, p *pair, story *sim.Story, variant string, len
 	return h.world.Conclude(jitter), nil
 }
 
-// loop ends at the length of the run; the engine's clock then is at the end of
-// the story, for the checks to decide.
+// loop drives the run until length has passed. It then advances the engine's clock to the end of
+// the scenario, so that the checks are evaluated.
 func (h *liveHost) loop(ctx context.Context, start time.Time, length time.Duration) error {
 	for {
 		now := time.Since(start)
@@ -116,11 +114,11 @@ func (h *liveHost) do(a lockstep.Action) {
 		h.answers[a.ID] <- a
 		delete(h.answers, a.ID)
 	default:
-		h.fail(fmt.Errorf("a real run has no use for the action %s", a.Kind))
+		h.fail(fmt.Errorf("the action %s is not supported in a real run", a.Kind))
 	}
 }
 
-// collect takes what arrived.
+// collect returns and clears everything that has arrived.
 func (h *liveHost) collect() ([]func(), []lockstep.Arrival, error) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -129,24 +127,24 @@ func (h *liveHost) collect() ([]func(), []lockstep.Arrival, error) {
 	return arrived, arrivals, h.failed
 }
 
-// post has the run's goroutine call f.
+// post schedules f on the run's goroutine.
 func (h *liveHost) post(f func()) {
 	h.put(func() { h.arrived = append(h.arrived, f) })
 }
 
-// tell gives the engine an arrival.
-func (h *liveHost) tell(a lockstep.Arrival) {
+// deliver passes an arrival to the engine.
+func (h *liveHost) deliver(a lockstep.Arrival) {
 	h.put(func() { h.arrivals = append(h.arrivals, a) })
 }
 
-// ask is tell for a call, whose answer comes later.
-func (h *liveHost) ask(a lockstep.Arrival) <-chan lockstep.Action {
+// call delivers a call to an external system and returns the channel for its response.
+func (h *liveHost) call(a lockstep.Arrival) <-chan lockstep.Action {
 	answer := make(chan lockstep.Action, 1)
 	h.post(func() {
 		h.exchanges++
 		a.ID = h.exchanges
 		h.answers[a.ID] = answer
-		h.tell(a)
+		h.deliver(a)
 	})
 	return answer
 }
@@ -164,7 +162,7 @@ func (h *liveHost) put(add func()) {
 	}
 }
 
-// fail ends the run: something went wrong that is no finding about the story.
+// fail ends the run with an error of the test harness, as opposed to a failed check.
 func (h *liveHost) fail(err error) { h.put(func() { h.failed = err }) }
 
 func (h *liveHost) failure() error {
@@ -173,7 +171,7 @@ func (h *liveHost) failure() error {
 	return h.failed
 }
 
-// close ends all processes and waits for them.
+// close stops all processes and waits for them.
 func (h *liveHost) close() {
 	h.mu.Lock()
 	h.closed = true

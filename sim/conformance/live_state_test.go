@@ -24,27 +24,27 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs"
 )
 
-// liveAPI is the API server of a World that is a real one. The kinds of other
-// systems, which no API server has, stay in memory.
+// liveAPI connects a World to a real API server. The kinds of external systems, which no API server
+// serves, stay in memory.
 type liveAPI struct {
-	ctx    context.Context //nolint:containedctx // it is the run's life
-	pair   *pair
+	ctx    context.Context //nolint:containedctx // it lives as long as the run
+	plane  *controlPlane
 	host   *liveHost
 	kinds  kinds
 	memory *apiserver.Server
 	clock  engine.Clock
 	start  time.Time
 
-	// objects are what etcd's history came to, by kind and key: all kinds in one
-	// order, which watches of the API server do not give.
+	// objects is the state according to etcd's history. Unlike API watches, that history orders the
+	// writes of all kinds.
 	objects   map[engine.Ref]*apiserver.Object
 	version   uint64
 	observers []func(engine.Change)
 	loads     uint64
 }
 
-func newLiveAPI(ctx context.Context, p *pair, host *liveHost, clock engine.Clock, start time.Time) *liveAPI {
-	return &liveAPI{ctx: ctx, pair: p, host: host, kinds: p.kinds, clock: clock, start: start,
+func newLiveAPI(ctx context.Context, p *controlPlane, host *liveHost, clock engine.Clock, start time.Time) *liveAPI {
+	return &liveAPI{ctx: ctx, plane: p, host: host, kinds: p.kinds, clock: clock, start: start,
 		memory:  apiserver.New(apiserver.Options{Clock: clock, Seed: 1, Resources: packs.Simulator().Resources()}),
 		objects: map[engine.Ref]*apiserver.Object{}}
 }
@@ -55,9 +55,9 @@ func (a *liveAPI) Describe(r *engine.Request) engine.RequestInfo { return a.memo
 // JSON implements engine.Server.
 func (a *liveAPI) JSON(r *engine.Request) ([]byte, error) { return a.memory.JSON(r) }
 
-// Serve implements engine.Server: nobody asks, for no request waits at the gate.
+// Serve implements engine.Server. It is never called, because real requests bypass the engine.
 func (a *liveAPI) Serve(*engine.Request) *engine.Response {
-	panic("conformance: a request of a real run reached the gate")
+	panic("conformance: a request of a real run reached the engine")
 }
 
 // Version implements sim.API.
@@ -76,7 +76,7 @@ func (a *liveAPI) List(kind, namespace string) []*apiserver.Object {
 
 func (a *liveAPI) state() liveState { return liveState{a} }
 
-// liveState is what the history of etcd came to so far.
+// liveState is the state according to the part of etcd's history read so far.
 type liveState struct{ api *liveAPI }
 
 // Get implements sim.State.
@@ -105,9 +105,9 @@ func (s liveState) List(kind, namespace string) []*apiserver.Object {
 	return all
 }
 
-// follow reads etcd's history from a revision on.
+// follow reads etcd's history, starting at a revision.
 func (a *liveAPI) follow(from int64) {
-	for answer := range a.pair.etcd.Watch(a.ctx, "/registry/", clientv3.WithPrefix(), clientv3.WithPrevKV(), clientv3.WithRev(from)) {
+	for answer := range a.plane.etcd.Watch(a.ctx, "/registry/", clientv3.WithPrefix(), clientv3.WithPrevKV(), clientv3.WithRev(from)) {
 		if err := answer.Err(); err != nil {
 			a.host.fail(fmt.Errorf("watching etcd: %w", err))
 			return
@@ -118,7 +118,7 @@ func (a *liveAPI) follow(from int64) {
 	}
 }
 
-// committed puts one write of etcd's history into the run's.
+// committed adds one write of etcd's history to the run.
 func (a *liveAPI) committed(ev *clientv3.Event) {
 	value := ev.Kv.Value
 	if ev.Type == clientv3.EventTypeDelete && ev.PrevKv != nil {
@@ -129,7 +129,7 @@ func (a *liveAPI) committed(ev *clientv3.Event) {
 		return // not an object
 	}
 	if content["kind"] == standin.KindClaim && phaseOf(content) == "" {
-		standin.Set(content, "Pending", "status", "phase") // etcd has a new claim without it: the server fills it in for each reader
+		standin.Set(content, "Pending", "status", "phase") // etcd stores a new claim without a phase; the server defaults it on read
 	}
 	o := a.adopt(content, ev.Kv.ModRevision)
 	if o == nil {
@@ -137,12 +137,12 @@ func (a *liveAPI) committed(ev *clientv3.Event) {
 	}
 	p := engine.Point{Process: "etcd", Verb: "commit", Kind: o.Ref().Kind, Object: o.Ref().Key()}
 	a.host.world.Engine.After(p, 0, func() engine.Outcome {
-		a.take(o, ev.Type == clientv3.EventTypeDelete)
+		a.publish(o, ev.Type == clientv3.EventTypeDelete)
 		return engine.Outcome{Text: "ok", Version: o.Version()}
 	})
 }
 
-// adopt is nil for kinds that no story is about.
+// adopt converts a stored object. It returns nil for kinds that scenarios do not use.
 func (a *liveAPI) adopt(content map[string]any, revision int64) *apiserver.Object {
 	meta, ok := content["metadata"].(map[string]any)
 	if !ok || a.kinds.refOf(content).Kind == "" {
@@ -157,9 +157,8 @@ func (a *liveAPI) adopt(content map[string]any, revision int64) *apiserver.Objec
 	return o
 }
 
-// take makes a write known to whoever observes; one that is known already is not
-// told of again.
-func (a *liveAPI) take(o *apiserver.Object, gone bool) {
+// publish notifies the observers of a write, unless they have already seen it.
+func (a *liveAPI) publish(o *apiserver.Object, gone bool) {
 	before := a.objects[o.Ref()]
 	if before != nil && before.Version() >= o.Version() {
 		return
@@ -180,13 +179,13 @@ func (a *liveAPI) take(o *apiserver.Object, gone bool) {
 	}
 }
 
-// Load implements sim.API. What a client could not set goes around the API server,
-// into its etcd: a story gives uids, status and times.
+// Load implements sim.API. It writes directly to etcd, because a scenario sets UIDs, status and
+// timestamps that a client cannot set.
 func (a *liveAPI) Load(content map[string]any) (*apiserver.Object, error) {
 	ref := a.kinds.refOf(content)
 	switch {
 	case ref.Kind == "":
-		return nil, fmt.Errorf("objects of kind %v are not taken away after a run: add the kind to storyKinds", content["kind"])
+		return nil, fmt.Errorf("objects of kind %v are not deleted after a run: add the kind to scenarioKinds", content["kind"])
 	case a.kinds.internal(ref.Kind):
 		return a.memory.Load(content)
 	}
@@ -198,30 +197,31 @@ func (a *liveAPI) Load(content map[string]any) (*apiserver.Object, error) {
 	if err != nil {
 		return nil, err
 	}
-	put, err := a.pair.etcd.Put(a.ctx, a.kinds.prefix(ref.Kind)+ref.Key(), string(data))
+	put, err := a.plane.etcd.Put(a.ctx, a.kinds.prefix(ref.Kind)+ref.Key(), string(data))
 	if err != nil {
 		return nil, err
 	}
 	o := a.adopt(whole, put.Header.Revision)
-	a.take(o, false)
+	a.publish(o, false)
 	return o, nil
 }
 
-// Apply implements sim.API. Only what has a status, or a UID of its own, needs more than a client may do.
+// Apply implements sim.API. A new object without a status or a UID is created through the API
+// server; all others go through Load.
 func (a *liveAPI) Apply(content map[string]any) (*apiserver.Object, error) {
 	before := a.objects[a.kinds.refOf(content)]
 	meta, _ := content["metadata"].(map[string]any)
 	if before != nil || content["status"] != nil || meta["uid"] != nil {
 		return a.Load(content)
 	}
-	moved, err := a.moved(content)
+	shifted, err := a.shiftTimes(content)
 	if err != nil {
 		return nil, err
 	}
-	return a.Create(moved)
+	return a.Create(shifted)
 }
 
-// complete fills in what the simulated server does.
+// complete fills in the fields that the simulated server would set.
 func (a *liveAPI) complete(content map[string]any, before *apiserver.Object) (map[string]any, error) {
 	a.loads++
 	s := apiserver.New(apiserver.Options{Clock: a.clock, Seed: a.loads, Resources: packs.Simulator().Resources()})
@@ -230,11 +230,11 @@ func (a *liveAPI) complete(content map[string]any, before *apiserver.Object) (ma
 			return nil, err
 		}
 	}
-	moved, err := a.moved(content)
+	shifted, err := a.shiftTimes(content)
 	if err != nil {
 		return nil, err
 	}
-	o, err := s.Load(moved)
+	o, err := s.Load(shifted)
 	if err != nil {
 		return nil, err
 	}
@@ -247,11 +247,11 @@ func (a *liveAPI) complete(content map[string]any, before *apiserver.Object) (ma
 
 var instantInJSON = regexp.MustCompile(`"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ"`)
 
-// storyStart is the instant that the times in stories are written for.
-var storyStart = time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)
+// scenarioStart is the start time that the timestamps in scenarios assume.
+var scenarioStart = time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)
 
-// moved moves the times in an object to the present.
-func (a *liveAPI) moved(content map[string]any) (map[string]any, error) {
+// shiftTimes shifts the timestamps in an object to the start of the real run.
+func (a *liveAPI) shiftTimes(content map[string]any) (map[string]any, error) {
 	data, err := json.Marshal(content)
 	if err != nil {
 		return nil, err
@@ -259,9 +259,9 @@ func (a *liveAPI) moved(content map[string]any) (map[string]any, error) {
 	data = instantInJSON.ReplaceAllFunc(data, func(text []byte) []byte {
 		at, err := time.Parse(`"`+time.RFC3339+`"`, string(text))
 		if err != nil {
-			return text // it only looks like a time
+			return text // not a valid timestamp
 		}
-		return []byte(a.start.UTC().Add(at.Sub(storyStart)).Format(`"` + time.RFC3339 + `"`))
+		return []byte(a.start.UTC().Add(at.Sub(scenarioStart)).Format(`"` + time.RFC3339 + `"`))
 	})
 	out := map[string]any{}
 	return out, utiljson.Unmarshal(data, &out)

@@ -15,12 +15,12 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// liveWatch is a watch of a real server, for the cache of a stand-in: the present
-// state as a streamed list, and then every change.
+// liveWatch watches a real server for the cache of a fake. It streams the current state and then
+// every change.
 type liveWatch struct {
 	api    *liveAPI
 	path   string
-	ctx    context.Context //nolint:containedctx // it is the watch's life
+	ctx    context.Context //nolint:containedctx // it lives as long as the watch
 	cancel context.CancelFunc
 }
 
@@ -57,11 +57,11 @@ func (w *liveWatch) Open(sink func(engine.Event)) {
 func (w *liveWatch) Close() { w.cancel() }
 
 func (w *liveWatch) read(sink func(engine.Event)) error {
-	req, err := http.NewRequestWithContext(w.ctx, http.MethodGet, w.api.pair.config.Host+w.path, nil)
+	req, err := http.NewRequestWithContext(w.ctx, http.MethodGet, w.api.plane.config.Host+w.path, nil)
 	if err != nil {
 		return err
 	}
-	resp, err := w.api.pair.client.Do(req)
+	resp, err := w.api.plane.client.Do(req)
 	if err != nil {
 		return err
 	}
@@ -80,13 +80,13 @@ func (w *liveWatch) read(sink func(engine.Event)) error {
 			return err
 		}
 		if frame.Type == engine.Error {
-			return fmt.Errorf("the server ends it: %s", frame.Object)
+			return fmt.Errorf("the server sent an error: %s", frame.Object)
 		}
-		w.api.host.post(func() { w.tell(sink, frame.Type, content) })
+		w.api.host.post(func() { w.emit(sink, frame.Type, content) })
 	}
 }
 
-func (w *liveWatch) tell(sink func(engine.Event), eventType string, content map[string]any) {
+func (w *liveWatch) emit(sink func(engine.Event), eventType string, content map[string]any) {
 	o, err := w.api.memory.Adopt(content)
 	if err != nil {
 		w.api.host.fail(err)

@@ -10,14 +10,14 @@ import (
 	"strings"
 )
 
-// A masker takes out of a transcript what two servers cannot have in common.
+// A masker removes from a transcript the values that cannot be equal on two servers.
 type masker struct {
 	managed  bool
 	uids     map[string]string
 	versions map[uint64]int // rank of each resourceVersion of an object
 }
 
-// masked gives a transcript that can be compared.
+// masked returns a transcript that is ready for comparison.
 func masked(entries []entry, managed bool) []entry {
 	m := &masker{managed: managed, uids: map[string]string{}, versions: map[uint64]int{}}
 	plain := make([]entry, 0, len(entries))
@@ -38,7 +38,7 @@ func masked(entries []entry, managed bool) []entry {
 	return plain
 }
 
-// normal gives a value as decoded JSON.
+// normal converts a value to decoded JSON.
 func normal(v any) any {
 	data, err := json.Marshal(v)
 	if err != nil {
@@ -51,8 +51,8 @@ func normal(v any) any {
 	return n
 }
 
-// collectVersions finds the resourceVersions of objects. Those of lists say only
-// how far the server is, and on a real one others write too.
+// collectVersions appends the resourceVersions of objects to seen. It skips those of lists, which
+// on a real server depend on unrelated writes.
 func collectVersions(v any, seen []uint64) []uint64 {
 	switch x := v.(type) {
 	case map[string]any:
@@ -114,15 +114,15 @@ func (m *masker) member(key string, v any) any {
 	case strings.HasSuffix(strings.ToLower(key), "nodeport") && v != nil:
 		return "port"
 	case key == "fieldsV1":
-		// Its empty objects mean something: they are kept from being left out.
+		// Empty objects are significant here. As a string, they survive the comparison.
 		text, err := json.Marshal(v)
 		if err != nil {
 			return err.Error()
 		}
 		return string(text)
 	case key == "managedFields":
-		// They are in the order of their times, which are whole seconds: of two managers
-		// the first is last if a second has begun meanwhile.
+		// The server sorts managers by time in whole seconds, so their order depends on when a
+		// second begins.
 		return sortedManagers(m.value(v))
 	case key == "causes":
 		return sortedCauses(m.value(v))
@@ -132,7 +132,7 @@ func (m *masker) member(key string, v any) any {
 	return m.value(v)
 }
 
-// seconds is how old a new object is, in a cell of a table.
+// seconds matches the age of a new object in a table cell.
 var seconds = regexp.MustCompile(`^\d+s$`)
 
 func withoutAge(cells any) any {
@@ -153,8 +153,8 @@ func sortedManagers(v any) any {
 	return v
 }
 
-// sortedCauses puts the causes of an error in order: some are found by going over
-// a map, and some twice.
+// sortedCauses sorts and deduplicates the causes of an error. The server finds some in map order,
+// and some twice.
 func sortedCauses(v any) any {
 	list, ok := v.([]any)
 	if !ok {
@@ -178,19 +178,19 @@ func (m *masker) version(s string) string {
 var (
 	uuid      = regexp.MustCompile(`[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}`)
 	timestamp = regexp.MustCompile(`\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?(Z|[+-]\d\d:\d\d)`)
-	// Numbers of versions within messages, parameters of queries included.
+	// inMessage matches resourceVersions in messages and query parameters.
 	inMessage = regexp.MustCompile(`(?i)(version(?:=|: | in precondition[:]? \(?| in record \(| in object meta: )|current: )\d+|\(\d+\)`)
 	token     = regexp.MustCompile(`(continue=)[^&]+`)
 	specDiff  = regexp.MustCompile(`(?s)(if it was previously negative\)).*`) // ends in a dump of Go structs
-	storage   = regexp.MustCompile(`StorageError: .* AdditionalErrorMsg: `)   // names keys of etcd
+	storage   = regexp.MustCompile(`StorageError: .* AdditionalErrorMsg: `)   // contains etcd keys
 	goType    = regexp.MustCompile(`Go (value of type|struct field) \S+( \{\})?`)
-	handedOut = regexp.MustCompile(`\b10\.0\.0\.\d+\b|\b3[0-2]\d{3}\b`) // addresses and ports of Services
+	allocated = regexp.MustCompile(`\b10\.0\.0\.\d+\b|\b3[0-2]\d{3}\b`) // addresses and ports of Services
 	suffix    = regexp.MustCompile(`(generated-)[bcdfghjklmnpqrstvwxz2456789]{5}\b`)
 )
 
 func (m *masker) text(s string) string {
 	s = uuid.ReplaceAllStringFunc(s, m.uid)
-	s = handedOut.ReplaceAllString(s, "any")
+	s = allocated.ReplaceAllString(s, "any")
 	s = timestamp.ReplaceAllString(s, "time")
 	s = specDiff.ReplaceAllString(s, "$1")
 	s = storage.ReplaceAllString(s, "")
@@ -203,8 +203,7 @@ func (m *masker) text(s string) string {
 	return inMessage.ReplaceAllString(s, "${1}N")
 }
 
-// uid numbers UIDs in the order of their appearance, so that it still counts
-// whether two are the same.
+// uid numbers UIDs in order of appearance, which preserves whether two are equal.
 func (m *masker) uid(id string) string {
 	if m.uids[id] == "" {
 		m.uids[id] = fmt.Sprintf("uid-%d", len(m.uids)+1)

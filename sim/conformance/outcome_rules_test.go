@@ -10,30 +10,30 @@ import (
 	"github.com/vmreplay/vmreplay/sim"
 )
 
-// named finds a play of the pack.
-func named(t *testing.T, name string) *play {
+// namedRun returns the simulated run of a built-in scenario, given as CONTROLLER/SCENARIO/VARIANT.
+func namedRun(t *testing.T, name string) *scenarioRun {
 	t.Helper()
 	for _, controller := range controllers {
-		if all := plays(t, controller, func(p *play) bool { return p.name() == name }, func(*play, string) {}); len(all) == 1 {
+		if all := scenarioRuns(t, controller, func(p *scenarioRun) bool { return p.name() == name }, func(*scenarioRun, string) {}); len(all) == 1 {
 			all[0].simulate(t)
 			return all[0]
 		}
 	}
-	t.Fatalf("no play %s: it is left out, or has another name", name)
+	t.Fatalf("no run %s: it is excluded, or was renamed", name)
 	return nil
 }
 
-// TestOutcome needs no real server: two runs of different seeds, whose UIDs and
-// generated names differ, come to one outcome.
+// TestOutcome checks that runs with different seeds have the same outcome, although their UIDs and
+// generated names differ.
 func TestOutcome(t *testing.T) {
 	for _, name := range []string{"kube-ovn/live-migration/none", "deckhouse/affinity-edited-while/level"} {
 		t.Run(name, func(t *testing.T) {
-			p := named(t, name)
-			other := sim.Run(t, p.story, p.variant, sim.Options{Seed: 2})
+			p := namedRun(t, name)
+			other := sim.Run(t, p.scenario, p.variant, sim.Options{Seed: 2})
 			if other.Trace.Hash == p.simulated.Trace.Hash {
-				t.Fatal("two seeds gave the very same run: the test compares nothing")
+				t.Fatal("two seeds gave identical runs: the test compares nothing")
 			}
-			found := parted(outcomeOf(other), outcomeOf(p.simulated))
+			found := outcomeDifferences(outcomeOf(other), outcomeOf(p.simulated))
 			if len(found) > 0 {
 				t.Errorf("want one outcome of both seeds, found %v", found)
 			}
@@ -41,17 +41,16 @@ func TestOutcome(t *testing.T) {
 	}
 }
 
-// TestOutcomeHasPhases reads one story whose phases are known: KubeVirt's own
-// order of a migration that succeeds.
+// TestOutcomeHasPhases checks the phases of a successful migration against their order in KubeVirt.
 func TestOutcomeHasPhases(t *testing.T) {
-	o := outcomeOf(named(t, "kube-ovn/live-migration/none").simulated)
+	o := outcomeOf(namedRun(t, "kube-ovn/live-migration/none").simulated)
 	want := []string{"Pending", "Scheduling", "Scheduled", "PreparingTarget", "TargetReady", "Running", "Succeeded"}
 	if diff := cmp.Diff(want, o.phases["VirtualMachineInstanceMigration default/migration"]); diff != "" {
 		t.Errorf("phases of the migration (-want +found):\n%s", diff)
 	}
 }
 
-func TestParted(t *testing.T) {
+func TestOutcomeDifferences(t *testing.T) {
 	state := func(failed, phase, node string) outcome {
 		o := outcome{phases: map[string][]string{"Pod a": {"Pending", phase}},
 			objects: map[string]any{"Pod a": map[string]any{"node": node}}}
@@ -66,14 +65,14 @@ func TestParted(t *testing.T) {
 		want         []string
 	}{
 		{"the same", state("", "Running", "x"), state("", "Running", "x"), nil},
-		{"another verdict", state("ends", "Running", "x"), state("", "Running", "x"), []string{"failed checks"}},
-		{"another phase", state("", "Failed", "x"), state("", "Running", "x"), []string{"phases of Pod a"}},
-		{"another end", state("", "Running", "x"), state("", "Running", "y"), []string{"Pod a .node"}},
-		{"one object more", state("", "Running", "x"), outcome{}, []string{"phases of Pod a", "Pod a "}},
+		{"different verdict", state("ends", "Running", "x"), state("", "Running", "x"), []string{"failed checks"}},
+		{"different phase", state("", "Failed", "x"), state("", "Running", "x"), []string{"phases of Pod a"}},
+		{"different final state", state("", "Running", "x"), state("", "Running", "y"), []string{"Pod a .node"}},
+		{"extra object", state("", "Running", "x"), outcome{}, []string{"phases of Pod a", "Pod a "}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			var paths []string
-			for _, d := range parted(c.theirs, c.ours) {
+			for _, d := range outcomeDifferences(c.theirs, c.ours) {
 				paths = append(paths, d.path)
 			}
 			if diff := cmp.Diff(c.want, paths); diff != "" {
@@ -83,22 +82,22 @@ func TestParted(t *testing.T) {
 	}
 }
 
-// TestLeftOut: what is left out follows from the story, not from a list.
-func TestLeftOut(t *testing.T) {
-	for _, c := range []struct{ name, story, variant, want string }{
-		{"a hold", "pod-informer-behind", "none", leftForced},
-		{"a garbage collector", "deleted-in-the-foreground", "none", leftPart},
-		{"a schedule", "crash-between-the-writes", "none", leftForced},
-		{"a deletion that must hit a moment", "cancel-in-scheduled", "none", leftClose},
-		{"a restart whose moment does not matter", "restart-in-running", "none", ""},
-		{"an ordinary story", "live-migration", "wake", ""},
+// TestExclusions checks that exclusions are derived from the content of a scenario.
+func TestExclusions(t *testing.T) {
+	for _, c := range []struct{ name, scenario, variant, want string }{
+		{"a hold", "pod-informer-behind", "none", excludedForced},
+		{"a garbage collector", "deleted-in-the-foreground", "none", excludedGC},
+		{"a schedule", "crash-between-the-writes", "none", excludedForced},
+		{"a deletion whose timing matters", "cancel-in-scheduled", "none", excludedTiming},
+		{"a restart whose timing does not matter", "restart-in-running", "none", ""},
+		{"an ordinary scenario", "live-migration", "wake", ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			stories := append(pack(t, "kube-ovn"), pack(t, "deckhouse")...)
-			i := slices.IndexFunc(stories, func(s *sim.Story) bool { return s.Metadata.Name == c.story })
-			found := forced(stories[i])
-			if found == "" && named(t, stories[i].Type()+"/"+c.story+"/"+c.variant).close(t) {
-				found = leftClose
+			scenarios := append(builtinScenarios(t, "kube-ovn"), builtinScenarios(t, "deckhouse")...)
+			i := slices.IndexFunc(scenarios, func(s *sim.Story) bool { return s.Metadata.Name == c.scenario })
+			found := exclusionReason(scenarios[i])
+			if found == "" && namedRun(t, scenarios[i].Type()+"/"+c.scenario+"/"+c.variant).isTimingSensitive(t) {
+				found = excludedTiming
 			}
 			if found != c.want {
 				t.Errorf("want %q, found %q", c.want, found)
@@ -107,17 +106,33 @@ func TestLeftOut(t *testing.T) {
 	}
 }
 
+// TestSampleIsEligible checks that no run of the sample is excluded, and that it covers every
+// controller.
+func TestSampleIsEligible(t *testing.T) {
+	covered := map[string]bool{}
+	for _, name := range sampleRuns {
+		p := namedRun(t, name)
+		covered[p.scenario.Type()] = true
+		if p.isTimingSensitive(t) {
+			t.Errorf("%s is sensitive to timing: choose another run for the sample", name)
+		}
+	}
+	if len(covered) != len(controllers) {
+		t.Errorf("want a run of each of %v, found %v", controllers, covered)
+	}
+}
+
 func TestLength(t *testing.T) {
 	for _, c := range []struct {
-		name, play string
-		least      time.Duration
-		most       time.Duration
+		name, run string
+		least     time.Duration
+		most      time.Duration
 	}{
-		{"until nothing is written any more", "kube-ovn/live-migration/none", 10 * time.Second, 40 * time.Second},
-		{"to the end where requests are counted", "kube-ovn/same-node/none", time.Minute, time.Minute},
+		{"until the last write", "kube-ovn/live-migration/none", 10 * time.Second, 40 * time.Second},
+		{"to the end if requests are counted", "kube-ovn/same-node/none", time.Minute, time.Minute},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			if p := named(t, c.play); p.length < c.least || p.length > c.most {
+			if p := namedRun(t, c.run); p.length < c.least || p.length > c.most {
 				t.Errorf("want %s to %s, found %s", c.least, c.most, p.length)
 			}
 		})
@@ -125,24 +140,25 @@ func TestLength(t *testing.T) {
 }
 
 func TestBudget(t *testing.T) {
-	b := budget{servers: 2, given: 10 * time.Second}
+	b := budget{servers: 2, limit: 10 * time.Second}
 	var found []bool
 	for _, length := range []time.Duration{6, 5, 5, 5, 4, 2, 1} {
-		found = append(found, b.afford(&play{length: length * time.Second}))
+		found = append(found, b.reserve(&scenarioRun{length: length * time.Second}))
 	}
-	// More than half of a server's time is too long; then the sum counts.
+	// A run may take at most half of one server's time, and all runs must fit into the total.
 	if diff := cmp.Diff([]bool{false, true, true, true, true, false, true}, found); diff != "" {
-		t.Errorf("afforded (-want +found):\n%s", diff)
+		t.Errorf("reserved (-want +found):\n%s", diff)
 	}
 }
 
-// TestChoose: what leaves no time for others is not even simulated for them.
+// TestChoose checks that primary runs are chosen first, and that the rest is excluded when time
+// runs out.
 func TestChoose(t *testing.T) {
-	wanted := func(p *play) bool { return p.story.Metadata.Name == "same-node" } // a minute each, under every variant
+	wanted := func(p *scenarioRun) bool { return p.scenario.Metadata.Name == "same-node" } // takes a minute under every variant
 	for _, c := range []struct {
-		name         string
-		given        time.Duration
-		chosen, left int
+		name             string
+		limit            time.Duration
+		chosen, excluded int
 	}{
 		{"any time", 0, 5, 0},
 		{"time for all", 6 * time.Minute, 5, 0},
@@ -150,12 +166,12 @@ func TestChoose(t *testing.T) {
 		{"time for none", time.Minute, 0, 5},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			left := 0
-			chosen := choose(t, plays(t, "kube-ovn", wanted, func(*play, string) {}), budget{servers: 1, given: c.given}, func(*play, string) { left++ })
-			if len(chosen) != c.chosen || left != c.left {
-				t.Errorf("want %d chosen and %d left out, found %d and %d", c.chosen, c.left, len(chosen), left)
+			excluded := 0
+			chosen := choose(t, scenarioRuns(t, "kube-ovn", wanted, func(*scenarioRun, string) {}), budget{servers: 1, limit: c.limit}, func(*scenarioRun, string) { excluded++ })
+			if len(chosen) != c.chosen || excluded != c.excluded {
+				t.Errorf("want %d chosen and %d excluded, found %d and %d", c.chosen, c.excluded, len(chosen), excluded)
 			}
-			if len(chosen) == 2 && (!chosen[0].first || !chosen[1].first) {
+			if len(chosen) == 2 && (!chosen[0].primary || !chosen[1].primary) {
 				t.Errorf("want none and wake before the others, found %s and %s", chosen[0].name(), chosen[1].name())
 			}
 		})

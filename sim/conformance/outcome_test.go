@@ -10,19 +10,19 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// An outcome is what a run came to, without what two runs cannot have in common.
+// An outcome is the result of a run, without the values that differ between equivalent runs.
 type outcome struct {
-	// failed are the checks that do not hold.
+	// failed are the names of the failed checks.
 	failed []string
-	// phases are the values that status.phase had, in order, by object, of the kinds
-	// whose phases are a life's stages. Deckhouse's phase of a machine sums up what
-	// its controller reads at a time, and passes over what it happens not to read.
+	// phases holds the sequence of status.phase values of each object whose phases are lifecycle
+	// stages. A Deckhouse VM is not included: its phase summarizes what the controller last read,
+	// and can skip values.
 	phases map[string][]string
 	// objects are the final states.
 	objects map[string]any
 }
 
-// outcomeOf reads an outcome from the changes of a run's trace.
+// outcomeOf computes the outcome from the changes in a run's trace.
 func outcomeOf(r *sim.Result) outcome {
 	changes := slices.Clone(r.Trace.Given)
 	for i := range r.Trace.Steps {
@@ -34,7 +34,7 @@ func outcomeOf(r *sim.Result) outcome {
 		id := n.of(c.Ref)
 		if c.After == nil {
 			delete(o.objects, id)
-			if hasStages[c.Ref.Kind] {
+			if hasLifecyclePhases[c.Ref.Kind] {
 				o.phases[id] = append(o.phases[id], "gone")
 			}
 			continue
@@ -44,18 +44,17 @@ func outcomeOf(r *sim.Result) outcome {
 		if countsWrites[c.Ref.Kind] {
 			delete(o.objects[id].(map[string]any)["metadata"].(map[string]any), "generation")
 		}
-		if phase := phaseOf(content); hasStages[c.Ref.Kind] && phase != "" && (len(o.phases[id]) == 0 || o.phases[id][len(o.phases[id])-1] != phase) {
+		if phase := phaseOf(content); hasLifecyclePhases[c.Ref.Kind] && phase != "" && (len(o.phases[id]) == 0 || o.phases[id][len(o.phases[id])-1] != phase) {
 			o.phases[id] = append(o.phases[id], phase)
 		}
 	}
 	return o
 }
 
-var hasStages = map[string]bool{"Pod": true, "VirtualMachineInstance": true, "VirtualMachineInstanceMigration": true}
+var hasLifecyclePhases = map[string]bool{"Pod": true, "VirtualMachineInstance": true, "VirtualMachineInstanceMigration": true}
 
-// countsWrites are the kinds that have a status and no subresource for it: their
-// generation counts the writes of the status too, and how many there are depends
-// on how much news a client finds when it gets to its next one.
+// countsWrites are the kinds with a status but no status subresource. Their generation also counts
+// status writes, whose number depends on how many events a controller handles at once.
 var countsWrites = map[string]bool{"VirtualMachineInstance": true}
 
 func phaseOf(content map[string]any) string {
@@ -68,16 +67,15 @@ func textOf(m map[string]any, key string) string {
 	return s
 }
 
-// names stand in for what is drawn by chance: UIDs and the ends of generated
-// names.
+// names replaces random values, namely UIDs and generated names, with stable ones.
 type names struct {
 	replacer *strings.Replacer
 }
 
-// namesIn numbers the objects of one generateName in the order of their creation,
-// and calls every UID by the object that has it.
+// namesIn numbers the objects of each generateName in creation order, and names each UID after its
+// object.
 func namesIn(changes []engine.Change) names {
-	chance := map[string]string{}
+	stable := map[string]string{}
 	count := map[string]int{}
 	for _, c := range changes {
 		if c.Before != nil || c.After == nil {
@@ -85,31 +83,31 @@ func namesIn(changes []engine.Change) names {
 		}
 		meta, _ := c.After.Content()["metadata"].(map[string]any)
 		name, prefix := c.Ref.Name, textOf(meta, "generateName")
-		if _, known := chance[name]; prefix != "" && !known {
+		if _, known := stable[name]; prefix != "" && !known {
 			count[prefix]++
-			chance[name] = fmt.Sprintf("%s#%d", prefix, count[prefix])
-			name = chance[name]
+			stable[name] = fmt.Sprintf("%s#%d", prefix, count[prefix])
+			name = stable[name]
 		}
-		if uid := textOf(meta, "uid"); uuid.MatchString(uid) { // a story's own are the same everywhere
-			chance[uid] = "uid of " + c.Ref.Kind + " " + name
+		if uid := textOf(meta, "uid"); uuid.MatchString(uid) { // UIDs set by a scenario are already stable
+			stable[uid] = "uid of " + c.Ref.Kind + " " + name
 		}
 	}
-	n := replacing(chance)
-	for what, name := range chance { // there are names with a UID in them
-		chance[what] = n.replacer.Replace(name)
+	n := replacing(stable)
+	for what, name := range stable { // some names contain a UID
+		stable[what] = n.replacer.Replace(name)
 	}
-	return replacing(chance)
+	return replacing(stable)
 }
 
-func replacing(chance map[string]string) names {
+func replacing(stable map[string]string) names {
 	var pairs []string
-	for _, what := range slices.SortedFunc(maps.Keys(chance), longestFirst) {
-		pairs = append(pairs, what, chance[what])
+	for _, what := range slices.SortedFunc(maps.Keys(stable), longestFirst) {
+		pairs = append(pairs, what, stable[what])
 	}
 	return names{strings.NewReplacer(pairs...)}
 }
 
-// longestFirst has a name replaced before another that it begins with.
+// longestFirst orders names so that each is replaced before its prefixes.
 func longestFirst(a, b string) int {
 	if len(a) != len(b) {
 		return len(b) - len(a)
@@ -119,7 +117,7 @@ func longestFirst(a, b string) int {
 
 func (n names) of(ref engine.Ref) string { return n.replacer.Replace(ref.String()) }
 
-// masked is an object without versions and times.
+// masked returns an object without resourceVersions, managed fields and timestamps.
 func (n names) masked(v any) any {
 	switch x := v.(type) {
 	case map[string]any:
@@ -139,14 +137,13 @@ func (n names) masked(v any) any {
 	case string:
 		return timestamp.ReplaceAllString(n.replacer.Replace(x), "time")
 	case int64:
-		return float64(x) // as decoded JSON elsewhere in this package
+		return float64(x) // like the decoded JSON elsewhere in this package
 	}
 	return v
 }
 
-// parted compares the outcomes of one story on a real server and in the
-// simulation.
-func parted(theirs, ours outcome) []difference {
+// outcomeDifferences compares the outcome on a real server with the simulated one.
+func outcomeDifferences(theirs, ours outcome) []difference {
 	var all []difference
 	if a, b := fmt.Sprint(theirs.failed), fmt.Sprint(ours.failed); a != b {
 		all = append(all, difference{"failed checks", a, b})

@@ -24,7 +24,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/ovn/northbound"
 )
 
-// A switchPort is a row of Logical_Switch_Port, as far as migrations touch it.
+// A switchPort holds the columns of a Logical_Switch_Port row that migrations use.
 type switchPort struct {
 	UUID        string            `ovsdb:"_uuid"`
 	Name        string            `ovsdb:"name"`
@@ -32,7 +32,7 @@ type switchPort struct {
 	ExternalIDs map[string]string `ovsdb:"external_ids"`
 }
 
-// A logicalSwitch holds ports: rows that nothing refers to vanish.
+// A logicalSwitch refers to ports. The database deletes ports that nothing refers to.
 type logicalSwitch struct {
 	UUID  string   `ovsdb:"_uuid"`
 	Name  string   `ovsdb:"name"`
@@ -41,9 +41,8 @@ type logicalSwitch struct {
 
 const sequences = 50
 
-// TestOVN sends random operations of a network controller to a real northbound
-// database, by an ordinary client, and to the stand-in. The rows must be equal
-// after each.
+// TestOVN sends random operations of a network controller to a real northbound database and to the
+// fake one. The rows must be equal after each operation.
 func TestOVN(t *testing.T) {
 	nb := startNorthbound(t)
 	for seed := range sequences {
@@ -64,10 +63,10 @@ func TestOVN(t *testing.T) {
 				}
 				nb.do(port, step)
 				if diff := cmp.Diff(nb.options(port), rowsOf(t, db)[port]); diff != "" {
-					t.Errorf("options of %s (-real +stand-in):\n%s", port, diff)
+					t.Errorf("options of %s (-real +fake):\n%s", port, diff)
 				}
 			})
-			closing.count("OVN operations", ok)
+			finalSummary.count("OVN operations", ok)
 		}
 	}
 }
@@ -128,7 +127,7 @@ func startNorthbound(t *testing.T) *ovnServer {
 	t.Helper()
 	schema := os.Getenv("OVN_NB_SCHEMA")
 	if _, err := os.Stat(schema); err != nil {
-		t.Fatalf("OVN_NB_SCHEMA=%q is no file: run `make conformance`, which finds the schema or says which packages bring it", schema)
+		t.Fatalf("OVN_NB_SCHEMA=%q is not a file: run `make conformance`, which finds the schema or names the packages that provide it", schema)
 	}
 	t.Setenv("PATH", os.Getenv("PATH")+":/usr/sbin")
 	dir := t.TempDir()
@@ -141,10 +140,10 @@ func startNorthbound(t *testing.T) *ovnServer {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
-		_ = server.Process.Kill() // it may have ended by itself
-		_ = server.Wait()         // killed: the error says so
+		_ = server.Process.Kill() // it may have exited already
+		_ = server.Wait()         // reports the kill
 	})
-	err := wait.PollUntilContextTimeout(t.Context(), 10*time.Millisecond, patience, true, func(context.Context) (bool, error) {
+	err := wait.PollUntilContextTimeout(t.Context(), 10*time.Millisecond, waitTimeout, true, func(context.Context) (bool, error) {
 		_, err := os.Stat(socket)
 		return err == nil, nil
 	})
@@ -199,12 +198,11 @@ func (n *ovnServer) addPort(name string) {
 	n.transact(append(row, holder...), err)
 }
 
-// row reads a port from the client's copy of the database, once that has caught
-// up with what was written.
+// row reads a port from the client's cache, waiting until the cache has it.
 func (n *ovnServer) row(name string) *switchPort {
 	n.t.Helper()
 	var found []switchPort
-	err := wait.PollUntilContextTimeout(n.t.Context(), time.Millisecond, patience, true, func(ctx context.Context) (bool, error) {
+	err := wait.PollUntilContextTimeout(n.t.Context(), time.Millisecond, waitTimeout, true, func(ctx context.Context) (bool, error) {
 		err := n.client.WhereCache(func(p *switchPort) bool { return p.Name == name }).List(ctx, &found)
 		return len(found) == 1, err
 	})
@@ -214,8 +212,8 @@ func (n *ovnServer) row(name string) *switchPort {
 	return &found[0]
 }
 
-// do is what a network controller does: it reads the row, changes its options and
-// writes them.
+// do updates a port as a network controller does: it reads the row, changes its options and writes
+// them.
 func (n *ovnServer) do(port string, c ovnCall) {
 	n.t.Helper()
 	row := n.row(port)
@@ -237,7 +235,7 @@ func (n *ovnServer) do(port string, c ovnCall) {
 	}
 	row.Options = options
 	n.transact(n.client.Where(row).Update(row, &row.Options))
-	err := wait.PollUntilContextTimeout(n.t.Context(), time.Millisecond, patience, true, func(context.Context) (bool, error) {
+	err := wait.PollUntilContextTimeout(n.t.Context(), time.Millisecond, waitTimeout, true, func(context.Context) (bool, error) {
 		return maps.Equal(n.row(port).Options, options), nil
 	})
 	if err != nil {
@@ -247,7 +245,7 @@ func (n *ovnServer) do(port string, c ovnCall) {
 
 func (n *ovnServer) options(port string) map[string]string {
 	n.t.Helper()
-	// From the server itself, not from the copy.
+	// Read from the server, not from the client's cache.
 	op := ovsdb.Operation{Op: ovsdb.OperationSelect, Table: "Logical_Switch_Port", Columns: []string{"options"},
 		Where: []ovsdb.Condition{ovsdb.NewCondition("name", ovsdb.ConditionEqual, port)}}
 	results, err := n.client.Transact(n.t.Context(), op)

@@ -10,9 +10,9 @@ import (
 	"k8s.io/client-go/rest"
 )
 
-// raw sends a request that no client library would. Path may hold NS for the
+// raw sends a request that no client library would send. NS in path and body is replaced by the
 // case's namespace.
-func (t *trial) raw(method, path, body string, header ...string) (code int, contentType string) {
+func (t *caseRun) raw(method, path, body string, header ...string) (code int, contentType string) {
 	t.tb.Helper()
 	client := need(rest.HTTPClientFor(t.config))(t)
 	base, _ := need2(rest.DefaultServerUrlFor(t.config))(t)
@@ -30,27 +30,27 @@ func (t *trial) raw(method, path, body string, header ...string) (code int, cont
 	return res.StatusCode, res.Header.Get("Content-Type")
 }
 
-// need2 fits DefaultServerUrlFor.
-func need2[U fmt.Stringer, V any](u U, v V, err error) func(*trial) (string, V) {
-	return func(t *trial) (string, V) {
+// need2 is need for the three results of DefaultServerUrlFor.
+func need2[U fmt.Stringer, V any](u U, v V, err error) func(*caseRun) (string, V) {
+	return func(t *caseRun) (string, V) {
 		t.tb.Helper()
 		t.ok(err)
 		return strings.TrimSuffix(u.String(), "/"), v
 	}
 }
 
-func (t *trial) rawGet(path, accept string) (code int, contentType string) {
+func (t *caseRun) rawGet(path, accept string) (code int, contentType string) {
 	t.tb.Helper()
 	return t.raw(http.MethodGet, path, "", "Accept", accept)
 }
 
-// text fills in a format and the case's namespace.
-func (t *trial) text(format string, args ...any) string {
+// text formats a string and replaces NS with the case's namespace.
+func (t *caseRun) text(format string, args ...any) string {
 	return strings.ReplaceAll(fmt.Sprintf(format, args...), "NS", t.ns)
 }
 
-// collectionOf is the path of the collection that an object is in.
-func (t *trial) collectionOf(o *unstructured.Unstructured) string {
+// collectionOf returns the URL path of an object's collection.
+func (t *caseRun) collectionOf(o *unstructured.Unstructured) string {
 	e := endpoints[o.GetAPIVersion()+" "+o.GetKind()]
 	path := "/apis/" + o.GetAPIVersion()
 	if !strings.Contains(o.GetAPIVersion(), "/") {
@@ -62,6 +62,6 @@ func (t *trial) collectionOf(o *unstructured.Unstructured) string {
 	return path + "/" + e.plural
 }
 
-func (t *trial) pathOf(o *unstructured.Unstructured) string {
+func (t *caseRun) pathOf(o *unstructured.Unstructured) string {
 	return t.collectionOf(o) + "/" + o.GetName()
 }

@@ -15,12 +15,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 )
 
-// halfDone are admission plug-ins that leave the second half of their work to a controller. They
-// are off unless a test that runs it names them.
-var halfDone = []string{"StorageObjectInUseProtection", "TaintNodesByCondition", "ServiceAccount"}
+// controllerBackedPlugins are admission plug-ins that rely on a controller to finish their work.
+// They are disabled unless a test runs that controller and enables them.
+var controllerBackedPlugins = []string{"StorageObjectInUseProtection", "TaintNodesByCondition", "ServiceAccount"}
 
-// start runs a real kube-apiserver and its etcd until the test ends. change, if not
-// nil, has the last word on how.
+// start runs a real kube-apiserver and its etcd until the test ends. If change is not nil, it can
+// adjust the configuration.
 func start(tb testing.TB, change func(*envtest.Environment)) (*envtest.Environment, *rest.Config) {
 	tb.Helper()
 	assets := os.Getenv("KUBEBUILDER_ASSETS")
@@ -36,11 +36,11 @@ func start(tb testing.TB, change func(*envtest.Environment)) (*envtest.Environme
 		ControlPlaneStartTimeout: 2 * time.Minute,
 		ControlPlaneStopTimeout:  time.Minute,
 	}
-	env.ControlPlane.APIServer.Configure().Append("disable-admission-plugins", halfDone...)
+	env.ControlPlane.APIServer.Configure().Append("disable-admission-plugins", controllerBackedPlugins...)
 	if change != nil {
 		change(env)
 	}
-	tb.Cleanup(func() { // its servers may be up although the start failed
+	tb.Cleanup(func() { // the servers may be running even if Start failed
 		if err := env.Stop(); err != nil {
 			tb.Errorf("stopping kube-apiserver: %v", err)
 		}
@@ -52,22 +52,21 @@ func start(tb testing.TB, change func(*envtest.Environment)) (*envtest.Environme
 	return env, config
 }
 
-// realServer is the real server.
+// realServer starts the real server for the API cases.
 func realServer(tb testing.TB) *server {
 	tb.Helper()
 	env, config := start(tb, func(env *envtest.Environment) {
-		// Its snapshots would answer continued lists for minutes after etcd has
-		// forgotten the state that they continue.
+		// Cache snapshots would serve continued lists for minutes after etcd has compacted their
+		// revision.
 		env.ControlPlane.APIServer.Configure().Append("feature-gates", "ListFromCacheSnapshot=false")
 	})
 	return &server{name: "real", config: config, compact: func(string) { compactEtcd(tb, env.ControlPlane.Etcd.URL.String()) }}
 }
 
-// compactEtcd makes etcd forget its history, as kube-apiserver has it do every
-// five minutes.
+// compactEtcd compacts etcd's history, as kube-apiserver does every five minutes.
 func compactEtcd(tb testing.TB, url string) {
 	tb.Helper()
-	ctx, cancel := context.WithTimeout(tb.Context(), patience)
+	ctx, cancel := context.WithTimeout(tb.Context(), waitTimeout)
 	defer cancel()
 	client, err := clientv3.New(clientv3.Config{Endpoints: []string{url}, Context: ctx})
 	if err != nil {
@@ -83,7 +82,7 @@ func compactEtcd(tb testing.TB, url string) {
 	}
 }
 
-// startProgram runs a real program of the control plane until the test ends.
+// startProgram runs a real control plane component until the test ends.
 func startProgram(t *testing.T, env *envtest.Environment, name string, args ...string) {
 	t.Helper()
 	program := filepath.Join(os.Getenv("KUBEBUILDER_ASSETS"), name)
@@ -113,10 +112,10 @@ func startProgram(t *testing.T, env *envtest.Environment, name string, args ...s
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
-		_ = command.Process.Kill() // it may have ended by itself
-		_ = command.Wait()         // killed: the error says so
-		if said, err := os.ReadFile(log.Name()); err == nil && t.Failed() {
-			t.Logf("the end of %s's log: %s", name, said[max(0, len(said)-2000):])
+		_ = command.Process.Kill() // it may have exited already
+		_ = command.Wait()         // reports the kill
+		if output, err := os.ReadFile(log.Name()); err == nil && t.Failed() {
+			t.Logf("the end of %s's log: %s", name, output[max(0, len(output)-2000):])
 		}
 	})
 }

@@ -13,21 +13,21 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/serializer"
 )
 
-// An entry of a transcript is one request and its answer, one watch event, or
-// one note of the case.
+// An entry of a transcript is a request with its response, a watch event, or a note added by the
+// case.
 type entry struct {
 	Call string // "PUT /api/v1/namespaces/x/pods/y"
 	Code int
 	Body any // decoded JSON
 }
 
-// A recorder collects the transcript of a trial.
+// A recorder collects the transcript of a caseRun.
 type recorder struct {
 	mu  sync.Mutex
 	all []entry
 	off bool
-	// bare keeps only codes and reasons.
-	bare bool
+	// onlyCodes drops everything from a response but its code and reason.
+	onlyCodes bool
 }
 
 func (r *recorder) add(e entry) {
@@ -36,7 +36,7 @@ func (r *recorder) add(e entry) {
 	if r.off {
 		return
 	}
-	if m, ok := e.Body.(map[string]any); ok && r.bare {
+	if m, ok := e.Body.(map[string]any); ok && r.onlyCodes {
 		e.Body = m["reason"]
 	}
 	r.all = append(r.all, e)
@@ -48,7 +48,7 @@ func (r *recorder) reset() {
 	r.all = nil
 }
 
-// pause stops the recording: for what informers ask on their own.
+// pause stops the recording, for example while informers send their own requests.
 func (r *recorder) pause() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -64,7 +64,7 @@ func (r *recorder) resume() {
 func (r *recorder) codesOnly(on bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.bare = on
+	r.onlyCodes = on
 }
 
 func (r *recorder) entries() []entry {
@@ -73,8 +73,8 @@ func (r *recorder) entries() []entry {
 	return r.all
 }
 
-// recording is the transport that writes the transcript. The bodies of watches
-// are left alone: which of their events count is for the case to say.
+// recording is a transport that records the transcript. It does not read the bodies of watches:
+// each case chooses which events to record.
 type recording struct {
 	next http.RoundTripper
 	to   *recorder
@@ -112,8 +112,8 @@ func streams(req *http.Request) bool {
 	return watch == "true" || watch == "1"
 }
 
-// isDiscovery says that a path is about kinds, and not about objects. Clients ask
-// for these at different times.
+// isDiscovery reports whether a path is a discovery endpoint. Clients request these at
+// unpredictable times.
 func isDiscovery(path string) bool {
 	segments := strings.Split(strings.Trim(path, "/"), "/")
 	switch segments[0] {
@@ -125,7 +125,7 @@ func isDiscovery(path string) bool {
 	return true
 }
 
-// anyKind decodes all that a server sends as protobuf, metadata alone included.
+// anyKind decodes every protobuf response, including metadata-only ones.
 var anyKind = sync.OnceValue(func() serializer.CodecFactory {
 	s := typedScheme()
 	if err := metav1.AddMetaToScheme(s); err != nil {
@@ -134,7 +134,7 @@ var anyKind = sync.OnceValue(func() serializer.CodecFactory {
 	return serializer.NewCodecFactory(s)
 })
 
-// decoded gives a body as decoded JSON, whatever it was sent as.
+// decoded returns a body as decoded JSON, whatever its content type.
 func decoded(contentType string, body []byte) any {
 	if strings.HasPrefix(contentType, runtime.ContentTypeProtobuf) {
 		o, _, err := anyKind().UniversalDeserializer().Decode(body, nil, nil)

@@ -17,85 +17,83 @@ import (
 	"k8s.io/client-go/tools/cache"
 )
 
-// A breaker stands between an informer and its server. When it is cut, all watches
-// end, and new ones and lists wait; a watch that goes on after it was mended is told,
-// as after a long time, that the history is forgotten. A reflector whose watch was
-// very short lists anew without being told.
+// A breaker is a transport between an informer and its server. cut closes all watches and blocks
+// new lists and watches until restore. A watch that then resumes gets 410 Gone, as after a long
+// outage. A reflector whose watch was very short relists without that error.
 type breaker struct {
 	next http.RoundTripper
 
-	mu      sync.Mutex
-	watches []io.Closer
-	mended  chan struct{} // closed when watches may go on
-	expired bool          // nobody listed since the cut: a watch is told so
+	mu       sync.Mutex
+	watches  []io.Closer
+	restored chan struct{} // closed when requests may proceed
+	expired  bool          // no request since the cut: a resuming watch gets 410 Gone
 }
 
 func newBreaker(next http.RoundTripper) *breaker {
-	b := &breaker{next: next, mended: make(chan struct{})}
-	close(b.mended)
+	b := &breaker{next: next, restored: make(chan struct{})}
+	close(b.restored)
 	return b
 }
 
 func (b *breaker) cut() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.mended, b.expired = make(chan struct{}), true
+	b.restored, b.expired = make(chan struct{}), true
 	for _, w := range b.watches {
-		_ = w.Close() // it is broken on purpose
+		_ = w.Close() // closed on purpose
 	}
 	b.watches = nil
 }
 
-func (b *breaker) mend() { close(b.mended) }
+func (b *breaker) restore() { close(b.restored) }
 
 // RoundTrip implements http.RoundTripper.
 func (b *breaker) RoundTrip(req *http.Request) (*http.Response, error) {
 	query := req.URL.Query()
 	watches := query.Get("watch") != ""
-	goesOn := watches && query.Get("sendInitialEvents") != "true"
-	refused, mended, err := b.wait(req, goesOn)
+	resumes := watches && query.Get("sendInitialEvents") != "true"
+	refused, restored, err := b.wait(req, resumes)
 	if refused != nil || err != nil {
 		return refused, err
 	}
 	resp, err := b.next.RoundTrip(req)
 	if err == nil && watches {
-		b.keep(resp.Body, mended)
+		b.keep(resp.Body, restored)
 	}
 	return resp, err
 }
 
-// keep remembers an open watch. One that was asked for before the cut, and is
-// answered after it, is cut as well: nobody could tell which was first.
-func (b *breaker) keep(watch io.Closer, mended <-chan struct{}) {
+// keep tracks an open watch. It closes a watch that was requested before the cut and answered after
+// it, since their order is unknown.
+func (b *breaker) keep(watch io.Closer, restored <-chan struct{}) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if b.mended != mended {
-		_ = watch.Close() // it is broken on purpose
+	if b.restored != restored {
+		_ = watch.Close() // closed on purpose
 		return
 	}
 	b.watches = append(b.watches, watch)
 }
 
-// wait holds a request up until the breaker is mended, and says by which mending it
-// went on; it returns an answer if a watch that goes on where another one ended gets
-// none from the server.
-func (b *breaker) wait(req *http.Request, goesOn bool) (*http.Response, <-chan struct{}, error) {
+// wait blocks a request until the breaker is restored, and returns the channel that it waited for.
+// If a resuming watch must fail, it also returns the 410 response.
+func (b *breaker) wait(req *http.Request, resumes bool) (*http.Response, <-chan struct{}, error) {
 	b.mu.Lock()
-	mended := b.mended
+	restored := b.restored
 	b.mu.Unlock()
 	select {
-	case <-mended:
+	case <-restored:
 	case <-req.Context().Done():
 		return nil, nil, req.Context().Err()
 	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	refused := b.expired && goesOn
+	refused := b.expired && resumes
 	b.expired = false
 	if refused {
-		return expired(req), mended, nil
+		return expired(req), restored, nil
 	}
-	return nil, mended, nil
+	return nil, restored, nil
 }
 
 func expired(req *http.Request) *http.Response {
@@ -104,10 +102,10 @@ func expired(req *http.Request) *http.Response {
 		Body: io.NopCloser(strings.NewReader(status))}
 }
 
-// relist lets an informer miss the end of an object, the end of another whose name
-// returns, and a change: it learns of all three by a list. That an object is gone
-// it can only conclude, and shows the last state that it knows.
-func relist(t *trial) {
+// relist makes an informer miss a deletion, a deletion followed by a recreation, and an update. The
+// informer learns of all three from a new list. It can only infer the deletion, so it reports a
+// tombstone with the last known state.
+func relist(t *caseRun) {
 	for _, name := range []string{"gone", "again", "changed"} {
 		t.configMap(name)
 	}
@@ -121,35 +119,35 @@ func relist(t *trial) {
 	client := need(kubernetes.NewForConfig(config))(t)
 	factory := informers.NewSharedInformerFactoryWithOptions(client, 0, informers.WithNamespace(t.ns))
 	informer := factory.Core().V1().ConfigMaps().Informer()
-	told := make(chan string, 10)
-	need(informer.AddEventHandler(telling(told)))(t)
+	events := make(chan string, 10)
+	need(informer.AddEventHandler(reportingHandlers(events)))(t)
 	factory.StartWithContext(t.ctx)
-	t.noteSorted("the first list", told, 3)
+	t.noteSorted("the first list", events, 3)
 	b.cut()
 	t.ok(t.configMaps().Delete(t.ctx, "gone", metav1.DeleteOptions{}))
 	t.ok(t.configMaps().Delete(t.ctx, "again", metav1.DeleteOptions{}))
 	t.configMap("again")
 	t.patch(t.configMaps(), "changed", types.MergePatchType, `{"data":{"a":"2"}}`)
-	b.mend()
-	t.noteSorted("the second list", told, 3)
+	b.restore()
+	t.noteSorted("the second list", events, 3)
 	t.ok(t.configMaps().Delete(t.ctx, "changed", metav1.DeleteOptions{}))
-	t.noteSorted("the watch after it", told, 1)
+	t.noteSorted("the watch after it", events, 1)
 }
 
-// telling are handlers that say what they are told.
-func telling(told chan<- string) cache.ResourceEventHandler {
+// reportingHandlers returns event handlers that send a description of each event to a channel.
+func reportingHandlers(events chan<- string) cache.ResourceEventHandler {
 	return cache.ResourceEventHandlerFuncs{
-		AddFunc: func(o any) { told <- "added " + stateOf(o) },
+		AddFunc: func(o any) { events <- "added " + stateOf(o) },
 		UpdateFunc: func(old, now any) {
 			same := old.(*corev1.ConfigMap).UID == now.(*corev1.ConfigMap).UID
-			told <- fmt.Sprintf("updated %s, from %s, the same object: %v", stateOf(now), stateOf(old), same)
+			events <- fmt.Sprintf("updated %s, from %s, the same object: %v", stateOf(now), stateOf(old), same)
 		},
 		DeleteFunc: func(o any) {
 			if tombstone, ok := o.(cache.DeletedFinalStateUnknown); ok {
-				told <- "tombstone of " + stateOf(tombstone.Obj)
+				events <- "tombstone of " + stateOf(tombstone.Obj)
 				return
 			}
-			told <- "deleted " + stateOf(o)
+			events <- "deleted " + stateOf(o)
 		},
 	}
 }
@@ -159,16 +157,17 @@ func stateOf(o any) string {
 	return m.Name + " with a=" + m.Data["a"]
 }
 
-// noteSorted notes the next n things told: what one list tells has no order.
-func (t *trial) noteSorted(what string, told <-chan string, n int) {
+// noteSorted records the next n events in sorted order, because the events of one list are
+// unordered.
+func (t *caseRun) noteSorted(what string, events <-chan string, n int) {
 	t.tb.Helper()
 	var all []string
 	for range n {
 		select {
-		case s := <-told:
+		case s := <-events:
 			all = append(all, s)
 		case <-t.ctx.Done():
-			t.tb.Fatalf("%s: %s: want %d things told, found %q", t.server.name, what, n, all)
+			t.tb.Fatalf("%s: %s: want %d events, found %q", t.server.name, what, n, all)
 		}
 	}
 	slices.Sort(all)

@@ -17,13 +17,13 @@ import (
 )
 
 var (
-	clusters    = flag.Int("clusters", 300, "how many random clusters the schedulers have to agree on")
+	clusters    = flag.Int("clusters", 300, "the number of random clusters on which the schedulers must agree")
 	clusterSeed = flag.Int("cluster-seed", 1, "seed of the first random cluster")
 )
 
-// TestScheduler puts random clusters before the real kube-scheduler and before
-// the stand-in. They must agree on whether the pod fits anywhere, on the node
-// where only one fits, and on the reason where none does.
+// TestScheduler gives random clusters to the real kube-scheduler and to the fake one. They must
+// agree on whether the pod is schedulable, on the node if only one fits, and on the reason if none
+// does.
 func TestScheduler(t *testing.T) {
 	env, config := start(t, nil)
 	startProgram(t, env, "kube-scheduler")
@@ -37,18 +37,18 @@ func TestScheduler(t *testing.T) {
 		namespace := fmt.Sprintf("cluster-%d", seed)
 		c := rapid.Custom(func(r *rapid.T) smallCluster { return drawCluster(r, namespace) }).Example(seed)
 		ok := t.Run(fmt.Sprintf("seed %d", seed), func(t *testing.T) {
-			ours := placedByStandIn(t, c, namespace)
+			ours := placedByFake(t, c, namespace)
 			theirs := placedByScheduler(t, client, c, namespace, ours)
 			if !agree(t, c, ours, theirs) {
-				t.Errorf("pod %+v\n  real:     %+v\n  stand-in: %+v", c.pod.Spec, theirs, ours)
+				t.Errorf("pod %+v\n  real:     %+v\n  fake:     %+v", c.pod.Spec, theirs, ours)
 			}
 		})
-		closing.count("scheduler clusters", ok)
+		finalSummary.count("scheduler clusters", ok)
 	}
 }
 
-// agree compares two placements. Where several nodes fit, the real scheduler
-// chooses by scores and by chance; the stand-in takes the first by name.
+// agree compares two placements. If several nodes fit, the real scheduler chooses by score and at
+// random, and the fake takes the first by name.
 func agree(tb testing.TB, c smallCluster, ours, theirs placement) bool {
 	if ours.node == "" || theirs.node == "" {
 		return ours == theirs
@@ -56,21 +56,21 @@ func agree(tb testing.TB, c smallCluster, ours, theirs placement) bool {
 	if ours.node == theirs.node {
 		return true
 	}
-	// Another node is as good if the stand-in also takes it when it is the only one.
+	// Another node is acceptable if the fake also chooses it when it is the only candidate.
 	alone := smallCluster{running: c.running, pod: *c.pod.DeepCopy(), nodes: c.nodes}
 	alone.pod.Spec.NodeSelector = map[string]string{"kubernetes.io/hostname": theirs.node}
 	for k, v := range c.pod.Spec.NodeSelector {
 		alone.pod.Spec.NodeSelector[k] = v
 	}
-	return placedByStandIn(tb, alone, "default").node == theirs.node
+	return placedByFake(tb, alone, "default").node == theirs.node
 }
 
-// tries is how often the pod is made anew if the schedulers differ: the real one
-// may not have seen all nodes yet when it took the first.
+// tries is how often the pod is created while the schedulers differ. The real one may not have seen
+// all nodes yet on the first attempt.
 const tries = 4
 
-// placedByScheduler makes the cluster, asks the real scheduler, and takes the
-// cluster away.
+// placedByScheduler creates the cluster and returns the real scheduler's placement. The cluster is
+// deleted when the test ends.
 func placedByScheduler(t *testing.T, client kubernetes.Interface, c smallCluster, namespace string, want placement) placement {
 	t.Helper()
 	ctx := t.Context()
@@ -112,7 +112,7 @@ func must[T any](v T, err error) func(*testing.T) T {
 func awaitPlacement(t *testing.T, client kubernetes.Interface, namespace, name string) placement {
 	t.Helper()
 	var got placement
-	err := wait.PollUntilContextTimeout(t.Context(), 5*time.Millisecond, patience, true, func(ctx context.Context) (bool, error) {
+	err := wait.PollUntilContextTimeout(t.Context(), 5*time.Millisecond, waitTimeout, true, func(ctx context.Context) (bool, error) {
 		p, err := client.CoreV1().Pods(namespace).Get(ctx, name, metav1.GetOptions{})
 		if err != nil {
 			return false, err
@@ -121,14 +121,14 @@ func awaitPlacement(t *testing.T, client kubernetes.Interface, namespace, name s
 		return got != placement{}, nil
 	})
 	if err != nil {
-		t.Fatalf("kube-scheduler said nothing of pod %s/%s within %s: %v", namespace, name, patience, err)
+		t.Fatalf("kube-scheduler made no decision on pod %s/%s within %s: %v", namespace, name, waitTimeout, err)
 	}
 	return got
 }
 
 func removeCluster(t *testing.T, client kubernetes.Interface, c smallCluster, namespace string) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
 	defer cancel()
 	must(0, client.CoreV1().Pods(namespace).DeleteCollection(ctx, *metav1.NewDeleteOptions(0), metav1.ListOptions{}))(t)
 	for _, n := range c.nodes {

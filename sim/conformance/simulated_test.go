@@ -10,18 +10,17 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
-// crdFolders are where the CRDs of both servers are: KubeVirt's, and some of all
-// shapes that a schema can have, each with an object of its kind.
+// crdFolders hold the CRDs of both servers: KubeVirt's, and one for each schema feature with a
+// sample object.
 var crdFolders = []string{"../../fixtures/kubevirt/crds", shapesFolder}
 
-// wall is a clock that shows the time of day, so that timestamps of both servers
-// mean the same.
-type wall struct{ start time.Time }
+// wallClock is a real-time clock, so that the timestamps of both servers are comparable.
+type wallClock struct{ start time.Time }
 
-func (w wall) Elapsed() time.Duration { return time.Since(w.start) }
-func (w wall) Wall() time.Time        { return time.Now() }
+func (w wallClock) Elapsed() time.Duration { return time.Since(w.start) }
+func (w wallClock) Wall() time.Time        { return time.Now() }
 
-// simulated is our server.
+// simulated starts the simulated server for the API cases.
 func simulated(tb testing.TB) *server {
 	tb.Helper()
 	defined, err := crd.Load(crdFolders...)
@@ -29,8 +28,8 @@ func simulated(tb testing.TB) *server {
 		tb.Fatal(err)
 	}
 	resources := append(apiserver.Builtin(), crd.Merge(facts.Kinds(), defined)...)
-	s := apiserver.New(apiserver.Options{Clock: wall{time.Now()}, Seed: 1, Resources: resources})
-	for _, usual := range []map[string]any{ // what cases need of all that a real one begins with
+	s := apiserver.New(apiserver.Options{Clock: wallClock{time.Now()}, Seed: 1, Resources: resources})
+	for _, usual := range []map[string]any{ // the initial objects of a real server that cases need
 		{"apiVersion": "v1", "kind": "Namespace", "metadata": map[string]any{"name": "default"}},
 		{"apiVersion": "scheduling.k8s.io/v1", "kind": "PriorityClass", "metadata": map[string]any{"name": "system-node-critical"}, "value": int64(2000001000)},
 	} {

@@ -10,8 +10,8 @@ import (
 	"k8s.io/client-go/dynamic"
 )
 
-// follow opens a watch and gives a function that notes its next n events.
-func (t *trial) follow(r dynamic.ResourceInterface, o metav1.ListOptions) func(n int) {
+// follow opens a watch and returns a function that records its next n events.
+func (t *caseRun) follow(r dynamic.ResourceInterface, o metav1.ListOptions) func(n int) {
 	t.tb.Helper()
 	if o.ResourceVersion == "0" {
 		t.waitForCache(r)
@@ -30,10 +30,9 @@ func (t *trial) follow(r dynamic.ResourceInterface, o metav1.ListOptions) func(n
 	}
 }
 
-// waitForCache asks for a list that is not older than what has been written. A
-// watch from "any version" starts with what the server's cache has at that moment,
-// and a busy kube-apiserver's may be a write late.
-func (t *trial) waitForCache(r dynamic.ResourceInterface) {
+// waitForCache waits until the server's watch cache has all writes. A watch from resourceVersion 0
+// starts from that cache, which can lag on a busy kube-apiserver.
+func (t *caseRun) waitForCache(r dynamic.ResourceInterface) {
 	t.tb.Helper()
 	now := need(r.List(t.ctx, metav1.ListOptions{}))(t)
 	_, err := r.List(t.ctx, metav1.ListOptions{
@@ -43,26 +42,26 @@ func (t *trial) waitForCache(r dynamic.ResourceInterface) {
 }
 
 // next waits for an event.
-func (t *trial) next(w watch.Interface) (watch.Event, bool) {
+func (t *caseRun) next(w watch.Interface) (watch.Event, bool) {
 	t.tb.Helper()
-	ctx, cancel := context.WithTimeout(t.ctx, patience)
+	ctx, cancel := context.WithTimeout(t.ctx, waitTimeout)
 	defer cancel()
 	select {
 	case e, ok := <-w.ResultChan():
 		return e, ok
 	case <-ctx.Done():
-		t.tb.Errorf("%s: no event within %s", t.server.name, patience)
+		t.tb.Errorf("%s: no event within %s", t.server.name, waitTimeout)
 		return watch.Event{}, false
 	}
 }
 
-func (t *trial) noteEvent(e watch.Event, ok bool) {
+func (t *caseRun) noteEvent(e watch.Event, ok bool) {
 	if !ok {
 		t.note("watch", "closed")
 		return
 	}
 	if u, is := e.Object.(*unstructured.Unstructured); is && e.Type == watch.Bookmark {
-		// How far a bookmark says the server is depends on who else writes.
+		// A bookmark's resourceVersion depends on unrelated writes.
 		u.SetResourceVersion("")
 	}
 	if e.Type == watch.Error {

@@ -18,18 +18,18 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 )
 
-// A workload is a case: what becomes of some objects in a namespace of their own. NS is its name, and ID that of
-// the object which it is about: no two cases have names that look alike.
+// A workload is a case that changes objects in a namespace of its own. In its YAML, NS is replaced
+// by the case's name and ID by the name of its main object, which is unique across cases.
 type workload struct {
 	name string
-	// pods are what containers do, one a line.
+	// pods has the rules for container behavior, one per line.
 	pods string
-	// events are those of a timeline, one a line.
+	// events has the timeline events, one per line.
 	events string
 	id     string
 }
 
-// In a case, things happen at these times: each has come to rest when the next one does.
+// The times of the steps of a case. The cluster converges between two steps.
 const (
 	created = 2 * time.Second
 	acted   = 22 * time.Second
@@ -37,41 +37,41 @@ const (
 	settled = 75 * time.Second
 )
 
-// working is a cluster with all parts.
-var working = []string{"cluster"}
+// fullCluster selects all fakes of a cluster.
+var fullCluster = []string{"cluster"}
 
-// template is that of pods; what is between the brackets comes first in their spec.
+// template is a pod template. %s takes additional fields of the pod spec.
 const template = `template: {metadata: {labels: {case: NS}}, spec: {%s containers: [{name: c, image: "c:1"}]}}`
 
-// runners are the workloads whose pods run for ever. REST is for what a case adds to the spec.
-var runners = []struct{ name, kind, object string }{
-	{"deployment", "Deployment", runner("apps/v1", "Deployment", "replicas: 2,")},
-	{"deployment-one-by-one", "Deployment", runner("apps/v1", "Deployment", "replicas: 3, strategy: {rollingUpdate: {maxSurge: 0, maxUnavailable: 1}},")},
-	{"deployment-recreated", "Deployment", runner("apps/v1", "Deployment", "replicas: 2, strategy: {type: Recreate},")},
-	{"deployment-ready-for-long", "Deployment", runner("apps/v1", "Deployment", "replicas: 2, minReadySeconds: 3, revisionHistoryLimit: 0,")},
-	{"replicaset", "ReplicaSet", runner("apps/v1", "ReplicaSet", "replicas: 2,")},
-	{"replicationcontroller", "ReplicationController", strings.Replace(runner("v1", "ReplicationController", "replicas: 2,"), "{matchLabels: {case: NS}}", "{case: NS}", 1)},
-	{"statefulset", "StatefulSet", runner("apps/v1", "StatefulSet", "replicas: 2, serviceName: ID,")},
-	{"statefulset-parallel", "StatefulSet", runner("apps/v1", "StatefulSet", "replicas: 3, serviceName: ID, podManagementPolicy: Parallel,")},
-	{"statefulset-in-parts", "StatefulSet", runner("apps/v1", "StatefulSet", "replicas: 3, serviceName: ID, updateStrategy: {rollingUpdate: {partition: 2}},")},
-	{"statefulset-by-hand", "StatefulSet", runner("apps/v1", "StatefulSet", "replicas: 2, serviceName: ID, updateStrategy: {type: OnDelete},")},
-	{"statefulset-with-claims", "StatefulSet", runner("apps/v1", "StatefulSet", "replicas: 2, serviceName: ID, persistentVolumeClaimRetentionPolicy: {whenDeleted: Delete, whenScaled: Retain}, "+claims)},
-	{"daemonset", "DaemonSet", runner("apps/v1", "DaemonSet", "")},
-	{"daemonset-with-surge", "DaemonSet", runner("apps/v1", "DaemonSet", "updateStrategy: {rollingUpdate: {maxSurge: 1, maxUnavailable: 0}},")},
-	{"daemonset-by-hand", "DaemonSet", runner("apps/v1", "DaemonSet", "updateStrategy: {type: OnDelete},")},
+// longRunning are the workloads whose pods run forever.
+var longRunning = []struct{ name, kind, object string }{
+	{"deployment", "Deployment", longRunningObject("apps/v1", "Deployment", "replicas: 2,")},
+	{"deployment-one-by-one", "Deployment", longRunningObject("apps/v1", "Deployment", "replicas: 3, strategy: {rollingUpdate: {maxSurge: 0, maxUnavailable: 1}},")},
+	{"deployment-recreated", "Deployment", longRunningObject("apps/v1", "Deployment", "replicas: 2, strategy: {type: Recreate},")},
+	{"deployment-ready-for-long", "Deployment", longRunningObject("apps/v1", "Deployment", "replicas: 2, minReadySeconds: 3, revisionHistoryLimit: 0,")},
+	{"replicaset", "ReplicaSet", longRunningObject("apps/v1", "ReplicaSet", "replicas: 2,")},
+	{"replicationcontroller", "ReplicationController", strings.Replace(longRunningObject("v1", "ReplicationController", "replicas: 2,"), "{matchLabels: {case: NS}}", "{case: NS}", 1)},
+	{"statefulset", "StatefulSet", longRunningObject("apps/v1", "StatefulSet", "replicas: 2, serviceName: ID,")},
+	{"statefulset-parallel", "StatefulSet", longRunningObject("apps/v1", "StatefulSet", "replicas: 3, serviceName: ID, podManagementPolicy: Parallel,")},
+	{"statefulset-in-parts", "StatefulSet", longRunningObject("apps/v1", "StatefulSet", "replicas: 3, serviceName: ID, updateStrategy: {rollingUpdate: {partition: 2}},")},
+	{"statefulset-by-hand", "StatefulSet", longRunningObject("apps/v1", "StatefulSet", "replicas: 2, serviceName: ID, updateStrategy: {type: OnDelete},")},
+	{"statefulset-with-claims", "StatefulSet", longRunningObject("apps/v1", "StatefulSet", "replicas: 2, serviceName: ID, persistentVolumeClaimRetentionPolicy: {whenDeleted: Delete, whenScaled: Retain}, "+claims)},
+	{"daemonset", "DaemonSet", longRunningObject("apps/v1", "DaemonSet", "")},
+	{"daemonset-with-surge", "DaemonSet", longRunningObject("apps/v1", "DaemonSet", "updateStrategy: {rollingUpdate: {maxSurge: 1, maxUnavailable: 0}},")},
+	{"daemonset-by-hand", "DaemonSet", longRunningObject("apps/v1", "DaemonSet", "updateStrategy: {type: OnDelete},")},
 }
 
 const claims = "volumeClaimTemplates: [{metadata: {name: data}, spec: {accessModes: [ReadWriteOnce], storageClassName: standard, resources: {requests: {storage: 1Gi}}}}],"
 
-func runner(apiVersion, kind, spec string) string {
+func longRunningObject(apiVersion, kind, spec string) string {
 	return fmt.Sprintf("{apiVersion: %s, kind: %s, metadata: {namespace: NS, name: ID}, spec: {%s selector: {matchLabels: {case: NS}}, %s}}",
 		apiVersion, kind, spec, fmt.Sprintf(template, ""))
 }
 
-// acts are what is done with each runner; KIND is its kind.
-var acts = []struct {
+// actions are applied to each long-running workload. KIND is replaced by its kind.
+var actions = []struct {
 	name string
-	// not are kinds that it makes no sense for.
+	// not is a kind to which the action does not apply.
 	not          string
 	pods, events string
 }{
@@ -92,10 +92,10 @@ var acts = []struct {
 
 const newImage = `{at: ACTED, patch: {kind: KIND, name: NS/ID, merge: {spec: {template: {spec: {containers: [{name: c, image: "c:2"}]}}}}}}`
 
-// workloads are all cases.
+// workloads returns all workload cases.
 func workloads() (all []workload) {
-	for _, r := range runners {
-		for _, a := range acts {
+	for _, r := range longRunning {
+		for _, a := range actions {
 			if a.not == r.kind {
 				continue
 			}
@@ -103,14 +103,14 @@ func workloads() (all []workload) {
 				events: fmt.Sprintf("{at: CREATED, apply: %s}\n%s", r.object, strings.ReplaceAll(a.events, "KIND", r.kind))})
 		}
 	}
-	all = slices.Concat(all, oddOnes, storageCases, garbageCases())
+	all = slices.Concat(all, otherWorkloads, storageCases, garbageCases())
 	for i := range all {
 		all[i].id = fmt.Sprintf("w%d", i)
 	}
 	return all
 }
 
-// filled are lines of YAML with the names of the case, and its times.
+// filled parses lines of YAML after substituting the case's names and times.
 func (w *workload) filled(tb testing.TB, lines string, offset time.Duration) (all []any) {
 	tb.Helper()
 	fill := strings.NewReplacer("NS", w.name, "ID", w.id,
@@ -127,11 +127,11 @@ func (w *workload) filled(tb testing.TB, lines string, offset time.Duration) (al
 	return all
 }
 
-// workloadStory is a scenario of some cases, which begin one after the other.
-func workloadStory(tb testing.TB, standIns []string, apart time.Duration, all ...workload) *sim.Story {
+// workloadScenario returns one scenario for several cases, which start at intervals of apart.
+func workloadScenario(tb testing.TB, fakes []string, apart time.Duration, all ...workload) *sim.Story {
 	tb.Helper()
 	_, objects := cluster.Working()
-	given := map[string]any{"standIns": standIns, "objects": objects}
+	given := map[string]any{"standIns": fakes, "objects": objects}
 	var pods, timeline []any
 	for i, w := range all {
 		offset := time.Duration(i) * apart
@@ -154,29 +154,30 @@ func workloadStory(tb testing.TB, standIns []string, apart time.Duration, all ..
 	if err != nil {
 		tb.Fatal(err)
 	}
-	stories, err := simulator.Load(file)
+	scenarios, err := simulator.Load(file)
 	if err != nil {
 		tb.Fatal(err)
 	}
-	return stories[0]
+	return scenarios[0]
 }
 
-// furniture is what each namespace has, made by controllers that are not compared.
-var furniture = []string{"ConfigMap kube-root-ca.crt", "ServiceAccount default"}
+// namespaceDefaults are the objects in every namespace, created by controllers that are not
+// compared.
+var namespaceDefaults = []string{"ConfigMap kube-root-ca.crt", "ServiceAccount default"}
 
-// endsOf are the final objects of each namespace, by kind. Of those whose names are generated
-// it does not matter which is which.
-func endsOf(r *sim.Result) map[string]any {
+// finalObjects returns the final objects of each namespace, by kind. Objects with generated names
+// are interchangeable.
+func finalObjects(r *sim.Result) map[string]any {
 	all := map[string]any{}
 	for id, o := range outcomeOf(r).objects {
 		content := o.(map[string]any)
 		meta := content["metadata"].(map[string]any)
 		namespace := textOf(meta, "namespace")
 		kind, name, _ := strings.Cut(id, " ")
-		if kind == "Namespace" || kind == "Node" || kind == standin.KindVolume { // there may be one of each case
+		if kind == "Namespace" || kind == "Node" || kind == standin.KindVolume { // cluster-scoped, but each belongs to one case
 			namespace = cmp.Or(standin.String(content, "spec", "claimRef", "namespace"), name)
 		}
-		if namespace == "" || slices.Contains(furniture, kind+" "+textOf(meta, "name")) || kind == "Event" {
+		if namespace == "" || slices.Contains(namespaceDefaults, kind+" "+textOf(meta, "name")) || kind == "Event" {
 			continue
 		}
 		if all[namespace] == nil {
@@ -184,7 +185,7 @@ func endsOf(r *sim.Result) map[string]any {
 		}
 		kinds := all[namespace].(map[string]any)
 		list, _ := kinds[kind].([]any)
-		kinds[kind] = append(list, anyOf(content))
+		kinds[kind] = append(list, anonymize(content))
 	}
 	for _, kinds := range all {
 		for _, list := range kinds.(map[string]any) {
@@ -194,40 +195,40 @@ func endsOf(r *sim.Result) map[string]any {
 	return all
 }
 
-// differs is what two clusters differ in: the number that an outcome gives a generated name, the address and the
-// place of a pod, and at which of its steps a rollout that goes on was seen last.
-var differs = regexp.MustCompile(`#\d+|\b10\.\d+\.\d+\.\d+\b|\b(node|zone)-[abc]\b|\bw\d+(-\w+)?-[bcdfghjklmnpqrstvwxz2456789]{5}\b` +
+// variableParts matches what may differ between two clusters: the number of a generated name, the
+// address and node of a pod, and the last observed step of an unfinished rollout.
+var variableParts = regexp.MustCompile(`#\d+|\b10\.\d+\.\d+\.\d+\b|\b(node|zone)-[abc]\b|\bw\d+(-\w+)?-[bcdfghjklmnpqrstvwxz2456789]{5}\b` +
 	`|^(NewReplicaSetCreated|FoundNewReplicaSet|ReplicaSetUpdated)$|^((Created|Found) new replica set "[^"]*"|ReplicaSet "[^"]*" is progressing\.)$`)
 
-// anyOf is an object as any of its sort.
-func anyOf(v any) any {
+// anonymize replaces the variable parts of an object.
+func anonymize(v any) any {
 	switch x := v.(type) {
 	case map[string]any:
 		out := make(map[string]any, len(x))
 		for k, e := range x {
-			out[k] = anyOf(e)
+			out[k] = anonymize(e)
 		}
 		return out
 	case []any:
 		out := make([]any, 0, len(x))
 		for _, e := range x {
-			out = append(out, anyOf(e))
+			out = append(out, anonymize(e))
 		}
 		return out
 	case string:
-		return differs.ReplaceAllString(x, "any")
+		return variableParts.ReplaceAllString(x, "any")
 	}
 	return v
 }
 
-// TestWorkloadsAreWellFormed needs no real server.
+// TestWorkloadsAreWellFormed checks that the workload cases form a valid scenario.
 func TestWorkloadsAreWellFormed(t *testing.T) {
 	all := workloads()
 	if len(all) < 120 {
 		t.Errorf("want at least 120 cases, found %d", len(all))
 	}
-	story := workloadStory(t, working, 0, all...)
-	if len(story.Timeline) < 2*len(all) {
-		t.Errorf("want a namespace and an object of each case, found %d events", len(story.Timeline))
+	scenario := workloadScenario(t, fullCluster, 0, all...)
+	if len(scenario.Timeline) < 2*len(all) {
+		t.Errorf("want a namespace and an object of each case, found %d events", len(scenario.Timeline))
 	}
 }

@@ -1,4 +1,4 @@
-# A definition that says next to nothing.
+# A minimal CRD.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:

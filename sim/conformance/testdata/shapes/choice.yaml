@@ -1,4 +1,4 @@
-# Alternatives of which one must fit.
+# Alternatives, of which one must match.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:

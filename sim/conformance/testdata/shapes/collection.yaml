@@ -1,4 +1,4 @@
-# Lists that are sets or maps, and objects that are one value.
+# Lists that are sets or maps, and atomic objects.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:

@@ -1,4 +1,4 @@
-# Columns of a table, and fields that objects are selected by.
+# Printer columns and selectable fields.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:

@@ -1,4 +1,4 @@
-# Values that are filled in at each depth, and fields that may be null.
+# Defaults at every depth, and nullable fields.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:

@@ -1,4 +1,4 @@
-# Fields that no schema names are kept where it says so, and dropped elsewhere.
+# Unknown fields are preserved where the schema says so, and pruned elsewhere.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:

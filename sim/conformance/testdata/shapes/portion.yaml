@@ -1,4 +1,4 @@
-# Quantities and ports that are numbers or texts.
+# Quantities and ports that are integers or strings.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:

@@ -1,4 +1,4 @@
-# Rules in CEL, of one state and of a change.
+# CEL validation rules, including transition rules.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:

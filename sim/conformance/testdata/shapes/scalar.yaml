@@ -1,4 +1,4 @@
-# Bounds, formats and enumerations of plain values.
+# Bounds, formats and enums of scalar values.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:

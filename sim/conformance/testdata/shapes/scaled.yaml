@@ -1,4 +1,4 @@
-# Replicas that the subresource scale changes, of a kind without namespaces.
+# The scale subresource of a cluster-scoped kind.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:

@@ -1,4 +1,4 @@
-# Whole objects of other kinds within one.
+# Embedded objects of other kinds.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:

@@ -1,4 +1,4 @@
-# One kind in two versions, and one that is served no more.
+# One kind with two served versions and one that is not served.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:

@@ -13,7 +13,7 @@ import (
 	ctrllog "sigs.k8s.io/controller-runtime/pkg/log"
 )
 
-// A summary is the table at the end of the suite.
+// A summary is the table printed at the end of the suite.
 type summary struct {
 	mu     sync.Mutex
 	names  []string
@@ -22,18 +22,18 @@ type summary struct {
 	lines  []string
 }
 
-var closing = &summary{agreed: map[string]int{}, all: map[string]int{}}
+var finalSummary = &summary{agreed: map[string]int{}, all: map[string]int{}}
 
-// count counts one comparison of a sort, and whether both sides agreed.
-func (s *summary) count(sort string, agreed bool) {
+// count adds one comparison of a category, and whether both sides agreed.
+func (s *summary) count(category string, agreed bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.all[sort] == 0 {
-		s.names = append(s.names, sort)
+	if s.all[category] == 0 {
+		s.names = append(s.names, category)
 	}
-	s.all[sort]++
+	s.all[category]++
 	if agreed {
-		s.agreed[sort]++
+		s.agreed[category]++
 	}
 }
 
@@ -55,7 +55,7 @@ func (s *summary) print() {
 		fmt.Fprintln(&b, line)
 	}
 	fmt.Print("\n", b.String())
-	// What a test prints is shown of failures alone; make shows the file.
+	// Test output is shown only on failure, so the Makefile prints this file.
 	if file := os.Getenv("CONFORMANCE_SUMMARY"); file != "" {
 		if err := os.WriteFile(file, []byte(b.String()), 0o644); err != nil {
 			fmt.Fprintln(os.Stderr, err)
@@ -64,8 +64,8 @@ func (s *summary) print() {
 }
 
 func TestMain(m *testing.M) {
-	ctrllog.SetLogger(logr.Discard()) // or envtest's client complains that there is none
+	ctrllog.SetLogger(logr.Discard()) // envtest's client warns if no logger is set
 	code := m.Run()
-	closing.print()
+	finalSummary.print()
 	os.Exit(code)
 }

@@ -14,17 +14,17 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// A placement is what a scheduler made of the pod: a node, or why there is none.
+// A placement is a scheduler's decision: a node, or the reason why none fits.
 type placement struct{ node, message string }
 
-// engineClock is the clock of an engine that is made after its server.
+// engineClock forwards to an engine that is created after its server.
 type engineClock struct{ engine *engine.Engine }
 
 func (c *engineClock) Elapsed() time.Duration { return c.engine.Elapsed() }
 func (c *engineClock) Wall() time.Time        { return c.engine.Wall() }
 
-// placedByStandIn runs the stand-in scheduler over a cluster.
-func placedByStandIn(tb testing.TB, c smallCluster, namespace string) placement {
+// placedByFake returns the fake scheduler's placement for a cluster.
+func placedByFake(tb testing.TB, c smallCluster, namespace string) placement {
 	tb.Helper()
 	clock := &engineClock{}
 	server := apiserver.New(apiserver.Options{Clock: clock, Seed: 1})
@@ -71,15 +71,15 @@ func placementOf(p *corev1.Pod) placement {
 	return placement{}
 }
 
-// TestStandInPlacesOrSaysWhyNot needs no real scheduler: every pod of a random
-// cluster is placed or told why not, twice the same way.
-func TestStandInPlacesOrSaysWhyNot(t *testing.T) {
+// TestFakeSchedulerDecides checks that the fake scheduler places the pod of every random cluster or
+// gives a reason, and does the same twice.
+func TestFakeSchedulerDecides(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(r *rapid.T) {
 		c := drawCluster(r, "c")
-		one, two := placedByStandIn(t, c, "default"), placedByStandIn(t, c, "default")
+		one, two := placedByFake(t, c, "default"), placedByFake(t, c, "default")
 		if one != two || one == (placement{}) {
-			r.Errorf("want one placement or reason, twice: got %+v and %+v", one, two)
+			r.Errorf("want the same node or reason twice, found %+v and %+v", one, two)
 		}
 	})
 }

@@ -24,22 +24,21 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
-// A testCase is a story told by clients. It must not depend on the server in any
-// way but by what the server answers.
+// A testCase is a sequence of client calls. It must depend on the server only through the
+// responses.
 type testCase struct {
 	name string
-	run  func(*trial)
+	run  func(*caseRun)
 	// managed keeps metadata.managedFields in the transcript.
 	managed bool
 }
 
-// A trial is one run of a case against one server.
-type trial struct {
+// A caseRun is one run of a case against one server.
+type caseRun struct {
 	tb     testing.TB
 	ctx    context.Context
 	server *server
-	// ns is the case's own namespace, and the prefix of the names of its
-	// cluster-scoped objects.
+	// ns is the case's namespace, and the name prefix of its cluster-scoped objects.
 	ns  string
 	rec *recorder
 
@@ -49,33 +48,33 @@ type trial struct {
 	ctl    client.WithWatch
 }
 
-// A server is one of the two: the real one or ours.
+// A server is the real or the simulated API server.
 type server struct {
 	name   string
 	config *rest.Config
-	// compact makes the server forget its history of a kind.
+	// compact discards the server's history of a kind.
 	compact func(kind string)
 }
 
-// patience is for answers of a real server on a busy machine; nothing waits for
-// it unless something is missing, and then the case fails anyway.
-const patience = 20 * time.Second
+// waitTimeout bounds waits for a real server on a busy machine. Only a failing case waits that
+// long.
+const waitTimeout = 20 * time.Second
 
-// transcriptOf runs a case against a server.
+// transcriptOf runs a case against a server and returns its masked transcript.
 func transcriptOf(tb testing.TB, s *server, c testCase, ns string) []entry {
 	tb.Helper()
-	ctx, cancel := context.WithTimeout(tb.Context(), 3*patience)
+	ctx, cancel := context.WithTimeout(tb.Context(), 3*waitTimeout)
 	defer cancel()
-	t := newTrial(ctx, tb, s, ns)
+	t := newCaseRun(ctx, tb, s, ns)
 	t.create(`{"apiVersion":"v1","kind":"Namespace","metadata":{"name":"%s"}}`, ns)
 	t.rec.reset()
 	c.run(t)
 	return masked(t.rec.entries(), c.managed)
 }
 
-func newTrial(ctx context.Context, tb testing.TB, s *server, ns string) *trial {
+func newCaseRun(ctx context.Context, tb testing.TB, s *server, ns string) *caseRun {
 	tb.Helper()
-	t := &trial{tb: tb, ctx: ctx, server: s, ns: ns, rec: &recorder{}}
+	t := &caseRun{tb: tb, ctx: ctx, server: s, ns: ns, rec: &recorder{}}
 	t.config = rest.CopyConfig(s.config)
 	t.config.QPS = -1
 	t.config.UserAgent = "tester"
@@ -85,9 +84,9 @@ func newTrial(ctx context.Context, tb testing.TB, s *server, ns string) *trial {
 	return t
 }
 
-// controllerRuntime is the client of controller-runtime, made on first use: it
-// asks for the discovery documents.
-func (t *trial) controllerRuntime() client.WithWatch {
+// controllerRuntime returns a controller-runtime client. It is created on first use, because it
+// requests the discovery documents.
+func (t *caseRun) controllerRuntime() client.WithWatch {
 	if t.ctl == nil {
 		t.ctl = need(client.NewWithWatch(t.config, client.Options{Scheme: typedScheme()}))(t)
 	}
@@ -104,27 +103,27 @@ func typedScheme() *runtime.Scheme {
 	return s
 }
 
-// need ends the case if a step that only prepares it fails.
-func need[T any](v T, err error) func(*trial) T {
-	return func(t *trial) T {
+// need fails the case if a setup step fails.
+func need[T any](v T, err error) func(*caseRun) T {
+	return func(t *caseRun) T {
 		t.tb.Helper()
 		t.ok(err)
 		return v
 	}
 }
 
-func (t *trial) ok(err error) {
+func (t *caseRun) ok(err error) {
 	t.tb.Helper()
 	if err != nil {
-		t.tb.Fatalf("%s: a step that prepares the case: %v", t.server.name, err)
+		t.tb.Fatalf("%s: setup of the case failed: %v", t.server.name, err)
 	}
 }
 
-// note puts a finding into the transcript.
-func (t *trial) note(what string, found any) { t.rec.add(entry{Call: what, Body: found}) }
+// note adds a value to the transcript.
+func (t *caseRun) note(what string, found any) { t.rec.add(entry{Call: what, Body: found}) }
 
-// noteError puts what a client makes of an error into the transcript.
-func (t *trial) noteError(what string, err error) {
+// noteError adds a client's error message to the transcript.
+func (t *caseRun) noteError(what string, err error) {
 	found := "none"
 	if err != nil {
 		found = err.Error()
@@ -132,20 +131,19 @@ func (t *trial) noteError(what string, err error) {
 	t.note(what, found)
 }
 
-// named is the name of a cluster-scoped object of the case.
-func (t *trial) named(name string) string { return t.ns + "-" + name }
+// named returns the name for a cluster-scoped object of the case.
+func (t *caseRun) named(name string) string { return t.ns + "-" + name }
 
-// object reads an object from YAML; NS in it stands for the case's namespace.
-func (t *trial) object(format string, args ...any) *unstructured.Unstructured {
+// object parses an object from YAML, replacing NS with the case's namespace.
+func (t *caseRun) object(format string, args ...any) *unstructured.Unstructured {
 	t.tb.Helper()
 	o := &unstructured.Unstructured{}
 	t.ok(yaml.Unmarshal([]byte(t.text(format, args...)), &o.Object))
 	return o
 }
 
-// resource is the endpoint of a kind, in the case's namespace if it has
-// namespaces.
-func (t *trial) resource(apiVersion, kind string) dynamic.ResourceInterface {
+// resource returns the client for a kind, in the case's namespace if the kind is namespaced.
+func (t *caseRun) resource(apiVersion, kind string) dynamic.ResourceInterface {
 	t.tb.Helper()
 	r, ok := endpoints[apiVersion+" "+kind]
 	if !ok {
@@ -159,13 +157,13 @@ func (t *trial) resource(apiVersion, kind string) dynamic.ResourceInterface {
 	return all.Namespace(t.ns)
 }
 
-func (t *trial) resourceOf(o *unstructured.Unstructured) dynamic.ResourceInterface {
+func (t *caseRun) resourceOf(o *unstructured.Unstructured) dynamic.ResourceInterface {
 	t.tb.Helper()
 	return t.resource(o.GetAPIVersion(), o.GetKind())
 }
 
 // create creates an object that the case needs.
-func (t *trial) create(format string, args ...any) *unstructured.Unstructured {
+func (t *caseRun) create(format string, args ...any) *unstructured.Unstructured {
 	t.tb.Helper()
 	o := t.object(format, args...)
 	return need(t.resourceOf(o).Create(t.ctx, o, createOptions))(t)
@@ -176,7 +174,7 @@ type endpoint struct {
 	namespaced bool
 }
 
-// endpoints are those of all kinds, by version and kind.
+// endpoints holds the endpoints of all kinds, by API version and kind.
 var endpoints = func() map[string]endpoint {
 	all := map[string]endpoint{}
 	defined, err := crd.Load(shapesFolder)
@@ -189,4 +187,4 @@ var endpoints = func() map[string]endpoint {
 	return all
 }()
 
-func (t *trial) String() string { return fmt.Sprintf("%s on %s", t.ns, t.server.name) }
+func (t *caseRun) String() string { return fmt.Sprintf("%s on %s", t.ns, t.server.name) }

@@ -9,14 +9,13 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// cases is the table.
-var cases = slices.Concat(kindCases, appliedKindCases, namedCases, controllerRuntimeCases, clientCases, customCases, admissionCases, generatedCases(), definitionCases, pluginCases)
+// cases are all API cases.
+var cases = slices.Concat(kindCases, appliedKindCases, namedCases, controllerRuntimeCases, clientCases, customCases, admissionCases, generatedCases(), crdCases, pluginCases)
 
-// namespaceOf is the namespace of the n-th case.
+// namespaceOf returns the namespace of the n-th case.
 func namespaceOf(n int) string { return fmt.Sprintf("case-%03d", n) }
 
-// minimumCases is how many differences of a real server the table must be able
-// to find.
+// minimumCases guards against cases being dropped from the table by accident.
 const minimumCases = 150
 
 func TestCasesAreWellFormed(t *testing.T) {
@@ -27,7 +26,7 @@ func TestCasesAreWellFormed(t *testing.T) {
 	seen := map[string]bool{}
 	for _, c := range cases {
 		if c.name == "" || strings.TrimSpace(c.name) != c.name || c.run == nil {
-			t.Errorf("case %q: want a name without blanks around it, and something to run", c.name)
+			t.Errorf("case %q: want a name without surrounding spaces, and a run function", c.name)
 		}
 		if seen[c.name] {
 			t.Errorf("two cases are called %q", c.name)
@@ -36,14 +35,14 @@ func TestCasesAreWellFormed(t *testing.T) {
 	}
 	for _, k := range knownDifferences {
 		if k.reason == "" || k.where == "" {
-			t.Errorf("known difference %+v: want a case and a reason", k)
+			t.Errorf("known difference %+v: want a case name and a reason", k)
 		}
 	}
 }
 
-// TestSimulatedServerRepeatsItself runs each tenth case twice against fresh servers. All
-// are compared with a real server by `make conformance`, where chance would show too.
-func TestSimulatedServerRepeatsItself(t *testing.T) {
+// TestSimulatedServerIsDeterministic runs every tenth case on two new servers. `make conformance`
+// compares all cases with a real server, which would also expose nondeterminism.
+func TestSimulatedServerIsDeterministic(t *testing.T) {
 	t.Parallel()
 	one, two := simulated(t), simulated(t)
 	for i := 0; i < len(cases); i += 10 {
@@ -52,10 +51,10 @@ func TestSimulatedServerRepeatsItself(t *testing.T) {
 			a := transcriptOf(t, one, c, namespaceOf(i))
 			b := transcriptOf(t, two, c, namespaceOf(i))
 			if diff := cmp.Diff(a, b); diff != "" {
-				t.Errorf("the same calls gave another transcript (-first +second):\n%s", diff)
+				t.Errorf("the same calls gave a different transcript (-first +second):\n%s", diff)
 			}
 			if len(a) == 0 {
-				t.Error("the case says nothing: its transcript is empty")
+				t.Error("the transcript of the case is empty")
 			}
 		})
 	}

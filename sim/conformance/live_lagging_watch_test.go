@@ -11,24 +11,24 @@ import (
 	"time"
 )
 
-// TestLateWatch: where the real server's news of pods come late, the unpatched controller
-// hangs, and all objects end as the simulation says they do then.
+// TestLateWatch delays the pod watch of a real server. The migration must get stuck under the
+// unpatched controller, and all objects must end as in a simulated run with a lagging pod watch.
 func TestLateWatch(t *testing.T) {
-	p, server := named(t, "kube-ovn/restart-in-target-ready/none"), newPair(t)
+	p, server := namedRun(t, "kube-ovn/restart-in-target-ready/none"), newControlPlane(t)
 	server.transport = latePods{server.transport}
 	theirs, err := p.live(t, server)
 	if err != nil {
 		t.Fatal(err)
 	}
 	if len(theirs.failed) == 0 {
-		t.Fatal("want the migration to hang, found that all checks hold")
+		t.Fatal("want the migration to get stuck, found that all checks pass")
 	}
-	if found := p.overtaken(t, theirs); !strings.Contains(found, " sees each Pod ") {
-		t.Errorf("want a late watch of pods to explain the run, found %q", found)
+	if found := p.findLaggingWatch(t, theirs); !strings.Contains(found, " sees each Pod ") {
+		t.Errorf("want a lagging pod watch to explain the run, found %q", found)
 	}
 }
 
-// latePods has the controllers' watches of pods fall behind.
+// latePods is a transport that delays the controllers' pod watches.
 type latePods struct{ http.RoundTripper }
 
 // RoundTrip implements http.RoundTripper.
@@ -40,7 +40,7 @@ func (l latePods) RoundTrip(req *http.Request) (*http.Response, error) {
 	return resp, err
 }
 
-// A lateBody is behind from the pod of the story's migration on.
+// A lateBody delays a watch once, at the first event that mentions the scenario's migration.
 type lateBody struct {
 	io.ReadCloser
 	behind bool
@@ -51,7 +51,7 @@ func (b *lateBody) Read(p []byte) (int, error) {
 	n, err := b.ReadCloser.Read(p)
 	if !b.behind && bytes.Contains(p[:n], []byte("migration-2")) {
 		b.behind = true
-		time.Sleep(2 * time.Second) // this is the fault itself: the test waits for nothing by it
+		time.Sleep(2 * time.Second) // the injected fault, not a wait for a result
 	}
 	return n, err
 }

@@ -15,46 +15,46 @@ import (
 	"k8s.io/client-go/dynamic"
 )
 
-// definitionCases are about definitions that come, change and go.
-var definitionCases = []testCase{
-	throughClients("definitions: a deleted one waits for its objects", func(c *clients) {
+// crdCases create, change and delete CRDs.
+var crdCases = []testCase{
+	throughClients("CRDs: a deleted one waits for its objects", func(c *clients) {
 		name, toys := c.defineToys("toys", "InitialNamesAccepted")
-		need(toys.Create(c.ctx, c.toy("name: a, finalizers: [example.com/hold]"), metav1.CreateOptions{}))(c.trial)
+		need(toys.Create(c.ctx, c.toy("name: a, finalizers: [example.com/hold]"), metav1.CreateOptions{}))(c.caseRun)
 		c.ok(c.definitions().Delete(c.ctx, name, metav1.DeleteOptions{}))
-		c.noteDefinition(name, "InstanceDeletionInProgress")
-		c.tell(c.onceItSays(toys, "a", "deletionTimestamp"), nil)
-		c.tell(toys.Create(c.ctx, c.toy("name: b"), metav1.CreateOptions{}))
-		need(toys.Patch(c.ctx, "a", types.MergePatchType, []byte(`{"metadata":{"finalizers":null}}`), patchOptions))(c.trial)
-		c.onceItSays(c.definitions(), name, "NotFound")
+		c.noteCRD(name, "InstanceDeletionInProgress")
+		c.noteResult(c.waitForWord(toys, "a", "deletionTimestamp"), nil)
+		c.noteResult(toys.Create(c.ctx, c.toy("name: b"), metav1.CreateOptions{}))
+		need(toys.Patch(c.ctx, "a", types.MergePatchType, []byte(`{"metadata":{"finalizers":null}}`), patchOptions))(c.caseRun)
+		c.waitForWord(c.definitions(), name, "NotFound")
 	}),
-	throughClients("definitions: new defaults of old objects", func(c *clients) {
+	throughClients("CRDs: new defaults of old objects", func(c *clients) {
 		name, toys := c.defineToys("toys", "InitialNamesAccepted")
-		c.tell(toys.Create(c.ctx, c.toy("name: a"), metav1.CreateOptions{}))
+		c.noteResult(toys.Create(c.ctx, c.toy("name: a"), metav1.CreateOptions{}))
 		for _, color := range []string{"yellow", "blue"} {
 			need(c.definitions().Patch(c.ctx, name, types.JSONPatchType, fmt.Appendf(nil,
-				`[{"op":"add","path":"/spec/versions/0/schema/openAPIV3Schema/properties","value":{"color":{"type":"string","default":%q}}}]`, color), patchOptions))(c.trial)
-			c.tell(c.onceItSays(toys, "a", color), nil)
+				`[{"op":"add","path":"/spec/versions/0/schema/openAPIV3Schema/properties","value":{"color":{"type":"string","default":%q}}}]`, color), patchOptions))(c.caseRun)
+			c.noteResult(c.waitForWord(toys, "a", color), nil)
 		}
-		c.tell(toys.Patch(c.ctx, "a", types.MergePatchType, []byte(`{"color":"green"}`), patchOptions))
+		c.noteResult(toys.Patch(c.ctx, "a", types.MergePatchType, []byte(`{"color":"green"}`), patchOptions))
 	}),
-	throughClients("definitions: a change ends watches", func(c *clients) {
+	throughClients("CRDs: a change ends watches", func(c *clients) {
 		name, toys := c.defineToys("toys", "InitialNamesAccepted")
-		from := metav1.ListOptions{ResourceVersion: need(toys.List(c.ctx, metav1.ListOptions{}))(c.trial).GetResourceVersion()}
+		from := metav1.ListOptions{ResourceVersion: need(toys.List(c.ctx, metav1.ListOptions{}))(c.caseRun).GetResourceVersion()}
 		w, err := toys.Watch(c.ctx, from)
-		need(c.definitions().Patch(c.ctx, name, types.MergePatchType, []byte(`{"spec":{"names":{"categories":["fun"]}}}`), patchOptions))(c.trial)
+		need(c.definitions().Patch(c.ctx, name, types.MergePatchType, []byte(`{"spec":{"names":{"categories":["fun"]}}}`), patchOptions))(c.caseRun)
 		c.events(1, w, err)
-		again := need(toys.Watch(c.ctx, from))(c.trial)
+		again := need(toys.Watch(c.ctx, from))(c.caseRun)
 		defer again.Stop()
 		e, _ := c.next(again)
 		c.note("too old", apierrors.IsResourceExpired(apierrors.FromObject(e.Object)))
 	}),
-	throughClients("definitions: two of one kind", func(c *clients) {
+	throughClients("CRDs: two of one kind", func(c *clients) {
 		first, _ := c.defineToys("toys", "InitialNamesAccepted")
 		second, games := c.defineToys("games", "NotAccepted")
 		_, err := games.List(c.ctx, metav1.ListOptions{})
 		c.note("not served", apierrors.IsNotFound(err))
 		c.ok(c.definitions().Delete(c.ctx, first, metav1.DeleteOptions{}))
-		c.noteDefinition(second, "InitialNamesAccepted")
+		c.noteCRD(second, "InitialNamesAccepted")
 	}),
 }
 
@@ -66,27 +66,27 @@ func (c *clients) toy(metadata string) *unstructured.Unstructured {
 	return c.object("{apiVersion: %s.example.com/v1, kind: Toy, metadata: {%s}}", c.ns, metadata)
 }
 
-// defineToys defines the kind Toy in a group of the case's own.
+// defineToys creates a CRD of kind Toy in a group unique to the case.
 func (c *clients) defineToys(plural, reason string) (name string, objects dynamic.ResourceInterface) {
 	at := schema.GroupVersionResource{Group: c.ns + ".example.com", Version: "v1", Resource: plural}
 	name = at.GroupResource().String()
 	need(c.definitions().Create(c.ctx, c.object(`{apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: %s},
   spec: {group: %s, scope: Namespaced, names: {kind: Toy, plural: %s},
-    versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object}}}]}}`, name, at.Group, plural), metav1.CreateOptions{}))(c.trial)
-	c.noteDefinition(name, reason)
+    versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object}}}]}}`, name, at.Group, plural), metav1.CreateOptions{}))(c.caseRun)
+	c.noteCRD(name, reason)
 	return name, c.dynamic.Resource(at).Namespace(c.ns)
 }
 
-// noteDefinition notes one when a condition of it has a reason.
-func (c *clients) noteDefinition(name, reason string) {
-	o := c.onceItSays(c.definitions(), name, reason)
+// noteCRD records a CRD once one of its conditions has the given reason.
+func (c *clients) noteCRD(name, reason string) {
+	o := c.waitForWord(c.definitions(), name, reason)
 	o.SetResourceVersion("")
 	c.note(reason, o)
 }
 
-// onceItSays waits for a word in an object or in the refusal to give it: a real server
-// acts on definitions a moment later.
-func (c *clients) onceItSays(r dynamic.ResourceInterface, name, word string) (o *unstructured.Unstructured) {
+// waitForWord waits until an object, or the reason of the error from getting it, contains a word. A
+// real server reacts to CRD changes after a short delay.
+func (c *clients) waitForWord(r dynamic.ResourceInterface, name, word string) (o *unstructured.Unstructured) {
 	c.ok(wait.PollUntilContextTimeout(c.ctx, 50*time.Millisecond, time.Minute, true, func(ctx context.Context) (_ bool, err error) {
 		o, err = r.Get(ctx, name, metav1.GetOptions{})
 		return strings.Contains(fmt.Sprint(o, apierrors.ReasonForError(err)), word), nil

@@ -11,7 +11,8 @@ import (
 
 var only = flag.String("case", "", "run only the cases whose names match this regular expression")
 
-// TestCases runs the table against both servers.
+// TestCases runs all cases against the real and the simulated API server, and compares the
+// transcripts.
 func TestCases(t *testing.T) {
 	wanted, err := regexp.Compile(*only)
 	if err != nil {
@@ -34,15 +35,15 @@ func TestCases(t *testing.T) {
 				t.Errorf("%s", d)
 			}
 		})
-		closing.count("cases", ok)
+		finalSummary.count("cases", ok)
 	}
 	for i, k := range knownDifferences {
 		if !used[i] && *only == "" {
-			t.Errorf("known difference %q, %q never appeared: take it off the list", k.where, k.path)
+			t.Errorf("known difference %q, %q never appeared: remove it from knownDifferences", k.where, k.path)
 		}
 	}
-	closing.add("known differences", fmt.Sprint(len(knownDifferences)))
+	finalSummary.add("known differences", fmt.Sprint(len(knownDifferences)))
 	for _, k := range knownDifferences {
-		closing.add("  "+k.where, k.path+": "+k.reason)
+		finalSummary.add("  "+k.where, k.path+": "+k.reason)
 	}
 }

@@ -5,7 +5,8 @@ import (
 	"strings"
 )
 
-// garbageCases are families of ConfigMaps, whose member a is deleted in each of the three ways.
+// garbageCases returns ownership graphs of ConfigMaps, in which "a" is deleted with each of the
+// three propagation policies.
 func garbageCases() (all []workload) {
 	a, b := member("a", ""), member("b", "")
 	const hold = "finalizers: [example.com/held],"

@@ -17,19 +17,19 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 )
 
-// TestBeginning compares what two new clusters have. What a controller manager makes is
-// not on the real server, which has none.
-func TestBeginning(t *testing.T) {
-	s := apiserver.New(apiserver.Options{Clock: wall{time.Now()}, Seed: 1, Cluster: true})
+// TestInitialObjects compares the objects of two new clusters. The real server has no controller
+// manager, so objects that one would create are not compared.
+func TestInitialObjects(t *testing.T) {
+	s := apiserver.New(apiserver.Options{Clock: wallClock{time.Now()}, Seed: 1, Cluster: true})
 	ours := &server{name: "simulated", config: &rest.Config{Host: "http://simulated", Transport: s.Transport()}}
 	_, config := start(t, func(env *envtest.Environment) {
 		env.ControlPlane.APIServer.Configure().Set("advertise-address", "192.0.2.1").Set("service-cluster-ip-range", "10.0.0.0/16")
 	})
 	var transcripts [][]entry
 	for _, of := range []*server{{name: "real", config: config}, ours} {
-		c := newTrial(t.Context(), t, of, "begin")
-		// A real server makes some of it a moment after it is ready.
-		c.ok(wait.PollUntilContextTimeout(c.ctx, 100*time.Millisecond, patience, true, func(ctx context.Context) (bool, error) {
+		c := newCaseRun(t.Context(), t, of, "begin")
+		// A real server creates some of these objects shortly after it becomes ready.
+		c.ok(wait.PollUntilContextTimeout(c.ctx, 100*time.Millisecond, waitTimeout, true, func(ctx context.Context) (bool, error) {
 			_, err := c.kube.CoreV1().Namespaces().Get(ctx, "kube-node-lease", metav1.GetOptions{})
 			_, later := c.kube.DiscoveryV1().EndpointSlices("default").Get(ctx, "kubernetes", metav1.GetOptions{})
 			return err == nil && later == nil, nil
@@ -48,11 +48,12 @@ func TestBeginning(t *testing.T) {
 		transcripts = append(transcripts, masked(c.rec.entries(), false))
 	}
 	for _, d := range differences(transcripts[0], transcripts[1]) {
-		// Ours take no revision, and a real one listens where it happens to.
-		if !strings.HasSuffix(d.path, ".metadata.resourceVersion") && !strings.HasSuffix(d.path, ".spec.ports.0.targetPort") && !listens.MatchString(d.path) {
+		// The simulated initial objects use no revisions, and the real server listens on a random
+		// port.
+		if !strings.HasSuffix(d.path, ".metadata.resourceVersion") && !strings.HasSuffix(d.path, ".spec.ports.0.targetPort") && !listenPort.MatchString(d.path) {
 			t.Errorf("%s", d)
 		}
 	}
 }
 
-var listens = regexp.MustCompile(`/endpoint.*\.ports\.0\.port$`)
+var listenPort = regexp.MustCompile(`/endpoint.*\.ports\.0\.port$`)

@@ -7,15 +7,15 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 )
 
-// A sample is one kind as the cases over kinds use it.
+// A sample is an object of one kind, with the data that the per-kind cases need.
 type sample struct {
 	kind string // "Pod"
-	yaml string // with NAME for the name
-	// change is a merge patch of what the user wants; status one of the status.
+	yaml string // NAME is replaced by the object's name
+	// change is a merge patch of the desired state, and status a merge patch of the status.
 	change, status string
-	// selector is a field selector that matches the sample, beside its name.
+	// selector is a field selector, other than the name, that matches the sample.
 	selector string
-	// badName is a name that the kind refuses.
+	// badName is a name that is invalid for the kind.
 	badName string
 }
 
@@ -110,8 +110,8 @@ metadata: {name: NAME, labels: {app: x}}
 spec: {vmiName: vm}`},
 }
 
-// object makes a sample of a name.
-func (s sample) object(t *trial, name string) *unstructured.Unstructured {
+// object returns the sample with the given name.
+func (s sample) object(t *caseRun, name string) *unstructured.Unstructured {
 	t.tb.Helper()
 	if !s.namespaced() {
 		name = t.named(name)
@@ -121,17 +121,17 @@ func (s sample) object(t *trial, name string) *unstructured.Unstructured {
 
 func (s sample) namespaced() bool { return s.kind != "Namespace" && s.kind != "Node" }
 
-func (s sample) create(t *trial, name string) *unstructured.Unstructured {
+func (s sample) create(t *caseRun, name string) *unstructured.Unstructured {
 	t.tb.Helper()
 	o := s.object(t, name)
 	return need(t.resourceOf(o).Create(t.ctx, o, createOptions))(t)
 }
 
-// perKind makes one case of every kind.
-func perKind(what string, run func(*trial, sample)) []testCase {
+// perKind returns one case for each sample.
+func perKind(what string, run func(*caseRun, sample)) []testCase {
 	var cases []testCase
 	for _, s := range samples {
-		cases = append(cases, testCase{name: fmt.Sprintf("%s/%s", s.kind, what), run: func(t *trial) { run(t, s) }})
+		cases = append(cases, testCase{name: fmt.Sprintf("%s/%s", s.kind, what), run: func(t *caseRun) { run(t, s) }})
 	}
 	return cases
 }

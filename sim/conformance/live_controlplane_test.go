@@ -19,31 +19,31 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// A pair is a real kube-apiserver with its etcd, for one run after another.
-type pair struct {
+// A controlPlane is a real kube-apiserver with its etcd. It serves one run at a time.
+type controlPlane struct {
 	config    *rest.Config
 	transport http.RoundTripper
 	client    *http.Client
 	etcd      *clientv3.Client
-	kinds     kinds // that runs know
+	kinds     kinds // the kinds that runs may use
 }
 
-// newPair starts a pair that ends with the test.
-func newPair(tb testing.TB) *pair {
+// newControlPlane starts a control plane that stops when the test ends.
+func newControlPlane(tb testing.TB) *controlPlane {
 	tb.Helper()
-	p, _ := newPairFor(tb, storyKinds())
+	p, _ := newControlPlaneFor(tb, scenarioKinds())
 	return p
 }
 
-func newPairFor(tb testing.TB, k kinds, plugins ...string) (*pair, *envtest.Environment) {
+func newControlPlaneFor(tb testing.TB, k kinds, plugins ...string) (*controlPlane, *envtest.Environment) {
 	tb.Helper()
 	env, config := start(tb, func(env *envtest.Environment) {
 		env.CRDDirectoryPaths = append(env.CRDDirectoryPaths, "../../fixtures/deckhouse/crds")
-		// Objects are put into etcd and read from its history: in JSON they can be.
+		// Runs write objects to etcd and read them from its history, which is simplest in JSON.
 		args := env.ControlPlane.APIServer.Configure().Append("storage-media-type", jsonType)
-		args.Set("disable-admission-plugins", slices.DeleteFunc(slices.Clone(halfDone), func(p string) bool { return slices.Contains(plugins, p) })...)
+		args.Set("disable-admission-plugins", slices.DeleteFunc(slices.Clone(controllerBackedPlugins), func(p string) bool { return slices.Contains(plugins, p) })...)
 	})
-	p := &pair{config: rest.CopyConfig(config), kinds: k}
+	p := &controlPlane{config: rest.CopyConfig(config), kinds: k}
 	p.config.QPS, p.config.Host = -1, strings.TrimSuffix(config.Host, "/")
 	var err error
 	if p.transport, err = rest.TransportFor(p.config); err != nil {
@@ -54,15 +54,14 @@ func newPairFor(tb testing.TB, k kinds, plugins ...string) (*pair, *envtest.Envi
 	if err != nil {
 		tb.Fatal(err)
 	}
-	tb.Cleanup(func() { _ = p.etcd.Close() }) // the context of the test is over: closing says so
+	tb.Cleanup(func() { _ = p.etcd.Close() }) // fails because the test's context is already canceled
 	return p, env
 }
 
-// clear takes away all objects that a story may have made, whatever their
-// finalizers, and waits until the API server's caches have noticed. It returns
-// the revision from which the history is the next run's.
-func (p *pair) clear(ctx context.Context) (int64, error) {
-	k := storyKinds()
+// clear deletes all objects that a scenario may have created, ignoring finalizers, and waits until
+// the API server's caches have caught up. It returns the first etcd revision of the next run.
+func (p *controlPlane) clear(ctx context.Context) (int64, error) {
+	k := scenarioKinds()
 	var from int64
 	for _, kind := range k.served() {
 		gone, err := p.etcd.Delete(ctx, k.prefix(kind), clientv3.WithPrefix())
@@ -72,20 +71,20 @@ func (p *pair) clear(ctx context.Context) (int64, error) {
 		from = max(from, gone.Header.Revision+1)
 	}
 	for _, kind := range k.served() {
-		if err := p.emptied(ctx, k.path(engine.Ref{Kind: kind}, "")); err != nil {
+		if err := p.waitEmpty(ctx, k.path(engine.Ref{Kind: kind}, "")); err != nil {
 			return 0, err
 		}
 	}
 	return from, nil
 }
 
-// emptied asks for a list that is as new as etcd's last write, which the API
-// server answers when its cache is.
-func (p *pair) emptied(ctx context.Context, path string) error {
+// waitEmpty checks that a collection is empty. The API server answers the list only when its cache
+// has caught up with etcd.
+func (p *controlPlane) waitEmpty(ctx context.Context, path string) error {
 	for {
 		code, n, err := p.count(ctx, path)
 		switch {
-		case code == http.StatusTooManyRequests: // the cache of a new kind is not there yet
+		case code == http.StatusTooManyRequests: // the cache of a new kind is not ready yet
 			time.Sleep(100 * time.Millisecond)
 		case code == http.StatusOK && err == nil && n == 0:
 			return nil
@@ -95,8 +94,8 @@ func (p *pair) emptied(ctx context.Context, path string) error {
 	}
 }
 
-// count lists a kind.
-func (p *pair) count(ctx context.Context, path string) (code, n int, err error) {
+// count lists a collection and returns the status code and the number of items.
+func (p *controlPlane) count(ctx context.Context, path string) (code, n int, err error) {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, p.config.Host+path, nil)
 	if err != nil {
 		return 0, 0, err

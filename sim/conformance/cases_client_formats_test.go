@@ -33,35 +33,35 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// discoveryCases are what clients learn of the kinds.
+// discoveryCases compare what clients learn from discovery.
 var discoveryCases = []testCase{
 	throughClients("aggregated discovery", func(c *clients) {
 		groups, lists, err := c.discovery.ServerGroupsAndResources()
-		c.tell(groups, err)
-		c.tell(inOrder(lists), err)
+		c.noteResult(groups, err)
+		c.noteResult(sortedResources(lists), err)
 	}),
-	throughClients("discovery of one version after the other", func(c *clients) {
+	throughClients("unaggregated discovery", func(c *clients) {
 		c.discovery.UseLegacyDiscovery = true
 		groups, lists, err := c.discovery.ServerGroupsAndResources()
-		c.tell(groups, err)
-		c.tell(inOrder(lists), err)
-		c.tell(c.discovery.ServerResourcesForGroupVersion("nothing.example.com/v1"))
+		c.noteResult(groups, err)
+		c.noteResult(sortedResources(lists), err)
+		c.noteResult(c.discovery.ServerResourcesForGroupVersion("nothing.example.com/v1"))
 	}),
-	throughClients("what names mean", func(c *clients) {
-		groups := need(restmapper.GetAPIGroupResources(c.discovery))(c.trial)
+	throughClients("resolving resource names", func(c *clients) {
+		groups := need(restmapper.GetAPIGroupResources(c.discovery))(c.caseRun)
 		mapper := restmapper.NewShortcutExpander(restmapper.NewDiscoveryRESTMapper(groups), c.discovery, nil)
 		for _, name := range []string{"po", "cm", "deploy", "vmim", "events", "jobs", "scale", "nothing"} {
-			c.tell(mapper.ResourcesFor(schema.GroupVersionResource{Resource: name}))
-			c.tell(mapper.KindFor(schema.GroupVersionResource{Resource: name}))
+			c.noteResult(mapper.ResourcesFor(schema.GroupVersionResource{Resource: name}))
+			c.noteResult(mapper.KindFor(schema.GroupVersionResource{Resource: name}))
 		}
 		mapping, err := mapper.RESTMapping(schema.GroupKind{Group: "apps", Kind: "Deployment"})
-		c.tell(mapping.Resource, err)
+		c.noteResult(mapping.Resource, err)
 		mapping, err = mapper.RESTMapping(schema.GroupKind{Kind: "Node"})
-		c.tell(mapping.Scope.Name(), err)
+		c.noteResult(mapping.Scope.Name(), err)
 	}),
 	throughClients("OpenAPI v3", func(c *clients) {
 		root := openapi3.NewRoot(c.discovery.OpenAPIV3())
-		c.tell(root.GroupVersions())
+		c.noteResult(root.GroupVersions())
 		for _, kind := range []struct{ group, name string }{
 			{"", "io.k8s.api.core.v1.PodSpec"}, {"apps", "io.k8s.api.apps.v1.DeploymentSpec"}, {"kubevirt.io", "io.kubevirt.v1.VirtualMachineInstanceMigration"},
 		} {
@@ -70,16 +70,16 @@ var discoveryCases = []testCase{
 			words := map[string]any{}
 			for property := range properties {
 				text, _, _ := unstructured.NestedString(properties, property, "description")
-				words[property], _, _ = strings.Cut(text, ". ") // what follows is formatted otherwise
+				words[property], _, _ = strings.Cut(text, ". ") // later sentences are formatted differently
 			}
-			c.tell(words, err)
+			c.noteResult(words, err)
 		}
 	}),
 }
 
-// inOrder has lists as nobody sends them: libraries gather them in a map. The hashes
-// change with the version that is stored, which no client sees.
-func inOrder(lists []*metav1.APIResourceList) []*metav1.APIResourceList {
+// sortedResources sorts discovery lists, which client libraries collect in map order. It drops the
+// storage version hashes, since no client sees the stored version.
+func sortedResources(lists []*metav1.APIResourceList) []*metav1.APIResourceList {
 	slices.SortFunc(lists, func(a, b *metav1.APIResourceList) int { return strings.Compare(a.GroupVersion, b.GroupVersion) })
 	for _, list := range lists {
 		slices.SortFunc(list.APIResources, func(a, b metav1.APIResource) int { return strings.Compare(a.Name, b.Name) })
@@ -90,12 +90,12 @@ func inOrder(lists []*metav1.APIResourceList) []*metav1.APIResourceList {
 	return lists
 }
 
-// formCases ask for answers in all forms that a server has.
+// formCases request every response format that a server offers.
 var formCases = []testCase{
 	throughClients("tables", func(c *clients) {
 		c.running("a")
-		need(c.typed.CoreV1().ConfigMaps(c.ns).Create(c.ctx, configMapOf("a"), metav1.CreateOptions{}))(c.trial)
-		need(c.typed.AppsV1().Deployments(c.ns).Create(c.ctx, deploymentOf("a"), metav1.CreateOptions{}))(c.trial)
+		need(c.typed.CoreV1().ConfigMaps(c.ns).Create(c.ctx, configMapOf("a"), metav1.CreateOptions{}))(c.caseRun)
+		need(c.typed.AppsV1().Deployments(c.ns).Create(c.ctx, deploymentOf("a"), metav1.CreateOptions{}))(c.caseRun)
 		c.create(vmimYAML, "m")
 		const table = "application/json;as=Table;v=v1;g=meta.k8s.io,application/json"
 		for _, path := range []string{"/api/v1/NS/pods", "/api/v1/NS/pods/a", "/api/v1/NS/pods?includeObject=None", "/api/v1/NS/pods?includeObject=Object",
@@ -106,8 +106,8 @@ var formCases = []testCase{
 			c.get(path, table)
 		}
 	}),
-	throughClients("forms of an answer", func(c *clients) {
-		need(c.typed.CoreV1().ConfigMaps(c.ns).Create(c.ctx, configMapOf("a"), metav1.CreateOptions{}))(c.trial)
+	throughClients("response formats", func(c *clients) {
+		need(c.typed.CoreV1().ConfigMaps(c.ns).Create(c.ctx, configMapOf("a"), metav1.CreateOptions{}))(c.caseRun)
 		c.create(vmimYAML, "m")
 		for _, accept := range []string{
 			"application/json", "application/yaml", runtime.ContentTypeProtobuf, runtime.ContentTypeCBOR, "text/html", "application/json;as=Nothing;v=v1;g=meta.k8s.io",
@@ -121,29 +121,29 @@ var formCases = []testCase{
 	throughClients("protobuf both ways", func(c *clients) {
 		config := rest.CopyConfig(c.config)
 		config.ContentType, config.AcceptContentTypes = runtime.ContentTypeProtobuf, runtime.ContentTypeProtobuf
-		maps := need(kubernetes.NewForConfig(config))(c.trial).CoreV1().ConfigMaps(c.ns)
-		c.tell(maps.Create(c.ctx, configMapOf("a"), metav1.CreateOptions{}))
-		c.tell(maps.List(c.ctx, metav1.ListOptions{}))
+		maps := need(kubernetes.NewForConfig(config))(c.caseRun).CoreV1().ConfigMaps(c.ns)
+		c.noteResult(maps.Create(c.ctx, configMapOf("a"), metav1.CreateOptions{}))
+		c.noteResult(maps.List(c.ctx, metav1.ListOptions{}))
 		w, err := maps.Watch(c.ctx, metav1.ListOptions{})
 		c.events(1, w, err)
-		c.tell(maps.Get(c.ctx, "b", metav1.GetOptions{}))
+		c.noteResult(maps.Get(c.ctx, "b", metav1.GetOptions{}))
 	}),
 }
 
-// age is how old an object is, as a table has it.
+// age matches the age of an object in a table.
 var age = regexp.MustCompile(`"\d+s"`)
 
-// get notes the code of an answer, its type, and all that it says if that is JSON. /NS
-// stands for the case's namespace.
+// get records the status code and content type of a response, and its body if that is JSON. /NS in
+// path is replaced by the case's namespace.
 func (c *clients) get(path, accept string) {
-	base, _ := need2(rest.DefaultServerUrlFor(c.config))(c.trial)
-	request := need(http.NewRequestWithContext(c.ctx, http.MethodGet, base+strings.ReplaceAll(path, "/NS", "/namespaces/"+c.ns), nil))(c.trial)
-	response := need(c.accepting(accept).RoundTrip(request))(c.trial)
+	base, _ := need2(rest.DefaultServerUrlFor(c.config))(c.caseRun)
+	request := need(http.NewRequestWithContext(c.ctx, http.MethodGet, base+strings.ReplaceAll(path, "/NS", "/namespaces/"+c.ns), nil))(c.caseRun)
+	response := need(c.accepting(accept).RoundTrip(request))(c.caseRun)
 	defer response.Body.Close()
-	body := need(io.ReadAll(response.Body))(c.trial)
+	body := need(io.ReadAll(response.Body))(c.caseRun)
 	kind := response.Header.Get("Content-Type")
 	if response.StatusCode != http.StatusOK && !strings.Contains(accept, "json") {
-		kind = "" // of a failure it is whatever can be had
+		kind = "" // an error may come in any content type
 	}
 	found := []any{response.StatusCode, kind}
 	values := json.NewDecoder(bytes.NewReader(age.ReplaceAll(body, []byte(`"age"`))))
@@ -157,38 +157,38 @@ func (c *clients) get(path, accept string) {
 	c.note(path+" as "+accept, found)
 }
 
-// cacheCases are controller-runtime's client, reading from its cache.
+// cacheCases use controller-runtime's client with its cache.
 var cacheCases = []testCase{
 	throughClients("a cache", func(c *clients) {
-		typed := need(client.New(c.config, client.Options{Scheme: typedScheme()}))(c.trial)
-		cached := need(cache.New(c.config, cache.Options{Scheme: typedScheme(), DefaultNamespaces: map[string]cache.Config{c.ns: {}}}))(c.trial)
+		typed := need(client.New(c.config, client.Options{Scheme: typedScheme()}))(c.caseRun)
+		cached := need(cache.New(c.config, cache.Options{Scheme: typedScheme(), DefaultNamespaces: map[string]cache.Config{c.ns: {}}}))(c.caseRun)
 		c.ok(cached.IndexField(c.ctx, &corev1.ConfigMap{}, "first", func(o client.Object) []string { return []string{o.(*corev1.ConfigMap).Data["a"]} }))
 		go func() { _ = cached.Start(c.ctx) }()
 		c.note("synced", cached.WaitForCacheSync(c.ctx))
 		object := configMapOf("a")
 		object.Namespace = c.ns
-		c.tell(object, typed.Create(c.ctx, object))
+		c.noteResult(object, typed.Create(c.ctx, object))
 		partly := &metav1.PartialObjectMetadata{}
 		partly.SetGroupVersionKind(corev1.SchemeGroupVersion.WithKind("ConfigMap"))
 		for _, into := range []client.Object{&corev1.ConfigMap{}, partly, c.object(`{apiVersion: v1, kind: ConfigMap}`)} {
-			c.tell(into, c.eventually(func() error { return cached.Get(c.ctx, client.ObjectKeyFromObject(object), into) }))
+			c.noteResult(into, c.eventually(func() error { return cached.Get(c.ctx, client.ObjectKeyFromObject(object), into) }))
 		}
 		var list corev1.ConfigMapList
-		c.tell(list, cached.List(c.ctx, &list, client.MatchingFields{"first": "1"}))
-		c.tell(list, cached.List(c.ctx, &list, client.MatchingFields{"first": "2"}))
+		c.noteResult(list, cached.List(c.ctx, &list, client.MatchingFields{"first": "1"}))
+		c.noteResult(list, cached.List(c.ctx, &list, client.MatchingFields{"first": "2"}))
 	}),
 }
 
-// eventually tries until it works: a cache is behind its server.
+// eventually retries until try succeeds, because a cache lags behind its server.
 func (c *clients) eventually(try func() error) (err error) {
-	_ = wait.PollUntilContextTimeout(c.ctx, 10*time.Millisecond, patience, true, func(context.Context) (bool, error) {
+	_ = wait.PollUntilContextTimeout(c.ctx, 10*time.Millisecond, waitTimeout, true, func(context.Context) (bool, error) {
 		err = try()
 		return err == nil, nil
 	})
 	return err
 }
 
-// certificateRequest is the same for both servers.
+// certificateRequest is generated once, so that both servers get the same one.
 var certificateRequest = sync.OnceValue(func() []byte {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {

@@ -11,10 +11,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// controllerRuntimeCases are what users of controller-runtime's fake client are
-// used to, and what they miss there.
+// controllerRuntimeCases cover what controller-runtime's fake client supports, and what it lacks.
 var controllerRuntimeCases = []testCase{
-	{name: "client.Client create, get, list, delete", run: func(t *trial) {
+	{name: "client.Client create, get, list, delete", run: func(t *caseRun) {
 		c := t.controllerRuntime()
 		cm := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: "a", Namespace: t.ns}}
 		t.noteError("create", c.Create(t.ctx, cm))
@@ -25,13 +24,13 @@ var controllerRuntimeCases = []testCase{
 		t.noteError("delete", c.Delete(t.ctx, cm))
 		t.noteError("delete again", c.Delete(t.ctx, cm))
 	}},
-	{name: "client.Client DeleteAllOf", run: func(t *trial) {
+	{name: "client.Client DeleteAllOf", run: func(t *caseRun) {
 		c := t.controllerRuntime()
 		t.configMap("a")
 		t.configMap("b")
 		t.noteError("delete", c.DeleteAllOf(t.ctx, &corev1.ConfigMap{}, client.InNamespace(t.ns), client.MatchingLabels{"app": "x"}))
 	}},
-	{name: "client.Client SubResource status", run: func(t *trial) {
+	{name: "client.Client SubResource status", run: func(t *caseRun) {
 		c := t.controllerRuntime()
 		t.create(vmimYAML, "m")
 		m := &kubevirtv1.VirtualMachineInstanceMigration{ObjectMeta: metav1.ObjectMeta{Name: "m", Namespace: t.ns}}
@@ -42,17 +41,17 @@ var controllerRuntimeCases = []testCase{
 		m.Status.Phase = kubevirtv1.MigrationRunning
 		t.noteError("patch", c.SubResource("status").Patch(t.ctx, m, client.MergeFrom(before)))
 	}},
-	{name: "client.Client SubResource eviction", run: func(t *trial) {
+	{name: "client.Client SubResource eviction", run: func(t *caseRun) {
 		t.running("p")
 		t.evict("p")
 	}},
-	{name: "client.Client Apply", managed: true, run: func(t *trial) {
+	{name: "client.Client Apply", managed: true, run: func(t *caseRun) {
 		c := t.controllerRuntime()
 		t.noteError("apply", c.Apply(t.ctx, corev1ac.ConfigMap("a", t.ns).WithData(map[string]string{"a": "1"}), client.FieldOwner("me")))
 		t.noteError("other", c.Apply(t.ctx, corev1ac.ConfigMap("a", t.ns).WithData(map[string]string{"a": "2"}), client.FieldOwner("other")))
 		t.noteError("forced", c.Apply(t.ctx, corev1ac.ConfigMap("a", t.ns).WithData(map[string]string{"a": "2"}), client.FieldOwner("other"), client.ForceOwnership))
 	}},
-	{name: "client.Client PartialObjectMetadata", run: func(t *trial) {
+	{name: "client.Client PartialObjectMetadata", run: func(t *caseRun) {
 		c := t.controllerRuntime()
 		t.configMap("a")
 		m := &metav1.PartialObjectMetadata{}
@@ -65,7 +64,7 @@ var controllerRuntimeCases = []testCase{
 		list.SetGroupVersionKind(schema.GroupVersionKind{Version: "v1", Kind: "ConfigMapList"})
 		t.noteError("list", c.List(t.ctx, list, client.InNamespace(t.ns), client.MatchingLabels{"app": "x"}))
 	}},
-	{name: "client.Client optimistic lock", run: func(t *trial) {
+	{name: "client.Client optimistic lock", run: func(t *caseRun) {
 		c := t.controllerRuntime()
 		t.configMap("a")
 		cm := &corev1.ConfigMap{}
@@ -75,14 +74,14 @@ var controllerRuntimeCases = []testCase{
 		t.noteError("first", c.Patch(t.ctx, cm.DeepCopy(), client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})))
 		t.noteError("second", c.Patch(t.ctx, cm.DeepCopy(), client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})))
 	}},
-	{name: "client.Client watch", run: func(t *trial) {
+	{name: "client.Client watch", run: func(t *caseRun) {
 		c := t.controllerRuntime()
 		w := need(c.Watch(t.ctx, &corev1.ConfigMapList{}, client.InNamespace(t.ns), client.MatchingLabels{"app": "x"}))(t)
 		t.tb.Cleanup(w.Stop)
 		t.configMap("a")
 		t.noteEvent(t.next(w))
 	}},
-	{name: "dry runs of everything", run: func(t *trial) {
+	{name: "dry runs of everything", run: func(t *caseRun) {
 		c := t.controllerRuntime()
 		dry := client.NewDryRunClient(c)
 		cm := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: "a", Namespace: t.ns}}

@@ -1,0 +1,37 @@
+package conformance
+
+import "strings"
+
+// A knownDifference is an accepted difference between the servers, with its reason.
+type knownDifference struct {
+	// where is a substring of the names of the affected cases.
+	where string
+	// path is a substring of the path of the difference. If empty, it covers the whole case.
+	path   string
+	reason string
+}
+
+var knownDifferences = []knownDifference{
+	{"PersistentVolumeClaim/update that changes nothing", "", "kube-apiserver rewrites a claim on its first update, even if nothing changed"},
+	{"PersistentVolumeClaim/server-side apply", ".resourceVersion", "as above"},
+	{"PersistentVolumeClaim/life", ".resourceVersion", "as above"},
+	{"Job/life", ".resourceVersion", "as above"},
+	{"protobuf for a custom resource", "", "kube-apiserver 1.37.2 drops the connection instead of returning 415, as the simulated server does"},
+	{"client.Client PartialObjectMetadata", ".items", "the real response is protobuf, whose items omit their kind; the simulated one is JSON, whose items have it"},
+	{"clients: metadata, all verbs", ".items", "as above"},
+	{"clients: response formats", "protobuf,application/json", "if both are accepted, the simulated server sends JSON, which is cheaper"},
+	{"clients: field validation", "warnings", "only clients that request field validation get warnings, since it would slow every write"},
+	{"generated CertificateSigningRequest", ".spec.extra", "the real server records the ID of the requester's client certificate"},
+	{"clients: approval", ".spec.extra", "the real server records the ID of the requester's client certificate"},
+	{"Namespace/server-side apply after", "fieldsV1", "the name label of a namespace is owned by its creator instead of being unowned"},
+}
+
+// known returns the index of the known difference that covers d, or -1.
+func known(name string, d difference) int {
+	for i, k := range knownDifferences {
+		if strings.Contains(name, k.where) && strings.Contains(d.path, k.path) {
+			return i
+		}
+	}
+	return -1
+}

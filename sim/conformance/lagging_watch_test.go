@@ -1,0 +1,99 @@
+package conformance
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/story"
+)
+
+// lags are the delays by which one watch of a busy server can trail the others.
+var lags = []time.Duration{20 * time.Millisecond, 100 * time.Millisecond}
+
+// findLaggingWatch looks for a watch whose lag gives the simulated run the same outcome as the real
+// run, and describes it. It returns "" if there is none. A real server cannot be made to order two
+// watches.
+func (p *scenarioRun) findLaggingWatch(t *testing.T, theirs outcome) string {
+	t.Helper()
+	for _, lag := range lags {
+		for _, watch := range p.watches() {
+			if len(outcomeDifferences(theirs, p.outcomeWithLag(t, watch, lag))) == 0 {
+				return fmt.Sprintf("%s sees each %s %s late", watch.Process, watch.Kind, lag)
+			}
+		}
+	}
+	return ""
+}
+
+// outcomeWithLag returns the simulated outcome with one lagging watch. It copies the scenario,
+// which other runs share.
+func (p *scenarioRun) outcomeWithLag(t *testing.T, watch story.InformerClock, lag time.Duration) outcome {
+	t.Helper()
+	late, spec := *p.scenario, *p.scenario.Scenario
+	watch.Lag = &lag
+	spec.Informers, late.Scenario = []story.InformerClock{watch}, &spec
+	return outcomeOf(sim.Run(t, &late, p.variant, sim.Options{Seed: 1}))
+}
+
+// watches returns the watches that delivered an event in the simulated run.
+func (p *scenarioRun) watches() []story.InformerClock {
+	var all []story.InformerClock
+	for i := range p.simulated.Trace.Steps {
+		point := p.simulated.Trace.Steps[i].Point
+		watch := story.InformerClock{Process: point.Process, Kind: point.Kind}
+		if point.Verb == engine.VerbDeliver && !slices.Contains(all, watch) {
+			all = append(all, watch)
+		}
+	}
+	return all
+}
+
+// compareLive makes a real run and returns its differences from the simulation. If a lagging watch
+// explains them, it returns that watch too, and repeats the run. The second run must equal the
+// baseline run, so that a systematic difference is never excused as a race.
+func (p *scenarioRun) compareLive(t *testing.T, live func() (outcome, error)) (found []difference, lagging string) {
+	t.Helper()
+	theirs, err := live()
+	if err == nil && len(outcomeDifferences(theirs, outcomeOf(p.simulated))) > 0 {
+		if lagging = p.findLaggingWatch(t, theirs); lagging != "" {
+			theirs, err = live()
+		}
+	}
+	if err != nil {
+		return []difference{{path: "the run", real: err.Error(), simulated: "ended"}}, lagging
+	}
+	return outcomeDifferences(theirs, outcomeOf(p.simulated)), lagging
+}
+
+// TestCompareLive checks that a real run may differ only by a lagging watch, and only once.
+func TestCompareLive(t *testing.T) {
+	p := namedRun(t, "kube-ovn/restart-in-target-ready/none")
+	baseline, raced := outcomeOf(p.simulated), p.outcomeWithLag(t, story.InformerClock{Process: "kube-ovn-controller", Kind: "Pod"}, 50*time.Millisecond)
+	unknown := raced
+	unknown.failed = []string{"options-hold"}
+	for _, c := range []struct {
+		name            string
+		runs            []outcome
+		agrees, lagging bool
+	}{
+		{"as simulated", []outcome{baseline}, true, false},
+		{"a race, and then as simulated", []outcome{raced, baseline}, true, true},
+		{"a race twice", []outcome{raced, raced}, false, true},
+		{"a difference that no lagging watch explains", []outcome{unknown}, false, false},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			made := 0
+			found, lagging := p.compareLive(t, func() (outcome, error) { made++; return c.runs[made-1], nil })
+			if made != len(c.runs) || (len(found) == 0) != c.agrees || (lagging != "") != c.lagging {
+				t.Errorf("want %+v, found %d runs, %d differences and %q", c.name, made, len(found), lagging)
+			}
+			if len(p.scenario.Informers) > 0 {
+				t.Errorf("want the scenario unchanged for the next real run, found %v in it", p.scenario.Informers)
+			}
+		})
+	}
+}
