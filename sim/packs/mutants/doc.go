@@ -1,9 +1,11 @@
-// Package mutants tells whether the search finds bugs that it does not know: it
-// plants small ones in the controllers of migrations, variant wake, and of machines,
-// variant level, and searches.
+// Package mutants tests whether the search finds bugs that it was not designed for. It plants small
+// bugs in the migration controller (variant wake) and the VM controller (variant level), and
+// searches for each.
 //
-// A mutant is an edit of one place of a controller's source. All of them are
-// built into one vmreplay by an overlay, each behind a condition on an environment
-// variable; the sources themselves know nothing of it. An edit whose text is not
-// there exactly once fails, so that the list keeps up with the code.
+// A mutant replaces one piece of a controller's source. A build overlay compiles all mutants into
+// one vmreplay binary, where an environment variable enables one of them; the sources in the
+// checkout do not change. The text to replace must occur exactly once, so the tests fail when the
+// list falls behind the code.
+//
+// Plain `go test` searches for a sample of the mutants. `make night` searches for all.
 package mutants

@@ -15,63 +15,64 @@ import (
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
-// Variable is the environment variable that chooses a mutant by its name.
+// Variable is the environment variable that enables a mutant by name.
 const Variable = "VMREPLAY_MUTANT"
 
-// A Subject is a controller and the bugs that are planted in it.
+// A Subject is a controller and the mutants planted in it.
 type Subject struct {
-	// Folder of the code that is edited, within the module, and its Package.
+	// Folder is the controller's directory in the module, and Package its package name.
 	Folder, Package string
-	// Variant is the one that has the bugs. Each is looked for in the Stories, one
-	// after the other, with at most Budget schedules of each.
-	Variant string
-	Stories []string
-	Budget  int
-	Mutants []Mutant
+	// Variant is the variant that gets the mutants. The Scenarios are searched in order for each
+	// mutant, with at most Budget schedules per scenario.
+	Variant   string
+	Scenarios []string
+	Budget    int
+	Mutants   []Mutant
 }
 
-// Subjects are all of them. No two mutants have one name.
+// Subjects returns all subjects. Mutant names are unique across them.
 func Subjects() []Subject { return []Subject{Migrations(), Machines()} }
 
 // A Mutant is one planted bug.
 type Mutant struct {
 	Name string
 	File string // in the controller's folder
-	// Old is the text that it replaces, once in the file, and New what it becomes.
-	// In New, MUTANT stands for the condition that this mutant is chosen.
+	// Old is the text to replace, which occurs once in File. In its replacement New, MUTANT stands
+	// for the condition that this mutant is enabled.
 	Old, New string
-	// Budget, if not 0, is this mutant's own: a search comes to failing requests only
-	// after all that deliveries can do.
+	// Budget, if not 0, overrides the subject's. A search tries failing requests only after all
+	// faults of watch events.
 	Budget int
-	// Story, if not empty, is looked through in the place of the subject's: those never come to its code.
-	Story string
-	// Survives says why no search of these stories finds it, if none does.
+	// Scenario, if not empty, replaces the subject's scenarios, which do not reach the mutated
+	// code.
+	Scenario string
+	// Survives, if not empty, explains why no search of these scenarios finds the mutant.
 	Survives string
 }
 
-// stories are those that a mutant is looked for in.
-func (s *Subject) stories(m *Mutant) []string {
-	if m.Story != "" {
-		return []string{m.Story}
+// scenarios returns the scenarios to search for a mutant.
+func (s *Subject) scenarios(m *Mutant) []string {
+	if m.Scenario != "" {
+		return []string{m.Scenario}
 	}
-	return s.Stories
+	return s.Scenarios
 }
 
-// before makes a mutant by text that comes before what is there.
+// before returns a mutant that inserts text before old.
 func before(name, file, old, text string) Mutant {
 	return Mutant{Name: name, File: file, Old: old, New: text + old}
 }
 
-// chosen is the file that the overlay adds to a controller.
-const chosen = `package %s
+// selectorFile is the file that the overlay adds to a controller to read Variable.
+const selectorFile = `package %s
 
 import "os"
 
 var mutant = os.Getenv("` + Variable + `")
 `
 
-// Overlay writes the edited sources into a folder, and the file for go build's
-// -overlay that puts them in place, with some others. root is the module's folder.
+// Overlay writes the mutated sources to dir and returns a file for `go build -overlay` that
+// includes them and the files in others. root is the module's directory.
 func Overlay(root, dir string, subjects []Subject, others map[string]string) (file string, err error) {
 	replace := map[string]string{}
 	maps.Copy(replace, others)
@@ -80,7 +81,7 @@ func Overlay(root, dir string, subjects []Subject, others map[string]string) (fi
 		if err != nil {
 			return "", err
 		}
-		texts["mutant.go"] = fmt.Sprintf(chosen, s.Package)
+		texts["mutant.go"] = fmt.Sprintf(selectorFile, s.Package)
 		for name, text := range texts {
 			text := tree.Traced([]byte(text), s.Folder+"/"+name, "github.com/vmreplay/vmreplay/sim/lockstep")
 			path := filepath.Join(dir, s.Package+"-"+name)
@@ -98,7 +99,7 @@ func Overlay(root, dir string, subjects []Subject, others map[string]string) (fi
 	return file, os.WriteFile(file, overlay, 0o644)
 }
 
-// function is that of the mutant's text, as the runtime calls it.
+// function returns the name, as in a stack trace, of the function that contains a mutant.
 func (s *Subject) function(root string, m *Mutant) (string, error) {
 	path := filepath.Join(root, s.Folder, m.File)
 	text, err := os.ReadFile(path)
@@ -110,7 +111,7 @@ func (s *Subject) function(root string, m *Mutant) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	// Behind the line break that the text may begin or end with.
+	// Use the last character of the text, ignoring trailing newlines and braces.
 	at := files.File(file.Pos()).Pos(strings.Index(string(text), m.Old) + len(strings.TrimRight(m.Old, "\n}")) - 1)
 	for _, decl := range file.Decls {
 		f, ok := decl.(*ast.FuncDecl)
@@ -119,10 +120,10 @@ func (s *Subject) function(root string, m *Mutant) (string, error) {
 		}
 		return tree.FunctionName(f), nil
 	}
-	return "", fmt.Errorf("mutant %s: its text is in no function", m.Name)
+	return "", fmt.Errorf("mutant %s: expected its text inside a function", m.Name)
 }
 
-// edited are the controller's files, by name, with the mutants in them.
+// edited returns the controller's files by name, with all mutants applied.
 func (s *Subject) edited(root string) (map[string]string, error) {
 	texts := map[string]string{}
 	files, err := filepath.Glob(filepath.Join(root, s.Folder, "*.go"))
@@ -134,7 +135,7 @@ func (s *Subject) edited(root string) (map[string]string, error) {
 		if err != nil {
 			return nil, err
 		}
-		texts[filepath.Base(path)] = string(text) // its tests are not built
+		texts[filepath.Base(path)] = string(text) // includes test files, which are not built
 	}
 	for _, m := range s.Mutants {
 		text := texts[m.File]

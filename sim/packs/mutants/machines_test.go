@@ -2,38 +2,38 @@ package mutants
 
 import "slices"
 
-// Machines are the mutants of the controller of machines.
+// Machines returns the mutants of the VM controller.
 func Machines() Subject {
 	return Subject{
-		// With more schedules a search meets a stand-in that is five minutes late, which breaks the
-		// last story without any mutant.
+		// With a larger budget the search delays a fake by five minutes, which fails the last
+		// scenario even without a mutant.
 		Folder: "sim/packs/deckhouse/machine", Package: "machine", Variant: "level", Budget: 80,
-		Stories: []string{
+		Scenarios: []string{
 			"scenarios/deckhouse/node-selector-edited-after.yaml",
 			"scenarios/deckhouse/node-matches-the-old-rule.yaml",
 			"scenarios/deckhouse/recreate-under-manual.yaml",
 		},
-		Mutants: slices.Concat(passes(), predicates(), replacements(), powers()),
+		Mutants: slices.Concat(reconcileResults(), predicates(), replacements(), powerStates()),
 	}
 }
 
-// late is a mutant that only a failing request brings to light.
-func late(m Mutant) Mutant {
+// needsFailure raises the budget of a mutant that only a failing request exposes.
+func needsFailure(m Mutant) Mutant {
 	m.Budget = 1000
 	return m
 }
 
-// survives is a mutant that nothing brings to light, for a reason.
+// survives marks a mutant that no search finds, with the reason.
 func survives(m Mutant, why string) Mutant {
 	m.Survives = why
 	return m
 }
 
-// passes are bugs in how a pass ends.
-func passes() []Mutant {
+// reconcileResults returns bugs in the result of a reconcile.
+func reconcileResults() []Mutant {
 	const file, failed = "reconciler.go", "	if failed != nil {\n"
 	return []Mutant{
-		late(before("pass-error-swallowed", file, failed, "	if failed != nil && MUTANT {\n		return reconcile.Result{}, nil\n	}\n")),
+		needsFailure(before("pass-error-swallowed", file, failed, "	if failed != nil && MUTANT {\n		return reconcile.Result{}, nil\n	}\n")),
 		before("pass-retried-at-once", file, failed, "	if failed != nil && MUTANT {\n		return reconcile.Result{RequeueAfter: conflictRetry}, nil\n	}\n"),
 		{Name: "conflict-retried-at-once", File: file, Old: "IsConflict(err) && !r.variant.level()", New: "IsConflict(err) && (MUTANT || !r.variant.level())"},
 		before("pass-never-rests", file, "	return result, nil\n", "	if MUTANT {\n		return reconcile.Result{RequeueAfter: conflictRetry}, nil\n	}\n"),
@@ -42,13 +42,13 @@ func passes() []Mutant {
 	}
 }
 
-// predicates are bugs in which events wake what.
+// predicates returns bugs in which events enqueue which keys.
 func predicates() []Mutant {
 	const file = "watches.go"
 	return []Mutant{
 		before("machine-status-unseen", file, "	x, y := kvvmCondition(a", "	if MUTANT {\n		return false\n	}\n"),
 		survives(before("instance-updates-unseen", file, "	return !equality.Semantic.DeepEqual(a.Status, b.Status) ||", "	if MUTANT {\n		return false\n	}\n"),
-			"what changes in the instance soon shows in the printable status of its machine, which wakes too"),
+			"a change of the instance soon shows in its VM's printable status, which also triggers a reconcile"),
 		{Name: "waiting-pod-unseen", File: file, Old: "v.level() && podWaited(a)", New: "v.level() && podWaited(a) && !(MUTANT)"},
 		before("pod-wakes-its-own-name", file, "		name, ok := pod.Labels[labelVMName]\n		if !ok {\n", "		if MUTANT {\n			pod = pod.DeepCopy()\n			pod.Labels[labelVMName] = pod.Name\n		}\n"),
 		{Name: "instance-wakes-its-uid", File: file, Old: "&handler.TypedEnqueueRequestForObject[*kubevirtv1.VirtualMachineInstance]{}",
@@ -61,7 +61,7 @@ func predicates() []Mutant {
 	}
 }
 
-// replacements are bugs in how an outdated pod is replaced.
+// replacements returns bugs in the replacement of an outdated pod.
 func replacements() []Mutant {
 	const file = "level.go"
 	return []Mutant{
@@ -70,19 +70,19 @@ func replacements() []Mutant {
 		{Name: "no-preconditions", File: file, Old: "		err := h.client.Delete(ctx, pod, client.Preconditions{UID: &pod.UID, ResourceVersion: ptr.To(pod.ResourceVersion)})\n",
 			New: "		var only client.Preconditions\n		if !(MUTANT) {\n			only = client.Preconditions{UID: &pod.UID, ResourceVersion: ptr.To(pod.ResourceVersion)}\n		}\n		err := h.client.Delete(ctx, pod, only)\n"},
 		survives(before("no-replacement-asked", file, "	return true, requestReplacement(", "	if MUTANT {\n		return true, nil\n	}\n"),
-			"without its pod the instance fails, and the power state handler replaces those that never had a node"),
+			"without its pod the instance fails, and the power state handler replaces instances that were never scheduled"),
 		{Name: "not-scheduled-is-scheduled", File: file, Old: "			return c.Status == corev1.ConditionFalse\n", New: "			return c.Status == corev1.ConditionFalse != (MUTANT)\n"},
 		{Name: "selector-by-keys", File: "placement.go", Old: "!ok || have != value", New: "!ok || have != value && !(MUTANT)"},
 	}
 }
 
-// powers are bugs in how machines are started, stopped and kept.
-func powers() []Mutant {
+// powerStates returns bugs in starting, stopping and keeping VMs.
+func powerStates() []Mutant {
 	return []Mutant{
 		{Name: "stops-any-instance", File: "powerrequests.go", Old: "Action: kubevirtv1.StopRequest, UID: &kvvmi.UID}", New: "Action: kubevirtv1.StopRequest, UID: map[bool]*apitypes.UID{false: &kvvmi.UID}[MUTANT]}"},
 		{Name: "stops-without-a-start", File: "powerrequests.go", Old: "	return requests{{Action: kubevirtv1.StopRequest,", New: "	if MUTANT {\n		return requests{{Action: kubevirtv1.StopRequest, UID: &kvvmi.UID}}\n	}\n	return requests{{Action: kubevirtv1.StopRequest,"},
 		survives(before("start-while-restarting", "powerstate.go", "		case x.restarting():\n", "		case x.restarting() && MUTANT:\n			return start\n"),
-			"a start that meets other requests is refused, and comes back with back-off"),
+			"a start is rejected while other requests are pending, and is retried with backoff"),
 		{Name: "pod-is-kept", File: "deletion.go", Old: "s.deleting() || podIsFinal(&all[i])", New: "s.deleting() || podIsFinal(&all[i]) && !(MUTANT)"},
 		{Name: "reads-its-own-writes", File: "synckvvm.go", Old: "		return true, h.create(ctx, p)\n", New: "		if err := h.create(ctx, p); err != nil || !(MUTANT) {\n			return true, err\n		}\n		kvvm, err := p.state.kvvm(ctx)\n		return kvvm.Name == p.current.Name, err\n"},
 	}

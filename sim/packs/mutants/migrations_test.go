@@ -2,11 +2,11 @@ package mutants
 
 import "slices"
 
-// Migrations are the mutants of the controller of migrations.
+// Migrations returns the mutants of the migration controller.
 func Migrations() Subject {
 	return Subject{
 		Folder: "sim/packs/ovn/migration", Package: "migration", Variant: "wake", Budget: 500,
-		Stories: []string{
+		Scenarios: []string{
 			"scenarios/ovn/live-migration.yaml",
 			"scenarios/ovn/two-migrations.yaml",
 			"scenarios/ovn/network-without-readiness-gate.yaml",
@@ -15,11 +15,11 @@ func Migrations() Subject {
 	}
 }
 
-// queues are bugs in how keys go through the queues.
+// queues returns bugs in the use of the work queues.
 func queues() []Mutant {
 	const file, failed, ok = "queue.go", "	case err != nil:\n		q.AddRateLimited(key)\n", "	default:\n		q.Forget(key)\n"
 	never := before("never-forgets", file, ok, "	case MUTANT:\n")
-	never.Survives = "a key fails only a few times between two events that forget it, so its back-off stays short"
+	never.Survives = "a key fails only a few times between two events that reset its backoff, so the backoff stays short"
 	return []Mutant{
 		before("lost-requeue", file, failed, "	case err != nil && MUTANT:\n		q.Forget(key)\n"),
 		before("retry-at-once", file, failed, "	case err != nil && MUTANT:\n		q.Add(key)\n"),
@@ -32,7 +32,7 @@ func queues() []Mutant {
 	}
 }
 
-// events are bugs in which events wake what.
+// events returns bugs in which events enqueue which keys.
 func events() []Mutant {
 	const again = "		if err := tick(ctx, ticker); err != nil {\n			return err\n		}\n	}\n}\n"
 	return []Mutant{
@@ -54,15 +54,15 @@ func events() []Mutant {
 	}
 }
 
-// reads are bugs in what is read and how failures of reading are taken.
+// reads returns bugs in what the controller reads and in how it handles read errors.
 func reads() []Mutant {
 	anything := before("any-vmi-error-is-absence", "settle.go", "	if gone(err) {\n		return nil, nil\n	}\n", "	if err != nil && MUTANT {\n		return nil, nil\n	}\n")
-	anything.Survives = "without the VMI the source is not known, which is retried, or options are removed instead of reset, which is right too"
+	anything.Survives = "without the VMI the controller either retries because the source is unknown, or removes the options instead of resetting them, which is also correct"
 	dropped := before("unknown-node-dropped", "settle.go", "		return errors.New(missing)\n", "		if MUTANT {\n			c.drop(m, missing)\n			return nil\n		}\n")
-	dropped.Story, dropped.Budget = "scenarios/ovn/source-node-unknown.yaml", 1
+	dropped.Scenario, dropped.Budget = "scenarios/ovn/source-node-unknown.yaml", 1
 	return []Mutant{
-		late(before("read-error-swallowed", "settle.go", "	if err != nil {\n		return err\n	}\n	if err := c.takeTurn(ctx)", "	if err != nil && MUTANT {\n		return nil\n	}\n")),
-		late(before("any-error-is-absence", "settle.go", "	if gone(err) {\n		c.log.Info(\"the migration does", "	if err != nil && MUTANT {\n		return nil\n	}\n")),
+		needsFailure(before("read-error-swallowed", "settle.go", "	if err != nil {\n		return err\n	}\n	if err := c.takeTurn(ctx)", "	if err != nil && MUTANT {\n		return nil\n	}\n")),
+		needsFailure(before("any-error-is-absence", "settle.go", "	if gone(err) {\n		c.log.Info(\"the migration does", "	if err != nil && MUTANT {\n		return nil\n	}\n")),
 		anything,
 		dropped,
 		before("scheduling-only", "settle.go", "	return c.settleUnfinished(ctx, m, vmi)\n}",
@@ -79,10 +79,10 @@ func reads() []Mutant {
 	}
 }
 
-// ports are bugs in what is written.
+// ports returns bugs in what the controller writes to logical switch ports.
 func ports() []Mutant {
-	asleep := before("others-stay-asleep", "wake.go", "	c.wakeUnfinished(vmOfMigration(m))\n", "	if MUTANT {\n		return\n	}\n")
-	asleep.Story, asleep.Budget = "scenarios/ovn/state-of-the-next-migration.yaml", 1
+	notRequeued := before("others-stay-asleep", "wake.go", "	c.wakeUnfinished(vmOfMigration(m))\n", "	if MUTANT {\n		return\n	}\n")
+	notRequeued.Scenario, notRequeued.Budget = "scenarios/ovn/state-of-the-next-migration.yaml", 1
 	return []Mutant{
 		before("swapped-nodes", "handler.go", "		return c.ovn.SetMigrateOptions(ctx, port, r.source, r.target)\n",
 			"		if MUTANT {\n			return c.ovn.SetMigrateOptions(ctx, port, r.target, r.source)\n		}\n"),
@@ -101,8 +101,8 @@ func ports() []Mutant {
 			"	if target := c.targetPod(m); MUTANT && target != nil {\n		return c.release(ctx, vmOfMigration(m), target.Spec.NodeName)\n	}\n"),
 		before("ended-takes-from-others", "settle.go", "	vm := vmOfMigration(m)\n	if owner := c.owner(vm, vmi, m); owner != nil {\n",
 			"	if MUTANT {\n		return c.release(ctx, vmOfMigration(m), nodeOf(vmi))\n	}\n"),
-		before("pod-deletion-takes-all", "settle.go", "	// Setting up is left to the migration's own handler, which reads it live: the\n",
+		before("pod-deletion-takes-all", "settle.go", "	if owner := c.owner(vm, vmi, nil); owner != nil {\n",
 			"	if MUTANT {\n		return c.release(ctx, vm, nodeOf(vmi))\n	}\n"),
-		asleep,
+		notRequeued,
 	}
 }

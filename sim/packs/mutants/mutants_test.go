@@ -6,6 +6,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"flag"
 	"fmt"
 	"os"
 	"os/exec"
@@ -19,89 +20,134 @@ import (
 	"github.com/vmreplay/vmreplay/sim/search"
 )
 
-// How many mutants must be found, and how many of them with the name of the function that each
-// is in, among the few places that a reader is told of: four of five findings, however many there are.
-const enough, enoughNamed, percentNamed = 55, 48, 80
+var allMutants = flag.Bool("all-mutants", false, "search for all mutants, not only the sample")
 
-// A search of the default kind finds the mutants; each search ends at the first
-// schedule that fails.
+// A full run must find minFound mutants, and minNamed findings must name the mutated function.
+// In any run, percentNamed percent of the findings must.
+const minFound, minNamed, percentNamed = 55, 48, 80
+
+// sample names mutants of both controllers that a search finds within sampleBudget schedules.
+var sample = []string{"lost-requeue", "updates-unseen", "first-pod-of-none", "swapped-nodes", "pass-never-rests", "only-at-the-edge"}
+
+const sampleBudget = 25
+
+// A planted is a mutant with its subject.
+type planted struct {
+	Subject
+	Mutant
+}
+
+// selected returns the subjects with the mutants to search for.
+func selected(t *testing.T) []Subject {
+	subjects, n := Subjects(), 0
+	if *allMutants {
+		return subjects
+	}
+	for i := range subjects {
+		s := &subjects[i]
+		s.Budget = sampleBudget
+		s.Mutants = slices.DeleteFunc(s.Mutants, func(m Mutant) bool { return !slices.Contains(sample, m.Name) })
+		n += len(s.Mutants)
+	}
+	if n != len(sample) {
+		t.Fatalf("expected a mutant for each of %v, found %d", sample, n)
+	}
+	return subjects
+}
+
+// Every mutant applies to the current source and lies inside a function.
+func TestMutantsApply(t *testing.T) {
+	for _, s := range Subjects() {
+		if _, err := s.edited("../../.."); err != nil {
+			t.Fatal(err)
+		}
+		for _, m := range s.Mutants {
+			if _, err := s.function("../../..", &m); err != nil {
+				t.Error(err)
+			}
+		}
+	}
+}
+
+// A default search finds the mutants, and finds nothing when none is enabled. Each search stops
+// at the first failing schedule.
 func TestMutants(t *testing.T) {
 	root, err := filepath.Abs("../../..")
 	if err != nil {
 		t.Fatal(err)
 	}
 	binary := build(t, root, nil, "build", "./sim/cmd/vmreplay")
-	type planted struct {
-		Subject
-		Mutant
-	}
 	var all []planted
-	for _, s := range Subjects() {
+	for _, s := range selected(t) {
 		if f := searchFor(t, root, binary, s, Mutant{}); f != nil {
 			t.Fatalf("without a mutant, schedule %d of %s fails: %s", f.First, s.Variant, f.Title())
 		}
 		for _, m := range s.Mutants {
-			if m.Story != "" && searchFor(t, root, binary, s, Mutant{Story: m.Story, Budget: m.Budget}) != nil {
-				t.Fatalf("without a mutant, %s fails", m.Story)
+			if m.Scenario != "" && searchFor(t, root, binary, s, Mutant{Scenario: m.Scenario, Budget: m.Budget}) != nil {
+				t.Fatalf("without a mutant, %s fails", m.Scenario)
 			}
 			all = append(all, planted{s, m})
 		}
 	}
-	found := make([]*search.Finding, len(all))
-	var next sync.Mutex
-	at := 0
-	var workers sync.WaitGroup
-	for range 2 {
-		workers.Go(func() {
-			for {
-				next.Lock()
-				i := at
-				at++
-				next.Unlock()
-				if i >= len(all) {
-					return
-				}
-				found[i] = searchFor(t, root, binary, all[i].Subject, all[i].Mutant)
-			}
+	findings := make([]*search.Finding, len(all))
+	slots := make(chan struct{}, 2)
+	var searches sync.WaitGroup
+	for i, m := range all {
+		slots <- struct{}{}
+		searches.Go(func() {
+			defer func() { <-slots }()
+			findings[i] = searchFor(t, root, binary, m.Subject, m.Mutant)
 		})
 	}
-	workers.Wait()
-	n, named := 0, 0
+	searches.Wait()
+
+	found, named := checkFindings(t, root, all, findings)
+	wantFound, wantNamed := len(sample), (found*percentNamed+99)/100
+	if *allMutants {
+		wantFound, wantNamed = minFound, max(minNamed, wantNamed)
+	}
+	if named < wantNamed {
+		t.Errorf("expected at least %d findings to name the mutated function, found %d", wantNamed, named)
+	}
+	if found < wantFound {
+		t.Errorf("expected at least %d mutants to be found, found %d", wantFound, found)
+	}
+}
+
+// checkFindings checks that exactly the mutants that do not survive were found. It returns their
+// number, and the number of findings that name the mutated function.
+func checkFindings(t *testing.T, root string, all []planted, findings []*search.Finding) (found, named int) {
 	var firsts []int
 	for i, m := range all {
 		function, err := m.function(root, &m.Mutant)
 		if err != nil {
 			t.Fatal(err)
 		}
-		switch f := found[i]; {
-		case f != nil:
-			n++
-			firsts = append(firsts, f.First)
-			if names(f, function) {
-				named++
-			}
-			t.Logf("found      %-5s  %-26s by schedule %d: %s\n  %s: %s", m.Variant, m.Name, f.First, f.Title(), function, strings.Join(f.Code.Tell(), "\n    "))
-			if m.Survives != "" {
-				t.Errorf("%s is found, although %s", m.Name, m.Survives)
-			}
-		default:
+		f := findings[i]
+		if f == nil {
 			t.Logf("not found  %-5s  %-26s %s", m.Variant, m.Name, m.Survives)
 			if m.Survives == "" {
-				t.Errorf("%s is not found", m.Name)
+				t.Errorf("%s was not found", m.Name)
 			}
+			continue
+		}
+		firsts = append(firsts, f.First)
+		if namesFunction(f, function) {
+			named++
+		}
+		t.Logf("found      %-5s  %-26s by schedule %d: %s\n  %s: %s", m.Variant, m.Name, f.First, f.Title(), function, strings.Join(f.Code.Tell(), "\n    "))
+		if m.Survives != "" {
+			t.Errorf("%s was found, but is expected to survive because %s", m.Name, m.Survives)
 		}
 	}
-	slices.Sort(firsts)
-	t.Logf("%d of %d mutants found, half of them by schedule %d; %d findings name the function", n, len(all), firsts[n/2], named)
-	if least := max(enoughNamed, (n*percentNamed+99)/100); named < least {
-		t.Errorf("expected at least %d findings to name the function, found %d", least, named)
+	if found = len(firsts); found > 0 {
+		slices.Sort(firsts)
+		t.Logf("%d of %d mutants found, half of them by schedule %d; %d findings name the function", found, len(all), firsts[found/2], named)
 	}
-	if n < enough {
-		t.Errorf("expected at least %d mutants to be found, found %d", enough, n)
-	}
+	return found, named
 }
 
-// build makes a program with all mutants in it, each asleep, and with other files that it is to have.
+// build compiles a binary that contains all mutants, disabled, and the given additional files.
 func build(t testing.TB, root string, files map[string]string, command ...string) string {
 	t.Helper()
 	dir := t.TempDir()
@@ -119,11 +165,10 @@ func build(t testing.TB, root string, files map[string]string, command ...string
 	return binary
 }
 
-// searchFor looks for one mutant in one story after the other; it returns nil if
-// nothing was found.
+// searchFor searches the scenarios for a mutant in order. It returns the first finding, or nil.
 func searchFor(t *testing.T, root, binary string, s Subject, m Mutant) *search.Finding {
-	for _, story := range s.stories(&m) {
-		r, err := report(root, binary, m.Name, "explore", story,
+	for _, scenario := range s.scenarios(&m) {
+		r, err := report(root, binary, m.Name, "explore", scenario,
 			"--variant", s.Variant, "--first", "--jobs", "1", "--budget", strconv.Itoa(cmp.Or(m.Budget, s.Budget)), "--format", "json")
 		if err != nil {
 			t.Errorf("%s: %v", m.Name, err)
@@ -139,7 +184,7 @@ func searchFor(t *testing.T, root, binary string, s Subject, m Mutant) *search.F
 	return nil
 }
 
-// report is the report of one search by the binary, with a mutant awake.
+// report runs one search with a mutant enabled and returns its report.
 func report(root, binary, mutant string, args ...string) (*search.Report, error) {
 	cmd := exec.CommandContext(context.Background(), binary, args...)
 	cmd.Dir, cmd.Env = root, append(os.Environ(), Variable+"="+mutant)
@@ -156,9 +201,9 @@ func report(root, binary, mutant string, args ...string) (*search.Report, error)
 	return reports[0], nil
 }
 
-// names says that a finding tells of a function: among its places, or in the stack of a panic or
-// of a goroutine that stayed.
-func names(f *search.Finding, function string) bool {
+// namesFunction reports whether a finding names a function, in its source locations or in the stack
+// of a panic or a leaked goroutine.
+func namesFunction(f *search.Finding, function string) bool {
 	for _, place := range f.Code {
 		for _, at := range place.At {
 			if _, name, _ := strings.Cut(at, " "); strings.HasPrefix(name+".", function+".") {

@@ -10,8 +10,9 @@ import (
 	"testing"
 )
 
-// BenchmarkOrders tells by how many schedules half of the mutants are found that the written order
-// does not find: in the order of a search, and in others side by side.
+// BenchmarkOrders compares the order in which a search tries schedules with four alternatives. For
+// each, it reports the median number of schedules needed to find a mutant that the baseline run
+// misses.
 //
 //	go test ./sim/packs/mutants -run none -bench Orders -benchtime 1x
 func BenchmarkOrders(b *testing.B) {
@@ -30,7 +31,7 @@ func BenchmarkOrders(b *testing.B) {
 			for _, m := range s.Mutants {
 				cmd := exec.CommandContext(b.Context(), binary, "-test.run=^TestOrders$")
 				cmd.Dir = root
-				cmd.Env = append(os.Environ(), Variable+"="+m.Name, "VARIANT="+s.Variant, "STORIES="+strings.Join(s.stories(&m), " "))
+				cmd.Env = append(os.Environ(), Variable+"="+m.Name, "VARIANT="+s.Variant, "SCENARIOS="+strings.Join(s.scenarios(&m), " "))
 				out, err := cmd.Output()
 				if err != nil {
 					b.Fatalf("%s: %v\n%s", m.Name, err, out)
