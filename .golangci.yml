@@ -1,9 +1,10 @@
-# What is on: the standard set, and linters that find mistakes or drift which a
-# reviewer would otherwise have to point out. What is off would only argue.
+# Enabled: the standard set, which includes go vet, and linters that find bugs or inconsistencies
+# that a reviewer would otherwise point out. Linters that only enforce taste are off.
 version: "2"
 
 run:
-  build-tags: [conformance]
+  # The second tag matches the Makefile's, so that the linter shares its build cache.
+  build-tags: [conformance, kustomize_disable_go_plugin_support]
 
 linters:
   default: standard
@@ -25,31 +26,31 @@ linters:
     - usestdlibvars
 
   settings:
-    # The order of knowledge between the packages.
+    # Which package may import which.
     depguard:
       rules:
         lockstep:
-          # It is compiled into other modules, of any Kubernetes version.
+          # lockstep is compiled into users' modules, which may use any Kubernetes version.
           files: ["**/sim/lockstep/*.go", "!$test"]
           list-mode: strict
           allow: ["$gostd"]
         controllers:
-          # They are handed a *rest.Config and a context, as in production.
+          # Controllers under test receive only a *rest.Config and a context, as in production.
           files: ["**/sim/packs/ovn/migration/*.go", "**/sim/packs/deckhouse/machine/*.go", "!$test"]
           deny:
             - pkg: github.com/vmreplay/vmreplay/sim/engine
-              desc: a controller under test knows nothing of the simulator
+              desc: a controller under test must not import the simulator
             - pkg: github.com/vmreplay/vmreplay/sim/apiserver
-              desc: a controller under test knows nothing of the simulator
+              desc: a controller under test must not import the simulator
             - pkg: github.com/vmreplay/vmreplay/sim/cluster
-              desc: a controller under test knows nothing of the simulator
+              desc: a controller under test must not import the simulator
         report:
           files: ["**/sim/report/*.go", "!$test"]
           deny:
             - pkg: github.com/vmreplay/vmreplay
-              desc: reports know results only
+              desc: package report only formats results and must not import the simulator
         core:
-          # lockstep seeds the global source of math/rand for everybody.
+          # Only lockstep may import math/rand: it seeds the global source for the code under test.
           files: ["!$test", "!**/sim/lockstep/*.go"]
           deny:
             - pkg: math/rand$
@@ -59,12 +60,12 @@ linters:
             - pkg: github.com/pkg/errors
               desc: use errors and fmt.Errorf
 
-    # A run is a function of scenario, variant and schedule.
+    # A run must depend only on the scenario, the variant and the schedule.
     forbidigo:
       analyze-types: true
       forbid:
         - pattern: ^time\.(Now|Since|Until|Sleep|After|AfterFunc|Tick|NewTimer|NewTicker)$
-          msg: "the simulator's time is the engine's clock"
+          msg: "use the engine's clock, not the wall clock"
         - pattern: ^(fmt\.Print.*|print|println)$
           msg: "write to the io.Writer that you were given"
 
@@ -82,7 +83,7 @@ linters:
       disabled-checks:
         - ifElseChain # a matter of taste
     staticcheck:
-      # Without the quick fixes: they offer another way to write the same.
+      # Quick fixes and style checks only suggest equivalent code.
       checks: ["all", "-QF*", "-ST*"]
     revive:
       rules:
@@ -118,11 +119,11 @@ linters:
     generated: lax
     presets: [std-error-handling]
     rules:
-      # Tests say what they do in their tables, which are long.
+      # Table-driven tests are long.
       - path: _test\.go$
         linters: [funlen, nestif, forbidigo, unparam, errcheck]
-      # Only the simulator proper must keep off the machine's clock. Code that
-      # runs inside a bubble uses package time, which is virtual there.
+      # Only the simulator itself must avoid the wall clock. Code that runs inside a
+      # synctest bubble uses package time, which is virtual there.
       - path-except: ^sim/(engine|apiserver|cluster|story|search|report)/
         linters: [forbidigo]
         text: engine's clock

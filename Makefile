@@ -1,22 +1,21 @@
-# Every target sets up what it needs. The machine must bring Go, make, git,
-# node and npm; a C compiler as well, if the race detector is to run.
+# Every target installs or builds the tools that it needs. The machine must have Go, make, git,
+# node and npm, and a C compiler for the race detector.
 
 SHELL := bash
 .SHELLFLAGS := -eu -o pipefail -c
 .DEFAULT_GOAL := help
 .DELETE_ON_ERROR:
-.NOTPARALLEL:
 
-# One set of flags for every go command: only builds with the same -trimpath
-# share entries of the build cache, and the Kubernetes modules are large. Where Go
-# plug-ins can be loaded, as kustomize does, the linker must keep every method: the
-# program is a fifth smaller without, and linked in half the time. What only debuggers
-# read takes a fifth of the cache.
-export GOFLAGS := -trimpath -buildvcs=false -gcflags=all=-dwarf=false -tags=kustomize_disable_go_plugin_support $(filter-out -trimpath -buildvcs=%,$(GOFLAGS))
+# All go commands use the same flags: the Kubernetes modules are large, and builds share the
+# build cache only if their flags match. The tag disables kustomize's Go plug-ins, which force the
+# linker to keep every method; without them the binary is a fifth smaller and links in half the
+# time. DWARF would take a fifth of the cache. A -tags flag on a command line must repeat TAGS.
+TAGS := kustomize_disable_go_plugin_support
+export GOFLAGS := -trimpath -buildvcs=false -gcflags=all=-dwarf=false -tags=$(TAGS) $(filter-out -trimpath -buildvcs=%,$(GOFLAGS))
 export GOTOOLCHAIN ?= local
 
-# Go's compiler spends a fifth of its time on collecting garbage if it is not told
-# to do so rarely. Runs and benchmarks have settings of their own.
+# With the default GOGC, the compiler spends a fifth of its time on garbage collection. Runs and
+# benchmarks have their own settings.
 build build-cover check lint test-go test-race conformance: export GOGC ?= 400
 
 GO ?= go
@@ -26,6 +25,8 @@ NIGHTLY := $(wildcard hack/bats/night-*.bats)
 FUZZ_TIME ?= 10s
 BENCH ?= .
 BENCH_TIME ?= 1s
+# STORY_TIME is the former name.
+SCENARIO_TIME ?= $(STORY_TIME)
 
 CACHE := .cache
 RESULTS := $(CACHE)/results
@@ -33,52 +34,66 @@ GOTESTSUM := $(CACHE)/bin/gotestsum
 BATS := hack/bats/node_modules/.package-lock.json
 BROWSER := hack/browser/node_modules/.package-lock.json
 
-# The race detector needs a C compiler. Kubernetes' own code takes ten minutes to compile
-# with it, and runs three times slower: what needs that is watched at night, all else in
-# each test.
+# The race detector needs a C compiler, and makes tests three times slower. `make test` therefore
+# uses it for the packages that do not import k8s.io/kubernetes, and for one test that drives all
+# worker pools. `make night` uses it for everything.
 RACE ?= $(if $(shell command -v $$($(GO) env CC) 2>/dev/null),-race)
 LIGHT = $(shell $(GO) list -test -f '{{.ImportPath}} {{join .Deps " "}}' ./... | grep -v ' k8s.io/kubernetes/' | sed -n 's/\.test .*//p')
 
-# `vmreplay version` tells the commit, if git can read the checkout.
+# `vmreplay version` prints the commit if git can read the checkout.
 STAMP := $(shell git status >/dev/null 2>&1 && echo true || echo false)
 
-# The linter is built once for each set of versions and each Go version.
+# The linter is built once for each go.sum and Go version.
 LINT_KEY := $(shell { $(GO) version; cat hack/lint/go.sum; } | git hash-object --stdin | cut -c1-16)
 LINT := $(CACHE)/bin/golangci-lint-$(LINT_KEY)
 export GOLANGCI_LINT_CACHE := $(CURDIR)/$(CACHE)/golangci-lint
 
-# go-test runs Go tests and keeps their closing line for .ci/run:
-# $(call go-test,NAME,PACKAGES). A test that is skipped proves nothing, and fails. What go
-# vet has to say, the linter says.
+# `make test` runs its parts in parallel. They wait for `build`, or each would compile the shared
+# dependencies itself. nice gives the CPU first to the conformance tests, which run in real time,
+# then to bats, which is serial, and last to work without deadlines.
+ifeq ($(filter test clean,$(MAKECMDGOALS)),test)
+JOBS ?= 3
+MAKEFLAGS += --jobs=$(JOBS)
+lint test-go test-race: | build
+else
+.NOTPARALLEL:
+endif
+NICE_BATS := nice -n 5
+NICE_GO := nice -n 8
+NICE_IDLE := nice -n 19
+
+# $(call go-test,NAME,ARGUMENTS[,PREFIX]) runs go test after PREFIX and saves the summary line for
+# .ci/run. A skipped test fails the target, and so does a run without tests. The linter runs go vet.
 define go-test
 @mkdir -p $(RESULTS)
-@status=0; $(GO) test -vet=off -timeout 40m -json $(2) | \
+@status=0; $(3) $(GO) test -vet=off -ldflags='-s -w' -timeout 60m -json $(2) | \
   $(GOTESTSUM) --format pkgname-and-test-fails --hide-summary=skipped --jsonfile $(RESULTS)/$(1).json --raw-command -- cat | \
   tee $(RESULTS)/$(1).log || status=$$?; grep ^DONE $(RESULTS)/$(1).log >$(RESULTS)/$(1).txt; exit $$status
-@! grep '"Action":"skip".*"Test":' $(RESULTS)/$(1).json || { echo "tests were skipped: a gate must not turn green by running less"; false; }
+@! grep '"Action":"skip".*"Test":' $(RESULTS)/$(1).json || { echo "$(1): expected every test to run, found skipped tests"; false; }
+@! grep -q '^DONE 0 tests' $(RESULTS)/$(1).txt || { echo "$(1): expected tests to run, found none"; false; }
 endef
 
 .PHONY: help
 help: ## list the targets
 	@echo "usage: make TARGET"
 	@echo
-	@sed -nE 's/^([a-z-]+):[^#]*## (.*)$$/  \1\t\2/p' $(MAKEFILE_LIST) | expand -t 16
+	@sed -nE 's/^([a-z-]+):[^#]*## (.*)$$/  \1\t\2/p' $(MAKEFILE_LIST) | expand -t 22
 
-# Stacks do not need the symbols, and linking takes half as long without.
+# Stack traces do not need the symbol table, and linking takes half as long without it.
 .PHONY: build
 build: ## build bin/vmreplay
 	$(GO) build -buildvcs=$(STAMP) -ldflags='-s -w' -o bin/vmreplay ./sim/cmd/vmreplay
 
 .PHONY: build-cover
-build-cover: ## build bin/vmreplay-cover, which counts the controllers' code for explore --coverage
+build-cover: ## build bin/vmreplay-cover, which measures the controllers' coverage for explore --coverage
 	$(GO) build -buildvcs=$(STAMP) -cover -covermode=atomic -coverpkg=./sim/packs/...,./sim/cmd/vmreplay -o bin/vmreplay-cover ./sim/cmd/vmreplay
 
-# A few telling scenarios first: they take a second, and fit one screen.
+# The tour comes first because it takes a second and fits on one screen.
 .PHONY: run
-run: build ## a tour of what it finds, then every scenario into out/report.html
+run: build ## run a few example scenarios, then all of them into out/report.html
 	@bin/vmreplay run --label tour
 	@echo
-	@echo "Now every scenario under every variant, each with its timeline, into a page:"
+	@echo "Running every scenario under every variant for the HTML report:"
 	@bin/vmreplay run --quiet --report html=out/report.html
 	@echo "Open out/report.html in a browser. Next: bin/vmreplay list, bin/vmreplay run, bin/vmreplay --help"
 
@@ -87,37 +102,41 @@ matrix: build ## print which variant of a controller passes which scenario
 	bin/vmreplay matrix
 
 .PHONY: check
-check: build $(LINT) ## before a push, two minutes: format, vet, lint of what changed, unit tests, a story of each pack
+check: build $(LINT) ## two-minute check before a push: format, vet, lint of changed packages, unit tests, one scenario per pack
 	@hack/check.sh $(LINT)
 
 .PHONY: test
-test: lint test-go test-race test-bats ## all checks: lint, Go tests and Ginkgo suites, bats
+test: test-bats test-go lint test-race ## lint, Go tests, race detector and bats, in parallel (JOBS=1 for one at a time)
 
 .PHONY: test-go
 test-go: $(GOTESTSUM) ## Go tests and Ginkgo suites (PACKAGES=./sim/...)
-	$(call go-test,go,$(PACKAGES))
+	$(call go-test,go,$(PACKAGES),$(NICE_GO))
 
 .PHONY: test-race
-test-race: $(GOTESTSUM) ## Go tests with the race detector, of what does without Kubernetes' own code (LIGHT=./... for all)
+test-race: $(GOTESTSUM) ## race detector on the worker pools and on packages that do not import k8s.io/kubernetes (LIGHT=./... for all)
 	@$(if $(RACE),,echo "no C compiler found: the tests run WITHOUT the race detector")
-	$(call go-test,race,$(RACE) $(LIGHT))
+	$(call go-test,race,$(RACE) $(LIGHT),$(NICE_GO))
+	$(call go-test,pools,$(RACE) ./sim/cmd/vmreplay -run '^TestWorkerPools$$',$(NICE_GO))
 
-# The real servers are built once, and kept outside the tree. Whatever does not
-# fit on the machine says so itself.
-.PHONY: conformance
-conformance: private GO := KUBEBUILDER_ASSETS=$$(hack/envtest/build.sh) OVN_NB_SCHEMA=$$(hack/envtest/ovn.sh) CONFORMANCE_SUMMARY=$(CURDIR)/$(RESULTS)/agreement.txt $(GO)
-conformance: private MORE := $(if $(STORY_TIME),-timeout=0 -story-time=$(STORY_TIME))
-conformance: $(GOTESTSUM) ## the same cases and stories on real servers and controllers of Kubernetes, and a real OVN database (STORY_TIME=0 plays all stories)
-	hack/envtest/build.sh >/dev/null
+# The real servers are built once and cached outside the checkout. Both scripts print the path of
+# what they provide, or an error that names what the machine lacks.
+SERVERS := KUBEBUILDER_ASSETS=$$(hack/envtest/build.sh) OVN_NB_SCHEMA=$$(hack/envtest/ovn.sh)
+CONFORMANCE := -tags $(TAGS),conformance ./sim/conformance
+
+.PHONY: servers
+servers:
+	$(NICE_GO) hack/envtest/build.sh >/dev/null
 	hack/envtest/ovn.sh >/dev/null
-	@mkdir -p $(RESULTS)
-	$(call go-test,conformance,-tags conformance ./sim/conformance $(MORE))
+
+.PHONY: conformance
+conformance: $(GOTESTSUM) servers ## compare the simulation with real Kubernetes and OVN servers (SCENARIO_TIME=10m for more scenarios than the sample, 0 for all)
+	$(call go-test,conformance,$(CONFORMANCE) $(if $(SCENARIO_TIME),-timeout=0 -all-scenarios -scenario-time=$(SCENARIO_TIME)),$(SERVERS) CONFORMANCE_SUMMARY=$(CURDIR)/$(RESULTS)/agreement.txt)
 	@cat $(RESULTS)/agreement.txt
 
 .PHONY: test-bats
-test-bats: build $(BATS) $(BROWSER) programs ## bats suites of the command line and of the report in a browser (BATS_FILES=hack/bats/cli.bats)
+test-bats: build $(BATS) $(BROWSER) programs ## bats tests of the command line and of the HTML report in a browser (BATS_FILES=hack/bats/cli.bats)
 	@mkdir -p $(RESULTS)
-	@status=0; VMREPLAY=$(CURDIR)/bin/vmreplay hack/bats/run.sh $(BATS_FILES) | tee $(RESULTS)/bats.tap || status=$$?; \
+	@status=0; VMREPLAY=$(CURDIR)/bin/vmreplay $(NICE_BATS) hack/bats/run.sh $(BATS_FILES) | tee $(RESULTS)/bats.tap || status=$$?; \
 	awk '/^ok /{ok++} /^not ok /{bad++} END{printf "bats: %d passed, %d failed\n", ok, bad}' $(RESULTS)/bats.tap | tee $(RESULTS)/bats.txt; exit $$status
 	@! grep -iE '^ok .* # skip' $(RESULTS)/bats.tap
 	@hack/gate/every-test-ran.sh $(BATS_FILES) <$(RESULTS)/bats.tap
@@ -126,14 +145,20 @@ test-bats: build $(BATS) $(BROWSER) programs ## bats suites of the command line 
 programs:
 	@hack/browser/programs.sh
 
+# prepare does what `make test` and `make conformance` cannot do at the same time: build the
+# programs that both use, and call apt-get.
+.PHONY: prepare
+prepare: build $(GOTESTSUM) programs
+	hack/envtest/ovn.sh >/dev/null
+
 .PHONY: picture
-picture: build $(BROWSER) programs ## take README.md's picture of a timeline anew
+picture: build $(BROWSER) programs ## regenerate the screenshot of a timeline
 	bin/vmreplay run scenarios/ovn/target-pod-not-created.yaml --variant none --quiet --report html=$(CACHE)/picture.html
 	node hack/picture/picture.mjs $(CACHE)/picture.html hack/picture/timeline.png
 
 .PHONY: lint
-lint: $(LINT) ## golangci-lint, which has all checks of go vet
-	$(LINT) run ./...
+lint: $(LINT) ## golangci-lint, including all checks of go vet
+	$(NICE_IDLE) $(LINT) run ./...
 
 .PHONY: fmt
 fmt: $(LINT) ## format the Go files
@@ -143,34 +168,53 @@ fmt: $(LINT) ## format the Go files
 bench: ## Go benchmarks (BENCH=regexp, BENCH_TIME=1s)
 	$(GO) test -run '^$$' -bench '$(BENCH)' -benchtime $(BENCH_TIME) -benchmem -timeout 60m $(PACKAGES)
 
+.PHONY: bench-conformance
+bench-conformance: servers ## measure how much faster a scenario runs in the simulation than on a real server
+	$(SERVERS) $(GO) test $(CONFORMANCE) -run '^$$' -bench SpeedRatio -benchtime 1x
+
 .PHONY: fuzz
-fuzz: ## every fuzz target for a short time (FUZZ_TIME=10s)
+fuzz: ## run every fuzz target briefly (FUZZ_TIME=10s)
 	hack/fuzz.sh $(FUZZ_TIME)
 
-.PHONY: night
-night: build ## all with the race detector, versions between, causes in 50 searches, planted mistakes, 1,000 seed pairs, replays of findings, then hours of search for an order that breaks wake or level (NIGHT="BUDGET SEED")
+# .github/workflows/night.yaml runs each part as a separate job.
+.PHONY: night night-race night-bats night-conformance night-mutants night-repeat night-search
+night: night-race night-bats night-conformance night-mutants night-repeat night-search ## the slow checks below; takes hours
+
+night-race: ## all Go tests with the race detector
 	$(MAKE) test-race LIGHT=./...
+
+night-bats: ## bats tests with the remaining client-go and controller-runtime versions
 	$(MAKE) test-bats BATS_FILES='$(NIGHTLY)'
-	$(GO) test -vet=off ./sim/search -run 'TestTwoRaces|TestOneRace' -searches 50
+
+night-conformance: ## all eligible scenarios on real servers, in real time
+	$(MAKE) conformance SCENARIO_TIME=0
+
+night-mutants: build $(GOTESTSUM) ## search for every planted bug in the built-in controllers and in fixtures/operator
+	$(call go-test,mutants,./sim/packs/mutants -all-mutants)
 	hack/mistakes.sh
+
+night-repeat: build $(GOTESTSUM) ## check that results repeat: the causes of 50 searches, 1,000 pairs of runs, replays of findings
+	$(call go-test,searches,./sim/search -run 'TestTwoRaces|TestOneRace' -searches 50)
 	hack/seeds.sh
 	hack/replays.sh
+
+night-search: build ## search for a schedule that breaks the fixed variants wake and level (NIGHT="BUDGET SEED")
 	hack/night.sh $(NIGHT)
 
 .PHONY: release
-release: ## what people install, of a tagged commit, into out/release (VERSION=v1.2.3 SYSTEMS="linux/amd64 darwin/arm64")
+release: ## build the release artifacts of a tagged commit into out/release (VERSION=v1.2.3 SYSTEMS="linux/amd64 darwin/arm64")
 	hack/release/build.sh $(VERSION) out/release $(SYSTEMS)
 
 .PHONY: clean
-clean: ## remove what the targets above made
+clean: ## remove everything that the targets above created
 	rm -rf bin out $(CACHE) hack/bats/node_modules hack/browser/node_modules
 
 $(GOTESTSUM): hack/gotestsum/go.mod hack/gotestsum/go.sum
-	cd hack/gotestsum && $(GO) build -o $(CURDIR)/$@ gotest.tools/gotestsum
+	cd hack/gotestsum && $(GO) build -ldflags='-s -w' -o $(CURDIR)/$@ gotest.tools/gotestsum
 	@touch $@
 
 $(LINT): hack/lint/go.mod hack/lint/go.sum
-	cd hack/lint && $(GO) build -o $(CURDIR)/$@ github.com/golangci/golangci-lint/v2/cmd/golangci-lint
+	cd hack/lint && $(NICE_GO) $(GO) build -ldflags='-s -w' -o $(CURDIR)/$@ github.com/golangci/golangci-lint/v2/cmd/golangci-lint
 	@touch $@
 
 $(BATS): hack/bats/package.json hack/bats/package-lock.json

@@ -1,23 +1,23 @@
 #!/usr/bin/env bash
-# What a contributor runs before a push; `make check` calls it. With warm caches it
-# takes two minutes of two cores, and it ends by saying what it leaves to `make test`.
+# Runs the quick checks before a push; `make check` calls it. With warm caches it takes two
+# minutes on two cores. It ends with a list of what only `make test` checks.
 # usage: hack/check.sh LINTER
 set -euo pipefail
 linter=$(realpath "$1")
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
-# Packages whose tests compile other trees, search, or play every story.
-slow='/(scenarios|sim/search|sim/packs|sim/packs/mutants|sim/tree|sim/cmd/.*)$'
+# Packages whose tests compile other trees, run searches, or run every scenario.
+slow='/(scenarios|sim/search|sim/packs|sim/packs/mutants|sim/tree|sim/internal/compat|sim/cmd/.*)$'
 
 step() { printf '\n== %s\n' "$*"; }
 
-# What has changed since the branch left main, committed or not.
+# The Go files that changed since the branch left main, committed or not.
 base=$(git merge-base HEAD origin/main 2>/dev/null || git merge-base HEAD main 2>/dev/null || git rev-parse HEAD)
 mapfile -t files < <({
   git diff --name-only --diff-filter=d "$base" -- '*.go'
   git ls-files --others --exclude-standard -- '*.go'
 } | sort -u)
-# Some folders are modules of their own, which the linter must not see.
+# Leave out directories that belong to other modules: the linter cannot load them.
 mapfile -t packages < <(comm -12 \
   <(printf '%s\n' "${files[@]}" | sed -nE 's|/[^/]*$||p' | sort -u) \
   <(go list -f '{{.Dir}}' ./... | sed "s|^$PWD/||" | sort))
@@ -35,17 +35,17 @@ step "lint of ${#packages[@]} changed packages"
 ((${#packages[@]} == 0)) || "$linter" run "${packages[@]/#/./}"
 
 step "unit tests"
-# Vetted they are by now, and without symbols they are linked in half the time.
+# go vet has already run, and linking takes half as long without the symbol table.
 go list ./... | grep -vE "$slow" | xargs go test -vet=off -ldflags='-s -w'
 
-step "one story of each pack"
-stories=()
+step "one scenario per pack"
+scenarios=()
 for pack in scenarios/*/; do
   all=("$pack"*.yaml)
-  stories+=("${all[0]}")
+  scenarios+=("${all[0]}")
 done
-bin/vmreplay run --quiet "${stories[@]}"
+bin/vmreplay run --quiet "${scenarios[@]}"
 
-step "left to make test"
-echo "the race detector, lint of unchanged packages, the command line and the page (bats), and the tests of:"
+step "checked by make test only"
+echo "the race detector, lint of unchanged packages, the command line and the HTML report (bats), and the tests of:"
 go list ./... | grep -E "$slow" | sed 's|^[^/]*/[^/]*/[^/]*/|  |'

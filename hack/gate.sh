@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# Runs `vmreplay gate`: one line for a Dockerfile's RUN or a step of CI. The
-# program is $VMREPLAY, or the one on the PATH, or it is built from this checkout.
+# Runs `vmreplay gate` as one line of a Dockerfile or a CI step. It uses $VMREPLAY if set, then
+# a vmreplay on the PATH, and otherwise builds one from this checkout.
 # usage: hack/gate.sh --tree DIR --package ./PKG --binding FILE --patches GLOB --scenarios PATH ...
-# `vmreplay gate --help` has all flags. The exit code is the gate's: 0 open,
-# 1 closed, 2 bad input, 3 no verdict.
+# `vmreplay gate --help` lists all flags. Exit codes: 0 passed, 1 failed, 2 bad input,
+# 3 a run hung or was nondeterministic.
 set -euo pipefail
 
 if [[ -n ${VMREPLAY:-} ]]; then

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Tries the operator of fixtures/operator with each of its mistakes: each must be found, with the
-# function that it is in, and nothing without one.
+# Runs `vmreplay try` on fixtures/operator once for each planted bug. try must find each bug and
+# name the function that contains it, and must find nothing when no bug is enabled.
 # usage: hack/mistakes.sh [BUDGET]
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
@@ -9,7 +9,8 @@ budget=${1:-60}
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT
 wrong=0
-# Where stuck hangs is not told: the last that the operator does is to watch again.
+# Each entry is BUG:FUNCTION. No function is reported for stuck, because the last request of
+# the operator only restarts a watch.
 for planted in forgets:main stale:make hasty:make order:reconcile spins:reconcile stuck: half:reconcile deaf:reconcile none:; do
   mistake=${planted%:*} function=${planted#*:}
   cp -r fixtures/operator "$folder/$mistake"

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Searches stories of both controllers under variants that break, and replays
-# every finding 100 times: each replay must be the same run, decision by decision,
-# and fail as its file says.
-# usage: hack/replays.sh [BUDGET, 1000 [SEED, 1]]
+# Searches scenarios of both built-in controllers under variants with bugs, and replays every
+# finding 100 times. Each replay must make the same decisions and give the verdict in its file.
+# usage: hack/replays.sh [BUDGET [SEED]]
+# The defaults are 1000 and 1.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
@@ -11,12 +11,12 @@ seed=${2:-1}
 found=$(mktemp -d)
 trap 'rm -rf "$found"' EXIT
 
-# search STORY VARIANT...: the findings of each variant, in a folder of its name
+# search SCENARIO VARIANT... saves the findings of each variant in a directory named after it.
 search() {
-  local story=$1 variant code
+  local scenario=$1 variant code
   for variant in "${@:2}"; do
     code=0
-    bin/vmreplay explore "scenarios/$story.yaml" --variant "$variant" --budget "$budget" --seed "$seed" \
+    bin/vmreplay explore "scenarios/$scenario.yaml" --variant "$variant" --budget "$budget" --seed "$seed" \
       --out "$found/$variant" --quiet >/dev/null || code=$?
     ((code <= 1)) || exit "$code"
   done
@@ -31,9 +31,9 @@ findings=0 differ=0
 for file in "$found"/*/*.yaml; do
   findings=$((findings + 1))
   variant=$(basename "$(dirname "$file")")
-  if ! said=$(bin/vmreplay run "$file" --variant "$variant" --repeat 100 2>&1); then
+  if ! output=$(bin/vmreplay run "$file" --variant "$variant" --repeat 100 2>&1); then
     differ=$((differ + 1))
-    echo "$said"
+    echo "$output"
   fi
 done
 echo "$differ of $findings findings do not replay 100 times out of 100"

@@ -1,41 +1,61 @@
-# The gate of this repository. Whatever its outcome, it leaves what the browser
-# showed (screenshots, the times of opening and of frames), the counts of the
-# tests, and the report of the pack.
+# The checks of .ci/run as parallel jobs. Pass or fail, the jobs upload the test results, the
+# browser's screenshots and timings, and the report of the built-in scenarios.
 name: ci
 on:
   push:
     branches: [main]
   pull_request:
 
+permissions:
+  contents: read
+
 jobs:
-  gate:
+  check:
+    name: ${{ matrix.target }}
     runs-on: ubuntu-latest
+    timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        target: [lint, test-go, test-race, test-bats, conformance]
     steps:
       - uses: actions/checkout@v4
-      - uses: actions/setup-go@v5
+      - uses: ./.github/actions/setup
         with:
-          go-version-file: go.mod
-      - uses: actions/setup-node@v4
-        with:
-          node-version: 22
-      # The real servers of the conformance tests take minutes to build, and are
-      # named by what they are built from.
-      - uses: actions/cache@v4
-        with:
-          path: ~/.cache/vmreplay
-          key: servers-${{ hashFiles('hack/envtest/**', 'go.mod') }}
-          restore-keys: servers-
-      - run: .ci/run
-      - run: bin/vmreplay run --jobs 2 --quiet --report html=out/report.html,junit=out/junit.xml,markdown=out/summary.md,github
+          target: ${{ matrix.target }}
+      - run: make ${{ matrix.target }}
+      - uses: actions/upload-artifact@v4
         if: always()
+        with:
+          name: ${{ matrix.target }}
+          include-hidden-files: true
+          if-no-files-found: ignore
+          path: |
+            .cache/screenshots/
+            .cache/results/
+
+  report:
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v4
+      - uses: ./.github/actions/setup
+        with:
+          target: build
+      - run: make build
+      - run: bin/vmreplay run --jobs 2 --quiet --report html=out/report.html,junit=out/junit.xml,markdown=out/summary.md,github
       - run: cat out/summary.md >> "$GITHUB_STEP_SUMMARY"
         if: always()
       - uses: actions/upload-artifact@v4
         if: always()
         with:
-          name: gate
-          include-hidden-files: true
-          path: |
-            .cache/screenshots/
-            .cache/results/
-            out/
+          name: report
+          path: out/
+
+  # One status for branch protection. A skipped job would count as passed, so it always runs.
+  gate:
+    needs: [check, report]
+    if: always()
+    runs-on: ubuntu-latest
+    steps:
+      - run: test "${{ needs.check.result }} ${{ needs.report.result }}" = "success success"

@@ -10,8 +10,8 @@ if [[ ! -x $VMREPLAY ]]; then
   echo "run.sh: no program at $VMREPLAY: run 'make build' first, or set VMREPLAY" >&2
   exit 2
 fi
-# Colours, a terminal's width and the make that calls this must not reach the output
-# that tests compare.
+# Colours, the terminal width and the calling make must not affect the output that
+# tests compare.
 export NO_COLOR=1 LC_ALL=C
 unset COLUMNS GOMAXPROCS MAKEFLAGS MAKELEVEL MFLAGS
 exec "$here/node_modules/bats/bin/bats" --tap "$@"

@@ -1,29 +1,28 @@
 #!/usr/bin/env bash
-# Prints a folder with kube-apiserver, etcd, kube-scheduler and kube-controller-manager,
-# for KUBEBUILDER_ASSETS. The programs are built from the modules that go.mod beside
-# this file pins and go.sum verifies, once. The folder is named by the hash of all
-# that goes into it, so whatever has been built is found again, and nothing stale is.
+# Prints a directory for KUBEBUILDER_ASSETS with kube-apiserver, etcd, kube-scheduler and
+# kube-controller-manager. They are built once, from the modules pinned in the go.mod next to this
+# file. The directory is named by a hash of all build inputs, so a stale build is never used.
 #
-# All versions are those of the go.mod of vmreplay: what is compared has the same
-# libraries, and whatever the build cache has of them is not compiled again.
+# The versions match vmreplay's go.mod. Both sides of a comparison then use the same libraries,
+# and the build cache is shared.
 #
-# If KUBEBUILDER_ASSETS is set, it is printed, and nothing is built.
+# If KUBEBUILDER_ASSETS is set, the script prints it and builds nothing.
 set -euo pipefail
 if [[ -n ${KUBEBUILDER_ASSETS:-} ]]; then
   echo "$KUBEBUILDER_ASSETS"
   exit
 fi
 cd "$(dirname "${BASH_SOURCE[0]}")"
-# The flags of the caller must not change what is built. CGO_ENABLED may, or the build cache
-# would be of no use.
+# The caller's flags must not change the result. CGO_ENABLED is inherited, to share the build
+# cache.
 export GOFLAGS=-mod=readonly GOWORK=off
 
-input=$({ go version && go env CGO_ENABLED && cat go.mod go.sum build.sh; } | sha256sum)
+input=$({ go version && go env CGO_ENABLED && cat go.mod go.sum && grep -v '^ *#' build.sh; } | sha256sum)
 cache=${XDG_CACHE_HOME:-$HOME/.cache}/vmreplay/envtest
 assets=$cache/${input:0:16}
 if [[ ! -d $assets ]]; then
   mkdir -p "$cache"
-  # Two builds at once would only halve the speed of both.
+  # A concurrent caller waits for this build instead of repeating it.
   exec 9>"$cache/lock"
   flock 9
 fi
@@ -35,8 +34,8 @@ fi
 release=$(go list -m -f '{{.Version}}' k8s.io/kubernetes)
 minor=${release#v1.}
 minor=${minor%%.*}
-# What the programs say of themselves. Without it /version has no number, and
-# clients that ask for a minimum refuse the server.
+# Without these version stamps /version reports no number, and clients that require a
+# minimum version refuse the server.
 stamps=(gitVersion="$release" gitMajor=1 gitMinor="$minor" gitCommit=unknown gitTreeState=archive)
 ldflags="-s -w -X go.etcd.io/etcd/api/v3/version.GitSHA=unknown"
 for package in k8s.io/component-base/version k8s.io/client-go/pkg/version; do
@@ -45,8 +44,7 @@ for package in k8s.io/component-base/version k8s.io/client-go/pkg/version; do
   done
 done
 
-# A folder under construction has another name: whoever finds the final name
-# finds everything in it.
+# Build in a temporary directory and rename it, so that the final one is always complete.
 unfinished=$(mktemp -d "$cache/unfinished.XXXXXX")
 trap 'rm -rf "$unfinished"' EXIT
 build() {

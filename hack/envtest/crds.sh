@@ -1,17 +1,16 @@
 #!/usr/bin/env bash
-# Makes the CRDs of KubeVirt in fixtures/kubevirt/crds from KubeVirt's Go types,
-# with the controller-gen that hack/crdgen pins and the kubevirt.io/api that the
-# module's own go.mod names. The types have no markers for what virt-operator adds
-# when it installs the CRDs, so that is added here: short names, categories, the
-# columns that kubectl prints, and the status subresource of virtual machines and
-# migrations. Virtual machine instances have none.
+# Generates the KubeVirt CRDs in fixtures/kubevirt/crds from KubeVirt's Go types, with the
+# controller-gen pinned in hack/crdgen and the kubevirt.io/api pinned in the main go.mod. The
+# types have no markers for what virt-operator adds when it installs the CRDs, so this script adds
+# it: short names, categories, printer columns, and the status subresource of virtual machines and
+# migrations. Virtual machine instances have no status subresource.
 set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 (cd "$root/hack/crdgen" && GOFLAGS=-mod=readonly GOWORK=off go build -trimpath -o "$work/controller-gen" sigs.k8s.io/controller-tools/cmd/controller-gen)
 cd "$root"
-# A float in KubeVirt's configuration is refused otherwise.
+# allowDangerousTypes is needed for a float in KubeVirt's configuration.
 "$work/controller-gen" crd:allowDangerousTypes=true,maxDescLen=0 paths=kubevirt.io/api/core/v1 output:crd:dir="$work/crd"
 
 target=fixtures/kubevirt/crds

@@ -1,8 +1,7 @@
 #!/usr/bin/env bash
-# Prints the schema of OVN's northbound database, for a real ovsdb-server: what
-# is installed, else, for root on a system with apt-get, what Debian's packages
-# have. The package with the schema also starts daemons; only the file is taken
-# out of it.
+# Prints the path of the OVN northbound schema, for a real ovsdb-server. If either is missing and
+# the script runs as root with apt-get, it gets them from Debian's packages. The package with the
+# schema would start daemons, so the script only extracts that file.
 set -euo pipefail
 schema=/usr/share/ovn/ovn-nb.ovsschema
 cache=${XDG_CACHE_HOME:-$HOME/.cache}/vmreplay/ovn
@@ -14,8 +13,8 @@ if has_server; then
   done
 fi
 if [[ $(id -u) != 0 ]] || ! command -v apt-get >/dev/null; then
-  echo "the northbound database cannot be run: want ovsdb-server, ovsdb-tool and $schema," >&2
-  echo "which Debian's packages openvswitch-common and ovn-central bring (apt-get install openvswitch-common ovn-central)" >&2
+  echo "cannot run the OVN northbound database: expected ovsdb-server, ovsdb-tool and $schema;" >&2
+  echo "install them with: apt-get install openvswitch-common ovn-central" >&2
   exit 1
 fi
 if ! has_server; then
@@ -24,7 +23,7 @@ if ! has_server; then
 fi
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
-# apt-get drops to another user for downloads, who must be able to write here.
+# apt-get downloads as an unprivileged user, which needs write access.
 chmod 777 "$work"
 (cd "$work" && apt-get download ovn-central >&2 && dpkg-deb --extract ovn-central_*.deb .)
 mkdir -p "$cache"

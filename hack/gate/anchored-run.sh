@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# Demands that every `go test -run` in files such as Dockerfiles names whole tests:
-# -run '^TestX$'. A name without anchors runs other tests, too, and one with a
-# slash leaves sub-tests out; both are green when the wanted test is renamed.
+# Checks that every `go test -run` in files such as Dockerfiles names a whole test:
+# -run '^TestX$'. An unanchored name also matches other tests, and a name with a slash leaves out
+# subtests. Both still pass after the intended test is renamed.
 # usage: hack/gate/anchored-run.sh FILE...
-# Exit code 0 if all are anchored, 1 if not or if there is none, 2 on bad usage.
+# Exit codes: 0 all are anchored, 1 one is not or none was found, 2 bad usage.
 set -euo pipefail
 
 if [[ $# -eq 0 ]]; then

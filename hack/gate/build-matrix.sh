@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
-# Demands that a repository's build matrix selects every package that has an image:
-# for each Makefile below FOLDER with a target `image`, a change of one file of that
-# package, given to COMMAND on standard input as git diff --name-only prints it,
-# must give output that names the package. A package that is in no build list is
-# neither built nor tested when a patch in it changes.
+# Checks that a repository's build matrix selects every package that has an image. A package that
+# is missing from the matrix is neither built nor tested when one of its patches changes.
+# For each Makefile under FOLDER with a target `image`, COMMAND receives the path of a changed
+# file of that package on standard input, as from git diff --name-only. Its output must name the
+# package.
 # usage: hack/gate/build-matrix.sh FOLDER COMMAND [ARGUMENT...]
-# Exit code 0 if all are selected, 1 if one is not or there is none, 2 on bad usage.
+# Exit codes: 0 all are selected, 1 one is not or none was found, 2 bad usage.
 set -euo pipefail
 
 if [[ $# -lt 2 || ! -d $1 ]]; then

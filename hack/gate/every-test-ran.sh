@@ -1,9 +1,8 @@
 #!/usr/bin/env bash
-# Demands that every @test that bats files declare was run: a run that ends early,
-# or a title that hides another, is green and proves less than it seems to.
+# Checks that every @test in the bats files was run. A run that ends early, or a title that
+# shadows another, can otherwise pass unnoticed.
 # usage: hack/gate/every-test-ran.sh FILE.bats... < TAP
-# Exit code 0 if the counts agree and no title is there twice, 1 if not, 2 on bad
-# usage.
+# Exit codes: 0 the counts match and all titles are distinct, 1 otherwise, 2 bad usage.
 set -euo pipefail
 
 if [[ $# -eq 0 ]]; then
@@ -18,7 +17,7 @@ if [[ $declared -ne $executed ]]; then
   echo "expected $declared tests, as many as $* declare, found $executed that ran"
   failed=1
 fi
-# Some runners make a function of each title, by its letters and digits alone.
+# Some runners derive a function name from only the letters and digits of a title.
 twice=$(sed -E 's/[^[:alnum:]]+/_/g' <<<"$titles" | sort | uniq -d)
 if [[ -n $twice ]]; then
   echo "tests whose titles differ in no letter or digit, so that one may hide the other:"

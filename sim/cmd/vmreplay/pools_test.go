@@ -1,0 +1,48 @@
+package main
+
+import (
+	"bytes"
+	"encoding/json"
+	"os"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+)
+
+// TestWorkerPools drives every worker pool: parallel runs in one process, the worker processes
+// of a search with its journal, and the child processes of a source tree. Each must give the
+// same report with several jobs as with one. `make test-race` runs it with the race detector.
+func TestWorkerPools(t *testing.T) {
+	t.Setenv("GORACE", "halt_on_error=1") // workers are killed, so a race must end them at once
+	vmreplay := func(t *testing.T, want int, args ...string) []byte {
+		t.Helper()
+		var stdout, stderr bytes.Buffer
+		if code := (&app{t: t, out: &stdout, err: &stderr}).main(args); code != want {
+			t.Fatalf("%v: expected exit code %d, found %d\n%s%s", args, want, code, &stdout, &stderr)
+		}
+		return stdout.Bytes()
+	}
+	sameReport := func(t *testing.T, want int, args ...string) {
+		t.Helper()
+		one := vmreplay(t, want, append(args, "--format", "json", "--jobs", "1")...)
+		three := vmreplay(t, want, append(args, "--format", "json", "--jobs", "3")...)
+		if diff := cmp.Diff(string(one), string(three)); diff != "" || !json.Valid(one) {
+			t.Errorf("expected the same JSON report (-1 job +3 jobs):\n%s", diff)
+		}
+	}
+	t.Run("runs", func(t *testing.T) {
+		sameReport(t, 0, "run", "scenarios/ovn/live-migration.yaml", "scenarios/deckhouse/scheduled-normally.yaml")
+	})
+	t.Run("search", func(t *testing.T) {
+		sameReport(t, 1, "explore", "scenarios/ovn/live-migration.yaml", "--variant", "scheduling-retry", "--budget", "30", "--out", t.TempDir())
+	})
+	t.Run("source tree", func(t *testing.T) {
+		dir := t.TempDir()
+		if err := os.CopyFS(dir, os.DirFS("../../../fixtures/operator")); err != nil {
+			t.Fatal(err)
+		}
+		t.Chdir(dir)
+		vmreplay(t, 0, "init")
+		sameReport(t, 0, "run")
+	})
+}
