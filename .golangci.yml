@@ -124,7 +124,11 @@ linters:
         linters: [funlen, nestif, forbidigo, unparam, errcheck]
       # Only the simulator itself must avoid the wall clock. Code that runs inside a
       # synctest bubble uses package time, which is virtual there.
-      - path-except: ^sim/(engine|apiserver|cluster|story|search|report)/
+      - path-except: ^sim/(engine|apiserver|cluster|story|search|report|internal/(world|workload|oracle|finding|rootcause|diagnose))/
+        linters: [forbidigo]
+        text: engine's clock
+      # vmreplay serve runs a cluster in real time.
+      - path: ^sim/internal/world/live\.go$
         linters: [forbidigo]
         text: engine's clock
       - path: ^(hack|sim/cmd)/

@@ -13,6 +13,8 @@ SHELL := bash
 TAGS := kustomize_disable_go_plugin_support
 export GOFLAGS := -trimpath -buildvcs=false -gcflags=all=-dwarf=false -tags=$(TAGS) $(filter-out -trimpath -buildvcs=%,$(GOFLAGS))
 export GOTOOLCHAIN ?= local
+# Tests that set HOME or XDG_CACHE_HOME must not compile everything again in an empty cache.
+export GOCACHE := $(shell go env GOCACHE)
 
 # With the default GOGC, the compiler spends a fifth of its time on garbage collection. Runs and
 # benchmarks have their own settings.

@@ -27,19 +27,19 @@ var kindCases = slices.Concat(
 		o := s.create(t, "a")
 		o.SetResourceVersion("")
 		_, err := t.resourceOf(o).Create(t.ctx, o, createOptions)
-		t.noteError("told", err)
+		t.noteError("error", err)
 	}),
 	perKind("created with a resourceVersion", func(t *caseRun, s sample) {
 		o := s.object(t, "a")
 		o.SetResourceVersion("5")
 		_, err := t.resourceOf(o).Create(t.ctx, o, createOptions)
-		t.noteError("told", err)
+		t.noteError("error", err)
 	}),
 	perKind("invalid name", func(t *caseRun, s sample) {
 		o := s.object(t, "a")
 		o.SetName(s.badName)
 		_, err := t.resourceOf(o).Create(t.ctx, o, createOptions)
-		t.noteError("told", err)
+		t.noteError("error", err)
 	}),
 	perKind("invalid labels and annotations", func(t *caseRun, s sample) {
 		o := s.object(t, "a")
@@ -87,7 +87,7 @@ var kindCases = slices.Concat(
 		need(r.Patch(t.ctx, o.GetName(), types.MergePatchType, []byte(s.change), patchOptions))(t)
 		o.SetLabels(map[string]string{"app": "y"})
 		_, err := r.Update(t.ctx, o, updateOptions)
-		t.noteError("told", err)
+		t.noteError("error", err)
 	}),
 	perKind("update without a resourceVersion", func(t *caseRun, s sample) {
 		o := s.create(t, "a")
@@ -98,13 +98,13 @@ var kindCases = slices.Concat(
 	perKind("update of an object that is not there", func(t *caseRun, s sample) {
 		o := s.object(t, "absent")
 		_, err := t.resourceOf(o).Update(t.ctx, o, updateOptions)
-		t.noteError("told", err)
+		t.noteError("error", err)
 	}),
 	perKind("update with another uid", func(t *caseRun, s sample) {
 		o := s.create(t, "a")
 		o.SetUID("11111111-2222-3333-4444-555555555555")
 		_, err := t.resourceOf(o).Update(t.ctx, o, updateOptions)
-		t.noteError("told", err)
+		t.noteError("error", err)
 	}),
 	perKind("status subresource", func(t *caseRun, s sample) {
 		o := s.create(t, "a")
@@ -118,7 +118,7 @@ var kindCases = slices.Concat(
 		got.SetLabels(map[string]string{"through": "status"})
 		got.SetAnnotations(map[string]string{"through": "status"})
 		_, err := r.UpdateStatus(t.ctx, got, updateOptions)
-		t.noteError("told", err)
+		t.noteError("error", err)
 	}),
 	perKind("patches by their types", func(t *caseRun, s sample) {
 		o := s.create(t, "a")
@@ -136,16 +136,16 @@ var kindCases = slices.Concat(
 		elsewhere := o.DeepCopy()
 		elsewhere.SetNamespace("elsewhere")
 		_, err := r.Create(t.ctx, elsewhere, createOptions)
-		t.noteError("told", err)
+		t.noteError("error", err)
 		o = s.create(t, "b")
 		o.SetNamespace("elsewhere")
 		_, err = r.Update(t.ctx, o, updateOptions)
-		t.noteError("told", err)
+		t.noteError("error", err)
 		_, err = r.Patch(t.ctx, o.GetName(), types.MergePatchType, []byte(`{"metadata":{"namespace":"elsewhere"}}`), patchOptions)
-		t.noteError("told", err)
+		t.noteError("error", err)
 		o.SetManagedFields(nil)
 		_, err = r.Apply(t.ctx, o.GetName(), o, metav1.ApplyOptions{FieldManager: "other", Force: true})
-		t.noteError("told", err)
+		t.noteError("error", err)
 	}),
 	perKind("malformed patches", func(t *caseRun, s sample) {
 		o := s.create(t, "a")
@@ -171,7 +171,7 @@ var kindCases = slices.Concat(
 		}
 		_, _ = r.Get(t.ctx, o.GetName()+"x", metav1.GetOptions{})
 		_, err := r.Get(t.ctx, o.GetName()+"x", metav1.GetOptions{})
-		t.noteError("told", err)
+		t.noteError("error", err)
 		_ = r.Delete(t.ctx, o.GetName()+"x", metav1.DeleteOptions{})
 	}),
 	perKind("deletion that a finalizer holds", func(t *caseRun, s sample) {
@@ -193,7 +193,7 @@ var kindCases = slices.Concat(
 		other, version := types.UID("11111111-2222-3333-4444-555555555555"), "1"
 		for _, p := range []metav1.Preconditions{{UID: &other}, {ResourceVersion: &version}} {
 			err := r.Delete(t.ctx, o.GetName(), metav1.DeleteOptions{Preconditions: &p})
-			t.noteError("told", err)
+			t.noteError("error", err)
 		}
 	}),
 	perKind("dry run", func(t *caseRun, s sample) {
@@ -209,7 +209,7 @@ var kindCases = slices.Concat(
 		}
 		_, _ = r.Get(t.ctx, o.GetName(), metav1.GetOptions{})
 		_, err := r.Patch(t.ctx, o.GetName(), types.MergePatchType, []byte(s.change), metav1.PatchOptions{DryRun: []string{"Some"}})
-		t.noteError("told", err)
+		t.noteError("error", err)
 	}),
 	perKind("field selectors", func(t *caseRun, s sample) {
 		o := s.create(t, "a")
@@ -217,7 +217,7 @@ var kindCases = slices.Concat(
 		for _, selector := range []string{"metadata.name=" + o.GetName(), "metadata.name!=" + o.GetName(), s.selector, "spec.none=x", "a"} {
 			if selector != "" {
 				_, err := r.List(t.ctx, metav1.ListOptions{FieldSelector: selector, LabelSelector: s.ownSelector(t)})
-				t.noteError("told", err)
+				t.noteError("error", err)
 			}
 		}
 	}),

@@ -297,7 +297,7 @@ var namedCases = []testCase{
 			name := "c-" + strings.ToLower(string(policy))
 			t.configMap(name)
 			err := t.configMaps().Delete(t.ctx, name, metav1.DeleteOptions{PropagationPolicy: &policy})
-			t.noteError("told", err)
+			t.noteError("error", err)
 			_, _ = t.configMaps().Get(t.ctx, name, metav1.GetOptions{})
 		}
 		t.configMap("both")
@@ -361,7 +361,7 @@ var namedCases = []testCase{
 		t.create(podYAML, "p")
 		o := t.object(`{apiVersion: v1, kind: Pod, metadata: {name: large}, spec: {containers: [{name: c, image: i, resources: {limits: {cpu: "2"}}}]}}`)
 		_, err := t.pods().Create(t.ctx, o, createOptions)
-		t.noteError("told", err)
+		t.noteError("error", err)
 	}},
 	{name: "quota", run: func(t *caseRun) {
 		t.create(`{apiVersion: v1, kind: ResourceQuota, metadata: {name: q}, spec: {hard: {pods: "1"}}}`)
@@ -369,7 +369,7 @@ var namedCases = []testCase{
 		t.patch(r, "q", types.MergePatchType, `{"status":{"hard":{"pods":"1"},"used":{"pods":"1"}}}`, "status")
 		o := t.object(podYAML, "p")
 		_, err := t.pods().Create(t.ctx, o, createOptions)
-		t.noteError("told", err)
+		t.noteError("error", err)
 	}},
 	{name: "unknown group, version, resource and path", run: func(t *caseRun) {
 		for _, path := range []string{"/apis/none.example.com/v1/namespaces/NS/things", "/apis/kubevirt.io/v9/namespaces/NS/virtualmachines",
@@ -381,7 +381,7 @@ var namedCases = []testCase{
 	{name: "unknown group by a client", run: func(t *caseRun) {
 		r := t.dyn.Resource(policyv1.SchemeGroupVersion.WithResource("things")).Namespace(t.ns)
 		_, err := r.Get(t.ctx, "a", metav1.GetOptions{})
-		t.noteError("told", err)
+		t.noteError("error", err)
 	}},
 	{name: "unsupported methods", run: func(t *caseRun) {
 		t.configMap("a")

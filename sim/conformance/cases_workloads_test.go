@@ -52,7 +52,7 @@ var otherWorkloads = []workload{
 
 	{name: "pod-is-adopted", events: bare + "\n{at: ACTED, apply: " + longRunning[4].object + "}"},
 	{name: "pod-is-released", events: bare + "\n{at: ACTED, apply: " + longRunning[4].object + "}\n{at: AGAIN, patch: {kind: Pod, name: NS/bare, merge: {metadata: {labels: {case: other}}}}}"},
-	{name: "dependent-of-nobody", events: `{at: CREATED, apply: {apiVersion: v1, kind: ConfigMap, metadata: {namespace: NS, name: ID, ownerReferences: [{apiVersion: v1, kind: ConfigMap, name: gone, uid: 6f1c1e5e-7d0c-4f0e-9d3c-0d5e1f2a3b4c}]}}}`},
+	{name: "dependent-of-missing-owner", events: `{at: CREATED, apply: {apiVersion: v1, kind: ConfigMap, metadata: {namespace: NS, name: ID, ownerReferences: [{apiVersion: v1, kind: ConfigMap, name: gone, uid: 6f1c1e5e-7d0c-4f0e-9d3c-0d5e1f2a3b4c}]}}}`},
 	{name: "namespace-deleted", events: deploy("") + "\n{at: ACTED, delete: {kind: Namespace, name: NS}}"},
 	{name: "namespace-deleted-where-a-finalizer-holds", events: held + "\n{at: ACTED, delete: {kind: Namespace, name: NS}}"},
 	{name: "namespace-goes-with-the-last-finalizer", events: held + "\n{at: ACTED, delete: {kind: Namespace, name: NS}}\n{at: AGAIN, patch: {kind: ConfigMap, name: NS/held, merge: {metadata: {finalizers: null}}}}"},

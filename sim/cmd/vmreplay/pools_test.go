@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"os"
+	"os/exec"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -37,6 +38,12 @@ func TestWorkerPools(t *testing.T) {
 		sameReport(t, 1, "explore", "scenarios/ovn/live-migration.yaml", "--variant", "scheduling-retry", "--budget", "30", "--out", t.TempDir())
 	})
 	t.Run("source tree", func(t *testing.T) {
+		goCache, err := exec.CommandContext(t.Context(), "go", "env", "GOCACHE").Output()
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Setenv("GOCACHE", string(bytes.TrimSpace(goCache)))
+		t.Setenv("XDG_CACHE_HOME", t.TempDir())
 		dir := t.TempDir()
 		if err := os.CopyFS(dir, os.DirFS("../../../fixtures/operator")); err != nil {
 			t.Fatal(err)
