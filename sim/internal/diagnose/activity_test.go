@@ -8,7 +8,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/discover"
 )
 
-// What an operator writes when it starts, and its Lease, are nothing that it does for an object.
+// Writes during startup and Lease renewals do not count as acting on a sample.
 func TestActs(t *testing.T) {
 	house := &discover.Sample{Object: discover.ParseObjects("", []byte("{apiVersion: a/v1, kind: House}"))[0]}
 	write := func(process, kind string) engine.Step {
@@ -29,7 +29,7 @@ func TestActs(t *testing.T) {
 	}
 }
 
-// An example of which only a process beside the operator hears is that one's.
+// If only a companion watches a sample's kind, that companion becomes its handler.
 func TestFindHandler(t *testing.T) {
 	o := discover.Operator{Companions: []discover.Companion{{Name: "hooks"}, {Name: "painter"}}}
 	sends := func(process, verb string) *engine.Trace {
@@ -50,7 +50,7 @@ func TestFindHandler(t *testing.T) {
 	}
 }
 
-// TestDeletedByOperator: what counts is who deleted the example last.
+// Only the last change to the sample counts.
 func TestDeletedByOperator(t *testing.T) {
 	ref := engine.Ref{Kind: "Gear", Name: "one"}
 	step := func(process string, there bool) engine.Step {
@@ -72,7 +72,7 @@ func TestDeletedByOperator(t *testing.T) {
 	}
 }
 
-// An update without effect is told of if it is made again and again, and never has one in the end.
+// Repeated no-op updates are reported, unless a later update changes the object.
 func TestNoOpUpdates(t *testing.T) {
 	var run engine.Trace
 	update := func(process, kind, detail string, changes []engine.Change) {

@@ -10,7 +10,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/discover"
 )
 
-// What a program waits for in vain is of one of the groups that it asks about.
+// A cache that times out is attributed to the groups that the operator queried. Other errors name
+// their group.
 func TestMissingKinds(t *testing.T) {
 	step := func(process, path string) engine.Step {
 		return engine.Step{Point: engine.Point{Process: process, Verb: "get", Kind: path}}

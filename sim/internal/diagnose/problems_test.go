@@ -8,7 +8,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/discover"
 )
 
-// TestStatusProblem: an example that does not come to its end is told in its own words.
+// The most informative problem in a status is returned in the operator's own words.
 func TestStatusProblem(t *testing.T) {
 	for status, want := range map[string]string{
 		`{state: {name: FAILED, errorMessage: "no\nSPARK"}, conditions: [{type: Ready, status: "False"}]}`:      "errorMessage: no",
@@ -26,7 +26,7 @@ func TestStatusProblem(t *testing.T) {
 	}
 }
 
-// TestWarningEvents: where the example has no status, Events tell what is warning with it, unless things went on.
+// Without a status, the last Event about the sample counts if it is a warning.
 func TestWarningEvents(t *testing.T) {
 	s := gear("")
 	event := func(text string) engine.Step {
@@ -47,7 +47,7 @@ func TestWarningEvents(t *testing.T) {
 	}
 }
 
-// Of a long message, what failed and why is told.
+// A long message keeps its beginning and its end.
 func TestShorten(t *testing.T) {
 	got := shorten("cannot apply " + strings.Repeat("x", 900) + ": it is forbidden\nsecond line")
 	if len(got) > maxMessage+10 || !strings.HasPrefix(got, "cannot apply x") || !strings.HasSuffix(got, "x: it is forbidden") || shorten("a\nb") != "a" {
@@ -55,8 +55,8 @@ func TestShorten(t *testing.T) {
 	}
 }
 
-// An operator that only logs what is warning with an example tells it there, and the Secret that it
-// did not find is created up.
+// A logged error counts only if it follows the sample's creation and the operator changes nothing
+// afterwards.
 func TestLoggedError(t *testing.T) {
 	s := gear("")
 	created := engine.Step{Point: engine.Point{Process: engine.User}, Changes: []engine.Change{{Ref: engine.Ref{Kind: "Gear", Name: "one"}, After: revision{}}}}

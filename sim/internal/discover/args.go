@@ -30,7 +30,7 @@ func (o *Operator) DropUnknownFlag(unknown string) (dropped []string) {
 	return dropped
 }
 
-// flagOf is the name of the flag that an argument sets, or "".
+// flagName returns the name, without dashes, of the flag that an argument sets, or "".
 func flagName(arg string) string {
 	name, isFlag := strings.CutPrefix(arg, "-")
 	if !isFlag {
@@ -40,7 +40,8 @@ func flagName(arg string) string {
 	return name
 }
 
-// spoken are the flags of the program's pod whose names stand in the repository's code.
+// flagsInSource returns the pod's flags whose names appear as string literals in the repository's
+// Go code.
 func (o *Operator) flagsInSource() map[string]bool {
 	all := map[string]bool{}
 	_ = walkFiles(o.Dir, func(file string) error { // Find has read the same folders
@@ -58,19 +59,20 @@ func (o *Operator) flagsInSource() map[string]bool {
 	return all
 }
 
-// spared are arguments that get other values, as runs would take twice as long without.
+// flagOverrides are the values that replace those of the installation. Without them, runs take
+// about twice as long.
 var flagOverrides = map[string]string{
-	// Nobody asks for metrics, and their certificate costs each run a second.
+	// No client requests metrics, and generating their certificate costs a second per run.
 	"--metrics-bind-address": "0",
 	"--diagnostics-address":  "0",
-	// Who is alone need not renew a lease every two seconds.
+	// A single replica does not need to renew a lease every two seconds.
 	"--leader-elect":           "false",
 	"--enable-leader-election": "false",
 	"--leader-election":        "false",
 }
 
-// spare gives such arguments their other values. One that stood behind its flag goes: Go's package
-// flag would read nothing after it.
+// overrideFlags applies flagOverrides and keeps each such flag once. It drops an old value that is
+// a separate argument, because Go's flag package would stop parsing there.
 func overrideFlags(args []string) (kept []string) {
 	for i := 0; i < len(args); i++ {
 		name, _, joined := strings.Cut(args[i], "=")

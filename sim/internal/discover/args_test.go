@@ -21,7 +21,7 @@ func TestDropUnknownFlag(t *testing.T) {
 	}
 }
 
-// A flag that gets another value loses its own, wherever that stands, and nothing else.
+// An overridden flag appears once and loses its old value, also if that is a separate argument.
 func TestOverrideFlags(t *testing.T) {
 	for given, want := range map[string]string{
 		"--metrics-bind-address=:8080 run":                                "--metrics-bind-address=0 run",

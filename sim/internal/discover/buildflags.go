@@ -8,7 +8,7 @@ import (
 	"strings"
 )
 
-// Flags are those with which the program of a folder is built.
+// BuildFlags returns the go build flags of the program in a folder.
 func (o *Operator) BuildFlags(folder string) []string {
 	i := slices.IndexFunc(o.Programs, func(p Program) bool { return p.Dir == folder })
 	if i < 0 {
@@ -17,12 +17,12 @@ func (o *Operator) BuildFlags(folder string) []string {
 	return o.Programs[i].Flags
 }
 
-// buildLines are the lines of Dockerfiles and Makefiles that build what is in a folder. ko is told
-// by the import path; what stands behind -o is where the program goes.
+// buildLines returns the lines of Dockerfiles and Makefiles that build the package in a folder. ko
+// names a package by its import path. The argument after -o is the output, not a package.
 func buildLines(text, folder, module string) (all []string) {
 	for line := range strings.Lines(strings.ReplaceAll(text, "\\\n", " ")) {
 		builds := slices.ContainsFunc([]string{"go build", "GO_BUILD", "ko build"}, func(by string) bool { return strings.Contains(line, by) })
-		if !builds || strings.Contains(line, "/dev/null") { // which only shows that it compiles
+		if !builds || strings.Contains(line, "/dev/null") { // a build to /dev/null only checks that the code compiles
 			continue
 		}
 		before := ""
@@ -44,12 +44,12 @@ func buildLines(text, folder, module string) (all []string) {
 
 var (
 	tagsFlag = regexp.MustCompile(`\s--?tags[ =]["']?([^\s"']+)`)
-	// ofGit is what git is asked within a line: it has tags of its own.
+	// gitCommand matches a git command within a line, whose --tags are not build tags.
 	gitCommand = regexp.MustCompile("\\bgit [^)`;&|]*")
 )
 
-// tags are the flag by which the first of some lines that has one chooses files. It may be a
-// variable that the same text sets.
+// buildTags returns the -tags flag of the first line that has one. The value may be a variable that
+// text defines.
 func buildTags(text string, lines []string) []string {
 	for _, line := range lines {
 		found := tagsFlag.FindStringSubmatch(gitCommand.ReplaceAllString(line, ""))
@@ -64,15 +64,16 @@ func buildTags(text string, lines []string) []string {
 }
 
 var (
-	// released is the tag of an image that is a version.
+	// versionTag matches an image tag that is a version number.
 	versionTag = regexp.MustCompile(`:(v?\d+\.\d+[\w.+-]*)(?:@|$)`)
-	// stamped is a variable that a repository's build sets to its version.
+	// versionVariable matches a linker flag that sets a Go variable to the project's version.
 	versionVariable = regexp.MustCompile(`-X[ =]['"]?((?:[\w./-]|\$[({]\w+[)}])+)\.((?i:build|git)?[vV]ersion)=`)
 	buildVariable   = regexp.MustCompile(`\$[({]?(\w+)[)}]?`)
 )
 
-// stamps are the linker's flags by which a program knows its version, as those of releases do: some
-// compare it with that of what they find in a cluster. image is the one that is installed.
+// versionFlags returns the linker flags that give a program the version of its installed image, as
+// a release build does. Some operators compare their version with that of the objects in the
+// cluster.
 func (repo *repository) versionFlags(program, image string) []string {
 	version := versionTag.FindStringSubmatch(image)
 	if version == nil {
@@ -81,7 +82,7 @@ func (repo *repository) versionFlags(program, image string) []string {
 	var all strings.Builder
 	for _, found := range versionVariable.FindAllStringSubmatch(repo.buildScripts, -1) {
 		of := expandBuildVariables(repo.buildScripts, found[1])
-		if of == "main" { // which has its import path in a test
+		if of == "main" { // in a test binary, package main has its import path
 			of = path.Join(repo.module(), filepath.ToSlash(program))
 		}
 		if flag := " -X=" + of + "." + found[2] + "=" + version[1]; !strings.Contains(of, "$") && path.Dir(of) != "." && !strings.Contains(all.String(), flag) {
@@ -94,8 +95,8 @@ func (repo *repository) versionFlags(program, image string) []string {
 	return []string{"-ldflags=-s -w" + all.String()}
 }
 
-// variables puts in the values of variables that a Makefile or a Dockerfile sets. Of others a
-// dollar sign stays.
+// expandBuildVariables replaces the variables in word with the values that text, a Makefile or
+// Dockerfile, gives them. An undefined variable becomes "$".
 func expandBuildVariables(text, word string) string {
 	return buildVariable.ReplaceAllStringFunc(word, func(variable string) string {
 		name := buildVariable.FindStringSubmatch(variable)[1]

@@ -8,8 +8,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
-// What a Makefile builds for an image is named by a folder, a file or an import path, not
-// by what the output is called.
+// A build line names its package by folder, file or import path. The name of the output does not
+// count.
 func TestBuilds(t *testing.T) {
 	for line, want := range map[string]bool{
 		"\tgo build -o bin/all ./gears": true, "\tgo build gears/main.go": true,
@@ -24,7 +24,7 @@ func TestBuilds(t *testing.T) {
 	}
 }
 
-// What a repository leaves out without its tags is there when it is tried.
+// A program is built with the repository's build tags.
 func TestTags(t *testing.T) {
 	for text, want := range map[string][]string{
 		"\tgo build -tags all,more ./gears":                    {"-tags=all,more"},
@@ -41,7 +41,7 @@ func TestTags(t *testing.T) {
 	}
 }
 
-// TestStamps: a program is built with the version of its image, wherever its repository puts that.
+// The version of the installed image is linked into the variables that the repository's build sets.
 func TestStamps(t *testing.T) {
 	for _, c := range []struct {
 		builds, image string

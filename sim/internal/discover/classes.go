@@ -5,8 +5,9 @@ import (
 	"strings"
 )
 
-// storageClasses are those that the samples name, and what is beside them: a cluster makes volumes of
-// no others. Those of the repository have the driver that the operator expects.
+// storageClasses returns the StorageClasses that the samples and their related objects name,
+// because the cluster provisions volumes only for classes that exist. It prefers the repository's
+// own, which have the provisioner that the operator expects.
 func (o *Operator) storageClasses() (all []Object) {
 	for _, name := range o.classNames("storageclass", nil) {
 		of := func(has Object) bool { return isStorageClass(has) && has.GetName() == name }
@@ -19,7 +20,8 @@ func (o *Operator) storageClasses() (all []Object) {
 		}
 		all = append(all, newStorageClass(name))
 	}
-	// A scenario that has classes does not get the cluster's, which claims without one need.
+	// A scenario with its own classes does not get the cluster's default class, which claims
+	// without a class need.
 	if has := slices.Concat(all, o.Installed); slices.ContainsFunc(has, isStorageClass) && !slices.ContainsFunc(has, isDefaultClass) {
 		class := newStorageClass("cluster-default")
 		class.SetAnnotations(map[string]string{defaultClassAnnotation: "true"})
@@ -41,8 +43,9 @@ func newStorageClass(name string) (class Object) {
 	return class
 }
 
-// classes are the storage classes that the repository has, be it in an example. Those of
-// kubernetes.io have no driver: somebody would have to make their volumes.
+// storageClasses returns the repository's StorageClasses, including those in examples. It skips
+// those with a kubernetes.io provisioner: they have no driver, so their volumes would have to be
+// created by hand.
 func (repo *repository) storageClasses() []Object {
 	return slices.DeleteFunc(slices.Clone(repo.objects), func(o Object) bool {
 		provisioner, _ := o.Object["provisioner"].(string)
@@ -50,7 +53,9 @@ func (repo *repository) storageClasses() []Object {
 	})
 }
 
-// named are the classes of a sort that stand in the samples, beside them, or in further objects.
+// classNames returns the sorted names of the classes that the samples, their related objects and
+// the given objects use. prefix is the start of the field names in lower case, such as
+// "storageclass".
 func (o *Operator) classNames(sort string, objects []Object) (names []string) {
 	for _, sample := range o.Samples {
 		objects = slices.Concat(objects, []Object{sample.Object}, sample.Related)
@@ -62,7 +67,8 @@ func (o *Operator) classNames(sort string, objects []Object) (names []string) {
 	return slices.Compact(names)
 }
 
-// classesIn are the classes of a sort that stand anywhere in a value.
+// classesIn returns the string values, at any depth, of the fields whose lower-case names start
+// with prefix.
 func classesIn(sort string, value any) (names []string) {
 	switch v := value.(type) {
 	case map[string]any:
@@ -80,18 +86,20 @@ func classesIn(sort string, value any) (names []string) {
 	return names
 }
 
-// podClasses are those of priorities and runtimes that the samples and the installation name: a cluster takes no pod of another.
+// podClasses returns the PriorityClasses and RuntimeClasses that the samples and the installation
+// name. The API server rejects a pod whose class does not exist.
 func (o *Operator) podClasses() []Object {
 	return append(o.synthesizeClasses("scheduling.k8s.io/v1", "PriorityClass", "value", int64(1000)), o.synthesizeClasses("node.k8s.io/v1", "RuntimeClass", "handler", "runc")...)
 }
 
-// classesNamed makes up those of a kind, with the one field that it needs.
+// synthesizeClasses returns an object for each class of a kind that is named but not installed.
+// field is the kind's only required field.
 func (o *Operator) synthesizeClasses(apiVersion, kind, field string, value any) (all []Object) {
 	for _, name := range o.classNames(strings.ToLower(kind), o.Installed) {
 		installed := func(has Object) bool { return has.GetKind() == kind && has.GetName() == name }
 		class := Object{}
 		class.SetUnstructuredContent(map[string]any{"apiVersion": apiVersion, "kind": kind, "metadata": map[string]any{"name": name}, field: value})
-		if validateBuiltin(class) == nil && !slices.ContainsFunc(o.Installed, installed) { // the names of the system's own are refused
+		if validateBuiltin(class) == nil && !slices.ContainsFunc(o.Installed, installed) { // validation rejects the reserved system- names
 			all = append(all, class)
 		}
 	}

@@ -7,7 +7,8 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 )
 
-// A sample's claims get volumes: the storage classes that it and what is beside it name are there, each once.
+// Each StorageClass that a sample or its related objects name is created once, so that claims get
+// volumes.
 func TestStorageClasses(t *testing.T) {
 	claims := []any{map[string]any{"spec": map[string]any{"storageClassName": "fast"}}}
 	sample := Object{Unstructured: unstructured.Unstructured{Object: map[string]any{

@@ -10,16 +10,17 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// A Process is another program of the repository that the installation starts, or the same one
-// with other arguments: one that serves the webhooks, or keeps their certificates.
+// A Companion is another process that the installation starts: another program of the repository,
+// or the operator's program with other arguments. It typically serves webhooks or manages their
+// certificates.
 type Companion struct {
-	Name    string // of its Deployment, as scenarios call it
-	Program string // its folder
+	Name    string // the name of its Deployment, which is also its name in scenarios
+	Program string // the folder of its main package
 	Pod     lockstep.Pod
 }
 
-// beside are the processes of an installation besides the operator's own. What comes from other
-// projects, as a database does, is none.
+// findCompanions returns the installation's processes other than the operator. It skips programs of
+// other projects, such as a database.
 func (o *Operator) findCompanions(own *workload, all []Object) (processes []Companion) {
 	for _, w := range workloads(all) {
 		replicas := w.deployment.Spec.Replicas
@@ -35,7 +36,7 @@ func (o *Operator) findCompanions(own *workload, all []Object) (processes []Comp
 			name += "-beside"
 		}
 		if slices.ContainsFunc(processes, func(p Companion) bool { return p.Name == name }) {
-			continue // its other containers, or one of the same name elsewhere
+			continue // another container of the same Deployment, or a Deployment of that name in another namespace
 		}
 		pod := w.pod(all)
 		pod.Env = withPodEnv(pod.Env, pod.Namespace)
@@ -44,17 +45,17 @@ func (o *Operator) findCompanions(own *workload, all []Object) (processes []Comp
 	return processes
 }
 
-// Leave has one of the processes beside the operator not play along, and says whether there was
-// one of that name.
+// RemoveCompanion leaves a companion out of future runs, and reports whether there was one of that
+// name.
 func (o *Operator) RemoveCompanion(name string) bool {
 	before := len(o.Companions)
 	o.Companions = slices.DeleteFunc(o.Companions, func(p Companion) bool { return p.Name == name })
 	return len(o.Companions) < before
 }
 
-// programOf is the folder of the program that a container runs, or "" if it is of another
-// project. The operator's own image has the operator's program. Of others, image and command are
-// called as the folder is.
+// programOf returns the folder of the program that a container runs, or "" if the program is not in
+// the repository. A container with the operator's image and command runs the operator's program.
+// Otherwise the name of the command or image must match the folder.
 func (o *Operator) programOf(c, own *corev1.Container) string {
 	binary := func(c *corev1.Container) string {
 		if command := withoutInit(c.Command); len(command) > 0 {

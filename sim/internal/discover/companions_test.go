@@ -6,7 +6,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
-// What a container runs is said by its image and its command.
+// A container's image and command determine which program it runs.
 func TestProgramOf(t *testing.T) {
 	o := &Operator{Programs: []Program{{Dir: "cmd/controller"}, {Dir: "cmd/webhook"}, {Dir: "."}}}
 	own := &corev1.Container{Image: "registry.example/gears/gears-controller:v1"}

@@ -9,9 +9,9 @@ import (
 	apischema "k8s.io/apimachinery/pkg/runtime/schema"
 )
 
-// current is an example in the version in which its kind is stored, since only that can be
-// applied, and with its controllers at work: some are shown paused. Objects of other kinds
-// stay as they are.
+// toStorageVersion converts a sample to the storage version of its CRD, because a scenario can
+// apply only that version. It also removes ".../paused" annotations, with which some samples
+// suspend their controllers. It returns objects of other kinds unchanged.
 func toStorageVersion(kind, o Object) Object {
 	if !definesKindOf(kind, o) {
 		return o
@@ -39,8 +39,9 @@ func toStorageVersion(kind, o Object) Object {
 	return o
 }
 
-// refer has references name a group where the schema of an object wants that, and the example is of
-// an older version, which named a group's version: no webhook of another project converts it here.
+// convertReferences replaces apiVersion with apiGroup in object references if the schema has only
+// apiGroup. Samples of older versions use apiVersion, and the conversion webhooks of other projects
+// do not run here.
 func convertReferences(value any, schema map[string]any) {
 	switch v := value.(type) {
 	case map[string]any:
@@ -61,8 +62,8 @@ func convertReferences(value any, schema map[string]any) {
 	}
 }
 
-// encoded is a Secret that a server takes where documentation says what data stands for
-// ("<base64 of the token>"), and leaves it to the reader to encode that.
+// encodeSecretData base64-encodes the values of a Secret that are not valid base64, so that the API
+// server accepts it. Documentation often has placeholders such as "<base64 of the token>".
 func encodeSecretData(o Object) Object {
 	data, _ := o.Object["data"].(map[string]any)
 	if o.GetKind() != "Secret" || o.GetAPIVersion() != "v1" || data == nil {

@@ -7,7 +7,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// A reference names a group where the stored version of a kind wants that. Others stay as they are.
+// A reference gets apiGroup in place of apiVersion only where the storage version's schema requires
+// it.
 func TestRefer(t *testing.T) {
 	kind := concreteObjects("", []byte(`
 apiVersion: apiextensions.k8s.io/v1
@@ -33,7 +34,7 @@ spec:
 	}
 }
 
-// What a reader is to encode himself is encoded; a server refuses it as it stands.
+// A placeholder in a Secret's data is encoded, because the API server would reject it.
 func TestEncoded(t *testing.T) {
 	o := ParseObjects("a.md", []byte(`{apiVersion: v1, kind: Secret, metadata: {name: a}, data: {token: <your token>, name: YW5u}}`))[0]
 	if validateBuiltin(o) == nil {

@@ -18,8 +18,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver/crd"
 )
 
-// kinds are the definitions of an installation, or else those of the tree. Patches of
-// kustomize look like definitions, and lack their names. wrong are those that no server takes.
+// crds returns the CRDs of the installation, and those elsewhere in the repository that the
+// installation lacks. It skips kustomize patches, which look like CRDs but have no spec.names.
+// rejected has a message for each CRD that the API server does not accept.
 func (repo *repository) crds(installed []Object) (all []Object, wrong []string) {
 	problems := map[string]string{}
 	for _, o := range append(slices.Clone(installed), repo.objects...) {
@@ -40,7 +41,8 @@ func (repo *repository) crds(installed []Object) (all []Object, wrong []string) 
 	return all, slices.Sorted(maps.Values(problems))
 }
 
-// rivals says that two definitions want one kind: a server serves the first.
+// SameKind reports whether two CRDs define the same group and kind. An API server serves only the
+// first.
 func SameKind(a, b Object) bool {
 	same := func(path ...string) bool {
 		x, _, _ := unstructured.NestedString(a.Object, path...)
@@ -50,7 +52,7 @@ func SameKind(a, b Object) bool {
 	return same("spec", "group") && same("spec", "names", "kind")
 }
 
-// defines says that an object is a definition, and one that servers still take.
+// isValidCRD reports whether an object is a CRD that the API server accepts.
 func isValidCRD(o Object) bool {
 	if o.GetKind() != crdKind {
 		return false
@@ -59,7 +61,8 @@ func isValidCRD(o Object) bool {
 	return err == nil
 }
 
-// tested is the definition that tests or examples have of an object's kind; none, or one.
+// exampleCRD returns the CRD that tests or examples have for an object's kind, as a slice of at
+// most one.
 func (repo *repository) exampleCRD(o Object) []Object {
 	i := slices.IndexFunc(repo.objects, func(d Object) bool {
 		return definesKindOf(d, o) && !repo.locateObject(d).isProposal() && isValidCRD(d)
@@ -70,8 +73,8 @@ func (repo *repository) exampleCRD(o Object) []Object {
 	return repo.objects[i : i+1]
 }
 
-// label gives definitions of files the labels that a kustomization puts on them: some operators
-// look there for what a kind can do.
+// addKustomizeLabels gives CRDs that were read from files the labels that the kustomization of
+// their folder adds. Some operators read a kind's capabilities from those labels.
 func (repo *repository) addKustomizeLabels(definitions []Object) {
 	built := map[string][]Object{}
 	for i, d := range definitions {
@@ -83,7 +86,7 @@ func (repo *repository) addKustomizeLabels(definitions []Object) {
 			continue
 		}
 		if _, known := built[folder]; !known {
-			built[folder], _, _ = buildKustomization(repo.dir, folder) // who cannot be built has no labels
+			built[folder], _, _ = buildKustomization(repo.dir, folder) // a folder that cannot be built adds no labels
 		}
 		same := func(o Object) bool { return o.GetKind() == crdKind && o.GetName() == d.GetName() }
 		if at := slices.IndexFunc(built[folder], same); at >= 0 {
@@ -95,7 +98,7 @@ func (repo *repository) addKustomizeLabels(definitions []Object) {
 
 const crdKind = "CustomResourceDefinition"
 
-// definitions counts the kinds that an installation defines.
+// countCRDs returns how many of the objects are CRDs.
 func countCRDs(all []Object) (n int) {
 	for _, object := range all {
 		if object.GetKind() == crdKind {
@@ -105,7 +108,7 @@ func countCRDs(all []Object) (n int) {
 	return n
 }
 
-// of says that an object is of the kind that a definition makes.
+// definesKindOf reports whether a CRD defines the kind of an object.
 func definesKindOf(definition, object Object) bool {
 	group, _, _ := unstructured.NestedString(definition.Object, "spec", "group")
 	kind, _, _ := unstructured.NestedString(definition.Object, "spec", "names", "kind")
@@ -113,7 +116,7 @@ func definesKindOf(definition, object Object) bool {
 	return gvk.Group == group && gvk.Kind == kind
 }
 
-// kindsOf are the names of the kinds that definitions make.
+// kindNames returns the kinds that CRDs define, separated by commas.
 func kindNames(definitions []Object) string {
 	names := make([]string, 0, len(definitions))
 	for _, d := range definitions {
@@ -123,7 +126,7 @@ func kindNames(definitions []Object) string {
 	return strings.Join(names, ", ")
 }
 
-// specOf is the schema of the specification in the version of the sample.
+// SpecSchema returns the schema of spec in the sample's version of a CRD, or nil.
 func SpecSchema(kind, sample Object) *apiextensionsv1.JSONSchemaProps {
 	var d apiextensionsv1.CustomResourceDefinition
 	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(kind.Object, &d); err != nil {
@@ -175,10 +178,12 @@ func (o *Operator) CRDOf(s *Sample) Object {
 	return all[slices.IndexFunc(all, func(d Object) bool { return definesKindOf(d, s.Object) })]
 }
 
-// declared are definitions of the kinds that a repository has examples and Go types of, but
-// installs none of: its tests define them, an API server of its own serves them, or the program
-// makes the definitions. Those are made of the Go types alone; of a group without any definition,
-// they are of all kinds, of which some may have no example.
+// uninstalledCRDs returns CRDs for the kinds that have samples but no installed CRD: only tests
+// define them, an aggregated API server serves them, or the program creates the CRDs itself.
+//
+// fromExamples are CRDs found in tests or examples. fromGoTypes are synthesized from the Go types.
+// If a group has no CRD at all, fromGoTypes covers all of its kinds, including those without a
+// sample.
 func (repo *repository) uninstalledCRDs(kinds []Object) (tested, typed []Object) {
 	looked := map[apischema.GroupKind]bool{}
 	groups := map[string]bool{}
@@ -192,7 +197,7 @@ func (repo *repository) uninstalledCRDs(kinds []Object) (tested, typed []Object)
 		groups[of.Group] = true
 	}
 	for _, group := range slices.Sorted(maps.Keys(groups)) {
-		var defined []Object // by whomever
+		var defined []Object // the group's CRDs, anywhere in the repository
 		for _, o := range repo.objects {
 			if hasGroup([]Object{o}, group) && isValidCRD(o) {
 				defined = append(defined, o)
@@ -213,7 +218,7 @@ func (repo *repository) uninstalledCRDs(kinds []Object) (tested, typed []Object)
 	return tested, typed
 }
 
-// isOf says that a group is Kubernetes' own, or has definitions.
+// hasGroup reports whether an API group is built in or belongs to one of the CRDs.
 func hasGroup(kinds []Object, group string) bool {
 	return slices.ContainsFunc(apiserver.Builtin(), func(r apiserver.Resource) bool { return r.Group == group }) ||
 		slices.ContainsFunc(kinds, func(k Object) bool {

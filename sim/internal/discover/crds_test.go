@@ -18,8 +18,8 @@ spec:
   versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object}}}]
 `
 
-// Kinds that only tests install are defined as tests define them, and all have the labels that
-// a kustomization puts on them.
+// A kind that only tests install gets the tests' CRD. Every CRD gets the labels that its
+// kustomization adds.
 func TestKindsOfTests(t *testing.T) {
 	kustomization := "labels: [{pairs: {contract: v1}}]\nresources: [bases/houses.yaml]\n"
 	dir := testfiles.New(t, map[string]string{

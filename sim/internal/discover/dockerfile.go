@@ -13,21 +13,22 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// A dockerfile says what an image has of the repository: templates, charts, settings.
+// A dockerfile describes which files of the repository an image contains, such as templates, charts
+// and settings.
 type dockerfile struct {
 	path, text string
 	stages     []*stage
-	links      []string // where relative ones lead to
+	links      []string // the targets of the relative symbolic links that it creates
 }
 
-// A stage is what one FROM begins.
+// A stage is the part of a Dockerfile from one FROM to the next.
 type stage struct {
 	name, workingDir string
-	copies           map[string]string // paths in the repository, by those in the image
-	programs         []string          // the names of what is copied or called
+	copies           map[string]string // maps paths in the image to paths in the repository
+	programs         []string          // the base names of the copied files and of the entry point
 }
 
-// inImages gives all pods what their images have.
+// addImageFiles adds the files of their images to the pods of the operator and its companions.
 func (o *Operator) addImageFiles(repo *repository) {
 	repo.addImageFiles(&o.Pod, o.Programs[0].Dir)
 	for i := range o.Companions {
@@ -35,10 +36,10 @@ func (o *Operator) addImageFiles(repo *repository) {
 	}
 }
 
-// fromImage gives a pod what the image of a program has.
+// addImageFiles adds the files of a program's image to its pod.
 func (repo *repository) addImageFiles(p *lockstep.Pod, program string) {
 	p.Image = map[string]string{}
-	if _, err := os.Stat(filepath.Join(repo.dir, program, "kodata")); err == nil { // for which ko needs no Dockerfile
+	if _, err := os.Stat(filepath.Join(repo.dir, program, "kodata")); err == nil { // ko adds this folder without a Dockerfile
 		p.Image["/var/run/ko"], p.Env["KO_DATA_PATH"] = "kodata", "/var/run/ko"
 	}
 	d, s := repo.findImageStage(program)
@@ -56,13 +57,13 @@ func (repo *repository) addImageFiles(p *lockstep.Pod, program string) {
 			p.Image[to] = filepath.ToSlash(there)
 		}
 	}
-	for _, to := range d.links { // programs, by which some operators know for which machines there are any
+	for _, to := range d.links { // some operators list these binaries to learn which architectures they support
 		p.Files[s.resolve(to)] = "a program"
 	}
 }
 
-// imageOf finds the part of a Dockerfile that makes the program's image: of several files that of one
-// which builds the program, or at least names it.
+// findImageStage returns the Dockerfile and the stage that produce a program's image. It prefers a
+// Dockerfile that builds the program over one that only names it.
 func (repo *repository) findImageStage(program string) (of *dockerfile, best *stage) {
 	name, module, most := filepath.Base(program), repo.module(), 0
 	if program == "." {
@@ -88,13 +89,13 @@ func (repo *repository) findImageStage(program string) (of *dockerfile, best *st
 	return of, best
 }
 
-// platform is the one that images are made for here.
+// platformArgs substitutes the target platform of the image: Linux on this machine's architecture.
 var platformArgs = strings.NewReplacer("${TARGETARCH}", runtime.GOARCH, "$TARGETARCH", runtime.GOARCH, "${TARGETOS}", "linux", "$TARGETOS", "linux")
 
-// read finds the stages. Those from which only others copy make no image.
+// parse sets the stages that produce an image. It drops those that other stages copy from.
 func (d *dockerfile) parse(repo *repository) {
 	if d.stages != nil {
-		return // for another program
+		return // already parsed for another program
 	}
 	s := newStage(nil, nil)
 	for line := range strings.Lines(strings.ReplaceAll(platformArgs.Replace(d.text), "\\\n", " ")) {
@@ -122,7 +123,8 @@ func (d *dockerfile) parse(repo *repository) {
 	d.stages = slices.DeleteFunc(d.stages, func(s *stage) bool { return s.name != "" && strings.Contains(d.text, "--from="+s.name+" ") })
 }
 
-// from begins a stage with all that the one has which it is made from.
+// newStage starts a stage from the arguments of FROM. It inherits the working directory and files
+// of an earlier stage that it is based on.
 func newStage(all []*stage, args []string) *stage {
 	s := &stage{workingDir: "/", copies: map[string]string{}}
 	for _, other := range all {
@@ -136,7 +138,7 @@ func newStage(all []*stage, args []string) *stage {
 	return s
 }
 
-// in is where something is in the image.
+// resolve returns the absolute path in the image.
 func (s *stage) resolve(name string) string {
 	if path.IsAbs(name) {
 		return path.Clean(name)
@@ -144,7 +146,8 @@ func (s *stage) resolve(name string) string {
 	return path.Join("/", s.workingDir, name)
 }
 
-// copy notes what a stage takes of the repository, be it by way of a stage before it.
+// copy records the repository files that a COPY or ADD puts into a stage, directly or through an
+// earlier stage.
 func (d *dockerfile) copy(repo *repository, s *stage, args []string) {
 	built := strings.HasPrefix(args[0], "--from=")
 	if built {
@@ -166,20 +169,21 @@ func (d *dockerfile) copy(repo *repository, s *stage, args []string) {
 			if err == nil && !info.IsDir() && isFolder {
 				in = path.Join(in, path.Base(there))
 			}
-			if in != "/" && repo.mains[there] == nil { // the machine has all that is below the one; of the other, there is a program
+			if in != "/" && repo.mains[there] == nil { // a copy to / would hide the host's files, and a main package stands for its binary
 				s.copies[in] = there
 			}
 		}
 	}
 }
 
-// inRepository are the files and folders that a path of a Dockerfile means. One of a stage before it has
-// folders above the repository's.
+// copySources returns the repository paths that match a source of COPY. If the source is in an
+// earlier stage, its path has leading folders that the repository lacks, so these are removed one
+// by one.
 func copySources(repository, name string, built bool) []string {
 	for name = strings.TrimPrefix(path.Clean(name), "/"); name != ""; _, name, _ = strings.Cut(name, "/") {
-		found, _ := filepath.Glob(filepath.Join(repository, name)) // what is no pattern means nothing
+		found, _ := filepath.Glob(filepath.Join(repository, name)) // an invalid pattern matches nothing
 		for i := range found {
-			found[i], _ = filepath.Rel(repository, found[i]) // below which it is
+			found[i], _ = filepath.Rel(repository, found[i]) // cannot fail: the match is below root
 		}
 		if len(found) > 0 || !built {
 			return found

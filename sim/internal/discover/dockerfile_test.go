@@ -9,8 +9,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
-// A program finds what its image has of the repository: by way of the stage that builds it, too, and
-// not what is for another image.
+// A pod gets the repository files that its image contains, including those copied through the build
+// stage, and none from other images.
 func TestImage(t *testing.T) {
 	dir := testfiles.New(t, map[string]string{
 		"go.mod":                "module gears.example/gears\n",

@@ -11,8 +11,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
-// env is the environment of the container: what the workload says itself, what it takes
-// from ConfigMaps and Secrets, and what a pod knows of itself.
+// env returns the container's environment: literal values, values from ConfigMaps and Secrets, and
+// fields of the pod.
 func (w *workload) env(all []Object) map[string]string {
 	env := map[string]string{}
 	for _, from := range w.container.EnvFrom {
@@ -37,8 +37,8 @@ func (w *workload) env(all []Object) map[string]string {
 	return env
 }
 
-// value is what a variable takes from elsewhere. How much memory a container may have is
-// not known: nothing limits it here.
+// value resolves the valueFrom of a variable. It does not resolve resourceFieldRef, because no
+// resource limits apply here.
 func (w *workload) value(from *corev1.EnvVarSource, all []Object) (value string, known bool) {
 	switch {
 	case from == nil:
@@ -55,8 +55,8 @@ func (w *workload) value(from *corev1.EnvVarSource, all []Object) (value string,
 	return value, known
 }
 
-// expand puts variables where a text names them: "$(POD_NAMESPACE)". What an installer asks
-// its user for first has the default that stands there: "${DIAGNOSTICS:=:8443}".
+// expand substitutes references such as "$(POD_NAMESPACE)". It replaces an installer's placeholder,
+// such as "${DIAGNOSTICS:=:8443}", with its default.
 func expand(text string, env map[string]string) string {
 	text = shellDefault.ReplaceAllString(text, "$1")
 	var pairs []string
@@ -68,7 +68,7 @@ func expand(text string, env map[string]string) string {
 
 var shellDefault = regexp.MustCompile(`\$\{\w+:?[=-]([^}]*)\}`)
 
-// dataOf is what an installed ConfigMap or Secret has, by its keys.
+// dataOf returns the decoded data of an installed ConfigMap or Secret.
 func dataOf(kind, name string, all []Object) map[string]string {
 	data := map[string]string{}
 	for _, object := range all {

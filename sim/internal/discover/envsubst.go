@@ -8,20 +8,21 @@ import (
 )
 
 var (
-	// nameless is an object whose name is left to who fills in a template.
+	// templatedName matches a manifest whose object name contains a ${VARIABLE}.
 	templatedName = regexp.MustCompile(`(?m)^  name:\s*['"]?[\w.-]*\$\{`)
-	// unknownKind is a definition that a script makes several kinds of.
+	// templatedKind matches a CRD whose kind is a ${VARIABLE}: a script generates several CRDs from
+	// it.
 	templatedKind    = regexp.MustCompile(`(?ms)^kind:\s*CustomResourceDefinition\b.*?^    kind:\s*['"]?[\w.-]*\$\{`)
 	shellPlaceholder = regexp.MustCompile(`\$\{(\w+)(?::?[=-]([^}]*))?\}`)
 )
 
-// usualValues are what a variable may stand for, by the end of its name.
+// typicalValues are plausible values for variables, by the suffix of the name.
 var typicalValues = []struct{ ending, value string }{
 	{"NAMESPACE", "default"}, {"COUNT", "1"}, {"REPLICAS", "1"}, {"PORT", "6443"}, {"VERSION", "v1.34.0"},
 	{"HOST", "10.0.0.1"}, {"ADDRESS", "10.0.0.1"}, {"IP", "10.0.0.1"}, {"CIDR", "10.244.0.0/16"}, {"UUID", "6ba7b810-9dad-41d1-80b4-00c04fd430c8"}, {"DOMAIN", "cluster.local"},
 }
 
-// usualValue is what a variable or a chart's value may stand for, or "".
+// typicalValue returns a plausible value for a variable or chart value of that name, or "".
 func typicalValue(name string) string {
 	for _, usual := range typicalValues {
 		if strings.HasSuffix(strings.ToUpper(name), usual.ending) {
@@ -31,11 +32,12 @@ func typicalValue(name string) string {
 	return ""
 }
 
-// filledIn fills in a template as envsubst does: some projects show their kinds in nothing else.
-// What is no template keeps its variables, which may be those of a script.
+// substituteVariables fills in a manifest template as envsubst does; some projects have no other
+// samples. A manifest whose object names have no variables stays unchanged, because its variables
+// may belong to an embedded script. A template for several CRDs yields nil.
 func substituteVariables(text []byte) []byte {
 	switch {
-	case !bytes.Contains(text, []byte("${")): // which is quick to see
+	case !bytes.Contains(text, []byte("${")): // fast path
 		return text
 	case templatedKind.Match(text):
 		return nil
@@ -45,6 +47,6 @@ func substituteVariables(text []byte) []byte {
 	return shellPlaceholder.ReplaceAllFunc(text, func(found []byte) []byte {
 		parts := shellPlaceholder.FindSubmatch(found)
 		name, value := string(parts[1]), string(bytes.TrimSpace(parts[2]))
-		return []byte(cmp.Or(value, typicalValue(name), "name")) // which a name may be, and the text of a Secret
+		return []byte(cmp.Or(value, typicalValue(name), "name")) // "name" is a valid object name and valid base64
 	})
 }

@@ -7,13 +7,13 @@ import (
 	"strings"
 )
 
-// gate is how programs with Kubernetes' feature gates define one.
+// featureDeclaration matches the declaration of a Kubernetes-style feature gate.
 var featureDeclaration = regexp.MustCompile(`\bFeature\s*=\s*"(\w+)"`)
 
 const gatesFlag = "--feature-gates"
 
-// enable turns on the features that are named like a kind with an example. Without them, no
-// controller looks at it: new kinds begin their life as features that are off.
+// enableFeatures turns on the feature gates that are named after the kind of a sample. New kinds
+// often start behind a gate that is off by default, and then no controller watches them.
 func (o *Operator) enableFeatures(repo *repository) {
 	for i, arg := range o.Pod.Args {
 		if strings.HasPrefix(arg, gatesFlag+"=") {
@@ -34,8 +34,9 @@ func (o *Operator) enableFeatures(repo *repository) {
 	}
 }
 
-// decide says whether features are on that an installation leaves to who installs it, as a chart
-// without a value for them does: "Gears=,Wheels=false". No program takes that as it is.
+// fillFeatureValues completes the gates that have no value, as in "Gears=,Wheels=false" from a
+// chart without that value. A program would reject them. A gate becomes true if it is named after
+// the kind of a sample.
 func (o *Operator) fillFeatureValues(features string) string {
 	all := strings.Split(features, ",")
 	for i, feature := range all {
@@ -50,8 +51,8 @@ func isGateOf(name, kind string) bool {
 	return slices.ContainsFunc([]string{"", "s", "API", "Controller"}, func(ending string) bool { return strings.EqualFold(name, kind+ending) })
 }
 
-// withGate adds a feature to the arguments, unless they decide on it. known says that the
-// program takes them although no argument has one.
+// withGate enables a feature gate in args, unless they set it already. If args have no
+// --feature-gates, it adds the flag only if hasFlag reports that the program accepts it.
 func withGate(args []string, name string, known bool) []string {
 	i := slices.IndexFunc(args, func(arg string) bool { return strings.HasPrefix(arg, gatesFlag) })
 	switch {
@@ -60,7 +61,7 @@ func withGate(args []string, name string, known bool) []string {
 	case i < 0:
 		return args
 	case args[i] == gatesFlag:
-		i++ // the next argument has them
+		i++ // the value is the next argument
 	}
 	if i == len(args) || regexp.MustCompile(`\b`+name+`=`).MatchString(args[i]) {
 		return args

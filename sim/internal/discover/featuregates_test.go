@@ -7,7 +7,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// A controller that is behind a feature runs, since there is an example for it.
+// A feature gate that is named after the kind of a sample is enabled.
 func TestFeaturesOfKinds(t *testing.T) {
 	for _, c := range []struct {
 		args, want []string
@@ -17,7 +17,7 @@ func TestFeaturesOfKinds(t *testing.T) {
 		{[]string{"--feature-gates", "Red=true"}, []string{"--feature-gates", "Red=true,Widget=true"}, false},
 		{[]string{"--feature-gates=Widget=false"}, []string{"--feature-gates=Widget=false"}, false},
 		{nil, []string{"--feature-gates=Widget=true"}, true},
-		{[]string{"--feature-gates=Widget=,Red="}, []string{"--feature-gates=Widget=true,Red=false"}, false}, // as a chart without values has them
+		{[]string{"--feature-gates=Widget=,Red="}, []string{"--feature-gates=Widget=true,Red=false"}, false}, // from a chart without these values
 		{[]string{"--feature-gates=BigWidget=false"}, []string{"--feature-gates=BigWidget=false,Widget=true"}, false},
 		{nil, nil, false},
 	} {

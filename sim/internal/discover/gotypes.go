@@ -17,17 +17,17 @@ import (
 	apischema "k8s.io/apimachinery/pkg/runtime/schema"
 )
 
-// A declaration is a custom kind as Go has it: who generates his CustomResourceDefinitions
-// has them in no file.
+// A goKind is a custom kind as its Go type declares it. Projects that generate their CRDs at build
+// time or run time have no CRD files.
 type goKind struct {
 	kind     string
 	versions []string
-	cluster  bool // it has no namespace
-	status   bool // it has one, which is written by itself
+	cluster  bool // the kind is cluster-scoped
+	status   bool // the kind has a status subresource
 }
 
-// Declared makes a definition of a custom kind whose Go type is in one of several folders; nil
-// means that there is none. It has no schema: all is allowed.
+// CRDFromGoTypes synthesizes the CRD of a resource from its Go type in the first folder that has
+// one, or returns nil. The CRD has no schema and accepts any fields.
 func CRDFromGoTypes(folders []string, of apischema.GroupResource) map[string]any {
 	for _, dir := range folders {
 		if d := goKinds(dir, of.Group)[of.Resource]; d != nil {

@@ -9,7 +9,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
-// A kind that only Go types declare has its versions, its scope and its status.
+// The versions, scope and status subresource of a kind are read from its Go type.
 func TestDeclared(t *testing.T) {
 	dir := testfiles.New(t, map[string]string{
 		"api/houses/register.go":       "package houses\n\nconst GroupName = \"houses.example\"\n",
@@ -27,8 +27,8 @@ func TestDeclared(t *testing.T) {
 	if diff := cmp.Diff(want, goKinds(dir, "houses.example"), cmp.AllowUnexported(goKind{})); diff != "" {
 		t.Errorf("(-want +found):\n%s", diff)
 	}
-	// One that the repository shows is played, though it has no definition. The others of its
-	// group are served: who asks for one of them must not be told that there is no such kind.
+	// The Street has a sample but no CRD, and is used. The group's other kinds get CRDs too, so
+	// that requests for them do not fail.
 	o, err := Find(dir, Options{})
 	if err != nil {
 		t.Fatal(err)
@@ -38,7 +38,7 @@ func TestDeclared(t *testing.T) {
 	}
 }
 
-// A program may define most of its kinds by itself: those that have examples are played, too.
+// If a group has some CRDs, its other kinds get one from their Go types only if they have a sample.
 func TestDeclaredBesideDefined(t *testing.T) {
 	dir := testfiles.New(t, map[string]string{
 		"api/houses/v1/types.go": "package v1\n\n// +groupName=houses.example\nconst GroupName = \"houses.example\"\n\ntype House struct {\n\tmetav1.ObjectMeta\n}\n\ntype HouseList struct {\n}\n\ntype Street struct {\n\tmetav1.ObjectMeta\n}\n\ntype StreetList struct {\n}\n\ntype Door struct {\n\tmetav1.ObjectMeta\n}\n\ntype DoorList struct {\n}\n",

@@ -15,14 +15,14 @@ import (
 	"helm.sh/helm/v3/pkg/strvals"
 )
 
-// A rendered chart is what `helm install` makes of it with its own values.
+// A renderedChart is what `helm install` would create from a chart with its default values.
 type renderedChart struct {
 	objects []Object
-	missing []string // what could not be made, and why
+	missing []string // messages about what could not be rendered
 }
 
-// render makes the objects of a chart. One that keeps its definitions to itself is told to
-// make them: set says by which value.
+// renderChart renders the chart in a folder of the repository dir. If that yields no CRDs, it tries
+// each value that might enable them, and set names the one that did.
 func renderChart(dir, folder string) (r *renderedChart, set string, err error) {
 	if r, err = renderStable(dir, folder, ""); err != nil || countCRDs(r.objects) > 0 {
 		return r, "", err
@@ -39,8 +39,8 @@ func renderChart(dir, folder string) (r *renderedChart, set string, err error) {
 	return r, "", nil
 }
 
-// switches are the values that are off and, by their names, make definitions:
-// "crds.enabled", "installCRDs".
+// crdSwitches returns the paths of the boolean values that are false and have "crd" in their name,
+// such as "crds.enabled" and "installCRDs".
 func crdSwitches(path string, values map[string]any) (all []string) {
 	for name, value := range values {
 		switch v := value.(type) {
@@ -56,8 +56,8 @@ func crdSwitches(path string, values map[string]any) (all []string) {
 	return all
 }
 
-// renderWith sets one value to true. What a chart draws anew each time, as passwords and
-// certificates, is made the same: else no run could be repeated.
+// renderStable renders a chart with the value named set, if any, set to true. It replaces what the
+// chart generates at random, such as passwords and certificates, so that runs are repeatable.
 func renderStable(dir, folder, set string) (*renderedChart, error) {
 	one, err := renderOnce(dir, folder, set)
 	if err != nil {
@@ -117,8 +117,9 @@ func renderOnce(dir, folder, set string) (*renderedChart, error) {
 	return r, nil
 }
 
-// aside reports whether an object is a Helm hook that is not part of the installed product: a Job
-// or Pod that runs once, or any object that only a test, upgrade, rollback or deletion creates.
+// isSkippedHook reports whether an object is a Helm hook that is not part of the installed product:
+// a Job or Pod that runs once, or any object that only a test, upgrade, rollback or deletion
+// creates.
 func isSkippedHook(o Object) bool {
 	hooks := o.GetAnnotations()["helm.sh/hook"]
 	onInstall := slices.ContainsFunc(strings.Split(hooks, ","), func(hook string) bool {
@@ -127,12 +128,12 @@ func isSkippedHook(o Object) bool {
 	return hooks != "" && (!onInstall || o.GetKind() == "Job" || o.GetKind() == "Pod")
 }
 
-// failed finds the template in an error of one, and what is said of it.
+// templateError matches the template's name and the cause in a render error.
 var templateError = regexp.MustCompile(`(?s)([^\s(]+/templates/[^\s:)]+)[:\d]*\)?: (.*)`)
 
-// execute gives the texts of the templates. Values that a chart demands are empty: most are about
-// other parts of a product, and without a password for its web page it still has a controller.
-// See mend for what a platform sets. A template that fails nevertheless is left out.
+// execute renders the templates. Required values stay empty: most concern other parts of the
+// product, such as the password of a web UI, and the controller runs without them. If a template
+// fails, execute tries workAround, and otherwise leaves the template out.
 func (r *renderedChart) execute(c *chart.Chart, folder string, values chartutil.Values) (map[string]string, error) {
 	var said strings.Builder
 	defer log.SetOutput(log.Writer())
@@ -143,7 +144,7 @@ func (r *renderedChart) execute(c *chart.Chart, folder string, values chartutil.
 			r.missing = append(r.missing, line)
 		}
 	}
-	var without [][2]string // names of templates, and why
+	var without [][2]string // the name and error of each template that is left out
 	var parts []string
 	for {
 		texts, err := engine.Engine{LintMode: true}.Render(c, values)
@@ -174,17 +175,17 @@ func (r *renderedChart) execute(c *chart.Chart, folder string, values chartutil.
 			return nil, err
 		}
 		why := found[2]
-		if i := strings.LastIndex(why, " at <"); i >= 0 { // where it began says less than where it ended
+		if i := strings.LastIndex(why, " at <"); i >= 0 { // the innermost error is the most specific
 			why = why[i+1:]
 		}
 		without = append(without, [2]string{found[1], why})
 	}
 }
 
-// demands are what a chart says of values that it has to be given.
+// requiredValue matches the line that Helm logs in lint mode for a missing required value.
 var requiredValue = regexp.MustCompile(`\[INFO\] (?:Missing required value|Fail): (.*)`)
 
-// empty takes the text from a template, and says whether it had one.
+// clearTemplate empties the named template, and reports whether it had any text.
 func clearTemplate(c *chart.Chart, name string) bool {
 	for _, t := range c.Templates {
 		if c.ChartFullPath()+"/"+t.Name == name && len(t.Data) > 0 {
@@ -195,17 +196,18 @@ func clearTemplate(c *chart.Chart, name string) bool {
 	return slices.ContainsFunc(c.Dependencies(), func(d *chart.Chart) bool { return clearTemplate(d, name) })
 }
 
-// drawn stands for what is drawn anew each time. It can be a name, and base64, too.
+// randomPlaceholder replaces random strings. It is both a valid object name and valid base64.
 const randomPlaceholder = "vmreplay"
 
-// settled is a value of a chart that was rendered twice: what differs was drawn anew.
+// replaceRandom takes the same value from two renders of a chart, and replaces the strings that
+// differ with randomPlaceholder. It modifies and returns a.
 func replaceRandom(a, b any) any {
 	switch x := a.(type) {
 	case map[string]any:
 		y, _ := b.(map[string]any)
 		for key, value := range x {
 			if x[key] = replaceRandom(value, y[key]); x[key] == randomPlaceholder && key == "caBundle" {
-				delete(x, key) // it has to be one
+				delete(x, key) // the placeholder is not a valid certificate
 			}
 		}
 	case []any:

@@ -17,8 +17,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 )
 
-// complete adds the charts that a chart depends on, where they are in the repository, and
-// says which are not.
+// addDependencies adds the charts that a chart depends on if the repository has them. It returns a
+// message for each enabled dependency that is missing.
 func addDependencies(c *chart.Chart, dir, folder string) (lacks []string) {
 	for _, d := range c.Metadata.Dependencies {
 		if slices.ContainsFunc(c.Dependencies(), func(has *chart.Chart) bool { return has.Name() == d.Name }) {
@@ -38,9 +38,9 @@ func addDependencies(c *chart.Chart, dir, folder string) (lacks []string) {
 	return lacks
 }
 
-// capabilities are those of the simulated cluster.
+// capabilities returns the Kubernetes version and API versions of the simulated cluster.
 func capabilities() *chartutil.Capabilities {
-	version, _ := chartutil.ParseKubeVersion(apiserver.Version) // it is one
+	version, _ := chartutil.ParseKubeVersion(apiserver.Version) // cannot fail: the version is a constant
 	served := chartutil.VersionSet{}
 	for _, r := range apiserver.Builtin() {
 		group := r.GVK().GroupVersion().String()
@@ -49,14 +49,14 @@ func capabilities() *chartutil.Capabilities {
 	return &chartutil.Capabilities{KubeVersion: *version, APIVersions: served, HelmVersion: chartutil.DefaultCapabilities.HelmVersion}
 }
 
-// filled are the places that a release fills in.
+// releasePlaceholder matches the placeholders that a release script fills in.
 var releasePlaceholder = regexp.MustCompile(`\{\{.*?\}\}|\$\{\w+\}`)
 
-// load reads a chart. Some projects complete its Chart.yaml when they release it, and have
-// a Chart.template.yaml until then.
+// loadChart reads a chart. Some projects generate Chart.yaml at release time and have only a
+// Chart.template.yaml.
 func loadChart(folder string) (*chart.Chart, error) {
 	defer log.SetOutput(log.Writer())
-	log.SetOutput(io.Discard) // it tells of each symbolic link there
+	log.SetOutput(io.Discard) // Helm logs each symbolic link that it follows
 	if _, err := os.Stat(filepath.Join(folder, "Chart.yaml")); err == nil {
 		return loader.LoadDir(folder)
 	}
@@ -82,7 +82,8 @@ func loadChart(folder string) (*chart.Chart, error) {
 	return loader.LoadFiles(files)
 }
 
-// isChart says that a file describes a chart: Chart.yaml, Chart.template.yaml.
+// isChartFile reports whether a file name is Chart.yaml or a template for it, such as
+// Chart.template.yaml.
 func isChartFile(name string) bool {
 	return strings.HasPrefix(name, "Chart.") && strings.Contains(name, ".yaml")
 }

@@ -8,8 +8,9 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 )
 
-// charted adds what the charts make that have kinds which no file shows: of some, a chart is how
-// their users get them, with all that belongs to them and is not there anyway.
+// addChartSamples renders the charts that create a kind of which no file has a sample, and adds
+// their objects to the repository's. Users get some custom resources only from a chart. It skips
+// other objects that the installation has already.
 func (repo *repository) addChartSamples(kinds, installed []Object) {
 	lacking := slices.DeleteFunc(slices.Clone(kinds), func(kind Object) bool {
 		return slices.ContainsFunc(repo.objects, func(o Object) bool { return definesKindOf(kind, o) })
@@ -20,7 +21,7 @@ func (repo *repository) addChartSamples(kinds, installed []Object) {
 		}
 		made, _, err := renderChart(repo.dir, folder)
 		if err != nil {
-			continue // one that cannot be made shows nothing
+			continue // a chart that cannot be rendered provides no sample
 		}
 		repo.objects = append(repo.objects, slices.DeleteFunc(made.objects, func(o Object) bool {
 			there := slices.ContainsFunc(installed, func(i Object) bool { return i.Ref() == o.Ref() })
@@ -29,7 +30,7 @@ func (repo *repository) addChartSamples(kinds, installed []Object) {
 	}
 }
 
-// mentions says that a template of a chart makes an object of a kind.
+// chartCreates reports whether a template of a chart has an object of the CRD's kind.
 func (repo *repository) chartCreates(folder string, kind Object) bool {
 	name, _, _ := unstructured.NestedString(kind.Object, "spec", "names", "kind")
 	found := false

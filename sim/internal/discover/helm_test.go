@@ -16,8 +16,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
-// An operator that only a chart installs: of its Deployments, the one that runs the program
-// gives the pod, twice the same.
+// If only a chart installs the operator, the pod comes from the Deployment that runs the program,
+// with random values replaced.
 func TestFindInChart(t *testing.T) {
 	const dir = "testdata/charted"
 	o, err := Find(dir, Options{})
@@ -57,7 +57,7 @@ func TestFindInChart(t *testing.T) {
 	}
 }
 
-// Of a link in a chart nothing is printed among what was found.
+// Loading a chart with a symbolic link prints nothing.
 func TestLinkInChart(t *testing.T) {
 	dir := t.TempDir()
 	testfiles.Write(t, filepath.Join(dir, "Chart.yaml"), "{apiVersion: v2, name: gears, version: 1.0.0}")
@@ -72,8 +72,8 @@ func TestLinkInChart(t *testing.T) {
 	}
 }
 
-// Documentation shows a whole Gear, only a test shows a Wheel, a chart makes a Ring, and nothing
-// shows a Spring.
+// The samples come from documentation (Gear), a test (Wheel) and a chart (Ring). The Spring is
+// synthesized.
 func TestExamples(t *testing.T) {
 	o, err := Find("testdata/charted", Options{})
 	if err != nil {
@@ -102,7 +102,8 @@ func TestExamples(t *testing.T) {
 	}
 }
 
-// A chart that installs the operator shows the examples in it, but not again what is there.
+// The chart that installs the operator provides its samples, but not the objects that are installed
+// already.
 func TestExamplesOfTheInstallation(t *testing.T) {
 	const dir = "testdata/charted"
 	o, err := Find(dir, Options{})
@@ -119,8 +120,8 @@ func TestExamplesOfTheInstallation(t *testing.T) {
 	}
 }
 
-// What only the chart's platform sets is what it usually is; what only the platform has stands for a name;
-// and of all templates that fail nevertheless, one line tells.
+// A chart that expects a platform gets typical values and stubs for its named templates. One
+// message covers all templates that still fail.
 func TestChartOfAPlatform(t *testing.T) {
 	files := map[string]string{
 		"gears/Chart.yaml": "{apiVersion: v2, name: gears, version: 1.0.0}",

@@ -17,11 +17,15 @@ var (
 	valuePath     = regexp.MustCompile(`\.Values((?:\.\w+)+)`)
 )
 
-// mend has a chart go on where a template failed: some are written for a platform that sets values and
-// knows images. A part that says whether something is on says yes; values that are missing are what
-// they usually are, or empty; and any other part stands for the last name that it is given, or for
-// nothing where it has fields. part is the one that has another text now. It reports whether there was
-// something to mend.
+// workAround changes a chart or its values so that rendering gets past an error, and reports
+// whether it changed anything. Some charts are written for a platform that supplies values and
+// image names. It tries, in order:
+//
+//   - making a named template that tests a condition return true
+//   - setting the missing values to typical or empty ones
+//   - stubbing any other named template
+//
+// stubbed is the named template that it replaced, if any.
 func workAround(c *chart.Chart, values chartutil.Values, failure string) (part string, ok bool) {
 	if part = stubNamedTemplate(c, failure, true); part != "" {
 		return part, true
@@ -33,8 +37,8 @@ func workAround(c *chart.Chart, values chartutil.Values, failure string) (part s
 	return part, part != ""
 }
 
-// fill sets the values, and groups of them, for which a template failed. It reports whether one of
-// them was missing.
+// fillValues sets the values, and the maps that hold them, that the failed template action uses. It
+// reports whether any of them was missing.
 func fillValues(c *chart.Chart, values chartutil.Values, failure string) (filled bool) {
 	all := errorPosition.FindAllStringSubmatchIndex(failure, -1)
 	if len(all) == 0 {
@@ -42,7 +46,7 @@ func fillValues(c *chart.Chart, values chartutil.Values, failure string) (filled
 	}
 	at := all[len(all)-1]
 	paths := valuePath.FindAllStringSubmatch(failure[at[1]:], -1)
-	if len(paths) == 0 { // they stand before it, in a pipe
+	if len(paths) == 0 { // the value is earlier in the pipeline, so read the whole line
 		paths = valuePath.FindAllStringSubmatch(templateLine(c, failure[at[2]:at[3]], failure[at[4]:at[5]]), -1)
 	}
 	for _, path := range paths {
@@ -65,7 +69,8 @@ func fillValues(c *chart.Chart, values chartutil.Values, failure string) (filled
 	return filled
 }
 
-// wanted is what a value has to be that is no group: what it usually is, any text, or nothing at all.
+// leafValue returns a replacement for a missing value that is not a map: a typical value, "" if the
+// error asks for a string, or nil.
 func leafValue(name, failure string) any {
 	if usual := typicalChartValue(name); usual != nil || !strings.Contains(failure, "expected string") {
 		return usual
@@ -73,7 +78,8 @@ func leafValue(name, failure string) any {
 	return ""
 }
 
-// usualIn is what a chart's value of a name usually is, or nil.
+// typicalChartValue returns a plausible chart value for a name, or nil. For a plural name it
+// returns a list.
 func typicalChartValue(name string) any {
 	if text := typicalValue(name); text != "" {
 		return text
@@ -84,8 +90,8 @@ func typicalChartValue(name string) any {
 	return nil
 }
 
-// usualOf is a group of values that nobody has set, with those that templates speak of and that have
-// usual texts.
+// typicalGroup returns a replacement for a missing map of values. It has those keys that the
+// templates use and for which there is a typical value.
 func typicalGroup(c *chart.Chart, group string) map[string]any {
 	all := map[string]any{}
 	for _, t := range c.Templates {
@@ -99,9 +105,9 @@ func typicalGroup(c *chart.Chart, group string) map[string]any {
 	return all
 }
 
-// lineOf is a line of a template, or "".
+// templateLine returns the line of a template with the given number, or "".
 func templateLine(c *chart.Chart, name, number string) string {
-	n, _ := strconv.Atoi(number) // it is one
+	n, _ := strconv.Atoi(number) // cannot fail: errorPosition matched digits
 	for _, t := range c.Templates {
 		if lines := strings.Split(string(t.Data), "\n"); c.ChartFullPath()+"/"+t.Name == name && n <= len(lines) {
 			return lines[n-1]
@@ -122,7 +128,9 @@ var (
 	trueLine          = regexp.MustCompile(`(?m)^\s*true\s*$`)
 )
 
-// replace changes the text of the named part that a template failed in, if it has one, and says which.
+// stubNamedTemplate replaces the named template in which rendering failed and returns its name, or
+// "". A template that can yield "true" always does. Unless conditionsOnly is set, one that yields
+// YAML fields yields nothing, and any other yields its last argument, or "name".
 func stubNamedTemplate(c *chart.Chart, failure string, switches bool) (part string) {
 	all := executingTemplate.FindAllStringSubmatch(failure, -1)
 	if len(all) == 0 {

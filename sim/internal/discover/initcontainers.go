@@ -8,8 +8,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
-// prepared are the folders that another container fills before the program starts: they are empty
-// here, because that one does not run.
+// initContainerFolders returns the mount paths of the emptyDir volumes that an init container
+// fills. They stay empty, because init containers do not run here.
 func (w *workload) initContainerFolders() (folders []string) {
 	spec := w.deployment.Spec.Template.Spec
 	for _, volume := range spec.Volumes {
@@ -22,8 +22,8 @@ func (w *workload) initContainerFolders() (folders []string) {
 	return folders
 }
 
-// withoutPrepared leaves out the flags that name a file in such a folder: programs that are told of
-// a file insist on it.
+// withoutInitFiles removes the flags that name a file in one of the initContainerFolders. A program
+// usually exits if a file that it was given is missing.
 func (w *workload) withoutInitFiles(args []string) (kept, left []string) {
 	folders := w.initContainerFolders()
 	is := func(arg string) bool {
@@ -43,7 +43,7 @@ func (w *workload) withoutInitFiles(args []string) (kept, left []string) {
 	return kept, left
 }
 
-// lacks says what the program is not told.
+// missingInitFiles returns a message about the flags that withoutInitFiles removes, if any.
 func (w *workload) missingInitFiles() []string {
 	_, left := w.withoutInitFiles(slices.Concat(w.container.Command, w.container.Args))
 	if len(left) == 0 {

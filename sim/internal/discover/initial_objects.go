@@ -28,7 +28,7 @@ func (o *Operator) InitialObjects() (all []Object) {
 	return append(all, Object{Unstructured: unstructured.Unstructured{Object: node}})
 }
 
-// node is where the operator's pod runs.
+// node is the Node on which the operator's pod runs.
 var node = map[string]any{
 	"apiVersion": "v1", "kind": "Node", "metadata": map[string]any{"name": nodeName, "labels": map[string]any{"kubernetes.io/hostname": nodeName, "kubernetes.io/os": "linux"}},
 	"status": map[string]any{
@@ -38,8 +38,8 @@ var node = map[string]any{
 	},
 }
 
-// namespaces are those of the pod, the samples and the installation, unless they are
-// installed, or something in an example is there to make them.
+// namespaces returns the Namespaces that the pod, the samples and the installation use. It omits
+// those that the installation has, or that the operator creates for a sample.
 func (o *Operator) namespaces() (all []Object) {
 	names := []string{"default", cmp.Or(o.Pod.Namespace, "default")}
 	for _, s := range o.Samples {

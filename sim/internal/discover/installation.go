@@ -12,17 +12,18 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
-// An installation is what one folder or file of a project installs.
+// An installation is what one kustomization, chart or manifest of the repository installs.
 type installation struct {
 	source   string
 	objects  []Object
-	workload *workload // that runs the program
-	missing  []string  // what could not be made, and what to do
+	workload *workload // the container that runs the program
+	missing  []string  // messages for Operator.Missing
 }
 
-// install finds what the project's own installation makes, and takes the program's pod out
-// of it. A kustomization is taken for its place, other ways for the program that they run.
-// A container that calls another program of the repository tells better than names which one it is.
+// findInstallation chooses the installation, takes the pod and the other objects from it, and
+// returns all of its objects. Kustomizations are chosen by their folder; charts and plain manifests
+// by how well their workload matches the program. If the container's command names another program
+// of the repository, that program becomes the operator.
 func (o *Operator) findInstallation(repo *repository, c Options) ([]Object, error) {
 	p := repo.namesOf(&o.Programs[0])
 	p.deployment = c.Deployment
@@ -60,7 +61,8 @@ func (o *Operator) findInstallation(repo *repository, c Options) ([]Object, erro
 	return best.objects, nil
 }
 
-// fit leaves out of the installation what the server refuses.
+// dropRejected removes the installed objects that the API server would reject, and reports them in
+// Missing.
 func (o *Operator) dropRejected() {
 	o.Installed = slices.DeleteFunc(o.Installed, func(object Object) bool {
 		err := validateBuiltin(object)
@@ -76,7 +78,8 @@ func (o *Operator) dropRejected() {
 	})
 }
 
-// or is the installation, if it runs the program, or else the one of several that most likely does.
+// orBest returns i if its workload matches the program. Otherwise it returns the best match among i
+// and the others. i may be nil.
 func (i *installation) orBest(others []*installation, deployment string) *installation {
 	if i != nil && i.workload.score > 0 {
 		return i
@@ -89,15 +92,16 @@ func (i *installation) orBest(others []*installation, deployment string) *instal
 	return i
 }
 
-// manifests are those for kubectl apply, each with what else is installed from its folder.
-// Those of examples, and those that only a script fills in, are for projects that have no others.
+// plainInstallations returns the manifests for kubectl apply that have a workload, each with the
+// other objects of its folder. fallbacks are those in examples and those that a script must fill
+// in; they are used only if nothing else matches.
 func (repo *repository) plainInstallations(p *programNames) (own, examples []*installation) {
 	byFile := map[string][]Object{}
 	for _, object := range repo.objects {
 		byFile[object.From] = append(byFile[object.From], object)
 	}
 	for _, file := range slices.SortedFunc(maps.Keys(byFile), func(a, b string) int {
-		// Variants have longer names: install.yaml, install-v1beta1.yaml.
+		// Variants have longer names than the main file: install.yaml, install-v1beta1.yaml.
 		return cmp.Or(cmp.Compare(len(byFile[b]), len(byFile[a])), cmp.Compare(len(a), len(b)), strings.Compare(a, b))
 	}) {
 		w := bestWorkload(byFile[file], p)
@@ -118,22 +122,23 @@ func (repo *repository) plainInstallations(p *programNames) (own, examples []*in
 	return own, examples
 }
 
-// shellVariable is a whole value that a script fills in. Kubernetes' own have other brackets.
+// shellVariable matches a value that is just a shell variable. Kubernetes' own syntax is $(NAME).
 var shellVariable = regexp.MustCompile(`^\$(\w+|\{\w+\})$`)
 
 func (w *workload) hasShellVariables() bool {
 	return slices.ContainsFunc(w.container.Env, func(e corev1.EnvVar) bool { return shellVariable.MatchString(e.Value) })
 }
 
-// folderOf are the manifests of the folder that a file is in.
+// folderManifests returns the objects of all manifests in the folder of a file.
 func (repo *repository) folderManifests(file string) []Object {
 	return slices.DeleteFunc(slices.Clone(repo.objects), func(o Object) bool {
 		return filepath.Dir(o.From) != filepath.Dir(file) || !isManifest(o.From)
 	})
 }
 
-// fullest takes a program's arguments from a file of its folder that has only the same Deployment, and
-// turns more on: that one is applied after the first. It returns the file's name, or "".
+// takeExtendedArgs looks in the folder for a file that holds only the same Deployment with
+// additional arguments; such a file is meant to be applied after the first. It adopts those
+// arguments and returns the file's name, or "".
 func (w *workload) takeExtendedArgs(folder []Object) (with string) {
 	for _, other := range workloads(folder) {
 		from := other.object.From
@@ -151,11 +156,12 @@ func (w *workload) takeExtendedArgs(folder []Object) (with string) {
 	return with
 }
 
-// around adds what the other manifests of a folder install: settings, other programs. Left out are
-// examples, and files with the same program once more: they are alternatives.
+// withFolder adds the built-in objects of the folder's other manifests, such as settings and other
+// programs. It skips custom resources, which are samples, and files that run the same program,
+// which are alternatives.
 func (repo *repository) withFolder(own *workload, folder, all []Object) []Object {
 	if slices.Contains(repo.kustomizations, filepath.Dir(own.object.From)) {
-		return all // there are patches among them
+		return all // some of the other files are patches
 	}
 	var alternatives []string
 	for _, w := range workloads(folder) {
@@ -171,7 +177,8 @@ func (repo *repository) withFolder(own *workload, folder, all []Object) []Object
 	return all
 }
 
-// rendered are the charts of Helm that run a program. lacks is what keeps others from it.
+// chartInstallations returns the Helm charts that have a workload. problems are the messages about
+// the other charts.
 func (repo *repository) chartInstallations(p *programNames) (all []*installation, lacks []string) {
 	folders := repo.withoutExamples(repo.charts)
 	slices.SortFunc(folders, compareDepth)

@@ -8,7 +8,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
-// A project that shows its installation only in an example is installed like that.
+// An installation in an example is used if the project has no other.
 func TestInstalledAsInAnExample(t *testing.T) {
 	const deployment = "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: NAME}\nspec: {template: {spec: {containers: [{name: NAME, image: NAME, args: [-v]}]}}}\n"
 	dir := testfiles.New(t, map[string]string{
@@ -22,8 +22,8 @@ func TestInstalledAsInAnExample(t *testing.T) {
 	}
 }
 
-// Of an installation in several forms, as for older servers and as a template of a script, one is
-// installed. What a script makes several kinds of defines none.
+// Of several variants of an installation, such as one for older servers and a script's template,
+// the plain one is used. A template for several CRDs defines no kind.
 func TestInstallationInSeveralForms(t *testing.T) {
 	const whole = `apiVersion: v1
 kind: ConfigMap
@@ -48,7 +48,7 @@ spec: {template: {spec: {containers: [{name: gear-operator, image: gear-operator
 	}
 }
 
-// A Deployment that a second file has once more, with more turned on, is installed after the first.
+// If a second file repeats the Deployment with additional arguments, those arguments are used.
 func TestInstalledInSteps(t *testing.T) {
 	const (
 		namespace  = "apiVersion: v1\nkind: Namespace\nmetadata: {name: gears}\n---\n"
@@ -68,7 +68,7 @@ func TestInstalledInSteps(t *testing.T) {
 	}
 }
 
-// Manifests that a script fills in are passed over for a chart.
+// A chart is preferred to manifests that a script must fill in.
 func TestInstalledByAScript(t *testing.T) {
 	const deployment = "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: gear-operator}\nspec: {template: {spec: {containers: [{name: gear-operator, image: gears, env: [{name: KIND, value: VALUE}]}]}}}\n"
 	files := map[string]string{
@@ -85,7 +85,8 @@ func TestInstalledByAScript(t *testing.T) {
 	}
 }
 
-// An installation may have settings of the operator's own kinds. One that the server refuses is told.
+// An installation may include objects of the operator's own kinds. An invalid one is dropped and
+// reported.
 func TestSettingsOfTheInstallation(t *testing.T) {
 	o, err := Find("testdata/charted", Options{})
 	if err != nil {

@@ -14,20 +14,20 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// usual are the folders from which projects install themselves, the best first.
+// installFolders are the folders from which projects are usually installed, in order of preference.
 var installFolders = []string{"config/default", "config/manager", "config/operator", "manifests/cluster-install", "deploy", "manifests", "config"}
 
-// mostKustomizations is how many folders are built in search of the operator.
+// maxKustomizations is how many kustomizations are built, at most, to find the operator.
 const maxKustomizations = 40
 
 // kustomizeProblems are the messages about kustomizations that yielded no Deployment.
 type kustomizeProblems struct {
-	usual []string // about the usualFolders; always reported
+	usual []string // about installFolders; always reported
 	other []string // about other folders; reported only if nothing else installs the operator
 }
 
-// kustomize returns the kustomization that installs the most CRDs, among those that install a
-// workload: some projects have a folder for each component and one for all. kubebuilder's
+// kustomizeInstallation returns the kustomization that installs the most CRDs, among those that
+// install a workload: some projects have a folder for each component and one for all. kubebuilder's
 // config/default ends the search.
 func (repo *repository) kustomizeInstallation(p *programNames) (best *installation, problems kustomizeProblems) {
 	place := func(folder string) int {
@@ -63,7 +63,7 @@ func (repo *repository) kustomizeInstallation(p *programNames) (best *installati
 	return best, problems
 }
 
-// kustomized builds a folder of the repository dir without using the network. omitted has a
+// buildKustomization builds a folder of the repository dir without using the network. omitted has a
 // message for each remote entry or Helm chart that was left out.
 func buildKustomization(dir, folder string) (all []Object, omitted []string, err error) {
 	if err := checkResourcesExist(dir, folder, map[string]bool{}); err != nil {
@@ -87,8 +87,9 @@ func buildKustomization(dir, folder string) (all []Object, omitted []string, err
 	return ParseObjects(folder, text), disk.omitted, err
 }
 
-// complain names a file of a kustomization that is not there, as one that the project generates before
-// it builds. Kustomize itself finds out after seconds, and names all that led there.
+// checkResourcesExist returns an error that names the first missing resource of a kustomization,
+// such as a file that the project generates. Kustomize itself takes seconds to fail, and its error
+// lists every step on the way.
 func checkResourcesExist(dir, folder string, seen map[string]bool) error {
 	var k types.Kustomization
 	var file string

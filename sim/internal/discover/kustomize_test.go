@@ -8,7 +8,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
-// A kustomization of which a part is generated first is told by the name of that.
+// If a kustomization lists a file that has not been generated yet, the error names that file.
 func TestKustomizedWithoutAPart(t *testing.T) {
 	dir := testfiles.New(t, map[string]string{
 		"default/kustomization.yaml": "resources: [../manager, ../rbac]\n",
@@ -25,7 +25,7 @@ func TestKustomizedWithoutAPart(t *testing.T) {
 	}
 }
 
-// Where each program of a repository has a folder that installs it, the program's own is taken.
+// If each program has its own kustomization, that of the chosen program is used.
 func TestKustomizeOfTheProgram(t *testing.T) {
 	files := map[string]string{}
 	for _, name := range []string{"gear-brake", "gear-controller"} {

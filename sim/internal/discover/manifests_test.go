@@ -54,7 +54,7 @@ func TestManifestFormats(t *testing.T) {
 	}
 }
 
-// What a controller evaluates is no template of a chart.
+// An expression that a controller evaluates is not mistaken for a Helm template.
 func TestTemplates(t *testing.T) {
 	for value, isTemplate := range map[string]bool{
 		"{{ .Values.url }}": true, "{{- include \"url\" . }}": true, "{{URL}}": true,

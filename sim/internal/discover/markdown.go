@@ -7,14 +7,15 @@ import (
 )
 
 var (
-	// fence is a block of code in Markdown.
+	// codeBlock matches a fenced code block in Markdown.
 	codeBlock = regexp.MustCompile("(?ms)^([ \t]*)```[^\n]*\n(.*?)^[ \t]*```")
-	// here is what a shell passes to kubectl in such a block.
+	// hereDocument matches the input that a shell command in such a block passes to kubectl.
 	hereDocument = regexp.MustCompile(`(?ms)<<-?\s*['"]?EOF['"]?[^\n]*\n(.*?)^[ \t]*EOF`)
 )
 
-// shownIn are the objects in a text of Markdown. Each block counts as a file of its own, so
-// that what it has beside an example belongs to that.
+// markdownObjects returns the objects in the code blocks of a Markdown file. Each block counts as a
+// file of its own, named "file:line", so that only the objects of the same block accompany a
+// sample.
 func markdownObjects(from string, text []byte) (all []Object) {
 	for _, at := range codeBlock.FindAllSubmatchIndex(text, -1) {
 		indent, block := text[at[2]:at[3]], text[at[4]:at[5]]

@@ -12,16 +12,17 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// An Object is one document of YAML.
+// An Object is a Kubernetes object from the repository.
 type Object struct {
 	unstructured.Unstructured
-	From    string // its file
-	Cluster bool   // its kind has no namespace
+	From    string // the file or folder that it comes from; "file:line" for a Markdown block
+	Cluster bool   // its kind is cluster-scoped
 }
 
 func (o *Object) NamespaceOrDefault() string { return cmp.Or(o.GetNamespace(), "default") }
 
-// applied is the object as a user applies it.
+// Manifest returns a copy of the object as a scenario applies it: with a namespace only if it is
+// namespaced, and with stringData moved to data.
 func (o *Object) Manifest() map[string]any {
 	applied := Object{Unstructured: *o.DeepCopy()}
 	if applied.SetNamespace(""); !o.Cluster {
@@ -36,8 +37,8 @@ func (o *Object) Ref() engine.Ref {
 	return engine.Ref{Kind: o.GetKind(), Namespace: o.NamespaceOrDefault(), Name: o.GetName()}
 }
 
-// makes says that a custom resource of the whole cluster is called as a namespace is: a project or a
-// tenant, whose namespace its operator makes.
+// CreatesNamespace reports whether the object is a cluster-scoped custom resource with the name of
+// a namespace, such as a project or tenant. Its operator is assumed to create that namespace.
 func (o *Object) CreatesNamespace(namespace string) bool {
 	return o.Cluster && o.GetName() == namespace && builtinResource(*o) == nil
 }
@@ -46,16 +47,16 @@ func (o *Object) moveTo(from, to string) {
 	if o.Cluster || o.NamespaceOrDefault() != from {
 		return
 	}
-	o.Unstructured = *o.DeepCopy() // which other examples have, too
+	o.Unstructured = *o.DeepCopy() // other samples share the content
 	o.SetNamespace(to)
 }
 
-// among says that there is an object of that kind and name.
+// containsObject reports whether all has an object with the kind, namespace and name of o.
 func containsObject(all []Object, o *Object) bool {
 	return slices.ContainsFunc(all, func(other Object) bool { return other.Ref() == o.Ref() })
 }
 
-// builtin is the kind of an object, if it is Kubernetes' own.
+// builtinResource returns the resource of an object whose kind is built into Kubernetes, or nil.
 func builtinResource(o Object) *apiserver.Resource {
 	all := apiserver.Builtin()
 	if i := slices.IndexFunc(all, func(r apiserver.Resource) bool { return r.GVK() == o.GroupVersionKind() }); i >= 0 {
@@ -64,7 +65,7 @@ func builtinResource(o Object) *apiserver.Resource {
 	return nil
 }
 
-// isOfCluster says that an object has no namespace.
+// isClusterScoped reports whether the kind of an object is cluster-scoped.
 func isClusterScoped(kinds []Object, o Object) bool {
 	if served := builtinResource(o); served != nil {
 		return !served.Namespaced
@@ -77,17 +78,17 @@ func isClusterScoped(kinds []Object, o Object) bool {
 	return scope == "Cluster"
 }
 
-// served says that the cluster has the kind of an object.
+// isServed reports whether the kind of an object is built in or defined by one of the CRDs.
 func isServed(kinds []Object, o Object) bool {
 	return slices.ContainsFunc(kinds, func(k Object) bool { return definesKindOf(k, o) }) || builtinResource(o) != nil
 }
 
 func size(o Object) int {
-	text, _ := o.MarshalJSON() // what was read can be written
+	text, _ := o.MarshalJSON() // cannot fail: the object was decoded from JSON
 	return len(text)
 }
 
-// code moves the plain texts of a Secret to where a server keeps them.
+// moveStringData encodes a Secret's stringData into its data, as the API server does.
 func moveStringData(o *Object) {
 	plain, _ := o.Object["stringData"].(map[string]any)
 	if o.GetKind() != "Secret" || plain == nil {

@@ -28,7 +28,7 @@ func TestFind(t *testing.T) {
 	}
 }
 
-// What does not look like the operator comes last; what is mounted has its text.
+// Tools rank below the operator, and mounted ConfigMaps become files.
 func TestFindInLargeRepositories(t *testing.T) {
 	dir := testfiles.New(t, map[string]string{
 		"Dockerfile":          "RUN go build -o manager ./cmd/widgets\n",
@@ -90,7 +90,7 @@ spec:
 	}
 }
 
-// Where there is no program, it is told what there is.
+// If there is no main package, the error says what was found instead.
 func TestFindNoProgram(t *testing.T) {
 	dir := t.TempDir()
 	if _, err := Find(dir, Options{}); err == nil || !strings.Contains(err.Error(), "go.mod") {

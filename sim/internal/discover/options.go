@@ -11,16 +11,16 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/nearest"
 )
 
-// A Choice is what is known of an operator before it is looked for.
+// Options override the guesses of Find.
 type Options struct {
-	Main       string   // the folder of the program
-	Deployment string   // that runs it; it may be a StatefulSet
-	Args       []string // that it gets besides those of its installation
-	Kinds      []string // of its examples; none for all
+	Main       string   // the folder of the operator's main package
+	Deployment string   // the name of the Deployment or StatefulSet that runs it
+	Args       []string // arguments in addition to those of the installation
+	Kinds      []string // the kinds whose samples to use; empty for all
 }
 
-// Of gives the repository that a folder is, or of which it has a program: that of its module. The
-// program is chosen then, unless another one is.
+// Resolve returns the folder to pass to Find. If folder holds a main package below the root of its
+// module and Main is not set, Resolve sets Main to that package and returns the module root.
 func (c *Options) Resolve(folder string) string {
 	p, err := build.ImportDir(folder, 0)
 	if err != nil || p.Name != "main" || c.Main != "" {
@@ -31,11 +31,11 @@ func (c *Options) Resolve(folder string) string {
 	if err != nil || root == "" || root == here {
 		return folder
 	}
-	c.Main, _ = filepath.Rel(root, here) // it is above
+	c.Main, _ = filepath.Rel(root, here) // cannot fail: root is an ancestor
 	return root
 }
 
-// ModuleOf is the nearest folder with a go.mod, from a folder upwards, or "".
+// ModuleOf returns the nearest folder at or above folder that has a go.mod, or "".
 func ModuleOf(folder string) string {
 	start, err := filepath.Abs(folder)
 	for dir := start; err == nil && dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
@@ -46,14 +46,15 @@ func ModuleOf(folder string) string {
 	return ""
 }
 
-// look reads a folder, or all of its repository if it is a module that defines and installs nothing: what
-// belongs to it lies beside it then. Its program is chosen in that case.
+// scan reads a folder. If the folder is a module without CRDs, charts or kustomizations, inside a
+// git repository whose root is not a module, those files are probably elsewhere in the repository.
+// scan then reads the whole repository and sets Main to the module's program.
 func (c *Options) scan(folder string) (*repository, error) {
 	repo, err := scanRepository(folder)
 	if err != nil || len(repo.mains) == 0 || len(repo.charts)+len(repo.kustomizations) > 0 || slices.ContainsFunc(repo.objects, func(o Object) bool { return o.GetKind() == crdKind }) {
 		return repo, err
 	}
-	file, _ := git(folder, "ls-files", "--full-name", "go.mod") // nothing where there is no repository
+	file, _ := git(folder, "ls-files", "--full-name", "go.mod") // empty outside a git repository
 	module := filepath.Dir(filepath.FromSlash(strings.TrimSpace(string(file))))
 	here, err := filepath.Abs(folder)
 	root := strings.TrimSuffix(here, string(filepath.Separator)+module)
@@ -64,7 +65,7 @@ func (c *Options) scan(folder string) (*repository, error) {
 	return scanRepository(root)
 }
 
-// only leaves out the examples of other kinds, if some are chosen.
+// selectKinds keeps only the samples of the chosen kinds, if any are chosen.
 func (o *Operator) selectKinds(chosen []string) error {
 	var kinds []string
 	for _, s := range o.Samples {

@@ -7,7 +7,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
-// The folder of a program stands for the repository that it is in.
+// The folder of a main package resolves to its module root and selects that program.
 func TestChoiceOf(t *testing.T) {
 	root := testfiles.New(t, map[string]string{
 		"go.mod": "module example.com/op\n", "cmd/manager/main.go": "package main\n", "api/types.go": "package api\n",
@@ -27,7 +27,7 @@ func TestChoiceOf(t *testing.T) {
 	}
 }
 
-// A module whose kinds lie beside it, in the same repository, has them.
+// A module gets the CRDs that are outside it but in the same git repository.
 func TestFindAroundAModule(t *testing.T) {
 	dir := testfiles.New(t, map[string]string{
 		"crds/gears.yaml":          "{apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: gears.gears.example}, spec: {group: gears.example, scope: Namespaced, names: {kind: Gear, plural: gears}, versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object}}}]}}",

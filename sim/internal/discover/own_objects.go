@@ -22,8 +22,9 @@ func (o *Operator) InstallOwnObjects(wanted func(engine.Ref) bool) (added []Obje
 	return added
 }
 
-// self is what a cluster has of the operator: its pod, under what made it. Nobody makes another one: a
-// Deployment has the pod that it wants, and a StatefulSet, which would call it otherwise, wants none.
+// ownObjects returns the operator's Pod and its owners. They are set up so that the workload
+// controllers create no second pod: a Deployment already has its one replica, and a StatefulSet,
+// whose pod would have another name, is scaled to zero.
 func (w *workload) ownObjects() []Object {
 	own, pod := Object{Unstructured: *w.object.DeepCopy()}, Object{}
 	own.SetNamespace(w.namespace())
@@ -44,7 +45,7 @@ func (w *workload) ownObjects() []Object {
 		"conditions": []any{map[string]any{"type": "Ready", "status": "True"}},
 	}
 	if own.GetKind() != "Deployment" {
-		_ = unstructured.SetNestedField(own.Object, int64(0), "spec", "replicas") // it was read there, as the next ones
+		_ = unstructured.SetNestedField(own.Object, int64(0), "spec", "replicas") // cannot fail, here or below: spec is a map
 		return []Object{own, pod}
 	}
 	_ = unstructured.SetNestedField(own.Object, int64(1), "spec", "replicas")

@@ -18,13 +18,13 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// The operator runs in this pod, on this node.
+// These are the names of the operator's pod and node.
 const (
 	podName  = "pod"
 	nodeName = "node-a"
 )
 
-// pod is what the program gets from its container.
+// pod returns the command, arguments, environment and mounts of the container.
 func (w *workload) pod(all []Object) lockstep.Pod {
 	d, c := w.deployment, w.container
 	p := lockstep.Pod{
@@ -42,13 +42,13 @@ func (w *workload) pod(all []Object) lockstep.Pod {
 	for _, mount := range c.VolumeMounts {
 		volumes := d.Spec.Template.Spec.Volumes
 		i := slices.IndexFunc(volumes, func(v corev1.Volume) bool { return v.Name == mount.Name })
-		if i < 0 { // a StatefulSet claims it
+		if i < 0 { // the volume comes from a StatefulSet's volumeClaimTemplates
 			volumes, i = []corev1.Volume{{}}, 0
 		}
 		switch v := volumes[i]; {
 		case v.Secret != nil:
 			p.Certificates = append(p.Certificates, mount.MountPath)
-			if v.Secret.Optional != nil && *v.Secret.Optional { // then the program makes it
+			if v.Secret.Optional != nil && *v.Secret.Optional { // the program creates this Secret itself
 				if p.Secrets == nil {
 					p.Secrets = map[string]string{}
 				}
@@ -65,7 +65,7 @@ func (w *workload) pod(all []Object) lockstep.Pod {
 					maps.Copy(p.Files, configMapFiles(&mount, &corev1.ConfigMapVolumeSource{LocalObjectReference: of.LocalObjectReference}, all))
 				}
 			}
-		case v.HostPath == nil && mount.MountPath != "/tmp": // everybody has that, and the machine its own
+		case v.HostPath == nil && mount.MountPath != "/tmp": // /tmp and host paths come from this machine
 			p.Files[strings.TrimSuffix(mount.MountPath, "/")+"/"] = ""
 		}
 	}
@@ -73,17 +73,18 @@ func (w *workload) pod(all []Object) lockstep.Pod {
 	return p
 }
 
-// calls says that the first argument of a container without a command is the program: some images begin
-// with what only starts it.
+// isProgramPath reports whether the first argument of a container without a command is the program.
+// The entry point of some images only executes its arguments.
 func (w *workload) isProgramPath(arg string) bool {
 	name := path.Base(arg)
 	return path.IsAbs(arg) && (strings.HasPrefix(w.container.Name, name) || strings.HasPrefix(w.deployment.Name, name))
 }
 
-// alone spares a program the election of a leader where its environment or a mounted file has it
-// take part, as spared does for flags; and the search for who changes objects in its caches, which
-// takes three quarters of all runs. It reaches the server itself, and not by a process beside it that
-// gives kinds other names.
+// simplifyPod removes three things that a simulated run does not need:
+//
+//   - leader election that the environment or a mounted file enables; see flagOverrides
+//   - client-go's cache mutation detector, which takes three quarters of a run's time
+//   - KUBECONFIG, which may point to a proxy sidecar that renames kinds
 func simplifyPod(p *lockstep.Pod) {
 	delete(p.Env, "KUBE_CACHE_MUTATION_DETECTOR")
 	delete(p.Env, "KUBECONFIG")
@@ -97,7 +98,8 @@ func simplifyPod(p *lockstep.Pod) {
 	}
 }
 
-// withUsual adds what most installations tell a pod of itself, and some programs end without.
+// withPodEnv adds the downward API variables that most installations set and some programs require.
+// Values in env take precedence.
 func withPodEnv(env map[string]string, namespace string) map[string]string {
 	all := map[string]string{"POD_NAME": podName, "POD_IP": "127.0.0.1", "NODE_NAME": nodeName}
 	for _, name := range []string{"POD_NAMESPACE", "OPERATOR_NAMESPACE"} {
@@ -107,7 +109,7 @@ func withPodEnv(env map[string]string, namespace string) map[string]string {
 	return all
 }
 
-// services are the addresses of the Services before a container, and its ports there.
+// services maps the address of each Service that selects the pod to the container port behind it.
 func services(d *appsv1.Deployment, c *corev1.Container, all []Object) map[string]string {
 	ports := map[string]string{}
 	for _, object := range all {
@@ -130,7 +132,7 @@ func services(d *appsv1.Deployment, c *corev1.Container, all []Object) map[strin
 	return ports
 }
 
-// filesOf are those of a mounted ConfigMap, by their paths.
+// configMapFiles returns the contents of a mounted ConfigMap by path.
 func configMapFiles(mount *corev1.VolumeMount, volume *corev1.ConfigMapVolumeSource, all []Object) map[string]string {
 	files := map[string]string{}
 	for key, text := range dataOf("ConfigMap", volume.Name, all) {

@@ -13,17 +13,18 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver/crd"
 )
 
-// An Older specification is the one that a sample had in the last release.
+// A PreviousSpec is the spec that a sample had in the previous release.
 type PreviousSpec struct {
 	Release string
-	Spec    map[string]any // without what today's definition drops, and with its defaults
-	Patch   map[string]any // what kubectl apply makes of it with today's sample
-	// completed says that the operator had webhooks that change what users write. What they
-	// made of it nobody knows: so today's do it, and it is not there before them.
+	Spec    map[string]any // pruned and defaulted by the current CRD
+	Patch   map[string]any // the merge patch that kubectl apply would send for the current sample
+	// HadWebhooks reports that the release had mutating webhooks. Their effect on the stored object
+	// is unknown, so the object cannot be preloaded: the scenario creates it through the current
+	// webhooks.
 	HadWebhooks bool
 }
 
-// upgrades looks into the last release for other specifications of the samples.
+// findPreviousSpecs sets Previous for each sample whose spec was different in the previous release.
 func (o *Operator) findPreviousSpecs() {
 	release := lastRelease(o.Dir)
 	if release == "" {
@@ -45,11 +46,11 @@ func (o *Operator) findPreviousSpecs() {
 	}
 }
 
-// in is the sample as a release has it, if that is another one.
+// inRelease returns the sample as a release had it, or nil if it was the same or absent.
 func (s *Sample) inRelease(dir, release string, kind Object) (old *Object) {
-	path, _, _ := strings.Cut(s.From, ":") // a block of Markdown has a line
+	path, _, _ := strings.Cut(s.From, ":") // a Markdown block has a line number
 	if path == "" {
-		return nil // it is made up
+		return nil // the sample is synthesized
 	}
 	text := fileAt(dir, release, path)
 	read := concreteObjects
@@ -62,7 +63,7 @@ func (s *Sample) inRelease(dir, release string, kind Object) (old *Object) {
 		case !definesKindOf(kind, other) || other.GetName() != s.GetName() || other.Object["spec"] == nil:
 		case reflect.DeepEqual(other.Object["spec"], s.Object.Object["spec"]):
 			return nil
-		case now.GetAPIVersion() != other.GetAPIVersion() && hasConversionWebhook(kind): // by a webhook, to who knows what
+		case now.GetAPIVersion() != other.GetAPIVersion() && hasConversionWebhook(kind): // the result of the conversion is unknown
 		case old == nil:
 			old = &now
 		}
@@ -75,7 +76,8 @@ func hasConversionWebhook(kind Object) bool {
 	return strategy == "Webhook"
 }
 
-// since is what today's server makes of an older sample, or nil if it takes no such object.
+// previousSpec returns what the current CRD makes of an old sample, or nil if it rejects the
+// sample.
 func (s *Sample) previousSpec(old, kind Object) *PreviousSpec {
 	r, err := crd.Define(kind.Object)
 	if err != nil {
@@ -91,7 +93,7 @@ func (s *Sample) previousSpec(old, kind Object) *PreviousSpec {
 	}
 	var texts [3][]byte
 	for i, spec := range []any{old.Object["spec"], s.Object.Object["spec"], spec} {
-		texts[i], _ = json.Marshal(spec) // what was read can be written
+		texts[i], _ = json.Marshal(spec) // cannot fail: the specs were decoded from JSON
 	}
 	b := &PreviousSpec{Spec: spec}
 	patch, err := jsonmergepatch.CreateThreeWayJSONMergePatch(texts[0], texts[1], texts[2])

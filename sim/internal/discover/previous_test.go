@@ -18,8 +18,8 @@ func (r gitRepository) previous() (previous *PreviousSpec, missing string) {
 	return o.Samples[0].Previous, strings.Join(o.Missing, "\n")
 }
 
-// What the last release showed is there before the operator starts, without the fields that
-// today's definition drops, and becomes today's sample.
+// The previous spec lacks the fields that the current CRD prunes, and its patch turns it into the
+// current sample.
 func TestPreviousSpec(t *testing.T) {
 	r := newGitRepository(t)
 	webhook, err := os.ReadFile(filepath.Join(r.dir, "config/manager/webhook.yaml"))
@@ -30,7 +30,7 @@ func TestPreviousSpec(t *testing.T) {
 	r.released("{size: 2, colour: red}")
 	r.write("config/manager/webhook.yaml", string(webhook))
 	r.git("commit", "--quiet", "--all", "--message=a webhook")
-	r.git("tag", "v1.1.0") // what is released now is no release before it
+	r.git("tag", "v1.1.0") // a tag on the current commit is not a previous release
 	previous, missing := r.previous()
 	if previous == nil || previous.Release != "v1.0.0" || previous.HadWebhooks {
 		t.Fatalf("want the spec of v1.0.0, which had no webhooks, got %+v", previous)
@@ -44,7 +44,7 @@ func TestPreviousSpec(t *testing.T) {
 	}
 }
 
-// Where webhooks completed what users wrote, today's do so: nobody knows what the old ones did.
+// A release with mutating webhooks is marked, because their effect on stored objects is unknown.
 func TestPreviousSpecWithWebhooks(t *testing.T) {
 	r := newGitRepository(t)
 	r.released("{size: 2}")
@@ -78,7 +78,8 @@ func TestNoPreviousSpec(t *testing.T) {
 	}
 }
 
-// The configuration of a repository can have git run programs, as to fetch what is missing.
+// git must not run the programs that a repository's configuration names, such as one that fetches
+// missing objects.
 func TestNothingIsRunInTheRepository(t *testing.T) {
 	r := newGitRepository(t)
 	r.released("{size: 2}")

@@ -15,17 +15,19 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
-// A Program is a folder with a main function.
+// A Program is a main package of the repository.
 type Program struct {
 	Dir string
-	// Flags are those with which the repository builds it, as far as they choose files.
+	// Flags are the go build flags that the repository uses for it: build tags and the version
+	// stamp.
 	Flags []string
-	// Why says what speaks for it.
+	// Why lists the evidence that it is, or is not, the operator. Each entry completes "the program
+	// ...".
 	Why   []string
 	score int
 }
 
-// read notes which features a file of Go has, and what it imports if it is of a program.
+// addGoFile records a Go file's feature gates and imports, and whether it creates a manager.
 func (repo *repository) addGoFile(folder string, text []byte) {
 	repo.hasGatesFlag = repo.hasGatesFlag || bytes.Contains(text, []byte(`"feature-gates"`))
 	for _, found := range featureDeclaration.FindAllSubmatch(text, -1) {
@@ -36,7 +38,7 @@ func (repo *repository) addGoFile(folder string, text []byte) {
 	}
 	file, err := parser.ParseFile(token.NewFileSet(), "", text, parser.ImportsOnly)
 	if err != nil {
-		return // the compiler will say more
+		return // the compiler reports the error
 	}
 	of := repo.packages
 	if file.Name.Name == "main" {
@@ -50,10 +52,11 @@ func (repo *repository) addGoFile(folder string, text []byte) {
 	}
 }
 
-// newManager is how a package makes a manager for the programs that import it.
+// newManager matches a call that creates a controller-runtime manager.
 var newManager = regexp.MustCompile(`\b(ctrl|controllerruntime|manager)\.New(Manager)?\(`)
 
-// manages says that one of some packages of the module makes a manager, or imports one that does.
+// createsManager reports whether an imported package of the module creates a manager. It follows
+// imports to the given depth.
 func (repo *repository) createsManager(imports []string, module string, steps int) bool {
 	return slices.ContainsFunc(imports, func(i string) bool {
 		own, isOwn := strings.CutPrefix(i, module+"/")
@@ -61,10 +64,10 @@ func (repo *repository) createsManager(imports []string, module string, steps in
 	})
 }
 
-// helpers are words in the paths of programs that help to develop an operator.
+// toolWords mark the paths of development tools and clients.
 var toolWords = []string{"hack", "test", "e2e", "example", "docs", "tools", "gen", "kubectl", "cli", "plugin"}
 
-// rank orders the programs by how much they look like an operator.
+// rankPrograms returns the main packages, the most likely operator first.
 func (repo *repository) rankPrograms() (all []Program) {
 	module := repo.module()
 	for folder, imports := range repo.mains {
@@ -101,7 +104,7 @@ func (repo *repository) rankPrograms() (all []Program) {
 	return all
 }
 
-// prefer puts a program before the others.
+// prefer moves the program at index i to the front.
 func (o *Operator) prefer(i int) {
 	chosen := o.Programs[i]
 	o.Programs = slices.Insert(slices.Delete(o.Programs, i, i+1), 0, chosen)
@@ -115,7 +118,8 @@ func (o *Operator) programDirs() string {
 	return cmp.Or(strings.Join(all, ", "), "none")
 }
 
-// started is which program a container calls by its name, or -1.
+// programStartedBy returns the index of the program whose folder has the name of the container's
+// command, or -1. It ignores tools.
 func (o *Operator) programStartedBy(c *corev1.Container) int {
 	command := withoutInit(c.Command)
 	return slices.IndexFunc(o.Programs, func(p Program) bool {

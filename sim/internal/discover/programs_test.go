@@ -6,8 +6,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
-// Of two programs the operator is the one that a chart beside it installs, or that is called so and
-// runs reconcilers; where nothing else tells them apart, the one that is called more plainly.
+// A program ranks higher if it has a chart in its folder, or has a typical name and imports
+// reconcilers. The shorter name wins a tie.
 func TestRank(t *testing.T) {
 	manager := []string{"", "sigs.k8s.io/controller-runtime"}
 	for _, c := range []struct {
@@ -27,7 +27,7 @@ func TestRank(t *testing.T) {
 	}
 }
 
-// The main function of a large operator may leave it to a package to make the manager.
+// A main package counts as creating a manager if a package that it imports does so.
 func TestRankOfThinMain(t *testing.T) {
 	dir := testfiles.New(t, map[string]string{
 		"go.mod":              "module gears.example",
@@ -43,7 +43,7 @@ func TestRankOfThinMain(t *testing.T) {
 	}
 }
 
-// Where several programs could be the operator, the container says which one it starts.
+// If several programs could be the operator, the container's command decides.
 func TestProgramThatIsStarted(t *testing.T) {
 	dir := testfiles.New(t, map[string]string{
 		"cmd/operator/main.go": "package main\nfunc main() {}\n", "cmd/gears-master/main.go": "package main\nfunc main() {}\n",

@@ -13,9 +13,11 @@ import (
 )
 
 var (
-	// reads is a field that names a Secret or ConfigMap to be read: "tokenSecretRef".
+	// readsField matches the name of a field that refers to a Secret or ConfigMap, such as
+	// "tokenSecretRef".
 	readsField = regexp.MustCompile(`(?i)(secret|configmap)(key)?(ref|selector|reference)?$`)
-	// writes is one that names where something is put: "writeConnectionSecretToRef".
+	// writesField matches the name of a field that refers to an output, such as
+	// "writeConnectionSecretToRef".
 	writesField = regexp.MustCompile(`(?i)^(write|publish|target|output|dest)`)
 )
 
@@ -33,8 +35,9 @@ func (s *Sample) AddMissingReferences(specs []any, exists, notFound func(engine.
 	return added
 }
 
-// missed are the Secrets and ConfigMaps that any field names, and that the operator did not find. It
-// stops at the first: so what other fields called the same name is missed, too.
+// referencesNotFound returns placeholders for the Secrets and ConfigMaps that any string field
+// names and that the operator did not find. An operator stops at the first missing object, so other
+// fields with the same name count too, if that name contains "secret" or "configmap".
 func (s *Sample) referencesNotFound(specs any, notFound func(engine.Ref) bool) (all []Object) {
 	fields := map[string]bool{}
 	var visit func(field string, value any)
@@ -58,11 +61,12 @@ func (s *Sample) referencesNotFound(specs any, notFound func(engine.Ref) bool) (
 		}
 	}
 	visit("", specs)
-	visit("", specs) // what stood before the first that was missed
+	visit("", specs) // again, for the fields before the first match
 	return all
 }
 
-// namedIn are the Secrets and ConfigMaps that a value refers to, with all keys that it reads.
+// referencedObjects returns placeholders for the Secrets and ConfigMaps that a value refers to,
+// with every key that it reads.
 func referencedObjects(value any, namespace string) (all []Object) {
 	add := func(o Object) {
 		i := slices.IndexFunc(all, func(known Object) bool { return known.Ref() == o.Ref() })
@@ -95,7 +99,9 @@ func referencedObjects(value any, namespace string) (all []Object) {
 	return all
 }
 
-// referred is an object as a field refers to it. Nobody knows what stands in it.
+// placeholderObject returns a Secret or ConfigMap for a reference, depending on whether key
+// contains "secret". The real content is unknown, so it has dummy values for the referenced key, or
+// for "username" and "password".
 func placeholderObject(key, name, namespace string, field map[string]any) Object {
 	o := Object{}
 	o.SetUnstructuredContent(map[string]any{"apiVersion": "v1", "kind": "ConfigMap", "data": map[string]any{}})
@@ -118,9 +124,10 @@ func placeholderObject(key, name, namespace string, field map[string]any) Object
 	return o
 }
 
-// names says that an example refers to an object beside it, which its user may make later.
+// RefersTo reports whether o names another object, anywhere in its spec or as "namespace/name" in
+// an annotation. A user may create such an object after o.
 func (o *Object) RefersTo(other Object) bool {
-	spec, _ := json.Marshal(o.Object["spec"]) // what was read can be written
+	spec, _ := json.Marshal(o.Object["spec"]) // cannot fail: the spec was decoded from JSON
 	isSource := slices.Contains(slices.Collect(maps.Values(o.GetAnnotations())), other.NamespaceOrDefault()+"/"+other.GetName())
 	return isSource || other.GetKind() != "Namespace" && bytes.Contains(spec, fmt.Appendf(nil, "%q", other.GetName()))
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
-// Some repositories link to manifests of what they depend on.
+// Symbolic links to manifests are followed, and broken links are ignored.
 func TestLinkedManifests(t *testing.T) {
 	dir := t.TempDir()
 	testfiles.Write(t, filepath.Join(dir, "vendor/settings.yaml"), "{apiVersion: v1, kind: ConfigMap, metadata: {name: a}}")

@@ -2,29 +2,31 @@ package discover
 
 import "cmp"
 
-// A Sample is an example of a kind, and what its file has beside it.
+// A Sample is an object that a user might create, with the objects that accompany it.
 type Sample struct {
 	Object
-	Synthesized bool // by the schema of its kind: the repository shows none
-	Builtin     bool // it is of one of Kubernetes' own kinds, and asks for the operator's work
-	// Field is the one for which it was made of another example: see referring.
+	Synthesized bool // it was generated from the schema, because the repository has no sample
+	Builtin     bool // it is of a built-in kind and has a label or annotation that the operator acts on
+	// ReferenceField is the path of the field that a variant adds to Base; see ReferenceVariants.
 	ReferenceField string
 	Base           *Sample
 	Related        []Object
-	// Foreign are those of other projects' kinds: see Adopt.
+	// Foreign are the objects in its file whose kinds belong to other projects; see
+	// Operator.SetForeignOwners.
 	Foreign []Object
-	// Before is what the last release showed, if that was something else.
+	// Previous is the spec that it had in the previous release, if that was different.
 	Previous *PreviousSpec
 
-	Handler      string   // the process beside the operator that acts on it, if that is one: see Minds
-	RuntimeCRD   *Object  // stands for the definition of its kind, if the operator makes that: see Defined
-	alternatives []Sample // of its kind, for when this one gets nowhere: see Next
+	Handler      string   // the companion that reconciles it, or "" for the operator's main process
+	RuntimeCRD   *Object  // a placeholder for its CRD if the operator creates that; see Operator.SampleOfRuntimeKind
+	alternatives []Sample // other samples of its kind; see Next
 }
 
 // Process returns the name of the process that reconciles the sample.
 func (s *Sample) Process() string { return cmp.Or(s.Handler, ProgramName) }
 
-// Next has the next example of the kind stand in the place of this one, if there is one.
+// Next replaces the sample with the next best one of its kind, and reports whether there was one.
+// It is for samples with which the operator makes no progress.
 func (s *Sample) Next() bool {
 	if len(s.alternatives) == 0 {
 		return false
@@ -47,7 +49,7 @@ func (s *Sample) MoveTo(namespace string) {
 	s.moveTo(from, namespace)
 }
 
-// scope says which objects of an example have no namespace.
+// setScope sets Cluster on the sample and its related objects.
 func (s *Sample) setScope(kinds []Object) {
 	s.Cluster = isClusterScoped(kinds, s.Object)
 	for i := range s.Related {

@@ -13,8 +13,8 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 )
 
-// samples are, of each kind, the plainest example in the best place that the server would
-// take, or a made-up one, which comes last. bare are the kinds without any.
+// samples returns the best valid sample of each kind. If the repository has none it synthesizes
+// one; those come last. withoutSample are the kinds for which that fails too.
 func (repo *repository) samples(kinds []Object) (all []Sample, bare []string) {
 	foreign := repo.foreignObjects(kinds)
 	for _, kind := range kinds {
@@ -52,12 +52,12 @@ func (repo *repository) samples(kinds []Object) (all []Sample, bare []string) {
 	return all, bare
 }
 
-// mostExamples is how many of one kind are kept.
+// maxSamplesPerKind limits a sample and its alternatives.
 const maxSamplesPerKind = 4
 
-// examples are those of a kind that the server takes, the best first. What has an owner of
-// another project in some example may need it: such an example comes first, and of several
-// the one with the least of others.
+// candidates returns the valid samples of a kind, the best first. If any sample has an owner of
+// another project in its file, the operator may require that owner. Such samples come first,
+// ordered by how few foreign objects they have. Then location, specificity and size decide.
 func (repo *repository) candidates(kind Object, foreign map[string][]Object) (best []Object) {
 	alone := func(o Object) int {
 		if all := foreign[o.From]; slices.ContainsFunc(all, func(f Object) bool {
@@ -71,7 +71,7 @@ func (repo *repository) candidates(kind Object, foreign map[string][]Object) (be
 	for _, o := range repo.objects {
 		if definesKindOf(kind, o) && !repo.locateObject(o).isInvalid() {
 			o = toStorageVersion(kind, o)
-			if o.Object["status"] != nil { // as output of kubectl has it
+			if o.Object["status"] != nil { // copied from the output of kubectl
 				o.Unstructured = *o.DeepCopy()
 				delete(o.Object, "status")
 			}
@@ -91,8 +91,8 @@ func (repo *repository) candidates(kind Object, foreign map[string][]Object) (be
 	return best
 }
 
-// sibling is an example of the same kind for another scope, as that of an Issuer is one of a
-// ClusterIssuer, if the server takes it.
+// otherScopeSample derives a sample from the kind's namespaced or cluster-scoped twin, such as a
+// ClusterIssuer from an Issuer, if the result is valid.
 func (repo *repository) otherScopeSample(kind Object, kinds []Object, foreign map[string][]Object) []Object {
 	const wide = "Cluster"
 	name, _, _ := unstructured.NestedString(kind.Object, "spec", "names", "kind")
@@ -114,11 +114,12 @@ func (repo *repository) otherScopeSample(kind Object, kinds []Object, foreign ma
 	return nil
 }
 
-// beside are the other objects of a file, and those of its folder that the example names, as a Secret,
-// or all steps of a workflow. What the cluster does not serve, or refuses, is left out, and so is another
-// example of the kind, unless this one names it: what there is of two cannot be told apart.
+// relatedObjects returns the other objects in a sample's file, and those in its folder that the
+// sample names, such as a Secret or the steps of a workflow. It skips objects that the API server
+// does not serve or would reject. It also skips other objects of the sample's kind, unless the
+// sample names them: the effects of two samples could not be told apart.
 func (repo *repository) relatedObjects(sample Object, kinds []Object) (all []Object) {
-	text, _ := sample.MarshalJSON() // what was read can be written
+	text, _ := sample.MarshalJSON() // cannot fail: the object was decoded from JSON
 	add := func(o Object) {
 		same := o.GroupVersionKind().GroupKind() == sample.GroupVersionKind().GroupKind()
 		named := o.GetName() != sample.GetName() && bytes.Contains(text, fmt.Appendf(nil, "%q", o.GetName()))
@@ -135,7 +136,7 @@ func (repo *repository) relatedObjects(sample Object, kinds []Object) (all []Obj
 			all = append(all, o)
 		}
 	}
-	for _, ofFile := range []bool{true, false} { // that has the first word
+	for _, ofFile := range []bool{true, false} { // objects in the sample's own file take precedence
 		for _, o := range repo.objects {
 			if ofFile == (o.From == sample.From) {
 				add(o)

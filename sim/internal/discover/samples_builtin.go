@@ -13,12 +13,11 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 )
 
-// usualMarks are the domains of labels and annotations that ask nobody for anything.
+// commonKeyDomains are prefixes of label and annotation keys that are not addressed to an operator.
 var commonKeyDomains = []string{"app.kubernetes.io", "kubernetes.io", "kubectl.kubernetes.io", "helm.sh", "meta.helm.sh", "argocd.argoproj.io"}
 
-// marked are examples of Kubernetes' own kinds that ask for the operator's work by a
-// label or an annotation which its code knows. Operators without kinds of their own have no others.
-// The definitions say what the kinds are called.
+// builtinSamples returns the samples of an operator that has no CRDs: example objects of built-in
+// kinds with a label or annotation whose domain appears in its code. crds describes their kinds.
 func (repo *repository) builtinSamples() (all []Sample, definitions []Object) {
 	marks := map[string]bool{}
 	var found []Object
@@ -53,7 +52,8 @@ func (repo *repository) builtinSamples() (all []Sample, definitions []Object) {
 	return all, definitions
 }
 
-// marksOf are the names of an object's labels and annotations, as far as they may be an operator's.
+// operatorKeys returns the label and annotation keys of an object that could be addressed to an
+// operator.
 func operatorKeys(o Object) (marks []string) {
 	for _, some := range []map[string]string{o.GetAnnotations(), o.GetLabels()} {
 		for name := range some {
@@ -67,7 +67,8 @@ func operatorKeys(o Object) (marks []string) {
 
 var sourceReference = regexp.MustCompile(`^([a-z0-9-]+)/([a-z0-9.-]+)$`)
 
-// sources are what a Secret or ConfigMap is to be a copy of, by an annotation: others of its kind.
+// replicationSources returns placeholders for the objects that a Secret or ConfigMap is to be
+// copied from. They have the same kind, and an annotation names them as "namespace/name".
 func replicationSources(o Object) (all []Object) {
 	if o.Object["spec"] != nil {
 		return nil
@@ -81,7 +82,8 @@ func replicationSources(o Object) (all []Object) {
 	return all
 }
 
-// know notes which marks stand in the code, whole or as their domain.
+// findKeysInSource sets each key to true whose domain starts a string literal in the repository's
+// Go code.
 func (repo *repository) findKeysInSource(marks map[string]bool) {
 	_ = walkFiles(repo.dir, func(file string) error { // Find has read the same files
 		if !isGoSource(file) || repo.locate(file).isExample() {
@@ -96,7 +98,8 @@ func (repo *repository) findKeysInSource(marks map[string]bool) {
 	})
 }
 
-// selecting is a workload that selects its own pods. Documentation leaves that out.
+// withSelector gives a workload a selector for its pod template if it has none. Documentation often
+// omits it.
 func withSelector(o Object) Object {
 	pods, found, _ := unstructured.NestedStringMap(o.Object, "spec", "template", "metadata", "labels")
 	_, said, _ := unstructured.NestedMap(o.Object, "spec", "selector")
@@ -104,11 +107,11 @@ func withSelector(o Object) Object {
 		return o
 	}
 	o.Unstructured = *o.DeepCopy()
-	_ = unstructured.SetNestedStringMap(o.Object, pods, "spec", "selector", "matchLabels") // it has a specification
+	_ = unstructured.SetNestedStringMap(o.Object, pods, "spec", "selector", "matchLabels") // cannot fail: spec is a map
 	return o
 }
 
-// definitionOf says of one of Kubernetes' own kinds what a definition says of another.
+// builtinCRD returns an object shaped like a CRD that has the names and scope of a built-in kind.
 func builtinCRD(o Object) Object {
 	kind, d := builtinResource(o), Object{}
 	scope := "Cluster"

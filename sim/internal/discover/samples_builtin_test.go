@@ -8,8 +8,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
-// An operator without kinds of its own is tried with what its documentation marks for it, and with
-// the Secret that this names.
+// For an operator without CRDs, the samples are valid documented objects with an annotation that
+// its code uses.
 func TestMarked(t *testing.T) {
 	dir := testfiles.New(t, map[string]string{
 		"go.mod":  "module example.com/restarter\n",

@@ -14,7 +14,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver/crd"
 )
 
-// foreign are the objects of other projects' kinds, by their files.
+// foreignObjects returns the objects whose kinds belong to other projects, by file.
 func (repo *repository) foreignObjects(kinds []Object) map[string][]Object {
 	all := map[string][]Object{}
 	for _, o := range repo.objects {
@@ -25,7 +25,8 @@ func (repo *repository) foreignObjects(kinds []Object) map[string][]Object {
 	return all
 }
 
-// known are the groups of kinds that roles allow to read.
+// rbacGroups returns the API groups that the Roles and ClusterRoles among the objects grant access
+// to.
 func rbacGroups(objects []Object) map[string]bool {
 	groups := map[string]bool{}
 	for _, o := range objects {
@@ -42,7 +43,7 @@ func rbacGroups(objects []Object) map[string]bool {
 	return groups
 }
 
-// Foreign are the kinds of other projects that examples have beside them.
+// ForeignKinds returns the kinds of the samples' foreign objects.
 func (o *Operator) ForeignKinds() (all []apischema.GroupKind) {
 	for i := range o.Samples {
 		for _, f := range o.Samples[i].Foreign {
@@ -54,10 +55,10 @@ func (o *Operator) ForeignKinds() (all []apischema.GroupKind) {
 	return all
 }
 
-// Adopt gives the examples their owners. An object of another project's kind has no
-// controller here. What such controllers do first is to own what their object refers to, and
-// many operators wait for that: so it is done from the start. Kinds that nobody defines are
-// left out.
+// SetForeignOwners makes each foreign object the owner of the samples and related objects that it
+// refers to. That is the first thing its own controller would do, and many operators wait for it,
+// but that controller does not run here. Foreign objects that have no CRD or are invalid are
+// dropped.
 func (o *Operator) SetForeignOwners() {
 	for i := range o.Samples {
 		s := &o.Samples[i]
@@ -85,7 +86,8 @@ func (o *Operator) SetForeignOwners() {
 	}
 }
 
-// stored is an object as the server keeps it: without the fields that only an older version of its kind had.
+// asStored returns an object as the API server would store it, without the fields that only an
+// older version had.
 func asStored(kind, o Object) (Object, error) {
 	r, err := crd.Define(kind.Object)
 	if err != nil {
@@ -105,7 +107,7 @@ func asStored(kind, o Object) (Object, error) {
 
 func uidOf(f Object) types.UID { return types.UID(fmt.Sprintf("%s-%s", f.GetKind(), f.GetName())) }
 
-// own makes an object the owner of another one that it refers to.
+// setOwner makes owner the controller of o if its spec refers to o.
 func setOwner(owner Object, o *Object) {
 	if !hasReference(owner.Object["spec"], o.GetKind(), o.GetName()) {
 		return
@@ -114,7 +116,7 @@ func setOwner(owner Object, o *Object) {
 	o.SetOwnerReferences([]metav1.OwnerReference{*metav1.NewControllerRef(&owner, owner.GroupVersionKind())})
 }
 
-// refers says that a name stands beside a kind, anywhere in a value.
+// hasReference reports whether a value contains, at any depth, a map with the given kind and name.
 func hasReference(value any, kind, name string) bool {
 	switch v := value.(type) {
 	case map[string]any:

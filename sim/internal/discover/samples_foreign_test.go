@@ -12,9 +12,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
-// Who waits for the controller of another project has what that would do first: its object
-// owns what it refers to. An example that is a template is filled in, and preferred to one
-// that has no owner, or needs more of others.
+// A foreign object becomes the owner of the sample that it refers to. A templated sample is filled
+// in, and is preferred to samples that have no owner or more foreign objects.
 func TestForeignOwners(t *testing.T) {
 	dir, elsewhere := t.TempDir(), t.TempDir()
 	for path, text := range map[string]string{
@@ -70,8 +69,8 @@ spec: {size: ${WIDGET_COUNT}, color: "${COLOR:=red}"}
 	}
 }
 
-// What documentation shows of an older version of another project's kind is there without the fields
-// that are gone, or, if the server refuses it even so, not at all.
+// A foreign object of an older version loses its obsolete fields. If it is still invalid, it is
+// dropped.
 func TestForeignObjectsOfOldVersions(t *testing.T) {
 	house := strings.Replace(crdYAML("House", "other.example"), "x-kubernetes-preserve-unknown-fields: true", "properties: {spec: {type: object, properties: {rooms: {type: integer, maximum: 9}}}}", 1)
 	old := func(rooms int64) Object {

@@ -6,9 +6,10 @@ import (
 	"strings"
 )
 
-// link puts beside an example those of other kinds that it names, as a Backup does its Cluster: they
-// are there before. Made-up ones are made to name some: a field that is called as a kind is, like
-// "stage", "clusterName" or "clusterRef", refers to one.
+// linkSamples adds the samples of other kinds that a sample names to its related objects, such as
+// the Cluster of a Backup, so that they are created first. In a synthesized sample it first sets
+// the fields that are named after a kind, such as "stage", "clusterName" or "clusterRef", to that
+// kind's sample.
 func linkSamples(samples []Sample, kinds []Object) {
 	done := map[*Sample]bool{}
 	var visit func(s *Sample)
@@ -49,15 +50,16 @@ func linkSamples(samples []Sample, kinds []Object) {
 	}
 }
 
-// hasOwn says that the group of an example has a kind that is called as that of another group's: an
-// operator that moves to a new group has all kinds twice.
+// groupHasKind reports whether other is of another group, while the group of s has a kind of the
+// same name. An operator that is migrating to a new group has every kind twice.
 func (s *Sample) groupHasKind(other *Sample, samples []Sample) bool {
 	own := s.GroupVersionKind().GroupKind()
 	own.Kind = other.GetKind()
 	return other.GroupVersionKind().GroupKind() != own && slices.ContainsFunc(samples, func(o Sample) bool { return o.GroupVersionKind().GroupKind() == own })
 }
 
-// refer sets the names in a value, by the examples of kinds that example gives.
+// setReferences points the references in a value to the samples that sampleOf returns, and adds
+// those to the related objects.
 func (s *Sample) setReferences(value any, example func(kind string) *Sample) {
 	fields, ok := value.(map[string]any)
 	if list, isList := value.([]any); isList {
@@ -90,7 +92,8 @@ func (s *Sample) setReferences(value any, example func(kind string) *Sample) {
 	}
 }
 
-// needs has another example beside this one, in one namespace. It says whether that can be.
+// addRelated adds another sample and its related objects to those of s, and reports whether it
+// could. Both must be in the same namespace; s moves there if it has none.
 func (s *Sample) addRelated(other *Sample) bool {
 	if !s.Cluster && !other.Cluster {
 		if s.GetNamespace() != "" && s.NamespaceOrDefault() != other.NamespaceOrDefault() {

@@ -9,7 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// What is made up names the examples that there are of other kinds, and has them beside it.
+// A synthesized sample refers to the samples of other kinds and has them as related objects.
 func TestLink(t *testing.T) {
 	var kinds []Object
 	for kind, fields := range map[string]string{
@@ -22,7 +22,7 @@ func TestLink(t *testing.T) {
   versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object, properties: {spec: {type: object, properties: %[3]s, required: %[4]s}}}}}]}}`,
 			kind, strings.ToLower(kind), fields, map[string]string{"Mill": "[]", "Press": "[]", "Gear": "[millName, of]", "Wheel": "[gearRef, size]"}[kind]))...)
 	}
-	slices.SortFunc(kinds, func(a, b Object) int { return strings.Compare(b.GetName(), a.GetName()) }) // Wheel comes first
+	slices.SortFunc(kinds, func(a, b Object) int { return strings.Compare(b.GetName(), a.GetName()) }) // the Wheel comes first
 	tree := &repository{objects: append(
 		ParseObjects("config/samples/mill.yaml", []byte(`{apiVersion: gears.example/v1, kind: Mill, metadata: {name: old, namespace: river}, spec: {}}`)),
 		ParseObjects("config/samples/press.yaml", []byte(`{apiVersion: gears.example/v1, kind: Press, metadata: {name: new}, spec: {at: old}}`))...)}
@@ -37,7 +37,7 @@ func TestLink(t *testing.T) {
 	}
 	want := map[string]any{
 		"Mill":  []any{"river", map[string]any{}, []string(nil)},
-		"Press": []any{"river", map[string]any{"at": "old"}, []string{"river/old"}}, // as its own example says
+		"Press": []any{"river", map[string]any{"at": "old"}, []string{"river/old"}}, // from its sample file
 		"Gear":  []any{"river", map[string]any{"millName": "old", "of": map[string]any{"kind": "Mill", "name": "old"}}, []string{"river/old"}},
 		"Wheel": []any{"river", map[string]any{"gearRef": map[string]any{"name": "example"}, "size": "example"}, []string{"river/old", "river/example"}},
 	}
@@ -46,8 +46,7 @@ func TestLink(t *testing.T) {
 	}
 }
 
-// Where an operator has all kinds in an old group and in a new one, an example has what it names from
-// its own.
+// If every kind exists in an old and a new group, a sample is linked to the one of its own group.
 func TestLinkInOneGroup(t *testing.T) {
 	sample := func(group, kind, name, spec string) Sample {
 		return Sample{Object: ParseObjects("", fmt.Appendf(nil, "{apiVersion: %s/v1, kind: %s, metadata: {name: %s}, spec: {%s}}", group, kind, name, spec))[0]}

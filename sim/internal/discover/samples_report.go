@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// faulty says what is wrong with the examples of kinds that have no other: who wrote one would
-// not know why another is made up.
+// unusableSamples explains why files in a samples folder were not used, for the kinds that have no
+// other sample. Otherwise their author could not tell why a sample was synthesized.
 func (repo *repository) unusableSamples(kinds []Object, samples []Sample) (all []string) {
 	for _, kind := range kinds {
 		if slices.ContainsFunc(samples, func(s Sample) bool { return !s.Synthesized && definesKindOf(kind, s.Object) }) {
@@ -26,7 +26,7 @@ func (repo *repository) unusableSamples(kinds []Object, samples []Sample) (all [
 	return append(all, repo.syntaxErrors...)
 }
 
-// exampled says which kinds lack an example: a whole one, or any.
+// reportSamples adds messages about synthesized, unusable and absent samples to Missing.
 func (o *Operator) reportSamples(faulty, bare []string) {
 	var madeUp []string
 	for _, s := range o.Samples {

@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// Whoever wrote an example that cannot be used is told why.
+// A sample that cannot be used is reported with the reason.
 func TestFaultyExamples(t *testing.T) {
 	for text, want := range map[string]string{
 		"apiVersion: operator.example/v1\nkind: Widget\nmetadata: {name: a}\nspec: {size: many}\n":                               "it refuses that of config/samples/widget.yaml: Widget.operator.example \"a\" is invalid: spec.size",

@@ -23,7 +23,7 @@ func (o *Operator) SampleOfRuntimeKind(s *Sample, created map[string]any) *Sampl
 		return nil
 	}
 	path = append([]string{"spec"}, path...)
-	var pairs [][2]Object // of one that defines, and one of its kind
+	var pairs [][2]Object // a sample that defines a kind, and a sample of that kind
 	for _, definer := range o.manifests {
 		name, _, _ := unstructured.NestedString(definer.Object, path...)
 		if definer.GroupVersionKind() != s.GroupVersionKind() || name == "" || o.repo.locateObject(definer).isInvalid() || definer.Object["status"] != nil {
@@ -48,7 +48,7 @@ func (o *Operator) SampleOfRuntimeKind(s *Sample, created map[string]any) *Sampl
 	return &Sample{Object: example, Related: []Object{definer}, RuntimeCRD: kind}
 }
 
-// pathTo is the first field that has a text, or nil.
+// pathTo returns the path of the first field whose value is text, or nil.
 func pathTo(content any, text string) []string {
 	fields, _ := content.(map[string]any)
 	for _, name := range slices.Sorted(maps.Keys(fields)) {
@@ -62,14 +62,16 @@ func pathTo(content any, text string) []string {
 	return nil
 }
 
-// isExampleOf says that an object is one that a user would make of the kind that another one defines.
+// isExampleOf reports whether x is a usable sample of the kind that definer defines, in the same
+// folder.
 func (o *Operator) isExampleOf(kind string, definer, x Object) bool {
 	return x.GetKind() == kind && filepath.Dir(x.From) == filepath.Dir(definer.From) && x.GetName() != "" && strings.Contains(x.GroupVersionKind().Group, ".") &&
 		x.Object["status"] == nil && !o.repo.locateObject(x).isInvalid() && !o.repo.locateObject(x).has("assert", "asserts", "assertion", "assertions") && !isServed(o.CRDs, x)
 }
 
-// embeddedRank ranks what defines a kind by the objects that it has in it: best are those that any cluster
-// takes, as with none there is little to do, and with those of other projects nothing can be done.
+// embeddedRank ranks a sample that defines a kind by the objects embedded in its spec; lower is
+// better. Objects of served kinds are best. With none the operator has little to do, and with
+// objects of other projects it can do nothing.
 func (o *Operator) embeddedRank(definer Object) int {
 	const usual, none, foreign = 0, 1, 2
 	rank := none

@@ -17,11 +17,11 @@ import (
 
 type schema = apiextensionsv1.JSONSchemaProps
 
-// mostAttempts is how many objects are made up of a kind until the server takes one.
+// maxAttempts is how many objects synthesize tries for a kind.
 const maxAttempts = 24
 
-// madeUp is the smallest object of a kind that the server takes, if it can be told from the
-// schema. Where rules ask for one of several fields, each is tried.
+// synthesize returns the smallest valid object that it can derive from a CRD's schema. If
+// validation rules require one of several fields, it tries each.
 func synthesize(kind Object) (o Object, ok bool) {
 	var d apiextensionsv1.CustomResourceDefinition
 	r, err := crd.Define(kind.Object)
@@ -33,7 +33,7 @@ func synthesize(kind Object) (o Object, ok bool) {
 		return o, false
 	}
 	whole := d.Spec.Versions[i].Schema.OpenAPIV3Schema
-	if len(whole.Properties) == 0 && whole.XPreserveUnknownFields != nil { // it takes all, and tells nothing
+	if len(whole.Properties) == 0 && whole.XPreserveUnknownFields != nil { // the schema accepts anything and describes nothing
 		return o, false
 	}
 	if _, has := whole.Properties["spec"]; has && !slices.Contains(whole.Required, "spec") {
@@ -51,10 +51,11 @@ func synthesize(kind Object) (o Object, ok bool) {
 	return o, false
 }
 
-// An attempted object has other optional fields than the ones before: none at first.
+// A synthesizer generates values from schemas. Its number is the attempt, which selects the
+// optional fields to set; attempt 0 sets as few as possible.
 type synthesizer int
 
-// smallest is a value that a schema takes, with as little in it as may be.
+// minimal returns a value that a schema accepts, with as little content as possible.
 func (a synthesizer) minimal(s *schema) any {
 	var value any
 	switch {
@@ -62,7 +63,7 @@ func (a synthesizer) minimal(s *schema) any {
 		return value
 	case len(s.Enum) > 0:
 		for _, choice := range s.Enum {
-			if _ = json.Unmarshal(choice.Raw, &value); value != "" { // an empty word means none
+			if _ = json.Unmarshal(choice.Raw, &value); value != "" { // an empty enum value usually means "unset"
 				break
 			}
 		}
@@ -96,7 +97,8 @@ func deref(n *int64) int64 {
 	return *n
 }
 
-// object has the fields that are demanded and have no default.
+// object returns a map with the required and the selected optional fields, except those that have a
+// default.
 func (a synthesizer) object(s *schema) map[string]any {
 	fields := map[string]any{}
 	for _, name := range append(a.optionalFields(s), s.Required...) {
@@ -112,11 +114,11 @@ func (a synthesizer) object(s *schema) map[string]any {
 	return fields
 }
 
-// asked are the fields that a rule speaks of.
+// ruleField matches a field that a CEL validation rule uses.
 var ruleField = regexp.MustCompile(`\bself\.(\w+)`)
 
-// chosen are fields that a schema asks for in a way that does not say which: as one of
-// several alternatives, or in a rule.
+// optionalFields returns the fields that this attempt sets because the schema may require them
+// indirectly: through oneOf, anyOf or a validation rule.
 func (a synthesizer) optionalFields(s *schema) (names []string) {
 	for _, choices := range [][]schema{s.OneOf, s.AnyOf} {
 		if len(choices) > 0 {
@@ -136,7 +138,7 @@ func (a synthesizer) optionalFields(s *schema) (names []string) {
 	return append(names, all[int(a-1)%len(all):][:1]...)
 }
 
-// number is one, or the next to it that is allowed.
+// minimalNumber returns 1, or the nearest number that the schema allows.
 func minimalNumber(s *schema) float64 {
 	n := 1.0
 	if s.Minimum != nil {
@@ -153,14 +155,15 @@ func minimalNumber(s *schema) float64 {
 	return n
 }
 
-// likely are texts of which one fits most patterns and formats.
+// candidateStrings are tried in order; one of them matches most patterns.
 var candidateStrings = []string{"example", "example.com", "https://example.com", "1", "1s", "1Gi", "1.0.0", "v1.0.0", "10.0.0.1", "10.0.0.0/24", "2030-01-01T00:00:00Z",
 	"EXAMPLE", "UTC", "* * * * *", "example/example", "00:00", "ZXhhbXBsZQ==", "sha256:" + strings.Repeat("0", 64), strings.Repeat("0", 40)}
 
 var formatExamples = map[string]string{"date-time": "2030-01-01T00:00:00Z", "date": "2030-01-01", "duration": "1s", "uri": "https://example.com", "ipv4": "10.0.0.1", "ipv6": "fd00::1",
 	"cidr": "10.0.0.0/24", "email": "user@example.com", "hostname": "example.com", "uuid": "00000000-0000-4000-8000-000000000000", "byte": "ZXhhbXBsZQ=="}
 
-// word is a text that fits.
+// matchingString returns a string that matches the schema's format, or else its pattern and length
+// limits if a candidate does.
 func matchingString(s *schema) string {
 	if known := formatExamples[s.Format]; known != "" {
 		return known

@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// A repository that shows a Gear shows with it what a ClusterGear is.
+// The sample of a ClusterGear is derived from that of a Gear.
 func TestSampleOfAnotherScope(t *testing.T) {
 	const definition = `apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
@@ -35,7 +35,7 @@ spec:
 	}
 }
 
-// What a proposal shows may never have come to be: any other file of the repository is better.
+// A proposal may never have been implemented, so any other file is a better source of samples.
 func TestProposalsAreShownLast(t *testing.T) {
 	o := func(from string) Object { return Object{From: from} }
 	for _, better := range []string{"config/samples/gear.yaml", "docs/gear.md:3", "deploy/gear.yaml", "test/gear.yaml"} {
@@ -45,7 +45,7 @@ func TestProposalsAreShownLast(t *testing.T) {
 	}
 }
 
-// A Secret that an example names is in another file of its folder.
+// A Secret that a sample names is found in another file of the same folder.
 func TestBesideInTheFolder(t *testing.T) {
 	secret := "{apiVersion: v1, kind: Secret, metadata: {name: oil}, stringData: {from: FILE}}"
 	found := &repository{objects: slices.Concat(
@@ -59,7 +59,7 @@ func TestBesideInTheFolder(t *testing.T) {
 	}
 }
 
-// Nor does an example lack the objects of other kinds of the operator that it names, be there several.
+// All objects of the operator's other kinds that a sample's spec names are found in its folder.
 func TestBesideOfOwnKinds(t *testing.T) {
 	kinds := []Object{ParseObjects("", []byte(crdYAML("Flow", "gears.example")))[0], ParseObjects("", []byte(crdYAML("Step", "gears.example")))[0]}
 	found := &repository{objects: slices.Concat(

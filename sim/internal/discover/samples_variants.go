@@ -9,12 +9,12 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 )
 
-// mostReferring bounds how many examples a kind has of what it can refer to.
+// maxReferenceVariants limits the result of ReferenceVariants.
 const maxReferenceVariants = 6
 
-// referring are examples that name a Secret or ConfigMap in a field that the sample does not
-// have. An operator has to watch what it reads, and the deeper a field, the more easily it is
-// forgotten there: so the deepest come first, and of those side by side only one.
+// ReferenceVariants returns copies of the sample that each refer to a Secret or ConfigMap in one
+// more field. An operator must watch what it reads, and deeply nested references are the easiest to
+// forget. So the deepest fields come first, and of sibling fields only one is used.
 func (s *Sample) ReferenceVariants(kind Object) (all []*Sample) {
 	spec := SpecSchema(kind, s.Object)
 	if spec == nil || s.Synthesized {
@@ -31,7 +31,8 @@ func (s *Sample) ReferenceVariants(kind Object) (all []*Sample) {
 		}
 		fields, _ := synthesizer(0).minimalWithReference(spec, path, "example-"+strings.ToLower(field)).(map[string]any)
 		for name, value := range given {
-			// One object alone is often one of several alternatives, of which there may be one.
+			// If the spec has just one object field, that is often one of several exclusive
+			// alternatives, so drop it.
 			if _, object := value.(map[string]any); name != path[0] && (len(given) > 1 || !object || slices.Contains(spec.Required, name)) {
 				fields[name] = value
 			}
@@ -44,7 +45,7 @@ func (s *Sample) ReferenceVariants(kind Object) (all []*Sample) {
 	return all
 }
 
-// has says that a value has a field, however deep.
+// hasField reports whether a value has the named field at any depth.
 func hasField(value any, field string) bool {
 	var children []any
 	switch v := value.(type) {
@@ -59,7 +60,8 @@ func hasField(value any, field string) bool {
 	return slices.ContainsFunc(children, func(child any) bool { return hasField(child, field) })
 }
 
-// with is the sample with another specification, and with what that names.
+// withSpec returns a copy of the sample with another spec, and with those related objects that the
+// new spec names.
 func (s *Sample) withSpec(spec map[string]any) *Sample {
 	next := &Sample{Object: Object{Unstructured: *s.DeepCopy(), Cluster: s.Cluster}, Base: s}
 	next.Object.Object["spec"] = spec
@@ -71,11 +73,11 @@ func (s *Sample) withSpec(spec map[string]any) *Sample {
 	return next
 }
 
-// ofPods are fields that only pods, containers, volumes and sources of variables have.
+// podFields are fields that occur only in pod specs, containers, volumes and environment sources.
 var podFields = []string{"containers", "terminationMessagePolicy", "emptyDir", "resourceFieldRef"}
 
-// references are the paths to fields that name what is read, one in each object. Those of pods
-// are left out: a kubelet reads them.
+// referencePaths returns the paths of the fields that refer to a Secret or ConfigMap, at most one
+// per object in the schema. It skips pod specs, whose references the kubelet reads.
 func referencePaths(s *schema, path []string) (all [][]string) {
 	for s.Items != nil && s.Items.Schema != nil {
 		s = s.Items.Schema
@@ -98,8 +100,8 @@ func referencePaths(s *schema, path []string) (all [][]string) {
 	return all
 }
 
-// along is the smallest value of a schema that has the field at the end of a path, which refers
-// to an object of that name.
+// minimalWithReference returns the smallest value of a schema in which the field at path refers to
+// the named object.
 func (a synthesizer) minimalWithReference(s *schema, path []string, name string) any {
 	if s.Items != nil && s.Items.Schema != nil {
 		return []any{a.minimalWithReference(s.Items.Schema, path, name)}

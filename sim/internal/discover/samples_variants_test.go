@@ -6,8 +6,8 @@ import (
 	"testing"
 )
 
-// Of a Gear there are examples with each Secret that it can name, the deepest first, with what the
-// schema demands. Those of its pods are a kubelet's.
+// There is a variant for each Secret reference, the deepest first, with the required fields set.
+// References in pod specs are skipped.
 func TestReferring(t *testing.T) {
 	const definition = `apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
@@ -58,7 +58,7 @@ spec:
 	if again := s.ReferenceVariants(kind); len(again) != 1 || again[0].ReferenceField != "spec.tokenSecretRef" {
 		t.Errorf("want nothing beside what the example has, found %d", len(again))
 	}
-	// Where an example has one of several alternatives, another one takes its place.
+	// If the sample sets just one of several alternatives, the variant replaces it.
 	free := ParseObjects("", []byte(strings.Replace(definition, "required: [teeth]", "nullable: false", 1)))[0]
 	s.Object.Object["spec"] = map[string]any{"pod": map[string]any{}}
 	other, _ := s.ReferenceVariants(free)[0].Object.Object["spec"].(map[string]any)

@@ -7,10 +7,10 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// settings are the kinds of which a program asks for single objects when it starts.
+// settingKinds are the kinds of which a program typically gets single objects at startup.
 var settingKinds = []string{"ConfigMap", "Secret", "Service", "ServiceAccount"}
 
-// settings are what the repository has to install, in whatever folder.
+// settings returns the repository's objects of the settingKinds, from all folders except examples.
 func (repo *repository) settings() []Object {
 	return slices.DeleteFunc(slices.Clone(repo.objects), func(o Object) bool {
 		return !slices.Contains(settingKinds, o.GetKind()) || repo.locateObject(o).isExample()

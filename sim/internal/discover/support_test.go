@@ -42,7 +42,7 @@ const (
 	widgetBefore = "apiVersion: operator.example/v1\nkind: Widget\nmetadata: {name: example}\nspec: "
 )
 
-// A repository is that of fixtures/operator, with a history.
+// A gitRepository is a copy of fixtures/operator with a git history.
 type gitRepository struct {
 	*testing.T
 	dir string
@@ -65,8 +65,8 @@ func (r gitRepository) git(args ...string) {
 	}
 }
 
-// released commits the operator with another specification of its sample, tags it, and
-// goes on with today's.
+// released commits and tags the operator with another spec in its sample, then commits the current
+// sample.
 func (r gitRepository) released(spec string) {
 	r.Helper()
 	today, err := os.ReadFile(filepath.Join(r.dir, widgetFile))

@@ -9,21 +9,22 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver/crd"
 )
 
-// refused says what the server has against an object of a kind, or would drop of it: what
-// documentation shows of an older version has fields that nobody reads any more. Nothing is
-// said where a webhook converts it first.
+// validateCustom returns an error if the API server would reject a custom resource or prune any of
+// its fields. Documentation of older versions has fields that the operator no longer reads. An
+// object that a webhook would convert first is not checked.
 func validateCustom(kind, o Object) error {
 	r, err := crd.Define(kind.Object)
 	if err != nil {
 		return err
 	}
 	if spec, given := o.Object["spec"]; given && spec == nil {
-		return errors.New("the specification is left out") // as documentation does
+		return errors.New("the specification is left out") // documentation often abbreviates it
 	}
 	return validateAs(&r, o)
 }
 
-// unfit says what the server has against an object of one of Kubernetes' own kinds.
+// validateBuiltin returns an error if the API server would reject an object of a built-in kind or
+// prune any of its fields. It returns nil for other kinds.
 func validateBuiltin(o Object) error {
 	served := builtinResource(o)
 	if served == nil {

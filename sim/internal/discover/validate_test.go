@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// An example is good if the server keeps all of it.
+// A sample is valid only if the API server accepts it and prunes nothing.
 func TestRefused(t *testing.T) {
 	kind := ParseObjects("kind.yaml", []byte(`apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition

@@ -12,23 +12,23 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 )
 
-// A workload is a Deployment or a StatefulSet whose container may run the program.
+// A workload is one container of a Deployment or StatefulSet. It may run the program.
 type workload struct {
 	object     Object
-	deployment *appsv1.Deployment // what is read of it, a StatefulSet has, too
+	deployment *appsv1.Deployment // a StatefulSet is decoded as a Deployment too; the fields used here are the same
 	container  *corev1.Container
-	score      int // how much speaks for it
+	score      int // how well it matches the program; above 0 is a match
 }
 
 func (w *workload) namespace() string { return cmp.Or(w.deployment.Namespace, "default") }
 
-// names are the words by which an installation may call a program.
+// programNames are the words by which an installation may refer to a program.
 type programNames struct {
-	own     []string // of its folder
+	own     []string // the words of the program's folder
 	project []string
 
-	deployment string   // the one that is known to run it, or ""
-	skipped    []string // those that were passed over for it
+	deployment string   // the name from Options.Deployment, or ""
+	skipped    []string // the workloads that were skipped because they have another name
 }
 
 func (n *programNames) skippedNames() string {
@@ -36,10 +36,10 @@ func (n *programNames) skippedNames() string {
 	return cmp.Or(strings.Join(slices.Compact(n.skipped), ", "), "none")
 }
 
-// folders say nothing of the program in them.
+// genericFolders are folder names that do not identify a program.
 var genericFolders = []string{"cmd", "main", "bin", "src", "pkg", "app"}
 
-// operators are what operators are called.
+// operatorWords are common in the names of operators.
 var operatorWords = []string{"manager", "operator", "controller"}
 
 func (repo *repository) namesOf(p *Program) *programNames {
@@ -53,7 +53,7 @@ func (repo *repository) namesOf(p *Program) *programNames {
 	return n
 }
 
-// runs finds the container that most likely runs the program.
+// bestWorkload returns the container that most likely runs the program, or nil.
 func bestWorkload(all []Object, p *programNames) (best *workload) {
 	for _, w := range workloads(all) {
 		if p.deployment != "" && p.deployment != w.deployment.Name {
@@ -67,7 +67,7 @@ func bestWorkload(all []Object, p *programNames) (best *workload) {
 	return best
 }
 
-// workloads are all containers of an installation, each with what it is in.
+// workloads returns every container of the Deployments and StatefulSets among the objects.
 func workloads(all []Object) (found []*workload) {
 	for _, object := range all {
 		if kind := object.GetKind(); kind != "Deployment" && kind != "StatefulSet" {
@@ -85,9 +85,9 @@ func workloads(all []Object) (found []*workload) {
 	return found
 }
 
-// fit weighs what a container is called, what it runs, and the name of its workload. Of a
-// product with a controller, a web server and webhooks, few words beside the program's speak
-// for the first. Where that leaves several, it is the one that is called most plainly.
+// score rates how well a container matches the program, by the words in the workload's name and in
+// the container's name, image and command. Unrelated words lower the score, which favors the
+// controller over a product's web server or webhooks. The container with fewer words wins a tie.
 func (n *programNames) score(workload string, c *corev1.Container) (points int) {
 	image, _, _ := strings.Cut(path.Base(c.Image), ":")
 	said := slices.Concat(words(workload), words(c.Name), words(image))
@@ -103,7 +103,7 @@ func (n *programNames) score(workload string, c *corev1.Container) (points int) 
 		points += 4
 	}
 	if len(n.own) > 1 && !slices.ContainsFunc(n.own, func(word string) bool { return !slices.Contains(said, word) }) {
-		points++ // the whole name: other programs may have a part of it in theirs
+		points++ // all words match; other programs may share only some
 	}
 	if has(operatorWords) {
 		points += 2
@@ -118,15 +118,15 @@ func (n *programNames) score(workload string, c *corev1.Container) (points int) 
 		}
 	}
 	if !slices.ContainsFunc(words(workload), foreign) {
-		points += 2 // of "gears" and "gears-access-manager", the first is the operator
+		points += 2 // prefers "gears" to "gears-access-manager"
 	}
 	return 100*points - len(said)
 }
 
-// inits start a program in a container and wait for it.
+// initPrograms are init processes that start a container's program and wait for it.
 var initPrograms = []string{"tini", "dumb-init", "catatonit"}
 
-// program is a command without what only starts it.
+// withoutInit removes a leading init process, such as "tini --", from a command.
 func withoutInit(command []string) []string {
 	if i := slices.Index(command, "--"); i > 0 && slices.Contains(initPrograms, path.Base(command[0])) {
 		return command[i+1:]

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// Of Deployments that all run one program, the operator's own is called as the project is.
+// Of several Deployments with the same image, the one named after the project is the operator.
 func TestRuns(t *testing.T) {
 	p := &programNames{project: []string{"gears"}}
 	for _, order := range [][]string{{"gears-cert-controller", "gears"}, {"gears", "gears-cert-controller"}, {"gears-access-manager", "gears"}} {
@@ -21,7 +21,7 @@ func TestRuns(t *testing.T) {
 	}
 }
 
-// Another program may be called by a part of this one's name, and more plainly.
+// A workload that has all words of the program's name beats one with a simpler name.
 func TestRunsByTheWholeName(t *testing.T) {
 	p := &programNames{own: []string{"gears", "mill", "manager"}, project: []string{"gears"}}
 	var all []Object
@@ -34,7 +34,8 @@ func TestRunsByTheWholeName(t *testing.T) {
 	}
 }
 
-// A program may choose by its name what it does. Some images only start what their arguments name.
+// The command is kept, because some programs act on their own name. Init processes and entry points
+// that only execute their arguments are skipped.
 func TestCommand(t *testing.T) {
 	for container, want := range map[string][]string{
 		`command: [tini, --, /bin/gears-brake, -v]`: {"/bin/gears-brake", "-v"},
@@ -50,7 +51,7 @@ func TestCommand(t *testing.T) {
 	}
 }
 
-// An init container does not run: a flag that names a file of its is left out, and that is told.
+// Init containers do not run, so a flag that names one of their files is dropped and reported.
 func TestPrepared(t *testing.T) {
 	all := ParseObjects("", []byte(`{apiVersion: apps/v1, kind: Deployment, metadata: {name: gears}, spec: {template: {spec: {
 		volumes: [{name: made, emptyDir: {}}, {name: own, emptyDir: {}}],

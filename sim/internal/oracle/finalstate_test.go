@@ -16,7 +16,7 @@ type revision struct {
 
 func (r revision) Content() map[string]any { return r.content }
 
-// What is being deleted has no end yet that others could be compared with.
+// An object that is being deleted is not part of the final state.
 func TestFinalState(t *testing.T) {
 	wrote := func(name string, metadata map[string]any) engine.Change {
 		return engine.Change{Ref: engine.Ref{Kind: "House", Name: name}, After: revision{content: map[string]any{"kind": "House", "metadata": metadata}}}

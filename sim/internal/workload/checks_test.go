@@ -12,7 +12,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/expr"
 )
 
-// A kind that two groups have is named with its group; of Kubernetes' own, that is not needed.
+// A kind that several groups have gets its group appended, unless it is built in.
 func TestSetBounds(t *testing.T) {
 	o := &discover.Operator{}
 	for _, kind := range []string{"House one.example", "House two.example", "Service one.example", "Service two.example", "Roof one.example"} {

@@ -6,7 +6,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 )
 
-// TestSetEveryMinute: whatever has a schedule is due often, in the form that its reader takes.
+// A cron schedule is set to every minute, in the format that it had.
 func TestSetEveryMinute(t *testing.T) {
 	for schedule, want := range map[string]string{
 		"0 3 * * *": "* * * * *", "*/5 0-6 1,15 JAN MON-FRI": "* * * * *", "@every 3m": "* * * * *", "@hourly": "* * * * *",

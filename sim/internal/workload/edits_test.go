@@ -8,7 +8,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/discover"
 )
 
-// Users scale, upgrade and grow what they have, wherever their object says it.
+// Replica counts, versions and volume sizes are edited at any depth of the spec.
 func TestEdits(t *testing.T) {
 	kind := discover.ParseObjects("", []byte(`{apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: houses.example}, spec: {group: example, versions: [{name: v1,
 		schema: {openAPIV3Schema: {properties: {spec: {properties: {color: {type: string, enum: [red, blue]}, paused: {type: boolean}, version: {type: string, enum: [v1, v2, v3]}, roof: {x-kubernetes-validations: [{rule: self == oldSelf}]}}}}}}}]}}`))[0]

@@ -10,7 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/discover"
 )
 
-// Slips in the definitions of a repository keep nobody from trying it.
+// Minor mistakes in a repository's CRDs are corrected, and a duplicate kind is dropped.
 func TestWriteCRDsCorrectsMistakes(t *testing.T) {
 	const sloppy = `{apiVersion: apiextensions.k8s.io/v1beta1, kind: CustomResourceDefinition, metadata: {name: widgets.example.com},
   spec: {group: example.com, version: v1, scope: Cluster, names: {kind: Widget, plural: widgets},
@@ -27,8 +27,7 @@ func TestWriteCRDsCorrectsMistakes(t *testing.T) {
 	}
 }
 
-// A namespace of what belongs to none is ignored, as a server does it; what lacks one is beside
-// the operator.
+// A cluster-scoped object loses its namespace. A namespaced object without one gets the operator's.
 func TestInstallationNamespaces(t *testing.T) {
 	o := &discover.Operator{Installed: discover.ParseObjects("", []byte(`
 {apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRole, metadata: {name: a, namespace: gears}}

@@ -112,7 +112,7 @@ func TestForeignObjectsAreGiven(t *testing.T) {
 	}
 }
 
-// Where two groups have a kind, each has its own stories.
+// If two groups have the same kind, the names of their scenarios include the group.
 func TestNamePrefix(t *testing.T) {
 	o := discover.Operator{}
 	for _, of := range []string{"apiVersion: gears.example/v1, kind: Gear", "apiVersion: meta.gears.example/v1, kind: Gear", "apiVersion: gears.example/v1, kind: Mill"} {
@@ -125,7 +125,7 @@ func TestNamePrefix(t *testing.T) {
 	}
 }
 
-// Nobody may make the Secrets that an example's pods mount.
+// Pods start even if nothing creates the Secrets that they mount.
 func TestPodsStartWithoutSecrets(t *testing.T) {
 	sample := &discover.Sample{Object: discover.ParseObjects("", []byte("{apiVersion: v1, kind: ConfigMap, metadata: {name: one}}"))[0]}
 	text, err := (&Scenario{Operator: &discover.Operator{}, Sample: sample}).YAML()

@@ -7,7 +7,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/discover"
 )
 
-// A tenant's namespace is left to its operator, and what is in it comes after the tenant.
+// The operator creates a tenant's namespace, so objects in that namespace are created after the
+// tenant.
 func TestNamespaceCreatedByTheOperator(t *testing.T) {
 	all := discover.ParseObjects("", []byte(`
 {apiVersion: gears.example/v1, kind: Tenant, metadata: {name: mill}}
@@ -29,7 +30,7 @@ func TestNamespaceCreatedByTheOperator(t *testing.T) {
 	}
 }
 
-// What an example names comes before it, and what names the example, after it.
+// Objects that a sample refers to are created before it, and objects that refer to it after it.
 func TestOrderOfRelatedObjects(t *testing.T) {
 	all := discover.ParseObjects("", []byte(`
 {apiVersion: gears.example/v1, kind: Gear, metadata: {generateName: small-}, spec: {oil: castor}}
