@@ -1,6 +1,5 @@
-// Package project reads vmreplay.yaml, in which a project says once what its commands
-// would need flags for: where its controllers come from, the kinds of its cluster, and
-// where its scenarios are.
+// Package project reads and writes vmreplay.yaml. The file holds what commands would otherwise need
+// flags for: the source trees of the controllers, the CRDs, and the location of the scenarios.
 package project
 
 import (
@@ -17,14 +16,14 @@ import (
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
-// Name is what the file is called, and Kind what it says that it is.
+// Name is the name of the file, and Kind the value of its kind field.
 const (
 	Name = "vmreplay.yaml"
 	Kind = "Project"
 )
 
-// A File is what a project says of itself. Its paths are as one would type them in the
-// current folder.
+// A File is the content of vmreplay.yaml. Its paths are absolute or relative to the working
+// directory.
 type File struct {
 	Path      string // empty if the project has no file
 	Trees     []Tree
@@ -35,33 +34,34 @@ type File struct {
 	story.Around
 }
 
-// A Tree is one source tree that controllers come from.
+// A Tree is a source tree from which a controller is built.
 type Tree struct {
 	Name string
 	tree.Config
-	// As says which variants of built-in controllers sets of patches stand for: SET=VARIANT.
+	// As maps patch sets to the variants of built-in controllers that they correspond to:
+	// SET=VARIANT.
 	As []string
-	// Plays is the type of controller, or the stand-in, of which it is the real program. Objects are
-	// manifests with what it needs there.
+	// Plays names the built-in controller type or the fake that the tree's real program replaces.
+	// Objects are the manifests that it needs for that.
 	Plays   string
 	Objects []string
 	Pos     syntax.Pos
 }
 
-// Find reads the file of a folder or of the nearest one above it. Without one, the result
-// is empty.
+// Find reads the project file in dir or in the nearest folder above it. If there is none, it
+// returns an empty File.
 func Find(dir string, cat story.Catalog) (*File, error) {
 	dir, err := filepath.Abs(dir)
 	if err != nil {
 		return nil, err
 	}
 	for {
-		path, err := Locate(seen(dir))
+		path, err := Locate(relativePath(dir))
 		if err != nil {
 			return nil, err
 		}
 		if path != "" {
-			return Load(seen(filepath.Join(dir, filepath.Base(path))), cat)
+			return Load(relativePath(filepath.Join(dir, filepath.Base(path))), cat)
 		}
 		if dir == filepath.Dir(dir) {
 			return &File{}, nil
@@ -89,7 +89,7 @@ func Locate(dir string) (string, error) {
 	return "", fmt.Errorf("expected one project file, found both %s and %s: merge them and delete one", found[0], found[1])
 }
 
-// Load reads one file. The error is a story.Errors with all that is wrong in it.
+// Load reads one project file. An error is a story.Errors that lists every problem in the file.
 func Load(path string, cat story.Catalog) (*File, error) {
 	scope := syntax.NewScope(cat)
 	file := &File{Path: path}
@@ -104,13 +104,14 @@ func Load(path string, cat story.Catalog) (*File, error) {
 	return file, nil
 }
 
-// Under is another file, with the kinds, settings and surroundings of this one behind its own.
+// Under loads the project file at path and layers it over f: the result also has the CRDs, settings
+// and stubs of f, with lower precedence.
 func (f *File) Under(path string, cat story.Catalog) (*File, error) {
 	over, err := Load(path, cat)
 	if err != nil {
 		return nil, err
 	}
-	if abs, err := filepath.Abs(path); err == nil && seen(abs) == f.Path {
+	if abs, err := filepath.Abs(path); err == nil && relativePath(abs) == f.Path {
 		return over, nil
 	}
 	settings := map[string]string{}
@@ -125,8 +126,8 @@ func (f *File) Under(path string, cat story.Catalog) (*File, error) {
 	return over, nil
 }
 
-// seen is a path as one would type it in the current folder.
-func seen(path string) string {
+// relativePath makes an absolute path relative to the working directory, if possible.
+func relativePath(path string) string {
 	here, err := os.Getwd()
 	if err != nil {
 		return path

@@ -17,11 +17,11 @@ import (
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
-// catalog has what the files of the tests name.
+// catalog has the one setting that the tests use.
 var catalog = story.Catalog{Settings: map[string]func(string) error{"scheduler.latency": nil}}
 
-// at writes a project's file and the folders that it names, and goes into one of them.
-func at(t *testing.T, folder, text string) {
+// enterProject writes a project file and the folders that it names, and changes into one of them.
+func enterProject(t *testing.T, folder, text string) {
 	t.Helper()
 	dir := t.TempDir()
 	for _, name := range []string{"cmd", "old/pkg", "crds", "scenarios"} {
@@ -38,9 +38,9 @@ func at(t *testing.T, folder, text string) {
 	t.Chdir(filepath.Join(dir, folder))
 }
 
-// Its paths are as one would type them where one is.
+// Paths in the result are relative to the working directory.
 func TestFind(t *testing.T) {
-	at(t, "old/pkg", `
+	enterProject(t, "old/pkg", `
 trees:
   - name: new
     package: ./cmd
@@ -91,18 +91,18 @@ func TestWithoutAFile(t *testing.T) {
 	}
 }
 
-func TestMistakes(t *testing.T) {
+func TestErrors(t *testing.T) {
 	for _, test := range []struct{ text, want string }{
 		{"tree: []", `3:1: unknown field of the project "tree" (did you mean "trees"?); see vmreplay explain trees`},
 		{"trees: [{name: a, main: {}}, {name: a, main: {}}]", `3:37: the tree "a" is here twice: first on line 3`},
 		{"trees: [{name: a}]", `3:9: the tree does not say how the controller is started: expected binding or main`},
-		{"trees: [{name: a, dir: nowhere, main: {}}]", `3:24: there is nothing at nowhere`},
-		{"trees: [{name: a, package: ./cmb, main: {}}]", `3:28: there is nothing at cmb`},
+		{"trees: [{name: a, dir: nowhere, main: {}}]", `3:24: the path nowhere does not exist`},
+		{"trees: [{name: a, package: ./cmb, main: {}}]", `3:28: the path cmb does not exist`},
 		{"trees:\n\t- name: a", `4:1: bad YAML: this line is indented with a tab: YAML allows only spaces`},
-		{"crds: [config]", `3:8: there is nothing at config`},
+		{"crds: [config]", `3:8: the path config does not exist`},
 		{"settings: {scheduler.latencz: 1s}", `3:12: unknown setting "scheduler.latencz" (did you mean "scheduler.latency"?)`},
 	} {
-		at(t, ".", test.text)
+		enterProject(t, ".", test.text)
 		_, err := project.Find(".", catalog)
 		if err == nil || strings.TrimPrefix(err.Error(), "vmreplay.yaml:") != test.want {
 			t.Errorf("%s\ngot  %v\nwant vmreplay.yaml:%s", test.text, err, test.want)
@@ -111,7 +111,7 @@ func TestMistakes(t *testing.T) {
 }
 
 func TestShortExtension(t *testing.T) {
-	at(t, "cmd", "crds: [crds]\n---\n")
+	enterProject(t, "cmd", "crds: [crds]\n---\n")
 	if err := os.Rename("../vmreplay.yaml", "../vmreplay.yml"); err != nil {
 		t.Fatal(err)
 	}

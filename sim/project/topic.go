@@ -8,12 +8,12 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// Topic explains the file.
+// Topic returns the description of the file for vmreplay explain.
 func Topic(cat story.Catalog) story.Topic {
 	return story.Topic{
 		Name: Name, Family: "file",
-		Text:   `It says once what commands would need flags for, and is found from any folder of the project. Flags win over it, and its paths are relative to its folder. What it has under the names that a scenario has under given counts for all scenarios, after their own. A scenario whose controllers are of type tree runs the tree that is listed here; of several, --tree says which, by its name.`,
-		Fields: empty(cat).Fields[2:], // behind apiVersion and kind
+		Text:   `This file holds what commands would otherwise need flags for. Commands find it from any folder of the project, also as vmreplay.yml. Flags override it, and its paths are relative to its folder. Keys that a scenario can also have under given apply to all scenarios; the entries of a scenario take precedence. A controller of type tree runs the tree listed here; if there are several, --tree selects one by name.`,
+		Fields: declaration(cat).Fields[2:], // skips apiVersion and kind
 		Example: `apiVersion: vmreplay/v1alpha1
 kind: Project
 trees:
@@ -28,19 +28,19 @@ systems:
 	}
 }
 
-// JSONSchema is that of the file, for editors.
+// JSONSchema returns the schema of the file, for editors.
 func JSONSchema(cat story.Catalog) []byte {
 	root := syntax.Schema{"$schema": "http://json-schema.org/draft-07/schema#", "title": Name + " " + story.APIVersion}
-	maps.Copy(root, empty(cat).Schema())
+	maps.Copy(root, declaration(cat).Schema())
 	text, err := json.MarshalIndent(root, "", "  ")
 	if err != nil {
-		panic("a schema of maps, lists and texts became no JSON: " + err.Error())
+		panic("cannot encode the schema as JSON: " + err.Error())
 	}
 	return append(text, '\n')
 }
 
-// empty is the mapping of a file that is not there, to ask for its fields.
-func empty(cat story.Catalog) syntax.Mapping {
+// declaration returns the fields of the file without reading one.
+func declaration(cat story.Catalog) syntax.Mapping {
 	d := &document{Reader: &syntax.Reader{Scope: syntax.NewScope(cat)}}
 	return d.file(&File{})
 }

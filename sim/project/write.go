@@ -10,23 +10,23 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
-// A Sketch is a file to begin with: of programs that run as they are. Its paths are those of
-// the file.
+// A Sketch is an initial project file for programs that run their own main function. Its paths are
+// relative to the file.
 type Sketch struct {
 	Programs        []Program
 	CRDs, Scenarios []string
 	Findings        string // the folder of saved findings
-	InstalledBy     string // where the pods come from
+	InstalledBy     string // the installation from which the pods were derived
 }
 
-// A Program is a tree of a Sketch. Without Dir, it is in the folder of the file.
+// A Program is one tree of a Sketch. An empty Dir means the folder of the file.
 type Program struct {
 	Name, Dir, Package string
-	Flags              []string // to build it with
+	Flags              []string // the go build flags
 	Pod                lockstep.Pod
 }
 
-// The file in the order in which one reads it.
+// These types define the order of the keys in the file.
 type (
 	sketch struct {
 		APIVersion string `yaml:"apiVersion"`
@@ -58,7 +58,7 @@ type (
 	}
 )
 
-// YAML is the text of the file.
+// YAML returns the text of the file.
 func (s *Sketch) YAML() ([]byte, error) {
 	file := sketch{APIVersion: story.APIVersion, Kind: Kind, CRDs: s.CRDs, Scenarios: s.Scenarios, Findings: s.Findings}
 	for _, program := range s.Programs {
@@ -68,12 +68,12 @@ func (s *Sketch) YAML() ([]byte, error) {
 			return nil, err
 		}
 		if s.InstalledBy != "" {
-			tree.Main.HeadComment = "What " + s.InstalledBy + " gives the program."
+			tree.Main.HeadComment = "Arguments, environment and mounts from " + s.InstalledBy + "."
 		}
 		file.Trees = append(file.Trees, tree)
 	}
 	var text bytes.Buffer
-	fmt.Fprintf(&text, "# Where vmreplay finds what it plays: vmreplay explain %s\n", Name)
+	fmt.Fprintf(&text, "# Project settings for vmreplay. For all keys, run: vmreplay explain %s\n", Name)
 	e := yaml.NewEncoder(&text)
 	e.SetIndent(2)
 	err := e.Encode(file)

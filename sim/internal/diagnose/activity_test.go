@@ -67,7 +67,7 @@ func TestDeletedByOperator(t *testing.T) {
 		want  bool
 	}{{[]engine.Step{made, deleted}, true}, {[]engine.Step{made, deleted, made}, false}, {[]engine.Step{made, removed}, false}, {nil, false}} {
 		if got := DeletedByOperator(s, &engine.Trace{Steps: c.steps}); got != c.want {
-			t.Errorf("%d: want %v, found %v", i, c.want, got)
+			t.Errorf("%d: want %v, got %v", i, c.want, got)
 		}
 	}
 }

@@ -30,6 +30,6 @@ func TestMissingKinds(t *testing.T) {
 		t.Errorf("(-want +got)\n%s", diff)
 	}
 	if MissingKinds(nil) != nil {
-		t.Error("want nothing of no run")
+		t.Error("want no result without a trace")
 	}
 }

@@ -21,7 +21,7 @@ func TestStatusProblem(t *testing.T) {
 		o := discover.ParseObjects("", []byte("{apiVersion: a/v1, kind: Gear, metadata: {name: one}, status: "+status+"}"))[0]
 		step := engine.Step{Point: engine.Point{Process: discover.ProgramName}, Changes: []engine.Change{{Ref: engine.Ref{Kind: "Gear", Name: "one"}, After: revision{content: o.Object}}}}
 		if got := StatusProblem(&discover.Sample{Object: o}, &engine.Trace{Steps: []engine.Step{step}}); got != want {
-			t.Errorf("%s: want %q, found %q", status, want, got)
+			t.Errorf("%s: want %q, got %q", status, want, got)
 		}
 	}
 }
@@ -42,7 +42,7 @@ func TestWarningEvents(t *testing.T) {
 		want  string
 	}{{[]engine.Step{warning, other}, "Stuck: no oil"}, {[]engine.Step{newAPI}, "Stuck: no oil"}, {[]engine.Step{warning, normal}, ""}, {[]engine.Step{other}, ""}} {
 		if got := StatusProblem(s, &engine.Trace{Steps: c.steps}); got != c.want {
-			t.Errorf("%d: want %q, found %q", i, c.want, got)
+			t.Errorf("%d: want %q, got %q", i, c.want, got)
 		}
 	}
 }

@@ -81,11 +81,11 @@ func (repo *repository) versionFlags(program, image string) []string {
 	}
 	var all strings.Builder
 	for _, found := range versionVariable.FindAllStringSubmatch(repo.buildScripts, -1) {
-		of := expandBuildVariables(repo.buildScripts, found[1])
-		if of == "main" { // in a test binary, package main has its import path
-			of = path.Join(repo.module(), filepath.ToSlash(program))
+		pkg := expandBuildVariables(repo.buildScripts, found[1])
+		if pkg == "main" { // in a test binary, package main has its import path
+			pkg = path.Join(repo.module(), filepath.ToSlash(program))
 		}
-		if flag := " -X=" + of + "." + found[2] + "=" + version[1]; !strings.Contains(of, "$") && path.Dir(of) != "." && !strings.Contains(all.String(), flag) {
+		if flag := " -X=" + pkg + "." + found[2] + "=" + version[1]; !strings.Contains(pkg, "$") && path.Dir(pkg) != "." && !strings.Contains(all.String(), flag) {
 			all.WriteString(flag)
 		}
 	}

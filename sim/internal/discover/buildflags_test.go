@@ -10,7 +10,7 @@ import (
 
 // A build line names its package by folder, file or import path. The name of the output does not
 // count.
-func TestBuilds(t *testing.T) {
+func TestBuildLines(t *testing.T) {
 	for line, want := range map[string]bool{
 		"\tgo build -o bin/all ./gears": true, "\tgo build gears/main.go": true,
 		"\tIMG=$(shell ko build gears.example/x/gears)": true,
@@ -25,7 +25,7 @@ func TestBuilds(t *testing.T) {
 }
 
 // A program is built with the repository's build tags.
-func TestTags(t *testing.T) {
+func TestBuildTags(t *testing.T) {
 	for text, want := range map[string][]string{
 		"\tgo build -tags all,more ./gears":                    {"-tags=all,more"},
 		"KIND ?= all\nrun:\n\tgo build -tags=$(KIND) ./gears":  {"-tags=all"},
@@ -42,7 +42,7 @@ func TestTags(t *testing.T) {
 }
 
 // The version of the installed image is linked into the variables that the repository's build sets.
-func TestStamps(t *testing.T) {
+func TestVersionFlags(t *testing.T) {
 	for _, c := range []struct {
 		builds, image string
 		want          []string
@@ -56,7 +56,7 @@ func TestStamps(t *testing.T) {
 		dir := t.TempDir()
 		testfiles.Write(t, filepath.Join(dir, "go.mod"), "module gears.example\n")
 		if got := (&repository{dir: dir, buildScripts: c.builds}).versionFlags("cmd", c.image); !slices.Equal(got, c.want) {
-			t.Errorf("%s with %s: want %q, found %q", c.builds, c.image, c.want, got)
+			t.Errorf("%s with %s: want %q, got %q", c.builds, c.image, c.want, got)
 		}
 	}
 }

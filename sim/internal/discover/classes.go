@@ -10,11 +10,11 @@ import (
 // own, which have the provisioner that the operator expects.
 func (o *Operator) storageClasses() (all []Object) {
 	for _, name := range o.classNames("storageclass", nil) {
-		of := func(has Object) bool { return isStorageClass(has) && has.GetName() == name }
-		if slices.ContainsFunc(o.Installed, of) {
+		isClass := func(object Object) bool { return isStorageClass(object) && object.GetName() == name }
+		if slices.ContainsFunc(o.Installed, isClass) {
 			continue
 		}
-		if i := slices.IndexFunc(o.classes, of); i >= 0 {
+		if i := slices.IndexFunc(o.classes, isClass); i >= 0 {
 			all = append(all, o.classes[i])
 			continue
 		}
@@ -22,7 +22,7 @@ func (o *Operator) storageClasses() (all []Object) {
 	}
 	// A scenario with its own classes does not get the cluster's default class, which claims
 	// without a class need.
-	if has := slices.Concat(all, o.Installed); slices.ContainsFunc(has, isStorageClass) && !slices.ContainsFunc(has, isDefaultClass) {
+	if given := slices.Concat(all, o.Installed); slices.ContainsFunc(given, isStorageClass) && !slices.ContainsFunc(given, isDefaultClass) {
 		class := newStorageClass("cluster-default")
 		class.SetAnnotations(map[string]string{defaultClassAnnotation: "true"})
 		all = append(all, class)
@@ -56,12 +56,12 @@ func (repo *repository) storageClasses() []Object {
 // classNames returns the sorted names of the classes that the samples, their related objects and
 // the given objects use. prefix is the start of the field names in lower case, such as
 // "storageclass".
-func (o *Operator) classNames(sort string, objects []Object) (names []string) {
+func (o *Operator) classNames(prefix string, objects []Object) (names []string) {
 	for _, sample := range o.Samples {
 		objects = slices.Concat(objects, []Object{sample.Object}, sample.Related)
 	}
 	for _, object := range objects {
-		names = append(names, classesIn(sort, object.Object)...)
+		names = append(names, classesIn(prefix, object.Object)...)
 	}
 	slices.Sort(names)
 	return slices.Compact(names)
@@ -69,18 +69,18 @@ func (o *Operator) classNames(sort string, objects []Object) (names []string) {
 
 // classesIn returns the string values, at any depth, of the fields whose lower-case names start
 // with prefix.
-func classesIn(sort string, value any) (names []string) {
+func classesIn(prefix string, value any) (names []string) {
 	switch v := value.(type) {
 	case map[string]any:
 		for key, inner := range v {
-			if name, ok := inner.(string); ok && name != "" && strings.HasPrefix(strings.ToLower(key), sort) {
+			if name, ok := inner.(string); ok && name != "" && strings.HasPrefix(strings.ToLower(key), prefix) {
 				names = append(names, name)
 			}
-			names = append(names, classesIn(sort, inner)...)
+			names = append(names, classesIn(prefix, inner)...)
 		}
 	case []any:
 		for _, inner := range v {
-			names = append(names, classesIn(sort, inner)...)
+			names = append(names, classesIn(prefix, inner)...)
 		}
 	}
 	return names
@@ -96,7 +96,7 @@ func (o *Operator) podClasses() []Object {
 // field is the kind's only required field.
 func (o *Operator) synthesizeClasses(apiVersion, kind, field string, value any) (all []Object) {
 	for _, name := range o.classNames(strings.ToLower(kind), o.Installed) {
-		installed := func(has Object) bool { return has.GetKind() == kind && has.GetName() == name }
+		installed := func(object Object) bool { return object.GetKind() == kind && object.GetName() == name }
 		class := Object{}
 		class.SetUnstructuredContent(map[string]any{"apiVersion": apiVersion, "kind": kind, "metadata": map[string]any{"name": name}, field: value})
 		if validateBuiltin(class) == nil && !slices.ContainsFunc(o.Installed, installed) { // validation rejects the reserved system- names

@@ -14,10 +14,10 @@ func TestStorageClasses(t *testing.T) {
 	sample := Object{Unstructured: unstructured.Unstructured{Object: map[string]any{
 		"spec": map[string]any{"storage": map[string]any{"storageClass": "slow"}, "backup": map[string]any{"storageClass": "slow"}, "claims": claims},
 	}}}
-	beside := Object{Unstructured: unstructured.Unstructured{Object: map[string]any{"spec": map[string]any{"storageClassName": "own"}}}}
+	related := Object{Unstructured: unstructured.Unstructured{Object: map[string]any{"spec": map[string]any{"storageClassName": "own"}}}}
 	own := Object{Unstructured: unstructured.Unstructured{Object: map[string]any{"kind": "StorageClass", "metadata": map[string]any{"name": "own"}, "provisioner": "own.example"}}}
 	var names []string
-	for _, class := range (&Operator{Samples: []Sample{{Object: sample, Related: []Object{beside}}}, classes: []Object{own}}).storageClasses() {
+	for _, class := range (&Operator{Samples: []Sample{{Object: sample, Related: []Object{related}}}, classes: []Object{own}}).storageClasses() {
 		names = append(names, class.GetName()+" "+class.Object["provisioner"].(string))
 	}
 	if !slices.Equal(names, []string{"fast volumes.example", "own own.example", "slow volumes.example", "cluster-default volumes.example"}) {
@@ -34,6 +34,6 @@ func TestPodClasses(t *testing.T) {
 		names = append(names, class.GetName())
 	}
 	if !slices.Equal(names, []string{"high", "own", "box"}) {
-		t.Errorf("want the classes that no cluster has, got %v", names)
+		t.Errorf("want the classes that are not built in, got %v", names)
 	}
 }

@@ -23,7 +23,7 @@ func TestProgramOf(t *testing.T) {
 			container.Command = []string{c.command}
 		}
 		if got := o.programOf(container, own); got != c.program {
-			t.Errorf("%s %s: want the program %q, found %q", c.image, c.command, c.program, got)
+			t.Errorf("%s %s: want the program %q, got %q", c.image, c.command, c.program, got)
 		}
 	}
 }

@@ -26,16 +26,16 @@ func toStorageVersion(kind, o Object) Object {
 			convertReferences(o.Object, schema)
 		}
 	}
-	notes := o.GetAnnotations()
-	for name := range notes {
+	annotations := o.GetAnnotations()
+	for name := range annotations {
 		if strings.HasSuffix(name, "/paused") {
-			delete(notes, name)
+			delete(annotations, name)
 		}
 	}
-	if len(notes) == 0 {
-		notes = nil
+	if len(annotations) == 0 {
+		annotations = nil
 	}
-	o.SetAnnotations(notes)
+	o.SetAnnotations(annotations)
 	return o
 }
 
@@ -51,13 +51,13 @@ func convertReferences(value any, schema map[string]any) {
 			v["apiGroup"] = apischema.FromAPIVersionAndKind(version, "").Group
 		}
 		for name, inner := range v {
-			of, _ := fields[name].(map[string]any)
-			convertReferences(inner, of)
+			innerSchema, _ := fields[name].(map[string]any)
+			convertReferences(inner, innerSchema)
 		}
 	case []any:
-		of, _ := schema["items"].(map[string]any)
+		innerSchema, _ := schema["items"].(map[string]any)
 		for _, inner := range v {
-			convertReferences(inner, of)
+			convertReferences(inner, innerSchema)
 		}
 	}
 }

@@ -9,7 +9,7 @@ import (
 
 // A reference gets apiGroup in place of apiVersion only where the storage version's schema requires
 // it.
-func TestRefer(t *testing.T) {
+func TestConvertReferences(t *testing.T) {
 	kind := concreteObjects("", []byte(`
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
@@ -35,12 +35,12 @@ spec:
 }
 
 // A placeholder in a Secret's data is encoded, because the API server would reject it.
-func TestEncoded(t *testing.T) {
+func TestEncodeSecretData(t *testing.T) {
 	o := ParseObjects("a.md", []byte(`{apiVersion: v1, kind: Secret, metadata: {name: a}, data: {token: <your token>, name: YW5u}}`))[0]
 	if validateBuiltin(o) == nil {
-		t.Fatal("want a Secret that is refused")
+		t.Fatal("want the Secret to be invalid before encoding")
 	}
 	if o = encodeSecretData(o); validateBuiltin(o) != nil || !reflect.DeepEqual(o.Object["data"], map[string]any{"token": "PHlvdXIgdG9rZW4+", "name": "YW5u"}) {
-		t.Errorf("want one that is taken, got %v: %v", o.Object["data"], validateBuiltin(o))
+		t.Errorf("want a valid Secret, got %v: %v", o.Object["data"], validateBuiltin(o))
 	}
 }

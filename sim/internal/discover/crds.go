@@ -21,7 +21,7 @@ import (
 // crds returns the CRDs of the installation, and those elsewhere in the repository that the
 // installation lacks. It skips kustomize patches, which look like CRDs but have no spec.names.
 // rejected has a message for each CRD that the API server does not accept.
-func (repo *repository) crds(installed []Object) (all []Object, wrong []string) {
+func (repo *repository) crds(installed []Object) (all []Object, rejected []string) {
 	problems := map[string]string{}
 	for _, o := range append(slices.Clone(installed), repo.objects...) {
 		names, _, _ := unstructured.NestedMap(o.Object, "spec", "names")
@@ -75,9 +75,9 @@ func (repo *repository) exampleCRD(o Object) []Object {
 
 // addKustomizeLabels gives CRDs that were read from files the labels that the kustomization of
 // their folder adds. Some operators read a kind's capabilities from those labels.
-func (repo *repository) addKustomizeLabels(definitions []Object) {
+func (repo *repository) addKustomizeLabels(crds []Object) {
 	built := map[string][]Object{}
-	for i, d := range definitions {
+	for i, d := range crds {
 		folder := path.Dir(filepath.ToSlash(d.From))
 		if path.Base(folder) == "bases" {
 			folder = path.Dir(folder)
@@ -90,8 +90,8 @@ func (repo *repository) addKustomizeLabels(definitions []Object) {
 		}
 		same := func(o Object) bool { return o.GetKind() == crdKind && o.GetName() == d.GetName() }
 		if at := slices.IndexFunc(built[folder], same); at >= 0 {
-			definitions[i].Unstructured = *d.DeepCopy()
-			definitions[i].SetLabels(built[folder][at].GetLabels())
+			crds[i].Unstructured = *d.DeepCopy()
+			crds[i].SetLabels(built[folder][at].GetLabels())
 		}
 	}
 }
@@ -109,17 +109,17 @@ func countCRDs(all []Object) (n int) {
 }
 
 // definesKindOf reports whether a CRD defines the kind of an object.
-func definesKindOf(definition, object Object) bool {
-	group, _, _ := unstructured.NestedString(definition.Object, "spec", "group")
-	kind, _, _ := unstructured.NestedString(definition.Object, "spec", "names", "kind")
+func definesKindOf(d, object Object) bool {
+	group, _, _ := unstructured.NestedString(d.Object, "spec", "group")
+	kind, _, _ := unstructured.NestedString(d.Object, "spec", "names", "kind")
 	gvk := object.GroupVersionKind()
 	return gvk.Group == group && gvk.Kind == kind
 }
 
 // kindNames returns the kinds that CRDs define, separated by commas.
-func kindNames(definitions []Object) string {
-	names := make([]string, 0, len(definitions))
-	for _, d := range definitions {
+func kindNames(crds []Object) string {
+	names := make([]string, 0, len(crds))
+	for _, d := range crds {
 		name, _, _ := unstructured.NestedString(d.Object, "spec", "names", "kind")
 		names = append(names, name)
 	}
@@ -184,17 +184,17 @@ func (o *Operator) CRDOf(s *Sample) Object {
 // fromExamples are CRDs found in tests or examples. fromGoTypes are synthesized from the Go types.
 // If a group has no CRD at all, fromGoTypes covers all of its kinds, including those without a
 // sample.
-func (repo *repository) uninstalledCRDs(kinds []Object) (tested, typed []Object) {
-	looked := map[apischema.GroupKind]bool{}
+func (repo *repository) uninstalledCRDs(crds []Object) (fromExamples, fromGoTypes []Object) {
+	sampled := map[apischema.GroupKind]bool{}
 	groups := map[string]bool{}
 	for _, o := range repo.objects {
-		of := o.GroupVersionKind().GroupKind()
-		if looked[of] || !strings.Contains(of.Group, ".") || !repo.locateObject(o).isExample() || repo.locateObject(o).isProposal() || hasGroup(nil, of.Group) || isServed(kinds, o) {
+		groupKind := o.GroupVersionKind().GroupKind()
+		if sampled[groupKind] || !strings.Contains(groupKind.Group, ".") || !repo.locateObject(o).isExample() || repo.locateObject(o).isProposal() || hasGroup(nil, groupKind.Group) || isServed(crds, o) {
 			continue
 		}
-		looked[of] = true
-		tested = append(tested, repo.exampleCRD(o)...)
-		groups[of.Group] = true
+		sampled[groupKind] = true
+		fromExamples = append(fromExamples, repo.exampleCRD(o)...)
+		groups[groupKind.Group] = true
 	}
 	for _, group := range slices.Sorted(maps.Keys(groups)) {
 		var defined []Object // the group's CRDs, anywhere in the repository
@@ -203,26 +203,26 @@ func (repo *repository) uninstalledCRDs(kinds []Object) (tested, typed []Object)
 				defined = append(defined, o)
 			}
 		}
-		its := goKinds(repo.dir, group)
-		for _, resource := range slices.Sorted(maps.Keys(its)) {
-			kind := apischema.GroupKind{Group: group, Kind: its[resource].kind}
+		declared := goKinds(repo.dir, group)
+		for _, resource := range slices.Sorted(maps.Keys(declared)) {
+			kind := apischema.GroupKind{Group: group, Kind: declared[resource].kind}
 			isDefined := slices.ContainsFunc(defined, func(d Object) bool { return d.GetName() == resource+"."+group })
-			if isDefined || len(defined) > 0 && !looked[kind] {
+			if isDefined || len(defined) > 0 && !sampled[kind] {
 				continue
 			}
-			content := its[resource].toCRD(apischema.GroupResource{Group: group, Resource: resource})
-			typed = append(typed, Object{Unstructured: unstructured.Unstructured{Object: content}})
+			content := declared[resource].toCRD(apischema.GroupResource{Group: group, Resource: resource})
+			fromGoTypes = append(fromGoTypes, Object{Unstructured: unstructured.Unstructured{Object: content}})
 		}
 	}
-	repo.addKustomizeLabels(tested)
-	return tested, typed
+	repo.addKustomizeLabels(fromExamples)
+	return fromExamples, fromGoTypes
 }
 
 // hasGroup reports whether an API group is built in or belongs to one of the CRDs.
-func hasGroup(kinds []Object, group string) bool {
+func hasGroup(crds []Object, group string) bool {
 	return slices.ContainsFunc(apiserver.Builtin(), func(r apiserver.Resource) bool { return r.Group == group }) ||
-		slices.ContainsFunc(kinds, func(k Object) bool {
-			its, _, _ := unstructured.NestedString(k.Object, "spec", "group")
-			return its == group
+		slices.ContainsFunc(crds, func(k Object) bool {
+			declared, _, _ := unstructured.NestedString(k.Object, "spec", "group")
+			return declared == group
 		})
 }

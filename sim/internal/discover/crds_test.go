@@ -20,7 +20,7 @@ spec:
 
 // A kind that only tests install gets the tests' CRD. Every CRD gets the labels that its
 // kustomization adds.
-func TestKindsOfTests(t *testing.T) {
+func TestCRDsFromTests(t *testing.T) {
 	kustomization := "labels: [{pairs: {contract: v1}}]\nresources: [bases/houses.yaml]\n"
 	dir := testfiles.New(t, map[string]string{
 		"config/crd/bases/houses.yaml":       strings.ReplaceAll(houses, "KIND", "own.example"),
@@ -36,7 +36,7 @@ func TestKindsOfTests(t *testing.T) {
 		t.Fatal(err)
 	}
 	if len(o.CRDs) != 2 {
-		t.Fatalf("want two kinds, found %+v", o.CRDs)
+		t.Fatalf("want two kinds, got %+v", o.CRDs)
 	}
 	for _, k := range o.CRDs {
 		if k.GetLabels()["contract"] != "v1" {
@@ -44,6 +44,6 @@ func TestKindsOfTests(t *testing.T) {
 		}
 	}
 	if missing := strings.Join(o.Missing, "\n"); strings.Contains(missing, "Go types") {
-		t.Errorf("a definition is missed that is there: %s", missing)
+		t.Errorf("want no CRD from Go types, got: %s", missing)
 	}
 }

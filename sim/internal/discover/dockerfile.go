@@ -53,8 +53,8 @@ func (repo *repository) addImageFiles(p *lockstep.Pod, program string) {
 		p.Files = map[string]string{}
 	}
 	for to, from := range s.copies {
-		if there, err := filepath.Rel(program, from); err == nil {
-			p.Image[to] = filepath.ToSlash(there)
+		if relative, err := filepath.Rel(program, from); err == nil {
+			p.Image[to] = filepath.ToSlash(relative)
 		}
 	}
 	for _, to := range d.links { // some operators list these binaries to learn which architectures they support
@@ -64,7 +64,7 @@ func (repo *repository) addImageFiles(p *lockstep.Pod, program string) {
 
 // findImageStage returns the Dockerfile and the stage that produce a program's image. It prefers a
 // Dockerfile that builds the program over one that only names it.
-func (repo *repository) findImageStage(program string) (of *dockerfile, best *stage) {
+func (repo *repository) findImageStage(program string) (file *dockerfile, best *stage) {
 	name, module, most := filepath.Base(program), repo.module(), 0
 	if program == "." {
 		name = path.Base(module)
@@ -77,16 +77,16 @@ func (repo *repository) findImageStage(program string) (of *dockerfile, best *st
 		}
 		d.parse(repo)
 		for _, s := range slices.Backward(d.stages) {
-			fit := points
+			score := points
 			if slices.Contains(s.programs, name) {
-				fit++
+				score++
 			}
-			if fit > most {
-				of, best, most = d, s, fit
+			if score > most {
+				file, best, most = d, s, score
 			}
 		}
 	}
-	return of, best
+	return file, best
 }
 
 // platformArgs substitutes the target platform of the image: Linux on this machine's architecture.
@@ -149,8 +149,8 @@ func (s *stage) resolve(name string) string {
 // copy records the repository files that a COPY or ADD puts into a stage, directly or through an
 // earlier stage.
 func (d *dockerfile) copy(repo *repository, s *stage, args []string) {
-	built := strings.HasPrefix(args[0], "--from=")
-	if built {
+	fromStage := strings.HasPrefix(args[0], "--from=")
+	if fromStage {
 		args = args[1:]
 	}
 	if list := strings.Join(args, " "); strings.HasPrefix(list, "[") && json.Unmarshal([]byte(list), &args) != nil {
@@ -162,15 +162,15 @@ func (d *dockerfile) copy(repo *repository, s *stage, args []string) {
 	sources, to := args[:len(args)-1], args[len(args)-1]
 	for _, source := range sources {
 		s.programs = append(s.programs, path.Base(source))
-		for _, there := range copySources(repo.dir, expandBuildVariables(d.text, source), built) {
+		for _, relative := range copySources(repo.dir, expandBuildVariables(d.text, source), fromStage) {
 			in := s.resolve(to)
-			info, err := os.Stat(filepath.Join(repo.dir, there))
+			info, err := os.Stat(filepath.Join(repo.dir, relative))
 			isFolder := strings.HasSuffix(to, "/") || in == s.workingDir || len(sources) > 1 || s.copies[in] != ""
 			if err == nil && !info.IsDir() && isFolder {
-				in = path.Join(in, path.Base(there))
+				in = path.Join(in, path.Base(relative))
 			}
-			if in != "/" && repo.mains[there] == nil { // a copy to / would hide the host's files, and a main package stands for its binary
-				s.copies[in] = there
+			if in != "/" && repo.mains[relative] == nil { // a copy to / would hide the host's files, and a main package stands for its binary
+				s.copies[in] = relative
 			}
 		}
 	}
@@ -179,13 +179,13 @@ func (d *dockerfile) copy(repo *repository, s *stage, args []string) {
 // copySources returns the repository paths that match a source of COPY. If the source is in an
 // earlier stage, its path has leading folders that the repository lacks, so these are removed one
 // by one.
-func copySources(repository, name string, built bool) []string {
+func copySources(root, name string, fromStage bool) []string {
 	for name = strings.TrimPrefix(path.Clean(name), "/"); name != ""; _, name, _ = strings.Cut(name, "/") {
-		found, _ := filepath.Glob(filepath.Join(repository, name)) // an invalid pattern matches nothing
+		found, _ := filepath.Glob(filepath.Join(root, name)) // an invalid pattern matches nothing
 		for i := range found {
-			found[i], _ = filepath.Rel(repository, found[i]) // cannot fail: the match is below root
+			found[i], _ = filepath.Rel(root, found[i]) // cannot fail: the match is below root
 		}
-		if len(found) > 0 || !built {
+		if len(found) > 0 || !fromStage {
 			return found
 		}
 	}

@@ -11,7 +11,7 @@ import (
 
 // A pod gets the repository files that its image contains, including those copied through the build
 // stage, and none from other images.
-func TestImage(t *testing.T) {
+func TestImageFiles(t *testing.T) {
 	dir := testfiles.New(t, map[string]string{
 		"go.mod":                "module gears.example/gears\n",
 		"cmd/manager/main.go":   "package main\nimport _ \"sigs.k8s.io/controller-runtime\"\nfunc main() {}\n",
@@ -59,6 +59,6 @@ ENTRYPOINT ["/app/manager"]
 		t.Errorf("in %s (-want +got):\n%s", o.Pod.WorkingDir, diff)
 	}
 	if o.Pod.Files["/app/programs/manager_"+runtime.GOARCH] == "" {
-		t.Errorf("want the file that a link leads to, found %v", o.Pod.Files)
+		t.Errorf("want the target of the symbolic link, got %v", o.Pod.Files)
 	}
 }

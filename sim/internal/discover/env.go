@@ -44,9 +44,9 @@ func (w *workload) value(from *corev1.EnvVarSource, all []Object) (value string,
 	case from == nil:
 	case from.FieldRef != nil:
 		namespace := w.namespace()
-		facts := map[string]string{"metadata.namespace": namespace, "metadata.name": podName, "spec.nodeName": nodeName, "status.podIP": "127.0.0.1",
+		fields := map[string]string{"metadata.namespace": namespace, "metadata.name": podName, "spec.nodeName": nodeName, "status.podIP": "127.0.0.1",
 			"status.hostIP": "127.0.0.1", "spec.serviceAccountName": w.deployment.Spec.Template.Spec.ServiceAccountName}
-		return facts[from.FieldRef.FieldPath], true
+		return fields[from.FieldRef.FieldPath], true
 	case from.ConfigMapKeyRef != nil:
 		value, known = dataOf("ConfigMap", from.ConfigMapKeyRef.Name, all)[from.ConfigMapKeyRef.Key]
 	case from.SecretKeyRef != nil:
@@ -76,8 +76,8 @@ func dataOf(kind, name string, all []Object) map[string]string {
 			continue
 		}
 		plain, _ := object.Object["stringData"].(map[string]any)
-		coded, _ := object.Object["data"].(map[string]any)
-		for key, value := range coded {
+		encoded, _ := object.Object["data"].(map[string]any)
+		for key, value := range encoded {
 			text := fmt.Sprint(value)
 			if decoded, err := base64.StdEncoding.DecodeString(text); err == nil && kind == "Secret" {
 				text = string(decoded)

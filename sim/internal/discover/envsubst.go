@@ -24,9 +24,9 @@ var typicalValues = []struct{ ending, value string }{
 
 // typicalValue returns a plausible value for a variable or chart value of that name, or "".
 func typicalValue(name string) string {
-	for _, usual := range typicalValues {
-		if strings.HasSuffix(strings.ToUpper(name), usual.ending) {
-			return usual.value
+	for _, typical := range typicalValues {
+		if strings.HasSuffix(strings.ToUpper(name), typical.ending) {
+			return typical.value
 		}
 	}
 	return ""

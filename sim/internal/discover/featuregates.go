@@ -40,7 +40,7 @@ func (o *Operator) enableFeatures(repo *repository) {
 func (o *Operator) fillFeatureValues(features string) string {
 	all := strings.Split(features, ",")
 	for i, feature := range all {
-		if name, open := strings.CutSuffix(feature, "="); open {
+		if name, unset := strings.CutSuffix(feature, "="); unset {
 			all[i] += strconv.FormatBool(slices.ContainsFunc(o.Samples, func(s Sample) bool { return isGateOf(name, s.GetKind()) }))
 		}
 	}
@@ -53,10 +53,10 @@ func isGateOf(name, kind string) bool {
 
 // withGate enables a feature gate in args, unless they set it already. If args have no
 // --feature-gates, it adds the flag only if hasFlag reports that the program accepts it.
-func withGate(args []string, name string, known bool) []string {
+func withGate(args []string, name string, hasFlag bool) []string {
 	i := slices.IndexFunc(args, func(arg string) bool { return strings.HasPrefix(arg, gatesFlag) })
 	switch {
-	case i < 0 && known:
+	case i < 0 && hasFlag:
 		return append(slices.Clone(args), gatesFlag+"="+name+"=true")
 	case i < 0:
 		return args

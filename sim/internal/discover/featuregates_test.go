@@ -8,7 +8,7 @@ import (
 )
 
 // A feature gate that is named after the kind of a sample is enabled.
-func TestFeaturesOfKinds(t *testing.T) {
+func TestEnableFeatures(t *testing.T) {
 	for _, c := range []struct {
 		args, want []string
 		known      bool
@@ -29,7 +29,7 @@ func TestFeaturesOfKinds(t *testing.T) {
 			t.Errorf("of %v want %v, got %v", c.args, c.want, o.Pod.Args)
 		}
 		if got := o.Pod.Env["FEATURE_GATES"]; got != "Red=true,Widget=true" {
-			t.Errorf("want a feature that the installation leaves open, got %s", got)
+			t.Errorf("want the gate without a value to be enabled, got %s", got)
 		}
 	}
 }

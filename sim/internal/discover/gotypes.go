@@ -28,10 +28,10 @@ type goKind struct {
 
 // CRDFromGoTypes synthesizes the CRD of a resource from its Go type in the first folder that has
 // one, or returns nil. The CRD has no schema and accepts any fields.
-func CRDFromGoTypes(folders []string, of apischema.GroupResource) map[string]any {
+func CRDFromGoTypes(folders []string, resource apischema.GroupResource) map[string]any {
 	for _, dir := range folders {
-		if d := goKinds(dir, of.Group)[of.Resource]; d != nil {
-			return d.toCRD(of)
+		if d := goKinds(dir, resource.Group)[resource.Resource]; d != nil {
+			return d.toCRD(resource)
 		}
 	}
 	return nil
@@ -182,7 +182,7 @@ func addGoKinds(dir string, all map[string]*goKind) {
 	}
 }
 
-func (d *goKind) toCRD(of apischema.GroupResource) map[string]any {
+func (d *goKind) toCRD(resource apischema.GroupResource) map[string]any {
 	scope := "Namespaced"
 	if d.cluster {
 		scope = "Cluster"
@@ -197,8 +197,8 @@ func (d *goKind) toCRD(of apischema.GroupResource) map[string]any {
 		versions = append(versions, v)
 	}
 	return map[string]any{
-		"apiVersion": "apiextensions.k8s.io/v1", "kind": "CustomResourceDefinition", "metadata": map[string]any{"name": of.String()},
-		"spec": map[string]any{"group": of.Group, "scope": scope, "versions": versions,
-			"names": map[string]any{"plural": of.Resource, "singular": strings.ToLower(d.kind), "kind": d.kind, "listKind": d.kind + "List"}},
+		"apiVersion": "apiextensions.k8s.io/v1", "kind": "CustomResourceDefinition", "metadata": map[string]any{"name": resource.String()},
+		"spec": map[string]any{"group": resource.Group, "scope": scope, "versions": versions,
+			"names": map[string]any{"plural": resource.Resource, "singular": strings.ToLower(d.kind), "kind": d.kind, "listKind": d.kind + "List"}},
 	}
 }

@@ -10,7 +10,7 @@ import (
 )
 
 // The versions, scope and status subresource of a kind are read from its Go type.
-func TestDeclared(t *testing.T) {
+func TestCRDsFromGoTypes(t *testing.T) {
 	dir := testfiles.New(t, map[string]string{
 		"api/houses/register.go":       "package houses\n\nconst GroupName = \"houses.example\"\n",
 		"api/houses/v1alpha1/types.go": "package v1alpha1\n\n// A House has doors.\n// +genclient\ntype House struct {\n\tmetav1.TypeMeta\n\tmetav1.ObjectMeta\n\n\tSpec   HouseSpec\n\tStatus HouseStatus\n}\n\ntype HouseList struct {\n}\n",
@@ -25,7 +25,7 @@ func TestDeclared(t *testing.T) {
 		"streets": {kind: "Street", versions: []string{"v1"}, cluster: true},
 	}
 	if diff := cmp.Diff(want, goKinds(dir, "houses.example"), cmp.AllowUnexported(goKind{})); diff != "" {
-		t.Errorf("(-want +found):\n%s", diff)
+		t.Errorf("(-want +got):\n%s", diff)
 	}
 	// The Street has a sample but no CRD, and is used. The group's other kinds get CRDs too, so
 	// that requests for them do not fail.
@@ -34,12 +34,12 @@ func TestDeclared(t *testing.T) {
 		t.Fatal(err)
 	}
 	if len(o.CRDs) != 2 || len(o.Samples) != 1 || !o.Samples[0].Cluster || o.Samples[0].From != "example/street.yaml" {
-		t.Errorf("want the Street, found %+v", o.Samples)
+		t.Errorf("want the Street, got %+v", o.Samples)
 	}
 }
 
 // If a group has some CRDs, its other kinds get one from their Go types only if they have a sample.
-func TestDeclaredBesideDefined(t *testing.T) {
+func TestGoTypesCompleteAGroup(t *testing.T) {
 	dir := testfiles.New(t, map[string]string{
 		"api/houses/v1/types.go": "package v1\n\n// +groupName=houses.example\nconst GroupName = \"houses.example\"\n\ntype House struct {\n\tmetav1.ObjectMeta\n}\n\ntype HouseList struct {\n}\n\ntype Street struct {\n\tmetav1.ObjectMeta\n}\n\ntype StreetList struct {\n}\n\ntype Door struct {\n\tmetav1.ObjectMeta\n}\n\ntype DoorList struct {\n}\n",
 		"example/street.yaml":    "{apiVersion: houses.example/v1, kind: Street, metadata: {name: one}}\n---\n{apiVersion: houses.example/v1, kind: House, metadata: {name: one}}\n",
@@ -51,7 +51,7 @@ func TestDeclaredBesideDefined(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got := kindNames(o.CRDs); got != "House, Street" || len(o.Samples) != 2 {
-		t.Errorf("want the defined House, and a Street by its Go type, found %s and %d examples", got, len(o.Samples))
+		t.Errorf("want the House from its CRD and the Street from its Go type, got %s and %d samples", got, len(o.Samples))
 	}
 }
 

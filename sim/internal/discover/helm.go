@@ -135,38 +135,38 @@ var templateError = regexp.MustCompile(`(?s)([^\s(]+/templates/[^\s:)]+)[:\d]*\)
 // product, such as the password of a web UI, and the controller runs without them. If a template
 // fails, execute tries workAround, and otherwise leaves the template out.
 func (r *renderedChart) execute(c *chart.Chart, folder string, values chartutil.Values) (map[string]string, error) {
-	var said strings.Builder
+	var logged strings.Builder
 	defer log.SetOutput(log.Writer())
-	log.SetOutput(&said)
-	lack := func(what, why string) {
-		line := fmt.Sprintf("%s: %s. `helm template %s --set NAME=VALUE > install.yaml` in the repository writes what is read instead", what, why, folder)
+	log.SetOutput(&logged)
+	report := func(what, why string) {
+		line := fmt.Sprintf("%s: %s. To supply values, run `helm template %s --set NAME=VALUE > install.yaml` in the repository; vmreplay then reads that file", what, why, folder)
 		if !slices.Contains(r.missing, line) {
 			r.missing = append(r.missing, line)
 		}
 	}
-	var without [][2]string // the name and error of each template that is left out
-	var parts []string
+	var failed [][2]string // the name and error of each template that is left out
+	var stubs []string
 	for {
 		texts, err := engine.Engine{LintMode: true}.Render(c, values)
 		if err == nil {
 			switch {
-			case len(without) == 1:
-				lack(without[0][0]+", which the chart cannot make by itself", without[0][1])
-			case len(without) > 1:
-				lack(fmt.Sprintf("%d templates of the chart %s, which it cannot make by itself: the first is %s", len(without), folder, without[0][0]), without[0][1])
+			case len(failed) == 1:
+				report("the template "+failed[0][0]+", which fails with the chart's default values", failed[0][1])
+			case len(failed) > 1:
+				report(fmt.Sprintf("%d templates of the chart %s, which fail with its default values; the first is %s", len(failed), folder, failed[0][0]), failed[0][1])
 			}
-			if len(parts) > 0 {
-				lack("parts of the chart "+folder+", which stand for a name or nothing", strings.Join(parts, ", "))
+			if len(stubs) > 0 {
+				report("named templates of the chart "+folder+", which failed and were replaced by stubs", strings.Join(stubs, ", "))
 			}
-			for _, demand := range requiredValue.FindAllStringSubmatch(said.String(), -1) {
-				lack("a value of the chart "+folder+", which is left empty", demand[1])
+			for _, required := range requiredValue.FindAllStringSubmatch(logged.String(), -1) {
+				report("a required value of the chart "+folder+", which was left empty", required[1])
 			}
 			return texts, nil
 		}
-		said.Reset()
-		if part, ok := workAround(c, values, err.Error()); ok {
-			if part != "" {
-				parts = append(parts, part)
+		logged.Reset()
+		if stubbed, ok := workAround(c, values, err.Error()); ok {
+			if stubbed != "" {
+				stubs = append(stubs, stubbed)
 			}
 			continue
 		}
@@ -178,7 +178,7 @@ func (r *renderedChart) execute(c *chart.Chart, folder string, values chartutil.
 		if i := strings.LastIndex(why, " at <"); i >= 0 { // the innermost error is the most specific
 			why = why[i+1:]
 		}
-		without = append(without, [2]string{found[1], why})
+		failed = append(failed, [2]string{found[1], why})
 	}
 }
 

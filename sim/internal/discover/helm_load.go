@@ -19,23 +19,23 @@ import (
 
 // addDependencies adds the charts that a chart depends on if the repository has them. It returns a
 // message for each enabled dependency that is missing.
-func addDependencies(c *chart.Chart, dir, folder string) (lacks []string) {
+func addDependencies(c *chart.Chart, dir, folder string) (missing []string) {
 	for _, d := range c.Metadata.Dependencies {
-		if slices.ContainsFunc(c.Dependencies(), func(has *chart.Chart) bool { return has.Name() == d.Name }) {
+		if slices.ContainsFunc(c.Dependencies(), func(dependency *chart.Chart) bool { return dependency.Name() == d.Name }) {
 			continue
 		}
 		if at, local := strings.CutPrefix(d.Repository, "file://"); local {
-			if has, err := loadChart(filepath.Join(dir, folder, at)); err == nil {
-				c.AddDependency(has)
+			if dependency, err := loadChart(filepath.Join(dir, folder, at)); err == nil {
+				c.AddDependency(dependency)
 				continue
 			}
 		}
 		condition, _, _ := strings.Cut(d.Condition, ",")
 		if on, err := chartutil.Values(c.Values).PathValue(condition); err != nil || on != false {
-			lacks = append(lacks, fmt.Sprintf("the chart %s, which the chart %s depends on: `helm dependency build %s` in the repository fetches it", d.Name, folder, folder))
+			missing = append(missing, fmt.Sprintf("the chart %s, which the chart %s depends on: run `helm dependency build %s` in the repository to fetch it", d.Name, folder, folder))
 		}
 	}
-	return lacks
+	return missing
 }
 
 // capabilities returns the Kubernetes version and API versions of the simulated cluster.

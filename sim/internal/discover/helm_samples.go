@@ -11,21 +11,21 @@ import (
 // addChartSamples renders the charts that create a kind of which no file has a sample, and adds
 // their objects to the repository's. Users get some custom resources only from a chart. It skips
 // other objects that the installation has already.
-func (repo *repository) addChartSamples(kinds, installed []Object) {
-	lacking := slices.DeleteFunc(slices.Clone(kinds), func(kind Object) bool {
+func (repo *repository) addChartSamples(crds, installed []Object) {
+	withoutSample := slices.DeleteFunc(slices.Clone(crds), func(kind Object) bool {
 		return slices.ContainsFunc(repo.objects, func(o Object) bool { return definesKindOf(kind, o) })
 	})
 	for _, folder := range repo.charts {
-		if !slices.ContainsFunc(lacking, func(kind Object) bool { return repo.chartCreates(folder, kind) }) {
+		if !slices.ContainsFunc(withoutSample, func(kind Object) bool { return repo.chartCreates(folder, kind) }) {
 			continue
 		}
-		made, _, err := renderChart(repo.dir, folder)
+		rendered, _, err := renderChart(repo.dir, folder)
 		if err != nil {
 			continue // a chart that cannot be rendered provides no sample
 		}
-		repo.objects = append(repo.objects, slices.DeleteFunc(made.objects, func(o Object) bool {
-			there := slices.ContainsFunc(installed, func(i Object) bool { return i.Ref() == o.Ref() })
-			return there && !slices.ContainsFunc(lacking, func(kind Object) bool { return definesKindOf(kind, o) })
+		repo.objects = append(repo.objects, slices.DeleteFunc(rendered.objects, func(o Object) bool {
+			isInstalled := slices.ContainsFunc(installed, func(i Object) bool { return i.Ref() == o.Ref() })
+			return isInstalled && !slices.ContainsFunc(withoutSample, func(kind Object) bool { return definesKindOf(kind, o) })
 		})...)
 	}
 }

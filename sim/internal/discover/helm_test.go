@@ -32,33 +32,33 @@ func TestFindInChart(t *testing.T) {
 		t.Errorf("want the controller's pod, found that of %s from %q (-want +got):\n%s", o.Programs[0].Dir, o.Source, diff)
 	}
 	if len(o.Companions) != 1 || o.Companions[0].Name != "gears-webhook" || o.Companions[0].Program != "cmd/webhook" || !slices.Equal(o.Companions[0].Pod.Args, []string{"--hooks"}) {
-		t.Errorf("want the webhooks' program beside it, found %+v", o.Companions)
+		t.Errorf("want the webhook program as a companion, got %+v", o.Companions)
 	}
 	if diff := cmp.Diff([]string{"ConfigMap gears/door", "ConfigMap gears/settings", "Secret gears/key", "Secret gears/page"}, installedNames(o)); diff != "" {
-		t.Errorf("what is installed (-want +got):\n%s", diff)
+		t.Errorf("installed objects (-want +got):\n%s", diff)
 	}
 	missing := strings.Join(o.Missing, "\n")
 	for _, want := range []string{"the chart database,", "`helm dependency build charts/gears`", "gears/templates/broken.yaml", "page.password is needed"} {
 		if !strings.Contains(missing, want) {
-			t.Errorf("want to be told of %s, found\n%s", want, missing)
+			t.Errorf("want a message with %s, got\n%s", want, missing)
 		}
 	}
 	if strings.Contains(missing, "metrics") {
-		t.Errorf("a chart that is switched off is not needed, found\n%s", missing)
+		t.Errorf("want no message about the disabled dependency, got\n%s", missing)
 	}
 	if o, err = Find(dir, Options{Main: "cmd/webhook"}); err != nil || !slices.Equal(o.Pod.Args, []string{"--hooks"}) {
-		t.Errorf("--main cmd/webhook: want the arguments of its Deployment, found %v, %v", o.Pod.Args, err)
+		t.Errorf("--main cmd/webhook: want the arguments of its Deployment, got %v, %v", o.Pod.Args, err)
 	}
 	if o, err = Find(dir, Options{Deployment: "gears-webhook"}); err != nil || !slices.Equal(o.Pod.Args, []string{"--hooks"}) {
-		t.Errorf("--deployment gears-webhook: want its arguments for the first program, found %v", err)
+		t.Errorf("--deployment gears-webhook: want its arguments for the first program, got %v", err)
 	}
-	if _, err = Find(dir, Options{Deployment: "none"}); err == nil || !strings.Contains(err.Error(), "there are gears, gears-webhook") {
-		t.Errorf("--deployment none: want those that are there, found %v", err)
+	if _, err = Find(dir, Options{Deployment: "none"}); err == nil || !strings.Contains(err.Error(), "it installs: gears, gears-webhook") {
+		t.Errorf("--deployment none: want a list of the Deployments, got %v", err)
 	}
 }
 
 // Loading a chart with a symbolic link prints nothing.
-func TestLinkInChart(t *testing.T) {
+func TestSymlinkInChart(t *testing.T) {
 	dir := t.TempDir()
 	testfiles.Write(t, filepath.Join(dir, "Chart.yaml"), "{apiVersion: v2, name: gears, version: 1.0.0}")
 	if err := os.Symlink("Chart.yaml", filepath.Join(dir, "link.yaml")); err != nil {
@@ -68,13 +68,13 @@ func TestLinkInChart(t *testing.T) {
 	defer log.SetOutput(log.Writer())
 	log.SetOutput(&printed)
 	if c, err := loadChart(dir); err != nil || len(c.Files) != 1 || printed.Len() > 0 {
-		t.Errorf("want a chart with a file, and no words, got %v and %q", err, &printed)
+		t.Errorf("want a chart with a file, and no log output, got %v and %q", err, &printed)
 	}
 }
 
 // The samples come from documentation (Gear), a test (Wheel) and a chart (Ring). The Spring is
 // synthesized.
-func TestExamples(t *testing.T) {
+func TestSampleSources(t *testing.T) {
 	o, err := Find("testdata/charted", Options{})
 	if err != nil {
 		t.Fatal(err)
@@ -86,25 +86,25 @@ func TestExamples(t *testing.T) {
 	if diff := cmp.Diff([]string{"Gear whole docs/gears.md:15", "Ring ring charts/ring", "Wheel tested test/e2e/all.yaml", "Spring example "}, found); diff != "" {
 		t.Fatalf("(-want +got):\n%s", diff)
 	}
-	if beside := o.Samples[0].Related; len(beside) != 1 || beside[0].GetName() != "beside" {
-		t.Errorf("want the ConfigMap of its block beside the Gear, found %v", beside)
+	if related := o.Samples[0].Related; len(related) != 1 || related[0].GetName() != "beside" {
+		t.Errorf("want the ConfigMap of the Gear's code block as its related object, got %v", related)
 	}
-	if beside := o.Samples[1].Related; len(beside) != 1 || beside[0].GetKind() != "Secret" {
-		t.Errorf("want what the server takes of its chart beside the Ring, found %v", beside)
+	if related := o.Samples[1].Related; len(related) != 1 || related[0].GetKind() != "Secret" {
+		t.Errorf("want the chart's valid Secret as the Ring's related object, got %v", related)
 	}
 	spring := o.Samples[3]
 	want := map[string]any{"teeth": int64(6), "size": "small", "metal": "EXAMPLE"}
 	if diff := cmp.Diff(want, spring.Object.Object["spec"]); diff != "" || !spring.Synthesized {
-		t.Errorf("want a Spring that is made up, and has what its schema asks for (-want +got):\n%s", diff)
+		t.Errorf("want a synthesized Spring with its required fields (-want +got):\n%s", diff)
 	}
-	if missing := strings.Join(o.Missing, "\n"); !strings.Contains(missing, "an example of Spring") {
-		t.Errorf("want to be told that it is made up, found\n%s", missing)
+	if missing := strings.Join(o.Missing, "\n"); !strings.Contains(missing, "a sample of Spring") {
+		t.Errorf("want a message about the synthesized sample, got\n%s", missing)
 	}
 }
 
 // The chart that installs the operator provides its samples, but not the objects that are installed
 // already.
-func TestExamplesOfTheInstallation(t *testing.T) {
+func TestSamplesFromTheInstalledChart(t *testing.T) {
 	const dir = "testdata/charted"
 	o, err := Find(dir, Options{})
 	if err != nil {
@@ -116,13 +116,13 @@ func TestExamplesOfTheInstallation(t *testing.T) {
 	}
 	again := &repository{dir: dir, charts: []string{"charts/ring"}}
 	if again.addChartSamples(o.CRDs, installed.objects); len(again.objects) != 1 || again.objects[0].GetKind() != "Ring" {
-		t.Errorf("want the Ring alone, found %v", again.objects)
+		t.Errorf("want only the Ring, got %v", again.objects)
 	}
 }
 
 // A chart that expects a platform gets typical values and stubs for its named templates. One
 // message covers all templates that still fail.
-func TestChartOfAPlatform(t *testing.T) {
+func TestChartThatExpectsAPlatform(t *testing.T) {
 	files := map[string]string{
 		"gears/Chart.yaml": "{apiVersion: v2, name: gears, version: 1.0.0}",
 		"gears/templates/_parts.tpl": `
@@ -154,16 +154,16 @@ data:
 	}
 	r, _, err := renderChart(testfiles.New(t, files), "gears")
 	if err != nil || len(r.objects) != 1 {
-		t.Fatalf("want the settings, found %v, %v", r, err)
+		t.Fatalf("want the settings, got %v, %v", r, err)
 	}
 	want := map[string]any{"edition": "", "image": "gear", "range": "10.244.0.0/16", "ranges": "10.244.0.0/16", "every": "none", "certificate": ""}
 	if diff := cmp.Diff(want, r.objects[0].Object["data"]); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
-	said := strings.Join(r.missing, "\n")
-	for _, want := range []string{"3 templates of the chart gears, which it cannot make by itself: the first is gears/templates/", "parts of the chart gears, which stand for a name or nothing: "} {
-		if len(r.missing) != 2 || !strings.Contains(said, want) {
-			t.Errorf("want %s..., found\n%s", want, said)
+	missing := strings.Join(r.missing, "\n")
+	for _, want := range []string{"3 templates of the chart gears, which fail with its default values; the first is gears/templates/", "named templates of the chart gears, which failed and were replaced by stubs: "} {
+		if len(r.missing) != 2 || !strings.Contains(missing, want) {
+			t.Errorf("want %s..., got\n%s", want, missing)
 		}
 	}
 }

@@ -26,15 +26,15 @@ var (
 //   - stubbing any other named template
 //
 // stubbed is the named template that it replaced, if any.
-func workAround(c *chart.Chart, values chartutil.Values, failure string) (part string, ok bool) {
-	if part = stubNamedTemplate(c, failure, true); part != "" {
-		return part, true
+func workAround(c *chart.Chart, values chartutil.Values, failure string) (stubbed string, ok bool) {
+	if stubbed = stubNamedTemplate(c, failure, true); stubbed != "" {
+		return stubbed, true
 	}
 	if fillValues(c, values, failure) {
 		return "", true
 	}
-	part = stubNamedTemplate(c, failure, false)
-	return part, part != ""
+	stubbed = stubNamedTemplate(c, failure, false)
+	return stubbed, stubbed != ""
 }
 
 // fillValues sets the values, and the maps that hold them, that the failed template action uses. It
@@ -72,8 +72,8 @@ func fillValues(c *chart.Chart, values chartutil.Values, failure string) (filled
 // leafValue returns a replacement for a missing value that is not a map: a typical value, "" if the
 // error asks for a string, or nil.
 func leafValue(name, failure string) any {
-	if usual := typicalChartValue(name); usual != nil || !strings.Contains(failure, "expected string") {
-		return usual
+	if typical := typicalChartValue(name); typical != nil || !strings.Contains(failure, "expected string") {
+		return typical
 	}
 	return ""
 }
@@ -97,8 +97,8 @@ func typicalGroup(c *chart.Chart, group string) map[string]any {
 	for _, t := range c.Templates {
 		for _, path := range valuePath.FindAllSubmatch(t.Data, -1) {
 			name, isIn := strings.CutPrefix(string(path[1]), group)
-			if usual := typicalChartValue(name); isIn && usual != nil && !strings.Contains(name, ".") {
-				all[name] = usual
+			if typical := typicalChartValue(name); isIn && typical != nil && !strings.Contains(name, ".") {
+				all[name] = typical
 			}
 		}
 	}
@@ -131,7 +131,7 @@ var (
 // stubNamedTemplate replaces the named template in which rendering failed and returns its name, or
 // "". A template that can yield "true" always does. Unless conditionsOnly is set, one that yields
 // YAML fields yields nothing, and any other yields its last argument, or "name".
-func stubNamedTemplate(c *chart.Chart, failure string, switches bool) (part string) {
+func stubNamedTemplate(c *chart.Chart, failure string, conditionsOnly bool) (stubbed string) {
 	all := executingTemplate.FindAllStringSubmatch(failure, -1)
 	if len(all) == 0 {
 		return ""
@@ -139,7 +139,7 @@ func stubNamedTemplate(c *chart.Chart, failure string, switches bool) (part stri
 	name := all[len(all)-1][1]
 	own := regexp.MustCompile(`\{\{-?\s*define\s+"` + regexp.QuoteMeta(name) + `"\s*-?\}\}`)
 	for _, t := range c.Templates {
-		at, done := own.FindIndex(t.Data), fmt.Sprintf("{{ define %q }}", name+", that failed")
+		at, done := own.FindIndex(t.Data), fmt.Sprintf("{{ define %q }}", name+" (replaced)")
 		if at == nil || bytes.Contains(t.Data, []byte(done)) {
 			continue
 		}
@@ -151,17 +151,17 @@ func stubNamedTemplate(c *chart.Chart, failure string, switches bool) (part stri
 		switch {
 		case trueLine.Match(body):
 			text = "true"
-		case switches:
+		case conditionsOnly:
 			continue
 		case yamlField.Match(body):
 			text = ""
 		}
 		t.Data = own.ReplaceAllLiteral(t.Data, []byte(done))
 		t.Data = fmt.Appendf(t.Data, "\n{{ define %q }}%s{{ end }}", name, text)
-		part = name
+		stubbed = name
 	}
 	for _, d := range c.Dependencies() {
-		part = cmp.Or(stubNamedTemplate(d, failure, switches), part)
+		stubbed = cmp.Or(stubNamedTemplate(d, failure, conditionsOnly), stubbed)
 	}
-	return part
+	return stubbed
 }

@@ -24,24 +24,24 @@ type installation struct {
 // returns all of its objects. Kustomizations are chosen by their folder; charts and plain manifests
 // by how well their workload matches the program. If the container's command names another program
 // of the repository, that program becomes the operator.
-func (o *Operator) findInstallation(repo *repository, c Options) ([]Object, error) {
+func (o *Operator) findInstallation(repo *repository, options Options) ([]Object, error) {
 	p := repo.namesOf(&o.Programs[0])
-	p.deployment = c.Deployment
+	p.deployment = options.Deployment
 	best, problems := repo.kustomizeInstallation(p)
 	o.Missing = append(o.Missing, problems.usual...)
 	if best == nil || best.workload.score <= 0 {
-		charts, lacks := repo.chartInstallations(p)
-		own, shown := repo.plainInstallations(p)
-		best = best.orBest(append(own, charts...), c.Deployment).orBest(shown, c.Deployment)
-		if best == nil && c.Deployment != "" {
-			return nil, fmt.Errorf("--deployment: expected one that the repository installs, found %q: there are %s", c.Deployment, p.skippedNames())
+		charts, chartProblems := repo.chartInstallations(p)
+		own, fallbacks := repo.plainInstallations(p)
+		best = best.orBest(append(own, charts...), options.Deployment).orBest(fallbacks, options.Deployment)
+		if best == nil && options.Deployment != "" {
+			return nil, fmt.Errorf("--deployment: expected the name of a Deployment or StatefulSet that the repository installs, found %q; it installs: %s", options.Deployment, p.skippedNames())
 		}
 		if best == nil {
-			o.Missing = append(slices.Concat(o.Missing, problems.other, lacks), fmt.Sprintf("a Deployment that runs %s: it runs without arguments", o.Programs[0].Dir))
+			o.Missing = append(slices.Concat(o.Missing, problems.other, chartProblems), fmt.Sprintf("a Deployment that runs %s: the program starts without arguments. Select a Deployment with --deployment, or pass arguments after \"--\"", o.Programs[0].Dir))
 			return nil, nil
 		}
 	}
-	if i := o.programStartedBy(best.workload.container); i > 0 && c.Main == "" {
+	if i := o.programStartedBy(best.workload.container); i > 0 && options.Main == "" {
 		o.prefer(i)
 	}
 	o.Missing = slices.Concat(o.Missing, best.missing, best.workload.missingInitFiles())
@@ -72,7 +72,7 @@ func (o *Operator) dropRejected() {
 			}
 		}
 		if err != nil {
-			o.Missing = append(o.Missing, fmt.Sprintf("%s %s of the installation, which the server refuses: %v", object.GetKind(), object.GetName(), err))
+			o.Missing = append(o.Missing, fmt.Sprintf("%s %s of the installation, which the API server rejects: %v", object.GetKind(), object.GetName(), err))
 		}
 		return err != nil
 	})
@@ -85,7 +85,7 @@ func (i *installation) orBest(others []*installation, deployment string) *instal
 		return i
 	}
 	for _, other := range others {
-		if fit := other.workload.score; (fit > 0 || deployment != "") && (i == nil || fit > i.workload.score) {
+		if score := other.workload.score; (score > 0 || deployment != "") && (i == nil || score > i.workload.score) {
 			i = other
 		}
 	}
@@ -95,7 +95,7 @@ func (i *installation) orBest(others []*installation, deployment string) *instal
 // plainInstallations returns the manifests for kubectl apply that have a workload, each with the
 // other objects of its folder. fallbacks are those in examples and those that a script must fill
 // in; they are used only if nothing else matches.
-func (repo *repository) plainInstallations(p *programNames) (own, examples []*installation) {
+func (repo *repository) plainInstallations(p *programNames) (own, fallbacks []*installation) {
 	byFile := map[string][]Object{}
 	for _, object := range repo.objects {
 		byFile[object.From] = append(byFile[object.From], object)
@@ -114,12 +114,12 @@ func (repo *repository) plainInstallations(p *programNames) (own, examples []*in
 			i.source += " with " + with
 		}
 		if repo.locate(file).isExample() || w.hasShellVariables() {
-			examples = append(examples, i)
+			fallbacks = append(fallbacks, i)
 		} else {
 			own = append(own, i)
 		}
 	}
-	return own, examples
+	return own, fallbacks
 }
 
 // shellVariable matches a value that is just a shell variable. Kubernetes' own syntax is $(NAME).
@@ -148,8 +148,8 @@ func (w *workload) takeExtendedArgs(folder []Object) (with string) {
 		more := len(other.container.Args) > len(w.container.Args) && !slices.ContainsFunc(w.container.Args, func(arg string) bool {
 			return !slices.Contains(other.container.Args, arg)
 		})
-		whole := slices.ContainsFunc(folder, func(o Object) bool { return o.From == from && o.GetKind() != other.object.GetKind() })
-		if more && !whole {
+		hasOtherKinds := slices.ContainsFunc(folder, func(o Object) bool { return o.From == from && o.GetKind() != other.object.GetKind() })
+		if more && !hasOtherKinds {
 			w.container.Args, with = other.container.Args, filepath.Base(from)
 		}
 	}
@@ -179,13 +179,13 @@ func (repo *repository) withFolder(own *workload, folder, all []Object) []Object
 
 // chartInstallations returns the Helm charts that have a workload. problems are the messages about
 // the other charts.
-func (repo *repository) chartInstallations(p *programNames) (all []*installation, lacks []string) {
+func (repo *repository) chartInstallations(p *programNames) (all []*installation, problems []string) {
 	folders := repo.withoutExamples(repo.charts)
 	slices.SortFunc(folders, compareDepth)
 	for _, folder := range slices.Compact(folders) {
 		r, set, err := renderChart(repo.dir, folder)
 		if err != nil {
-			lacks = append(lacks, fmt.Sprintf("what the chart %s installs: %v", folder, err))
+			problems = append(problems, fmt.Sprintf("the objects of the chart %s, which cannot be rendered: %v", folder, err))
 			continue
 		}
 		source := folder
@@ -195,10 +195,10 @@ func (repo *repository) chartInstallations(p *programNames) (all []*installation
 		if w := bestWorkload(r.objects, p); w != nil {
 			all = append(all, &installation{source, r.objects, w, r.missing})
 		} else {
-			lacks = append(lacks, r.missing...)
+			problems = append(problems, r.missing...)
 		}
 	}
-	return all, lacks
+	return all, problems
 }
 
 // withoutExamples returns the folders that hold no documentation, samples or tests.
@@ -206,6 +206,7 @@ func (repo *repository) withoutExamples(folders []string) []string {
 	return slices.DeleteFunc(slices.Clone(folders), func(folder string) bool { return repo.locate(folder).isExample() })
 }
 
+// compareDepth orders paths by their number of folders, then alphabetically.
 func compareDepth(a, b string) int {
 	return cmp.Or(cmp.Compare(strings.Count(a, "/"), strings.Count(b, "/")), strings.Compare(a, b))
 }

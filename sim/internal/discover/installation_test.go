@@ -9,7 +9,7 @@ import (
 )
 
 // An installation in an example is used if the project has no other.
-func TestInstalledAsInAnExample(t *testing.T) {
+func TestInstallationFromAnExample(t *testing.T) {
 	const deployment = "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: NAME}\nspec: {template: {spec: {containers: [{name: NAME, image: NAME, args: [-v]}]}}}\n"
 	dir := testfiles.New(t, map[string]string{
 		"cmd/operator/main.go":         "package main\nimport _ \"sigs.k8s.io/controller-runtime\"\nfunc main() {}\n",
@@ -18,13 +18,13 @@ func TestInstalledAsInAnExample(t *testing.T) {
 	})
 	o, err := Find(dir, Options{})
 	if err != nil || o.Source != "example/operator/deploy.yaml" || !slices.Equal(o.Pod.Args, []string{"-v"}) {
-		t.Errorf("want the operator's example, got %v from %q", err, o.Source)
+		t.Errorf("want the example that installs the operator, got %v from %q", err, o.Source)
 	}
 }
 
 // Of several variants of an installation, such as one for older servers and a script's template,
 // the plain one is used. A template for several CRDs defines no kind.
-func TestInstallationInSeveralForms(t *testing.T) {
+func TestInstallationVariants(t *testing.T) {
 	const whole = `apiVersion: v1
 kind: ConfigMap
 metadata: {name: gears, namespace: PLACE}
@@ -49,7 +49,7 @@ spec: {template: {spec: {containers: [{name: gear-operator, image: gear-operator
 }
 
 // If a second file repeats the Deployment with additional arguments, those arguments are used.
-func TestInstalledInSteps(t *testing.T) {
+func TestExtendedArgs(t *testing.T) {
 	const (
 		namespace  = "apiVersion: v1\nkind: Namespace\nmetadata: {name: gears}\n---\n"
 		deployment = "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: gear-operator, namespace: gears}\n" +
@@ -64,12 +64,12 @@ func TestInstalledInSteps(t *testing.T) {
 	})
 	o, err := Find(dir, Options{})
 	if err != nil || o.Source != "k8s/operator.yaml with with-teeth.yaml" || !slices.Equal(o.Pod.Args, []string{"-v", "--teeth"}) {
-		t.Errorf("want the operator with teeth, got %v, %q from %q", err, o.Pod.Args, o.Source)
+		t.Errorf("want the additional argument --teeth, got %v, %q from %q", err, o.Pod.Args, o.Source)
 	}
 }
 
 // A chart is preferred to manifests that a script must fill in.
-func TestInstalledByAScript(t *testing.T) {
+func TestChartBeatsScriptTemplate(t *testing.T) {
 	const deployment = "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: gear-operator}\nspec: {template: {spec: {containers: [{name: gear-operator, image: gears, env: [{name: KIND, value: VALUE}]}]}}}\n"
 	files := map[string]string{
 		"cmd/operator/main.go": "package main\nimport _ \"sigs.k8s.io/controller-runtime\"\nfunc main() {}\n",
@@ -87,7 +87,7 @@ func TestInstalledByAScript(t *testing.T) {
 
 // An installation may include objects of the operator's own kinds. An invalid one is dropped and
 // reported.
-func TestSettingsOfTheInstallation(t *testing.T) {
+func TestCustomResourcesInTheInstallation(t *testing.T) {
 	o, err := Find("testdata/charted", Options{})
 	if err != nil {
 		t.Fatal(err)
@@ -97,7 +97,7 @@ func TestSettingsOfTheInstallation(t *testing.T) {
 ---
 {apiVersion: gears.example/v1, kind: Ring, metadata: {name: wrong}, spec: {teeth: many}}`))
 	o.dropRejected()
-	if missing := o.Missing[len(o.Missing)-1]; !strings.Contains(missing, "Ring wrong of the installation, which the server refuses: ") {
+	if missing := o.Missing[len(o.Missing)-1]; !strings.Contains(missing, "Ring wrong of the installation, which the API server rejects: ") {
 		t.Errorf("want a message about the invalid Ring, got %s", missing)
 	}
 	rings := slices.DeleteFunc(o.InitialObjects(), func(o Object) bool { return o.GetKind() != "Ring" })

@@ -9,7 +9,7 @@ import (
 )
 
 // If a kustomization lists a file that has not been generated yet, the error names that file.
-func TestKustomizedWithoutAPart(t *testing.T) {
+func TestKustomizationWithMissingFile(t *testing.T) {
 	dir := testfiles.New(t, map[string]string{
 		"default/kustomization.yaml": "resources: [../manager, ../rbac]\n",
 		"manager/kustomization.yaml": "resources: [settings.yaml]\n",
@@ -17,16 +17,16 @@ func TestKustomizedWithoutAPart(t *testing.T) {
 		"rbac/kustomization.yaml":    "resources: [role.yaml]\n",
 	})
 	if all, _, err := buildKustomization(dir, "manager"); err != nil || len(all) != 1 {
-		t.Errorf("want the settings, found %v, %v", all, err)
+		t.Errorf("want the settings, got %v, %v", all, err)
 	}
 	_, _, err := buildKustomization(dir, "default")
 	if want := filepath.Join("rbac", "kustomization.yaml") + " lists role.yaml, which does not exist"; err == nil || !strings.HasSuffix(err.Error(), want) {
-		t.Errorf("want %q, found %v", want, err)
+		t.Errorf("want %q, got %v", want, err)
 	}
 }
 
 // If each program has its own kustomization, that of the chosen program is used.
-func TestKustomizeOfTheProgram(t *testing.T) {
+func TestKustomizationPerProgram(t *testing.T) {
 	files := map[string]string{}
 	for _, name := range []string{"gear-brake", "gear-controller"} {
 		files["deploy/"+name+"/kustomization.yaml"] = "resources: [setup.yaml]\n"
@@ -35,6 +35,6 @@ func TestKustomizeOfTheProgram(t *testing.T) {
 	found := &repository{dir: testfiles.New(t, files), kustomizations: []string{"deploy/gear-brake", "deploy/gear-controller"}}
 	best, _ := found.kustomizeInstallation(&programNames{own: []string{"gear", "controller"}})
 	if best == nil || best.source != "deploy/gear-controller" {
-		t.Errorf("want the folder of the controller, found %+v", best)
+		t.Errorf("want the folder of the controller, got %+v", best)
 	}
 }

@@ -66,6 +66,6 @@ func TestTemplates(t *testing.T) {
 		}
 	}
 	if all := concreteObjects("", []byte("{apiVersion: v1, kind: ConfigMap, metadata: {name: a}, data: {url: \"{{.Name}}\"}}")); len(all) != 1 {
-		t.Error("want the ConfigMap: its text is for the program that reads it")
+		t.Error("want the ConfigMap to be kept: its data is a template for the program")
 	}
 }

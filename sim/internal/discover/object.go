@@ -19,6 +19,7 @@ type Object struct {
 	Cluster bool   // its kind is cluster-scoped
 }
 
+// NamespaceOrDefault returns the namespace of the object, or "default" if it has none.
 func (o *Object) NamespaceOrDefault() string { return cmp.Or(o.GetNamespace(), "default") }
 
 // Manifest returns a copy of the object as a scenario applies it: with a namespace only if it is
@@ -66,21 +67,21 @@ func builtinResource(o Object) *apiserver.Resource {
 }
 
 // isClusterScoped reports whether the kind of an object is cluster-scoped.
-func isClusterScoped(kinds []Object, o Object) bool {
+func isClusterScoped(crds []Object, o Object) bool {
 	if served := builtinResource(o); served != nil {
 		return !served.Namespaced
 	}
-	i := slices.IndexFunc(kinds, func(k Object) bool { return definesKindOf(k, o) })
+	i := slices.IndexFunc(crds, func(k Object) bool { return definesKindOf(k, o) })
 	if i < 0 {
 		return false
 	}
-	scope, _, _ := unstructured.NestedString(kinds[i].Object, "spec", "scope")
+	scope, _, _ := unstructured.NestedString(crds[i].Object, "spec", "scope")
 	return scope == "Cluster"
 }
 
 // isServed reports whether the kind of an object is built in or defined by one of the CRDs.
-func isServed(kinds []Object, o Object) bool {
-	return slices.ContainsFunc(kinds, func(k Object) bool { return definesKindOf(k, o) }) || builtinResource(o) != nil
+func isServed(crds []Object, o Object) bool {
+	return slices.ContainsFunc(crds, func(k Object) bool { return definesKindOf(k, o) }) || builtinResource(o) != nil
 }
 
 func size(o Object) int {

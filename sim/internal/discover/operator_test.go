@@ -24,7 +24,7 @@ func TestFind(t *testing.T) {
 		t.Errorf("want a pod from config/manager, found one from %q (-want +got):\n%s", o.Source, diff)
 	}
 	if len(o.Programs) != 1 || o.Programs[0].Dir != "cmd" || len(o.CRDs) != 1 || len(o.Samples) != 1 || len(o.Missing) != 0 {
-		t.Errorf("want the program cmd, a kind and its example, found %+v", o)
+		t.Errorf("want the program cmd, one CRD and its sample, got %+v", o)
 	}
 }
 
@@ -68,16 +68,16 @@ spec:
 		t.Errorf("the pod (-want +got):\n%s", diff)
 	}
 	if len(o.Installed) != 1 || o.Installed[0].GetName() != "settings" || len(o.Companions) > 0 {
-		t.Errorf("want the settings beside the Deployment, and no second one, got %v and %v", o.Installed, o.Companions)
+		t.Errorf("want only the ConfigMap, and no companion, got %v and %v", o.Installed, o.Companions)
 	}
 	if got := o.programDirs(); got != "cmd/widgets, cmd/ctl, hack/gen" {
 		t.Errorf("programs are %s", got)
 	}
 	if o, err = Find(dir, Options{Main: "./cmd/ctl/", Args: []string{"--fake"}}); err != nil || o.Programs[0].Dir != "cmd/ctl" || !slices.Contains(o.Pod.Args, "--fake") {
-		t.Errorf("want the program that was asked for, with its argument, got %v", err)
+		t.Errorf("want the selected program, with its argument, got %v", err)
 	}
 	if _, err := Find(dir, Options{Main: "cmd/none"}); err == nil || !strings.Contains(err.Error(), "cmd/widgets, cmd/ctl") {
-		t.Errorf("want the programs that are there, got %v", err)
+		t.Errorf("want a list of the programs, got %v", err)
 	}
 	if err := os.RemoveAll(filepath.Join(dir, "cmd")); err != nil {
 		t.Fatal(err)
@@ -86,7 +86,7 @@ spec:
 		t.Fatal(err)
 	}
 	if _, err := Find(dir, Options{}); err == nil || !strings.Contains(err.Error(), "found no main function") {
-		t.Errorf("want that there is no program, got %v", err)
+		t.Errorf("want an error about the missing main function, got %v", err)
 	}
 }
 
@@ -94,10 +94,10 @@ spec:
 func TestFindNoProgram(t *testing.T) {
 	dir := t.TempDir()
 	if _, err := Find(dir, Options{}); err == nil || !strings.Contains(err.Error(), "go.mod") {
-		t.Errorf("want to be told which folder to give, got %v", err)
+		t.Errorf("want an error that says which folder to pass, got %v", err)
 	}
 	testfiles.Write(t, filepath.Join(dir, "helm-charts/widget/Chart.yaml"), "name: widget\n")
 	if _, err := Find(dir, Options{}); err == nil || !strings.Contains(err.Error(), "only a Helm chart") {
-		t.Errorf("want to be told of the chart, got %v", err)
+		t.Errorf("want an error that mentions the chart, got %v", err)
 	}
 }

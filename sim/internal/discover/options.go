@@ -21,9 +21,9 @@ type Options struct {
 
 // Resolve returns the folder to pass to Find. If folder holds a main package below the root of its
 // module and Main is not set, Resolve sets Main to that package and returns the module root.
-func (c *Options) Resolve(folder string) string {
+func (opts *Options) Resolve(folder string) string {
 	p, err := build.ImportDir(folder, 0)
-	if err != nil || p.Name != "main" || c.Main != "" {
+	if err != nil || p.Name != "main" || opts.Main != "" {
 		return folder
 	}
 	root := ModuleOf(folder)
@@ -31,7 +31,7 @@ func (c *Options) Resolve(folder string) string {
 	if err != nil || root == "" || root == here {
 		return folder
 	}
-	c.Main, _ = filepath.Rel(root, here) // cannot fail: root is an ancestor
+	opts.Main, _ = filepath.Rel(root, here) // cannot fail: root is an ancestor
 	return root
 }
 
@@ -49,7 +49,7 @@ func ModuleOf(folder string) string {
 // scan reads a folder. If the folder is a module without CRDs, charts or kustomizations, inside a
 // git repository whose root is not a module, those files are probably elsewhere in the repository.
 // scan then reads the whole repository and sets Main to the module's program.
-func (c *Options) scan(folder string) (*repository, error) {
+func (opts *Options) scan(folder string) (*repository, error) {
 	repo, err := scanRepository(folder)
 	if err != nil || len(repo.mains) == 0 || len(repo.charts)+len(repo.kustomizations) > 0 || slices.ContainsFunc(repo.objects, func(o Object) bool { return o.GetKind() == crdKind }) {
 		return repo, err
@@ -61,7 +61,7 @@ func (c *Options) scan(folder string) (*repository, error) {
 	if err != nil || module == "." || ModuleOf(root) != "" {
 		return repo, err
 	}
-	c.Main = filepath.Join(module, cmp.Or(c.Main, repo.rankPrograms()[0].Dir))
+	opts.Main = filepath.Join(module, cmp.Or(opts.Main, repo.rankPrograms()[0].Dir))
 	return scanRepository(root)
 }
 
@@ -71,16 +71,16 @@ func (o *Operator) selectKinds(chosen []string) error {
 	for _, s := range o.Samples {
 		kinds = append(kinds, s.GetKind())
 	}
-	is := func(kind string) func(string) bool {
+	matches := func(kind string) func(string) bool {
 		return func(other string) bool { return strings.EqualFold(kind, other) }
 	}
 	for _, kind := range chosen {
-		if !slices.ContainsFunc(kinds, is(kind)) {
-			return nearest.Unknown("--kind: the repository has no example of a", kind, kinds)
+		if !slices.ContainsFunc(kinds, matches(kind)) {
+			return nearest.Unknown("--kind: the repository has no sample of the kind", kind, kinds)
 		}
 	}
 	if len(chosen) > 0 {
-		o.Samples = slices.DeleteFunc(o.Samples, func(s Sample) bool { return !slices.ContainsFunc(chosen, is(s.GetKind())) })
+		o.Samples = slices.DeleteFunc(o.Samples, func(s Sample) bool { return !slices.ContainsFunc(chosen, matches(s.GetKind())) })
 	}
 	return nil
 }

@@ -8,7 +8,7 @@ import (
 )
 
 // The folder of a main package resolves to its module root and selects that program.
-func TestChoiceOf(t *testing.T) {
+func TestResolve(t *testing.T) {
 	root := testfiles.New(t, map[string]string{
 		"go.mod": "module example.com/op\n", "cmd/manager/main.go": "package main\n", "api/types.go": "package api\n",
 		"tool/go.mod": "module example.com/tool\n", "tool/main.go": "package main\n",
@@ -28,7 +28,7 @@ func TestChoiceOf(t *testing.T) {
 }
 
 // A module gets the CRDs that are outside it but in the same git repository.
-func TestFindAroundAModule(t *testing.T) {
+func TestFindOutsideTheModule(t *testing.T) {
 	dir := testfiles.New(t, map[string]string{
 		"crds/gears.yaml":          "{apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: gears.gears.example}, spec: {group: gears.example, scope: Namespaced, names: {kind: Gear, plural: gears}, versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object}}}]}}",
 		"src/go.mod":               "module gears.example",
@@ -37,7 +37,7 @@ func TestFindAroundAModule(t *testing.T) {
 	})
 	src := filepath.Join(dir, "src")
 	if o, err := Find(src, Options{}); err != nil || o.Dir != src || len(o.CRDs) != 0 {
-		t.Errorf("want the module alone while there is no repository, found %+v, %v", o, err)
+		t.Errorf("want only the module outside a git repository, got %+v, %v", o, err)
 	}
 	r := gitRepository{t, dir}
 	r.git("init", "--quiet")
@@ -47,20 +47,20 @@ func TestFindAroundAModule(t *testing.T) {
 		t.Fatal(err)
 	}
 	if o.Dir != dir || o.Programs[0].Dir != filepath.FromSlash("src/cmd/gear") || len(o.CRDs) != 1 {
-		t.Errorf("want a kind of %s for src/cmd/gear, found %d of %s for %s", dir, len(o.CRDs), o.Dir, o.Programs[0].Dir)
+		t.Errorf("want a kind of %s for src/cmd/gear, got %d of %s for %s", dir, len(o.CRDs), o.Dir, o.Programs[0].Dir)
 	}
 }
 
-func TestOnly(t *testing.T) {
+func TestSelectKinds(t *testing.T) {
 	all := ParseObjects("", []byte("{apiVersion: a/v1, kind: Backup, metadata: {name: a}}\n---\n{apiVersion: a/v1, kind: Cluster, metadata: {name: b}}"))
 	o := &Operator{Samples: []Sample{{Object: all[0]}, {Object: all[1]}}}
 	if err := o.selectKinds(nil); err != nil || len(o.Samples) != 2 {
-		t.Errorf("want all where none is chosen, found %d, %v", len(o.Samples), err)
+		t.Errorf("want all samples if no kind is chosen, got %d, %v", len(o.Samples), err)
 	}
 	if err := o.selectKinds([]string{"cluster"}); err != nil || len(o.Samples) != 1 || o.Samples[0].GetKind() != "Cluster" {
-		t.Errorf("want the Cluster alone, found %v, %v", o.Samples, err)
+		t.Errorf("want only the Cluster, got %v, %v", o.Samples, err)
 	}
 	if err := o.selectKinds([]string{"Backup"}); err == nil {
-		t.Error("want an error for a kind without an example")
+		t.Error("want an error for a kind without a sample")
 	}
 }

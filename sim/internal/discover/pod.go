@@ -61,8 +61,8 @@ func (w *workload) pod(all []Object) lockstep.Pod {
 				if source.Secret != nil && !slices.Contains(p.Certificates, mount.MountPath) {
 					p.Certificates = append(p.Certificates, mount.MountPath)
 				}
-				if of := source.ConfigMap; of != nil {
-					maps.Copy(p.Files, configMapFiles(&mount, &corev1.ConfigMapVolumeSource{LocalObjectReference: of.LocalObjectReference}, all))
+				if configMap := source.ConfigMap; configMap != nil {
+					maps.Copy(p.Files, configMapFiles(&mount, &corev1.ConfigMapVolumeSource{LocalObjectReference: configMap.LocalObjectReference}, all))
 				}
 			}
 		case v.HostPath == nil && mount.MountPath != "/tmp": // /tmp and host paths come from this machine

@@ -39,7 +39,7 @@ func TestPreviousSpec(t *testing.T) {
 	if want := `[{"size":2},{"colour":null,"labelSecretRef":{"key":"text","name":"label"},"size":1}]`; string(got) != want {
 		t.Errorf("want the spec and patch %s, got %s", want, got)
 	}
-	if !strings.Contains(missing, `since v1.0.0: today's definition does not take it: unknown field "spec.colour"`) {
+	if !strings.Contains(missing, `of release v1.0.0, which the current CRD rejects or prunes: unknown field "spec.colour"`) {
 		t.Errorf("want a message about the field colour, got %q", missing)
 	}
 }
@@ -66,7 +66,7 @@ func TestNoPreviousSpec(t *testing.T) {
 			r.released("{size: 2}")
 			r.write(widgetFile, strings.Replace(widgetBefore, "example}", "other}", 1)+"{size: 1}")
 		}, ""},
-		"refused today": {func(r gitRepository) { r.released("{size: 9}") }, "spec.size"},
+		"invalid under the current CRD": {func(r gitRepository) { r.released("{size: 9}") }, "spec.size"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := newGitRepository(t)

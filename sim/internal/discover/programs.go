@@ -40,14 +40,14 @@ func (repo *repository) addGoFile(folder string, text []byte) {
 	if err != nil {
 		return // the compiler reports the error
 	}
-	of := repo.packages
+	imports := repo.packages
 	if file.Name.Name == "main" {
-		of = repo.mains
+		imports = repo.mains
 	}
-	of[folder] = append(of[folder], "")
+	imports[folder] = append(imports[folder], "")
 	for _, i := range file.Imports {
 		if name, err := strconv.Unquote(i.Path.Value); err == nil {
-			of[folder] = append(of[folder], name)
+			imports[folder] = append(imports[folder], name)
 		}
 	}
 }
@@ -57,10 +57,10 @@ var newManager = regexp.MustCompile(`\b(ctrl|controllerruntime|manager)\.New(Man
 
 // createsManager reports whether an imported package of the module creates a manager. It follows
 // imports to the given depth.
-func (repo *repository) createsManager(imports []string, module string, steps int) bool {
+func (repo *repository) createsManager(imports []string, module string, depth int) bool {
 	return slices.ContainsFunc(imports, func(i string) bool {
 		own, isOwn := strings.CutPrefix(i, module+"/")
-		return isOwn && (slices.Contains(repo.managers, own) || steps > 1 && repo.createsManager(repo.packages[own], module, steps-1))
+		return isOwn && (slices.Contains(repo.managers, own) || depth > 1 && repo.createsManager(repo.packages[own], module, depth-1))
 	})
 }
 
@@ -72,30 +72,30 @@ func (repo *repository) rankPrograms() (all []Program) {
 	module := repo.module()
 	for folder, imports := range repo.mains {
 		p := Program{Dir: folder}
-		has := func(points int, why string, found bool) {
+		rate := func(points int, why string, found bool) {
 			if found {
 				p.score += points
 				p.Why = append(p.Why, why)
 			}
 		}
-		has(5, "makes a manager", slices.ContainsFunc(imports, func(i string) bool {
+		rate(5, "creates a manager", slices.ContainsFunc(imports, func(i string) bool {
 			return i == "sigs.k8s.io/controller-runtime" || strings.HasSuffix(i, "controller-runtime/pkg/manager")
 		}) || repo.createsManager(imports, module, 2))
-		has(3, "elects a leader", slices.ContainsFunc(imports, func(i string) bool { return strings.HasSuffix(i, "/leaderelection") }))
-		has(2, "runs controllers", slices.ContainsFunc(imports, func(i string) bool {
+		rate(3, "uses leader election", slices.ContainsFunc(imports, func(i string) bool { return strings.HasSuffix(i, "/leaderelection") }))
+		rate(2, "imports controllers", slices.ContainsFunc(imports, func(i string) bool {
 			return !strings.Contains(i, "controller-runtime") && slices.ContainsFunc(strings.Split(i, "/"), func(part string) bool {
 				return strings.HasPrefix(part, "controller") || strings.HasPrefix(part, "reconciler") || part == "operator"
 			})
 		}))
 		lines := buildLines(repo.buildScripts, folder, module)
-		has(4, "is built for the image", lines != nil)
+		rate(4, "is built by a Dockerfile or Makefile", lines != nil)
 		p.Flags = buildTags(repo.buildScripts, lines)
-		has(2, "stands where kubebuilder puts it", folder == "." || folder == "cmd")
-		name, roles := filepath.Base(folder), []string{"manager", "operator", "controller"}
-		has(4, "is called so", slices.Contains(append(roles, filepath.Base(repo.dir)), name))
-		has(1, "is called so at the end", slices.ContainsFunc(roles, func(role string) bool { return strings.HasSuffix(name, "-"+role) }))
-		has(5, "has its chart beside it", slices.ContainsFunc(repo.charts, func(chart string) bool { return strings.HasPrefix(chart, folder+"/") }))
-		has(-9, "is a helper", repo.locate(folder).has(toolWords...))
+		rate(2, "is in kubebuilder's default location", folder == "." || folder == "cmd")
+		name := filepath.Base(folder)
+		rate(4, "is named like an operator or the project", slices.Contains(operatorWords, name) || name == filepath.Base(repo.dir))
+		rate(1, "has a name that ends like an operator's", slices.ContainsFunc(operatorWords, func(role string) bool { return strings.HasSuffix(name, "-"+role) }))
+		rate(5, "has a Helm chart in its folder", slices.ContainsFunc(repo.charts, func(chart string) bool { return strings.HasPrefix(chart, folder+"/") }))
+		rate(-9, "looks like a development tool", repo.locate(folder).has(toolWords...))
 		all = append(all, p)
 	}
 	slices.SortFunc(all, func(a, b Program) int {

@@ -8,7 +8,7 @@ import (
 
 // A program ranks higher if it has a chart in its folder, or has a typical name and imports
 // reconcilers. The shorter name wins a tie.
-func TestRank(t *testing.T) {
+func TestRankPrograms(t *testing.T) {
 	manager := []string{"", "sigs.k8s.io/controller-runtime"}
 	for _, c := range []struct {
 		mains map[string][]string
@@ -28,7 +28,7 @@ func TestRank(t *testing.T) {
 }
 
 // A main package counts as creating a manager if a package that it imports does so.
-func TestRankOfThinMain(t *testing.T) {
+func TestManagerInImportedPackage(t *testing.T) {
 	dir := testfiles.New(t, map[string]string{
 		"go.mod":              "module gears.example",
 		"main.go":             "package main\n\nimport \"gears.example/cmd/all\"\n",
@@ -44,7 +44,7 @@ func TestRankOfThinMain(t *testing.T) {
 }
 
 // If several programs could be the operator, the container's command decides.
-func TestProgramThatIsStarted(t *testing.T) {
+func TestCommandSelectsTheProgram(t *testing.T) {
 	dir := testfiles.New(t, map[string]string{
 		"cmd/operator/main.go": "package main\nfunc main() {}\n", "cmd/gears-master/main.go": "package main\nfunc main() {}\n",
 		"deploy.yaml": `{apiVersion: apps/v1, kind: Deployment, metadata: {name: gears-operator}, spec: {template: {spec: {containers: [{name: master, image: gears, command: [/bin/gears-master]}]}}}}`,

@@ -19,7 +19,7 @@ func TestLinkedManifests(t *testing.T) {
 		}
 	}
 	if found, err := scanRepository(dir); err != nil || len(found.objects) != 1 || found.objects[0].From != "linked.yaml" {
-		t.Errorf("want the ConfigMap, found %v, %v", found, err)
+		t.Errorf("want the ConfigMap, got %v, %v", found, err)
 	}
 }
 

@@ -10,7 +10,8 @@ type Sample struct {
 	// ReferenceField is the path of the field that a variant adds to Base; see ReferenceVariants.
 	ReferenceField string
 	Base           *Sample
-	Related        []Object
+	// Related are created together with it: other objects of its file, and objects that it refers to.
+	Related []Object
 	// Foreign are the objects in its file whose kinds belong to other projects; see
 	// Operator.SetForeignOwners.
 	Foreign []Object
@@ -50,9 +51,9 @@ func (s *Sample) MoveTo(namespace string) {
 }
 
 // setScope sets Cluster on the sample and its related objects.
-func (s *Sample) setScope(kinds []Object) {
-	s.Cluster = isClusterScoped(kinds, s.Object)
+func (s *Sample) setScope(crds []Object) {
+	s.Cluster = isClusterScoped(crds, s.Object)
 	for i := range s.Related {
-		s.Related[i].Cluster = isClusterScoped(kinds, s.Related[i])
+		s.Related[i].Cluster = isClusterScoped(crds, s.Related[i])
 	}
 }

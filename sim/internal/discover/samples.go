@@ -15,27 +15,27 @@ import (
 
 // samples returns the best valid sample of each kind. If the repository has none it synthesizes
 // one; those come last. withoutSample are the kinds for which that fails too.
-func (repo *repository) samples(kinds []Object) (all []Sample, bare []string) {
-	foreign := repo.foreignObjects(kinds)
-	for _, kind := range kinds {
+func (repo *repository) samples(crds []Object) (all []Sample, withoutSample []string) {
+	foreign := repo.foreignObjects(crds)
+	for _, kind := range crds {
 		var s Sample
 		found := repo.candidates(kind, foreign)
 		if len(found) == 0 {
-			found = repo.otherScopeSample(kind, kinds, foreign)
+			found = repo.otherScopeSample(kind, crds, foreign)
 		}
 		if len(found) > 0 {
-			s.Object, s.Related, s.Foreign = found[0], repo.relatedObjects(found[0], kinds), foreign[found[0].From]
+			s.Object, s.Related, s.Foreign = found[0], repo.relatedObjects(found[0], crds), foreign[found[0].From]
 			for _, o := range found[1:] {
-				s.alternatives = append(s.alternatives, Sample{Object: o, Related: repo.relatedObjects(o, kinds)})
+				s.alternatives = append(s.alternatives, Sample{Object: o, Related: repo.relatedObjects(o, crds)})
 			}
 		} else if s.Object, s.Synthesized = synthesize(kind); !s.Synthesized {
 			name, _, _ := unstructured.NestedString(kind.Object, "spec", "names", "kind")
-			bare = append(bare, name)
+			withoutSample = append(withoutSample, name)
 			continue
 		}
-		s.setScope(kinds)
+		s.setScope(crds)
 		for i := range s.alternatives {
-			s.alternatives[i].setScope(kinds)
+			s.alternatives[i].setScope(crds)
 		}
 		all = append(all, s)
 	}
@@ -48,8 +48,8 @@ func (repo *repository) samples(kinds []Object) (all []Sample, bare []string) {
 		}
 		return 1
 	})
-	linkSamples(all, kinds)
-	return all, bare
+	linkSamples(all, crds)
+	return all, withoutSample
 }
 
 // maxSamplesPerKind limits a sample and its alternatives.
@@ -59,7 +59,7 @@ const maxSamplesPerKind = 4
 // another project in its file, the operator may require that owner. Such samples come first,
 // ordered by how few foreign objects they have. Then location, specificity and size decide.
 func (repo *repository) candidates(kind Object, foreign map[string][]Object) (best []Object) {
-	alone := func(o Object) int {
+	foreignCount := func(o Object) int {
 		if all := foreign[o.From]; slices.ContainsFunc(all, func(f Object) bool {
 			return repo.rbacGroups[f.GroupVersionKind().Group] && hasReference(f.Object["spec"], o.GetKind(), o.GetName())
 		}) {
@@ -79,7 +79,7 @@ func (repo *repository) candidates(kind Object, foreign map[string][]Object) (be
 		}
 	}
 	slices.SortFunc(found, func(a, b Object) int {
-		return cmp.Or(cmp.Compare(alone(a), alone(b)), cmp.Compare(repo.locateObject(a).rank(), repo.locateObject(b).rank()), cmp.Compare(specificity(a), specificity(b)), cmp.Compare(size(a), size(b)), strings.Compare(a.From, b.From))
+		return cmp.Or(cmp.Compare(foreignCount(a), foreignCount(b)), cmp.Compare(repo.locateObject(a).rank(), repo.locateObject(b).rank()), cmp.Compare(specificity(a), specificity(b)), cmp.Compare(size(a), size(b)), strings.Compare(a.From, b.From))
 	})
 	for _, o := range found {
 		same := func(other Object) bool { return reflect.DeepEqual(other.Object["spec"], o.Object["spec"]) }
@@ -93,13 +93,13 @@ func (repo *repository) candidates(kind Object, foreign map[string][]Object) (be
 
 // otherScopeSample derives a sample from the kind's namespaced or cluster-scoped twin, such as a
 // ClusterIssuer from an Issuer, if the result is valid.
-func (repo *repository) otherScopeSample(kind Object, kinds []Object, foreign map[string][]Object) []Object {
-	const wide = "Cluster"
+func (repo *repository) otherScopeSample(kind Object, crds []Object, foreign map[string][]Object) []Object {
+	const prefix = "Cluster"
 	name, _, _ := unstructured.NestedString(kind.Object, "spec", "names", "kind")
 	group, _, _ := unstructured.NestedString(kind.Object, "spec", "group")
-	for _, other := range kinds {
-		its, _, _ := unstructured.NestedString(other.Object, "spec", "names", "kind")
-		if of, _, _ := unstructured.NestedString(other.Object, "spec", "group"); of != group || its != wide+name && name != wide+its {
+	for _, other := range crds {
+		otherName, _, _ := unstructured.NestedString(other.Object, "spec", "names", "kind")
+		if otherGroup, _, _ := unstructured.NestedString(other.Object, "spec", "group"); otherGroup != group || otherName != prefix+name && name != prefix+otherName {
 			continue
 		}
 		if best := repo.candidates(other, foreign); len(best) > 0 {
@@ -118,27 +118,27 @@ func (repo *repository) otherScopeSample(kind Object, kinds []Object, foreign ma
 // sample names, such as a Secret or the steps of a workflow. It skips objects that the API server
 // does not serve or would reject. It also skips other objects of the sample's kind, unless the
 // sample names them: the effects of two samples could not be told apart.
-func (repo *repository) relatedObjects(sample Object, kinds []Object) (all []Object) {
+func (repo *repository) relatedObjects(sample Object, crds []Object) (all []Object) {
 	text, _ := sample.MarshalJSON() // cannot fail: the object was decoded from JSON
 	add := func(o Object) {
 		same := o.GroupVersionKind().GroupKind() == sample.GroupVersionKind().GroupKind()
 		named := o.GetName() != sample.GetName() && bytes.Contains(text, fmt.Appendf(nil, "%q", o.GetName()))
 		near := filepath.Dir(o.From) == filepath.Dir(sample.From) && named && (builtinResource(o) != nil || !same && sample.RefersTo(o))
-		if !near && o.From != sample.From || !isServed(kinds, o) || same && !named || containsObject(all, &o) {
+		if !near && o.From != sample.From || !isServed(crds, o) || same && !named || containsObject(all, &o) {
 			return
 		}
-		wrong := false
-		for _, kind := range kinds {
+		invalid := false
+		for _, kind := range crds {
 			o = toStorageVersion(kind, o)
-			wrong = wrong || definesKindOf(kind, o) && validateCustom(kind, o) != nil
+			invalid = invalid || definesKindOf(kind, o) && validateCustom(kind, o) != nil
 		}
-		if o = encodeSecretData(o); !wrong && validateBuiltin(o) == nil {
+		if o = encodeSecretData(o); !invalid && validateBuiltin(o) == nil {
 			all = append(all, o)
 		}
 	}
-	for _, ofFile := range []bool{true, false} { // objects in the sample's own file take precedence
+	for _, inSameFile := range []bool{true, false} { // objects in the sample's own file take precedence
 		for _, o := range repo.objects {
-			if ofFile == (o.From == sample.From) {
+			if inSameFile == (o.From == sample.From) {
 				add(o)
 			}
 		}

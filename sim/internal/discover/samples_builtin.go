@@ -18,51 +18,51 @@ var commonKeyDomains = []string{"app.kubernetes.io", "kubernetes.io", "kubectl.k
 
 // builtinSamples returns the samples of an operator that has no CRDs: example objects of built-in
 // kinds with a label or annotation whose domain appears in its code. crds describes their kinds.
-func (repo *repository) builtinSamples() (all []Sample, definitions []Object) {
-	marks := map[string]bool{}
+func (repo *repository) builtinSamples() (all []Sample, crds []Object) {
+	keys := map[string]bool{}
 	var found []Object
 	for _, o := range repo.objects {
-		if its := operatorKeys(o); len(its) > 0 && repo.locateObject(o).isExample() && !repo.locateObject(o).isInvalid() && builtinResource(o) != nil {
+		if own := operatorKeys(o); len(own) > 0 && repo.locateObject(o).isExample() && !repo.locateObject(o).isInvalid() && builtinResource(o) != nil {
 			found = append(found, o)
-			for _, mark := range its {
-				marks[mark] = false
+			for _, key := range own {
+				keys[key] = false
 			}
 		}
 	}
 	if len(found) == 0 {
 		return nil, nil
 	}
-	repo.findKeysInSource(marks)
+	repo.findKeysInSource(keys)
 	slices.SortStableFunc(found, func(a, b Object) int {
 		return cmp.Or(cmp.Compare(repo.locateObject(a).rank(), repo.locateObject(b).rank()), cmp.Compare(specificity(a), specificity(b)))
 	})
 	for _, o := range found {
-		asks := slices.ContainsFunc(operatorKeys(o), func(mark string) bool { return marks[mark] })
-		if o = withSelector(o); !asks || validateBuiltin(o) != nil {
+		addressed := slices.ContainsFunc(operatorKeys(o), func(key string) bool { return keys[key] })
+		if o = withSelector(o); !addressed || validateBuiltin(o) != nil {
 			continue
 		}
 		s := Sample{Object: o, Builtin: true, Related: append(repo.relatedObjects(o, nil), replicationSources(o)...)}
 		s.setScope(nil)
-		if i := slices.IndexFunc(definitions, func(d Object) bool { return definesKindOf(d, o) }); i < 0 {
-			all, definitions = append(all, s), append(definitions, builtinCRD(o))
+		if i := slices.IndexFunc(crds, func(d Object) bool { return definesKindOf(d, o) }); i < 0 {
+			all, crds = append(all, s), append(crds, builtinCRD(o))
 		} else if len(all[i].alternatives) < maxSamplesPerKind-1 {
 			all[i].alternatives = append(all[i].alternatives, s)
 		}
 	}
-	return all, definitions
+	return all, crds
 }
 
 // operatorKeys returns the label and annotation keys of an object that could be addressed to an
 // operator.
-func operatorKeys(o Object) (marks []string) {
+func operatorKeys(o Object) (keys []string) {
 	for _, some := range []map[string]string{o.GetAnnotations(), o.GetLabels()} {
 		for name := range some {
 			if domain, _, ok := strings.Cut(name, "/"); ok && !slices.Contains(commonKeyDomains, domain) {
-				marks = append(marks, name)
+				keys = append(keys, name)
 			}
 		}
 	}
-	return marks
+	return keys
 }
 
 var sourceReference = regexp.MustCompile(`^([a-z0-9-]+)/([a-z0-9.-]+)$`)
@@ -73,9 +73,9 @@ func replicationSources(o Object) (all []Object) {
 	if o.Object["spec"] != nil {
 		return nil
 	}
-	notes := o.GetAnnotations()
-	for _, mark := range slices.Sorted(maps.Keys(notes)) {
-		if named := sourceReference.FindStringSubmatch(notes[mark]); named != nil {
+	annotations := o.GetAnnotations()
+	for _, key := range slices.Sorted(maps.Keys(annotations)) {
+		if named := sourceReference.FindStringSubmatch(annotations[key]); named != nil {
 			all = append(all, placeholderObject(o.GetKind(), named[2], named[1], nil))
 		}
 	}
@@ -84,15 +84,15 @@ func replicationSources(o Object) (all []Object) {
 
 // findKeysInSource sets each key to true whose domain starts a string literal in the repository's
 // Go code.
-func (repo *repository) findKeysInSource(marks map[string]bool) {
+func (repo *repository) findKeysInSource(keys map[string]bool) {
 	_ = walkFiles(repo.dir, func(file string) error { // Find has read the same files
 		if !isGoSource(file) || repo.locate(file).isExample() {
 			return nil
 		}
 		text, _ := os.ReadFile(filepath.Join(repo.dir, file))
-		for mark, known := range marks {
-			domain, _, _ := strings.Cut(mark, "/")
-			marks[mark] = known || bytes.Contains(text, []byte(`"`+domain+`"`)) || bytes.Contains(text, []byte(`"`+domain+`/`))
+		for key, known := range keys {
+			domain, _, _ := strings.Cut(key, "/")
+			keys[key] = known || bytes.Contains(text, []byte(`"`+domain+`"`)) || bytes.Contains(text, []byte(`"`+domain+`/`))
 		}
 		return nil
 	})
@@ -102,8 +102,8 @@ func (repo *repository) findKeysInSource(marks map[string]bool) {
 // omits it.
 func withSelector(o Object) Object {
 	pods, found, _ := unstructured.NestedStringMap(o.Object, "spec", "template", "metadata", "labels")
-	_, said, _ := unstructured.NestedMap(o.Object, "spec", "selector")
-	if said || !found || o.GroupVersionKind().Group != "apps" {
+	_, hasSelector, _ := unstructured.NestedMap(o.Object, "spec", "selector")
+	if hasSelector || !found || o.GroupVersionKind().Group != "apps" {
 		return o
 	}
 	o.Unstructured = *o.DeepCopy()

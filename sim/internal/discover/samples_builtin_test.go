@@ -10,7 +10,7 @@ import (
 
 // For an operator without CRDs, the samples are valid documented objects with an annotation that
 // its code uses.
-func TestMarked(t *testing.T) {
+func TestBuiltinSamples(t *testing.T) {
 	dir := testfiles.New(t, map[string]string{
 		"go.mod":  "module example.com/restarter\n",
 		"main.go": "package main\n\nconst wanted = \"restarter.example.com/on-change\"\n\nfunc main() { println(wanted) }\n",
@@ -26,7 +26,7 @@ func TestMarked(t *testing.T) {
 		t.Fatal(err)
 	}
 	if len(o.Samples) != 1 || o.Samples[0].GetKind() != "Deployment" || o.Samples[0].From != "README.md:3" {
-		t.Fatalf("want the Deployment of README.md alone, got %+v", o.Samples)
+		t.Fatalf("want only the Deployment in README.md, got %+v", o.Samples)
 	}
 	if selector, _, _ := unstructured.NestedString(o.Samples[0].Object.Object, "spec", "selector", "matchLabels", "app"); selector != "web" {
 		t.Errorf("want a selector for its pods, got %v", o.Samples[0].Object)

@@ -15,10 +15,10 @@ import (
 )
 
 // foreignObjects returns the objects whose kinds belong to other projects, by file.
-func (repo *repository) foreignObjects(kinds []Object) map[string][]Object {
+func (repo *repository) foreignObjects(crds []Object) map[string][]Object {
 	all := map[string][]Object{}
 	for _, o := range repo.objects {
-		if !isServed(kinds, o) {
+		if !isServed(crds, o) {
 			all[o.From] = append(all[o.From], o)
 		}
 	}
@@ -47,8 +47,8 @@ func rbacGroups(objects []Object) map[string]bool {
 func (o *Operator) ForeignKinds() (all []apischema.GroupKind) {
 	for i := range o.Samples {
 		for _, f := range o.Samples[i].Foreign {
-			if of := f.GroupVersionKind().GroupKind(); !slices.Contains(all, of) {
-				all = append(all, of)
+			if kind := f.GroupVersionKind().GroupKind(); !slices.Contains(all, kind) {
+				all = append(all, kind)
 			}
 		}
 	}

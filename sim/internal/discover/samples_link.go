@@ -10,7 +10,7 @@ import (
 // the Cluster of a Backup, so that they are created first. In a synthesized sample it first sets
 // the fields that are named after a kind, such as "stage", "clusterName" or "clusterRef", to that
 // kind's sample.
-func linkSamples(samples []Sample, kinds []Object) {
+func linkSamples(samples []Sample, crds []Object) {
 	done := map[*Sample]bool{}
 	var visit func(s *Sample)
 	visit = func(s *Sample) {
@@ -41,7 +41,7 @@ func linkSamples(samples []Sample, kinds []Object) {
 			visit(&samples[i])
 			return &samples[i]
 		})
-		if i := slices.IndexFunc(kinds, func(k Object) bool { return definesKindOf(k, s.Object) }); i >= 0 && validateCustom(kinds[i], next.Object) == nil {
+		if i := slices.IndexFunc(crds, func(k Object) bool { return definesKindOf(k, s.Object) }); i >= 0 && validateCustom(crds[i], next.Object) == nil {
 			*s = next
 		}
 	}
@@ -60,30 +60,30 @@ func (s *Sample) groupHasKind(other *Sample, samples []Sample) bool {
 
 // setReferences points the references in a value to the samples that sampleOf returns, and adds
 // those to the related objects.
-func (s *Sample) setReferences(value any, example func(kind string) *Sample) {
+func (s *Sample) setReferences(value any, sampleOf func(kind string) *Sample) {
 	fields, ok := value.(map[string]any)
 	if list, isList := value.([]any); isList {
 		for _, item := range list {
-			s.setReferences(item, example)
+			s.setReferences(item, sampleOf)
 		}
 	}
 	if !ok {
 		return
 	}
 	if kind, _ := fields["kind"].(string); kind != "" && fields["name"] != nil {
-		if other := example(kind); other != nil && s.addRelated(other) {
+		if other := sampleOf(kind); other != nil && s.addRelated(other) {
 			fields["name"] = other.GetName()
 		}
 		return
 	}
 	for _, name := range slices.Sorted(maps.Keys(fields)) {
 		inner := fields[name]
-		other := example(strings.TrimSuffix(strings.TrimSuffix(name, "Name"), "Ref"))
+		other := sampleOf(strings.TrimSuffix(strings.TrimSuffix(name, "Name"), "Ref"))
 		object, _ := inner.(map[string]any)
 		_, isText := inner.(string)
 		switch {
 		case other == nil || !isText && object["name"] == nil || !s.addRelated(other):
-			s.setReferences(inner, example)
+			s.setReferences(inner, sampleOf)
 		case isText:
 			fields[name] = other.GetName()
 		default:

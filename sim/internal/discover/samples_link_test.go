@@ -10,7 +10,7 @@ import (
 )
 
 // A synthesized sample refers to the samples of other kinds and has them as related objects.
-func TestLink(t *testing.T) {
+func TestLinkSamples(t *testing.T) {
 	var kinds []Object
 	for kind, fields := range map[string]string{
 		"Mill": "{}", "Gear": "{millName: {type: string}, of: {type: object, properties: {kind: {type: string, enum: [Mill]}, name: {type: string}}, required: [kind, name]}}",
@@ -47,7 +47,7 @@ func TestLink(t *testing.T) {
 }
 
 // If every kind exists in an old and a new group, a sample is linked to the one of its own group.
-func TestLinkInOneGroup(t *testing.T) {
+func TestLinkSamplesWithinAGroup(t *testing.T) {
 	sample := func(group, kind, name, spec string) Sample {
 		return Sample{Object: ParseObjects("", fmt.Appendf(nil, "{apiVersion: %s/v1, kind: %s, metadata: {name: %s}, spec: {%s}}", group, kind, name, spec))[0]}
 	}
@@ -58,7 +58,7 @@ func TestLinkInOneGroup(t *testing.T) {
 	linkSamples(samples, nil)
 	for _, s := range samples[2:] {
 		if len(s.Related) != 1 || s.Related[0].GetAPIVersion() != s.GetAPIVersion() {
-			t.Errorf("want the Mill of %s beside its Gear, found %v", s.GetAPIVersion(), s.Related)
+			t.Errorf("want the Mill of %s as the Gear's related object, got %v", s.GetAPIVersion(), s.Related)
 		}
 	}
 }

@@ -8,8 +8,8 @@ import (
 
 // unusableSamples explains why files in a samples folder were not used, for the kinds that have no
 // other sample. Otherwise their author could not tell why a sample was synthesized.
-func (repo *repository) unusableSamples(kinds []Object, samples []Sample) (all []string) {
-	for _, kind := range kinds {
+func (repo *repository) unusableSamples(crds []Object, samples []Sample) (all []string) {
+	for _, kind := range crds {
 		if slices.ContainsFunc(samples, func(s Sample) bool { return !s.Synthesized && definesKindOf(kind, s.Object) }) {
 			continue
 		}
@@ -18,7 +18,7 @@ func (repo *repository) unusableSamples(kinds []Object, samples []Sample) (all [
 				continue
 			}
 			if err := validateCustom(kind, toStorageVersion(kind, o)); err != nil {
-				all = append(all, fmt.Sprintf("a %s that the server takes: it refuses that of %s: %v", o.GetKind(), o.From, err))
+				all = append(all, fmt.Sprintf("a valid sample of %s: the one in %s is invalid: %v", o.GetKind(), o.From, err))
 				break
 			}
 		}
@@ -27,18 +27,18 @@ func (repo *repository) unusableSamples(kinds []Object, samples []Sample) (all [
 }
 
 // reportSamples adds messages about synthesized, unusable and absent samples to Missing.
-func (o *Operator) reportSamples(faulty, bare []string) {
-	var madeUp []string
+func (o *Operator) reportSamples(unusable, withoutSample []string) {
+	var synthesized []string
 	for _, s := range o.Samples {
 		if s.Synthesized {
-			madeUp = append(madeUp, s.GetKind())
+			synthesized = append(synthesized, s.GetKind())
 		}
 	}
-	if len(madeUp) > 0 {
-		o.Missing = append(o.Missing, fmt.Sprintf("an example of %s: the smallest objects that their schemas allow are made up; better ones go into config/samples", strings.Join(madeUp, ", ")))
+	if len(synthesized) > 0 {
+		o.Missing = append(o.Missing, fmt.Sprintf("a sample of %s: vmreplay synthesized a minimal one from the schema. Add a realistic sample to config/samples", strings.Join(synthesized, ", ")))
 	}
-	o.Missing = append(o.Missing, faulty...)
-	if len(bare) > 0 {
-		o.Missing = append(o.Missing, fmt.Sprintf("examples of %s: put them into config/samples", strings.Join(bare, ", ")))
+	o.Missing = append(o.Missing, unusable...)
+	if len(withoutSample) > 0 {
+		o.Missing = append(o.Missing, fmt.Sprintf("a sample of %s, and none could be synthesized: add one to config/samples", strings.Join(withoutSample, ", ")))
 	}
 }

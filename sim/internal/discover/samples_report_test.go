@@ -8,9 +8,9 @@ import (
 )
 
 // A sample that cannot be used is reported with the reason.
-func TestFaultyExamples(t *testing.T) {
+func TestUnusableSamples(t *testing.T) {
 	for text, want := range map[string]string{
-		"apiVersion: operator.example/v1\nkind: Widget\nmetadata: {name: a}\nspec: {size: many}\n":                               "it refuses that of config/samples/widget.yaml: Widget.operator.example \"a\" is invalid: spec.size",
+		"apiVersion: operator.example/v1\nkind: Widget\nmetadata: {name: a}\nspec: {size: many}\n":                               "the one in config/samples/widget.yaml is invalid: Widget.operator.example \"a\" is invalid: spec.size",
 		"apiVersion: v1\nkind: Secret\n---\napiVersion: operator.example/v1\nkind: Widget\nmetadata: {name: a}\nspec:\n\ta: 1\n": "config/samples/widget.yaml, which cannot be parsed: line 8: this line is indented with a tab",
 	} {
 		dir := t.TempDir()
@@ -25,7 +25,7 @@ func TestFaultyExamples(t *testing.T) {
 			t.Fatal(err)
 		}
 		if missing := strings.Join(o.Missing, "\n"); !strings.Contains(missing, want) {
-			t.Errorf("want %q, found\n%s", want, missing)
+			t.Errorf("want %q, got\n%s", want, missing)
 		}
 	}
 }

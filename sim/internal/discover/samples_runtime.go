@@ -73,27 +73,27 @@ func (o *Operator) isExampleOf(kind string, definer, x Object) bool {
 // better. Objects of served kinds are best. With none the operator has little to do, and with
 // objects of other projects it can do nothing.
 func (o *Operator) embeddedRank(definer Object) int {
-	const usual, none, foreign = 0, 1, 2
+	const served, none, foreign = 0, 1, 2
 	rank := none
-	var look func(any)
-	look = func(content any) {
+	var visit func(any)
+	visit = func(content any) {
 		switch x := content.(type) {
 		case []any:
 			for _, item := range x {
-				look(item)
+				visit(item)
 			}
 		case map[string]any:
 			inner := Object{Unstructured: unstructured.Unstructured{Object: x}}
 			switch {
 			case inner.GetKind() == "" || x["metadata"] == nil:
-				look(slices.Collect(maps.Values(x)))
+				visit(slices.Collect(maps.Values(x)))
 			case !isServed(o.CRDs, inner):
 				rank = foreign
 			case rank == none:
-				rank = usual
+				rank = served
 			}
 		}
 	}
-	look(definer.Object["spec"])
+	visit(definer.Object["spec"])
 	return rank
 }

@@ -25,18 +25,18 @@ spec:
 		"singular: gear", "singular: clustergear", "GearList", "ClusterGearList").Replace(definition)
 	kinds := ParseObjects("", []byte(definition+"\n---\n"+wide))
 	found := &repository{objects: ParseObjects("docs/gear.yaml", []byte("{apiVersion: gears.example/v1, kind: Gear, metadata: {name: one, namespace: here}, spec: {teeth: 12}}"))}
-	all, bare := found.samples(kinds)
-	if len(all) != 2 || len(bare) > 0 {
-		t.Fatalf("want an example of both kinds, found %v, and none of %v", all, bare)
+	all, withoutSample := found.samples(kinds)
+	if len(all) != 2 || len(withoutSample) > 0 {
+		t.Fatalf("want samples of both kinds, got %v, and none of %v", all, withoutSample)
 	}
 	s := all[1]
 	if spec, _ := s.Object.Object["spec"].(map[string]any); s.GetKind() != "ClusterGear" || s.Synthesized || !s.Cluster || s.GetNamespace() != "" || spec["teeth"] != int64(12) {
-		t.Errorf("want a ClusterGear that is like the Gear, found %+v", s)
+		t.Errorf("want a ClusterGear that is like the Gear, got %+v", s)
 	}
 }
 
 // A proposal may never have been implemented, so any other file is a better source of samples.
-func TestProposalsAreShownLast(t *testing.T) {
+func TestProposalsRankLast(t *testing.T) {
 	o := func(from string) Object { return Object{From: from} }
 	for _, better := range []string{"config/samples/gear.yaml", "docs/gear.md:3", "deploy/gear.yaml", "test/gear.yaml"} {
 		if proposal := "docs/proposals/gear.md:8"; new(repository).locateObject(o(better)).rank() >= new(repository).locateObject(o(proposal)).rank() {
@@ -46,7 +46,7 @@ func TestProposalsAreShownLast(t *testing.T) {
 }
 
 // A Secret that a sample names is found in another file of the same folder.
-func TestBesideInTheFolder(t *testing.T) {
+func TestRelatedObjectsInTheFolder(t *testing.T) {
 	secret := "{apiVersion: v1, kind: Secret, metadata: {name: oil}, stringData: {from: FILE}}"
 	found := &repository{objects: slices.Concat(
 		ParseObjects("samples/secrets.yaml", []byte(strings.ReplaceAll(secret, "FILE", "beside"))),
@@ -55,12 +55,12 @@ func TestBesideInTheFolder(t *testing.T) {
 		ParseObjects("docs/oil.yaml", []byte(strings.ReplaceAll(secret, "FILE", "elsewhere"))))}
 	all := found.relatedObjects(found.objects[1], nil)
 	if text, _ := json.Marshal(all); len(all) != 1 || all[0].GetName() != "oil" || all[0].From != "samples/secrets.yaml" {
-		t.Errorf("want the Secret that is named, of the same folder, found %s", text)
+		t.Errorf("want the named Secret from the same folder, got %s", text)
 	}
 }
 
 // All objects of the operator's other kinds that a sample's spec names are found in its folder.
-func TestBesideOfOwnKinds(t *testing.T) {
+func TestRelatedCustomResources(t *testing.T) {
 	kinds := []Object{ParseObjects("", []byte(crdYAML("Flow", "gears.example")))[0], ParseObjects("", []byte(crdYAML("Step", "gears.example")))[0]}
 	found := &repository{objects: slices.Concat(
 		ParseObjects("samples/flow.yaml", []byte("{apiVersion: gears.example/v1, kind: Flow, metadata: {name: all, labels: {of: c}}, spec: {steps: [a, b, other]}}")),
@@ -71,6 +71,6 @@ func TestBesideOfOwnKinds(t *testing.T) {
 		names = append(names, o.GetKind()+" "+o.GetName())
 	}
 	if !slices.Equal(names, []string{"Step a", "Step b"}) {
-		t.Errorf("want the two steps, found %v", names)
+		t.Errorf("want the two steps, got %v", names)
 	}
 }

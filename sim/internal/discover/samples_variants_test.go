@@ -8,7 +8,7 @@ import (
 
 // There is a variant for each Secret reference, the deepest first, with the required fields set.
 // References in pod specs are skipped.
-func TestReferring(t *testing.T) {
+func TestReferenceVariants(t *testing.T) {
 	const definition = `apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata: {name: gears.gears.example}
@@ -48,21 +48,21 @@ spec:
 		fields = append(fields, other.ReferenceField)
 	}
 	if want := []string{"spec.stores.keySecretRef", "spec.tokenSecretRef"}; !slices.Equal(fields, want) {
-		t.Fatalf("want examples with %v, found %v", want, fields)
+		t.Fatalf("want variants with %v, got %v", want, fields)
 	}
 	spec, _ := all[0].Object.Object["spec"].(map[string]any)
 	if named := referencedObjects(spec, "default"); spec["teeth"] != int64(12) || len(named) != 1 || named[0].GetName() != "example-keysecretref" {
-		t.Errorf("want the teeth of the example and one Secret, found %v", spec)
+		t.Errorf("want the teeth of the sample and one Secret, got %v", spec)
 	}
 	s.Object.Object["spec"] = spec
 	if again := s.ReferenceVariants(kind); len(again) != 1 || again[0].ReferenceField != "spec.tokenSecretRef" {
-		t.Errorf("want nothing beside what the example has, found %d", len(again))
+		t.Errorf("want no variant for a field that the sample has, got %d", len(again))
 	}
 	// If the sample sets just one of several alternatives, the variant replaces it.
 	free := ParseObjects("", []byte(strings.Replace(definition, "required: [teeth]", "nullable: false", 1)))[0]
 	s.Object.Object["spec"] = map[string]any{"pod": map[string]any{}}
 	other, _ := s.ReferenceVariants(free)[0].Object.Object["spec"].(map[string]any)
 	if _, has := other["pod"]; has || other["stores"] == nil {
-		t.Errorf("want stores and no pod, found %v", other)
+		t.Errorf("want stores and no pod, got %v", other)
 	}
 }

@@ -21,17 +21,17 @@ func (repo *repository) settings() []Object {
 // together with the other settings of its folder: some projects are installed from several folders.
 // It returns the folder and the number of added objects. The folder is "" if there is no such object.
 func (o *Operator) InstallSettings(wanted engine.Ref) (folder string, added int) {
-	i := slices.IndexFunc(o.settings, func(has Object) bool { return has.Ref() == wanted && validateBuiltin(has) == nil })
+	i := slices.IndexFunc(o.settings, func(setting Object) bool { return setting.Ref() == wanted && validateBuiltin(setting) == nil })
 	if i < 0 {
 		return "", 0
 	}
 	folder = filepath.Dir(o.settings[i].From)
-	o.settings = slices.DeleteFunc(o.settings, func(has Object) bool {
-		if filepath.Dir(has.From) != folder {
+	o.settings = slices.DeleteFunc(o.settings, func(setting Object) bool {
+		if filepath.Dir(setting.From) != folder {
 			return false
 		}
-		if !containsObject(o.Installed, &has) && validateBuiltin(has) == nil {
-			o.Installed = append(o.Installed, has)
+		if !containsObject(o.Installed, &setting) && validateBuiltin(setting) == nil {
+			o.Installed = append(o.Installed, setting)
 			added++
 		}
 		return true

@@ -18,7 +18,7 @@ func validateCustom(kind, o Object) error {
 		return err
 	}
 	if spec, given := o.Object["spec"]; given && spec == nil {
-		return errors.New("the specification is left out") // documentation often abbreviates it
+		return errors.New("spec is empty") // documentation often abbreviates it
 	}
 	return validateAs(&r, o)
 }
@@ -58,8 +58,8 @@ func validateAs(r *apiserver.Resource, o Object) (err error) {
 	if err != nil {
 		return err
 	}
-	if odd := r.Rules.Code().Codec.Odd(text); len(odd) > 0 {
-		return errors.New(strings.Join(odd, ", "))
+	if unknown := r.Rules.Code().Codec.Odd(text); len(unknown) > 0 {
+		return errors.New(strings.Join(unknown, ", "))
 	}
 	_, err = r.Rules.Create(stored, nil)
 	return err

@@ -6,7 +6,7 @@ import (
 )
 
 // A sample is valid only if the API server accepts it and prunes nothing.
-func TestRefused(t *testing.T) {
+func TestValidateCustom(t *testing.T) {
 	kind := ParseObjects("kind.yaml", []byte(`apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata: {name: gears.example.com}
@@ -23,11 +23,11 @@ spec:
 	for spec, want := range map[string]string{"teeth: 3": "", "teeth: 2": "greater than or equal to 3", "teeth: 3, colour: red": `unknown field "spec.colour"`} {
 		gear := ParseObjects("gear.yaml", []byte("{apiVersion: example.com/v1, kind: Gear, metadata: {name: a}, spec: {"+spec+"}}"))
 		if len(gear) != 1 {
-			t.Fatalf("%s is no object", spec)
+			t.Fatalf("%s is not an object", spec)
 		}
 		err := validateCustom(kind, gear[0])
 		if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
-			t.Errorf("%s: want %q, found %v", spec, want, err)
+			t.Errorf("%s: want %q, got %v", spec, want, err)
 		}
 	}
 }

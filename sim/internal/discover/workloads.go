@@ -90,19 +90,19 @@ func workloads(all []Object) (found []*workload) {
 // controller over a product's web server or webhooks. The container with fewer words wins a tie.
 func (n *programNames) score(workload string, c *corev1.Container) (points int) {
 	image, _, _ := strings.Cut(path.Base(c.Image), ":")
-	said := slices.Concat(words(workload), words(c.Name), words(image))
+	used := slices.Concat(words(workload), words(c.Name), words(image))
 	if args := slices.Concat(withoutInit(c.Command), c.Args); len(args) > 0 && !strings.HasPrefix(args[0], "-") {
-		said = append(said, words(path.Base(args[0]))...)
+		used = append(used, words(path.Base(args[0]))...)
 	}
-	slices.Sort(said)
-	said = slices.Compact(said)
+	slices.Sort(used)
+	used = slices.Compact(used)
 	has := func(some []string) bool {
-		return slices.ContainsFunc(some, func(word string) bool { return slices.Contains(said, word) })
+		return slices.ContainsFunc(some, func(word string) bool { return slices.Contains(used, word) })
 	}
 	if has(n.own) {
 		points += 4
 	}
-	if len(n.own) > 1 && !slices.ContainsFunc(n.own, func(word string) bool { return !slices.Contains(said, word) }) {
+	if len(n.own) > 1 && !slices.ContainsFunc(n.own, func(word string) bool { return !slices.Contains(used, word) }) {
 		points++ // all words match; other programs may share only some
 	}
 	if has(operatorWords) {
@@ -111,16 +111,16 @@ func (n *programNames) score(workload string, c *corev1.Container) (points int) 
 	if has(n.project) {
 		points++
 	}
-	foreign := func(word string) bool { return !slices.Contains(slices.Concat(n.own, n.project, operatorWords), word) }
-	for _, word := range said {
-		if foreign(word) {
+	unrelated := func(word string) bool { return !slices.Contains(slices.Concat(n.own, n.project, operatorWords), word) }
+	for _, word := range used {
+		if unrelated(word) {
 			points--
 		}
 	}
-	if !slices.ContainsFunc(words(workload), foreign) {
+	if !slices.ContainsFunc(words(workload), unrelated) {
 		points += 2 // prefers "gears" to "gears-access-manager"
 	}
-	return 100*points - len(said)
+	return 100*points - len(used)
 }
 
 // initPrograms are init processes that start a container's program and wait for it.

@@ -6,7 +6,7 @@ import (
 )
 
 // Of several Deployments with the same image, the one named after the project is the operator.
-func TestRuns(t *testing.T) {
+func TestBestWorkload(t *testing.T) {
 	p := &programNames{project: []string{"gears"}}
 	for _, order := range [][]string{{"gears-cert-controller", "gears"}, {"gears", "gears-cert-controller"}, {"gears-access-manager", "gears"}} {
 		var all []Object
@@ -16,13 +16,13 @@ func TestRuns(t *testing.T) {
 				spec: {template: {spec: {containers: [{name: `+name+`, image: "example/gears:v1", args: [`+args+`]}]}}}}`))...)
 		}
 		if best := bestWorkload(all, p); best == nil || best.deployment.Name != "gears" || best.score <= 0 {
-			t.Errorf("of %v want gears, found %+v", order, best)
+			t.Errorf("of %v want gears, got %+v", order, best)
 		}
 	}
 }
 
 // A workload that has all words of the program's name beats one with a simpler name.
-func TestRunsByTheWholeName(t *testing.T) {
+func TestBestWorkloadByFullName(t *testing.T) {
 	p := &programNames{own: []string{"gears", "mill", "manager"}, project: []string{"gears"}}
 	var all []Object
 	for _, name := range []string{"gears-operator", "gears-mill-manager"} {
@@ -30,7 +30,7 @@ func TestRunsByTheWholeName(t *testing.T) {
 			spec: {template: {spec: {containers: [{name: `+name+`, image: "example/`+name+`:v1"}]}}}}`))...)
 	}
 	if best := bestWorkload(all, p); best == nil || best.deployment.Name != "gears-mill-manager" {
-		t.Errorf("want gears-mill-manager, found %+v", best)
+		t.Errorf("want gears-mill-manager, got %+v", best)
 	}
 }
 
@@ -52,7 +52,7 @@ func TestCommand(t *testing.T) {
 }
 
 // Init containers do not run, so a flag that names one of their files is dropped and reported.
-func TestPrepared(t *testing.T) {
+func TestInitContainerFiles(t *testing.T) {
 	all := ParseObjects("", []byte(`{apiVersion: apps/v1, kind: Deployment, metadata: {name: gears}, spec: {template: {spec: {
 		volumes: [{name: made, emptyDir: {}}, {name: own, emptyDir: {}}],
 		initContainers: [{name: copy, volumeMounts: [{name: made, mountPath: /there}]}],
@@ -62,7 +62,7 @@ func TestPrepared(t *testing.T) {
 	if got, want := w.pod(all).Args, []string{"--out=/own/x", "--made", "-v"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
-	if got, want := w.missingInitFiles(), []string{"what an init container makes: --list=/made/list.json, --other /made/other.json is left out"}; !slices.Equal(got, want) {
+	if got, want := w.missingInitFiles(), []string{"files from an init container, because init containers do not run: the operator starts without --list=/made/list.json, --other /made/other.json"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

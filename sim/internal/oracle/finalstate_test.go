@@ -25,7 +25,7 @@ func TestFinalState(t *testing.T) {
 		wrote("kept", nil), wrote("stuck", map[string]any{"deletionTimestamp": "2030-01-01T00:00:00Z"}),
 	}}}}
 	if all := FinalState("operator", []*engine.Trace{run, run}); len(all) != 1 {
-		t.Errorf("want one House, found %v", all)
+		t.Errorf("want one House, got %v", all)
 	}
 }
 

@@ -19,7 +19,7 @@ func TestSetEveryMinute(t *testing.T) {
 			}
 			is := setEveryMinute(spec)
 			if got, _, _ := unstructured.NestedString(spec, at...); is != (want != "") || is && got != want {
-				t.Errorf("%v %q: want %q, found %v, %q", at, schedule, want, is, got)
+				t.Errorf("%v %q: want %q, got %v, %q", at, schedule, want, is, got)
 			}
 		}
 	}

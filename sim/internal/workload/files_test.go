@@ -12,12 +12,12 @@ import (
 
 // Minor mistakes in a repository's CRDs are corrected, and a duplicate kind is dropped.
 func TestWriteCRDsCorrectsMistakes(t *testing.T) {
-	const sloppy = `{apiVersion: apiextensions.k8s.io/v1beta1, kind: CustomResourceDefinition, metadata: {name: widgets.example.com},
+	const flawed = `{apiVersion: apiextensions.k8s.io/v1beta1, kind: CustomResourceDefinition, metadata: {name: widgets.example.com},
   spec: {group: example.com, version: v1, scope: Cluster, names: {kind: Widget, plural: widgets},
     versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object, readOnly: true}}}]}}`
-	text, dir := []byte(sloppy+"\n---\n"+strings.ReplaceAll(sloppy, "widgets", "others")), t.TempDir()
+	text, dir := []byte(flawed+"\n---\n"+strings.ReplaceAll(flawed, "widgets", "others")), t.TempDir()
 	if found := crd.Skim(text); len(found) != 2 {
-		t.Errorf("want both found, got %d", len(found))
+		t.Errorf("want two CRDs, got %d", len(found))
 	}
 	if err := WriteCRDs(dir, discover.ParseObjects("a.yaml", text)); err != nil {
 		t.Fatal(err)
@@ -40,6 +40,6 @@ func TestInstallationNamespaces(t *testing.T) {
 	}
 	text, err := os.ReadFile(filepath.Join(dir, "fixtures/installation.yaml"))
 	if err != nil || strings.Contains(string(text), "namespace: gears") || !strings.Contains(string(text), "name: b\n    namespace: widgets") {
-		t.Errorf("want a ClusterRole without a namespace and a ConfigMap beside the operator, got %v\n%s", err, text)
+		t.Errorf("want a ClusterRole without a namespace and a ConfigMap in the operator's namespace, got %v\n%s", err, text)
 	}
 }

@@ -130,6 +130,6 @@ func TestPodsStartWithoutSecrets(t *testing.T) {
 	sample := &discover.Sample{Object: discover.ParseObjects("", []byte("{apiVersion: v1, kind: ConfigMap, metadata: {name: one}}"))[0]}
 	text, err := (&Scenario{Operator: &discover.Operator{}, Sample: sample}).YAML()
 	if err != nil || !strings.Contains(string(text), "- startWithout:\n    - '*'") {
-		t.Errorf("want all pods to start without any, got %v:\n%s", err, text)
+		t.Errorf("want pods to start without their Secrets, got %v:\n%s", err, text)
 	}
 }

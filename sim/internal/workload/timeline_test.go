@@ -18,7 +18,7 @@ func TestNamespaceCreatedByTheOperator(t *testing.T) {
 	sample := discover.Sample{Object: all[0], Related: all[1:]}
 	o := &discover.Operator{Samples: []discover.Sample{sample}}
 	if found := o.InitialObjects(); len(found) != 2 || found[0].GetName() != "default" {
-		t.Errorf("want only the namespace default and the node, found %v", found)
+		t.Errorf("want only the namespace default and the node, got %v", found)
 	}
 	text, err := (&Scenario{Name: "tenant", Sample: &sample, Operator: o}).YAML()
 	if err != nil || !strings.Contains(string(text), "namespace: mill\n  at: 2m") {
@@ -26,7 +26,7 @@ func TestNamespaceCreatedByTheOperator(t *testing.T) {
 	}
 	within := discover.Sample{Object: all[1], Related: all}
 	if text, err = (&Scenario{Name: "map", Sample: &within, Operator: o}).YAML(); err != nil || !strings.Contains(string(text), "name: mill\n  at: 20s") || !strings.Contains(string(text), "namespace: mill\n  at: 25s") {
-		t.Errorf("want what is in the namespace after the tenant, got %v\n%s", err, text)
+		t.Errorf("want the ConfigMap to be created after the Tenant, got %v\n%s", err, text)
 	}
 }
 
@@ -45,7 +45,7 @@ func TestOrderOfRelatedObjects(t *testing.T) {
 	at := -1
 	for _, want := range []string{"name: castor\n", "at: 20s", "name: small\n", "at: 30s", "name: mill\n", "at: 31s"} {
 		if next := strings.Index(string(text), want); next <= at {
-			t.Errorf("want %q behind what comes before it:\n%s", want, text)
+			t.Errorf("want %q after the preceding parts:\n%s", want, text)
 		} else {
 			at = next
 		}
