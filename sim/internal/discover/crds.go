@@ -110,10 +110,14 @@ func countCRDs(all []Object) (n int) {
 
 // definesKindOf reports whether a CRD defines the kind of an object.
 func definesKindOf(d, object Object) bool {
-	group, _, _ := unstructured.NestedString(d.Object, "spec", "group")
 	kind, _, _ := unstructured.NestedString(d.Object, "spec", "names", "kind")
-	gvk := object.GroupVersionKind()
-	return gvk.Group == group && gvk.Kind == kind
+	return object.GetKind() == kind && hasGroupOf(d, object)
+}
+
+// hasGroupOf reports whether a CRD belongs to the API group of an object.
+func hasGroupOf(d, object Object) bool {
+	group, _, _ := unstructured.NestedString(d.Object, "spec", "group")
+	return object.GroupVersionKind().Group == group
 }
 
 // kindNames returns the kinds that CRDs define, separated by commas.

@@ -37,7 +37,7 @@ func (o *Operator) findInstallation(repo *repository, options Options) ([]Object
 			return nil, fmt.Errorf("--deployment: expected the name of a Deployment or StatefulSet that the repository installs, found %q; it installs: %s", options.Deployment, p.skippedNames())
 		}
 		if best == nil {
-			o.Missing = append(slices.Concat(o.Missing, problems.other, chartProblems), fmt.Sprintf("a Deployment that runs %s: the program starts without arguments. Select a Deployment with --deployment, or pass arguments after \"--\"", o.Programs[0].Dir))
+			o.Missing = append(slices.Concat(o.Missing, problems.other, chartProblems, repo.workloadErrors), fmt.Sprintf("a Deployment that runs %s: the program starts without arguments. Select a Deployment with --deployment, or pass arguments after \"--\"", o.Programs[0].Dir))
 			return nil, nil
 		}
 	}

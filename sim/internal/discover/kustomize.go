@@ -96,7 +96,7 @@ func checkResourcesExist(dir, folder string, seen map[string]bool) error {
 	for _, name := range konfig.RecognizedKustomizationFileNames() {
 		if text, err := os.ReadFile(filepath.Join(dir, folder, name)); err == nil {
 			if file = filepath.Join(folder, name); yaml.Unmarshal(text, &k) != nil {
-				return nil // kustomize reports the syntax error
+				return nil //nolint:nilerr // kustomize reports the syntax error
 			}
 		}
 	}

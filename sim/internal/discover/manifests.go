@@ -38,10 +38,15 @@ func normalizeText(text []byte) []byte {
 	return bytes.ReplaceAll(text, []byte("\r\n"), []byte("\n"))
 }
 
-// documents returns the objects in a file of the repository, except those that are unrendered
-// templates. The data of a ConfigMap may contain templates for the program that reads it.
+// concreteObjects returns the objects in a file of the repository, except unrendered templates.
 func concreteObjects(from string, text []byte) []Object {
-	return slices.DeleteFunc(ParseObjects(from, text), func(o Object) bool {
+	return withoutTemplates(ParseObjects(from, text))
+}
+
+// withoutTemplates removes the objects that contain template actions. The data of a ConfigMap may
+// contain templates for the program that reads it.
+func withoutTemplates(all []Object) []Object {
+	return slices.DeleteFunc(all, func(o Object) bool {
 		content := maps.Clone(o.Object)
 		if o.GetKind() == "ConfigMap" {
 			delete(content, "data")
@@ -55,13 +60,19 @@ func concreteObjects(from string, text []byte) []Object {
 // controllers evaluate, such as "${{ outputs.commit }}" or "{{args.url}}".
 var templateAction = regexp.MustCompile(`(^|[^$])\{\{-?\s*([^A-Za-z\s]|\w+([^\w.[]|$))`)
 
-// objects returns the Kubernetes objects in a YAML or JSON text. It skips other documents:
+// ParseObjects returns the Kubernetes objects in a YAML or JSON text. It skips other documents:
 // repositories are full of values files, templates and settings.
-func ParseObjects(from string, text []byte) (all []Object) {
+func ParseObjects(from string, text []byte) []Object {
+	all, _ := parseManifest(from, text)
+	return all
+}
+
+// parseManifest is like ParseObjects, but also returns the first syntax error.
+func parseManifest(from string, text []byte) (all []Object, syntaxErr error) {
 	if !bytes.Contains(text, []byte("apiVersion")) {
-		return nil
+		return nil, nil
 	}
-	contents, _ := splitDocuments(substituteVariables(text)) // syntaxProblem reports the errors that matter
+	contents, syntaxErr := splitDocuments(substituteVariables(text))
 	for _, content := range contents {
 		o := Object{From: from}
 		if o.UnmarshalJSON(content) != nil || o.GetAPIVersion() == "" {
@@ -80,7 +91,7 @@ func ParseObjects(from string, text []byte) (all []Object) {
 			return nil
 		})
 	}
-	return all
+	return all, syntaxErr
 }
 
 // splitDocuments converts each document of a YAML or JSON text to JSON. It skips documents with
@@ -129,15 +140,4 @@ func splitJSON(text []byte) (all [][]byte, ok bool) {
 		}
 		all = append(all, value)
 	}
-}
-
-// syntaxProblem returns a message if a file that looks like a manifest cannot be parsed, or "".
-func syntaxProblem(file string, text []byte) string {
-	if !bytes.Contains(text, []byte("apiVersion")) || templateAction.Match(text) {
-		return ""
-	}
-	if _, err := splitDocuments(text); err != nil {
-		return fmt.Sprintf("the sample in %s, which cannot be parsed: %v", file, err)
-	}
-	return ""
 }

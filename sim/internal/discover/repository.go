@@ -23,7 +23,8 @@ type repository struct {
 	charts         []string // the folders of Helm charts
 	buildScripts   string   // the text of all Dockerfiles and Makefiles
 	dockerfiles    []*dockerfile
-	syntaxErrors   []string // messages about manifests that cannot be parsed
+	syntaxErrors   []string // messages about samples and CRDs that cannot be parsed
+	workloadErrors []string // the same for workloads; reported only if no installation is found
 
 	featureGates []string // the names of the declared feature gates
 	hasGatesFlag bool     // some Go file mentions the flag --feature-gates
@@ -79,15 +80,7 @@ func (repo *repository) addFile(file string) error {
 	case isGoSource(name):
 		record = func(text []byte) { repo.addGoFile(folder, text) }
 	case isManifest(name):
-		record = func(text []byte) {
-			repo.objects = append(repo.objects, concreteObjects(file, text)...)
-			if !repo.locate(file).isSamples() {
-				return
-			}
-			if problem := syntaxProblem(file, text); problem != "" {
-				repo.syntaxErrors = append(repo.syntaxErrors, problem)
-			}
-		}
+		record = func(text []byte) { repo.addManifest(file, text) }
 	case isMarkdown(name):
 		record = func(text []byte) { repo.objects = append(repo.objects, markdownObjects(file, text)...) }
 	case name == "Makefile":
@@ -106,6 +99,31 @@ func (repo *repository) addFile(file string) error {
 		record(text)
 	}
 	return err
+}
+
+// kindLine matches the kind of a CRD or workload in a text that may not parse.
+var kindLine = regexp.MustCompile(`\bkind\W{1,4}(CustomResourceDefinition|Deployment|StatefulSet)\b`)
+
+// addManifest records the objects of a YAML or JSON file. It records a syntax error only if the file
+// is not a template and appears to hold a sample, a CRD or a workload.
+func (repo *repository) addManifest(file string, text []byte) {
+	all, err := parseManifest(file, text)
+	repo.objects = append(repo.objects, withoutTemplates(all)...)
+	if err == nil || templateAction.Match(text) {
+		return
+	}
+	message := func(what string) string {
+		return fmt.Sprintf("the %s in %s, which cannot be parsed: %v", what, file, err)
+	}
+	switch kind := kindLine.FindSubmatch(text); {
+	case repo.locate(file).isSamples():
+		repo.syntaxErrors = append(repo.syntaxErrors, message("sample"))
+	case kind == nil || repo.locate(filepath.Dir(file)).isExample():
+	case string(kind[1]) == crdKind:
+		repo.syntaxErrors = append(repo.syntaxErrors, message("CRD"))
+	default:
+		repo.workloadErrors = append(repo.workloadErrors, message(string(kind[1])))
+	}
 }
 
 // isGoSource reports whether a file holds Go code that is not a test.

@@ -3,8 +3,11 @@ package discover
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
+
+	"github.com/google/go-cmp/cmp"
 
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
@@ -38,5 +41,26 @@ func TestMissingFolder(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "missing")
 	if _, err := Find(dir, Options{}); err == nil || !strings.Contains(err.Error(), dir) {
 		t.Errorf("want an error that names the folder, got %v", err)
+	}
+}
+
+// A CRD or Deployment with a syntax error is reported. Templates and examples are not.
+func TestSyntaxErrors(t *testing.T) {
+	const broken = "apiVersion: v1\nkind: KIND\nmetadata:\n\tname: a\n"
+	o, err := Find(testfiles.New(t, map[string]string{
+		"main.go":               mainFile,
+		"crds/gears.yaml":       strings.Replace(broken, "KIND", crdKind, 1),
+		"deploy/operator.yaml":  strings.Replace(broken, "KIND", "Deployment", 1),
+		"deploy/template.yaml":  strings.Replace(broken, "KIND", "Deployment", 1) + "{{ .Values }}",
+		"deploy/settings.yaml":  strings.Replace(broken, "KIND", "ConfigMap", 1),
+		"test/crds/wheels.yaml": strings.Replace(broken, "KIND", crdKind, 1),
+	}), Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	const cause = ", which cannot be parsed: line 4: this line is indented with a tab: YAML allows only spaces"
+	got := slices.DeleteFunc(o.Missing, func(message string) bool { return !strings.Contains(message, "cannot be parsed") })
+	if diff := cmp.Diff([]string{"the Deployment in deploy/operator.yaml" + cause, "the CRD in crds/gears.yaml" + cause}, got); diff != "" {
+		t.Errorf("(-want +got):\n%s", diff)
 	}
 }

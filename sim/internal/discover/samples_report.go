@@ -14,7 +14,13 @@ func (repo *repository) unusableSamples(crds []Object, samples []Sample) (all []
 			continue
 		}
 		for _, o := range repo.objects {
-			if !definesKindOf(kind, o) || !repo.locateObject(o).isSamples() || repo.locateObject(o).isInvalid() {
+			if !hasGroupOf(kind, o) || !repo.locateObject(o).isSamples() || repo.locateObject(o).isInvalid() {
+				continue
+			}
+			if !isServed(crds, o) {
+				all = append(all, fmt.Sprintf("a CRD for the kind %q, which the sample in %s uses", o.GetKind(), o.From))
+			}
+			if !definesKindOf(kind, o) {
 				continue
 			}
 			if err := validateCustom(kind, toStorageVersion(kind, o)); err != nil {

@@ -12,6 +12,7 @@ func TestUnusableSamples(t *testing.T) {
 	for text, want := range map[string]string{
 		"apiVersion: operator.example/v1\nkind: Widget\nmetadata: {name: a}\nspec: {size: many}\n":                               "the one in config/samples/widget.yaml is invalid: Widget.operator.example \"a\" is invalid: spec.size",
 		"apiVersion: v1\nkind: Secret\n---\napiVersion: operator.example/v1\nkind: Widget\nmetadata: {name: a}\nspec:\n\ta: 1\n": "config/samples/widget.yaml, which cannot be parsed: line 8: this line is indented with a tab",
+		"apiVersion: operator.example/v1\nkind: widget\nmetadata: {name: a}\n":                                                   `a CRD for the kind "widget", which the sample in config/samples/widget.yaml uses`,
 	} {
 		dir := t.TempDir()
 		if err := os.CopyFS(dir, os.DirFS("../../../fixtures/operator")); err != nil {
