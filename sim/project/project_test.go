@@ -94,8 +94,8 @@ func TestWithoutAFile(t *testing.T) {
 func TestErrors(t *testing.T) {
 	for _, test := range []struct{ text, want string }{
 		{"tree: []", `3:1: unknown field of the project "tree" (did you mean "trees"?); see vmreplay explain trees`},
-		{"trees: [{name: a, main: {}}, {name: a, main: {}}]", `3:37: the tree "a" is here twice: first on line 3`},
-		{"trees: [{name: a}]", `3:9: the tree does not say how the controller is started: expected binding or main`},
+		{"trees: [{name: a, main: {}}, {name: a, main: {}}]", `3:37: the tree "a" is declared twice: first on line 3`},
+		{"trees: [{name: a}]", `3:9: the tree does not specify how the controller is started: expected binding or main`},
 		{"trees: [{name: a, dir: nowhere, main: {}}]", `3:24: the path nowhere does not exist`},
 		{"trees: [{name: a, package: ./cmb, main: {}}]", `3:28: the path cmb does not exist`},
 		{"trees:\n\t- name: a", `4:1: bad YAML: this line is indented with a tab: YAML allows only spaces`},
