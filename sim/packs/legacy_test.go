@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -141,5 +142,48 @@ func TestBuiltInScenariosUseNoOldNames(t *testing.T) {
 		if len(s.Deprecations) > 0 {
 			t.Errorf("%s: %v", s.Pos.File, s.Deprecations)
 		}
+	}
+}
+
+// TestVocabularyOfOldRelease uses every controller type, fake, setting, kind, function and fixture
+// that the release's language reference lists in its tables.
+func TestVocabularyOfOldRelease(t *testing.T) {
+	page, err := os.ReadFile(filepath.Join(oldRelease, "language.md.txt"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	// The key is the first column of a table's header; $1, $2, ... are the cells of a row.
+	uses := map[string]string{
+		"Type":     "controllers: [{name: c, type: $1}]",
+		"Stand-in": "given: {standIns: [$1]}\nexpect: [{name: a, quiet: {process: $2, from: 1s}}]",
+		"Setting":  "given: {settings: {$1: $2}}",
+		"Kind":     "expect: [{name: a, rate: {kind: $1, atMost: 1, per: 1s}}, {name: b, never: '$3 in $4'}]",
+		"Fixture":  "given: {fixtures: [$1]}",
+	}
+	file, use, rows := filepath.Join(t.TempDir(), "old.yaml"), "", 0
+	for line := range strings.Lines(string(page)) {
+		cells := strings.Split(strings.ReplaceAll(line, "`", ""), " | ")
+		first, isRow := strings.CutPrefix(cells[0], "| ")
+		if !strings.HasPrefix(line, "| `") {
+			if isRow && first != "---" {
+				use = uses[first]
+			}
+			continue
+		}
+		rows++
+		text := strings.ReplaceAll(use, "$1", first)
+		for i, cell := range cells[1:] {
+			text = strings.ReplaceAll(text, "$"+strconv.Itoa(i+2), strings.TrimSuffix(cell, " |\n"))
+		}
+		text = "apiVersion: vmreplay/v1alpha1\nkind: Scenario\nmetadata: {name: old}\n" + text
+		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := packs.Simulator().Load(file); err != nil || use == "" {
+			t.Errorf("%v\n%s", err, text)
+		}
+	}
+	if rows != 60 {
+		t.Errorf("found %d rows, want 60", rows)
 	}
 }
