@@ -5,18 +5,19 @@ import (
 	"strings"
 )
 
-// A Discoverer is an Engine that says at once which kinds the API server has. The mappers of
-// client libraries, from Go types to paths, hold locks while they ask, and with a Go that is not
-// changed those stop the clock: a question that waited at the gate would wait for ever. What
-// programs ask themselves waits as all else, and can be late or fail.
+// A Discoverer is an Engine that answers API discovery requests immediately. The REST mappers of
+// client libraries hold a lock during discovery. Without the patched runtime, a goroutine that
+// waits for that lock stops virtual time, so a request that waited for the engine's turn would
+// never be answered. Discovery requests that a program makes itself wait like any other request,
+// and can be delayed or fail.
 type Discoverer interface {
 	Engine
-	// Discover answers such a request. It is called while programs work, and the engine does
-	// not.
+	// Discover answers a discovery request. It is called while programs are running, never during
+	// Quiesced.
 	Discover(*Arrival) Action
 }
 
-// isDiscovery says that a request asks what the API server has, and not what is in it.
+// isDiscovery reports whether a request is for API discovery or OpenAPI rather than for objects.
 func isDiscovery(a *Arrival) bool {
 	if a.Method != http.MethodGet || a.System != "" {
 		return false
@@ -32,13 +33,14 @@ func isDiscovery(a *Arrival) bool {
 	return parts[0] == "openapi"
 }
 
-// mapping is what mappers are recognised by: all of them have a function of that name.
-const mapping = ").RESTMapping"
+// restMappingMethod identifies a REST mapper on the stack: every mapper has a method of this name.
+const restMappingMethod = ").RESTMapping"
 
-// discover answers a request that need not wait.
+// discover answers a REST mapper's discovery request immediately. It returns false if the request
+// must wait for the engine's turn.
 func (r *run) discover(a *Arrival) (Action, bool) {
 	d, ok := r.engine.(Discoverer)
-	if !ok || Repeats() || !isDiscovery(a) || !calledBy(mapping) {
+	if !ok || Repeats() || !isDiscovery(a) || !calledBy(restMappingMethod) {
 		return Action{}, false
 	}
 	r.discovering.Lock()
@@ -48,8 +50,8 @@ func (r *run) discover(a *Arrival) (Action, bool) {
 }
 
 // Discover implements Discoverer.
-func (e *asking) Discover(a *Arrival) Action {
-	if err := e.tell(&frame{Discover: a}); err != nil {
+func (e *remoteEngine) Discover(a *Arrival) Action {
+	if err := e.sendFrame(&frame{Discover: a}); err != nil {
 		return Action{}
 	}
 	f, err := e.link.receive()
@@ -59,8 +61,8 @@ func (e *asking) Discover(a *Arrival) Action {
 	return f.Turn.Actions[0]
 }
 
-// receive is the next frame of a bubble that is no question about the API server.
-func (c *conductor) receive(s *seat) (*frame, error) {
+// receive returns a peer's next frame, and answers any discovery requests that precede it.
+func (c *coordinator) receive(s *peer) (*frame, error) {
 	for {
 		f, err := s.receive()
 		c.turns.Add(1)

@@ -13,7 +13,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// A mapper holds a lock while it asks what there is, as those of client libraries do.
+// A mapper holds a lock during discovery, as the REST mappers of client libraries do.
 type mapper struct {
 	sync.Mutex
 	env *lockstep.Env
@@ -25,8 +25,8 @@ func (m *mapper) RESTMapping(ctx context.Context, path string) (string, error) {
 	return get(ctx, m.env, path)
 }
 
-// asksWithLocks has a mapper ask several times at once.
-func asksWithLocks(ctx context.Context, env *lockstep.Env) error {
+// discoversUnderLock makes several concurrent requests through one mapper.
+func discoversUnderLock(ctx context.Context, env *lockstep.Env) error {
 	m := mapper{env: env}
 	var all sync.WaitGroup
 	paths := []string{"/api", "/api/v1?timeout=32s", "/apis", "/apis/apps", "/apis/apps/v1", "/openapi/v3"}
@@ -48,20 +48,20 @@ func asksWithLocks(ctx context.Context, env *lockstep.Env) error {
 	return errors.Join(errs...)
 }
 
-// knowing is a script that knows what there is.
-type knowing struct{ *script }
+// A discoveringScript is a script that also answers discovery requests.
+type discoveringScript struct{ *script }
 
-func (knowing) Discover(a *lockstep.Arrival) lockstep.Action {
+func (discoveringScript) Discover(a *lockstep.Arrival) lockstep.Action {
 	return lockstep.Action{Kind: lockstep.Respond, Status: 200, Body: []byte("there is " + a.Path)}
 }
 
-// A mapper is told at once what the API server has, here and in a child: with an unchanged Go
-// the lock that it holds would stop the clock. Who asks without one waits at the gate.
+// A mapper's discovery is answered immediately, both locally and in a child: without the patched
+// runtime, its lock would stop virtual time. Other discovery requests wait for the engine's turn.
 func TestDiscoveryDoesNotWait(t *testing.T) {
 	r, _ := remote(t, "asks with locks")
 	ways := map[string]func(func(time.Time) lockstep.Engine) lockstep.Report{
 		"here": func(engine func(time.Time) lockstep.Engine) lockstep.Report {
-			return lockstep.Run(engine, lockstep.Options{T: t, Programs: map[string]lockstep.Program{"p": asksWithLocks}})
+			return lockstep.Run(engine, lockstep.Options{T: t, Programs: map[string]lockstep.Program{"p": discoversUnderLock}})
 		},
 		"in a child": func(engine func(time.Time) lockstep.Engine) lockstep.Report { return r.Run(engine, lockstep.Options{}) },
 	}
@@ -70,11 +70,11 @@ func TestDiscoveryDoesNotWait(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			for range 20 {
 				s := minute()
-				if rep := play(func(time.Time) lockstep.Engine { return knowing{s} }); !rep.Clean() {
-					t.Fatalf("the run ended badly: %+v", rep)
+				if rep := play(func(time.Time) lockstep.Engine { return discoveringScript{s} }); !rep.Clean() {
+					t.Fatalf("the run did not end cleanly: %+v", rep)
 				}
 				if diff := cmp.Diff(want, s.log); diff != "" {
-					t.Fatalf("the engine heard (-want +got):\n%s", diff)
+					t.Fatalf("the engine received (-want +got):\n%s", diff)
 				}
 			}
 		})

@@ -1,19 +1,27 @@
-// Package lockstep is the part of vmreplay that lives in the controller's own
-// process. It runs programs in a testing/synctest bubble, where time is virtual,
-// and holds every API request, every byte of a watch and every call to another
-// system until an Engine grants it.
+// Package lockstep is the part of vmreplay that runs in the controller's own process. It runs
+// programs in a testing/synctest bubble, where time is virtual, and blocks every API request, watch
+// event and call to an external system until an Engine grants it.
 //
-// The root goroutine of the bubble loops: it waits until every other goroutine
-// waits, collects what arrived, sorts it by name, asks the engine, carries out
-// its actions, and sleeps in virtual time until the engine wants to be asked
-// again or something arrives.
+// The bubble's root goroutine runs a loop. It waits until all other goroutines are blocked (a
+// quiescent point), collects the arrivals, sorts them by name, passes them to the engine and
+// carries out the engine's actions. It then sleeps in virtual time until the time that the engine
+// asked for, or until the next arrival.
 //
-// Sorting is what makes a run repeatable: what arrives between two quiet points
-// arrives in the order in which the Go scheduler happened to run it.
+// Sorting makes a run deterministic: between two quiescent points, arrivals come in whatever order
+// the Go scheduler ran their goroutines.
 //
-// Only the mappers of client libraries are answered at once, where the program was built with
-// a Go that is not changed: see Discoverer.
+// The one exception is discovery by REST mappers in programs built without the patched runtime,
+// which is answered immediately: see Discoverer.
 //
-// The package imports the standard library only, because it is also compiled
-// into other people's modules, whatever version of Kubernetes they use.
+// The package imports only the standard library of Go 1.25, because it is also compiled into users'
+// modules, whatever version of Kubernetes they use. For the same reason it is a single package.
+// File name prefixes mark its parts:
+//
+//   - coordinator: synchronizes the bubbles of several processes
+//   - ipc: child processes and their protocol
+//   - pod: the environment, files and network of a program that runs its own main function
+//   - stub: SQL, Redis, gRPC and pod exec, answered by the scenario
+//   - trace: the functions and branches that a run executes
+//   - watchdog: detection and diagnosis of hangs
+//   - webhook: requests from the engine to a program's servers
 package lockstep

@@ -6,59 +6,59 @@ import (
 	"time"
 )
 
-// An Ensemble makes runs whose programs live in several processes, each built from a source
-// tree of its own, and in this one. The engine sees what one bubble with all of them would
-// show it.
+// An Ensemble executes runs whose programs are spread over several child processes, each built from
+// its own source tree, and this process. The engine sees the same arrivals as if all programs ran
+// in one bubble.
 type Ensemble struct {
 	Remotes []*Remote
-	// Roles say what a process runs that is not called as its program is: so two releases of
-	// one program run side by side.
+	// Roles maps process names to programs where the two names differ. This lets two releases of
+	// one program run together.
 	Roles map[string]Role
-	// Alone gives each run processes that have made no run before and make none after: what
-	// earlier runs left in variables of packages does not reach it.
+	// Alone gives each run fresh child processes that are not reused, so package-level state from
+	// earlier runs cannot affect it.
 	Alone bool
 }
 
-// A Role is a program of a Remote.
+// A Role selects a program of a Remote.
 type Role struct {
 	Remote  *Remote
 	Program string
 	Lease   string // see Env.Lease: "namespace/name"
 }
 
-// Run is the function Run of this package with the programs of all processes. A process that
-// no Remote has a program for runs one of Options.Programs, here.
+// Run is like the package's Run function, with the programs of all Remotes. A process that no
+// Remote provides runs locally, from Options.Programs.
 //
-// If a child ends in the middle of a run, the engine is told of a panic with the child's last
-// words, as it is of one in a process of its own; if it is killed or does not answer, the
-// Report says so. The other children live on.
+// If a child exits during a run, the engine receives a Panic arrival with the child's last output,
+// as it would for a local panic. If a child is killed or does not respond, the Report says so. The
+// other children keep running.
 func (e *Ensemble) Run(newEngine func(start time.Time) Engine, o Options) Report {
-	if e.draws(o.Programs) {
-		drawing.Lock()
-		defer drawing.Unlock()
+	if e.runsLocally(o.Programs) {
+		globalRandMu.Lock()
+		defer globalRandMu.Unlock()
 	}
-	c := e.conductor(o)
-	report, ended := c.watched(newEngine)
-	if !ended || !slices.ContainsFunc(c.seats, (*seat).doubted) {
+	c := e.newCoordinator(o)
+	report, ended := c.runWithWatchdog(newEngine)
+	if !ended || !slices.ContainsFunc(c.peers, (*peer).leaksDiffer) {
 		return report
 	}
-	again := (&Ensemble{Remotes: e.Remotes, Roles: e.Roles, Alone: true}).conductor(o)
-	if report, ended = again.watched(newEngine); ended {
-		c.learn(again)
+	again := (&Ensemble{Remotes: e.Remotes, Roles: e.Roles, Alone: true}).newCoordinator(o)
+	if report, ended = again.runWithWatchdog(newEngine); ended {
+		c.compareLeaks(again)
 	}
 	return report
 }
 
-func (e *Ensemble) conductor(o Options) *conductor {
-	return &conductor{Ensemble: e, options: o, homes: map[string]*seat{}, hung: make(chan string, 1)}
+func (e *Ensemble) newCoordinator(o Options) *coordinator {
+	return &coordinator{Ensemble: e, options: o, peerOf: map[string]*peer{}, hung: make(chan string, 1)}
 }
 
-// drawing is held by a run that may have programs in this process. What those draw from math/rand
-// comes from one source, so others wait for its end.
-var drawing sync.Mutex
+// globalRandMu is held by a run that may have programs in this process. Such programs share the
+// global source of math/rand, so their runs must not overlap.
+var globalRandMu sync.Mutex
 
-// draws says that one of the programs would run in this process.
-func (e *Ensemble) draws(programs map[string]Program) bool {
+// runsLocally reports whether any of the programs would run in this process.
+func (e *Ensemble) runsLocally(programs map[string]Program) bool {
 	for process := range programs {
 		if role, err := e.role(process); err == nil && role.Remote == nil {
 			return true
@@ -67,7 +67,7 @@ func (e *Ensemble) draws(programs map[string]Program) bool {
 	return false
 }
 
-// role says who runs a process; without a Remote it is this process.
+// role returns the Role of a process. A nil Remote means this process.
 func (e *Ensemble) role(process string) (Role, error) {
 	if role, ok := e.Roles[process]; ok {
 		return role, nil

@@ -14,8 +14,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// An engine that hangs or panics ends its run with a reason, here and in a child,
-// and the next run is as good as new.
+// An engine that hangs or panics ends its run with a diagnosis, and the next run is unaffected.
 func TestEnginesThatMisbehave(t *testing.T) {
 	never := make(chan struct{})
 	t.Cleanup(func() { close(never) })
@@ -37,25 +36,25 @@ func TestEnginesThatMisbehave(t *testing.T) {
 				})
 			}, lockstep.Options{Stuck: 300 * time.Millisecond})
 			wantAll(t, "hung", rep.Hung, test.hung)
-			if rep := play(r, minute()); !rep.Clean() {
-				t.Errorf("the next run ended badly: %+v", rep)
+			if rep := runInChild(r, minute()); !rep.Clean() {
+				t.Errorf("the next run did not end cleanly: %+v", rep)
 			}
 		})
 	}
 }
 
-// Signs of life in a long sleep are no part of the run.
+// Heartbeats during a long sleep do not affect the run.
 func TestLongSleepInChild(t *testing.T) {
 	s := &script{start: []string{"p"}, end: 40 * 24 * time.Hour, respond: ok}
 	r, _ := remote(t, "bursts")
-	if rep := play(r, s); !rep.Clean() {
-		t.Errorf("the run ended badly: %+v", rep)
+	if rep := runInChild(r, s); !rep.Clean() {
+		t.Errorf("the run did not end cleanly: %+v", rep)
 	}
 }
 
-// A program that runs once in a process gets a new process whenever it is started, which
-// joins the run at that instant.
-func TestStartedAgain(t *testing.T) {
+// With Remote.Once, every start of a program gets a new process, which joins the run at the current
+// virtual time.
+func TestRestartGetsNewProcess(t *testing.T) {
 	r, started := remote(t, "asks and ends")
 	r.Once = true
 	var log []string
@@ -82,18 +81,18 @@ func TestStartedAgain(t *testing.T) {
 	rep := r.Run(func(time.Time) lockstep.Engine { return engine }, lockstep.Options{})
 	want := []string{"0s request/pods", "1s exit/pods", "1s request/pods", "2s exit/pods", "2s request/pods", "3s exit/pods"}
 	if diff := cmp.Diff(want, log); diff != "" || !rep.Clean() || *started != 3 {
-		t.Errorf("%d processes, report %+v, and the engine heard (-want +got):\n%s", *started, rep, diff)
+		t.Errorf("%d processes, report %+v, and the engine received (-want +got):\n%s", *started, rep, diff)
 	}
 }
 
-// A program that cannot be stopped without a panic, as some that lose an election, is as dead as
-// others, and its run goes on.
+// A program that panics when it is stopped, as some do on losing leader election, counts as
+// stopped, and the run continues.
 func TestPanicOfAStoppedProgram(t *testing.T) {
 	r, started := remote(t, "panics when it is stopped")
 	r.Once = true
 	engine := engineFunc(func(now time.Duration, arrivals []lockstep.Arrival) lockstep.Turn {
 		for _, a := range arrivals {
-			t.Errorf("%v: the engine heard of %+v", now, a)
+			t.Errorf("%v: the engine received %+v", now, a)
 		}
 		turn := lockstep.Turn{Until: time.Duration(*started) * time.Minute, Done: *started > 2}
 		if now < turn.Until {
@@ -106,13 +105,13 @@ func TestPanicOfAStoppedProgram(t *testing.T) {
 		return turn
 	})
 	if rep := r.Run(func(time.Time) lockstep.Engine { return engine }, lockstep.Options{}); !rep.Clean() || *started != 3 {
-		t.Errorf("%d processes, and the run ended badly: %+v", *started, rep)
+		t.Errorf("%d processes, and the run did not end cleanly: %+v", *started, rep)
 	}
 }
 
-// Programs of this process draw from one source of chance. Runs that go on side by side, beside
-// children of their own, draw what they would draw alone.
-func TestRunsSideBySideDrawTheSame(t *testing.T) {
+// Local programs share one random source. Concurrent runs, each with its own child, still get the
+// same numbers as a single run.
+func TestConcurrentRunsGetSameRandomNumbers(t *testing.T) {
 	r, _ := remote(t, "bursts")
 	draw := func() (drawn []int) {
 		s := &script{start: []string{"p", "here"}, end: time.Minute, respond: ok}
@@ -127,7 +126,7 @@ func TestRunsSideBySideDrawTheSame(t *testing.T) {
 			},
 		}})
 		if !rep.Clean() {
-			t.Errorf("the run ended badly: %+v", rep)
+			t.Errorf("the run did not end cleanly: %+v", rep)
 		}
 		return drawn
 	}
@@ -140,7 +139,7 @@ func TestRunsSideBySideDrawTheSame(t *testing.T) {
 	runs.Wait()
 	for _, drawn := range all {
 		if len(drawn) != 1000 || !slices.Equal(drawn, alone) {
-			t.Errorf("of runs side by side, one drew %d numbers, and others than a run alone", len(drawn))
+			t.Errorf("a concurrent run generated %d numbers, which differ from those of a single run", len(drawn))
 		}
 	}
 }

@@ -6,43 +6,42 @@ import (
 	"strings"
 )
 
-// A Program is one process under test: it builds a controller from env and runs
-// it until ctx ends. It must leave no goroutine behind.
+// A Program is one process under test. It builds a controller from env and runs it until ctx is
+// done. It must not leak goroutines.
 type Program func(ctx context.Context, env *Env) error
 
-// Env is what a process has instead of a network.
+// Env is a process's connection to the simulation. It replaces the network.
 type Env struct {
-	name  string
-	args  []string
-	host  Host
-	again bool
+	name      string
+	args      []string
+	host      Host
+	restarted bool
 }
 
-// A Host is what a process talks to through its Env: the bubble that it lives in,
-// or whatever runs programs without one.
+// A Host is the backend of an Env: the process's bubble, or another runner of programs.
 type Host interface {
 	Transport() http.RoundTripper
 	Call(ctx context.Context, system, op string, args []string) ([]byte, error)
 	Note(source, op, key, text string)
 }
 
-// NewEnv is the environment of a process outside of any bubble: nothing that the
-// process does waits for an Engine, unless h makes it wait. A process of that name
-// that ran before makes it a restarted one.
+// NewEnv returns the Env of a process that runs outside any bubble. The process does not wait for
+// an Engine unless h makes it wait. restarted says that a process of this name ran before.
 func NewEnv(process string, args []string, restarted bool, h Host) *Env {
-	return &Env{name: process, args: args, host: h, again: restarted}
+	return &Env{name: process, args: args, host: h, restarted: restarted}
 }
 
-// Process is the name of the process: "widget-controller".
+// Process returns the name of the process, such as "widget-controller".
 func (e *Env) Process() string { return e.name }
 
-// Args are the arguments of the Start action.
+// Args returns the arguments of the Start action.
 func (e *Env) Args() []string { return e.args }
 
 const leaseArg = "--lease="
 
-// Lease is the one by which the scenario of a model has its replicas elect a leader. A binding that
-// plays that model does the same. The name is empty if they all work.
+// Lease returns the Lease that the scenario's replicas use for leader election. A binding that
+// replaces a model must use the same one. The name is empty if there is no election and all
+// replicas are active.
 func (e *Env) Lease() (namespace, name string) {
 	for _, arg := range e.args {
 		if key, ok := strings.CutPrefix(arg, leaseArg); ok {
@@ -52,27 +51,26 @@ func (e *Env) Lease() (namespace, name string) {
 	return namespace, name
 }
 
-// Restarted says that the process ran before in this run. The first one stands for
-// a process that has run for long: what a controller does only a while after its
-// start is then done at once.
-func (e *Env) Restarted() bool { return e.again }
+// Restarted reports whether the process ran before in this run. The first start represents a
+// long-running process, so it should do at once any work that a controller normally delays after
+// startup.
+func (e *Env) Restarted() bool { return e.restarted }
 
-// Transport sends requests to the simulated API server; set it in the
+// Transport returns the RoundTripper for requests to the simulated API server. Set it in the
 // controller's rest.Config.
 func (e *Env) Transport() http.RoundTripper { return e.host.Transport() }
 
-// Systems sends HTTP requests to others than the API server: what they answer is up to
-// the story. Set it in the http.Client of a cloud's library, say.
-func (e *Env) Systems() http.RoundTripper { return systems{e.host.Transport()} }
+// Systems returns the RoundTripper for HTTP requests to external systems, whose answers come from
+// the scenario. Set it in the http.Client of a cloud SDK, for example.
+func (e *Env) Systems() http.RoundTripper { return externalTransport{e.host.Transport()} }
 
-// Call asks a system that is not Kubernetes, such as an external database, and
-// waits for the answer.
+// Call calls an external system, such as a database, and waits for the answer.
 func (e *Env) Call(ctx context.Context, system, op string, args ...string) ([]byte, error) {
 	return e.host.Call(ctx, system, op, args)
 }
 
-// Note tells the engine what the process does, without waiting: source is a
-// queue's name or "log", op what happened there, key what it happened to.
+// Note records an event in the trace without waiting. source is a queue's name or "log", op is the
+// operation, and key is the queue key that it concerns.
 func (e *Env) Note(source, op, key, text string) {
 	e.host.Note(source, op, key, text)
 }

@@ -11,28 +11,28 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// outdoors is a host without a bubble: it writes down what it is asked for.
-type outdoors struct{ log []string }
+// A recordingHost is a Host without a bubble that records its calls.
+type recordingHost struct{ log []string }
 
-func (o *outdoors) Transport() http.RoundTripper { return o }
+func (o *recordingHost) Transport() http.RoundTripper { return o }
 
-func (o *outdoors) RoundTrip(req *http.Request) (*http.Response, error) {
+func (o *recordingHost) RoundTrip(req *http.Request) (*http.Response, error) {
 	o.log = append(o.log, req.Method+" "+req.URL.Path)
 	return &http.Response{StatusCode: http.StatusOK, Body: http.NoBody}, nil
 }
 
-func (o *outdoors) Call(_ context.Context, system, op string, args []string) ([]byte, error) {
+func (o *recordingHost) Call(_ context.Context, system, op string, args []string) ([]byte, error) {
 	o.log = append(o.log, system+" "+op+" "+strings.Join(args, ","))
 	return []byte("answer"), nil
 }
 
-func (o *outdoors) Note(source, op, key, text string) {
+func (o *recordingHost) Note(source, op, key, text string) {
 	o.log = append(o.log, strings.Join([]string{source, op, key, text}, " "))
 }
 
-// TestEnvOutsideOfABubble: a program cannot tell where it runs.
+// An Env works the same with any Host.
 func TestEnvOutsideOfABubble(t *testing.T) {
-	host := &outdoors{}
+	host := &recordingHost{}
 	env := lockstep.NewEnv("controller", []string{"-v"}, true, host)
 	program := func(ctx context.Context, env *lockstep.Env) error {
 		env.Note("queue", "add", "default/x", "")
@@ -50,13 +50,13 @@ func TestEnvOutsideOfABubble(t *testing.T) {
 		return resp.Body.Close()
 	}
 	if !env.Restarted() {
-		t.Error("the process is not told that it ran before")
+		t.Error("Restarted is false, want true")
 	}
 	if err := program(t.Context(), env); err != nil {
 		t.Fatal(err)
 	}
 	want := []string{"queue add default/x ", "registry list a,b", "GET /-v"}
 	if diff := cmp.Diff(want, host.log); diff != "" {
-		t.Errorf("what the host was asked for (-want +found):\n%s", diff)
+		t.Errorf("the calls of the host differ (-want +found):\n%s", diff)
 	}
 }

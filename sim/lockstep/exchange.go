@@ -7,15 +7,15 @@ import (
 	"sync"
 )
 
-// errKilled is what a process sees of its connections once it was stopped.
+// errKilled is the error that a stopped process gets from its connections.
 var errKilled = errors.New("lockstep: the process was stopped")
 
-// An exchange is one request or call that waits, and later its open body.
+// An exchange is one pending request or call and, for a watch, its open response body.
 type exchange struct {
 	process *process
-	id      uint64 // given by the root when it takes the arrival
+	id      uint64 // assigned by the root goroutine when it takes the arrival
 	reply   chan Action
-	body    *body // of an Open answer
+	body    *body // the response body after an Open action
 
 	mu        sync.Mutex
 	cancelled bool
@@ -25,7 +25,7 @@ func newExchange(p *process) *exchange {
 	return &exchange{process: p, reply: make(chan Action, 1)}
 }
 
-// wait returns the engine's answer, or the reason why nobody waits any more.
+// wait returns the engine's answer, or an error if ctx is done or the process is stopped.
 func (x *exchange) wait(ctx context.Context) (Action, error) {
 	select {
 	case a := <-x.reply:
@@ -38,22 +38,22 @@ func (x *exchange) wait(ctx context.Context) (Action, error) {
 	}
 }
 
-// cancel tells the engine, once, that the client gave up.
+// cancel notifies the engine, once, that the client has canceled.
 func (x *exchange) cancel() {
 	x.mu.Lock()
 	again := x.cancelled
 	x.cancelled = true
 	x.mu.Unlock()
 	if !again {
-		x.process.run.inbox.add(posting{Arrival{Kind: Cancel, Process: x.process.name}, x})
+		x.process.run.inbox.add(inboxEntry{Arrival{Kind: Cancel, Process: x.process.name}, x})
 	}
 }
 
-// A body is the open end of a watch: what the engine sends is what Read returns.
+// A body is the streaming response of a watch. Read returns what the engine sends.
 type body struct {
 	exchange *exchange
 	ctx      context.Context
-	more     chan struct{} // one token: something was sent
+	more     chan struct{} // holds a token after a send
 
 	mu  sync.Mutex
 	buf []byte
@@ -64,7 +64,7 @@ func newBody(ctx context.Context, x *exchange) *body {
 	return &body{exchange: x, ctx: ctx, more: make(chan struct{}, 1)}
 }
 
-// send appends data, or the end of the body if end is not nil.
+// send appends data, and ends the body if end is not nil.
 func (b *body) send(data []byte, end error) {
 	b.mu.Lock()
 	b.buf = append(b.buf, data...)

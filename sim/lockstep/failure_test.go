@@ -14,17 +14,17 @@ import (
 
 var outside = make(chan struct{})
 
-// Every way in which a process can misbehave ends its own run with a reason,
-// and the next run is as good as new.
+// Each way in which a process can misbehave ends its own run with a diagnosis, and the next run is
+// unaffected.
 func TestMisbehaviour(t *testing.T) {
 	var over atomic.Bool
-	defer over.Store(true) // what spins must not burn a core for the rest of the tests
+	defer over.Store(true) // stop the spinning program, so that it does not occupy a core during later tests
 	tests := []struct {
 		name    string
 		program lockstep.Program
-		hung    []string // all of these in Report.Hung
-		leak    []string // all of these in Report.Leaks
-		logged  string   // in the engine's log
+		hung    []string // substrings of Report.Hung
+		leak    []string // substrings of Report.Leaks
+		logged  string   // the first line of the engine's log
 	}{
 		{
 			name:    "panics",
@@ -40,7 +40,7 @@ func TestMisbehaviour(t *testing.T) {
 			hung: []string{"TestMisbehaviour", "a channel that was made outside of the bubble"},
 		},
 		{
-			name: "sleeps with a lock that another wants",
+			name: "holds a contended lock while it sleeps",
 			program: func(ctx context.Context, _ *lockstep.Env) error {
 				var mu sync.Mutex
 				mu.Lock()
@@ -55,7 +55,7 @@ func TestMisbehaviour(t *testing.T) {
 			hung: []string{"waits for a lock (sync.Mutex.Lock) whose holder sleeps or waits at the gate", "TestMisbehaviour.func3 sleeps and may be the holder"},
 		},
 		{
-			name: "waits at the gate with a lock that another wants",
+			name: "holds a contended lock during a request",
 			program: func(ctx context.Context, env *lockstep.Env) error {
 				var mu sync.Mutex
 				mu.Lock()
@@ -72,7 +72,7 @@ func TestMisbehaviour(t *testing.T) {
 		{
 			name: "never waits",
 			program: func(context.Context, *lockstep.Env) error {
-				for !over.Load() { // it is given up long before
+				for !over.Load() { // the watchdog abandons the run long before
 				}
 				return nil
 			},
@@ -108,14 +108,14 @@ func TestMisbehaviour(t *testing.T) {
 			}
 		})
 	}
-	t.Run("the next run is as good as new", func(t *testing.T) {
+	t.Run("the next run is unaffected", func(t *testing.T) {
 		s := &script{start: []string{"p"}, end: time.Minute, respond: ok}
 		rep := run(t, s, lockstep.Options{Programs: map[string]lockstep.Program{"p": func(ctx context.Context, env *lockstep.Env) error {
 			_, err := get(ctx, env, "/x")
 			return err
 		}}})
 		if rep.Hung != "" || len(rep.Leaks) != 0 {
-			t.Errorf("run ended badly: %+v", rep)
+			t.Errorf("run did not end cleanly: %+v", rep)
 		}
 	})
 }
@@ -132,8 +132,7 @@ func wantAll(t *testing.T, what, got string, want []string) {
 	}
 }
 
-// The package is compiled into other people's modules: it may need nothing but
-// the standard library.
+// The package is compiled into users' modules, so it may depend only on the standard library.
 func TestImportsOnlyTheStandardLibrary(t *testing.T) {
 	out, err := exec.Command("go", "list", "-deps", "-f", "{{if not .Standard}}{{.ImportPath}}{{end}}", ".").Output()
 	if err != nil {

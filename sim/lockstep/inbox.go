@@ -8,60 +8,60 @@ import (
 	"sync"
 )
 
-// A posting is an arrival and the exchange that waits for its answer, if one does.
-type posting struct {
+// An inboxEntry is an arrival and the exchange that waits for its answer, if any.
+type inboxEntry struct {
 	Arrival
 	exchange *exchange
 }
 
-// An inbox collects what arrives between two quiet points. Its lock is held only
-// for appends, never while anything waits, so it cannot stop the clock.
+// An inbox collects the arrivals between two quiescent points. Its lock is never held while a
+// goroutine blocks, so it cannot stop virtual time.
 type inbox struct {
-	mu     sync.Mutex
-	posts  []posting
-	spare  []posting
-	wake   chan struct{}
-	room   chan struct{} // closed at the next take
-	notes  int           // the weight of those since the last take
-	closed bool
+	mu      sync.Mutex
+	posts   []inboxEntry
+	spare   []inboxEntry
+	wake    chan struct{}
+	drained chan struct{} // closed by the next take after the note limit was exceeded
+	notes   int           // total weight of the notes since the last take
+	closed  bool
 }
 
-func newInbox() *inbox { return &inbox{wake: make(chan struct{}, 1), room: make(chan struct{})} }
+func newInbox() *inbox { return &inbox{wake: make(chan struct{}, 1), drained: make(chan struct{})} }
 
-// manyNotes is how many notes the processes may post before the bubble must be
-// quiet. Working controllers post less than a tenth of it.
-const manyNotes = 20_000
+// maxPendingNotes limits the notes between two quiescent points. Healthy controllers stay below a
+// tenth of it.
+const maxPendingNotes = 20_000
 
-// isFlood says that somebody waited until these were read.
-func isFlood(arrivals []Arrival) bool {
+// exceedsNoteLimit reports whether these arrivals blocked a goroutine by exceeding maxPendingNotes.
+func exceedsNoteLimit(arrivals []Arrival) bool {
 	weight := 0
 	for i := range arrivals {
 		if arrivals[i].Kind == Note {
 			weight += Weight(arrivals[i].Text)
 		}
 	}
-	return weight > manyNotes
+	return weight > maxPendingNotes
 }
 
-// note posts a remark. After very many of them the process waits until the root
-// has read them: a loop that only works on its queue would otherwise keep the
-// bubble from ever being quiet, and fill the memory. After the end of the run it
-// waits for ever.
-func (b *inbox) note(p posting, heard bool) {
+// note adds a note if keep is true, and counts it in any case. Beyond maxPendingNotes it blocks
+// until the root goroutine has taken the notes. Otherwise a loop that only works on its queue would
+// never let the bubble become quiescent and would exhaust memory. After the run has ended, it then
+// blocks forever.
+func (b *inbox) note(p inboxEntry, keep bool) {
 	b.mu.Lock()
 	b.notes += Weight(p.Text)
-	full, room := b.notes > manyNotes, b.room
+	full, drained := b.notes > maxPendingNotes, b.drained
 	b.mu.Unlock()
-	if heard {
+	if keep {
 		b.add(p)
 	}
 	if full {
-		<-room
+		<-drained
 	}
 }
 
-// add posts one arrival and wakes the root. It reports false after close.
-func (b *inbox) add(p posting) bool {
+// add adds an arrival and wakes the root goroutine. It returns false after close.
+func (b *inbox) add(p inboxEntry) bool {
 	b.mu.Lock()
 	if b.closed {
 		b.mu.Unlock()
@@ -76,14 +76,15 @@ func (b *inbox) add(p posting) bool {
 	return true
 }
 
-// take empties the inbox, sorted by name. The result is valid until the next take.
-func (b *inbox) take() []posting {
+// take empties the inbox and returns the entries sorted by name. The result is valid until the next
+// take.
+func (b *inbox) take() []inboxEntry {
 	b.mu.Lock()
 	posts := b.posts
 	b.posts, b.spare = b.spare[:0], posts
-	if b.notes > manyNotes {
-		close(b.room)
-		b.room = make(chan struct{})
+	if b.notes > maxPendingNotes {
+		close(b.drained)
+		b.drained = make(chan struct{})
 	}
 	b.notes = 0
 	b.mu.Unlock()
@@ -91,60 +92,59 @@ func (b *inbox) take() []posting {
 	case <-b.wake:
 	default:
 	}
-	posts = settleCancels(posts)
+	posts = resolveCancels(posts)
 	if len(posts) > 1 {
 		slices.SortStableFunc(posts, byName)
 	}
 	return posts
 }
 
-// settleCancels gives each Cancel the ID of its exchange. If the engine has not
-// heard of that exchange yet, request and Cancel are both dropped.
-func settleCancels(posts []posting) []posting {
-	var void map[*exchange]bool
+// resolveCancels gives each Cancel the ID of its exchange. If the engine has not seen that exchange
+// yet, it drops both the request and the Cancel.
+func resolveCancels(posts []inboxEntry) []inboxEntry {
+	var dropped map[*exchange]bool
 	for i := range posts {
 		if posts[i].Kind != Cancel {
 			continue
 		}
 		if posts[i].ID = posts[i].exchange.id; posts[i].ID == 0 {
-			if void == nil {
-				void = make(map[*exchange]bool)
+			if dropped == nil {
+				dropped = make(map[*exchange]bool)
 			}
-			void[posts[i].exchange] = true
+			dropped[posts[i].exchange] = true
 		}
 	}
-	if void == nil {
+	if dropped == nil {
 		return posts
 	}
-	return slices.DeleteFunc(posts, func(p posting) bool { return p.exchange != nil && void[p.exchange] })
+	return slices.DeleteFunc(posts, func(p inboxEntry) bool { return p.exchange != nil && dropped[p.exchange] })
 }
 
 func (b *inbox) close() {
 	b.mu.Lock()
 	b.closed, b.posts = true, nil
-	close(b.room) // those that wait may end; whoever goes on waits for ever
-	b.room, b.notes = make(chan struct{}), 0
+	close(b.drained) // let blocked goroutines finish; one that exceeds the limit again blocks forever
+	b.drained, b.notes = make(chan struct{}), 0
 	b.mu.Unlock()
 }
 
-// rank orders the arrivals of one instant: first what explains the others.
+// rank orders the arrivals of one instant so that those that explain others come first.
 var rank = map[ArrivalKind]int{Note: 0, Panic: 1, Exit: 2, Cancel: 3, Call: 4, Request: 5}
 
-// noteRank orders the sources of notes: what a handler logs comes before what
-// its queue does next, as the log line explains it.
-func noteRank(p posting) string {
+// noteRank orders the sources of notes. Log lines come first, because they explain the queue
+// operations that follow.
+func noteRank(p inboxEntry) string {
 	if p.Source == SourceLog {
 		return ""
 	}
 	return p.Source
 }
 
-// byName orders arrivals by everything that names them. Two that compare equal
-// are interchangeable. Goroutines run side by side between two quiet points, so
-// notes of one source keep their order only within a key (the sort is stable): of
-// one key's notes each follows from the one before, while a worker that takes the
-// first key of a delivery may or may not be ahead of the add of the second.
-func byName(a, b posting) int {
+// byName orders arrivals by all identifying fields; two that compare equal are interchangeable.
+// Notes of one source keep their original order only within a key (the sort is stable). The notes
+// of one key are causally ordered, but goroutines run concurrently, so a worker may take the first
+// key of a watch event before or after the second key is added.
+func byName(a, b inboxEntry) int {
 	if c := cmp.Or(cmp.Compare(rank[a.Kind], rank[b.Kind]), strings.Compare(a.Process, b.Process)); c != 0 {
 		return c
 	}

@@ -7,10 +7,10 @@ import (
 	"strings"
 )
 
-// LogHandler writes a process' log into the trace: what a handler says when it
-// returns early is the best explanation of a dropped key. The value of the
-// attribute "key" is the queue key that a line is about. Libraries that log
-// through logr take it as logr.FromSlogHandler(env.LogHandler()).
+// LogHandler returns a handler that writes the process's log to the trace. What a reconciler logs
+// when it returns early is the best explanation of a dropped key. The attribute "key" names the
+// queue key that a line is about. For libraries that use logr, pass
+// logr.FromSlogHandler(env.LogHandler()).
 func (e *Env) LogHandler() slog.Handler { return logHandler{env: e} }
 
 // Levels of log notes.
@@ -25,11 +25,11 @@ type logHandler struct {
 	group string
 }
 
-// Enabled leaves out the verbose levels of client-go, logr's V(3) and above: they
-// describe informers that the trace shows anyway.
+// Enabled drops client-go's verbose levels, logr's V(3) and above. They describe informer activity
+// that the trace already shows.
 func (logHandler) Enabled(_ context.Context, level slog.Level) bool { return level >= slog.Level(-2) }
 
-// Handle notes "message name=value ...".
+// Handle records a note of the form "message name=value ...".
 func (h logHandler) Handle(_ context.Context, r slog.Record) error {
 	attrs := h.attrs[:len(h.attrs):len(h.attrs)]
 	r.Attrs(func(a slog.Attr) bool {
@@ -45,8 +45,7 @@ func (h logHandler) Handle(_ context.Context, r slog.Record) error {
 		case a.Key == "err" && r.Level >= slog.LevelError:
 			fmt.Fprintf(&cause, ": %v", a.Value)
 		case a.Key == "logger", a.Key == "reconcileID":
-			// The logger's name tells nothing new, and the ID of a reconcile is
-			// random.
+			// The logger's name adds nothing, and the reconcile ID is random.
 		default:
 			fmt.Fprintf(&text, " %s=%v", a.Key, a.Value)
 		}

@@ -2,75 +2,73 @@ package lockstep
 
 import "time"
 
-// ArrivalKind says what happened in the bubble.
+// ArrivalKind is the type of an Arrival.
 type ArrivalKind string
 
 const (
 	// Request is an API request that waits for an answer.
 	Request ArrivalKind = "request"
-	// Cancel says that the client of an earlier request, or of its stream, gave up.
+	// Cancel means that the client canceled an earlier request or closed its stream.
 	Cancel ArrivalKind = "cancel"
-	// Call is a call to something that is not Kubernetes; it waits for an answer.
+	// Call is a call to an external system that waits for an answer.
 	Call ArrivalKind = "call"
-	// Note is a remark of the process: a log line, a queue operation. Nobody waits.
+	// Note is a log line or queue operation. It needs no answer.
 	Note ArrivalKind = "note"
-	// Exit says that a process' program returned; Text holds its error, if any.
+	// Exit means that a process's program returned. Text holds its error, if any.
 	Exit ArrivalKind = "exit"
-	// Panic says that a process panicked; Text holds the value and the stack.
+	// Panic means that a process panicked. Text holds the value and the stack.
 	Panic ArrivalKind = "panic"
 )
 
-// SourceLog is the source of the notes that are log lines, and SourceCode that of those whose
-// Callers are the functions that ran since the last quiet point, of whichever process.
+// SourceLog is the source of notes that are log lines. SourceCode is the source of notes whose
+// Callers list the functions that ran since the last quiescent point, in any process.
 const (
 	SourceLog  = "log"
 	SourceCode = "code"
 )
 
-// An Arrival is one thing that happened in the bubble between two quiet points.
-// It holds plain data only, so that it can also travel as a frame over a pipe.
+// An Arrival is one event in the bubble between two quiescent points. It holds only plain data, so
+// that it can be sent over a pipe.
 type Arrival struct {
 	Kind    ArrivalKind
 	Process string
 
-	// ID names the exchange of a Request, Cancel or Call. Lockstep counts
-	// exchanges up from 1 in sorted order, so IDs are the same in every run.
+	// ID identifies the exchange of a Request, Cancel or Call. Exchanges are numbered from 1 in
+	// sorted order, so IDs are the same in every run.
 	ID uint64
 
-	// Of a Request. Path includes the query. Header holds the few fields that
-	// change an answer, under their canonical names.
+	// Method, Path, Header and Body describe a Request. Path includes the query. Header holds only
+	// the fields that affect the answer, under their canonical names.
 	Method string
 	Path   string
 	Header map[string]string
 	Body   []byte
 
-	// Callers are the places in the program's own code that a Request, a Call or a Note
-	// comes from, the innermost first; nil unless Options.Callers is set.
+	// Callers are the stack frames in the program's own code that led to a Request, Call or Note,
+	// innermost first. It is nil unless Options.Callers is set.
 	Callers []string
 
-	// Of a Call; and of a Request to somebody else than the API server, where it is the
-	// host.
+	// System, Op and Args describe a Call. For a Request to an external system, System is the host.
 	System string
 	Op     string
 	Args   []string
 
-	// Of a Note: its source (a queue's name, "log"), what happened there (Op,
-	// above), the key that it happened to and the text. Text also serves Exit
-	// and Panic.
+	// Source, Key and Text describe a Note, together with Op. Source is a queue's name or "log",
+	// and Key is the queue key. Exit and Panic also use Text.
 	Source string
 	Key    string
 	Text   string
 }
 
-// Weight is what a Note counts for where there may be only so many: a long text counts for each
-// of its kilobytes, too.
+// Weight returns how much a Note counts toward a limit on notes: one, plus one for each kilobyte of
+// text.
 func Weight(text string) int { return 1 + len(text)>>10 }
 
-// ActionKind says what lockstep is to do.
+// ActionKind is the type of an Action.
 type ActionKind string
 
 const (
-	// Respond answers a Request, or a Call, in full.
+	// Respond answers a Request or Call in full.
 	Respond ActionKind = "respond"
 	// Open answers a Request with a header and a body that stays open.
 	Open ActionKind = "open"
@@ -78,55 +76,54 @@ const (
 	Send ActionKind = "send"
 	// End closes an open body, with Error as the reader's error if it is set.
 	End ActionKind = "end"
-	// Fail ends a Request or Call with a transport error.
+	// Fail fails a Request or Call with a transport error.
 	Fail ActionKind = "fail"
 	// Start starts a process.
 	Start ActionKind = "start"
-	// Stop kills a process: its context ends and its connections break at once.
+	// Stop kills a process: its context is canceled and its connections break at once.
 	Stop ActionKind = "stop"
 )
 
-// Refused is the error of a Fail to which the client finds nobody at the address.
+// Refused is the Error of a Fail action that the client sees as ECONNREFUSED.
 const Refused = "connection refused"
 
-// An Action is one thing that the engine wants done in the bubble.
+// An Action is one instruction from the engine to the bubble.
 type Action struct {
 	Kind    ActionKind
-	ID      uint64 // of the exchange
+	ID      uint64 // the exchange
 	Status  int    // HTTP status of Respond and Open
 	Header  map[string]string
 	Body    []byte
-	Error   string   // Refused, or what went wrong
-	Process string   // of Start and Stop
-	Program string   // of Start: what the process runs; empty means the program of its name
-	Args    []string // of Start
+	Error   string   // Refused, or any other error text
+	Process string   // for Start and Stop
+	Program string   // for Start: the program to run; defaults to the process name
+	Args    []string // for Start
 }
 
-// A Turn is the engine's answer to a quiet point.
+// A Turn is the engine's answer at a quiescent point.
 type Turn struct {
-	// Actions are carried out in order. Before the next quiet point at most one
-	// of them may wake a client.
+	// Actions are carried out in order. At most one of them may wake a client before the next
+	// quiescent point.
 	Actions []Action
-	// At, if it lies ahead, is when Actions are carried out, and nothing else happens in
-	// the bubble before. An engine leaves it 0: only who knows the timers of the bubble
-	// can say so.
+	// At, if it is in the future, is the time at which Actions are carried out; nothing may happen
+	// in the bubble before then. Engines leave it 0. Only the coordinator, which knows the bubble's
+	// timers, sets it.
 	At time.Duration
-	// Until is the instant, since the start of the run, at which the engine
-	// wants to be asked again if nothing arrives before.
+	// Until is the time since the start of the run at which to call the engine again if nothing
+	// arrives earlier.
 	Until time.Duration
-	// Lookahead, if it is not 0, is a promise: before Until the engine does nothing
-	// because of notes, and because of a request nothing sooner than Lookahead after
-	// it arrived. It may then hear of such quiet points late, several at a time, with
-	// the instants at which they were.
+	// Lookahead, if not 0, is a promise: before Until, the engine does not react to notes, and
+	// reacts to a request no sooner than Lookahead after it arrived. Such quiescent points may then
+	// be reported late and in batches, with their original times.
 	Lookahead time.Duration
 	// Done ends the run.
 	Done bool
 }
 
-// An Engine decides what happens next. Its only method is called by one
-// goroutine, and only when everything else in the bubble waits.
+// An Engine decides what happens next. Quiesced is called by one goroutine, and only when all other
+// goroutines in the bubble are blocked.
 type Engine interface {
-	// Quiesced takes the virtual time since the start of the run and what
-	// arrived since the last call, sorted and numbered.
+	// Quiesced receives the virtual time since the start of the run and the arrivals since the last
+	// call, sorted and numbered.
 	Quiesced(now time.Duration, arrivals []Arrival) Turn
 }

@@ -12,18 +12,18 @@ import (
 	"sync/atomic"
 )
 
-// A process is one incarnation of a program.
+// A process is one start of a program. A restart creates a new process.
 type process struct {
 	run     *run
 	name    string
 	cancel  context.CancelFunc
 	dead    chan struct{} // closed when the process is stopped
-	stopped atomic.Bool   // says the same
+	stopped atomic.Bool   // set when dead is closed
 	done    chan struct{} // closed when the program returned
 }
 
-// startProcess runs a program in a goroutine of its own. The goroutines that it starts
-// inherit its pprof labels, by which leaks are told apart.
+// startProcess runs a program in a new goroutine. The goroutines that it starts inherit its pprof
+// labels, which attribute leaks to the process.
 func (r *run) startProcess(name, program string, args []string) error {
 	begin, ok := r.options.Programs[cmp.Or(program, name)]
 	if !ok {
@@ -45,19 +45,19 @@ func (r *run) startProcess(name, program string, args []string) error {
 		defer close(p.done)
 		defer func() {
 			if v := recover(); v != nil {
-				p.tell(Arrival{Kind: Panic, Text: fmt.Sprintf("%v\n\n%s", v, debug.Stack())})
+				p.notify(Arrival{Kind: Panic, Text: fmt.Sprintf("%v\n\n%s", v, debug.Stack())})
 			}
 		}()
 		exit := Arrival{Kind: Exit}
 		if err := begin(ctx, env); err != nil {
 			exit.Text = err.Error()
 		}
-		p.tell(exit)
+		p.notify(exit)
 	}()
 	return nil
 }
 
-// stop kills a process: its context ends and its connections break at once.
+// stop kills a process: its context is canceled and its connections break at once.
 func (r *run) stop(name string) {
 	r.procs.Lock()
 	p, up := r.processes[name]
@@ -74,7 +74,7 @@ func (r *run) stop(name string) {
 // Transport implements Host.
 func (p *process) Transport() http.RoundTripper { return transport{p} }
 
-// Call implements Host: it waits at the gate.
+// Call implements Host. It blocks until the engine answers.
 func (p *process) Call(ctx context.Context, system, op string, args []string) ([]byte, error) {
 	x := newExchange(p)
 	if err := p.post(Arrival{Kind: Call, System: system, Op: op, Args: args}, x); err != nil {
@@ -92,36 +92,36 @@ func (p *process) Call(ctx context.Context, system, op string, args []string) ([
 
 // Note implements Host.
 func (p *process) Note(source, op, key, text string) {
-	p.tell(Arrival{Kind: Note, Source: source, Op: op, Key: key, Text: text})
+	p.notify(Arrival{Kind: Note, Source: source, Op: op, Key: key, Text: text})
 }
 
-// isDead can be asked from anywhere: a library's global logger may still be that of
-// an earlier run, whose bubble is gone with its channels.
+// isDead is safe to call from any bubble, unlike a receive from p.dead. A library's global logger
+// may still refer to a process of an earlier run, whose bubble has ended.
 func (p *process) isDead() bool { return p.stopped.Load() }
 
-// post parks an arrival at the gate.
+// post queues an arrival that waits for the engine's answer.
 func (p *process) post(a Arrival, x *exchange) error {
 	a.Process = p.name
 	if p.run.options.Callers {
 		a.Callers = callers()
 	}
-	if p.isDead() || !p.run.inbox.add(posting{a, x}) {
+	if p.isDead() || !p.run.inbox.add(inboxEntry{a, x}) {
 		return errKilled
 	}
 	return nil
 }
 
-// tell posts an arrival that nobody waits for. Those of a stopped process are
-// dropped; its notes still count, so that a loop in it cannot go on for ever.
-func (p *process) tell(a Arrival) {
+// notify queues an arrival that needs no answer. It drops those of a stopped process, but still
+// counts its notes toward the limit, so that a loop in it cannot run forever.
+func (p *process) notify(a Arrival) {
 	a.Process = p.name
 	if p.run.options.Callers && a.Kind == Note {
 		a.Callers = callers()
 	}
 	switch {
 	case a.Kind == Note:
-		p.run.inbox.note(posting{Arrival: a}, !p.isDead())
+		p.run.inbox.note(inboxEntry{Arrival: a}, !p.isDead())
 	case !p.isDead():
-		p.run.inbox.add(posting{Arrival: a})
+		p.run.inbox.add(inboxEntry{Arrival: a})
 	}
 }

@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// What a process notes of its work queues: the source of the note is the queue's
-// name, the key is that of the item.
+// The operations that a process records for its work queues. The note's source is the queue's name,
+// and its key is the item.
 const (
 	QueueAdd         = "add"
 	QueueGet         = "get"
@@ -32,9 +32,8 @@ type RateLimitingQueue[T comparable] interface {
 	NumRequeues(item T) int
 }
 
-// Queue is the queue q, which also tells the trace what is done with it. Checks
-// of back-off and the explanation of a dropped key read those notes; apart from
-// them it does what q does.
+// Queue wraps q so that its operations appear in the trace. Backoff checks and the explanation of a
+// dropped key read those notes. Otherwise the result behaves like q.
 func Queue[T comparable](env *Env, name string, q RateLimitingQueue[T]) RateLimitingQueue[T] {
 	return notedQueue[T]{q, func(op string, item T, text string) { env.Note(name, op, fmt.Sprint(item), text) }}
 }
@@ -44,8 +43,8 @@ type notedQueue[T comparable] struct {
 	note func(op string, item T, text string)
 }
 
-// Each note of a producer comes before the operation, and Get's after it: so a
-// worker that is woken by an Add notes its Get behind it.
+// Add records its note before the operation, as all producers do, while Get records it afterwards.
+// So a worker's Get always follows the Add that woke it.
 
 func (q notedQueue[T]) Add(item T) {
 	q.note(QueueAdd, item, "")

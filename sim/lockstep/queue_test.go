@@ -12,23 +12,23 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// client-go's queues fit without a conversion, in both directions.
+// client-go's queues are assignable in both directions without a conversion.
 var (
 	_ lockstep.RateLimitingQueue[int]              = workqueue.TypedRateLimitingInterface[int](nil)
 	_ workqueue.TypedRateLimitingInterface[string] = lockstep.RateLimitingQueue[string](nil)
 )
 
-// notes runs a program and returns what it noted.
+// notes runs a program and returns its notes.
 func notes(t *testing.T, p lockstep.Program) []string {
 	t.Helper()
 	s := &script{start: []string{"p"}, end: time.Minute, respond: ok}
 	if rep := run(t, s, lockstep.Options{Programs: map[string]lockstep.Program{"p": p}}); !rep.Clean() {
-		t.Fatalf("run ended badly: %+v", rep)
+		t.Fatalf("run did not end cleanly: %+v", rep)
 	}
 	return s.log
 }
 
-func TestQueueNotesWhatIsDoneWithIt(t *testing.T) {
+func TestQueueRecordsOperations(t *testing.T) {
 	got := notes(t, func(_ context.Context, env *lockstep.Env) error {
 		q := lockstep.Queue(env, "q:", workqueue.NewTypedRateLimitingQueue(workqueue.DefaultTypedControllerRateLimiter[int]()))
 		q.Add(1)
@@ -53,8 +53,8 @@ func TestQueueNotesWhatIsDoneWithIt(t *testing.T) {
 	}
 }
 
-// Who adds two keys races with the worker that the first one wakes: one order is
-// told, whichever it was.
+// Adding two keys races with the worker that the first key wakes. The engine sees the same order
+// whichever wins.
 func TestNotesOfAKeyAreTogether(t *testing.T) {
 	for _, ahead := range []bool{false, true} {
 		got := notes(t, func(_ context.Context, env *lockstep.Env) error {
@@ -81,11 +81,11 @@ func TestLogHandler(t *testing.T) {
 		log.Info("there is no pod", "key", "default/vm", "phase", "Scheduling")
 		log.Error("cannot get it", "err", "not found", "key", "default/vm")
 		log.WithGroup("pod").With("name", "x").Info("grouped")
-		log.Debug("a verbose line") // as logr's V(4)
+		log.Debug("a verbose line") // the level of logr's V(4)
 		return nil
 	})
 	want := []string{
-		"0s p note 0 loginfogrouped pod.name=x", // of no key
+		"0s p note 0 loginfogrouped pod.name=x", // without a key, so it sorts first
 		"0s p note 0 loginfodefault/vmthere is no pod phase=Scheduling",
 		"0s p note 0 logerrordefault/vmcannot get it: not found",
 		"0s p exit 0",

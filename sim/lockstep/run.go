@@ -12,65 +12,65 @@ import (
 	"time"
 )
 
-// Options say what runs and for how long.
+// Options configure a run.
 type Options struct {
-	// T makes the bubble. It is never failed.
+	// T is passed to synctest.Test. A run never fails it.
 	T *testing.T
 	// Programs are the processes that the engine can start, by name.
 	Programs map[string]Program
-	// Seed seeds all that is random, or, with an unchanged Go, the global source of
-	// math/rand, where the program sets GODEBUG randseednop=0.
+	// Seed seeds all randomness. Without the patched runtime it seeds only the global source of
+	// math/rand, and only if the program sets GODEBUG randseednop=0.
 	Seed uint64
-	// Chances choose among the runs of a seed.
+	// Chances vary single kinds of randomness for the same Seed.
 	Chances Chances
-	// Stuck is the real time without progress after which the watchdog ends the
-	// run; 0 means 5 s.
+	// Stuck is how long a run may make no progress before the watchdog ends it; 0 means 5 s.
 	Stuck time.Duration
-	// Callers has requests, calls, queues and logs say where in the program's code they come from, and
-	// the functions of a program that is built to be traced that they run. That takes longer than
-	// the request itself.
+	// Callers records the source locations of requests, calls, queue operations and log lines, and
+	// the functions that an instrumented program runs. Recording takes longer than the request
+	// itself.
 	Callers bool
-	// MayStay are functions whose goroutines may outlive their process. They are reported as leaks
-	// all the same; a child that has no others is not replaced.
+	// MayStay names functions whose goroutines may outlive their process. They are still reported
+	// as leaks, but a child with no other leaks is reused.
 	MayStay []string
 
-	// Of a run whose engine is elsewhere: when the bubble joins it.
-	joins time.Duration
-	// asks says so: that others take their time is no fault of the bubble's.
-	asks bool
+	// joinAt is the virtual time at which the bubble joins a run that has a coordinator.
+	joinAt time.Duration
+	// engineIsRemote is true for such a run. The bubble's watchdog then ignores time spent waiting
+	// for the engine.
+	engineIsRemote bool
 }
 
-// start is when every run starts, so that a controller that names objects by the time gives
-// them the same names. It lies after the start of the real process: packages keep timestamps
-// in global variables.
+// start is the virtual time at which every run starts, so that names derived from the time are the
+// same in every run. It is later than the real start of the process, because packages keep
+// timestamps in global variables.
 var start = time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)
 
-func (o Options) patience() time.Duration {
+func (o Options) stuckTimeout() time.Duration {
 	if o.Stuck == 0 {
 		return stuckAfter
 	}
 	return o.Stuck
 }
 
-// A Report says how a run ended, as far as the bubble knows. The engine knows the rest.
+// A Report describes how a run ended from the bubble's side. The engine has the rest.
 type Report struct {
-	// Hung is the watchdog's text if the bubble stopped making progress, or the
-	// error that made the run impossible. The bubble is abandoned then.
+	// Hung is the watchdog's diagnosis if the bubble stopped making progress, or the error that
+	// made the run impossible. The bubble is then abandoned.
 	Hung string
-	// Leaks are goroutines that outlived their process, one text each.
+	// Leaks describes the goroutines that outlived their process.
 	Leaks []string
-	// Branches are those that programs in child processes took, in the order of their instants.
+	// Branches are the branches that programs in child processes took, in time order.
 	Branches []Branch
-	// Shared says that one of those processes makes other runs, too. What it does only once, as to
-	// fill a cache, is then among the branches of whichever run comes first.
+	// Shared is true if one of those processes also serves other runs. Branches that run once per
+	// process, such as filling a cache, then appear only in whichever run comes first.
 	Shared bool
 }
 
-// Clean says that the run left nothing behind.
+// Clean reports whether the run neither hung nor leaked.
 func (r Report) Clean() bool { return r.Hung == "" && len(r.Leaks) == 0 }
 
-// teardown is how long, in virtual time, processes have to end after they were
-// stopped: client-go's delaying queue looks at its shutdown at least every 10 s.
+// teardown is how much virtual time processes get to return after they are stopped. client-go's
+// delaying queue checks for shutdown at least every 10 s.
 const teardown = 11 * time.Second
 
 // run is the state of one bubble.
@@ -80,19 +80,19 @@ type run struct {
 	engine    Engine
 	inbox     *inbox
 	procs     sync.Mutex
-	processes map[string]*process // those that are up; guarded by procs
-	started   []*process          // all incarnations
+	processes map[string]*process // the running processes; guarded by procs
+	started   []*process          // every process that was started, including restarts
 	exchanges map[uint64]*exchange
 	last      uint64 // ID of the newest exchange
 	mail      Mail
 	timer     *time.Timer
 
-	never       chan struct{} // was made outside of the bubble: who waits for it stops its time
+	never       chan struct{} // created outside the bubble, so blocking on it stops virtual time
 	hung        chan string   // the watchdog's diagnosis
-	bubble      atomic.Uint64 // the runtime's number of the bubble
-	turns       atomic.Uint64 // quiet points so far: what the watchdog watches
-	deciding    sync.Mutex    // held while the engine decides
-	discovering sync.Mutex    // held while it says what the API server has
+	bubble      atomic.Uint64 // the runtime's ID of the bubble
+	turns       atomic.Uint64 // progress counter for the watchdog
+	deciding    sync.Mutex    // held during Engine.Quiesced
+	discovering sync.Mutex    // held during Discoverer.Discover
 	abandoned   bool          // guarded by deciding
 	leaks       []string
 	failed      error
@@ -100,9 +100,8 @@ type run struct {
 
 var runs atomic.Uint64
 
-// Run runs the programs in a bubble until the engine is done. newEngine gets the
-// instant, on the bubble's clock, at which the run starts. Several Runs may go on side
-// by side.
+// Run runs the programs in a bubble until the engine is done. newEngine receives the virtual time
+// at which the run starts. Run may be called concurrently.
 func Run(newEngine func(start time.Time) Engine, o Options) Report {
 	r := &run{
 		label:     strconv.FormatUint(runs.Add(1), 10),
@@ -137,7 +136,7 @@ func (r *run) report(recovered any) Report {
 		rep.Hung = r.failed.Error()
 	case recovered == nil:
 	case isDeadlock(recovered):
-		// The bubble's root returned and goroutines stayed.
+		// The root goroutine returned while others were still blocked.
 		rep.Leaks = append(rep.Leaks, leaked(r.label, r.bubble.Load())...)
 	default:
 		rep.Hung = fmt.Sprintf("the run ended with a panic: %v", recovered)
@@ -145,7 +144,8 @@ func (r *run) report(recovered any) Report {
 	return rep
 }
 
-// isDeadlock tells the panic of a bubble whose goroutines all wait for ever.
+// isDeadlock reports whether recovered is synctest's panic for a bubble whose goroutines are all
+// blocked forever.
 func isDeadlock(recovered any) bool {
 	err, ok := recovered.(error)
 	return ok && len(err.Error()) > 9 && err.Error()[:9] == "deadlock:"
@@ -158,24 +158,24 @@ func (r *run) root() {
 	seed(r.options.Seed, r.options.Chances)
 	r.inbox = newInbox()
 	if r.options.Callers {
-		trace(bubble)
-		defer trace(0)
+		startCallTrace(bubble)
+		defer startCallTrace(0)
 	}
 	bubbles.Store(bubble, r)
 	defer bubbles.Delete(bubble)
 	r.timer = time.NewTimer(0)
 	<-r.timer.C
-	// Package-level timestamps of client-go were taken at the start of the
-	// process; the run must not lie before them.
-	time.Sleep(time.Until(start.Add(r.options.joins)))
+	// client-go took package-level timestamps when the process started, and the run must start
+	// after them.
+	time.Sleep(time.Until(start.Add(r.options.joinAt)))
 	r.loop()
 	for _, p := range r.started {
 		r.stop(p.name)
 	}
 	r.inbox.close()
-	if r.givenUp() {
-		// Goroutines of an abandoned bubble neither run through their timers nor report to
-		// a test that has ended.
+	if r.isAbandoned() {
+		// Block forever, so that the goroutines of an abandoned bubble neither run through their
+		// timers nor report to a test that has ended.
 		<-r.never
 	}
 	time.Sleep(teardown)
@@ -190,26 +190,26 @@ func (r *run) root() {
 	}
 }
 
-// loop alternates between the quiet points of the bubble and the engine's turns.
+// loop alternates between waiting for a quiescent point and carrying out the engine's turn.
 func (r *run) loop() {
 	arrivals := make([]Arrival, 0, 16)
 	for {
-		allQuiet()
+		waitQuiescent()
 		r.turns.Add(1)
 		arrivals = arrivals[:0]
 		for _, p := range r.inbox.take() {
 			arrivals = append(arrivals, r.number(p))
 		}
 		if r.options.Callers {
-			if functions := takeRan(); len(functions) > 0 {
-				arrivals = append(arrivals, Arrival{Kind: Note, Process: r.only(), Source: SourceCode, Callers: functions})
+			if functions := takeCallTrace(); len(functions) > 0 {
+				arrivals = append(arrivals, Arrival{Kind: Note, Process: r.soleProcess(), Source: SourceCode, Callers: functions})
 			}
 		}
 		turn, ok := r.decide(arrivals)
 		if !ok || turn.Done {
 			return
 		}
-		if r.failed = r.reach(turn.At); r.failed != nil {
+		if r.failed = r.advanceTo(turn.At); r.failed != nil {
 			return
 		}
 		for i := range turn.Actions {
@@ -224,21 +224,22 @@ func (r *run) loop() {
 	}
 }
 
-// allQuiet returns when nobody has anything to do, not even because of files that were changed.
-func allQuiet() {
+// waitQuiescent returns when all other goroutines are blocked and no file watcher has pending
+// events.
+func waitQuiescent() {
 	for synctest.Wait(); wakeWatchers(); synctest.Wait() {
 	}
 }
 
-// only is the process that was started, if there was but one.
-func (r *run) only() string {
+// soleProcess returns the process's name if exactly one was started, and otherwise "".
+func (r *run) soleProcess() string {
 	if len(r.started) != 1 {
 		return ""
 	}
 	return r.started[0].name
 }
 
-// decide asks the engine, unless the watchdog has given the run up.
+// decide calls the engine, unless the watchdog has abandoned the run.
 func (r *run) decide(arrivals []Arrival) (Turn, bool) {
 	r.deciding.Lock()
 	defer r.deciding.Unlock()
@@ -249,27 +250,27 @@ func (r *run) decide(arrivals []Arrival) (Turn, bool) {
 	return r.engine.Quiesced(time.Since(start), arrivals), true
 }
 
-// reach lets time pass in which nothing happens.
-func (r *run) reach(at time.Duration) error {
+// advanceTo advances virtual time to at. It returns an error if anything arrives before then.
+func (r *run) advanceTo(at time.Duration) error {
 	if at <= time.Since(start) {
 		return nil
 	}
 	r.sleep(at)
-	allQuiet()
+	waitQuiescent()
 	if now := time.Since(start); now != at {
-		return fmt.Errorf("lockstep: something happened in a bubble at %v, where nothing was to happen before %v", now, at)
+		return fmt.Errorf("lockstep: expected no activity in a bubble before %v, found some at %v", at, now)
 	}
 	return nil
 }
 
-func (r *run) givenUp() bool {
+func (r *run) isAbandoned() bool {
 	r.deciding.Lock()
 	defer r.deciding.Unlock()
 	return r.abandoned
 }
 
-// number gives an exchange its ID, in sorted order.
-func (r *run) number(p posting) Arrival {
+// number assigns the next ID to a new exchange. It is called in sorted order.
+func (r *run) number(p inboxEntry) Arrival {
 	if p.exchange == nil {
 		return p.Arrival
 	}
@@ -283,19 +284,19 @@ func (r *run) number(p posting) Arrival {
 	return p.Arrival
 }
 
-// sleep lets virtual time pass until an instant, or until something arrives.
+// sleep advances virtual time to until, or to the next arrival if that is earlier.
 func (r *run) sleep(until time.Duration) {
 	d := until - time.Since(start)
 	if d <= 0 {
 		return
 	}
-	for ; d > 0; d -= slice {
-		r.timer.Reset(min(d, slice))
+	for ; d > 0; d -= heartbeatInterval {
+		r.timer.Reset(min(d, heartbeatInterval))
 		select {
 		case <-r.timer.C:
 			r.turns.Add(1)
-			if e, ok := r.engine.(sleeper); ok && d > slice {
-				e.asleep()
+			if e, ok := r.engine.(heartbeater); ok && d > heartbeatInterval {
+				e.heartbeat()
 			}
 		case <-r.inbox.wake:
 			r.timer.Stop()
@@ -304,14 +305,14 @@ func (r *run) sleep(until time.Duration) {
 	}
 }
 
-// A sleeper is an engine that is told of each slice of a long sleep.
-type sleeper interface{ asleep() }
+// A heartbeater is an engine that is notified at intervals during a long sleep.
+type heartbeater interface{ heartbeat() }
 
-// slice is how much virtual time passes at most without a sign of life to the
-// watchdog: a processes' tickers can make a very long sleep take real seconds.
-const slice = time.Hour
+// heartbeatInterval is the most virtual time that passes without progress being reported to the
+// watchdog. A process's tickers can make a very long sleep take real seconds.
+const heartbeatInterval = time.Hour
 
-// do carries out one action. An error is the engine's mistake.
+// do carries out one action. An error indicates a bug in the engine.
 func (r *run) do(a *Action) error {
 	switch a.Kind {
 	case Start:

@@ -16,8 +16,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// script is a minimal engine: it starts its processes, answers one exchange a
-// turn in the order of arrival, and keeps a log.
+// script is a minimal engine. It starts its processes, answers one exchange per turn in arrival
+// order, and keeps a log.
 type script struct {
 	start   []string
 	end     time.Duration
@@ -102,7 +102,7 @@ func TestArrivalsAreSortedThenNumbered(t *testing.T) {
 		s := &script{start: []string{"b", "a"}, end: time.Second, respond: ok}
 		rep := run(t, s, lockstep.Options{Programs: map[string]lockstep.Program{"a": burst, "b": burst}})
 		if rep.Hung != "" || len(rep.Leaks) > 0 {
-			t.Fatalf("run ended badly: %+v", rep)
+			t.Fatalf("run did not end cleanly: %+v", rep)
 		}
 		return s.log
 	}
@@ -141,7 +141,7 @@ func TestCallsAndNotes(t *testing.T) {
 		return nil
 	}}})
 	if rep.Hung != "" || len(rep.Leaks) > 0 {
-		t.Fatalf("run ended badly: %+v", rep)
+		t.Fatalf("run did not end cleanly: %+v", rep)
 	}
 	if answer != "yes" || failure == nil || failure.Error() != "no such port" {
 		t.Errorf("got answer %q and failure %v", answer, failure)
@@ -178,15 +178,15 @@ func TestStreamIsReadAsItIsSent(t *testing.T) {
 		return err
 	}}})
 	if rep.Hung != "" || len(rep.Leaks) > 0 {
-		t.Fatalf("run ended badly: %+v", rep)
+		t.Fatalf("run did not end cleanly: %+v", rep)
 	}
 	if got.String() != "3;2;" {
 		t.Errorf("body is %q, want %q", got.String(), "3;2;")
 	}
 }
 
-// A stopped process sees all its connections break at once, and its later
-// arrivals never reach the engine.
+// A stopped process sees all its connections break at once, and its later arrivals never reach the
+// engine.
 func TestStopBreaksConnections(t *testing.T) {
 	var failure error
 	s := &script{start: []string{"p"}, end: time.Minute}
@@ -199,7 +199,7 @@ func TestStopBreaksConnections(t *testing.T) {
 		return again
 	}}})
 	if rep.Hung != "" || len(rep.Leaks) > 0 {
-		t.Fatalf("run ended badly: %+v", rep)
+		t.Fatalf("run did not end cleanly: %+v", rep)
 	}
 	if failure == nil {
 		t.Error("the parked request did not fail")
@@ -209,7 +209,7 @@ func TestStopBreaksConnections(t *testing.T) {
 	}
 }
 
-// Only the second life of a process is a restart.
+// Only the second start of a process is a restart.
 func TestRestarted(t *testing.T) {
 	var lives []bool
 	s := &script{start: []string{"p"}, end: time.Minute}
@@ -225,11 +225,11 @@ func TestRestarted(t *testing.T) {
 		return err
 	}}})
 	if !slices.Equal(lives, []bool{false, true}) {
-		t.Errorf("Restarted says %v, want false and then true", lives)
+		t.Errorf("Restarted returned %v, want false and then true", lives)
 	}
 }
 
-func TestClientThatGivesUpIsReported(t *testing.T) {
+func TestCanceledRequestIsReported(t *testing.T) {
 	s := &script{start: []string{"p"}, end: time.Minute}
 	s.respond = func(lockstep.Arrival) []lockstep.Action { return nil }
 	rep := run(t, s, lockstep.Options{Programs: map[string]lockstep.Program{"p": func(ctx context.Context, env *lockstep.Env) error {
@@ -239,7 +239,7 @@ func TestClientThatGivesUpIsReported(t *testing.T) {
 		return err
 	}}})
 	if rep.Hung != "" || len(rep.Leaks) > 0 {
-		t.Fatalf("run ended badly: %+v", rep)
+		t.Fatalf("run did not end cleanly: %+v", rep)
 	}
 	want := []string{"0s p request 1 GET /slow", "10s p cancel 1", "10s p exit 0 context deadline exceeded"}
 	slices.Sort(s.log)
@@ -249,7 +249,7 @@ func TestClientThatGivesUpIsReported(t *testing.T) {
 	}
 }
 
-// Every run starts at one instant, and a process' clock shows it.
+// Every run starts at the same virtual time, which the process's clock shows.
 func TestStart(t *testing.T) {
 	for range 3 {
 		want := time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)

@@ -2,9 +2,8 @@ package lockstep
 
 import "embed"
 
-// Source is the source of this package, to be compiled into a module that does
-// not require this one. Its tests and this file, which it does not need there,
-// are among the files.
+// Source holds this package's source files, for injection into a module that does not require
+// vmreplay. It includes the tests and this file, which such a module does not need.
 //
 //go:embed *.go
 var Source embed.FS

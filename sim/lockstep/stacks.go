@@ -15,8 +15,8 @@ const (
 	labelProcess = "vmreplay-process"
 )
 
-// currentBubble reads the number of the bubble from the goroutine's own stack
-// header, "goroutine 8 [running, synctest bubble 3]:"; 0 outside of a bubble.
+// currentBubble returns the ID of the caller's bubble, or 0 outside a bubble. It parses the stack
+// header, "goroutine 8 [running, synctest bubble 3]:".
 func currentBubble() uint64 {
 	var buf [128]byte
 	return bubbleOf(string(buf[:runtime.Stack(buf[:], false)]))
@@ -32,7 +32,7 @@ func bubbleOf(stack string) uint64 {
 	return n
 }
 
-// allStacks are the stacks of all goroutines.
+// allStacks returns the stacks of all goroutines.
 func allStacks() []string {
 	buf := make([]byte, 1<<20)
 	for {
@@ -44,7 +44,7 @@ func allStacks() []string {
 	}
 }
 
-// bubbleStacks are the stacks of all goroutines in a bubble.
+// bubbleStacks returns the stacks of all goroutines in a bubble.
 func bubbleStacks(bubble uint64) []string {
 	var out []string
 	for _, s := range allStacks() {
@@ -55,15 +55,15 @@ func bubbleStacks(bubble uint64) []string {
 	return out
 }
 
-// currentGoroutine is the beginning of the header of the goroutine's own stack, by
-// which it is found among others: "goroutine 8 ".
+// currentGoroutine returns the prefix that identifies the caller's stack in a dump, such as
+// "goroutine 8 ".
 func currentGoroutine() string {
 	var buf [64]byte
 	name, _, _ := strings.Cut(string(buf[:runtime.Stack(buf[:], false)]), "[")
 	return name
 }
 
-// stackOf is the stack of one goroutine, or empty if it has ended.
+// stackOf returns the stack of one goroutine, or "" if it has exited.
 func stackOf(goroutine string) string {
 	for _, s := range allStacks() {
 		if strings.HasPrefix(s, goroutine) {
@@ -73,13 +73,14 @@ func stackOf(goroutine string) string {
 	return ""
 }
 
-// leaked describes the goroutines of a run that outlived it. The process is in
-// their labels; where and how they wait is in their stacks.
+// leaked describes the goroutines that outlived a run: their labels give the process, and their
+// stacks show where they are blocked. The first line of a description enters the IDs of findings
+// and must not change.
 func leaked(label string, bubble uint64) []string {
 	var out []string
 	var profile bytes.Buffer
 	if err := pprof.Lookup("goroutine").WriteTo(&profile, 1); err == nil {
-		_, entries, _ := strings.Cut(profile.String(), "\n") // after the total, which counts those of other runs
+		_, entries, _ := strings.Cut(profile.String(), "\n") // skip the total, which includes other runs
 		for s := range strings.SplitSeq(entries, "\n\n") {
 			if process, ok := labelled(s, label); ok {
 				out = append(out, fmt.Sprintf("process %s left a goroutine:\n%s", process, strings.TrimSpace(s)))
@@ -94,8 +95,8 @@ func leaked(label string, bubble uint64) []string {
 	return out
 }
 
-// labelled finds the process in a goroutine profile's label line,
-// `# labels: {"vmreplay-process":"p", "vmreplay-run":"7"}`.
+// labelled returns the process name from the label line of a goroutine profile entry, `# labels:
+// {"vmreplay-process":"p", "vmreplay-run":"7"}`, if the entry belongs to the run.
 func labelled(entry, run string) (process string, ok bool) {
 	if !strings.Contains(entry, fmt.Sprintf("%q:%q", labelRun, run)) {
 		return "", false

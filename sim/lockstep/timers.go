@@ -10,30 +10,31 @@ import (
 	"unsafe"
 )
 
-// timers knows where the runtime keeps the timers of a bubble. The offsets come from the
-// runtime's own type descriptors, which the panic of a deadlocked bubble carries: so it needs
-// no changed Go, and no flag of the linker.
+// timers holds the offsets at which the runtime keeps a bubble's timers. They come from the
+// runtime's own type descriptors, reached through the panic value of a deadlocked bubble. This
+// needs neither the patched runtime nor a linker flag.
 var timers struct {
 	found    sync.Once
 	readable bool
-	// Of runtime.timer in what a *time.Timer points to, and of fields.
+	// inTime is the offset of the runtime.timer behind a *time.Timer. The others are offsets of the
+	// runtime's fields of the same name.
 	inTime, ts, when, heap, timer uintptr
-	entry                         uintptr // the size of an entry of the heap
+	entry                         uintptr // the size of a heap entry
 }
 
-// findTimers looks for the offsets once in a process, and then reads back a timer whose
-// instant it knows.
+// findTimers determines the offsets once per process, and verifies them by reading back a timer
+// with a known deadline.
 func findTimers(t *testing.T) {
 	timers.found.Do(func() {
 		defer func() {
-			if recover() != nil { // this Go keeps them in another way
+			if recover() != nil { // this Go version has another layout
 				timers.readable = false
 			}
 		}()
 		bubble := field(reflect.TypeOf(deadlock(t)), "bubble").Type.Elem()
 		heap := field(field(bubble, "timers").Type, "heap")
 		timer := field(heap.Type.Elem(), "timer")
-		timers.inTime = 2 * unsafe.Sizeof(uintptr(0)) // behind a pointer and a bool
+		timers.inTime = 2 * unsafe.Sizeof(uintptr(0)) // after a pointer and a bool
 		timers.ts, timers.when = field(timer.Type.Elem(), "ts").Offset, field(timer.Type.Elem(), "when").Offset
 		timers.heap, timers.timer, timers.entry = heap.Offset, timer.Offset, heap.Type.Elem().Size()
 		synctest.Test(t, func(*testing.T) {
@@ -43,7 +44,7 @@ func findTimers(t *testing.T) {
 			go time.Sleep(time.Until(due))
 			synctest.Wait()
 			timers.readable = nextTimer(probe) == due.UnixNano()
-			time.Sleep(4 * time.Second) // the sleeper must not be left behind
+			time.Sleep(4 * time.Second) // let the sleeping goroutine finish
 		})
 	})
 }
@@ -56,19 +57,19 @@ func field(of reflect.Type, name string) reflect.StructField {
 	return f
 }
 
-// deadlock is the panic of a bubble that leaves a goroutine behind.
+// deadlock returns the panic value of a bubble that leaks a goroutine.
 func deadlock(t *testing.T) (v any) {
 	defer func() { v = recover() }()
 	synctest.Test(t, func(*testing.T) { go func() { select {} }() })
 	return nil
 }
 
-// newProbe makes a timer by which the bubble's others are found. It is one that calls a
-// function: one with a channel is in the heap only while somebody waits for it.
+// newProbe creates a timer through which nextTimer finds the bubble's timer heap. It uses
+// AfterFunc, because a channel timer is in the heap only while a goroutine waits on it.
 func newProbe() *time.Timer { return time.AfterFunc(math.MaxInt64, func() {}) }
 
-// nextTimer is when the first timer of the bubble fires, besides the probe, in nanoseconds
-// since 1970. Call it where everything else in the bubble waits: nobody changes the heap then.
+// nextTimer returns when the bubble's next timer other than the probe fires, in Unix nanoseconds.
+// Call it only at a quiescent point, when nothing modifies the heap.
 func nextTimer(probe *time.Timer) int64 {
 	own := unsafe.Add(unsafe.Pointer(probe), timers.inTime)
 	next := int64(math.MaxInt64)
@@ -81,7 +82,7 @@ func nextTimer(probe *time.Timer) int64 {
 	for i := range uintptr(len(heap)) {
 		timer := *(*unsafe.Pointer)(unsafe.Add(entries, i*timers.entry+timers.timer))
 		when := *(*int64)(unsafe.Add(timer, timers.when))
-		if timer != own && when != 0 { // 0: it was stopped
+		if timer != own && when != 0 { // 0 means stopped
 			next = min(next, when)
 		}
 	}

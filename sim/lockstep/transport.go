@@ -9,49 +9,50 @@ import (
 	"strings"
 )
 
-// transport is the gate as an http.RoundTripper.
+// transport is the http.RoundTripper that blocks each request until the engine answers it.
 type transport struct{ process *process }
 
-// outside marks the context of a request that is not for the API server.
-type outside struct{}
+// externalKey is the context key that marks a request as not for the API server.
+type externalKey struct{}
 
-// systems sends requests to everybody else.
-type systems struct{ http.RoundTripper }
+// externalTransport sends requests to external systems.
+type externalTransport struct{ http.RoundTripper }
 
-func (s systems) RoundTrip(r *http.Request) (*http.Response, error) {
-	return s.RoundTripper.RoundTrip(r.WithContext(context.WithValue(r.Context(), outside{}, true)))
+func (s externalTransport) RoundTrip(r *http.Request) (*http.Response, error) {
+	return s.RoundTripper.RoundTrip(r.WithContext(context.WithValue(r.Context(), externalKey{}, true)))
 }
 
-// sent are the header fields that change an answer; the rest stays behind.
-var sent = []string{"Accept", "Content-Type"}
+// forwardedHeaders are the header fields that affect an answer. The others are dropped.
+var forwardedHeaders = []string{"Accept", "Content-Type"}
 
-// What a request says of itself, in the fields in which proxies do.
+// Header fields that the transport adds to a request, named as proxies name them.
 const (
-	// RemoteUser is who asks the API server.
+	// RemoteUser is the user that makes a request to the API server.
 	RemoteUser = "X-Remote-User"
-	// ForwardedProto says whether a request to another system was to be encrypted.
+	// ForwardedProto is the URL scheme of a request to an external system.
 	ForwardedProto = "X-Forwarded-Proto"
 )
 
-// asker is whom a program impersonates, or the account of its pod. Nobody knows who else asks.
-func asker(r *http.Request) string {
+// requestUser returns the impersonated user, or else the pod's service account. It returns "" for a
+// program without a pod.
+func requestUser(r *http.Request) string {
 	user := r.Header.Get("Impersonate-User")
-	if user == "" && connected != nil {
-		user = connected.account
+	if user == "" && podNetwork != nil {
+		user = podNetwork.account
 	}
 	return user
 }
 
 func (t transport) RoundTrip(r *http.Request) (*http.Response, error) {
-	a := Arrival{Kind: Request, Method: r.Method, Path: stable(r.URL.RequestURI()), Header: make(map[string]string, len(sent))}
-	for _, name := range sent {
+	a := Arrival{Kind: Request, Method: r.Method, Path: stripWatchTimeout(r.URL.RequestURI()), Header: make(map[string]string, len(forwardedHeaders))}
+	for _, name := range forwardedHeaders {
 		if v := r.Header.Get(name); v != "" {
 			a.Header[name] = v
 		}
 	}
-	if r.Context().Value(outside{}) != nil {
+	if r.Context().Value(externalKey{}) != nil {
 		a.System, a.Header[ForwardedProto] = r.URL.Host, r.URL.Scheme
-	} else if user := asker(r); user != "" {
+	} else if user := requestUser(r); user != "" {
 		a.Header[RemoteUser] = user
 	}
 	if r.Body != nil {
@@ -77,9 +78,9 @@ func (t transport) RoundTrip(r *http.Request) (*http.Response, error) {
 	return respond(r, answer, x)
 }
 
-// stable is a path without the one query parameter that client-go draws at
-// random: how long it wants a watch to last. Arrivals are sorted by path.
-func stable(path string) string {
+// stripWatchTimeout removes the timeoutSeconds parameter, which client-go randomizes for watches.
+// It would otherwise affect the order of arrivals, which are sorted by path.
+func stripWatchTimeout(path string) string {
 	before, after, ok := strings.Cut(path, "timeoutSeconds=")
 	if !ok {
 		return path

@@ -2,7 +2,7 @@ package lockstep
 
 import "testing"
 
-func TestStablePath(t *testing.T) {
+func TestStripWatchTimeout(t *testing.T) {
 	tests := []struct{ name, path, want string }{
 		{"nothing to drop", "/api/v1/pods?watch=true", "/api/v1/pods?watch=true"},
 		{"first", "/api/v1/pods?timeoutSeconds=412&watch=true", "/api/v1/pods?watch=true"},
@@ -12,7 +12,7 @@ func TestStablePath(t *testing.T) {
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
-			if got := stable(test.path); got != test.want {
+			if got := stripWatchTimeout(test.path); got != test.want {
 				t.Errorf("got %q, want %q", got, test.want)
 			}
 		})

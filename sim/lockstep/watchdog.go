@@ -9,84 +9,83 @@ import (
 	"time"
 )
 
-// stuckAfter is how long a bubble may make no progress: of the processor's time while its
-// process works, so that a loaded machine makes no hangs, and of real time while it waits.
+// stuckAfter is how long a bubble may make no progress. It is measured in CPU time while the
+// process is busy, so that a loaded machine causes no false hangs, and in real time while it is
+// idle.
 const stuckAfter = 5 * time.Second
 
-// A watched is something that has to make progress in real time.
-type watched interface {
-	// progress changes whenever there is some.
+// A watchable is something that the watchdog monitors for progress.
+type watchable interface {
+	// progress returns a counter that changes whenever there is progress.
 	progress() uint64
-	// worked is for how long the process that is to make it had the processor.
-	worked() time.Duration
-	// limit is how long there may be none.
+	// cpuUsed returns the CPU time of the process that should be making progress.
+	cpuUsed() time.Duration
+	// limit returns how long progress may stall.
 	limit() time.Duration
-	// stuck is called when that time is over, and again each time that it has
-	// passed once more.
+	// stuck is called each time that the limit passes without progress.
 	stuck(limit time.Duration)
 }
 
-// dog is the one watchdog of the process. It lives outside of all bubbles, where
-// time is real, on an operating system thread of its own.
-var dog struct {
+// watchdog is the process's only watchdog. It runs in real time, outside any bubble, on its own
+// operating system thread.
+var watchdog struct {
 	mu      sync.Mutex
-	watched map[watched]*vigil
+	watched map[watchable]*watchState
 	awake   bool
 }
 
-// A vigil is what the watchdog last saw.
-type vigil struct {
-	seen   uint64
-	worked time.Duration
-	waited time.Duration // since there was some progress
+// A watchState is the watchdog's last observation of a watchable.
+type watchState struct {
+	seen    uint64
+	cpuUsed time.Duration
+	waited  time.Duration // since the last progress
 }
 
-// watch puts something under the watchdog's eyes. After unwatch, stuck is not
-// called any more.
-func watch(w watched) (unwatch func()) {
-	dog.mu.Lock()
-	defer dog.mu.Unlock()
-	if dog.watched == nil {
-		dog.watched = map[watched]*vigil{}
+// watch registers w with the watchdog. After unwatch returns, stuck is no longer called.
+func watch(w watchable) (unwatch func()) {
+	watchdog.mu.Lock()
+	defer watchdog.mu.Unlock()
+	if watchdog.watched == nil {
+		watchdog.watched = map[watchable]*watchState{}
 	}
-	dog.watched[w] = &vigil{seen: w.progress(), worked: w.worked()}
-	if !dog.awake {
-		dog.awake = true
-		go patrol()
+	watchdog.watched[w] = &watchState{seen: w.progress(), cpuUsed: w.cpuUsed()}
+	if !watchdog.awake {
+		watchdog.awake = true
+		go runWatchdog()
 	}
 	return func() {
-		dog.mu.Lock()
-		defer dog.mu.Unlock()
-		delete(dog.watched, w)
+		watchdog.mu.Lock()
+		defer watchdog.mu.Unlock()
+		delete(watchdog.watched, w)
 	}
 }
 
-// patrol looks ten times a second while there is something to look at.
-func patrol() {
+// runWatchdog checks for progress ten times a second, for as long as anything is registered.
+func runWatchdog() {
 	runtime.LockOSThread()
 	last := time.Now()
 	for now := range time.Tick(100 * time.Millisecond) {
-		dog.mu.Lock()
-		for w, v := range dog.watched {
-			v.look(w, now.Sub(last))
+		watchdog.mu.Lock()
+		for w, v := range watchdog.watched {
+			v.observe(w, now.Sub(last))
 		}
 		last = now
-		if len(dog.watched) == 0 {
-			dog.awake = false
-			dog.mu.Unlock()
+		if len(watchdog.watched) == 0 {
+			watchdog.awake = false
+			watchdog.mu.Unlock()
 			return
 		}
-		dog.mu.Unlock()
+		watchdog.mu.Unlock()
 	}
 }
 
-// look takes note of what happened since the last look, which was some real time ago.
-func (v *vigil) look(w watched, passed time.Duration) {
-	worked := w.worked()
-	if did := worked - v.worked; did > passed/50 {
-		passed = min(passed, did)
+// observe updates the state. passed is the real time since the last observation.
+func (v *watchState) observe(w watchable, passed time.Duration) {
+	worked := w.cpuUsed()
+	if used := worked - v.cpuUsed; used > passed/50 {
+		passed = min(passed, used)
 	}
-	v.worked, v.waited = worked, v.waited+passed
+	v.cpuUsed, v.waited = worked, v.waited+passed
 	if p := w.progress(); p != v.seen {
 		v.seen, v.waited = p, 0
 		return
@@ -97,8 +96,8 @@ func (v *vigil) look(w watched, passed time.Duration) {
 	}
 }
 
-// diagnosed hands a diagnosis to the one who waits for it, if there is none yet.
-func diagnosed(hung chan<- string, limit time.Duration, text string) {
+// reportHang sends a diagnosis unless one is already waiting.
+func reportHang(hung chan<- string, limit time.Duration, text string) {
 	select {
 	case hung <- fmt.Sprintf("no progress for %v of real time: %s", limit, text):
 	default:
@@ -107,22 +106,22 @@ func diagnosed(hung chan<- string, limit time.Duration, text string) {
 
 func (r *run) progress() uint64 { return r.turns.Load() }
 
-func (r *run) worked() time.Duration { return processorTime() }
+func (r *run) cpuUsed() time.Duration { return cpuTime() }
 
-func (r *run) limit() time.Duration { return r.options.patience() }
+func (r *run) limit() time.Duration { return r.options.stuckTimeout() }
 
 func (r *run) stuck(limit time.Duration) {
-	// The engine itself may be what hangs; then its state must not be read.
+	// The engine itself may be hung, and then its state must not be read.
 	if !r.deciding.TryLock() {
-		if r.options.asks {
-			return // who decides has a watchdog of his own
+		if r.options.engineIsRemote {
+			return // the coordinator has its own watchdog
 		}
-		diagnosed(r.hung, limit, engineHangs+"\n"+strings.Join(bubbleStacks(r.bubble.Load()), "\n\n"))
+		reportHang(r.hung, limit, engineHangs+"\n"+strings.Join(bubbleStacks(r.bubble.Load()), "\n\n"))
 		return
 	}
 	r.abandoned = true
 	r.deciding.Unlock()
-	diagnosed(r.hung, limit, diagnose(bubbleStacks(r.bubble.Load())))
+	reportHang(r.hung, limit, diagnose(bubbleStacks(r.bubble.Load())))
 }
 
 const engineHangs = "the engine does not return"

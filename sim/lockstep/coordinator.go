@@ -1,0 +1,189 @@
+package lockstep
+
+import (
+	"cmp"
+	"fmt"
+	"runtime/debug"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"time"
+)
+
+// A coordinator keeps the virtual clocks of a run's bubbles synchronized.
+//
+// A bubble that waits for a turn is frozen, and has reported when its next timer fires. So the
+// coordinator knows how far one bubble may advance alone: until the engine or another bubble acts.
+// The other bubbles stay frozen, at no cost, until one of their timers or an action for them is
+// due. Then they jump to that time in one step.
+type coordinator struct {
+	*Ensemble
+	options Options
+	engine  Engine
+	now     time.Duration
+	turn    Turn             // the engine's last turn
+	peers   []*peer          // all bubbles started so far
+	peerOf  map[string]*peer // the bubble of each running process
+	report  Report
+
+	// State that the watchdog reads.
+	goroutine string
+	turns     atomic.Uint64
+	deciding  atomic.Bool
+	awaited   atomic.Pointer[peer]
+	hung      chan string
+}
+
+// runWithWatchdog executes the run. The watchdog ends it if a child is silent for too long or the
+// engine does not return.
+func (c *coordinator) runWithWatchdog(newEngine func(time.Time) Engine) (_ Report, engineEnded bool) {
+	ended := make(chan Report, 1)
+	go func() {
+		c.goroutine = currentGoroutine()
+		ended <- c.run(newEngine)
+	}()
+	defer watch(c)()
+	select {
+	case text := <-c.hung: // the engine is stuck and no longer touches the peers
+		for _, s := range c.peers {
+			if !s.closed {
+				s.kill()
+			}
+		}
+		return Report{Hung: text}, false
+	case report := <-ended:
+		return report, true
+	}
+}
+
+func (c *coordinator) progress() uint64 { return c.turns.Load() }
+
+// cpuUsed returns the CPU time of the process that the run is waiting for: the engine's or a
+// child's.
+func (c *coordinator) cpuUsed() time.Duration {
+	if s := c.awaited.Load(); s != nil && s.child != nil && !c.deciding.Load() {
+		return cpuTimeOf(s.child.cmd.Process.Pid)
+	}
+	return cpuTime()
+}
+
+// limit is longer for a bubble than for the engine, because a bubble has its own watchdog, which
+// gives a better diagnosis.
+func (c *coordinator) limit() time.Duration {
+	if c.deciding.Load() {
+		return c.options.stuckTimeout()
+	}
+	return c.options.stuckTimeout() + watchdogGrace
+}
+
+func (c *coordinator) stuck(limit time.Duration) {
+	if c.deciding.Load() {
+		reportHang(c.hung, limit, engineHangs+"\n"+stackOf(c.goroutine))
+		return
+	}
+	if s := c.awaited.Load(); s != nil && s.child != nil {
+		s.child.interrupt()
+	}
+}
+
+func (c *coordinator) run(newEngine func(time.Time) Engine) Report {
+	loopErr := c.loop(newEngine)
+	for _, s := range c.peers {
+		if s.awaitingReply && !s.closed { // it is working on an action that the run never reached
+			s.kill()
+		}
+	}
+	c.turn.Done = true
+	err := c.exchangeAll(c.peers, func(*peer) *frame { return &frame{Turn: &Turn{Done: true}} })
+	if err = cmp.Or(loopErr, err); err != nil {
+		c.report.Hung = err.Error()
+	}
+	if c.anyLeaked() {
+		c.report.Branches = nil
+	}
+	return c.report
+}
+
+// loop steps the run until the engine is done. It converts a panic of the engine into an error.
+func (c *coordinator) loop(newEngine func(time.Time) Engine) (err error) {
+	defer func() {
+		if v := recover(); v != nil {
+			c.deciding.Store(false)
+			err = fmt.Errorf("the run ended with a panic: %v\n%s", v, debug.Stack())
+		}
+	}()
+	c.engine = newEngine(start)
+	if caller, ok := c.engine.(Caller); ok {
+		caller.Connect(c.post)
+	}
+	for !c.turn.Done && err == nil {
+		err = c.step()
+	}
+	return err
+}
+
+// step advances the bubbles that are behind. If none is behind, it calls the engine.
+func (c *coordinator) step() error {
+	at := c.now
+	if len(c.turn.Actions) == 0 { // after actions, the engine must see their effects before time advances
+		at = max(at, c.next(nil))
+	}
+	var behind []*peer
+	for _, s := range c.peers {
+		if s.behind(at) {
+			behind = append(behind, s)
+		}
+	}
+	if len(behind) > 0 {
+		return c.exchangeAll(behind, func(s *peer) *frame { return &frame{Turn: c.advanceTurn(s, behind, at)} })
+	}
+	c.now = at
+	c.decide()
+	if c.turn.Done {
+		return nil
+	}
+	return c.act()
+}
+
+// next returns the earliest time at which the engine or a bubble other than besides acts on its
+// own.
+func (c *coordinator) next(besides *peer) time.Duration {
+	next := c.turn.Until
+	for _, s := range c.peers {
+		if s != besides {
+			next = min(next, s.due())
+		}
+	}
+	return next
+}
+
+// advanceTurn returns a turn that lets a bubble advance. A bubble that advances alone may run until
+// the engine or another bubble acts; several bubbles all advance to at.
+func (c *coordinator) advanceTurn(s *peer, advancing []*peer, at time.Duration) *Turn {
+	t := &Turn{Until: at, Lookahead: c.turn.Lookahead}
+	if len(advancing) == 1 {
+		t.Until = c.next(s)
+	}
+	s.until = t.Until
+	return t
+}
+
+// decide calls the engine with the arrivals up to now, in the order that a single bubble would give
+// them.
+func (c *coordinator) decide() {
+	var arrivals []Arrival
+	for _, s := range c.peers {
+		if len(s.pending) > 0 && s.pending[0].Now <= c.now {
+			arrivals = append(slices.Clip(arrivals), s.pending[0].Arrivals...)
+			s.pending = s.pending[1:]
+		}
+	}
+	slices.SortStableFunc(arrivals, func(a, b Arrival) int {
+		return cmp.Or(cmp.Compare(rank[a.Kind], rank[b.Kind]), strings.Compare(a.Process, b.Process))
+	})
+	c.deciding.Store(true)
+	c.turn = c.engine.Quiesced(c.now, arrivals)
+	c.deciding.Store(false)
+	c.turns.Add(1)
+	c.turn.Until = max(c.turn.Until, c.now) // a time in the past means now
+}

@@ -1,0 +1,220 @@
+package lockstep
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+)
+
+// act sends each of the engine's actions to the bubble that hosts its process, and waits for the
+// results.
+func (c *coordinator) act() error {
+	if len(c.turn.Actions) == 0 {
+		return nil
+	}
+	if s := c.startedEarly(&c.turn.Actions[0]); s != nil && len(c.turn.Actions) == 1 {
+		err := c.dispatchEarly(nil)
+		return cmp.Or(c.await(s), err)
+	}
+	acting, leaving, err := c.distribute()
+	if err != nil {
+		return err
+	}
+	err = c.sendAll(acting, func(s *peer) *frame {
+		t := c.advanceTurn(s, acting, c.now)
+		t.At, t.Actions, s.actions = c.now, s.actions, nil
+		return &frame{Turn: t}
+	})
+	if err == nil {
+		err = c.dispatchEarly(acting)
+	}
+	if err = cmp.Or(c.awaitAll(acting), err); err != nil {
+		return err
+	}
+	return c.exchangeAll(leaving, func(*peer) *frame { return &frame{Turn: &Turn{Done: true}} })
+}
+
+// distribute assigns each action to its bubble. acting are the bubbles that received an action;
+// leaving are those that end after it.
+func (c *coordinator) distribute() (acting, leaving []*peer, _ error) {
+	for _, a := range c.turn.Actions {
+		s, err := c.route(&a)
+		switch {
+		case err != nil:
+			return nil, nil, err
+		case s == nil || s.closed:
+			continue // the process has exited
+		case len(s.pending) > 0 || s.clock > c.now || s.early != nil:
+			return nil, nil, fmt.Errorf("%w: %s at %v", errBrokenLookahead, a.Kind, c.now)
+		case len(s.actions) == 0:
+			acting = append(acting, s)
+		}
+		s.actions = append(s.actions, a)
+		if a.Kind == Stop && s.remote != nil && s.remote.Once {
+			leaving = append(leaving, s)
+		}
+	}
+	return acting, leaving, nil
+}
+
+// errBrokenLookahead means that the engine acted earlier than its Turn.Lookahead allowed.
+var errBrokenLookahead = errors.New("the engine acted earlier than its lookahead allowed")
+
+// errProtocol means that a child process violated the protocol.
+var errProtocol = errors.New("the controller's process sent an unexpected frame")
+
+// route returns the bubble that an action is for, and converts the action's ID to that bubble's own
+// numbering.
+func (c *coordinator) route(a *Action) (*peer, error) {
+	switch {
+	case a.ID != 0:
+		s := c.peers[a.ID>>peerIDShift]
+		a.ID &= 1<<peerIDShift - 1
+		return s, nil
+	case a.Kind == Start:
+		role, err := c.role(a.Process)
+		if err == nil {
+			a.Program = role.Program
+			if role.Lease != "" {
+				a.Args = append(slices.Clip(a.Args), leaseArg+role.Lease)
+			}
+			c.peerOf[a.Process], err = c.peerFor(role.Remote)
+		}
+		return c.peerOf[a.Process], err
+	}
+	s := c.peerOf[a.Process]
+	delete(c.peerOf, a.Process)
+	return s, nil
+}
+
+// peerFor returns the bubble that hosts a Remote's programs, or the local bubble if r is nil. It
+// starts the bubble on first use. With Remote.Once, every process gets a new bubble.
+func (c *coordinator) peerFor(r *Remote) (*peer, error) {
+	if s := c.existingPeer(r); s != nil {
+		return s, nil
+	}
+	s := &peer{number: uint64(len(c.peers)), remote: r, clock: c.now}
+	if r == nil {
+		s.link = c.startLocalBubble()
+	} else {
+		var err error
+		if s.child, err = c.take(r); err != nil {
+			return nil, fmt.Errorf("the controller's process did not start: %w", err)
+		}
+		s.link, s.priorLeaks = s.child.wire, s.child.leaks
+	}
+	c.peers = append(c.peers, s)
+	// Each bubble gets its own seed; otherwise their backoff jitter would be identical.
+	b := &begin{At: c.now, Stuck: c.options.Stuck, Seed: c.options.Seed + s.number<<32, Chances: c.options.Chances, Callers: c.options.Callers}
+	return s, c.exchangeAll([]*peer{s}, func(*peer) *frame { return &frame{Begin: b} })
+}
+
+// existingPeer returns the running bubble that a new process of r would join, or nil.
+func (c *coordinator) existingPeer(r *Remote) *peer {
+	for _, s := range c.peers {
+		if s.remote == r && !s.closed && (r == nil || !r.Once) {
+			return s
+		}
+	}
+	return nil
+}
+
+// startLocalBubble starts a bubble in this process.
+func (c *coordinator) startLocalBubble() link {
+	coordinatorEnd, bubbleEnd := newChanLink()
+	go func() {
+		f, err := bubbleEnd.receive()
+		if err != nil {
+			return
+		}
+		if report, err := runBubble(bubbleEnd, f.Begin, c.options); err == nil {
+			_ = bubbleEnd.send(&frame{End: &report}) // the coordinator may have stopped listening
+		}
+	}()
+	return coordinatorEnd
+}
+
+// exchangeAll sends a frame to each peer and waits for their replies. The peers work concurrently,
+// and the order of their replies does not matter.
+func (c *coordinator) exchangeAll(peers []*peer, frameFor func(*peer) *frame) error {
+	err := c.sendAll(peers, frameFor)
+	return cmp.Or(c.awaitAll(peers), err)
+}
+
+func (c *coordinator) sendAll(peers []*peer, frameFor func(*peer) *frame) (err error) {
+	for _, s := range peers {
+		if !s.closed {
+			err = cmp.Or(err, s.sendRequest(frameFor(s)))
+		}
+	}
+	return err
+}
+
+func (c *coordinator) awaitAll(peers []*peer) (err error) {
+	for _, s := range peers {
+		if !s.closed {
+			err = cmp.Or(err, c.await(s))
+		}
+	}
+	return err
+}
+
+// await reads a peer's frames until the peer waits for a turn or has finished the run.
+func (c *coordinator) await(s *peer) error {
+	s.awaitingReply, s.early = false, nil
+	c.awaited.Store(s)
+	for {
+		f, err := c.receive(s)
+		switch {
+		case err != nil:
+			return s.handleExit(err, c.processesIn(s), c.now)
+		case f.Alive:
+		case f.End != nil:
+			return c.finishPeer(s, f.End)
+		case f.Ask == nil:
+			s.kill()
+			return errProtocol
+		default:
+			if err := s.record(f.Ask, c.now); err != nil {
+				s.kill()
+				return err
+			}
+			if !f.Ask.NoReply {
+				return c.checkTimersReadable(s)
+			}
+		}
+	}
+}
+
+// finishPeer merges the report of a peer that has finished the run.
+func (c *coordinator) finishPeer(s *peer, end *Report) error {
+	r := &c.report
+	r.Shared = s.release(end, c.options.MayStay, c.Alone) || r.Shared
+	r.Leaks, r.Branches = append(r.Leaks, end.Leaks...), append(r.Branches, end.Branches...)
+	slices.SortStableFunc(r.Branches, func(a, b Branch) int { return cmp.Compare(a.At, b.At) })
+	if end.Hung != "" {
+		return errors.New(end.Hung)
+	}
+	return nil
+}
+
+// checkTimersReadable returns an error if the run has several bubbles and this peer cannot report
+// its next timer.
+func (c *coordinator) checkTimersReadable(s *peer) error {
+	if s.next == unknownTimer && len(c.peers) > 1 {
+		return errors.New("cannot synchronize the clocks of several processes: the timers of their Go version cannot be read; build them with a supported Go version")
+	}
+	return nil
+}
+
+// processesIn returns the processes that run in a peer's bubble.
+func (c *coordinator) processesIn(s *peer) []string {
+	var all []string
+	for process, host := range c.peerOf {
+		if host == s {
+			all = append(all, process)
+		}
+	}
+	return all
+}

@@ -1,0 +1,67 @@
+package lockstep
+
+import "slices"
+
+// A Foreseer is an Engine that knows some of its next actions at the current virtual time before it
+// has seen the results of the previous ones. Bubbles in separate processes can then work in
+// parallel, while the engine still sees their results in order.
+type Foreseer interface {
+	Engine
+	// Foresee returns the next action for a process for which idle returns true, provided that the
+	// action is certain to happen unless the run ends. It returns each action once, and a later
+	// Turn still contains it.
+	Foresee(idle func(process string) bool) (Action, bool)
+}
+
+// dispatchEarly lets idle bubbles start on the actions that the engine will send them next.
+func (c *coordinator) dispatchEarly(acting []*peer) error {
+	engine, ok := c.engine.(Foreseer)
+	if !ok || c.turn.Until > c.now {
+		return nil
+	}
+	idle := func(process string) bool {
+		s, known := c.childOf(process)
+		return known && (s == nil || s.isIdle(c.now) && !slices.Contains(acting, s))
+	}
+	for {
+		c.deciding.Store(true)
+		foreseen, ok := engine.Foresee(idle)
+		c.deciding.Store(false)
+		if !ok {
+			return nil
+		}
+		a := foreseen
+		s, err := c.route(&a)
+		if err != nil {
+			return err
+		}
+		s.early = &foreseen
+		if err := s.sendRequest(&frame{Turn: &Turn{At: c.now, Until: c.now, Lookahead: c.turn.Lookahead, Actions: []Action{a}}}); err != nil {
+			return err
+		}
+		s.until = c.now
+	}
+}
+
+// childOf returns the child's bubble in which a process runs or would start; it is nil if that
+// bubble has not started yet. known is false for a process that does not run in a child.
+func (c *coordinator) childOf(process string) (s *peer, known bool) {
+	if s := c.peerOf[process]; s != nil {
+		return s, s.remote != nil
+	}
+	role, err := c.role(process)
+	if err != nil || role.Remote == nil {
+		return nil, false
+	}
+	return c.existingPeer(role.Remote), true
+}
+
+// startedEarly returns the bubble that has already started on an action, or nil.
+func (c *coordinator) startedEarly(a *Action) *peer {
+	for _, s := range c.peers {
+		if e := s.early; e != nil && e.Kind == a.Kind && e.ID == a.ID && e.Process == a.Process {
+			return s
+		}
+	}
+	return nil
+}

@@ -1,0 +1,153 @@
+package lockstep
+
+import (
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+	"syscall"
+	"time"
+)
+
+// A peer is the coordinator's view of one bubble.
+type peer struct {
+	link
+	number uint64
+	remote *Remote // nil for a bubble in this process
+	child  *child
+
+	clock         time.Duration    // the bubble's virtual time
+	until         time.Duration    // the latest time of its next query
+	next          time.Duration    // when its next timer fires; until then it does nothing on its own
+	pending       []quiescentPoint // quiescent points not yet passed to the engine, in order
+	actions       []Action         // actions not yet sent
+	early         *Action          // the action that it started ahead of its turn
+	awaitingReply bool             // a frame was sent and the reply has not been read
+	closed        bool
+
+	priorLeaks, leaks string // leak signatures of the child's previous run and of this run
+}
+
+const (
+	// never is later than the end of any run.
+	never = time.Duration(math.MaxInt64)
+	// unknownTimer replaces the time of the next timer if this Go version's timers cannot be read.
+	unknownTimer = time.Duration(-1)
+)
+
+// due returns the earliest time at which the bubble may have something for the engine.
+func (s *peer) due() time.Duration {
+	switch {
+	case len(s.pending) > 0:
+		return s.pending[0].Now
+	case s.closed || s.next == unknownTimer:
+		return never
+	}
+	return s.next
+}
+
+// behind reports whether the bubble may act on its own at or before at.
+func (s *peer) behind(at time.Duration) bool {
+	if s.closed || s.early != nil || len(s.pending) > 0 {
+		return false
+	}
+	return s.next <= at && s.next != unknownTimer || s.next == unknownTimer && s.clock < at
+}
+
+// isIdle reports whether the bubble has nothing to do or report up to at, unless it receives an
+// action.
+func (s *peer) isIdle(at time.Duration) bool {
+	return !s.closed && s.early == nil && len(s.pending) == 0 && s.clock <= at && !s.behind(at)
+}
+
+// sendRequest sends a frame that expects a reply. It ignores EPIPE, because the following read
+// describes a child's exit better.
+func (s *peer) sendRequest(f *frame) error {
+	s.awaitingReply = true
+	if err := s.send(f); !errors.Is(err, syscall.EPIPE) {
+		return err
+	}
+	return nil
+}
+
+// peerIDShift is the position of the peer's number in an exchange ID. The first peer is 0, so its
+// IDs are the same as in a run without a coordinator.
+const peerIDShift = 48
+
+// record stores the quiescent points of a query until they are due for the engine, which is at now
+// or later.
+func (s *peer) record(a *query, now time.Duration) error {
+	for _, q := range a.Points {
+		if last := max(s.clock, s.until); q.Now > last || q.Now < now && len(q.Arrivals) > 0 {
+			return fmt.Errorf("%w: expected a quiescent point between %v and %v, found one at %v", errProtocol, now, last, q.Now)
+		}
+		s.clock = q.Now
+		if len(q.Arrivals) == 0 {
+			continue
+		}
+		for i := range q.Arrivals {
+			if q.Arrivals[i].ID != 0 {
+				q.Arrivals[i].ID |= s.number << peerIDShift
+			}
+		}
+		s.pending = append(s.pending, q)
+	}
+	s.next = a.Next
+	return nil
+}
+
+// release closes a peer that has finished the run, and reports whether its child is kept for more
+// runs.
+func (s *peer) release(end *Report, mayStay []string, alone bool) (reused bool) {
+	s.closed = true
+	if s.child == nil {
+		return false
+	}
+	s.leaks, reused = end.leakSignature(mayStay)
+	if s.child.leaks = s.leaks; s.leaks != "" {
+		s.child.leakyRuns++
+		reused = reused && s.child.leakyRuns < maxLeakyRuns && !s.remote.leaksVary.Load()
+	}
+	if !reused || s.leaksDiffer() || alone || s.remote.Isolate || s.remote.Once || s.child.interrupted.Load() {
+		s.child.close()
+		return false
+	}
+	s.remote.release(s.child)
+	return true
+}
+
+// kill ends the bubble in the middle of the run.
+func (s *peer) kill() {
+	s.closed = true
+	if here, ok := s.link.(*chanLink); ok {
+		close(here.closed)
+	}
+	if s.child != nil {
+		s.child.kill()
+	}
+}
+
+// handleExit handles a failed read from a peer. If the child exited on its own, it queues a Panic
+// arrival for the engine. Any other failure is returned as an error.
+func (s *peer) handleExit(err error, processes []string, now time.Duration) error {
+	s.closed = true
+	if s.child == nil {
+		return err
+	}
+	d := s.child.reap(err)
+	switch {
+	case len(processes) == 0 && d.selfExit:
+		return nil // all its processes were already stopped, so the exit affects nothing
+	case len(processes) == 0:
+		return errors.New("the controller's process ended: " + d.text)
+	}
+	slices.Sort(processes)
+	names := strings.Join(processes, " or ")
+	if !d.selfExit {
+		return fmt.Errorf("the controller's process ended while it was running %s: %s", names, d.text)
+	}
+	// The process names and the first line of this text enter the IDs of findings.
+	s.pending = append(s.pending, quiescentPoint{max(s.clock, now), []Arrival{{Kind: Panic, Process: names, Text: "the process ended: " + d.text}}})
+	return nil
+}

@@ -1,0 +1,131 @@
+package lockstep
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+)
+
+// remoteEngine is the Engine of a run in a child process. It forwards each call to the parent's
+// engine, together with the time of the bubble's next timer. The bubble's root goroutine then
+// blocks on the pipe, so virtual time stands still.
+//
+// Each query costs a switch between processes, which takes longer than the engine's own work. So
+// arrivals that the engine has promised not to act on (Turn.Lookahead) are batched with the next
+// query. If that query is far off, they are sent without waiting for a reply, so that the parent
+// has the last log lines should the process crash.
+type remoteEngine struct {
+	link  link
+	mu    sync.Mutex // guards sending: programs may send discovery requests while the root sleeps
+	post  Post
+	err   error
+	probe *time.Timer
+
+	until, lookahead time.Duration    // from the last turn; a request that arrives later may lower until
+	unsent           []quiescentPoint // quiescent points not yet sent to the parent
+	unreported       int              // quiescent points since the last query; one with many arrivals counts as several
+}
+
+// maxUnreported limits how long a child continues without a query, since the engine may have ended
+// the run.
+const maxUnreported = 64
+
+// Connect implements Caller.
+func (e *remoteEngine) Connect(post Post) { e.post = post }
+
+func (e *remoteEngine) Quiesced(now time.Duration, arrivals []Arrival) Turn {
+	timestampBranches(now)
+	if e.unreported >= maxUnreported || !e.withinLookahead(now, arrivals) {
+		return e.acceptTurn(e.ask(now, arrivals))
+	}
+	if len(arrivals) == 0 {
+		return Turn{Until: e.until}
+	}
+	e.unreported += 1 + len(arrivals)/100
+	e.unsent = append(e.unsent, quiescentPoint{now, slices.Clone(arrivals)})
+	if slices.ContainsFunc(arrivals, isRequest) {
+		e.until = min(e.until, now+e.lookahead)
+	}
+	if e.until-now > e.lookahead {
+		e.setErr(e.send(true))
+	}
+	return Turn{Until: e.until, Done: e.err != nil}
+}
+
+// withinLookahead reports whether the engine has promised to do nothing at this quiescent point.
+func (e *remoteEngine) withinLookahead(now time.Duration, arrivals []Arrival) bool {
+	return e.lookahead > 0 && now < e.until && !slices.ContainsFunc(arrivals, isUrgent)
+}
+
+func isRequest(a Arrival) bool { return a.Kind == Request }
+
+func isUrgent(a Arrival) bool { return a.Kind != Request && a.Kind != Note }
+
+func (e *remoteEngine) acceptTurn(turn *Turn, err error) Turn {
+	if err != nil {
+		e.setErr(err)
+		return Turn{Done: true}
+	}
+	e.until, e.lookahead, e.unreported = turn.Until, turn.Lookahead, 0
+	return *turn
+}
+
+func (e *remoteEngine) setErr(err error) {
+	if err != nil && e.err == nil {
+		e.err = fmt.Errorf("lockstep: query the parent process: %w", err)
+	}
+}
+
+func (e *remoteEngine) ask(now time.Duration, arrivals []Arrival) (*Turn, error) {
+	e.unsent = append(e.unsent, quiescentPoint{now, arrivals})
+	if err := e.send(false); err != nil {
+		return nil, err
+	}
+	for {
+		f, err := e.link.receive()
+		switch {
+		case err != nil:
+			return nil, err
+		case f.Turn != nil:
+			return f.Turn, nil
+		case f.Post == nil:
+			return nil, errors.New("expected a turn, found another frame")
+		}
+		if err := e.link.send(&frame{Post: replyOrFailure(e.post(*f.Post))}); err != nil {
+			return nil, err
+		}
+	}
+}
+
+// send sends the unsent quiescent points to the parent.
+func (e *remoteEngine) send(noReply bool) error {
+	next := e.next()
+	if last := e.unsent[len(e.unsent)-1]; exceedsNoteLimit(last.Arrivals) {
+		next = last.Now // goroutines that were blocked by the note limit resume at once
+	}
+	err := e.sendFrame(&frame{Ask: &query{Points: e.unsent, NoReply: noReply, Next: next}})
+	e.unsent = nil // over a chanLink, the receiver now owns the slice
+	return err
+}
+
+func (e *remoteEngine) next() time.Duration {
+	if !timers.readable {
+		return unknownTimer
+	}
+	if e.probe == nil {
+		e.probe = newProbe()
+	}
+	return time.Duration(nextTimer(e.probe) - start.UnixNano())
+}
+
+// heartbeat signals to the parent that a long sleep is still in progress. It ignores errors,
+// because the next query fails in the same way.
+func (e *remoteEngine) heartbeat() { _ = e.sendFrame(&frame{Alive: true}) }
+
+func (e *remoteEngine) sendFrame(f *frame) error {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	return e.link.send(f)
+}

@@ -1,0 +1,41 @@
+package lockstep_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/vmreplay/vmreplay/sim/lockstep"
+)
+
+// A note logged long before a crash reaches the engine with its original time, although the
+// lookahead meant that no query was sent for it.
+func TestNotesBeforeCrashArrive(t *testing.T) {
+	type received struct {
+		At   time.Duration
+		Kind lockstep.ArrivalKind
+	}
+	var got []received
+	engine := engineFunc(func(now time.Duration, arrivals []lockstep.Arrival) lockstep.Turn {
+		turn := lockstep.Turn{Until: time.Hour, Lookahead: time.Millisecond}
+		if len(got) == 0 {
+			turn.Actions = []lockstep.Action{{Kind: lockstep.Start, Process: "p"}}
+			got = append(got, received{now, "begin"})
+		}
+		for _, a := range arrivals {
+			got = append(got, received{now, a.Kind})
+			turn.Done = a.Kind == lockstep.Panic
+		}
+		return turn
+	})
+	r, _ := remote(t, "speaks and exits")
+	rep := r.Run(func(time.Time) lockstep.Engine { return engine }, lockstep.Options{})
+	if !rep.Clean() {
+		t.Fatalf("the run did not end cleanly: %+v", rep)
+	}
+	want := []received{{0, "begin"}, {time.Second, lockstep.Note}, {time.Second, lockstep.Panic}}
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("the arrivals differ (-want +got):\n%s", diff)
+	}
+}

@@ -1,0 +1,95 @@
+package lockstep
+
+import (
+	"os/exec"
+	"sync"
+	"sync/atomic"
+	"time"
+)
+
+// A Remote executes runs in child processes, which are test binaries that call Serve. A child
+// serves many runs in sequence; concurrent runs each get their own child. A child is replaced if it
+// crashes, hangs or leaks goroutines that Options.MayStay does not allow.
+type Remote struct {
+	// Command returns the command that starts a child. It must not set Stdout, Stderr or
+	// ExtraFiles.
+	Command func() *exec.Cmd
+	// Isolate gives each run its own process.
+	Isolate bool
+	// Once means that a program can start only once per process, so every start gets a new process.
+	Once bool
+
+	mu       sync.Mutex
+	idle     []*child
+	programs []string
+	env      []string // the environment that its programs need
+
+	leaksVary atomic.Bool // a leaked goroutine starts only once per process: see leaks.go
+}
+
+// Programs returns the sorted names of the child's programs, starting a child if necessary. The
+// error says why the child did not start.
+func (r *Remote) Programs() ([]string, error) {
+	r.mu.Lock()
+	known := r.programs
+	r.mu.Unlock()
+	if known != nil {
+		return known, nil
+	}
+	c, err := r.take()
+	if err != nil {
+		return nil, err
+	}
+	r.release(c)
+	return c.programs, nil
+}
+
+// Close shuts down the idle children.
+func (r *Remote) Close() {
+	r.mu.Lock()
+	idle := r.idle
+	r.idle = nil
+	r.mu.Unlock()
+	for _, c := range idle {
+		c.close()
+	}
+}
+
+func (r *Remote) take() (*child, error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if n := len(r.idle); n > 0 {
+		c := r.idle[n-1]
+		r.idle = r.idle[:n-1]
+		return c, nil
+	}
+	return r.start()
+}
+
+// start starts a child in the environment that earlier children reported.
+func (r *Remote) start() (*child, error) {
+	cmd := r.Command()
+	cmd.Env = append(cmd.Environ(), r.env...)
+	c, err := startChild(cmd, r.Once)
+	if err == nil {
+		r.env = c.env
+	}
+	return c, err
+}
+
+func (r *Remote) release(c *child) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.idle, r.programs = append(r.idle, c), c.programs
+}
+
+// Run is Ensemble.Run with only this Remote.
+func (r *Remote) Run(newEngine func(start time.Time) Engine, o Options) Report {
+	return (&Ensemble{Remotes: []*Remote{r}}).Run(newEngine, o)
+}
+
+// RunAlone is like Run, but uses a fresh process that is not reused, so package-level state from
+// earlier runs cannot affect it.
+func (r *Remote) RunAlone(newEngine func(start time.Time) Engine, o Options) Report {
+	return (&Ensemble{Remotes: []*Remote{r}, Alone: true}).Run(newEngine, o)
+}

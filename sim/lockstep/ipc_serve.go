@@ -1,0 +1,92 @@
+package lockstep
+
+import (
+	"errors"
+	"io"
+	"maps"
+	"os"
+	"slices"
+	"syscall"
+	"testing"
+	"time"
+)
+
+// The file descriptors of the pipes that a child inherits.
+const (
+	fdFromParent = 3
+	fdToParent   = 4
+)
+
+// envChild is set in a process that was started as a child.
+const envChild = "VMREPLAY_CHILD"
+
+// IsChild reports whether this process was started to call Serve.
+func IsChild() bool { return os.Getenv(envChild) != "" }
+
+// Serve runs the programs for the parent process that started this test binary, one run after
+// another, until the parent closes its pipe. It is the body of a binding's only test. Under a plain
+// go test there is no parent, so the test is skipped.
+func Serve(t *testing.T, programs map[string]Program) {
+	t.Helper()
+	if !IsChild() {
+		t.Skip("this test is a vmreplay binding; run it with: vmreplay run --tree DIR --package PKG --binding FILE")
+	}
+	resetKubernetesGlobals()
+	// A program that the controller starts must not keep the pipes open.
+	syscall.CloseOnExec(fdFromParent)
+	syscall.CloseOnExec(fdToParent)
+	w := newWire(newFastPipe(os.NewFile(fdFromParent, "from parent")), newFastPipe(os.NewFile(fdToParent, "to parent")))
+	if err := serve(t, w, programs); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// maxFileSize is far more than a controller writes to a file in one run.
+const maxFileSize = 1 << 30
+
+func serve(t *testing.T, w *wire, programs map[string]Program) error {
+	// A program that would fill the disk gets a "file too large" error instead.
+	_ = syscall.Setrlimit(syscall.RLIMIT_FSIZE, &syscall.Rlimit{Cur: maxFileSize, Max: maxFileSize})
+	names := slices.Sorted(maps.Keys(programs))
+	if err := w.send(&frame{Hello: &hello{Protocol: protocol, Programs: names, Env: podEnv}}); err != nil {
+		return err
+	}
+	for {
+		f, err := w.receive()
+		if errors.Is(err, io.EOF) {
+			return nil
+		}
+		if err != nil {
+			return err
+		}
+		if f.Begin == nil {
+			return errors.New("lockstep: expected a frame that begins a run, found another")
+		}
+		report, err := runBubble(w, f.Begin, Options{T: t, Programs: programs})
+		if err != nil {
+			return err
+		}
+		report.Branches = takeBranches()
+		if mainStarted {
+			report.Leaks = nil
+		}
+		if err := w.send(&frame{End: &report}); err != nil {
+			return err
+		}
+		if report.Hung != "" || mainStarted {
+			// Exit, so that this run's leftovers cannot affect the next one; the parent starts a
+			// new child. For leaked goroutines, the parent decides whether to reuse the child.
+			return nil
+		}
+	}
+}
+
+// runBubble executes a run whose engine is at the other end of a link. The error comes from the
+// link.
+func runBubble(l link, b *begin, o Options) (Report, error) {
+	findTimers(o.T)
+	o.Stuck, o.Seed, o.Chances, o.Callers, o.joinAt, o.engineIsRemote = b.Stuck, b.Seed, b.Chances, b.Callers, b.At, true
+	engine := &remoteEngine{link: l}
+	report := Run(func(time.Time) Engine { return engine }, o)
+	return report, engine.err
+}

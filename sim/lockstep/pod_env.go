@@ -1,0 +1,87 @@
+package lockstep
+
+import (
+	"cmp"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"syscall"
+)
+
+// clusterEnv holds the variables by which a program in a pod finds its API server.
+var clusterEnv = map[string]string{"KUBERNETES_SERVICE_HOST": apiHost, "KUBERNETES_SERVICE_PORT": "443"}
+
+// envAccount names the directory that holds the service account files until main has mounted them.
+// Some packages create a Kubernetes client during initialization. The patched package os reads this
+// variable.
+const envAccount = "VMREPLAY_ACCOUNT"
+
+var sharedCertificate = sync.OnceValues(func() (certificate string, err error) {
+	certificate, _, err = selfSigned([]string{apiHost})
+	return certificate, err
+})
+
+// addServiceAccount writes the service account files to a directory and adds the variables that an
+// in-cluster client needs to env.
+func addServiceAccount(env []string, folder string) ([]string, error) {
+	certificate, err := sharedCertificate()
+	for name, text := range accountFiles("default", certificate) {
+		err = cmp.Or(err, os.WriteFile(filepath.Join(folder, name), []byte(text), 0o600))
+	}
+	for _, name := range slices.Sorted(maps.Keys(clusterEnv)) {
+		env = append(env, name+"="+clusterEnv[name])
+	}
+	return append(env, envAccount+"="+folder), err
+}
+
+// podEnv is the pod's environment as NAME=value pairs. The child reports it to the parent.
+var podEnv []string
+
+// envReexeced marks a process that has re-executed itself, so that it does not do so again.
+const envReexeced = "VMREPLAY_BORN"
+
+// envArgs holds the pod's arguments, for programs that parse their flags during package
+// initialization.
+const envArgs = "VMREPLAY_ARGS"
+
+// reexecWithEnv re-executes the process if it lacks the pod's environment, which packages may read
+// before main. The parent learns the environment from the hello frame and starts later children
+// with it.
+func (p *Pod) reexecWithEnv() {
+	if !IsChild() {
+		return
+	}
+	env, lacking := p.environment(), false
+	for _, name := range slices.Sorted(maps.Keys(env)) {
+		value, set := os.LookupEnv(name)
+		lacking = lacking || !set || value != env[name]
+		podEnv = append(podEnv, name+"="+env[name])
+	}
+	program, err := os.Executable()
+	if err != nil || !lacking || os.Getenv(envReexeced) != "" {
+		return // mount still sets the environment before main
+	}
+	// Remove the old values, because the first of two duplicates would win.
+	rest := slices.DeleteFunc(os.Environ(), func(variable string) bool {
+		name, _, _ := strings.Cut(variable, "=")
+		_, is := env[name]
+		return is
+	})
+	_ = syscall.Exec(program, os.Args, slices.Concat(rest, podEnv, []string{envReexeced + "=1"})) // on failure, mount still sets the environment
+}
+
+// environment returns the container's environment without the Go runtime settings, which the run
+// controls.
+func (p *Pod) environment() map[string]string {
+	env := map[string]string{"HOSTNAME": "pod"} // matches the patched os.Hostname
+	maps.Copy(env, p.Env)
+	maps.Copy(env, clusterEnv)
+	for _, name := range []string{"GODEBUG", "GOGC", "GOMAXPROCS", "GOMEMLIMIT"} {
+		delete(env, name)
+	}
+	env[envArgs] = strings.Join(p.Args, "\x1f")
+	return env
+}

@@ -1,0 +1,79 @@
+package lockstep
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+)
+
+// A program can write anywhere in its image and read back what it wrote, without changing the
+// host's files.
+func TestFilesOfAnImage(t *testing.T) {
+	machine := t.TempDir()
+	t.Chdir(machine)
+	m := &mounts{root: t.TempDir(), hostPaths: map[string]string{"/etc/widgets": "/elsewhere"}}
+	old := filepath.Join(machine, "old")
+	if err := os.WriteFile(old, []byte("before"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	for _, name := range []string{"/no-such-folder/of/this/machine/settings.yaml", old, "relative", filepath.Join(machine, "new")} {
+		f, err := os.OpenFile(m.path(name, true), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if _, err := f.WriteString(", and after"); err != nil {
+			t.Error(err)
+		}
+		f.Close()
+		want := ", and after"
+		if name == old {
+			want = "before, and after"
+		}
+		if text, err := os.ReadFile(m.path(name, false)); err != nil || string(text) != want {
+			t.Errorf("%s: want %q, got %q, %v", name, want, text, err)
+		}
+	}
+	if left, err := os.ReadDir(machine); err != nil || len(left) != 1 {
+		t.Errorf("want the machine to have one file, found %v, %v", left, err)
+	}
+	if text, err := os.ReadFile(old); err != nil || string(text) != "before" {
+		t.Errorf("want the machine's file as it was, found %q, %v", text, err)
+	}
+	for name, want := range map[string]string{"/dev/null": "/dev/null", "/etc/widgets/a": "/elsewhere/a", m.root + "/a": m.root + "/a"} {
+		if got := m.path(name, true); got != want {
+			t.Errorf("%s: want %s, got %s", name, want, got)
+		}
+	}
+}
+
+// Repository files in the image are readable, also by relative paths, and are never modified.
+func TestRepositoryInAnImage(t *testing.T) {
+	repository := t.TempDir()
+	t.Chdir(repository)
+	if err := os.WriteFile("widget.yaml", []byte("old"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	m, err := (&Pod{Image: map[string]string{"/app/templates/": "."}, Files: map[string]string{"/app/settings/a": "1"}, WorkingDir: "/app"}).mount()
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer os.RemoveAll(m.root)
+	read := func(name, want string) {
+		t.Helper()
+		if text, err := os.ReadFile(m.path(name, false)); err != nil || string(text) != want {
+			t.Errorf("%s: want %q, got %q, %v", name, want, text, err)
+		}
+	}
+	read("/app/templates/widget.yaml", "old")
+	read("templates/widget.yaml", "old")
+	read("settings/a", "1")
+	read("widget.yaml", "old") // exists only in the process's working directory
+	if err := os.WriteFile(m.path("templates/widget.yaml", true), []byte("new"), 0o600); err != nil {
+		t.Error(err)
+	}
+	read("/app/templates/widget.yaml", "new")
+	read("templates/widget.yaml", "new")
+	if text, err := os.ReadFile("widget.yaml"); err != nil || string(text) != "old" {
+		t.Errorf("want the repository as it was, found %q, %v", text, err)
+	}
+}

@@ -1,0 +1,223 @@
+package lockstep
+
+import (
+	"cmp"
+	"context"
+	"crypto/tls"
+	"net"
+	"net/http"
+	"net/url"
+	"os"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"syscall"
+	_ "unsafe" // for go:linkname
+)
+
+//go:linkname listenHook net.vmreplayListen
+var listenHook func(network, address string) (net.Listener, error)
+
+//go:linkname dialHook net.vmreplayDial
+var dialHook func(ctx context.Context, network, address string) (net.Conn, error)
+
+//go:linkname lookupHook net.vmreplayLookup
+var lookupHook func(host string) ([]net.IPAddr, error)
+
+// A network is a pod's in-memory network at the connection level. It reaches the program's own
+// listeners and the scenario's stubs.
+type network struct {
+	env         *Env
+	pod         Pod
+	account     string                  // the pod's user name for the API server
+	certificate tls.Certificate         // shared by all parties in the run
+	clients     map[string]*http.Client // the API server's webhook clients, by CA bundle
+	mu          sync.Mutex
+	listeners   map[string]*listener // by port
+	names       []string             // host names looked up so far; the index determines the IP address
+	probes      map[string]*string   // by goroutine: receives the address that an SQL driver dials
+}
+
+// podNetwork is the network of the program that Main runs, or nil.
+var podNetwork *network
+
+func installNetwork(env *Env, pod Pod, certificate tls.Certificate) {
+	n := &network{env: env, pod: pod, certificate: certificate, clients: map[string]*http.Client{}, listeners: map[string]*listener{}}
+	n.account = "system:serviceaccount:" + pod.namespace() + ":" + cmp.Or(pod.ServiceAccount, "default")
+	podNetwork, listenHook, dialHook, lookupHook, sqlHook = n, n.listen, n.dial, n.lookup, n.database
+	n.serveAPI(certificate)
+}
+
+func (n *network) listen(kind, address string) (net.Listener, error) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if kind == "unix" {
+		return n.addListener(address, &net.UnixAddr{Name: address, Net: kind})
+	}
+	_, port, err := net.SplitHostPort(address)
+	if err != nil {
+		return nil, err
+	}
+	for free := 40000; port == "" || port == "0"; free++ {
+		if n.listeners[strconv.Itoa(free)] == nil {
+			port = strconv.Itoa(free)
+		}
+	}
+	number, err := strconv.Atoi(port)
+	if err != nil {
+		return nil, err
+	}
+	return n.addListener(port, &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1), Port: number})
+}
+
+func (n *network) addListener(port string, address net.Addr) (net.Listener, error) {
+	if n.listeners[port] != nil {
+		return nil, &net.OpError{Op: "listen", Net: address.Network(), Err: os.NewSyscallError("bind", syscall.EADDRINUSE)}
+	}
+	s := &listener{network: n, port: port, address: address, conns: make(chan net.Conn), closed: make(chan struct{})}
+	n.listeners[port] = s
+	return s, nil
+}
+
+func (n *network) dial(ctx context.Context, kind, address string) (net.Conn, error) {
+	if kind == "unix" {
+		if s := n.listenerAt(address); s != nil {
+			return s.connect(ctx)
+		}
+		return n.dialStub(ctx, kind, path.Base(address))
+	}
+	host, port, err := net.SplitHostPort(address)
+	if err != nil {
+		return nil, err
+	}
+	host = n.name(host)
+	address = net.JoinHostPort(host, port)
+	if to := n.servicePort(address); to != "" {
+		host, port = "localhost", to
+	}
+	if host == apiHost {
+		host, port = "localhost", apiHost
+	}
+	if s := n.listenerAt(port); s != nil && isLocalHost(host) {
+		return s.connect(ctx)
+	}
+	return n.dialStub(ctx, kind, address)
+}
+
+// servicePort returns the program's own port behind a Service address, or "". It also accepts the
+// fully qualified name and the short names.
+func (n *network) servicePort(address string) string {
+	host, port, _ := strings.Cut(address, ":")
+	host = strings.TrimSuffix(strings.TrimSuffix(host, "."), ".cluster.local")
+	for _, form := range []string{host, host + ".svc", host + "." + n.pod.namespace() + ".svc"} {
+		if own := n.pod.Services[form+":"+port]; own != "" {
+			return own
+		}
+	}
+	return ""
+}
+
+// listenerAt returns the program's listener for a port or socket path, or nil.
+func (n *network) listenerAt(port string) *listener {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return n.listeners[port]
+}
+
+func refused(kind string) error {
+	return &net.OpError{Op: "dial", Net: kind, Err: os.NewSyscallError("connect", syscall.ECONNREFUSED)}
+}
+
+// isLocalHost reports whether host refers to the pod itself.
+func isLocalHost(host string) bool {
+	ip := net.ParseIP(host)
+	return host == "" || host == "localhost" || ip.IsLoopback() || ip.IsUnspecified()
+}
+
+// lookup resolves every name, to an address in the benchmarking range 198.18.0.0/16, assigned in
+// lookup order. Whether the host exists is decided when the program connects.
+func (n *network) lookup(host string) ([]net.IPAddr, error) {
+	if ip := net.ParseIP(host); ip != nil {
+		return []net.IPAddr{{IP: ip}}, nil
+	}
+	if host == "localhost" {
+		return []net.IPAddr{{IP: net.IPv4(127, 0, 0, 1)}}, nil
+	}
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	i := slices.Index(n.names, host)
+	if i < 0 {
+		i = len(n.names)
+		n.names = append(n.names, host)
+	}
+	return []net.IPAddr{{IP: net.IPv4(198, 18, byte(i>>8), byte(i))}}, nil
+}
+
+// name returns the host name that lookup resolved to this address, or the address itself.
+func (n *network) name(host string) string {
+	ip := net.ParseIP(host).To4()
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if ip == nil || ip[0] != 198 || ip[1] != 18 || int(ip[2])<<8+int(ip[3]) >= len(n.names) {
+		return host
+	}
+	return n.names[int(ip[2])<<8+int(ip[3])]
+}
+
+// addressOf returns the host:port of a URL.
+func addressOf(u *url.URL) string {
+	port := u.Port()
+	if port == "" {
+		port = map[string]string{"https": "443", "http": "80"}[u.Scheme]
+	}
+	return net.JoinHostPort(u.Hostname(), port)
+}
+
+// A listener is an in-memory net.Listener of the program.
+type listener struct {
+	network *network
+	port    string
+	address net.Addr
+	conns   chan net.Conn
+	closed  chan struct{}
+	once    sync.Once
+}
+
+// connect opens a connection to the listener.
+func (s *listener) connect(ctx context.Context) (net.Conn, error) {
+	here, there := pipe()
+	select {
+	case s.conns <- there:
+		return here, nil
+	case <-s.closed:
+		return nil, refused(s.address.Network())
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+}
+
+// Accept implements net.Listener.
+func (s *listener) Accept() (net.Conn, error) {
+	select {
+	case c := <-s.conns:
+		return c, nil
+	case <-s.closed:
+		return nil, net.ErrClosed
+	}
+}
+
+// Close implements net.Listener.
+func (s *listener) Close() error {
+	s.once.Do(func() {
+		close(s.closed)
+		s.network.mu.Lock()
+		defer s.network.mu.Unlock()
+		delete(s.network.listeners, s.port)
+	})
+	return nil
+}
+
+// Addr implements net.Listener.
+func (s *listener) Addr() net.Addr { return s.address }

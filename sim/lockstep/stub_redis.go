@@ -1,0 +1,131 @@
+package lockstep
+
+import (
+	"bufio"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"net"
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// MethodRedis is the method of a request that carries a command for Redis or a compatible server.
+// The path holds the command and its arguments.
+const MethodRedis = "REDIS"
+
+// IsText reports whether requests with this method have an SQL statement or a Redis command as
+// their path.
+func IsText(method string) bool { return method == MethodSQL || method == MethodRedis }
+
+// redisClients are substrings of the import paths of Redis client packages.
+var redisClients = []string{"/go-redis/", "/redigo/", "/rueidis", "/valkey-go", "/mediocregopher/radix"}
+
+// maxPipelined is how many commands a client may send before it reads a reply.
+const maxPipelined = 10_000
+
+// maxArgument is Redis's own size limit for one argument.
+const maxArgument = 512 << 20
+
+// serveRedis answers commands until the client disconnects.
+func (r relay) serveRedis(conn net.Conn, read *bufio.Reader) {
+	defer conn.Close()
+	commands := make(chan []string, maxPipelined) // a pipelining client reads nothing until it has sent everything
+	go func() {
+		defer close(commands)
+		for command, err := redisCommand(read); err == nil; command, err = redisCommand(read) {
+			commands <- command
+		}
+	}()
+	for command := range commands {
+		if _, err := conn.Write(r.redis(command)); err != nil {
+			return
+		}
+	}
+}
+
+// redisCommand reads one command: an array of bulk strings.
+func redisCommand(from *bufio.Reader) (command []string, err error) {
+	parts, err := redisLength(from, '*')
+	for i := 0; i < parts && err == nil; i++ {
+		var size int
+		if size, err = redisLength(from, '$'); err != nil {
+			break
+		}
+		text := make([]byte, size+len("\r\n"))
+		_, err = io.ReadFull(from, text)
+		command = append(command, string(text[:size]))
+	}
+	return command, err
+}
+
+func redisLength(from *bufio.Reader, prefix byte) (int, error) {
+	line, err := from.ReadString('\n')
+	if err != nil {
+		return 0, err
+	}
+	n, err := strconv.Atoi(strings.TrimSpace(line[1:]))
+	if line[0] != prefix || err != nil || n < 0 || n > maxArgument {
+		return 0, fmt.Errorf("expected %c and a length, found %q", prefix, line)
+	}
+	return n, nil
+}
+
+// redis returns the reply to a command. It answers connection commands itself and passes the others
+// to the scenario's stub.
+func (r relay) redis(command []string) []byte {
+	if len(command) == 0 {
+		return []byte("-ERR expected a command\r\n")
+	}
+	switch strings.ToUpper(command[0]) {
+	case "HELLO": // refusing RESP3 makes clients fall back to RESP2
+		return []byte("-ERR unknown command 'HELLO'\r\n")
+	case "PING":
+		return []byte("+PONG\r\n")
+	case "AUTH", "SELECT", "CLIENT", "QUIT", "READONLY":
+		return []byte("+OK\r\n")
+	}
+	answer, err := r.network.askStub(context.Background(), MethodRedis, r.address, strings.Join(command, " "), nil)
+	if failure, ok := errors.AsType[*statusError](err); ok && failure.status == http.StatusNotFound && failure.text == "" {
+		return []byte("$-1\r\n")
+	}
+	if err != nil {
+		return []byte("-ERR " + strings.Join(strings.Fields(err.Error()), " ") + "\r\n")
+	}
+	if answer == nil {
+		return []byte("+OK\r\n")
+	}
+	return redisValue(nil, answer)
+}
+
+// redisValue appends the RESP encoding of a value. A map becomes an array of alternating keys and
+// values.
+func redisValue(to []byte, value any) []byte {
+	switch value := value.(type) {
+	case nil:
+		return append(to, "$-1\r\n"...)
+	case json.Number:
+		if _, err := value.Int64(); err == nil {
+			return fmt.Appendf(to, ":%s\r\n", value)
+		}
+	case []any:
+		to = fmt.Appendf(to, "*%d\r\n", len(value))
+		for _, one := range value {
+			to = redisValue(to, one)
+		}
+		return to
+	case map[string]any:
+		to = fmt.Appendf(to, "*%d\r\n", 2*len(value))
+		for _, name := range slices.Sorted(maps.Keys(value)) {
+			to = redisValue(redisValue(to, name), value[name])
+		}
+		return to
+	}
+	text := fmt.Sprint(value)
+	return fmt.Appendf(to, "$%d\r\n%s\r\n", len(text), text)
+}

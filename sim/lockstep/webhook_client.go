@@ -1,0 +1,59 @@
+package lockstep
+
+import (
+	"bytes"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"net/http"
+)
+
+// client returns the API server's HTTP client for a CA bundle (PEM). An empty bundle accepts any
+// certificate. As in a real API server, each bundle has its own connections, and an open connection
+// survives a change of certificates.
+func (n *network) client(authorities string) *http.Client {
+	if known := n.clients[authorities]; known != nil {
+		return known
+	}
+	settings := &tls.Config{InsecureSkipVerify: true, Certificates: []tls.Certificate{n.certificate}}
+	if authorities != "" {
+		settings.VerifyConnection = n.verify(authorities)
+	}
+	own := &http.Transport{DialContext: n.dial, TLSClientConfig: settings}
+	http2 := own.Clone()
+	http2.Protocols = new(http.Protocols)
+	http2.Protocols.SetHTTP2(true)
+	http2.Protocols.SetUnencryptedHTTP2(true)
+	n.clients[authorities] = &http.Client{
+		Transport:     rpcTransport{own, http2},
+		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }, // the caller follows redirects
+	}
+	return n.clients[authorities]
+}
+
+// verify returns a function that verifies the certificates that a program generated itself. The
+// shared certificate is always accepted: it represents one issued by a tool such as cert-manager,
+// which would also inject the CA bundle. Validity periods are ignored, because installations ship
+// certificates and the run takes place in another year.
+func (n *network) verify(authorities string) func(tls.ConnectionState) error {
+	roots := x509.NewCertPool()
+	roots.AppendCertsFromPEM([]byte(authorities))
+	return func(c tls.ConnectionState) error {
+		chain := c.PeerCertificates
+		if bytes.Equal(chain[0].Raw, n.certificate.Certificate[0]) {
+			return nil
+		}
+		intermediates := x509.NewCertPool()
+		for _, by := range chain[1:] {
+			intermediates.AddCert(by)
+		}
+		_, err := chain[0].Verify(x509.VerifyOptions{Roots: roots, Intermediates: intermediates, DNSName: c.ServerName})
+		if invalid := (x509.CertificateInvalidError{}); errors.As(err, &invalid) && invalid.Reason == x509.Expired {
+			return nil
+		}
+		if err != nil {
+			return &tls.CertificateVerificationError{UnverifiedCertificates: chain, Err: err}
+		}
+		return nil
+	}
+}

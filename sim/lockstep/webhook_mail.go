@@ -1,0 +1,121 @@
+package lockstep
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"io"
+	"net/http"
+	"net/url"
+	"regexp"
+	"time"
+)
+
+// Mail sends HTTP requests for an Engine without blocking; its Post method is a Post. Only Client
+// must be set.
+type Mail struct {
+	Client *http.Client
+	sent   map[string]*pendingRequest // by request key
+}
+
+// A pendingRequest is a request whose response has not been collected.
+type pendingRequest struct {
+	id          []byte
+	answer      chan *Letter
+	lastAttempt time.Time // when the engine last asked for the response
+}
+
+// pendingExpiry is how long after the last attempt a response is discarded as possibly stale. An
+// engine retries every second.
+const pendingExpiry = 3 * time.Second
+
+var (
+	// volatileFields matches what differs between two attempts of the same request: timestamps,
+	// UIDs and generated name suffixes.
+	volatileFields = regexp.MustCompile(`"(uid|creationTimestamp|time)":"[^"]*"|-[bcdfghjklmnpqrstvwxz2456789]{5}"`)
+	// reviewUID matches the UID of an admission or conversion review, which the response must
+	// repeat.
+	reviewUID = regexp.MustCompile(`"request":\{"uid":"([^"]*)"`)
+)
+
+// requestKey returns a key that is equal for all attempts of a request, and this attempt's review
+// UID.
+func requestKey(request *Letter) (key string, id []byte) {
+	if found := reviewUID.FindSubmatch(request.Body); found != nil {
+		id = found[1]
+	}
+	return request.Method + " " + request.URL + "\n" + volatileFields.ReplaceAllString(string(request.Body), ""), id
+}
+
+// Post sends the request unless it is already pending. It returns the response, or ErrUnanswered if
+// there is none yet.
+func (m *Mail) Post(request Letter) (*Letter, error) {
+	return m.take(m.send(request))
+}
+
+// send starts the request unless an equal one is pending.
+func (m *Mail) send(request Letter) (key string, id []byte) {
+	key, id = requestKey(&request)
+	if p := m.sent[key]; p != nil && time.Since(p.lastAttempt) < pendingExpiry {
+		p.lastAttempt = time.Now()
+		return key, id
+	}
+	if m.sent == nil {
+		m.sent = map[string]*pendingRequest{}
+	}
+	client, answer := m.Client, make(chan *Letter, 1)
+	m.sent[key] = &pendingRequest{id, answer, time.Now()}
+	go func() {
+		ctx, cancel := context.WithTimeout(context.Background(), requestTimeout(request.URL))
+		defer cancel()
+		answer <- replyOrFailure(roundTrip(ctx, client, &request))
+	}()
+	return key, id
+}
+
+// take returns the response to a pending request, or ErrUnanswered.
+func (m *Mail) take(key string, id []byte) (*Letter, error) {
+	first := m.sent[key]
+	select {
+	case a := <-first.answer:
+		delete(m.sent, key)
+		answer, err := a.result()
+		if err == nil && len(id) > 0 && len(first.id) > 0 {
+			answer.Body = bytes.ReplaceAll(answer.Body, first.id, id)
+		}
+		return answer, err
+	default:
+		return nil, ErrUnanswered
+	}
+}
+
+// requestTimeout returns the URL's timeout parameter, or 10 seconds.
+func requestTimeout(to string) time.Duration {
+	if at, err := url.Parse(to); err == nil {
+		if d, err := time.ParseDuration(at.Query().Get("timeout")); err == nil && d > 0 {
+			return d
+		}
+	}
+	return 10 * time.Second
+}
+
+func roundTrip(ctx context.Context, client *http.Client, request *Letter) (*Letter, error) {
+	req, err := http.NewRequestWithContext(ctx, request.Method, request.URL, bytes.NewReader(request.Body))
+	if err != nil {
+		return nil, err
+	}
+	for name, value := range request.Header {
+		req.Header.Set(name, value)
+	}
+	resp, err := client.Do(req)
+	if err != nil {
+		return nil, errors.Unwrap(err) // the caller adds the URL
+	}
+	defer resp.Body.Close()
+	answer := &Letter{Status: resp.StatusCode, Header: map[string]string{}}
+	for name := range resp.Header {
+		answer.Header[name] = resp.Header.Get(name)
+	}
+	answer.Body, err = io.ReadAll(resp.Body)
+	return answer, err
+}
