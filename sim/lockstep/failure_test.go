@@ -52,7 +52,7 @@ func TestMisbehaviour(t *testing.T) {
 				mu.Unlock()
 				return nil
 			},
-			hung: []string{"waits for a lock (sync.Mutex.Lock) whose holder sleeps or waits at the gate", "TestMisbehaviour.func3 sleeps and may be the holder"},
+			hung: []string{"waits for a lock (sync.Mutex.Lock) whose holder sleeps or waits for a response", "TestMisbehaviour.func3 sleeps and may be the holder"},
 		},
 		{
 			name: "holds a contended lock during a request",
@@ -67,7 +67,7 @@ func TestMisbehaviour(t *testing.T) {
 				mu.Unlock()
 				return err
 			},
-			hung: []string{"waits for a lock (sync.Mutex.Lock)", "lockstep_test.get waits at the gate and may be the holder"},
+			hung: []string{"waits for a lock (sync.Mutex.Lock)", "lockstep_test.get waits for a response and may be the holder"},
 		},
 		{
 			name: "never waits",
@@ -76,7 +76,7 @@ func TestMisbehaviour(t *testing.T) {
 				}
 				return nil
 			},
-			hung: []string{"runs and never waits"},
+			hung: []string{"runs and never blocks"},
 		},
 		{
 			name: "does not return",

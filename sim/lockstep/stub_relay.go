@@ -77,6 +77,7 @@ func (r relay) serve(conn net.Conn) {
 		r.serveRedis(conn, read)
 		return
 	case first[0] < 'A' || first[0] > 'Z':
+		// This log line can enter the ID of a finding, so its text must not change.
 		r.network.env.Note(SourceLog, levelError, "", r.address+" was asked in a language that no story answers: HTTP, gRPC, Redis' protocol and database/sql are known")
 		conn.Close()
 		return

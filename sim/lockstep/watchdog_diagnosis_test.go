@@ -10,7 +10,8 @@ func TestMetricsServerHangs(t *testing.T) {
 	const at = "goroutine 52 [IO wait, synctest bubble 3]:\ninternal/poll.runtime_pollWait(0x1)\n\t/go/src/runtime/netpoll.go:351\n" +
 		"sigs.k8s.io/controller-runtime/pkg/%.(*defaultServer).Start(0x1)\n\t/mod/server.go:267 +0xa8d"
 	for of, hint := range map[string]bool{"metrics/server": true, "webhook": false} {
-		if why := culprit(strings.Replace(at, "%", of, 1)); !strings.Contains(why, waitsForNetwork) || strings.Contains(why, `BindAddress: "0"`) != hint {
+		b, _ := blockerOf(strings.Replace(at, "%", of, 1))
+		if why := b.describe(false); b.kind != blockedOnIO || strings.Contains(why, `BindAddress: "0"`) != hint {
 			t.Errorf("%s: want a hint: %v, found %q", of, hint, why)
 		}
 	}

@@ -14,7 +14,8 @@ func TestOwnFrame(t *testing.T) {
 		{"a method", "goroutine 1 [sleep]:\ntime.Sleep(0x1)\nexample.org/b.(*T).run(0xc0, 0x1)\n", "example.org/b.(*T).run"},
 		{"a module named like a standard package", "goroutine 1 [select]:\nnet.example/ctl.Chan(...)\n", "net.example/ctl.Chan"},
 		{"a client", "goroutine 1 [select]:\ngithub.com/vmreplay/vmreplay/sim/lockstep.(*exchange).wait(0x1)\nnet/http.send(0x1)\nk8s.io/client-go/rest.(*Request).Do(0x1)\nmain.get(0x1)\n", "main.get"},
-		{"nothing of its own", "goroutine 1 [select]:\ntime.Sleep(0x1)\ncreated by example.org/b.f in goroutine 1\n", "a goroutine"},
+		{"nothing of its own", "goroutine 1 [select]:\ntime.Sleep(0x1)\ncreated by example.org/b.f in goroutine 1\n", ""},
+		{"the injected copy of this package", "goroutine 1 [select]:\nexample.org/vmreplay_lockstep.(*exchange).wait(0x1)\nmain.get(0x1)\n", "main.get"},
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
