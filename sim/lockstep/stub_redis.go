@@ -91,7 +91,8 @@ func (r relay) redis(command []string) []byte {
 		return []byte("+OK\r\n")
 	}
 	answer, err := r.network.askStub(context.Background(), MethodRedis, r.address, strings.Join(command, " "), nil)
-	if failure, ok := errors.AsType[*statusError](err); ok && failure.status == http.StatusNotFound && failure.text == "" {
+	var failure *statusError // errors.AsType needs Go 1.26
+	if errors.As(err, &failure) && failure.status == http.StatusNotFound && failure.text == "" {
 		return []byte("$-1\r\n")
 	}
 	if err != nil {
