@@ -26,7 +26,8 @@ func known(t *testing.T, text string) ([]Known, error) {
 	return ReadBaseline(path)
 }
 
-// Only what is in no baseline counts, and what is there no more is told.
+// Only findings that the baseline lacks are new, and entries that are no longer found are reported
+// as gone.
 func TestBaseline(t *testing.T) {
 	all, err := known(t, baseline)
 	if err != nil {
@@ -43,7 +44,7 @@ func TestBaseline(t *testing.T) {
 	}
 }
 
-// A search that is smaller than the one which found a cause cannot miss it.
+// A search that is smaller than the one that found an entry cannot report it as gone.
 func TestTooSmallToMiss(t *testing.T) {
 	all, err := known(t, strings.Replace(baseline, "owner: ann", "owner: ann, budget: 40", 1))
 	if err != nil {
@@ -52,8 +53,8 @@ func TestTooSmallToMiss(t *testing.T) {
 	r := &Report{Scenario: "web", Budget: 40, Depth: DefaultDepth}
 	r.Compare(all)
 	want := []string{
-		"gone: 0000000a (harmless, ann): it can leave the baseline",
-		"not met: 12345678 (harmless, bob): it takes budget 2000 and depth 2 to say that it is gone",
+		"gone: 0000000a, harmless (ann): --update-baseline removes it from the baseline",
+		"not found: 12345678, harmless (bob): search with budget 2000 and depth 2 to confirm that it is gone",
 	}
 	if got := r.Baseline(); !slices.Equal(got, want) {
 		t.Errorf("want %q, found %q", want, got)
@@ -66,13 +67,13 @@ func TestTooSmallToMiss(t *testing.T) {
 
 func TestBadBaseline(t *testing.T) {
 	for text, want := range map[string]string{
-		strings.Replace(baseline, "v1alpha1", "v9", 1):       "known.yaml:1:13: expected apiVersion: vmreplay/v1alpha1",
-		strings.Replace(baseline, ", owner: ann", "", 1):     `known.yaml:4:5: `,
-		strings.Replace(baseline, "reason", "raeson", 1):     `did you mean "reason"?`,
-		strings.Replace(baseline, "0000000a", "000000a", 1):  "known.yaml:4:10: id: expected eight hexadecimal digits",
-		strings.Replace(baseline, "0000000a", "12345678", 1): "known.yaml:5:5: expected each cause once, found 12345678 of web in line 4 already",
-		strings.Replace(baseline, "ann", blankOwner, 1):      "expected who mends it, found the blank WHO",
-		"apiVersion: vmreplay/v1alpha1\nkind: Baseline\n":    `"causes"`,
+		strings.Replace(baseline, "v1alpha1", "v9", 1):         "known.yaml:1:13: expected apiVersion: vmreplay/v1alpha1",
+		strings.Replace(baseline, "reason: harmless, ", "", 1): `known.yaml:4:5: `,
+		strings.Replace(baseline, "reason", "raeson", 1):       `did you mean "reason"?`,
+		strings.Replace(baseline, "0000000a", "000000a", 1):    "known.yaml:4:10: id: expected eight hexadecimal digits",
+		strings.Replace(baseline, "0000000a", "12345678", 1):   "known.yaml:5:5: expected each cause once, found 12345678 of web in line 4 already",
+		strings.Replace(baseline, "ann", blankOwner, 1):        "expected who will fix it, found the blank WHO",
+		"apiVersion: vmreplay/v1alpha1\nkind: Baseline\n":      `"causes"`,
 	} {
 		if _, err := known(t, text); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %q in it", err, want)
@@ -80,7 +81,7 @@ func TestBadBaseline(t *testing.T) {
 	}
 }
 
-// A cause is gone if all shards have looked for it to their end, and none found it.
+// An entry is gone only if every shard finished and none found it.
 func TestGoneOfShards(t *testing.T) {
 	all := []Known{{ID: "a"}, {ID: "b"}}
 	for name, c := range map[string]struct {
@@ -105,7 +106,8 @@ func TestGoneOfShards(t *testing.T) {
 	}
 }
 
-// What lies behind the first finding is not gone, and a known one hides nothing behind it.
+// With Options.First, entries after the first finding are not gone, and a known finding does not
+// end the search.
 func TestFirstWithBaseline(t *testing.T) {
 	o := Options{Budget: 12, Depth: 1, First: true, Baseline: []Known{{ID: "later", Scenario: "web"}}}
 	r := searched(t, "none", o)
@@ -118,12 +120,12 @@ func TestFirstWithBaseline(t *testing.T) {
 	}
 }
 
-func TestRenamedStory(t *testing.T) {
+func TestRenamedScenario(t *testing.T) {
 	r := &Report{Scenario: "site", Findings: []Finding{{ID: "a"}, {ID: "b"}}}
 	r.Compare([]Known{{ID: "a", Scenario: "web"}, {ID: "b", Scenario: "web"}, {ID: "b", Scenario: "site"}})
 	for _, write := range []func(io.Writer, []*Report) error{Table, Summary, SARIF} {
 		var b strings.Builder
-		if err := write(&b, []*Report{r}); err != nil || r.New() != 1 || strings.Count(b.String(), "known under web: renamed? Then change") != 1 {
+		if err := write(&b, []*Report{r}); err != nil || r.New() != 1 || strings.Count(b.String(), "only for the scenario web") != 1 {
 			t.Errorf("%d new, error %v:\n%s", r.New(), err, &b)
 		}
 	}

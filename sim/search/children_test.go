@@ -6,6 +6,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/informers"
@@ -13,17 +14,15 @@ import (
 	"k8s.io/client-go/tools/cache"
 	"k8s.io/client-go/util/workqueue"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// children is a controller that gives each set, a ConfigMap, one Pod, and notes on the set
-// that it did, and that the Secret of its name is there. As it was released, "none", it
-// believes its cache: a set whose Pod is not there yet gets another one, and one whose
-// Secret comes later is never looked at again. It tells the simulator nothing of its queue,
-// and logs nothing; "wrapped" is the same with a queue that tells, and "logs" with a log besides.
+// children is a controller that creates one Pod for each set (a ConfigMap). It annotates the set
+// once it has done so, and again once the Secret of the same name exists. Variant "none" trusts its
+// cache: it creates a second Pod if the first is not cached yet, and never revisits a set whose
+// Secret arrives late. It reports neither queue operations nor logs. Variant "wrapped" adds an
+// instrumented queue, and "logs" adds log lines too.
 var children = sim.Subject{Type: sim.TypeTree, Variants: []string{"none", "wrapped", "logs", "all"}, Run: func(ctx context.Context, env *lockstep.Env, variant string) error {
 	client, err := kubernetes.NewForConfig(sim.RESTConfig(env))
 	if err != nil {
@@ -60,7 +59,7 @@ var children = sim.Subject{Type: sim.TypeTree, Variants: []string{"none", "wrapp
 		}
 		set, err := lister.ConfigMaps("default").Get(name)
 		if err == nil {
-			err = raise(ctx, client, set, variant, func() bool {
+			err = ensureChild(ctx, client, set, variant, func() bool {
 				all, err := pods.Pods("default").List(labels.SelectorFromSet(labels.Set{"set": name}))
 				if logs && len(all) == 0 && set.Annotations["child"] != "" {
 					sim.Logger(env).Info("the child is gone", "set", name)
@@ -70,7 +69,7 @@ var children = sim.Subject{Type: sim.TypeTree, Variants: []string{"none", "wrapp
 		}
 		if err == nil && set.Annotations["secret"] == "" {
 			if _, err = secrets.Secrets("default").Get(name); err == nil {
-				err = note(ctx, client, name, "secret")
+				err = annotate(ctx, client, name, "secret")
 			}
 		}
 		if err == nil || apierrors.IsNotFound(err) && variant == "none" {
@@ -82,8 +81,8 @@ var children = sim.Subject{Type: sim.TypeTree, Variants: []string{"none", "wrapp
 	}
 }}
 
-// raise gives a set its child, unless it has one.
-func raise(ctx context.Context, client kubernetes.Interface, set *corev1.ConfigMap, variant string, has func() bool) error {
+// ensureChild creates the Pod of a set, unless it has one.
+func ensureChild(ctx context.Context, client kubernetes.Interface, set *corev1.ConfigMap, variant string, has func() bool) error {
 	if !has() {
 		child := &corev1.Pod{
 			ObjectMeta: metav1.ObjectMeta{GenerateName: set.Name + "-", Labels: map[string]string{"set": set.Name}},
@@ -99,11 +98,11 @@ func raise(ctx context.Context, client kubernetes.Interface, set *corev1.ConfigM
 	if set.Annotations["child"] != "" {
 		return nil
 	}
-	return note(ctx, client, set.Name, "child")
+	return annotate(ctx, client, set.Name, "child")
 }
 
-// note writes on a set that it has something.
-func note(ctx context.Context, client kubernetes.Interface, set, what string) error {
+// annotate records on a set that it has a child or a secret.
+func annotate(ctx context.Context, client kubernetes.Interface, set, what string) error {
 	patch := fmt.Appendf(nil, `{"metadata":{"annotations":{%q:"there"}}}`, what)
 	_, err := client.CoreV1().ConfigMaps("default").Patch(ctx, set, types.MergePatchType, patch, metav1.PatchOptions{})
 	return err

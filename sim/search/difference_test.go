@@ -13,11 +13,12 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/rootcause"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
-// Two races are two causes, and each is one, whichever checks see it: a controller that
-// tells nothing of itself needs no more than what it writes.
+// Two races give two causes, whichever checks detect them. The analysis needs only the controller's
+// writes, not its queue or log.
 func TestDifferences(t *testing.T) {
 	p := playerFor(t, "testdata/children.yaml", "none", children)
 	r, err := NewSearch(p, p.Runner(), Options{Budget: 60, Depth: 1}).Do(context.Background())
@@ -26,20 +27,20 @@ func TestDifferences(t *testing.T) {
 	}
 	var causes []string
 	for _, f := range r.Findings {
-		causes = append(causes, f.Cause.Difference.String()+"\n"+strings.Join(f.Why, "\n")+"\n"+strings.Join(f.Story, "; "))
+		causes = append(causes, f.Cause.Difference.String()+"\n"+rootcause.Describe(f.Cause)+"\n"+strings.Join(f.Why, "\n")+"\n"+strings.Join(f.Story, "; "))
 	}
 	slices.Sort(causes)
 	want := []string{
 		`set-controller leaves out: patch ConfigMap default/a, which sets metadata.annotations.secret, not knowing a Secret
-set-controller leaves out a write that it makes when nothing goes wrong: patch ConfigMap default/a, which sets metadata.annotations.secret.
-At 10.005s, when it decided, its cache did not have Secret default/a, which is there since 9s.
-It takes a delay of 5s: with 1s this does not happen.
-In a real cluster that is a watch event that is late by a little, as on any busy API server or controller.
+set-controller skips a write (patch ConfigMap default/a, which sets metadata.annotations.secret) while its cache is stale (it lacks a Secret)
+When the controller acted at 10.005s, its cache did not have Secret default/a, which was created at 9s.
+The failure needs a delay of 5s; it does not occur with 1s.
+In a real cluster, this fault corresponds to a slightly late watch event, as on any busy API server or controller.
 set-controller: deliver Secret default/a ADDED #1 comes 5s late`,
 		`set-controller makes one too many: create Pod, number 2, not knowing a Pod
-set-controller makes a write that it does not make when nothing goes wrong: create Pod, number 2.
-At 10.007s, when it decided, its cache did not have Pod default/a-47gv8, which is there since 10.003s.
-In a real cluster that is a watch event that is late by a little, as on any busy API server or controller.
+set-controller makes an extra write (create Pod, number 2) while its cache is stale (it lacks a Pod)
+When the controller acted at 10.007s, its cache did not have Pod default/a-47gv8, which was created at 10.003s.
+In a real cluster, this fault corresponds to a slightly late watch event, as on any busy API server or controller.
 set-controller: deliver Pod default/a-47gv8 ADDED #1 comes 5ms late`,
 	}
 	if diff := cmp.Diff(want, causes); diff != "" {
@@ -47,8 +48,8 @@ set-controller: deliver Pod default/a-47gv8 ADDED #1 comes 5ms late`,
 	}
 }
 
-// One race is one cause whichever of four checks sees it, with or without a queue and a log.
-// Each check has a story of its own, or the first would hide the others.
+// One race is one cause whichever of four checks detects it, with or without a queue and a log.
+// Each check has its own scenario, because the first would hide the others.
 func TestOneRaceFourChecks(t *testing.T) {
 	const pods, served = `pods().filter(p, p.metadata.name.startsWith("a-")).size()`, `pod("default/a").?metadata.?labels.?page.hasValue()`
 	twins := []string{
@@ -64,7 +65,7 @@ func TestOneRaceFourChecks(t *testing.T) {
 		`always: 'configmap("default/b") == null || ` + served + "'",
 	}
 	const warned, kept = `pod("default/b").?metadata.?labels.?leave.hasValue()`, `pod("default/b").?metadata.?finalizers.hasValue()`
-	unwarned := []string{ // a write is left out, and others break the first three
+	unwarned := []string{ // a write is omitted, and other writes violate the first three checks
 		"never: '" + kept + " && !" + warned + "'",
 		"always: '!" + kept + " || " + warned + "'",
 		`never: 'configmap("default/b") != null && !` + warned + "'",
@@ -80,7 +81,7 @@ func TestOneRaceFourChecks(t *testing.T) {
 		{"testdata/children.yaml", "logs", "set-controller: deliver Pod default/a-47gv8 ADDED #1", children, twins},
 		{"testdata/guests.yaml", "none", "host: deliver Node node-b MODIFIED #1", host, unwarned},
 		{"testdata/guests.yaml", "logs", "host: deliver Node node-b MODIFIED #1", host, unwarned},
-		{webStory, "none", "web-controller: deliver Pod default/a ADDED #1", web, unserved},
+		{webScenario, "none", "web-controller: deliver Pod default/a ADDED #1", web, unserved},
 	} {
 		text, err := os.ReadFile(c.path)
 		if err != nil {
@@ -90,10 +91,10 @@ func TestOneRaceFourChecks(t *testing.T) {
 		story = regexp.MustCompile(`(?m)^  name: .*`).ReplaceAllString(story, "  name: story")
 		causes := map[string]Cause{}
 		for i, check := range c.checks {
-			p := playerFor(t, storyFile(t, fmt.Sprintf("%sexpect: [{name: check-%d, %s}]\nverdicts: {green: [none, all]}\n", story, i, check)), c.variant, c.subject)
+			p := playerFor(t, scenarioFile(t, fmt.Sprintf("%sexpect: [{name: check-%d, %s}]\nverdicts: {green: [none, all]}\n", story, i, check)), c.variant, c.subject)
 			o := p.PlayOne(fault.Schedule{{Point: c.late, Delay: time.Second}})
-			if !o.Red || p.written.outcome.Red {
-				t.Errorf("%s: want it to fail by the race, and only then: %s", check, p.written.outcome.wrong)
+			if !o.Red || p.reference.outcome.Red {
+				t.Errorf("%s: want it to fail by the race, and only then: %s", check, p.reference.outcome.message)
 			}
 			causes[o.Cause.ID()] = o.Cause
 		}

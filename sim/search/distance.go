@@ -1,34 +1,34 @@
 package search
 
 import (
-	"cmp"
 	"strconv"
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/rootcause"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
-// aside is how many turns heartbeats wait: Events, leases, and discovery.
-const aside = 8
+// heartbeatDistance is the distance of heartbeats, such as Events and Leases. It is the largest.
+const heartbeatDistance = 8
 
-// distances tells how many turns the decisions of the written order wait, by how far they
-// are from what the story is about: the objects that checks name, or that the code under
-// test writes. What caches hear late breaks more than requests that fail, and nothing
-// breaks more than to hear late of one's own writes: of what was created before all, as who does
-// not see it creates another one.
+// distances returns a function that ranks the decisions of the baseline run: faults at a smaller
+// distance are tried sooner. The central objects are those that a check names or that the code
+// under test writes. Late watch events expose more bugs than failed requests. The most productive
+// are late events for a process's own writes, above all its creates, because a controller that does
+// not see its new object creates another.
 func (p *Player) distances() func(*engine.Step) int {
 	writers := map[uint64]string{}
 	central := map[engine.Ref]bool{}
 	beats := map[engine.Ref]bool{}
-	named := p.named()
-	for i := range p.written.steps {
-		s := &p.written.steps[i]
+	named := p.checkSources()
+	for i := range p.reference.steps {
+		s := &p.reference.steps[i]
 		for _, c := range s.Changes {
 			if c.After != nil {
 				writers[c.After.Version()] = s.Point.Process
-				beats[c.Ref] = isHeartbeat(c)
-				central[c.Ref] = central[c.Ref] || p.under[s.Point.Process] || strings.Contains(named, strconv.Quote(c.Ref.Key()))
+				beats[c.Ref] = rootcause.IsHeartbeat(c)
+				central[c.Ref] = central[c.Ref] || p.underTest[s.Point.Process] || strings.Contains(named, strconv.Quote(c.Ref.Key()))
 			}
 		}
 	}
@@ -38,7 +38,7 @@ func (p *Player) distances() func(*engine.Step) int {
 		switch {
 		case s.Point.Process == engine.User:
 			turns = 1
-		case !p.under[s.Point.Process]:
+		case !p.underTest[s.Point.Process]:
 			turns = 4
 		case s.Point.Verb == engine.VerbDeliver && writers[s.Version] == s.Point.Process:
 			turns = -1
@@ -50,7 +50,7 @@ func (p *Player) distances() func(*engine.Step) int {
 		}
 		switch {
 		case beats[ref] || check.Heartbeat(ref, nil):
-			return aside
+			return heartbeatDistance
 		case strings.HasPrefix(s.Point.Object, "/"): // discovery
 			return turns + 1
 		case !central[ref] && s.Point.Object != "" && s.Point.Verb != engine.VerbCall:
@@ -60,13 +60,8 @@ func (p *Player) distances() func(*engine.Step) int {
 	}
 }
 
-func isHeartbeat(c engine.Change) bool {
-	r := cmp.Or(c.After, c.Before)
-	return r != nil && check.Heartbeat(c.Ref, r.Content())
-}
-
-// named is the text of the checks that a search makes.
-func (p *Player) named() string {
+// checkSources returns the source text of the checks that a search evaluates.
+func (p *Player) checkSources() string {
 	var all strings.Builder
 	for c := range p.checks() {
 		traits := c.Demand.Traits()

@@ -1,21 +1,21 @@
-// Package search searches for the orders of events that break a story: it plays
-// the story with faults, groups the failures by their cause, shrinks
-// one failure of each cause and writes it as a scenario that replays without the
-// search.
+// Package search looks for schedules that make a scenario fail. It runs the scenario with faults,
+// groups the failures by cause, shrinks one failure of each cause, and saves it as a scenario that
+// replays without the search.
 //
-// A Search begins with the written order, and with many faults of one sort together: all that a cache
-// hears of a kind comes late, or writes fail at first. They tell whether one of them would matter. Then it
-// goes from the small to the large: every single fault at its decisions, writes that keep failing, pairs of
-// single faults, schedules of PCT, random ones. What the single faults cover decides on the first pairs: see Lead.
-// What it finds depends on the story, the variant, the seed and the budget, and
-// not on how many runs go on side by side or on how long they take: schedules are
-// numbered before they are played, and outcomes are taken in that order.
+// A Search starts with the baseline run, which has no added faults. Next come batches of faults of
+// one type, such as delaying every event of one watch or failing every first write, which show
+// quickly whether any of them matters. It then goes from small schedules to large ones: each single
+// fault, writes that keep failing, pairs of faults, PCT schedules and random schedules. The
+// coverage of the single faults selects the first pairs: see Lead.
 //
-// A Player plays one schedule after the other in this process. A Pool has several
-// processes that do so, because client-go draws from math/rand, which has one
-// source per process. A Team is for the controllers of a source tree, which run in
-// child processes. A Runner plays with any of them.
+// The findings depend on the scenario, the variant, the seed and the budget, but not on the number
+// of workers or their speed: schedules are numbered before they run, and outcomes are processed in
+// that order.
 //
-// The package knows sim and what is below it. It knows nothing of the command
-// line.
+// A Player runs schedules one at a time in this process. A Pool runs them in several processes,
+// because client-go uses math/rand's global source, which concurrent runs in one process would
+// share. A Runner distributes schedules over either.
+//
+// Root-cause analysis is in sim/internal/rootcause, and rendering in sim/internal/finding. The
+// package does not depend on the command line.
 package search

@@ -13,11 +13,11 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/rootcause"
 	"github.com/vmreplay/vmreplay/sim/internal/yamledit"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/wholefile"
 	"github.com/vmreplay/vmreplay/sim/story"
-	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
@@ -75,7 +75,7 @@ func (s *Search) Render(f *Finding, source story.Source, path string) ([]byte, e
 	if !sameEverywhere(s.player.Story.Given.Fixtures, source.Fixtures, s.o.Fixtures) {
 		s.inline(yamledit.Field(root, "given"))
 	}
-	s.files(root, filepath.Dir(path))
+	s.setFilePaths(root, filepath.Dir(path))
 	yamledit.Append(root, "schedule", f.Schedule, "until")
 	yamledit.Set(root, "seed", s.report.Seed, "until")
 	yamledit.Set(root, "grace", s.report.Bound, "until")
@@ -102,8 +102,8 @@ func (s *Search) setVerdicts(root *yaml.Node, f *Finding) error {
 	return err
 }
 
-// files names those that the scenario has beside it, as they are found from a folder.
-func (s *Search) files(root *yaml.Node, dir string) {
+// setFilePaths rewrites the paths of the scenario's CRDs and stages relative to dir.
+func (s *Search) setFilePaths(root *yaml.Node, dir string) {
 	name := func(field string, paths []string) {
 		var seen []string
 		for _, path := range paths {
@@ -117,7 +117,7 @@ func (s *Search) files(root *yaml.Node, dir string) {
 	name("stages", syntax.Texts(s.player.Story.Given.Stages))
 }
 
-// given is that part of a scenario, which may be new.
+// given returns the scenario's given section, which it adds if needed.
 func given(root *yaml.Node) *yaml.Node {
 	if yamledit.Field(root, "given") == nil {
 		yamledit.Set(root, "given", map[string]any{}, "controllers")
@@ -143,19 +143,13 @@ func (s *Search) header(f *Finding) string {
 	return yamledit.Comment(text)
 }
 
-// keyStates describes the state of a queue key, as the end of a sentence.
-var keyStates = map[check.State]string{
-	check.KeyDropped: "is never requeued", check.KeyWaits: "is waiting for its retry", check.KeyQueued: "is queued",
-	check.KeyInWork: "is being reconciled", check.KeyLost: "is lost when its process exits",
-}
-
-// verdictsOf is the verdicts of a scenario as a file has them.
-type verdictsOf struct {
+// savedVerdicts is the verdicts section of a scenario file.
+type savedVerdicts struct {
 	Green []string            `yaml:"green,flow,omitempty"`
 	Red   map[string][]string `yaml:"red,omitempty"`
 }
 
-// unsearched are the indexes of the checks that are about the written order.
+// unsearched returns the indexes of the checks that a search skips.
 func (p *Player) unsearched() []int {
 	var out []int
 	for i := range p.Story.Expect {
@@ -166,10 +160,10 @@ func (p *Player) unsearched() []int {
 	return out
 }
 
-// verdicts plays the finding's schedule under every variant. Not every one comes to
-// the decisions that it changes, and that is no fault of it.
-func (s *Search) verdicts(f *Finding) (*verdictsOf, error) {
-	v := &verdictsOf{Red: map[string][]string{}}
+// verdicts runs the finding's schedule with every variant. A variant that never reaches the faults'
+// decision points does not fail for that.
+func (s *Search) verdicts(f *Finding) (*savedVerdicts, error) {
+	v := &savedVerdicts{Red: map[string][]string{}}
 	for _, variant := range s.player.variants() {
 		if variant == s.report.Variant && s.regression() {
 			v.Green = append(v.Green, variant)
@@ -182,10 +176,10 @@ func (s *Search) verdicts(f *Finding) (*verdictsOf, error) {
 		r := sim.Judge(s.player.t, f.reduced.story, variant, sim.Options{
 			Seed: s.player.Seed, Schedule: f.Schedule, Bound: s.player.Bound, Subjects: s.player.Subjects, Runner: runner,
 		})
-		failed := slices.DeleteFunc(r.Failed(), isAboutTheStory)
+		failed := slices.DeleteFunc(r.Failed(), rootcause.IsAboutScenario)
 		switch {
 		case r.Status != sim.Judged:
-			return nil, fmt.Errorf("under %s the run is %s: %s", variant, r.Status, r.Detail)
+			return nil, fmt.Errorf("with variant %s the run is %s: %s", variant, r.Status, r.Detail)
 		case len(failed) > 0:
 			v.Red[variant] = failed
 		default:
@@ -207,8 +201,8 @@ func (p *Player) variants() []string {
 	return p.Story.Variants()
 }
 
-// sameEverywhere says whether the fixtures, and those that they include, are as
-// scenarios find them wherever they lie.
+// sameEverywhere reports whether the named fixtures, and those that they include, equal the ones
+// that any scenario can load, wherever it is saved.
 func sameEverywhere(names []string, in, everywhere fs.FS) bool {
 	if everywhere == nil {
 		return len(names) == 0
@@ -249,7 +243,7 @@ func (s *Search) inline(given *yaml.Node) {
 func (s *Search) Verify(f *Finding) error {
 	written, err := s.player.Story.Simulator().Load(f.File)
 	if err != nil {
-		return fmt.Errorf("the scenario that was written is not right: %w", err)
+		return fmt.Errorf("the saved scenario does not load: %w", err)
 	}
 	r := sim.Run(s.player.t, written[0], s.report.Variant, sim.Options{Subjects: s.player.Subjects, Runner: s.player.runner})
 	surprise := r.Surprise()
@@ -259,7 +253,7 @@ func (s *Search) Verify(f *Finding) error {
 		}
 	}
 	if r.Status != sim.Judged || r.Trace.Hash != f.hash || surprise != "" {
-		return fmt.Errorf("%s: the scenario that was written does not fail as the search's run did: hash %016x, expected %016x; %s",
+		return fmt.Errorf("%s: the saved scenario does not reproduce the failure: hash %016x, expected %016x; %s",
 			f.File, r.Trace.Hash, f.hash, surprise)
 	}
 	return nil

@@ -6,7 +6,7 @@ import (
 	"testing/fstest"
 )
 
-// A finding's file names fixtures only if they are the same wherever it lies.
+// A saved finding refers to a fixture by name only if every location loads the same content for it.
 func TestFixturesThatAreTheSameEverywhere(t *testing.T) {
 	files := func(changed string) fs.FS {
 		all := fstest.MapFS{"nodes.yaml": {Data: []byte("objects: []\n")}, "pods.yaml": {Data: []byte("include: [nodes]\n")}}

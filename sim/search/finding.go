@@ -8,12 +8,13 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/rootcause"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
-// settle sums up what was covered, and for what the schedules failed.
-func (s *Search) settle() {
+// finishReport fills in the report's coverage, and how many schedules failed for each finding.
+func (s *Search) finishReport() {
 	coverage := &s.report.Coverage
 	for c := range s.player.checks() {
 		_, judged := slices.BinarySearch(coverage.Judged, c.Name)
@@ -28,13 +29,13 @@ func (s *Search) settle() {
 	}
 	coverage.PerturbedPoints = slices.AppendSeq(coverage.PerturbedPoints, maps.Keys(s.faulted))
 	slices.Sort(coverage.PerturbedPoints)
-	coverage.Points, coverage.Perturbed = len(s.player.written.index), len(s.faulted)
+	coverage.Points, coverage.Perturbed = len(s.player.reference.index), len(s.faulted)
 	for i := range s.report.Findings {
-		s.report.Findings[i].Runs = s.failing[s.report.Findings[i].ID].runs
+		s.report.Findings[i].Runs = s.failures[s.report.Findings[i].ID].runs
 	}
 }
 
-// checks are the checks of the story that a search makes.
+// checks returns the scenario's checks that a search evaluates.
 func (p *Player) checks() iter.Seq[*check.Check] {
 	return func(yield func(*check.Check) bool) {
 		for i := range p.Story.Expect {
@@ -46,14 +47,14 @@ func (p *Player) checks() iter.Seq[*check.Check] {
 	}
 }
 
-// finding confirms a cause, shrinks its schedule and tells its story. A failure
-// that does not repeat is no finding but a run without a verdict. Once the search was stopped, the
-// schedule stays as large as it is: somebody waits.
-func (s *Search) finding(f *failing) {
+// addFinding confirms a failure, shrinks its schedule, explains it and adds it to the report. A
+// failure that does not repeat is reported as an inconclusive run instead. After an interrupt the
+// schedule is not shrunk, because the user is waiting.
+func (s *Search) addFinding(f *failure) {
 	c := f.cause
 	failed, of := s.player.run(f.schedule), identify(f.schedule)
 	if failed.Status != sim.Judged || failed.Trace.Hash != f.hash {
-		s.report.NoVerdict = append(s.report.NoVerdict, s.doubt(f, failed))
+		s.report.NoVerdict = append(s.report.NoVerdict, s.unconfirmed(f, failed))
 		return
 	}
 	small := Shrink(f.schedule, func(t fault.Schedule) bool {
@@ -82,35 +83,36 @@ func (s *Search) finding(f *failing) {
 	}
 	f.schedule = small
 	found := Finding{
-		Story: stories(small), // none, if it is the order that is written
+		Story: rootcause.DescribeFaults(small), // empty if the baseline run fails
 		ID:    c.ID(), Cause: c, First: f.first,
-		Schedule: small, Message: r.player.firstFailed(final).Message,
+		Schedule: small, Message: r.player.analyzer.FirstFailed(final).Message,
 		Dropped: r.dropped, Until: r.story.Until.String(),
 		reduced: r, hash: final.Trace.Hash,
 	}
 	near := r.player
 	if !s.stopped() {
 		near = near.neighbour(final, small)
-		found.Code = near.code(final, small, c)
+		found.Code = near.locate(final, small, c)
 	}
-	found.difference, _, _ = near.differs(final)
-	found.Why = near.tell(final, &found, !s.stopped())
+	found.difference, _ = near.analyzer.Difference(final)
+	found.Why = near.analyzer.Explain(final, small, c, found.Code, !s.stopped())
 	if s.o.Found != nil {
 		s.o.Found(&found)
 	}
 	s.report.Findings = append(s.report.Findings, found)
 }
 
-// doubt says why a schedule that failed has no verdict: a run of it is not like the one before.
-func (s *Search) doubt(f *failing, again *sim.Result) NoVerdict {
+// unconfirmed describes a failing schedule whose second run differs from the first.
+func (s *Search) unconfirmed(f *failure, again *sim.Result) NoVerdict {
 	r := sim.Confirm(again, s.player.run(f.schedule))
 	if r.Status == sim.Judged {
-		r.Status, r.Detail = sim.Nondeterministic, "the run differs from process to process: its hash is not the one that was found first"
+		r.Status, r.Detail = sim.Nondeterministic, "the same schedule gives a different run hash in another process"
 	}
 	return NoVerdict{Number: f.first, Status: string(r.Status), Detail: r.Detail, Schedule: f.schedule}
 }
 
-// contains says that a schedule has all faults of another one, that has some, each at least as late.
+// contains reports whether few is not empty and schedule has all of its faults, each with at least
+// the same delay.
 func contains(schedule, few fault.Schedule) bool {
 	return len(few) > 0 && !slices.ContainsFunc(few, func(needed engine.Fault) bool {
 		return !slices.ContainsFunc(schedule, func(has engine.Fault) bool {
@@ -119,22 +121,20 @@ func contains(schedule, few fault.Schedule) bool {
 	})
 }
 
-func describe(f engine.Fault) string { return f.Point + " " + fault.Text(f) }
-
-// stories are the faults of a schedule in words.
-func stories(of fault.Schedule) []string {
-	all := make([]string, len(of))
-	for i, f := range of {
-		all[i] = describe(f)
-	}
-	return all
-}
-
-// lines are what a check that every run makes has to say: no file has its words.
-func (f *Finding) lines() []string {
-	if !isBuiltIn(f.Cause.Check) {
+// builtInMessage returns the first line of a built-in check's message, since no scenario file
+// describes such a check.
+func (f *Finding) builtInMessage() []string {
+	if !rootcause.IsBuiltIn(f.Cause.Check) {
 		return nil
 	}
 	first, _, _ := strings.Cut(f.Message, "\n")
 	return []string{first + "."}
+}
+
+// positions returns the source positions of the finding's likeliest place.
+func (f *Finding) positions() []string {
+	if len(f.Code) == 0 {
+		return nil
+	}
+	return f.Code[0].At
 }

@@ -5,21 +5,20 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/informers"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/tools/cache"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// host is a controller that keeps a record, a ConfigMap, of each pod, and tells those on a node that
-// is drained to leave. It has two races. It makes the record before its finalizer holds the pod, so
-// that of a pod that is deleted early stays. And no node wakes it, so it misses one that is drained
-// late. Only as "logs" does it say anything.
+// host is a controller that keeps a record (a ConfigMap) for each pod, and labels the pods on a
+// drained node so that they leave. It has two races. It creates the record before it adds its
+// finalizer, so the record of a pod that is deleted early leaks. Node events trigger no reconcile,
+// so it misses a node that is drained late. Only variant "logs" logs anything.
 var host = sim.Subject{Type: sim.TypeTree, Variants: []string{"none", "logs", "all"}, Run: func(ctx context.Context, env *lockstep.Env, variant string) error {
 	client, err := kubernetes.NewForConfig(sim.RESTConfig(env))
 	if err != nil {
@@ -40,7 +39,7 @@ var host = sim.Subject{Type: sim.TypeTree, Variants: []string{"none", "logs", "a
 		if err == nil {
 			node, unknown := nodes.Get(pod.Spec.NodeName)
 			drained := unknown == nil && node.Spec.Unschedulable
-			if err = lodge(ctx, client, pod, drained); variant == "logs" && !drained {
+			if err = reconcileGuest(ctx, client, pod, drained); variant == "logs" && !drained {
 				sim.Logger(env).Info("it may stay", "pod", name)
 			}
 		}
@@ -54,7 +53,7 @@ var host = sim.Subject{Type: sim.TypeTree, Variants: []string{"none", "logs", "a
 	return nil
 }}
 
-func lodge(ctx context.Context, client kubernetes.Interface, pod *corev1.Pod, drained bool) error {
+func reconcileGuest(ctx context.Context, client kubernetes.Interface, pod *corev1.Pod, drained bool) error {
 	records := client.CoreV1().ConfigMaps("default")
 	patch := func(metadata string) error {
 		_, err := client.CoreV1().Pods("default").Patch(ctx, pod.Name, types.MergePatchType, []byte(`{"metadata":`+metadata+`}`), metav1.PatchOptions{})

@@ -13,34 +13,34 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
-// A Journal keeps on disk what schedules came to, so that a search which was interrupted,
-// even by a machine that died, goes on where it was: the same search asks for the same
+// A Journal records the outcome of each schedule on disk, so that a search can resume after an
+// interrupt or a machine crash. This works because the same search always generates the same
 // schedules.
 type Journal struct {
-	file  *os.File
-	mutex sync.Mutex
-	known map[string]*Outcome
-	full  error // why it has not all: a search goes on without
+	file     *os.File
+	mutex    sync.Mutex
+	known    map[string]*Outcome
+	writeErr error // the first write error; the search continues without the journal
 }
 
-// An entry is a line of a journal. The first has the hash of the written order, by which a
-// journal of other code or another story is told.
+// An entry is one line of a journal. The first line holds the hash of the baseline run, which
+// detects a journal for other code or another scenario.
 type entry struct {
 	Schedule string   `json:"schedule"`
 	Outcome  *Outcome `json:"outcome"`
 }
 
-// journalFormat grows with every change of an Outcome.
+// journalFormat must be incremented whenever Outcome changes.
 const journalFormat = 3
 
-// ErrOther says that a journal has nothing to say about a search.
-var ErrOther = errors.New("is of another search")
+// ErrOther means that a journal belongs to a different search.
+var ErrOther = errors.New("belongs to another search")
 
-// OpenJournal opens the journal of a search. To resume is to know what is in it; otherwise
-// it begins anew.
+// OpenJournal opens the journal of a search. With resume it loads the recorded outcomes, and
+// otherwise it starts empty.
 func OpenJournal(path string, p *Player, resume bool) (*Journal, error) {
 	j := &Journal{known: map[string]*Outcome{}}
-	head := entry{fmt.Sprintf("%s, variant %s, seed %d, bound %s, format %d", p.Story.Metadata.Name, p.Variant, p.Seed, p.Bound, journalFormat), &Outcome{Hash: p.written.outcome.Hash}}
+	head := entry{fmt.Sprintf("%s, variant %s, seed %d, bound %s, format %d", p.Story.Metadata.Name, p.Variant, p.Seed, p.Bound, journalFormat), &Outcome{Hash: p.reference.outcome.Hash}}
 	var whole int64
 	var err error
 	if resume {
@@ -54,20 +54,20 @@ func OpenJournal(path string, p *Player, resume bool) (*Journal, error) {
 	if j.file, err = os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o666); err != nil {
 		return nil, err
 	}
-	// Of a process that was killed, the last line may be half a one. The others are not
-	// touched: this process may be killed too.
-	j.full = j.file.Truncate(whole)
+	// A killed process may have left a partial last line. Truncate it, but do not rewrite the other
+	// lines, because this process may be killed too.
+	j.writeErr = j.file.Truncate(whole)
 	if whole == 0 {
 		j.add(head)
 	}
 	return j, nil
 }
 
-// read takes in the lines that are whole, and says how many bytes they are.
+// read loads the complete lines of a journal, and returns their length in bytes.
 func (j *Journal) read(path string, head entry) (whole int64, err error) {
 	file, err := os.Open(path)
 	if errors.Is(err, fs.ErrNotExist) {
-		return 0, nil // nothing was interrupted
+		return 0, nil // there is nothing to resume
 	} else if err != nil {
 		return 0, err
 	}
@@ -80,9 +80,9 @@ func (j *Journal) read(path string, head entry) (whole int64, err error) {
 			return whole, nil
 		}
 		if first && (e.Schedule != head.Schedule || e.Outcome.Hash != head.Outcome.Hash) {
-			return 0, fmt.Errorf("%s %w: expected %s and the same code and story, found %s: leave out --resume", path, ErrOther, head.Schedule, e.Schedule)
+			return 0, fmt.Errorf("%s %w: expected %s with the same code and scenario, found %s: run without --resume to start again", path, ErrOther, head.Schedule, e.Schedule)
 		}
-		if !first && j.known[e.Schedule] == nil { // only the first run of a schedule tells what it reached
+		if !first && j.known[e.Schedule] == nil { // only a schedule's first run reports its new coverage
 			j.known[e.Schedule] = e.Outcome
 		}
 		whole += int64(len(line))
@@ -90,16 +90,16 @@ func (j *Journal) read(path string, head entry) (whole int64, err error) {
 }
 
 func (j *Journal) add(e entry) {
-	if j.full != nil {
+	if j.writeErr != nil {
 		return
 	}
 	var line []byte
-	if line, j.full = json.Marshal(e); j.full == nil {
-		_, j.full = j.file.Write(append(line, '\n'))
+	if line, j.writeErr = json.Marshal(e); j.writeErr == nil {
+		_, j.writeErr = j.file.Write(append(line, '\n'))
 	}
 }
 
-// Runner plays what the journal does not know, and has it in the journal then.
+// Runner wraps r so that it returns recorded outcomes, and runs and records the other schedules.
 func (j *Journal) Runner(r Runner) Runner {
 	var all Runner
 	for _, play := range r {
@@ -123,16 +123,16 @@ func (j *Journal) Runner(r Runner) Runner {
 	return all
 }
 
-// Close ends the journal. That of a search that is complete is removed, with its folder if
-// nothing else is in it. That one has not all of an interrupted search is an error.
+// Close closes the journal. If the search is complete, it removes the file, and its directory if
+// that is then empty. Otherwise it returns an error if some outcomes could not be written.
 func (j *Journal) Close(complete bool) error {
-	err := errors.Join(j.full, j.file.Close())
+	err := errors.Join(j.writeErr, j.file.Close())
 	if complete {
 		_ = os.Remove(j.file.Name())
-		_ = os.Remove(filepath.Dir(j.file.Name())) // it may have findings
+		_ = os.Remove(filepath.Dir(j.file.Name())) // fails if the directory holds findings
 	}
 	if complete || err == nil {
 		return nil
 	}
-	return fmt.Errorf("--resume will have to play a part of the search again: %w", err)
+	return fmt.Errorf("the journal is incomplete, so --resume will repeat some schedules: %w", err)
 }

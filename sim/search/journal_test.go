@@ -12,7 +12,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
-// A search that was killed ends, resumed, as one that was not, and plays only the rest.
+// A killed search that is resumed gives the same report as an uninterrupted one, and runs only the
+// remaining schedules.
 func TestResume(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "journal")
 	p := player(t, "none")
@@ -40,7 +41,7 @@ func TestResume(t *testing.T) {
 	}
 	lines := strings.SplitAfter(string(text), "\n")
 	for kept := range 10 {
-		killed := strings.Join(lines[:kept], "") + lines[kept][:(kept+1)%3*(len(lines[kept])-1)/2] // and nothing, half, or all but the end of a line
+		killed := strings.Join(lines[:kept], "") + lines[kept][:(kept+1)%3*(len(lines[kept])-1)/2] // followed by none, half or all but the newline of the next line
 		if err := os.WriteFile(path, []byte(killed), 0o600); err != nil {
 			t.Fatal(err)
 		}
@@ -49,14 +50,14 @@ func TestResume(t *testing.T) {
 			t.Errorf("resumed after %d lines, it played %d schedules, want %d, and reports:\n%s", kept, played, rest, diff)
 		}
 		if now, _ := os.ReadFile(path); !strings.HasPrefix(string(now), strings.Join(lines[:kept], "")) {
-			t.Errorf("%d lines were written anew: a kill meanwhile would lose them", kept)
+			t.Errorf("%d lines were rewritten: a kill at that moment would lose them", kept)
 		}
 	}
 	if search(true); played > 0 || !strings.Contains(whole, `"cause"`) {
 		t.Errorf("want a finding, and nothing left to play: played %d of\n%s", played, whole)
 	}
-	other := playerFor(t, webStory, "all", web)
-	if _, err := OpenJournal(path, other, true); err == nil || !strings.Contains(err.Error(), "is of another search") {
+	other := playerFor(t, webScenario, "all", web)
+	if _, err := OpenJournal(path, other, true); err == nil || !strings.Contains(err.Error(), "belongs to another search") {
 		t.Errorf("the journal of another variant: %v", err)
 	}
 }

@@ -10,22 +10,23 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
-// A Lead is where a fault has taken the code under test that the written order never does: to
-// another sort of request, before an object in another phase, or into another branch. That is mostly
-// its handling of errors, which only a second fault can put to the test.
+// A Lead is a place that the code under test reaches only because of a fault: a new type of
+// request, an object in a new phase, or a new branch. That is mostly error handling, which only a
+// second fault can test.
 type Lead struct {
 	Reached []Ground
 	At      fault.Moment
 }
 
-// Ground is a sort of decision, a phase of a kind, or a branch of the code: what runs cover, whatever
-// their objects are called.
+// Ground is one unit of coverage: a type of decision, a phase of a kind, or a branch of the code.
+// It does not depend on object names.
 type Ground struct {
 	Process, Verb, Kind, Detail string `json:",omitempty"`
 	Branch                      int    `json:",omitempty"`
 }
 
-// ground is what a run covers, each with the first decision of the code under test from there on.
+// ground returns the coverage of a run. Each unit comes with the next decision of the code under
+// test.
 func (p *Player) ground(r *sim.Result) iter.Seq2[Ground, *engine.Step] {
 	return func(yield func(Ground, *engine.Step) bool) {
 		var reached []Ground
@@ -37,12 +38,12 @@ func (p *Player) ground(r *sim.Result) iter.Seq2[Ground, *engine.Step] {
 					reached = append(reached, Ground{Kind: c.Ref.Kind, Detail: phase})
 				}
 			}
-			if !p.tells(s) {
+			if !p.isControllerWork(s) {
 				continue
 			}
 			at := s.Point
 			for ; at.Verb != engine.VerbDeliver && len(branches) > 0 && branches[0].At <= s.Raised; branches = branches[1:] {
-				reached = append(reached, Ground{Branch: branches[0].Number}) // it leads to what the code asks for next
+				reached = append(reached, Ground{Branch: branches[0].Number}) // attribute the branch to the next request
 			}
 			for _, g := range append(reached, Ground{Process: at.Process, Verb: at.Verb, Kind: at.Kind, Detail: at.Detail}) {
 				if !yield(g, s) {
@@ -54,32 +55,34 @@ func (p *Player) ground(r *sim.Result) iter.Seq2[Ground, *engine.Step] {
 	}
 }
 
-// warm plays a schedule, and once more if the code takes a branch that it may take only the first
-// time, as to fill a cache: what a run covers must not depend on which runs its player made before.
-func (p *Player) warm(s fault.Schedule) *sim.Result {
+// runWarm runs a schedule, and repeats it if the code took a branch that it may take only once per
+// process, for example to fill a cache. A run's coverage must not depend on the player's earlier
+// runs.
+func (p *Player) runWarm(s fault.Schedule) *sim.Result {
 	r := p.run(s)
-	if !r.Shared || len(s) > 0 && r.Red() || !slices.ContainsFunc(r.Branches, func(b lockstep.Branch) bool { return !p.usual[b.Number] }) {
+	if !r.Shared || len(s) > 0 && r.Red() || !slices.ContainsFunc(r.Branches, func(b lockstep.Branch) bool { return !p.recurring[b.Number] }) {
 		return r
 	}
 	r = p.run(s)
 	for _, b := range r.Branches {
-		p.usual[b.Number] = true
+		p.recurring[b.Number] = true
 	}
 	return r
 }
 
-// tells says that a step is one of the code under test, and about its work.
-func (p *Player) tells(s *engine.Step) bool {
+// isControllerWork reports whether a step belongs to the code under test and is not a heartbeat, a
+// bookmark or a refused connection.
+func (p *Player) isControllerWork(s *engine.Step) bool {
 	at := s.Point
-	return p.under[at.Process] && at.Detail != engine.Bookmark && s.Outcome != lockstep.Refused && at.Kind != "Event" && at.Kind != "Lease"
+	return p.underTest[at.Process] && at.Detail != engine.Bookmark && s.Class() != engine.ClassRefused && at.Kind != "Event" && at.Kind != "Lease"
 }
 
-// leads are those of a run.
+// leads returns the coverage of a run that the baseline run lacks.
 func (p *Player) leads(r *sim.Result) (all []Lead) {
 	met := map[Ground]bool{}
 	var last *engine.Step
 	for g, s := range p.ground(r) {
-		if p.written.ground[g] || met[g] {
+		if p.reference.ground[g] || met[g] {
 			continue
 		}
 		if s != last {
@@ -91,14 +94,14 @@ func (p *Player) leads(r *sim.Result) (all []Lead) {
 	return all
 }
 
-// follow pairs a fault with others at those of its leads that no fault before it had.
+// follow pairs a fault with a second fault at each of its leads that no earlier fault has covered.
 func (s *Search) follow(first engine.Fault, leads []Lead) {
 	for _, l := range leads {
 		before := len(s.covered)
 		for _, g := range l.Reached {
 			s.covered[g] = true
 		}
-		if point := l.At.Point.String(); len(s.covered) == before || point == first.Point || s.player.isWritten(point) {
+		if point := l.At.Point.String(); len(s.covered) == before || point == first.Point || s.player.inScenarioSchedule(point) {
 			continue
 		}
 		for _, t := range l.At.Try() {

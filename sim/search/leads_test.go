@@ -18,15 +18,15 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// rollback makes a Secret, and a ConfigMap for it. If that fails, it takes the Secret back, and
-// does not look whether that worked.
+// rollback creates a Secret and then a ConfigMap. If the second create fails, it deletes the Secret
+// and ignores any error.
 var rollback = sim.Subject{Type: sim.TypeTree, Variants: []string{"none", "all"}, Run: func(ctx context.Context, env *lockstep.Env, _ string) error {
 	client, err := kubernetes.NewForConfig(sim.RESTConfig(env))
 	if err != nil {
 		return err
 	}
 	secrets, maps := client.CoreV1().Secrets("default"), client.CoreV1().ConfigMaps("default")
-	for i := range 10 { // other work, as every controller has
+	for i := range 10 { // unrelated requests, as in any real controller
 		_, _ = maps.Get(ctx, fmt.Sprint("other-", i), metav1.GetOptions{})
 	}
 	name := metav1.ObjectMeta{Name: "a"}
@@ -43,7 +43,7 @@ var rollback = sim.Subject{Type: sim.TypeTree, Variants: []string{"none", "all"}
 	return nil
 }}
 
-const ofRollback = `apiVersion: vmreplay/v1alpha1
+const rollbackScenario = `apiVersion: vmreplay/v1alpha1
 kind: Scenario
 metadata: {name: story}
 controllers: [{name: maker, type: tree}]
@@ -51,10 +51,10 @@ until: 20s
 expect: [{name: nothing-half-made, eventually: 'secret("default/a") == null || configmap("default/a") != null', lasting: true, within: 5s, of: 10s}]
 `
 
-// A mistake in the handling of an error is at a decision that the written order has not. It is
-// found right after the single faults, and alike in each search.
+// A bug in error handling is at a decision that the baseline run lacks. The search finds it right
+// after the single faults, deterministically.
 func TestLeads(t *testing.T) {
-	path := storyFile(t, ofRollback)
+	path := scenarioFile(t, rollbackScenario)
 	var stories [2]string
 	for i := range stories {
 		p := playerFor(t, path, "none", rollback)
@@ -74,11 +74,11 @@ func TestLeads(t *testing.T) {
 	}
 }
 
-// What the code does only the first time in a process leads nowhere: which run that is depends on
-// which process plays it. To find that out costs a second run, but not for what is known to come again.
-func TestFirstTimesAreNoLeads(t *testing.T) {
+// A branch that runs only once per process is not a lead, because which run takes it depends on the
+// worker. Detecting that costs a second run, except for branches that are known to recur.
+func TestOneTimeBranchesAreNotLeads(t *testing.T) {
 	const always, once = 7, 8
-	p := playerFor(t, storyFile(t, ofRollback), "none", rollback)
+	p := playerFor(t, scenarioFile(t, rollbackScenario), "none", rollback)
 	runs := 0
 	p.runner = func(newEngine func(time.Time) lockstep.Engine, o lockstep.Options) lockstep.Report {
 		r := lockstep.Run(newEngine, o)

@@ -10,8 +10,8 @@ import (
 	"slices"
 )
 
-// Merge joins the reports of the shards of searches: one report for each scenario
-// and variant. It fails if two reports do not go together.
+// Merge combines the reports of shards into one report for each scenario and variant. It fails if a
+// shard is missing or if the reports come from different searches.
 func Merge(reports []*Report) ([]*Report, error) {
 	var out []*Report
 	for _, r := range reports {
@@ -28,7 +28,7 @@ func Merge(reports []*Report) ([]*Report, error) {
 	}
 	for _, r := range out {
 		if len(r.Shards) != r.Of {
-			return nil, fmt.Errorf("%s, variant %s: expected the reports of %d shards, found those of shards %s", r.Path, r.Variant, r.Of, joinInts(r.Shards))
+			return nil, fmt.Errorf("%s, variant %s: expected the reports of %d shards, found only shards %s", r.Path, r.Variant, r.Of, joinInts(r.Shards))
 		}
 		slices.SortFunc(r.Findings, func(a, b Finding) int { return cmp.Compare(a.First, b.First) })
 	}
@@ -38,7 +38,7 @@ func Merge(reports []*Report) ([]*Report, error) {
 // join adds another shard of the same search.
 func (r *Report) join(o *Report) error {
 	if r.Seed != o.Seed || r.Budget != o.Budget || r.Depth != o.Depth || r.Bound != o.Bound || r.Of != o.Of {
-		return fmt.Errorf("the reports are of different searches: expected seed %d, budget %d, depth %d, bound %s and %d shards, found %d, %d, %d, %s and %d",
+		return fmt.Errorf("the reports come from different searches: expected seed %d, budget %d, depth %d, bound %s and %d shards, found %d, %d, %d, %s and %d",
 			r.Seed, r.Budget, r.Depth, r.Bound, r.Of, o.Seed, o.Budget, o.Depth, o.Bound, o.Of)
 	}
 	if err := r.joinPlan(o); err != nil {
@@ -46,7 +46,7 @@ func (r *Report) join(o *Report) error {
 	}
 	for _, shard := range o.Shards {
 		if slices.Contains(r.Shards, shard) {
-			return fmt.Errorf("shard %d is there twice", shard)
+			return fmt.Errorf("shard %d is given twice", shard)
 		}
 	}
 	r.Shards = append(r.Shards, o.Shards...)
@@ -62,18 +62,18 @@ func (r *Report) join(o *Report) error {
 	slices.SortFunc(r.NoVerdict, func(a, b NoVerdict) int { return cmp.Compare(a.Number, b.Number) })
 	r.Coverage.join(o.Coverage)
 	for _, f := range o.Findings {
-		r.found(f)
+		r.mergeFinding(f)
 	}
 	return nil
 }
 
-// joinPlan compares what every shard knows of the whole search, unless it was
-// interrupted before: which pairs and PCT schedules there are.
+// joinPlan checks that two shards agree on the pairs of the whole search. If one was interrupted,
+// it keeps the more complete statistics of pairs and PCT.
 func (r *Report) joinPlan(o *Report) error {
 	switch {
 	case !r.Interrupted && !o.Interrupted:
 		if r.Pairs != o.Pairs {
-			return fmt.Errorf("shards %s and %s have searched in different programs or scenarios: expected %d pairs, %d of them left, found %d and %d",
+			return fmt.Errorf("shards %s and %s searched different code or scenarios: expected %d pairs of faults with %d kept, found %d with %d kept",
 				joinInts(r.Shards), joinInts(o.Shards), r.Pairs.All, r.Pairs.Kept, o.Pairs.All, o.Pairs.Kept)
 		}
 	case !o.Interrupted || r.Interrupted && o.Pairs.All > r.Pairs.All:
@@ -82,8 +82,9 @@ func (r *Report) joinPlan(o *Report) error {
 	return nil
 }
 
-// found adds a finding; of one cause, the one that was met first counts.
-func (r *Report) found(f Finding) {
+// mergeFinding adds a finding. For a cause that several shards found, it keeps the one with the
+// lowest schedule number.
+func (r *Report) mergeFinding(f Finding) {
 	i := slices.IndexFunc(r.Findings, func(o Finding) bool { return o.ID == f.ID })
 	if i < 0 {
 		r.Findings = append(r.Findings, f)
@@ -116,42 +117,41 @@ func (c *Coverage) join(o Coverage) {
 	c.NeverReached = slices.DeleteFunc(slices.Clone(c.NeverReached), judged)
 }
 
-// ReadReports reads reports as the command writes them in JSON. It refuses what no
-// search has written: a job that failed early must not count as one that found
-// nothing.
+// ReadReports parses the JSON reports that the command writes. It rejects any other input, so that
+// a job that failed early is not mistaken for one that found nothing.
 func ReadReports(text []byte) ([]*Report, error) {
 	var reports []*Report
 	d := json.NewDecoder(bytes.NewReader(text))
 	d.DisallowUnknownFields()
 	switch err := d.Decode(&reports); {
 	case errors.Is(err, io.EOF):
-		return nil, errors.New("found nothing")
+		return nil, errors.New("the file is empty")
 	case err != nil:
 		return nil, err
 	}
 	if _, err := d.Token(); !errors.Is(err, io.EOF) {
-		return nil, errors.New("found something after the list of reports")
+		return nil, errors.New("found more data after the list of reports")
 	}
 	if len(reports) == 0 {
-		return nil, errors.New("found no report in it")
+		return nil, errors.New("the list of reports is empty")
 	}
 	for i, r := range reports {
-		if err := r.whole(); err != nil {
-			return nil, fmt.Errorf("number %d in it: %w", i+1, err)
+		if err := r.validate(); err != nil {
+			return nil, fmt.Errorf("report %d: %w", i+1, err)
 		}
 	}
 	return reports, nil
 }
 
-// whole says what a report lacks that every search writes.
-func (r *Report) whole() error {
+// validate returns an error if the report lacks a field that every search writes.
+func (r *Report) validate() error {
 	switch {
 	case r == nil:
 		return errors.New("found null")
 	case r.Path == "" || r.Variant == "":
 		return fmt.Errorf("expected the path of a scenario and a variant, found %q and %q", r.Path, r.Variant)
 	case r.Budget < 1 || r.Depth < 1:
-		return fmt.Errorf("expected a budget and a depth from 1 on, found %d and %d", r.Budget, r.Depth)
+		return fmt.Errorf("expected a budget and a depth of at least 1, found %d and %d", r.Budget, r.Depth)
 	case len(r.Shards) == 0 || slices.Min(r.Shards) < 1 || slices.Max(r.Shards) > r.Of:
 		return fmt.Errorf("expected shards from 1 to %d, found %v", r.Of, r.Shards)
 	}

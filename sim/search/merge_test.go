@@ -5,9 +5,9 @@ import (
 	"testing"
 )
 
-// What a shard that ended early does not know of the whole search, another one
-// tells; two that have both come that far must agree.
-func TestMergeOfWhatEndedEarly(t *testing.T) {
+// The statistics that an interrupted shard lacks come from another shard. Two complete shards must
+// agree on them.
+func TestMergeOfInterruptedShards(t *testing.T) {
 	full, part, none := Pruned{All: 100, Kept: 60}, Pruned{All: 10, Kept: 6}, Pruned{}
 	for _, c := range []struct {
 		name                 string
@@ -20,7 +20,7 @@ func TestMergeOfWhatEndedEarly(t *testing.T) {
 		{name: "one ended early", one: part, oneEnded: true, other: full, want: full},
 		{name: "the other ended early", one: full, other: part, otherEnded: true, want: full},
 		{name: "both ended early", one: none, oneEnded: true, other: part, otherEnded: true, want: part},
-		{name: "both whole, and different", one: full, other: part, refused: "shards 1 and 2 have searched in different programs or scenarios: expected 100 pairs, 60 of them left, found 10 and 6"},
+		{name: "both whole, and different", one: full, other: part, refused: "shards 1 and 2 searched different code or scenarios: expected 100 pairs of faults with 60 kept, found 10 with 6 kept"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			shard := func(n int, p Pruned, ended bool) *Report {

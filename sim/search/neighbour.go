@@ -8,12 +8,13 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
-// neighbour is a player that compares a failing run with the nearest one that passes: it has one
-// fault less, and goes the same way for longest. What the other faults change, and the code copes
-// with, is no difference then. If there is none that writes otherwise, the written order stays.
+// neighbour returns a player whose reference run is the passing run nearest to a failing one: it
+// has one fault fewer, and shares the longest prefix. The harmless effects of the other faults then
+// do not show up as differences. If no such run differs in a write, the reference stays the
+// baseline run.
 //
-// It is what a finding is told by. Causes are told apart beside the written order: one race has many
-// neighbours, and a baseline needs one name for it.
+// Only the explanation of a finding uses the neighbour. Causes are always identified against the
+// baseline run, because one race has many neighbours and needs a single ID.
 func (p *Player) neighbour(failing *sim.Result, schedule fault.Schedule) *Player {
 	if len(schedule) < 2 {
 		return p
@@ -26,16 +27,16 @@ func (p *Player) neighbour(failing *sim.Result, schedule fault.Schedule) *Player
 			continue
 		}
 		other := *p
-		other.compareWith(r, less)
+		other.setReference(r, less)
 		same := commonHead(failing.Trace.Steps, r.Trace.Steps)
-		if _, _, ok := other.differs(failing); ok && same >= longest {
+		if _, ok := other.analyzer.Difference(failing); ok && same >= longest {
 			nearest, longest = &other, same
 		}
 	}
 	return nearest
 }
 
-// commonHead is how many steps at the start of two runs are the same.
+// commonHead returns how many steps at the start of two runs are equal.
 func commonHead(a, b []engine.Step) int {
 	n := 0
 	for n < len(a) && n < len(b) && a[n].Point == b[n].Point && a[n].At == b[n].At && a[n].Outcome == b[n].Outcome {

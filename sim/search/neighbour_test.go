@@ -8,8 +8,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
-// The host copes with a pod that it sees late, and with a write that is slow. Both together let the pod
-// go before it is held. The run that lacks the later fault is the nearest.
+// The controller tolerates a late Pod event or a slow write, but with both, the pod is deleted
+// before it has the finalizer. The nearest passing run is the one without the later fault.
 func TestNearestNeighbour(t *testing.T) {
 	p := playerFor(t, "testdata/guests.yaml", "none", host)
 	schedule := fault.Schedule{
@@ -18,11 +18,11 @@ func TestNearestNeighbour(t *testing.T) {
 	}
 	s := NewSearch(p, p.Runner(), Options{})
 	s.stopped = func() bool { return false }
-	if s.take(1, schedule, p.PlayOne(schedule)); len(s.report.Findings) != 1 {
+	if s.record(1, schedule, p.PlayOne(schedule)); len(s.report.Findings) != 1 {
 		t.Fatalf("want one finding, got %v", s.report.Findings)
 	}
 	why := strings.Join(s.report.Findings[0].Why, "\n")
-	for _, want := range []string{"when only this goes wrong (host: deliver Pod default/a ADDED #1", "this had failed: patch Pod default/a"} {
+	for _, want := range []string{"in a passing run with fewer faults (host: deliver Pod default/a ADDED #1", "this request failed: patch Pod default/a"} {
 		if !strings.Contains(why, want) {
 			t.Errorf("want %q in\n%s", want, why)
 		}

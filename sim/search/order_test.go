@@ -11,15 +11,15 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
-// The order of trying pays: a duplicate child and a lost wake-up are found at once, or
-// after at most half of the schedules that it takes to go through the run.
-func TestTheOrderPays(t *testing.T) {
-	for path, subject := range map[string]sim.Subject{"testdata/children.yaml": children, webStory: web} {
+// The priority order finds a duplicate child and a lost wake-up either immediately, or in at most
+// half of the schedules that chronological order needs.
+func TestPriorityOrderFindsBugsSooner(t *testing.T) {
+	for path, subject := range map[string]sim.Subject{"testdata/children.yaml": children, webScenario: web} {
 		p := playerFor(t, path, "none", subject)
-		ours := p.choices()
+		ours := p.singleFaults()
 		plain := slices.Clone(ours)
 		slices.SortStableFunc(plain, func(a, b engine.Fault) int {
-			return cmp.Or(cmp.Compare(sortOf(a), sortOf(b)), cmp.Compare(p.written.index[a.Point], p.written.index[b.Point]))
+			return cmp.Or(cmp.Compare(faultClass(a), faultClass(b)), cmp.Compare(p.reference.index[a.Point], p.reference.index[b.Point]))
 		})
 		red := map[string]bool{}
 		first := func(all fault.Schedule) int {
@@ -39,8 +39,8 @@ func TestTheOrderPays(t *testing.T) {
 	}
 }
 
-// sortOf puts deliveries first, then what users do, then requests, and stand-ins last.
-func sortOf(f engine.Fault) int {
+// faultClass orders deliveries first, then the user's actions, then requests, and fakes last.
+func faultClass(f engine.Fault) int {
 	switch process, rest, _ := strings.Cut(f.Point, ": "); {
 	case !strings.HasSuffix(process, "-controller"):
 		return map[bool]int{true: 1, false: 3}[process == engine.User]

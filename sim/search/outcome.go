@@ -1,124 +1,60 @@
 package search
 
 import (
-	"fmt"
-	"hash/fnv"
-	"regexp"
 	"slices"
-	"strings"
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/rootcause"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
-	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
-// An Outcome is what a search wants to know of one run.
+// An Outcome holds what a search needs to know about one run.
 type Outcome struct {
-	// Status is empty if the run can be judged, else sim.Hung or
-	// sim.Nondeterministic, with Detail to explain it.
+	// Status is empty for a conclusive run. Otherwise it is sim.Hung or sim.Nondeterministic, and
+	// Detail explains it.
 	Status, Detail string
-	// Red says that something is wrong; Cause tells one such failure from another.
-	Red   bool
-	Cause Cause
-	wrong string // what the check of the cause says
-	// Unapplied are the points of the schedule at which nothing was changed.
+	// Red is true if the code under test failed a check. Cause then identifies the failure.
+	Red     bool
+	Cause   Cause
+	message string // the message of the cause's check
+	// Unapplied lists the decision points of the faults that had no effect.
 	Unapplied []string
-	// Unplayed says that an event of the timeline failed or never happened, so
-	// that this was another story, and that nothing else was wrong.
+	// Unplayed is true if the only problem was a timeline event that failed or never happened, so
+	// that the run did not test the scenario.
 	Unplayed bool
-	Hash     uint64 // of the trace
-	// Order is the hash of the decisions and their outcomes without their times.
+	Hash     uint64 // the hash of the trace
+	// Order is the hash of the decisions and their outcomes, ignoring their times.
 	Order uint64
-	// Rejoins is the index of the written order's step from which on the two runs
-	// take the same steps, whatever their times.
+	// Rejoins is the index of the baseline run's step from which both runs take the same steps,
+	// ignoring their times.
 	Rejoins int
-	// Lacks are the indexes of the written order's steps that a run with one fault does not take.
+	// Lacks holds, for a run with one fault, the indexes of the baseline run's steps that it does
+	// not take.
 	Lacks []int `json:",omitempty"`
-	// Extra are points of the processes under test that the written order has not.
+	// Extra lists decisions of the processes under test that the baseline run lacks.
 	Extra []fault.Moment
 	Leads []Lead
 	Reach Reach
 }
 
-// Reach is what a run reached that its player had not reported before.
+// Reach is the coverage of a run that its player had not reported before.
 type Reach struct {
-	Points []string // decisions, without their numbers
+	Points []string // decisions, without their occurrence numbers
 	Rules  []string // "ctl: deliver Pod ADDED -> queue"
 	States []string // "Pod Running"
-	Judged []string // checks that were put to the test
+	Judged []string // the checks that were evaluated
 }
 
-// A Cause is why runs fail. Runs of one cause are one finding, however many
-// schedules lead there.
-type Cause struct {
-	Check string `json:"check"` // the first that fails, in the order of the file
-	// The key that is not where it should be, if there is one.
-	Process string `json:"process,omitempty"`
-	Queue   string `json:"queue,omitempty"`
-	Key     string `json:"key,omitempty"`
-	// State is what became of the key, and Why the last that its last attempt
-	// logged, without what differs from run to run.
-	State check.State `json:"state,omitempty"`
-	Why   string      `json:"why,omitempty"`
-	// Difference tells causes apart, unless a write is left out and a key's log says why.
-	Difference *Difference `json:"difference,omitempty"`
-}
-
-// ID is a short name of the cause, the same wherever it is found.
-func (c Cause) ID() string {
-	h := fnv.New32a()
-	switch { // whichever check sees it, it is the same race
-	case c.Difference != nil:
-		fmt.Fprintf(h, "%q", c.Difference.String())
-	case c.isLogged():
-		fmt.Fprintf(h, "%q", []string{c.Queue, c.Key, string(c.State), c.Why})
-	default: // nothing but the check tells it from another
-		fmt.Fprintf(h, "%q", c.String())
-	}
-	return fmt.Sprintf("%08x", h.Sum32())
-}
-
-// isLogged says that a line of a key's log tells the cause from others.
-func (c Cause) isLogged() bool { return c.Difference == nil && c.Key != "" && c.Why != "" }
-
-// shows says that a smaller run may stand for a finding: what is told of a key was seen when
-// its check failed.
+// shows reports whether a smaller run fails for cause c. If c names a key, the same check must fail
+// too, because the key's state was observed when that check failed.
 func (o *Outcome) shows(c Cause) bool {
 	return o.Red && o.Cause.ID() == c.ID() && (c.Key == "" || o.Cause.Check == c.Check)
 }
 
-func (c Cause) String() string {
-	if c.Difference != nil && c.Why == "" { // no write broke the check by itself
-		return c.Check + ": " + c.Difference.String()
-	}
-	if c.Key == "" {
-		return strings.TrimSuffix(c.Check+": "+c.Why, ": ")
-	}
-	return strings.TrimSuffix(fmt.Sprintf("%s: %s of %s %s: %s", c.Check, c.Key, c.Queue, c.State, c.Why), ": ")
-}
-
-// What differs between runs that fail for one reason: generated names
-// (kube-apiserver's alphabet for them has no vowels) and those that say an
-// instant, the values that a log line quotes or has after its message, resource
-// versions, and which of its failures a request met.
-var (
-	generated = regexp.MustCompile(`-(?:[bcdfghjklmnpqrstvwxz2456789]{5}|\d{6,})\b`)
-	quoted    = regexp.MustCompile(`"[^"]*"`)
-	valued    = regexp.MustCompile(`=\S+`)
-	injected  = regexp.MustCompile(`injected: .*`)
-	versions  = regexp.MustCompile(`(?i)(resourceversion[ a-z]*\(?)\d+`)
-)
-
-func normalize(text string) string {
-	text = injected.ReplaceAllString(text, "injected: *")
-	text = versions.ReplaceAllString(generated.ReplaceAllString(text, "-*"), "$1*")
-	return valued.ReplaceAllString(quoted.ReplaceAllString(text, `"*"`), "=*")
-}
-
-// reach is what a run reached and no earlier run of this player did. The union
-// over all runs does not depend on which player made which.
+// reach returns the coverage of a run that no earlier run of this player had. The union over all
+// runs does not depend on which player ran which.
 func (p *Player) reach(r *sim.Result) Reach {
 	var reach Reach
 	fresh := func(list *[]string, sort, text string) {
@@ -133,7 +69,7 @@ func (p *Player) reach(r *sim.Result) Reach {
 		name.N = 0
 		if !p.met[name] {
 			p.met[name] = true
-			fresh(&reach.Points, "p", nameOf(name))
+			fresh(&reach.Points, "p", rootcause.PointName(name))
 		}
 		for _, c := range steps[i].Changes {
 			if phase := phaseOf(c.After); phase != "" {
@@ -142,7 +78,7 @@ func (p *Player) reach(r *sim.Result) Reach {
 		}
 	}
 	for _, n := range r.Trace.Notes {
-		if n.Op == lockstep.QueueAdd && n.After > 0 && n.After <= len(steps) && p.under[n.Process] {
+		if n.Op == lockstep.QueueAdd && n.After > 0 && n.After <= len(steps) && p.underTest[n.Process] {
 			fresh(&reach.Rules, "r", ruleOf(&steps[n.After-1], n))
 		}
 	}
@@ -154,11 +90,8 @@ func (p *Player) reach(r *sim.Result) Reach {
 	return reach
 }
 
-// nameOf is a point without its number, and without what differs from run to run.
-func nameOf(p engine.Point) string { return generated.ReplaceAllString(p.Name(), "-*") }
-
-// ruleOf names what enqueued a key: a kind of delivery, or else the process' own
-// work.
+// ruleOf describes what enqueued a key: a type of watch event, or the process itself. Journals
+// store the text.
 func ruleOf(s *engine.Step, n engine.Note) string {
 	if s.Point.Verb != engine.VerbDeliver || s.Point.Process != n.Process {
 		return n.Process + ": its own work -> " + n.Source
@@ -175,11 +108,11 @@ func phaseOf(r engine.Revision) string {
 	return phase
 }
 
-// maxExtra is how many points beyond the written order one run adds to those that
-// get faults at random.
+// maxExtra is how many decisions outside the baseline run one run may add to the candidates for
+// random faults.
 const maxExtra = 12
 
-// extra are decisions of the processes under test that the written order has not.
+// extra returns decisions of the processes under test that the baseline run lacks.
 func (p *Player) extra(t *engine.Trace) []fault.Moment {
 	var out []fault.Moment
 	for i := range t.Steps {
@@ -187,21 +120,21 @@ func (p *Player) extra(t *engine.Trace) []fault.Moment {
 		if len(out) == maxExtra {
 			break
 		}
-		if _, known := p.written.index[s.Point.String()]; !known && p.under[s.Point.Process] && s.Point.Detail != engine.Bookmark {
+		if _, known := p.reference.index[s.Point.String()]; !known && p.underTest[s.Point.Process] && s.Point.Detail != engine.Bookmark {
 			out = append(out, p.moment(s))
 		}
 	}
 	return out
 }
 
-// lacks are the steps of the written order that a run does not take, by their indexes.
-func (p *Player) lacks(t *engine.Trace) (all []int) {
+// missingSteps returns the indexes of the baseline run's steps that a run does not take.
+func (p *Player) missingSteps(t *engine.Trace) (all []int) {
 	taken := make(map[engine.Point]bool, len(t.Steps))
 	for i := range t.Steps {
 		taken[t.Steps[i].Point] = true
 	}
-	for i := range p.written.steps {
-		if !taken[p.written.steps[i].Point] {
+	for i := range p.reference.steps {
+		if !taken[p.reference.steps[i].Point] {
 			all = append(all, i)
 		}
 	}

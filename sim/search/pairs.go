@@ -7,39 +7,38 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
-// A single is a fault with what it did alone.
+// A single is a fault, with the outcome of running it alone.
 type single struct {
 	engine.Fault
-	at      int // index of its decision in the written order
+	at      int // the index of its decision in the baseline run
 	rejoins int
 	lacks   []int
 	order   uint64
 	red     bool
 }
 
-// A pair is two faults, and the sum of their turns.
+// A pair is two faults, with the sum of their positions in the order of trial.
 type pair struct {
 	a, b engine.Fault
 	turn int
 }
 
-// pairs are the pairs of faults that are worth a run, and how many are
-// left out and why.
+// pairs holds the pairs of faults that are worth running, and counts those pruned for each reason.
 type pairs struct {
 	kept []pair
-	// sameOrder are those in which one fault by itself changed nothing about the
-	// order, or led to the same order as an earlier fault.
+	// sameOrder counts the pairs in which one fault alone leaves the order of steps unchanged, or
+	// gives the same order as an earlier fault.
 	sameOrder int
-	// independent are those in which the run is back in the written order before
-	// the second fault begins.
+	// independent counts the pairs in which the run has rejoined the baseline run before the second
+	// fault.
 	independent int
-	// exclusive are those of which only one fault can apply: both are about one decision,
-	// or after the first the second one's never comes.
+	// exclusive counts the pairs of which only one fault can apply: both target one decision, or
+	// the first removes the second's decision.
 	exclusive int
 }
 
-// pairsOf pairs what single faults are left after pruning. Singles that
-// fail by themselves are not paired: the pair would be found for the same cause.
+// pairsOf builds and prunes the pairs of single faults. A fault that fails alone is not paired,
+// because the pair would fail for the same cause.
 func pairsOf(singles []single, written uint64) pairs {
 	var out pairs
 	orders := map[uint64]bool{written: true}
@@ -67,10 +66,10 @@ func pairsOf(singles []single, written uint64) pairs {
 	return out
 }
 
-// independent says that a is over before it is b's turn.
+// independent reports whether the effect of a ends before the decision of b.
 func independent(a, b single) bool { return a.at < b.at && a.rejoins <= b.at }
 
-// excludes says that a run with a has no decision left for b.
+// excludes reports whether a run with fault a leaves no decision for b to apply to.
 func excludes(a, b single) bool {
 	_, lacks := slices.BinarySearch(a.lacks, b.at)
 	return a.at == b.at || a.at < b.at && lacks
@@ -78,8 +77,7 @@ func excludes(a, b single) bool {
 
 func pairCount(n int) int { return n * (n - 1) / 2 }
 
-// first are n of the pairs, or all if there are no more: the sooner its two faults are
-// tried alone, the sooner a pair is.
+// first returns up to n pairs. Pairs of faults that are tried early as singles come first.
 func (p *pairs) first(n int) []fault.Schedule {
 	slices.SortStableFunc(p.kept, func(a, b pair) int { return a.turn - b.turn })
 	var out []fault.Schedule

@@ -55,7 +55,7 @@ func TestPairs(t *testing.T) {
 	}
 }
 
-// Of the pairs, those of the faults that are tried first come first.
+// Pairs of faults that are tried early as singles come first.
 func TestFirst(t *testing.T) {
 	var singles []single
 	for i := range 5 {

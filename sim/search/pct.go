@@ -10,35 +10,35 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
-// PCT (Burckhardt et al. 2010) gives each of n threads a random priority, and at
-// d-1 random ones of k decisions drops that of the thread that is about to act.
-// Here a thread is one watch of one process, or the rest of a process; a priority
-// is a delay of all of its decisions, by rank; a drop is a long delay.
+// PCT (probabilistic concurrency testing, Burckhardt et al. 2010) gives each of n threads a random
+// priority, and lowers the running thread's priority at d-1 random points out of k. Here a thread
+// is one watch of one process, or all other decisions of a process. A priority is a delay of all
+// the thread's decisions, proportional to its rank, and lowering it is one long delay.
 
-// rank is how long a thread's decisions wait for each thread of higher priority.
-// It is longer than a stand-in takes from an event to its write.
-const rank = 20 * time.Millisecond
+// rankDelay is how long a thread's decisions wait for each thread of higher priority. It exceeds
+// the time that a fake takes to react to an event with a write.
+const rankDelay = 20 * time.Millisecond
 
-// A PCT is what the schedules of that phase are drawn from.
+// PCT holds the parameters from which PCT schedules are generated.
 type PCT struct {
 	Threads   int `json:"threads"`   // n
 	Decisions int `json:"decisions"` // k
 	Depth     int `json:"depth"`     // d
-	// Probability is the least with which one schedule meets an order that takes
-	// d constraints, as far as its delays can bring that order about: 1/(n k^(d-1)).
+	// Probability is the lower bound 1/(n k^(d-1)) on the chance that one schedule hits a bug that
+	// needs d ordering constraints, provided that delays can produce that order.
 	Probability float64 `json:"probability"`
 
 	points  []engine.Point
-	threads []int                 // of the points
-	room    map[int]time.Duration // from those of a user to what he does next with the object, which has to stay next
+	threads []int                 // the thread of each point
+	room    map[int]time.Duration // for a user's step, the time until the next action on its object, which must stay later
 	longest time.Duration
 }
 
 func (p *Player) pct(depth int, longest time.Duration) PCT {
 	c := PCT{Depth: depth, longest: longest, room: map[int]time.Duration{}}
 	numbers := map[string]int{}
-	for i := range p.written.steps {
-		pt := p.written.steps[i].Point
+	for i := range p.reference.steps {
+		pt := p.reference.steps[i].Point
 		if pt.Detail == engine.Bookmark || pt.Process == engine.InformerClock {
 			continue
 		}
@@ -47,8 +47,8 @@ func (p *Player) pct(depth int, longest time.Duration) PCT {
 			numbers[thread] = len(numbers)
 		}
 		if pt.Process == engine.User {
-			if next := p.sequel(i); next >= 0 {
-				c.room[len(c.points)] = p.written.steps[next].At - p.written.steps[i].At
+			if next := p.nextUserStep(i); next >= 0 {
+				c.room[len(c.points)] = p.reference.steps[next].At - p.reference.steps[i].At
 			}
 		}
 		c.points = append(c.points, pt)
@@ -66,17 +66,16 @@ func threadOf(p engine.Point) string {
 	return p.Process
 }
 
-// within is how many schedules to play, of at most so many: as many as it takes on
-// average to meet one order of that depth. At depth 10 that number is more than an
-// int holds.
-func (c *PCT) within(most int) int {
-	if expected := math.Ceil(1 / c.Probability); expected < float64(most) {
+// within returns how many schedules to run: the expected number needed to hit a bug of this depth,
+// but at most limit. At depth 10 the expected number overflows an int.
+func (c *PCT) within(limit int) int {
+	if expected := math.Ceil(1 / c.Probability); expected < float64(limit) {
 		return int(expected)
 	}
-	return most
+	return limit
 }
 
-// schedule is the PCT schedule of a number.
+// schedule returns the PCT schedule with the given number.
 func (c *PCT) schedule(seed, number uint64) fault.Schedule {
 	random := rand.New(rand.NewPCG(seed, number))
 	ranks := random.Perm(c.Threads)
@@ -91,22 +90,22 @@ func (c *PCT) schedule(seed, number uint64) fault.Schedule {
 	}
 	var s fault.Schedule
 	for i, point := range c.points {
-		if d := time.Duration(ranks[c.threads[i]])*rank + dropped[i]; d > 0 {
+		if d := time.Duration(ranks[c.threads[i]])*rankDelay + dropped[i]; d > 0 {
 			s = append(s, engine.Fault{Point: point.String(), Delay: d})
 		}
 	}
 	return s
 }
 
-// mostAtRandom is how many faults a random schedule has at most.
-const mostAtRandom = 6
+// maxRandomFaults is the largest number of faults that a random schedule draws.
+const maxRandomFaults = 6
 
-// randomSchedule draws from all faults: two with probability 1/2, three with
-// 1/4 and so on, at most one of a decision. A fault comes with the one that leads to its decision.
+// randomSchedule draws two faults with probability 1/2, three with 1/4 and so on, at most one for
+// each decision. A fault outside the baseline run comes with the fault that leads to its decision.
 func randomSchedule(from []fault.Schedule, seed, number uint64) fault.Schedule {
 	random := rand.New(rand.NewPCG(seed^0x72616e646f6d, number))
 	n := 2
-	for n < mostAtRandom && random.IntN(2) == 0 {
+	for n < maxRandomFaults && random.IntN(2) == 0 {
 		n++
 	}
 	var s fault.Schedule

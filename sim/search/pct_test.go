@@ -5,7 +5,8 @@ import (
 	"time"
 )
 
-// A pod that is made after it was deleted is another story, and what fails there is no race.
+// PCT must not delay a pod's creation past its deletion. That would be a different scenario, not a
+// race.
 func TestPCTKeepsTheUsersOrder(t *testing.T) {
 	pct := playerFor(t, "testdata/guests.yaml", "none", host).pct(2, 0)
 	for i := range uint64(500) {

@@ -9,110 +9,101 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/rootcause"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
-// DefaultBound is how long after the last fault everything must be right.
+// DefaultBound is the default time after the last fault within which the checks must hold.
 const DefaultBound = 60 * time.Second
 
-// A Setting is what is the same in all runs of a search.
+// A Setting holds the inputs that all runs of a search share.
 type Setting struct {
 	Story   *sim.Story
 	Variant string
-	// Seed decides what is random within a run, so that names are the same in all.
+	// Seed determines the randomness within a run, so that generated names are the same in all
+	// runs.
 	Seed uint64
-	// Bound is how long after the last fault and the last event everything
-	// must be right; 0 means DefaultBound.
+	// Bound is the time after the last fault and the last event within which the checks must hold.
+	// Zero means DefaultBound.
 	Bound time.Duration
-	// Subjects replaces the controllers that the module brings along.
+	// Subjects replaces the built-in controllers.
 	Subjects []sim.Subject
-	// Tree, if it is set, has the controllers in a source tree of their own.
+	// Tree is set if the controllers are built from a source tree.
 	Tree *Tree
 }
 
-// A Tree is what a search needs of controllers in a source tree: variants are
-// sets of patches there.
+// A Tree describes controllers that are built from a source tree. Their variants are patch sets.
 type Tree struct {
-	// Runner makes the runs of a set of patches.
+	// Runner returns the runner for a patch set.
 	Runner func(set string) (sim.Runner, error)
-	// Sets are those for which a scenario that is found has verdicts.
+	// Sets lists the patch sets for which a saved finding records verdicts.
 	Sets []string
-	// Models are those of the Sets that no tree stands for.
+	// Models lists those of Sets that run a model because no source tree provides them.
 	Models []string
-	// Flags is what a command that plays the scenario needs besides, as a shell
-	// reads it.
+	// Flags holds the extra flags, quoted for a shell, that a command needs to run the scenario.
 	Flags string
-	// Module is the folder that the files of the code are in.
+	// Module is the directory that source positions are relative to.
 	Module string
-	// Test, if it is set, is the command of a Go test that plays a scenario. There all must
-	// hold: scenarios that are found have no verdicts.
+	// Test, if set, returns the go test command that runs a scenario. A Go test expects every check
+	// to pass, so saved findings then have no verdicts.
 	Test func(path string) string
 }
 
-// A Player plays one schedule after the other in this process.
+// A Player runs schedules one at a time in this process.
 type Player struct {
 	t *testing.T
 	Setting
-	runner  sim.Runner      // nil for controllers in this process
-	under   map[string]bool // processes under test
-	elects  map[string]bool // those that elect a leader
-	written written
-	lost    *NoVerdict            // the last run that had none, also of the players that are made of this one
-	seen    map[string]bool       // what was reported as reached
-	usual   map[int]bool          // branches that need no second run: see warm
-	met     map[engine.Point]bool // points without their numbers, of which that was looked up
+	runner    sim.Runner      // nil for controllers in this process
+	underTest map[string]bool // the processes under test
+	elects    map[string]bool // the processes that use leader election
+	reference referenceRun
+	analyzer  *rootcause.Analyzer   // compares runs with the reference
+	lost      *NoVerdict            // the last inconclusive run; shared with players derived from this one
+	seen      map[string]bool       // the coverage that was already reported
+	recurring map[int]bool          // branches that need no second run: see runWarm
+	met       map[engine.Point]bool // the point names that were already looked up in seen
 }
 
-// written is the run that others are compared with: the one without faults, but for a neighbour.
-type written struct {
+// A referenceRun is the run that others are compared with: the baseline run, or a neighbour.
+type referenceRun struct {
 	faults   fault.Schedule
 	outcome  *Outcome
-	failed   []string // checks
 	steps    []engine.Step
-	marks    []uint64       // of the steps
-	index    map[string]int // of the points
+	hashes   []uint64       // one hash for each step
+	index    map[string]int // the index of each point's step
 	ground   map[Ground]bool
-	keys     map[[3]string]undisturbed // by process, queue and name
-	lastUser time.Duration             // when the last event of the timeline happened
-	asked    *engine.Trace             // the same run, with what was asked for and where, once somebody wants to know
-	deeds    []deed                    // and what it wrote
-	end      ending
+	lastUser time.Duration // the time of the last timeline event
+	detailed *engine.Trace // the same run with call stacks, recorded on demand
 }
 
-// An undisturbed key is how one ended, and what was logged of it.
-type undisturbed struct {
-	fate string
-	said []string
-}
-
-// NewPlayer plays the story as it is written. It fails if that cannot be judged.
-// t only serves to make bubbles.
+// NewPlayer executes the baseline run of a scenario, and fails if it is inconclusive. It uses t
+// only to create synctest bubbles.
 func NewPlayer(t *testing.T, s Setting) (*Player, error) { return newPlayer(t, s, &NoVerdict{}) }
 
 func newPlayer(t *testing.T, s Setting, lost *NoVerdict) (*Player, error) {
 	if s.Bound == 0 {
 		s.Bound = DefaultBound
 	}
-	p := &Player{t: t, Setting: s, lost: lost, under: map[string]bool{}, elects: map[string]bool{}, seen: map[string]bool{}, met: map[engine.Point]bool{}, usual: map[int]bool{}}
+	p := &Player{t: t, Setting: s, lost: lost, underTest: map[string]bool{}, elects: map[string]bool{}, seen: map[string]bool{}, met: map[engine.Point]bool{}, recurring: map[int]bool{}}
 	for _, c := range s.Story.Controllers {
-		p.under[c.Name], p.elects[c.Name] = true, c.Lease != ""
+		p.underTest[c.Name], p.elects[c.Name] = true, c.Lease != ""
 	}
 	var err error
 	if p.runner, err = p.runnerOf(s.Variant); err != nil {
 		return nil, err
 	}
-	r := p.warm(nil)
+	r := p.runWarm(nil)
 	if r.Status != sim.Judged {
-		return nil, fmt.Errorf("%s under %s: the written order is %s: %s", s.Story.Metadata.Name, s.Variant, r.Status, r.Detail)
+		return nil, fmt.Errorf("%s, variant %s: the baseline run is %s: %s", s.Story.Metadata.Name, s.Variant, r.Status, r.Detail)
 	}
-	p.compareWith(r, nil)
+	p.setReference(r, nil)
 	return p, nil
 }
 
-// compareWith takes in the run that others are compared with.
-func (p *Player) compareWith(r *sim.Result, faults fault.Schedule) {
-	w := written{faults: faults, failed: r.Failed(), steps: r.Trace.Steps, index: map[string]int{}, ground: map[Ground]bool{}, keys: map[[3]string]undisturbed{}}
+// setReference makes r, which ran with the given faults, the reference run.
+func (p *Player) setReference(r *sim.Result, faults fault.Schedule) {
+	w := referenceRun{faults: faults, steps: r.Trace.Steps, index: map[string]int{}, ground: map[Ground]bool{}}
 	for i := range w.steps {
 		st := &w.steps[i]
 		w.index[st.Point.String()] = i
@@ -123,20 +114,17 @@ func (p *Player) compareWith(r *sim.Result, faults fault.Schedule) {
 	for g := range p.ground(r) {
 		w.ground[g] = true
 	}
-	w.marks, _ = marks(r.Trace)
-	for _, k := range p.keys(r.Trace, r.Trace.End) {
-		w.keys[idOf(k)] = undisturbed{fateOf(k), said(k)}
-	}
-	p.written = w
-	p.written.outcome = p.outcome(r)
+	w.hashes, _ = orderHashes(r.Trace)
+	p.reference, p.analyzer = w, rootcause.New(r, faults)
+	p.reference.outcome = p.outcome(r)
 }
 
-// PlayOne plays one schedule.
+// PlayOne runs one schedule.
 func (p *Player) PlayOne(s fault.Schedule) *Outcome {
-	r := p.warm(s)
+	r := p.runWarm(s)
 	o := p.outcome(r)
-	if len(s) == 1 && r.Status == sim.Judged && !o.Red { // only such runs are paired
-		o.Lacks = p.lacks(r.Trace)
+	if len(s) == 1 && r.Status == sim.Judged && !o.Red { // only passing single faults are paired
+		o.Lacks = p.missingSteps(r.Trace)
 	}
 	return o
 }
@@ -153,7 +141,18 @@ func (p *Player) replay(s fault.Schedule, exchanges bool) *sim.Result {
 	return r
 }
 
-// runnerOf makes the runs of a variant.
+// locate repeats a failing run with call stacks, and returns the code to look at.
+func (p *Player) locate(failing *sim.Result, schedule fault.Schedule, cause Cause) Code {
+	reference := func() *engine.Trace {
+		if p.reference.detailed == nil {
+			p.reference.detailed = p.replay(p.reference.faults, true).Trace
+		}
+		return p.reference.detailed
+	}
+	return p.analyzer.Locate(failing, p.replay(schedule, true).Trace, reference, schedule, cause)
+}
+
+// runnerOf returns the runner for a variant, or nil if its controllers run in this process.
 func (s *Setting) runnerOf(variant string) (sim.Runner, error) {
 	if s.Tree == nil {
 		return nil, nil
@@ -161,7 +160,7 @@ func (s *Setting) runnerOf(variant string) (sim.Runner, error) {
 	return s.Tree.Runner(variant)
 }
 
-// flags is what a command needs that plays a scenario of this setting.
+// flags returns Tree.Flags, or "" without a tree.
 func (s *Setting) flags() string {
 	if s.Tree == nil {
 		return ""
@@ -169,7 +168,7 @@ func (s *Setting) flags() string {
 	return s.Tree.Flags
 }
 
-// module is the folder that the files of the code are in.
+// module returns Tree.Module, or "" without a tree.
 func (s *Setting) module() string {
 	if s.Tree == nil {
 		return ""
@@ -177,7 +176,7 @@ func (s *Setting) module() string {
 	return s.Tree.Module
 }
 
-// test is the command of the Go test that plays a scenario, or "" if none does.
+// test returns the go test command that runs a scenario, or "" if there is none.
 func (s *Setting) test(path string) string {
 	if s.Tree == nil || s.Tree.Test == nil {
 		return ""
@@ -185,50 +184,29 @@ func (s *Setting) test(path string) string {
 	return s.Tree.Test(path)
 }
 
-// outcome takes from a result what a search wants to know.
+// outcome extracts what a search needs from the result of a run.
 func (p *Player) outcome(r *sim.Result) *Outcome {
 	o := &Outcome{Status: string(r.Status), Detail: r.Detail, Hash: r.Trace.Hash}
 	if r.Status != sim.Judged {
 		return o
 	}
 	var m []uint64
-	m, o.Order = marks(r.Trace)
-	o.Rejoins = len(p.written.marks) - commonTail(m, p.written.marks)
+	m, o.Order = orderHashes(r.Trace)
+	o.Rejoins = len(p.reference.hashes) - commonTail(m, p.reference.hashes)
 	o.Reach = p.reach(r)
 	o.Extra, o.Leads = p.extra(r.Trace), p.leads(r)
-	failed := p.wrong(r)
+	failed := p.analyzer.Violations(r)
 	o.Unplayed = len(failed) == 0 && slices.ContainsFunc(r.Failed(), func(c string) bool { return c != check.ScheduleApplies })
 	o.Unapplied = r.Unapplied
 	if o.Red = len(failed) > 0; o.Red {
-		o.Cause, o.wrong = p.cause(r), p.firstFailed(r).Message
+		o.Cause, o.message = p.analyzer.Cause(r), p.analyzer.FirstFailed(r).Message
 	}
 	return o
 }
 
-// wrong are the checks that fail because of the code under test.
-func (p *Player) wrong(r *sim.Result) []string {
-	failed := slices.DeleteFunc(r.Failed(), isAboutTheStory)
-	if slices.Contains(r.Failed(), check.TimelineHappens) { // what a user did not do cannot be seen in the end
-		return slices.DeleteFunc(failed, p.isEnd)
-	}
-	return failed
-}
-
-// isEnd says that a check demands what a run leads to.
-func (p *Player) isEnd(name string) bool {
-	demand := p.demand(name)
-	return demand != nil && demand.Traits().End
-}
-
-// isAboutTheStory tells whether a check fails because the story did not happen as
-// written, and not because of the code under test.
-func isAboutTheStory(name string) bool {
-	return name == check.ScheduleApplies || name == check.TimelineHappens || name == check.InformersApply
-}
-
-// marks are hashes of the steps of a run, and one of all, without times and versions.
-// Runs with the same marks had the same order.
-func marks(t *engine.Trace) (steps []uint64, order uint64) {
+// orderHashes returns a hash of each step and of the whole run, ignoring times and
+// resourceVersions. Runs with equal hashes made the same decisions in the same order.
+func orderHashes(t *engine.Trace) (steps []uint64, order uint64) {
 	var identity []byte
 	all := fnv.New64a()
 	for i := range t.Steps {
@@ -241,7 +219,7 @@ func marks(t *engine.Trace) (steps []uint64, order uint64) {
 	return steps, all.Sum64()
 }
 
-// commonTail is how many steps at the end of two runs are the same.
+// commonTail returns how many steps at the end of two runs are equal.
 func commonTail(a, b []uint64) int {
 	n := 0
 	for n < len(a) && n < len(b) && a[len(a)-1-n] == b[len(b)-1-n] {

@@ -1,10 +1,9 @@
 package search
 
-import (
-	"testing"
-)
+import "testing"
 
-// What a user could not do is not there in the end, and nobody under test is to blame.
+// If a timeline event fails, the final state lacks its effect, and the code under test is not to
+// blame.
 func TestUnplayed(t *testing.T) {
 	const text = `apiVersion: vmreplay/v1alpha1
 kind: Scenario
@@ -15,7 +14,7 @@ expect:
   - {name: same-end, ends: [{apiVersion: v1, kind: ConfigMap, metadata: {namespace: default, name: a}}]}
 until: 5s
 `
-	if o := playerFor(t, storyFile(t, text), "none", web).PlayOne(nil); o.Red || !o.Unplayed {
-		t.Errorf("want another story and no failure, got %+v", o)
+	if o := playerFor(t, scenarioFile(t, text), "none", web).PlayOne(nil); o.Red || !o.Unplayed {
+		t.Errorf("want an incomplete timeline and no failure, got %+v", o)
 	}
 }

@@ -15,26 +15,26 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
-// A Task tells a worker process what to play.
+// A Task tells a worker process which scenario to run.
 type Task struct {
-	Path    string // of the scenario
+	Path    string // the scenario's file
 	Variant string
 	Seed    uint64
 	Bound   time.Duration
 }
 
-// Task has a worker process play as this setting says.
+// Task returns the task that gives a worker process this setting.
 func (s *Setting) Task() Task { return Task{s.Story.Pos.File, s.Variant, s.Seed, s.Bound} }
 
-// Serve plays the schedules that arrive on in, and answers on out, until in ends.
-// It is the whole of a worker process. open loads the scenario of the task, and says
-// where its controllers are; subjects are as in a Setting.
+// Serve is the main loop of a worker process. It runs the schedules that it reads from in, and
+// writes their outcomes to out, until in is closed. open loads the task's scenario and its source
+// tree, if any. subjects are as in Setting.
 func Serve(t *testing.T, in io.Reader, out io.Writer, open func(*Task) (*sim.Story, *Tree, error), subjects ...sim.Subject) error {
 	decoder, buffered := gob.NewDecoder(in), bufio.NewWriter(out)
 	encoder := gob.NewEncoder(buffered)
 	var task Task
 	if err := decoder.Decode(&task); err != nil {
-		return fmt.Errorf("a worker's task: %w", err)
+		return fmt.Errorf("worker process: reading the task: %w", err)
 	}
 	s, source, err := open(&task)
 	if err != nil {
@@ -49,7 +49,7 @@ func Serve(t *testing.T, in io.Reader, out io.Writer, open func(*Task) (*sim.Sto
 		if err := decoder.Decode(&schedule); errors.Is(err, io.EOF) {
 			return nil
 		} else if err != nil {
-			return fmt.Errorf("a worker's schedule: %w", err)
+			return fmt.Errorf("worker process: reading a schedule: %w", err)
 		}
 		if err := encoder.Encode(p.PlayOne(schedule)); err != nil {
 			return err
@@ -60,14 +60,14 @@ func Serve(t *testing.T, in io.Reader, out io.Writer, open func(*Task) (*sim.Sto
 	}
 }
 
-// A Pool is several processes that play. In one process runs would share the
-// source of math/rand, and disturb each other.
+// A Pool is a set of worker processes. Concurrent runs in one process would share math/rand's
+// global source and lose their determinism.
 type Pool struct {
 	task    Task
 	command func() (*exec.Cmd, error)
 	workers []*worker
-	// temporary is the folder for what the processes, and those that they start, leave when
-	// they are killed.
+	// temporary is the TMPDIR of the workers and their children, so that the files of killed
+	// processes can be removed.
 	temporary string
 }
 
@@ -89,7 +89,7 @@ func NewPool(n int, task Task, command func() (*exec.Cmd, error)) (*Pool, error)
 	return p, nil
 }
 
-// Runner plays in all of the processes.
+// Runner returns a runner that uses all of the pool's workers.
 func (p *Pool) Runner() Runner {
 	var r Runner
 	for i := range p.workers {
@@ -98,7 +98,7 @@ func (p *Pool) Runner() Runner {
 	return r
 }
 
-// Close ends the processes.
+// Close kills the workers.
 func (p *Pool) Close() {
 	for _, w := range p.workers {
 		w.end()
@@ -106,20 +106,20 @@ func (p *Pool) Close() {
 	os.RemoveAll(p.temporary)
 }
 
-// Finish has the processes end by themselves, when they have nothing left to do:
-// what they count for a coverage profile they write then.
+// Finish lets the workers exit normally once they are idle, so that they write their coverage
+// profiles.
 func (p *Pool) Finish() error {
 	var errs []error
 	for _, w := range p.workers {
-		_ = w.in.Close() // it may have ended by itself; Wait tells
+		_ = w.in.Close() // the worker may have exited already; Wait reports that
 		errs = append(errs, w.cmd.Wait())
 	}
 	os.RemoveAll(p.temporary)
 	return errors.Join(errs...)
 }
 
-// play has one worker play one schedule. A process in which a run hung still has
-// that run's goroutines, so it is replaced.
+// play runs one schedule on worker i. After a hung run the worker is replaced, because it still has
+// that run's goroutines.
 func (p *Pool) play(i int, s fault.Schedule) (*Outcome, error) {
 	o, err := p.workers[i].play(s)
 	if err != nil || o.Status != string(sim.Hung) {
@@ -159,7 +159,7 @@ func (p *Pool) start() (*worker, error) {
 	w := &worker{cmd: cmd, in: in, encoder: gob.NewEncoder(in), decoder: gob.NewDecoder(bufio.NewReader(out))}
 	if err := w.encoder.Encode(p.task); err != nil {
 		w.end()
-		return nil, fmt.Errorf("a worker process does not take its task: %w", err)
+		return nil, fmt.Errorf("sending the task to a worker process: %w", err)
 	}
 	return w, nil
 }
@@ -169,16 +169,16 @@ func (w *worker) play(s fault.Schedule) (*Outcome, error) {
 		s = fault.Schedule{}
 	}
 	if err := w.encoder.Encode(s); err != nil {
-		return nil, fmt.Errorf("a worker process has ended: %w", err)
+		return nil, fmt.Errorf("a worker process exited unexpectedly: %w", err)
 	}
 	o := &Outcome{}
 	if err := w.decoder.Decode(o); err != nil {
-		return nil, fmt.Errorf("a worker process has ended: %w", err)
+		return nil, fmt.Errorf("a worker process exited unexpectedly: %w", err)
 	}
 	return o, nil
 }
 
-// end kills the process: there is nothing that it would have to finish.
+// end kills the worker, which has no state to save.
 func (w *worker) end() {
 	_ = w.in.Close()
 	_ = w.cmd.Process.Kill()

@@ -13,8 +13,8 @@ import (
 
 var searches = flag.Uint64("searches", 2, "with how many seeds the causes of races are counted")
 
-// A pod that is deleted early and a node that is drained late are two causes in every search,
-// whichever faults lead there, and whether two checks see them or one.
+// An early pod deletion and a late node drain are two causes in every search, whichever faults
+// trigger them, and whether one check or two detect them.
 func TestTwoRacesTwoCauses(t *testing.T) {
 	want := []string{"delete ConfigMap default/a", "patch Pod default/b, which sets metadata.labels.leave"}
 	for _, story := range []string{"guests", "drain"} {
@@ -22,12 +22,13 @@ func TestTwoRacesTwoCauses(t *testing.T) {
 	}
 }
 
-// The record that stays is one cause, with four checks that see it.
+// The leaked record is one cause, although four checks detect it.
 func TestOneRaceInEverySearch(t *testing.T) {
 	countCauses(t, "testdata/record.yaml", "delete ConfigMap default/a")
 }
 
-// countCauses searches with each seed, through all phases, for the writes that make the differences.
+// countCauses runs a full search with each seed, and compares the differing writes of its findings
+// with want.
 func countCauses(t *testing.T, path string, want ...string) {
 	t.Helper()
 	story, _, err := read(path)

@@ -20,17 +20,17 @@ func TestReadReports(t *testing.T) {
 	}
 	tests := []struct{ name, text, want string }{
 		{"as written", of(func(*Report) {}), ""},
-		{"nothing", "", "found nothing"},
-		{"an empty list", "[]", "found no report in it"},
-		{"null", "null", "found no report in it"},
-		{"a list of null", "[null]", "number 1 in it: found null"},
-		{"an empty report", "[{}]", `number 1 in it: expected the path of a scenario and a variant, found "" and ""`},
+		{"nothing", "", "the file is empty"},
+		{"an empty list", "[]", "the list of reports is empty"},
+		{"null", "null", "the list of reports is empty"},
+		{"a list of null", "[null]", "report 1: found null"},
+		{"an empty report", "[{}]", `report 1: expected the path of a scenario and a variant, found "" and ""`},
 		{"another command's JSON", `[{"scenario": "a", "verdict": "pass"}]`, `json: unknown field "verdict"`},
-		{"two lists", "[]\n[]", "found something after the list of reports"},
-		{"no variant", of(func(r *Report) { r.Variant = "" }), `number 1 in it: expected the path of a scenario and a variant, found "a.yaml" and ""`},
-		{"no budget", of(func(r *Report) { r.Budget = 0 }), "number 1 in it: expected a budget and a depth from 1 on, found 0 and 2"},
-		{"no shards", of(func(r *Report) { r.Shards = nil }), "number 1 in it: expected shards from 1 to 3, found []"},
-		{"a shard that there is not", of(func(r *Report) { r.Shards = []int{4} }), "number 1 in it: expected shards from 1 to 3, found [4]"},
+		{"two lists", "[]\n[]", "found more data after the list of reports"},
+		{"no variant", of(func(r *Report) { r.Variant = "" }), `report 1: expected the path of a scenario and a variant, found "a.yaml" and ""`},
+		{"no budget", of(func(r *Report) { r.Budget = 0 }), "report 1: expected a budget and a depth of at least 1, found 0 and 2"},
+		{"no shards", of(func(r *Report) { r.Shards = nil }), "report 1: expected shards from 1 to 3, found []"},
+		{"a shard out of range", of(func(r *Report) { r.Shards = []int{4} }), "report 1: expected shards from 1 to 3, found [4]"},
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {

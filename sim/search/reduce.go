@@ -7,24 +7,24 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/rootcause"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
-// A reduction is a story without what a finding does not need.
+// A reduction is a scenario without the parts that a finding does not need.
 type reduction struct {
 	story   *sim.Story
 	player  *Player
-	failing *sim.Result // of the schedule
-	events  []int       // indexes that are left out of the timeline
-	clocks  []int       // and of the informers' clocks
-	checks  []int       // and of the checks
-	dropped []string    // the events, in words
+	failing *sim.Result // the run of the finding's schedule
+	events  []int       // the indexes of the removed timeline events
+	clocks  []int       // the indexes of the removed informer delays
+	checks  []int       // the indexes of the removed checks
+	dropped []string    // the names of the removed events
 }
 
-// reduce leaves out of the timeline what can be left out while the schedule fails
-// for the same cause and the written order does not, the last event first; and it
-// ends the run as early as the file allows.
+// reduce removes timeline events, last first, as long as the schedule still fails for the same
+// cause and the baseline run still passes. It then ends the run as early as the scenario allows.
 func (p *Player) reduce(s fault.Schedule, c Cause) reduction {
 	best := reduction{story: p.Story, player: p}
 	for i := len(p.Story.Timeline) - 1; i >= 0; i-- {
@@ -41,8 +41,9 @@ func (p *Player) reduce(s fault.Schedule, c Cause) reduction {
 	return best
 }
 
-// fails plays a reduced story. Only the schedule may make it fail, unless the whole story
-// fails without one: then the same must be wrong, and not only the same check.
+// fails reports whether the reduced scenario fails for cause c, and only because of the schedule.
+// If the original scenario fails without faults, the reduced one must fail with the same message,
+// not only the same check.
 func (r *reduction) fails(of *Player, s fault.Schedule, c Cause) bool {
 	setting := of.Setting
 	setting.Story = r.story
@@ -50,22 +51,22 @@ func (r *reduction) fails(of *Player, s fault.Schedule, c Cause) bool {
 	if r.player, err = newPlayer(of.t, setting, of.lost); err != nil {
 		return false
 	}
-	if w := r.player.written.outcome; (w.Red || w.Unplayed) && !of.written.outcome.Red {
+	if w := r.player.reference.outcome; (w.Red || w.Unplayed) && !of.reference.outcome.Red {
 		return false
 	}
 	r.failing = r.player.run(s)
 	o := r.player.outcome(r.failing)
-	if of.failsAnyway(c.Check) != r.player.failsAnyway(c.Check) {
+	if of.analyzer.FailsAnyway(c.Check) != r.player.analyzer.FailsAnyway(c.Check) {
 		return false
 	}
-	if of.failsAnyway(c.Check) && normalize(o.wrong) != normalize(of.written.outcome.wrong) {
+	if of.analyzer.FailsAnyway(c.Check) && rootcause.Normalize(o.message) != rootcause.Normalize(of.reference.outcome.message) {
 		return false
 	}
 	return o.shows(c) && len(o.Unapplied) == 0
 }
 
-// without is the story without some events, and without the checks and clocks
-// that refer to them. ok is false if something else needs them.
+// without returns the scenario without the given events, and without the checks and informer delays
+// that refer to them. ok is false if another event or the needed check depends on them.
 func (p *Player) without(events []int, until time.Duration, needed string) (r reduction, ok bool) {
 	gone := map[string]bool{}
 	short := *p.Story.Scenario
@@ -107,11 +108,10 @@ func (p *Player) without(events []int, until time.Duration, needed string) (r re
 }
 
 func nameOfEvent(ev *story.Event) string {
-	return cmp.Or(ev.Name, fmt.Sprintf("the event of line %d", ev.Pos.Line))
+	return cmp.Or(ev.Name, fmt.Sprintf("the event on line %d", ev.Pos.Line))
 }
 
-// shortest is the earliest end that a file may give to the run: nothing in it may
-// lie beyond.
+// shortest returns the earliest end of the run that still includes every time in the scenario.
 func (r *reduction) shortest() time.Duration {
 	least := time.Second
 	reach := func(at time.Duration) { least = max(least, at) }
@@ -122,7 +122,7 @@ func (r *reduction) shortest() time.Duration {
 		reach(r.story.Timeline[i].After)
 	}
 	if r.player != nil {
-		reach(r.player.written.lastUser)
+		reach(r.player.reference.lastUser)
 	}
 	for _, c := range r.story.Informers {
 		if c.Hold != nil {

@@ -6,8 +6,9 @@ import (
 	"testing"
 )
 
-// What fails with nothing disturbed keeps the events without which something else is wrong.
-func TestReduceOfTheWrittenOrder(t *testing.T) {
+// Reducing a scenario that fails without faults keeps the events without which it would fail
+// differently.
+func TestReduceWithoutFaults(t *testing.T) {
 	const text = `apiVersion: vmreplay/v1alpha1
 kind: Scenario
 metadata: {name: story}
@@ -18,7 +19,7 @@ expect:
   - {name: same-end, ends: [{apiVersion: v1, kind: ConfigMap, metadata: {namespace: default, name: a}, data: {color: grey}}]}
 until: 5s
 `
-	p := playerFor(t, storyFile(t, text), "none", web)
+	p := playerFor(t, scenarioFile(t, text), "none", web)
 	r, err := NewSearch(p, p.Runner(), Options{Budget: 1, Depth: 1}).Do(context.Background())
 	if err != nil || len(r.Findings) != 1 {
 		t.Fatalf("want one finding, got %v and %+v", err, r)

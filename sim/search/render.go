@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/rootcause"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
@@ -63,41 +64,6 @@ func (f *Finding) Title() string {
 	return view.Title() + ", " + view.When()
 }
 
-// Summary describes the cause in one line. Unlike String, which defines the ID, it is meant for
-// people and may change.
-func (c Cause) Summary() string {
-	return (&finding.Finding{Check: c.Check, Cause: c.explanation()}).Title()
-}
-
-// explanation is Summary without the name of the check.
-func (c Cause) explanation() string {
-	switch d := c.Difference; {
-	case d != nil:
-		return d.explanation()
-	case c.Key == "":
-		return c.Why
-	case c.Why == "":
-		return fmt.Sprintf("key %s of queue %s %s", c.Key, c.Queue, keyStates[c.State])
-	}
-	return fmt.Sprintf("key %s of queue %s %s: %s", c.Key, c.Queue, keyStates[c.State], c.Why)
-}
-
-func (d Difference) explanation() string {
-	text := fmt.Sprintf("%s makes an extra write (%s)", d.Process, d.Write)
-	if d.Omitted {
-		text = fmt.Sprintf("%s skips a write (%s)", d.Process, d.Write)
-	}
-	switch {
-	case d.Unheard != "":
-		text += " because it never receives the event " + d.Unheard
-	case d.Unknown != "":
-		text += " while its cache of " + d.Unknown + " is stale"
-	case d.Failed != "":
-		text += " after a failed request (" + d.Failed + ")"
-	}
-	return text
-}
-
 func views(reports []*Report) []finding.Search {
 	all := make([]finding.Search, len(reports))
 	for i, r := range reports {
@@ -129,11 +95,11 @@ func entries(known []Known) (all []finding.Entry) {
 
 func (r *Report) findingView(f *Finding) *finding.Finding {
 	view := &finding.Finding{
-		ID: f.ID, Scenario: r.Scenario, Check: f.Cause.Check, Cause: f.Cause.explanation(),
+		ID: f.ID, Scenario: r.Scenario, Check: f.Cause.Check, Cause: rootcause.Describe(f.Cause),
 		Trigger: f.Story, Effect: strings.Split(f.Message, "\n"), Analysis: f.Why,
 		Notes: slices.Concat(f.Notes, f.Baseline()), Known: f.Known != nil, Runs: f.Runs, Replay: r.ReplayCommand(f),
 	}
-	for _, at := range f.Code.first() {
+	for _, at := range f.positions() {
 		view.Locations = append(view.Locations, r.locate(at))
 	}
 	return view
@@ -153,7 +119,7 @@ func (r *Report) ReplayCommand(f *Finding) string {
 
 // Line returns the likeliest source line of a finding. file is empty if none is known.
 func (r *Report) Line(f *Finding) (file string, line int) {
-	if code := f.Code.first(); len(code) > 0 {
+	if code := f.positions(); len(code) > 0 {
 		l := r.locate(code[0])
 		return l.File, l.Line
 	}

@@ -5,66 +5,69 @@ import (
 	"encoding/json"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/rootcause"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
-// A Report is what a search did and found. Nothing in it depends on the machine.
+// A Report describes what a search did and found. Nothing in it depends on the machine.
 type Report struct {
 	Scenario string `json:"scenario"`
 	Path     string `json:"path"`
 	Variant  string `json:"variant"`
 	// Sample is the file of the sample from which try generated the scenario.
 	Sample string `json:"sample,omitempty"`
-	// Flags is what a command needs besides to play this in a source tree.
+	// Flags holds the extra command-line flags that are needed to run the scenario on a source
+	// tree.
 	Flags string `json:"flags,omitempty"`
-	// Module is the folder that the files of the code are in.
+	// Module is the directory that source positions are relative to.
 	Module string `json:"module,omitempty"`
 	Seed   uint64 `json:"seed"`
 	Budget int    `json:"budget"`
 	Depth  int    `json:"depth"`
-	// Bound is how long after everything was healed all had to be right.
+	// Bound is the time after the last fault within which the checks had to hold.
 	Bound string `json:"bound"`
-	// Shards are the parts of the whole that this report is of, from 1 to Of.
+	// Shards lists the shards that this report covers, numbered from 1 to Of.
 	Shards []int `json:"shards"`
 	Of     int   `json:"of"`
-	// Interrupted says that the search ended before its budget was used.
+	// Interrupted is true if the search ended before it used its budget.
 	Interrupted bool `json:"interrupted"`
 
 	Schedules Counts `json:"schedules"`
 	Pairs     Pruned `json:"pairs"`
 	PCT       PCT    `json:"pct"`
-	// Unapplied is in how many runs a fault found nothing to change, and
-	// NeverApplied are the single faults that did so.
+	// Unapplied is the number of runs in which a fault had no effect. NeverApplied lists the single
+	// faults that had none.
 	Unapplied    int      `json:"unapplied"`
 	NeverApplied []string `json:"neverApplied"`
-	// Unplayed is in how many runs an event of the timeline failed or never
-	// happened, with nothing else wrong.
+	// Unplayed is the number of runs whose only problem was a timeline event that failed or never
+	// happened.
 	Unplayed int `json:"unplayed"`
 
 	Coverage Coverage  `json:"coverage"`
 	Findings []Finding `json:"findings"`
-	// Gone are the causes of a baseline that were not found any more. Missed are those that
-	// were not found, and another shard or a larger budget still may.
+	// Gone lists the baseline entries that the search no longer finds. Missed lists those that it
+	// did not find, but that another shard or a larger budget still may.
 	Gone      []Known     `json:"gone,omitempty"`
 	Missed    []Known     `json:"missed,omitempty"`
 	NoVerdict []NoVerdict `json:"noVerdict"`
 }
 
-// Counts are how many schedules were played, by phase.
+// Counts holds the number of schedules that ran, by phase.
 type Counts struct {
 	Written  int `json:"written"`
-	Together int `json:"together"` // of many faults of one sort
+	Together int `json:"together"` // schedules with many faults of one type
 	Singles  int `json:"singles"`
 	Pairs    int `json:"pairs"`
 	PCT      int `json:"pct"`
 	Random   int `json:"random"`
-	Red      int `json:"red"` // of all of them
+	Red      int `json:"red"` // failing schedules, in all phases
 }
 
-// Total is the number of all schedules.
+// Total returns the number of schedules in all phases.
 func (c Counts) Total() int { return c.Written + c.Together + c.Singles + c.Pairs + c.PCT + c.Random }
 
-// Pruned is what became of the pairs of single faults.
+// Pruned counts the pairs of single faults: all of them, those pruned for each reason, and those
+// kept.
 type Pruned struct {
 	All         int `json:"all"`
 	SameOrder   int `json:"sameOrder"`
@@ -73,63 +76,64 @@ type Pruned struct {
 	Kept        int `json:"kept"`
 }
 
-// Coverage is what was reached.
+// Coverage describes what a search exercised.
 type Coverage struct {
-	// Points are the decisions of the written order, and Perturbed those of them
-	// at which a fault applied.
+	// Points is the number of decision points in the baseline run, and Perturbed the number at
+	// which a fault took effect.
 	Points          int      `json:"points"`
 	Perturbed       int      `json:"perturbed"`
 	PerturbedPoints []string `json:"perturbedPoints"`
-	// Decisions are the kinds of decision of all orders, Rules the deliveries that
-	// enqueued something, States the phases of objects.
+	// Decisions lists the names of the decisions in all runs, Rules the deliveries that enqueued a
+	// key, and States the phases that objects reached.
 	Decisions []string `json:"decisions"`
 	Rules     []string `json:"rules"`
 	States    []string `json:"states"`
-	// Judged are the checks that were put to the test, NeverJudged those that were
-	// not: what they count from never came.
+	// Judged lists the checks that some run evaluated. NeverJudged lists the others, whose
+	// precondition never held.
 	Judged      []string `json:"judged"`
 	NeverJudged []string `json:"neverJudged"`
-	// NeverReached are the conditions that should be true sometimes, and were in no
-	// run.
+	// NeverReached lists the "sometimes" conditions that were true in no run.
 	NeverReached []string `json:"neverReached"`
 }
 
-// A Finding is one cause for which runs fail, with its smallest schedule.
+// A Finding is one cause of failing runs, with its smallest schedule.
 type Finding struct {
 	ID    string `json:"id"`
 	Cause Cause  `json:"cause"`
-	// Runs is how many schedules failed for it, First the number of the first.
+	// Runs is the number of schedules that failed for this cause, and First is the number of the
+	// first one.
 	Runs  int `json:"runs"`
 	First int `json:"first"`
-	// Schedule is the shrunk one, in words what it does, and what came of it.
+	// Schedule is the shrunk schedule, Story describes each of its faults, and Message is that of
+	// the failed check.
 	Schedule fault.Schedule `json:"schedule"`
 	Story    []string       `json:"story"`
 	Message  string         `json:"message"`
-	// Why tells in plain sentences what the run does otherwise than one that passes.
+	// Why explains in sentences how the failing run differs from a passing one.
 	Why []string `json:"why"`
-	// Code is where in the code under test to look.
+	// Code lists the places in the code under test to look at.
 	Code Code `json:"code"`
-	// Known is what a baseline says of it; nil for one that is new.
+	// Known is the baseline entry that accepts the finding, or nil if the finding is new.
 	Known *Known `json:"known,omitempty"`
-	// KnownUnder is another scenario for which a baseline has a cause that is new in this one.
+	// KnownUnder names another scenario for which the baseline file accepts this cause.
 	KnownUnder string `json:"knownUnder,omitempty"`
-	// Dropped are the names of the timeline's events that the finding does not
-	// need, Until the shorter length of the run.
+	// Dropped names the timeline events that the finding does not need, and Until is the shortened
+	// length of the run.
 	Dropped []string `json:"dropped,omitempty"`
 	Until   string   `json:"until"`
-	// File is the scenario that was written, if one was.
+	// File is the path of the saved scenario, if one was saved.
 	File string `json:"file,omitempty"`
 	// Replay is the command that replays the finding, if it is not the default for File.
 	Replay string `json:"replay,omitempty"`
 	// Notes are assumptions that the finding depends on.
 	Notes []string `json:"notes,omitempty"`
 
-	difference Difference // from its neighbour
+	difference Difference // compared with the nearest passing run
 	reduced    reduction
 	hash       uint64
 }
 
-// A NoVerdict is a run that is hung or nondeterministic.
+// A NoVerdict is an inconclusive run: it hung or was nondeterministic.
 type NoVerdict struct {
 	Number   int            `json:"number"`
 	Status   string         `json:"status" yaml:"status"`
@@ -137,14 +141,14 @@ type NoVerdict struct {
 	Schedule fault.Schedule `json:"schedule"`
 }
 
-// Story is what was done to the run, in words.
-func (n *NoVerdict) Story() []string { return stories(n.Schedule) }
+// Story returns one description for each fault of the run.
+func (n *NoVerdict) Story() []string { return rootcause.DescribeFaults(n.Schedule) }
 
 //go:embed report.schema.json
 var reportSchema []byte
 
-// JSONSchema is the JSON schema of a list of reports, as the command writes it. What
-// a schedule may hold is what stories may write.
+// JSONSchema returns the JSON schema of the list of reports that the command writes. Faults have
+// the same schema as in scenario files.
 func JSONSchema() []byte {
 	var schema struct {
 		Schema      string         `json:"$schema"`
@@ -155,12 +159,12 @@ func JSONSchema() []byte {
 		Definitions map[string]any `json:"definitions"`
 	}
 	if err := json.Unmarshal(reportSchema, &schema); err != nil {
-		panic("search: its own schema is no JSON: " + err.Error())
+		panic("search: the embedded report schema is not valid JSON: " + err.Error())
 	}
 	schema.Definitions["fault"] = fault.Entry(nil, &engine.Fault{}).Schema()
 	text, err := json.MarshalIndent(schema, "", "  ")
 	if err != nil {
-		panic("search: a schema became no JSON: " + err.Error())
+		panic("search: encoding the report schema: " + err.Error())
 	}
 	return append(text, '\n')
 }

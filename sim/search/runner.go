@@ -10,38 +10,38 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
-// A Runner has players that play schedules side by side, each one after the other.
-// Outcomes do not depend on how many there are.
+// A Runner is a set of workers that run concurrently, each one schedule at a time. The outcomes do
+// not depend on the number of workers.
 type Runner []func(fault.Schedule) (*Outcome, error)
 
-// Runner has one player, in this process, which knows the written order of p.
+// Runner returns a runner with one worker: a copy of p, in this process.
 func (p *Player) Runner() Runner {
 	player := *p
-	player.lost = &NoVerdict{} // its outcomes tell of them
+	player.lost = &NoVerdict{} // the worker reports inconclusive runs in its outcomes
 	player.seen, player.met = map[string]bool{}, map[engine.Point]bool{}
-	player.usual = maps.Clone(p.usual)
-	player.written.end = nil // it remembers, and the two play side by side
+	player.recurring = maps.Clone(p.recurring)
+	player.analyzer = p.analyzer.Clone() // the analyzer has caches, and both players run concurrently
 	return Runner{func(s fault.Schedule) (*Outcome, error) { return player.PlayOne(s), nil }}
 }
 
-// Played is a schedule of a phase, and what it came to.
+// Played is a schedule and its outcome.
 type Played struct {
 	Number   int
 	Schedule fault.Schedule
 	Outcome  *Outcome
-	Err      error // of a player that failed; then there is no outcome
+	Err      error // set instead of Outcome if the worker failed
 }
 
-// ahead is how many outcomes each player may have ready that nobody has looked at yet.
-const ahead = 16
+// runAhead is how many unconsumed outcomes each worker may have.
+const runAhead = 16
 
-// Play plays numbered schedules, and has the outcomes in their order. While one is looked at,
-// which may take as long as it takes to shrink it, several players go on with the next ones; a
-// player that is alone waits, as runs in one process disturb each other. When ctx ends, it
-// stops at the first schedule that was not played.
+// Play runs numbered schedules and yields their outcomes in order. While the caller handles one,
+// which may include shrinking it, several workers continue with the next. A single worker waits
+// instead, because concurrent runs in one process interfere. When ctx is done, Play stops at the
+// first schedule that has not run.
 func (r Runner) Play(ctx context.Context, schedules iter.Seq2[int, fault.Schedule]) iter.Seq[Played] {
 	if len(r) > 1 {
-		return func(yield func(Played) bool) { r.together(ctx, schedules, yield) }
+		return func(yield func(Played) bool) { r.playConcurrently(ctx, schedules, yield) }
 	}
 	return func(yield func(Played) bool) {
 		for i, s := range schedules {
@@ -57,8 +57,8 @@ func played(play func(fault.Schedule) (*Outcome, error), i int, s fault.Schedule
 	return Played{i, s, o, err}
 }
 
-// together returns when no player plays any longer.
-func (r Runner) together(ctx context.Context, schedules iter.Seq2[int, fault.Schedule], yield func(Played) bool) {
+// playConcurrently returns only after all workers have stopped.
+func (r Runner) playConcurrently(ctx context.Context, schedules iter.Seq2[int, fault.Schedule], yield func(Played) bool) {
 	ctx, stop := context.WithCancel(ctx)
 	var players sync.WaitGroup
 	defer players.Wait()
@@ -67,7 +67,7 @@ func (r Runner) together(ctx context.Context, schedules iter.Seq2[int, fault.Sch
 	for _, play := range r {
 		free <- play
 	}
-	inOrder := make(chan chan Played, ahead*len(r))
+	inOrder := make(chan chan Played, runAhead*len(r))
 	players.Go(func() {
 		defer close(inOrder)
 		for i, s := range schedules {
@@ -93,7 +93,7 @@ func (r Runner) together(ctx context.Context, schedules iter.Seq2[int, fault.Sch
 		}
 	})
 	for one := range inOrder {
-		if ctx.Err() != nil || !yield(<-one) { // those that are ready may take minutes to shrink
+		if ctx.Err() != nil || !yield(<-one) { // skip finished outcomes too: shrinking them may take minutes
 			return
 		}
 	}

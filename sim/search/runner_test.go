@@ -21,8 +21,9 @@ func numbered(n int) iter.Seq2[int, fault.Schedule] {
 	}
 }
 
-// While one outcome is waited for or looked at, other players go on, and all is told in order.
-func TestPlayersGoOn(t *testing.T) {
+// Other workers continue while one outcome is pending or being handled, and outcomes arrive in
+// order.
+func TestWorkersRunAhead(t *testing.T) {
 	const n = 10
 	var played atomic.Int32
 	others := make(chan bool)
@@ -40,22 +41,23 @@ func TestPlayersGoOn(t *testing.T) {
 		told = append(told, p.Number)
 	}
 	if want := []int{0, 1, 2, 3, 4, 5, 6, 7, 8, 9}; !slices.Equal(told, want) {
-		t.Errorf("told of %v, want %v", told, want)
+		t.Errorf("got %v, want %v", told, want)
 	}
 }
 
-// Runs in one process disturb each other: who plays alone does not play while somebody looks.
+// Concurrent runs in one process interfere, so a single worker waits while the caller handles an
+// outcome.
 func TestOnePlayerWaits(t *testing.T) {
 	played := 0
 	alone := Runner{func(fault.Schedule) (*Outcome, error) { played++; return &Outcome{}, nil }}
 	for p := range alone.Play(t.Context(), numbered(5)) {
 		if played != p.Number+1 {
-			t.Errorf("%d schedules were played when number %d was told of", played, p.Number)
+			t.Errorf("%d schedules were played when number %d was yielded", played, p.Number)
 		}
 	}
 }
 
-// A player that fails is told of in its turn, and who ends early has no player left running.
+// A worker's error is yielded in order, and no worker keeps running after the caller stops.
 func TestPlayEnds(t *testing.T) {
 	for players := 1; players < 4; players++ {
 		failure, running := errors.New("the process has ended"), atomic.Int32{}
@@ -67,24 +69,25 @@ func TestPlayEnds(t *testing.T) {
 		r := slices.Repeat(Runner{play}, players)
 		for p := range r.Play(t.Context(), numbered(100)) {
 			if p.Number != 0 || !errors.Is(p.Err, failure) {
-				t.Errorf("%d players: told of number %d with error %v, want 0 with %v", players, p.Number, p.Err, failure)
+				t.Errorf("%d players: got number %d with error %v, want 0 with %v", players, p.Number, p.Err, failure)
 			}
 			break
 		}
 		if n := running.Load(); n != 0 {
-			t.Errorf("%d of %d players go on when nobody listens", n, players)
+			t.Errorf("%d of %d players keep running after the caller stopped", n, players)
 		}
 		ended, end := context.WithCancel(t.Context())
 		end()
 		for p := range r.Play(ended, numbered(100)) {
 			t.Errorf("%d players: number %d was played after the end", players, p.Number)
 		}
-		// Nor is anybody told of what was played ahead: to look at it may take minutes.
+		// After cancellation, finished outcomes are dropped too, because handling them may take
+		// minutes.
 		during, stop := context.WithCancel(t.Context())
 		defer stop()
 		for p := range r.Play(during, numbered(100)) {
 			if stop(); p.Number != 0 {
-				t.Errorf("%d players: told of number %d after the end", players, p.Number)
+				t.Errorf("%d players: got number %d after the end", players, p.Number)
 			}
 		}
 	}

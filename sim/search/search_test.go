@@ -22,7 +22,7 @@ import (
 
 var update = flag.Bool("update", false, "write the golden files")
 
-// asJSON is a report as it is printed: nothing else of it is promised.
+// asJSON returns the JSON form of a report, which is the only part that must be reproducible.
 func asJSON(t *testing.T, r *Report) string {
 	t.Helper()
 	text, err := json.MarshalIndent(r, "", " ")
@@ -32,18 +32,18 @@ func asJSON(t *testing.T, r *Report) string {
 	return string(text)
 }
 
-// small is a search that is over soon; its budget ends among the single
-// faults of the code under test.
+// small configures a short search, whose budget ends among the single faults of the code under
+// test.
 var small = Options{Budget: 45, Depth: 1}
 
-// The report depends neither on when it is made nor on how many processes play.
+// A report is the same in every search, and for any number of worker processes.
 func TestReportsRepeat(t *testing.T) {
 	want := asJSON(t, searched(t, "none", small))
 	if again := asJSON(t, searched(t, "none", small)); again != want {
-		t.Errorf("a second search reports otherwise (-first +second):\n%s", cmp.Diff(want, again))
+		t.Errorf("a second search gives another report (-first +second):\n%s", cmp.Diff(want, again))
 	}
 	p := player(t, "none")
-	pool, err := NewPool(3, Task{Path: webStory, Variant: "none", Seed: 1}, workerProcess())
+	pool, err := NewPool(3, Task{Path: webScenario, Variant: "none", Seed: 1}, workerProcess())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -53,11 +53,11 @@ func TestReportsRepeat(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got := asJSON(t, r); got != want {
-		t.Errorf("three processes report otherwise (-one +three):\n%s", cmp.Diff(want, got))
+		t.Errorf("three processes give another report (-one +three):\n%s", cmp.Diff(want, got))
 	}
 }
 
-// What another search found is counted, and is no finding of this one.
+// A cause that another search found is counted, but not reported again.
 func TestKnownCauses(t *testing.T) {
 	all := searched(t, "none", small)
 	if len(all.Findings) == 0 {
@@ -71,8 +71,8 @@ func TestKnownCauses(t *testing.T) {
 	}
 }
 
-// Shards part the work exactly, and together they report what one search does.
-func TestShardsAreTheWhole(t *testing.T) {
+// Shards partition the schedules, and their merged report equals that of a single search.
+func TestShardsMergeToOneSearch(t *testing.T) {
 	for _, o := range []Options{small, {Budget: 40, Depth: 2}} {
 		whole := searched(t, "none", o)
 		var parts []*Report
@@ -95,16 +95,16 @@ func TestShardsAreTheWhole(t *testing.T) {
 		if diff := cmp.Diff(asJSON(t, whole), asJSON(t, merged[0])); diff != "" {
 			t.Errorf("depth %d (-whole +merged):\n%s", o.Depth, diff)
 		}
-		if _, err := Merge(parts[1:]); err == nil || !strings.Contains(err.Error(), "expected the reports of 3 shards, found those of shards 1, 2") {
+		if _, err := Merge(parts[1:]); err == nil || !strings.Contains(err.Error(), "expected the reports of 3 shards, found only shards 1, 2") {
 			t.Errorf("a shard is missing: %v", err)
 		}
-		if _, err := Merge(append(parts, parts[0])); err == nil || !strings.Contains(err.Error(), "shard 3 is there twice") {
+		if _, err := Merge(append(parts, parts[0])); err == nil || !strings.Contains(err.Error(), "shard 3 is given twice") {
 			t.Errorf("a shard is there twice: %v", err)
 		}
 	}
 }
 
-// A finding becomes a file that fails the same way whenever it is played.
+// A saved finding fails identically every time it runs.
 func TestWrittenScenario(t *testing.T) {
 	golden, err := filepath.Abs("testdata/found.yaml")
 	if err != nil {
@@ -157,10 +157,9 @@ func TestWrittenScenario(t *testing.T) {
 	}
 }
 
-// A variant that does not come to a decision of the schedule is judged by the
-// story's own checks, and so is one in which an event cannot happen: the scenario's
-// verdicts can name no other.
-func TestVerdictsOfOthers(t *testing.T) {
+// The verdicts of other variants name only the scenario's own checks, even if a variant never
+// reaches a fault's decision or an event cannot happen.
+func TestVerdictsOfOtherVariants(t *testing.T) {
 	p := player(t, "all")
 	for _, s := range []fault.Schedule{
 		{{Point: "web-controller: get Pod default/a #99", Delay: time.Second}},
@@ -180,7 +179,7 @@ func TestVerdictsOfOthers(t *testing.T) {
 	}
 }
 
-// A search that is told to stop reports what it did until then.
+// An interrupted search reports what it did until then.
 func TestInterrupted(t *testing.T) {
 	p := player(t, "none")
 	ctx, cancel := context.WithCancel(context.Background())
@@ -199,7 +198,7 @@ func TestInterrupted(t *testing.T) {
 	}
 }
 
-// What fails as a search is stopped is told at once, as large as it is, and as no smallest one.
+// A failure that coincides with an interrupt is reported unshrunk, and is not described as minimal.
 func TestStoppedAtAFinding(t *testing.T) {
 	p := player(t, "none")
 	ctx, cancel := context.WithCancel(context.Background())
@@ -219,12 +218,12 @@ func TestStoppedAtAFinding(t *testing.T) {
 		t.Fatalf("want a finding, got %v, %v", r, err)
 	}
 	last := r.Findings[len(r.Findings)-1]
-	if diff := cmp.Diff(failed, last.Schedule); diff != "" || len(last.Why) == 0 || strings.Contains(strings.Join(last.Why, "\n"), "It takes") {
+	if diff := cmp.Diff(failed, last.Schedule); diff != "" || len(last.Why) == 0 || strings.Contains(strings.Join(last.Why, "\n"), "needs a delay") {
 		t.Errorf("(-failed +found)\n%s%q", diff, last.Why)
 	}
 }
 
-// A condition that should be true sometimes is reported as long as it never was.
+// A "sometimes" condition is reported until some shard reaches it.
 func TestNeverReached(t *testing.T) {
 	r := searched(t, "none", Options{Budget: 1, Depth: 1})
 	if diff := cmp.Diff([]string{"page-comes-first"}, r.Coverage.NeverReached); diff != "" {
@@ -234,7 +233,7 @@ func TestNeverReached(t *testing.T) {
 	if err := Table(&table, []*Report{r}); err != nil {
 		t.Fatal(err)
 	}
-	if want := "never true, and should be sometimes: page-comes-first"; !strings.Contains(table.String(), want) {
+	if want := "conditions that were never true: page-comes-first"; !strings.Contains(table.String(), want) {
 		t.Errorf("%q is not in\n%s", want, table.String())
 	}
 	reached := *r

@@ -6,7 +6,7 @@ import (
 	"pgregory.net/rapid"
 )
 
-// Every schedule is exactly one shard's, and each shard knows how many it has.
+// Every schedule belongs to exactly one shard, and each shard knows how many it owns.
 func TestShares(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		n, shards := rapid.IntRange(0, 300).Draw(t, "n"), rapid.IntRange(1, 20).Draw(t, "shards")

@@ -8,12 +8,12 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
-// Shrink looks for the smallest schedule for which same still holds, given one
-// for which it does: first the fewest faults, then for each of them the
-// simplest kind and the smallest delay. Of the result no fault can be left
-// out. It always takes the same way, and asks for every schedule at most once.
+// Shrink returns the smallest schedule for which same still holds, starting from one for which it
+// does. It first minimizes the number of faults, and then the type and delay of each. No fault can
+// be removed from the result. Shrink is deterministic, and calls same at most once for each
+// schedule.
 func Shrink(s fault.Schedule, same func(fault.Schedule) bool) fault.Schedule {
-	ask := once(same)
+	ask := memoize(same)
 	s = fewest(slices.Clone(s), ask)
 	for {
 		before := identify(s)
@@ -27,8 +27,8 @@ func Shrink(s fault.Schedule, same func(fault.Schedule) bool) fault.Schedule {
 	}
 }
 
-// once remembers what was answered.
-func once(ask func(fault.Schedule) bool) func(fault.Schedule) bool {
+// memoize caches the results of a predicate.
+func memoize(ask func(fault.Schedule) bool) func(fault.Schedule) bool {
 	known := map[string]bool{}
 	return func(s fault.Schedule) bool {
 		id := identify(s)
@@ -41,8 +41,7 @@ func once(ask func(fault.Schedule) bool) func(fault.Schedule) bool {
 	}
 }
 
-// fewest leaves out what can be left out: large parts first, then one by one
-// until each is needed.
+// fewest removes the faults that are not needed: large chunks first, then one at a time.
 func fewest(s fault.Schedule, ask func(fault.Schedule) bool) fault.Schedule {
 	for size := (len(s) + 1) / 2; size >= 1; {
 		left := false
@@ -64,8 +63,9 @@ func fewest(s fault.Schedule, ask func(fault.Schedule) bool) fault.Schedule {
 	return s
 }
 
-// simplify replaces one fault by the first of the simpler ones that does. Of those of one sort, which are
-// ever stronger, it asks for few: as a rule, what is stronger than one that does, does too.
+// simplify replaces fault i with the simplest fault that still fails. Each ladder lists faults of
+// one type by increasing strength, and is searched by bisection, because a stronger fault usually
+// fails if a weaker one does.
 func simplify(s fault.Schedule, i int, ask func(fault.Schedule) bool) fault.Schedule {
 	for _, ladder := range fault.Simpler(s[i]) {
 		with := func(rung int) fault.Schedule {
@@ -95,7 +95,8 @@ func simplify(s fault.Schedule, i int, ask func(fault.Schedule) bool) fault.Sche
 	return s
 }
 
-// identify is a schedule as a text. Of an effect its type counts, too: some are only true.
+// identify returns a unique text for a schedule. It includes each effect's type, because several
+// effects have the same value, true.
 func identify(s fault.Schedule) string {
 	var text strings.Builder
 	for _, f := range s {

@@ -13,9 +13,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
-// A failure that needs some faults, each of them at least as late or as
-// grave as the failure wants it: shrinking finds a schedule that fails, of which
-// nothing can be left out, that is no larger than the one it was given.
+// Given a failure that needs certain faults with minimum delays, Shrink returns a failing schedule
+// that has no removable fault and is no larger than its input.
 func TestShrinkProperties(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		s := schedules.Draw(t, "schedule")
@@ -63,7 +62,7 @@ func TestShrinkProperties(t *testing.T) {
 	})
 }
 
-// isSimpler says that shrinking may come from one fault to another, at once or by a third one.
+// isSimpler reports whether shrinking can turn one fault into another in one or two steps.
 func isSimpler(to, from engine.Fault) bool {
 	return slices.ContainsFunc(slices.Concat(fault.Simpler(from)...), func(f engine.Fault) bool {
 		return f == to || slices.Contains(slices.Concat(fault.Simpler(f)...), to)
@@ -121,7 +120,7 @@ func TestShrink(t *testing.T) {
 	}
 }
 
-// A reply that is lost is not taken for a connection that breaks.
+// Shrinking does not confuse a lost response with a reset connection.
 func TestShrinkTellsEffectsApart(t *testing.T) {
 	lost := fault.Schedule{{Point: "a", Effect: fault.Lost(true)}}
 	small := Shrink(lost, func(s fault.Schedule) bool { return len(s) == 1 && s[0] == lost[0] })

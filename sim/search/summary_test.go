@@ -29,7 +29,7 @@ func TestSummary(t *testing.T) {
 	}
 	want := "1 new, 1 known, 1 gone, in 40 schedules\n" +
 		"- **new** in web: one-child, when it is late; at my op/ctl/page.go:88; in 3 of 40 schedules (`b`)\n" +
-		"- gone: `c`, slow (bob)\n" +
+		"- gone: `c`, slow \\(bob\\)\n" +
 		"- never evaluated in web: ends\n" +
 		"- known in web: `a`, is-served\n"
 	if diff := cmp.Diff(want, text.String()); diff != "" {
@@ -91,7 +91,7 @@ func TestSARIF(t *testing.T) {
 	}
 }
 
-// A run without a verdict is told with what was done to it.
+// An inconclusive run is reported with its faults.
 func TestStoryOfNoVerdict(t *testing.T) {
 	n := NoVerdict{Status: "hung", Schedule: fault.Schedule{{Point: "ctl: start #2", Delay: time.Second}}}
 	if diff := cmp.Diff([]string{"ctl: start #2 comes 1s late"}, n.Story()); diff != "" {

@@ -11,12 +11,12 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
-const webStory = "testdata/web.yaml"
+const webScenario = "testdata/web.yaml"
 
-// open loads the story that these tests search.
+// open loads the scenario that these tests search.
 func open(t *testing.T) (*sim.Story, story.Source) {
 	t.Helper()
-	s, source, err := read(webStory)
+	s, source, err := read(webScenario)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -39,7 +39,7 @@ func read(path string) (*sim.Story, story.Source, error) {
 	return loaded[0], sources[0], nil
 }
 
-func player(t *testing.T, variant string) *Player { return playerFor(t, webStory, variant, web) }
+func player(t *testing.T, variant string) *Player { return playerFor(t, webScenario, variant, web) }
 
 func playerFor(t *testing.T, path, variant string, subject sim.Subject) *Player {
 	t.Helper()
@@ -54,8 +54,8 @@ func playerFor(t *testing.T, path, variant string, subject sim.Subject) *Player 
 	return p
 }
 
-// storyFile has a story in a file.
-func storyFile(t *testing.T, text string) (path string) {
+// scenarioFile writes a scenario to a temporary file.
+func scenarioFile(t *testing.T, text string) (path string) {
 	t.Helper()
 	path = filepath.Join(t.TempDir(), "story.yaml")
 	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
@@ -64,7 +64,7 @@ func storyFile(t *testing.T, text string) (path string) {
 	return path
 }
 
-// searched is the report of a search in this process.
+// searched runs a search in this process and returns its report.
 func searched(t *testing.T, variant string, o Options) *Report {
 	t.Helper()
 	p := player(t, variant)
@@ -78,7 +78,7 @@ func searched(t *testing.T, variant string, o Options) *Report {
 // workerVariable makes this test program a worker.
 const workerVariable = "VMREPLAY_EXPLORE_TEST_WORKER"
 
-// TestServe is the worker processes of the other tests.
+// TestServe is the entry point of the worker processes of other tests.
 func TestServe(t *testing.T) {
 	if os.Getenv(workerVariable) == "" {
 		return
@@ -95,7 +95,7 @@ func TestServe(t *testing.T) {
 	}
 }
 
-// workerProcess makes workers, with variables of their own.
+// workerProcess returns a factory of worker commands with extra environment variables.
 func workerProcess(env ...string) func() (*exec.Cmd, error) {
 	return func() (*exec.Cmd, error) {
 		cmd := exec.Command(os.Args[0], "-test.run=^TestServe$")

@@ -14,11 +14,11 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// childVariable makes this test program the controller of a tree, and says which
-// variant stands for its set of patches.
+// childVariable makes this test binary act as a controller from a source tree. Its value is the
+// variant that serves as the patch set.
 const childVariable = "VMREPLAY_EXPLORE_TEST_CHILD"
 
-// TestServeController is the child processes of the tests below.
+// TestServeController is the entry point of the child processes of the tests below.
 func TestServeController(t *testing.T) {
 	variant := os.Getenv(childVariable)
 	if variant == "" {
@@ -29,7 +29,7 @@ func TestServeController(t *testing.T) {
 	})
 }
 
-// childTree is a tree whose sets of patches are the variants.
+// childTree returns a tree whose patch sets are the variants of web.
 func childTree(t *testing.T) *Tree {
 	t.Helper()
 	remotes := map[string]*lockstep.Remote{}
@@ -50,12 +50,12 @@ func childTree(t *testing.T) *Tree {
 	}}
 }
 
-// A controller in child processes is searched as one in this process is, however
-// many processes play. Those that are killed in the end leave no files.
+// A controller in child processes gives the same report as one in this process, for any number of
+// workers. Killed workers leave no files behind.
 func TestChildrenAreSearchedTheSame(t *testing.T) {
 	temporary := t.TempDir()
 	t.Setenv("TMPDIR", temporary)
-	t.Cleanup(func() { // after those below
+	t.Cleanup(func() { // runs after the cleanups registered below
 		if left, err := os.ReadDir(temporary); err != nil || len(left) > 0 {
 			t.Errorf("want no files to be left, found %v, %v", left, err)
 		}
@@ -87,7 +87,7 @@ func TestChildrenAreSearchedTheSame(t *testing.T) {
 	}
 }
 
-// A set of patches that cannot be built is an error before anything is searched.
+// A patch set that does not compile is an error before the search starts.
 func TestTreeThatDoesNotCompile(t *testing.T) {
 	story, _ := open(t)
 	_, err := NewPlayer(t, Setting{Story: story, Variant: "broken", Seed: 1, Tree: childTree(t)})

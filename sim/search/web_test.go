@@ -6,21 +6,20 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/informers"
 	"k8s.io/client-go/kubernetes"
 	corelisters "k8s.io/client-go/listers/core/v1"
 	"k8s.io/client-go/tools/cache"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// web is the controller that these tests search: it labels the pod that serves a
-// new page, a ConfigMap of the same name. As it was released, "none", it drops a
-// page whose pod its cache does not have yet; with all patches it tries again.
+// web is the controller that these tests search. For each new page (a ConfigMap) it labels the pod
+// of the same name. Variant "none" drops a page whose pod is not in its cache yet, and variant
+// "all" requeues it.
 var web = sim.Subject{Type: sim.TypeTree, Variants: []string{"none", "all"}, Run: func(ctx context.Context, env *lockstep.Env, variant string) error {
 	client, err := kubernetes.NewForConfig(sim.RESTConfig(env))
 	if err != nil {

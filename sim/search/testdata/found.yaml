@@ -1,25 +1,22 @@
-# An order of events that breaks variant none in web. Found by
+# Found by
 #   vmreplay explore testdata/web.yaml --variant none --seed 1 --budget 30 --depth 1
 #
-# 1. web-controller: deliver Pod default/a ADDED #1 comes 500ms late.
+# FOUND      web: is-served  [8ba81570]
+#   trigger  web-controller: deliver Pod default/a ADDED #1 comes 500ms late
+#   effect   not true by 61.5s, which is 1m0s after the last fault or event ended at 1.5s (trigger: configmap("default/a") != null at 1.1s)
+#            at the end of the run:
+#              pod("default/a").metadata.labels = absent
+#            a was dropped: attempt 1, from 1.102s to 1.102s, did not requeue it (web-controller, queue pages)
+#              info: no pod in the cache page=a
+#              later deliver Pod default/a ADDED at 1.502s enqueued nothing, nor did 2 more events for that object
+#   cause    key a of queue pages is never requeued: no pod in the cache page=*
+#            web-controller skips a write that it makes in a run without faults: patch Pod default/a, which sets metadata.labels.page.
+#            When the controller acted at 1.102s, its cache did not have Pod default/a, which was created at 1s.
+#            The failure needs a delay of 500ms; it does not occur with 100ms.
+#            In a real cluster, this fault corresponds to a slightly late watch event, as on any busy API server or controller.
 #
-# Then a of queue pages of web-controller is dropped:
-#   no pod in the cache page=*
-#
-# web-controller leaves out a write that it makes when nothing goes wrong: patch Pod default/a, which sets metadata.labels.page.
-# At 1.102s, when it decided, its cache did not have Pod default/a, which is there since 1s.
-# It takes a delay of 500ms: with 100ms this does not happen.
-# In a real cluster that is a watch event that is late by a little, as on any busy API server or controller.
-#
-# is-served: not true by 61.5s: 1m0s after all was healed at 1.5s (its cause: configmap("default/a") != null at 1.1s)
-# at the end of the run:
-#   pod("default/a").metadata.labels = absent
-# a was dropped: attempt 1, from 1.102s to 1.102s, did not put it back (web-controller, queue pages)
-#   info: no pod in the cache page=a
-#   later deliver Pod default/a ADDED at 1.502s enqueued nothing, nor did 2 more of it
-#
-# The verdicts are those of all variants on this very order, so that `vmreplay run` passes while none fails
-# like this. It tells when that changes: move a variant to green once it is mended.
+# The verdicts expect this failure, so `vmreplay run` passes while the bug is there.
+# Move a variant to green once it is fixed.
 apiVersion: vmreplay/v1alpha1
 kind: Scenario
 metadata:

@@ -12,17 +12,18 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/rootcause"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
-// Every fault once, the same ones each time. A stand-in is only ever late.
-func TestChoices(t *testing.T) {
+// Each single fault appears once, the list is deterministic, and fakes are only delayed.
+func TestSingleFaults(t *testing.T) {
 	p := player(t, "none")
-	all := p.choices()
+	all := p.singleFaults()
 	seen, kinds := map[engine.Fault]bool{}, map[string]int{}
 	for _, f := range all {
 		if seen[f] {
-			t.Errorf("twice: %s", describe(f))
+			t.Errorf("twice: %s", rootcause.DescribeFault(f))
 		}
 		seen[f] = true
 		process, _, _ := strings.Cut(f.Point, ": ")
@@ -36,16 +37,16 @@ func TestChoices(t *testing.T) {
 	if diff := cmp.Diff(want, slices.Sorted(maps.Keys(kinds))); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)
 	}
-	if diff := cmp.Diff(all, p.choices()); diff != "" {
+	if diff := cmp.Diff(all, p.singleFaults()); diff != "" {
 		t.Errorf("the choices differ from call to call:\n%s", diff)
 	}
 }
 
-// A user does one thing after the other: a page is published at 1.1 s and edited at
-// 5 s. Whatever is late, or happens twice, comes before the next.
-func TestUsersKeepTheirTurn(t *testing.T) {
+// The user's actions on one object keep their order. A page is published at 1.1 s and edited at 5
+// s, so a delayed or repeated publication must come before the edit.
+func TestUserActionsKeepTheirOrder(t *testing.T) {
 	latest, repeats := map[string]time.Duration{}, map[string]int{}
-	for _, f := range player(t, "none").choices() {
+	for _, f := range player(t, "none").singleFaults() {
 		latest[f.Point] = max(latest[f.Point], f.Delay)
 		if _, again := f.Effect.(fault.Repeat); again {
 			repeats[f.Point]++
@@ -84,13 +85,12 @@ func TestPCT(t *testing.T) {
 	}
 }
 
-// A search for what happens every day has no watches that hang for minutes. Users take
-// their time.
+// Options.Longest caps the delays of watches and requests, but not those of the user.
 func TestLongest(t *testing.T) {
 	p := player(t, "none")
 	s := NewSearch(p, nil, Options{Longest: 20 * time.Second})
 	late := map[bool]time.Duration{}
-	for _, f := range s.timely(p.choices()) {
+	for _, f := range s.capDelays(p.singleFaults()) {
 		users := strings.HasPrefix(f.Point, "user:")
 		late[users] = max(late[users], f.Delay)
 	}
@@ -100,14 +100,14 @@ func TestLongest(t *testing.T) {
 	for i := range uint64(20) {
 		for _, f := range s.report.PCT.schedule(1, i) {
 			if f.Delay > 21*time.Second {
-				t.Errorf("schedule %d: want nothing later, found %s", i, describe(f))
+				t.Errorf("schedule %d: want nothing later, found %s", i, rootcause.DescribeFault(f))
 			}
 		}
 	}
 }
 
-// At any depth the schedules that are played are some of the budget, and no more
-// than it may take to meet an order of that depth.
+// At any depth, the number of PCT schedules stays within the budget, and within the expected number
+// for that depth.
 func TestPCTStaysWithinTheBudget(t *testing.T) {
 	tests := []struct {
 		name  string

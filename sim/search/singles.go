@@ -6,36 +6,35 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
-// choices are all single faults of the written order, in the order in which they are
-// tried: what befalls the objects that the story is about comes before the rest, and the
-// first decision of each sort before the second. Stand-ins are only ever slow: the code
-// under test is not to blame if one fails.
-func (p *Player) choices() fault.Schedule {
+// singleFaults returns every single fault for the baseline run, in the order in which to try them.
+// Faults on the scenario's central objects come first, and the first occurrence of a decision comes
+// before the second. Fakes are only delayed, because the code under test is not to blame if one
+// fails.
+func (p *Player) singleFaults() fault.Schedule {
 	type choice struct {
 		engine.Fault
 		turn int
 	}
 	var all []choice
 	distance := p.distances()
-	for i := range p.written.steps {
-		s := &p.written.steps[i]
+	for i := range p.reference.steps {
+		s := &p.reference.steps[i]
 		var trials []fault.Trial
 		switch {
-		case s.Point.Detail == engine.Bookmark || s.Point.Process == engine.InformerClock || s.Outcome == lockstep.Refused:
+		case s.Point.Detail == engine.Bookmark || s.Point.Process == engine.InformerClock || s.Class() == engine.ClassRefused:
 		case s.Point.Process == engine.User:
-			trials = p.inTurn(i, slices.Concat(p.moment(s).Try(), p.postponed(s), p.hurried(i)))
-		case !p.under[s.Point.Process]:
+			trials = p.keepUserOrder(i, slices.Concat(p.moment(s).Try(), p.postponed(s), p.hurried(i)))
+		case !p.underTest[s.Point.Process]:
 			trials = fault.Late(s.Point)
 		default:
 			trials = p.moment(s).Try()
 		}
 		for _, t := range trials {
-			if !p.isWritten(t.Point) {
+			if !p.inScenarioSchedule(t.Point) {
 				all = append(all, choice{t.Fault, t.Turn + s.Point.N + distance(s)})
 			}
 		}
@@ -48,7 +47,7 @@ func (p *Player) choices() fault.Schedule {
 	return schedule
 }
 
-// moment is a step as faults know it.
+// moment converts a step to the description from which package fault derives the faults to try.
 func (p *Player) moment(s *engine.Step) fault.Moment {
 	return fault.Moment{
 		Point:   s.Point,
@@ -59,24 +58,25 @@ func (p *Player) moment(s *engine.Step) fault.Moment {
 	}
 }
 
-// isWritten says that the story's own schedule has the point.
-func (p *Player) isWritten(point string) bool {
+// inScenarioSchedule reports whether the scenario's own schedule already has a fault at the point.
+func (p *Player) inScenarioSchedule(point string) bool {
 	return slices.ContainsFunc(p.Story.Schedule, func(f story.Fault) bool { return f.Point == point })
 }
 
-// postponed are the delays that bring an event of the timeline just behind each
-// later write: a user may act at any moment.
+// postponed returns the delays that move a timeline event to just after each later write, since a
+// user may act at any time.
 func (p *Player) postponed(user *engine.Step) []fault.Trial {
-	// A millisecond later: before any cache has seen the write.
+	// One millisecond after the write, no cache has seen it yet.
 	return p.eachWrite(user, math.MaxInt64, func(at time.Duration) time.Duration { return at - user.At + time.Millisecond })
 }
 
-// eachWrite has one delay of a user's step for each later write of others until an instant.
+// eachWrite returns one delay of a user's step for each later write by another process before the
+// given time.
 func (p *Player) eachWrite(user *engine.Step, until time.Duration, delay func(at time.Duration) time.Duration) []fault.Trial {
 	var all []fault.Trial
 	last := time.Duration(0)
-	for i := range p.written.steps {
-		s := &p.written.steps[i]
+	for i := range p.reference.steps {
+		s := &p.reference.steps[i]
 		if s.At <= user.At || s.At >= until || len(s.Changes) == 0 || s.Point.Process == engine.User {
 			continue
 		}
@@ -88,21 +88,22 @@ func (p *Player) eachWrite(user *engine.Step, until time.Duration, delay func(at
 	return all
 }
 
-// inTurn leaves out the faults that would bring the i-th step, a user's, behind
-// what the user does next with the same object: a deletion before the creation, or
-// an old rule after its correction, is another story.
-func (p *Player) inTurn(i int, all []fault.Trial) []fault.Trial {
-	steps := p.written.steps
-	next := p.sequel(i)
+// keepUserOrder drops the faults that would move the user's step i past the user's next action on
+// the same object. Deleting an object before creating it, or applying an old spec after its
+// correction, would be a different scenario.
+func (p *Player) keepUserOrder(i int, all []fault.Trial) []fault.Trial {
+	steps := p.reference.steps
+	next := p.nextUserStep(i)
 	if next < 0 {
 		return all
 	}
 	return slices.DeleteFunc(all, func(f fault.Trial) bool { return steps[i].At+f.Lasts() >= steps[next].At })
 }
 
-// sequel is what the user does next with the object of the i-th step, which is his too; or -1.
-func (p *Player) sequel(i int) int {
-	steps := p.written.steps
+// nextUserStep returns the index of the user's next action on the object of the user's step i, or
+// -1.
+func (p *Player) nextUserStep(i int) int {
+	steps := p.reference.steps
 	next := slices.IndexFunc(steps[i+1:], func(s engine.Step) bool {
 		return s.Point.Process == engine.User && s.Point.Kind == steps[i].Point.Kind && s.Point.Object == steps[i].Point.Object
 	})
@@ -112,14 +113,14 @@ func (p *Player) sequel(i int) int {
 	return i + 1 + next
 }
 
-// hurried are the delays that bring the i-th step, a user's, so close to what he does next with
-// the object that this comes just behind each write that the step leads to: nobody has to wait
-// until a controller is done.
+// hurried returns the delays that move the user's step i so close to the next action on its object
+// that this action lands just after each write that step i causes. Users do not wait for a
+// controller to finish.
 func (p *Player) hurried(i int) []fault.Trial {
-	next := p.sequel(i)
+	next := p.nextUserStep(i)
 	if next < 0 {
 		return nil
 	}
-	user, then := &p.written.steps[i], p.written.steps[next].At
+	user, then := &p.reference.steps[i], p.reference.steps[next].At
 	return p.eachWrite(user, then, func(at time.Duration) time.Duration { return then - at - time.Millisecond })
 }

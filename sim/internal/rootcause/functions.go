@@ -1,4 +1,4 @@
-package search
+package rootcause
 
 import (
 	"cmp"
@@ -11,8 +11,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
-// reached is how far a run comes after a step, of places that call each other. The outermost
-// may be loops that began before.
+// reached returns the outer part of a call stack that the run executed after a step, starting at
+// the deepest function that it reached. The outermost frames may be loops that started earlier.
 func reached(t *engine.Trace, step int, chain []string) []string {
 	there := map[string]bool{}
 	for _, r := range t.Ran {
@@ -21,7 +21,7 @@ func reached(t *engine.Trace, step int, chain []string) []string {
 		}
 	}
 	for i := step; i < len(t.Steps); i++ {
-		for _, at := range asks(t, i) {
+		for _, at := range requestFrames(t, i) {
 			there[functionOf(at)] = true
 		}
 	}
@@ -33,10 +33,10 @@ func reached(t *engine.Trace, step int, chain []string) []string {
 			return last
 		}
 	}
-	return nil // all the way, or nothing is known
+	return nil // the run reached every frame, or none
 }
 
-// ranAfter are the functions that ran because of a step.
+// ranAfter returns the functions that ran as a direct result of a step.
 func ranAfter(t *engine.Trace, step int) []string {
 	s := &t.Steps[step]
 	i, _ := slices.BinarySearchFunc(t.Ran, step+1, func(r engine.Ran, after int) int { return cmp.Compare(r.After, after) })
@@ -48,9 +48,9 @@ func ranAfter(t *engine.Trace, step int) []string {
 	return nil
 }
 
-// unheeded says that a process did nothing about what it heard: it neither queued anything nor
-// asked for anything.
-func unheeded(t *engine.Trace, step int) bool {
+// triggersNothing reports whether a process reacted to a delivered event with neither an enqueue
+// nor a request.
+func triggersNothing(t *engine.Trace, step int) bool {
 	s := &t.Steps[step]
 	i, _ := slices.BinarySearchFunc(t.Notes, step+1, func(n engine.Note, after int) int { return cmp.Compare(n.After, after) })
 	for ; i < len(t.Notes) && t.Notes[i].After == step+1; i++ {
@@ -63,20 +63,20 @@ func unheeded(t *engine.Trace, step int) bool {
 	})
 }
 
-// lastWork are the functions of the last work of processes before an instant: from an event or
-// a timer to the answer after which nothing more was asked for.
-func lastWork(t *engine.Trace, until time.Duration, processes map[string]bool) (functions []string) {
+// lastReconcileFunctions returns the functions of the last reconcile before the given time: from an
+// event or a timer to the response after which the process made no more requests.
+func lastReconcileFunctions(t *engine.Trace, until time.Duration, processes map[string]bool) (functions []string) {
 	for _, r := range slices.Backward(t.Ran) {
 		cause := r.After - 1
 		if cause >= 0 && t.Steps[cause].At < r.At {
-			cause = -1 // a timer
+			cause = -1 // started by a timer
 		}
 		next := slices.IndexFunc(t.Steps[r.After:], func(s engine.Step) bool { return s.Raised >= r.At })
 		switch {
 		case r.At > until || r.Process != "" && !processes[r.Process]:
-		case cause >= 0 && beats(&t.Steps[cause]):
-		case next >= 0 && t.Steps[r.After+next].Raised == r.At && beats(&t.Steps[r.After+next]):
-		case cause >= 0 && t.Steps[cause].Point.Verb == engine.VerbDeliver && unheeded(t, cause):
+		case cause >= 0 && isHeartbeatStep(&t.Steps[cause]):
+		case next >= 0 && t.Steps[r.After+next].Raised == r.At && isHeartbeatStep(&t.Steps[r.After+next]):
+		case cause >= 0 && t.Steps[cause].Point.Verb == engine.VerbDeliver && triggersNothing(t, cause):
 			if functions != nil {
 				return functions
 			}
@@ -90,14 +90,16 @@ func lastWork(t *engine.Trace, until time.Duration, processes map[string]bool) (
 	return functions
 }
 
-// beats says that a step is about a lease or an event, which say nothing of what goes wrong.
-func beats(s *engine.Step) bool {
+// isHeartbeatStep reports whether a step concerns a Lease or an Event. Such steps say nothing about
+// a failure.
+func isHeartbeatStep(s *engine.Step) bool {
 	return check.Heartbeat(engine.ParseKey(s.Point.Kind, s.Point.Object), nil)
 }
 
-// seldom sorts functions by how often they run, the rarest first: what runs all the time did
-// so when nothing went wrong, too. Of equals the last to begin is the nearest to the decision.
-func seldom(t *engine.Trace, functions []string) []string {
+// rarestFirst sorts functions by how often they ran, because code that runs all the time also ran
+// when nothing was wrong. Among equals, the one that started last comes first, since it is closest
+// to the decision.
+func rarestFirst(t *engine.Trace, functions []string) []string {
 	times := map[string]int{}
 	for _, r := range t.Ran {
 		for _, at := range r.Functions {
@@ -107,5 +109,5 @@ func seldom(t *engine.Trace, functions []string) []string {
 	sorted := slices.Clone(functions)
 	slices.Reverse(sorted)
 	slices.SortStableFunc(sorted, func(a, b string) int { return cmp.Compare(times[a], times[b]) })
-	return own(sorted)
+	return onePerFunction(sorted)
 }

@@ -8,24 +8,25 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/rootcause"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
-// All that the process under test hears of one kind is late, and nothing else.
+// Each schedule delays all events of one kind for the process under test, and nothing else.
 func TestLateCaches(t *testing.T) {
 	p := player(t, "none")
 	all := p.lateCaches()
 	kinds := map[string]bool{}
 	for _, s := range all {
-		kind := threadOf(p.written.steps[p.written.index[s[0].Point]].Point)
+		kind := threadOf(p.reference.steps[p.reference.index[s[0].Point]].Point)
 		if kinds[kind] {
 			t.Errorf("%s is there twice", kind)
 		}
 		kinds[kind] = true
 		for _, f := range s {
-			point := p.written.steps[p.written.index[f.Point]].Point
-			if threadOf(point) != kind || !p.under[point.Process] || point.Verb != engine.VerbDeliver || f.Delay != lag || f.Effect != nil {
-				t.Errorf("%s: found %s", kind, describe(f))
+			point := p.reference.steps[p.reference.index[f.Point]].Point
+			if threadOf(point) != kind || !p.underTest[point.Process] || point.Verb != engine.VerbDeliver || f.Delay != cacheLag || f.Effect != nil {
+				t.Errorf("%s: found %s", kind, rootcause.DescribeFault(f))
 			}
 		}
 	}
@@ -37,7 +38,8 @@ func TestLateCaches(t *testing.T) {
 	}
 }
 
-// The first writes fail once a user has begun, few enough for a queue to try again soon.
+// Only first writes after the user's first action fail, and few enough that the queue's back-off
+// stays short.
 func TestFailedWrites(t *testing.T) {
 	p := player(t, "none")
 	all := p.failedWrites()
@@ -45,21 +47,22 @@ func TestFailedWrites(t *testing.T) {
 	for _, s := range all {
 		sorts[fault.Text(s[0])]++
 		for _, f := range s {
-			step := p.written.steps[p.written.index[f.Point]]
-			if len(s) > mostFailed || f.Effect != s[0].Effect || !engine.IsWrite(step.Point.Verb) || step.Point.Process != "web-controller" || step.At < time.Second {
-				t.Errorf("found %s among %d", describe(f), len(s))
+			step := p.reference.steps[p.reference.index[f.Point]]
+			if len(s) > maxFailedWrites || f.Effect != s[0].Effect || !engine.IsWrite(step.Point.Verb) || step.Point.Process != "web-controller" || step.At < time.Second {
+				t.Errorf("found %s among %d", rootcause.DescribeFault(f), len(s))
 			}
 		}
 	}
 	if len(sorts) != 2 {
 		t.Errorf("want writes that are refused, and those whose reply is lost, got %v", sorts)
 	}
-	if diff := cmp.Diff(len(all)+len(p.lateCaches()), len(p.together())); diff != "" {
+	if diff := cmp.Diff(len(all)+len(p.lateCaches()), len(p.batches())); diff != "" {
 		t.Errorf("some are left out, or there twice:\n%s", diff)
 	}
 }
 
-// What a late cache breaks is found with the one event that matters, before any fault is tried alone.
+// A failure under a lagging watch is narrowed to the one event that matters, before any single
+// fault is tried.
 func TestLateCacheIsNarrowed(t *testing.T) {
 	r := searched(t, "none", Options{Budget: 8})
 	if r.Schedules.Together == 0 || len(r.Findings) == 0 {

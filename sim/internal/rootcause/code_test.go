@@ -1,4 +1,4 @@
-package search
+package rootcause
 
 import (
 	"strings"
@@ -11,9 +11,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// A controller works on what its first event queued, hears of a Pod and does nothing, and renews
-// its lease.
-func working() *engine.Trace {
+// reconcileTrace returns a trace in which a controller reconciles the key of its first event,
+// ignores a Pod event, and renews its lease.
+func reconcileTrace() *engine.Trace {
 	step := func(at time.Duration, verb, kind, object string, callers ...string) engine.Step {
 		s := engine.Step{At: at, Raised: at - time.Millisecond, Point: engine.Point{Process: "ctl", Verb: verb, Kind: kind, Object: object}}
 		if callers != nil {
@@ -42,33 +42,33 @@ func working() *engine.Trace {
 		Ran: []engine.Ran{
 			ran(1, 10*ms, "w.go:1 changed, w.go:4 reconcile, w.go:9 read"),
 			ran(2, 11*ms, "w.go:12 right, w.go:9 read"),
-			ran(3, 20*ms, "p.go:1 index, p.go:3 podChanged"),
+			ran(3, 20*ms, "a.go:1 index, a.go:3 podChanged"),
 			ran(3, 30*ms, "lead.go:5 renew"),
 			ran(4, 31*ms, "lead.go:9 renewed"),
 		},
 	}
 }
 
-func TestCodeOfTheLastWork(t *testing.T) {
-	trace, ctl := working(), map[string]bool{"ctl": true}
+func TestCodeOfTheLastReconcile(t *testing.T) {
+	trace, ctl := reconcileTrace(), map[string]bool{"ctl": true}
 	want := []string{
-		"Its last request before that, the innermost call first: w.go:9 read, w.go:5 reconcile.func1.",
-		"The last event that woke nobody was handled in: p.go:3 podChanged, p.go:1 index.",
-		"Its queue was last told of default/a (forget) at: w.go:8 work.",
-		"The last line of its log was written at: w.go:14 drop, w.go:6 reconcile.",
-		"Functions of its last work, the rarest first: w.go:12 right, w.go:4 reconcile, w.go:1 changed, w.go:9 read.",
+		"Call stack of the last request before the failure, innermost first: w.go:9 read, w.go:5 reconcile.func1.",
+		"The last event that triggered no reconcile was handled in: a.go:3 podChanged, a.go:1 index.",
+		"The last queue operation (forget default/a) was at: w.go:8 work.",
+		"The last log line comes from: w.go:14 drop, w.go:6 reconcile.",
+		"Functions that ran in the last reconcile, least often called first: w.go:12 right, w.go:4 reconcile, w.go:1 changed, w.go:9 read.",
 	}
 	if diff := cmp.Diff(want, CodeAt(trace, time.Second, ctl).Tell()); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
-	trace.Notes = trace.Notes[:2] // it hangs
-	if got := CodeAt(trace, time.Second, ctl).Tell()[2]; got != "Its queue was last told of default/a (get) at: w.go:3 work." {
-		t.Errorf("expected where the key was taken that is not given back, found %s", got)
+	trace.Notes = trace.Notes[:2] // the reconcile never finishes
+	if got := CodeAt(trace, time.Second, ctl).Tell()[2]; got != "The last queue operation (get default/a) was at: w.go:3 work." {
+		t.Errorf("expected the position of the Get that has no Done, found %s", got)
 	}
 }
 
 func TestCodeOfOneProcess(t *testing.T) {
-	trace, ctl := working(), map[string]bool{"ctl": true}
+	trace, ctl := reconcileTrace(), map[string]bool{"ctl": true}
 	want := CodeAt(trace, time.Second, ctl).Tell()
 	var all []engine.Ran
 	for _, r := range trace.Ran {
@@ -79,19 +79,19 @@ func TestCodeOfOneProcess(t *testing.T) {
 	}
 	trace.Ran = all
 	if diff := cmp.Diff(want, CodeAt(trace, time.Second, ctl).Tell()); diff != "" {
-		t.Errorf("another process, which runs beside it, changes what is told (-want +got):\n%s", diff)
+		t.Errorf("a concurrent process changes the result (-want +got):\n%s", diff)
 	}
 	if diff := cmp.Diff([]string{"w.go:12 right", "w.go:9 read"}, ranAfter(trace, 1)); diff != "" {
-		t.Errorf("another process, which runs beside it, hides what ran after a step (-want +got):\n%s", diff)
+		t.Errorf("a concurrent process hides what ran after a step (-want +got):\n%s", diff)
 	}
 }
 
-func TestHowFarARunComes(t *testing.T) {
+func TestDeepestFunctionReached(t *testing.T) {
 	chain := []string{"o.go:1 write", "w.go:7 ensure", "w.go:4 reconcile", "w.go:3 work", "main.go:9 main"}
-	if diff := cmp.Diff(chain[2:], reached(working(), 0, chain)); diff != "" {
+	if diff := cmp.Diff(chain[2:], reached(reconcileTrace(), 0, chain)); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
-	if got := reached(working(), 3, chain); got != nil {
-		t.Errorf("expected nothing to be known of what began before, found %v", got)
+	if got := reached(reconcileTrace(), 3, chain); got != nil {
+		t.Errorf("expected no position for functions that started earlier, found %v", got)
 	}
 }

@@ -1,0 +1,75 @@
+// Package rootcause explains a failing run by comparing it with a reference run of the same scenario.
+//
+// It finds the first write in which the runs differ, what the controller's cache lacked at that
+// point, the state of the affected queue key, and the source lines to look at. The result is a Cause,
+// whose ID groups failing runs into findings.
+//
+// Package search re-exports Cause, Difference, Code and Place, so their exported fields and methods
+// are public API.
+package rootcause
+
+import (
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/story/fault"
+)
+
+// An Analyzer compares failing runs with one reference run. It is not safe for concurrent use: see
+// Clone.
+type Analyzer struct {
+	scenario  *sim.Story
+	underTest map[string]bool // the scenario's controllers, by process name
+	reference reference
+}
+
+// reference holds what an Analyzer needs from the reference run.
+type reference struct {
+	faults fault.Schedule
+	passes bool     // the code under test violates no check
+	failed []string // the names of all failed checks
+	steps  []engine.Step
+	index  map[engine.Point]int
+	keys   map[[3]string]keyHistory // by process, queue and key
+	writes []write                  // computed on demand, together with end
+	end    finalState
+}
+
+// A keyHistory is the final state of a queue key, and the lines logged for it.
+type keyHistory struct {
+	fate string
+	log  []string
+}
+
+// New returns an analyzer whose reference is the run r, which had the given faults in addition to
+// those of its scenario.
+func New(r *sim.Result, faults fault.Schedule) *Analyzer {
+	a := &Analyzer{scenario: r.Story, underTest: map[string]bool{}}
+	for _, c := range r.Story.Controllers {
+		a.underTest[c.Name] = true
+	}
+	a.reference = reference{
+		faults: faults, passes: len(a.Violations(r)) == 0, failed: r.Failed(), steps: r.Trace.Steps,
+		index: map[engine.Point]int{}, keys: map[[3]string]keyHistory{},
+	}
+	for i := range r.Trace.Steps {
+		a.reference.index[r.Trace.Steps[i].Point] = i
+	}
+	for _, k := range a.keys(r.Trace, r.Trace.End) {
+		a.reference.keys[idOf(k)] = keyHistory{fateOf(k), normalizedLog(k)}
+	}
+	return a
+}
+
+// Clone returns an analyzer with the same reference run that may be used concurrently with a.
+func (a *Analyzer) Clone() *Analyzer {
+	clone := *a
+	clone.reference.end = nil // it memoizes
+	return &clone
+}
+
+// Difference returns the first write in which a failing run differs from the reference run. ok is
+// false if there is none, or if the reference run fails too.
+func (a *Analyzer) Difference(failing *sim.Result) (d Difference, ok bool) {
+	d, _, ok = a.compare(failing)
+	return d, ok
+}

@@ -1,0 +1,152 @@
+package rootcause
+
+import (
+	"fmt"
+	"hash/fnv"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/story/check"
+)
+
+// A Cause is the reason why runs fail. All runs with the same cause make one finding, whatever
+// their schedules.
+type Cause struct {
+	Check string `json:"check"` // the first failed check, in file order
+	// Process, Queue and Key identify the work queue key that is in the wrong state, if there is
+	// one.
+	Process string `json:"process,omitempty"`
+	Queue   string `json:"queue,omitempty"`
+	Key     string `json:"key,omitempty"`
+	// State is the state of that key. Why is the last log line of its last reconcile, without the
+	// parts that vary between runs.
+	State check.State `json:"state,omitempty"`
+	Why   string      `json:"why,omitempty"`
+	// Difference identifies the cause, unless a write is omitted and the key's log says why.
+	Difference *Difference `json:"difference,omitempty"`
+}
+
+// ID returns a short identifier of the cause, which is the same in every scenario and search.
+// Baseline files store it, so neither its computation nor the texts that it digests may change.
+func (c Cause) ID() string {
+	h := fnv.New32a()
+	switch { // the same race has one ID, whichever check detects it
+	case c.Difference != nil:
+		fmt.Fprintf(h, "%q", c.Difference.String())
+	case c.isLogged():
+		fmt.Fprintf(h, "%q", []string{c.Queue, c.Key, string(c.State), c.Why})
+	default: // only the check distinguishes this cause
+		fmt.Fprintf(h, "%q", c.String())
+	}
+	return fmt.Sprintf("%08x", h.Sum32())
+}
+
+// isLogged reports whether a log line of the key is what identifies the cause.
+func (c Cause) isLogged() bool { return c.Difference == nil && c.Key != "" && c.Why != "" }
+
+// String describes the cause in one line. ID digests the text, so it must not change.
+func (c Cause) String() string {
+	if c.Difference != nil && c.Why == "" { // no single write violated the check
+		return c.Check + ": " + c.Difference.String()
+	}
+	if c.Key == "" {
+		return strings.TrimSuffix(c.Check+": "+c.Why, ": ")
+	}
+	return strings.TrimSuffix(fmt.Sprintf("%s: %s of %s %s: %s", c.Check, c.Key, c.Queue, c.State, c.Why), ": ")
+}
+
+// Cause returns why a run fails, independently of which check detected it.
+//   - An extra write is itself the cause.
+//   - An omitted write can have many reasons, so the key's last log line identifies the cause, if
+//     there is one. After a failed request that is never retried, that line only describes the
+//     failure, and is ignored.
+//   - If a write of the controller violated the check, the difference counts only if it may have
+//     led to that write.
+func (a *Analyzer) Cause(r *sim.Result) Cause {
+	failed := a.FirstFailed(r)
+	if IsBuiltIn(failed.Name) || a.FailsAnyway(failed.Name) { // the run's faults are not to blame
+		return FaultFreeCause(failed)
+	}
+	d, at, differs := a.compare(r)
+	var c Cause
+	switch broke := stepOf(r.Trace.Steps, failed.After); {
+	case !a.underTest[failed.After.Process]:
+		c = a.keyCause(r.Trace, failed, failed.At)
+	case differs && d.Omitted && (at.step < broke || at.failedForGood):
+		c = a.keyCause(r.Trace, failed, r.Trace.End) // the reconcile is still in progress when the check fails
+	default:
+		c = a.stepCause(r.Trace, failed)
+		differs = differs && (c.Key == "" || at.step <= broke)
+	}
+	if differs && d.Omitted && at.failedForGood && c.State != check.KeyWaits {
+		c.Why = ""
+	}
+	if !differs || d.Omitted && c.isLogged() {
+		return c
+	}
+	if demand := a.demand(c.Check); demand != nil && demand.Traits().Recurs {
+		d.Write = strings.TrimSuffix(d.Write, at.ordinal) // the ordinal varies if the controller keeps creating
+	}
+	if c.Difference = &d; c.Key == "" {
+		c.Process = d.Process
+	}
+	return c
+}
+
+// stepOf returns the index of a point's step, or -1.
+func stepOf(steps []engine.Step, point engine.Point) int {
+	return slices.IndexFunc(steps, func(s engine.Step) bool { return s.Point == point })
+}
+
+// FaultFreeCause returns the cause that a search reports for a check that fails without any fault.
+func FaultFreeCause(failed *check.Result) Cause {
+	if IsBuiltIn(failed.Name) {
+		return builtInCause(failed)
+	}
+	return Cause{Check: failed.Name}
+}
+
+// builtInCause derives the cause of a failed built-in check from the first line of its message.
+func builtInCause(failed *check.Result) Cause {
+	line, _, _ := strings.Cut(failed.Message, "\n")
+	if at := strings.LastIndex(line, ": "); at > 0 && failed.Name == check.HotLoop {
+		line = line[:at] // keep what is repeated; drop the count and the time
+	}
+	return Cause{Check: failed.Name, Why: Normalize(line)}
+}
+
+// stepCause names the step of the code under test that violated a check, and the key that was being
+// reconciled.
+func (a *Analyzer) stepCause(t *engine.Trace, failed *check.Result) Cause {
+	c := Cause{Check: failed.Name, Process: failed.After.Process, Why: PointName(failed.After)}
+	for _, k := range a.keys(t, failed.At) {
+		if k.Process == c.Process && k.State() == check.KeyInWork {
+			c.Queue, c.Key, c.State = k.Queue, k.Name, k.State()
+		}
+	}
+	return c
+}
+
+// These match the text that varies between runs with the same cause: name suffixes that are
+// generated (kube-apiserver's alphabet has no vowels) or are timestamps, quoted and key=value parts
+// of log lines, the type of an injected failure, and resourceVersions.
+var (
+	generated = regexp.MustCompile(`-(?:[bcdfghjklmnpqrstvwxz2456789]{5}|\d{6,})\b`)
+	quoted    = regexp.MustCompile(`"[^"]*"`)
+	valued    = regexp.MustCompile(`=\S+`)
+	injected  = regexp.MustCompile(`injected: .*`)
+	versions  = regexp.MustCompile(`(?i)(resourceversion[ a-z]*\(?)\d+`)
+)
+
+func Normalize(text string) string {
+	text = injected.ReplaceAllString(text, "injected: *")
+	text = versions.ReplaceAllString(generated.ReplaceAllString(text, "-*"), "$1*")
+	return valued.ReplaceAllString(quoted.ReplaceAllString(text, `"*"`), "=*")
+}
+
+// PointName returns a point without its occurrence number, and with generated name suffixes
+// replaced by a wildcard.
+func PointName(p engine.Point) string { return generated.ReplaceAllString(p.Name(), "-*") }

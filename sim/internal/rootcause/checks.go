@@ -1,0 +1,75 @@
+package rootcause
+
+import (
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/story/check"
+)
+
+// Violations returns the names of the checks that fail because of the code under test.
+func (a *Analyzer) Violations(r *sim.Result) []string {
+	failed := slices.DeleteFunc(r.Failed(), IsAboutScenario)
+	if slices.Contains(r.Failed(), check.TimelineHappens) { // the final state cannot show an event that never happened
+		return slices.DeleteFunc(failed, a.checksFinalState)
+	}
+	return failed
+}
+
+// checksFinalState reports whether the named check is about the state at the end of the run.
+func (a *Analyzer) checksFinalState(name string) bool {
+	demand := a.demand(name)
+	return demand != nil && demand.Traits().End
+}
+
+// IsAboutScenario reports whether the named check fails when the scenario does not happen as
+// written, which is no fault of the code under test.
+func IsAboutScenario(name string) bool {
+	return name == check.ScheduleApplies || name == check.TimelineHappens || name == check.InformersApply
+}
+
+// FirstFailed returns the failed check to report. A panic or hot loop comes first, because it
+// explains later failures. Otherwise the order is that of the scenario file, then the built-in
+// checks, and last those that also fail in the reference run.
+func (a *Analyzer) FirstFailed(r *sim.Result) *check.Result {
+	var first *check.Result
+	violations := a.Violations(r)
+	for i := range r.Checks {
+		c := &r.Checks[i]
+		if c.OK || !slices.Contains(violations, c.Name) {
+			continue
+		}
+		if endsRun(c.Name) {
+			return c
+		}
+		if first == nil || a.FailsAnyway(first.Name) && !a.FailsAnyway(c.Name) {
+			first = c
+		}
+	}
+	return first
+}
+
+// FailsAnyway reports whether the named check also fails in the reference run.
+func (a *Analyzer) FailsAnyway(name string) bool { return slices.Contains(a.reference.failed, name) }
+
+// endsRun reports whether a failure of the named check stops the run.
+func endsRun(name string) bool { return name == check.NoPanic || name == check.HotLoop }
+
+// IsBuiltIn reports whether the named check is one that every run makes about the code under test.
+func IsBuiltIn(name string) bool {
+	switch name {
+	case check.NoPanic, check.HotLoop, check.NoLeak, check.NoExit:
+		return true
+	}
+	return false
+}
+
+// demand returns the condition of the named check, or nil.
+func (a *Analyzer) demand(name string) check.Demand {
+	for i := range a.scenario.Expect {
+		if c := &a.scenario.Expect[i]; c.Name == name {
+			return c.Demand
+		}
+	}
+	return nil
+}

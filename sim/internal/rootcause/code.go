@@ -1,0 +1,230 @@
+package rootcause
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/story/check"
+	"github.com/vmreplay/vmreplay/sim/story/fault"
+)
+
+// Code lists the places in the code under test to look at, the likeliest first.
+type Code []Place
+
+// A Place is something that the code does, and the source positions where it does so. A position
+// has the form "internal/controller/widget.go:88 (*Reconciler).ensure".
+type Place struct {
+	What string   `json:"what"`
+	At   []string `json:"at"`
+}
+
+// These limit how many positions a Place shows: of a request's call stack, of a queue operation, of
+// a log call, of event handlers, and of the functions of a reconcile.
+const (
+	maxRequestFrames      = 4
+	maxQueueFrames        = 2
+	maxLogFrames          = 3
+	maxHandlers           = 3
+	maxReconcileFunctions = 5
+)
+
+// Tell returns one sentence for each place.
+func (c Code) Tell() (lines []string) {
+	for _, p := range c {
+		lines = append(lines, p.What+": "+strings.Join(p.At, ", ")+".")
+	}
+	return lines
+}
+
+// requestStack labels the call stack of the request that caused the failure.
+const requestStack = "Call stack of the request, innermost first"
+
+// lastLogLine labels the position of the last log line.
+const lastLogLine = "The last log line comes from"
+
+// add appends a place with at most limit positions, unless there are none.
+func (c *Code) add(what string, at []string, limit int) {
+	if len(at) > 0 {
+		*c = append(*c, Place{what, at[:min(len(at), limit)]})
+	}
+}
+
+// Locate returns the code to look at for a failing run. detailed is the trace of the same run with
+// call stacks, and reference returns such a trace of the reference run. Recording call stacks is
+// slow, so the caller repeats the runs only for this.
+func (a *Analyzer) Locate(failing *sim.Result, detailed *engine.Trace, reference func() *engine.Trace, schedule fault.Schedule, cause Cause) Code {
+	c := a.places(failing, detailed, reference, schedule)
+	if !cause.isLogged() || cause.State == check.KeyWaits { // the error of a retried key is logged far from where it arises
+		return c
+	}
+	for _, n := range slices.Backward(detailed.Notes) {
+		if n.Source == lockstep.SourceLog && n.Process == cause.Process && len(n.Callers) > 0 && Normalize(n.Text) == cause.Why {
+			var there Code
+			there.add("The controller logs that line and gives up at", onePerFunction(n.Callers), maxLogFrames)
+			return append(there, slices.DeleteFunc(c, func(p Place) bool { return p.What == lastLogLine })...)
+		}
+	}
+	return c
+}
+
+// places returns the code around the write in which a failing run differs from the reference run.
+func (a *Analyzer) places(failing *sim.Result, detailed *engine.Trace, reference func() *engine.Trace, schedule fault.Schedule) (c Code) {
+	until := a.FirstFailed(failing).At
+	d, at, ok := a.compare(failing)
+	if !ok {
+		return CodeAt(detailed, until, a.underTest)
+	}
+	if !d.Omitted {
+		c.add(requestStack, requestFrames(detailed, at.write), maxRequestFrames)
+		c.add("The key being reconciled was enqueued at", enqueuedAt(detailed, at.write), 1)
+		return c
+	}
+	passing := callStack(reference(), at.write)
+	c.add("On the code path to the skipped write, the failing run gets no further than", reached(detailed, at.step, passing), 1)
+	c.add("Call stack of the write in the passing run, innermost first", onePerFunction(passing), maxRequestFrames)
+	for _, f := range schedule {
+		i := slices.IndexFunc(detailed.Steps, func(s engine.Step) bool { return s.Point.String() == f.Point })
+		if i < 0 || !a.underTest[detailed.Steps[i].Point.Process] {
+			continue
+		}
+		if detailed.Steps[i].Failed() {
+			c.add("The failed request was made at", requestFrames(detailed, i), maxQueueFrames)
+		}
+		if IsDelivery(&detailed.Steps[i]) && triggersNothing(detailed, i) {
+			c.add("The delayed event triggered no reconcile; it was handled in", rarestFirst(detailed, ranAfter(detailed, i)), maxHandlers)
+		}
+	}
+	return append(c, lastReconcile(detailed, until, a.underTest)...)
+}
+
+// CodeAt returns the code to look at when there is no passing run to compare with: what the
+// processes did last before the given time.
+func CodeAt(t *engine.Trace, until time.Duration, processes map[string]bool) (c Code) {
+	last := func(is func(i int) bool) int {
+		for i, s := range slices.Backward(t.Steps) {
+			if s.At <= until && processes[s.Point.Process] && !isHeartbeatStep(&s) && is(i) {
+				return i
+			}
+		}
+		return -1
+	}
+	if i := last(func(i int) bool { return len(requestFrames(t, i)) > 0 && t.Steps[i].Point.Verb != "watch" }); i >= 0 {
+		what := "Call stack of the last request before the failure, innermost first"
+		if t.Steps[i].At == until {
+			what = requestStack
+		}
+		c.add(what, requestFrames(t, i), maxRequestFrames)
+	}
+	ignored := func(i int) bool { return IsDelivery(&t.Steps[i]) && triggersNothing(t, i) }
+	i := -1
+	if n := lastQueueOp(t, until, processes); n != nil { // prefer an event for the object that has the key's name
+		i = last(func(i int) bool { return t.Steps[i].Point.Object == n.Key && ignored(i) })
+	}
+	if i < 0 {
+		i = last(ignored)
+	}
+	if i >= 0 {
+		c.add("The last event that triggered no reconcile was handled in", rarestFirst(t, ranAfter(t, i)), maxHandlers)
+	}
+	return append(c, lastReconcile(t, until, processes)...)
+}
+
+// lastReconcile describes how the last reconcile before the given time ended: its last queue
+// operation, its last log line and the functions that ran.
+func lastReconcile(t *engine.Trace, until time.Duration, processes map[string]bool) (c Code) {
+	if n := lastQueueOp(t, until, processes); n != nil {
+		c.add("The last queue operation ("+n.Op+" "+n.Key+") was at", onePerFunction(n.Callers), maxQueueFrames)
+		until = n.At
+	}
+	if n := lastLine(t, until, processes); n != nil {
+		c.add(lastLogLine, onePerFunction(n.Callers), maxLogFrames)
+	}
+	c.add("Functions that ran in the last reconcile, least often called first", rarestFirst(t, lastReconcileFunctions(t, until, processes)), maxReconcileFunctions)
+	return c
+}
+
+// lastLine returns the last log line of the processes up to the given time, unless they dequeued
+// another key after it.
+func lastLine(t *engine.Trace, until time.Duration, processes map[string]bool) *engine.Note {
+	for i := range slices.Backward(t.Notes) {
+		switch n := &t.Notes[i]; {
+		case n.At > until || !processes[n.Process]:
+		case n.Source == lockstep.SourceLog:
+			return n
+		case n.Op == lockstep.QueueGet:
+			return nil
+		}
+	}
+	return nil
+}
+
+// lastQueueOp returns the last queue operation of the processes up to the given time. A Get counts
+// only if no Done followed it.
+func lastQueueOp(t *engine.Trace, until time.Duration, processes map[string]bool) (last *engine.Note) {
+	done := map[[2]string]bool{}
+	for i := range slices.Backward(t.Notes) {
+		n := &t.Notes[i]
+		key := [2]string{n.Source, n.Key}
+		switch {
+		case n.At > until || !processes[n.Process] || n.Source == lockstep.SourceLog:
+		case n.Op == lockstep.QueueDone:
+			done[key] = true
+		case n.Op == lockstep.QueueGet && !done[key]:
+			return n
+		case n.Op != lockstep.QueueGet && last == nil:
+			last = n
+		}
+	}
+	return last
+}
+
+// callStack returns the call stack of a step's request, innermost first.
+func callStack(t *engine.Trace, step int) []string {
+	if step >= len(t.Steps) || t.Steps[step].Exchange == nil {
+		return nil
+	}
+	return t.Steps[step].Exchange.Callers
+}
+
+func requestFrames(t *engine.Trace, step int) []string { return onePerFunction(callStack(t, step)) }
+
+// onePerFunction keeps the first position of each function, which drops the frames around its
+// closures.
+func onePerFunction(callers []string) (all []string) {
+	named := map[string]bool{}
+	for _, at := range callers {
+		if function := functionOf(at); !named[function] {
+			named[function] = true
+			all = append(all, at)
+		}
+	}
+	return all
+}
+
+// functionOf returns the function of a position. A closure counts as its enclosing function.
+func functionOf(at string) string {
+	_, name, _ := strings.Cut(at, " ")
+	name, _, _ = strings.Cut(name, ".func")
+	return name
+}
+
+// enqueuedAt returns the call stack that enqueued the key which the process was reconciling at a
+// step.
+func enqueuedAt(t *engine.Trace, step int) []string {
+	var taken *engine.Note
+	for i := range slices.Backward(t.Notes) {
+		n := &t.Notes[i]
+		switch {
+		case n.After > step || n.Process != t.Steps[step].Point.Process:
+		case taken == nil && n.Op == lockstep.QueueGet:
+			taken = n
+		case taken != nil && n.Source == taken.Source && n.Key == taken.Key && strings.HasPrefix(n.Op, lockstep.QueueAdd):
+			return n.Callers
+		}
+	}
+	return nil
+}

@@ -1,0 +1,232 @@
+package rootcause
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/story/check"
+)
+
+// A Difference distinguishes a failing run from a passing one: the first write that only one of
+// them makes, and what the process did not know when it decided. It is computed from API traffic
+// alone, and needs no instrumented queue or log. Cause IDs digest its fields, so their wording must
+// not change.
+type Difference struct {
+	Process string `json:"process,omitempty"`
+	// Write is the write that only one run makes, such as "create Pod".
+	Write string `json:"write,omitempty"`
+	// Omitted is true if the failing run lacks the write, and false if the passing run does.
+	Omitted bool `json:"omitted,omitempty"`
+	// Unknown lists, by kind, what was missing or stale in the process's cache. If nothing was,
+	// Failed is the request of the process that failed.
+	Unknown string `json:"unknown,omitempty"`
+	Failed  string `json:"failed,omitempty"`
+	// Unheard is the watch event that precedes the write in the passing run, such as "Pod DELETED",
+	// if the failing run never delivers it. That counts as one race, whichever crash or failure
+	// lost the event.
+	Unheard string `json:"unheard,omitempty"`
+}
+
+// A write is one change that a process under test made to an object.
+type write struct {
+	name    string
+	ordinal string // the end of name that numbers a repeated create
+	step    int
+	ref     engine.Ref
+	change  string            // engine.Added, Modified or Deleted
+	sets    map[string]string // the fields that it changed and that keep that value to the end
+}
+
+// A finalState returns the fields of an object at the end of a run.
+type finalState func(engine.Ref) map[string]string
+
+// writes returns the writes of the processes under test, except heartbeats. Created objects are
+// identified by kind and ordinal, because their names may be generated.
+func (a *Analyzer) writes(steps []engine.Step) (all []write, end finalState) {
+	last, fields := map[engine.Ref]engine.Revision{}, map[engine.Ref]map[string]string{}
+	end = func(ref engine.Ref) map[string]string { // computed lazily: most objects are never looked up
+		if fields[ref] == nil {
+			fields[ref] = fieldsOf(last[ref])
+		}
+		return fields[ref]
+	}
+	times := map[string]int{}
+	for i := range steps {
+		s := &steps[i]
+		for _, c := range s.Changes {
+			before := fields[c.Ref]
+			last[c.Ref], fields[c.Ref] = c.After, nil
+			if !a.underTest[s.Point.Process] || IsHeartbeat(c) {
+				continue
+			}
+			if before == nil {
+				before = fieldsOf(c.Before)
+			}
+			after := end(c.Ref)
+			d := write{name: PointName(s.Point), step: i, ref: c.Ref, change: engine.Modified}
+			switch {
+			case after == nil:
+				d.change = engine.Deleted
+			case before == nil:
+				d.change, d.name = engine.Added, s.Point.Process+": create "+c.Ref.Kind
+				if times[d.name]++; times[d.name] > 1 {
+					d.ordinal = fmt.Sprintf(", number %d", times[d.name])
+					d.name += d.ordinal
+				}
+			default:
+				d.sets = maps.Clone(after)
+				maps.DeleteFunc(d.sets, func(path, value string) bool { return before[path] == value })
+			}
+			all = append(all, d)
+		}
+	}
+	for i := range all {
+		maps.DeleteFunc(all[i].sets, func(path, value string) bool { return end(all[i].ref)[path] != value })
+	}
+	return all, end
+}
+
+// fieldsOf flattens an object into values by field path, without the fields that depend on the time
+// or on the number of writes. It returns nil if the object is deleted or terminating.
+func fieldsOf(r engine.Revision) map[string]string {
+	if r == nil {
+		return nil
+	}
+	all := map[string]string{}
+	flatten(all, "", r.Content())
+	if all["metadata.deletionTimestamp"] != "" {
+		return nil
+	}
+	return all
+}
+
+// volatileField matches the paths of fields that differ between equivalent runs.
+var volatileField = regexp.MustCompile(`(?i)(^|\.)(uid|resourceVersion|generation|observedGeneration|managedFields|message|[a-z]*time|[a-z]*timestamp)$`)
+
+func flatten(to map[string]string, path string, value any) {
+	if volatileField.MatchString(path) && path != "metadata.deletionTimestamp" {
+		return
+	}
+	switch v := value.(type) {
+	case map[string]any:
+		for key, inner := range v {
+			flatten(to, strings.TrimPrefix(path+"."+key, "."), inner)
+		}
+	case []any:
+		for i, inner := range v {
+			flatten(to, fmt.Sprintf("%s[%d]", path, i), inner)
+		}
+	default:
+		to[path] = fmt.Sprint(v)
+	}
+}
+
+// missingFrom reports whether another run lacks the effect of this write. If only a field differs,
+// it returns that field's path.
+func (d *write) missingFrom(others []write, end finalState) (missing bool, field string) {
+	there := end(d.ref)
+	switch d.change {
+	case engine.Added:
+		return !slices.ContainsFunc(others, func(o write) bool { return o.name == d.name }), ""
+	case engine.Deleted:
+		return there != nil, ""
+	}
+	for _, path := range slices.Sorted(maps.Keys(d.sets)) {
+		if there != nil && there[path] != d.sets[path] {
+			return true, path
+		}
+	}
+	return false, ""
+}
+
+// firstMissing returns the first write whose effect another run lacks.
+func firstMissing(all, others []write, end finalState) *write {
+	for _, d := range all {
+		if missing, field := d.missingFrom(others, end); missing {
+			if field != "" {
+				d.name += ", which sets " + field
+			}
+			return &d
+		}
+	}
+	return nil
+}
+
+// firstUnmatched returns the first write whose name matches no write of another run.
+func firstUnmatched(all, others []write) *write {
+	for i := range all {
+		if !slices.ContainsFunc(others, func(o write) bool { return o.name == all[i].name }) {
+			return &all[i]
+		}
+	}
+	return nil
+}
+
+// compare finds the difference between a failing run and the reference run. ok is false if the
+// reference run fails too, or if both make the same writes and differ only in timing.
+func (a *Analyzer) compare(failing *sim.Result) (d Difference, at decision, ok bool) {
+	if !a.reference.passes {
+		return d, at, false
+	}
+	if a.reference.end == nil {
+		a.reference.writes, a.reference.end = a.writes(a.reference.steps)
+	}
+	passing, steps := a.reference.steps, failing.Trace.Steps
+	ours, end := a.writes(steps)
+	theirs, right := a.reference.writes, a.reference.end
+	omitted := firstMissing(theirs, ours, end)
+	made := firstMissing(slices.DeleteFunc(slices.Clone(ours), func(d write) bool { return d.change == engine.Modified }), theirs, right)
+	if made == nil && omitted == nil { // the final states agree, so look for a transient difference
+		made, omitted = firstUnmatched(ours, theirs), firstUnmatched(theirs, ours)
+	}
+	if slices.ContainsFunc(failing.Failed(), endsRun) { // the run ended early, so later writes are missing anyway
+		omitted = nil
+	}
+	switch {
+	case made == nil && omitted == nil:
+		return d, at, false
+	case omitted == nil || made != nil && steps[made.step].At < passing[omitted.step].At:
+		d.Process, d.Write = steps[made.step].Point.Process, made.name
+		at = decision{ordinal: made.ordinal, step: made.step, write: made.step, unknown: staleObjects(steps[:made.step], d.Process)}
+	default:
+		d.Process, d.Write, d.Omitted = passing[omitted.step].Point.Process, omitted.name, true
+		at = a.omission(steps, d.Process, omitted.step)
+		at.ordinal = omitted.ordinal
+	}
+	d.Write = strings.TrimPrefix(d.Write, d.Process+": ")
+	d.Unheard = at.unheard
+	at.narrow(passing)
+	if d.Unknown = kindsOf(at.unknown); d.Unknown == "" {
+		d.Failed, at.failedForGood = a.firstFailure(steps, d.Process)
+	}
+	return d, at, true
+}
+
+// String describes the difference in one line. Cause IDs digest the text, so it must not change.
+func (d Difference) String() string {
+	text := d.Process + " makes one too many: " + d.Write
+	if d.Omitted {
+		text = d.Process + " leaves out: " + d.Write
+	}
+	switch {
+	case d.Unheard != "":
+		text += ", missing an event: " + d.Unheard
+	case d.Unknown != "":
+		text += ", not knowing " + d.Unknown
+	case d.Failed != "":
+		text += ", after a failure: " + d.Failed
+	}
+	return text
+}
+
+// IsHeartbeat reports whether a write is routine noise, such as an Event or a Lease renewal.
+func IsHeartbeat(c engine.Change) bool {
+	r := cmp.Or(c.After, c.Before)
+	return r != nil && check.Heartbeat(c.Ref, r.Content())
+}

@@ -1,0 +1,146 @@
+package search
+
+import (
+	"iter"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/rootcause"
+	"github.com/vmreplay/vmreplay/sim/story/fault"
+)
+
+// batches returns schedules with many faults of one type, so that one run shows what each of them
+// would cause alone. It alternates between lagging watches and failing writes.
+func (p *Player) batches() (all []fault.Schedule) {
+	late, failed := p.lateCaches(), p.failedWrites()
+	for i := range max(len(late), len(failed)) {
+		if i < len(late) {
+			all = append(all, late[i])
+		}
+		if i < len(failed) {
+			all = append(all, failed[i])
+		}
+	}
+	return all
+}
+
+// candidateSteps yields the steps of the processes under test from the given index on, with their
+// distance. It skips heartbeats, and steps that the scenario's own schedule has a fault for.
+func (p *Player) candidateSteps(from int) iter.Seq2[*engine.Step, int] {
+	distance := p.distances()
+	return func(yield func(*engine.Step, int) bool) {
+		for i := range p.reference.steps[from:] {
+			s := &p.reference.steps[from+i]
+			turns := distance(s)
+			if p.underTest[s.Point.Process] && turns < heartbeatDistance && !p.inScenarioSchedule(s.Point.String()) && !yield(s, turns) {
+				return
+			}
+		}
+	}
+}
+
+// maxFailedWrites is how many writes fail in one schedule. Each failure may double the queue's
+// back-off.
+const maxFailedWrites = 8
+
+// failedWrites returns schedules in which the first attempt of each write of the processes under
+// test fails: it is either rejected, or applied with its response lost.
+func (p *Player) failedWrites() (all []fault.Schedule) {
+	var points []string
+	for s := range p.candidateSteps(p.firstUserStep()) {
+		if isFirstWrite(s) {
+			points = append(points, s.Point.String())
+		}
+	}
+	for some := range slices.Chunk(points, maxFailedWrites) {
+		for _, effect := range []engine.Effect{fault.Status(http.StatusInternalServerError), fault.Lost(true)} {
+			var s fault.Schedule
+			for _, point := range some {
+				s = append(s, engine.Fault{Point: point, Effect: effect})
+			}
+			all = append(all, s)
+		}
+	}
+	return all
+}
+
+// persistentFailures is how often a write that keeps failing fails in a row. It exceeds the number
+// of events that happen to requeue its key.
+const persistentFailures = 6
+
+// persistentlyFailingWrites returns schedules in which one write is rejected repeatedly, as when a
+// webhook is down. A controller that swallows the error survives one rejection, because the next
+// event makes it try again. Creates and deletes come first, because updates happen in every
+// reconcile and share their code.
+func (p *Player) persistentlyFailingWrites() (all []fault.Schedule) {
+	var whole, updates []engine.Point
+	for s := range p.candidateSteps(p.firstUserStep()) {
+		switch {
+		case !isFirstWrite(s):
+		case s.Point.Verb == "create" || s.Point.Verb == "delete":
+			whole = append(whole, s.Point)
+		default:
+			updates = append(updates, s.Point)
+		}
+	}
+	for _, point := range append(whole, updates...) {
+		var schedule fault.Schedule
+		for ; point.N <= persistentFailures && !p.inScenarioSchedule(point.String()); point.N++ {
+			schedule = append(schedule, engine.Fault{Point: point.String(), Effect: fault.Status(http.StatusInternalServerError)})
+		}
+		all = append(all, schedule)
+	}
+	return all
+}
+
+// firstUserStep returns the index of the user's first step, or the number of steps. Earlier writes
+// get no faults, because a process that fails to start several times comes up too late for the
+// scenario.
+func (p *Player) firstUserStep() int {
+	if i := slices.IndexFunc(p.reference.steps, func(s engine.Step) bool { return s.Point.Process == engine.User }); i >= 0 {
+		return i
+	}
+	return len(p.reference.steps)
+}
+
+func isFirstWrite(s *engine.Step) bool {
+	return engine.IsWrite(s.Point.Verb) && s.Point.N == 1 && len(s.Changes) > 0
+}
+
+// cacheLag is the delay of every event of a lagging watch. It exceeds most reconciles and most
+// requeue intervals.
+const cacheLag = 5 * time.Second
+
+// lateCaches returns one schedule for each watch of the processes under test, in which all its
+// events are delayed. Watches that deliver most of the process's own writes come first.
+func (p *Player) lateCaches() (all []fault.Schedule) {
+	type cache struct {
+		name   string
+		own    int
+		faults fault.Schedule
+	}
+	var caches []cache
+	for s, turns := range p.candidateSteps(0) {
+		if !rootcause.IsDelivery(s) {
+			continue
+		}
+		name := threadOf(s.Point)
+		at := slices.IndexFunc(caches, func(c cache) bool { return c.name == name })
+		if at < 0 {
+			at = len(caches)
+			caches = append(caches, cache{name: name})
+		}
+		c := &caches[at]
+		c.faults = append(c.faults, engine.Fault{Point: s.Point.String(), Delay: cacheLag})
+		if turns < 0 {
+			c.own++
+		}
+	}
+	slices.SortStableFunc(caches, func(a, b cache) int { return b.own - a.own })
+	for _, c := range caches {
+		all = append(all, c.faults)
+	}
+	return all
+}

@@ -1,0 +1,34 @@
+package search
+
+import (
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/rootcause"
+	"github.com/vmreplay/vmreplay/sim/story/check"
+)
+
+// A Cause is the reason why runs fail: the failed Check, and the write (Difference) or the queue Key
+// that explains it. All runs whose causes have the same ID make one finding. The Summary method
+// describes it for people.
+type Cause = rootcause.Cause
+
+// A Difference is the first Write that only one of a failing and a passing run makes, and what the
+// Process did not know when it decided.
+type Difference = rootcause.Difference
+
+// Code lists the places in the code under test to look at, the likeliest first. Its Tell method
+// returns one sentence for each.
+type Code = rootcause.Code
+
+// A Place is something that the code does (What), and the source positions where it does so (At).
+type Place = rootcause.Place
+
+// CodeAt returns the code to look at when there is no passing run to compare with: what the processes
+// did last before the given time.
+func CodeAt(t *engine.Trace, until time.Duration, processes map[string]bool) Code {
+	return rootcause.CodeAt(t, until, processes)
+}
+
+// FaultFreeCause returns the cause that a search reports for a check that fails without any fault.
+func FaultFreeCause(failed *check.Result) Cause { return rootcause.FaultFreeCause(failed) }
