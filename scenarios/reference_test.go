@@ -16,8 +16,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
-// TestReference loads every example of the tour of the language. The first one
-// is a whole scenario; the others are parts of it, fixtures, or whole ones too.
+// TestReference loads every YAML example in the scenario guide. The first is a complete
+// scenario; each later one is a part of it, a fixture, or another complete scenario.
 func TestReference(t *testing.T) {
 	examples := yamlBlocks(t, "README.md")
 	if len(examples) < 5 {
@@ -67,7 +67,7 @@ func fixture(t *testing.T, name string) []byte {
 	return text
 }
 
-// yamlBlocks are the fenced blocks of a Markdown file whose language is YAML.
+// yamlBlocks returns the fenced YAML blocks of a Markdown file.
 func yamlBlocks(t *testing.T, file string) []string {
 	t.Helper()
 	text, err := os.ReadFile(file)

@@ -178,6 +178,8 @@ func TestRestrictedImports(t *testing.T) {
 			case from == "lockstep" && strings.Contains(imported, ".") && (!inSim || componentOf(to) != from):
 				t.Errorf("sim/%s imports %s: want only the standard library, because lockstep is compiled into users' modules", dir, imported)
 			case !inSim:
+			case dir == "cmd/vmreplay" && (to == "engine" || to == "story/check"):
+				t.Errorf("sim/%s imports sim/%s: want only flags and printing there; move the logic to sim/internal", dir, to)
 			case to == "packs" && layerOf(from) != layerOf("packs"):
 				t.Errorf("sim/%s imports the list of packs: want that only in the application layer; take a *sim.Simulator instead", dir)
 			case strings.HasPrefix(to, "packs/") && !slices.Contains(productAware, from):

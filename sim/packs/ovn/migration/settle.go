@@ -92,8 +92,8 @@ func (c *Controller) settleVM(ctx context.Context, vm string) error {
 	if err != nil {
 		return err
 	}
-	// Setting up is left to the migration's own handler, which reads it live: the
-	// cache may still have a migration as unfinished that has ended.
+	// Only the migration handler sets ports up, because it reads the migration from the API
+	// server. A stale cache may show a finished migration as unfinished.
 	if owner := c.owner(vm, vmi, nil); owner != nil {
 		c.log.Info("the ports are needed by a migration, its options stay", "key", vm, "migration", nameOf(owner))
 		return nil
