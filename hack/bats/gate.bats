@@ -215,5 +215,5 @@ name-the-phase: '
   assert_exit 0
   grep -q '^package migration$' "$work/new_test.go"
   vmreplay bind --tree "$checkout/fixtures/tree" --package ./migration --out "$work/new_test.go"
-  refused 'is there already: nothing was written'
+  refused 'already exists: nothing was written'
 }

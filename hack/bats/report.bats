@@ -130,7 +130,7 @@ refused() {
 @test "a report without a file" { refused 'html: expected the path of a file' -- run "$file" --report html; }
 @test "a report whose path is a folder" { refused 'is a folder: expected the path of a file' -- run "$file" --report "html=$tree"; }
 @test "a report below a file" { refused 'not a directory' -- run "$file" --report "junit=$file/x.xml"; }
-@test "a report over a device" { refused 'is no regular file' -- run "$file" --report trace=/dev/null; }
+@test "a report over a device" { refused 'is not a regular file' -- run "$file" --report trace=/dev/null; }
 @test "a path with what a terminal obeys stays a text, of one line" {
   local odd=$BATS_TEST_TMPDIR/$'odd\e[31m\n::error::x'
   mkdir "$odd"
@@ -219,7 +219,7 @@ refused() {
   assert_line 'vmreplay run --tree DIR --package ./PKG --binding FILE my-tree.yaml'
   vmreplay validate my-tree.yaml
   assert_exit 0
-  refused 'my-tree.yaml is there already' -- new scenario my-tree
+  refused 'my-tree.yaml already exists' -- new scenario my-tree
   refused 'expected a name of lower-case letters' -- new scenario 'My Scenario'
   refused '--process: "My Mover": expected' -- new scenario my-other --controller tree --process 'My Mover'
   refused 'there is no folder' -- new scenario nowhere/x
