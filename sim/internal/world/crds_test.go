@@ -117,7 +117,7 @@ func TestCustomKindsInvalid(t *testing.T) {
 		t.Errorf("no such file: want the error to say where it was searched, got %v", err)
 	}
 	for name, tc := range map[string]struct{ crds, want string }{
-		"twice":          {gadgets + "---\n" + strings.Replace(gadgets, "type: integer", "type: string", 1), "defined twice, first and otherwise at"},
+		"twice":          {gadgets + "---\n" + strings.Replace(gadgets, "type: integer", "type: string", 1), "defined twice, with different content at"},
 		"not structural": {strings.Replace(gadgets, "size: {type: integer}", "size: {}", 1), "size].type: Required value"},
 		"none":           {"{apiVersion: v1, kind: ConfigMap}", "found none"},
 	} {
