@@ -75,7 +75,7 @@ export const checks = {
     assert.equal((await lanes(page)).filter((l) => l === 'queue AddOrUpdateVMIMigration').length, 2, 'each has a queue');
     assert.equal(await page.locator('.chart .bolt').count(), 1, 'the step before which the lease was stolen');
     await page.locator('.chart .bolt').click();
-    assert.match(await page.textContent('.details'), /comes just after another replica took the lease/);
+    assert.match(await page.textContent('.details'), /happens just after another replica took over the lease/);
     assert.deepEqual(texts.filter((t) => t.includes('dropped')), []);
     assert.equal(await page.locator('.arrow.dropped, #dropped').count(), 0);
     await shot(page, 'replicas');
@@ -112,7 +112,7 @@ export const checks = {
     assert.deepEqual(await first.locator('h4').allTextContents(), ['Why it fails', 'Since when', 'What to change']);
     const card = await first.boundingBox();
     assert.ok(card.y + card.height < 900, 'the whole card is visible without scrolling');
-    assert.match(await first.textContent(), /In a real cluster that is a watch event that is late/);
+    assert.match(await first.textContent(), /In a real cluster that is a slightly late watch event/);
     await first.locator('.preview .arrow.dropped').waitFor();
     assert.equal(await first.locator('.preview .bolt').count(), 1, 'the event that is late');
     await shot(page, 'found');
