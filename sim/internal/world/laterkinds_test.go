@@ -109,9 +109,9 @@ func TestLaterKindsInvalid(t *testing.T) {
 	for want, edit := range map[string][]string{
 		`later.yaml:5:16: laterKinds: expected the apiVersion of a custom kind, such as shop.example/v1, found "v1"`: {named, "{apiVersion: v1, kind: Gadget}]"},
 		`expected the name of a kind, such as WebShop, found "a b"`:                                                  {named, "{apiVersion: toys.example/v1, kind: a b}]"},
-		"found Gadget again":                              {named, "{apiVersion: toys.example/v1, kind: Gadget}, {apiVersion: toys.example/v2, kind: Gadget}]"},
-		"found Ingress, which the cluster":                {named, "{apiVersion: networking.k8s.io/v1, kind: Ingress}]"},
-		"one that a program defines is named under later": {"  laterKinds: [" + named, "  fakes: []", "kind: Gadget, meta", "kind: Thingamajig, meta"},
+		"found Gadget again":                   {named, "{apiVersion: toys.example/v1, kind: Gadget}, {apiVersion: toys.example/v2, kind: Gadget}]"},
+		"found Ingress, which the cluster":     {named, "{apiVersion: networking.k8s.io/v1, kind: Ingress}]"},
+		"list the kind under given.laterKinds": {"  laterKinds: [" + named, "  fakes: []", "kind: Gadget, meta", "kind: Thingamajig, meta"},
 		`later.yaml:6:13: the API server refuses this object: kind "Gadget" is not served: nobody has defined it yet`: {named, named + "\n  objects: [{apiVersion: toys.example/v1, kind: Gadget, metadata: {name: g, namespace: default}}]"},
 	} {
 		if _, err := loadLater(t, edit...); err == nil || !strings.Contains(err.Error(), want) {
