@@ -23,7 +23,7 @@ import (
 func Keyword(word string, all []story.Topic) (string, error) {
 	var texts []string
 	for _, t := range all {
-		if strings.EqualFold(t.Name, word) {
+		if strings.EqualFold(t.Name, word) || slices.Contains(t.Aliases, word) {
 			texts = append(texts, describe(t))
 		}
 	}
