@@ -105,7 +105,7 @@ func TestGateOfACast(t *testing.T) {
 // The trees would not compile.
 func TestCastsThatDoNotFit(t *testing.T) {
 	for _, wrong := range []struct{ old, new, flags, text string }{
-		{"plays: scheduler", "plays: sheduler", "", `vmreplay.yaml:5:86: unknown controller or stand-in "sheduler" (did you mean "scheduler"?)`},
+		{"plays: scheduler", "plays: sheduler", "", `vmreplay.yaml:5:86: unknown controller or fake "sheduler" (did you mean "scheduler"?)`},
 		{"all=both", "all=boht", "", `vmreplay.yaml:4:5: the tree maker: as: unknown variant of kube-ovn "boht"`},
 		{"all=both", "all=none", "", "the patch sets all and none both stand for none"},
 		{", as: [none=none, all=both]", "", "", "expected which variants of kube-ovn the tree is"},
@@ -113,7 +113,7 @@ func TestCastsThatDoNotFit(t *testing.T) {
 		{"plays: scheduler", "plays: scheduler, as: [none=both]", "", "the stand-in scheduler has no variants"},
 		{"plays: scheduler", "plays: kubelet", "--real copier", "skipped, because they use none of the trees"},
 		{"type: kube-ovn", "type: kube-ovn, leaderElection: default/ports", "", "models.yaml:5:15: ports elects a leader"},
-		{"plays: scheduler, ", "", "", "expected plays beside them"},
+		{"plays: scheduler, ", "", "", "add plays, or remove objects"},
 		{"name: licence", "name: Licence", "", "installed.yaml:1:1: the API server refuses"},
 		{"", "", "--real makr", `"makr" (did you mean "maker"?)`},
 	} {
