@@ -44,6 +44,13 @@ linters:
               desc: a controller under test must not import the simulator
             - pkg: github.com/vmreplay/vmreplay/sim/cluster
               desc: a controller under test must not import the simulator
+        command:
+          files: ["**/sim/cmd/vmreplay/*.go", "!$test"]
+          deny:
+            - pkg: github.com/vmreplay/vmreplay/sim/engine
+              desc: the command only parses flags and prints; running scenarios belongs in sim/internal
+            - pkg: github.com/vmreplay/vmreplay/sim/story/check
+              desc: the command only parses flags and prints; evaluating runs belongs in sim/internal
         report:
           files: ["**/sim/report/*.go", "!$test"]
           deny:

@@ -25,7 +25,7 @@ for planted in forgets:main stale:make hasty:make order:reconcile spins:reconcil
     echo "$mistake: expected exit code $want, found $code" >&2
     cat "$folder/$mistake.txt"
     wrong=1
-  elif [[ -n $function ]] && ! grep -qE "\.go:[0-9]+ (\S+\.)?${function}[,.]" "$folder/$mistake.txt"; then
+  elif [[ -n $function ]] && ! grep -qE "\.go:[0-9]+ (\S+\.)?${function}\b" "$folder/$mistake.txt"; then
     echo "$mistake: expected a finding that names $function, found none" >&2
     cat "$folder/$mistake.txt"
     wrong=1

@@ -95,10 +95,12 @@ record_search() {
   local journal=resumed/.live-migration-scheduling-retry.journal
   begin search
   cp "$checkout/scenarios/ovn/live-migration.yaml" .
-  line "# A saved finding has its expected verdict while the bug is there."
+  line "# While the bug is there, a saved finding fails, unless it was saved as expected to fail."
   exits 1 vmreplay "${search[@]}" --out found --format json >"$work/found.json"
-  step 0 run found --variant scheduling-retry --format json
+  step 1 run found --variant scheduling-retry --format json
   report found.json
+  exits 1 vmreplay "${search[@]}" --out red --expect-red >/dev/null
+  step 0 run red --variant scheduling-retry
 
   line "# A search finds the causes of the baseline under the same IDs."
   baseline "$work/found.json" >baseline.yaml
@@ -136,20 +138,19 @@ record_init() {
   operator
   vmreplay init >/dev/null
   step 0 run
-  step 0 explore vmreplay/stories/widget-created.yaml --budget 3 --jobs 1 --quiet
+  step 1 explore vmreplay/scenarios/widget-created.yaml --budget 20 --jobs 1 --quiet
   finish vmreplay.yaml vmreplay
 }
 
 record_try() {
   local tree=(--tree . --package ./cmd --binding kept/operator_test.go)
-  local search=(explore kept/stories/widget-created.yaml "${tree[@]}" --budget 20 --jobs 1 --quiet)
+  local search=(explore kept/scenarios/widget-created.yaml "${tree[@]}" --budget 20 --jobs 1 --quiet)
   begin try
   line "# The scenarios, the binding and the findings that try --keep wrote give their verdicts."
   operator
   exits 1 vmreplay try --keep kept --budget 20 --kind Widget --quiet >/dev/null
-  find kept/found -mindepth 1 -maxdepth 1 ! -name widget-created -exec rm -r {} +
-  step 0 run kept/stories "${tree[@]}"
-  step 0 run kept/found/widget-created "${tree[@]}" --format json
+  step 0 run kept/scenarios "${tree[@]}"
+  step 1 run kept/found --trees kept/trees.yaml --format json
   report found.json
   line "# A search of a source tree finds the causes of the baseline under the same IDs."
   exits 1 vmreplay "${search[@]}" --format json >"$work/found.json"

@@ -17,7 +17,7 @@ search() {
   for variant in "${@:2}"; do
     code=0
     bin/vmreplay explore "scenarios/$scenario.yaml" --variant "$variant" --budget "$budget" --seed "$seed" \
-      --out "$found/$variant" --quiet >/dev/null || code=$?
+      --out "$found/$variant" --expect-red --quiet >/dev/null || code=$?
     ((code <= 1)) || exit "$code"
   done
 }
