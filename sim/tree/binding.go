@@ -15,24 +15,24 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/discover"
 )
 
-// A binding is a test file that builds a controller from what lockstep gives it.
+// A binding is a test file that builds a controller from a lockstep.Env.
 type binding struct {
 	path string
 	text []byte
-	// pkg is the name in its package clause; test is the test that serves.
+	// pkg is the name in its package clause; test is the test function that calls lockstep.Serve.
 	pkg, test string
-	// imports are the packages that it imports, each with the name by which it calls it.
+	// imports maps its import paths to their local names.
 	imports map[string]string
-	// elects says that it elects a leader where a scenario has one.
+	// elects is true if it runs leader election when a scenario asks for it.
 	elects bool
-	// programs are those that it serves, if it has written down their names.
+	// programs are the names of the programs that it serves, if they are string literals.
 	programs []string
-	// alone says that a program of it can run only once in a process.
-	alone bool
+	// runsMain is true if it calls lockstep.Main, whose program can run only once per process.
+	runsMain bool
 }
 
-// givenMain runs a program's own main function in a pod that it is given when it starts.
-const givenMain = `package main
+// defaultMainBinding runs a program's own main function in a pod that it reads at startup.
+const defaultMainBinding = `package main
 
 import (
 	"testing"
@@ -45,13 +45,13 @@ func TestVMReplay(t *testing.T) {
 }
 `
 
-// bind is the binding in a file, or one for a program's own main function.
-func (c *Config) bind() (*binding, error) {
+// loadBinding reads the binding file, or generates a binding if c.Main is set.
+func (c *Config) loadBinding() (*binding, error) {
 	if c.Main != nil {
-		return parseBinding("main_test.go", fmt.Appendf(nil, givenMain, lockstepPath, discover.ProgramName))
+		return parseBinding("main_test.go", fmt.Appendf(nil, defaultMainBinding, lockstepPath, discover.ProgramName))
 	}
 	text, err := os.ReadFile(c.Binding)
-	if err == nil && bytes.Contains(text, []byte("\n{{- if has ")) { // a pack's own, which serves several releases
+	if err == nil && bytes.Contains(text, []byte("\n{{- if has ")) { // a pack's template, which supports several releases
 		text, err = Fit(c.Tree, string(text))
 	}
 	if err != nil {
@@ -60,14 +60,14 @@ func (c *Config) bind() (*binding, error) {
 	return parseBinding(c.Binding, text)
 }
 
-// parseBinding finds what must be in a binding.
+// parseBinding parses a binding and checks that it has the required parts.
 func parseBinding(path string, text []byte) (*binding, error) {
 	file, err := parser.ParseFile(token.NewFileSet(), path, text, 0)
 	if err != nil {
 		return nil, fmt.Errorf("--binding: %w", err)
 	}
 	b := &binding{path: path, text: withoutBuildConstraint(text, int(file.Package-file.FileStart)), pkg: file.Name.Name, imports: importsOf(file)}
-	b.elects = speaksOf(file, b.imports[electionPath], "Of") || calls(file, "Lease")
+	b.elects = references(file, b.imports[electionPath], "Of") || callsMethod(file, "Lease")
 	name := b.imports[lockstepPath]
 	if name == "" {
 		return nil, fmt.Errorf("%s: expected an import of %q, found none: a binding calls lockstep.Serve", path, lockstepPath)
@@ -100,7 +100,7 @@ func withoutBuildConstraint(text []byte, header int) []byte {
 func importsOf(file *ast.File) map[string]string {
 	names := map[string]string{}
 	for _, spec := range file.Imports {
-		imported, _ := strconv.Unquote(spec.Path.Value) // the parser has read it
+		imported, _ := strconv.Unquote(spec.Path.Value) // already validated by the parser
 		if names[imported] = filepath.Base(imported); spec.Name != nil {
 			names[imported] = spec.Name.Name
 		}
@@ -108,12 +108,12 @@ func importsOf(file *ast.File) map[string]string {
 	return names
 }
 
-// findTest finds the one test that calls Serve.
+// findTest finds the test that calls Serve. There must be exactly one.
 func (b *binding) findTest(file *ast.File, lockstep string) error {
 	var tests []string
 	for _, d := range file.Decls {
 		f, ok := d.(*ast.FuncDecl)
-		if ok && f.Recv == nil && strings.HasPrefix(f.Name.Name, "Test") && speaksOf(f, lockstep, "Serve") {
+		if ok && f.Recv == nil && strings.HasPrefix(f.Name.Name, "Test") && references(f, lockstep, "Serve") {
 			tests = append(tests, f.Name.Name)
 		}
 	}
@@ -121,16 +121,17 @@ func (b *binding) findTest(file *ast.File, lockstep string) error {
 		return fmt.Errorf("%s: expected one test (func TestX(t *testing.T)) that calls %s.Serve, found %d", b.path, lockstep, len(tests))
 	}
 	b.test = tests[0]
-	b.alone = speaksOf(file, lockstep, "Main")
-	b.programs = served(file, lockstep)
+	b.runsMain = references(file, lockstep, "Main")
+	b.programs = servedPrograms(file, lockstep)
 	return nil
 }
 
-// served are the keys of the mapping that Serve gets, or none if one of them is no text.
-func served(file *ast.File, lockstep string) (names []string) {
+// servedPrograms returns the keys of the map that is passed to Serve, or nil unless all are string
+// literals.
+func servedPrograms(file *ast.File, lockstep string) (names []string) {
 	ast.Inspect(file, func(n ast.Node) bool {
 		call, ok := n.(*ast.CallExpr)
-		if !ok || len(call.Args) != 2 || !speaksOf(call.Fun, lockstep, "Serve") {
+		if !ok || len(call.Args) != 2 || !references(call.Fun, lockstep, "Serve") {
 			return true
 		}
 		programs, ok := call.Args[1].(*ast.CompositeLit)
@@ -141,11 +142,11 @@ func served(file *ast.File, lockstep string) (names []string) {
 			var name string
 			if pair, ok := e.(*ast.KeyValueExpr); ok {
 				if key, ok := pair.Key.(*ast.BasicLit); ok {
-					name, _ = strconv.Unquote(key.Value) // the parser has read it
+					name, _ = strconv.Unquote(key.Value) // already validated by the parser
 				}
 			}
 			if name == "" {
-				names = nil // only the program can tell
+				names = nil // known only at run time
 				return false
 			}
 			names = append(names, name)
@@ -155,33 +156,33 @@ func served(file *ast.File, lockstep string) (names []string) {
 	return names
 }
 
-// speaksOf says whether code speaks of something in a package.
-func speaksOf(code ast.Node, pkg, what string) bool {
-	return has(code, func(s *ast.SelectorExpr) bool {
+// references reports whether code refers to pkg.name.
+func references(code ast.Node, pkg, name string) bool {
+	return containsNode(code, func(s *ast.SelectorExpr) bool {
 		x, ok := s.X.(*ast.Ident)
-		return ok && x.Name == pkg && s.Sel.Name == what
+		return ok && x.Name == pkg && s.Sel.Name == name
 	})
 }
 
-// calls says whether code calls a method of that name without arguments.
-func calls(code ast.Node, method string) bool {
-	return has(code, func(call *ast.CallExpr) bool {
+// callsMethod reports whether code calls a method of that name without arguments.
+func callsMethod(code ast.Node, method string) bool {
+	return containsNode(code, func(call *ast.CallExpr) bool {
 		s, ok := call.Fun.(*ast.SelectorExpr)
 		return ok && s.Sel.Name == method && len(call.Args) == 0
 	})
 }
 
-// has says whether something is true of some part of code.
-func has[T ast.Node](code ast.Node, so func(T) bool) bool {
+// containsNode reports whether code has a node of type T for which match returns true.
+func containsNode[T ast.Node](code ast.Node, match func(T) bool) bool {
 	for n := range ast.Preorder(code) {
-		if part, ok := n.(T); ok && so(part) {
+		if part, ok := n.(T); ok && match(part) {
 			return true
 		}
 	}
 	return false
 }
 
-// fileName is the name that the binding has in the controller's package.
+// fileName returns the binding's file name in the controller's package.
 func (b *binding) fileName() string {
 	name, _, _ := strings.Cut(filepath.Base(b.path), ".")
 	return "vmreplay_" + strings.TrimSuffix(name, "_test") + "_test.go"

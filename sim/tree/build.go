@@ -14,23 +14,23 @@ import (
 	"strings"
 )
 
-// A builder makes the test binaries of a tree, one for each set of patches.
+// A builder builds the test binaries of a tree, one for each patch set.
 type builder struct {
-	tree    *Tree
-	binding *binding
-	cache   *cache
-	key     string // of the tree
-	module  *module
-	env     map[string]string        // go's environment, if the changed Go builds the tree
-	goFiles map[string][]byte        // of the changed Go, by path
-	sources func() ([]string, error) // Tree.sources, which are the same for all sets of patches
+	tree         *Tree
+	binding      *binding
+	cache        *cache
+	key          string // see treeKey
+	module       *module
+	env          map[string]string        // the go environment; set only with the patched runtime
+	runtimeFiles map[string][]byte        // the patched runtime's files, by path
+	sources      func() ([]string, error) // Tree.sources, computed once for all patch sets
 }
 
-// build returns the binary for a set of patches, and whether it had to be made.
+// build returns the binary for a patch set, and whether it had to be built.
 func (b *builder) build(set Set, series []Patch) (binary string, made bool, err error) {
 	h := sha256.New()
 	fmt.Fprintln(h, b.key)
-	b.hashGo(h)
+	b.hashRuntime(h)
 	for _, p := range set.patches(series) {
 		fmt.Fprintf(h, "%x\n", sha256.Sum256(p.text))
 	}
@@ -39,14 +39,15 @@ func (b *builder) build(set Set, series []Patch) (binary string, made bool, err 
 	if set.Name == None {
 		which = ""
 	}
-	binary, made, err = b.cache.binary(key, filepath.Join(b.tree.Dir, b.tree.Package), which, func(out string) error { return b.make(set, series, out) })
+	binary, made, err = b.cache.binary(key, filepath.Join(b.tree.Dir, b.tree.Package), which, func(out string) error { return b.buildSet(set, series, out) })
 	if err != nil {
 		return "", false, &BuildError{err: fmt.Errorf("patch set %s: %w", set.Name, err)}
 	}
 	return binary, made, nil
 }
 
-// A BuildError says that a tree does not compile. Tree is the name of one that plays along.
+// A BuildError means that a tree does not compile. Tree is the tree's name if the run has several
+// trees.
 type BuildError struct {
 	Tree string
 	err  error
@@ -61,7 +62,7 @@ func (e *BuildError) Error() string {
 
 func (e *BuildError) Unwrap() error { return e.err }
 
-func (b *builder) make(set Set, series []Patch, out string) error {
+func (b *builder) buildSet(set Set, series []Patch, out string) error {
 	changes, err := apply(b.tree.Dir, set.patches(series))
 	if err != nil {
 		return err
@@ -71,7 +72,7 @@ func (b *builder) make(set Set, series []Patch, out string) error {
 			return err
 		}
 	}
-	if err := b.fits(); err != nil {
+	if err := b.checkBindingPackage(); err != nil {
 		return err
 	}
 	replace, names, err := b.replacements(changes)
@@ -80,15 +81,15 @@ func (b *builder) make(set Set, series []Patch, out string) error {
 	}
 	overlay, err := b.compile(replace, out)
 	if err != nil && overlay != "" {
-		return cmp.Or(b.triesGo(overlay), errors.New(rename(err.Error(), names)))
+		return cmp.Or(b.checkPatchedRuntime(overlay), errors.New(restoreFileNames(err.Error(), names)))
 	}
 	return err
 }
 
-// compile makes the binary with other files in the place of some. overlay is the list of them, once
-// there is one.
+// compile builds the binary with some files replaced. It returns the path of the overlay file, or
+// "" if it failed before writing one.
 func (b *builder) compile(replace map[string]string, out string) (overlay string, err error) {
-	flags, done, err := b.remember(replace)
+	flags, done, err := b.cacheK8sJSON(replace)
 	defer done()
 	if err != nil {
 		return "", err
@@ -97,8 +98,8 @@ func (b *builder) compile(replace map[string]string, out string) (overlay string
 		return "", err
 	}
 	args := []string{"test", "-c", "-vet=off", "-overlay=" + overlay, "-o=" + out}
-	for _, lean := range []string{"-ldflags=-s -w", "-gcflags=all=-dwarf=false"} { // stacks do not need what debuggers do: linking takes half as long without
-		if name, _, _ := strings.Cut(lean, "="); !b.sets(name) {
+	for _, lean := range []string{"-ldflags=-s -w", "-gcflags=all=-dwarf=false"} { // stack traces need no debug information, and omitting it halves the link time
+		if name, _, _ := strings.Cut(lean, "="); !b.userSetsFlag(name) {
 			args = append(args, lean)
 		}
 	}
@@ -106,9 +107,9 @@ func (b *builder) compile(replace map[string]string, out string) (overlay string
 	return overlay, err
 }
 
-// rename replaces, at the beginning of the compiler's lines, the names of patched
-// copies by those of the tree's files.
-func rename(text string, names map[string]string) string {
+// restoreFileNames replaces the cache paths at the start of compiler messages with the names of the
+// original files.
+func restoreFileNames(text string, names map[string]string) string {
 	lines := strings.Split(text, "\n")
 	for i, line := range lines {
 		for file, name := range names {
@@ -120,24 +121,24 @@ func rename(text string, names map[string]string) string {
 	return strings.Join(lines, "\n")
 }
 
-// sets says whether the user has such a flag of his own.
-func (b *builder) sets(name string) bool {
+// userSetsFlag reports whether GOFLAGS or the tree's flags already set a build flag.
+func (b *builder) userSetsFlag(name string) bool {
 	return slices.ContainsFunc(append(strings.Fields(os.Getenv("GOFLAGS")), b.tree.Flags...), func(flag string) bool {
 		return strings.HasPrefix("-"+strings.TrimLeft(flag, "-"), name)
 	})
 }
 
-// fits demands that the binding is of the controller's package.
-func (b *builder) fits() error {
+// checkBindingPackage checks that the binding belongs to the controller's package.
+func (b *builder) checkBindingPackage() error {
 	if name := b.module.packageName; b.binding.pkg != name && b.binding.pkg != name+"_test" {
 		return fmt.Errorf("%s: expected package %s or %s_test, as in %s, found package %s", b.binding.path, name, name, b.tree.Package, b.binding.pkg)
 	}
 	return nil
 }
 
-// replacements writes the files that the tree is to have, and says in whose place each is. names
-// says how those files are to be called in messages, by their name in the cache.
-func (b *builder) replacements(changes []change) (replace, names map[string]string, err error) {
+// replacements writes the overlay's files to the cache. replace maps each path in the tree to its
+// replacement. names maps each replacement's base name to the name that messages should show.
+func (b *builder) replacements(changes []patchedFile) (replace, names map[string]string, err error) {
 	replace, names = map[string]string{}, map[string]string{}
 	put := func(path string, content []byte, name string) error {
 		file, err := b.cache.file(filepath.Base(path), content)
@@ -157,31 +158,31 @@ func (b *builder) replacements(changes []change) (replace, names map[string]stri
 			return nil, nil, err
 		}
 	}
-	if err := b.trace(replace, names, put); err != nil {
+	if err := b.instrument(replace, names, put); err != nil {
 		return nil, nil, err
 	}
-	files, err := b.tree.lent(b.binding)
+	files, err := b.tree.injectedFiles(b.binding)
 	if err != nil {
 		return nil, nil, err
 	}
 	for _, name := range slices.Sorted(maps.Keys(files)) {
-		if err := put(filepath.Join(b.module.dir, lentPrefix+name), inModule(files[name], b.module.path), lender+name); err != nil {
+		if err := put(filepath.Join(b.module.dir, injectedPrefix+name), rewriteImports(files[name], b.module.path), simPrefix+name); err != nil {
 			return nil, nil, err
 		}
 	}
-	for path, text := range b.goFiles {
-		if err := put(path, text, path+" (changed)"); err != nil {
+	for path, text := range b.runtimeFiles {
+		if err := put(path, text, path+" (patched runtime)"); err != nil {
 			return nil, nil, err
 		}
 	}
 	path := filepath.Join(b.module.packageDir, b.binding.fileName())
 	if _, err := os.Stat(path); err == nil {
-		return nil, nil, fmt.Errorf("%s: the binding would hide this file of the tree: give the binding another name", path)
+		return nil, nil, fmt.Errorf("%s: the binding would hide this file of the tree: rename the binding", path)
 	}
-	return replace, names, put(path, inModule(b.binding.text, b.module.path), b.binding.path)
+	return replace, names, put(path, rewriteImports(b.binding.text, b.module.path), b.binding.path)
 }
 
-// overlay is a list of files for go build -overlay.
+// overlay writes the file for go build -overlay and returns its path.
 func (b *builder) overlay(replace map[string]string) (string, error) {
 	text, err := json.Marshal(map[string]any{"Replace": replace})
 	if err != nil {
@@ -190,8 +191,8 @@ func (b *builder) overlay(replace map[string]string) (string, error) {
 	return b.cache.file("overlay.json", text)
 }
 
-// hideTests leaves the package's own tests out. They have nothing to do here, but their
-// TestMain and their variables would run, and what only they import would be built.
+// hideTests removes the package's own tests from the build. Otherwise their TestMain and variable
+// initializers would run, and their imports would be compiled.
 func (b *builder) hideTests(replace map[string]string) error {
 	files, err := os.ReadDir(b.module.packageDir)
 	for _, f := range files {

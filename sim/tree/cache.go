@@ -15,29 +15,28 @@ import (
 	"time"
 )
 
-// What the cache holds at most. A binary takes some 20 to 100 MB, so these are some
-// sets of patches of some trees; the files that overlays name are small, and only
-// read while a binary is made.
+// Limits of the cache. A binary takes about 20 to 100 MB, so they allow several patch sets of
+// several trees. Overlay files are small and are needed only during a build.
 const (
 	keepBinaries = 64
-	keepBytes    = 4 << 30 // of binaries
+	keepBytes    = 4 << 30 // total size of the binaries
 	keepFor      = 30 * 24 * time.Hour
 )
 
-// A cache is a folder with binaries, and with the files that overlays name.
+// A cache is a directory of binaries and overlay files.
 type cache struct {
 	dir      string
-	progress io.Writer // is told of what takes long; nil for nobody
-	// patience is how long somebody waits without asking himself what goes on.
-	patience time.Duration
+	progress io.Writer // receives messages about slow builds; may be nil
+	// announceAfter is how long a build may take before it is announced.
+	announceAfter time.Duration
 }
 
-// openCache opens the cache of the user, or the one in a folder.
+// openCache opens the cache in dir, or in the user's cache directory if dir is empty.
 func openCache(dir string) (*cache, error) {
 	if dir == "" {
 		base, err := os.UserCacheDir()
 		if err != nil {
-			return nil, fmt.Errorf("there is no folder for caches: set XDG_CACHE_HOME or HOME: %w", err)
+			return nil, fmt.Errorf("cannot find a cache directory: set XDG_CACHE_HOME or HOME: %w", err)
 		}
 		dir = filepath.Join(base, "vmreplay", "gate")
 	}
@@ -45,18 +44,18 @@ func openCache(dir string) (*cache, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &cache{dir: dir, patience: 2 * time.Second}, errors.Join(os.MkdirAll(filepath.Join(dir, "bin"), 0o755), os.MkdirAll(filepath.Join(dir, "src"), 0o755))
+	return &cache{dir: dir, announceAfter: 2 * time.Second}, errors.Join(os.MkdirAll(filepath.Join(dir, "bin"), 0o755), os.MkdirAll(filepath.Join(dir, "src"), 0o755))
 }
 
-// binary gives the binary of a key, which create makes of something where it is not there.
-// Of several processes that want it, one makes it.
+// binary returns the binary for a key, and calls create if it is not cached. If several processes
+// need the same binary, only one creates it. what and which describe it in progress messages.
 func (c *cache) binary(key, what, which string, create func(path string) error) (path string, made bool, err error) {
 	path = filepath.Join(c.dir, "bin", key)
-	used := func() bool { now := time.Now(); return os.Chtimes(path, now, now) == nil } // for prune
+	used := func() bool { now := time.Now(); return os.Chtimes(path, now, now) == nil } // prune reads the modification time
 	if used() {
 		return path, false, nil
 	}
-	built := c.waiting(what, which)
+	built := c.announceBuild(what, which)
 	defer func() { built(made) }()
 	unlock, err := c.lock(key)
 	if err != nil {
@@ -81,7 +80,7 @@ func (c *cache) binary(key, what, which string, create func(path string) error) 
 	return path, true, c.prune()
 }
 
-// lock waits for other processes that do the same: build one binary, say.
+// lock takes a named lock that is shared between processes, for example to build one binary.
 func (c *cache) lock(what string) (unlock func(), err error) {
 	f, err := os.OpenFile(filepath.Join(c.dir, "src", what+".lock"), os.O_CREATE|os.O_RDWR, 0o644)
 	if err != nil {
@@ -94,8 +93,8 @@ func (c *cache) lock(what string) (unlock func(), err error) {
 	return func() { f.Close() }, nil
 }
 
-// prune removes what was not used for long, and of the binaries, beyond a number
-// and a size, those that were not used for longest. It is called with the lock held.
+// prune removes files that have not been used for keepFor, and the least recently used binaries
+// beyond the count and size limits. The caller holds the prune lock.
 func (c *cache) prune() error {
 	oldest := time.Now().Add(-keepFor)
 	sources, err := c.newestFirst("src")
@@ -112,7 +111,7 @@ func (c *cache) prune() error {
 	var size int64
 	for i, f := range binaries {
 		size += f.Size()
-		// The newest was made just now, and is about to be run.
+		// Always keep the newest binary: it was just built and is about to run.
 		if i > 0 && (i >= keepBinaries || size > keepBytes || f.ModTime().Before(oldest)) {
 			err = errors.Join(err, os.Remove(filepath.Join(c.dir, "bin", f.Name())))
 		}
@@ -120,7 +119,7 @@ func (c *cache) prune() error {
 	return err
 }
 
-// newestFirst lists the files of a folder of the cache, the last used one first.
+// newestFirst lists a directory of the cache, most recently used first.
 func (c *cache) newestFirst(folder string) ([]fs.FileInfo, error) {
 	entries, err := os.ReadDir(filepath.Join(c.dir, folder))
 	if err != nil {
@@ -138,13 +137,13 @@ func (c *cache) newestFirst(folder string) ([]fs.FileInfo, error) {
 	return all, nil
 }
 
-// file gives a file with some content. Its path follows from name and content, so
-// that the compiler's own cache knows it again.
+// file stores content and returns its path. The path depends only on name and content, so that Go's
+// build cache recognizes the file.
 func (c *cache) file(name string, content []byte) (string, error) {
 	sum := sha256.Sum256(content)
 	path := filepath.Join(c.dir, "src", hex.EncodeToString(sum[:16])+"-"+name)
 	if have, err := os.ReadFile(path); err == nil && sha256.Sum256(have) == sum {
-		now := time.Now() // when it was last used, for prune
+		now := time.Now() // record the use for prune
 		return path, os.Chtimes(path, now, now)
 	}
 	f, err := os.CreateTemp(filepath.Dir(path), "new-")

@@ -12,9 +12,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
-// aged puts a file into the cache that was last used some time ago. Its size is
-// only declared: it takes no room on the disk.
-func aged(t *testing.T, c *cache, name string, size int64, ago time.Duration) {
+// addAged adds a cache file that was last used some time ago. The file is sparse, so its size takes
+// no disk space.
+func addAged(t *testing.T, c *cache, name string, size int64, ago time.Duration) {
 	t.Helper()
 	path := filepath.Join(c.dir, name)
 	testfiles.Write(t, path, "")
@@ -32,25 +32,25 @@ func TestCacheIsPruned(t *testing.T) {
 	tests := []struct {
 		name string
 		fill func(c *cache)
-		want []string // besides the binary that is made
+		want []string // in addition to the new binary
 	}{
-		{"what was used lately stays", func(c *cache) {
-			aged(t, c, "bin/a", 1, 29*day)
-			aged(t, c, "src/a.go", 1, 29*day)
+		{"recently used files stay", func(c *cache) {
+			addAged(t, c, "bin/a", 1, 29*day)
+			addAged(t, c, "src/a.go", 1, 29*day)
 		}, []string{"bin/a", "src/a.go"}},
-		{"what was not used for long goes", func(c *cache) {
-			aged(t, c, "bin/a", 1, 31*day)
-			aged(t, c, "src/a.go", 1, 31*day)
-			aged(t, c, "src/b.go", 1, day)
+		{"long unused files are removed", func(c *cache) {
+			addAged(t, c, "bin/a", 1, 31*day)
+			addAged(t, c, "src/a.go", 1, 31*day)
+			addAged(t, c, "src/b.go", 1, day)
 		}, []string{"src/b.go"}},
-		{"what is beyond the size goes, the oldest first", func(c *cache) {
-			aged(t, c, "bin/old", keepBytes/2, 2*day)
-			aged(t, c, "bin/older", keepBytes/2, 3*day)
-			aged(t, c, "bin/oldest", 1, 4*day)
+		{"the size limit removes the oldest binaries", func(c *cache) {
+			addAged(t, c, "bin/old", keepBytes/2, 2*day)
+			addAged(t, c, "bin/older", keepBytes/2, 3*day)
+			addAged(t, c, "bin/oldest", 1, 4*day)
 		}, []string{"bin/old"}},
-		{"what is beyond the number goes", func(c *cache) {
+		{"the count limit removes the oldest binaries", func(c *cache) {
 			for i := range keepBinaries + 3 {
-				aged(t, c, fmt.Sprintf("bin/%03d", i), 1, day+time.Duration(i)*time.Minute)
+				addAged(t, c, fmt.Sprintf("bin/%03d", i), 1, day+time.Duration(i)*time.Minute)
 			}
 		}, numbered(keepBinaries - 1)},
 	}
@@ -92,8 +92,8 @@ func numbered(n int) []string {
 	return all
 }
 
-// A source that is used again is as good as new.
-func TestCacheKeepsWhatIsUsed(t *testing.T) {
+// Using a cached file resets its age.
+func TestCacheKeepsUsedFiles(t *testing.T) {
 	c, err := openCache(t.TempDir())
 	if err != nil {
 		t.Fatal(err)

@@ -13,23 +13,23 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/nearest"
 )
 
-// A Cast has real programs play in the place of models and stand-ins. Scenarios stay as they are
-// written, with the variants of the models: a variant says which tree runs, with which patches.
+// A Cast replaces models and fakes with real programs. Scenarios stay unchanged and keep the
+// variants of the models: the variant selects which tree runs, and with which patches.
 type Cast []*Actor
 
-// An Actor is a tree of a Cast.
+// An Actor is a tree in a Cast.
 type Actor struct {
 	*Subject
-	Name   string
-	plays  string            // a type of controller, or a stand-in
-	sets   map[string]string // by the variant that they stand for
-	varies bool              // a stand-in has no variants
+	Name        string
+	plays       string            // the controller type or fake that it replaces
+	sets        map[string]string // variant -> patch set
+	hasVariants bool              // false for a fake
 }
 
-// Add has a tree play a part, which has some variants; a stand-in has none. as are pairs
-// SET=VARIANT. The tree is closed with the cast. Nothing is built yet.
+// Add adds a tree that replaces part, a model or a fake. variants are the model's variants; a fake
+// has none. as holds SET=VARIANT pairs. Closing the cast closes the tree. Add builds nothing.
 func (c *Cast) Add(s *Subject, name, part string, variants, as []string) (err error) {
-	a, others := &Actor{Subject: s, Name: name, plays: part, varies: len(variants) > 0}, *c
+	a, others := &Actor{Subject: s, Name: name, plays: part, hasVariants: len(variants) > 0}, *c
 	*c = append(*c, a)
 	if a.sets, err = a.setsOf(variants, as); err != nil {
 		return err
@@ -37,10 +37,10 @@ func (c *Cast) Add(s *Subject, name, part string, variants, as []string) (err er
 	for _, o := range others {
 		for _, variant := range slices.Sorted(maps.Keys(a.sets)) {
 			if o.plays == part && o.sets[variant] != "" {
-				return fmt.Errorf("the trees %s and %s both play %s, variant %s: expected one of them in --real", o.Name, name, part, variant)
+				return fmt.Errorf("the trees %s and %s both play %s, variant %s: pass only one of them to --real", o.Name, name, part, variant)
 			}
 		}
-		if err := cmp.Or(o.keepsStep(o.Name), s.keepsStep(name), o.apart(s, name)); err != nil {
+		if err := cmp.Or(o.checkSynchronizable(o.Name), s.checkSynchronizable(name), o.checkNoPatchOverlap(s, name)); err != nil {
 			return err
 		}
 	}
@@ -50,7 +50,7 @@ func (c *Cast) Add(s *Subject, name, part string, variants, as []string) (err er
 func (a *Actor) setsOf(variants, pairs []string) (map[string]string, error) {
 	switch {
 	case len(variants) == 0 && len(pairs) > 0:
-		return nil, fmt.Errorf("as: the stand-in %s has no variants: the tree plays it with all its patches", a.plays)
+		return nil, fmt.Errorf("as: the fake %s has no variants: remove `as`; the tree always runs with all its patches", a.plays)
 	case len(variants) == 0 && len(a.Patches) == 0:
 		return map[string]string{story.Alone: None}, nil
 	case len(variants) == 0:
@@ -65,14 +65,14 @@ func (a *Actor) setsOf(variants, pairs []string) (map[string]string, error) {
 			return nil, nearest.Unknown("as: unknown variant of "+a.plays, as[set], variants)
 		}
 		if other := sets[as[set]]; other != "" {
-			return nil, fmt.Errorf("as: the patch sets %s and %s both stand for %s: expected one that plays it", other, set, as[set])
+			return nil, fmt.Errorf("as: the patch sets %s and %s both stand for %s: map only one patch set to it", other, set, as[set])
 		}
 		sets[as[set]] = set
 	}
 	return sets, err
 }
 
-// Variants are those of a part that some tree stands for.
+// Variants returns the variants of part that some tree replaces.
 func (c Cast) Variants(part string) (all []string) {
 	for _, a := range c {
 		if a.plays == part {
@@ -82,8 +82,8 @@ func (c Cast) Variants(part string) (all []string) {
 	return all
 }
 
-// Of is who plays a controller in the run of a variant, and with which set of patches; nil if the
-// model does.
+// Of returns the tree that replaces a controller in a variant's run, and its patch set. It returns
+// nil if the model runs.
 func (c Cast) Of(process story.Controller, variant string) (*Actor, string) {
 	for _, a := range c {
 		if set := a.sets[cmp.Or(process.Variant, variant)]; a.plays == process.Type && set != "" {
@@ -93,27 +93,28 @@ func (c Cast) Of(process story.Controller, variant string) (*Actor, string) {
 	return nil, ""
 }
 
-// Patched is the tree whose patches a gate is about: the one of that name, or the only one that has some.
+// Patched returns the tree whose patches the gate command tests: the named one, or else the only
+// one with patches.
 func (c Cast) Patched(name string) (*Actor, error) {
 	var names []string
 	for _, a := range c {
-		if len(a.Patches) > 0 && a.varies {
+		if len(a.Patches) > 0 && a.hasVariants {
 			names = append(names, a.Name)
 		}
 	}
 	switch {
 	case len(names) == 0:
-		return nil, errors.New("--real: expected a tree with patches that plays a controller, found none: one that plays a stand-in always has all its patches")
+		return nil, errors.New("--real: expected a tree with patches that plays a controller, found none: a tree that replaces a fake always runs with all its patches")
 	case name == "" && len(names) > 1:
-		return nil, fmt.Errorf("--tree: expected the one whose patches are varied (%s), found nothing", strings.Join(names, " or "))
+		return nil, fmt.Errorf("--tree: several trees have patches: name the one to test (%s)", strings.Join(names, " or "))
 	case name != "" && !slices.Contains(names, name):
 		return nil, nearest.Unknown("--tree: unknown tree with patches that plays a controller", name, names)
 	}
 	return c[slices.IndexFunc(c, func(a *Actor) bool { return a.Name == cmp.Or(name, names[0]) })], nil
 }
 
-// SetOf is the set of patches that stands for a variant of a part, as Judge calls it; "" if none of
-// those kinds does.
+// SetOf returns the name, as Judge uses it, of the patch set that corresponds to a variant of part.
+// It returns "" if no set of the given kinds does.
 func (a *Actor) SetOf(part, variant string, kinds []string) (string, error) {
 	wanted, err := Sets(a.Patches, kinds)
 	if err != nil || part != a.plays || a.sets[variant] == "" {
@@ -126,7 +127,7 @@ func (a *Actor) SetOf(part, variant string, kinds []string) (string, error) {
 	return "", err
 }
 
-// Tell says who is real in the run of a variant.
+// Tell describes which controllers are real code and which are models in a variant's run.
 func (c Cast) Tell(controllers []story.Controller, variant string) string {
 	var all []string
 	for _, process := range controllers {
@@ -142,8 +143,8 @@ func (c Cast) Tell(controllers []story.Controller, variant string) string {
 	return variant + ": " + strings.Join(all, ", ")
 }
 
-// Serves demands that the trees have programs for the controllers that they play, as far as that is
-// known before they are built.
+// Serves checks that the trees have programs for the controllers that they replace, as far as that
+// is known before the build.
 func (c Cast) Serves(controllers []story.Controller, variant string) error {
 	var errs []error
 	for _, process := range controllers {
@@ -155,10 +156,11 @@ func (c Cast) Serves(controllers []story.Controller, variant string) error {
 	return errors.Join(errs...)
 }
 
-// program is what the tree calls a process. If it has only one program, that is meant.
+// program returns the name of the tree's program for a process. If the tree has only one program,
+// it is used whatever its name.
 func (a *Actor) program(process story.Controller) (string, error) {
 	if process.Lease != "" && !a.Elects() {
-		return "", fmt.Errorf("%s: %s elects a leader: expected a binding of the tree %s that does so, by election.Of(program) or env.Lease(), found none", process.Pos, process.Name, a.Name)
+		return "", fmt.Errorf("%s: %s elects a leader, but the binding of the tree %s does not: call election.Of(program) or env.Lease() in the binding", process.Pos, process.Name, a.Name)
 	}
 	if programs, _ := a.programs(); len(programs) == 1 {
 		return programs[0], nil
@@ -166,7 +168,7 @@ func (a *Actor) program(process story.Controller) (string, error) {
 	return cmp.Or(process.Program, process.Name), a.serves(process)
 }
 
-// Ensemble builds what the run of a variant needs, and has each controller run where its code is.
+// Ensemble builds what a variant's run needs and assigns each controller to its tree's binary.
 func (c Cast) Ensemble(controllers []story.Controller, variant string) (*lockstep.Ensemble, error) {
 	e := &lockstep.Ensemble{Roles: map[string]lockstep.Role{}}
 	for _, process := range controllers {
@@ -186,7 +188,7 @@ func (c Cast) Ensemble(controllers []story.Controller, variant string) (*lockste
 	return e, nil
 }
 
-// Close ends the child processes.
+// Close stops the child processes.
 func (c Cast) Close() {
 	for _, a := range c {
 		a.Close()

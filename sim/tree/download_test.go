@@ -65,7 +65,7 @@ func requiringLib(t *testing.T) Config {
 	testfiles.Write(t, filepath.Join(c.Tree.Dir, "go.mod"), tinyMod+"\nrequire lib.example v1.0.0\n")
 	testfiles.Write(t, c.Binding, strings.NewReplacer("Third()", "lib.Name", "\"testing\"\n", "\"testing\"\n\n\t\"lib.example\"\n").Replace(tinyBinding))
 	useProxy(t, serveLib)
-	goSays(t, c.Tree.Dir, "mod", "download", "lib.example")
+	goOutput(t, c.Tree.Dir, "mod", "download", "lib.example")
 	return c
 }
 
@@ -81,7 +81,7 @@ func TestDownloadIsAnnounced(t *testing.T) {
 		if err := s.Build(s.Sets); err != nil {
 			t.Fatal(err)
 		}
-		if got, want := said(t, s, None), "nothing nothing downloaded"; got != want {
+		if got, want := reportedBy(t, s, None), "nothing nothing downloaded"; got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 		announced := strings.Contains(progress.String(), "downloading lib.example v1.0.0 to build "+filepath.Join(c.Tree.Dir, "ctl"))

@@ -8,17 +8,17 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
-// Expect is a scenario for a tree with its verdicts spelt out: one for each of
-// some sets of patches. The file names those that it cares about:
+// Expect returns a copy of a scenario with an explicit verdict for each patch set. The scenario
+// file names only the sets that it cares about:
 //
-//   - a set that is named is as the file says;
-//   - "without-X: [check]" is true of every other set that lacks the patch X, too:
-//     each is red by the checks of all the patches that it lacks;
-//   - any other set is green.
+//   - A named set has the verdict that the file gives it.
+//   - "without-X: [check]" also applies to every other set that lacks patch X. Such a set fails the
+//     checks of all the patches that it lacks.
+//   - Any other set passes.
 //
-// So a scenario says once which patch owns it, however many other patches there
-// are. It fails for a name that is no set of the series. Without a series, every
-// patch that the file names is one that the tree lacks.
+// So a scenario names the patch that fixes it once, however many other patches there are. A name
+// that is not a set of the series is an error. Without a series, the tree counts as lacking every
+// patch that the file names.
 func Expect(sc *story.Scenario, series []Patch, sets []Set) (*story.Scenario, error) {
 	if len(series) == 0 {
 		series = namedPatches(sc)
@@ -27,8 +27,8 @@ func Expect(sc *story.Scenario, series []Patch, sets []Set) (*story.Scenario, er
 			sets[i].has = make([]bool, len(series))
 		}
 	}
-	named := map[string][]string{} // red sets, by the patches that they have
-	var lacking []rule
+	named := map[string][]string{} // set ID -> the checks that the set fails
+	var lacking []missingPatchRule
 	for _, r := range sc.Verdicts.Red {
 		set, err := parseSet(series, r.Variant)
 		if err != nil {
@@ -36,7 +36,7 @@ func Expect(sc *story.Scenario, series []Patch, sets []Set) (*story.Scenario, er
 		}
 		named[set.id()] = r.Checks
 		if strings.HasPrefix(r.Variant, without) {
-			lacking = append(lacking, rule{slices.Index(set.has, false), r.Checks})
+			lacking = append(lacking, missingPatchRule{slices.Index(set.has, false), r.Checks})
 		}
 	}
 	for _, name := range sc.Verdicts.Green {
@@ -52,7 +52,7 @@ func Expect(sc *story.Scenario, series []Patch, sets []Set) (*story.Scenario, er
 	for _, set := range sets {
 		checks, ok := named[set.id()]
 		if !ok {
-			checks = lacked(set, lacking)
+			checks = failingChecks(set, lacking)
 		}
 		if len(checks) == 0 {
 			out.Verdicts.Green = append(out.Verdicts.Green, set.Name)
@@ -63,7 +63,7 @@ func Expect(sc *story.Scenario, series []Patch, sets []Set) (*story.Scenario, er
 	return &out, nil
 }
 
-// namedPatches are the patches that a scenario's verdicts name.
+// namedPatches returns the patches that a scenario's verdicts name.
 func namedPatches(sc *story.Scenario) []Patch {
 	names := slices.Clone(sc.Verdicts.Green)
 	for _, r := range sc.Verdicts.Red {
@@ -84,13 +84,13 @@ func namedPatches(sc *story.Scenario) []Patch {
 	return all
 }
 
-// A rule says by which checks all sets without a patch are red.
-type rule struct {
+// A missingPatchRule lists the checks that fail in every set that lacks a patch.
+type missingPatchRule struct {
 	patch  int
 	checks []string
 }
 
-func lacked(set Set, rules []rule) []string {
+func failingChecks(set Set, rules []missingPatchRule) []string {
 	var checks []string
 	for _, r := range rules {
 		if !set.has[r.patch] {
@@ -101,5 +101,5 @@ func lacked(set Set, rules []rule) []string {
 	return slices.Compact(checks)
 }
 
-// id tells sets apart by their patches.
+// id identifies a set by its patches, whatever its name.
 func (s Set) id() string { return fmt.Sprint(s.has) }

@@ -9,8 +9,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
-// What is wrong with a tree, a binding or a patch is said in the compiler's or
-// git's own words, with the set of patches that it is about.
+// Errors in a tree, binding or patch are reported with the compiler's or git's own message and the
+// patch set.
 func TestFailures(t *testing.T) {
 	tests := []struct {
 		name   string
@@ -35,14 +35,14 @@ func TestFailures(t *testing.T) {
 		{"a binding that does not import lockstep", func(t *testing.T, c *Config) {
 			testfiles.Write(t, c.Binding, "package ctl\n")
 		}, []string{"expected an import of"}},
-		{"a binding that is no Go", func(t *testing.T, c *Config) {
+		{"a binding that is not Go", func(t *testing.T, c *Config) {
 			testfiles.Write(t, c.Binding, "package\n")
 		}, []string{"tiny_test.go.txt:1:9", "expected 'IDENT'"}},
 		{"no binding", func(t *testing.T, c *Config) { c.Binding += ".gone" }, []string{"--binding", "no such file"}},
 		{"a binding whose name is taken", func(t *testing.T, c *Config) {
 			testfiles.Write(t, filepath.Join(c.Tree.Dir, "ctl/vmreplay_tiny_test.go"), "package ctl\n")
 		}, []string{"would hide this file"}},
-		{"a binding that fails at its start", func(t *testing.T, c *Config) {
+		{"a binding that panics at startup", func(t *testing.T, c *Config) {
 			testfiles.Write(t, c.Binding, tinyBinding+"\nfunc init() { panic(\"bad start\") }\n")
 		}, []string{"patch set none", "does not run", "panic: bad start"}},
 		{"a package without Go files", func(t *testing.T, c *Config) {
@@ -51,8 +51,8 @@ func TestFailures(t *testing.T) {
 			}
 			c.Tree.Package = "./empty"
 		}, []string{"patch set none", "no Go files"}},
-		{"no such package", func(_ *testing.T, c *Config) { c.Tree.Package = "./ctrl" }, []string{"--package", "there is no folder ./ctrl"}},
-		{"a package outside", func(_ *testing.T, c *Config) { c.Tree.Package = "../ctl" }, []string{"--package", "expected a folder of the tree"}},
+		{"no such package", func(_ *testing.T, c *Config) { c.Tree.Package = "./ctrl" }, []string{"--package", "there is no directory ./ctrl"}},
+		{"a package outside", func(_ *testing.T, c *Config) { c.Tree.Package = "../ctl" }, []string{"--package", "expected a directory inside the tree"}},
 		{"no tree", func(_ *testing.T, c *Config) { c.Tree.Dir += ".gone" }, []string{"--tree"}},
 		{"no module", func(t *testing.T, c *Config) {
 			if err := os.Remove(filepath.Join(c.Tree.Dir, "go.mod")); err != nil {
@@ -71,9 +71,9 @@ func TestFailures(t *testing.T) {
 		{"a patch that leaves the tree", func(t *testing.T, c *Config) {
 			testfiles.Write(t, filepath.Join(filepath.Dir(c.Patches), "0002-say-second.diff"), strings.ReplaceAll(secondPatch, "ctl/ctl.go", "../ctl.go"))
 		}, []string{"0002-say-second.diff"}},
-		{"a file that is no patch", func(t *testing.T, c *Config) {
+		{"a file that is not a patch", func(t *testing.T, c *Config) {
 			testfiles.Write(t, filepath.Join(filepath.Dir(c.Patches), "0003-x.diff"), "good morning\n")
-		}, []string{"0003-x.diff is no patch", "No valid patches"}},
+		}, []string{"0003-x.diff is not a patch", "No valid patches"}},
 		{"no patches", func(_ *testing.T, c *Config) { c.Patches += ".gone" }, []string{"--patches: no file matches"}},
 	}
 	for _, test := range tests {

@@ -54,8 +54,8 @@ func (t *Tree) runOffline(args ...string) goResult {
 }
 
 // run runs a go command and returns its standard output. The error holds the first lines of its
-// standard error. The command runs offline first, so that every
-// download is announced and has a timeout.
+// standard error. The command runs offline first, so that every download is announced and has a
+// timeout.
 func (t *Tree) run(args ...string) ([]byte, error) {
 	r := t.runOffline(args...)
 	if needsDownload.Match(r.stderr) {

@@ -9,47 +9,46 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/nearest"
 )
 
-// An Ownership says which patch owns which case.
+// An Ownership reports which patch fixes which scenario.
 type Ownership struct {
 	Patches  []Owner
 	Findings []Finding
 	Results  []report.Result
-	Warning  string // of the Subject
+	Warning  string // see Subject.Warning
 }
 
 // An Owner is a patch and the scenarios whose verdict it changes.
 type Owner struct {
 	Name, Path string
-	// Owns are the scenarios that are green with all patches, and red with all but
-	// this one.
+	// Owns lists the scenarios that pass with all patches and fail with all but this one.
 	Owns []string
-	// Helps are other scenarios that this patch alone turns green, or red.
+	// Helps lists the other scenarios whose verdict changes when only this patch is applied.
 	Helps []string
-	// Judged says that there were runs that could have shown what the patch does.
+	// Judged is true if some pair of patch sets that ran differs by exactly this patch.
 	Judged bool
 }
 
-// Inert says that the patch changes no verdict.
+// Inert reports whether the patch changes no verdict.
 func (o Owner) Inert() bool { return o.Judged && len(o.Owns) == 0 && len(o.Helps) == 0 }
 
-// A Finding is a reason why the gate stays closed.
+// A Finding is a reason why the gate fails.
 type Finding struct {
-	Check string // "inert-patch", "control", "verdict", "run"
+	Check string // CheckInert, CheckControl, CheckVerdict or CheckRun
 	Text  string
 }
 
-// Checks of the gate.
+// The gate's checks.
 const (
 	CheckInert   = "inert-patch" // every patch changes a verdict
-	CheckControl = "control"     // no control turns red
-	CheckVerdict = "verdict"     // every verdict is as the scenario says
-	CheckRun     = "run"         // every run has a verdict
+	CheckControl = "control"     // no control scenario fails
+	CheckVerdict = "verdict"     // every verdict is the one that the scenario expects
+	CheckRun     = "run"         // every run reaches a verdict
 )
 
-// Judge finds the owners and the findings in the results of all sets. controls are
-// the names of the scenarios that are controls. Patches named by inert may change
-// no verdict; to name one that does is a finding, too: the list must not outlive
-// its reason.
+// Judge evaluates the results of all patch sets and returns the owners and findings. controls names
+// the control scenarios, which must pass with every set. inert names the patches that are allowed
+// to change no verdict. Naming a patch that does change one is also a finding, so that the list
+// stays current.
 func (s *Subject) Judge(results []report.Result, controls, inert []string) (*Ownership, error) {
 	for _, name := range inert {
 		if !slices.ContainsFunc(s.Patches, func(p Patch) bool { return p.Name == name }) {
@@ -66,7 +65,7 @@ func (s *Subject) Judge(results []report.Result, controls, inert []string) (*Own
 		allowed := slices.Contains(inert, p.Name)
 		switch {
 		case owner.Inert() && !allowed:
-			o.add(CheckInert, "%s changes no verdict: with it and without it every scenario ends the same. Add the scenario that it is for, or allow it with --allow-inert %s", p.Path, p.Name)
+			o.add(CheckInert, "%s changes no verdict: every scenario has the same result with and without it. Add a scenario that it fixes, or allow it with --allow-inert %s", p.Path, p.Name)
 		case !owner.Inert() && owner.Judged && allowed:
 			o.add(CheckInert, "%s is listed under --allow-inert, but changes the verdict of %s", p.Path, strings.Join(append(owner.Owns, owner.Helps...), ", "))
 		}
@@ -126,8 +125,8 @@ func (s *Subject) owner(i int, results []report.Result) Owner {
 	return o
 }
 
-// verdicts are the colours of a set's runs, by scenario; the set may be known by
-// another name that has the same patches.
+// verdicts maps each scenario to whether it passed with a patch set. The results may use another
+// name for a set with the same patches.
 func (s *Subject) verdicts(name string, results []report.Result) map[string]bool {
 	set, err := parseSet(s.Patches, name)
 	if err != nil {

@@ -44,11 +44,11 @@ func TestSets(t *testing.T) {
 		})
 	}
 	if _, err := Sets(three, []string{"each-owt"}); err == nil || !strings.Contains(err.Error(), `did you mean "each-out"`) {
-		t.Errorf("got %v, want the nearest word", err)
+		t.Errorf("got %v, want a suggestion", err)
 	}
 }
 
-// expected are the checks by which each set is expected red, in one line each.
+// expected returns the checks that each patch set is expected to fail.
 func expected(t *testing.T, v story.Verdicts) map[string][]string {
 	t.Helper()
 	sets, err := Sets(three, Kinds())
@@ -101,7 +101,7 @@ func TestExpect(t *testing.T) {
 	}
 }
 
-// results are runs of scenarios that are red exactly with the named sets.
+// results returns run results in which each scenario fails with exactly the named sets.
 func results(t *testing.T, red map[string][]string) (*Subject, []report.Result) {
 	t.Helper()
 	sets, err := Sets(three, Kinds())
@@ -131,11 +131,11 @@ var owned = map[string][]string{
 
 func TestJudge(t *testing.T) {
 	tests := []struct {
-		name  string
-		inert []string
-		spoil func([]report.Result)
-		want  []string // the findings' checks
-		says  string
+		name     string
+		inert    []string
+		mutate   func([]report.Result)
+		want     []string // the findings' checks
+		wantText string
 	}{
 		{"a refactoring", nil, nil, []string{CheckInert}, "3-c.diff changes no verdict"},
 		{"a refactoring that is allowed", []string{"c"}, nil, nil, ""},
@@ -147,8 +147,8 @@ func TestJudge(t *testing.T) {
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
 			s, rs := results(t, owned)
-			if test.spoil != nil {
-				test.spoil(rs)
+			if test.mutate != nil {
+				test.mutate(rs)
 			}
 			o, err := s.Judge(rs, []string{"calm"}, test.inert)
 			if err != nil {
@@ -159,8 +159,8 @@ func TestJudge(t *testing.T) {
 			for _, f := range o.Findings {
 				got, text = append(got, f.Check), text+f.Text
 			}
-			if diff := cmp.Diff(test.want, got); diff != "" || !strings.Contains(text, test.says) {
-				t.Errorf("findings (-want +got):\n%s\n%q in %q", diff, test.says, text)
+			if diff := cmp.Diff(test.want, got); diff != "" || !strings.Contains(text, test.wantText) {
+				t.Errorf("findings (-want +got):\n%s\n%q in %q", diff, test.wantText, text)
 			}
 		})
 	}

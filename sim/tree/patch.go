@@ -10,24 +10,23 @@ import (
 	"strings"
 )
 
-// UpstreamSuffix is what the name of a patch's upstream diff has behind the name
-// of the patch.
+// UpstreamSuffix is appended to a patch's file name to get the file with its upstream diff.
 const UpstreamSuffix = ".upstream"
 
 // A Patch is one file of a series.
 type Patch struct {
-	// Name is the file's name without its ending and its number:
-	// "retry-missing-pod" for 0002-retry-missing-pod.diff.
+	// Name is the file name without its number and extension: "retry-missing-pod" for
+	// 0002-retry-missing-pod.diff.
 	Name string
 	Path string
 	text []byte
 }
 
-// number is the part of a file name that only gives the order.
-var number = regexp.MustCompile(`^[0-9]+[-_.]`)
+// orderPrefix matches the number that orders a patch's file name.
+var orderPrefix = regexp.MustCompile(`^[0-9]+[-_.]`)
 
-// LoadPatches reads the files that a pattern matches, in the order in which a
-// shell in the C locale lists them, which is the order of one git apply.
+// LoadPatches reads the files that match a pattern. It sorts them as a shell does in the C locale,
+// which is the order in which one git apply would get them.
 func LoadPatches(pattern string) ([]Patch, error) {
 	if pattern == "" {
 		return nil, nil
@@ -48,7 +47,7 @@ func LoadPatches(pattern string) ([]Patch, error) {
 			return nil, fmt.Errorf("--patches: %w", err)
 		}
 		base := filepath.Base(path)
-		name := number.ReplaceAllString(strings.TrimSuffix(base, filepath.Ext(base)), "")
+		name := orderPrefix.ReplaceAllString(strings.TrimSuffix(base, filepath.Ext(base)), "")
 		if other, taken := first[name]; taken {
 			return nil, fmt.Errorf("--patches: %s and %s are both called %q: their names must differ in more than the number", other, path, name)
 		}
@@ -58,28 +57,28 @@ func LoadPatches(pattern string) ([]Patch, error) {
 	return all, nil
 }
 
-// trailer is the line of a patch's message that names the commit it is a copy of.
-var trailer = regexp.MustCompile(`(?mi)^Upstream-Commit:[ \t]*(\S+)[ \t]*$`)
+// upstreamTrailer matches the line of a patch's message that names the upstream commit.
+var upstreamTrailer = regexp.MustCompile(`(?mi)^Upstream-Commit:[ \t]*(\S+)[ \t]*$`)
 
-// diffStart is where the message of a patch ends and its diff begins.
+// diffStart matches the start of a patch's diff, after its message.
 var diffStart = regexp.MustCompile(`(?m)^diff --git `)
 
-// Upstream is the commit that the patch says it is a copy of, or empty.
+// Upstream returns the commit in the patch's Upstream-Commit trailer, or "".
 func (p Patch) Upstream() string {
 	message, _ := p.split()
-	if m := trailer.FindSubmatch(message); m != nil {
+	if m := upstreamTrailer.FindSubmatch(message); m != nil {
 		return string(m[1])
 	}
 	return ""
 }
 
-// signature is how git format-patch ends a mail: two hyphens and git's version. No
-// line of a diff begins with a digit.
+// signature matches the end of a git format-patch mail: two hyphens and git's version. It cannot
+// match diff content, because no line of a diff starts with a digit.
 var signature = regexp.MustCompile(`(?:^|\n)-- \n[0-9].*\n*\z`)
 
-func (p Patch) split() (message, diff []byte) { return split(p.text) }
+func (p Patch) split() (message, diff []byte) { return splitPatch(p.text) }
 
-func split(text []byte) (message, diff []byte) {
+func splitPatch(text []byte) (message, diff []byte) {
 	at := diffStart.FindIndex(text)
 	if at == nil {
 		return text, nil
@@ -91,9 +90,9 @@ func split(text []byte) (message, diff []byte) {
 	return text[:at[0]], diff
 }
 
-// CheckUpstream demands that a patch which names an upstream commit is that
-// commit's diff, byte for byte: hunk headers, index lines and all. The diff is
-// given in a file beside the patch.
+// CheckUpstream checks that a patch with an Upstream-Commit trailer equals that commit's diff byte
+// for byte, including hunk headers and index lines. It reads that diff from a file next to the
+// patch.
 func (p Patch) CheckUpstream() error {
 	commit := p.Upstream()
 	if commit == "" {
@@ -101,14 +100,14 @@ func (p Patch) CheckUpstream() error {
 	}
 	text, err := os.ReadFile(p.Path + UpstreamSuffix)
 	if err != nil {
-		return fmt.Errorf("%s: it has the trailer Upstream-Commit: %s, so expected that commit's diff in %s: %w", p.Path, commit, p.Path+UpstreamSuffix, err)
+		return fmt.Errorf("%s has the trailer Upstream-Commit: %s: expected that commit's diff in %s: %w", p.Path, commit, p.Path+UpstreamSuffix, err)
 	}
 	_, own := p.split()
-	_, theirs := split(text)
-	if bytes.Equal(own, theirs) {
+	_, upstream := splitPatch(text)
+	if bytes.Equal(own, upstream) {
 		return nil
 	}
-	a, b := bytes.SplitAfter(theirs, []byte("\n")), bytes.SplitAfter(own, []byte("\n"))
+	a, b := bytes.SplitAfter(upstream, []byte("\n")), bytes.SplitAfter(own, []byte("\n"))
 	for i := range max(len(a), len(b)) {
 		if x, y := lineAt(a, i), lineAt(b, i); x != y {
 			return fmt.Errorf("%s: it is not the diff of commit %s: line %d of the diff: expected %s, found %s", p.Path, commit, i+1, x, y)

@@ -60,7 +60,7 @@ func TestCheckUpstream(t *testing.T) {
 	}
 }
 
-// What the user's git is told to overlook, a build elsewhere does not.
+// The user's git configuration must not make a patch apply that would fail elsewhere.
 func TestGitIsNotConfigured(t *testing.T) {
 	config := filepath.Join(testfiles.New(t, map[string]string{"gitconfig": "[apply]\n\tignoreWhitespace = change\n"}), "gitconfig")
 	t.Setenv("GIT_CONFIG_GLOBAL", config)

@@ -9,9 +9,9 @@ import (
 	"path/filepath"
 )
 
-// Rebuild builds the Go test of the current folder, whose binary runs already, with the
-// changed Go. Where there is none, the binary is the one that runs, and warning says so.
-// progress is told of what takes long.
+// Rebuild rebuilds the Go test in the current directory with the patched runtime; running is the
+// path of its existing binary. If the runtime cannot be patched, Rebuild returns running and a
+// warning. progress receives messages about downloads and slow builds.
 func Rebuild(running string, progress io.Writer) (binary, warning string, err error) {
 	t := &Tree{Dir: ".", Package: ".", Progress: progress}
 	if info, err := buildinfo.ReadFile(running); err == nil {
@@ -34,18 +34,19 @@ func Rebuild(running string, progress io.Writer) (binary, warning string, err er
 	}
 	stored.progress = progress
 	s := &Subject{builder: &builder{tree: t, cache: stored}}
-	if err := s.changeGo(env); err != nil || s.Warning != "" {
+	if err := s.patchRuntime(env); err != nil || s.Warning != "" {
 		return running, s.Warning, err
 	}
 	key, err := s.builder.keyOf(running)
 	if err != nil {
 		return "", "", err
 	}
-	binary, _, err = stored.binary(key, "the test of "+t.packageDir(), " with a Go whose runs repeat", s.builder.remake)
+	binary, _, err = stored.binary(key, "the test of "+t.packageDir(), " with the patched Go runtime", s.builder.rebuildTest)
 	return binary, "", err
 }
 
-// keyOf names what a binary becomes with the changed Go: it has all that it is made of.
+// keyOf returns the cache key for the rebuilt form of a binary. The binary's contents stand for all
+// its inputs.
 func (b *builder) keyOf(running string) (string, error) {
 	f, err := os.Open(running)
 	if err != nil {
@@ -56,13 +57,13 @@ func (b *builder) keyOf(running string) (string, error) {
 	if _, err := io.Copy(h, f); err != nil {
 		return "", err
 	}
-	b.hashGo(h)
+	b.hashRuntime(h)
 	return hex.EncodeToString(h.Sum(nil)[:16]), nil
 }
 
-func (b *builder) remake(out string) error {
+func (b *builder) rebuildTest(out string) error {
 	replace := map[string]string{}
-	for path, text := range b.goFiles {
+	for path, text := range b.runtimeFiles {
 		file, err := b.cache.file(filepath.Base(path), text)
 		if err != nil {
 			return err

@@ -11,47 +11,46 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// Config says what a Subject consists of.
+// Config configures a Subject.
 type Config struct {
 	Tree    Tree
 	Binding string // path of the binding
-	// Main, if it is not nil, is the pod in which the package's own main function runs; it
-	// needs no binding.
+	// Main, if not nil, is the pod in which the package's own main function runs. No binding is
+	// needed then.
 	Main    *lockstep.Pod
-	Patches string   // pattern of the patches' paths; empty means none
-	Kinds   []string // of patch sets; empty means all kinds
-	// Isolate gives each run a process of its own.
+	Patches string   // glob pattern of the patch files; empty means none
+	Kinds   []string // kinds of patch sets; empty means all
+	// Isolate gives each run its own process.
 	Isolate bool
-	// PlainGo builds with the Go that is installed, and not with a changed one whose
-	// runs repeat.
+	// PlainGo builds without the patched runtime, so runs may be nondeterministic.
 	PlainGo bool
-	// Cache is a folder for binaries; empty means one in the user's cache.
+	// Cache is the directory for binaries. It defaults to one in the user's cache directory.
 	Cache string
-	// Progress is told of what takes long; nil means that nobody wants to know.
+	// Progress receives messages about downloads and slow builds. It may be nil.
 	Progress io.Writer
 }
 
-// A Subject is a controller in its own tree under each of some sets of patches.
+// A Subject is a controller in its own source tree, built with each of several patch sets.
 type Subject struct {
 	Patches []Patch
 	Sets    []Set
-	// Built is how many binaries had to be made.
+	// Built counts the binaries that were not found in the cache.
 	Built int
-	// Warning says why runs may differ from time to time; it is empty if they should not.
+	// Warning says why runs may be nondeterministic. It is empty if they should be deterministic.
 	Warning string
 
-	isolate bool
-	pod     string // the file with it, of a program that the binding has none for
-	builder *builder
-	remotes map[string]*lockstep.Remote // by set
-	others  []*companion
-	looked  sync.Once
-	sources []string // see folders
+	isolate     bool
+	pod         string // path of the file with Config.Main
+	builder     *builder
+	remotes     map[string]*lockstep.Remote // by patch set
+	others      []*companion
+	sourcesOnce sync.Once
+	sources     []string // see searchDirs
 }
 
-// Open checks everything that can be checked before a compiler is asked: the tree
-// and the binding are there, patches that name an upstream commit are copies of
-// it, and the series applies, in one git apply and patch by patch.
+// Open checks everything that can be checked without compiling: the tree and the binding exist,
+// patches that name an upstream commit match it, and the series applies both in one git apply and
+// patch by patch.
 func Open(c Config) (*Subject, error) {
 	tree := c.Tree
 	if tree.Progress == nil {
@@ -60,7 +59,7 @@ func Open(c Config) (*Subject, error) {
 	if err := tree.check(); err != nil {
 		return nil, err
 	}
-	bound, err := c.bind()
+	bound, err := c.loadBinding()
 	if err != nil {
 		return nil, err
 	}
@@ -102,12 +101,12 @@ func Open(c Config) (*Subject, error) {
 	}
 	s.builder = &builder{tree: &tree, binding: bound, cache: stored, key: key, sources: sync.OnceValues(tree.sources)}
 	if c.PlainGo && s.runsMain() {
-		return nil, errors.New("--plain-go: a program's own main function runs only with the changed Go: leave the flag out, or write a binding that starts the controllers (see: vmreplay bind)")
+		return nil, errors.New("--plain-go: a program's own main function runs only with the patched Go runtime: remove the flag, or write a binding that starts the controllers (see: vmreplay bind)")
 	}
 	if c.PlainGo {
 		return s, nil
 	}
-	return s, s.changeGo(env)
+	return s, s.patchRuntime(env)
 }
 
 func (s *Subject) checkPatches(tree *Tree) error {
@@ -116,7 +115,7 @@ func (s *Subject) checkPatches(tree *Tree) error {
 			return err
 		}
 	}
-	if err := tryPatches(tree.Dir, s.Patches); err != nil {
+	if err := checkSeries(tree.Dir, s.Patches); err != nil {
 		return fmt.Errorf("the series does not apply: %w", err)
 	}
 	if _, err := apply(tree.Dir, s.Patches); err != nil {
@@ -125,7 +124,7 @@ func (s *Subject) checkPatches(tree *Tree) error {
 	return nil
 }
 
-// Set returns the set of a name, and adds it to Sets if it is not there.
+// Set returns the patch set with the given name, and adds it to Sets if necessary.
 func (s *Subject) Set(name string) (Set, error) {
 	set, err := parseSet(s.Patches, name)
 	if err != nil {
@@ -137,16 +136,16 @@ func (s *Subject) Set(name string) (Set, error) {
 	return set, nil
 }
 
-// Build makes the binaries of some sets, or finds them in the cache, and starts
-// each. It fails where one does not compile or does not start.
+// Build builds the binaries of the given sets, or finds them in the cache, and starts each one. It
+// fails if one does not compile or start.
 func (s *Subject) Build(sets []Set) error {
 	for _, set := range sets {
 		if s.remotes[set.Name] != nil {
 			continue
 		}
 		binary, made, err := s.builder.build(set, s.Patches)
-		if errors.Is(err, errChangedGo) {
-			if err = s.keepGo(err); err == nil {
+		if errors.Is(err, errPatchedRuntime) {
+			if err = s.fallBackToPlainGo(err); err == nil {
 				binary, made, err = s.builder.build(set, s.Patches)
 			}
 		}
@@ -156,7 +155,7 @@ func (s *Subject) Build(sets []Set) error {
 		if made {
 			s.Built++
 		}
-		remote := &lockstep.Remote{Isolate: s.isolate, Once: s.builder.binding.alone, Command: func() *exec.Cmd { return s.command(binary) }}
+		remote := &lockstep.Remote{Isolate: s.isolate, Once: s.builder.binding.runsMain, Command: func() *exec.Cmd { return s.command(binary) }}
 		if _, err := remote.Programs(); err != nil {
 			return fmt.Errorf("patch set %s: the test binary of %s does not run: %w", set.Name, s.builder.tree.Package, err)
 		}
@@ -165,7 +164,7 @@ func (s *Subject) Build(sets []Set) error {
 	return nil
 }
 
-// command starts a child in the folder of its package, as go test does.
+// command returns the command that starts a child in its package's directory, as go test does.
 func (s *Subject) command(binary string) *exec.Cmd {
 	cmd := exec.Command(binary, "-test.run=^"+s.builder.binding.test+"$", "-test.timeout=0")
 	cmd.Dir = s.builder.tree.packageDir()
@@ -175,14 +174,14 @@ func (s *Subject) command(binary string) *exec.Cmd {
 	return cmd
 }
 
-// Source names the state of the tree, and the pod that its program is given: two that are equal
-// do the same.
+// Source identifies the tree's contents and its program's pod. Subjects with equal Source behave
+// the same.
 func (s *Subject) Source() string { return s.builder.key + s.pod }
 
-// Module is the folder of the module that the controller is in.
+// Module returns the directory of the controller's module.
 func (s *Subject) Module() string { return s.builder.tree.moduleDir() }
 
-// Close ends the child processes.
+// Close stops the child processes.
 func (s *Subject) Close() {
 	for _, r := range s.remotes {
 		r.Close()

@@ -13,30 +13,29 @@ import (
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
-// said is what the tiny controller says of itself under a set.
-func said(t *testing.T, s *Subject, set string) string {
+// reportedBy returns what the tiny controller reports when it is built with a patch set.
+func reportedBy(t *testing.T, s *Subject, set string) string {
 	t.Helper()
-	engine := &listener{}
+	engine := &noteEngine{}
 	rep := s.Runner(set)(func(time.Time) lockstep.Engine { return engine }, lockstep.Options{})
 	if !rep.Clean() {
-		t.Fatalf("set %s: the run ended badly: %+v", set, rep)
+		t.Fatalf("set %s: the run did not end cleanly: %+v", set, rep)
 	}
-	return engine.said
+	return engine.note
 }
 
-// A listener starts the process, hears one note, and ends the run.
-type listener struct{ said string }
+// A noteEngine starts the process, records one note and ends the run.
+type noteEngine struct{ note string }
 
-func (l *listener) Quiesced(_ time.Duration, arrivals []lockstep.Arrival) lockstep.Turn {
+func (l *noteEngine) Quiesced(_ time.Duration, arrivals []lockstep.Arrival) lockstep.Turn {
 	if len(arrivals) == 0 {
 		return lockstep.Turn{Actions: []lockstep.Action{{Kind: lockstep.Start, Process: "p"}}}
 	}
-	l.said = strings.Join([]string{arrivals[0].Op, arrivals[0].Key, arrivals[0].Text}, " ")
+	l.note = strings.Join([]string{arrivals[0].Op, arrivals[0].Key, arrivals[0].Text}, " ")
 	return lockstep.Turn{Done: true}
 }
 
-// Every set runs its own code; a second time nothing is built; and the tree looks
-// as it did before.
+// Every patch set runs its own code, a second Subject builds nothing, and the tree is unchanged.
 func TestSubjectRunsEverySet(t *testing.T) {
 	c := tiny(t)
 	before := state(t, c.Tree.Dir)
@@ -46,7 +45,7 @@ func TestSubjectRunsEverySet(t *testing.T) {
 	}
 	got := map[string]string{}
 	for _, set := range s.Sets {
-		got[set.Name] = said(t, s, set.Name)
+		got[set.Name] = reportedBy(t, s, set.Name)
 	}
 	want := map[string]string{
 		"none":            "nothing nothing nothing",
@@ -69,7 +68,7 @@ func TestSubjectRunsEverySet(t *testing.T) {
 	}
 }
 
-// Whatever a binary is made of, a change of it makes another binary.
+// A change to any input of a binary causes a rebuild.
 func TestChangesAreBuilt(t *testing.T) {
 	tests := []struct {
 		name   string
@@ -80,7 +79,7 @@ func TestChangesAreBuilt(t *testing.T) {
 		{"a file of the package", func(t *testing.T, c *Config) {
 			testfiles.Write(t, filepath.Join(c.Tree.Dir, "ctl/more.go"), "package ctl\n")
 		}, 1},
-		{"a file that is no source", func(t *testing.T, c *Config) {
+		{"a file that is not source", func(t *testing.T, c *Config) {
 			testfiles.Write(t, filepath.Join(c.Tree.Dir, "ctl/README.md"), "# ctl\n")
 		}, 0},
 		{"a patch", func(t *testing.T, c *Config) {
@@ -109,7 +108,7 @@ func TestChangesAreBuilt(t *testing.T) {
 	}
 }
 
-// What is embedded is compiled in, whatever the files are called.
+// A change to an embedded file causes a rebuild, whatever its name.
 func TestEmbeddedFilesAreBuilt(t *testing.T) {
 	c := tiny(t)
 	c.Kinds, c.Patches = []string{None}, ""
@@ -119,12 +118,12 @@ func TestEmbeddedFilesAreBuilt(t *testing.T) {
 		testfiles.Write(t, filepath.Join(c.Tree.Dir, "ctl/text.txt"), text)
 		s := open(t, c)
 		if err := s.Build(s.Sets); err != nil || s.Built != 1 {
-			t.Errorf("time %d: error %v, %d binaries were built, want 1", i+1, err, s.Built)
+			t.Errorf("build %d: error %v, %d binaries were built, want 1", i+1, err, s.Built)
 		}
 	}
 }
 
-// The tree's own way to be built is kept.
+// The tree's own build configuration is respected.
 func TestWaysToBuild(t *testing.T) {
 	tests := []struct {
 		name   string
@@ -142,8 +141,8 @@ func TestWaysToBuild(t *testing.T) {
 			testfiles.Write(t, filepath.Join(c.Tree.Dir, "go.mod"), "this is no go.mod\n")
 			c.Tree.ModFile = "other.mod"
 		}, "first second nothing"},
-		{"go may mend go.mod", func(t *testing.T, c *Config) {
-			// go would move the requirement to those that are not indirect.
+		{"go may update go.mod", func(t *testing.T, c *Config) {
+			// With -mod=mod, go would remove the "indirect" comment.
 			testfiles.Write(t, filepath.Join(c.Tree.Dir, "go.mod"), tinyMod+"\nrequire lib.example v1.0.0 // indirect\n\nreplace lib.example => ./lib\n")
 			testfiles.Write(t, filepath.Join(c.Tree.Dir, "lib/go.mod"), "module lib.example\n\ngo 1.22\n")
 			testfiles.Write(t, filepath.Join(c.Tree.Dir, "lib/lib.go"), "package lib\n\nconst Name = \"lib\"\n")
@@ -189,7 +188,7 @@ func TestWaysToBuild(t *testing.T) {
 			if err := s.Build(s.Sets); err != nil {
 				t.Fatal(err)
 			}
-			if got := said(t, s, All); got != test.want {
+			if got := reportedBy(t, s, All); got != test.want {
 				t.Errorf("got %q, want %q", got, test.want)
 			}
 		})

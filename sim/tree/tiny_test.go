@@ -9,8 +9,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
-// The tests build a module of a few lines, without dependencies: what is under
-// test is what happens to a tree, and not what is in it.
+// The tests build a tiny module without dependencies, because they test how a tree is built and not
+// what it contains.
 const (
 	tinyMod = "module tiny.example\n\ngo 1.22\n"
 
@@ -79,7 +79,7 @@ func TestBinding(t *testing.T) {
 `
 )
 
-// ownTests are tests of the package itself: nothing of them may run.
+// ownTests are the package's own tests, which must not run.
 const ownTests = `package ctl
 
 import "testing"
@@ -87,7 +87,7 @@ import "testing"
 func TestMain(*testing.M) { panic("the package's own TestMain runs") }
 `
 
-// tiny is a Config of the small module with two patches, in paths with spaces.
+// tiny returns a Config for the tiny module with two patches, in paths that contain spaces.
 func tiny(t *testing.T) Config {
 	t.Helper()
 	tree := testfiles.New(t, map[string]string{
@@ -116,7 +116,7 @@ func open(t *testing.T, c Config) *Subject {
 	return s
 }
 
-// state is what a tree looks like from outside.
+// state returns the modification time of every file and directory in a tree.
 func state(t *testing.T, dir string) map[string]time.Time {
 	t.Helper()
 	all := map[string]time.Time{}

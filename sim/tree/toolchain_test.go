@@ -62,10 +62,10 @@ func TestGoAndToolchainLines(t *testing.T) {
 				t.Fatal(err)
 			}
 			for range 2 {
-				var engine surrounding
+				var engine podEngine
 				report := s.Runner(None)(func(time.Time) lockstep.Engine { return &engine }, lockstep.Options{})
-				if want := []string{"info : 01:00", "ended: exit status 0"}; !report.Clean() || !slices.Equal(engine.heard, want) {
-					t.Errorf("got %+v and %q, want a clean report and %q", report, engine.heard, want)
+				if want := []string{"info : 01:00", "ended: exit status 0"}; !report.Clean() || !slices.Equal(engine.log, want) {
+					t.Errorf("got %+v and %q, want a clean report and %q", report, engine.log, want)
 				}
 			}
 			if diff := cmp.Diff(before, state(t, dir)); diff != "" || requests.Load() > 0 {

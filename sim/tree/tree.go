@@ -21,25 +21,26 @@ const oldestGo = "go1.25"
 // suggestedGo is the supported toolchain that error messages recommend.
 const suggestedGo = "go1.26.0"
 
-// A Tree is a checkout of a controller: the user's own, and only ever read.
+// A Tree is the user's checkout of a controller. It is never written to.
 type Tree struct {
 	// Dir is the root that patches apply to.
 	Dir string
-	// Package is the controller's package, a path within Dir: "./pkg/controller".
+	// Package is the controller's package, relative to Dir, such as "./pkg/controller".
 	Package string
-	// ModFile replaces go.mod, as go build -modfile does; a path within Dir.
+	// ModFile replaces go.mod, like go build -modfile. It is relative to Dir.
 	ModFile string
-	// Flags are build flags for the go command: "-tags=integration".
+	// Flags are build flags for the go command, such as "-tags=integration".
 	Flags []string
 	// Progress receives a line whenever the go command has to download modules or a toolchain.
 	// If it is nil, Open uses Config.Progress.
 	Progress io.Writer
 
-	// readOnly says that the user's flags let go change go.mod and go.sum.
-	readOnly bool
-	// goroot is a name of the Go that builds the tree, where it needs another one.
+	// forceReadOnly overrides -mod=mod in the user's flags, which would let go modify go.mod and
+	// go.sum.
+	forceReadOnly bool
+	// goroot, if set, is the alternative path through which the toolchain is used.
 	goroot string
-	// experiment is what of Go the tree needs to have switched on.
+	// experiment is a GOEXPERIMENT value that the tree needs.
 	experiment string
 	// localToolchain makes the go command ignore the toolchain line of go.mod.
 	localToolchain bool
@@ -49,7 +50,7 @@ type Tree struct {
 	stalled error
 }
 
-// module is the part of a go list that the overlay needs.
+// module holds the fields of go list that the overlay needs.
 type module struct {
 	packageDir, packageName, importPath string
 	path, dir                           string
@@ -57,23 +58,25 @@ type module struct {
 
 func (t *Tree) packageDir() string { return filepath.Join(t.Dir, t.Package) }
 
-// moduleDir is the folder of the package's module, or its own if it has none.
+// moduleDir returns the directory of the package's module, or the package's own if it has no
+// module.
 func (t *Tree) moduleDir() string { return cmp.Or(discover.ModuleOf(t.packageDir()), t.packageDir()) }
 
-// check demands that the tree and its package are there.
+// check checks that the tree and its package exist, makes the paths absolute and selects the
+// toolchain.
 func (t *Tree) check() error {
 	var err error
 	if t.Dir, err = filepath.Abs(t.Dir); err != nil {
 		return err
 	}
 	if info, err := os.Stat(t.Dir); err != nil || !info.IsDir() {
-		return fmt.Errorf("--tree: expected a folder with a controller's source, found none at %s", t.Dir)
+		return fmt.Errorf("--tree: expected a directory with a controller's source, found none at %s", t.Dir)
 	}
 	if !filepath.IsLocal(t.Package) {
-		return fmt.Errorf("--package: expected a folder of the tree, found %q", t.Package)
+		return fmt.Errorf("--package: expected a directory inside the tree, found %q", t.Package)
 	}
 	if info, err := os.Stat(t.packageDir()); err != nil || !info.IsDir() {
-		return fmt.Errorf("--package: there is no folder %s in %s", t.Package, t.Dir)
+		return fmt.Errorf("--package: there is no directory %s in %s", t.Package, t.Dir)
 	}
 	if t.ModFile != "" && !filepath.IsAbs(t.ModFile) {
 		t.ModFile = filepath.Join(t.Dir, t.ModFile)
@@ -83,26 +86,26 @@ func (t *Tree) check() error {
 	if err != nil {
 		return err
 	}
-	t.readOnly = slices.ContainsFunc(append(strings.Fields(string(set)), t.Flags...), func(flag string) bool {
+	t.forceReadOnly = slices.ContainsFunc(append(strings.Fields(string(set)), t.Flags...), func(flag string) bool {
 		return strings.Trim(flag, "-'\"") == "mod=mod"
 	})
 	return nil
 }
 
-// buildFlags are the flags of every go command that looks at packages. The tree is
-// only read: where go may mend go.mod by itself, it says what is missing instead.
+// buildFlags returns the flags for every go command that loads packages. They make go report what
+// is missing from go.mod instead of adding it.
 func (t *Tree) buildFlags() []string {
 	flags := slices.Clone(t.Flags)
 	if t.ModFile != "" {
 		flags = append(flags, "-modfile="+t.ModFile)
 	}
-	if t.readOnly {
+	if t.forceReadOnly {
 		flags = append(flags, "-mod=readonly")
 	}
 	return flags
 }
 
-// find asks go which package and module the controller is in.
+// find returns the controller's package and module.
 func (t *Tree) find() (*module, error) {
 	args := append([]string{"list", "-find", "-json=Dir,Name,ImportPath,Module"}, t.buildFlags()...)
 	out, err := t.run(append(args, ".")...)
@@ -117,13 +120,13 @@ func (t *Tree) find() (*module, error) {
 		return nil, fmt.Errorf("go list in %s: %w", t.packageDir(), err)
 	}
 	if found.Module == nil {
-		return nil, fmt.Errorf("%s: the package is in no module: expected a go.mod in it or above it", t.packageDir())
+		return nil, fmt.Errorf("%s: the package is not in a module: expected a go.mod in it or above it", t.packageDir())
 	}
 	return &module{found.Dir, found.Name, found.ImportPath, found.Module.Path, found.Module.Dir}, nil
 }
 
-// environment is what of go's environment changes a build, and the version of Go,
-// which must have what lockstep needs.
+// environment returns the go environment variables that affect a build, including the Go version.
+// It fails if that version is too old for lockstep.
 func (t *Tree) environment() (map[string]string, error) {
 	out, err := t.run("env", "-json", "GOVERSION", "GOMOD", "GOWORK", "GOFLAGS", "GOEXPERIMENT",
 		"GOOS", "GOARCH", "GOAMD64", "GOARM64", "CGO_ENABLED", "CGO_CFLAGS", "CGO_LDFLAGS", "GOFIPS140", "GOROOT", "GOMODCACHE")

@@ -10,8 +10,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
-// readingCode reads a document again and again, as Kubernetes' libraries do, and says whether that
-// takes less than reading it anew.
+// readingCode decodes a document repeatedly, as Kubernetes libraries do, and reports whether that
+// allocates less than uncached decoding.
 const readingCode = `package ctl
 
 import (
@@ -38,10 +38,10 @@ func Second() string { return "" }
 func Third() string  { return "" }
 `
 
-// What Kubernetes' libraries read a second time is copied, wherever their module is. In a workspace
-// it is read again, which is as right.
-func TestReaderRemembers(t *testing.T) {
-	version := goSays(t, ".", "list", "-m", "-f", "{{.Version}}", reader)
+// sigs.k8s.io/json uses the decode cache, both from the module cache and from a vendor directory.
+// In a workspace it decodes again, which is slower but equally correct.
+func TestKubernetesJSONIsCached(t *testing.T) {
+	version := goOutput(t, ".", "list", "-m", "-f", "{{.Version}}", k8sJSONModule)
 	sums, err := os.ReadFile("../../go.sum")
 	if err != nil {
 		t.Fatal(err)
@@ -49,30 +49,30 @@ func TestReaderRemembers(t *testing.T) {
 	for name, want := range map[string]string{"module": "copies", "vendor": "copies", "workspace": "reads"} {
 		t.Run(name, func(t *testing.T) {
 			dir := testfiles.New(t, map[string]string{
-				"go.mod":          "module tiny.example\n\ngo 1.25\n\nrequire " + reader + " " + version,
+				"go.mod":          "module tiny.example\n\ngo 1.25\n\nrequire " + k8sJSONModule + " " + version,
 				"go.sum":          string(sums),
 				"ctl/ctl.go":      readingCode,
 				"tiny_test.go.in": tinyBinding,
 			})
 			switch name {
 			case "vendor":
-				goSays(t, dir, "mod", "vendor")
+				goOutput(t, dir, "mod", "vendor")
 			case "workspace":
-				goSays(t, dir, "work", "init", ".")
+				goOutput(t, dir, "work", "init", ".")
 			}
 			c := Config{Tree: Tree{Dir: dir, Package: "./ctl"}, Binding: filepath.Join(dir, "tiny_test.go.in"), Kinds: []string{None}, Cache: t.TempDir()}
 			s := open(t, c)
 			if err := s.Build(s.Sets); err != nil {
 				t.Fatal(err)
 			}
-			if got := said(t, s, None); !strings.Contains(got, want) {
+			if got := reportedBy(t, s, None); !strings.Contains(got, want) {
 				t.Errorf("got %q, want %q", got, want)
 			}
 		})
 	}
 }
 
-func goSays(t *testing.T, dir string, args ...string) string {
+func goOutput(t *testing.T, dir string, args ...string) string {
 	t.Helper()
 	cmd := exec.Command("go", args...)
 	cmd.Dir = dir

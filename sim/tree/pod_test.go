@@ -15,7 +15,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
-// ownMain does what the programs of operators do around their controllers.
+// ownMain does what an operator's main function typically does besides running controllers.
 const ownMain = `package main
 
 import (
@@ -41,7 +41,7 @@ func get(url string) string {
 	return string(text)
 }
 
-// keptAlive is what many programs have copied from old servers.
+// keptAlive enables keep-alive, as many programs copied from older versions of net/http.
 type keptAlive struct{ *net.TCPListener }
 
 func (l keptAlive) Accept() (net.Conn, error) {
@@ -52,7 +52,7 @@ func (l keptAlive) Accept() (net.Conn, error) {
 	return c, err
 }
 
-// reaches says that packages have the machine's network while they begin.
+// reaches is true if the host's network is reachable during package initialization.
 var reaches = func() bool {
 	l, _ := net.Listen("tcp", "localhost:0")
 	defer l.Close()
@@ -64,7 +64,7 @@ func main() {
 	mode := flag.String("mode", "", "")
 	flag.Parse()
 	if reaches {
-		fmt.Println("want no network before main, found the machine's")
+		fmt.Println("want no network before main, found the host's")
 	}
 	// Programs watch their certificates for changes.
 	if events, err := syscall.InotifyInit1(syscall.IN_CLOEXEC | syscall.IN_NONBLOCK); err == nil {
@@ -74,7 +74,7 @@ func main() {
 	namespace, err := os.ReadFile("/var/run/secrets/kubernetes.io/serviceaccount/namespace")
 	settings, err2 := os.ReadFile("/etc/operator/settings")
 	if os.Args[0] != "/bin/operator" {
-		fmt.Println("want what the container calls it, found", os.Args[0])
+		fmt.Println("want the container's command, found", os.Args[0])
 	}
 	name, _ := os.Hostname()
 	if its := os.Getenv("HOSTNAME"); its != name {
@@ -82,7 +82,7 @@ func main() {
 	}
 	_, err3 := os.Stat(os.TempDir() + "/k8s-webhook-server/serving-certs/tls.crt")
 	if left, err := os.ReadDir("/data"); err != nil || len(left) > 0 {
-		fmt.Println("want an empty folder, found", left, err)
+		fmt.Println("want an empty directory, found", left, err)
 	}
 	fmt.Println(*mode, name, string(namespace), string(settings), err, err2, err3)
 	http.HandleFunc("/ready", func(w http.ResponseWriter, _ *http.Request) { io.WriteString(w, "I am ready") })
@@ -119,14 +119,14 @@ func TestMainOfOperator(t *testing.T) {
 }
 `
 
-// A surrounding answers all requests, and hears what the process says until it ends.
-type surrounding struct {
-	started bool
-	heard   []string
-	again   int // how often the program is started again
+// A podEngine answers all requests and records what the process does until it exits.
+type podEngine struct {
+	started  bool
+	log      []string
+	restarts int // how many times to restart the program
 }
 
-func (s *surrounding) Quiesced(now time.Duration, arrivals []lockstep.Arrival) lockstep.Turn {
+func (s *podEngine) Quiesced(now time.Duration, arrivals []lockstep.Arrival) lockstep.Turn {
 	if !s.started {
 		s.started = true
 		return lockstep.Turn{Actions: []lockstep.Action{{Kind: lockstep.Start, Process: "p"}}, Until: 4 * time.Hour}
@@ -135,26 +135,26 @@ func (s *surrounding) Quiesced(now time.Duration, arrivals []lockstep.Arrival) l
 	for _, a := range arrivals {
 		switch a.Kind {
 		case lockstep.Request:
-			s.heard = append(s.heard, a.Method+" "+a.System+a.Path)
+			s.log = append(s.log, a.Method+" "+a.System+a.Path)
 			answer := lockstep.Action{Kind: lockstep.Respond, ID: a.ID, Status: 200, Body: []byte("no pods")}
 			if a.System != "" {
 				answer = lockstep.Action{Kind: lockstep.Fail, ID: a.ID, Error: lockstep.Refused}
 			}
 			turn.Actions = append(turn.Actions, answer)
 		case lockstep.Exit:
-			s.heard = append(s.heard, "ended: "+a.Text)
-			if turn.Done = s.again == 0; !turn.Done {
-				s.again--
+			s.log = append(s.log, "ended: "+a.Text)
+			if turn.Done = s.restarts == 0; !turn.Done {
+				s.restarts--
 				turn.Actions = append(turn.Actions, lockstep.Action{Kind: lockstep.Stop, Process: "p"}, lockstep.Action{Kind: lockstep.Start, Process: "p"})
 			}
 		default:
-			s.heard = append(s.heard, fmt.Sprintf("%s %s: %s", a.Op, a.Key, a.Text))
+			s.log = append(s.log, fmt.Sprintf("%s %s: %s", a.Op, a.Key, a.Text))
 		}
 	}
 	return turn
 }
 
-// operatorWith builds a program that has nothing but a main function, in a tree of its own.
+// operatorWith builds a source tree that has only a main function.
 func operatorWith(t *testing.T, main string) (dir string, s *Subject) {
 	t.Helper()
 	dir = testfiles.New(t, map[string]string{"go.mod": tinyMod, "cmd/main.go": main, "binding.go.txt": mainBinding})
@@ -165,19 +165,19 @@ func operatorWith(t *testing.T, main string) (dir string, s *Subject) {
 	return dir, s
 }
 
-// A program may read its flags before main begins. It finds those of its pod, and none of the test's.
+// A program that parses its flags before main sees the pod's flags, not the test binary's.
 func TestFlagsBeforeMain(t *testing.T) {
 	early := strings.NewReplacer("func main() {\n\tmode := flag.String(\"mode\", \"\", \"\")\n\tflag.Parse()\n",
 		"var mode = flag.String(\"mode\", \"\", \"\")\n\nfunc init() { flag.Parse() }\n\nfunc main() {\n").Replace(ownMain)
 	_, s := operatorWith(t, early)
-	var engine surrounding
+	var engine podEngine
 	report := s.Runner(None)(func(time.Time) lockstep.Engine { return &engine }, lockstep.Options{})
-	if !report.Clean() || len(engine.heard) == 0 || engine.heard[0] != "info : fast pod system color: red <nil> <nil> <nil>" {
-		t.Errorf("want the pod's mode, got %+v and %v", report, engine.heard)
+	if !report.Clean() || len(engine.log) == 0 || engine.log[0] != "info : fast pod system color: red <nil> <nil> <nil>" {
+		t.Errorf("want the pod's mode, got %+v and %v", report, engine.log)
 	}
 }
 
-// A program's own main has what it has in a pod, and repeats.
+// A program's own main function sees a pod's environment and runs deterministically.
 func TestOwnMain(t *testing.T) {
 	_, s := operatorWith(t, ownMain)
 	want := []string{
@@ -194,21 +194,21 @@ func TestOwnMain(t *testing.T) {
 		"ended: exit status 1",
 	}
 	for range 3 {
-		var engine surrounding
+		var engine podEngine
 		report := s.Runner(None)(func(time.Time) lockstep.Engine { return &engine }, lockstep.Options{})
-		if diff := cmp.Diff(want, engine.heard); diff != "" || !report.Clean() {
+		if diff := cmp.Diff(want, engine.log); diff != "" || !report.Clean() {
 			t.Errorf("want a clean report, got %+v, and (-want +got)\n%s", report, diff)
 		}
 	}
-	// It registers its flags once in a process: when it comes back, it has a new one.
-	engine := surrounding{again: 2}
+	// Flags can be registered only once per process, so each restart gets a new process.
+	engine := podEngine{restarts: 2}
 	report := s.Runner(None)(func(time.Time) lockstep.Engine { return &engine }, lockstep.Options{})
-	if diff := cmp.Diff(slices.Concat(want, want, want), engine.heard); diff != "" || !report.Clean() {
+	if diff := cmp.Diff(slices.Concat(want, want, want), engine.log); diff != "" || !report.Clean() {
 		t.Errorf("started three times: want a clean report, got %+v, and (-want +got)\n%s", report, diff)
 	}
 }
 
-const givingUpMain = `package main
+const panickingMain = `package main
 
 import (
 	"errors"
@@ -222,19 +222,20 @@ func main() {
 }
 `
 
-// Who panics with an error at its start wants to be started again; who fails by mistake does not.
-func TestMainThatGivesUp(t *testing.T) {
+// An explicit panic in main counts as an exit that expects a restart. A runtime error counts as a
+// crash.
+func TestMainThatPanics(t *testing.T) {
 	for cause, want := range map[string]string{
 		`errors.New("no disk")`: "info : begins 2030\ninfo : panic: no disk\nended: exit status 2",
 		`[]error{errors.New("no disk")}[time.Now().Year()]`: " : the process ended: exit status 2\n" +
 			"panic: runtime error: index out of range [2030] with length 1\n\ngoroutine N [running, synctest bubble N]:\ntiny.example/cmd.main()",
 	} {
-		_, s := operatorWith(t, strings.Replace(givingUpMain, `errors.New("no disk")`, cause, 1))
-		var engine surrounding
+		_, s := operatorWith(t, strings.Replace(panickingMain, `errors.New("no disk")`, cause, 1))
+		var engine podEngine
 		report := s.Runner(None)(func(time.Time) lockstep.Engine { return &engine }, lockstep.Options{})
-		heard := regexp.MustCompile(`(goroutine|bubble) \d+`).ReplaceAllString(strings.Join(engine.heard, "\n"), "$1 N")
-		if !report.Clean() || !strings.HasPrefix(heard, want) {
-			t.Errorf("panic(%s): want a clean report, got %+v; want\n%s\ngot\n%s", cause, report, want, heard)
+		got := regexp.MustCompile(`(goroutine|bubble) \d+`).ReplaceAllString(strings.Join(engine.log, "\n"), "$1 N")
+		if !report.Clean() || !strings.HasPrefix(got, want) {
+			t.Errorf("panic(%s): want a clean report, got %+v; want\n%s\ngot\n%s", cause, report, want, got)
 		}
 	}
 }
@@ -277,15 +278,15 @@ func main() {
 }
 `
 
-// A program hears of files that change at the instant at which they do, also in mounted folders.
-func TestFilesThatChange(t *testing.T) {
+// A program gets file events at the virtual time of the change, also in mounted directories.
+func TestFileEvents(t *testing.T) {
 	dir, s := operatorWith(t, watchingMain)
-	var engine surrounding
+	var engine podEngine
 	report := s.Runner(None)(func(time.Time) lockstep.Engine { return &engine }, lockstep.Options{})
-	if !report.Clean() || !slices.Equal(engine.heard, []string{"info : <nil> <nil> <nil>", "info : late: 0", "ended: exit status 0"}) {
-		t.Errorf("want to hear of each file at once, got %+v and %v", report, engine.heard)
+	if !report.Clean() || !slices.Equal(engine.log, []string{"info : <nil> <nil> <nil>", "info : late: 0", "ended: exit status 0"}) {
+		t.Errorf("want each file event at once, got %+v and %v", report, engine.log)
 	}
-	// What it writes and removes beside its mounted files, it does to files of its own.
+	// Writes and removals outside its mounts affect only private copies.
 	if left, err := filepath.Glob(filepath.Join(dir, "cmd/*")); err != nil || len(left) != 1 {
 		t.Errorf("want the tree as it was, found %v, %v", left, err)
 	}

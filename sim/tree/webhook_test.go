@@ -40,46 +40,46 @@ func main() {
 }
 `
 
-// A caller is an API server that calls the program's webhooks when it has said by whom its
-// certificate is signed.
-type caller struct {
-	surrounding
+// A webhookCaller calls the program's webhooks, as an API server does, once the program has logged
+// its CA certificate.
+type webhookCaller struct {
+	podEngine
 	post  lockstep.Post
 	found []string
 }
 
-func (c *caller) Connect(post lockstep.Post) { c.post = post }
+func (c *webhookCaller) Connect(post lockstep.Post) { c.post = post }
 
-func (c *caller) Quiesced(now time.Duration, arrivals []lockstep.Arrival) lockstep.Turn {
-	turn := c.surrounding.Quiesced(now, arrivals)
-	if len(c.heard) < 2 || len(c.found) > 0 {
+func (c *webhookCaller) Quiesced(now time.Duration, arrivals []lockstep.Arrival) lockstep.Turn {
+	turn := c.podEngine.Quiesced(now, arrivals)
+	if len(c.log) < 2 || len(c.found) > 0 {
 		return turn
 	}
-	_, said, _ := strings.Cut(c.heard[1], "info : ")
-	bundle, _, _ := strings.Cut(said, " <nil>")
+	_, text, _ := strings.Cut(c.log[1], "info : ")
+	bundle, _, _ := strings.Cut(text, " <nil>")
 	bundle = strings.ReplaceAll(bundle, "|", "\n")
-	for _, ask := range []struct{ url, authorities string }{
+	for _, request := range []struct{ url, authorities string }{
 		{"https://hooks.system.svc/", "none"},
 		{"https://hooks.system.svc/", bundle},
 		{"https://other.system.svc/", bundle},
 		{"https://hooks.system.svc/", ""},
 		{"https://given.system.svc/", "none"},
 	} {
-		said := "answers"
-		if _, err := c.post(lockstep.Letter{Method: http.MethodGet, URL: ask.url, Authorities: ask.authorities}); err != nil {
-			said = err.Error()
+		text := "answers"
+		if _, err := c.post(lockstep.Letter{Method: http.MethodGet, URL: request.url, Authorities: request.authorities}); err != nil {
+			text = err.Error()
 		}
-		c.found = append(c.found, said)
+		c.found = append(c.found, text)
 	}
 	turn.Done = true
 	return turn
 }
 
-// The API server believes a certificate that the program made by itself only if its configuration
-// says who signed it.
+// The API server accepts a certificate that the program generated only if the CA bundle contains
+// its issuer.
 func TestAuthorities(t *testing.T) {
 	_, s := operatorWith(t, signingMain)
-	var engine caller
+	var engine webhookCaller
 	report := s.Runner(None)(func(time.Time) lockstep.Engine { return &engine }, lockstep.Options{})
 	want := []string{
 		"tls: failed to verify certificate: x509: certificate signed by unknown authority",
@@ -89,6 +89,6 @@ func TestAuthorities(t *testing.T) {
 		"answers",
 	}
 	if !report.Clean() || !slices.Equal(engine.found, want) {
-		t.Errorf("got %+v, %v and\n%s\nwant\n%s", report, engine.heard, strings.Join(engine.found, "\n"), strings.Join(want, "\n"))
+		t.Errorf("got %+v, %v and\n%s\nwant\n%s", report, engine.log, strings.Join(engine.found, "\n"), strings.Join(want, "\n"))
 	}
 }

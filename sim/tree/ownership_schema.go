@@ -8,5 +8,5 @@ import (
 //go:embed ownership.schema.json
 var ownershipSchema []byte
 
-// JSONSchema is the JSON schema of what Ownership.JSON writes.
+// JSONSchema returns the JSON schema of the output of Ownership.JSON.
 func JSONSchema() []byte { return slices.Clone(ownershipSchema) }

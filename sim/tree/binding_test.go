@@ -15,13 +15,12 @@ import (
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
-// A binding to start from compiles, serves and runs as it is, in a tree of its
-// style.
+// A starter binding compiles and serves runs unchanged, in a tree of its style.
 func TestBindCompiles(t *testing.T) {
 	tests := []struct {
 		style, program string
 		tree           Tree
-		plain          bool // this module has been compiled with the Go as it is
+		plain          bool // reuse this module's unpatched build cache
 	}{
 		{"client-go", "migration", Tree{Dir: "../../fixtures/tree", Package: "./migration"}, false},
 		{"controller-runtime", "nearest", Tree{Dir: "../..", Package: "./sim/story/nearest"}, true},
@@ -48,7 +47,7 @@ func TestBindCompiles(t *testing.T) {
 	}
 }
 
-// A complete binding fits several releases.
+// One binding template supports several releases.
 func TestFit(t *testing.T) {
 	const text = `start({{if has "new/new.go" "func New("}}new.New(){{else}}old.Old(){{end}})`
 	for want, of := range map[string]string{"start(old.Old())": "package new\n", "start(new.New())": "package new\n\nfunc New() {}\n"} {
@@ -90,24 +89,24 @@ func TestAs(t *testing.T) {
 	}
 }
 
-// What a scenario says of one variant only is true of the sets that stand for it.
-func TestAsKeepsWhatIsOfSomeVariants(t *testing.T) {
+// Checks and faults that are restricted to a variant apply to the patch sets that correspond to it.
+func TestAsMapsRestrictedVariants(t *testing.T) {
 	sets, err := Sets(three, []string{None, All})
 	if err != nil {
 		t.Fatal(err)
 	}
-	told, _, err := As(&story.Scenario{
+	adapted, _, err := As(&story.Scenario{
 		Schedule: []story.Fault{{Variants: []string{"both"}}, {Variants: []string{"wake"}}, {}},
 		Expect:   []check.Check{{Name: "fast", Variants: []string{"wake", "both"}}, {Name: "never", Variants: []string{"wake"}}},
 	}, map[string]string{None: "none", All: "both"}, sets, []string{"none", "both", "wake"})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if diff := cmp.Diff([]story.Fault{{Variants: []string{All}}, {}}, told.Schedule); diff != "" {
+	if diff := cmp.Diff([]story.Fault{{Variants: []string{All}}, {}}, adapted.Schedule); diff != "" {
 		t.Errorf("faults (-want +found):\n%s", diff)
 	}
-	if len(told.Expect) != 1 || !slices.Equal(told.Expect[0].Variants, []string{All}) {
-		t.Errorf("want the check fast for the set all, found %+v", told.Expect)
+	if len(adapted.Expect) != 1 || !slices.Equal(adapted.Expect[0].Variants, []string{All}) {
+		t.Errorf("want the check fast for the set all, found %+v", adapted.Expect)
 	}
 }
 

@@ -19,24 +19,25 @@ import (
 )
 
 //go:embed bindings/client-go.go.tmpl
-var clientGo string
+var clientGoTemplate string
 
 //go:embed bindings/controller-runtime.go.tmpl
-var controllerRuntime string
+var controllerRuntimeTemplate string
 
 //go:embed bindings/main.go.tmpl
-var wholeProgram string
+var mainTemplate string
 
-// styleMain is for programs, whose package no test can build a controller in.
+// styleMain is the style for package main. Its binding runs the whole program instead of building a
+// controller.
 const styleMain = "main"
 
-var styles = map[string]string{"client-go": clientGo, "controller-runtime": controllerRuntime, styleMain: wholeProgram}
+var styles = map[string]string{"client-go": clientGoTemplate, "controller-runtime": controllerRuntimeTemplate, styleMain: mainTemplate}
 
-// Styles are the ways to build a controller that Bind knows, sorted.
+// Styles returns the sorted names of the binding styles that Bind supports.
 func Styles() []string { return slices.Sorted(maps.Keys(styles)) }
 
-// Fit is a complete binding as this state of the tree needs it: {{if has "FILE" "TEXT"}} asks
-// what stands in a file there.
+// Fit renders a complete binding template for the tree's current source. In the template, {{if has
+// "FILE" "TEXT"}} tests whether a file of the module contains a text.
 func Fit(tree Tree, text string) ([]byte, error) {
 	if err := tree.check(); err != nil {
 		return nil, err
@@ -48,10 +49,10 @@ func Fit(tree Tree, text string) ([]byte, error) {
 		}
 		return bytes.Contains(found, []byte(part)), err
 	}
-	return fill(text, template.FuncMap{"has": has}, nil)
+	return render(text, template.FuncMap{"has": has}, nil)
 }
 
-func fill(text string, functions template.FuncMap, data any) ([]byte, error) {
+func render(text string, functions template.FuncMap, data any) ([]byte, error) {
 	t, err := template.New("binding").Funcs(functions).Parse(text)
 	if err != nil {
 		return nil, err
@@ -61,8 +62,8 @@ func fill(text string, functions template.FuncMap, data any) ([]byte, error) {
 	return b.Bytes(), err
 }
 
-// Bind is a binding to start from, for the tree's package: it compiles there, and
-// its comments say what to put where. A whole program is given a pod, if one is known.
+// Bind returns a starter binding for the tree's package. It compiles as it is, and its comments say
+// what to fill in. For the style "main", pod supplies the pod's settings.
 func Bind(tree Tree, style string, pod lockstep.Pod) ([]byte, error) {
 	text, ok := styles[style]
 	if !ok {
@@ -76,7 +77,7 @@ func Bind(tree Tree, style string, pod lockstep.Pod) ([]byte, error) {
 		return nil, err
 	}
 	if (m.packageName == "main") != (style == styleMain) {
-		return nil, fmt.Errorf("--package: %s has package %s: --style main runs a program as it is, the others are for the package in which a controller is built", tree.Package, m.packageName)
+		return nil, fmt.Errorf("--package: %s has package %s: use --style main for package main, and another style for a package that builds a controller", tree.Package, m.packageName)
 	}
 	data := struct {
 		Name, Package, Folder, Program string
@@ -86,7 +87,7 @@ func Bind(tree Tree, style string, pod lockstep.Pod) ([]byte, error) {
 		Env: maps.Collect(maps.All(pod.Env)), Files: maps.Collect(maps.All(pod.Files)), Services: maps.Collect(maps.All(pod.Services)),
 		Secrets: maps.Collect(maps.All(pod.Secrets)), Image: maps.Collect(maps.All(pod.Image)), WorkingDir: cmp.Or(pod.WorkingDir, "/"),
 	}}
-	filled, err := fill(text, nil, data)
+	filled, err := render(text, nil, data)
 	if err != nil {
 		return nil, err
 	}

@@ -13,8 +13,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
-// asking is a program that asks a database, by a driver of its own, and a service by gRPC.
-const asking = `package main
+// stubClientMain queries a database through its own driver and calls a gRPC service.
+const stubClientMain = `package main
 
 import (
 	"context"
@@ -83,10 +83,10 @@ func main() {
 }
 `
 
-// systems answer for those whom a program asks by connections of its own.
-type systems struct{ heard []string }
+// A stubEngine answers for the external systems that a program dials itself.
+type stubEngine struct{ log []string }
 
-func (s *systems) Quiesced(now time.Duration, arrivals []lockstep.Arrival) lockstep.Turn {
+func (s *stubEngine) Quiesced(now time.Duration, arrivals []lockstep.Arrival) lockstep.Turn {
 	turn := lockstep.Turn{Until: time.Hour, Done: now >= time.Hour}
 	if now == 0 && len(arrivals) == 0 {
 		turn.Actions = []lockstep.Action{{Kind: lockstep.Start, Process: "p"}}
@@ -100,13 +100,13 @@ func (s *systems) Quiesced(now time.Duration, arrivals []lockstep.Arrival) locks
 	}
 	for _, a := range arrivals {
 		if a.Kind != lockstep.Request {
-			s.heard = append(s.heard, strings.TrimSpace(a.Op+" "+a.Text))
+			s.log = append(s.log, strings.TrimSpace(a.Op+" "+a.Text))
 			turn.Done = turn.Done || a.Kind == lockstep.Exit
 			continue
 		}
-		ask := a.Method + " " + a.System + a.Path
-		s.heard = append(s.heard, strings.TrimSpace(ask+" "+string(a.Body)))
-		body, known := answers[ask]
+		request := a.Method + " " + a.System + a.Path
+		s.log = append(s.log, strings.TrimSpace(request+" "+string(a.Body)))
+		body, known := answers[request]
 		answer := lockstep.Action{Kind: lockstep.Respond, ID: a.ID, Status: 200, Body: []byte(body)}
 		switch {
 		case known:
@@ -120,8 +120,8 @@ func (s *systems) Quiesced(now time.Duration, arrivals []lockstep.Arrival) locks
 	return turn
 }
 
-// A program's databases and services of gRPC are answered for like those of HTTP.
-func TestOtherSystems(t *testing.T) {
+// Stubs answer a program's SQL and gRPC calls as they do its HTTP requests.
+func TestSQLAndGRPCStubs(t *testing.T) {
 	own, err := os.ReadFile("../../go.mod")
 	if err != nil {
 		t.Fatal(err)
@@ -131,7 +131,7 @@ func TestOtherSystems(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, requires, _ := strings.Cut(string(own), "\n")
-	dir := testfiles.New(t, map[string]string{"go.mod": "module asking\n" + strings.ReplaceAll(requires, " // indirect", ""), "go.sum": string(sums), "main.go": asking, "binding.go.txt": mainBinding})
+	dir := testfiles.New(t, map[string]string{"go.mod": "module asking\n" + strings.ReplaceAll(requires, " // indirect", ""), "go.sum": string(sums), "main.go": stubClientMain, "binding.go.txt": mainBinding})
 	s := open(t, Config{Tree: Tree{Dir: dir, Package: "."}, Binding: filepath.Join(dir, "binding.go.txt"), Cache: t.TempDir()})
 	if err := s.Build(s.Sets); err != nil {
 		t.Fatal(err)
@@ -159,9 +159,9 @@ func TestOtherSystems(t *testing.T) {
 		"exit status 0",
 	}
 	for range 3 {
-		var engine systems
+		var engine stubEngine
 		report := s.Runner(None)(func(time.Time) lockstep.Engine { return &engine }, lockstep.Options{})
-		if diff := cmp.Diff(want, engine.heard); diff != "" || !report.Clean() {
+		if diff := cmp.Diff(want, engine.log); diff != "" || !report.Clean() {
 			t.Errorf("want a clean report, got %+v, and (-want +got)\n%s", report, diff)
 		}
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
-// The definitions of other projects' kinds lie in the modules that a program is built with.
+// The CRDs of other projects are found in the modules that a program depends on.
 func TestDefinitions(t *testing.T) {
 	dir := testfiles.New(t, map[string]string{
 		"operator/go.mod":  "module operator.example\ngo 1.25\nrequire other.example v0.0.0\nreplace other.example => ../other\n",

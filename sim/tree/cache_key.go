@@ -15,12 +15,12 @@ import (
 	"strings"
 )
 
-// inputs are the endings of the files that can change a binary by themselves.
-var inputs = []string{".go", ".mod", ".sum", ".work", ".s", ".S", ".c", ".h", ".cc", ".cpp", ".cxx", ".hh", ".hpp", ".m", ".f", ".swig", ".syso"}
+// sourceExtensions are the extensions of the files that the go command compiles or reads for a
+// build.
+var sourceExtensions = []string{".go", ".mod", ".sum", ".work", ".s", ".S", ".c", ".h", ".cc", ".cpp", ".cxx", ".hh", ".hpp", ".m", ".f", ".swig", ".syso"}
 
-// treeKey names the state of everything that a binary is made of, except for the
-// patches: two states with one key give the same binary. Where the tree is on the
-// disk does not count, so that a fresh checkout finds what another one built.
+// treeKey hashes all inputs of a binary except the patches, so equal keys give equal binaries. The
+// tree's location is not included, so that a fresh checkout reuses what another one built.
 func treeKey(t *Tree, b *binding, env map[string]string) (string, error) {
 	h := sha256.New()
 	for _, k := range slices.Sorted(maps.Keys(env)) {
@@ -31,7 +31,7 @@ func treeKey(t *Tree, b *binding, env map[string]string) (string, error) {
 		fmt.Fprintf(h, "%s=%q\n", k, value)
 	}
 	fmt.Fprintf(h, "package %q flags %q modfile %q\n", t.Package, t.Flags, t.relative(t.ModFile))
-	if err := t.hashLent(h, b); err != nil {
+	if err := t.hashInjected(h, b); err != nil {
 		return "", err
 	}
 	fmt.Fprintf(h, "binding %q %x\n", b.fileName(), sha256.Sum256(b.text))
@@ -47,7 +47,7 @@ func treeKey(t *Tree, b *binding, env map[string]string) (string, error) {
 	return hex.EncodeToString(h.Sum(nil)), nil
 }
 
-// relative is a file's path as seen from the tree.
+// relative makes an absolute path relative to the tree.
 func (t *Tree) relative(path string) string {
 	if rel, err := filepath.Rel(t.Dir, path); err == nil && filepath.IsAbs(path) {
 		return filepath.ToSlash(rel)
@@ -55,8 +55,8 @@ func (t *Tree) relative(path string) string {
 	return path
 }
 
-// roots are the folders that hold source which go compiles: the tree, and the
-// modules outside of it that go.mod or go.work takes from the disk.
+// roots returns the directories with source that go compiles: the tree, and the local modules
+// outside it that go.mod or go.work refers to.
 func (t *Tree) roots(env map[string]string) ([]string, error) {
 	roots := []string{t.Dir}
 	add := func(base, path string) {
@@ -84,7 +84,7 @@ func (t *Tree) roots(env map[string]string) ([]string, error) {
 	return roots, nil
 }
 
-// replaced adds the folders that stand for modules.
+// replaced adds the directories of go.mod's local replace directives.
 func (t *Tree) replaced(base, file string, add func(base, path string)) error {
 	out, err := t.run("mod", "edit", "-json", file)
 	if err != nil {
@@ -122,8 +122,8 @@ func (t *Tree) workspace(file string, add func(base, path string)) error {
 	return nil
 }
 
-// hashFolder adds the files of a folder that can change a binary. Where Go files
-// embed others, all files of their folder count.
+// hashFolder hashes the files below root that can affect a binary. If a Go file uses go:embed, all
+// files below its directory count.
 func hashFolder(h io.Writer, root string) error {
 	var embedding, others []string
 	err := filepath.WalkDir(root, func(path string, d fs.DirEntry, err error) error {
@@ -134,7 +134,7 @@ func hashFolder(h io.Writer, root string) error {
 			return filepath.SkipDir
 		case !d.Type().IsRegular() || isTest(path):
 			return nil
-		case !slices.Contains(inputs, filepath.Ext(path)) && d.Name() != "modules.txt":
+		case !slices.Contains(sourceExtensions, filepath.Ext(path)) && d.Name() != "modules.txt":
 			others = append(others, path)
 			return nil
 		}
@@ -162,14 +162,14 @@ func hashFile(h io.Writer, root, path string) ([]byte, error) {
 	return content, err
 }
 
-func (t *Tree) hashLent(h io.Writer, b *binding) error {
+func (t *Tree) hashInjected(h io.Writer, b *binding) error {
 	fmt.Fprintf(h, "traced %s\n", Traced([]byte("package p\nfunc f() { if true {} }\n"), "p.go", lockstepPath))
-	files, err := t.lent(b)
+	files, err := t.injectedFiles(b)
 	if err != nil {
 		return err
 	}
 	for _, name := range slices.Sorted(maps.Keys(files)) {
-		fmt.Fprintf(h, "lent %q %x\n", name, sha256.Sum256(files[name]))
+		fmt.Fprintf(h, "injected %q %x\n", name, sha256.Sum256(files[name]))
 	}
 	return nil
 }

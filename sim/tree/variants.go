@@ -10,7 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/nearest"
 )
 
-// ParseAs reads pairs "SET=VARIANT": the set of patches makes the tree behave as
+// ParseAs parses "SET=VARIANT" pairs. Each says that with that patch set, the tree behaves like
 // that variant of a reference controller.
 func ParseAs(series []Patch, pairs []string) (map[string]string, error) {
 	as := map[string]string{}
@@ -27,13 +27,13 @@ func ParseAs(series []Patch, pairs []string) (map[string]string, error) {
 	return as, nil
 }
 
-// As is a scenario of a reference controller, told of a tree in its place: each
-// set of patches is expected to do what the variant does that it stands for. It
-// returns the sets that stand for one. variants are those of the scenario's
-// controller; a pair that names none of them is an error.
+// As adapts a scenario that was written for a reference controller to a source tree: each patch set
+// is expected to behave like the variant that as maps it to. As also returns the sets that are
+// mapped. variants are the variants of the scenario's controller; a mapping to any other is an
+// error.
 func As(sc *story.Scenario, as map[string]string, sets []Set, variants []string) (*story.Scenario, []Set, error) {
-	var known []Set
-	of := map[string]string{} // variant by set
+	var mapped []Set
+	variantOf := map[string]string{} // patch set -> variant
 	for _, set := range sets {
 		variant, ok := as[set.Name]
 		if !ok {
@@ -42,19 +42,19 @@ func As(sc *story.Scenario, as map[string]string, sets []Set, variants []string)
 		if !slices.Contains(variants, variant) {
 			return nil, nil, nearest.Unknown("--as: unknown variant of "+sc.Type(), variant, variants)
 		}
-		known, of[set.Name] = append(known, set), variant
+		mapped, variantOf[set.Name] = append(mapped, set), variant
 	}
 	out := *sc
-	out.Verdicts = verdictsAs(sc, known, of)
-	out.Expect = told(sc.Expect, func(c *check.Check) *[]string { return &c.Variants }, known, of)
-	out.Schedule = told(sc.Schedule, func(f *story.Fault) *[]string { return &f.Variants }, known, of)
-	return &out, known, nil
+	out.Verdicts = verdictsAs(sc, mapped, variantOf)
+	out.Expect = restrictToSets(sc.Expect, func(c *check.Check) *[]string { return &c.Variants }, mapped, variantOf)
+	out.Schedule = restrictToSets(sc.Schedule, func(f *story.Fault) *[]string { return &f.Variants }, mapped, variantOf)
+	return &out, mapped, nil
 }
 
-func verdictsAs(sc *story.Scenario, sets []Set, of map[string]string) story.Verdicts {
+func verdictsAs(sc *story.Scenario, sets []Set, variantOf map[string]string) story.Verdicts {
 	v := story.Verdicts{Pos: sc.Verdicts.Pos}
 	for _, set := range sets {
-		i := slices.IndexFunc(sc.Verdicts.Red, func(r story.Red) bool { return r.Variant == of[set.Name] })
+		i := slices.IndexFunc(sc.Verdicts.Red, func(r story.Red) bool { return r.Variant == variantOf[set.Name] })
 		if i < 0 {
 			v.Green = append(v.Green, set.Name)
 			continue
@@ -66,9 +66,9 @@ func verdictsAs(sc *story.Scenario, sets []Set, of map[string]string) story.Verd
 	return v
 }
 
-// told restricts checks and faults to sets where the scenario restricts them to
-// variants, and leaves out those of other variants.
-func told[T any](all []T, variants func(*T) *[]string, sets []Set, of map[string]string) []T {
+// restrictToSets replaces the variants to which checks or faults are restricted with the
+// corresponding patch sets. It drops those whose variants have no patch set.
+func restrictToSets[T any](all []T, variants func(*T) *[]string, sets []Set, variantOf map[string]string) []T {
 	var kept []T
 	for _, one := range all {
 		named := variants(&one)
@@ -76,13 +76,13 @@ func told[T any](all []T, variants func(*T) *[]string, sets []Set, of map[string
 			kept = append(kept, one)
 			continue
 		}
-		var its []string
+		var matching []string
 		for _, set := range sets {
-			if slices.Contains(*named, of[set.Name]) {
-				its = append(its, set.Name)
+			if slices.Contains(*named, variantOf[set.Name]) {
+				matching = append(matching, set.Name)
 			}
 		}
-		if *named = its; len(its) > 0 {
+		if *named = matching; len(matching) > 0 {
 			kept = append(kept, one)
 		}
 	}

@@ -8,24 +8,24 @@ import (
 	"time"
 )
 
-// lineByLine is a writer that hands on each line.
-type lineByLine chan string
+// A chanWriter sends each write to a channel.
+type chanWriter chan string
 
-func (s lineByLine) Write(b []byte) (int, error) {
+func (s chanWriter) Write(b []byte) (int, error) {
 	s <- string(b)
 	return len(b), nil
 }
 
-// Whoever waits for a binary is told what is built, and how long that took last time.
-func TestWaiting(t *testing.T) {
+// A slow build is announced, with the duration of the previous one.
+func TestSlowBuildIsAnnounced(t *testing.T) {
 	c, err := openCache(t.TempDir())
 	if err != nil {
 		t.Fatal(err)
 	}
-	lines := make(lineByLine)
-	c.progress, c.patience = lines, time.Millisecond
+	lines := make(chanWriter)
+	c.progress, c.announceAfter = lines, time.Millisecond
 	broken := errors.New("broken")
-	for i, then := range []string{"the first time this takes minutes", "the first time this takes minutes", "last time it took 0s"} {
+	for i, then := range []string{"the first build takes several minutes", "the first build takes several minutes", "the last build took 0s"} {
 		_, _, err := c.binary(strconv.Itoa(i), "the tree", " of "+then, func(path string) error {
 			if got := <-lines; got != "building the tree of "+then+": "+then+"\n" {
 				t.Errorf("got %q", got)

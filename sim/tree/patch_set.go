@@ -8,7 +8,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/nearest"
 )
 
-// Names of the patch sets, and what the names of the others begin with.
+// The names of two patch sets, and the name prefixes of the others.
 const (
 	All     = "all"
 	None    = "none"
@@ -22,13 +22,13 @@ const (
 	EachOut   = "each-out"   // without-X for every patch X
 )
 
-// Kinds are the kinds of patch sets that there are.
+// Kinds returns all kinds of patch sets.
 func Kinds() []string { return []string{None, EachAlone, EachOut, All} }
 
-// A Set is a subset of a series of patches: one variant of the controller.
+// A Set is a subset of a patch series. It is one variant of the controller.
 type Set struct {
 	Name string
-	has  []bool // by patch
+	has  []bool // indexed like the series
 }
 
 // Sets lists the sets of the given kinds, in the order of Kinds. Sets with the
@@ -64,12 +64,12 @@ func Sets(patches []Patch, kinds []string) ([]Set, error) {
 		}
 	}
 	if len(all) == 0 {
-		return nil, fmt.Errorf("--variants: expected some of %s, found none that the series has", strings.Join(Kinds(), ", "))
+		return nil, fmt.Errorf("--variants: these kinds select no patch set of this series: use some of %s", strings.Join(Kinds(), ", "))
 	}
 	return all, nil
 }
 
-// parseSet is the set of a name.
+// parseSet returns the set with the given name.
 func parseSet(patches []Patch, name string) (Set, error) {
 	s := Set{Name: name, has: make([]bool, len(patches))}
 	rest, inverse := strings.CutPrefix(name, without)
@@ -100,7 +100,7 @@ func parseSet(patches []Patch, name string) (Set, error) {
 
 func (s Set) same(o Set) bool { return slices.Equal(s.has, o.has) }
 
-// patches are those of the series that the set has, in order.
+// patches returns the set's patches, in series order.
 func (s Set) patches(series []Patch) []Patch {
 	var all []Patch
 	for i, p := range series {

@@ -16,12 +16,12 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// Traced is a Go file whose functions say that they run, where a run wants to know it, and whose
-// branches say that they are taken. path is how places call the file, and from where lockstep is
-// imported. Nothing moves to another line. Files that are generated, or that do not compile,
-// stay as they are.
+// Traced instruments a Go file so that it records the branches that it takes and, in runs that ask
+// for it, the functions that it enters. path is the file's name in recorded locations, and from is
+// lockstep's import path. Line numbers do not change. Generated files and files that do not parse
+// are returned unchanged.
 func Traced(text []byte, path, from string) []byte {
-	t := &tracing{files: token.NewFileSet(), path: path, added: map[token.Pos]string{}}
+	t := &instrumenter{files: token.NewFileSet(), path: path, added: map[token.Pos]string{}}
 	file, err := parser.ParseFile(t.files, path, text, parser.SkipObjectResolution|parser.ParseComments)
 	if err != nil || ast.IsGenerated(file) {
 		return text
@@ -44,48 +44,49 @@ func Traced(text []byte, path, from string) []byte {
 	return append(out, text[written:]...)
 }
 
-// A tracing collects what is added to a file.
-type tracing struct {
+// An instrumenter collects the code to insert into a file.
+type instrumenter struct {
 	files    *token.FileSet
 	path     string
-	function string // that the closures are in
+	function string // the enclosing declaration, which also names its closures
 	added    map[token.Pos]string
 }
 
-func (t *tracing) visit(node ast.Node) bool {
+func (t *instrumenter) visit(node ast.Node) bool {
 	switch n := node.(type) {
 	case *ast.FuncDecl:
 		if t.function = FunctionName(n); n.Body != nil {
-			t.begins(n.Body)
+			t.markFunction(n.Body)
 		}
 	case *ast.FuncLit:
-		t.begins(n.Body)
+		t.markFunction(n.Body)
 	case *ast.IfStmt:
-		t.branches(n.Body.Lbrace)
+		t.markBranch(n.Body.Lbrace)
 		if otherwise, ok := n.Else.(*ast.BlockStmt); ok {
-			t.branches(otherwise.Lbrace)
+			t.markBranch(otherwise.Lbrace)
 		}
 	case *ast.CaseClause:
-		t.branches(n.Colon)
+		t.markBranch(n.Colon)
 	case *ast.CommClause:
-		t.branches(n.Colon)
+		t.markBranch(n.Colon)
 	}
 	return true
 }
 
-func (t *tracing) begins(body *ast.BlockStmt) {
+func (t *instrumenter) markFunction(body *ast.BlockStmt) {
 	place := fmt.Sprintf("%s:%d %s", t.path, t.files.Position(body.Lbrace).Line, t.function)
-	t.branches(body.Lbrace)
+	t.markBranch(body.Lbrace)
 	t.added[body.Lbrace+1] += fmt.Sprintf(" if vmreplay_traced.Traced.Load() { vmreplay_traced.Ran(%q) };", place)
 }
 
-// branches numbers the block behind a brace or a colon by its place, which is the same in each build.
-func (t *tracing) branches(at token.Pos) {
+// markBranch instruments the block after a brace or colon. Its ID is a hash of its position, so it
+// is the same in every build.
+func (t *instrumenter) markBranch(at token.Pos) {
 	number := crc32.ChecksumIEEE([]byte(t.files.Position(at).String())) % lockstep.Branches
 	t.added[at+1] = fmt.Sprintf(" vmreplay_traced.Take(%d);", number)
 }
 
-// FunctionName is how the runtime calls a function.
+// FunctionName returns a function's name as stack traces show it.
 func FunctionName(f *ast.FuncDecl) string {
 	if f.Recv == nil {
 		return f.Name.Name
@@ -103,15 +104,16 @@ func FunctionName(f *ast.FuncDecl) string {
 	return fmt.Sprintf(format, of, f.Name.Name)
 }
 
-// sources are the files of the controller's own module that its package is built from.
+// sources returns the files of the controller's own module that its package is built from.
 func (t *Tree) sources() ([]string, error) {
 	const own = `{{if .Module}}{{if .Module.Main}}{{range .GoFiles}}{{$.Dir}}/{{.}}{{"\n"}}{{end}}{{end}}{{end}}`
 	out, err := t.run(append(append([]string{"list", "-e", "-deps", "-f", own}, t.buildFlags()...), ".")...)
 	return strings.FieldsFunc(string(out), func(r rune) bool { return r == '\n' }), err
 }
 
-// trace puts the tree's files in their place as Traced has them, with their patches.
-func (b *builder) trace(replace, names map[string]string, put func(path string, content []byte, name string) error) error {
+// instrument adds instrumented copies of the tree's files, with their patches applied, to the
+// overlay.
+func (b *builder) instrument(replace, names map[string]string, put func(path string, content []byte, name string) error) error {
 	sources, err := b.sources()
 	if err != nil {
 		return err
@@ -125,14 +127,14 @@ func (b *builder) trace(replace, names map[string]string, put func(path string, 
 		if patched, there := replace[path]; there {
 			from, name = patched, names[filepath.Base(patched)]
 		}
-		if from == "" { // a patch deletes it
+		if from == "" { // deleted by a patch
 			continue
 		}
 		text, err := os.ReadFile(from)
 		if err != nil {
 			return err
 		}
-		if err := put(path, Traced(text, filepath.ToSlash(place), lentPath(lockstepPath, b.module.path)), name); err != nil {
+		if err := put(path, Traced(text, filepath.ToSlash(place), injectedPath(lockstepPath, b.module.path)), name); err != nil {
 			return err
 		}
 	}

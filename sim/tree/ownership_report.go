@@ -10,14 +10,14 @@ import (
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
-// OK says that the gate is open.
+// OK reports whether the gate passes.
 func (o *Ownership) OK() bool { return len(o.Findings) == 0 }
 
-// owns words what a patch is good for.
-func (p Owner) owns() string {
+// summary lists the scenarios whose verdict the patch changes.
+func (p Owner) summary() string {
 	switch {
 	case !p.Judged:
-		return "not judged: no two sets differ by it alone"
+		return "not tested: no two patch sets differ by only this patch"
 	case p.Inert():
 		return "nothing: inert"
 	case len(p.Owns) == 0:
@@ -26,7 +26,7 @@ func (p Owner) owns() string {
 	return strings.Join(p.Owns, ", ")
 }
 
-// Table writes the matrix, which patch owns which case, and what is wrong.
+// Table writes the verdict matrix, the scenarios that each patch fixes, and the findings.
 func (o *Ownership) Table(w io.Writer, options report.TableOptions) error {
 	var matrix, b bytes.Buffer
 	if err := report.Matrix(&matrix, o.Results, options); err != nil {
@@ -37,7 +37,7 @@ func (o *Ownership) Table(w io.Writer, options report.TableOptions) error {
 		t := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
 		fmt.Fprintln(t, "PATCH\tOWNS")
 		for _, p := range o.Patches {
-			fmt.Fprintf(t, "%s\t%s\n", p.Name, p.owns())
+			fmt.Fprintf(t, "%s\t%s\n", p.Name, p.summary())
 		}
 		if err := t.Flush(); err != nil {
 			return err
@@ -56,7 +56,7 @@ func (o *Ownership) Table(w io.Writer, options report.TableOptions) error {
 	return err
 }
 
-// JSON writes everything but the details of the checks.
+// JSON writes everything except the details of the checks.
 func (o *Ownership) JSON(w io.Writer) error {
 	type run struct {
 		Scenario   string `json:"scenario"`
@@ -96,7 +96,7 @@ func (o *Ownership) JSON(w io.Writer) error {
 	return report.WriteJSON(w, out)
 }
 
-// JUnit writes a case for each scenario and set, and one for each patch.
+// JUnit writes a test case for each scenario and patch set, and one for each patch.
 func (o *Ownership) JUnit(w io.Writer) error {
 	all := append([]report.Result{}, o.Results...)
 	for _, p := range o.Patches {
@@ -105,7 +105,7 @@ func (o *Ownership) JUnit(w io.Writer) error {
 	return report.JUnit(w, all)
 }
 
-// caseOf is what the gate found of a patch, as the result of a run.
+// caseOf converts the gate's finding about a patch to a run result.
 func (o *Ownership) caseOf(p Owner) report.Result {
 	r := report.Result{Scenario: "every patch changes a verdict", Controller: "gate", Variant: p.Name, Path: p.Path, Verdict: report.Pass, Expected: report.Pass}
 	for _, f := range o.Findings {
@@ -116,7 +116,8 @@ func (o *Ownership) caseOf(p Owner) report.Result {
 	return r
 }
 
-// Inert are the patches that close the gate, for reports that have the runs only.
+// Inert returns a failed result for each patch that fails the inert-patch check, for reports that
+// list only runs.
 func (o *Ownership) Inert() []report.Result {
 	var all []report.Result
 	for _, p := range o.Patches {
@@ -127,8 +128,7 @@ func (o *Ownership) Inert() []report.Result {
 	return all
 }
 
-// Markdown writes the same as Table for a pull request's comment or a job's
-// summary.
+// Markdown writes the same content as Table, for a pull request comment or a job summary.
 func (o *Ownership) Markdown(w io.Writer) error {
 	var b bytes.Buffer
 	if err := report.MarkdownMatrix(&b, o.Results); err != nil {
@@ -138,10 +138,10 @@ func (o *Ownership) Markdown(w io.Writer) error {
 		fmt.Fprint(&b, "\n| Patch | Owns |\n|---|---|\n")
 	}
 	for _, p := range o.Patches {
-		fmt.Fprintf(&b, "| %s | %s |\n", p.Name, p.owns())
+		fmt.Fprintf(&b, "| %s | %s |\n", p.Name, p.summary())
 	}
 	if o.OK() {
-		fmt.Fprint(&b, "\nEvery verdict is as written down.\n")
+		fmt.Fprint(&b, "\nAll verdicts are as expected.\n")
 	} else {
 		fmt.Fprintln(&b)
 	}

@@ -8,12 +8,12 @@ import (
 	"strings"
 )
 
-// reader is the module that reads JSON for Kubernetes' libraries.
-const reader = "sigs.k8s.io/json"
+// k8sJSONModule is the module that Kubernetes libraries use to decode JSON.
+const k8sJSONModule = "sigs.k8s.io/json"
 
-// readerEdit lets it remember what it has read, as encoding/json does in the changed Go: see
+// k8sJSONEdit makes that module use the patched runtime's decode cache: see
 // goroot/added/encoding/json.
-var readerEdit = struct{ file, old, new, added string }{
+var k8sJSONEdit = struct{ file, old, new, added string }{
 	"json.go",
 	"\nfunc UnmarshalCaseSensitivePreserveInts(data []byte, v interface{}) error {\n",
 	"\treturn cachedDecode(data, v, 1, unmarshalUncached)\n}\n\nfunc unmarshalUncached(data []byte, v interface{}) error {\n",
@@ -26,34 +26,34 @@ func cachedDecode(data []byte, into interface{}, decoderID int, decode func([]by
 `,
 }
 
-// elsewhere is a folder that no machine has. It is the same for all caches, because the compiler
-// builds anew whatever imports a package that has moved.
-const elsewhere = "/vmreplay-modules"
+// aliasRoot is a directory that exists only in the overlay. It is the same for all caches, because
+// the compiler rebuilds every importer of a package that has moved.
+const aliasRoot = "/vmreplay-modules"
 
-// remember puts the changed reader in its place. go replaces no files of modules that it got by
-// itself: they get another folder, and a go.mod that names it, for which the flags are. done is to
-// be called when the tree is built. Where the reader is another one, or there is none, nothing is
-// wrong: programs take longer to read.
-func (b *builder) remember(replace map[string]string) (flags []string, done func(), err error) {
+// cacheK8sJSON adds the patched k8sJSONModule to the overlay. The go command refuses to overlay
+// files in the module cache, so the module gets an alias directory and a temporary go.mod that
+// points to it; flags select that go.mod. Call done after the build. If the tree lacks the module
+// or has another version of it, cacheK8sJSON does nothing, and decoding is merely slower.
+func (b *builder) cacheK8sJSON(replace map[string]string) (flags []string, done func(), err error) {
 	done = func() {}
-	if b.goFiles == nil {
+	if b.runtimeFiles == nil {
 		return nil, done, nil
 	}
-	out, err := b.tree.run(append(append([]string{"list", "-find", "-f", "{{.Dir}}"}, b.tree.buildFlags()...), reader)...)
+	out, err := b.tree.run(append(append([]string{"list", "-find", "-f", "{{.Dir}}"}, b.tree.buildFlags()...), k8sJSONModule)...)
 	if err != nil {
 		return nil, done, nil //nolint:nilerr // the tree does not use it
 	}
 	dir := strings.TrimSpace(string(out))
-	text, err := os.ReadFile(filepath.Join(dir, readerEdit.file))
-	before, after, found := strings.Cut(string(text), readerEdit.old)
+	text, err := os.ReadFile(filepath.Join(dir, k8sJSONEdit.file))
+	before, after, found := strings.Cut(string(text), k8sJSONEdit.old)
 	if err != nil || !found {
 		return nil, done, nil //nolint:nilerr // another version
 	}
 	if rel, err := filepath.Rel(b.env["GOMODCACHE"], dir); err == nil && filepath.IsLocal(rel) {
 		if work := b.env["GOWORK"]; work != "" && work != "off" {
-			return nil, done, nil // a workspace has no other go.mod
+			return nil, done, nil // -modfile is not allowed in a workspace
 		}
-		alias := filepath.Join(elsewhere, filepath.Base(dir))
+		alias := filepath.Join(aliasRoot, filepath.Base(dir))
 		if err := aliasModule(dir, alias, replace); err != nil {
 			return nil, done, err
 		}
@@ -62,7 +62,7 @@ func (b *builder) remember(replace map[string]string) (flags []string, done func
 		}
 		dir = alias
 	}
-	for name, content := range map[string]string{readerEdit.file: before + readerEdit.old + readerEdit.new + after, "vmreplay.go": readerEdit.added} {
+	for name, content := range map[string]string{k8sJSONEdit.file: before + k8sJSONEdit.old + k8sJSONEdit.new + after, "vmreplay.go": k8sJSONEdit.added} {
 		file, err := b.cache.file(name, []byte(content))
 		if err != nil {
 			return nil, done, err
@@ -72,7 +72,7 @@ func (b *builder) remember(replace map[string]string) (flags []string, done func
 	return flags, done, nil
 }
 
-// aliasModule lets a module's files appear in a folder that is not there.
+// aliasModule makes a module's files appear in the directory alias, through the overlay.
 func aliasModule(dir, alias string, replace map[string]string) error {
 	return filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() || isTest(path) || filepath.Ext(path) != ".go" && d.Name() != "go.mod" {
@@ -84,7 +84,8 @@ func aliasModule(dir, alias string, replace map[string]string) error {
 	})
 }
 
-// modFile writes the tree's go.mod with another folder for the reader, and its go.sum.
+// modFile writes temporary copies of the tree's go.mod and go.sum that replace k8sJSONModule with a
+// directory.
 func (b *builder) modFile(folder string, replace map[string]string) (flags []string, done func(), err error) {
 	dir, err := os.MkdirTemp("", "vmreplay-mod")
 	if err != nil {
@@ -108,6 +109,6 @@ func (b *builder) modFile(folder string, replace map[string]string) (flags []str
 		}
 	}
 	file := filepath.Join(dir, "go.mod")
-	_, err = b.tree.run("mod", "edit", "-replace="+reader+"="+folder, file)
+	_, err = b.tree.run("mod", "edit", "-replace="+k8sJSONModule+"="+folder, file)
 	return []string{"-modfile=" + file}, done, err
 }

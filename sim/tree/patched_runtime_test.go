@@ -11,15 +11,15 @@ import (
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
-// An office answers the package election of fixtures/tree, each time after a millisecond, and writes
-// down all that it hears.
-type office struct {
+// An electionEngine answers the requests of the package election in fixtures/tree, each after a
+// millisecond, and logs all arrivals.
+type electionEngine struct {
 	log    strings.Builder
 	winner string
 	open   []lockstep.Arrival
 }
 
-func (o *office) Quiesced(now time.Duration, arrivals []lockstep.Arrival) lockstep.Turn {
+func (o *electionEngine) Quiesced(now time.Duration, arrivals []lockstep.Arrival) lockstep.Turn {
 	if now == 0 && len(arrivals) == 0 && o.log.Len() == 0 {
 		fmt.Fprintln(&o.log, "start")
 		return lockstep.Turn{Actions: []lockstep.Action{{Kind: lockstep.Start, Process: "election"}}}
@@ -43,9 +43,9 @@ func (o *office) Quiesced(now time.Duration, arrivals []lockstep.Arrival) lockst
 	}}}
 }
 
-// A controller that does everything that makes runs differ: those of one seed are equal to the
-// bit, in any process, and those of others end otherwise.
-func TestUnrulyTreeRepeats(t *testing.T) {
+// For a controller that uses every source of nondeterminism, runs with the same seed are identical
+// in any process, and other seeds give other outcomes.
+func TestPatchedRuntimeIsDeterministic(t *testing.T) {
 	s := open(t, Config{
 		Tree:    Tree{Dir: "../../fixtures/tree", Package: "./election"},
 		Binding: "../../fixtures/bindings/election_test.go.txt", Kinds: []string{None}, Cache: t.TempDir(),
@@ -53,80 +53,80 @@ func TestUnrulyTreeRepeats(t *testing.T) {
 	if err := s.Build(s.Sets); err != nil || s.Warning != "" {
 		t.Fatal(err, s.Warning)
 	}
-	play := func(run func(func(time.Time) lockstep.Engine, lockstep.Options) lockstep.Report, o lockstep.Options) *office {
+	runOnce := func(run func(func(time.Time) lockstep.Engine, lockstep.Options) lockstep.Report, o lockstep.Options) *electionEngine {
 		t.Helper()
-		engine := &office{}
+		engine := &electionEngine{}
 		if rep := run(func(time.Time) lockstep.Engine { return engine }, o); !rep.Clean() || engine.winner == "" {
-			t.Fatalf("the run ended badly: %+v\n%s", rep, engine.log.String())
+			t.Fatalf("the run did not end cleanly: %+v\n%s", rep, engine.log.String())
 		}
 		return engine
 	}
 	winners := map[string]bool{}
 	for seed := range uint64(50) {
 		o := lockstep.Options{Seed: seed}
-		first := play(s.Runner(None), o)
+		first := runOnce(s.Runner(None), o)
 		winners[first.winner] = true
-		again := play(s.Runner(None), o)
+		again := runOnce(s.Runner(None), o)
 		if seed < 3 {
-			again = play(s.Alone(None), o)
+			again = runOnce(s.Alone(None), o)
 		}
 		if first.log.String() != again.log.String() {
 			t.Fatalf("two runs of seed %d differ:\n%s\n%s", seed, first.log.String(), again.log.String())
 		}
 	}
 	if len(winners) < 3 {
-		t.Errorf("50 seeds have %d different ends, want 3 or more", len(winners))
+		t.Errorf("50 seeds have %d different outcomes, want 3 or more", len(winners))
 	}
-	usual := play(s.Runner(None), lockstep.Options{Seed: 1}).log.String()
+	usual := runOnce(s.Runner(None), lockstep.Options{Seed: 1}).log.String()
 	for purpose := range 3 {
 		o := lockstep.Options{Seed: 1}
 		for changed := false; !changed; {
 			if o.Chances[purpose]++; o.Chances[purpose] > 50 {
-				t.Fatalf("no other chance of kind %d changes a run", purpose)
+				t.Fatalf("no seed for randomness of kind %d changes the run", purpose)
 			}
-			changed = play(s.Runner(None), o).log.String() != usual
+			changed = runOnce(s.Runner(None), o).log.String() != usual
 		}
 	}
 }
 
-// With a Go that is not known, or does not compile once it is changed, a tree is built
-// nevertheless, and the subject says what that means.
-func TestUnknownGo(t *testing.T) {
+// If Go is unsupported or does not compile with the patches, the tree is still built and Warning
+// says why.
+func TestUnsupportedGo(t *testing.T) {
 	c := tiny(t)
 	c.Kinds = []string{All}
 	s := open(t, c)
-	for path := range s.builder.goFiles {
+	for path := range s.builder.runtimeFiles {
 		if strings.HasSuffix(path, "vmreplay_turn.go") {
-			s.builder.goFiles[path] = []byte("package runtime\n\nvar x int = \"y\"\n")
+			s.builder.runtimeFiles[path] = []byte("package runtime\n\nvar x int = \"y\"\n")
 		}
 	}
 	if err := s.Build(s.Sets); err != nil {
 		t.Fatal(err)
 	}
-	if !strings.Contains(s.Warning, "runs may differ from time to time") || !strings.Contains(s.Warning, "vmreplay_turn.go") {
+	if !strings.Contains(s.Warning, "runs may be nondeterministic") || !strings.Contains(s.Warning, "vmreplay_turn.go") {
 		t.Errorf("the warning is %q", s.Warning)
 	}
-	if got := said(t, s, All); got != "first second nothing" {
+	if got := reportedBy(t, s, All); got != "first second nothing" {
 		t.Errorf("got %q", got)
 	}
-	if err := s.changeGo(map[string]string{"GOROOT": t.TempDir(), "GOMODCACHE": "/none"}); err != nil || !strings.Contains(s.Warning, "go1.26") {
+	if err := s.patchRuntime(map[string]string{"GOROOT": t.TempDir(), "GOMODCACHE": "/none"}); err != nil || !strings.Contains(s.Warning, "go1.26") {
 		t.Errorf("error %v, warning %q", err, s.Warning)
 	}
 }
 
-// A program's own main function needs the changed Go: who has none is told so before anything
-// is built.
-func TestMainNeedsTheChangedGo(t *testing.T) {
+// A program's own main function needs the patched runtime, and its absence is reported before any
+// build.
+func TestMainNeedsPatchedRuntime(t *testing.T) {
 	c := Config{
 		Tree: Tree{Dir: testfiles.New(t, map[string]string{"go.mod": tinyMod, "main.go": "package main\n\nfunc main() {}\n"}), Package: "."},
 		Main: &lockstep.Pod{}, Kinds: []string{None}, Cache: t.TempDir(),
 	}
-	err := open(t, c).changeGo(map[string]string{"GOROOT": t.TempDir(), "GOMODCACHE": "/none"})
-	if err == nil || !strings.Contains(err.Error(), "needs a Go that can be changed") || !strings.Contains(err.Error(), "go1.26") {
+	err := open(t, c).patchRuntime(map[string]string{"GOROOT": t.TempDir(), "GOMODCACHE": "/none"})
+	if err == nil || !strings.Contains(err.Error(), "needs the patched Go runtime") || !strings.Contains(err.Error(), "go1.26") {
 		t.Errorf("with an unknown Go: error %v", err)
 	}
 	c.PlainGo = true
 	if _, err := Open(c); err == nil || !strings.Contains(err.Error(), "--plain-go") {
-		t.Errorf("with the Go as it is: error %v", err)
+		t.Errorf("with PlainGo: error %v", err)
 	}
 }

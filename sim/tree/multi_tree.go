@@ -12,41 +12,42 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
-// A companion is another tree whose controllers play along, under one set of its patches.
+// A companion is another tree whose controllers join the runs, with one of its patch sets.
 type companion struct {
 	*Subject
 	name, set string
 }
 
-// Join has another tree play along, under the name by which scenarios call it and one set of
-// its patches. It is closed with this one. Nothing is built yet.
+// Join adds another tree to the runs, with the name that scenarios use for it and one of its patch
+// sets. Closing s closes it. Join builds nothing.
 func (s *Subject) Join(other *Subject, name, set string) error {
 	s.others = append(s.others, &companion{other, name, set})
 	if _, err := other.Set(set); err != nil {
 		return fmt.Errorf("the tree %s: %w", name, err)
 	}
-	if err := cmp.Or(s.keepsStep(name), other.keepsStep(name)); err != nil {
+	if err := cmp.Or(s.checkSynchronizable(name), other.checkSynchronizable(name)); err != nil {
 		return err
 	}
 	for _, o := range s.others {
-		if err := o.apart(other, name); err != nil {
+		if err := o.checkNoPatchOverlap(other, name); err != nil {
 			return err
 		}
 	}
-	return s.apart(other, name)
+	return s.checkNoPatchOverlap(other, name)
 }
 
-// keepsStep demands a Go whose bubbles can be kept in step with others.
-func (s *Subject) keepsStep(name string) error {
-	if s.Warning != "" && s.builder.goFiles == nil {
-		return fmt.Errorf("the tree %s cannot play along: runs of several trees need a Go that can be changed: %s", name, s.Warning)
+// checkSynchronizable checks that the tree's Go version is a supported one, whose bubbles can be
+// synchronized with others.
+func (s *Subject) checkSynchronizable(name string) error {
+	if s.Warning != "" && s.builder.runtimeFiles == nil {
+		return fmt.Errorf("cannot add the tree %s: a run of several trees needs a Go version that can be patched: %s", name, s.Warning)
 	}
 	return nil
 }
 
-// apart demands that two trees of one folder do not both patch a file: nobody could say which
-// of the two it is.
-func (s *Subject) apart(other *Subject, name string) error {
+// checkNoPatchOverlap checks that two trees in the same directory do not patch the same file with
+// different series, which would leave its contents ambiguous.
+func (s *Subject) checkNoPatchOverlap(other *Subject, name string) error {
 	if s.builder.tree.Dir != other.builder.tree.Dir || samePatches(s.Patches, other.Patches) {
 		return nil
 	}
@@ -59,8 +60,8 @@ func (s *Subject) apart(other *Subject, name string) error {
 		return err
 	}
 	for _, c := range ours {
-		if slices.ContainsFunc(theirs, func(o change) bool { return o.path == c.path }) {
-			return fmt.Errorf("%s: patches of the tree %s change this file, and so do others of a tree that it plays along with: expected one series for both, or a folder for each", c.path, name)
+		if slices.ContainsFunc(theirs, func(o patchedFile) bool { return o.path == c.path }) {
+			return fmt.Errorf("%s: patches of the tree %s change this file, and so do those of another tree in the same directory: use one patch series for both, or a separate checkout for each", c.path, name)
 		}
 	}
 	return nil
@@ -70,7 +71,7 @@ func samePatches(a, b []Patch) bool {
 	return slices.EqualFunc(a, b, func(a, b Patch) bool { return a.Path == b.Path })
 }
 
-// Joined says whether a tree plays along under a set of patches.
+// Joined reports whether a tree has been joined with the given patch set.
 func (s *Subject) Joined(name, set string) bool { return s.companion(name, set) != nil }
 
 func (s *Subject) companion(name, set string) *companion {
@@ -81,7 +82,7 @@ func (s *Subject) companion(name, set string) *companion {
 	return s.others[i]
 }
 
-// BuildOthers is Build for the trees that play along.
+// BuildOthers is Build for the joined trees.
 func (s *Subject) BuildOthers() error {
 	for _, o := range s.others {
 		if err := o.buildAs(o.name, o.set); err != nil {
@@ -91,7 +92,7 @@ func (s *Subject) BuildOthers() error {
 	return nil
 }
 
-// buildAs builds a set of one among several trees, whose name an error has.
+// buildAs builds one patch set and puts the tree's name in any error.
 func (s *Subject) buildAs(name, patches string) error {
 	set, err := s.Set(patches)
 	if err == nil {
@@ -107,22 +108,22 @@ func (s *Subject) buildAs(name, patches string) error {
 	return nil
 }
 
-// of is the tree that a controller comes from, and its set of patches where the run's is set.
-func (s *Subject) of(c story.Controller, set string) (*Subject, string) {
+// treeOf returns the tree and patch set that provide a controller, in a run of the given set.
+func (s *Subject) treeOf(c story.Controller, set string) (*Subject, string) {
 	if o := s.companion(c.Tree, c.Variant); o != nil && c.Type == story.TypeTree {
 		return o.Subject, o.set
 	}
 	return s, set
 }
 
-// ensemble has each of a scenario's controllers run where its code is. Those that no tree has
-// run in this process.
+// ensemble assigns each of a scenario's controllers to its tree's binary. Built-in controllers run
+// in this process.
 func (s *Subject) ensemble(set string, controllers []story.Controller) *lockstep.Ensemble {
 	e := &lockstep.Ensemble{Remotes: []*lockstep.Remote{s.remotes[set]}, Roles: map[string]lockstep.Role{}}
 	for _, c := range controllers {
-		if !playsAlong(c) {
-			from, its := s.of(c, set)
-			e.Roles[c.Name] = from.role(c, its)
+		if !isBuiltIn(c) {
+			from, patchSet := s.treeOf(c, set)
+			e.Roles[c.Name] = from.role(c, patchSet)
 		}
 	}
 	return e
@@ -132,33 +133,34 @@ func (s *Subject) role(c story.Controller, set string) lockstep.Role {
 	return lockstep.Role{Remote: s.remotes[set], Program: cmp.Or(c.Program, c.Name), Lease: c.Lease}
 }
 
-// Elects says that the binding elects a leader where the scenario of a model does.
+// Elects reports whether the binding runs leader election when a model's scenario asks for it.
 func (s *Subject) Elects() bool { return s.builder.binding.elects }
 
-// Runner makes runs of a scenario's controllers, for sim.Options, under a set that was built.
+// Runner returns the function, for sim.Options, that runs a scenario's controllers with a patch
+// set. The set must have been built.
 func (s *Subject) Runner(set string, controllers ...story.Controller) func(func(time.Time) lockstep.Engine, lockstep.Options) lockstep.Report {
 	return s.ensemble(set, controllers).Run
 }
 
-// Alone is Runner with processes of its own for each run.
+// Alone is like Runner, but each run gets fresh processes.
 func (s *Subject) Alone(set string, controllers ...story.Controller) func(func(time.Time) lockstep.Engine, lockstep.Options) lockstep.Report {
 	e := s.ensemble(set, controllers)
 	e.Alone = true
 	return e.Run
 }
 
-// playsAlong says that a controller is built in, and not the one that a tree stands for.
-func playsAlong(c story.Controller) bool { return c.Type != story.TypeTree && c.Variant != "" }
+// isBuiltIn reports whether a controller is a built-in one that no tree replaces.
+func isBuiltIn(c story.Controller) bool { return c.Type != story.TypeTree && c.Variant != "" }
 
-// Serves demands that there is a program for each of a scenario's controllers that come from
-// trees. What a binding has not written down is known once it is built.
+// Serves checks that there is a program for each of a scenario's controllers that comes from a
+// tree. Program names that are not literals in the binding can be checked only after the build.
 func (s *Subject) Serves(sc *story.Scenario) error {
 	var errs []error
 	for _, c := range sc.Controllers {
-		if playsAlong(c) {
+		if isBuiltIn(c) {
 			continue
 		}
-		from, _ := s.of(c, "")
+		from, _ := s.treeOf(c, "")
 		errs = append(errs, from.serves(c))
 	}
 	return errors.Join(errs...)
@@ -167,7 +169,7 @@ func (s *Subject) Serves(sc *story.Scenario) error {
 func (s *Subject) serves(c story.Controller) error {
 	programs, err := s.programs()
 	if name := cmp.Or(c.Program, c.Name); programs != nil && !slices.Contains(programs, name) {
-		return fmt.Errorf("%s: expected a process that %s serves (%s), found %q: a process of another name says what it runs, as in {name: %s, program: %s}",
+		return fmt.Errorf("%s: expected a process that %s serves (%s), found %q: to give a process another name, set its program, as in {name: %s, program: %s}",
 			c.Pos, s.builder.binding.path, strings.Join(programs, ", "), name, c.Name, cmp.Or(programs...))
 	}
 	return err

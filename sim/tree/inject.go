@@ -1,0 +1,82 @@
+package tree
+
+import (
+	"bytes"
+	"cmp"
+	_ "embed"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/election"
+	"github.com/vmreplay/vmreplay/sim/lockstep"
+)
+
+// A binding imports packages of vmreplay, which the tree's go.mod does not require. The overlay
+// therefore injects copies of them as directories of the tree's own module.
+const (
+	simPrefix      = "github.com/vmreplay/vmreplay/sim/"
+	lockstepPath   = simPrefix + "lockstep"
+	electionPath   = simPrefix + "election"
+	injectedPrefix = "vmreplay_"
+)
+
+// rpcTypes is the extra lockstep file that converts gRPC messages, using the protobuf types linked
+// into the program.
+//
+//go:embed rpctypes.go.txt
+var rpcTypes []byte
+
+// requiresGRPC reports whether gRPC is a direct dependency of the tree's module.
+func (t *Tree) requiresGRPC() bool {
+	file := cmp.Or(t.ModFile, filepath.Join(t.moduleDir(), "go.mod"))
+	text, err := os.ReadFile(file)
+	return err == nil && regexp.MustCompile(`(?m)^(require)?\s*google\.golang\.org/grpc v\S+\s*$`).Match(text)
+}
+
+// injectedFiles returns the files to inject for a binding, by their paths relative to simPrefix.
+func (t *Tree) injectedFiles(b *binding) (map[string][]byte, error) {
+	entries, err := lockstep.Source.ReadDir(".")
+	if err != nil {
+		return nil, err
+	}
+	files := map[string][]byte{}
+	for _, e := range entries {
+		if isTest(e.Name()) || e.Name() == "source.go" {
+			continue
+		}
+		if files["lockstep/"+e.Name()], err = lockstep.Source.ReadFile(e.Name()); err != nil {
+			return nil, err
+		}
+	}
+	if t.requiresGRPC() {
+		files["lockstep/rpctypes.go"] = rpcTypes
+	}
+	if b.imports[electionPath] != "" {
+		files["election/election.go"] = election.Source
+	}
+	for name, text := range files {
+		// The constraint sets the file's language version, whatever the go line of the tree's
+		// go.mod is.
+		files[name] = slices.Concat([]byte("//go:build "+oldestGo+"\n\n"), text)
+	}
+	return files, nil
+}
+
+// injectedPath returns the import path of an injected package within a module.
+func injectedPath(path, module string) string {
+	return module + "/" + injectedPrefix + strings.TrimPrefix(path, simPrefix)
+}
+
+// rewriteImports makes a file import the injected copies. No line moves, so compiler messages match
+// the original file.
+func rewriteImports(text []byte, module string) []byte {
+	for _, path := range []string{lockstepPath, electionPath} {
+		for _, quote := range []string{`"`, "`"} {
+			text = bytes.ReplaceAll(text, []byte(quote+path+quote), []byte(quote+injectedPath(path, module)+quote))
+		}
+	}
+	return text
+}

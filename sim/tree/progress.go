@@ -1,0 +1,40 @@
+package tree
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"time"
+)
+
+// announceBuild reports a build that takes longer than announceAfter, with the duration of the
+// previous one. what names the source and which the variant. Call done at the end. It saves the
+// duration only if built is true, because a failed build ends early.
+func (c *cache) announceBuild(what, which string) (done func(built bool)) {
+	if c.progress == nil {
+		return func(bool) {}
+	}
+	begin := time.Now()
+	announcement := time.AfterFunc(c.announceAfter, func() { _, _ = io.WriteString(c.progress, "building "+what+which+c.durationHint(what)+"\n") })
+	return func(built bool) {
+		if announcement.Stop() || !built {
+			return
+		}
+		took := time.Since(begin).Round(time.Second).String()
+		_ = os.WriteFile(c.durationFile(what), []byte(took), 0o644) // on failure, the next announcement lacks the duration
+	}
+}
+
+func (c *cache) durationHint(what string) string {
+	took, err := os.ReadFile(c.durationFile(what))
+	if err != nil {
+		return ": the first build takes several minutes"
+	}
+	return ": the last build took " + string(took)
+}
+
+func (c *cache) durationFile(what string) string {
+	return filepath.Join(c.dir, "src", fmt.Sprintf("%x.took", sha256.Sum256([]byte(what))))
+}
