@@ -35,6 +35,8 @@ func (o Owner) Inert() bool { return o.Judged && len(o.Owns) == 0 && len(o.Helps
 type Finding struct {
 	Check string // CheckInert, CheckControl, CheckVerdict or CheckRun
 	Text  string
+	// Patch is the name of the patch that a CheckInert finding is about.
+	Patch string
 }
 
 // The gate's checks.
@@ -65,9 +67,9 @@ func (s *Subject) Judge(results []report.Result, controls, inert []string) (*Own
 		allowed := slices.Contains(inert, p.Name)
 		switch {
 		case owner.Inert() && !allowed:
-			o.add(CheckInert, "%s changes no verdict: every scenario has the same result with and without it. Add a scenario that it fixes, or allow it with --allow-inert %s", p.Path, p.Name)
+			o.addInert(p, "%s changes no verdict: every scenario has the same result with and without it. Add a scenario that it fixes, or allow it with --allow-inert %s", p.Path, p.Name)
 		case !owner.Inert() && owner.Judged && allowed:
-			o.add(CheckInert, "%s is listed under --allow-inert, but changes the verdict of %s", p.Path, strings.Join(append(owner.Owns, owner.Helps...), ", "))
+			o.addInert(p, "%s is listed under --allow-inert, but changes the verdict of %s", p.Path, strings.Join(append(owner.Owns, owner.Helps...), ", "))
 		}
 	}
 	return o, nil
@@ -82,7 +84,11 @@ func (s *Subject) names() []string {
 }
 
 func (o *Ownership) add(check, format string, args ...any) {
-	o.Findings = append(o.Findings, Finding{check, fmt.Sprintf(format, args...)})
+	o.Findings = append(o.Findings, Finding{Check: check, Text: fmt.Sprintf(format, args...)})
+}
+
+func (o *Ownership) addInert(p Patch, format string, args ...any) {
+	o.Findings = append(o.Findings, Finding{Check: CheckInert, Text: fmt.Sprintf(format, args...), Patch: p.Name})
 }
 
 func (o *Ownership) judgeRun(r report.Result, control bool) {

@@ -91,7 +91,7 @@ func (o *Ownership) JSON(w io.Writer) error {
 		out.Patches = append(out.Patches, owner{p.Name, p.Path, append([]string{}, p.Owns...), p.Helps, p.Inert()})
 	}
 	for _, f := range o.Findings {
-		out.Findings = append(out.Findings, finding(f))
+		out.Findings = append(out.Findings, finding{f.Check, f.Text})
 	}
 	return report.WriteJSON(w, out)
 }
@@ -109,7 +109,7 @@ func (o *Ownership) JUnit(w io.Writer) error {
 func (o *Ownership) caseOf(p Owner) report.Result {
 	r := report.Result{Scenario: "every patch changes a verdict", Controller: "gate", Variant: p.Name, Path: p.Path, Verdict: report.Pass, Expected: report.Pass}
 	for _, f := range o.Findings {
-		if f.Check == CheckInert && strings.HasPrefix(f.Text, p.Path+" ") {
+		if f.Check == CheckInert && f.Patch == p.Name {
 			r.Verdict, r.Unexpected = report.Fail, f.Text
 		}
 	}

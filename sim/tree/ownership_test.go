@@ -209,6 +209,9 @@ func TestWriters(t *testing.T) {
 			t.Errorf("%s: %q is not in\n%s", w.what, w.want, w.got)
 		}
 	}
+	if failed := o.Inert(); len(failed) != 1 || failed[0].Variant != "c" {
+		t.Errorf("want a failed result for patch c only, got %+v", failed)
+	}
 	var doc struct {
 		OK      bool
 		Patches []struct {
