@@ -19,8 +19,6 @@ setup() {
   cd "$BATS_TEST_TMPDIR/work"
   ln -s "$VMREPLAY" bin/vmreplay
   ln -s "$checkout/hack" hack
-  cp -r "$checkout/fixtures/"{tree,manager} fixtures/
-  rm -r fixtures/{tree,manager}/scenarios fixtures/manager/patches
   cp -r "$old/fixtures/"{tree,manager,bindings,patches} fixtures/
   cp -r fixtures/tree "$HOME/portmover"
 }

@@ -1,5 +1,5 @@
-// Package packs lists the packs that come with the module: the only place that
-// knows all of them.
+// Package packs lists the packs, the product plugins, that ship with this module. No other package
+// imports all of them.
 package packs
 
 import (
@@ -14,7 +14,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
-// All are the packs. To add one, write its folder and list it here.
+// All returns the built-in packs. To add one, create its package and list it here.
 func All() []sim.Pack {
 	return []sim.Pack{
 		kubevirt.Pack(),
@@ -23,10 +23,10 @@ func All() []sim.Pack {
 	}
 }
 
-// Simulator is one with all packs, and with the stories of the project.
+// Simulator returns the shared simulator with all built-in packs, scenarios and fixtures.
 var Simulator = sync.OnceValue(func() *sim.Simulator {
-	stories := sim.Pack{Name: "stories", Library: story.Library{Scenarios: scenarios.FS, Fixtures: fixtures.FS, Renames: Renames()}}
-	s, err := sim.New(append(All(), stories)...)
+	library := sim.Pack{Name: "stories", Library: story.Library{Scenarios: scenarios.FS, Fixtures: fixtures.FS, Renames: Renames()}}
+	s, err := sim.New(append(All(), library)...)
 	if err != nil {
 		panic("packs: " + err.Error())
 	}

@@ -14,7 +14,7 @@ func (d *document) later(to *[]syntax.Later) syntax.Field {
 			d.Text("apiVersion", "the group and version of the kind", &k.APIVersion).Needed(),
 			d.Text("kind", "the name of the kind", &k.Kind).Needed(),
 			d.Text("plural", "the plural name in its CRD, if irregular", &k.Plural),
-			d.True("clusterScoped", "its objects have no namespace", &k.Cluster).Formerly("cluster"),
+			d.True("clusterScoped", "the kind is cluster-scoped", &k.Cluster).Formerly("cluster"),
 		}}
 	}
 	return syntax.List(d.Reader, "laterKinds", "custom kinds whose CRDs a program or the timeline creates during the run", to, item).Formerly("later").Explained(

@@ -1,5 +1,5 @@
-// Package deckhouse is the pack of Deckhouse's virtualization: its kinds, and a model
-// of the controller that makes KubeVirt's machines of its own.
+// Package deckhouse is the pack for Deckhouse virtualization. It has Deckhouse's kinds and a model
+// of the controller that creates a KubeVirt VirtualMachine for each Deckhouse one.
 package deckhouse
 
 import (
@@ -19,12 +19,13 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/deckhouse/v1alpha2"
 )
 
-// binding runs Deckhouse's own VM controller (deckhouse.md#on-your-own-tree).
+// binding is the source of the binding that runs Deckhouse's real VM controller
+// (deckhouse.md#on-your-own-tree).
 //
 //go:embed binding.go.txt
 var binding string
 
-// Pack is what Deckhouse adds to a cluster with KubeVirt.
+// Pack returns the Deckhouse pack. It requires the KubeVirt pack.
 func Pack() sim.Pack {
 	return sim.Pack{
 		Name:        "deckhouse",
@@ -44,7 +45,7 @@ func subject() sim.Subject {
 	return s
 }
 
-// run binds the VM controller to a process' environment.
+// run runs the model of the VM controller as one simulated process.
 func run(ctx context.Context, env *lockstep.Env, variant string) error {
 	c, err := machine.New(sim.RESTConfig(env), machine.Options{
 		Variant: machine.Variant(variant),
@@ -59,12 +60,12 @@ func run(ctx context.Context, env *lockstep.Env, variant string) error {
 	return c.Run(ctx)
 }
 
-// VirtualMachine is the name of Deckhouse's kind VirtualMachine in stories and
-// traces: KubeVirt has a kind of the same name, in another group.
+// VirtualMachine is the name of Deckhouse's VirtualMachine kind in scenarios and traces. It
+// includes the group because KubeVirt has a kind of the same name.
 const VirtualMachine = "VirtualMachine.virtualization.deckhouse.io"
 
-// kinds are those of the group virtualization.deckhouse.io, with the schemas
-// of their CRDs.
+// kinds returns the kinds of the group virtualization.deckhouse.io, with the schemas from their
+// CRDs.
 func kinds() []apiserver.Resource {
 	names, err := fs.Glob(fixtures.FS, "deckhouse/crds/*.yaml")
 	if err != nil {

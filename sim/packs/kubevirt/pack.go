@@ -1,5 +1,4 @@
-// Package kubevirt is the pack of KubeVirt: its kinds, and stand-ins for its
-// controllers.
+// Package kubevirt is the pack for KubeVirt. It has KubeVirt's kinds and fakes of its controllers.
 package kubevirt
 
 import (
@@ -12,7 +11,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/virthandler"
 )
 
-// Pack is what KubeVirt adds to a cluster.
+// Pack returns the KubeVirt pack.
 func Pack() sim.Pack {
 	return sim.Pack{
 		Name:     "kubevirt",
@@ -24,8 +23,8 @@ func Pack() sim.Pack {
 	}
 }
 
-// refuses is the webhook that allows one unfinished migration of a machine
-// (kubevirt.md#admission-of-migrations). It finds the others by their label.
+// refuses models the webhook that allows only one unfinished migration per VM
+// (kubevirt.md#admission-of-migrations). It finds the VM's other migrations by label.
 func refuses(state sim.State, object map[string]any) (reason string) {
 	if object["kind"] != facts.KindMigration {
 		return ""
@@ -34,7 +33,7 @@ func refuses(state sim.State, object map[string]any) (reason string) {
 	for _, other := range state.List(facts.KindMigration, standin.String(object, "metadata", "namespace")) {
 		switch phase := standin.String(other.Content(), "status", "phase"); {
 		case other.Ref().Name == standin.String(object, "metadata", "name"):
-			return "" // it is not a new one
+			return "" // an update, not a new migration
 		case phase == facts.PhaseSucceeded || phase == facts.PhaseFailed:
 		case standin.String(other.Content(), "metadata", "labels", facts.LabelVMIName) == machine:
 			reason = fmt.Sprintf("KubeVirt's migration-create-validator denies it: the migration %s of the machine %s has not ended", other.Ref().Key(), machine)
@@ -43,9 +42,9 @@ func refuses(state sim.State, object map[string]any) (reason string) {
 	return reason
 }
 
-// protects is the pod-eviction-admitter: it denies the eviction of a pod that a
-// machine runs in (kubevirt.md#evictions). What KubeVirt does then, a migration for
-// evacuation, is up to the story.
+// protects models the pod-eviction-admitter, which denies the eviction of a pod that runs a VM
+// (kubevirt.md#evictions). KubeVirt would then start an evacuation migration; a scenario has to
+// create that itself.
 func protects(state sim.State, pod map[string]any) string {
 	uid := standin.String(pod, "metadata", "labels", facts.LabelCreatedBy)
 	node := standin.String(pod, "spec", "nodeName")

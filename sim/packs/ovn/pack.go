@@ -1,5 +1,5 @@
-// Package ovn is the pack of Kube-OVN: the database of OVN with its ovn-controllers,
-// and a model of the handler that follows a migration there.
+// Package ovn is the pack for Kube-OVN. It has fakes of the OVN northbound database and
+// ovn-controller, and a model of the handler that updates a VM's port during a migration.
 package ovn
 
 import (
@@ -20,12 +20,13 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/ovn/northbound"
 )
 
-// binding runs Kube-OVN's own controller (kube-ovn.md#on-your-own-tree).
+// binding is the source of the binding that runs Kube-OVN's real controller
+// (kube-ovn.md#on-your-own-tree).
 //
 //go:embed binding.go.txt
 var binding string
 
-// Pack is what Kube-OVN adds to a cluster with KubeVirt.
+// Pack returns the Kube-OVN pack. It requires the KubeVirt pack.
 func Pack() sim.Pack {
 	return sim.Pack{
 		Name:     "ovn",
@@ -64,7 +65,7 @@ func subject() sim.Subject {
 	return s
 }
 
-// run binds the migration handler to a process' environment.
+// run runs the model of the migration handler as one simulated process.
 func run(ctx context.Context, env *lockstep.Env, variant string) error {
 	c, err := migration.New(sim.RESTConfig(env), client{env}, migration.Options{
 		Variant:   migration.Variant(variant),
@@ -81,7 +82,7 @@ func run(ctx context.Context, env *lockstep.Env, variant string) error {
 	return c.Run(ctx)
 }
 
-// client is the controller's client of the OVN northbound database.
+// client implements the controller's OVN northbound client with calls to the simulation.
 type client struct{ env *lockstep.Env }
 
 func (c client) ListLogicalSwitchPorts(ctx context.Context, externalIDs map[string]string) ([]migration.LogicalSwitchPort, error) {
