@@ -258,7 +258,7 @@ refuses() {
   echo '[]' >empty.json
   vmreplay merge empty.json
   assert_exit 2
-  [[ $stderr == *"empty.json: expected a report of vmreplay explore --format json: found no report in it"* ]] || fail "$stderr"
+  [[ $stderr == *"empty.json: expected a report of vmreplay explore --format json: the list of reports is empty"* ]] || fail "$stderr"
 }
 
 @test "a report that is none" {
