@@ -110,7 +110,7 @@ func TestCastsThatDoNotFit(t *testing.T) {
 		{"all=both", "all=none", "", "the patch sets all and none both stand for none"},
 		{", as: [none=none, all=both]", "", "", "expected which variants of kube-ovn the tree is"},
 		{"plays: scheduler", "plays: kube-ovn, as: [none=both]", "", "the trees maker and copier both play kube-ovn, variant both"},
-		{"plays: scheduler", "plays: scheduler, as: [none=both]", "", "the stand-in scheduler has no variants"},
+		{"plays: scheduler", "plays: scheduler, as: [none=both]", "", "the fake scheduler has no variants"},
 		{"plays: scheduler", "plays: kubelet", "--real copier", "skipped, because they use none of the trees"},
 		{"type: kube-ovn", "type: kube-ovn, leaderElection: default/ports", "", "models.yaml:5:15: ports elects a leader"},
 		{"plays: scheduler, ", "", "", "add plays, or remove objects"},

@@ -96,7 +96,7 @@ trees:
 	}
 	for args, want := range map[string]string{
 		"run three.yaml": "patches of the tree other change this file",
-		"run model.yaml --tree copier --as none=none": `serves (controller), found "absent": a process of another name says what it runs, as in {name: absent, program: controller}`,
+		"run model.yaml --tree copier --as none=none": `serves (controller), found "absent": to give a process another name, set its program, as in {name: absent, program: controller}`,
 		"run three.yaml --tree copeir":                `unknown tree "copeir" (did you mean "copier"?)`,
 		"run three.yaml --tree one":                   "the scenario varies the patches of the tree copier, and the command those of one",
 		"validate three.yaml --trees trees.yaml":      `three.yaml:4:61: trees.yaml: unknown tree "one"`,
