@@ -112,7 +112,7 @@ export const checks = {
     assert.deepEqual(await first.locator('h4').allTextContents(), ['Why it fails', 'Since when', 'What to change']);
     const card = await first.boundingBox();
     assert.ok(card.y + card.height < 900, 'the whole card is visible without scrolling');
-    assert.match(await first.textContent(), /In a real cluster that is a slightly late watch event/);
+    assert.match(await first.textContent(), /In a real cluster, this fault corresponds to a slightly late watch event/);
     await first.locator('.preview .arrow.dropped').waitFor();
     assert.equal(await first.locator('.preview .bolt').count(), 1, 'the event that is late');
     await shot(page, 'found');
