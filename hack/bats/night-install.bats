@@ -13,8 +13,7 @@ setup() {
 }
 
 @test "a release archive gives the hashes of make build" {
-  with_module_proxy true # creates a tagged repository from the working tree
-  "$BATS_SUITE_TMPDIR/install/source/hack/release/build.sh" "$release_version" release "$(go env GOHOSTOS)/$(go env GOHOSTARCH)"
+  with_module_proxy "$BATS_SUITE_TMPDIR/install/source/hack/release/build.sh" "$release_version" release "$(go env GOHOSTOS)/$(go env GOHOSTARCH)"
   tar -xzf release/vmreplay-*.tar.gz
   run ./vmreplay version
   assert_line --index 0 "vmreplay $release_version"

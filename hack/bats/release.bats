@@ -5,6 +5,8 @@
 setup_file() {
   load helpers
   cd "$BATS_FILE_TMPDIR"
+  # go build records the tag in the module cache. Keep the fake release out of the real one.
+  export GOMODCACHE=$BATS_FILE_TMPDIR/modules
   mkdir -p checkout/sim/cmd/vmreplay checkout/hack
   cp -r "$checkout/hack/release" "$checkout/hack/action" checkout/hack/
   cp "$checkout/README.md" "$checkout/LICENSE" checkout/
