@@ -88,7 +88,7 @@ func toReport(r *sim.Result) report.Result {
 	}
 	for _, c := range r.Checks {
 		out.Checks = append(out.Checks, report.Check{
-			Name: c.Name, OK: c.OK, Message: c.Message, At: c.At,
+			Name: c.Name, OK: c.OK, Message: c.Message, At: c.At, Vacuous: c.Vacuous,
 			File: c.Pos.File, Line: c.Pos.Line, Column: c.Pos.Column,
 		})
 	}
