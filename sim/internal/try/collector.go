@@ -10,8 +10,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/search"
 )
 
-// A collector gathers the reports of a session, and merges failures that have the same cause or
-// the same symptom into one finding.
+// A collector gathers the reports of a session, and merges failures that have the same cause, the
+// same symptom or the same extra write into one finding.
 type collector struct {
 	baseline []search.Known
 	entries  []*entry
@@ -134,7 +134,7 @@ func (c *collector) withID(id string) *group {
 func (c *collector) add(r *search.Report, f *search.Finding, m member) (g *group, isNew bool) {
 	e, seen := c.entry(r), symptomOf(f.Cause.Check, f.Message)
 	i := slices.IndexFunc(c.groups, func(g *group) bool {
-		return g.symptom == seen || slices.ContainsFunc(g.members, func(other member) bool { return other == m || other.id == m.id && !namesCheckOnly(f) })
+		return g.symptom == seen || sameWrite(&g.finding, f) || slices.ContainsFunc(g.members, func(other member) bool { return other == m || other.id == m.id && !namesCheckOnly(f) })
 	})
 	if isNew = i < 0; isNew {
 		i, c.groups = len(c.groups), append(c.groups, &group{first: e, finding: *f, symptom: seen})
@@ -143,6 +143,14 @@ func (c *collector) add(r *search.Report, f *search.Finding, m member) (g *group
 	c.join(g, m)
 	f.Known = g.finding.Known
 	return g, isNew
+}
+
+// sameWrite reports whether two failures come from the same extra write in the source code.
+func sameWrite(a, b *search.Finding) bool {
+	extra := func(f *search.Finding) bool {
+		return f.Cause.Difference != nil && !f.Cause.Difference.Omitted && len(f.Code) > 0
+	}
+	return extra(a) && extra(b) && a.Cause.Check == b.Cause.Check && slices.Equal(a.Code[0].At, b.Code[0].At)
 }
 
 // join adds a member to a group. A finding is known if the baseline accepts any of its members.
