@@ -23,12 +23,12 @@ func (t *Trees) open(setKinds []string, scenarios []*sim.Story) (*tree.Subject, 
 		return nil, err
 	}
 	c.Kinds = setKinds
-	subject, err := tree.Open(c.Config)
+	subject, err := t.openTree(c.Config)
 	if err != nil {
 		return nil, err
 	}
 	if err := t.joinCompanions(subject, scenarios); err != nil {
-		subject.Close()
+		t.discard(subject)
 		return nil, err
 	}
 	return subject, nil

@@ -38,6 +38,8 @@ type Plan struct {
 	Cases   []Case
 	Subject *tree.Subject // nil for built-in controllers
 	Cast    tree.Cast     // the source trees of --real
+
+	shared bool // Subject belongs to a SharedTree
 }
 
 // SourceKey returns a string that changes whenever one of the plan's source trees does.
@@ -70,7 +72,7 @@ func (p *Plan) ByScenario() iter.Seq[[]Case] {
 // Close stops the child processes of the plan's source trees.
 func (p *Plan) Close() {
 	p.Cast.Close()
-	if p.Subject != nil && p.Cast == nil { // otherwise the subject belongs to the cast
+	if p.Subject != nil && p.Cast == nil && !p.shared { // otherwise the subject has another owner
 		p.Subject.Close()
 	}
 }

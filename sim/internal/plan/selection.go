@@ -118,7 +118,7 @@ func (s *Selection) planTree(scenarios []*sim.Story) (p *Plan, err error) {
 	}
 	defer func() {
 		if err != nil {
-			subject.Close()
+			s.Trees.discard(subject)
 		}
 	}()
 	sets := subject.Sets
@@ -140,7 +140,7 @@ func (s *Selection) planTree(scenarios []*sim.Story) (p *Plan, err error) {
 	if subject.Warning != "" {
 		s.Trees.warn("%s", subject.Warning)
 	}
-	return &Plan{Cases: cases, Subject: subject}, err
+	return &Plan{Cases: cases, Subject: subject, shared: s.Trees.Shared != nil}, err
 }
 
 // Filter returns the scenarios that match Controller and Label. It fails if none does.

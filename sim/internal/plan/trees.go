@@ -29,6 +29,8 @@ type Trees struct {
 	Isolate, PlainGo     bool
 	// Warnings and Progress receive messages for the user. Either may be nil.
 	Warnings, Progress io.Writer
+	// Shared, if set, keeps the tree open between plans.
+	Shared *SharedTree
 }
 
 // Flags returns the flags that select the same trees, quoted for a shell.

@@ -3,7 +3,6 @@ package try
 import (
 	"context"
 	"errors"
-	"os"
 	"path/filepath"
 
 	"github.com/vmreplay/vmreplay/sim/internal/baseline"
@@ -20,7 +19,7 @@ func Init(ctx context.Context, o *Options, folder string) (*Setup, error) {
 	if err != nil {
 		return nil, err
 	}
-	defer os.RemoveAll(s.files.temp)
+	defer s.close()
 	unlearned := s.runGenerated()
 	if ctx.Err() != nil {
 		return nil, ctx.Err()

@@ -12,6 +12,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/plan"
 	"github.com/vmreplay/vmreplay/sim/project"
 	"github.com/vmreplay/vmreplay/sim/search"
 )
@@ -51,6 +52,7 @@ type session struct {
 	// installing reports that this is init: nothing is searched, and the project file is written.
 	installing bool
 	files      workspace
+	source     plan.SharedTree
 	findings   collector
 
 	// searcher is Options.Search with the settings of try.
@@ -71,7 +73,7 @@ func Run(ctx context.Context, o *Options) (*explore.Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	defer os.RemoveAll(s.files.temp)
+	defer s.close()
 	err = s.runGenerated()
 	if err == nil {
 		err = s.runProject()
@@ -86,6 +88,11 @@ func Run(ctx context.Context, o *Options) (*explore.Result, error) {
 	result.Unsaved = errors.Join(result.Unsaved, s.searcher.Close(ctx.Err() == nil || o.Search.Out == ""))
 	s.summarize(result.Reports)
 	return result, nil
+}
+
+func (s *session) close() {
+	s.source.Close()
+	_ = os.RemoveAll(s.files.temp) // a leftover temporary folder does not change the result
 }
 
 // configureSearch derives the searcher from the user's settings. The collector applies the

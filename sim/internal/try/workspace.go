@@ -1,6 +1,7 @@
 package try
 
 import (
+	"bytes"
 	"errors"
 	"io/fs"
 	"maps"
@@ -44,6 +45,7 @@ type workspace struct {
 	installed []project.Program // the programs as discovery found them
 	exported  map[string]string // paths in keep, by scenario name
 	crds      crdLayout
+	trees     []byte // the content of the trees file in temp
 }
 
 // scenariosIn returns the folder for scenarios in dir.
@@ -73,6 +75,10 @@ func (s *session) writeInputs() error {
 	if err != nil {
 		return err
 	}
+	if !bytes.Equal(text, s.files.trees) { // a pod or a companion has changed
+		s.source.Close()
+	}
+	s.files.trees = text
 	return wholefile.Replace(filepath.Join(s.files.temp, treesFile), text)
 }
 
