@@ -16,8 +16,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
-// TestMain has this program be the command where the command starts itself: the arguments of
-// tests are flags.
+// TestMain makes the test binary act as vmreplay when vmreplay starts itself as a worker. The
+// arguments of a test run are all flags, so a first argument that is not a flag is a command.
 func TestMain(m *testing.M) {
 	if len(os.Args) > 1 && !strings.HasPrefix(os.Args[1], "-") {
 		main()
@@ -34,7 +34,7 @@ func call(t *testing.T, args ...string) (code int, out, err string) {
 }
 
 func TestExitCodes(t *testing.T) {
-	const story = "scenarios/ovn/target-pod-not-created.yaml"
+	const scenario = "scenarios/ovn/target-pod-not-created.yaml"
 	tests := []struct {
 		name string
 		args []string
@@ -43,13 +43,13 @@ func TestExitCodes(t *testing.T) {
 		err  string // part of standard error
 	}{
 		{"help", nil, exitOK, "Exit codes:", ""},
-		{"as expected", []string{"run", story}, exitOK, "5 runs: 5 as expected, 0 unexpected", ""},
-		{"one variant", []string{"run", story, "--variant", "none"}, exitOK, "1 run: 1 as expected", ""},
-		{"matrix", []string{"matrix", story}, exitOK, "target-pod-not-created  red   red", ""},
-		{"matrix of a value", []string{"matrix", story, "--value", `vmim("default/migration").status.phase`}, exitOK, "target-pod-not-created  Scheduling  Scheduling", ""},
-		{"a value that is none", []string{"matrix", story, "--value", "1 + 1"}, exitBadInput, "", "expected one field of an object"},
-		{"show", []string{"show", story, "--variant", "both"}, exitOK, "call set-migrate-options", ""},
-		{"validate", []string{"validate", story}, exitOK, "1 scenario is valid", ""},
+		{"as expected", []string{"run", scenario}, exitOK, "5 runs: 5 as expected, 0 unexpected", ""},
+		{"one variant", []string{"run", scenario, "--variant", "none"}, exitOK, "1 run: 1 as expected", ""},
+		{"matrix", []string{"matrix", scenario}, exitOK, "target-pod-not-created  red   red", ""},
+		{"matrix of a value", []string{"matrix", scenario, "--value", `vmim("default/migration").status.phase`}, exitOK, "target-pod-not-created  Scheduling  Scheduling", ""},
+		{"a value that is none", []string{"matrix", scenario, "--value", "1 + 1"}, exitBadInput, "", "expected one field of an object"},
+		{"show", []string{"show", scenario, "--variant", "both"}, exitOK, "call set-migrate-options", ""},
+		{"validate", []string{"validate", scenario}, exitOK, "1 scenario is valid", ""},
 		{"version", []string{"version"}, exitOK, "vmreplay ", ""},
 		{"the binding of a product", []string{"bind", "--tree", ".", "--style", "kube-ovn"}, exitOK, "package controller", ""},
 		{"unknown command", []string{"rum"}, exitBadInput, "", `unknown command "rum" (did you mean "run"?)`},
@@ -61,9 +61,9 @@ func TestExitCodes(t *testing.T) {
 		{"no repetition", []string{"run", "--repeat", "0"}, exitBadInput, "", "--repeat: expected at least 1, found 0"},
 		{"no jobs", []string{"run", "--jobs", "-1"}, exitBadInput, "", "--jobs: expected at least 1, found -1"},
 		{"no such file", []string{"run", "nowhere.yaml"}, exitBadInput, "", "nowhere.yaml:1:1: there is no such file"},
-		{"show without a variant", []string{"show", story}, exitBadInput, "", `"variant" not set`},
+		{"show without a variant", []string{"show", scenario}, exitBadInput, "", `"variant" not set`},
 		{"show of many", []string{"show", "scenarios/ovn", "--variant", "none"}, exitBadInput, "", "show takes one scenario"},
-		{"show of all variants", []string{"show", story, "--variant", "all"}, exitBadInput, "", "show takes one scenario and one variant"},
+		{"show of all variants", []string{"show", scenario, "--variant", "all"}, exitBadInput, "", "show takes one scenario and one variant"},
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
@@ -78,7 +78,7 @@ func TestExitCodes(t *testing.T) {
 	}
 }
 
-// What the runs gave decides the code; the worst of them counts.
+// The worst result decides the exit code.
 func TestExitCodeOfResults(t *testing.T) {
 	good := report.Result{Verdict: report.Pass, Expected: report.Pass}
 	expectedRed := report.Result{Verdict: report.Fail, Expected: report.Fail}
@@ -103,8 +103,7 @@ func TestExitCodeOfResults(t *testing.T) {
 	}
 }
 
-// The results do not depend on how many runs go on side by side, or how often
-// each is repeated.
+// The results do not depend on --jobs or --repeat.
 func TestJobsAndRepetitionsChangeNothing(t *testing.T) {
 	run := []string{"run", "scenarios/ovn/two-migrations.yaml", "scenarios/ovn/stolen-lease.yaml", "scenarios/ovn/same-node.yaml", "--format", "json"}
 	_, want, _ := call(t, run...)
@@ -122,7 +121,7 @@ func TestJobsAndRepetitionsChangeNothing(t *testing.T) {
 	}
 }
 
-// What has no controller has no variants, and nobody is asked for one.
+// A scenario without controllers has no variants, so show does not require --variant.
 func TestShowWithoutControllers(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "noted.yaml")
 	text := "apiVersion: vmreplay/v1alpha1\nkind: Scenario\nmetadata: {name: noted}\ntimeline:\n" +

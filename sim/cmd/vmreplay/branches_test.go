@@ -9,8 +9,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/search"
 )
 
-// twoTries tries its write once more, and no third time. Both are the same sort of request: only
-// the branch between them tells that the second is there to handle an error.
+// twoTries retries a failed write once. Both requests look alike, so only branch coverage reveals
+// that the second one handles an error.
 const twoTries = `package ctl
 
 import (
@@ -43,7 +43,7 @@ until: 10s
 expect: [{name: is-made, eventually: 'configmap("default/first") != null', within: 5s}]
 `
 
-// firstFinding searches a tree with that code.
+// firstFinding searches a source tree with the given code, until the first finding.
 func firstFinding(t *testing.T, code string) *search.Report {
 	t.Helper()
 	inTrees(t, map[string]string{"maker/ctl/ctl.go": code, "made.yaml": isMade})
@@ -55,7 +55,8 @@ func firstFinding(t *testing.T, code string) *search.Report {
 	return &reports[0]
 }
 
-// A branch that only a fault leads to gets a second fault with the first pairs, in each search alike.
+// If a fault leads into a new branch, the search soon adds a second fault there, and does so
+// deterministically.
 func TestBranchesLeadTheSearch(t *testing.T) {
 	var found [2]string
 	for i := range found {

@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// inTrees goes into a copy of testdata/trees that has more files.
+// inTrees changes into a copy of testdata/trees with additional files.
 func inTrees(t *testing.T, files map[string]string) {
 	t.Helper()
 	shareBuildCache(t)
@@ -24,7 +24,8 @@ func inTrees(t *testing.T, files map[string]string) {
 	}
 }
 
-// answers demands an exit code of a command line, and texts in what it prints.
+// answers runs a command line, and checks its exit code and that its output contains the texts.
+// Runs of white space in the output count as one space.
 func answers(t *testing.T, line string, want int, texts ...string) {
 	t.Helper()
 	code, out, err := call(t, strings.Fields(line)...)
@@ -43,7 +44,8 @@ trees:
   - {name: copier, dir: copier, package: ./ctl, binding: binding_test.go.txt, plays: scheduler, objects: [installed.yaml]}
 `
 
-// No model makes ConfigMaps: a blue copy shows that both trees ran, one of them with its patch.
+// No model creates ConfigMaps, so a blue copy proves that both trees ran, one of them with its
+// patch.
 const ofModels = `apiVersion: vmreplay/v1alpha1
 kind: Scenario
 metadata: {name: models}
@@ -54,7 +56,7 @@ expect:
   - {name: not-blue, never: 'configmap("default/second") != null && configmap("default/second").data.color == "blue" && secret("default/licence") != null'}
 `
 
-// The scenario's object stays where a tree has one of the same name.
+// If the scenario and a tree's objects share a name, the scenario's object wins.
 const ownLicence = `apiVersion: vmreplay/v1alpha1
 kind: Scenario
 metadata: {name: own}
@@ -86,24 +88,24 @@ func TestCompare(t *testing.T) {
 	}
 }
 
-// Of a stand-in's settings a real program has only its latency.
-func TestSettingsOfAStandInThatIsReal(t *testing.T) {
-	story := strings.Replace(ofModels, "[scheduler], settings: {scheduler.latency: 1s}", "[kubelet], settings: {kubelet.startLatency: 1s}", 1)
-	inTrees(t, map[string]string{"vmreplay.yaml": strings.Replace(castOfTwo, "scheduler", "kubelet", 1), "models.yaml": story, "installed.yaml": licence})
+// A real program that replaces a fake ignores all of the fake's settings except its latency.
+func TestSettingsOfAReplacedFake(t *testing.T) {
+	scenario := strings.Replace(ofModels, "[scheduler], settings: {scheduler.latency: 1s}", "[kubelet], settings: {kubelet.startLatency: 1s}", 1)
+	inTrees(t, map[string]string{"vmreplay.yaml": strings.Replace(castOfTwo, "scheduler", "kubelet", 1), "models.yaml": scenario, "installed.yaml": licence})
 	answers(t, "run models.yaml --variant none --real all", exitOK, "the setting kubelet.startLatency has no effect")
 }
 
-// The patches of one tree are varied while the others play their parts.
+// gate varies the patches of one tree while the other trees replace models and fakes.
 func TestGateOfACast(t *testing.T) {
-	story := ofModels + "verdicts: {red: {both: [not-blue]}, green: [none, scheduling-retry, target-pod-retry, wake]}\n"
-	inTrees(t, map[string]string{"vmreplay.yaml": castOfTwo, "models.yaml": story, "installed.yaml": licence})
+	scenario := ofModels + "verdicts: {red: {both: [not-blue]}, green: [none, scheduling-retry, target-pod-retry, wake]}\n"
+	inTrees(t, map[string]string{"vmreplay.yaml": castOfTwo, "models.yaml": scenario, "installed.yaml": licence})
 	answers(t, "gate --real all --scenarios models.yaml", exitOK, "kube-ovn none only-blue models green red", "OWNS", "2 runs: 2 as expected")
 	answers(t, "gate --real maker --scenarios models.yaml", exitFailed, "changes no verdict")
 	answers(t, "gate --real all --tree copier --scenarios models.yaml", exitBadInput, `unknown tree with patches that plays a controller "copier"`)
 }
 
-// The trees would not compile.
-func TestCastsThatDoNotFit(t *testing.T) {
+// Invalid casts are rejected before the build; these trees would not compile.
+func TestInvalidCasts(t *testing.T) {
 	for _, wrong := range []struct{ old, new, flags, text string }{
 		{"plays: scheduler", "plays: sheduler", "", `vmreplay.yaml:5:86: unknown controller or fake "sheduler" (did you mean "scheduler"?)`},
 		{"all=both", "all=boht", "", `vmreplay.yaml:4:5: the tree maker: as: unknown variant of kube-ovn "boht"`},
@@ -127,7 +129,7 @@ func TestCastsThatDoNotFit(t *testing.T) {
 
 const uncompilable = "package ctl\n\nvar _ = undefined\n"
 
-// The binding is told by which lease the scenario elects.
+// The binding receives the name of the Lease that the scenario uses for leader election.
 func TestLeaseReachesTheBinding(t *testing.T) {
 	binding := editedBinding(t, `namespace, name := env.Lease(); env.Note("log", "info", "", "lease "+name+" in "+namespace)`)
 	inTrees(t, map[string]string{"vmreplay.yaml": castOfTwo, "installed.yaml": licence, "binding_test.go.txt": binding,
@@ -135,14 +137,15 @@ func TestLeaseReachesTheBinding(t *testing.T) {
 	answers(t, "show models.yaml --variant none --real maker", exitOK, "lease ports in default")
 }
 
-// That a comment speaks of it is no election.
-func TestCommentElectsNobody(t *testing.T) {
+// A comment that mentions env.Lease does not count as support for leader election.
+func TestCommentIsNoLeaderElection(t *testing.T) {
 	inTrees(t, map[string]string{"vmreplay.yaml": castOfTwo, "installed.yaml": licence, "binding_test.go.txt": editedBinding(t, `/* env.Lease() */`),
 		"models.yaml": strings.Replace(ofModels, "type: kube-ovn", "type: kube-ovn, leaderElection: default/ports", 1)})
 	answers(t, "show models.yaml --variant none --real maker", exitBadInput, "ports elects a leader", "election.Of(program)")
 }
 
-// editedBinding is that of both trees, whose program does something first.
+// editedBinding returns the binding of both trees, with a statement inserted at the start of its
+// program.
 func editedBinding(t *testing.T, first string) string {
 	t.Helper()
 	text, err := os.ReadFile("testdata/trees/binding_test.go.txt")

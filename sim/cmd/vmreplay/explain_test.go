@@ -8,8 +8,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs"
 )
 
-// Each word that explain lists or completes can be explained.
-func TestExplainKnowsItsWords(t *testing.T) {
+// Every keyword that explain lists or completes has an explanation.
+func TestExplainKnowsItsKeywords(t *testing.T) {
 	words := explain.Names(explain.Topics(packs.Simulator()))
 	if len(words) < 100 {
 		t.Errorf("only %d words", len(words))
@@ -21,7 +21,7 @@ func TestExplainKnowsItsWords(t *testing.T) {
 	}
 }
 
-// A word for a family lists it; a word for nothing does not list everything.
+// The name of a family lists its members; an unknown keyword is an error and lists nothing.
 func TestExplainOfAFamily(t *testing.T) {
 	tests := []struct {
 		name, word   string
@@ -73,7 +73,7 @@ func TestExplain(t *testing.T) {
 	}
 }
 
-// The whole reference has a section for every word.
+// The reference has an entry for every keyword.
 func TestExplainAll(t *testing.T) {
 	_, out, _ := call(t, "explain", "--all")
 	for _, topic := range explain.Topics(packs.Simulator()) {

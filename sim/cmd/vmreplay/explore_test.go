@@ -10,11 +10,11 @@ import (
 	"github.com/vmreplay/vmreplay/sim/search"
 )
 
-// All reports say what the exit code does, and why.
+// Every report format agrees with the exit code, and shows what the baseline says.
 func TestBaselineInReports(t *testing.T) {
-	const story = "target-pod-not-created" // which fails as it is written
+	const scenario = "target-pod-not-created" // it fails without any fault
 	dir := t.TempDir()
-	args := []string{"explore", "scenarios/ovn/" + story + ".yaml", "--variant=none", "--budget=1", "--format=json"}
+	args := []string{"explore", "scenarios/ovn/" + scenario + ".yaml", "--variant=none", "--budget=1", "--format=json"}
 	_, out, _ := call(t, args...)
 	found, err := search.ReadReports([]byte(out))
 	if err != nil {
@@ -24,10 +24,10 @@ func TestBaselineInReports(t *testing.T) {
 	for form := range red {
 		args = append(args, "--report", form+"="+filepath.Join(dir, form))
 	}
-	for want, c := range map[int]struct{ under, says string }{exitOK: {story, "known: harmless (ann)"}, exitFailed: {"old", "only for the scenario old"}} {
+	for want, c := range map[int]struct{ under, says string }{exitOK: {scenario, "known: harmless (ann)"}, exitFailed: {"old", "only for the scenario old"}} {
 		known := filepath.Join(dir, "known.yaml")
 		os.WriteFile(known, fmt.Appendf(nil, `{apiVersion: vmreplay/v1alpha1, kind: Baseline, causes: [
-  {id: %q, scenario: %s, reason: harmless, owner: ann}, {id: 0badc0de, scenario: %s, budget: 1, reason: slow, owner: bob}]}`, found[0].Findings[0].ID, c.under, story), 0o600)
+  {id: %q, scenario: %s, reason: harmless, owner: ann}, {id: 0badc0de, scenario: %s, budget: 1, reason: slow, owner: bob}]}`, found[0].Findings[0].ID, c.under, scenario), 0o600)
 		if code, _, err := call(t, append(args, "--baseline", known)...); code != want {
 			t.Fatalf("exit code %d, want %d: %s", code, want, err)
 		}
@@ -43,7 +43,7 @@ func TestBaselineInReports(t *testing.T) {
 	}
 }
 
-// What was searched to its end is kept until all scenarios are.
+// The journal of a finished search stays until all scenarios are finished.
 func TestJournalsOfSeveralScenarios(t *testing.T) {
 	dir := t.TempDir()
 	args := []string{"explore", "scenarios/ovn/live-migration.yaml", "scenarios/ovn/same-node.yaml", "--variant=wake", "--budget=2", "--jobs=1", "--resume", "--out", dir}

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// definitionOf defines a kind whose size is something by default.
+// definitionOf returns a CRD whose field "size" has the given default.
 func definitionOf(kind, size string) string {
 	return strings.NewReplacer("KIND", kind, "PLURAL", strings.ToLower(kind)+"s", "SIZE", size).Replace(`apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
@@ -28,7 +28,7 @@ timeline:
 expect: [{name: as-defined, eventually: 'gear("a") != null && gear("a").size == 1 && axle("a") != null', within: 5s}]
 `
 
-// Without a word about kinds, the cluster has those of the tree's usual places.
+// If nothing names CRDs, the cluster gets those in the source tree's usual folders.
 func TestKindsOfTheTree(t *testing.T) {
 	const run = "run own.yaml --tree maker --package ./ctl --binding binding_test.go.txt"
 	files := map[string]string{
@@ -49,7 +49,7 @@ func TestKindsOfTheTree(t *testing.T) {
 	answers(t, strings.Replace(run, "own", "none", 1), exitBadInput, `unknown kind "Gear"`)
 }
 
-// Of two releases, that one counts which is run.
+// With two releases of an API, the cluster gets the CRDs of the tree that runs.
 func TestKindsOfTheChosenTree(t *testing.T) {
 	both := func(size string) string { return definitionOf("Gear", size) + "---\n" + definitionOf("Axle", size) }
 	inTrees(t, map[string]string{"own.yaml": ofOwnKinds, "maker/crds/all.yaml": both("2"), "copier/crds/all.yaml": both("1")})
@@ -57,7 +57,7 @@ func TestKindsOfTheChosenTree(t *testing.T) {
 	answers(t, "run own.yaml --trees trees.yaml --tree maker", exitFailed, "red by as-defined")
 }
 
-// So it has where the project names the tree, for commands that run nothing too.
+// A tree that vmreplay.yaml names provides its CRDs too, even to commands that run nothing.
 func TestKindsOfTheProjectsTree(t *testing.T) {
 	inTrees(t, map[string]string{
 		"own.yaml": ofOwnKinds, "maker/api/all.yaml": definitionOf("Gear", "1") + "---\n" + definitionOf("Axle", "1"),

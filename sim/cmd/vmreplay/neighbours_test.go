@@ -8,8 +8,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
-// A program asks another one of the run, which needs the API server for its answer: the same in
-// each of many runs.
+// One program of a run calls another over HTTP, which queries the API server to answer. Repeated
+// runs are identical.
 func TestNeighbours(t *testing.T) {
 	shareBuildCache(t)
 	t.Chdir("testdata/neighbours")
@@ -23,7 +23,7 @@ func TestNeighbours(t *testing.T) {
 	}
 }
 
-// A doctor says by gRPC how disks are.
+// doctor serves the gRPC health of a service named "disks".
 const doctor = `package main
 
 import (
@@ -75,7 +75,7 @@ func main() {
 }
 `
 
-// So it is by gRPC, with the types that both programs have.
+// Programs of one run can also call each other over gRPC, using the message types that both import.
 func TestNeighboursByRPC(t *testing.T) {
 	shareBuildCache(t)
 	own, err := os.ReadFile("../../../go.mod")

@@ -10,7 +10,7 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// A project with a program of its own, which writes one ConfigMap once a cloud lets it.
+// noted is a project whose program creates one ConfigMap once a cloud API has answered.
 var noted = map[string]string{
 	"go.mod": "module note.example\n\ngo 1.25\n",
 	"cmd/main.go": `package main
@@ -80,7 +80,7 @@ func write(t *testing.T, dir string, files map[string]string) {
 	}
 }
 
-// With a vmreplay.yaml no command needs a flag, wherever in the project it is typed.
+// With a vmreplay.yaml, no command needs a flag in any folder of the project.
 func TestProject(t *testing.T) {
 	t.Setenv("LANG", "C")
 	shareBuildCache(t)

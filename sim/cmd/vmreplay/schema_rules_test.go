@@ -11,8 +11,8 @@ import (
 	"k8s.io/kube-openapi/pkg/validation/validate"
 )
 
-// fitsSchema says where a document is not as its schema demands. A field that the
-// schema does not know is a mistake, too: it would be undocumented.
+// fitsSchema validates a JSON document against a schema. A field that the schema lacks is an error
+// too, because it would be undocumented.
 func fitsSchema(schema, document []byte) error {
 	var root map[string]any
 	if err := json.Unmarshal(schema, &root); err != nil {
@@ -34,8 +34,8 @@ func fitsSchema(schema, document []byte) error {
 	return validate.AgainstSchema(&s, content, strfmt.Default)
 }
 
-// closedSchema is a schema with its definitions put in where they are named (the
-// validator follows no references), and without further fields.
+// closedSchema inlines a schema's references, which the validator does not follow, and forbids
+// additional properties.
 func closedSchema(v any, definitions map[string]any) any {
 	switch v := v.(type) {
 	case []any:

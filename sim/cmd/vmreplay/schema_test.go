@@ -12,19 +12,18 @@ import (
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
-// What the commands write as JSON is as the schemas say that vmreplay schema
-// prints.
-func TestJSONIsAsItsSchemaSays(t *testing.T) {
-	const story = "scenarios/ovn/target-pod-not-created.yaml"
+// The JSON output of each command matches the schema that vmreplay schema prints.
+func TestJSONMatchesItsSchema(t *testing.T) {
+	const scenario = "scenarios/ovn/target-pod-not-created.yaml"
 	tests := []struct {
 		name   string
 		schema string
 		code   int
 		args   string
 	}{
-		{"run", "results", exitOK, "run scenarios/ovn/stolen-lease.yaml scenarios/ovn/two-migrations.yaml " + story + " --format json"},
+		{"run", "results", exitOK, "run scenarios/ovn/stolen-lease.yaml scenarios/ovn/two-migrations.yaml " + scenario + " --format json"},
 		{"matrix", "matrix", exitOK, "matrix --label tour --format json"},
-		{"matrix of a value", "matrix", exitOK, "matrix " + story + ` --format json --value vmim("default/migration").status.phase`},
+		{"matrix of a value", "matrix", exitOK, "matrix " + scenario + ` --format json --value vmim("default/migration").status.phase`},
 		{"explore that finds something", "explore", exitFailed, "explore scenarios/ovn/live-migration.yaml --variant scheduling-retry --budget 30 --jobs 1 --format json"},
 		{"explore that finds nothing", "explore", exitOK, "explore scenarios/ovn/same-node.yaml --variant wake --budget 10 --jobs 1 --format json"},
 	}
@@ -42,8 +41,8 @@ func TestJSONIsAsItsSchemaSays(t *testing.T) {
 	}
 }
 
-// What no run of the tests above has: results that say everything, and a gate.
-func TestFullResultsAreAsTheirSchemaSays(t *testing.T) {
+// This covers what the commands above do not produce: results with every field set, and a gate.
+func TestFullResultsMatchTheirSchema(t *testing.T) {
 	results := []report.Result{
 		{Scenario: "bare", Verdict: report.Pass, Expected: report.Pass},
 		{Scenario: "full", Path: "f.yaml", Controller: "c", Variant: "v", Verdict: report.Fail, Expected: report.Pass,
@@ -71,7 +70,7 @@ func TestFullResultsAreAsTheirSchemaSays(t *testing.T) {
 	}
 }
 
-func TestReportsAsJSONAreAsTheirSchemaSays(t *testing.T) {
+func TestJSONReportsMatchTheirSchema(t *testing.T) {
 	for _, command := range []string{
 		"run scenarios/ovn/same-node.yaml", "matrix scenarios/ovn/same-node.yaml",
 		"explore scenarios/ovn/live-migration.yaml --variant scheduling-retry --budget 30 --jobs 1",

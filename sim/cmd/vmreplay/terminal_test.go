@@ -76,7 +76,7 @@ func TestListenLocal(t *testing.T) {
 	}
 }
 
-// A skeleton of every type of controller, and of none, is a scenario that runs as it says.
+// The skeleton for each type of controller, and for none, is a scenario that passes.
 func TestSkeletonsRun(t *testing.T) {
 	t.Chdir(t.TempDir())
 	for _, controller := range append(plan.ControllerTypes(), "") {

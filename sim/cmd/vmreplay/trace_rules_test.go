@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// A traceEvent is an event as the format describes it.
+// A traceEvent is an event of the Chrome trace format, which Perfetto reads.
 type traceEvent struct {
 	Phase    string   `json:"ph"`
 	Name     string   `json:"name"`
@@ -23,9 +23,9 @@ type traceEvent struct {
 
 type traceThread struct{ process, thread int }
 
-// wrongTrace lists what in a trace is against the rules of the format: what each phase
-// needs, that slices of a thread lie within each other or apart, that asynchronous
-// events begin and end, and that both ends of a flow are in a slice.
+// wrongTrace lists a trace's violations of the format: each phase has its required fields, the
+// slices of a thread are nested or disjoint, asynchronous events begin and end, and both ends of a
+// flow lie in a slice.
 func wrongTrace(trace []byte) []string {
 	var document struct {
 		Unit   string        `json:"displayTimeUnit"`
@@ -97,7 +97,7 @@ func wrongIn(events []traceEvent) (wrong []string) {
 	return append(wrong, together(slicesOf, named, ends)...)
 }
 
-// together checks what no event can break alone.
+// together checks the rules that involve several events.
 func together(slicesOf map[traceThread][]traceEvent, named map[traceThread]bool, ends []traceEvent) (wrong []string) {
 	for at, list := range slicesOf {
 		if !named[at] {
@@ -128,7 +128,7 @@ func nested(list []traceEvent) (wrong []string) {
 	return wrong
 }
 
-// The rules that are checked are rules: a trace that breaks them is found.
+// wrongTrace detects traces that break the rules.
 func TestTheRulesAreChecked(t *testing.T) {
 	p, a, l := 1, 10.0, 5.0
 	later := 12.0

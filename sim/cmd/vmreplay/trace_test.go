@@ -11,8 +11,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/report/record"
 )
 
-// What real runs leave as a trace can be opened: retries, replicas that elect a
-// leader, a lost lease, and a controller with a manager.
+// The traces of real runs are valid. The runs include retries, leader election, a lost lease and a
+// controller-runtime manager.
 func TestTracesOfRunsFollowTheRules(t *testing.T) {
 	for _, story := range []string{
 		"ovn/target-pod-not-created", "ovn/stolen-lease", "ovn/two-migrations", "deckhouse/node-selector-edited-after",
@@ -33,7 +33,7 @@ func TestTracesOfRunsFollowTheRules(t *testing.T) {
 	}
 }
 
-// tracedRun is a run with all that a trace shows.
+// tracedRun returns a run with everything that a trace can show.
 func tracedRun() page.Run {
 	return page.Run{
 		Result: report.Result{Scenario: "s", Variant: "v"},
@@ -50,7 +50,7 @@ func tracedRun() page.Run {
 				{At: 30, Raised: 25, Lane: 2, Verb: "get", Kind: "Pod", Object: "a", Fault: "delayed by 1s"},
 			},
 			Notes: []record.Note{{At: 30, Lane: 5, Op: "info", Text: "x"}},
-			// Two workers, one attempt that takes no time, one that begins as another ends.
+			// Two workers: one reconcile takes no time, and one begins as another ends.
 			Attempts: []record.Attempt{{From: 20, To: 40}, {From: 25, To: 60}, {From: 40, To: 40}, {From: 41, To: 50}},
 			Keys:     []record.Key{{Name: "k", Lane: 4}},
 			Links:    []record.Link{{Sort: record.LinkWrite, From: 0, To: 1}, {Sort: record.LinkWake, From: 1, To: 0}},
@@ -59,7 +59,7 @@ func tracedRun() page.Run {
 	}
 }
 
-// writtenTrace is the trace of runs, which is the same each time.
+// writtenTrace returns the trace of the runs, and checks that it is deterministic.
 func writtenTrace(t *testing.T, runs []page.Run) []byte {
 	t.Helper()
 	var b, again bytes.Buffer

@@ -8,7 +8,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/plan"
 )
 
-// One story with the controllers of two trees, and with each alone, by turns.
+// BenchmarkTwoTrees alternates between one scenario with the controllers of two trees, and the same
+// with each controller alone.
 func BenchmarkTwoTrees(b *testing.B) {
 	b.Chdir("testdata/lines")
 	setGCPercent(searchGCPercent)
@@ -28,7 +29,7 @@ func BenchmarkTwoTrees(b *testing.B) {
 		}
 		scenarios = append(scenarios, alone)
 	}
-	const inARow = 20 // as in a search, which plays one story again and again
+	const inARow = 20 // as in a search, which repeats one scenario
 	round := func(took *[3]time.Duration) {
 		for i, s := range scenarios {
 			begin := time.Now()
@@ -41,7 +42,7 @@ func BenchmarkTwoTrees(b *testing.B) {
 		}
 	}
 	var first, took [3]time.Duration
-	round(&first) // whichever story comes first starts the children and compiles the schemas for all
+	round(&first) // the first round starts the child processes and compiles the schemas
 	b.Log("the first round took", first)
 	for b.Loop() {
 		round(&took)

@@ -7,26 +7,26 @@ import (
 	"testing"
 )
 
-// Controllers of two source trees, each a module of its own, act in one cluster: the same in
-// each of many runs. The patches of one are varied.
+// Controllers from two Go modules run deterministically in one cluster, while the patches of one
+// are varied.
 func TestSeveralTrees(t *testing.T) {
 	shareBuildCache(t)
-	const trees, story = "testdata/trees/trees.yaml", "testdata/trees/copied.yaml"
-	code, out, err := call(t, "matrix", story, "--trees", trees)
+	const trees, scenario = "testdata/trees/trees.yaml", "testdata/trees/copied.yaml"
+	code, out, err := call(t, "matrix", scenario, "--trees", trees)
 	if code != exitOK || !strings.Contains(out, "copied  red   green") || !strings.HasPrefix(out, "maker ") {
 		t.Errorf("want the copy blue with the patch only, got %d\n%s%s", code, out, err)
 	}
-	if code, out, err := call(t, "run", story, "--trees", trees, "--repeat", "200"); code != exitOK {
+	if code, out, err := call(t, "run", scenario, "--trees", trees, "--repeat", "200"); code != exitOK {
 		t.Errorf("want 200 equal runs, got %d\n%s%s", code, out, err)
 	}
-	answers(t, "run "+story+" --trees "+trees, exitOK, "running the tree with all its patches")
+	answers(t, "run "+scenario+" --trees "+trees, exitOK, "running the tree with all its patches")
 	for _, wrong := range []struct{ old, new, text string }{
 		{"tree: copier", "tree: copyer", `copied.yaml:7:5: testdata/trees/trees.yaml: unknown tree "copyer" (did you mean "copier"?)`},
 		{"tree: copier, program: controller", "tree: copier, program: copier", `copied.yaml:7:5: expected a process that testdata/trees/binding_test.go.txt serves (controller), found "copier"`},
 		{"name: copier", "name: maker", `copied.yaml:7:12: the process "maker" is here twice`},
 		{"tree: maker", "tree: copier, variant: al", `unknown patch set "al"`},
 	} {
-		text, problem := os.ReadFile(story)
+		text, problem := os.ReadFile(scenario)
 		if problem != nil {
 			t.Fatal(problem)
 		}
@@ -40,8 +40,8 @@ func TestSeveralTrees(t *testing.T) {
 	}
 }
 
-// The project with three controllers in one cluster needs their source trees. That it is right
-// can be told without them.
+// Running the project with three real controllers needs their source trees, but validating it does
+// not.
 func TestRealControllersTogether(t *testing.T) {
 	dir := t.TempDir()
 	for _, folder := range []string{"kube-ovn/pkg/controller", "kubevirt/cmd/virt-controller", "virtualization/images/virtualization-artifact/pkg/controller/vm"} {
@@ -63,12 +63,12 @@ func TestRealControllersTogether(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	// The bindings and objects are read before it is seen that there is nothing to vary.
+	// gate reads the bindings and objects before it finds that no tree has patches.
 	answers(t, "gate --real all", exitBadInput, "expected a tree with patches that plays a controller, found none")
 }
 
-// What cannot be played is refused before anything is built: these trees would not compile.
-func TestTreesThatDoNotFit(t *testing.T) {
+// Invalid combinations of trees are rejected before the build; these trees would not compile.
+func TestInvalidTrees(t *testing.T) {
 	dir := t.TempDir()
 	if err := os.CopyFS(dir, os.DirFS("testdata/trees")); err != nil {
 		t.Fatal(err)
@@ -107,8 +107,8 @@ trees:
 	}
 }
 
-// One tree's process is killed in its tenth run. The search says who died, and goes on to its end
-// with the same process of the other tree.
+// One tree's process is killed in its tenth run. The search names it and finishes, and the other
+// tree keeps its process.
 func TestTreeKilledInASearch(t *testing.T) {
 	notes := t.TempDir()
 	const fate = `package ctl

@@ -1,4 +1,4 @@
-// The definer makes a kind of each Blueprint, and a ConfigMap for each object of such a kind.
+// The definer creates a CRD for each Blueprint, and a ConfigMap for each object of such a kind.
 package main
 
 import (
@@ -47,6 +47,6 @@ func list(path string) []object {
 	}
 	defer resp.Body.Close()
 	var all struct{ Items []object }
-	_ = json.NewDecoder(resp.Body).Decode(&all) // the next look tries again
+	_ = json.NewDecoder(resp.Body).Decode(&all) // the next poll retries
 	return all.Items
 }

@@ -1,4 +1,4 @@
-# Two modules with different lines of client-go.
+# Two modules with different versions of client-go.
 apiVersion: vmreplay/v1alpha1
 kind: Project
 trees:

@@ -1,4 +1,4 @@
-// Command shop tells everybody which color is sold.
+// Command shop answers HTTP requests with the color that is for sale.
 package main
 
 import (
