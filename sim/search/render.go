@@ -106,7 +106,7 @@ func (r *Report) findingView(f *Finding) *finding.Finding {
 }
 
 func (r *Report) noVerdictView(n *NoVerdict) *finding.Finding {
-	return &finding.Finding{Scenario: r.Scenario, Check: n.Status, Trigger: n.Story(), Effect: strings.Split(n.Detail, "\n")}
+	return &finding.Finding{Scenario: r.Scenario, Check: n.Status, Inconclusive: true, Trigger: n.Story(), Effect: strings.Split(n.Detail, "\n")}
 }
 
 // ReplayCommand returns the command that replays a finding, or "" if the finding was not saved.

@@ -30,6 +30,7 @@ A style that is named after a product is a complete binding for that product's c
 			if source.Dir == "" {
 				return errors.New("--tree: expected the folder of a controller's source, found nothing")
 			}
+			source.Progress = a.buildProgress()
 			text, err := skeleton.Binding(source, style)
 			if err != nil {
 				return err

@@ -32,7 +32,7 @@ func TestExplainOfAFamily(t *testing.T) {
 		{"all", "", exitOK, "checks:\n  always\n", "apiVersion", ""},
 		{"plural", "faults", exitOK, "faults:\n  break\n  chance\n  clock\n", "settings:", ""},
 		{"singular", "fault", exitOK, "faults:\n  break\n  chance\n  clock\n", "settings:", ""},
-		{"of several", "check", exitOK, "checks that every run makes:\n  hot-loop\n", "faults:", ""},
+		{"of several", "check", exitOK, "built-in checks:\n  hot-loop\n", "faults:", ""},
 		{"nothing like it", "shard", exitBadInput, "", "", `explain: unknown keyword "shard": expected one of those that vmreplay explain lists`},
 		{"a slip", "backof", exitBadInput, "", "", `explain: unknown keyword "backof" (did you mean "backoff"?)`},
 	}
@@ -54,10 +54,10 @@ func TestExplain(t *testing.T) {
 		word string
 		has  []string
 	}{
-		{"stays", []string{"stays: a check\n", "for how long; without it, to the end of the run", "Example:\n  expect:\n    - name: node-stays\n"}},
-		{"backoff", []string{"factor", "a search for others leaves it out"}},
+		{"stays", []string{"stays: a check\n", "defaults to the end of the run", "Example:\n  expect:\n    - name: node-stays\n"}},
+		{"backoff", []string{"factor", "a search skips it"}},
 		{"gracePeriod", []string{"gracePeriod: a field of delete (event)", "whole seconds"}},
-		{"schedule", []string{"schedule: a part of a scenario\n", "steal", "schedule: a check of the scenario itself\n"}},
+		{"schedule", []string{"schedule: a part of a scenario\n", "steal", "schedule: a scenario sanity check\n"}},
 		{"pod", []string{"Pod: a kind\n", `pod("namespace/name")`}},
 		{"scheduler.latency", []string{"5ms by default"}},
 	}

@@ -91,6 +91,17 @@ func TestInitKeepsEdits(t *testing.T) {
 	}
 }
 
+// A second tree would change which one the user's scenarios run by default.
+func TestInitLeavesAProjectWithOtherTreesAlone(t *testing.T) {
+	r := newRepository(t, "")
+	r.write("vmreplay.yaml", "apiVersion: vmreplay/v1alpha1\nkind: Project\ntrees: [{name: mine, binding: cmd/main.go}]\n")
+	before := r.files()
+	expect(t, []string{"init", r.dir}, exitBadInput, "expected a tree that runs the main function of ./cmd")
+	if diff := cmp.Diff(before, r.files()); diff != "" {
+		t.Errorf("files changed:\n%s", diff)
+	}
+}
+
 // An operator that does not build costs no learned check.
 func TestInitKeepsLearnedChecksIfTheBuildFails(t *testing.T) {
 	r := newRepository(t, "")

@@ -23,7 +23,7 @@ func TestSeveralTrees(t *testing.T) {
 	for _, wrong := range []struct{ old, new, text string }{
 		{"tree: copier", "tree: copyer", `copied.yaml:7:5: testdata/trees/trees.yaml: unknown tree "copyer" (did you mean "copier"?)`},
 		{"tree: copier, program: controller", "tree: copier, program: copier", `copied.yaml:7:5: expected a process that testdata/trees/binding_test.go.txt serves (controller), found "copier"`},
-		{"name: copier", "name: maker", `copied.yaml:7:12: the process "maker" is here twice`},
+		{"name: copier", "name: maker", `copied.yaml:7:12: the process "maker" is declared twice`},
 		{"tree: maker", "tree: copier, variant: al", `unknown patch set "al"`},
 	} {
 		text, problem := os.ReadFile(scenario)
@@ -126,7 +126,7 @@ func live(process string) {
 `
 	t.Setenv("NOTES", notes)
 	inTrees(t, map[string]string{"binding_test.go.txt": editedBinding(t, "live(env.Process())"), "maker/ctl/fate.go": fate, "copier/ctl/fate.go": fate})
-	answers(t, "explore copied.yaml --trees trees.yaml --jobs 1 --budget 30", exitInconclusive, "in which copier ran", "30 schedules")
+	answers(t, "explore copied.yaml --trees trees.yaml --jobs 1 --budget 30", exitInconclusive, "while it was running copier", "30 schedules")
 	for process, want := range map[string]int{"maker": 1, "copier": 2} {
 		if found, _ := filepath.Glob(filepath.Join(notes, process+"-*")); len(found) != want {
 			t.Errorf("want %d processes of %s, found %v", want, process, found)

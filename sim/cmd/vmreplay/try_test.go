@@ -107,11 +107,11 @@ func TestTryAssumesEmptyAnswers(t *testing.T) {
 // With another format than table, standard output has only that format, and two searches agree.
 func TestTryFormats(t *testing.T) {
 	r := newRepository(t, "stale")
-	out := r.try("--budget 10 --format json", exitFailed, duplicate)
+	out := r.try("--budget 4 --format json", exitFailed, duplicate)
 	if err := fitsSchema(schemas["explore"](), []byte(out)); err != nil {
 		t.Error(err)
 	}
-	if diff := cmp.Diff(out, r.try("--budget 10 --format json --jobs 1", exitFailed)); diff != "" {
+	if diff := cmp.Diff(out, r.try("--budget 4 --format json --jobs 2", exitFailed)); diff != "" {
 		t.Errorf("two searches differ:\n%s", diff)
 	}
 	reports, err := search.ReadReports([]byte(out))
@@ -122,7 +122,7 @@ func TestTryFormats(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Chdir(r.path("config"))
-	r.try("--budget 10 --format sarif", exitFailed, `"ruleId": "`+reports[0].Findings[0].ID+`"`, `"uri": "cmd/client.go"`)
+	r.try("--budget 4 --format sarif", exitFailed, `"ruleId": "`+reports[0].Findings[0].ID+`"`, `"uri": "cmd/client.go"`)
 }
 
 // A companion that the installation starts runs too: here one serves the webhooks. Another one

@@ -21,6 +21,8 @@ type Finding struct {
 	Notes []string
 	// Known reports that the baseline file accepts the finding.
 	Known bool
+	// Inconclusive reports that this is not a bug, but a run that hung or was nondeterministic.
+	Inconclusive bool
 	// Locations are the relevant source lines, the likeliest first.
 	Locations []Location
 	// Runs is the number of schedules that failed with this cause.

@@ -16,6 +16,8 @@ func (f *Finding) Text() string {
 	status, id := "FOUND", ""
 	if f.Known {
 		status = "KNOWN"
+	} else if f.Inconclusive {
+		status = "INCONCLUSIVE"
 	}
 	if f.ID != "" {
 		id = "  [" + f.ID + "]"

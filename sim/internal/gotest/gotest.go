@@ -153,7 +153,7 @@ func (t *Test) explain(r *sim.Result) (replay.Verdict, error) {
 		f.Trigger = append(f.Trigger, injected.Point+" "+fault.Text(injected.Fault))
 	}
 	if r.Status != sim.Judged {
-		f.Check, f.Effect = string(r.Status), strings.Split(r.Detail, "\n")
+		f.Check, f.Effect, f.Inconclusive = string(r.Status), strings.Split(r.Detail, "\n"), true
 		fmt.Fprint(t.Log, f.Text())
 		return replay.Inconclusive, nil
 	}

@@ -17,7 +17,6 @@ const (
 	Companion  Topic = "companion"
 	Samples    Topic = "samples"
 	Missing    Topic = "missing"
-	Building   Topic = "building"
 	Added      Topic = "added"
 	Assumed    Topic = "assumed"
 	Replaced   Topic = "replaced"

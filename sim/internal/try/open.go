@@ -46,7 +46,6 @@ func open(ctx context.Context, o *Options, initFolder string) (*session, error) 
 	if err := s.writeInputs(); err != nil {
 		return nil, errors.Join(err, os.RemoveAll(s.files.temp))
 	}
-	s.notify(Building, "the operator; the first build takes minutes")
 	return s, nil
 }
 
@@ -99,10 +98,14 @@ func mainTree(p *project.File, dir, pkg string) *project.Tree {
 func (s *session) chooseFolders(initFolder string) error {
 	f := &s.files
 	f.keep = s.Keep
-	if s.project.Findings != "" {
+	ownProject := s.project.Path == s.projectPath() // otherwise it is in a folder above the operator
+	if s.project.Findings != "" && (ownProject || s.tree != nil) {
 		f.home = filepath.Dir(s.project.Findings)
 	}
 	if s.installing {
+		if ownProject && s.tree == nil && len(s.project.Trees) > 0 {
+			return fmt.Errorf("%s: expected a tree that runs the main function of %s, found only others: add one with \"main: {}\", or remove the key trees", s.project.Path, s.sourceTree().Package)
+		}
 		f.keep = cmp.Or(f.home, relative(filepath.Join(s.operator.Dir, initFolder)))
 		if err := wholefile.Check(s.projectPath()); err != nil {
 			return fmt.Errorf("init needs a writable repository: %w", err)
@@ -116,7 +119,7 @@ func (s *session) chooseFolders(initFolder string) error {
 		if s.installing || f.home == "" {
 			f.home = f.keep
 		}
-		if absolute(f.home) == absolute(f.keep) {
+		if absolute(filepath.Dir(s.project.Findings)) == absolute(f.keep) {
 			f.found = cmp.Or(s.project.Findings, f.found)
 		}
 	}
@@ -136,7 +139,7 @@ func (s *session) projectPath() string {
 
 func (s *session) sourceTree() tree.Tree {
 	main := s.operator.Programs[0]
-	return tree.Tree{Dir: s.operator.Dir, Package: "./" + filepath.ToSlash(main.Dir), Flags: main.Flags}
+	return tree.Tree{Dir: s.operator.Dir, Package: "./" + filepath.ToSlash(main.Dir), Flags: main.Flags, Progress: s.BuildProgress}
 }
 
 // absolute returns path as an absolute path, or unchanged if the working directory is unknown.
