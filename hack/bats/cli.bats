@@ -1,10 +1,9 @@
-# The command line itself: what it prints where, and how it ends.
-# 0: as expected, 1: a verdict differs from the one written down, 2: bad input,
-# 3: a run that is not deterministic or that hangs.
+# The command line: what goes to stdout and stderr, and the exit codes. 0: as expected, 1: an
+# unexpected verdict, 2: bad input, 3: a run was nondeterministic or hung.
 
 setup() { load helpers; }
 
-@test "version names the program and the libraries that can change a verdict" {
+@test "version prints the versions of vmreplay and of the libraries that can change a verdict" {
   vmreplay version
   assert_exit 0
   assert_line --index 0 --regexp '^vmreplay .+'
@@ -16,7 +15,7 @@ setup() { load helpers; }
   assert_equal "$output" "$command"
 }
 
-@test "help names every command" {
+@test "--help lists the commands" {
   vmreplay --help
   assert_exit 0
   local command
@@ -27,7 +26,7 @@ setup() { load helpers; }
   assert_equal "$stderr" ""
 }
 
-@test "help of run names its options and the exit codes" {
+@test "run --help lists its flags" {
   vmreplay run --help
   assert_exit 0
   local option
@@ -36,57 +35,57 @@ setup() { load helpers; }
   done
 }
 
-@test "an unknown command is bad input, and the nearest one is named" {
+@test "an unknown command is rejected, with a suggestion" {
   vmreplay matix
   assert_exit 2
   assert_equal "$output" ""
   [[ $stderr == *matix* && $stderr == *matrix* ]] || fail "$stderr"
 }
 
-@test "an unknown option is bad input" {
+@test "an unknown flag is rejected" {
   vmreplay run --varant none
   assert_exit 2
   assert_equal "$output" ""
   [[ $stderr == *--varant* ]] || fail "$stderr"
 }
 
-@test "an unknown format is bad input, and the formats are named" {
-  vmreplay run "$(seed_file same-node)" --format yaml
+@test "an unknown format is rejected, with the valid formats" {
+  vmreplay run "$(ovn_scenario same-node)" --format yaml
   assert_exit 2
   assert_equal "$output" ""
   [[ $stderr == *yaml* && $stderr == *table* && $stderr == *json* && $stderr == *junit* ]] || fail "$stderr"
 }
 
-@test "numbers that make no sense are bad input" {
+@test "invalid numbers are rejected" {
   local option
   for option in --repeat=0 --repeat=-1 --repeat=x --jobs=0 --seed=x; do
-    vmreplay run "$(seed_file same-node)" "$option"
+    vmreplay run "$(ovn_scenario same-node)" "$option"
     assert_exit 2
     assert_equal "$output" ""
     [[ -n $stderr ]] || fail "nothing on stderr for $option"
   done
 }
 
-@test "an expected red run is a success" {
-  vmreplay run "$(seed_file target-pod-not-created)" --variant none --format json
+@test "an expected failure exits with 0" {
+  vmreplay run "$(ovn_scenario target-pod-not-created)" --variant none --format json
   assert_exit 0
   assert_equal "$(json 'd.results.map(r => [r.variant, r.verdict, r.expected].join(" "))')" "none fail fail"
   assert_equal "$(json d.ok)" true
 }
 
-@test "an expected green run is a success" {
-  vmreplay run "$(seed_file target-pod-not-created)" --variant both --format json
+@test "an expected pass exits with 0" {
+  vmreplay run "$(ovn_scenario target-pod-not-created)" --variant both --format json
   assert_exit 0
   assert_equal "$(json 'd.results.map(r => [r.variant, r.verdict, r.expected].join(" "))')" "both pass pass"
   assert_equal "$(json 'd.results[0].checks.every(c => c.ok)')" true
 }
 
 @test "a result has the fields that scripts rely on" {
-  vmreplay run "$(seed_file target-pod-not-created)" --variant none --format json
+  vmreplay run "$(ovn_scenario target-pod-not-created)" --variant none --format json
   assert_exit 0
   assert_equal "$(json 'Object.keys(d)')" "ok
 results"
-  # Their order is nobody's business.
+  # The order of the fields is not part of the format.
   assert_equal "$(json '["scenario","controller","variant","verdict","expected","hash","virtualSeconds","steps","checks"].filter(name => name in d.results[0])')" "scenario
 controller
 variant
@@ -103,7 +102,7 @@ at"
   assert_equal "$(json 'd.results[0].virtualSeconds > 0 && d.results[0].steps > 0')" true
 }
 
-@test "a verdict that differs from the one written down ends with 1" {
+@test "an unexpected verdict exits with 1" {
   local file
   file=$(new_scenario)
   impossible_check >>"$file"
@@ -113,7 +112,7 @@ at"
   assert_equal "$(json 'd.results.map(r => [r.variant, r.verdict, r.expected].join(" "))')" "none fail pass"
 }
 
-@test "the table of an unexpected verdict says where and how to repeat it" {
+@test "the table shows the position of an unexpected failure and the command that replays it" {
   local file
   file=$(new_scenario)
   impossible_check >>"$file"
@@ -121,10 +120,10 @@ at"
   assert_exit 1
   assert_output --partial UNEXPECTED
   assert_output --partial "$file:14:"
-  assert_output --regexp 'vmreplay (run|show) .*calm\.yaml --variant none'
+  assert_output --regexp 'vmreplay (run|show) .*idle\.yaml --variant none'
 }
 
-@test "a matrix whose verdicts differ ends with 1" {
+@test "matrix exits with 1 on an unexpected verdict" {
   local file
   file=$(new_scenario)
   impossible_check >>"$file"
@@ -133,56 +132,56 @@ at"
   assert_equal "$(json d.ok)" false
 }
 
-@test "without a path the embedded pack runs, from any folder" {
+@test "without a path, run uses the built-in scenarios, from any folder" {
   cd "$BATS_TEST_TMPDIR"
-  vmreplay run --controller kube-ovn --format json
+  vmreplay run --controller kube-ovn --label tour --format json
   assert_exit 0
   assert_equal "$(json d.ok)" true
-  local seed
-  for seed in "${seeds[@]}"; do
-    assert_equal "$(json "d.results.filter(r => r.scenario === '$seed').length")" 5
+  local scenario
+  for scenario in "${patch_scenarios[@]}"; do
+    assert_equal "$(json "d.results.filter(r => r.scenario === '$scenario').length")" 5
   done
 }
 
 @test "run writes nothing into the current folder" {
   mkdir "$tree"
   cd "$tree"
-  vmreplay run "$(seed_file same-node)"
+  vmreplay run "$(ovn_scenario same-node)"
   assert_exit 0
   assert_equal "$(ls -A)" ""
 }
 
-@test "a folder stands for the scenarios below it" {
+@test "a folder selects all scenarios in it" {
   vmreplay run "$checkout/scenarios/ovn" --variant both --format json
   assert_exit 0
-  local seed
-  for seed in "${seeds[@]}"; do
-    assert_equal "$(json "d.results.filter(r => r.scenario === '$seed').length")" 1
+  local scenario
+  for scenario in "${patch_scenarios[@]}"; do
+    assert_equal "$(json "d.results.filter(r => r.scenario === '$scenario').length")" 1
   done
 }
 
 @test "the JUnit report has one case for each scenario and variant" {
-  vmreplay run "$(seed_file target-pod-not-created)" "$(seed_file same-node)" --format junit
+  vmreplay run "$(ovn_scenario target-pod-not-created)" "$(ovn_scenario same-node)" --format junit
   assert_exit 0
   assert_line --index 0 '<?xml version="1.0" encoding="UTF-8"?>'
   assert_equal "$(grep -c '<testcase ' <<<"$output")" 10
   refute_output --partial '<failure'
 }
 
-@test "run says which variant passes what, and shows a failure that is meant to be" {
-  vmreplay run "$(seed_file target-pod-not-created)" "$(seed_file same-node)"
+@test "run prints the verdict of each variant, and explains an expected failure" {
+  vmreplay run "$(ovn_scenario target-pod-not-created)" "$(ovn_scenario same-node)"
   assert_exit 0
   assert_line --regexp '^target-pod-not-created +red +red +green +green +green$'
   assert_line --regexp '^  none +Kube-OVN v1'
   assert_line 'target-pod-not-created, variant none: fail as expected'
-  vmreplay run "$(seed_file same-node)" --verbose
+  vmreplay run "$(ovn_scenario same-node)" --verbose
   assert_line --regexp '^same-node +none +pass +expected'
 }
 
-@test "list names scenarios and variants, and a label chooses among them" {
+@test "list prints scenarios and variants, and --label filters them" {
   vmreplay list --label tour
   assert_exit 0
-  assert_equal "$(sed '1d; s/ .*//' <<<"$output" | sort)" "$(printf '%s\n' "${seeds[@]}" | sort)"
+  assert_equal "$(sed '1d; s/ .*//' <<<"$output" | sort)" "$(printf '%s\n' "${patch_scenarios[@]}" | sort)"
   assert_line --regexp '^same-node +kube-ovn +tour,control +[A-Z]'
   vmreplay list --variants --controller kube-ovn
   assert_exit 0
@@ -193,24 +192,24 @@ at"
   [[ $stderr == *'--label: unknown label "tuor" (did you mean "tour"?)'* ]] || fail "$stderr"
 }
 
-@test "validate accepts the scenarios of the pack" {
+@test "validate accepts the built-in scenarios" {
   vmreplay validate "$checkout/scenarios"
   assert_exit 0
   assert_equal "$stderr" ""
 }
 
 @test "show prints the run's steps in the order of virtual time" {
-  vmreplay show "$(seed_file target-pod-not-created)" --variant none
+  vmreplay show "$(ovn_scenario target-pod-not-created)" --variant none
   assert_exit 0
   assert_output --partial kube-ovn-controller
   assert_output --partial VirtualMachineInstanceMigration
   local first=$output
-  vmreplay show "$(seed_file target-pod-not-created)" --variant none
+  vmreplay show "$(ovn_scenario target-pod-not-created)" --variant none
   assert_equal "$output" "$first"
 }
 
-@test "output that goes to a file has no colour codes" {
-  vmreplay run "$(seed_file same-node)"
+@test "redirected output has no colour codes" {
+  vmreplay run "$(ovn_scenario same-node)"
   assert_exit 0
   refute_output --partial $'\e['
 }

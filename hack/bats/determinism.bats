@@ -1,14 +1,14 @@
-# One scenario, variant and seed give one run, whatever the machine does
-# meanwhile. The hash covers times, decision points and outcomes of the run.
+# A scenario, variant and seed determine the run, whatever else the machine is doing. The hash
+# covers the run's times, decision points and outcomes.
 
 setup() { load helpers; }
 
-# hashes prints "scenario variant hash" of each result, sorted, each once.
+# hashes prints the distinct "scenario variant hash" lines of the results, sorted.
 hashes() { json 'd.results.map(r => [r.scenario, r.variant, r.hash].join(" "))' | sort -u; }
 
-# repeats SCENARIO: twenty runs of every variant give one hash for each variant.
-repeats() {
-  vmreplay run "$(seed_file "$1")" --variant all --repeat 20 --format json
+# is_deterministic SCENARIO expects 20 runs of each variant to have the same hash.
+is_deterministic() {
+  vmreplay run "$(ovn_scenario "$1")" --variant all --repeat 20 --format json
   assert_exit 0
   local all
   all=$(hashes)
@@ -16,23 +16,23 @@ repeats() {
   refute [ -n "$(grep -vE ' [0-9a-f]{16}$' <<<"$all")" ]
 }
 
-# all_hashes [OPTIONS]: the hashes of all seeds and variants.
+# all_hashes [FLAG...] prints the hashes of all patch scenarios with all variants.
 all_hashes() {
-  local files=() seed
-  for seed in "${seeds[@]}"; do files+=("$(seed_file "$seed")"); done
+  local files=() scenario
+  for scenario in "${patch_scenarios[@]}"; do files+=("$(ovn_scenario "$scenario")"); done
   vmreplay run "${files[@]}" --variant all --format json "$@"
   assert_exit 0
   hashes
 }
 
-@test "target pod not created: 20 runs, one hash" { repeats target-pod-not-created; }
-@test "source node unknown: 20 runs, one hash" { repeats source-node-unknown; }
-@test "target node unknown: 20 runs, one hash" { repeats target-node-unknown; }
-@test "both nodes unknown: 20 runs, one hash" { repeats both-nodes-unknown; }
-@test "already scheduled: 20 runs, one hash" { repeats already-scheduled; }
-@test "same node: 20 runs, one hash" { repeats same-node; }
+@test "target pod not created: 20 runs, one hash" { is_deterministic target-pod-not-created; }
+@test "source node unknown: 20 runs, one hash" { is_deterministic source-node-unknown; }
+@test "target node unknown: 20 runs, one hash" { is_deterministic target-node-unknown; }
+@test "both nodes unknown: 20 runs, one hash" { is_deterministic both-nodes-unknown; }
+@test "already scheduled: 20 runs, one hash" { is_deterministic already-scheduled; }
+@test "same node: 20 runs, one hash" { is_deterministic same-node; }
 
-@test "one processor gives the hashes that all processors give" {
+@test "GOMAXPROCS does not change a hash" {
   local all one
   all=$(all_hashes)
   one=$(GOMAXPROCS=1 all_hashes)
@@ -47,19 +47,19 @@ all_hashes() {
   assert_equal "$four" "$one"
 }
 
-@test "a scenario alone has the hash that it has among others" {
+@test "a scenario has the same hash alone as among others" {
   local among
   among=$(all_hashes | grep '^same-node ')
-  vmreplay run "$(seed_file same-node)" --variant all --format json
+  vmreplay run "$(ovn_scenario same-node)" --variant all --format json
   assert_exit 0
   assert_equal "$(hashes)" "$among"
 }
 
-@test "the JSON of two processes is the same, byte for byte" {
-  vmreplay run "$(seed_file target-pod-not-created)" --variant all --format json
+@test "two invocations print identical JSON" {
+  vmreplay run "$(ovn_scenario target-pod-not-created)" --variant all --format json
   assert_exit 0
   local first=$output
-  vmreplay run "$(seed_file target-pod-not-created)" --variant all --format json
+  vmreplay run "$(ovn_scenario target-pod-not-created)" --variant all --format json
   assert_equal "$output" "$first"
 }
 

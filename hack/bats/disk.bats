@@ -1,6 +1,5 @@
-# Where the output cannot go: a full disk, a folder where a file should be, a
-# folder that may not be written. One line says so, nothing is there by half, and
-# what was there before still is.
+# Output that cannot be written: a full disk, a folder in path of a file, or a folder without
+# write access. One line reports it, no partial file remains, and existing files are kept.
 
 setup() {
   load helpers
@@ -9,21 +8,21 @@ setup() {
   mkdir "$out"
 }
 
-# full ARGUMENT...: the command on a disk that takes files of 1 KiB. Reaching the
-# limit is, for the program, the same failed write as a disk without space.
-full() { run --separate-stderr bash -c "trap '' XFSZ; ulimit -f 1; exec \"\$@\"" bash "$VMREPLAY" "$@"; }
+# on_full_disk ARGUMENT... runs the command with a file size limit of 1 KiB. Reaching the limit
+# fails a write in the same way as a full disk.
+on_full_disk() { run --separate-stderr bash -c "trap '' XFSZ; ulimit -f 1; exec \"\$@\"" bash "$VMREPLAY" "$@"; }
 
-# unwritten PATH: bad output, of one line that names the path; and no file.
-unwritten() {
+# assert_not_written PATH expects exit code 2 and one line that reports PATH as not written.
+assert_not_written() {
   assert_exit 2
-    assert_equal "$(grep -c 'was not written' <<<"$stderr")" 1
+  assert_equal "$(grep -c 'was not written' <<<"$stderr")" 1
   [[ $stderr == *"$1"*" was not written: "*"file too large"* ]] || fail "$stderr"
 }
 
-# nothing_left: no file of any name, hidden ones too, but for what is remembered of definitions.
-nothing_left() { assert_equal "$(find "$out" -type f -not -path '*/vmreplay/crds/*')" ""; }
+# assert_no_files expects $out to contain no file, hidden or not, except for the CRD cache.
+assert_no_files() { assert_equal "$(find "$out" -type f -not -path '*/vmreplay/crds/*')" ""; }
 
-@test "standard output that is full ends every command with 2 and says so" {
+@test "every command reports a full stdout and exits with 2" {
   local line
   while read -ra line; do
     run --separate-stderr bash -c 'exec "$@" >/dev/full' bash "$VMREPLAY" "${line[@]}"
@@ -54,58 +53,70 @@ __complete run --variant
 END
 }
 
-@test "a full disk leaves no half of any report" {
-  local form
-  for form in html junit trace markdown json; do
-    full run "$checkout/scenarios/ovn" --quiet --report "$form=$out/report"
-    unwritten "$out/report"
-    nothing_left
+@test "a full disk leaves no partial report" {
+  local format
+  for format in html junit trace markdown json; do
+    on_full_disk run "$checkout/scenarios/ovn" --variant wake --quiet --report "$format=$out/report"
+    assert_not_written "$out/report"
+    assert_no_files
   done
 }
 
-@test "a full disk leaves no half of a skeleton" {
+@test "a full disk leaves no partial scenario skeleton" {
   cd "$out"
-  full new scenario my-story
-  unwritten my-story.yaml
-  nothing_left
+  on_full_disk new scenario my-scenario
+  assert_not_written my-scenario.yaml
+  assert_no_files
 }
 
-@test "a full disk leaves no half of a binding" {
-  # The go command, which bind asks, has filled its own cache then.
+@test "a full disk leaves no partial binding" {
+  # bind calls the go command. Fill its cache first, without the size limit.
   vmreplay bind --tree "$checkout/fixtures/tree" --package ./migration
   assert_exit 0
-  full bind --tree "$checkout/fixtures/tree" --package ./migration --out "$out/binding_test.go"
-  unwritten "$out/binding_test.go"
-  nothing_left
+  on_full_disk bind --tree "$checkout/fixtures/tree" --package ./migration --out "$out/binding_test.go"
+  assert_not_written "$out/binding_test.go"
+  assert_no_files
 }
 
-@test "a full disk leaves no half of a finding, and the search is not lost" {
-  full explore "$(seed_file live-migration)" --variant scheduling-retry --budget 200 --jobs 1 --out "$out/found"
-  unwritten "$out/found/"
+@test "a full disk leaves no partial finding, and the results are still printed" {
+  on_full_disk explore "$(ovn_scenario live-migration)" --variant scheduling-retry --budget 200 --jobs 1 --out "$out/found"
+  assert_not_written "$out/found/"
   assert_output --partial 'live-migration, variant scheduling-retry: '
   refute_output --partial 'vmreplay run '
-  nothing_left
+  assert_no_files
 }
 
-@test "findings that have no place are told before the search" {
-  local place
-  for place in "$file" "$file/below" /proc/found; do
-    vmreplay explore "$(seed_file live-migration)" --variant wake --out "$place"
+@test "a full disk keeps the old baseline" {
+  {
+    printf '# %2000s\n' 'This comment makes the file larger than the limit.'
+    printf 'apiVersion: vmreplay/v1alpha1\nkind: Baseline\ncauses: []\n'
+  } | tee "$out/known.yaml" >"$BATS_TEST_TMPDIR/before.yaml"
+  on_full_disk explore "$(ovn_scenario target-pod-not-created)" --variant none --budget 1 --jobs 1 \
+    --baseline "$out/known.yaml" --update-baseline
+  assert_not_written "$out/known.yaml"
+  assert_equal "$(ls -A "$out")" known.yaml
+  cmp "$BATS_TEST_TMPDIR/before.yaml" "$out/known.yaml"
+}
+
+@test "an unwritable --out is reported before the search starts" {
+  local path
+  for path in "$file" "$file/below" /proc/found; do
+    vmreplay explore "$(ovn_scenario live-migration)" --variant wake --out "$path"
     assert_exit 2
     assert_equal "$output" ""
     assert_equal "$(wc -l <<<"$stderr")" 1
-    [[ $stderr == "--out: the folder $place cannot be "* ]] || fail "$stderr"
+    [[ $stderr == "--out: the folder $path cannot be "* ]] || fail "$stderr"
   done
 }
 
-@test "a gate's report that has no place is told before anything is built" {
-  local place
-  for place in "$out" "$file/below" /proc/gate.md; do
+@test "an unwritable --out is reported before the gate builds anything" {
+  local path
+  for path in "$out" "$file/below" /proc/gate.md; do
     HOME=$out vmreplay gate --tree "$checkout/fixtures/tree" --package ./migration \
-      --binding "$checkout/fixtures/bindings/portmover_test.go.txt" --scenarios "$checkout/fixtures/tree/scenarios" --out "$place"
+      --binding "$checkout/fixtures/bindings/portmover_test.go.txt" --scenarios "$checkout/fixtures/tree/scenarios" --out "$path"
     assert_exit 2
     assert_equal "$output" ""
-    [[ $stderr == "--out: "*"$place"* ]] || fail "$stderr"
-    nothing_left
+    [[ $stderr == "--out: "*"$path"* ]] || fail "$stderr"
+    assert_no_files
   done
 }

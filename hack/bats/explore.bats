@@ -1,29 +1,53 @@
-# The search: what it finds, what it leaves behind, and that neither processes
-# nor shards change it.
+# vmreplay explore: its findings and the files that it saves. Neither --jobs nor --shard changes
+# the results. baseline.bats covers baselines.
 
 setup() {
   load helpers
-  story=$checkout/scenarios/ovn/live-migration.yaml
+  scenario=$checkout/scenarios/ovn/live-migration.yaml
   cd "$BATS_TEST_TMPDIR"
 }
 
-# The budget ends among the single faults of the controller's own
-# deliveries and requests.
+# This budget runs out during the single faults on the controller's own watch events and requests.
 budget=45
 
-# explore VARIANT [OPTION...]
-explore() { vmreplay explore "$story" --variant "$1" --budget $budget --depth 1 "${@:2}"; }
+# explore VARIANT [FLAG...] searches $scenario with a small budget.
+explore() { vmreplay explore "$scenario" --variant "$1" --budget $budget --depth 1 "${@:2}"; }
 
-@test "a search that finds something exits with 1 and writes scenarios that replay" {
+# replay FILE runs the command in the last line of a saved finding.
+replay() { run --separate-stderr bash -c "$(tail -n 1 "$1" | sed "s|^# vmreplay|\"$VMREPLAY\"|")"; }
+
+@test "a search that finds something exits with 1 and saves each finding as a regression test" {
   explore none --out found
   assert_exit 1
-  assert_line --partial "live-migration, variant none: 2 causes found"
+  assert_line "live-migration, variant none: 2 findings"
   assert_line --partial "no pod with label"
   assert_line --partial "has no spec.nodeName in the cache"
+  local ids id
+  ids=$(sed -nE 's/^FOUND +live-migration: is-set-up  \[([0-9a-f]{8})\]$/\1/p' <<<"$output" | sort)
+  assert_equal "$(wc -l <<<"$ids")" 2
+  assert_equal "$(ls found)" "$(sed 's/.*/live-migration-none-is-set-up-&.yaml/' <<<"$ids")"
+  for id in $ids; do
+    replay found/*-"$id".yaml
+    assert_exit 1
+    assert_line --partial "$id, variant none: fail, expected pass"
+    assert_line --partial "is-set-up: not true by"
+  done
+  # Only the searched variant is unexpected. The verdicts of the others are recorded as they are.
+  vmreplay run found --format json
+  assert_exit 1
+  assert_equal "$(json 'd.results.filter(r => r.verdict !== r.expected).map(r => r.variant)')" $'none\nnone'
+  # The variant wake has the fix.
+  vmreplay run found --variant wake --format json
+  assert_exit 0
+  assert_equal "$(json 'd.results.map(r => r.verdict)')" $'pass\npass'
+}
+
+@test "--expect-red saves findings whose replay expects the failure" {
+  explore none --out found --expect-red
+  assert_exit 1
   local file
   for file in found/*.yaml; do
-    # Its last line is the command that replays it.
-    run --separate-stderr bash -c "$(tail -n 1 "$file" | sed "s|^# vmreplay|\"$VMREPLAY\"|")"
+    replay "$file"
     assert_exit 0
     assert_line --partial "fail as expected"
     assert_line --partial "is-set-up: not true by"
@@ -33,71 +57,64 @@ explore() { vmreplay explore "$story" --variant "$1" --budget $budget --depth 1 
   assert_line "10 runs: 10 as expected, 0 unexpected"
 }
 
-@test "a search that finds nothing exits with 0 and leaves nothing" {
+@test "a search that finds nothing exits with 0 and saves nothing" {
   explore wake --out found
   assert_exit 0
   assert_line --partial "variant wake: nothing found"
   assert [ ! -e found ]
 }
 
-@test "the story as it is written, red, is found without any fault" {
-  story=$checkout/scenarios/ovn/target-pod-not-created.yaml
+@test "a scenario that fails without faults is a finding" {
+  scenario=$(ovn_scenario target-pod-not-created)
   explore none --first --out found
   assert_exit 1
-  assert_line --partial "the order that is written"
-  vmreplay run found
+  assert_line "  trigger  no fault is injected"
+  vmreplay run found --variant none
+  assert_exit 1
+  explore none --first --out expected --expect-red
+  assert_exit 1
+  vmreplay run expected
   assert_exit 0
 }
 
-@test "a baseline leaves only what is new" {
-  explore none --format json
-  assert_exit 1
-  {
-    printf 'apiVersion: vmreplay/v1alpha1\nkind: Baseline\ncauses:\n'
-    json 'd[0].findings.map(f => `  - {id: "${f.id}", scenario: live-migration, reason: known, owner: ann}`)'
-    echo "  - {id: 0badc0de, scenario: live-migration, budget: $budget, depth: 1, reason: known, owner: bob}"
-    echo '  - {id: 0ddba115, scenario: live-migration, reason: rare, owner: bob}'
-  } >known.yaml
-  explore none --baseline known.yaml
-  assert_exit 0
-  assert_line --partial "2 causes found, 2 of them known"
-  assert_line --partial "gone: 0badc0de (known, bob)"
-  assert_line --partial "not met: 0ddba115 (rare, bob): it takes budget 2000 and depth 2"
-  sed -i 4d known.yaml
-  explore none --baseline known.yaml
-  assert_exit 1
-}
-
-@test "a change of the code that adds a mistake is one new cause, until it is taken back" {
+@test "a bug added to the source is one new finding, and its regression test passes once it is fixed" {
   load gate
-  story=$portmover_scenarios/already-scheduled.yaml
+  scenario=$portmover_scenarios/already-scheduled.yaml
   cp -r "$checkout/fixtures/tree" tree
-  local flags=(--tree tree --package ./migration --binding "$checkout/fixtures/bindings/portmover_test.go.txt" --jobs 1 --baseline known.yaml --format summary)
+  local source=(--tree tree --package ./migration --binding "$checkout/fixtures/bindings/portmover_test.go.txt")
+  local flags=("${source[@]}" --jobs 1 --baseline known.yaml --format summary)
   echo '{apiVersion: vmreplay/v1alpha1, kind: Baseline, causes: []}' >known.yaml
-  sed -i.right 's/return fmt.Errorf("move port .*/return nil/' tree/migration/reconcile.go
-  explore none "${flags[@]}"
+  sed -i.orig 's/return fmt.Errorf("move port .*/return nil/' tree/migration/reconcile.go
+  explore none "${flags[@]}" --out found
   assert_exit 1
   assert_line --partial "1 new, 0 known, 0 gone"
-  assert_line --partial "leaves out: call ovn-nb"
-  mv tree/migration/reconcile.go{.right,}
+  assert_line --partial 'skips a write \(call ovn-nb'
+  replay found/*.yaml
+  assert_exit 1
+  assert_line --partial "fail, expected pass"
+
+  mv tree/migration/reconcile.go{.orig,}
   explore none "${flags[@]}"
   assert_exit 0
   assert_line --partial "0 new, 0 known, 0 gone"
+  replay found/*.yaml
+  assert_exit 0
+  assert_line "1 run: 1 as expected, 0 unexpected"
 }
 
-@test "a search that was killed goes on where it was" {
+@test "--resume continues a search that was killed" {
   explore none --out whole --format json
   local want=$output
-  "$VMREPLAY" explore "$story" --variant none --budget $budget --depth 1 --jobs 1 --out found >/dev/null 2>&1 3>&- &
+  "$VMREPLAY" explore "$scenario" --variant none --budget $budget --depth 1 --jobs 1 --out found >/dev/null 2>&1 3>&- &
   local pid=$!
   while kill -0 $pid && [[ $(wc -l <found/.live-migration-none.journal) -le 20 ]]; do sleep 0.05; done 2>/dev/null
-  kill -KILL $pid || true # it may have been faster
+  kill -KILL $pid || true # it may have finished already
   explore none --out found --resume --format json
   assert_equal "${output//found\//}" "${want//whole\//}"
   assert [ ! -e found/.live-migration-none.journal ]
 }
 
-@test "processes change nothing" {
+@test "--jobs does not change the results" {
   local one
   explore none --format json --jobs 1
   assert_exit 1
@@ -107,7 +124,7 @@ explore() { vmreplay explore "$story" --variant "$1" --budget $budget --depth 1 
   assert_equal "$output" "$one"
 }
 
-@test "shards together are the whole" {
+@test "merged shards give the same findings as one search" {
   local whole shard
   explore none --format json
   whole=$(json 'd[0].findings.map(f => [f.id, f.runs, f.first, f.story].join(" "))')
@@ -125,7 +142,7 @@ explore() { vmreplay explore "$story" --variant "$1" --budget $budget --depth 1 
   [[ $stderr == *"expected the reports of 3 shards"* ]] || fail "$stderr"
 }
 
-@test "what it covers and what it prunes" {
+@test "the JSON report has coverage and PCT statistics" {
   explore none --format json
   assert_equal "$(json 'd[0].coverage.rules')" "$(printf '%s\n' \
     'kube-ovn-controller: deliver VirtualMachineInstanceMigration ADDED -> AddOrUpdateVMIMigration' \
@@ -135,70 +152,97 @@ explore() { vmreplay explore "$story" --variant "$1" --budget $budget --depth 1 
   assert_equal "$(json 'd[0].pct.depth')" 1
 }
 
+@test "the table has statistics only with --verbose" {
+  explore wake --budget 5
+  assert_exit 0
+  assert_output $'live-migration, variant wake: nothing found\n  5 schedules, 0 failed'
+  explore wake --budget 5 --verbose
+  assert_exit 0
+  assert_line --regexp '^  PCT +each schedule finds a bug of depth 1 '
+  assert_line --regexp '^  coverage +faults at [1-9][0-9]* of [1-9][0-9]* decision points'
+}
+
 @test "progress goes to standard error, as plain lines" {
   explore wake
   [[ $stderr =~ "live-migration: "[0-9]+" schedules in " ]] || fail "$stderr"
   [[ $stderr != *$'\r'* ]] || fail "$stderr"
 }
 
-# signalled SIGNAL OPTION...: the search that gets a signal with all of its process
-# group, as from a terminal or a CI that ends a step. Its reports are in report and
-# errors.
-signalled() {
-  local signal=$1
-  shift
-  : >errors # of the search before
-  set -m # with job control, what runs in the background is a group of its own
-  "$VMREPLAY" explore "$story" --budget 1000000 --jobs 2 "$@" >report 2>errors 3>&- &
+# interrupt SIGNAL CONDITION FLAG... starts a search and, once the command CONDITION succeeds, sends
+# SIGNAL to its whole process group, as a terminal or a CI runner does. stdout goes to the file
+# report, and stderr to the file errors.
+interrupt() {
+  local signal=$1 condition=$2
+  shift 2
+  rm -rf found errors # from the previous search
+  set -m              # with job control, a background job gets its own process group
+  "$VMREPLAY" explore "$scenario" --budget 1000000 --jobs 2 --out found "$@" >report 2>errors 3>&- &
   local pid=$!
-  until grep -q "schedules," errors; do sleep 0.2; done
-  kill "-$signal" -- "-$pid"
+  while kill -0 $pid && ! $condition; do sleep 0.2; done 2>/dev/null
+  kill "-$signal" -- "-$pid" || fail "the search ended before the signal: $(cat report errors)"
   status=0
   wait $pid || status=$?
   set +m
 }
 
-@test "a signal to the group ends the search, and not the runs that go on" {
-  local signal
+# The first progress line comes after ten seconds, so only one search waits for it.
+printed_progress() { grep -q "schedules," errors; }
+ran_100_schedules() { (($(cat found/.*.journal | wc -l) > 100)); }
+
+@test "a signal to the process group stops the search without failing the runs in progress" {
+  local signal condition=printed_progress
   for signal in INT TERM; do
-    signalled $signal --variant wake
+    interrupt $signal $condition --variant wake
+    condition=ran_100_schedules
     ((status == 3)) || fail "$signal: exit $status: $(cat report errors)"
     grep -q "variant wake: nothing found, ended early" report || fail "$signal: $(cat report errors)"
   done
 }
 
-@test "a signal to the group ends the search of a source tree, and not the runs that go on" {
+@test "a signal to the process group stops the search of a source tree without failing the runs in progress" {
   load gate
-  story=$portmover_scenarios/same-node.yaml
+  scenario=$portmover_scenarios/same-node.yaml
   local signal
   for signal in INT TERM; do
-    signalled $signal "${portmover[@]}" --variant all
+    interrupt $signal ran_100_schedules "${portmover[@]}" --variant all
     ((status == 3)) || fail "$signal: exit $status: $(cat report errors)"
     grep -q "variant all: nothing found, ended early" report || fail "$signal: $(cat report errors)"
   done
 }
 
-@test "a source tree is searched, and what is found replays on it" {
+@test "a finding in a patched source tree is saved as a regression test" {
   load gate
-  story=$portmover_scenarios/target-pod-not-created.yaml
+  scenario=$portmover_scenarios/target-pod-not-created.yaml
   explore all "${portmover[@]}" --budget 20 --jobs 2 --out found
   assert_exit 1
-  assert_line --partial "target-pod-not-created, variant all: 1 cause found"
+  assert_line "target-pod-not-created, variant all: 1 finding"
   assert_line --partial "there is no target pod"
   grep -q "^# .*vmreplay explore .*--tree .*--patches " found/*.yaml
+  replay found/*.yaml
+  assert_exit 1
+  assert_line --partial "variant all: fail, expected pass"
+  vmreplay run found "${portmover[@]}" --variant without-retry-missing-pod
+  assert_exit 0
+}
+
+@test "--expect-red saves a finding in a source tree whose replay expects the failure" {
+  load gate
+  scenario=$portmover_scenarios/target-pod-not-created.yaml
+  explore all "${portmover[@]}" --budget 20 --jobs 2 --out found --expect-red
+  assert_exit 1
   vmreplay run found "${portmover[@]}"
   assert_exit 0
   vmreplay run found "${portmover[@]}" --variant without-retry-missing-pod
   assert_exit 0
-  run --separate-stderr bash -c "$(tail -n 1 found/*.yaml | sed "s|^# vmreplay|\"$VMREPLAY\"|")"
+  replay found/*.yaml
   assert_exit 0
   assert_line --partial "fail as expected"
 }
 
-@test "processes change nothing for a source tree, either" {
+@test "--jobs does not change the results for a source tree" {
   local one
   load gate
-  story=$portmover_scenarios/target-pod-not-created.yaml
+  scenario=$portmover_scenarios/target-pod-not-created.yaml
   explore all "${portmover[@]}" --budget 20 --format json --jobs 1
   assert_exit 1
   one=$output
@@ -207,12 +251,12 @@ signalled() {
   assert_equal "$output" "$one"
 }
 
-@test "a set of patches that there is not" {
+@test "an unknown patch set" {
   load gate
-  refuses 'did you mean "all"?' -- "$portmover_scenarios" "${portmover[@]}" --variant al
+  rejects 'did you mean "all"?' -- "$portmover_scenarios" "${portmover[@]}" --variant al
 }
 
-@test "the code that no schedule reached is the same for one process and for two" {
+@test "--coverage lists the same unreached code for one and two jobs" {
   make -C "$checkout" build-cover
   VMREPLAY=$checkout/bin/vmreplay-cover
   explore wake --jobs 1 --coverage one
@@ -224,19 +268,20 @@ signalled() {
   one=$(sed -n 's/, see .*//; /^code:/,$p' <<<"$output")
   explore wake --jobs 2 --coverage two
   assert_equal "$(sed -n 's/, see .*//; /^code:/,$p' <<<"$output")" "$one"
-  vmreplay explore "$story" --variant wake --coverage two
+  vmreplay explore "$scenario" --variant wake --coverage two
   assert_exit 2
   [[ $stderr == *"expected an empty folder, or none, at two"* ]] || fail "$stderr"
 }
 
-@test "--for ends a search with the report so far" {
-  vmreplay explore "$story" --variant wake --for 2s --jobs 1
+@test "--for stops a search and prints the results so far" {
+  vmreplay explore "$scenario" --variant wake --for 2s --jobs 1
   assert_exit 0
   assert_line --partial "variant wake: nothing found, ended early"
 }
 
-# refuses WORD -- ARGUMENT...: bad input is one line, and nothing is run.
-refuses() {
+# rejects TEXT -- ARGUMENT... expects exit code 2, empty stdout, and one line on stderr that
+# contains TEXT.
+rejects() {
   local word=$1
   vmreplay explore "${@:3}"
   assert_exit 2
@@ -245,23 +290,23 @@ refuses() {
   [[ $stderr == *"$word"* ]] || fail "expected \"$word\" in: $stderr"
 }
 
-@test "no path" { refuses "requires at least 1 arg" -- --variant none; }
-@test "no variant" { refuses '"variant" not set' -- "$story"; }
-@test "a misspelt variant" { refuses 'did you mean "both"?' -- "$story" --variant bth; }
-@test "a shard that there is not" { refuses "--shard: expected i/n with i from 1 to n" -- "$story" --variant none --shard 5/4; }
-@test "no budget" { refuses "--budget: expected a number from 1 on, found 0" -- "$story" --variant none --budget 0; }
-@test "an unknown format" { refuses 'did you mean "json"?' -- "$story" --variant none --format jsn; }
-@test "a vmreplay that counts nothing" { refuses "make build-cover" -- "$story" --variant none --coverage c; }
-@test "no such file" { refuses "there is no such file" -- nowhere.yaml --variant none; }
+@test "no path" { rejects "requires at least 1 arg" -- --variant none; }
+@test "no variant" { rejects '"variant" not set' -- "$scenario"; }
+@test "a misspelled variant" { rejects 'did you mean "both"?' -- "$scenario" --variant bth; }
+@test "a shard out of range" { rejects "--shard: expected i/n with i from 1 to n" -- "$scenario" --variant none --shard 5/4; }
+@test "a budget of 0" { rejects "--budget: expected at least 1, found 0" -- "$scenario" --variant none --budget 0; }
+@test "an unknown format" { rejects 'did you mean "json"?' -- "$scenario" --variant none --format jsn; }
+@test "--coverage with a binary that has no coverage counters" { rejects "make build-cover" -- "$scenario" --variant none --coverage c; }
+@test "no such file" { rejects "there is no such file" -- nowhere.yaml --variant none; }
 
-@test "a job that failed early has found nothing, and does not count" {
+@test "merge rejects the empty report of a job that failed early" {
   echo '[]' >empty.json
   vmreplay merge empty.json
   assert_exit 2
   [[ $stderr == *"empty.json: expected a report of vmreplay explore --format json: the list of reports is empty"* ]] || fail "$stderr"
 }
 
-@test "a report that is none" {
+@test "merge rejects invalid JSON" {
   echo '{"a":' >bad.json
   vmreplay merge bad.json
   assert_exit 2

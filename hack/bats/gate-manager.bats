@@ -1,6 +1,6 @@
-# A controller that is written with controller-runtime, in a tree of its own: the
-# second style that bind knows. Its go.mod has controller-runtime 0.22, which is on
-# client-go 0.34; there is one more for each line of client-go up to 0.37.
+# A controller-runtime controller in its own source tree, the second style that bind supports. Its
+# go.mod requires controller-runtime 0.22 and client-go 0.34. There is another go.mod for each
+# client-go version up to 0.37.
 
 setup() {
   load helpers
@@ -8,11 +8,11 @@ setup() {
   load versions
 }
 
-# night-versions.bats has those between.
-@test "controller-runtime 0.22" { repeats; }
-@test "controller-runtime 0.25" { repeats --modfile go-0.37.mod --plain-go; }
+# night-versions.bats covers the versions in between.
+@test "controller-runtime 0.22" { check_manager; }
+@test "controller-runtime 0.25" { check_manager --modfile go-0.37.mod --plain-go; }
 
-@test "each patch of the manager owns its case, and the last one moves code only" {
+@test "two patches of the manager each own a scenario, and the third is an inert refactoring" {
   gate "${manager[@]}" --binding "$binding" --patches "$series" --scenarios "$scenarios" --variants none,each-out,all
   assert_exit 1
   assert_line --regexp '^bound-later +green +green +green +green +green$'
@@ -26,10 +26,10 @@ setup() {
   assert_exit 0
 }
 
-@test "a binding that says election.Of plays replicas of which only the leader works, and the other takes over" {
-  local elects=$BATS_TEST_TMPDIR/elects_test.go story=$BATS_TEST_TMPDIR/replicas.yaml
-  sed 's|"nodenote": run|"nodenote": election.Of(run)|; s|^\(\t".*/sim/\)lockstep"|\1election"\n&|' "$binding" >"$elects"
-  cat >"$story" <<'END'
+@test "with election.Of in the binding, only the leader works, and the other replica takes over after a crash" {
+  local election_binding=$BATS_TEST_TMPDIR/election_test.go scenario=$BATS_TEST_TMPDIR/replicas.yaml
+  sed 's|"nodenote": run|"nodenote": election.Of(run)|; s|^\(\t".*/sim/\)lockstep"|\1election"\n&|' "$binding" >"$election_binding"
+  cat >"$scenario" <<'END'
 apiVersion: vmreplay/v1alpha1
 kind: Scenario
 metadata: {name: replicas}
@@ -44,12 +44,12 @@ expect:
   - {name: one-leads, leaderOnly: kube-system/nodenote}
   - {name: taken-over, eventually: 'has(pod("default/worker").metadata.annotations)', within: 25s, of: crashed}
 END
-  vmreplay run "$story" "${manager[@]}" --binding "$elects" --as none=none --repeat 3
+  vmreplay run "$scenario" "${manager[@]}" --binding "$election_binding" --as none=none --repeat 3
   assert_exit 0
   assert_output --partial '1 as expected'
 }
 
-@test "each go.mod of the manager has the version that it is called after, and the controller-runtime for it" {
+@test "each go.mod of the manager requires the client-go version in its file name and the matching controller-runtime" {
   local version pair
   for pair in 0.35:0.23 0.36:0.24 0.37:0.25; do
     version=${pair%:*}
@@ -60,10 +60,10 @@ END
   grep -q 'sigs.k8s.io/controller-runtime v0.22\.' "$checkout/fixtures/manager/go.mod"
 }
 
-@test "a binding to start from in the style of controller-runtime compiles, serves and runs" {
+@test "the binding that bind generates for controller-runtime compiles and runs" {
   vmreplay bind "${manager[@]}" --style controller-runtime --out "$BATS_TEST_TMPDIR/binding_test.go"
   assert_exit 0
-  # It builds no controller yet: the manager runs, and nothing is annotated.
+  # The generated binding registers no controller, so the manager runs but annotates nothing.
   mkdir "$BATS_TEST_TMPDIR/scenarios"
   sed 's/name: nodenote, type/name: annotate, type/; s/process: nodenote/process: annotate/' \
     "$scenarios/bound-later.yaml" >"$BATS_TEST_TMPDIR/scenarios/bound-later.yaml"

@@ -1,10 +1,10 @@
-# Shared by the suites of the gate: the tree of fixtures, and a tree of a few lines
-# that builds in a second.
+# Helpers for tests that build source trees: the port mover in fixtures/tree, and a tiny tree that
+# builds in a second.
 
-# The go command's own cache stays where it is: it takes minutes to fill.
+# Keep the Go build cache where it is, because filling a new one takes minutes.
 GOCACHE=$(go env GOCACHE)
 export GOCACHE
-# Binaries are kept for all tests of a run, and apart from the user's own.
+# All tests of a bats run share one cache of binaries, separate from the user's.
 export XDG_CACHE_HOME=$BATS_RUN_TMPDIR/cache
 
 portmover=(
@@ -14,10 +14,10 @@ portmover=(
 )
 portmover_scenarios=$checkout/fixtures/tree/scenarios
 
-# small writes a tree with two patches, a binding and two scenarios into $work. Its
-# controller gives one port the chassis that two functions name; each patch
-# corrects one of them.
-small() {
+# small_tree writes a source tree, two patches, a binding and two scenarios into $work. The
+# controller sets the source and target chassis of one port from two functions. Both functions are
+# wrong, and each patch fixes one.
+small_tree() {
   work="$BATS_TEST_TMPDIR/with a space"
   mkdir -p "$work/tree/ctl" "$work/patches" "$work/scenarios"
   printf 'module small.example\n\ngo 1.24\n' >"$work/tree/go.mod"
@@ -66,7 +66,8 @@ END
   )
 }
 
-# small_patch NAME LINE FUNCTION WORDS VALUE
+# small_patch NAME LINE FUNCTION WORDS VALUE writes a patch that makes FUNCTION return VALUE. LINE
+# is the line of its comment, and WORDS end that comment.
 small_patch() {
   cat >"$work/patches/$1.diff" <<END
 $3 is $5.
@@ -83,8 +84,8 @@ diff --git a/ctl/ctl.go b/ctl/ctl.go
 END
 }
 
-# small_scenario NAME CONDITION OWNER: a scenario that is red without a patch; a
-# control, if there is no owner.
+# small_scenario NAME CONDITION [PATCH_SET] writes a scenario that is expected to fail with
+# PATCH_SET. Without PATCH_SET, the scenario is a control.
 small_scenario() {
   local control=''
   [[ -n ${3:-} ]] || control=', control: true'
@@ -98,11 +99,11 @@ small_scenario() {
 
 gate() { vmreplay gate "$@"; }
 
-# small_gate FLAG...: the gate on the small tree.
+# small_gate FLAG... runs the gate on the small tree.
 small_gate() { gate "${small_flags[@]}" --scenarios "$work/scenarios" "$@"; }
 
-# refused WORD...: exit code 2, nothing on stdout, and the words on stderr.
-refused() {
+# assert_rejected WORD... expects exit code 2, empty stdout, and each word on stderr.
+assert_rejected() {
   local word
   assert_exit 2
   assert_equal "$output" ""
@@ -111,8 +112,8 @@ refused() {
   done
 }
 
-# counting_go puts a go command before the real one that counts builds of tests.
-counting_go() {
+# count_builds puts a wrapper of the go command on PATH that logs each test build to $builds.
+count_builds() {
   local real
   real=$(command -v go)
   mkdir -p "$BATS_TEST_TMPDIR/bin"
@@ -123,5 +124,5 @@ counting_go() {
   PATH=$BATS_TEST_TMPDIR/bin:$PATH
 }
 
-# look prints all that can be seen of a folder from outside, but access times.
-look() { find "$1" -printf '%P %y %m %s %T@\n' | sort; }
+# snapshot FOLDER prints the path, type, mode, size and modification time of everything in it.
+snapshot() { find "$1" -printf '%P %y %m %s %T@\n' | sort; }

@@ -1,18 +1,18 @@
-# vmreplay gate: which patch owns which case, and what keeps the gate closed.
+# vmreplay gate: which patch owns which scenario, and what makes the gate fail.
 
 setup() {
   load helpers
   load gate
-  small
+  small_tree
 }
 
 # cells prints the JSON report as "scenario set colour".
 cells() { json 'd.runs.map(r => `${r.scenario} ${r.set} ${r.green ? "green" : "red"}`)'; }
 
-# red_sets SCENARIO prints the sets with which it is red, in one line.
+# red_sets SCENARIO prints, on one line, the patch sets with which the scenario fails.
 red_sets() { cells | awk -v s="$1" '$1 == s && $3 == "red" { print $2 }' | xargs; }
 
-@test "the ownership matrix of the fixture tree is the seeds'" {
+@test "the fixture tree has the same ownership matrix as the built-in Kube-OVN scenarios" {
   gate "${portmover[@]}" --scenarios "$portmover_scenarios" --allow-inert name-the-phase --format json
   assert_exit 0
   local node='none only-retry-missing-pod only-name-the-phase without-retry-unknown-node'
@@ -28,7 +28,7 @@ retry-missing-pod: target-pod-not-created
 name-the-phase: '
 }
 
-@test "a refactoring is inert, and closes the gate unless it is allowed" {
+@test "a refactoring is inert, and fails the gate unless --allow-inert lists it" {
   gate "${portmover[@]}" --scenarios "$portmover_scenarios/same-node.yaml" --scenarios "$portmover_scenarios/source-node-unknown.yaml" \
     --scenarios "$portmover_scenarios/target-pod-not-created.yaml"
   assert_exit 1
@@ -39,28 +39,28 @@ name-the-phase: '
   assert_equal "$stderr" "--tree: expected the folder of a controller's source, found nothing, and no vmreplay.yaml that names one: vmreplay init writes it"
 }
 
-@test "an open gate" {
+@test "the gate passes when each patch owns a scenario" {
   small_gate
   assert_exit 0
   assert_line --regexp '^source +source$'
   assert_line --regexp '^target +target$'
 }
 
-@test "a patch that is allowed to be inert, but is not, closes the gate" {
+@test "a patch in --allow-inert that changes a verdict fails the gate" {
   small_gate --allow-inert source
   assert_exit 1
   assert_line --partial 'listed under --allow-inert, but changes the verdict of source'
 }
 
-@test "a control that turns red closes the gate" {
-  small_scenario calm 'true'
-  sed -i "s/eventually: 'true'/never: 'port(\"vm.default\").options[\"requested-chassis\"] == \"node-a,node-b\"'/; /within/d" "$work/scenarios/calm.yaml"
+@test "a control scenario that turns red fails the gate" {
+  small_scenario idle 'true'
+  sed -i "s/eventually: 'true'/never: 'port(\"vm.default\").options[\"requested-chassis\"] == \"node-a,node-b\"'/; /within/d" "$work/scenarios/idle.yaml"
   small_gate
   assert_exit 1
-  assert_line --partial 'control: calm is a control, but red with patch set all'
+  assert_line --partial 'control: idle is a control, but red with patch set all'
 }
 
-@test "a verdict that is not the one written down closes the gate" {
+@test "an unexpected verdict fails the gate" {
   sed -i 's/without-source/without-target/' "$work/scenarios/source.yaml"
   small_gate
   assert_exit 1
@@ -72,10 +72,10 @@ name-the-phase: '
   assert_exit 0
   assert_equal "$(json '[...new Set(d.runs.map(r => r.set))]')" $'none\nall'
   small_gate --variants each-owt
-  refused 'each-owt' 'did you mean "each-out"'
+  assert_rejected 'each-owt' 'did you mean "each-out"'
 }
 
-@test "the formats" {
+@test "--format markdown and junit work, and an unknown format is rejected" {
   small_gate --format markdown
   assert_exit 0
   assert_line '| source | red | green | red | green |'
@@ -84,10 +84,10 @@ name-the-phase: '
   assert_exit 0
   assert_line --partial 'classname="gate.every patch changes a verdict" name="source"'
   small_gate --format yaml
-  refused '--format' 'yaml'
+  assert_rejected '--format' 'yaml'
 }
 
-@test "reports beside what is printed, of the same runs" {
+@test "--report writes files for the same runs and does not change stdout" {
   small_gate
   local printed=$output
   small_gate --report "html=$work/gate.html,junit=$work/gate.xml,json=$work/gate.json" \
@@ -103,25 +103,25 @@ name-the-phase: '
     grep -q "name=\"$set\"" "$work/gate.xml" || fail "no case of $set in $(cat "$work/gate.xml")"
     [[ $index == *"\"$set\""* ]] || fail "the page does not show $set: $index"
   done
-  # The command that repeats a run names the tree.
+  # The replay command includes the source tree.
   grep -q -- '--tree' "$work/gate.json"
 }
 
-@test "reports of a gate that stays closed" {
+@test "a failing gate writes its reports too" {
   small_gate --allow-inert source --report "junit=$work/gate.xml,html=$work/gate.html"
   assert_exit 1
   [[ -s $work/gate.html && -s $work/gate.xml ]]
   grep -q '<testsuites [^>]*failures="1"' "$work/gate.xml"
   grep -q 'listed under --allow-inert' "$work/gate.xml"
   small_gate --report "jnit=$work/other.xml"
-  refused --report junit
+  assert_rejected --report junit
   [[ ! -e $work/other.xml ]]
 }
 
-@test "a second run builds nothing, and says the same" {
-  # Other tests build the same tree: this one counts from an empty cache.
+@test "a second run builds nothing and prints the same output" {
+  # Other tests build the same tree, so start from an empty cache.
   export XDG_CACHE_HOME=$BATS_TEST_TMPDIR/cache
-  counting_go
+  count_builds
   small_gate
   assert_exit 0
   local first=$output
@@ -132,7 +132,7 @@ name-the-phase: '
   assert_equal "$(wc -l <"$builds")" 4
 }
 
-@test "runs in processes of their own, or side by side, are the same runs" {
+@test "--isolate and --jobs do not change the results" {
   small_gate --format json
   local first=$output
   small_gate --format json --isolate
@@ -141,49 +141,49 @@ name-the-phase: '
   assert_equal "$output" "$first"
 }
 
-@test "the tree is clean afterwards, and no file of it was touched" {
+@test "the gate leaves the source tree untouched" {
   (cd "$work/tree" && git init -q && git add . && git -c user.name=x -c user.email=x@example.org commit -qm x)
   local before
-  before=$(look "$work/tree")
+  before=$(snapshot "$work/tree")
   small_gate
   assert_exit 0
-  assert_equal "$(look "$work/tree")" "$before"
+  assert_equal "$(snapshot "$work/tree")" "$before"
   assert_equal "$(git -C "$work/tree" status --porcelain)" ""
 }
 
-@test "a tree that can only be read" {
+@test "the gate accepts a read-only source tree" {
   chmod -R a-w "$work/tree"
   small_gate
   chmod -R u+w "$work/tree"
   assert_exit 0
 }
 
-@test "from another folder, with relative paths" {
+@test "the gate accepts paths relative to another folder" {
   cd "$work/scenarios"
   gate --tree ../tree --package ctl --binding ../binding_test.go --patches '../patches/*.diff' --scenarios .
   assert_exit 0
 }
 
-@test "nothing is written but to --out and the caches" {
+@test "the gate writes only to --out and the caches" {
   local before
   mkdir "$BATS_TEST_TMPDIR/tmp"
-  before=$(look "$work")
+  before=$(snapshot "$work")
   TMPDIR=$BATS_TEST_TMPDIR/tmp small_gate --out "$BATS_TEST_TMPDIR/report.md" --format markdown
   assert_exit 0
   assert_equal "$output" ""
-  assert_equal "$(look "$work")" "$before"
+  assert_equal "$(snapshot "$work")" "$before"
   assert_equal "$(ls -A "$BATS_TEST_TMPDIR/tmp")" ""
   grep -q '| source |' "$BATS_TEST_TMPDIR/report.md"
 }
 
-@test "the wrapper passes flags and exit codes on" {
+@test "hack/gate.sh forwards flags and exit codes" {
   run "$checkout/hack/gate.sh" "${small_flags[@]}" --scenarios "$work/scenarios"
   assert_success
   run "$checkout/hack/gate.sh" "${small_flags[@]}" --scenarios "$work/scenarios" --allow-inert source
   assert_failure 1
 }
 
-@test "vmreplay run takes the tree, and one set of patches" {
+@test "run accepts a source tree and one patch set" {
   vmreplay run "${small_flags[@]}" "$work/scenarios" --verbose
   assert_exit 0
   assert_line --regexp '^source +all +pass +expected'
@@ -191,29 +191,29 @@ name-the-phase: '
   assert_exit 0
   assert_line --regexp '^target +only-source +fail +expected'
   vmreplay run "${small_flags[@]}" --variant only-sauce "$work/scenarios"
-  refused only-sauce 'did you mean "only-source"'
+  assert_rejected only-sauce 'did you mean "only-source"'
 }
 
-@test "the command that repeats a run of the tree does so" {
+@test "the printed replay command works for a source tree" {
   vmreplay run "${small_flags[@]}" --variant none "$work/scenarios/source.yaml" --verbose
   assert_exit 0
-  local again
-  again=$(grep -o 'vmreplay show .*' <<<"$output")
-  run bash -c "${again/#vmreplay/\"\$VMREPLAY\"}"
+  local replay
+  replay=$(grep -o 'vmreplay show .*' <<<"$output")
+  run bash -c "${replay/#vmreplay/\"\$VMREPLAY\"}"
   assert_success
   assert_line --regexp 'small +start'
   assert_line --partial 'set-migrate-options'
 }
 
-@test "a scenario for a tree can be checked without it" {
+@test "validate checks a scenario for a source tree without the tree" {
   vmreplay validate "$work/scenarios"
   assert_exit 0
 }
 
-@test "bind writes a file that serves, and replaces none" {
+@test "bind writes a binding and never overwrites a file" {
   vmreplay bind --tree "$checkout/fixtures/tree" --package ./migration --out "$work/new_test.go"
   assert_exit 0
   grep -q '^package migration$' "$work/new_test.go"
   vmreplay bind --tree "$checkout/fixtures/tree" --package ./migration --out "$work/new_test.go"
-  refused 'already exists: nothing was written'
+  assert_rejected 'already exists: nothing was written'
 }

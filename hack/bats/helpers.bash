@@ -1,4 +1,4 @@
-# Shared by the suites: what is under test, and how its answers are looked at.
+# Helpers for all suites: they run the command under test and inspect its output.
 
 bats_require_minimum_version 1.5.0
 load node_modules/bats-support/load
@@ -6,8 +6,8 @@ load node_modules/bats-assert/load
 
 checkout=$(cd "$BATS_TEST_DIRNAME/../.." && pwd)
 
-# The scenarios of the two patches, in the order of the ownership matrix.
-seeds=(
+# The scenarios for the two Kube-OVN patches, in the order of the ownership matrix.
+patch_scenarios=(
   target-pod-not-created
   source-node-unknown
   target-node-unknown
@@ -16,13 +16,14 @@ seeds=(
   same-node
 )
 
-seed_file() { echo "$checkout/scenarios/ovn/$1.yaml"; }
+# ovn_scenario NAME prints the path of a built-in Kube-OVN scenario.
+ovn_scenario() { echo "$checkout/scenarios/ovn/$1.yaml"; }
 
-# vmreplay runs the command and keeps $status, $output and $stderr apart.
+# vmreplay runs the command and sets $status, $output (stdout only) and $stderr.
 vmreplay() { run --separate-stderr "$VMREPLAY" "$@"; }
 
-# json prints the value of a JavaScript expression over the document `d` that
-# the command wrote. Lists are printed one item a line.
+# json EXPRESSION evaluates JavaScript in which `d` is the parsed $output, and prints the result.
+# It prints a list as one item per line.
 json() {
   node -e '
     const d = JSON.parse(require("fs").readFileSync(0, "utf8"));
@@ -33,7 +34,7 @@ json() {
   ' "$1" <<<"$output"
 }
 
-# page_data FILE prints all data of an HTML report, which holds them compressed.
+# page_data FILE decompresses and prints the data embedded in an HTML report.
 page_data() {
   node -e '
     const page = require("fs").readFileSync(process.argv[1], "utf8");
@@ -43,7 +44,7 @@ page_data() {
   ' "$1"
 }
 
-# assert_exit compares the exit status and shows all output if it differs.
+# assert_exit CODE checks the exit code, and prints stdout and stderr if it differs.
 assert_exit() {
   if [[ $status -ne $1 ]]; then
     batslib_print_kv_single_or_multi 8 expected "$1" actual "$status" \
@@ -51,8 +52,8 @@ assert_exit() {
   fi
 }
 
-# blocks LANGUAGE: the README's blocks of a language, without their indentation,
-# one file each: LANGUAGE.01, LANGUAGE.02, ...
+# blocks LANGUAGE writes each of the README's code blocks in that language, without indentation, to
+# its own file: LANGUAGE.01, LANGUAGE.02, ...
 blocks() {
   awk -v dir="$BATS_TEST_TMPDIR" -v language="$1" '
     !inside && $1 == "```" language { inside = 1; match($0, /^ */); indent = RLENGTH; file = sprintf("%s/%s.%02d", dir, language, ++n); next }
@@ -61,20 +62,20 @@ blocks() {
   ' README.md
 }
 
-# tree is a folder with scenarios and fixtures of the test's own; bats keeps
-# files of its own beside it.
+# tree is the folder for a test's own scenarios and fixtures. It is a subfolder because bats writes
+# its own files to $BATS_TEST_TMPDIR.
 tree=$BATS_TEST_TMPDIR/tree
 
-# new_scenario writes a good scenario, a control without any event, into the
-# tree and prints its path: suites break one thing of it.
+# new_scenario writes a valid control scenario without events into $tree and prints its path. Tests
+# then break one part of it.
 new_scenario() {
   local folder=$tree/scenarios/ovn
   mkdir -p "$folder" "$tree/fixtures/ovn"
-  cat >"$folder/calm.yaml" <<'END'
+  cat >"$folder/idle.yaml" <<'END'
 apiVersion: vmreplay/v1alpha1
 kind: Scenario
 metadata:
-  name: calm
+  name: idle
   control: true
 description: Nothing happens.
 controllers:
@@ -84,11 +85,11 @@ until: 10s
 verdicts:
   green: [none, scheduling-retry, target-pod-retry, both, wake]
 END
-  echo "$folder/calm.yaml"
+  echo "$folder/idle.yaml"
 }
 
-# impossible_check is what turns that scenario red for every variant. It starts
-# on line 13 of the file.
+# impossible_check prints a check that fails for every variant. Appended to the file of
+# new_scenario, it starts on line 13.
 impossible_check() {
   cat <<'END'
 expect:

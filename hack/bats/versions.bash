@@ -1,13 +1,13 @@
-# What must hold on every line of client-go and controller-runtime.
+# Checks that must pass with every supported version of client-go and controller-runtime.
 
 manager=(--tree "$checkout/fixtures/manager" --package ./annotate)
 binding=$checkout/fixtures/bindings/nodenote_test.go.txt
 series="$checkout/fixtures/manager/patches/*.diff"
 scenarios=$checkout/fixtures/manager/scenarios
 
-# repeats FLAG...: a case that a patch of the manager owns is red without it, the whole
-# pack is green with all of them, and every run is the same.
-repeats() {
+# check_manager FLAG... runs the controller-runtime fixture. A scenario fails without the patch
+# that owns it, all scenarios pass with all patches, and repeated runs are identical.
+check_manager() {
   vmreplay run "${manager[@]}" --binding "$binding" --patches "$series" "$@" \
     --variant without-retry-unknown-node --repeat 3 --verbose "$scenarios/node-unknown.yaml"
   assert_exit 0
@@ -19,14 +19,14 @@ repeats() {
   assert_line --regexp '^note-removed +all +pass +expected'
 }
 
-# replays FLAG...: a case that the patches of the port mover own is red without its patch,
-# and green with all of them.
-replays() {
-  local case=$portmover_scenarios/target-pod-not-created.yaml
-  vmreplay run "${portmover[@]}" "$@" --variant without-retry-missing-pod "$case" --verbose
+# check_portmover FLAG... runs the client-go fixture. A scenario fails without the patch that owns
+# it, and passes with all patches.
+check_portmover() {
+  local scenario=$portmover_scenarios/target-pod-not-created.yaml
+  vmreplay run "${portmover[@]}" "$@" --variant without-retry-missing-pod "$scenario" --verbose
   assert_exit 0
   assert_line --regexp '^target-pod-not-created +without-retry-missing-pod +fail +expected'
-  vmreplay run "${portmover[@]}" "$@" "$case" --verbose
+  vmreplay run "${portmover[@]}" "$@" "$scenario" --verbose
   assert_exit 0
   assert_line --regexp '^target-pod-not-created +all +pass +expected'
 }

@@ -1,4 +1,4 @@
-# The checks of hack/gate, for repositories that carry patches.
+# The scripts in hack/gate, for repositories that maintain patches.
 
 setup() {
   load helpers
@@ -6,7 +6,7 @@ setup() {
   cd "$BATS_TEST_TMPDIR"
 }
 
-@test "every declared test ran" {
+@test "every-test-ran.sh fails unless every declared test ran" {
   printf '@test "one" {\n}\n@test "two" {\n}\n' >a.bats
   run "$checks/every-test-ran.sh" a.bats <<<$'1..2\nok 1 one\nok 2 two'
   assert_success
@@ -18,14 +18,14 @@ setup() {
   assert_failure 2
 }
 
-@test "two titles that differ in punctuation only" {
+@test "every-test-ran.sh rejects two titles that differ only in punctuation" {
   printf '@test "a-b" {\n}\n@test "a b" {\n}\n' >a.bats
   run "$checks/every-test-ran.sh" a.bats <<<$'ok 1 a-b\nok 2 a b'
   assert_failure 1
   assert_output --partial a_b
 }
 
-@test "the suites of this repository ran as declared: titles are unique" {
+@test "the gate suites of this repository have unique titles" {
   local file
   for file in "$checkout"/hack/bats/gate*.bats; do
     run "$checks/every-test-ran.sh" "$file" < <(grep '^@test' "$file" | sed 's/.*/ok 1 x/')
@@ -33,7 +33,7 @@ setup() {
   done
 }
 
-@test "go test -run names whole tests" {
+@test "anchored-run.sh requires go test -run patterns to match whole test names" {
   printf "RUN go test ./pkg -run '^TestX\$'\n" >Dockerfile
   run "$checks/anchored-run.sh" Dockerfile
   assert_success
@@ -47,7 +47,7 @@ setup() {
   assert_failure 1
 }
 
-@test "the build matrix selects every package with an image" {
+@test "build-matrix.sh requires every package with an image to be selected" {
   mkdir -p packages/a packages/b packages/c
   printf 'image:\n\ttrue\n' | tee packages/a/Makefile >packages/b/Makefile
   printf 'image := x\nchart:\n' >packages/c/Makefile

@@ -1,0 +1,145 @@
+# Baselines of vmreplay explore: --baseline accepts known findings, and --update-baseline maintains
+# the file.
+
+setup() {
+  load helpers
+  scenario=$(ovn_scenario live-migration)
+  cd "$BATS_TEST_TMPDIR"
+}
+
+# This budget is enough for the two findings of the variant none.
+budget=45
+
+# explore VARIANT [FLAG...] searches $scenario with a small budget.
+explore() { vmreplay explore "$scenario" --variant "$1" --budget $budget --depth 1 "${@:2}"; }
+
+# baseline ENTRY... prints a baseline file.
+baseline() {
+  printf 'apiVersion: vmreplay/v1alpha1\nkind: Baseline\ncauses:\n'
+  printf '  - %s\n' "$@"
+}
+
+# ids FILE prints the IDs of the entries of a baseline.
+ids() { sed -nE 's/^ *- \{?id: "?([0-9a-f]{8}).*/\1/p' "$1"; }
+
+@test "with a baseline, only new findings fail the search" {
+  explore none --format json
+  assert_exit 1
+  {
+    printf 'apiVersion: vmreplay/v1alpha1\nkind: Baseline\ncauses:\n'
+    json 'd[0].findings.map(f => `  - {id: "${f.id}", scenario: live-migration, reason: known, owner: network}`)'
+    echo "  - {id: 0badc0de, scenario: live-migration, budget: $budget, depth: 1, reason: known, owner: storage}"
+    echo '  - {id: 0ddba115, scenario: live-migration, reason: rare, owner: storage}'
+  } >known.yaml
+  explore none --baseline known.yaml
+  assert_exit 0
+  assert_line --partial "2 findings, 2 of them known"
+  assert_line --partial "gone: 0badc0de, known (storage): --update-baseline removes it"
+  assert_line --partial "not found: 0ddba115, rare (storage): search with budget 2000 and depth 2"
+  sed -i 4d known.yaml
+  explore none --baseline known.yaml
+  assert_exit 1
+}
+
+@test "an entry without a scenario accepts its finding in every scenario" {
+  sed 's/name: live-migration$/name: copy/' "$scenario" >copy.yaml
+  explore none --format json
+  assert_exit 1
+  local entries
+  mapfile -t entries < <(json 'd[0].findings.map(f => `{id: "${f.id}", reason: known}`)')
+  baseline "${entries[@]}" >known.yaml
+  explore none copy.yaml --baseline known.yaml
+  assert_exit 0
+  assert_line "live-migration, variant none: 2 findings, 2 of them known"
+  assert_line "copy, variant none: 2 findings, 2 of them known"
+  assert_equal "$(grep -c '^KNOWN ' <<<"$output")" 4
+
+  sed -i 's/reason:/scenario: live-migration, &/' known.yaml
+  scenario=copy.yaml
+  explore none --baseline known.yaml
+  assert_exit 1
+  assert_line "copy, variant none: 2 findings"
+  assert_line --partial "only for the scenario live-migration"
+}
+
+@test "an entry without a scenario is kept, because a scenario that was not searched may need it" {
+  baseline '{id: 0badc0de, reason: known, budget: 1, depth: 1}' | tee known.yaml >before.yaml
+  explore wake --budget 5 --baseline known.yaml --update-baseline
+  assert_exit 0
+  refute_output --partial "gone:"
+  cmp before.yaml known.yaml
+}
+
+@test "--update-baseline creates the file, keeps edits, and removes findings that are fixed" {
+  explore none --baseline known.yaml --update-baseline --format json
+  assert_exit 0
+  [[ $stderr == *"updated known.yaml: 2 findings added, 0 removed"* ]] || fail "$stderr"
+  assert_equal "$(ids known.yaml)" "$(json 'd[0].findings.map(f => f.id)')"
+  explore none --baseline known.yaml
+  assert_exit 0
+  assert_line "live-migration, variant none: 2 findings, 2 of them known"
+
+  # A search of another scenario says nothing about these entries.
+  scenario=$(ovn_scenario same-node) explore wake --baseline known.yaml --update-baseline
+  assert_exit 0
+  [[ $stderr == *"updated known.yaml: 0 findings added, 0 removed"* ]] || fail "$stderr"
+
+  # This entry needs the default budget, so a smaller search must keep it.
+  printf '  # see the tracker\n  - {id: 0ddba115, scenario: live-migration, reason: rare, owner: storage}\n' >>known.yaml
+  explore wake --baseline known.yaml --update-baseline
+  assert_exit 0
+  [[ $stderr == *"updated known.yaml: 0 findings added, 2 removed"* ]] || fail "$stderr"
+  assert_equal "$(sed '1,/^causes:/d' known.yaml)" $'  # see the tracker\n  - {id: 0ddba115, scenario: live-migration, reason: rare, owner: storage}'
+}
+
+@test "--update-baseline requires --baseline" {
+  explore none --update-baseline
+  assert_exit 2
+  assert_equal "$output" ""
+  [[ $stderr == "--update-baseline: expected --baseline FILE"* ]] || fail "$stderr"
+}
+
+# kill_at_change N FOLDER COMMAND... runs the command and kills it at the Nth file system event in
+# FOLDER. It prints "killed", or the exit code if the command ended first.
+kill_at_change() {
+  node -e '
+    let [n, folder, command, ...args] = process.argv.slice(1);
+    const watcher = require("fs").watch(folder, () => { if (--n === 0) child.kill("SIGKILL"); });
+    const child = require("child_process").spawn(command, args, { stdio: "ignore" });
+    child.on("exit", (code, signal) => { watcher.close(); console.log(signal ? "killed" : code); });
+  ' "$@"
+}
+
+@test "a process killed during --update-baseline leaves the old file or the new one" {
+  mkdir folder
+  baseline '{id: 0ddba115, reason: rare}' '{id: 0badc0de, scenario: target-pod-not-created, reason: fixed, budget: 1, depth: 1}' >old.yaml
+  local update=("$VMREPLAY" explore "$(ovn_scenario target-pod-not-created)" --variant none
+    --budget 1 --jobs 1 --baseline folder/known.yaml --update-baseline)
+  cp old.yaml folder/known.yaml
+  "${update[@]}"
+  cp folder/known.yaml new.yaml
+  refute cmp -s old.yaml new.yaml
+
+  # The events come from the check that the folder is writable, then from creating, writing and
+  # renaming the new file.
+  local n result interrupted=0
+  for n in 1 2 3 4 5 6 7 8; do
+    rm folder/known.yaml
+    cp old.yaml folder/known.yaml
+    ln -f folder/known.yaml link.yaml
+    result=$(kill_at_change $n folder "${update[@]}")
+    if [[ $result == killed ]] && cmp -s old.yaml folder/known.yaml; then
+      interrupted=$((interrupted + 1))
+    else
+      cmp new.yaml folder/known.yaml || fail "event $n, $result: $(cat folder/known.yaml)"
+    fi
+    # A write in place would change the hard link, even if the signal came too late to cut it.
+    cmp old.yaml link.yaml
+  done
+  assert [ $interrupted -gt 0 ]
+
+  # Temporary files of the killed processes do not affect the next update.
+  cp old.yaml folder/known.yaml
+  "${update[@]}"
+  cmp new.yaml folder/known.yaml
+}
