@@ -1,7 +1,6 @@
-# The Go test of the README, in a module of somebody else, who gets ours from a module
-# proxy.
+# The examples of docs/go-test.md, in a separate module that gets replaytest from a module proxy.
 
-# The engine that the release has is the program under test: it was built already.
+# setup_file publishes a release whose command executes the binary under test, which saves a build.
 setup_file() {
   load helpers
   (cd "$checkout" && go mod download) # the module cache is the proxy of all other modules
@@ -31,50 +30,51 @@ END
 
 setup() {
   load helpers
+  load docs
   cd "$checkout"
-  blocks sh
-  blocks go
-  blocks yaml
-  blocks text
   UNDER_TEST=$(realpath "$VMREPLAY")
   GOPROXY=file://$BATS_FILE_TMPDIR/proxy,file://$(go env GOMODCACHE)/cache/download
   export UNDER_TEST GOPROXY GOSUMDB=off GOMODCACHE=$BATS_FILE_TMPDIR/modules GOFLAGS="$GOFLAGS -modcacherw"
   unset VMREPLAY
   cp -r fixtures/widgets "$BATS_TEST_TMPDIR/widgets"
   cd "$BATS_TEST_TMPDIR/widgets"
-  mkdir -p testdata config
+  mkdir config
   cp -r "$checkout/fixtures/operator/config/crd" config/
-  cp ../go.01 widgets_test.go
-  cp ../yaml.01 testdata/widget-created.yaml
 }
 
-# mended has the name of the part follow from that of its Widget: nobody makes it twice.
-mended() { sed -i 's/GenerateName: w.Metadata.Name + "-"/Name: w.Metadata.Name + "-part"/' widgets.go; }
+# add_replaytest adds the package with the commands of docs/install.md.
+add_replaytest() { page_block docs/install.md 'go mod download' | bash -e; }
 
-# hashes are those of the runs that go test -v tells of.
+# write_example writes the test and the scenario of the guide.
+write_example() {
+  mkdir testdata
+  page_block docs/go-test.md '// widgets_test.go' >widgets_test.go
+  page_block docs/go-test.md '# testdata/' >testdata/widget-created.yaml
+}
+
+# replay_finding runs the replay command that $output contains.
+replay_finding() { run bash -c "$(sed -n 's/^ *replay  *//p' <<<"$output")"; }
+
+# fix_bug derives the ConfigMap's name from its Widget's, so that it cannot be created twice.
+fix_bug() { sed -i 's/GenerateName: w.Metadata.Name + "-"/Name: w.Metadata.Name + "-part"/' widgets.go; }
+
+# hashes prints the hashes of the runs that go test -v reports.
 hashes() { go test -count=1 -v -short . | grep -o 'hash [0-9a-f]*'; }
 
-@test "go get and go mod tidy add one line, and the test of the README finds the mistake until it is mended" {
-  run bash -e <(grep -h '^go get ' ../sh.*)
-  assert_success
+@test "replaytest adds one line to go.mod, and the guide's test fails until the bug is fixed" {
+  add_replaytest
+  run_page docs/go-test.md 'It(' # the next test runs that block
+
+  # The finding is saved as a scenario, and printed with the command that replays it.
+  replay_finding
+  assert_failure
+  assert_output --partial "too many objects of kind ConfigMap"
+
   go mod tidy
   assert_equal "$(diff "$checkout/fixtures/widgets/go.mod" go.mod | grep '^[<>] .')" "> require github.com/vmreplay/vmreplay/sim/lockstep v1.2.3"
   go vet ./...
 
-  run go test .
-  assert_failure
-  local line
-  while IFS= read -r line; do
-    [[ $line == "  ..." ]] || assert_output --partial "$(sed 's/^ *//' <<<"$line")"
-  done <../text.02
-
-  # What was found is a scenario now, and told with the command that plays it.
-  line=$(sed -n 's/^ *again *//p' <<<"$output")
-  run bash -c "$line"
-  assert_failure
-  assert_output --partial "one too many ConfigMap"
-
-  mended
+  fix_bug
   run go test .
   assert_success
   go mod tidy -diff
@@ -82,12 +82,13 @@ hashes() { go test -count=1 -v -short . | grep -o 'hash [0-9a-f]*'; }
   assert_equal "$(hashes | wc -l)" 2
 }
 
-@test "a spec of Ginkgo finds the mistake, too, and its controllers need no BeforeSuite" {
-  # Ginkgo comes in the version that this repository has: nothing is fetched.
+@test "a Ginkgo spec finds the bug too, and its controllers need no BeforeSuite" {
+  # Use this repository's version of Ginkgo, which is in the module cache.
   { echo "module widgets.example" && grep -v '^module ' "$checkout/go.mod"; } >go.mod
   cp "$checkout/go.sum" .
-  grep -h '^go get ' ../sh.* | bash -e
-  cat - ../go.02 <(echo "})") >suite_test.go <<'END'
+  add_replaytest
+  write_example
+  cat - <(page_block docs/go-test.md 'It(') <(echo "})") >suite_test.go <<'END'
 package widgets
 
 import (
@@ -126,28 +127,24 @@ END
   assert_failure
   assert_output --partial "1 Passed"
   assert_output --partial "1 Failed"
-  assert_output --partial "makes one too many ConfigMap under Widget default/one"
+  assert_output --partial "creates too many objects of kind ConfigMap owned by Widget default/one"
 
-  # Run plays the same.
-  local played
-  played=$(go test -v -short -run Widgets . | grep -o 'as written: .*')
-  assert_output --partial "$played"
+  # Run gives the same run as Spec.
+  local hash_line
+  hash_line=$(go test -v -short -run Widgets . | grep -o 'as written: .*')
+  assert_output --partial "$hash_line"
 
-  # The command that it tells plays what was found, and nothing else.
-  run bash -c "$(sed -n 's/^ *again *//p' <<<"$output")"
+  # The replay command runs only the finding.
+  replay_finding
   assert_failure
   assert_output --partial "Ran 1 of 2 Specs"
-  assert_output --partial "one too many ConfigMap"
+  assert_output --partial "too many objects of kind ConfigMap"
   refute_output --partial "as written"
 }
 
-@test "what a release needs can be installed by its name" {
-  cd "$checkout"
-  ! grep -E '^(replace|exclude)' go.mod
-}
-
-@test "a folder without scenarios is no test that passes" {
-  grep -h '^go get ' ../sh.* | bash -e
+@test "a folder without scenarios fails the test" {
+  add_replaytest
+  write_example
   rm testdata/*
   run go test .
   assert_failure

@@ -1,0 +1,122 @@
+# The commands in the README and the guides run, and print what the pages show. docs.bash describes
+# the format. gotest.bats runs docs/go-test.md, and scenarios-guide.bats runs docs/scenarios.md.
+
+setup() {
+  load helpers
+  load gate
+  load docs
+  # The guides start in a checkout and write files, so each test gets a copy of what they use.
+  mkdir "$BATS_TEST_TMPDIR/vmreplay" "$BATS_TEST_TMPDIR/path"
+  ln -s "$(realpath "$VMREPLAY")" "$BATS_TEST_TMPDIR/path/vmreplay"
+  PATH=$BATS_TEST_TMPDIR/path:$PATH
+  cd "$BATS_TEST_TMPDIR/vmreplay"
+  cp -r "$checkout/scenarios" "$checkout/fixtures" .
+}
+
+@test "the README's commands for a checkout" {
+  cd "$checkout"
+  rm -f out/report.html
+  run_page README.md 'vmreplay init'
+  assert [ -s out/report.html ]
+}
+
+@test "the README's commands for an operator's repository" {
+  cd fixtures/operator
+  page_block README.md 'vmreplay init' >"$BATS_TEST_TMPDIR/block.sh"
+  run_block "$BATS_TEST_TMPDIR/block.sh"
+  assert_output --partial "still fails, as finding"
+}
+
+@test "docs/try.md" {
+  run_page docs/try.md
+  assert [ -s found.html ]
+}
+
+@test "docs/ci.md, and the command of its workflow for the action" {
+  run_page docs/ci.md
+  assert_equal "$(ls out)" "$(printf '%s\n' junit.xml report.html summary.md)"
+  RUN=$(sed -n 's/^ *run: //p' .github/workflows/vmreplay.yaml) SUMMARY=true GITHUB_STEP_SUMMARY=$PWD/summary.md \
+    RUNNER_TEMP=$BATS_TEST_TMPDIR run --separate-stderr "$checkout/hack/action/run.sh"
+  assert_exit 0
+  assert grep -q "0 new, 1 known, 0 gone" summary.md
+}
+
+@test "docs/search.md" { run_page docs/search.md; }
+
+@test "docs/patches.md" { run_page docs/patches.md; }
+
+@test "docs/troubleshooting.md" { run_page docs/troubleshooting.md; }
+
+# serve.bats runs real envtest suites. Here a small test and a fake kubectl check what they are given.
+@test "docs/serve.md" {
+  mkdir ../operator
+  cd ../operator
+  printf 'module operator.example\n\ngo 1.25\n' >go.mod
+  printf 'test:\n\tgo test -count=1 ./...\n' >Makefile
+  cat >envtest_test.go <<'EOF'
+package operator
+
+import (
+	"os"
+	"testing"
+)
+
+func TestAssets(t *testing.T) {
+	if _, err := os.Stat(os.Getenv("TEST_ASSET_KUBE_APISERVER")); err != nil {
+		t.Fatal(err)
+	}
+}
+EOF
+  cat >../path/kubectl <<'EOF'
+#!/bin/sh
+server=$(grep -o 'https://127\.0\.0\.1:[0-9]*' "$KUBECONFIG") && test "$1" = get &&
+  curl --silent --fail --insecure --noproxy '*' "$server/api/v1/$2"
+EOF
+  chmod +x ../path/kubectl
+  run_page docs/serve.md
+  assert_output --partial node-a
+}
+
+# The test releases a one-line program, because building vmreplay for a release takes minutes.
+@test "docs/install.md" {
+  grep -qF "manual_commands 'go mod download'" "$BATS_TEST_DIRNAME/install.bats"
+  grep -qF "manual_commands ../vmreplay/" "$BATS_TEST_DIRNAME/install.bats"
+  mkdir -p ../release/{hack,sim/cmd/vmreplay}
+  cd ../release
+  cp -r "$checkout"/{Makefile,README.md,LICENSE} .
+  cp -r "$checkout"/hack/{release,lint} hack/
+  cp -r "$checkout/sim/lockstep" sim/
+  printf 'module github.com/vmreplay/vmreplay\n\ngo 1.25\n' >go.mod
+  printf 'package main\n\nfunc main() {}\n' >sim/cmd/vmreplay/main.go
+  export GIT_AUTHOR_NAME=test GIT_AUTHOR_EMAIL=test@example.com GIT_COMMITTER_NAME=test GIT_COMMITTER_EMAIL=test@example.com
+  git init --quiet
+  git add .
+  git -c commit.gpgsign=false commit --quiet --message release
+  # install.bats runs the first two blocks that are skipped. The third is a Dockerfile, which needs a registry.
+  SYSTEMS=linux/amd64 run_page docs/install.md 'go mod download' ../vmreplay/ 'FROM '
+  assert [ -s out/release/SHA256SUMS ]
+}
+
+# example_page LANGUAGE LINE... runs a page that has one block.
+example_page() {
+  printf '%s\n' '```'"$1" "${@:2}" '```' >page.md
+  run run_page "$PWD/page.md"
+}
+
+@test "a page fails on other output, another exit code, or a block that nothing runs" {
+  example_page console '$ seq 9 12; false # exit code 1' 9 ... 1...
+  assert_success
+  example_page console '$ seq 3' 1 3
+  assert_failure
+  assert_output --partial "the page shows"
+  example_page console '$ seq 3' ... 2
+  assert_failure
+  example_page sh false true
+  assert_failure
+  assert_output --partial "command: false"
+  example_page sh 'true # exit code 1'
+  assert_failure
+  example_page bash true
+  assert_failure
+  assert_output --partial "nothing runs the block"
+}
