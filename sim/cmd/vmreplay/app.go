@@ -30,6 +30,7 @@ type app struct {
 	out, err       io.Writer
 	quiet, verbose bool
 	reportSpecs    []string // the values of --report
+	deprecations   plan.Deprecations
 }
 
 // An exit is an error that sets the exit code and prints nothing.
@@ -63,6 +64,7 @@ func (a *app) main(args []string) int {
 	root := a.root()
 	root.SetArgs(append([]string{}, args...)) // nil would mean the arguments of the process
 	err := root.Execute()
+	a.deprecations.Flush()
 	var code exit
 	finished := err == nil || errors.As(err, &code)
 	switch {
@@ -95,6 +97,7 @@ func (a *app) root() *cobra.Command {
 		Args:          isCommand,
 		RunE:          func(c *cobra.Command, _ []string) error { return c.Help() },
 	}
+	root.PersistentPreRunE = a.acceptOldNames
 	root.SetOut(a.out)
 	root.SetErr(a.err)
 	versionFlag(root)

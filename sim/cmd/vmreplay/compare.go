@@ -46,7 +46,7 @@ hung or was nondeterministic.`,
 			return exitFor(verdict)
 		},
 	}
-	selectionFlags(c.Flags(), &s, &r.Seed)
+	a.selectionFlags(c.Flags(), &s, &r.Seed)
 	a.allTreesFlags(c, &s, plan.All)
 	a.verbosityFlags(c.Flags(), "print only the runs that differ", "")
 	completeSelection(c)

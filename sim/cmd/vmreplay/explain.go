@@ -50,6 +50,6 @@ Without a keyword it lists them all. Given a family, such as events, it lists it
 		},
 	}
 	c.Flags().BoolVar(&all, "all", false, "print the whole reference as Markdown")
-	crdFlag(c.Flags(), &source)
+	a.sourceFlags(c.Flags(), &source)
 	return c
 }

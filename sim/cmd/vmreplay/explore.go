@@ -61,7 +61,7 @@ func (a *app) exploreCommand() *cobra.Command {
 	f.BoolVar(&expectRed, "expect-red", false, "save findings with verdicts that expect the failure, so that their replay passes while the bug is there")
 	f.StringVar(&s.Coverage, "coverage", "", "an empty folder for coverage counters; lists the code that no schedule reached (needs make build-cover)")
 	a.treeFlags(c, &s.Selection)
-	crdFlag(f, &s.Selection.Source)
+	a.sourceFlags(f, &s.Selection.Source)
 	a.verbosityFlags(f, "do not print progress or the names of written files", "also print the statistics of each search")
 	completeVariants(c)
 	takesScenarios(c, false)
@@ -118,7 +118,7 @@ func (a *app) workerCommand() *cobra.Command {
 		RunE:   func(*cobra.Command, []string) error { return s.Serve(os.Stdin, a.out) },
 	}
 	a.treeFlags(c, &s.Selection)
-	crdFlag(c.Flags(), &s.Selection.Source)
+	a.sourceFlags(c.Flags(), &s.Selection.Source)
 	c.Flags().StringVar(&s.Selection.ProjectDir, "of", "", "the folder whose vmreplay.yaml applies")
 	return c
 }

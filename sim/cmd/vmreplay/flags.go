@@ -20,21 +20,27 @@ const (
 	parallelRunUsage = "the number of parallel runs; it does not change the results"
 )
 
+// sourceFlags adds --crds, and makes s report the old names in the scenarios that it loads.
+func (a *app) sourceFlags(f *pflag.FlagSet, s *plan.Source) {
+	s.Deprecations = &a.deprecations
+	crdFlag(f, s)
+}
+
 // crdFlag adds --crds.
 func crdFlag(f *pflag.FlagSet, s *plan.Source) {
 	f.StringArrayVar(&s.CRDs, "crds", nil, "a file or folder with CRDs to install; may be repeated (default: the source tree's; see vmreplay explain crds)")
 }
 
 // filterFlags adds the flags that select scenarios.
-func filterFlags(f *pflag.FlagSet, s *plan.Selection) {
+func (a *app) filterFlags(f *pflag.FlagSet, s *plan.Selection) {
 	f.StringVar(&s.Controller, "controller", "", "only scenarios for this type of controller: "+strings.Join(plan.ControllerTypes(), ", "))
 	f.StringVar(&s.Label, "label", "", "only scenarios with this label (see: vmreplay list)")
-	crdFlag(f, &s.Source)
+	a.sourceFlags(f, &s.Source)
 }
 
 // selectionFlags adds the flags that select scenarios, a variant and a seed.
-func selectionFlags(f *pflag.FlagSet, s *plan.Selection, seed *uint64) {
-	filterFlags(f, s)
+func (a *app) selectionFlags(f *pflag.FlagSet, s *plan.Selection, seed *uint64) {
+	a.filterFlags(f, s)
 	f.StringVar(&s.Variant, "variant", plan.All, "the controller's variant, or all (see: vmreplay list --variants)")
 	f.Uint64Var(seed, "seed", 1, seedUsage)
 }
@@ -57,6 +63,18 @@ func (a *app) allTreesFlags(c *cobra.Command, s *plan.Selection, realDefault ...
 		t.Warnings, t.Progress = a.err, a.buildProgress()
 		s.DefaultVariant = !c.Flags().Changed("variant")
 	}
+}
+
+// acceptOldNames runs before every command. It translates an old value of --controller, and sends
+// the note about old names to standard error, except in a worker process.
+func (a *app) acceptOldNames(c *cobra.Command, _ []string) error {
+	if !c.Hidden {
+		a.deprecations.Out = a.err
+	}
+	if f := c.Flags().Lookup("controller"); f != nil {
+		return f.Value.Set(a.deprecations.ControllerType(f.Value.String()))
+	}
+	return nil
 }
 
 // buildProgress returns the writer for messages about slow builds, or nil with --quiet.

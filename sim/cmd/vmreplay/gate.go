@@ -47,7 +47,7 @@ func (a *app) gateCommand() *cobra.Command {
 		},
 	}
 	a.treeFlags(c, &s)
-	crdFlag(c.Flags(), &s.Source)
+	a.sourceFlags(c.Flags(), &s.Source)
 	c.Flags().StringArrayVar(&g.Scenarios, "scenarios", nil, "a scenario file or a folder of scenarios; may be repeated")
 	c.Flags().StringSliceVar(&g.Sets, "variants", tree.Kinds(), "the patch sets to run")
 	c.Flags().StringSliceVar(&g.AllowInert, "allow-inert", nil, "patches that need not change any verdict, such as refactorings")

@@ -41,7 +41,7 @@ func (a *app) listCommand() *cobra.Command {
 			return report.List(a.out, rows, a.tableOptions(false))
 		},
 	}
-	filterFlags(c.Flags(), &s)
+	a.filterFlags(c.Flags(), &s)
 	c.Flags().BoolVar(&variants, "variants", false, "list the variants of the controllers instead")
 	completeSelection(c)
 	takesScenarios(c, true)

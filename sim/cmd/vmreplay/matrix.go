@@ -41,7 +41,7 @@ fails without it.`,
 			return a.replay(r, &s, paths, write)
 		},
 	}
-	filterFlags(c.Flags(), &s)
+	a.filterFlags(c.Flags(), &s)
 	a.treeFlags(c, &s)
 	c.Flags().Uint64Var(&r.Seed, "seed", 1, seedUsage)
 	c.Flags().StringVar(&format, "format", "table", "table or json")

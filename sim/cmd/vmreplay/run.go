@@ -39,7 +39,7 @@ A failing run is repeated. If the two runs differ, it is reported as nondetermin
 			return a.replay(r, &s, paths, write)
 		},
 	}
-	selectionFlags(c.Flags(), &s, &r.Seed)
+	a.selectionFlags(c.Flags(), &s, &r.Seed)
 	a.treeFlags(c, &s)
 	c.Flags().IntVar(&r.Repeat, "repeat", 1, "repeat each run this many times; all must have the same hash")
 	c.Flags().IntVar(&r.Jobs, "jobs", runtime.NumCPU(), parallelRunUsage)

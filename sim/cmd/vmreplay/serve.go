@@ -74,6 +74,7 @@ func (a *app) serveCommand() *cobra.Command {
 		},
 	}
 	f.clusterFlags(c.Flags())
+	f.source.Deprecations = &a.deprecations
 	c.Flags().BoolVar(&f.isolate, "isolate", false, "give each envtest.Environment of the command its own cluster (default: true for go test, ginkgo and gotestsum)")
 	c.Flags().DurationVar(&f.length, "for", 0, "stop after this duration (default: run until Ctrl-C)")
 	c.Flags().IntVar(&f.port, "port", 0, "the port to listen on (default: any free port)")
@@ -167,7 +168,7 @@ func (f *serveFlags) loadScenario() (*sim.Story, error) {
 	case f.scenario == "":
 		return m.Compile(defaultCluster())
 	}
-	scenarios, err := m.Load(f.scenario)
+	scenarios, err := f.source.Deprecations.Load(m, f.scenario)
 	if err != nil {
 		return nil, err
 	}

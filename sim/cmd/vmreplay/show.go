@@ -47,7 +47,7 @@ operations and log lines. The verdict follows.`,
 	}
 	c.Flags().StringVar(&s.Variant, "variant", "", oneVariantUsage)
 	a.treeFlags(c, &s)
-	crdFlag(c.Flags(), &s.Source)
+	a.sourceFlags(c.Flags(), &s.Source)
 	c.Flags().Uint64Var(&r.Seed, "seed", 1, seedUsage)
 	c.Flags().BoolVar(&brief, "brief", false, "one line per step, without queue operations, logs and fields")
 	c.Flags().BoolVar(&code, "code", false, "print the source line of each request")

@@ -31,7 +31,7 @@ func (a *app) validateCommand() *cobra.Command {
 			return err
 		},
 	}
-	crdFlag(c.Flags(), &source)
+	a.sourceFlags(c.Flags(), &source)
 	treesFileFlag(c.Flags(), &source.Trees)
 	a.verbosityFlags(c.Flags(), "print only errors", "also name each scenario that is valid")
 	takesScenarios(c, true)

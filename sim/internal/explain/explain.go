@@ -22,6 +22,7 @@ import (
 // that name, or else lists the family with that name.
 func Keyword(word string, all []story.Topic) (string, error) {
 	var texts []string
+	word = currentName(word)
 	for _, t := range all {
 		if strings.EqualFold(t.Name, word) || slices.Contains(t.Aliases, word) {
 			texts = append(texts, describe(t))
@@ -30,7 +31,7 @@ func Keyword(word string, all []story.Topic) (string, error) {
 	if len(texts) == 0 {
 		texts = fieldsCalled(all, word)
 	}
-	if len(texts) == 0 {
+	if len(texts) == 0 || word == "fakes" { // both a field and a family
 		family := strings.TrimSuffix(strings.ToLower(word), "s")
 		named := slices.DeleteFunc(slices.Clone(all), func(t story.Topic) bool { return !slices.Contains(strings.Fields(t.Family), family) })
 		texts = append(texts, List(named))

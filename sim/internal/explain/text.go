@@ -59,11 +59,11 @@ func fieldsCalled(all []story.Topic, name string) []string {
 	var texts []string
 	for _, t := range all {
 		for f := range t.Fields.Deep() {
-			if f.Name != name {
+			if !f.IsNamed(name) {
 				continue
 			}
 			var b strings.Builder
-			fmt.Fprintf(&b, "%s: a field of %s (%s)\n\n", name, t.Name, t.Family)
+			fmt.Fprintf(&b, "%s: a field of %s (%s)\n\n", f.Name, t.Name, t.Family)
 			writeFields(&b, syntax.Fields{f}, "  ")
 			texts = append(texts, b.String())
 		}

@@ -88,7 +88,7 @@ func (s *Selection) selectReal(paths []string) (_ *Plan, err error) {
 	if err != nil {
 		return nil, err
 	}
-	loaded, err := m.Load(paths...)
+	loaded, err := s.Deprecations.Load(m, paths...)
 	if err != nil {
 		return nil, err
 	}

@@ -23,6 +23,8 @@ type Source struct {
 	// If it is set, scenarios must list their own CRDs.
 	ProjectDir string
 	Trees      Trees
+	// Deprecations, if not nil, reports the old names in the scenarios that are loaded.
+	Deprecations *Deprecations
 }
 
 // Project reads the vmreplay.yaml in dir or above it. Without one, the result is empty.
@@ -79,7 +81,7 @@ func (s *Source) Load(paths []string) ([]*sim.Story, error) {
 	if err != nil {
 		return nil, err
 	}
-	return m.Load(paths...)
+	return s.Deprecations.Load(m, paths...)
 }
 
 // Args returns the flags that give another vmreplay process the same source.
