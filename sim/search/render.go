@@ -16,15 +16,16 @@ import (
 
 // Table writes reports for a terminal, with the statistics of each search.
 func Table(w io.Writer, reports []*Report) error {
-	_, err := io.WriteString(w, Text(reports, true))
+	_, err := io.WriteString(w, Text(reports, true, 0))
 	return err
 }
 
-// Text renders reports for a terminal. verbose adds the statistics of each search.
-func Text(reports []*Report, verbose bool) string {
+// Text renders reports for a terminal of the given width; 0 means no limit. verbose adds the
+// statistics of each search.
+func Text(reports []*Report, verbose bool, width int) string {
 	var texts []string
 	for _, s := range views(reports) {
-		texts = append(texts, s.Text(verbose))
+		texts = append(texts, s.Text(verbose, width))
 	}
 	return strings.Join(texts, "\n")
 }

@@ -88,7 +88,7 @@ func (a *app) explore(c *cobra.Command, s *explore.Session, paths []string, form
 	}
 	ctx, stop := untilSignal()
 	defer stop()
-	result, err := s.Run(ctx, paths, c.Flags().NArg() == 0)
+	result, err := s.Run(ctx, paths)
 	if err != nil {
 		return a.searchError(err)
 	}

@@ -63,7 +63,7 @@ func (a *app) searchWriter(format string) (func(io.Writer, []*search.Report) err
 		"summary": search.Summary,
 		"json":    func(w io.Writer, rs []*search.Report) error { return report.WriteJSON(w, rs) },
 		"table": func(w io.Writer, rs []*search.Report) error {
-			_, err := io.WriteString(w, report.Fit(search.Text(rs, a.verbose), a.tableOptions(false).Width))
+			_, err := io.WriteString(w, search.Text(rs, a.verbose, a.tableOptions(false).Width))
 			return err
 		},
 	})
@@ -76,7 +76,7 @@ func (a *app) concludeSearch(s *explore.Session, result *explore.Result, interru
 	var change baseline.Change
 	if s.UpdateBaseline {
 		var err error
-		change, err = baseline.Update(s.Baseline, result.Reports)
+		change, err = baseline.Update(s.Baseline, result.Reports, result.BaselineScope)
 		if failure = errors.Join(failure, err); verdict == replay.Failed {
 			verdict = replay.Passed
 		}

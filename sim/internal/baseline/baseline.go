@@ -60,12 +60,23 @@ func MarkUnfound(entry search.Known, reports []*search.Report) {
 	r.Compare(nil)
 }
 
+// A Scope says for which scenarios a new entry holds.
+type Scope int
+
+const (
+	// AllScenarios suits a command that searches the whole project. Only such a command can later
+	// call the entry gone.
+	AllScenarios Scope = iota
+	// PerScenario adds one entry for each scenario that has the finding.
+	PerScenario
+)
+
 // A Change counts the entries that Update added and removed.
 type Change struct{ Added, Removed int }
 
 // Update adds the new findings of the reports to the baseline at path, and removes the entries
 // that are gone. Other entries and comments stay. The file is replaced atomically.
-func Update(path string, reports []*search.Report) (Change, error) {
+func Update(path string, reports []*search.Report, scope Scope) (Change, error) {
 	// Read the file again: it may have been edited during the search.
 	existing, err := Open(path, true)
 	if err != nil {
@@ -82,7 +93,7 @@ func Update(path string, reports []*search.Report) (Change, error) {
 	if err != nil {
 		return Change{}, fmt.Errorf("%s: %w", path, err)
 	}
-	list, gone, added := yamledit.Field(doc.Root, "causes"), goneEntries(existing, reports), newEntries(existing, reports)
+	list, gone, added := yamledit.Field(doc.Root, "causes"), goneEntries(existing, reports), newEntries(existing, reports, scope)
 	if len(gone)+len(added) == 0 && !missing {
 		return Change{}, nil
 	}
@@ -107,9 +118,9 @@ func goneEntries(entries []search.Known, reports []*search.Report) (indexes []in
 	return indexes
 }
 
-// newEntries returns an entry for each new finding. An entry holds for all scenarios, unless the
-// ID says no more than which check failed: such an entry would hide unrelated bugs elsewhere.
-func newEntries(existing []search.Known, reports []*search.Report) (added []search.Known) {
+// newEntries returns an entry for each new finding. Whatever the scope, an entry names its scenario
+// if the ID says no more than which check failed: it would hide unrelated bugs elsewhere.
+func newEntries(existing []search.Known, reports []*search.Report, scope Scope) (added []search.Known) {
 	for _, r := range reports {
 		for i := range r.Findings {
 			f := &r.Findings[i]
@@ -118,7 +129,7 @@ func newEntries(existing []search.Known, reports []*search.Report) (added []sear
 				continue
 			}
 			k := search.Known{ID: f.ID, Reason: f.Cause.Summary(), Budget: r.BudgetFor(f), Depth: r.Depth}
-			if f.ID == (search.Cause{Check: f.Cause.Check}).ID() {
+			if scope == PerScenario || f.ID == (search.Cause{Check: f.Cause.Check}).ID() {
 				k.Scenario = r.Scenario
 			}
 			added = append(added, k)

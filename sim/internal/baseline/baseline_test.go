@@ -50,7 +50,7 @@ func TestUpdateKeepsEditsAndIsIdempotent(t *testing.T) {
 				MarkUnfound(k, reports)
 			}
 			for _, want := range []Change{{Added: 2, Removed: 1}, {}} {
-				if got, err := Update(path, reports); got != want || err != nil {
+				if got, err := Update(path, reports, AllScenarios); got != want || err != nil {
 					t.Fatalf("got %+v, %v; want %+v", got, err, want)
 				}
 			}
@@ -77,7 +77,7 @@ func TestUpdateNeverWritesInPlace(t *testing.T) {
 	if err := os.Link(path, path+".link"); err != nil {
 		t.Fatal(err)
 	}
-	if change, err := Update(path, []*search.Report{searched("a", duplicate)}); err != nil || change.Added != 1 {
+	if change, err := Update(path, []*search.Report{searched("a", duplicate)}, AllScenarios); err != nil || change.Added != 1 {
 		t.Fatal(change, err)
 	}
 	if old, err := os.ReadFile(path + ".link"); err != nil || string(old) != edited {
@@ -100,7 +100,7 @@ func TestUnusableBaselineIsLeftAlone(t *testing.T) {
 		edited + "<<<<<<< HEAD\n":                    "baseline.yaml:",
 	} {
 		path := file(t, text)
-		if _, err := Update(path, []*search.Report{searched("a", duplicate)}); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := Update(path, []*search.Report{searched("a", duplicate)}, AllScenarios); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("want %q, got %v", want, err)
 		}
 		if after, _ := os.ReadFile(path); string(after) != text {

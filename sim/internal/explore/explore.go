@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"runtime"
-	"slices"
 	"testing"
 	"time"
 
@@ -93,17 +92,19 @@ type Result struct {
 	// Unsaved is the error, if any, that kept findings or journals from being written. The reports
 	// are valid in spite of it.
 	Unsaved error
+	// BaselineScope is the scope of the entries that an update of the baseline adds.
+	BaselineScope baseline.Scope
 }
 
-// Run searches the scenarios in paths until ctx ends. everyScenario reports that paths are all the
-// scenarios of the project, so that baseline entries without a scenario can be called gone.
-func (s *Session) Run(ctx context.Context, paths []string, everyScenario bool) (*Result, error) {
+// Run searches the scenarios in paths until ctx ends. The project may have other scenarios, so
+// Run never calls a baseline entry without a scenario gone, and asks for entries that name one.
+func (s *Session) Run(ctx context.Context, paths []string) (*Result, error) {
 	starts, done, err := s.Starts(paths)
 	if err != nil {
 		return nil, err
 	}
 	defer done()
-	var result Result
+	result := Result{BaselineScope: baseline.PerScenario}
 	for i := range starts {
 		r, err := s.Search(ctx, &starts[i])
 		if r == nil {
@@ -114,9 +115,6 @@ func (s *Session) Run(ctx context.Context, paths []string, everyScenario bool) (
 			break
 		}
 	}
-	if everyScenario && len(result.Reports) == len(starts) {
-		s.markUnfound(result.Reports)
-	}
 	for i, r := range result.Reports {
 		result.Runs = append(result.Runs, s.Runs(&starts[i], r)...)
 	}
@@ -125,19 +123,6 @@ func (s *Session) Run(ctx context.Context, paths []string, everyScenario bool) (
 	}
 	result.Unsaved = errors.Join(result.Unsaved, s.Close(ctx.Err() == nil))
 	return &result, nil
-}
-
-// markUnfound handles the baseline entries that hold for all scenarios. Each search handles the
-// entries for its own scenario.
-func (s *Session) markUnfound(reports []*search.Report) {
-	for _, k := range s.Options.Baseline {
-		found := func(r *search.Report) bool {
-			return slices.ContainsFunc(r.Findings, func(f search.Finding) bool { return f.ID == k.ID })
-		}
-		if k.Scenario == "" && !slices.ContainsFunc(reports, found) {
-			baseline.MarkUnfound(k, reports)
-		}
-	}
 }
 
 // Search searches one scenario and saves its findings. If only saving fails, it returns both a

@@ -10,8 +10,15 @@ import (
 // maxEffectLines bounds the check's message, which may contain a whole stack trace.
 const maxEffectLines = 12
 
-// Text renders the finding for a terminal.
-func (f *Finding) Text() string {
+// labelColumns is the width of the column that holds the label of each section.
+const labelColumns = 11
+
+// Text renders the finding for a terminal, without wrapping.
+func (f *Finding) Text() string { return f.wrapped(0) }
+
+// wrapped renders the finding within width columns; 0 means no limit. The replay command stays on
+// one line, so that it can be copied.
+func (f *Finding) wrapped(width int) string {
 	var b strings.Builder
 	status, id := "FOUND", ""
 	if f.Known {
@@ -22,11 +29,14 @@ func (f *Finding) Text() string {
 	if f.ID != "" {
 		id = "  [" + f.ID + "]"
 	}
-	fmt.Fprintf(&b, "%-10s %s: %s%s\n", status, f.Scenario, f.Check, id)
-	section := func(label string, lines ...string) {
-		for _, line := range lines {
-			if line != "" {
-				fmt.Fprintf(&b, "  %-8s %s\n", label, line)
+	b.WriteString(report.Fit(fmt.Sprintf("%-10s %s: %s%s", status, f.Scenario, f.Check, id), width))
+	if width > 0 {
+		width = max(width-labelColumns, 1)
+	}
+	section := func(label string, texts ...string) {
+		for _, text := range texts {
+			for line := range strings.Lines(report.Fit(text, width)) {
+				fmt.Fprintf(&b, "%-*s%s", labelColumns, "  "+label, line)
 				label = ""
 			}
 		}
@@ -38,8 +48,9 @@ func (f *Finding) Text() string {
 	}
 	section("cause", append([]string{f.Cause}, f.Analysis...)...)
 	section("note", f.Notes...)
+	width = 0
 	section("replay", f.Replay)
-	return report.Printable(b.String())
+	return b.String()
 }
 
 func (f *Finding) trigger() []string {
@@ -49,8 +60,9 @@ func (f *Finding) trigger() []string {
 	return f.Trigger
 }
 
-// Text renders the search and its findings for a terminal. verbose adds the statistics.
-func (s *Search) Text(verbose bool) string {
+// Text renders the search and its findings for a terminal of the given width; 0 means no limit.
+// verbose adds the statistics.
+func (s *Search) Text(verbose bool, width int) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s, variant %s: %s\n", s.Scenario, s.Variant, s.headline())
 	fmt.Fprintf(&b, "  %s, %d failed\n", Plural(s.Schedules, "schedule"), s.Failed)
@@ -65,15 +77,16 @@ func (s *Search) Text(verbose bool) string {
 	if len(s.NeverTrue) > 0 {
 		fmt.Fprintf(&b, "  \"sometimes\" conditions that were never true: %s\n", strings.Join(s.NeverTrue, ", "))
 	}
+	parts := []string{report.Fit(b.String(), width)}
 	for _, list := range [][]Finding{s.Findings, s.Inconclusive} {
 		for i := range list {
-			b.WriteString("\n" + list[i].Text())
+			parts = append(parts, list[i].wrapped(width))
 		}
 	}
 	for _, line := range s.BaselineNotes() {
-		fmt.Fprintf(&b, "\n  %s\n", line)
+		parts = append(parts, report.Fit("  "+line, width))
 	}
-	return report.Printable(b.String())
+	return strings.Join(parts, "\n")
 }
 
 func (s *Search) headline() string {

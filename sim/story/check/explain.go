@@ -52,8 +52,10 @@ func (k *Key) explain() []string {
 	for _, of := range missed[:min(len(missed), maxDeliveries)] {
 		first := &k.trace.Steps[of[0]]
 		line := fmt.Sprintf("  later %s at %s enqueued nothing", first.Point.Action(), FormatTime(first.At))
-		if len(of) > 1 {
-			line += fmt.Sprintf(", nor did %d more events for that object", len(of)-1)
+		if more := len(of) - 1; more == 1 {
+			line += ", nor did the next event for that object"
+		} else if more > 1 {
+			line += fmt.Sprintf(", nor did %d more events for that object", more)
 		}
 		lines = append(lines, line)
 	}
