@@ -52,16 +52,6 @@ assert_exit() {
   fi
 }
 
-# blocks LANGUAGE writes each of the README's code blocks in that language, without indentation, to
-# its own file: LANGUAGE.01, LANGUAGE.02, ...
-blocks() {
-  awk -v dir="$BATS_TEST_TMPDIR" -v language="$1" '
-    !inside && $1 == "```" language { inside = 1; match($0, /^ */); indent = RLENGTH; file = sprintf("%s/%s.%02d", dir, language, ++n); next }
-    inside && $1 == "```" { inside = 0; close(file); next }
-    inside { print substr($0, indent + 1) > file }
-  ' README.md
-}
-
 # tree is the folder for a test's own scenarios and fixtures. It is a subfolder because bats writes
 # its own files to $BATS_TEST_TMPDIR.
 tree=$BATS_TEST_TMPDIR/tree
