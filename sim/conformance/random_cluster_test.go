@@ -69,6 +69,10 @@ func drawPod(t *rapid.T, name string) corev1.Pod {
 			corev1.ResourceCPU:    resource.MustParse(fmt.Sprintf("%dm", 250*rapid.IntRange(1, 6).Draw(t, "cpu"))),
 			corev1.ResourceMemory: resource.MustParse(fmt.Sprintf("%dMi", 512*rapid.IntRange(1, 4).Draw(t, "memory"))),
 		}}}}
+	if oneIn(t, 3, "host port") {
+		p.Spec.Containers[0].Ports = []corev1.ContainerPort{{ContainerPort: 80, HostPort: 8080,
+			Protocol: rapid.SampledFrom([]corev1.Protocol{corev1.ProtocolTCP, corev1.ProtocolUDP}).Draw(t, "protocol")}}
+	}
 	if oneIn(t, 5, "selector") {
 		p.Spec.NodeSelector = map[string]string{"disk": "ssd"}
 	}

@@ -15,6 +15,7 @@ import (
 	"k8s.io/kubernetes/pkg/scheduler/framework/plugins/feature"
 	"k8s.io/kubernetes/pkg/scheduler/framework/plugins/interpodaffinity"
 	"k8s.io/kubernetes/pkg/scheduler/framework/plugins/nodeaffinity"
+	"k8s.io/kubernetes/pkg/scheduler/framework/plugins/nodeports"
 	"k8s.io/kubernetes/pkg/scheduler/framework/plugins/noderesources"
 	"k8s.io/kubernetes/pkg/scheduler/framework/plugins/nodeunschedulable"
 	"k8s.io/kubernetes/pkg/scheduler/framework/plugins/podtopologyspread"
@@ -26,7 +27,7 @@ import (
 )
 
 // profile lists kube-scheduler's filter plugins, with the order and arguments of its default
-// profile. The plugins for host ports, volume placement and devices are omitted.
+// profile. The plugins for volume placement and devices are omitted.
 var profile = []struct {
 	create func(context.Context, runtime.Object, fwk.Handle, feature.Features) (fwk.Plugin, error)
 	args   runtime.Object
@@ -34,6 +35,7 @@ var profile = []struct {
 	{nodeunschedulable.New, nil},
 	{tainttoleration.New, nil},
 	{nodeaffinity.New, &config.NodeAffinityArgs{}},
+	{nodeports.New, nil},
 	{noderesources.NewFit, &config.NodeResourcesFitArgs{ScoringStrategy: &config.ScoringStrategy{Type: config.LeastAllocated}}},
 	{volumerestrictions.New, nil},
 	{podtopologyspread.New, &config.PodTopologySpreadArgs{DefaultingType: config.ListDefaulting}},
