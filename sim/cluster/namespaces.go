@@ -48,29 +48,55 @@ func newNamespaces(s *standin.Site, _ struct{}) (standin.Process, error) {
 	})
 }
 
-// reconcile deletes the contents of a terminating namespace, and finalizes it once it is empty.
+// reconcile deletes the pods of a terminating namespace, and continues with deleteRest once they
+// are gone (docs/cluster.md#deletion-of-namespaces).
 func (n *namespaces) reconcile(name string) standin.Plan {
-	ref := engine.Ref{Kind: namespaceKind, Name: name}
-	o, err := n.API.Get(ref)
+	o, err := n.API.Get(engine.Ref{Kind: namespaceKind, Name: name})
 	if err != nil || standin.Field(o.Content(), "metadata", "deletionTimestamp") == nil {
 		return standin.Plan{}
 	}
-	var writes []standin.Write
-	for _, inside := range n.server.Inside(name) {
-		if n.isDeleting(inside) {
-			continue
+	return standin.Plan{Writes: n.deleteAll(n.podsIn(name)), Next: func(*apiserver.Object, error) standin.Plan {
+		if len(n.podsIn(name)) > 0 {
+			return n.recheck(o, nil) // the real controller does not report remaining pods
 		}
-		w := n.Delete(inside, "", nil)
-		w.Continue = true
-		writes = append(writes, w)
-	}
-	return standin.Plan{Writes: writes, Next: func(*apiserver.Object, error) standin.Plan {
-		if left := n.server.Inside(name); len(left) > 0 {
-			n.queue.AddAfter(name, recheckInterval, "what is left in the namespace")
-			return standin.Plan{Writes: []standin.Write{n.reportRemaining(ref, o.UID(), left)}}
-		}
-		return standin.Plan{Writes: []standin.Write{n.finalize(ref)}}
+		return n.deleteRest(o)
 	}}
+}
+
+// deleteRest deletes the contents of a namespace without pods, and finalizes it once it is empty.
+func (n *namespaces) deleteRest(namespace *apiserver.Object) standin.Plan {
+	name := namespace.Ref().Name
+	return standin.Plan{Writes: n.deleteAll(n.server.Inside(name)), Next: func(*apiserver.Object, error) standin.Plan {
+		if left := n.server.Inside(name); len(left) > 0 {
+			return n.recheck(namespace, left)
+		}
+		return standin.Plan{Writes: []standin.Write{n.finalize(namespace.Ref())}}
+	}}
+}
+
+func (n *namespaces) podsIn(namespace string) (all []engine.Ref) {
+	for _, pod := range n.API.List(standin.KindPod, namespace) {
+		all = append(all, pod.Ref())
+	}
+	return all
+}
+
+// deleteAll returns the writes that delete those objects that are not terminating yet.
+func (n *namespaces) deleteAll(objects []engine.Ref) (writes []standin.Write) {
+	for _, ref := range objects {
+		if !n.isDeleting(ref) {
+			w := n.Delete(ref, "", nil)
+			w.Continue = true
+			writes = append(writes, w)
+		}
+	}
+	return writes
+}
+
+// recheck requeues a namespace, and returns the plan that reports the given objects as remaining.
+func (n *namespaces) recheck(namespace *apiserver.Object, left []engine.Ref) standin.Plan {
+	n.queue.AddAfter(namespace.Ref().Name, recheckInterval, "what is left in the namespace")
+	return standin.Plan{Writes: []standin.Write{n.reportRemaining(namespace.Ref(), namespace.UID(), left)}}
 }
 
 // reportRemaining writes the remaining resources and their finalizers to the namespace's

@@ -56,6 +56,8 @@ var otherWorkloads = []workload{
 	{name: "namespace-deleted", events: deploy("") + "\n{at: ACTED, delete: {kind: Namespace, name: NS}}"},
 	{name: "namespace-deleted-where-a-finalizer-holds", events: held + "\n{at: ACTED, delete: {kind: Namespace, name: NS}}"},
 	{name: "namespace-goes-with-the-last-finalizer", events: held + "\n{at: ACTED, delete: {kind: Namespace, name: NS}}\n{at: AGAIN, patch: {kind: ConfigMap, name: NS/held, merge: {metadata: {finalizers: null}}}}"},
+	{name: "namespace-deleted-where-a-pod-stays", events: heldPod + "\n" + held + "\n{at: ACTED, delete: {kind: Namespace, name: NS}}"},
+	{name: "namespace-goes-with-the-last-pod", events: heldPod + "\n" + member("a", "") + "\n{at: ACTED, delete: {kind: Namespace, name: NS}}\n{at: AGAIN, patch: {kind: Pod, name: NS/held, merge: {metadata: {finalizers: null}}}}"},
 
 	{name: "quota", events: quota + three},
 	{name: "quota-raised", events: quota + three + "\n{name: ID, at: AGAIN, patch: {kind: ResourceQuota, name: NS/ID, merge: {spec: {hard: {pods: \"5\"}}}}}" +
@@ -88,6 +90,8 @@ var three = "\n{at: ACTED, apply: " + longRunningObject("apps/v1", "ReplicaSet",
 const bare = `{at: CREATED, apply: {apiVersion: v1, kind: Pod, metadata: {namespace: NS, name: bare, labels: {case: NS}}, spec: {containers: [{name: c, image: "c:1"}]}}}`
 
 const held = `{at: CREATED, apply: {apiVersion: v1, kind: ConfigMap, metadata: {namespace: NS, name: held, finalizers: [example.com/held]}}}`
+
+const heldPod = `{at: CREATED, apply: {apiVersion: v1, kind: Pod, metadata: {namespace: NS, name: held, finalizers: [example.com/held]}, spec: {containers: [{name: c, image: c}]}}}`
 
 const quota = `{at: CREATED, apply: {apiVersion: v1, kind: ResourceQuota, metadata: {namespace: NS, name: ID}, spec: {hard: {pods: "2", count/replicasets.apps: "4"}}}}`
 
