@@ -97,6 +97,11 @@ func (s *Server) Apply(content map[string]any) (*Object, error) {
 	if err := s.validate(res, object, old, write{}); err != nil {
 		return nil, err
 	}
+	if old != nil {
+		if err := s.chargeQuotaIncrease(old, object, write{}); err != nil {
+			return nil, err
+		}
+	}
 	return s.Load(object)
 }
 

@@ -4,7 +4,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	apiresource "k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/apiserver/pkg/admission/plugin/resourcequota"
 	quota "k8s.io/apiserver/pkg/quota/v1"
@@ -17,12 +17,27 @@ import (
 // quota of its namespace, and is added to the usage. Limits are read from the quota's status, which
 // the quota controller copies from the spec, so a quota without a status limits nothing.
 func (s *Server) chargeQuota(res *resource, object map[string]any, w write) error {
-	meta := child(object, "metadata")
-	all, measure := s.List("ResourceQuota", text(meta, "namespace")), builtin.Quota(res.gr)
+	return s.charge(res, object, nil, w)
+}
+
+// chargeQuotaIncrease is chargeQuota for an update, which is charged for the usage that it adds.
+// Only claims, pods and Services have a usage that can change.
+func (s *Server) chargeQuotaIncrease(old *Object, object map[string]any, w write) error {
+	switch old.res.key {
+	case "PersistentVolumeClaim", "Pod", "Service":
+		return s.charge(old.res, object, old, w)
+	}
+	return nil
+}
+
+// charge checks a write against the quotas of its namespace and updates their usage. old is nil for
+// a create.
+func (s *Server) charge(res *resource, object map[string]any, old *Object, w write) error {
+	all, measure := s.List("ResourceQuota", text(child(object, "metadata"), "namespace")), builtin.Quota(res.gr)
 	if len(all) == 0 || measure == nil || !res.Namespaced {
 		return nil
 	}
-	typed, err := res.Rules.Code().Codec.Decode(object)
+	request, err := quotaRequest(res, object, old, w)
 	if err != nil {
 		return err
 	}
@@ -30,9 +45,7 @@ func (s *Server) chargeQuota(res *resource, object map[string]any, w write) erro
 	for i, o := range all {
 		before[i] = *As[corev1.ResourceQuota](o)
 	}
-	gvk := res.GVK()
-	after, err := resourcequota.CheckRequest(before, admission.NewAttributesRecord(typed, nil, gvk, text(meta, "namespace"), text(meta, "name"),
-		gvk.GroupVersion().WithResource(res.Plural), "", admission.Create, &metav1.CreateOptions{}, w.dryRun, nil), measure, nil)
+	after, err := resourcequota.CheckRequest(before, request, measure, nil)
 	if err != nil || w.dryRun {
 		return err
 	}
@@ -45,6 +58,25 @@ func (s *Server) chargeQuota(res *resource, object map[string]any, w write) erro
 		}
 	}
 	return nil
+}
+
+// quotaRequest describes a write to Kubernetes' quota evaluators. old is nil for a create.
+func quotaRequest(res *resource, object map[string]any, old *Object, w write) (admission.Attributes, error) {
+	typed, err := res.Rules.Code().Codec.Decode(object)
+	if err != nil {
+		return nil, err
+	}
+	operation := admission.Create
+	var previous runtime.Object
+	if old != nil {
+		operation = admission.Update
+		if previous, err = res.Rules.Code().Codec.Decode(old.content); err != nil {
+			return nil, err
+		}
+	}
+	gvk, meta := res.GVK(), child(object, "metadata")
+	return admission.NewAttributesRecord(typed, previous, gvk, text(meta, "namespace"), text(meta, "name"),
+		gvk.GroupVersion().WithResource(res.Plural), w.subresource, operation, nil, w.dryRun, nil), nil
 }
 
 // Recount updates a quota's status from the existing objects, as the quota controller does.

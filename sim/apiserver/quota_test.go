@@ -30,3 +30,34 @@ func TestQuota(t *testing.T) {
 		t.Errorf("charged (-want +got):\n%s", diff)
 	}
 }
+
+func TestQuotaOfGrowingClaim(t *testing.T) {
+	s, _ := newTestServer(t)
+	mustCreate(t, s, "{apiVersion: storage.k8s.io/v1, kind: StorageClass, metadata: {name: disks}, provisioner: disks.example, allowVolumeExpansion: true}")
+	claim := mustCreate(t, s, "{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: data, namespace: default}, "+
+		"spec: {storageClassName: disks, accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}")
+	quota := mustCreate(t, s, "{apiVersion: v1, kind: ResourceQuota, metadata: {name: q, namespace: default}, spec: {hard: {requests.storage: 3Gi}}}")
+	if _, err := s.Patch(claim.Ref(), types.MergePatchType, []byte(`{"status":{"phase":"Bound"}}`), "status"); err != nil {
+		t.Fatal(err)
+	}
+	if err := s.Recount(quota.Ref()); err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range []struct{ size, err, used string }{
+		{"2Gi", "<nil>", "2Gi"},
+		{"4Gi", `persistentvolumeclaims "data" is forbidden: exceeded quota: q, requested: requests.storage=2Gi, used: requests.storage=2Gi, limited: requests.storage=3Gi`, "2Gi"},
+		{"3Gi", "<nil>", "3Gi"},
+	} {
+		_, err := s.Patch(claim.Ref(), types.MergePatchType, fmt.Appendf(nil, `{"spec":{"resources":{"requests":{"storage":%q}}}}`, c.size), "")
+		if fmt.Sprint(err) != c.err {
+			t.Errorf("%s: want the error %s, got %v", c.size, c.err, err)
+		}
+		o, err := s.Get(quota.Ref())
+		if err != nil {
+			t.Fatal(err)
+		}
+		if used := child(child(o.Content(), "status"), "used")["requests.storage"]; used != c.used {
+			t.Errorf("%s: want %s used, got %v", c.size, c.used, used)
+		}
+	}
+}

@@ -80,6 +80,9 @@ func (s *Server) update(old *Object, content map[string]any, w write) (*Object, 
 	if state.ID == old.State().ID && equal(unsaved.meta()["managedFields"], old.meta()["managedFields"]) {
 		return old, nil
 	}
+	if err := s.chargeQuotaIncrease(old, unsaved.content, w); err != nil {
+		return nil, err
+	}
 	if w.dryRun {
 		return unsaved, nil
 	}

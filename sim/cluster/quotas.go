@@ -44,15 +44,15 @@ func newQuotas(s *standin.Site, _ struct{}) (standin.Process, error) {
 	return q, nil
 }
 
-// onChange queues a recount when a quota changes, an object is deleted, or a pod finishes. The API
-// server itself counts new objects.
+// onChange queues a recount when a quota changes, or when an object's usage may have dropped. The
+// API server itself counts new objects and increases.
 func (q *quotas) onChange(c engine.Change) {
 	if c.Ref.Kind == quotaKind {
 		q.onQuotaChange(c)
 		return
 	}
-	if c.Before != nil && (c.After == nil || isFinishedPod(c.After) && !isFinishedPod(c.Before)) {
-		for _, quota := range q.all[c.Ref.Namespace] {
+	if all := q.all[c.Ref.Namespace]; len(all) > 0 && c.Before != nil && (c.After == nil || usageChanged(c.Before, c.After)) {
+		for _, quota := range all {
 			q.queue.Add(quota.Key())
 		}
 	}
@@ -67,6 +67,35 @@ func (q *quotas) onQuotaChange(c engine.Change) {
 	if c.After != nil && (c.Before == nil || !standin.Equal(standin.Field(c.After.Content(), "spec"), standin.Field(c.Before.Content(), "spec"))) {
 		q.queue.Add(c.Ref.Key())
 	}
+}
+
+// usageChanged reports whether an update may have released quota.
+func usageChanged(before, after engine.Revision) bool {
+	differs := func(path ...string) bool {
+		return !standin.Equal(standin.Field(before.Content(), path...), standin.Field(after.Content(), path...))
+	}
+	switch after.Ref().Kind {
+	case standin.KindPod:
+		return isFinishedPod(after) && !isFinishedPod(before) || differs("spec", "activeDeadlineSeconds") || isResized(before, after)
+	case standin.KindClaim:
+		return differs("spec", "resources") || differs("spec", "volumeAttributesClassName")
+	case "Service":
+		return differs("spec", "type") || len(standin.Items(after.Content(), "spec", "ports")) < len(standin.Items(before.Content(), "spec", "ports"))
+	}
+	return false
+}
+
+// isResized reports whether the kubelet has changed the resources of one of a pod's containers.
+func isResized(before, after engine.Revision) bool {
+	for _, list := range []string{"containerStatuses", "initContainerStatuses"} {
+		old := standin.Items(before.Content(), "status", list)
+		for i, now := range standin.Items(after.Content(), "status", list) {
+			if i < len(old) && !standin.Equal(old[i]["resources"], now["resources"]) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // isFinishedPod reports whether r is a pod that has succeeded or failed.

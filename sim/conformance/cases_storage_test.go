@@ -17,6 +17,8 @@ var storageCases = []workload{
 	steps("claim-no-longer-used", claimOf(""), mounting, "{at: ACTED, delete: {kind: Pod, name: NS/ID}}"),
 	steps("claim-grows", claimOf(""), mounting, grown),
 	steps("claim-grows-without-a-pod", claimOf(""), grown),
+	steps("claim-grows-within-its-quota", storageQuota("2Gi"), at("ACTED", claimOf("")), grown),
+	steps("claim-grows-past-its-quota", storageQuota("1536Mi"), at("ACTED", claimOf("")), grown),
 	steps("claim-waits-for-a-pod", classOf("provisioner: disks.example, "+delayed), ownClaim),
 	steps("claim-gets-its-pod", classOf("provisioner: disks.example, "+delayed), ownClaim, at("ACTED", mounting)),
 	steps("claim-of-a-pod", ephemeral),
@@ -45,6 +47,10 @@ var (
 
 func claimOf(spec string) string {
 	return "{at: CREATED, apply: {apiVersion: v1, kind: PersistentVolumeClaim, metadata: {namespace: NS, name: ID}, spec: {" + spec + " " + oneGi + "}}}"
+}
+
+func storageQuota(size string) string {
+	return "{at: CREATED, apply: {apiVersion: v1, kind: ResourceQuota, metadata: {namespace: NS, name: ID}, spec: {hard: {requests.storage: " + size + "}}}}"
 }
 
 func classOf(fields string) string {
