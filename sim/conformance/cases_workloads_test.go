@@ -70,6 +70,7 @@ var otherWorkloads = []workload{
 	{name: "node-under-pressure", events: node + "\n" + strings.Replace(unready, `status: "False"}`, `status: "True"}, {type: MemoryPressure, status: "True"}`, 1)},
 	{name: "node-cordoned", events: node + "\n{at: ACTED, cordon: NS}"},
 	{name: "node-uncordoned", events: node + "\n{at: ACTED, cordon: NS}\n{at: AGAIN, uncordon: NS}"},
+	{name: "node-missing", events: strings.Replace(heldPod, "spec: {", "spec: {nodeName: missing, ", 1)},
 	{name: "node-tainted", events: node + "\n{at: ACTED, patch: {kind: Node, name: NS, merge: {spec: {taints: [{key: case, effect: NoSchedule}, {key: away, effect: NoExecute}]}}}}"},
 
 	{name: "deployment-paused", events: deploy("paused: true,")},

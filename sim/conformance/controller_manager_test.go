@@ -19,7 +19,7 @@ var managerControllers = []string{"cronjob-controller", "daemonset-controller", 
 	"endpointslice-controller", "garbage-collector-controller", "job-controller", "namespace-controller", "node-lifecycle-controller",
 	"replicaset-controller", "replicationcontroller-controller", "resourcequota-controller", "statefulset-controller",
 	"taint-eviction-controller", "ttl-after-finished-controller", "persistentvolume-binder-controller", "ephemeral-volume-controller",
-	"persistentvolumeclaim-protection-controller", "persistentvolume-protection-controller"}
+	"persistentvolumeclaim-protection-controller", "persistentvolume-protection-controller", "pod-garbage-collector-controller"}
 
 // TestWorkloads compares the simulated cluster with a real kube-controller-manager. All cases run
 // concurrently on one real server and must reach the simulated final state. On a busy machine a

@@ -124,8 +124,7 @@ func (c *controller) markUnready(content map[string]any) bool {
 
 // markEvicted sets a pod's DisruptionTarget condition.
 func (c *controller) markEvicted(content map[string]any) bool {
-	return standin.SetCondition(content, c.Gate.Wall(), string(corev1.DisruptionTarget), "True", "DeletionByTaintManager",
-		"Taint manager: deleting due to NoExecute taint")
+	return standin.SetDisruptionTarget(content, c.Gate.Wall(), "DeletionByTaintManager", "Taint manager: deleting due to NoExecute taint")
 }
 
 const forever = time.Duration(math.MaxInt64)

@@ -159,7 +159,15 @@ func (c *Collector) nodeGone(node string) bool {
 func (c *Collector) terminate(p *standin.Pod) []standin.Write {
 	var writes []standin.Write
 	if !p.Final() {
-		failed := c.PatchMerge(p.Ref, map[string]any{"status": map[string]any{"phase": string(corev1.PodFailed)}}, standin.Status)
+		orphaned := c.orphaned(p)
+		failed := c.PatchLive(p.Ref, p.UID, standin.Status, func(content map[string]any) bool {
+			standin.Set(content, string(corev1.PodFailed), "status", "phase")
+			standin.Set(content, standin.Field(p.Content(), "metadata", "generation"), "status", "observedGeneration")
+			if orphaned {
+				standin.SetDisruptionTarget(content, c.Gate.Wall(), "DeletionByPodGC", "PodGC: node no longer exists")
+			}
+			return true
+		})
 		failed.Continue = true
 		writes = append(writes, failed)
 	}

@@ -73,3 +73,16 @@ func RemoveCondition(content map[string]any, kind string) bool {
 	SetList(content, kept, "status", "conditions")
 	return true
 }
+
+// SetDisruptionTarget sets the DisruptionTarget condition of a pod copied with Edit, and reports
+// whether anything changed.
+func SetDisruptionTarget(pod map[string]any, now time.Time, reason, message string) bool {
+	const kind = "DisruptionTarget"
+	if !SetCondition(pod, now, kind, "True", reason, message) {
+		return false
+	}
+	if generation, ok := Int(pod, "metadata", "generation"); ok {
+		Condition(pod, kind)["observedGeneration"] = generation // SetCondition stored a new map
+	}
+	return true
+}
