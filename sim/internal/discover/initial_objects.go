@@ -5,6 +5,8 @@ import (
 	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/vmreplay/vmreplay/sim/internal/kubenode"
 )
 
 // InitialObjects returns the objects that the cluster has before the operator starts: those of the
@@ -25,17 +27,8 @@ func (o *Operator) InitialObjects() (all []Object) {
 		}
 		all = append(all, object)
 	}
+	node := kubenode.New(nodeName, kubenode.Address(1), kubenode.Capacity{CPU: "16", Memory: "64Gi", Pods: "110"}, nil)
 	return append(all, Object{Unstructured: unstructured.Unstructured{Object: node}})
-}
-
-// node is the Node on which the operator's pod runs.
-var node = map[string]any{
-	"apiVersion": "v1", "kind": "Node", "metadata": map[string]any{"name": nodeName, "labels": map[string]any{"kubernetes.io/hostname": nodeName, "kubernetes.io/os": "linux"}},
-	"status": map[string]any{
-		"allocatable": map[string]any{"cpu": "16", "memory": "64Gi", "pods": "110"}, "capacity": map[string]any{"cpu": "16", "memory": "64Gi", "pods": "110"},
-		"conditions": []any{map[string]any{"type": "Ready", "status": "True"}},
-		"addresses":  []any{map[string]any{"type": "InternalIP", "address": "10.1.0.1"}},
-	},
 }
 
 // namespaces returns the Namespaces that the pod, the samples and the installation use. It omits
