@@ -117,7 +117,7 @@ func longestFirst(a, b string) int {
 
 func (n names) of(ref engine.Ref) string { return n.replacer.Replace(ref.String()) }
 
-// masked returns an object without resourceVersions, managed fields and timestamps.
+// masked returns an object without resourceVersions, managed fields, timestamps and container IDs.
 func (n names) masked(v any) any {
 	switch x := v.(type) {
 	case map[string]any:
@@ -135,6 +135,9 @@ func (n names) masked(v any) any {
 		}
 		return out
 	case string:
+		if strings.HasPrefix(x, "containerd://") && len(x) > 64 {
+			return "container ID" // derived from the pod's UID
+		}
 		return timestamp.ReplaceAllString(n.replacer.Replace(x), "time")
 	case int64:
 		return float64(x) // like the decoded JSON elsewhere in this package

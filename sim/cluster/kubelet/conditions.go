@@ -1,7 +1,9 @@
 package kubelet
 
 import (
+	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
@@ -13,28 +15,51 @@ func setConditions(content map[string]any, now time.Time, initialized, ready boo
 	if initialized {
 		standin.SetCondition(content, now, "Initialized", "True", "", "")
 	} else {
-		standin.SetCondition(content, now, "Initialized", "False", "ContainersNotInitialized", "")
+		standin.SetCondition(content, now, "Initialized", "False", "ContainersNotInitialized", listContainers(content, "incomplete", isIncomplete))
 	}
 	if !ready {
-		return notReady(content, now, "ContainersNotReady")
+		return notReady(content, now, "ContainersNotReady", listContainers(content, "unready", isUnready))
 	}
 	standin.SetCondition(content, now, "ContainersReady", "True", "", "")
 	setReady(content, now)
 	return true
 }
 
-func notReady(content map[string]any, now time.Time, reason string) bool {
+func notReady(content map[string]any, now time.Time, reason, message string) bool {
 	for _, kind := range []string{"ContainersReady", "Ready"} {
-		standin.SetCondition(content, now, kind, "False", reason, "")
+		standin.SetCondition(content, now, kind, "False", reason, message)
 	}
 	return true
+}
+
+// listContainers returns the message of a condition that the matching containers keep false, or ""
+// if there are none.
+func listContainers(content map[string]any, adjective string, matches func(c container, status map[string]any) bool) string {
+	var names []string
+	for _, c := range containersOf(content) {
+		if status := c.status(content); status != nil && matches(c, status) {
+			names = append(names, c.name())
+		}
+	}
+	if len(names) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("containers with %s status: %s", adjective, names)
+}
+
+func isUnready(c container, status map[string]any) bool {
+	return c.role != initial && !standin.Bool(status, "ready")
+}
+
+func isIncomplete(c container, status map[string]any) bool {
+	return c.role == initial && !standin.Bool(status, "ready") || c.role == sidecar && !standin.Bool(status, "started")
 }
 
 // allReady reports whether every container and sidecar that has a status is ready.
 func allReady(content map[string]any) bool {
 	return !slices.ContainsFunc(containersOf(content), func(c container) bool {
 		status := c.status(content)
-		return c.role != initial && status != nil && !standin.Bool(status, "ready")
+		return status != nil && isUnready(c, status)
 	})
 }
 
@@ -54,10 +79,10 @@ func (w *worker) syncReady() {
 
 // setReady sets the Ready condition of a pod with ready containers from its readiness gates.
 func setReady(content map[string]any, now time.Time) bool {
-	if gatesOpen(content) {
-		return standin.SetCondition(content, now, "Ready", "True", "", "")
+	if closed := closedGates(content); closed != nil {
+		return standin.SetCondition(content, now, "Ready", "False", "ReadinessGatesNotReady", strings.Join(closed, ", "))
 	}
-	return standin.SetCondition(content, now, "Ready", "False", "ReadinessGatesNotReady", "")
+	return standin.SetCondition(content, now, "Ready", "True", "", "")
 }
 
 // readyChanged reports whether a running pod's Ready condition disagrees with its readiness gates.
@@ -69,15 +94,32 @@ func readyChanged(content map[string]any) bool {
 		return false
 	}
 	isReady := standin.String(standin.Condition(content, "Ready"), "status") == "True"
-	return isReady != gatesOpen(content)
+	return isReady != (closedGates(content) == nil)
 }
 
-func gatesOpen(content map[string]any) bool {
+// closedGates returns the kubelet's message for each readiness gate that is not true.
+func closedGates(content map[string]any) (messages []string) {
 	for _, gate := range standin.Items(content, "spec", "readinessGates") {
-		c := standin.Condition(content, standin.String(gate, "conditionType"))
-		if standin.String(c, "status") != "True" {
-			return false
+		kind := standin.String(gate, "conditionType")
+		switch c := standin.Condition(content, kind); {
+		case c == nil:
+			messages = append(messages, fmt.Sprintf("corresponding condition of pod readiness gate %q does not exist.", kind))
+		case c["status"] != "True":
+			messages = append(messages, fmt.Sprintf(`the status of pod readiness gate %q is not "True", but %v`, kind, c["status"]))
 		}
 	}
-	return true
+	return messages
+}
+
+// setSandboxCondition sets PodReadyToStartContainers, which is true while the pod's sandbox exists.
+func setSandboxCondition(content map[string]any, now time.Time, s state) {
+	const kind, reason = "PodReadyToStartContainers", "PodSandboxNotReady"
+	switch {
+	case s < active:
+		standin.SetCondition(content, now, kind, "False", reason, "no pod sandbox exists")
+	case s == ended:
+		standin.SetCondition(content, now, kind, "False", reason, "pod sandbox is not ready")
+	default:
+		standin.SetCondition(content, now, kind, "True", "", "")
+	}
 }

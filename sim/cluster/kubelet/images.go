@@ -69,6 +69,9 @@ func (w *worker) syncImages() {
 		for _, c := range g.containers {
 			if now := c.in(w.pod); now.image() != c.image() {
 				w.enableDetail()
+				if g.stage != done {
+					w.reported = w.generation() // the container's next status covers it
+				}
 				g.split(c).replace(now)
 			}
 		}

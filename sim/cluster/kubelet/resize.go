@@ -10,6 +10,15 @@ import (
 // server infers that the node supports resizing.
 func (c container) resources() any { return c.spec["resources"] }
 
+// setResources sets the resources of a created container in its status.
+func (c container) setResources(status map[string]any) {
+	status["resources"] = c.resources()
+	delete(status, "allocatedResources")
+	if requests := standin.Map(c.spec, "resources", "requests"); len(requests) > 0 {
+		status["allocatedResources"] = requests
+	}
+}
+
 // syncResources handles in-place resizes. Each is granted immediately and restarts nothing.
 func (w *worker) syncResources() {
 	for _, g := range w.groups {
@@ -20,7 +29,7 @@ func (w *worker) syncResources() {
 			}
 			g.containers[i] = resized
 			w.write(func(content map[string]any, now time.Time) bool {
-				c.edit(content, now, func(status map[string]any, _ time.Time) { status["resources"] = c.in(w.pod).resources() })
+				c.edit(content, now, func(status map[string]any, _ time.Time) { c.in(w.pod).setResources(status) })
 				return c.status(content) != nil
 			}, nil)
 		}

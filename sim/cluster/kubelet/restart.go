@@ -1,6 +1,7 @@
 package kubelet
 
 import (
+	"fmt"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -80,11 +81,15 @@ func (g *group) restart() {
 	delay := backoff(g.crashes)
 	g.setStage(starting)
 	if delay == 0 {
-		g.report(crashedState(g.code, "ContainerCreating"))
+		g.report(crashedState(g.code, "ContainerCreating", ""))
 		g.launch()
 		return
 	}
-	g.report(crashedState(g.code, "CrashLoopBackOff"))
+	pod, code := g.w.pod, g.code
+	g.report(func(c map[string]any, now time.Time) {
+		message := fmt.Sprintf("back-off %s restarting failed container=%s pod=%s_%s(%s)", delay, c["name"], pod.Ref.Name, pod.Ref.Namespace, pod.UID)
+		crashedState(code, "CrashLoopBackOff", message)(c, now)
+	})
 	g.wait("back-off "+delay.String(), delay, g.launch)
 }
 

@@ -1,6 +1,7 @@
 package kubelet
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -21,10 +22,10 @@ func waitingState(reason, message string) edit {
 }
 
 // crashedState sets the status of a container that exited and will be restarted.
-func crashedState(code int, reason string) edit {
+func crashedState(code int, reason, message string) edit {
 	return func(c map[string]any, now time.Time) {
-		waitingState(reason, "")(c, now)
-		c["lastState"] = terminated(code, now)
+		c["lastState"] = terminated(c, code, now)
+		waitingState(reason, message)(c, now)
 	}
 }
 
@@ -36,21 +37,34 @@ func (g *group) endedState() edit {
 		code = killed
 	}
 	return func(c map[string]any, now time.Time) {
-		c["ready"], c["started"], c["state"] = ready, false, terminated(code, now)
+		c["ready"], c["started"], c["state"] = ready, false, terminated(c, code, now)
 	}
 }
 
-func terminated(code int, now time.Time) map[string]any {
+// terminated returns the state of a container that exits. c is its status before the exit.
+func terminated(c map[string]any, code int, now time.Time) map[string]any {
 	reason := "Completed"
 	if code != 0 {
 		reason = "Error"
 	}
-	return map[string]any{"terminated": map[string]any{"exitCode": int64(code), "reason": reason, "finishedAt": standin.Timestamp(now)}}
+	state := map[string]any{"exitCode": int64(code), "reason": reason, "finishedAt": standin.Timestamp(now)}
+	if id := standin.String(c, "containerID"); id != "" {
+		state["containerID"] = id
+	}
+	if at := cmp.Or(standin.String(c, "state", "running", "startedAt"), standin.String(c, "state", "terminated", "startedAt"),
+		standin.String(c, "lastState", "terminated", "startedAt")); at != "" {
+		state["startedAt"] = at
+	}
+	return map[string]any{"terminated": state}
 }
 
 // newStatus returns the fields that every container status has.
 func (c container) newStatus(restarts int) map[string]any {
-	return map[string]any{"name": c.name(), "image": c.image(), "imageID": "", "restartCount": c.priorRestarts + int64(restarts), "resources": c.resources()}
+	status := map[string]any{"name": c.name(), "image": c.image(), "imageID": "", "restartCount": c.priorRestarts + int64(restarts), "resources": c.resources()}
+	if mounts := c.mountStatuses(); mounts != nil {
+		status["volumeMounts"] = mounts
+	}
+	return status
 }
 
 // find returns the pod's status list for the container's role, and the container's index in it or

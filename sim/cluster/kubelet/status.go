@@ -35,6 +35,7 @@ func (g *group) reportRunning(started, ready bool) {
 	w.write(func(content map[string]any, now time.Time) bool {
 		for _, c := range containers {
 			status := c.newStatus(restarts)
+			c.setRuntimeFields(status, content)
 			status["ready"], status["started"] = ready, started
 			status["state"] = map[string]any{"running": map[string]any{"startedAt": standin.Timestamp(now)}}
 			if last := standin.Map(c.status(content), "lastState"); last != nil {
@@ -75,13 +76,15 @@ func (w *worker) endedStatus(content map[string]any, now time.Time) bool {
 			}
 		}
 	}
-	phase := corev1.PodSucceeded
+	phase, reason := corev1.PodSucceeded, "PodCompleted"
 	if w.failed() {
-		phase = corev1.PodFailed
+		phase, reason = corev1.PodFailed, "PodFailed"
+	} else {
+		standin.SetCondition(content, now, "Initialized", "True", reason, "")
 	}
 	standin.Set(content, string(phase), "status", "phase")
 	if w.expired {
 		expiredStatus(content)
 	}
-	return notReady(content, now, "PodCompleted")
+	return notReady(content, now, reason, "")
 }

@@ -47,6 +47,8 @@ type worker struct {
 	deleting bool
 	// readying is set while a write of the Ready condition is pending.
 	readying bool
+	// reported is the latest generation that a status write covers or will cover; 0 before the first.
+	reported int64
 }
 
 // update processes a new revision of the pod.
@@ -68,6 +70,7 @@ func (w *worker) update(pod *standin.Pod) {
 		w.syncImages()
 		w.syncResources()
 		w.syncReady()
+		w.syncGeneration()
 	}
 }
 
@@ -105,6 +108,7 @@ func (w *worker) timer(detail string, delay time.Duration, run func()) {
 func (w *worker) adopt() {
 	w.setState(active)
 	w.ip = standin.String(w.pod.Content(), "status", "podIP")
+	w.reported, _ = standin.Int(w.pod.Content(), "status", "observedGeneration")
 	w.buildGroups()
 	for _, g := range w.groups {
 		g.adopt()

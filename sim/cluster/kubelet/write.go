@@ -13,11 +13,27 @@ type change func(content map[string]any, now time.Time) bool
 
 // write sends a change of the pod's status; done may be nil.
 func (w *worker) write(c change, done func(error)) {
+	c = w.withCommonFields(c)
 	if w.detailed {
 		w.k.Run([]standin.Write{w.orderedWrite(c)}, done)
 		return
 	}
 	w.k.Run([]standin.Write{w.status(c)}, done)
+}
+
+// withCommonFields extends a change with the fields that every status of the kubelet has.
+func (w *worker) withCommonFields(c change) change {
+	generation, state := w.generation(), w.state
+	w.reported = generation
+	return func(content map[string]any, now time.Time) bool {
+		if !c(content, now) {
+			return false
+		}
+		standin.SetCondition(content, now, "PodScheduled", "True", "", "")
+		setSandboxCondition(content, now, state)
+		setObservedGeneration(content, generation)
+		return true
+	}
 }
 
 func (w *worker) status(c change) standin.Write {

@@ -1,6 +1,7 @@
 package nodes
 
 import (
+	"maps"
 	"math"
 	"slices"
 	"time"
@@ -118,8 +119,12 @@ func isReady(n *corev1.Node) bool {
 // markUnready sets a pod's Ready condition to False and reports whether that changed it.
 func (c *controller) markUnready(content map[string]any) bool {
 	ready := standin.Condition(content, string(corev1.PodReady))
-	return ready != nil && standin.SetCondition(content, c.Gate.Wall(), string(corev1.PodReady), "False",
-		standin.String(ready, "reason"), standin.String(ready, "message"))
+	if ready == nil {
+		return false
+	}
+	unready := maps.Clone(ready)
+	unready["status"], unready["lastTransitionTime"] = "False", standin.Timestamp(c.Gate.Wall())
+	return standin.UpdateCondition(content, unready)
 }
 
 // markEvicted sets a pod's DisruptionTarget condition.

@@ -160,10 +160,11 @@ func TestPodLifecycles(t *testing.T) {
 3 Running Ready db=runs`},
 		{name: "a deadline is lowered", pods: "[]", events: []string{
 			podAt("1s", "a", `activeDeadlineSeconds: 60, containers: [{name: c, image: db}]`),
-			podChangedAt("10s", `activeDeadlineSeconds: 20`),
+			podChangedAt("10s", `activeDeadlineSeconds: 20`), // the status at 10 s reports the new generation
 		}, want: `
 1 Pending db=ContainerCreating
 3 Running Ready db=runs
+10 Running Ready db=runs
 22 Failed DeadlineExceeded db=0`},
 		{name: "slow to stop", pods: "{match: app=db, stops: after 20s}", events: []string{
 			podAt("1s", "a", `containers: [{name: c, image: db}]`),

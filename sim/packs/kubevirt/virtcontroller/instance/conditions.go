@@ -37,6 +37,8 @@ func (p *reconciliation) syncReady(content map[string]any) {
 			set("PodConditionMissing", "virt-launcher pod is missing the Ready condition")
 			return
 		}
+		ready = maps.Clone(ready)
+		delete(ready, "observedGeneration") // a VMI's conditions have no such field
 		standin.UpdateCondition(content, ready)
 	}
 }
