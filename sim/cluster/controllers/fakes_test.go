@@ -51,7 +51,8 @@ timeline:
 until: 7m
 expect:
   - {name: tainted, eventually: 'node("node-a").spec.taints.exists(t, t.key == "node.kubernetes.io/unreachable" && t.effect == "NoExecute")', within: 1s, of: lost}
-  - {name: elsewhere, eventually: 'pods().size() == 3 && pods().all(p, p.spec.nodeName != "node-a" && p.metadata.labels["topology.kubernetes.io/zone"] != "zone-a")', within: 6m, of: lost}
+  - {name: elsewhere, eventually: 'pods().filter(p, p.spec.nodeName != "node-a" && p.metadata.labels["topology.kubernetes.io/zone"] != "zone-a").size() == 3', within: 6m, of: lost}
+  - {name: terminating, eventually: 'pods().filter(p, p.spec.nodeName == "node-a" && has(p.metadata.deletionTimestamp)).size() == 3', within: 6m, of: lost}
   - {name: not-before, never: 'pods().exists(p, has(p.metadata.deletionTimestamp)) && node("node-a").status.conditions[0].status == "True"'}
 `},
 		{"a recreated pod gets its full toleration on a node that the scheduler still sees as ready", `

@@ -67,19 +67,21 @@ func Of(pods []Behaviour) standin.Definition {
 // A Kubelet is the running fake for the kubelets of all nodes.
 type Kubelet struct {
 	*standin.StandIn
-	o        Options
-	pods     *standin.View[standin.Pod]
-	workers  map[string]*worker // by the pod's key
-	programs Programs           // nil until Tell is called
-	images   map[nodeImage]bool // the images that nodes have pulled
-	hostIPs  map[string]string  // by node
+	o           Options
+	pods        *standin.View[standin.Pod]
+	workers     map[string]*worker    // by the pod's key
+	programs    Programs              // nil until Tell is called
+	images      map[nodeImage]bool    // the images that nodes have pulled
+	hostIPs     map[string]string     // by node
+	connections map[string]connection // by node
 	// addresses counts the pod IPs assigned so far.
 	addresses uint16
 }
 
 // New starts the kubelets.
 func New(h standin.Host, o Options) (*Kubelet, error) {
-	k := &Kubelet{StandIn: standin.New(h, ProcessName), o: o, workers: map[string]*worker{}, images: map[nodeImage]bool{}, hostIPs: map[string]string{}}
+	k := &Kubelet{StandIn: standin.New(h, ProcessName), o: o, workers: map[string]*worker{}, images: map[nodeImage]bool{}, hostIPs: map[string]string{},
+		connections: map[string]connection{}}
 	if o.Network == nil {
 		k.o.Network = noNetwork{}
 	}
@@ -110,15 +112,19 @@ func (k *Kubelet) podChanged(ev standin.Event[standin.Pod]) {
 		w.podRemoved()
 		delete(k.workers, ev.Key)
 	}
-	if ev.New == nil || ev.New.NodeName == "" {
-		return
+	if ev.New != nil && ev.New.NodeName != "" && !k.connections[ev.New.NodeName].offline {
+		k.updatePod(ev.New)
 	}
-	w := k.workers[ev.Key]
+}
+
+// updatePod passes a revision of a pod to its worker.
+func (k *Kubelet) updatePod(pod *standin.Pod) {
+	w := k.workers[pod.Key()]
 	if w == nil {
 		w = &worker{k: k}
-		k.workers[ev.Key] = w
+		k.workers[pod.Key()] = w
 	}
-	w.update(ev.New)
+	w.update(pod)
 }
 
 // Find returns the "namespace/name" of a running pod on the node for which wanted is true, or "".

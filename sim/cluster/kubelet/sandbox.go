@@ -26,11 +26,13 @@ func (w *worker) sandbox() sandbox {
 	return sandbox{w.ip, w.k.hostIPs[w.pod.NodeName]}
 }
 
-// nodeChanged records a node's address, which a real kubelet knows without an API request.
+// nodeChanged records a node's address and connection, which a real kubelet knows without an API
+// request.
 func (k *Kubelet) nodeChanged(c engine.Change) {
 	if c.After == nil {
 		return
 	}
+	k.syncConnection(c.After)
 	for _, a := range standin.Items(c.After.Content(), "status", "addresses") {
 		if standin.String(a, "type") == string(corev1.NodeInternalIP) {
 			k.hostIPs[c.Ref.Name] = standin.String(a, "address")

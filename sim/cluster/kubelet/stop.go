@@ -115,9 +115,10 @@ func (w *worker) end() {
 	w.unplug()
 }
 
-// deletePod sends the final delete, at most once.
+// deletePod sends the final delete, at most once. A node that is offline sends it when it
+// reconnects.
 func (w *worker) deletePod() {
-	if w.deleting {
+	if w.deleting || w.offline() {
 		return
 	}
 	w.deleting = true

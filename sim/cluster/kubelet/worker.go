@@ -35,7 +35,8 @@ type worker struct {
 	// detailed is set if the containers may behave differently. Their waiting states are then
 	// reported too.
 	detailed  bool
-	unwritten []*change     // pending status changes of a detailed pod, oldest first
+	unwritten []*change // pending status changes of a detailed pod, oldest first
+	backlog   backlog
 	deadline  time.Duration // activeDeadlineSeconds; 0 if unset
 	expiry    func()        // cancels the deadline timer
 	expired   bool

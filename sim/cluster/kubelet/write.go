@@ -13,7 +13,19 @@ type change func(content map[string]any, now time.Time) bool
 
 // write sends a change of the pod's status; done may be nil.
 func (w *worker) write(c change, done func(error)) {
-	c = w.withCommonFields(c)
+	w.send(w.withCommonFields(c), done)
+}
+
+// send submits a change, or adds it to the backlog if the node is offline.
+func (w *worker) send(c change, done func(error)) {
+	if w.offline() {
+		w.backlog.changes = append(w.backlog.changes, c)
+		if done != nil {
+			w.backlog.done = append(w.backlog.done, done)
+		}
+		return
+	}
+	c = w.unlessOffline(c)
 	if w.detailed {
 		w.k.Run([]standin.Write{w.orderedWrite(c)}, done)
 		return

@@ -8,6 +8,7 @@ import (
 
 	"github.com/go-logr/logr"
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/kubernetes/pkg/apis/core/v1/helper"
@@ -30,7 +31,7 @@ type controller struct {
 	// unhealthy marks, by name, the nodes that need a condition taint or have a NoExecute taint.
 	unhealthy map[string]bool
 	// markedUnready marks the nodes whose pods were set to not ready. That is done only once,
-	// because the kubelet may report otherwise.
+	// because a kubelet that is still reachable may report otherwise.
 	markedUnready map[string]bool
 	// toleratingSince records when each pod began to tolerate a NoExecute taint. The key is the
 	// UID, so a new pod with the same name gets the full time.
@@ -86,7 +87,9 @@ func (c *controller) reconcile(name string) standin.Plan {
 	for _, o := range c.API.List(standin.KindPod, "") {
 		if pod := apiserver.As[corev1.Pod](o); pod.Spec.NodeName == name {
 			if becameUnready {
-				writes = append(writes, c.PatchLive(o.Ref(), o.UID(), standin.Status, c.markUnready))
+				mark := c.PatchLive(o.Ref(), o.UID(), standin.Status, c.markUnready)
+				mark.Ignore = apierrors.IsNotFound // a deleted pod must not leave the later ones ready
+				writes = append(writes, mark)
 			}
 			writes = append(writes, c.evict(name, taints, o, pod)...)
 		}
