@@ -74,7 +74,7 @@ func (c *Collector) nodeChanged(ev standin.Event[corev1.Node]) {
 	if ev.New != nil {
 		delete(c.missingSince, ev.Key)
 	}
-	if (ev.New == nil) == (ev.Old == nil) || c.pods == nil {
+	if (ev.New == nil) == (ev.Old == nil) && outOfService(ev.New) == outOfService(ev.Old) || c.pods == nil {
 		return
 	}
 	for _, p := range c.pods.By(byNode, ev.Key) {
@@ -84,7 +84,7 @@ func (c *Collector) nodeChanged(ev standin.Event[corev1.Node]) {
 
 // track records whether a pod needs collecting, and schedules or cancels the next tick.
 func (c *Collector) track(key string, p *standin.Pod) {
-	if p != nil && (unscheduled(p) || c.orphaned(p)) {
+	if p != nil && (unscheduled(p) || c.orphaned(p) || c.stranded(p)) {
 		c.garbage[key] = true
 		c.scheduleTick(0)
 		return
@@ -101,7 +101,26 @@ func unscheduled(p *standin.Pod) bool { return p.Deleting && p.NodeName == "" &&
 
 // orphaned reports whether a pod's node is gone.
 func (c *Collector) orphaned(p *standin.Pod) bool {
-	return p.NodeName != "" && !(p.Deleting && p.Final()) && c.nodes.Get(p.NodeName) == nil
+	return p.NodeName != "" && !collected(p) && c.nodes.Get(p.NodeName) == nil
+}
+
+// stranded reports whether a pod is terminating on a node that is out of service.
+func (c *Collector) stranded(p *standin.Pod) bool {
+	return p.Deleting && !collected(p) && outOfService(c.nodes.Get(p.NodeName))
+}
+
+// collected reports whether only finalizers keep a pod from being removed.
+func collected(p *standin.Pod) bool {
+	grace, _ := standin.Int(p.Content(), "metadata", "deletionGracePeriodSeconds")
+	return p.Deleting && p.Final() && grace == 0
+}
+
+// outOfService reports whether a node is not ready and has the out-of-service taint. n may be nil.
+func outOfService(n *corev1.Node) bool {
+	return n != nil && slices.ContainsFunc(n.Spec.Taints, func(t corev1.Taint) bool { return t.Key == corev1.TaintNodeOutOfService }) &&
+		!slices.ContainsFunc(n.Status.Conditions, func(c corev1.NodeCondition) bool {
+			return c.Type == corev1.NodeReady && c.Status == corev1.ConditionTrue
+		})
 }
 
 // scheduleTick sets the timer for the first tick at or after notBefore.
@@ -129,7 +148,7 @@ func (c *Collector) tick() {
 	c.next = 0
 	var writes []standin.Write
 	for _, key := range slices.Sorted(maps.Keys(c.garbage)) {
-		if p := c.pods.Get(key); unscheduled(p) || c.nodeGone(p.NodeName) {
+		if p := c.pods.Get(key); unscheduled(p) || c.stranded(p) || c.nodeGone(p.NodeName) {
 			writes = append(writes, c.terminate(p)...)
 		}
 	}
