@@ -1,10 +1,16 @@
 package cluster_test
 
 import (
+	"fmt"
+	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
+
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
 // TestScenarios runs each scenario in testdata twice. All its checks must pass and be exercised.
@@ -48,4 +54,67 @@ func runTwice(t *testing.T, scenario *sim.Story) *sim.Result {
 		t.Fatal(r.Status, r.Detail)
 	}
 	return first
+}
+
+// userSteps returns the time, decision point and outcome of each step of the user.
+func userSteps(r *sim.Result) (all []string) {
+	for _, s := range r.Trace.Steps {
+		if s.Point.Process == engine.User {
+			all = append(all, fmt.Sprintf("%s %s => %s", s.At, s.Point, s.Outcome))
+		}
+	}
+	return all
+}
+
+// inline loads a scenario for a working cluster, given without its header.
+func inline(t *testing.T, text string) (*sim.Story, error) {
+	t.Helper()
+	file := filepath.Join(t.TempDir(), "inline.yaml")
+	const header = "apiVersion: vmreplay/v1alpha1\nkind: Scenario\nmetadata: {name: inline}\ngiven: {fakes: cluster}\n"
+	if err := os.WriteFile(file, []byte(header+text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return loadScenario(file)
+}
+
+// TestStepsOfNodeEvents checks the decision points of the events, which saved schedules refer to.
+func TestStepsOfNodeEvents(t *testing.T) {
+	const (
+		pod    = "{at: 0s, apply: {apiVersion: v1, kind: Pod, metadata: {name: p, namespace: default}, spec: {nodeName: node-a, containers: [{name: c, image: c}]}}}, "
+		budget = "{at: 0s, apply: {apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: {name: b, namespace: default}, spec: {minAvailable: 1, selector: {}}}}, "
+		denied = " => Cannot evict pod as it would violate the pod's disruption budget."
+	)
+	for _, c := range []struct {
+		name, timeline string
+		want           []string // the last steps
+	}{
+		{"a denied eviction is retried", pod + budget + "{at: 10s, drain: node-a}, {at: 17s, delete: {kind: PodDisruptionBudget, name: default/b}}", []string{
+			"10s user: drain Node node-a #1 => ok", "10s user: evict Pod default/p #1" + denied, "15s user: evict Pod default/p #2" + denied,
+			"17s user: delete PodDisruptionBudget default/b #1 => ok", "20s user: evict Pod default/p #3 => ok"}},
+		{"a deleted pod is not evicted", pod + budget + "{at: 10s, drain: node-a}, {at: 11s, delete: {kind: Pod, name: default/p}}", []string{
+			"15s user: evict Pod default/p #2 => skipped: the pod is already deleted"}},
+		{"a deleted node cannot be drained", "{at: 1s, delete: {kind: Node, name: node-a}}, {at: 2s, drain: node-a}", []string{
+			`2s user: drain Node node-a #1 => nodes "node-a" not found`}},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			scenario, err := inline(t, "until: 3m\ntimeline: ["+c.timeline+"]")
+			if err != nil {
+				t.Fatal(err)
+			}
+			steps := userSteps(runTwice(t, scenario))
+			if diff := cmp.Diff(c.want, steps[max(0, len(steps)-len(c.want)):]); diff != "" {
+				t.Errorf("steps (-want +found):\n%s", diff)
+			}
+		})
+	}
+}
+
+func TestInvalidNodeEvents(t *testing.T) {
+	for _, c := range []struct{ event, want string }{
+		{"drain: node-x", `unknown node "node-x"`},
+	} {
+		if _, err := inline(t, "timeline: [{at: 1s, "+c.event+"}]"); err == nil || !strings.Contains(err.Error(), c.want) {
+			t.Errorf("%s: want an error with %q, found %v", c.event, c.want, err)
+		}
+	}
 }

@@ -71,6 +71,8 @@ var otherWorkloads = []workload{
 	{name: "node-cordoned", events: node + "\n{at: ACTED, cordon: NS}"},
 	{name: "node-uncordoned", events: node + "\n{at: ACTED, cordon: NS}\n{at: AGAIN, uncordon: NS}"},
 	{name: "node-missing", events: strings.Replace(heldPod, "spec: {", "spec: {nodeName: missing, ", 1)},
+	{name: "node-drained", events: node + "\n{at: ACTED, drain: NS}"},
+	{name: "node-drained-within-a-budget", events: disruption("minAvailable: 1") + "\n" + strings.Replace(node, "name: stays}", "name: stays, labels: {case: NS}}", 1) + "\n{at: ACTED, drain: NS}"},
 	{name: "node-tainted", events: node + "\n{at: ACTED, patch: {kind: Node, name: NS, merge: {spec: {taints: [{key: case, effect: NoSchedule}, {key: away, effect: NoExecute}]}}}}"},
 
 	{name: "deployment-paused", events: deploy("paused: true,")},
