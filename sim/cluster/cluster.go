@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/vmreplay/vmreplay/sim/cluster/controllers"
 	"github.com/vmreplay/vmreplay/sim/cluster/garbage"
@@ -29,6 +30,8 @@ type Cluster struct {
 	settings map[string]string
 	// running lists the fakes in the order in which they started.
 	running []*running
+	// cutSince records, by node, when its connection to the API server was cut.
+	cutSince map[string]time.Duration
 }
 
 type running struct {
@@ -39,7 +42,7 @@ type running struct {
 // New starts the named fakes. Their caches are filled from host.API. It fails for an unknown name,
 // for an invalid setting, and if the server does not serve a kind that a fake watches.
 func New(host standin.Host, all []standin.Definition, names []string, settings map[string]string) (*Cluster, error) {
-	c := &Cluster{site: &standin.Site{Host: host}, settings: settings}
+	c := &Cluster{site: &standin.Site{Host: host}, settings: settings, cutSince: map[string]time.Duration{}}
 	for _, name := range names {
 		i := slices.IndexFunc(all, func(d standin.Definition) bool { return d.Name == name })
 		if i < 0 {

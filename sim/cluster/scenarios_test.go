@@ -56,10 +56,10 @@ func runTwice(t *testing.T, scenario *sim.Story) *sim.Result {
 	return first
 }
 
-// userSteps returns the time, decision point and outcome of each step of the user.
+// userSteps returns the time, decision point and outcome of each step that a timeline event took.
 func userSteps(r *sim.Result) (all []string) {
 	for _, s := range r.Trace.Steps {
-		if s.Point.Process == engine.User {
+		if s.Point.Process == engine.User || s.Point.Detail == "no heartbeat" {
 			all = append(all, fmt.Sprintf("%s %s => %s", s.At, s.Point, s.Outcome))
 		}
 	}
@@ -95,6 +95,11 @@ func TestStepsOfNodeEvents(t *testing.T) {
 			"15s user: evict Pod default/p #2 => skipped: the pod is already deleted"}},
 		{"a deleted node cannot be drained", "{at: 1s, delete: {kind: Node, name: node-a}}, {at: 2s, drain: node-a}", []string{
 			`2s user: drain Node node-a #1 => nodes "node-a" not found`}},
+		{"a second loss gets its full grace period", "{at: 1s, loseNode: node-a}, {at: 2s, recoverNode: node-a}, {at: 3s, loseNode: node-a}", []string{
+			"2s user: recover Node node-a #1 => ok", "3s user: lose Node node-a #2 => ok",
+			"51s node-lifecycle-controller: timer Node node-a no heartbeat #1 => skipped: the node was recovered in time", "53s node-lifecycle-controller: timer Node node-a no heartbeat #2 => ok"}},
+		{"a lost node is deleted", "{at: 1s, loseNode: node-a}, {at: 2s, delete: {kind: Node, name: node-a}}, {at: 1m, recoverNode: node-a}", []string{
+			`51s node-lifecycle-controller: timer Node node-a no heartbeat #1 => nodes "node-a" not found`, "1m0s user: recover Node node-a #1 => the node node-a does not exist"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			scenario, err := inline(t, "until: 3m\ntimeline: ["+c.timeline+"]")
@@ -112,6 +117,8 @@ func TestStepsOfNodeEvents(t *testing.T) {
 func TestInvalidNodeEvents(t *testing.T) {
 	for _, c := range []struct{ event, want string }{
 		{"drain: node-x", `unknown node "node-x"`},
+		{"loseNode: node-x", `unknown node "node-x"`},
+		{"recoverNode: node-x", `unknown node "node-x"`},
 	} {
 		if _, err := inline(t, "timeline: [{at: 1s, "+c.event+"}]"); err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s: want an error with %q, found %v", c.event, c.want, err)

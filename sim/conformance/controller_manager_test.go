@@ -4,6 +4,7 @@ package conformance
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -30,10 +31,10 @@ func TestWorkloads(t *testing.T) {
 	for _, w := range all {
 		ours[w.name] = finalObjects(sim.Run(t, workloadScenario(t, fullCluster, 0, w), "none", sim.Options{Seed: 1}))[w.name]
 	}
-	theirs := onRealServer(t, all)
+	theirs := onRealServer(t, all, noHeartbeats)
 	differ := func(w workload) bool { return len(diffValues("", theirs[w.name], ours[w.name])) > 0 }
 	if late := slices.DeleteFunc(slices.Clone(all), func(w workload) bool { return !differ(w) }); len(late) > 0 {
-		again := onRealServer(t, late)
+		again := onRealServer(t, late, noHeartbeats)
 		for _, w := range late {
 			t.Logf("%s was run again: %s", w.name, diffValues("", theirs[w.name], ours[w.name])[0])
 			theirs[w.name] = again[w.name] // nil if no object is left
@@ -49,13 +50,50 @@ func TestWorkloads(t *testing.T) {
 	}
 }
 
+// TestLostNodes compares loseNode with a real node lifecycle controller, which notices by itself
+// that the nodes of the cases send no heartbeats.
+func TestLostNodes(t *testing.T) {
+	const lose = "\n{once: ID, after: 5s, loseNode: NS}"
+	all := []workload{
+		{name: "node-lost", id: "w0", events: silentNode},
+		{name: "node-lost-and-recovered", id: "w1", events: silentNode + "\n{once: ID, after: 63s, recoverNode: NS}"},
+		{name: "node-lost-and-out-of-service", id: "w2", events: silentNode +
+			"\n{at: AGAIN, patch: {kind: Node, name: NS, merge: {spec: {taints: [{key: node.kubernetes.io/out-of-service, effect: NoExecute}]}}}}"},
+	}
+	// If no node at all is ready, the real controller evicts nothing.
+	alive := workload{name: "heartbeats"}
+	for at := 5 * time.Second; at < settled; at += 5 * time.Second {
+		alive.events += fmt.Sprintf(`{at: %s, patch: {kind: Node, name: node-a, subresource: status, merge: {status: {conditions: [{type: Ready, status: "True", lastHeartbeatTime: %q}]}}}}`+"\n",
+			at, time.Unix(0, 0).Add(at).UTC().Format(time.RFC3339))
+	}
+	theirs := onRealServer(t, append(all, alive), 20*time.Second)
+	for _, w := range all {
+		ok := t.Run(w.name, func(t *testing.T) {
+			w.events += lose
+			ours := finalObjects(sim.Run(t, workloadScenario(t, fullCluster, 0, w), "none", sim.Options{Seed: 1}))[w.name]
+			for _, d := range diffValues("", theirs[w.name], ours) {
+				t.Errorf("%s", d)
+			}
+		})
+		finalSummary.count("workloads", ok)
+	}
+}
+
+// silentNode creates a node with two pods. One tolerates everything, and one tolerates an
+// unreachable node for five seconds.
+var silentNode = `{name: ID, at: CREATED, apply: {apiVersion: v1, kind: Node, metadata: {name: NS}, status: {conditions: [{type: Ready, status: "True"}, {type: MemoryPressure, status: "False"}]}}}` +
+	onNode("stays", "{operator: Exists}") + onNode("goes", "{key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 5}")
+
+// noHeartbeats is a grace period with which nodes stay ready without sending heartbeats.
+const noHeartbeats = time.Hour
+
 // onRealServer runs cases with the real controllers, and with fakes for the kubelet, the scheduler
-// and the storage drivers.
-func onRealServer(t *testing.T, all []workload) map[string]any {
+// and the storage drivers. grace is how long a node may go without a heartbeat.
+func onRealServer(t *testing.T, all []workload, grace time.Duration) map[string]any {
 	t.Helper()
 	p, env := newControlPlaneFor(t, workloadKinds(), "StorageObjectInUseProtection")
 	startProgram(t, env, "kube-controller-manager", "--controllers="+strings.Join(managerControllers, ","), "--kube-api-qps=1000", "--kube-api-burst=1000",
-		"--node-monitor-grace-period=1h", "--node-eviction-rate=100") // nodes have no heartbeats here
+		"--node-monitor-grace-period="+grace.String(), "--node-eviction-rate=100")
 	together := workloadScenario(t, []string{"kubelet", "scheduler", "volumes", "-persistentvolume-binder-controller"}, 200*time.Millisecond, all...)
 	r, err := runLive(t.Context(), p, together, "none", together.Until)
 	if err != nil {
