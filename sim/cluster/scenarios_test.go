@@ -100,6 +100,8 @@ func TestStepsOfNodeEvents(t *testing.T) {
 			"51s node-lifecycle-controller: timer Node node-a no heartbeat #1 => skipped: the node was recovered in time", "53s node-lifecycle-controller: timer Node node-a no heartbeat #2 => ok"}},
 		{"a lost node is deleted", "{at: 1s, loseNode: node-a}, {at: 2s, delete: {kind: Node, name: node-a}}, {at: 1m, recoverNode: node-a}", []string{
 			`51s node-lifecycle-controller: timer Node node-a no heartbeat #1 => nodes "node-a" not found`, "1m0s user: recover Node node-a #1 => the node node-a does not exist"}},
+		{"a node cannot join twice", "{at: 1s, joinNode: node-d}, {at: 2s, joinNode: node-d}", []string{
+			"1s user: join Node node-d #1 => ok", "2s user: join Node node-d #2 => the node node-d already exists: delete it first, or use recoverNode"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			scenario, err := inline(t, "until: 3m\ntimeline: ["+c.timeline+"]")
@@ -119,6 +121,9 @@ func TestInvalidNodeEvents(t *testing.T) {
 		{"drain: node-x", `unknown node "node-x"`},
 		{"loseNode: node-x", `unknown node "node-x"`},
 		{"recoverNode: node-x", `unknown node "node-x"`},
+		{"joinNode: Node_D", `expected a node name such as node-d, found "Node_D"`},
+		{"joinNode: {labels: {a: b}}", `"name"`},
+		{"joinNode: {name: node-d, labels: {a: b c}}", `labels: Invalid value: "b c"`},
 	} {
 		if _, err := inline(t, "timeline: [{at: 1s, "+c.event+"}]"); err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s: want an error with %q, found %v", c.event, c.want, err)
