@@ -36,6 +36,9 @@ func Difference(a, b *engine.Trace) string { return world.Difference(a, b) }
 // not recover.
 type Exit = world.Exit
 
+// A Denial is the first request of a Process that RBAC rejected for lack of one Permission.
+type Denial = world.Denial
+
 // Advice describes a gap in a scenario that matters even if every check passes, such as a host that no
 // stub answers. Kind and Subject identify the gap, the Stub method returns the configuration that fills
 // it, and Problem, Snippet and Text render it.
@@ -52,6 +55,8 @@ const (
 	UnansweredLog       = world.UnansweredLog       // no stub provides a container's log
 	SkippedWebhooks     = world.SkippedWebhooks     // no process serves some webhooks
 	IgnoredSetting      = world.IgnoredSetting      // a setting configures a fake that a real program replaces
+	ToleratedDenial     = world.ToleratedDenial     // RBAC denied a read, and the process went on without it
+	UnusedRBAC          = world.UnusedRBAC          // RBAC is enforced, but no request had a ServiceAccount
 )
 
 // A Route is an unanswered request in an Advice: a Keyword such as "get", and a Target such as a path.

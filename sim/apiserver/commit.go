@@ -44,6 +44,7 @@ func (s *Server) remove(last *Object) *Object {
 }
 
 func (s *Server) recordWrite(st *store, r record) {
+	s.invalidateRoles(r.object.res)
 	st.appendLog(r, s.history)
 	s.times = append(s.times, instant{s.clock.Elapsed(), s.version})
 	s.pending = append(s.pending, commit{st, r})

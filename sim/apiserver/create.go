@@ -44,10 +44,11 @@ type write struct {
 	put         bool // a whole object, not a patch
 	dryRun      bool
 	manager     string
-	force       bool   // an apply may take over fields of other managers
-	query       *query // nil for direct calls
-	applied     bool   // server-side apply has already computed managedFields
-	reviewed    bool   // admission has already run
+	force       bool    // an apply may take over fields of other managers
+	query       *query  // nil for direct calls
+	access      *access // nil unless RBAC applies
+	applied     bool    // server-side apply has already computed managedFields
+	reviewed    bool    // admission has already run
 }
 
 // nameAttempts is how many generated names kube-apiserver tries before it gives up.
@@ -68,6 +69,9 @@ func (s *Server) create(res *resource, content map[string]any, w write) (*Object
 		return nil, plainError("resourceVersion should not be set on objects to be created")
 	}
 	if object, meta, err = s.mutate(res, object, meta, nil, w); err != nil {
+		return nil, err
+	}
+	if err := w.access.checkWrite(res, object, nil); err != nil {
 		return nil, err
 	}
 	generated := s.generateName(res, meta)

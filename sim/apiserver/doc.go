@@ -20,7 +20,8 @@
 //     ResourceQuota. TaintNodesByCondition is missing.
 //   - The ServiceAccount plugin is optional, checks only pods that name an account, and mounts no
 //     token.
-//   - Every request is authorized.
+//   - Every request is allowed, unless Options.RBAC is set. Aggregated ClusterRoles then grant the
+//     rules that they select, but the stored objects do not show those rules.
 //   - Clients get warnings about the objects that they write, but not about deprecated API
 //     versions.
 //   - The schema of a custom resource (package crd) is enforced on requests if a CRD was given, but

@@ -74,7 +74,7 @@ func (q *query) checkWrite(r *engine.Request) error {
 
 // newWrite returns the write options of a request.
 func (q *query) newWrite(to *route, r *engine.Request) write {
-	w := write{at: to.endpoint, subresource: to.subresource, dryRun: q.dryRun(), manager: q.write.FieldManager, query: q,
+	w := write{at: to.endpoint, subresource: to.subresource, dryRun: q.dryRun(), manager: q.write.FieldManager, query: q, access: to.access,
 		force: q.write.Force != nil && *q.write.Force}
 	if w.manager == "" {
 		w.manager, _, _ = strings.Cut(r.Header["User-Agent"], "/")

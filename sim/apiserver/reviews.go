@@ -10,8 +10,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// Reviews are answered but not stored. Every action is allowed. A program in a pod is authenticated
-// as the pod's ServiceAccount, and any other client as the administrator.
+// Reviews are answered but not stored. Without RBAC, every action is allowed. A program in a pod is
+// authenticated as the pod's ServiceAccount, and any other client as the administrator.
 
 var (
 	allowed = map[string]any{"allowed": true}
@@ -54,13 +54,16 @@ func (s *Server) serveReview(to *route, q *query, r *engine.Request) (*engine.Re
 	}
 	content["apiVersion"], content["kind"] = to.res.apiVersion, to.res.Kind
 	status := reviewStatuses[to.res.Kind]
-	switch to.res.Kind {
-	case "SelfSubjectReview":
+	switch {
+	case to.res.Kind == "SelfSubjectReview":
 		status = map[string]any{"userInfo": userContent(s.user())}
-	case "TokenReview":
-		if status, err = s.reviewToken(child(content, "spec")); err != nil {
-			return nil, err
-		}
+	case to.res.Kind == "TokenReview":
+		status, err = s.reviewToken(child(content, "spec"))
+	case s.rbac != nil && (to.access != nil || to.res.Kind != "SelfSubjectRulesReview"):
+		status, err = s.reviewAccess(to, content)
+	}
+	if err != nil {
+		return nil, err
 	}
 	return to.respond(http.StatusCreated, &Object{res: to.res, content: with(content, "status", status)})
 }

@@ -26,6 +26,7 @@ type route struct {
 	namespace   string
 	name        string
 	subresource string
+	access      *access // nil if the request needs no authorization
 	format      *responseFormat
 	include     metav1.IncludeObjectPolicy // for Table responses
 	sentColumns bool                       // a Table response has already included the column definitions

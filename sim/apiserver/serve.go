@@ -14,23 +14,29 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // Serve implements engine.Server. It reports failures as a Status and does not panic on them. The
 // response's Header and Body are shared and must not be modified.
 func (s *Server) Serve(r *engine.Request) *engine.Response {
-	s.requestUser = r.Header[lockstep.RemoteUser]
+	s.requestUser = s.userOf(r)
 	defer func() { s.requestUser = "" }() // later direct calls must not inherit this user
-	response, err := s.serve(r)
+	to := s.route(r)
+	to.access = s.newAccess(to, r)
+	response, err := s.serve(to, r)
 	if err != nil {
-		return errorResponse(err)
+		response = errorResponse(err)
+	}
+	if to.access != nil {
+		response.Denial = to.access.denial
 	}
 	return response
 }
 
-func (s *Server) serve(r *engine.Request) (*engine.Response, error) {
-	to := s.route(r)
+func (s *Server) serve(to *route, r *engine.Request) (*engine.Response, error) {
+	if err := to.access.checkRequest(); err != nil {
+		return nil, err
+	}
 	if to.res == nil {
 		return s.serveOther(to, r)
 	}

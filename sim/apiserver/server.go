@@ -28,6 +28,8 @@ type Options struct {
 	Cluster bool
 	// ServiceAccounts makes the server reject pods that name a missing ServiceAccount.
 	ServiceAccounts bool
+	// RBAC, if set, makes the server authorize requests. Otherwise all are allowed.
+	RBAC *RBAC
 	// Webhooks calls the cluster's webhooks. If it is nil, all webhooks are skipped.
 	Webhooks Webhooks
 	// Exec returns the result of a command in a container. If Exec is nil or returns nil, the
@@ -52,8 +54,9 @@ type Server struct {
 
 	cluster        bool
 	checkAccounts  bool
-	protectStorage bool     // see ProtectStorage
-	initialCatalog *catalog // the catalog at creation if Options.Cluster is set, otherwise nil
+	protectStorage bool      // see ProtectStorage
+	initialCatalog *catalog  // the catalog at creation if Options.Cluster is set, otherwise nil
+	rbac           *enforcer // nil unless Options.RBAC is set
 	webhooks       Webhooks
 	exec           func(pod map[string]any, command []string) any
 	log            func(pod map[string]any, container string) string
@@ -98,6 +101,9 @@ func New(o Options) *Server {
 	}
 	if o.Cluster {
 		s.initialCatalog = c
+	}
+	if o.RBAC != nil {
+		s.rbac = &enforcer{RBAC: *o.RBAC, used: map[accessKey]bool{}}
 	}
 	s.clients = httpapi.New(s)
 	return s

@@ -56,6 +56,9 @@ func (s *Server) update(old *Object, content map[string]any, w write) (*Object, 
 	if next, meta, err = s.mutate(res, next, meta, old, w); err != nil {
 		return nil, err
 	}
+	if err := w.access.checkWrite(res, next, old); err != nil {
+		return nil, err
+	}
 	if err := checkPreconditions(old, meta, w); err != nil {
 		return nil, cmp.Or(res.Rules.Fits(next), err)
 	}

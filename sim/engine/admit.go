@@ -42,6 +42,10 @@ func (e *Engine) admit(a *lockstep.Arrival) {
 			e.trace.Ran = append(e.trace.Ran, Ran{Process: a.Process, At: e.now, After: len(e.trace.Steps), Functions: a.Callers})
 			return
 		}
+		if a.Source == lockstep.SourceRecovered {
+			e.trace.Recovered = append(e.trace.Recovered, Note{At: e.now, After: len(e.trace.Steps), Process: a.Process, Source: a.Source, Text: a.Text, Callers: a.Callers})
+			return
+		}
 		e.Note(Note{Process: a.Process, Source: a.Source, Op: a.Op, Key: a.Key, Text: a.Text, Callers: a.Callers})
 	case lockstep.Exit:
 		e.Note(Note{Process: a.Process, Source: SourceProcess, Op: OpExit, Text: a.Text})

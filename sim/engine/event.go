@@ -74,6 +74,8 @@ type Response struct {
 	Refused bool
 	// Reason is the machine-readable reason of a failure ("Conflict"), or empty.
 	Reason string
+	// Denial is set if RBAC rejected the request.
+	Denial *Denial
 }
 
 // A RequestInfo describes a request. The engine names the decision point after it.

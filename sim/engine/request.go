@@ -107,6 +107,9 @@ func (r *request) serve() *Response {
 		e.healed = max(e.healed, e.now+req.Stale)
 	}
 	r.recordExchange(body, resp.Body)
+	if e.step != nil {
+		e.step.Denial = resp.Denial
+	}
 	if resp.Watch == nil {
 		resp.Body = e.skewResponse(req.Process, resp.Body)
 	}

@@ -22,6 +22,8 @@ type Step struct {
 	Revision Revision
 	// Exchange holds the request and response. It is nil unless Config.Exchanges is set.
 	Exchange *Exchange
+	// Denial is set if RBAC rejected the step's request.
+	Denial *Denial
 }
 
 // hashed returns the bytes of a step that enter the run hash: its time, point, outcome and
@@ -79,6 +81,8 @@ type Trace struct {
 	Steps []Step
 	Notes []Note
 	Ran   []Ran // nil unless Config.Exchanges is set
+	// Recovered holds the panics that a library recovered: Text is the value, and Callers the stack.
+	Recovered []Note
 	// Hash covers time, point, outcome and resourceVersion of every step.
 	Hash uint64
 	// End is the virtual time at which the run ended.

@@ -32,6 +32,7 @@ func Serve(t *testing.T, programs map[string]Program) {
 		t.Skip("this test is a vmreplay binding; run it with: vmreplay run --tree DIR --package PKG --binding FILE")
 	}
 	resetKubernetesGlobals()
+	reportRecoveredPanics()
 	// A program that the controller starts must not keep the pipes open.
 	syscall.CloseOnExec(fdFromParent)
 	syscall.CloseOnExec(fdToParent)

@@ -29,6 +29,9 @@ var forwardedHeaders = []string{"Accept", "Content-Type"}
 const (
 	// RemoteUser is the user that makes a request to the API server.
 	RemoteUser = "X-Remote-User"
+	// Delegated is set if a request does not use the pod's own permissions: it impersonates a user or
+	// carries another token.
+	Delegated = "X-Remote-Delegated"
 	// ForwardedProto is the URL scheme of a request to an external system.
 	ForwardedProto = "X-Forwarded-Proto"
 )
@@ -43,6 +46,12 @@ func requestUser(r *http.Request) string {
 	return user
 }
 
+// isDelegated reports whether a request to the API server acts as someone other than the pod.
+func isDelegated(r *http.Request) bool {
+	credentials := r.Header.Get("Authorization")
+	return r.Header.Get("Impersonate-User") != "" || podNetwork != nil && credentials != "" && credentials != "Bearer "+Token
+}
+
 func (t transport) RoundTrip(r *http.Request) (*http.Response, error) {
 	a := Arrival{Kind: Request, Method: r.Method, Path: stripWatchTimeout(r.URL.RequestURI()), Header: make(map[string]string, len(forwardedHeaders))}
 	for _, name := range forwardedHeaders {
@@ -53,7 +62,9 @@ func (t transport) RoundTrip(r *http.Request) (*http.Response, error) {
 	if r.Context().Value(externalKey{}) != nil {
 		a.System, a.Header[ForwardedProto] = r.URL.Host, r.URL.Scheme
 	} else if user := requestUser(r); user != "" {
-		a.Header[RemoteUser] = user
+		if a.Header[RemoteUser] = user; isDelegated(r) {
+			a.Header[Delegated] = "true"
+		}
 	}
 	if r.Body != nil {
 		b, err := io.ReadAll(r.Body)

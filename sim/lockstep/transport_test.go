@@ -1,6 +1,9 @@
 package lockstep
 
-import "testing"
+import (
+	"net/http"
+	"testing"
+)
 
 func TestStripWatchTimeout(t *testing.T) {
 	tests := []struct{ name, path, want string }{
@@ -16,5 +19,23 @@ func TestStripWatchTimeout(t *testing.T) {
 				t.Errorf("got %q, want %q", got, test.want)
 			}
 		})
+	}
+}
+
+func TestIsDelegated(t *testing.T) {
+	defer func(before *network) { podNetwork = before }(podNetwork)
+	podNetwork = &network{}
+	for _, test := range []struct {
+		header http.Header
+		want   bool
+	}{
+		{http.Header{}, false},
+		{http.Header{"Authorization": {"Bearer " + Token}}, false},
+		{http.Header{"Authorization": {"Bearer other"}}, true},
+		{http.Header{"Authorization": {"Bearer " + Token}, "Impersonate-User": {"tenant"}}, true},
+	} {
+		if got := isDelegated(&http.Request{Header: test.header}); got != test.want {
+			t.Errorf("%v: got %t, want %t", test.header, got, test.want)
+		}
 	}
 }

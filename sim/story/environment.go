@@ -23,10 +23,12 @@ type Around struct {
 	Logs []Log
 	// Leaks lists functions whose goroutines may outlive their process.
 	Leaks []string
+	// RBAC configures authorization. It may be nil.
+	RBAC *RBAC `json:",omitempty"`
 }
 
 func (d *document) around(a *Around) syntax.Fields {
-	return syntax.Fields{d.pods(&a.Pods), d.stages(&a.Stages), d.webhooks(&a.Webhooks), d.systems(&a.Systems), d.exec(&a.Exec), d.logs(&a.Logs), d.leaks(&a.Leaks)}
+	return syntax.Fields{d.pods(&a.Pods), d.stages(&a.Stages), d.webhooks(&a.Webhooks), d.systems(&a.Systems), d.exec(&a.Exec), d.logs(&a.Logs), d.leaks(&a.Leaks), d.rbac(&a.RBAC)}
 }
 
 // AroundFields returns the fields of Around, for use in a file other than a scenario.
@@ -44,5 +46,6 @@ func (a Around) Before(b Around) Around {
 	a.Systems, a.Exec = slices.Concat(a.Systems, b.Systems), slices.Concat(a.Exec, b.Exec)
 	a.Logs = slices.Concat(a.Logs, b.Logs)
 	a.Leaks = slices.Concat(a.Leaks, b.Leaks)
+	a.RBAC = a.RBAC.before(b.RBAC)
 	return a
 }

@@ -25,6 +25,7 @@ import (
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/cache"
+	"k8s.io/kubernetes/plugin/pkg/admission/gc"
 	"k8s.io/kubernetes/plugin/pkg/admission/limitranger"
 	"k8s.io/kubernetes/plugin/pkg/admission/network/defaultingressclass"
 	"k8s.io/kubernetes/plugin/pkg/admission/priority"
@@ -40,7 +41,7 @@ import (
 var plugins = sync.OnceValue(func() *admission.Plugins {
 	all := admission.NewPlugins()
 	for _, register := range []func(*admission.Plugins){lifecycle.Register, limitranger.Register, serviceaccount.Register, podsecurity.Register,
-		priority.Register, setdefault.Register, inuse.Register, resize.Register, runtimeclass.Register, defaultingressclass.Register} {
+		priority.Register, setdefault.Register, inuse.Register, resize.Register, runtimeclass.Register, defaultingressclass.Register, gc.Register} {
 		register(all)
 	}
 	return all

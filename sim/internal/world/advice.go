@@ -27,17 +27,22 @@ const (
 	SkippedWebhooks
 	// IgnoredSetting means that the scenario configures a fake which a real program has replaced.
 	IgnoredSetting
+	// ToleratedDenial means that RBAC denied a read, and the process went on without it.
+	ToleratedDenial
+	// UnusedRBAC means that the scenario enforces RBAC, but no request had a ServiceAccount.
+	UnusedRBAC
 )
 
 // Advice describes a gap in a scenario that matters even if every check passes.
 type Advice struct {
 	Kind AdviceKind
-	// Subject is the host pattern, command, container or setting key. It is empty for SkippedWebhooks.
+	// Subject is the host pattern, command, container, setting key or permission. It may be empty.
 	// Kind and Subject identify the same gap in different runs.
 	Subject string
 	// Routes are the requests that went unanswered, for UnansweredHost.
 	Routes []Route
-	// Names are the webhooks for SkippedWebhooks, and the replaced fake for IgnoredSetting.
+	// Names are the webhooks for SkippedWebhooks, the replaced fake for IgnoredSetting, and the process
+	// for ToleratedDenial.
 	Names []string
 }
 
@@ -65,6 +70,10 @@ func (a Advice) Problem() string {
 		return "webhooks were skipped because no process serves them"
 	case IgnoredSetting:
 		return fmt.Sprintf("the setting %s has no effect: it configures the fake %s, which the real program replaces", a.Subject, strings.Join(a.Names, ", "))
+	case ToleratedDenial:
+		return fmt.Sprintf("%s may not %s, and tolerates the 403; if it needs the permission, add it to its role", strings.Join(a.Names, ", "), a.Subject)
+	case UnusedRBAC:
+		return "RBAC had no effect, because no request came from a ServiceAccount: name the controller's under given.rbac.serviceAccounts"
 	}
 	return a.Subject
 }
@@ -133,5 +142,5 @@ func (r Route) String() string {
 // advice collects the advice of a finished run.
 func (w *World) advice() []Advice {
 	containers := slices.SortedFunc(slices.Values(w.missingStubs), func(a, b Advice) int { return strings.Compare(a.Problem(), b.Problem()) })
-	return slices.Concat(w.Story.ignoredSettings, w.skippedWebhooks(), w.systems.advice(), containers)
+	return slices.Concat(w.Story.ignoredSettings, w.skippedWebhooks(), w.systems.advice(), containers, w.rbacAdvice())
 }

@@ -41,7 +41,7 @@ func (o *Options) server(clock engine.Clock, w *World) (API, State) {
 		return o.Server(clock)
 	}
 	s := apiserver.New(apiserver.Options{Clock: clock, Seed: o.Seed, Cluster: true, Resources: w.Story.sim.resources, Webhooks: w.webhook, Exec: w.exec, Log: w.log,
-		ServiceAccounts: w.Story.Given.Settings["kube-apiserver.serviceAccounts"] == "true"})
+		ServiceAccounts: w.Story.Given.Settings["kube-apiserver.serviceAccounts"] == "true", RBAC: w.Story.rbacOptions()})
 	return s, s
 }
 

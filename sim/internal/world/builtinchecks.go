@@ -35,6 +35,10 @@ func (w *World) evaluate(report lockstep.Report, find func(schema.GroupResource)
 		add(check.HotLoop, check.WhyStopped(w.Engine.Trace(), stop))
 		timeline, informers = nil, nil
 	}
+	if w.Engine.Stopped().Cause != engine.StopPanic {
+		results = w.addRecovered(results)
+	}
+	results = w.addForbidden(results)
 	if w.Story.Grace > 0 {
 		// The scenario is a saved finding, whose schedule was found for one variant. Another
 		// variant may never reach the faults' decision points, and so never trigger the events.

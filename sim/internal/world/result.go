@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/check"
@@ -41,7 +42,12 @@ type Result struct {
 	// Advice holds the same information as Remarks, in the same order, as typed values.
 	Advice []Advice
 	// Exits are the processes that failed the no-panic or the no-exit check: a panic first, then by name.
+	// Recovered panics are in Trace.Recovered instead.
 	Exits []Exit
+	// Denials are the permissions that processes lacked, in the order of their first requests.
+	Denials []Denial
+	// Grants are the permissions of the processes' ServiceAccounts, if Options.Grants is set.
+	Grants []apiserver.Grant
 	// Branches are the code branches that controllers built from source trees took. For Shared, see
 	// lockstep.Report.
 	Branches []lockstep.Branch
@@ -90,12 +96,16 @@ func Judge(t *testing.T, story *Story, variant string, o Options) *Result {
 	if first.Status != Judged || !first.Red() {
 		return first
 	}
-	if o.Second == nil {
-		return Confirm(first, Run(t, story, variant, o))
+	if o.Second != nil {
+		o.Runner = o.Second
 	}
-	o.Runner = o.Second
-	r := Confirm(first, Run(t, story, variant, o))
-	if r.Status == Nondeterministic {
+	o.Exchanges = o.Exchanges || slices.Contains(first.Failed(), check.NoForbidden)
+	second := Run(t, story, variant, o)
+	r := Confirm(first, second)
+	if r.Status == Judged {
+		r.addSourceLines(second)
+	}
+	if r.Status == Nondeterministic && o.Second != nil {
 		r.Detail += "\nanother possible cause is state that an earlier run left in a package variable: the second run used a fresh process, and --isolate gives every run one"
 	}
 	return r

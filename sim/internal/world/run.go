@@ -10,6 +10,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/cluster/latency"
 	"github.com/vmreplay/vmreplay/sim/election"
 	"github.com/vmreplay/vmreplay/sim/engine"
@@ -37,6 +38,8 @@ type Options struct {
 	// Exchanges records the bodies and call stacks of requests, and their responses, in the trace.
 	// Set it for runs that will be inspected.
 	Exchanges bool
+	// Grants fills in Result.Grants.
+	Grants bool
 	// Subjects replaces the controllers of the packs.
 	Subjects []Subject
 	// Runner replaces lockstep.Run. A lockstep.Remote or Ensemble runs controllers in child
@@ -98,7 +101,10 @@ func (w *World) result(r *Result, report lockstep.Report, o *Options) {
 	r.Checks = w.evaluate(report, o.Definition)
 	r.Value = w.value(o.Value)
 	r.Unapplied = w.Engine.Unapplied()
-	r.Advice, r.Exits = w.advice(), w.exits()
+	r.Advice, r.Exits, r.Denials = w.advice(), w.exits(), w.denials()
+	if server, simulated := w.API.(*apiserver.Server); simulated && o.Grants {
+		r.Grants = server.Grants()
+	}
 	for _, a := range r.Advice {
 		r.Remarks = append(r.Remarks, a.String())
 	}

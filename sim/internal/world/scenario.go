@@ -23,7 +23,7 @@ type Story struct {
 	// fakes are all the available fakes, and activeFakes names those that the scenario uses.
 	fakes       []standin.Definition
 	activeFakes []string
-	// installed holds the objects that real programs need in addition to the given ones.
+	// installed holds the objects that real programs and RBAC need in addition to the given ones.
 	// ignoredSettings holds the scenario's settings for fakes that real programs have replaced.
 	installed       []story.Object
 	ignoredSettings []Advice
@@ -48,6 +48,9 @@ func (m *Simulator) Compile(s *story.Scenario) (*Story, error) {
 		return nil, err
 	}
 	if err := story.addPods(); err != nil {
+		return nil, err
+	}
+	if err := story.addRBAC(); err != nil {
 		return nil, err
 	}
 	for i, ev := range s.Timeline {

@@ -1,0 +1,170 @@
+package apiserver
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	rbacv1 "k8s.io/api/rbac/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apiserver/pkg/admission"
+	"k8s.io/apiserver/pkg/authentication/user"
+	"k8s.io/apiserver/pkg/authorization/authorizer"
+	"k8s.io/apiserver/pkg/endpoints/handlers/responsewriters"
+	"k8s.io/apiserver/pkg/endpoints/request"
+
+	"github.com/vmreplay/vmreplay/sim/apiserver/builtin"
+	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
+	"github.com/vmreplay/vmreplay/sim/engine"
+)
+
+// An access is the authorization of one request. The checks of a nil access allow everything.
+type access struct {
+	server *Server
+	user   user.Info
+	to     *route
+	info   *request.RequestInfo // unlike to.info, it takes the query into account
+	exempt bool
+
+	lastDenied *accessKey
+	denial     *engine.Denial // set if the request fails for lack of a permission
+}
+
+// Authorize implements authorizer.UnconditionalAuthorizer for the request's own user. It caches and
+// records its decisions.
+func (a *access) Authorize(ctx context.Context, attributes authorizer.Attributes) (decision authorizer.Decision, reason string, err error) {
+	e, roles, key := a.server.rbac, a.server.currentRoles(), keyOf(attributes)
+	if e.allowed[key] {
+		return authorizer.DecisionAllow, "", nil
+	}
+	if decision = authorizer.DecisionAllow; !slices.Contains(e.Allowed, key.Permission) {
+		decision, reason, err = roles.Authorize(ctx, attributes)
+	}
+	allowed := decision == authorizer.DecisionAllow
+	if e.allowed[key], e.used[key] = allowed, allowed || e.used[key]; !allowed {
+		a.lastDenied = new(key)
+	}
+	return decision, reason, err
+}
+
+func (a *access) context() context.Context {
+	return request.WithRequestInfo(request.WithUser(request.WithNamespace(context.Background(), a.to.namespace), a.user), a.info)
+}
+
+// checkRequest authorizes the request by its method and path.
+func (a *access) checkRequest() error {
+	if a == nil {
+		return nil
+	}
+	if _, err := a.checkVerb(a.info.Verb); err != nil {
+		return a.deny(err)
+	}
+	if sub := a.to.subresource; a.info.Verb == "get" && a.to.res != nil && a.to.res.gk == podKind && connectSubresources[sub] && sub != "proxy" {
+		// A WebSocket connection starts with a GET, but needs the same verb as the POST of SPDY.
+		if reason, err := a.checkVerb("create"); err != nil {
+			return a.deny(apierrors.NewForbidden(a.to.resource().GroupResource(), a.info.Name, errors.New(reason)))
+		}
+	}
+	return nil
+}
+
+// checkVerb returns the authorizer's reason and the 403, if the user lacks a verb on the request's target.
+func (a *access) checkVerb(verb string) (reason string, _ error) {
+	i := a.info
+	attributes := &authorizer.AttributesRecord{
+		User: a.user, Verb: verb, ResourceRequest: i.IsResourceRequest, Path: i.Path,
+		APIGroup: i.APIGroup, APIVersion: i.APIVersion, Resource: i.Resource, Subresource: i.Subresource, Namespace: i.Namespace, Name: i.Name,
+	}
+	decision, reason, _ := a.Authorize(context.Background(), attributes) // the RBAC authorizer returns no errors
+	if decision == authorizer.DecisionAllow {
+		return "", nil
+	}
+	return reason, responsewriters.ForbiddenStatusError(attributes, reason)
+}
+
+// checkWrite authorizes the content of a write. old is nil if the write creates the object.
+func (a *access) checkWrite(res *resource, content map[string]any, old *Object) error {
+	if a == nil {
+		return nil
+	}
+	if res.Group == rbacv1.GroupName {
+		if err := a.checkEscalation(res, content, old); err != nil {
+			return a.deny(err)
+		}
+	}
+	if old == nil && a.info.Verb != "create" { // an apply or a PUT creates the object
+		if _, err := a.checkVerb("create"); err != nil {
+			return a.deny(err)
+		}
+	}
+	if !a.server.rbac.OwnerReferences {
+		return nil
+	}
+	operation, ref := admission.Create, refOf(res, child(content, "metadata"))
+	if old != nil {
+		operation = admission.Update
+	}
+	write := admission.NewAttributesRecord(asObject(content), asObject(old.contentOrNil()), res.GVK(), ref.Namespace, ref.Name,
+		a.to.resource(), a.info.Subresource, operation, nil, false, a.user)
+	return a.deny(builtin.CheckOwnerReferences(a.context(), a, ownerMapper{catalog: a.server.catalog}, write))
+}
+
+func (a *access) checkEscalation(res *resource, content map[string]any, old *Object) error {
+	codec, roles := res.Rules.Code().Codec, a.server.currentRoles()
+	var before runtime.Object
+	object, err := codec.Decode(content)
+	if err == nil && old != nil {
+		before, err = codec.Decode(old.content)
+	}
+	if err == nil {
+		err = roles.CheckEscalation(a.context(), a, object, before)
+	}
+	if err != nil {
+		return err
+	}
+	typed, err := kind.Typed(content, res.New)
+	for _, delegated := range roles.Delegated(a.user, a.to.namespace, typed) {
+		a.server.rbac.used[keyOf(delegated)] = true
+	}
+	return err
+}
+
+// deny returns err. If that is a 403, it records the last permission that the user lacked as the reason.
+func (a *access) deny(err error) error {
+	if !apierrors.IsForbidden(err) || a.lastDenied == nil {
+		return err
+	}
+	key, verb := a.lastDenied, a.info.Verb
+	a.denial = &engine.Denial{
+		Permission: key.Permission, User: key.user, Namespace: key.namespace, Message: err.Error(),
+		Harmless:  verb == "get" || verb == "list" || a.to.options.Has("dryRun") || a.to.res == nil,
+		GrantedIn: a.server.currentRoles().GrantedIn(key.attributes()), Causes: a.server.BindingProblems(key.user),
+	}
+	if a.to.res != nil && !a.to.res.Namespaced && a.to.resource().Resource == key.attributes().Resource && key.namespace == "" {
+		a.denial.GrantedIn = nil // a RoleBinding has no effect on a cluster-scoped resource
+	}
+	return err
+}
+
+// An ownerMapper is a meta.RESTMapper with the one method that the owner reference plugin calls.
+type ownerMapper struct {
+	meta.RESTMapper
+	catalog *catalog
+}
+
+// RESTMappings implements meta.RESTMapper.
+func (m ownerMapper) RESTMappings(gk schema.GroupKind, versions ...string) ([]*meta.RESTMapping, error) {
+	for _, e := range m.catalog.served {
+		if gvk := e.as.GVK(); gvk.GroupKind() == gk && slices.Contains(versions, gvk.Version) {
+			mapping := &meta.RESTMapping{Resource: e.groupVersion().WithResource(e.res.Plural), GroupVersionKind: gvk, Scope: meta.RESTScopeRoot}
+			if e.res.Namespaced {
+				mapping.Scope = meta.RESTScopeNamespace
+			}
+			return []*meta.RESTMapping{mapping}, nil
+		}
+	}
+	return nil, &meta.NoKindMatchError{GroupKind: gk, SearchedVersions: versions}
+}
