@@ -102,19 +102,25 @@ func (s *Search) setVerdicts(root *yaml.Node, f *Finding) error {
 	return err
 }
 
-// setFilePaths rewrites the paths of the scenario's CRDs and stages relative to dir.
+// setFilePaths rewrites the paths of the scenario's CRDs, stages and RBAC manifests relative to dir.
 func (s *Search) setFilePaths(root *yaml.Node, dir string) {
 	name := func(field string, paths []string) {
-		var seen []string
-		for _, path := range paths {
-			seen = append(seen, sim.SeenFrom(dir, path))
-		}
-		if len(seen) > 0 {
-			yamledit.Set(given(root), field, seen, "")
+		if len(paths) > 0 {
+			yamledit.Set(given(root), field, seenFrom(dir, paths), "")
 		}
 	}
 	name("crds", s.player.Story.Simulator().NamedCRDs())
 	name("stages", syntax.Texts(s.player.Story.Given.Stages))
+	if rbac := yamledit.Field(yamledit.Field(root, "given"), "rbac"); yamledit.Field(rbac, "manifests") != nil {
+		yamledit.Set(rbac, "manifests", seenFrom(dir, syntax.Texts(s.player.Story.Given.RBAC.Manifests)), "")
+	}
+}
+
+func seenFrom(dir string, paths []string) (seen []string) {
+	for _, path := range paths {
+		seen = append(seen, sim.SeenFrom(dir, path))
+	}
+	return seen
 }
 
 // given returns the scenario's given section, which it adds if needed.

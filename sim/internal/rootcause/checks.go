@@ -28,8 +28,8 @@ func IsAboutScenario(name string) bool {
 	return name == check.ScheduleApplies || name == check.TimelineHappens || name == check.InformersApply
 }
 
-// FirstFailed returns the failed check to report. A panic or hot loop comes first, because it
-// explains later failures. Otherwise the order is that of the scenario file, then the built-in
+// FirstFailed returns the failed check to report. A panic, hot loop or denied request comes first,
+// because it explains later failures. Otherwise the order is that of the scenario file, then the built-in
 // checks, and last those that also fail in the reference run.
 func (a *Analyzer) FirstFailed(r *sim.Result) *check.Result {
 	var first *check.Result
@@ -39,7 +39,7 @@ func (a *Analyzer) FirstFailed(r *sim.Result) *check.Result {
 		if c.OK || !slices.Contains(violations, c.Name) {
 			continue
 		}
-		if endsRun(c.Name) {
+		if endsRun(c.Name) || c.Name == check.NoForbidden {
 			return c
 		}
 		if first == nil || a.FailsAnyway(first.Name) && !a.FailsAnyway(c.Name) {
@@ -58,7 +58,7 @@ func endsRun(name string) bool { return name == check.NoPanic || name == check.H
 // IsBuiltIn reports whether the named check is one that every run makes about the code under test.
 func IsBuiltIn(name string) bool {
 	switch name {
-	case check.NoPanic, check.HotLoop, check.NoLeak, check.NoExit:
+	case check.NoPanic, check.HotLoop, check.NoLeak, check.NoExit, check.NoForbidden:
 		return true
 	}
 	return false

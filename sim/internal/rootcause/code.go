@@ -75,7 +75,7 @@ func (a *Analyzer) Locate(failing *sim.Result, detailed *engine.Trace, reference
 func (a *Analyzer) places(failing *sim.Result, detailed *engine.Trace, reference func() *engine.Trace, schedule fault.Schedule) (c Code) {
 	until := a.FirstFailed(failing).At
 	d, at, ok := a.compare(failing)
-	if !ok {
+	if !ok || directCause(detailed, until) != nil {
 		return CodeAt(detailed, until, a.underTest)
 	}
 	if !d.Omitted {
@@ -101,9 +101,27 @@ func (a *Analyzer) places(failing *sim.Result, detailed *engine.Trace, reference
 	return append(c, lastReconcile(detailed, until, a.underTest)...)
 }
 
+// directCause returns the call stack of a recovered panic or a denied request at the time of a failure.
+// It is nil if there is neither, and empty for a request that a library made.
+func directCause(t *engine.Trace, at time.Duration) Code {
+	c := Code{}
+	if len(t.Recovered) > 0 && t.Recovered[0].At == at {
+		c.add("Call stack of the panic, innermost first", onePerFunction(t.Recovered[0].Callers), maxRequestFrames)
+		return c
+	}
+	if i := slices.IndexFunc(t.Steps, func(s engine.Step) bool { return s.At == at && s.Denial != nil }); i >= 0 {
+		c.add(requestStack, requestFrames(t, i), maxRequestFrames)
+		return c
+	}
+	return nil
+}
+
 // CodeAt returns the code to look at when there is no passing run to compare with: what the
 // processes did last before the given time.
 func CodeAt(t *engine.Trace, until time.Duration, processes map[string]bool) (c Code) {
+	if c = directCause(t, until); c != nil {
+		return c
+	}
 	last := func(is func(i int) bool) int {
 		for i, s := range slices.Backward(t.Steps) {
 			if s.At <= until && processes[s.Point.Process] && !isHeartbeatStep(&s) && is(i) {
