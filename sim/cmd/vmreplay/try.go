@@ -17,7 +17,7 @@ const tryHelp = `try finds bugs in an operator without any configuration. It dis
 installation, CRDs and samples in the repository, generates scenarios that create, change
 and delete each sample, and runs the operator's own main function against a simulated
 cluster. It then injects faults and reports each run that ends differently, creates too
-many objects or never converges.
+many objects, never converges, panics, or sends a request that its roles deny.
 
 After vmreplay init, it also replays the saved findings and searches your own scenarios.
 The repository is only read. Arguments after "--" are passed to the operator.
@@ -39,6 +39,7 @@ func (a *app) tryCommand() *cobra.Command {
 	}
 	takesOperator(c, o, func() error { return a.try(c, o, format) })
 	c.Flags().StringVar(&o.Keep, "keep", "", "save the generated scenarios and the findings in this folder; files that you edited are kept")
+	c.Flags().BoolVar(&o.UnusedPermissions, "unused-permissions", false, "list the permissions of the installation's roles that no run without faults used")
 	a.searchFlags(c, o.Search, try.DefaultBudget, &format)
 	a.verbosityFlags(c.Flags(), "do not print progress or the names of written files", "")
 	return c
@@ -64,6 +65,7 @@ func takesOperator(c *cobra.Command, o *try.Options, run func() error) {
 	f := c.Flags()
 	f.StringVar(&o.Choice.Main, "main", "", "the folder of the operator's main package, if the guess is wrong; DIR may be that folder too")
 	f.StringSliceVar(&o.Choice.Kinds, "kind", nil, "only samples of this kind; separate several with commas")
+	f.StringVar(&o.RBAC, "rbac", try.RBACAuto, "whether to enforce the installation's roles: on, off, or auto, which does unless they may be incomplete")
 	f.StringVar(&o.Choice.Deployment, "deployment", "", "the name of the Deployment or StatefulSet that runs the operator, if the guess is wrong")
 }
 

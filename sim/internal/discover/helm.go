@@ -19,6 +19,7 @@ import (
 type renderedChart struct {
 	objects []Object
 	missing []string // messages about what could not be rendered
+	partial bool     // a template was left out or stubbed, so objects may be missing
 }
 
 // renderChart renders the chart in a folder of the repository dir. If that yields no CRDs, it tries
@@ -31,7 +32,7 @@ func renderChart(dir, folder string) (r *renderedChart, set string, err error) {
 	if err != nil {
 		return nil, "", err
 	}
-	for _, name := range crdSwitches("", c.Values) {
+	for _, name := range switches("", c.Values, "crd") {
 		if more, err := renderStable(dir, folder, name); err == nil && countCRDs(more.objects) > 0 {
 			return more, name, nil
 		}
@@ -39,15 +40,15 @@ func renderChart(dir, folder string) (r *renderedChart, set string, err error) {
 	return r, "", nil
 }
 
-// crdSwitches returns the paths of the boolean values that are false and have "crd" in their name,
-// such as "crds.enabled" and "installCRDs".
-func crdSwitches(path string, values map[string]any) (all []string) {
+// switches returns the paths of the boolean values that are false and have one of the words in their
+// name, such as "crds.enabled" and "installCRDs" for "crd".
+func switches(path string, values map[string]any, words ...string) (all []string) {
 	for name, value := range values {
 		switch v := value.(type) {
 		case map[string]any:
-			all = append(all, crdSwitches(path+name+".", v)...)
+			all = append(all, switches(path+name+".", v, words...)...)
 		case bool:
-			if !v && strings.Contains(strings.ToLower(path+name), "crd") {
+			if !v && slices.ContainsFunc(words, func(word string) bool { return strings.Contains(strings.ToLower(path+name), word) }) {
 				all = append(all, path+name)
 			}
 		}
@@ -149,6 +150,7 @@ func (r *renderedChart) execute(c *chart.Chart, folder string, values chartutil.
 	for {
 		texts, err := engine.Engine{LintMode: true}.Render(c, values)
 		if err == nil {
+			r.partial = len(failed)+len(stubs) > 0
 			switch {
 			case len(failed) == 1:
 				report("the template "+failed[0][0]+", which fails with the chart's default values", failed[0][1])

@@ -18,6 +18,9 @@ type installation struct {
 	objects  []Object
 	workload *workload // the container that runs the program
 	missing  []string  // messages for Operator.Missing
+	chart    string    // the folder of the chart, if it is one
+	plain    bool      // it consists of plain manifests
+	partial  bool      // some of its parts could not be read
 }
 
 // findInstallation chooses the installation, takes the pod and the other objects from it, and
@@ -46,6 +49,9 @@ func (o *Operator) findInstallation(repo *repository, options Options) ([]Object
 	}
 	o.Missing = slices.Concat(o.Missing, best.missing, best.workload.missingInitFiles())
 	o.Source, o.Pod = best.source, best.workload.pod(best.objects)
+	if o.chart, o.plain = best.chart, best.plain; best.partial {
+		o.incomplete = []string{"a part of the installation is missing (see above), and may have more roles"}
+	}
 	for i := range o.Programs {
 		p := &o.Programs[i]
 		p.Flags = append(p.Flags, repo.versionFlags(p.Dir, best.workload.container.Image)...)
@@ -73,6 +79,9 @@ func (o *Operator) dropRejected() {
 		}
 		if err != nil {
 			o.Missing = append(o.Missing, fmt.Sprintf("%s %s of the installation, which the API server rejects: %v", object.GetKind(), object.GetName(), err))
+		}
+		if err != nil && object.IsRBAC() {
+			o.incomplete = append(o.incomplete, fmt.Sprintf("the API server rejects the %s %s (see above)", object.GetKind(), object.GetName()))
 		}
 		return err != nil
 	})
@@ -109,7 +118,7 @@ func (repo *repository) plainInstallations(p *programNames) (own, fallbacks []*i
 			continue
 		}
 		folder := repo.folderManifests(file)
-		i := &installation{source: file, objects: repo.withFolder(w, folder, byFile[file]), workload: w}
+		i := &installation{source: file, objects: repo.withFolder(w, folder, byFile[file]), workload: w, plain: true}
 		if with := w.takeExtendedArgs(folder); with != "" {
 			i.source += " with " + with
 		}
@@ -193,7 +202,7 @@ func (repo *repository) chartInstallations(p *programNames) (all []*installation
 			source += " with " + set + "=true"
 		}
 		if w := bestWorkload(r.objects, p); w != nil {
-			all = append(all, &installation{source, r.objects, w, r.missing})
+			all = append(all, &installation{source: source, objects: r.objects, workload: w, missing: r.missing, chart: folder, partial: r.partial})
 		} else {
 			problems = append(problems, r.missing...)
 		}

@@ -54,7 +54,7 @@ func (repo *repository) kustomizeInstallation(p *programNames) (best *installati
 			}
 		// If each program has a folder of its own, the names decide.
 		case kinds > most || kinds == most && place(folder) == place(best.source) && w.score > best.workload.score:
-			best, most = &installation{source: folder, objects: all, workload: w, missing: omitted}, kinds
+			best, most = &installation{source: folder, objects: all, workload: w, missing: omitted, partial: len(omitted) > 0}, kinds
 		}
 		if best != nil && folder == installFolders[0] {
 			break

@@ -35,7 +35,12 @@ type Operator struct {
 	Missing []string
 	// Stubs answer the operator's requests to systems outside the API server.
 	Stubs Stubs
+	// RBAC is nil unless the scenarios enforce the installation's roles. Find leaves it nil.
+	RBAC *RBAC
 
+	chart       string   // the folder of the installation, if it is a chart
+	plain       bool     // the installation consists of plain manifests
+	incomplete  []string // reasons why the installation may lack roles or bindings
 	repo        *repository
 	manifests   []Object // the objects in the repository's files
 	ownObjects  []Object // candidates for InstallOwnObjects

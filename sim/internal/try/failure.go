@@ -65,7 +65,7 @@ func (s *session) faultFreeFailure(sc *workload.Scenario, r *sim.Result) (retry 
 
 // primary returns the failed checks without those that merely follow from another, one per name.
 func primary(failed []check.Result) []check.Result {
-	for _, fatal := range []string{check.HotLoop, check.NoPanic} { // these end a run before other checks can pass
+	for _, fatal := range []string{check.HotLoop, check.NoPanic, check.NoForbidden} { // these keep other checks from passing
 		if i := slices.IndexFunc(failed, func(c check.Result) bool { return c.Name == fatal }); i >= 0 {
 			return failed[i : i+1]
 		}

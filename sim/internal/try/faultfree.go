@@ -70,8 +70,11 @@ func (s *session) runSeries(sc *workload.Scenario, with conditions) (result seri
 		o := s.Search.Reports.Options(c.Options(seed + 1))
 		o.Latency, o.Bound, o.Limits.Steps = with.latency, with.extra, with.maxSteps
 		missing := missingCRDs{source: c}
-		o.Definition = missing.find
+		o.Definition, o.Grants = missing.find, s.UnusedPermissions
 		r := sim.Judge(s.Search.T, c.Scenario, c.Variant, o)
+		if granted, err := s.grantDenied(sc, c, seed+1, r); granted || err != nil {
+			return result, granted, err
+		}
 		if result.last = r; s.repair(sc, r, &missing, with != probe) {
 			return result, true, nil
 		}

@@ -16,6 +16,8 @@ const (
 	Installed  Topic = "installed"
 	Companion  Topic = "companion"
 	Samples    Topic = "samples"
+	RBAC       Topic = "rbac"
+	Unused     Topic = "unused"
 	Missing    Topic = "missing"
 	Added      Topic = "added"
 	Assumed    Topic = "assumed"

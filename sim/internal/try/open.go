@@ -33,7 +33,10 @@ func open(ctx context.Context, o *Options, initFolder string) (*session, error) 
 		return nil, err
 	}
 	s.introduce()
-	var err error
+	err := s.chooseRBAC()
+	if err != nil {
+		return nil, err
+	}
 	if s.files.temp, err = os.MkdirTemp("", "vmreplay-try"); err != nil {
 		return nil, err
 	}

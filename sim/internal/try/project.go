@@ -83,9 +83,12 @@ func (s *session) runOwn(selection plan.Selection, path string) error {
 	c := &p.Cases[0]
 	o := c.Options(1)
 	o.Exchanges = true
+	saved, isSaved := savedAs(c.Scenario.Metadata.Name)
+	if isSaved {
+		s.useCurrentRoles(c.Scenario)
+	}
 	r := sim.Judge(s.Search.T, c.Scenario, c.Variant, o)
 	about := s.faultFreeReport(c.Scenario.Metadata.Name, path)
-	saved, isSaved := savedAs(c.Scenario.Metadata.Name)
 	switch {
 	case r.Status != sim.Judged:
 		s.inconclusive(about, r)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/yamledit"
 	"github.com/vmreplay/vmreplay/sim/search"
+	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
 // record adds a failure to the findings. If it is a new finding, record saves and announces it.
@@ -38,6 +39,9 @@ func (s *session) save(about *search.Report, f *search.Finding, render func(stri
 		return err
 	}
 	keepCheck(doc.Root, f.Cause.Check)
+	if f.Cause.Check != check.NoForbidden && !s.rbac.observable { // the file's copy of the roles would become outdated
+		yamledit.Delete(yamledit.Field(doc.Root, "given"), "rbac")
+	}
 	dropComments(&doc.Node)
 	if text, err = doc.Bytes(); err != nil {
 		return err

@@ -99,7 +99,11 @@ func (s *session) addCRDs(r *sim.Result, missing *missingCRDs) bool {
 // advise reports once what did not answer the operator, and the configuration that would.
 func (s *session) advise(advice []sim.Advice) {
 	for _, a := range advice {
-		if s.firstTime([2]any{a.Kind, a.Subject}) {
+		switch {
+		case !s.firstTime([2]any{a.Kind, a.Subject}), a.Kind == sim.UnusedRBAC: // the operator sent no request at all
+		case a.Kind == sim.ToleratedDenial:
+			s.notify(RBAC, a.Problem())
+		default:
 			s.unanswered = true
 			s.notify(Missing, s.adviceText(a))
 		}

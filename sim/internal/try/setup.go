@@ -48,6 +48,9 @@ func (s *session) setup(baseline string) *Setup {
 	if s.Choice.Deployment != "" {
 		args = append(args, "--deployment", s.Choice.Deployment)
 	}
+	if s.RBAC == RBACOn || s.RBAC == RBACOff {
+		args = append(args, "--rbac", s.RBAC)
+	}
 	return &Setup{
 		Command: "vmreplay try" + plan.ShellArgs(args), Dir: sim.SeenFrom(finding.RepositoryRoot(dir), dir),
 		Go: goRelease(discover.ModuleOf(filepath.Join(dir, s.operator.Programs[0].Dir))), Version: ownVersion(),

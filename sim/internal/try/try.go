@@ -31,6 +31,10 @@ type Options struct {
 	Choice discover.Options
 	// Keep is the folder in which generated scenarios and findings are saved, or "".
 	Keep string
+	// RBAC is RBACAuto, RBACOn or RBACOff; "" means RBACAuto.
+	RBAC string
+	// UnusedPermissions makes Run list the permissions of the roles that no run used.
+	UnusedPermissions bool
 	// Search holds the budget, the baseline and the other settings that try shares with explore.
 	// The caller has prepared it.
 	Search *explore.Session
@@ -54,6 +58,7 @@ type session struct {
 	files      workspace
 	source     plan.SharedTree
 	findings   collector
+	rbac       rbacState
 
 	// searcher is Options.Search with the settings of try.
 	searcher explore.Session
@@ -86,6 +91,7 @@ func Run(ctx context.Context, o *Options) (*explore.Result, error) {
 	}
 	result := s.result()
 	result.Unsaved = errors.Join(result.Unsaved, s.searcher.Close(ctx.Err() == nil || o.Search.Out == ""))
+	s.reportUnused()
 	s.summarize(result.Reports)
 	return result, nil
 }

@@ -61,6 +61,15 @@ func (s *Scenario) given() map[string]any {
 	for keyword, entries := range s.Operator.Stubs {
 		given[keyword] = entries
 	}
+	if r := s.Operator.RBAC; r != nil {
+		rbac := map[string]any{"enforce": true}
+		for field, list := range map[string][]string{"exempt": r.Exempt, "allow": r.Allow} {
+			if len(list) > 0 {
+				rbac[field] = list
+			}
+		}
+		given["rbac"] = rbac
+	}
 	if s.Slow {
 		given["settings"] = map[string]any{"kube-apiserver.latency": "1s"}
 	}

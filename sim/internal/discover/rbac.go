@@ -1,0 +1,103 @@
+package discover
+
+import (
+	"cmp"
+	"fmt"
+	"path/filepath"
+	"slices"
+
+	rbacv1 "k8s.io/api/rbac/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apiserver/pkg/authentication/serviceaccount"
+
+	"github.com/vmreplay/vmreplay/sim/apiserver"
+	"github.com/vmreplay/vmreplay/sim/lockstep"
+)
+
+// RBAC describes how generated scenarios enforce the roles of the installation.
+type RBAC struct {
+	// Exempt lists the companions whose roles are not enforced.
+	Exempt []string
+	// Allow lists the permissions that are granted in addition to the roles, as in given.rbac.allow.
+	Allow []string
+}
+
+// IsRBAC reports whether the object is a role or a binding.
+func (o *Object) IsRBAC() bool { return o.GroupVersionKind().Group == rbacv1.GroupName }
+
+// ServiceAccountOf returns the namespace and the name of a pod's ServiceAccount.
+func ServiceAccountOf(pod lockstep.Pod) (namespace, name string) {
+	return cmp.Or(pod.Namespace, "default"), cmp.Or(pod.ServiceAccount, "default")
+}
+
+// RBACProblems returns the reasons why a pod may have fewer permissions here than in a real
+// installation. If there are none, a denied request shows a gap in the roles.
+func (o *Operator) RBACProblems(pod lockstep.Pod) []string {
+	if o.Source == "" {
+		return []string{"no installation was found"}
+	}
+	namespace, name := ServiceAccountOf(pod)
+	problems := []string{"the installation has no roles"}
+	if slices.ContainsFunc(o.Installed, func(object Object) bool { return object.IsRBAC() }) {
+		problems = o.bindingProblems(serviceaccount.MakeUsername(namespace, name))
+	}
+	if len(problems) > 0 {
+		return append(problems, o.roleSwitches()...)
+	}
+	return slices.Concat(o.incomplete, o.uninstalledBindings(name))
+}
+
+func (o *Operator) bindingProblems(user string) []string {
+	server := apiserver.New(apiserver.Options{Cluster: true, RBAC: &apiserver.RBAC{}})
+	for _, object := range o.InitialObjects() {
+		if !object.IsRBAC() && object.GetKind() != "ServiceAccount" {
+			continue
+		}
+		if _, err := server.Load(object.Object); err != nil {
+			return []string{fmt.Sprintf("the API server rejects the %s %s: %v", object.GetKind(), object.GetName(), err)}
+		}
+	}
+	return server.BindingProblems(user)
+}
+
+// roleSwitches describes the values that make the installation's chart create more roles or bindings.
+func (o *Operator) roleSwitches() (all []string) {
+	if o.chart == "" {
+		return nil
+	}
+	c, err := loadChart(filepath.Join(o.Dir, o.chart))
+	if err != nil {
+		return nil // not reached: the chart has been rendered
+	}
+	count := func(objects []Object) int {
+		return len(slices.DeleteFunc(slices.Clone(objects), func(object Object) bool { return !object.IsRBAC() }))
+	}
+	for _, value := range switches("", c.Values, "rbac", "role", "serviceaccount") {
+		if r, err := renderOnce(o.Dir, o.chart, value); err == nil && count(r.objects) > count(o.Installed) {
+			all = append(all, fmt.Sprintf("the chart %s creates some of its roles or bindings only with %s=true", o.chart, value))
+		}
+	}
+	return all
+}
+
+// uninstalledBindings describes a binding of the ServiceAccount that an installation of plain
+// manifests lacks. Users may be told to apply its file too.
+func (o *Operator) uninstalledBindings(account string) []string {
+	if !o.plain {
+		return nil
+	}
+	for _, object := range o.manifests {
+		subjects, _, _ := unstructured.NestedSlice(object.Object, "subjects") // nil unless it is a binding
+		names := slices.ContainsFunc(subjects, func(subject any) bool {
+			s, _ := subject.(map[string]any)
+			return s["kind"] == rbacv1.ServiceAccountKind && s["name"] == account
+		})
+		installed := func(other Object) bool {
+			return other.GetKind() == object.GetKind() && other.GetName() == object.GetName()
+		}
+		if names && object.IsRBAC() && !o.repo.locate(object.From).isExample() && !slices.ContainsFunc(o.Installed, installed) {
+			return []string{fmt.Sprintf("the %s %s in %s also names the ServiceAccount, but is not part of the installation", object.GetKind(), object.GetName(), object.From)}
+		}
+	}
+	return nil
+}
