@@ -1,0 +1,60 @@
+# fixtures/webapp is an operator on controller-runtime with one switch for each mistake. It has the
+# module versions of fixtures/manager, so both share their compiled dependencies.
+
+setup() {
+  load helpers
+  load gate
+  cd "$checkout/fixtures/webapp"
+}
+
+@test "webapp has the module versions of the manager fixture" {
+  versions() { awk '$2 ~ /^v/ { print $1, $2 }' "$1" | sort; }
+  assert_equal "$(versions go.mod)" "$(versions ../manager/go.mod)"
+}
+
+@test "webapp passes all of its scenarios without a mistake" {
+  vmreplay run scenarios --trees test/trees.yaml --tree correct --repeat 2
+  assert_exit 0
+}
+
+@test "a panic that controller-runtime recovers fails no-panic, with its value and line" {
+  vmreplay run scenarios/nil-field.yaml --trees test/trees.yaml --tree nil-field
+  assert_exit 1
+  assert_output --partial 'no-panic: operator panicked in (*WebApps).service: runtime error: invalid memory address or nil pointer dereference'
+  assert_output --partial "at internal/controller/webapp.go:$(grep -n 'tls.Issuer.Name' internal/controller/webapp.go | cut -d: -f1) "
+}
+
+@test "a request that the role denies fails no-forbidden, with its line and the rule to add" {
+  vmreplay run scenarios/missing-verb.yaml --trees test/trees.yaml --tree missing-verb
+  assert_exit 1
+  assert_output --partial 'no-forbidden: operator lacks the RBAC permission to deletecollection configmaps'
+  assert_output --partial "the request comes from internal/controller/webapp.go:$(grep -n 'r.DeleteAllOf' internal/controller/webapp.go | cut -d: -f1) "
+  assert_output --partial '{apiGroups: [""], resources: [configmaps], verbs: [deletecollection]}'
+}
+
+@test "each other mistake fails its own scenario" {
+  local mistake
+  for mistake in foreground unwatched-child renamed-child sticky-field ignored-update node-error-dropped; do
+    vmreplay run "scenarios/$mistake.yaml" --trees test/trees.yaml --tree "$mistake"
+    assert_exit 1
+  done
+}
+
+@test "try reports a missing verb once, goes on, and sees the fix" {
+  cp -r . "$BATS_TEST_TMPDIR/webapp"
+  cd "$BATS_TEST_TMPDIR/webapp"
+  sed -i '/poddisruptionbudgets/s/create, //' config/rbac/role.yaml
+  vmreplay init --kind WebApp --budget 1
+  vmreplay try --kind WebApp --budget 1 --keep vmreplay --unused-permissions
+  assert_exit 1
+  assert_line 'rbac       enforced for the ServiceAccount webapp-system/webapp-controller-manager'
+  assert_output --partial 'operator lacks the RBAC permission to create poddisruptionbudgets.policy'
+  assert_line --regexp '^searched +webapp-deleted'
+  assert_line '  ClusterRole webapp-manager-role: nodes: patch'
+  assert_output --partial '1 new finding'
+
+  cp "$checkout/fixtures/webapp/config/rbac/role.yaml" config/rbac/role.yaml
+  vmreplay try --kind WebApp --budget 1
+  assert_exit 0
+  assert_line --regexp '^ran .*no-forbidden.*: as expected'
+}
