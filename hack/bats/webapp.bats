@@ -54,7 +54,20 @@ setup() {
   assert_output --partial '1 new finding'
 
   cp "$checkout/fixtures/webapp/config/rbac/role.yaml" config/rbac/role.yaml
-  vmreplay try --kind WebApp --budget 1
+  vmreplay try --budget 1
   assert_exit 0
   assert_line --regexp '^ran .*no-forbidden.*: as expected'
+}
+
+@test "a search finds a verb that only an error path needs, and saves a finding that replays" {
+  cp -r . "$BATS_TEST_TMPDIR/webapp"
+  cd "$BATS_TEST_TMPDIR/webapp"
+  sed -i '/^func (r \*WebApps) result/a if apierrors.IsInternalError(err) { _ = r.DeleteAllOf(context.TODO(), &corev1.Service{}, client.InNamespace("default")) }' internal/controller/webapp.go
+  vmreplay explore scenarios/missing-verb.yaml --trees test/trees.yaml --tree correct --budget 60 --out found/deep
+  assert_exit 1
+  assert_output --partial 'operator lacks the RBAC permission to deletecollection services'
+  assert_output --regexp 'internal/controller/webapp.go:[0-9]+ \(\*WebApps\).result'
+  vmreplay run found/deep/*no-forbidden*.yaml --trees test/trees.yaml --tree correct
+  assert_exit 1
+  assert_output --partial 'no-forbidden: operator lacks'
 }

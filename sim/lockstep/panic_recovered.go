@@ -40,7 +40,7 @@ func reportRecoveredPanics() {
 // argumentSize returns the size in bytes of a function's arguments, from the runtime's metadata. A
 // linked variable carries no type, and a fork of apimachinery has no usable version.
 func argumentSize(function any) int32 {
-	type metadata struct{ entry, name, arguments int32 } // the first fields of runtime._func
+	type metadata struct{ _, _, arguments int32 } // the first fields of runtime._func
 	f := runtime.FuncForPC(reflect.ValueOf(function).Pointer())
 	if f == nil {
 		return -1

@@ -78,10 +78,10 @@ func (s *session) observeRBAC(r *sim.Result) {
 			s.rbac.grants[i].Used = true
 		}
 	}
-	s.rbac.observable = s.rbac.observable || slices.ContainsFunc(r.Denials, func(d sim.Denial) bool { return d.Tolerated }) ||
-		slices.ContainsFunc(r.Trace.Steps, func(step engine.Step) bool {
-			return strings.HasPrefix(step.Point.Kind, "SelfSubject") || strings.HasSuffix(step.Point.Kind, "SubjectAccessReview")
-		})
+	isReview := func(step engine.Step) bool {
+		return strings.HasSuffix(step.Point.Kind, "SubjectAccessReview") || step.Point.Kind == "SelfSubjectRulesReview"
+	}
+	s.rbac.observable = s.rbac.observable || slices.ContainsFunc(r.Denials, func(d sim.Denial) bool { return d.Tolerated }) || slices.ContainsFunc(r.Trace.Steps, isReview)
 }
 
 // firstDenial returns the denial that fails the no-forbidden check of a run, or nil.
@@ -119,7 +119,8 @@ func (s *session) grantDenied(sc *workload.Scenario, c *plan.Case, seed uint64, 
 	failed := r.Checks[slices.IndexFunc(r.Checks, func(c check.Result) bool { return c.Name == check.NoForbidden })]
 	failed.Message = d.Text() // each of the other denials becomes a finding of its own
 	about, f := s.newReport(sc), faultFreeFinding(r, &failed, d.Process)
-	f.Story, f.Notes = triggerOf(sc), append(s.assumptions(sc), "later runs are granted this permission; if the operator does not need it, list it under rbac.tolerate in "+s.projectPath())
+	f.Story, f.Notes = triggerOf(sc), s.assumptions(sc)
+	f.Notes = append(f.Notes, "later runs are granted this permission; if the operator does not need it, list it under rbac.tolerate in "+s.projectPath())
 	if err := s.record(about, f, func(string) ([]byte, error) { return standalone(r, about.SavedName(f)) }, nil); err != nil {
 		return false, err
 	}

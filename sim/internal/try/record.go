@@ -39,7 +39,7 @@ func (s *session) save(about *search.Report, f *search.Finding, render func(stri
 		return err
 	}
 	keepCheck(doc.Root, f.Cause.Check)
-	if f.Cause.Check != check.NoForbidden && !s.rbac.observable { // the file's copy of the roles would become outdated
+	if f.Cause.Check != check.NoForbidden && !s.rbac.observable && !s.project.RBAC.Enforced() { // the file's copy of the roles would become outdated
 		yamledit.Delete(yamledit.Field(doc.Root, "given"), "rbac")
 	}
 	dropComments(&doc.Node)
