@@ -7,7 +7,7 @@ func TestBadVerdicts(t *testing.T) {
 		{
 			name: "red because nothing happened",
 			text: `verdicts: {green: [none, scheduling-retry, target-pod-retry, both], red: {wake: [timeline]}}`,
-			want: `story.yaml:1:82: unknown check "timeline": expected fine, hot-loop, no-exit, no-leak, no-panic or unserved`,
+			want: `story.yaml:1:82: unknown check "timeline": expected fine, hot-loop, no-exit, no-forbidden, no-leak, no-panic or unserved`,
 		},
 		{
 			name: "control with a red variant",

@@ -74,8 +74,8 @@ func TestSchemaRefuses(t *testing.T) {
 	}
 }
 
-// TestSchemaHasEveryField checks that each field of the schema appears in testdata/full/full.yaml
-// or in a keyword's example.
+// TestSchemaHasEveryField checks that each field of the schema appears in testdata/full/full.yaml,
+// in fullRBAC or in a keyword's example.
 func TestSchemaHasEveryField(t *testing.T) {
 	text, err := os.ReadFile("testdata/full/full.yaml")
 	if err != nil {
@@ -87,6 +87,7 @@ func TestSchemaHasEveryField(t *testing.T) {
 	for _, w := range slices.Concat(fault.Words.Words(), check.Words.Words(), event.Words.Words()) {
 		text = append(text, "\n"+w.Example...)
 	}
+	text = append(text, fullRBAC...)
 	scenarioSchema := jsonSchema(t).OneOf[0]
 	everyField(&scenarioSchema, func(name string) {
 		if !regexp.MustCompile(`\b`+name+`:`).Match(text) && name != "control" {
