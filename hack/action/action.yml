@@ -3,7 +3,7 @@
 # Run actions/checkout first. Building, and commands that compile your operator, also need
 # actions/setup-go.
 name: vmreplay
-description: Finds the order of events that breaks a Kubernetes controller
+description: Finds and replays the schedules that break a Kubernetes controller
 inputs:
   run:
     description: The vmreplay command and its flags, such as "gate" or "try --baseline known.yaml --for 5m --format summary".

@@ -77,7 +77,7 @@ source_of() {
   printf '      url "https://%s/releases/download/%s/%s"\n      sha256 "%s"\n' "$module" "$version" "$file" "$(sum "$out/$file")"
 }
 {
-  printf 'class Vmreplay < Formula\n  desc "Finds the order of events that breaks a Kubernetes controller"\n'
+  printf 'class Vmreplay < Formula\n  desc "Finds and replays the schedules that break a Kubernetes controller"\n'
   printf '  homepage "https://%s"\n  version "%s"\n  license "Apache-2.0"\n  depends_on "go"\n' "$module" "${version#v}"
   for system in macos:darwin linux:linux; do
     printf '  on_%s do\n    on_arm do\n%s\n    end\n    on_intel do\n%s\n    end\n  end\n' \
