@@ -53,7 +53,7 @@ func (r relay) serveRPC(w http.ResponseWriter, request *http.Request) {
 	w.Header().Set("Content-Type", "application/grpc")
 	var replies bytes.Buffer
 	code, text := r.rpc(&replies, request)
-	if code == rpcOK { // A failure's status goes in the header, because clients retry only those.
+	if code == rpcOK { // gRPC clients retry a failure only if its status is in the header, not in a trailer.
 		w.Header().Set("Trailer", "Grpc-Status, Grpc-Message")
 		_, _ = w.Write(replies.Bytes()) // fails only if the client has disconnected
 	}

@@ -27,7 +27,7 @@ type Actor struct {
 }
 
 // Add adds a tree that replaces part, a model or a fake. variants are the model's variants; a fake
-// has none. as holds SET=VARIANT pairs. Closing the cast closes the tree. Add builds nothing.
+// has none. as holds SET=VARIANT pairs. Close closes the added tree. Add builds nothing.
 func (c *Cast) Add(s *Subject, name, part string, variants, as []string) (err error) {
 	a, others := &Actor{Subject: s, Name: name, plays: part, hasVariants: len(variants) > 0}, *c
 	*c = append(*c, a)

@@ -104,8 +104,9 @@ func TestGateOfACast(t *testing.T) {
 	answers(t, "gate --real all --tree copier --scenarios models.yaml", exitBadInput, `unknown tree with patches that plays a controller "copier"`)
 }
 
-// Invalid casts are rejected before the build; these trees would not compile.
-func TestInvalidCasts(t *testing.T) {
+// Mistakes in which source tree replaces which controller are reported before the build. One tree
+// does not compile, so a build would fail with a different error.
+func TestInvalidReplacements(t *testing.T) {
 	for _, wrong := range []struct{ old, new, flags, text string }{
 		{"plays: scheduler", "plays: sheduler", "", `vmreplay.yaml:5:86: unknown controller or fake "sheduler" (did you mean "scheduler"?)`},
 		{"all=both", "all=boht", "", `vmreplay.yaml:4:5: the tree maker: as: unknown variant of kube-ovn "boht"`},

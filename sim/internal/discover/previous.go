@@ -38,7 +38,7 @@ func (o *Operator) findPreviousSpecs() {
 			continue
 		}
 		if err := validateCustom(kind, *old); err != nil {
-			o.Missing = append(o.Missing, fmt.Sprintf("compatibility with the sample %s of release %s, which the current CRD rejects or prunes: %v", s.GetKind(), release, err))
+			o.Missing = append(o.Missing, fmt.Sprintf("backward compatibility: the current CRD rejects the sample %s of release %s, or drops some of its fields: %v", s.GetKind(), release, err))
 		}
 		if s.Previous = s.previousSpec(*old, kind); s.Previous != nil {
 			s.Previous.Release, s.Previous.HadWebhooks = release, hadWebhooks(o.Dir, release)

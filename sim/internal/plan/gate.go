@@ -30,7 +30,7 @@ func (s Source) planTreeGate(p *Plan, paths, setKinds []string) error {
 	return err
 }
 
-// planRealGate varies the patches of one tree of the cast.
+// planRealGate varies the patches of one of the source trees of --real.
 func (s Source) planRealGate(p *Plan, paths, setKinds []string) (sets []string, _ error) {
 	name := s.Trees.Dir
 	s.Trees.Dir = ""

@@ -138,8 +138,8 @@ func (s *Selection) openCast(cast *tree.Cast) (*sim.Simulator, error) {
 
 const namesOwnTrees = "skipped, because the scenario names its own trees"
 
-// castCases returns the cases that the cast can run. It warns about the cases that it skips, and
-// about controllers that remain models.
+// castCases returns the cases that the source trees of --real can run. It warns about skipped
+// cases, and about controllers that remain models.
 func (s *Selection) castCases(cast tree.Cast, scenarios []*sim.Story) (cases []Case, _ error) {
 	warnings := map[string]int{} // number of runs, by warning
 	for _, sc := range scenarios {
@@ -172,7 +172,8 @@ func (s *Selection) castCases(cast tree.Cast, scenarios []*sim.Story) (cases []C
 	return cases, nil
 }
 
-// RunsOn reports whether the cast can run the case. The warning, if any, is for the user.
+// RunsOn reports whether the source trees of --real can run the case. The warning, if any, is for
+// the user.
 func (c *Case) RunsOn(cast tree.Cast) (warning string, ok bool) {
 	for _, process := range c.Scenario.Controllers {
 		actor, _ := cast.Of(process, c.Variant)
@@ -193,7 +194,7 @@ func (c *Case) RunsOn(cast tree.Cast) (warning string, ok bool) {
 	return warning, true
 }
 
-// Actors returns the trees of the cast that run in the case.
+// Actors returns the source trees of --real that run in the case.
 func (c *Case) Actors(cast tree.Cast) (all []*tree.Actor) {
 	for _, process := range c.Scenario.Controllers {
 		if a, _ := cast.Of(process, c.Variant); a != nil && !slices.Contains(all, a) {

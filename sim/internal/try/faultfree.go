@@ -119,8 +119,8 @@ func (s *session) planScenario(sc *workload.Scenario) (p *plan.Plan, retry bool,
 	return nil, false, nil
 }
 
-// skip reports why a scenario cannot run. If it only creates the sample, the sample's other
-// scenarios cannot run either.
+// skip reports why a scenario cannot run. If that is the sample's plain creation, it also marks the
+// sample as skipped, because its other scenarios cannot run either.
 func (s *session) skip(sc *workload.Scenario, why string) {
 	if s.firstTime([2]string{sc.Name, why}) {
 		s.notify(Skipped, sc.Name+": "+why)

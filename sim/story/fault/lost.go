@@ -12,7 +12,7 @@ var _ = register[Lost](syntax.Word{
 	Name:  "lost",
 	About: "The request or call is executed, but the connection breaks before the response arrives.",
 	Example: `point: "web-controller: create Pod default/web #1"
-lost: true`,
+lost: true # the Pod is created, but the response never arrives`,
 }, Search{
 	Order: 4,
 	Means: "a connection that breaks before the response arrives, as when an API server restarts",
