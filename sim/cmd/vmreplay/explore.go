@@ -30,7 +30,7 @@ func (a *app) exploreCommand() *cobra.Command {
 	var expectRed bool
 	c := &cobra.Command{
 		Use:   "explore PATH...",
-		Short: "search for schedules that break a scenario",
+		Short: "search for combinations of faults and delays that break a scenario",
 		Long:  exploreHelp,
 		Example: `  vmreplay explore scenarios/ovn/live-migration.yaml --variant none --out found
   vmreplay explore scenarios/ovn --variant wake --budget 40000 --jobs 2

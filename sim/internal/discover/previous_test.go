@@ -39,7 +39,7 @@ func TestPreviousSpec(t *testing.T) {
 	if want := `[{"size":2},{"colour":null,"labelSecretRef":{"key":"text","name":"label"},"size":1}]`; string(got) != want {
 		t.Errorf("want the spec and patch %s, got %s", want, got)
 	}
-	if !strings.Contains(missing, `of release v1.0.0, which the current CRD rejects or prunes: unknown field "spec.colour"`) {
+	if !strings.Contains(missing, `of release v1.0.0, or drops some of its fields: unknown field "spec.colour"`) {
 		t.Errorf("want a message about the field colour, got %q", missing)
 	}
 }
