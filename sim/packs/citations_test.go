@@ -74,6 +74,9 @@ func files(t *testing.T) (documents, citing map[string]string) {
 			}
 			return nil
 		}
+		if file == "docs/links_test.go" { // it tests the link checker with pages that do not exist
+			return nil
+		}
 		into, key := citing, file
 		switch path.Ext(file) {
 		case ".go", ".yaml":

@@ -68,7 +68,7 @@ func TestFailingBaselineRun(t *testing.T) {
 		switch why := strings.Join(f.Why, "\n"); {
 		case len(f.Schedule) == 0:
 			written++
-		case f.Cause.Check == "hot-loop" && strings.Contains(why, "its cache had an old state of") && !strings.Contains(why, "leaves out"):
+		case f.Cause.Check == "hot-loop" && strings.Contains(why, "its cache had a stale version of") && !strings.Contains(why, "skips a write"):
 			loops++
 		default:
 			t.Errorf("want no such finding: %s\n%s", f.Title(), why)

@@ -154,7 +154,7 @@ func (p *Pool) start() (*worker, error) {
 		return nil, err
 	}
 	if err := cmd.Start(); err != nil {
-		return nil, fmt.Errorf("start a worker process: %w", err)
+		return nil, fmt.Errorf("starting a worker process: %w", err)
 	}
 	w := &worker{cmd: cmd, in: in, encoder: gob.NewEncoder(in), decoder: gob.NewDecoder(bufio.NewReader(out))}
 	if err := w.encoder.Encode(p.task); err != nil {
