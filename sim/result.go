@@ -15,7 +15,7 @@ import (
 //     the faults that had no effect.
 type Result = world.Result
 
-// Status says whether a run produced a verdict.
+// Status says whether a run produced a verdict, that is, pass or fail results for its checks.
 type Status = world.Status
 
 // The statuses of a run. Only a Judged run has a verdict.
@@ -59,7 +59,8 @@ const (
 	UnusedRBAC          = world.UnusedRBAC          // RBAC is enforced, but no request had a ServiceAccount
 )
 
-// A Route is an unanswered request in an Advice: a Keyword such as "get", and a Target such as a path.
+// A Route is an HTTP, gRPC, SQL or Redis request that no stub answered, as an Advice lists it: a
+// Keyword such as "get", and a Target such as a path.
 type Route = world.Route
 
 // AddSystems is the phrase in Result.Remarks that says where to put a stub.

@@ -16,8 +16,8 @@ import (
 //   - Subjects, Runner, Second and Server replace the controllers, the way they run, and the API server.
 type Options = world.Options
 
-// A Runner executes one run in a synctest bubble, in this process or in another. The default is
-// lockstep.Run.
+// A Runner executes one run in virtual time (a testing/synctest bubble), in this process or in
+// another. The default is lockstep.Run.
 type Runner = world.Runner
 
 // Run runs a scenario once with the given variant of its controllers. It uses t only to create the

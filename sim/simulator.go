@@ -2,14 +2,15 @@ package sim
 
 import "github.com/vmreplay/vmreplay/sim/internal/world"
 
-// A Simulator loads scenarios for a cluster that has the products of its packs. It is immutable, so
-// concurrent runs may share it.
+// A Simulator loads scenarios for a cluster that has the kinds, fakes and controllers of its packs.
+// It is immutable, so concurrent runs may share it.
 //
-//   - Load reads and compiles scenario files, Sources lists those files, and Compile compiles a parsed
-//     scenario.
-//   - With and ByDefault return a copy with more CRDs, Usually one with default settings, and WithReal one
-//     in which a real program replaces a fake.
-//   - Catalog, Resources, Subjects, Settings, CRDs and NamedCRDs describe what scenarios can refer to.
+//   - Load reads and compiles scenario files, Sources lists those files, and Compile compiles a
+//     parsed scenario.
+//   - With and ByDefault return a copy with more CRDs, Usually one with default settings, and
+//     WithReal one in which a real program replaces a fake component.
+//   - Catalog, Resources, Subjects, Settings, CRDs and NamedCRDs describe what scenarios can refer
+//     to.
 type Simulator = world.Simulator
 
 // New returns a simulator for Kubernetes and the given packs. It fails if two packs define the same name,

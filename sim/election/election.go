@@ -1,5 +1,6 @@
-// Package election runs a program under client-go's leader election. The packs' models use it. A
-// binding may use it too, and it is then compiled against the client-go of that source tree.
+// Package election runs a program under client-go's leader election. The built-in controller models
+// use it. A binding, the test file that starts a user's controller, may use it too. The package is
+// then compiled against the client-go of that source tree.
 package election
 
 import (
@@ -29,7 +30,7 @@ const (
 // exit immediately in that case, and the kubelet restarts them.
 var ErrDeposed = errors.New("leader election lost")
 
-// Of wraps a binding's program in leader election if the scenario gives its process a lease.
+// Of wraps a program in leader election if the scenario assigns a Lease to its process.
 func Of(program lockstep.Program) lockstep.Program {
 	return func(ctx context.Context, env *lockstep.Env) error {
 		if namespace, name := env.Lease(); name != "" {

@@ -9,10 +9,10 @@ import (
 // A waiter is a request or call that awaits its reply, or an open watch that awaits events.
 type waiter struct {
 	engine  *Engine
-	id      uint64 // the lockstep exchange ID
+	id      uint64 // the ID that lockstep gave the request or call
 	process string
 	item    *item
-	feed    *feed // set for an open watch
+	feed    *feed // the watch's event queue; nil unless this is an open watch
 }
 
 // reply sends the reply and removes the waiter.
@@ -28,7 +28,7 @@ func (w *waiter) reset() Outcome {
 	return Outcome{Text: OutcomeReset}
 }
 
-// admit handles one message from a process.
+// admit handles one message from a process, such as a request, a cancellation or a log line.
 func (e *Engine) admit(a *lockstep.Arrival) {
 	switch a.Kind {
 	case lockstep.Request:
@@ -58,7 +58,7 @@ func (e *Engine) admit(a *lockstep.Arrival) {
 	}
 }
 
-// The source and operations of notes that report the end of a process.
+// The Source and Op values of the trace entries (Note) that report the end of a process.
 const (
 	SourceProcess = "process"
 	OpExit        = "exit"
@@ -73,8 +73,8 @@ func (e *Engine) recordExchange(x Exchange) {
 	}
 }
 
-// forget drops the pending request, or closes the watch, of an exchange that the client has
-// abandoned.
+// forget drops the pending request, or closes the watch, with the given ID, after the client has
+// abandoned it.
 func (e *Engine) forget(id uint64) {
 	w, ok := e.waiting[id]
 	if !ok {

@@ -7,15 +7,15 @@ import (
 	"time"
 )
 
-// offer numbers a decision and puts it on the agenda, due after the given delay plus any delay from
-// the schedule.
+// offer adds a decision to the queue of pending work and assigns its occurrence number (Point.N).
+// It is due after the given delay, plus any delay that a fault adds.
 func (e *Engine) offer(p Point, after time.Duration, w work) *item {
 	it := e.newItem(p, w)
 	e.add(it, e.now+after+e.faultDelay(it.point))
 	return it
 }
 
-// newItem numbers a decision without putting it on the agenda.
+// newItem creates a decision and assigns its occurrence number (Point.N), without queuing it.
 func (e *Engine) newItem(p Point, w work) *item {
 	p.N = 0
 	t := e.counterOf(p)
@@ -24,7 +24,7 @@ func (e *Engine) newItem(p Point, w work) *item {
 	return &item{point: p, raised: e.now, work: w}
 }
 
-// faultDelay returns the delay that the schedule adds to a decision, and marks that fault as
+// faultDelay returns the delay that an injected fault adds to a decision, and marks that fault as
 // applied.
 func (e *Engine) faultDelay(p Point) time.Duration {
 	plan := e.faultAt(p)
@@ -61,14 +61,15 @@ func isPassive(verb string) bool {
 	return verb == VerbDeliver || verb == VerbAnswer || verb == VerbStart || verb == VerbStop || verb == VerbSteal
 }
 
-// An item is a pending decision on the agenda.
+// An item is a pending decision, such as a request to answer or a watch event to deliver. It waits
+// in Engine.agenda until it is due.
 type item struct {
 	point    Point
 	raised   time.Duration
 	due      time.Duration
 	seq      uint64
 	work     work
-	foreseen bool // Foresee has already returned its action
+	foreseen bool // Foresee has already returned this decision's action ahead of time
 
 	// These hold the retry delay and the writes so far of a request that waits for a webhook.
 	retryDelay time.Duration
@@ -80,7 +81,7 @@ func (i *item) before(o *item) int {
 	return cmp.Or(cmp.Compare(i.due, o.due), cmp.Compare(i.seq, o.seq))
 }
 
-// add puts an item on the agenda with the given due time.
+// add inserts an item into the queue of pending decisions, with the given due time.
 func (e *Engine) add(it *item, due time.Duration) {
 	e.seq++
 	it.seq, it.due = e.seq, due
@@ -88,12 +89,12 @@ func (e *Engine) add(it *item, due time.Duration) {
 	e.agenda = slices.Insert(e.agenda, at, it)
 }
 
-// position returns the index of an item on the agenda, and whether it is there.
+// position returns the index of an item in the queue of pending decisions, and whether it is there.
 func (e *Engine) position(it *item) (at int, planned bool) {
 	return slices.BinarySearchFunc(e.agenda, it, (*item).before)
 }
 
-// drop removes an item from the agenda, if it is there.
+// drop removes an item from the queue of pending decisions, if it is there.
 func (e *Engine) drop(it *item) {
 	if at, planned := e.position(it); planned {
 		e.agenda = slices.Delete(e.agenda, at, at+1)

@@ -16,7 +16,8 @@ type Config struct {
 	Limits  Limits
 	Server  Server
 	// PureReads reports whether reading from the Server and encoding its events currently have no
-	// side effects and call no webhook. Foresee returns actions only then. It may be nil.
+	// side effects and call no webhook. Only then does Foresee compute responses ahead of time. It
+	// may be nil.
 	PureReads func() bool
 	// Call executes a call to an external system. It may be nil.
 	Call func(process, system, op string, args []string) ([]byte, error)
@@ -30,10 +31,11 @@ type Config struct {
 	// Exchanges records the bodies of requests and responses in the trace. They stay in memory, so
 	// set it only for runs that will be inspected.
 	Exchanges bool
-	// Schedule holds the faults of the run, at most one for each decision.
+	// Schedule holds the faults to inject, at most one for each decision (request, watch event,
+	// ...).
 	Schedule []Fault
-	// Kill stops a process, either a real one or a fake, and restarts it after the given delay. It
-	// may be nil.
+	// Kill stops a process, either a controller or a fake cluster component, and restarts it after
+	// the given delay. It may be nil.
 	Kill func(process string, restart time.Duration) error
 	// Exited is called with the name and error text of a process that exited on its own. It may be
 	// nil.
@@ -46,9 +48,9 @@ type Config struct {
 // Latency sets how long operations take in virtual time. With no latency, an ordinary reconcile
 // loop would look like a request storm.
 type Latency struct {
-	Request time.Duration // default 1 ms
-	Deliver time.Duration // default 2 ms
-	Call    time.Duration // default 1 ms
+	Request time.Duration // time to serve an API request; default 1 ms
+	Deliver time.Duration // time for a watch event to reach a cache; default 2 ms
+	Call    time.Duration // time for a call to an external system; default 1 ms
 	// Answer is the delay between committing a write and responding to it; default 0. If it exceeds
 	// Deliver, a process's cache never lags behind its own writes.
 	Answer time.Duration
@@ -56,16 +58,16 @@ type Latency struct {
 
 // Limits stop a run that does not converge.
 type Limits struct {
-	// Steps is the number of decisions that a run may take. The default is 20,000, or 60 for each
-	// second of the run if that is more, because some controllers poll all their objects every few
-	// seconds.
+	// Steps is how many steps (requests served, watch events delivered, ...) a run may take. The
+	// default is 20,000, or 60 for each second of the run if that is more, because some controllers
+	// poll all their objects every few seconds.
 	Steps int
 	// PerKey is how many requests with the same Point.Name may be granted in one second; default
 	// 300. A get may repeat three times as often. PerKey also limits how often a process may
 	// dequeue one key in a second in which it makes no request.
 	PerKey int
 	// Notes is how many log lines and queue operations the trace keeps, of which a fifth may fall
-	// in one second; default 500,000. A long note counts once for each kilobyte.
+	// in one second; default 500,000. A long log line counts once for each kilobyte.
 	Notes int
 }
 

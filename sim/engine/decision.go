@@ -4,9 +4,10 @@ import (
 	"time"
 )
 
-// A Decision is a due decision that a fault targets. Its methods are the operations from which
-// effects are built. An operation that does not apply, such as refusing a watch event, leaves the
-// decision unchanged, and the fault counts as unapplied.
+// A Decision is a request, watch event or other step that is about to execute and that a fault
+// targets. Its methods are the operations from which fault effects are built. An operation that
+// does not apply, such as refusing a watch event, leaves the decision unchanged, and the fault
+// counts as unapplied.
 type Decision struct {
 	Point Point
 
@@ -15,10 +16,11 @@ type Decision struct {
 	fault  *faultState
 }
 
-// work is what a decision does when it is granted.
+// work is the code that a pending decision runs when the engine executes it.
 type work interface{ run() Outcome }
 
-// funcWork is the work of a component inside the engine: a fake or the timeline.
+// funcWork is work that runs inside the engine: an action of a fake cluster component, or an event
+// of the scenario's timeline.
 type funcWork func() Outcome
 
 func (p funcWork) run() Outcome { return p() }
@@ -119,7 +121,8 @@ func (d *Decision) Kill(restart, behind time.Duration) Outcome {
 	return Outcome{Text: OutcomeKilled}
 }
 
-// Repeat runs the work of a fake or of the timeline once more after the given delay.
+// Repeat runs the decision once more after the given delay, if it is an action of a fake cluster
+// component or a timeline event.
 func (d *Decision) Repeat(after time.Duration) {
 	if p, ok := d.item.work.(funcWork); ok {
 		d.Applied(after)
@@ -159,7 +162,7 @@ func (d *Decision) StealLease() Outcome {
 	return d.postpone()
 }
 
-// postpone puts the decision back on the agenda, behind everything that is already due.
+// postpone requeues the decision behind all others that are already due.
 func (d *Decision) postpone() Outcome {
 	if !d.engine.deferIfCutOff(d.item) {
 		d.engine.add(d.item, d.engine.now)

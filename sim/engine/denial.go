@@ -32,8 +32,8 @@ func ParsePermission(text string) (Permission, error) {
 // IsPath reports whether the permission is for a non-resource path.
 func (p Permission) IsPath() bool { return strings.HasPrefix(p.Resource, "/") }
 
-// String returns the verb and the resource, such as "patch deployments.apps/scale". Cause IDs digest
-// the text, so it must not change.
+// String returns the verb and the resource, such as "patch deployments.apps/scale". The text is
+// hashed into the IDs of findings, so it must not change.
 func (p Permission) String() string {
 	if p.Group == "" {
 		return p.Verb + " " + p.Resource
@@ -65,6 +65,7 @@ type Denial struct {
 	Harmless bool
 	// GrantedIn lists other namespaces in which the user has the permission.
 	GrantedIn []string
-	// Causes describes the bindings that look intended for the user, but grant it nothing.
+	// Causes describes the RoleBindings and ClusterRoleBindings that look intended for the user,
+	// but grant it nothing.
 	Causes []string
 }

@@ -10,13 +10,13 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// An Engine executes one run. It implements lockstep.Engine for the processes in the synctest
-// bubble, and Gate for the fakes and the timeline.
+// An Engine executes one run. It implements lockstep.Engine for the controller processes, and Gate
+// for the fake cluster components and the scenario's timeline.
 type Engine struct {
 	cfg      Config
 	now      time.Duration
 	rand     *rand.Rand
-	agenda   []*item // sorted by item.before
+	agenda   []*item // pending decisions, sorted by item.before
 	seq      uint64
 	counters map[Point]*counter
 
@@ -27,7 +27,7 @@ type Engine struct {
 	replicas staleReplicas
 
 	out     []lockstep.Action
-	waiting map[uint64]*waiter // pending requests and calls, by exchange ID
+	waiting map[uint64]*waiter // pending requests and calls, by request ID
 	feeds   []*feed            // open watches, in the order in which they were opened
 	rules   []*Rule
 	paces   map[string]time.Duration // extra watch latency, by process
@@ -42,22 +42,22 @@ type Engine struct {
 
 // A counter counts the decisions that share a Point.Name.
 type counter struct {
-	n        int   // how many were raised so far
+	n        int   // how many decisions with this name were created so far
 	second   int64 // the second that inSecond refers to
-	inSecond int   // how many were granted or dequeued in that second
+	inSecond int   // how many were executed, or dequeued, during that second
 }
 
 // A Stop describes why a run ended early.
 type Stop struct {
 	Cause string // one of the Stop constants, or empty
-	Point Point  // the next decision, for StopHotLoop and StopBudget; only the process if there were too many notes
-	Text  string // the panic's text, or the limit on notes that was exceeded
+	Point Point  // the next decision, for StopHotLoop and StopBudget; over the Limits.Notes log limit, only Process is set
+	Text  string // the panic's text, or which limit on log lines and queue operations was exceeded
 }
 
 // The causes of an early end.
 const (
 	StopHotLoop = "hot-loop" // one request or queue key repeated too often
-	StopBudget  = "budget"   // too many steps, or too many notes
+	StopBudget  = "budget"   // too many steps, or too many log lines and queue operations
 	StopPanic   = "panic"    // a process panicked
 )
 
@@ -98,7 +98,7 @@ func (e *Engine) Quiesced(now time.Duration, arrivals []lockstep.Arrival) lockst
 		turn.Until = min(turn.Until, e.agenda[0].due)
 	}
 	if !e.ended {
-		turn.Lookahead = min(e.cfg.Latency.Request, e.cfg.Latency.Call) // a lower bound, since faults only add delay
+		turn.Lookahead = min(e.cfg.Latency.Request, e.cfg.Latency.Call) // no reply comes sooner than this, since faults only add delay
 	}
 	turn.Done = len(e.out) == 0 && (e.ended || now >= e.cfg.End)
 	if turn.Done {
@@ -107,8 +107,8 @@ func (e *Engine) Quiesced(now time.Duration, arrivals []lockstep.Arrival) lockst
 	return turn
 }
 
-// grantDue grants due decisions until one produces an action for a process. The processes must then
-// be quiescent again before the next grant.
+// grantDue executes the decisions that are due until one produces an action for a process, such as
+// a response. All goroutines of the processes must then block again before the next decision.
 func (e *Engine) grantDue() {
 	for len(e.out) == 0 && !e.ended {
 		it := e.next(e.now)
@@ -119,7 +119,7 @@ func (e *Engine) grantDue() {
 	}
 }
 
-// Advance runs the engine without any processes. It grants every decision that is due up to the
+// Advance runs the engine without any processes. It executes every decision that is due up to the
 // given time, moving the clock from one to the next, and returns the names of the processes that
 // would have started.
 func (e *Engine) Advance(until time.Duration) (started []string) {
@@ -138,7 +138,7 @@ func (e *Engine) Advance(until time.Duration) (started []string) {
 	return started
 }
 
-// Finish ends the run at the given time. Pending decisions are not granted, even if they are due
+// Finish ends the run at the given time. Pending decisions are not executed, even if they are due
 // earlier.
 func (e *Engine) Finish(at time.Duration) {
 	e.now, e.ended = max(e.now, at), true
@@ -166,8 +166,8 @@ func (e *Engine) grant(it *item) {
 	}
 }
 
-// A run with many objects has many steps, but few with each name. Each distinct name therefore
-// raises the step limit by stepsPerName, up to maxLimitFactor times Limits.Steps.
+// A run with many objects has many steps, but few with the same Point.Name. Each distinct name
+// therefore raises the step limit by stepsPerName, up to maxLimitFactor times Limits.Steps.
 const (
 	stepsPerName   = 3
 	maxLimitFactor = 10
@@ -176,8 +176,8 @@ const (
 	readFactor = 3
 )
 
-// withinLimits reports whether the decision may be granted. If not, it stops the run, so that a hot
-// loop ends with a verdict.
+// withinLimits reports whether the decision may be executed under Config.Limits. If not, it stops
+// the run, so that a hot loop ends as a failure instead of running forever.
 func (e *Engine) withinLimits(it *item) bool {
 	if len(e.trace.Steps) >= min(e.cfg.Limits.Steps+stepsPerName*len(e.counters), maxLimitFactor*e.cfg.Limits.Steps) {
 		e.end(Stop{Cause: StopBudget, Point: it.point})

@@ -48,7 +48,8 @@ func TestRequestsAreAnsweredOneAtATime(t *testing.T) {
 	}
 }
 
-// At most one client is woken between two quiescent points, however many decisions are due.
+// However many decisions are due, the engine wakes at most one client and then waits until all
+// goroutines block again.
 func TestOneGrantPerQuiescentPoint(t *testing.T) {
 	e, s := newEngine(nil)
 	e.Quiesced(0, []lockstep.Arrival{request(1, "a", "/Pod/watch"), request(2, "b", "/Pod/x"), request(3, "c", "/Pod/y")})
@@ -98,7 +99,8 @@ func TestHashCovers(t *testing.T) {
 	}
 }
 
-// The timeline is finite, so it may repeat an action any number of times.
+// The scenario's timeline is finite, so repeating one action many times is not reported as a hot
+// loop.
 func TestTimelineIsNotAHotLoop(t *testing.T) {
 	e, _ := newEngine(func(c *engine.Config) { c.Limits.PerKey = 5 })
 	for range 50 {
@@ -193,7 +195,8 @@ func TestLimits(t *testing.T) {
 	}
 }
 
-// Notes have a limit per run and a lower one per second. A long note counts several times.
+// Log lines and queue operations have a limit per run and a lower one per second. A long line
+// counts several times.
 func TestLimitOfNotes(t *testing.T) {
 	for _, test := range []struct {
 		name  string
@@ -222,7 +225,7 @@ func TestLimitOfNotes(t *testing.T) {
 func TestSilentLoop(t *testing.T) {
 	for _, test := range []struct {
 		name string
-		verb string // the process's other step in that second
+		verb string // the verb of a step that the process takes in the same second as its dequeues
 		want string
 	}{
 		{"nothing", "", "c: take q d/x #0"},
@@ -297,8 +300,8 @@ func TestNotesRecordThePrecedingStep(t *testing.T) {
 	want(t, "notes", e.Trace().Notes, []engine.Note{{At: 5 * ms, Process: "a", Source: "q", Op: lockstep.QueueAdd, Key: "d/x", After: 1}})
 }
 
-// The lookahead is the shortest latency, so nothing is answered before it, however slow the API
-// server is.
+// Turn.Lookahead, the time within which the engine promises not to reply, is the shortest
+// configured latency, however slow the API server is.
 func TestLookaheadIsTheShortestLatency(t *testing.T) {
 	e, _ := newEngine(func(c *engine.Config) { c.Latency = engine.Latency{Request: time.Second, Call: 3 * ms} })
 	want(t, "lookahead", e.Quiesced(0, nil).Lookahead, 3*ms)

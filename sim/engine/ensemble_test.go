@@ -112,7 +112,7 @@ func (b *broadcastServer) Serve(r *engine.Request) *engine.Response {
 	return answer
 }
 
-// foreseeCounter counts the actions that an engine foresees.
+// foreseeCounter counts the actions that an engine returns ahead of time from Foresee.
 type foreseeCounter struct {
 	*engine.Engine
 	foreseen map[lockstep.ActionKind]int
@@ -133,8 +133,8 @@ func TestServeRandomProgram(t *testing.T) {
 	}
 }
 
-// Random programs give the same steps, notes and times whether they share one bubble or two of them
-// run in child processes, even though the children receive many actions early.
+// Random programs give the same steps, log lines and times whether they all run in this process or
+// two of them run in child processes, even though the children receive many actions early.
 func TestProcessesAreKeptInStep(t *testing.T) {
 	names := []string{"x", "y", "z"}
 	apart := &lockstep.Ensemble{}
@@ -203,7 +203,7 @@ func crashingEngine(seed uint64, names []string) *engine.Engine {
 			return engine.Outcome{Text: "ok"}
 		})
 	}
-	for i, name := range names { // all at once or staggered, depending on the seed
+	for i, name := range names { // the programs start all at once or staggered, depending on the seed
 		plan(name, engine.VerbStart, time.Duration(uint64(i)*(seed%2))*time.Second, e.StartProcess)
 	}
 	victim := names[seed%3]

@@ -78,7 +78,8 @@ type Response struct {
 	Denial *Denial
 }
 
-// A RequestInfo describes a request. The engine names the decision point after it.
+// A RequestInfo describes an API request. The engine builds the request's name in the trace (its
+// Point) from it.
 type RequestInfo struct {
 	Verb        string // get, list, watch, create, update, patch, delete, deletecollection
 	Kind        string // "Pod"; "" for discovery

@@ -7,7 +7,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// externalPoint returns the decision point of a request to a host other than the API server.
+// externalPoint returns the name (Point) under which traces and faults refer to a request to a host
+// other than the API server.
 func (r *request) externalPoint() Point {
 	return Point{Process: r.process, Verb: VerbCall, Kind: r.req.Host, Object: r.req.Asked(), Detail: r.req.Method}
 }

@@ -77,8 +77,8 @@ func request(id uint64, process, path string) lockstep.Arrival {
 	return lockstep.Arrival{Kind: lockstep.Request, ID: id, Process: process, Method: "GET", Path: path}
 }
 
-// drive takes the place of lockstep: it passes each arrival to the engine at its time, and returns
-// one line for each resulting action.
+// drive takes the place of lockstep: it passes each process message, such as a request, to the
+// engine at its time, and returns one line for each resulting action.
 func drive(e *engine.Engine, arrivals map[time.Duration][]lockstep.Arrival, end time.Duration) []string {
 	var log []string
 	now := time.Duration(0)

@@ -17,21 +17,22 @@ type Fault struct {
 	Effect Effect
 }
 
-// Process returns the process of the fault's decision point.
+// Process returns the name of the process that the fault targets, parsed from Point.
 func (f *Fault) Process() string {
 	process, _, _ := strings.Cut(f.Point, ": ")
 	return process
 }
 
-// Verb returns the verb of the fault's decision point.
+// Verb returns the verb that the fault targets, such as "get" or "deliver", parsed from Point.
 func (f *Fault) Verb() string {
 	_, action, _ := strings.Cut(f.Point, ": ")
 	verb, _, _ := strings.Cut(action, " ")
 	return verb
 }
 
-// An Effect changes what happens at a decision. It must be comparable, and accesses the run only
-// through the Decision. Package sim/story/fault defines all effects.
+// An Effect is what a fault does to a request, watch event or other decision, such as failing it.
+// It must be comparable, and accesses the run only through the Decision. Package sim/story/fault
+// defines all effects.
 type Effect interface {
 	// Apply wraps the decision like middleware: it carries it out now, later or never, and returns
 	// the outcome.
@@ -54,7 +55,7 @@ type faultState struct {
 	applied bool // the fault changed the run
 }
 
-// faultAt returns the schedule's fault for a decision, or nil.
+// faultAt returns the fault that Config.Schedule injects at a decision, or nil.
 func (e *Engine) faultAt(p Point) *faultState {
 	if len(e.schedule) == 0 {
 		return nil
@@ -72,8 +73,8 @@ func (e *Engine) carryOut(it *item) Outcome {
 	return f.Effect.Apply(&Decision{Point: it.point, engine: e, item: it, fault: f})
 }
 
-// Unapplied returns the points of the faults that had no effect, because the run never reached the
-// decision or the effect does not apply to it.
+// Unapplied returns the Point of each fault that had no effect, because the targeted request or
+// event never occurred or the effect does not apply to it.
 func (e *Engine) Unapplied() []string {
 	var out []string
 	for _, f := range e.cfg.Schedule {

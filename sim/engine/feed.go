@@ -6,7 +6,7 @@ import (
 )
 
 // A feed delivers the events of one watch to one cache. Events wait in a queue, and only the first
-// is on the agenda, so a watch never reorders its events.
+// is scheduled for delivery, so a watch never reorders its events.
 type feed struct {
 	engine   *Engine
 	process  string
@@ -15,9 +15,9 @@ type feed struct {
 	deliver  func(Event)
 	queue    []pending
 	last     time.Duration      // the due time of the latest delivery
-	offered  *item              // the head of the queue, if it is on the agenda
-	broken   func(tooLate bool) // closes the watch from the server's side; nil for fakes
-	exchange uint64             // the ID of the watch request; 0 for fakes
+	offered  *item              // the scheduled delivery of the first queued event, or nil
+	broken   func(tooLate bool) // closes the watch from the server's side; nil if a fake component watches
+	exchange uint64             // the ID of the watch request; 0 if a fake component watches
 	closed   bool
 }
 
@@ -67,7 +67,7 @@ func (e *Engine) enqueue(f *feed, ev Event) {
 	e.advance(f)
 }
 
-// advance puts the head of the queue on the agenda, unless a rule holds it.
+// advance schedules the delivery of the first queued event, unless a Hold rule blocks it.
 func (e *Engine) advance(f *feed) {
 	if f.closed || f.offered != nil || len(f.queue) == 0 {
 		return

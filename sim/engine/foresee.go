@@ -6,13 +6,13 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// foreseeDepth bounds how many agenda items Foresee scans, since thousands may be due at once.
+// foreseeDepth bounds how many pending decisions Foresee scans, since thousands may be due at once.
 const foreseeDepth = 32
 
 // Foresee implements lockstep.Foreseer: it returns an action early, so that child processes can
-// work in parallel. New requests queue behind everything that is already due, and deliveries, reads
-// and starts do not change the server. The result of such decisions at the head of the agenda is
-// therefore known before they are granted.
+// work in parallel. New requests queue behind everything that is already due, and watch deliveries,
+// reads and process starts do not change the server. When such decisions are next in line, their
+// results are therefore known before they execute.
 func (e *Engine) Foresee(idle func(process string) bool) (lockstep.Action, bool) {
 	if e.ended || len(e.clocks)+len(e.replicas.behind) > 0 || e.cfg.PureReads == nil || !e.cfg.PureReads() {
 		return lockstep.Action{}, false
@@ -25,14 +25,15 @@ func (e *Engine) Foresee(idle func(process string) bool) (lockstep.Action, bool)
 		case idle(it.point.Process):
 			it.foreseen = true
 			return it.foresee(), true
-		case it.point.Verb == VerbStart: // bubbles must open in the order in which their first processes start
+		case it.point.Verb == VerbStart: // child processes must join the run in the order of their start decisions
 			return lockstep.Action{}, false
 		}
 	}
 	return lockstep.Action{}, false
 }
 
-// isForeseeable reports whether a decision is a delivery, a read or a start that no fault affects.
+// isForeseeable reports whether a decision's result can be computed early: it is a watch delivery,
+// a read or a process start that no fault affects.
 func (e *Engine) isForeseeable(it *item) bool {
 	if e.faultAt(it.point) != nil || e.paused[it.point.Process] > e.now {
 		return false
@@ -46,12 +47,12 @@ func (e *Engine) isForeseeable(it *item) bool {
 	return it.point.Verb == VerbStart
 }
 
-// foresee computes the action of a foreseeable decision.
+// foresee computes, ahead of time, the action that the decision will send to its process.
 func (it *item) foresee() lockstep.Action {
 	switch w := it.work.(type) {
 	case *feed:
 		frame := w.queue[0].event.Frame()
-		w.queue[0].event.Frame = func() []byte { return frame } // avoid encoding it again when it is granted
+		w.queue[0].event.Frame = func() []byte { return frame } // cache the encoded event for the real delivery
 		return lockstep.Action{Kind: lockstep.Send, ID: w.exchange, Body: frame}
 	case *request:
 		w.foreseen = w.engine.cfg.Server.Serve(w.req)

@@ -7,7 +7,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// noteBudget sums the weights of notes, in total and for the current second.
+// noteBudget counts log lines and queue operations, weighted by length, in total and for the
+// current second.
 type noteBudget struct {
 	total, inSecond int
 	second          time.Duration // the second that inSecond refers to
@@ -21,9 +22,9 @@ func (s *noteBudget) add(n *Note) {
 	s.total, s.inSecond = s.total+weight, s.inSecond+weight
 }
 
-// exceeded describes the limit that the notes exceed, or returns "". The per-second limit stops a
-// busy loop early, while the total lets a long run log a lot. Cause IDs digest the text, so it must
-// not change.
+// exceeded describes which limit the log lines and queue operations exceed, or returns "". The
+// per-second limit stops a busy loop early, while the total lets a long run log a lot. The text is
+// hashed into the IDs of findings, so it must not change.
 func (s *noteBudget) exceeded(most int) string {
 	const what = " log lines and queue operations"
 	switch burst := most / 5; {

@@ -21,7 +21,7 @@ type OutcomeClass int
 
 // The classes of outcomes.
 const (
-	ClassOther       OutcomeClass = iota // any other status, an error, or the reason why a fake waits
+	ClassOther       OutcomeClass = iota // any other status, an error, or the reason why a fake component waits
 	ClassOK                              // HTTP 2xx, a delivered event, or a successful action
 	ClassClientError                     // HTTP 4xx
 	ClassServerError                     // HTTP 5xx
@@ -70,7 +70,7 @@ func (s *Step) Class() OutcomeClass {
 	case OutcomeWatchBroken:
 		return ClassWatchBroken
 	}
-	if strings.HasPrefix(s.Outcome, OutcomeOK+" ") { // a fake may add a detail
+	if strings.HasPrefix(s.Outcome, OutcomeOK+" ") { // a fake component may append a detail to "ok"
 		return ClassOK
 	}
 	return ClassOther

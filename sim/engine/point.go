@@ -32,32 +32,33 @@ func ParseKey(kind, key string) Ref {
 
 // The process names under which the scenario's own actions appear in a trace.
 const (
-	User          = "user"           // timeline events
-	InformerClock = "informer-clock" // informer lags and holds
+	User          = "user"           // events of the scenario's timeline
+	InformerClock = "informer-clock" // the scenario's delays and pauses of watch events
 )
 
-// Verbs of decision points. Requests use the API verbs of kube-apiserver's
-// audit log (get, list, watch, create, update, patch, delete).
+// The verbs that a Point can have besides those of API requests, which are named as in
+// kube-apiserver's audit log (get, list, watch, create, update, patch, delete).
 const (
 	VerbDeliver = "deliver" // a watch event reaches an informer's cache
 	VerbCall    = "call"    // a call to an external system
-	VerbWork    = "work"    // a fake takes a key from its queue
-	VerbTimer   = "timer"   // a fake's timer fires
+	VerbWork    = "work"    // a fake component takes a key from its work queue
+	VerbTimer   = "timer"   // a fake component's timer fires
 	VerbDo      = "do"      // a step of the scenario's timeline
 	VerbAnswer  = "answer"  // the response to a write arrives, if Latency.Answer is set
 	VerbStart   = "start"   // a process starts
 	VerbStop    = "stop"    // a process is killed
-	VerbTake    = "take"    // a process dequeues a key; not a decision, but counted for Limits.PerKey
+	VerbTake    = "take"    // a process dequeues a key; never a step in the trace, but counted for Limits.PerKey
 )
 
-// A Point names a decision: something that is about to happen and that a schedule may delay, fail
-// or hold. The name has no step number, only terms that a reader of the controller knows, so it
-// survives small code changes: "web-controller: deliver Pod default/web ADDED #1".
+// A Point names a decision: a request, watch event or other step that is about to happen and that a
+// fault may delay, fail or block. The name has no step number, only terms that a reader of the
+// controller knows, so it survives small code changes: "web-controller: deliver Pod default/web
+// ADDED #1".
 type Point struct {
 	Process string // "web-controller"
 	Verb    string // VerbDeliver, "get", ...
 	Kind    string // "Pod"
-	Object  string // Ref.Key; the namespace, if any, for a list or watch
+	Object  string // the object's "namespace/name"; for a list or watch, the namespace, if any
 	Detail  string // event type, subresource or operation
 	N       int    // the occurrence of this name, counting from 1
 }
@@ -71,8 +72,8 @@ func (p Point) Name() string { return string(p.appendName(make([]byte, 0, pointB
 // Action returns Name without the process: "get Pod default/web".
 func (p Point) Action() string { return string(p.appendAction(make([]byte, 0, pointBufferSize))) }
 
-// pointBufferSize fits almost every formatted point. A run looks up each point by name, and a
-// buffer of constant size avoids an allocation.
+// pointBufferSize fits almost every Point formatted as text. A run looks up each Point by that
+// text, and a buffer of constant size avoids an allocation.
 const pointBufferSize = 160
 
 func (p Point) append(to []byte) []byte {

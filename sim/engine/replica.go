@@ -5,14 +5,15 @@ import "time"
 // An informer identifies the lists and watches of one process for one kind.
 type informer struct{ process, kind string }
 
-// staleReplicas models kube-apiserver replicas that lag behind the others. A stale replica answers
-// a list with the state of some time ago, and resumes its watches after the same time again.
+// staleReplicas models kube-apiserver replicas that lag behind the others. A replica that lags by d
+// answers a list with the state of d ago, and the following watch delivers no events until d later.
 type staleReplicas struct {
-	behind map[string]replica         // by the process that is connected to it
+	behind map[string]replica         // the stale API server replica that each process is connected to
 	until  map[informer]time.Duration // when the watch after a stale list resumes
 }
 
-// A replica is stale by lag, from the first list that it answers until caughtUp.
+// A replica is a kube-apiserver instance that serves data that is lag old, from the first list that
+// it answers until the time caughtUp.
 type replica struct{ lag, caughtUp time.Duration }
 
 // restart connects a restarting process to a replica that is stale by lag, or to a current one if

@@ -42,8 +42,8 @@ func TestStaleReplicaLists(t *testing.T) {
 	}
 }
 
-// A replica is stale for one period only, however often the process lists. Otherwise the fault
-// would never end.
+// A stale API server replica catches up after one lag period, however often the process lists.
+// Otherwise the fault would never end.
 func TestReplicasHeal(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		ago := time.Duration(rapid.IntRange(1, 100).Draw(t, "ago"))

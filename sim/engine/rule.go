@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// A Rule delays or holds the watch events of one process for one kind, or for one object of that
+// A Rule delays or blocks the watch events of one process for one kind, or for one object of that
 // kind. The events queued behind an affected one wait too.
 type Rule struct {
 	process, kind, object string
@@ -46,7 +46,7 @@ func (e *Engine) Hold(process, kind, object string) *Rule {
 	return r
 }
 
-// Release removes a rule. The events that it held become due immediately, in order.
+// Release removes a rule. The watch events that it blocked become due immediately, in order.
 func (e *Engine) Release(r *Rule) {
 	e.rules = slices.DeleteFunc(e.rules, func(o *Rule) bool { return o == r })
 	for _, f := range e.feeds {
@@ -54,7 +54,7 @@ func (e *Engine) Release(r *Rule) {
 	}
 }
 
-// Matched reports whether the rule ever delayed or held an event.
+// Matched reports whether the rule ever delayed or blocked a watch event.
 func (r *Rule) Matched() bool { return r.matched }
 
 func (r *Rule) covers(f *feed, ev Event) bool {
@@ -64,7 +64,7 @@ func (r *Rule) covers(f *feed, ev Event) bool {
 	return r.object == "" || (ev.Revision != nil && ev.Revision.Ref().Key() == r.object)
 }
 
-// latencyOf returns the latency of a watch event, and whether a rule holds it.
+// latencyOf returns the latency of a watch event, and whether a Hold rule blocks it.
 func (e *Engine) latencyOf(f *feed, ev Event) (lag time.Duration, held bool) {
 	lag = e.cfg.Latency.Deliver
 	for _, r := range e.rules {

@@ -15,7 +15,7 @@ import (
 func TestHoldAndLag(t *testing.T) {
 	tests := []struct {
 		name string
-		// set is called before the watch opens.
+		// set installs the Lag or Hold rule under test, before the watch opens.
 		set     func(*engine.Engine) *engine.Rule
 		release time.Duration
 		want    []string
@@ -91,8 +91,8 @@ func TestHoldAppliesToEventsInFlight(t *testing.T) {
 	}
 }
 
-// Under any lags and holds, a watch delivers each event once, in commit order, and the run is
-// deterministic.
+// However its events are delayed or blocked, a watch delivers each event once, in commit order, and
+// the run is deterministic.
 func TestWatchNeverReorders(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		type push struct {

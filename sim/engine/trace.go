@@ -5,11 +5,12 @@ import (
 	"time"
 )
 
-// A Step is a granted decision: one entry of the trace.
+// A Step is one entry of the trace: a request, watch delivery or other decision that the engine
+// executed.
 type Step struct {
 	Point Point
 	// Raised is when the request arrived, the event was committed or the timer was set. At is when
-	// the engine granted it. Both count from the start of the run.
+	// the engine executed the step. Both count from the start of the run.
 	Raised, At time.Duration
 	// Outcome is "200", "409 Conflict", "delivered", "ok" or an error's text. It is part of the run
 	// hash. Use Status and Class to interpret it.
@@ -44,8 +45,8 @@ func (s *Step) Identity(b []byte) []byte {
 // An Exchange is the content of a request or call, and of its response. The bytes are shared and
 // must not be modified.
 type Exchange struct {
-	Method, Path string   // set for a request; the path includes the query
-	Args         []string // set for a call
+	Method, Path string   // set for an HTTP request; the path includes the query
+	Args         []string // the arguments of a call to an external system
 	Callers      []string // the call stack in the program's own code, innermost first
 	Body, Answer []byte
 }
@@ -59,7 +60,7 @@ type Note struct {
 	Op      string // a queue's operation (lockstep.QueueAdd, ...), or a log level ("info", "warning", "error")
 	Key     string // the queue key
 	Text    string // log message; error text; delay of add-after
-	// After is the number of steps that were granted before the note.
+	// After is the number of steps in the trace before this log line or queue operation.
 	After int
 	// Callers is the call stack, as in Exchange.
 	Callers []string
@@ -70,7 +71,7 @@ type Note struct {
 type Ran struct {
 	Process   string // empty if several processes share the code
 	At        time.Duration
-	After     int // as in Note
+	After     int // the number of steps in the trace before these functions ran
 	Functions []string
 }
 
@@ -80,7 +81,7 @@ type Trace struct {
 	Given []Change
 	Steps []Step
 	Notes []Note
-	Ran   []Ran // nil unless Config.Exchanges is set
+	Ran   []Ran // the functions that ran between steps; nil unless Config.Exchanges is set
 	// Recovered holds the panics that a library recovered: Text is the value, and Callers the stack.
 	Recovered []Note
 	// Hash covers time, point, outcome and resourceVersion of every step.

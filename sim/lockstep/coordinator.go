@@ -10,20 +10,22 @@ import (
 	"time"
 )
 
-// A coordinator keeps the virtual clocks of a run's bubbles synchronized.
+// A coordinator keeps the virtual clocks of a run synchronized. The run has several
+// testing/synctest bubbles, each with its own clock: one for each child process, and one for local
+// programs.
 //
-// A bubble that waits for a turn is frozen, and has reported when its next timer fires. So the
-// coordinator knows how far one bubble may advance alone: until the engine or another bubble acts.
-// The other bubbles stay frozen, at no cost, until one of their timers or an action for them is
-// due. Then they jump to that time in one step.
+// A bubble that waits for the engine's reply (a Turn) is frozen, and has reported when its next
+// timer fires. So the coordinator knows how far one bubble may advance alone: until the engine or
+// another bubble acts. The other bubbles stay frozen, at no cost, until one of their timers or an
+// action for them is due. Then they jump to that time in one step.
 type coordinator struct {
 	*Ensemble
 	options Options
 	engine  Engine
 	now     time.Duration
-	turn    Turn             // the engine's last turn
-	peers   []*peer          // all bubbles started so far
-	peerOf  map[string]*peer // the bubble of each running process
+	turn    Turn             // the engine's latest reply: its actions and when to call it again
+	peers   []*peer          // all synctest bubbles (child or local) started so far
+	peerOf  map[string]*peer // the synctest bubble that hosts each running process
 	report  Report
 
 	// State that the watchdog reads.
@@ -44,7 +46,7 @@ func (c *coordinator) runWithWatchdog(newEngine func(time.Time) Engine) (_ Repor
 	}()
 	defer watch(c)()
 	select {
-	case text := <-c.hung: // the engine is stuck and no longer touches the peers
+	case text := <-c.hung: // the engine is stuck, so it is safe to access c.peers
 		for _, s := range c.peers {
 			if !s.closed {
 				s.kill()
@@ -67,8 +69,8 @@ func (c *coordinator) cpuUsed() time.Duration {
 	return cpuTime()
 }
 
-// limit is longer for a bubble than for the engine, because a bubble has its own watchdog, which
-// gives a better diagnosis.
+// limit returns the watchdog's timeout. It is longer while waiting for a synctest bubble than for
+// the engine, because a bubble has its own watchdog, which gives a better diagnosis.
 func (c *coordinator) limit() time.Duration {
 	if c.deciding.Load() {
 		return c.options.stuckTimeout()
@@ -89,7 +91,7 @@ func (c *coordinator) stuck(limit time.Duration) {
 func (c *coordinator) run(newEngine func(time.Time) Engine) Report {
 	loopErr := c.loop(newEngine)
 	for _, s := range c.peers {
-		if s.awaitingReply && !s.closed { // it is working on an action that the run never reached
+		if s.awaitingReply && !s.closed { // the peer is still executing an early action that the run never reached
 			s.kill()
 		}
 	}
@@ -122,7 +124,8 @@ func (c *coordinator) loop(newEngine func(time.Time) Engine) (err error) {
 	return err
 }
 
-// step advances the bubbles that are behind. If none is behind, it calls the engine.
+// step advances the clocks of the synctest bubbles that have timers due. If there are none, it
+// calls the engine.
 func (c *coordinator) step() error {
 	at := c.now
 	if len(c.turn.Actions) == 0 { // after actions, the engine must see their effects before time advances
@@ -145,8 +148,8 @@ func (c *coordinator) step() error {
 	return c.act()
 }
 
-// next returns the earliest time at which the engine or a bubble other than besides acts on its
-// own.
+// next returns the earliest time at which the engine or a peer has work due, ignoring the peer
+// besides.
 func (c *coordinator) next(besides *peer) time.Duration {
 	next := c.turn.Until
 	for _, s := range c.peers {
@@ -157,8 +160,9 @@ func (c *coordinator) next(besides *peer) time.Duration {
 	return next
 }
 
-// advanceTurn returns a turn that lets a bubble advance. A bubble that advances alone may run until
-// the engine or another bubble acts; several bubbles all advance to at.
+// advanceTurn returns the Turn that lets peer s advance its virtual clock. If s is the only
+// advancing peer, it may run until the engine or another peer acts. Otherwise all of them advance
+// to the time at.
 func (c *coordinator) advanceTurn(s *peer, advancing []*peer, at time.Duration) *Turn {
 	t := &Turn{Until: at, Lookahead: c.turn.Lookahead}
 	if len(advancing) == 1 {
@@ -168,8 +172,8 @@ func (c *coordinator) advanceTurn(s *peer, advancing []*peer, at time.Duration) 
 	return t
 }
 
-// decide calls the engine with the arrivals up to now, in the order that a single bubble would give
-// them.
+// decide calls the engine with the peers' requests, log lines and other messages up to now, in the
+// order that they would have if all programs ran in one process.
 func (c *coordinator) decide() {
 	var arrivals []Arrival
 	for _, s := range c.peers {

@@ -7,8 +7,8 @@ import (
 	"slices"
 )
 
-// act sends each of the engine's actions to the bubble that hosts its process, and waits for the
-// results.
+// act sends each of the engine's actions to the peer (child or local synctest bubble) that hosts
+// its process, and waits for the results.
 func (c *coordinator) act() error {
 	if len(c.turn.Actions) == 0 {
 		return nil
@@ -35,8 +35,8 @@ func (c *coordinator) act() error {
 	return c.exchangeAll(leaving, func(*peer) *frame { return &frame{Turn: &Turn{Done: true}} })
 }
 
-// distribute assigns each action to its bubble. acting are the bubbles that received an action;
-// leaving are those that end after it.
+// distribute assigns each action to the peer that hosts its process. acting are the peers that
+// received an action; leaving are the peers that shut down after it.
 func (c *coordinator) distribute() (acting, leaving []*peer, _ error) {
 	for _, a := range c.turn.Actions {
 		s, err := c.route(&a)
@@ -64,8 +64,8 @@ var errBrokenLookahead = errors.New("the engine acted earlier than its lookahead
 // errProtocol means that a child process violated the protocol.
 var errProtocol = errors.New("the controller's process sent an unexpected frame")
 
-// route returns the bubble that an action is for, and converts the action's ID to that bubble's own
-// numbering.
+// route returns the peer that an action is for, and converts the action's request ID to that peer's
+// own numbering.
 func (c *coordinator) route(a *Action) (*peer, error) {
 	switch {
 	case a.ID != 0:
@@ -88,8 +88,8 @@ func (c *coordinator) route(a *Action) (*peer, error) {
 	return s, nil
 }
 
-// peerFor returns the bubble that hosts a Remote's programs, or the local bubble if r is nil. It
-// starts the bubble on first use. With Remote.Once, every process gets a new bubble.
+// peerFor returns the peer that hosts a Remote's programs, or the one in this process if r is nil.
+// It starts the peer on first use. With Remote.Once, every process gets a new peer.
 func (c *coordinator) peerFor(r *Remote) (*peer, error) {
 	if s := c.existingPeer(r); s != nil {
 		return s, nil
@@ -105,12 +105,12 @@ func (c *coordinator) peerFor(r *Remote) (*peer, error) {
 		s.link, s.priorLeaks = s.child.wire, s.child.leaks
 	}
 	c.peers = append(c.peers, s)
-	// Each bubble gets its own seed; otherwise their backoff jitter would be identical.
+	// Each peer gets its own seed; otherwise their backoff jitter would be identical.
 	b := &begin{At: c.now, Stuck: c.options.Stuck, Seed: c.options.Seed + s.number<<32, Chances: c.options.Chances, Callers: c.options.Callers}
 	return s, c.exchangeAll([]*peer{s}, func(*peer) *frame { return &frame{Begin: b} })
 }
 
-// existingPeer returns the running bubble that a new process of r would join, or nil.
+// existingPeer returns the running peer that would host a new process of r, or nil.
 func (c *coordinator) existingPeer(r *Remote) *peer {
 	for _, s := range c.peers {
 		if s.remote == r && !s.closed && (r == nil || !r.Once) {
@@ -120,7 +120,7 @@ func (c *coordinator) existingPeer(r *Remote) *peer {
 	return nil
 }
 
-// startLocalBubble starts a bubble in this process.
+// startLocalBubble starts a synctest bubble for the programs that run in this process.
 func (c *coordinator) startLocalBubble() link {
 	coordinatorEnd, bubbleEnd := newChanLink()
 	go func() {
@@ -160,7 +160,7 @@ func (c *coordinator) awaitAll(peers []*peer) (err error) {
 	return err
 }
 
-// await reads a peer's frames until the peer waits for a turn or has finished the run.
+// await reads a peer's frames until the peer waits for the engine's reply or has finished the run.
 func (c *coordinator) await(s *peer) error {
 	s.awaitingReply, s.early = false, nil
 	c.awaited.Store(s)
@@ -199,8 +199,8 @@ func (c *coordinator) finishPeer(s *peer, end *Report) error {
 	return nil
 }
 
-// checkTimersReadable returns an error if the run has several bubbles and this peer cannot report
-// its next timer.
+// checkTimersReadable returns an error if the run has several peers and this one cannot report when
+// its next timer fires.
 func (c *coordinator) checkTimersReadable(s *peer) error {
 	if s.next == unknownTimer && len(c.peers) > 1 {
 		return errors.New("cannot synchronize the clocks of several processes: the timers of their Go version cannot be read; build them with a supported Go version")
@@ -208,7 +208,7 @@ func (c *coordinator) checkTimersReadable(s *peer) error {
 	return nil
 }
 
-// processesIn returns the processes that run in a peer's bubble.
+// processesIn returns the names of the simulated processes that a peer hosts.
 func (c *coordinator) processesIn(s *peer) []string {
 	var all []string
 	for process, host := range c.peerOf {

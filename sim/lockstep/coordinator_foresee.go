@@ -3,8 +3,8 @@ package lockstep
 import "slices"
 
 // A Foreseer is an Engine that knows some of its next actions at the current virtual time before it
-// has seen the results of the previous ones. Bubbles in separate processes can then work in
-// parallel, while the engine still sees their results in order.
+// has seen the results of the previous ones. Child processes can then work in parallel, while the
+// engine still sees their results in order.
 type Foreseer interface {
 	Engine
 	// Foresee returns the next action for a process for which idle returns true, provided that the
@@ -13,7 +13,7 @@ type Foreseer interface {
 	Foresee(idle func(process string) bool) (Action, bool)
 }
 
-// dispatchEarly lets idle bubbles start on the actions that the engine will send them next.
+// dispatchEarly lets idle child processes start on the actions that the engine will send them next.
 func (c *coordinator) dispatchEarly(acting []*peer) error {
 	engine, ok := c.engine.(Foreseer)
 	if !ok || c.turn.Until > c.now {
@@ -43,8 +43,9 @@ func (c *coordinator) dispatchEarly(acting []*peer) error {
 	}
 }
 
-// childOf returns the child's bubble in which a process runs or would start; it is nil if that
-// bubble has not started yet. known is false for a process that does not run in a child.
+// childOf returns the peer for the child process in which a simulated process runs or would start;
+// it is nil if that peer has not started yet. known is false for a process that does not run in a
+// child.
 func (c *coordinator) childOf(process string) (s *peer, known bool) {
 	if s := c.peerOf[process]; s != nil {
 		return s, s.remote != nil
@@ -56,7 +57,7 @@ func (c *coordinator) childOf(process string) (s *peer, known bool) {
 	return c.existingPeer(role.Remote), true
 }
 
-// startedEarly returns the bubble that has already started on an action, or nil.
+// startedEarly returns the peer that dispatchEarly has already sent this action to, or nil.
 func (c *coordinator) startedEarly(a *Action) *peer {
 	for _, s := range c.peers {
 		if e := s.early; e != nil && e.Kind == a.Kind && e.ID == a.ID && e.Process == a.Process {

@@ -10,23 +10,24 @@ import (
 	"time"
 )
 
-// A peer is the coordinator's view of one bubble.
+// A peer is the coordinator's handle on one synctest bubble: a group of programs with its own
+// virtual clock, in a child process or in this one.
 type peer struct {
 	link
 	number uint64
-	remote *Remote // nil for a bubble in this process
+	remote *Remote // nil if the peer runs in this process
 	child  *child
 
-	clock         time.Duration    // the bubble's virtual time
-	until         time.Duration    // the latest time of its next query
-	next          time.Duration    // when its next timer fires; until then it does nothing on its own
-	pending       []quiescentPoint // quiescent points not yet passed to the engine, in order
-	actions       []Action         // actions not yet sent
-	early         *Action          // the action that it started ahead of its turn
+	clock         time.Duration    // the peer's virtual time
+	until         time.Duration    // the time by which the peer must contact the engine again
+	next          time.Duration    // when the peer's next timer fires; it is idle until then
+	pending       []quiescentPoint // batches of the peer's messages not yet passed to the engine, in order
+	actions       []Action         // engine actions not yet sent to the peer
+	early         *Action          // the action that was sent ahead of time by dispatchEarly, or nil
 	awaitingReply bool             // a frame was sent and the reply has not been read
 	closed        bool
 
-	priorLeaks, leaks string // leak signatures of the child's previous run and of this run
+	priorLeaks, leaks string // the goroutines leaked by the child's previous run and by this run
 }
 
 const (
@@ -36,7 +37,7 @@ const (
 	unknownTimer = time.Duration(-1)
 )
 
-// due returns the earliest time at which the bubble may have something for the engine.
+// due returns the earliest time at which the peer may have a message for the engine.
 func (s *peer) due() time.Duration {
 	switch {
 	case len(s.pending) > 0:
@@ -47,7 +48,8 @@ func (s *peer) due() time.Duration {
 	return s.next
 }
 
-// behind reports whether the bubble may act on its own at or before at.
+// behind reports whether the peer must be advanced because one of its timers may fire by the time
+// at.
 func (s *peer) behind(at time.Duration) bool {
 	if s.closed || s.early != nil || len(s.pending) > 0 {
 		return false
@@ -55,8 +57,8 @@ func (s *peer) behind(at time.Duration) bool {
 	return s.next <= at && s.next != unknownTimer || s.next == unknownTimer && s.clock < at
 }
 
-// isIdle reports whether the bubble has nothing to do or report up to at, unless it receives an
-// action.
+// isIdle reports whether the peer has nothing to do or report up to the time at, unless it receives
+// an action.
 func (s *peer) isIdle(at time.Duration) bool {
 	return !s.closed && s.early == nil && len(s.pending) == 0 && s.clock <= at && !s.behind(at)
 }
@@ -71,12 +73,12 @@ func (s *peer) sendRequest(f *frame) error {
 	return nil
 }
 
-// peerIDShift is the position of the peer's number in an exchange ID. The first peer is 0, so its
+// peerIDShift is the bit position of the peer's number in a request ID. The first peer is 0, so its
 // IDs are the same as in a run without a coordinator.
 const peerIDShift = 48
 
-// record stores the quiescent points of a query until they are due for the engine, which is at now
-// or later.
+// record queues the timestamped batches of messages in a peer's query until the engine's clock
+// reaches them. now is the engine's current time.
 func (s *peer) record(a *query, now time.Duration) error {
 	for _, q := range a.Points {
 		if last := max(s.clock, s.until); q.Now > last || q.Now < now && len(q.Arrivals) > 0 {
@@ -117,7 +119,7 @@ func (s *peer) release(end *Report, mayStay []string, alone bool) (reused bool) 
 	return true
 }
 
-// kill ends the bubble in the middle of the run.
+// kill terminates the peer, and its child process if any, in the middle of the run.
 func (s *peer) kill() {
 	s.closed = true
 	if here, ok := s.link.(*chanLink); ok {
@@ -129,7 +131,7 @@ func (s *peer) kill() {
 }
 
 // handleExit handles a failed read from a peer. If the child exited on its own, it queues a Panic
-// arrival for the engine. Any other failure is returned as an error.
+// message for the engine. Any other failure is returned as an error.
 func (s *peer) handleExit(err error, processes []string, now time.Duration) error {
 	s.closed = true
 	if s.child == nil {

@@ -12,7 +12,7 @@ type quiesced func(now time.Duration, arrivals []Arrival) Turn
 
 func (f quiesced) Quiesced(now time.Duration, arrivals []Arrival) Turn { return f(now, arrivals) }
 
-// A scriptedLink is a bubble that sends a fixed list of queries.
+// A scriptedLink is a fake child connection that sends a fixed list of queries.
 type scriptedLink struct{ asks []query }
 
 func (*scriptedLink) send(*frame) error { return nil }
@@ -26,8 +26,8 @@ func (w *scriptedLink) receive() (*frame, error) {
 	return &frame{Ask: &a}, nil
 }
 
-// The engine sees batched quiescent points at their original times, and a broken lookahead promise
-// ends the run.
+// The engine sees a child's batched messages at their original times. If the engine acts earlier
+// than its Turn.Lookahead promised, the run ends.
 func TestCoordinatorCallsEngine(t *testing.T) {
 	const s = time.Second
 	note, act := []Arrival{{Kind: Note}}, []Action{{Kind: Respond, ID: 1}}
@@ -57,7 +57,7 @@ func TestCoordinatorCallsEngine(t *testing.T) {
 				got = append(got, now)
 				return test.turns[len(got)-1]
 			})
-			c.peers[0].next = 1 // the bubble has a timer due
+			c.peers[0].next = 1 // the peer has a timer due
 			var err error
 			for !c.turn.Done && err == nil {
 				err = c.step()

@@ -7,9 +7,9 @@ import (
 
 // A Discoverer is an Engine that answers API discovery requests immediately. The REST mappers of
 // client libraries hold a lock during discovery. Without the patched runtime, a goroutine that
-// waits for that lock stops virtual time, so a request that waited for the engine's turn would
-// never be answered. Discovery requests that a program makes itself wait like any other request,
-// and can be delayed or fail.
+// waits for that lock stops virtual time, so a request that was queued for the engine would never
+// be answered. Discovery requests that a program makes itself wait like any other request, and can
+// be delayed or fail.
 type Discoverer interface {
 	Engine
 	// Discover answers a discovery request. It is called while programs are running, never during
@@ -37,7 +37,7 @@ func isDiscovery(a *Arrival) bool {
 const restMappingMethod = ").RESTMapping"
 
 // discover answers a REST mapper's discovery request immediately. It returns false if the request
-// must wait for the engine's turn.
+// must be queued for the engine like any other.
 func (r *run) discover(a *Arrival) (Action, bool) {
 	d, ok := r.engine.(Discoverer)
 	if !ok || Repeats() || !isDiscovery(a) || !calledBy(restMappingMethod) {

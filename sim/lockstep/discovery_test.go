@@ -48,15 +48,16 @@ func discoversUnderLock(ctx context.Context, env *lockstep.Env) error {
 	return errors.Join(errs...)
 }
 
-// A discoveringScript is a script that also answers discovery requests.
+// A discoveringScript is the test engine script, extended to answer discovery requests.
 type discoveringScript struct{ *script }
 
 func (discoveringScript) Discover(a *lockstep.Arrival) lockstep.Action {
 	return lockstep.Action{Kind: lockstep.Respond, Status: 200, Body: []byte("there is " + a.Path)}
 }
 
-// A mapper's discovery is answered immediately, both locally and in a child: without the patched
-// runtime, its lock would stop virtual time. Other discovery requests wait for the engine's turn.
+// A REST mapper's discovery is answered immediately, both locally and in a child process: without
+// the patched runtime, its lock would stop virtual time. Other discovery requests are queued for
+// the engine.
 func TestDiscoveryDoesNotWait(t *testing.T) {
 	r, _ := remote(t, "asks with locks")
 	ways := map[string]func(func(time.Time) lockstep.Engine) lockstep.Report{

@@ -2,10 +2,11 @@
 // programs in a testing/synctest bubble, where time is virtual, and blocks every API request, watch
 // event and call to an external system until an Engine grants it.
 //
-// The bubble's root goroutine runs a loop. It waits until all other goroutines are blocked (a
-// quiescent point), collects the arrivals, sorts them by name, passes them to the engine and
-// carries out the engine's actions. It then sleeps in virtual time until the time that the engine
-// asked for, or until the next arrival.
+// The bubble's first goroutine, called the root goroutine, runs a loop. It waits until all other
+// goroutines are blocked (a quiescent point), collects the arrivals (requests, log lines and other
+// messages from the programs), sorts them by their content, passes them to the engine and carries
+// out the engine's actions. It then sleeps in virtual time until the time that the engine asked
+// for, or until the next arrival.
 //
 // Sorting makes a run deterministic: between two quiescent points, arrivals come in whatever order
 // the Go scheduler ran their goroutines.

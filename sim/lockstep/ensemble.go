@@ -7,8 +7,8 @@ import (
 )
 
 // An Ensemble executes runs whose programs are spread over several child processes, each built from
-// its own source tree, and this process. The engine sees the same arrivals as if all programs ran
-// in one bubble.
+// its own source tree, and this process. The engine sees the same requests and log lines as if all
+// programs ran in one process.
 type Ensemble struct {
 	Remotes []*Remote
 	// Roles maps process names to programs where the two names differ. This lets two releases of
@@ -23,13 +23,13 @@ type Ensemble struct {
 type Role struct {
 	Remote  *Remote
 	Program string
-	Lease   string // see Env.Lease: "namespace/name"
+	Lease   string // the leader election Lease, as "namespace/name"; see Env.Lease
 }
 
 // Run is like the package's Run function, with the programs of all Remotes. A process that no
 // Remote provides runs locally, from Options.Programs.
 //
-// If a child exits during a run, the engine receives a Panic arrival with the child's last output,
+// If a child exits during a run, the engine receives a Panic message with the child's last output,
 // as it would for a local panic. If a child is killed or does not respond, the Report says so. The
 // other children keep running.
 func (e *Ensemble) Run(newEngine func(start time.Time) Engine, o Options) Report {

@@ -18,15 +18,17 @@ type Env struct {
 	restarted bool
 }
 
-// A Host is the backend of an Env: the process's bubble, or another runner of programs.
+// A Host is the backend that handles an Env's requests, calls and log lines: a lockstep run, or
+// another runner of programs.
 type Host interface {
 	Transport() http.RoundTripper
 	Call(ctx context.Context, system, op string, args []string) ([]byte, error)
 	Note(source, op, key, text string)
 }
 
-// NewEnv returns the Env of a process that runs outside any bubble. The process does not wait for
-// an Engine unless h makes it wait. restarted says that a process of this name ran before.
+// NewEnv returns the Env of a process that runs in real time, outside a lockstep run. The process
+// does not wait for an Engine unless h makes it wait. restarted says that a process of this name
+// ran before.
 func NewEnv(process string, args []string, restarted bool, h Host) *Env {
 	return &Env{name: process, args: args, host: h, restarted: restarted}
 }
@@ -39,9 +41,9 @@ func (e *Env) Args() []string { return e.args }
 
 const leaseArg = "--lease="
 
-// Lease returns the Lease that the scenario's replicas use for leader election. A binding that
-// replaces a model must use the same one. The name is empty if there is no election and all
-// replicas are active.
+// Lease returns the Lease that the scenario's replicas use for leader election. A real controller
+// that replaces a built-in model must use the same Lease. The name is empty if there is no election
+// and all replicas are active.
 func (e *Env) Lease() (namespace, name string) {
 	for _, arg := range e.args {
 		if key, ok := strings.CutPrefix(arg, leaseArg); ok {
@@ -69,8 +71,8 @@ func (e *Env) Call(ctx context.Context, system, op string, args ...string) ([]by
 	return e.host.Call(ctx, system, op, args)
 }
 
-// Note records an event in the trace without waiting. source is a queue's name or "log", op is the
-// operation, and key is the queue key that it concerns.
+// Note records a log line or queue operation in the trace without waiting. source is a queue's name
+// or "log", op is the operation, and key is the queue key that it concerns.
 func (e *Env) Note(source, op, key, text string) {
 	e.host.Note(source, op, key, text)
 }

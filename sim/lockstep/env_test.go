@@ -11,7 +11,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// A recordingHost is a Host without a bubble that records its calls.
+// A recordingHost is a Host that records its calls, without virtual time or an engine.
 type recordingHost struct{ log []string }
 
 func (o *recordingHost) Transport() http.RoundTripper { return o }

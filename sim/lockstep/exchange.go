@@ -13,7 +13,7 @@ var errKilled = errors.New("lockstep: the process was stopped")
 // An exchange is one pending request or call and, for a watch, its open response body.
 type exchange struct {
 	process *process
-	id      uint64 // assigned by the root goroutine when it takes the arrival
+	id      uint64 // matches the engine's answer to this request; 0 until the request is collected
 	reply   chan Action
 	body    *body // the response body after an Open action
 
@@ -53,7 +53,7 @@ func (x *exchange) cancel() {
 type body struct {
 	exchange *exchange
 	ctx      context.Context
-	more     chan struct{} // holds a token after a send
+	more     chan struct{} // signals a waiting Read that data was appended
 
 	mu  sync.Mutex
 	buf []byte

@@ -8,31 +8,34 @@ import (
 	"sync"
 )
 
-// An inboxEntry is an arrival and the exchange that waits for its answer, if any.
+// An inboxEntry is a message for the engine and, for a request or call, the state that waits for
+// its answer.
 type inboxEntry struct {
 	Arrival
 	exchange *exchange
 }
 
-// An inbox collects the arrivals between two quiescent points. Its lock is never held while a
-// goroutine blocks, so it cannot stop virtual time.
+// An inbox collects the programs' messages for the engine (requests, log lines, ...) until all
+// goroutines are blocked. Its lock is never held while a goroutine blocks, so it cannot stop
+// virtual time.
 type inbox struct {
 	mu      sync.Mutex
 	posts   []inboxEntry
 	spare   []inboxEntry
 	wake    chan struct{}
-	drained chan struct{} // closed by the next take after the note limit was exceeded
-	notes   int           // total weight of the notes since the last take
+	drained chan struct{} // closed by take to unblock goroutines that exceeded maxPendingNotes
+	notes   int           // log lines and queue operations since the last take, weighted by length
 	closed  bool
 }
 
 func newInbox() *inbox { return &inbox{wake: make(chan struct{}, 1), drained: make(chan struct{})} }
 
-// maxPendingNotes limits the notes between two quiescent points. Healthy controllers stay below a
-// tenth of it.
+// maxPendingNotes limits the log lines and queue operations that may accumulate before all
+// goroutines block. Healthy controllers stay below a tenth of it.
 const maxPendingNotes = 20_000
 
-// exceedsNoteLimit reports whether these arrivals blocked a goroutine by exceeding maxPendingNotes.
+// exceedsNoteLimit reports whether the log lines and queue operations among arrivals exceed
+// maxPendingNotes, which blocks the goroutine that produced them.
 func exceedsNoteLimit(arrivals []Arrival) bool {
 	weight := 0
 	for i := range arrivals {
@@ -43,10 +46,10 @@ func exceedsNoteLimit(arrivals []Arrival) bool {
 	return weight > maxPendingNotes
 }
 
-// note adds a note if keep is true, and counts it in any case. Beyond maxPendingNotes it blocks
-// until the root goroutine has taken the notes. Otherwise a loop that only works on its queue would
-// never let the bubble become quiescent and would exhaust memory. After the run has ended, it then
-// blocks forever.
+// note counts a log line or queue operation, and stores it if keep is true. Beyond maxPendingNotes
+// it blocks until the run loop has emptied the inbox. Otherwise a loop that only works on its queue
+// would never block, and would exhaust memory. After the run has ended, exceeding the limit blocks
+// forever.
 func (b *inbox) note(p inboxEntry, keep bool) {
 	b.mu.Lock()
 	b.notes += Weight(p.Text)
@@ -60,7 +63,7 @@ func (b *inbox) note(p inboxEntry, keep bool) {
 	}
 }
 
-// add adds an arrival and wakes the root goroutine. It returns false after close.
+// add queues a message for the engine and wakes the run loop. It returns false after close.
 func (b *inbox) add(p inboxEntry) bool {
 	b.mu.Lock()
 	if b.closed {
@@ -76,8 +79,8 @@ func (b *inbox) add(p inboxEntry) bool {
 	return true
 }
 
-// take empties the inbox and returns the entries sorted by name. The result is valid until the next
-// take.
+// take empties the inbox and returns the entries in the deterministic order of byName. The result
+// is valid until the next take.
 func (b *inbox) take() []inboxEntry {
 	b.mu.Lock()
 	posts := b.posts
@@ -99,8 +102,8 @@ func (b *inbox) take() []inboxEntry {
 	return posts
 }
 
-// resolveCancels gives each Cancel the ID of its exchange. If the engine has not seen that exchange
-// yet, it drops both the request and the Cancel.
+// resolveCancels gives each Cancel the ID of the request that it cancels. If the engine has not
+// seen that request yet, it drops both the request and the Cancel.
 func resolveCancels(posts []inboxEntry) []inboxEntry {
 	var dropped map[*exchange]bool
 	for i := range posts {
@@ -128,11 +131,12 @@ func (b *inbox) close() {
 	b.mu.Unlock()
 }
 
-// rank orders the arrivals of one instant so that those that explain others come first.
+// rank orders simultaneous messages by kind, so that those that explain others, such as log lines,
+// come first.
 var rank = map[ArrivalKind]int{Note: 0, Panic: 1, Exit: 2, Cancel: 3, Call: 4, Request: 5}
 
-// noteRank orders the sources of notes. Log lines come first, because they explain the queue
-// operations that follow.
+// noteRank returns the sort key that puts log lines before queue operations, because the lines
+// explain the operations that follow.
 func noteRank(p inboxEntry) string {
 	if p.Source == SourceLog {
 		return ""
@@ -140,10 +144,10 @@ func noteRank(p inboxEntry) string {
 	return p.Source
 }
 
-// byName orders arrivals by all identifying fields; two that compare equal are interchangeable.
-// Notes of one source keep their original order only within a key (the sort is stable). The notes
-// of one key are causally ordered, but goroutines run concurrently, so a worker may take the first
-// key of a watch event before or after the second key is added.
+// byName orders messages by all identifying fields; two that compare equal are interchangeable. The
+// log lines or operations of one queue keep their original order only within a queue key (the sort
+// is stable). Those of one key are causally ordered, but goroutines run concurrently, so a worker
+// may take the first key of a watch event before or after the second key is added.
 func byName(a, b inboxEntry) int {
 	if c := cmp.Or(cmp.Compare(rank[a.Kind], rank[b.Kind]), strings.Compare(a.Process, b.Process)); c != 0 {
 		return c

@@ -15,10 +15,10 @@ import (
 
 // The parent's timeouts, in real time.
 const (
-	startTimeout  = 60 * time.Second // for a child's first frame
-	watchdogGrace = 3 * time.Second  // for a frame, in addition to the child's own watchdog timeout
-	exitTimeout   = 5 * time.Second  // for a child to exit after its pipe was closed
-	quitTimeout   = time.Second      // for a child to exit after SIGQUIT
+	startTimeout  = 60 * time.Second // wait for a child's first frame
+	watchdogGrace = 3 * time.Second  // extra wait for a frame, beyond the child's own watchdog timeout
+	exitTimeout   = 5 * time.Second  // wait for a child to exit after its pipe was closed
+	quitTimeout   = time.Second      // wait for a child to exit after SIGQUIT
 	// drainTimeout is for the remaining output of a child that has exited. Its pipes stay open
 	// while a program that it started is still running.
 	drainTimeout = time.Second
@@ -35,7 +35,7 @@ type child struct {
 	tempDir   string
 	programs  []string
 	env       []string // the environment in which to start further children of this program
-	leaks     string   // signature of the goroutines that its last run leaked
+	leaks     string   // signature of the goroutines that the child's last run leaked
 	leakyRuns int      // number of runs that leaked goroutines
 
 	interrupted atomic.Bool
@@ -57,7 +57,7 @@ func startChild(cmd *exec.Cmd, inPod bool) (*child, error) {
 	}
 	defer toParent.Close()
 	c := &child{cmd: cmd, wire: newWire(newFastPipe(from), newFastPipe(to)), from: from, to: to, ended: make(chan struct{})}
-	cmd.ExtraFiles = []*os.File{fromParent, toParent} // fdFromParent, fdToParent
+	cmd.ExtraFiles = []*os.File{fromParent, toParent} // the child inherits these as fdFromParent and fdToParent
 	cmd.Stdout, cmd.Stderr = &c.output, &c.output
 	cmd.WaitDelay = drainTimeout
 	if cmd.SysProcAttr == nil {
@@ -162,7 +162,7 @@ func (c *child) reap(err error) childExit {
 	d := childExit{text: c.describeExit(own), selfExit: own}
 	var exit *exec.ExitError
 	if own && errors.As(c.waitErr, &exit) {
-		d.selfExit = exit.Exited() // false if a signal killed it
+		d.selfExit = exit.Exited() // false if a signal killed the child
 	}
 	if why := describePipeError(err, own); why != "" {
 		d.text = why + ": " + d.text
@@ -197,7 +197,7 @@ func (c *child) describeExit(own bool) string {
 func (c *child) awaitExit(err error) (own bool) {
 	timeout := exitTimeout
 	if err != nil && !isClosed(err) {
-		timeout = 0 // the timeout has passed already, or this error will not make it exit
+		timeout = 0 // do not wait: the read timed out already, or this error will not make the child exit
 	}
 	if c.exitsWithin(timeout) {
 		return true

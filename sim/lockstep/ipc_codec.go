@@ -221,7 +221,7 @@ func (c *codec) bytes(b *[]byte) {
 	case !c.reading:
 		c.b = append(c.b, *b...)
 	case n > 0:
-		*b = slices.Clip(c.take(n)) // appending to it must not overwrite the next field
+		*b = slices.Clip(c.take(n)) // clipped, so that appending to the slice cannot overwrite the next field
 	}
 }
 

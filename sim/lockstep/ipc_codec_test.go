@@ -138,7 +138,7 @@ func FuzzParseFrame(f *testing.F) {
 	} {
 		f.Add(appendFrame(nil, seed))
 	}
-	f.Add([]byte{'a', 0, 0, 0xff, 0xff, 0xff, 0xff, 0x0f}) // more arrivals than there are bytes
+	f.Add([]byte{'a', 0, 0, 0xff, 0xff, 0xff, 0xff, 0x0f}) // a list length that exceeds the remaining bytes
 	f.Fuzz(func(t *testing.T, b []byte) {
 		parsed, err := parseFrame(b)
 		if err != nil {

@@ -9,23 +9,23 @@ import (
 )
 
 // remoteEngine is the Engine of a run in a child process. It forwards each call to the parent's
-// engine, together with the time of the bubble's next timer. The bubble's root goroutine then
-// blocks on the pipe, so virtual time stands still.
+// engine, together with the time at which the child's next timer fires. The run loop then blocks on
+// the pipe, so virtual time stands still.
 //
 // Each query costs a switch between processes, which takes longer than the engine's own work. So
-// arrivals that the engine has promised not to act on (Turn.Lookahead) are batched with the next
-// query. If that query is far off, they are sent without waiting for a reply, so that the parent
-// has the last log lines should the process crash.
+// requests and log lines that the engine has promised not to act on yet (Turn.Lookahead) are
+// batched with the next query. If that query is far off, they are sent without waiting for a reply,
+// so that the parent has the last log lines should the process crash.
 type remoteEngine struct {
 	link  link
-	mu    sync.Mutex // guards sending: programs may send discovery requests while the root sleeps
+	mu    sync.Mutex // guards sending: programs may send discovery requests while the run loop sleeps
 	post  Post
 	err   error
 	probe *time.Timer
 
-	until, lookahead time.Duration    // from the last turn; a request that arrives later may lower until
-	unsent           []quiescentPoint // quiescent points not yet sent to the parent
-	unreported       int              // quiescent points since the last query; one with many arrivals counts as several
+	until, lookahead time.Duration    // from the engine's last Turn; a later request may lower until
+	unsent           []quiescentPoint // batches of messages not yet sent to the parent
+	unreported       int              // batches since the parent last replied; a large batch counts as several
 }
 
 // maxUnreported limits how long a child continues without a query, since the engine may have ended
@@ -54,7 +54,8 @@ func (e *remoteEngine) Quiesced(now time.Duration, arrivals []Arrival) Turn {
 	return Turn{Until: e.until, Done: e.err != nil}
 }
 
-// withinLookahead reports whether the engine has promised to do nothing at this quiescent point.
+// withinLookahead reports whether the engine has promised (Turn.Lookahead) not to react to these
+// messages yet, so that sending them can wait.
 func (e *remoteEngine) withinLookahead(now time.Duration, arrivals []Arrival) bool {
 	return e.lookahead > 0 && now < e.until && !slices.ContainsFunc(arrivals, isUrgent)
 }
@@ -99,11 +100,11 @@ func (e *remoteEngine) ask(now time.Duration, arrivals []Arrival) (*Turn, error)
 	}
 }
 
-// send sends the unsent quiescent points to the parent.
+// send sends the buffered batches of messages to the parent.
 func (e *remoteEngine) send(noReply bool) error {
 	next := e.next()
 	if last := e.unsent[len(e.unsent)-1]; exceedsNoteLimit(last.Arrivals) {
-		next = last.Now // goroutines that were blocked by the note limit resume at once
+		next = last.Now // goroutines that were blocked by maxPendingNotes resume at once
 	}
 	err := e.sendFrame(&frame{Ask: &query{Points: e.unsent, NoReply: noReply, Next: next}})
 	e.unsent = nil // over a chanLink, the receiver now owns the slice

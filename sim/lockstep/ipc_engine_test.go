@@ -10,8 +10,8 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 )
 
-// Arrivals that the engine promised not to act on are batched, or sent without waiting for a reply.
-// All others cause a query at once.
+// Messages that the engine promised not to act on yet are batched, or sent without waiting for a
+// reply. All others cause a query to the parent at once.
 func TestRemoteEngineBatches(t *testing.T) {
 	const ms = time.Millisecond
 	note, request, call := Arrival{Kind: Note, Text: "n"}, Arrival{Kind: Request, Path: "/r"}, Arrival{Kind: Call}
@@ -19,8 +19,8 @@ func TestRemoteEngineBatches(t *testing.T) {
 	tests := []struct {
 		name  string
 		turns []Turn           // the parent's answers
-		quiet []quiescentPoint // after the first query, at time 0
-		want  []query          // the frames after that query
+		quiet []quiescentPoint // the batches of messages that follow the first query, which is at time 0
+		want  []query          // the frames expected after the first query
 		until []time.Duration
 	}{
 		{"no promise", []Turn{{Until: time.Second}, {}}, []quiescentPoint{{ms, []Arrival{note}}}, []query{{Points: []quiescentPoint{{ms, []Arrival{note}}}}}, []time.Duration{0}},
@@ -74,8 +74,8 @@ func readQueries(t *testing.T, parent *wire) []query {
 	}
 }
 
-// A child queries the engine eventually, whatever its lookahead, so the engine can end a process
-// that logs forever. More arrivals bring the query sooner.
+// A child queries the engine eventually, whatever Turn.Lookahead allows, so the engine can end a
+// process that logs forever. More messages bring the query sooner.
 func TestRemoteEngineQueriesEventually(t *testing.T) {
 	for _, test := range []struct{ arrivals, unasked int }{{1, maxUnreported}, {100 * maxUnreported, 1}} {
 		var toParent, toChild bytes.Buffer

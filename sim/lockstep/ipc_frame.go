@@ -27,20 +27,21 @@ type frame struct {
 	Turn  *Turn
 	Post  *Letter
 	End   *Report
-	// Discover is a discovery request in the middle of a turn. The reply is a Turn with one action.
+	// Discover is an API discovery request, sent while the child's programs are running. The reply
+	// is a Turn with one action.
 	Discover *Arrival
 }
 
 // hello describes the child.
 type hello struct {
 	Protocol int
-	Programs []string // sorted
+	Programs []string // the names of the child's programs, sorted
 	Env      []string // the environment in which to start further children of this program
 }
 
 // begin starts a run.
 type begin struct {
-	At      time.Duration // the virtual time at which the bubble joins the run
+	At      time.Duration // the virtual time at which the child joins the run
 	Stuck   time.Duration
 	Seed    uint64
 	Chances Chances
@@ -52,11 +53,11 @@ type begin struct {
 type query struct {
 	Points  []quiescentPoint
 	NoReply bool          // the child does not wait for an answer
-	Next    time.Duration // when the bubble's next timer fires, or unknownTimer
+	Next    time.Duration // when the child's next timer fires, or unknownTimer
 }
 
-// A quiescentPoint is a time at which all goroutines of a bubble were blocked, with the arrivals
-// since the previous one.
+// A quiescentPoint is a virtual time at which all goroutines of a synctest bubble were blocked,
+// with the requests, log lines and other messages produced since the previous such time.
 type quiescentPoint struct {
 	Now      time.Duration
 	Arrivals []Arrival
@@ -147,7 +148,7 @@ func (c *wire) context(head []byte) []byte {
 
 // A truncatedFrameError means that only part of a frame arrived.
 type truncatedFrameError struct {
-	got, want int // bytes
+	got, want int // bytes received and bytes expected
 	cause     error
 }
 

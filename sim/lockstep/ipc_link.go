@@ -2,8 +2,8 @@ package lockstep
 
 import "io"
 
-// A link carries frames between a bubble and the coordinator of its run. Each direction is used by
-// one goroutine at a time.
+// A link carries frames between the coordinator of a run and one synctest bubble, in a child
+// process or in this one. Each direction is used by one goroutine at a time.
 type link interface {
 	send(*frame) error
 	receive() (*frame, error)

@@ -9,8 +9,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// A note logged long before a crash reaches the engine with its original time, although the
-// lookahead meant that no query was sent for it.
+// A line logged long before a crash reaches the engine with its original time, although
+// Turn.Lookahead let the child continue without waiting for a reply.
 func TestNotesBeforeCrashArrive(t *testing.T) {
 	type received struct {
 		At   time.Duration

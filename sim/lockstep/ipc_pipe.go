@@ -7,19 +7,19 @@ import (
 
 // A fastPipe is a pipe whose next frame usually arrives at once, because parent and child
 // alternate. Its system calls bypass the Go scheduler, which would wake threads to look for other
-// work when there is none. That halves the thread switches per turn.
+// work when there is none. That halves the thread switches per round trip.
 type fastPipe struct {
 	*os.File
 	raw syscall.RawConn
 }
 
 // pollAttempts is how often Read polls before it falls back to a normal read. One poll is not
-// enough: a signal ends it early, and other children take their turns in between. After each wait
+// enough: a signal ends it early, and the parent may be serving other children. After each wait
 // that the Go scheduler sees, its monitor thread wakes fifty times.
 const pollAttempts = 2
 
 func newFastPipe(f *os.File) *fastPipe {
-	raw, _ := f.SyscallConn() // without it, the pipe works as an ordinary file
+	raw, _ := f.SyscallConn() // on error, the pipe works as an ordinary file
 	return &fastPipe{f, raw}
 }
 

@@ -6,7 +6,8 @@ import (
 	"unsafe"
 )
 
-// pollTimeout is longer than most turns, but short enough that blocking the thread does no harm.
+// pollTimeout is longer than most round trips between parent and child, but short enough that
+// blocking the thread does no harm.
 const pollTimeout = 8 * time.Millisecond
 
 func init() {

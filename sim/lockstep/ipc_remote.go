@@ -22,9 +22,9 @@ type Remote struct {
 	mu       sync.Mutex
 	idle     []*child
 	programs []string
-	env      []string // the environment that its programs need
+	env      []string // the environment that earlier children reported their programs need
 
-	leaksVary atomic.Bool // a leaked goroutine starts only once per process: see leaks.go
+	leaksVary atomic.Bool // set if leaks differ between fresh and reused children: see leaks.go
 }
 
 // Programs returns the sorted names of the child's programs, starting a child if necessary. The

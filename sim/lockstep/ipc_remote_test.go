@@ -37,7 +37,7 @@ func burst(ctx context.Context, env *lockstep.Env) error {
 	return nil
 }
 
-// outsideChannel is created outside any bubble.
+// outsideChannel is created outside any synctest bubble, so blocking on it stops virtual time.
 var outsideChannel = make(chan struct{})
 
 // first imitates a library whose logger can be set only once.
@@ -322,7 +322,7 @@ func TestChildrenThatMisbehave(t *testing.T) {
 		hung     []string
 		leak     []string
 		logged   string // a line of the engine's log
-		children int    // started for two runs
+		children int    // how many child processes two runs are expected to start
 	}{
 		{program: "panics", logged: "0s p panic 0 boom", children: 1},
 		{program: "panics in a goroutine", logged: "0s p panic 0 the process ended: exit status 2", children: 2},
@@ -368,7 +368,7 @@ func TestChildrenThatMisbehave(t *testing.T) {
 func TestAllowedLeaks(t *testing.T) {
 	for _, test := range []struct {
 		program, mayStay string
-		children         int // started for four runs
+		children         int // how many child processes four runs are expected to start
 	}{
 		{"leaks", "lockstep_test.init", 1},
 		{"leaks many", "lockstep_test.init", 1},

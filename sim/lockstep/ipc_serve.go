@@ -24,8 +24,9 @@ const envChild = "VMREPLAY_CHILD"
 func IsChild() bool { return os.Getenv(envChild) != "" }
 
 // Serve runs the programs for the parent process that started this test binary, one run after
-// another, until the parent closes its pipe. It is the body of a binding's only test. Under a plain
-// go test there is no parent, so the test is skipped.
+// another, until the parent closes its pipe. It is the body of the only test in a binding, the test
+// file that starts a user's controller. Under a plain go test there is no parent, so the test is
+// skipped.
 func Serve(t *testing.T, programs map[string]Program) {
 	t.Helper()
 	if !IsChild() {

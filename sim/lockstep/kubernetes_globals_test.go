@@ -2,8 +2,8 @@ package lockstep
 
 import "testing"
 
-// resetKubernetesGlobals sets both channels to nil, which belongs to no bubble, and keeps only the
-// error handler that logs.
+// resetKubernetesGlobals sets both channels to nil, so that waiting on them lets virtual time
+// advance, and keeps only the error handler that logs.
 func TestResetKubernetesGlobals(t *testing.T) {
 	neverExitWatch, neverStop = make(chan struct{}), make(chan struct{})
 	for range 2 {

@@ -7,9 +7,9 @@ import (
 )
 
 // Starting a process takes longer than many runs, so a child is reused even if it leaks allowed
-// goroutines; their bubble has ended, so they stay blocked forever. But a goroutine that the
-// program starts only once per process would be missing from later runs. So a run in a reused child
-// counts only if it leaks the same goroutines as the run before.
+// goroutines; their run has ended, so they stay blocked forever. But a goroutine that the program
+// starts only once per process would be missing from later runs. So a run in a reused child counts
+// only if it leaks the same goroutines as the run before.
 
 // maxLeakyRuns is how many runs with leaks a child may serve. Each leaked goroutine retains all the
 // memory that it references.
@@ -38,7 +38,7 @@ func (r Report) leakSignature(mayStay []string) (left string, ok bool) {
 }
 
 // anyLeaked reports whether any child leaked goroutines. Such a run may execute in a fresh or a
-// reused process, and the two take different branches, so its branches are discarded.
+// reused process, and the two take different code branches, so its branch coverage is discarded.
 func (c *coordinator) anyLeaked() bool {
 	return slices.ContainsFunc(c.peers, func(s *peer) bool { return s.leaks != "" })
 }

@@ -13,7 +13,7 @@ import (
 // logr.FromSlogHandler(env.LogHandler()).
 func (e *Env) LogHandler() slog.Handler { return logHandler{env: e} }
 
-// Levels of log notes.
+// The levels of log lines in the trace.
 const (
 	levelInfo  = "info"
 	levelError = "error"
@@ -29,7 +29,7 @@ type logHandler struct {
 // that the trace already shows.
 func (logHandler) Enabled(_ context.Context, level slog.Level) bool { return level >= slog.Level(-2) }
 
-// Handle records a note of the form "message name=value ...".
+// Handle records a log line of the form "message name=value ..." in the trace.
 func (h logHandler) Handle(_ context.Context, r slog.Record) error {
 	attrs := h.attrs[:len(h.attrs):len(h.attrs)]
 	r.Attrs(func(a slog.Attr) bool {

@@ -20,21 +20,21 @@ const (
 	Panic ArrivalKind = "panic"
 )
 
-// SourceLog is the source of notes that are log lines. SourceCode is the source of notes whose
-// Callers list the functions that ran since the last quiescent point, in any process.
+// Values of Arrival.Source. SourceLog marks a log line. SourceCode marks a message whose Callers
+// list the functions that ran, in any process, since all goroutines were last blocked.
 const (
 	SourceLog  = "log"
 	SourceCode = "code"
 )
 
-// An Arrival is one event in the bubble between two quiescent points. It holds only plain data, so
-// that it can be sent over a pipe.
+// An Arrival is one message from a program to the engine, such as a request, a log line or an exit.
+// It holds only plain data, so that it can be sent over a pipe.
 type Arrival struct {
 	Kind    ArrivalKind
 	Process string
 
-	// ID identifies the exchange of a Request, Cancel or Call. Exchanges are numbered from 1 in
-	// sorted order, so IDs are the same in every run.
+	// ID identifies a Request or Call, or the one that a Cancel refers to. IDs are assigned from 1
+	// in sorted order, so they are the same in every run.
 	ID uint64
 
 	// Method, Path, Header and Body describe a Request. Path includes the query. Header holds only
@@ -60,8 +60,8 @@ type Arrival struct {
 	Text   string
 }
 
-// Weight returns how much a Note counts toward a limit on notes: one, plus one for each kilobyte of
-// text.
+// Weight returns how much a log line or queue operation counts toward the limits on them: one, plus
+// one for each kilobyte of text.
 func Weight(text string) int { return 1 + len(text)>>10 }
 
 // ActionKind is the type of an Action.
@@ -87,34 +87,35 @@ const (
 // Refused is the Error of a Fail action that the client sees as ECONNREFUSED.
 const Refused = "connection refused"
 
-// An Action is one instruction from the engine to the bubble.
+// An Action is one instruction from the engine, such as to answer a request or to start a process.
 type Action struct {
 	Kind    ActionKind
-	ID      uint64 // the exchange
+	ID      uint64 // the Arrival.ID of the request or call that the action answers
 	Status  int    // HTTP status of Respond and Open
 	Header  map[string]string
 	Body    []byte
 	Error   string   // Refused, or any other error text
-	Process string   // for Start and Stop
+	Process string   // the process that a Start or Stop applies to
 	Program string   // for Start: the program to run; defaults to the process name
-	Args    []string // for Start
+	Args    []string // for Start: the program's arguments
 }
 
-// A Turn is the engine's answer at a quiescent point.
+// A Turn is what the engine returns each time that all goroutines are blocked: the actions to carry
+// out, and when to call it again.
 type Turn struct {
-	// Actions are carried out in order. At most one of them may wake a client before the next
-	// quiescent point.
+	// Actions are carried out in order. At most one of them may wake a client before all goroutines
+	// block again.
 	Actions []Action
-	// At, if it is in the future, is the time at which Actions are carried out; nothing may happen
-	// in the bubble before then. Engines leave it 0. Only the coordinator, which knows the bubble's
+	// At, if it is in the future, is the time at which Actions are carried out; the programs must
+	// do nothing before then. Engines leave it 0. Only the coordinator, which knows the programs'
 	// timers, sets it.
 	At time.Duration
 	// Until is the time since the start of the run at which to call the engine again if nothing
 	// arrives earlier.
 	Until time.Duration
-	// Lookahead, if not 0, is a promise: before Until, the engine does not react to notes, and
-	// reacts to a request no sooner than Lookahead after it arrived. Such quiescent points may then
-	// be reported late and in batches, with their original times.
+	// Lookahead, if not 0, is a promise: before Until, the engine does not react to log lines or
+	// queue operations, and reacts to a request no sooner than Lookahead after it arrived. Such
+	// messages may then be reported late and in batches, with their original times.
 	Lookahead time.Duration
 	// Done ends the run.
 	Done bool
@@ -123,7 +124,7 @@ type Turn struct {
 // An Engine decides what happens next. Quiesced is called by one goroutine, and only when all other
 // goroutines in the bubble are blocked.
 type Engine interface {
-	// Quiesced receives the virtual time since the start of the run and the arrivals since the last
-	// call, sorted and numbered.
+	// Quiesced receives the virtual time since the start of the run and the programs' messages
+	// (requests, log lines, ...) since the last call, sorted and numbered.
 	Quiesced(now time.Duration, arrivals []Arrival) Turn
 }

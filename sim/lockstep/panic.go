@@ -8,7 +8,7 @@ import (
 	"sync"
 )
 
-// bubbles maps the runtime's bubble IDs to runs.
+// bubbles maps the Go runtime's ID of each synctest bubble to the run inside it.
 var bubbles sync.Map // uint64 -> *run
 
 // Panicked reports a panic that a library recovered in one of a process's goroutines; value is the

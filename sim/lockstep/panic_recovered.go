@@ -9,8 +9,9 @@ import (
 	"unsafe"
 )
 
-// SourceRecovered is the source of notes that report a panic which a library recovered. Text is the
-// panic value, and Callers is the stack of the panic, whether or not Options.Callers is set.
+// SourceRecovered is the Arrival.Source of a message that reports a panic which a library
+// recovered. Text is the panic value, and Callers is the stack of the panic, whether or not
+// Options.Callers is set.
 const SourceRecovered = "recovered"
 
 // panicHandlers are the functions that HandleCrash and controller-runtime call with a recovered

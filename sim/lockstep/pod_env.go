@@ -62,7 +62,7 @@ func (p *Pod) reexecWithEnv() {
 	}
 	program, err := os.Executable()
 	if err != nil || !lacking || os.Getenv(envReexeced) != "" {
-		return // mount still sets the environment before main
+		return // without the re-exec, Pod.mount still sets the environment before main
 	}
 	// Remove the old values, because the first of two duplicates would win.
 	rest := slices.DeleteFunc(os.Environ(), func(variable string) bool {

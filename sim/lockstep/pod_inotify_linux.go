@@ -9,8 +9,8 @@ import (
 )
 
 // inotifyWaiters holds the goroutines that read from inotify, for example to reload certificates.
-// File events arrive in real time, so each read is deferred to a quiescent point at which events
-// are pending.
+// File events arrive in real time, so each read is deferred until all goroutines are blocked and
+// events are pending.
 type inotifyWaiters struct {
 	mu      sync.Mutex
 	files   []pollfd

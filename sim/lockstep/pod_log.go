@@ -9,8 +9,8 @@ import (
 	"strings"
 )
 
-// printer returns a function that turns a program's output into log notes, whichever logger it
-// uses. It drops what differs between runs, such as timestamps and process IDs.
+// printer returns a function that turns a program's output into log lines in the trace, whichever
+// logger it uses. It drops what differs between runs, such as timestamps and process IDs.
 func printer(env *Env) func([]byte) {
 	return func(b []byte) {
 		for line := range strings.Lines(string(b)) {
@@ -68,7 +68,7 @@ func parseLogLine(printed string) logLine {
 	return logLine{levelInfo, "", printed}
 }
 
-// levelOf converts a logger's level name, or klog's letter, to a note level.
+// levelOf converts a logger's level name, or klog's letter, to the log level used in the trace.
 func levelOf(word string) string {
 	if slices.Contains([]string{"E", "F", "ERROR", "FATAL", "DPANIC", "PANIC"}, strings.ToUpper(word)) {
 		return levelError

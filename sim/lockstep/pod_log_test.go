@@ -7,7 +7,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// A noteRecorder records the notes of a process.
+// A noteRecorder records the log lines of a process.
 type noteRecorder struct {
 	Host
 	lines []string

@@ -11,7 +11,7 @@ import (
 	_ "unsafe" // for go:linkname
 )
 
-// A Pod describes the container in which an installation runs a controller.
+// A Pod describes the container in which an operator's install manifests run a controller.
 type Pod struct {
 	// Command is os.Args[0], by which some programs choose what to do. It defaults to the process
 	// name.

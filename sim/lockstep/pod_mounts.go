@@ -32,7 +32,7 @@ func accountFiles(namespace, certificate string) map[string]string {
 // mounts maps a pod's files to host paths.
 type mounts struct {
 	root      string
-	hostPaths map[string]string // by container path
+	hostPaths map[string]string // the host path of each mount, by container path
 	// image maps container paths to repository files, which are never written.
 	image      map[string]string
 	workingDir string

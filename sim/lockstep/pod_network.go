@@ -32,10 +32,10 @@ type network struct {
 	env         *Env
 	pod         Pod
 	account     string                  // the pod's user name for the API server
-	certificate tls.Certificate         // shared by all parties in the run
+	certificate tls.Certificate         // the TLS certificate that all parties in the run share
 	clients     map[string]*http.Client // the API server's webhook clients, by CA bundle
 	mu          sync.Mutex
-	listeners   map[string]*listener // by port
+	listeners   map[string]*listener // the program's listeners, by port
 	names       []string             // host names looked up so far; the index determines the IP address
 	probes      map[string]*string   // by goroutine: receives the address that an SQL driver dials
 }

@@ -22,7 +22,7 @@ func (p *Pod) syncSecrets(ctx context.Context, m *mounts, api http.RoundTripper)
 	for _, name := range slices.Sorted(maps.Keys(p.Secrets)) {
 		all := &url.URL{Scheme: "https", Host: apiHost, Path: "/api/v1/namespaces/" + p.namespace() + "/secrets"}
 		read := func(at *url.URL, each func(*json.Decoder) error) {
-			header := http.Header{"Accept": {"application/json"}, "Authorization": {"Bearer kubelet"}} // the pod's roles do not apply
+			header := http.Header{"Accept": {"application/json"}, "Authorization": {"Bearer kubelet"}} // read as the kubelet, so the pod's RBAC roles do not apply
 			r := (&http.Request{Method: http.MethodGet, URL: at, Header: header}).WithContext(ctx)
 			resp, err := api.RoundTrip(r)
 			if err != nil {

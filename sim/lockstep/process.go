@@ -95,11 +95,12 @@ func (p *process) Note(source, op, key, text string) {
 	p.notify(Arrival{Kind: Note, Source: source, Op: op, Key: key, Text: text})
 }
 
-// isDead is safe to call from any bubble, unlike a receive from p.dead. A library's global logger
-// may still refer to a process of an earlier run, whose bubble has ended.
+// isDead reports whether the process was stopped. Unlike a receive from p.dead, it is safe to call
+// from any synctest bubble. A library's global logger may still refer to a process of an earlier
+// run, whose bubble has ended.
 func (p *process) isDead() bool { return p.stopped.Load() }
 
-// post queues an arrival that waits for the engine's answer.
+// post queues a request or call that waits for the engine's answer.
 func (p *process) post(a Arrival, x *exchange) error {
 	a.Process = p.name
 	if p.run.options.Callers {
@@ -111,8 +112,9 @@ func (p *process) post(a Arrival, x *exchange) error {
 	return nil
 }
 
-// notify queues an arrival that needs no answer. It drops those of a stopped process, but still
-// counts its notes toward the limit, so that a loop in it cannot run forever.
+// notify queues a message that needs no answer, such as a log line. It drops the messages of a
+// stopped process, but still counts its log lines and queue operations toward maxPendingNotes, so
+// that a loop in it cannot run forever.
 func (p *process) notify(a Arrival) {
 	a.Process = p.name
 	if p.run.options.Callers && a.Kind == Note {

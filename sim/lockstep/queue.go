@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// The operations that a process records for its work queues. The note's source is the queue's name,
-// and its key is the item.
+// The work queue operations that a process records in the trace. Each entry's Source is the queue's
+// name, and its Key is the item.
 const (
 	QueueAdd         = "add"
 	QueueGet         = "get"
@@ -33,7 +33,7 @@ type RateLimitingQueue[T comparable] interface {
 }
 
 // Queue wraps q so that its operations appear in the trace. Backoff checks and the explanation of a
-// dropped key read those notes. Otherwise the result behaves like q.
+// dropped key read those entries. Otherwise the result behaves like q.
 func Queue[T comparable](env *Env, name string, q RateLimitingQueue[T]) RateLimitingQueue[T] {
 	return notedQueue[T]{q, func(op string, item T, text string) { env.Note(name, op, fmt.Sprint(item), text) }}
 }
@@ -43,8 +43,8 @@ type notedQueue[T comparable] struct {
 	note func(op string, item T, text string)
 }
 
-// Add records its note before the operation, as all producers do, while Get records it afterwards.
-// So a worker's Get always follows the Add that woke it.
+// Add records the operation in the trace before performing it, as all producers do, while Get
+// records it afterwards. So a worker's Get always follows the Add that woke it.
 
 func (q notedQueue[T]) Add(item T) {
 	q.note(QueueAdd, item, "")

@@ -18,7 +18,7 @@ var (
 	_ workqueue.TypedRateLimitingInterface[string] = lockstep.RateLimitingQueue[string](nil)
 )
 
-// notes runs a program and returns its notes.
+// notes runs a program and returns its log lines and queue operations.
 func notes(t *testing.T, p lockstep.Program) []string {
 	t.Helper()
 	s := &script{start: []string{"p"}, end: time.Minute, respond: ok}
@@ -85,7 +85,7 @@ func TestLogHandler(t *testing.T) {
 		return nil
 	})
 	want := []string{
-		"0s p note 0 loginfogrouped pod.name=x", // without a key, so it sorts first
+		"0s p note 0 loginfogrouped pod.name=x", // this line has no queue key, so it sorts first
 		"0s p note 0 loginfodefault/vmthere is no pod phase=Scheduling",
 		"0s p note 0 logerrordefault/vmcannot get it: not found",
 		"0s p exit 0",

@@ -21,7 +21,8 @@ type Options struct {
 	// Seed seeds all randomness. Without the patched runtime it seeds only the global source of
 	// math/rand, and only if the program sets GODEBUG randseednop=0.
 	Seed uint64
-	// Chances vary single kinds of randomness for the same Seed.
+	// Chances are extra seeds that each change one kind of randomness, such as map order, for the
+	// same Seed.
 	Chances Chances
 	// Stuck is how long a run may make no progress before the watchdog ends it; 0 means 5 s.
 	Stuck time.Duration
@@ -33,10 +34,10 @@ type Options struct {
 	// as leaks, but a child with no other leaks is reused.
 	MayStay []string
 
-	// joinAt is the virtual time at which the bubble joins a run that has a coordinator.
+	// joinAt is the virtual time at which these programs join a run that spans several processes.
 	joinAt time.Duration
-	// engineIsRemote is true for such a run. The bubble's watchdog then ignores time spent waiting
-	// for the engine.
+	// engineIsRemote is true if the engine is reached through a coordinator. The local watchdog
+	// then ignores time spent waiting for the engine.
 	engineIsRemote bool
 }
 
@@ -52,17 +53,19 @@ func (o Options) stuckTimeout() time.Duration {
 	return o.Stuck
 }
 
-// A Report describes how a run ended from the bubble's side. The engine has the rest.
+// A Report describes how a run's programs ended: hangs, goroutine leaks and branch coverage. The
+// engine holds the other results.
 type Report struct {
-	// Hung is the watchdog's diagnosis if the bubble stopped making progress, or the error that
-	// made the run impossible. The bubble is then abandoned.
+	// Hung is the watchdog's diagnosis if the programs stopped making progress, or the error that
+	// made the run impossible. Their goroutines are then abandoned.
 	Hung string
 	// Leaks describes the goroutines that outlived their process.
 	Leaks []string
-	// Branches are the branches that programs in child processes took, in time order.
+	// Branches are the code branches that programs in child processes took, in time order.
 	Branches []Branch
-	// Shared is true if one of those processes also serves other runs. Branches that run once per
-	// process, such as filling a cache, then appear only in whichever run comes first.
+	// Shared is true if a child process that reported Branches also serves other runs. Branches
+	// that run once per process, such as filling a cache, then appear only in whichever run comes
+	// first.
 	Shared bool
 }
 
@@ -73,7 +76,7 @@ func (r Report) Clean() bool { return r.Hung == "" && len(r.Leaks) == 0 }
 // delaying queue checks for shutdown at least every 10 s.
 const teardown = 11 * time.Second
 
-// run is the state of one bubble.
+// run is the state of one run inside one synctest bubble.
 type run struct {
 	label     string
 	options   Options
@@ -83,17 +86,17 @@ type run struct {
 	processes map[string]*process // the running processes; guarded by procs
 	started   []*process          // every process that was started, including restarts
 	exchanges map[uint64]*exchange
-	last      uint64 // ID of the newest exchange
+	last      uint64 // ID of the newest request or call
 	mail      Mail
 	timer     *time.Timer
 
 	never       chan struct{} // created outside the bubble, so blocking on it stops virtual time
 	hung        chan string   // the watchdog's diagnosis
-	bubble      atomic.Uint64 // the runtime's ID of the bubble
+	bubble      atomic.Uint64 // the Go runtime's ID of this run's synctest bubble
 	turns       atomic.Uint64 // progress counter for the watchdog
 	deciding    sync.Mutex    // held during Engine.Quiesced
 	discovering sync.Mutex    // held during Discoverer.Discover
-	abandoned   bool          // guarded by deciding
+	abandoned   bool          // the watchdog gave up on the run; guarded by deciding
 	leaks       []string
 	failed      error
 }
@@ -136,7 +139,7 @@ func (r *run) report(recovered any) Report {
 		rep.Hung = r.failed.Error()
 	case recovered == nil:
 	case isDeadlock(recovered):
-		// The root goroutine returned while others were still blocked.
+		// The run loop returned while other goroutines were still blocked.
 		rep.Leaks = append(rep.Leaks, leaked(r.label, r.bubble.Load())...)
 	default:
 		rep.Hung = fmt.Sprintf("the run ended with a panic: %v", recovered)
@@ -151,7 +154,7 @@ func isDeadlock(recovered any) bool {
 	return ok && len(err.Error()) > 9 && err.Error()[:9] == "deadlock:"
 }
 
-// root is the bubble's first goroutine.
+// root is the main function of the run's synctest bubble. It sets up the run and executes its loop.
 func (r *run) root() {
 	bubble := currentBubble()
 	r.bubble.Store(bubble)
@@ -190,7 +193,8 @@ func (r *run) root() {
 	}
 }
 
-// loop alternates between waiting for a quiescent point and carrying out the engine's turn.
+// loop alternates between waiting until all goroutines are blocked and carrying out the engine's
+// actions.
 func (r *run) loop() {
 	arrivals := make([]Arrival, 0, 16)
 	for {
@@ -250,7 +254,8 @@ func (r *run) decide(arrivals []Arrival) (Turn, bool) {
 	return r.engine.Quiesced(time.Since(start), arrivals), true
 }
 
-// advanceTo advances virtual time to at. It returns an error if anything arrives before then.
+// advanceTo advances virtual time to at. It returns an error if a program sends a message before
+// then.
 func (r *run) advanceTo(at time.Duration) error {
 	if at <= time.Since(start) {
 		return nil
@@ -269,7 +274,7 @@ func (r *run) isAbandoned() bool {
 	return r.abandoned
 }
 
-// number assigns the next ID to a new exchange. It is called in sorted order.
+// number assigns the next ID to a new request or call. It is called in sorted order.
 func (r *run) number(p inboxEntry) Arrival {
 	if p.exchange == nil {
 		return p.Arrival
@@ -284,7 +289,7 @@ func (r *run) number(p inboxEntry) Arrival {
 	return p.Arrival
 }
 
-// sleep advances virtual time to until, or to the next arrival if that is earlier.
+// sleep advances virtual time to until, or to the next message from a program if that is earlier.
 func (r *run) sleep(until time.Duration) {
 	d := until - time.Since(start)
 	if d <= 0 {

@@ -16,8 +16,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// script is a minimal engine. It starts its processes, answers one exchange per turn in arrival
-// order, and keeps a log.
+// script is a minimal engine. It starts its processes, answers one request or call per Turn, oldest
+// first, and keeps a log.
 type script struct {
 	start   []string
 	end     time.Duration
@@ -86,8 +86,8 @@ func get(ctx context.Context, env *lockstep.Env, path string) (string, error) {
 	return string(b), err
 }
 
-// Requests that arrive at the same instant are numbered by name, whatever the
-// order in which their goroutines ran.
+// Requests that arrive at the same instant get their IDs in sorted order, whatever the order in
+// which their goroutines ran.
 func TestArrivalsAreSortedThenNumbered(t *testing.T) {
 	burst := func(ctx context.Context, env *lockstep.Env) error {
 		var wg sync.WaitGroup
@@ -185,8 +185,8 @@ func TestStreamIsReadAsItIsSent(t *testing.T) {
 	}
 }
 
-// A stopped process sees all its connections break at once, and its later arrivals never reach the
-// engine.
+// A stopped process sees all its connections break at once, and its later requests and log lines
+// never reach the engine.
 func TestStopBreaksConnections(t *testing.T) {
 	var failure error
 	s := &script{start: []string{"p"}, end: time.Minute}

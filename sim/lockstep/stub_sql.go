@@ -30,7 +30,7 @@ func (n *network) database(own driver.Connector) driver.Connector { return &sqlC
 
 // Connect implements driver.Connector. Only the real driver knows the database's address, so
 // Connect lets it dial, records the address and refuses the connection. A driver that dials nothing
-// has an embedded database, which is used as it is.
+// has an embedded database, which is used without a stub.
 func (s *sqlConnector) Connect(ctx context.Context) (driver.Conn, error) {
 	var address string
 	done := s.network.startProbe(&address)

@@ -10,9 +10,9 @@ import (
 	"unsafe"
 )
 
-// timers holds the offsets at which the runtime keeps a bubble's timers. They come from the
-// runtime's own type descriptors, reached through the panic value of a deadlocked bubble. This
-// needs neither the patched runtime nor a linker flag.
+// timers holds the struct field offsets at which the Go runtime keeps a synctest bubble's timers.
+// They come from the runtime's own type descriptors, reached through the panic value of a
+// deadlocked bubble. This needs neither the patched runtime nor a linker flag.
 var timers struct {
 	found    sync.Once
 	readable bool
@@ -27,14 +27,14 @@ var timers struct {
 func findTimers(t *testing.T) {
 	timers.found.Do(func() {
 		defer func() {
-			if recover() != nil { // this Go version has another layout
+			if recover() != nil { // this Go version lays out its timer structs differently
 				timers.readable = false
 			}
 		}()
 		bubble := field(reflect.TypeOf(deadlock(t)), "bubble").Type.Elem()
 		heap := field(field(bubble, "timers").Type, "heap")
 		timer := field(heap.Type.Elem(), "timer")
-		timers.inTime = 2 * unsafe.Sizeof(uintptr(0)) // after a pointer and a bool
+		timers.inTime = 2 * unsafe.Sizeof(uintptr(0)) // the runtime's timer follows a pointer and a bool
 		timers.ts, timers.when = field(timer.Type.Elem(), "ts").Offset, field(timer.Type.Elem(), "when").Offset
 		timers.heap, timers.timer, timers.entry = heap.Offset, timer.Offset, heap.Type.Elem().Size()
 		synctest.Test(t, func(*testing.T) {
@@ -68,8 +68,8 @@ func deadlock(t *testing.T) (v any) {
 // AfterFunc, because a channel timer is in the heap only while a goroutine waits on it.
 func newProbe() *time.Timer { return time.AfterFunc(math.MaxInt64, func() {}) }
 
-// nextTimer returns when the bubble's next timer other than the probe fires, in Unix nanoseconds.
-// Call it only at a quiescent point, when nothing modifies the heap.
+// nextTimer returns when the synctest bubble's next timer other than the probe fires, in Unix
+// nanoseconds. Call it only while all other goroutines are blocked, when nothing modifies the heap.
 func nextTimer(probe *time.Timer) int64 {
 	own := unsafe.Add(unsafe.Pointer(probe), timers.inTime)
 	next := int64(math.MaxInt64)
@@ -82,7 +82,7 @@ func nextTimer(probe *time.Timer) int64 {
 	for i := range uintptr(len(heap)) {
 		timer := *(*unsafe.Pointer)(unsafe.Add(entries, i*timers.entry+timers.timer))
 		when := *(*int64)(unsafe.Add(timer, timers.when))
-		if timer != own && when != 0 { // 0 means stopped
+		if timer != own && when != 0 { // when is 0 for a stopped timer
 			next = min(next, when)
 		}
 	}

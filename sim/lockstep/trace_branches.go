@@ -14,8 +14,8 @@ const Branches = 1 << 17
 // A Branch is a block of the program's own code that a run executed.
 type Branch struct {
 	Number int
-	// At is the time of the first quiescent point after the block ran. It is no later than any
-	// request that the block made.
+	// At is the first virtual time at which all goroutines were blocked after this code ran. It is
+	// no later than any request that the code made.
 	At time.Duration
 }
 
@@ -48,7 +48,8 @@ func Take(number int) {
 	branches.all = append(branches.all, Branch{Number: number})
 }
 
-// timestampBranches sets the time of the branches taken since the last quiescent point.
+// timestampBranches sets the time of the code branches taken since all goroutines were last
+// blocked.
 func timestampBranches(now time.Duration) {
 	branches.Lock()
 	defer branches.Unlock()

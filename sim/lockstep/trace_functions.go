@@ -10,8 +10,8 @@ import (
 // All runs of a process share it, so only one run at a time can be traced.
 var Traced atomic.Bool
 
-// callTrace lists the functions that ran in the traced bubble since the last quiescent point, in
-// order of first entry.
+// callTrace lists the functions that the traced run has entered since all goroutines were last
+// blocked, in order of first entry.
 var callTrace struct {
 	sync.Mutex
 	bubble uint64

@@ -90,7 +90,7 @@ func (t transport) RoundTrip(r *http.Request) (*http.Response, error) {
 }
 
 // stripWatchTimeout removes the timeoutSeconds parameter, which client-go randomizes for watches.
-// It would otherwise affect the order of arrivals, which are sorted by path.
+// It would otherwise affect the order of simultaneous requests, which are sorted by path.
 func stripWatchTimeout(path string) string {
 	before, after, ok := strings.Cut(path, "timeoutSeconds=")
 	if !ok {

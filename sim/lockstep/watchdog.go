@@ -8,9 +8,8 @@ import (
 	"time"
 )
 
-// stuckAfter is how long a bubble may make no progress. It is measured in CPU time while the
-// process is busy, so that a loaded machine causes no false hangs, and in real time while it is
-// idle.
+// stuckAfter is how long a run may make no progress. It is measured in CPU time while the process
+// is busy, so that a loaded machine causes no false hangs, and in real time while it is idle.
 const stuckAfter = 5 * time.Second
 
 // A watchable is something that the watchdog monitors for progress.
@@ -37,7 +36,7 @@ var watchdog struct {
 type watchState struct {
 	seen    uint64
 	cpuUsed time.Duration
-	waited  time.Duration // since the last progress
+	waited  time.Duration // time counted since the last progress
 }
 
 // watch registers w with the watchdog. After unwatch returns, stuck is no longer called.

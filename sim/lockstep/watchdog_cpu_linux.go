@@ -6,7 +6,7 @@ import (
 	"unsafe"
 )
 
-func init() { // only Linux has this clock
+func init() { // only Linux can read another process's CPU clock
 	cpuTimeOf = func(pid int) time.Duration {
 		// The CPU clock of all threads of a process: see clock_getcpuclockid(3).
 		clock, now := ^pid<<3|2, syscall.Timespec{}

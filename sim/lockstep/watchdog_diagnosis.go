@@ -18,10 +18,11 @@ const (
 	spinning
 )
 
-// A blocker is a goroutine that keeps its bubble from becoming quiescent.
+// A blocker is a goroutine that keeps virtual time from advancing, because synctest does not see it
+// as durably blocked.
 type blocker struct {
 	kind     blockKind
-	function string // see ownFrame
+	function string // the innermost function of the controller or its libraries; see ownFrame
 	state    string // from the stack header, such as "IO wait"
 }
 
@@ -31,8 +32,7 @@ const (
 	rootFrame         = "lockstep.(*run).root"
 )
 
-// diagnose explains which goroutines keep a bubble from becoming quiescent, and appends their
-// stacks.
+// diagnose explains which goroutines keep virtual time from advancing, and appends their stacks.
 func diagnose(stacks []string) string {
 	var blockers []blocker
 	var reasons, shown []string

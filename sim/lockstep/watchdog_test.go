@@ -43,9 +43,9 @@ func (l *fakeWatchable) stuck(time.Duration)    { l.stuckCalls++ }
 func TestWatchState(t *testing.T) {
 	tests := []struct {
 		name       string
-		share      time.Duration // percentage of one CPU
+		share      time.Duration // the process's CPU usage, as a percentage of one CPU
 		progresses bool
-		want       time.Duration // real time until it is abandoned
+		want       time.Duration // real time until the watchdog abandons the run
 	}{
 		{"works alone", 100, false, 5 * time.Second},
 		{"works on several processors", 400, false, 5 * time.Second},

@@ -11,11 +11,11 @@ import (
 	"time"
 )
 
-// Mail sends HTTP requests for an Engine without blocking; its Post method is a Post. Only Client
-// must be set.
+// Mail sends HTTP requests, such as webhook calls, for an Engine without blocking. Its Post method
+// has the function type Post. Only Client must be set.
 type Mail struct {
 	Client *http.Client
-	sent   map[string]*pendingRequest // by request key
+	sent   map[string]*pendingRequest // pending requests, by requestKey
 }
 
 // A pendingRequest is a request whose response has not been collected.

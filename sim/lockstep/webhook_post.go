@@ -17,8 +17,8 @@ import (
 // their webhooks.
 type Caller interface {
 	Engine
-	// Connect passes the function that sends those requests. It is called before the first
-	// quiescent point.
+	// Connect gives the engine the function that sends webhook requests. It is called before the
+	// first call of Quiesced.
 	Connect(Post)
 }
 
@@ -39,8 +39,8 @@ var ErrDown = fmt.Errorf("dial tcp: %w", os.NewSyscallError("connect", syscall.E
 
 // A Letter is an HTTP request to a program of the run, or its response.
 type Letter struct {
-	Method, URL string // in a request
-	Status      int    // in a response
+	Method, URL string // set if the Letter is a request
+	Status      int    // the HTTP status, if the Letter is a response
 	Header      map[string]string
 	Body        []byte
 	Failure     string // the error, if there is no response
@@ -71,7 +71,7 @@ func (l *Letter) result() (*Letter, error) {
 	return l, nil
 }
 
-// post implements Post inside the bubble. The root goroutine calls it.
+// post implements Post for the programs in this synctest bubble. The run loop's goroutine calls it.
 func (r *run) post(request Letter) (*Letter, error) {
 	at, err := url.Parse(request.URL)
 	if err != nil {
@@ -95,7 +95,7 @@ func (r *run) post(request Letter) (*Letter, error) {
 	return r.mail.take(key, id)
 }
 
-// post implements Post for the programs of all bubbles, which are waiting for the engine's turn.
+// post implements Post for the programs of all peers, which are paused while the engine runs.
 func (c *coordinator) post(request Letter) (*Letter, error) {
 	c.deciding.Store(false)
 	defer c.deciding.Store(true)
@@ -123,7 +123,7 @@ func (c *coordinator) isDown() bool {
 }
 
 func (c *coordinator) postTo(s *peer, request Letter) (*Letter, error) {
-	if s.clock < c.now { // first advance the bubble's clock to the time of the request
+	if s.clock < c.now { // first advance the peer's clock to the time of the request
 		s.until = c.now
 		if err := c.exchangeAll([]*peer{s}, func(*peer) *frame { return &frame{Turn: &Turn{Until: c.now}} }); err != nil {
 			return nil, err
@@ -141,7 +141,7 @@ func (c *coordinator) postTo(s *peer, request Letter) (*Letter, error) {
 		return nil, errProtocol
 	}
 	if s.next != unknownTimer {
-		s.next = c.now // collect any arrivals that the request caused
+		s.next = c.now // collect any API requests and log lines that the webhook call caused
 	}
 	return f.Post.result()
 }

@@ -51,7 +51,7 @@ func (c *Config) loadBinding() (*binding, error) {
 		return parseBinding("main_test.go", fmt.Appendf(nil, defaultMainBinding, lockstepPath, discover.ProgramName))
 	}
 	text, err := os.ReadFile(c.Binding)
-	if err == nil && bytes.Contains(text, []byte("\n{{- if has ")) { // a pack's template, which supports several releases
+	if err == nil && bytes.Contains(text, []byte("\n{{- if has ")) { // a built-in binding template, which supports several releases
 		text, err = Fit(c.Tree, string(text))
 	}
 	if err != nil {
@@ -146,7 +146,7 @@ func servedPrograms(file *ast.File, lockstep string) (names []string) {
 				}
 			}
 			if name == "" {
-				names = nil // known only at run time
+				names = nil // the program names are known only at run time
 				return false
 			}
 			names = append(names, name)

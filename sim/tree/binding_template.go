@@ -27,8 +27,8 @@ var controllerRuntimeTemplate string
 //go:embed bindings/main.go.tmpl
 var mainTemplate string
 
-// styleMain is the style for package main. Its binding runs the whole program instead of building a
-// controller.
+// styleMain is the binding style for package main. Such a binding runs the whole program instead of
+// building a controller.
 const styleMain = "main"
 
 var styles = map[string]string{"client-go": clientGoTemplate, "controller-runtime": controllerRuntimeTemplate, styleMain: mainTemplate}
@@ -36,8 +36,8 @@ var styles = map[string]string{"client-go": clientGoTemplate, "controller-runtim
 // Styles returns the sorted names of the binding styles that Bind supports.
 func Styles() []string { return slices.Sorted(maps.Keys(styles)) }
 
-// Fit renders a complete binding template for the tree's current source. In the template, {{if has
-// "FILE" "TEXT"}} tests whether a file of the module contains a text.
+// Fit renders a complete binding template for the current contents of a source tree. In the
+// template, {{if has "FILE" "TEXT"}} tests whether a file of the module contains a text.
 func Fit(tree Tree, text string) ([]byte, error) {
 	if err := tree.check(); err != nil {
 		return nil, err
@@ -62,8 +62,9 @@ func render(text string, functions template.FuncMap, data any) ([]byte, error) {
 	return b.Bytes(), err
 }
 
-// Bind returns a starter binding for the tree's package. It compiles as it is, and its comments say
-// what to fill in. For the style "main", pod supplies the pod's settings.
+// Bind returns a starter binding, the test file that builds the controller, for the source tree's
+// package. It compiles as it is, and its comments say what to fill in. For the style "main", pod
+// supplies the pod's settings.
 func Bind(tree Tree, style string, pod lockstep.Pod) ([]byte, error) {
 	text, ok := styles[style]
 	if !ok {

@@ -15,12 +15,13 @@ import (
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
-// A starter binding compiles and serves runs unchanged, in a tree of its style.
+// A generated starter binding compiles and serves runs without edits, in a source tree that matches
+// its style (client-go, controller-runtime or main).
 func TestBindCompiles(t *testing.T) {
 	tests := []struct {
 		style, program string
 		tree           Tree
-		plain          bool // reuse this module's unpatched build cache
+		plain          bool // build without the patched runtime, to reuse this module's build cache
 	}{
 		{"client-go", "migration", Tree{Dir: "../../fixtures/tree", Package: "./migration"}, false},
 		{"controller-runtime", "nearest", Tree{Dir: "../..", Package: "./sim/story/nearest"}, true},
@@ -89,7 +90,8 @@ func TestAs(t *testing.T) {
 	}
 }
 
-// Checks and faults that are restricted to a variant apply to the patch sets that correspond to it.
+// Checks and faults that a scenario restricts to one controller variant apply to the patch sets
+// that are mapped to that variant.
 func TestAsMapsRestrictedVariants(t *testing.T) {
 	sets, err := Sets(three, []string{None, All})
 	if err != nil {

@@ -14,12 +14,12 @@ import (
 	"strings"
 )
 
-// A builder builds the test binaries of a tree, one for each patch set.
+// A builder builds the test binaries of a source tree, one for each patch set.
 type builder struct {
 	tree         *Tree
 	binding      *binding
 	cache        *cache
-	key          string // see treeKey
+	key          string // hash of all build inputs except the patches; see treeKey
 	module       *module
 	env          map[string]string        // the go environment; set only with the patched runtime
 	runtimeFiles map[string][]byte        // the patched runtime's files, by path
@@ -46,8 +46,8 @@ func (b *builder) build(set Set, series []Patch) (binary string, made bool, err 
 	return binary, made, nil
 }
 
-// A BuildError means that a tree does not compile. Tree is the tree's name if the run has several
-// trees.
+// A BuildError means that a source tree does not compile. Tree is its name if the run has several
+// source trees.
 type BuildError struct {
 	Tree string
 	err  error

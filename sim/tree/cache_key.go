@@ -20,7 +20,7 @@ import (
 var sourceExtensions = []string{".go", ".mod", ".sum", ".work", ".s", ".S", ".c", ".h", ".cc", ".cpp", ".cxx", ".hh", ".hpp", ".m", ".f", ".swig", ".syso"}
 
 // treeKey hashes all inputs of a binary except the patches, so equal keys give equal binaries. The
-// tree's location is not included, so that a fresh checkout reuses what another one built.
+// source tree's location is not included, so that a fresh checkout reuses what another one built.
 func treeKey(t *Tree, b *binding, env map[string]string) (string, error) {
 	h := sha256.New()
 	for _, k := range slices.Sorted(maps.Keys(env)) {
@@ -47,7 +47,7 @@ func treeKey(t *Tree, b *binding, env map[string]string) (string, error) {
 	return hex.EncodeToString(h.Sum(nil)), nil
 }
 
-// relative makes an absolute path relative to the tree.
+// relative makes an absolute path relative to the source tree.
 func (t *Tree) relative(path string) string {
 	if rel, err := filepath.Rel(t.Dir, path); err == nil && filepath.IsAbs(path) {
 		return filepath.ToSlash(rel)
@@ -55,7 +55,7 @@ func (t *Tree) relative(path string) string {
 	return path
 }
 
-// roots returns the directories with source that go compiles: the tree, and the local modules
+// roots returns the directories that go compiles from: the source tree, and the local modules
 // outside it that go.mod or go.work refers to.
 func (t *Tree) roots(env map[string]string) ([]string, error) {
 	roots := []string{t.Dir}

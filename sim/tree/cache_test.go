@@ -32,7 +32,7 @@ func TestCacheIsPruned(t *testing.T) {
 	tests := []struct {
 		name string
 		fill func(c *cache)
-		want []string // in addition to the new binary
+		want []string // the files expected to remain, in addition to the new binary
 	}{
 		{"recently used files stay", func(c *cache) {
 			addAged(t, c, "bin/a", 1, 29*day)

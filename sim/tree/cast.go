@@ -13,21 +13,24 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/nearest"
 )
 
-// A Cast replaces models and fakes with real programs. Scenarios stay unchanged and keep the
-// variants of the models: the variant selects which tree runs, and with which patches.
+// A Cast is a list of real programs that replace built-in controller models and fake cluster
+// components. Scenarios stay unchanged and keep the variants of the models: the variant selects
+// which source tree runs, and with which patches.
 type Cast []*Actor
 
-// An Actor is a tree in a Cast.
+// An Actor is a source tree whose real program replaces a built-in controller model or a fake
+// cluster component.
 type Actor struct {
 	*Subject
 	Name        string
-	plays       string            // the controller type or fake that it replaces
-	sets        map[string]string // variant -> patch set
-	hasVariants bool              // false for a fake
+	plays       string            // the controller type or fake component that this program replaces
+	sets        map[string]string // the patch set to run for each variant of the replaced model
+	hasVariants bool              // false if it replaces a fake component, which has no variants
 }
 
-// Add adds a tree that replaces part, a model or a fake. variants are the model's variants; a fake
-// has none. as holds SET=VARIANT pairs. Close closes the added tree. Add builds nothing.
+// Add adds a source tree whose program replaces part, the name of a controller model or a fake
+// component. variants are the model's variants; a fake has none. as holds SET=VARIANT pairs. Close
+// closes the added Subject. Add builds nothing.
 func (c *Cast) Add(s *Subject, name, part string, variants, as []string) (err error) {
 	a, others := &Actor{Subject: s, Name: name, plays: part, hasVariants: len(variants) > 0}, *c
 	*c = append(*c, a)
@@ -72,7 +75,8 @@ func (a *Actor) setsOf(variants, pairs []string) (map[string]string, error) {
 	return sets, err
 }
 
-// Variants returns the variants of part that some tree replaces.
+// Variants returns those variants of the controller model named part that some source tree
+// replaces.
 func (c Cast) Variants(part string) (all []string) {
 	for _, a := range c {
 		if a.plays == part {
@@ -82,8 +86,8 @@ func (c Cast) Variants(part string) (all []string) {
 	return all
 }
 
-// Of returns the tree that replaces a controller in a variant's run, and its patch set. It returns
-// nil if the model runs.
+// Of returns the source tree that replaces a controller when the given variant runs, and its patch
+// set. It returns nil if the built-in model runs.
 func (c Cast) Of(process story.Controller, variant string) (*Actor, string) {
 	for _, a := range c {
 		if set := a.sets[cmp.Or(process.Variant, variant)]; a.plays == process.Type && set != "" {
@@ -93,8 +97,8 @@ func (c Cast) Of(process story.Controller, variant string) (*Actor, string) {
 	return nil, ""
 }
 
-// Patched returns the tree whose patches the gate command tests: the named one, or else the only
-// one with patches.
+// Patched returns the source tree whose patches `vmreplay gate` tests: the named one, or else the
+// only one with patches.
 func (c Cast) Patched(name string) (*Actor, error) {
 	var names []string
 	for _, a := range c {
@@ -113,8 +117,8 @@ func (c Cast) Patched(name string) (*Actor, error) {
 	return c[slices.IndexFunc(c, func(a *Actor) bool { return a.Name == cmp.Or(name, names[0]) })], nil
 }
 
-// SetOf returns the name, as Judge uses it, of the patch set that corresponds to a variant of part.
-// It returns "" if no set of the given kinds does.
+// SetOf returns the name, as Judge uses it, of the patch set that corresponds to a variant of the
+// controller model named part. It returns "" if no set of the given kinds does.
 func (a *Actor) SetOf(part, variant string, kinds []string) (string, error) {
 	wanted, err := Sets(a.Patches, kinds)
 	if err != nil || part != a.plays || a.sets[variant] == "" {
@@ -127,7 +131,8 @@ func (a *Actor) SetOf(part, variant string, kinds []string) (string, error) {
 	return "", err
 }
 
-// Tell describes which controllers are real code and which are models in a variant's run.
+// Tell describes which controllers are real code and which are built-in models when the given
+// variant runs.
 func (c Cast) Tell(controllers []story.Controller, variant string) string {
 	var all []string
 	for _, process := range controllers {
@@ -143,8 +148,8 @@ func (c Cast) Tell(controllers []story.Controller, variant string) string {
 	return variant + ": " + strings.Join(all, ", ")
 }
 
-// Serves checks that the trees have programs for the controllers that they replace, as far as that
-// is known before the build.
+// Serves checks that the source trees have programs for the controllers that they replace, as far
+// as that is known before the build.
 func (c Cast) Serves(controllers []story.Controller, variant string) error {
 	var errs []error
 	for _, process := range controllers {
@@ -156,8 +161,8 @@ func (c Cast) Serves(controllers []story.Controller, variant string) error {
 	return errors.Join(errs...)
 }
 
-// program returns the name of the tree's program for a process. If the tree has only one program,
-// it is used whatever its name.
+// program returns the name of the source tree's program for a process. If there is only one
+// program, it is used whatever its name.
 func (a *Actor) program(process story.Controller) (string, error) {
 	if process.Lease != "" && !a.Elects() {
 		return "", fmt.Errorf("%s: %s elects a leader, but the binding of the tree %s does not: call election.Of(program) or env.Lease() in the binding", process.Pos, process.Name, a.Name)
@@ -168,7 +173,8 @@ func (a *Actor) program(process story.Controller) (string, error) {
 	return cmp.Or(process.Program, process.Name), a.serves(process)
 }
 
-// Ensemble builds what a variant's run needs and assigns each controller to its tree's binary.
+// Ensemble builds the binaries that a run of the given variant needs, and assigns each controller
+// to the binary of its source tree.
 func (c Cast) Ensemble(controllers []story.Controller, variant string) (*lockstep.Ensemble, error) {
 	e := &lockstep.Ensemble{Roles: map[string]lockstep.Role{}}
 	for _, process := range controllers {

@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// An unsupported Go is accepted for a single tree, but rejected before any build in a run of
-// several trees.
+// An unsupported Go version is accepted for a single source tree, but rejected before any build in
+// a run of several source trees.
 func TestUnsupportedGoNeedsSingleTree(t *testing.T) {
 	supported, strange := &Subject{builder: &builder{tree: &Tree{Dir: "usual"}}}, &Subject{builder: &builder{tree: &Tree{Dir: "strange"}}}
 	if err := strange.patchRuntime(map[string]string{"GOROOT": t.TempDir()}); err != nil {

@@ -20,7 +20,7 @@ import (
 // skippedDirs are the directories of a source tree whose CRDs are not its own.
 var skippedDirs = []string{".git", "vendor", "testdata", "node_modules"}
 
-// crdDirPatterns are the usual locations of CRDs in a tree or module.
+// crdDirPatterns are the usual locations of CRDs in a source tree or module.
 var crdDirPatterns = []string{"config/crd", "crds", "charts/*/crds", "deploy", "api"}
 
 // KindFiles returns the CRD files in the tree's usual locations. It skips a file that an API server
@@ -44,8 +44,8 @@ func (t *Tree) KindFiles() (files []string) {
 	return files
 }
 
-// crdDirs returns the usual CRD locations that exist, first in the package's module and then in the
-// tree.
+// crdDirs returns the usual CRD locations that exist, first in the package's module and then at the
+// root of the source tree.
 func (t *Tree) crdDirs() (all []string) {
 	root, _ := filepath.Abs(t.Dir) // Open reports an invalid directory
 	for _, dir := range slices.Compact([]string{t.moduleDir(), root}) {
@@ -71,7 +71,8 @@ func (s *Subject) Declared(of schema.GroupResource) map[string]any {
 	return discover.CRDFromGoTypes(s.searchDirs(), of)
 }
 
-// searchDirs returns the tree's directory and those of the modules that its package depends on.
+// searchDirs returns the source tree's directory and those of the modules that its package depends
+// on.
 func (s *Subject) searchDirs() []string {
 	s.sourcesOnce.Do(func() {
 		t := s.builder.tree

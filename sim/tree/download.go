@@ -57,7 +57,7 @@ func (t *Tree) retryOnline(args []string, offline goResult) goResult {
 
 func (t *Tree) downloadSettings() (s downloadSettings, err error) {
 	installed := *t
-	installed.localToolchain = true // the tree's own toolchain may be what is missing
+	installed.localToolchain = true // use the installed Go: the toolchain that go.mod names may be the missing download
 	out, err := installed.goCommand(context.Background(), "env", "-json", "GOPROXY", "GONOPROXY", "GOMODCACHE").Output()
 	if err != nil {
 		return s, fmt.Errorf("read GOPROXY and GOMODCACHE: %w", err)

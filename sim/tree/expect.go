@@ -8,8 +8,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
-// Expect returns a copy of a scenario with an explicit verdict for each patch set. The scenario
-// file names only the sets that it cares about:
+// Expect returns a copy of a scenario with an explicit expected verdict (the checks that fail) for
+// each patch set. The scenario file names only the sets that it cares about:
 //
 //   - A named set has the verdict that the file gives it.
 //   - "without-X: [check]" also applies to every other set that lacks patch X. Such a set fails the
@@ -17,8 +17,8 @@ import (
 //   - Any other set passes.
 //
 // So a scenario names the patch that fixes it once, however many other patches there are. A name
-// that is not a set of the series is an error. Without a series, the tree counts as lacking every
-// patch that the file names.
+// that is not a set of the patch series is an error. Without a series, the source tree counts as
+// lacking every patch that the file names.
 func Expect(sc *story.Scenario, series []Patch, sets []Set) (*story.Scenario, error) {
 	if len(series) == 0 {
 		series = namedPatches(sc)
@@ -63,7 +63,7 @@ func Expect(sc *story.Scenario, series []Patch, sets []Set) (*story.Scenario, er
 	return &out, nil
 }
 
-// namedPatches returns the patches that a scenario's verdicts name.
+// namedPatches returns the patches that a scenario's expected verdicts mention.
 func namedPatches(sc *story.Scenario) []Patch {
 	names := slices.Clone(sc.Verdicts.Green)
 	for _, r := range sc.Verdicts.Red {

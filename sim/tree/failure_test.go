@@ -9,8 +9,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
-// Errors in a tree, binding or patch are reported with the compiler's or git's own message and the
-// patch set.
+// Errors in a source tree, binding or patch are reported with the compiler's or git's own message
+// and the patch set.
 func TestFailures(t *testing.T) {
 	tests := []struct {
 		name   string

@@ -68,7 +68,7 @@ func (t *Tree) run(args ...string) ([]byte, error) {
 		return nil, r.err
 	}
 	if t.experiment == "" && missingJSONv2.Match(r.stderr) {
-		t.experiment = "jsonv2" // the tree's own build must enable it too
+		t.experiment = "jsonv2" // the project's own build must be setting this GOEXPERIMENT too
 		return t.run(args...)
 	}
 	return nil, fmt.Errorf("go %s in %s:\n%s", args[0], t.packageDir(), firstLines(string(r.stderr), r.err))

@@ -51,8 +51,8 @@ func outside()
 	}
 }
 
-// A tracer removes the notes about executed functions, so that its engine sees the same arrivals as
-// in an untraced run.
+// A tracer filters out the messages about executed functions, so that its engine sees the same
+// messages as in an untraced run.
 type tracer struct {
 	*electionEngine
 	ran []string

@@ -12,14 +12,15 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
-// A companion is another tree whose controllers join the runs, with one of its patch sets.
+// A companion is an additional source tree whose controllers take part in the runs, built with one
+// of its patch sets.
 type companion struct {
 	*Subject
 	name, set string
 }
 
-// Join adds another tree to the runs, with the name that scenarios use for it and one of its patch
-// sets. Closing s closes it. Join builds nothing.
+// Join adds another source tree to the runs, with the name that scenarios use for it and one of its
+// patch sets. Closing s also closes other. Join builds nothing.
 func (s *Subject) Join(other *Subject, name, set string) error {
 	s.others = append(s.others, &companion{other, name, set})
 	if _, err := other.Set(set); err != nil {
@@ -36,8 +37,8 @@ func (s *Subject) Join(other *Subject, name, set string) error {
 	return s.checkNoPatchOverlap(other, name)
 }
 
-// checkSynchronizable checks that the tree's Go version is a supported one, whose bubbles can be
-// synchronized with others.
+// checkSynchronizable checks that the source tree uses a supported Go version, so that its virtual
+// clock can be synchronized with those of other processes.
 func (s *Subject) checkSynchronizable(name string) error {
 	if s.Warning != "" && s.builder.runtimeFiles == nil {
 		return fmt.Errorf("cannot add the tree %s: a run of several trees needs a Go version that can be patched: %s", name, s.Warning)
@@ -45,8 +46,8 @@ func (s *Subject) checkSynchronizable(name string) error {
 	return nil
 }
 
-// checkNoPatchOverlap checks that two trees in the same directory do not patch the same file with
-// different series, which would leave its contents ambiguous.
+// checkNoPatchOverlap checks that two source trees in the same directory do not patch the same file
+// with different series, which would leave its contents ambiguous.
 func (s *Subject) checkNoPatchOverlap(other *Subject, name string) error {
 	if s.builder.tree.Dir != other.builder.tree.Dir || samePatches(s.Patches, other.Patches) {
 		return nil
@@ -71,7 +72,7 @@ func samePatches(a, b []Patch) bool {
 	return slices.EqualFunc(a, b, func(a, b Patch) bool { return a.Path == b.Path })
 }
 
-// Joined reports whether a tree has been joined with the given patch set.
+// Joined reports whether Join has added the named source tree with the given patch set.
 func (s *Subject) Joined(name, set string) bool { return s.companion(name, set) != nil }
 
 func (s *Subject) companion(name, set string) *companion {
@@ -82,7 +83,7 @@ func (s *Subject) companion(name, set string) *companion {
 	return s.others[i]
 }
 
-// BuildOthers is Build for the joined trees.
+// BuildOthers builds the source trees that Join added.
 func (s *Subject) BuildOthers() error {
 	for _, o := range s.others {
 		if err := o.buildAs(o.name, o.set); err != nil {
@@ -92,7 +93,7 @@ func (s *Subject) BuildOthers() error {
 	return nil
 }
 
-// buildAs builds one patch set and puts the tree's name in any error.
+// buildAs builds one patch set and puts the source tree's name in any error.
 func (s *Subject) buildAs(name, patches string) error {
 	set, err := s.Set(patches)
 	if err == nil {
@@ -108,7 +109,8 @@ func (s *Subject) buildAs(name, patches string) error {
 	return nil
 }
 
-// treeOf returns the tree and patch set that provide a controller, in a run of the given set.
+// treeOf returns the source tree and patch set that provide a controller, in a run of the given
+// set.
 func (s *Subject) treeOf(c story.Controller, set string) (*Subject, string) {
 	if o := s.companion(c.Tree, c.Variant); o != nil && c.Type == story.TypeTree {
 		return o.Subject, o.set
@@ -116,8 +118,8 @@ func (s *Subject) treeOf(c story.Controller, set string) (*Subject, string) {
 	return s, set
 }
 
-// ensemble assigns each of a scenario's controllers to its tree's binary. Built-in controllers run
-// in this process.
+// ensemble assigns each of a scenario's controllers to the binary of its source tree. Built-in
+// controllers run in this process.
 func (s *Subject) ensemble(set string, controllers []story.Controller) *lockstep.Ensemble {
 	e := &lockstep.Ensemble{Remotes: []*lockstep.Remote{s.remotes[set]}, Roles: map[string]lockstep.Role{}}
 	for _, c := range controllers {
@@ -133,7 +135,8 @@ func (s *Subject) role(c story.Controller, set string) lockstep.Role {
 	return lockstep.Role{Remote: s.remotes[set], Program: cmp.Or(c.Program, c.Name), Lease: c.Lease}
 }
 
-// Elects reports whether the binding runs leader election when a model's scenario asks for it.
+// Elects reports whether the binding runs leader election when a scenario written for a built-in
+// controller model asks for it.
 func (s *Subject) Elects() bool { return s.builder.binding.elects }
 
 // Runner returns the function, for sim.Options, that runs a scenario's controllers with a patch
@@ -149,11 +152,12 @@ func (s *Subject) Alone(set string, controllers ...story.Controller) func(func(t
 	return e.Run
 }
 
-// isBuiltIn reports whether a controller is a built-in one that no tree replaces.
+// isBuiltIn reports whether a controller is a built-in one that no source tree replaces.
 func isBuiltIn(c story.Controller) bool { return c.Type != story.TypeTree && c.Variant != "" }
 
 // Serves checks that there is a program for each of a scenario's controllers that comes from a
-// tree. Program names that are not literals in the binding can be checked only after the build.
+// source tree. Program names that are not literals in the binding can be checked only after the
+// build.
 func (s *Subject) Serves(sc *story.Scenario) error {
 	var errs []error
 	for _, c := range sc.Controllers {

@@ -14,10 +14,10 @@ type Ownership struct {
 	Patches  []Owner
 	Findings []Finding
 	Results  []report.Result
-	Warning  string // see Subject.Warning
+	Warning  string // why runs may be nondeterministic; see Subject.Warning
 }
 
-// An Owner is a patch and the scenarios whose verdict it changes.
+// An Owner is a patch and the scenarios whose verdict (pass or fail) it changes.
 type Owner struct {
 	Name, Path string
 	// Owns lists the scenarios that pass with all patches and fail with all but this one.
@@ -28,10 +28,10 @@ type Owner struct {
 	Judged bool
 }
 
-// Inert reports whether the patch changes no verdict.
+// Inert reports whether the patch makes no difference to any scenario's verdict.
 func (o Owner) Inert() bool { return o.Judged && len(o.Owns) == 0 && len(o.Helps) == 0 }
 
-// A Finding is a reason why the gate fails.
+// A Finding is a reason why `vmreplay gate` rejects a patch series.
 type Finding struct {
 	Check string // CheckInert, CheckControl, CheckVerdict or CheckRun
 	Text  string
@@ -39,18 +39,18 @@ type Finding struct {
 	Patch string
 }
 
-// The gate's checks.
+// The checks that `vmreplay gate` applies to a patch series.
 const (
-	CheckInert   = "inert-patch" // every patch changes a verdict
-	CheckControl = "control"     // no control scenario fails
+	CheckInert   = "inert-patch" // every patch changes whether some scenario passes
+	CheckControl = "control"     // the control scenarios pass with every patch set
 	CheckVerdict = "verdict"     // every verdict is the one that the scenario expects
-	CheckRun     = "run"         // every run reaches a verdict
+	CheckRun     = "run"         // no run hangs or is nondeterministic
 )
 
-// Judge evaluates the results of all patch sets and returns the owners and findings. controls names
-// the control scenarios, which must pass with every set. inert names the patches that are allowed
-// to change no verdict. Naming a patch that does change one is also a finding, so that the list
-// stays current.
+// Judge evaluates the results of all patch sets, and returns which scenarios each patch fixes and
+// the findings. controls names the control scenarios, which must pass with every set. inert names
+// the patches that are allowed to change no verdict. Naming a patch that does change one is also a
+// finding, so that the list stays current.
 func (s *Subject) Judge(results []report.Result, controls, inert []string) (*Ownership, error) {
 	for _, name := range inert {
 		if !slices.ContainsFunc(s.Patches, func(p Patch) bool { return p.Name == name }) {

@@ -10,7 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
-// OK reports whether the gate passes.
+// OK reports whether the patch series passes all checks of `vmreplay gate`.
 func (o *Ownership) OK() bool { return len(o.Findings) == 0 }
 
 // summary lists the scenarios whose verdict the patch changes.
@@ -105,7 +105,8 @@ func (o *Ownership) JUnit(w io.Writer) error {
 	return report.JUnit(w, all)
 }
 
-// caseOf converts the gate's finding about a patch to a run result.
+// caseOf converts the finding about a patch to a run result, so that reports can list it as a test
+// case.
 func (o *Ownership) caseOf(p Owner) report.Result {
 	r := report.Result{Scenario: "every patch changes a verdict", Controller: "gate", Variant: p.Name, Path: p.Path, Verdict: report.Pass, Expected: report.Pass}
 	for _, f := range o.Findings {
@@ -116,8 +117,8 @@ func (o *Ownership) caseOf(p Owner) report.Result {
 	return r
 }
 
-// Inert returns a failed result for each patch that fails the inert-patch check, for reports that
-// list only runs.
+// Inert returns a failed result for each patch that fails the inert-patch check by changing no
+// scenario's verdict, for reports that list only runs.
 func (o *Ownership) Inert() []report.Result {
 	var all []report.Result
 	for _, p := range o.Patches {

@@ -134,7 +134,7 @@ func TestJudge(t *testing.T) {
 		name     string
 		inert    []string
 		mutate   func([]report.Result)
-		want     []string // the findings' checks
+		want     []string // the Check field of each expected finding
 		wantText string
 	}{
 		{"a refactoring", nil, nil, []string{CheckInert}, "3-c.diff changes no verdict"},

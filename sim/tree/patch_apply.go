@@ -13,9 +13,9 @@ import (
 	"strings"
 )
 
-// A patchedFile is a file of the tree after the patches are applied.
+// A patchedFile is a file of the source tree after the patches are applied.
 type patchedFile struct {
-	path    string // relative to the tree
+	path    string // relative to the root of the source tree
 	content []byte
 	deleted bool
 }
@@ -63,7 +63,7 @@ func checkSeries(tree string, patches []Patch) error {
 type patchSandbox struct {
 	dir   string
 	files []string // absolute paths of the patches
-	paths []string // paths that the patches touch, relative to the tree
+	paths []string // paths that the patches touch, relative to the source tree
 }
 
 func newPatchSandbox(tree string, patches []Patch) (*patchSandbox, error) {

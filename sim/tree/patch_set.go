@@ -18,8 +18,8 @@ const (
 
 // Kinds of patch sets, in the order in which they are built.
 const (
-	EachAlone = "each-alone" // only-X for every patch X
-	EachOut   = "each-out"   // without-X for every patch X
+	EachAlone = "each-alone" // each patch by itself: a set only-X for every patch X
+	EachOut   = "each-out"   // all patches but one: a set without-X for every patch X
 )
 
 // Kinds returns all kinds of patch sets.
@@ -28,7 +28,7 @@ func Kinds() []string { return []string{None, EachAlone, EachOut, All} }
 // A Set is a subset of a patch series. It is one variant of the controller.
 type Set struct {
 	Name string
-	has  []bool // indexed like the series
+	has  []bool // whether the set includes each patch, in series order
 }
 
 // Sets lists the sets of the given kinds, in the order of Kinds. Sets with the

@@ -12,7 +12,7 @@ import (
 )
 
 // An electionEngine answers the requests of the package election in fixtures/tree, each after a
-// millisecond, and logs all arrivals.
+// millisecond, and logs every message from the program.
 type electionEngine struct {
 	log    strings.Builder
 	winner string

@@ -189,7 +189,7 @@ func TestOwnMain(t *testing.T) {
 		`info : Get "https://cloud.example.com/disks": dial tcp: connect: connection refused`,
 		"CONNECT database.example.com:5432/",
 		"info : dial tcp: connect: connection refused",
-		"info : the end", // notes of one instant are sorted
+		"info : the end", // log lines of the same instant are sorted
 		"error a/b: failed: no disk try=2",
 		"ended: exit status 1",
 	}

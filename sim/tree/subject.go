@@ -14,7 +14,7 @@ import (
 // Config configures a Subject.
 type Config struct {
 	Tree    Tree
-	Binding string // path of the binding
+	Binding string // path of the test file that builds the controller
 	// Main, if not nil, is the pod in which the package's own main function runs. No binding is
 	// needed then.
 	Main    *lockstep.Pod
@@ -42,15 +42,15 @@ type Subject struct {
 	isolate     bool
 	pod         string // path of the file with Config.Main
 	builder     *builder
-	remotes     map[string]*lockstep.Remote // by patch set
+	remotes     map[string]*lockstep.Remote // the child processes of each patch set
 	others      []*companion
 	sourcesOnce sync.Once
-	sources     []string // see searchDirs
+	sources     []string // directories to search for CRDs; see searchDirs
 }
 
-// Open checks everything that can be checked without compiling: the tree and the binding exist,
-// patches that name an upstream commit match it, and the series applies both in one git apply and
-// patch by patch.
+// Open checks everything that can be checked without compiling: the source tree and the binding
+// exist, patches that name an upstream commit match it, and the series applies both in one git
+// apply and patch by patch.
 func Open(c Config) (*Subject, error) {
 	tree := c.Tree
 	if tree.Progress == nil {
@@ -174,8 +174,8 @@ func (s *Subject) command(binary string) *exec.Cmd {
 	return cmd
 }
 
-// Source identifies the tree's contents and its program's pod. Subjects with equal Source behave
-// the same.
+// Source returns a key for the source tree's contents and its program's pod. Subjects with equal
+// Source behave the same.
 func (s *Subject) Source() string { return s.builder.key + s.pod }
 
 // Module returns the directory of the controller's module.

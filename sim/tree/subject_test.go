@@ -24,7 +24,7 @@ func reportedBy(t *testing.T, s *Subject, set string) string {
 	return engine.note
 }
 
-// A noteEngine starts the process, records one note and ends the run.
+// A noteEngine starts the process, records one message that it reports and ends the run.
 type noteEngine struct{ note string }
 
 func (l *noteEngine) Quiesced(_ time.Duration, arrivals []lockstep.Arrival) lockstep.Turn {
@@ -35,7 +35,8 @@ func (l *noteEngine) Quiesced(_ time.Duration, arrivals []lockstep.Arrival) lock
 	return lockstep.Turn{Done: true}
 }
 
-// Every patch set runs its own code, a second Subject builds nothing, and the tree is unchanged.
+// Every patch set runs its own code, opening the same source tree again builds nothing, and the
+// source tree is unchanged.
 func TestSubjectRunsEverySet(t *testing.T) {
 	c := tiny(t)
 	before := state(t, c.Tree.Dir)
@@ -123,7 +124,7 @@ func TestEmbeddedFilesAreBuilt(t *testing.T) {
 	}
 }
 
-// The tree's own build configuration is respected.
+// The source tree's own build configuration is respected.
 func TestWaysToBuild(t *testing.T) {
 	tests := []struct {
 		name   string

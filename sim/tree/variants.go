@@ -10,8 +10,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/nearest"
 )
 
-// ParseAs parses "SET=VARIANT" pairs. Each says that with that patch set, the tree behaves like
-// that variant of a reference controller.
+// ParseAs parses "SET=VARIANT" pairs. Each says that with that patch set, the source tree behaves
+// like that variant of a built-in controller model.
 func ParseAs(series []Patch, pairs []string) (map[string]string, error) {
 	as := map[string]string{}
 	for _, pair := range pairs {
@@ -27,10 +27,10 @@ func ParseAs(series []Patch, pairs []string) (map[string]string, error) {
 	return as, nil
 }
 
-// As adapts a scenario that was written for a reference controller to a source tree: each patch set
-// is expected to behave like the variant that as maps it to. As also returns the sets that are
-// mapped. variants are the variants of the scenario's controller; a mapping to any other is an
-// error.
+// As adapts a scenario that was written for a built-in controller model to a source tree: each
+// patch set is expected to behave like the variant that the map as gives for it. As also returns
+// the sets that are mapped. variants are the variants of the scenario's controller; a mapping to
+// any other is an error.
 func As(sc *story.Scenario, as map[string]string, sets []Set, variants []string) (*story.Scenario, []Set, error) {
 	var mapped []Set
 	variantOf := map[string]string{} // patch set -> variant

@@ -25,7 +25,8 @@ const (
 	UnansweredLog
 	// SkippedWebhooks means that the API server skipped webhooks that no process serves.
 	SkippedWebhooks
-	// IgnoredSetting means that the scenario configures a fake which a real program has replaced.
+	// IgnoredSetting means that the scenario configures a fake cluster component which a real
+	// program has replaced.
 	IgnoredSetting
 	// ToleratedDenial means that RBAC denied a read, and the process went on without it.
 	ToleratedDenial
@@ -46,7 +47,8 @@ type Advice struct {
 	Names []string
 }
 
-// A Route is a request as a route under given.systems would match it.
+// A Route is a request to an external system, in the form in which a stub under the scenario's
+// given.systems would match it.
 type Route struct {
 	Keyword string // "get", "post", "grpc", "sql", "redis", ...
 	Target  string // a path, statement or command; * is a wildcard

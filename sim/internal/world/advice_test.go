@@ -33,7 +33,8 @@ func TestAdviceNamesUnansweredRequests(t *testing.T) {
 	}
 }
 
-// The snippet that a user copies must parse to the stub that try adds, whatever the request contains.
+// The YAML snippet that a user copies must parse to the stub that `vmreplay try` adds, whatever the
+// request contains.
 func TestSnippetParsesToStub(t *testing.T) {
 	for _, a := range []sim.Advice{
 		{Kind: sim.UnansweredHost, Subject: "*.example:80", Routes: []sim.Route{
@@ -59,7 +60,7 @@ func TestExitsDescribePanicsAndErrors(t *testing.T) {
 	if diff := cmp.Diff(want, r.Exits); diff != "" || r.Status != sim.Judged {
 		t.Fatalf("status %q, exits (-want +got):\n%s", r.Status, diff)
 	}
-	// Cause IDs digest this line.
+	// This line is hashed into the IDs of findings.
 	const line = "toy-controller ended by itself at 0s: no oil"
 	if message := messageOf(r, check.NoExit); r.Exits[0].Summary() != line || !strings.HasPrefix(message, line+"\n") {
 		t.Errorf("got the summary %q and the message %q, want both to start with %q", r.Exits[0].Summary(), message, line)

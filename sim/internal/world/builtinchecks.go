@@ -40,8 +40,9 @@ func (w *World) evaluate(report lockstep.Report, find func(schema.GroupResource)
 	}
 	results = w.addForbidden(results)
 	if w.Story.Grace > 0 {
-		// The scenario is a saved finding, whose schedule was found for one variant. Another
-		// variant may never reach the faults' decision points, and so never trigger the events.
+		// The scenario is a saved finding, whose faults were found for one variant of the
+		// controller. Another variant may never make the requests that the faults target, and so
+		// never trigger the events.
 		timeline, informers = nil, nil
 	}
 	results = w.addUnapplied(results)
@@ -56,8 +57,8 @@ func (w *World) evaluate(report lockstep.Report, find func(schema.GroupResource)
 	return results
 }
 
-// addUnapplied adds a failed check if any fault of the schedule had no effect. The result points at
-// the first such fault in the file.
+// addUnapplied adds a failed check if any injected fault had no effect. The result points at the
+// first such fault in the file.
 func (w *World) addUnapplied(results []check.Result) []check.Result {
 	left := w.Engine.Unapplied()
 	if len(left) == 0 || w.Engine.Stopped().Cause != "" || w.Story.Grace > 0 {
@@ -76,8 +77,8 @@ func (w *World) addUnapplied(results []check.Result) []check.Result {
 	return append(results, r)
 }
 
-// whyUnapplied explains why the fault at a point had no effect: the run never reached the point, or
-// the fault does not apply to it.
+// whyUnapplied explains why a fault had no effect: the request or event that point names never
+// occurred, or the fault does not apply to it.
 func (w *World) whyUnapplied(point string) string {
 	steps := w.Engine.Trace().Steps
 	named := func(name string) *engine.Step {

@@ -38,8 +38,8 @@ func (s *Simulator) ByDefault(crds ...string) (*Simulator, error) {
 	return more, err
 }
 
-// Usually returns a simulator with default settings, stubs and pod behaviour. A scenario's own take
-// precedence.
+// Usually returns a simulator with default settings, stubs and pod behaviour. Those that a scenario
+// defines itself take precedence.
 func (s *Simulator) Usually(settings map[string]string, around story.Around) (*Simulator, error) {
 	more := s.clone()
 	more.defaults, more.around = settings, around

@@ -37,7 +37,8 @@ func (e Exit) Summary() string {
 	return line
 }
 
-// message returns the failed check's message. Cause IDs digest its first line, which must not change.
+// message returns the failed check's message. Its first line is hashed into the IDs of findings,
+// and must not change.
 func (e Exit) message() string {
 	if e.Panicked {
 		return fmt.Sprintf("%s panicked: %s", e.Process, e.Reason)

@@ -11,7 +11,8 @@ type informerDelay struct {
 	rule *engine.Rule
 }
 
-// start applies a lag, or schedules the start and end of a hold if they are fixed times.
+// start delays the informer's watch events or, for an entry that pauses them (a hold), schedules
+// the start and end of the pause if they are fixed times.
 func (c *informerDelay) start(e *engine.Engine) {
 	if c.Lag != nil {
 		c.rule = e.Lag(c.Process, c.Kind, c.Object, *c.Lag)
@@ -40,7 +41,8 @@ func (c *informerDelay) schedule(e *engine.Engine, verb string, at story.Instant
 	})
 }
 
-// happened starts or releases the hold if it depends on the named timeline event.
+// happened pauses or resumes the informer's watch events if that depends on the named timeline
+// event.
 func (c *informerDelay) happened(e *engine.Engine, event string) {
 	if c.Hold == nil {
 		return

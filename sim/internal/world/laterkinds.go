@@ -37,8 +37,8 @@ func (s *Simulator) withLaterKinds(kinds ...syntax.Later) (*Simulator, error) {
 	return more.build()
 }
 
-// undefinedKind returns the resource for a later kind. It has no verbs, like a kind whose CRD was
-// deleted.
+// undefinedKind returns a placeholder resource for a kind whose CRD is created during the run. It
+// has no verbs, like a kind whose CRD was deleted.
 func (s *Simulator) undefinedKind(k syntax.Later) (apiserver.Resource, error) {
 	gvk := schema.FromAPIVersionAndKind(k.APIVersion, k.Kind)
 	plural, singular := meta.UnsafeGuessKindToResource(gvk)
@@ -60,7 +60,7 @@ func (s *Simulator) undefinedKind(k syntax.Later) (apiserver.Resource, error) {
 	return r, nil
 }
 
-// awaitsCRD reports whether the object is of a later kind that the server does not serve yet.
+// awaitsCRD reports whether the object's CRD is to be created during the run and is not served yet.
 func awaitsCRD(server State, kinds []apiserver.Resource, object map[string]any) bool {
 	return slices.ContainsFunc(kinds, func(r apiserver.Resource) bool {
 		if said := (&unstructured.Unstructured{Object: object}).GroupVersionKind(); !r.Undefined() || said.GroupKind() != r.GVK().GroupKind() {
@@ -71,8 +71,8 @@ func awaitsCRD(server State, kinds []apiserver.Resource, object map[string]any) 
 	})
 }
 
-// laterKindProblems describes the later kinds whose CRD was never created, or was created with
-// another scope. Checks on their objects would pass vacuously.
+// laterKindProblems describes the kinds whose CRD should have been created during the run but never
+// was, or was created with another scope. Checks on their objects would pass vacuously.
 func (w *World) laterKindProblems() (all []string) {
 	for _, r := range w.Story.sim.custom {
 		if !r.Undefined() {

@@ -71,7 +71,8 @@ func TestKindThatComesLater(t *testing.T) {
 	}
 }
 
-// A later kind is not served at the start, even if given.crds defines it.
+// A kind that the scenario declares as created during the run is not served at the start, even if
+// given.crds defines it.
 func TestLaterKindOverridesCRDFile(t *testing.T) {
 	scenarios, err := loadLater(t, "given:", "given:\n  crds: [gadgets.yml]", "at: 2s", "at: 9s", "gadgeten", "gadgets")
 	if err != nil {
@@ -82,7 +83,8 @@ func TestLaterKindOverridesCRDFile(t *testing.T) {
 	}
 }
 
-// A stage for a later kind starts working once the kind is served.
+// A KWOK Stage for a kind whose CRD is created during the run starts working once the kind is
+// served.
 func TestStageOfALaterKind(t *testing.T) {
 	scenarios, err := loadLater(t, "given:", "given:\n  stages: [stage.yaml]", "merge: {color: red}", "merge: {size: 3}")
 	if err != nil {
@@ -93,7 +95,8 @@ func TestStageOfALaterKind(t *testing.T) {
 	}
 }
 
-// A later kind whose CRD is never created fails the run, because checks on it would pass vacuously.
+// If a CRD that the scenario expects during the run is never created, the run fails, because checks
+// on that kind would pass vacuously.
 func TestLaterKindThatNeverComes(t *testing.T) {
 	scenarios, err := loadLater(t, "kind: Gadget}]", "kind: Gadget}, {apiVersion: toys.example/v1, kind: Mouse, plural: mice}]", "expect:", "expect:\n  - {name: none, always: 'objects(\"mice.toys.example\").size() == 0'}")
 	if err != nil {

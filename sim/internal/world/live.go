@@ -27,7 +27,7 @@ type Live struct {
 	*World
 	started time.Time     // when Run was called
 	before  time.Duration // the virtual time that had passed before Run
-	waiting []string      // cluster processes that are due to start
+	waiting []string      // names of the cluster components that are due to start
 	mail    lockstep.Mail // calls webhooks
 }
 

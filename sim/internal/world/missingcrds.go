@@ -60,7 +60,7 @@ func (w *World) unserved(find func(schema.GroupResource) string) string {
 	if server, ok := w.API.(interface {
 		Unserved() []schema.GroupVersionResource
 	}); ok {
-		for _, of := range awaitedKinds(w.Engine.Trace().Notes) { // the server records the kind as unserved, unless it exists by now
+		for _, of := range awaitedKinds(w.Engine.Trace().Notes) { // request the kind, so that the server records it as missing unless it exists by now
 			w.API.Serve(&engine.Request{Method: http.MethodGet, Path: path.Join("/apis", of.Group, of.Version, of.Resource)})
 		}
 		for _, of := range server.Unserved() {

@@ -25,8 +25,8 @@ type Pack struct {
 	Systems  []System
 	// Controllers are the programs that scenarios can run.
 	Controllers []Subject
-	// Bindings holds, by name, the source of bindings that run the product's real controllers from
-	// a user's source tree.
+	// Bindings holds, by name, the source of the test files that run the product's real controllers
+	// from a user's source tree.
 	Bindings map[string]string
 	// Library holds the built-in scenarios. At most one pack may set it.
 	Library story.Library

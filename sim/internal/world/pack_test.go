@@ -36,7 +36,7 @@ type painterOptions struct {
 	Latency time.Duration `setting:"painter.latency" about:"how long paint takes to dry"`
 }
 
-// painter is a fake that sets the colour of each new widget.
+// painter is a fake cluster component that sets the colour of each new widget.
 var painter = standin.Define(standin.Definition{Name: "painter", Process: "painter", Stage: standin.ControlPlane},
 	painterOptions{Latency: time.Second},
 	func(site *standin.Site, o painterOptions) (standin.Process, error) {

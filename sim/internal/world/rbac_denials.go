@@ -61,7 +61,7 @@ func (d *Denial) matches(s *engine.Step) bool {
 // isRetried reports whether the process retries the denied request, as it does after an error. A
 // probe in every reconcile is not a retry: an event or a longer interval precedes it.
 func (d *Denial) isRetried(steps []engine.Step) bool {
-	count, last := map[string]int{}, map[string]time.Duration{} // by object
+	count, last := map[string]int{}, map[string]time.Duration{} // the number of attempts and the time of the last one, by object
 	for i := range steps {
 		switch s := &steps[i]; {
 		case d.matches(s):
@@ -85,7 +85,7 @@ func (d *Denial) isReported(notes []engine.Note) bool {
 		if n.Process != d.Process || n.At < d.At {
 			return false
 		}
-		quotesResponse := strings.Contains(n.Text, "cannot "+d.Permission.Verb+" ") && strings.Contains(n.Text, d.Permission.Resource) // kube-apiserver's words
+		quotesResponse := strings.Contains(n.Text, "cannot "+d.Permission.Verb+" ") && strings.Contains(n.Text, d.Permission.Resource) // matches the wording of kube-apiserver's 403 message
 		if n.Source == engine.SourceProcess {
 			return quotesResponse || n.At == d.At
 		}
@@ -93,8 +93,8 @@ func (d *Denial) isReported(notes []engine.Note) bool {
 	})
 }
 
-// Summary returns the first line of the failed check's message. Cause IDs digest it, so it must not
-// change.
+// Summary returns the first line of the failed check's message. It is hashed into the IDs of
+// findings, so it must not change.
 func (d *Denial) Summary() string {
 	return fmt.Sprintf("%s lacks the RBAC permission to %s", d.Process, d.Permission)
 }

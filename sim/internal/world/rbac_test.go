@@ -78,7 +78,8 @@ func TestNoForbidden(t *testing.T) {
 	for _, test := range []struct {
 		name, rbac string
 		program    func(webClient) error
-		// message is a part of the failed check's message, and remark one of the only remark.
+		// message is a substring of the failed check's message. remark is a substring of the only
+		// entry of Result.Remarks.
 		message, remark string
 	}{
 		{"an allowed write", enforced, func(c webClient) error { return c.delete("system") }, "", ""},

@@ -11,14 +11,16 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
-// A realProgram is a fake, or a controller type, that a real program replaces.
+// A realProgram records that a real program replaces a fake cluster component or a built-in
+// controller type.
 type realProgram struct {
 	name    string
-	objects []story.Object // objects of its installation, which the model does not need
+	objects []story.Object // objects from the real program's manifests, which the built-in version does not need
 }
 
-// A pace is the processing latency of a replaced fake. Real code takes no virtual time and would
-// win races that it loses in a real cluster, so its watch events are delayed by this much.
+// A pace is the processing latency of a fake component that a real program replaces. Real code
+// takes no virtual time and would win races that it loses in a real cluster, so its watch events
+// are delayed by this much.
 type pace struct {
 	process string
 	latency time.Duration
@@ -70,7 +72,8 @@ func (s *Story) addReal() {
 	}
 }
 
-// replaceFake turns a fake into a controller whose type is the fake's name.
+// replaceFake removes a fake cluster component from the scenario and adds a controller in its
+// place, whose type is the fake's name.
 func (s *Story) replaceFake(name string) {
 	s.activeFakes = slices.DeleteFunc(slices.Clone(s.activeFakes), func(other string) bool { return other == name })
 	c := story.Controller{Name: s.sim.catalog.Processes[name], Type: name, Variant: story.Alone, Pos: s.Pos}
@@ -84,7 +87,7 @@ func (s *Story) replaceFake(name string) {
 			switch _, set := s.Given.Settings[setting.Key]; {
 			case d.Name != name:
 			case setting.Pace:
-				think, _ := time.ParseDuration(cmp.Or(s.settings()[setting.Key], setting.Default)) // both values have been validated
+				think, _ := time.ParseDuration(cmp.Or(s.settings()[setting.Key], setting.Default)) // the setting and its default are already validated
 				s.paces = append(s.paces, pace{c.Name, think})
 			case set:
 				s.ignoredSettings = append(s.ignoredSettings, Advice{Kind: IgnoredSetting, Subject: setting.Key, Names: []string{name}})

@@ -10,9 +10,9 @@ import (
 // maxPanicFrames is how many frames of a recovered panic the check's message shows.
 const maxPanicFrames = 5
 
-// addRecovered adds a failed no-panic check if a library recovered a panic. Such a panic does not end
-// the run. Cause IDs digest the first line of the message, which therefore names the function but not
-// the line, and must not change.
+// addRecovered adds a failed no-panic check if a library recovered a panic. Such a panic does not
+// end the run. The first line of the message is hashed into the IDs of findings, so it names the
+// function but not the line number, and must not change.
 func (w *World) addRecovered(results []check.Result) []check.Result {
 	all := w.Engine.Trace().Recovered
 	if len(all) == 0 {

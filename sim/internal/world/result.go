@@ -12,7 +12,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
-// Status says whether a run produced a verdict.
+// Status says whether a run produced a verdict, that is, pass or fail results for its checks.
 type Status string
 
 // The statuses of a run. Only a Judged run has a verdict.
@@ -34,7 +34,7 @@ type Result struct {
 	Trace  *engine.Trace
 	// Value is the value of the expression Options.Value at the end of the run.
 	Value string
-	// Unapplied lists the decision points of the faults that had no effect.
+	// Unapplied lists the faults that had no effect, each by the request or event that it targets.
 	Unapplied []string
 	// Remarks are messages about gaps in the scenario that matter even if every check passes, one
 	// for each gap.

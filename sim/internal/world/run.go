@@ -28,7 +28,7 @@ type Options struct {
 	Schedule []engine.Fault
 	// Bound, if not 0, evaluates the run as part of a search. Liveness checks then have this long
 	// after the last timeline event and the last fault, the run is extended accordingly, and checks
-	// that apply only to the scenario's own schedule are skipped.
+	// that apply only to the scenario as written, without further faults, are skipped.
 	Bound time.Duration
 	// Value is an expression to evaluate at the end of the run, for Result.Value.
 	Value *expr.Program
@@ -59,7 +59,8 @@ type Options struct {
 	Definition func(schema.GroupResource) string
 }
 
-// A Runner executes one run in a synctest bubble, in this process or in another.
+// A Runner executes one run in virtual time (a testing/synctest bubble), in this process or in
+// another.
 type Runner func(newEngine func(start time.Time) lockstep.Engine, o lockstep.Options) lockstep.Report
 
 // Run runs a scenario once with the given variant. It uses t only to create the synctest bubble.
@@ -118,8 +119,8 @@ func (o *Options) runner() Runner {
 	return lockstep.Run
 }
 
-// schedule returns all faults of a run. A chance fault can change the random numbers only in a
-// child process. Without a Runner it loses its effect, and is reported as unapplied.
+// schedule returns all faults of a run. A fault.Chance, which reseeds one kind of randomness, works
+// only in a child process. Without a Runner it loses its effect, and is reported as unapplied.
 func (o *Options) schedule(story *Story, variant string) []engine.Fault {
 	all := slices.Concat(story.schedule(variant), o.Schedule)
 	for i, f := range all {
@@ -139,7 +140,7 @@ func (o *Options) latency(story *Story) engine.Latency {
 	return all
 }
 
-// extraTime returns how far a search run extends beyond the scenario's end: the bound plus the
+// extraTime returns how far a search run extends beyond the scenario's end: Options.Bound plus the
 // duration of its faults.
 func extraTime(story *Story, variant string, o Options) time.Duration {
 	if o.Bound == 0 {

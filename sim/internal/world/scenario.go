@@ -20,14 +20,15 @@ type Story struct {
 	sim   *Simulator
 	spec  *check.Spec
 	whens map[int]*expr.Program // the conditions of timeline events, by index
-	// fakes are all the available fakes, and activeFakes names those that the scenario uses.
+	// fakes are all the available fake cluster components, and activeFakes names those that the
+	// scenario uses.
 	fakes       []standin.Definition
 	activeFakes []string
 	// installed holds the objects that real programs and RBAC need in addition to the given ones.
 	// ignoredSettings holds the scenario's settings for fakes that real programs have replaced.
 	installed       []story.Object
 	ignoredSettings []Advice
-	paces           []pace // one for each real program that replaces a fake
+	paces           []pace // the watch delay of each real program that replaces a fake component
 }
 
 // Compile validates a parsed scenario and prepares it to run.
@@ -108,7 +109,8 @@ func (s *Story) Variants() []string {
 	return s.sim.catalog.Controllers[s.Type()]
 }
 
-// settings returns the scenario's settings, completed with the latencies of its profile.
+// settings returns the scenario's settings, with unset latencies filled in from its latency
+// profile.
 func (s *Story) settings() map[string]string { return latency.Complete(s.Given.Settings) }
 
 // schedule returns the scenario's own faults that apply to a variant.

@@ -17,8 +17,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/expr"
 )
 
-// A Simulator loads scenarios for a cluster that has the products of its packs. It is immutable, so
-// concurrent runs may share it.
+// A Simulator loads scenarios for a cluster that has the kinds, fakes and controllers of its packs.
+// It is immutable, so concurrent runs may share it.
 type Simulator struct {
 	packs     []Pack   // the first pack is Kubernetes itself
 	crds      []string // the files and directories that define the custom kinds

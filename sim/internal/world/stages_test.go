@@ -25,7 +25,7 @@ expect:
   - {name: has-address, eventually: 'service("default/web").status.loadBalancer.ingress[0].ip != ""', within: 62s}
 `
 
-// The stages that a scenario names take effect, identically in every run.
+// The KWOK Stages that a scenario names take effect, identically in every run.
 func TestStagesOfAScenario(t *testing.T) {
 	simulator, err := sim.New()
 	if err != nil {

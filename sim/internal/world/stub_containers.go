@@ -25,7 +25,8 @@ func (w *World) exec(pod map[string]any, command []string) any {
 	return nil
 }
 
-// recordMissingStub adds advice about an unanswered command or log, once for each subject.
+// recordMissingStub adds advice about an exec or log request that no stub answered, once for each
+// command or container.
 func (w *World) recordMissingStub(kind AdviceKind, subject string) {
 	if !slices.ContainsFunc(w.missingStubs, func(a Advice) bool { return a.Kind == kind && a.Subject == subject }) {
 		w.missingStubs = append(w.missingStubs, Advice{Kind: kind, Subject: subject})

@@ -93,8 +93,8 @@ func routeFor(method, at string) Route {
 	return Route{strings.ToLower(method), at}
 }
 
-// inResponse formats a route for the body of an error response. Controllers log that body and cause IDs
-// digest logs, so the format must not change.
+// inResponse formats a route for the body of an error response. Controllers log that body and logs
+// are hashed into the IDs of findings, so the format must not change.
 func (r Route) inResponse(method string) string {
 	if lockstep.IsText(method) {
 		return r.Keyword + ": " + strconv.Quote(r.Target)

@@ -91,7 +91,7 @@ func TestSystems(t *testing.T) {
 		do(0, "DELETE", cloud+"/v1/instances/a", "")
 		do(0, "DELETE", cloud+"/v1/instances/a", "")
 		do(20*time.Second, "GET", cloud+"/v1/instances", "")
-		do(0, "POST", cloud+"/v1/plans", "{}") // the collection's name is not a namespace of the cluster
+		do(0, "POST", cloud+"/v1/plans", "{}") // "plans" is a stub collection, and need not exist as a cluster namespace
 		do(0, "GET", cloud+"/v2", "")
 		do(0, "GET", "http://other-b7kzd.example/", "")
 		do(0, "GET", "http://other-c9xwq.example/", "")
@@ -117,7 +117,7 @@ func TestSystems(t *testing.T) {
 }
 
 // SQL statements, Redis commands and gRPC calls have routes too, and the advice for an unanswered
-// one gives the route to add. A decision point contains the statement verbatim.
+// one gives the route to add. The step's name in the trace contains the statement verbatim.
 func TestDatabasesAndRPC(t *testing.T) {
 	lost := engine.Fault{Point: "asker: call users.example:5432 SELECT 'a?' SQL #1", Effect: fault.Lost(true)}
 	r, answers := runRequests(t, cloudScenario, sim.Options{Seed: 1, Schedule: []engine.Fault{lost}}, func(do func(time.Duration, string, string, string)) {

@@ -19,7 +19,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
-// recordHistory holds every version of each record, by key, so that reads can lag behind writes.
+// recordHistory holds every version of each record in the stubbed REST collections, by key, so that
+// reads can lag behind writes.
 type recordHistory map[string][]recordVersion
 
 // A recordVersion is the data of a record from a given time on. Nil data means that it was deleted.

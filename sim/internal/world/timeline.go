@@ -64,9 +64,9 @@ func (s *timeline) start() {
 	s.checkConditions(nil)
 }
 
-// userRetry is how long the user waits before retrying a rejected event during a search, as kubectl
-// drain does. Faults can delay work that the scenario expects to be finished by then. Later events
-// on the same object wait for the retry.
+// userRetry is how long the simulated user waits before retrying a rejected timeline event during a
+// search, as kubectl drain does. Faults can delay work that the scenario expects to be finished by
+// then. Later events on the same object wait for the retry.
 const userRetry = 5 * time.Second
 
 // schedule runs event i at the given time.

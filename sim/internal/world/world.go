@@ -27,9 +27,9 @@ type World struct {
 	systems       *systemStubs
 	monitor       *check.Monitor
 	timeline      *timeline
-	bound         time.Duration // Options.Bound; 0 outside a search
+	bound         time.Duration // time allowed to converge (Options.Bound); 0 outside a search
 	exitHistories map[string]*exitHistory
-	post          lockstep.Post // calls a process's HTTP server; nil without a bubble
+	post          lockstep.Post // calls a process's HTTP server; nil outside a lockstep run
 	missingStubs  []Advice      // commands and logs that no stub answered
 }
 
@@ -85,7 +85,7 @@ func (w *World) Quiesced(now time.Duration, arrivals []lockstep.Arrival) lockste
 
 // Foresee implements lockstep.Foreseer.
 func (w *World) Foresee(idle func(process string) bool) (lockstep.Action, bool) {
-	return w.Engine.Foresee(func(process string) bool { return w.isController(process) && idle(process) }) // a source tree may have a program with the same name as a fake
+	return w.Engine.Foresee(func(process string) bool { return w.isController(process) && idle(process) }) // only controllers: a source tree's program may share its name with a fake component
 }
 
 // pureReads reports whether reads are free of side effects, which holds if none needs a conversion

@@ -18,10 +18,11 @@ import (
 type Env = lockstep.Env
 
 // Run runs each scenario in dir as a subtest: first as written, then under the given number of
-// other schedules. With -short it runs the scenarios only as written.
+// other schedules, which reorder events and inject faults. With -short it runs the scenarios only
+// as written.
 //
 // start plays the role of main: it creates the controllers and runs them until ctx is done. It is
-// called for every controller of type tree in the scenarios; env.Process identifies which one.
+// called for every controller with "type: tree" in the scenarios; env.Process identifies which one.
 //
 // Run reports a finding with its cause and saves it in dir as a new scenario. Later test runs
 // include that scenario: it fails until the bug is fixed, and then serves as a regression test.
@@ -85,7 +86,7 @@ func runScenario(ctx context.Context, args []string) (string, error) {
 		_ = filepath.WalkDir(strings.TrimSpace(path), func(string, os.DirEntry, error) error { return nil })
 	}
 	text := "\n" + strings.TrimSpace(messages.String())
-	var exitErr *exec.ExitError // vmreplay has printed the reason
+	var exitErr *exec.ExitError // on a nonzero exit, vmreplay has already printed the reason
 	switch {
 	case err == nil:
 		return text, nil

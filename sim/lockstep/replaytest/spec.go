@@ -67,7 +67,7 @@ func suiteTest() string {
 	frames := runtime.CallersFrames(calls[:runtime.Callers(0, calls)])
 	for caller := ""; ; {
 		frame, more := frames.Next()
-		if frame.Function == "testing.tRunner" { // example.org/operator/controllers.TestControllers
+		if frame.Function == "testing.tRunner" { // the caller's name looks like example.org/operator/controllers.TestControllers
 			return strings.Split(filepath.Base(caller), ".")[1]
 		}
 		if !more {

@@ -40,7 +40,8 @@ type (
 	Object = discover.Object
 	// A Program is a main package.
 	Program = discover.Program
-	// A Process is a companion process that the installation starts.
+	// A Process is an additional process that the operator's manifests start, such as a webhook
+	// server.
 	Process = discover.Companion
 	// Older is the spec that a sample had in the previous release.
 	Older = discover.PreviousSpec
@@ -80,7 +81,7 @@ func (o *Operator) get() *discover.Operator {
 	return &n
 }
 
-// set copies n into o. It updates the samples in place, because stories point to them.
+// set copies n into o. It updates the samples in place, because each Story points to one.
 func (o *Operator) set(n *discover.Operator) {
 	o.state, o.Dir, o.Programs, o.Source, o.Pod, o.Beside = *n, n.Dir, n.Programs, n.Source, n.Pod, n.Companions
 	o.Installed, o.Kinds, o.Missing, o.Answers = n.Installed, n.CRDs, n.Missing, n.Stubs
@@ -113,7 +114,7 @@ func (o *Operator) Adopt() {
 	o.set(n)
 }
 
-// Leave removes a companion process and reports whether there was one of that name.
+// Leave removes the named process from Beside, and reports whether it was there.
 func (o *Operator) Leave(name string) bool {
 	n := o.get()
 	defer o.set(n)
@@ -134,7 +135,8 @@ func (o *Operator) Declare(all []map[string]any) string {
 	return strings.Join(n.AddCRDs(all), ", ")
 }
 
-// Forget removes and returns the arguments that the program does not know.
+// Forget removes and returns the command-line arguments that the program rejected as unknown in the
+// run.
 func (o *Operator) Forget(run *engine.Trace) []string {
 	n := o.get()
 	defer o.set(n)
@@ -148,7 +150,8 @@ func (o *Operator) Minds(s *Sample, run *engine.Trace) bool {
 	return diagnose.FindHandler(o.get(), sample, run)
 }
 
-// Supply adds what a run lacked, and describes each addition.
+// Supply changes the operator and the sample so that the next run has what this run lacked, and
+// describes each addition.
 func (o *Operator) Supply(s *Story, run *engine.Trace) (added []string) {
 	n, sample := o.get(), s.Sample.get()
 	for _, addition := range diagnose.Supply(n, sample, s.Older, run) {
@@ -168,7 +171,8 @@ func (o *Operator) Defined(s *Sample, run *engine.Trace) *Sample {
 	return new(Sample).set(found)
 }
 
-// Answer adds the stubs that the remarks of a run suggest, and returns those remarks.
+// Answer adds the stubs for external systems that a run's Result.Remarks suggest, and returns those
+// remarks.
 func (o *Operator) Answer(remarks []string) (taken []string) {
 	all := Answers{}
 	maps.Copy(all, o.Answers)
@@ -253,10 +257,10 @@ func (o *Operator) Lives(sample *Sample) (made, lived, referring []*Story) {
 // A Sample is an object of one kind, with the objects that accompany it.
 type Sample struct {
 	Object
-	MadeUp  bool    // synthesized from the schema
-	Marked  bool    // of a built-in kind
-	Field   string  // the reference field that a variant adds
-	Of      *Sample // the sample that a variant is derived from
+	MadeUp  bool    // the sample was synthesized from the CRD's schema
+	Marked  bool    // the sample is of a built-in kind
+	Field   string  // the reference field that this derived sample adds
+	Of      *Sample // the sample that this one is derived from
 	With    []Object
 	Foreign []Object
 	Before  *Older
@@ -304,8 +308,8 @@ type Story struct {
 	First   bool   // the sample is created before the objects that it refers to
 	Changed bool   // the user changes a referenced Secret or ConfigMap
 	Older   *Older // the spec that the sample starts with
-	Like    *Story // a story that must reach the same final state
-	Project string // the name of the operator's tree in vmreplay.yaml
+	Like    *Story // a scenario that must reach the same final state
+	Project string // the name of the operator's source tree in vmreplay.yaml
 	Without []string
 	Ends    []map[string]any
 	AtMost  []check.Bound
@@ -324,10 +328,10 @@ func (s *Story) get() *workload.Scenario {
 	return &n
 }
 
-// Plain reports whether the story only creates the sample.
+// Plain reports whether the scenario only creates the sample.
 func (s *Story) Plain() bool { return s.get().Plain() }
 
-// Empty reports whether the story would repeat the plain one.
+// Empty reports whether the scenario would duplicate the one that only creates the sample.
 func (s *Story) Empty() bool { return s.get().Redundant() }
 
 // YAML returns the scenario file.

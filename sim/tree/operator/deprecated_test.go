@@ -20,7 +20,7 @@ func find(t *testing.T) *Operator {
 	return o
 }
 
-// A story shows what was set on it, on its sample and on its operator after it was generated.
+// A generated scenario reflects later changes to its own fields, its sample and its operator.
 func TestChangesReachTheStories(t *testing.T) {
 	o := find(t)
 	stories := o.Stories()
