@@ -173,7 +173,7 @@ func (to *route) errorFrame(err error) []byte {
 	}
 	object, err := inProtobuf(metav1.Unversioned.WithKind("Status"), &status)
 	if err != nil {
-		return nil // the client sees the watch end
+		return nil // without an ERROR event, the client only sees the watch end
 	}
 	return protobufFrame(engine.Error, object)
 }

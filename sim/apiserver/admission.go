@@ -47,7 +47,7 @@ var defaultTolerations = []any{
 func withTolerations(given any) any {
 	list, ok := given.([]any)
 	if !ok && given != nil {
-		return given // decoding reports the wrong type later
+		return given // leave the invalid tolerations unchanged; decoding reports their wrong type later
 	}
 	all := append(make([]any, 0, len(list)+len(defaultTolerations)), list...)
 	for _, t := range defaultTolerations {

@@ -105,7 +105,7 @@ func (n namespaceLister) Get(name string) (*corev1.Namespace, error) {
 
 // paramInformer presents the stored parameter objects of a policy as an informer.
 type paramInformer struct {
-	cache.SharedIndexInformer // never started
+	cache.SharedIndexInformer // embedded only to satisfy the interface; no informer is started
 	s                         *Server
 	res                       *resource
 	namespace                 string

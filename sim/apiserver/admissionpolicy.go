@@ -83,8 +83,8 @@ func (s *Server) typedObjects(kind string) iter.Seq2[*Object, runtime.Object] {
 // compiling can take longer than a run.
 var evaluators = lru.New(1024)
 
-// compileCached compiles a policy or webhook configuration. The cache key is the object's State,
-// which runs share.
+// compileCached compiles a policy or webhook configuration. The cache key is the object's content
+// without run-specific metadata (its State), so all runs share the result.
 func compileCached[P runtime.Object, E any](o *Object, of P, compile func(P) E) E {
 	if known, ok := evaluators.Get(o.State()); ok {
 		return known.(E)

@@ -27,8 +27,8 @@ type review struct {
 	ctx     context.Context
 	matcher *matching.Matcher
 
-	changes     int            // number of mutations so far
-	changesSeen map[string]int // by webhook, the value of changes after its last response
+	changes     int            // how many times admission has mutated the object so far
+	changesSeen map[string]int // by webhook, the mutation count after that webhook's last response
 }
 
 // policyBindingKinds are the kinds whose objects activate admission policies.
@@ -135,7 +135,7 @@ func (s *Server) reviewDeletion(o *Object, opts metav1.DeleteOptions) error {
 	if err := checkNamespaceDeletable(o); err != nil || !s.needsReview(o.res) {
 		return err
 	}
-	options := opts // a copy, so that opts stays on the stack for deletes that return above
+	options := opts // copied here, so that opts does not escape to the heap for deletes that skip admission
 	options.TypeMeta = metav1.TypeMeta{APIVersion: "meta.k8s.io/v1", Kind: "DeleteOptions"}
 	r := s.newReview(o.res, o.meta(), nil, o.content, write{dryRun: len(opts.DryRun) > 0}, &options)
 	if err := r.callWebhooks("MutatingWebhookConfiguration"); err != nil {

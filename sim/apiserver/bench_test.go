@@ -139,7 +139,8 @@ func BenchmarkWatchFrame(b *testing.B) {
 	}
 }
 
-// BenchmarkTypedView measures a fake's first typed access to a revision.
+// BenchmarkTypedView measures the first decoding of an object revision into its Go type, as fake
+// components do.
 func BenchmarkTypedView(b *testing.B) {
 	s := benchServer(b, 1)
 	o := s.List("Pod", "")[0]

@@ -22,7 +22,7 @@ func (s *Server) Bind(pod engine.Ref, node string) error {
 
 type binding struct {
 	node        string
-	uid         string // precondition, if set
+	uid         string // if set, the UID that the pod must have
 	annotations map[string]any
 	dryRun      bool
 }

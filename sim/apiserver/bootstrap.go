@@ -42,7 +42,7 @@ func objectsIn(documents, namespace string) (all []map[string]any) {
 type bootstrapCache struct {
 	sync.Mutex
 	server *Server
-	ready  map[int][]Object // by resource.index
+	ready  map[int][]Object // the bootstrap objects of each kind, by resource.index
 }
 
 // bootstrapStore adds the bootstrap objects of a kind when its store is first used. All runs start

@@ -16,20 +16,20 @@ import (
 type catalog struct {
 	given          []Resource
 	resources      []*resource
-	byKind         map[string]*resource // by engine.Ref.Kind
+	byKind         map[string]*resource // resources by the kind name used in engine.Ref.Kind
 	byType         map[schema.GroupVersionKind]*resource
 	byPath         map[schema.GroupVersionResource]endpoint
 	served         []endpoint
 	converts       bool              // some kind has a conversion webhook
 	policyBindings []*resource       // the served policyBindingKinds
-	discovery      map[string][]byte // by path, without leading and trailing slashes
+	discovery      map[string][]byte // encoded discovery responses by URL path, without leading and trailing slashes
 	openAPI        func() map[string][]byte
 	swagger        func() swagger
 	bootstrap      bootstrapCache
 }
 
 // An endpoint is one served API version of a kind. For a version other than the storage version,
-// view converts the objects and as is the resource that clients see.
+// the field view converts the objects, and the field "as" is the resource that clients see.
 type endpoint struct {
 	res  *resource
 	view *kind.View

@@ -9,8 +9,8 @@ import (
 )
 
 // The helpers in this file work on decoded JSON: map[string]any, []any, string, bool, int64,
-// float64 and nil. Revisions share these values, so only set modifies its argument. To change a
-// nested field, copy each map on the path using with.
+// float64 and nil. Object revisions share these values, so only the function set modifies its
+// argument. To change a nested field, copy each map on the path by calling the function "with".
 
 func child(m map[string]any, key string) map[string]any {
 	c, _ := m[key].(map[string]any)
@@ -73,7 +73,7 @@ func findNonJSON(path string, v any) (why string) {
 	case map[string]any:
 		for k, e := range x {
 			if found := findNonJSON(k, e); found != "" && (why == "" || found < why) {
-				why = found // pick the smallest, so that map order does not matter
+				why = found // keep the alphabetically first description, so that map order does not matter
 			}
 		}
 		if why != "" {

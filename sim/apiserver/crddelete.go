@@ -101,7 +101,7 @@ func (s *Server) unserveCRD(o *Object) {
 		return
 	}
 	r := s.catalog.given[res.index]
-	r.Verbs = metav1.Verbs{} // keep the entry, because stores are indexed by position
+	r.Verbs = metav1.Verbs{} // disable the kind but keep its catalog entry, because stores are indexed by position
 	s.serveKind(r)
 	for _, other := range slices.Clone(s.store(o.res).objects) {
 		if s.resourceOfCRD(other) == nil {

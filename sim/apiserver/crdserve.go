@@ -126,7 +126,7 @@ func (s *Server) closeWatches(definition *Object) {
 	st := s.store(res)
 	st.dropped = s.version
 	for _, w := range st.watches {
-		if w.to.info != nil { // HTTP watches only: fakes watch directly and would not reconnect
+		if w.to.info != nil { // close HTTP watches only: fake components watch in-process and would not reconnect
 			w.Close()
 			w.sink(engine.Event{Type: engine.Error, Frame: func() []byte { return nil }})
 		}

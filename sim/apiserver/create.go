@@ -9,8 +9,8 @@ import (
 
 // Create stores a new object. The server keeps references into content, so the caller must not
 // modify it afterwards, but may pass it to other servers. Like every write, Create returns a 400
-// for content that does not fit the kind's Go type. Errors of all direct calls are
-// *apierrors.StatusError.
+// for content that does not fit the kind's Go type. Errors of all direct calls (Go methods, as
+// opposed to HTTP requests) are *apierrors.StatusError.
 func (s *Server) Create(content map[string]any) (*Object, error) {
 	res, content, err := s.resolveContent(content)
 	if err != nil {
@@ -39,14 +39,14 @@ func (s *Server) resolveContent(content map[string]any) (*resource, map[string]a
 
 // A write holds the options of one write.
 type write struct {
-	at          endpoint // zero for direct calls
+	at          endpoint // the API version that the request addressed; zero for direct Go calls
 	subresource string
-	put         bool // a whole object, not a patch
+	put         bool // the write replaces the whole object, as opposed to patching it
 	dryRun      bool
 	manager     string
 	force       bool    // an apply may take over fields of other managers
-	query       *query  // nil for direct calls
-	access      *access // nil unless RBAC applies
+	query       *query  // the HTTP request's options; nil for direct Go calls
+	access      *access // the request's authorization; nil unless RBAC applies
 	applied     bool    // server-side apply has already computed managedFields
 	reviewed    bool    // admission has already run
 }

@@ -71,7 +71,7 @@ func (s *Server) executeDeletion(o *Object, opts metav1.DeleteOptions) (after *O
 }
 
 func checkDeletePreconditions(o *Object, p *metav1.Preconditions) error {
-	if p == nil || p.ResourceVersion == nil && p.UID != nil && string(*p.UID) == o.UID() { // the common case
+	if p == nil || p.ResourceVersion == nil && p.UID != nil && string(*p.UID) == o.UID() { // fast path: no preconditions, or only a UID that matches
 		return nil
 	}
 	if p.UID != nil && !o.res.deletesMany() && string(*p.UID) != o.UID() {
@@ -88,13 +88,14 @@ func checkDeletePreconditions(o *Object, p *metav1.Preconditions) error {
 // A deletionMark holds the metadata that a deletion sets on an object that is not removed yet.
 type deletionMark struct {
 	at    time.Time
-	grace int64 // seconds
+	grace int64 // deletion grace period in seconds
 	// finalizers are added so that the object waits for the garbage collector.
 	finalizers []any
 }
 
-// planDeletion returns the mark to write, if any, and whether to remove the object. A graceful
-// deletion with a grace period of 0 does both, in two writes. A repeated deletion may do neither.
+// planDeletion returns the deletion metadata to write, if any, and whether to remove the object. A
+// graceful deletion with a grace period of 0 does both, in two writes. A repeated deletion may do
+// neither.
 func (s *Server) planDeletion(o *Object, asked *int64) (*deletionMark, bool) {
 	held := o.hasFinalizers()
 	if !o.res.graceful {

@@ -13,8 +13,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// An ordinary client reaches the server through its transport, while a fake calls the server
-// directly.
+// An ordinary client reaches the server through its HTTP transport, while a fake cluster component
+// calls the server's Go methods directly.
 func Example() {
 	server := apiserver.New(apiserver.Options{Seed: 1})
 	server.Observe(func(c engine.Change) { fmt.Println(c.Type, c.Ref) })

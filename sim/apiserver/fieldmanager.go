@@ -22,7 +22,8 @@ type managerID struct {
 	subresource string
 }
 
-// directManager is the field manager of direct calls, as opposed to HTTP requests.
+// directManager is the field manager of writes made through the server's Go methods, as opposed to
+// HTTP requests.
 const directManager = "cluster"
 
 func (w write) managerID() managerID {
@@ -120,7 +121,8 @@ func (s *Server) managedState(o *Object) map[string]any {
 	}
 	past, whole := s.store(o.res).revisionsOf(o)
 	if !whole {
-		// The library then attributes all fields to the manager "before-first-apply".
+		// The history is incomplete, so the field manager library will attribute all fields to the
+		// manager "before-first-apply".
 		return o.content
 	}
 	var fields any
@@ -158,8 +160,8 @@ func (r *resource) withoutAdmissionDefaults(content map[string]any) map[string]a
 	return content
 }
 
-// revisionsOf returns an object's revisions since its creation. whole is false if the log does not
-// go back that far.
+// revisionsOf returns an object's revisions since its creation. whole is false if the store's log
+// of recent writes does not go back that far.
 func (s *store) revisionsOf(o *Object) (states []*Object, whole bool) {
 	for _, r := range slices.Backward(s.log) {
 		if r.object.key != o.key {

@@ -13,7 +13,7 @@ import (
 // cached by content across all runs of the process.
 type fieldManagers struct {
 	res           *resource
-	bySubresource recent.Memo[string, *managedfields.FieldManager] // created on demand: each holds the whole schema
+	bySubresource recent.Memo[string, *managedfields.FieldManager] // one field manager per subresource, created on demand because each holds the whole schema
 	results       recent.Memo[managedWrite, runtime.Object]
 }
 

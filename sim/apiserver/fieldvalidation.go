@@ -78,7 +78,7 @@ func strictPatchErrors(pt types.PatchType, patch []byte) (all []string) {
 	return all
 }
 
-// warn adds warnings to the response. q is nil for direct calls.
+// warn adds warnings to the response. q is nil for direct Go calls, which get no warnings.
 func (q *query) warn(all []string) {
 	for i := 0; q != nil && i < len(all); i++ {
 		q.warnings.AddWarning("", all[i])

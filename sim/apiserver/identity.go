@@ -10,9 +10,9 @@ import (
 )
 
 // identity generates UIDs and name suffixes. Each is derived from the seed, the object's name and a
-// counter instead of one shared stream. The third pod with a given generateName thus has the same
-// name and UID however other writes are ordered, so decision points keep their names when the
-// schedule changes.
+// counter instead of one shared random stream. The third pod with a given generateName thus has the
+// same name and UID however other writes are ordered. The names of a run's steps (decision points)
+// contain object names, so they too stay the same when faults reorder the run.
 type identity struct {
 	seed        uint64
 	counts      map[string]uint64

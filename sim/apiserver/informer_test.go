@@ -128,7 +128,7 @@ func TestInformerRecoversFromGone(t *testing.T) {
 		defer stop()
 		seen()
 		s.Locked(func() {
-			close(r.bodies[0].broken) // before the events that would wake the reader
+			close(r.bodies[0].broken) // break the watch first, so that it cannot deliver the writes below
 			if err := s.Delete(s.List("Pod", "")[0].Ref(), metav1.DeleteOptions{}); err != nil {
 				t.Error(err)
 			}
@@ -137,7 +137,7 @@ func TestInformerRecoversFromGone(t *testing.T) {
 				t.Error(err)
 			}
 		})
-		time.Sleep(time.Minute) // virtual: longer than the reflector's back-off
+		time.Sleep(time.Minute) // virtual time, longer than the reflector's back-off
 		synctest.Wait()
 		if diff := cmp.Diff([]string{"default/new"}, store.ListKeys()); diff != "" {
 			t.Errorf("cache (-want +got):\n%s", diff)
@@ -186,7 +186,7 @@ func startInformer(t *testing.T, s *Server, r *recorder) (seen func() []string, 
 	done := make(chan struct{})
 	factory.Start(done)
 	for !informer.HasSynced() {
-		time.Sleep(time.Second) // virtual time
+		time.Sleep(time.Second) // advances virtual time only
 	}
 	synctest.Wait()
 	seen = func() []string {
@@ -196,7 +196,7 @@ func startInformer(t *testing.T, s *Server, r *recorder) (seen func() []string, 
 		events = nil
 		return taken
 	}
-	initial := seen() // the informer delivers them in map order
+	initial := seen() // the informer delivers the initial objects in map order
 	slices.Sort(initial)
 	events = initial
 	return seen, informer.GetStore(), func() {

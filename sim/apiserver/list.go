@@ -14,7 +14,7 @@ import (
 type page struct {
 	objects   []*Object
 	version   uint64
-	next      string // continue token, if there is more
+	next      string // continue token; empty on the last page
 	remaining int    // number of objects after this page; -1 if not reported
 	stale     bool   // the kind has newer writes than this page shows
 }

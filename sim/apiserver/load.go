@@ -85,7 +85,7 @@ func (s *Server) Apply(content map[string]any) (*Object, error) {
 			return nil, err
 		}
 	}
-	if old != nil && res.key == "PersistentVolumeClaim" && content["status"] == nil { // replacing the claim would unbind its volume
+	if old != nil && res.key == "PersistentVolumeClaim" && content["status"] == nil { // patch instead: replacing the claim would unbind its volume
 		return s.Patch(old.ref, types.MergePatchType, kind.AppendJSON(nil, content), "")
 	}
 	if object, _, err = s.mutate(res, object, meta, old, write{}); err != nil {

@@ -25,7 +25,8 @@ type Object struct {
 	key     string
 	version uint64
 	content map[string]any
-	// original is the object as it was written, if its schema has changed since.
+	// original is the object as it was written, before a later change of its CRD's schema was
+	// applied to it. It is nil if there was no such change.
 	original *Object
 
 	wire      []byte
@@ -33,7 +34,7 @@ type Object struct {
 	frameType string
 	frame     []byte
 
-	state *kind.State // shared between runs; computed on demand
+	state *kind.State // the content without run-specific metadata; shared between runs, computed on demand
 	typed runtime.Object
 
 	// writer is the manager that wrote this revision, at the time written. It is empty if the
@@ -128,9 +129,9 @@ func (o *Object) watchFrame(eventType string) []byte {
 	return o.frame
 }
 
-// decode returns the typed view. The part that runs have in common is decoded once for all of them,
-// so views share data and must not be modified. An error names the field that does not fit the
-// type.
+// decode returns the object decoded into its Go type. The part that runs have in common is decoded
+// once for all of them, so the results share data and must not be modified. An error names the
+// field that does not fit the type.
 func (o *Object) decode() (runtime.Object, error) {
 	if o.typed != nil {
 		return o.typed, nil
@@ -152,7 +153,8 @@ func (o *Object) decode() (runtime.Object, error) {
 	return o.typed, o.setRunMetadata(accessor.GetObjectMeta())
 }
 
-// setRunMetadata sets the run-specific metadata on a typed view.
+// setRunMetadata sets the run-specific metadata, such as resourceVersion, on an object decoded into
+// its Go type.
 func (o *Object) setRunMetadata(view metav1.Object) error {
 	view.SetResourceVersion(text(o.meta(), "resourceVersion"))
 	if created, err := time.Parse(time.RFC3339, text(o.meta(), "creationTimestamp")); err == nil {
@@ -168,9 +170,9 @@ func (o *Object) setRunMetadata(view metav1.Object) error {
 	return err
 }
 
-// As returns the typed view of a revision, as in As[corev1.Pod](r). The view is decoded once per
-// revision and shared, so it must not be modified. As panics if the kind has another Go type or the
-// content does not fit the type.
+// As returns an object revision decoded into its Go type, as in As[corev1.Pod](r). The result is
+// decoded once per revision and shared, so it must not be modified. As panics if the kind has
+// another Go type or the content does not fit the type.
 func As[T any](r engine.Revision) *T {
 	o, ok := r.(*Object)
 	if !ok {

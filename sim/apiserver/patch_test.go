@@ -23,7 +23,7 @@ spec: {running: true, list: [1, 2], template: {spec: {nodeSelector: {zone: a}}}}
 `
 	for _, tc := range []struct {
 		name, pt, patch string
-		want            map[string]any // the spec
+		want            map[string]any // expected spec after the patch
 	}{
 		{"merge changes one field", "application/merge-patch+json", `{"spec":{"running":false}}`,
 			map[string]any{"running": false, "list": []any{int64(1), int64(2)}, "template": map[string]any{"spec": map[string]any{"nodeSelector": map[string]any{"zone": "a"}}}}},

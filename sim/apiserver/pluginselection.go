@@ -33,7 +33,7 @@ func (h *pluginChain) selectPlugins() {
 	case "Namespace":
 		h.addPlugin("PodSecurity", !h.mutating && hasPodSecurityLabels(meta), h.List("Pod", text(meta, "name")))
 	case "CronJob", "DaemonSet", "Deployment", "Job", "PodTemplate", "ReplicaSet", "ReplicationController", "StatefulSet":
-		h.addPodSecurity(namespace) // PodSecurity warns about their pod templates
+		h.addPodSecurity(namespace) // PodSecurity warns about the pod templates of these kinds
 	}
 }
 

@@ -24,7 +24,7 @@ type model struct {
 type modelObject struct {
 	label       string
 	version     uint64
-	held        bool // has a finalizer
+	held        bool // the object has a finalizer
 	terminating bool
 }
 

@@ -27,8 +27,8 @@ func inProtobuf(gvk schema.GroupVersionKind, typed runtime.Object) ([]byte, erro
 	return body.Bytes(), nil
 }
 
-// newProtobufFormat returns a format that converts objects with typed and encodes them as the kind
-// that as returns.
+// newProtobufFormat returns a protobuf response format. The function "typed" converts an object to
+// its Go type, and the function "as" returns the kind to encode it as.
 func newProtobufFormat(as func(*route) schema.GroupVersionKind, typed func(*Object) (runtime.Object, error)) *responseFormat {
 	return &responseFormat{
 		header: map[string]string{"Content-Type": runtime.ContentTypeProtobuf}, frame: protobufFrame, binary: true,
@@ -78,7 +78,7 @@ func protobufList(gvk schema.GroupVersionKind, p page, typed func(*Object) (runt
 func protobufFrame(eventType string, object []byte) []byte {
 	event, err := (&metav1.WatchEvent{Type: eventType, Object: runtime.RawExtension{Raw: object}}).Marshal()
 	if err != nil {
-		return nil // the client sees the watch end
+		return nil // without a frame, the client only sees the watch end
 	}
 	return append(binary.BigEndian.AppendUint32(nil, uint32(len(event))), event...)
 }

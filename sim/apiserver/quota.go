@@ -20,8 +20,8 @@ func (s *Server) chargeQuota(res *resource, object map[string]any, w write) erro
 	return s.charge(res, object, nil, w)
 }
 
-// chargeQuotaIncrease is chargeQuota for an update, which is charged for the usage that it adds.
-// Only claims, pods and Services have a usage that can change.
+// chargeQuotaIncrease checks an update against the ResourceQuotas, counting only the usage that the
+// update adds. Only PersistentVolumeClaims, pods and Services have a usage that can change.
 func (s *Server) chargeQuotaIncrease(old *Object, object map[string]any, w write) error {
 	switch old.res.key {
 	case "PersistentVolumeClaim", "Pod", "Service":

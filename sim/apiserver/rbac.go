@@ -19,7 +19,7 @@ import (
 )
 
 // RBAC configures authorization. A request without a user comes from the administrator, and so do
-// direct calls. Discovery needs the default roles of Options.Cluster.
+// direct Go calls. Discovery needs the default roles of Options.Cluster.
 type RBAC struct {
 	// Users maps process names to user names. An entry overrides the user of the process's pod.
 	Users map[string]string
@@ -36,16 +36,17 @@ type Grant struct {
 	User       string
 	Role       string // "ClusterRole manager" or "Role system/leader-election"
 	Permission engine.Permission
-	// Used reports that the permission allowed a request, or that the user passed it on in a role or binding.
+	// Used reports that the permission allowed a request, or that the user granted it to others by
+	// writing a role or binding.
 	Used bool
 }
 
 // An enforcer holds the authorization state of a server.
 type enforcer struct {
 	RBAC
-	roles   *builtin.Roles // nil after a write to a role or binding
+	roles   *builtin.Roles // cached snapshot of roles and bindings; reset to nil when one is written
 	allowed map[accessKey]bool
-	used    map[accessKey]bool // like allowed, but kept when the roles change
+	used    map[accessKey]bool // accesses ever allowed or granted to others; kept when the roles change
 }
 
 // An accessKey is a comparable form of the attributes that RBAC evaluates.
@@ -169,7 +170,7 @@ func (s *Server) Grants() (all []Grant) {
 // reviewAccess returns the status of an access or rules review under RBAC.
 func (s *Server) reviewAccess(to *route, content map[string]any) (map[string]any, error) {
 	a := to.access
-	if a == nil { // the sender is exempt, but may ask about others
+	if a == nil { // the requester is exempt from RBAC, but the review may ask about other users
 		a = &access{server: s, user: s.user(), to: to, info: to.info, exempt: true}
 	}
 	return s.currentRoles().Review(a.context(), reviewer{a}, to.res.Kind, content)

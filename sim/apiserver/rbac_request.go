@@ -26,7 +26,7 @@ type access struct {
 	server *Server
 	user   user.Info
 	to     *route
-	info   *request.RequestInfo // unlike to.info, it takes the query into account
+	info   *request.RequestInfo // the parsed request; unlike to.info, it takes the URL query into account
 	exempt bool
 
 	lastDenied *accessKey

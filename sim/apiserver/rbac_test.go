@@ -91,7 +91,7 @@ func TestDenialNamesTheMissingPermission(t *testing.T) {
 				t.Errorf("parsed %+v, %v; want %+v", parsed, err, d.Permission)
 			}
 			if parsed.IsPath() || !strings.Contains(test.path, "/namespaces/") {
-				return // a Role cannot grant these
+				return // a Role cannot grant non-resource paths or cluster-wide access
 			}
 			fixed := newRBACServer(t, RBAC{OwnerReferences: true}, rules+", "+parsed.Rule())
 			if got := sendAs(fixed, asWeb(), test.method, test.path, test.body); got.Status == http.StatusForbidden {
@@ -124,7 +124,7 @@ func TestGrantsShowWhatWasUsed(t *testing.T) {
 	}
 	want := map[string]bool{
 		"Role default/web: list secrets": true, "Role default/web: * roles.*": true,
-		"Role default/web: get secrets":    true, // passed on in the new role
+		"Role default/web: get secrets":    true, // counts as used because the user granted it in the new role
 		"Role default/web: delete secrets": false,
 	}
 	if diff := cmp.Diff(want, got); diff != "" {

@@ -21,14 +21,14 @@ import (
 
 // A route is the target of a request and the response format that it asks for.
 type route struct {
-	endpoint // res is nil if the path names no served resource
+	endpoint // the addressed kind and version; its res is nil if the path names no served resource
 	parsedRequest
 	namespace   string
 	name        string
 	subresource string
-	access      *access // nil if the request needs no authorization
+	access      *access // the request's authorization; nil if it needs none
 	format      *responseFormat
-	include     metav1.IncludeObjectPolicy // for Table responses
+	include     metav1.IncludeObjectPolicy // how much of each object the rows of a Table response include
 	sentColumns bool                       // a Table response has already included the column definitions
 }
 
@@ -38,7 +38,7 @@ var paths = request.RequestInfoFactory{APIPrefixes: sets.NewString("api", "apis"
 // not be modified.
 type parsedRequest struct {
 	info    *request.RequestInfo
-	options url.Values // nil if the path is invalid
+	options url.Values // the URL's query parameters; nil if the path is invalid
 }
 
 // requests caches parsed requests across all runs of the process. Each request is parsed for

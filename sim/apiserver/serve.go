@@ -20,7 +20,7 @@ import (
 // response's Header and Body are shared and must not be modified.
 func (s *Server) Serve(r *engine.Request) *engine.Response {
 	s.requestUser = s.userOf(r)
-	defer func() { s.requestUser = "" }() // later direct calls must not inherit this user
+	defer func() { s.requestUser = "" }() // later direct Go calls must not inherit this request's user
 	to := s.route(r)
 	to.access = s.newAccess(to, r)
 	response, err := s.serve(to, r)
@@ -123,7 +123,7 @@ func handlerOf(to *route, method string) handler {
 	switch {
 	case to.res.gk == bindingKind.gk && to.name == "":
 		return subresourceHandlers["binding"][method]
-	case to.res.index < 0: // a request-only kind
+	case to.res.index < 0: // a kind that is accepted in requests but never stored, such as a review
 		if method == http.MethodPost && reviewStatuses[to.res.Kind] != nil {
 			return (*Server).serveReview
 		}

@@ -47,21 +47,21 @@ type Server struct {
 	clock   engine.Clock
 	history int
 	catalog *catalog
-	stores  []store // by resource.index
+	stores  []store // one store per resource, by resource.index
 	version uint64
-	times   []instant // when each version was written, in order
+	times   []instant // when each resourceVersion was written, in order
 	identity
 
 	cluster        bool
 	checkAccounts  bool
-	protectStorage bool      // see ProtectStorage
+	protectStorage bool      // new PVCs and PVs get protection finalizers; set by ProtectStorage
 	initialCatalog *catalog  // the catalog at creation if Options.Cluster is set, otherwise nil
 	rbac           *enforcer // nil unless Options.RBAC is set
 	webhooks       Webhooks
 	exec           func(pod map[string]any, command []string) any
 	log            func(pod map[string]any, container string) string
 	skipped        []string
-	requestUser    string // the user of the current request, if it names one
+	requestUser    string // the user of the request being served; empty if it names none
 	unserved       []schema.GroupVersionResource
 	observers      []func(engine.Change)
 	pending        []commit // writes not yet delivered to observers and watches
@@ -90,7 +90,7 @@ func New(o Options) *Server {
 		history: o.History,
 		catalog: c,
 		stores:  make([]store, len(c.resources)),
-		// To clients, version 0 means "any", so an empty server is at version 1.
+		// To clients, resourceVersion 0 means "any", so an empty server is at version 1.
 		version:       1,
 		identity:      identity{seed: o.Seed},
 		webhooks:      o.Webhooks,
@@ -118,9 +118,9 @@ func (s *Server) Version() uint64 { return s.version }
 // observer makes is delivered after the current one.
 func (s *Server) Observe(f func(engine.Change)) { s.observers = append(s.observers, f) }
 
-// Transport returns a RoundTripper that serves clients immediately, without the engine's gate or a
-// socket. It is safe for concurrent use. While clients use it, call the server directly only within
-// Locked.
+// Transport returns a RoundTripper that serves clients immediately, without a socket and without
+// waiting for the simulation engine to schedule them. It is safe for concurrent use. While clients
+// use it, call the server directly only within Locked.
 func (s *Server) Transport() http.RoundTripper { return s.clients }
 
 // Handler is like Transport, for clients that connect over a socket.

@@ -6,14 +6,14 @@ import "time"
 // be older than what the client has already seen. All other reads wait for the cache to catch up,
 // so they are never stale.
 
-// An instant records when a version was written.
+// An instant records the virtual time at which a resourceVersion was written.
 type instant struct {
 	at      time.Duration
 	version uint64
 }
 
-// versionBefore returns the server's version at the given time ago, but no earlier than the start
-// of the run.
+// versionBefore returns the resourceVersion that the server had the given duration ago, but no
+// earlier than the start of the run.
 func (s *Server) versionBefore(ago time.Duration) uint64 {
 	at := max(s.clock.Elapsed()-ago, 0)
 	version := uint64(1)

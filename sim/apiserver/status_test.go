@@ -26,9 +26,9 @@ func TestStatusIsolation(t *testing.T) {
 	for _, tc := range []struct {
 		name, path, gvk string
 		subresource     bool
-		createKeeps     any   // status after a create that includes one
+		createKeeps     any   // expected status after a create request that includes a status
 		mainChanges     bool  // whether a write to the main resource changes the status
-		generation      int64 // after such a write; 0 if the kind has no generation
+		generation      int64 // expected generation after a write to the main resource; 0 if the kind has none
 	}{
 		{"Pod", "/api/v1/namespaces/default/pods", `"apiVersion":"v1","kind":"Pod"`, true, map[string]any{"phase": "Pending", "qosClass": "BestEffort"}, false, 1},
 		{"Node", "/api/v1/nodes", `"apiVersion":"v1","kind":"Node"`, true, map[string]any{"phase": "given"}, false, 0},

@@ -9,11 +9,11 @@ import (
 // A store holds the objects of one resource and a log of recent writes.
 type store struct {
 	objects []*Object // sorted by key
-	log     []record  // in resourceVersion order
+	log     []record  // recent writes, in resourceVersion order
 	// dropped is the resourceVersion of the newest write that the log no longer
 	// holds: watches cannot start before it.
 	dropped uint64
-	watches []*watch // in the order in which they were opened
+	watches []*watch // open watches, in the order in which they were opened
 
 	bootstrapped bool // the bootstrap objects have been added
 }
@@ -22,7 +22,7 @@ type store struct {
 type record struct {
 	eventType string
 	object    *Object // the new state; for a deletion, the last state with the deletion's version
-	previous  *Object // nil for a create
+	previous  *Object // the state before the write; nil for a create
 }
 
 func (s *store) search(key string) (int, bool) {

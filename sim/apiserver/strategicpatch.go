@@ -17,7 +17,7 @@ func applyStrategicPatch(old *Object, data []byte) (map[string]any, error) {
 	if err != nil {
 		return nil, err
 	}
-	// The library modifies its arguments.
+	// Pass a deep copy, because the strategicpatch library modifies its arguments.
 	merged, err := strategicpatch.StrategicMergeMapPatch(runtime.DeepCopyJSON(old.content), patch, old.res.New())
 	switch {
 	case err == nil:

@@ -12,8 +12,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// A typed view that shares data with earlier ones must equal a freshly decoded one, for any
-// sequence of writes and reads.
+// An object that is decoded into its Go type reuses data from earlier decodings. It must still
+// equal a freshly decoded one, for any sequence of writes and reads.
 func TestViewsEqualFreshOnes(t *testing.T) {
 	patches := map[string][]string{
 		"Pod": {

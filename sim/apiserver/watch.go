@@ -30,7 +30,7 @@ type WatchOptions struct {
 func (s *Server) Watch(kind string, o WatchOptions) (engine.Watch, error) {
 	res, err := s.kind(kind)
 	if err != nil {
-		if res = s.undefined(kind); res == nil { // a kind without a CRD can be watched; events follow once it has one
+		if res = s.undefined(kind); res == nil { // a custom kind whose CRD does not exist yet can be watched; events follow once it does
 			return nil, err
 		}
 	}
@@ -58,8 +58,8 @@ type watch struct {
 	selection
 	server    *Server
 	to        *route
-	from      uint64 // start after this version
-	initial   bool   // start with the current state
+	from      uint64 // the watch starts after this resourceVersion
+	initial   bool   // the watch starts by sending the existing objects
 	bookmarks bool
 
 	sink   func(engine.Event)
@@ -127,7 +127,7 @@ func (w *watch) expire(st *store) {
 	w.sink(engine.Event{Type: engine.Error, Frame: func() []byte { return w.to.errorFrame(err) }})
 }
 
-// notify processes a write, unless Open already covered it.
+// notify passes a write to the watch, unless Open already covered that write.
 func (w *watch) notify(r record) {
 	if r.object.version > w.seen {
 		w.seen = r.object.version

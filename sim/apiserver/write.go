@@ -47,7 +47,8 @@ func (r *resource) copyForWrite(content map[string]any) (object, meta map[string
 	return object, meta, nil
 }
 
-// withRunMetadata returns a state's content with the run-specific metadata from own added.
+// withRunMetadata returns a state's content with the run-specific metadata, such as
+// resourceVersion, added from the argument "own".
 func (s *Server) withRunMetadata(state *kind.State, own map[string]any) map[string]any {
 	content := maps.Clone(state.Content)
 	if state.TellsTime {

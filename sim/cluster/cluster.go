@@ -24,7 +24,7 @@ func StandIns() []standin.Definition {
 	return append(light, controllers.StandIns()...)
 }
 
-// A Cluster holds the fakes of one run.
+// A Cluster holds the fakes (simulated cluster components) of one run.
 type Cluster struct {
 	site     *standin.Site
 	settings map[string]string
@@ -86,8 +86,8 @@ func (c *Cluster) start(r *running) (err error) {
 	return nil
 }
 
-// Crash kills a fake's process, given by its name in decision points. The process loses its state
-// and stays down.
+// Crash kills the process of a fake component, given by its name in traces, such as
+// "kube-scheduler". The process loses its state and stays down.
 func (c *Cluster) Crash(process string) error {
 	r, err := c.find(process)
 	if err != nil {

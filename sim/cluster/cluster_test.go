@@ -114,8 +114,8 @@ func phase(s *clustertest.Stage) string {
 	return standin.String(s.Object("Pod", "default/web"), "status", "phase")
 }
 
-// TestCrash checks that node components cannot be killed, and that pods are scheduled only after a
-// crashed scheduler restarts.
+// TestCrash checks that the fakes of node components, such as the kubelet, cannot be crashed, and
+// that pods are scheduled only after a crashed scheduler restarts.
 func TestCrash(t *testing.T) {
 	s, c := start(t, names)
 	for _, kill := range []func(string) error{c.Crash, c.Restart} {

@@ -93,7 +93,7 @@ func (n *namespaces) deleteAll(objects []engine.Ref) (writes []standin.Write) {
 	return writes
 }
 
-// recheck requeues a namespace, and returns the plan that reports the given objects as remaining.
+// recheck requeues a namespace, and returns the writes that report the given objects as remaining.
 func (n *namespaces) recheck(namespace *apiserver.Object, left []engine.Ref) standin.Plan {
 	n.queue.AddAfter(namespace.Ref().Name, recheckInterval, "what is left in the namespace")
 	return standin.Plan{Writes: []standin.Write{n.reportRemaining(namespace.Ref(), namespace.UID(), left)}}

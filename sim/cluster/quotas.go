@@ -16,7 +16,7 @@ type quotas struct {
 	*standin.StandIn
 	server quotaCounter
 	queue  *standin.Queue
-	all    map[string][]engine.Ref // by namespace
+	all    map[string][]engine.Ref // the existing ResourceQuotas, by namespace
 }
 
 // A quotaCounter is an API server that can compute quota usage, as the simulated one can.

@@ -56,7 +56,8 @@ func runTwice(t *testing.T, scenario *sim.Story) *sim.Result {
 	return first
 }
 
-// userSteps returns the time, decision point and outcome of each step that a timeline event took.
+// userSteps returns the time, name and outcome of each step that an event of the scenario's
+// timeline took.
 func userSteps(r *sim.Result) (all []string) {
 	for _, s := range r.Trace.Steps {
 		if s.Point.Process == engine.User || s.Point.Detail == "no heartbeat" {
@@ -66,7 +67,7 @@ func userSteps(r *sim.Result) (all []string) {
 	return all
 }
 
-// inline loads a scenario for a working cluster, given without its header.
+// inline loads a scenario, given without its header, that runs all simulated cluster components.
 func inline(t *testing.T, text string) (*sim.Story, error) {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "inline.yaml")
@@ -77,7 +78,8 @@ func inline(t *testing.T, text string) (*sim.Story, error) {
 	return loadScenario(file)
 }
 
-// TestStepsOfNodeEvents checks the decision points of the events, which saved schedules refer to.
+// TestStepsOfNodeEvents checks the names of the steps that timeline events such as drain take,
+// because saved fault schedules refer to those names.
 func TestStepsOfNodeEvents(t *testing.T) {
 	const (
 		pod    = "{at: 0s, apply: {apiVersion: v1, kind: Pod, metadata: {name: p, namespace: default}, spec: {nodeName: node-a, containers: [{name: c, image: c}]}}}, "
@@ -86,7 +88,7 @@ func TestStepsOfNodeEvents(t *testing.T) {
 	)
 	for _, c := range []struct {
 		name, timeline string
-		want           []string // the last steps
+		want           []string // expected last steps of the timeline events
 	}{
 		{"a denied eviction is retried", pod + budget + "{at: 10s, drain: node-a}, {at: 17s, delete: {kind: PodDisruptionBudget, name: default/b}}", []string{
 			"10s user: drain Node node-a #1 => ok", "10s user: evict Pod default/p #1" + denied, "15s user: evict Pod default/p #2" + denied,

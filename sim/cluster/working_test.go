@@ -10,7 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cluster/clustertest"
 )
 
-// TestDefaultNodes checks what the API server stores for the nodes of a working cluster.
+// TestDefaultNodes checks what the API server stores for the default nodes that Working returns.
 func TestDefaultNodes(t *testing.T) {
 	s := clustertest.New(t, nil)
 	_, objects := cluster.Working()

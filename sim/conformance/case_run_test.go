@@ -38,7 +38,7 @@ type caseRun struct {
 	tb     testing.TB
 	ctx    context.Context
 	server *server
-	// ns is the case's namespace, and the name prefix of its cluster-scoped objects.
+	// ns is the test case's namespace, and the name prefix of its cluster-scoped objects.
 	ns  string
 	rec *recorder
 
@@ -119,7 +119,7 @@ func (t *caseRun) ok(err error) {
 	}
 }
 
-// note adds a value to the transcript.
+// note adds a value to the transcript, which is compared between the two servers.
 func (t *caseRun) note(what string, found any) { t.rec.add(entry{Call: what, Body: found}) }
 
 // noteError adds a client's error message to the transcript.

@@ -17,7 +17,7 @@ import (
 type policy struct {
 	name     string
 	mutating bool
-	spec     string // without matchConstraints
+	spec     string // the policy's spec, without matchConstraints
 	binding  string // the binding's spec, without the policy name
 }
 
@@ -132,7 +132,7 @@ func (t *caseRun) enforce(p policy) {
 		need(t.resourceOf(b).Create(t.ctx, b, createOptions))(t)
 	}
 	probe := t.object(`{apiVersion: v1, kind: ConfigMap, metadata: {name: probe}, data: {a: "1"}}`)
-	for { // until a policy denies the probe
+	for { // poll until the policy takes effect and denies the probe ConfigMap
 		_, err := t.configMaps().Create(t.ctx, probe, metav1.CreateOptions{DryRun: []string{metav1.DryRunAll}})
 		if err != nil && (strings.Contains(err.Error(), t.named("a")) || strings.Contains(err.Error(), t.named("b"))) {
 			return

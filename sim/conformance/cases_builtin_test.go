@@ -73,8 +73,9 @@ var parts = strings.NewReplacer(
 	"REQUEST", base64.StdEncoding.EncodeToString(certificateRequest()),
 )
 
-// generatedCases returns cases that change every field of every sample in each way that fits its
-// type. Both servers must give the same response to a create and to an update with the change.
+// generatedCases returns test cases that change every field of every object in builtins in each way
+// that fits the field's type. Both servers must give the same response to a create and to an update
+// with the change.
 func generatedCases() (cases []testCase) {
 	var all []map[string]any
 	for _, text := range builtins {
@@ -142,7 +143,7 @@ func lifecycle(t *caseRun, o *unstructured.Unstructured) {
 }
 
 type variant struct {
-	name    string // "spec.replicas=-1"
+	name    string // describes the change, as in "spec.replicas=-1"
 	content map[string]any
 }
 

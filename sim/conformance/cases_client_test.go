@@ -122,7 +122,7 @@ var clientCases = slices.Concat([]testCase{
 		}
 		page := need(maps.List(c.ctx, metav1.ListOptions{Limit: 2}))(c.caseRun)
 		c.noteResult(page, nil)
-		c.ok(maps.Delete(c.ctx, "d", metav1.DeleteOptions{})) // later pages must still contain it
+		c.ok(maps.Delete(c.ctx, "d", metav1.DeleteOptions{})) // later pages must still contain the deleted ConfigMap
 		for page.Continue != "" {
 			page = need(maps.List(c.ctx, metav1.ListOptions{Limit: 2, Continue: page.Continue}))(c.caseRun)
 			c.noteResult(page, nil)

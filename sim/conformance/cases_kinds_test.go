@@ -166,7 +166,7 @@ var kindCases = slices.Concat(
 	perKind("deletion", func(t *caseRun, s sample) {
 		o := s.create(t, "a")
 		r := t.resourceOf(o)
-		if s.kind != "Namespace" { // a controller finishes its deletion
+		if s.kind != "Namespace" { // deleting a Namespace needs a controller to finish
 			_ = r.Delete(t.ctx, o.GetName(), metav1.DeleteOptions{})
 		}
 		_, _ = r.Get(t.ctx, o.GetName()+"x", metav1.GetOptions{})

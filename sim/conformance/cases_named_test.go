@@ -90,9 +90,9 @@ var namedCases = []testCase{
 		t.configMap("b")
 		next(1)
 		t.patch(t.configMaps(), "a", types.MergePatchType, `{"metadata":{"labels":{"app":"y"}}}`)
-		next(1) // it no longer matches
+		next(1) // the ConfigMap no longer matches the watch's selector
 		t.patch(t.configMaps(), "a", types.MergePatchType, `{"metadata":{"labels":{"app":"x"}}}`)
-		next(1) // it matches again
+		next(1) // the ConfigMap matches the selector again
 		t.ok(t.configMaps().Delete(t.ctx, "a", metav1.DeleteOptions{}))
 		next(1)
 	}},
@@ -129,7 +129,7 @@ var namedCases = []testCase{
 			return
 		}
 		rest := err.(apierrors.APIStatus).Status().Continue
-		_, _ = t.configMaps().List(t.ctx, metav1.ListOptions{Limit: 1, Continue: rest}) // recorded
+		_, _ = t.configMaps().List(t.ctx, metav1.ListOptions{Limit: 1, Continue: rest}) // the response is recorded in the transcript
 		_, err = t.configMaps().List(t.ctx, metav1.ListOptions{Limit: 2, Continue: "nonsense"})
 		t.noteError("nonsense", err)
 	}},

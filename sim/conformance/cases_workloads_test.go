@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// otherWorkloads are the cases outside the longRunning matrix: Jobs, and objects that select the
-// pods of others.
+// otherWorkloads are the cases besides the combinations of longRunning workloads and actions: Jobs,
+// and objects that select the pods of others.
 var otherWorkloads = []workload{
 	job("one-pod", "", "", ""),
 	job("three-pods-two-at-a-time", "", "completions: 3, parallelism: 2,", ""),
@@ -61,7 +61,7 @@ var otherWorkloads = []workload{
 
 	{name: "quota", events: quota + three},
 	{name: "quota-raised", events: quota + three + "\n{name: ID, at: AGAIN, patch: {kind: ResourceQuota, name: NS/ID, merge: {spec: {hard: {pods: \"5\"}}}}}" +
-		"\n{once: ID, after: 2s, patch: {kind: ReplicaSet, name: NS/ID, merge: {spec: {replicas: 4}}}}"}, // skips the controller's long backoff after a rejection
+		"\n{once: ID, after: 2s, patch: {kind: ReplicaSet, name: NS/ID, merge: {spec: {replicas: 4}}}}"}, // the patch triggers a reconcile, skipping the controller's long backoff after a quota rejection
 	{name: "quota-after-pods", events: strings.TrimSpace(two) + "\n" + strings.Replace(quota, "CREATED", "ACTED", 1)},
 	{name: "quota-of-less", events: quota + three + "\n{at: AGAIN, patch: {kind: ReplicaSet, name: NS/ID, merge: {spec: {replicas: 1}}}}"},
 

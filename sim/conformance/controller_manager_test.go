@@ -37,7 +37,7 @@ func TestWorkloads(t *testing.T) {
 		again := onRealServer(t, late, noHeartbeats)
 		for _, w := range late {
 			t.Logf("%s was run again: %s", w.name, diffValues("", theirs[w.name], ours[w.name])[0])
-			theirs[w.name] = again[w.name] // nil if no object is left
+			theirs[w.name] = again[w.name] // nil if the case leaves no object on the real server
 		}
 	}
 	for _, w := range all {
@@ -50,8 +50,8 @@ func TestWorkloads(t *testing.T) {
 	}
 }
 
-// TestLostNodes compares loseNode with a real node lifecycle controller, which notices by itself
-// that the nodes of the cases send no heartbeats.
+// TestLostNodes compares the scenario event loseNode with a real node lifecycle controller, which
+// notices by itself that the nodes of the cases send no heartbeats.
 func TestLostNodes(t *testing.T) {
 	const lose = "\n{once: ID, after: 5s, loseNode: NS}"
 	all := []workload{
@@ -84,7 +84,8 @@ func TestLostNodes(t *testing.T) {
 var silentNode = `{name: ID, at: CREATED, apply: {apiVersion: v1, kind: Node, metadata: {name: NS}, status: {conditions: [{type: Ready, status: "True"}, {type: MemoryPressure, status: "False"}]}}}` +
 	onNode("stays", "{operator: Exists}") + onNode("goes", "{key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 5}")
 
-// noHeartbeats is a grace period with which nodes stay ready without sending heartbeats.
+// noHeartbeats is a node monitor grace period so long that nodes stay ready without sending
+// heartbeats.
 const noHeartbeats = time.Hour
 
 // onRealServer runs cases with the real controllers, and with fakes for the kubelet, the scheduler

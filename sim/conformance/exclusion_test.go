@@ -19,8 +19,9 @@ const (
 	excludedTooLong = "exceed the time limit"
 )
 
-// exclusionReason returns why a scenario cannot run on a real server, or "" if it can. A hold, a
-// lag or a fault forces an order of events that a real server does not guarantee.
+// exclusionReason returns why a scenario cannot run on a real server, or "" if it can. Withholding
+// or delaying an informer's events, or injecting a fault, forces an order of events that a real
+// server does not guarantee.
 func exclusionReason(scenario *sim.Story) string {
 	if len(scenario.Informers) > 0 || len(scenario.Schedule) > 0 {
 		return excludedForced
@@ -35,7 +36,7 @@ func exclusionReason(scenario *sim.Story) string {
 // timeline events, which wait for watch events and for a CPU.
 type timing struct{ request, deliver, late time.Duration }
 
-// timings differ in which delay is the largest.
+// timings are the sets of delays to try. They differ in which delay is the largest.
 var timings = []timing{
 	{request: 2 * time.Millisecond, deliver: 15 * time.Millisecond},
 	{request: 5 * time.Millisecond, deliver: 3 * time.Millisecond},

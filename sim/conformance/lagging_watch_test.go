@@ -52,9 +52,10 @@ func (p *scenarioRun) watches() []story.InformerClock {
 	return all
 }
 
-// compareLive makes a real run and returns its differences from the simulation. If a lagging watch
-// explains them, it returns that watch too, and repeats the run. The second run must equal the
-// baseline run, so that a systematic difference is never excused as a race.
+// compareLive runs the scenario on a real server and returns its differences from the simulation.
+// If a lagging watch explains them, it returns that watch too, and repeats the run. The second run
+// must equal the simulated run without faults, so that a systematic difference is never excused as
+// a race.
 func (p *scenarioRun) compareLive(t *testing.T, live func() (outcome, error)) (found []difference, lagging string) {
 	t.Helper()
 	theirs, err := live()

@@ -54,7 +54,7 @@ func newControlPlaneFor(tb testing.TB, k kinds, plugins ...string) (*controlPlan
 	if err != nil {
 		tb.Fatal(err)
 	}
-	tb.Cleanup(func() { _ = p.etcd.Close() }) // fails because the test's context is already canceled
+	tb.Cleanup(func() { _ = p.etcd.Close() }) // the error is ignored: Close fails because the test's context is already canceled
 	return p, env
 }
 

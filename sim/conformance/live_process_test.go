@@ -20,7 +20,7 @@ import (
 )
 
 // A liveProcess is a controller that runs as an ordinary client of a real server. It implements
-// lockstep.Host by recording what the controller does, without holding anything back.
+// lockstep.Host by recording what the controller does, without delaying its requests.
 type liveProcess struct {
 	host   *liveHost
 	name   string

@@ -13,14 +13,15 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// A liveHost drives a World in real time. One goroutine handles everything that arrives from the
-// network, as the engine requires. The processes are ordinary clients and are never held back.
+// A liveHost drives a scenario run (sim.World) in real time. One goroutine handles everything that
+// arrives from the network, as the engine requires. The processes are ordinary clients, and the
+// engine never delays them.
 type liveHost struct {
 	world     *sim.World
 	api       *liveAPI
 	programs  map[string]lockstep.Program
 	processes map[string]*liveProcess
-	answers   map[uint64]chan lockstep.Action // of pending calls, by exchange ID
+	answers   map[uint64]chan lockstep.Action // response channels of pending calls to external systems, by exchange ID
 	exchanges uint64
 
 	mu       sync.Mutex
@@ -118,7 +119,8 @@ func (h *liveHost) do(a lockstep.Action) {
 	}
 }
 
-// collect returns and clears everything that has arrived.
+// collect returns and clears the callbacks and process messages queued for the run's goroutine. It
+// also returns any error of the test harness.
 func (h *liveHost) collect() ([]func(), []lockstep.Arrival, error) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -132,7 +134,8 @@ func (h *liveHost) post(f func()) {
 	h.put(func() { h.arrived = append(h.arrived, f) })
 }
 
-// deliver passes an arrival to the engine.
+// deliver queues a message from a process, such as a log line or a call to an external system, for
+// the engine.
 func (h *liveHost) deliver(a lockstep.Arrival) {
 	h.put(func() { h.arrivals = append(h.arrivals, a) })
 }

@@ -24,8 +24,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs"
 )
 
-// liveAPI connects a World to a real API server. The kinds of external systems, which no API server
-// serves, stay in memory.
+// liveAPI connects a scenario run (sim.World) to a real API server. The kinds of external systems,
+// which no API server serves, stay in memory.
 type liveAPI struct {
 	ctx    context.Context //nolint:containedctx // it lives as long as the run
 	plane  *controlPlane
@@ -126,7 +126,7 @@ func (a *liveAPI) committed(ev *clientv3.Event) {
 	}
 	content := map[string]any{}
 	if utiljson.Unmarshal(value, &content) != nil {
-		return // not an object
+		return // the etcd value is not a JSON object
 	}
 	if content["kind"] == standin.KindClaim && phaseOf(content) == "" {
 		standin.Set(content, "Pending", "status", "phase") // etcd stores a new claim without a phase; the server defaults it on read

@@ -14,7 +14,7 @@ import (
 type masker struct {
 	managed  bool
 	uids     map[string]string
-	versions map[uint64]int // rank of each resourceVersion of an object
+	versions map[uint64]int // maps each resourceVersion of an object to its position in sorted order
 }
 
 // masked returns a transcript that is ready for comparison.
@@ -114,7 +114,8 @@ func (m *masker) member(key string, v any) any {
 	case strings.HasSuffix(strings.ToLower(key), "nodeport") && v != nil:
 		return "port"
 	case key == "fieldsV1":
-		// Empty objects are significant here. As a string, they survive the comparison.
+		// Empty objects are significant here, but the comparison drops empty values. Encode the
+		// value as a string to keep them.
 		text, err := json.Marshal(v)
 		if err != nil {
 			return err.Error()
@@ -181,8 +182,8 @@ var (
 	// inMessage matches resourceVersions in messages and query parameters.
 	inMessage = regexp.MustCompile(`(?i)(version(?:=|: | in precondition[:]? \(?| in record \(| in object meta: )|current: )\d+|\(\d+\)`)
 	token     = regexp.MustCompile(`(continue=)[^&]+`)
-	specDiff  = regexp.MustCompile(`(?s)(if it was previously negative\)).*`) // ends in a dump of Go structs
-	storage   = regexp.MustCompile(`StorageError: .* AdditionalErrorMsg: `)   // contains etcd keys
+	specDiff  = regexp.MustCompile(`(?s)(if it was previously negative\)).*`) // matches the end of a message that dumps Go structs
+	storage   = regexp.MustCompile(`StorageError: .* AdditionalErrorMsg: `)   // matches the part of a message that contains etcd keys
 	goType    = regexp.MustCompile(`Go (value of type|struct field) \S+( \{\})?`)
 	allocated = regexp.MustCompile(`\b10\.0\.0\.\d+\b|\b3[0-2]\d{3}\b`) // addresses and ports of Services
 	suffix    = regexp.MustCompile(`(generated-)[bcdfghjklmnpqrstvwxz2456789]{5}\b`)

@@ -106,8 +106,8 @@ func TestExclusions(t *testing.T) {
 	}
 }
 
-// TestSampleIsEligible checks that no run of the sample is excluded, and that it covers every
-// controller.
+// TestSampleIsEligible checks that every run in sampleRuns can be made on a real server, and that
+// they cover every controller.
 func TestSampleIsEligible(t *testing.T) {
 	covered := map[string]bool{}
 	for _, name := range sampleRuns {
@@ -151,8 +151,8 @@ func TestBudget(t *testing.T) {
 	}
 }
 
-// TestChoose checks that primary runs are chosen first, and that the rest is excluded when time
-// runs out.
+// TestChoose checks that runs of the unpatched controller and of this project's fix are chosen
+// first, and that the rest is excluded when time runs out.
 func TestChoose(t *testing.T) {
 	wanted := func(p *scenarioRun) bool { return p.scenario.Metadata.Name == "same-node" } // takes a minute under every variant
 	for _, c := range []struct {

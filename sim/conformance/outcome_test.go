@@ -140,7 +140,7 @@ func (n names) masked(v any) any {
 		}
 		return timestamp.ReplaceAllString(n.replacer.Replace(x), "time")
 	case int64:
-		return float64(x) // like the decoded JSON elsewhere in this package
+		return float64(x) // convert to float64, like the decoded JSON elsewhere in this package
 	}
 	return v
 }

@@ -140,8 +140,8 @@ func startNorthbound(t *testing.T) *ovnServer {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
-		_ = server.Process.Kill() // it may have exited already
-		_ = server.Wait()         // reports the kill
+		_ = server.Process.Kill() // the process may have exited already
+		_ = server.Wait()         // the error only reports that the process was killed
 	})
 	err := wait.PollUntilContextTimeout(t.Context(), 10*time.Millisecond, waitTimeout, true, func(context.Context) (bool, error) {
 		_, err := os.Stat(socket)

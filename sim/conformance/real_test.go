@@ -112,8 +112,8 @@ func startProgram(t *testing.T, env *envtest.Environment, name string, args ...s
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
-		_ = command.Process.Kill() // it may have exited already
-		_ = command.Wait()         // reports the kill
+		_ = command.Process.Kill() // the process may have exited already
+		_ = command.Wait()         // the error only reports that the process was killed
 		if output, err := os.ReadFile(log.Name()); err == nil && t.Failed() {
 			t.Logf("the end of %s's log: %s", name, output[max(0, len(output)-2000):])
 		}

@@ -13,8 +13,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/serializer"
 )
 
-// An entry of a transcript is a request with its response, a watch event, or a note added by the
-// case.
+// An entry of a transcript is a request with its response, a watch event, or a value that the test
+// case added.
 type entry struct {
 	Call string // "PUT /api/v1/namespaces/x/pods/y"
 	Code int

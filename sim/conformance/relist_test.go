@@ -26,7 +26,7 @@ type breaker struct {
 	mu       sync.Mutex
 	watches  []io.Closer
 	restored chan struct{} // closed when requests may proceed
-	expired  bool          // no request since the cut: a resuming watch gets 410 Gone
+	expired  bool          // set from the cut until the next request; a resuming watch then gets 410 Gone
 }
 
 func newBreaker(next http.RoundTripper) *breaker {
@@ -40,7 +40,7 @@ func (b *breaker) cut() {
 	defer b.mu.Unlock()
 	b.restored, b.expired = make(chan struct{}), true
 	for _, w := range b.watches {
-		_ = w.Close() // closed on purpose
+		_ = w.Close() // the watch is broken on purpose, so the error does not matter
 	}
 	b.watches = nil
 }
@@ -69,7 +69,7 @@ func (b *breaker) keep(watch io.Closer, restored <-chan struct{}) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.restored != restored {
-		_ = watch.Close() // closed on purpose
+		_ = watch.Close() // the watch is broken on purpose, so the error does not matter
 		return
 	}
 	b.watches = append(b.watches, watch)

@@ -10,7 +10,7 @@ import (
 // A sample is an object of one kind, with the data that the per-kind cases need.
 type sample struct {
 	kind string // "Pod"
-	yaml string // NAME is replaced by the object's name
+	yaml string // the object's manifest; NAME is replaced by the object's name
 	// change is a merge patch of the desired state, and status a merge patch of the status.
 	change, status string
 	// selector is a field selector, other than the name, that matches the sample.

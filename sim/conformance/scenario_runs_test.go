@@ -35,13 +35,14 @@ func builtinScenarios(tb testing.TB, controller string) []*sim.Story {
 	return slices.DeleteFunc(loaded, func(s *sim.Story) bool { return s.Type() != controller })
 }
 
-// A scenarioRun is one scenario under one variant, to be run on a real server.
+// A scenarioRun is one scenario under one variant (version of the controller), to be run on a real
+// server.
 type scenarioRun struct {
 	scenario  *sim.Story
 	variant   string
 	primary   bool // the variant is the unpatched controller or our own fix
 	simulated *sim.Result
-	length    time.Duration // of the real run
+	length    time.Duration // how long the run on the real server lasts
 }
 
 func (p *scenarioRun) name() string {
@@ -79,9 +80,9 @@ func (p *scenarioRun) simulate(t *testing.T) {
 // A budget limits the total time of the runs on several servers.
 type budget struct {
 	servers   int
-	limit     time.Duration // per server; 0 means no limit
-	spent     time.Duration // on all servers together
-	exhausted bool          // a run did not fit
+	limit     time.Duration // time available per server; 0 means no limit
+	spent     time.Duration // time reserved so far on all servers together
+	exhausted bool          // at least one run did not fit into the budget
 }
 
 // reserve adds a run to the budget and reports whether it fits. A run longer than half of one
@@ -98,8 +99,9 @@ func (b *budget) reserve(p *scenarioRun) bool {
 	return true
 }
 
-// choose returns as many runs as fit into the budget. It prefers primary runs, and then short ones.
-// The result has the longest run first, so that all servers stay busy until the end.
+// choose returns as many runs as fit into the time budget. It prefers runs of the unpatched
+// controller and of this project's fix, and then short ones. The result has the longest run first,
+// so that all servers stay busy until the end.
 func choose(t *testing.T, all []*scenarioRun, b budget, exclude func(*scenarioRun, string)) []*scenarioRun {
 	t.Helper()
 	var chosen []*scenarioRun

@@ -9,7 +9,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim"
 )
 
-// BenchmarkSpeedRatio reports how many times faster each run of the sample is in the simulation
+// BenchmarkSpeedRatio reports how many times faster each run in sampleRuns is in the simulation
 // than on a real server that is already up. `make bench-conformance` runs it.
 func BenchmarkSpeedRatio(b *testing.B) {
 	server := newControlPlane(b)

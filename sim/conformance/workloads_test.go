@@ -127,7 +127,8 @@ func (w *workload) filled(tb testing.TB, lines string, offset time.Duration) (al
 	return all
 }
 
-// workloadScenario returns one scenario for several cases, which start at intervals of apart.
+// workloadScenario returns one scenario for several cases. The argument "apart" is the interval
+// between their starts.
 func workloadScenario(tb testing.TB, fakes []string, apart time.Duration, all ...workload) *sim.Story {
 	tb.Helper()
 	_, objects := cluster.Working()

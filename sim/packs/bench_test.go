@@ -60,7 +60,7 @@ func loadScenarios(tb testing.TB, path string) []*sim.Story {
 	return all
 }
 
-// run runs a scenario in the benchmark's loop and reports the cost per step.
+// run runs a scenario in the benchmark's loop and reports the cost per simulation step.
 func run(b *testing.B, s *sim.Story, variant string) {
 	b.Helper()
 	b.ReportAllocs()
@@ -171,7 +171,8 @@ func BenchmarkHotLoop(b *testing.B) {
 	})
 }
 
-// floor runs the scenario on a bare in-memory transport.
+// floor runs the scenario on a bare in-memory transport, without request scheduling, trace or
+// checks, as a lower bound for its cost.
 func floor(t *testing.T, s *sim.Story) {
 	api := apiserver.New(apiserver.Options{Resources: append(append(apiserver.Builtin(), facts.Kinds()...), northbound.Resource())})
 	for _, o := range s.Given.Objects {
@@ -195,7 +196,7 @@ func floor(t *testing.T, s *sim.Story) {
 		if ev.At != nil {
 			time.Sleep(*ev.At - time.Since(start))
 		} else {
-			time.Sleep(ev.After) // relative to the previous event
+			time.Sleep(ev.After) // After is relative to the previous timeline event
 		}
 		api.Locked(func() { act(t, api, ev) })
 	}

@@ -12,7 +12,7 @@ import (
 	"unicode"
 )
 
-// repository is the tree that is searched for citations.
+// repository is the source tree that is searched for references to documents.
 var repository = os.DirFS("../..")
 
 var (

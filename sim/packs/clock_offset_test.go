@@ -16,8 +16,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
-// reportAges returns a program that notes the age of a node, and of a timestamp that it writes
-// itself, according to its own clock. It uses the given content type.
+// reportAges returns a program that records in the trace the age of a node, and of a timestamp that
+// it writes itself, according to its own clock. It uses the given content type.
 func reportAges(contentType string) lockstep.Program {
 	return func(ctx context.Context, env *lockstep.Env) error {
 		config := sim.RESTConfig(env)

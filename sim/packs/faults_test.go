@@ -15,7 +15,7 @@ import (
 )
 
 // withFaults runs a scenario twice with the given faults. It fails the test if the two runs differ,
-// a fault does not apply, or the result equals the baseline run.
+// a fault does not apply, or the result equals that of the run without faults.
 func withFaults(t *testing.T, s *sim.Story, variant string, schedule ...engine.Fault) *sim.Result {
 	t.Helper()
 	o := sim.Options{Seed: 1, Schedule: schedule, Bound: time.Minute}
@@ -32,7 +32,8 @@ func withFaults(t *testing.T, s *sim.Story, variant string, schedule ...engine.F
 	return r
 }
 
-// linesOf returns the steps whose decision point starts with point, each with its time and outcome.
+// linesOf returns the steps whose name starts with the argument "point", each with its time and
+// outcome.
 func linesOf(r *sim.Result, point string) []string {
 	var out []string
 	for i := range r.Trace.Steps {
@@ -43,7 +44,7 @@ func linesOf(r *sim.Result, point string) []string {
 	return out
 }
 
-// at returns the time at which a decision point was granted.
+// at returns the virtual time at which the named step was executed.
 func at(t *testing.T, r *sim.Result, point string) time.Duration {
 	t.Helper()
 	i := slices.IndexFunc(r.Trace.Steps, func(s engine.Step) bool { return s.Point.String() == point })
@@ -66,7 +67,7 @@ func TestFaultsApply(t *testing.T) {
 		name     string
 		scenario string
 		fault    engine.Fault
-		want     []string // steps
+		want     []string // expected steps, with their times and outcomes
 	}{
 		{"a list is delayed like any request", "live-migration", engine.Fault{Point: ctl + "list Pod #1", Delay: time.Second}, []string{
 			"1.001s " + ctl + "list Pod #1: 200"}},

@@ -24,7 +24,7 @@ const oldRelease = "../../fixtures/releases/464d807"
 // the verdict of a scenario of release 464d807. docs/upgrading.md gives the reason for each.
 type correction struct {
 	commit      string
-	variants    []string // whose verdict changed; nil means all
+	variants    []string // the controller variants whose verdict changed; nil means all
 	failed      []string // the checks that these variants fail now
 	oldFixtures bool     // the verdict changed only with that release's own fixtures
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
-// targetPod returns the decision point at which Kube-OVN's cache receives the target pod in the
+// targetPod returns the name of the step at which Kube-OVN's cache receives the target pod in the
 // basic live migration. The pod's name is generated, so it has to be looked up.
 func targetPod(t *testing.T, s *sim.Story) string {
 	t.Helper()
@@ -44,8 +44,9 @@ func TestOneLateDeliveryBreaksTheMigration(t *testing.T) {
 	}
 }
 
-// TestGrace checks the grace period that a search gives to checks. A result that is late only
-// because of an injected delay is not a finding, but one still missing after the bound is.
+// TestGrace checks the extra time that a search allows checks after an injected delay
+// (Options.Bound). A result that is late only because of that delay is not a finding, but one still
+// missing after the extra time is.
 func TestGrace(t *testing.T) {
 	s := loadScenario(t, "ovn/target-pod-not-created.yaml")
 	const point = "kube-ovn-controller: deliver Pod default/virt-launcher-vm-target ADDED #1"
@@ -96,9 +97,9 @@ func TestCrashByPoint(t *testing.T) {
 	}
 }
 
-// TestScenarioWithGrace checks that a scenario with a grace field is evaluated as the search
-// evaluated it, whatever the options say. A variant that never reaches a point in the schedule does
-// not fail because of that.
+// TestScenarioWithGrace checks that a scenario with the field "grace" (extra time for its checks)
+// is evaluated as the search evaluated it, whatever the options say. A variant that never reaches a
+// step named in the fault schedule does not fail because of that.
 func TestScenarioWithGrace(t *testing.T) {
 	s := compileScenario(t, `
 given: {fixtures: [ovn/vm-on-node-a]}

@@ -41,8 +41,8 @@ func searched(t *testing.T, path, variant string, o search.Options) *search.Repo
 	return r
 }
 
-// TestOneFailedRequestIsOneCause checks that a failed request from which the controller never
-// recovers is one cause, however it fails and whatever is logged.
+// TestOneFailedRequestIsOneCause checks that a search reports a failed request from which the
+// controller never recovers as one root cause, however the request fails and whatever is logged.
 func TestOneFailedRequestIsOneCause(t *testing.T) {
 	p := playerOf(t, "scenarios/deckhouse/node-selector-edited-after.yaml", "placement")
 	causes := map[string]search.Cause{}
@@ -58,9 +58,9 @@ func TestOneFailedRequestIsOneCause(t *testing.T) {
 	}
 }
 
-// TestFailingBaselineRun checks that no harmless fault is blamed when the baseline run already
-// fails. A hot loop is a separate finding, described by what it repeats and not by everything that
-// the run lacks afterwards.
+// TestFailingBaselineRun checks that no harmless fault is blamed when the run without faults
+// already fails. A hot loop is a separate finding, described by what it repeats and not by
+// everything that the run lacks afterwards.
 func TestFailingBaselineRun(t *testing.T) {
 	r := searched(t, "scenarios/deckhouse/node-selector-edited-while.yaml", "placement", search.Options{Budget: 30, Depth: 1})
 	var written, loops int

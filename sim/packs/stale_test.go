@@ -28,7 +28,7 @@ func TestStaleList(t *testing.T) {
 		name    string
 		stale   time.Duration
 		applies bool
-		added   string // when the pod's event arrives; empty if the list has the pod
+		added   string // expected time of the pod's watch event; empty if the list already has the pod
 	}{
 		{"1 s, with no writes in that time", time.Second, false, ""},
 		{"5 s, before the pod was created", 5 * time.Second, true, "17.001s"},

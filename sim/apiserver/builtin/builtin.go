@@ -26,7 +26,7 @@ import (
 type strategies struct {
 	main           rest.RESTCreateUpdateStrategy
 	subresources   subresources
-	returnsDeleted bool // DELETE returns the object
+	returnsDeleted bool // a DELETE request returns the object instead of a Status
 	allocate       func(ctx context.Context, object, old runtime.Object, taken []string) error
 }
 

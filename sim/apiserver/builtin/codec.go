@@ -41,7 +41,7 @@ func (c codec) Encode(object runtime.Object) (map[string]any, error) {
 	if err != nil {
 		return nil, err
 	}
-	Scheme.Default(versioned) // as a read from storage does
+	Scheme.Default(versioned) // apply defaults, as kube-apiserver does when it reads from etcd
 	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(versioned)
 	if err != nil {
 		return nil, err
@@ -50,7 +50,7 @@ func (c codec) Encode(object runtime.Object) (map[string]any, error) {
 	return content, nil
 }
 
-// newView returns a view that serves objects of the storage version in another version.
+// newView returns the conversions that serve objects of the storage version in another API version.
 func newView(stored, shown schema.GroupVersionKind) kind.View {
 	return kind.View{Group: shown.Group, Version: shown.Version, New: func() runtime.Object { return New(shown) }, In: convert(shown, stored), Out: convert(stored, shown)}
 }

@@ -16,8 +16,8 @@ import (
 	pods "k8s.io/kubernetes/pkg/registry/core/pod/storage"
 )
 
-// MayEvict runs Kubernetes' eviction code to check whether the budgets allow evicting a pod. It
-// returns the budget that was charged, if any, with its new status.
+// MayEvict runs Kubernetes' eviction code to check whether the PodDisruptionBudgets allow evicting
+// a pod. It returns the budget that the eviction counts against, if any, with its new status.
 func MayEvict(decoded runtime.Object, all []policyv1.PodDisruptionBudget) (*policyv1.PodDisruptionBudget, error) {
 	pod, asked := decoded.(*api.Pod), &budgets{all: all}
 	rest, err := pods.NewStorage(restOptions(singlePodStorage{pod: pod}), nil, nil, asked, nil)

@@ -22,7 +22,7 @@ func Quota(gr schema.GroupResource) quota.Evaluator {
 
 var evaluators = sync.OnceValue(func() quota.Registry {
 	all, err := core.NewEvaluators(nil, nil, func(r schema.GroupVersionResource) bool {
-		return r.Resource != "resourceclaims" // their evaluator needs informers
+		return r.Resource != "resourceclaims" // the quota evaluator for ResourceClaims needs informers
 	})
 	if err != nil {
 		panic("builtin: " + err.Error())

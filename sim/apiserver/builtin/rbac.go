@@ -20,11 +20,11 @@ import (
 // Roles is a snapshot of a cluster's roles and bindings, with Kubernetes' RBAC authorizer over it.
 // It is not safe for concurrent use.
 type Roles struct {
-	roles           map[[2]string]*rbacv1.Role // by namespace and name
+	roles           map[[2]string]*rbacv1.Role // Roles by namespace and name
 	clusterRoles    map[string]*rbacv1.ClusterRole
-	bindings        map[string][]*rbacv1.RoleBinding // by namespace
+	bindings        map[string][]*rbacv1.RoleBinding // RoleBindings by namespace
 	clusterBindings []*rbacv1.ClusterRoleBinding
-	aggregated      map[string]*rbacv1.ClusterRole // filled on demand
+	aggregated      map[string]*rbacv1.ClusterRole // ClusterRoles with their aggregated rules, computed on demand
 	rbac            *rbacauthorizer.RBACAuthorizer
 }
 
@@ -118,8 +118,9 @@ func (r *Roles) appendAggregated(rules []rbacv1.PolicyRule, role *rbacv1.Cluster
 // listers gives Kubernetes' rule resolver access to a snapshot.
 type listers struct {
 	*Roles
-	// storage selects the errors of kube-apiserver's storage, from which its escalation check reads. Its
-	// authorizer reads from listers.
+	// storage makes a missing role return the error of kube-apiserver's storage layer instead of a
+	// lister's. In kube-apiserver, the escalation check reads from storage and the authorizer from
+	// listers.
 	storage bool
 }
 

@@ -46,8 +46,8 @@ func (r *Roles) CheckEscalation(ctx context.Context, by authorizer.Unconditional
 	return err
 }
 
-// Delegated returns the permissions that a role or binding, in its rbac/v1 form, passes on. Its
-// writer needs them to pass CheckEscalation.
+// Delegated returns the permissions that a role or binding, in its rbac/v1 form, grants. The user
+// who writes the object needs those permissions to pass CheckEscalation.
 func (r *Roles) Delegated(by user.Info, namespace string, object runtime.Object) (all []authorizer.AttributesRecord) {
 	var rules []rbacv1.PolicyRule
 	switch o := object.(type) {
@@ -56,9 +56,9 @@ func (r *Roles) Delegated(by user.Info, namespace string, object runtime.Object)
 	case *rbacv1.ClusterRole:
 		rules = o.Rules
 	case *rbacv1.RoleBinding:
-		rules, _ = r.resolver().GetRoleReferenceRules(context.Background(), o.RoleRef, namespace) // a missing role passes on nothing
+		rules, _ = r.resolver().GetRoleReferenceRules(context.Background(), o.RoleRef, namespace) // a missing role grants nothing
 	case *rbacv1.ClusterRoleBinding:
-		rules, _ = r.resolver().GetRoleReferenceRules(context.Background(), o.RoleRef, "") // as above
+		rules, _ = r.resolver().GetRoleReferenceRules(context.Background(), o.RoleRef, "") // a missing role grants nothing
 	}
 	for _, rule := range breakDown(rules) {
 		all = append(all, requestOf(rule, by, namespace))

@@ -33,8 +33,8 @@ var crdRules = sync.OnceValue(func() *kind.Rules {
 // than a run.
 var kindCache sync.Map // kind.State.ID -> kind.Resource
 
-// Define returns the kind that a CRD defines. Objects are kept in the storage version, and the
-// other served versions become views.
+// Define returns the kind that a CRD defines. Objects are kept in the storage version, and
+// converted to and from the other served versions (see kind.View).
 func Define(content map[string]any) (kind.Resource, error) {
 	r, _, err := define(content)
 	return r, err

@@ -43,7 +43,7 @@ func TestRequests(t *testing.T) {
 	for _, tc := range []struct {
 		name, spec string
 		code       int
-		want       string // a substring of the response
+		want       string // expected substring of the response
 	}{
 		{"defaults", `{}`, http.StatusCreated, `"spec":{"size":3}`},
 		{"unknown fields are dropped", `{"weight":1}`, http.StatusCreated, `"spec":{"size":3}`},

@@ -48,7 +48,7 @@ type inspection struct {
 
 type unknownField struct {
 	in   map[string]any
-	path *field.Path // the path of the map in
+	path *field.Path // field path of the map that contains the unknown field
 	name string
 }
 

@@ -53,10 +53,10 @@ func Skim(text []byte) []kind.Resource {
 
 type loader struct {
 	found        []kind.Resource
-	places       map[string]loadedCRD // by CRD name
+	places       map[string]loadedCRD // the CRDs loaded so far with their source positions, by CRD name
 	patches      []patch
 	problems     []error
-	strictErrors []error // rejected too, but they do not prevent building the kind
+	strictErrors []error // strict decoding errors; they fail the load, but the kind can still be built
 }
 
 type loadedCRD struct {
@@ -177,7 +177,7 @@ func (l *loader) checkStrict(file string, node *yaml.Node, content map[string]an
 	if given, _ := content["apiVersion"].(string); given != apiVersion {
 		l.strictErrors = append(l.strictErrors, fmt.Errorf("%s: apiVersion: want %s, found %q: other versions were removed in Kubernetes 1.22",
 			manifest.Place(file, manifest.At(node, "apiVersion")), apiVersion, given))
-		return // other versions have different fields
+		return // CRDs of other API versions have different fields
 	}
 	for _, f := range unknown {
 		l.strictErrors = append(l.strictErrors, fmt.Errorf("%s: unknown field %q: correct or remove it", manifest.Place(file, f.at(node)), f.path.Child(f.name)))

@@ -80,7 +80,7 @@ func TestUpdates(t *testing.T) {
 	for _, tc := range []struct {
 		name, subresource, content string
 		code                       int
-		want                       string // a substring of the response
+		want                       string // expected substring of the response
 	}{
 		{"the spec", "", `,"spec":{"size":4}`, http.StatusOK, `"spec":{"size":4},"status":{"phase":"Old"}`},
 		{"defaults of the spec", "", `,"spec":{}`, http.StatusOK, `"spec":{"size":3},"status":{"phase":"Old"}`},

@@ -69,7 +69,7 @@ func labelledScenario(t *testing.T) *sim.Story {
 	return scenario
 }
 
-// routedClient returns a fake clientset whose requests go through the engine's gate.
+// routedClient returns a fake clientset whose requests are scheduled by the simulation engine.
 func routedClient(env *lockstep.Env) (kubernetes.Interface, error) {
 	c := kubefake.NewClientset()
 	return c, fake.Route(&c.Fake, sim.RESTConfig(env), scheme.Scheme)
@@ -145,7 +145,7 @@ func TestReplayInABubble(t *testing.T) {
 	for _, c := range []struct {
 		name     string
 		schedule []engine.Fault
-		updates  int // updates of pod b
+		updates  int // expected number of updates of pod b
 	}{
 		{"no fault", nil, 1},
 		{"an update fails", []engine.Fault{failure}, 2},

@@ -42,9 +42,9 @@ type router struct {
 	scheme *runtime.Scheme
 }
 
-// unlocked runs a request without the lock that a fake holds while its reactors run. Otherwise a
-// request that waits at the engine's gate would block all other requests, and a goroutine that
-// waits for a mutex stops virtual time from advancing.
+// unlocked runs a request without the lock that a fake clientset holds while its reactors run.
+// Otherwise a request that waits for the simulation engine to schedule it would block all other
+// requests, and a goroutine that waits for a mutex stops virtual time from advancing.
 func (r router) unlocked(request func()) {
 	r.fake.Unlock()
 	defer r.fake.Lock()
@@ -112,7 +112,7 @@ func (r router) create(ctx context.Context, a clienttesting.CreateActionImpl) (b
 	if err != nil {
 		return true, nil, err
 	}
-	if u.GetKind() == "Status" { // the server reported only success
+	if u.GetKind() == "Status" { // the response is a success Status, not an object
 		return true, a.Object, nil
 	}
 	typed, err := r.typed(u)

@@ -36,8 +36,8 @@ func pod(name string) *corev1.Pod {
 		Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "c", Image: "example.com/c:1"}}}}
 }
 
-// TestSemantics compares a plain fake with a routed one, as the table in docs/fake-clientset.md
-// does.
+// TestSemantics compares a plain fake clientset with one that Route connects to the API server, as
+// the table in docs/fake-clientset.md does.
 func TestSemantics(t *testing.T) {
 	for _, tc := range []struct {
 		name          string
@@ -169,7 +169,8 @@ func budgets(t *testing.T, c *clientgofake.Clientset) string {
 	return reason(c.PolicyV1().Evictions("default").Evict(t.Context(), &policyv1.Eviction{ObjectMeta: metav1.ObjectMeta{Name: "p", Namespace: "default"}}))
 }
 
-// TestInformer checks that an informer on a routed fake receives watch events.
+// TestInformer checks that an informer receives watch events from a fake clientset that Route
+// connects to the API server.
 func TestInformer(t *testing.T) {
 	c := routed(t)
 	seen := make(chan string, 10)

@@ -14,8 +14,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// A Handler serves requests immediately, without the engine's gate. It is safe for concurrent use.
-// While clients use it, call the server directly only within Locked.
+// A Handler serves requests immediately, without waiting for the simulation engine to schedule
+// them. It is safe for concurrent use. While clients use it, call the server directly only within
+// Locked.
 type Handler struct {
 	server engine.Server
 	mu     sync.Mutex

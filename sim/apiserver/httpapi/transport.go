@@ -68,14 +68,14 @@ func (h *Handler) open(ctx context.Context, w engine.Watch) io.ReadCloser {
 // A watchBody is the response body of a watch. It buffers events for the reader.
 type watchBody struct {
 	ctx  context.Context
-	wake chan struct{} // signals that pending has new data
+	wake chan struct{} // signals that new data was buffered in the field pending
 	done chan struct{} // closed by Close
 	stop func()
 	once sync.Once
 
 	mu      sync.Mutex
 	pending []byte
-	ended   bool // no more data follows pending
+	ended   bool // the stream ends once the buffered data has been read
 }
 
 func (b *watchBody) append(frame []byte, last bool) {

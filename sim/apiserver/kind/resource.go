@@ -51,7 +51,7 @@ type Resource struct {
 	// Definition returns the kind's CRD as a server serves it; it is nil for kinds without a CRD.
 	// The result is shared and must not be modified.
 	Definition func() map[string]any
-	// Table chooses the columns that kubectl shows; nil means name and age.
+	// Table chooses the columns that kubectl shows; nil means the name and age columns.
 	Table rest.TableConvertor
 	// ReturnsDeleted is set if DELETE returns the object instead of a Status.
 	ReturnsDeleted bool
@@ -71,7 +71,7 @@ type Field struct{ Path, Zero string }
 // version, and Out converts from it.
 type View struct {
 	Group, Version string
-	New            func() runtime.Object // nil if there is no Go type
+	New            func() runtime.Object // returns an empty typed object; nil if this version has no Go type
 	In, Out        func(content map[string]any) (map[string]any, error)
 	// Converter is the conversion webhook, if any. It replaces In and Out.
 	Converter Webhook

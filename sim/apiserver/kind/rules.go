@@ -76,7 +76,7 @@ type Codec interface {
 
 type write struct {
 	subresource string
-	next, old   recent.Hash // old is zero for a new object
+	next, old   recent.Hash // content hashes after and before the write; old is zero for a create
 	taken       string
 }
 
@@ -105,8 +105,8 @@ func (r *Rules) State(content map[string]any) *State {
 	return state
 }
 
-// Create defaults and validates a new object, which must already have its name and UID. For taken,
-// see Code.Allocate.
+// Create defaults and validates a new object, which must already have its name and UID. taken lists
+// the cluster-wide values, such as Service IPs, that other objects use.
 func (r *Rules) Create(content map[string]any, taken []string) (Result, error) {
 	code := r.code()
 	if code.Strategy == nil {
@@ -186,7 +186,7 @@ func (r *Rules) cached(this write, content, old map[string]any, apply func(*Warn
 		}
 		stored = withoutRunMetadata(stored)
 		maskWallClock(stored, content, old)
-		slices.Sort(made.Warnings) // some are produced in map order
+		slices.Sort(made.Warnings) // some warnings are produced in map order
 		made.State = r.State(stored)
 		return made, nil
 	})
@@ -217,7 +217,7 @@ var Everybody = &user.DefaultInfo{Name: "admin", Groups: []string{user.SystemPri
 
 // context returns a request context with the values that strategies read.
 func (r *Rules) context(object metav1.Object, verb, subresource string) context.Context {
-	ctx := klog.NewContext(context.Background(), logr.Discard()) // strategies log duplicate errors
+	ctx := klog.NewContext(context.Background(), logr.Discard()) // discard logs: strategies log when validation yields duplicate errors
 	ctx = request.WithNamespace(ctx, object.GetNamespace())
 	ctx = request.WithUser(ctx, Everybody)
 	return request.WithRequestInfo(ctx, &request.RequestInfo{
@@ -226,8 +226,9 @@ func (r *Rules) context(object metav1.Object, verb, subresource string) context.
 	})
 }
 
-// maskWallClock replaces the timestamps that a strategy took from the wall clock with Now, because
-// a run has its own clock. It recognizes them by their absence from the given objects.
+// maskWallClock replaces the timestamps that a strategy took from the wall clock with the
+// placeholder Now, because a run has its own virtual clock. It recognizes those timestamps by their
+// absence from the given objects.
 func maskWallClock(stored any, given ...any) {
 	known := map[any]bool{}
 	eachTime(given, func(in map[string]any, key string) { known[in[key]] = true })

@@ -16,11 +16,12 @@ import (
 // A State is an object's content without its run-specific metadata. Runs of one scenario pass
 // through the same states and share them, so a State must not be modified.
 type State struct {
-	// Content omits the metadata fields listed in Own.
+	// Content is the object as decoded JSON, without the run-specific metadata fields listed in
+	// Own.
 	Content map[string]any
-	// TellsTime is set if Content contains the placeholder Now.
+	// TellsTime is set if Content contains Now, the placeholder for the time of the write.
 	TellsTime bool
-	// ID is the same for equal states.
+	// ID is a hash of the content, so equal states have equal IDs.
 	ID recent.Hash
 
 	once  sync.Once
@@ -60,7 +61,7 @@ func Typed(content map[string]any, empty func() runtime.Object) (runtime.Object,
 // Identify returns the hash of content, ignoring run-specific metadata.
 func Identify(content map[string]any) recent.Hash { return recent.Content(withoutRunMetadata(content)) }
 
-// withoutRunMetadata returns content without the fields in Own.
+// withoutRunMetadata returns content without the run-specific metadata fields listed in Own.
 func withoutRunMetadata(content map[string]any) map[string]any {
 	meta, _ := content["metadata"].(map[string]any)
 	lacksAll := true

@@ -15,7 +15,7 @@ import (
 type jsonParser struct {
 	*json.Decoder
 	text                 []byte
-	offset, line, column int // of the last token
+	offset, line, column int // position of the last token read
 }
 
 // jsonDocuments parses a sequence of JSON objects. It reports false if text is anything else.
@@ -54,7 +54,7 @@ func (p *jsonParser) value() (*yaml.Node, error) {
 			}
 			node.Content = append(node.Content, child)
 		}
-		_, err = p.Token() // the closing bracket
+		_, err = p.Token() // consume the closing bracket
 	case string:
 		node.Tag, node.Style, node.Value = "!!str", yaml.DoubleQuotedStyle, t
 	case nil:

@@ -28,7 +28,8 @@ func TabIndent(text []byte, err error) (line, column int) {
 		if rest := strings.TrimLeft(content, " "); strings.HasPrefix(rest, "\t") {
 			return line, len(content) - len(rest) + 1
 		}
-		// Only an error that names the tab can point to an earlier line: the start of the value.
+		// Keep searching later lines only if the parser's error mentions the tab. Only that error
+		// can report an earlier line, the one where the value starts.
 		if found[2] != "a tab character" {
 			break
 		}

@@ -19,7 +19,7 @@ func Swagger(documents map[string][]byte) (text, binary []byte, err error) {
 	definitions, paths := object{}, object{}
 	for _, path := range slices.Sorted(maps.Keys(documents)) {
 		if path == "" {
-			continue // the index document
+			continue // skip the index, which only lists the other documents
 		}
 		var document struct {
 			Paths      map[string]map[string]any
@@ -61,7 +61,7 @@ func toV2Schema(schema object) object {
 			value = properties
 		case key == "$ref":
 			value = strings.Replace(value.(string), "#/components/schemas/", "#/definitions/", 1)
-		case key == "allOf": // a reference wrapped to carry a description
+		case key == "allOf": // in v3, a $ref is wrapped in allOf so that it can have a description
 			if only, ok := value.([]any)[0].(object); ok && only["$ref"] != nil {
 				maps.Copy(found, toV2Schema(only))
 			}

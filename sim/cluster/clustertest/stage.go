@@ -22,10 +22,10 @@ import (
 // Start is the virtual wall-clock time at which every run starts.
 var Start = time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)
 
-// A Change is one commit of the API server.
+// A Change is one write that the API server has committed.
 type Change = engine.Change
 
-// A Stage is the environment of one test run.
+// A Stage is the test fixture for one run: a simulation engine and an API server.
 type Stage struct {
 	T      testing.TB
 	API    *apiserver.Server
@@ -37,8 +37,8 @@ type clock struct{ engine *engine.Engine }
 func (c *clock) Elapsed() time.Duration { return c.engine.Elapsed() }
 func (c *clock) Wall() time.Time        { return c.engine.Wall() }
 
-// New returns an empty Stage that serves the built-in kinds and the given ones. schedule can delay
-// individual decisions.
+// New returns an empty Stage that serves the built-in kinds and the given ones. schedule lists
+// faults, which can delay individual steps of the run.
 func New(t testing.TB, kinds []apiserver.Resource, schedule ...engine.Fault) *Stage {
 	c := &clock{}
 	s := &Stage{T: t}
@@ -156,7 +156,7 @@ func (s *Stage) Steps(parts ...string) []string {
 	return s.steps(func(engine.Point) bool { return true }, parts)
 }
 
-// Deeds is Steps without the deliveries of watch events.
+// Deeds is like Steps, but omits the steps that deliver watch events.
 func (s *Stage) Deeds(parts ...string) []string {
 	return s.steps(func(p engine.Point) bool { return p.Verb != engine.VerbDeliver }, parts)
 }

@@ -74,8 +74,8 @@ func (d decoder) Decode(data []byte, defaults *schema.GroupVersionKind, into run
 	return object, &m.kind, nil
 }
 
-// decodeAndCache handles a cache miss. It does not cache the rare cases: errors, and results of
-// another type than into.
+// decodeAndCache handles a cache miss. It does not cache the rare cases: errors, and results whose
+// type differs from that of the argument "into".
 func (d decoder) decodeAndCache(this cacheKey, data []byte, into runtime.Object) (runtime.Object, *schema.GroupVersionKind, error) {
 	object, kind, err := d.Serializer.Decode(data, nil, into)
 	if err != nil || kind == nil || into != nil && object != into {

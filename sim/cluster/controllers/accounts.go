@@ -28,8 +28,8 @@ var (
 	})
 )
 
-// lacks returns a Need that holds if the named object is missing or wrong in a namespace that is
-// not terminating.
+// lacks returns a start condition for a controller. It is true if the named object is missing or
+// wrong in a namespace that is not terminating.
 func lacks(kind, name string, valid func(map[string]any) bool) standin.Need {
 	return func(api standin.API, c engine.Change) bool {
 		if c.Ref.Kind == kind && c.Ref.Name != name {

@@ -70,8 +70,8 @@ func (p setPods) Update(ctx context.Context, pod *core.Pod, o metav1.UpdateOptio
 	return p.PodInterface.Update(ctx, pod, o)
 }
 
-// createClaims creates the pod's deferred claims, and sorts them in the pod. They are its first
-// volumes.
+// createClaims creates the pod's deferred PVCs, and sorts the pod's volumes that refer to them.
+// Those come first in the pod's list of volumes.
 func (p setPods) createClaims(ctx context.Context, pod *core.Pod) error {
 	volumes := pod.Spec.Volumes
 	n := slices.IndexFunc(volumes, func(v core.Volume) bool {

@@ -10,7 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// load compiles a scenario, given without its header, that uses the full cluster.
+// load compiles a scenario, given without its header, that runs all simulated cluster components.
 func load(t testing.TB, text string) *sim.Story {
 	t.Helper()
 	return loadIn(t, "cluster", text)

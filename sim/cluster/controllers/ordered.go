@@ -55,9 +55,9 @@ func sortKeys(o orderedIndexer, keys []string) []string {
 	return keys
 }
 
-// sorted sorts objects by rank, which it computes once per object. It compares names only in the
-// rare case of equal ranks. Speed matters: a controller may list thousands of pods for each pod
-// that changes.
+// sorted sorts objects by a seeded hash of their key (rank), which it computes once per object. It
+// compares names only in the rare case of equal hashes. Speed matters: a controller may list
+// thousands of pods for each pod that changes.
 func (o orderedIndexer) sorted(objects []any) []any {
 	type placed struct {
 		place  uint64

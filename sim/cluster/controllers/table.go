@@ -86,10 +86,12 @@ var table = []struct {
 	{"serviceaccount-token-controller", "Secret", objectWhere(holdsToken), tokens},
 }
 
-// anyObject is the Need of a controller that starts for any object of its kinds.
+// anyObject is the start condition of a controller that starts as soon as any object of its kinds
+// exists.
 func anyObject(_ standin.API, c engine.Change) bool { return c.After != nil }
 
-// objectWhere returns a Need that holds for the objects that match a predicate.
+// objectWhere returns a start condition for a controller, which is true for the objects that match
+// a predicate.
 func objectWhere(that func(object map[string]any) bool) standin.Need {
 	return func(_ standin.API, c engine.Change) bool { return c.After != nil && that(c.After.Content()) }
 }

@@ -19,7 +19,7 @@ var expandObjects = strings.NewReplacer(
 	"DATA", `persistentvolumeclaim("default/data")`,
 ).Replace
 
-// Naming the volumes fake also starts the binder.
+// A scenario that lists only the fake "volumes" also gets the PersistentVolume binder.
 func TestVolumesAlone(t *testing.T) {
 	r := sim.Run(t, loadIn(t, "[volumes]", expandObjects(`
   settings: {volumes.latency: 5s}
@@ -164,7 +164,8 @@ expect:
 
 // A latency profile sets all latencies except those that the scenario sets explicitly.
 func TestLatencies(t *testing.T) {
-	// Each total is two watch events, one scheduling attempt, two requests and the container start.
+	// Each expected time until the pod runs is the sum of two watch events, one scheduling attempt,
+	// two requests and the container start.
 	for settings, want := range map[string]string{
 		"latencies: fast": "904ms", "latencies: usual": "2.011s", "latencies: loaded": "5.18s", "latencies: loaded, kubelet.startLatency: 0s": "880ms",
 	} {

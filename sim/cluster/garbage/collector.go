@@ -16,7 +16,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// ProcessName is the collector's name in decision points.
+// ProcessName is the collector's process name in traces and fault schedules.
 const ProcessName = "garbage-collector"
 
 // Options configure the collector.
@@ -24,7 +24,7 @@ type Options struct {
 	Latency time.Duration `setting:"garbage-collector.latency" pace:"true" about:"time from an owner's deletion until the garbage collector deletes a dependent"`
 }
 
-// StandIn is the definition by which scenarios name the collector.
+// StandIn defines the fake garbage collector for use in scenarios.
 var StandIn = standin.Define(standin.Definition{Name: "garbage-collector", Process: ProcessName, Stage: standin.Collector},
 	Options{Latency: latency.Garbage},
 	func(s *standin.Site, o Options) (standin.Process, error) { return New(s.Host, o) },
@@ -41,13 +41,13 @@ type Collector struct {
 	*standin.StandIn
 	o      Options
 	server Server
-	queues map[string]*standin.Queue // by kind
+	queues map[string]*standin.Queue // one work queue per kind
 	// owned maps an owner's UID to its dependents, and each dependent to its blockOwnerDeletion.
 	owned map[string]map[engine.Ref]bool
 	// waiting holds the objects whose deletion waits for the collector, by UID.
 	waiting map[string]engine.Revision
-	// gone holds the UIDs of owners whose deletion was observed. Their CRD may be deleted right
-	// after them.
+	// gone holds the UIDs of owners whose deletion was observed. They are remembered because an
+	// owner's CRD may be deleted right after the owner.
 	gone map[string]bool
 }
 

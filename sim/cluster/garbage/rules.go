@@ -12,8 +12,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// writes returns the next writes for an object. Follow-up work is triggered by onChange, as for any
-// other write.
+// writes returns the API writes that the collector must make next for an object. Follow-up work is
+// triggered by onChange, as for any other write.
 func (c *Collector) writes(ref engine.Ref) []standin.Write {
 	o, err := c.API.Get(ref)
 	if err != nil {

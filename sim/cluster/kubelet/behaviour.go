@@ -32,20 +32,20 @@ const Never = time.Duration(-1)
 // An Exit describes how containers exit on their own.
 type Exit struct {
 	Code  int
-	After time.Duration // since the container started
-	Times int           // number of runs that exit this way; 0 means all
+	After time.Duration // time from the container's start to its exit
+	Times int           // how many starts of the container end this way; 0 means all
 }
 
 // An Illness is a period during which a container's probes fail.
 type Illness struct {
-	After time.Duration // since the container started
-	For   time.Duration // 0 means until the container exits
-	Times int           // number of runs that are affected; 0 means all
+	After time.Duration // time from the container's start until the probes begin to fail
+	For   time.Duration // how long the probes fail; 0 means until the container exits
+	Times int           // how many starts of the container are affected; 0 means all
 }
 
 // Init describes what init containers do.
 type Init struct {
-	Takes time.Duration // duration of a successful run; 0 means the default
+	Takes time.Duration // how long a successful init container runs; 0 means the default
 	Exit  *Exit
 }
 
@@ -61,7 +61,7 @@ func (b Behaviour) forContainer(c container) Behaviour {
 	}
 	b.Init = nil
 	if !c.has(readiness) && !c.has(liveness) && !c.has(startup) {
-		b.Unhealthy = nil // no probe could detect it
+		b.Unhealthy = nil // a container without probes cannot be seen to be unhealthy
 	}
 	return b
 }
@@ -92,14 +92,15 @@ func (g *group) behaviour() Behaviour {
 	return behaviourFor(g.w.k.o.Pods, g.w.pod.Content(), g.containers[0])
 }
 
-// withinRuns reports whether the current run is among the first times runs; 0 means all runs.
+// withinRuns reports whether the containers have been started at most the given number of times; 0
+// means no limit.
 func (g *group) withinRuns(times int) bool { return times == 0 || g.runs <= times }
 
 // defaultInitDuration is how long init containers run unless a Behaviour sets a time.
 const defaultInitDuration = time.Second
 
-// plannedExit returns how the current run of the containers exits on its own, or nil if it does
-// not.
+// plannedExit returns how the containers will exit on their own after their current start, or nil
+// if they keep running.
 func (g *group) plannedExit(is Behaviour) *Exit {
 	exit, takes := is.Exit, defaultInitDuration
 	if is.Init != nil {

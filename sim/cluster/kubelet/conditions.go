@@ -111,7 +111,9 @@ func closedGates(content map[string]any) (messages []string) {
 	return messages
 }
 
-// setSandboxCondition sets PodReadyToStartContainers, which is true while the pod's sandbox exists.
+// setSandboxCondition sets PodReadyToStartContainers, which is true while the pod's sandbox is
+// running. Both messages are the real kubelet's wording: it says "pod sandbox is not ready" for a
+// sandbox that has stopped.
 func setSandboxCondition(content map[string]any, now time.Time, s state) {
 	const kind, reason = "PodReadyToStartContainers", "PodSandboxNotReady"
 	switch {

@@ -65,8 +65,8 @@ func (w *worker) mounters(volume string) []container {
 	})
 }
 
-// configure puts containers whose environment cannot be resolved into a waiting state. It reports
-// whether the group has containers left to start.
+// configure puts containers whose environment variables cannot be resolved into a waiting state. It
+// reports whether the group has containers left to start.
 func (g *group) configure() bool {
 	for _, c := range g.containers {
 		why := g.w.missingEnv(c)
@@ -88,7 +88,7 @@ func (g *group) configure() bool {
 	return true
 }
 
-// missingEnv returns why a container's environment cannot be resolved, or "".
+// missingEnv returns why a container's environment variables cannot be resolved, or "".
 func (w *worker) missingEnv(c container) (why string) {
 	for _, from := range standin.Items(c.spec, "envFrom") {
 		for _, s := range sources {

@@ -12,7 +12,7 @@ import (
 // A connection is the state of one node's connection to the API server
 // (docs/cluster.md#lost-nodes).
 type connection struct {
-	cut         bool // set by SetConnected
+	cut         bool // the connection was cut through SetConnected
 	unreachable bool // the Node's Ready condition is Unknown
 	// offline is set while the kubelet neither sees nor reports changes of pods. Containers keep
 	// running.
@@ -42,8 +42,8 @@ func (k *Kubelet) syncConnection(node engine.Revision) {
 	k.setConnection(node.Ref().Name, c)
 }
 
-// setConnection takes a node offline at once. Reconnecting is a step of its own, because this
-// method runs during a write of the API server.
+// setConnection takes a node offline at once. Reconnecting is deferred to a separate simulation
+// step, because this method runs during a write of the API server.
 func (k *Kubelet) setConnection(node string, c connection) {
 	was := k.connections[node]
 	c.offline = c.offline || c.down()
@@ -59,7 +59,7 @@ func (c connection) down() bool { return c.cut || c.unreachable }
 // current revisions.
 func (k *Kubelet) reconnect(node string) {
 	if k.connections[node].down() {
-		return // the node was lost again
+		return // the node went offline again before this step ran
 	}
 	delete(k.connections, node)
 	for _, pod := range k.pods.List() {
@@ -75,8 +75,8 @@ func (k *Kubelet) reconnect(node string) {
 
 func (w *worker) offline() bool { return w.k.connections[w.pod.NodeName].offline }
 
-// unlessOffline moves a change to the backlog if the node goes offline before the write is
-// executed.
+// unlessOffline wraps a status change so that it is kept until the node reconnects, if the node
+// goes offline before the write is executed.
 func (w *worker) unlessOffline(c change) change {
 	return func(content map[string]any, now time.Time) bool {
 		if w.offline() {
@@ -87,11 +87,13 @@ func (w *worker) unlessOffline(c change) change {
 	}
 }
 
-// sendBacklog writes the pod's backlog as one status, since a real kubelet sends only its latest.
+// sendBacklog writes the status changes that accumulated while the node was offline as one status,
+// since a real kubelet sends only its latest.
 func (w *worker) sendBacklog() {
 	b := w.backlog
 	w.backlog = backlog{}
-	// syncReady ignores a pod that a scenario gave as Ready without ContainersReady.
+	// Restore the Ready condition here for a pod that a scenario defined as Ready without
+	// ContainersReady, because syncReady ignores such a pod.
 	if seen := w.pod.Content(); len(b.changes) == 0 && w.runs() && standin.Condition(seen, "ContainersReady") == nil &&
 		standin.String(standin.Condition(seen, "Ready"), "status") == "True" {
 		b.changes = []change{setReady}

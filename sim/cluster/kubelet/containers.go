@@ -13,7 +13,7 @@ type role int
 
 const (
 	regular role = iota
-	initial      // must succeed before the next container starts
+	initial      // an init container: must succeed before the next container starts
 	sidecar      // must start before the next container does, and runs as long as the pod
 )
 
@@ -29,8 +29,8 @@ func (r role) lists() (spec, status string) {
 type container struct {
 	spec          map[string]any
 	role          role
-	index         int   // position in its list in the spec
-	priorRestarts int64 // restarts before the kubelet adopted it
+	index         int   // position in the spec's list of containers or init containers
+	priorRestarts int64 // the container's restart count when this kubelet took over the running pod
 }
 
 func (c container) name() string          { return standin.String(c.spec, "name") }
@@ -69,8 +69,8 @@ func isSidecar(spec map[string]any) bool {
 	return standin.String(spec, "restartPolicy") == string(corev1.ContainerRestartPolicyAlways)
 }
 
-// buildGroups puts all of the pod's containers in one group, or each in its own if they may behave
-// differently.
+// buildGroups divides the pod's containers into groups that change state together: one for all
+// containers, or one for each if they may behave differently.
 func (w *worker) buildGroups() {
 	all := containersOf(w.pod.Content())
 	w.detailed = w.detailed || w.deadline > 0 || slices.ContainsFunc(all, func(c container) bool {

@@ -13,9 +13,9 @@ const (
 	queued   stage = iota // waiting for an init container
 	starting              // waiting for back-off, the image or the runtime
 	running
-	terminating // this group got SIGTERM while the pod keeps running
-	exited      // the kubelet has not noticed the exit yet
-	done        // will not be restarted
+	terminating // these containers got SIGTERM while the pod keeps running
+	exited      // the containers exited, but the kubelet has not noticed yet
+	done        // the containers exited and will not be restarted
 )
 
 // A group is a set of a pod's containers that change state together. Most pods have one group, so
@@ -25,20 +25,20 @@ type group struct {
 	// containers is replaced rather than modified, because pending writes read it.
 	containers  []container
 	stage       stage
-	timers      []func()      // cancel the timers of the current stage
-	runs        int           // number of starts
+	timers      []func()      // functions that cancel the timers of the current lifecycle state
+	runs        int           // how many times the containers have been started
 	began       time.Duration // time of the last start
 	code        int           // last exit code
-	crashes     int           // consecutive short runs, for back-off
+	crashes     int           // consecutive exits soon after a start; determines the restart back-off
 	failedPulls int           // consecutive failed image pulls
-	missingEnv  string        // the last reported reason why the environment cannot be resolved
+	missingEnv  string        // the last reported reason why environment variables cannot be resolved
 	passed      bool          // this init container no longer blocks the next container
 }
 
 func (g *group) role() role  { return g.containers[0].role }
 func (g *group) alive() bool { return g.stage == running || g.stage == terminating }
 
-// setStage enters a stage and cancels the timers of the previous one.
+// setStage moves the containers to a lifecycle state and cancels the timers of the previous one.
 func (g *group) setStage(s stage) {
 	g.stage = s
 	g.cancel()
@@ -54,7 +54,8 @@ func (g *group) cancel() {
 	g.timers = nil
 }
 
-// timer schedules a step whose name is prefixed with "containers" or the container's name.
+// timer schedules a delayed simulation step. Its name in the trace starts with "containers" or the
+// container's name.
 func (g *group) timer(what string, delay time.Duration, run func()) {
 	prefix := "containers "
 	if g.w.detailed && len(g.containers) == 1 {

@@ -16,7 +16,7 @@ type nodeImage struct{ node, image string }
 func (g *group) keepImages() {
 	g.failedPulls = 0
 	if len(g.w.k.o.Pods) == 0 {
-		return // without Behaviours, every image is always present
+		return // if the scenario defines no container behaviour, every image is always present
 	}
 	for _, c := range g.containers {
 		g.w.k.images[nodeImage{g.w.pod.NodeName, c.image()}] = true
@@ -33,12 +33,12 @@ func (g *group) pull() bool {
 	present := g.w.k.images[nodeImage{g.w.pod.NodeName, c.image()}]
 	switch {
 	case present && (policy != corev1.PullAlways || *takes != Never):
-		return true // Always contacts the registry but downloads no layers
+		return true // pull policy Always contacts the registry but downloads no layers
 	case policy == corev1.PullNever:
 		if g.failedPulls == 0 {
 			g.report(waitingState("ErrImageNeverPull", fmt.Sprintf("Container image %q is not present with pull policy of Never", c.image())))
 		}
-		g.retryPull() // another pod may pull the image
+		g.retryPull() // check again later, since another pod may pull the image
 	case *takes == Never:
 		g.timer("failed to pull its image", g.w.k.o.StartLatency, g.pullFailed)
 	default:
@@ -56,7 +56,8 @@ func (g *group) pullFailed() {
 	g.retryPull()
 }
 
-// retryPull backs off as for crashes, except that the first failure already has a delay.
+// retryPull retries an image pull with the same back-off as for crashes, except that the first
+// failure already has a delay.
 func (g *group) retryPull() {
 	g.failedPulls++
 	delay := backoff(g.failedPulls + 1)
@@ -70,7 +71,7 @@ func (w *worker) syncImages() {
 			if now := c.in(w.pod); now.image() != c.image() {
 				w.enableDetail()
 				if g.stage != done {
-					w.reported = w.generation() // the container's next status covers it
+					w.reported = w.generation() // the container's next status write will report this generation
 				}
 				g.split(c).replace(now)
 			}
@@ -78,7 +79,8 @@ func (w *worker) syncImages() {
 	}
 }
 
-// enableDetail switches the pod to detailed status reporting.
+// enableDetail makes the kubelet report the waiting states of the pod's containers too (see
+// worker.detailed).
 func (w *worker) enableDetail() {
 	unreported := !w.detailed && w.groups[0].runs == 0
 	w.detailed = true
@@ -104,13 +106,13 @@ func (g *group) split(c container) *group {
 // to the old image.
 func (g *group) replace(c container) {
 	if g.stage == running && c.role != initial {
-		g.kill(g.w.grace(), g.restart) // stopping uses the old image's Behaviour
+		g.kill(g.w.grace(), g.restart) // called before the image changes, so that the old image's Behaviour decides how long stopping takes
 	}
 	g.containers, g.crashes, g.failedPulls = []container{c}, 0, 0
 	switch g.stage {
 	case starting:
 		g.launch()
 	case exited:
-		g.exit(g.code) // after a split, the timer stayed with the original group
+		g.exit(g.code) // set the exit timer again: after a split, it stayed with the original group
 	}
 }

@@ -9,7 +9,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 )
 
-// ProcessName is the name in decision points of the single process that represents all kubelets.
+// ProcessName is the name, in traces and fault schedules, of the single process that represents all
+// kubelets.
 const ProcessName = "kubelet"
 
 // A Network installs the ports of pods on nodes.
@@ -37,7 +38,8 @@ type Programs interface {
 // Options configure the kubelet.
 type Options struct {
 	StartLatency time.Duration `setting:"kubelet.startLatency" about:"time from a pod's network setup until its containers run"`
-	// StopLatency is cut short by the pod's grace period.
+	// StopLatency is how long containers take to exit after SIGTERM. It is cut short by the pod's
+	// grace period.
 	StopLatency time.Duration `setting:"kubelet.stopLatency" about:"how long containers take to exit after SIGTERM"`
 	JobLatency  time.Duration `setting:"kubelet.jobLatency" about:"how long the containers of a Job's pod run before they succeed"`
 	// Network is what CNI ADD waits for; with nil it succeeds at once.
@@ -47,11 +49,11 @@ type Options struct {
 	Pods []Behaviour
 }
 
-// StandIn is the definition by which scenarios name the kubelet.
+// StandIn defines the fake kubelet for use in scenarios.
 var StandIn = Of(nil)
 
 // Of returns the kubelet definition for a scenario with the given Behaviours. CNI ADD waits for the
-// Network that another fake offers, if any.
+// Network that another fake component has registered with Site.Offer, if any.
 func Of(pods []Behaviour) standin.Definition {
 	return standin.Define(standin.Definition{Name: "kubelet", Process: ProcessName, Stage: standin.Node},
 		Options{StartLatency: latency.PodStart, StopLatency: latency.PodStop, JobLatency: time.Second, Pods: pods},
@@ -69,11 +71,11 @@ type Kubelet struct {
 	*standin.StandIn
 	o           Options
 	pods        *standin.View[standin.Pod]
-	workers     map[string]*worker    // by the pod's key
-	programs    Programs              // nil until Tell is called
+	workers     map[string]*worker    // one worker per pod, by "namespace/name"
+	programs    Programs              // notified of container starts and exits; nil until Tell is called
 	images      map[nodeImage]bool    // the images that nodes have pulled
-	hostIPs     map[string]string     // by node
-	connections map[string]connection // by node
+	hostIPs     map[string]string     // each node's IP address, by node name
+	connections map[string]connection // each node's connection to the API server, by node name
 	// addresses counts the pod IPs assigned so far.
 	addresses uint16
 }
@@ -147,9 +149,9 @@ func (k *Kubelet) Runs(pod string) bool {
 	return w != nil && w.runs()
 }
 
-// Wait starts a timer for the program in a running pod, given as "namespace/name". over is called
-// after delay, unless the containers exit or EndWait is called first. A pod has at most one such
-// timer at a time.
+// Wait starts a timer for the program in a running pod, given as "namespace/name". The callback
+// "over" is called after delay, unless the containers exit or EndWait is called first. A pod has at
+// most one such timer at a time.
 func (k *Kubelet) Wait(pod, detail string, delay time.Duration, over func()) {
 	w := k.workers[pod]
 	w.waiting = k.Timer(w.pod.Ref, detail, delay, func() {

@@ -17,7 +17,7 @@ import (
 // wire is a network with one port, for pods with the label "port".
 type wire struct {
 	installed bool
-	plugged   []string // on these nodes
+	plugged   []string // the nodes on which the port is plugged
 	changed   func()
 }
 
@@ -113,7 +113,7 @@ func TestKubelet(t *testing.T) {
 		pod     string
 		do      func(r *run)
 		want    []string
-		phase   string // "" if the pod is gone
+		phase   string // expected final phase; "" if the pod is gone
 		plugged []string
 		exits   []string
 	}{

@@ -17,8 +17,9 @@ const (
 // health holds the times, relative to the container start, at which probe results change. They are
 // computed in advance, so probes with an unchanged result take no steps and idle pods cost nothing.
 type health struct {
-	started, ready time.Duration // may be Never
-	// These are 0 if the transition does not happen.
+	started, ready time.Duration // when the container becomes started and ready; each may be Never
+	// These are the times at which the container turns unready, recovers and is killed. Each is 0
+	// if that does not happen.
 	unready, recovered, killed time.Duration
 	killer                     string // the probe whose failure kills the container
 }
@@ -109,7 +110,7 @@ func later(a, b time.Duration) time.Duration {
 	return max(a, b)
 }
 
-// scheduleProbes schedules the transitions in h.
+// scheduleProbes sets a timer for each change of a probe result in h.
 func (g *group) scheduleProbes(h health) {
 	if h.started > 0 {
 		g.timer("passed its "+startup, h.started, func() {

@@ -17,7 +17,7 @@ const relist = time.Second
 const (
 	firstBackoff = 10 * time.Second
 	maxBackoff   = 5 * time.Minute
-	backoffReset = 2 * maxBackoff // a run of this length resets the back-off
+	backoffReset = 2 * maxBackoff // a container that runs this long resets its back-off
 )
 
 // backoff returns the restart delay after the given number of consecutive crashes. The first

@@ -55,8 +55,8 @@ func (g *group) reportRunning(started, ready bool) {
 func (g *group) report(e edit) {
 	containers, initialized := g.containers, g.w.initialized()
 	g.w.write(func(content map[string]any, now time.Time) bool {
-		// Apply the edit to a ready sample, to learn its effect on readiness even for containers
-		// that a scenario gave no status.
+		// Apply the edit to a dummy status with ready=true, to learn its effect on readiness even
+		// for containers that a scenario gave no status.
 		sample := map[string]any{"ready": true}
 		e(sample, now)
 		for _, c := range containers {

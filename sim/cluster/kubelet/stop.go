@@ -23,10 +23,10 @@ func (w *worker) stop() {
 	case w.state == ended:
 		w.deletePod()
 	case w.state == stopping:
-		if w.detailed && w.grace() < w.allowed { // deleted again with a shorter grace period
+		if w.detailed && w.grace() < w.allowed { // the pod was deleted again with a shorter grace period
 			w.awaitStop()
 		}
-	case !w.detailed && w.anyRegular(func(g *group) bool { return g.stage == exited }): // the next relist terminates the pod
+	case !w.detailed && w.anyRegular(func(g *group) bool { return g.stage == exited }): // the containers have already exited; the kubelet's next relist terminates the pod
 	default:
 		w.terminate()
 	}
@@ -100,7 +100,7 @@ func (w *worker) failed() bool {
 func (w *worker) finish() {
 	w.end()
 	if w.groups == nil {
-		w.buildGroups() // the pod never got its network
+		w.buildGroups() // the container groups do not exist yet if the pod never got its network
 	}
 	w.write(w.endedStatus, func(error) {
 		if w.pod.Deleting {

@@ -7,8 +7,8 @@ import (
 )
 
 // Unused returns the scenario keywords of b that had no effect on any of the pods, either because
-// they apply to no container or because a Behaviour in before overrides them. matched reports
-// whether b selected any container.
+// they apply to no container or because an earlier Behaviour, listed in "before", overrides them.
+// matched reports whether b selected any container.
 func (b Behaviour) Unused(before []Behaviour, pods []map[string]any) (keywords []string, matched bool) {
 	keywords = b.keywords()
 	for _, pod := range pods {

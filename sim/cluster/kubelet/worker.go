@@ -29,13 +29,13 @@ type worker struct {
 	ports  []string
 	added  time.Duration // when the current CNI ADD started
 	poll   func()        // cancels the next poll of CNI ADD; nil if there is none
-	timers []func()      // cancel the timers of the current state
+	timers []func()      // functions that cancel the timers of the current state
 	ip     string
 	groups []*group // the containers in start order
-	// detailed is set if the containers may behave differently. Their waiting states are then
-	// reported too.
+	// detailed is set if the pod's containers may behave differently from each other. Their waiting
+	// states are then reported too.
 	detailed  bool
-	unwritten []*change // pending status changes of a detailed pod, oldest first
+	unwritten []*change // status changes not yet written, oldest first; used only if the field detailed is set
 	backlog   backlog
 	deadline  time.Duration // activeDeadlineSeconds; 0 if unset
 	expiry    func()        // cancels the deadline timer

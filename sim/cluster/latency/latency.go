@@ -10,8 +10,8 @@ import (
 
 const ms = time.Millisecond
 
-// These variables hold the usual latencies. Each declaration lists the setting and its fast, usual
-// and loaded values.
+// These variables hold the latencies of the profile "usual". Each declaration lists the setting and
+// its values in the profiles fast, usual and loaded.
 var (
 	Request    = of("kube-apiserver.latency", ms/2, ms, 90*ms)
 	Watch      = of("kube-apiserver.watchLatency", ms, 2*ms, 300*ms)

@@ -18,10 +18,10 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// processName is the controller's name in decision points.
+// processName is the controller's process name in traces and fault schedules.
 const processName = "node-lifecycle-controller"
 
-// StandIn is the definition by which scenarios name the controller.
+// StandIn defines the fake node lifecycle controller for use in scenarios.
 var StandIn = standin.Define(standin.Definition{Name: "nodes", Process: processName, Stage: standin.ControlPlane}, struct{}{},
 	func(s *standin.Site, _ struct{}) (standin.Process, error) { return newController(s.Host) })
 
@@ -88,7 +88,7 @@ func (c *controller) reconcile(name string) standin.Plan {
 		if pod := apiserver.As[corev1.Pod](o); pod.Spec.NodeName == name {
 			if becameUnready {
 				mark := c.PatchLive(o.Ref(), o.UID(), standin.Status, c.markUnready)
-				mark.Ignore = apierrors.IsNotFound // a deleted pod must not leave the later ones ready
+				mark.Ignore = apierrors.IsNotFound // a pod that is already deleted must not stop the remaining pods from being marked not ready
 				writes = append(writes, mark)
 			}
 			writes = append(writes, c.evict(name, taints, o, pod)...)

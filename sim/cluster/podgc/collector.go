@@ -13,7 +13,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// ProcessName is the collector's name in decision points.
+// ProcessName is the collector's process name in traces and fault schedules.
 const ProcessName = "kube-controller-manager"
 
 // period is the interval between collections, and quarantine is how long a node must be missing
@@ -25,11 +25,12 @@ const (
 
 // Options configure the collector.
 type Options struct {
-	// Offset must be less than the period of 20 s.
+	// Offset shifts the times of the periodic collections. It must be less than their period of 20
+	// s.
 	Offset time.Duration `setting:"pod-gc.offset" below:"20s" about:"time of the pod garbage collector's first pass; it repeats every 20 s"`
 }
 
-// StandIn is the definition by which scenarios name the collector.
+// StandIn defines the fake pod garbage collector for use in scenarios.
 var StandIn = standin.Define(standin.Definition{Name: "pod-gc", Process: ProcessName, Stage: standin.Collector},
 	Options{},
 	func(s *standin.Site, o Options) (standin.Process, error) { return New(s.Host, o) },
@@ -43,9 +44,10 @@ type Collector struct {
 	nodes *standin.View[corev1.Node]
 	// garbage holds the keys of the pods that may need collecting.
 	garbage map[string]bool
-	// missingSince records, by node, the first tick at which the node was missing.
+	// missingSince records, by node, the time of the first periodic collection that found the node
+	// missing.
 	missingSince map[string]time.Duration
-	// next is the time of the scheduled tick, or 0 if there is none.
+	// next is the time of the next scheduled collection, or 0 if there is none.
 	next   time.Duration
 	cancel func()
 }
@@ -123,7 +125,7 @@ func outOfService(n *corev1.Node) bool {
 		})
 }
 
-// scheduleTick sets the timer for the first tick at or after notBefore.
+// scheduleTick sets the timer for the first periodic collection at or after notBefore.
 func (c *Collector) scheduleTick(notBefore time.Duration) {
 	at := c.tickAfter(max(c.Gate.Elapsed(), notBefore-1))
 	if c.next != 0 && c.next <= at {
@@ -136,7 +138,7 @@ func (c *Collector) scheduleTick(notBefore time.Duration) {
 	c.cancel = c.Timer(engine.Ref{Kind: standin.KindPod}, "collect garbage (every "+period.String()+")", at-c.Gate.Elapsed(), c.tick)
 }
 
-// tickAfter returns the time of the first tick after t.
+// tickAfter returns the time of the first periodic collection after t.
 func (c *Collector) tickAfter(t time.Duration) time.Duration {
 	if t < c.o.Offset {
 		return c.o.Offset
@@ -155,9 +157,9 @@ func (c *Collector) tick() {
 	c.Run(writes, nil)
 }
 
-// nodeGone reports whether a node has been missing for the quarantine; if not, it schedules a later
-// tick. Like the real collector, it confirms with the API server first. If its node cache was
-// stale, the node's event is still to come.
+// nodeGone reports whether a node has been missing for the whole quarantine period; if not, it
+// schedules a later collection. Like the real collector, it confirms with the API server first. If
+// the node does exist, the collector's cache was stale and the node's watch event is still to come.
 func (c *Collector) nodeGone(node string) bool {
 	now := c.Gate.Elapsed()
 	since, known := c.missingSince[node]

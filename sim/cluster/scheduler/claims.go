@@ -97,14 +97,15 @@ func (d *storageState) waitsForPod(claim *corev1.PersistentVolumeClaim) bool {
 	return claim.Spec.VolumeName == "" && class != nil && *class.VolumeBindingMode == storagev1.VolumeBindingWaitForFirstConsumer
 }
 
-// waitForClaims parks a pod until its claims have volumes.
+// waitForClaims keeps a pod among the unschedulable pods until its claims have volumes.
 func (s *Scheduler) waitForClaims(p *standin.Pod, reason string) standin.Plan {
 	s.park(p, sets.New(names.VolumeBinding))
 	return s.report(p, fmt.Sprintf("0/%d nodes are available: %s", len(s.nodes.List()), reason))
 }
 
-// storageChanged retries the pods that a change of a claim, volume or class may help. If lost is
-// set, a reservation was lost, and it retries all pods that wait for volumes.
+// storageChanged retries the pods that a change of a claim, volume or storage class may make
+// schedulable. The argument "lost" means that a claim or volume lost its reservation; all pods that
+// wait for volumes are then retried.
 func (s *Scheduler) storageChanged(lost bool) {
 	for _, key := range slices.Sorted(maps.Keys(s.storage.preparing)) {
 		if n, reason := s.storage.filterFor(s.pods.Get(key)); lost || reason != "" || len(n.unbound) == 0 {

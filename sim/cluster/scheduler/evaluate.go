@@ -17,7 +17,7 @@ func evaluate(plugins []plugin, pod *corev1.Pod, nodes []fwk.NodeInfo) (node str
 		NodeToStatus: framework.NewDefaultNodeToStatus(), UnschedulablePlugins: sets.New[string](),
 	}}
 	if len(nodes) == 0 {
-		// Any new node may help.
+		// Any node that is added later may make the pod schedulable.
 		refusal.Diagnosis.UnschedulablePlugins.Insert(names.NodeUnschedulable)
 	}
 	// PreFilter looks at the pod alone. A plugin can skip the pod or reject it for all nodes.

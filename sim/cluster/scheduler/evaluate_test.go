@@ -44,7 +44,7 @@ func TestEvaluate(t *testing.T) {
 	for _, c := range []struct {
 		name        string
 		nodes       map[string]string // YAML of node-a, node-b, ...
-		pods        []string          // on node-a
+		pods        []string          // YAML of the pods that already run on node-a
 		pod         string
 		wantNode    string
 		wantMessage string

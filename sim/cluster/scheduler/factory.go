@@ -41,7 +41,7 @@ type namespaces struct {
 
 func (n namespaces) Lister() listers.NamespaceLister { return listers.NewNamespaceLister(n.known) }
 
-// A claimCache looks up claims in the scheduler's view, which exists once a pod has claims.
+// A claimCache looks up PVCs in the scheduler's cache, which exists once a pod has claims.
 type claimCache struct {
 	corev1informers.TypedPersistentVolumeClaimInformer
 	toolscache.Indexer

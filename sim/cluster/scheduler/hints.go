@@ -38,8 +38,8 @@ func (c change) helps(pod *corev1.Pod, refused sets.Set[string], plugins []plugi
 	return false
 }
 
-// nodeChange converts a node event. The result has no events if the update is irrelevant to
-// scheduling.
+// nodeChange converts a node's watch event to the form that queueing hints take. The result has no
+// events if the update is irrelevant to scheduling.
 func nodeChange(ev standin.Event[corev1.Node]) change {
 	switch {
 	case ev.Old == nil:
@@ -50,14 +50,16 @@ func nodeChange(ev standin.Event[corev1.Node]) change {
 	return change{framework.NodeSchedulingPropertiesChange(ev.New, ev.Old), ev.Old, ev.New}
 }
 
-// ownChange converts an update of the unschedulable pod itself.
+// ownChange converts an update of the unschedulable pod itself to the form that queueing hints
+// take.
 func ownChange(before, after *standin.Pod) change {
 	old, now := typed(before), typed(after)
 	return change{framework.PodSchedulingPropertiesChange(now, old, true), old, now}
 }
 
-// boundChange converts the event of a pod that arrives on a node or leaves it; a finished pod
-// counts as having left. The result is empty for other updates.
+// boundChange converts the watch event of a pod that arrives on a node or leaves it to the form
+// that queueing hints take. A finished pod counts as having left. The result is empty for other
+// updates.
 func boundChange(ev standin.Event[standin.Pod]) change {
 	before, after := onNode(ev.Old), onNode(ev.New)
 	switch {

@@ -23,7 +23,7 @@ func TestNodeHints(t *testing.T) {
 	}
 	for _, c := range []struct {
 		name, plugin, pod string
-		before, after     string // before is "-" for a new node
+		before, after     string // the node before and after the event; before is "-" for a new node
 		want              bool
 	}{
 		{"label added", names.NodeAffinity, wantsSSD, "", ssd, true},

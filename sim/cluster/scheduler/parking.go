@@ -18,8 +18,8 @@ const (
 	// backoffTick is the interval at which pods whose back-off has expired move to the active
 	// queue.
 	backoffTick = time.Second
-	// maxParked is how long an unschedulable pod waits for a helpful event, and flushTick is the
-	// interval at which that is checked.
+	// maxParked is how long an unschedulable pod waits for a relevant cluster event before it is
+	// retried anyway, and flushTick is the interval at which that is checked.
 	maxParked = 5 * time.Minute
 	flushTick = 30 * time.Second
 )
@@ -35,7 +35,7 @@ type parked struct {
 	plugins  sets.Set[string] // the plugins that rejected the pod
 	attempts int
 	last     time.Duration // time of the last attempt
-	leaving  bool          // a helpful event occurred; the pod becomes active after its back-off
+	leaving  bool          // an event may have made the pod schedulable; it joins the active queue after its back-off
 	cancel   func()        // cancels the back-off timer
 }
 
@@ -63,7 +63,8 @@ func (s *Scheduler) unpark(key string) {
 	s.planFlush()
 }
 
-// hintAll activates the parked pods that a change may help.
+// hintAll requeues the unschedulable pods that a change may make schedulable, according to the
+// queueing hints.
 func (s *Scheduler) hintAll(c change) {
 	for _, key := range s.parkedKeys() {
 		s.hint(key, c)
@@ -80,7 +81,7 @@ func (s *Scheduler) hint(key string, c change) {
 	}
 }
 
-// activate moves a parked pod to the active queue as soon as its back-off has expired.
+// activate moves an unschedulable pod to the active queue as soon as its back-off has expired.
 func (s *Scheduler) activate(key string, e *parked) {
 	e.leaving = true
 	s.planFlush()
@@ -97,8 +98,8 @@ func (s *Scheduler) activate(key string, e *parked) {
 	})
 }
 
-// planFlush sets a single timer for the next flush that will activate a pod. There is no timer
-// while no pod is parked.
+// planFlush sets a single timer for the next periodic flush that will move an unschedulable pod to
+// the active queue. There is no timer while no pod is unschedulable.
 func (s *Scheduler) planFlush() {
 	if s.flush != nil {
 		s.flush()
@@ -126,8 +127,8 @@ func (s *Scheduler) flushParked() {
 	s.planFlush()
 }
 
-// flushAt returns the time of the first flush at which the pod has been parked for more than
-// maxParked.
+// flushAt returns the time of the first periodic flush at which the pod has been unschedulable for
+// more than maxParked.
 func (e *parked) flushAt() time.Duration { return tickAt(e.last+maxParked+1, flushTick) }
 
 func (s *Scheduler) parkedKeys() []string { return slices.Sorted(maps.Keys(s.parked)) }

@@ -12,7 +12,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 )
 
-// ProcessName is the scheduler's name in decision points.
+// ProcessName is the scheduler's process name in traces and fault schedules.
 const ProcessName = "kube-scheduler"
 
 // Options configure the scheduler.
@@ -20,7 +20,7 @@ type Options struct {
 	Latency time.Duration `setting:"scheduler.latency" pace:"true" about:"how long kube-scheduler takes for one scheduling attempt"`
 }
 
-// StandIn is the definition by which scenarios name the scheduler.
+// StandIn defines the fake scheduler for use in scenarios.
 var StandIn = standin.Define(standin.Definition{Name: "scheduler", Process: ProcessName, Stage: standin.ControlPlane},
 	Options{Latency: latency.Scheduling},
 	func(s *standin.Site, o Options) (standin.Process, error) { return New(s.Host, o) },
@@ -31,7 +31,7 @@ type Scheduler struct {
 	*standin.StandIn
 	nodes *standin.View[corev1.Node]
 	pods  *standin.View[standin.Pod]
-	// storage is nil until a pod has claims.
+	// storage caches PVCs, volumes and storage classes. It is nil until a pod has claims.
 	storage *storageState
 	// active is the queue of pods to schedule.
 	active *standin.Queue
@@ -109,7 +109,7 @@ func (s *Scheduler) attempt(key string) standin.Plan {
 	return s.assume(key, node, s.reserveVolumes(filter, node))
 }
 
-// assume counts a pod against a node's resources, and undoes that if the plan fails.
+// assume counts a pod against a node's resources, and undoes that if the writes in plan fail.
 func (s *Scheduler) assume(key, node string, plan standin.Plan) standin.Plan {
 	s.assumed[key], s.changed[key] = node, true
 	return standin.Plan{Writes: plan.Writes, Next: func(_ *apiserver.Object, failed error) standin.Plan {
@@ -120,7 +120,7 @@ func (s *Scheduler) assume(key, node string, plan standin.Plan) standin.Plan {
 	}}
 }
 
-// forget undoes assume.
+// forget stops counting an assumed pod against its node's resources.
 func (s *Scheduler) forget(key string) {
 	delete(s.assumed, key)
 	s.changed[key] = true
@@ -149,7 +149,7 @@ func (s *Scheduler) podChanged(ev standin.Event[standin.Pod]) {
 	switch {
 	case pending(ev.New) && !pending(ev.Old):
 		s.active.Add(ev.Key)
-	case len(s.parked) == 0: // no pod waits for an event
+	case len(s.parked) == 0: // there is no unschedulable pod that the event could requeue
 	case pending(ev.New):
 		s.hint(ev.Key, ownChange(ev.Old, ev.New))
 	default:

@@ -37,7 +37,7 @@ func TestScheduler(t *testing.T) {
 		name  string
 		play  func(s *clustertest.Stage)
 		until time.Duration
-		want  []string // the steps for pods, without watch events
+		want  []string // expected steps that concern pods, without watch event deliveries
 	}{
 		{"binds after 5 ms", func(s *clustertest.Stage) {
 			s.Load(nodeYAML("node-a", ""))

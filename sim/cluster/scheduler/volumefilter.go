@@ -18,7 +18,7 @@ import (
 type volumeFilter struct {
 	*storageState
 	bound   []*corev1.PersistentVolumeClaim
-	unbound []*corev1.PersistentVolumeClaim // these get their volumes once the pod has a node
+	unbound []*corev1.PersistentVolumeClaim // claims that get their volumes once the pod has a node
 }
 
 // Name implements fwk.Plugin.
@@ -27,7 +27,8 @@ func (volumeFilter) Name() string { return names.VolumeBinding }
 // Filter implements fwk.FilterPlugin.
 func (n volumeFilter) Filter(_ context.Context, _ fwk.CycleState, _ *corev1.Pod, node fwk.NodeInfo) *fwk.Status {
 	for _, claim := range n.bound {
-		// A scenario without the binder may have a bound claim and omit its volume.
+		// A scenario that does not run the PersistentVolume binder may have a bound claim and omit
+		// its volume.
 		if v := n.volumes.Get(claim.Spec.VolumeName); v != nil && storage.CheckNodeAffinity(v, node.Node().Labels) != nil {
 			return fwk.NewStatus(fwk.UnschedulableAndUnresolvable, "node(s) didn't match PersistentVolume's node affinity")
 		}

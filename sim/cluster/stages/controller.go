@@ -12,10 +12,10 @@ import (
 // Name is the fake's name in scenarios.
 const Name = "stages"
 
-// Process is the fake's name in decision points.
+// Process is the stage controller's process name in traces and fault schedules.
 const Process = "stage-controller"
 
-// StandIn returns the definition of a fake that runs the given stages.
+// StandIn returns the definition of a fake controller that runs the given KWOK Stages.
 func StandIn(all []*Stage) standin.Definition {
 	return standin.Define(standin.Definition{Name: Name, Process: Process, Stage: standin.ControlPlane}, struct{}{},
 		func(s *standin.Site, _ struct{}) (standin.Process, error) {
@@ -40,24 +40,24 @@ func StandIn(all []*Stage) standin.Definition {
 
 func metaOf(r engine.Revision) *standin.Meta { m := standin.MetaOf(r); return &m }
 
-// A controller runs the stages of one kind.
+// A controller runs the KWOK Stages of one kind.
 type controller struct {
 	*standin.StandIn
 	started time.Time
 	stages  []*Stage
 	view    *standin.View[standin.Meta]
-	jobs    map[string]*job // by key
+	jobs    map[string]*job // the state of each object, by "namespace/name"
 }
 
 // A job is the controller's state for one object.
 type job struct {
 	version   uint64 // the last resourceVersion processed; older ones are ignored
-	cancel    func() // cancels the pending stage; nil if there is none
+	cancel    func() // cancels the timer of the object's next KWOK Stage; nil if there is none
 	executing bool
-	missed    bool // the object changed while a stage was executing
+	missed    bool // the object changed while a KWOK Stage was executing
 }
 
-// onEvent chooses the next stage again whenever an object changes.
+// onEvent chooses an object's next KWOK Stage again whenever the object changes.
 func (p *controller) onEvent(ev standin.Event[standin.Meta]) {
 	j := p.jobs[ev.Key]
 	if j == nil {
@@ -86,7 +86,7 @@ func (p *controller) cancelPending(j *job) {
 	}
 }
 
-// scheduleNext picks the next stage for an object and sets its timer.
+// scheduleNext picks the next KWOK Stage for an object and sets its timer.
 func (p *controller) scheduleNext(j *job, o *standin.Meta) {
 	p.cancelPending(j)
 	j.version = o.Revision.Version()
@@ -103,7 +103,7 @@ func (p *controller) scheduleNext(j *job, o *standin.Meta) {
 	})
 }
 
-// pickStage picks one of the matching stages at random, by weight.
+// pickStage picks one of the matching KWOK Stages at random, by weight.
 func (p *controller) pickStage(of *subject) *Stage {
 	if of.content["kind"] == standin.KindPod && standin.String(of.content, "spec", "nodeName") == "" {
 		return nil // the pod is not scheduled yet
@@ -133,7 +133,7 @@ func (p *controller) pickStage(of *subject) *Stage {
 	return nil
 }
 
-// pickDelay returns the stage's delay, including random jitter.
+// pickDelay returns the KWOK Stage's delay, including random jitter.
 func (s *Stage) pickDelay(p *controller, of *subject) time.Duration {
 	delay := s.delay(of)
 	if s.jitter != nil {
@@ -147,7 +147,7 @@ func (s *Stage) pickDelay(p *controller, of *subject) time.Duration {
 	return time.Duration(max(0, delay))
 }
 
-// execute performs the writes of a stage in order.
+// execute performs the API writes of a KWOK Stage in order.
 func (p *controller) execute(j *job, stage *Stage, o *standin.Meta) {
 	j.executing, j.missed = true, false
 	left := o // the object after the stage's last write
@@ -163,7 +163,7 @@ func (p *controller) execute(j *job, stage *Stage, o *standin.Meta) {
 		case stage.spec.Immediate:
 			p.scheduleNext(j, left)
 		default:
-			j.version = left.Revision.Version() - 1 // wait for the event of the stage's own write
+			j.version = left.Revision.Version() - 1 // wait for the watch event of the Stage's own write
 		}
 	})
 }

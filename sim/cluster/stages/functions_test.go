@@ -12,8 +12,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 )
 
-// runTwice runs a stage on the widget twice, checks that both runs agree, and returns the widget
-// and the steps.
+// runTwice runs a KWOK Stage on the test's Widget object twice, checks that both runs agree, and
+// returns the Widget and the steps.
 func runTwice(t *testing.T, spec string) (map[string]any, string) {
 	t.Helper()
 	var objects [2]map[string]any
@@ -32,7 +32,8 @@ func runTwice(t *testing.T, spec string) (map[string]any, string) {
 	return objects[0], steps[0]
 }
 
-// after90s is a stage that writes the result of a template pipeline to status.value after 90 s.
+// after90s returns a KWOK Stage that writes the result of a template pipeline to status.value after
+// 90 s.
 func after90s(pipeline string) string {
 	return notDone + "delay: {durationMilliseconds: 90000}\nnext:\n  statusTemplate: |\n    phase: Done\n    value: {{ " + pipeline + " | Quote }}"
 }

@@ -21,14 +21,14 @@ const apiVersion, stageKind = "kwok.x-k8s.io/v1alpha1", "Stage"
 // A Stage is a loaded and compiled KWOK Stage.
 type Stage struct {
 	name  string
-	kind  string // the kind that it selects
-	place string // file:line:column
+	kind  string // the kind of object that the Stage selects
+	place string // where the Stage is defined, as file:line:column
 	spec  spec
 
 	selectors []func(*subject) bool
 	weight    value
 	delay     value
-	jitter    value // nil if there is none
+	jitter    value // computes the jitter of the delay; nil if the Stage has none
 	templates map[string]*template
 }
 
@@ -55,7 +55,7 @@ type loader struct {
 	problems []error
 
 	file string
-	node *yaml.Node // the stage that is being read
+	node *yaml.Node // YAML of the Stage that is being read
 }
 
 func (l *loader) read(file string, text []byte) {
@@ -127,7 +127,7 @@ func (l *loader) decode() *document {
 	return &d
 }
 
-// kindOf resolves the stage's resourceRef to a served kind.
+// kindOf resolves the KWOK Stage's resourceRef to a served kind.
 func (l *loader) kindOf(s *Stage) {
 	ref := s.spec.ResourceRef
 	group, err := schema.ParseGroupVersion(cmp.Or(ref.APIGroup, "v1"))

@@ -9,7 +9,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 )
 
-// compile compiles all expressions and templates of a stage.
+// compile compiles all expressions and templates of a KWOK Stage.
 func (l *loader) compile(s *Stage) {
 	if s.spec.Selector != nil {
 		s.selectors = []func(*subject) bool{
@@ -98,14 +98,14 @@ func (l *loader) query(field string, compile func(string) (query, error), text s
 	return q
 }
 
-// A value computes a weight or duration, possibly from the object.
+// A value computes a KWOK Stage's weight or duration, possibly from the object.
 type value func(*subject) int64
 
 // A converter turns the result of an expression into a weight or a duration, or reports false.
 type converter func(found any, now time.Time) (int64, bool)
 
-// value returns a value that evaluates e. It falls back to otherwise if e is nil or has no usable
-// result.
+// value returns a function that evaluates e. That falls back to the argument "otherwise" if e is
+// nil or has no usable result.
 func (l *loader) value(field string, e *expression, otherwise int64, read converter) value {
 	var q query
 	switch {

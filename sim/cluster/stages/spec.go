@@ -52,7 +52,8 @@ type jq struct {
 	Values   []string `json:"values"`
 }
 
-// An expression computes a value from an object. ExpressionFrom is jq too.
+// An expression computes a value from an object. The field ExpressionFrom also holds a jq
+// expression.
 type expression struct {
 	ExpressionFrom string          `json:"expressionFrom"`
 	JQ             *expressionText `json:"jq"`
@@ -63,7 +64,7 @@ type expressionText struct {
 	Expression string `json:"expression"`
 }
 
-// next is the older format for a stage's actions, which run in the order of these fields.
+// next is KWOK's older format for a Stage's actions, which run in the order of these fields.
 type next struct {
 	Event             *event      `json:"event"`
 	Finalizers        *finalizers `json:"finalizers"`
@@ -74,7 +75,7 @@ type next struct {
 	Patches           []patch     `json:"patches"`
 }
 
-// steps converts next to the newer format, a list of steps.
+// steps converts the actions from KWOK's older format (next) to the newer one, a list of steps.
 func (n *next) steps() []step {
 	all := []step{{Event: n.Event, Finalizers: n.Finalizers, Delete: n.Delete}}
 	if n.StatusTemplate != "" {

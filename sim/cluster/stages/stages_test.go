@@ -36,7 +36,7 @@ spec:
       schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}
 `
 
-// objects holds the objects that the stages under test select.
+// objects holds the objects that the KWOK Stages under test select.
 const objects = `
 apiVersion: v1
 kind: Pod
@@ -107,7 +107,7 @@ const (
 	isDone                   = `.status.phase == "Done"`
 )
 
-// TestStages checks that each stage takes effect at its time and not before.
+// TestStages checks that each KWOK Stage takes effect after its delay and not before.
 func TestStages(t *testing.T) {
 	for _, c := range []struct {
 		name, of, spec string
@@ -253,8 +253,8 @@ func holds(t *testing.T, s *clustertest.Stage, of, want string) bool {
 	return found == true
 }
 
-// TestTriggersItself checks that a stage that matches its own output stops the run as a hot loop
-// that names the stage.
+// TestTriggersItself checks that a KWOK Stage that matches its own output stops the run with a hot
+// loop error that names the Stage.
 func TestTriggersItself(t *testing.T) {
 	s, err := startStages(t, stage(widget, "selector: {}\nnext: {statusTemplate: 'at: {{ Now | Quote }}'}"))
 	if err != nil {
@@ -266,7 +266,7 @@ func TestTriggersItself(t *testing.T) {
 	}
 }
 
-// TestWeights checks that the choice among matching stages follows their weights.
+// TestWeights checks that the choice among matching KWOK Stages follows their weights.
 func TestWeights(t *testing.T) {
 	heavy := stage(widget, "weight: 1\n"+notDone+done)
 	light := strings.NewReplacer("under-test", "other", "phase: Done", "phase: Never").Replace(stage(widget, "weight: 0\n"+notDone+done))

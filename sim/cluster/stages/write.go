@@ -18,8 +18,8 @@ var patchTypes = map[string]types.PatchType{
 	"json": types.JSONPatchType, "merge": types.MergePatchType, "strategic": types.StrategicMergePatchType, "apply": types.ApplyPatchType,
 }
 
-// writes returns the writes of a stage, including its Events. left is called with the object after
-// each write to it.
+// writes returns the API writes of a KWOK Stage, including its Events. The callback "left" receives
+// the object after each write to it.
 func (p *controller) writes(stage *Stage, o *standin.Meta, left func(*apiserver.Object)) (all []standin.Write) {
 	own := func(w standin.Write) {
 		do := w.Do
@@ -73,7 +73,8 @@ func (p *controller) patch(stage *Stage, by *patch, o *standin.Meta) standin.Wri
 	}}
 }
 
-// underRoot turns a patch of the field root into a patch of the whole object.
+// underRoot turns a patch of one field, named by the argument "root", into a patch of the whole
+// object.
 func underRoot(root string, kind types.PatchType, data []byte) ([]byte, error) {
 	if kind != types.JSONPatchType {
 		return json.Marshal(map[string]json.RawMessage{root: data})

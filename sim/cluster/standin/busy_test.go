@@ -10,7 +10,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// busy is an API server on which another client writes right after each of the first times reads.
+// busy is an API server on which another client writes right after a read. The field "times" is the
+// number of reads for which that happens.
 type busy struct {
 	*apiserver.Server
 	stage *clustertest.Stage

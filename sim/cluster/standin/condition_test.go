@@ -16,7 +16,7 @@ func TestUpdateCondition(t *testing.T) {
 		name    string
 		with    map[string]any
 		changed bool
-		want    string // lastTransitionTime of A afterwards
+		want    string // expected lastTransitionTime of condition A afterwards
 		count   int
 	}{
 		{"the same, later: kept", standin.NewCondition(at.Add(time.Hour), "A", "True", "R", "m"), false, "2030-01-01T00:00:00Z", 1},

@@ -13,10 +13,11 @@ import (
 	"k8s.io/client-go/rest"
 )
 
-// A Definition describes a fake that scenarios can name. Use Define to create one.
+// A Definition describes a fake (a simulated cluster component) that scenarios can name. Use Define
+// to create one.
 type Definition struct {
 	Name    string // name in scenarios: "scheduler"
-	Process string // name in decision points: "kube-scheduler"
+	Process string // process name in traces and fault schedules: "kube-scheduler"
 	Stage   Stage
 	// Brings lists the fakes that this one depends on. Naming this fake in a scenario starts them
 	// too.
@@ -25,15 +26,16 @@ type Definition struct {
 	Settings []Setting
 	// Start starts the fake. It ignores the settings of other fakes.
 	Start func(s *Site, settings map[string]string) (Process, error)
-	// Run runs one process of a real program (see Program). It is nil for a fake.
+	// Run runs one process of a component that is real code, such as a Kubernetes controller (see
+	// Program). It is nil for a fake.
 	Run func(ctx context.Context, config *rest.Config, seed uint64) error
 }
 
-// A Stage determines when a fake starts. Fakes of the same stage start in the order in which they
-// are listed.
+// A Stage is a startup phase, which determines when a fake component starts. Fakes of the same
+// phase start in the order in which they are listed.
 type Stage int
 
-// The stages, in start order.
+// The startup phases, in order.
 const (
 	Network      Stage = iota // network components, which pods wait for
 	Node                      // components that run pods
@@ -48,9 +50,9 @@ func (d *Definition) Crashes() bool { return d.Stage >= ControlPlane }
 // A Process is a running fake.
 type Process interface{ Stop() }
 
-// A Site is the environment in which fakes start: the gate, the API server, and the values that
-// earlier fakes offer. Offers model communication that bypasses the API, as between components of
-// one node.
+// A Site is the environment in which fake components start: the simulation engine, the API server,
+// and the values that earlier fakes have shared through Offer. Those values model communication
+// that bypasses the API, as between components of one node.
 type Site struct {
 	Host
 	offers []any
@@ -59,7 +61,8 @@ type Site struct {
 // Offer makes a value available, by its type, to fakes that start later.
 func (s *Site) Offer(v any) { s.offers = append(s.offers, v) }
 
-// Offered returns the most recently offered value of type T, or the zero value.
+// Offered returns the value of type T that a fake most recently shared through Site.Offer, or the
+// zero value.
 func Offered[T any](s *Site) T {
 	for _, v := range slices.Backward(s.offers) {
 		if found, ok := v.(T); ok {
@@ -98,8 +101,8 @@ func Settings(defaults any) []Setting {
 	return all
 }
 
-// Define completes a Definition with the settings of defaults, and with a Start function that
-// parses them and calls start.
+// Define completes a Definition. It derives the Settings from the tagged fields of the struct
+// "defaults", and adds a Start function that parses them and calls start.
 func Define[O any](d Definition, defaults O, start func(*Site, O) (Process, error)) Definition {
 	d.Settings = Settings(defaults)
 	d.Start = func(s *Site, settings map[string]string) (Process, error) {

@@ -12,7 +12,7 @@ type Expectations map[string]expectation
 
 type expectation struct {
 	creations int
-	deletions map[string]bool // keys of the objects
+	deletions map[string]bool // keys of the objects whose deletion is expected
 	since     time.Duration
 }
 

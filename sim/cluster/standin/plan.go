@@ -24,16 +24,16 @@ type Plan struct {
 // Due reports whether the plan has writes or an error to retry.
 func (p Plan) Due() bool { return len(p.Writes) > 0 || p.Err != nil }
 
-// Then returns a plan with one write, followed by next.
+// Then returns a plan that executes one write and continues with the plan that next returns.
 func Then(w Write, next func(written *apiserver.Object, failed error) Plan) Plan {
 	return Plan{Writes: []Write{w}, Next: next}
 }
 
-// A Write is one API write, which is one decision at the engine's gate.
+// A Write is one API write, which the simulation engine schedules as one step.
 type Write struct {
 	Verb   string // create, update, patch, delete
 	Ref    engine.Ref
-	Detail string // subresource
+	Detail string // the subresource, if any
 	// Do executes the write.
 	Do func() (*apiserver.Object, error)
 	// Continue makes the plan go on if this write fails. The error is then reported at the end of

@@ -75,7 +75,7 @@ func TestRun(t *testing.T) {
 	}
 }
 
-// TestPoints checks the names of the decision points of writes.
+// TestPoints checks the names by which traces and fault schedules refer to writes.
 func TestPoints(t *testing.T) {
 	s, p := newProcess(t)
 	s.Load(`

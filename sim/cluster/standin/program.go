@@ -9,7 +9,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// A Need reports whether a change requires a program to run.
+// A Need is the start condition of a cluster component: it reports whether a write to an object
+// requires the component to run.
 type Need func(API, engine.Change) bool
 
 // Program defines a cluster component that is a real program, which runs alongside the controllers
@@ -31,7 +32,8 @@ func Program(process string, kinds []string, needed Need, run func(ctx context.C
 	}}
 }
 
-// Follow is Observe for one kind. It first calls f for each existing object.
+// Follow calls f for each existing object of a kind, and then, like Observe, for every write to
+// that kind.
 func (h Host) Follow(kind string, f func(engine.Change)) error {
 	for _, o := range h.API.List(kind, "") {
 		f(engine.Change{Type: engine.Added, Ref: o.Ref(), After: o})
@@ -54,7 +56,8 @@ func (h Host) Observe(f func(engine.Change)) error {
 	return nil
 }
 
-// A program is a real program that is running in the synctest bubble or waiting to be needed.
+// A program is a cluster component made of real code, which is either running or waiting for its
+// start condition.
 type program struct {
 	*StandIn
 	up bool

@@ -16,7 +16,7 @@ type Queue struct {
 	reconcile func(key string) Plan
 
 	waiting []string
-	dirty   map[string]bool // queued, or to be requeued when its reconcile is done
+	dirty   map[string]bool // keys that are queued, or must be requeued when their reconcile is done
 	busy    map[string]bool
 	fails   map[string]int
 	later   map[string]*delayed

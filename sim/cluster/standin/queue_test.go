@@ -119,7 +119,8 @@ func TestQueueAddWhileBusy(t *testing.T) {
 	}
 }
 
-// TestQueueWaitsForCaches checks that no worker starts before every view has synced.
+// TestQueueWaitsForCaches checks that no worker starts before every cache of the process has
+// synced.
 func TestQueueWaitsForCaches(t *testing.T) {
 	s, p := newProcess(t)
 	s.Load(configMapOne)

@@ -23,7 +23,8 @@ type API interface {
 	Watch(kind string, o apiserver.WatchOptions) (engine.Watch, error)
 }
 
-// A Host holds what fakes run on: the engine's gate and the API server.
+// A Host holds what fake components run on: the simulation engine, which schedules their steps, and
+// the API server.
 type Host struct {
 	Gate engine.Gate
 	API  API
@@ -33,14 +34,14 @@ type Host struct {
 // killed.
 type StandIn struct {
 	Host
-	// Process is the fake's name in decision points: "kube-scheduler".
+	// Process is the fake's process name in traces and fault schedules: "kube-scheduler".
 	Process string
 
 	feeds    []func()
-	pending  map[uint64]func() // cancel functions of the pending decisions
+	pending  map[uint64]func() // cancel functions of the steps that are scheduled but have not run
 	next     uint64
 	queues   []*Queue
-	unsynced int // number of views that have not synced yet
+	unsynced int // number of caches (views) that have not synced yet
 	stopped  bool
 }
 
@@ -63,16 +64,16 @@ func (s *StandIn) Stop() {
 	}
 }
 
-// After schedules the decision p after delay, and calls run when the engine grants it. The returned
-// function cancels the decision and may be called at any time.
+// After schedules a step named p after delay, and calls run when the engine executes that step. The
+// returned function cancels the step and may be called at any time.
 func (s *StandIn) After(p engine.Point, delay time.Duration, run func() engine.Outcome) (cancel func()) {
 	return s.schedule(p, run, func(p engine.Point, run func() engine.Outcome) func() {
 		return s.Gate.After(p, delay, run)
 	})
 }
 
-// Timer is After for one of the process's own timers. detail names the timer in the trace, as in
-// "pending target pod timeout 900s".
+// Timer schedules a step, like After, for one of the process's own timers. detail names the timer
+// in the trace, as in "pending target pod timeout 900s".
 func (s *StandIn) Timer(ref engine.Ref, detail string, delay time.Duration, run func()) (cancel func()) {
 	p := engine.Point{Verb: engine.VerbTimer, Kind: ref.Kind, Object: ref.Key(), Detail: detail}
 	return s.After(p, delay, func() engine.Outcome {
@@ -108,7 +109,7 @@ func (s *StandIn) schedule(p engine.Point, run func() engine.Outcome,
 	}
 }
 
-// synced records that one more view has its initial state.
+// synced records that one more of the process's caches has received its initial state.
 func (s *StandIn) synced() {
 	s.unsynced--
 	for _, q := range s.queues {

@@ -11,7 +11,7 @@ import (
 // A View is a process's cache of one kind. T holds the fields that the process reads; it is built
 // once per delivered revision and never modified.
 type View[T any] struct {
-	keys    []string // sorted
+	keys    []string // the keys of the cached objects, sorted
 	objects map[string]*T
 	indexes map[string]*index[T]
 	read    func(engine.Revision) *T
@@ -19,14 +19,15 @@ type View[T any] struct {
 	synced  func() // called once, when the initial state has arrived
 }
 
-// An Event is one change of a view. Old is nil for an add, and New is nil for a delete.
+// An Event is one change of a cached object. Old is nil for an add, and New is nil for a delete.
 type Event[T any] struct {
 	Key      string // "namespace/name", or "name"
 	Old, New *T
 }
 
-// Watch opens a view of a kind. read builds a T from each revision, and handle, if not nil, is
-// called after every change. Watch fails if the kind is unknown or the options are invalid.
+// Watch opens a View, an informer-like cache of a kind. read builds a T from each revision, and
+// handle, if not nil, is called after every change. Watch fails if the kind is unknown or the
+// options are invalid.
 func Watch[T any](s *StandIn, kind string, o apiserver.WatchOptions, read func(engine.Revision) *T, handle func(Event[T])) (*View[T], error) {
 	v := &View[T]{objects: map[string]*T{}, read: read, handle: handle, synced: s.synced}
 	o.SendInitialEvents, o.AllowBookmarks = true, true
@@ -53,7 +54,7 @@ func (v *View[T]) deliver(ev engine.Event) {
 	}
 }
 
-// put replaces an object, or removes it if now is nil.
+// put replaces a cached object, or removes it if the argument "now" is nil.
 func (v *View[T]) put(key string, now *T) {
 	old := v.objects[key]
 	if old == nil && now == nil {
@@ -90,7 +91,8 @@ func (v *View[T]) List() []*T {
 	return out
 }
 
-// Index adds an index for By. of returns an object's index value, or "" to omit the object.
+// Index adds an index for the method By. The function "of" returns an object's index value, or ""
+// to omit the object.
 func (v *View[T]) Index(name string, of func(*T) string) {
 	if v.indexes == nil {
 		v.indexes = map[string]*index[T]{}

@@ -61,7 +61,7 @@ func TestView(t *testing.T) {
 		look()
 	}
 	wantTeams := []string{
-		"1.001s all=two red= blue=two", // not delivered yet
+		"1.001s all=two red= blue=two", // the watch event for object "one" has not been delivered yet
 		"1.002s all=one,two red=one blue=two",
 		"2.002s all=one,two red= blue=one,two",
 		"3.002s all=one red= blue=one",

@@ -17,8 +17,8 @@ import (
 // Status is the subresource of most status writes.
 const Status = "status"
 
-// Create returns a write that creates an object. With generateName, the decision point shows the
-// prefix.
+// Create returns a write that creates an object. With generateName, the step's name in the trace
+// shows the prefix.
 func (s *StandIn) Create(ref engine.Ref, content map[string]any) Write {
 	return Write{Verb: "create", Ref: ref, Do: func() (*apiserver.Object, error) {
 		return s.API.Create(content)
@@ -109,8 +109,8 @@ type Op struct {
 	Value any    `json:"value,omitempty"`
 }
 
-// Replace returns the JSON patch operations that test for the value was and replace it. If was is
-// nil, it returns a single add without a test.
+// Replace returns the JSON patch operations that test for the old value "was" and replace it with
+// "is". If the old value is nil, it returns a single add without a test.
 func Replace(path string, was, is any) []Op {
 	if was == nil {
 		return []Op{{Op: "add", Path: path, Value: is}}

@@ -7,7 +7,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// resizeConditions maps each stage of an expansion to the claim condition that reports it.
+// resizeConditions maps each phase of a volume expansion to the PVC condition that reports it.
 var resizeConditions = map[corev1.ClaimResourceStatus]corev1.PersistentVolumeClaimConditionType{
 	corev1.PersistentVolumeClaimControllerResizeInProgress: corev1.PersistentVolumeClaimResizing,
 	corev1.PersistentVolumeClaimNodeResizePending:          corev1.PersistentVolumeClaimFileSystemResizePending,
@@ -42,7 +42,8 @@ func (d *driver) expand(claim *corev1.PersistentVolumeClaim) []standin.Write {
 	return nil
 }
 
-// setResizeStatus writes the stage that the expansion has reached; "" means that it is complete.
+// setResizeStatus writes the phase that the volume expansion has reached; "" means that it is
+// complete.
 func (d *driver) setResizeStatus(claim *corev1.PersistentVolumeClaim, to corev1.ClaimResourceStatus, size map[string]any) standin.Write {
 	return d.PatchLive(refOf(claim), string(claim.UID), standin.Status, func(content map[string]any) bool {
 		for _, condition := range resizeConditions {

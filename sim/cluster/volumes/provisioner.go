@@ -22,7 +22,7 @@ type options struct {
 	Latency time.Duration `setting:"volumes.latency" about:"how long it takes to provision, expand or delete a volume"`
 }
 
-// StandIn is the definition by which scenarios name the fake driver for all storage classes.
+// StandIn defines the fake storage driver, which serves all storage classes, for use in scenarios.
 var StandIn = standin.Define(
 	standin.Definition{Name: "volumes", Process: provisioner, Stage: standin.ControlPlane, Brings: []string{"persistentvolume-binder-controller"}},
 	options{Latency: latency.Volume}, newDriver)
@@ -32,7 +32,7 @@ type driver struct {
 	claims  *standin.View[corev1.PersistentVolumeClaim]
 	volumes *standin.View[corev1.PersistentVolume]
 	users   claimUsers
-	queue   *standin.Queue // keys of claims
+	queue   *standin.Queue // work queue of PVC keys
 }
 
 func newDriver(s *standin.Site, o options) (_ standin.Process, err error) {

@@ -7,8 +7,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// claimUsers holds the pods that refer to each claim, by claim key and pod name. It is not a View,
-// because a view would add a step for every write of any pod.
+// claimUsers holds the pods that refer to each PVC, by claim key and pod name. It is not a
+// watch-based cache (standin.View), because that would add a simulation step for every write of any
+// pod.
 type claimUsers map[string]map[string]*standin.Pod
 
 // follow keeps u up to date, and calls changed for each claim whose pods changed.

@@ -30,8 +30,8 @@ var cancelScenarios = []*scenario{
 
 func cancel(w *world) { w.Delete(facts.KindMigration, theMigration) }
 
-// checkCancelledEarly checks a cancellation before the hand-off: the target pod is deleted, and the
-// VMI has no migration state.
+// checkCancelledEarly checks a cancellation before the migration is handed to virt-handler: the
+// target pod is deleted, and the VMI has no migration state.
 func checkCancelledEarly(t *testing.T, w *world) {
 	w.gone(t, facts.KindMigration, theMigration)
 	w.want(t, facts.KindVMI, theVMI, nil, "status", "migrationState")
@@ -41,7 +41,8 @@ func checkCancelledEarly(t *testing.T, w *world) {
 	}
 }
 
-// checkAborted checks a cancellation after the hand-off: the source aborts the transfer.
+// checkAborted checks a cancellation after the migration was handed to virt-handler: the source
+// node aborts the transfer.
 func checkAborted(t *testing.T, w *world) {
 	w.gone(t, facts.KindMigration, theMigration)
 	w.want(t, facts.KindVMI, theVMI, true, "status", "migrationState", "abortRequested")

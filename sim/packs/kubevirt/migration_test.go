@@ -47,7 +47,8 @@ func checkSucceeded(t *testing.T, w *world) {
 	w.want(t, facts.KindVMI, theVMI, map[string]any{facts.LabelNodeName: "node-b", "app": "web"}, "metadata", "labels")
 	w.want(t, standin.KindPod, "default/source", "Succeeded", "status", "phase")
 	w.want(t, facts.KindMigration, theMigration, nil, "metadata", "finalizers")
-	// The full state is copied in the reconcile after the phase becomes final.
+	// The VMI's full migrationState is copied to the migration in the reconcile after the phase
+	// becomes final.
 	state := standin.Field(w.Object(facts.KindVMI, theVMI), "status", "migrationState")
 	w.want(t, facts.KindMigration, theMigration, state, "status", "migrationState")
 	row := northbound.Row{Name: thePort, ExternalIDs: map[string]string{"pod": theVMI},

@@ -16,12 +16,13 @@ import (
 type scenario struct {
 	name     string
 	settings map[string]string
-	// given is merged into the migration's metadata. before runs before the simulation starts.
+	// The field "given" is merged into the migration's metadata. The function "before" runs before
+	// the simulation starts.
 	given  map[string]any
 	before func(w *world)
 	// noNetwork disables the scripted network controller.
 	noNetwork bool
-	// do runs when the migration first enters the phase during.
+	// The function "do" runs when the migration first enters the phase named by the field "during".
 	during string
 	do     func(w *world)
 	// until is the length of the run; the default is one minute.
@@ -89,7 +90,8 @@ func (w *world) createMigration(at time.Duration, name string, given map[string]
 	})
 }
 
-// when calls do once, immediately after the first write for which the condition is returns true.
+// when calls the function "do" once, immediately after the first write after which the predicate
+// "is" returns true.
 func (w *world) when(is func() bool, do func()) {
 	done := false
 	w.API.Observe(func(change) {

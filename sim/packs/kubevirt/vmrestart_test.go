@@ -24,8 +24,8 @@ func restartRequired(w *world) string {
 
 const nonLive = "True a non-live-updatable field was changed in the template spec"
 
-// TestRestartRequired checks that the fork restarts an unscheduled VM that requires a restart, and
-// that upstream KubeVirt does not (kubevirt.md#deckhouses-fork).
+// TestRestartRequired checks that Deckhouse's KubeVirt fork restarts an unscheduled VM that
+// requires a restart, and that upstream KubeVirt does not (kubevirt.md#deckhouses-fork).
 func TestRestartRequired(t *testing.T) {
 	manual := func(do ...func(*world)) func(*world) {
 		return func(w *world) {
@@ -47,7 +47,7 @@ func TestRestartRequired(t *testing.T) {
 		{name: "unscheduled, fork: restarted", machine: virtualMachine("Manual", "zone: nowhere"), do: manual(otherModel(5 * time.Second)),
 			phases: []string{"1.514s Pending", "1.542s Scheduling", "5.04s Failed", "5.066s -", "5.08s Pending", "5.108s Scheduling"},
 			check: func(t *testing.T, w *world) {
-				required(" ")(t, w) // the start cleared it
+				required(" ")(t, w) // the new start cleared the RestartRequired condition
 				equal(t, "CPU selector of the new pod", "true", field(w.launcher(), "spec", "nodeSelector", "cpu-model.node.kubevirt.io/Skylake"))
 			}},
 		{name: "unscheduled, stock: left", settings: map[string]string{"kubevirt.flavour": "stock"},

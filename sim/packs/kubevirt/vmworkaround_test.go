@@ -76,7 +76,7 @@ func TestWorkaround(t *testing.T) {
 		"5.026s instance Failed", // the first attempt conflicted with the placement patch; the status stays ErrorUnschedulable
 		"5.027s requests Stop, Start",
 		"5.039s instance in deletion",
-		"20.001s pod Failed", // by the garbage collector
+		"20.001s pod Failed", // set by the pod garbage collector
 		"20.002s pod gone", "20.014s instance gone", "20.027s requests Start", "20.027s shows Stopped",
 		"20.041s instance created, zone -", "20.042s shows Starting", "20.054s requests none",
 		"20.067s pod created, zone -", "20.069s instance Scheduling",
@@ -94,7 +94,7 @@ func TestWorkaroundWaits(t *testing.T) {
 	for _, c := range []struct {
 		name, offset string
 		deckhouse    bool
-		want         string // when the last VMI was created
+		want         string // expected creation time of the last VMI
 		status       string
 	}{
 		{"half a second", "5.5s", true, "5.541s Pending", "Running"},

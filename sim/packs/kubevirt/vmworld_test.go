@@ -88,10 +88,10 @@ type vmScenario struct {
 	settings map[string]string
 	machine  string
 	do       func(w *world) // runs before the simulation starts
-	until    time.Duration  // defaults to one minute
+	until    time.Duration  // length of the run; defaults to one minute
 
 	statuses []string // expected printable statuses with their times; not checked if nil
-	phases   []string // the same for the VMI's phases
+	phases   []string // expected phases of the VMI with their times; not checked if nil
 	check    func(t *testing.T, w *world)
 }
 

@@ -30,27 +30,28 @@ type Subject struct {
 	Mutants   []Mutant
 }
 
-// Subjects returns all subjects. Mutant names are unique across them.
+// Subjects returns all controllers under mutation, with their mutants. Mutant names are unique
+// across them.
 func Subjects() []Subject { return []Subject{Migrations(), Machines()} }
 
 // A Mutant is one planted bug.
 type Mutant struct {
 	Name string
-	File string // in the controller's folder
+	File string // source file to mutate, in the controller's directory
 	// Old is the text to replace, which occurs once in File. In its replacement New, MUTANT stands
 	// for the condition that this mutant is enabled.
 	Old, New string
-	// Budget, if not 0, overrides the subject's. A search tries failing requests only after all
-	// faults of watch events.
+	// Budget, if not 0, overrides the controller's limit on schedules per scenario
+	// (Subject.Budget). A search tries failing requests only after all faults of watch events.
 	Budget int
-	// Scenario, if not empty, replaces the subject's scenarios, which do not reach the mutated
-	// code.
+	// Scenario, if not empty, replaces the controller's usual scenarios (Subject.Scenarios), which
+	// do not reach the mutated code.
 	Scenario string
 	// Survives, if not empty, explains why no search of these scenarios finds the mutant.
 	Survives string
 }
 
-// scenarios returns the scenarios to search for a mutant.
+// scenarios returns the scenarios in which the search looks for a mutant.
 func (s *Subject) scenarios(m *Mutant) []string {
 	if m.Scenario != "" {
 		return []string{m.Scenario}
@@ -58,7 +59,7 @@ func (s *Subject) scenarios(m *Mutant) []string {
 	return s.Scenarios
 }
 
-// before returns a mutant that inserts text before old.
+// before returns a mutant that inserts text in front of the source text "old".
 func before(name, file, old, text string) Mutant {
 	return Mutant{Name: name, File: file, Old: old, New: text + old}
 }
@@ -111,7 +112,8 @@ func (s *Subject) function(root string, m *Mutant) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	// Use the last character of the text, ignoring trailing newlines and braces.
+	// Locate the mutant by the last character of the text that it replaces, ignoring trailing
+	// newlines and braces.
 	at := files.File(file.Pos()).Pos(strings.Index(string(text), m.Old) + len(strings.TrimRight(m.Old, "\n}")) - 1)
 	for _, decl := range file.Decls {
 		f, ok := decl.(*ast.FuncDecl)

@@ -5,8 +5,8 @@ import "slices"
 // Machines returns the mutants of the VM controller.
 func Machines() Subject {
 	return Subject{
-		// With a larger budget the search delays a fake by five minutes, which fails the last
-		// scenario even without a mutant.
+		// With a larger budget of schedules, the search delays a fake cluster component by five
+		// minutes, which fails the last scenario even without a mutant.
 		Folder: "sim/packs/deckhouse/machine", Package: "machine", Variant: "level", Budget: 80,
 		Scenarios: []string{
 			"scenarios/deckhouse/node-selector-edited-after.yaml",
@@ -17,7 +17,8 @@ func Machines() Subject {
 	}
 }
 
-// needsFailure raises the budget of a mutant that only a failing request exposes.
+// needsFailure raises the number of schedules to try for a mutant that only a failing API request
+// exposes.
 func needsFailure(m Mutant) Mutant {
 	m.Budget = 1000
 	return m

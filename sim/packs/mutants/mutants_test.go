@@ -22,8 +22,9 @@ import (
 
 var allMutants = flag.Bool("all-mutants", false, "search for all mutants, not only the sample")
 
-// A full run must find minFound mutants, and minNamed findings must name the mutated function.
-// In any run, percentNamed percent of the findings must.
+// A test of all mutants must find at least minFound of them, and at least minNamed findings must
+// name the mutated function. In any test, at least percentNamed percent of the findings must name
+// it.
 const minFound, minNamed, percentNamed = 55, 48, 80
 
 // sample names mutants of both controllers that a search finds within sampleBudget schedules.
@@ -31,13 +32,13 @@ var sample = []string{"lost-requeue", "updates-unseen", "first-pod-of-none", "sw
 
 const sampleBudget = 25
 
-// A planted is a mutant with its subject.
+// A planted is a mutant with the controller that it is planted in.
 type planted struct {
 	Subject
 	Mutant
 }
 
-// selected returns the subjects with the mutants to search for.
+// selected returns the controllers with the mutants to search for.
 func selected(t *testing.T) []Subject {
 	subjects, n := Subjects(), 0
 	if *allMutants {
@@ -114,8 +115,8 @@ func TestMutants(t *testing.T) {
 	}
 }
 
-// checkFindings checks that exactly the mutants that do not survive were found. It returns their
-// number, and the number of findings that name the mutated function.
+// checkFindings checks that the search found exactly the mutants that are not marked with Survives.
+// It returns their number, and the number of findings that name the mutated function.
 func checkFindings(t *testing.T, root string, all []planted, findings []*search.Finding) (found, named int) {
 	var firsts []int
 	for i, m := range all {

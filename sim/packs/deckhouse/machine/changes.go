@@ -17,7 +17,7 @@ type action int
 
 // The actions, from least to most disruptive.
 const (
-	applyNone action = iota // only the annotations are updated
+	applyNone action = iota // only the KVVM's last-applied annotations are updated
 	applyNow
 	applyByRestart
 )

@@ -235,7 +235,8 @@ func TestEventsThatEnqueue(t *testing.T) {
 	}
 }
 
-// TestSettled checks that the controller sends no requests for a VM that is waiting for a node.
+// TestSettled checks that the controller sends no requests for a VM whose pod is waiting to be
+// scheduled.
 func TestSettled(t *testing.T) {
 	for _, v := range []Variant{Placement, Level} {
 		t.Run(string(v), func(t *testing.T) {

@@ -19,10 +19,10 @@ type interceptor struct {
 
 	mu       sync.Mutex
 	requests []string                 // every request in short form, such as "PUT kvvm"
-	bodies   []string                 // the bodies of those requests
-	hooks    map[string]func()        // run once, before the request of that name
-	refused  map[string]int           // how many more requests of that name to reject
-	held     map[string]chan struct{} // by short resource name; closed on release
+	bodies   []string                 // the body of each recorded request
+	hooks    map[string]func()        // by request, such as "PUT kvvm": a function to run once before it is sent
+	refused  map[string]int           // by request: how many more times to reject it
+	held     map[string]chan struct{} // resources whose watch events are withheld, by short name; closed on release
 }
 
 func newInterceptor(next http.RoundTripper) *interceptor {
@@ -92,7 +92,7 @@ func (l *interceptor) RoundTrip(req *http.Request) (*http.Response, error) {
 	if err == nil && watching {
 		resp.Body = &heldBody{resp.Body, l, resource, req.Context()}
 	}
-	// The response usually arrives later than the watch event.
+	// Delay the response, because a write's response usually arrives later than its watch event.
 	time.Sleep(time.Millisecond)
 	return resp, err
 }

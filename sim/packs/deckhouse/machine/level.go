@@ -118,7 +118,8 @@ func (x situation) neverPlaced(ctx context.Context) (bool, error) {
 	if x.kvvm.Annotations[AnnReplacedInstance] == string(x.kvvmi.UID) {
 		return true, nil
 	}
-	// The KVVM cache may be stale, but the pod carries the same information.
+	// The cached KVVM may be stale, but the KVVMI's newest pod also shows whether it ever had a
+	// node.
 	all, err := x.pods(ctx)
 	all = slices.DeleteFunc(all, func(pod corev1.Pod) bool { return !owned(&pod, x.kvvmi) })
 	return len(all) > 0 && all[len(all)-1].Spec.NodeName == "", err

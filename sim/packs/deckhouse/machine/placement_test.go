@@ -14,7 +14,7 @@ import (
 var (
 	onlyUpdated = []string{"PUT kvvm"}
 	recreated   = []string{"PUT kvvm", "DELETE pod"}
-	replaced    = []string{"PUT kvvm", "DELETE pod", restartWrite} // by variant Level
+	replaced    = []string{"PUT kvvm", "DELETE pod", restartWrite} // the writes of variant Level
 	refused     = []string{"PUT kvvm", "DELETE pod refused"}
 	untouched   []string
 )
@@ -95,7 +95,7 @@ func changeClass(change func(*v1alpha2.VirtualMachineClassSpec)) func(*world) {
 	return func(w *world) { edit(w, newClass(), func(c *v1alpha2.VirtualMachineClass) { change(&c.Spec) }) }
 }
 
-// freeVM removes the VM's node selector, which no node matches.
+// freeVM makes the VM schedulable by removing its node selector, which no node matches.
 func freeVM(w *world) {
 	edit(w, newVM(), func(vm *v1alpha2.VirtualMachine) { vm.Spec.NodeSelector = nil })
 }
@@ -131,7 +131,7 @@ func TestEditedBeforePhaseIsWritten(t *testing.T) {
 // TestChangedBeforeUnschedulable edits the VM before KubeVirt reports it unschedulable. In the
 // measurements of the real controller, the VM's phase was Pending throughout. If it is Starting,
 // the first reconcile that sees the unschedulable KVVM still has that phase, and the change is lost
-// in both editions.
+// in both the community and the enterprise edition.
 func TestChangedBeforeUnschedulable(t *testing.T) {
 	for _, v := range []struct {
 		variant Variant

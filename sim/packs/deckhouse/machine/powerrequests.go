@@ -101,8 +101,8 @@ func startAsked(kvvm *kubevirtv1.VirtualMachine) bool {
 	})
 }
 
-// withdrawRequests removes the requests that the cached KVVM has. If others have arrived since, the
-// patch fails and the next reconcile sees them.
+// withdrawRequests removes the start and stop requests (status.stateChangeRequests) that the cached
+// KVVM has. If others have arrived since, the patch fails and the next reconcile sees them.
 func withdrawRequests(ctx context.Context, c client.Client, kvvm *kubevirtv1.VirtualMachine) error {
 	const path = "/status/stateChangeRequests"
 	return patchStatus(ctx, c, kvvm, []operation{

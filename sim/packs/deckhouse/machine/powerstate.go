@@ -154,8 +154,9 @@ func (x situation) ended(ctx context.Context, policy v1alpha2.RunPolicy) (powerA
 	return leave, nil
 }
 
-// endedUnlessStopped implements ended for policy AlwaysOnUnlessStoppedManually. It treats a
-// succeeded KVVMI as shut down by the guest, unless its pod was deleted.
+// endedUnlessStopped decides the action for an ended KVVMI under the policy
+// AlwaysOnUnlessStoppedManually. It treats a succeeded KVVMI as shut down by the guest, unless its
+// pod was deleted.
 func (x situation) endedUnlessStopped(ctx context.Context) (powerAction, error) {
 	if x.kvvmi.Status.Phase == kubevirtv1.Failed {
 		return restart, nil

@@ -100,7 +100,7 @@ func TestPowerState(t *testing.T) {
 		policy v1alpha2.RunPolicy
 		given  []change
 		want   []string
-		body   string // body of the state change request
+		body   string // expected body of the write to the KVVM's stateChangeRequests
 	}{
 		{name: "runs", policy: on},
 		{name: "failed", policy: on, given: []change{instanceIn(failed), podGone}, want: []string{restartWrite}, body: restartBody},
@@ -204,7 +204,8 @@ func TestTurnedOn(t *testing.T) {
 	}
 }
 
-// TestStartWhileOtherRequest checks that no start is requested while another request is pending.
+// TestStartWhileOtherRequest checks that no start is requested while the KVVM has another state
+// change request pending.
 func TestStartWhileOtherRequest(t *testing.T) {
 	x := runningParts(t, v1alpha2.AlwaysOnPolicy)
 	instanceGone(x)

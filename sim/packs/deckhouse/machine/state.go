@@ -18,8 +18,8 @@ import (
 // cache on each access, so two handlers in the same reconcile may see different versions.
 type state struct {
 	reader  client.Reader
-	current *v1alpha2.VirtualMachine // as it was when the reconcile began
-	changed *v1alpha2.VirtualMachine // as it will be written
+	current *v1alpha2.VirtualMachine // the VM as it was when the reconcile began
+	changed *v1alpha2.VirtualMachine // the VM as it will be written
 	// shutdown is set by podHandler for a VM that has stopped.
 	shutdown shutdown
 }

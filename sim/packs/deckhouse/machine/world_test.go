@@ -130,7 +130,7 @@ func (w *world) idle() {
 	synctest.Wait()
 }
 
-// settle waits for the requests that one event triggers.
+// settle waits for the API requests that one watch event triggers.
 func (w *world) settle() {
 	time.Sleep(10 * time.Millisecond)
 	synctest.Wait()

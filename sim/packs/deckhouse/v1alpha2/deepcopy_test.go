@@ -62,7 +62,7 @@ func fill(v reflect.Value) {
 func shares(t *testing.T, path string, a, b reflect.Value) {
 	t.Helper()
 	if _, is := a.Interface().(metav1.Time); is {
-		return // all times share their time zone
+		return // copies of a time share the pointer to its time zone, which is harmless
 	}
 	switch a.Kind() {
 	case reflect.Pointer, reflect.Slice, reflect.Map:

@@ -32,7 +32,7 @@ func RunStrategy(vm map[string]any) (string, error) {
 // A StateChange is one entry of status.stateChangeRequests.
 type StateChange struct {
 	Action string // ActionStart or ActionStop
-	UID    string // the VMI to stop
+	UID    string // UID of the VMI to stop
 }
 
 // StateChanges returns a VM's pending requests in the order they will be handled.

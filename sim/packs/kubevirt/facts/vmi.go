@@ -13,7 +13,7 @@ type VMI struct {
 	standin.Meta
 	Phase    string // empty until KubeVirt first writes it
 	NodeName string
-	Owner    standin.Owner // the VM
+	Owner    standin.Owner // the VM that owns this VMI
 	// State is status.migrationState; nil if there is none.
 	State *MigrationState
 }
@@ -67,7 +67,8 @@ func (v *VMI) Final() bool { return Final(v.Phase) }
 // Unprocessed reports whether the phase indicates that no pod has been created yet.
 func (v *VMI) Unprocessed() bool { return v.Phase == "" || v.Phase == PhasePending }
 
-// Migrating reports whether the domain is being transferred.
+// Migrating reports whether the running guest (libvirt domain) is being transferred to another
+// node.
 func (v *VMI) Migrating() bool { return v.State != nil && v.State.Started && !v.State.Ended }
 
 // defaultGrace is the guest's shutdown grace period in seconds, if the VMI does not set one.

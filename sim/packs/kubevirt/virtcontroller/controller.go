@@ -34,7 +34,7 @@ type Options = cache.Options
 // A Controller is one running virt-controller.
 type Controller struct {
 	*cache.Cache
-	queue     *standin.Queue // migration keys
+	queue     *standin.Queue // work queue of migration keys
 	machines  *machine.Controller
 	instances *instance.Controller
 	// creations tracks the expected target pod creations, by migration key.

@@ -70,7 +70,7 @@ func TestInstancePhases(t *testing.T) {
 	for _, c := range []struct {
 		name string
 		docs []string
-		want string // phase
+		want string // expected phase of the VMI
 		step string // a step that must occur, or must not if prefixed with "!"
 		cond string // message of the VMI's PodScheduled condition
 	}{

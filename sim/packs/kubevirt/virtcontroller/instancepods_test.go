@@ -50,8 +50,8 @@ func TestLostEvent(t *testing.T) {
 	}
 }
 
-// TestFailedPods checks that the fork keeps the 3 newest failed launcher pods of a VMI, and that
-// upstream KubeVirt keeps all.
+// TestFailedPods checks that Deckhouse's KubeVirt fork keeps the 3 newest failed launcher pods of a
+// VMI, and that upstream KubeVirt keeps all.
 func TestFailedPods(t *testing.T) {
 	docs := []string{unplacedVMI("Running", "", ", nodeName: node-a"), ownedPod(podRunning)}
 	for i := range 5 {
@@ -80,7 +80,8 @@ func TestFailedPods(t *testing.T) {
 	}
 }
 
-// TestContainerName checks that the fork uses a different name for the compute container.
+// TestContainerName checks that Deckhouse's KubeVirt fork uses a different name for the compute
+// container.
 func TestContainerName(t *testing.T) {
 	for stock, want := range map[bool]string{false: "d8v-compute", true: "compute"} {
 		s := startWith(t, virtcontroller.Options{Stock: stock}, unplacedVMI("Pending", "", ""))

@@ -15,8 +15,8 @@ import (
 
 const startedTemplate = `{spec: {domain: {cpu: {sockets: 2}, memory: {guest: 1Gi}, resources: {requests: {cpu: 200m, memory: 1Gi}}, devices: {}}}}`
 
-// kvm returns a running VM with its VMI, start revision and pod. template is the VM's current
-// template; phase, conditions and state belong to the VMI.
+// kvm returns a running VM with its VMI, its pod, and the ControllerRevision of its last start.
+// template is the VM's current template; phase, conditions and state belong to the VMI.
 func kvm(template, phase, conditions, state string) []string {
 	return []string{`
 apiVersion: kubevirt.io/v1

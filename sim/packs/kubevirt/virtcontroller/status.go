@@ -22,7 +22,7 @@ func (p *reconciliation) updateStatus() {
 	switch {
 	case p.failed():
 		next = facts.PhaseFailed
-	case aborted: // case 8: only the condition is set
+	case aborted: // case 8 of kubevirt.md#failed-migrations: only the abort condition is set, and the phase stays
 	default:
 		next = p.progress()
 	}
@@ -66,19 +66,19 @@ func (p *reconciliation) setSourcePod(content map[string]any, next string) bool 
 func (p *reconciliation) failed() bool {
 	s := p.vmi.State
 	switch {
-	case p.vmi.Final(): // case 2
+	case p.vmi.Final(): // case 2: the VMI has ended
 		return true
-	case p.m.Deleting && !p.isHandedOff(): // case 3
+	case p.m.Deleting && !p.isHandedOff(): // case 3: deleted before it was handed to virt-handler
 		return true
-	case p.target != nil && p.target.Final(): // case 4
+	case p.target != nil && p.target.Final(): // case 4: the target pod has terminated
 		return true
-	case p.m.TargetCreated() && p.target == nil: // case 5
+	case p.m.TargetCreated() && p.target == nil: // case 5: the cache has no target pod
 		return true
-	case p.m.HandedOver() && (s == nil || s.UID != p.m.UID): // case 6
+	case p.m.HandedOver() && (s == nil || s.UID != p.m.UID): // case 6: the VMI's migrationState is missing or another migration's
 		return true
 	}
 	own := p.vmi.StateOf(p.m.UID)
-	return own != nil && own.Failed // case 7
+	return own != nil && own.Failed // case 7: the VMI's migrationState is marked as failed
 }
 
 // progress returns the next phase of a migration that has not failed

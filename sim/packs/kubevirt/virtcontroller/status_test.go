@@ -24,12 +24,12 @@ func TestNextPhase(t *testing.T) {
 	)
 	for _, c := range []struct {
 		name   string
-		phase  string // of the migration
+		phase  string // initial phase of the migration
 		vmi    string // phase of the VMI
 		state  string
 		pods   []string
 		want   string
-		others string // one more object
+		others string // YAML of one more object to load, such as another migration
 	}{
 		{"accepted", "", "Running", nothing, []string{source("vm")}, "Pending", ""},
 		{"another migration is under way", "", "Running", others, []string{source("vm")}, "Failed", otherMigration("Running")},

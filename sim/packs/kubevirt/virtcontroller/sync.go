@@ -76,8 +76,8 @@ func (p *reconciliation) syncScheduled(cancelled bool) {
 	}
 }
 
-// cancelTarget deletes the target pod of a migration that was deleted before its hand-off. A pod
-// that is not in the cache yet is orphaned.
+// cancelTarget deletes the target pod of a migration that was deleted before it was handed to
+// virt-handler. A pod that is not in the cache yet is orphaned.
 func (p *reconciliation) cancelTarget() {
 	if p.target != nil && !p.target.Deleting {
 		p.do(p.Delete(p.target.Ref, "", nil))

@@ -7,7 +7,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
-// watchdog is how long a launcher may be unresponsive.
+// watchdog is how long a virt-launcher may be unresponsive before its VMI fails.
 const watchdog = 30 * time.Second
 
 // A domain tracks one VM on its node while it starts or stops.
@@ -18,7 +18,7 @@ type domain struct {
 	timer
 }
 
-// A timer is a pending delay of a domain or of its migration.
+// A timer is a pending delay that simulates work on a libvirt domain or its migration.
 type timer struct {
 	cancel func() // nil if no delay is pending
 }
@@ -30,7 +30,7 @@ func (t *timer) stop() {
 	}
 }
 
-// wait calls over after delay, and then enqueues the VMI.
+// wait calls the function "over" after delay, and then enqueues the VMI.
 func (v *Handler) wait(vmi *facts.VMI, t *timer, detail string, delay time.Duration, over func()) {
 	t.cancel = v.Timer(vmi.Ref, detail, delay, func() {
 		t.cancel = nil

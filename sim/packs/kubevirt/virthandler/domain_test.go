@@ -46,9 +46,9 @@ func TestDomain(t *testing.T) {
 	for _, c := range []struct {
 		name    string
 		vmi     string
-		missing bool // no launcher is found
+		missing bool // the VMI's launcher pod is not found
 		do      func(r *run)
-		want    []string // phases from Scheduled on
+		want    []string // expected phases of the VMI, from Scheduled on
 		exits   []string
 	}{
 		{"Scheduled: the domain starts", scheduled, false, func(*run) {}, []string{running}, nil},
@@ -96,7 +96,8 @@ func TestDomain(t *testing.T) {
 	}
 }
 
-// TestGraceEnds checks that a VMI fails if it is destroyed at the end of its grace period.
+// TestGraceEnds checks that a VMI fails if its guest is killed at the end of its termination grace
+// period.
 func TestGraceEnds(t *testing.T) {
 	for _, c := range []struct {
 		name     string

@@ -19,8 +19,8 @@ const ProcessName = "virt-handler"
 const (
 	DefaultLatency  = time.Millisecond
 	DefaultPrepare  = 500 * time.Millisecond
-	DefaultTransfer = 10 * time.Second // typically 5 to 120 s
-	DefaultStart    = time.Second      // typically 1 to 5 s
+	DefaultTransfer = 10 * time.Second // a real live migration typically takes 5 to 120 s
+	DefaultStart    = time.Second      // starting a real guest typically takes 1 to 5 s
 	DefaultShutdown = time.Second
 )
 
@@ -43,7 +43,7 @@ type Launchers interface {
 type Options struct {
 	Latency time.Duration `setting:"virt-handler.latency" pace:"true" about:"how long virt-handler takes from an event to its write"`
 	Start   time.Duration `setting:"virt-handler.start" about:"how long a domain takes to start"`
-	// Shutdown is capped by the VMI's grace period.
+	// Shutdown is how long a guest takes to shut down. It is capped by the VMI's grace period.
 	Shutdown time.Duration `setting:"virt-handler.shutdown" about:"how long a guest takes to shut down"`
 	Prepare  time.Duration `setting:"virt-handler.prepare" about:"how long a migration's target takes to prepare"`
 	Transfer time.Duration `setting:"virt-handler.transfer" about:"how long a migration takes to transfer the VM"`
@@ -59,7 +59,7 @@ type Handler struct {
 	vmis  *standin.View[facts.VMI]
 	nodes *standin.View[corev1.Node]
 	queue *standin.Queue
-	jobs  map[string]*job // by VMI key
+	jobs  map[string]*job // the state of each VMI's migration, by VMI key
 	// domains holds the domains that were started or are being stopped, by VMI key.
 	domains map[string]*domain
 	// finalPhases maps the key of each VMI whose domain has ended to its final phase.

@@ -19,8 +19,8 @@ type launchers struct {
 	now    func() time.Duration
 	exits  []string
 	onExit func(*standin.Pod, bool)
-	// missing makes Find fail. started records the calls to Started. ended names a launcher that is
-	// no longer running.
+	// The field "missing" makes Find fail, "started" records the calls to Started, and "ended"
+	// names a launcher that is no longer running.
 	missing bool
 	started []string
 	ended   string
@@ -128,7 +128,7 @@ func TestMigration(t *testing.T) {
 		do       func(t *testing.T, r *run)
 		node     string
 		phase    string
-		state    map[string]any // completed, failed, failureReason, abortStatus, abortRequested
+		state    map[string]any // expected migrationState fields: completed, failed, failureReason, abortStatus, abortRequested
 		exits    []string
 	}{
 		// Preparing takes 500 ms and the transfer 10 s, plus one write after each event.

@@ -28,7 +28,7 @@ type job struct {
 	timer
 }
 
-// fail fails a job, unless it has already moved the domain.
+// fail marks a migration as failed, unless the domain already runs on the target.
 func (j *job) fail(reason string) {
 	if j.moved || j.failure != "" {
 		return

@@ -12,7 +12,7 @@ import (
 // (kubevirt.md#launcher-pods).
 const (
 	machineWait   = 240 * time.Second
-	machineSpread = 120 // seconds
+	machineSpread = 120 // maximum jitter in seconds
 )
 
 // pods implements Launchers on top of the fake kubelet.

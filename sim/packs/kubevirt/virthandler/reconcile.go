@@ -45,7 +45,7 @@ func (v *Handler) migrate(vmi *facts.VMI, j *job) standin.Plan {
 	case j.failure != "":
 		return v.failed(vmi, j)
 	case vmi.Label(facts.LabelTargetNodeName) != s.TargetNode || s.TargetNode == "":
-		return standin.Plan{} // not handed to a target yet
+		return standin.Plan{} // the migration has not been handed to a target node yet
 	case s.TargetAddress == "" && !j.prepared:
 		v.prepare(vmi, j)
 	case s.TargetAddress == "":

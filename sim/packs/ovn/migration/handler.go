@@ -60,8 +60,8 @@ func (c *Controller) setUp(ctx context.Context, m *kubevirtv1.VirtualMachineInst
 	return c.writeRoute(ctx, m, route, alwaysWrite)
 }
 
-// writeRoute sets the migration options on the VM's ports, skipping those for which right returns
-// true.
+// writeRoute sets the migration options on the VM's ports, skipping those for which the predicate
+// "right" returns true.
 func (c *Controller) writeRoute(ctx context.Context, m *kubevirtv1.VirtualMachineInstanceMigration, r route, right func(LogicalSwitchPort) bool) error {
 	vm := vmOfMigration(m)
 	total, written, err := c.updatePorts(ctx, vm, right, func(port string) error {

@@ -17,8 +17,8 @@ import (
 type handlerWorld struct {
 	migration *kubevirtv1.VirtualMachineInstanceMigration
 	vmi       *kubevirtv1.VirtualMachineInstance
-	others    []*kubevirtv1.VirtualMachineInstanceMigration // in the cache
-	pods      []*corev1.Pod                                 // in the cache
+	others    []*kubevirtv1.VirtualMachineInstanceMigration // other migrations in the controller's cache
+	pods      []*corev1.Pod                                 // pods in the controller's cache
 	options   map[string]string
 	noPorts   bool
 
@@ -135,7 +135,7 @@ func TestEndOfAMigration(t *testing.T) {
 	tests := []struct {
 		name  string
 		world handlerWorld
-		want  result // for every variant except Wake
+		want  result // expected result for every variant except Wake
 		wake  result
 	}{
 		{"succeeded", handlerWorld{migration: succeeded, vmi: newVMI(vmiOn("node-b"), stateOf(uid, "node-a", "node-b")), options: moving},
@@ -178,7 +178,7 @@ func TestFailuresAreRetried(t *testing.T) {
 		name  string
 		world handlerWorld
 		spoil func(*Controller, *handlerWorld)
-		want  map[Variant]string // empty means no error
+		want  map[Variant]string // expected error by variant; empty means no error
 	}{
 		{"the migration is gone", handlerWorld{vmi: newVMI()}, nil, map[Variant]string{
 			None: `get migration: virtualmachineinstancemigrations.kubevirt.io "migration" not found`}},

@@ -74,8 +74,8 @@ func (c *Controller) ports(ctx context.Context, vm string) ([]LogicalSwitchPort,
 	return ports, nil
 }
 
-// updatePorts calls write for each of the VM's ports for which right returns false, and stops at
-// the first error. It returns the number of ports and the number written.
+// updatePorts calls write for each of the VM's ports for which the predicate "right" returns false,
+// and stops at the first error. It returns the number of ports and the number written.
 func (c *Controller) updatePorts(ctx context.Context, vm string, right func(LogicalSwitchPort) bool, write func(port string) error) (total, written int, err error) {
 	ports, err := c.ports(ctx, vm)
 	if err != nil {

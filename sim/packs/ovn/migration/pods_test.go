@@ -56,7 +56,8 @@ func TestPodDeleted(t *testing.T) {
 	tests := []struct {
 		name     string
 		scenario func(*world)
-		// The expected writes: none is for every variant except Wake.
+		// The expected OVN writes: the field "wake" is for variant Wake, and "none" for every other
+		// variant.
 		none, wake []string
 	}{
 		{"another pod of the VM", func(w *world) { w.put(newVMI(), sourcePod(), other); w.remove(other) },
@@ -110,7 +111,7 @@ func TestDeletionsFoundByRelist(t *testing.T) {
 	tests := []struct {
 		name  string
 		event func(*Controller)
-		want  int // VMs enqueued
+		want  int // expected number of VMs enqueued
 	}{
 		{"deleted", func(c *Controller) {
 			c.podDeleted(unwrapTombstone(cache.DeletedFinalStateUnknown{Key: "default/target", Obj: newPod()}))

@@ -17,8 +17,8 @@ const ms = time.Millisecond
 // 15, 35, 75, 155, 315 ms ...) falls on this instant.
 const late = 300 * ms
 
-// upTo returns the attempt times of a key that keeps failing from time 0 until end, followed by
-// others.
+// upTo returns the attempt times of a key that keeps failing from time 0 until end, followed by the
+// times in "others".
 func upTo(end time.Duration, others ...time.Duration) []time.Duration {
 	attempts := []time.Duration{0}
 	for wait, at := 5*ms, 5*ms; at <= end; at += wait {
@@ -30,7 +30,7 @@ func upTo(end time.Duration, others ...time.Duration) []time.Duration {
 
 type attemptLog struct {
 	attempts []time.Duration
-	set      time.Duration // when the options were set, or never
+	set      time.Duration // when the port's migration options were set; the constant never if they were not
 }
 
 const never = -1
@@ -153,7 +153,7 @@ func TestEventsThatEnqueue(t *testing.T) {
 	tests := []struct {
 		name       string
 		act        func(*world)
-		want, wake int // attempts after the first
+		want, wake int // expected attempts after the first, without and with variant Wake
 	}{
 		{"same phase", func(w *world) { w.put(newMigration(labelled)) }, 0, 0},
 		{"another phase", func(w *world) { w.put(newMigration(phase(kubevirtv1.MigrationScheduled))) }, 1, 1},

@@ -50,7 +50,7 @@ type lifecycle struct {
 	pods []*corev1.Pod
 
 	mu         sync.Mutex
-	needed     string // the options that an unfinished migration still needs
+	needed     string // the port options that an unfinished migration still needs
 	violations []string
 }
 
@@ -213,8 +213,8 @@ func (l *lifecycle) succeed(enter func(kubevirtv1.VirtualMachineInstanceMigratio
 	enter(kubevirtv1.MigrationSucceeded)
 }
 
-// fail ends the migration before its hand-over, as every timeout does. The target pod is deleted
-// immediately, later or never.
+// fail ends the migration before it is handed to virt-handler, as every timeout does. The target
+// pod is deleted immediately, later or never.
 func (l *lifecycle) fail(enter func(kubevirtv1.VirtualMachineInstanceMigrationPhase), pod *corev1.Pod) {
 	l.need("")
 	if l.IntN(2) == 0 {

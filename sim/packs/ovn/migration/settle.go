@@ -45,8 +45,8 @@ func (c *Controller) settleMigration(ctx context.Context, key string) error {
 	return c.settleUnfinished(ctx, m, vmi)
 }
 
-// settleUnfinished sets the migration's options, unless another migration owns the ports. It never
-// removes options.
+// settleUnfinished sets the migration options on the VM's ports, unless another migration owns the
+// ports. It never removes options.
 func (c *Controller) settleUnfinished(ctx context.Context, m *kubevirtv1.VirtualMachineInstanceMigration, vmi *kubevirtv1.VirtualMachineInstance) error {
 	route := c.plannedRoute(m, vmi)
 	if missing := route.unknown(); missing != "" {
@@ -65,7 +65,7 @@ func (c *Controller) settleUnfinished(ctx context.Context, m *kubevirtv1.Virtual
 	})
 }
 
-// settleEnded removes the options that a finished migration left behind.
+// settleEnded removes the port options that a finished migration left behind.
 func (c *Controller) settleEnded(ctx context.Context, m *kubevirtv1.VirtualMachineInstanceMigration, vmi *kubevirtv1.VirtualMachineInstance) error {
 	vm := vmOfMigration(m)
 	if owner := c.owner(vm, vmi, m); owner != nil {
@@ -153,8 +153,9 @@ func (c *Controller) unfinished(vm string, live *kubevirtv1.VirtualMachineInstan
 	return all
 }
 
-// plannedRoute returns the route of a migration. If the VMI's migrationState belongs to this
-// migration, KubeVirt has chosen the target pod, and the target node comes from that state.
+// plannedRoute returns the source and target nodes of a migration. If the VMI's migrationState
+// belongs to this migration, KubeVirt has chosen the target pod, and the target node comes from
+// that state.
 func (c *Controller) plannedRoute(m *kubevirtv1.VirtualMachineInstanceMigration, vmi *kubevirtv1.VirtualMachineInstance) route {
 	r := routeOf(m, vmi, c.targetPod(m))
 	if vmi == nil {

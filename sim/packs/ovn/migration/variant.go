@@ -6,7 +6,7 @@ import (
 	"slices"
 )
 
-// A Variant is the handler with a set of patches.
+// A Variant is a version of the migration handler: the released code with a set of patches.
 type Variant string
 
 // The variants; kube-ovn.md#variants compares them.

@@ -179,8 +179,8 @@ type interceptor struct {
 
 	mu       sync.Mutex
 	requests []string
-	hooks    map[string]func()        // run once, before the request of that name
-	held     map[string]chan struct{} // by resource; closed on release
+	hooks    map[string]func()        // by request name: a function to run once before the request is sent
+	held     map[string]chan struct{} // resources whose watch events are withheld; each channel is closed on release
 }
 
 func newInterceptor(next http.RoundTripper) *interceptor {

@@ -21,7 +21,7 @@ type Chassis struct {
 	*standin.StandIn
 	ports   *standin.View[Port]
 	plugged map[string][]string // port name -> chassis, in the order they were plugged
-	claims  map[string]bool     // ports with a claim write in flight
+	claims  map[string]bool     // ports for which a write of the claiming chassis is in flight
 	changed []func()
 }
 

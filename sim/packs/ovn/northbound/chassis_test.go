@@ -24,7 +24,7 @@ func TestChassis(t *testing.T) {
 	}
 	for _, c := range []struct {
 		name      string
-		port      string // options and chassis of the port
+		port      string // initial options and chassis of the port
 		do        func(c *northbound.Chassis)
 		claimed   string
 		installed []string

@@ -38,9 +38,9 @@ func TestCall(t *testing.T) {
 	for _, c := range []struct {
 		name    string
 		calls   []call
-		options map[string]any // options of port vm.default after the calls
-		answer  string         // result of the last call
-		err     string         // error of the last call
+		options map[string]any // expected options of port vm.default after the calls
+		answer  string         // expected result of the last call
+		err     string         // expected error of the last call
 		writes  uint64
 	}{
 		{name: "list by external id", calls: []call{{northbound.OpList, []string{"pod=default/vm"}}}, answer: vmRow},

@@ -83,8 +83,8 @@ func (t setTable) add(d *DB, args []string) error {
 
 func (t setTable) remove(d *DB, args []string) error { return t.set(d, args[0], args[1], false) }
 
-// set adds a member to a set if in is true, and removes it otherwise. It skips the write if nothing
-// would change.
+// set adds a member to a set if the argument "in" is true, and removes it otherwise. It skips the
+// write if nothing would change.
 func (t setTable) set(d *DB, name, member string, in bool) error {
 	o, err := d.api.Get(engine.Ref{Kind: t.kind, Name: name})
 	if err != nil || slices.Contains(t.members(o), member) == in {

@@ -81,7 +81,7 @@ func (c *Cache) Open(h Handlers) (err error) {
 	return nil
 }
 
-// watch opens one view. It does nothing if *err is already set.
+// watch starts the informer cache of one kind. It does nothing if *err is already set.
 func watch[T any](s *standin.StandIn, err *error, view **standin.View[T], kind, label string,
 	read func(engine.Revision) *T, handle func(standin.Event[T])) {
 	if *err == nil {

@@ -18,8 +18,8 @@ const workers = 10
 type Controller struct {
 	*cache.Cache
 	queue *standin.Queue
-	// pods tracks expected pod creations and deletions. own tracks the VMI events expected after
-	// the controller's own writes.
+	// The field "pods" tracks expected pod creations and deletions. The field "own" tracks the VMI
+	// events expected after the controller's own writes.
 	pods, own standin.Expectations
 	lost      map[string]*lostNode
 }

@@ -20,7 +20,7 @@ const (
 	failedDeletePod = "FailedDelete"
 )
 
-// keepFailed is how many failed launcher pods per VMI the fork keeps.
+// keepFailed is how many failed launcher pods per VMI Deckhouse's KubeVirt fork keeps.
 const keepFailed = 3
 
 // sync creates or deletes the VMI's pods. The status is written afterwards.
@@ -61,7 +61,8 @@ func (p *reconciliation) deletePods(pods []*facts.Pod) standin.Plan {
 	})
 }
 
-// surplus returns the failed launcher pods beyond those that the fork keeps, newest first.
+// surplus returns the failed launcher pods beyond those that Deckhouse's KubeVirt fork keeps,
+// newest first.
 func (p *reconciliation) surplus() []*facts.Pod {
 	if !p.Fork() {
 		return nil

@@ -103,8 +103,8 @@ func (p *reconciliation) waitingForSync(content map[string]any) {
 	}
 }
 
-// handedOff makes the controller's updates in phases Scheduled and Running. A pod that has
-// terminated but still exists is left to virt-handler.
+// handedOff makes virt-controller's status updates in phases Scheduled and Running, when
+// virt-handler owns the VMI. A pod that has terminated but still exists is left to virt-handler.
 func (p *reconciliation) handedOff(content map[string]any) {
 	if p.pod == nil {
 		standin.Set(content, facts.PhaseFailed, "status", "phase")

@@ -41,7 +41,7 @@ func (c *Controller) VMIChanged(ev standin.Event[facts.VMI]) {
 	}
 	if vmi.Owner == (standin.Owner{}) && ev.New != nil {
 		if c.VMs.Get(ev.Key) != nil && ev.Old == nil {
-			c.queue.Add(ev.Key) // so that the VM adopts it
+			c.queue.Add(ev.Key) // enqueue the VM of the same name, so that it adopts the ownerless VMI
 		}
 		return
 	}
@@ -63,8 +63,8 @@ func (c *Controller) VMIChanged(ev standin.Event[facts.VMI]) {
 type reconciliation struct {
 	*Controller
 	key string
-	vm  *facts.VM  // as read at the start
-	vmi *facts.VMI // as read at the start; nil if there is none
+	vm  *facts.VM  // the VM as read at the start of the reconcile
+	vmi *facts.VMI // the VMI as read at the start of the reconcile; nil if there is none
 	// content is the controller's working copy of the VM, with its own edits or as the API server
 	// last returned it.
 	content map[string]any

@@ -37,7 +37,7 @@ func TestDecide(t *testing.T) {
 	for _, c := range []struct {
 		name     string
 		strategy string
-		last     string // strategy in the status
+		last     string // the run strategy recorded in the VM's status
 		vmi      *facts.VMI
 		next     *facts.StateChange
 		want     action

@@ -40,7 +40,8 @@ func (p *reconciliation) requireRestart(message string) {
 // (kubevirt.md#live-updates).
 var liveFields = []string{"nodeSelector", "affinity", "tolerations"}
 
-// withLiveUpdates returns the spec before, with its live-updatable fields taken from now.
+// withLiveUpdates returns the old spec ("before") with its live-updatable fields taken from the
+// current spec ("now").
 func withLiveUpdates(before, now map[string]any) map[string]any {
 	merged := standin.Edit(before)
 	take := func(path ...string) {
@@ -87,10 +88,10 @@ func empty(value any) bool {
 	return false
 }
 
-// restartUnscheduled implements a feature of the fork: a VM that requires a restart and whose VMI
-// is not scheduled yet restarts immediately (kubevirt.md#deckhouses-fork). It writes a start
-// request and then deletes the VMI. A reconcile that sees the request but not the deletion may drop
-// the request.
+// restartUnscheduled implements a feature of Deckhouse's KubeVirt fork: a VM that requires a
+// restart and whose VMI is not scheduled yet restarts immediately (kubevirt.md#deckhouses-fork). It
+// writes a start request and then deletes the VMI. A reconcile that sees the request but not the
+// deletion may drop the request.
 func (p *reconciliation) restartUnscheduled() standin.Plan {
 	condition := standin.Condition(p.content, conditionRestartRequired)
 	unscheduled := p.vmi != nil && (p.vmi.Unprocessed() || p.vmi.Phase == facts.PhaseScheduling)
@@ -103,7 +104,7 @@ func (p *reconciliation) restartUnscheduled() standin.Plan {
 	return p.addStartRequest(p.stopUnscheduled)
 }
 
-// endsWithStart reports whether the last request is a start request.
+// endsWithStart reports whether the last state change request is a start request.
 func endsWithStart(requests []facts.StateChange) bool {
 	return len(requests) > 0 && requests[len(requests)-1].Action == facts.ActionStart
 }

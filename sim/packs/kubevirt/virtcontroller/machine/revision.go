@@ -12,11 +12,12 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
-// startPrefix returns the name prefix of a VM's start revisions. The full name ends with the VM's
-// generation.
+// startPrefix returns the name prefix of the ControllerRevisions that store a VM's spec at each
+// start. The full name ends with the VM's generation.
 func startPrefix(vm *facts.VM) string { return "revision-start-vm-" + vm.UID }
 
-// startRevisions returns the VM's cached start revisions, sorted by name.
+// startRevisions returns the cached ControllerRevisions that store the VM's spec at a start, sorted
+// by name.
 func (p *reconciliation) startRevisions() []*facts.Revision {
 	var all []*facts.Revision
 	for _, r := range p.RevisionsOf(p.vm) {

@@ -126,7 +126,7 @@ func setLimits(vmi map[string]any, plug bool) {
 // The start back-off is base·n² whole seconds plus a jitter of up to half of that, limited to the
 // cap (kubevirt.md#start-back-off).
 const (
-	startBackoffBase = 10 // seconds: max(300/30, 10)
+	startBackoffBase = 10 // in seconds: max(startBackoffCap/30, 10)
 	startBackoffCap  = 300
 )
 
@@ -149,7 +149,7 @@ func startBackoffLeft(vm map[string]any, now time.Time) time.Duration {
 // syncStartFailure counts, once each, the VMIs that ended without ever running. A VMI that ran
 // resets the count, as does a strategy that does not retry.
 func (p *reconciliation) syncStartFailure() {
-	strategy, _ := facts.RunStrategy(p.content) // the reconcile has already ended if this fails
+	strategy, _ := facts.RunStrategy(p.content) // an invalid strategy would have ended the reconcile earlier
 	switch {
 	case everRan(p.vmi) || !retries(strategy):
 		standin.Remove(p.content, "status", "startFailure")

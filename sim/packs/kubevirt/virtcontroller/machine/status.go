@@ -61,13 +61,13 @@ func (p *reconciliation) setPresence() {
 		}
 	}
 	if p.vmi != nil || standin.String(p.content, "status", "runStrategy") != "" {
-		strategy, _ := facts.RunStrategy(p.vm.Content()) // the reconcile has already ended if this fails
+		strategy, _ := facts.RunStrategy(p.vm.Content()) // an invalid strategy would have ended the reconcile earlier
 		p.set(strategy, "runStrategy")
 	}
 }
 
-// trims reports whether the first request has been handled, according to the cache
-// (kubevirt.md#start-and-stop-requests). If the cache does not show a VMI's deletion yet, it
+// trims reports whether the VM's first state change request has been handled, according to the
+// cache (kubevirt.md#start-and-stop-requests). If the cache does not show a VMI's deletion yet, it
 // returns true for a start request that was never acted on.
 func trims(next facts.StateChange, vmi *facts.VMI) bool {
 	if next.Action == facts.ActionStop {
@@ -76,7 +76,8 @@ func trims(next facts.StateChange, vmi *facts.VMI) bool {
 	return next.Action == facts.ActionStart && vmi != nil && !vmi.Deleting && !vmi.Final()
 }
 
-// trim removes only the first request, because the later ones have not been examined.
+// trim removes only the VM's first state change request, because the later ones have not been
+// examined.
 func (p *reconciliation) trim() {
 	list, _ := standin.Field(p.content, "status", "stateChangeRequests").([]any)
 	if len(list) == 1 {
@@ -135,17 +136,17 @@ func (p *reconciliation) syncFailure(failure *syncError) {
 	standin.UpdateCondition(p.content, standin.NewCondition(p.Gate.Wall(), conditionFailure, "True", failure.reason, failure.Error()))
 }
 
-// A view holds the inputs to the printable status.
+// A view holds the inputs from which a VM's status.printableStatus is computed.
 type view struct {
 	deleting           bool
 	strategy           string
-	vmi                *facts.VMI // nil if there is none
+	vmi                *facts.VMI // the VM's VMI; nil if there is none
 	creating, stopping bool       // a creation or deletion of the VMI is expected
 	failures           int64      // consecutive failed starts
 }
 
 func (p *reconciliation) printableStatus() string {
-	strategy, _ := facts.RunStrategy(p.content) // the reconcile has already ended if this fails
+	strategy, _ := facts.RunStrategy(p.content) // an invalid strategy would have ended the reconcile earlier
 	failures, _ := standin.Int(p.content, "status", "startFailure", "consecutiveFailCount")
 	return printable(&view{
 		deleting: p.vm.Deleting, strategy: strategy, vmi: p.vmi, failures: failures,
