@@ -53,7 +53,8 @@ func (d *document) tree(t *Tree) syntax.Mapping {
 	})}}
 }
 
-// replaceable returns the built-in controller types and the fakes that a tree can replace.
+// replaceable returns the built-in controller types and the simulated cluster components that a
+// program from a source tree can replace.
 func (d *document) replaceable() []string {
 	all := slices.Concat(slices.Sorted(maps.Keys(d.Catalog.Controllers)), d.Catalog.StandIns)
 	return slices.DeleteFunc(all, func(part string) bool { return part == story.TypeTree })

@@ -38,11 +38,11 @@ type File struct {
 type Tree struct {
 	Name string
 	tree.Config
-	// As maps patch sets to the variants of built-in controllers that they correspond to:
-	// SET=VARIANT.
+	// As maps sets of source patches to the equivalent variants of a built-in controller. Each
+	// entry is SET=VARIANT.
 	As []string
-	// Plays names the built-in controller type or the fake that the tree's real program replaces.
-	// Objects are the manifests that it needs for that.
+	// Plays names the built-in controller type or simulated cluster component that the source
+	// tree's real program replaces. Objects are the manifests that the program needs for that.
 	Plays   string
 	Objects []string
 	Pos     syntax.Pos

@@ -16,10 +16,10 @@ type Sketch struct {
 	Programs        []Program
 	CRDs, Scenarios []string
 	Findings        string // the folder of saved findings
-	InstalledBy     string // the installation from which the pods were derived
+	InstalledBy     string // the chart, kustomization or manifest from which the pods were derived
 }
 
-// A Program is one tree of a Sketch. An empty Dir means the folder of the file.
+// A Program is one source tree in a Sketch. An empty Dir means the folder of the project file.
 type Program struct {
 	Name, Dir, Package string
 	Flags              []string // the go build flags

@@ -12,7 +12,8 @@ import (
 const maxAnnotation = 4096
 
 // Annotations writes GitHub workflow commands: an error for each unexpected run, and a notice for
-// each expected run that has notes on the baseline. Each message ends with the replay command.
+// each expected run that has remarks from the baseline file of known findings. Each message ends
+// with the replay command.
 func Annotations(w io.Writer, rs []Result) error {
 	var b strings.Builder
 	for _, r := range rs {

@@ -7,15 +7,15 @@ import (
 	"strings"
 )
 
-// A Pair holds two runs of one scenario: one with model controllers, and one with the real
-// controllers in their place.
+// A Pair holds two runs of one scenario: one with the built-in models of the controllers, and one
+// with the real controllers in their place.
 type Pair struct {
 	Model, Real Result
 	Trees       []string // the source trees of the real controllers
 }
 
-// Parts reports whether the two runs differ in their failures, or the model's run is itself
-// unexpected.
+// Parts reports whether the two runs diverge: they differ in their failures, or the run with the
+// model controllers is itself unexpected.
 func (p Pair) Parts() bool {
 	return !p.Model.AsExpected() || len(onlyIn(p.Model, p.Real))+len(onlyIn(p.Real, p.Model)) > 0
 }
@@ -95,7 +95,7 @@ func pairGrid(pairs []Pair) *grid {
 const maxCheckLines = 4
 
 func (p *printer) side(name string, r, other Result) {
-	p.line("  " + name + ": " + oneLine(r.Replay)) // commands are not wrapped
+	p.line("  " + name + ": " + oneLine(r.Replay)) // the replay command is not wrapped, so that it can be copied
 	for _, text := range onlyIn(r, other) {
 		lines := strings.Split(text, "\n")
 		p.block(4, strings.Join(lines[:min(len(lines), maxCheckLines)], "\n"))

@@ -96,7 +96,7 @@ func (g *grid) lines(colour bool) []string {
 	all := make([]string, 0, len(g.rows))
 	for _, row := range g.rows {
 		var b strings.Builder
-		pending := 0 // spaces that are written only if something follows
+		pending := 0 // padding that is written only if more text follows on the line
 		for i, c := range row {
 			before, after := 0, widths[i]-utf8.RuneCountInString(c.text)
 			if i < len(g.right) && g.right[i] {

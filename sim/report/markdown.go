@@ -11,8 +11,8 @@ import (
 // summary of more than 1 MiB; the rest is left for other output of the step.
 const maxMarkdown = 900 << 10
 
-// Markdown writes a summary for a CI job: first the unexpected runs, each with its replay
-// command, then the notes on the baseline, then the matrix.
+// Markdown writes a summary for a CI job: first the unexpected runs, each with its replay command,
+// then the remarks from the baseline file of known findings, then the matrix.
 //
 // The summary fits GitHub's size limit. If there is too much to show, the replay commands take
 // priority, then the details of the runs, then the rest. A note says what was omitted.
@@ -22,7 +22,7 @@ func Markdown(w io.Writer, rs []Result) error {
 	b.WriteString("## vmreplay\n\n")
 	fmt.Fprintf(&b, "%d %s: %d as expected, **%d unexpected**\n", len(rs), plural(len(rs), "run"), len(rs)-len(failed), len(failed))
 
-	const reserved = 1 << 10 // for the heading and the note on omissions
+	const reserved = 1 << 10 // bytes kept free for the heading and the note on omissions
 	sections, room, omitted := markdownRuns(failed, maxMarkdown-reserved)
 	b.WriteString(strings.Join(sections, ""))
 	markdownBaseline(&baseline, rs)
@@ -44,9 +44,9 @@ func Markdown(w io.Writer, rs []Result) error {
 	return err
 }
 
-// markdownRuns returns a section for as many runs as fit into room bytes, the bytes that are
-// left, and descriptions of what it omitted. Sections get details only from the space that
-// headings and replay commands leave.
+// markdownRuns returns a section for each run, as far as they fit into the byte limit room. It also
+// returns the unused bytes and descriptions of what it omitted. Headings and replay commands take
+// priority; details get only the remaining space.
 func markdownRuns(rs []Result, room int) (sections []string, left int, omitted []string) {
 	for i, r := range rs {
 		section := markdownRun(r, "")

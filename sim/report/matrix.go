@@ -8,7 +8,8 @@ import (
 	"unicode/utf8"
 )
 
-// A Block is the part of the matrix for one controller. Its columns are that controller's variants.
+// A Block is the part of the result matrix (scenarios by variants) for one controller. Its columns
+// are that controller's variants.
 type Block struct {
 	Controller string
 	Variants   []string
@@ -21,7 +22,7 @@ type Block struct {
 type Row struct {
 	Scenario, Path, Title string
 	first                 int      // the index of the row's first result
-	variants              []string // in the order of the results
+	variants              []string // the row's variants, in the order of the results
 	cells                 map[string]Cell
 }
 
@@ -82,7 +83,7 @@ func (b *Block) Cells(row *Row) []Cell {
 	return cells
 }
 
-// add merges result number i into its cell. A cell is green only if all its runs are.
+// add merges result number i into its cell. A cell is green (passing) only if all its runs pass.
 func (row *Row) add(i int, r Result) {
 	c := row.cells[r.Variant]
 	if !c.Ran {

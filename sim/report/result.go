@@ -67,8 +67,8 @@ type Result struct {
 	// Schedule lists the faults injected in addition to the scenario's own, one per line. For a
 	// finding of a search it is the shortest schedule that fails.
 	Schedule []string `json:"schedule,omitempty"`
-	Remark   string   `json:"remark,omitempty"` // a note that is shown even if the run passes
-	Cast     string   `json:"-"`                // which real controllers replaced the scenario's models
+	Remark   string   `json:"remark,omitempty"` // a remark for the user that is shown even if the run passes
+	Cast     string   `json:"-"`                // names the real controllers that replaced the scenario's built-in models
 	// Cause is the ID of a finding's cause. Why explains, in sentences, how the faults led to the
 	// failure.
 	Cause string   `json:"-"`
@@ -78,8 +78,8 @@ type Result struct {
 	// CodeFile and CodeLine locate the cause in the controller's code, if known.
 	CodeFile string `json:"-"`
 	CodeLine int    `json:"-"`
-	// Baseline holds notes from the search's baseline file: why a failure is expected, or which
-	// known causes were not found.
+	// Baseline holds remarks from the search's baseline file of known findings: why a failure is
+	// expected, or which known causes were not found.
 	Baseline []string `json:"baseline,omitempty"`
 }
 

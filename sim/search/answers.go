@@ -53,8 +53,9 @@ func (r *Report) Answers(f *Finding, checks []report.Check, baseline string) *re
 	return &a
 }
 
-// BudgetFor returns a budget with which a search finds f again. It differs from the report's if
-// the search ended early, because a search with a time limit has no finite budget.
+// BudgetFor returns a budget (number of schedules) with which a search finds f again. It differs
+// from the report's budget if the search ended early, because a search with a time limit has no
+// finite budget.
 func (r *Report) BudgetFor(f *Finding) int {
 	if r.Interrupted {
 		return min(r.Budget, max(DefaultBudget, 2*f.First))

@@ -20,7 +20,8 @@ type Known struct {
 	Scenario string `json:"scenario"`
 	Reason   string `json:"reason"`
 	Owner    string `json:"owner"`
-	// Budget and Depth are those of a search that finds it. A smaller search cannot call it gone.
+	// Budget and Depth are the settings of a search that finds this finding. If a smaller search
+	// misses the finding, that does not show that it is fixed.
 	Budget int `json:"budget"`
 	Depth  int `json:"depth"`
 }
@@ -30,7 +31,8 @@ func (k *Known) Covers(id, scenario string) bool {
 	return k.ID == id && (k.Scenario == "" || k.Scenario == scenario)
 }
 
-// blankReason and blankOwner are the blanks in the entry that the HTML report suggests.
+// blankReason and blankOwner are placeholders, for the user to replace, in the baseline entry that
+// the HTML report suggests.
 const blankReason, blankOwner = "WHY", "WHO"
 
 // ReadBaseline reads a baseline file.
@@ -112,8 +114,8 @@ func (r *Report) Compare(known []Known) {
 	r.settleGone()
 }
 
-// settleGone moves entries from Missed to Gone once all shards are in, if the search was at least
-// as large as the one that found them.
+// settleGone moves baseline entries from Missed (not found) to Gone (considered fixed) once the
+// reports of all shards are merged, if the search was at least as large as the one that found them.
 func (r *Report) settleGone() {
 	if len(r.Shards) < r.Of {
 		return
@@ -129,7 +131,8 @@ func (r *Report) settleGone() {
 	}
 }
 
-// unconfirmed returns the entries that were not found by a search too small to call them gone.
+// unconfirmed returns the baseline entries that the search did not find, but for which it was too
+// small to show that they are fixed.
 func (r *Report) unconfirmed() []Known {
 	if len(r.Shards) < r.Of {
 		return nil

@@ -44,7 +44,8 @@ func TestBaseline(t *testing.T) {
 	}
 }
 
-// A search that is smaller than the one that found an entry cannot report it as gone.
+// A search that is smaller than the one that found a baseline entry cannot report that entry as
+// gone.
 func TestTooSmallToMiss(t *testing.T) {
 	all, err := known(t, strings.Replace(baseline, "owner: ann", "owner: ann, budget: 40", 1))
 	if err != nil {
@@ -81,7 +82,7 @@ func TestBadBaseline(t *testing.T) {
 	}
 }
 
-// An entry is gone only if every shard finished and none found it.
+// A baseline entry is reported as gone only if every shard finished and none found it.
 func TestGoneOfShards(t *testing.T) {
 	all := []Known{{ID: "a"}, {ID: "b"}}
 	for name, c := range map[string]struct {
@@ -106,8 +107,8 @@ func TestGoneOfShards(t *testing.T) {
 	}
 }
 
-// With Options.First, entries after the first finding are not gone, and a known finding does not
-// end the search.
+// With Options.First, a search that stops at its first finding reports no baseline entry as gone,
+// and a known finding does not end the search.
 func TestFirstWithBaseline(t *testing.T) {
 	o := Options{Budget: 12, Depth: 1, First: true, Baseline: []Known{{ID: "later", Scenario: "web"}}}
 	r := searched(t, "none", o)

@@ -26,8 +26,9 @@ func (p *Player) batches() (all []fault.Schedule) {
 	return all
 }
 
-// candidateSteps yields the steps of the processes under test from the given index on, with their
-// distance. It skips heartbeats, and steps that the scenario's own schedule has a fault for.
+// candidateSteps yields the steps of the processes under test from the given index on, each with
+// its priority rank (see distances). It skips heartbeats (Leases and Events), and steps for which
+// the scenario file already has a fault.
 func (p *Player) candidateSteps(from int) iter.Seq2[*engine.Step, int] {
 	distance := p.distances()
 	return func(yield func(*engine.Step, int) bool) {
@@ -66,8 +67,9 @@ func (p *Player) failedWrites() (all []fault.Schedule) {
 	return all
 }
 
-// persistentFailures is how often a write that keeps failing fails in a row. It exceeds the number
-// of events that happen to requeue its key.
+// persistentFailures is how many times in a row a persistently failing write is rejected. It
+// exceeds the number of unrelated watch events that would enqueue the key again and so hide a
+// missing retry.
 const persistentFailures = 6
 
 // persistentlyFailingWrites returns schedules in which one write is rejected repeatedly, as when a
@@ -95,9 +97,9 @@ func (p *Player) persistentlyFailingWrites() (all []fault.Schedule) {
 	return all
 }
 
-// firstUserStep returns the index of the user's first step, or the number of steps. Earlier writes
-// get no faults, because a process that fails to start several times comes up too late for the
-// scenario.
+// firstUserStep returns the index of the first timeline event's step, or the number of steps.
+// Earlier writes get no faults, because a process that fails to start several times comes up too
+// late for the scenario.
 func (p *Player) firstUserStep() int {
 	if i := slices.IndexFunc(p.reference.steps, func(s engine.Step) bool { return s.Point.Process == engine.User }); i >= 0 {
 		return i

@@ -38,8 +38,8 @@ func TestLateCaches(t *testing.T) {
 	}
 }
 
-// Only first writes after the user's first action fail, and few enough that the queue's back-off
-// stays short.
+// Only the first attempt of each write fails, and only after the first timeline event. One schedule
+// fails few enough writes that the queue's back-off stays short.
 func TestFailedWrites(t *testing.T) {
 	p := player(t, "none")
 	all := p.failedWrites()
@@ -61,8 +61,8 @@ func TestFailedWrites(t *testing.T) {
 	}
 }
 
-// A failure under a lagging watch is narrowed to the one event that matters, before any single
-// fault is tried.
+// If a run fails when all events of a watch are delayed, the search reduces the schedule to the one
+// delayed event that matters, before it tries any single fault.
 func TestLateCacheIsNarrowed(t *testing.T) {
 	r := searched(t, "none", Options{Budget: 8})
 	if r.Schedules.Together == 0 || len(r.Findings) == 0 {

@@ -13,15 +13,16 @@ import (
 // describes it for people.
 type Cause = rootcause.Cause
 
-// A Difference is the first Write that only one of a failing and a passing run makes, and what the
-// Process did not know when it decided.
+// A Difference is the first Write that only one of a failing and a passing run makes, and what was
+// stale or missing in the cache of the Process when it decided.
 type Difference = rootcause.Difference
 
 // Code lists the places in the code under test to look at, the likeliest first. Its Tell method
 // returns one sentence for each.
 type Code = rootcause.Code
 
-// A Place is something that the code does (What), and the source positions where it does so (At).
+// A Place is one action of the code under test (What), such as a request, with its source positions
+// (At).
 type Place = rootcause.Place
 
 // CodeAt returns the code to look at when there is no passing run to compare with: what the processes

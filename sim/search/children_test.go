@@ -18,11 +18,11 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// children is a controller that creates one Pod for each set (a ConfigMap). It annotates the set
-// once it has done so, and again once the Secret of the same name exists. Variant "none" trusts its
-// cache: it creates a second Pod if the first is not cached yet, and never revisits a set whose
-// Secret arrives late. It reports neither queue operations nor logs. Variant "wrapped" adds an
-// instrumented queue, and "logs" adds log lines too.
+// children is a controller that creates one Pod for each ConfigMap, here called a set. It annotates
+// the set once it has done so, and again once the Secret of the same name exists. Variant "none"
+// trusts its cache: it creates a second Pod if the first is not cached yet, and never revisits a
+// set whose Secret arrives late. It reports neither queue operations nor logs. Variant "wrapped"
+// adds an instrumented queue, and "logs" adds log lines too.
 var children = sim.Subject{Type: sim.TypeTree, Variants: []string{"none", "wrapped", "logs", "all"}, Run: func(ctx context.Context, env *lockstep.Env, variant string) error {
 	client, err := kubernetes.NewForConfig(sim.RESTConfig(env))
 	if err != nil {
@@ -81,7 +81,7 @@ var children = sim.Subject{Type: sim.TypeTree, Variants: []string{"none", "wrapp
 	}
 }}
 
-// ensureChild creates the Pod of a set, unless it has one.
+// ensureChild creates the Pod for the ConfigMap set, unless it has one.
 func ensureChild(ctx context.Context, client kubernetes.Interface, set *corev1.ConfigMap, variant string, has func() bool) error {
 	if !has() {
 		child := &corev1.Pod{
@@ -101,7 +101,7 @@ func ensureChild(ctx context.Context, client kubernetes.Interface, set *corev1.C
 	return annotate(ctx, client, set.Name, "child")
 }
 
-// annotate records on a set that it has a child or a secret.
+// annotate records on the ConfigMap named set that its Pod or its Secret exists.
 func annotate(ctx context.Context, client kubernetes.Interface, set, what string) error {
 	patch := fmt.Appendf(nil, `{"metadata":{"annotations":{%q:"there"}}}`, what)
 	_, err := client.CoreV1().ConfigMaps("default").Patch(ctx, set, types.MergePatchType, patch, metav1.PatchOptions{})

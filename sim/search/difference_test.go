@@ -65,7 +65,7 @@ func TestOneRaceFourChecks(t *testing.T) {
 		`always: 'configmap("default/b") == null || ` + served + "'",
 	}
 	const warned, kept = `pod("default/b").?metadata.?labels.?leave.hasValue()`, `pod("default/b").?metadata.?finalizers.hasValue()`
-	unwarned := []string{ // a write is omitted, and other writes violate the first three checks
+	unwarned := []string{ // the controller omits the "leave" label; its other writes then violate the first three checks
 		"never: '" + kept + " && !" + warned + "'",
 		"always: '!" + kept + " || " + warned + "'",
 		`never: 'configmap("default/b") != null && !` + warned + "'",

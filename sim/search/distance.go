@@ -9,14 +9,15 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
-// heartbeatDistance is the distance of heartbeats, such as Events and Leases. It is the largest.
+// heartbeatDistance is the priority rank of steps on Events, Leases and other heartbeats. It is the
+// largest rank, so faults at those steps are tried last.
 const heartbeatDistance = 8
 
-// distances returns a function that ranks the decisions of the baseline run: faults at a smaller
-// distance are tried sooner. The central objects are those that a check names or that the code
-// under test writes. Late watch events expose more bugs than failed requests. The most productive
-// are late events for a process's own writes, above all its creates, because a controller that does
-// not see its new object creates another.
+// distances returns a function that gives each step of the run without faults a priority rank, its
+// distance: faults at steps with a smaller rank are tried sooner. Objects that a check names or
+// that the code under test writes rank before others. Late watch events expose more bugs than
+// failed requests. The most productive are late events for a process's own writes, above all its
+// creates, because a controller that does not see its new object creates another.
 func (p *Player) distances() func(*engine.Step) int {
 	writers := map[uint64]string{}
 	central := map[engine.Ref]bool{}
@@ -51,7 +52,7 @@ func (p *Player) distances() func(*engine.Step) int {
 		switch {
 		case beats[ref] || check.Heartbeat(ref, nil):
 			return heartbeatDistance
-		case strings.HasPrefix(s.Point.Object, "/"): // discovery
+		case strings.HasPrefix(s.Point.Object, "/"): // an API discovery request
 			return turns + 1
 		case !central[ref] && s.Point.Object != "" && s.Point.Verb != engine.VerbCall:
 			return turns + 1

@@ -91,7 +91,8 @@ func (s *Search) Render(f *Finding, source story.Source, path string) ([]byte, e
 // regression reports whether a saved finding expects the searched variant to pass.
 func (s *Search) regression() bool { return s.o.Regression || s.player.test(s.report.Path) != "" }
 
-// setVerdicts records how each variant fares under the finding's schedule.
+// setVerdicts records in the saved scenario which variants pass and which fail with the finding's
+// faults.
 func (s *Search) setVerdicts(root *yaml.Node, f *Finding) error {
 	if s.regression() && len(s.player.variants()) <= 1 {
 		yamledit.Delete(root, "verdicts")
@@ -102,7 +103,8 @@ func (s *Search) setVerdicts(root *yaml.Node, f *Finding) error {
 	return err
 }
 
-// setFilePaths rewrites the paths of the scenario's CRDs, stages and RBAC manifests relative to dir.
+// setFilePaths makes the paths of the scenario's CRDs, KWOK stages and RBAC manifests relative to
+// dir.
 func (s *Search) setFilePaths(root *yaml.Node, dir string) {
 	name := func(field string, paths []string) {
 		if len(paths) > 0 {
@@ -166,8 +168,8 @@ func (p *Player) unsearched() []int {
 	return out
 }
 
-// verdicts runs the finding's schedule with every variant. A variant that never reaches the faults'
-// decision points does not fail for that.
+// verdicts runs the finding's schedule with every variant. If a variant never reaches the decision
+// point of a fault, that does not count as a failure.
 func (s *Search) verdicts(f *Finding) (*savedVerdicts, error) {
 	v := &savedVerdicts{Red: map[string][]string{}}
 	for _, variant := range s.player.variants() {
@@ -207,8 +209,8 @@ func (p *Player) variants() []string {
 	return p.Story.Variants()
 }
 
-// sameEverywhere reports whether the named fixtures, and those that they include, equal the ones
-// that any scenario can load, wherever it is saved.
+// sameEverywhere reports whether the named fixtures, and those that they include, have the same
+// content in the scenario's file system (in) as in the one that any scenario can load (everywhere).
 func sameEverywhere(names []string, in, everywhere fs.FS) bool {
 	if everywhere == nil {
 		return len(names) == 0

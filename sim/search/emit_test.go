@@ -6,7 +6,8 @@ import (
 	"testing/fstest"
 )
 
-// A saved finding refers to a fixture by name only if every location loads the same content for it.
+// A saved finding refers to a fixture by name only if that name loads the same content wherever the
+// file is saved.
 func TestFixturesThatAreTheSameEverywhere(t *testing.T) {
 	files := func(changed string) fs.FS {
 		all := fstest.MapFS{"nodes.yaml": {Data: []byte("objects: []\n")}, "pods.yaml": {Data: []byte("include: [nodes]\n")}}

@@ -34,8 +34,8 @@ func (s *Search) recordFailure(number int, schedule fault.Schedule, o *Outcome) 
 	f.runs++
 }
 
-// reportLostRun reports a run that was inconclusive during shrinking, unless one was just reported.
-// Shrinking treated it as passing, so the finding may not be minimal.
+// reportLostRun reports a run that hung or was nondeterministic during shrinking, unless one was
+// just reported. Shrinking treated that run as passing, so the finding may not be minimal.
 func (s *Search) reportLostRun(number, told int) {
 	if lost := s.player.lost; lost.Status != "" && len(s.report.NoVerdict) == told {
 		lost.Number, lost.Detail = number, "while shrinking a failure: "+lost.Detail

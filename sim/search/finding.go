@@ -83,7 +83,7 @@ func (s *Search) addFinding(f *failure) {
 	}
 	f.schedule = small
 	found := Finding{
-		Story: rootcause.DescribeFaults(small), // empty if the baseline run fails
+		Story: rootcause.DescribeFaults(small), // the descriptions of the faults; empty if the run fails without any
 		ID:    c.ID(), Cause: c, First: f.first,
 		Schedule: small, Message: r.player.analyzer.FirstFailed(final).Message,
 		Dropped: r.dropped, Until: r.story.Until.String(),
@@ -131,7 +131,7 @@ func (f *Finding) builtInMessage() []string {
 	return []string{first + "."}
 }
 
-// positions returns the source positions of the finding's likeliest place.
+// positions returns the source positions of the code that most likely causes the finding.
 func (f *Finding) positions() []string {
 	if len(f.Code) == 0 {
 		return nil

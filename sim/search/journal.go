@@ -82,7 +82,7 @@ func (j *Journal) read(path string, head entry) (whole int64, err error) {
 		if first && (e.Schedule != head.Schedule || e.Outcome.Hash != head.Outcome.Hash) {
 			return 0, fmt.Errorf("%s %w: expected %s with the same code and scenario, found %s: run without --resume to start again", path, ErrOther, head.Schedule, e.Schedule)
 		}
-		if !first && j.known[e.Schedule] == nil { // only a schedule's first run reports its new coverage
+		if !first && j.known[e.Schedule] == nil { // keep the first outcome of each schedule: only that run reports the new coverage
 			j.known[e.Schedule] = e.Outcome
 		}
 		whole += int64(len(line))
@@ -129,7 +129,7 @@ func (j *Journal) Close(complete bool) error {
 	err := errors.Join(j.writeErr, j.file.Close())
 	if complete {
 		_ = os.Remove(j.file.Name())
-		_ = os.Remove(filepath.Dir(j.file.Name())) // fails if the directory holds findings
+		_ = os.Remove(filepath.Dir(j.file.Name())) // this fails, as intended, if the directory still holds findings
 	}
 	if complete || err == nil {
 		return nil

@@ -41,7 +41,7 @@ func TestResume(t *testing.T) {
 	}
 	lines := strings.SplitAfter(string(text), "\n")
 	for kept := range 10 {
-		killed := strings.Join(lines[:kept], "") + lines[kept][:(kept+1)%3*(len(lines[kept])-1)/2] // followed by none, half or all but the newline of the next line
+		killed := strings.Join(lines[:kept], "") + lines[kept][:(kept+1)%3*(len(lines[kept])-1)/2] // the kill cuts the next line: none of it, half, or all but the newline remains
 		if err := os.WriteFile(path, []byte(killed), 0o600); err != nil {
 			t.Fatal(err)
 		}

@@ -10,23 +10,22 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
-// A Lead is a place that the code under test reaches only because of a fault: a new type of
+// A Lead is new coverage that the code under test reaches only because of a fault: a new type of
 // request, an object in a new phase, or a new branch. That is mostly error handling, which only a
-// second fault can test.
+// second fault, injected there, can test.
 type Lead struct {
 	Reached []Ground
 	At      fault.Moment
 }
 
-// Ground is one unit of coverage: a type of decision, a phase of a kind, or a branch of the code.
-// It does not depend on object names.
+// Ground is one unit of coverage: a type of request or watch event, a status.phase of a kind, or a
+// branch of the code. It does not depend on object names.
 type Ground struct {
 	Process, Verb, Kind, Detail string `json:",omitempty"`
 	Branch                      int    `json:",omitempty"`
 }
 
-// ground returns the coverage of a run. Each unit comes with the next decision of the code under
-// test.
+// ground yields each unit of coverage of a run, paired with the next step of the code under test.
 func (p *Player) ground(r *sim.Result) iter.Seq2[Ground, *engine.Step] {
 	return func(yield func(Ground, *engine.Step) bool) {
 		var reached []Ground
@@ -56,8 +55,8 @@ func (p *Player) ground(r *sim.Result) iter.Seq2[Ground, *engine.Step] {
 }
 
 // runWarm runs a schedule, and repeats it if the code took a branch that it may take only once per
-// process, for example to fill a cache. A run's coverage must not depend on the player's earlier
-// runs.
+// process, for example to fill a cache. A run's coverage must not depend on which runs this process
+// executed before.
 func (p *Player) runWarm(s fault.Schedule) *sim.Result {
 	r := p.run(s)
 	if !r.Shared || len(s) > 0 && r.Red() || !slices.ContainsFunc(r.Branches, func(b lockstep.Branch) bool { return !p.recurring[b.Number] }) {
@@ -77,7 +76,8 @@ func (p *Player) isControllerWork(s *engine.Step) bool {
 	return p.underTest[at.Process] && at.Detail != engine.Bookmark && s.Class() != engine.ClassRefused && at.Kind != "Event" && at.Kind != "Lease"
 }
 
-// leads returns the coverage of a run that the baseline run lacks.
+// leads returns the coverage of a run that the run without faults lacks, grouped by the decision
+// point at which a second fault could test it.
 func (p *Player) leads(r *sim.Result) (all []Lead) {
 	met := map[Ground]bool{}
 	var last *engine.Step
@@ -94,7 +94,8 @@ func (p *Player) leads(r *sim.Result) (all []Lead) {
 	return all
 }
 
-// follow pairs a fault with a second fault at each of its leads that no earlier fault has covered.
+// follow adds pairs of faults to try: first, and a second fault at each decision point where first
+// led to coverage that no earlier fault reached.
 func (s *Search) follow(first engine.Fault, leads []Lead) {
 	for _, l := range leads {
 		before := len(s.covered)

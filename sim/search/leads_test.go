@@ -51,8 +51,8 @@ until: 20s
 expect: [{name: nothing-half-made, eventually: 'secret("default/a") == null || configmap("default/a") != null', lasting: true, within: 5s, of: 10s}]
 `
 
-// A bug in error handling is at a decision that the baseline run lacks. The search finds it right
-// after the single faults, deterministically.
+// A bug in error handling needs a second fault, at a request that the run without faults never
+// sends. The search finds it right after the single faults, deterministically.
 func TestLeads(t *testing.T) {
 	path := scenarioFile(t, rollbackScenario)
 	var stories [2]string
@@ -74,8 +74,9 @@ func TestLeads(t *testing.T) {
 	}
 }
 
-// A branch that runs only once per process is not a lead, because which run takes it depends on the
-// worker. Detecting that costs a second run, except for branches that are known to recur.
+// A branch that runs only once per process does not count as new coverage, because which run takes
+// it depends on the worker. Detecting that costs a second run, except for branches that are known
+// to recur.
 func TestOneTimeBranchesAreNotLeads(t *testing.T) {
 	const always, once = 7, 8
 	p := playerFor(t, scenarioFile(t, rollbackScenario), "none", rollback)

@@ -67,8 +67,8 @@ func (r *Report) join(o *Report) error {
 	return nil
 }
 
-// joinPlan checks that two shards agree on the pairs of the whole search. If one was interrupted,
-// it keeps the more complete statistics of pairs and PCT.
+// joinPlan checks that two shards computed the same numbers of fault pairs for the whole search. If
+// one was interrupted, it keeps the more complete statistics of fault pairs and PCT schedules.
 func (r *Report) joinPlan(o *Report) error {
 	switch {
 	case !r.Interrupted && !o.Interrupted:

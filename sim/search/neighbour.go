@@ -8,13 +8,13 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
-// neighbour returns a player whose reference run is the passing run nearest to a failing one: it
-// has one fault fewer, and shares the longest prefix. The harmless effects of the other faults then
-// do not show up as differences. If no such run differs in a write, the reference stays the
-// baseline run.
+// neighbour returns a Player that compares runs with the passing run most similar to a failing one:
+// that run has one fault fewer, and shares the longest prefix of steps. The harmless effects of the
+// other faults then do not show up as differences. If no such run differs in a write, the Player
+// still compares with the run without faults.
 //
-// Only the explanation of a finding uses the neighbour. Causes are always identified against the
-// baseline run, because one race has many neighbours and needs a single ID.
+// Only the explanation of a finding uses this similar run. Causes are always identified against the
+// run without faults, because one race has many similar passing runs and needs a single ID.
 func (p *Player) neighbour(failing *sim.Result, schedule fault.Schedule) *Player {
 	if len(schedule) < 2 {
 		return p

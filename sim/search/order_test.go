@@ -11,8 +11,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
-// The priority order finds a duplicate child and a lost wake-up either immediately, or in at most
-// half of the schedules that chronological order needs.
+// Trying faults in priority order finds a duplicate Pod and a missed reconcile either immediately,
+// or in at most half of the schedules that chronological order needs.
 func TestPriorityOrderFindsBugsSooner(t *testing.T) {
 	for path, subject := range map[string]sim.Subject{"testdata/children.yaml": children, webScenario: web} {
 		p := playerFor(t, path, "none", subject)
@@ -39,7 +39,8 @@ func TestPriorityOrderFindsBugsSooner(t *testing.T) {
 	}
 }
 
-// faultClass orders deliveries first, then the user's actions, then requests, and fakes last.
+// faultClass orders faults by their target: watch deliveries first, then timeline events, then
+// requests, and simulated cluster components last.
 func faultClass(f engine.Fault) int {
 	switch process, rest, _ := strings.Cut(f.Point, ": "); {
 	case !strings.HasSuffix(process, "-controller"):

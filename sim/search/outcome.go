@@ -18,14 +18,14 @@ type Outcome struct {
 	// Red is true if the code under test failed a check. Cause then identifies the failure.
 	Red     bool
 	Cause   Cause
-	message string // the message of the cause's check
+	message string // the message of the failed check that Cause names
 	// Unapplied lists the decision points of the faults that had no effect.
 	Unapplied []string
 	// Unplayed is true if the only problem was a timeline event that failed or never happened, so
 	// that the run did not test the scenario.
 	Unplayed bool
 	Hash     uint64 // the hash of the trace
-	// Order is the hash of the decisions and their outcomes, ignoring their times.
+	// Order is a hash of the run's sequence of steps and their outcomes, ignoring their times.
 	Order uint64
 	// Rejoins is the index of the baseline run's step from which both runs take the same steps,
 	// ignoring their times.
@@ -33,22 +33,24 @@ type Outcome struct {
 	// Lacks holds, for a run with one fault, the indexes of the baseline run's steps that it does
 	// not take.
 	Lacks []int `json:",omitempty"`
-	// Extra lists decisions of the processes under test that the baseline run lacks.
+	// Extra lists the decision points that the processes under test reach in this run but not in
+	// the run without faults.
 	Extra []fault.Moment
 	Leads []Lead
 	Reach Reach
 }
 
-// Reach is the coverage of a run that its player had not reported before.
+// Reach is the coverage of a run that no earlier run of the same Player had.
 type Reach struct {
-	Points []string // decisions, without their occurrence numbers
-	Rules  []string // "ctl: deliver Pod ADDED -> queue"
-	States []string // "Pod Running"
+	Points []string // the names of decision points, without their occurrence numbers
+	Rules  []string // what enqueued a key, such as "ctl: deliver Pod ADDED -> queue"
+	States []string // the phases that objects reached, such as "Pod Running"
 	Judged []string // the checks that were evaluated
 }
 
-// shows reports whether a smaller run fails for cause c. If c names a key, the same check must fail
-// too, because the key's state was observed when that check failed.
+// shows reports whether the run, which has a shrunk schedule, still fails for cause c. If c names a
+// work queue key, the same check must fail too, because the key's state was observed when that
+// check failed.
 func (o *Outcome) shows(c Cause) bool {
 	return o.Red && o.Cause.ID() == c.ID() && (c.Key == "" || o.Cause.Check == c.Check)
 }
@@ -108,11 +110,12 @@ func phaseOf(r engine.Revision) string {
 	return phase
 }
 
-// maxExtra is how many decisions outside the baseline run one run may add to the candidates for
-// random faults.
+// maxExtra is how many new decision points, which the run without faults lacks, one run may add to
+// the candidates for random faults.
 const maxExtra = 12
 
-// extra returns decisions of the processes under test that the baseline run lacks.
+// extra returns decision points that the processes under test reach in t but not in the run without
+// faults.
 func (p *Player) extra(t *engine.Trace) []fault.Moment {
 	var out []fault.Moment
 	for i := range t.Steps {

@@ -10,14 +10,15 @@ import (
 // A single is a fault, with the outcome of running it alone.
 type single struct {
 	engine.Fault
-	at      int // the index of its decision in the baseline run
+	at      int // the index of the step that the fault targets, in the run without faults
 	rejoins int
 	lacks   []int
 	order   uint64
 	red     bool
 }
 
-// A pair is two faults, with the sum of their positions in the order of trial.
+// A pair is two faults. Its turn is the sum of their positions in the order in which single faults
+// are tried.
 type pair struct {
 	a, b engine.Fault
 	turn int
@@ -29,11 +30,11 @@ type pairs struct {
 	// sameOrder counts the pairs in which one fault alone leaves the order of steps unchanged, or
 	// gives the same order as an earlier fault.
 	sameOrder int
-	// independent counts the pairs in which the run has rejoined the baseline run before the second
-	// fault.
+	// independent counts the pairs in which the first fault's effect is over before the second
+	// fault: the run is again taking the same steps as the run without faults.
 	independent int
-	// exclusive counts the pairs of which only one fault can apply: both target one decision, or
-	// the first removes the second's decision.
+	// exclusive counts the pairs of which only one fault can apply: both target one step, or the
+	// first fault prevents the step that the second targets.
 	exclusive int
 }
 
@@ -66,10 +67,10 @@ func pairsOf(singles []single, written uint64) pairs {
 	return out
 }
 
-// independent reports whether the effect of a ends before the decision of b.
+// independent reports whether the effect of fault a ends before the step that fault b targets.
 func independent(a, b single) bool { return a.at < b.at && a.rejoins <= b.at }
 
-// excludes reports whether a run with fault a leaves no decision for b to apply to.
+// excludes reports whether fault a makes fault b inapplicable, by targeting or preventing b's step.
 func excludes(a, b single) bool {
 	_, lacks := slices.BinarySearch(a.lacks, b.at)
 	return a.at == b.at || a.at < b.at && lacks
@@ -77,7 +78,8 @@ func excludes(a, b single) bool {
 
 func pairCount(n int) int { return n * (n - 1) / 2 }
 
-// first returns up to n pairs. Pairs of faults that are tried early as singles come first.
+// first returns up to n pairs of faults. A pair comes early if its faults come early in the order
+// of single faults.
 func (p *pairs) first(n int) []fault.Schedule {
 	slices.SortStableFunc(p.kept, func(a, b pair) int { return a.turn - b.turn })
 	var out []fault.Schedule

@@ -55,7 +55,7 @@ func TestPairs(t *testing.T) {
 	}
 }
 
-// Pairs of faults that are tried early as singles come first.
+// A pair of faults comes early if its faults come early in the order of single faults.
 func TestFirst(t *testing.T) {
 	var singles []single
 	for i := range 5 {

@@ -15,22 +15,22 @@ import (
 // is one watch of one process, or all other decisions of a process. A priority is a delay of all
 // the thread's decisions, proportional to its rank, and lowering it is one long delay.
 
-// rankDelay is how long a thread's decisions wait for each thread of higher priority. It exceeds
-// the time that a fake takes to react to an event with a write.
+// rankDelay is how long each step of a PCT thread is delayed for each thread of higher priority. It
+// exceeds the time that a simulated cluster component takes to react to an event with a write.
 const rankDelay = 20 * time.Millisecond
 
 // PCT holds the parameters from which PCT schedules are generated.
 type PCT struct {
-	Threads   int `json:"threads"`   // n
-	Decisions int `json:"decisions"` // k
-	Depth     int `json:"depth"`     // d
+	Threads   int `json:"threads"`   // n: the number of watches and processes that get a priority
+	Decisions int `json:"decisions"` // k: the number of decision points in the run without faults
+	Depth     int `json:"depth"`     // d: the number of ordering constraints that a bug may need
 	// Probability is the lower bound 1/(n k^(d-1)) on the chance that one schedule hits a bug that
 	// needs d ordering constraints, provided that delays can produce that order.
 	Probability float64 `json:"probability"`
 
 	points  []engine.Point
-	threads []int                 // the thread of each point
-	room    map[int]time.Duration // for a user's step, the time until the next action on its object, which must stay later
+	threads []int                 // the PCT thread that each decision point belongs to
+	room    map[int]time.Duration // by index in points: the time from a timeline event to the next one on its object, which a delay must not overtake
 	longest time.Duration
 }
 
@@ -101,7 +101,8 @@ func (c *PCT) schedule(seed, number uint64) fault.Schedule {
 const maxRandomFaults = 6
 
 // randomSchedule draws two faults with probability 1/2, three with 1/4 and so on, at most one for
-// each decision. A fault outside the baseline run comes with the fault that leads to its decision.
+// each decision point. If a decision point is reached only after another fault, that fault is
+// included too.
 func randomSchedule(from []fault.Schedule, seed, number uint64) fault.Schedule {
 	random := rand.New(rand.NewPCG(seed^0x72616e646f6d, number))
 	n := 2

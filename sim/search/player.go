@@ -27,7 +27,7 @@ type Setting struct {
 	// Bound is the time after the last fault and the last event within which the checks must hold.
 	// Zero means DefaultBound.
 	Bound time.Duration
-	// Subjects replaces the built-in controllers.
+	// Subjects, if set, are the controller implementations to run instead of the built-in ones.
 	Subjects []sim.Subject
 	// Tree is set if the controllers are built from a source tree.
 	Tree *Tree
@@ -39,7 +39,8 @@ type Tree struct {
 	Runner func(set string) (sim.Runner, error)
 	// Sets lists the patch sets for which a saved finding records verdicts.
 	Sets []string
-	// Models lists those of Sets that run a model because no source tree provides them.
+	// Models lists the patch sets in Sets that run a built-in model of the controller because no
+	// source tree provides them.
 	Models []string
 	// Flags holds the extra flags, quoted for a shell, that a command needs to run the scenario.
 	Flags string
@@ -54,31 +55,32 @@ type Tree struct {
 type Player struct {
 	t *testing.T
 	Setting
-	runner    sim.Runner      // nil for controllers in this process
+	runner    sim.Runner      // runs the controllers in child processes; nil if they run in this process
 	underTest map[string]bool // the processes under test
 	elects    map[string]bool // the processes that use leader election
 	reference referenceRun
-	analyzer  *rootcause.Analyzer   // compares runs with the reference
-	lost      *NoVerdict            // the last inconclusive run; shared with players derived from this one
+	analyzer  *rootcause.Analyzer   // compares failing runs with the reference run
+	lost      *NoVerdict            // the last run that hung or was nondeterministic; shared with Players derived from this one
 	seen      map[string]bool       // the coverage that was already reported
-	recurring map[int]bool          // branches that need no second run: see runWarm
-	met       map[engine.Point]bool // the point names that were already looked up in seen
+	recurring map[int]bool          // the code branches that are known to run more than once per process; see runWarm
+	met       map[engine.Point]bool // the decision points that were already looked up in seen
 }
 
-// A referenceRun is the run that others are compared with: the baseline run, or a neighbour.
+// A referenceRun is the run that others are compared with: the run without faults, or the passing
+// run most similar to a failing one.
 type referenceRun struct {
 	faults   fault.Schedule
 	outcome  *Outcome
 	steps    []engine.Step
 	hashes   []uint64       // one hash for each step
-	index    map[string]int // the index of each point's step
+	index    map[string]int // the index of the step at each decision point
 	ground   map[Ground]bool
 	lastUser time.Duration // the time of the last timeline event
 	detailed *engine.Trace // the same run with call stacks, recorded on demand
 }
 
-// NewPlayer executes the baseline run of a scenario, and fails if it is inconclusive. It uses t
-// only to create synctest bubbles.
+// NewPlayer executes a scenario without added faults, and fails if that run hangs or is
+// nondeterministic. It uses t only to call testing/synctest, which provides virtual time.
 func NewPlayer(t *testing.T, s Setting) (*Player, error) { return newPlayer(t, s, &NoVerdict{}) }
 
 func newPlayer(t *testing.T, s Setting, lost *NoVerdict) (*Player, error) {
@@ -123,7 +125,7 @@ func (p *Player) setReference(r *sim.Result, faults fault.Schedule) {
 func (p *Player) PlayOne(s fault.Schedule) *Outcome {
 	r := p.runWarm(s)
 	o := p.outcome(r)
-	if len(s) == 1 && r.Status == sim.Judged && !o.Red { // only passing single faults are paired
+	if len(s) == 1 && r.Status == sim.Judged && !o.Red { // only single faults that pass are later combined into pairs
 		o.Lacks = p.missingSteps(r.Trace)
 	}
 	return o
@@ -160,7 +162,7 @@ func (s *Setting) runnerOf(variant string) (sim.Runner, error) {
 	return s.Tree.Runner(variant)
 }
 
-// flags returns Tree.Flags, or "" without a tree.
+// flags returns Tree.Flags, or "" if the controllers are not built from a source tree.
 func (s *Setting) flags() string {
 	if s.Tree == nil {
 		return ""
@@ -168,7 +170,7 @@ func (s *Setting) flags() string {
 	return s.Tree.Flags
 }
 
-// module returns Tree.Module, or "" without a tree.
+// module returns Tree.Module, or "" if the controllers are not built from a source tree.
 func (s *Setting) module() string {
 	if s.Tree == nil {
 		return ""

@@ -2,8 +2,8 @@ package search
 
 import "testing"
 
-// If a timeline event fails, the final state lacks its effect, and the code under test is not to
-// blame.
+// If a timeline event fails, the final state lacks its effect. That does not count as a bug in the
+// code under test.
 func TestUnplayed(t *testing.T) {
 	const text = `apiVersion: vmreplay/v1alpha1
 kind: Scenario

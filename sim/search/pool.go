@@ -23,12 +23,12 @@ type Task struct {
 	Bound   time.Duration
 }
 
-// Task returns the task that gives a worker process this setting.
+// Task returns the Task from which a worker process recreates s.
 func (s *Setting) Task() Task { return Task{s.Story.Pos.File, s.Variant, s.Seed, s.Bound} }
 
 // Serve is the main loop of a worker process. It runs the schedules that it reads from in, and
 // writes their outcomes to out, until in is closed. open loads the task's scenario and its source
-// tree, if any. subjects are as in Setting.
+// tree, if any. subjects replace the built-in controllers, as in Setting.
 func Serve(t *testing.T, in io.Reader, out io.Writer, open func(*Task) (*sim.Story, *Tree, error), subjects ...sim.Subject) error {
 	decoder, buffered := gob.NewDecoder(in), bufio.NewWriter(out)
 	encoder := gob.NewEncoder(buffered)

@@ -22,7 +22,7 @@ func TestTwoRacesTwoCauses(t *testing.T) {
 	}
 }
 
-// The leaked record is one cause, although four checks detect it.
+// The leaked ConfigMap is reported as one cause, although four checks detect it.
 func TestOneRaceInEverySearch(t *testing.T) {
 	countCauses(t, "testdata/record.yaml", "delete ConfigMap default/a")
 }

@@ -74,7 +74,7 @@ func views(reports []*Report) []finding.Search {
 			Schedules: r.Schedules.Total(), Failed: r.Schedules.Red, Interrupted: r.Interrupted,
 			Gone: entries(r.Gone), Unconfirmed: entries(r.unconfirmed()), Statistics: r.statistics(),
 		}
-		if len(r.Shards) == r.Of { // another shard may have evaluated them
+		if len(r.Shards) == r.Of { // only when all shards are merged: a missing shard may have evaluated these checks
 			s.NeverEvaluated, s.NeverTrue = r.Coverage.NeverJudged, r.Coverage.NeverReached
 		}
 		for i := range r.Findings {
@@ -131,7 +131,7 @@ func (r *Report) Line(f *Finding) (file string, line int) {
 func (r *Report) locate(at string) finding.Location {
 	where, _, _ := strings.Cut(at, " ")
 	file, number, _ := strings.Cut(where, ":")
-	line, _ := strconv.Atoi(number) // without a valid number, the file is still right
+	line, _ := strconv.Atoi(number) // if the line number is invalid, the file name is still usable
 	return finding.Location{File: filepath.Join(r.Module, file), Line: max(line, 1)}
 }
 

@@ -14,7 +14,7 @@ type Report struct {
 	Scenario string `json:"scenario"`
 	Path     string `json:"path"`
 	Variant  string `json:"variant"`
-	// Sample is the file of the sample from which try generated the scenario.
+	// Sample is the file of the sample object from which "vmreplay try" generated the scenario.
 	Sample string `json:"sample,omitempty"`
 	// Flags holds the extra command-line flags that are needed to run the scenario on a source
 	// tree.
@@ -45,8 +45,8 @@ type Report struct {
 
 	Coverage Coverage  `json:"coverage"`
 	Findings []Finding `json:"findings"`
-	// Gone lists the baseline entries that the search no longer finds. Missed lists those that it
-	// did not find, but that another shard or a larger budget still may.
+	// Gone lists the baseline file's entries that the search no longer finds. Missed lists those
+	// that it did not find, but that another shard or a larger budget still may.
 	Gone      []Known     `json:"gone,omitempty"`
 	Missed    []Known     `json:"missed,omitempty"`
 	NoVerdict []NoVerdict `json:"noVerdict"`
@@ -83,8 +83,8 @@ type Coverage struct {
 	Points          int      `json:"points"`
 	Perturbed       int      `json:"perturbed"`
 	PerturbedPoints []string `json:"perturbedPoints"`
-	// Decisions lists the names of the decisions in all runs, Rules the deliveries that enqueued a
-	// key, and States the phases that objects reached.
+	// Decisions lists the names of the decision points in all runs, Rules the types of watch event
+	// that enqueued a key, and States the phases that objects reached.
 	Decisions []string `json:"decisions"`
 	Rules     []string `json:"rules"`
 	States    []string `json:"states"`
@@ -104,8 +104,8 @@ type Finding struct {
 	// first one.
 	Runs  int `json:"runs"`
 	First int `json:"first"`
-	// Schedule is the shrunk schedule, Story describes each of its faults, and Message is that of
-	// the failed check.
+	// Schedule is the shrunk list of faults, Story describes each of them, and Message is the
+	// message of the failed check.
 	Schedule fault.Schedule `json:"schedule"`
 	Story    []string       `json:"story"`
 	Message  string         `json:"message"`
@@ -128,7 +128,7 @@ type Finding struct {
 	// Notes are assumptions that the finding depends on.
 	Notes []string `json:"notes,omitempty"`
 
-	difference Difference // compared with the nearest passing run
+	difference Difference // how the failing run differs from the most similar passing run
 	reduced    reduction
 	hash       uint64
 }

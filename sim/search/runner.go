@@ -17,7 +17,7 @@ type Runner []func(fault.Schedule) (*Outcome, error)
 // Runner returns a runner with one worker: a copy of p, in this process.
 func (p *Player) Runner() Runner {
 	player := *p
-	player.lost = &NoVerdict{} // the worker reports inconclusive runs in its outcomes
+	player.lost = &NoVerdict{} // not shared with p: the worker reports inconclusive runs in its outcomes
 	player.seen, player.met = map[string]bool{}, map[engine.Point]bool{}
 	player.recurring = maps.Clone(p.recurring)
 	player.analyzer = p.analyzer.Clone() // the analyzer has caches, and both players run concurrently
@@ -32,7 +32,7 @@ type Played struct {
 	Err      error // set instead of Outcome if the worker failed
 }
 
-// runAhead is how many unconsumed outcomes each worker may have.
+// runAhead is how many outcomes each worker may produce before the caller has consumed them.
 const runAhead = 16
 
 // Play runs numbered schedules and yields their outcomes in order. While the caller handles one,
@@ -93,7 +93,7 @@ func (r Runner) playConcurrently(ctx context.Context, schedules iter.Seq2[int, f
 		}
 	})
 	for one := range inOrder {
-		if ctx.Err() != nil || !yield(<-one) { // skip finished outcomes too: shrinking them may take minutes
+		if ctx.Err() != nil || !yield(<-one) { // once canceled, drop finished outcomes too: shrinking their schedules may take minutes
 			return
 		}
 	}

@@ -30,7 +30,7 @@ func TestWorkersRunAhead(t *testing.T) {
 	play := func(fault.Schedule) (*Outcome, error) {
 		switch played.Add(1) {
 		case 1:
-			<-others // the first schedule ends last
+			<-others // block, so that the first schedule finishes last
 		case n:
 			close(others)
 		}

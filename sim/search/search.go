@@ -30,8 +30,8 @@ type Options struct {
 	// Fixtures holds the fixtures that any scenario can load, wherever it is saved. The objects of
 	// other fixtures are inlined in a saved finding.
 	Fixtures fs.FS
-	// Longest limits every delay except those of timeline events. Zero means no limit. Many
-	// controllers deliberately give up on their caches after a few minutes.
+	// Longest limits every injected delay except those of timeline events. Zero means no limit.
+	// Many controllers deliberately stop waiting for their caches after a few minutes.
 	Longest time.Duration
 	// Known reports whether another search has already found a cause. Such a cause is neither
 	// shrunk nor reported again. It may be nil.
@@ -54,12 +54,12 @@ const DefaultDepth = 2
 
 // Progress describes how far a search has come.
 type Progress struct {
-	Phase       string // "single faults"
-	Done, Total int    // schedules of this shard
+	Phase       string // the current phase, such as "single faults"
+	Done, Total int    // how many of this shard's schedules have run, and how many there are
 	Points      int    // decision points of the baseline run that have had a fault
 	Of          int    // all decision points of the baseline run
 	Red         int    // schedules that failed
-	Causes      int    // distinct causes among them
+	Causes      int    // the number of distinct causes among the failed schedules
 }
 
 // A Search looks for schedules that make one variant of one scenario fail.
@@ -68,25 +68,25 @@ type Search struct {
 	runner Runner
 	o      Options
 
-	stopped  func() bool // true after an interrupt; a timeout still lets shrinking finish
+	stopped  func() bool // reports whether the user interrupted the search; a timeout still lets shrinking finish
 	report   *Report
 	choices  fault.Schedule
 	singles  []single
-	extra    []fault.Schedule // pairs of a fault and a second one at a decision that only the first leads to
+	extra    []fault.Schedule // schedules of two faults, in which only the first fault leads to the second's decision point
 	faulted  map[string]bool
-	failures map[string]*failure // by the cause's ID
+	failures map[string]*failure // the failures seen so far, by the ID of their cause
 	done     int
 	total    int
 
 	covered  map[Ground]bool // the coverage of the single faults
-	followed pairs           // pairs of a fault with new coverage and a second fault at that place
+	followed pairs           // pairs of a fault that reached new coverage and a second fault injected there
 }
 
 // maxNoVerdicts is the number of inconclusive runs that ends a search.
 const maxNoVerdicts = 5
 
-// NewSearch prepares a search. The player, in this process, executes the runs that plan the search
-// and that shrink findings. The runner executes all others.
+// NewSearch prepares a search. p executes, in this process, the runs that plan the search and that
+// shrink findings. runner executes all others.
 func NewSearch(p *Player, runner Runner, o Options) *Search {
 	if o.Budget == 0 {
 		o.Budget = DefaultBudget
@@ -197,10 +197,10 @@ func (s *Search) search(ctx context.Context) error {
 	return s.deeper(singles, left-singles, next)
 }
 
-// deeper runs the phases after the most promising single faults. Each gets up to half of the
-// remaining budget: pairs, starting with writes that keep failing and pairs that follow leads; the
-// other single faults; and PCT, up to the expected number of schedules for its depth. Random
-// schedules use the rest.
+// deeper runs the search phases that follow the most promising single faults. Each gets up to half
+// of the remaining budget: pairs of faults, starting with writes that keep failing and pairs whose
+// first fault reached new coverage; the other single faults; and PCT, up to the expected number of
+// schedules for its depth. Random schedules use the rest.
 func (s *Search) deeper(singles, left int, next func(phase) error) error {
 	counts, seed := &s.report.Schedules, s.player.Seed
 	var lasting, drawn []fault.Schedule

@@ -157,8 +157,8 @@ func TestWrittenScenario(t *testing.T) {
 	}
 }
 
-// The verdicts of other variants name only the scenario's own checks, even if a variant never
-// reaches a fault's decision or an event cannot happen.
+// The verdicts that a saved finding records for other variants name only the scenario's own checks,
+// even if a variant never reaches a fault's decision point or a timeline event cannot happen.
 func TestVerdictsOfOtherVariants(t *testing.T) {
 	p := player(t, "all")
 	for _, s := range []fault.Schedule{
@@ -223,7 +223,7 @@ func TestStoppedAtAFinding(t *testing.T) {
 	}
 }
 
-// A "sometimes" condition is reported until some shard reaches it.
+// A "sometimes" condition is reported as never reached unless it was true in a run of some shard.
 func TestNeverReached(t *testing.T) {
 	r := searched(t, "none", Options{Budget: 1, Depth: 1})
 	if diff := cmp.Diff([]string{"page-comes-first"}, r.Coverage.NeverReached); diff != "" {

@@ -63,9 +63,9 @@ func fewest(s fault.Schedule, ask func(fault.Schedule) bool) fault.Schedule {
 	return s
 }
 
-// simplify replaces fault i with the simplest fault that still fails. Each ladder lists faults of
-// one type by increasing strength, and is searched by bisection, because a stronger fault usually
-// fails if a weaker one does.
+// simplify replaces fault i with the simplest fault with which the schedule still fails. Each group
+// of candidates lists faults of one type by increasing strength, and is searched by bisection,
+// because a stronger fault usually causes the failure if a weaker one does.
 func simplify(s fault.Schedule, i int, ask func(fault.Schedule) bool) fault.Schedule {
 	for _, ladder := range fault.Simpler(s[i]) {
 		with := func(rung int) fault.Schedule {

@@ -52,7 +52,7 @@ func TestShrinkProperties(t *testing.T) {
 			}
 		}
 		for id, n := range asked {
-			if n > 2 { // once by Shrink, and once above
+			if n > 2 { // a schedule may be evaluated once by Shrink and once by this test
 				t.Fatalf("asked %d times for %q", n, id)
 			}
 		}

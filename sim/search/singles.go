@@ -10,10 +10,10 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
-// singleFaults returns every single fault for the baseline run, in the order in which to try them.
-// Faults on the scenario's central objects come first, and the first occurrence of a decision comes
-// before the second. Fakes are only delayed, because the code under test is not to blame if one
-// fails.
+// singleFaults returns every fault that can be injected into the run without faults, in the order
+// in which to try them. Faults on objects that a check names or the code under test writes come
+// first, and the first occurrence of a decision point comes before the second. Simulated cluster
+// components are only delayed, because their failure would not be a bug in the code under test.
 func (p *Player) singleFaults() fault.Schedule {
 	type choice struct {
 		engine.Fault
@@ -47,7 +47,8 @@ func (p *Player) singleFaults() fault.Schedule {
 	return schedule
 }
 
-// moment converts a step to the description from which package fault derives the faults to try.
+// moment returns a step's decision point, with the context from which package fault derives the
+// faults to try.
 func (p *Player) moment(s *engine.Step) fault.Moment {
 	return fault.Moment{
 		Point:   s.Point,
@@ -58,7 +59,8 @@ func (p *Player) moment(s *engine.Step) fault.Moment {
 	}
 }
 
-// inScenarioSchedule reports whether the scenario's own schedule already has a fault at the point.
+// inScenarioSchedule reports whether the scenario file already injects a fault at the decision
+// point.
 func (p *Player) inScenarioSchedule(point string) bool {
 	return slices.ContainsFunc(p.Story.Schedule, func(f story.Fault) bool { return f.Point == point })
 }
@@ -70,8 +72,8 @@ func (p *Player) postponed(user *engine.Step) []fault.Trial {
 	return p.eachWrite(user, math.MaxInt64, func(at time.Duration) time.Duration { return at - user.At + time.Millisecond })
 }
 
-// eachWrite returns one delay of a user's step for each later write by another process before the
-// given time.
+// eachWrite returns delays for the timeline event at step user: one for each later write that
+// another process makes before the given time.
 func (p *Player) eachWrite(user *engine.Step, until time.Duration, delay func(at time.Duration) time.Duration) []fault.Trial {
 	var all []fault.Trial
 	last := time.Duration(0)
@@ -88,9 +90,9 @@ func (p *Player) eachWrite(user *engine.Step, until time.Duration, delay func(at
 	return all
 }
 
-// keepUserOrder drops the faults that would move the user's step i past the user's next action on
-// the same object. Deleting an object before creating it, or applying an old spec after its
-// correction, would be a different scenario.
+// keepUserOrder drops the faults that would move the timeline event at step i past the next
+// timeline event on the same object. Deleting an object before creating it, or applying an old spec
+// after its correction, would be a different scenario.
 func (p *Player) keepUserOrder(i int, all []fault.Trial) []fault.Trial {
 	steps := p.reference.steps
 	next := p.nextUserStep(i)
@@ -100,8 +102,8 @@ func (p *Player) keepUserOrder(i int, all []fault.Trial) []fault.Trial {
 	return slices.DeleteFunc(all, func(f fault.Trial) bool { return steps[i].At+f.Lasts() >= steps[next].At })
 }
 
-// nextUserStep returns the index of the user's next action on the object of the user's step i, or
-// -1.
+// nextUserStep returns the step index of the next timeline event on the same object as the timeline
+// event at step i, or -1.
 func (p *Player) nextUserStep(i int) int {
 	steps := p.reference.steps
 	next := slices.IndexFunc(steps[i+1:], func(s engine.Step) bool {
@@ -113,9 +115,9 @@ func (p *Player) nextUserStep(i int) int {
 	return i + 1 + next
 }
 
-// hurried returns the delays that move the user's step i so close to the next action on its object
-// that this action lands just after each write that step i causes. Users do not wait for a
-// controller to finish.
+// hurried returns delays for the timeline event at step i. Each moves it so close to the next
+// timeline event on its object that the next event comes just after one of the writes that step i
+// causes. Users do not wait for a controller to finish.
 func (p *Player) hurried(i int) []fault.Trial {
 	next := p.nextUserStep(i)
 	if next < 0 {

@@ -16,7 +16,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
-// Each single fault appears once, the list is deterministic, and fakes are only delayed.
+// Each single fault appears once, the list is deterministic, and simulated cluster components are
+// only delayed.
 func TestSingleFaults(t *testing.T) {
 	p := player(t, "none")
 	all := p.singleFaults()
@@ -42,8 +43,8 @@ func TestSingleFaults(t *testing.T) {
 	}
 }
 
-// The user's actions on one object keep their order. A page is published at 1.1 s and edited at 5
-// s, so a delayed or repeated publication must come before the edit.
+// Timeline events on one object keep their order. A ConfigMap is created at 1.1 s and edited at 5
+// s, so a delayed or repeated creation must come before the edit.
 func TestUserActionsKeepTheirOrder(t *testing.T) {
 	latest, repeats := map[string]time.Duration{}, map[string]int{}
 	for _, f := range player(t, "none").singleFaults() {
@@ -85,7 +86,7 @@ func TestPCT(t *testing.T) {
 	}
 }
 
-// Options.Longest caps the delays of watches and requests, but not those of the user.
+// Options.Longest caps the delays of watches and requests, but not those of timeline events.
 func TestLongest(t *testing.T) {
 	p := player(t, "none")
 	s := NewSearch(p, nil, Options{Longest: 20 * time.Second})

@@ -45,7 +45,8 @@ func TestSummary(t *testing.T) {
 	}
 }
 
-// Code scanning must not get a result for a finding that is gone, and needs a rule for each other.
+// The SARIF report has no result for a baseline entry that is no longer found, and has a rule for
+// every other finding.
 func TestSARIF(t *testing.T) {
 	t.Chdir(t.TempDir())
 	var text strings.Builder

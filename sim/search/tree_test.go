@@ -29,7 +29,7 @@ func TestServeController(t *testing.T) {
 	})
 }
 
-// childTree returns a tree whose patch sets are the variants of web.
+// childTree returns a Tree whose patch sets are the variants of the test controller web.
 func childTree(t *testing.T) *Tree {
 	t.Helper()
 	remotes := map[string]*lockstep.Remote{}

@@ -16,7 +16,7 @@ import (
 // A Controller is one process that runs code under test.
 type Controller struct {
 	Name string // the process name: "web-controller"
-	Type string // selects the code to run
+	Type string // the controller type, which selects the code to run
 	// Variant pins the controller to one variant. If it is empty, the controller uses the variant
 	// of the run.
 	Variant string
@@ -161,7 +161,8 @@ func (d *document) checkTypes(n *yaml.Node, all []Controller) {
 // that tree's patches.
 const TypeTree = "tree"
 
-// pinOtherTrees pins controllers from trees other than the one under test to the variant "all".
+// pinOtherTrees fixes the variant at "all" for controllers from source trees other than the one
+// under test.
 func pinOtherTrees(all []Controller) {
 	first := firstUnpinned(all)
 	for i, c := range all {

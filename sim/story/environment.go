@@ -6,8 +6,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// Around describes the environment of the controllers, apart from the fakes. A project file can set
-// it for all of its scenarios.
+// Around describes the environment of the controllers, apart from the simulated cluster components
+// (fakes). A project file can set it for all of its scenarios.
 type Around struct {
 	// Stages lists files and directories with KWOK stages.
 	Stages []syntax.Name
@@ -34,8 +34,8 @@ func (d *document) around(a *Around) syntax.Fields {
 // AroundFields returns the fields of Around, for use in a file other than a scenario.
 func AroundFields(r *syntax.Reader, a *Around) syntax.Fields { return (&document{Reader: r}).around(a) }
 
-// Before merges a and b. If both have an entry that matches something, the one from a takes
-// precedence.
+// Before merges a and b. Where entries of both match the same pod, request or webhook, the one from
+// a takes precedence.
 func (a Around) Before(b Around) Around {
 	for _, stage := range b.Stages {
 		if !slices.ContainsFunc(a.Stages, func(s syntax.Name) bool { return s.Text == stage.Text }) {

@@ -10,11 +10,11 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// wholeCluster is the shorthand for all fakes of a working cluster.
+// wholeCluster is the shorthand for all simulated components (fakes) of a working cluster.
 const wholeCluster = "cluster"
 
-// fakes returns the field that lists the fakes to run. If the list contains wholeCluster, it stores
-// that position in works.
+// fakes returns the field that lists the simulated cluster components to run. If the list contains
+// wholeCluster, it stores the position of that entry in works.
 func (d *document) fakes(to *[]string, works **Pos) syntax.Field {
 	f := d.Names("fakes", "the simulated cluster components to run; unlisted ones do not run, and a \"-\" prefix removes one listed earlier", "fake", to, func(all []syntax.Name) {
 		var parts []syntax.Name
@@ -62,7 +62,8 @@ func (d *document) checkFake(name syntax.Name, what string, valid []string) {
 	}
 }
 
-// dependencies returns the fakes that a fake requires and that are not listed explicitly.
+// dependencies returns the simulated components that the named one requires and that are not listed
+// explicitly.
 func (d *document) dependencies(name syntax.Name, named []syntax.Name) (all []syntax.Name) {
 	for _, part := range d.Catalog.Brings[name.Text] {
 		if !slices.Contains(syntax.Texts(named), part) {
@@ -72,7 +73,7 @@ func (d *document) dependencies(name syntax.Name, named []syntax.Name) (all []sy
 	return all
 }
 
-// without removes a fake from those listed before it.
+// without removes the simulated component out from the components listed before it.
 func (d *document) without(parts []syntax.Name, out syntax.Name) []syntax.Name {
 	left := slices.DeleteFunc(slices.Clone(parts), func(part syntax.Name) bool { return part.Text == out.Text })
 	if len(left) == len(parts) {

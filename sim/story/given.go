@@ -18,14 +18,15 @@ type Given struct {
 	CRDs []string
 	// Later lists the kinds whose CRDs are created during the run.
 	Later []syntax.Later
-	// Fixtures lists fixture names: "base/two-nodes" refers to fixtures/base/two-nodes.yaml.
+	// Fixtures names shared files of initial objects: "base/two-nodes" refers to
+	// fixtures/base/two-nodes.yaml.
 	Fixtures []string
 	// Objects holds all initial objects in order, starting with those from fixtures.
 	Objects []Object
 	// StandIns names the fakes, the simulated cluster components, that run.
 	StandIns []string
-	// Settings overrides defaults of the fakes and the API server. The keys come from the catalog,
-	// and the values are not parsed yet.
+	// Settings overrides defaults of the simulated cluster components and the API server. The keys
+	// come from the catalog, and the values are not parsed yet.
 	Settings map[string]string
 	Around
 }

@@ -20,7 +20,8 @@ type InformerClock struct {
 	Pos     Pos
 }
 
-// A Hold pauses watch events from From until Until, or until the end of the run if Until is nil.
+// A Hold pauses the delivery of watch events from From until Until, or until the end of the run if
+// Until is nil.
 type Hold struct {
 	From  Instant
 	Until *Instant

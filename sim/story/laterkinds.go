@@ -24,8 +24,8 @@ func (d *document) later(to *[]syntax.Later) syntax.Field {
     - {apiVersion: shop.example/v1, kind: WebShop}`)
 }
 
-// laterKinds adds the kinds under given.laterKinds to the catalog. It runs before the rest of the
-// file is read, since any part may refer to those kinds.
+// laterKinds adds the kinds whose CRDs are created during the run (given.laterKinds) to the
+// catalog. It runs before the rest of the file is read, since any section may refer to those kinds.
 func (d *document) laterKinds() {
 	given := d.Field(d.Root, "given")
 	if given == nil {

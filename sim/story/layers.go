@@ -41,8 +41,8 @@ func (l layers) ReadDir(name string) ([]fs.DirEntry, error) {
 	return all, nil
 }
 
-// holding returns the first layer that has the file, even if it denies access: an error does not
-// fall through to a later layer.
+// holding returns the first directory that has the file, even if it denies access: an error does
+// not fall through to a later directory.
 func (l layers) holding(name string) folder {
 	for _, f := range l {
 		if _, err := f.Stat(name); !errors.Is(err, fs.ErrNotExist) {
@@ -54,8 +54,8 @@ func (l layers) holding(name string) folder {
 
 var errOutside = errors.New("the path leads outside the scenario's directory tree")
 
-// confined is the fixtures directory of a scenario tree. tree is an absolute path without symlinks.
-// Symlinks may point anywhere inside the tree but not outside it.
+// confined is the directory "fixtures" in the directory tree, which is an absolute path without
+// symlinks. Symlinks may point anywhere below tree but not outside it.
 type confined struct{ tree string }
 
 func (c confined) Open(name string) (fs.File, error) {
@@ -63,7 +63,7 @@ func (c confined) Open(name string) (fs.File, error) {
 }
 
 // Stat lets callers detect a pipe without opening it. It returns errOutside for a symlink that
-// leaves the tree.
+// points outside the directory c.tree.
 func (c confined) Stat(name string) (fs.FileInfo, error) {
 	root, err := os.OpenRoot(c.tree)
 	if err != nil {
@@ -75,8 +75,8 @@ func (c confined) Stat(name string) (fs.FileInfo, error) {
 	if err == nil || errors.Is(err, fs.ErrPermission) {
 		return info, err
 	}
-	// os.Root has no exported error for a path that escapes it. That is the cause if the file is
-	// accessible without the root.
+	// os.Root has no exported error for a path that escapes it. If the file is accessible without
+	// os.Root, such an escape must be why access failed.
 	if _, statErr := os.Stat(filepath.Join(c.tree, inside)); statErr == nil {
 		return nil, errOutside
 	}

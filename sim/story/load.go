@@ -78,7 +78,7 @@ type loader struct {
 	*syntax.Scope
 	fixtures    fs.FS
 	loaded      map[string]bool         // the fixtures loaded so far
-	checks      map[string]*check.Check // by name
+	checks      map[string]*check.Check // the scenario's checks, by name
 	redIsBroken bool                    // verdicts.red is invalid, so the failing variants are unknown
 }
 
@@ -137,7 +137,8 @@ func (d *document) seed(to *uint64) syntax.Field {
 	}).Explained("", "seed: 7")
 }
 
-// metadata returns the metadata field. It stores the position of metadata.control in control.
+// metadata returns the metadata field. It stores in control the position of metadata.control, which
+// declares that every variant should pass.
 func (d *document) metadata(md *Metadata, control *Pos) syntax.Field {
 	return d.Mapping("metadata", "the name and labels of the scenario", syntax.Mapping{What: "metadata", At: control, Fields: syntax.Fields{
 		d.Name("name", "the file name without its extension", &md.Name, func(name syntax.Name) {

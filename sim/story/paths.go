@@ -19,7 +19,7 @@ type Source struct {
 	Name     string // the path within FS
 	Fixtures fs.FS
 
-	renames     *syntax.Renames // from the library; nil if it has none
+	renames     *syntax.Renames // the built-in library's table of old names; nil if it has none
 	deprecation Deprecation     // set if the file was found by a path of an earlier release
 }
 
@@ -29,7 +29,8 @@ func (s Source) Path() string { return syntax.Display(s.FS, s.Name) }
 // A Library holds the scenarios and fixtures that are built into a program. It may be empty.
 type Library struct {
 	Scenarios, Fixtures embed.FS
-	// Renames, if not nil, applies to all scenarios that Open finds, built in or not.
+	// Renames, if not nil, maps names of an earlier release to current ones. It applies to all
+	// scenarios that Open finds, built in or not.
 	Renames *syntax.Renames
 }
 
@@ -40,8 +41,8 @@ const library = "scenarios"
 // is empty. A path that does not exist on disk may refer to built-in scenarios in the form that
 // reports print: "scenarios/DIR/NAME.yaml".
 //
-// A scenario's tree is the nearest ancestor directory that contains a directory "fixtures".
-// Fixtures are looked up there first, then in the library. The error is an Errors.
+// A scenario's fixtures are looked up first in the directory "fixtures" of its nearest ancestor
+// directory that has one, then in the library. The error is an Errors.
 func (l Library) Open(paths []string) ([]Source, error) {
 	if len(paths) == 0 {
 		all, err := l.builtIn(".")

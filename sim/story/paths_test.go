@@ -19,8 +19,8 @@ import (
 // library is the project's built-in library.
 var library = story.Library{Scenarios: scenarios.FS, Fixtures: fixtures.FS}
 
-// builtIn returns the name of a built-in fixture that loads with the test catalog, independent of
-// the packs' content.
+// builtIn returns the name of a built-in fixture that loads with the test catalog, so that the
+// tests do not depend on any product's fixtures.
 func builtIn(t *testing.T) string {
 	t.Helper()
 	var found string
@@ -157,7 +157,8 @@ func TestEmptyFolder(t *testing.T) {
 	}
 }
 
-// TestFixturesStayInTheTree checks that an untrusted scenario cannot read files outside its tree.
+// TestFixturesStayInTheTree checks that an untrusted scenario cannot read files outside the
+// directory that contains its fixtures directory.
 func TestFixturesStayInTheTree(t *testing.T) {
 	disk(t, map[string]string{
 		"outside/secret.yaml":       fixture("objects: []"),
@@ -197,8 +198,8 @@ func TestFixturesStayInTheTree(t *testing.T) {
 	}
 }
 
-// TestOwnFixturesComeFirst checks that a tree's fixture overrides a built-in one, and that the
-// other built-in ones remain available.
+// TestOwnFixturesComeFirst checks that a fixture on disk overrides a built-in one of the same name,
+// and that the other built-in ones remain available.
 func TestOwnFixturesComeFirst(t *testing.T) {
 	shared := builtIn(t)
 	disk(t, map[string]string{

@@ -29,12 +29,12 @@ type Pods struct {
 type Illness struct {
 	After time.Duration // measured from the container's start
 	For   time.Duration // 0 means until the container exits
-	Times int           // the number of container starts affected; 0 means all
+	Times int           // how many starts of the container have failing probes; 0 means all
 }
 
 // Init describes the behaviour of init containers.
 type Init struct {
-	Takes time.Duration // 0 keeps the default
+	Takes time.Duration // how long an init container runs; 0 keeps the default
 	Fails *Failure
 }
 
@@ -42,7 +42,7 @@ type Init struct {
 type Failure struct {
 	ExitCode int
 	After    time.Duration // measured from the container's start
-	Times    int           // the number of exits; 0 means every time
+	Times    int           // how many times the container exits; 0 means after every start
 }
 
 const podsText = `This needs the kubelet fake. An entry selects containers by match, image or both; a single entry need not be in a list. If several entries set the same field for a container, the first wins. An entry that affects no container fails the run. Sidecars are affected only by pull and by entries that name their image.

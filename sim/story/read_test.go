@@ -55,7 +55,7 @@ func TestTrailingSeparatorAndEmptyDescription(t *testing.T) {
 	}
 }
 
-// bomb expands to 10^10 values.
+// bomb returns YAML whose nested aliases expand to 10^10 values.
 func bomb() string {
 	var b strings.Builder
 	b.WriteString("a0: &a0 x\n")
@@ -66,7 +66,7 @@ func bomb() string {
 	return b.String()
 }
 
-// longBomb expands to a million values.
+// longBomb returns YAML whose aliases expand to a million values.
 func longBomb() string {
 	return "[&a [" + strings.Repeat("1,", 1000) + "]" + strings.Repeat(",*a", 1000) + "]"
 }

@@ -43,7 +43,8 @@ func (l *loader) currentFixture(name syntax.Name) syntax.Name {
 	return syntax.Name{Text: current, Pos: name.Pos}
 }
 
-// addDefaults completes the objects of a scenario that was written for an earlier release.
+// addDefaults adds fields that an earlier release did not require to the objects of a scenario
+// written for that release.
 func (l *loader) addDefaults(s *Scenario) {
 	if !l.Outdated {
 		return

@@ -102,7 +102,7 @@ func everyField(s *spec.Schema, see func(string)) {
 			continue
 		}
 		see(name)
-		if name != "red" { // its keys are variant names
+		if name != "red" { // the keys below verdicts.red are variant names, not fields
 			everyField(&property, see)
 		}
 	}

@@ -19,10 +19,10 @@ type System struct {
 
 // A Route is a fixed response to matching requests.
 type Route struct {
-	Method, Path string // * matches one path segment, or any text in a statement or command
+	Method, Path string // in Path, * matches one path segment, or any text in an SQL statement or Redis command
 	Status       int
 	Header       map[string]string
-	Answer       any // nil for no body; a string is sent as is, anything else as JSON
+	Answer       any // the response body: nil for none; a string is sent as is, anything else as JSON
 	Pos          Pos
 }
 

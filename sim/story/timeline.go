@@ -16,8 +16,8 @@ import (
 type Event struct {
 	Name  string // optional; lets other parts of the scenario refer to the event
 	At    *time.Duration
-	When  *Expr  // the first time that the expression is true
-	Once  string // when the named event has happened
+	When  *Expr  // the event happens the first time that this expression is true
+	Once  string // the name of another event that this one follows
 	After time.Duration
 	Do    event.Action
 	Pos   Pos

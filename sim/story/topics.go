@@ -20,7 +20,7 @@ type Topic struct {
 	Name string
 	// Aliases are earlier names of the topic. Files may use them, but listings omit them.
 	Aliases []string
-	Family  string // "check"
+	Family  string // the topic's category, such as "check"
 	Text    string
 	Fields  syntax.Fields
 	// Words lists the keywords that an entry of this section can use in addition to Fields.

@@ -7,9 +7,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
-// world is the scenario that the documentation examples are inserted into. With control, no variant
-// is expected to fail, so an example may replace the checks. The examples of metadata and verdicts
-// need failing instead.
+// world is the scenario that the documentation examples are inserted into. The constant control
+// adds metadata and verdicts that expect no variant to fail, so an example may replace the checks.
+// The examples of metadata and verdicts need the constant failing instead.
 const (
 	world = `given:
   fixtures: [base/two-nodes]

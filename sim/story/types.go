@@ -43,7 +43,7 @@ type (
 	Instant = syntax.Instant
 )
 
-// Alone is the only variant of a scenario without controllers.
+// Alone is the name of the only variant that a scenario without controllers has.
 const Alone = "none"
 
 // A Scenario describes an initial state, a timeline of events, and the checks that must pass.
@@ -53,14 +53,14 @@ type Scenario struct {
 	Given       Given
 	Controllers []Controller
 	Timeline    []Event
-	Informers   []InformerClock // the keyword informerDelays
+	Informers   []InformerClock // delayed or paused informers; the keyword is informerDelays
 	// Schedule lists faults by decision point. Generated object names depend on the seed, so a
 	// scenario with a schedule may also set Seed.
 	Schedule []Fault
 	Seed     *uint64
 	// Grace, if not 0, evaluates the run as a search does: deadlines are extended to this long
-	// after the last event or fault, and checks that apply only to the written schedule are
-	// skipped.
+	// after the last event or fault, and checks that a search skips, such as those of exact times,
+	// are skipped.
 	Grace time.Duration
 	// Until is the length of the run, in virtual time.
 	Until    time.Duration

@@ -12,7 +12,7 @@ import (
 type Webhook struct {
 	Name  string // the webhook's name, or the CRD's name for a conversion webhook
 	Deny  string // the rejection message
-	Patch string // RFC 6902, in YAML or JSON
+	Patch string // the JSON patch (RFC 6902) that the webhook returns, written in YAML or JSON
 	Down  bool
 	Pos   Pos
 }

@@ -54,7 +54,8 @@ func (a *API) Listing() Listing {
 func (a *API) Breaks(released Listing) []Break {
 	defined := func(name string, _ *types.TypeName) bool { return strings.HasPrefix(released[name], "type") }
 	return breaks(released, a.list(defined, false), func(released, current string) bool {
-		// These changes accept all code that the released form accepted.
+		// The new form is compatible if all code that compiled against the released form still
+		// compiles.
 		return current == released || "promoted "+current == released || "pointer "+current == released ||
 			current == "var "+released
 	})
@@ -99,7 +100,7 @@ func (a *API) path(p *types.Package) string { return strings.TrimPrefix(p.Path()
 type lister struct {
 	module  string
 	names   map[*types.TypeName]string // the exported name of each type of the module that has one
-	open    []*types.TypeName          // the unnamed types being listed, to stop at cycles
+	open    []*types.TypeName          // the types without an exported name that are being listed; stops the recursion at cycles
 	listing Listing
 }
 

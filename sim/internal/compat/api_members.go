@@ -59,7 +59,7 @@ func (l *lister) fields(name string, t *types.Named) {
 				continue
 			}
 			kind := "field "
-			if depth > 0 { // a composite literal cannot set it
+			if depth > 0 { // a promoted field, which a composite literal cannot set
 				kind = "promoted field "
 			}
 			l.add(name+"."+f.Name(), kind, f.Type(), "")
@@ -83,8 +83,8 @@ func embeddedStruct(f *types.Var) *types.Struct {
 	return s
 }
 
-// methods lists the exported methods of a type. Of those that a struct gets from other modules,
-// the embedded field is listed instead.
+// methods lists the exported methods of a type. It omits methods that are promoted from a type of
+// another module, because the embedded field is listed instead.
 func (l *lister) methods(name string, t *types.Named) {
 	ofValue, all := types.NewMethodSet(t), types.NewMethodSet(types.NewPointer(t))
 	if types.IsInterface(t) {

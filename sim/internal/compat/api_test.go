@@ -143,8 +143,8 @@ func Buy(item *Item) shop.Receipt { return shop.Buy(item) }
 func Pack(b Box[Item])            { shop.Pack(b) }
 `
 
-// Types may move behind aliases, and their fields and methods are still checked there, also
-// against a release that was recorded after the move.
+// A type may move to another package if an alias remains. Its fields and methods are still checked,
+// also against a release that was recorded after the move.
 func TestTypesMovedBehindAliases(t *testing.T) {
 	moved := strings.NewReplacer("Item", "Product", "receipt", "Receipt").Replace(shop)
 	api := loadAPI(t, shopModule(t, shopAliases, moved))

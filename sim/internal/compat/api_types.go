@@ -7,8 +7,9 @@ import (
 	"strings"
 )
 
-// A typePrinter prints the types of one item without what may change freely: the names of
-// parameters and type parameters, aliases, and the package that a type is declared in.
+// A typePrinter prints the types in one API item. It omits details that do not affect
+// compatibility: the names of parameters and type parameters, aliases, and the package that a type
+// is declared in.
 type typePrinter struct {
 	*lister
 	unnamed []*types.Named // types of the module without an exported name, printed as _1, _2, ...

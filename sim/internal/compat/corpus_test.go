@@ -72,14 +72,15 @@ func cmdExtends(ts *testscript.TestScript, _ bool, args []string) {
 	}
 }
 
-// cmdHardlink implements "hardlink FILE LINK". A finished search removes its journal, and the
-// link keeps the content.
+// cmdHardlink implements "hardlink FILE LINK". Scripts use it to keep a search's journal (its
+// progress file), which the search removes when it finishes.
 func cmdHardlink(ts *testscript.TestScript, _ bool, args []string) {
 	ts.Check(os.Link(ts.MkAbs(args[0]), ts.MkAbs(args[1])))
 }
 
-// cmdResumed implements "resumed BEFORE AFTER" for two states of a journal: the search kept all
-// complete entries, added others, and ran none of the recorded schedules again.
+// cmdResumed implements "resumed BEFORE AFTER" for two copies of a search's journal (its progress
+// file). It checks that the resumed search kept all complete entries, added others, and ran none of
+// the recorded fault schedules again.
 func cmdResumed(ts *testscript.TestScript, _ bool, args []string) {
 	before, schedules := journalEntries(ts.ReadFile(args[0]))
 	added, kept := strings.CutPrefix(ts.ReadFile(args[1]), before)

@@ -14,8 +14,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// Every built-in scenario of a release gives its released hash under every variant, unless
-// corrections.txt has the new hash and the model correction that changed it.
+// Every built-in scenario of a release gives the released trace hash with every controller variant,
+// unless corrections.txt lists the new hash and the correction to the simulation that changed it.
 func TestReleasedHashes(t *testing.T) {
 	current := currentHashes(t)
 	eachRelease(t, "hashes.txt", func(t *testing.T, path string) {
@@ -34,7 +34,7 @@ func currentHashes(t *testing.T) Listing {
 	var stderr bytes.Buffer
 	cmd := exec.CommandContext(t.Context(), binary(t), "run", "--format", "json")
 	cmd.Dir, cmd.Stderr = t.TempDir(), &stderr
-	out, runErr := cmd.Output() // other tests check the verdicts
+	out, runErr := cmd.Output() // only the hashes matter here; other tests check which runs pass
 	var report struct {
 		Results []struct{ Path, Variant, Hash string }
 	}

@@ -45,7 +45,7 @@ func missing(at string, released, current any) string {
 			return missing(fmt.Sprintf("%s/%d", at, i), item, items[i])
 		}
 	default:
-		fixed := slices.Contains(fixedFields, path.Base(at)) || path.Base(path.Dir(at)) == "cells" // of a matrix
+		fixed := slices.Contains(fixedFields, path.Base(at)) || path.Base(path.Dir(at)) == "cells" // "cells" holds the results in a matrix report
 		if fixed && released != current {
 			return fmt.Sprintf("%s: expected %v, found %v", at, released, current)
 		}

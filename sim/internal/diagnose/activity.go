@@ -29,10 +29,10 @@ func RequestsKind(s *discover.Sample, run *engine.Trace) bool {
 	})
 }
 
-// FindHandler reports whether any process of the operator is concerned with the sample: the main
-// process requests its kind, or a companion watches it. In the second case FindHandler sets
-// s.Handler. A sample of a built-in kind always counts, because the operator may read it only after
-// some other event.
+// FindHandler reports whether any process of the operator handles the sample: the main process
+// requests its kind, or a companion (another process of the installation) watches it. In the second
+// case FindHandler sets s.Handler. A sample of a built-in kind always counts, because the operator
+// may read it only after some other event.
 func FindHandler(o *discover.Operator, s *discover.Sample, run *engine.Trace) bool {
 	if s.Builtin || RequestsKind(s, run) {
 		return true
@@ -55,8 +55,9 @@ func watchedNamespaces(s *discover.Sample, process string, run *engine.Trace) (a
 	return all
 }
 
-// Acts reports whether the operator wrote anything but heartbeats after the user created the sample.
-// For some kinds it does not: it only reads them when it reconciles other objects.
+// Acts reports whether the operator wrote anything but heartbeats (Leases and Events) after the
+// user created the sample. Samples of some kinds cause no writes: the operator only reads them when
+// it reconciles other objects.
 func Acts(s *discover.Sample, run *engine.Trace) bool {
 	created := false
 	return slices.ContainsFunc(run.Steps, func(step engine.Step) bool {

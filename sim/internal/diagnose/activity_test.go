@@ -29,7 +29,8 @@ func TestActs(t *testing.T) {
 	}
 }
 
-// If only a companion watches a sample's kind, that companion becomes its handler.
+// If only a secondary process of the operator watches a sample's kind, Sample.Handler is set to
+// that process.
 func TestFindHandler(t *testing.T) {
 	o := discover.Operator{Companions: []discover.Companion{{Name: "hooks"}, {Name: "painter"}}}
 	sends := func(process, verb string) *engine.Trace {
@@ -50,7 +51,7 @@ func TestFindHandler(t *testing.T) {
 	}
 }
 
-// Only the last change to the sample counts.
+// DeletedByOperator looks only at the last change to the sample.
 func TestDeletedByOperator(t *testing.T) {
 	ref := engine.Ref{Kind: "Gear", Name: "one"}
 	step := func(process string, there bool) engine.Step {

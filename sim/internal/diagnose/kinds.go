@@ -44,7 +44,7 @@ func MissingKinds(run *engine.Trace) (all []apischema.GroupResource) {
 		if kind, ok := crlog.UnsyncedType(n.Text); ok {
 			add(kind, queried...)
 		}
-		if gvk, ok := crlog.MissingKind(n.Text); ok && gvk.Group != "" { // no CRD can add to the core group
+		if gvk, ok := crlog.MissingKind(n.Text); ok && gvk.Group != "" { // skip the core group, to which no CRD can add a kind
 			add(gvk.Kind, gvk.Group)
 		}
 		if group, ok := crlog.MissingGroup(n.Text); ok {

@@ -10,8 +10,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/discover"
 )
 
-// A cache that times out is attributed to the groups that the operator queried. Other errors name
-// their group.
+// A cache sync timeout names no API group, so the missing kind is attributed to the groups for
+// which the operator sent discovery requests. Other errors name their group.
 func TestMissingKinds(t *testing.T) {
 	step := func(process, path string) engine.Step {
 		return engine.Step{Point: engine.Point{Process: process, Verb: "get", Kind: path}}

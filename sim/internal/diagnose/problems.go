@@ -18,10 +18,10 @@ import (
 
 // These patterns recognize a problem in a status.
 var (
-	errorField       = regexp.MustCompile(`(?i)(error|failure)(message|reason)?$`)                                                         // a problem if set
-	failureCondition = regexp.MustCompile(`(Failed|Failure|Error|Degraded|Stalled)$`)                                                      // a problem if True
-	successCondition = regexp.MustCompile(`(Ready|Available|Healthy|Synced|Reconciled|Accepted|Valid|Succeeded|Established|Provisioned)$`) // a problem if False
-	failurePhase     = regexp.MustCompile(`(?i)^(fail|error|invalid|degraded)`)                                                            // a one-word value
+	errorField       = regexp.MustCompile(`(?i)(error|failure)(message|reason)?$`)                                                         // names of fields that report a problem when set
+	failureCondition = regexp.MustCompile(`(Failed|Failure|Error|Degraded|Stalled)$`)                                                      // condition types that report a problem when True
+	successCondition = regexp.MustCompile(`(Ready|Available|Healthy|Synced|Reconciled|Accepted|Valid|Succeeded|Established|Provisioned)$`) // condition types that report a problem when False
+	failurePhase     = regexp.MustCompile(`(?i)^(fail|error|invalid|degraded)`)                                                            // one-word values, such as a phase, that report a problem
 )
 
 // StatusProblem returns the problem that the sample's status reports at the end of a run, or else the
@@ -37,7 +37,8 @@ func StatusProblem(s *discover.Sample, run *engine.Trace) string {
 	return shorten(cmp.Or(p.errorField, p.condition, p.phase, lastWarning(s, run)))
 }
 
-// statusProblems holds the first problem of each sort in a status, the most informative sort first.
+// statusProblems holds the first error field, the first failing condition and the first failing
+// phase of a status. Its fields are ordered from most to least informative.
 type statusProblems struct{ errorField, condition, phase string }
 
 func (p *statusProblems) collect(value any) {

@@ -8,9 +8,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/discover"
 )
 
-// AddStubs adds a stub with an empty response to o.Stubs for each request that went unanswered, and
-// returns the advice that it followed. It replaces o.Stubs with a new map, so the caller can restore
-// the previous one.
+// AddStubs adds a stub with an empty response to o.Stubs for each external request that had no
+// stub, and returns the entries of advice that it applied. It replaces o.Stubs with a new map, so
+// the caller can restore the previous one.
 func AddStubs(o *discover.Operator, advice []sim.Advice) (followed []sim.Advice) {
 	all := discover.Stubs{}
 	maps.Copy(all, o.Stubs)
@@ -23,8 +23,8 @@ func AddStubs(o *discover.Operator, advice []sim.Advice) (followed []sim.Advice)
 	return followed
 }
 
-// MaxHostStubs limits ExtendStubs: an operator that sends a new request in every run would never
-// run out of them.
+// MaxHostStubs limits the stubs that ExtendStubs adds. Without a limit, an operator that sends a
+// new request in every run would get new stubs forever.
 const MaxHostStubs = 100
 
 // ExtendStubs is like AddStubs, but only for further requests to hosts that have a stub already. It

@@ -22,7 +22,8 @@ const (
 	WatchedNamespace Reason = iota + 1
 	// OwnObject means that the operator looked for its own Pod or Deployment.
 	OwnObject
-	// Setting means that the operator requested an object that the repository has outside the installation.
+	// Setting means that the operator requested a configuration object, such as a ConfigMap, that
+	// is in the repository but not in the chosen installation.
 	Setting
 	// Reference means that the sample refers to a Secret or ConfigMap that nothing creates.
 	Reference
@@ -33,9 +34,10 @@ type Addition struct {
 	Reason Reason
 	// Object is the object that was added or moved. Reason and Object identify an addition.
 	Object engine.Ref
-	// SampleKind is the kind of the sample that refers to Object, for Reference.
+	// SampleKind is the kind of the sample that refers to Object. It is set if Reason is Reference.
 	SampleKind string
-	// Folder is the folder that was installed and Count the number of its objects, for Setting.
+	// Folder is the folder that was installed and Count the number of its objects. They are set if
+	// Reason is Setting.
 	Folder string
 	Count  int
 }
@@ -64,7 +66,7 @@ func Supply(o *discover.Operator, s *discover.Sample, previous *discover.Previou
 	watched := watchedNamespaces(s, s.Process(), run)
 	if !s.Cluster && len(watched) > 0 && !slices.Contains(watched, "") && !slices.Contains(watched, s.NamespaceOrDefault()) {
 		s.MoveTo(watched[0])
-		return []Addition{{Reason: WatchedNamespace, Object: s.Ref()}} // the next run shows what is missing there
+		return []Addition{{Reason: WatchedNamespace, Object: s.Ref()}} // add nothing else: the next run shows what the new namespace lacks
 	}
 	added = append(supplyOwnObjects(o, run), supplySettings(o, run)...)
 	if !FindHandler(o, s, run) {

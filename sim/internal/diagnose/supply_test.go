@@ -40,7 +40,8 @@ func wantSupplied(t *testing.T, o *discover.Operator, s *discover.Sample, run *e
 	}
 }
 
-// A setting that the operator or a companion requests is installed once, with the rest of its folder.
+// A ConfigMap that any process of the operator requests is installed once, with the rest of its
+// folder.
 func TestSupplySettings(t *testing.T) {
 	o := findGears(t)
 	o.Companions = []discover.Companion{{Name: "hooks"}}
@@ -56,7 +57,7 @@ func TestSupplySettings(t *testing.T) {
 	}
 }
 
-// The operator's own objects are installed only if it looks for one of them.
+// The operator's own Deployment, ReplicaSet and Pod are installed only if it looks for one of them.
 func TestSupplyOwnObjects(t *testing.T) {
 	for _, run := range []*engine.Trace{
 		nil, request(discover.ProgramName, "get", "Pod", "gears/other", "404"), request(discover.ProgramName, "get", "Secret", "gears/pod", "404"),
@@ -76,7 +77,8 @@ func TestSupplyOwnObjects(t *testing.T) {
 	}
 }
 
-// A Secret that the operator did not find is synthesized once, as are those in fields of the same name.
+// A Secret that the operator did not find is synthesized once. So are the Secrets that other fields
+// with the same field name refer to.
 func TestSupplyReferences(t *testing.T) {
 	s := gear("spec: {keySecretName: key, latch: {name: lock}, title: key, other: {keySecretName: spare}, last: {name: end}}")
 	run := request(discover.ProgramName, "get", "Secret", "default/lock", "404")

@@ -44,7 +44,7 @@ func flagName(arg string) string {
 // Go code.
 func (o *Operator) flagsInSource() map[string]bool {
 	all := map[string]bool{}
-	_ = walkFiles(o.Dir, func(file string) error { // Find has read the same folders
+	_ = walkFiles(o.Dir, func(file string) error { // errors are ignored: Find has already read these folders
 		if filepath.Ext(file) != ".go" {
 			return nil
 		}
@@ -59,8 +59,8 @@ func (o *Operator) flagsInSource() map[string]bool {
 	return all
 }
 
-// flagOverrides are the values that replace those of the installation. Without them, runs take
-// about twice as long.
+// flagOverrides are flag values that replace the ones in the operator's manifests. Without them,
+// runs take about twice as long.
 var flagOverrides = map[string]string{
 	// No client requests metrics, and generating their certificate costs a second per run.
 	"--metrics-bind-address": "0",
@@ -81,7 +81,7 @@ func overrideFlags(args []string) (kept []string) {
 			kept = append(kept, args[i])
 			continue
 		}
-		if !setsFlag(kept, flagName(name)) { // a patch may repeat a flag of its base
+		if !setsFlag(kept, flagName(name)) { // a kustomize patch may repeat a flag of its base
 			kept = append(kept, name+"="+value)
 		}
 		if next := i + 1; !joined && next < len(args) && flagName(args[next]) == "" && (value != "false" || args[next] == "true" || args[next] == "false") {
@@ -96,8 +96,9 @@ func setsFlag(args []string, name string) bool {
 	return slices.ContainsFunc(args, func(arg string) bool { return flagName(arg) == name })
 }
 
-// withUserArgs appends the user's arguments to those of the installation. The user's value for one
-// of the overridden flags replaces vmreplay's. Other flags may be repeatable, so both values stay.
+// withUserArgs appends the user's arguments to those of the installation. If the user sets a flag
+// in flagOverrides, the user's value replaces the override. Other flags may be repeatable, so both
+// values stay.
 func withUserArgs(installed, user []string) []string {
 	return append(slices.DeleteFunc(installed, func(arg string) bool {
 		return flagOverrides["--"+flagName(arg)] != "" && setsFlag(user, flagName(arg))

@@ -20,8 +20,8 @@ func (o *Operator) storageClasses() (all []Object) {
 		}
 		all = append(all, newStorageClass(name))
 	}
-	// A scenario with its own classes does not get the cluster's default class, which claims
-	// without a class need.
+	// A scenario that has StorageClasses of its own does not get the cluster's default
+	// StorageClass, but PVCs that name no class need a default.
 	if given := slices.Concat(all, o.Installed); slices.ContainsFunc(given, isStorageClass) && !slices.ContainsFunc(given, isDefaultClass) {
 		class := newStorageClass("cluster-default")
 		class.SetAnnotations(map[string]string{defaultClassAnnotation: "true"})

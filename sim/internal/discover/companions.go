@@ -14,7 +14,7 @@ import (
 // or the operator's program with other arguments. It typically serves webhooks or manages their
 // certificates.
 type Companion struct {
-	Name    string // the name of its Deployment, which is also its name in scenarios
+	Name    string // the name of its Deployment, which is also its process name in scenarios
 	Program string // the folder of its main package
 	Pod     lockstep.Pod
 }
@@ -36,7 +36,7 @@ func (o *Operator) findCompanions(own *workload, all []Object) (processes []Comp
 			name += "-beside"
 		}
 		if slices.ContainsFunc(processes, func(p Companion) bool { return p.Name == name }) {
-			continue // another container of the same Deployment, or a Deployment of that name in another namespace
+			continue // skip a duplicate name: another container of one Deployment, or a Deployment in another namespace
 		}
 		pod := w.pod(all)
 		pod.Env = withPodEnv(pod.Env, pod.Namespace)
@@ -45,8 +45,8 @@ func (o *Operator) findCompanions(own *workload, all []Object) (processes []Comp
 	return processes
 }
 
-// RemoveCompanion leaves a companion out of future runs, and reports whether there was one of that
-// name.
+// RemoveCompanion removes the named process from o.Companions, so that future runs do not start it.
+// It reports whether there was such a process.
 func (o *Operator) RemoveCompanion(name string) bool {
 	before := len(o.Companions)
 	o.Companions = slices.DeleteFunc(o.Companions, func(p Companion) bool { return p.Name == name })

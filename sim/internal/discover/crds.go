@@ -148,7 +148,7 @@ func SpecSchema(kind, sample Object) *apiextensionsv1.JSONSchemaProps {
 // AddCRDFiles adds the CRDs in files of other projects, and returns the names of those that are new.
 func (o *Operator) AddCRDFiles(files []string) (added []string) {
 	for _, file := range files {
-		text, _ := readText(file) // the caller has just read it
+		text, _ := readText(file) // the error is ignored: the caller has just read this file
 		added = append(added, o.addCRDs(slices.DeleteFunc(concreteObjects(file, text), func(d Object) bool { return d.GetKind() != crdKind }))...)
 	}
 	return added

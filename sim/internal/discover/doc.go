@@ -1,9 +1,9 @@
-// Package discover finds what it takes to run the operator of a repository: its program, the pod and
-// objects that its installation creates, its CRDs, and a sample of each kind.
+// Package discover finds what it takes to run the operator of a repository: its program, the pod
+// and objects that its installation creates, its CRDs, and a sample of each kind.
 //
 // Find reads the repository's files and its git history. It runs none of the repository's code,
 // writes nothing and does not use the network. docs/discovery.md describes how it chooses.
 //
-// Some needs show only when the operator runs. Package diagnose reads them from a trace and calls
-// the methods of Operator and Sample that add what is missing.
+// Some missing prerequisites are visible only when the operator runs. Package diagnose finds them
+// in a trace and calls the methods of Operator and Sample that add them.
 package discover

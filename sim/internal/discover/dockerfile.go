@@ -18,7 +18,7 @@ import (
 type dockerfile struct {
 	path, text string
 	stages     []*stage
-	links      []string // the targets of the relative symbolic links that it creates
+	links      []string // the targets of the relative symbolic links that the Dockerfile creates
 }
 
 // A stage is the part of a Dockerfile from one FROM to the next.
@@ -28,7 +28,8 @@ type stage struct {
 	programs         []string          // the base names of the copied files and of the entry point
 }
 
-// addImageFiles adds the files of their images to the pods of the operator and its companions.
+// addImageFiles gives the pod of each of the operator's processes the files that its container
+// image contains.
 func (o *Operator) addImageFiles(repo *repository) {
 	repo.addImageFiles(&o.Pod, o.Programs[0].Dir)
 	for i := range o.Companions {
@@ -92,7 +93,8 @@ func (repo *repository) findImageStage(program string) (file *dockerfile, best *
 // platformArgs substitutes the target platform of the image: Linux on this machine's architecture.
 var platformArgs = strings.NewReplacer("${TARGETARCH}", runtime.GOARCH, "$TARGETARCH", runtime.GOARCH, "${TARGETOS}", "linux", "$TARGETOS", "linux")
 
-// parse sets the stages that produce an image. It drops those that other stages copy from.
+// parse sets d.stages to the build stages that produce a final image. It drops intermediate stages,
+// which other stages copy from.
 func (d *dockerfile) parse(repo *repository) {
 	if d.stages != nil {
 		return // already parsed for another program
@@ -169,7 +171,7 @@ func (d *dockerfile) copy(repo *repository, s *stage, args []string) {
 			if err == nil && !info.IsDir() && isFolder {
 				in = path.Join(in, path.Base(relative))
 			}
-			if in != "/" && repo.mains[relative] == nil { // a copy to / would hide the host's files, and a main package stands for its binary
+			if in != "/" && repo.mains[relative] == nil { // skip a copy to /, which would hide the host's files, and a main package's folder, which here means the compiled binary
 				s.copies[in] = relative
 			}
 		}

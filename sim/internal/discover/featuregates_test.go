@@ -17,7 +17,7 @@ func TestEnableFeatures(t *testing.T) {
 		{[]string{"--feature-gates", "Red=true"}, []string{"--feature-gates", "Red=true,Widget=true"}, false},
 		{[]string{"--feature-gates=Widget=false"}, []string{"--feature-gates=Widget=false"}, false},
 		{nil, []string{"--feature-gates=Widget=true"}, true},
-		{[]string{"--feature-gates=Widget=,Red="}, []string{"--feature-gates=Widget=true,Red=false"}, false}, // from a chart without these values
+		{[]string{"--feature-gates=Widget=,Red="}, []string{"--feature-gates=Widget=true,Red=false"}, false}, // empty gate values, as rendered by a chart that does not define them
 		{[]string{"--feature-gates=BigWidget=false"}, []string{"--feature-gates=BigWidget=false,Widget=true"}, false},
 		{nil, nil, false},
 	} {

@@ -23,7 +23,7 @@ type renderedChart struct {
 }
 
 // renderChart renders the chart in a folder of the repository dir. If that yields no CRDs, it tries
-// each value that might enable them, and set names the one that did.
+// each chart value that might enable them. set is the name of the value that worked.
 func renderChart(dir, folder string) (r *renderedChart, set string, err error) {
 	if r, err = renderStable(dir, folder, ""); err != nil || countCRDs(r.objects) > 0 {
 		return r, "", err

@@ -8,9 +8,9 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 )
 
-// addChartSamples renders the charts that create a kind of which no file has a sample, and adds
-// their objects to the repository's. Users get some custom resources only from a chart. It skips
-// other objects that the installation has already.
+// addChartSamples renders the Helm charts that create a kind for which no file has a sample, and
+// adds the rendered objects to repo.objects. Some custom resources are only ever created by a
+// chart. Other rendered objects are skipped if the installation has them already.
 func (repo *repository) addChartSamples(crds, installed []Object) {
 	withoutSample := slices.DeleteFunc(slices.Clone(crds), func(kind Object) bool {
 		return slices.ContainsFunc(repo.objects, func(o Object) bool { return definesKindOf(kind, o) })

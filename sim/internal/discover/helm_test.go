@@ -120,8 +120,8 @@ func TestSamplesFromTheInstalledChart(t *testing.T) {
 	}
 }
 
-// A chart that expects a platform gets typical values and stubs for its named templates. One
-// message covers all templates that still fail.
+// A chart that expects a surrounding platform to supply values and named templates gets typical
+// values and stub templates. One message covers all templates that still fail.
 func TestChartThatExpectsAPlatform(t *testing.T) {
 	files := map[string]string{
 		"gears/Chart.yaml": "{apiVersion: v2, name: gears, version: 1.0.0}",

@@ -46,7 +46,7 @@ func fillValues(c *chart.Chart, values chartutil.Values, failure string) (filled
 	}
 	at := all[len(all)-1]
 	paths := valuePath.FindAllStringSubmatch(failure[at[1]:], -1)
-	if len(paths) == 0 { // the value is earlier in the pipeline, so read the whole line
+	if len(paths) == 0 { // the missing value is earlier in the template pipeline, so search the whole line
 		paths = valuePath.FindAllStringSubmatch(templateLine(c, failure[at[2]:at[3]], failure[at[4]:at[5]]), -1)
 	}
 	for _, path := range paths {

@@ -21,7 +21,7 @@ func (o *Operator) InitialObjects() (all []Object) {
 		moveStringData(&object)
 		switch {
 		case isClusterScoped(o.CRDs, object):
-			object.SetNamespace("") // some manifests set one, which the API server ignores
+			object.SetNamespace("") // some manifests give a cluster-scoped object a namespace, which the API server ignores
 		case object.GetNamespace() == "":
 			object.SetNamespace(o.Pod.Namespace)
 		}

@@ -18,9 +18,9 @@ type installation struct {
 	objects  []Object
 	workload *workload // the container that runs the program
 	missing  []string  // messages for Operator.Missing
-	chart    string    // the folder of the chart, if it is one
-	plain    bool      // it consists of plain manifests
-	partial  bool      // some of its parts could not be read
+	chart    string    // the folder of the Helm chart; empty for other installations
+	plain    bool      // the installation consists of plain manifests
+	partial  bool      // some parts of the installation could not be read
 }
 
 // findInstallation chooses the installation, takes the pod and the other objects from it, and
@@ -87,8 +87,8 @@ func (o *Operator) dropRejected() {
 	})
 }
 
-// orBest returns i if its workload matches the program. Otherwise it returns the best match among i
-// and the others. i may be nil.
+// orBest returns installation i if its Deployment or StatefulSet appears to run the operator's
+// program. Otherwise it returns the best match among i and the others. i may be nil.
 func (i *installation) orBest(others []*installation, deployment string) *installation {
 	if i != nil && i.workload.score > 0 {
 		return i
@@ -110,7 +110,8 @@ func (repo *repository) plainInstallations(p *programNames) (own, fallbacks []*i
 		byFile[object.From] = append(byFile[object.From], object)
 	}
 	for _, file := range slices.SortedFunc(maps.Keys(byFile), func(a, b string) int {
-		// Variants have longer names than the main file: install.yaml, install-v1beta1.yaml.
+		// Prefer the file with most objects, then the shortest name: alternatives such as
+		// install-v1beta1.yaml have longer names than the main install.yaml.
 		return cmp.Or(cmp.Compare(len(byFile[b]), len(byFile[a])), cmp.Compare(len(a), len(b)), strings.Compare(a, b))
 	}) {
 		w := bestWorkload(byFile[file], p)
@@ -170,7 +171,7 @@ func (w *workload) takeExtendedArgs(folder []Object) (with string) {
 // which are alternatives.
 func (repo *repository) withFolder(own *workload, folder, all []Object) []Object {
 	if slices.Contains(repo.kustomizations, filepath.Dir(own.object.From)) {
-		return all // some of the other files are patches
+		return all // add nothing, because some of the folder's other files are patches
 	}
 	var alternatives []string
 	for _, w := range workloads(folder) {

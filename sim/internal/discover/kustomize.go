@@ -22,8 +22,8 @@ const maxKustomizations = 40
 
 // kustomizeProblems are the messages about kustomizations that yielded no Deployment.
 type kustomizeProblems struct {
-	usual []string // about installFolders; always reported
-	other []string // about other folders; reported only if nothing else installs the operator
+	usual []string // messages about installFolders; always reported
+	other []string // messages about other folders; reported only if nothing else installs the operator
 }
 
 // kustomizeInstallation returns the kustomization that installs the most CRDs, among those that
@@ -31,7 +31,7 @@ type kustomizeProblems struct {
 // config/default ends the search.
 func (repo *repository) kustomizeInstallation(p *programNames) (best *installation, problems kustomizeProblems) {
 	place := func(folder string) int {
-		if slices.Contains(words(folder), "base") { // overlays complete it
+		if slices.Contains(words(folder), "base") { // try a base last: it is incomplete without an overlay
 			return len(installFolders) + 2
 		}
 		return cmp.Or(slices.Index(installFolders, folder)+1, len(installFolders)+1)
@@ -52,7 +52,8 @@ func (repo *repository) kustomizeInstallation(p *programNames) (best *installati
 			if err != nil {
 				problems.usual = append(problems.usual, fmt.Sprintf("%s, which kustomize cannot build: %v", folder, err))
 			}
-		// If each program has a folder of its own, the names decide.
+		// If folders tie, as when each program has its own, prefer the one whose workload best
+		// matches the program's name.
 		case kinds > most || kinds == most && place(folder) == place(best.source) && w.score > best.workload.score:
 			best, most = &installation{source: folder, objects: all, workload: w, missing: omitted, partial: len(omitted) > 0}, kinds
 		}
@@ -100,7 +101,7 @@ func checkResourcesExist(dir, folder string, seen map[string]bool) error {
 			}
 		}
 	}
-	k.FixKustomization() // moves deprecated fields such as bases
+	k.FixKustomization() // moves the entries of deprecated fields, such as bases, to the current fields
 	seen[folder] = true
 	for _, entry := range slices.Concat(k.Resources, k.Components) {
 		at := filepath.Join(folder, entry)

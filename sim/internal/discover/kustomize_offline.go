@@ -21,7 +21,7 @@ import (
 type offlineFS struct {
 	filesys.FileSystem
 	root    string   // the absolute path of the repository, with symbolic links resolved
-	omitted []string // a message for each hidden entry
+	omitted []string // a message for each remote entry or Helm chart that was hidden from kustomize
 }
 
 // remoteAddress matches what kustomize takes for a URL or a git repository. A generator's file may

@@ -115,7 +115,7 @@ func splitDocuments(text []byte) (all [][]byte, first error) {
 		} else if first == nil {
 			first = atLine(err, document, linesBefore)
 		}
-		linesBefore += bytes.Count(document, []byte("\n")) + 1 // the reader drops the separator
+		linesBefore += bytes.Count(document, []byte("\n")) + 1 // +1 for the "---" line, which the YAML reader drops
 	}
 }
 

@@ -14,8 +14,8 @@ var (
 )
 
 // markdownObjects returns the objects in the code blocks of a Markdown file. Each block counts as a
-// file of its own, named "file:line", so that only the objects of the same block accompany a
-// sample.
+// file of its own, named "file:line", so that a sample is created together with only the objects of
+// its own block.
 func markdownObjects(from string, text []byte) (all []Object) {
 	for _, at := range codeBlock.FindAllSubmatchIndex(text, -1) {
 		indent, block := text[at[2]:at[3]], text[at[4]:at[5]]

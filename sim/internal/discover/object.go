@@ -15,8 +15,8 @@ import (
 // An Object is a Kubernetes object from the repository.
 type Object struct {
 	unstructured.Unstructured
-	From    string // the file or folder that it comes from; "file:line" for a Markdown block
-	Cluster bool   // its kind is cluster-scoped
+	From    string // the file or folder that the object comes from; "file:line" for a Markdown block
+	Cluster bool   // the object's kind is cluster-scoped
 }
 
 // NamespaceOrDefault returns the namespace of the object, or "default" if it has none.
@@ -48,7 +48,7 @@ func (o *Object) moveTo(from, to string) {
 	if o.Cluster || o.NamespaceOrDefault() != from {
 		return
 	}
-	o.Unstructured = *o.DeepCopy() // other samples share the content
+	o.Unstructured = *o.DeepCopy() // copy before changing it: other samples share this object's content
 	o.SetNamespace(to)
 }
 

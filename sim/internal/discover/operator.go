@@ -40,13 +40,13 @@ type Operator struct {
 
 	chart       string   // the folder of the installation, if it is a chart
 	plain       bool     // the installation consists of plain manifests
-	incomplete  []string // reasons why the installation may lack roles or bindings
+	incomplete  []string // reasons why the installation may lack RBAC roles or role bindings
 	repo        *repository
 	manifests   []Object // the objects in the repository's files
-	ownObjects  []Object // candidates for InstallOwnObjects
-	settings    []Object // candidates for InstallSettings
+	ownObjects  []Object // the operator's own Pod and its owners, which InstallOwnObjects may install
+	settings    []Object // configuration objects, such as ConfigMaps, that InstallSettings may install
 	classes     []Object // the repository's StorageClasses, which samples may name
-	builtinCRDs []Object // describe the built-in kinds of the samples, if there are no CRDs
+	builtinCRDs []Object // CRD-like descriptions of the samples' built-in kinds, if the operator has no CRDs
 }
 
 // Stubs holds the entries of a scenario's given.systems, given.exec and given.logs, by keyword.

@@ -14,7 +14,7 @@ import (
 // Options override the guesses of Find.
 type Options struct {
 	Main       string   // the folder of the operator's main package
-	Deployment string   // the name of the Deployment or StatefulSet that runs it
+	Deployment string   // the name of the Deployment or StatefulSet that runs the operator
 	Args       []string // arguments in addition to those of the installation
 	Kinds      []string // the kinds whose samples to use; empty for all
 }

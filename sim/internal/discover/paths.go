@@ -35,9 +35,10 @@ type location string
 
 // locate returns the location of a file or folder.
 func (repo *repository) locate(path string) location {
-	path, _, _ = strings.Cut(strings.ToLower(filepath.ToSlash(path)), ":") // a Markdown block has a line number
+	path, _, _ = strings.Cut(strings.ToLower(filepath.ToSlash(path)), ":") // drop the ":line" suffix of a Markdown code block
 	for _, name := range repo.projectNames {
-		// A project named "examples" or "e2e-test" still has folders of that name.
+		// Remove the project's name from the path, unless it is a single word or has only words
+		// such as those of "e2e-test": a folder with such a name may still hold examples or tests.
 		if slices.ContainsFunc(words(name), func(word string) bool { return !slices.Contains(exampleWords, word) }) && len(words(name)) > 1 {
 			path = strings.ReplaceAll(path, strings.ToLower(name), "")
 		}

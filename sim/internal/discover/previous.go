@@ -16,11 +16,11 @@ import (
 // A PreviousSpec is the spec that a sample had in the previous release.
 type PreviousSpec struct {
 	Release string
-	Spec    map[string]any // pruned and defaulted by the current CRD
+	Spec    map[string]any // the old spec, pruned and defaulted by the current CRD
 	Patch   map[string]any // the merge patch that kubectl apply would send for the current sample
 	// HadWebhooks reports that the release had mutating webhooks. Their effect on the stored object
-	// is unknown, so the object cannot be preloaded: the scenario creates it through the current
-	// webhooks.
+	// is unknown, so the old object cannot be part of the initial cluster state: the scenario
+	// creates it through the current webhooks.
 	HadWebhooks bool
 }
 
@@ -48,9 +48,9 @@ func (o *Operator) findPreviousSpecs() {
 
 // inRelease returns the sample as a release had it, or nil if it was the same or absent.
 func (s *Sample) inRelease(dir, release string, kind Object) (old *Object) {
-	path, _, _ := strings.Cut(s.From, ":") // a Markdown block has a line number
+	path, _, _ := strings.Cut(s.From, ":") // drop the ":line" suffix of a Markdown code block
 	if path == "" {
-		return nil // the sample is synthesized
+		return nil // a synthesized sample has no file, and so no earlier version
 	}
 	text := fileAt(dir, release, path)
 	read := concreteObjects
@@ -63,7 +63,7 @@ func (s *Sample) inRelease(dir, release string, kind Object) (old *Object) {
 		case !definesKindOf(kind, other) || other.GetName() != s.GetName() || other.Object["spec"] == nil:
 		case reflect.DeepEqual(other.Object["spec"], s.Object.Object["spec"]):
 			return nil
-		case now.GetAPIVersion() != other.GetAPIVersion() && hasConversionWebhook(kind): // the result of the conversion is unknown
+		case now.GetAPIVersion() != other.GetAPIVersion() && hasConversionWebhook(kind): // skip it: the conversion webhook's result is unknown
 		case old == nil:
 			old = &now
 		}
@@ -76,8 +76,8 @@ func hasConversionWebhook(kind Object) bool {
 	return strategy == "Webhook"
 }
 
-// previousSpec returns what the current CRD makes of an old sample, or nil if it rejects the
-// sample.
+// previousSpec returns the spec of an old sample as the current CRD prunes and defaults it, or nil
+// if the CRD rejects the sample.
 func (s *Sample) previousSpec(old, kind Object) *PreviousSpec {
 	r, err := crd.Define(kind.Object)
 	if err != nil {

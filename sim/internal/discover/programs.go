@@ -18,11 +18,11 @@ import (
 // A Program is a main package of the repository.
 type Program struct {
 	Dir string
-	// Flags are the go build flags that the repository uses for it: build tags and the version
-	// stamp.
+	// Flags are the go build flags that the repository uses for the program: build tags and the
+	// linker flags that set its version.
 	Flags []string
-	// Why lists the evidence that it is, or is not, the operator. Each entry completes "the program
-	// ...".
+	// Why lists the evidence that the program is, or is not, the operator. Each entry completes
+	// "the program ...".
 	Why   []string
 	score int
 }
@@ -38,7 +38,7 @@ func (repo *repository) addGoFile(folder string, text []byte) {
 	}
 	file, err := parser.ParseFile(token.NewFileSet(), "", text, parser.ImportsOnly)
 	if err != nil {
-		return // the compiler reports the error
+		return // skip a file that does not parse; the compiler reports the error later
 	}
 	imports := repo.packages
 	if file.Name.Name == "main" {

@@ -16,7 +16,8 @@ import (
 
 // RBAC describes how generated scenarios enforce the roles of the installation.
 type RBAC struct {
-	// Exempt lists the companions whose roles are not enforced.
+	// Exempt lists the operator's secondary processes (Operator.Companions) whose roles are not
+	// enforced.
 	Exempt []string
 	// Allow lists the permissions that are granted in addition to the roles, as in given.rbac.allow.
 	Allow []string
@@ -67,7 +68,7 @@ func (o *Operator) roleSwitches() (all []string) {
 	}
 	c, err := loadChart(filepath.Join(o.Dir, o.chart))
 	if err != nil {
-		return nil // not reached: the chart has been rendered
+		return nil // unreachable: the chart was already rendered without an error
 	}
 	count := func(objects []Object) int {
 		return len(slices.DeleteFunc(slices.Clone(objects), func(object Object) bool { return !object.IsRBAC() }))
@@ -87,7 +88,7 @@ func (o *Operator) uninstalledBindings(account string) []string {
 		return nil
 	}
 	for _, object := range o.manifests {
-		subjects, _, _ := unstructured.NestedSlice(object.Object, "subjects") // nil unless it is a binding
+		subjects, _, _ := unstructured.NestedSlice(object.Object, "subjects") // subjects is nil unless the object is a RoleBinding or ClusterRoleBinding
 		names := slices.ContainsFunc(subjects, func(subject any) bool {
 			s, _ := subject.(map[string]any)
 			return s["kind"] == rbacv1.ServiceAccountKind && s["name"] == account

@@ -61,7 +61,7 @@ func (s *Sample) referencesNotFound(specs any, notFound func(engine.Ref) bool) (
 		}
 	}
 	visit("", specs)
-	visit("", specs) // again, for the fields before the first match
+	visit("", specs) // a second pass covers the fields that came before the first match
 	return all
 }
 

@@ -14,17 +14,17 @@ import (
 // A repository holds what discovery has read from the files below dir.
 type repository struct {
 	dir            string
-	projectNames   []string            // the names of its folder and its module
+	projectNames   []string            // the names of the repository's folder and of its Go module
 	mains          map[string][]string // the imports of each main package, by folder
 	packages       map[string][]string // the imports of each other package, by folder
-	managers       []string            // the folders of the packages that create a manager
+	managers       []string            // the folders of the packages that create a controller-runtime manager
 	objects        []Object
 	kustomizations []string // the folders that have a kustomization
 	charts         []string // the folders of Helm charts
 	buildScripts   string   // the text of all Dockerfiles and Makefiles
 	dockerfiles    []*dockerfile
 	syntaxErrors   []string // messages about samples and CRDs that cannot be parsed
-	workloadErrors []string // the same for workloads; reported only if no installation is found
+	workloadErrors []string // messages about workloads that cannot be parsed; reported only if no installation is found
 
 	featureGates []string // the names of the declared feature gates
 	hasGatesFlag bool     // some Go file mentions the flag --feature-gates
@@ -135,7 +135,7 @@ var moduleLine = regexp.MustCompile(`(?m)^module\s+(\S+)`)
 
 // module returns the module path of the repository, or "".
 func (repo *repository) module() string {
-	text, _ := os.ReadFile(filepath.Join(repo.dir, "go.mod")) // the root of a workspace has none
+	text, _ := os.ReadFile(filepath.Join(repo.dir, "go.mod")) // the root of a Go workspace has no go.mod
 	if found := moduleLine.FindSubmatch(text); found != nil {
 		return string(found[1])
 	}

@@ -5,21 +5,23 @@ import "cmp"
 // A Sample is an object that a user might create, with the objects that accompany it.
 type Sample struct {
 	Object
-	Synthesized bool // it was generated from the schema, because the repository has no sample
-	Builtin     bool // it is of a built-in kind and has a label or annotation that the operator acts on
-	// ReferenceField is the path of the field that a variant adds to Base; see ReferenceVariants.
+	Synthesized bool // the sample was generated from the CRD's schema, because the repository has none
+	Builtin     bool // the sample is of a built-in kind and has a label or annotation that the operator acts on
+	// ReferenceField is set in a copy that ReferenceVariants made of the sample Base. It is the
+	// path of the added field, which refers to a Secret or ConfigMap.
 	ReferenceField string
 	Base           *Sample
-	// Related are created together with it: other objects of its file, and objects that it refers to.
+	// Related are the objects that are created together with the sample: other objects of its file,
+	// and objects that it refers to.
 	Related []Object
-	// Foreign are the objects in its file whose kinds belong to other projects; see
+	// Foreign are the objects in the sample's file whose kinds belong to other projects; see
 	// Operator.SetForeignOwners.
 	Foreign []Object
-	// Previous is the spec that it had in the previous release, if that was different.
+	// Previous is the spec that the sample had in the previous release, if that was different.
 	Previous *PreviousSpec
 
-	Handler      string   // the companion that reconciles it, or "" for the operator's main process
-	RuntimeCRD   *Object  // a placeholder for its CRD if the operator creates that; see Operator.SampleOfRuntimeKind
+	Handler      string   // the name of the secondary process that reconciles the sample, or "" for the operator's main process
+	RuntimeCRD   *Object  // a placeholder for the sample's CRD if the operator creates it at run time; see Operator.SampleOfRuntimeKind
 	alternatives []Sample // other samples of its kind; see Next
 }
 
@@ -38,8 +40,8 @@ func (s *Sample) Next() bool {
 	return true
 }
 
-// MoveTo moves the sample to another namespace, together with the related and foreign objects that
-// share its namespace.
+// MoveTo moves the sample to another namespace, together with those objects in s.Related and
+// s.Foreign that share its namespace.
 func (s *Sample) MoveTo(namespace string) {
 	from := s.NamespaceOrDefault()
 	for _, all := range [][]Object{s.Related, s.Foreign} {

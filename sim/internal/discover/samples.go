@@ -52,12 +52,13 @@ func (repo *repository) samples(crds []Object) (all []Sample, withoutSample []st
 	return all, withoutSample
 }
 
-// maxSamplesPerKind limits a sample and its alternatives.
+// maxSamplesPerKind is how many samples of one kind are kept: the best one and its alternatives.
 const maxSamplesPerKind = 4
 
-// candidates returns the valid samples of a kind, the best first. If any sample has an owner of
-// another project in its file, the operator may require that owner. Such samples come first,
-// ordered by how few foreign objects they have. Then location, specificity and size decide.
+// candidates returns the valid samples of a kind, the best first. If a sample's file also has its
+// owner, of a kind from another project, the operator may require that owner. Such samples come
+// first, ordered by how few objects of other projects they have. Then location, specificity and
+// size decide.
 func (repo *repository) candidates(kind Object, foreign map[string][]Object) (best []Object) {
 	foreignCount := func(o Object) int {
 		if all := foreign[o.From]; slices.ContainsFunc(all, func(f Object) bool {
@@ -71,7 +72,7 @@ func (repo *repository) candidates(kind Object, foreign map[string][]Object) (be
 	for _, o := range repo.objects {
 		if definesKindOf(kind, o) && !repo.locateObject(o).isInvalid() {
 			o = toStorageVersion(kind, o)
-			if o.Object["status"] != nil { // copied from the output of kubectl
+			if o.Object["status"] != nil { // a sample with a status was copied from kubectl's output
 				o.Unstructured = *o.DeepCopy()
 				delete(o.Object, "status")
 			}

@@ -85,7 +85,7 @@ func replicationSources(o Object) (all []Object) {
 // findKeysInSource sets each key to true whose domain starts a string literal in the repository's
 // Go code.
 func (repo *repository) findKeysInSource(keys map[string]bool) {
-	_ = walkFiles(repo.dir, func(file string) error { // Find has read the same files
+	_ = walkFiles(repo.dir, func(file string) error { // errors are ignored: Find has already read these files
 		if !isGoSource(file) || repo.locate(file).isExample() {
 			return nil
 		}

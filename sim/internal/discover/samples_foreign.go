@@ -43,7 +43,7 @@ func rbacGroups(objects []Object) map[string]bool {
 	return groups
 }
 
-// ForeignKinds returns the kinds of the samples' foreign objects.
+// ForeignKinds returns the kinds of other projects that appear in the samples' files.
 func (o *Operator) ForeignKinds() (all []apischema.GroupKind) {
 	for i := range o.Samples {
 		for _, f := range o.Samples[i].Foreign {
@@ -55,10 +55,10 @@ func (o *Operator) ForeignKinds() (all []apischema.GroupKind) {
 	return all
 }
 
-// SetForeignOwners makes each foreign object the owner of the samples and related objects that it
-// refers to. That is the first thing its own controller would do, and many operators wait for it,
-// but that controller does not run here. Foreign objects that have no CRD or are invalid are
-// dropped.
+// SetForeignOwners makes each object in Sample.Foreign, whose kind belongs to another project, the
+// owner of the samples and related objects that it refers to. That project's controller would set
+// these owner references first, and many operators wait for them, but it does not run here. Foreign
+// objects that have no CRD or are invalid are dropped.
 func (o *Operator) SetForeignOwners() {
 	for i := range o.Samples {
 		s := &o.Samples[i]

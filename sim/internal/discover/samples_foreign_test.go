@@ -12,8 +12,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
-// A foreign object becomes the owner of the sample that it refers to. A templated sample is filled
-// in, and is preferred to samples that have no owner or more foreign objects.
+// An object of another project's kind becomes the owner of the sample that it refers to. A
+// templated sample is filled in, and is preferred to samples that have no owner or more such
+// objects.
 func TestForeignOwners(t *testing.T) {
 	dir, elsewhere := t.TempDir(), t.TempDir()
 	for path, text := range map[string]string{
@@ -69,8 +70,8 @@ spec: {size: ${WIDGET_COUNT}, color: "${COLOR:=red}"}
 	}
 }
 
-// A foreign object of an older version loses its obsolete fields. If it is still invalid, it is
-// dropped.
+// An object of another project's kind, written for an older API version, loses its obsolete fields.
+// If it is still invalid, it is dropped.
 func TestForeignObjectsOfOldVersions(t *testing.T) {
 	house := strings.Replace(crdYAML("House", "other.example"), "x-kubernetes-preserve-unknown-fields: true", "properties: {spec: {type: object, properties: {rooms: {type: integer, maximum: 9}}}}", 1)
 	old := func(rooms int64) Object {

@@ -37,7 +37,7 @@ func TestLinkSamples(t *testing.T) {
 	}
 	want := map[string]any{
 		"Mill":  []any{"river", map[string]any{}, []string(nil)},
-		"Press": []any{"river", map[string]any{"at": "old"}, []string{"river/old"}}, // from its sample file
+		"Press": []any{"river", map[string]any{"at": "old"}, []string{"river/old"}}, // these values come from the Press's sample file
 		"Gear":  []any{"river", map[string]any{"millName": "old", "of": map[string]any{"kind": "Mill", "name": "old"}}, []string{"river/old"}},
 		"Wheel": []any{"river", map[string]any{"gearRef": map[string]any{"name": "example"}, "size": "example"}, []string{"river/old", "river/example"}},
 	}

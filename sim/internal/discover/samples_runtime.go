@@ -11,10 +11,11 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 )
 
-// SampleOfRuntimeKind returns a sample of a kind that the operator defines at run time; most of such
-// an operator's work is on objects of those kinds. created is a CRD that the operator created for s.
-// The result has, as its related object, the sample of s's kind that defines the result's kind. It is
-// nil if s does not name the kind of created, or if the repository has no such pair of samples.
+// SampleOfRuntimeKind returns a sample of a kind whose CRD the operator creates at run time; most
+// of such an operator's work is on objects of those kinds. created is a CRD that the operator
+// created when it reconciled s. The result has one related object: the sample of s's kind that
+// makes the operator create the result's CRD. The result is nil if s does not name the kind of
+// created, or if the repository has no such pair of samples.
 func (o *Operator) SampleOfRuntimeKind(s *Sample, created map[string]any) *Sample {
 	createdKind, _, _ := unstructured.NestedString(created, "spec", "names", "kind")
 	scope, _, _ := unstructured.NestedString(created, "spec", "scope")
@@ -23,7 +24,7 @@ func (o *Operator) SampleOfRuntimeKind(s *Sample, created map[string]any) *Sampl
 		return nil
 	}
 	path = append([]string{"spec"}, path...)
-	var pairs [][2]Object // a sample that defines a kind, and a sample of that kind
+	var pairs [][2]Object // a sample that makes the operator create a CRD, and a sample of that CRD's kind
 	for _, definer := range o.manifests {
 		name, _, _ := unstructured.NestedString(definer.Object, path...)
 		if definer.GroupVersionKind() != s.GroupVersionKind() || name == "" || o.repo.locateObject(definer).isInvalid() || definer.Object["status"] != nil {
@@ -69,9 +70,9 @@ func (o *Operator) isExampleOf(kind string, definer, x Object) bool {
 		x.Object["status"] == nil && !o.repo.locateObject(x).isInvalid() && !o.repo.locateObject(x).has("assert", "asserts", "assertion", "assertions") && !isServed(o.CRDs, x)
 }
 
-// embeddedRank ranks a sample that defines a kind by the objects embedded in its spec; lower is
-// better. Objects of served kinds are best. With none the operator has little to do, and with
-// objects of other projects it can do nothing.
+// embeddedRank ranks a sample from which the operator creates a CRD by the objects embedded in its
+// spec; lower is better. Objects of kinds that the API server serves are best. With no embedded
+// objects the operator has little to do, and with objects of other projects it can do nothing.
 func (o *Operator) embeddedRank(definer Object) int {
 	const served, none, foreign = 0, 1, 2
 	rank := none

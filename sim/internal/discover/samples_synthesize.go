@@ -51,8 +51,8 @@ func synthesize(kind Object) (o Object, ok bool) {
 	return o, false
 }
 
-// A synthesizer generates values from schemas. Its number is the attempt, which selects the
-// optional fields to set; attempt 0 sets as few as possible.
+// A synthesizer generates values from schemas. Its integer value is the number of the attempt,
+// which selects the optional fields to set; attempt 0 sets as few as possible.
 type synthesizer int
 
 // minimal returns a value that a schema accepts, with as little content as possible.

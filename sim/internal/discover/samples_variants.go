@@ -31,8 +31,8 @@ func (s *Sample) ReferenceVariants(kind Object) (all []*Sample) {
 		}
 		fields, _ := synthesizer(0).minimalWithReference(spec, path, "example-"+strings.ToLower(field)).(map[string]any)
 		for name, value := range given {
-			// If the spec has just one object field, that is often one of several exclusive
-			// alternatives, so drop it.
+			// If the spec's only field is an object, it is often one of several mutually exclusive
+			// options, so drop it in favor of the new field.
 			if _, object := value.(map[string]any); name != path[0] && (len(given) > 1 || !object || slices.Contains(spec.Required, name)) {
 				fields[name] = value
 			}

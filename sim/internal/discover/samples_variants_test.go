@@ -6,8 +6,8 @@ import (
 	"testing"
 )
 
-// There is a variant for each Secret reference, the deepest first, with the required fields set.
-// References in pod specs are skipped.
+// ReferenceVariants returns a copy of the sample for each field that can refer to a Secret, the
+// deepest first, with the required fields set. References in pod specs are skipped.
 func TestReferenceVariants(t *testing.T) {
 	const definition = `apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
@@ -58,7 +58,8 @@ spec:
 	if again := s.ReferenceVariants(kind); len(again) != 1 || again[0].ReferenceField != "spec.tokenSecretRef" {
 		t.Errorf("want no variant for a field that the sample has, got %d", len(again))
 	}
-	// If the sample sets just one of several alternatives, the variant replaces it.
+	// If the sample sets just one of several mutually exclusive fields, the copy replaces that
+	// field.
 	free := ParseObjects("", []byte(strings.Replace(definition, "required: [teeth]", "nullable: false", 1)))[0]
 	s.Object.Object["spec"] = map[string]any{"pod": map[string]any{}}
 	other, _ := s.ReferenceVariants(free)[0].Object.Object["spec"].(map[string]any)

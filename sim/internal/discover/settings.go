@@ -7,7 +7,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// settingKinds are the kinds of which a program typically gets single objects at startup.
+// settingKinds are the kinds of configuration objects that a program typically reads by name at
+// startup.
 var settingKinds = []string{"ConfigMap", "Secret", "Service", "ServiceAccount"}
 
 // settings returns the repository's objects of the settingKinds, from all folders except examples.

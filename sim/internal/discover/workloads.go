@@ -12,12 +12,13 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 )
 
-// A workload is one container of a Deployment or StatefulSet. It may run the program.
+// A workload is one container of a Deployment or StatefulSet, and a candidate for running the
+// operator's program.
 type workload struct {
 	object     Object
 	deployment *appsv1.Deployment // a StatefulSet is decoded as a Deployment too; the fields used here are the same
 	container  *corev1.Container
-	score      int // how well it matches the program; above 0 is a match
+	score      int // how well the container matches the operator's program; above 0 is a match
 }
 
 func (w *workload) namespace() string { return cmp.Or(w.deployment.Namespace, "default") }
@@ -28,7 +29,7 @@ type programNames struct {
 	project []string
 
 	deployment string   // the name from Options.Deployment, or ""
-	skipped    []string // the workloads that were skipped because they have another name
+	skipped    []string // the workloads that were skipped because their name is not Options.Deployment
 }
 
 func (n *programNames) skippedNames() string {
@@ -103,7 +104,7 @@ func (n *programNames) score(workload string, c *corev1.Container) (points int) 
 		points += 4
 	}
 	if len(n.own) > 1 && !slices.ContainsFunc(n.own, func(word string) bool { return !slices.Contains(used, word) }) {
-		points++ // all words match; other programs may share only some
+		points++ // all words of the program's name match; other programs may share only some
 	}
 	if has(operatorWords) {
 		points += 2
@@ -118,7 +119,7 @@ func (n *programNames) score(workload string, c *corev1.Container) (points int) 
 		}
 	}
 	if !slices.ContainsFunc(words(workload), unrelated) {
-		points += 2 // prefers "gears" to "gears-access-manager"
+		points += 2 // the name has no unrelated word: prefers "gears" to "gears-access-manager"
 	}
 	return 100*points - len(used)
 }

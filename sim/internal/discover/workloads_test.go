@@ -34,8 +34,8 @@ func TestBestWorkloadByFullName(t *testing.T) {
 	}
 }
 
-// The command is kept, because some programs act on their own name. Init processes and entry points
-// that only execute their arguments are skipped.
+// The container's command is kept, because some programs behave differently depending on argv[0].
+// Init processes and entry points that only execute their arguments are skipped.
 func TestCommand(t *testing.T) {
 	for container, want := range map[string][]string{
 		`command: [tini, --, /bin/gears-brake, -v]`: {"/bin/gears-brake", "-v"},

@@ -17,8 +17,8 @@ const (
 	SameEnd = "same-end"
 )
 
-// Checks holds what the baseline runs of a scenario showed. The zero value yields the general checks
-// only.
+// Checks holds the expectations that were derived from a scenario's baseline runs (its runs without
+// faults). The zero value yields only the general checks, which apply to any operator.
 type Checks struct {
 	// FinalState are the objects, and the fields of them, that every baseline run ended with.
 	FinalState []map[string]any
@@ -31,7 +31,8 @@ type Checks struct {
 	Skipped []string
 }
 
-// Timing describes the pace of a scenario, on which the general checks depend.
+// Timing holds the properties of a scenario that change the time limits and the selection of the
+// general checks.
 type Timing struct {
 	Slow     bool // each API request takes a second
 	Periodic bool // the sample has a cron schedule
@@ -49,7 +50,7 @@ func (c *Checks) general(timing Timing) []map[string]any {
 		{"name": "deletions-end", "deletionsComplete": "2m"},
 		{"name": "complaints-end", "noStaleNotFound": "2m"},
 	}
-	if !timing.Periodic { // a cron schedule keeps causing new objects, writes and counts
+	if !timing.Periodic { // skip these checks for a cron schedule, which keeps causing new objects and writes
 		all = append(all,
 			map[string]any{"name": "flapping-ends", "noFlapping": "90s"},
 			map[string]any{"name": "loops-end", "noWriteLoop": "90s"},
@@ -84,6 +85,6 @@ func (c *Checks) Skip(names []string, timing Timing) bool {
 			return false
 		}
 	}
-	c.Skipped = slices.Concat(c.Skipped, names) // a new slice: scenarios share their Checks by copy
+	c.Skipped = slices.Concat(c.Skipped, names) // allocate a new slice: copies of Checks in other scenarios share the old one
 	return len(names) > 0
 }

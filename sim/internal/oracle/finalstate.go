@@ -62,7 +62,7 @@ func Written(process string, run *engine.Trace) map[engine.Ref]map[string]any {
 }
 
 // Common returns the parts on which two JSON values agree, and whether there are any. It leaves out
-// the values that depend on the schedule even for a correct operator; see ignore.go.
+// the values that depend on timing and event order even for a correct operator; see ignore.go.
 func Common(a, b any) (any, bool) {
 	switch x := a.(type) {
 	case map[string]any:
@@ -97,8 +97,8 @@ func Common(a, b any) (any, bool) {
 	return a, a != nil && a == b
 }
 
-// commonConditions returns the type and status of the conditions that have the same status in a and b.
-// A condition's reason depends on the schedule.
+// commonConditions returns the type and status of the conditions that have the same status in a and
+// b. It omits the reason, which depends on timing and event order.
 func commonConditions(a, b map[string]map[string]any) (both []any) {
 	for _, name := range slices.Sorted(maps.Keys(a)) {
 		if status := a[name]["status"]; b[name]["status"] == status {

@@ -49,7 +49,7 @@ func ignoresString(text string) bool {
 }
 
 // ignoresList reports whether an item of a list has a field with a time. Such a list is a log, and
-// its length depends on the schedule.
+// its length depends on timing and event order.
 func ignoresList(items []any) bool {
 	for _, item := range items {
 		fields, _ := item.(map[string]any)

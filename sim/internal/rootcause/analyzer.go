@@ -18,19 +18,19 @@ import (
 // Clone.
 type Analyzer struct {
 	scenario  *sim.Story
-	underTest map[string]bool // the scenario's controllers, by process name
+	underTest map[string]bool // the process names of the scenario's controllers
 	reference reference
 }
 
 // reference holds what an Analyzer needs from the reference run.
 type reference struct {
 	faults fault.Schedule
-	passes bool     // the code under test violates no check
+	passes bool     // the code under test violates no check in the reference run
 	failed []string // the names of all failed checks
 	steps  []engine.Step
 	index  map[engine.Point]int
-	keys   map[[3]string]keyHistory // by process, queue and key
-	writes []write                  // computed on demand, together with end
+	keys   map[[3]string]keyHistory // the history of each work queue key, indexed by process, queue and key
+	writes []write                  // the writes of the processes under test; computed on demand, together with end
 	end    finalState
 }
 
@@ -63,7 +63,7 @@ func New(r *sim.Result, faults fault.Schedule) *Analyzer {
 // Clone returns an analyzer with the same reference run that may be used concurrently with a.
 func (a *Analyzer) Clone() *Analyzer {
 	clone := *a
-	clone.reference.end = nil // it memoizes
+	clone.reference.end = nil // end caches its results, so clones must not share it
 	return &clone
 }
 

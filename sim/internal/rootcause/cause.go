@@ -12,8 +12,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
-// A Cause is the reason why runs fail. All runs with the same cause make one finding, whatever
-// their schedules.
+// A Cause is the reason why runs fail. All runs with the same cause are reported as one finding,
+// whichever faults were injected.
 type Cause struct {
 	Check string `json:"check"` // the first failed check, in file order
 	// Process, Queue and Key identify the work queue key that is in the wrong state, if there is
@@ -25,7 +25,8 @@ type Cause struct {
 	// parts that vary between runs.
 	State check.State `json:"state,omitempty"`
 	Why   string      `json:"why,omitempty"`
-	// Difference identifies the cause, unless a write is omitted and the key's log says why.
+	// Difference is the first write that differs from the reference run. It identifies the cause,
+	// unless a write is omitted and the key's log says why.
 	Difference *Difference `json:"difference,omitempty"`
 }
 
@@ -33,12 +34,12 @@ type Cause struct {
 // Baseline files store it, so neither its computation nor the texts that it digests may change.
 func (c Cause) ID() string {
 	h := fnv.New32a()
-	switch { // the same race has one ID, whichever check detects it
+	switch { // the same race gets the same ID, whichever check detects it
 	case c.Difference != nil:
 		fmt.Fprintf(h, "%q", c.Difference.String())
 	case c.isLogged():
 		fmt.Fprintf(h, "%q", []string{c.Queue, c.Key, string(c.State), c.Why})
-	default: // only the check distinguishes this cause
+	default: // without a differing write or a log line, the ID must include the failed check
 		fmt.Fprintf(h, "%q", c.String())
 	}
 	return fmt.Sprintf("%08x", h.Sum32())
@@ -67,7 +68,7 @@ func (c Cause) String() string {
 //     led to that write.
 func (a *Analyzer) Cause(r *sim.Result) Cause {
 	failed := a.FirstFailed(r)
-	if IsBuiltIn(failed.Name) || a.FailsAnyway(failed.Name) { // the run's faults are not to blame
+	if IsBuiltIn(failed.Name) || a.FailsAnyway(failed.Name) { // the cause does not depend on the injected faults
 		return FaultFreeCause(failed)
 	}
 	d, at, differs := a.compare(r)
@@ -88,7 +89,7 @@ func (a *Analyzer) Cause(r *sim.Result) Cause {
 		return c
 	}
 	if demand := a.demand(c.Check); demand != nil && demand.Traits().Recurs {
-		d.Write = strings.TrimSuffix(d.Write, at.ordinal) // the ordinal varies if the controller keeps creating
+		d.Write = strings.TrimSuffix(d.Write, at.ordinal) // drop the ", number N" suffix, which varies if the controller creates objects periodically
 	}
 	if c.Difference = &d; c.Key == "" {
 		c.Process = d.Process
@@ -96,7 +97,7 @@ func (a *Analyzer) Cause(r *sim.Result) Cause {
 	return c
 }
 
-// stepOf returns the index of a point's step, or -1.
+// stepOf returns the index of the step at the given decision point, or -1.
 func stepOf(steps []engine.Step, point engine.Point) int {
 	return slices.IndexFunc(steps, func(s engine.Step) bool { return s.Point == point })
 }
@@ -113,7 +114,7 @@ func FaultFreeCause(failed *check.Result) Cause {
 func builtInCause(failed *check.Result) Cause {
 	line, _, _ := strings.Cut(failed.Message, "\n")
 	if at := strings.LastIndex(line, ": "); at > 0 && failed.Name == check.HotLoop {
-		line = line[:at] // keep what is repeated; drop the count and the time
+		line = line[:at] // keep the name of the repeated request; drop its count and time
 	}
 	return Cause{Check: failed.Name, Why: Normalize(line)}
 }
@@ -147,6 +148,6 @@ func Normalize(text string) string {
 	return valued.ReplaceAllString(quoted.ReplaceAllString(text, `"*"`), "=*")
 }
 
-// PointName returns a point without its occurrence number, and with generated name suffixes
-// replaced by a wildcard.
+// PointName returns the name of a decision point without its occurrence number, and with generated
+// name suffixes replaced by a wildcard.
 func PointName(p engine.Point) string { return generated.ReplaceAllString(p.Name(), "-*") }

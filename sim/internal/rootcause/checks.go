@@ -10,7 +10,7 @@ import (
 // Violations returns the names of the checks that fail because of the code under test.
 func (a *Analyzer) Violations(r *sim.Result) []string {
 	failed := slices.DeleteFunc(r.Failed(), IsAboutScenario)
-	if slices.Contains(r.Failed(), check.TimelineHappens) { // the final state cannot show an event that never happened
+	if slices.Contains(r.Failed(), check.TimelineHappens) { // a timeline event did not happen, so checks of the final state prove nothing
 		return slices.DeleteFunc(failed, a.checksFinalState)
 	}
 	return failed
@@ -22,8 +22,8 @@ func (a *Analyzer) checksFinalState(name string) bool {
 	return demand != nil && demand.Traits().End
 }
 
-// IsAboutScenario reports whether the named check fails when the scenario does not happen as
-// written, which is no fault of the code under test.
+// IsAboutScenario reports whether the named check verifies that the scenario ran as written. A
+// failure of such a check is not a bug in the code under test.
 func IsAboutScenario(name string) bool {
 	return name == check.ScheduleApplies || name == check.TimelineHappens || name == check.InformersApply
 }
@@ -55,7 +55,8 @@ func (a *Analyzer) FailsAnyway(name string) bool { return slices.Contains(a.refe
 // endsRun reports whether a failure of the named check stops the run.
 func endsRun(name string) bool { return name == check.NoPanic || name == check.HotLoop }
 
-// IsBuiltIn reports whether the named check is one that every run makes about the code under test.
+// IsBuiltIn reports whether the named check is a built-in check of the code under test, which
+// applies to every run.
 func IsBuiltIn(name string) bool {
 	switch name {
 	case check.NoPanic, check.HotLoop, check.NoLeak, check.NoExit, check.NoForbidden:
@@ -64,7 +65,7 @@ func IsBuiltIn(name string) bool {
 	return false
 }
 
-// demand returns the condition of the named check, or nil.
+// demand returns the assertion of the named check, or nil.
 func (a *Analyzer) demand(name string) check.Demand {
 	for i := range a.scenario.Expect {
 		if c := &a.scenario.Expect[i]; c.Name == name {

@@ -15,8 +15,8 @@ import (
 // Code lists the places in the code under test to look at, the likeliest first.
 type Code []Place
 
-// A Place is something that the code does, and the source positions where it does so. A position
-// has the form "internal/controller/widget.go:88 (*Reconciler).ensure".
+// A Place is one action of the code under test, such as a request or a log call, with its source
+// positions. A position has the form "internal/controller/widget.go:88 (*Reconciler).ensure".
 type Place struct {
 	What string   `json:"what"`
 	At   []string `json:"at"`
@@ -58,7 +58,7 @@ func (c *Code) add(what string, at []string, limit int) {
 // slow, so the caller repeats the runs only for this.
 func (a *Analyzer) Locate(failing *sim.Result, detailed *engine.Trace, reference func() *engine.Trace, schedule fault.Schedule, cause Cause) Code {
 	c := a.places(failing, detailed, reference, schedule)
-	if !cause.isLogged() || cause.State == check.KeyWaits { // the error of a retried key is logged far from where it arises
+	if !cause.isLogged() || cause.State == check.KeyWaits { // for a retried key the log line is no help: the error is logged far from where it arises
 		return c
 	}
 	for _, n := range slices.Backward(detailed.Notes) {

@@ -11,23 +11,23 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// A decision is the step at which a process decided to make or skip a write, and what it did not
-// know then. In unknown, true means that its cache had a stale version of the object, and false
-// that it lacked the object.
+// A decision is the step at which a process decided to make or skip a write, and the objects that
+// were out of date in its cache then. In unknown, true means that the cache had a stale version of
+// the object, and false that it lacked the object.
 type decision struct {
-	ordinal       string // the write's ordinal suffix, if it is a repeated create
+	ordinal       string // the suffix, such as ", number 2", in the name of a repeated create
 	step          int
 	write         int // the step of the extra write, or of the omitted write in the reference run
 	unknown       map[engine.Ref]bool
-	unheard       string // the event that would have triggered the write, if it was never delivered
+	unheard       string // the watch event that would have triggered the write, if it was never delivered
 	failedForGood bool   // the cache was current, and a request failed and never succeeded later
 }
 
-// narrow drops the stale objects if others are missing from the cache altogether, because those
-// explain more.
+// narrow removes the stale objects from m.unknown if other objects are missing from the cache
+// altogether, because a missing object is the more likely cause.
 func (m *decision) narrow(steps []engine.Step) {
 	for ref, old := range m.unknown {
-		m.unknown[ref] = old || existedAtStart(steps, ref) // the initial list contained it
+		m.unknown[ref] = old || existedAtStart(steps, ref) // an object from the informer's initial list is stale, not missing
 	}
 	old := maps.Clone(m.unknown)
 	maps.DeleteFunc(old, func(_ engine.Ref, old bool) bool { return !old })
@@ -80,9 +80,9 @@ func watches(steps []engine.Step, process, kind string) bool {
 	})
 }
 
-// sameDelivery returns the index of the step that delivers the same event as the last step of
-// other, or -1. Occurrence numbers cannot be compared, because an event lost to a broken watch uses
-// one up.
+// sameDelivery returns the index of the step that delivers the same watch event as the last step of
+// other, or -1. The steps' occurrence numbers cannot be compared, because an event that is lost to
+// a broken watch also gets a number.
 func sameDelivery(steps, other []engine.Step) int {
 	news := other[len(other)-1].Point
 	all := func(steps []engine.Step) (at []int) {
@@ -116,14 +116,14 @@ func deliversDeletion(steps []engine.Step) bool {
 	return news.Point.Detail == engine.Deleted
 }
 
-// sameName reports whether two points differ at most in their occurrence number.
+// sameName reports whether two decision points differ at most in their occurrence number.
 func sameName(a, b engine.Point) bool {
 	a.N = b.N
 	return a == b
 }
 
-// eventCounts returns how many events a process received for each object. A list makes it current
-// on every object of that kind.
+// eventCounts returns how many watch events a process received for each object. A list request
+// brings the process up to date on every object of that kind.
 func eventCounts(steps []engine.Step, process string) map[engine.Ref]int {
 	times, there := map[engine.Ref]int{}, map[engine.Ref]bool{}
 	for i := range steps {
@@ -184,7 +184,8 @@ func staleObjects(steps []engine.Step, process string) map[engine.Ref]bool {
 	return unknown
 }
 
-// kindsOf describes the unknown objects by kind, without their names. Cause IDs digest the text.
+// kindsOf describes the objects that are stale or missing in a cache by kind, without their names.
+// Cause IDs are hashes of this text.
 func kindsOf(unknown map[engine.Ref]bool) string {
 	kinds := map[string]bool{}
 	for ref, old := range unknown {

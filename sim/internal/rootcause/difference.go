@@ -14,9 +14,9 @@ import (
 )
 
 // A Difference distinguishes a failing run from a passing one: the first write that only one of
-// them makes, and what the process did not know when it decided. It is computed from API traffic
-// alone, and needs no instrumented queue or log. Cause IDs digest its fields, so their wording must
-// not change.
+// them makes, and what was stale or missing in the process's cache when it decided. It is computed
+// from API traffic alone, and needs no instrumented queue or log. Cause IDs are hashes of its
+// fields, so their wording must not change.
 type Difference struct {
 	Process string `json:"process,omitempty"`
 	// Write is the write that only one run makes, such as "create Pod".
@@ -36,18 +36,19 @@ type Difference struct {
 // A write is one change that a process under test made to an object.
 type write struct {
 	name    string
-	ordinal string // the end of name that numbers a repeated create
+	ordinal string // the suffix of name, such as ", number 2", for a repeated create
 	step    int
 	ref     engine.Ref
 	change  string            // engine.Added, Modified or Deleted
-	sets    map[string]string // the fields that it changed and that keep that value to the end
+	sets    map[string]string // the fields that the write changed and that keep that value until the run ends
 }
 
 // A finalState returns the fields of an object at the end of a run.
 type finalState func(engine.Ref) map[string]string
 
-// writes returns the writes of the processes under test, except heartbeats. Created objects are
-// identified by kind and ordinal, because their names may be generated.
+// writes returns the writes of the processes under test, except heartbeats (Leases and Events).
+// Created objects are identified by kind and order of creation, because their names may be
+// generated.
 func (a *Analyzer) writes(steps []engine.Step) (all []write, end finalState) {
 	last, fields := map[engine.Ref]engine.Revision{}, map[engine.Ref]map[string]string{}
 	end = func(ref engine.Ref) map[string]string { // computed lazily: most objects are never looked up

@@ -30,8 +30,9 @@ func (a *Analyzer) Explain(failing *sim.Result, schedule fault.Schedule, cause C
 	return slices.Compact(lines)
 }
 
-// explainDifference describes the write that differs, and what the process did not know then. For a
-// hot loop without such a write, it describes what the process did not know at the end.
+// explainDifference describes the write that differs, and what was stale or missing in the
+// process's cache then. For a hot loop without such a write, it describes the cache at the end of
+// the run.
 func (a *Analyzer) explainDifference(failing *sim.Result, cause Cause) (lines []string) {
 	say := func(format string, args ...any) { lines = append(lines, fmt.Sprintf(format, args...)) }
 	steps := failing.Trace.Steps
@@ -43,7 +44,7 @@ func (a *Analyzer) explainDifference(failing *sim.Result, cause Cause) (lines []
 		return nil
 	}
 	if len(a.reference.faults) == 0 && cause.Difference != nil && *cause.Difference == d {
-		return explainUnknown(steps, at) // the cause's summary has the rest
+		return explainUnknown(steps, at) // describe only the cache; Cause.Summary describes the rest
 	}
 	when := "in a run without faults"
 	if others := a.reference.faults; len(others) > 0 {
@@ -64,7 +65,8 @@ func (a *Analyzer) explainDifference(failing *sim.Result, cause Cause) (lines []
 	return lines
 }
 
-// explainUnknown describes the objects that were stale or missing in the cache at a decision.
+// explainUnknown describes the objects that were stale or missing in the cache when the process
+// decided to make or skip a write.
 func explainUnknown(steps []engine.Step, at decision) (lines []string) {
 	refs := slices.SortedFunc(maps.Keys(at.unknown), func(a, b engine.Ref) int { return cmp.Compare(a.String(), b.String()) })
 	for _, ref := range refs[:min(len(refs), maxUnknown)] {

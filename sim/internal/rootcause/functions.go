@@ -33,7 +33,7 @@ func reached(t *engine.Trace, step int, chain []string) []string {
 			return last
 		}
 	}
-	return nil // the run reached every frame, or none
+	return nil // the run executed either all functions of the call stack or none
 }
 
 // ranAfter returns the functions that ran as a direct result of a step.
@@ -69,7 +69,7 @@ func lastReconcileFunctions(t *engine.Trace, until time.Duration, processes map[
 	for _, r := range slices.Backward(t.Ran) {
 		cause := r.After - 1
 		if cause >= 0 && t.Steps[cause].At < r.At {
-			cause = -1 // started by a timer
+			cause = -1 // a timer started the reconcile, not a watch event
 		}
 		next := slices.IndexFunc(t.Steps[r.After:], func(s engine.Step) bool { return s.Raised >= r.At })
 		switch {

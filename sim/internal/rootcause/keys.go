@@ -44,9 +44,9 @@ func (a *Analyzer) sourceOf(name string) string {
 	return ""
 }
 
-// explainsMore reports whether key a is a better suspect than b. It prefers a key that the check
-// names, then one that is waiting or stuck over one that was dropped, then the one reconciled
-// later.
+// explainsMore reports whether work queue key a is more likely than b to have caused the failure.
+// It prefers a key that the check names, then one that is waiting or stuck over one that was
+// dropped, then the one reconciled later.
 func (s checkSource) explainsMore(a, b *check.Key) bool {
 	return cmp.Or(cmp.Compare(s.names(a), s.names(b)), cmp.Compare(badness(a.State()), badness(b.State())), cmp.Compare(a.Last(), b.Last())) > 0
 }
@@ -79,9 +79,10 @@ func lastLog(k *check.Key) string {
 	return ""
 }
 
-// divergentKey finds a suspect when a check failed although every key ended as in the reference
-// run, so some reconcile must have taken another path. Among the keys whose log lines differ, it
-// returns the best suspect, with the line that divergentLine picks.
+// divergentKey finds the work queue key that probably caused a failure when every key ended in the
+// same state as in the reference run, so that some reconcile must have taken another code path.
+// Among the keys whose log lines differ, it returns the likeliest, with the line that divergentLine
+// picks.
 func (a *Analyzer) divergentKey(keys []*check.Key, about checkSource) (suspect *check.Key, why string) {
 	for _, k := range keys {
 		line := divergentLine(normalizedLog(k), a.reference.keys[idOf(k)].log, about != "")

@@ -16,7 +16,7 @@ type schema = apiextensionsv1.JSONSchemaProps
 
 // An edit is a change that a user might make to a spec.
 type edit struct {
-	name  string // the field that changes; it may be nested in field
+	name  string // the name of the changed field: field itself, or one nested in it
 	field string // the top-level field of the spec
 	value any    // the new value of field
 }
@@ -47,7 +47,7 @@ func edits(crd, sample discover.Object) (all []edit) {
 	all = slices.Concat(all, nestedEdit(spec, given, nextVersion), nestedEdit(spec, given, doubleStorage),
 		topLevelEdits(spec, given, otherEnumValue), topLevelEdits(spec, given, togglePause))
 	seen := map[string]bool{}
-	all = slices.DeleteFunc(all, func(e edit) bool { // a version may also be an enum
+	all = slices.DeleteFunc(all, func(e edit) bool { // drop duplicates: a version field may also be an enum
 		duplicate := seen[e.name]
 		seen[e.name] = true
 		return duplicate

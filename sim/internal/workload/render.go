@@ -33,7 +33,8 @@ func (s *Scenario) given() map[string]any {
 	given := map[string]any{
 		"fixtures": []any{"installation"},
 		"fakes":    "cluster",
-		// Pods may mount Secrets that people create by hand, or programs that do not run here.
+		// Start pods even if a Secret is missing: it may be created by hand, or by a program that
+		// does not run here.
 		"pods": []any{map[string]any{"startWithout": []any{"*"}}},
 	}
 	if s.Project == "" && len(s.Operator.CRDs) > 0 {
@@ -41,7 +42,7 @@ func (s *Scenario) given() map[string]any {
 	}
 	var objects []any
 	for _, f := range s.Sample.Foreign {
-		if f.GetUID() != "" { // discover.Operator.SetForeignOwners has accepted it
+		if f.GetUID() != "" { // SetForeignOwners gives a UID only to the objects that it keeps
 			objects = append(objects, f.Object)
 		}
 	}
@@ -76,10 +77,11 @@ func (s *Scenario) given() map[string]any {
 	return given
 }
 
-// controllers returns the entries for the operator and its companions.
+// controllers returns the scenario's controllers list: the operator and the other processes of its
+// installation.
 func (s *Scenario) controllers() []any {
 	own := map[string]any{"name": discover.ProgramName, "type": "tree"}
-	if s.Project != "" && len(s.Operator.Companions) > 0 { // vmreplay.yaml has several trees
+	if s.Project != "" && len(s.Operator.Companions) > 0 { // vmreplay.yaml then lists several source trees, so name the operator's
 		own = map[string]any{"name": discover.ProgramName, "tree": s.Project}
 	}
 	all := []any{own}

@@ -32,36 +32,39 @@ type Scenario struct {
 	Operator *discover.Operator
 	Sample   *discover.Sample
 	Action   Action
-	// Slow makes each API request take a second, as on an overloaded server. That needs no further
-	// fault to show a bug: once a reconcile takes a second, an operator that writes the current time
-	// triggers itself.
+	// Slow makes each API request take a second, as on an overloaded server. That alone can expose
+	// a bug: once a reconcile takes a second, an operator that writes the current time changes the
+	// object in every reconcile, and so triggers the next.
 	Slow bool
 	// SampleFirst creates the sample before the objects that it refers to.
 	SampleFirst bool
-	// Previous is the spec that the sample starts with, for Upgrade.
+	// Previous is the spec that the sample starts with, if the action is Upgrade.
 	Previous *discover.PreviousSpec
 	// Like is a scenario that must reach the same final state, or nil.
 	Like *Scenario
-	// Project is the name of the operator's tree in vmreplay.yaml, if the scenario is written for a
-	// project. The scenario then leaves the CRDs to that file.
+	// Project is the name of the operator's source tree in vmreplay.yaml, if the scenario is
+	// written for a project with such a file. The scenario then lists no CRDs, because
+	// vmreplay.yaml does.
 	Project string
 	// Period is the interval of the sample's cron schedule, or 0 if it has none.
 	Period time.Duration
-	// Checks holds what the baseline runs showed.
+	// Checks holds the expectations that were derived from the runs without faults.
 	Checks oracle.Checks
 
-	crd  discover.Object // of the sample's kind
-	edit edit            // for Edit
+	crd  discover.Object // the CRD of the sample's kind
+	edit edit            // the change to the spec, if the action is Edit
 }
 
 // Scenarios are the scenarios of one sample, in the order in which to run them. Creation comes first,
 // because that is where an operator does most of its work and has most of its bugs.
 type Scenarios struct {
-	// Creation only creates the sample: first at the normal speed, then with a slow API server.
+	// Creation has the scenarios that only create the sample: first at the normal speed, then with
+	// a slow API server.
 	Creation []*Scenario
 	// Lifecycle has the other scenarios of the sample.
 	Lifecycle []*Scenario
-	// References creates variants of the sample that refer to one more Secret or ConfigMap.
+	// References has the scenarios that create a copy of the sample that refers to one more Secret
+	// or ConfigMap.
 	References []*Scenario
 }
 
@@ -124,8 +127,9 @@ func namePrefix(o *discover.Operator, s *discover.Sample) string {
 // Plain reports whether the scenario only creates the sample, in the usual order and at normal speed.
 func (s *Scenario) Plain() bool { return s.Action == NoAction && !s.SampleFirst && !s.Slow }
 
-// Redundant reports whether the scenario would repeat the plain one, because the sample refers to no
-// object that could be created later or changed.
+// Redundant reports whether the scenario would do no more than create the sample, which another
+// scenario does already. That is so if the sample refers to no object that could be created later
+// or changed.
 func (s *Scenario) Redundant() bool {
 	return s.SampleFirst && !slices.ContainsFunc(s.Sample.Related, s.Sample.RefersTo) || s.Action == ChangeReference && referencedData(s.Sample) == nil
 }

@@ -102,7 +102,8 @@ func TestBuiltinKind(t *testing.T) {
 	}
 }
 
-// Of the foreign objects, only those that SetForeignOwners gave a UID exist from the start.
+// An object of another project's kind is in the initial state only if SetForeignOwners gave it a
+// UID.
 func TestForeignObjectsAreGiven(t *testing.T) {
 	o := findWidgets(t)
 	o.Samples[0].Foreign = discover.ParseObjects("", []byte("{apiVersion: a/v1, kind: House, metadata: {name: a, uid: House-a}}\n---\n{apiVersion: a/v1, kind: Garden, metadata: {name: a}}"))

@@ -12,15 +12,16 @@ import (
 // An event is one entry of a scenario's timeline.
 type event = map[string]any
 
-// actionAt is when the action happens, and when the objects are created that must come after the sample.
+// actionAt is the virtual time of the scenario's Action. Objects that must be created after the
+// sample are created then too.
 const actionAt = "2m"
 
 // times are the virtual times of a scenario's first events, and its length.
 type times struct {
-	related     string // the related objects
-	inNamespace string // related objects in a namespace that the operator creates for another one
+	related     string // when the sample's related objects are created
+	inNamespace string // when related objects are created whose namespace the operator must create first
 	sample      string
-	dependents  string // related objects that refer to the sample
+	dependents  string // when the related objects that refer to the sample are created
 	until       string
 }
 
@@ -55,8 +56,9 @@ func (s *Scenario) timeline() []event {
 	return slices.Concat(timeline, dependents, s.actionEvents())
 }
 
-// relatedEvents returns the events that create the sample's related objects. dependents are those for
-// objects that refer to the sample while the sample does not refer to them.
+// relatedEvents returns the timeline events that create the sample's related objects. dependents
+// create the objects that refer to the sample while the sample does not refer to them; others
+// create the rest.
 func (s *Scenario) relatedEvents() (others, dependents []event) {
 	at := s.times()
 	for _, other := range s.Sample.Related {

@@ -18,8 +18,8 @@ import (
 // A format is one kind of report.
 type format struct {
 	name   string
-	record bool // it needs the runs' timelines, not only their results
-	stream bool // it can be written to a stream instead of a file
+	record bool // the format needs the runs' timelines, not only their results
+	stream bool // the format can be written to an output stream instead of a file
 	write  func(w io.Writer, runs []page.Run, o page.Options) error
 }
 
@@ -52,7 +52,7 @@ type Set []target
 
 type target struct {
 	format
-	path string // empty for the stream
+	path string // the file to write; empty if the report goes to the output stream
 }
 
 // Parse reads lists such as "html=out/report.html,junit=out/junit.xml,github". Each text may name

@@ -12,8 +12,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/report/record"
 )
 
-// A bundle holds the records of all variants of one scenario. They share most steps and objects, so
-// the bundle stores each distinct row once, and a run as a list of row numbers.
+// A bundle holds the timeline records of one scenario's runs, one for each variant. The runs share
+// most steps and objects, so the bundle stores each distinct list element (row) once, and a run as
+// a list of row numbers.
 type bundle struct {
 	Lanes []record.Lane     `json:"lanes"`
 	Blobs []json.RawMessage `json:"blobs"`
@@ -26,7 +27,7 @@ type bundle struct {
 	rows    map[row]int // the number of each distinct row
 }
 
-// A row is one element of a list, as JSON.
+// A row is one element, as JSON, of one of a record's lists, such as its steps.
 type row struct{ list, text string }
 
 // A member is a run that has not been encoded into its bundle yet.
@@ -65,7 +66,7 @@ func (b *bundle) sortBlobs() map[string]int {
 	return at
 }
 
-// sortLanes collects and sorts the lanes of all runs.
+// sortLanes collects and sorts the lanes (timeline rows) of all runs.
 func (b *bundle) sortLanes() {
 	for _, m := range b.records {
 		for _, l := range m.record.Lanes {
@@ -152,7 +153,7 @@ func (b *bundle) pack() (string, error) {
 // rowKey identifies a row of the matrix: one scenario in one file.
 type rowKey struct{ controller, scenario, path string }
 
-// bundling groups the records of a page into one bundle per scenario.
+// bundling groups the timeline records of a page into one deduplicated bundle per scenario.
 type bundling struct {
 	at  map[rowKey]int
 	all []*bundle

@@ -9,7 +9,7 @@ import (
 // A failure is one card at the top of the page: a cause that a search found, or a check that fails
 // unexpectedly in one or more variants of a scenario.
 type failure struct {
-	Runs []entry // the card shows the first
+	Runs []entry // the runs that fail in this way; the card shows the first
 	What string  // the failed check and the first line of its message
 }
 

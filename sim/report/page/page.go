@@ -88,9 +88,9 @@ type view struct {
 	Blocks     []*report.Block
 	Runs       []entry
 	Unexpected int
-	LeftOut    int // the number of dropped timelines
+	LeftOut    int // the number of timelines that were dropped to fit the size limit
 	Failures   []*failure
-	Baseline   []entry // the runs that have notes on the baseline
+	Baseline   []entry // the runs that have remarks from the baseline file of known findings
 	Index      string
 	Bundles    []string
 	Style      template.CSS
@@ -147,19 +147,19 @@ func policy(o Options) string {
 		hash(string(script())), hash(string(style())), connect)
 }
 
-// An entry is the data of one run that the page has in addition to its record.
+// An entry is the summary of one run that the page embeds in addition to the run's timeline record.
 type entry struct {
 	report.Result
 	Index       int          `json:"index"`
 	Anchor      template.URL `json:"anchor"`      // the run's name in the URL fragment
 	Description string       `json:"description"` // the scenario's description, on one line
 	Verdict     string       `json:"verdict"`     // "red", "green", or the status of a run without a verdict
-	Note        string       `json:"note"`        // "as expected", or how the run differs
+	Note        string       `json:"note"`        // "as expected", or how the run differs from its expected verdict
 	Surprise    bool         `json:"surprise"`    // the verdict is unexpected
 	Why         []string     `json:"why,omitempty"`
 	Virtual     string       `json:"virtual"`
 	Hash        string       `json:"hash"`
-	Bundle      int          `json:"bundle"` // the index of the bundle with its record, or -1
+	Bundle      int          `json:"bundle"` // the index of the bundle that holds the run's timeline, or -1
 }
 
 // anchor returns a name for a run that is stable across reports, so that links keep working.

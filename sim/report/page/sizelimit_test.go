@@ -15,7 +15,7 @@ import (
 func TestTooLarge(t *testing.T) {
 	const each = 20_000 // the approximate size of one timeline in the page
 	var runs []Run
-	for i, name := range []string{"a", "B", "c", "D"} { // capital letters are unexpected runs
+	for i, name := range []string{"a", "B", "c", "D"} { // a capital letter names a run with an unexpected verdict
 		noise := make([]byte, each*3/4)
 		rand.NewChaCha8([32]byte{byte(i)}).Read(noise)
 		r := Run{Record: aRecord("")}

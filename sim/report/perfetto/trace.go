@@ -66,12 +66,13 @@ type tracer struct {
 	flows     int // the last ID of a flow or an asynchronous event; they share one sequence
 }
 
-// A run maps the lanes of one record to the processes and threads of the trace.
+// A run maps the lanes (timeline rows) of one record to the processes and threads of the Perfetto
+// trace.
 type run struct {
 	*tracer
 	record  *record.Record
-	process []int // indexed by lane
-	thread  []int // the first thread of each lane; further workers are numbered after all lanes
+	process []int // the Perfetto process ID of each lane (timeline row)
+	thread  []int // the first thread ID of each lane (timeline row); further queue workers get IDs after those of all lanes
 }
 
 func (t *tracer) run(p page.Run) {
@@ -187,7 +188,7 @@ func (r *run) slice(lane, thread int, at, length float64, name, category string,
 // threads. It returns the thread of each attempt.
 func (r *run) attempts() []int {
 	threads := make([]int, len(r.record.Attempts))
-	ends := map[int][]float64{} // for each lane, the time at which each worker becomes free
+	ends := map[int][]float64{} // for each work queue's lane, the time at which each worker becomes free
 	for i, a := range r.record.Attempts {
 		lane := r.record.Keys[a.Key].Lane
 		worker := 0
@@ -243,7 +244,8 @@ func (r *run) links(threads []int) {
 	}
 }
 
-// storeLane returns the lane of the write in from that the step to delivers, or -1.
+// storeLane returns the lane (timeline row) of the write that step from made and that step to
+// delivers as a watch event, or -1.
 func storeLane(from, to record.Step) int {
 	for _, c := range from.Changes {
 		if c.Kind == to.Kind && c.Key == to.Object {

@@ -41,7 +41,7 @@ type builder struct {
 	out     *Record
 	lanes   map[Lane]int
 	blobs   *pool
-	written map[writeKey]int // the step that wrote each revision
+	written map[writeKey]int // the index of the step that wrote each object revision
 	faults  map[string]engine.Fault
 }
 
@@ -51,7 +51,7 @@ type writeKey struct {
 	version   uint64
 }
 
-// lane returns the index of a lane, and adds the lane if it is new.
+// lane returns the index of a lane (timeline row), and adds the lane if it is new.
 func (b *builder) lane(process, sort, name string) int {
 	l := Lane{process, sort, name}
 	if i, known := b.lanes[l]; known {
@@ -65,8 +65,8 @@ func (b *builder) lane(process, sort, name string) int {
 // laneOrder is the order of one process's lanes, from top to bottom.
 var laneOrder = []string{LaneStore, LaneRequests, LaneInformer, LaneQueue, LaneLog}
 
-// CompareLanes orders lanes: the scenario's own steps first, then the API server, then the
-// processes by name.
+// CompareLanes orders the rows of a timeline: the scenario's own steps first, then the API server,
+// then the processes by name.
 func CompareLanes(l, m Lane) int {
 	rank := func(l Lane) int {
 		switch l.Process {
@@ -206,8 +206,9 @@ func (b *builder) wakes() {
 	}
 }
 
-// failed reports whether a step has an outcome other than success. The outcome of a fake's work or
-// timer says why the fake is waiting, which is not a failure.
+// failed reports whether a step has an outcome other than success. For the work and timer steps of
+// a simulated cluster component, the outcome says why the component is waiting, which is not a
+// failure.
 func failed(s *engine.Step) bool {
 	if s.Point.Verb == engine.VerbWork || s.Point.Verb == engine.VerbTimer {
 		return false

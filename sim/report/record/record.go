@@ -13,8 +13,8 @@ import (
 type Record struct {
 	End   float64 `json:"end"`
 	Lanes []Lane  `json:"lanes"`
-	// Steps are in the order in which the engine granted them. The other lists are ordered by start
-	// time.
+	// Steps are in the order in which the engine executed them. The other lists are ordered by
+	// start time.
 	Steps    []Step    `json:"steps"`
 	Notes    []Note    `json:"notes"`
 	Attempts []Attempt `json:"attempts"`
@@ -42,10 +42,10 @@ type Lane struct {
 	Name    string `json:"name,omitempty"` // the name of a kind or a queue
 }
 
-// A Step is one request, watch delivery or other action that the engine granted.
+// A Step is one request, watch delivery or other action that the engine executed.
 type Step struct {
 	At      float64  `json:"at"`
-	Raised  float64  `json:"raised"` // for a delivery, when the API server committed the change
+	Raised  float64  `json:"raised"` // when the step became pending; for a watch delivery, when the API server committed the change
 	Lane    int      `json:"lane"`
 	Process string   `json:"process"`
 	Verb    string   `json:"verb"`
@@ -57,12 +57,12 @@ type Step struct {
 	Failed  bool     `json:"failed,omitempty"`
 	Version uint64   `json:"version,omitempty"`
 	Changes []Change `json:"changes,omitempty"`
-	// State is the blob of the object that was delivered or read, or -1.
+	// State is the index in Blobs of the object that was delivered or read, or -1.
 	State int `json:"state"`
 	// Exchange is set if the run recorded requests and responses.
 	Exchange *Exchange `json:"exchange,omitempty"`
 	// Fault describes the fault that was injected at the step. Held reports whether the scenario
-	// was delaying or holding the informer.
+	// delays or pauses the informer that receives this watch event.
 	Fault string `json:"fault,omitempty"`
 	Held  bool   `json:"held,omitempty"`
 }
@@ -97,7 +97,7 @@ type Exchange struct {
 // A Note is a log line or a queue operation of a process, between two steps.
 type Note struct {
 	At      float64 `json:"at"`
-	After   int     `json:"after"` // the number of steps before the note
+	After   int     `json:"after"` // the number of steps before this log line or queue operation
 	Lane    int     `json:"lane"`
 	Process string  `json:"process"`
 	Source  string  `json:"source"`
@@ -170,13 +170,14 @@ type Check struct {
 	Line    int     `json:"line,omitempty"`
 }
 
-// Values holds the values that a check's condition reads, from one step on. A record has an entry
-// only where they change. Step is -1 for the start of the run.
+// Values holds the object fields that a check's condition reads, with their values from the given
+// step on. A record has an entry only for steps at which they change. Step is -1 for the start of
+// the run.
 type Values struct {
 	Step  int      `json:"step"`
 	Check string   `json:"check"`
 	Holds bool     `json:"holds"`
-	Reads []string `json:"reads"` // "port("vm.default").options = absent"
+	Reads []string `json:"reads"` // one text for each field read, such as `port("vm.default").options = absent`
 }
 
 // A Source is the input from which a record is built.
@@ -189,7 +190,7 @@ type Source struct {
 	Limiters    []check.Limiter
 	// Schedule lists the faults of the run.
 	Schedule []engine.Fault
-	// Slowed lists the informers that the scenario delays or holds.
+	// Slowed lists the informers whose watch events the scenario delays or pauses.
 	Slowed []Informer
 	// Conditions are the expressions of the checks.
 	Conditions []Condition

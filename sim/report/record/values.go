@@ -64,7 +64,7 @@ func (b *builder) values() {
 func (b *builder) evaluate(w world, step int, last []*Values) {
 	for i, c := range b.source.Conditions {
 		v := &Values{Step: step, Check: c.Check, Reads: []string{}}
-		// An error means that a value is absent, which Reads shows.
+		// The error is ignored: it means that a value is absent, which v.Reads already shows.
 		v.Holds, _ = c.Program.Eval(w)
 		for _, value := range c.Program.Values(w) {
 			v.Reads = append(v.Reads, value.String())

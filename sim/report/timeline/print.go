@@ -35,7 +35,7 @@ type Options struct {
 	Width int
 }
 
-// Print writes the time, actor, action, object and result of each step. For a watch delivery it
+// Print writes the time, process, action, object and result of each step. For a watch delivery it
 // shows which process received which resourceVersion, and how long after the API server committed
 // it.
 func Print(w io.Writer, t *engine.Trace, o Options) error {
@@ -64,7 +64,7 @@ type printer struct {
 	w       *bufio.Writer
 	options Options
 	widths  [4]int
-	narrow  bool // the table does not fit
+	narrow  bool // the table is wider than the terminal
 }
 
 // measure computes the column widths and whether the table fits.
@@ -152,7 +152,7 @@ func (p *printer) detail(text string) {
 	fmt.Fprintf(p.w, "%*s%s\n", p.widths[0]+p.widths[1]+6, "", text)
 }
 
-// columns returns the time, actor, action, object and result of a step.
+// columns returns the time, process, action, object and result of a step.
 func columns(s *engine.Step) [5]string {
 	pt := s.Point
 	object := strings.TrimSpace(pt.Kind + " " + pt.Object)
@@ -173,7 +173,8 @@ func columns(s *engine.Step) [5]string {
 	return all
 }
 
-// notes writes the notes that precede step i, and returns the index of the next note.
+// notes writes the log lines and queue operations that precede step i, and returns the index in
+// notes of the next one.
 func (p *printer) notes(notes []engine.Note, from, i int) int {
 	for ; from < len(notes) && notes[from].After <= i; from++ {
 		if n := &notes[from]; p.options.Notes {
@@ -209,7 +210,7 @@ const maxValueLength = 60
 func Fields(c engine.Change) []string {
 	if c.Before == nil && c.After != nil && strings.HasPrefix(c.Ref.Kind, "Event") {
 		event := c.After.Content()
-		message := cmp.Or(event["message"], event["note"]) // events.k8s.io calls the field note
+		message := cmp.Or(event["message"], event["note"]) // in events.k8s.io, the message field is named "note"
 		if text, ok := message.(string); ok {
 			return []string{fmt.Sprintf("says %v %v: %s", event["type"], event["reason"], strings.Join(strings.Fields(text), " "))}
 		}

@@ -25,7 +25,7 @@ type Bound struct {
 	From  metav1.Duration `json:"from,omitzero"`
 }
 
-// at returns the limit at the given time.
+// at returns the maximum number of objects at the given virtual time.
 func (b *Bound) at(now time.Duration) int {
 	if b.Every.Duration == 0 || now < b.From.Duration {
 		return b.Count

@@ -8,7 +8,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// A queue records the trace notes of one work queue key, as a controller would.
+// A queue records the queue operations of one work queue key in a trace, as a controller would.
 type queue struct {
 	trace *engine.Trace
 	now   time.Duration

@@ -11,8 +11,8 @@ import (
 // A Check is one assertion about a run.
 type Check struct {
 	Name string
-	// Written restricts the check to the schedule as written in the scenario; a search skips it. It
-	// is the keyword skipInSearch.
+	// Written restricts the check to runs that have only the faults in the scenario file; a search
+	// skips it. It is the keyword skipInSearch.
 	Written bool
 	// Variants restricts the check to these variants; empty means all.
 	Variants []string
@@ -25,14 +25,14 @@ type Check struct {
 type Demand interface {
 	syntax.Part
 	Traits() Traits
-	// watch returns the state that evaluates the assertion during one run.
+	// watch returns the object that evaluates the assertion during one run.
 	watch(*compiled) state
 }
 
 // Words is the table of check keywords.
 var Words = &syntax.Table{Family: "check", In: "expect"}
 
-// Traits describe a Demand to the monitor and the search.
+// Traits are the properties of a check's assertion that the Monitor and the search need to know.
 type Traits struct {
 	// Condition is the expression that the check evaluates, if it has one.
 	Condition syntax.Expr
@@ -40,10 +40,10 @@ type Traits struct {
 	// from the first time that this expression is true.
 	From  syntax.Instant
 	Cause syntax.Expr
-	// Lasts is how long the run must continue after that.
+	// Lasts is how long the run must continue after the check starts to apply.
 	Lasts time.Duration
-	// Exact is set for checks of exact times or request counts. They only make sense for the
-	// schedule as written, so a search skips them.
+	// Exact is set for checks of exact times or request counts. Added faults would change those, so
+	// a search skips such checks.
 	Exact bool
 	// End is set for checks of a run's end result. They cannot be evaluated if a timeline event did
 	// not happen.
@@ -53,7 +53,7 @@ type Traits struct {
 	Recurs bool
 }
 
-// Searchable reports whether the check applies to every schedule.
+// Searchable reports whether the check still applies when a search adds faults to the run.
 func (c *Check) Searchable() bool { return !c.Written && !c.Demand.Traits().Exact }
 
 // MadeFor reports whether the check applies to runs of the given variant.

@@ -13,7 +13,7 @@ import (
 type settledPeriod struct {
 	*compiled
 	from  time.Duration
-	steps []engine.Step // the steps after from
+	steps []engine.Step // the steps after the start of the period
 	all   []engine.Step // all steps of the run
 	end   time.Duration // the end of the run
 }

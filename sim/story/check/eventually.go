@@ -79,8 +79,9 @@ func (c *eventually) update(m *Monitor, at time.Duration, step *engine.Step) {
 	c.truth = instant{}
 	if !c.trigger.known {
 		c.trigger = c.triggerTime(m, at)
-		// If the trigger came before this step, the previous state was current at the time of the
-		// trigger. If the trigger is this step's own event, only the resulting state counts.
+		// If the trigger came before this step, the cluster state before the step also counts,
+		// because it was current at the time of the trigger. If this step is the triggering
+		// timeline event, only the state after it counts.
 		older := step != nil && c.when < 0 && (c.from.Event == "" || step.At != c.trigger.at)
 		if c.trigger.known && older && condition.before && (!c.demand.Lasting || condition.now) {
 			c.truth = c.trigger
@@ -114,8 +115,9 @@ func (c *eventually) finish(m *Monitor, t *engine.Trace) Result {
 		return c.holds(c.truth.at, fmt.Sprintf("true at %s, %s after %s", FormatTime(c.truth.at), FormatTime(c.truth.at-c.trigger.at), c.triggerText()))
 	}
 	if m.grace != nil && t.End < deadline {
-		// Under another schedule, the trigger may come so late that the run ends before the
-		// deadline: it lasts only until the grace period is over. The check is then inconclusive.
+		// With injected faults, the trigger may come so late that the run ends before the deadline:
+		// the run lasts only for a fixed time (Grace.Bound) after the last fault. The check is then
+		// inconclusive.
 		return c.untested(t.End, fmt.Sprintf("the run ended at %s, before %s", FormatTime(t.End), FormatTime(deadline)))
 	}
 	decided := min(deadline, t.End)
@@ -143,8 +145,9 @@ func (c *eventually) missedDeadline(m *Monitor, deadline time.Duration) string {
 		FormatTime(c.demand.Within), c.triggerText(), FormatTime(c.trigger.at), FormatTime(deadline))
 }
 
-// withoutTrigger returns the result of a check whose trigger never happened. Under the written
-// schedule that is a failure, because the check proves nothing. Under other schedules it passes.
+// withoutTrigger returns the result of a check whose trigger never happened. In a run of the
+// scenario as written that is a failure, because the check proves nothing. With faults added by a
+// search, the check passes.
 func (c *eventually) withoutTrigger(m *Monitor, end time.Duration) Result {
 	switch {
 	case m.grace != nil:
@@ -155,7 +158,7 @@ func (c *eventually) withoutTrigger(m *Monitor, end time.Duration) Result {
 	return c.failsVacuous(end, "the trigger was never true: "+oneLine(c.demand.OfWhen.Source), m.endLines(c.when)...)
 }
 
-// neverBegan returns the failure of a check whose start instant never came.
+// neverBegan returns the failure of a check whose start time or starting event was never reached.
 func (c *compiled) neverBegan(end time.Duration) Result {
 	if c.from.Event != "" {
 		return c.failsVacuous(end, fmt.Sprintf("the event %q never happened", c.from.Event))

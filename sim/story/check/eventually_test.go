@@ -109,8 +109,9 @@ func TestEventuallyNamesAMistakeInTheExpression(t *testing.T) {
 		"  pod(\"d/p\").status.phase = \"Running\"\n  pod(\"d/p\").status.phase < 3: the operand types are incompatible"})
 }
 
-// TestVacuousWithGrace checks that, with a grace period, a missing or late trigger gives a vacuous
-// pass: another schedule may never exercise the check.
+// TestVacuousWithGrace checks that, when the checks are relaxed for injected faults (Grace), a
+// missing or late trigger gives a vacuous pass: the faults may keep the run from exercising the
+// check.
 func TestVacuousWithGrace(t *testing.T) {
 	ofEvent := Eventually{Expr: expression(running), Within: s, Of: syntax.Instant{Event: "change"}}
 	ready := expression(`node("n").status.phase == "Ready"`)
@@ -118,7 +119,7 @@ func TestVacuousWithGrace(t *testing.T) {
 	tests := []struct {
 		name  string
 		check Check
-		// vacuous is whether the failure without a grace period is vacuous too.
+		// vacuous is whether the failure is also marked vacuous when the checks are not relaxed.
 		vacuous bool
 	}{
 		{"eventually, with a deadline after the end", Check{Name: "c", Demand: &ofWhen}, false},

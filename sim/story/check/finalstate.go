@@ -87,9 +87,9 @@ func fieldDiffs(at string, want, found any) (lines []string) {
 	return []string{fmt.Sprintf("%s: expected %v, found %v", at, want, cmp.Or(found, "nothing"))}
 }
 
-// Aligned reorders list to match as, provided that all items have distinct names, as the
-// environment variables of a container do. Some controllers build such lists in map iteration
-// order.
+// Aligned reorders list so that its items are in the same order as those of the list as. It does so
+// only if all items have distinct names, as the environment variables of a container do. Some
+// controllers build such lists in map iteration order.
 func Aligned(as, list []any) []any {
 	nameOf := func(item any) string {
 		fields, _ := item.(map[string]any)

@@ -42,7 +42,7 @@ func (f *FlappingEnds) evaluate(a *settledPeriod) Result {
 	type past struct {
 		states map[string]bool
 		now    string
-		back   int // how many times it returned to an earlier state
+		back   int // how many times the object returned to an earlier state
 	}
 	objects := map[engine.Ref]*past{}
 	for i := range a.steps {
@@ -74,7 +74,7 @@ func (f *FlappingEnds) evaluate(a *settledPeriod) Result {
 // backsOff reports whether the writes to an object follow a backoff: among the last three gaps,
 // each is at least 1.5 times the previous one.
 func (a *settledPeriod) backsOff(of engine.Ref) bool {
-	const long = 10 * time.Second // shorter gaps are within one attempt
+	const long = 10 * time.Second // writes with a shorter gap belong to the same reconcile attempt
 	var rests []time.Duration
 	last := time.Duration(0)
 	for i := range a.all {

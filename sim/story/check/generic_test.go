@@ -201,7 +201,7 @@ func TestHighest(t *testing.T) {
 		r.writes(ms, "other", nil, object("Node", fmt.Sprint("n", i), nil))
 	}
 	r.writes(ms, "c", nil, object("Secret", "s", nil))
-	r.writes(ms, "c", nil, object("Secret", "key", under("set"))) // a second one exceeds the limit, whichever has no owner
+	r.writes(ms, "c", nil, object("Secret", "key", under("set"))) // one Secret has no owner, so the per-process bound counts both Secrets
 	want := []Bound{{Count: 3, Kind: "Pod", Under: "Set"}, {Count: 2, Kind: "Secret", By: "c"}, {Count: 1, Kind: "Secret", Under: "Set"}}
 	if diff := cmp.Diff(want, Highest("c", []*engine.Trace{&r.trace}, 0)); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)

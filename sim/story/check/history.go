@@ -18,21 +18,21 @@ type Key struct {
 	until    time.Duration
 	limiter  Limiter
 	failures int     // rate-limited requeues since the last Forget
-	queued   instant // when it was enqueued, if it is in the queue
+	queued   instant // when the key was enqueued, if it is in the queue
 	retry    delayedAdd
-	lost     instant // when its process stopped, discarding the queue
+	lost     instant // when the key's process stopped, discarding the queue
 }
 
 // An Attempt is one reconcile of a key, from the queue's Get to its Done.
 type Attempt struct {
 	Start, End time.Duration
-	Running    bool // it had not finished by the end of the history
+	Running    bool // the reconcile had not finished by the end of the history
 	// Delay is the backoff before this attempt, and Cap is the largest possible backoff. Both are 0
 	// if the attempt was not a rate-limited retry.
 	Delay, Cap time.Duration
 	// FirstStep and LastStep are the half-open range of the steps between Get and Done.
 	FirstStep, LastStep int
-	// FirstNote and LastNote are the indexes of the notes for Get and Done.
+	// FirstNote and LastNote are the indexes in Trace.Notes of the queue's Get and Done operations.
 	FirstNote, LastNote int
 }
 
@@ -74,12 +74,12 @@ func Keys(t *engine.Trace, until time.Duration, limiters ...Limiter) []*Key {
 	return h.all
 }
 
-// A historyBuilder builds Keys from the notes and steps of a trace, in order.
+// A historyBuilder builds Keys from the queue operations and steps of a trace, in order.
 type historyBuilder struct {
 	trace    *engine.Trace
 	until    time.Duration
 	limiters []Limiter
-	byName   map[[3]string]*Key // process, queue, name
+	byName   map[[3]string]*Key // indexed by process, queue and key name
 	all      []*Key
 	step     int // the number of steps processed
 }
@@ -92,7 +92,7 @@ func (h *historyBuilder) passSteps(before int) {
 		switch s.Point.Verb {
 		case engine.VerbStart, engine.VerbStop:
 			h.stopped(s.Point.Process, s.At)
-		case "crash", "restart": // timeline events
+		case "crash", "restart": // timeline events that kill a process
 			h.stopped(s.Point.Object, s.At)
 		}
 	}

@@ -47,7 +47,7 @@ func isRequest(verb string) bool {
 	return verb == "get" || verb == "list" || verb == "watch" || engine.IsWrite(verb)
 }
 
-// indexes returns the indexes of the steps whose point satisfies want.
+// indexes returns the indexes of the steps whose decision point satisfies want.
 func indexes(steps []engine.Step, want func(engine.Point) bool) []int {
 	var found []int
 	for i := range steps {
@@ -58,8 +58,9 @@ func indexes(steps []engine.Step, want func(engine.Point) bool) []int {
 	return found
 }
 
-// mostFrequent returns the most frequent point name among the given steps, and its count. Ties go
-// to the alphabetically first name. A name omits the occurrence number, so a loop repeats it.
+// mostFrequent returns the most frequent decision point name among the given steps, and its count.
+// Ties go to the alphabetically first name. A name omits the occurrence number, so a loop repeats
+// it.
 func mostFrequent(steps []engine.Step, indexes []int) (string, int) {
 	counts := map[string]int{}
 	for _, i := range indexes {
@@ -78,7 +79,7 @@ func mostFrequent(steps []engine.Step, indexes []int) (string, int) {
 // are several.
 func densest(steps []engine.Step, indexes []int, per time.Duration) []int {
 	var best []int
-	per = max(per, 1) // a window contains at least its own step
+	per = max(per, 1) // at least 1 ns, so that a window contains the step that it ends at
 	from := 0
 	for to := range indexes {
 		for steps[indexes[to]].At-steps[indexes[from]].At >= per {

@@ -8,7 +8,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// A State is the position of a key in its work queue.
+// A State says what has happened to a work queue key, such as whether it is queued or waits for a
+// retry.
 type State string
 
 // The states of a key. They appear in JSON reports and in the IDs of causes, and must not change.
@@ -17,7 +18,7 @@ const (
 	KeyWaits   State = "waits"   // waiting for a retry or a delayed requeue
 	KeyQueued  State = "queued"
 	KeyInWork  State = "in work"
-	KeyLost    State = "lost" // its process stopped
+	KeyLost    State = "lost" // the key's process stopped, which discarded its queue
 )
 
 // State returns the state of the key, or "" if the trace does not show one.
@@ -31,7 +32,7 @@ func (k *Key) State() State {
 	case k.queued.known:
 		return KeyQueued
 	case k.retry.limited && last == nil:
-		return "" // the queue of a fake, which records only failures
+		return "" // the key belongs to a simulated cluster component, whose queue records only failures
 	case k.retry.known:
 		return KeyWaits
 	case last != nil:
@@ -92,9 +93,9 @@ func (k *Key) Logs() []engine.Note {
 	return logs
 }
 
-// firstLog returns the index of the first note that can be a log line of the attempt. Between two
-// steps, the trace lists a process's log lines before its queue operations. An attempt that spans
-// no step therefore has its log lines before its own first note.
+// firstLog returns the index of the first entry of Trace.Notes that can be a log line of the
+// attempt. Between two steps, the trace lists a process's log lines before its queue operations. An
+// attempt that spans no step therefore has its log lines before its own Get operation.
 func (k *Key) firstLog(a *Attempt) int {
 	first, notes := a.FirstNote, k.trace.Notes
 	for a.FirstStep == a.LastStep && first > 0 && notes[first-1].After == a.FirstStep && notes[first-1].At == a.Start {

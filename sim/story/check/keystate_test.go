@@ -34,7 +34,7 @@ func TestKeyStates(t *testing.T) {
 		note(4*ms, "q", lockstep.QueueAdd, "d", ""),
 	}}
 	for i := range trace.Notes {
-		trace.Notes[i].After = i // one step between consecutive notes
+		trace.Notes[i].After = i // put one step between consecutive log lines and queue operations
 		trace.Steps = append(trace.Steps, engine.Step{At: trace.Notes[i].At})
 	}
 	tests := []struct {

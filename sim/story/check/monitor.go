@@ -16,29 +16,29 @@ type Monitor struct {
 	spec   *Spec
 	world  expr.World // the current objects of the cluster
 	states []state
-	slots  []slot             // indexed like Spec.programs
+	slots  []slot             // the current value of each expression, indexed like Spec.programs
 	events map[string]instant // the timeline events that have happened
-	caused bool               // an event happened since the last Observe
+	caused bool               // a timeline event happened since the last call of Observe
 	turn   int
 	grace  *Grace
 	jitter time.Duration
 }
 
 // Grace relaxes the checks for a run with faults. Every deadline is extended to at least Bound
-// after Healed, the time when the last fault or event was over. Checks of exact times and counts
-// (backoff, rate, quiet) and checks with skipInSearch are skipped.
+// after Healed, the time when the last fault or timeline event was over. Checks of exact times and
+// counts (backoff, rate, quiet) and checks with skipInSearch are skipped.
 type Grace struct {
 	Healed, Bound time.Duration
 }
 
-// Forgive makes Finish apply the grace period g.
+// Forgive makes Finish relax the checks for a run with faults: it extends deadlines as g specifies.
 func (m *Monitor) Forgive(g Grace) { m.grace = &g }
 
 // Jitter sets the inaccuracy of the run's clock. Delays that are exact to the microsecond in
 // virtual time may then deviate by up to d.
 func (m *Monitor) Jitter(d time.Duration) { m.jitter = d }
 
-// deadline returns due, extended to the end of the grace period if there is one.
+// deadline returns due, extended to Grace.Bound after the last fault if the checks are relaxed.
 func (m *Monitor) deadline(due time.Duration) time.Duration {
 	if m.grace == nil {
 		return due
@@ -52,7 +52,7 @@ type slot struct {
 	before bool // the value before the current step
 	now    bool
 	err    error
-	turn   int // the turn of the last evaluation
+	turn   int // Monitor.turn at the last evaluation; prevents evaluating twice for one step
 }
 
 // applied reports whether the expression could be evaluated. An unset field is a normal state. A
@@ -104,7 +104,8 @@ func (m *Monitor) Happened(event string, at time.Duration) {
 	}
 }
 
-// begins resolves an instant of the scenario to a time, if it has been reached by now.
+// begins converts a scenario's time offset or event name to a virtual time, if that has been
+// reached by now.
 func (m *Monitor) begins(i syntax.Instant, now time.Duration) instant {
 	if i.Event != "" {
 		return m.events[i.Event]
@@ -137,7 +138,7 @@ func (m *Monitor) Observe(step *engine.Step) {
 	}
 }
 
-// evaluate evaluates an expression at most once per turn. It reports whether it did.
+// evaluate evaluates an expression at most once for each step. It reports whether it did.
 func (m *Monitor) evaluate(program int) bool {
 	s := &m.slots[program]
 	if !s.used || s.turn == m.turn {
@@ -223,7 +224,7 @@ func (c *compiled) untested(at time.Duration, message string) Result {
 	return r
 }
 
-// when describes a moment of the run for a message.
+// when describes a virtual time and the step at that time, for a message.
 func when(at time.Duration, step *engine.Step) string {
 	if step == nil {
 		return "at the start"

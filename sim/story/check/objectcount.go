@@ -87,7 +87,7 @@ func (c *objectCounter) groupsOf(ref engine.Ref, r engine.Revision) (all []objec
 	return all
 }
 
-// A peak records that the number of objects under one bound reached a new maximum.
+// A peak records that the number of objects that one Bound counts reached a new maximum.
 type peak struct {
 	at    time.Duration
 	count int
@@ -98,7 +98,7 @@ type peak struct {
 // every is not 0, it is the interval of a periodic job, and the bounds may grow with time.
 func Highest(process string, runs []*engine.Trace, every time.Duration) (all []Bound) {
 	heights := map[Bound][]peak{}
-	made := map[Bound]bool{}     // process added an object to the bound's group
+	made := map[Bound]bool{}     // whether process created an object that the bound counts
 	orphans := map[string]bool{} // the kinds that have objects without an owner
 	for _, t := range runs {
 		c := newObjectCounter(t)

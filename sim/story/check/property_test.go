@@ -11,12 +11,12 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// A history is a naive record of states: state i is current from at[i] to at[i+1] inclusive, and
-// the last one until the end.
+// states is a naive record of a run's successive states: state i is current from at[i] to at[i+1]
+// inclusive, and the last one until the end.
 type states struct {
 	at           []time.Duration
 	truth, cause []bool // the values of the condition and of the trigger expression
-	event        int    // the state after the event, or -1
+	event        int    // the index of the state after the timeline event, or -1
 	end          time.Duration
 }
 

@@ -53,7 +53,7 @@ func (r *Rate) watch(c *compiled) state { return atEnd{c, r.evaluate} }
 
 func (r *Rate) evaluate(c *compiled, _ *Monitor, t *engine.Trace) Result {
 	var matched []int
-	per := max(r.Per, 1) // a window contains at least its own step
+	per := max(r.Per, 1) // at least 1 ns, so that a window contains the request that it ends at
 	from := 0
 	for i := range t.Steps {
 		if !r.matches(&t.Steps[i].Point) {

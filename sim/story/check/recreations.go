@@ -32,7 +32,7 @@ func (r *Recreated) watch(c *compiled) state { return atEnd{c, r.evaluate} }
 func (r *Recreated) evaluate(c *compiled, _ *Monitor, t *engine.Trace) Result {
 	type place struct{ process, kind, owner string }
 	made := map[engine.Ref]place{}
-	empty := map[place]bool{} // the process deleted an object here and has not replaced it yet
+	empty := map[place]bool{} // where the process deleted an object and has not replaced it yet
 	again := map[place]int{}
 	for i := range t.Steps {
 		s := &t.Steps[i]

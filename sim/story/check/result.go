@@ -16,9 +16,9 @@ type Result struct {
 	// Message describes what was found. It is one line if the check passed, and may be several
 	// lines of at most 160 columns if it failed.
 	Message string
-	// Vacuous reports that the run did not exercise the check, for example because its
-	// trigger never happened. Such a check fails or passes depending on its type and on
-	// whether the run has a grace period.
+	// Vacuous reports that the run did not exercise the check, for example because its trigger
+	// never happened. Such a check fails or passes depending on its type and on whether the checks
+	// are relaxed for injected faults (see Grace).
 	Vacuous bool
 	// After is the step that violated the check, and thus a likely cause. It is set only for checks
 	// that are evaluated after each write.

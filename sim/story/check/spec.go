@@ -14,15 +14,15 @@ type Spec struct {
 	checks   []compiled
 	programs []*expr.Program  // distinct expressions, shared between checks
 	byKind   map[string][]int // the indexes of the programs that read each kind
-	limiters []Limiter        // from the backoff checks
+	limiters []Limiter        // the work queue rate limiters that the backoff checks describe
 }
 
 // A compiled check refers to its expressions by their index in Spec.programs.
 type compiled struct {
 	*Check
 	from syntax.Instant // the instant from which the check applies
-	expr int            // the condition, or -1
-	when int            // the trigger expression, or -1
+	expr int            // the index of the condition, or -1
+	when int            // the index of the trigger expression, or -1
 }
 
 func (c *compiled) check() *Check { return c.Check }

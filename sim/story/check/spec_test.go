@@ -61,7 +61,7 @@ func TestResultsAreThoseOfTheVariantInTheOrderOfTheFile(t *testing.T) {
 
 func TestObserveEvaluatesOnlyWhatAStepCanChange(t *testing.T) {
 	r := newRun(t, Check{Name: "c", Demand: &Never{expression(`pod("d/p") != null`)}}).start()
-	r.world.set("Pod", "d/p", "Running") // no change is reported, so nothing is evaluated
+	r.world.set("Pod", "d/p", "Running") // the monitor is not notified of this change, so it evaluates nothing
 	r.node(ms, "Ready")
 	if r.monitor.slots[0].now {
 		t.Error("a change of a Node evaluated an expression that reads Pods")

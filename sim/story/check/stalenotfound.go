@@ -37,7 +37,8 @@ func (d *ComplaintsEnd) Traits() Traits { return Traits{Lasts: d.Within} }
 
 func (d *ComplaintsEnd) watch(c *compiled) state { return atEnd{c, d.evaluate} }
 
-// A notFoundReport records that a condition of the object by reports another object as not found.
+// A notFoundReport records that a status condition of one object (the field by) reports another
+// object as not found.
 type notFoundReport struct {
 	by      engine.Ref
 	missing string // resource and name, as returned by missingIn
@@ -101,7 +102,7 @@ func missingIn(r engine.Revision) (all []string) {
 	}
 	status, _ := r.Content()["status"].(map[string]any)
 	for _, condition := range Conditions(status["conditions"]) {
-		if condition["type"] == "Failed" { // terminal, as for a Job: there is no retry
+		if condition["type"] == "Failed" { // a Failed condition is terminal, as for a Job: no retry will clear it
 			continue
 		}
 		message, _ := condition["message"].(string)

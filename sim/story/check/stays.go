@@ -42,7 +42,7 @@ type stays struct {
 	demand *Stays
 	from   instant
 	until  instant
-	lines  []string // describe the moment at which it became false
+	lines  []string // message lines that describe when and how the condition became false
 	last   *engine.Step
 }
 
@@ -60,7 +60,7 @@ func (c *stays) update(m *Monitor, at time.Duration, step *engine.Step) {
 
 func (c *stays) finish(m *Monitor, t *engine.Trace) Result {
 	if !c.from.known && m.grace != nil {
-		// Under another schedule, the condition may legitimately never become true.
+		// With injected faults, the condition may legitimately never become true.
 		return c.untested(t.End, "never true, so the check did not apply")
 	}
 	if !c.from.known {

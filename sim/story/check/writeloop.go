@@ -40,7 +40,7 @@ func (l *LoopsEnd) Traits() Traits { return Traits{Lasts: l.Within} }
 func (l *LoopsEnd) watch(c *compiled) state { return c.afterSettling(l.Within, l.evaluate) }
 
 func (l *LoopsEnd) evaluate(a *settledPeriod) Result {
-	recent := map[string][]time.Duration{} // the writes of the last minute, by point name
+	recent := map[string][]time.Duration{} // the times of the writes in the last minute, by decision point name
 	for i := range a.steps {
 		s := &a.steps[i]
 		noOp := len(s.Changes) == 0 && !Heartbeat(engine.ParseKey(s.Point.Kind, s.Point.Object), nil)

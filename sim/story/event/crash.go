@@ -5,7 +5,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// Crash kills the process of a controller or fake and does not restart it.
+// Crash kills the process of a controller or simulated cluster component and does not restart it.
 type Crash struct{ Process string }
 
 var _ = syntax.Add[Crash](Words, syntax.Word{

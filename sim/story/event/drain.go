@@ -44,7 +44,7 @@ func (d *Drain) Point(string) engine.Point {
 	return engine.Point{Verb: "drain", Kind: "Node", Object: d.Node}
 }
 
-// Do implements Action. Each eviction is a later step of its own.
+// Do implements Action. It schedules each eviction as a separate, later step.
 func (d *Drain) Do(world World) error {
 	w, err := extended[timedWorld](world)
 	if err != nil {

@@ -39,8 +39,8 @@ type World interface {
 	Delete(ref engine.Ref, opts metav1.DeleteOptions) error
 	Bind(pod engine.Ref, node string) error
 	Evict(pod engine.Ref) error
-	// Crash kills the process of a controller or fake. Restart also starts it again, with an empty
-	// cache.
+	// Crash kills the process of a controller or simulated cluster component. Restart also starts
+	// it again, with an empty cache.
 	Crash(process string) error
 	Restart(process string) error
 }

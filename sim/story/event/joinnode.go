@@ -19,7 +19,7 @@ import (
 // JoinNode registers a new node, which is ready at once.
 type JoinNode struct {
 	Node   string
-	Labels map[string]string // in addition to those of the kubelet
+	Labels map[string]string // node labels in addition to those that the kubelet sets
 }
 
 var _ = syntax.Add[JoinNode](Words, syntax.Word{
@@ -79,7 +79,7 @@ func (j *JoinNode) Do(world World) error {
 	if err := w.Apply(node); err != nil {
 		return err
 	}
-	w.SetConnected(j.Node, true) // a lost node may have had the same name
+	w.SetConnected(j.Node, true) // an earlier node of this name may have been disconnected by loseNode
 	return nil
 }
 

@@ -48,7 +48,8 @@ func (l *LoseNode) Do(world World) error {
 		return fmt.Errorf("the node %s does not exist", l.Node)
 	}
 	w.SetConnected(l.Node, false)
-	// The step bears the name of the controller that takes it in a real cluster, even if that fake does not run.
+	// The step is attributed to node-lifecycle-controller, as in a real cluster, even if the
+	// scenario does not simulate that controller.
 	timeout := engine.Point{Process: "node-lifecycle-controller", Verb: engine.VerbTimer, Kind: "Node", Object: l.Node, Detail: "no heartbeat"}
 	w.After(timeout, monitorGracePeriod, func() error {
 		if w.DisconnectedFor(l.Node) < monitorGracePeriod {

@@ -5,7 +5,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// Mark has no effect. It gives a name to an instant.
+// Mark is a timeline event without effect. It names a point in time, so that checks and other
+// events can refer to it.
 type Mark struct{ Mark bool }
 
 var _ = syntax.Add[Mark](Words, syntax.Word{

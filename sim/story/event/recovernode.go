@@ -8,7 +8,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// RecoverNode reconnects a lost node to the API server.
+// RecoverNode reconnects a node that LoseNode cut off from the API server.
 type RecoverNode struct{ Node string }
 
 var _ = syntax.Add[RecoverNode](Words, syntax.Word{
@@ -29,7 +29,7 @@ func (e *RecoverNode) Point(string) engine.Point {
 	return engine.Point{Verb: "recover", Kind: "Node", Object: e.Node}
 }
 
-// Do implements Action. It changes nothing for a node that is not lost.
+// Do implements Action. It changes nothing for a node that is connected.
 func (e *RecoverNode) Do(world World) error {
 	w, err := extended[nodeWorld](world)
 	if err != nil {

@@ -13,13 +13,13 @@ type timedWorld interface {
 	World
 	// Object returns the current object with a key, or nil.
 	Object(kind, key string) map[string]any
-	// After schedules a further step, which is the user's unless p names a process. An error becomes
-	// the step's outcome, and does not fail the run.
+	// After schedules do as a further step after the delay. The step is attributed to the user
+	// unless p names a process. An error becomes the step's outcome, and does not fail the run.
 	After(p engine.Point, delay time.Duration, do func() error)
 }
 
-// extended returns w as a World with more methods. World itself cannot get any, because users may
-// implement it.
+// extended converts w to T, an interface that extends World. Methods cannot be added to World
+// itself, because users may implement it.
 func extended[T World](w World) (T, error) {
 	more, ok := w.(T)
 	if !ok {

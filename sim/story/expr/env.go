@@ -28,7 +28,7 @@ type World interface {
 type Env struct {
 	cel     *cel.Env
 	kinds   []Kind
-	readers map[string]reader // by function name
+	readers map[string]reader // what each function reads, by function name
 	words   []string          // all callable names, sorted
 }
 
@@ -68,7 +68,7 @@ var reserved = strings.Fields("as break const continue else false for function i
 var taken = sync.OnceValue(func() []string {
 	base, err := standard()
 	if err != nil {
-		return nil // NewEnv reports the error
+		return nil // the error is dropped here because NewEnv reports it
 	}
 	return append(callable(base), reserved...)
 })

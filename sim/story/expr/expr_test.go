@@ -20,7 +20,7 @@ var kinds = []Kind{
 }
 
 // objects is a World made of maps.
-type objects map[string]map[string]map[string]any // kind, key
+type objects map[string]map[string]map[string]any // indexed by kind, then by object key
 
 func (o objects) Object(kind, key string) map[string]any { return o[kind][key] }
 

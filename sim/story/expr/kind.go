@@ -9,9 +9,9 @@ import (
 
 // A Kind is one kind of object that expressions can read.
 type Kind struct {
-	Name       string // unique among all kinds: "Widget"
+	Name       string // the name in scenarios, unique among all kinds: "Widget"
 	Kind       string // the kind field of its objects, which kinds in different groups may share
-	Namespaced bool   // keys are "namespace/name", otherwise "name"
+	Namespaced bool   // if true, object keys are "namespace/name", otherwise "name"
 
 	// Func is the kind's function in expressions, such as "widget", or "" if that name is taken.
 	// Alias is an optional second name for the function.

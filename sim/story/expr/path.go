@@ -15,7 +15,7 @@ import (
 // evaluation.
 type path struct {
 	reader
-	known bool // starts at an object with a constant key, or at a list
+	known bool // the path starts at an object with a constant key, or at the list of a kind
 	root  string
 	gone  *Absent // the error if the object does not exist
 	links []link

@@ -152,7 +152,7 @@ func (e *Error) Error() string {
 // An Absent error means that an evaluation read an object or field that does not exist. Unlike
 // other errors from Eval, it is a normal state of a cluster.
 type Absent struct {
-	Path   string // widget("default/blue").status.phase
+	Path   string // the part of the expression that is absent, such as widget("default/blue").status.phase
 	Object bool   // the whole object is missing, not just a field
 }
 

@@ -117,11 +117,12 @@ func constant(e ast.Expr) (text string, ok bool) {
 // identifier, so expressions cannot refer to it.
 const worldName = "@world"
 
-// A planned read replaces a call of a function that reads objects.
+// A planned is the evaluation node that replaces a call such as pod("a/b") with a read of the
+// World.
 type planned struct {
-	interpreter.Interpretable // the call
+	interpreter.Interpretable // the original function call
 	reader
-	key interpreter.Interpretable // nil for a list
+	key interpreter.Interpretable // evaluates the object's key; nil if the call lists all objects
 }
 
 // plan returns a decorator that replaces the calls in reads with reads of the World.

@@ -10,7 +10,7 @@ import (
 
 // A Value is the current value of one part of an expression that reads objects.
 type Value struct {
-	Source string // widget("default/blue").status.phase
+	Source string // the source text, such as widget("default/blue").status.phase
 	Text   string // JSON, or "absent"; for a list of objects, their names
 }
 

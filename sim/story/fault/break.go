@@ -8,8 +8,8 @@ import (
 // Break closes a watch instead of delivering an event.
 type Break string
 
-// After Again, the client resumes the watch from its last resourceVersion. After Gone, it gets 410
-// Gone and relists.
+// The values of Break. With Again, the client resumes the watch from its last resourceVersion. With
+// Gone, it gets 410 Gone and relists.
 const (
 	Again Break = "again"
 	Gone  Break = "gone"

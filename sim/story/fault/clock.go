@@ -22,8 +22,8 @@ clock: -10m`,
 	Order: 7,
 	Means: "a node with a skewed clock",
 	Try: func(m Moment) []engine.Effect {
-		// These are below and above the timeouts that controllers typically compute from
-		// timestamps.
+		// Try skews that are smaller and larger than the timeouts that controllers typically
+		// compute from timestamps.
 		return only(m.Verb == engine.VerbStart && m.N == 1,
 			Clock(30*time.Second), Clock(-30*time.Second), Clock(10*time.Minute), Clock(-10*time.Minute))
 	},

@@ -23,7 +23,7 @@ const (
 	After  = "after"
 )
 
-// restart is the downtime of a crashed process in a search.
+// restart is how long a process stays down after a crash that a search injects.
 const restart = time.Second
 
 var _ = register[Crash](syntax.Word{

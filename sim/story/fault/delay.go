@@ -7,7 +7,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// A delay postpones a decision. It is not an Effect, and can be combined with any fault.
+// A delay postpones the step at a decision point. It is not an Effect, and can be combined with any
+// fault.
 type delay struct{ by time.Duration }
 
 var _ = syntax.Add[delay](Words, syntax.Word{
@@ -22,9 +23,9 @@ func (d *delay) Fields(r *syntax.Reader) syntax.Fields {
 	return syntax.Fields{r.Duration("delay", "the length of the delay", &d.by, 1)}
 }
 
-// eventDelays are the delays that a search tries, most revealing first. They outlast, in order: the
-// work of a fake, nearly everything, and short timeouts and grown backoffs. The last one only
-// reorders adjacent steps.
+// eventDelays are the delays that a search tries, those that expose most bugs first. One second
+// outlasts the work of a simulated cluster component, 400 seconds nearly everything, and one minute
+// short timeouts and grown backoffs. 20 ms only reorders adjacent steps.
 var eventDelays = []time.Duration{time.Second, 400 * time.Second, time.Minute, 20 * time.Millisecond}
 
 // requestDelays are the delays for requests and calls. All are below one minute, after which
@@ -49,9 +50,9 @@ func Delays(p engine.Point) []time.Duration {
 	return eventDelays
 }
 
-// Late returns the pure delay faults for a decision point. The first three eventDelays reveal
-// different bugs, so they share the first round. A slow request reveals less than a failed one, so
-// its delays come in later rounds.
+// Late returns the faults that only delay the step at a decision point. The first three eventDelays
+// expose different bugs, so a search tries all of them in its first round. A slow request exposes
+// fewer bugs than a failed one, so request delays come in later rounds.
 func Late(p engine.Point) []Trial {
 	var all []Trial
 	for i, d := range Delays(p) {

@@ -57,11 +57,11 @@ func needs(r *syntax.Reader, field string, check func(syntax.Pos)) []syntax.Rule
 	})}
 }
 
-// wordOf returns the keyword of a part, which is the name of its first field.
+// wordOf returns the keyword of a parsed fault, which is the name of its first field.
 func wordOf(p syntax.Part) string { return p.Fields(nil)[0].Name }
 
-// standalone removes the parts that are fields of another part. For example, "stale" next to
-// "crash" is a field of the crash and not a separate fault.
+// standalone removes the parsed faults that are really fields of another fault in the same entry.
+// For example, "stale" next to "crash" is a field of the crash and not a separate fault.
 func standalone(said []syntax.Part) []syntax.Part {
 	return slices.DeleteFunc(slices.Clone(said), func(p syntax.Part) bool {
 		return slices.ContainsFunc(said, func(other syntax.Part) bool {

@@ -11,13 +11,13 @@ import (
 // search needs to choose faults.
 type Moment struct {
 	engine.Point
-	Instant bool // a call that the client answers from its own memory
+	Instant bool // the call to an external system is answered from the client's own memory
 	Elects  bool // the process uses leader election
 	Lags    bool // kube-apiserver has several replicas, which may lag
 	Chance  bool // the runtime randomness of the process can be reseeded
 }
 
-// isRequest reports whether the moment is a request to the API server.
+// isRequest reports whether the decision point is a request to the API server.
 func (m Moment) isRequest() bool {
 	switch m.Verb {
 	case engine.VerbDeliver, engine.VerbCall, engine.VerbStart, engine.VerbStop:
@@ -26,10 +26,10 @@ func (m Moment) isRequest() bool {
 	return m.Process != engine.User
 }
 
-// isCall reports whether the moment is a call to an external system.
+// isCall reports whether the decision point is a call to an external system.
 func (m Moment) isCall() bool { return m.Verb == engine.VerbCall && !m.Instant }
 
-// byHTTP reports whether the moment is an HTTP call. Detail is then the method.
+// byHTTP reports whether the decision point is an HTTP call. Detail is then the method.
 func (m Moment) byHTTP() bool {
 	return m.isCall() && m.Detail != "" && strings.ToUpper(m.Detail) == m.Detail
 }
@@ -51,7 +51,7 @@ type Trial struct {
 	Turn int
 }
 
-// Try returns the delays and other faults that a search tries at the moment.
+// Try returns the delays and other faults that a search tries at this decision point.
 func (m Moment) Try() []Trial {
 	all := Late(m.Point)
 	for _, s := range faultTypes {

@@ -32,7 +32,8 @@ type Search struct {
 	// Order ranks the type from common to rare. A search tries types in this order, and shrinking
 	// prefers earlier ones.
 	Order int
-	// Try returns the effects to try at a moment. If it is nil, searches do not use the fault.
+	// Try returns the effects to try at a decision point. If it is nil, searches do not use the
+	// fault.
 	Try func(Moment) []engine.Effect
 	// Means describes what the fault corresponds to in a real cluster.
 	Means string
@@ -63,7 +64,7 @@ func partOf(e engine.Effect) syntax.Part {
 	return p.Interface().(syntax.Part)
 }
 
-// effectOf returns the effect that a part points to.
+// effectOf returns the effect that the pointer p refers to. It is the inverse of partOf.
 func effectOf(p syntax.Part) engine.Effect {
 	return reflect.ValueOf(p).Elem().Interface().(engine.Effect)
 }

@@ -19,7 +19,8 @@ repeat: 1s`,
 	Order: 6,
 	Means: "a user or script that repeats an action",
 	Try: func(m Moment) []engine.Effect {
-		// Repeat once while the first is still being handled, and once after convergence.
+		// Repeat the timeline event once while the controller is still handling the original, and
+		// once after convergence.
 		return only(m.Process == engine.User && m.Verb != "mark", Repeat(time.Second), Repeat(time.Minute))
 	},
 })

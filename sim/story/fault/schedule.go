@@ -43,7 +43,7 @@ func (s *Schedule) UnmarshalJSON(text []byte) error {
 		return err
 	}
 	r := &syntax.Reader{Scope: syntax.NewScope(syntax.Catalog{})}
-	r.FrontEnds, r.Leases.Broken = 2, true // there is no scenario to check against, so allow stale and steal
+	r.FrontEnds, r.Leases.Broken = 2, true // without a scenario to validate against, accept the faults "stale" and "steal" unconditionally
 	*s = Schedule{}
 	r.ReadList(list.Content[0], "schedule", func(n *yaml.Node) {
 		var f engine.Fault

@@ -11,10 +11,10 @@ import (
 // The following watch continues once the replica has caught up.
 type Stale time.Duration
 
-// behind is the lag of a replica in a search.
+// behind is how far the kube-apiserver replica lags in the stale reads that a search injects.
 const behind = 30 * time.Second
 
-const stale = "stale" // also a field of crash
+const stale = "stale" // the fault's keyword, which is also a field of the crash fault
 
 var _ = register[Stale](syntax.Word{
 	Name: "stale",

@@ -16,12 +16,12 @@ import (
 
 // A want holds the expectations for one type of fault.
 type want struct {
-	entry  string // the schedule entry, without its point
+	entry  string // the fault's YAML entry in a schedule, without its decision point
 	effect engine.Effect
 	text   string
-	at     string // the decision point of the small run at which it is injected
+	at     string // the decision point at which the fault is injected; see stepsWith
 	steps  []string
-	tried  []string // the decision points at which a search tries it
+	tried  []string // the decision points at which a search tries the fault
 	less   []engine.Effect
 }
 

@@ -9,18 +9,19 @@ import (
 
 // A Catalog lists what a scenario can refer to. The loader checks names against it.
 type Catalog struct {
-	Controllers map[string][]string // type -> variants
+	Controllers map[string][]string // maps each controller type to its variants
 	Kinds       []expr.Kind
 	Env         *expr.Env // compiles expressions over Kinds
 	StandIns    []string
-	// Cluster is what the shorthand "cluster" expands to in the list of fakes.
+	// Cluster is what the shorthand "cluster" expands to in a scenario's list of simulated
+	// components (given.fakes).
 	Cluster Cluster
-	// Processes maps the name of a fake to its process name, where they differ: "scheduler" runs as
-	// "kube-scheduler".
+	// Processes maps the name of a simulated component to its process name, where they differ:
+	// "scheduler" runs as "kube-scheduler".
 	Processes map[string]string
-	// Brings maps a fake to the fakes that it requires.
+	// Brings maps a simulated component to the other components that it requires.
 	Brings map[string][]string
-	// Killable lists the processes of fakes that can crash and restart.
+	// Killable lists the processes of simulated components that can crash and restart.
 	Killable []string
 	Settings map[string]func(value string) error // the validator for each key
 	// Usual holds the settings that apply unless a scenario overrides them.
@@ -43,7 +44,7 @@ type Later struct {
 	Cluster    bool   `yaml:"cluster"` // the kind is cluster-scoped
 }
 
-// A Cluster lists the fakes and objects of a working cluster.
+// A Cluster lists the simulated components and default objects of a working cluster.
 type Cluster struct {
 	StandIns []string
 	// Objects are default objects. A scenario that has objects of the same kind replaces them.

@@ -16,8 +16,8 @@ type Field struct {
 	// Schema returns the JSON schema of the value.
 	Schema func() Schema
 	Read   func(*yaml.Node)
-	// Write returns the value to serialize; there is false if the field is omitted. Only the fields
-	// of faults need it, because a search writes those.
+	// Write returns the value to serialize, and false if the field is to be omitted. Only the
+	// fields of faults need it, because a search saves faults to files.
 	Write func() (value any, there bool)
 	// Text and Example are the longer description and the YAML example of a section of a scenario.
 	Text, Example string

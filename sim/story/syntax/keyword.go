@@ -17,7 +17,7 @@ type Ruled interface{ Rules(*Reader) []Rule }
 // A Word is a keyword of the language, such as a check, an event or a fault. It provides the
 // documentation and the parser for that keyword.
 type Word struct {
-	Name    string // the name of its field
+	Name    string // the keyword, which is the name of its YAML field
 	About   string // a description in a sentence or two
 	Example string // YAML as it appears in a scenario
 	// New returns an empty Part. It is nil for built-in checks, which files cannot declare.
@@ -32,9 +32,10 @@ func (w Word) origin() string {
 	return fmt.Sprintf("%T", w.New())
 }
 
-// A Table holds the keywords of one family. Each keyword registers itself where it is defined.
+// A Table holds the keywords of one category, such as checks. Each keyword registers itself where
+// it is defined.
 type Table struct {
-	Family string // "check"
+	Family string // the category of the keywords, such as "check"
 	In     string // the section of a scenario that uses the keywords; empty for built-in checks
 	words  []Word
 }
@@ -87,7 +88,7 @@ func (t *Table) Names() []string {
 // keywords.
 type Choice struct {
 	Fields Fields
-	Rules  []Rule // allow an auxiliary field only with a keyword that has it
+	Rules  []Rule // rules that allow a keyword's auxiliary field only together with that keyword
 
 	names []string
 	parts []Part
@@ -139,7 +140,7 @@ func (c *Choice) add(f Field, word string) {
 	}
 }
 
-// Said returns the parts whose keywords appear in the entry, in table order.
+// Said returns the parsed value of each keyword that appears in the entry, in table order.
 func (c *Choice) Said(f *Found) []Part {
 	var said []Part
 	for i, name := range c.names {

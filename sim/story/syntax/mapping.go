@@ -4,10 +4,10 @@ import "go.yaml.in/yaml/v3"
 
 // A Mapping declares the fields and rules of a YAML mapping.
 type Mapping struct {
-	What   string // its name in errors: "the event"
-	At     *Pos   // if not nil, receives its position
+	What   string // what errors call the mapping, such as "the event"
+	At     *Pos   // if not nil, receives the mapping's position in the file
 	Fields Fields
-	Rules  []Rule // constraints between its fields
+	Rules  []Rule // constraints between the mapping's fields
 }
 
 // Read reads a mapping. It reports errors in a field and continues with the other fields.

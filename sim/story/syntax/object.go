@@ -14,7 +14,7 @@ import (
 // An Object is a Kubernetes object, or a record of an external system, as decoded JSON. Numbers are
 // int64 or float64.
 type Object struct {
-	Kind    string // the name in the catalog
+	Kind    string // the name of the object's kind in the Catalog
 	Content map[string]any
 	Pos     Pos
 	// Fields maps field paths to their positions, for At.

@@ -104,15 +104,15 @@ func (r *Reader) Node(name, about string, to *string) Field {
 	return f
 }
 
-// Process returns a field for the process name of a controller or fake.
+// Process returns a field for the process name of a controller or simulated cluster component.
 func (r *Reader) Process(name, about string, to *string) Field {
 	f := r.Name(name, about, to, func(n Name) { r.Refer(n, "process", &r.Controllers, &r.StandIns) })
 	f.Type = "a process"
 	return f
 }
 
-// Mortal returns a field for a process that can crash: a controller, or one of the scenario's fakes
-// other than those that hold the state of the nodes.
+// Mortal returns a field for a process that can crash: a controller, or one of the scenario's
+// simulated cluster components other than those that hold the state of the nodes.
 func (r *Reader) Mortal(name, about string, to *string) Field {
 	f := r.Name(name, about, to, func(n Name) { r.Later(func() { r.canCrash(name, n) }) })
 	f.Type = "a process"

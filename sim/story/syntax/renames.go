@@ -13,14 +13,14 @@ import (
 // Renames maps the names of an earlier release to the current ones, so that files written for
 // that release still load. A name is translated only where it has no current meaning.
 type Renames struct {
-	// Controllers maps controller types.
+	// Controllers maps old names of controller types to current ones.
 	Controllers map[string]string
-	// Kinds maps kinds to their names in the catalog. It may also resolve a name that has become
-	// ambiguous, provided that all kinds of that name appear in it.
+	// Kinds maps old names of kinds to their current names in the catalog. It may also resolve a
+	// name that has become ambiguous, provided that all kinds of that name appear in it.
 	Kinds map[string]string
-	// Folders maps the directories of built-in scenarios and fixtures.
+	// Folders maps old directories of built-in scenarios and fixtures to current ones.
 	Folders map[string]string
-	// Scenarios maps the built-in scenarios whose file names changed: "FOLDER/NAME.yaml".
+	// Scenarios maps old paths of renamed built-in scenarios to current ones: "FOLDER/NAME.yaml".
 	Scenarios map[string]string
 	// Defaults are fields that the earlier release did not require. The loader adds them to the
 	// objects of a scenario that uses an earlier controller type or kind.
@@ -29,7 +29,7 @@ type Renames struct {
 
 // A Default is the value of a field in objects that do not set it.
 type Default struct {
-	Kind  string // the name in the catalog
+	Kind  string // the name of the objects' kind in the Catalog
 	Field string // a path such as "status.phase"
 	Value any    // decoded JSON
 }
@@ -49,7 +49,7 @@ func (r *Renames) Path(old string) (string, Deprecation) {
 
 // A Deprecation records the use of a name of an earlier release, or of a Default.
 type Deprecation struct {
-	What     string // "controller type"; for a Default, the kind
+	What     string // the category of the old name, such as "controller type"; for a Default, the kind
 	Old, New string // for a Default, Old is empty and New is the field
 }
 
@@ -97,8 +97,8 @@ func (s *Scope) ControllerType(name string) string {
 	return current
 }
 
-// renamedKind returns the kind that name meant in the earlier release, or "". matches are the
-// kinds that have this name now; a kind among them that the release lacked keeps the name
+// renamedKind returns the kind that name meant in the earlier release, or "". matches are the kinds
+// that currently have this name. If one of them did not exist in that release, the name stays
 // ambiguous.
 func (s *Scope) renamedKind(name string, matches []expr.Kind) string {
 	kinds := s.Catalog.Renames.Kinds

@@ -8,7 +8,7 @@ type Found struct {
 
 	r     *Reader
 	what  string
-	at    map[string]Pos  // nil if the value was not a mapping
+	at    map[string]Pos  // the position of each field that is present; nil if the value was not a mapping
 	typos map[string]bool // the fields suggested for misspelled ones
 }
 
@@ -26,8 +26,8 @@ func (f *Found) misspelt(at Pos, name string, names []string) {
 	f.typos[e.Hint] = true
 }
 
-// Meant reports whether one of names was suggested for a misspelled field, which is already
-// reported.
+// Meant reports whether one of names was suggested as the correction of a misspelled field. The
+// misspelling has then been reported already.
 func (f *Found) Meant(names []string) bool {
 	return slices.ContainsFunc(names, func(n string) bool { return f.typos[n] })
 }
@@ -96,8 +96,8 @@ func GoesWith(name string, others ...string) Rule {
 	})
 }
 
-// Declares marks names as incomplete if the mapping has no name field. That suppresses follow-up
-// errors about references to the missing name.
+// Declares returns a rule that marks the set names as incomplete if the mapping has no "name"
+// field. That suppresses follow-up errors about references to the missing name.
 func Declares(names *Names) Rule {
 	return Also(func(f *Found) {
 		if _, ok := f.at["name"]; !ok {

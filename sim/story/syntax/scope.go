@@ -98,7 +98,7 @@ func Texts(names []Name) []string {
 
 // Names is the set of names of one category that a scenario declares, with their positions.
 type Names struct {
-	Sort string // "event"
+	Sort string // what the names identify, such as "event"
 	// Broken is set if a declaration could not be read, so that a name missing from the set may
 	// still be valid.
 	Broken bool

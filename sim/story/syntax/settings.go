@@ -7,7 +7,8 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// Settings returns the field that overrides defaults of the fakes and the API server.
+// Settings returns the field that overrides defaults of the simulated cluster components and the
+// API server.
 func (r *Reader) Settings(to *map[string]string) Field {
 	keys := slices.Collect(maps.Keys(r.Catalog.Settings))
 	return Field{
