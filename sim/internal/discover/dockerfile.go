@@ -164,7 +164,7 @@ func (d *dockerfile) copy(repo *repository, s *stage, args []string) {
 	sources, to := args[:len(args)-1], args[len(args)-1]
 	for _, source := range sources {
 		s.programs = append(s.programs, path.Base(source))
-		for _, relative := range copySources(repo.dir, expandBuildVariables(d.text, source), fromStage) {
+		for _, relative := range d.copySources(repo, expandBuildVariables(d.text, source), fromStage) {
 			in := s.resolve(to)
 			info, err := os.Stat(filepath.Join(repo.dir, relative))
 			isFolder := strings.HasSuffix(to, "/") || in == s.workingDir || len(sources) > 1 || s.copies[in] != ""
@@ -181,15 +181,27 @@ func (d *dockerfile) copy(repo *repository, s *stage, args []string) {
 // copySources returns the repository paths that match a source of COPY. If the source is in an
 // earlier stage, its path has leading folders that the repository lacks, so these are removed one
 // by one.
-func copySources(root, name string, fromStage bool) []string {
-	for name = strings.TrimPrefix(path.Clean(name), "/"); name != ""; _, name, _ = strings.Cut(name, "/") {
-		found, _ := filepath.Glob(filepath.Join(root, name)) // an invalid pattern matches nothing
-		for i := range found {
-			found[i], _ = filepath.Rel(root, found[i]) // cannot fail: the match is below root
+func (d *dockerfile) copySources(repo *repository, source string, fromStage bool) []string {
+	source = path.Clean(source)
+	for name := strings.TrimPrefix(source, "/"); name != ""; _, name, _ = strings.Cut(name, "/") {
+		// A lone wildcard means the repository's root only in a working directory. Elsewhere, as in
+		// "_output/bin/*", it means build results.
+		if fromStage && name == "*" && !slices.ContainsFunc(d.stages, func(s *stage) bool { return s.workingDir == path.Dir(source) }) {
+			return nil
 		}
-		if len(found) > 0 || !fromStage {
+		found, _ := filepath.Glob(filepath.Join(repo.dir, name)) // an invalid pattern matches nothing
+		for i := range found {
+			found[i], _ = filepath.Rel(repo.dir, found[i]) // cannot fail: the match is below the root
+		}
+		if found = slices.DeleteFunc(found, repo.isOwn); len(found) > 0 || !fromStage {
 			return found
 		}
 	}
 	return nil
+}
+
+// isOwn reports whether a path is vmreplay's project file, or the folder that init or try --keep
+// wrote. Leaving these out keeps the discovered pod the same before and after init.
+func (repo *repository) isOwn(name string) bool {
+	return name == "vmreplay.yaml" || name == "vmreplay.yml" || slices.Contains(repo.generated, filepath.Join(name, "fixtures", "installation.yaml"))
 }

@@ -18,6 +18,7 @@ type repository struct {
 	mains          map[string][]string // the imports of each main package, by folder
 	packages       map[string][]string // the imports of each other package, by folder
 	managers       []string            // the folders of the packages that create a controller-runtime manager
+	generated      []string            // the files that vmreplay wrote
 	objects        []Object
 	kustomizations []string // the folders that have a kustomization
 	charts         []string // the folders of Helm charts
@@ -95,7 +96,9 @@ func (repo *repository) addFile(file string) error {
 		return nil
 	}
 	text, err := readText(filepath.Join(repo.dir, file))
-	if err == nil && !generatedHeader.Match(text) {
+	if err == nil && generatedHeader.Match(text) {
+		repo.generated = append(repo.generated, file)
+	} else if err == nil {
 		record(text)
 	}
 	return err
