@@ -61,7 +61,7 @@ assert_hung() {
 
 @test "waiting on a channel created outside the bubble blocks virtual time with --plain-go" {
   run_controller '<-outside' --plain-go
-  assert_hung 'a channel that was made outside of the bubble' small.example/ctl.run
+  assert_hung 'a channel that was created outside the simulated run' small.example/ctl.run
 }
 
 @test "waiting on a real socket blocks virtual time" {

@@ -37,7 +37,7 @@ func TestMisbehaviour(t *testing.T) {
 				<-outside
 				return nil
 			},
-			hung: []string{"TestMisbehaviour", "a channel that was made outside of the bubble"},
+			hung: []string{"TestMisbehaviour", "a channel that was created outside the simulated run"},
 		},
 		{
 			name: "holds a contended lock while it sleeps",

@@ -329,7 +329,7 @@ func TestChildrenThatMisbehave(t *testing.T) {
 		{program: "exits", logged: "0s p panic 0 the process ended: exit status 7", children: 2},
 		{program: "is killed", hung: []string{"the controller's process ended", "killed from outside"}, children: 2},
 		{program: "sleeps with a lock", hung: []string{"waits for a lock (sync.Mutex.Lock) whose holder sleeps"}, children: 2},
-		{program: "waits for the world outside", hung: []string{"a channel that was made outside of the bubble"}, children: 2},
+		{program: "waits for the world outside", hung: []string{"a channel that was created outside the simulated run"}, children: 2},
 		{program: "reads a socket", hung: []string{"waits for the network or a file"}, children: 2},
 		{program: "reads through net/http", hung: []string{"a goroutine waits for the network", "lockstep_test.init.func", " waits for its HTTP response"}, children: 2},
 		{program: "runs a program", hung: []string{"lockstep_test.init.func", " waits for the network or a file (syscall)"}, children: 2},

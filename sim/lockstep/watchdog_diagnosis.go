@@ -94,7 +94,7 @@ func (b blocker) describe(holderFound bool) string {
 	case blockedOnIO:
 		return fmt.Sprintf("%s waits for the network or a file (%s), which is outside the simulation", name, b.state) + metricsHint(b.function)
 	case blockedOnChannel:
-		return fmt.Sprintf("%s waits for a channel that was made outside of the bubble (%s)", name, b.state)
+		return fmt.Sprintf("%s waits for a channel that was created outside the simulated run (%s)", name, b.state)
 	case spinning:
 		return name + " runs and never blocks"
 	default:

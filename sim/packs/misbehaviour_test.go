@@ -106,7 +106,7 @@ func TestControllersThatMisbehave(t *testing.T) {
 				<-outside
 				return nil
 			},
-			status: sim.Hung, says: []string{"a channel that was made outside of the bubble", "misbehaviour_test.go"},
+			status: sim.Hung, says: []string{"a channel that was created outside the simulated run", "misbehaviour_test.go"},
 		},
 	}
 	for _, test := range tests {

@@ -143,7 +143,7 @@ func (s *Search) header(f *Finding) string {
 	if s.regression() {
 		text += "This scenario is a regression test: it fails until the bug is fixed."
 	} else {
-		text += "The verdicts expect this failure, so `vmreplay run` passes while the bug is there.\nMove a variant to green once it is fixed."
+		text += "The verdicts expect this failure, so `vmreplay run` passes while the bug is there.\nOnce a variant is fixed, move it from verdicts.red to verdicts.green."
 	}
 	if tree := s.player.Tree; tree != nil && len(tree.Models) > 0 {
 		text += "\nNo source tree replaces " + strings.Join(tree.Models, ", ") + ": those verdicts are the model's, not the real code's."

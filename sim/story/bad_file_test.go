@@ -118,9 +118,9 @@ verdicts: {green: [wake], red: {non: [fine]}}`,
 			want: `
 story.yaml:1:8: until: expected a duration like 61s, 250ms or 1m30s, found the text "soon"
 story.yaml:2:28: unknown process "ctrl" (did you mean "ctl"?)
-story.yaml:3:11: variant "both" has no verdict: list it under green or red
-story.yaml:3:11: variant "scheduling-retry" has no verdict: list it under green or red
-story.yaml:3:11: variant "target-pod-retry" has no verdict: list it under green or red
+story.yaml:3:11: variant "both" has no verdict: list it under verdicts.green (expected to pass) or verdicts.red (expected to fail)
+story.yaml:3:11: variant "scheduling-retry" has no verdict: list it under verdicts.green (expected to pass) or verdicts.red (expected to fail)
+story.yaml:3:11: variant "target-pod-retry" has no verdict: list it under verdicts.green (expected to pass) or verdicts.red (expected to fail)
 story.yaml:3:33: unknown variant "non" (did you mean "none"?)`,
 		},
 		{

@@ -22,7 +22,7 @@ func TestBadVerdicts(t *testing.T) {
 		{
 			name: "variant without a verdict",
 			text: `verdicts: {green: [scheduling-retry, both, wake], red: {none: [fine]}}`,
-			want: `story.yaml:1:11: variant "target-pod-retry" has no verdict: list it under green or red`,
+			want: `story.yaml:1:11: variant "target-pod-retry" has no verdict: list it under verdicts.green (expected to pass) or verdicts.red (expected to fail)`,
 		},
 		{
 			name: "variant with two verdicts",

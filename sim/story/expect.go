@@ -24,7 +24,7 @@ func (d *document) check(c *check.Check) syntax.Mapping {
 	fields := syntax.Fields{
 		d.Name("name", "the name used in reports and verdicts", &c.Name, func(name syntax.Name) { d.declareCheck(name, c) }).Needed(),
 		d.OnlyFor("restricts the check to these variants", &c.Variants),
-		d.Bool("skipInSearch", "the check applies only to the schedule as written, so a search skips it", &c.Written).Formerly("written"),
+		d.Bool("skipInSearch", "the check applies only to runs without added faults, so a search skips it", &c.Written).Formerly("written"),
 	}
 	return syntax.Mapping{What: "the check", At: &c.Pos, Fields: append(fields, choice.Fields...), Rules: append(choice.Rules,
 		syntax.Declares(&d.Checks),

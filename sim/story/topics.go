@@ -82,7 +82,7 @@ func (d *document) word(table *syntax.Table, w syntax.Word) Topic {
 	t.Aliases = t.Fields[0].Aliases()
 	t.Example = table.In + ":\n  - " + strings.ReplaceAll(w.Example, "\n", "\n    ")
 	if demand, ok := part.(check.Demand); ok && demand.Traits().Exact {
-		t.Text += " It applies only to the schedule as written, so a search skips it."
+		t.Text += " It applies only to runs without added faults, so a search skips it."
 	}
 	return t
 }

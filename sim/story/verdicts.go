@@ -107,7 +107,7 @@ func (d *document) variantsAreNamedOnce(named []syntax.Name, at Pos) {
 	}
 	for _, variant := range d.Variants {
 		if _, ok := first[variant]; !ok && !misspelt[variant] {
-			d.Errorf(at, "variant %q has no verdict: list it under green or red", variant)
+			d.Errorf(at, "variant %q has no verdict: list it under verdicts.green (expected to pass) or verdicts.red (expected to fail)", variant)
 		}
 	}
 }

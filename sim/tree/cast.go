@@ -40,7 +40,7 @@ func (c *Cast) Add(s *Subject, name, part string, variants, as []string) (err er
 	for _, o := range others {
 		for _, variant := range slices.Sorted(maps.Keys(a.sets)) {
 			if o.plays == part && o.sets[variant] != "" {
-				return fmt.Errorf("the trees %s and %s both play %s, variant %s: pass only one of them to --real", o.Name, name, part, variant)
+				return fmt.Errorf("the trees %s and %s both replace %s, variant %s: pass only one of them to --real", o.Name, name, part, variant)
 			}
 		}
 		if err := cmp.Or(o.checkSynchronizable(o.Name), s.checkSynchronizable(name), o.checkNoPatchOverlap(s, name)); err != nil {
@@ -59,7 +59,7 @@ func (a *Actor) setsOf(variants, pairs []string) (map[string]string, error) {
 	case len(variants) == 0:
 		return map[string]string{story.Alone: All}, nil
 	case len(pairs) == 0:
-		return nil, fmt.Errorf("expected which variants of %s the tree is, such as as: [none=%s], found nothing", a.plays, variants[0])
+		return nil, fmt.Errorf("expected a mapping from patch sets to variants of %s, such as as: [none=%s], found nothing", a.plays, variants[0])
 	}
 	as, err := ParseAs(a.Patches, pairs)
 	sets := map[string]string{}
@@ -108,11 +108,11 @@ func (c Cast) Patched(name string) (*Actor, error) {
 	}
 	switch {
 	case len(names) == 0:
-		return nil, errors.New("--real: expected a tree with patches that plays a controller, found none: a tree that replaces a fake always runs with all its patches")
+		return nil, errors.New("--real: expected a tree with patches that replaces a controller, found none: a tree that replaces a fake always runs with all its patches")
 	case name == "" && len(names) > 1:
 		return nil, fmt.Errorf("--tree: several trees have patches: name the one to test (%s)", strings.Join(names, " or "))
 	case name != "" && !slices.Contains(names, name):
-		return nil, nearest.Unknown("--tree: unknown tree with patches that plays a controller", name, names)
+		return nil, nearest.Unknown("--tree: unknown tree with patches that replaces a controller", name, names)
 	}
 	return c[slices.IndexFunc(c, func(a *Actor) bool { return a.Name == cmp.Or(name, names[0]) })], nil
 }

@@ -101,7 +101,7 @@ func TestGateOfACast(t *testing.T) {
 	inTrees(t, map[string]string{"vmreplay.yaml": castOfTwo, "models.yaml": scenario, "installed.yaml": licence})
 	answers(t, "gate --real all --scenarios models.yaml", exitOK, "kube-ovn none only-blue models green red", "OWNS", "2 runs: 2 as expected")
 	answers(t, "gate --real maker --scenarios models.yaml", exitFailed, "changes no verdict")
-	answers(t, "gate --real all --tree copier --scenarios models.yaml", exitBadInput, `unknown tree with patches that plays a controller "copier"`)
+	answers(t, "gate --real all --tree copier --scenarios models.yaml", exitBadInput, `unknown tree with patches that replaces a controller "copier"`)
 }
 
 // Mistakes in which source tree replaces which controller are reported before the build. One tree
@@ -111,8 +111,8 @@ func TestInvalidReplacements(t *testing.T) {
 		{"plays: scheduler", "plays: sheduler", "", `vmreplay.yaml:5:86: unknown controller or fake "sheduler" (did you mean "scheduler"?)`},
 		{"all=both", "all=boht", "", `vmreplay.yaml:4:5: the tree maker: as: unknown variant of kube-ovn "boht"`},
 		{"all=both", "all=none", "", "the patch sets all and none both stand for none"},
-		{", as: [none=none, all=both]", "", "", "expected which variants of kube-ovn the tree is"},
-		{"plays: scheduler", "plays: kube-ovn, as: [none=both]", "", "the trees maker and copier both play kube-ovn, variant both"},
+		{", as: [none=none, all=both]", "", "", "expected a mapping from patch sets to variants of kube-ovn"},
+		{"plays: scheduler", "plays: kube-ovn, as: [none=both]", "", "the trees maker and copier both replace kube-ovn, variant both"},
 		{"plays: scheduler", "plays: scheduler, as: [none=both]", "", "the fake scheduler has no variants"},
 		{"plays: scheduler", "plays: kubelet", "--real copier", "skipped, because they use none of the trees"},
 		{"type: kube-ovn", "type: kube-ovn, leaderElection: default/ports", "", "models.yaml:5:15: ports elects a leader"},

@@ -64,7 +64,7 @@ func TestRealControllersTogether(t *testing.T) {
 		}
 	}
 	// gate reads the bindings and objects before it finds that no tree has patches.
-	answers(t, "gate --real all", exitBadInput, "expected a tree with patches that plays a controller, found none")
+	answers(t, "gate --real all", exitBadInput, "expected a tree with patches that replaces a controller, found none")
 }
 
 // Invalid combinations of trees are rejected before the build; these trees would not compile.

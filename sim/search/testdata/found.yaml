@@ -16,7 +16,7 @@
 #            In a real cluster, this fault corresponds to a slightly late watch event, as on any busy API server or controller.
 #
 # The verdicts expect this failure, so `vmreplay run` passes while the bug is there.
-# Move a variant to green once it is fixed.
+# Once a variant is fixed, move it from verdicts.red to verdicts.green.
 apiVersion: vmreplay/v1alpha1
 kind: Scenario
 metadata:
