@@ -59,6 +59,9 @@ func (f *Finding) Baseline() []string {
 	return nil
 }
 
+// Summary describes the finding in one line, without its trigger.
+func (f *Finding) Summary() string { return (&Report{}).findingView(f).Title() }
+
 // Title describes the finding and its trigger in one line.
 func (f *Finding) Title() string {
 	view := (&Report{}).findingView(f)

@@ -177,7 +177,7 @@ func (b *builder) replacements(changes []patchedFile) (replace, names map[string
 	}
 	path := filepath.Join(b.module.packageDir, b.binding.fileName())
 	if _, err := os.Stat(path); err == nil {
-		return nil, nil, fmt.Errorf("%s: the binding would hide this file of the tree: rename the binding", path)
+		return nil, nil, fmt.Errorf("%s already exists, and vmreplay needs that name to compile the binding file into the package: rename %s", path, b.binding.path)
 	}
 	return replace, names, put(path, rewriteImports(b.binding.text, b.module.path), b.binding.path)
 }

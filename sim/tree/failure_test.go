@@ -41,7 +41,7 @@ func TestFailures(t *testing.T) {
 		{"no binding", func(t *testing.T, c *Config) { c.Binding += ".gone" }, []string{"--binding", "no such file"}},
 		{"a binding whose name is taken", func(t *testing.T, c *Config) {
 			testfiles.Write(t, filepath.Join(c.Tree.Dir, "ctl/vmreplay_tiny_test.go"), "package ctl\n")
-		}, []string{"would hide this file"}},
+		}, []string{"needs that name to compile the binding file"}},
 		{"a binding that panics at startup", func(t *testing.T, c *Config) {
 			testfiles.Write(t, c.Binding, tinyBinding+"\nfunc init() { panic(\"bad start\") }\n")
 		}, []string{"patch set none", "does not run", "panic: bad start"}},

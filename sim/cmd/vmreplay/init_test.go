@@ -39,7 +39,7 @@ func TestInit(t *testing.T) {
 
 // In either order, try --keep and init leave a repository in which run replays the finding.
 func TestInitAndKeepInAnyOrder(t *testing.T) {
-	keep, setup := []string{"try", "--budget", "10", "--keep", "vmreplay"}, []string{"init"}
+	keep, setup := []string{"try", "--budget", "10", "--jobs", "1", "--keep", "vmreplay"}, []string{"init"}
 	for name, steps := range map[string][][]string{"keep first": {keep, setup}, "init first": {setup, keep}} {
 		t.Run(name, func(t *testing.T) {
 			r := newRepository(t, "stale")
@@ -52,8 +52,16 @@ func TestInitAndKeepInAnyOrder(t *testing.T) {
 			expect(t, []string{"explore", "vmreplay/scenarios/widget-created.yaml", "--budget", "10"}, exitFailed, "no-more-than-needed")
 			// A budget of 1 searches nothing, so only the saved finding can fail this.
 			expect(t, []string{"try", "--budget", "1"}, exitFailed, "this is a saved finding")
+			saved, _ := filepath.Glob("vmreplay/found/*.yaml")
+			if len(saved) != 1 || !strings.Contains(r.read(saved[0]), "../../config/crd") {
+				t.Fatalf("want one finding that uses the repository's CRDs, got %q", saved)
+			}
 			r.replace("cmd/widgets.go", `o.mistake == "stale" || `, "")
-			expect(t, []string{"run"}, exitOK)
+			expect(t, []string{"run"}, exitOK, "no fault was injected at")
+
+			// A saved finding that no longer loads costs no other result.
+			r.replace(saved[0], "size: 1", "sise: 1")
+			expect(t, []string{"try", "--budget", "1", "--jobs", "1", "--format", "summary"}, exitBadInput, "0 new, 0 known", "correct or delete it")
 		})
 	}
 }
@@ -71,7 +79,7 @@ func TestInitKeepsEdits(t *testing.T) {
 	edited := r.read(scenario)
 	r.replace(managerFile, "args: [", "args: [-hooks=false, ")
 	expect(t, []string{"try", "--budget", "1", "--keep", "vmreplay"}, exitFailed,
-		"FOUND      widget-deleted: no-widget", "kept       "+scenario, "the installation has changed since init")
+		"FOUND      widget-deleted: no-widget", "kept       "+scenario, "the installation has changed since init", "with changes from vmreplay.yml")
 	expect(t, []string{"init"}, exitOK, "kept       "+scenario)
 	if got := r.read(scenario); got != edited {
 		t.Errorf("the edited scenario was replaced:\n%s", got)
@@ -89,6 +97,20 @@ func TestInitKeepsEdits(t *testing.T) {
 	if diff := cmp.Diff(before, r.files()); diff != "" {
 		t.Errorf("bad input changed files:\n%s", diff)
 	}
+}
+
+// try relearns its checks from the current code, so it also has to apply those that init recorded.
+func TestTryAppliesTheRecordedChecks(t *testing.T) {
+	r := newRepository(t, "")
+	t.Chdir(r.dir)
+	expect(t, []string{"init"}, exitOK)
+	r.replace("cmd/widgets.go", "for i := range size {", "for i := range size - 1 {")
+	r.try("--budget 1", exitFailed, "same-end: ConfigMap default/example-0", "if that is intended, run vmreplay init")
+	if err := os.RemoveAll("vmreplay"); err != nil {
+		t.Fatal(err)
+	}
+	expect(t, []string{"init"}, exitOK)
+	r.try("--budget 1", exitOK)
 }
 
 // A second tree would change which one the user's scenarios run by default.

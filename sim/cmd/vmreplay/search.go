@@ -74,10 +74,10 @@ func (a *app) searchWriter(format string) (func(io.Writer, []*search.Report) err
 func (a *app) concludeSearch(s *explore.Session, result *explore.Result, interrupted bool, write func(io.Writer, []*search.Report) error) error {
 	verdict, failure := explore.VerdictOf(result.Reports), result.Unsaved
 	var change baseline.Change
+	var notUpdated error
 	if s.UpdateBaseline {
-		var err error
-		change, err = baseline.Update(s.Baseline, result.Reports, result.BaselineScope)
-		if failure = errors.Join(failure, err); verdict == replay.Failed {
+		change, notUpdated = baseline.Update(s.Baseline, result.Reports, result.BaselineScope)
+		if failure = errors.Join(failure, notUpdated); verdict == replay.Failed {
 			verdict = replay.Passed
 		}
 	}
@@ -88,7 +88,7 @@ func (a *app) concludeSearch(s *explore.Session, result *explore.Result, interru
 	if interrupted {
 		fmt.Fprintln(a.err, "interrupted: the results are incomplete")
 	}
-	if s.UpdateBaseline && failure == nil {
+	if s.UpdateBaseline && notUpdated == nil {
 		fmt.Fprintf(a.err, "updated %s: %s added, %d removed\n", onOneLine(s.Baseline), finding.Plural(change.Added, "finding"), change.Removed)
 	}
 	if _, isCode := errors.AsType[exit](code); failure != nil && (isCode || code == nil) {

@@ -128,7 +128,7 @@ func newEntries(existing []search.Known, reports []*search.Report, scope Scope) 
 			if f.Known != nil || slices.ContainsFunc(existing, covers) || slices.ContainsFunc(added, covers) {
 				continue
 			}
-			k := search.Known{ID: f.ID, Reason: f.Cause.Summary(), Budget: r.BudgetFor(f), Depth: r.Depth}
+			k := search.Known{ID: f.ID, Reason: f.Summary(), Budget: r.BudgetFor(f), Depth: r.Depth}
 			if scope == PerScenario || f.ID == (search.Cause{Check: f.Cause.Check}).ID() {
 				k.Scenario = r.Scenario
 			}

@@ -54,8 +54,9 @@ func MissingKinds(run *engine.Trace) (all []apischema.GroupResource) {
 	return all
 }
 
-// RuntimeSample returns a sample of a kind that the operator defines at run time, if the run shows
-// that it created a CRD for s. Otherwise it returns nil. See discover.Operator.SampleOfRuntimeKind.
+// RuntimeSample checks whether the operator created a CRD when it reconciled s. If so, it returns
+// the repository's sample of some kind that is defined in that way, not necessarily by that CRD. It
+// returns nil if there is none. See discover.Operator.SampleOfRuntimeKind.
 func RuntimeSample(o *discover.Operator, s *discover.Sample, run *engine.Trace) *discover.Sample {
 	if run == nil {
 		return nil

@@ -37,12 +37,16 @@ type Location struct {
 	Line int
 }
 
-// Title describes the finding in one line.
+// Title describes the finding in one line: by its cause, or else by the start of its effect.
 func (f *Finding) Title() string {
-	if f.Cause == "" {
+	what := f.Cause
+	if what == "" && len(f.Effect) > 0 {
+		what = f.Effect[0]
+	}
+	if what == "" {
 		return f.Check
 	}
-	return f.Check + ": " + f.Cause
+	return f.Check + ": " + what
 }
 
 // A Search is the result of searching one scenario.

@@ -56,6 +56,9 @@ func (f *Finding) oneLine(schedules int) string {
 		parts = append(parts, fmt.Sprintf("at %s:%d", f.Locations[0].File, f.Locations[0].Line))
 	}
 	parts = append(parts, fmt.Sprintf("in %d of %s", f.Runs, Plural(schedules, "schedule")))
+	if f.Replay != "" {
+		parts = append(parts, "replay with "+f.Replay)
+	}
 	return strings.Join(append(parts, f.Notes...), "; ")
 }
 

@@ -81,7 +81,7 @@ func toReport(r *sim.Result) report.Result {
 		Controller: cmp.Or(r.Story.Tree(), r.Story.Type()), Variant: r.Variant,
 		Description: r.Story.Description, About: describeVariant(r.Story.Type(), r.Variant),
 		Verdict: passOrFail(r.Red() || r.Status != sim.Judged), Expected: passOrFail(len(r.Story.Expected(r.Variant)) > 0),
-		Unexpected: r.Surprise(), Value: r.Value, Remark: strings.Join(r.Remarks, "\n"),
+		Unexpected: r.Surprise(), Value: r.Value, Remark: strings.Join(slices.Concat(r.Remarks, UnappliedRemark(r)), "\n"),
 		Hash: r.Trace.Hash, VirtualSeconds: r.Trace.End.Seconds(), Steps: len(r.Trace.Steps),
 		Status: string(r.Status), Detail: r.Detail,
 		Replay: fmt.Sprintf("vmreplay show %s --variant %s --seed %d", report.Quote(r.Story.Pos.File), r.Variant, r.Seed),
@@ -93,6 +93,15 @@ func toReport(r *sim.Result) report.Result {
 		})
 	}
 	return out
+}
+
+// UnappliedRemark warns if a saved finding of a source tree passes although one of its faults was
+// never injected. That is normal after a fix, but it also happens if an object is merely renamed.
+func UnappliedRemark(r *sim.Result) []string {
+	if r.Status != sim.Judged || r.Red() || len(r.Unapplied) == 0 || r.Story.Type() != sim.TypeTree || len(r.Story.Verdicts.Red) > 0 {
+		return nil
+	}
+	return []string{"no fault was injected at " + strings.Join(r.Unapplied, ", ") + ", because the run never gets there; search again to confirm that the bug is fixed"}
 }
 
 func passOrFail(red bool) string {

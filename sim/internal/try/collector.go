@@ -134,7 +134,8 @@ func (c *collector) withID(id string) *group {
 func (c *collector) add(r *search.Report, f *search.Finding, m member) (g *group, isNew bool) {
 	e, seen := c.entry(r), symptomOf(f.Cause.Check, f.Message)
 	i := slices.IndexFunc(c.groups, func(g *group) bool {
-		return g.symptom == seen || sameWrite(&g.finding, f) || slices.ContainsFunc(g.members, func(other member) bool { return other == m || other.id == m.id && !namesCheckOnly(f) })
+		// A failure that needs no fault is never the same bug as one that does.
+		return g.symptom == seen && (len(g.finding.Schedule) == 0) == (len(f.Schedule) == 0) || sameWrite(&g.finding, f) || slices.ContainsFunc(g.members, func(other member) bool { return other == m || other.id == m.id && !namesCheckOnly(f) })
 	})
 	if isNew = i < 0; isNew {
 		i, c.groups = len(c.groups), append(c.groups, &group{first: e, finding: *f, symptom: seen})

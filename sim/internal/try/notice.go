@@ -70,7 +70,11 @@ func (s *session) introduce() {
 	main := o.Programs[0]
 	args := func(args []string) string { return cmp.Or(strings.Join(args, " "), "no arguments") }
 	s.notifyf(Program, "%s: %s", strings.Join(append([]string{main.Dir}, main.Flags...), " "), cmp.Or(strings.Join(main.Why, ", "), "the only one"))
-	s.notifyf(Installed, "by %s: %s", cmp.Or(o.Source, "nothing"), args(o.Pod.Args))
+	by := cmp.Or(o.Source, "nothing")
+	if s.overridden {
+		by += ", with changes from " + s.project.Path
+	}
+	s.notifyf(Installed, "by %s: %s", by, args(o.Pod.Args))
 	for _, p := range o.Companions {
 		s.notifyf(Companion, "%s, built from %s: %s", p.Name, p.Program, args(p.Pod.Args))
 	}

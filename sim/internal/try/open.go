@@ -23,7 +23,7 @@ func open(ctx context.Context, o *Options, initFolder string) (*session, error) 
 		Options: o, ctx: ctx, installing: initFolder != "",
 		skipped: map[*discover.Sample]bool{}, idle: map[*discover.Sample]bool{}, noticed: map[any]bool{},
 	}
-	if err := s.find(); err != nil {
+	if err := s.find(initFolder); err != nil {
 		return nil, err
 	}
 	if err := s.chooseFolders(initFolder); err != nil {
@@ -54,7 +54,7 @@ func open(ctx context.Context, o *Options, initFolder string) (*session, error) 
 
 // find discovers the operator and its project file. The project's tree, if there is one, chooses
 // the program.
-func (s *session) find() error {
+func (s *session) find(initFolder string) error {
 	dir, err := filepath.Abs(s.Dir)
 	if err != nil {
 		return err
@@ -65,6 +65,9 @@ func (s *session) find() error {
 	choice := s.Choice
 	choice.Args = nil // applyProject adds them
 	dir = choice.Resolve(dir)
+	if s.installing {
+		restoreScenariosFolder(dir, initFolder)
+	}
 	if s.project, err = plan.Project(dir); err != nil {
 		return err
 	}

@@ -34,7 +34,9 @@ func (s *session) applyProject() error {
 			return err
 		}
 		o.Programs[0].Flags = s.tree.Tree.Flags
+		installed := o.Pod
 		o.Pod = mergePod(podOf(base, s.tree.Name), *s.tree.Main, o.Pod)
+		s.overridden = !samePod(&installed, o.Pod)
 		for i, p := range o.Companions {
 			if edited := podOf(s.project, p.Name); edited != nil {
 				o.Companions[i].Pod = mergePod(podOf(base, p.Name), *edited, p.Pod)

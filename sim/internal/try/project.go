@@ -1,11 +1,16 @@
 package try
 
 import (
+	"errors"
+	"fmt"
+	"maps"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/replay"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/project"
 	"github.com/vmreplay/vmreplay/sim/search"
@@ -14,8 +19,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
-// runProject searches the scenarios that the user wrote or edited, and replays the saved findings.
-// It does nothing unless vmreplay.yaml describes the operator and all kinds are searched.
+// runProject runs the project's files: it checks the generated scenarios that init recorded,
+// searches those that the user wrote or edited, and replays the saved findings. It does nothing
+// unless vmreplay.yaml describes the operator and all kinds are searched.
 func (s *session) runProject() error {
 	if s.tree == nil || len(s.Choice.Kinds) > 0 || s.ctx.Err() != nil {
 		return nil
@@ -23,26 +29,20 @@ func (s *session) runProject() error {
 	if !s.projectIsCurrent() && len(s.Choice.Args) == 0 {
 		s.notifyf(Warning, "the installation has changed since init, so vmreplay run starts the operator differently; vmreplay init updates %s", s.project.Path)
 	}
-	own, err := s.ownScenarios()
-	if err != nil {
-		return err
-	}
 	selection := s.selection()
 	if len(s.project.CRDs) == 0 {
 		source := s.sourceTree()
 		selection.CRDs = source.KindFiles()
 	}
-	paths := slices.Concat(own, plan.SavedFindings(s.project))
-	if len(paths) == 0 {
-		return nil
-	}
-	scenarios, err := selection.Load(paths)
-	if err != nil {
-		return err
-	}
-	for _, sc := range scenarios {
-		if s.ctx.Err() == nil && s.runsOperator(sc) {
-			if err := s.runOwn(selection, sc.Pos.File); err != nil {
+	for _, path := range slices.Concat(s.projectScenarios(), plan.SavedFindings(s.project)) {
+		if s.ctx.Err() != nil {
+			break
+		}
+		scenarios, err := selection.Load([]string{path})
+		if err != nil {
+			s.unusable(path, err)
+		} else if s.runsOperator(scenarios[0]) {
+			if err := s.runOwn(selection, path); err != nil {
 				return err
 			}
 		}
@@ -50,18 +50,30 @@ func (s *session) runProject() error {
 	return nil
 }
 
-// ownScenarios returns the project's scenario files, except those that are generated and unchanged.
-func (s *session) ownScenarios() (paths []string, _ error) {
-	if len(s.project.Scenarios) == 0 {
-		return nil, nil
-	}
-	sources, err := packs.Simulator().Sources(s.project.Scenarios...)
-	for _, source := range sources {
-		if was, _ := originOf(source.Path()); was != generated {
-			paths = append(paths, source.Path())
+// projectScenarios returns the project's scenario files, except those that this session has just
+// generated.
+func (s *session) projectScenarios() (paths []string) {
+	for _, dir := range s.project.Scenarios {
+		sources, err := packs.Simulator().Sources(dir)
+		if err != nil {
+			s.unusable(dir, err)
+		}
+		for _, source := range sources {
+			was, _ := originOf(source.Path())
+			fresh := slices.ContainsFunc(slices.Collect(maps.Values(s.files.exported)), func(path string) bool { return absolute(path) == absolute(source.Path()) })
+			if was != generated || !fresh && len(s.Choice.Args) == 0 { // other arguments may change the recorded behavior
+				paths = append(paths, source.Path())
+			}
 		}
 	}
-	return paths, err
+	return paths
+}
+
+// unusable records a file of the project that no longer loads. That fails the command, but only
+// after the results of the search are reported.
+func (s *session) unusable(path string, err error) {
+	s.findings.blocked = true
+	s.findings.unsaved = errors.Join(s.findings.unsaved, fmt.Errorf("%s\n%s cannot be run: correct or delete it; vmreplay init updates the generated scenarios", err.Error(), path))
 }
 
 // runsOperator reports whether a scenario runs the operator, and no tree but its companions.
@@ -72,8 +84,8 @@ func (s *session) runsOperator(sc *sim.Story) bool {
 	})
 }
 
-// runOwn runs one of the project's files as it is written. A scenario that passes is then searched,
-// unless it is a saved finding.
+// runOwn runs one of the project's files as it is written. If it passes and the user wrote it, it is
+// then searched.
 func (s *session) runOwn(selection plan.Selection, path string) error {
 	p, err := selection.Plan([]string{path})
 	if err != nil {
@@ -83,8 +95,9 @@ func (s *session) runOwn(selection plan.Selection, path string) error {
 	c := &p.Cases[0]
 	o := c.Options(1)
 	o.Exchanges = true
-	saved, isSaved := savedAs(c.Scenario.Metadata.Name)
-	if isSaved {
+	_, isSaved := savedAs(c.Scenario.Metadata.Name)
+	was, _ := originOf(path)
+	if isSaved || was == generated {
 		s.useCurrentRoles(c.Scenario)
 	}
 	r := sim.Judge(s.Search.T, c.Scenario, c.Variant, o)
@@ -93,11 +106,11 @@ func (s *session) runOwn(selection plan.Selection, path string) error {
 	case r.Status != sim.Judged:
 		s.inconclusive(about, r)
 	case r.Surprise() != "":
-		s.ownFailure(about, r, saved, isSaved)
-	case isSaved || r.Red(): // the scenario expects to fail
+		s.ownFailure(about, r, was == generated)
+	case isSaved || r.Red(): // it is red only if the scenario expects that
 		s.findings.ran(about, s.pageRuns(r))
-		s.notify(Ran, path+": as expected")
-	default:
+		s.notify(Ran, path+": as expected", replay.UnappliedRemark(r)...)
+	case was != generated:
 		return s.search(selection, path, about, nil, s.budget)
 	}
 	return nil
@@ -114,8 +127,9 @@ func savedAs(name string) (m member, ok bool) {
 	return m, false
 }
 
-// ownFailure records a file of the project that does not go as it expects.
-func (s *session) ownFailure(about *search.Report, r *sim.Result, saved member, isSaved bool) {
+// ownFailure records a file of the project that does not go as it expects. recorded reports that
+// vmreplay generated the file.
+func (s *session) ownFailure(about *search.Report, r *sim.Result, recorded bool) {
 	expected := r.Story.Expected(r.Variant)
 	failed := primary(slices.DeleteFunc(slices.Clone(r.Checks), func(c check.Result) bool { return c.OK || slices.Contains(expected, c.Name) }))
 	if len(failed) == 0 {
@@ -128,11 +142,16 @@ func (s *session) ownFailure(about *search.Report, r *sim.Result, saved member, 
 	f := faultFreeFinding(r, &failed[0], processes...)
 	for _, injected := range r.Story.Schedule {
 		f.Story = append(f.Story, injected.Point+" "+fault.Text(injected.Fault))
+		f.Schedule = append(f.Schedule, injected.Fault)
 	}
 	m := member{f.ID, about.Scenario}
-	if isSaved {
-		m, f.ID = saved, saved.id
+	if saved, isSaved := savedAs(about.Scenario); isSaved {
+		if strings.HasSuffix(about.Scenario, "-"+f.Cause.Check+"-"+saved.id) { // otherwise this is another bug
+			m, f.ID = saved, saved.id
+		}
 		f.Notes = []string{"this is a saved finding; if the operator's new behavior is intended, update or delete the file"}
+	} else if recorded {
+		f.Notes = []string{"the operator no longer behaves as init recorded in this file; if that is intended, run vmreplay init and commit the result"}
 	}
 	f.File, f.Replay = about.Path, s.runCommand(about.Path)
 	g, isNew := s.findings.add(about, f, m)

@@ -3,9 +3,11 @@ package try
 import (
 	"fmt"
 	"path/filepath"
+	"slices"
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/vmreplay/vmreplay/sim/internal/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/yamledit"
 	"github.com/vmreplay/vmreplay/sim/search"
 	"github.com/vmreplay/vmreplay/sim/story/check"
@@ -20,6 +22,8 @@ func (s *session) record(about *search.Report, f *search.Finding, render func(pa
 	}
 	if s.files.found != "" {
 		err = s.save(about, f, render, verify)
+	} else if saved := filepath.Join(s.project.Findings, about.SavedName(f)+".yaml"); slices.Contains(plan.SavedFindings(s.project), saved) {
+		f.File, f.Replay = saved, s.runCommand(saved)
 	}
 	g.finding = *f
 	s.OnFinding(about.FindingText(f))

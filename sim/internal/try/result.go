@@ -41,7 +41,7 @@ func (s *session) summarize(reports []*search.Report) {
 			state = "new"
 			fresh++
 		}
-		lines = append(lines, fmt.Sprintf("%s  %-5s  %s", g.finding.ID, state, g.finding.Cause.Summary()))
+		lines = append(lines, fmt.Sprintf("%s  %-5s  %s", g.finding.ID, state, g.finding.Summary()))
 	}
 	for _, r := range reports {
 		schedules += r.Schedules.Total()

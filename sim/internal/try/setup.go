@@ -19,6 +19,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/plan"
+	"github.com/vmreplay/vmreplay/sim/report"
 )
 
 //go:embed setup.txt
@@ -28,6 +29,9 @@ var setupText string
 type Setup struct {
 	// Command searches, replays the saved findings and applies the baseline.
 	Command string
+	// Scenarios is the folder of the generated scenarios, quoted for a shell. It leaves out the saved
+	// findings, which fail even if the baseline accepts them.
+	Scenarios string
 	// Dir is the folder in which it runs, relative to the root of the git repository.
 	Dir string
 	// Go is the Go release that builds both vmreplay and the operator, such as "1.26".
@@ -53,7 +57,8 @@ func (s *session) setup(baseline string) *Setup {
 	}
 	return &Setup{
 		Command: "vmreplay try" + plan.ShellArgs(args), Dir: sim.SeenFrom(finding.RepositoryRoot(dir), dir),
-		Go: goRelease(discover.ModuleOf(filepath.Join(dir, s.operator.Programs[0].Dir))), Version: ownVersion(),
+		Scenarios: report.Quote(sim.SeenFrom(dir, scenariosIn(s.files.keep))),
+		Go:        goRelease(discover.ModuleOf(filepath.Join(dir, s.operator.Programs[0].Dir))), Version: ownVersion(),
 	}
 }
 
@@ -82,7 +87,7 @@ func ownVersion() string {
 func (s *Setup) Instructions() string {
 	var b strings.Builder
 	if err := template.Must(template.New("").Parse(setupText)).Execute(&b, s); err != nil {
-		panic(fmt.Sprint("the template of init is invalid: ", err))
+		panic(fmt.Sprint("cannot render the instructions of vmreplay init (setup.txt): ", err))
 	}
 	return b.String()
 }

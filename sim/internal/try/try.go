@@ -53,6 +53,8 @@ type session struct {
 	project  *project.File
 	// tree is the project's entry for the operator, or nil.
 	tree *project.Tree
+	// overridden reports that this entry changes the pod that the installation gives the operator.
+	overridden bool
 	// installing reports that this is init: nothing is searched, and the project file is written.
 	installing bool
 	files      workspace

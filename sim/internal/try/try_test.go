@@ -110,6 +110,17 @@ func TestCollectorAppliesTheBaselineToWholeFindings(t *testing.T) {
 	}
 }
 
+// An accepted race must not hide a failure with the same symptom that needs no fault.
+func TestFaultFreeFailureIsNeverPartOfARace(t *testing.T) {
+	race := search.Finding{ID: "0000000a", Cause: search.Cause{Check: "same-end"}, Message: "no pod", Schedule: []engine.Fault{{Point: "a"}}}
+	always := search.Finding{ID: "0000000b", Cause: race.Cause, Message: race.Message}
+	c, r := collector{baseline: []search.Known{{ID: race.ID}}}, &search.Report{Scenario: "a"}
+	c.add(r, &race, member{race.ID, "a"})
+	if _, isNew := c.add(r, &always, member{always.ID, "a"}); !isNew || always.Known != nil {
+		t.Errorf("new is %v, and known %v", isNew, always.Known)
+	}
+}
+
 func TestMergePod(t *testing.T) {
 	base := lockstep.Pod{Args: []string{"-a"}, Namespace: "old", Env: map[string]string{"SAME": "1", "EDITED": "1", "REMOVED": "1"}}
 	edited := lockstep.Pod{Args: []string{"-a", "-mine"}, Namespace: "old", Env: map[string]string{"SAME": "1", "EDITED": "mine", "ADDED": "mine"}}
