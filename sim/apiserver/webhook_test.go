@@ -105,15 +105,16 @@ func TestWebhookCallOrder(t *testing.T) {
 func TestWebhookRejection(t *testing.T) {
 	var asked []string
 	var late bool
+	onHeap := new(int64)
 	s := newAdmissionServer(t, scripted(t, &asked, func(_ string, _ *admissionv1.AdmissionRequest, a *admissionv1.AdmissionResponse) error {
 		if late {
 			return context.DeadlineExceeded
 		}
-		a.Allowed, a.Result = false, &metav1.Status{Message: "no (*int64)(0xc000123456)"}
+		a.Allowed, a.Result = false, &metav1.Status{Message: fmt.Sprintf("no %#v (0xc000123456) (0xff)", onHeap)}
 		return nil
 	}), validatingHook)
 	r, message := sendRequest(t, s, "POST", configMaps, `{"metadata":{"name":"a"}}`)
-	if want := `admission webhook "check.example.com" denied the request: no (*int64)(0x…)`; r.Status != 400 || message != want {
+	if want := `admission webhook "check.example.com" denied the request: no (*int64)(0x…) (0x…) (0xff)`; r.Status != 400 || message != want {
 		t.Errorf("want 400 %s\ngot  %d %s", want, r.Status, message)
 	}
 	late = true

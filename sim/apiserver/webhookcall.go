@@ -77,8 +77,9 @@ func (s *Server) post(to kind.Webhook, payload, answer any) error {
 }
 
 // pointerText matches a Go pointer as fmt prints it. Some webhooks print the whole object in a
-// rejection, and the addresses differ between runs.
-var pointerText = regexp.MustCompile(`\(0xc[0-9a-f]{9}\)`)
+// rejection, and the addresses differ between runs. The heap starts at a random address since Go
+// 1.26, so any address of at least nine digits matches.
+var pointerText = regexp.MustCompile(`\(0x[0-9a-f]{9,16}\)`)
 
 // patch applies the JSON patch of a mutating webhook.
 func (r *review) patch(h hook, seen *admission.VersionedAttributes, patch []byte) error {
