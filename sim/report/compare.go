@@ -64,7 +64,7 @@ func Compare(w io.Writer, pairs []Pair, o TableOptions) error {
 		rs = append(rs, pair.Real)
 	}
 	p.remarks(rs)
-	p.line(fmt.Sprintf("%d %s: %d alike, %d not", len(pairs), plural(len(pairs), "run"), len(pairs)-len(parting), len(parting)))
+	p.line(fmt.Sprintf("%d %s: %d alike, %d not", len(pairs), runOrRuns(len(pairs)), len(pairs)-len(parting), len(parting)))
 	return p.flush(w)
 }
 

@@ -20,7 +20,7 @@ func Markdown(w io.Writer, rs []Result) error {
 	var b, baseline, matrix strings.Builder
 	failed := slices.DeleteFunc(slices.Clone(rs), Result.AsExpected)
 	b.WriteString("## vmreplay\n\n")
-	fmt.Fprintf(&b, "%d %s: %d as expected, **%d unexpected**\n", len(rs), plural(len(rs), "run"), len(rs)-len(failed), len(failed))
+	fmt.Fprintf(&b, "%d %s: %d as expected, **%d unexpected**\n", len(rs), runOrRuns(len(rs)), len(rs)-len(failed), len(failed))
 
 	const reserved = 1 << 10 // bytes kept free for the heading and the note on omissions
 	sections, room, omitted := markdownRuns(failed, maxMarkdown-reserved)
@@ -51,7 +51,7 @@ func markdownRuns(rs []Result, room int) (sections []string, left int, omitted [
 	for i, r := range rs {
 		section := markdownRun(r, "")
 		if len(section) > room {
-			omitted = append(omitted, fmt.Sprintf("%d unexpected %s", len(rs)-i, plural(len(rs)-i, "run")))
+			omitted = append(omitted, fmt.Sprintf("%d unexpected %s", len(rs)-i, runOrRuns(len(rs)-i)))
 			break
 		}
 		room -= len(section)
@@ -68,7 +68,7 @@ func markdownRuns(rs []Result, room int) (sections []string, left int, omitted [
 		}
 	}
 	if brief > 0 {
-		omitted = append(omitted, fmt.Sprintf("the details of %d %s", brief, plural(brief, "run")))
+		omitted = append(omitted, fmt.Sprintf("the details of %d %s", brief, runOrRuns(brief)))
 	}
 	return sections, room, omitted
 }
@@ -83,11 +83,12 @@ func MarkdownMatrix(w io.Writer, rs []Result) error {
 	return err
 }
 
-func plural(n int, word string) string {
+// runOrRuns returns the noun that goes with a number of runs.
+func runOrRuns(n int) string {
 	if n == 1 {
-		return word
+		return "run"
 	}
-	return word + "s"
+	return "runs"
 }
 
 func markdownRun(r Result, details string) string {

@@ -187,7 +187,7 @@ func (p *printer) summary(rs []Result) {
 	if unexpectedCount > 0 {
 		s = alarm
 	}
-	text := fmt.Sprintf("%d %s: %d as expected, %d unexpected", len(rs), plural(len(rs), "run"), len(rs)-unexpectedCount, unexpectedCount)
+	text := fmt.Sprintf("%d %s: %d as expected, %d unexpected", len(rs), runOrRuns(len(rs)), len(rs)-unexpectedCount, unexpectedCount)
 	p.line(s.paint(text, p.options.Colour))
 }
 

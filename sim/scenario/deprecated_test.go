@@ -11,7 +11,7 @@ import (
 	"github.com/vmreplay/vmreplay/fixtures"
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
-	"github.com/vmreplay/vmreplay/sim/scenario" //nolint:staticcheck // the deprecated package is under test
+	"github.com/vmreplay/vmreplay/sim/scenario"
 )
 
 // The tests in this file use only the API and the names that release 464d807 documented.

@@ -15,7 +15,7 @@ import (
 // Review answers an access or rules review of the group authorization.k8s.io with kube-apiserver's
 // code, and returns its status. ctx is as for CheckEscalation.
 func (r *Roles) Review(ctx context.Context, by authorizer.UnconditionalAuthorizer, kind string, content map[string]any) (status map[string]any, _ error) {
-	var storage rest.Creater
+	var storage rest.Creater //nolint:misspell // Kubernetes' spelling
 	switch kind {
 	case "SubjectAccessReview":
 		storage = subjectaccessreview.NewREST(by, Scheme)

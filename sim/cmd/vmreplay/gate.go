@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -80,7 +81,7 @@ func (a *app) gate(r *replay.Runner, g *replay.Gate, format, output string) erro
 		if err != nil {
 			return err
 		}
-		g.Scenarios = append(p.Scenarios, plan.SavedFindings(p)...)
+		g.Scenarios = slices.Concat(p.Scenarios, plan.SavedFindings(p))
 	}
 	if len(g.Scenarios) == 0 {
 		return errors.New("--scenarios: expected the scenarios of the tree, found none: the built-in ones are for the built-in controllers")

@@ -142,6 +142,8 @@ var (
 	versions  = regexp.MustCompile(`(?i)(resourceversion[ a-z]*\(?)\d+`)
 )
 
+// Normalize replaces the parts of a log line or message that differ between runs with the same
+// cause, such as generated names and resource versions, with "*".
 func Normalize(text string) string {
 	text = injected.ReplaceAllString(text, "injected: *")
 	text = versions.ReplaceAllString(generated.ReplaceAllString(text, "-*"), "$1*")

@@ -107,7 +107,7 @@ func (s *session) planScenario(sc *workload.Scenario) (p *plan.Plan, retry bool,
 	switch {
 	case err == nil:
 		return p, false, nil
-	case s.ctx.Err() != nil: // the signal has killed the build
+	case s.interrupted(): // the signal has killed the build
 		return nil, false, nil
 	case isBuild && s.operator.RemoveCompanion(build.Tree):
 		s.notifyf(Skipped, "%s, which does not compile: %v", build.Tree, err)

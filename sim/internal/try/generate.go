@@ -25,7 +25,7 @@ type pass struct {
 // small budget, then each with the full one.
 func (s *session) runGenerated() error {
 	var p pass
-	if err := s.learnAll(&p); err != nil || s.ctx.Err() != nil {
+	if err := s.learnAll(&p); err != nil || s.interrupted() {
 		return err
 	}
 	searchable := slices.Concat(p.active, p.idle)
@@ -52,7 +52,7 @@ func (s *session) learnAll(p *pass) error {
 		samples = append(samples, &s.operator.Samples[i])
 	}
 	var lifecycles, references, idleLifecycles []*workload.Scenario
-	for i := 0; i < len(samples) && s.ctx.Err() == nil; i++ {
+	for i := 0; i < len(samples) && !s.interrupted(); i++ {
 		sample := samples[i]
 		if s.skipped[sample] {
 			continue
@@ -84,11 +84,11 @@ func (s *session) learnAll(p *pass) error {
 func (s *session) learnEach(p *pass, scenarios []*workload.Scenario) error {
 	for _, sc := range scenarios {
 		origin := sc.Sample.Base // the sample that this one is derived from
-		if s.ctx.Err() != nil || sc.Redundant() || s.skipped[sc.Sample] || origin != nil && (s.skipped[origin] || s.idle[origin]) {
+		if s.interrupted() || sc.Redundant() || s.skipped[sc.Sample] || origin != nil && (s.skipped[origin] || s.idle[origin]) {
 			continue
 		}
 		ok, err := s.learn(sc)
-		if err == nil && s.ctx.Err() == nil && s.findings.has(sc.Name) {
+		if err == nil && !s.interrupted() && s.findings.has(sc.Name) {
 			err = s.exportScenario(sc)
 		}
 		switch {

@@ -23,7 +23,7 @@ import (
 // searches those that the user wrote or edited, and replays the saved findings. It does nothing
 // unless vmreplay.yaml describes the operator and all kinds are searched.
 func (s *session) runProject() error {
-	if s.tree == nil || len(s.Choice.Kinds) > 0 || s.ctx.Err() != nil {
+	if s.tree == nil || len(s.Choice.Kinds) > 0 || s.interrupted() {
 		return nil
 	}
 	if !s.projectIsCurrent() && len(s.Choice.Args) == 0 {
@@ -35,7 +35,7 @@ func (s *session) runProject() error {
 		selection.CRDs = source.KindFiles()
 	}
 	for _, path := range slices.Concat(s.projectScenarios(), plan.SavedFindings(s.project)) {
-		if s.ctx.Err() != nil {
+		if s.interrupted() {
 			break
 		}
 		scenarios, err := selection.Load([]string{path})

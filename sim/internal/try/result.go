@@ -12,7 +12,7 @@ import (
 // result returns the reports of the session, and the runs for the report files.
 func (s *session) result() *explore.Result {
 	c := &s.findings
-	result := &explore.Result{Unsaved: c.unsaved, Reports: c.reports(len(s.Choice.Kinds) == 0 && s.ctx.Err() == nil)}
+	result := &explore.Result{Unsaved: c.unsaved, Reports: c.reports(len(s.Choice.Kinds) == 0 && !s.interrupted())}
 	for i, e := range c.entries {
 		r := result.Reports[i]
 		for _, g := range c.groups {

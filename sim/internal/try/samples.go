@@ -36,7 +36,7 @@ func (s *session) chooseSample(sample *discover.Sample) (*engine.Trace, error) {
 		first, err = s.tryEmptyAnswers(created[0], first)
 	}
 	best, steps := first, first.steps
-	for err == nil && first.steps > 0 && best.trouble != nil && steps < maxProbeSteps && s.ctx.Err() == nil && sample.Next() {
+	for err == nil && first.steps > 0 && best.trouble != nil && steps < maxProbeSteps && !s.interrupted() && sample.Next() {
 		var next attempt
 		next, err = s.attempt(created[0])
 		steps += next.steps

@@ -19,7 +19,7 @@ import (
 // searchGenerated searches generated scenarios with a budget each.
 func (s *session) searchGenerated(budget int, scenarios ...*workload.Scenario) error {
 	for _, sc := range scenarios {
-		if s.ctx.Err() != nil || s.installing || s.replacedByUser(sc) {
+		if s.interrupted() || s.installing || s.replacedByUser(sc) {
 			continue
 		}
 		path, err := s.writeScenario(sc)

@@ -98,6 +98,9 @@ func Run(ctx context.Context, o *Options) (*explore.Result, error) {
 	return result, nil
 }
 
+// interrupted reports whether a signal has stopped the session.
+func (s *session) interrupted() bool { return s.ctx.Err() != nil }
+
 func (s *session) close() {
 	s.source.Close()
 	_ = os.RemoveAll(s.files.temp) // a leftover temporary folder does not change the result
