@@ -60,6 +60,10 @@ func MarkUnfound(entry search.Known, reports []*search.Report) {
 	r.Compare(nil)
 }
 
+// NamesCheckOnly reports whether a finding's ID says no more than which check failed. Unrelated
+// bugs in different scenarios can share such an ID.
+func NamesCheckOnly(f *search.Finding) bool { return f.ID == search.Cause{Check: f.Cause.Check}.ID() }
+
 // A Scope says for which scenarios a new entry holds.
 type Scope int
 
@@ -129,7 +133,7 @@ func newEntries(existing []search.Known, reports []*search.Report, scope Scope) 
 				continue
 			}
 			k := search.Known{ID: f.ID, Reason: f.Summary(), Budget: r.BudgetFor(f), Depth: r.Depth}
-			if scope == PerScenario || f.ID == (search.Cause{Check: f.Cause.Check}).ID() {
+			if scope == PerScenario || NamesCheckOnly(f) {
 				k.Scenario = r.Scenario
 			}
 			added = append(added, k)

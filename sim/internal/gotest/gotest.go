@@ -19,11 +19,11 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/rootcause"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/report/timeline"
 	"github.com/vmreplay/vmreplay/sim/search"
 	"github.com/vmreplay/vmreplay/sim/story"
-	"github.com/vmreplay/vmreplay/sim/story/fault"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
@@ -150,7 +150,7 @@ func (t *Test) explain(r *sim.Result) (replay.Verdict, error) {
 	}
 	f := finding.Finding{Scenario: r.Story.Metadata.Name, Replay: t.replayCommand(r.Story.Pos.File)}
 	for _, injected := range r.Story.Schedule {
-		f.Trigger = append(f.Trigger, injected.Point+" "+fault.Text(injected.Fault))
+		f.Trigger = append(f.Trigger, rootcause.DescribeFault(injected.Fault))
 	}
 	if r.Status != sim.Judged {
 		f.Check, f.Effect, f.Inconclusive = string(r.Status), strings.Split(r.Detail, "\n"), true

@@ -8,6 +8,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/rootcause"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/files"
@@ -15,7 +16,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/report/record"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/story/expr"
-	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
 // Reports describes the report files of a command, which decide how much a run has to record.
@@ -37,7 +37,7 @@ func (o *Reports) Options(run sim.Options) sim.Options {
 func (o *Reports) Run(r *sim.Result, schedule ...engine.Fault) page.Run {
 	out := page.Run{Result: toReport(r)}
 	for _, f := range schedule {
-		out.Schedule = append(out.Schedule, f.Point+" "+fault.Text(f))
+		out.Schedule = append(out.Schedule, rootcause.DescribeFault(f))
 	}
 	if o.Files.NeedsRecords() && len(r.Trace.Steps) > 0 {
 		out.Record = recordOf(r, schedule)

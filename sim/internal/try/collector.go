@@ -106,9 +106,6 @@ func (c *collector) failedAsWritten(r *search.Report, f *search.Finding, runs []
 	}
 }
 
-// namesCheckOnly reports whether a finding's ID says no more than which check failed.
-func namesCheckOnly(f *search.Finding) bool { return f.ID == search.Cause{Check: f.Cause.Check}.ID() }
-
 // repeats reports whether a cause is already part of a finding that was first seen elsewhere. The
 // search then need not shrink it again.
 func (c *collector) repeats(r *search.Report, cause search.Cause) bool {
@@ -135,7 +132,7 @@ func (c *collector) add(r *search.Report, f *search.Finding, m member) (g *group
 	e, seen := c.entry(r), symptomOf(f.Cause.Check, f.Message)
 	i := slices.IndexFunc(c.groups, func(g *group) bool {
 		// A failure that needs no fault is never the same bug as one that does.
-		return g.symptom == seen && (len(g.finding.Schedule) == 0) == (len(f.Schedule) == 0) || sameWrite(&g.finding, f) || slices.ContainsFunc(g.members, func(other member) bool { return other == m || other.id == m.id && !namesCheckOnly(f) })
+		return g.symptom == seen && (len(g.finding.Schedule) == 0) == (len(f.Schedule) == 0) || sameWrite(&g.finding, f) || slices.ContainsFunc(g.members, func(other member) bool { return other == m || other.id == m.id && !baseline.NamesCheckOnly(f) })
 	})
 	if isNew = i < 0; isNew {
 		i, c.groups = len(c.groups), append(c.groups, &group{first: e, finding: *f, symptom: seen})

@@ -11,12 +11,12 @@ import (
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/rootcause"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/project"
 	"github.com/vmreplay/vmreplay/sim/search"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/check"
-	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
 // runProject runs the project's files: it checks the generated scenarios that init recorded,
@@ -141,7 +141,7 @@ func (s *session) ownFailure(about *search.Report, r *sim.Result, recorded bool)
 	}
 	f := faultFreeFinding(r, &failed[0], processes...)
 	for _, injected := range r.Story.Schedule {
-		f.Story = append(f.Story, injected.Point+" "+fault.Text(injected.Fault))
+		f.Story = append(f.Story, rootcause.DescribeFault(injected.Fault))
 		f.Schedule = append(f.Schedule, injected.Fault)
 	}
 	m := member{f.ID, about.Scenario}
