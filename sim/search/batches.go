@@ -1,6 +1,7 @@
 package search
 
 import (
+	"cmp"
 	"iter"
 	"net/http"
 	"slices"
@@ -13,8 +14,8 @@ import (
 
 // batches returns schedules with many faults of one type, so that one run shows what each of them
 // would cause alone. It alternates between lagging watches and failing writes.
-func (p *Player) batches() (all []fault.Schedule) {
-	late, failed := p.lateCaches(), p.failedWrites()
+func (p *Player) batches(in windows) (all []fault.Schedule) {
+	late, failed := p.lateCaches(in), p.failedWrites(in)
 	for i := range max(len(late), len(failed)) {
 		if i < len(late) {
 			all = append(all, late[i])
@@ -26,16 +27,16 @@ func (p *Player) batches() (all []fault.Schedule) {
 	return all
 }
 
-// candidateSteps yields the steps of the processes under test from the given index on, each with
-// its priority rank (see distances). It skips heartbeats (Leases and Events), and steps for which
-// the scenario file already has a fault.
-func (p *Player) candidateSteps(from int) iter.Seq2[*engine.Step, int] {
+// candidateSteps yields the steps of the processes under test in the windows, from the given index
+// on, each with its priority rank (see distances). It skips heartbeats (Leases and Events), and
+// steps for which the scenario file already has a fault.
+func (p *Player) candidateSteps(from int, in windows) iter.Seq2[*engine.Step, int] {
 	distance := p.distances()
 	return func(yield func(*engine.Step, int) bool) {
 		for i := range p.reference.steps[from:] {
 			s := &p.reference.steps[from+i]
 			turns := distance(s)
-			if p.underTest[s.Point.Process] && turns < heartbeatDistance && !p.inScenarioSchedule(s.Point.String()) && !yield(s, turns) {
+			if in.contain(s.At) && p.underTest[s.Point.Process] && turns < heartbeatDistance && !p.inScenarioSchedule(s.Point.String()) && !yield(s, turns) {
 				return
 			}
 		}
@@ -48,12 +49,10 @@ const maxFailedWrites = 8
 
 // failedWrites returns schedules in which the first attempt of each write of the processes under
 // test fails: it is either rejected, or applied with its response lost.
-func (p *Player) failedWrites() (all []fault.Schedule) {
+func (p *Player) failedWrites(in windows) (all []fault.Schedule) {
 	var points []string
-	for s := range p.candidateSteps(p.firstUserStep()) {
-		if isFirstWrite(s) {
-			points = append(points, s.Point.String())
-		}
+	for _, point := range p.firstWrites(in) {
+		points = append(points, point.String())
 	}
 	for some := range slices.Chunk(points, maxFailedWrites) {
 		for _, effect := range []engine.Effect{fault.Status(http.StatusInternalServerError), fault.Lost(true)} {
@@ -76,20 +75,18 @@ const persistentFailures = 6
 // webhook is down. A controller that swallows the error survives one rejection, because the next
 // event makes it try again. Creates and deletes come first, because updates happen in every
 // reconcile and share their code.
-func (p *Player) persistentlyFailingWrites() (all []fault.Schedule) {
+func (p *Player) persistentlyFailingWrites(in windows) (all []fault.Schedule) {
 	var whole, updates []engine.Point
-	for s := range p.candidateSteps(p.firstUserStep()) {
-		switch {
-		case !isFirstWrite(s):
-		case s.Point.Verb == "create" || s.Point.Verb == "delete":
-			whole = append(whole, s.Point)
-		default:
-			updates = append(updates, s.Point)
+	for _, point := range p.firstWrites(in) {
+		if point.Verb == "create" || point.Verb == "delete" {
+			whole = append(whole, point)
+		} else {
+			updates = append(updates, point)
 		}
 	}
 	for _, point := range append(whole, updates...) {
 		var schedule fault.Schedule
-		for ; point.N <= persistentFailures && !p.inScenarioSchedule(point.String()); point.N++ {
+		for end := point.N + persistentFailures; point.N < end && !p.inScenarioSchedule(point.String()); point.N++ {
 			schedule = append(schedule, engine.Fault{Point: point.String(), Effect: fault.Status(http.StatusInternalServerError)})
 		}
 		all = append(all, schedule)
@@ -107,8 +104,26 @@ func (p *Player) firstUserStep() int {
 	return len(p.reference.steps)
 }
 
-func isFirstWrite(s *engine.Step) bool {
-	return engine.IsWrite(s.Point.Verb) && s.Point.N == 1 && len(s.Changes) > 0
+// firstWrites returns the writes of the processes under test that change something, follow the
+// first timeline event, and are the first of their name in their window.
+func (p *Player) firstWrites(in windows) (all []engine.Point) {
+	type write struct {
+		window int
+		name   string
+	}
+	first := map[write]int{}
+	for i := range p.reference.steps {
+		if s := &p.reference.steps[i]; engine.IsWrite(s.Point.Verb) {
+			w := write{in.index(s.At), s.Point.Name()}
+			first[w] = cmp.Or(first[w], s.Point.N)
+		}
+	}
+	for s := range p.candidateSteps(p.firstUserStep(), in) {
+		if len(s.Changes) > 0 && first[write{in.index(s.At), s.Point.Name()}] == s.Point.N {
+			all = append(all, s.Point)
+		}
+	}
+	return all
 }
 
 // cacheLag is the delay of every event of a lagging watch. It exceeds most reconciles and most
@@ -117,14 +132,14 @@ const cacheLag = 5 * time.Second
 
 // lateCaches returns one schedule for each watch of the processes under test, in which all its
 // events are delayed. Watches that deliver most of the process's own writes come first.
-func (p *Player) lateCaches() (all []fault.Schedule) {
+func (p *Player) lateCaches(in windows) (all []fault.Schedule) {
 	type cache struct {
 		name   string
 		own    int
 		faults fault.Schedule
 	}
 	var caches []cache
-	for s, turns := range p.candidateSteps(0) {
+	for s, turns := range p.candidateSteps(0, in) {
 		if !rootcause.IsDelivery(s) {
 			continue
 		}

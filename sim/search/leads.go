@@ -102,7 +102,7 @@ func (s *Search) follow(first engine.Fault, leads []Lead) {
 		for _, g := range l.Reached {
 			s.covered[g] = true
 		}
-		if point := l.At.Point.String(); len(s.covered) == before || point == first.Point || s.player.inScenarioSchedule(point) {
+		if point := l.At.Point.String(); len(s.covered) == before || point == first.Point || s.player.inScenarioSchedule(point) || s.outsideWindows(point) {
 			continue
 		}
 		for _, t := range l.At.Try() {

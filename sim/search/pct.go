@@ -34,12 +34,12 @@ type PCT struct {
 	longest time.Duration
 }
 
-func (p *Player) pct(depth int, longest time.Duration) PCT {
+func (p *Player) pct(depth int, longest time.Duration, in windows) PCT {
 	c := PCT{Depth: depth, longest: longest, room: map[int]time.Duration{}}
 	numbers := map[string]int{}
 	for i := range p.reference.steps {
 		pt := p.reference.steps[i].Point
-		if pt.Detail == engine.Bookmark || pt.Process == engine.InformerClock {
+		if pt.Detail == engine.Bookmark || pt.Process == engine.InformerClock || !in.contain(p.reference.steps[i].At) {
 			continue
 		}
 		thread := threadOf(pt)
@@ -55,7 +55,9 @@ func (p *Player) pct(depth int, longest time.Duration) PCT {
 		c.threads = append(c.threads, numbers[thread])
 	}
 	c.Threads, c.Decisions = len(numbers), len(c.points)
-	c.Probability = 1 / (float64(c.Threads) * math.Pow(float64(c.Decisions), float64(depth-1)))
+	if c.Decisions > 0 {
+		c.Probability = 1 / (float64(c.Threads) * math.Pow(float64(c.Decisions), float64(depth-1)))
+	}
 	return c
 }
 

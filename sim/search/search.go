@@ -33,6 +33,9 @@ type Options struct {
 	// Longest limits every injected delay except those of timeline events. Zero means no limit.
 	// Many controllers deliberately stop waiting for their caches after a few minutes.
 	Longest time.Duration
+	// Windows, if set, limits the faults of every phase to the decision points that the baseline run
+	// has in these periods, and to those that such a fault leads to.
+	Windows []Window
 	// Known reports whether another search has already found a cause. Such a cause is neither
 	// shrunk nor reported again. It may be nil.
 	Known func(*Cause) bool
@@ -103,7 +106,7 @@ func NewSearch(p *Player, runner Runner, o Options) *Search {
 		report: &Report{
 			Scenario: p.Story.Metadata.Name, Path: p.Story.Pos.File, Variant: p.Variant, Flags: p.flags(), Module: p.module(),
 			Seed: p.Seed, Budget: o.Budget, Depth: o.Depth, Bound: p.Bound.String(),
-			Shards: []int{o.Shard}, Of: o.Shards, PCT: p.pct(o.Depth, o.Longest),
+			Shards: []int{o.Shard}, Of: o.Shards, PCT: p.pct(o.Depth, o.Longest, o.Windows),
 			NeverApplied: []string{}, Findings: []Finding{}, NoVerdict: []NoVerdict{},
 			Coverage: Coverage{
 				PerturbedPoints: []string{}, Decisions: []string{}, Rules: []string{}, States: []string{}, Judged: []string{}, NeverJudged: []string{}, NeverReached: []string{},
@@ -157,13 +160,13 @@ type phase struct {
 }
 
 func (s *Search) search(ctx context.Context) error {
-	s.choices = s.capDelays(s.player.singleFaults())
+	s.choices = s.capDelays(s.player.singleFaults(s.o.Windows))
 	counts := &s.report.Schedules
 	left := s.o.Budget - 1
 	var together []fault.Schedule
 	singles := len(s.choices)
 	if s.o.Depth > 1 {
-		together = s.player.batches()
+		together = s.player.batches(s.o.Windows)
 		together = together[:min(len(together), left/2)]
 		left -= len(together)
 		singles = min(singles, max(s.o.Budget/2, minSingles))
@@ -176,6 +179,10 @@ func (s *Search) search(ctx context.Context) error {
 		s.done++
 		s.record(0, nil, s.player.reference.outcome)
 		s.player.reference.outcome.Reach = Reach{}
+	}
+	if len(s.choices) == 0 { // the windows hold no decision point
+		s.total = s.done
+		return nil
 	}
 	next := func(p phase) error {
 		from := first
@@ -205,7 +212,7 @@ func (s *Search) deeper(singles, left int, next func(phase) error) error {
 	counts, seed := &s.report.Schedules, s.player.Seed
 	var lasting, drawn []fault.Schedule
 	if s.o.Depth > 1 {
-		lasting = s.player.persistentlyFailingWrites()
+		lasting = s.player.persistentlyFailingWrites(s.o.Windows)
 		lasting = lasting[:min(len(lasting), left/8)]
 		all := pairsOf(s.singles, s.player.reference.outcome.Order)
 		drawn = s.followed.first(left / 4)

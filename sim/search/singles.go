@@ -14,7 +14,7 @@ import (
 // in which to try them. Faults on objects that a check names or the code under test writes come
 // first, and the first occurrence of a decision point comes before the second. Simulated cluster
 // components are only delayed, because their failure would not be a bug in the code under test.
-func (p *Player) singleFaults() fault.Schedule {
+func (p *Player) singleFaults(in windows) fault.Schedule {
 	type choice struct {
 		engine.Fault
 		turn int
@@ -25,6 +25,7 @@ func (p *Player) singleFaults() fault.Schedule {
 		s := &p.reference.steps[i]
 		var trials []fault.Trial
 		switch {
+		case !in.contain(s.At):
 		case s.Point.Detail == engine.Bookmark || s.Point.Process == engine.InformerClock || s.Class() == engine.ClassRefused:
 		case s.Point.Process == engine.User:
 			trials = p.keepUserOrder(i, slices.Concat(p.moment(s).Try(), p.postponed(s), p.hurried(i)))
