@@ -100,6 +100,7 @@ var programs = map[string]func(emit func(...any)){
 			}
 		}
 	},
+	"mixed keys": mixedKeys,
 	"select": func(emit func(...any)) {
 		a, b := make(chan int, 50), make(chan int, 50)
 		for i := range 50 {
@@ -182,7 +183,7 @@ func TestBubbleIsDeterministic(t *testing.T) {
 	}
 	sum := initMapOrder
 	seeds := [][6]uint64{{1}, {3}, {1, 1}, {1, 0, 1}, {1, 0, 0, 1}}
-	differ := map[string]int{"maps": 3, "select": 3, "numbers": 2, "pointers": 3, "timers": 4, "goroutines": 4}
+	differ := map[string]int{"maps": 3, "select": 3, "numbers": 2, "pointers": 3, "mixed keys": 3, "timers": 4, "goroutines": 4}
 	for _, name := range slices.Sorted(maps.Keys(programs)) {
 		runs := map[string]bool{}
 		for _, s := range seeds {

@@ -99,7 +99,7 @@ var edits = []edit{
 	{"runtime/mheap.go", heapGrows, heapGrows + "\tsysHugePage(unsafe.Pointer(v), nBase-v)\n"},
 	// Pointers in map keys are hashed by ID: see added/runtime/vmreplay_pointers.go.txt.
 	{"runtime/alg.go", "\tif t.TFlag&abi.TFlagRegularMemory != 0 {\n", "\tif k := t.Kind(); k == abi.Pointer || k == abi.Chan || k == abi.UnsafePointer {\n\t\treturn pointerHash(p, h)\n\t}\n\tif t.TFlag&abi.TFlagRegularMemory != 0 && t.PtrBytes == 0 {\n"},
-	{"runtime/mheap.go", "\tcase _KindSpecialBubble:\n", "\tcase _KindSpecialBubble, specialKindPointerID:\n"},
+	{"runtime/mheap.go", "\tcase _KindSpecialBubble:\n", "\tcase _KindSpecialBubble, specialKindPointerID, specialKindMixedPointerID:\n"},
 }
 
 // hashCallFiles are the files that hash map keys, written as "old|new" where Go versions name them

@@ -16,6 +16,39 @@ func TestPatchedRuntime(t *testing.T) {
 	if seedRun != nil {
 		return // already running with the patched runtime
 	}
+	binary := filepath.Join(t.TempDir(), "test")
+	output(t, "go", "test", "-c", "-vet=off", overlayFlag(t), "-o", binary, ".")
+	first, second := output(t, binary, "-test.run=Bubble"), output(t, binary, "-test.run=Bubble")
+	if first != second || !strings.Contains(first, "all runs: ") {
+		t.Errorf("the output of two processes differs or is empty:\n%s\n%s", first, second)
+	}
+}
+
+// Maps keyed by pointers have the same order in every process, also in a position-independent
+// executable, which is loaded at another address each time.
+func TestPointerKeysAcrossProcesses(t *testing.T) {
+	overlay := overlayFlag(t)
+	for _, mode := range []string{"exe", "pie"} {
+		binary := filepath.Join(t.TempDir(), mode)
+		output(t, "go", "build", "-buildmode="+mode, overlay, "-o", binary, "./testdata/keys")
+		var first string
+		for i := range 5 {
+			out, err := exec.Command(binary).CombinedOutput()
+			if err != nil || len(out) == 0 {
+				t.Fatalf("%s: error %v, output %q", mode, err, out)
+			}
+			if i == 0 {
+				first = string(out)
+			} else if string(out) != first {
+				t.Fatalf("%s: the output of two processes differs:\n%s\n%s", mode, first, out)
+			}
+		}
+	}
+}
+
+// overlayFlag writes the patched runtime and returns the build flag that selects it.
+func overlayFlag(t *testing.T) string {
+	t.Helper()
 	files, err := Files(installedGoroot(t))
 	if err != nil {
 		t.Fatal(err)
@@ -31,12 +64,7 @@ func TestPatchedRuntime(t *testing.T) {
 		t.Fatal(err)
 	}
 	write(t, filepath.Join(dir, "overlay.json"), string(list))
-	binary := filepath.Join(dir, "test")
-	output(t, "go", "test", "-c", "-vet=off", "-overlay="+filepath.Join(dir, "overlay.json"), "-o", binary, ".")
-	first, second := output(t, binary, "-test.run=Bubble"), output(t, binary, "-test.run=Bubble")
-	if first != second || !strings.Contains(first, "all runs: ") {
-		t.Errorf("the output of two processes differs or is empty:\n%s\n%s", first, second)
-	}
+	return "-overlay=" + filepath.Join(dir, "overlay.json")
 }
 
 // For an unsupported Go, the error names the file that cannot be patched and the supported
