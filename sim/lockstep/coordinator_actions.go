@@ -79,7 +79,7 @@ func (c *coordinator) route(a *Action) (*peer, error) {
 			if role.Lease != "" {
 				a.Args = append(slices.Clip(a.Args), leaseArg+role.Lease)
 			}
-			c.peerOf[a.Process], err = c.peerFor(role.Remote)
+			c.peerOf[a.Process], err = c.peerFor(role)
 		}
 		return c.peerOf[a.Process], err
 	}
@@ -88,9 +88,10 @@ func (c *coordinator) route(a *Action) (*peer, error) {
 	return s, nil
 }
 
-// peerFor returns the peer that hosts a Remote's programs, or the one in this process if r is nil.
-// It starts the peer on first use. With Remote.Once, every process gets a new peer.
-func (c *coordinator) peerFor(r *Remote) (*peer, error) {
+// peerFor returns the peer that hosts the programs of a role's Remote, or the one in this process
+// if it has none. It starts the peer on first use. With Remote.Once, every process gets a new peer.
+func (c *coordinator) peerFor(role Role) (*peer, error) {
+	r := role.Remote
 	if s := c.existingPeer(r); s != nil {
 		return s, nil
 	}
@@ -99,7 +100,7 @@ func (c *coordinator) peerFor(r *Remote) (*peer, error) {
 		s.link = c.startLocalBubble()
 	} else {
 		var err error
-		if s.child, err = c.take(r); err != nil {
+		if s.child, err = c.take(r, launchOf(role, &c.options)); err != nil {
 			return nil, fmt.Errorf("the controller's process did not start: %w", err)
 		}
 		s.link, s.priorLeaks = s.child.wire, s.child.leaks

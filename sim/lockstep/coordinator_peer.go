@@ -37,6 +37,14 @@ const (
 	unknownTimer = time.Duration(-1)
 )
 
+// replica returns the Role.Replica of the main function that the peer runs, or 0.
+func (s *peer) replica() int {
+	if s.child == nil {
+		return 0
+	}
+	return s.child.launch.replica
+}
+
 // due returns the earliest time at which the peer may have a message for the engine.
 func (s *peer) due() time.Duration {
 	switch {

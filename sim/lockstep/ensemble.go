@@ -24,6 +24,9 @@ type Role struct {
 	Remote  *Remote
 	Program string
 	Lease   string // the leader election Lease, as "namespace/name"; see Env.Lease
+	// Replica, from 1, numbers the processes that compete for the Lease in their own code. It is 0
+	// for all others. Such a main function runs in a pod of its own name, with leader election on.
+	Replica int
 }
 
 // Run is like the package's Run function, with the programs of all Remotes. A process that no
@@ -84,11 +87,11 @@ func (e *Ensemble) role(process string) (Role, error) {
 	return Role{Program: process}, nil
 }
 
-func (e *Ensemble) take(r *Remote) (*child, error) {
+func (e *Ensemble) take(r *Remote, as launch) (*child, error) {
 	if e.Alone {
 		r.mu.Lock()
 		defer r.mu.Unlock()
-		return r.start()
+		return r.start(as)
 	}
-	return r.take()
+	return r.take(as)
 }

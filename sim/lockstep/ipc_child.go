@@ -27,6 +27,7 @@ const (
 // A child is an operating system process that serves runs.
 type child struct {
 	cmd    *exec.Cmd
+	launch launch
 	wire   *wire
 	from   *os.File // the read end of the pipe from the child
 	to     *os.File
@@ -44,7 +45,7 @@ type child struct {
 }
 
 // startChild starts the command and waits for its first frame.
-func startChild(cmd *exec.Cmd, inPod bool) (*child, error) {
+func startChild(cmd *exec.Cmd, inPod bool, as launch) (*child, error) {
 	fromParent, to, err := os.Pipe()
 	if err != nil {
 		return nil, err
@@ -56,7 +57,7 @@ func startChild(cmd *exec.Cmd, inPod bool) (*child, error) {
 		return nil, err
 	}
 	defer toParent.Close()
-	c := &child{cmd: cmd, wire: newWire(newFastPipe(from), newFastPipe(to)), from: from, to: to, ended: make(chan struct{})}
+	c := &child{cmd: cmd, launch: as, wire: newWire(newFastPipe(from), newFastPipe(to)), from: from, to: to, ended: make(chan struct{})}
 	cmd.ExtraFiles = []*os.File{fromParent, toParent} // the child inherits these as fdFromParent and fdToParent
 	cmd.Stdout, cmd.Stderr = &c.output, &c.output
 	cmd.WaitDelay = drainTimeout
@@ -71,7 +72,7 @@ func startChild(cmd *exec.Cmd, inPod bool) (*child, error) {
 		cmd.Env, err = addServiceAccount(cmd.Env, c.tempDir)
 	}
 	if err == nil {
-		cmd.Env = childEnv(cmd.Env)
+		cmd.Env = childEnv(cmd.Env, as)
 		err = cmd.Start()
 	}
 	if err != nil {
@@ -129,13 +130,9 @@ func (c *child) readHello() error {
 // childEnv adds the settings that a child needs. The GODEBUG settings make Options.Seed and
 // synctest work whatever the module's go line is. As in vmreplay itself, garbage collection is
 // rare, since a run retains nothing, and GOMAXPROCS is 1, since a child serves one run at a time.
-// The user's own values of GOGC, GOMAXPROCS and the feature gate take precedence.
-//
-// With the WatchListClient feature, client-go's reflectors collect a streamed list in a Go map, so
-// the ADDED events of a new cache come in an order that cannot be seeded. Without it they list
-// first, as up to client-go 0.34, and get the server's order.
-func childEnv(env []string) []string {
-	debug, own := "randseednop=0,asynctimerchan=0", []string{"GOGC=400", "GOMAXPROCS=1", "KUBE_FEATURE_WatchListClient=false"}
+// The user's own values of GOGC, GOMAXPROCS and the launch's variables take precedence.
+func childEnv(env []string, as launch) []string {
+	debug, own := "randseednop=0,asynctimerchan=0", append([]string{"GOGC=400", "GOMAXPROCS=1"}, as.env()...)
 	for _, kv := range env {
 		name, value, _ := strings.Cut(kv, "=")
 		if name == "GODEBUG" && value != "" {

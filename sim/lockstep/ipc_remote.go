@@ -2,6 +2,7 @@ package lockstep
 
 import (
 	"os/exec"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -18,11 +19,14 @@ type Remote struct {
 	Isolate bool
 	// Once means that a program can start only once per process, so every start gets a new process.
 	Once bool
+	// Seeded means that the programs are built with the patched runtime. Others ignore
+	// Options.StreamedLists, because the order of their maps differs from run to run.
+	Seeded bool
 
 	mu       sync.Mutex
 	idle     []*child
 	programs []string
-	env      []string // the environment that earlier children reported their programs need
+	env      map[launch][]string // the environment that earlier children reported their programs need
 
 	leaksVary atomic.Bool // set if leaks differ between fresh and reused children: see leaks.go
 }
@@ -36,7 +40,7 @@ func (r *Remote) Programs() ([]string, error) {
 	if known != nil {
 		return known, nil
 	}
-	c, err := r.take()
+	c, err := r.take(launch{})
 	if err != nil {
 		return nil, err
 	}
@@ -55,26 +59,32 @@ func (r *Remote) Close() {
 	}
 }
 
-func (r *Remote) take() (*child, error) {
+// take returns an idle child that was started in the given way, or starts one.
+func (r *Remote) take(as launch) (*child, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if n := len(r.idle); n > 0 {
-		c := r.idle[n-1]
-		r.idle = r.idle[:n-1]
-		return c, nil
+	for i, c := range slices.Backward(r.idle) {
+		if c.launch == as {
+			r.idle = slices.Delete(r.idle, i, i+1)
+			return c, nil
+		}
 	}
-	return r.start()
+	return r.start(as)
 }
 
 // start starts a child in the environment that earlier children reported.
-func (r *Remote) start() (*child, error) {
+func (r *Remote) start(as launch) (*child, error) {
 	cmd := r.Command()
-	cmd.Env = append(cmd.Environ(), r.env...)
-	c, err := startChild(cmd, r.Once)
-	if err == nil {
-		r.env = c.env
+	cmd.Env = append(cmd.Environ(), r.env[as]...)
+	c, err := startChild(cmd, r.Once, as)
+	if err != nil {
+		return c, err
 	}
-	return c, err
+	if r.env == nil {
+		r.env = map[launch][]string{}
+	}
+	r.env[as] = c.env
+	return c, nil
 }
 
 func (r *Remote) release(c *child) {

@@ -76,7 +76,7 @@ func (p *Pod) reexecWithEnv() {
 // environment returns the container's environment without the Go runtime settings, which the run
 // controls.
 func (p *Pod) environment() map[string]string {
-	env := map[string]string{"HOSTNAME": "pod"} // matches the patched os.Hostname
+	env := map[string]string{"HOSTNAME": podName} // matches the patched os.Hostname
 	maps.Copy(env, p.Env)
 	maps.Copy(env, clusterEnv)
 	for _, name := range []string{"GODEBUG", "GOGC", "GOMAXPROCS", "GOMEMLIMIT"} {

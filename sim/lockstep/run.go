@@ -33,6 +33,9 @@ type Options struct {
 	// MayStay names functions whose goroutines may outlive their process. They are still reported
 	// as leaks, but a child with no other leaks is reused.
 	MayStay []string
+	// StreamedLists leaves client-go's WatchListClient feature at its default in child processes,
+	// which is on since client-go 0.35. Otherwise the feature is off.
+	StreamedLists bool
 
 	// joinAt is the virtual time at which these programs join a run that spans several processes.
 	joinAt time.Duration

@@ -83,7 +83,7 @@ func (r *run) post(request Letter) (*Letter, error) {
 	r.procs.Lock()
 	_, up := r.processes[podNetwork.env.Process()]
 	r.procs.Unlock()
-	if !up {
+	if !up || isReplica() && podNetwork.listenerAt(podNetwork.servicePort(addressOf(at))) == nil {
 		return nil, ErrDown
 	}
 	if request.Method == ToConnect {
@@ -95,19 +95,25 @@ func (r *run) post(request Letter) (*Letter, error) {
 	return r.mail.take(key, id)
 }
 
-// post implements Post for the programs of all peers, which are paused while the engine runs.
+// post implements Post for the programs of all peers, which are paused while the engine runs. Like
+// a Service, it skips replicas that do not listen. It prefers the last replica, which is normally
+// not the leader, because webhooks must work without the Lease.
 func (c *coordinator) post(request Letter) (*Letter, error) {
 	c.deciding.Store(false)
 	defer c.deciding.Store(true)
-	for _, s := range c.peers {
+	down := false
+	for _, s := range slices.SortedStableFunc(slices.Values(c.peers), func(a, b *peer) int { return b.replica() - a.replica() }) {
 		if s.closed {
 			continue
 		}
-		if answer, err := c.postTo(s, request); !errors.Is(err, ErrNobody) {
+		switch answer, err := c.postTo(s, request); {
+		case errors.Is(err, ErrDown) && s.replica() > 0:
+			down = true
+		case !errors.Is(err, ErrNobody):
 			return answer, err
 		}
 	}
-	if c.isDown() {
+	if down || c.isDown() {
 		return nil, ErrDown
 	}
 	return nil, ErrNobody

@@ -29,6 +29,10 @@ type Controller struct {
 	Pos   Pos
 }
 
+// ElectsItself reports whether the controller competes for its Lease in its own code, under an
+// identity of its own choice.
+func (c Controller) ElectsItself() bool { return c.Lease != "" && c.Type == TypeTree }
+
 // replicas is one entry under controllers. It expands to one process, or to several with numbered
 // names.
 type replicas struct {
@@ -63,6 +67,8 @@ func (d *document) controllers(to *[]Controller) syntax.Field {
 	}
 	f = f.Explained(
 		`Replicas can use leader election, which runs client-go's code with its usual settings: a 15 s lease, a 10 s renew deadline and a 2 s retry period. Only the leader reconciles. A leader that loses the Lease exits at once and restarts a second later. The type "tree" runs code from a source tree, which you pass to run or gate with --tree and --binding. The controller's name must then be a program that the binding serves, and its variants are sets of patches (all, none, only-X, without-X).
+
+Code from a source tree runs its own leader election, and leaderElection names the Lease that it uses. The replicas of a main function run in pods named pod, pod-2 and so on, in which --leader-elect=false and similar settings become true.
 
 A scenario tests the variants of one controller type. A controller of another type must be pinned to a variant. A controller from another tree runs with all of its patches unless it is pinned.`,
 		`controllers:

@@ -122,11 +122,18 @@ func (s *Subject) treeOf(c story.Controller, set string) (*Subject, string) {
 // controllers run in this process.
 func (s *Subject) ensemble(set string, controllers []story.Controller) *lockstep.Ensemble {
 	e := &lockstep.Ensemble{Remotes: []*lockstep.Remote{s.remotes[set]}, Roles: map[string]lockstep.Role{}}
+	replicas := map[string]int{} // by Lease
 	for _, c := range controllers {
-		if !isBuiltIn(c) {
-			from, patchSet := s.treeOf(c, set)
-			e.Roles[c.Name] = from.role(c, patchSet)
+		if isBuiltIn(c) {
+			continue
 		}
+		from, patchSet := s.treeOf(c, set)
+		role := from.role(c, patchSet)
+		if c.ElectsItself() {
+			replicas[c.Lease]++
+			role.Replica = replicas[c.Lease]
+		}
+		e.Roles[c.Name] = role
 	}
 	return e
 }

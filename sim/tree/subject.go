@@ -155,7 +155,10 @@ func (s *Subject) Build(sets []Set) error {
 		if made {
 			s.Built++
 		}
-		remote := &lockstep.Remote{Isolate: s.isolate, Once: s.builder.binding.runsMain, Command: func() *exec.Cmd { return s.command(binary) }}
+		remote := &lockstep.Remote{
+			Isolate: s.isolate, Once: s.builder.binding.runsMain, Seeded: s.builder.runtimeFiles != nil,
+			Command: func() *exec.Cmd { return s.command(binary) },
+		}
 		if _, err := remote.Programs(); err != nil {
 			return fmt.Errorf("patch set %s: the test binary of %s does not run: %w", set.Name, s.builder.tree.Package, err)
 		}
