@@ -50,7 +50,7 @@ var podEdits = []edit{
 	{"os/file.go", "\nfunc (f *File) Write(b []byte) (n int, err error) {\n", "\nfunc (f *File) Write(b []byte) (n int, err error) {\n\tif vmreplayPrint != nil && (f == Stdout || f == Stderr) {\n\t\tvmreplayPrint(b)\n\t\treturn len(b), nil\n\t}\n"},
 	{"syscall/syscall_linux.go", "\nfunc Syscall(trap, a1, a2, a3 uintptr) (r1, r2 uintptr, err Errno) {\n", "\nfunc Syscall(trap, a1, a2, a3 uintptr) (r1, r2 uintptr, err Errno) {\n\tif trap == SYS_INOTIFY_ADD_WATCH && vmreplayWatched != nil {\n\t\ta2 = hostWatchPath(a2)\n\t}\n"},
 	{"internal/poll/fd_unix.go", "\nfunc (fd *FD) Read(p []byte) (int, error) {\n", "\nfunc (fd *FD) Read(p []byte) (int, error) {\n\tif vmreplayReads != nil && fd.isFile && fd.pd.pollable() {\n\t\tvmreplayReads(fd.Sysfd)\n\t}\n"},
-	{"os/sys.go", "\treturn hostname()\n", "\tif vmreplayMounted != nil {\n\t\treturn \"pod\", nil\n\t}\n\treturn hostname()\n"},
+	{"os/sys.go", "\treturn hostname()\n", "\tif name := Getenv(\"VMREPLAY_HOSTNAME\"); name != \"\" {\n\t\treturn name, nil\n\t}\n\tif vmreplayMounted != nil {\n\t\treturn \"pod\", nil\n\t}\n\treturn hostname()\n"},
 	{"os/proc.go", "\nfunc Exit(code int) {\n", "\nfunc Exit(code int) {\n\tif vmreplayExit != nil {\n\t\tvmreplayExit(code)\n\t}\n"},
 	{"os/proc.go", "\tArgs = runtime_args()\n", "\tArgs = podArguments(runtime_args())\n"},
 	{"testing/testing.go", "\t// TestMain may have already called flag.Parse.\n", "\tparseTestFlags()\n"},
