@@ -1,0 +1,134 @@
+package discover
+
+import (
+	"cmp"
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+)
+
+// These limit what Examples and GoSources read, in bytes.
+const (
+	maxExampleFile = 256 << 10
+	maxTestData    = 8 << 20
+	maxGoFile      = 512 << 10
+	maxGoSources   = 32 << 20
+)
+
+// Examples returns the objects in the repository's samples, docs, tests and test data, the best
+// sources first. Custom resources are in their storage version, and have no status. The objects are
+// not validated, but those that are meant to be rejected and those in proposals are left out.
+func (o *Operator) Examples() (all []Object) {
+	if o.repo == nil {
+		return nil
+	}
+	ranks := map[string]int{}
+	for _, example := range slices.Concat(o.repo.objects, o.repo.testData()) {
+		at := o.repo.locateObject(example)
+		if example.GetKind() == crdKind || example.GetName() == "" || at.isInvalid() || at.isProposal() || at.has("assert", "asserts") {
+			continue
+		}
+		if ranks[example.From] = at.rank(); at.has("testdata") {
+			ranks[example.From] = location("tests/").rank()
+		}
+		example.Object = maps.Clone(example.Object)
+		delete(example.Object, "status")
+		all = append(all, example)
+	}
+	slices.SortStableFunc(all, func(a, b Object) int { return cmp.Compare(ranks[a.From], ranks[b.From]) })
+	return all
+}
+
+// testData returns the objects in the testdata folders, which scanRepository skips.
+func (repo *repository) testData() (all []Object) {
+	left := int64(maxTestData)
+	_ = fs.WalkDir(os.DirFS(repo.dir), ".", func(name string, entry fs.DirEntry, err error) error { // the callback never fails
+		switch {
+		case err != nil, entry.IsDir() && entry.Name() != "testdata" && slices.Contains(skippedFolders, entry.Name()):
+			return fs.SkipDir
+		case entry.Type().IsRegular() && isManifest(name) && strings.Contains("/"+name, "/testdata/"):
+			if text := repo.readWithin(name, maxExampleFile, &left); !generatedHeader.Match(text) {
+				all = append(all, concreteObjects(filepath.FromSlash(name), text)...)
+			}
+		}
+		return nil
+	})
+	return all
+}
+
+// readWithin returns the text of a file and subtracts its size from left. It returns nil if the
+// file is larger than limit or left, or cannot be read.
+func (repo *repository) readWithin(file string, limit int64, left *int64) []byte {
+	path := filepath.Join(repo.dir, file)
+	info, err := os.Stat(path)
+	if err != nil || info.Size() > min(limit, *left) {
+		return nil
+	}
+	*left -= info.Size()
+	text, _ := readText(path)
+	return text
+}
+
+// GoSources calls visit with the text of each Go file of the operator, without tests, examples and
+// generated code.
+func (o *Operator) GoSources(visit func(text []byte)) {
+	if o.repo == nil {
+		return
+	}
+	left := int64(maxGoSources)
+	_ = walkFiles(o.Dir, func(file string) error { // errors are ignored: Find has already read these files
+		if isGoSource(file) && !strings.HasPrefix(filepath.Base(file), "zz_") && !o.repo.locate(file).isExample() {
+			visit(o.repo.readWithin(file, maxGoFile, &left))
+		}
+		return nil
+	})
+}
+
+// SampleFrom returns one of the Examples as a sample with its related objects, or false if the API
+// server would reject it.
+func (o *Operator) SampleFrom(example Object) (Sample, bool) {
+	i := slices.IndexFunc(o.CRDs, func(kind Object) bool { return definesKindOf(kind, example) })
+	s := Sample{Builtin: i < 0}
+	if s.Builtin {
+		if s.Object = withSelector(example); builtinResource(example) == nil || validateBuiltin(s.Object) != nil {
+			return s, false
+		}
+		s.Related = replicationSources(s.Object)
+	} else if s.Object = toStorageVersion(o.CRDs[i], example); validateCustom(o.CRDs[i], s.Object) != nil {
+		return s, false
+	}
+	s.Unstructured = *s.DeepCopy()
+	s.Related = append(o.repo.relatedObjects(s.Object, o.CRDs), s.Related...)
+	s.setScope(o.CRDs)
+	for k := range o.Samples {
+		if other := &o.Samples[k]; other.GetKind() != s.GetKind() && other.GetName() != s.GetName() && s.RefersTo(other.Object) {
+			s.addRelated(other)
+		}
+	}
+	return s, true
+}
+
+// IsCommonKey reports whether a label or annotation key belongs to Kubernetes or a deployment tool,
+// and so is not addressed to an operator.
+func IsCommonKey(key string) bool {
+	domain, _, _ := strings.Cut(key, "/")
+	return slices.Contains(commonKeyDomains, domain)
+}
+
+// IsOutputField reports whether a field's name says that it refers to an object to write.
+func IsOutputField(name string) bool { return writesField.MatchString(name) }
+
+// StringsFor returns strings to try for a schema with a format or a pattern. If the format is known,
+// the only result is an example of it.
+func StringsFor(format string) []string {
+	if known := formatExamples[format]; known != "" {
+		return []string{known}
+	}
+	return slices.Clone(candidateStrings)
+}
+
+// NewStorageClass returns a StorageClass for which the simulated cluster provisions volumes.
+func NewStorageClass(name string) map[string]any { return newStorageClass(name).Object }

@@ -1,0 +1,57 @@
+package values
+
+import (
+	"cmp"
+	"slices"
+)
+
+var missingReasons = map[string]Reason{"Secret": NoSuchSecret, "ConfigMap": NoSuchConfig, "StorageClass": NoSuchStorage}
+
+// bad returns the values of a site that are valid but cannot work, at most one for each reason.
+func (g *generator) bad(s *site) (all []Bad) {
+	add := func(reason Reason, value any, missing string) {
+		if slices.ContainsFunc(all, func(b Bad) bool { return b.Reason == reason }) {
+			return
+		}
+		if c := g.change(s, value, false); c != nil {
+			c.Objects = slices.DeleteFunc(c.Objects, func(o map[string]any) bool { return nameOf(o) == missing })
+			all = append(all, Bad{*c, reason})
+		}
+	}
+	if s.shape != nil {
+		for _, b := range s.shape.bad {
+			add(b.reason, g.shaped(s, b.value, 0), "")
+		}
+	}
+	if named(s.name, imageNames) && s.node.typ == "string" {
+		add(NoSuchImage, MissingImage, "")
+	}
+	if len(g.steps(s)) > 0 || len(s.node.enum) > 0 || s.key != nil { // a struct's references are its fields'
+		return all
+	}
+	missing := "missing-" + g.suffix(s, 0)
+	for _, c := range g.candidatesOf(s) {
+		for _, r := range g.newReferences(Change{Path: s.path, Value: c.value}) {
+			if value, found := renamed(c.value, r.name, missing); found && !named(r.field, "*pull*") { // pods start without a pull Secret
+				add(cmp.Or(missingReasons[r.kind], NoSuchReferent), value, missing)
+			}
+		}
+	}
+	if len(all) == 0 && g.namesUnknown(s) {
+		add(NoSuchReferent, missing, missing)
+		add(NoSuchReferent, append(slices.Clip(asList(s.value)), missing), missing)
+	}
+	return all
+}
+
+// renamed returns a value with one string replaced by another, and whether it had that string.
+func renamed(value any, from, to string) (out any, found bool) {
+	out = mapLeaves(value, func(leaf any) any {
+		if leaf == from {
+			found = true
+			return to
+		}
+		return leaf
+	})
+	return out, found
+}
