@@ -13,8 +13,19 @@ type staleReplicas struct {
 }
 
 // A replica is a kube-apiserver instance that serves data that is lag old, from the first list that
-// it answers until the time caughtUp.
-type replica struct{ lag, caughtUp time.Duration }
+// it answers until the time caughtUp. If frozenAt is not 0, it serves the state of that time instead.
+type replica struct{ lag, caughtUp, frozenAt time.Duration }
+
+// Rewind is like Kill, but the process restarts on a kube-apiserver replica that received its last
+// update the given time before this decision.
+func (d *Decision) Rewind(restart, back time.Duration) Outcome {
+	e := d.engine
+	out := d.Kill(restart, 0)
+	if out.Text == OutcomeKilled {
+		e.replicas.behind[d.Point.Process] = replica{frozenAt: max(e.now-back, 1)}
+	}
+	return out
+}
 
 // restart connects a restarting process to a replica that is stale by lag, or to a current one if
 // lag is 0.
@@ -31,6 +42,9 @@ func (r *staleReplicas) markStale(q *Request, info RequestInfo, now time.Duratio
 	asked, ok := r.behind[q.Process]
 	if !ok || q.Stale != 0 || info.Verb != "list" {
 		return
+	}
+	if asked.frozenAt > 0 {
+		asked.lag = now - asked.frozenAt
 	}
 	if asked.caughtUp == 0 {
 		asked.caughtUp = now + asked.lag
