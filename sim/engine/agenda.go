@@ -58,7 +58,11 @@ func (e *Engine) Submit(p Point, run func() Outcome) (cancel func()) {
 // isPassive reports whether a verb is something that happens to a process, as opposed to a request
 // or call that it makes.
 func isPassive(verb string) bool {
-	return verb == VerbDeliver || verb == VerbAnswer || verb == VerbStart || verb == VerbStop || verb == VerbSteal
+	switch verb {
+	case VerbDeliver, VerbAnswer, VerbStart, VerbStop, VerbSteal, VerbCommit, VerbDisconnect:
+		return true
+	}
+	return false
 }
 
 // An item is a pending decision, such as a request to answer or a watch event to deliver. It waits
@@ -70,6 +74,8 @@ type item struct {
 	seq      uint64
 	work     work
 	foreseen bool // Foresee has already returned this decision's action ahead of time
+
+	deferredTo time.Duration // the end of the outage for which the decision has been postponed
 
 	// These hold the retry delay and the writes so far of a request that waits for a webhook.
 	retryDelay time.Duration

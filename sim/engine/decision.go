@@ -46,6 +46,12 @@ func (d *Decision) HasReply() bool {
 	return ok
 }
 
+// apiRequest returns the decision's request, if it is one to the API server.
+func (d *Decision) apiRequest() (*request, bool) {
+	r, ok := d.item.work.(*request)
+	return r, ok && r.req.Host == ""
+}
+
 // Execute carries out the decision without replying. It skips a watch event, because it cannot be
 // observed whether a process received one just before it crashed.
 func (d *Decision) Execute() {
@@ -171,10 +177,11 @@ func (d *Decision) postpone() Outcome {
 }
 
 // deferIfCutOff postpones a decision until its process's network partition ends, and reports
-// whether it did. Starting a process needs no network.
+// whether it did. Starting a process needs no network, and neither does a write that the server has
+// already received.
 func (e *Engine) deferIfCutOff(it *item) bool {
 	until := e.paused[it.point.Process]
-	if until <= e.now || it.point.Verb == VerbStart {
+	if until <= e.now || it.point.Verb == VerbStart || it.point.Verb == VerbCommit {
 		return false
 	}
 	e.add(it, until)

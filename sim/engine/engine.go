@@ -26,6 +26,10 @@ type Engine struct {
 	clocks   map[string]skew          // the processes whose clock is skewed
 	replicas staleReplicas
 
+	throttled map[string]time.Duration // until when requests get 429, by Point.Name
+	outage    outage
+	latest    uint64 // the highest resourceVersion of any object written so far
+
 	out     []lockstep.Action
 	waiting map[uint64]*waiter // pending requests and calls, by request ID
 	feeds   []*feed            // open watches, in the order in which they were opened
@@ -76,6 +80,7 @@ func New(cfg Config) *Engine {
 	e.trace.Notes = make([]Note, 0, 64)
 	if len(cfg.Schedule) > 0 {
 		e.schedule = make(map[string]*faultState, len(cfg.Schedule))
+		e.throttled = map[string]time.Duration{}
 		e.paused, e.clocks = map[string]time.Duration{}, map[string]skew{}
 		e.replicas = staleReplicas{behind: map[string]replica{}, until: map[informer]time.Duration{}}
 	}
@@ -147,7 +152,7 @@ func (e *Engine) Finish(at time.Duration) {
 
 // grant executes one decision and records it as a step.
 func (e *Engine) grant(it *item) {
-	if e.deferIfCutOff(it) || !e.withinLimits(it) {
+	if e.deferIfCutOff(it) || e.deferIfDown(it) || !e.withinLimits(it) {
 		return
 	}
 	step := Step{Point: it.point, Raised: it.raised, At: e.now, Changes: it.changes}
@@ -227,6 +232,9 @@ func (e *Engine) end(s Stop) {
 // Committed records a write at the server in the current step, or in Trace.Given if no step is in
 // progress.
 func (e *Engine) Committed(c Change) {
+	if c.After != nil {
+		e.latest = max(e.latest, c.After.Version())
+	}
 	if e.step == nil {
 		e.trace.Given = append(e.trace.Given, c)
 		return

@@ -63,8 +63,19 @@ func (e *Engine) faultAt(p Point) *faultState {
 	return e.schedule[string(p.append(make([]byte, 0, pointBufferSize)))]
 }
 
-// carryOut executes a decision, through its fault's effect if it has one.
+// carryOut executes a decision, through its fault's effect if it has one. A request that an earlier
+// fault still blocks does not get that far.
 func (e *Engine) carryOut(it *item) Outcome {
+	if r, ok := it.work.(*request); ok && r.req.Host == "" {
+		switch {
+		case e.APIDown():
+			return r.refuseConnection()
+		case r.isThrottled():
+			return r.throttle()
+		case r.resumesTooLate():
+			return r.expire()
+		}
+	}
 	f := e.faultAt(it.point)
 	if f == nil || f.Effect == nil || f.begun {
 		return it.work.run()

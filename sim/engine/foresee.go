@@ -14,7 +14,7 @@ const foreseeDepth = 32
 // reads and process starts do not change the server. When such decisions are next in line, their
 // results are therefore known before they execute.
 func (e *Engine) Foresee(idle func(process string) bool) (lockstep.Action, bool) {
-	if e.ended || len(e.clocks)+len(e.replicas.behind) > 0 || e.cfg.PureReads == nil || !e.cfg.PureReads() {
+	if e.ended || len(e.clocks)+len(e.replicas.behind)+len(e.throttled) > 0 || e.outage.until > 0 || e.cfg.PureReads == nil || !e.cfg.PureReads() {
 		return lockstep.Action{}, false
 	}
 	for _, it := range e.agenda[:min(len(e.agenda), foreseeDepth)] {

@@ -14,6 +14,7 @@ const (
 	OutcomeReset       = "connection reset"
 	OutcomeKilled      = "killed"
 	OutcomeWatchBroken = "watch broken"
+	OutcomeAPIDown     = "API server down"
 )
 
 // An OutcomeClass is the category of a step's outcome.
@@ -25,7 +26,7 @@ const (
 	ClassOK                              // HTTP 2xx, a delivered event, or a successful action
 	ClassClientError                     // HTTP 4xx
 	ClassServerError                     // HTTP 5xx
-	ClassReset                           // a fault reset the connection
+	ClassReset                           // a fault reset or refused the connection
 	ClassRefused                         // nothing listens at the host
 	ClassKilled                          // a fault killed the process
 	ClassWatchBroken                     // a fault closed the watch instead of delivering the event
@@ -61,7 +62,7 @@ func (s *Step) Class() OutcomeClass {
 	switch s.Outcome {
 	case OutcomeOK, OutcomeDelivered:
 		return ClassOK
-	case OutcomeReset:
+	case OutcomeReset, OutcomeAPIDown:
 		return ClassReset
 	case lockstep.Refused:
 		return ClassRefused

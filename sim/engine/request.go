@@ -48,10 +48,7 @@ func (r *request) run() Outcome {
 		r.reply(lockstep.Action{Kind: lockstep.Fail, Error: lockstep.Refused})
 		return Outcome{Text: lockstep.Refused}
 	}
-	out := Outcome{Text: strconv.Itoa(resp.Status), Version: resp.Version}
-	if resp.Reason != "" {
-		out.Text += " " + resp.Reason
-	}
+	out := outcomeOf(resp)
 	if resp.Watch == nil {
 		r.respond(r.action(resp))
 		return out
@@ -63,6 +60,18 @@ func (r *request) run() Outcome {
 	r.feed.exchange, r.feed.broken = id, func(tooLate bool) { e.breakStream(id, tooLate) }
 	return out
 }
+
+// outcomeOf returns the outcome of a step that got the given response.
+func outcomeOf(resp *Response) Outcome {
+	out := Outcome{Text: strconv.Itoa(resp.Status), Version: resp.Version}
+	if resp.Reason != "" {
+		out.Text += " " + resp.Reason
+	}
+	return out
+}
+
+// ref returns the object that the request addresses.
+func (r *request) ref() Ref { return Ref{r.info.Kind, r.info.Namespace, r.info.Name} }
 
 // action converts a response into the action that delivers it to the process.
 func (r *request) action(resp *Response) lockstep.Action {
@@ -121,16 +130,13 @@ func (r *request) recordExchange(asked, answered []byte) {
 	r.engine.recordExchange(Exchange{Method: r.req.Method, Path: r.req.Path, Callers: r.callers, Body: asked, Answer: answered})
 }
 
-// refuse replies with an injected failure, without calling the server.
+// refuse replies with a generic failure. A 429 or 503 asks the client to retry.
 func (r *request) refuse(status int) Outcome {
-	reason, body := injectedStatus(status, r.info)
-	r.recordExchange(r.req.Body, body)
 	header := map[string]string{"Content-Type": "application/json"}
 	if status == http.StatusTooManyRequests || status == http.StatusServiceUnavailable {
 		header["Retry-After"] = "1"
 	}
-	r.reply(lockstep.Action{Kind: lockstep.Respond, Status: status, Header: header, Body: body})
-	return Outcome{Text: strconv.Itoa(status) + " " + reason}
+	return r.reject(status, header, injectedStatus(status, r.info))
 }
 
 // A call is a pending call to an external system.

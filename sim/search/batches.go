@@ -13,7 +13,8 @@ import (
 )
 
 // batches returns schedules with many faults of one type, so that one run shows what each of them
-// would cause alone. It alternates between lagging watches and failing writes.
+// would cause alone. It alternates between lagging watches and failing writes, and ends with
+// conflicts.
 func (p *Player) batches(in windows) (all []fault.Schedule) {
 	late, failed := p.lateCaches(in), p.failedWrites(in)
 	for i := range max(len(late), len(failed)) {
@@ -24,7 +25,7 @@ func (p *Player) batches(in windows) (all []fault.Schedule) {
 			all = append(all, failed[i])
 		}
 	}
-	return all
+	return append(all, p.conflictingUpdates(in)...)
 }
 
 // candidateSteps yields the steps of the processes under test in the windows, from the given index
@@ -64,6 +65,18 @@ func (p *Player) failedWrites(in windows) (all []fault.Schedule) {
 		}
 	}
 	return all
+}
+
+// conflictingUpdates returns schedules in which another client overtakes the first attempt of each
+// update of the processes under test.
+func (p *Player) conflictingUpdates(in windows) []fault.Schedule {
+	var all fault.Schedule
+	for _, point := range p.firstWrites(in) {
+		if point.Verb == "update" {
+			all = append(all, engine.Fault{Point: point.String(), Effect: fault.ConcurrentWrite(true)})
+		}
+	}
+	return slices.Collect(slices.Chunk(all, maxFailedWrites))
 }
 
 // persistentFailures is how many times in a row a persistently failing write is rejected. It

@@ -12,6 +12,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	utilnet "k8s.io/apimachinery/pkg/util/net"
 	"k8s.io/client-go/kubernetes"
 
 	"github.com/vmreplay/vmreplay/sim"
@@ -19,7 +20,7 @@ import (
 )
 
 // rollback creates a Secret and then a ConfigMap. If the second create fails, it deletes the Secret
-// and ignores any error.
+// and ignores any error that the API server returns.
 var rollback = sim.Subject{Type: sim.TypeTree, Variants: []string{"none", "all"}, Run: func(ctx context.Context, env *lockstep.Env, _ string) error {
 	client, err := kubernetes.NewForConfig(sim.RESTConfig(env))
 	if err != nil {
@@ -37,7 +38,9 @@ var rollback = sim.Subject{Type: sim.TypeTree, Variants: []string{"none", "all"}
 		time.Sleep(time.Second)
 	}
 	if _, err := maps.Create(ctx, &corev1.ConfigMap{ObjectMeta: name}, metav1.CreateOptions{}); err != nil {
-		_ = secrets.Delete(ctx, "a", metav1.DeleteOptions{})
+		for utilnet.IsConnectionRefused(secrets.Delete(ctx, "a", metav1.DeleteOptions{})) {
+			time.Sleep(time.Second)
+		}
 	}
 	<-ctx.Done()
 	return nil

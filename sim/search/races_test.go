@@ -13,18 +13,21 @@ import (
 
 var searches = flag.Uint64("searches", 2, "with how many seeds the causes of races are counted")
 
+// lateCreate is a further cause of the leak: the create of the record times out, and lands after the
+// finalizer has run. Unlike the early deletion, it remains if the finalizer is added first.
+const lateCreate = "delete ConfigMap default/a, after create ConfigMap default/a"
+
 // An early pod deletion and a late node drain are two causes in every search, whichever faults
 // trigger them, and whether one check or two detect them.
 func TestTwoRacesTwoCauses(t *testing.T) {
-	want := []string{"delete ConfigMap default/a", "patch Pod default/b, which sets metadata.labels.leave"}
-	for _, story := range []string{"guests", "drain"} {
-		t.Run(story, func(t *testing.T) { countCauses(t, "testdata/"+story+".yaml", want...) })
-	}
+	const early, drained = "delete ConfigMap default/a", "patch Pod default/b, which sets metadata.labels.leave"
+	t.Run("guests", func(t *testing.T) { countCauses(t, "testdata/guests.yaml", early, lateCreate, drained) })
+	t.Run("drain", func(t *testing.T) { countCauses(t, "testdata/drain.yaml", early, drained) })
 }
 
-// The leaked ConfigMap is reported as one cause, although four checks detect it.
+// The leaked ConfigMap is reported once for each way to leak it, although four checks detect it.
 func TestOneRaceInEverySearch(t *testing.T) {
-	countCauses(t, "testdata/record.yaml", "delete ConfigMap default/a")
+	countCauses(t, "testdata/record.yaml", "delete ConfigMap default/a", lateCreate)
 }
 
 // countCauses runs a full search with each seed, and compares the differing writes of its findings
@@ -48,7 +51,9 @@ func countCauses(t *testing.T, path string, want ...string) {
 		for _, f := range r.Findings {
 			write := "none"
 			if d := f.Cause.Difference; d != nil {
-				write = d.Write
+				if write = d.Write; d.Unheard == "" && d.Failed != "" {
+					write += ", after " + d.Failed
+				}
 			}
 			writes, titles = append(writes, write), append(titles, f.Title())
 		}

@@ -32,8 +32,10 @@ func TestSingleFaults(t *testing.T) {
 	}
 	want := []string{
 		"kube-scheduler <nil>", "kubelet <nil>", "user <nil>", "user fault.Repeat",
-		"web-controller <nil>", "web-controller fault.Break", "web-controller fault.Clock", "web-controller fault.Crash", "web-controller fault.Lost",
-		"web-controller fault.Pause", "web-controller fault.Reset", "web-controller fault.Status",
+		"web-controller <nil>", "web-controller fault.Break", "web-controller fault.Clock", "web-controller fault.ConcurrentWrite",
+		"web-controller fault.Crash", "web-controller fault.InFlight", "web-controller fault.Lost", "web-controller fault.Outage",
+		"web-controller fault.Pause", "web-controller fault.Reset", "web-controller fault.Status", "web-controller fault.Throttle",
+		"web-controller fault.Unavailable",
 	}
 	if diff := cmp.Diff(want, slices.Sorted(maps.Keys(kinds))); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)

@@ -138,7 +138,7 @@ var (
 	generated = regexp.MustCompile(`-(?:[bcdfghjklmnpqrstvwxz2456789]{5}|\d{6,})\b`)
 	quoted    = regexp.MustCompile(`"[^"]*"`)
 	valued    = regexp.MustCompile(`=\S+`)
-	injected  = regexp.MustCompile(`injected: .*`)
+	injected  = regexp.MustCompile(`(injected: |the server has received too many requests ).*`)
 	versions  = regexp.MustCompile(`(?i)(resourceversion[ a-z]*\(?)\d+`)
 )
 

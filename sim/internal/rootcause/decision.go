@@ -86,8 +86,9 @@ func watches(steps []engine.Step, process, kind string) bool {
 func sameDelivery(steps, other []engine.Step) int {
 	news := other[len(other)-1].Point
 	all := func(steps []engine.Step) (at []int) {
+		touched := touches(steps)
 		for i := range steps {
-			if IsDelivery(&steps[i]) && sameName(steps[i].Point, news) {
+			if IsDelivery(&steps[i]) && sameName(steps[i].Point, news) && !touched[steps[i].Version] {
 				at = append(at, i)
 			}
 		}
@@ -100,6 +101,18 @@ func sameDelivery(steps, other []engine.Step) int {
 		}
 	}
 	return -1
+}
+
+// touches returns the resourceVersions that the fault concurrentWrite added. Their watch events carry
+// no news, so they do not count when runs are compared.
+func touches(steps []engine.Step) map[uint64]bool {
+	all := map[uint64]bool{}
+	for i := range steps {
+		if s := &steps[i]; s.Point.Verb == engine.VerbTouch && s.Version != 0 {
+			all[s.Version] = true
+		}
+	}
+	return all
 }
 
 // deliversDeletion reports whether the last step delivers a deleted or terminating object. No other
@@ -126,6 +139,7 @@ func sameName(a, b engine.Point) bool {
 // brings the process up to date on every object of that kind.
 func eventCounts(steps []engine.Step, process string) map[engine.Ref]int {
 	times, there := map[engine.Ref]int{}, map[engine.Ref]bool{}
+	touched := touches(steps)
 	for i := range steps {
 		s := &steps[i]
 		for _, c := range s.Changes {
@@ -139,7 +153,7 @@ func eventCounts(steps []engine.Step, process string) map[engine.Ref]int {
 					times[ref] = math.MaxInt32
 				}
 			}
-		case IsDelivery(s):
+		case IsDelivery(s) && !touched[s.Version]:
 			times[engine.ParseKey(s.Point.Kind, s.Point.Object)]++
 		}
 	}
@@ -170,7 +184,7 @@ func staleObjects(steps []engine.Step, process string) map[engine.Ref]bool {
 			seen[engine.ParseKey(s.Point.Kind, s.Point.Object)] = s.Version
 		}
 		for _, c := range s.Changes {
-			if c.After != nil && !IsHeartbeat(c) {
+			if c.After != nil && !IsHeartbeat(c) && s.Point.Verb != engine.VerbTouch {
 				now[c.Ref] = c.After.Version()
 			}
 		}
@@ -200,11 +214,17 @@ func kindsOf(unknown map[engine.Ref]bool) string {
 
 // firstFailure returns the first request or call of a process that fails here but not in the
 // reference run. A failure that a later retry repairs counts only if there is no other. permanent
-// is true if no retry repairs it.
+// is true if no retry repairs it. A write that lands late comes before all of these, because no retry
+// undoes it.
 func (a *Analyzer) firstFailure(steps []engine.Step, process string) (first string, permanent bool) {
 	for i := range steps {
+		if s := &steps[i]; s.Point.Process == process && s.Point.Verb == engine.VerbCommit && s.At > s.Raised && len(s.Changes) > 0 {
+			return strings.TrimPrefix(PointName(s.Point.Requested()), process+": "), false
+		}
+	}
+	for i := range steps {
 		s := &steps[i]
-		if s.Point.Process != process || s.Point.Verb == engine.VerbDeliver || !s.Failed() {
+		if s.Point.Process != process || s.Point.Verb == engine.VerbDeliver || s.Point.Verb == engine.VerbCommit || !s.Failed() {
 			continue
 		}
 		if at, there := a.reference.index[s.Point]; there && a.reference.steps[at].Failed() {

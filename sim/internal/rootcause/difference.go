@@ -70,7 +70,7 @@ func (a *Analyzer) writes(steps []engine.Step) (all []write, end finalState) {
 				before = fieldsOf(c.Before)
 			}
 			after := end(c.Ref)
-			d := write{name: PointName(s.Point), step: i, ref: c.Ref, change: engine.Modified}
+			d := write{name: PointName(s.Point.Requested()), step: i, ref: c.Ref, change: engine.Modified}
 			switch {
 			case after == nil:
 				d.change = engine.Deleted

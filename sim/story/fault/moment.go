@@ -43,6 +43,9 @@ func (m Moment) changes() bool {
 // works is like changes, but excludes leader election.
 func (m Moment) works() bool { return m.changes() && m.Kind != "Lease" }
 
+// writesObjects is like works, but excludes calls to external systems.
+func (m Moment) writesObjects() bool { return m.works() && m.isRequest() }
+
 // A Trial is a fault that a search tries.
 type Trial struct {
 	engine.Fault
@@ -53,13 +56,20 @@ type Trial struct {
 
 // Try returns the delays and other faults that a search tries at this decision point.
 func (m Moment) Try() []Trial {
+	if m.Verb == engine.VerbCommit || m.Verb == engine.VerbDisconnect || m.Verb == engine.VerbTouch { // these steps are part of a fault
+		return nil
+	}
 	all := Late(m.Point)
 	for _, s := range faultTypes {
 		if s.Try == nil {
 			continue
 		}
 		for i, e := range s.Try(m) {
-			all = append(all, Trial{engine.Fault{Point: m.String(), Effect: e}, i + s.Order/4})
+			turn := i + s.Order/4
+			if s.round != nil {
+				turn = s.round(m, i)
+			}
+			all = append(all, Trial{engine.Fault{Point: m.String(), Effect: e}, turn})
 		}
 	}
 	return all

@@ -40,7 +40,9 @@ type Search struct {
 	// Instead, if set, is the effect that shrinking tries in place of rarer faults.
 	Instead engine.Effect
 
-	of reflect.Type // the Go type of the effects
+	// round returns the Trial.Turn of effect i of Try. If it is nil, that is i + Order/4.
+	round func(m Moment, i int) int
+	of    reflect.Type // the Go type of the effects
 }
 
 var faultTypes []Search // sorted by Order

@@ -13,25 +13,32 @@ import (
 type Status int
 
 var _ = register[Status](syntax.Word{
-	Name:  "status",
-	About: "The API server, or an external HTTP service, rejects the request with this status and does not execute it.",
+	Name: "status",
+	About: "The API server, or an external HTTP service, rejects the request with this status and does not execute it. Nothing else " +
+		"happens: a 409 has no newer revision behind it, and client-go retries a 429 or 503 after 1s. For the real consequences of these " +
+		"statuses, use concurrentWrite, throttle, unavailable and inFlight.",
 	Example: `point: "web-controller: update Pod default/web #1"
-status: 409`,
+status: 500`,
 }, Search{
 	Order:   2,
-	Means:   "a request that is rejected once because of a conflict, a quota or an overloaded API server",
+	Means:   "a request that is rejected once because of an etcd error, a webhook that is down, or a quota",
 	Try:     rejections,
 	Instead: Status(http.StatusInternalServerError),
+	round: func(m Moment, i int) int {
+		if m.isRequest() && m.changes() { // writes have more productive faults than a second status
+			return 3 * i
+		}
+		return i
+	},
 })
 
-// Errors that a real API server can return for a valid request. A live read of an existing object
-// never gets 404, but discovery does until a CRD is established.
+// Errors that a real API server can return for a valid request, with no other effect. A live read
+// of an existing object never gets 404, but discovery does until a CRD is established.
 var (
-	readFailures      = []engine.Effect{Status(500), Status(403), Status(429), Status(503)}
-	writeFailures     = slices.Concat([]engine.Effect{Status(409), Status(422)}, readFailures)
-	watchFailures     = []engine.Effect{Status(500), Status(503)}
+	requestFailures   = []engine.Effect{Status(500), Status(403)}
+	watchFailures     = []engine.Effect{Status(500)}
 	systemFailures    = []engine.Effect{Status(500), Status(503)}
-	discoveryFailures = slices.Concat([]engine.Effect{Status(404)}, readFailures)
+	discoveryFailures = slices.Concat([]engine.Effect{Status(404)}, requestFailures)
 )
 
 func rejections(m Moment) []engine.Effect {
@@ -40,14 +47,12 @@ func rejections(m Moment) []engine.Effect {
 		return systemFailures
 	case !m.isRequest():
 		return nil
-	case engine.IsWrite(m.Verb):
-		return writeFailures
 	case m.Verb == "watch":
 		return watchFailures
 	case m.Kind == "":
 		return discoveryFailures
 	}
-	return readFailures
+	return requestFailures
 }
 
 // Fields implements syntax.Part.

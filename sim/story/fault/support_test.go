@@ -106,6 +106,8 @@ func (s *server) Serve(r *engine.Request) *engine.Response {
 	return &engine.Response{Status: 200, Version: 7, Stale: r.Stale > 0, Body: []byte(`"2031-01-01T00:00:30Z"`)}
 }
 
+func (s *server) Touch(engine.Ref) (uint64, error) { return 6, nil }
+
 func (s *server) JSON(r *engine.Request) ([]byte, error) { return r.Body, nil }
 
 // stepsWith returns the steps of a small run with a fault: a process lists and watches, a user
