@@ -27,7 +27,7 @@ func (g *generator) candidatesOf(s *site) []candidate {
 	if s == nil {
 		return nil
 	}
-	if s.generated || len(s.path) > maxSchemaDepth {
+	if s.generated || len(s.path) > maxSchemaDepth || s.isRecursive() {
 		return s.candidates
 	}
 	s.generated = true
@@ -116,7 +116,7 @@ func (g *generator) required(s *site, i int) map[string]any {
 
 // least returns the ith smallest good value of a site.
 func (g *generator) least(s *site, i int) any {
-	if s.shape == nil && s.node.isStruct() && !s.node.complex && s.node.limits == nil && len(s.path) < maxSchemaDepth {
+	if s.shape == nil && s.node.isStruct() && !s.node.complex && s.node.limits == nil && !s.isRecursive() {
 		return g.required(s, i)
 	}
 	if v := g.nth(s, i); v != nil || !s.node.isOpaque() {

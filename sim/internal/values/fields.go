@@ -43,11 +43,21 @@ func (k *Kind) Fields(sample map[string]any, c *Corpus) (fields []Field, skipped
 	if k.Valid(sample, nil) != nil {
 		return nil, []Skipped{{Reason: InvalidSample}}
 	}
+	g := k.newGenerator(sample, c)
+	fields = g.fields()
+	return fields, g.skipped
+}
+
+func (k *Kind) newGenerator(sample map[string]any, c *Corpus) *generator {
 	g := &generator{kind: k, sample: sample, corpus: c, examples: c.examplesOf(sample), ports: map[int64]*site{}, repairs: map[*site][]Change{}}
 	g.root = &site{node: k.root, value: sample, present: true}
 	g.describe(g.root)
 	g.noteReferences()
 	g.notePorts("", sample)
+	return g
+}
+
+func (g *generator) fields() (fields []Field) {
 	for _, s := range g.walk() {
 		if len(fields) == maxFields || g.work > maxWork {
 			g.skip(s.path, TooMany)
@@ -57,7 +67,7 @@ func (k *Kind) Fields(sample map[string]any, c *Corpus) (fields []Field, skipped
 			g.skip(s.path, s.skipReason())
 		}
 	}
-	return fields, g.skipped
+	return fields
 }
 
 func (g *generator) skip(p Path, reason SkipReason) {

@@ -125,7 +125,7 @@ func nextVersion(name, current string) string {
 var stringsByName = []struct{ names, values string }{
 	{commandNames, "true|/bin/true"},
 	{argNames, "--$NAME"},
-	{imageNames, "registry.example.com/$NAME:1"},
+	{imageNames, "registry.example.com/$NAME:1.0.1"},
 	{"*repository *repo", "registry.example.com/$NAME"},
 	{"*version *tag", "1.0.1|1.0.2|v1.0.1"},
 	{"*schedule *cron *cronExpression", "0 * * * *|30 * * * *|0 0 * * *"},
@@ -142,7 +142,7 @@ var stringsByName = []struct{ names, values string }{
 	{portNames, "$PORT"},
 	{"*portName", "p$ID"},
 	{"*subPath", "$NAME"},
-	{pathNames, "/nonexistent/$NAME"},
+	{pathNames, "/dev/null/$NAME"}, // nothing can be created or run there
 	{"*duration *timeout *interval *period *ttl *delay *retention *wait *maxAge *deadline *frequency", "5m|10m|1h"},
 	{"*topologyKey *topology", "kubernetes.io/hostname|kubernetes.io/os"},
 	{"*percent *percentage *fraction", "50%|25%"},

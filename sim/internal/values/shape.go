@@ -128,9 +128,11 @@ func fill(text string, expand func(string) string, port int64) any {
 	return visit(parsed)
 }
 
+var anyPlaceholder = strings.NewReplacer("$NAME", "x-1a", "$FIRST", "x-1a", "$ID", "1a")
+
 // suits reports whether a value of a shape has the type of a schema and some of its fields.
 func suits(n *node, text string) bool {
-	value := n.fit(fill(text, func(s string) string { return strings.ToLower(strings.ReplaceAll(s, "$", "")) }, firstPort))
+	value := n.fit(fill(text, anyPlaceholder.Replace, firstPort))
 	return value != nil && n.each(value, func(n *node, v any) bool {
 		return n != nil && (asMap(v) != nil && n.is("object") || n.acceptsShallow(v)) // shaped adds the required fields
 	})

@@ -49,7 +49,7 @@ var fieldShapes = []shape{
 
 	// Services.
 	{names: "serviceType", values: []string{"NodePort", "LoadBalancer", "ClusterIP"}},
-	{names: "type", under: "*service *svc", values: []string{"NodePort", "LoadBalancer", "ClusterIP"}},
+	{names: "type", under: "*service *svc *serviceSpec *serviceConfig *serviceTemplate *serviceOptions", values: []string{"NodePort", "LoadBalancer", "ClusterIP"}},
 	{names: "type", next: "clusterIP", own: true, values: []string{"NodePort", "LoadBalancer", "ClusterIP"}},
 	{names: "clusterIP", own: true, values: []string{"None"}},
 	{names: "clusterIPs externalName healthCheckNodePort"},

@@ -123,7 +123,7 @@ var typeShapes = []shape{
 	},
 	{
 		names: "*volumeMounts", like: corev1.VolumeMount{}, needs: "name mountPath", list: true, own: true, extend: true, mounts: true,
-		values: []string{`[{name: $NAME, mountPath: /nonexistent/$NAME}]`, `[{name: $NAME, mountPath: /nonexistent/$NAME, readOnly: true}]`},
+		values: []string{`[{name: $NAME, mountPath: /dev/null/$NAME}]`, `[{name: $NAME, mountPath: /dev/null/$NAME, readOnly: true}]`},
 	},
 	{
 		names: "containerSecurityContext", like: corev1.SecurityContext{}, needs: "allowPrivilegeEscalation", own: true,
@@ -137,7 +137,7 @@ var typeShapes = []shape{
 	{names: "ephemeralContainers"},
 	{
 		names: "*containers sidecars", like: corev1.Container{}, needs: "name image volumeMounts", list: true, own: true, extend: true, descend: true,
-		values: []string{`[{name: $NAME, image: "registry.example.com/$NAME:1"}]`, `[{name: $NAME, image: "registry.example.com/$NAME:1"}]`},
+		values: []string{`[{name: $NAME, image: "registry.example.com/$NAME:1.0.1"}]`, `[{name: $NAME, image: "registry.example.com/$NAME:1.0.1"}]`},
 	},
 	{
 		like: corev1.ContainerPort{}, needs: "containerPort", list: true, own: true, extend: true,
