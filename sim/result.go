@@ -13,6 +13,7 @@ import (
 //   - Trace records every step, and has the hash of the run.
 //   - Advice and Remarks describe gaps in the scenario, Exits the processes that crashed, and Unapplied
 //     the faults that had no effect.
+//   - Violations holds the differences that oracles found, and NotCompared why some did not apply.
 type Result = world.Result
 
 // Status says whether a run produced a verdict, that is, pass or fail results for its checks.

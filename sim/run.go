@@ -14,7 +14,12 @@ import (
 //   - Bound evaluates the run as part of a search. Latency, Limits and Stuck override defaults.
 //   - Exchanges and Value record more in the result, and Definition locates missing CRDs for its messages.
 //   - Subjects, Runner, Second and Server replace the controllers, the way they run, and the API server.
+//   - References shares the reference runs of oracles between scenarios, and Aftermath continues the run.
 type Options = world.Options
+
+// An Aftermath continues a run for the time Wait, after a Restart of the controllers if that is set, to
+// learn whether a failure heals.
+type Aftermath = world.Aftermath
 
 // A Runner executes one run in virtual time (a testing/synctest bubble), in this process or in
 // another. The default is lockstep.Run.

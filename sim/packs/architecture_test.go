@@ -27,10 +27,10 @@ var layers = []struct {
 	components []string
 }{
 	{"scheduling", []string{"lockstep", "election", "engine"}},
-	{"simulation", []string{".", "apiserver", "cluster", "story", "internal/world"}},
+	{"simulation", []string{".", "apiserver", "cluster", "story", "internal/oracle", "internal/world"}},
 	{"analysis", []string{
 		"project", "report", "search", "tree",
-		"internal/diagnose", "internal/discover", "internal/finding", "internal/oracle", "internal/rootcause", "internal/workload",
+		"internal/diagnose", "internal/discover", "internal/finding", "internal/healing", "internal/rootcause", "internal/workload",
 	}},
 	{"application", []string{
 		"cmd", "conformance", "packs", "scenario",

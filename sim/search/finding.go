@@ -8,6 +8,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/healing"
 	"github.com/vmreplay/vmreplay/sim/internal/rootcause"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
@@ -93,6 +94,7 @@ func (s *Search) addFinding(f *failure) {
 	if !s.stopped() {
 		near = near.neighbour(final, small)
 		found.Code = near.locate(final, small, c)
+		found.Healing = r.player.healing(small, c.Check)
 	}
 	found.difference, _ = near.analyzer.Difference(final)
 	found.Why = near.analyzer.Explain(final, small, c, found.Code, !s.stopped())
@@ -100,6 +102,15 @@ func (s *Search) addFinding(f *failure) {
 		s.o.Found(&found)
 	}
 	s.report.Findings = append(s.report.Findings, found)
+}
+
+// healing finds out how long the failure of a check under a schedule lasts.
+func (p *Player) healing(s fault.Schedule, name string) healing.Healing {
+	if !healing.Applies(p.Story, name) {
+		return healing.Healing{}
+	}
+	run := func(o sim.Options) *sim.Result { return sim.Run(p.t, p.Story, p.Variant, o) }
+	return healing.Of(run, sim.Options{Seed: p.Seed, Schedule: s, Bound: p.Bound, Subjects: p.Subjects, Runner: p.runner}, name)
 }
 
 // unconfirmed describes a failing schedule whose second run differs from the first.

@@ -100,7 +100,7 @@ func entries(known []Known) (all []finding.Entry) {
 func (r *Report) findingView(f *Finding) *finding.Finding {
 	view := &finding.Finding{
 		ID: f.ID, Scenario: r.Scenario, Check: f.Cause.Check, Cause: rootcause.Describe(f.Cause),
-		Trigger: f.Story, Effect: strings.Split(f.Message, "\n"), Analysis: f.Why,
+		Trigger: f.Story, Effect: strings.Split(f.Message, "\n"), Healing: f.Healing.String(), Analysis: f.Why,
 		Notes: slices.Concat(f.Notes, f.Baseline()), Known: f.Known != nil, Runs: f.Runs, Replay: r.ReplayCommand(f),
 	}
 	for _, at := range f.positions() {

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/healing"
 	"github.com/vmreplay/vmreplay/sim/internal/rootcause"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
@@ -109,6 +110,8 @@ type Finding struct {
 	Schedule fault.Schedule `json:"schedule"`
 	Story    []string       `json:"story"`
 	Message  string         `json:"message"`
+	// Healing says how long the failure lasts, if the check is about a state.
+	Healing healing.Healing `json:"healing,omitzero"`
 	// Why explains in sentences how the failing run differs from a passing one.
 	Why []string `json:"why"`
 	// Code lists the places in the code under test to look at.

@@ -3,6 +3,7 @@ package story
 import (
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
@@ -25,10 +26,21 @@ type Around struct {
 	Leaks []string
 	// RBAC configures authorization. It may be nil.
 	RBAC *RBAC `json:",omitempty"`
+	// Ignore lists what the checks that compare states leave out.
+	Ignore []check.Waiver `json:",omitempty"`
+}
+
+func (d *document) ignore(to *[]check.Waiver) syntax.Field {
+	return check.Waivers(d.Reader, to).Explained(
+		`The entries apply to the checks pathIndependent, recovers, repairs, cleansUp and restartChangesNothing, each of which also takes a list of its own. In vmreplay.yaml they also apply to the check same-end of vmreplay try.`,
+		`given:
+  ignore:
+    - {kind: Secret, field: data.password, reason: generated once}
+    - {field: "metadata.annotations.example.com/*", reason: an audit trail}`)
 }
 
 func (d *document) around(a *Around) syntax.Fields {
-	return syntax.Fields{d.pods(&a.Pods), d.stages(&a.Stages), d.webhooks(&a.Webhooks), d.systems(&a.Systems), d.exec(&a.Exec), d.logs(&a.Logs), d.leaks(&a.Leaks), d.rbac(&a.RBAC)}
+	return syntax.Fields{d.pods(&a.Pods), d.stages(&a.Stages), d.webhooks(&a.Webhooks), d.systems(&a.Systems), d.exec(&a.Exec), d.logs(&a.Logs), d.leaks(&a.Leaks), d.rbac(&a.RBAC), d.ignore(&a.Ignore)}
 }
 
 // AroundFields returns the fields of Around, for use in a file other than a scenario.
@@ -45,7 +57,7 @@ func (a Around) Before(b Around) Around {
 	a.Pods, a.Webhooks = slices.Concat(a.Pods, b.Pods), slices.Concat(a.Webhooks, b.Webhooks)
 	a.Systems, a.Exec = slices.Concat(a.Systems, b.Systems), slices.Concat(a.Exec, b.Exec)
 	a.Logs = slices.Concat(a.Logs, b.Logs)
-	a.Leaks = slices.Concat(a.Leaks, b.Leaks)
+	a.Leaks, a.Ignore = slices.Concat(a.Leaks, b.Leaks), slices.Concat(a.Ignore, b.Ignore)
 	a.RBAC = a.RBAC.before(b.RBAC)
 	return a
 }

@@ -17,6 +17,8 @@ type Finding struct {
 	Trigger []string
 	// Effect is the message of the check, and Analysis explains how the trigger leads to it.
 	Effect, Analysis []string
+	// Healing says how long the effect lasts, such as "never recovers". It is empty if that is unknown.
+	Healing string
 	// Notes are assumptions that the finding depends on, and what the baseline file says about it.
 	Notes []string
 	// Known reports that the baseline file accepts the finding.

@@ -46,6 +46,7 @@ func (f *Finding) wrapped(width int) string {
 	if more := len(f.Effect) - maxEffectLines; more > 0 {
 		section("", "... and "+Plural(more, "more line"))
 	}
+	section("outlook", f.Healing)
 	section("cause", append([]string{f.Cause}, f.Analysis...)...)
 	section("note", f.Notes...)
 	width = 0

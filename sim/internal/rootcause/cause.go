@@ -107,7 +107,7 @@ func FaultFreeCause(failed *check.Result) Cause {
 	if IsBuiltIn(failed.Name) {
 		return builtInCause(failed)
 	}
-	return Cause{Check: failed.Name}
+	return Cause{Check: failed.Name, Why: failed.Symptom}
 }
 
 // builtInCause derives the cause of a failed built-in check from the first line of its message.

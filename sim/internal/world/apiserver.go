@@ -8,7 +8,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // API is the interface through which the engine, the fakes and the timeline use a World's API
@@ -50,6 +49,6 @@ func (o *Options) server(clock engine.Clock, w *World) (API, State) {
 func (w *World) Conclude(jitter time.Duration) *Result {
 	w.monitor.Jitter(jitter)
 	r := &Result{Story: w.Story, Variant: w.Variant}
-	w.result(r, lockstep.Report{}, &Options{})
+	w.result(r, &Options{})
 	return r
 }

@@ -8,7 +8,6 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/story/nearest"
@@ -16,9 +15,9 @@ import (
 
 // evaluate returns the results of the scenario's checks, followed by the built-in checks that
 // failed.
-func (w *World) evaluate(report lockstep.Report, find func(schema.GroupResource) string) []check.Result {
-	if w.bound > 0 {
-		w.monitor.Forgive(check.Grace{Healed: w.healed(), Bound: w.bound})
+func (w *World) evaluate(find func(schema.GroupResource) string) []check.Result {
+	if g, ok := w.grace(); ok {
+		w.monitor.Forgive(g)
 	}
 	results := w.monitor.Finish(w.Engine.Trace())
 	add := func(name, message string) {
@@ -51,7 +50,6 @@ func (w *World) evaluate(report lockstep.Report, find func(schema.GroupResource)
 		results[len(results)-1].Pos = timeline[0].pos
 	}
 	add(check.InformersApply, strings.Join(informers, "\n"))
-	add(check.NoLeak, w.leaks(report.Leaks))
 	add(check.NoExit, exitMessages(w.exits(), false))
 	add(check.Unserved, w.unserved(find))
 	return results

@@ -8,6 +8,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
@@ -52,6 +53,11 @@ type Result struct {
 	// lockstep.Report.
 	Branches []lockstep.Branch
 	Shared   bool
+	// Violations describes the failed checks of oracles, and NotCompared why oracles did not apply.
+	Violations  []oracle.Violation
+	NotCompared []oracle.Exemption
+
+	run oracle.Run // the run as the oracles see it, until they are evaluated
 }
 
 // Failed returns the sorted names of the checks that failed.

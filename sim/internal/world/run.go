@@ -14,6 +14,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cluster/latency"
 	"github.com/vmreplay/vmreplay/sim/election"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/story/expr"
@@ -57,13 +58,22 @@ type Options struct {
 	Server func(clock engine.Clock) (API, State)
 	// Definition returns the file that holds the CRD of a missing kind, or "". It may be nil.
 	Definition func(schema.GroupResource) string
+	// References, if set, lets scenarios with the same folded timeline share the reference runs of
+	// their oracles.
+	References *oracle.References
+	// Aftermath continues the run beyond its end.
+	Aftermath Aftermath
+
+	end   time.Duration // if not 0, the run ends at this time
+	probe bool          // the controllers restart after the checks are evaluated
 }
 
 // A Runner executes one run in virtual time (a testing/synctest bubble), in this process or in
 // another.
 type Runner func(newEngine func(start time.Time) lockstep.Engine, o lockstep.Options) lockstep.Report
 
-// Run runs a scenario once with the given variant. It uses t only to create the synctest bubble.
+// Run runs a scenario once with the given variant, and makes the further runs that its oracles need.
+// It uses t only to create synctest bubbles.
 func Run(t *testing.T, story *Story, variant string, o Options) *Result {
 	overrideGlobals()
 	if story.Seed != nil {
@@ -72,7 +82,18 @@ func Run(t *testing.T, story *Story, variant string, o Options) *Result {
 	if o.Bound == 0 {
 		o.Bound = story.Grace
 	}
-	r := &Result{Story: story, Variant: variant, Seed: o.Seed}
+	oracles := o.oracles(story, variant)
+	o.probe = slices.ContainsFunc(oracles, needsProbe)
+	r := runOnce(t, story, variant, o)
+	if len(oracles) > 0 && len(r.Trace.Steps) > 0 {
+		r.consult(t, oracles, o)
+	}
+	r.run = oracle.Run{}
+	return r
+}
+
+func runOnce(t *testing.T, story *Story, variant string, o Options) *Result {
+	r := &Result{Story: story, Variant: variant, Seed: o.Seed, run: oracle.Run{Trace: &engine.Trace{}, Broken: true}}
 	defer story.lockGlobalRand(o.schedule(story, variant))()
 	var w *World
 	var broken error
@@ -92,14 +113,16 @@ func Run(t *testing.T, story *Story, variant string, o Options) *Result {
 	case report.Hung != "":
 		r.Status, r.Detail, r.Trace = Hung, report.Hung, &engine.Trace{}
 	default:
-		w.result(r, report, &o)
+		w.finish(r)
+		w.addReport(r, report)
 	}
 	return r
 }
 
-func (w *World) result(r *Result, report lockstep.Report, o *Options) {
-	r.Trace = w.Engine.Trace()
-	r.Checks = w.evaluate(report, o.Definition)
+// result fills in the result of the run so far. Later steps do not change it.
+func (w *World) result(r *Result, o *Options) {
+	r.Trace = new(*w.Engine.Trace())
+	r.Checks = w.evaluate(o.Definition)
 	r.Value = w.value(o.Value)
 	r.Unapplied = w.Engine.Unapplied()
 	r.Advice, r.Exits, r.Denials = w.advice(), w.exits(), w.denials()
@@ -109,7 +132,21 @@ func (w *World) result(r *Result, report lockstep.Report, o *Options) {
 	for _, a := range r.Advice {
 		r.Remarks = append(r.Remarks, a.String())
 	}
+}
+
+// addReport adds to a result what is known only when the processes have ended.
+func (w *World) addReport(r *Result, report lockstep.Report) {
 	r.Branches, r.Shared = report.Branches, report.Shared
+	if w.ending.result != nil {
+		r.Branches = slices.DeleteFunc(r.Branches, func(b lockstep.Branch) bool { return b.At >= r.Trace.End })
+	}
+	if message := w.leaks(report.Leaks); message != "" {
+		at := slices.IndexFunc(r.Checks, func(c check.Result) bool { return c.Name == check.NoExit || c.Name == check.Unserved })
+		if at < 0 {
+			at = len(r.Checks)
+		}
+		r.Checks = slices.Insert(r.Checks, at, check.Result{Name: check.NoLeak, Message: message, At: r.Trace.End, Pos: w.Story.Pos})
+	}
 }
 
 func (o *Options) runner() Runner {

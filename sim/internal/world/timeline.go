@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
@@ -18,7 +19,8 @@ type timeline struct {
 	waiting  []int  // indexes of the events whose condition has not been true yet
 	tried    []bool // whether each event has been attempted
 	failures []problem
-	last     time.Duration // the time of the last event
+	done     []oracle.Event // the events that were carried out, in order
+	last     time.Duration  // the time of the last event
 	delays   []informerDelay
 	// queued holds, for each object, a rejected event that will be retried and the events waiting
 	// behind it.
@@ -96,6 +98,9 @@ func (s *timeline) schedule(i int, at time.Duration) {
 		s.tried[i], s.last = true, s.world.Engine.Elapsed()
 		if err != nil {
 			out.Text = err.Error()
+		}
+		if err == nil || !again {
+			s.done = append(s.done, oracle.Event{Index: i, Step: len(s.world.Engine.Trace().Steps), Failed: err != nil})
 		}
 		switch {
 		case again:

@@ -1,6 +1,7 @@
 package world
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -31,6 +32,7 @@ type World struct {
 	exitHistories map[string]*exitHistory
 	post          lockstep.Post // calls a process's HTTP server; nil outside a lockstep run
 	missingStubs  []Advice      // commands and logs that no stub answered
+	ending        ending
 }
 
 // engineClock gives the API server the engine's clock. The indirection is needed because the server
@@ -43,11 +45,11 @@ func (w *engineClock) Wall() time.Time        { return w.engine.Wall() }
 // NewWorld builds the initial state of a scenario, with the processes' clocks at start. It fails if
 // the API server rejects one of the scenario's objects, or if a fake cannot be built.
 func NewWorld(story *Story, variant string, start time.Time, o Options) (*World, error) {
-	w := &World{Story: story, Variant: variant, bound: o.Bound, exitHistories: map[string]*exitHistory{}}
+	w := &World{Story: story, Variant: variant, bound: o.Bound, exitHistories: map[string]*exitHistory{}, ending: ending{options: o}}
 	clock := &engineClock{}
 	w.API, w.state = o.server(clock, w)
 	w.Engine = engine.New(engine.Config{
-		Seed: o.Seed, Start: start, End: story.Until + extraTime(story, variant, o), Server: w.API,
+		Seed: o.Seed, Start: start, End: cmp.Or(o.end, story.Until+extraTime(story, variant, o)), Server: w.API,
 		Call: w.call, Systems: func(r *engine.Request) *engine.Response { return w.systems.serve(r) }, Local: w.local, Observe: w.observe,
 		Schedule: o.schedule(story, variant), Kill: w.kill, Steal: w.steal, Exited: w.exited,
 		PureReads: w.pureReads, Exchanges: o.Exchanges, Latency: o.latency(story), Limits: o.Limits,
@@ -80,7 +82,11 @@ func NewWorld(story *Story, variant string, start time.Time, o Options) (*World,
 
 // Quiesced implements lockstep.Engine.
 func (w *World) Quiesced(now time.Duration, arrivals []lockstep.Arrival) lockstep.Turn {
-	return w.Engine.Quiesced(now, arrivals)
+	turn := w.Engine.Quiesced(now, arrivals)
+	if turn.Done && w.proceed() {
+		return w.Engine.Quiesced(now, nil)
+	}
+	return turn
 }
 
 // Foresee implements lockstep.Foreseer.
@@ -169,6 +175,9 @@ func (w *World) local(system, op string) bool {
 
 // observe is called after every step.
 func (w *World) observe(step *engine.Step) {
+	if w.ending.result != nil { // the restart probe is no part of the scenario
+		return
+	}
 	w.monitor.Observe(step)
 	w.timeline.observe(step)
 }

@@ -26,6 +26,8 @@ type Result struct {
 	// At is the time since the start of the run at which the check passed or failed.
 	At  time.Duration
 	Pos syntax.Pos
+	// Symptom tells the failures of an Oracle apart. It holds no names or values.
+	Symptom string `json:",omitempty"`
 }
 
 // FormatTime formats a virtual time exactly and compactly: "15m0s" for whole minutes, "5ms" below

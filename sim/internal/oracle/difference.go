@@ -1,0 +1,179 @@
+package oracle
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/story/check"
+)
+
+// A Change is the way in which an object or a field differs from what is expected.
+type Change string
+
+// The changes. They appear in the IDs of findings, and must not change.
+const (
+	Missing   Change = "missing"
+	Extra     Change = "extra"
+	Changed   Change = "changed"
+	Recreated Change = "recreated"
+	Stuck     Change = "stuck" // a pod does not become ready, or a deletion does not end
+)
+
+// A Difference is one way in which a state differs from the expected one.
+type Difference struct {
+	Object engine.Ref
+	// Field is a path such as spec.template.spec.containers[web].image, or "" for the whole object.
+	Field  string
+	Change Change
+	// Expected and Found are the values of the field, or nil. If the change is Stuck, Found says in
+	// which state.
+	Expected, Found any
+}
+
+// A Waiver excludes objects or fields from comparisons.
+type Waiver = check.Waiver
+
+func (d Difference) String() string {
+	switch {
+	case d.Change == Stuck:
+		return fmt.Sprintf("%s stays %v", d.Object, d.Found)
+	case d.Change == Recreated:
+		return d.Object.String() + " is created again"
+	case d.Field == "" && d.Change == Missing:
+		return d.Object.String() + " is missing"
+	case d.Field == "":
+		return d.Object.String() + " exists, but should not"
+	case d.Change == Missing:
+		return fmt.Sprintf("%s lacks %s: expected %s", d.Object, d.Field, short(d.Expected, nil))
+	case d.Change == Extra:
+		return fmt.Sprintf("%s has %s: expected none, found %s", d.Object, d.Field, short(d.Found, nil))
+	}
+	return fmt.Sprintf("%s has another %s: expected %s, found %s", d.Object, d.Field, short(d.Expected, d.Found), short(d.Found, d.Expected))
+}
+
+// maxValue is the length at which a message cuts a value off.
+const maxValue = 60
+
+// short formats a value. Of a long one it shows the part in which it starts to differ from other.
+func short(value, other any) string {
+	text, beside := []rune(asJSON(value)), []rune(asJSON(other))
+	same := 0
+	for same < min(len(text), len(beside)) && text[same] == beside[same] {
+		same++
+	}
+	if max(len(text), len(beside)) > maxValue && same > maxValue/2 {
+		text = append([]rune("..."), text[same-maxValue/4:]...)
+	}
+	if len(text) > maxValue {
+		text = append(text[:maxValue], []rune("...")...)
+	}
+	return string(text)
+}
+
+var itemName = regexp.MustCompile(`\[[^\]]*\]`)
+
+// Symptom describes the difference without names, indexes or values. The IDs of findings digest the
+// text, so it must not change.
+func (d Difference) Symptom() string {
+	field := itemName.ReplaceAllString(d.Field, "")
+	if at := freeKeys.FindStringIndex(field); at != nil {
+		field = field[:at[1]]
+	}
+	return strings.TrimSpace(fmt.Sprintf("%s %s %s", d.Change, d.Object.Kind, field))
+}
+
+// A diff is a Difference in one leaf, with the objects that it is about. Either may be nil.
+type diff struct {
+	Difference
+	expected, found *object
+}
+
+func (d diff) object() *object { return cmp.Or(d.found, d.expected) }
+
+// A diffKey identifies a diff across runs.
+type diffKey struct {
+	role   engine.Ref
+	field  string
+	change Change
+}
+
+func (d diff) key() diffKey { return diffKey{roleOf(d.object()), d.Field, d.Change} }
+
+// derived reports whether the diff is about a status or a pod, which follow from other objects.
+func (d diff) derived() bool {
+	return isStatus(d.Field) || d.Object.Kind == "Pod" && d.Change != Recreated && d.Field != "metadata.finalizers" || d.Object.Kind == "ReplicaSet"
+}
+
+// rank orders diffs by how much they tell about their cause.
+func (d diff) rank() int {
+	switch {
+	case isStatus(d.Field):
+		return 5
+	case d.derived():
+		return 4
+	case d.Change == Stuck || d.Change == Recreated:
+		return 0
+	case d.Field == "":
+		return 1
+	case strings.HasPrefix(d.Field, "metadata."):
+		return 3
+	}
+	return 2
+}
+
+// widest returns the difference of the highest field that one side lacks as a whole.
+func (d diff) widest() Difference {
+	has, lacks := d.expected, d.found
+	if d.Change == Extra {
+		has, lacks = lacks, has
+	}
+	if d.Field == "" || d.Change != Missing && d.Change != Extra {
+		return d.Difference
+	}
+	for i, c := range d.Field + "." {
+		path := d.Field[:i]
+		value := has.last().fields().branches[path]
+		if c != '.' && c != '[' || value == nil || lacks.last().fields().branches[path] != nil {
+			continue
+		}
+		if _, isList := value.([]any); isList || path == "metadata" || path == "spec" || path == "status" || freeKeys.MatchString(path) || strings.HasSuffix(path, ".metadata") {
+			continue // name the item or the key
+		}
+		if d.Field = path; d.Change == Missing {
+			d.Expected = value
+		} else {
+			d.Found = value
+		}
+		break
+	}
+	return d.Difference
+}
+
+// present returns the differences, the most telling first.
+func present(diffs []diff) (all []Difference) {
+	diffs = slices.Clone(diffs)
+	slices.SortStableFunc(diffs, func(a, b diff) int {
+		return cmp.Or(cmp.Compare(a.rank(), b.rank()), compareRefs(a.Object, b.Object), cmp.Compare(a.Field, b.Field))
+	})
+	for _, d := range diffs {
+		wide := d.widest()
+		if n := len(all) - 1; n < 0 || all[n].Object != wide.Object || all[n].Field != wide.Field || all[n].Change != wide.Change {
+			all = append(all, wide)
+		}
+	}
+	return all
+}
+
+// where returns the diffs that satisfy keep, in a new slice.
+func where(diffs []diff, keep func(diff) bool) (kept []diff) {
+	for _, d := range diffs {
+		if keep(d) {
+			kept = append(kept, d)
+		}
+	}
+	return kept
+}

@@ -1,0 +1,176 @@
+package oracle
+
+import (
+	"encoding/json"
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+)
+
+// A flat is an object's content by path, such as spec.containers[web].image. Empty maps and lists
+// count as absent.
+type flat struct {
+	// leaves holds the scalars, and the lists whose items have no names.
+	leaves map[string]any
+	// branches holds the maps and lists above the leaves.
+	branches map[string]any
+}
+
+func flatten(content map[string]any) *flat {
+	f := &flat{leaves: map[string]any{}, branches: map[string]any{}}
+	for key, value := range content {
+		f.add(key, value)
+	}
+	return f
+}
+
+func (f *flat) add(path string, value any) {
+	size := len(f.leaves)
+	switch v := value.(type) {
+	case nil:
+		return
+	case map[string]any:
+		for key, inner := range v {
+			if path != "metadata" || slices.Contains(comparedMetadata, key) {
+				f.add(path+"."+key, inner)
+			}
+		}
+	case []any:
+		names := itemNames(path, v)
+		if len(names) < len(v) {
+			f.leaves[path] = v
+			return
+		}
+		for i, name := range names {
+			f.add(path+"["+name+"]", v[i])
+		}
+	default:
+		f.leaves[path] = v
+		return
+	}
+	if len(f.leaves) > size {
+		f.branches[path] = value
+	}
+}
+
+// itemNames returns a distinct name for each item of a list, or nil if they have none.
+func itemNames(path string, list []any) []string {
+	for _, key := range itemKeys {
+		names, seen := make([]string, 0, len(list)), map[string]bool{}
+		for _, item := range list {
+			id := item
+			if path != "metadata.finalizers" {
+				fields, _ := item.(map[string]any)
+				id = fields[key]
+			}
+			if id == nil {
+				break
+			}
+			name := generatedName(fmt.Sprint(id))
+			if seen[name] {
+				break
+			}
+			names, seen[name] = append(names, name), true
+		}
+		if len(names) == len(list) {
+			return names
+		}
+	}
+	return nil
+}
+
+// equal reports whether two leaves are the same.
+func equal(a, b any) bool {
+	if _, isList := a.([]any); isList {
+		return reflect.DeepEqual(a, b)
+	}
+	return a == b
+}
+
+// alike reports whether two leaves differ only in the order of list items, or in what blur replaces.
+func alike(a, b any, blur func(string) string) bool {
+	return equal(a, b) || a != nil && b != nil && canonical(a, blur) == canonical(b, blur)
+}
+
+func canonical(value any, blur func(string) string) string {
+	var parts []string
+	switch v := value.(type) {
+	case []any:
+		for _, item := range v {
+			parts = append(parts, canonical(item, blur))
+		}
+	case map[string]any:
+		for key, item := range v {
+			parts = append(parts, key+":"+canonical(item, blur))
+		}
+	case string:
+		return blur(v)
+	default:
+		return blur(asJSON(v))
+	}
+	slices.Sort(parts)
+	return "(" + strings.Join(parts, ",") + ")"
+}
+
+func asJSON(value any) string {
+	var b strings.Builder
+	encoder := json.NewEncoder(&b)
+	encoder.SetEscapeHTML(false)
+	if err := encoder.Encode(value); err != nil {
+		return fmt.Sprint(value)
+	}
+	return strings.TrimSpace(b.String())
+}
+
+// mentions reports whether a value has name as a whole word. Namespaces do not count, and neither do
+// the longer names among others that contain it.
+func (f *flat) mentions(name string, others []string) bool {
+	for path, value := range f.leaves {
+		if strings.HasSuffix(strings.ToLower(path), "namespace") {
+			continue
+		}
+		if hasWord(fmt.Sprint(value), name, others) {
+			return true
+		}
+	}
+	return false
+}
+
+// names reports whether a value outside the metadata and the status is exactly name, as in a
+// reference to another object.
+func (f *flat) names(name string) bool {
+	for path, value := range f.leaves {
+		if strings.HasPrefix(path, "metadata.") || isStatus(path) || strings.HasSuffix(strings.ToLower(path), "namespace") {
+			continue
+		}
+		if list, _ := value.([]any); value == name || list != nil && strings.Contains(asJSON(list), asJSON(name)) {
+			return true
+		}
+	}
+	return false
+}
+
+// hasWord reports whether text has word between characters that are neither letters nor digits.
+func hasWord(text, word string, others []string) bool {
+	for _, other := range others {
+		if len(other) > len(word) && strings.Contains(other, word) {
+			text = strings.ReplaceAll(text, other, " ")
+		}
+	}
+	inWord := func(i int) bool {
+		return i >= 0 && i < len(text) && (text[i] >= '0' && text[i] <= '9' || text[i]|0x20 >= 'a' && text[i]|0x20 <= 'z')
+	}
+	for from := 0; word != ""; {
+		i := strings.Index(text[from:], word)
+		if i < 0 {
+			break
+		}
+		if from += i + 1; !inWord(from-2) && !inWord(from-1+len(word)) {
+			return true
+		}
+	}
+	return false
+}
+
+func isStatus(path string) bool { return path == "status" || strings.HasPrefix(path, "status.") }

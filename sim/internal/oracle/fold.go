@@ -1,0 +1,361 @@
+package oracle
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/story"
+	"github.com/vmreplay/vmreplay/sim/story/event"
+	"github.com/vmreplay/vmreplay/sim/story/syntax"
+)
+
+// A manifest is one of the user's objects, with all edits applied.
+type manifest struct {
+	ref            engine.Ref
+	initial, final map[string]any
+	given          bool
+	// fixed is true for an initial object that other initial state depends on, such as a Node or an
+	// object with a status. Its events stay in the folded timeline, unless they cancel out.
+	fixed   bool
+	deleted bool
+	at      time.Duration // when it is first applied
+	step    int           // the step that does so
+	edits   []int         // the steps that change it
+}
+
+// A deletion is the user's deletion of one of the user's objects.
+type deletion struct {
+	object *object
+	step   int
+	orphan bool
+}
+
+// A disturbance is an event that damages a child, a pod or a node.
+type disturbance struct {
+	ref  engine.Ref
+	step int
+	edit bool // the object is changed, not lost
+}
+
+// A keptEvent is an event that the folded timeline may repeat.
+type keptEvent struct {
+	at     time.Duration
+	do     event.Action
+	object *manifest // the object that the event creates or changes, or nil
+}
+
+// A history is what the user did in a run.
+type history struct {
+	scenario     *story.Scenario
+	ledger       *ledger
+	manifests    map[engine.Ref]*manifest
+	kept         []keptEvent
+	edits        []int // the steps in which the user changed the desired state of an existing object
+	deletions    []deletion
+	disturbances []disturbance
+	namespaces   []string // the deleted namespaces
+	lastStep     int      // the last step of the user, or given
+	differs      bool     // the folded timeline differs from the scenario's
+	refused      bool     // an event failed
+	scripted     bool     // the user plays another controller
+	nodesOut     bool     // a node ends cordoned, lost or deleted
+}
+
+// fold sorts the events of a run into manifests, deletions and disturbances.
+func fold(s *story.Scenario, events []Event, l *ledger) *history {
+	h := &history{scenario: s, ledger: l, manifests: map[engine.Ref]*manifest{}, lastStep: given}
+	h.addGiven()
+	times := map[string]time.Duration{}
+	var at time.Duration
+	for _, e := range events {
+		if e.Step >= len(l.trace.Steps) {
+			continue
+		}
+		ev := &s.Timeline[e.Index]
+		// The time as written does not depend on the faults, so that their runs share a reference.
+		switch {
+		case ev.At != nil:
+			at = max(at, *ev.At)
+		case ev.Once != "":
+			at = max(at, times[ev.Once]+ev.After)
+		default:
+			at = max(at, (l.trace.Steps[e.Step].At + time.Second - 1).Truncate(time.Second))
+		}
+		times[ev.Name] = at
+		if _, isMark := ev.Do.(*event.Mark); e.Failed {
+			h.refused = true
+		} else if !isMark {
+			h.add(ev.Do, at, e.Step)
+			h.lastStep = e.Step
+		}
+	}
+	h.cancelOut()
+	h.createReferencedFirst()
+	return h
+}
+
+func (h *history) addGiven() {
+	owners := map[string]bool{}
+	for _, o := range h.scenario.Given.Objects {
+		for _, owner := range standin.Items(o.Content, "metadata", "ownerReferences") {
+			owners[standin.String(owner, "name")] = true
+		}
+	}
+	for _, o := range h.scenario.Given.Objects {
+		ref := engine.ParseKey(o.Kind, o.Key())
+		if standin.Field(o.Content, "metadata", "ownerReferences") == nil {
+			fixed := len(standin.Map(o.Content, "status")) > 0 || owners[ref.Name] || ref.Kind == "Node" || ref.Kind == "Pod"
+			h.manifests[ref] = &manifest{ref: ref, initial: o.Content, final: o.Content, given: true, fixed: fixed, step: given}
+		}
+	}
+}
+
+// add classifies an event that succeeded.
+func (h *history) add(do event.Action, at time.Duration, step int) {
+	point := do.Point("")
+	ref := engine.ParseKey(point.Kind, point.Object)
+	keep := keptEvent{at: at, do: do, object: h.manifests[ref]}
+	switch e := do.(type) {
+	case *event.Apply:
+		if keep.object == nil && h.ledger.find(ref, step) == nil && ref.Name != "" {
+			keep.object = &manifest{ref: ref, initial: e.Object.Content, final: e.Object.Content, at: at, step: step}
+			h.manifests[ref], h.kept = keep.object, append(h.kept, keep)
+			return
+		}
+		h.edit(keep, ref, step, func(map[string]any) map[string]any { return e.Object.Content })
+	case *event.Patch:
+		if e.Subresource == "" {
+			h.edit(keep, ref, step, func(old map[string]any) map[string]any { return merged(old, e.Merge) })
+		} else if ref.Kind == "Pod" {
+			h.disturb(ref, step, false)
+		} else {
+			h.scripted, h.kept = h.scripted || ref.Kind != "Node", append(h.kept, keptEvent{at: at, do: do})
+		}
+	case *event.Delete:
+		h.delete(e, at, step)
+	case *event.Bind:
+		h.scripted = true
+	case *event.Crash:
+		h.interrupt(keep, e.Process)
+	case *event.Restart:
+		h.interrupt(keep, e.Process)
+	case *event.Uncordon, *event.RecoverNode:
+		h.restoreNode(keep, ref, step)
+	default:
+		if ref.Kind == "Pod" {
+			h.disturb(ref, step, false)
+		} else {
+			h.kept = append(h.kept, keptEvent{at: at, do: do})
+		}
+	}
+}
+
+func (h *history) disturb(ref engine.Ref, step int, edit bool) {
+	h.disturbances, h.differs = append(h.disturbances, disturbance{ref, step, edit}), true
+}
+
+func (h *history) interrupt(e keptEvent, process string) {
+	if h.ledger.actorOf(process) == byOperator {
+		h.differs = true
+	} else {
+		h.kept = append(h.kept, keptEvent{at: e.at, do: e.do})
+	}
+}
+
+func (h *history) edit(e keptEvent, ref engine.Ref, step int, change func(map[string]any) map[string]any) {
+	m := e.object
+	if m == nil {
+		if o := h.ledger.find(ref, step); o == nil || ref.Kind == "Node" || ref.Kind == "Namespace" {
+			h.kept = append(h.kept, e)
+		} else {
+			h.disturb(ref, step, true)
+		}
+		return
+	}
+	m.final, m.deleted, m.edits = change(m.final), false, append(m.edits, step)
+	if m.fixed {
+		h.kept = append(h.kept, e)
+	} else {
+		h.differs = true
+	}
+	if ref.Kind != "Node" {
+		h.edits = append(h.edits, step)
+	}
+}
+
+func (h *history) delete(e *event.Delete, at time.Duration, step int) {
+	refs := []engine.Ref{engine.ParseKey(e.Kind, e.Name)}
+	if e.Selector != "" {
+		refs = nil
+		for _, c := range h.ledger.trace.Steps[step].Changes {
+			refs = append(refs, c.Ref)
+		}
+	}
+	for _, ref := range refs {
+		one := *e
+		one.Name, one.Selector = ref.Key(), ""
+		switch o := h.ledger.find(ref, step); {
+		case o == nil || ref.Kind != e.Kind:
+		case ref.Kind == "Node":
+			h.kept, h.nodesOut = append(h.kept, keptEvent{at: at, do: &one}), true
+		case ref.Kind == "Namespace" && o.creator() != byOperator:
+			h.deleteNamespace(ref, at, step)
+		case h.manifests[ref] != nil:
+			h.deleteManifest(h.manifests[ref], &one, at, step)
+		default:
+			h.disturb(ref, step, false)
+		}
+	}
+}
+
+func (h *history) deleteManifest(m *manifest, e *event.Delete, at time.Duration, step int) {
+	if o := h.ledger.find(m.ref, step); o != nil {
+		h.deletions = append(h.deletions, deletion{o, step, e.Propagation == "Orphan"})
+	}
+	if m.deleted = true; m.fixed {
+		h.kept = append(h.kept, keptEvent{at, e, m})
+	} else {
+		h.differs = true
+	}
+}
+
+func (h *history) deleteNamespace(namespace engine.Ref, at time.Duration, step int) {
+	h.namespaces = append(h.namespaces, namespace.Name)
+	for _, ref := range slices.SortedFunc(maps.Keys(h.manifests), compareRefs) {
+		o := h.ledger.find(ref, step)
+		if ref.Namespace == namespace.Name && o != nil && (o.deleted != never || o.terminating()) {
+			h.deleteManifest(h.manifests[ref], &event.Delete{Kind: ref.Kind, Name: ref.Key()}, at, step)
+		}
+	}
+}
+
+// outage returns the node that an event takes out of service, and whether the node is lost.
+func outage(do event.Action) (node string, lost bool) {
+	switch e := do.(type) {
+	case *event.Cordon:
+		return e.Node, false
+	case *event.Drain:
+		return e.Node, false
+	case *event.LoseNode:
+		return e.Node, true
+	}
+	return "", false
+}
+
+// restoreNode drops the events that took a node out of service, together with the one that ends that.
+func (h *history) restoreNode(e keptEvent, ref engine.Ref, step int) {
+	_, recovers := e.do.(*event.RecoverNode)
+	before := len(h.kept)
+	h.kept = slices.DeleteFunc(h.kept, func(k keptEvent) bool {
+		node, lost := outage(k.do)
+		return node == ref.Name && lost == recovers
+	})
+	if len(h.kept) < before {
+		h.disturb(ref, step, false)
+	} else {
+		h.kept = append(h.kept, keptEvent{at: e.at, do: e.do})
+	}
+}
+
+// cancelOut drops the edits of a fixed object that ends as it began.
+func (h *history) cancelOut() {
+	h.kept = slices.DeleteFunc(h.kept, func(e keptEvent) bool {
+		if node, _ := outage(e.do); node != "" {
+			h.nodesOut = true
+		}
+		m := e.object
+		reverted := m != nil && m.fixed && !m.deleted && maps.EqualFunc(flatten(m.initial).leaves, flatten(m.final).leaves, equal)
+		h.differs = h.differs || reverted
+		return reverted
+	})
+}
+
+// refersTo reports whether a manifest names another one that does not name it in turn.
+func (m *manifest) refersTo(other *manifest) bool {
+	reachable := m.ref.Namespace == other.ref.Namespace || m.ref.Namespace == "" || other.ref.Namespace == ""
+	return m != other && reachable && isCustom(m.final) && flatten(m.final).names(other.ref.Name) && !flatten(other.final).names(m.ref.Name)
+}
+
+// createReferencedFirst moves the creation of an object before that of the first object that refers to
+// it. To create it later is a correction, like an edit.
+func (h *history) createReferencedFirst() {
+	creates := func(e keptEvent) bool { return e.object != nil && !e.object.given && !e.object.deleted }
+	for i, e := range h.kept {
+		if !creates(e) {
+			continue
+		}
+		first := slices.IndexFunc(h.kept[:i], func(earlier keptEvent) bool {
+			return creates(earlier) && earlier.at < e.at && earlier.object.refersTo(e.object)
+		})
+		if first >= 0 {
+			e.at = h.kept[first].at
+			copy(h.kept[first+1:], h.kept[first:i])
+			h.kept[first], h.edits, h.differs = e, append(h.edits, e.object.step), true
+		}
+	}
+	slices.Sort(h.edits)
+}
+
+// folded returns the scenario in which each object is created as it ends up. Its events are late by
+// the given delay. It has no faults, no checks and no end yet.
+func (h *history) folded(late time.Duration) *story.Scenario {
+	s := *h.scenario
+	s.Timeline, s.Informers, s.Schedule, s.Expect, s.Seed, s.Grace, s.Until, s.Given.Objects = nil, nil, nil, nil, nil, 0, 0, nil
+	for _, o := range h.scenario.Given.Objects {
+		m := h.manifests[engine.ParseKey(o.Kind, o.Key())]
+		if m != nil && !m.fixed {
+			o.Content = m.final
+		}
+		if m == nil || m.fixed || !m.deleted {
+			s.Given.Objects = append(s.Given.Objects, o)
+		}
+	}
+	for _, e := range h.kept {
+		if m := e.object; m != nil && !m.fixed {
+			if m.deleted {
+				continue
+			}
+			e.do = &event.Apply{Object: &syntax.Object{Kind: m.ref.Kind, Content: m.final}}
+		}
+		s.Until = e.at + late
+		s.Timeline = append(s.Timeline, story.Event{At: new(s.Until), Do: e.do})
+	}
+	return &s
+}
+
+// lastEdit returns the last step in which the user changed an existing object, or else the user's
+// last step.
+func (h *history) lastEdit() int {
+	if len(h.edits) == 0 {
+		return h.lastStep
+	}
+	return h.edits[len(h.edits)-1]
+}
+
+// live returns the manifests that are not deleted in the end.
+func (h *history) live() []*manifest {
+	all := slices.SortedFunc(maps.Values(h.manifests), func(a, b *manifest) int { return cmp.Or(a.step-b.step, compareRefs(a.ref, b.ref)) })
+	return slices.DeleteFunc(all, func(m *manifest) bool { return m.deleted })
+}
+
+// merged applies a JSON merge patch (RFC 7386) to a copy of an object.
+func merged(object, patch map[string]any) map[string]any {
+	out := make(map[string]any, len(object))
+	maps.Copy(out, object)
+	for key, value := range patch {
+		switch v := value.(type) {
+		case nil:
+			delete(out, key)
+		case map[string]any:
+			old, _ := out[key].(map[string]any)
+			out[key] = merged(old, v)
+		default:
+			out[key] = v
+		}
+	}
+	return out
+}

@@ -1,0 +1,206 @@
+package oracle
+
+import (
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/story"
+	"github.com/vmreplay/vmreplay/sim/story/check"
+	"github.com/vmreplay/vmreplay/sim/story/event"
+)
+
+// The names of the oracles.
+const (
+	PathIndependent       = check.PathIndependent
+	Recovers              = check.Recovers
+	Repairs               = check.Repairs
+	CleansUp              = check.CleansUp
+	RestartChangesNothing = check.RestartChangesNothing
+)
+
+// An oracle finds one kind of violation.
+type oracle struct {
+	name string
+	// holds is the message if nothing is found, and fails the first line of the message otherwise.
+	holds, fails string
+	// suspects returns the differences that the oracle objects to, or why it cannot tell. It skips
+	// those that a more specific oracle has claimed.
+	suspects func(*judge) ([]diff, Reason)
+}
+
+// oracles lists the oracles, the most specific first.
+var oracles = []oracle{cleansUp, recovers, repairs, pathIndependent, restartChangesNothing}
+
+// A Violation is the failure of an oracle.
+type Violation struct {
+	// Check is the name of the check in the scenario, and Oracle that of the oracle.
+	Check, Oracle string
+	// Differences are ordered with the most telling first.
+	Differences []Difference
+}
+
+// An Event is a timeline event that was carried out.
+type Event struct {
+	Index  int // in the scenario's timeline
+	Step   int // in the trace
+	Failed bool
+}
+
+// A Run is what the oracles need to know of a run.
+type Run struct {
+	Trace  *engine.Trace
+	Events []Event
+	// Broken is true if the run hung or ended early, or if a process keeps exiting.
+	Broken bool
+	// Probe is what followed the end of the run, if the controllers were restarted then.
+	Probe *Probe
+}
+
+// A Repeat says how a run ends when it is repeated.
+type Repeat struct {
+	// End, if not 0, ends the run early. Wait makes it longer.
+	End, Wait time.Duration
+	// Probe restarts the controllers after that.
+	Probe bool
+}
+
+// A Case is a run to evaluate, with the means to make further ones.
+type Case struct {
+	Run
+	Scenario *story.Scenario
+	// Checks are the scenario's checks that apply to the run. Only those of oracles are evaluated.
+	Checks []check.Check
+	// Unanswered is true if the controllers asked for something that no stub provides.
+	Unanswered bool
+	// Impatient judges the state at the end of the run, without waiting whether it heals.
+	Impatient bool
+	// Again repeats the run, and Fresh runs a folded scenario without faults. The second reference
+	// has another seed and other latencies.
+	Again func(Repeat) Run
+	Fresh func(folded *story.Scenario, second bool) Run
+	// References caches the results of Fresh. Setting is a comparable value that stands for the inputs
+	// of Fresh other than its arguments.
+	References *References
+	Setting    any
+}
+
+// A Verdict is the result of all oracles for one run.
+type Verdict struct {
+	Results     []check.Result
+	Violations  []Violation
+	NotCompared []Exemption
+}
+
+// patience is how long after the end of a run a difference must last. That covers a periodic reconcile
+// every five minutes, the kubelet's longest back-off, and the eviction of pods from a lost node.
+const patience = 6 * time.Minute
+
+// maxDifferences is how many differences a message lists.
+const maxDifferences = 5
+
+// A judge evaluates one run. It makes further runs only when they are needed, and each once.
+type judge struct {
+	*Case
+	ledger  *ledger
+	history *history
+	end     State
+	claimed []diff              // what the more specific oracles have found, even if it is waived
+	fresh   func() *freshResult // the comparison with the reference runs
+	waited  func() *ledger      // the run, continued for patience; nil if that fails
+	probed  func() *Probe       // the restart after the run; nil if that fails
+	wrote   []string            // the writes of a restart, for the message
+}
+
+// Evaluate holds a run against the oracles among its checks.
+func Evaluate(c *Case) (v Verdict) {
+	j := newJudge(c)
+	for _, o := range oracles {
+		checks := slices.DeleteFunc(slices.Clone(c.Checks), func(c check.Check) bool {
+			demand, ok := c.Demand.(*check.Oracle)
+			return !ok || demand.Name != o.name
+		})
+		if len(checks) == 0 {
+			continue
+		}
+		var diffs []diff
+		reason := Unfinished
+		if !c.Broken && !j.isDown() {
+			diffs, reason = o.suspects(j)
+		}
+		if j.claimed = append(j.claimed, diffs...); reason != "" {
+			v.NotCompared = append(v.NotCompared, Exemption{o.name, reason})
+		}
+		for _, listed := range checks {
+			r := check.Result{Name: listed.Name, OK: true, Message: o.holds, At: c.Trace.End, Pos: listed.Pos}
+			if found := present(unwaived(unwaived(diffs, c.Scenario.Given.Ignore), listed.Demand.(*check.Oracle).Ignore)); len(found) > 0 {
+				r.OK, r.Message, r.Symptom = false, j.message(o, found), found[0].Symptom()
+				v.Violations = append(v.Violations, Violation{listed.Name, o.name, found})
+			} else if reason != "" {
+				r.Message, r.Vacuous = "not compared: "+string(reason), true
+			}
+			v.Results = append(v.Results, r)
+		}
+	}
+	return v
+}
+
+func newJudge(c *Case) *judge {
+	var processes []string
+	for _, controller := range c.Scenario.Controllers {
+		processes = append(processes, controller.Name)
+	}
+	j := &judge{Case: c, ledger: newLedger(c.Trace, processes)}
+	j.history, j.end = fold(c.Scenario, c.Events, j.ledger), j.ledger.end()
+	j.fresh = sync.OnceValue(j.compareWithFresh)
+	j.waited = sync.OnceValue(func() *ledger {
+		if c.Impatient {
+			return j.ledger
+		}
+		if run := c.Again(Repeat{Wait: patience}); !run.Broken {
+			return newLedger(run.Trace, processes)
+		}
+		return nil
+	})
+	j.probed = sync.OnceValue(func() *Probe {
+		if c.Probe != nil {
+			return c.Probe
+		}
+		return c.Again(Repeat{Probe: true}).Probe
+	})
+	return j
+}
+
+// isDown reports whether the timeline has crashed a controller for good.
+func (j *judge) isDown() bool {
+	return slices.ContainsFunc(j.Events, func(e Event) bool {
+		crash, ok := j.Scenario.Timeline[e.Index].Do.(*event.Crash)
+		return ok && j.ledger.actorOf(crash.Process) == byOperator && !slices.ContainsFunc(j.Trace.Steps[e.Step:], func(s engine.Step) bool {
+			return s.Point.Process == crash.Process && s.Point.Verb == engine.VerbStart
+		})
+	})
+}
+
+// unclaimed drops the differences that a more specific oracle has found, and those that may follow
+// from them.
+func (j *judge) unclaimed(diffs []diff) []diff {
+	return where(diffs, func(d diff) bool {
+		return !slices.ContainsFunc(j.claimed, func(c diff) bool { return d.derived() || roleOf(c.object()) == roleOf(d.object()) })
+	})
+}
+
+func (j *judge) message(o oracle, found []Difference) string {
+	lines := []string{o.fails}
+	for _, d := range found[:min(len(found), maxDifferences)] {
+		lines = append(lines, "  "+d.String())
+	}
+	if more := len(found) - maxDifferences; more > 0 {
+		lines = append(lines, fmt.Sprintf("  and %d more", more))
+	}
+	if o.name == RestartChangesNothing {
+		lines = append(lines, j.wrote...)
+	}
+	return check.Message(lines...)
+}

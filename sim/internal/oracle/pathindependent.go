@@ -1,0 +1,102 @@
+package oracle
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+)
+
+var pathIndependent = oracle{
+	name:     PathIndependent,
+	holds:    "the end state does not depend on the way to it",
+	fails:    "the end state differs from that of creating the same objects afresh:",
+	suspects: (*judge).pathDependence,
+}
+
+func (j *judge) pathDependence() ([]diff, Reason) {
+	fresh := j.fresh()
+	diffs, reason := j.withoutIntended(j.unclaimed(fresh.diffs))
+	if len(diffs) == 0 {
+		return nil, cmp.Or(reason, fresh.reason)
+	}
+	if !j.wasBad(fresh.reference) && j.declines(fresh.reference) {
+		return nil, DeclinedEdit
+	}
+	if j.onlyDataChanged() {
+		// A password or a seed file may be read once on purpose.
+		diffs = where(diffs, j.restartChanges)
+	}
+	return diffs, fresh.reason
+}
+
+// withoutIntended drops the differences from the reference that the history explains without a mistake
+// of the operator.
+func (j *judge) withoutIntended(diffs []diff) ([]diff, Reason) {
+	if len(diffs) == 0 {
+		return nil, ""
+	}
+	if j.hasFinished() {
+		return nil, FinishedWork
+	}
+	if j.lostData() {
+		return nil, KeptOnPurpose
+	}
+	drift := j.drift()
+	return where(diffs, func(d diff) bool {
+		return !j.isShared(d) && !slices.ContainsFunc(drift, func(edit diff) bool { return d.derived() || edit.Object == d.Object && d.Field == "" })
+	}), ""
+}
+
+// hasFinished reports whether an object that the history touches runs once and has ended. A pod or node
+// that is lost may rightly fail such an object.
+func (j *judge) hasFinished() bool {
+	h := j.history
+	return slices.ContainsFunc(j.end.specs(), func(o *object) bool {
+		m := h.manifests[o.ref]
+		if len(h.disturbances) > 0 {
+			return isFinished(o) || hasFailed(o)
+		}
+		if m == nil || len(m.edits) == 0 {
+			return false
+		}
+		fresh := j.fresh().reference.state.objects[o.ref]
+		return (isFinished(o) || hasFailed(o)) && fresh != nil && isFinished(fresh)
+	})
+}
+
+// declines reports whether the operator tells the user that it does not apply an edit: by an error that
+// no rejected write explains, or by a condition that asks for a restart or an approval.
+func (j *judge) declines(r *reference) bool {
+	if len(j.history.edits) == 0 {
+		return false
+	}
+	errors := j.ledger.complaints(j.history.lastEdit(), len(j.Trace.Steps))
+	if errors.rejected || errors.invalid {
+		return false
+	}
+	if errors.persistent && !r.complaints.persistent ||
+		slices.ContainsFunc(j.end.newTroubles(r.state), func(t trouble) bool { return t.definite && !t.ofPods() }) {
+		return true
+	}
+	for _, o := range j.end.specs() {
+		for _, c := range standin.Items(o.content(), "status", "conditions") {
+			name := standin.String(c, "type")
+			fresh := standin.Condition(r.state.Content(o.ref), name)
+			if deferral.MatchString(name+" "+standin.String(c, "reason")) && c["status"] != fresh["status"] {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// onlyDataChanged reports whether all edits are of Secrets and ConfigMaps that another object refers to.
+func (j *judge) onlyDataChanged() bool {
+	live := j.history.live()
+	edited := slices.DeleteFunc(slices.Clone(live), func(m *manifest) bool { return len(m.edits) == 0 })
+	return len(edited) > 0 && !slices.ContainsFunc(edited, func(data *manifest) bool {
+		isData := data.ref.Kind == "Secret" || data.ref.Kind == "ConfigMap"
+		return !isData || !slices.ContainsFunc(live, func(m *manifest) bool { return m.refersTo(data) })
+	})
+}

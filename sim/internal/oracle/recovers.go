@@ -1,0 +1,51 @@
+package oracle
+
+import (
+	"cmp"
+	"slices"
+)
+
+var recovers = oracle{
+	name:     Recovers,
+	holds:    "no bad spec has left a trace",
+	fails:    "the spec was corrected, but the object does not end like one that was always good:",
+	suspects: (*judge).unrecovered,
+}
+
+func (j *judge) unrecovered() ([]diff, Reason) {
+	if len(j.history.edits) == 0 {
+		return nil, ""
+	}
+	fresh := j.fresh()
+	if len(fresh.diffs) == 0 {
+		return nil, fresh.reason
+	}
+	if !j.wasBad(fresh.reference) {
+		return nil, ""
+	}
+	diffs, reason := j.withoutIntended(j.unclaimed(fresh.diffs))
+	// An object that works again has recovered. What else differs is a matter of the other oracles.
+	if len(j.end.newTroubles(fresh.reference.state)) == 0 && !slices.ContainsFunc(diffs, func(d diff) bool { return d.Field == "" && d.Change == Missing }) {
+		diffs = nil
+	}
+	return where(diffs, func(d diff) bool { return !j.wasLost(d) }), cmp.Or(reason, fresh.reason)
+}
+
+// wasBad reports whether an earlier spec did not work, in a way in which the final one does: pods were
+// pending or failing, the status had an error, or the operator logged errors and created less.
+func (j *judge) wasBad(r *reference) bool {
+	since := j.ledger.firstUser
+	for _, step := range j.history.edits {
+		before := j.ledger.before(step)
+		settled := j.Trace.Steps[step].At-j.Trace.Steps[since].At >= transient
+		if slices.ContainsFunc(before.newTroubles(r.state), func(t trouble) bool { return t.definite || settled }) {
+			return true
+		}
+		if len(before.children()) < len(r.state.children()) && j.ledger.complaints(since, step).logged && !r.complaints.logged {
+			return true
+		}
+		since = step
+	}
+	// The correction may have come before the scheduler or the kubelet said what is wrong.
+	return len(j.history.edits) > 0 && slices.ContainsFunc(j.end.newTroubles(r.state), func(t trouble) bool { return t.definite && t.ofPods() })
+}

@@ -1,0 +1,124 @@
+package world
+
+import (
+	"slices"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/story/check"
+)
+
+// An Aftermath continues a run beyond its end, without further faults, to learn whether a failure
+// heals. The checks are evaluated after it, and their deadlines last until then.
+type Aftermath struct {
+	// Wait is how long the run continues. If it is 0, there is no aftermath.
+	Wait time.Duration
+	// Restart restarts the controllers at the beginning of the wait.
+	Restart bool
+}
+
+// An ending is the state of what follows the regular end of a run: the aftermath, then the evaluation
+// of the checks, then the restart probe.
+type ending struct {
+	options Options
+	waited  bool
+	result  *Result // the result before the probe; nil until the probe begins
+	broken  bool    // whether the run was broken then
+	probe   oracle.Probe
+}
+
+// startupRequests and startupTime bound the work of a controller that starts: its lists, and its first
+// reconciles.
+const (
+	startupRequests = 100
+	startupTime     = time.Minute
+)
+
+// proceed is called when the engine has reached its end. It reports whether it has extended the run.
+func (w *World) proceed() bool {
+	e := &w.ending
+	o, steps := &e.options, w.Engine.Trace().Steps
+	switch {
+	case w.Engine.Stopped().Cause != "":
+		return false
+	case o.Aftermath.Wait > 0 && !e.waited:
+		e.waited = true
+		w.Engine.Extend(o.Aftermath.Wait)
+		if o.Aftermath.Restart {
+			w.restartControllers()
+		}
+		return true
+	case o.probe && e.result == nil:
+		e.result, e.broken, e.probe.First = &Result{}, w.isBroken(), len(steps)
+		w.result(e.result, o)
+	case e.result != nil && e.probe.Second == 0 && oracle.Wrote(steps[e.probe.First:], w.controllers()):
+		e.probe.Second = len(steps)
+	default:
+		return false
+	}
+	w.Engine.Extend(w.restartTime())
+	w.restartControllers()
+	return true
+}
+
+func (w *World) controllers() (names []string) {
+	for _, c := range w.Story.Controllers {
+		names = append(names, c.Name)
+	}
+	return names
+}
+
+func (w *World) restartControllers() {
+	for _, process := range w.controllers() {
+		w.Engine.After(engine.Point{Process: process, Verb: engine.VerbStop}, 0, func() engine.Outcome {
+			w.Engine.StopProcess(process)
+			w.startAfter(process, 0)
+			return engine.Outcome{Text: engine.OutcomeOK}
+		})
+	}
+}
+
+// restartTime returns how long restarted controllers may take to do their work. They first have to wait
+// until the Lease of their predecessor expires.
+func (w *World) restartTime() time.Duration {
+	var lease int64
+	for _, o := range w.Objects("Lease") {
+		if seconds, _ := standin.Int(o, "spec", "leaseDurationSeconds"); standin.String(o, "metadata", "namespace") != "kube-node-lease" {
+			lease = max(lease, min(seconds, 600))
+		}
+	}
+	return startupTime + time.Duration(lease)*time.Second + startupRequests*w.ending.options.latency(w.Story).Request
+}
+
+// isBroken reports whether the run has ended early, or a process keeps exiting.
+func (w *World) isBroken() bool { return w.Engine.Stopped().Cause != "" || len(w.exits()) > 0 }
+
+// finish fills in the result of a run that has ended.
+func (w *World) finish(r *Result) {
+	e := &w.ending
+	if e.result == nil {
+		w.result(r, &e.options)
+		r.run = oracle.Run{Trace: r.Trace, Events: w.timeline.done, Broken: w.isBroken()}
+		return
+	}
+	e.result.Story, e.result.Variant, e.result.Seed = r.Story, r.Variant, r.Seed
+	*r = *e.result
+	events := slices.DeleteFunc(slices.Clone(w.timeline.done), func(ev oracle.Event) bool { return ev.Step >= e.probe.First })
+	r.run = oracle.Run{Trace: r.Trace, Events: events, Broken: e.broken}
+	if e.probe.Trace = w.Engine.Trace(); e.probe.Second == 0 {
+		e.probe.Second = len(e.probe.Trace.Steps)
+	}
+	if !w.isBroken() && len(events) == len(w.timeline.done) { // a late event would be taken for the work of the restart
+		r.run.Probe = new(e.probe)
+	}
+}
+
+// grace returns how far the deadlines of the checks are extended, if they are.
+func (w *World) grace() (g check.Grace, ok bool) {
+	if w.ending.waited {
+		return check.Grace{Healed: w.Engine.Elapsed() - time.Millisecond}, true
+	}
+	return check.Grace{Healed: w.healed(), Bound: w.bound}, w.bound > 0
+}

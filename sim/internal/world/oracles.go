@@ -1,0 +1,94 @@
+package world
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/story"
+	"github.com/vmreplay/vmreplay/sim/story/check"
+)
+
+// searchReferences holds the reference runs of searches that bring no cache of their own.
+var searchReferences = oracle.NewReferences()
+
+// A referenceSetting holds the inputs of a reference run other than the folded scenario.
+type referenceSetting struct {
+	variant string
+	seed    uint64
+	latency engine.Latency
+	crds    string
+	// These tell the searches apart that share searchReferences.
+	story   *Story
+	subject *Subject
+	remote  bool
+}
+
+// oracles returns the checks of oracles that apply to a run.
+func (o *Options) oracles(s *Story, variant string) []check.Check {
+	var all []check.Check
+	for _, c := range s.Expect {
+		if _, is := c.Demand.(*check.Oracle); is && c.MadeFor(variant) && (o.Bound == 0 && o.Aftermath.Wait == 0 || c.Searchable()) {
+			all = append(all, c)
+		}
+	}
+	return all
+}
+
+func needsProbe(c check.Check) bool {
+	return c.Demand.(*check.Oracle).Name == oracle.RestartChangesNothing
+}
+
+// consult evaluates the oracles, which may take further runs, and puts their verdict into the result.
+func (r *Result) consult(t *testing.T, checks []check.Check, o Options) {
+	o.Value, o.Grants = nil, false
+	c := &oracle.Case{
+		Run: r.run, Scenario: r.Story.Scenario, Checks: checks, Impatient: o.Aftermath.Wait > 0,
+		Unanswered: slices.ContainsFunc(r.Advice, func(a Advice) bool {
+			return slices.Contains([]AdviceKind{UnansweredHost, UnsupportedProtocol, UnansweredExec, UnansweredLog}, a.Kind)
+		}),
+		Again: func(how oracle.Repeat) oracle.Run {
+			again := o
+			again.end, again.probe, again.Exchanges = how.End, how.Probe, o.Exchanges && how.Probe
+			if how.End > 0 && how.End < r.Trace.End-o.Aftermath.Wait {
+				again.Aftermath = Aftermath{}
+			} else if how.End > 0 {
+				again.end, again.Aftermath.Wait = 0, o.Aftermath.Wait-(r.Trace.End-how.End)
+			}
+			again.Aftermath.Wait += how.Wait
+			return runOnce(t, r.Story, r.Variant, again).run
+		},
+		Fresh: func(folded *story.Scenario, second bool) oracle.Run { return r.runReference(t, folded, second, o) },
+	}
+	setting := referenceSetting{variant: r.Variant, seed: o.Seed, latency: o.latency(r.Story), crds: fmt.Sprint(r.Story.sim.crds)}
+	if c.References = o.References; c.References == nil {
+		if c.References = oracle.NewReferences(); o.Bound > 0 {
+			c.References, setting.story, setting.remote = searchReferences, r.Story, o.Runner != nil
+		}
+	}
+	if len(o.Subjects) > 0 {
+		setting.subject = &o.Subjects[0]
+	}
+	c.Setting = setting
+	v := oracle.Evaluate(c)
+	r.Violations, r.NotCompared = v.Violations, v.NotCompared
+	for _, result := range v.Results {
+		r.Checks[slices.IndexFunc(r.Checks, func(c check.Result) bool { return c.Name == result.Name })] = result
+	}
+}
+
+// runReference runs the folded scenario of a result, without faults.
+func (r *Result) runReference(t *testing.T, folded *story.Scenario, second bool, o Options) oracle.Run {
+	s := *r.Story
+	s.Scenario, s.spec, s.whens = folded, &check.Spec{}, nil
+	plain := Options{Seed: o.Seed, Stuck: o.Stuck, Subjects: o.Subjects, Runner: o.Runner, Latency: o.latency(&s), Limits: o.Limits, Server: o.Server}
+	if second {
+		plain.Seed++
+		plain.Latency.Request += time.Millisecond
+		plain.Latency.Deliver += 3 * time.Millisecond
+	}
+	return runOnce(t, &s, r.Variant, plain).run
+}

@@ -1,0 +1,62 @@
+package check
+
+import (
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/story/syntax"
+)
+
+// The names of the oracles. They appear in the IDs of findings, and must not change.
+const (
+	PathIndependent       = "path-independent"
+	Recovers              = "recovers"
+	Repairs               = "repairs"
+	CleansUp              = "cleans-up"
+	RestartChangesNothing = "restart-changes-nothing"
+)
+
+// An Oracle is a check that needs no specification: it compares the end of a run with further runs.
+// A Monitor sees only one run, so it reports the check as untested, and sim.Run evaluates it.
+type Oracle struct {
+	// Name is one of the names of the oracles.
+	Name   string
+	Ignore []Waiver
+
+	keyword string
+}
+
+var _ = []syntax.Word{
+	addOracle(PathIndependent, "pathIndependent", "The end state must depend only on the final manifests, not on the way to them: it must equal "+
+		"that of a run in which each object is created as it ends up. The check does not apply if the final manifests are invalid."),
+	addOracle(Recovers, "recovers", "After a bad spec is corrected, the object must end like one that was always good, including its conditions "+
+		"and the health of its pods."),
+	addOracle(Repairs, "repairs", "After a child is deleted, or a pod or node is lost, the earlier state must come back. An edit of a child must "+
+		"be reverted only if the controller reverts it at a restart or at other times."),
+	addOracle(CleansUp, "cleansUp", "After an object or its namespace is deleted, its finalizers must go, no child may be created again, and "+
+		"nothing that the controller created or changed for it may be left."),
+	addOracle(RestartChangesNothing, "restartChangesNothing", "When the run has ended and the other checks are evaluated, the controllers restart. "+
+		"That must not change the state. If it does, they had missed a wake-up."),
+}
+
+func addOracle(name, keyword, about string) syntax.Word {
+	return Words.Add(syntax.Word{
+		Name: keyword, About: about, Example: "name: " + name + "\n" + keyword + ": true",
+		New: func() syntax.Part { return &Oracle{Name: name, keyword: keyword} },
+	})
+}
+
+// Fields implements syntax.Part.
+func (o *Oracle) Fields(r *syntax.Reader) syntax.Fields {
+	return syntax.Fields{r.True(o.keyword, "enables the check", new(bool)), Waivers(r, &o.Ignore)}
+}
+
+// Traits implements Demand.
+func (o *Oracle) Traits() Traits { return Traits{End: true} }
+
+func (o *Oracle) watch(c *compiled) state {
+	return atEnd{c, func(c *compiled, _ *Monitor, t *engine.Trace) Result {
+		return c.untested(t.End, "not evaluated: the check needs further runs")
+	}}
+}
+
+// Message joins lines into the message of a Result, and wraps long ones.
+func Message(lines ...string) string { return joinLines(lines...) }
