@@ -2,6 +2,7 @@ package values
 
 import (
 	"cmp"
+	"reflect"
 	"slices"
 )
 
@@ -10,7 +11,7 @@ var missingReasons = map[string]Reason{"Secret": NoSuchSecret, "ConfigMap": NoSu
 // bad returns the values of a site that are valid but cannot work, at most one for each reason.
 func (g *generator) bad(s *site) (all []Bad) {
 	add := func(reason Reason, value any, missing string) {
-		if slices.ContainsFunc(all, func(b Bad) bool { return b.Reason == reason }) {
+		if slices.ContainsFunc(all, func(b Bad) bool { return b.Reason == reason || reflect.DeepEqual(b.Value, value) }) {
 			return
 		}
 		if c := g.change(s, value, false); c != nil {
@@ -37,7 +38,7 @@ func (g *generator) bad(s *site) (all []Bad) {
 			}
 		}
 	}
-	if len(all) == 0 && g.namesUnknown(s) {
+	if len(all) == 0 && g.namesUnknown(s) && !named(s.name, "kind group apiGroup apiVersion") {
 		add(NoSuchReferent, missing, missing)
 		add(NoSuchReferent, append(slices.Clip(asList(s.value)), missing), missing)
 	}

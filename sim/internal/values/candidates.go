@@ -117,7 +117,7 @@ func (g *generator) required(s *site, i int) map[string]any {
 // least returns the ith smallest good value of a site.
 func (g *generator) least(s *site, i int) any {
 	if s.shape == nil && s.node.isStruct() && !s.node.complex && s.node.limits == nil && !s.isRecursive() {
-		return g.required(s, i)
+		return g.identified(s, g.required(s, i), i)
 	}
 	if v := g.nth(s, i); v != nil || !s.node.isOpaque() {
 		return v
@@ -146,21 +146,46 @@ func (g *generator) minimalOf(s *site) any {
 
 // seed returns the value with which a missing struct is created when one of its fields is set.
 func (g *generator) seed(s *site) any {
+	if inherited := g.inherited(s); inherited != nil {
+		return inherited
+	}
 	switch {
-	case s.isItem() && s.parent.shape != nil:
-		item, _ := Segment{Item: true}.get(g.fromShape(s.parent)[0])
-		return item
+	case s.shape != nil && s.shape.descend:
+		return g.shaped(s, s.shape.values[0], 0)
 	case s.node.isStruct():
 		return g.identified(s, g.required(s, 0), 0)
 	}
 	return nil
 }
 
+// inherited returns the part of a shape's value that is at s, if s lies in a shape that the sample
+// lacks.
+func (g *generator) inherited(s *site) any {
+	var whole any
+	switch p := s.parent; {
+	case p == nil || p.present && entries(p.value) > 0:
+	case p.shape != nil && p.shape.descend:
+		whole = g.shaped(p, p.shape.values[0], 0)
+	default:
+		whole = g.inherited(p)
+	}
+	if whole == nil {
+		return nil
+	}
+	part, _ := s.path[len(s.path)-1].get(whole)
+	return part
+}
+
 // identified adds the fields that identify a list item or a reference, which schemas often leave
 // optional.
 func (g *generator) identified(s *site, value map[string]any, i int) map[string]any {
-	if s.node.props["name"] == nil || !s.isItem() && g.referentKind(s.name, s.node, value) == "" {
+	if s.node.props["name"] == nil || !s.isItem() && !g.isReference(s) {
 		return value
+	}
+	for _, name := range []string{"kind", "group", "apiGroup", "apiVersion"} {
+		if given := asMap(s.value)[name]; given != nil {
+			value = withKey(value, name, given)
+		}
 	}
 	for _, name := range []string{"name", "key"} {
 		if s.node.props[name] != nil && value[name] == nil {
@@ -178,13 +203,14 @@ const maxOptional = 4
 // structs returns values for a struct: the sample's or else a minimal one, switched on, each with
 // one more field set.
 func (g *generator) structs(s *site) (all []any) {
+	edit := s.present && !s.isItem() && !g.isReference(s)
 	base := func(i int) map[string]any {
-		if s.present && !s.isItem() {
+		if edit {
 			return asMap(s.value)
 		}
-		return g.identified(s, g.required(s, i), i)
+		return patched(asMap(g.inherited(s)), g.identified(s, g.required(s, i), i))
 	}
-	if !s.present || s.isItem() {
+	if !edit {
 		for i := 0; i < variants && len(base(i)) > 0; i++ {
 			all = append(all, switchedOn(s.node, base(i)))
 		}

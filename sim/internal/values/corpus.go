@@ -146,18 +146,21 @@ func (c *Corpus) kindNamedBy(field, own string) (found string) {
 	for _, suffix := range []string{"Ref", "Refs", "Reference", "Name", "Names"} {
 		subject = strings.TrimSuffix(subject, suffix)
 	}
-	for kind := range c.samples {
+	for _, kind := range sortedKeys(c.samples) {
+		if kind != own && strings.EqualFold(subject, kind) {
+			return kind
+		}
 		// With a suffix, the field may leave out the product: clusterRef names a RedisCluster.
-		match := strings.EqualFold(subject, kind) || subject != field && (named(subject, "*"+kind) || named(field, "*ref") && named(kind, "*"+subject))
-		if match && kind != own && (found == "" || len(kind) > len(found) || len(kind) == len(found) && kind < found) {
+		match := subject != field && (named(subject, "*"+kind) || named(field, "*ref") && named(kind, "*"+subject))
+		if match && kind != own && len(kind) > len(found) {
 			found = kind
 		}
 	}
 	return found
 }
 
-// copyOf returns the sample of one of the operator's kinds under another name, after its related
-// objects. It returns nil for other kinds.
+// copyOf returns the sample of one of the operator's kinds under another name, after the related
+// objects that it names. It returns nil for other kinds.
 func (c *Corpus) copyOf(r referent, namespace string) (all []map[string]any) {
 	if c == nil {
 		return nil
@@ -169,7 +172,9 @@ func (c *Corpus) copyOf(r referent, namespace string) (all []map[string]any) {
 	s.Related, s.Foreign = slices.Clone(s.Related), nil
 	s.MoveTo(namespace)
 	for _, related := range s.Related {
-		all = append(all, related.Manifest())
+		if s.RefersTo(related) {
+			all = append(all, related.Manifest())
+		}
 	}
 	return append(all, Apply(s.Manifest(), Change{Path: PathOf("metadata", "name"), Value: r.name}, Change{Path: PathOf("metadata", "uid"), Remove: true}))
 }

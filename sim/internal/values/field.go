@@ -3,7 +3,7 @@
 // Objects are decoded JSON whose whole numbers are int64.
 package values
 
-// MissingImage is the image that Bad values use. A scenario must make its pull fail.
+// MissingImage is the image that Bad values use. The kubelet never pulls from its registry.
 const MissingImage = "registry.invalid/missing:1"
 
 // A Field holds the changes that can be made to one field of a sample. The sample with any one of

@@ -32,7 +32,10 @@ type generator struct {
 	ports    map[int64]*site       // the field that uses each port from the repository
 	existing map[referent]bool     // what the sample refers to
 	keys     map[referent][]string // the keys that the examples read from Secrets and ConfigMaps
-	repairs  map[*site][]Change    // the last repair that made a value below each site valid
+	// keysByField and kindsByField describe the repository's objects that fields of each name refer to.
+	keysByField  map[string][]string
+	kindsByField map[string]string
+	repairs      map[*site][]Change // the last repair that made a value below each site valid
 }
 
 // Fields returns the fields of a sample with their values, and the fields that have none. Those

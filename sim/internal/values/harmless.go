@@ -60,8 +60,8 @@ func (g *generator) harmlessMap(s *site, value map[string]any) any {
 			continue
 		}
 		inner := g.harmless(c, value[key])
-		if inner == nil && (s.node.isRequired(key) || c.node.isScalar() && s.node.isStruct() && c.shape == nil) {
-			inner = g.least(c, 0)
+		if inner == nil && s.node.isStruct() {
+			inner = g.substitute(c)
 		}
 		if inner != nil {
 			out[key] = inner
@@ -71,6 +71,18 @@ func (g *generator) harmlessMap(s *site, value map[string]any) any {
 		return nil
 	}
 	return out
+}
+
+// substitute returns a value for a field of a struct in place of one that is not harmless, or nil if
+// the field is better left out.
+func (g *generator) substitute(s *site) any {
+	switch {
+	case s.present && !s.parent.isItem():
+		return s.value
+	case s.parent.node.isRequired(s.name), s.shape == nil && s.node.isScalar(), s.shape != nil && !s.shape.mounts && s.shape.with == "":
+		return g.least(s, 0)
+	}
+	return nil
 }
 
 // isCommand reports whether a string is, or is part of, a command line or a path.
@@ -139,10 +151,10 @@ func harmlessText(name, text string) (string, bool) {
 		end := strings.IndexAny(text+":", ":/")
 		return reserved(text[:end]) + hostOrIP.ReplaceAllStringFunc(text[end:], reserved), true
 	}
-	if named(name, imageNames) && !strings.Contains(strings.Split(text, "/")[0], ".") || named(name, imageNames) && !strings.Contains(text, "/") {
+	if registry, _, nested := strings.Cut(text, "/"); named(name, imageNames+" *repository") && (!nested || !strings.Contains(registry, ".")) {
 		return "registry.example.com/" + strings.ReplaceAll(text, "localhost:", "localhost-"), true
 	}
-	if fileName.MatchString(text) || named(name, labelKeyNames) && notIP != nil && !strings.Contains(text, ":") {
+	if fileName.MatchString(text) || named(name, labelKeyNames) && (notIP != nil || named(name, "*version")) && !strings.Contains(text, ":") {
 		return text, true
 	}
 	return hostOrIP.ReplaceAllStringFunc(text, reserved), true

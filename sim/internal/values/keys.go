@@ -33,8 +33,13 @@ func (k *metadataKey) candidates() (all []any) {
 			all = append(all, safe)
 		}
 	}
-	if named(k.name, "*topology*") {
+	switch {
+	case named(k.name, "*topology*"):
 		return append(all, corev1.LabelHostname, corev1.LabelTopologyZone)
+	case named(k.name, "*duration *interval *timeout *ttl"):
+		return append(all, "1h", "2h")
+	case named(k.name, "*limit *count *replicas *seconds"):
+		return append(all, "2", "3")
 	}
 	return append(all, "true", "false")
 }
@@ -49,7 +54,7 @@ func (c *Corpus) metadataKeys(e *examples) []metadataKey {
 	for _, k := range c.keys {
 		if len(e.at(PathOf("metadata", k.in, k.name).String())) > 0 {
 			used = append(used, k)
-		} else if !k.written && strings.Contains(k.name, "/") {
+		} else if !k.written && strings.Contains(k.name, "/") && !strings.Contains(k.name, ".kubernetes.io/") {
 			others = append(others, k)
 		}
 	}

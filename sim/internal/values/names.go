@@ -20,7 +20,7 @@ const (
 	measureNames = "*seconds *second *secs *sec *ms *millis *milliseconds *minutes *hours *days *timeout *interval *period *ttl *bytes *mb *gb *kb *mib *gib " +
 		"*percent *percentage *utilization *weight *priority *user *group *uid *gid *id *mode *code *version *mtu *keySize " + portNames
 	// labelKeyNames are strings that look like host names, but are keys or API groups.
-	labelKeyNames = "*key *keys *label *labels *labelName *group *groups *apiVersion *finalizer *finalizers *fieldPath"
+	labelKeyNames = "*key *keys *label *labels *labelName *group *groups *apiVersion *finalizer *finalizers *fieldPath type *version"
 )
 
 // named reports whether a field name matches one of the patterns, which are separated by spaces and

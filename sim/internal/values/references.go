@@ -1,6 +1,7 @@
 package values
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -64,7 +65,7 @@ func (g *generator) referentKind(field string, n *node, value map[string]any) st
 		}
 		return "Secret"
 	}
-	if kind := g.corpus.kindNamedBy(field, asString(g.sample["kind"])); kind != "" {
+	if kind := cmp.Or(g.kindsByField[field], g.corpus.kindNamedBy(field, asString(g.sample["kind"]))); kind != "" {
 		return kind
 	}
 	if field != "name" && !named(field, "*key") && named(n.description, "*secret* *configmap*") && !saysOutput.MatchString(n.description) {
@@ -73,6 +74,11 @@ func (g *generator) referentKind(field string, n *node, value map[string]any) st
 		}
 	}
 	return ""
+}
+
+// isReference reports whether a site is a struct that names an object of a known kind.
+func (g *generator) isReference(s *site) bool {
+	return s.node.props["name"] != nil && g.referentKind(s.name, s.node, nil) != ""
 }
 
 // references returns the references in the value of a field. n is its schema, and may be nil.
@@ -96,6 +102,10 @@ func (g *generator) references(field string, n *node, value any, depth int) (all
 		if name := asString(v["name"]); name != "" && depth > 0 {
 			if kind := g.referentKind(field, n, v); kind != "" {
 				all = append(all, reference{referent{kind, name}, field, keysIn(v)})
+				if key := n.props["key"]; key != nil && key.description == "" && kind == "ConfigMap" && !named(field, "*configMap*") {
+					// Without descriptions, the selectors of both kinds look alike.
+					all = append(all, reference{referent{"Secret", name}, field, keysIn(v)})
+				}
 			}
 		}
 		for _, key := range sortedKeys(v) {
@@ -129,13 +139,26 @@ func keysIn(reference map[string]any) (keys []string) {
 // noteReferences records what the sample and the examples of its kind refer to.
 func (g *generator) noteReferences() {
 	g.existing = map[referent]bool{{"ServiceAccount", "default"}: true, {"StorageClass", "standard"}: true, {"ConfigMap", "kube-root-ca.crt"}: true}
-	g.keys = map[referent][]string{}
+	g.keys, g.keysByField, g.kindsByField = map[referent][]string{}, map[string][]string{}, map[string]string{}
+	for _, example := range g.examples.objects {
+		eachValue(nil, example.Object["spec"], func(p Path, value any) {
+			for _, kind := range []string{"ConfigMap", "Secret"} {
+				field := p[len(p)-1].Key
+				if g.corpus.keysOf(referent{kind, asString(value)}) != nil && named(field, "*config* *secret* *cert* *credential*") {
+					g.kindsByField[field] = kind
+				}
+			}
+		})
+	}
 	for _, r := range g.references("", g.kind.root, g.sample, 0) {
 		g.existing[r.referent] = true
 	}
 	for _, example := range g.examples.objects {
 		for _, r := range g.references("", g.kind.root, example.Object, 0) {
 			g.keys[r.referent] = append(g.keys[r.referent], r.keys...)
+			if len(g.keysByField[r.field]) == 0 {
+				g.keysByField[r.field] = g.corpus.keysOf(r.referent)
+			}
 		}
 	}
 }
@@ -159,6 +182,7 @@ func (g *generator) newReferences(c Change) (all []reference) {
 		}
 		for _, r := range g.references(s.name, s.node, part, len(s.path)) {
 			if !g.existing[r.referent] {
+				r.keys = slices.Concat(r.keys, g.keysByField[r.field])
 				r.field = s.name + " " + r.field
 				all = append(all, r)
 			}
@@ -173,8 +197,8 @@ func (g *generator) namesUnknown(s *site) bool {
 	if n.items != nil {
 		n = n.items
 	}
-	if n.typ != "string" || len(n.enum) > 0 || s.shape != nil || s.key != nil {
+	if n.typ != "string" && n.props["name"] == nil || len(n.enum) > 0 || s.shape != nil || s.key != nil {
 		return false
 	}
-	return named(s.name, "*ref *refs *className *nodes *pods *podName *podNames *nodeNames") || s.name == "name" && named(s.parent.name, "*ref *refs *reference")
+	return named(s.name, "*ref *refs *className *nodes *pods *podName *podNames *nodeNames") || named(s.name, "name kind group apiGroup apiVersion") && named(s.parent.name, "*ref *refs *reference")
 }

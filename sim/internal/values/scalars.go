@@ -27,7 +27,9 @@ func (g *generator) scalars(s *site) []any {
 		return []any{true, false}
 	case n.quantity || n.typ == "string" && isQuantity(s.name, asString(current)):
 		return quantities(s.name, asString(current))
-	case n.typ != "string" && named(s.name, portNames):
+	case n.typ == "integer" && named(s.parent.name, "*nodePort *nodePorts"):
+		return []any{firstNodePort + g.uniquePort(s, 0)%nodePorts, firstNodePort + g.uniquePort(s, 1)%nodePorts}
+	case n.typ != "string" && (named(s.name, portNames) || named(s.parent.name, "ports") && !s.parent.isItem()):
 		return append([]any{g.uniquePort(s, 0), g.uniquePort(s, 1), g.uniquePort(s, 2)}, numbers(n, s.name, nil)...)
 	case n.intOrString && named(s.name, "*unavailable *available *surge"):
 		return []any{int64(1), "50%", int64(2)}
@@ -129,12 +131,13 @@ var stringsByName = []struct{ names, values string }{
 	{"*repository *repo", "registry.example.com/$NAME"},
 	{"*version *tag", "1.0.1|1.0.2|v1.0.1"},
 	{"*schedule *cron *cronExpression", "0 * * * *|30 * * * *|0 0 * * *"},
+	{"*updateStrategy", "RollingUpdate|OnDelete"},
 	{"*timeZone", "Etc/UTC|Europe/Berlin"},
 	{"*logLevel level *verbosity", "debug|info|error"},
 	{"*logFormat *logEncoding", "json|text"},
 	{"*scheme", "https|http"},
 	{"*email *emails *emailAddress *emailAddresses", "$NAME@example.com"},
-	{"*cidr *cidrs *cidrBlock *cidrBlocks *subnet *subnets *sourceRanges", "192.0.2.0/24|198.51.100.0/24|203.0.113.0/24"},
+	{"*cidr *cidrs *cidrBlock *cidrBlocks *subnet *subnets *sourceRanges *ipRanges", "192.0.2.0/24|198.51.100.0/24|203.0.113.0/24"},
 	{"*ip *ips *ipAddress *ipAddresses *gateway *nameservers", "192.0.2.10|192.0.2.11|192.0.2.12"},
 	{urlNames, "https://$NAME.example.com"},
 	{addressNames, "$NAME.example.com:$PORT"},
@@ -142,7 +145,9 @@ var stringsByName = []struct{ names, values string }{
 	{portNames, "$PORT"},
 	{"*portName", "p$ID"},
 	{"*subPath", "$NAME"},
+	{"*fieldPath", "metadata.name|metadata.namespace"},
 	{pathNames, "/dev/null/$NAME"}, // nothing can be created or run there
+	{"duration *lifetime *validity", "24h|48h"},
 	{"*duration *timeout *interval *period *ttl *delay *retention *wait *maxAge *deadline *frequency", "5m|10m|1h"},
 	{"*topologyKey *topology", "kubernetes.io/hostname|kubernetes.io/os"},
 	{"*percent *percentage *fraction", "50%|25%"},
@@ -174,11 +179,18 @@ func (g *generator) text(s *site, current string, i int) string {
 		values = namespaceOf(g.sample)
 	case s.name == "kind" && g.referentKind(s.parent.name, s.parent.node, nil) != "":
 		values = g.referentKind(s.parent.name, s.parent.node, nil)
+	case named(s.name, "group apiGroup") && s.parent.node.props["kind"] != nil:
+		values, _, _ = strings.Cut(asString(g.sample["apiVersion"]), "/")
+	case s.name == "apiVersion":
+		values = asString(g.sample["apiVersion"])
 	}
 	for _, rule := range stringsByName {
 		if values == "" && named(s.name, rule.names) {
 			values = rule.values
 		}
+	}
+	if values == "" && named(s.node.description, "*duration*") {
+		values = stringsByFormat["duration"]
 	}
 	if values == "" {
 		return g.uniqueName(s, i)
@@ -191,6 +203,15 @@ func (g *generator) text(s *site, current string, i int) string {
 func (g *generator) expand(text string, s *site, i int) string {
 	if !strings.Contains(text, "$") {
 		return text
+	}
+	if text == "$STORAGE" {
+		var current string
+		eachValue(nil, s.value, func(p Path, v any) {
+			if p[len(p)-1].Key == "storage" {
+				current = asString(v)
+			}
+		})
+		return asString(quantities("", current)[i%2])
 	}
 	text = strings.ReplaceAll(text, "$NAME", g.uniqueName(s, i))
 	text = strings.ReplaceAll(text, "$FIRST", g.uniqueName(s, 0))
@@ -211,7 +232,9 @@ func (g *generator) fromDescription(s *site) (all []any) {
 	if s.node.typ == "string" && strings.ContainsAny(s.node.description, "\"`'") && !named(s.name, "*name "+portNames) {
 		for _, sentence := range introduction.FindAllStringSubmatch(s.node.description, maxValues) {
 			for _, match := range quoted.FindAllStringSubmatch(sentence[2], maxEntries) {
-				found = append(found, match[1])
+				if mention, _, _ := strings.Cut(match[1], "="); s.parent.node.props[mention] == nil { // not the name of a field
+					found = append(found, match[1])
+				}
 			}
 		}
 	}

@@ -58,7 +58,7 @@ func nodeOf(s map[string]any, depth int) *node {
 		n.compiled = sync.OnceValue(func() *regexp.Regexp { re, _ := regexp.Compile(n.pattern); return re })
 	}
 	n.readConstraints(s)
-	if items := asMap(s["items"]); items != nil {
+	if items := asMap(s["items"]); items != nil && n.typ != "object" {
 		n.items = nodeOf(items, depth+1)
 	}
 	if values := asMap(s["additionalProperties"]); values != nil {

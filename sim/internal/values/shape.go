@@ -8,7 +8,7 @@ import (
 
 // A shape holds the values for one of Kubernetes' types or fields. Values are YAML, in which $NAME,
 // $ID, $PORT and $NODEPORT stand for a name, a short suffix and ports that no other value has.
-// $FIRST is the $NAME of the first value.
+// $FIRST is the $NAME of the first value, and $STORAGE a volume size above the sample's.
 type shape struct {
 	// names are patterns for the field's name. If like is set, they count only for a field that has
 	// no schema.
@@ -22,6 +22,7 @@ type shape struct {
 	only  string // patterns that the field's name must match in any case
 	under string // patterns that the parent's name must match
 	next  string // a property that the parent must have
+	was   string // patterns that the sample's value must match
 	not   string // a property that the parent must not have
 
 	values []string // without values, the field is skipped
@@ -57,7 +58,8 @@ func shapeOf(s *site) *shape {
 func (sh *shape) matches(s *site) bool {
 	siblings := s.parent.node.props
 	if sh.next != "" && siblings[sh.next] == nil || sh.not != "" && siblings[sh.not] != nil ||
-		sh.only != "" && !named(s.name, sh.only) || sh.under != "" && !named(s.parent.name, sh.under) {
+		sh.only != "" && !named(s.name, sh.only) || sh.under != "" && !named(s.parent.name, sh.under) ||
+		sh.was != "" && !named(asString(s.value), sh.was) {
 		return false
 	}
 	if sh.like == nil {
@@ -128,7 +130,7 @@ func fill(text string, expand func(string) string, port int64) any {
 	return visit(parsed)
 }
 
-var anyPlaceholder = strings.NewReplacer("$NAME", "x-1a", "$FIRST", "x-1a", "$ID", "1a")
+var anyPlaceholder = strings.NewReplacer("$NAME", "x-1a", "$FIRST", "x-1a", "$ID", "1a", "$STORAGE", "1Gi")
 
 // suits reports whether a value of a shape has the type of a schema and some of its fields.
 func suits(n *node, text string) bool {

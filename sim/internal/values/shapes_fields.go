@@ -6,12 +6,11 @@ var noSuchLabel = []badValue{{FitsNoNode, `{example.com/no-such-label: x}`}}
 // counts.
 var fieldShapes = []shape{
 	// Metadata.
-	{names: "*nodeSelector *nodeLabels", own: true, values: []string{`{kubernetes.io/os: linux}`, `{kubernetes.io/arch: amd64}`}, bad: noSuchLabel},
+	{names: "*nodeSelector *nodeLabels *nodeAffinityLabels *nodeSelectorLabels", own: true, values: []string{`{kubernetes.io/os: linux}`, `{kubernetes.io/arch: amd64}`}, bad: noSuchLabel},
 	{
 		names: "*labels *annotations", extend: true, own: true,
 		values: []string{`{example.com/$FIRST: a}`, `{example.com/$FIRST: b}`, `{example.com/$NAME: c}`},
 	},
-	{names: "finalizers ownerReferences"},
 
 	// Pods.
 	{
@@ -21,19 +20,20 @@ var fieldShapes = []shape{
 	{names: "schedulerName", own: true, values: []string{"default-scheduler"}, bad: []badValue{{FitsNoNode, "no-such-scheduler"}}},
 	{names: "*pullPolicy", own: true, values: []string{"Always", "IfNotPresent"}},
 	{names: "dnsPolicy", own: true, values: []string{"Default", "ClusterFirstWithHostNet", "ClusterFirst"}},
-	{names: "restartPolicy", next: "image"},
-	{names: "restartPolicy", own: true, values: []string{"Always", "OnFailure", "Never"}},
+	{names: "restartPolicy", was: "OnFailure Never", own: true, values: []string{"OnFailure", "Never"}},
+	{names: "restartPolicy"},
 	{names: "terminationMessagePolicy", values: []string{"FallbackToLogsOnError", "File"}},
 	{names: "hostname subdomain", next: "containers", own: true, values: []string{"$NAME", "$NAME"}},
 	{names: "os", next: "containers", own: true, values: []string{"{name: linux}"}},
 	{names: "runAsUser runAsGroup fsGroup", values: []string{"1001", "1002"}},
 	{names: "hostNetwork hostPID hostIPC", own: true, values: []string{"true", "false"}},
 	{names: "hostUsers", own: true, values: []string{"true"}},
-	{names: "activeDeadlineSeconds priority preemptionPolicy overhead resources hostnameOverride workloadRef schedulingGroup evictionResponders", next: "containers"},
+	{names: "activeDeadlineSeconds priority preemptionPolicy overhead hostnameOverride workloadRef schedulingGroup evictionResponders", next: "containers"},
 	{names: "hostPath readinessGates schedulingGates resourceClaims volumeDevices restartPolicyRules requiredDuringScheduling*"},
 	{names: "resizePolicy", values: []string{`[{resourceName: cpu, restartPolicy: NotRequired}]`, `[{resourceName: memory, restartPolicy: NotRequired}]`}},
 	{names: "requests", own: true, values: []string{`{cpu: 100m}`, `{cpu: 200m}`, `{memory: 256Mi}`}, bad: []badValue{{FitsNoNode, `{cpu: "1000"}`}}},
 	{names: "limits", own: true, values: []string{`{cpu: "2"}`, `{cpu: "3"}`, `{memory: 4Gi}`}},
+	{names: "zone", own: true, values: []string{"zone-a"}},
 	{names: "topologyKey", own: true, values: []string{"kubernetes.io/hostname", "kubernetes.io/os"}},
 
 	// Workloads.

@@ -7,7 +7,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// Parts of node affinities. Every node of the simulated cluster runs Linux on amd64.
+// Parts of values. Every node of the simulated cluster runs Linux on amd64.
 const (
 	onLinux      = `{matchExpressions: [{key: kubernetes.io/os, operator: In, values: [linux]}]}`
 	onAMD64      = `{matchExpressions: [{key: kubernetes.io/arch, operator: In, values: [amd64]}]}`
@@ -17,11 +17,15 @@ const (
 	prefersAMD64 = `{preferredDuringSchedulingIgnoredDuringExecution: [{weight: 10, preference: ` + onAMD64 + `}]}`
 	somePods     = `{matchLabels: {example.com/group: $NAME}}`
 	prefersPods  = `{preferredDuringSchedulingIgnoredDuringExecution: [{weight: 10, podAffinityTerm: {topologyKey: kubernetes.io/hostname, labelSelector: ` + somePods + `}}]}`
+	largerClaim  = `{accessModes: [ReadWriteOnce], resources: {requests: {storage: $STORAGE}}}`
 	smallClaim   = `{accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}`
 )
 
 // typeShapes are the shapes of Kubernetes' types. The first match counts.
 var typeShapes = []shape{
+	{names: "*probe lifecycle", under: "*initContainers"},
+	{names: "resources", next: "ephemeralContainers"}, // a pod's own resources must cover those of its containers
+	{names: "selector", next: "revisionHistoryLimit"}, // a workload's selector must match its template
 	{
 		names: "affinity", like: corev1.Affinity{}, needs: "nodeAffinity", own: true, loose: true,
 		values: []string{`{nodeAffinity: ` + needsLinux + `}`, `{nodeAffinity: ` + prefersAMD64 + `}`, `{podAntiAffinity: ` + prefersPods + `}`},
@@ -45,7 +49,7 @@ var typeShapes = []shape{
 		values: []string{onLinux, onAMD64}, bad: []badValue{{FitsNoNode, onNoNode}},
 	},
 	{
-		like: metav1.LabelSelector{}, needs: "matchLabels", only: "*node*", own: true,
+		like: metav1.LabelSelector{}, needs: "matchLabels", only: "*nodeSelector *nodeLabelSelector *nodes", own: true,
 		values: []string{`{matchLabels: {kubernetes.io/os: linux}}`, onAMD64},
 		bad:    []badValue{{FitsNoNode, `{matchLabels: {example.com/no-such-label: x}}`}},
 	},
@@ -69,8 +73,8 @@ var typeShapes = []shape{
 		bad: []badValue{{FitsNoNode, `[{maxSkew: 1, topologyKey: example.com/no-such-label, whenUnsatisfiable: DoNotSchedule, labelSelector: ` + somePods + `}]`}},
 	},
 	{
-		like: corev1.VolumeResourceRequirements{}, needs: "requests", next: "accessModes", own: true,
-		values: []string{`{requests: {storage: 200Gi}}`, `{requests: {storage: 300Gi}}`},
+		like: corev1.VolumeResourceRequirements{}, needs: "requests", names: "resources", next: "accessModes", own: true,
+		values: []string{`{requests: {storage: $STORAGE}}`, `{requests: {storage: $STORAGE}}`},
 	},
 	{
 		names: "*resources", like: corev1.ResourceRequirements{}, needs: "requests limits", own: true,
@@ -82,8 +86,8 @@ var typeShapes = []shape{
 		bad: []badValue{{FitsNoNode, `{requests: {cpu: "1000", memory: 256Mi}, limits: {cpu: "1000", memory: 1Gi}}`}},
 	},
 	{
-		like: corev1.PersistentVolumeClaimSpec{}, needs: "accessModes resources", descend: true,
-		values: []string{smallClaim, `{accessModes: [ReadWriteOnce], resources: {requests: {storage: 2Gi}}}`},
+		like: corev1.PersistentVolumeClaimSpec{}, needs: "accessModes resources", descend: true, extend: true,
+		values: []string{largerClaim, largerClaim},
 	},
 	{
 		names: "*probe", like: corev1.Probe{}, needs: "periodSeconds failureThreshold", own: true,
@@ -122,7 +126,7 @@ var typeShapes = []shape{
 		values: []string{`{sizeLimit: 1Gi}`, `{medium: Memory}`},
 	},
 	{
-		names: "*volumeMounts", like: corev1.VolumeMount{}, needs: "name mountPath", list: true, own: true, extend: true, mounts: true,
+		names: "*volumeMounts", like: corev1.VolumeMount{}, needs: "name mountPath", only: "*mounts", list: true, own: true, extend: true, mounts: true,
 		values: []string{`[{name: $NAME, mountPath: /dev/null/$NAME}]`, `[{name: $NAME, mountPath: /dev/null/$NAME, readOnly: true}]`},
 	},
 	{
@@ -170,6 +174,14 @@ var typeShapes = []shape{
 	{
 		names: "pdb *podDisruptionBudget", like: policyv1.PodDisruptionBudgetSpec{}, needs: "minAvailable maxUnavailable", own: true, loose: true,
 		values: []string{`{maxUnavailable: 1}`, `{minAvailable: 1}`, `{maxUnavailable: 2}`},
+	},
+	{
+		like: corev1.SecretVolumeSource{}, needs: "secretName defaultMode",
+		values: []string{`{secretName: $NAME}`, `{secretName: $NAME}`},
+	},
+	{
+		like: corev1.ConfigMapVolumeSource{}, needs: "name defaultMode",
+		values: []string{`{name: $NAME}`, `{name: $NAME}`},
 	},
 	{
 		like: corev1.SecretKeySelector{}, needs: "name key optional",

@@ -25,7 +25,10 @@ func (g *generator) siblings(s *site, value any) (with []Change, ok bool) {
 			needed = patched(asMap(g.seed(parent)), nil)
 		}
 		g.enable(at, needed)
-		if at.shape != nil && at.shape.with != "" && (at != s || !reflect.DeepEqual(value, s.node.zero())) {
+		if at == s && named(s.name, "*key") && asString(asMap(parent.value)["name"]) != "" && g.isReference(parent) {
+			needed["name"] = g.uniqueName(s, 0) // the sample's Secret or ConfigMap lacks the new key
+		}
+		if at.shape != nil && at.shape.with != "" && (at != s || value == false || !reflect.DeepEqual(value, s.node.zero())) {
 			for name, v := range asMap(parse(at.shape.with)) {
 				if p := parent.node.props[name]; p != nil && (v == nil || p.accepts(v)) {
 					needed[name] = v

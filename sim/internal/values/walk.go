@@ -70,6 +70,8 @@ func (g *generator) describe(s *site) {
 	declared := s.node
 	var n node
 	switch {
+	case named(s.name, "*claimTemplate") || s.isItem() && named(s.name, "*claimTemplates"):
+		n = *nodeOfType(corev1.PersistentVolumeClaim{})
 	case len(examples) == 0 && named(s.name, "podTemplate podTemplateSpec"):
 		n = *nodeOfType(corev1.PodTemplateSpec{})
 	case len(examples) == 0 || declared.typ == "object" && asMap(examples[0]) == nil:
