@@ -144,10 +144,11 @@ func TestNothingToSteal(t *testing.T) {
 	wantLines(t, strings.Join(linesOf(r, "user: steal"), "\n"), "ctl-2 does not lead: ctl holds Lease default/ctl")
 }
 
+// TestElectionInATree checks that a controller from a source tree may name its Lease.
 func TestElectionInATree(t *testing.T) {
 	sc := parseScenario(t, "until: 10s\n")
 	sc.Controllers = []story.Controller{{Name: "c", Type: sim.TypeTree, Lease: "default/c", Pos: story.Pos{File: "x.yaml", Line: 3, Column: 5}}}
-	if _, err := packs.Simulator().Compile(sc); err == nil || !strings.Contains(err.Error(), "x.yaml:3:5: leaderElection: a controller of type tree elects its leader in its own code") {
+	if _, err := packs.Simulator().Compile(sc); err != nil {
 		t.Errorf("error %v", err)
 	}
 }

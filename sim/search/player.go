@@ -75,8 +75,9 @@ type referenceRun struct {
 	hashes   []uint64       // one hash for each step
 	index    map[string]int // the index of the step at each decision point
 	ground   map[Ground]bool
-	lastUser time.Duration // the time of the last timeline event
-	detailed *engine.Trace // the same run with call stacks, recorded on demand
+	lastUser time.Duration   // the time of the last timeline event
+	detailed *engine.Trace   // the same run with call stacks, recorded on demand
+	cached   map[string]bool // see cachedKinds; computed on demand
 }
 
 // NewPlayer executes a scenario without added faults, and fails if that run hangs or is
@@ -145,13 +146,15 @@ func (p *Player) replay(s fault.Schedule, exchanges bool) *sim.Result {
 
 // locate repeats a failing run with call stacks, and returns the code to look at.
 func (p *Player) locate(failing *sim.Result, schedule fault.Schedule, cause Cause) Code {
-	reference := func() *engine.Trace {
-		if p.reference.detailed == nil {
-			p.reference.detailed = p.replay(p.reference.faults, true).Trace
-		}
-		return p.reference.detailed
+	return p.analyzer.Locate(failing, p.replay(schedule, true).Trace, p.detailedReference, schedule, cause)
+}
+
+// detailedReference returns the reference run with its requests and call stacks.
+func (p *Player) detailedReference() *engine.Trace {
+	if p.reference.detailed == nil {
+		p.reference.detailed = p.replay(p.reference.faults, true).Trace
 	}
-	return p.analyzer.Locate(failing, p.replay(schedule, true).Trace, reference, schedule, cause)
+	return p.reference.detailed
 }
 
 // runnerOf returns the runner for a variant, or nil if its controllers run in this process.

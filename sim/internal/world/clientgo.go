@@ -4,6 +4,7 @@ import (
 	"context"
 	"net/http"
 	"runtime/debug"
+	"strconv"
 	"sync"
 
 	"github.com/go-logr/logr"
@@ -13,8 +14,21 @@ import (
 	"k8s.io/klog/v2"
 	ctrllog "sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/story"
 )
+
+// clientSettings are the settings of the controllers' client libraries (see story.StreamedLists).
+var clientSettings = standin.Settings(struct {
+	StreamedLists bool `setting:"client-go.streamedLists" about:"whether informers of controllers from source trees use streamed lists (WatchList) if their client-go does by default, as it does since 0.35; otherwise they list and then watch"`
+}{})
+
+// streamsLists reports whether the scenario lets controllers from source trees use streamed lists.
+func (s *Story) streamsLists() bool {
+	on, _ := strconv.ParseBool(s.Given.Settings[story.StreamedLists]) // false if unset
+	return on
+}
 
 // overrideGlobals replaces, once, the global state of client-go and controller-runtime that would
 // disturb runs:

@@ -3,11 +3,13 @@ package world
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/lease"
+	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
@@ -15,20 +17,20 @@ import (
 // The old leader notices when it next renews, and keeps working until its renew deadline passes.
 // The errors become step outcomes, which are hashed, so their text must not change.
 func (w *World) steal(process string) error {
-	i := slices.IndexFunc(w.Story.Controllers, func(c story.Controller) bool { return c.Name == process && c.Lease != "" })
-	if i < 0 {
+	c, election := w.electionOf(process)
+	if election == nil {
 		return fmt.Errorf("%s elects no leader", process)
 	}
-	ref := engine.ParseKey("Lease", w.Story.Controllers[i].Lease)
-	lease, err := w.API.Get(ref)
+	ref := election.Ref
+	held, err := w.API.Get(ref)
 	if err != nil {
 		return err
 	}
-	spec, _ := lease.Content()["spec"].(map[string]any)
-	if spec["holderIdentity"] != process {
+	if election.Holder != process {
+		spec, _ := held.Content()["spec"].(map[string]any)
 		return fmt.Errorf("%s does not lead: %v holds %s", process, spec["holderIdentity"], ref)
 	}
-	heirs := w.Story.Replicas()[w.Story.Controllers[i].Lease]
+	heirs := w.Story.Replicas()[c.Lease]
 	heir := heirs[(slices.Index(heirs, process)+1)%len(heirs)]
 	if heir == process {
 		return fmt.Errorf("%s has no other replica", process)
@@ -37,4 +39,32 @@ func (w *World) steal(process string) error {
 	merge := fmt.Sprintf(`{"spec":{"holderIdentity":%q,"acquireTime":%q,"renewTime":%q}}`, heir, now, now)
 	_, err = w.API.Patch(ref, types.MergePatchType, []byte(merge), "")
 	return err
+}
+
+// electionOf returns the controller that runs as a process, and the current state of its leader
+// election. The election is nil if it has none.
+func (w *World) electionOf(process string) (story.Controller, *lease.Election) {
+	for _, c := range w.Story.Controllers {
+		if c.Name == process && c.Lease != "" {
+			return c, lease.After(w.Engine.Trace(), c.Lease, w.Story.Replicas()[c.Lease])
+		}
+	}
+	return story.Controller{}, nil
+}
+
+// lostLease reports whether a process that runs its own leader election has lost the Lease.
+func (w *World) lostLease(process string, now time.Duration) bool {
+	c, election := w.electionOf(process)
+	return c.ElectsItself() && election.Lost(process, now)
+}
+
+// excusePanics turns the panic of a process that has lost its Lease into an exit. Some programs panic
+// on purpose there, to stop at once.
+func (w *World) excusePanics(now time.Duration, arrivals []lockstep.Arrival) []lockstep.Arrival {
+	for i := range arrivals {
+		if a := &arrivals[i]; a.Kind == lockstep.Panic && w.lostLease(a.Process, now) {
+			a.Kind = lockstep.Exit
+		}
+	}
+	return arrivals
 }

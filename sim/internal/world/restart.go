@@ -38,7 +38,7 @@ func (w *World) exited(process, text string) {
 	if e.count > 0 {
 		after = min(secondRestart<<min(e.count-1, 10), maxRestart)
 	}
-	if text != election.ErrDeposed.Error() { // exiting after losing the leader election is correct
+	if text != election.ErrDeposed.Error() && !w.lostLease(process, now) && !w.Engine.APIDown() { // exiting after losing the leader election, or without an API server, is correct
 		e.count++
 	}
 	e.last, e.restartDelay = now, after

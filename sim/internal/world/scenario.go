@@ -40,9 +40,6 @@ func (m *Simulator) Compile(s *story.Scenario) (*Story, error) {
 	if err := dryRunObjects(s, m.resources); err != nil {
 		return nil, err
 	}
-	if err := checkLeaderElection(s); err != nil {
-		return nil, err
-	}
 	story := &Story{Scenario: s, sim: m, spec: spec, whens: map[int]*expr.Program{}, fakes: m.fakes, activeFakes: s.Given.StandIns}
 	story.addReal()
 	if err := story.addStages(); err != nil {
@@ -86,17 +83,6 @@ func (s *Story) addStages() error {
 
 // TypeTree is the type of a controller that package tree builds from its own source tree.
 const TypeTree = story.TypeTree
-
-// checkLeaderElection rejects leaderElection on a controller built from a source tree, because only
-// its binding could start the election.
-func checkLeaderElection(s *story.Scenario) error {
-	for _, c := range s.Controllers {
-		if c.Lease != "" && c.Type == TypeTree {
-			return fmt.Errorf("%s:%d:%d: leaderElection: a controller of type %s elects its leader in its own code", c.Pos.File, c.Pos.Line, c.Pos.Column, TypeTree)
-		}
-	}
-	return nil
-}
 
 // Simulator returns the simulator that compiled the scenario.
 func (s *Story) Simulator() *Simulator { return s.sim }

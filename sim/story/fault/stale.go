@@ -42,10 +42,13 @@ func (s *Stale) Fields(r *syntax.Reader) syntax.Fields {
 }
 
 // Rules implements syntax.Ruled. The scenario needs several kube-apiserver replicas.
-func (s *Stale) Rules(r *syntax.Reader) []syntax.Rule {
-	return needs(r, "stale", func(at syntax.Pos) {
+func (s *Stale) Rules(r *syntax.Reader) []syntax.Rule { return needsReplicas(r, stale) }
+
+// needsReplicas returns the rule that a scenario with the field has several kube-apiserver replicas.
+func needsReplicas(r *syntax.Reader, field string) []syntax.Rule {
+	return needs(r, field, func(at syntax.Pos) {
 		if r.FrontEnds < 2 {
-			r.Errorf(at, "stale: a stale read needs several kube-apiserver replicas: expected kube-apiserver.replicas: 2 in given.settings")
+			r.Errorf(at, "%s: a stale read needs several kube-apiserver replicas: expected kube-apiserver.replicas: 2 in given.settings", field)
 		}
 	})
 }

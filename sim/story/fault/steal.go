@@ -10,8 +10,9 @@ import (
 type Steal bool
 
 var _ = register[Steal](syntax.Word{
-	Name:  "steal",
-	About: "Another replica takes the leader's Lease just before this decision point. The old leader notices at its next renewal.",
+	Name: "steal",
+	About: "Another replica takes the leader's Lease just before this decision point. The old leader notices at its next renewal. " +
+		"A program that chooses its own identity does not recognize the new holder, so the next leader starts once the Lease has expired.",
 	Example: `point: "web-controller-1: update Pod default/web #1"
 steal: true`,
 }, Search{
