@@ -65,7 +65,8 @@ var flagOverrides = map[string]string{
 	// No client requests metrics, and generating their certificate costs a second per run.
 	"--metrics-bind-address": "0",
 	"--diagnostics-address":  "0",
-	// A single replica does not need to renew a lease every two seconds.
+	// A single replica does not need to renew a lease every two seconds. In a scenario with
+	// leaderElection, lockstep turns these on again.
 	"--leader-elect":           "false",
 	"--enable-leader-election": "false",
 	"--leader-election":        "false",
@@ -89,6 +90,22 @@ func overrideFlags(args []string) (kept []string) {
 		}
 	}
 	return kept
+}
+
+// electionFlag reports whether the arguments turn leader election on, and whether they set a flag for
+// it at all.
+func electionFlag(args []string) (on, set bool) {
+	for i, arg := range args {
+		if flagOverrides["--"+flagName(arg)] != "false" {
+			continue
+		}
+		_, value, joined := strings.Cut(arg, "=")
+		if !joined && i+1 < len(args) {
+			value = args[i+1]
+		}
+		on, set = value != "false", true
+	}
+	return on, set
 }
 
 // setsFlag reports whether one of the arguments sets the named flag.

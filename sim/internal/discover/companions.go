@@ -38,7 +38,7 @@ func (o *Operator) findCompanions(own *workload, all []Object) (processes []Comp
 		if slices.ContainsFunc(processes, func(p Companion) bool { return p.Name == name }) {
 			continue // skip a duplicate name: another container of one Deployment, or a Deployment in another namespace
 		}
-		pod := w.pod(all)
+		pod, _ := w.pod(all)
 		pod.Env = withPodEnv(pod.Env, pod.Namespace)
 		processes = append(processes, Companion{Name: name, Program: program, Pod: pod})
 	}

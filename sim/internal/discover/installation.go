@@ -48,7 +48,8 @@ func (o *Operator) findInstallation(repo *repository, options Options) ([]Object
 		o.prefer(i)
 	}
 	o.Missing = slices.Concat(o.Missing, best.missing, best.workload.missingInitFiles())
-	o.Source, o.Pod = best.source, best.workload.pod(best.objects)
+	o.Source = best.source
+	o.Pod, o.ElectionTurnedOff = best.workload.pod(best.objects)
 	if o.chart, o.plain = best.chart, best.plain; best.partial {
 		o.incomplete = []string{"a part of the installation is missing (see above), and may have more roles"}
 	}

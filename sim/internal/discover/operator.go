@@ -22,6 +22,8 @@ type Operator struct {
 	Source string
 	// Pod holds the arguments, environment and files that the installation gives the program.
 	Pod lockstep.Pod
+	// ElectionTurnedOff reports that the installation turns leader election on, and Pod has it off.
+	ElectionTurnedOff bool
 	// Companions are the other processes of the repository that the installation starts.
 	Companions []Companion
 	// Installed are the objects of the installation, except CRDs and workloads.
@@ -67,6 +69,9 @@ func Find(dir string, options Options) (*Operator, error) {
 		return nil, err
 	}
 	o.Pod.Env, o.Pod.Args = withPodEnv(o.Pod.Env, o.Pod.Namespace), withUserArgs(o.Pod.Args, options.Args)
+	if elects, set := electionFlag(options.Args); set && !elects {
+		o.ElectionTurnedOff = false
+	}
 	o.addImageFiles(repo)
 	o.findCRDs(installed)
 	o.dropRejected()

@@ -24,8 +24,9 @@ const (
 	nodeName = "node-a"
 )
 
-// pod returns the command, arguments, environment and mounts of the container.
-func (w *workload) pod(all []Object) lockstep.Pod {
+// pod returns the command, arguments, environment and mounts of the container. Leader election is
+// off in it; elects reports whether the container turns it on.
+func (w *workload) pod(all []Object) (_ lockstep.Pod, elects bool) {
 	d, c := w.deployment, w.container
 	p := lockstep.Pod{
 		Namespace: w.namespace(), ServiceAccount: d.Spec.Template.Spec.ServiceAccountName,
@@ -36,6 +37,7 @@ func (w *workload) pod(all []Object) lockstep.Pod {
 		p.Command, command = command[0], command[1:]
 	}
 	command, _ = w.withoutInitFiles(command)
+	elects, _ = electionFlag(command)
 	for _, arg := range overrideFlags(command) {
 		p.Args = append(p.Args, expand(arg, p.Env))
 	}
@@ -69,8 +71,8 @@ func (w *workload) pod(all []Object) lockstep.Pod {
 			p.Files[strings.TrimSuffix(mount.MountPath, "/")+"/"] = ""
 		}
 	}
-	simplifyPod(&p)
-	return p
+	elects = simplifyPod(&p) || elects
+	return p, elects
 }
 
 // isProgramPath reports whether the first argument of a container without a command is the program.
@@ -85,17 +87,21 @@ func (w *workload) isProgramPath(arg string) bool {
 //   - leader election that the environment or a mounted file enables; see flagOverrides
 //   - client-go's cache mutation detector, which takes three quarters of a run's time
 //   - KUBECONFIG, which may point to a proxy sidecar that renames kinds
-func simplifyPod(p *lockstep.Pod) {
+//
+// It reports whether leader election was on.
+func simplifyPod(p *lockstep.Pod) (elects bool) {
 	delete(p.Env, "KUBE_CACHE_MUTATION_DETECTOR")
 	delete(p.Env, "KUBECONFIG")
 	for name, value := range p.Env {
 		if value == "true" && strings.Contains(name, "LEADER_ELECT") && !strings.Contains(name, "DISABLE") {
-			p.Env[name] = "false"
+			p.Env[name], elects = "false", true
 		}
 	}
 	for path, text := range p.Files {
 		p.Files[path] = strings.ReplaceAll(text, "leaderElect: true", "leaderElect: false")
+		elects = elects || p.Files[path] != text
 	}
+	return elects
 }
 
 // withPodEnv adds the downward API variables that most installations set and some programs require.
