@@ -67,14 +67,21 @@ func (p *Player) failedWrites(in windows) (all []fault.Schedule) {
 	return all
 }
 
-// conflictingUpdates returns schedules in which another client overtakes the first attempt of each
-// update of the processes under test.
+// conflictingUpdates returns schedules in which another client overtakes the last update of each
+// object in each window. An earlier conflict is often repaired by an unrelated event.
 func (p *Player) conflictingUpdates(in windows) []fault.Schedule {
 	var all fault.Schedule
-	for _, point := range p.firstWrites(in) {
-		if point.Verb == "update" {
-			all = append(all, engine.Fault{Point: point.String(), Effect: fault.ConcurrentWrite(true)})
+	place := map[write]int{}
+	for s := range p.candidateSteps(p.firstUserStep(), in) {
+		if s.Point.Verb != "update" || len(s.Changes) == 0 {
+			continue
 		}
+		w := write{in.index(s.At), s.Point.Name()}
+		if _, known := place[w]; !known {
+			place[w] = len(all)
+			all = append(all, engine.Fault{Effect: fault.ConcurrentWrite(true)})
+		}
+		all[place[w]].Point = s.Point.String()
 	}
 	return slices.Collect(slices.Chunk(all, maxFailedWrites))
 }
@@ -117,13 +124,15 @@ func (p *Player) firstUserStep() int {
 	return len(p.reference.steps)
 }
 
+// A write identifies the requests with one name in one window.
+type write struct {
+	window int
+	name   string
+}
+
 // firstWrites returns the writes of the processes under test that change something, follow the
 // first timeline event, and are the first of their name in their window.
 func (p *Player) firstWrites(in windows) (all []engine.Point) {
-	type write struct {
-		window int
-		name   string
-	}
 	first := map[write]int{}
 	for i := range p.reference.steps {
 		if s := &p.reference.steps[i]; engine.IsWrite(s.Point.Verb) {
