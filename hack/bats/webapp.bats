@@ -34,10 +34,18 @@ setup() {
 
 @test "each other mistake fails its own scenario" {
   local mistake
-  for mistake in foreground unwatched-child renamed-child sticky-field ignored-update node-error-dropped; do
+  for mistake in foreground unwatched-child renamed-child sticky-field ignored-update node-error-dropped conflict-event-dropped; do
     vmreplay run "scenarios/$mistake.yaml" --trees test/trees.yaml --tree "$mistake"
     assert_exit 1
   done
+}
+
+@test "returning nil on a conflict is a finding only if a predicate drops the event" {
+  vmreplay explore scenarios/conflict-returns-nil.yaml --trees test/trees.yaml --tree conflict-returns-nil --budget 30
+  assert_exit 0
+  vmreplay explore scenarios/conflict-returns-nil.yaml --trees test/trees.yaml --tree conflict-event-dropped --budget 30
+  assert_exit 1
+  assert_output --partial 'comes just after another client wrote the same object'
 }
 
 @test "try reports a missing verb once, goes on, and sees the fix" {
