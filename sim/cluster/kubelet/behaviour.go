@@ -2,6 +2,8 @@ package kubelet
 
 import (
 	"cmp"
+	"slices"
+	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/labels"
@@ -28,6 +30,11 @@ type Behaviour struct {
 
 // Never is the duration of something that never happens.
 const Never = time.Duration(-1)
+
+// UnreachableRegistry is the prefix of the images that no node can pull, unless a Behaviour says so.
+const UnreachableRegistry = "registry.invalid/"
+
+var never = Never
 
 // An Exit describes how containers exit on their own.
 type Exit struct {
@@ -69,6 +76,9 @@ func (b Behaviour) forContainer(c container) Behaviour {
 // behaviourFor merges the Behaviours that apply to a container. For each field, the first one that
 // sets it wins.
 func behaviourFor(all []Behaviour, pod map[string]any, c container) (is Behaviour) {
+	if strings.HasPrefix(c.image(), UnreachableRegistry) {
+		all = append(slices.Clip(all), Behaviour{Match: labels.Everything(), Image: c.image(), Pull: &never})
+	}
 	if len(all) == 0 {
 		return is
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
+	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/search"
 )
 
@@ -18,6 +19,9 @@ const exploreHelp = `explore runs a scenario under many schedules of injected fa
 watches, slow or failed requests, lost responses, crashes, stale restarts, clock skew and
 stolen leases. Every check must hold within --bound of the last fault. Failing runs are
 grouped by cause, and each cause is shrunk to its fewest faults.
+
+With --vary, explore also edits, deletes and disturbs the scenario's objects, and evaluates
+oracles that need no written check. See docs/histories.md.
 
 The findings depend on the seed and the budget, not on --jobs. With --for they also depend
 on the machine. See docs/search.md for baselines, shards and coverage.
@@ -27,12 +31,13 @@ on the machine. See docs/search.md for baselines, shards and coverage.
 func (a *app) exploreCommand() *cobra.Command {
 	s := &explore.Session{T: a.t, Meter: a.meter(true)}
 	var format, shard string
-	var expectRed bool
+	var expectRed, vary bool
 	c := &cobra.Command{
 		Use:   "explore PATH...",
 		Short: "search for combinations of faults and delays that break a scenario",
 		Long:  exploreHelp,
 		Example: `  vmreplay explore scenarios/ovn/live-migration.yaml --variant none --out found
+  vmreplay explore scenarios/deckhouse/plain-vm.yaml --variant none --vary
   vmreplay explore scenarios/ovn --variant wake --budget 40000 --jobs 2
   vmreplay explore scenarios/ovn --variant wake --shard 1/4 --format json > 1.json
   vmreplay explore scenarios --variant all --tree ~/portmover --package ./migration \
@@ -44,6 +49,12 @@ func (a *app) exploreCommand() *cobra.Command {
 			if s.Bound <= 0 {
 				err = errors.Join(err, fmt.Errorf("--bound: expected more than 0, found %s", s.Bound))
 			}
+			if vary && !c.Flags().Changed("histories") {
+				s.Histories = explore.DefaultHistories
+			}
+			if s.Histories > 0 && s.Options.Shards > 1 {
+				err = errors.Join(err, errors.New("--shard: the histories of --vary cannot be sharded: leave out one of the two"))
+			}
 			if err := errors.Join(err, positive("--depth", s.Options.Depth)); err != nil {
 				return err
 			}
@@ -53,6 +64,8 @@ func (a *app) exploreCommand() *cobra.Command {
 	a.searchFlags(c, s, search.DefaultBudget, &format)
 	f := c.Flags()
 	f.StringVar(&s.Selection.Variant, "variant", "", oneVariantUsage)
+	f.BoolVar(&vary, "vary", false, "also generate other histories of the scenario's objects, and check every run with the oracles")
+	f.IntVar(&s.Histories, "histories", 0, fmt.Sprintf("the number of runs without faults for each object; implies --vary, which runs %d", explore.DefaultHistories))
 	f.BoolVar(&s.Options.First, "first", false, "stop at the first finding that is not in the baseline")
 	f.IntVar(&s.Options.Depth, "depth", search.DefaultDepth, "how many faults are combined systematically: 1 for single faults, 2 for pairs too")
 	f.Uint64Var(&s.Seed, "seed", 1, "the seed of all randomness in the search and its runs")
@@ -91,6 +104,11 @@ func (a *app) explore(c *cobra.Command, s *explore.Session, paths []string, form
 	result, err := s.Run(ctx, paths)
 	if err != nil {
 		return a.searchError(err)
+	}
+	for _, remark := range result.Remarks {
+		if !a.quiet {
+			fmt.Fprintln(a.err, report.Printable(remark))
+		}
 	}
 	code := a.concludeSearch(s, result, ctx.Err() != nil, write)
 	if s.Out == "" && !a.quiet && slices.ContainsFunc(result.Reports, func(r *search.Report) bool { return r.New() > 0 }) {

@@ -44,6 +44,9 @@ func (a *app) prepareSearch(c *cobra.Command, s *explore.Session) error {
 		s.Options.Budget = explore.Unlimited
 	}
 	err := errors.Join(positive("--budget", s.Options.Budget), positive("--jobs", s.Jobs))
+	if c.Flags().Changed("histories") && s.Histories < 0 {
+		err = errors.Join(err, fmt.Errorf("--histories: expected at least 0, found %d", s.Histories))
+	}
 	if s.For < 0 {
 		err = errors.Join(err, fmt.Errorf("--for: expected a duration of at least 0, found %s", s.For))
 	}

@@ -14,10 +14,11 @@ import (
 )
 
 const tryHelp = `try finds bugs in an operator without any configuration. It discovers the program, its
-installation, CRDs and samples in the repository, generates scenarios that create, change
-and delete each sample, and runs the operator's own main function against a simulated
-cluster. It then injects faults and reports each run that ends differently, creates too
-many objects, never converges, panics, or sends a request that its roles deny.
+installation, CRDs and samples in the repository, and runs the operator's own main function
+against a simulated cluster. It sets and removes every field, deletes and edits children,
+fails pods and nodes, and then injects faults. It reports each run whose end state depends
+on the way to it, or that leaves objects behind, never converges, panics, or sends a
+request that its roles deny.
 
 After vmreplay init, it also replays the saved findings and searches your own scenarios.
 The repository is only read. Arguments after "--" are passed to the operator.
@@ -41,6 +42,8 @@ func (a *app) tryCommand() *cobra.Command {
 	c.Flags().StringVar(&o.Keep, "keep", "", "save the generated scenarios and the findings in this folder; files that you edited are kept")
 	c.Flags().BoolVar(&o.UnusedPermissions, "unused-permissions", false, "list the permissions of the installation's roles that no run without faults used")
 	a.searchFlags(c, o.Search, try.DefaultBudget, &format)
+	c.Flags().IntVar(&o.Search.Histories, "histories", 0, "the number of runs without faults for each kind (default: five times --budget)")
+	c.Flags().Lookup("for").Usage = "stop after this time, not counting the build; without --budget, search until then"
 	a.verbosityFlags(c.Flags(), "do not print progress or the names of written files", "")
 	return c
 }
@@ -83,6 +86,9 @@ func (a *app) try(c *cobra.Command, o *try.Options, format string) error {
 	}
 	if err := a.prepareSearch(c, o.Search); err != nil {
 		return err
+	}
+	if !c.Flags().Changed("histories") {
+		o.Search.Histories = try.HistoriesByBudget
 	}
 	if format == "table" { // findings are printed as they are found, and the summary follows them
 		a.logTo(a.out, o)

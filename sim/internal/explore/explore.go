@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"runtime"
+	"slices"
 	"testing"
 	"time"
 
@@ -42,6 +43,9 @@ type Session struct {
 	// For limits the real time of each scenario's search; 0 means no limit.
 	For  time.Duration
 	Jobs int
+	// Histories is how many other histories of each object run without faults. Run varies no history
+	// if it is 0.
+	Histories int
 	// Out is the folder for findings and journals; "" saves nothing.
 	Out    string
 	Resume bool
@@ -92,6 +96,8 @@ type Result struct {
 	// Unsaved is the error, if any, that kept findings or journals from being written. The reports
 	// are valid in spite of it.
 	Unsaved error
+	// Remarks say what the histories exercised, and what they left out.
+	Remarks []string
 	// BaselineScope is the scope of the entries that an update of the baseline adds.
 	BaselineScope baseline.Scope
 }
@@ -106,23 +112,33 @@ func (s *Session) Run(ctx context.Context, paths []string) (*Result, error) {
 	defer done()
 	result := Result{BaselineScope: baseline.PerScenario}
 	for i := range starts {
-		r, err := s.Search(ctx, &starts[i])
-		if r == nil {
+		before := len(result.Reports)
+		if err := s.searchStart(ctx, &starts[i], &result); err != nil {
 			return nil, errors.Join(err, s.Close(false))
 		}
-		result.Reports, result.Unsaved = append(result.Reports, r), errors.Join(result.Unsaved, err)
-		if ctx.Err() != nil || (s.Options.First && r.New() > 0) {
+		if ctx.Err() != nil || s.Options.First && slices.ContainsFunc(result.Reports[before:], func(r *search.Report) bool { return r.New() > 0 }) {
 			break
 		}
-	}
-	for i, r := range result.Reports {
-		result.Runs = append(result.Runs, s.Runs(&starts[i], r)...)
 	}
 	if s.Baseline != "" {
 		result.Runs = NewFirst(result.Runs)
 	}
 	result.Unsaved = errors.Join(result.Unsaved, s.Close(ctx.Err() == nil))
 	return &result, nil
+}
+
+// searchStart searches one scenario, with its other histories if they were asked for, and adds to result.
+func (s *Session) searchStart(ctx context.Context, start *Start, result *Result) error {
+	if s.Histories > 0 {
+		return s.vary(ctx, start, result)
+	}
+	r, err := s.Search(ctx, start)
+	if r == nil {
+		return err
+	}
+	result.Reports, result.Unsaved = append(result.Reports, r), errors.Join(result.Unsaved, err)
+	result.Runs = append(result.Runs, s.Runs(start, r)...)
+	return nil
 }
 
 // Search searches one scenario and saves its findings. If only saving fails, it returns both a

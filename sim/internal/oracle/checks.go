@@ -26,6 +26,8 @@ type Checks struct {
 	AtMost []check.Bound
 	// Periodic are the kinds of which the baseline runs kept creating objects.
 	Periodic []check.KeepsMaking
+	// Oracles adds the oracles.
+	Oracles bool
 	// Skipped names the general checks that fail even without faults. They are left out, so that the
 	// search can find other failures.
 	Skipped []string
@@ -63,6 +65,11 @@ func (c *Checks) general(timing Timing) []map[string]any {
 // Expect returns the entries of a scenario's expect list.
 func (c *Checks) Expect(timing Timing) []map[string]any {
 	all := c.general(timing)
+	for _, o := range oracles {
+		if c.Oracles && (!timing.Periodic || o.name == CleansUp) { // a cron schedule has no end state
+			all = append(all, Entry(o.name))
+		}
+	}
 	if len(c.AtMost) > 0 {
 		all = append(all, map[string]any{"name": NoMoreThanNeeded, "atMost": c.AtMost})
 	}
@@ -87,4 +94,13 @@ func (c *Checks) Skip(names []string, timing Timing) bool {
 	}
 	c.Skipped = slices.Concat(c.Skipped, names) // allocate a new slice: copies of Checks in other scenarios share the old one
 	return len(names) > 0
+}
+
+// Entry returns the entry of a scenario's expect list for the named oracle.
+func Entry(name string) map[string]any {
+	words := strings.Split(name, "-")
+	for i, word := range words[1:] {
+		words[i+1] = strings.ToUpper(word[:1]) + word[1:]
+	}
+	return map[string]any{"name": name, strings.Join(words, ""): true}
 }

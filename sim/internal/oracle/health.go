@@ -42,6 +42,9 @@ func (s State) Failing() bool {
 	return slices.ContainsFunc(s.troubles(), func(t trouble) bool { return t.definite })
 }
 
+// WorseThan reports whether a pod or a custom resource has a trouble that it does not have in other.
+func (s State) WorseThan(other State) bool { return len(s.newTroubles(other)) > 0 }
+
 func (s State) troubles() (all []trouble) {
 	for _, o := range s.sorted() {
 		switch {

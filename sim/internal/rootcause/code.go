@@ -74,6 +74,9 @@ func (a *Analyzer) Locate(failing *sim.Result, detailed *engine.Trace, reference
 // places returns the code around the write in which a failing run differs from the reference run.
 func (a *Analyzer) places(failing *sim.Result, detailed *engine.Trace, reference func() *engine.Trace, schedule fault.Schedule) (c Code) {
 	until := a.FirstFailed(failing).At
+	if written := CodeOfViolation(detailed, failing.Violations, a.FirstFailed(failing).Name, a.underTest); written != nil && len(schedule) == 0 {
+		return written
+	}
 	d, at, ok := a.compare(failing)
 	if !ok || directCause(detailed, until) != nil {
 		return CodeAt(detailed, until, a.underTest)

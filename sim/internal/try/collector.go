@@ -36,6 +36,8 @@ type group struct {
 	finding search.Finding
 	symptom symptom
 	members []member
+	// alsoFields are the other fields that the same mistake gets wrong.
+	alsoFields []string
 	// asWritten holds the run of a finding that needed no search, for the report files.
 	asWritten []page.Run
 }
@@ -171,7 +173,11 @@ func (c *collector) withFindings(e *entry, include func(*group) bool) *search.Re
 	r.Findings = []search.Finding{}
 	for _, g := range c.groups {
 		if g.first == e && include(g) {
-			r.Findings = append(r.Findings, g.finding)
+			f := g.finding
+			if len(g.alsoFields) > 0 {
+				f.Notes = append(slices.Clip(f.Notes), alsoNote(g.alsoFields))
+			}
+			r.Findings = append(r.Findings, f)
 		}
 	}
 	return &r

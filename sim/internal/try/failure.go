@@ -11,7 +11,10 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/diagnose"
 	"github.com/vmreplay/vmreplay/sim/internal/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/healing"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/rootcause"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/internal/yamledit"
 	"github.com/vmreplay/vmreplay/sim/search"
@@ -22,7 +25,7 @@ import (
 // faultFreeFailure handles a generated scenario that fails without any fault. retry reports that the
 // failing checks were removed, so that the scenario can be searched with the others. It returns an
 // error if the operator does not even start.
-func (s *session) faultFreeFailure(sc *workload.Scenario, r *sim.Result) (retry bool, _ error) {
+func (s *session) faultFreeFailure(sc *workload.Scenario, r *sim.Result, heals func(check string) healing.Healing) (retry bool, _ error) {
 	about := s.newReport(sc)
 	if r.Status != sim.Judged {
 		s.inconclusive(about, r)
@@ -36,19 +39,22 @@ func (s *session) faultFreeFailure(sc *workload.Scenario, r *sim.Result) (retry 
 	if i := named(check.NoPanic, check.NoExit); i >= 0 && !diagnose.RequestsKind(sc.Sample, r.Trace) {
 		return false, s.startError(failed[i].Message, r.Trace)
 	}
-	if i := named(check.TimelineHappens); i >= 0 && (sc.Action == workload.Edit || sc.SampleFirst || len(r.Failed()) == 1) { // the server or a webhook rejects the user's change
+	if i := named(check.TimelineHappens); i >= 0 && (workload.EndsWith[workload.Edit](sc) || sc.SampleFirst || len(r.Failed()) == 1) { // the server or a webhook rejects the user's change
 		s.skip(sc, failed[i].Message)
 		return false, nil
 	}
 	var names []string
 	known := true
 	for _, c := range primary(failed) {
+		if k := s.historiesOf(sc); k != nil {
+			k.Reported(&c)
+		}
 		names = append(names, c.Name)
 		if s.replacedByUser(sc) {
 			continue
 		}
 		f := faultFreeFinding(r, &c, sc.Sample.Process())
-		f.Story, f.Notes = triggerOf(sc), s.assumptions(sc)
+		f.Story, f.Notes, f.Healing = triggerOf(sc), s.assumptions(sc), heals(c.Name)
 		if c.Name == oracle.NoMoreThanNeeded {
 			f.Why = append([]string{"With a cache that never lags behind its own writes, the operator stays within this bound."}, f.Why...)
 		}
@@ -78,6 +84,24 @@ func primary(failed []check.Result) []check.Result {
 	return failed
 }
 
+// healingOf returns a function that finds out how long the failure of a check lasts in a run.
+func (s *session) healingOf(c *plan.Case, o sim.Options) func(check string) healing.Healing {
+	return func(name string) healing.Healing {
+		if !healing.Applies(c.Scenario, name) {
+			return healing.Healing{}
+		}
+		return healing.Of(func(o sim.Options) *sim.Result { return sim.Run(s.Search.T, c.Scenario, c.Variant, o) }, o, name)
+	}
+}
+
+// failedCheck returns the named check if it fails in a run that has a verdict, or else nil.
+func failedCheck(r *sim.Result, name string) *check.Result {
+	if i := slices.IndexFunc(r.Checks, func(c check.Result) bool { return !c.OK && c.Name == name }); i >= 0 && r.Status == sim.Judged {
+		return &r.Checks[i]
+	}
+	return nil
+}
+
 // faultFreeFinding describes a check that fails in a scenario as it is written.
 func faultFreeFinding(r *sim.Result, c *check.Result, processes ...string) *search.Finding {
 	f := &search.Finding{
@@ -90,7 +114,9 @@ func faultFreeFinding(r *sim.Result, c *check.Result, processes ...string) *sear
 		for _, p := range processes {
 			under[p] = true
 		}
-		f.Code = append(f.Code, search.CodeAt(r.Trace, c.At, under)...)
+		if f.Code = append(f.Code, rootcause.CodeOfViolation(r.Trace, r.Violations, c.Name, under)...); len(f.Code) == 0 {
+			f.Code = append(f.Code, search.CodeAt(r.Trace, c.At, under)...)
+		}
 		f.Why = append(f.Why, f.Code.Tell()...)
 	}
 	return f
@@ -100,6 +126,8 @@ func faultFreeFinding(r *sim.Result, c *check.Result, processes ...string) *sear
 func triggerOf(sc *workload.Scenario) []string {
 	kind := sc.Sample.GetKind()
 	switch {
+	case sc.Generated:
+		return append([]string{}, sc.Script().Story...)
 	case sc.Slow:
 		return []string{"the API server is overloaded: each request takes a second"}
 	case sc.SampleFirst:

@@ -20,11 +20,15 @@ type conditions struct {
 	extra time.Duration
 	// maxSteps bounds each run; 0 means the engine's limit.
 	maxSteps int
+	// reported makes a failing check a finding.
+	reported bool
 }
 
 var (
-	// normal are the conditions under which a failing check is a finding.
-	normal = conditions{seeds: 3}
+	// normal are the conditions of a cluster without faults.
+	normal = conditions{seeds: 3, reported: true}
+	// once is the first run under those conditions.
+	once = conditions{seeds: 1, reported: true}
 	// probe is one short run that shows how far a sample gets.
 	probe = conditions{seeds: 1, maxSteps: maxProbeSteps}
 )
@@ -75,7 +79,7 @@ func (s *session) runSeries(sc *workload.Scenario, with conditions) (result seri
 		if granted, err := s.grantDenied(sc, c, seed+1, r); granted || err != nil {
 			return result, granted, err
 		}
-		if result.last = r; s.repair(sc, r, &missing, with != probe) {
+		if result.last = r; !sc.Generated && s.repair(sc, r, &missing, with != probe) {
 			return result, true, nil
 		}
 		if r.Status == sim.Judged && !r.Red() {
@@ -83,11 +87,11 @@ func (s *session) runSeries(sc *workload.Scenario, with conditions) (result seri
 			traces = append(traces, r.Trace)
 			continue
 		}
-		if with != normal {
+		if !with.reported || sc.Generated { // the oracles have passed a generated history
 			return result, false, nil
 		}
 		o.Exchanges = true // records the source lines of requests
-		retry, err := s.faultFreeFailure(sc, sim.Judge(s.Search.T, c.Scenario, c.Variant, o))
+		retry, err := s.faultFreeFailure(sc, sim.Judge(s.Search.T, c.Scenario, c.Variant, o), s.healingOf(c, o))
 		return result, retry, err
 	}
 	result.traces = traces

@@ -1,12 +1,14 @@
 package try
 
 import (
+	"context"
 	"errors"
 	"path/filepath"
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/diagnose"
 	"github.com/vmreplay/vmreplay/sim/internal/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 )
 
@@ -21,32 +23,91 @@ type pass struct {
 	idle []*workload.Scenario
 }
 
-// runGenerated learns the checks of all generated scenarios and searches them: first each with a
-// small budget, then each with the full one.
+// earlyLeads is how many generated histories of each kind are searched before its named scenarios.
+const earlyLeads = 2
+
+// runGenerated runs the generated scenarios in rounds. Each round first runs histories without faults, and
+// then searches for faults, and each has a larger budget than the last. A round does not depend on the
+// later ones, so a longer search only adds findings.
 func (s *session) runGenerated() error {
+	signal := s.ctx
+	if len(s.operator.Samples) > 0 && s.Search.For > 0 {
+		if err := s.build(); err != nil {
+			return err
+		}
+		limited, cancel := context.WithTimeout(signal, s.Search.For)
+		defer cancel()
+		defer func() { s.expired, s.ctx = limited.Err() != nil, signal }()
+		s.ctx = limited
+	}
 	var p pass
-	if err := s.learnAll(&p); err != nil || s.interrupted() {
+	if err := s.firstRound(&p); err != nil || s.interrupted() {
 		return err
 	}
 	searchable := slices.Concat(p.active, p.idle)
 	if len(searchable) == 0 && s.findings.empty() {
 		return errors.New("no scenario could run, for the reasons above: expected an operator that reads its kinds, and a valid sample of one, as in config/samples")
 	}
-	if err := s.removeOutdated(); err != nil {
+	if err := s.removeOutdated(); err != nil || s.installing || s.budget <= quickBudget || len(searchable) == 0 {
 		return err
-	}
-	if err := s.searchGenerated(min(s.budget, quickBudget), p.idle...); err != nil {
-		return err
-	}
-	if s.installing || s.budget <= quickBudget || len(searchable) == 0 {
-		return nil
 	}
 	s.notify(Searching, "every scenario has had a quick pass; the full search follows. Ctrl-C stops it and keeps the findings")
-	return s.searchGenerated(s.budget, searchable...)
+	for budget := min(s.budget, DefaultBudget); !s.interrupted(); budget = min(s.budget, 2*budget) {
+		if err := s.runHistories(budget); err != nil {
+			return err
+		}
+		if err := s.searchLeads(budget); err != nil {
+			return err
+		}
+		if err := s.searchGenerated(budget, searchable...); err != nil || budget == s.budget {
+			return err
+		}
+	}
+	return nil
 }
 
-// learnAll handles the scenarios that create a sample first, because they exercise the most.
-func (s *session) learnAll(p *pass) error {
+// build builds the operator's programs, so that a time limit does not count that.
+func (s *session) build() error {
+	for {
+		p, retry, err := s.planScenario(workload.ForSample(s.operator, &s.operator.Samples[0]).Creation[0])
+		if p != nil {
+			p.Close()
+		}
+		if !retry {
+			return err
+		}
+		if err := s.writeInputs(); err != nil {
+			return err
+		}
+	}
+}
+
+// firstRound gives every scenario its runs without faults and a quick search.
+func (s *session) firstRound(p *pass) error {
+	budget := min(s.budget, quickBudget)
+	plain, others, err := s.learnPlain()
+	crds := len(s.operator.CRDs)
+	for _, step := range []func() error{
+		func() error { return s.planHistories(plain) },
+		func() error { return s.runOnceEach(others) },
+		func() error { return s.runHistories(budget) },
+		func() error { return s.searchPlain(p, plain, crds != len(s.operator.CRDs)) },
+		func() error { return s.searchLeads(earlyLeads) },
+		func() error { return s.learnEach(p, others) },
+		func() error { return s.searchLeads(budget) },
+		func() error { return s.searchGenerated(budget, p.idle...) },
+	} {
+		if err != nil || s.interrupted() {
+			break
+		}
+		err = step()
+	}
+	return err
+}
+
+// learnPlain chooses the sample of each kind, and learns the checks of the scenario that only creates it.
+// It returns those scenarios that pass, and all other named scenarios in the order in which to run them.
+func (s *session) learnPlain() (plain, others []*workload.Scenario, _ error) {
 	var samples []*discover.Sample
 	for i := range s.operator.Samples {
 		samples = append(samples, &s.operator.Samples[i])
@@ -59,7 +120,7 @@ func (s *session) learnAll(p *pass) error {
 		}
 		trace, err := s.chooseSample(sample)
 		if err != nil {
-			return err
+			return nil, nil, err
 		}
 		if trace != nil {
 			if defined := diagnose.RuntimeSample(s.operator, sample, trace); defined != nil {
@@ -68,40 +129,97 @@ func (s *session) learnAll(p *pass) error {
 			}
 		}
 		scenarios := workload.ForSample(s.operator, sample)
-		if err := s.learnEach(p, scenarios.Creation); err != nil {
-			return err
+		if ok, err := s.learnAndExport(scenarios.Creation[0]); err != nil {
+			return nil, nil, err
+		} else if ok {
+			plain = append(plain, scenarios.Creation[0])
 		}
+		others = append(others, scenarios.Creation[1:]...)
 		if references = append(references, scenarios.References...); s.idle[sample] {
 			idleLifecycles = append(idleLifecycles, scenarios.Lifecycle...)
 		} else {
 			lifecycles = append(lifecycles, scenarios.Lifecycle...)
 		}
 	}
-	return s.learnEach(p, slices.Concat(lifecycles, references, idleLifecycles))
+	return plain, slices.Concat(others, lifecycles, references, idleLifecycles), nil
+}
+
+// runOnceEach runs named scenarios before the generated histories, so that a failure which both show keeps
+// the ID that baselines know. It also tells the histories which code these scenarios cover.
+func (s *session) runOnceEach(scenarios []*workload.Scenario) error {
+	for _, sc := range scenarios {
+		k := s.historiesOf(sc)
+		if k == nil || s.leftOut(sc) || sc.Like != nil {
+			continue
+		}
+		result, err := s.runFaultFree(sc, once)
+		if err != nil {
+			return err
+		}
+		if result.traces != nil && !sc.Slow && sc.Previous == nil {
+			k.Searched(sc.History, result.last)
+		}
+	}
+	return nil
+}
+
+// searchPlain gives the scenarios that only create a sample their quick search. outdated reports that the
+// cluster has more CRDs than when their checks were learned.
+func (s *session) searchPlain(p *pass, plain []*workload.Scenario, outdated bool) error {
+	for _, sc := range plain {
+		if outdated || s.distrusted[sc.Sample] {
+			sc.Checks = oracle.Checks{Skipped: sc.Checks.Skipped}
+			if err := s.learnEach(p, []*workload.Scenario{sc}); err != nil {
+				return err
+			}
+		} else if err := s.searchQuickly(p, sc); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // learnEach learns the checks of some scenarios, saves them, and gives each its quick pass.
 func (s *session) learnEach(p *pass, scenarios []*workload.Scenario) error {
 	for _, sc := range scenarios {
-		origin := sc.Sample.Base // the sample that this one is derived from
-		if s.interrupted() || sc.Redundant() || s.skipped[sc.Sample] || origin != nil && (s.skipped[origin] || s.idle[origin]) {
-			continue
-		}
-		ok, err := s.learn(sc)
-		if err == nil && !s.interrupted() && s.findings.has(sc.Name) {
-			err = s.exportScenario(sc)
-		}
-		switch {
-		case err != nil || !ok || sc.Slow || origin != nil: // other scenarios have the same schedules
-		case s.idle[sc.Sample] && sc.Plain():
-			p.idle = append(p.idle, sc)
-		default:
-			p.active = append(p.active, sc)
-			err = s.searchGenerated(min(s.budget, quickBudget), sc)
+		ok, err := s.learnAndExport(sc)
+		if ok && err == nil {
+			err = s.searchQuickly(p, sc)
 		}
 		if err != nil {
 			return err
 		}
+	}
+	return nil
+}
+
+// leftOut reports whether a scenario is not worth running, or cannot be run.
+func (s *session) leftOut(sc *workload.Scenario) bool {
+	origin := sc.Sample.Base // the sample that this one is derived from
+	return s.interrupted() || sc.Redundant() || s.skipped[sc.Sample] || origin != nil && (s.skipped[origin] || s.idle[origin])
+}
+
+// learnAndExport learns the checks of a scenario and saves it. It reports whether the scenario passes.
+func (s *session) learnAndExport(sc *workload.Scenario) (ok bool, err error) {
+	if s.leftOut(sc) {
+		return false, nil
+	}
+	ok, err = s.learn(sc)
+	if err == nil && !s.interrupted() && s.findings.has(sc.Name) {
+		err = s.exportScenario(sc)
+	}
+	return ok, err
+}
+
+// searchQuickly adds a passing scenario to p, and gives it its quick search unless that can wait.
+func (s *session) searchQuickly(p *pass, sc *workload.Scenario) error {
+	switch {
+	case sc.Slow || sc.Sample.Base != nil: // other scenarios have the same schedules
+	case s.idle[sc.Sample] && sc.Plain():
+		p.idle = append(p.idle, sc)
+	default:
+		p.active = append(p.active, sc)
+		return s.searchGenerated(min(s.budget, quickBudget), sc)
 	}
 	return nil
 }

@@ -52,10 +52,13 @@ func (s *session) learn(sc *workload.Scenario) (ok bool, err error) {
 		runs = append(runs, others...)
 	}
 	var steady []check.KeepsMaking
-	if sc.Period == 0 {
-		sc.Checks.FinalState = oracle.FinalState(process, runs)
-	} else { // the objects of a cron schedule come and go, so there is no stable final state
+	switch {
+	case sc.Period != 0: // the objects of a cron schedule come and go, so there is no stable final state
 		steady = check.Steady(process, runs, sc.Period)
+	case s.distrusted[sc.Sample]:
+		sc.Checks.FinalState = nil
+	default:
+		sc.Checks.FinalState = oracle.FinalState(process, runs)
 	}
 	sc.SetBounds(bounds, steady, packs.Simulator().Catalog().Kinds)
 	s.notify(Ran, fmt.Sprintf("%s: %d steps, %s", sc.Name, len(runs[0].Steps), outcomeOf(sc)), s.remarks(sc, runs[0])...)

@@ -26,6 +26,7 @@ const (
 	Ran        Topic = "ran"
 	Searching  Topic = "searching"
 	Searched   Topic = "searched"
+	Histories  Topic = "histories"
 	Kept       Topic = "kept"
 	Wrote      Topic = "wrote"
 	Warning    Topic = "warning"

@@ -11,6 +11,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/project"
 	"github.com/vmreplay/vmreplay/sim/report/wholefile"
 	"github.com/vmreplay/vmreplay/sim/tree"
@@ -22,6 +23,7 @@ func open(ctx context.Context, o *Options, initFolder string) (*session, error) 
 	s := &session{
 		Options: o, ctx: ctx, installing: initFolder != "",
 		skipped: map[*discover.Sample]bool{}, idle: map[*discover.Sample]bool{}, noticed: map[any]bool{},
+		distrusted: map[*discover.Sample]bool{}, history: historyState{names: workload.Names{}},
 	}
 	if err := s.find(initFolder); err != nil {
 		return nil, err

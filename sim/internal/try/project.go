@@ -111,9 +111,18 @@ func (s *session) runOwn(selection plan.Selection, path string) error {
 		s.findings.ran(about, s.pageRuns(r))
 		s.notify(Ran, path+": as expected", replay.UnappliedRemark(r)...)
 	case was != generated:
-		return s.search(selection, path, about, nil, s.budget)
+		return s.search(selection, path, about, nil, s.projectBudget())
 	}
 	return nil
+}
+
+// projectBudget returns the number of schedules for each scenario that the user wrote. A time limit is spent
+// on the generated scenarios, and these then get a quick search.
+func (s *session) projectBudget() int {
+	if s.Search.For > 0 {
+		return min(s.budget, quickBudget)
+	}
+	return s.budget
 }
 
 // savedName matches the names that search.Report.SavedName gives to findings of a source tree.

@@ -105,27 +105,38 @@ func (s *session) grantDenied(sc *workload.Scenario, c *plan.Case, seed uint64, 
 	o.Exchanges = true
 	r = sim.Judge(s.Search.T, c.Scenario, c.Variant, o)
 	d := firstDenial(r)
-	if d == nil || slices.Contains(s.operator.RBAC.Allow, d.Permission.String()) {
+	if d == nil || !s.allow(d) {
 		return false, nil
 	}
-	s.operator.RBAC.Allow = append(s.operator.RBAC.Allow, d.Permission.String())
-	if len(d.GrantedIn) > 0 { // the cause may be the namespace of a sample, or a missing WATCH_NAMESPACE
-		s.notifyf(Assumed, "that %s may %s in every namespace; its roles allow that only in %s", d.Process, d.Permission, strings.Join(d.GrantedIn, ", "))
-		return true, nil
-	}
-	if s.replacedByUser(sc) {
+	if len(d.GrantedIn) > 0 || s.replacedByUser(sc) {
 		return true, nil
 	}
 	failed := r.Checks[slices.IndexFunc(r.Checks, func(c check.Result) bool { return c.Name == check.NoForbidden })]
 	failed.Message = d.Text() // each of the other denials becomes a finding of its own
 	about, f := s.newReport(sc), faultFreeFinding(r, &failed, d.Process)
 	f.Story, f.Notes = triggerOf(sc), s.assumptions(sc)
-	f.Notes = append(f.Notes, "later runs are granted this permission; if the operator does not need it, list it under rbac.tolerate in "+s.projectPath())
+	f.Notes = append(f.Notes, s.grantedNote())
 	if err := s.record(about, f, func(string) ([]byte, error) { return standalone(r, about.SavedName(f)) }, nil); err != nil {
 		return false, err
 	}
 	s.findings.failedAsWritten(about, f, s.pageRuns(r))
 	return true, nil
+}
+
+// allow grants a denied permission in all later runs, and reports whether it is new.
+func (s *session) allow(d *sim.Denial) bool {
+	if s.operator.RBAC == nil || slices.Contains(s.operator.RBAC.Allow, d.Permission.String()) {
+		return false
+	}
+	s.operator.RBAC.Allow = append(s.operator.RBAC.Allow, d.Permission.String())
+	if len(d.GrantedIn) > 0 { // the cause may be the namespace of a sample, or a missing WATCH_NAMESPACE
+		s.notifyf(Assumed, "that %s may %s in every namespace; its roles allow that only in %s", d.Process, d.Permission, strings.Join(d.GrantedIn, ", "))
+	}
+	return true
+}
+
+func (s *session) grantedNote() string {
+	return "later runs are granted this permission; if the operator does not need it, list it under rbac.tolerate in " + s.projectPath()
 }
 
 // useCurrentRoles replaces the copies of the roles and bindings in a saved finding with those that the

@@ -12,7 +12,7 @@ import (
 // result returns the reports of the session, and the runs for the report files.
 func (s *session) result() *explore.Result {
 	c := &s.findings
-	result := &explore.Result{Unsaved: c.unsaved, Reports: c.reports(len(s.Choice.Kinds) == 0 && !s.interrupted())}
+	result := &explore.Result{Unsaved: c.unsaved, Reports: c.reports(len(s.Choice.Kinds) == 0 && !s.interrupted() && !s.expired && s.Search.Histories == HistoriesByBudget)}
 	for i, e := range c.entries {
 		r := result.Reports[i]
 		for _, g := range c.groups {
@@ -42,6 +42,9 @@ func (s *session) summarize(reports []*search.Report) {
 			fresh++
 		}
 		lines = append(lines, fmt.Sprintf("%s  %-5s  %s", g.finding.ID, state, g.finding.Summary()))
+		if len(g.alsoFields) > 0 {
+			lines = append(lines, "                 "+alsoNote(g.alsoFields))
+		}
 	}
 	for _, r := range reports {
 		schedules += r.Schedules.Total()

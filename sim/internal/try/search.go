@@ -26,21 +26,25 @@ func (s *session) searchGenerated(budget int, scenarios ...*workload.Scenario) e
 		if err != nil {
 			return err
 		}
-		if err := s.search(s.selection(), path, s.newReport(sc), s.assumptions(sc), budget); err != nil {
+		if err := s.search(s.selection(), path, s.newReport(sc), sc, budget); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// search searches the scenario at path. about identifies it in the reports, and notes apply to
-// each of its findings. A second search with a larger budget continues the first.
-func (s *session) search(selection plan.Selection, path string, about *search.Report, notes []string, budget int) error {
+// search searches the scenario at path. about identifies it in the reports. sc is nil unless the
+// scenario is generated. A second search with a larger budget continues the first.
+func (s *session) search(selection plan.Selection, path string, about *search.Report, sc *workload.Scenario, budget int) error {
 	e := &s.searcher
-	e.Selection, e.Options.Budget = selection, budget
+	e.Selection, e.Options.Budget, e.Options.Windows = selection, budget, windowsOf(sc)
 	e.Options.Known = func(c *search.Cause) bool { return s.findings.repeats(about, *c) }
 	e.Save = func(running *search.Search, start *explore.Start, f *search.Finding) error {
-		f.Notes = notes
+		if sc != nil {
+			if f.Notes = s.assumptions(sc); sc.Generated {
+				f.Story = append(triggerOf(sc), f.Story...)
+			}
+		}
 		return s.record(about, f, func(path string) ([]byte, error) { return running.Render(f, start.Source, path) }, running.Verify)
 	}
 	starts, done, err := e.Starts([]string{path})

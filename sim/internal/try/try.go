@@ -1,5 +1,5 @@
 // Package try runs one invocation of "vmreplay try" or "vmreplay init". It discovers the operator,
-// generates scenarios, learns their checks from runs without faults, searches them and collects the
+// generates histories and runs them without faults, searches some of them for faults, and collects the
 // findings. It prints nothing itself.
 package try
 
@@ -61,6 +61,7 @@ type session struct {
 	source     plan.SharedTree
 	findings   collector
 	rbac       rbacState
+	history    historyState
 
 	// searcher is Options.Search with the settings of try.
 	searcher explore.Session
@@ -70,6 +71,8 @@ type session struct {
 	kindsChecked bool // samples of kinds that the operator never reads have been skipped
 	skipped      map[*discover.Sample]bool
 	idle         map[*discover.Sample]bool // samples for which the operator writes nothing
+	distrusted   map[*discover.Sample]bool // samples whose run without faults ends in a wrong state
+	expired      bool                      // the time limit ended the search
 	noticed      map[any]bool              // keys of the notices that are shown only once
 	unanswered   bool                      // the operator called something that no stub answers
 }
@@ -93,12 +96,13 @@ func Run(ctx context.Context, o *Options) (*explore.Result, error) {
 	}
 	result := s.result()
 	result.Unsaved = errors.Join(result.Unsaved, s.searcher.Close(ctx.Err() == nil || o.Search.Out == ""))
+	s.reportHistories()
 	s.reportUnused()
 	s.summarize(result.Reports)
 	return result, nil
 }
 
-// interrupted reports whether a signal has stopped the session.
+// interrupted reports whether a signal has stopped the session, or the time limit its generated scenarios.
 func (s *session) interrupted() bool { return s.ctx.Err() != nil }
 
 func (s *session) close() {
@@ -112,8 +116,8 @@ func (s *session) configureSearch() {
 	s.searcher, s.budget = *s.Search, s.Search.Options.Budget
 	s.findings.baseline = s.Search.Options.Baseline
 	s.searcher.Options = search.Options{Depth: search.DefaultDepth, Longest: maxDelay, Regression: true}
-	s.searcher.Seed, s.searcher.Bound = 1, explore.OperatorBound
-	if s.searcher.Out == "" { // the second pass continues from the journals of the first
+	s.searcher.Seed, s.searcher.Bound, s.searcher.For = 1, explore.OperatorBound, 0 // the time limit is for all scenarios together
+	if s.searcher.Out == "" {                                                       // the second pass continues from the journals of the first
 		s.searcher.Out = s.files.temp
 	}
 }

@@ -6,11 +6,21 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/vmreplay/vmreplay/sim/internal/discover"
+	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
 // YAML returns the scenario file. The file belongs in a folder next to those of CRDFile and
 // InstallationFile.
 func (s *Scenario) YAML() ([]byte, error) {
+	script := s.Script()
+	if script.Namespace != "" {
+		s = s.inNamespace(script.Namespace)
+		script = s.Script()
+	}
+	until := s.times().until
+	if s.Generated {
+		until = syntax.ShortDuration(script.Until)
+	}
 	text, err := yaml.Marshal(map[string]any{"apiVersion": "vmreplay/v1alpha1", "kind": "Scenario", "metadata": map[string]any{"name": s.Name}})
 	if err != nil {
 		return nil, err
@@ -18,7 +28,8 @@ func (s *Scenario) YAML() ([]byte, error) {
 	text = fmt.Appendf(text, "description: %q\n", s.Description()) // yaml.Marshal would wrap the line
 	// yaml.Marshal sorts keys, so the sections are marshaled one by one, in reading order.
 	for _, section := range []map[string]any{
-		{"given": s.given()}, {"controllers": s.controllers()}, {"timeline": s.timeline()}, {"until": s.times().until}, {"expect": s.Checks.Expect(s.timing())},
+		{"given": s.given(script)}, {"controllers": s.controllers()}, {"timeline": s.timeline(script)}, {"until": until},
+		{"expect": s.Checks.Expect(s.timing())},
 	} {
 		lines, err := yaml.Marshal(section)
 		if err != nil {
@@ -29,7 +40,7 @@ func (s *Scenario) YAML() ([]byte, error) {
 	return text, nil
 }
 
-func (s *Scenario) given() map[string]any {
+func (s *Scenario) given(script *Script) map[string]any {
 	given := map[string]any{
 		"fixtures": []any{"installation"},
 		"fakes":    "cluster",
@@ -45,6 +56,9 @@ func (s *Scenario) given() map[string]any {
 		if f.GetUID() != "" { // SetForeignOwners gives a UID only to the objects that it keeps
 			objects = append(objects, f.Object)
 		}
+	}
+	for _, o := range script.Objects {
+		objects = append(objects, o)
 	}
 	if s.preloaded() {
 		objects = append(objects, s.initialSample())

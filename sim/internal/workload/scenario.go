@@ -1,28 +1,13 @@
 package workload
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
-)
-
-// An Action is what happens in a scenario after the sample has been created.
-type Action int
-
-// The actions. Each has a scenario of its own, because a later event can hide that the operator missed
-// an earlier one.
-const (
-	NoAction        Action = iota // nothing more happens
-	Restart                       // the operator restarts
-	ChangeReference               // the user changes a Secret or ConfigMap that the sample refers to
-	Delete                        // the user deletes the sample
-	Recreate                      // the user deletes the sample and creates it again
-	Upgrade                       // the user applies the current sample over that of the previous release
-	Edit                          // the user changes a field; the API server may reject the change
+	"github.com/vmreplay/vmreplay/sim/internal/values"
 )
 
 // A Scenario is the lifecycle of one sample. YAML renders it from the current state of the sample and
@@ -31,14 +16,18 @@ type Scenario struct {
 	Name     string
 	Operator *discover.Operator
 	Sample   *discover.Sample
-	Action   Action
+	History  History
+	// Generated reports that the history is not one of the named ones that ForSample returns.
+	Generated bool
+	// SearchFrom is the time before which the scenario is like another, so that a search can skip that part.
+	SearchFrom time.Duration
 	// Slow makes each API request take a second, as on an overloaded server. That alone can expose
 	// a bug: once a reconcile takes a second, an operator that writes the current time changes the
 	// object in every reconcile, and so triggers the next.
 	Slow bool
 	// SampleFirst creates the sample before the objects that it refers to.
 	SampleFirst bool
-	// Previous is the spec that the sample starts with, if the action is Upgrade.
+	// Previous is the spec that the sample starts with, if it is then upgraded.
 	Previous *discover.PreviousSpec
 	// Like is a scenario that must reach the same final state, or nil.
 	Like *Scenario
@@ -52,7 +41,7 @@ type Scenario struct {
 	Checks oracle.Checks
 
 	crd  discover.Object // the CRD of the sample's kind
-	edit edit            // the change to the spec, if the action is Edit
+	then string          // the end of the description of a named scenario
 }
 
 // Scenarios are the scenarios of one sample, in the order in which to run them. Creation comes first,
@@ -78,38 +67,50 @@ func All(o *discover.Operator) []*Scenario {
 	return slices.Concat(creation, lifecycle, references)
 }
 
-// ForSample returns the scenarios of a sample. If the sample has a cron schedule, ForSample changes it
-// to every minute: a run lasts only minutes.
+// ForSample returns the scenarios of a sample whose names are fixed, because projects keep them in files and
+// baselines. If the sample has a cron schedule, ForSample changes it to every minute: a run lasts only minutes.
 func ForSample(o *discover.Operator, sample *discover.Sample) (all Scenarios) {
 	base := Scenario{Name: namePrefix(o, sample), Operator: o, Sample: sample, Period: speedUpSchedule(sample), crd: o.CRDOf(sample)}
-	add := func(to *[]*Scenario, suffix string, action Action) *Scenario {
+	add := func(to *[]*Scenario, suffix, then string, actions ...Action) *Scenario {
 		s := base
-		s.Name, s.Action = base.Name+"-"+suffix, action
+		s.Name, s.History, s.then = base.Name+"-"+suffix, Sequence(actions...), then
+		s.History.Interval = settleTime
 		*to = append(*to, &s)
 		return &s
 	}
-	created := add(&all.Creation, "created", NoAction)
-	add(&all.Creation, "created-slowly", NoAction).Slow = true
-	add(&all.Lifecycle, "restarted", Restart).Like = created
-	first := add(&all.Lifecycle, "created-first", NoAction)
+	created := add(&all.Creation, "created", "")
+	add(&all.Creation, "created-slowly", "").Slow = true
+	add(&all.Lifecycle, "restarted", ", then the operator restarts", Restart{}).Like = created
+	first := add(&all.Lifecycle, "created-first", "")
 	first.SampleFirst, first.Like = true, created
-	add(&all.Lifecycle, "reference-changed", ChangeReference)
-	add(&all.Lifecycle, "deleted", Delete)
-	add(&all.Lifecycle, "recreated", Recreate)
-	if sample.Previous != nil {
-		add(&all.Lifecycle, "upgraded", Upgrade).Previous = sample.Previous
+	// The change is timed from the creation of the sample, which a fault may delay.
+	add(&all.Lifecycle, "reference-changed", ", then changes a Secret or ConfigMap that it refers to", ChangeReference{}).History.Interval = 0
+	add(&all.Lifecycle, "deleted", ", then deletes it", Delete{})
+	add(&all.Lifecycle, "recreated", ", deletes it, and creates it again as soon as it is gone", Recreate{})
+	if previous := sample.Previous; previous != nil {
+		then := " of release " + previous.Release + ", then applies the current sample over it"
+		add(&all.Lifecycle, "upgraded", then, upgrade{previous.Patch}).Previous = previous
 	}
 	for _, e := range edits(base.crd, sample.Object) {
-		add(&all.Lifecycle, strings.ToLower(e.name)+"-changed", Edit).edit = e
+		change := values.Change{Path: values.PathOf("spec", e.field), Value: e.value}
+		add(&all.Lifecycle, strings.ToLower(e.name)+"-changed", ", then changes "+e.String(), Edit{[]values.Change{change}})
 	}
 	for _, variant := range sample.ReferenceVariants(base.crd) {
 		base.Sample = variant
 		field := strings.ToLower(variant.ReferenceField[strings.LastIndex(variant.ReferenceField, ".")+1:])
-		created := add(&all.References, field+"-created", NoAction)
-		first := add(&all.References, field+"-created-first", NoAction)
+		created := add(&all.References, field+"-created", "")
+		first := add(&all.References, field+"-created-first", "")
 		first.SampleFirst, first.Like = true, created
 	}
 	return all
+}
+
+// EndsWith reports whether the last action of a scenario has the type A.
+func EndsWith[A Action](s *Scenario) (is bool) {
+	if steps := s.History.Steps; len(steps) > 0 {
+		_, is = steps[len(steps)-1].Action.(A)
+	}
+	return is
 }
 
 // namePrefix returns the sample's kind in lower case, followed by its group if another group has a
@@ -125,13 +126,15 @@ func namePrefix(o *discover.Operator, s *discover.Sample) string {
 }
 
 // Plain reports whether the scenario only creates the sample, in the usual order and at normal speed.
-func (s *Scenario) Plain() bool { return s.Action == NoAction && !s.SampleFirst && !s.Slow }
+func (s *Scenario) Plain() bool {
+	return len(s.History.Steps) == 0 && !s.Generated && !s.SampleFirst && !s.Slow
+}
 
 // Redundant reports whether the scenario would do no more than create the sample, which another
 // scenario does already. That is so if the sample refers to no object that could be created later
 // or changed.
 func (s *Scenario) Redundant() bool {
-	return s.SampleFirst && !slices.ContainsFunc(s.Sample.Related, s.Sample.RefersTo) || s.Action == ChangeReference && referencedData(s.Sample) == nil
+	return s.SampleFirst && !slices.ContainsFunc(s.Sample.Related, s.Sample.RefersTo) || s.Script().Unusable
 }
 
 // Description says in one sentence what happens in the scenario.
@@ -147,19 +150,13 @@ func (s *Scenario) Description() string {
 	if s.Slow {
 		text += " while each API request takes one second"
 	}
-	switch s.Action {
-	case Restart:
-		text += ", then the operator restarts"
-	case ChangeReference:
-		text += ", then changes a Secret or ConfigMap that it refers to"
-	case Delete:
-		text += ", then deletes it"
-	case Recreate:
-		text += ", deletes it, and creates it again as soon as it is gone"
-	case Upgrade:
-		text = fmt.Sprintf("The user has %s of release %s, then applies the current sample over it", sample, s.Sample.Previous.Release)
-	case Edit:
-		text += ", then changes " + s.edit.String()
+	switch {
+	case s.Generated && len(s.History.Initial) > 0:
+		text = "T" + strings.Join(s.Script().Story, "; then ")[1:]
+	case s.Generated:
+		text = strings.Join(append([]string{text}, s.Script().Story...), "; then ")
+	case s.Previous != nil:
+		text = "The user has " + sample
 	}
-	return text + "."
+	return text + s.then + "."
 }

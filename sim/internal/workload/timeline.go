@@ -1,9 +1,6 @@
 package workload
 
 import (
-	"encoding/base64"
-	"fmt"
-	"maps"
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/discover"
@@ -12,7 +9,10 @@ import (
 // An event is one entry of a scenario's timeline.
 type event = map[string]any
 
-// actionAt is the virtual time of the scenario's Action. Objects that must be created after the
+// createdEvent is the name of the event that creates the sample.
+const createdEvent = "created"
+
+// actionAt is the virtual time of the first action of a history. Objects that must be created after the
 // sample are created then too.
 const actionAt = "2m"
 
@@ -48,12 +48,12 @@ func (s *Scenario) initialSample() map[string]any {
 	return sample
 }
 
-func (s *Scenario) timeline() []event {
+func (s *Scenario) timeline(script *Script) []event {
 	timeline, dependents := s.relatedEvents()
 	if !s.preloaded() {
-		timeline = append(timeline, event{"name": "created", "at": s.times().sample, "apply": s.initialSample()})
+		timeline = append(timeline, event{"name": createdEvent, "at": s.times().sample, "apply": script.Initial})
 	}
-	return slices.Concat(timeline, dependents, s.actionEvents())
+	return slices.Concat(timeline, dependents, script.Events)
 }
 
 // relatedEvents returns the timeline events that create the sample's related objects. dependents
@@ -78,85 +78,4 @@ func (s *Scenario) relatedEvents() (others, dependents []event) {
 		others = append(others, e)
 	}
 	return others, dependents
-}
-
-func (s *Scenario) actionEvents() []event {
-	deletion := event{"name": "deleted", "at": actionAt, "delete": target(&s.Sample.Object)}
-	switch s.Action {
-	case Restart:
-		return []event{{"name": "restarted", "at": actionAt, "restart": s.Sample.Process()}}
-	case ChangeReference:
-		return s.referenceChange()
-	case Delete:
-		return []event{deletion}
-	case Recreate:
-		const marker = "deletion-began" // distinguishes "deleted" from "not created yet"
-		return []event{
-			{"at": actionAt, "apply": map[string]any{"apiVersion": "v1", "kind": "ConfigMap", "metadata": map[string]any{"name": marker, "namespace": "default"}}},
-			deletion,
-			{
-				"name": "again", "when": fmt.Sprintf("%s == null && configmap(%q) != null", s.sampleExpression(), "default/"+marker),
-				"after": "10ms", "apply": s.Sample.Manifest(),
-			},
-		}
-	case Upgrade:
-		return []event{{"name": "upgraded", "at": actionAt, "patch": mergePatch(&s.Sample.Object, "spec", s.Sample.Previous.Patch)}}
-	case Edit:
-		return []event{{"name": "changed", "at": actionAt, "patch": mergePatch(&s.Sample.Object, "spec", map[string]any{s.edit.field: s.edit.value})}}
-	}
-	return nil
-}
-
-// referenceChange returns the event that changes one key of a referenced Secret or ConfigMap, like a
-// password rotation. It is timed from the creation of the sample, which a fault may delay.
-func (s *Scenario) referenceChange() []event {
-	other := referencedData(s.Sample)
-	if other == nil {
-		return nil
-	}
-	data, _ := other.Object["data"].(map[string]any)
-	value := "changed"
-	if other.GetKind() == "Secret" {
-		value = base64.StdEncoding.EncodeToString([]byte(value))
-	}
-	return []event{{
-		"name": "changed", "when": s.sampleExpression() + " != null", "after": "90s",
-		"patch": mergePatch(other, "data", map[string]any{slices.Min(slices.Collect(maps.Keys(data))): value}),
-	}}
-}
-
-// referencedData returns the first Secret or ConfigMap with data that the sample refers to, or nil.
-func referencedData(s *discover.Sample) *discover.Object {
-	i := slices.IndexFunc(s.Related, func(o discover.Object) bool {
-		data, _ := o.Object["data"].(map[string]any)
-		return len(data) > 0 && s.RefersTo(o)
-	})
-	if i < 0 {
-		return nil
-	}
-	return &s.Related[i]
-}
-
-// sampleExpression returns the scenario expression that evaluates to the sample.
-func (s *Scenario) sampleExpression() string {
-	return fmt.Sprintf("object(%q, %q)", s.crd.GetName(), key(&s.Sample.Object))
-}
-
-// target returns the fields by which an event identifies an object.
-func target(o *discover.Object) map[string]any {
-	return map[string]any{"apiVersion": o.GetAPIVersion(), "kind": o.GetKind(), "name": key(o)}
-}
-
-// mergePatch returns the value of a patch event that merges content into a top-level field.
-func mergePatch(o *discover.Object, field string, content map[string]any) map[string]any {
-	patch := target(o)
-	patch["merge"] = map[string]any{field: content}
-	return patch
-}
-
-func key(o *discover.Object) string {
-	if o.Cluster {
-		return o.GetName()
-	}
-	return o.NamespaceOrDefault() + "/" + o.GetName()
 }

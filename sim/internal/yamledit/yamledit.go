@@ -154,3 +154,13 @@ func Update(n, want *yaml.Node) {
 	}
 	n.Content = content
 }
+
+// Expand replaces every alias below n with what it refers to, so that any part can then be removed.
+func Expand(n *yaml.Node) {
+	n.Anchor = ""
+	for i, child := range n.Content {
+		if n.Content[i] = resolve(child); child.Kind != yaml.AliasNode {
+			Expand(child)
+		}
+	}
+}

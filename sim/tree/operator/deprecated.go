@@ -243,8 +243,8 @@ func (o *Operator) Lives(sample *Sample) (made, lived, referring []*Story) {
 				samples[s.Sample] = (&Sample{Of: sample}).set(s.Sample)
 			}
 			stories[s] = &Story{
-				Name: s.Name, Sample: samples[s.Sample], Edit: s.Action == workload.Edit, Slow: s.Slow, First: s.SampleFirst,
-				Changed: s.Action == workload.ChangeReference, Older: s.Previous, Like: stories[s.Like], Every: s.Period, state: *s, of: o,
+				Name: s.Name, Sample: samples[s.Sample], Edit: workload.EndsWith[workload.Edit](s), Slow: s.Slow, First: s.SampleFirst,
+				Changed: workload.EndsWith[workload.ChangeReference](s), Older: s.Previous, Like: stories[s.Like], Every: s.Period, state: *s, of: o,
 			}
 			all = append(all, stories[s])
 		}

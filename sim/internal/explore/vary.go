@@ -1,0 +1,220 @@
+package explore
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/fixtures"
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/histories"
+	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/search"
+	"github.com/vmreplay/vmreplay/sim/story"
+)
+
+const (
+	// DefaultHistories is how many runs without faults each object of a varied scenario gets.
+	DefaultHistories = 150
+	// maxLeads is how many histories of each object are searched for faults, and leadShare the part of
+	// the budget that each gets.
+	maxLeads  = 5
+	leadShare = 10
+)
+
+// A variation is the search of one scenario and of the histories that are derived from it.
+type variation struct {
+	*Session
+	workload.Variations
+	ctx        context.Context
+	start      *Start
+	runner     sim.Runner
+	references *oracle.References
+	names      workload.Names
+	result     *Result
+	// searched are the searches so far, each with its report.
+	searched []searched
+}
+
+type searched struct {
+	start  *Start
+	report *search.Report
+}
+
+// vary runs other histories of a scenario's objects without faults. It then searches the scenario with
+// the restart probe, and the histories that reach new code. It adds all reports to result.
+func (s *Session) vary(ctx context.Context, start *Start, result *Result) (err error) {
+	v := &variation{Session: s, ctx: ctx, start: start, result: result, references: oracle.NewReferences(), names: workload.Names{}}
+	v.Scenario = start.Scenario
+	if v.Text, err = fs.ReadFile(start.Source.FS, start.Source.Name); err != nil {
+		return err
+	}
+	if v.Dir, err = os.MkdirTemp("", "vmreplay-vary"); err != nil {
+		return err
+	}
+	defer os.RemoveAll(v.Dir)
+	if start.Tree != nil {
+		if v.runner, err = start.Tree.Runner(start.Variant); err != nil {
+			return err
+		}
+	}
+	if s.For > 0 {
+		limited, cancel := context.WithTimeout(ctx, s.For)
+		defer cancel()
+		v.ctx = limited
+	}
+	campaign := histories.Campaign{Seed: s.seed(start), Waivers: start.Scenario.Given.Ignore}
+	for _, subject := range v.Subjects(v.run(start.Scenario).Trace) {
+		campaign.Add(subject, &varied{v, subject})
+	}
+	if err := campaign.Run(v.ctx, s.Histories); err != nil {
+		return err
+	}
+	for _, subject := range campaign.Subjects {
+		line, details := subject.Summary()
+		result.Remarks = slices.Concat(result.Remarks, []string{start.Scenario.Metadata.Name + ", " + line}, details)
+	}
+	if len(campaign.Subjects) == 0 {
+		result.Remarks = append(result.Remarks, start.Scenario.Metadata.Name+": no history was varied, because the controllers request no kind of which the scenario creates an object")
+	}
+	err = v.searchAll(campaign.Subjects)
+	for _, done := range v.searched {
+		result.Runs = append(result.Runs, s.Runs(done.start, done.report)...)
+	}
+	return err
+}
+
+func (v *variation) run(scenario *sim.Story) *sim.Result {
+	return sim.Run(v.T, scenario, v.start.Variant, sim.Options{Seed: v.seed(v.start), Runner: v.runner, References: v.references})
+}
+
+// searchAll searches the scenario itself for faults, and then the best leads of its subjects.
+func (v *variation) searchAll(subjects []*histories.Subject) error {
+	probed, err := v.Probed()
+	if err != nil {
+		return err
+	}
+	if err := v.search(v.Scenario.Metadata.Name, probed, v.Options, nil); err != nil {
+		return err
+	}
+	for range maxLeads {
+		for _, subject := range subjects {
+			h, from, ok, err := subject.NextLead(v.ctx)
+			if err != nil || v.over() {
+				return err
+			} else if !ok {
+				continue
+			}
+			o := v.Options
+			o.Budget, o.Windows = min(o.Budget, search.DefaultBudget)/leadShare+1, []search.Window{{From: from}}
+			script := h.Script(&subject.Target)
+			name := v.names.New(v.Scenario.Metadata.Name, script)
+			text, err := v.YAML(name, script, []map[string]any{oracle.Entry(oracle.RestartChangesNothing)})
+			if err == nil {
+				err = v.search(name, text, o, func(f *search.Finding) { f.Story = slices.Concat(script.Story, f.Story) })
+			}
+			if err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// over reports whether the time is up, or a finding has ended the search.
+func (v *variation) over() bool {
+	return v.ctx.Err() != nil || v.Options.First && slices.ContainsFunc(v.searched, func(s searched) bool { return s.report.New() > 0 })
+}
+
+// load writes a derived scenario and loads it.
+func (v *variation) load(name string, text []byte) (*Start, error) {
+	if err := workload.WriteFile(v.Dir, name+".yaml", text); err != nil {
+		return nil, err
+	}
+	loaded, err := v.Selection.Load([]string{filepath.Join(v.Dir, name+".yaml")})
+	if err != nil {
+		return nil, unloadable{err}
+	}
+	return &Start{Scenario: loaded[0], Source: story.Source{FS: story.OnDisk(v.Dir), Name: name + ".yaml", Fixtures: fixtures.FS}, Variant: v.start.Variant, Tree: v.start.Tree}, nil
+}
+
+// An unloadable error reports that a derived scenario is not valid.
+type unloadable struct{ error }
+
+// search searches a derived scenario. describe, which may be nil, adapts each finding before it is saved.
+func (v *variation) search(name string, text []byte, o search.Options, describe func(*search.Finding)) error {
+	start, err := v.load(name, text)
+	if err != nil {
+		return fmt.Errorf("the variation %s of %s: %w", name, v.Scenario.Pos.File, err)
+	}
+	options, jobs, save := v.Options, v.Jobs, v.Save
+	defer func() { v.Options, v.Jobs, v.Save = options, jobs, save }()
+	v.Options, v.Jobs = o, min(jobs, o.Budget)
+	v.Options.Known = func(c *search.Cause) bool {
+		return slices.ContainsFunc(v.searched, func(s searched) bool {
+			return o.Budget > 1 && slices.ContainsFunc(s.report.Findings, func(f search.Finding) bool { return f.ID == c.ID() })
+		})
+	}
+	v.Save = func(running *search.Search, start *Start, f *search.Finding) error {
+		if describe != nil {
+			describe(f)
+		}
+		if v.Out == "" {
+			return nil
+		}
+		return running.Write(f, start.Source, v.Out)
+	}
+	r, err := v.Search(v.ctx, start)
+	if r == nil {
+		return err
+	}
+	r.Path = v.Scenario.Pos.File
+	v.searched = append(v.searched, searched{start, r})
+	v.result.Reports, v.result.Unsaved = append(v.result.Reports, r), errors.Join(v.result.Unsaved, err)
+	return nil
+}
+
+// varied runs the histories of one object of a scenario. It implements histories.Host.
+type varied struct {
+	*variation
+	subject *workload.Subject
+}
+
+func (v *varied) Run(h workload.History) (*sim.Result, error) {
+	var expect []map[string]any
+	if h.Interval == 0 {
+		expect = (&oracle.Checks{Oracles: true}).Expect(oracle.Timing{})
+	}
+	text, err := v.YAML("history", h.Script(&v.subject.Target), expect)
+	if err != nil {
+		return nil, err
+	}
+	start, err := v.load("history", text)
+	if _, invalid := errors.AsType[unloadable](err); invalid {
+		return nil, nil
+	} else if err != nil {
+		return nil, err
+	}
+	return v.run(start.Scenario), nil
+}
+
+// Found searches the failing history with a budget of one, which confirms, explains and saves it.
+func (v *varied) Found(failure *histories.Failure) error {
+	script := failure.History.Script(&v.subject.Target)
+	name := v.names.New(v.Scenario.Metadata.Name, script)
+	expect := (&oracle.Checks{Oracles: true}).Expect(oracle.Timing{})
+	text, err := v.YAML(name, script, slices.DeleteFunc(expect, func(entry map[string]any) bool { return entry["name"] != failure.Cause.Check }))
+	if err != nil {
+		return err
+	}
+	o := v.Options
+	o.Budget = 1
+	return v.search(name, text, o, func(f *search.Finding) { f.ID, f.Cause, f.Story = failure.ID, failure.Cause, script.Story })
+}
+
+func (*varied) Repeated(*histories.Failure) {}

@@ -1,0 +1,139 @@
+package histories
+
+import (
+	"context"
+	"reflect"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/values"
+	"github.com/vmreplay/vmreplay/sim/internal/workload"
+)
+
+// An edit leads from one state of the object to another. nil stands for the sample.
+type edit struct{ from, to []values.Change }
+
+// history returns the history that creates the object in the first state and edits it to the second.
+func (e edit) history() workload.History {
+	if e.to == nil {
+		return workload.Sequence(workload.Revert{}).From(e.from...)
+	}
+	return workload.Sequence(workload.Edit{Changes: e.to}).From(e.from...)
+}
+
+// A batch collects edits that can be evaluated together.
+type batch struct {
+	// effect names the children that each edit makes the operator write.
+	effect string
+	// removes is set if the edits take something away.
+	removes bool
+	edits   []edit
+}
+
+// maxBatch bounds the fields that one history changes.
+const maxBatch = 200
+
+// collect adds an edit to the batch of its effect.
+func (s *Subject) collect(e edit, effect string) {
+	h := e.history()
+	removes := h.Script(&s.Target).Removal
+	i := slices.IndexFunc(s.fields.batches, func(b *batch) bool { return b.effect == effect && b.removes == removes })
+	if i < 0 {
+		i, s.fields.batches = len(s.fields.batches), append(s.fields.batches, &batch{effect: effect, removes: removes})
+	}
+	s.fields.batches[i].edits = append(s.fields.batches[i].edits, e)
+}
+
+// queueBatches queues the histories for the collected edits. Removals come last: a field that the operator
+// ignores altogether would otherwise be reported as one that it only fails to remove.
+func (s *Subject) queueBatches(priority workload.Priority) {
+	for _, removals := range []bool{false, true} {
+		for _, b := range s.fields.batches {
+			if b.removes != removals {
+				continue
+			}
+			for _, combined := range s.pack(b.edits, maxBatch) {
+				s.queueCombined(priority, combined.history())
+			}
+		}
+	}
+	s.fields.batches = nil
+}
+
+// queueCombined queues a history that changes many fields. If the schema, a webhook or the operator
+// rejects their combination, each half of them gets a history.
+func (s *Subject) queueCombined(priority workload.Priority, h workload.History) {
+	s.later(priority, func(ctx context.Context) error {
+		r, err := s.try(ctx, h)
+		if paths := h.Paths(); err == nil && len(paths) > 1 && (r == nil || inputWasInvalid(r) || hasFatalFailure(r)) {
+			s.queueCombined(max(priority, workload.OtherSamples), h.Only(paths[:len(paths)/2]))
+			s.queueCombined(max(priority, workload.OtherSamples), h.Only(paths[len(paths)/2:]))
+		}
+		return err
+	})
+}
+
+func hasFatalFailure(r *sim.Result) bool {
+	return slices.ContainsFunc(r.Failed(), func(name string) bool { return slices.Contains(fatalChecks, name) })
+}
+
+// pack combines edits into as few as possible, of at most size fields each, in which no two interfere.
+func (s *Subject) pack(edits []edit, size int) (packed []edit) {
+	var claims []*claim
+	for _, e := range edits {
+		all := slices.Concat(e.from, e.to)
+		i := slices.IndexFunc(claims, func(c *claim) bool { return c.fields < size && c.allows(all) })
+		if i < 0 {
+			i, claims, packed = len(claims), append(claims, &claim{exact: map[string]*values.Change{}, above: map[string]bool{}}), append(packed, edit{})
+		}
+		claims[i].add(all, true)
+		claims[i].fields += max(len(e.from), len(e.to))
+		packed[i].from, packed[i].to = append(packed[i].from, e.from...), append(packed[i].to, e.to...)
+	}
+	return packed
+}
+
+// A claim holds the paths that the edits of one history touch.
+type claim struct {
+	// exact holds each path, with its change if that merely enables another.
+	exact map[string]*values.Change
+	// above holds the ancestors of those paths.
+	above  map[string]bool
+	fields int
+}
+
+func (c *claim) add(changes []values.Change, own bool) {
+	for i, change := range changes {
+		if c.exact[change.Path.String()] = nil; !own {
+			c.exact[change.Path.String()] = &changes[i]
+		}
+		for p := change.Path.Parent(); len(p) > 0; p = p.Parent() {
+			c.above[p.String()] = true
+		}
+		c.add(change.With, false)
+	}
+}
+
+// allows reports whether the changes touch no claimed path. Several may need the same sibling, though.
+func (c *claim) allows(changes []values.Change) bool {
+	for _, change := range changes {
+		if c.touches(change.Path) {
+			return false
+		}
+		for _, with := range change.With {
+			if same := c.exact[with.Path.String()]; (same == nil || !reflect.DeepEqual(same.Value, with.Value)) && c.touches(with.Path) {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+func (c *claim) touches(path values.Path) bool {
+	for p := path; len(p) > 0; p = p.Parent() {
+		if _, claimed := c.exact[p.String()]; claimed {
+			return true
+		}
+	}
+	return c.above[path.String()]
+}

@@ -1,0 +1,87 @@
+package histories
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/story/check"
+)
+
+// A Failure is one mistake of the operator, with the smallest history that shows it.
+type Failure struct {
+	// ID does not depend on the history, the seed or the budget.
+	ID      string
+	Cause   rootcause.Cause
+	History workload.History
+	// Fields are the fields of the child that the same mistake gets wrong in other histories.
+	Fields []string
+}
+
+// maxShrinkRuns bounds the runs that shrink one failure.
+const maxShrinkRuns = 60
+
+// maxInvestigations bounds the symptoms of one run that are shrunk.
+const maxInvestigations = 4
+
+// Reported tells the campaign that a check fails for the subject in a scenario that it did not generate.
+// It then reports that failure no more.
+func (s *Subject) Reported(c *check.Result) {
+	s.explained = append(s.explained, symptom{check: c.Name, cause: rootcause.FaultFreeCause(c)})
+}
+
+// investigate attributes each symptom of a failing run to a mistake.
+func (s *Subject) investigate(ctx context.Context, h workload.History, r *sim.Result) error {
+	script, investigations := h.Script(&s.Target), 0
+	for _, sym := range s.symptomsOf(r) {
+		if slices.ContainsFunc(s.explained, func(known symptom) bool { return known.explains(sym) }) {
+			continue
+		}
+		if known := s.campaign.mistakes[s.classify(sym, script)]; known != nil {
+			s.repeat(known, sym)
+			continue
+		}
+		if investigations++; investigations > maxInvestigations {
+			break
+		}
+		if err := s.report(ctx, h, r, sym); err != nil {
+			return err
+		}
+		if sym.check == check.NoForbidden { // the host grants the permission, and the history can then show more
+			s.queueHistory(urgent, h)
+		}
+	}
+	return nil
+}
+
+// report shrinks a history for one of its symptoms, and passes it to the host unless the mistake is known.
+func (s *Subject) report(ctx context.Context, h workload.History, r *sim.Result, sym symptom) error {
+	h, r, err := s.shrink(ctx, h, r, maxShrinkRuns, func(_ workload.History, r *sim.Result) bool {
+		return slices.ContainsFunc(s.symptomsOf(r), sym.like)
+	})
+	if err != nil {
+		return err
+	}
+	all := s.symptomsOf(r)
+	shown := all[slices.IndexFunc(all, sym.like)] // another oracle may see it now
+	m := s.classify(shown, h.Script(&s.Target))
+	if known := s.campaign.mistakes[m]; known != nil {
+		s.repeat(known, sym)
+		return nil
+	}
+	f := &Failure{ID: m.id(), Cause: m.describe(shown.check), History: h}
+	s.campaign.mistakes[m], s.explained = f, append(append(s.explained, sym), all...) // what else the smallest history shows has the same cause
+	return s.host.Found(f)
+}
+
+// repeat attributes a further symptom to a known mistake.
+func (s *Subject) repeat(known *Failure, sym symptom) {
+	s.explained = append(s.explained, sym)
+	if field := strings.TrimPrefix(sym.field, "spec.template."); field != "" && !slices.Contains(known.Fields, field) {
+		known.Fields = append(known.Fields, field)
+		s.host.Repeated(known)
+	}
+}

@@ -1,0 +1,125 @@
+package histories
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/story/check"
+)
+
+// A unit is one piece of coverage: a branch of the operator's code, a type of write, or a type of write in
+// response to a type of action.
+type unit struct {
+	branch                     int
+	action, verb, kind, detail string
+}
+
+// weight says how much a fault is likely to find where a unit is first reached.
+func (u unit) weight() int {
+	switch {
+	case u.verb == "":
+		return 1
+	case u.action == "":
+		return 40
+	}
+	return 10
+}
+
+// unitsOf returns the coverage of a run from one time up to another, in which the operator responds to
+// the named action.
+func (s *Subject) unitsOf(r *sim.Result, action string, from, until time.Duration) (all []unit) {
+	steps := between(r.Trace.Steps, from, until)
+	for i := range steps {
+		p, changes := steps[i].Point, steps[i].Changes
+		if !slices.Contains(s.Processes, p.Process) || len(changes) == 0 || changes[0].After != nil && check.Heartbeat(changes[0].Ref, changes[0].After.Content()) {
+			continue
+		}
+		if write := (unit{verb: p.Verb, kind: p.Kind, detail: p.Detail}); !slices.Contains(all, write) {
+			all = append(all, write, unit{action: action, verb: p.Verb, kind: p.Kind, detail: p.Detail})
+		}
+	}
+	if len(all) == 0 { // without a write, no fault can change the outcome
+		return nil
+	}
+	for _, b := range r.Branches {
+		if from <= b.At && b.At < until {
+			all = append(all, unit{branch: b.Number})
+		}
+	}
+	return all
+}
+
+// responseTo returns the coverage of a history's run from its last action on.
+func (s *Subject) responseTo(h workload.History, script *workload.Script, r *sim.Result) []unit {
+	if len(h.Steps) == 0 {
+		return s.unitsOf(r, "create", 0, r.Trace.End)
+	}
+	last := len(h.Steps) - 1
+	action := fmt.Sprintf("%T", h.Steps[last].Action)
+	switch h.Steps[last].Action.(type) {
+	case workload.Edit, workload.Revert:
+		action = "edit"
+	}
+	return s.unitsOf(r, action, script.Starts[last], r.Trace.End)
+}
+
+// Searched tells the campaign about a history that is searched for faults in any case, so that no other
+// is searched for the same code.
+func (s *Subject) Searched(h workload.History, r *sim.Result) {
+	for _, u := range s.responseTo(h, h.Script(&s.Target), r) {
+		s.campaign.covered[u] = true
+	}
+}
+
+// A lead is a passing history that reaches code which no earlier one did.
+type lead struct {
+	history workload.History
+	reached []unit
+	score   int
+}
+
+// follow records a passing history as a lead if it reaches new code.
+func (s *Subject) follow(h workload.History, script *workload.Script, r *sim.Result) {
+	s.addLead(h, s.responseTo(h, script, r))
+}
+
+func (s *Subject) addLead(h workload.History, units []unit) {
+	l := &lead{history: h}
+	for _, u := range units {
+		if !s.campaign.covered[u] {
+			s.campaign.covered[u] = true
+			l.reached, l.score = append(l.reached, u), l.score+u.weight()
+		}
+	}
+	if l.score > 0 && len(h.Steps)+len(h.Initial) > 0 {
+		s.leads = append(s.leads, l)
+	}
+}
+
+// maxLeadRuns bounds the runs that shrink a lead.
+const maxLeadRuns = 8
+
+// NextLead returns the history that is most worth a search for faults, of those that it has not returned
+// before. The history is first shrunk as far as it still reaches new code, so that what the search finds is
+// small too. from is the time before which faults add nothing. ok is false if no lead is left.
+func (s *Subject) NextLead(ctx context.Context) (h workload.History, from time.Duration, ok bool, err error) {
+	if len(s.leads) == 0 {
+		return h, 0, false, nil
+	}
+	best := slices.MaxFunc(s.leads, func(a, b *lead) int { return a.score - b.score })
+	s.leads = slices.DeleteFunc(s.leads, func(l *lead) bool { return l == best })
+	if h = best.history; len(h.Steps) > 1 || len(h.Paths()) > 1 {
+		needed := slices.MaxFunc(best.reached, func(a, b unit) int { return a.weight() - b.weight() })
+		h, _, err = s.shrink(ctx, h, nil, maxLeadRuns, func(candidate workload.History, r *sim.Result) bool {
+			return s.skipReason(r) == "" && !r.Red() && slices.Contains(s.responseTo(candidate, candidate.Script(&s.Target), r), needed)
+		})
+	}
+	if starts := h.Script(&s.Target).Starts; len(starts) > 0 {
+		from = starts[len(starts)-1]
+	}
+	return h, from, err == nil, err
+}

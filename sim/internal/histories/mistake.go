@@ -1,0 +1,102 @@
+package histories
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/workload"
+)
+
+// A mistake identifies what one change of the code would fix. Baseline files hold a digest of it, so
+// neither the names of the classes nor the way in which symptoms are classified may change.
+type mistake struct {
+	class class
+	// subject is the kind of the user's object, and child the kind that is wrong.
+	subject, child string
+	// cause is set instead if a built-in check fails, which may happen for any subject.
+	cause rootcause.Cause
+}
+
+// A class is a type of mistake, or the name of a failed check that is not an oracle.
+type class string
+
+const (
+	recreatesChildren class = "recreates-children"
+	deletionHangs     class = "deletion-hangs"
+	leftAfterDeletion class = "left-after-deletion"
+	notRepaired       class = "not-repaired"
+	needsRestart      class = "needs-restart"
+	leftAfterEdit     class = "left-after-edit"
+	missingAfterEdit  class = "missing-after-edit"
+	removalIgnored    class = "removal-ignored"
+	editIgnored       class = "edit-ignored"
+	notRecovered      class = "not-recovered"
+	historyMatters    class = "history-matters"
+)
+
+// titles describe the classes. SUBJECT and CHILD stand for the kinds.
+var titles = map[class]string{
+	recreatesChildren: "the operator creates children again while their SUBJECT is being deleted",
+	deletionHangs:     "the deletion of the SUBJECT does not finish",
+	leftAfterDeletion: "deleting the SUBJECT does not clean up its CHILD",
+	notRepaired:       "the operator does not restore the CHILD of the SUBJECT",
+	needsRestart:      "only a restart of the operator brings the CHILD up to date",
+	leftAfterEdit:     "the old CHILD is left behind when the SUBJECT changes",
+	missingAfterEdit:  "the operator does not create the CHILD that the changed SUBJECT needs",
+	removalIgnored:    "what is removed from the SUBJECT stays in its CHILD",
+	editIgnored:       "an edit of the SUBJECT does not reach its CHILD",
+	notRecovered:      "the SUBJECT does not recover after its spec is corrected",
+	historyMatters:    "the state of the CHILD depends on earlier specs of the SUBJECT",
+}
+
+// classify returns the mistake that a symptom at the end of a script points to.
+func (s *Subject) classify(sym symptom, script *workload.Script) mistake {
+	m := mistake{subject: s.Kind(), child: sym.kind}
+	switch {
+	case rootcause.IsBuiltIn(sym.check):
+		return mistake{cause: sym.cause}
+	case sym.oracle == "":
+		m.class = class(sym.check)
+	case sym.change == oracle.Recreated && sym.oracle == oracle.CleansUp:
+		m.class, m.child = recreatesChildren, ""
+	case sym.change == oracle.Stuck && sym.oracle == oracle.CleansUp:
+		m.class, m.child = deletionHangs, ""
+	case sym.oracle == oracle.CleansUp:
+		m.class = leftAfterDeletion
+	case sym.oracle == oracle.Repairs:
+		m.class = notRepaired
+	case sym.oracle == oracle.RestartChangesNothing:
+		m.class = needsRestart
+	case sym.derived && sym.oracle == oracle.Recovers:
+		m.class, m.child = notRecovered, ""
+	case sym.derived:
+		m.class = historyMatters
+	case sym.field == "" && sym.change == oracle.Extra:
+		m.class = leftAfterEdit
+	case sym.field == "":
+		m.class = missingAfterEdit
+	case script.Removal:
+		m.class = removalIgnored
+	default:
+		m.class = editIgnored
+	}
+	return m
+}
+
+// id returns the ID of the mistake's finding.
+func (m mistake) id() string {
+	if m.class == "" {
+		return m.cause.ID()
+	}
+	return rootcause.Cause{Check: string(m.class), Why: fmt.Sprintf("%s %s", m.subject, m.child)}.ID()
+}
+
+// describe returns the cause of the mistake's finding, for the named check.
+func (m mistake) describe(check string) rootcause.Cause {
+	if m.class == "" {
+		return m.cause
+	}
+	return rootcause.Cause{Check: check, Why: strings.NewReplacer("SUBJECT", m.subject, "CHILD", m.child).Replace(titles[m.class])}
+}

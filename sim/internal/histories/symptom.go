@@ -1,0 +1,102 @@
+package histories
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/rootcause"
+	"github.com/vmreplay/vmreplay/sim/story/check"
+)
+
+// A symptom is one way in which a run fails: a failed check, or one difference that an oracle found.
+type symptom struct {
+	check string
+	// cause tells the failures of a built-in check apart.
+	cause rootcause.Cause
+	// oracle is "" unless the other fields describe a difference. field has no indexes or item names.
+	oracle, kind, field string
+	change              oracle.Change
+	// derived reports that the difference usually follows from another, as a status does.
+	derived bool
+}
+
+// fatalChecks keep the other checks from passing.
+var fatalChecks = []string{check.HotLoop, check.NoPanic, check.NoExit, check.NoForbidden}
+
+// derivedKinds are written by Kubernetes' controllers, after the operator's children.
+var derivedKinds = []string{"Pod", "ReplicaSet", "ControllerRevision", "Endpoints", "EndpointSlice"}
+
+var subscripts = regexp.MustCompile(`\[[^\]]*\]`)
+
+// symptomsOf returns what is wrong with a run, without what follows from the rest.
+func (s *Subject) symptomsOf(r *sim.Result) (all []symptom) {
+	why := s.skipReason(r)
+	if why != "" && why != Rejected {
+		return nil
+	}
+	for _, name := range fatalChecks {
+		if c := failedCheck(r, name); c != nil {
+			return []symptom{{check: name, cause: rootcause.FaultFreeCause(c)}}
+		}
+	}
+	if why == Rejected {
+		return nil
+	}
+	for _, name := range r.Failed() {
+		if !slices.Contains(s.baseline.failed, name) && !slices.ContainsFunc(r.Violations, func(v oracle.Violation) bool { return v.Check == name }) {
+			all = append(all, symptom{check: name, cause: rootcause.FaultFreeCause(failedCheck(r, name))})
+		}
+	}
+	var differences []symptom
+	for _, v := range r.Violations {
+		for _, d := range v.Differences {
+			differences = append(differences, symptom{
+				check: v.Check, oracle: v.Oracle, kind: d.Object.Kind, field: subscripts.ReplaceAllString(d.Field, ""), change: d.Change,
+				derived: d.Change == oracle.Stuck || slices.Contains(derivedKinds, d.Object.Kind) || s.isOwnKind(d.Object.Kind) && d.Field != "" || strings.HasPrefix(d.Field, "status"),
+			})
+		}
+	}
+	// An object that keeps changing or never goes has no end state to compare.
+	if len(all) > 0 && !slices.ContainsFunc(differences, func(d symptom) bool { return d.change == oracle.Recreated }) {
+		return all[:1]
+	}
+	if slices.ContainsFunc(differences, func(d symptom) bool { return !d.derived }) {
+		return slices.DeleteFunc(differences, func(d symptom) bool { return d.derived })
+	}
+	return differences[:min(len(differences), 1)]
+}
+
+func failedCheck(r *sim.Result, name string) *check.Result {
+	if i := slices.IndexFunc(r.Checks, func(c check.Result) bool { return !c.OK && c.Name == name }); i >= 0 {
+		return &r.Checks[i]
+	}
+	return nil
+}
+
+// like reports whether two symptoms are the same failed check, or differences in the same place.
+func (a symptom) like(b symptom) bool {
+	switch {
+	case a.oracle == "" || b.oracle == "":
+		return a.check == b.check && a.cause == b.cause
+	case a.change == oracle.Recreated || b.change == oracle.Recreated:
+		return a.change == b.change
+	case a.field == "" || b.field == "":
+		return a.kind == b.kind && a.field == b.field && a.change == b.change
+	}
+	return a.kind == b.kind && (strings.HasPrefix(a.field+".", b.field+".") || strings.HasPrefix(b.field+".", a.field+"."))
+}
+
+// explains reports whether a mistake with the symptom a also causes b.
+func (a symptom) explains(b symptom) bool {
+	afterEdit := func(name string) bool { return name != oracle.CleansUp && name != oracle.Repairs }
+	return a.like(b) && (a.oracle == b.oracle || afterEdit(a.oracle) && afterEdit(b.oracle))
+}
+
+// inputWasInvalid reports whether the oracles declined to compare a run because of the values in its spec.
+func inputWasInvalid(r *sim.Result) bool {
+	reasons := []oracle.Reason{oracle.InvalidInput, oracle.ImmutableField, oracle.DeclinedEdit, oracle.KeptOnPurpose, oracle.StuckRollout}
+	return slices.ContainsFunc(r.NotCompared, func(e oracle.Exemption) bool { return slices.Contains(reasons, e.Reason) })
+}

@@ -1,0 +1,150 @@
+package histories
+
+import (
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/rootcause"
+	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/story/check"
+)
+
+// A window is what a survey shows between one edit and the next.
+type window struct {
+	// reached reports that the run lasted until the edit, and applied and rejected what became of it.
+	reached, applied, rejected bool
+	// effect names the children that the operator wrote, and created lists the kinds that it created.
+	effect  string
+	created []string
+	// broke reports a panic, an exit, a hot loop or a denied request.
+	broke bool
+	// troubled reports that the object works worse than the sample at the end of the window.
+	troubled bool
+	state    oracle.State
+	units    []unit
+}
+
+// A baseline describes the run that only creates the object.
+type baseline struct {
+	// kinds are the kinds that the operator creates.
+	kinds map[string]bool
+	// errors are the errors that the operator logs even then.
+	errors map[string]bool
+	// denied holds the verb and kind of the requests that RBAC denies even then.
+	denied map[string]bool
+	// failed are the checks that fail even then.
+	failed []string
+}
+
+func (s *Subject) baselineOf(r *sim.Result) baseline {
+	run := r.Trace
+	b := baseline{failed: r.Failed(), kinds: map[string]bool{}, errors: map[string]bool{}, denied: map[string]bool{}}
+	var whole window
+	s.observeSteps(&whole, run.Steps)
+	for _, kind := range whole.created {
+		b.kinds[kind] = true
+	}
+	for i := range run.Steps {
+		if step := &run.Steps[i]; step.Denial != nil {
+			b.denied[step.Point.Verb+" "+step.Point.Kind] = true
+		}
+	}
+	for i := range run.Notes {
+		if text := s.loggedError(&run.Notes[i]); text != "" {
+			b.errors[text] = true
+		}
+	}
+	return b
+}
+
+// loggedError returns the text of an error that the operator logged, without what varies, or "".
+func (s *Subject) loggedError(n *engine.Note) string {
+	if n.Source != lockstep.SourceLog || n.Op != "error" || !slices.Contains(s.Processes, n.Process) {
+		return ""
+	}
+	return rootcause.Normalize(n.Text)
+}
+
+// windowsOf splits a survey at the times of its edits. before is the state before the first.
+func (s *Subject) windowsOf(r *sim.Result, starts []time.Duration) (before oracle.State, windows []window) {
+	run := r.Trace
+	ends := []time.Duration{starts[0] - 1}
+	for _, start := range starts {
+		ends = append(ends, start+surveyInterval-1)
+	}
+	states := oracle.StatesAt(run, s.Processes, ends)
+	windows = make([]window, len(starts))
+	at := func(t time.Duration) *window {
+		if t < starts[0] || t > ends[len(ends)-1] {
+			return &window{}
+		}
+		return &windows[(t-starts[0])/surveyInterval]
+	}
+	for i, start := range starts {
+		w := &windows[i]
+		w.reached, w.state = start <= run.End, states[i+1]
+		w.troubled = w.state.WorseThan(states[0])
+		s.observeSteps(w, between(run.Steps, start, start+surveyInterval))
+		w.units = s.unitsOf(r, "edit", start, start+surveyInterval)
+	}
+	for i := range run.Notes {
+		n := &run.Notes[i]
+		// An error that late in a window is no longer due to a conflict or a stale cache.
+		if text := s.loggedError(n); text != "" && !s.baseline.errors[text] && (n.At-starts[0])%surveyInterval > surveyInterval/3 {
+			at(n.At).troubled = true
+		}
+	}
+	for _, n := range run.Recovered {
+		at(n.At).broke = true
+	}
+	for _, exit := range r.Exits {
+		at(exit.At).broke = true
+	}
+	at(run.End).broke = true // a run that ends within a window was stopped
+	return states[0], windows
+}
+
+// between returns the steps from one time up to another.
+func between(steps []engine.Step, from, until time.Duration) []engine.Step {
+	position := func(t time.Duration) int {
+		i, _ := slices.BinarySearchFunc(steps, t, func(step engine.Step, t time.Duration) int { return int(min(max(step.At-t, -1), 1)) })
+		return i
+	}
+	return steps[position(from):position(until)]
+}
+
+// observeSteps records what the user and the operator do in some steps.
+func (s *Subject) observeSteps(w *window, steps []engine.Step) {
+	written := map[string]bool{}
+	for i := range steps {
+		step := &steps[i]
+		if step.Point.Process == engine.User {
+			w.applied, w.rejected = step.Class() == engine.ClassOK, step.Class() != engine.ClassOK
+		}
+		if !slices.Contains(s.Processes, step.Point.Process) {
+			continue
+		}
+		w.broke = w.broke || step.Denial != nil && !s.baseline.denied[step.Point.Verb+" "+step.Point.Kind]
+		for _, c := range step.Changes {
+			if s.isOwnKind(c.Ref.Kind) || c.After != nil && check.Heartbeat(c.Ref, c.After.Content()) {
+				continue
+			}
+			written[rootcause.PointName(engine.Point{Kind: c.Ref.Kind, Object: c.Ref.Key()})] = true
+			if c.Before == nil && !slices.Contains(w.created, c.Ref.Kind) {
+				w.created = append(w.created, c.Ref.Kind)
+			}
+		}
+	}
+	w.effect = strings.Join(slices.Sorted(maps.Keys(written)), ", ")
+}
+
+// isOwnKind reports whether a kind in a trace, which may end in a group, is that of the subject.
+func (s *Subject) isOwnKind(kind string) bool {
+	kind, _, _ = strings.Cut(kind, ".")
+	return kind == s.Kind()
+}

@@ -1,0 +1,245 @@
+package try
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/histories"
+	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/values"
+	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/search"
+)
+
+// HistoriesByBudget is the value of Search.Histories that derives the number of histories from the budget.
+const HistoriesByBudget = -1
+
+const (
+	// historiesPerSchedule is how many histories a kind gets for each schedule of the budget.
+	historiesPerSchedule = 5
+	// historiesPerLead is the ratio of all histories to those that are also searched for faults.
+	historiesPerLead = 25
+	// maxOtherSamples is how many samples of a kind get histories besides the first.
+	maxOtherSamples = 8
+)
+
+// historyState is what a session keeps for its generated histories.
+type historyState struct {
+	campaign   histories.Campaign
+	kinds      []*kindHistories
+	names      workload.Names
+	references *oracle.References
+	// limit is the number of histories per kind in the current round.
+	limit int
+	// frozen reports that checks have been learned, so that no history may add a CRD any more.
+	frozen bool
+}
+
+// kindHistories runs the histories of one sample. It implements histories.Host.
+type kindHistories struct {
+	*session
+	*histories.Subject
+	// plain is the scenario that only creates the sample.
+	plain *workload.Scenario
+	leads int // how many histories were searched for faults
+}
+
+// planHistories prepares the histories of the samples whose plain scenarios pass, and runs the first of
+// each: the creation, followed by a restart.
+func (s *session) planHistories(plain []*workload.Scenario) error {
+	if s.installing || s.Search.Histories == 0 || len(plain) == 0 || s.interrupted() {
+		return nil
+	}
+	h := &s.history
+	h.campaign.Seed, h.campaign.Waivers = s.searcher.Seed, s.project.Ignore
+	h.references = oracle.NewReferences()
+	corpus := values.Collect(s.operator)
+	var kinds []string
+	for _, sc := range plain {
+		k := &kindHistories{session: s, plain: sc}
+		k.Subject = h.campaign.Add(sc.Subject(corpus), k)
+		for _, other := range corpus.Samples(sc.Sample, maxOtherSamples) {
+			k.Subject.Samples = append(k.Subject.Samples, sc.ChangesTo(&other))
+		}
+		h.kinds, kinds = append(h.kinds, k), append(kinds, sc.Sample.GetKind())
+	}
+	s.notify(Searching, "histories without faults for "+strings.Join(kinds, ", "))
+	return h.campaign.Run(s.ctx, 1)
+}
+
+// runHistories runs the histories that a round with the given budget adds.
+func (s *session) runHistories(budget int) error {
+	h := &s.history
+	if h.limit = historiesPerSchedule * budget; s.Search.Histories != HistoriesByBudget {
+		h.limit = s.Search.Histories
+	}
+	err := h.campaign.Run(s.ctx, h.limit)
+	h.frozen = true
+	return err
+}
+
+// historiesOf returns the histories of a scenario's sample, or nil.
+func (s *session) historiesOf(sc *workload.Scenario) *kindHistories {
+	if i := slices.IndexFunc(s.history.kinds, func(k *kindHistories) bool { return k.plain.Sample == sc.Sample }); i >= 0 {
+		return s.history.kinds[i]
+	}
+	return nil
+}
+
+// searchLeads searches the histories that reached new code for faults, until each kind has had limit of
+// them or the round's share. The kinds take turns.
+func (s *session) searchLeads(limit int) error {
+	limit = min(limit, s.history.limit/historiesPerLead)
+	for turn := range limit {
+		for _, k := range s.history.kinds {
+			if k.leads > turn || s.interrupted() {
+				continue
+			}
+			k.leads++
+			if err := k.searchLead(s.ctx); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func (k *kindHistories) searchLead(ctx context.Context) error {
+	h, from, ok, err := k.NextLead(ctx)
+	if !ok {
+		return err
+	}
+	sc := k.scenario(h)
+	sc.SearchFrom = from
+	if ok, err := k.learn(sc); !ok || err != nil {
+		return err
+	}
+	return k.searchGenerated(min(k.budget, quickBudget), sc)
+}
+
+// scenario returns a scenario with a new name for a history.
+func (k *kindHistories) scenario(h workload.History) *workload.Scenario {
+	sc := k.plain.With(h)
+	sc.Name = k.history.names.New(sc.Prefix(), sc.Script())
+	return sc
+}
+
+// Run implements histories.Host.
+func (k *kindHistories) Run(h workload.History) (*sim.Result, error) {
+	sc := k.plain.With(h)
+	sc.Name, sc.Checks.Oracles = sc.Prefix()+"-history", h.Interval == 0
+	for range maxRepairs {
+		r, again, err := k.runOnce(sc)
+		if !again || err != nil {
+			return r, err
+		}
+	}
+	return nil, nil
+}
+
+// runOnce runs a history. again reports that it lacked a CRD or a permission, which later runs get.
+func (k *kindHistories) runOnce(sc *workload.Scenario) (r *sim.Result, again bool, _ error) {
+	path, err := k.writeScenario(sc)
+	if err != nil {
+		return nil, false, err
+	}
+	selection := k.selection()
+	p, err := selection.Plan([]string{path})
+	if err != nil { // the operator is built, so a generated value does not load, or a signal came
+		return nil, false, nil
+	}
+	defer p.Close()
+	c := &p.Cases[0]
+	o, missing := c.Options(1), missingCRDs{source: c}
+	o.Definition, o.Grants, o.References = missing.find, k.UnusedPermissions, k.history.references
+	r = sim.Run(k.Search.T, c.Scenario, c.Variant, o)
+	if r.Status != sim.Judged {
+		k.inconclusive(k.newReport(k.scenario(sc.History)), r)
+		return r, false, nil
+	}
+	k.observeRBAC(r)
+	if d := firstDenial(r); d != nil && len(d.GrantedIn) > 0 && k.allow(d) {
+		return r, true, nil
+	}
+	if !k.history.frozen && k.addCRDs(r, &missing) {
+		return r, true, k.writeInputs()
+	}
+	return r, false, nil
+}
+
+// Found implements histories.Host. It runs the failing history twice more, the second time in a fresh
+// process, and records the finding.
+func (k *kindHistories) Found(failure *histories.Failure) error {
+	sc := k.scenario(failure.History)
+	sc.Checks.Oracles = true
+	p, _, err := k.planScenario(sc)
+	if p == nil {
+		return err
+	}
+	defer p.Close()
+	c, about := &p.Cases[0], k.newReport(sc)
+	about.Budget = min(k.budget, max(k.history.limit/historiesPerSchedule, 1))
+	o := k.Search.Reports.Options(c.Options(1))
+	o.Exchanges, o.References = true, k.history.references
+	r := sim.Judge(k.Search.T, c.Scenario, c.Variant, o)
+	failed := failedCheck(r, failure.Cause.Check)
+	if failed == nil {
+		if r.Status == sim.Judged {
+			r.Status, r.Detail = sim.Nondeterministic, "the check "+failure.Cause.Check+" failed in one run, and passes in the next"
+		}
+		k.inconclusive(about, r)
+		return nil
+	}
+	if len(failure.History.Steps)+len(failure.History.Initial) == 0 {
+		k.distrusted[sc.Sample] = true
+	}
+	f := faultFreeFinding(r, failed, sc.Sample.Process())
+	f.ID, f.Cause, f.Story, f.Notes = failure.ID, failure.Cause, triggerOf(sc), k.assumptions(sc)
+	if d := firstDenial(r); d != nil && k.allow(d) {
+		f.Message, f.Notes = d.Text(), append(f.Notes, k.grantedNote())
+	}
+	f.Healing = k.healingOf(c, o)(failed.Name)
+	if err := k.record(about, f, func(string) ([]byte, error) { return standalone(r, about.SavedName(f)) }, nil); err != nil {
+		return err
+	}
+	k.findings.failedAsWritten(about, f, k.pageRuns(r))
+	return nil
+}
+
+// Repeated implements histories.Host.
+func (k *kindHistories) Repeated(failure *histories.Failure) {
+	if g := k.findings.withID(failure.ID); g != nil {
+		g.alsoFields = failure.Fields
+	}
+}
+
+// reportHistories says for each kind what its histories exercised.
+func (s *session) reportHistories() {
+	for _, k := range s.history.kinds {
+		line, details := k.Summary()
+		s.notify(Histories, line, details...)
+	}
+}
+
+// maxAlsoFields is how many further fields a finding lists.
+const maxAlsoFields = 12
+
+// alsoNote lists the other fields that the mistake behind a finding gets wrong.
+func alsoNote(fields []string) string {
+	text := "also affects " + strings.Join(fields[:min(len(fields), maxAlsoFields)], ", ")
+	if more := len(fields) - maxAlsoFields; more > 0 {
+		text += fmt.Sprintf(" and %d more", more)
+	}
+	return text
+}
+
+// windowsOf returns the part of a scenario that the search injects faults into, or nil for all of it.
+func windowsOf(sc *workload.Scenario) []search.Window {
+	if sc == nil || sc.SearchFrom == 0 {
+		return nil
+	}
+	return []search.Window{{From: sc.SearchFrom}}
+}

@@ -1,0 +1,92 @@
+package workload
+
+import (
+	"slices"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/internal/values"
+)
+
+// An Action is something that the user, the cluster or the operator's process does. Each has a file of
+// its own, which also registers the histories in which it applies.
+type Action interface {
+	// perform adds the action's events and its description to a script.
+	perform(*Script)
+}
+
+// A Step is an action and when it happens.
+type Step struct {
+	Action Action
+	// After is the time since the previous action, which the operator is then still working on. Zero
+	// means after convergence.
+	After time.Duration
+	// Down makes the action happen while the operator is not running.
+	Down bool
+}
+
+// A History is what happens to an object, beginning with its creation. The zero value only creates it.
+type History struct {
+	// Initial are the changes with which the object is created.
+	Initial []values.Change
+	Steps   []Step
+	// Interval, if not 0, gives the steps fixed times that far apart. A step then happens even if an
+	// earlier one was rejected.
+	Interval time.Duration
+}
+
+// Sequence returns the history in which each action follows the convergence of the previous one.
+func Sequence(actions ...Action) (h History) {
+	for _, a := range actions {
+		h.Steps = append(h.Steps, Step{Action: a})
+	}
+	return h
+}
+
+// From returns h for an object that is created with the given changes.
+func (h History) From(initial ...values.Change) History {
+	h.Initial = initial
+	return h
+}
+
+// A Priority orders histories: the lower it is, the likelier the history finds a bug for its cost.
+type Priority int
+
+// The priorities. The edits of fields, which package histories plans, come at Fields and at FieldDetails.
+const (
+	Deletions Priority = iota + 1
+	Children
+	Corrections
+	Fields
+	Environment
+	OtherSamples
+	FieldDetails
+	Timings
+	Rare
+	Chains
+)
+
+// A Proposal is a history that applies to a subject.
+type Proposal struct {
+	History
+	Priority Priority
+	// Racy reports that the last action is also worth trying in mid-work and while the operator is down.
+	Racy bool
+}
+
+var proposers []func(*Subject) []Proposal
+
+// register adds a function that returns the histories of one action. It is called from variable
+// declarations, so its result is unused.
+func register(propose func(*Subject) []Proposal) bool {
+	proposers = append(proposers, propose)
+	return true
+}
+
+// Proposals returns the histories of all actions that apply to s, by priority.
+func (s *Subject) Proposals() (all []Proposal) {
+	for _, propose := range proposers {
+		all = append(all, propose(s)...)
+	}
+	slices.SortStableFunc(all, func(a, b Proposal) int { return int(a.Priority - b.Priority) })
+	return all
+}

@@ -1,0 +1,23 @@
+package workload
+
+// DeleteChild is somebody's deletion of an object that the operator created.
+type DeleteChild struct{ Child map[string]any }
+
+var _ = register(func(s *Subject) (all []Proposal) {
+	kinds := map[string]bool{}
+	for _, child := range s.Children {
+		p := Proposal{History: Sequence(DeleteChild{child}), Priority: Children, Racy: len(all) == 0}
+		if kinds[kindOf(child)] { // a watch usually covers all objects of a kind
+			p.Priority = Environment
+		}
+		kinds[kindOf(child)], all = true, append(all, p)
+	}
+	return all
+})
+
+func (d DeleteChild) perform(s *Script) {
+	if s.exists() {
+		s.emit("child-deleted", event{"delete": identify(d.Child)})
+		s.say("delete-child-"+kindOf(d.Child), "somebody deletes the %s %s", kindOf(d.Child), keyOf(d.Child))
+	}
+}

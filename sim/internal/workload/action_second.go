@@ -1,0 +1,70 @@
+package workload
+
+import (
+	"slices"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+)
+
+// Second is the user's creation of a second object of the same kind.
+type Second struct {
+	// Taken are the names of the first object's children. Where the spec chooses such a name, the
+	// second object gets another.
+	Taken []string
+	// Deleted makes the user delete the second object again after convergence.
+	Deleted bool
+}
+
+const secondSuffix = "-2"
+
+var _ = register(func(s *Subject) []Proposal {
+	var taken []string
+	for _, child := range s.Children {
+		taken = append(taken, (&unstructured.Unstructured{Object: child}).GetName())
+	}
+	return []Proposal{
+		{History: Sequence(Second{Taken: taken, Deleted: true}), Priority: Environment},
+		{History: Sequence(Second{Taken: taken}, Delete{}), Priority: Environment},
+		{History: Sequence(Second{Taken: taken}), Priority: Timings, Racy: true},
+	}
+})
+
+func (a Second) perform(s *Script) {
+	if slices.ContainsFunc(s.Events, func(e event) bool { return e["name"] == "second" }) {
+		s.Unusable = true
+		return
+	}
+	second := unstructured.Unstructured{Object: asNew(s.target.Manifest)}
+	second.SetName(second.GetName() + secondSuffix)
+	if spec, ok := second.Object["spec"]; ok {
+		second.Object["spec"] = a.rename(spec)
+	}
+	s.emit("second", event{"apply": second.Object})
+	s.say("second", "the user creates a second %s", s.target.Kind())
+	if a.Deleted {
+		s.delay = settleTime
+		s.emit("second-deleted", event{"delete": identify(second.Object)})
+		s.say("deleted", "the user deletes the second %s", s.target.Kind())
+	}
+}
+
+// rename changes the names that are taken, in place.
+func (a Second) rename(value any) any {
+	switch v := value.(type) {
+	case string:
+		if slices.Contains(a.Taken, v) {
+			return v + secondSuffix
+		}
+	case map[string]any:
+		for key := range v {
+			if key != "image" { // an object is often named after its image
+				v[key] = a.rename(v[key])
+			}
+		}
+	case []any:
+		for i := range v {
+			v[i] = a.rename(v[i])
+		}
+	}
+	return value
+}

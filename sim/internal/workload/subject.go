@@ -1,0 +1,177 @@
+package workload
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	appsv1 "k8s.io/api/apps/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/labels"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/values"
+	"github.com/vmreplay/vmreplay/sim/story/check"
+)
+
+// A Subject is a Target together with what a run that only creates it has shown. That decides which
+// actions apply.
+type Subject struct {
+	Target
+	// Fields are the fields that the user can change, and Skipped those for which there are no values.
+	Fields  []values.Field
+	Skipped []values.Skipped
+	// Movable reports that a scenario can put the object into another namespace.
+	Movable bool
+
+	// Children are objects that the operator created, in the order of their creation.
+	Children []map[string]any
+	// Pods has one pod of each workload.
+	Pods  []Pod
+	Nodes []string
+	// ReadsNodes reports that the operator requests Nodes.
+	ReadsNodes bool
+	// Work holds times after the creation at which the operator is still working on the object.
+	Work []time.Duration
+	// IdleStepsPerHour is the operator's activity after convergence.
+	IdleStepsPerHour int
+}
+
+// A Pod stands for the pods of one workload.
+type Pod struct {
+	// Key names the pod. If its name is generated, Selector matches it instead.
+	Key, Selector string
+	Node          string
+	// Started is when its containers started, and Finished reports that they also ended.
+	Started  time.Duration
+	Finished bool
+	// Direct reports that the operator created the pod itself.
+	Direct bool
+}
+
+// choice returns the value by which an event chooses the pod.
+func (p Pod) choice() any {
+	if p.Selector != "" {
+		return map[string]any{"selector": p.Selector}
+	}
+	return p.Key
+}
+
+// describe names the pod. some stands for it if it is chosen by its labels.
+func (p Pod) describe(some string) string {
+	if p.Selector != "" {
+		return some + " with the labels " + p.Selector
+	}
+	return "the pod " + p.Key
+}
+
+// These bound the children of one kind, and the workloads, that get histories.
+const (
+	maxChildrenPerKind = 3
+	maxWorkloads       = 3
+)
+
+// undisturbed are the kinds that nobody deletes by accident, or that cannot go while they are in use.
+var undisturbed = []string{"Namespace", "CustomResourceDefinition", "PersistentVolume", "PersistentVolumeClaim", "ControllerRevision", "Pod", "Job"}
+
+// volatileLabels differ between the pods or revisions of one workload.
+var volatileLabels = []string{"-hash", "uid", "-index", "pod-name"}
+
+// Observe fills in what a run that only creates the object shows.
+func (s *Subject) Observe(run *engine.Trace) {
+	last, creator, started := map[engine.Ref]map[string]any{}, map[engine.Ref]string{}, map[engine.Ref]time.Duration{}
+	var created []engine.Ref
+	var writes []time.Duration
+	idleSince := run.End - time.Minute
+	for _, c := range run.Given {
+		if c.Ref.Kind == "Node" && !slices.Contains(s.Nodes, c.Ref.Name) {
+			s.Nodes = append(s.Nodes, c.Ref.Name)
+		}
+	}
+	for i := range run.Steps {
+		step := &run.Steps[i]
+		ours := slices.Contains(s.Processes, step.Point.Process)
+		s.ReadsNodes = s.ReadsNodes || ours && step.Point.Kind == "Node"
+		if step.At > idleSince {
+			s.IdleStepsPerHour += int(time.Hour / time.Minute)
+		}
+		for _, c := range step.Changes {
+			if delete(last, c.Ref); c.After == nil || step.At < s.Created || check.Heartbeat(c.Ref, c.After.Content()) {
+				continue
+			}
+			if last[c.Ref] = c.After.Content(); c.Before == nil && creator[c.Ref] == "" {
+				creator[c.Ref], created = step.Point.Process, append(created, c.Ref)
+			}
+			if ours && step.At < s.Settled {
+				writes = append(writes, step.At-s.Created)
+			}
+			if c.Ref.Kind == "Pod" && phaseOf(last[c.Ref]) == "Running" {
+				started[c.Ref] = cmp.Or(started[c.Ref], step.At)
+			}
+		}
+	}
+	s.Work = midWork(writes)
+	kinds, owners := map[string]int{}, map[string]bool{}
+	for _, ref := range created {
+		object, ours := unstructured.Unstructured{Object: last[ref]}, slices.Contains(s.Processes, creator[ref])
+		switch {
+		case last[ref] == nil || object.GetDeletionTimestamp() != nil:
+		case ref.Kind == "Pod" && started[ref] != 0 && creator[ref] != engine.User:
+			if owner := ownerOf(&object); !owners[owner] && len(s.Pods) < maxWorkloads {
+				owners[owner], s.Pods = true, append(s.Pods, podOf(&object, started[ref], ours))
+			}
+		case ours && object.GetGenerateName() == "" && !slices.Contains(undisturbed, object.GetKind()) && kinds[ref.Kind] < maxChildrenPerKind:
+			kinds[ref.Kind]++
+			s.Children = append(s.Children, last[ref])
+		}
+	}
+}
+
+// midWork chooses times between the operator's writes: after the first, and in the longest pause, where
+// it waits for something.
+func midWork(writes []time.Duration) (all []time.Duration) {
+	if len(writes) == 0 {
+		return nil
+	}
+	var longest, middle time.Duration
+	for i := 1; i < len(writes); i++ {
+		if pause := writes[i] - writes[i-1]; pause > longest {
+			longest, middle = pause, writes[i-1]+pause/2
+		}
+	}
+	all = []time.Duration{writes[0], max(middle, writes[0])}
+	for i := range all {
+		all[i] = all[i].Truncate(time.Millisecond) + time.Millisecond
+	}
+	slices.Sort(all)
+	return slices.Compact(all)
+}
+
+func phaseOf(object map[string]any) string {
+	phase, _, _ := unstructured.NestedString(object, "status", "phase")
+	return phase
+}
+
+func ownerOf(pod *unstructured.Unstructured) string {
+	if owner := metav1.GetControllerOf(pod); owner != nil {
+		return owner.Kind + " " + owner.Name
+	}
+	return ""
+}
+
+func podOf(object *unstructured.Unstructured, started time.Duration, direct bool) Pod {
+	pod := Pod{Key: keyOf(object.Object), Started: started, Finished: phaseOf(object.Object) != "Running", Direct: direct}
+	pod.Node, _, _ = unstructured.NestedString(object.Object, "spec", "nodeName")
+	stable := object.GetLabels()
+	if object.GetGenerateName() == "" || stable[appsv1.StatefulSetPodNameLabel] != "" {
+		return pod
+	}
+	maps.DeleteFunc(stable, func(key, _ string) bool {
+		return slices.ContainsFunc(volatileLabels, func(suffix string) bool { return strings.HasSuffix(strings.ToLower(key), suffix) })
+	})
+	pod.Selector = labels.Set(stable).String()
+	return pod
+}
