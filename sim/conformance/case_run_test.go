@@ -21,6 +21,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/apiserver/crd"
+	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
@@ -54,6 +55,8 @@ type server struct {
 	config *rest.Config
 	// compact discards the server's history of a kind.
 	compact func(kind string)
+	// touch is the write of the fault concurrentWrite. It is nil for a real server.
+	touch func(engine.Ref) error
 }
 
 // waitTimeout bounds waits for a real server on a busy machine. Only a failing case waits that

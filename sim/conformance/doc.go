@@ -1,7 +1,7 @@
 // Package conformance compares the simulation with real servers. It may import all of the
 // simulator, and no package imports it. There are five comparisons:
 //   - API cases make the same client calls against a real kube-apiserver with etcd and against the
-//     simulated API server.
+//     simulated API server. The 429, 503 and 504 that faults inject are compared with real ones too.
 //   - Workload cases run against a real kube-controller-manager and against the simulated cluster.
 //     They cover workloads and their dependents, namespaces, quotas and nodes. All run concurrently
 //     on one real server, each in its own namespace, and must reach the same final state.

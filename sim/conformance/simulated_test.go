@@ -7,6 +7,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/apiserver/crd"
 	"github.com/vmreplay/vmreplay/sim/apiserver/loopback"
+	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
@@ -49,6 +50,10 @@ func simulated(tb testing.TB) *server {
 	return &server{
 		name:   "simulated",
 		config: listening.Config(),
+		touch: func(ref engine.Ref) (err error) {
+			s.Locked(func() { _, err = s.Touch(ref) })
+			return err
+		},
 		compact: func(kind string) {
 			s.Locked(func() {
 				if err := s.Compact(kind); err != nil {
