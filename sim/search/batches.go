@@ -14,8 +14,9 @@ import (
 
 // batches returns schedules with many faults of one type, so that one run shows what each of them
 // would cause alone. It alternates between lagging watches and failing writes, and ends with
-// conflicts.
+// conflicts. The few schedules that lose a Lease or restart on stale state come first.
 func (p *Player) batches(in windows) (all []fault.Schedule) {
+	all = slices.Concat(p.lostLeases(in), p.rewinds(in))
 	late, failed := p.lateCaches(in), p.failedWrites(in)
 	for i := range max(len(late), len(failed)) {
 		if i < len(late) {

@@ -55,7 +55,7 @@ func (p *Player) moment(s *engine.Step) fault.Moment {
 		Point:   s.Point,
 		Instant: s.Point.Verb == engine.VerbCall && s.At == s.Raised,
 		Elects:  p.elects[s.Point.Process],
-		Lags:    p.Story.Given.FrontEnds() > 1,
+		Lags:    p.lags(s),
 		Chance:  p.runner != nil,
 	}
 }

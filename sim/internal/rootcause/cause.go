@@ -71,6 +71,9 @@ func (a *Analyzer) Cause(r *sim.Result) Cause {
 	if IsBuiltIn(failed.Name) || a.FailsAnyway(failed.Name) { // the cause does not depend on the injected faults
 		return FaultFreeCause(failed)
 	}
+	if a.outlivesLease(r) {
+		return Cause{Check: failed.Name, Why: outlivedLease}
+	}
 	d, at, differs := a.compare(r)
 	var c Cause
 	switch broke := stepOf(r.Trace.Steps, failed.After); {

@@ -172,7 +172,7 @@ func firstUnmatched(all, others []write) *write {
 // compare finds the difference between a failing run and the reference run. ok is false if the
 // reference run fails too, or if both make the same writes and differ only in timing.
 func (a *Analyzer) compare(failing *sim.Result) (d Difference, at decision, ok bool) {
-	if !a.reference.passes {
+	if !a.reference.passes || a.outlivesLease(failing) {
 		return d, at, false
 	}
 	if a.reference.end == nil {
