@@ -2,6 +2,7 @@ package values
 
 import (
 	"fmt"
+	"maps"
 	"reflect"
 	"slices"
 )
@@ -58,7 +59,7 @@ func (g *generator) candidatesOf(s *site) []candidate {
 	case s.node.items != nil:
 		add(FromType, g.lists(s))
 	case s.node.values != nil:
-		add(FromType, g.maps(s))
+		add(FromType, g.mapValues(s))
 	case s.node.isStruct():
 		add(FromType, g.structs(s))
 	case s.node.typ == "object" && !s.node.open: // an empty struct, whose presence is a switch
@@ -110,6 +111,15 @@ func (g *generator) required(s *site, i int) map[string]any {
 				out[name] = v
 			}
 		}
+	}
+	if len(s.node.choices) > 0 {
+		for _, name := range s.node.choices[0] {
+			if c := g.field(s, name); c != nil && !c.isRecursive() {
+				g.enable(c, out)
+				out[name] = g.least(c, i)
+			}
+		}
+		maps.DeleteFunc(out, func(_ string, v any) bool { return v == nil })
 	}
 	return out
 }
@@ -223,6 +233,7 @@ func (g *generator) structs(s *site) (all []any) {
 		before := len(all)
 		for i := range min(2, len(g.candidatesOf(c))) {
 			needed := map[string]any{}
+			g.choose(c, needed)
 			g.enable(c, needed)
 			needed[c.name] = g.nth(c, i)
 			all = append(all, withKey(patched(base(i), needed), c.name, needed[c.name]))
@@ -276,8 +287,8 @@ func (g *generator) lists(s *site) (all []any) {
 	return all
 }
 
-// maps returns maps of which the first two have the same keys.
-func (g *generator) maps(s *site) (all []any) {
+// mapValues returns maps of which the first two have the same keys.
+func (g *generator) mapValues(s *site) (all []any) {
 	key := g.firstKey(s)
 	values := g.field(s, key)
 	for i := 0; i < variants && g.nth(values, i) != nil; i++ {

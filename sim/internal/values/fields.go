@@ -2,9 +2,9 @@ package values
 
 import (
 	"reflect"
-	"regexp"
 	"slices"
-	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/recent"
 )
 
 const (
@@ -12,10 +12,6 @@ const (
 	maxFields = 5000
 	// maxValues limits Field.Values, except for an enum.
 	maxValues = 3
-	// maxWork limits the API server's validations in one call of Fields. Each costs
-	// workPerValidation, and one more for each property of the structs that the object has.
-	maxWork           = 30_000_000
-	workPerValidation = 500
 )
 
 // A generator holds the state of one call of Fields.
@@ -28,6 +24,7 @@ type generator struct {
 	skipped  []Skipped
 
 	work     int
+	verdicts map[recent.Hash]bool // of the objects that the API server has validated
 	serials  int
 	ports    map[int64]*site       // the field that uses each port from the repository
 	existing map[referent]bool     // what the sample refers to
@@ -53,6 +50,7 @@ func (k *Kind) Fields(sample map[string]any, c *Corpus) (fields []Field, skipped
 
 func (k *Kind) newGenerator(sample map[string]any, c *Corpus) *generator {
 	g := &generator{kind: k, sample: sample, corpus: c, examples: c.examplesOf(sample), ports: map[int64]*site{}, repairs: map[*site][]Change{}}
+	g.verdicts = map[recent.Hash]bool{}
 	g.root = &site{node: k.root, value: sample, present: true}
 	g.describe(g.root)
 	g.noteReferences()
@@ -158,78 +156,4 @@ func (g *generator) change(s *site, value any, search bool) *Change {
 	}
 	c.Objects = g.objects(c)
 	return &c
-}
-
-// allows reports whether the sample is valid with a change. It asks the API server only if the
-// change touches a constraint that accepts does not check.
-func (g *generator) allows(s *site, c Change) bool {
-	object := apply(g.sample, c)
-	decided := s.node.decides(c.Value)
-	for above := s.parent; above != nil; above = above.parent {
-		if value, _ := above.path.Get(object); !above.node.acceptsShallow(value) {
-			return false
-		}
-		decided = decided && !above.node.complex
-	}
-	for _, with := range c.With {
-		n := g.siteAt(with.Path).node
-		if !with.Remove && !n.accepts(with.Value) {
-			return false
-		}
-		decided = decided && n.decides(with.Value)
-	}
-	return decided || g.valid(object, nil)
-}
-
-// siteAt returns the site of a path that the schema has.
-func (g *generator) siteAt(p Path) *site {
-	s := g.root
-	for _, step := range p {
-		s = g.child(s, step)
-	}
-	return s
-}
-
-func (s *site) hasAbove(test func(*node) bool) bool {
-	return s.parent != nil && (test(s.parent.node) || s.parent.hasAbove(test))
-}
-
-// valid validates an object with the API server's code, and counts the work.
-func (g *generator) valid(object, old map[string]any) bool {
-	g.work += workPerValidation + g.kind.root.width(object)
-	return g.kind.Valid(object, old) == nil
-}
-
-// width returns the number of properties of the structs in a value. The API server's validation
-// visits them all.
-func (n *node) width(value any) (sum int) {
-	if n == nil {
-		return 0
-	}
-	for key, inner := range asMap(value) {
-		sum += n.child(Segment{Key: key}).width(inner)
-	}
-	for _, item := range asList(value) {
-		sum += n.items.width(item)
-	}
-	return sum + len(n.props)
-}
-
-var saysImmutable = regexp.MustCompile(`(?i)\b(field|value|it|this) is immutable|(^|\. |\n)immutable\b`)
-
-func (g *generator) isImmutable(s *site, values []Change) bool {
-	if strings.Contains(s.node.description, "mmutable") && saysImmutable.MatchString(s.node.description) {
-		return true
-	}
-	comparesWithOld := func(n *node) bool {
-		return n.goType && n.complex || slices.ContainsFunc(n.rules, func(rule string) bool { return strings.Contains(rule, "oldSelf") })
-	}
-	if !comparesWithOld(s.node) && !s.hasAbove(comparesWithOld) {
-		return false
-	}
-	old := g.sample
-	if !s.present && len(values) > 1 { // a rule on the field itself applies only once it is set
-		old, values = apply(old, values[0]), values[1:]
-	}
-	return !slices.ContainsFunc(values, func(c Change) bool { return g.valid(apply(g.sample, c), old) })
 }

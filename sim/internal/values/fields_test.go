@@ -43,6 +43,16 @@ properties:
       type: {type: string, enum: [Disk, Bucket]}
       disk: {type: object, properties: {label: {type: string}}}
       bucket: {type: object, properties: {region: {type: string}}}
+  checks:
+    type: object
+    additionalProperties:
+      type: object
+      oneOf: [{required: [http]}, {required: [tcp, banner]}]
+      properties:
+        banner: {type: string, enum: [hello]}
+        retries: {type: integer}
+        http: {type: object, properties: {method: {type: string}}}
+        tcp: {type: object, properties: {keepAlive: {type: boolean}}}
   users:
     type: array
     x-kubernetes-list-type: map
@@ -87,10 +97,12 @@ func TestValues(t *testing.T) {
 func TestSiblings(t *testing.T) {
 	fields, _ := checkedFields(t, widgetKind(t, object(shopSchema)), widget(shopSpec), nil)
 	for path, want := range map[string]string{
-		"spec.tls.issuer":          `{tls: {enabled: true, days: 2}}`,
-		"spec.store.bucket.region": `{store: {type: Bucket, disk: null}}`,
-		"spec.right":               `{left: null}`,
-		"spec.backupCount":         `{backupSchedule: "0 * * * *"}`,
+		"spec.tls.issuer":                   `{tls: {enabled: true, days: 2}}`,
+		"spec.store.bucket.region":          `{store: {type: Bucket, disk: null}}`,
+		"spec.checks.example.retries":       `{checks: {example: {http: {}}}}`,
+		"spec.checks.example.tcp.keepAlive": `{checks: {example: {banner: hello}}}`,
+		"spec.right":                        `{left: null}`,
+		"spec.backupCount":                  `{backupSchedule: "0 * * * *"}`,
 	} {
 		sample := widget(shopSpec)
 		if diff := cmp.Diff(parse(want), MergePatch(sample, Apply(sample, fields[path].Values[0].With...))["spec"]); diff != "" {

@@ -69,19 +69,19 @@ func TestTwentyThousandFields(t *testing.T) {
 	const n = 20000
 	props := map[string]any{}
 	for i := range n {
-		props[fmt.Sprintf("f%d", i)] = map[string]any{"type": "integer"}
+		props[fmt.Sprintf("f%05d", i)] = map[string]any{"type": "integer"}
 	}
-	k := widgetKind(t, map[string]any{"type": "object", "properties": props})
+	k := widgetKind(t, map[string]any{"type": "object", "properties": props, "x-kubernetes-validations": parse(`[{rule: "!has(self.f00001)"}]`)})
 	const metadataFields = 2
 	g := k.newGenerator(widget("{f19999: 1}"), nil)
 	fields := g.fields()
-	if len(fields) != maxFields || len(fields)+len(g.skipped) != n+metadataFields || g.skipped[0].Reason != TooMany {
+	if len(fields) != maxFields || len(fields)+len(g.skipped) != n+metadataFields || g.skipped[0].Reason != NoValidValue || g.skipped[1].Reason != TooMany {
 		t.Fatalf("%d fields, %d skipped", len(fields), len(g.skipped))
 	}
 	if got := fields[0].Path.String(); got != "spec.f19999" {
 		t.Errorf("the first field is %s, not the sample's", got)
 	}
-	if g.work > 100*n {
+	if g.work > 500*n {
 		t.Errorf("the API server visited %d properties: it must not validate each value", g.work)
 	}
 }

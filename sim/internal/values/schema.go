@@ -26,11 +26,12 @@ type node struct {
 	unique        bool // the list is a set or a map
 
 	intOrString, quantity bool
-	open                  bool     // unknown fields are kept
-	inferred              bool     // the node was derived from values, not from a schema
-	goType                bool     // required is only a guess
-	rules                 []string // CEL rules
-	alternatives          []string // the properties that oneOf, anyOf, allOf and not mention
+	open                  bool       // unknown fields are kept
+	inferred              bool       // the node was derived from values, not from a schema
+	goType                bool       // required is only a guess
+	rules                 []string   // CEL rules
+	alternatives          []string   // the properties that oneOf, anyOf, allOf and not mention
+	choices               [][]string // the required properties of each branch of oneOf
 	// complex is set if the node has constraints that accepts does not check.
 	complex bool
 }
@@ -88,6 +89,9 @@ func (n *node) readConstraints(s map[string]any) {
 			n.complex, n.alternatives = true, append(n.alternatives, mentioned(s[keyword])...)
 		}
 	}
+	for _, branch := range asList(s["oneOf"]) {
+		n.choices = append(n.choices, stringsOf(asMap(branch)["required"]))
+	}
 	n.complex = n.complex || len(n.rules) > 0 || s["exclusiveMinimum"] == true || s["exclusiveMaximum"] == true || s["multipleOf"] != nil ||
 		s["x-kubernetes-embedded-resource"] == true
 }
@@ -98,7 +102,10 @@ func mentioned(part any) (names []string) {
 		names = append(names, mentioned(inner)...)
 	}
 	if s := asMap(part); s != nil {
-		names = slices.Concat(stringsOf(s["required"]), sortedKeys(asMap(s["properties"])), mentioned([]any{s["oneOf"], s["anyOf"], s["allOf"], s["not"]}))
+		names = slices.Concat(stringsOf(s["required"]), sortedKeys(asMap(s["properties"])), mentioned([]any{s["oneOf"], s["anyOf"], s["allOf"], s["not"], s["items"]}))
+		for _, name := range sortedKeys(asMap(s["properties"])) {
+			names = append(names, mentioned(asMap(s["properties"])[name])...)
+		}
 	}
 	return names
 }

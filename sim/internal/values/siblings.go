@@ -24,6 +24,7 @@ func (g *generator) siblings(s *site, value any) (with []Change, ok bool) {
 		if !parent.present {
 			needed = patched(asMap(g.seed(parent)), nil)
 		}
+		g.choose(at, needed)
 		g.enable(at, needed)
 		if at == s && named(s.name, "*key") && asString(asMap(parent.value)["name"]) != "" && g.isReference(parent) {
 			needed["name"] = g.uniqueName(s, 0) // the sample's Secret or ConfigMap lacks the new key
@@ -45,6 +46,25 @@ func (g *generator) siblings(s *site, value any) (with []Change, ok bool) {
 		return g.withVolumes(s, value, with)
 	}
 	return with, true
+}
+
+// choose adds to needed what makes a field's branch of its parent's oneOf the only one. For a
+// discriminator that the sample lacks, it clears all branches, and repair finds the right one.
+func (g *generator) choose(s *site, needed map[string]any) {
+	parent := s.parent.node
+	own := slices.IndexFunc(parent.choices, func(names []string) bool { return slices.Contains(names, s.name) })
+	if s.present || own < 0 && !slices.Contains(parent.selectors, s.name) {
+		return
+	}
+	for _, name := range slices.Concat(parent.choices...) {
+		switch sibling := g.field(s.parent, name); {
+		case sibling == nil || name == s.name || parent.isRequired(name):
+		case own < 0 || !slices.Contains(parent.choices[own], name):
+			needed[name] = nil
+		case !sibling.present:
+			needed[name] = g.least(sibling, 0)
+		}
+	}
 }
 
 // enable adds the siblings that switch a field on to needed. A nil value removes a sibling.

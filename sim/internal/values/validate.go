@@ -1,0 +1,138 @@
+package values
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
+)
+
+// maxWork limits the API server's validations in one call of Fields. Each costs workPerValidation,
+// and one more for each property that it visits.
+const (
+	maxWork           = 40_000_000
+	workPerValidation = 3000
+)
+
+// allows reports whether the sample is valid with a change. It asks the API server only if the
+// change touches a constraint that accepts does not check.
+func (g *generator) allows(s *site, c Change) bool {
+	object := apply(g.sample, c)
+	decided, ruled := s.node.decides(c.Value), false
+	for above := s.parent; above != nil; above = above.parent {
+		if value, _ := above.path.Get(object); !above.node.acceptsShallow(value) {
+			return false
+		}
+		ruled = ruled || above.node.complex
+	}
+	for _, with := range c.With {
+		n := g.siteAt(with.Path).node
+		if !with.Remove && !n.accepts(with.Value) {
+			return false
+		}
+		decided = decided && n.decides(with.Value)
+	}
+	if decided && !ruled {
+		return true
+	}
+	if hidden := s.hidden(); decided && hidden != nil {
+		// Without the part that no rule reads, the changes to many fields are the same object.
+		object = apply(object, Change{Path: hidden.path, Value: hidden.value, Remove: !hidden.present})
+	}
+	return g.valid(object, nil)
+}
+
+// hidden returns the outermost optional field that contains s, that no rule above it mentions, and
+// that has no rules on the way down to s. It returns nil if there is none.
+func (s *site) hidden() (found *site) {
+	for at := s; at.parent != nil && !at.node.complex; at = at.parent {
+		parent := at.parent.node
+		if at.isItem() || parent.props[at.name] == nil || parent.limits != nil || !at.present && slices.Contains(parent.required, at.name) {
+			continue
+		}
+		if !at.hasAbove(func(n *node) bool { return n.mayRead(at.name) }) {
+			found = at
+		}
+	}
+	return found
+}
+
+// mayRead reports whether the constraints of a node may depend on a property of it or of its parts.
+func (n *node) mayRead(name string) bool {
+	if n.complex && len(n.rules)+len(n.alternatives) == 0 {
+		return true
+	}
+	if strings.ContainsAny(name, "./-") || strings.Contains(name, "__") {
+		return n.complex // CEL escapes such a name
+	}
+	return slices.Contains(n.alternatives, name) || slices.ContainsFunc(n.rules, func(rule string) bool { return strings.Contains(rule, name) })
+}
+
+// siteAt returns the site of a path that the schema has.
+func (g *generator) siteAt(p Path) *site {
+	s := g.root
+	for _, step := range p {
+		s = g.child(s, step)
+	}
+	return s
+}
+
+func (s *site) hasAbove(test func(*node) bool) bool {
+	return s.parent != nil && (test(s.parent.node) || s.parent.hasAbove(test))
+}
+
+// valid validates an object with the API server's code, and counts the work.
+func (g *generator) valid(object, old map[string]any) bool {
+	id := kind.Identify(map[string]any{"object": object, "old": old})
+	verdict, known := g.verdicts[id]
+	if !known {
+		g.work += workPerValidation + g.kind.root.width(object)
+		verdict = g.kind.Valid(object, old) == nil
+		g.verdicts[id] = verdict
+	}
+	return verdict
+}
+
+// width returns the number of properties of the structs in a value. The API server's validation
+// visits them all, and again for each rule.
+func (n *node) width(value any) (sum int) {
+	if n == nil {
+		return 0
+	}
+	for key, inner := range asMap(value) {
+		sum += n.child(Segment{Key: key}).width(inner)
+	}
+	for _, item := range asList(value) {
+		sum += n.items.width(item)
+	}
+	return sum + len(n.props)*(1+len(n.rules))
+}
+
+var saysImmutable = regexp.MustCompile(`(?i)\b(field|value|it|this) is immutable|(^|\. |\n)immutable\b`)
+
+// wholeOld matches a rule that uses the old value as a whole.
+var wholeOld = regexp.MustCompile(`oldSelf($|[^.])`)
+
+// isComparedWithOld reports whether validation may compare a site, or its named property, with the
+// old value.
+func (s *site) isComparedWithOld(property string) bool {
+	compares := func(rule string) bool {
+		return strings.Contains(rule, "oldSelf") && (!s.node.isStruct() || strings.Contains(rule, property) || wholeOld.MatchString(rule))
+	}
+	return s.node.goType && s.node.complex || slices.ContainsFunc(s.node.rules, compares) || s.parent != nil && s.parent.isComparedWithOld(s.name)
+}
+
+func (g *generator) isImmutable(s *site, values []Change) bool {
+	if strings.Contains(s.node.description, "mmutable") && saysImmutable.MatchString(s.node.description) {
+		return true
+	}
+	if !s.isComparedWithOld("") {
+		return false
+	}
+	old := g.sample
+	if !s.present && len(values) > 1 { // a rule on the field itself applies only once it is set
+		old, values = apply(old, values[0]), values[1:]
+	}
+	return !slices.ContainsFunc(values, func(c Change) bool { return g.valid(apply(g.sample, c), old) })
+}
