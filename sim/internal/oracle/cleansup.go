@@ -21,9 +21,7 @@ func (j *judge) uncleaned() (diffs []diff, reason Reason) {
 	if len(j.history.deletions) == 0 {
 		return nil, ""
 	}
-	for _, d := range j.history.deletions {
-		diffs = append(diffs, j.recreations(d)...)
-	}
+	diffs = j.recreations()
 	if stuck, reason := j.stuckDeletions(); len(stuck) > 0 || reason != "" {
 		return append(diffs, stuck...), reason // what is left waits for the finalizer
 	}
@@ -149,7 +147,14 @@ func (j *judge) leftoversOfFixed() (left []diff) {
 
 // recreations returns the children that the operator creates again although it knows that their owner
 // is being deleted.
-func (j *judge) recreations(d deletion) (all []diff) {
+func (j *judge) recreations() (all []diff) {
+	for _, d := range j.history.deletions {
+		all = append(all, j.recreationsAfter(d)...)
+	}
+	return all
+}
+
+func (j *judge) recreationsAfter(d deletion) (all []diff) {
 	had := map[engine.Ref]bool{}
 	for _, o := range j.ledger.objects {
 		switch role := roleOf(o); {

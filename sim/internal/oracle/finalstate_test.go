@@ -8,18 +8,18 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// A revision is an engine.Revision that has only content.
-type revision struct {
+// A contentOnly is an engine.Revision that has only content.
+type contentOnly struct {
 	engine.Revision
 	content map[string]any
 }
 
-func (r revision) Content() map[string]any { return r.content }
+func (r contentOnly) Content() map[string]any { return r.content }
 
 // An object that is being deleted is not part of the final state.
 func TestFinalState(t *testing.T) {
 	wrote := func(name string, metadata map[string]any) engine.Change {
-		return engine.Change{Ref: engine.Ref{Kind: "House", Name: name}, After: revision{content: map[string]any{"kind": "House", "metadata": metadata}}}
+		return engine.Change{Ref: engine.Ref{Kind: "House", Name: name}, After: contentOnly{content: map[string]any{"kind": "House", "metadata": metadata}}}
 	}
 	run := &engine.Trace{Steps: []engine.Step{{Point: engine.Point{Process: "operator"}, Changes: []engine.Change{
 		wrote("kept", nil), wrote("stuck", map[string]any{"deletionTimestamp": "2030-01-01T00:00:00Z"}),

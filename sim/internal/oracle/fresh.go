@@ -145,12 +145,22 @@ func isImmutable(d diff) bool {
 
 // awaitsCollector reports whether an object is left only because the scenario has no garbage collector.
 func (j *judge) awaitsCollector(d diff, end State) bool {
-	if d.found == nil || len(d.found.owners()) == 0 || slices.Contains(j.Scenario.Given.StandIns, "garbage-collector") {
+	if d.found == nil || slices.Contains(j.Scenario.Given.StandIns, "garbage-collector") {
 		return false
 	}
-	return !slices.ContainsFunc(end.sorted(), func(owner *object) bool {
-		return d.found.ownedBy(owner.uid()) && !owner.terminating() && !j.awaitsCollector(diff{found: owner}, State{})
-	})
+	objects := end.sorted()
+	o := d.found
+	for range objects { // owners may form a cycle
+		if len(o.owners()) == 0 {
+			return false
+		}
+		i := slices.IndexFunc(objects, func(owner *object) bool { return o.ownedBy(owner.uid()) && !owner.terminating() })
+		if i < 0 {
+			break
+		}
+		o = objects[i]
+	}
+	return true
 }
 
 // isInvalid reports whether the final manifests do not work when they are created afresh. An operator
@@ -209,9 +219,11 @@ func (j *judge) isEvident(d diff, r *reference) bool {
 	switch {
 	case d.Change == Stuck:
 		return r.state.PodsHealthy() && j.wasBad(r)
+	case d.Change == Missing && j.wasLost(d):
+		return true
 	case d.derived():
 		return false
-	case len(h.edits) == 0 || j.wasLost(d) || d.found != nil && j.leftBy(d.found) != nil:
+	case len(h.edits) == 0 || d.found != nil && j.leftBy(d.found) != nil:
 		return true
 	}
 	return slices.ContainsFunc(j.Trace.Steps[h.edits[0]:], func(s engine.Step) bool {

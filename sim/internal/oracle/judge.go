@@ -129,6 +129,8 @@ func Evaluate(c *Case) (v Verdict) {
 		reason := Unfinished
 		if !c.Broken && !j.isDown() {
 			diffs, reason = o.suspects(j)
+		} else if o.name == CleansUp { // to create children again may be the hot loop that ended the run
+			diffs = j.recreations()
 		}
 		if j.claimed = append(j.claimed, diffs...); reason != "" {
 			v.NotCompared = append(v.NotCompared, Exemption{o.name, reason})
