@@ -162,7 +162,7 @@ func (j *judge) recreationsAfter(d deletion) (all []diff) {
 			func(owner map[string]any) bool { return owner["uid"] == d.object.uid() }):
 		case o.created() < d.step:
 			had[role] = had[role] || o.deleted > d.step && o.ref.Kind != "Job"
-		case had[role] && j.knows(d, o.created()):
+		case had[role] && j.Trace.Steps[o.created()].Point.Verb != engine.VerbCommit && j.knows(d, o.created()):
 			had[role] = false
 			all = append(all, diff{Difference: Difference{Object: o.ref, Change: Recreated}, found: o})
 		}

@@ -227,7 +227,7 @@ func (j *judge) isEvident(d diff, r *reference) bool {
 		return true
 	}
 	return slices.ContainsFunc(j.Trace.Steps[h.edits[0]:], func(s engine.Step) bool {
-		p := s.Point
+		p := s.Point.Requested()
 		ref := engine.ParseKey(p.Kind, p.Object)
 		if j.ledger.actorOf(p.Process) != byOperator || !engine.IsWrite(p.Verb) || s.Class() != engine.ClassOK || h.manifests[ref] != nil {
 			return false

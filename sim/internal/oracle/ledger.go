@@ -103,7 +103,7 @@ type ledger struct {
 
 func newLedger(t *engine.Trace, processes []string) *ledger {
 	l := &ledger{trace: t, processes: processes}
-	l.firstUser = max(0, slices.IndexFunc(t.Steps, func(s engine.Step) bool { return s.Point.Process == engine.User }))
+	l.firstUser = max(0, slices.IndexFunc(t.Steps, func(s engine.Step) bool { return isEvent(&s) }))
 	alive := map[engine.Ref]*object{}
 	for _, c := range t.Given {
 		l.add(alive, c, byUser, given)
@@ -114,6 +114,11 @@ func newLedger(t *engine.Trace, processes []string) *ledger {
 		}
 	}
 	return l
+}
+
+// isEvent reports whether a step is an action of the user, as opposed to one that a fault makes.
+func isEvent(s *engine.Step) bool {
+	return s.Point.Process == engine.User && s.Point.Verb != engine.VerbTouch && s.Point.Verb != engine.VerbSteal
 }
 
 func (l *ledger) actorOf(process string) actor {

@@ -27,5 +27,6 @@ func (s *Story) lockGlobalRand(schedule []engine.Fault) (end func()) {
 // over.
 func causesRelist(f engine.Fault) bool {
 	asks := f.Verb() == "list" || f.Verb() == "watch"
-	return f.Effect == fault.Gone || f.Effect != nil && asks
+	_, outage := f.Effect.(fault.Outage)
+	return f.Effect == fault.Gone || outage || f.Effect != nil && asks
 }

@@ -82,7 +82,7 @@ func NewWorld(story *Story, variant string, start time.Time, o Options) (*World,
 
 // Quiesced implements lockstep.Engine.
 func (w *World) Quiesced(now time.Duration, arrivals []lockstep.Arrival) lockstep.Turn {
-	turn := w.Engine.Quiesced(now, arrivals)
+	turn := w.Engine.Quiesced(now, w.excusePanics(now, arrivals))
 	if turn.Done && w.proceed() {
 		return w.Engine.Quiesced(now, nil)
 	}
