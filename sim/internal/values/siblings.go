@@ -133,8 +133,12 @@ func (g *generator) withVolumes(s *site, mounts any, with []Change) ([]Change, b
 	return nil, false
 }
 
-// maxRepairs limits the sets of siblings that repair tries for one value.
-const maxRepairs = 24
+const (
+	// maxRepairs limits the sets of siblings that repair tries for one value.
+	maxRepairs = 24
+	// maxSearches limits the searches among the siblings of one site, until one succeeds.
+	maxSearches = 12
+)
 
 // repair adds the siblings to an invalid change that make it valid, and reports whether it found
 // any. Unless search is set, it only tries those that helped before.
@@ -157,6 +161,9 @@ func (g *generator) repair(s *site, c *Change, search bool) bool {
 	}
 	left := maxRepairs
 	for at := s; search && at.parent != nil; at = at.parent {
+		if at.searches++; at.searches > maxSearches && g.repairs[at] == nil {
+			continue
+		}
 		for _, more := range g.repairsFor(at) {
 			if left--; left < 0 {
 				return false

@@ -28,6 +28,7 @@ type site struct {
 	children   map[Segment]*site
 	candidates []candidate
 	generated  bool // candidates is set, or is being computed
+	searches   int  // how often repair has looked at its siblings
 	serial     int  // makes generated names and ports unique; 0 until one is needed
 }
 
