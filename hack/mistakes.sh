@@ -10,17 +10,19 @@ folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT
 wrong=0
 # Each entry is BUG:FUNCTION. No function is reported for stuck, because the last request of
-# the operator only restarts a watch.
-for planted in forgets:main stale:make hasty:make order:reconcile spins:reconcile stuck: half:reconcile deaf:reconcile none:; do
+# the operator only restarts a watch, or for travels, whose effect is a write that
+# is missing later. "elected" has no bug, but the flags that travels and usurps need.
+for planted in forgets:main stale:make hasty:make order:reconcile spins:reconcile stuck: half:reconcile deaf:reconcile travels: usurps:remove none: elected:; do
   mistake=${planted%:*} function=${planted#*:}
   cp -r fixtures/operator "$folder/$mistake"
-  sed -i "s/value: stale/value: \"${mistake/none/}\"/" "$folder/$mistake/config/manager/manager.yaml"
+  manifest=$folder/$mistake/config/manager/manager.yaml want=1 value=$mistake
+  [[ $mistake == none || $mistake == elected ]] && want=0 value=
+  sed -i "s/value: stale/value: \"$value\"/" "$manifest"
+  case $mistake in travels | usurps | elected) sed -i 's/args: \[/&-cached-lists, -leader-elect, /' "$manifest" ;; esac
   code=0
   bin/vmreplay try "$folder/$mistake" --budget "$budget" --quiet >"$folder/$mistake.txt" || code=$?
   found=$(grep '^FOUND' "$folder/$mistake.txt" | head -1 || true)
   echo "$mistake: ${found:-nothing found}"
-  want=1
-  [[ $mistake == none ]] && want=0
   if [[ $code != "$want" ]]; then
     echo "$mistake: expected exit code $want, found $code" >&2
     cat "$folder/$mistake.txt"

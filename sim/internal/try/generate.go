@@ -94,6 +94,7 @@ func (s *session) firstRound(p *pass) error {
 		func() error { return s.searchPlain(p, plain, crds != len(s.operator.CRDs)) },
 		func() error { return s.searchLeads(earlyLeads) },
 		func() error { return s.learnEach(p, others) },
+		func() error { return s.searchReplicas(p.active) },
 		func() error { return s.searchLeads(budget) },
 		func() error { return s.searchGenerated(budget, p.idle...) },
 	} {

@@ -25,11 +25,11 @@ func (s *Scenario) YAML() ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	text = fmt.Appendf(text, "description: %q\n", s.Description()) // yaml.Marshal would wrap the line
+	text = fmt.Appendf(text, "description: %q\n", s.describeReplicas(s.Description())) // yaml.Marshal would wrap the line
 	// yaml.Marshal sorts keys, so the sections are marshaled one by one, in reading order.
 	for _, section := range []map[string]any{
 		{"given": s.given(script)}, {"controllers": s.controllers()}, {"timeline": s.timeline(script)}, {"until": until},
-		{"expect": s.Checks.Expect(s.timing())},
+		{"expect": s.withLeaderChecks(s.Checks.Expect(s.timing()))},
 	} {
 		lines, err := yaml.Marshal(section)
 		if err != nil {
@@ -85,9 +85,7 @@ func (s *Scenario) given(script *Script) map[string]any {
 		}
 		given["rbac"] = rbac
 	}
-	if s.Slow {
-		given["settings"] = map[string]any{"kube-apiserver.latency": "1s"}
-	}
+	given["settings"] = s.settings()
 	return given
 }
 
@@ -98,7 +96,7 @@ func (s *Scenario) controllers() []any {
 	if s.Project != "" && len(s.Operator.Companions) > 0 { // vmreplay.yaml then lists several source trees, so name the operator's
 		own = map[string]any{"name": discover.ProgramName, "tree": s.Project}
 	}
-	all := []any{own}
+	all := []any{s.withReplicas(own)}
 	for _, c := range s.Operator.Companions {
 		all = append(all, map[string]any{"name": c.Name, "tree": c.Name, "program": discover.ProgramName, "variant": "none"})
 	}

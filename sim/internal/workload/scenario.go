@@ -37,6 +37,8 @@ type Scenario struct {
 	Project string
 	// Period is the interval of the sample's cron schedule, or 0 if it has none.
 	Period time.Duration
+	// Election is set if two replicas of the operator run.
+	Election *Election
 	// Checks holds the expectations that were derived from the runs without faults.
 	Checks oracle.Checks
 

@@ -1,0 +1,52 @@
+package main
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+// withFlag adds an argument to the operator's Deployment.
+func (r *repository) withFlag(flag string) *repository {
+	r.replace(managerFile, "args: [", "args: ["+flag+", ")
+	return r
+}
+
+// replays runs the replay command of the first finding twice, and expects the same failing run.
+func replays(t *testing.T, out string) {
+	t.Helper()
+	command := strings.TrimSpace(lineAfter(t, out, "  replay "))
+	shell(t, command+" --repeat 2", 1)
+}
+
+func TestTryRestartsOnStaleState(t *testing.T) {
+	r := newRepository(t, "travels").withFlag("-cached-lists")
+	replays(t, r.try("--histories 0 --budget 4 --keep "+t.TempDir(), 1, "FOUND      widget-recreated: same-end", "listing the stale state of", "1 new finding"))
+
+	// The same mistake is harmless if the first list is a consistent read.
+	newRepository(t, "travels").try("--histories 0 --budget 4", 0, "nothing was found")
+}
+
+func TestTryFindsALeaderThatDoesNotStop(t *testing.T) {
+	r := newRepository(t, "usurps").withFlag("-leader-elect")
+	replays(t, r.try("--histories 0 --budget 8 --keep "+t.TempDir(), 1,
+		"two replicas compete for the Lease widgets/widgets", "keeps writing after it lost the lease", "(*operator).remove", "1 new finding"))
+}
+
+// A correct operator has writes in flight when it loses the Lease, and exits. Neither is a finding.
+func TestTryAcceptsFailoverAndStaleLists(t *testing.T) {
+	r, keep := newRepository(t, "").withFlag("-leader-elect").withFlag("-cached-lists"), t.TempDir()
+	r.try("--histories 0 --budget 10 --keep "+keep, 0, "searched   widget-recreated-replicated: 10 schedules, 0 failed", "nothing was found")
+
+	// Only the strict check objects to those writes.
+	path := filepath.Join(keep, "scenarios", "widget-recreated-replicated.yaml")
+	text := strings.Replace(readFile(t, path), "\nexpect:\n", "\nexpect:\n  - {name: one-leads, leaderOnly: widgets/widgets}\n", 1)
+	write(t, keep, map[string]string{"scenarios/stolen.yaml": text + `schedule:
+  - {point: "operator: update Widget default/example #1", steal: true}
+`})
+	out := expect(t, []string{"run", filepath.Join(keep, "scenarios", "stolen.yaml"), "--trees", filepath.Join(keep, "trees.yaml"), "--repeat", "2"}, 1,
+		"but operator-2 holds the lease widgets/widgets")
+	if strings.Contains(out, "old-leader-stops") || strings.Contains(out, "no-exit") {
+		t.Errorf("want only one-leads to fail:\n%s", out)
+	}
+}
