@@ -150,3 +150,26 @@ END
   assert_failure
   assert_output --partial "expected scenarios, *.yaml, in the folder testdata, found none"
 }
+
+@test "an oracle fails a Go test, unless vmreplay.yaml ignores the difference" {
+  add_replaytest
+  write_example
+  sed -i '/^expect:/,$d' testdata/widget-created.yaml
+  cat >>testdata/widget-created.yaml <<'END'
+  - at: 10s
+    delete: {kind: ConfigMap, selector: widget=one}
+expect:
+  - {name: repairs, repairs: true}
+END
+  run go test -short .
+  assert_failure
+  assert_output --regexp "ConfigMap default/one-[a-z0-9]+ is missing"
+
+  cat >vmreplay.yaml <<'END'
+apiVersion: vmreplay/v1alpha1
+kind: Project
+ignore: [{kind: ConfigMap, reason: created only once}]
+END
+  run go test -short .
+  assert_success
+}

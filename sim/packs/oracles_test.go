@@ -1,0 +1,78 @@
+package packs_test
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/packs"
+	"github.com/vmreplay/vmreplay/sim/search"
+	"github.com/vmreplay/vmreplay/sim/story/check"
+)
+
+// withOracles returns a built-in scenario with the five oracles in place of its checks.
+func withOracles(t *testing.T, path string, until time.Duration) *sim.Story {
+	t.Helper()
+	all, err := packs.Simulator().Load("../../scenarios/" + path + ".yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	s := *all[0].Scenario
+	s.Expect, s.Until = nil, until
+	for _, name := range []string{oracle.CleansUp, oracle.Recovers, oracle.Repairs, oracle.PathIndependent, oracle.RestartChangesNothing} {
+		s.Expect = append(s.Expect, check.Check{Name: name, Demand: &check.Oracle{Name: name}})
+	}
+	compiled, err := packs.Simulator().Compile(&s)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return compiled
+}
+
+func TestOraclesFindTheProductsBugs(t *testing.T) {
+	missed := []string{"LogicalSwitchPort vm.default has options", "set-migrate-options, at "}
+	for _, test := range []struct {
+		path         string
+		until        time.Duration
+		fails, fixed string
+		lines        []string
+	}{
+		{"deckhouse/node-selector-edited-after", 3 * time.Minute, oracle.Recovers, "placement", []string{"stays Pending and unschedulable"}},
+		{"ovn/dead-lock-until-the-time-out", 1000 * time.Second, oracle.RestartChangesNothing, "wake", missed}, // ends after the timeout
+	} {
+		s := withOracles(t, test.path, test.until)
+		r := sim.Judge(t, s, "none", sim.Options{Exchanges: true})
+		if r.Status != sim.Judged || !slices.Equal(r.Failed(), []string{test.fails}) {
+			t.Fatalf("want only %s to fail: %s", test.fails, summary(r))
+		}
+		wantLines(t, checkResult(t, r, test.fails).Message, test.lines...)
+		if r := sim.Run(t, s, test.fixed, sim.Options{}); r.Red() || len(r.NotCompared) > 0 {
+			t.Errorf("want every oracle to apply and hold: %s", summary(r))
+		}
+	}
+}
+
+func TestSearchWithOnlyOracles(t *testing.T) {
+	s := withOracles(t, "ovn/live-migration", 2*time.Minute)
+	find := func(variant string) *search.Report {
+		player, err := search.NewPlayer(t, search.Setting{Story: s, Variant: variant, Seed: 1})
+		if err != nil {
+			t.Fatal(err)
+		}
+		report, err := search.NewSearch(player, player.Runner(), search.Options{Budget: 40, First: true}).Do(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		return report
+	}
+	if report := find("none"); len(report.Findings) != 1 {
+		t.Errorf("got %d findings, want 1", len(report.Findings))
+	} else {
+		wantLines(t, report.FindingText(&report.Findings[0]), oracle.RestartChangesNothing, "outlook  recovers only when the operator restarts")
+	}
+	if report := find("wake"); len(report.Findings) > 0 {
+		t.Errorf("got a finding for the fixed controller:\n%s", report.FindingText(&report.Findings[0]))
+	}
+}
