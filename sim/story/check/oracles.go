@@ -37,9 +37,12 @@ var _ = []syntax.Word{
 		"That must not change the state. If it does, they had missed a wake-up."),
 }
 
+const ignoreExample = `ignore: # optional
+  - {kind: Secret, field: data.password, reason: generated once}`
+
 func addOracle(name, keyword, about string) syntax.Word {
 	return Words.Add(syntax.Word{
-		Name: keyword, About: about, Example: "name: " + name + "\n" + keyword + ": true",
+		Name: keyword, About: about, Example: "name: " + name + "\n" + keyword + ": true\n" + ignoreExample,
 		New: func() syntax.Part { return &Oracle{Name: name, keyword: keyword} },
 	})
 }
