@@ -11,6 +11,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/fixtures"
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/histories"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
@@ -38,7 +39,8 @@ type variation struct {
 	names      workload.Names
 	result     *Result
 	// searched are the searches so far, each with its report.
-	searched []searched
+	searched  []searched
+	schedules int // the schedules of all searches
 }
 
 type searched struct {
@@ -77,12 +79,16 @@ func (s *Session) vary(ctx context.Context, start *Start, result *Result) (err e
 	}
 	for _, subject := range campaign.Subjects {
 		line, details := subject.Summary()
-		result.Remarks = slices.Concat(result.Remarks, []string{start.Scenario.Metadata.Name + ", " + line}, details)
+		result.Remarks = append(result.Remarks, start.Scenario.Metadata.Name+", "+line)
+		for _, detail := range details {
+			result.Remarks = append(result.Remarks, "  "+detail)
+		}
 	}
 	if len(campaign.Subjects) == 0 {
 		result.Remarks = append(result.Remarks, start.Scenario.Metadata.Name+": no history was varied, because the controllers request no kind of which the scenario creates an object")
 	}
 	err = v.searchAll(campaign.Subjects)
+	result.Remarks = append(result.Remarks, fmt.Sprintf("%s: %s in all", start.Scenario.Metadata.Name, finding.Plural(v.schedules, "schedule")))
 	for _, done := range v.searched {
 		result.Runs = append(result.Runs, s.Runs(done.start, done.report)...)
 	}
@@ -99,7 +105,7 @@ func (v *variation) searchAll(subjects []*histories.Subject) error {
 	if err != nil {
 		return err
 	}
-	if err := v.search(v.Scenario.Metadata.Name, probed, v.Options, nil); err != nil {
+	if err := v.search(v.Scenario.Metadata.Name, probed, v.Options, func(*search.Finding) {}); err != nil {
 		return err
 	}
 	for range maxLeads {
@@ -146,34 +152,45 @@ func (v *variation) load(name string, text []byte) (*Start, error) {
 // An unloadable error reports that a derived scenario is not valid.
 type unloadable struct{ error }
 
-// search searches a derived scenario. describe, which may be nil, adapts each finding before it is saved.
+// search searches a derived scenario. describe adapts each finding. Only a search with a result gets a report
+// of its own.
 func (v *variation) search(name string, text []byte, o search.Options, describe func(*search.Finding)) error {
 	start, err := v.load(name, text)
 	if err != nil {
 		return fmt.Errorf("the variation %s of %s: %w", name, v.Scenario.Pos.File, err)
 	}
-	options, jobs, save := v.Options, v.Jobs, v.Save
-	defer func() { v.Options, v.Jobs, v.Save = options, jobs, save }()
-	v.Options, v.Jobs = o, min(jobs, o.Budget)
+	saved := *v.Session
+	defer func() { v.Options, v.Jobs, v.Save, v.Meter = saved.Options, saved.Jobs, saved.Save, saved.Meter }()
+	if v.Options, v.Jobs = o, min(v.Jobs, o.Budget); name != v.Scenario.Metadata.Name {
+		v.Meter = nil
+	}
 	v.Options.Known = func(c *search.Cause) bool {
 		return slices.ContainsFunc(v.searched, func(s searched) bool {
 			return o.Budget > 1 && slices.ContainsFunc(s.report.Findings, func(f search.Finding) bool { return f.ID == c.ID() })
 		})
 	}
 	v.Save = func(running *search.Search, start *Start, f *search.Finding) error {
-		if describe != nil {
-			describe(f)
-		}
 		if v.Out == "" {
 			return nil
 		}
-		return running.Write(f, start.Source, v.Out)
+		described := *f // the search knows the finding by its own ID
+		describe(&described)
+		err := running.Write(&described, start.Source, v.Out)
+		f.File = described.File
+		return err
 	}
 	r, err := v.Search(v.ctx, start)
 	if r == nil {
 		return err
 	}
-	r.Path = v.Scenario.Pos.File
+	v.schedules += r.Schedules.Total()
+	for i := range r.Findings {
+		describe(&r.Findings[i])
+	}
+	r.Path, r.Gone, r.Missed = v.Scenario.Pos.File, nil, nil
+	if r.Compare(o.Baseline); name != v.Scenario.Metadata.Name && len(r.Findings)+len(r.NoVerdict)+len(r.Gone)+len(r.Missed) == 0 {
+		return err
+	}
 	v.searched = append(v.searched, searched{start, r})
 	v.result.Reports, v.result.Unsaved = append(v.result.Reports, r), errors.Join(v.result.Unsaved, err)
 	return nil
@@ -207,8 +224,7 @@ func (v *varied) Run(h workload.History) (*sim.Result, error) {
 func (v *varied) Found(failure *histories.Failure) error {
 	script := failure.History.Script(&v.subject.Target)
 	name := v.names.New(v.Scenario.Metadata.Name, script)
-	expect := (&oracle.Checks{Oracles: true}).Expect(oracle.Timing{})
-	text, err := v.YAML(name, script, slices.DeleteFunc(expect, func(entry map[string]any) bool { return entry["name"] != failure.Cause.Check }))
+	text, err := v.YAML(name, script, (&oracle.Checks{Oracles: true, Only: failure.Cause.Check}).Expect(oracle.Timing{}))
 	if err != nil {
 		return err
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/rootcause"
@@ -23,6 +24,9 @@ type Failure struct {
 
 // maxShrinkRuns bounds the runs that shrink one failure.
 const maxShrinkRuns = 60
+
+// maxShrinkSteps bounds the steps of those runs, if they are all as long as the first.
+const maxShrinkSteps = 150_000
 
 // maxInvestigations bounds the symptoms of one run that are shrunk.
 const maxInvestigations = 4
@@ -59,7 +63,7 @@ func (s *Subject) investigate(ctx context.Context, h workload.History, r *sim.Re
 
 // report shrinks a history for one of its symptoms, and passes it to the host unless the mistake is known.
 func (s *Subject) report(ctx context.Context, h workload.History, r *sim.Result, sym symptom) error {
-	h, r, err := s.shrink(ctx, h, r, maxShrinkRuns, func(_ workload.History, r *sim.Result) bool {
+	h, r, err := s.shrink(ctx, h, r, min(maxShrinkRuns, maxShrinkSteps/len(r.Trace.Steps)), func(_ workload.History, r *sim.Result) bool {
 		return slices.ContainsFunc(s.symptomsOf(r), sym.like)
 	})
 	if err != nil {
@@ -73,6 +77,9 @@ func (s *Subject) report(ctx context.Context, h workload.History, r *sim.Result,
 		return nil
 	}
 	f := &Failure{ID: m.id(), Cause: m.describe(shown.check), History: h}
+	if m.class == recreatesChildren { // the first second shows that, and it may go on forever
+		f.History.Final = time.Second
+	}
 	s.campaign.mistakes[m], s.explained = f, append(append(s.explained, sym), all...) // what else the smallest history shows has the same cause
 	return s.host.Found(f)
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/rootcause"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
 // A mistake identifies what one change of the code would fix. Baseline files hold a digest of it, so
@@ -38,6 +39,12 @@ const (
 
 // titles describe the classes. SUBJECT and CHILD stand for the kinds.
 var titles = map[class]string{
+	check.HotLoop:     "the operator is in a hot loop for the SUBJECT",
+	"deletions-end":   "a deletion does not finish after an action on the SUBJECT",
+	"complaints-end":  "the SUBJECT keeps reporting that an existing object is missing",
+	"flapping-ends":   "the state keeps changing back and forth for the SUBJECT",
+	"loops-end":       "the operator never stops writing for the SUBJECT",
+	"growth-ends":     "the operator keeps creating objects for the SUBJECT",
 	recreatesChildren: "the operator creates children again while their SUBJECT is being deleted",
 	deletionHangs:     "the deletion of the SUBJECT does not finish",
 	leftAfterDeletion: "deleting the SUBJECT does not clean up its CHILD",
@@ -55,7 +62,7 @@ var titles = map[class]string{
 func (s *Subject) classify(sym symptom, script *workload.Script) mistake {
 	m := mistake{subject: s.Kind(), child: sym.kind}
 	switch {
-	case rootcause.IsBuiltIn(sym.check):
+	case rootcause.IsBuiltIn(sym.check) && sym.check != check.HotLoop:
 		return mistake{cause: sym.cause}
 	case sym.oracle == "":
 		m.class = class(sym.check)
@@ -94,9 +101,10 @@ func (m mistake) id() string {
 }
 
 // describe returns the cause of the mistake's finding, for the named check.
-func (m mistake) describe(check string) rootcause.Cause {
+func (m mistake) describe(name string) rootcause.Cause {
 	if m.class == "" {
 		return m.cause
 	}
-	return rootcause.Cause{Check: check, Why: strings.NewReplacer("SUBJECT", m.subject, "CHILD", m.child).Replace(titles[m.class])}
+	child, _, _ := strings.Cut(m.child, ".") // a trace may add the group
+	return rootcause.Cause{Check: name, Why: strings.NewReplacer("SUBJECT", m.subject, "CHILD", child).Replace(titles[m.class])}
 }

@@ -96,7 +96,7 @@ func (s *Subject) chains(ctx context.Context, total int) error {
 // try runs a history and handles its failures. The result is nil unless the history happened as planned.
 func (s *Subject) try(ctx context.Context, h workload.History) (*sim.Result, error) {
 	script := h.Script(&s.Target)
-	if script.Unusable {
+	if script.Unusable || s.repeatsRecreation(h) {
 		return nil, nil
 	}
 	s.spent++
@@ -116,4 +116,13 @@ func (s *Subject) try(ctx context.Context, h workload.History) (*sim.Result, err
 		return r, nil
 	}
 	return r, s.investigate(ctx, h, r)
+}
+
+// repeatsRecreation reports whether h would only show again, at the cost of a hot loop, that the operator
+// ignores a deletion in progress.
+func (s *Subject) repeatsRecreation(h workload.History) bool {
+	return s.campaign.mistakes[mistake{class: recreatesChildren, subject: s.Kind()}] != nil && slices.ContainsFunc(h.Steps, func(step workload.Step) bool {
+		deletion, _ := step.Action.(workload.Delete)
+		return deletion.Propagation != ""
+	})
 }

@@ -33,6 +33,9 @@ var subscripts = regexp.MustCompile(`\[[^\]]*\]`)
 
 // symptomsOf returns what is wrong with a run, without what follows from the rest.
 func (s *Subject) symptomsOf(r *sim.Result) (all []symptom) {
+	if r != nil && Recreates(r) { // which often ends in a hot loop
+		return []symptom{{check: oracle.CleansUp, oracle: oracle.CleansUp, change: oracle.Recreated}}
+	}
 	why := s.skipReason(r)
 	if why != "" && why != Rejected {
 		return nil
@@ -60,13 +63,20 @@ func (s *Subject) symptomsOf(r *sim.Result) (all []symptom) {
 		}
 	}
 	// An object that keeps changing or never goes has no end state to compare.
-	if len(all) > 0 && !slices.ContainsFunc(differences, func(d symptom) bool { return d.change == oracle.Recreated }) {
+	if len(all) > 0 {
 		return all[:1]
 	}
 	if slices.ContainsFunc(differences, func(d symptom) bool { return !d.derived }) {
 		return slices.DeleteFunc(differences, func(d symptom) bool { return d.derived })
 	}
 	return differences[:min(len(differences), 1)]
+}
+
+// Recreates reports whether the operator creates children again while their owner is being deleted.
+func Recreates(r *sim.Result) bool {
+	return slices.ContainsFunc(r.Violations, func(v oracle.Violation) bool {
+		return v.Oracle == oracle.CleansUp && v.Differences[0].Change == oracle.Recreated
+	})
 }
 
 func failedCheck(r *sim.Result, name string) *check.Result {
@@ -80,7 +90,7 @@ func failedCheck(r *sim.Result, name string) *check.Result {
 func (a symptom) like(b symptom) bool {
 	switch {
 	case a.oracle == "" || b.oracle == "":
-		return a.check == b.check && a.cause == b.cause
+		return a.check == b.check && (a.cause == b.cause || a.check == check.HotLoop) // its cause names a count
 	case a.change == oracle.Recreated || b.change == oracle.Recreated:
 		return a.change == b.change
 	case a.field == "" || b.field == "":

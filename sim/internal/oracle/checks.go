@@ -28,6 +28,8 @@ type Checks struct {
 	Periodic []check.KeepsMaking
 	// Oracles adds the oracles.
 	Oracles bool
+	// Only, if not empty, leaves out all other checks.
+	Only string
 	// Skipped names the general checks that fail even without faults. They are left out, so that the
 	// search can find other failures.
 	Skipped []string
@@ -81,7 +83,7 @@ func (c *Checks) Expect(timing Timing) []map[string]any {
 	if len(c.FinalState) > 0 {
 		all = append(all, map[string]any{"name": SameEnd, "finalState": c.FinalState})
 	}
-	return all
+	return slices.DeleteFunc(all, func(entry map[string]any) bool { return c.Only != "" && entry["name"] != c.Only })
 }
 
 // Skip leaves out the named checks and reports whether it did. It does nothing unless all of them are

@@ -21,16 +21,18 @@ func (j *judge) uncleaned() (diffs []diff, reason Reason) {
 	if len(j.history.deletions) == 0 {
 		return nil, ""
 	}
-	diffs = j.recreations()
+	if diffs = j.recreations(); len(diffs) > 0 {
+		return diffs, "" // what else is left may follow from that
+	}
 	if stuck, reason := j.stuckDeletions(); len(stuck) > 0 || reason != "" {
-		return append(diffs, stuck...), reason // what is left waits for the finalizer
+		return stuck, reason // what is left waits for the finalizer
 	}
 	fresh := j.fresh()
 	left := where(fresh.diffs, j.isLeftover)
 	if fresh.reason == "" {
 		left = append(left, j.leftoversOfFixed()...)
 	}
-	return append(diffs, left...), fresh.reason
+	return left, fresh.reason
 }
 
 // stuckDeletions returns the deleted objects, and their children, that a finalizer of the operator

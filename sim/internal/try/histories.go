@@ -1,6 +1,7 @@
 package try
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -43,8 +44,9 @@ type kindHistories struct {
 	*session
 	*histories.Subject
 	// plain is the scenario that only creates the sample.
-	plain *workload.Scenario
-	leads int // how many histories were searched for faults
+	plain      *workload.Scenario
+	plainSteps int // the length of its run
+	leads      int // how many histories were searched for faults
 }
 
 // planHistories prepares the histories of the samples whose plain scenarios pass, and runs the first of
@@ -155,7 +157,13 @@ func (k *kindHistories) runOnce(sc *workload.Scenario) (r *sim.Result, again boo
 	c := &p.Cases[0]
 	o, missing := c.Options(1), missingCRDs{source: c}
 	o.Definition, o.Grants, o.References = missing.find, k.UnusedPermissions, k.history.references
+	o.Limits.Steps = k.expectedSteps(&sc.History)
 	r = sim.Run(k.Search.T, c.Scenario, c.Variant, o)
+	if o.Limits.Steps > 0 && len(r.Trace.Steps) >= o.Limits.Steps && !histories.Recreates(r) {
+		o.Limits.Steps = 0
+		r = sim.Run(k.Search.T, c.Scenario, c.Variant, o)
+	}
+	k.plainSteps = cmp.Or(k.plainSteps, len(r.Trace.Steps))
 	if r.Status != sim.Judged {
 		k.inconclusive(k.newReport(k.scenario(sc.History)), r)
 		return r, false, nil
@@ -170,11 +178,20 @@ func (k *kindHistories) runOnce(sc *workload.Scenario) (r *sim.Result, again boo
 	return r, false, nil
 }
 
+// expectedSteps returns a number of steps that a history exceeds only if something is wrong, or 0. A run that
+// is stopped there often shows what is wrong at a fraction of the cost.
+func (k *kindHistories) expectedSteps(h *workload.History) int {
+	if k.plainSteps == 0 || !slices.ContainsFunc(h.Steps, func(step workload.Step) bool { _, is := step.Action.(workload.Delete); return is }) {
+		return 0
+	}
+	return 1000 + 5*k.plainSteps*(len(h.Steps)+1)
+}
+
 // Found implements histories.Host. It runs the failing history twice more, the second time in a fresh
 // process, and records the finding.
 func (k *kindHistories) Found(failure *histories.Failure) error {
 	sc := k.scenario(failure.History)
-	sc.Checks.Oracles = true
+	sc.Checks.Oracles, sc.Checks.Only = true, failure.Cause.Check
 	p, _, err := k.planScenario(sc)
 	if p == nil {
 		return err
@@ -201,7 +218,9 @@ func (k *kindHistories) Found(failure *histories.Failure) error {
 	if d := firstDenial(r); d != nil && k.allow(d) {
 		f.Message, f.Notes = d.Text(), append(f.Notes, k.grantedNote())
 	}
-	f.Healing = k.healingOf(c, o)(failed.Name)
+	if !histories.Recreates(r) { // that is an event, not a state
+		f.Healing = k.healingOf(c, o)(failed.Name)
+	}
 	if err := k.record(about, f, func(string) ([]byte, error) { return standalone(r, about.SavedName(f)) }, nil); err != nil {
 		return err
 	}

@@ -32,6 +32,8 @@ type History struct {
 	// Interval, if not 0, gives the steps fixed times that far apart. A step then happens even if an
 	// earlier one was rejected.
 	Interval time.Duration
+	// Final, if not 0, is how long the run goes on after the last action.
+	Final time.Duration
 }
 
 // Sequence returns the history in which each action follows the convergence of the previous one.

@@ -1,6 +1,7 @@
 package workload
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -106,7 +107,7 @@ func (h *History) Script(t *Target) *Script {
 			step.Action.perform(s)
 		}
 	}
-	s.Until = (max(s.now, t.Settled) + finalTime).Round(time.Second)
+	s.Until = (s.now + cmp.Or(h.Final, max(t.Settled-s.now, 0)+finalTime) + time.Second - 1).Truncate(time.Second)
 	s.Name = strings.Join(s.names, "-")
 	return s
 }

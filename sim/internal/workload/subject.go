@@ -123,6 +123,7 @@ func (s *Subject) Observe(run *engine.Trace) {
 			if owner := ownerOf(&object); !owners[owner] && len(s.Pods) < maxWorkloads {
 				owners[owner], s.Pods = true, append(s.Pods, podOf(&object, started[ref], ours))
 			}
+		case len(object.GetFinalizers()) > 0: // it is protected, so its deletion rightly waits
 		case ours && object.GetGenerateName() == "" && !slices.Contains(undisturbed, object.GetKind()) && kinds[ref.Kind] < maxChildrenPerKind:
 			kinds[ref.Kind]++
 			s.Children = append(s.Children, last[ref])
