@@ -9,6 +9,7 @@
 #            a was dropped: attempt 1, from 1.102s to 1.102s, did not requeue it (web-controller, queue pages)
 #              info: no pod in the cache page=a
 #              later deliver Pod default/a ADDED at 1.502s enqueued nothing, nor did 2 more events for that object
+#   outlook  never recovers
 #   cause    key a of queue pages is never requeued: no pod in the cache page=*
 #            web-controller skips a write that it makes in a run without faults: patch Pod default/a, which sets metadata.labels.page.
 #            When the controller acted at 1.102s, its cache did not have Pod default/a, which was created at 1s.
