@@ -53,10 +53,13 @@ type Event struct {
 type Run struct {
 	Trace  *engine.Trace
 	Events []Event
-	// Broken is true if the run hung or ended early, or if a process keeps exiting.
+	// Broken is true if the run has no end state: it hung or ended early, or a process keeps exiting or
+	// is in a loop.
 	Broken bool
-	// Probe is what followed the end of the run, if the controllers were restarted then.
-	Probe *Probe
+	// Probed is true if the controllers were restarted after the run. Probe is what followed, or nil if
+	// that has no end state.
+	Probed bool
+	Probe  *Probe
 }
 
 // A Repeat says how a run ends when it is repeated.
@@ -167,7 +170,7 @@ func newJudge(c *Case) *judge {
 		return nil
 	})
 	j.probed = sync.OnceValue(func() *Probe {
-		if c.Probe != nil {
+		if c.Probed {
 			return c.Probe
 		}
 		return c.Again(Repeat{Probe: true}).Probe

@@ -118,7 +118,7 @@ func (op *siteOperator) reconcile(ctx context.Context, name string) error {
 	}
 	spec := standin.Map(site.Object, "spec")
 	if site.GetDeletionTimestamp() != nil {
-		if op.ignored++; !op.has("ignores-deletion") || op.ignored > 4 { // more would be a hot loop
+		if op.ignored++; !op.has("loops") && (!op.has("ignores-deletion") || op.ignored > 4) {
 			return op.finalize(ctx, site)
 		}
 	}

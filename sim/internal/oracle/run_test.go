@@ -170,19 +170,12 @@ func TestHealing(t *testing.T) {
 	}
 }
 
-// A run that a limit ends early still shows that children are created again.
-func TestRecreationInABrokenRun(t *testing.T) {
-	s := load(t, scenarioText("", "", allChecks, create("size: s"), remove("Site", "propagation: Foreground")))
-	whole := sim.Run(t, s, "ignores-deletion", sim.Options{}).Trace
-	steps := whole.Steps
-	again := slices.IndexFunc(steps, func(s engine.Step) bool { return s.Point.String() == "operator: create ConfigMap shops/shop #3" })
-	c := &oracle.Case{Scenario: s.Scenario, Checks: s.Expect, Run: oracle.Run{Trace: &engine.Trace{Steps: steps[:again+1], Notes: whole.Notes}, Broken: true}}
-	for i, step := range steps {
-		if step.Point.Process == engine.User {
-			c.Events = append(c.Events, oracle.Event{Index: len(c.Events), Step: i})
-		}
-	}
-	if v := oracle.Evaluate(c); len(v.Violations) != 1 || v.Violations[0].Differences[0].Change != oracle.Recreated {
-		t.Errorf("got %v, want one recreation", v.Violations)
+// A loop has no end state and is costly to repeat, but it shows that children are created again.
+func TestLoopTakesNoFurtherRun(t *testing.T) {
+	text := scenarioText("", "", allChecks, create("size: s"), remove("Site", "propagation: Foreground"))
+	runs := 0
+	r := sim.Run(t, load(t, strings.Replace(text, "until: 90s", "until: 24s", 1)), "loops", sim.Options{Runner: counting(&runs)})
+	if got, want := verdictOf(r), "cleans-up: recreated ConfigMap"; got != want || runs != 1 || r.Trace.End != 24*time.Second {
+		t.Errorf("got %q after %d runs, want %q after 1:\n%s", got, runs, want, messagesOf(r))
 	}
 }

@@ -25,7 +25,6 @@ type ending struct {
 	options Options
 	waited  bool
 	result  *Result // the result before the probe; nil until the probe begins
-	broken  bool    // whether the run was broken then
 	probe   oracle.Probe
 }
 
@@ -50,10 +49,12 @@ func (w *World) proceed() bool {
 			w.restartControllers()
 		}
 		return true
-	case o.probe && e.result == nil:
-		e.result, e.broken, e.probe.First = &Result{}, w.isBroken(), len(steps)
+	case !o.probe || w.isBroken():
+		return false
+	case e.result == nil:
+		e.result, e.probe.First = &Result{}, len(steps)
 		w.result(e.result, o)
-	case e.result != nil && e.probe.Second == 0 && oracle.Wrote(steps[e.probe.First:], w.controllers()):
+	case e.probe.Second == 0 && oracle.Wrote(steps[e.probe.First:], w.controllers()):
 		e.probe.Second = len(steps)
 	default:
 		return false
@@ -92,8 +93,29 @@ func (w *World) restartTime() time.Duration {
 	return startupTime + time.Duration(lease)*time.Second + startupRequests*w.ending.options.latency(w.Story).Request
 }
 
-// isBroken reports whether the run has ended early, or a process keeps exiting.
-func (w *World) isBroken() bool { return w.Engine.Stopped().Cause != "" || len(w.exits()) > 0 }
+// isBroken reports whether the run has no end state: it has ended early, a process keeps exiting, or a
+// controller is in a loop.
+func (w *World) isBroken() bool {
+	return w.Engine.Stopped().Cause != "" || len(w.exits()) > 0 || w.isLooping()
+}
+
+// loopWrites is the number of writes per second that shows a controller to be in a loop, if it keeps
+// that up for two seconds.
+const loopWrites = 20
+
+func (w *World) isLooping() bool {
+	var writes [2]int
+	for _, s := range slices.Backward(w.Engine.Trace().Steps) {
+		second := int((w.Engine.Elapsed() - s.At) / time.Second)
+		if second >= len(writes) {
+			break
+		}
+		if len(s.Changes) > 0 && w.isController(s.Point.Process) {
+			writes[second]++
+		}
+	}
+	return min(writes[0], writes[1]) >= loopWrites
+}
 
 // finish fills in the result of a run that has ended.
 func (w *World) finish(r *Result) {
@@ -106,7 +128,7 @@ func (w *World) finish(r *Result) {
 	e.result.Story, e.result.Variant, e.result.Seed = r.Story, r.Variant, r.Seed
 	*r = *e.result
 	events := slices.DeleteFunc(slices.Clone(w.timeline.done), func(ev oracle.Event) bool { return ev.Step >= e.probe.First })
-	r.run = oracle.Run{Trace: r.Trace, Events: events, Broken: e.broken}
+	r.run = oracle.Run{Trace: r.Trace, Events: events, Probed: true}
 	if e.probe.Trace = w.Engine.Trace(); e.probe.Second == 0 {
 		e.probe.Second = len(e.probe.Trace.Steps)
 	}
