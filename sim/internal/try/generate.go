@@ -1,7 +1,6 @@
 package try
 
 import (
-	"context"
 	"errors"
 	"path/filepath"
 	"slices"
@@ -30,16 +29,7 @@ const earlyLeads = 2
 // then searches for faults, and each has a larger budget than the last. A round does not depend on the
 // later ones, so a longer search only adds findings.
 func (s *session) runGenerated() error {
-	signal := s.ctx
-	if len(s.operator.Samples) > 0 && s.Search.For > 0 {
-		if err := s.build(); err != nil {
-			return err
-		}
-		limited, cancel := context.WithTimeout(signal, s.Search.For)
-		defer cancel()
-		defer func() { s.expired, s.ctx = limited.Err() != nil, signal }()
-		s.ctx = limited
-	}
+	defer s.stopClock()
 	var p pass
 	if err := s.firstRound(&p); err != nil || s.interrupted() {
 		return err
@@ -64,22 +54,6 @@ func (s *session) runGenerated() error {
 		}
 	}
 	return nil
-}
-
-// build builds the operator's programs, so that a time limit does not count that.
-func (s *session) build() error {
-	for {
-		p, retry, err := s.planScenario(workload.ForSample(s.operator, &s.operator.Samples[0]).Creation[0])
-		if p != nil {
-			p.Close()
-		}
-		if !retry {
-			return err
-		}
-		if err := s.writeInputs(); err != nil {
-			return err
-		}
-	}
 }
 
 // firstRound gives every scenario its runs without faults and a quick search.
@@ -135,6 +109,7 @@ func (s *session) learnPlain() (plain, others []*workload.Scenario, _ error) {
 		} else if ok {
 			plain = append(plain, scenarios.Creation[0])
 		}
+		s.startClock()
 		others = append(others, scenarios.Creation[1:]...)
 		if references = append(references, scenarios.References...); s.idle[sample] {
 			idleLifecycles = append(idleLifecycles, scenarios.Lifecycle...)

@@ -58,7 +58,7 @@ func (s *session) learn(sc *workload.Scenario) (ok bool, err error) {
 	case s.distrusted[sc.Sample]:
 		sc.Checks.FinalState = nil
 	default:
-		sc.Checks.FinalState = oracle.FinalState(process, runs)
+		sc.Checks.FinalState = oracle.WithoutWaived(oracle.FinalState(process, runs), s.project.Ignore)
 	}
 	sc.SetBounds(bounds, steady, packs.Simulator().Catalog().Kinds)
 	s.notify(Ran, fmt.Sprintf("%s: %d steps, %s", sc.Name, len(runs[0].Steps), outcomeOf(sc)), s.remarks(sc, runs[0])...)

@@ -12,9 +12,10 @@ import (
 // result returns the reports of the session, and the runs for the report files.
 func (s *session) result() *explore.Result {
 	c := &s.findings
-	result := &explore.Result{Unsaved: c.unsaved, Reports: c.reports(len(s.Choice.Kinds) == 0 && !s.interrupted() && !s.expired && s.Search.Histories == HistoriesByBudget)}
+	result := &explore.Result{Unsaved: c.unsaved, Reports: c.reports(len(s.Choice.Kinds) == 0 && !s.interrupted() && !s.clock.expired && s.Search.Histories == HistoriesByBudget)}
 	for i, e := range c.entries {
 		r := result.Reports[i]
+		r.Interrupted = r.Interrupted || s.clock.expired
 		for _, g := range c.groups {
 			if g.first == e && len(g.asWritten) > 0 {
 				run := g.asWritten[0]
@@ -56,6 +57,9 @@ func (s *session) summarize(reports []*search.Report) {
 	}
 	if slices.ContainsFunc(reports, func(r *search.Report) bool { return len(r.NoVerdict) > 0 }) {
 		text += ", but some runs were inconclusive"
+	}
+	if s.clock.expired {
+		text += " within the time limit"
 	}
 	s.notify(Done, fmt.Sprintf("%s (%s, %s)", text, finding.Plural(len(reports), "scenario"), finding.Plural(schedules, "schedule")), lines...)
 	if len(s.files.exported) > 0 {

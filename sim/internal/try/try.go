@@ -62,6 +62,7 @@ type session struct {
 	findings   collector
 	rbac       rbacState
 	history    historyState
+	clock      clock
 
 	// searcher is Options.Search with the settings of try.
 	searcher explore.Session
@@ -72,7 +73,6 @@ type session struct {
 	skipped      map[*discover.Sample]bool
 	idle         map[*discover.Sample]bool // samples for which the operator writes nothing
 	distrusted   map[*discover.Sample]bool // samples whose run without faults ends in a wrong state
-	expired      bool                      // the time limit ended the search
 	noticed      map[any]bool              // keys of the notices that are shown only once
 	unanswered   bool                      // the operator called something that no stub answers
 }
