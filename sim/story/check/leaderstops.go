@@ -26,6 +26,7 @@ var _ = syntax.Add[LeaderStops](Words, syntax.Word{
 		"Leases are ignored, and so are replicas that have not led since they started.",
 	Example: `name: old-leader-stops
 leaderStops: default/web
+noticeWithin: 30s
 kinds: [Pod]`,
 })
 
