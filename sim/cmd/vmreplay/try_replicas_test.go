@@ -38,15 +38,21 @@ func TestTryAcceptsFailoverAndStaleLists(t *testing.T) {
 	r, keep := newRepository(t, "").withFlag("-leader-elect").withFlag("-cached-lists"), t.TempDir()
 	r.try("--histories 0 --budget 10 --keep "+keep, 0, "searched   widget-recreated-replicated: 10 schedules, 0 failed", "nothing was found")
 
+	const name = "scenarios/widget-recreated-replicated.yaml"
+	generated := readFile(t, filepath.Join(keep, name))
+	args := []string{filepath.Join(keep, name), "--trees", filepath.Join(keep, "trees.yaml")}
+
 	// Only the strict check objects to those writes.
-	path := filepath.Join(keep, "scenarios", "widget-recreated-replicated.yaml")
-	text := strings.Replace(readFile(t, path), "\nexpect:\n", "\nexpect:\n  - {name: one-leads, leaderOnly: widgets/widgets}\n", 1)
-	write(t, keep, map[string]string{"scenarios/stolen.yaml": text + `schedule:
+	write(t, keep, map[string]string{name: strings.Replace(generated, "\nexpect:\n", "\nexpect:\n  - {name: one-leads, leaderOnly: widgets/widgets}\n", 1) + `schedule:
   - {point: "operator: update Widget default/example #1", steal: true}
 `})
-	out := expect(t, []string{"run", filepath.Join(keep, "scenarios", "stolen.yaml"), "--trees", filepath.Join(keep, "trees.yaml"), "--repeat", "2"}, 1,
-		"but operator-2 holds the lease widgets/widgets")
-	if strings.Contains(out, "old-leader-stops") || strings.Contains(out, "no-exit") {
-		t.Errorf("want only one-leads to fail:\n%s", out)
-	}
+	expect(t, append([]string{"run", "--repeat", "2"}, args...), 1, "red by one-leads\n", "but operator-2 holds the lease widgets/widgets")
+
+	// Three exits in a row are no crash loop if each follows a lost Lease.
+	write(t, keep, map[string]string{name: strings.Replace(generated, "  replicas: 2", "  replicas: 1", 1) + `schedule:
+  - {point: "operator: update Lease widgets/widgets #20", pause: 12s}
+  - {point: "operator: update Lease widgets/widgets #24", pause: 12s}
+  - {point: "operator: update Lease widgets/widgets #28", pause: 12s}
+`})
+	expect(t, append([]string{"show", "--points"}, args...), 0, "operator: start #4")
 }

@@ -43,3 +43,16 @@ func TestUserArgsReplaceOverriddenFlags(t *testing.T) {
 		t.Errorf("want %s, got %q", want, got)
 	}
 }
+
+func TestElectionFlag(t *testing.T) {
+	for args, want := range map[string][2]bool{
+		"--metrics-bind-address=:8080":        {false, false},
+		"--leader-elect --verbose":            {true, true},
+		"--enable-leader-election false":      {false, true},
+		"--leader-elect --leader-elect=false": {false, true},
+	} {
+		if on, set := electionFlag(strings.Fields(args)); [2]bool{on, set} != want {
+			t.Errorf("%s: got on %v and set %v, want %v", args, on, set, want)
+		}
+	}
+}

@@ -45,7 +45,7 @@ func TestCommand(t *testing.T) {
 		`image: gears`:                              {""},
 	} {
 		all := ParseObjects("", []byte("{apiVersion: apps/v1, kind: Deployment, metadata: {name: gears-brake-controller}, spec: {template: {spec: {containers: [{name: brake, "+container+"}]}}}}"))
-		if pod := workloads(all)[0].pod(all); !slices.Equal(append([]string{pod.Command}, pod.Args...), want) {
+		if pod, _ := workloads(all)[0].pod(all); !slices.Equal(append([]string{pod.Command}, pod.Args...), want) {
 			t.Errorf("%s: want %q, got %q and %q", container, want, pod.Command, pod.Args)
 		}
 	}
@@ -59,7 +59,8 @@ func TestInitContainerFiles(t *testing.T) {
 		containers: [{name: gears, volumeMounts: [{name: made, mountPath: /made}, {name: own, mountPath: /own}],
 			args: [--list=/made/list.json, --other, /made/other.json, --out=/own/x, --made, -v]}]}}}}`))
 	w := workloads(all)[0]
-	if got, want := w.pod(all).Args, []string{"--out=/own/x", "--made", "-v"}; !slices.Equal(got, want) {
+	pod, _ := w.pod(all)
+	if got, want := pod.Args, []string{"--out=/own/x", "--made", "-v"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 	if got, want := w.missingInitFiles(), []string{"files from an init container, because init containers do not run: the operator starts without --list=/made/list.json, --other /made/other.json"}; !slices.Equal(got, want) {
