@@ -1,9 +1,6 @@
 package discover
 
 import (
-	"bytes"
-	"encoding/json"
-	"fmt"
 	"maps"
 	"regexp"
 	"slices"
@@ -127,7 +124,19 @@ func placeholderObject(key, name, namespace string, field map[string]any) Object
 // RefersTo reports whether o names another object, anywhere in its spec or as "namespace/name" in
 // an annotation. A user may create such an object after o.
 func (o *Object) RefersTo(other Object) bool {
-	spec, _ := json.Marshal(o.Object["spec"]) // cannot fail: the spec was decoded from JSON
 	isSource := slices.Contains(slices.Collect(maps.Values(o.GetAnnotations())), other.NamespaceOrDefault()+"/"+other.GetName())
-	return isSource || other.GetKind() != "Namespace" && bytes.Contains(spec, fmt.Appendf(nil, "%q", other.GetName()))
+	return isSource || other.GetKind() != "Namespace" && mentions(o.Object["spec"], other.GetName())
+}
+
+// mentions reports whether a name is a string in value. A key counts only if it cannot be the name of a
+// field, or every spec would refer to an object that is called "name".
+func mentions(value any, name string) bool {
+	switch v := value.(type) {
+	case []any:
+		return slices.ContainsFunc(v, func(item any) bool { return mentions(item, name) })
+	case map[string]any:
+		_, isKey := v[name]
+		return isKey && strings.ContainsAny(name, "-.") || mentions(slices.Collect(maps.Values(v)), name)
+	}
+	return value == name
 }

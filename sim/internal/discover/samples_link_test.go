@@ -62,3 +62,13 @@ func TestLinkSamplesWithinAGroup(t *testing.T) {
 		}
 	}
 }
+
+func TestAFieldNameIsNoReference(t *testing.T) {
+	sample := ParseObjects("", []byte("{apiVersion: a/v1, kind: Gear, metadata: {name: one}, spec: {oil: [{name: castor}], mills: {old-mill: {}}}}"))[0]
+	for name, want := range map[string]bool{"castor": true, "old-mill": true, "name": false, "oil": false} {
+		other := ParseObjects("", []byte("{apiVersion: v1, kind: Secret, metadata: {name: "+name+"}}"))[0]
+		if got := sample.RefersTo(other); got != want {
+			t.Errorf("RefersTo(%q) = %v, want %v", name, got, want)
+		}
+	}
+}
