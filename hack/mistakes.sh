@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Runs `vmreplay try` on fixtures/operator once for each planted bug. try must find each bug and
-# name the function that contains it, and must find nothing when no bug is enabled.
+# name the function that contains it by injecting faults. With its histories too, it must find nothing when no bug
+# is enabled.
 # usage: hack/mistakes.sh [BUDGET]
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
@@ -20,7 +21,7 @@ for planted in forgets:main stale:make hasty:make order:reconcile spins:reconcil
   sed -i "s/value: stale/value: \"$value\"/" "$manifest"
   case $mistake in travels | usurps | elected) sed -i 's/args: \[/&-cached-lists, -leader-elect, /' "$manifest" ;; esac
   code=0
-  bin/vmreplay try "$folder/$mistake" --budget "$budget" --quiet >"$folder/$mistake.txt" || code=$?
+  bin/vmreplay try "$folder/$mistake" --budget "$budget" ${value:+--histories 0} --quiet >"$folder/$mistake.txt" || code=$?
   found=$(grep '^FOUND' "$folder/$mistake.txt" | head -1 || true)
   echo "$mistake: ${found:-nothing found}"
   if [[ $code != "$want" ]]; then

@@ -78,11 +78,11 @@ func (r *repository) files() map[string]string {
 	return all
 }
 
-// try runs "vmreplay try" on the repository, without worker processes unless flags says
-// otherwise; see expect.
+// try runs "vmreplay try" on the repository, without worker processes and generated histories
+// unless flags says otherwise; see expect.
 func (r *repository) try(flags string, code int, texts ...string) string {
 	r.t.Helper()
-	return expect(r.t, append([]string{"try", r.dir, "--jobs", "1"}, strings.Fields(flags)...), code, texts...)
+	return expect(r.t, append([]string{"try", r.dir, "--jobs", "1", "--histories", "0"}, strings.Fields(flags)...), code, texts...)
 }
 
 // expect runs a command line, and checks its exit code and that its output contains the texts. It

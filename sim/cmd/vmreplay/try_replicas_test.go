@@ -21,22 +21,22 @@ func replays(t *testing.T, out string) {
 
 func TestTryRestartsOnStaleState(t *testing.T) {
 	r := newRepository(t, "travels").withFlag("-cached-lists")
-	replays(t, r.try("--histories 0 --budget 4 --keep "+t.TempDir(), 1, "FOUND      widget-recreated: same-end", "listing the stale state of", "1 new finding"))
+	replays(t, r.try("--budget 4 --keep "+t.TempDir(), 1, "FOUND      widget-recreated: same-end", "listing the stale state of", "1 new finding"))
 
 	// The same mistake is harmless if the first list is a consistent read.
-	newRepository(t, "travels").try("--histories 0 --budget 4", 0, "nothing was found")
+	newRepository(t, "travels").try("--budget 4", 0, "nothing was found")
 }
 
 func TestTryFindsALeaderThatDoesNotStop(t *testing.T) {
 	r := newRepository(t, "usurps").withFlag("-leader-elect")
-	replays(t, r.try("--histories 0 --budget 8 --keep "+t.TempDir(), 1,
+	replays(t, r.try("--budget 8 --keep "+t.TempDir(), 1,
 		"two replicas compete for the Lease widgets/widgets", "keeps writing after it lost the lease", "(*operator).remove", "1 new finding"))
 }
 
 // A correct operator has writes in flight when it loses the Lease, and exits. Neither is a finding.
 func TestTryAcceptsFailoverAndStaleLists(t *testing.T) {
 	r, keep := newRepository(t, "").withFlag("-leader-elect").withFlag("-cached-lists"), t.TempDir()
-	r.try("--histories 0 --budget 10 --keep "+keep, 0, "searched   widget-recreated-replicated: 10 schedules, 0 failed", "nothing was found")
+	r.try("--budget 10 --keep "+keep, 0, "searched   widget-recreated-replicated: 10 schedules, 0 failed", "nothing was found")
 
 	const name = "scenarios/widget-recreated-replicated.yaml"
 	generated := readFile(t, filepath.Join(keep, name))

@@ -95,6 +95,10 @@ func TestTryGivesEveryScenarioAQuickPassFirst(t *testing.T) {
 	}
 }
 
+func TestTryFindsNoHistoryThatBreaksACorrectOperator(t *testing.T) {
+	newRepository(t, "").try("--budget 1 --histories 100", exitOK, "9 of 9 fields changed\n", "nothing was found")
+}
+
 func TestTryAssumesEmptyAnswers(t *testing.T) {
 	r := newRepository(t, "")
 	r.sample("{size: 1, shop: 'http://shop.example/parts'}")
@@ -246,7 +250,7 @@ func TestTryReplacesASample(t *testing.T) {
 func TestTryKindThatTheOperatorDefines(t *testing.T) {
 	shareBuildCache(t)
 	kept := t.TempDir()
-	answers(t, "try testdata/definer --budget 1 --keep "+kept, exitOK,
+	answers(t, "try testdata/definer --budget 1 --histories 0 --keep "+kept, exitOK,
 		"samples Shed (examples/maps/object.yaml), of a kind that the operator defines for the Blueprint in examples/maps/example.yaml",
 		"ran shed-created:", "ran shed-deleted:")
 	if text := readFile(t, filepath.Join(kept, "scenarios/shed-created.yaml")); !strings.Contains(strings.Join(strings.Fields(text), " "), "kind: ConfigMap metadata: name: one") {
