@@ -73,12 +73,17 @@ func (b Behaviour) forContainer(c container) Behaviour {
 	return b
 }
 
-// behaviourFor merges the Behaviours that apply to a container. For each field, the first one that
-// sets it wins.
-func behaviourFor(all []Behaviour, pod map[string]any, c container) (is Behaviour) {
+// behaviourFor returns how a container behaves: as the Behaviours say, or else as its image implies.
+func behaviourFor(all []Behaviour, pod map[string]any, c container) Behaviour {
 	if strings.HasPrefix(c.image(), UnreachableRegistry) {
 		all = append(slices.Clip(all), Behaviour{Match: labels.Everything(), Image: c.image(), Pull: &never})
 	}
+	return mergedFor(all, pod, c)
+}
+
+// mergedFor merges the Behaviours that apply to a container. For each field, the first one that
+// sets it wins.
+func mergedFor(all []Behaviour, pod map[string]any, c container) (is Behaviour) {
 	if len(all) == 0 {
 		return is
 	}

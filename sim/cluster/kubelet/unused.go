@@ -17,7 +17,7 @@ func (b Behaviour) Unused(before []Behaviour, pods []map[string]any) (keywords [
 		}
 		for _, c := range containersOf(pod) {
 			matched = matched || b.Image == "" || b.Image == c.image()
-			set, overridden := b.forContainer(c).keywords(), behaviourFor(before, pod, c).keywords()
+			set, overridden := b.forContainer(c).keywords(), mergedFor(before, pod, c).keywords()
 			keywords = slices.DeleteFunc(keywords, func(keyword string) bool {
 				return slices.Contains(set, keyword) && !slices.Contains(overridden, keyword)
 			})

@@ -50,7 +50,7 @@ func (f *FailPod) Do(world World) error {
 		return nil
 	})
 	if err == nil && !failed {
-		return fmt.Errorf("expected a running pod, found none for %s%s", f.Name, f.Selector)
+		return fmt.Errorf("expected a running pod, found none for %s%s: fail it later, and check that the kubelet fake is in given.fakes", f.Name, f.Selector)
 	}
 	return err
 }
