@@ -78,6 +78,7 @@ func Set(m *yaml.Node, name string, value any, before string) {
 	if err := v.Encode(value); err != nil {
 		panic(fmt.Sprintf("a plain value cannot be encoded as YAML: %v", err))
 	}
+	quoteMergeKeys(v)
 	if i := position(m, name); i >= 0 {
 		m.Content[i+1] = v
 		return
@@ -87,6 +88,16 @@ func Set(m *yaml.Node, name string, value any, before string) {
 		at = len(m.Content)
 	}
 	m.Content = slices.Insert(m.Content, at, &yaml.Node{Kind: yaml.ScalarNode, Tag: "!!str", Value: name}, v)
+}
+
+// quoteMergeKeys keeps the text "<<" a text. The encoder writes it without quotes, which makes it a merge key.
+func quoteMergeKeys(n *yaml.Node) {
+	if n.Tag == "!!merge" {
+		n.Tag, n.Style = "!!str", yaml.DoubleQuotedStyle
+	}
+	for _, child := range n.Content {
+		quoteMergeKeys(child)
+	}
 }
 
 // Append appends items to a list field, and creates the field as Set does. It deletes the field

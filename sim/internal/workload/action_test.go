@@ -1,0 +1,186 @@
+package workload
+
+import (
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/values"
+)
+
+// shopSubject returns a subject to which every action applies, except the deletion of its namespace.
+func shopSubject(t *testing.T) (*Variations, *Subject) {
+	t.Helper()
+	v, subjects := vary(t, shopScenario, nil)
+	for _, o := range v.Scenario.Given.Objects {
+		if kindOf(o.Content) == "Secret" {
+			subjects[0].References = append(subjects[0].References, o.Content)
+		}
+	}
+	return v, subjects[0]
+}
+
+// userTimes returns the times of the user's steps from the given time on.
+func userTimes(run *engine.Trace, from time.Duration) (all []time.Duration) {
+	for i := range run.Steps {
+		if step := &run.Steps[i]; step.Point.Process == engine.User && step.At >= from {
+			all = append(all, step.At)
+		}
+	}
+	return all
+}
+
+func TestEveryActionHappens(t *testing.T) {
+	v, s := shopSubject(t)
+	var histories []History
+	types := map[string]bool{}
+	for _, p := range append(s.Proposals(), Proposal{History: Sequence(editOf(setSpec("motto", "new"))), Racy: true}) {
+		histories = append(histories, p.History)
+		action := p.Steps[len(p.Steps)-1].Action
+		name := strings.TrimPrefix(fmt.Sprintf("%T", action), "workload.")
+		if _, isRestart := action.(Restart); !types[name] && !isRestart {
+			histories = append(histories, s.OtherTimings(p.History)...)
+		}
+		types[name] = true
+	}
+	want := strings.Fields("ChangeReference Delete DeleteChild DeleteReference DrainNode Edit EditChild EvictPod FailPod JoinNode LoseNode Recreate RelabelNode Restart Revert Second Wait")
+	for _, name := range want {
+		if !types[name] {
+			t.Errorf("no history ends with %s, only with %v", name, slices.Sorted(maps.Keys(types)))
+		}
+	}
+	for _, h := range histories {
+		script, last := h.Script(&s.Target), h.Steps[len(h.Steps)-1]
+		switch last.Action.(type) {
+		case DeleteChild, EditChild, EvictPod, FailPod:
+			if last.After != 0 { // what it disturbs may not exist yet
+				continue
+			}
+		}
+		t.Run(script.Name, func(t *testing.T) {
+			if script.Unusable || len(script.Story) < len(h.Steps) {
+				t.Fatalf("got the story %q, unusable: %v; want a sentence for each action", script.Story, script.Unusable)
+			}
+			r := runTwice(t, derive(t, v, s, h))
+			times := userTimes(r.Trace, script.Starts[0])
+			if len(times) < len(script.Events) || r.Trace.End < times[len(times)-1]+time.Minute {
+				t.Fatalf("got events at %s in a run of %s, want %d and time to converge", times, r.Trace.End, len(script.Events))
+			}
+			if _, waits := last.Action.(Wait); waits {
+				return
+			}
+			for _, start := range script.Starts {
+				if !slices.ContainsFunc(times, func(at time.Duration) bool { return (at - start).Abs() < 50*time.Millisecond }) {
+					t.Errorf("got events at %s, want one at %s", times, start)
+				}
+			}
+		})
+	}
+}
+
+func TestActionsChangeTheirObjects(t *testing.T) {
+	v, s := shopSubject(t)
+	pool, motto := map[string]string{"pool": "web"}, editOf(setSpec("motto", "new"))
+	for _, c := range []struct {
+		history         History
+		kind, key, path string
+		want            any
+	}{
+		{Sequence(motto), "Shop", "default/shop", "spec.motto", "new"},
+		{Sequence(motto, Revert{}), "Shop", "default/shop", "spec.motto", nil},
+		{Sequence().From(motto.Changes...), "Shop", "default/shop", "spec.motto", "new"},
+		{Sequence(motto, Recreate{}), "Shop", "default/shop", "spec.motto", "new"},
+		{Sequence(Delete{}), "ConfigMap", "default/shop", "data.a", nil},
+		{Sequence(Delete{"Orphan"}), "ConfigMap", "default/shop", "data.a", "b"},
+		{Sequence(Second{}, Delete{}), "Shop", "default/shop-2", "spec.image", "shop:1"},
+		{Sequence(ChangeReference{}), "Secret", "default/token", "data.token", "Y2hhbmdlZA=="},
+		{Sequence(DeleteReference{Restored: true}), "Secret", "default/token", "data.token", "YQ=="},
+		{Sequence(JoinNode{s.selectedLabels()}), "Node", newNode, "metadata.labels.pool", "web"},
+		{Sequence(RelabelNode{"node-a", pool, false}), "Node", "node-a", "metadata.labels.pool", "web"},
+		{Sequence(RelabelNode{"node-a", pool, false}, RelabelNode{"node-a", pool, true}), "Node", "node-a", "metadata.labels.pool", nil},
+	} {
+		t.Run(c.history.Script(&s.Target).Name, func(t *testing.T) {
+			last := lastOf(runTwice(t, derive(t, v, s, c.history)).Trace, c.kind, c.key)
+			if got, _ := values.PathOf(strings.Split(c.path, ".")...).Get(last); got != c.want {
+				t.Errorf("got %v in %s of the %s %s, want %v", got, c.path, c.kind, c.key, c.want)
+			}
+		})
+	}
+}
+
+func TestDeleteNamespace(t *testing.T) {
+	o := findWidgets(t)
+	plain := ForSample(o, &o.Samples[0]).Creation[0]
+	before := plain.Sample.GetNamespace()
+	if !slices.ContainsFunc(plain.Subject(nil).Proposals(), func(p Proposal) bool { _, is := p.Steps[0].Action.(DeleteNamespace); return is }) {
+		t.Error("no history deletes the namespace")
+	}
+	text, err := plain.With(Sequence(DeleteNamespace{})).YAML()
+	dir := t.TempDir()
+	for _, err := range []error{err, WriteCRDs(dir, o.CRDs), WriteInstallation(dir, o)} {
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	run := runTwice(t, loadText(t, filepath.Join(dir, "scenarios"), plain.Name, []byte(strings.Replace(string(text), "type: tree", "type: shops", 1)))).Trace
+	key := ownNamespace + "/" + plain.Sample.GetName()
+	created := slices.ContainsFunc(run.Steps, func(step engine.Step) bool { return step.Point.Kind == "Widget" && step.Point.Object == key })
+	if !created || lastOf(run, "Widget", key) != nil || lastOf(run, "Namespace", ownNamespace) != nil {
+		t.Errorf("want the Widget %s to be created, and to go with its namespace:\n%s", key, text)
+	}
+	if got := plain.Sample.GetNamespace(); got != before {
+		t.Errorf("the sample of other scenarios moved from %q to %q", before, got)
+	}
+}
+
+func TestUnusableHistories(t *testing.T) {
+	_, s := shopSubject(t)
+	motto := editOf(setSpec("motto", "new"))
+	for name, h := range map[string]History{
+		"an edit after the deletion":   Sequence(Delete{}, motto),
+		"two deletions":                Sequence(Delete{}, Delete{}),
+		"an edit that changes nothing": Sequence(motto, motto),
+		"nothing to revert":            Sequence(Revert{}),
+		"an invalid edit":              Sequence(editOf(setSpec("replicas", int64(10)))),
+		"an invalid creation":          Sequence().From(setSpec("replicas", int64(10))),
+		"two second objects":           Sequence(Second{}, Second{}),
+		"an unknown reference":         Sequence(ChangeReference{Index: 1}),
+		"a namespace after an edit":    Sequence(motto, DeleteNamespace{}),
+	} {
+		if script := h.Script(&s.Target); !script.Unusable {
+			t.Errorf("%s: got the usable script %q", name, script.Story)
+		}
+	}
+}
+
+func TestChains(t *testing.T) {
+	_, s := shopSubject(t)
+	actions := []Action{editOf(setSpec("motto", "new")), Revert{}, Delete{}, Recreate{}, Restart{}, DeleteNamespace{}}
+	draw := func(seed uint64) (stories []string) {
+		random := rand.New(rand.NewPCG(seed, 0))
+		for range 30 {
+			h := s.Chain(random, actions)
+			script := h.Script(&s.Target)
+			if stories = append(stories, fmt.Sprint(script.Story)); len(h.Steps) < 3 || len(h.Steps) > 5 || script.Unusable {
+				t.Errorf("got the chain %q, unusable: %v; want three to five actions", script.Story, script.Unusable)
+			}
+		}
+		return stories
+	}
+	first := draw(1)
+	if diff := cmp.Diff(first, draw(1)); diff != "" || slices.Equal(first, draw(2)) {
+		t.Errorf("want chains that depend on the seed and on nothing else:\n%s", diff)
+	}
+	wantAll(t, strings.Join(first, "\n"), "while the operator is down", " later, ")
+	if h := s.Chain(rand.New(rand.NewPCG(1, 0)), []Action{Delete{}}); len(h.Steps) > 0 {
+		t.Errorf("got a chain of %d deletions, want none", len(h.Steps))
+	}
+}
