@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/vmreplay/vmreplay/fixtures"
 	"github.com/vmreplay/vmreplay/sim"
@@ -33,6 +34,7 @@ type variation struct {
 	*Session
 	workload.Variations
 	ctx        context.Context
+	stop       context.CancelFunc // ends the histories, but no search
 	start      *Start
 	runner     sim.Runner
 	references *oracle.References
@@ -74,7 +76,10 @@ func (s *Session) vary(ctx context.Context, start *Start, result *Result) (err e
 	for _, subject := range v.Subjects(v.run(start.Scenario).Trace) {
 		campaign.Add(subject, &varied{v, subject})
 	}
-	if err := campaign.Run(v.ctx, s.Histories); err != nil {
+	untilFirst, stop := context.WithCancel(v.ctx)
+	defer stop()
+	v.stop = stop
+	if err := campaign.Run(untilFirst, s.Histories); err != nil {
 		return err
 	}
 	for _, subject := range campaign.Subjects {
@@ -101,6 +106,9 @@ func (v *variation) run(scenario *sim.Story) *sim.Result {
 
 // searchAll searches the scenario itself for faults, and then the best leads of its subjects.
 func (v *variation) searchAll(subjects []*histories.Subject) error {
+	if v.foundFirst() {
+		return nil
+	}
 	probed, err := v.Probed()
 	if err != nil {
 		return err
@@ -110,6 +118,9 @@ func (v *variation) searchAll(subjects []*histories.Subject) error {
 	}
 	for range maxLeads {
 		for _, subject := range subjects {
+			if v.over() {
+				return nil
+			}
 			h, from, ok, err := subject.NextLead(v.ctx)
 			if err != nil || v.over() {
 				return err
@@ -133,8 +144,11 @@ func (v *variation) searchAll(subjects []*histories.Subject) error {
 }
 
 // over reports whether the time is up, or a finding has ended the search.
-func (v *variation) over() bool {
-	return v.ctx.Err() != nil || v.Options.First && slices.ContainsFunc(v.searched, func(s searched) bool { return s.report.New() > 0 })
+func (v *variation) over() bool { return v.ctx.Err() != nil || v.foundFirst() }
+
+// foundFirst reports whether the search is to end at its first new finding, and has one.
+func (v *variation) foundFirst() bool {
+	return v.Options.First && slices.ContainsFunc(v.searched, func(s searched) bool { return s.report.New() > 0 })
 }
 
 // load writes a derived scenario and loads it.
@@ -188,12 +202,27 @@ func (v *variation) search(name string, text []byte, o search.Options, describe 
 		describe(&r.Findings[i])
 	}
 	r.Path, r.Gone, r.Missed = v.Scenario.Pos.File, nil, nil
-	if r.Compare(o.Baseline); name != v.Scenario.Metadata.Name && len(r.Findings)+len(r.NoVerdict)+len(r.Gone)+len(r.Missed) == 0 {
+	r.Compare(o.Baseline)
+	if v.acceptAcrossHistories(r); name != v.Scenario.Metadata.Name && len(r.Findings)+len(r.NoVerdict)+len(r.Gone)+len(r.Missed) == 0 {
 		return err
 	}
 	v.searched = append(v.searched, searched{start, r})
 	v.result.Reports, v.result.Unsaved = append(v.result.Reports, r), errors.Join(v.result.Unsaved, err)
 	return nil
+}
+
+// acceptAcrossHistories accepts the findings that the baseline lists under another history of the same
+// scenario. Which history shows a cause first depends on the seed, the budget and the code.
+func (v *variation) acceptAcrossHistories(r *search.Report) {
+	own := v.Scenario.Metadata.Name
+	for i := range r.Findings {
+		f := &r.Findings[i]
+		for _, k := range v.Options.Baseline {
+			if f.Known == nil && r.Scenario != own && k.ID == f.ID && strings.HasPrefix(k.Scenario+"-", own+"-") {
+				f.Known, f.KnownUnder = &k, ""
+			}
+		}
+	}
 }
 
 // varied runs the histories of one object of a scenario. It implements histories.Host.
@@ -230,7 +259,11 @@ func (v *varied) Found(failure *histories.Failure) error {
 	}
 	o := v.Options
 	o.Budget = 1
-	return v.search(name, text, o, func(f *search.Finding) { f.ID, f.Cause, f.Story = failure.ID, failure.Cause, script.Story })
+	err = v.search(name, text, o, func(f *search.Finding) { f.ID, f.Cause, f.Story = failure.ID, failure.Cause, script.Story })
+	if v.foundFirst() {
+		v.stop()
+	}
+	return err
 }
 
 func (*varied) Repeated(*histories.Failure) {}
