@@ -111,7 +111,7 @@ func TestVaryStopsAtTheFirstFinding(t *testing.T) {
 }
 
 func TestVaryWithWorkersAndReports(t *testing.T) {
-	page := filepath.Join(t.TempDir(), "found.html")
+	page, junit := filepath.Join(t.TempDir(), "found.html"), filepath.Join(t.TempDir(), "found.xml")
 	ids := func(all []search.Finding) (ids []string) {
 		for _, f := range all {
 			ids = append(ids, f.ID)
@@ -119,12 +119,13 @@ func TestVaryWithWorkersAndReports(t *testing.T) {
 		return ids
 	}
 	for _, line := range []string{failsAsWritten, "scenarios/ovn/plain-migration.yaml --variant=none --histories=1 --budget=12"} {
-		alone, together := ids(varyFindings(t, exitFailed, line, "--jobs=1")), ids(varyFindings(t, exitFailed, line, "--jobs=2", "--report", "html="+page))
+		alone := ids(varyFindings(t, exitFailed, line, "--jobs=1"))
+		together := ids(varyFindings(t, exitFailed, line, "--jobs=2", "--report", "html="+page, "--report", "junit="+junit))
 		if !slices.Equal(alone, together) {
 			t.Errorf("%s: got %s with one job and %s with two", line, alone, together)
 		}
-		if text := readFile(t, page); !strings.Contains(text, "not as expected") || strings.Contains(text, "vmreplay-vary") {
-			t.Errorf("%s: want a page with the findings, and without the path of a temporary file", line)
+		if text := readFile(t, page) + readFile(t, junit); !strings.Contains(text, "not as expected") || strings.Contains(text, "vmreplay-vary") {
+			t.Errorf("%s: want reports with the findings, and without the path of a temporary file", line)
 		}
 	}
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/histories"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/search"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
@@ -95,9 +96,31 @@ func (s *Session) vary(ctx context.Context, start *Start, result *Result) (err e
 	err = v.searchAll(campaign.Subjects)
 	result.Remarks = append(result.Remarks, fmt.Sprintf("%s: %s in all", start.Scenario.Metadata.Name, finding.Plural(v.schedules, "schedule")))
 	for _, done := range v.searched {
-		result.Runs = append(result.Runs, s.Runs(done.start, done.report)...)
+		for _, run := range s.Runs(done.start, done.report) {
+			v.relocate(&run.Result, done.report)
+			result.Runs = append(result.Runs, run)
+		}
 	}
 	return err
+}
+
+// relocate makes a result refer to the user's scenario instead of the derived one, whose file is temporary.
+func (v *variation) relocate(r *report.Result, found *search.Report) {
+	if r.Path = v.Scenario.Pos.File; strings.Contains(r.Replay, filepath.Base(v.Dir)) {
+		r.Replay = ""
+	}
+	for i := range r.Checks {
+		c := &r.Checks[i]
+		c.File, c.Line, c.Column = "", 0, 0
+		for _, own := range v.Scenario.Expect {
+			if own.Name == c.Name {
+				c.File, c.Line, c.Column = own.Pos.File, own.Pos.Line, own.Pos.Column
+			}
+		}
+	}
+	if i := slices.IndexFunc(found.Findings, func(f search.Finding) bool { return f.ID == r.Cause }); i >= 0 {
+		r.Answers = found.Answers(&found.Findings[i], r.Checks, v.Baseline) // they name the check's file
+	}
 }
 
 func (v *variation) run(scenario *sim.Story) *sim.Result {

@@ -130,7 +130,7 @@ func TestDeleteNamespace(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	run := runTwice(t, loadText(t, filepath.Join(dir, "scenarios"), plain.Name, []byte(strings.Replace(string(text), "type: tree", "type: shops", 1)))).Trace
+	run := runTwice(t, loadText(t, filepath.Join(dir, "scenarios"), plain.Name, []byte(strings.Replace(string(text), "type: tree", "type: idle", 1)))).Trace
 	key := ownNamespace + "/" + plain.Sample.GetName()
 	created := slices.ContainsFunc(run.Steps, func(step engine.Step) bool { return step.Point.Kind == "Widget" && step.Point.Object == key })
 	if !created || lastOf(run, "Widget", key) != nil || lastOf(run, "Namespace", ownNamespace) != nil {

@@ -94,8 +94,15 @@ func runShops(ctx context.Context, env *lockstep.Env, _ string) error {
 	}
 }
 
+func runIdle(ctx context.Context, _ *lockstep.Env, _ string) error {
+	<-ctx.Done()
+	return nil
+}
+
 var shopSimulator = sync.OnceValues(func() (*sim.Simulator, error) {
-	return sim.New(sim.Pack{Name: "shops", Controllers: []sim.Subject{{Type: "shops", Variants: []string{"none"}, Run: runShops}}})
+	return sim.New(sim.Pack{Name: "shops", Controllers: []sim.Subject{
+		{Type: "shops", Variants: []string{"none"}, Run: runShops}, {Type: "idle", Variants: []string{"none"}, Run: runIdle},
+	}})
 })
 
 func loadFile(t *testing.T, file string) *sim.Story {
