@@ -59,6 +59,8 @@ const (
 	// The long wait may take resyncSteps if a restart heals, which is enough for a leader that renews
 	// its Lease every two seconds. Otherwise a resync will not heal either, and it may take cheapSteps.
 	resyncSteps, cheapSteps = 21_000, 2_000
+	// cheapWait bounds that wait too: an hour in which nothing happens costs as much as several runs.
+	cheapWait = time.Hour + pastBackoff
 	// maxProbes bounds the runs that look for the time of the healing.
 	maxProbes = 4
 )
@@ -82,11 +84,11 @@ func Of(run func(sim.Options) *sim.Result, o sim.Options, name string) Healing {
 	if !known {
 		return Healing{}
 	}
-	way, budget := Never, cheapSteps
+	way, long := Never, min(cheapWait, affordable(short.Trace, cheapSteps))
 	if restartHeals {
-		way, budget = AtRestart, resyncSteps
+		way, long = AtRestart, affordable(short.Trace, resyncSteps)
 	}
-	if long := affordable(short.Trace, budget); long > 2*wait {
+	if long > 2*wait {
 		r := s.run(sim.Aftermath{Wait: long})
 		if healed, known := s.outcome(r); healed {
 			return s.byItself(r, long)

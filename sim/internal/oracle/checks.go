@@ -40,6 +40,8 @@ type Checks struct {
 type Timing struct {
 	Slow     bool // each API request takes a second
 	Periodic bool // the sample has a cron schedule
+	// Scheduled reports that the object ends with a cron schedule, even if the sample has none.
+	Scheduled bool
 }
 
 // general returns the checks that need no baseline run. They do not require that all activity stops:
@@ -54,7 +56,7 @@ func (c *Checks) general(timing Timing) []map[string]any {
 		{"name": "deletions-end", "deletionsComplete": "2m"},
 		{"name": "complaints-end", "noStaleNotFound": "2m"},
 	}
-	if !timing.Periodic { // skip these checks for a cron schedule, which keeps causing new objects and writes
+	if !timing.Periodic && !timing.Scheduled { // skip these checks for a cron schedule, which keeps causing new objects and writes
 		all = append(all,
 			map[string]any{"name": "flapping-ends", "noFlapping": "90s"},
 			map[string]any{"name": "loops-end", "noWriteLoop": "90s"},

@@ -125,7 +125,14 @@ func (j *judge) isShared(d diff) bool {
 		return false
 	}
 	terminating := slices.ContainsFunc(j.history.deletions, func(gone deletion) bool { return gone.object.deleted == never })
-	return terminating || d.Change != Missing && len(d.object().owners()) == 0 && (!d.object().isSpec() || !isStatus(d.Field))
+	return terminating || d.Change != Missing && j.standsAlone(d.object()) && (!d.object().isSpec() || !isStatus(d.Field))
+}
+
+// standsAlone reports whether an object has no owner, or is part of a child that has none.
+func (j *judge) standsAlone(o *object) bool {
+	return len(o.owners()) == 0 || slices.ContainsFunc(j.end.children(), func(owner *object) bool {
+		return len(owner.owners()) == 0 && o.ownedBy(owner.uid())
+	})
 }
 
 // leftoversOfFixed returns what is left of the deleted objects that the reference run has to delete too.

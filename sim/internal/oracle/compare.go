@@ -125,7 +125,7 @@ func (c *comparison) existenceCounts(d diff) bool {
 	if c.later && d.Change == Missing && o.deleter == byOperator && o.terminating() {
 		return true // the operator has removed a finalizer
 	}
-	if o.creator() != byOperator || o.terminating() || isFinished(o) || o.startup {
+	if o.creator() != byOperator || o.terminating() || isFinished(o) || o.startup || o.record && !c.later {
 		return false
 	}
 	other := c.found

@@ -79,11 +79,16 @@ var itemName = regexp.MustCompile(`\[[^\]]*\]`)
 // Symptom describes the difference without names, indexes or values. The IDs of findings digest the
 // text, so it must not change.
 func (d Difference) Symptom() string {
+	return strings.TrimSpace(fmt.Sprintf("%s %s %s", d.Change, d.Object.Kind, d.Path()))
+}
+
+// Path returns the field without the names of list items, and without the keys that a user chooses.
+func (d Difference) Path() string {
 	field := itemName.ReplaceAllString(d.Field, "")
 	if at := freeKeys.FindStringIndex(field); at != nil {
 		field = field[:at[1]]
 	}
-	return strings.TrimSpace(fmt.Sprintf("%s %s %s", d.Change, d.Object.Kind, field))
+	return field
 }
 
 // A diff is a Difference in one leaf, with the objects that it is about. Either may be nil.

@@ -126,7 +126,7 @@ func (j *judge) against(r *reference, l *ledger) ([]diff, Reason) {
 	if mutable := where(diffs, func(d diff) bool { return !isImmutable(d) }); len(mutable) < len(diffs) {
 		// An update that is rejected also holds back the other fields, and the objects after it.
 		errors := l.complaints(j.history.lastEdit(), len(l.trace.Steps))
-		if errors.invalid || errors.persistent && !r.complaints.persistent {
+		if errors.invalid || errors.outlasts(r.complaints) {
 			return nil, ImmutableField
 		}
 		diffs, reason = where(mutable, func(d diff) bool { return !isStatus(d.Field) || j.wasBad(r) }), ImmutableField
@@ -180,10 +180,12 @@ func (j *judge) isInvalid(r *reference, end State) bool {
 		before := j.ledger.before(step)
 		had := slices.DeleteFunc(before.children(), func(o *object) bool { return j.leftBy(o) != nil })
 		less, hadWorkload = less || len(fresh) < len(had), hadWorkload || slices.ContainsFunc(had, isWorkload)
-		if len(had) > 0 || len(before.specs()) > 0 {
+		// A spec whose pods never start does not get far enough to have the troubles of one whose pods run.
+		stalled := !before.PodsHealthy() && r.state.PodsHealthy() && len(fresh) >= len(had)
+		if !stalled && (len(had) > 0 || len(before.specs()) > 0) {
 			settled := j.Trace.Steps[step].At-j.Trace.Steps[since].At >= transient
 			worse = worse || len(r.state.newTroubles(before)) > 0 ||
-				settled && r.complaints.persistent && !j.ledger.complaints(since, step).persistent
+				settled && r.complaints.outlasts(j.ledger.complaints(since, step))
 		}
 		since = step
 	}
@@ -193,7 +195,8 @@ func (j *judge) isInvalid(r *reference, end State) bool {
 	case r.state.Healthy() && isReady(r.state):
 		return false
 	}
-	return less && (!r.state.Healthy() || r.complaints.logged || len(fresh) == 0 || hadWorkload && !slices.ContainsFunc(fresh, isWorkload))
+	complains := r.complaints.persistent || r.complaints.addsTo(j.ledger.complaints(j.ledger.firstUser, edits[0]))
+	return less && (!r.state.Healthy() || complains || len(fresh) == 0 || hadWorkload && !slices.ContainsFunc(fresh, isWorkload))
 }
 
 // isReady reports whether the user has custom resources, and all that have a status say that they are ready.

@@ -4,10 +4,8 @@ import (
 	"cmp"
 	"maps"
 	"slices"
-	"time"
 
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
-	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
 // A trouble is a sign that an object does not work.
@@ -156,49 +154,4 @@ func hasPhase(o *object, is func(string) bool) bool {
 		}
 	}
 	return false
-}
-
-// transient is how long after an action of the user the errors of an operator are taken for those of
-// work in progress.
-const transient = 10 * time.Second
-
-// complaints sums up the errors of the operator in a part of a run.
-type complaints struct {
-	logged     bool // it logged an error, other than for a stale cache
-	persistent bool // it did so later than transient
-	invalid    bool // the server rejected one of its writes as invalid
-	rejected   bool // the server rejected one of its writes later than transient
-	unanswered bool // a call to an external system failed later than transient
-}
-
-// complaints returns the errors of the operator between two steps.
-func (l *ledger) complaints(from, to int) (c complaints) {
-	steps := l.trace.Steps
-	if from = max(from, 0); from >= to {
-		return c
-	}
-	late := steps[from].At + transient
-	staleAt := map[time.Duration]bool{} // the seconds in which a stale cache made a write fail
-	for i := from; i < to; i++ {
-		s := &steps[i]
-		if l.actorOf(s.Point.Process) != byOperator || s.Class() == engine.ClassOK {
-			continue
-		}
-		if s.Point.Verb == engine.VerbCall {
-			c.unanswered = c.unanswered || s.At >= late
-		} else if engine.IsWrite(s.Point.Verb) && s.Class() == engine.ClassClientError {
-			c.invalid = c.invalid || s.Status() == 400 || s.Status() == 422
-			c.rejected = c.rejected || s.At >= late && s.Status() != 404
-			if s.Status() == 404 || s.Status() == 409 {
-				staleAt[s.At.Truncate(time.Second)] = true
-			}
-		}
-	}
-	for i := range l.trace.Notes {
-		n := &l.trace.Notes[i]
-		if n.Op == "error" && n.After > from && n.After <= to && l.actorOf(n.Process) == byOperator && !staleAt[n.At.Truncate(time.Second)] {
-			c.logged, c.persistent = true, c.persistent || n.At >= late
-		}
-	}
-	return c
 }

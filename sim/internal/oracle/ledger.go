@@ -53,6 +53,7 @@ type object struct {
 	deleter   actor // who removed it
 	custom    bool  // its kind is not one of Kubernetes' own
 	startup   bool  // the operator created it before the user did anything, and it has no owner
+	record    bool  // the operator created it on a timer; see isRecord
 }
 
 func (o *object) last() *revision         { return o.revisions[len(o.revisions)-1] }
@@ -99,6 +100,8 @@ type ledger struct {
 	processes []string
 	objects   []*object // in the order of their creation
 	firstUser int       // the first step of the timeline, or 0 if there is none
+	// prompted is the time of the latest change that the operator did not make.
+	prompted time.Duration
 }
 
 func newLedger(t *engine.Trace, processes []string) *ledger {
@@ -137,6 +140,7 @@ func (l *ledger) add(alive map[engine.Ref]*object, c engine.Change, by actor, st
 		if o != nil {
 			o.deleted, o.deleter = step, by
 			delete(alive, c.Ref)
+			l.note(by, step)
 		}
 		return
 	}
@@ -153,6 +157,16 @@ func (l *ledger) add(alive map[engine.Ref]*object, c engine.Change, by actor, st
 		o.touched = min(o.touched, step)
 	}
 	o.revisions = append(o.revisions, &revision{content: content, by: by, step: step})
+	if l.note(by, step); by == byOperator && len(o.revisions) == 1 {
+		o.record = l.isRecord(o, l.trace.Steps[step].At)
+	}
+}
+
+// note records the time of a change, unless the operator made it.
+func (l *ledger) note(by actor, step int) {
+	if by != byOperator && step != given {
+		l.prompted = l.trace.Steps[step].At
+	}
 }
 
 // before returns the state just before a step.

@@ -152,6 +152,9 @@ func (op *siteOperator) reconcile(ctx context.Context, name string) error {
 	if err != nil {
 		return err
 	}
+	if ready && op.has("unanswered") {
+		return errors.Join(op.report(ctx, site, "Waiting"), fmt.Errorf("dial tcp 10.244.0.%d:80: connection refused", site.GetGeneration()))
+	}
 	if !ready || op.has("never-ready") {
 		return op.report(ctx, site, "Waiting")
 	}
@@ -250,10 +253,25 @@ func (op *siteOperator) extras(ctx context.Context, site *unstructured.Unstructu
 	if spec["role"] == true {
 		err = errors.Join(err, op.ensure(ctx, site, "ClusterRole", "reader-"+name, false, nothing), op.ensure(ctx, site, "ClusterRole", "common", false, nothing))
 	}
+	if spec["schedule"] != nil || spec["periodic"] == true && time.Since(site.GetCreationTimestamp().Time) > 12*time.Second {
+		err = errors.Join(err, op.ensure(ctx, site, "ConfigMap", name+time.Now().Truncate(15*time.Second).Format("-150405"), true, nothing))
+	}
+	if spec["store"] == true {
+		err = errors.Join(err, op.store(ctx))
+	}
 	if spec["taint"] == true {
 		err = errors.Join(err, op.taint(ctx, []any{object{"key": "reserved", "effect": "PreferNoSchedule"}}))
 	}
 	return err
+}
+
+// store keeps a Secret that all Sites share, and a ConfigMap that belongs to it.
+func (op *siteOperator) store(ctx context.Context) error {
+	var store *unstructured.Unstructured
+	if err := op.ensure(ctx, nil, "Secret", "store", false, func(c *unstructured.Unstructured, _ bool) { store = c }); err != nil || store.GetUID() == "" {
+		return err
+	}
+	return op.ensure(ctx, store, "ConfigMap", "store", true, func(*unstructured.Unstructured, bool) {})
 }
 
 func (op *siteOperator) taint(ctx context.Context, taints []any) error {

@@ -75,7 +75,7 @@ func (j *judge) declines(r *reference) bool {
 	if errors.rejected || errors.invalid {
 		return false
 	}
-	if errors.persistent && !r.complaints.persistent ||
+	if errors.outlasts(r.complaints) ||
 		slices.ContainsFunc(j.end.newTroubles(r.state), func(t trouble) bool { return t.definite && !t.ofPods() }) {
 		return true
 	}

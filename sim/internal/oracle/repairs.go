@@ -27,6 +27,11 @@ func (j *judge) unrepaired() ([]diff, Reason) {
 			diffs = nil
 		}
 	}
+	isGone := func(d diff) bool { return d.Change == Missing && !d.derived() && j.wasLost(d) }
+	if slices.ContainsFunc(diffs, isGone) { // what else is missing has gone with it
+		follows := func(d diff) bool { return d.Change == Missing && !d.derived() && !isGone(d) }
+		j.claimed, diffs = append(j.claimed, where(diffs, follows)...), slices.DeleteFunc(diffs, follows)
+	}
 	if !h.refused && !h.scripted {
 		diffs = append(diffs, j.unclaimed(j.unrevertedDrift())...)
 	}

@@ -11,7 +11,7 @@ import (
 )
 
 func (s *Scenario) timing() oracle.Timing {
-	return oracle.Timing{Slow: s.Slow, Periodic: s.Period != 0}
+	return oracle.Timing{Slow: s.Slow, Periodic: s.Period != 0, Scheduled: s.Generated && oracle.HasSchedule(s.Script().current)}
 }
 
 // SkipChecks leaves out general checks that fail even without faults, and reports whether it did. It

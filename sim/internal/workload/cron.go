@@ -1,16 +1,13 @@
 package workload
 
 import (
-	"regexp"
 	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/vmreplay/vmreplay/sim/internal/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 )
-
-// cronSchedule matches a cron schedule as most libraries read it. Some have seconds before the minutes.
-var cronSchedule = regexp.MustCompile(`^(?:@\w+( \S+)?|([\d*/,-]+ )?[\d*/,-]+( [\w*/,?#-]+){4})$`)
 
 // speedUpSchedule sets the cron schedule of a sample, and of its previous spec, to every minute. It
 // returns that period, or 0 if the sample has no schedule.
@@ -33,7 +30,7 @@ func setEveryMinute(spec map[string]any) bool {
 	}
 	schedule, _, _ := unstructured.NestedString(spec, path...)
 	everyMinute := "* * * * *"
-	switch found := cronSchedule.FindStringSubmatch(schedule); {
+	switch found := oracle.CronSchedule.FindStringSubmatch(schedule); {
 	case found == nil:
 		return false
 	case found[2] != "":

@@ -1,0 +1,93 @@
+package oracle
+
+import (
+	"regexp"
+	"strings"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+)
+
+// transient is how long after an action of the user the errors of an operator are taken for those of
+// work in progress.
+const transient = 10 * time.Second
+
+// complaints sums up the errors of the operator in a part of a run.
+type complaints struct {
+	logged     bool // it logged an error, other than for a stale cache
+	persistent bool // it did so later than transient
+	invalid    bool // the server rejected one of its writes as invalid
+	rejected   bool // the server rejected one of its writes later than transient
+	unanswered bool // a call to an external system failed later than transient
+	// causes holds the cause of each logged error, and whether it is persistent.
+	causes map[string]bool
+}
+
+// complaints returns the errors of the operator between two steps.
+func (l *ledger) complaints(from, to int) (c complaints) {
+	steps := l.trace.Steps
+	if from = max(from, 0); from >= to {
+		return c
+	}
+	late := steps[from].At + transient
+	c.causes = map[string]bool{}
+	staleAt := map[time.Duration]bool{} // the seconds in which a stale cache made a write fail
+	for i := from; i < to; i++ {
+		s := &steps[i]
+		if l.actorOf(s.Point.Process) != byOperator || s.Class() == engine.ClassOK {
+			continue
+		}
+		if s.Point.Verb == engine.VerbCall {
+			c.unanswered = c.unanswered || s.At >= late
+		} else if engine.IsWrite(s.Point.Verb) && s.Class() == engine.ClassClientError {
+			c.invalid = c.invalid || s.Status() == 400 || s.Status() == 422
+			c.rejected = c.rejected || s.At >= late && s.Status() != 404
+			if s.Status() == 404 || s.Status() == 409 {
+				staleAt[s.At.Truncate(time.Second)] = true
+			}
+		}
+	}
+	for i := range l.trace.Notes {
+		n := &l.trace.Notes[i]
+		if n.Op == "error" && n.After > from && n.After <= to && l.actorOf(n.Process) == byOperator && !staleAt[n.At.Truncate(time.Second)] {
+			c.logged, c.persistent = true, c.persistent || n.At >= late
+			c.causes[CauseOf(n.Text)] = n.At >= late
+		}
+	}
+	return c
+}
+
+// addsTo reports whether c has a cause that other lacks.
+func (c complaints) addsTo(other complaints) bool {
+	for cause := range c.causes {
+		if _, known := other.causes[cause]; !known {
+			return true
+		}
+	}
+	return false
+}
+
+// outlasts reports whether c has a persistent cause that other lacks, or that passes there.
+func (c complaints) outlasts(other complaints) bool {
+	for cause, persistent := range c.causes {
+		if persistent && !other.causes[cause] {
+			return true
+		}
+	}
+	return false
+}
+
+var (
+	logAttributes = regexp.MustCompile(`(?s) [\w.]+=.*`)
+	particulars   = regexp.MustCompile(`"[^"]*"|\S*\d\S*`)
+)
+
+// CauseOf returns the innermost cause of a logged error, without names, numbers and addresses. A peer
+// that does not answer is thus one cause, whichever pod it is and whichever function calls it.
+func CauseOf(logged string) string {
+	text := logAttributes.ReplaceAllString(logged, "")
+	if i := strings.LastIndex(text, ": "); i >= 0 {
+		text = text[i+len(": "):]
+	}
+	return particulars.ReplaceAllString(text, "*")
+}
