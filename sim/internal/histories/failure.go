@@ -18,6 +18,8 @@ type Failure struct {
 	ID      string
 	Cause   rootcause.Cause
 	History workload.History
+	// Evident reports that the failure does not depend on the answers of what the operator calls.
+	Evident bool
 	// Fields are the fields of the child that the same mistake gets wrong in other histories.
 	Fields []string
 }
@@ -76,7 +78,7 @@ func (s *Subject) report(ctx context.Context, h workload.History, r *sim.Result,
 		s.repeat(known, sym)
 		return nil
 	}
-	f := &Failure{ID: m.id(), Cause: m.describe(shown.check), History: h}
+	f := &Failure{ID: m.id(), Cause: m.describe(shown.check), History: h, Evident: m.isEvident()}
 	if m.class == recreatesChildren { // the first second shows that, and it may go on forever
 		f.History.Final = time.Second
 	}

@@ -42,6 +42,9 @@ const (
 	// maxGroups groups.
 	maxSingleFields = 240
 	maxGroups       = 60
+	// maxEarlyProbes is how many probes come before the actions of the cluster, which a large schema
+	// would otherwise crowd out.
+	maxEarlyProbes = 80
 	// maxSurveySteps bounds the edits of one survey, and editsPerRun is how many of them cost as much
 	// as one history.
 	maxSurveySteps = 40
@@ -78,7 +81,9 @@ func (s *Subject) planFields() {
 	for _, group := range s.pack(many, len(many)/maxGroups+1) {
 		probes = append(probes, probe{states: [][]values.Change{group.from}})
 	}
-	s.queueSurveys(workload.Fields, probes)
+	early := min(len(probes), maxEarlyProbes)
+	s.queueSurveys(workload.Fields, probes[:early])
+	s.queueSurveys(workload.MoreFields, probes[early:])
 	for _, group := range s.pack(immutable, maxImmutableBatch) {
 		s.queueCombined(workload.Environment, workload.History{Initial: group.from})
 	}

@@ -2,6 +2,7 @@ package histories
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
@@ -90,6 +91,11 @@ func (s *Subject) classify(sym symptom, script *workload.Script) mistake {
 		m.class = editIgnored
 	}
 	return m
+}
+
+// isEvident reports whether the mistake shows in the operator's requests to the API server alone.
+func (m mistake) isEvident() bool {
+	return slices.Contains([]class{recreatesChildren, notRepaired, leftAfterDeletion, leftAfterEdit}, m.class) || m.cause.Check == check.NoForbidden
 }
 
 // id returns the ID of the mistake's finding.

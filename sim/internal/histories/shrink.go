@@ -18,7 +18,7 @@ func (s *Subject) shrink(ctx context.Context, h workload.History, r *sim.Result,
 		for candidate := range h.Smaller() {
 			script := candidate.Script(&s.Target)
 			key := fmt.Sprint(script.Initial, script.Objects, script.Events)
-			if script.Unusable || tried[key] {
+			if script.Unusable || tried[key] || len(candidate.Steps)+len(candidate.Initial) == 0 { // that was the first history
 				continue
 			}
 			// A time limit lets shrinking finish, so that a longer search only adds findings.

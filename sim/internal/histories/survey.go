@@ -50,7 +50,7 @@ func (s *Subject) survey(ctx context.Context, probes []probe) (done int, _ error
 		s.evaluate(p, before, own)
 		last := own[len(own)-1]
 		before, windows, done = last.state, windows[len(own):], done+1
-		if last.troubled || last.broke { // the later probes did not start from a working object
+		if last.troubled || last.broke || slices.ContainsFunc(own, func(w window) bool { return w.tooLarge }) { // the later probes did not start from a working object
 			break
 		}
 	}
@@ -75,6 +75,9 @@ func (s *Subject) evaluate(p probe, before oracle.State, windows []window) {
 				s.queueHistory(workload.Rare, workload.History{Initial: e.to})
 			}
 			continue
+		case w.tooLarge:
+			s.Tally.Skipped[TooLarge]++
+			return
 		case w.broke:
 			s.queueHistory(urgent, e.history())
 			return

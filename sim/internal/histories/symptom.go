@@ -1,7 +1,6 @@
 package histories
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
@@ -16,7 +15,7 @@ type symptom struct {
 	check string
 	// cause tells the failures of a built-in check apart.
 	cause rootcause.Cause
-	// oracle is "" unless the other fields describe a difference. field has no indexes or item names.
+	// oracle is "" unless the other fields describe a difference. field has no indexes, item names or free keys.
 	oracle, kind, field string
 	change              oracle.Change
 	// derived reports that the difference usually follows from another, as a status does.
@@ -28,8 +27,6 @@ var fatalChecks = []string{check.HotLoop, check.NoPanic, check.NoExit, check.NoF
 
 // derivedKinds are written by Kubernetes' controllers, after the operator's children.
 var derivedKinds = []string{"Pod", "ReplicaSet", "ControllerRevision", "Endpoints", "EndpointSlice"}
-
-var subscripts = regexp.MustCompile(`\[[^\]]*\]`)
 
 // symptomsOf returns what is wrong with a run, without what follows from the rest.
 func (s *Subject) symptomsOf(r *sim.Result) (all []symptom) {
@@ -57,7 +54,7 @@ func (s *Subject) symptomsOf(r *sim.Result) (all []symptom) {
 	for _, v := range r.Violations {
 		for _, d := range v.Differences {
 			differences = append(differences, symptom{
-				check: v.Check, oracle: v.Oracle, kind: d.Object.Kind, field: subscripts.ReplaceAllString(d.Field, ""), change: d.Change,
+				check: v.Check, oracle: v.Oracle, kind: d.Object.Kind, field: d.Path(), change: d.Change,
 				derived: d.Change == oracle.Stuck || slices.Contains(derivedKinds, d.Object.Kind) || s.isOwnKind(d.Object.Kind) && d.Field != "" || strings.HasPrefix(d.Field, "status"),
 			})
 		}

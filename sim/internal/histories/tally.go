@@ -41,6 +41,10 @@ const (
 // a hot loop.
 const maxCreated = 250
 
+// maxObjects is the number of objects above which any run counts as too large. The engine does not stop an
+// operator that creates objects with distinct names, and each such run takes many seconds.
+const maxObjects = 2000
+
 // skipReason returns why a run cannot be evaluated, or "".
 func (s *Subject) skipReason(r *sim.Result) Reason {
 	switch {
@@ -49,8 +53,8 @@ func (s *Subject) skipReason(r *sim.Result) Reason {
 	case r.Status != sim.Judged:
 		return Inconclusive
 	}
-	switch failed := r.Failed(); {
-	case slices.Contains(failed, check.HotLoop) && remaining(r.Trace) > maxCreated:
+	switch failed, objects := r.Failed(), remaining(r.Trace.Steps); {
+	case objects > maxObjects, objects > maxCreated && slices.Contains(failed, check.HotLoop):
 		return TooLarge
 	case slices.Contains(failed, check.Unserved):
 		return MissingCRD
@@ -60,10 +64,10 @@ func (s *Subject) skipReason(r *sim.Result) Reason {
 	return ""
 }
 
-// remaining returns how many objects a run created and did not delete.
-func remaining(run *engine.Trace) (n int) {
-	for i := range run.Steps {
-		for _, c := range run.Steps[i].Changes {
+// remaining returns how many objects some steps created and did not delete.
+func remaining(steps []engine.Step) (n int) {
+	for i := range steps {
+		for _, c := range steps[i].Changes {
 			switch {
 			case c.Ref.Kind == "Event":
 			case c.Before == nil:

@@ -23,6 +23,8 @@ type window struct {
 	created []string
 	// broke reports a panic, an exit, a hot loop or a denied request.
 	broke bool
+	// tooLarge reports that the edit led to more than maxObjects objects.
+	tooLarge bool
 	// troubled reports that the object works worse than the sample at the end of the window.
 	troubled bool
 	state    oracle.State
@@ -62,12 +64,12 @@ func (s *Subject) baselineOf(r *sim.Result) baseline {
 	return b
 }
 
-// loggedError returns the text of an error that the operator logged, without what varies, or "".
+// loggedError returns the cause of an error that the operator logged, or "".
 func (s *Subject) loggedError(n *engine.Note) string {
 	if n.Source != lockstep.SourceLog || n.Op != "error" || !slices.Contains(s.Processes, n.Process) {
 		return ""
 	}
-	return rootcause.Normalize(n.Text)
+	return oracle.CauseOf(n.Text)
 }
 
 // windowsOf splits a survey at the times of its edits. before is the state before the first.
@@ -89,7 +91,9 @@ func (s *Subject) windowsOf(r *sim.Result, starts []time.Duration) (before oracl
 		w := &windows[i]
 		w.reached, w.state = start <= run.End, states[i+1]
 		w.troubled = w.state.WorseThan(states[0])
-		s.observeSteps(w, between(run.Steps, start, start+surveyInterval))
+		steps := between(run.Steps, start, start+surveyInterval)
+		s.observeSteps(w, steps)
+		w.tooLarge = remaining(steps) > maxObjects
 		w.units = s.unitsOf(r, "edit", start, start+surveyInterval)
 	}
 	for i := range run.Notes {

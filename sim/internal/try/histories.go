@@ -214,7 +214,10 @@ func (k *kindHistories) Found(failure *histories.Failure) error {
 		k.distrusted[sc.Sample] = true
 	}
 	f := faultFreeFinding(r, failed, sc.Sample.Process())
-	f.ID, f.Cause, f.Story, f.Notes = failure.ID, failure.Cause, triggerOf(sc), k.assumptions(sc)
+	f.ID, f.Cause, f.Story, f.Notes = failure.ID, failure.Cause, triggerOf(sc), sampleAssumptions(sc)
+	if !failure.Evident {
+		f.Notes = append(f.Notes, k.peerAssumptions()...)
+	}
 	if d := firstDenial(r); d != nil && k.allow(d) {
 		f.Message, f.Notes = d.Text(), append(f.Notes, k.grantedNote())
 	}

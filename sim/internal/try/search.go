@@ -100,13 +100,23 @@ func (s *session) pageRuns(r *sim.Result) []page.Run {
 }
 
 // assumptions returns the guesses that a scenario's findings depend on.
-func (s *session) assumptions(sc *workload.Scenario) (notes []string) {
+func (s *session) assumptions(sc *workload.Scenario) []string {
+	return append(sampleAssumptions(sc), s.peerAssumptions()...)
+}
+
+// sampleAssumptions says how a scenario's sample differs from those of the repository.
+func sampleAssumptions(sc *workload.Scenario) (notes []string) {
 	switch kind := sc.Sample.GetKind(); {
 	case sc.Sample.Synthesized:
 		notes = append(notes, "the "+kind+" is synthesized, because the repository has no sample")
 	case sc.Sample.Base != nil:
 		notes = append(notes, "the "+kind+" is a sample with "+sc.Sample.ReferenceField+" added")
 	}
+	return notes
+}
+
+// peerAssumptions says how what the operator calls differs from the real thing.
+func (s *session) peerAssumptions() (notes []string) {
 	if s.unanswered {
 		notes = append(notes, "something that the operator calls is missing (see above), which may be the reason")
 	}

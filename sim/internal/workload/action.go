@@ -53,7 +53,8 @@ func (h History) From(initial ...values.Change) History {
 // A Priority orders histories: the lower it is, the likelier the history finds a bug for its cost.
 type Priority int
 
-// The priorities. The edits of fields, which package histories plans, come at Fields and at FieldDetails.
+// The priorities. The edits of fields, which package histories plans, come at Fields, MoreFields and
+// FieldDetails.
 const (
 	Deletions Priority = iota + 1
 	Children
@@ -61,6 +62,7 @@ const (
 	Fields
 	Environment
 	OtherSamples
+	MoreFields
 	FieldDetails
 	Timings
 	Rare

@@ -2,29 +2,21 @@ package workload
 
 import "github.com/vmreplay/vmreplay/sim/internal/values"
 
-// maxEarlyBreaks is how many bad values with the same reason are tried before the other fields.
-const maxEarlyBreaks = 2
-
+// Bad values with the same reason mostly take the same path through an operator, so only the first is early.
 var _ = register(func(s *Subject) (all []Proposal) {
-	tried := map[any]int{}
+	tried := map[values.Reason]int{}
 	for _, f := range s.Fields {
 		for _, bad := range f.Bad {
-			tried[bad.Reason]++
-			priority := Corrections
-			if tried[bad.Reason] > maxEarlyBreaks {
-				priority = FieldDetails
+			created := Proposal{History: Sequence(Revert{}).From(bad.Change), Priority: FieldDetails}
+			edited := Proposal{History: Sequence(Edit{[]values.Change{bad.Change}}, Revert{}), Priority: Rare}
+			switch tried[bad.Reason]++; tried[bad.Reason] {
+			case 1:
+				created.Priority, created.Racy, edited.Priority = Corrections, true, MoreFields
+			case 2:
+				created.Priority = OtherSamples
 			}
-			all = append(all, Corrected(bad.Change, priority, tried[bad.Reason] == 1)...)
+			all = append(all, created, edited)
 		}
 	}
 	return all
 })
-
-// Corrected returns the histories in which the user corrects a value that cannot work: one in which the
-// object is created with it, and one in which a working object gets it.
-func Corrected(bad values.Change, priority Priority, racy bool) []Proposal {
-	return []Proposal{
-		{History: Sequence(Revert{}).From(bad), Priority: priority, Racy: racy},
-		{History: Sequence(Edit{[]values.Change{bad}}, Revert{}), Priority: max(priority, Environment)},
-	}
-}
