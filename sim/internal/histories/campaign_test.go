@@ -50,18 +50,18 @@ func TestForgottenFieldIsFoundAndShrunk(t *testing.T) {
 
 func TestOneMistakeInManyFieldsIsOneFailure(t *testing.T) {
 	forgotten := []string{"f1", "f2", "f4", "f5", "f6", "f7"}
-	h := textFields(9, operator{forgets: forgotten}).start(t).finish()
+	metadata := map[string]string{"f5": "labels", "f6": "annotations"}
+	h := textFields(9, operator{forgets: forgotten, metadata: metadata}).start(t).finish()
 	h.wantFailures(editIgnored)
 	f := h.failures[0]
 	if len(f.History.Paths()) != 1 || len(f.History.Steps) != 1 {
 		t.Errorf("got the history %q, want one edit of one field", f.History.Script(&h.Target).Story)
 	}
-	var named []string
-	for _, path := range slices.Concat(f.History.Paths(), f.Fields) {
-		named = append(named, path[strings.LastIndex(path, ".")+1:])
-	}
-	if slices.Sort(named); !slices.Equal(slices.Compact(named), forgotten) || h.repeated == 0 {
-		t.Errorf("got the fields %q in %d repetitions, want %q", named, h.repeated, forgotten)
+	for field, place := range metadata {
+		listed := slices.ContainsFunc(f.Fields, func(path string) bool { return strings.HasPrefix(path, "metadata."+place) })
+		if !listed && !slices.Contains(f.History.Paths(), "spec."+field) || h.repeated == 0 {
+			t.Errorf("got the fields %q in %d repetitions, want the %s among them", f.Fields, h.repeated, place)
+		}
 	}
 }
 

@@ -38,6 +38,8 @@ var (
 type operator struct {
 	// forgets are the fields that it does not compare. It still copies them when it updates the ConfigMap.
 	forgets []string
+	// metadata maps fields to "labels" or "annotations", into which it copies them too.
+	metadata map[string]string
 	// unwatched makes it miss the events of ConfigMaps.
 	unwatched bool
 	// shards is how many more ConfigMaps it creates for a Shop with spec.replicas.
@@ -98,6 +100,11 @@ func (op operator) reconcile(ctx context.Context, env *lockstep.Env, client dyna
 		data[field] = fmt.Sprint(value)
 	}
 	child := childOf(shop, name, data)
+	for field, place := range op.metadata {
+		if data[field] != nil {
+			unstructured.SetNestedField(child.Object, data[field], "metadata", place, field)
+		}
+	}
 	old, err := api.Get(ctx, name, metav1.GetOptions{})
 	switch {
 	case apierrors.IsNotFound(err):
