@@ -17,6 +17,7 @@ import (
 	"fmt"
 	"net/http"
 	"strings"
+	"time"
 )
 
 func Run(client *http.Client) error {
@@ -25,8 +26,11 @@ func Run(client *http.Client) error {
 		_, _ = client.Get(fmt.Sprint(maps, "/other-", i))
 	}
 	made := func() bool {
-		resp, err := client.Post(maps, "application/json", strings.NewReader(` + "`" + `{"metadata":{"name":"first"}}` + "`" + `))
-		return err == nil && resp.StatusCode == http.StatusCreated
+		for ; ; time.Sleep(time.Second) { // wait for the end of an outage
+			if resp, err := client.Post(maps, "application/json", strings.NewReader(` + "`" + `{"metadata":{"name":"first"}}` + "`" + `)); err == nil {
+				return resp.StatusCode == http.StatusCreated
+			}
+		}
 	}
 	if !made() {
 		made()

@@ -58,7 +58,7 @@ func (c *Corpus) metadataKeys(e *examples) []metadataKey {
 			others = append(others, k)
 		}
 	}
-	all := append(used, others...)
+	all := slices.Concat(used, others)
 	return all[:min(len(all), maxKeys)]
 }
 

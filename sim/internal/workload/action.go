@@ -80,10 +80,10 @@ type Proposal struct {
 var proposers []func(*Subject) []Proposal
 
 // register adds a function that returns the histories of one action. It is called from variable
-// declarations, so its result is unused.
-func register(propose func(*Subject) []Proposal) bool {
+// declarations, which need a result.
+func register(propose func(*Subject) []Proposal) struct{} {
 	proposers = append(proposers, propose)
-	return true
+	return struct{}{}
 }
 
 // Proposals returns the histories of all actions that apply to s, by priority.
