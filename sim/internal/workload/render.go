@@ -2,9 +2,11 @@ package workload
 
 import (
 	"fmt"
+	"slices"
 
 	"sigs.k8s.io/yaml"
 
+	"github.com/vmreplay/vmreplay/sim/cluster"
 	"github.com/vmreplay/vmreplay/sim/internal/discover"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
@@ -57,7 +59,7 @@ func (s *Scenario) given(script *Script) map[string]any {
 			objects = append(objects, f.Object)
 		}
 	}
-	for _, o := range script.Objects {
+	for _, o := range slices.Concat(script.Objects, displacedDefaults(script.Objects, s.Operator.InitialObjects)) {
 		objects = append(objects, o)
 	}
 	if s.preloaded() {
@@ -87,6 +89,17 @@ func (s *Scenario) given(script *Script) map[string]any {
 	}
 	given["settings"] = s.settings()
 	return given
+}
+
+// displacedDefaults returns the cluster's default objects that a scenario would lose only because a history
+// adds others of their kind. Without the default StorageClass, no claim that names none is bound.
+func displacedDefaults(added []map[string]any, installed func() []discover.Object) []map[string]any {
+	_, defaults := cluster.Working()
+	return slices.DeleteFunc(defaults, func(d map[string]any) bool {
+		return !slices.ContainsFunc(added, func(o map[string]any) bool { return kindOf(o) == kindOf(d) }) ||
+			slices.ContainsFunc(added, func(o map[string]any) bool { return sameObject(o, d) }) ||
+			slices.ContainsFunc(installed(), func(o discover.Object) bool { return o.GetKind() == kindOf(d) })
+	})
 }
 
 // controllers returns the scenario's controllers list: the operator and the other processes of its

@@ -1,0 +1,23 @@
+package workload
+
+import (
+	"testing"
+
+	"github.com/vmreplay/vmreplay/sim/internal/discover"
+)
+
+func TestAddedStorageClassKeepsTheDefault(t *testing.T) {
+	var own discover.Object
+	own.SetKind("StorageClass")
+	own.SetName("fast")
+	added, none := []map[string]any{own.Object}, func() []discover.Object { return nil }
+	if got := displacedDefaults(added, none); len(got) != 1 || keyOf(got[0]) != "standard" {
+		t.Errorf("got %v, want the default StorageClass", got)
+	}
+	if got := displacedDefaults(nil, none); len(got) > 0 {
+		t.Errorf("got %v for a history that adds nothing, want nothing", got)
+	}
+	if got := displacedDefaults(added, func() []discover.Object { return []discover.Object{own} }); len(got) > 0 {
+		t.Errorf("got %v for an installation with its own class, want nothing", got)
+	}
+}
