@@ -45,7 +45,7 @@ func (j *judge) stuckDeletions() (stuck []diff, reason Reason) {
 				continue
 			}
 			switch {
-			case j.isInUse(d) || asks(d.object.content(), keepingField, keepingValue) || asks(d.object.content(), pausingField, nil):
+			case j.isInUse(d) || retentionOf(d.object.content()) == keepsAll || isPaused(d.object.content()):
 				return nil, KeptOnPurpose
 			case j.Unanswered || j.history.nodesOut:
 				return nil, UnhealthyBaseline
@@ -106,7 +106,8 @@ func (j *judge) isLeftover(d diff) bool {
 	case d.found == nil || d.Change == Stuck || isStatus(d.Field):
 		return false
 	case d.Field == "":
-		return j.leftBy(d.found) != nil
+		gone := j.leftBy(d.found)
+		return gone != nil && !retentionOf(gone.object.content()).covers(d.found)
 	}
 	return slices.ContainsFunc(j.history.deletions, func(gone deletion) bool {
 		if !j.history.manifests[gone.object.ref].deleted || gone.object.deleted == never {
@@ -144,7 +145,7 @@ func (j *judge) leftoversOfFixed() (left []diff) {
 			continue
 		}
 		m := j.history.manifests[gone.object.ref]
-		if !m.fixed || !m.deleted || gone.orphan || isFinished(gone.object) || asks(m.final, keepingField, keepingValue) || j.waited() == nil {
+		if !m.fixed || !m.deleted || gone.orphan || isFinished(gone.object) || retentionOf(m.final).covers(o) || j.waited() == nil {
 			continue
 		}
 		if j.waited().end().objects[o.ref] != nil {

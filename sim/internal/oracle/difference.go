@@ -79,13 +79,18 @@ var itemName = regexp.MustCompile(`\[[^\]]*\]`)
 // Symptom describes the difference without names, indexes or values. The IDs of findings digest the
 // text, so it must not change.
 func (d Difference) Symptom() string {
-	return strings.TrimSpace(fmt.Sprintf("%s %s %s", d.Change, d.Object.Kind, d.Path()))
+	field := d.Path()
+	if at := freeKeys.FindStringIndex(field); at != nil {
+		field = field[:at[1]]
+	}
+	return strings.TrimSpace(fmt.Sprintf("%s %s %s", d.Change, d.Object.Kind, field))
 }
 
-// Path returns the field without the names of list items, and without the keys that a user chooses.
+// Path returns the field without the names of list items, and without the keys of labels and the like.
+// The keys of a ConfigMap or Secret stay, because the operator chooses them.
 func (d Difference) Path() string {
 	field := itemName.ReplaceAllString(d.Field, "")
-	if at := freeKeys.FindStringIndex(field); at != nil {
+	if at := freeKeys.FindStringIndex(field); at != nil && at[0] > 0 {
 		field = field[:at[1]]
 	}
 	return field

@@ -1,8 +1,6 @@
 package oracle
 
 import (
-	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -51,12 +49,12 @@ func (j *judge) incomparable() Reason {
 		return ""
 	case h.scripted:
 		return Scripted
-	case slices.ContainsFunc(h.live(), func(m *manifest) bool { return isCustom(m.final) && asks(m.final, pausingField, nil) }):
+	case slices.ContainsFunc(h.live(), func(m *manifest) bool { return isCustom(m.final) && isPaused(m.final) }):
 		return KeptOnPurpose
 	}
 	for _, d := range h.deletions {
 		switch {
-		case d.orphan || asks(d.object.content(), keepingField, keepingValue):
+		case d.orphan || retentionOf(d.object.content()) == keepsAll:
 			return KeptOnPurpose
 		case j.isInUse(d):
 			return InvalidInput
@@ -65,17 +63,6 @@ func (j *judge) incomparable() Reason {
 		}
 	}
 	return ""
-}
-
-// asks reports whether a manifest has a matching field that is true, or any matching value.
-func asks(manifest map[string]any, field, value *regexp.Regexp) bool {
-	for path, leaf := range flatten(manifest).leaves {
-		text := fmt.Sprint(leaf)
-		if !isStatus(path) && (text == "true" && field.MatchString(path) || value != nil && value.MatchString(text)) {
-			return true
-		}
-	}
-	return false
 }
 
 // isInUse reports whether an object that stays deleted is named by one that remains.
@@ -126,7 +113,7 @@ func (j *judge) against(r *reference, l *ledger) ([]diff, Reason) {
 	if mutable := where(diffs, func(d diff) bool { return !isImmutable(d) }); len(mutable) < len(diffs) {
 		// An update that is rejected also holds back the other fields, and the objects after it.
 		errors := l.complaints(j.history.lastEdit(), len(l.trace.Steps))
-		if errors.invalid || errors.outlasts(r.complaints) {
+		if errors.invalid || errors.outlasts(r.complaints) || waitsForVolume(diffs, end) {
 			return nil, ImmutableField
 		}
 		diffs, reason = where(mutable, func(d diff) bool { return !isStatus(d.Field) || j.wasBad(r) }), ImmutableField
@@ -141,6 +128,17 @@ func (j *judge) against(r *reference, l *ledger) ([]diff, Reason) {
 
 func isImmutable(d diff) bool {
 	return d.Field != "" && (immutable.match(d.Object.Kind, d.Field) || standin.Bool(d.found.content(), "immutable"))
+}
+
+// waitsForVolume reports whether a claim is not bound because of a spec that can no longer be changed.
+// Operators leave it to the user to delete a claim.
+func waitsForVolume(diffs []diff, end State) bool {
+	isOutdated := func(d diff) bool {
+		return isImmutable(d) && (d.Object.Kind == "PersistentVolumeClaim" || strings.HasPrefix(d.Field, "spec.volumeClaimTemplates"))
+	}
+	return slices.ContainsFunc(diffs, isOutdated) && slices.ContainsFunc(end.sorted(), func(o *object) bool {
+		return o.ref.Kind == "PersistentVolumeClaim" && standin.String(o.content(), "status", "phase") != "Bound"
+	})
 }
 
 // awaitsCollector reports whether an object is left only because the scenario has no garbage collector.

@@ -247,6 +247,9 @@ func (op *siteOperator) extras(ctx context.Context, site *unstructured.Unstructu
 		err = errors.Join(err, op.ensure(ctx, site, "PersistentVolumeClaim", name, false, func(c *unstructured.Unstructured, fresh bool) {
 			if fresh {
 				c.Object["spec"] = object{"accessModes": []any{"ReadWriteOnce"}, "resources": object{"requests": object{"storage": "1Gi"}}}
+				if class := spec["class"]; class != nil {
+					standin.Map(c.Object, "spec")["storageClassName"] = class
+				}
 			}
 		}))
 	}
@@ -308,6 +311,9 @@ func (op *siteOperator) pod(ctx context.Context, site *unstructured.Unstructured
 	err = op.ensure(ctx, site, "Pod", site.GetName(), true, func(p *unstructured.Unstructured, fresh bool) {
 		if fresh {
 			p.Object["spec"] = podSpec(zone)
+			if standin.Bool(site.Object, "spec", "mounted") {
+				standin.Map(p.Object, "spec")["volumes"] = []any{object{"name": "data", "persistentVolumeClaim": object{"claimName": site.GetName()}}}
+			}
 		}
 		ready = standin.Condition(p.Object, "Ready")["status"] == "True"
 		replace = standin.String(p.Object, "spec", "nodeSelector", "topology.kubernetes.io/zone") != zone || standin.String(p.Object, "status", "phase") == "Failed"

@@ -53,6 +53,7 @@ func TestRecovers(t *testing.T) {
 		{name: "the error is latched", quirks: "latches", events: corrected, fails: "recovers: missing ConfigMap"},
 		{name: "a Secret comes late", events: events(create("secretName: token"), token)},
 		{name: "a late Secret is missed", quirks: "gives-up", events: events(create("secretName: token"), token), fails: "recovers: missing ConfigMap"},
+		{name: "a claim keeps its missing class", events: events(create("pod: zone-a, volume: true, mounted: true, class: absent"), edit("class: null")), exempt: oracle.ImmutableField},
 		{name: "Kubernetes holds the rollout back", events: set, exempt: oracle.StuckRollout},
 		{name: "the operator holds the rollout back", quirks: "on-delete", events: set, fails: "recovers: stuck Pod"},
 	})
@@ -91,6 +92,8 @@ func TestCleansUp(t *testing.T) {
 		{name: "orphans", events: deleted(all, "propagation: Orphan"), exempt: oracle.KeptOnPurpose},
 		{name: "a role stays", quirks: "untidy", events: deleted("role: true", ""), fails: "cleans-up: extra ClusterRole"},
 		{name: "the user asks to keep the role", events: deleted("role: true, keepRole: true", ""), exempt: oracle.KeptOnPurpose},
+		{name: "the user asks to keep only volumes", quirks: "untidy", events: deleted("role: true, storage: {reclaimPolicy: Retain}", ""), fails: "cleans-up: extra ClusterRole"},
+		{name: "a field merely sounds like that", quirks: "untidy", events: deleted("role: true, zookeeper: true, keepAlive: true", ""), fails: "cleans-up: extra ClusterRole"},
 		{name: "a taint stays", quirks: "untidy", events: deleted("taint: true", ""), fails: "cleans-up: extra Node spec.taints"},
 		{name: "the finalizer stays", quirks: "keeps-finalizer", events: deleted("role: true", ""), fails: "cleans-up: stuck Site metadata.finalizers"},
 		{name: "children are created again", quirks: "ignores-deletion", events: deleted("size: s", "propagation: Foreground"), fails: "cleans-up: recreated ConfigMap"},

@@ -113,6 +113,9 @@ func generatedName(name string) string {
 	})
 }
 
+// Role returns an object's name without the parts that are generated.
+func Role(name string) string { return generatedName(name) }
+
 // blur replaces keys, certificates, times, UIDs, hashes, assigned addresses and generated names with "*".
 func blur(text string) string {
 	if pemBlock.MatchString(text) {
@@ -146,6 +149,10 @@ var (
 	pausingField = regexp.MustCompile(`(?i)pause|suspend|unmanaged|hibernat|skip.?reconcil|dry.?run`)
 	keepingField = regexp.MustCompile(`(?i)retain|keep|preserve|orphan|protect|prevent`)
 	keepingValue = regexp.MustCompile(`(?i)^(retain|keep|orphan|abandon|detach|halt|DoNotTerminate|DoNothing)$`)
+	// notKeeping matches the words in which keepingField matches by accident, and storageField the paths at
+	// which it is about volumes.
+	notKeeping   = regexp.MustCompile(`(?i)keep.?alive|keeper|protected.?mode`)
+	storageField = regexp.MustCompile(`(?i)volume|storage|persist|pvc|claim|disk`)
 )
 
 // isCustom reports whether an object's kind is not one of Kubernetes' own.
