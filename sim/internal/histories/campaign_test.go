@@ -48,6 +48,11 @@ func TestForgottenFieldIsFoundAndShrunk(t *testing.T) {
 	}
 }
 
+// The operator's errors look like a refusal of the value, but a Shop that is created with it works.
+func TestRejectedUpdateIsFound(t *testing.T) {
+	textFields(2, operator{fumbles: "f1"}).start(t).finish().wantFailures(editIgnored)
+}
+
 func TestOneMistakeInManyFieldsIsOneFailure(t *testing.T) {
 	forgotten := []string{"f1", "f2", "f4", "f5", "f6", "f7"}
 	metadata := map[string]string{"f5": "labels", "f6": "annotations"}

@@ -46,7 +46,7 @@ func (s *Subject) investigate(ctx context.Context, h workload.History, r *sim.Re
 		if slices.ContainsFunc(s.explained, func(known symptom) bool { return known.explains(sym) }) {
 			continue
 		}
-		if known := s.campaign.mistakes[s.classify(sym, script)]; known != nil {
+		if known := s.campaign.known(s.classify(sym, script)); known != nil {
 			s.repeat(known, sym)
 			continue
 		}
@@ -74,7 +74,7 @@ func (s *Subject) report(ctx context.Context, h workload.History, r *sim.Result,
 	all := s.symptomsOf(r)
 	shown := all[slices.IndexFunc(all, sym.like)] // another oracle may see it now
 	m := s.classify(shown, h.Script(&s.Target))
-	if known := s.campaign.mistakes[m]; known != nil {
+	if known := s.campaign.known(m); known != nil {
 		s.repeat(known, sym)
 		return nil
 	}

@@ -33,8 +33,10 @@ type fieldPlan struct {
 	details []probe
 	// effects are the effects that some edit has had, and kinds the kinds that edits made the operator create.
 	effects, kinds map[string]bool
-	invalid        int // the number of values that the operator did not accept
-	suspects       int // the number of edits that seemed to leave something behind
+	// troubles counts the values that the operator did not accept, by error and effect.
+	troubles map[string]int
+	invalid  int // the number of those values that got histories
+	suspects int // the number of edits that seemed to leave something behind
 }
 
 const (
@@ -53,7 +55,7 @@ const (
 
 // planFields queues the surveys of all fields.
 func (s *Subject) planFields() {
-	s.fields.effects, s.fields.kinds = map[string]bool{}, map[string]bool{}
+	s.fields.effects, s.fields.kinds, s.fields.troubles = map[string]bool{}, map[string]bool{}, map[string]int{}
 	var probes []probe
 	var many, immutable []edit
 	seen := map[string]int{}

@@ -93,6 +93,15 @@ func (s *Subject) classify(sym symptom, script *workload.Script) mistake {
 	return m
 }
 
+// known returns the finding that covers a mistake, or nil. An operator that ignores edits of a child is
+// bound to ignore removals too.
+func (c *Campaign) known(m mistake) *Failure {
+	if c.mistakes[m] == nil && m.class == removalIgnored {
+		m.class = editIgnored
+	}
+	return c.mistakes[m]
+}
+
 // isEvident reports whether the mistake shows in the operator's requests to the API server alone.
 func (m mistake) isEvident() bool {
 	return slices.Contains([]class{recreatesChildren, notRepaired, leftAfterDeletion, leftAfterEdit}, m.class) || m.cause.Check == check.NoForbidden

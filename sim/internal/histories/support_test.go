@@ -40,6 +40,8 @@ type operator struct {
 	forgets []string
 	// metadata maps fields to "labels" or "annotations", into which it copies them too.
 	metadata map[string]string
+	// fumbles is a field with which its updates of the ConfigMap are invalid.
+	fumbles string
 	// unwatched makes it miss the events of ConfigMaps.
 	unwatched bool
 	// shards is how many more ConfigMaps it creates for a Shop with spec.replicas.
@@ -111,6 +113,9 @@ func (op operator) reconcile(ctx context.Context, env *lockstep.Env, client dyna
 		_, err = api.Create(ctx, child, metav1.CreateOptions{})
 	case err == nil && (!reflect.DeepEqual(op.compared(standin.Map(old.Object, "data")), op.compared(data)) || !metav1.IsControlledBy(old, shop)):
 		child.SetResourceVersion(old.GetResourceVersion())
+		if spec[op.fumbles] != nil {
+			child.SetLabels(map[string]string{"not a key": ""})
+		}
 		_, err = api.Update(ctx, child, metav1.UpdateOptions{})
 	}
 	return err

@@ -15,8 +15,12 @@ import (
 // reconcile 13 times.
 const surveyInterval = 45 * time.Second
 
-// maxInvalidValues is how many values that the operator does not accept get a history that corrects them.
-const maxInvalidValues = 6
+// These bound the values that the operator does not accept and that get histories: in all, and with the
+// same error and effect.
+const (
+	maxInvalidValues = 12
+	maxAlikeValues   = 2
+)
 
 // survey runs probes one after another in one run, and queues the histories that follow from them. It
 // reports nothing itself. It returns how many probes it has dealt with, which is at least one.
@@ -82,7 +86,7 @@ func (s *Subject) evaluate(p probe, before oracle.State, windows []window) {
 			s.queueHistory(urgent, e.history())
 			return
 		case w.troubled && e.to != nil:
-			s.invalid(e.to)
+			s.invalid(e, &w)
 		case w.troubled || earlier <= i && len(oracle.Compare(ends[earlier], w.state, s.campaign.Waivers)) > 0:
 			s.suspect(e)
 		case earlier <= i || p.detail && i == 0 && !p.present: // a survey has shown what this edit does
@@ -114,13 +118,18 @@ func (s *Subject) suspect(e edit) {
 
 const maxUrgentSuspects = 12
 
-// invalid handles a value with which the object does not work. That is no bug, but the object has to
-// recover once the value is corrected.
-func (s *Subject) invalid(changes []values.Change) {
+// invalid handles an edit after which the object does not work. That is a bug if an object that is created
+// with the value does work, or if it does not recover once the value is corrected. Of the edits with the
+// same error and effect, only the first few get histories.
+func (s *Subject) invalid(e edit, w *window) {
 	s.Tally.Skipped[Invalid]++
-	if s.fields.invalid++; s.fields.invalid <= maxInvalidValues {
-		s.queueHistory(workload.FieldDetails, edit{from: changes}.history())
+	alike := w.cause + "\n" + w.effect
+	if s.fields.troubles[alike]++; s.fields.troubles[alike] > maxAlikeValues || s.fields.invalid >= maxInvalidValues {
+		return
 	}
+	s.fields.invalid++
+	s.queueHistory(workload.OtherSamples, e.history())
+	s.queueHistory(workload.FieldDetails, edit{from: e.to}.history())
 }
 
 // maxRacyEdits is how many edits with different effects are also tried at other times.

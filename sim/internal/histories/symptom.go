@@ -63,6 +63,12 @@ func (s *Subject) symptomsOf(r *sim.Result) (all []symptom) {
 	if len(all) > 0 {
 		return all[:1]
 	}
+	if slices.ContainsFunc(differences, func(d symptom) bool { return d.change == oracle.Stuck && d.oracle == oracle.Recovers }) {
+		// An operator may wait for its pods before it creates the other children.
+		differences = slices.DeleteFunc(differences, func(d symptom) bool {
+			return d.field == "" && d.change == oracle.Missing && d.oracle == oracle.Recovers
+		})
+	}
 	if slices.ContainsFunc(differences, func(d symptom) bool { return !d.derived }) {
 		return slices.DeleteFunc(differences, func(d symptom) bool { return d.derived })
 	}

@@ -9,7 +9,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
-	"github.com/vmreplay/vmreplay/sim/internal/rootcause"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
@@ -27,8 +26,10 @@ type window struct {
 	tooLarge bool
 	// troubled reports that the object works worse than the sample at the end of the window.
 	troubled bool
-	state    oracle.State
-	units    []unit
+	// cause is that of the last error that makes it so, or "".
+	cause string
+	state oracle.State
+	units []unit
 }
 
 // A baseline describes the run that only creates the object.
@@ -101,6 +102,7 @@ func (s *Subject) windowsOf(r *sim.Result, starts []time.Duration) (before oracl
 		// An error that late in a window is no longer due to a conflict or a stale cache.
 		if text := s.loggedError(n); text != "" && !s.baseline.errors[text] && (n.At-starts[0])%surveyInterval > surveyInterval/3 {
 			at(n.At).troubled = true
+			at(n.At).cause = text
 		}
 	}
 	for _, n := range run.Recovered {
@@ -138,7 +140,7 @@ func (s *Subject) observeSteps(w *window, steps []engine.Step) {
 			if s.isOwnKind(c.Ref.Kind) || c.After != nil && check.Heartbeat(c.Ref, c.After.Content()) {
 				continue
 			}
-			written[rootcause.PointName(engine.Point{Kind: c.Ref.Kind, Object: c.Ref.Key()})] = true
+			written[c.Ref.Kind+" "+oracle.Role(c.Ref.Key())] = true
 			if c.Before == nil && !slices.Contains(w.created, c.Ref.Kind) {
 				w.created = append(w.created, c.Ref.Kind)
 			}

@@ -108,6 +108,8 @@ func (s *session) learnPlain() (plain, others []*workload.Scenario, _ error) {
 			return nil, nil, err
 		} else if ok {
 			plain = append(plain, scenarios.Creation[0])
+		} else if len(scenarios.Creation[0].Checks.AtMost) > 0 {
+			s.history.duplicating = append(s.history.duplicating, scenarios.Creation[0])
 		}
 		s.startClock()
 		others = append(others, scenarios.Creation[1:]...)

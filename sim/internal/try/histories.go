@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/histories"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
@@ -33,6 +35,8 @@ type historyState struct {
 	kinds      []*kindHistories
 	names      workload.Names
 	references *oracle.References
+	// duplicating are the plain scenarios that fail only their learned bounds, which histories do not have.
+	duplicating []*workload.Scenario
 	// limit is the number of histories per kind in the current round.
 	limit int
 	// frozen reports that checks have been learned, so that no history may add a CRD any more.
@@ -49,9 +53,10 @@ type kindHistories struct {
 	leads      int // how many histories were searched for faults
 }
 
-// planHistories prepares the histories of the samples whose plain scenarios pass, and runs the first of
-// each: the creation, followed by a restart.
+// planHistories prepares the histories of the samples whose plain scenarios pass the general checks, and
+// runs the first of each: the creation, followed by a restart.
 func (s *session) planHistories(plain []*workload.Scenario) error {
+	plain = slices.Concat(plain, s.history.duplicating)
 	if s.installing || s.Search.Histories == 0 || len(plain) == 0 || s.interrupted() {
 		return nil
 	}
@@ -183,6 +188,9 @@ func (k *kindHistories) runOnce(sc *workload.Scenario) (r *sim.Result, again boo
 func (k *kindHistories) expectedSteps(h *workload.History) int {
 	if k.plainSteps == 0 || !slices.ContainsFunc(h.Steps, func(step workload.Step) bool { _, is := step.Action.(workload.Delete); return is }) {
 		return 0
+	}
+	if len(h.Steps) == 1 && h.Steps[0].Action == (workload.Delete{Propagation: metav1.DeletePropagationForeground}) { // most operators loop here
+		return 500 + 2*k.plainSteps
 	}
 	return 1000 + 5*k.plainSteps*(len(h.Steps)+1)
 }

@@ -1,0 +1,33 @@
+package histories
+
+import (
+	"testing"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/workload"
+)
+
+func TestChildThatAwaitsAStuckPodIsNoSymptom(t *testing.T) {
+	r := &sim.Result{Status: sim.Judged, Trace: &engine.Trace{}, Violations: []oracle.Violation{{
+		Check: oracle.Recovers, Oracle: oracle.Recovers,
+		Differences: []oracle.Difference{
+			{Object: engine.Ref{Kind: "Service"}, Change: oracle.Missing},
+			{Object: engine.Ref{Kind: "Deployment"}, Field: "spec.template.spec.nodeSelector.example.com/zone", Change: oracle.Extra},
+			{Object: engine.Ref{Kind: "Pod"}, Change: oracle.Stuck},
+		},
+	}}}
+	got := (&Subject{Subject: &workload.Subject{}}).symptomsOf(r)
+	if len(got) != 1 || got[0].field != "spec.template.spec.nodeSelector" {
+		t.Errorf("got the symptoms %+v, want only the Deployment's node selector", got)
+	}
+}
+
+func TestIgnoredEditsCoverRemovalsFromTheSameChild(t *testing.T) {
+	f := &Failure{}
+	c := &Campaign{mistakes: map[mistake]*Failure{{class: editIgnored, child: "Deployment"}: f}}
+	if c.known(mistake{class: removalIgnored, child: "Deployment"}) != f || c.known(mistake{class: removalIgnored, child: "Service"}) != nil {
+		t.Error("want the finding to cover removals from the Deployment, and not from the Service")
+	}
+}
