@@ -3,6 +3,7 @@ package search
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/rootcause"
 	"github.com/vmreplay/vmreplay/sim/report"
@@ -18,11 +19,16 @@ func (r *Report) Answers(f *Finding, checks []report.Check, baseline string) *re
 		*to = append(*to, report.Answer{Text: text, Lines: lines})
 	}
 	if i := slices.IndexFunc(checks, func(c report.Check) bool { return c.Name == f.Cause.Check }); i >= 0 {
-		c, where := checks[i], "built in"
-		if c.File != "" && !rootcause.IsBuiltIn(c.Name) {
-			where = fmt.Sprintf("%s:%d", c.File, c.Line)
+		c, where := checks[i], ""
+		if rootcause.IsBuiltIn(c.Name) {
+			where = " (built in)"
+		} else if c.File != "" {
+			where = fmt.Sprintf(" (%s:%d)", c.File, c.Line)
 		}
-		say(&a.Why, fmt.Sprintf("The check %s (%s) fails at %s, %s.", c.Name, where, check.FormatTime(c.At), r.findingView(f).When()))
+		say(&a.Why, fmt.Sprintf("The check %s%s fails at %s, %s.", c.Name, where, check.FormatTime(c.At), r.findingView(f).When()))
+	}
+	if outlook := f.Healing.String(); outlook != "" {
+		say(&a.Why, "The state "+outlook+":", strings.Split(f.Message, "\n")...)
 	}
 	if f.Cause.Difference != nil {
 		say(&a.Why, rootcause.Describe(f.Cause)+".")

@@ -26,11 +26,13 @@ func Run(client *http.Client) error {
 		_, _ = client.Get(fmt.Sprint(maps, "/other-", i))
 	}
 	made := func() bool {
-		for ; ; time.Sleep(time.Second) { // wait for the end of an outage
+		for range 8 { // outlast an outage
 			if resp, err := client.Post(maps, "application/json", strings.NewReader(` + "`" + `{"metadata":{"name":"first"}}` + "`" + `)); err == nil {
 				return resp.StatusCode == http.StatusCreated
 			}
+			time.Sleep(time.Second)
 		}
+		return false
 	}
 	if !made() {
 		made()

@@ -281,3 +281,12 @@ func TestTryRejectsBadInput(t *testing.T) {
 		}
 	}
 }
+
+// A baseline entry names a budget that runs the history of its finding, so that a search with fewer
+// histories does not call it gone.
+func TestTryKeepsABaselineEntryThatNeedsMoreHistories(t *testing.T) {
+	r, known := newRepository(t, ""), filepath.Join(t.TempDir(), "baseline.yaml")
+	r.replace("cmd/widgets.go", "err != nil || i < size", "err != nil || i >= 0") // parts stay when a Widget shrinks
+	r.try("--budget 1 --histories 30 --update-baseline --baseline "+known, exitOK, "the old ConfigMap is left behind")
+	expect(t, []string{"try", r.dir, "--jobs", "1", "--budget", "1", "--update-baseline", "--baseline", known}, exitOK, "0 removed")
+}

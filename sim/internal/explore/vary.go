@@ -54,6 +54,9 @@ type searched struct {
 // vary runs other histories of a scenario's objects without faults. It then searches the scenario with
 // the restart probe, and the histories that reach new code. It adds all reports to result.
 func (s *Session) vary(ctx context.Context, start *Start, result *Result) (err error) {
+	if len(start.Scenario.Controllers) == 0 {
+		return fmt.Errorf("%s: --vary: expected a scenario with a controller to test, found none: add one under controllers", start.Scenario.Pos.File)
+	}
 	v := &variation{Session: s, ctx: ctx, start: start, result: result, references: oracle.NewReferences(), names: workload.Names{}}
 	v.Scenario = start.Scenario
 	if v.Text, err = fs.ReadFile(start.Source.FS, start.Source.Name); err != nil {

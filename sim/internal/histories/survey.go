@@ -68,7 +68,7 @@ func (s *Subject) evaluate(p probe, before oracle.State, windows []window) {
 	ends := []oracle.State{before}
 	from, working, changes := states[0], true, 0
 	for i, w := range windows {
-		e := edit{from, states[i+1]}
+		e, evaluated := edit{from, states[i+1]}, true
 		ends = append(ends, w.state)
 		earlier := slices.IndexFunc(states, func(state []values.Change) bool { return reflect.DeepEqual(state, e.to) })
 		switch {
@@ -94,8 +94,11 @@ func (s *Subject) evaluate(p probe, before oracle.State, windows []window) {
 			changes++
 			s.collect(e, w.effect)
 			s.noteEffect(e, &w)
+			evaluated = false // it counts once its batch has run
 		}
-		s.Tally.try(e.to)
+		if evaluated {
+			s.Tally.try(e.to)
+		}
 		from, working = e.to, !w.troubled
 	}
 	if first := windows[0]; p.field != nil && first.applied && (first.effect != "" || first.troubled || len(p.field.Values) > 2 || p.field.Present) {

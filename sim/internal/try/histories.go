@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/healing"
 	"github.com/vmreplay/vmreplay/sim/internal/histories"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/values"
@@ -206,7 +207,7 @@ func (k *kindHistories) Found(failure *histories.Failure) error {
 	}
 	defer p.Close()
 	c, about := &p.Cases[0], k.newReport(sc)
-	about.Budget = min(k.budget, max(k.history.limit/historiesPerSchedule, 1))
+	about.Budget = max((k.history.limit+historiesPerSchedule-1)/historiesPerSchedule, 1) // a baseline entry needs the budget that runs this history
 	o := k.Search.Reports.Options(c.Options(1))
 	o.Exchanges, o.References = true, k.history.references
 	r := sim.Judge(k.Search.T, c.Scenario, c.Variant, o)
@@ -231,6 +232,9 @@ func (k *kindHistories) Found(failure *histories.Failure) error {
 	}
 	if !histories.Recreates(r) { // that is an event, not a state
 		f.Healing = k.healingOf(c, o)(failed.Name)
+	}
+	if failed.Name == oracle.Repairs && f.Healing.Way == healing.AtRestart {
+		f.Why = append([]string{"A restart restores it, so its events requeue nothing: a watch such as Owns is probably missing."}, f.Why...)
 	}
 	if err := k.record(about, f, func(string) ([]byte, error) { return standalone(r, about.SavedName(f)) }, nil); err != nil {
 		return err

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/rootcause"
@@ -157,6 +158,9 @@ func (s *session) ownFailure(about *search.Report, r *sim.Result, recorded bool)
 	if saved, isSaved := savedAs(about.Scenario); isSaved {
 		if strings.HasSuffix(about.Scenario, "-"+f.Cause.Check+"-"+saved.id) { // otherwise this is another bug
 			m, f.ID = saved, saved.id
+		}
+		if len(f.Story) == 0 && slices.ContainsFunc(r.Violations, func(v oracle.Violation) bool { return v.Check == f.Cause.Check }) {
+			f.Story = []string{strings.TrimSpace(r.Story.Description)}
 		}
 		f.Notes = []string{"this is a saved finding; if the operator's new behavior is intended, update or delete the file"}
 	} else if recorded {

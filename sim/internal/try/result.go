@@ -1,11 +1,14 @@
 package try
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/search"
 )
 
@@ -15,10 +18,11 @@ func (s *session) result() *explore.Result {
 	result := &explore.Result{Unsaved: c.unsaved, Reports: c.reports(len(s.Choice.Kinds) == 0 && !s.interrupted() && !s.clock.expired && s.Search.Histories == HistoriesByBudget)}
 	for i, e := range c.entries {
 		r := result.Reports[i]
-		r.Interrupted = r.Interrupted || s.clock.expired
+		r.Interrupted = r.Interrupted || s.clock.expired || s.interrupted()
 		for _, g := range c.groups {
 			if g.first == e && len(g.asWritten) > 0 {
 				run := g.asWritten[0]
+				run.Path, run.Checks = cmp.Or(g.finding.File, r.Path), withoutTemporary(run.Checks, s.files.temp)
 				s.searcher.Describe(&run.Result, r, &g.finding)
 				result.Runs = append(result.Runs, run)
 			}
@@ -30,6 +34,17 @@ func (s *session) result() *explore.Result {
 	}
 	result.Runs = explore.NewFirst(result.Runs)
 	return result
+}
+
+// withoutTemporary drops the positions in files that are deleted when the session ends.
+func withoutTemporary(checks []report.Check, temp string) []report.Check {
+	checks = slices.Clone(checks)
+	for i, c := range checks {
+		if strings.HasPrefix(c.File, temp) {
+			checks[i].File, checks[i].Line = "", 0
+		}
+	}
+	return checks
 }
 
 // summarize lists the findings and the baseline entries that are gone, and suggests what to do next.
@@ -60,6 +75,8 @@ func (s *session) summarize(reports []*search.Report) {
 	}
 	if s.clock.expired {
 		text += " within the time limit"
+	} else if s.interrupted() {
+		text += " before the interrupt"
 	}
 	s.notify(Done, fmt.Sprintf("%s (%s, %s)", text, finding.Plural(len(reports), "scenario"), finding.Plural(schedules, "schedule")), lines...)
 	if len(s.files.exported) > 0 {
@@ -68,7 +85,7 @@ func (s *session) summarize(reports []*search.Report) {
 	if fresh == 0 || s.Search.UpdateBaseline {
 		return
 	}
-	if s.files.found == "" {
+	if s.files.found == "" && slices.ContainsFunc(s.findings.groups, func(g *group) bool { return g.finding.Known == nil && g.finding.File == "" }) {
 		folder := "vmreplay"
 		if s.project.Findings != "" {
 			folder = s.files.home

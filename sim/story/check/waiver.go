@@ -54,7 +54,11 @@ func Waivers(r *syntax.Reader, to *[]Waiver) syntax.Field {
 					r.Errorf(n.Pos, "field: expected a path such as data.password or spec.containers[*].image, found %q", n.Text)
 				}
 			}),
-			r.Text("reason", "why the difference is intended", &w.Reason).Needed(),
+			r.Text("reason", "why the difference is intended", &w.Reason).Then(func(n *yaml.Node) {
+				if w.Reason != "" && strings.TrimSpace(w.Reason) == "" {
+					r.Errorf(r.Pos(n), "reason: expected why the difference is intended, found only spaces")
+				}
+			}).Needed(),
 		}, Rules: []syntax.Rule{syntax.Also(func(f *syntax.Found) {
 			if strings.Trim(w.Kind+w.Field, "*") == "" && !reported && !f.Meant([]string{"kind", "field"}) {
 				r.Errorf(f.Pos, "the entry of ignore would ignore everything: expected a kind, a field or both")
