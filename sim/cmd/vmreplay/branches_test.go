@@ -26,8 +26,8 @@ func Run(client *http.Client) error {
 		_, _ = client.Get(fmt.Sprint(maps, "/other-", i))
 	}
 	made := func() bool {
-		for range 8 { // outlast an outage
-			if resp, err := client.Post(maps, "application/json", strings.NewReader(` + "`" + `{"metadata":{"name":"first"}}` + "`" + `)); err == nil {
+		for range 8 { // outlast an outage or throttling
+			if resp, err := client.Post(maps, "application/json", strings.NewReader(` + "`" + `{"metadata":{"name":"first"}}` + "`" + `)); err == nil && resp.StatusCode != 429 {
 				return resp.StatusCode == http.StatusCreated
 			}
 			time.Sleep(time.Second)
