@@ -110,13 +110,19 @@ func (j *judge) against(r *reference, l *ledger) ([]diff, Reason) {
 		return nil, StuckRollout
 	}
 	var reason Reason
+	errors := l.complaints(j.history.lastEdit(), len(l.trace.Steps))
 	if mutable := where(diffs, func(d diff) bool { return !isImmutable(d) }); len(mutable) < len(diffs) {
 		// An update that is rejected also holds back the other fields, and the objects after it.
-		errors := l.complaints(j.history.lastEdit(), len(l.trace.Steps))
 		if errors.invalid || errors.outlasts(r.complaints) || waitsForVolume(diffs, end) {
 			return nil, ImmutableField
 		}
-		diffs, reason = where(mutable, func(d diff) bool { return !isStatus(d.Field) || j.wasBad(r) }), ImmutableField
+		diffs, reason = where(mutable, func(d diff) bool { return (!isStatus(d.Field) || j.wasBad(r)) && !mirrorsImmutable(d, diffs) }), ImmutableField
+	}
+	if j.Unanswered && errors.unanswered && !r.complaints.unanswered && len(j.history.edits) > 0 {
+		// The operator asks the application before it restarts or removes members, and gets no answer.
+		if evident := where(diffs, func(d diff) bool { return !d.derived() && d.Field != "spec.replicas" && j.isEvident(d, r) }); len(evident) < len(diffs) {
+			diffs, reason = evident, UnhealthyBaseline
+		}
 	}
 	if !r.state.Healthy() || r.complaints.persistent {
 		if evident := where(diffs, func(d diff) bool { return j.isEvident(d, r) }); len(evident) < len(diffs) {
@@ -130,13 +136,23 @@ func isImmutable(d diff) bool {
 	return d.Field != "" && (immutable.match(d.Object.Kind, d.Field) || standin.Bool(d.found.content(), "immutable"))
 }
 
+// mirrorsImmutable reports whether a difference only repeats one in an immutable field of a volume, as an
+// annotation with its size does.
+func mirrorsImmutable(d diff, all []diff) bool {
+	_, isText := d.Found.(string)
+	return isText && d.Change == Changed && slices.ContainsFunc(all, func(other diff) bool {
+		return isVolumeSpec(other) && strings.Contains(asJSON(other.Found), asJSON(d.Found)) && strings.Contains(asJSON(other.Expected), asJSON(d.Expected))
+	})
+}
+
+func isVolumeSpec(d diff) bool {
+	return isImmutable(d) && (d.Object.Kind == "PersistentVolumeClaim" || strings.HasPrefix(d.Field, "spec.volumeClaimTemplates"))
+}
+
 // waitsForVolume reports whether a claim is not bound because of a spec that can no longer be changed.
 // Operators leave it to the user to delete a claim.
 func waitsForVolume(diffs []diff, end State) bool {
-	isOutdated := func(d diff) bool {
-		return isImmutable(d) && (d.Object.Kind == "PersistentVolumeClaim" || strings.HasPrefix(d.Field, "spec.volumeClaimTemplates"))
-	}
-	return slices.ContainsFunc(diffs, isOutdated) && slices.ContainsFunc(end.sorted(), func(o *object) bool {
+	return slices.ContainsFunc(diffs, isVolumeSpec) && slices.ContainsFunc(end.sorted(), func(o *object) bool {
 		return o.ref.Kind == "PersistentVolumeClaim" && standin.String(o.content(), "status", "phase") != "Bound"
 	})
 }

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"net/http"
 	"slices"
 	"strings"
 	"time"
@@ -33,6 +34,7 @@ var resources = map[string]schema.GroupVersionResource{
 	"Pod":                   {Version: "v1", Resource: "pods"},
 	"Node":                  {Version: "v1", Resource: "nodes"},
 	"PersistentVolumeClaim": {Version: "v1", Resource: "persistentvolumeclaims"},
+	"Job":                   {Group: "batch", Version: "v1", Resource: "jobs"},
 	"StatefulSet":           {Group: "apps", Version: "v1", Resource: "statefulsets"},
 	"ClusterRole":           {Group: "rbac.authorization.k8s.io", Version: "v1", Resource: "clusterroles"},
 }
@@ -152,6 +154,9 @@ func (op *siteOperator) reconcile(ctx context.Context, name string) error {
 	if err != nil {
 		return err
 	}
+	if op.has("asks") && site.GetGeneration() > 1 {
+		ready = op.ask(ctx) == nil
+	}
 	if ready && op.has("unanswered") {
 		return errors.Join(op.report(ctx, site, "Waiting"), fmt.Errorf("dial tcp 10.244.0.%d:80: connection refused", site.GetGeneration()))
 	}
@@ -159,6 +164,19 @@ func (op *siteOperator) reconcile(ctx context.Context, name string) error {
 		return op.report(ctx, site, "Waiting")
 	}
 	return op.report(ctx, site, "Available")
+}
+
+// ask calls the application.
+func (op *siteOperator) ask(ctx context.Context) error {
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://shop.example.com/health", nil)
+	if err != nil {
+		return err
+	}
+	response, err := op.env.Systems().RoundTrip(request)
+	if err != nil {
+		return err
+	}
+	return response.Body.Close()
 }
 
 func (op *siteOperator) report(ctx context.Context, site *unstructured.Unstructured, reason string) error {
@@ -246,7 +264,7 @@ func (op *siteOperator) extras(ctx context.Context, site *unstructured.Unstructu
 	if spec["volume"] == true {
 		err = errors.Join(err, op.ensure(ctx, site, "PersistentVolumeClaim", name, false, func(c *unstructured.Unstructured, fresh bool) {
 			if fresh {
-				c.Object["spec"] = object{"accessModes": []any{"ReadWriteOnce"}, "resources": object{"requests": object{"storage": "1Gi"}}}
+				c.Object["spec"] = object{"accessModes": []any{"ReadWriteOnce"}, "resources": object{"requests": object{"storage": cmp.Or(standin.String(spec, "size"), "1Gi")}}}
 				if class := spec["class"]; class != nil {
 					standin.Map(c.Object, "spec")["storageClassName"] = class
 				}
@@ -259,6 +277,9 @@ func (op *siteOperator) extras(ctx context.Context, site *unstructured.Unstructu
 	if spec["schedule"] != nil || spec["periodic"] == true && time.Since(site.GetCreationTimestamp().Time) > 12*time.Second {
 		err = errors.Join(err, op.ensure(ctx, site, "ConfigMap", name+time.Now().Truncate(15*time.Second).Format("-150405"), true, nothing))
 	}
+	if spec["migration"] == true && site.Object["status"] == nil {
+		err = errors.Join(err, op.migration(ctx, site))
+	}
 	if spec["store"] == true {
 		err = errors.Join(err, op.store(ctx))
 	}
@@ -266,6 +287,19 @@ func (op *siteOperator) extras(ctx context.Context, site *unstructured.Unstructu
 		err = errors.Join(err, op.taint(ctx, []any{object{"key": "reserved", "effect": "PreferNoSchedule"}}))
 	}
 	return err
+}
+
+// migration creates a Job, and a ConfigMap for it.
+func (op *siteOperator) migration(ctx context.Context, site *unstructured.Unstructured) error {
+	pod := podSpec("zone-a")
+	pod["restartPolicy"], pod["volumes"] = "Never", []any{object{"name": "steps", "configMap": object{"name": "migration"}}}
+	return errors.Join(
+		op.ensure(ctx, site, "ConfigMap", "migration", true, func(*unstructured.Unstructured, bool) {}),
+		op.ensure(ctx, site, "Job", "migrate", true, func(job *unstructured.Unstructured, fresh bool) {
+			if fresh {
+				job.Object["spec"] = object{"template": object{"spec": pod}}
+			}
+		}))
 }
 
 // store keeps a Secret that all Sites share, and a ConfigMap that belongs to it.

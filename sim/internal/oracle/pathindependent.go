@@ -36,7 +36,7 @@ func (j *judge) withoutIntended(diffs []diff) ([]diff, Reason) {
 	if len(diffs) == 0 {
 		return nil, ""
 	}
-	if j.hasFinished() {
+	if j.hasFinished() || j.lostInputOfFinishedWork() {
 		return nil, FinishedWork
 	}
 	if j.lostData() {

@@ -61,6 +61,20 @@ func (j *judge) lostData() bool {
 	})
 }
 
+// lostInputOfFinishedWork reports whether a disturbance removed a child that only finished Jobs and pods
+// have used, such as the configuration of a migration.
+func (j *judge) lostInputOfFinishedWork() bool {
+	return slices.ContainsFunc(j.history.disturbances, func(lost disturbance) bool {
+		if lost.edit || lost.ref.Kind != "ConfigMap" && lost.ref.Kind != "Secret" || j.end.objects[lost.ref] != nil {
+			return false
+		}
+		users := slices.DeleteFunc(slices.Clone(j.ledger.objects), func(o *object) bool {
+			return o.ref == lost.ref || o.ref.Namespace != lost.ref.Namespace || !o.last().fields().names(lost.ref.Name)
+		})
+		return len(users) > 0 && !slices.ContainsFunc(users, func(o *object) bool { return o.custom || !isFinished(o) })
+	})
+}
+
 // drift returns the fields of children that the user has edited, and that still have the user's value.
 func (j *judge) drift() (all []diff) {
 	for _, edit := range j.history.disturbances {
