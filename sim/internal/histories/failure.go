@@ -46,7 +46,7 @@ func (s *Subject) investigate(ctx context.Context, h workload.History, r *sim.Re
 		if slices.ContainsFunc(s.explained, func(known symptom) bool { return known.explains(sym) }) {
 			continue
 		}
-		if known := s.campaign.known(s.classify(sym, script)); known != nil {
+		if known := s.campaign.known(s.classify(sym, script), sym.change); known != nil {
 			s.repeat(known, sym)
 			continue
 		}
@@ -65,8 +65,10 @@ func (s *Subject) investigate(ctx context.Context, h workload.History, r *sim.Re
 
 // report shrinks a history for one of its symptoms, and passes it to the host unless the mistake is known.
 func (s *Subject) report(ctx context.Context, h workload.History, r *sim.Result, sym symptom) error {
-	h, r, err := s.shrink(ctx, h, r, min(maxShrinkRuns, maxShrinkSteps/len(r.Trace.Steps)), func(_ workload.History, r *sim.Result) bool {
-		return slices.ContainsFunc(s.symptomsOf(r), sym.like)
+	// A smaller first value turns a removal into an edit, which would be taken for another mistake.
+	removal := s.classify(sym, h.Script(&s.Target)).class == removalIgnored
+	h, r, err := s.shrink(ctx, h, r, min(maxShrinkRuns, maxShrinkSteps/len(r.Trace.Steps)), func(smaller workload.History, r *sim.Result) bool {
+		return slices.ContainsFunc(s.symptomsOf(r), sym.like) && (!removal || smaller.Script(&s.Target).Removal)
 	})
 	if err != nil {
 		return err
@@ -74,7 +76,7 @@ func (s *Subject) report(ctx context.Context, h workload.History, r *sim.Result,
 	all := s.symptomsOf(r)
 	shown := all[slices.IndexFunc(all, sym.like)] // another oracle may see it now
 	m := s.classify(shown, h.Script(&s.Target))
-	if known := s.campaign.known(m); known != nil {
+	if known := s.campaign.known(m, shown.change); known != nil {
 		s.repeat(known, sym)
 		return nil
 	}

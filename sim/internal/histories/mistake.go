@@ -94,10 +94,14 @@ func (s *Subject) classify(sym symptom, script *workload.Script) mistake {
 }
 
 // known returns the finding that covers a mistake, or nil. An operator that ignores edits of a child is
-// bound to ignore removals too.
-func (c *Campaign) known(m mistake) *Failure {
-	if c.mistakes[m] == nil && m.class == removalIgnored {
+// bound to ignore removals too, and one that ignores removals also keeps what an edit replaces.
+func (c *Campaign) known(m mistake, change oracle.Change) *Failure {
+	switch {
+	case c.mistakes[m] != nil:
+	case m.class == removalIgnored:
 		m.class = editIgnored
+	case m.class == editIgnored && change == oracle.Extra:
+		m.class = removalIgnored
 	}
 	return c.mistakes[m]
 }

@@ -27,7 +27,15 @@ func TestChildThatAwaitsAStuckPodIsNoSymptom(t *testing.T) {
 func TestIgnoredEditsCoverRemovalsFromTheSameChild(t *testing.T) {
 	f := &Failure{}
 	c := &Campaign{mistakes: map[mistake]*Failure{{class: editIgnored, child: "Deployment"}: f}}
-	if c.known(mistake{class: removalIgnored, child: "Deployment"}) != f || c.known(mistake{class: removalIgnored, child: "Service"}) != nil {
+	if c.known(mistake{class: removalIgnored, child: "Deployment"}, oracle.Extra) != f || c.known(mistake{class: removalIgnored, child: "Service"}, oracle.Extra) != nil {
 		t.Error("want the finding to cover removals from the Deployment, and not from the Service")
+	}
+}
+
+func TestIgnoredRemovalsCoverOnlyWhatAnEditLeavesBehind(t *testing.T) {
+	f, edit := &Failure{}, mistake{class: editIgnored, child: "Deployment"}
+	c := &Campaign{mistakes: map[mistake]*Failure{{class: removalIgnored, child: "Deployment"}: f}}
+	if c.known(edit, oracle.Extra) != f || c.known(edit, oracle.Changed) != nil {
+		t.Error("want the finding to cover a field that stays, and not one that has the old value")
 	}
 }
