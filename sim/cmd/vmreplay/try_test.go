@@ -72,6 +72,7 @@ func TestTryFindsMistakes(t *testing.T) {
 		{"a reference that comes later", "deaf", "", "--budget 1", exitFailed, []string{"FOUND      widget-created-first: same-end", "the Widget is created before the objects that it refers to"}},
 		{"a reference that the sample lacks", "deaf", "{size: 1}", "--budget 1", exitFailed, []string{"FOUND      widget-labelsecretref-created-first: same-end", "a sample with spec.labelSecretRef added"}},
 		{"a cron job that stops", "jams", cron, "--budget 10", exitFailed, []string{"FOUND      widget-created: keeps-making-configmap"}},
+		{"a duplicate does not stop the histories", "hasty", "", "--budget 1 --histories 3", exitFailed, []string{duplicate, "histories  Widget: 3 runs"}},
 		{"a correct cron job", "", cron, "--budget 1", exitOK, []string{"nothing was found"}},
 	} {
 		t.Run(test.name, func(t *testing.T) {
@@ -97,6 +98,16 @@ func TestTryGivesEveryScenarioAQuickPassFirst(t *testing.T) {
 
 func TestTryFindsNoHistoryThatBreaksACorrectOperator(t *testing.T) {
 	newRepository(t, "").try("--budget 1 --histories 100", exitOK, "9 of 9 fields changed\n", "nothing was found")
+}
+
+// With a second for each request, 200 parts take longer to create than growth-ends allows.
+func TestTryTakesASlowStartForNoGrowth(t *testing.T) {
+	r := newRepository(t, "")
+	r.sample("{size: 200}")
+	out := expect(t, []string{"init", r.dir}, exitOK, "ran        widget-created-slowly")
+	if strings.Contains(out, "FOUND") || strings.Contains(r.read("vmreplay/scenarios/widget-created-slowly.yaml"), "growth-ends") {
+		t.Errorf("want no finding, and the check left out of that scenario, got\n%s", out)
+	}
 }
 
 func TestTryAssumesEmptyAnswers(t *testing.T) {

@@ -17,6 +17,9 @@ const (
 	SameEnd = "same-end"
 )
 
+// GrowthEnds is the name of the general check that the number of objects stops growing.
+const GrowthEnds = "growth-ends"
+
 // Checks holds the expectations that were derived from a scenario's baseline runs (its runs without
 // faults). The zero value yields only the general checks, which apply to any operator.
 type Checks struct {
@@ -60,7 +63,7 @@ func (c *Checks) general(timing Timing) []map[string]any {
 		all = append(all,
 			map[string]any{"name": "flapping-ends", "noFlapping": "90s"},
 			map[string]any{"name": "loops-end", "noWriteLoop": "90s"},
-			map[string]any{"name": "growth-ends", "noGrowth": growth},
+			map[string]any{"name": GrowthEnds, "noGrowth": growth},
 		)
 	}
 	return slices.DeleteFunc(all, func(entry map[string]any) bool { return slices.Contains(c.Skipped, entry["name"].(string)) })

@@ -3,10 +3,12 @@ package try
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/tree"
@@ -90,12 +92,29 @@ func (s *session) runSeries(sc *workload.Scenario, with conditions) (result seri
 		if !with.reported || sc.Generated { // the oracles have passed a generated history
 			return result, false, nil
 		}
+		if sc.Slow && s.isOnlySlow(c, o, r) {
+			return result, sc.SkipChecks(r.Failed()), nil
+		}
 		o.Exchanges = true // records the source lines of requests
 		retry, err := s.faultFreeFailure(sc, sim.Judge(s.Search.T, c.Scenario, c.Variant, o), s.healingOf(c, o))
 		return result, retry, err
 	}
 	result.traces = traces
 	return result, false, nil
+}
+
+// slowStart is how long an operator may take for its first reconciles when each request takes a second.
+const slowStart = 10 * time.Minute
+
+// isOnlySlow reports whether a run fails only because the operator is still creating its children, and
+// passes when it gets more time.
+func (s *session) isOnlySlow(c *plan.Case, o sim.Options, r *sim.Result) bool {
+	if r.Status != sim.Judged || !slices.Equal(r.Failed(), []string{oracle.GrowthEnds}) {
+		return false
+	}
+	o.Bound = slowStart
+	longer := sim.Run(s.Search.T, c.Scenario, c.Variant, o)
+	return longer.Status == sim.Judged && !longer.Red()
 }
 
 // planScenario builds the programs of a scenario. The plan is nil if the scenario cannot run.
