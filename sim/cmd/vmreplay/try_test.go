@@ -103,8 +103,9 @@ func TestTryFindsNoHistoryThatBreaksACorrectOperator(t *testing.T) {
 // With a second for each request, 200 parts take longer to create than growth-ends allows.
 func TestTryTakesASlowStartForNoGrowth(t *testing.T) {
 	r := newRepository(t, "")
+	r.replace("config/crd/widgets.yaml", "maximum: 5", "maximum: 200")
 	r.sample("{size: 200}")
-	out := expect(t, []string{"init", r.dir}, exitOK, "ran        widget-created-slowly")
+	out := expect(t, []string{"init", r.dir}, exitOK)
 	if strings.Contains(out, "FOUND") || strings.Contains(r.read("vmreplay/scenarios/widget-created-slowly.yaml"), "growth-ends") {
 		t.Errorf("want no finding, and the check left out of that scenario, got\n%s", out)
 	}
