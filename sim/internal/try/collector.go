@@ -38,6 +38,8 @@ type group struct {
 	members []member
 	// alsoFields are the other fields that the same mistake gets wrong.
 	alsoFields []string
+	// alsoTriggers has one trigger for each other type of fault that gives the same failure.
+	alsoTriggers []trigger
 	// asWritten holds the run of a finding that needed no search, for the report files.
 	asWritten []page.Run
 }
@@ -140,6 +142,7 @@ func (c *collector) add(r *search.Report, f *search.Finding, m member) (g *group
 		i, c.groups = len(c.groups), append(c.groups, &group{first: e, finding: *f, symptom: seen})
 	}
 	g = c.groups[i]
+	g.addTrigger(f)
 	c.join(g, m)
 	f.Known = g.finding.Known
 	return g, isNew
@@ -174,9 +177,7 @@ func (c *collector) withFindings(e *entry, include func(*group) bool) *search.Re
 	for _, g := range c.groups {
 		if g.first == e && include(g) {
 			f := g.finding
-			if len(g.alsoFields) > 0 {
-				f.Notes = append(slices.Clip(f.Notes), alsoNote(g.alsoFields))
-			}
+			f.Notes = slices.Concat(f.Notes, g.also())
 			r.Findings = append(r.Findings, f)
 		}
 	}

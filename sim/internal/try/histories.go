@@ -3,7 +3,6 @@ package try
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -256,18 +255,6 @@ func (s *session) reportHistories() {
 		line, details := k.Summary()
 		s.notify(Histories, line, details...)
 	}
-}
-
-// maxAlsoFields is how many further fields a finding lists.
-const maxAlsoFields = 12
-
-// alsoNote lists the other fields that the mistake behind a finding gets wrong.
-func alsoNote(fields []string) string {
-	text := "also affects " + strings.Join(fields[:min(len(fields), maxAlsoFields)], ", ")
-	if more := len(fields) - maxAlsoFields; more > 0 {
-		text += fmt.Sprintf(" and %d more", more)
-	}
-	return text
 }
 
 // windowsOf returns the part of a scenario that the search injects faults into, or nil for all of it.

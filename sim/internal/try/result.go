@@ -58,8 +58,8 @@ func (s *session) summarize(reports []*search.Report) {
 			fresh++
 		}
 		lines = append(lines, fmt.Sprintf("%s  %-5s  %s", g.finding.ID, state, g.finding.Summary()))
-		if len(g.alsoFields) > 0 {
-			lines = append(lines, "                 "+alsoNote(g.alsoFields))
+		for _, line := range g.also() {
+			lines = append(lines, "                 "+line)
 		}
 	}
 	for _, r := range reports {
