@@ -79,11 +79,11 @@ type Proposal struct {
 
 var proposers []func(*Subject) []Proposal
 
-// register adds a function that returns the histories of one action. It is called from variable
-// declarations, which need a result.
-func register(propose func(*Subject) []Proposal) struct{} {
+// register adds a function that returns the histories of one action. It returns the function's position,
+// so that it can be called from a variable declaration.
+func register(propose func(*Subject) []Proposal) int { //nolint:unparam // a declaration needs a result, and discards it
 	proposers = append(proposers, propose)
-	return struct{}{}
+	return len(proposers) - 1
 }
 
 // Proposals returns the histories of all actions that apply to s, by priority.
