@@ -41,6 +41,10 @@ setup() {
   assert grep -q "0 new, 1 known, 0 gone" summary.md
 }
 
+@test "docs/histories.md" {
+  run_page docs/histories.md
+}
+
 @test "docs/search.md" { run_page docs/search.md; }
 
 @test "docs/patches.md" { run_page docs/patches.md; }
