@@ -38,7 +38,7 @@ func (s *Subject) symptomsOf(r *sim.Result) (all []symptom) {
 		return nil
 	}
 	for _, name := range fatalChecks {
-		if c := failedCheck(r, name); c != nil {
+		if c := FailedCheck(r, name); c != nil {
 			return []symptom{{check: name, cause: rootcause.FaultFreeCause(c)}}
 		}
 	}
@@ -47,7 +47,7 @@ func (s *Subject) symptomsOf(r *sim.Result) (all []symptom) {
 	}
 	for _, name := range r.Failed() {
 		if !slices.Contains(s.baseline.failed, name) && !slices.ContainsFunc(r.Violations, func(v oracle.Violation) bool { return v.Check == name }) {
-			all = append(all, symptom{check: name, cause: rootcause.FaultFreeCause(failedCheck(r, name))})
+			all = append(all, symptom{check: name, cause: rootcause.FaultFreeCause(FailedCheck(r, name))})
 		}
 	}
 	var differences []symptom
@@ -82,13 +82,6 @@ func Recreates(r *sim.Result) bool {
 	})
 }
 
-func failedCheck(r *sim.Result, name string) *check.Result {
-	if i := slices.IndexFunc(r.Checks, func(c check.Result) bool { return !c.OK && c.Name == name }); i >= 0 {
-		return &r.Checks[i]
-	}
-	return nil
-}
-
 // like reports whether two symptoms are the same failed check, or differences in the same place.
 func (a symptom) like(b symptom) bool {
 	switch {
@@ -112,4 +105,12 @@ func (a symptom) explains(b symptom) bool {
 func inputWasInvalid(r *sim.Result) bool {
 	reasons := []oracle.Reason{oracle.InvalidInput, oracle.ImmutableField, oracle.DeclinedEdit, oracle.KeptOnPurpose, oracle.StuckRollout}
 	return slices.ContainsFunc(r.NotCompared, func(e oracle.Exemption) bool { return slices.Contains(reasons, e.Reason) })
+}
+
+// FailedCheck returns the named check if it fails in a run that has a verdict, or else nil.
+func FailedCheck(r *sim.Result, name string) *check.Result {
+	if i := slices.IndexFunc(r.Checks, func(c check.Result) bool { return !c.OK && c.Name == name }); i >= 0 && r.Status == sim.Judged {
+		return &r.Checks[i]
+	}
+	return nil
 }

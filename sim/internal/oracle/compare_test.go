@@ -10,6 +10,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/mergepatch"
 )
 
 func decode(t *testing.T, text string) (content map[string]any) {
@@ -36,7 +37,7 @@ func stateOf(t *testing.T, writes string) State {
 			continue
 		}
 		ref := engine.Ref{Kind: words[1], Name: words[2]}
-		objects[ref] = merged(objects[ref], decode(t, words[3]))
+		objects[ref] = mergepatch.Apply(objects[ref], decode(t, words[3]))
 		if ref.Kind == "Site" {
 			objects[ref]["apiVersion"] = "example.com/v1"
 		}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/mergepatch"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/event"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
@@ -129,7 +130,7 @@ func (h *history) add(do event.Action, at time.Duration, step int) {
 		h.edit(keep, ref, step, func(map[string]any) map[string]any { return e.Object.Content })
 	case *event.Patch:
 		if e.Subresource == "" {
-			h.edit(keep, ref, step, func(old map[string]any) map[string]any { return merged(old, e.Merge) })
+			h.edit(keep, ref, step, func(old map[string]any) map[string]any { return mergepatch.Apply(old, e.Merge) })
 		} else if ref.Kind == "Pod" {
 			h.disturb(ref, step, false)
 		} else {
@@ -340,22 +341,4 @@ func (h *history) lastEdit() int {
 func (h *history) live() []*manifest {
 	all := slices.SortedFunc(maps.Values(h.manifests), func(a, b *manifest) int { return cmp.Or(a.step-b.step, compareRefs(a.ref, b.ref)) })
 	return slices.DeleteFunc(all, func(m *manifest) bool { return m.deleted })
-}
-
-// merged applies a JSON merge patch (RFC 7386) to a copy of an object.
-func merged(object, patch map[string]any) map[string]any {
-	out := make(map[string]any, len(object))
-	maps.Copy(out, object)
-	for key, value := range patch {
-		switch v := value.(type) {
-		case nil:
-			delete(out, key)
-		case map[string]any:
-			old, _ := out[key].(map[string]any)
-			out[key] = merged(old, v)
-		default:
-			out[key] = v
-		}
-	}
-	return out
 }

@@ -94,14 +94,6 @@ func (s *session) healingOf(c *plan.Case, o sim.Options) func(check string) heal
 	}
 }
 
-// failedCheck returns the named check if it fails in a run that has a verdict, or else nil.
-func failedCheck(r *sim.Result, name string) *check.Result {
-	if i := slices.IndexFunc(r.Checks, func(c check.Result) bool { return !c.OK && c.Name == name }); i >= 0 && r.Status == sim.Judged {
-		return &r.Checks[i]
-	}
-	return nil
-}
-
 // faultFreeFinding describes a check that fails in a scenario as it is written.
 func faultFreeFinding(r *sim.Result, c *check.Result, processes ...string) *search.Finding {
 	f := &search.Finding{

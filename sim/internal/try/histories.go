@@ -210,7 +210,7 @@ func (k *kindHistories) Found(failure *histories.Failure) error {
 	o := k.Search.Reports.Options(c.Options(1))
 	o.Exchanges, o.References = true, k.history.references
 	r := sim.Judge(k.Search.T, c.Scenario, c.Variant, o)
-	failed := failedCheck(r, failure.Cause.Check)
+	failed := histories.FailedCheck(r, failure.Cause.Check)
 	if failed == nil {
 		if r.Status == sim.Judged {
 			r.Status, r.Detail = sim.Nondeterministic, "the check "+failure.Cause.Check+" failed in one run, and passes in the next"

@@ -5,6 +5,8 @@ import (
 	"maps"
 	"reflect"
 	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/internal/mergepatch"
 )
 
 // A candidate is a value that the schema of a site accepts.
@@ -218,7 +220,7 @@ func (g *generator) structs(s *site) (all []any) {
 		if edit {
 			return asMap(s.value)
 		}
-		return patched(asMap(g.inherited(s)), g.identified(s, g.required(s, i), i))
+		return mergepatch.Apply(asMap(g.inherited(s)), g.identified(s, g.required(s, i), i))
 	}
 	if !edit {
 		for i := 0; i < variants && len(base(i)) > 0; i++ {
@@ -236,7 +238,7 @@ func (g *generator) structs(s *site) (all []any) {
 			g.choose(c, needed)
 			g.enable(c, needed)
 			needed[c.name] = g.nth(c, i)
-			all = append(all, withKey(patched(base(i), needed), c.name, needed[c.name]))
+			all = append(all, withKey(mergepatch.Apply(base(i), needed), c.name, needed[c.name]))
 		}
 		if tried += min(1, len(all)-before); tried == maxOptional {
 			break

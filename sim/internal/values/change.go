@@ -1,7 +1,6 @@
 package values
 
 import (
-	"maps"
 	"reflect"
 	"slices"
 )
@@ -93,21 +92,4 @@ func MergePatch(from, to map[string]any) map[string]any {
 		}
 	}
 	return patch
-}
-
-// patched returns an object with a JSON merge patch applied.
-func patched(object, patch map[string]any) map[string]any {
-	out := map[string]any{}
-	maps.Copy(out, object)
-	for key, value := range patch {
-		switch {
-		case value == nil:
-			delete(out, key)
-		case asMap(value) != nil:
-			out[key] = patched(asMap(out[key]), asMap(value))
-		default:
-			out[key] = value
-		}
-	}
-	return out
 }

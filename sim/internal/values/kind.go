@@ -10,6 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/apiserver/crd"
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
+	"github.com/vmreplay/vmreplay/sim/internal/mergepatch"
 )
 
 // A Kind holds the schema and the validation of one version of a kind. It is safe for concurrent
@@ -86,7 +87,7 @@ func (k *Kind) Valid(object, old map[string]any) error {
 		return fmt.Errorf("the old object: %w", err)
 	}
 	// A patch keeps what the server added to the old object, such as the selector of a Job.
-	_, err = k.rules.Update(k.placed(patched(stored.Content, MergePatch(old, object))), stored.State, "", nil)
+	_, err = k.rules.Update(k.placed(mergepatch.Apply(stored.Content, MergePatch(old, object))), stored.State, "", nil)
 	return err
 }
 

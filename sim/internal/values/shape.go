@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"sync"
+
+	"github.com/vmreplay/vmreplay/sim/internal/mergepatch"
 )
 
 // A shape holds the values for one of Kubernetes' types or fields. Values are YAML, in which $NAME,
@@ -166,7 +168,7 @@ func (g *generator) shaped(s *site, text string, i int) any {
 	}
 	if m := asMap(value); m != nil {
 		if m = complete(s, m); s.shape.extend {
-			return patched(asMap(s.value), m)
+			return mergepatch.Apply(asMap(s.value), m)
 		}
 		return m
 	}

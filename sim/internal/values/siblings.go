@@ -4,6 +4,8 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/mergepatch"
 )
 
 // siblings returns the changes that a value at s needs next to it, or false if they cannot be made.
@@ -22,7 +24,7 @@ func (g *generator) siblings(s *site, value any) (with []Change, ok bool) {
 		}
 		needed := map[string]any{}
 		if !parent.present {
-			needed = patched(asMap(g.seed(parent)), nil)
+			needed = mergepatch.Apply(asMap(g.seed(parent)), nil)
 		}
 		g.choose(at, needed)
 		g.enable(at, needed)
