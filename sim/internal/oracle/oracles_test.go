@@ -50,7 +50,7 @@ func TestRecovers(t *testing.T) {
 		{name: "the pod is replaced", events: placed},
 		{name: "the pod stays Pending", quirks: "keeps-pod", events: placed, fails: "recovers: stuck Pod"},
 		{name: "the pod of an operator that is never ready", quirks: "keeps-pod never-ready", events: placed, fails: "recovers: stuck Pod"},
-		{name: "the pod of an operator that calls it in vain", quirks: "keeps-pod unanswered", events: placed, fails: "recovers: stuck Pod"},
+		{name: "the pod of an operator that gets no answer from it", quirks: "keeps-pod unanswered", events: placed, fails: "recovers: stuck Pod"},
 		{name: "the error goes", events: corrected},
 		{name: "the error is latched", quirks: "latches", events: corrected, fails: "recovers: missing ConfigMap"},
 		{name: "a Secret comes late", events: events(create("secretName: token"), token)},

@@ -59,7 +59,7 @@ func (j *judge) missedWork() ([]diff, Reason) {
 	return diffs, reason
 }
 
-// beforeTimeout returns a time at which the cluster had come to rest after the user's last action, if
+// beforeTimeout returns a time at which the cluster had converged after the user's last action, if
 // another component changes it later. That component may have given up waiting for the operator, and
 // a restart at the end of the run then finds nothing left to do. It returns 0 otherwise.
 func (j *judge) beforeTimeout() time.Duration {

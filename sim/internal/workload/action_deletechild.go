@@ -1,6 +1,6 @@
 package workload
 
-// DeleteChild is somebody's deletion of an object that the operator created.
+// DeleteChild is another client's deletion of an object that the operator created.
 type DeleteChild struct{ Child map[string]any }
 
 var _ = register(func(s *Subject) (all []Proposal) {
@@ -18,6 +18,6 @@ var _ = register(func(s *Subject) (all []Proposal) {
 func (d DeleteChild) perform(s *Script) {
 	if s.exists() {
 		s.emit("child-deleted", event{"delete": identify(d.Child)})
-		s.say("delete-child-"+kindOf(d.Child), "somebody deletes the %s %s", kindOf(d.Child), keyOf(d.Child))
+		s.say("delete-child-"+kindOf(d.Child), "another client deletes the %s %s", kindOf(d.Child), keyOf(d.Child))
 	}
 }

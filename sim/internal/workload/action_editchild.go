@@ -10,7 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/values"
 )
 
-// EditChild is somebody's change of an object that the operator created.
+// EditChild is another client's change of an object that the operator created.
 type EditChild struct{ Child, Edited map[string]any }
 
 var _ = register(func(s *Subject) (all []Proposal) {
@@ -27,7 +27,7 @@ var _ = register(func(s *Subject) (all []Proposal) {
 func (e EditChild) perform(s *Script) {
 	if s.exists() {
 		s.emit("child-edited", patchOf(e.Child, values.MergePatch(e.Child, e.Edited)))
-		s.say("edit-child-"+kindOf(e.Child), "somebody %s in the %s %s", describeEdit(changedFields("", e.Child, e.Edited)), kindOf(e.Child), keyOf(e.Child))
+		s.say("edit-child-"+kindOf(e.Child), "another client %s in the %s %s", describeEdit(changedFields("", e.Child, e.Edited)), kindOf(e.Child), keyOf(e.Child))
 	}
 }
 

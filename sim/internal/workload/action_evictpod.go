@@ -15,6 +15,6 @@ var _ = register(func(s *Subject) (all []Proposal) {
 func (e EvictPod) perform(s *Script) {
 	if s.exists() {
 		s.emit("evicted", event{"evict": e.Pod.choice()})
-		s.say("evict", "somebody evicts %s", e.Pod.describe("the pods"))
+		s.say("evict", "another client evicts %s", e.Pod.describe("the pods"))
 	}
 }

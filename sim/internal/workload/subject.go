@@ -74,7 +74,7 @@ const (
 	maxWorkloads       = 3
 )
 
-// undisturbed are the kinds that nobody deletes by accident, or that cannot go while they are in use.
+// undisturbed are the kinds that are not deleted by accident, or that cannot go while they are in use.
 var undisturbed = []string{"Namespace", "CustomResourceDefinition", "PersistentVolume", "PersistentVolumeClaim", "ControllerRevision", "Pod", "Job"}
 
 // volatileLabels differ between the pods or revisions of one workload.
