@@ -58,7 +58,9 @@ func (op operator) run(ctx context.Context, env *lockstep.Env, _ string) error {
 			queue.Add(u.GetName())
 		}
 	}
-	factory := dynamicinformer.NewDynamicSharedInformerFactory(client, 0)
+	// Keys have no namespace. A list of all namespaces would add the key of kube-root-ca.crt several times
+	// at once, and the Go scheduler would decide how often the worker gets it.
+	factory := dynamicinformer.NewFilteredDynamicSharedInformerFactory(client, 0, "default", nil)
 	handler := cache.ResourceEventHandlerFuncs{AddFunc: enqueue, DeleteFunc: enqueue, UpdateFunc: func(_, o any) { enqueue(o) }}
 	factory.ForResource(shops).Informer().AddEventHandler(handler)
 	if !op.unwatched {
