@@ -140,11 +140,11 @@ func (r *Report) unconfirmed() []Known {
 	return r.Missed
 }
 
-// New returns the number of findings that the baseline does not accept.
+// New returns the number of findings that the baseline does not accept, without the doubtful ones.
 func (r *Report) New() int {
 	n := 0
 	for i := range r.Findings {
-		if r.Findings[i].Known == nil {
+		if r.Findings[i].Known == nil && r.Findings[i].Doubt == "" {
 			n++
 		}
 	}

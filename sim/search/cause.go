@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/healing"
 	"github.com/vmreplay/vmreplay/sim/internal/rootcause"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
@@ -24,6 +25,12 @@ type Code = rootcause.Code
 // A Place is one action of the code under test (What), such as a request, with its source positions
 // (At).
 type Place = rootcause.Place
+
+// A Mark is the source line at which the operator decides wrongly, and what it does there.
+type Mark = rootcause.Mark
+
+// A Rank orders findings by their effect. A greater rank is worse, and its String method describes it.
+type Rank = healing.Rank
 
 // CodeAt returns the code to look at when there is no passing run to compare with: what the processes
 // did last before the given time.

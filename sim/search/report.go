@@ -130,10 +130,32 @@ type Finding struct {
 	Replay string `json:"replay,omitempty"`
 	// Notes are assumptions that the finding depends on.
 	Notes []string `json:"notes,omitempty"`
+	// Rank orders findings by their effect. A greater rank is worse.
+	Rank Rank `json:"rank,omitempty"`
+	// Doubt names the absent component that the finding depends on, or is empty. A doubtful finding
+	// does not count as new.
+	Doubt string `json:"doubt,omitempty"`
+	// FormerIDs are the IDs that earlier releases gave to the failures of this finding. A baseline entry
+	// with one of them accepts the finding.
+	FormerIDs []string `json:"formerIDs,omitempty"`
+	// Also lists the other ways to the same bug.
+	Also []Way `json:"also,omitempty"`
+	// Marked is the one source line to show. Its File is empty if none is known.
+	Marked Mark `json:"marked,omitzero"`
 
 	difference Difference // how the failing run differs from the most similar passing run
 	reduced    reduction
 	hash       uint64
+}
+
+// A Way is a further failure that has the same cause as a finding.
+type Way struct {
+	Scenario string `json:"scenario,omitempty"`
+	Check    string `json:"check,omitempty"`
+	// Trigger describes the user's actions and the faults. It is empty if only Fields are known.
+	Trigger []string `json:"trigger,omitempty"`
+	// Fields lists further fields, kinds or permissions that the mistake affects.
+	Fields []string `json:"fields,omitempty"`
 }
 
 // A NoVerdict is an inconclusive run: it hung or was nondeterministic.
