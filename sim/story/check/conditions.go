@@ -1,7 +1,6 @@
 package check
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 )
@@ -22,15 +21,15 @@ func Conditions(list any) map[string]map[string]any {
 	return found
 }
 
-// conditionDiffs describes the conditions in found that do not match want.
-func conditionDiffs(at string, want, found map[string]map[string]any) (lines []string) {
+// conditionDiffs returns the conditions in found that do not match want.
+func conditionDiffs(at string, want, found map[string]map[string]any) (all []Mismatch) {
 	for _, name := range slices.Sorted(maps.Keys(want)) {
 		switch c := found[name]; {
 		case c != nil:
-			lines = append(lines, fieldDiffs(at+"."+name, want[name], c)...)
+			all = append(all, fieldDiffs(at+"."+name, want[name], c)...)
 		case want[name]["status"] != "False":
-			lines = append(lines, fmt.Sprintf("%s.%s: expected %v, found none", at, name, want[name]))
+			all = append(all, Mismatch{Field: at + "." + name, Expected: want[name], absentCondition: true})
 		}
 	}
-	return lines
+	return all
 }

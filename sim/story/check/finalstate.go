@@ -39,19 +39,8 @@ func (e *Ends) watch(c *compiled) state { return atEnd{c, e.evaluate} }
 
 func (e *Ends) evaluate(c *compiled, m *Monitor, t *engine.Trace) Result {
 	var lines []string
-	for _, want := range e.Objects {
-		name := want.Kind + " " + want.Key()
-		found := m.world.Object(want.Kind, want.Key())
-		if found == nil {
-			lines = append(lines, name+" does not exist")
-			continue
-		}
-		fields := maps.Clone(want.Content)
-		meta := maps.Clone(fields["metadata"].(map[string]any))
-		delete(meta, "name")
-		delete(meta, "namespace")
-		fields["metadata"] = meta
-		lines = append(lines, fieldDiffs(name, fields, found)...)
+	for _, d := range e.Mismatches(m.world.Object) {
+		lines = append(lines, d.String())
 	}
 	if len(lines) > 0 {
 		return c.fails(t.End, lines...)
@@ -59,15 +48,61 @@ func (e *Ends) evaluate(c *compiled, m *Monitor, t *engine.Trace) Result {
 	return c.holds(t.End, fmt.Sprintf("%d objects match", len(e.Objects)))
 }
 
-// fieldDiffs describes the fields of want that found lacks or has with another value.
-func fieldDiffs(at string, want, found any) (lines []string) {
+// A Mismatch is an expected object that does not exist, or a field that has another value.
+type Mismatch struct {
+	Object engine.Ref
+	// Field is a path such as status.phase, or "" if the object does not exist.
+	Field string
+	// Found is nil if the object or the field is absent.
+	Expected, Found any
+
+	absentCondition bool
+}
+
+func (d Mismatch) String() string {
+	switch {
+	case d.Field == "":
+		return d.Object.String() + " does not exist"
+	case d.absentCondition:
+		return fmt.Sprintf("%s.%s: expected %v, found none", d.Object, d.Field, d.Expected)
+	}
+	return fmt.Sprintf("%s.%s: expected %v, found %v", d.Object, d.Field, d.Expected, cmp.Or(d.Found, "nothing"))
+}
+
+// Mismatches compares the expected objects with those that lookup returns, which is nil for an
+// object that does not exist.
+func (e *Ends) Mismatches(lookup func(kind, key string) map[string]any) (all []Mismatch) {
+	for _, want := range e.Objects {
+		ref := engine.ParseKey(want.Kind, want.Key())
+		found := lookup(want.Kind, want.Key())
+		if found == nil {
+			all = append(all, Mismatch{Object: ref, Expected: want.Content})
+			continue
+		}
+		fields := maps.Clone(want.Content)
+		meta := maps.Clone(fields["metadata"].(map[string]any))
+		delete(meta, "name")
+		delete(meta, "namespace")
+		fields["metadata"] = meta
+		for _, key := range slices.Sorted(maps.Keys(fields)) {
+			for _, d := range fieldDiffs(key, fields[key], found[key]) {
+				d.Object = ref
+				all = append(all, d)
+			}
+		}
+	}
+	return all
+}
+
+// fieldDiffs returns the fields of want that found lacks or has with another value.
+func fieldDiffs(at string, want, found any) (all []Mismatch) {
 	switch w := want.(type) {
 	case map[string]any:
 		f, _ := found.(map[string]any)
 		for _, key := range slices.Sorted(maps.Keys(w)) {
-			lines = append(lines, fieldDiffs(at+"."+key, w[key], f[key])...)
+			all = append(all, fieldDiffs(at+"."+key, w[key], f[key])...)
 		}
-		return lines
+		return all
 	case []any:
 		if conditions := Conditions(w); len(conditions) > 0 {
 			return conditionDiffs(at, conditions, Conditions(found))
@@ -75,16 +110,16 @@ func fieldDiffs(at string, want, found any) (lines []string) {
 		if f, ok := found.([]any); ok && len(f) == len(w) {
 			f = Aligned(w, f)
 			for i := range w {
-				lines = append(lines, fieldDiffs(fmt.Sprintf("%s[%d]", at, i), w[i], f[i])...)
+				all = append(all, fieldDiffs(fmt.Sprintf("%s[%d]", at, i), w[i], f[i])...)
 			}
-			return lines
+			return all
 		}
 	default:
 		if want == found || number(want) != nil && number(want) == number(found) {
 			return nil
 		}
 	}
-	return []string{fmt.Sprintf("%s: expected %v, found %v", at, want, cmp.Or(found, "nothing"))}
+	return []Mismatch{{Field: at, Expected: want, Found: found}}
 }
 
 // Aligned reorders list so that its items are in the same order as those of the list as. It does so
