@@ -194,6 +194,7 @@ func (c *coordinator) finishPeer(s *peer, end *Report) error {
 	r.Shared = s.release(end, c.options.MayStay, c.Alone) || r.Shared
 	r.Leaks, r.Branches = append(r.Leaks, end.Leaks...), append(r.Branches, end.Branches...)
 	slices.SortStableFunc(r.Branches, func(a, b Branch) int { return cmp.Compare(a.At, b.At) })
+	r.CacheReads = sortCacheReads(append(r.CacheReads, end.CacheReads...))
 	if end.Hung != "" {
 		return errors.New(end.Hung)
 	}

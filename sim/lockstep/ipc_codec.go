@@ -98,6 +98,7 @@ func (c *codec) frame(f *frame) {
 				number(c, &b.At)
 			})
 			c.flag(&r.Shared)
+			list(c, &r.CacheReads, c.cacheRead)
 		})
 	default:
 		c.fail(fmt.Errorf("unknown kind of frame %q", kind))
@@ -142,6 +143,13 @@ func (c *codec) arrival(a *Arrival) {
 	c.text(&a.Source)
 	c.text(&a.Key)
 	c.text(&a.Text)
+}
+
+func (c *codec) cacheRead(r *CacheRead) {
+	for _, text := range []*string{&r.APIVersion, &r.Kind, &r.Namespace, &r.Name, &r.Labels, &r.Fields} {
+		c.text(text)
+	}
+	c.flag(&r.Found)
 }
 
 func (c *codec) action(a *Action) {

@@ -70,6 +70,8 @@ type Report struct {
 	// that run once per process, such as filling a cache, then appear only in whichever run comes
 	// first.
 	Shared bool
+	// CacheReads are the distinct reads that programs in child processes served from their caches, sorted.
+	CacheReads []CacheRead
 }
 
 // Clean reports whether the run neither hung nor leaked.
@@ -136,7 +138,7 @@ func Run(newEngine func(start time.Time) Engine, o Options) Report {
 }
 
 func (r *run) report(recovered any) Report {
-	rep := Report{Leaks: r.leaks}
+	rep := Report{Leaks: r.leaks, CacheReads: takeCacheReads()}
 	switch {
 	case r.failed != nil:
 		rep.Hung = r.failed.Error()

@@ -32,6 +32,7 @@ func TestSourceLocation(t *testing.T) {
 func TestLocallyReplacedModulesCountAsOwn(t *testing.T) {
 	got := modulesOf(&debug.BuildInfo{Main: debug.Module{Path: "widgets.example/op/cmd"}, Deps: []*debug.Module{
 		{Path: "widgets.example/op", Replace: &debug.Module{Path: "../", Version: "(devel)"}},
+		{Path: "sigs.k8s.io/controller-runtime", Replace: &debug.Module{Path: aliasRoot + "controller-runtime@v0.24.1", Version: "(devel)"}},
 		{Path: "k8s.io/client-go", Version: "v0.36.0"},
 		{Path: "k8s.io/api", Replace: &debug.Module{Path: "fork.example/api", Version: "v1.0.0"}},
 	}})

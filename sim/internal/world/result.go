@@ -53,6 +53,8 @@ type Result struct {
 	// lockstep.Report.
 	Branches []lockstep.Branch
 	Shared   bool
+	// CacheReads are the reads that controllers built from source trees served from controller-runtime's cache.
+	CacheReads []lockstep.CacheRead
 	// Violations describes the failed checks of oracles, and NotCompared why oracles did not apply.
 	Violations  []oracle.Violation
 	NotCompared []oracle.Exemption

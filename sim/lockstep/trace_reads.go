@@ -1,0 +1,77 @@
+package lockstep
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"sync"
+	_ "unsafe" // for go:linkname
+)
+
+// A CacheRead is a get or list that a program served from controller-runtime's cache. The API server never
+// sees such a read.
+type CacheRead struct {
+	APIVersion, Kind string
+	// Namespace is "" for a cluster-scoped kind, and for a list of all namespaces.
+	Namespace string
+	// Name is "" for a list.
+	Name string
+	// Labels and Fields are the selectors of a list.
+	Labels, Fields string
+	// Found reports whether the read returned any object.
+	Found bool
+}
+
+// maxCacheReads bounds the distinct reads that a run records.
+const maxCacheReads = 4096
+
+// cacheReads records the distinct reads of the run that this process is serving.
+var cacheReads = struct {
+	sync.Mutex
+	all map[CacheRead]bool
+}{all: map[CacheRead]bool{}}
+
+// onCacheRead is the hook that package tree adds to controller-runtime's cache reader. In any other
+// program it is an ordinary unused variable.
+//
+//go:linkname onCacheRead sigs.k8s.io/controller-runtime/pkg/cache/internal.vmreplayOnRead
+var onCacheRead func(apiVersion, kind, namespace, name, labels, fields string, found bool)
+
+func init() { onCacheRead = recordCacheRead }
+
+// recordCacheRead must not affect the run, so it wakes no goroutine and draws no random number, as
+// creating or ranging over a map would.
+func recordCacheRead(apiVersion, kind, namespace, name, labels, fields string, found bool) {
+	cacheReads.Lock()
+	defer cacheReads.Unlock()
+	if len(cacheReads.all) < maxCacheReads {
+		cacheReads.all[CacheRead{apiVersion, kind, namespace, name, labels, fields, found}] = true
+	}
+}
+
+// takeCacheReads returns the sorted reads of a finished run, and resets the record.
+func takeCacheReads() (all []CacheRead) {
+	cacheReads.Lock()
+	defer cacheReads.Unlock()
+	for r := range cacheReads.all {
+		all = append(all, r)
+	}
+	clear(cacheReads.all)
+	return sortCacheReads(all)
+}
+
+// sortCacheReads sorts reads and removes duplicates. A miss comes before the same read with a result.
+func sortCacheReads(all []CacheRead) []CacheRead {
+	slices.SortFunc(all, func(a, b CacheRead) int {
+		c := cmp.Or(strings.Compare(a.Kind, b.Kind), strings.Compare(a.APIVersion, b.APIVersion), strings.Compare(a.Namespace, b.Namespace),
+			strings.Compare(a.Name, b.Name), strings.Compare(a.Labels, b.Labels), strings.Compare(a.Fields, b.Fields))
+		switch {
+		case c != 0 || a.Found == b.Found:
+			return c
+		case b.Found:
+			return -1
+		}
+		return 1
+	})
+	return slices.Compact(all)
+}
