@@ -63,6 +63,8 @@ type session struct {
 	rbac       rbacState
 	history    historyState
 	clock      clock
+	guesses    []Guess
+	supplies   supplyState
 
 	// searcher is Options.Search with the settings of try.
 	searcher explore.Session
