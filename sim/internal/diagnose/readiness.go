@@ -1,0 +1,112 @@
+package diagnose
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/coverage"
+	"github.com/vmreplay/vmreplay/sim/internal/discover"
+)
+
+// Readiness returns how far the operator got with a sample in one run. The sample's own status decides
+// if it reports readiness. Otherwise the workloads that the operator created do.
+func Readiness(s *discover.Sample, run *engine.Trace) coverage.Readiness {
+	var last signal
+	for _, step := range run.Steps {
+		for _, c := range step.Changes {
+			// The status of a built-in kind is the work of Kubernetes, not of the operator.
+			if s.Builtin || !isSample(s, c.Ref) || c.After == nil || step.Point.Process == engine.User {
+				continue
+			}
+			if now := statusSignal(c.After.Content()); now.ready {
+				return coverage.Readiness{State: coverage.Ready, Evidence: shorten(now.text)}
+			} else if now.text != "" {
+				last = now
+			}
+		}
+	}
+	if problem := StatusProblem(s, run); last.text != "" {
+		return coverage.Readiness{State: coverage.NeverReady, Evidence: cmp.Or(problem, shorten(last.text))}
+	} else if !Acts(s, run) && !deletesOrCalls(s, run) {
+		return coverage.Readiness{State: coverage.Idle, Evidence: cmp.Or(problem, LoggedError(s, run))}
+	} else if problem != "" && problem != shorten(lastWarning(s, run)) { // a warning alone may be about a detail
+		return coverage.Readiness{State: coverage.NeverReady, Evidence: problem}
+	}
+	return childReadiness(s, run)
+}
+
+// deletesOrCalls reports whether the operator, after the user created the sample, deleted another object or
+// got an answer from an external system. Some operators do nothing else.
+func deletesOrCalls(s *discover.Sample, run *engine.Trace) bool {
+	created := false
+	return slices.ContainsFunc(run.Steps, func(step engine.Step) bool {
+		created = created || step.Point.Process == engine.User && isKind(s, step.Point.Kind)
+		if !created || step.Point.Process != s.Process() || step.Class() != engine.ClassOK {
+			return false
+		}
+		return step.Point.Verb == engine.VerbCall || slices.ContainsFunc(step.Changes, func(c engine.Change) bool { return c.After == nil && !isSample(s, c.Ref) })
+	})
+}
+
+// childReadiness judges a sample whose status is silent by the workloads that the operator created.
+func childReadiness(s *discover.Sample, run *engine.Trace) coverage.Readiness {
+	ready := map[engine.Ref]bool{}
+	for _, step := range run.Steps {
+		for _, c := range step.Changes {
+			isReady, isWorkload := workloads[c.Ref.Kind]
+			was, isChild := ready[c.Ref]
+			switch {
+			case !isWorkload || !isChild && (c.Before != nil || step.Point.Process != s.Process()):
+			case c.After != nil:
+				ready[c.Ref] = was || isReady(c.After.Content())
+			case !was: // a workload that is gone blocks nothing
+				delete(ready, c.Ref)
+			}
+		}
+	}
+	for _, ref := range slices.SortedFunc(maps.Keys(ready), func(a, b engine.Ref) int { return cmp.Compare(a.String(), b.String()) }) {
+		if !ready[ref] {
+			return coverage.Readiness{State: coverage.NeverReady, Evidence: fmt.Sprintf("its %s %s is not ready", ref.Kind, ref.Name)}
+		}
+	}
+	if len(ready) == 0 {
+		return coverage.Readiness{State: coverage.Unreported, Evidence: "the operator acted on it"}
+	}
+	return coverage.Readiness{State: coverage.Unreported, Evidence: "its workloads became ready"}
+}
+
+// workloads says for each kind that runs containers whether an object of it is ready.
+var workloads = map[string]func(object map[string]any) bool{
+	"Deployment":  hasReadyReplicas,
+	"StatefulSet": hasReadyReplicas,
+	"ReplicaSet":  hasReadyReplicas,
+	"DaemonSet": func(o map[string]any) bool {
+		return numberAt(o, "status", "observedGeneration") > 0 && numberAt(o, "status", "numberReady") >= numberAt(o, "status", "desiredNumberScheduled")
+	},
+	"Job": func(o map[string]any) bool {
+		return numberAt(o, "status", "succeeded")+numberAt(o, "status", "ready") > 0
+	},
+	"Pod": func(o map[string]any) bool {
+		status, _ := o["status"].(map[string]any)
+		return status["phase"] == "Succeeded" || conditionSignal(status).ready
+	},
+}
+
+func hasReadyReplicas(o map[string]any) bool {
+	return numberAt(o, "status", "readyReplicas") >= numberAt(o, "spec", "replicas")
+}
+
+// numberAt returns a number in a top-level field of an object, or 0.
+func numberAt(o map[string]any, parent, name string) float64 {
+	fields, _ := o[parent].(map[string]any)
+	switch n := fields[name].(type) {
+	case int64:
+		return float64(n)
+	case float64:
+		return n
+	}
+	return 0
+}
