@@ -48,6 +48,7 @@ func (p *Pod) namespace() string { return cmp.Or(p.Namespace, "default") }
 // define is unreachable. What the program prints becomes its log. Main needs the patched runtime
 // (sim/tree/goroot) and can run only once per process.
 func Main(main func(), pod Pod) Program {
+	pod = pod.inMode(os.Getenv(envMode))
 	pod = pod.asReplica(os.Getenv(envReplica))
 	pod.reexecWithEnv()
 	return func(ctx context.Context, env *Env) error {

@@ -15,6 +15,11 @@ func TestBadControllers(t *testing.T) {
 			want: `story.yaml:1:22: the process name "user" is reserved: choose another name`,
 		},
 		{
+			name: "arguments for a built-in controller",
+			text: `controllers: [{name: ctl, type: toy, args: [--gears]}]`,
+			want: `story.yaml:1:15: args and env: expected a controller from a source tree, found the type toy`,
+		},
+		{
 			name: "no controller",
 			text: `controllers: []`,
 			want: `story.yaml:1:14: controllers: expected at least one, found none`,

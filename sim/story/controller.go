@@ -26,7 +26,15 @@ type Controller struct {
 	// Lease is the key of the Lease for leader election, or empty if there is no election. Only the
 	// leader reconciles.
 	Lease string
-	Pos   Pos
+	// Mode is nil unless the scenario adds to the pod of the controller's main function.
+	Mode *Mode `json:",omitempty"`
+	Pos  Pos
+}
+
+// A Mode holds the arguments and environment variables that a scenario adds to those of a source tree.
+type Mode struct {
+	Args []string
+	Env  map[string]string
 }
 
 // ElectsItself reports whether the controller competes for its Lease in its own code, under an
@@ -96,11 +104,19 @@ func (d *document) controller(c *replicas) syntax.Mapping {
 	types := slices.Sorted(maps.Keys(d.Catalog.Controllers))
 	kind := d.Word("type", "the code to run; each run selects a variant of it", "type of controller", &c.Type, types)
 	lease := d.Key("leaderElection", "the Lease for leader election; only the leader reconciles", &c.Lease, new("Lease"))
+	var mode Mode
+	inMode := func(*yaml.Node) { c.Mode = &mode }
+	args := d.Texts("args", "arguments that follow those of the tree's main function", "argument", &mode.Args)
+	args.Read = func(n *yaml.Node) { // arguments may repeat
+		d.ReadList(n, "args", func(item *yaml.Node) { mode.Args = append(mode.Args, d.ReadText(item, "args").Text) })
+	}
 	return syntax.Mapping{What: "the controller", At: &c.Pos, Fields: syntax.Fields{
 		d.Name("name", "the process name", &c.Name, d.processName).Needed(),
 		d.acceptOldTypes(kind),
 		d.Name("tree", "the source tree of the code, by its name in vmreplay.yaml or --trees", &c.Tree, func(n syntax.Name) { c.Type = TypeTree }),
 		d.Text("program", "the program in that tree, if it differs from name", &c.Program),
+		args.Then(inMode),
+		d.TextsByName("env", "environment variables that override those of the tree's main function", &mode.Env).Then(inMode),
 		d.Number("replicas", "the number of processes; the additional ones are named NAME-2, NAME-3 and so on", &c.count, 1, maxReplicas),
 		d.Name("variant", "pins the controller to this variant in every run", &c.Variant, func(n syntax.Name) {
 			d.Later(func() { d.checkVariant(c.Type, n) })
@@ -111,6 +127,9 @@ func (d *document) controller(c *replicas) syntax.Mapping {
 			}
 		}),
 	}, Rules: []syntax.Rule{syntax.ExactlyOne("what it runs", "type", "tree"), syntax.Declares(&d.Controllers), syntax.Also(func(*syntax.Found) {
+		if c.Mode != nil && c.Type != TypeTree && c.Type != "" {
+			d.Errorf(c.Pos, "args and env: expected a controller from a source tree, found the type %s", c.Type)
+		}
 		for _, r := range c.all()[1:] {
 			d.Declare(&d.Controllers, syntax.Name{Text: r.Name, Pos: r.Pos})
 		}

@@ -139,7 +139,7 @@ func (s *Subject) ensemble(set string, controllers []story.Controller) *lockstep
 }
 
 func (s *Subject) role(c story.Controller, set string) lockstep.Role {
-	return lockstep.Role{Remote: s.remotes[set], Program: cmp.Or(c.Program, c.Name), Lease: c.Lease}
+	return lockstep.Role{Remote: s.remoteOf(c, set), Program: cmp.Or(c.Program, c.Name), Lease: c.Lease}
 }
 
 // Elects reports whether the binding runs leader election when a scenario written for a built-in
@@ -172,7 +172,7 @@ func (s *Subject) Serves(sc *story.Scenario) error {
 			continue
 		}
 		from, _ := s.treeOf(c, "")
-		errs = append(errs, from.serves(c))
+		errs = append(errs, from.serves(c), from.checkMode(c))
 	}
 	return errors.Join(errs...)
 }

@@ -52,7 +52,7 @@ controllers:
   - {name: ctl-2, type: toy}
   - {name: elected, type: toy, replicas: 2, leaderElection: default/ctl}
   - {name: older, type: toy, variant: none}
-  - {name: elsewhere, tree: widgets, program: controller}
+  - {name: elsewhere, tree: widgets, program: controller, args: [-v, -v], env: {GEARS: "true"}}
 timeline:
   - {name: a, at: 1s, cordon: node-a}
   - {once: a, after: 2s, uncordon: node-a}
