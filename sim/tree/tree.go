@@ -31,6 +31,8 @@ type Tree struct {
 	ModFile string
 	// Flags are build flags for the go command, such as "-tags=integration".
 	Flags []string
+	// Handlers are the Go fakes of applications that are compiled into the binary.
+	Handlers []Handler
 	// Progress receives a line whenever the go command has to download modules or a toolchain.
 	// If it is nil, Open uses Config.Progress.
 	Progress io.Writer
