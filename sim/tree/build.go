@@ -89,7 +89,7 @@ func (b *builder) buildSet(set Set, series []Patch, out string) error {
 // compile builds the binary with some files replaced. It returns the path of the overlay file, or
 // "" if it failed before writing one.
 func (b *builder) compile(replace map[string]string, out string) (overlay string, err error) {
-	flags, done, err := b.cacheK8sJSON(replace)
+	flags, done, err := b.editDependencies(replace)
 	defer done()
 	if err != nil {
 		return "", err

@@ -48,7 +48,7 @@ func (b *builder) hashRuntime(h io.Writer) {
 		fmt.Fprintf(h, "%x\n", sha256.Sum256(b.runtimeFiles[path]))
 	}
 	if b.runtimeFiles != nil {
-		fmt.Fprintln(h, k8sJSONEdit)
+		fmt.Fprintln(h, dependencyEdits)
 	}
 }
 
