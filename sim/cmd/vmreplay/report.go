@@ -32,7 +32,7 @@ func (a *app) prepareReports(r *replay.Reports) (err error) {
 // conclude writes the report files, then calls show to print the results, and returns the exit
 // code for the verdict. The files come first because the reader of standard output may stop early.
 func (a *app) conclude(r *replay.Reports, runs []page.Run, v replay.Verdict, show func() error) error {
-	written, unwritten := r.Files.Write(a.err, runs, page.Options{Versions: versions()})
+	written, unwritten := r.Files.Write(a.err, runs, page.Options{Versions: versions(), Search: r.Search})
 	if unwritten != nil {
 		unwritten = fmt.Errorf("--report: %w", unwritten)
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/overview"
 	"github.com/vmreplay/vmreplay/sim/internal/rootcause"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/report"
@@ -23,6 +24,8 @@ type Reports struct {
 	Files files.Set
 	// Value is the expression of matrix --value, or nil.
 	Value *expr.Program
+	// Search is what the HTML page of a search opens on. It is nil for other commands.
+	Search *overview.Search
 }
 
 // Options adds what the reports need to the options of a run.
@@ -40,7 +43,7 @@ func (o *Reports) Run(r *sim.Result, schedule ...engine.Fault) page.Run {
 		out.Schedule = append(out.Schedule, rootcause.DescribeFault(f))
 	}
 	if o.Files.NeedsRecords() && len(r.Trace.Steps) > 0 {
-		out.Record = recordOf(r, schedule)
+		out.Record, out.Evidence = recordOf(r, schedule), evidenceOf(r)
 	}
 	return out
 }

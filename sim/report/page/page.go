@@ -10,11 +10,13 @@ import (
 	"html/template"
 	"io"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/overview"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/record"
 )
@@ -23,6 +25,8 @@ import (
 type Run struct {
 	report.Result
 	Record *record.Record
+	// Evidence explains a failing run on the page of a search. It may be nil.
+	Evidence *overview.Evidence
 }
 
 // Options configure a page.
@@ -34,6 +38,9 @@ type Options struct {
 	Live string
 	// Problem says why the page is out of date. It is empty if the page is current.
 	Problem string
+
+	// Search, if set, makes the page open on the findings of a search instead of the matrix of the runs.
+	Search *overview.Search
 
 	limit int // overrides maxTimelineBytes in tests
 }
@@ -66,6 +73,11 @@ func Write(w io.Writer, runs []Run, o Options) error {
 	if view.Index, err = packedIndex(view.Runs); err != nil {
 		return err
 	}
+	if o.Search != nil {
+		if view.Found, err = newSearchView(o.Search, runs, view.Runs); err != nil {
+			return err
+		}
+	}
 	var b bytes.Buffer
 	if err := layout().Execute(&b, view); err != nil {
 		return err
@@ -90,6 +102,7 @@ type view struct {
 	Unexpected int
 	LeftOut    int // the number of timelines that were dropped to fit the size limit
 	Failures   []*failure
+	Found      *searchView
 	Baseline   []entry // the runs that have remarks from the baseline file of known findings
 	Index      string
 	Bundles    []string
@@ -102,7 +115,7 @@ type view struct {
 var assets embed.FS
 
 // scripts are the page's JavaScript files, in dependency order.
-var scripts = []string{"dom", "time", "data", "yaml", "diff", "scale", "filter", "paint", "chart", "view", "details", "list", "compare", "url", "preview", "main"}
+var scripts = []string{"dom", "time", "data", "yaml", "diff", "scale", "filter", "paint", "chart", "view", "details", "list", "compare", "url", "preview", "source", "search", "main"}
 
 var script = sync.OnceValue(func() template.JS {
 	var b strings.Builder
@@ -114,13 +127,13 @@ var script = sync.OnceValue(func() template.JS {
 	return template.JS(b.String())
 })
 
-var style = sync.OnceValue(func() template.CSS { return template.CSS(asset("page.css")) })
+var style = sync.OnceValue(func() template.CSS { return template.CSS(slices.Concat(asset("page.css"), asset("search.css"))) })
 
 var layout = sync.OnceValue(func() *template.Template {
 	// Like the JavaScript function of the same name, visible escapes invisible characters, so that
 	// a name cannot be disguised.
-	visible := template.FuncMap{"visible": report.Printable}
-	return template.Must(template.New("page").Funcs(visible).Parse(string(asset("page.html"))))
+	funcs := template.FuncMap{"visible": report.Printable, "count": count}
+	return template.Must(template.New("page").Funcs(funcs).Parse(string(slices.Concat(asset("page.html"), asset("search.html"), asset("finding.html"), asset("coverage.html")))))
 })
 
 // asset returns an embedded file. It panics if the file is missing, which is a build error.
@@ -160,6 +173,8 @@ type entry struct {
 	Virtual     string       `json:"virtual"`
 	Hash        string       `json:"hash"`
 	Bundle      int          `json:"bundle"` // the index of the bundle that holds the run's timeline, or -1
+	// Operators are the processes whose lanes come first. They are set only for a finding of a search.
+	Operators []string `json:"operators,omitempty"`
 }
 
 // anchor returns a name for a run that is stable across reports, so that links keep working.
@@ -178,6 +193,9 @@ func newEntry(i int, r Run) entry {
 	e := entry{
 		Result: r.Result, Index: i, Description: strings.Join(strings.Fields(r.Description), " "), Verdict: colour(r.Result), Note: "as expected", Why: r.Why,
 		Virtual: time.Duration(r.VirtualSeconds * float64(time.Second)).Round(time.Millisecond).String(), Hash: fmt.Sprintf("%016x", r.Hash),
+	}
+	if r.Cause != "" && r.Evidence != nil {
+		e.Operators = r.Evidence.Operators
 	}
 	if !r.AsExpected() {
 		e.Surprise, e.Note = true, "not as expected"

@@ -46,27 +46,29 @@ func write(t *testing.T, runs []Run) string {
 	return b.String()
 }
 
+// elements returns the elements and comments of a page, with the names of their attributes.
+func elements(page string) (all []string) {
+	z := html.NewTokenizer(strings.NewReader(page))
+	for {
+		switch z.Next() {
+		case html.ErrorToken:
+			return all
+		case html.StartTagToken, html.SelfClosingTagToken:
+			token := z.Token()
+			names := token.Data
+			for _, a := range token.Attr {
+				names += " " + a.Key
+			}
+			all = append(all, names)
+		case html.CommentToken:
+			all = append(all, "comment")
+		}
+	}
+}
+
 // Text in results and records is never interpreted as markup: the page has the same elements as
 // with harmless text.
 func TestTextIsNeverMarkup(t *testing.T) {
-	elements := func(page string) (all []string) {
-		z := html.NewTokenizer(strings.NewReader(page))
-		for {
-			switch z.Next() {
-			case html.ErrorToken:
-				return all
-			case html.StartTagToken, html.SelfClosingTagToken:
-				token := z.Token()
-				names := token.Data
-				for _, a := range token.Attr {
-					names += " " + a.Key
-				}
-				all = append(all, names)
-			case html.CommentToken:
-				all = append(all, "comment")
-			}
-		}
-	}
 	if diff := cmp.Diff(elements(write(t, sample("harmless"))), elements(write(t, sample(hostile)))); diff != "" {
 		t.Errorf("the elements of the page depend on its texts (-harmless +hostile):\n%s", diff)
 	}

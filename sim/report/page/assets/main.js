@@ -6,7 +6,7 @@ dark.addEventListener('change', () => theme(dark.matches ? 'dark' : 'light'));
 byID('theme').addEventListener('click', () => theme(root.dataset.theme === 'dark' ? 'light' : 'dark'));
 
 const viewer = new Viewer();
-byID('skip').addEventListener('click', () => {
+byID('skip')?.addEventListener('click', () => {
   byID('viewer').scrollIntoView({ block: 'start' });
   byID('viewer-title')?.focus({ preventScroll: true });
 });
@@ -17,6 +17,7 @@ if (document.body.dataset.live) Object.assign(viewer.state, JSON.parse(sessionSt
 
 // openFromURL shows the run that the URL names, or else the default run.
 function openFromURL(first) {
+  if (searchPage && showOverview(first)) return;
   const to = parseHash(location.hash);
   const lost = to && to.run < 0 ? to.anchor : '';
   viewer.open(to && !lost ? to : { run: worst(), other: -1, filter: {} }, lost).then(() => {
@@ -35,7 +36,7 @@ function worst() {
 
 loadIndex().then(() => {
   addEventListener('hashchange', () => openFromURL(false));
-  if (pack.runs.length) { openFromURL(true); drawPreviews(); }
+  if (pack.runs.length || searchPage) { openFromURL(true); drawPreviews(); }
 });
 
 // The page of `vmreplay watch` polls for a newer version while it is open.

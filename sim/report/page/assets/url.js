@@ -25,9 +25,10 @@ function momentOf(r, selected) {
 }
 
 // atMoment returns the event that momentOf identified or, if this run lacks it, the last event
-// before that time.
+// before that time. A sequence diagram links to a step by its index instead, as in "step~12".
 function atMoment(r, moment) {
   const [time, place] = moment.split('~');
+  if (time === 'step') return r.stepItem[place] || r.items[0];
   const at = Math.round(parseFloat(time) * 1e6);
   const same = r.items.filter((x) => Math.round(x.at) === at);
   return same[(place || 1) - 1] || r.items.findLast((x) => x.at <= at);

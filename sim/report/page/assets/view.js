@@ -25,6 +25,13 @@ class Viewer {
     for (const cell of document.querySelectorAll('.cell')) cell.classList.toggle('open', cell.getAttribute('href') === `#${run.anchor}`);
   }
 
+  // close hides the viewer, and abandons a run that is still loading.
+  close() {
+    this.token = null;
+    clearTimeout(this.urlTimer);
+    this.root.hidden = true;
+  }
+
   // scheduleURLUpdate writes the current view into the URL after a short delay, so that it can be
   // shared. Browsers reject an update for every repeat of a held key.
   scheduleURLUpdate() {

@@ -1,0 +1,34 @@
+package overview
+
+import "github.com/vmreplay/vmreplay/sim/engine"
+
+// Evidence is what the page needs, besides the timeline, to explain a failing run.
+type Evidence struct {
+	// Operators are the processes under test.
+	Operators []string
+	Failures  []Failure
+}
+
+// A Failure is a check that fails.
+type Failure struct {
+	Check string
+	// After is the step that violated the check. It is zero unless the check is evaluated after each step.
+	After       engine.Point
+	Differences []Difference
+}
+
+// A Difference is an object or a field that is not as expected.
+type Difference struct {
+	Object engine.Ref
+	// Field is a path such as status.phase, or "" for the whole object.
+	Field           string
+	Expected, Found Value
+}
+
+// A Value is one side of a difference. Both of its fields are zero for something that is absent.
+type Value struct {
+	// JSON is the content of the field or the object, if it is known.
+	JSON any
+	// State describes the object in words otherwise, such as "exists".
+	State string
+}

@@ -1,0 +1,110 @@
+// Package overview holds what the HTML page shows of a search, as plain values. It imports neither the
+// page nor the packages that produce the values, because those depend on package report themselves.
+package overview
+
+// A Search is the outcome of all searches of one command.
+type Search struct {
+	Scenarios, Schedules int
+	// Incomplete says why the search ended early, or is empty.
+	Incomplete string
+	// Findings are ordered by rank, the worst first.
+	Findings []Finding
+	// Coverage is nil if the statements of the code under test were not counted.
+	Coverage *Coverage
+	// NotExercised lists what the search says nothing about, and Guesses what it assumed.
+	NotExercised, Guesses []string
+	// Baseline describes the baseline entries that the search did not find.
+	Baseline []string
+	// Next suggests what to do next.
+	Next []string
+}
+
+// A Finding is one bug, or one inconclusive run.
+type Finding struct {
+	// Number is the finding's number in the terminal, or 0.
+	Number int
+	// ID is the Cause of the run that shows the finding. It is empty for an inconclusive run.
+	ID, Title string
+	// Rank describes the effect in a few words. Severe reports that the effect does not end by itself.
+	Rank   string
+	Severe bool
+	// Doubt names the absent component that the finding depends on, or is empty.
+	Doubt               string
+	Known, Inconclusive bool
+	// Check is the name of the check that fails.
+	Check                         string
+	Trigger, Effect, Cause, Notes []string
+	// Source is nil if no source line is known.
+	Source *Excerpt
+	// Replay and Debug are commands. Either may be empty.
+	Replay, Debug string
+	// Also lists the other ways to the same bug, and Details the rest of the analysis.
+	Also, Details []string
+	// Markdown is the finding as the text of an issue.
+	Markdown string
+}
+
+// An Excerpt is the source around a marked line.
+type Excerpt struct {
+	File, Function string
+	// Marked is the number of the marked line, and First that of Lines[0].
+	Marked, First int
+	// Lines is empty if the file could not be read.
+	Lines []string
+	// Changed reports that the file was modified after the code under test was built.
+	Changed bool
+}
+
+// Coverage says which statements of the code under test ran.
+type Coverage struct {
+	Share
+	Controllers []Controller
+	Kinds       []Kind
+	Files       []File
+	Blockers    []Blocker
+}
+
+// A Share counts statements.
+type Share struct{ Reached, Statements int }
+
+// Percent returns the share of the statements that ran, rounded down.
+func (s Share) Percent() int { return 100 * s.Reached / max(s.Statements, 1) }
+
+// A Controller is the code that one reconciler can reach.
+type Controller struct {
+	Name string
+	Share
+}
+
+// A Kind says how far the operator got with the objects of one kind.
+type Kind struct {
+	Name, State         string
+	Exercised           bool
+	Fields, FieldsTried int
+}
+
+// A File is a source file with its counted blocks, which do not overlap.
+type File struct {
+	Name, Text string
+	Blocks     []Block
+}
+
+// A Block is a range of statements that run together. Lines and columns count from 1, columns in bytes,
+// and the end is exclusive, as in a Go cover profile.
+type Block struct {
+	StartLine, StartColumn, EndLine, EndColumn int
+	Statements                                 int
+	Reached                                    bool
+}
+
+// A Blocker is a condition that guards statements which never ran.
+type Blocker struct {
+	// File is the Name of a File.
+	File       string
+	Line       int
+	Statements int
+	// Source is the text of the line, and Outcome what happened there, such as "was never true".
+	Source, Outcome string
+	// Needs says what the condition depends on, or is empty.
+	Needs string
+}

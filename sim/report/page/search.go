@@ -1,0 +1,98 @@
+package page
+
+import (
+	"html/template"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/overview"
+	"github.com/vmreplay/vmreplay/sim/report/record"
+)
+
+// A searchView is what the page of a search shows instead of the failures and the matrix.
+type searchView struct {
+	*overview.Search
+	// Each finding is in exactly one of these lists.
+	New, Known, Doubtful, Inconclusive []*findingView
+	// Covered is nil if the search has no coverage.
+	Covered *coverageView
+	// Others are the runs that show no finding.
+	Others []entry
+}
+
+// A findingView is a finding with what its run shows.
+type findingView struct {
+	overview.Finding
+	// Open reports that the entry is expanded when the page opens.
+	Open bool
+	// Timeline is the anchor of the finding's run, or "" if the page lacks its timeline.
+	Timeline   template.URL
+	Comparison *comparison
+	Sequence   *sequence
+}
+
+// A sourceLine is one line of a finding's excerpt.
+type sourceLine struct {
+	Number int
+	Text   string
+	Marked bool
+}
+
+// newSearchView joins the findings of a search with their runs. entries[i] belongs to runs[i].
+func newSearchView(s *overview.Search, runs []Run, entries []entry) (v *searchView, err error) {
+	v = &searchView{Search: s}
+	for _, f := range s.Findings {
+		view, list := &findingView{Finding: f, Open: len(s.Findings) == 1}, &v.New
+		switch {
+		case f.Inconclusive:
+			list = &v.Inconclusive
+		case f.Doubt != "":
+			list = &v.Doubtful
+		case f.Known:
+			list = &v.Known
+		}
+		*list = append(*list, view)
+		if i := slices.IndexFunc(runs, func(r Run) bool { return f.ID != "" && r.Cause == f.ID }); i >= 0 {
+			view.addRun(runs[i], entries[i])
+		}
+	}
+	v.Others = slices.DeleteFunc(slices.Clone(entries), func(e entry) bool { return e.Cause != "" || e.Bundle < 0 })
+	if c := s.Coverage; c != nil {
+		v.Covered, err = newCoverageView(c, maxSourceBytes)
+	}
+	return v, err
+}
+
+// addRun adds the differences, the sequence diagram and the link to the timeline.
+func (f *findingView) addRun(r Run, e entry) {
+	if e.Bundle >= 0 {
+		f.Timeline = e.Anchor
+	}
+	if r.Evidence == nil || len(r.Evidence.Failures) == 0 {
+		return
+	}
+	failure := r.Evidence.Failures[max(slices.IndexFunc(r.Evidence.Failures, func(c overview.Failure) bool { return c.Check == f.Check }), 0)]
+	f.Comparison = newComparison(failure.Differences)
+	if r.Record == nil {
+		return
+	}
+	if i := slices.IndexFunc(r.Record.Checks, func(c record.Check) bool { return c.Name == failure.Check && !c.OK }); i >= 0 {
+		at := r.Record.Checks[i].At
+		f.Sequence = newSequence(selectSteps(r.Record, r.Evidence.Operators, failure, at), at)
+	}
+}
+
+// SourceLines returns the lines of the excerpt without their common indentation.
+func (f *findingView) SourceLines() (all []sourceLine) {
+	indent := -1
+	for _, line := range f.Source.Lines {
+		if n := len(line) - len(strings.TrimLeft(line, "\t")); n < len(line) && (indent < 0 || n < indent) {
+			indent = n
+		}
+	}
+	for i, line := range f.Source.Lines {
+		number := f.Source.First + i
+		all = append(all, sourceLine{number, cut(line[min(max(indent, 0), len(line)):]), number == f.Source.Marked})
+	}
+	return all
+}

@@ -1,0 +1,253 @@
+package page
+
+import (
+	"fmt"
+	"maps"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	utiljson "k8s.io/apimachinery/pkg/util/json"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/report/record"
+	"github.com/vmreplay/vmreplay/sim/story/check"
+)
+
+// A sequence is the sequence diagram of a finding. The page draws it as a list, so that its labels wrap and a
+// screen reader can read it.
+type sequence struct {
+	Lanes    []string
+	Messages []message
+	// Total is the number of steps of the whole run.
+	Total int
+	// Check is the check that fails, and At the time at which it does.
+	Check, At string
+}
+
+// A message is one arrow of a sequence diagram, or a mark on one lane if both of its ends are the same.
+type message struct {
+	Step int
+	At   string
+	// Sort is one of the keys of the legend.
+	Sort string
+	// From and To are the names of lanes, and Left and Right their positions in ascending order.
+	From, To    string
+	Left, Right int
+	Leftward    bool
+	// Actor is the process, if the lane stands for several.
+	Actor, Text, Outcome string
+	Failed               bool
+	// Fields says what a write changes, and Code where the operator makes the request.
+	Fields, Code string
+	Fault        string
+	// Remark is about the operator's reaction, or about further steps of the same kind.
+	Remark string
+}
+
+// The sorts of message.
+const (
+	sortRequest = "request"
+	sortEvent   = "event"
+	sortAction  = "action"
+	sortOther   = "other"
+)
+
+// A legendKey explains one style of a sequence diagram.
+type legendKey struct{ Class, Text string }
+
+// The names of the lanes that are not an operator's.
+const (
+	laneServer   = "API server"
+	laneUser     = "user"
+	laneCluster  = "cluster"
+	laneExternal = "external"
+)
+
+// maxOperatorLanes bounds the lanes of operators. Further ones share the last of them.
+const maxOperatorLanes = 2
+
+// newSequence draws the selected steps.
+func newSequence(s *selection, at float64) *sequence {
+	d := &sequence{Total: len(s.Steps), Check: s.failure.Check, At: formatMicros(at)}
+	steps := s.steps()
+	var operators []string
+	for _, name := range s.operators {
+		if slices.ContainsFunc(steps, func(i int) bool { return s.Steps[i].Process == name }) {
+			operators = append(operators, name)
+		}
+	}
+	if len(operators) == 0 {
+		operators = s.operators[:min(len(s.operators), 1)]
+	}
+	lanes := slices.Clone(operators)
+	if len(lanes) > maxOperatorLanes {
+		lanes = append(lanes[:maxOperatorLanes-1], "other controllers")
+	}
+	lastEvent := -1
+	for _, i := range steps {
+		step, own := &s.Steps[i], laneCluster
+		if n := slices.Index(operators, step.Process); n >= 0 {
+			own = lanes[min(n, len(lanes)-1)]
+		} else if step.Process == engine.User {
+			own = laneUser
+		}
+		m := newMessage(s, i, own)
+		if m.Sort == sortEvent && s.byOperator(step) {
+			lastEvent = len(d.Messages)
+		}
+		d.Messages = append(d.Messages, m)
+	}
+	if lastEvent >= 0 && d.Messages[lastEvent].Remark == "" && s.silentAfter(d.Messages[lastEvent].Step) {
+		d.Messages[lastEvent].Remark = "no request follows"
+	}
+	d.place(lanes)
+	return d
+}
+
+// place orders the lanes, with the operators first, and positions the messages on them.
+func (d *sequence) place(operators []string) {
+	d.Lanes = slices.Concat(operators, []string{laneServer})
+	for _, name := range []string{laneUser, laneCluster, laneExternal} {
+		if slices.ContainsFunc(d.Messages, func(m message) bool { return m.From == name || m.To == name }) {
+			d.Lanes = append(d.Lanes, name)
+		}
+	}
+	for i := range d.Messages {
+		m := &d.Messages[i]
+		from, to := slices.Index(d.Lanes, m.From), slices.Index(d.Lanes, m.To)
+		m.Left, m.Right, m.Leftward = min(from, to), max(from, to), to < from
+	}
+}
+
+// Legend returns the keys of the styles that the diagram uses.
+func (d *sequence) Legend() []legendKey {
+	return slices.DeleteFunc([]legendKey{
+		{sortRequest, "request of the operator"}, {sortEvent, "watch event"}, {sortAction, "action of the user or the scenario"},
+		{sortOther, "cluster component"}, {"faulty", "injected fault"},
+	}, func(k legendKey) bool {
+		return !slices.ContainsFunc(d.Messages, func(m message) bool { return m.Class() == k.Class })
+	})
+}
+
+// Class returns the style of the message's arrow.
+func (m message) Class() string {
+	if m.Fault != "" {
+		return "faulty"
+	}
+	return m.Sort
+}
+
+// newMessage describes a step of the process whose lane is own.
+func newMessage(s *selection, i int, own string) message {
+	step := &s.Steps[i]
+	m := message{Step: i, At: formatMicros(step.At), Sort: sortOther, From: own, To: laneServer, Fault: step.Fault, Failed: step.Failed}
+	if own != step.Process {
+		m.Actor = step.Process
+	}
+	if s.byOperator(step) {
+		m.Sort = sortRequest
+	} else if own == laneUser {
+		m.Sort = sortAction
+	}
+	object := words(step.Kind, step.Object)
+	if c := step.Changes; len(c) > 0 && c[0].Kind == step.Kind && step.Verb == "create" { // the server may have generated the name
+		object = words(c[0].Kind, c[0].Key)
+	}
+	m.Text = words(step.Verb, object, parenthesized(step.Detail))
+	switch {
+	case step.Verb == engine.VerbDeliver:
+		m.Sort, m.From, m.To, m.Text = sortEvent, laneServer, own, words(step.Detail, object)
+	case step.Verb == engine.VerbCall:
+		m.To, m.Text = laneExternal, words(step.Detail, object)
+	case step.Verb == engine.VerbStart || step.Verb == engine.VerbStop:
+		m.To, m.Text = own, "the process "+step.Verb+"s"
+	case step.Kind == "" && len(step.Changes) == 0 && own == laneUser:
+		m.To = own
+	}
+	if step.Failed || m.Sort == sortRequest && m.To != own {
+		m.Outcome = step.Outcome
+	}
+	if len(step.Changes) > 0 {
+		m.Fields = changedFields(s.Record, step.Changes[0])
+	}
+	if x := step.Exchange; x != nil && len(x.Code) > 0 {
+		m.Code = x.Code[0]
+	}
+	if n := s.repeats[i]; n > 0 {
+		m.Remark = "and " + strconv.Itoa(n) + " more of these"
+	}
+	for _, k := range s.Keys {
+		if slices.Contains(k.Missed, i) {
+			m.Remark = "enqueues nothing; it should have enqueued " + k.Name
+		}
+	}
+	return m
+}
+
+func words(all ...string) string {
+	return strings.Join(slices.DeleteFunc(all, func(s string) bool { return s == "" }), " ")
+}
+
+func parenthesized(text string) string {
+	if text == "" {
+		return ""
+	}
+	return "(" + text + ")"
+}
+
+func formatMicros(us float64) string {
+	return check.FormatTime(time.Duration(us * float64(time.Microsecond)).Round(time.Microsecond))
+}
+
+const (
+	// maxFields is how many changed fields a label names, and maxScalar the longest value that it shows.
+	maxFields = 3
+	maxScalar = 40
+)
+
+// bookkeeping lists the fields that change with every write.
+var bookkeeping = []string{"metadata.managedFields", "metadata.resourceVersion", "metadata.generation"}
+
+// changedFields describes the fields that a write changes. It returns "" for a creation or a deletion.
+func changedFields(r *record.Record, c record.Change) string {
+	if c.Type != engine.Modified || c.Before < 0 || c.After < 0 {
+		return ""
+	}
+	var before, after any
+	if utiljson.Unmarshal(r.Blobs[c.Before], &before) != nil || utiljson.Unmarshal(r.Blobs[c.After], &after) != nil {
+		return ""
+	}
+	all := fieldChanges("", before, after)
+	if more := len(all) - maxFields; more > 0 {
+		all = append(all[:maxFields], fmt.Sprintf("and %d more", more))
+	}
+	return strings.Join(all, ", ")
+}
+
+func fieldChanges(path string, before, after any) (all []string) {
+	old, wasMap := before.(map[string]any)
+	now, isMap := after.(map[string]any)
+	switch {
+	case reflect.DeepEqual(before, after) || slices.Contains(bookkeeping, path):
+		return nil
+	case after == nil:
+		return []string{"removes " + path}
+	case isMap && (wasMap || before == nil && len(now) > 0):
+		keys := slices.AppendSeq(slices.Collect(maps.Keys(old)), maps.Keys(now))
+		slices.Sort(keys)
+		for _, key := range slices.Compact(keys) {
+			all = append(all, fieldChanges(strings.TrimPrefix(path+"."+key, "."), old[key], now[key])...)
+		}
+		return all
+	}
+	switch after.(type) {
+	case string, int64, float64, bool:
+		if text := fmt.Sprint(after); text != "" && len(text) <= maxScalar {
+			return []string{path + " = " + text}
+		}
+	}
+	return []string{"sets " + path}
+}
