@@ -170,6 +170,9 @@ func (b *builder) replacements(changes []patchedFile) (replace, names map[string
 			return nil, nil, err
 		}
 	}
+	if err := b.importHandlers(put); err != nil {
+		return nil, nil, err
+	}
 	for path, text := range b.runtimeFiles {
 		if err := put(path, text, path+" (patched runtime)"); err != nil {
 			return nil, nil, err

@@ -62,7 +62,7 @@ func (t *Tree) injectedFiles(b *binding) (map[string][]byte, error) {
 		// go.mod is.
 		files[name] = slices.Concat([]byte("//go:build "+oldestGo+"\n\n"), text)
 	}
-	return files, nil
+	return files, t.addHandlers(files)
 }
 
 // injectedPath returns the import path of an injected package within a module.
