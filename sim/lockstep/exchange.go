@@ -29,6 +29,9 @@ func newExchange(p *process) *exchange {
 func (x *exchange) wait(ctx context.Context) (Action, error) {
 	select {
 	case a := <-x.reply:
+		if r := x.process.run; reportsVisits && r.options.Callers {
+			r.visitCaller()
+		}
 		return a, nil
 	case <-ctx.Done():
 		x.cancel()

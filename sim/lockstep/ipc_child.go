@@ -44,8 +44,9 @@ type child struct {
 	waitErr     error         // result of cmd.Wait; valid once ended is closed
 }
 
-// startChild starts the command and waits for its first frame.
-func startChild(cmd *exec.Cmd, inPod bool, as launch) (*child, error) {
+// startChild starts the command and waits for its first frame. output, if not nil, receives a copy
+// of the child's output.
+func startChild(cmd *exec.Cmd, inPod bool, as launch, output io.Writer) (*child, error) {
 	fromParent, to, err := os.Pipe()
 	if err != nil {
 		return nil, err
@@ -59,6 +60,7 @@ func startChild(cmd *exec.Cmd, inPod bool, as launch) (*child, error) {
 	defer toParent.Close()
 	c := &child{cmd: cmd, launch: as, wire: newWire(newFastPipe(from), newFastPipe(to)), from: from, to: to, ended: make(chan struct{})}
 	cmd.ExtraFiles = []*os.File{fromParent, toParent} // the child inherits these as fdFromParent and fdToParent
+	c.output.copy = output
 	cmd.Stdout, cmd.Stderr = &c.output, &c.output
 	cmd.WaitDelay = drainTimeout
 	if cmd.SysProcAttr == nil {

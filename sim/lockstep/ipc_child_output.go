@@ -2,6 +2,7 @@ package lockstep
 
 import (
 	"bytes"
+	"io"
 	"regexp"
 	"strings"
 	"sync"
@@ -16,13 +17,17 @@ const (
 
 // An outputTail keeps the last bytes that a child wrote.
 type outputTail struct {
-	mu  sync.Mutex
-	buf []byte
+	mu   sync.Mutex
+	buf  []byte
+	copy io.Writer // receives everything; may be nil
 }
 
 func (t *outputTail) Write(p []byte) (int, error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+	if t.copy != nil {
+		_, _ = t.copy.Write(p) // a broken copy must not break the child's pipe
+	}
 	t.buf = append(t.buf, p...)
 	if over := len(t.buf) - keptOutput; over > keptOutput {
 		t.buf = append(t.buf[:0], t.buf[over:]...)

@@ -44,7 +44,7 @@ func TestGrandchildrenAreKilled(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer pipe.Close()
-	if _, err := startChild(exec.Command("sh", "-c", `exec >"$0" 2>&1; echo started; sleep 60 3>&- 4>&- &`, path), false, launch{}); err == nil {
+	if _, err := startChild(exec.Command("sh", "-c", `exec >"$0" 2>&1; echo started; sleep 60 3>&- 4>&- &`, path), false, launch{}, nil); err == nil {
 		t.Fatal("want an error, as a shell serves no runs")
 	}
 	if err := pipe.SetReadDeadline(time.Now().Add(10 * time.Second)); err != nil {

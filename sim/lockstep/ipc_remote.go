@@ -1,6 +1,7 @@
 package lockstep
 
 import (
+	"io"
 	"os/exec"
 	"slices"
 	"sync"
@@ -22,6 +23,9 @@ type Remote struct {
 	// Seeded means that the programs are built with the patched runtime. Others ignore
 	// Options.StreamedLists, because the order of their maps differs from run to run.
 	Seeded bool
+	// Output, if not nil, receives what the children write to standard output and standard error.
+	// Several children may write at once.
+	Output io.Writer
 
 	mu       sync.Mutex
 	idle     []*child
@@ -76,7 +80,7 @@ func (r *Remote) take(as launch) (*child, error) {
 func (r *Remote) start(as launch) (*child, error) {
 	cmd := r.Command()
 	cmd.Env = append(cmd.Environ(), r.env[as]...)
-	c, err := startChild(cmd, r.Once, as)
+	c, err := startChild(cmd, r.Once, as, r.Output)
 	if err != nil {
 		return c, err
 	}

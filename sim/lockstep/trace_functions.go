@@ -22,6 +22,9 @@ var callTrace struct {
 
 // Ran records entry to a function, given as its location and name.
 func Ran(function string) {
+	if reportsVisits {
+		visitFunction(function)
+	}
 	callTrace.Lock()
 	defer callTrace.Unlock()
 	if !callTrace.once[function] && inTracedBubble() {
