@@ -28,6 +28,8 @@ type Config struct {
 	Cache string
 	// Progress receives messages about downloads and slow builds. It may be nil.
 	Progress io.Writer
+	// Debug, if not nil, builds for a debugger.
+	Debug *Debug
 }
 
 // A Subject is a controller in its own source tree, built with each of several patch sets.
@@ -100,6 +102,10 @@ func Open(c Config) (*Subject, error) {
 		return nil, err
 	}
 	s.builder = &builder{tree: &tree, binding: bound, cache: stored, key: key, sources: sync.OnceValues(tree.sources)}
+	if c.Debug != nil {
+		s.builder.tree.debug = &debugBuild{Debug: *c.Debug}
+		s.builder.key += fmt.Sprintf(" debug %q %q", tree.Dir, bound.path) // the binary holds these paths
+	}
 	if c.PlainGo && s.runsMain() {
 		return nil, errors.New("--plain-go: a program's own main function runs only with the patched Go runtime: remove the flag, or write a binding that starts the controllers (see: vmreplay bind)")
 	}
@@ -143,10 +149,10 @@ func (s *Subject) Build(sets []Set) error {
 		if s.remotes[set.Name] != nil {
 			continue
 		}
-		binary, made, err := s.builder.build(set, s.Patches)
+		binary, made, err := s.build(set)
 		if errors.Is(err, errPatchedRuntime) {
 			if err = s.fallBackToPlainGo(err); err == nil {
-				binary, made, err = s.builder.build(set, s.Patches)
+				binary, made, err = s.build(set)
 			}
 		}
 		if err != nil {
@@ -159,6 +165,9 @@ func (s *Subject) Build(sets []Set) error {
 			Isolate: s.isolate, Once: s.builder.binding.runsMain, Seeded: s.builder.runtimeFiles != nil,
 			Command: func() *exec.Cmd { return s.command(binary) },
 		}
+		if s.builder.tree.debug != nil {
+			remote.Output = s.builder.tree.debug.Output
+		}
 		if _, err := remote.Programs(); err != nil {
 			return fmt.Errorf("patch set %s: the test binary of %s does not run: %w", set.Name, s.builder.tree.Package, err)
 		}
@@ -167,12 +176,25 @@ func (s *Subject) Build(sets []Set) error {
 	return nil
 }
 
+// build returns the binary for a patch set, and whether it had to be built.
+func (s *Subject) build(set Set) (binary string, made bool, err error) {
+	if debug := s.builder.tree.debug; debug != nil {
+		if debug.patched, err = apply(s.builder.tree.Dir, set.patches(s.Patches)); err != nil {
+			return "", false, err
+		}
+	}
+	return s.builder.build(set, s.Patches)
+}
+
 // command returns the command that starts a child in its package's directory, as go test does.
 func (s *Subject) command(binary string) *exec.Cmd {
 	cmd := exec.Command(binary, "-test.run=^"+s.builder.binding.test+"$", "-test.timeout=0")
 	cmd.Dir = s.builder.tree.packageDir()
 	if s.pod != "" {
 		cmd.Env = append(cmd.Environ(), lockstep.EnvPod+"="+s.pod)
+	}
+	if s.builder.tree.debug != nil {
+		cmd.Env = append(cmd.Environ(), lockstep.EnvVisits+"=1")
 	}
 	return cmd
 }

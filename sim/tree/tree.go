@@ -50,6 +50,8 @@ type Tree struct {
 	stallTimeout time.Duration
 	// stalled is the error of a download that timed out. Later downloads return it at once.
 	stalled error
+	// debug is set if the tree is built for a debugger.
+	debug *debugBuild
 }
 
 // module holds the fields of go list that the overlay needs.

@@ -31,6 +31,8 @@ type Trees struct {
 	Warnings, Progress io.Writer
 	// Shared, if set, keeps the tree open between plans.
 	Shared *SharedTree
+	// Debug, if set, builds the trees for a debugger.
+	Debug *tree.Debug
 }
 
 // Flags returns the flags that select the same trees, quoted for a shell.
@@ -101,7 +103,7 @@ func (t *Trees) Config() (*project.Tree, error) {
 	if len(t.As) > 0 {
 		c.As = t.As
 	}
-	c.Progress = t.Progress
+	c.Progress, c.Debug = t.Progress, t.Debug
 	if c.Binding == "" && c.Main == nil {
 		return nil, errors.New("--binding: expected the test file that builds the controller, found nothing: vmreplay bind writes one to start from")
 	}

@@ -1,0 +1,163 @@
+package tree
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"io"
+	"maps"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+)
+
+// Debug configures a build for a debugger. The tree's own packages are compiled without
+// optimization, with debug information and with absolute paths. Its dependencies come from the build
+// cache, as in a normal build. The children report lockstep.Visits.
+type Debug struct {
+	// Output receives what the children write to standard output and standard error. It may be nil.
+	Output io.Writer
+}
+
+// debugBuild is the state of a tree that is built for a debugger.
+type debugBuild struct {
+	Debug
+	patched []patchedFile // the changes of the patch set that is being built
+}
+
+// described are the dependencies that need debug information too: the runtime, in which a debugger
+// finds the goroutines, and the packages of the types that most values of error and context.Context
+// have.
+var described = []string{"runtime", "errors", "fmt", "context", "net/url", "k8s.io/apimachinery/pkg/api/errors"}
+
+// substituteScript is a -toolexec wrapper that appends the file $1 to the linker's list of packages,
+// in which the last entry for a package wins.
+const substituteScript = `extra=$1
+shift
+case $1 in */link)
+	for arg; do
+		if [ "$previous" = -importcfg ]; then cat "$extra" >>"$arg" || exit; fi
+		previous=$arg
+	done
+esac
+exec "$@"
+`
+
+// debugFlags returns the flags that turn a build into one for a debugger, or nil for a normal build.
+// flags are the build's other flags, which these must follow.
+func (b *builder) debugFlags(flags []string, replace map[string]string) ([]string, error) {
+	if b.tree.debug == nil {
+		return nil, nil
+	}
+	modules, err := b.tree.ownModules()
+	if err != nil {
+		return nil, err
+	}
+	paths, err := b.sourcePaths(replace, modules)
+	if err != nil {
+		return nil, err
+	}
+	toolexec, err := b.substituteDescribed(flags)
+	if err != nil {
+		return nil, err
+	}
+	all := []string{toolexec, "-ldflags=" + linkerFlags(append(strings.Fields(os.Getenv("GOFLAGS")), flags...)) + " -s=false -w=false -compressdwarf=false"}
+	// The last pattern that matches a package wins, and its -trimpath replaces the go command's.
+	for _, module := range slices.Sorted(maps.Keys(modules)) {
+		all = append(all, "-gcflags="+module+"/...=-N -l -trimpath=")
+	}
+	for _, pkg := range slices.Sorted(maps.Keys(paths)) {
+		all = append(all, "-gcflags="+pkg+"=-N -l "+quoteFlag("-trimpath="+strings.Join(paths[pkg], ";")))
+	}
+	return all, nil
+}
+
+// linkerFlags returns the value of the last -ldflags among the flags of a go command.
+func linkerFlags(flags []string) (value string) {
+	for _, flag := range flags {
+		if v, ok := strings.CutPrefix(strings.TrimLeft(flag, "-"), "ldflags="); ok {
+			value = v
+		}
+	}
+	return value
+}
+
+// quoteFlag quotes a word within the value of -gcflags or -toolexec.
+func quoteFlag(word string) string {
+	if strings.Contains(word, "'") {
+		return `"` + word + `"`
+	}
+	return "'" + word + "'"
+}
+
+// ownModules returns the directories of the main modules, and of those that go.mod replaces with a
+// directory, by module path.
+func (t *Tree) ownModules() (map[string]string, error) {
+	const own = `{{with .Module}}{{if or .Main (and .Replace (not .Replace.Version))}}{{.Path}} {{.Dir}}{{end}}{{end}}`
+	out, err := t.run(slices.Concat([]string{"list", "-e", "-deps", "-f", own}, t.buildFlags(), []string{"."})...)
+	modules := map[string]string{}
+	for line := range strings.Lines(string(out)) {
+		if module, dir, ok := strings.Cut(strings.TrimSuffix(line, "\n"), " "); ok {
+			modules[module] = dir
+		}
+	}
+	return modules, err
+}
+
+// sourcePaths returns the compiler's -trimpath rules for the own packages that have files in the
+// overlay, by import path. They give each file the absolute path of the text that the user should see,
+// so a debugger needs no path mapping.
+func (b *builder) sourcePaths(replace, modules map[string]string) (map[string][]string, error) {
+	shown := map[string]string{}
+	for _, c := range b.tree.debug.patched {
+		file, err := b.cache.file(filepath.Base(c.path), c.content)
+		if err != nil {
+			return nil, err
+		}
+		shown[filepath.Join(b.tree.Dir, c.path)] = file
+	}
+	if binding, err := filepath.Abs(b.binding.path); err == nil && !b.binding.runsMain {
+		shown[filepath.Join(b.module.packageDir, b.binding.fileName())] = binding
+	}
+	rules := map[string][]string{}
+	for _, file := range slices.Sorted(maps.Keys(replace)) {
+		if pkg := importPathOf(filepath.Dir(file), modules); pkg != "" && replace[file] != "" {
+			rules[pkg] = append(rules[pkg], replace[file]+"=>"+cmp.Or(shown[file], file))
+		}
+	}
+	return rules, nil
+}
+
+// importPathOf returns the import path of a directory in the innermost of the modules, or "".
+func importPathOf(dir string, modules map[string]string) (importPath string) {
+	innermost := ""
+	for module, root := range modules {
+		if rel, err := filepath.Rel(root, dir); err == nil && filepath.IsLocal(rel) && len(root) > len(innermost) {
+			importPath, innermost = path.Join(module, filepath.ToSlash(rel)), root
+		}
+	}
+	return importPath
+}
+
+// substituteDescribed compiles the described packages with debug information, and returns the flag
+// that makes the linker use them. Debug information does not change what a package exports, so its
+// importers fit both forms. With -gcflags, the go command would compile them all again.
+func (b *builder) substituteDescribed(flags []string) (string, error) {
+	var entries bytes.Buffer
+	for _, pkg := range described { // one at a time, because they import each other
+		const entry = `{{if .Export}}packagefile {{.ImportPath}}={{.Export}}{{end}}`
+		out, err := b.tree.run(slices.Concat([]string{"list", "-e", "-export", "-f", entry}, flags, []string{"-gcflags=" + pkg + "=-dwarf=true", pkg})...)
+		if err != nil {
+			return "", err
+		}
+		entries.Write(out)
+	}
+	extra, err := b.cache.file("importcfg", entries.Bytes())
+	if err != nil {
+		return "", err
+	}
+	script, err := b.cache.file("link.sh", []byte(substituteScript))
+	return fmt.Sprintf("-toolexec=sh %s %s", quoteFlag(script), quoteFlag(extra)), err
+}
