@@ -39,7 +39,7 @@ func (e *Engine) admit(a *lockstep.Arrival) {
 		e.forget(a.ID)
 	case lockstep.Note:
 		if a.Source == lockstep.SourceCode {
-			e.trace.Ran = append(e.trace.Ran, Ran{Process: a.Process, At: e.now, After: len(e.trace.Steps), Functions: a.Callers})
+			e.admitCode(a.Process, a.Callers)
 			return
 		}
 		if a.Source == lockstep.SourceRecovered {

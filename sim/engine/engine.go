@@ -42,6 +42,8 @@ type Engine struct {
 	step  *Step       // the current step
 	stop  Stop
 	ended bool
+
+	waypoints map[string]*Waypoint // caches decodeWaypoint
 }
 
 // A counter counts the decisions that share a Point.Name.

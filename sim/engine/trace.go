@@ -73,6 +73,8 @@ type Ran struct {
 	At        time.Duration
 	After     int // the number of steps in the trace before these functions ran
 	Functions []string
+	// Path lists the waypoints that the code passed in that time, each once, in order.
+	Path []*Waypoint
 }
 
 // A Trace is the complete record of a run.
