@@ -8,8 +8,12 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/diagnose"
 	"github.com/vmreplay/vmreplay/sim/internal/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 )
+
+// Guessed is the topic of the list of guesses.
+const Guessed Topic = "guessed"
 
 // A Guess is an input that try chose although the repository does not state it: an object, an answer, a
 // flag. One of Object, Stub, Always and Used says which runs depend on it.
@@ -46,6 +50,17 @@ func (s *session) guess(g Guess) {
 		text += ", " + g.Why
 	}
 	s.notify(cmp.Or(g.Topic, Assumed), text, g.Details...)
+}
+
+// reportGuesses lists the guesses in the summary.
+func (s *session) reportGuesses() {
+	var lines []string
+	for _, g := range s.guesses {
+		lines = append(lines, g.Text)
+	}
+	if len(lines) > 0 {
+		s.notify(Guessed, finding.Plural(len(lines), "input")+" that the repository does not state", lines...)
+	}
 }
 
 // guessesUsed returns the guesses that a run depended on, in the order in which they were made.

@@ -30,7 +30,9 @@ func (s *session) repair(sc *workload.Scenario, r *sim.Result, missing *missingC
 func (s *session) supplyObjects(sc *workload.Scenario, r *sim.Result) bool {
 	added := diagnose.Supply(s.operator, sc.Sample, sc.Previous, r.Trace)
 	for _, a := range added {
-		if s.firstTime([2]any{a.Reason, a.Object}) && s.firstTime(a.String()) { // several objects may give the same line
+		if a.Reason == diagnose.Reference { // its content is made up
+			s.guess(Guess{Topic: Added, Text: a.Object.String(), Why: "which the " + a.SampleKind + " refers to", Object: a.Object})
+		} else if s.firstTime([2]any{a.Reason, a.Object}) && s.firstTime(a.String()) { // several objects may give the same line
 			s.notify(Added, a.String())
 		}
 	}
