@@ -97,13 +97,18 @@ func (b *builder) compile(replace map[string]string, out string) (overlay string
 	if overlay, err = b.overlay(replace); err != nil {
 		return "", err
 	}
-	args := []string{"test", "-c", "-vet=off", "-overlay=" + overlay, "-o=" + out}
+	args := []string{"-overlay=" + overlay}
 	for _, lean := range []string{"-ldflags=-s -w", "-gcflags=all=-dwarf=false"} { // stack traces need no debug information, and omitting it halves the link time
 		if name, _, _ := strings.Cut(lean, "="); !b.userSetsFlag(name) {
 			args = append(args, lean)
 		}
 	}
-	_, err = b.tree.run(slices.Concat(args, b.tree.buildFlags(), flags, []string{"."})...)
+	args = slices.Concat(args, b.tree.buildFlags(), flags)
+	debug, err := b.debugFlags(args, replace)
+	if err != nil {
+		return overlay, err
+	}
+	_, err = b.tree.run(slices.Concat([]string{"test", "-c", "-vet=off", "-o=" + out}, args, debug, []string{"."})...)
 	return overlay, err
 }
 
