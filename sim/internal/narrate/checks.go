@@ -1,0 +1,196 @@
+package narrate
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/story/check"
+)
+
+// crash describes a panic or an exit.
+func (f *Failure) crash() (a finding.Account) {
+	panicked := f.Check.Name == check.NoPanic
+	if i := slices.IndexFunc(f.Run.Exits, func(e sim.Exit) bool { return e.Panicked == panicked }); i >= 0 {
+		e := f.Run.Exits[i]
+		if e.Value == "" {
+			return finding.Account{Title: actor(e.Process) + " exits" + f.after()}
+		}
+		return finding.Account{Title: actor(e.Process) + " panics" + f.after(), Effect: []string{"panic: " + e.Value}}
+	}
+	if recovered := f.Run.Trace.Recovered; panicked && len(recovered) > 0 {
+		a.Title = actor(recovered[0].Process) + " panics" + f.after()
+		a.Effect = []string{"panic: " + recovered[0].Text, "a library recovers the panic, but the work is not done"}
+	}
+	return a
+}
+
+// after returns the scenario's last change as a clause that starts with " after", or "".
+func (f *Failure) after() string {
+	if i := f.lastUserStep(); i < 0 || f.Run.Trace.Steps[i].At > f.Check.At {
+		return ""
+	}
+	return " after " + f.lastEvent()
+}
+
+// denial describes the first request that RBAC denies.
+func (f *Failure) denial() finding.Account {
+	i := slices.IndexFunc(f.Run.Denials, func(d sim.Denial) bool { return !d.Tolerated })
+	if i < 0 {
+		return finding.Account{}
+	}
+	d := &f.Run.Denials[i]
+	role := "a ClusterRole"
+	if d.Namespace != "" {
+		role = "a role that applies in namespace " + d.Namespace
+	}
+	return finding.Account{
+		Title:   fmt.Sprintf("%s lacks the permission to %s", actor(d.Process), d.Permission),
+		Effect:  []string{action(&engine.Step{Point: d.Point}) + " fails with 403 Forbidden"},
+		Conduct: d.Causes,
+		Remedy:  "add " + d.Permission.Rule() + " to " + role,
+	}
+}
+
+// duplicate describes the create that exceeds a bound on the number of objects.
+func (f *Failure) duplicate() finding.Account {
+	i := f.lastStep(func(s *engine.Step) bool { return s.Point == f.Check.After && changes(s) && s.Changes[0].After != nil })
+	if i < 0 {
+		return finding.Account{}
+	}
+	made := f.Run.Trace.Steps[i].Changes[0]
+	owner := ownerOf(made.After)
+	var names []string
+	for ref, r := range f.objects(i + 1) {
+		if ref.Kind == made.Ref.Kind && ref.Namespace == made.Ref.Namespace && ownerOf(r) == owner && metadata(r).GetDeletionTimestamp() == nil {
+			names = append(names, ref.Name)
+		}
+	}
+	slices.Sort(names)
+	kind := kindOf(made.Ref.Kind)
+	a := finding.Account{Title: actor(f.Check.After.Process) + " creates one " + kind + " too many"}
+	if owner != "" {
+		a.Title = owner + " gets one " + kind + " too many"
+		a.Effect = []string{fmt.Sprintf("%s owns %s at once: %s", owner, finding.Plural(len(names), kind+" object"), enumerate(names))}
+	}
+	if metadata(made.After).GetGenerateName() != "" {
+		a.Remedy = "use a fixed name instead of generateName, so that a second create fails"
+	}
+	return a
+}
+
+func metadata(r engine.Revision) *unstructured.Unstructured {
+	return &unstructured.Unstructured{Object: r.Content()}
+}
+
+// ownerOf names the first owner of an object, or returns "".
+func ownerOf(r engine.Revision) string {
+	for _, owner := range metadata(r).GetOwnerReferences() {
+		return owner.Kind + " " + owner.Name
+	}
+	return ""
+}
+
+// stuckDeletion describes the objects that finalizers keep at the end of the run.
+func (f *Failure) stuckDeletion() (a finding.Account) {
+	objects := f.objects(len(f.Run.Trace.Steps))
+	for _, ref := range slices.SortedFunc(maps.Keys(objects), func(a, b engine.Ref) int { return cmp.Compare(a.String(), b.String()) }) {
+		if m := metadata(objects[ref]); m.GetDeletionTimestamp() != nil && len(m.GetFinalizers()) > 0 {
+			a.Effect = append(a.Effect, nameOf(ref)+" keeps the finalizer "+enumerate(m.GetFinalizers()))
+			if a.Title == "" {
+				a.Title = "the deletion of " + nameOf(ref) + " never finishes"
+				a.Conduct, a.Remedy = f.reaction(ref, false)
+			}
+		}
+	}
+	return a
+}
+
+// growth describes an operator that keeps creating objects.
+func (f *Failure) growth() (a finding.Account) {
+	if i := f.lastStep(func(s *engine.Step) bool {
+		return f.isTested(s.Point.Process) && changes(s) && s.Changes[0].Type == engine.Added
+	}); i >= 0 {
+		s := &f.Run.Trace.Steps[i]
+		a.Title = actor(s.Point.Process) + " never stops creating " + kindOf(s.Changes[0].Ref.Kind) + " objects"
+	}
+	return a
+}
+
+// writeLoop describes an operator that keeps changing an object.
+func (f *Failure) writeLoop() (a finding.Account) {
+	if s := f.mostFrequent(changes); s != nil {
+		a.Title = actor(s.Point.Process) + " never stops " + action(s)
+		if fields := changedFields(s.Changes[0]); len(fields) > 0 {
+			a.Conduct = []string{"the repeated write changes " + enumerate(fields)}
+			a.Remedy = "write only what differs, and derive no value from the time, a counter or map order"
+		}
+	}
+	return a
+}
+
+// hotLoop describes an operator that repeats its work without a pause.
+func (f *Failure) hotLoop() finding.Account {
+	a := f.writeLoop()
+	s := cmp.Or(f.mostFrequent(changes), f.mostFrequent(func(s *engine.Step) bool { return gerunds[s.Point.Verb] != "" }))
+	if a.Title = f.operator() + " is in a hot loop"; s != nil {
+		a.Title += ", " + action(s)
+	}
+	return a
+}
+
+// recentSteps is how many of the last steps show what a loop repeats.
+const recentSteps = 200
+
+// mostFrequent returns the last instance of the step that the operator repeats most at the end of the run,
+// among those that satisfy is. It returns nil if none repeats.
+func (f *Failure) mostFrequent(is func(*engine.Step) bool) (most *engine.Step) {
+	steps := f.Run.Trace.Steps
+	counts := map[string]int{}
+	for i := max(len(steps)-recentSteps, 0); i < len(steps); i++ {
+		if s := &steps[i]; f.isTested(s.Point.Process) && is(s) {
+			name := s.Point.Name()
+			if counts[name]++; counts[name] >= minRetries && (most == nil || counts[name] >= counts[most.Point.Name()]) {
+				most = s
+			}
+		}
+	}
+	return most
+}
+
+// changedFields returns the paths of the fields that an update changes, without those that the server keeps.
+func changedFields(c engine.Change) (paths []string) {
+	if c.Before == nil || c.After == nil {
+		return nil
+	}
+	var walk func(path string, before, after any)
+	walk = func(path string, before, after any) {
+		old, wasMap := before.(map[string]any)
+		now, isMap := after.(map[string]any)
+		oldItems, _ := before.([]any)
+		items, _ := after.([]any)
+		switch {
+		case path == ".metadata.resourceVersion" || path == ".metadata.generation" || path == ".metadata.managedFields":
+		case wasMap && isMap:
+			keys := slices.AppendSeq(slices.Collect(maps.Keys(old)), maps.Keys(now))
+			slices.Sort(keys)
+			for _, key := range slices.Compact(keys) {
+				walk(path+"."+key, old[key], now[key])
+			}
+		case len(items) > 0 && len(items) == len(oldItems):
+			for i := range items {
+				walk(fmt.Sprintf("%s[%d]", path, i), oldItems[i], items[i])
+			}
+		case fmt.Sprint(before) != fmt.Sprint(after):
+			paths = append(paths, path[1:])
+		}
+	}
+	walk("", c.Before.Content(), c.After.Content())
+	return paths
+}

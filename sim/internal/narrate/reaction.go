@@ -1,0 +1,79 @@
+package narrate
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/lockstep"
+)
+
+// reaction says what the operator does about a wrong object after the scenario's last change, and suggests a
+// fix if that points to one. inField reports that the object exists, and only a field is wrong. Under faults
+// the comparison with a passing run says more, so reaction then names only an error that persists.
+func (f *Failure) reaction(wrong engine.Ref, inField bool) (conduct []string, remedy string) {
+	from, who := f.lastUserStep(), f.operator()
+	steps := f.Run.Trace.Steps
+	if failure := f.lastingError(from); failure != "" {
+		return []string{failure}, ""
+	}
+	if from < 0 || len(f.Faults) > 0 {
+		return nil, ""
+	}
+	changed := steps[from].Changes[0].Ref
+	if !f.reconcilesAfter(from) {
+		remedy = "watch the " + kindOf(changed.Kind) + " with Owns or Watches, and let no predicate drop this event"
+		if f.lastStep(func(s *engine.Step) bool {
+			return f.isTested(s.Point.Process) && s.Point.Verb == "watch" && s.Point.Kind == changed.Kind
+		}) < 0 {
+			return []string{fmt.Sprintf("%s does not watch %s objects, so no reconcile follows", who, kindOf(changed.Kind))}, remedy
+		}
+		return []string{fmt.Sprintf("%s receives the event for %s, but no reconcile follows", who, nameOf(changed))}, remedy
+	}
+	written := f.lastStep(func(s *engine.Step) bool {
+		return f.isTested(s.Point.Process) && slices.ContainsFunc(s.Changes, func(c engine.Change) bool { return c.Ref == wrong })
+	})
+	switch {
+	case written < from:
+		return []string{fmt.Sprintf("%s reconciles after that, but does not write %s", who, nameOf(wrong))}, ""
+	case inField:
+		return []string{fmt.Sprintf("%s writes %s after that, but does not correct this field", who, nameOf(wrong))}, ""
+	}
+	return nil, ""
+}
+
+// reconcilesAfter reports whether the operator takes a key from a queue or sends a request after a step.
+func (f *Failure) reconcilesAfter(step int) bool {
+	for _, n := range f.Run.Trace.Notes {
+		if n.After > step && n.Op == lockstep.QueueGet && f.isTested(n.Process) {
+			return true
+		}
+	}
+	return step < f.lastStep(func(s *engine.Step) bool {
+		return f.isTested(s.Point.Process) && s.Point.Kind != "Lease" && s.Point.Verb != "watch" && gerunds[s.Point.Verb] != ""
+	})
+}
+
+// minRetries is how often an error must repeat to count as lasting.
+const minRetries = 3
+
+// lastingError describes an error that the operator keeps logging after a step, or returns "".
+func (f *Failure) lastingError(after int) string {
+	var last *engine.Note
+	count := 0
+	for i := range f.Run.Trace.Notes {
+		switch n := &f.Run.Trace.Notes[i]; {
+		case n.After <= after || !f.isTested(n.Process):
+		case n.Source == lockstep.SourceLog && n.Op == "error":
+			last = n
+		case n.Op == lockstep.QueueRateLimited:
+			count++
+		case n.Op == lockstep.QueueForget:
+			count = 0
+		}
+	}
+	if last == nil || count < minRetries {
+		return ""
+	}
+	return "every retry fails: " + last.Text
+}

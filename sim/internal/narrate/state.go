@@ -1,0 +1,114 @@
+package narrate
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/story/check"
+)
+
+// violation describes a state that an oracle rejects.
+func (f *Failure) violation(v *oracle.Violation) finding.Account {
+	d := v.Differences[0]
+	a := finding.Account{Effect: effects(v.Differences)}
+	object, event := nameOf(d.Object), f.lastEvent()
+	a.Conduct, a.Remedy = f.reaction(d.Object, d.Field != "")
+	remedy := ""
+	switch {
+	case v.Oracle == oracle.CleansUp && d.Change == oracle.Recreated:
+		a.Title, a.Conduct = object+" is created again while its owner is being deleted", nil
+		remedy = "create nothing once the owner has a deletionTimestamp"
+	case v.Oracle == oracle.CleansUp && d.Change == oracle.Stuck:
+		a.Title = "the deletion of " + object + " never finishes"
+		remedy = "remove the finalizer on every path, also if what it cleans up is already gone"
+	case v.Oracle == oracle.CleansUp:
+		a.Title, remedy = object+" is left behind after "+event, "give it an owner reference, or delete it in a finalizer"
+	case v.Oracle == oracle.RestartChangesNothing:
+		a.Title = "only a restart of " + f.operator() + " brings " + object + " up to date"
+	case v.Oracle == oracle.Repairs && d.Field == "" && d.Change == oracle.Missing:
+		a.Title = object + " is not created again once it is gone"
+	case v.Oracle == oracle.Repairs:
+		a.Title = object + " does not recover after " + event
+	case d.Change == oracle.Stuck:
+		a.Title = object + " stays stuck after " + event
+	case d.Field == "" && d.Change == oracle.Extra:
+		a.Title, remedy = object+" is left behind after "+event, "delete the objects that the current spec no longer asks for"
+	case d.Field == "":
+		a.Title = object + " is not created after " + event
+	case d.Change == oracle.Extra:
+		a.Title, remedy = object+" keeps an old value after "+event, "also remove what the current spec no longer has, instead of only adding"
+	default:
+		a.Title, remedy = object+" is not updated after "+event, "compare and set this field in every reconcile, not only at creation"
+	}
+	if a.Remedy == "" {
+		a.Remedy = remedy
+	}
+	return a
+}
+
+// lastEvent describes the last change that the scenario makes, as a clause: "Node a changes".
+func (f *Failure) lastEvent() string {
+	i := f.lastUserStep()
+	if i < 0 {
+		return "the start"
+	}
+	s := &f.Run.Trace.Steps[i]
+	switch c := s.Changes[0]; {
+	case c.After == nil || s.Point.Verb == "delete":
+		return nameOf(c.Ref) + " is deleted"
+	case c.Before == nil:
+		return nameOf(c.Ref) + " is created"
+	default:
+		return nameOf(c.Ref) + " changes"
+	}
+}
+
+func (f *Failure) lastUserStep() int {
+	return f.lastStep(func(s *engine.Step) bool { return s.Point.Process == engine.User && changes(s) })
+}
+
+// finalState describes an end state that differs from the recorded one.
+func (f *Failure) finalState(ends *check.Ends) finding.Account {
+	objects := f.objects(len(f.Run.Trace.Steps))
+	var all []oracle.Difference
+	for _, m := range ends.Mismatches(func(kind, key string) map[string]any {
+		if r := objects[engine.ParseKey(kind, key)]; r != nil {
+			return r.Content()
+		}
+		return nil
+	}) {
+		d := oracle.Difference{Object: m.Object, Field: m.Field, Change: oracle.Changed, Expected: m.Expected, Found: m.Found}
+		if m.Found == nil {
+			d.Change = oracle.Missing
+		}
+		all = append(all, d)
+	}
+	if len(all) == 0 {
+		return finding.Account{}
+	}
+	slices.SortStableFunc(all, func(a, b oracle.Difference) int { return min(len(a.Field), 1) - min(len(b.Field), 1) }) // missing objects first
+	d := all[0]
+	a := finding.Account{Title: nameOf(d.Object) + " ends in the wrong state", Effect: effects(all)}
+	if text, ok := d.Found.(string); ok && d.Field == "status.phase" {
+		a.Title = fmt.Sprintf("%s stays %q", nameOf(d.Object), text)
+	} else if d.Field == "" {
+		a.Title = nameOf(d.Object) + " is missing in the end"
+	}
+	a.Conduct, a.Remedy = f.reaction(d.Object, d.Field != "")
+	return a
+}
+
+// effects describes the first differences.
+func effects(differences []oracle.Difference) (lines []string) {
+	for _, d := range differences[:min(len(differences), maxItems)] {
+		d.Object = engine.Ref{Kind: kindOf(d.Object.Kind), Name: d.Object.Name}
+		lines = append(lines, d.String())
+	}
+	if more := len(differences) - maxItems; more > 0 {
+		lines[maxItems-1] += fmt.Sprintf(" (and %s)", finding.Plural(more, "more difference"))
+	}
+	return lines
+}

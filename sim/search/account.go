@@ -1,0 +1,28 @@
+package search
+
+import (
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/narrate"
+	"github.com/vmreplay/vmreplay/sim/story/check"
+	"github.com/vmreplay/vmreplay/sim/story/fault"
+)
+
+// An Account is what the failing run says about a finding, in words for people.
+type Account = finding.Account
+
+// account describes a failing run, which it compares with the player's reference run.
+func (p *Player) account(failing *sim.Result, schedule fault.Schedule) Account {
+	failure := narrate.Failure{Run: failing, Check: p.analyzer.FirstFailed(failing), Faults: schedule}
+	failure.Write, failure.Omitted = p.analyzer.DifferingWrite(failing)
+	return failure.Account()
+}
+
+// AccountOf describes a check that fails in a scenario as it is written.
+func AccountOf(r *sim.Result, failed *check.Result) Account {
+	failure := narrate.Failure{Run: r, Check: failed}
+	for _, injected := range r.Story.Schedule {
+		failure.Faults = append(failure.Faults, injected.Fault)
+	}
+	return failure.Account()
+}
