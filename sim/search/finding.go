@@ -98,6 +98,7 @@ func (s *Search) addFinding(f *failure) {
 	}
 	found.difference, _ = near.analyzer.Difference(final)
 	found.Why = near.analyzer.Explain(final, small, c, found.Code, !s.stopped())
+	found.Account = near.account(final, small)
 	if s.o.Found != nil {
 		s.o.Found(&found)
 	}

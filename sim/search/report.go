@@ -142,6 +142,8 @@ type Finding struct {
 	Also []Way `json:"also,omitempty"`
 	// Marked is the one source line to show. Its File is empty if none is known.
 	Marked Mark `json:"marked,omitzero"`
+	// Account describes the failing run for people.
+	Account Account `json:"account,omitzero"`
 
 	difference Difference // how the failing run differs from the most similar passing run
 	reduced    reduction

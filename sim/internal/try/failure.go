@@ -100,7 +100,7 @@ func faultFreeFinding(r *sim.Result, c *check.Result, processes ...string) *sear
 		Cause: search.FaultFreeCause(c), Runs: 1, Message: withoutHarness(c.Message), Until: r.Story.Until.String(),
 		Schedule: fault.Schedule{}, Story: []string{}, Why: []string{}, Code: search.Code{},
 	}
-	f.ID = f.Cause.ID()
+	f.ID, f.Account = f.Cause.ID(), search.AccountOf(r, c)
 	if c.Name != check.TimelineHappens { // otherwise the user's action failed, not the operator's code
 		under := map[string]bool{}
 		for _, p := range processes {
