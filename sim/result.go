@@ -58,6 +58,7 @@ const (
 	IgnoredSetting      = world.IgnoredSetting      // a setting configures a fake that a real program replaces
 	ToleratedDenial     = world.ToleratedDenial     // RBAC denied a read, and the process went on without it
 	UnusedRBAC          = world.UnusedRBAC          // RBAC is enforced, but no request had a ServiceAccount
+	BrokenApplication   = world.BrokenApplication   // the fake of an application panicked, blocked or replied too much
 )
 
 // A Route is an HTTP, gRPC, SQL or Redis request that no stub answered, as an Advice lists it: a

@@ -23,6 +23,11 @@ type Config struct {
 	Call func(process, system, op string, args []string) ([]byte, error)
 	// Systems answers HTTP requests to hosts other than the API server. It may be nil.
 	Systems func(*Request) *Response
+	// Callee returns the name, from PodCallee, of the faked pod that such a request is for, or "". It may
+	// be nil.
+	Callee func(*Request) string
+	// RestartCallee makes the containers of that pod exit, and reports whether it did. It may be nil.
+	RestartCallee func(*Request) bool
 	// Local reports whether the client answers a call from its own cache. Such a call takes no
 	// virtual time. It may be nil.
 	Local func(system, op string) bool

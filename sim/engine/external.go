@@ -1,8 +1,10 @@
 package engine
 
 import (
+	"cmp"
 	"net/url"
 	"strings"
+	"time"
 
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
@@ -10,7 +12,32 @@ import (
 // externalPoint returns the name (Point) under which traces and faults refer to a request to a host
 // other than the API server.
 func (r *request) externalPoint() Point {
-	return Point{Process: r.process, Verb: VerbCall, Kind: r.req.Host, Object: r.req.Asked(), Detail: r.req.Method}
+	host := r.req.Host
+	if callee := r.engine.cfg.Callee; callee != nil {
+		host = cmp.Or(callee(r.req), host)
+	}
+	return Point{Process: r.process, Verb: VerbCall, Kind: host, Object: r.req.Asked(), Detail: r.req.Method}
+}
+
+// PodCallee returns the Point.Kind of a call to an application that is faked in a pod: "db@default/db-0:6379".
+func PodCallee(application, address string) string { return application + "@" + address }
+
+// CallsPod reports whether the point is a call to an application that is faked in a pod.
+func (p Point) CallsPod() bool { return p.Verb == VerbCall && strings.Contains(p.Kind, "@") }
+
+// Address returns the host of a call, without the name of the application.
+func (p Point) Address() string { return p.Kind[strings.LastIndexByte(p.Kind, '@')+1:] }
+
+// RestartCallee makes the containers of the pod that a call is for exit, and refuses the call. They are
+// expected to run again after the given duration.
+func (d *Decision) RestartCallee(lasts time.Duration) Outcome {
+	r, ok := d.item.work.(*request)
+	if restart := d.engine.cfg.RestartCallee; !ok || r.req.Host == "" || restart == nil || !restart(r.req) {
+		return d.Run()
+	}
+	d.Applied(lasts)
+	r.reply(lockstep.Action{Kind: lockstep.Fail, Error: lockstep.Refused})
+	return Outcome{Text: lockstep.Refused}
 }
 
 // Asked returns the path without its query, or the SQL statement or Redis command that the path

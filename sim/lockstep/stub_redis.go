@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"syscall"
 )
 
 // MethodRedis is the method of a request that carries a command for Redis or a compatible server.
@@ -43,7 +44,8 @@ func (r relay) serveRedis(conn net.Conn, read *bufio.Reader) {
 		}
 	}()
 	for command := range commands {
-		if _, err := conn.Write(r.redis(command)); err != nil {
+		reply := r.redis(command)
+		if _, err := conn.Write(reply); err != nil || reply == nil {
 			return
 		}
 	}
@@ -77,7 +79,7 @@ func redisLength(from *bufio.Reader, prefix byte) (int, error) {
 }
 
 // redis returns the reply to a command. It answers connection commands itself and passes the others
-// to the scenario's stub.
+// to the scenario's stub. It returns nil if the server is gone.
 func (r relay) redis(command []string) []byte {
 	if len(command) == 0 {
 		return []byte("-ERR expected a command\r\n")
@@ -90,7 +92,14 @@ func (r relay) redis(command []string) []byte {
 	case "AUTH", "SELECT", "CLIENT", "QUIT", "READONLY":
 		return []byte("+OK\r\n")
 	}
-	answer, err := r.network.askStub(context.Background(), MethodRedis, r.address, strings.Join(command, " "), nil)
+	args := make([]any, len(command))
+	for i := range command {
+		args[i] = command[i]
+	}
+	answer, err := r.network.askStub(context.Background(), MethodRedis, r.address, strings.Join(command, " "), args)
+	if errors.Is(err, syscall.ECONNREFUSED) {
+		return nil
+	}
 	var failure *statusError // errors.AsType needs Go 1.26
 	if errors.As(err, &failure) && failure.status == http.StatusNotFound && failure.text == "" {
 		return []byte("$-1\r\n")

@@ -39,35 +39,46 @@ func (n *network) dialStub(ctx context.Context, kind, address string) (net.Conn,
 	case calledBy(redisClients...):
 		protocolPath = "/redis"
 	}
-	if err := n.checkReachable(ctx, address, protocolPath); err != nil {
+	opened, err := n.connect(ctx, address, protocolPath)
+	if err != nil {
 		return nil, err
 	}
 	here, there := pipe()
-	go relay{n, address}.serve(there)
+	if opened.Header.Get(StreamID) != "" {
+		go relay{n, address}.stream(there, opened)
+	} else {
+		go relay{n, address}.serve(there)
+	}
 	return here, nil
 }
 
-// checkReachable returns an error unless the scenario has a stub at the address.
-func (n *network) checkReachable(ctx context.Context, address, protocolPath string) error {
+// connect returns an error unless the scenario has a stub or an application at the address.
+func (n *network) connect(ctx context.Context, address, protocolPath string) (*http.Response, error) {
 	r := &http.Request{Method: ToConnect, URL: &url.URL{Scheme: "tcp", Host: address, Path: protocolPath}}
 	answer, err := n.env.Systems().RoundTrip(r.WithContext(ctx))
 	if err == nil && answer.StatusCode != http.StatusOK {
 		err = refused("tcp")
 	}
-	return err
+	return answer, err
+}
+
+// acceptTLS waits for the client's first byte, and returns a connection that terminates TLS if that byte
+// starts a handshake.
+func (r relay) acceptTLS(conn net.Conn) net.Conn {
+	read := bufio.NewReader(conn)
+	const handshake = 22
+	if first, err := read.Peek(1); err != nil || first[0] != handshake {
+		return &peekedConn{conn, read}
+	}
+	return tls.Server(&peekedConn{conn, read}, &tls.Config{GetCertificate: r.certificate, NextProtos: []string{"h2", "http/1.1"}})
 }
 
 // serve serves HTTP/1, HTTP/2 or the Redis protocol on conn, over TLS if the client starts a
 // handshake.
 func (r relay) serve(conn net.Conn) {
+	conn = r.acceptTLS(conn)
 	read := bufio.NewReader(conn)
 	first, err := read.Peek(1)
-	const handshake = 22
-	if err == nil && first[0] == handshake {
-		conn = tls.Server(&peekedConn{conn, read}, &tls.Config{GetCertificate: r.certificate, NextProtos: []string{"h2", "http/1.1"}})
-		read = bufio.NewReader(conn)
-		first, err = read.Peek(1)
-	}
 	if err != nil {
 		conn.Close()
 		return

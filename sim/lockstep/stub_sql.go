@@ -39,8 +39,12 @@ func (s *sqlConnector) Connect(ctx context.Context) (driver.Conn, error) {
 	if address == "" {
 		return conn, err
 	}
-	if err := s.network.checkReachable(ctx, address, "/sql"); err != nil {
+	opened, err := s.network.connect(ctx, address, "/sql")
+	if err != nil {
 		return nil, err
+	}
+	if opened.Header.Get(StreamID) != "" { // a Go handler speaks the database's own protocol
+		return s.original.Connect(ctx)
 	}
 	return &sqlConn{s.network, address}, nil
 }

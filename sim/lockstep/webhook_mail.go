@@ -16,6 +16,8 @@ import (
 type Mail struct {
 	Client *http.Client
 	sent   map[string]*pendingRequest // pending requests, by requestKey
+	// handlers receives the requests to faked applications, which need no Client.
+	handlers handlers
 }
 
 // A pendingRequest is a request whose response has not been collected.

@@ -12,12 +12,16 @@ import (
 type Around struct {
 	// Stages lists files and directories with KWOK stages.
 	Stages []syntax.Name
+	// Neighbours fakes controllers of other programs.
+	Neighbours []Neighbour `json:",omitempty"`
 	// Pods overrides the behaviour of the containers of selected pods.
 	Pods []Pods
 	// Webhooks stubs the webhooks that no running program serves.
 	Webhooks []Webhook
 	// Systems stubs external services.
 	Systems []System
+	// Applications are stateful fakes of the programs that controllers call.
+	Applications []Application `json:",omitempty"`
 	// Exec stubs commands that are executed in pods.
 	Exec []Exec
 	// Logs stubs container logs.
@@ -40,7 +44,7 @@ func (d *document) ignore(to *[]check.Waiver) syntax.Field {
 }
 
 func (d *document) around(a *Around) syntax.Fields {
-	return syntax.Fields{d.pods(&a.Pods), d.stages(&a.Stages), d.webhooks(&a.Webhooks), d.systems(&a.Systems), d.exec(&a.Exec), d.logs(&a.Logs), d.leaks(&a.Leaks), d.rbac(&a.RBAC), d.ignore(&a.Ignore)}
+	return syntax.Fields{d.pods(&a.Pods), d.stages(&a.Stages), d.neighbours(&a.Neighbours), d.webhooks(&a.Webhooks), d.systems(&a.Systems), d.applications(&a.Applications), d.exec(&a.Exec), d.logs(&a.Logs), d.leaks(&a.Leaks), d.rbac(&a.RBAC), d.ignore(&a.Ignore)}
 }
 
 // AroundFields returns the fields of Around, for use in a file other than a scenario.
@@ -56,8 +60,9 @@ func (a Around) Before(b Around) Around {
 	}
 	a.Pods, a.Webhooks = slices.Concat(a.Pods, b.Pods), slices.Concat(a.Webhooks, b.Webhooks)
 	a.Systems, a.Exec = slices.Concat(a.Systems, b.Systems), slices.Concat(a.Exec, b.Exec)
-	a.Logs = slices.Concat(a.Logs, b.Logs)
+	a.Logs, a.Applications = slices.Concat(a.Logs, b.Logs), slices.Concat(a.Applications, b.Applications)
 	a.Leaks, a.Ignore = slices.Concat(a.Leaks, b.Leaks), slices.Concat(a.Ignore, b.Ignore)
+	a.Neighbours = slices.Concat(a.Neighbours, b.Neighbours)
 	a.RBAC = a.RBAC.before(b.RBAC)
 	return a
 }

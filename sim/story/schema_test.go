@@ -88,6 +88,11 @@ func TestSchemaHasEveryField(t *testing.T) {
 		text = append(text, "\n"+w.Example...)
 	}
 	text = append(text, fullRBAC...)
+	for _, topic := range story.Topics(catalog()) {
+		if topic.Name == "applications" || topic.Name == "neighbours" {
+			text = append(text, topic.Example...)
+		}
+	}
 	scenarioSchema := jsonSchema(t).OneOf[0]
 	everyField(&scenarioSchema, func(name string) {
 		if !regexp.MustCompile(`\b`+name+`:`).Match(text) && name != "control" {

@@ -12,9 +12,36 @@ import (
 // A System is a stub for an external service that controllers call.
 type System struct {
 	Host    string // may contain the wildcard *
+	Service string `json:",omitempty"`
+	Match   string `json:",omitempty"`
+	Port    int    `json:",omitempty"`
 	Routes  []Route
 	Records []Records
 	Pos     Pos
+}
+
+// Target returns the addresses at which the stub answers.
+func (s *System) Target() Target { return Target{s.Host, s.Service, s.Match, s.Port} }
+
+// A Target names the addresses of a stub or an application. One of Host, Service and Match is set.
+type Target struct {
+	Host    string // a host name with an optional port; may contain the wildcard *
+	Service string // the name of a Service; may contain the wildcard *
+	Match   string // a label selector for pods
+	Port    int    // the port of the Service or of the pods; 0 for any
+}
+
+func (d *document) target(host, service, match *string, port *int) syntax.Fields {
+	return syntax.Fields{
+		d.Name("host", "the host name, in which * matches any text: \"*.queues.svc:15672\"; without a port, every port matches", host, d.isHost),
+		d.Text("service", "the name of a Service in any namespace, in which * matches any text; it covers the Service's DNS names and its cluster IP", service),
+		d.Selector("match", "selects pods; it covers their IP addresses, their DNS names and the Services in front of them, while they run", match),
+		d.Number("port", "the port of the Service or of the pods; by default, every port matches", port, 1, 65535),
+	}
+}
+
+func targetRules() []syntax.Rule {
+	return []syntax.Rule{syntax.ExactlyOne("where it answers", "host", "service", "match"), syntax.GoesWith("port", "service", "match")}
 }
 
 // A Route is a fixed response to matching requests.
@@ -49,13 +76,12 @@ var methodTexts = map[string]string{
 
 func (d *document) systems(to *[]System) syntax.Field {
 	return syntax.List(d.Reader, "systems", "stubs for the external services that controllers call, such as a cloud API, a queue, a database or an application in a pod", to, func(s *System) syntax.Mapping {
-		return syntax.Mapping{What: "the system", At: &s.Pos, Fields: syntax.Fields{
-			d.Name("host", "the host name, in which * matches any text: \"*.queues.svc:15672\"; without a port, every port matches", &s.Host, d.isHost).Needed(),
+		return syntax.Mapping{What: "the system", At: &s.Pos, Rules: targetRules(), Fields: append(d.target(&s.Host, &s.Service, &s.Match, &s.Port),
 			syntax.List(d.Reader, "routes", "fixed responses", &s.Routes, d.route),
 			syntax.List(d.Reader, "records", "REST collections that the stub stores: POST and PUT write, PATCH merges, GET reads one record or all, and DELETE removes", &s.Records, d.records),
-		}}
+		)}
 	}).Explained(
-		`A program that runs its own main function reaches the stubs over HTTP, HTTPS, gRPC, the Redis protocol, and database/sql with any driver. A binding reaches them over HTTP by using Env.Systems as its client's transport. Like API requests, these calls are decision points: a search can delay them, reject them, or drop their response. Routes take precedence over records. A host that is not listed may belong to another program in the run, which serves HTTP and gRPC at the addresses of its Services. Connections to all other hosts are refused, and the report lists them. Each record is an object of kind Record named NAME/KEY, with its content under "data", so expressions can read it, the timeline can patch it, and stages can update it.`,
+		`A program that runs its own main function reaches the stubs over HTTP, HTTPS, gRPC, the Redis protocol, and database/sql with any driver. A binding reaches them over HTTP by using Env.Systems as its client's transport. Like API requests, these calls are decision points: a search can delay them, reject them, or drop their response. Routes take precedence over records. For answers that depend on earlier requests, see applications. A host that is not listed may belong to another program in the run, which serves HTTP and gRPC at the addresses of its Services. Connections to all other hosts are refused, and the report lists them. Each record is an object of kind Record named NAME/KEY, with its content under "data", so expressions can read it, the timeline can patch it, and stages can update it.`,
 		`given:
   systems:
     - host: cloud.example
@@ -67,8 +93,10 @@ func (d *document) systems(to *[]System) syntax.Field {
       routes:
         - {sql: "SELECT name FROM users*", answer: [{name: root}]}
         - {sql: "*"}
-    - host: "*:6379"
-      routes: [{redis: "INFO *", answer: "role:master"}, {redis: "*"}]`)
+    - match: app=cache
+      port: 6379
+      routes: [{redis: "INFO *", answer: "role:master"}, {redis: "*"}]
+    - {service: "runner-*", routes: [{get: /v1/status}]}`)
 }
 
 func (d *document) isHost(name syntax.Name) {

@@ -34,7 +34,12 @@ func ExtendStubs(o *discover.Operator, advice []sim.Advice) bool {
 	return len(stubs) <= MaxHostStubs && len(AddStubs(o, slices.DeleteFunc(slices.Clone(advice), func(a sim.Advice) bool {
 		return a.Kind != sim.UnansweredHost || !slices.ContainsFunc(stubs, func(stub any) bool {
 			fields, _ := stub.(map[string]any)
-			return fields["host"] == a.Subject
+			for name, value := range a.Target() {
+				if fields[name] != value {
+					return false
+				}
+			}
+			return true
 		})
 	}))) > 0
 }

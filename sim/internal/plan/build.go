@@ -22,7 +22,7 @@ func (t *Trees) open(setKinds []string, scenarios []*sim.Story) (*tree.Subject, 
 	if err != nil {
 		return nil, err
 	}
-	c.Kinds = setKinds
+	c.Kinds, c.Tree.Handlers = setKinds, handlersOf(scenarios)
 	subject, err := t.openTree(c.Config)
 	if err != nil {
 		return nil, err
@@ -34,6 +34,19 @@ func (t *Trees) open(setKinds []string, scenarios []*sim.Story) (*tree.Subject, 
 	return subject, nil
 }
 
+// handlersOf returns the Go handlers of the scenarios' applications. Every tree is built with them, so that
+// they can answer whichever process is running.
+func handlersOf(scenarios []*sim.Story) (all []tree.Handler) {
+	for _, s := range scenarios {
+		for _, a := range s.Given.Applications {
+			if a.Handler != "" && !slices.ContainsFunc(all, func(h tree.Handler) bool { return h.Application == a.Name }) {
+				all = append(all, tree.Handler{Application: a.Name, File: a.Handler})
+			}
+		}
+	}
+	return all
+}
+
 // joinCompanions opens the trees that the scenarios run with a fixed patch set.
 func (t *Trees) joinCompanions(subject *tree.Subject, scenarios []*sim.Story) error {
 	for _, s := range scenarios {
@@ -41,7 +54,7 @@ func (t *Trees) joinCompanions(subject *tree.Subject, scenarios []*sim.Story) er
 			if c.Type != sim.TypeTree || c.Variant == "" || subject.Joined(c.Tree, c.Variant) {
 				continue
 			}
-			if err := t.join(subject, c.Tree, c.Variant); err != nil {
+			if err := t.join(subject, c.Tree, c.Variant, handlersOf(scenarios)); err != nil {
 				return fmt.Errorf("%s:%d:%d: %w", c.Pos.File, c.Pos.Line, c.Pos.Column, err)
 			}
 		}
@@ -49,7 +62,7 @@ func (t *Trees) joinCompanions(subject *tree.Subject, scenarios []*sim.Story) er
 	return nil
 }
 
-func (t *Trees) join(subject *tree.Subject, name, set string) error {
+func (t *Trees) join(subject *tree.Subject, name, set string, handlers []tree.Handler) error {
 	other := t // without a name, it is another patch set of the same tree
 	if name != "" {
 		if err := t.checkName(name); err != nil {
@@ -61,6 +74,7 @@ func (t *Trees) join(subject *tree.Subject, name, set string) error {
 	if err != nil {
 		return err
 	}
+	c.Tree.Handlers = handlers
 	opened, err := tree.Open(c.Config)
 	if err != nil {
 		return err

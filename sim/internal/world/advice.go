@@ -2,12 +2,15 @@ package world
 
 import (
 	"fmt"
+	"net"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/story"
 )
 
 // An AdviceKind identifies the gap in a scenario that an Advice is about.
@@ -32,18 +35,24 @@ const (
 	ToleratedDenial
 	// UnusedRBAC means that the scenario enforces RBAC, but no request had a ServiceAccount.
 	UnusedRBAC
+	// BrokenApplication means that the fake of an application failed, and refused connections from then on.
+	BrokenApplication
 )
 
 // Advice describes a gap in a scenario that matters even if every check passes.
 type Advice struct {
 	Kind AdviceKind
-	// Subject is the host pattern, command, container, setting key or permission. It may be empty.
+	// Subject is the host pattern, Service, pods, command, container, application, setting key or
+	// permission. It may be empty.
 	// Kind and Subject identify the same gap in different runs.
 	Subject string
+	// Service, or the selector Match, and Port are set if the requests went to an IP address of the cluster.
+	Service, Match string
+	Port           int
 	// Routes are the requests that went unanswered, for UnansweredHost.
 	Routes []Route
-	// Names are the webhooks for SkippedWebhooks, the replaced fake for IgnoredSetting, and the process
-	// for ToleratedDenial.
+	// Names are the webhooks for SkippedWebhooks, the replaced fake for IgnoredSetting, the process
+	// for ToleratedDenial, and the failure for BrokenApplication.
 	Names []string
 }
 
@@ -52,6 +61,42 @@ type Advice struct {
 type Route struct {
 	Keyword string // "get", "post", "grpc", "sql", "redis", ...
 	Target  string // a path, statement or command; * is a wildcard
+}
+
+// adviceAbout returns an Advice, without its Kind, about requests to a target.
+func adviceAbout(t story.Target) Advice {
+	a := Advice{Subject: t.Host, Service: t.Service, Match: t.Match, Port: t.Port}
+	switch {
+	case t.Service != "":
+		a.Subject = fmt.Sprintf("port %d of the Service %s", t.Port, t.Service)
+	case t.Match != "":
+		a.Subject = fmt.Sprintf("port %d of the pods with %s", t.Port, t.Match)
+	}
+	return a
+}
+
+// Target returns the fields that name the host, Service or pods in a stub.
+func (a Advice) Target() map[string]any {
+	switch {
+	case a.Service != "":
+		return map[string]any{"service": a.Service, "port": a.Port}
+	case a.Match != "":
+		return map[string]any{"match": a.Match, "port": a.Port}
+	}
+	return map[string]any{"host": a.Subject}
+}
+
+// Covers reports whether a decision point is a call to the advice's host, Service or pods. A point does not
+// say what an IP address stands for, so any with the right port counts.
+func (a Advice) Covers(p engine.Point) bool {
+	if p.Verb != engine.VerbCall {
+		return false
+	}
+	if a.Port == 0 {
+		return matchesHost(a.Subject, p.Address()) || a.Subject == p.Address()
+	}
+	host, port, _ := strings.Cut(p.Address(), ":")
+	return (net.ParseIP(host) != nil || p.CallsPod()) && (port == "" || port == strconv.Itoa(a.Port))
 }
 
 // AddSystems is the phrase in Result.Remarks that says where to put a stub.
@@ -63,7 +108,9 @@ func (a Advice) Problem() string {
 	case UnansweredHost:
 		return "no stub answers requests to " + a.Subject
 	case UnsupportedProtocol:
-		return "requests to " + a.Subject + " cannot be stubbed: stubs support only HTTP, gRPC, SQL through database/sql, and Redis"
+		return "requests to " + a.Subject + " cannot be stubbed: stubs support only HTTP, gRPC, SQL through database/sql, and Redis; for other protocols, write a Go handler (see: vmreplay explain applications)"
+	case BrokenApplication:
+		return fmt.Sprintf("the fake application %s failed, and refused connections from then on: %s", a.Subject, strings.Join(a.Names, "; "))
 	case UnansweredExec:
 		return fmt.Sprintf("no stub answers the exec command %q", a.Subject)
 	case UnansweredLog:
@@ -89,7 +136,9 @@ func (a Advice) Stub() (key string, entry map[string]any) {
 		for i, r := range a.Routes {
 			routes[i] = map[string]any{r.Keyword: r.Target, "answer": map[string]any{}}
 		}
-		return "systems", map[string]any{"host": a.Subject, "routes": routes}
+		entry = a.Target()
+		entry["routes"] = routes
+		return "systems", entry
 	case UnansweredExec:
 		return "exec", map[string]any{"command": a.Subject, "stdout": ""}
 	case UnansweredLog:
@@ -106,7 +155,13 @@ func (a Advice) Snippet() string {
 		for i, r := range a.Routes {
 			routes[i] = "{" + r.String() + ", answer: {}}"
 		}
-		return fmt.Sprintf("systems: [{host: %q, routes: [%s]}]", a.Subject, strings.Join(routes, ", "))
+		target := fmt.Sprintf("host: %q", a.Subject)
+		if a.Service != "" {
+			target = fmt.Sprintf("service: %q, port: %d", a.Service, a.Port)
+		} else if a.Match != "" {
+			target = fmt.Sprintf("match: %q, port: %d", a.Match, a.Port)
+		}
+		return fmt.Sprintf("systems: [{%s, routes: [%s]}]", target, strings.Join(routes, ", "))
 	case UnansweredExec:
 		return fmt.Sprintf(`exec: [{command: %q, stdout: ""}]`, a.Subject)
 	case UnansweredLog:
@@ -144,5 +199,5 @@ func (r Route) String() string {
 // advice collects the advice of a finished run.
 func (w *World) advice() []Advice {
 	containers := slices.SortedFunc(slices.Values(w.missingStubs), func(a, b Advice) int { return strings.Compare(a.Problem(), b.Problem()) })
-	return slices.Concat(w.Story.ignoredSettings, w.skippedWebhooks(), w.systems.advice(), containers, w.rbacAdvice())
+	return slices.Concat(w.Story.ignoredSettings, w.skippedWebhooks(), w.applications.advice(), w.systems.advice(), containers, w.rbacAdvice())
 }

@@ -48,7 +48,7 @@ func (r *Result) consult(t *testing.T, checks []check.Check, o Options) {
 	c := &oracle.Case{
 		Run: r.run, Scenario: r.Story.Scenario, Checks: checks, Impatient: o.Aftermath.Wait > 0,
 		Unanswered: slices.ContainsFunc(r.Advice, func(a Advice) bool {
-			return slices.Contains([]AdviceKind{UnansweredHost, UnsupportedProtocol, UnansweredExec, UnansweredLog}, a.Kind)
+			return slices.Contains([]AdviceKind{UnansweredHost, UnsupportedProtocol, UnansweredExec, UnansweredLog, BrokenApplication}, a.Kind)
 		}),
 		Again: func(how oracle.Repeat) oracle.Run {
 			again := o

@@ -9,9 +9,12 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 )
 
-// exec answers a command in a pod from given.exec. If no stub matches, it records advice and
-// returns nil.
+// exec answers a command in a pod from given.applications or given.exec. If nothing matches, it
+// records advice and returns nil.
 func (w *World) exec(pod map[string]any, command []string) any {
+	if result := w.applications.exec(pod, command); result != nil {
+		return result
+	}
 	text := strings.Join(command, " ")
 	for _, e := range w.Story.Given.Exec {
 		if selects(e.Match, pod) && matchesWildcard(e.Command, text) {

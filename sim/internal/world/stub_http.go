@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"encoding/json"
 	"errors"
-	"maps"
 	"net/http"
 	"path"
 	"regexp"
@@ -12,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/cluster/kubelet"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
@@ -23,16 +23,20 @@ import (
 type systemStubs struct {
 	world   *World
 	history recordHistory
-	// unanswered holds the requests that no stub answered, by host pattern.
-	unanswered map[string][]Route
-	peers      map[string]bool // hosts that a process of this run serves
+	// unanswered holds the requests that no stub answered.
+	unanswered map[story.Target][]Route
+	peers      map[string]bool                // hosts that a process of this run serves
+	deleted    map[string][]*apiserver.Object // the deleted pods and Services, by kind
 }
 
 func newSystemStubs(w *World) *systemStubs {
-	s := &systemStubs{world: w, history: recordHistory{}, unanswered: map[string][]Route{}, peers: map[string]bool{}}
+	s := &systemStubs{world: w, history: recordHistory{}, unanswered: map[story.Target][]Route{}, peers: map[string]bool{}, deleted: map[string][]*apiserver.Object{}}
 	w.API.Observe(func(c engine.Change) {
 		if c.Ref.Kind == recordKind {
 			s.history.add(c, w.Engine.Elapsed())
+		}
+		if last, ok := c.Before.(*apiserver.Object); ok && c.After == nil && (c.Ref.Kind == "Pod" || c.Ref.Kind == "Service") {
+			s.deleted[c.Ref.Kind] = append(s.deleted[c.Ref.Kind], last)
 		}
 	})
 	return s
@@ -40,34 +44,24 @@ func newSystemStubs(w *World) *systemStubs {
 
 // serve answers a request to a host other than the API server.
 func (s *systemStubs) serve(r *engine.Request) *engine.Response {
-	at := r.Asked()
-	known := false
-	for i := range s.world.Story.Given.Systems {
-		system := &s.world.Story.Given.Systems[i]
-		if !matchesHost(system.Host, r.Host) {
-			continue
-		}
-		known = true
-		if r.Method == lockstep.ToConnect {
-			return reply(http.StatusOK, nil)
-		}
-		if answer := s.answer(system, r, at); answer != nil {
-			return answer
-		}
+	at, to := r.Asked(), s.resolve(r)
+	answer, known := s.stubbed(r, to)
+	if answer != nil {
+		return answer
 	}
-	ask, host := routeFor(r.Method, generatedSuffix.ReplaceAllString(at, "-*")), hostPattern(r.Host)
+	ask, target := routeFor(r.Method, generatedSuffix.ReplaceAllString(at, "-*")), to.target()
 	if !known {
 		if answer := s.world.forwardToPeer(r); answer != nil {
 			s.peers[r.Host] = true
-			delete(s.unanswered, host) // earlier requests came before the process was listening
+			delete(s.unanswered, target) // earlier requests came before the process was listening
 			return answer
 		}
-		if s.peers[r.Host] {
+		if s.peers[r.Host] || to.isEmpty() && selectsPods(&s.world.Story.Given) {
 			return &engine.Response{Refused: true}
 		}
 	}
-	if !slices.Contains(s.unanswered[host], ask) {
-		s.unanswered[host] = append(s.unanswered[host], ask)
+	if general := (Route{ask.Keyword, podAddress.ReplaceAllString(ask.Target, "*")}); !slices.Contains(s.unanswered[target], general) {
+		s.unanswered[target] = append(s.unanswered[target], general)
 	}
 	if !known {
 		return &engine.Response{Refused: true}
@@ -77,6 +71,31 @@ func (s *systemStubs) serve(r *engine.Request) *engine.Response {
 		status = http.StatusNotImplemented
 	}
 	return reply(status, "no route of the scenario answers "+ask.inResponse(r.Method))
+}
+
+// stubbed returns the answer of an application or a stub, or nil. known reports whether one of them is at
+// the request's address.
+func (s *systemStubs) stubbed(r *engine.Request, to *destination) (answer *engine.Response, known bool) {
+	at := r.Asked()
+	if app, in := s.world.applications.find(r, to); in != nil {
+		answer, known = s.world.applications.serve(in, callOf(r), at), true
+	} else if app != nil {
+		return &engine.Response{Refused: true}, true
+	}
+	for i := 0; answer == nil && i < len(s.world.Story.Given.Systems); i++ {
+		system := &s.world.Story.Given.Systems[i]
+		pods, matches := s.world.reach(system.Target(), "", to)
+		switch known = known || matches; {
+		case !matches:
+		case system.Match != "" && len(pods) == 0:
+			answer = &engine.Response{Refused: true}
+		case r.Method == lockstep.ToConnect:
+			answer = reply(http.StatusOK, nil)
+		default:
+			answer = s.answer(system, r, at)
+		}
+	}
+	return answer, known
 }
 
 // routeFor returns the route that would answer a request, or the zero Route if none can. A client
@@ -110,7 +129,7 @@ var generatedSuffix = regexp.MustCompile(`-[bcdfghjklmnpqrstvwxz2456789]{5}\b`)
 // IP.
 var (
 	ordinal    = regexp.MustCompile(`-\d+\.`)
-	podAddress = regexp.MustCompile(`^` + regexp.QuoteMeta(kubelet.PodNetwork) + `\d+\.\d+`)
+	podAddress = regexp.MustCompile(`\b` + regexp.QuoteMeta(kubelet.PodNetwork) + `\d+\.\d+`)
 )
 
 // hostPattern replaces the parts of a host that vary between pods and runs with wildcards.
@@ -131,14 +150,7 @@ func matchesHost(pattern, host string) bool {
 func (s *systemStubs) answer(system *story.System, r *engine.Request, at string) *engine.Response {
 	for _, route := range system.Routes {
 		if route.Method == r.Method && matchesRoute(route, at) {
-			answer := reply(route.Status, route.Answer)
-			if answer.Header == nil {
-				answer.Header = map[string]string{}
-			}
-			for name, value := range route.Header {
-				answer.Header[http.CanonicalHeaderKey(name)] = value
-			}
-			return answer
+			return routeReply(&route, route.Answer)
 		}
 	}
 	for i := range system.Records {
@@ -153,10 +165,21 @@ func (s *systemStubs) answer(system *story.System, r *engine.Request, at string)
 	return nil
 }
 
-// matchesRoute reports whether a route matches the path, SQL statement or Redis command of a
-// request.
+// routeReply builds the response of a route with the given body.
+func routeReply(route *story.Route, content any) *engine.Response {
+	answer := reply(route.Status, content)
+	if answer.Header == nil {
+		answer.Header = map[string]string{}
+	}
+	for name, value := range route.Header {
+		answer.Header[http.CanonicalHeaderKey(name)] = value
+	}
+	return answer
+}
+
+// matchesRoute reports whether a route matches the path, SQL statement or command of a request.
 func matchesRoute(route story.Route, at string) bool {
-	if lockstep.IsText(route.Method) {
+	if lockstep.IsText(route.Method) || route.Method == lockstep.MethodExec {
 		return matchesWildcard(strings.ToLower(strings.Join(strings.Fields(route.Path), " ")), strings.ToLower(at))
 	}
 	same, err := path.Match(route.Path, at)
@@ -182,14 +205,14 @@ func reply(status int, content any) *engine.Response {
 
 // advice returns one Advice for each host that left requests unanswered.
 func (s *systemStubs) advice() (all []Advice) {
-	for _, host := range slices.Sorted(maps.Keys(s.unanswered)) {
-		if slices.Contains(s.unanswered[host], Route{}) {
-			all = append(all, Advice{Kind: UnsupportedProtocol, Subject: host})
-			continue
+	for target, routes := range s.unanswered {
+		a := adviceAbout(target)
+		if a.Kind = UnsupportedProtocol; !slices.Contains(routes, Route{}) {
+			a.Kind, a.Routes = UnansweredHost, slices.SortedFunc(slices.Values(routes), func(a, b Route) int { return strings.Compare(a.String(), b.String()) })
 		}
-		routes := slices.SortedFunc(slices.Values(s.unanswered[host]), func(a, b Route) int { return strings.Compare(a.String(), b.String()) })
-		all = append(all, Advice{Kind: UnansweredHost, Subject: host, Routes: routes})
+		all = append(all, a)
 	}
+	slices.SortFunc(all, func(a, b Advice) int { return strings.Compare(a.Subject, b.Subject) })
 	return all
 }
 

@@ -26,6 +26,7 @@ type World struct {
 	state         State
 	cluster       *cluster.Cluster
 	systems       *systemStubs
+	applications  *applications
 	monitor       *check.Monitor
 	timeline      *timeline
 	bound         time.Duration // time allowed to converge (Options.Bound); 0 outside a search
@@ -52,6 +53,7 @@ func NewWorld(story *Story, variant string, start time.Time, o Options) (*World,
 		Seed: o.Seed, Start: start, End: cmp.Or(o.end, story.Until+extraTime(story, variant, o)), Server: w.API,
 		Call: w.call, Systems: func(r *engine.Request) *engine.Response { return w.systems.serve(r) }, Local: w.local, Observe: w.observe,
 		Schedule: o.schedule(story, variant), Kill: w.kill, Steal: w.steal, Exited: w.exited,
+		Callee: w.callee, RestartCallee: w.restartCallee,
 		PureReads: w.pureReads, Exchanges: o.Exchanges, Latency: o.latency(story), Limits: o.Limits,
 	})
 	clock.engine = w.Engine
@@ -59,7 +61,7 @@ func NewWorld(story *Story, variant string, start time.Time, o Options) (*World,
 	for _, p := range story.paces {
 		w.Engine.Pace(p.process, p.latency)
 	}
-	w.systems = newSystemStubs(w)
+	w.systems, w.applications = newSystemStubs(w), newApplications(w)
 	for _, o := range slices.Concat(story.installed, story.Given.Objects) { // the scenario's object replaces an installed one of the same name
 		if _, err := w.API.Load(o.Content); err != nil {
 			return nil, fmt.Errorf("%s:%d:%d: the object cannot be loaded: %w", o.Pos.File, o.Pos.Line, o.Pos.Column, err)
