@@ -69,6 +69,7 @@ func takesOperator(c *cobra.Command, o *try.Options, run func() error) {
 	f.StringVar(&o.Choice.Main, "main", "", "the folder of the operator's main package, if the guess is wrong; DIR may be that folder too")
 	f.StringSliceVar(&o.Choice.Kinds, "kind", nil, "only samples of this kind; separate several with commas")
 	f.StringVar(&o.RBAC, "rbac", try.RBACAuto, "whether to enforce the installation's roles: on, off, or auto, which does unless they may be incomplete")
+	f.StringVar(&o.Choice.Installation, "installation", "", "the kustomization, chart or manifest that installs the operator, relative to the repository, if the guess is wrong")
 	f.StringVar(&o.Choice.Deployment, "deployment", "", "the name of the Deployment or StatefulSet that runs the operator, if the guess is wrong")
 }
 

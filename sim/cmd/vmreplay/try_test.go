@@ -252,7 +252,7 @@ func TestTryReplacesASample(t *testing.T) {
 	r.write("docs/widget.yaml", "{apiVersion: operator.example/v1, kind: Widget, metadata: {name: example}, spec: {size: 2, color: red}}")
 	r.replace(managerFile, "args: [", "args: [--speed=high, ")
 	out := r.try("--budget 1", exitOK, "skipped    --speed=high: the program does not know this flag.",
-		"replaced   the Widget in config/samples/widget.yaml with the one in docs/widget.yaml; with the first:\n  the Widget reports error: there is no blue\n")
+		"replaced   the Widget in config/samples/widget.yaml with the one in docs/widget.yaml, which gets further; with the first:\n  the Widget reports error: there is no blue\n")
 	if strings.Count(out, "the Widget reports") != 1 {
 		t.Errorf("want no trouble with the second sample, got\n%s", out)
 	}

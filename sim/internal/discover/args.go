@@ -121,3 +121,21 @@ func withUserArgs(installed, user []string) []string {
 		return flagOverrides["--"+flagName(arg)] != "" && setsFlag(user, flagName(arg))
 	}), user...)
 }
+
+// AddedArgs returns the arguments that were appended to those of the installation. If the installation has
+// changed since, these are the flags that it does not set, with their values.
+func AddedArgs(installed, all []string) (added []string) {
+	if len(all) >= len(installed) && slices.Equal(all[:len(installed)], installed) {
+		return all[len(installed):]
+	}
+	isAdded := false
+	for _, arg := range all {
+		if name := flagName(arg); name != "" {
+			isAdded = !setsFlag(installed, name)
+		}
+		if isAdded {
+			added = append(added, arg)
+		}
+	}
+	return added
+}

@@ -23,32 +23,43 @@ type installation struct {
 	partial  bool      // some parts of the installation could not be read
 }
 
-// findInstallation chooses the installation, takes the pod and the other objects from it, and
-// returns all of its objects. Kustomizations are chosen by their folder; charts and plain manifests
-// by how well their workload matches the program. If the container's command names another program
-// of the repository, that program becomes the operator.
-func (o *Operator) findInstallation(repo *repository, options Options) ([]Object, error) {
+// chooseInstallation returns the installation that options select, or else the most likely one, or nil.
+// Kustomizations are chosen by their folder; charts and plain manifests by how well their workload matches
+// the program.
+func (o *Operator) chooseInstallation(repo *repository, options Options) (*installation, error) {
 	p := repo.namesOf(&o.Programs[0])
-	p.deployment = options.Deployment
+	if p.deployment = options.Deployment; options.Installation != "" {
+		return repo.installationAt(filepath.Clean(options.Installation), p)
+	}
 	best, problems := repo.kustomizeInstallation(p)
-	o.Missing = append(o.Missing, problems.usual...)
-	if best == nil || best.workload.score <= 0 {
-		charts, chartProblems := repo.chartInstallations(p)
-		own, fallbacks := repo.plainInstallations(p)
-		best = best.orBest(append(own, charts...), options.Deployment).orBest(fallbacks, options.Deployment)
-		if best == nil && options.Deployment != "" {
-			return nil, fmt.Errorf("--deployment: expected the name of a Deployment or StatefulSet that the repository installs, found %q; it installs: %s", options.Deployment, p.skippedNames())
-		}
-		if best == nil {
-			o.Missing = append(slices.Concat(o.Missing, problems.other, chartProblems, repo.workloadErrors), fmt.Sprintf("a Deployment that runs %s: the program starts without arguments. Select a Deployment with --deployment, or pass arguments after \"--\"", o.Programs[0].Dir))
-			return nil, nil
-		}
+	if o.Missing = append(o.Missing, problems.usual...); best != nil && best.workload.score > 0 {
+		return best, nil
+	}
+	charts, chartProblems := repo.chartInstallations(p)
+	own, fallbacks := repo.plainInstallations(p)
+	best = best.orBest(append(own, charts...), options.Deployment).orBest(fallbacks, options.Deployment)
+	if best == nil && options.Deployment != "" {
+		return nil, fmt.Errorf("--deployment: expected the name of a Deployment or StatefulSet that the repository installs, found %q; it installs: %s", options.Deployment, p.skippedNames())
+	}
+	if best == nil {
+		o.Missing = append(slices.Concat(o.Missing, problems.other, chartProblems, repo.workloadErrors), fmt.Sprintf("a Deployment that runs %s: the program starts without arguments. Select a Deployment with --deployment, or pass arguments after \"--\"", o.Programs[0].Dir))
+	}
+	return best, nil
+}
+
+// findInstallation chooses the installation, takes the pod and the other objects from it, and
+// returns all of its objects. If the container's command names another program of the repository,
+// that program becomes the operator.
+func (o *Operator) findInstallation(repo *repository, options Options) ([]Object, error) {
+	best, err := o.chooseInstallation(repo, options)
+	if best == nil {
+		return nil, err
 	}
 	if i := o.programStartedBy(best.workload.container); i > 0 && options.Main == "" {
 		o.prefer(i)
 	}
 	o.Missing = slices.Concat(o.Missing, best.missing, best.workload.missingInitFiles())
-	o.Source = best.source
+	o.Source, o.chosen, o.deployment = best.source, best.objects, best.workload.deployment.Name
 	o.Pod, o.ElectionTurnedOff = best.workload.pod(best.objects)
 	if o.chart, o.plain = best.chart, best.plain; best.partial {
 		o.incomplete = []string{"a part of the installation is missing (see above), and may have more roles"}

@@ -49,6 +49,10 @@ type Operator struct {
 	settings    []Object // configuration objects, such as ConfigMaps, that InstallSettings may install
 	classes     []Object // the repository's StorageClasses, which samples may name
 	builtinCRDs []Object // CRD-like descriptions of the samples' built-in kinds, if the operator has no CRDs
+
+	chosen       []Object      // all objects of the installation, as the repository has them
+	deployment   string        // the name of the workload that runs the operator
+	declarations *declarations // see declared
 }
 
 // Stubs holds the entries of a scenario's given.systems, given.exec and given.logs, by keyword.
@@ -137,11 +141,11 @@ func (o *Operator) findSamples(installed []Object, kinds []string) error {
 	return nil
 }
 
-// withoutDuplicates keeps the first of equal messages: several kustomizations can share a base.
-func withoutDuplicates(messages []string) (kept []string) {
-	for _, message := range messages {
-		if !slices.Contains(kept, message) {
-			kept = append(kept, message)
+// withoutDuplicates keeps the first of equal strings.
+func withoutDuplicates(all []string) (kept []string) {
+	for _, text := range all {
+		if !slices.Contains(kept, text) {
+			kept = append(kept, text)
 		}
 	}
 	return kept

@@ -17,6 +17,8 @@ type Options struct {
 	Deployment string   // the name of the Deployment or StatefulSet that runs the operator
 	Args       []string // arguments in addition to those of the installation
 	Kinds      []string // the kinds whose samples to use; empty for all
+	// Installation is the folder or file that installs the operator, relative to the repository.
+	Installation string
 }
 
 // Resolve returns the folder to pass to Find. If folder holds a main package below the root of its

@@ -15,10 +15,12 @@ type Sample struct {
 	// and objects that it refers to.
 	Related []Object
 	// Foreign are the objects in the sample's file whose kinds belong to other projects; see
-	// Operator.SetForeignOwners.
+	// Operator.SetForeignOwners. It also holds the initial objects that Sample.Add supplies.
 	Foreign []Object
 	// Previous is the spec that the sample had in the previous release, if that was different.
 	Previous *PreviousSpec
+	// Mode is the mode in which the sample's scenarios run the operator, or nil; see InMode.
+	Mode *Mode
 
 	Handler      string   // the name of the secondary process that reconciles the sample, or "" for the operator's main process
 	RuntimeCRD   *Object  // a placeholder for the sample's CRD if the operator creates it at run time; see Operator.SampleOfRuntimeKind

@@ -63,7 +63,7 @@ func hasField(value any, field string) bool {
 // withSpec returns a copy of the sample with another spec, and with those related objects that the
 // new spec names.
 func (s *Sample) withSpec(spec map[string]any) *Sample {
-	next := &Sample{Object: Object{Unstructured: *s.DeepCopy(), Cluster: s.Cluster}, Base: s}
+	next := &Sample{Object: Object{Unstructured: *s.DeepCopy(), Cluster: s.Cluster}, Base: s, Mode: s.Mode}
 	next.Object.Object["spec"] = spec
 	for _, other := range s.Related {
 		if next.RefersTo(other) {

@@ -80,7 +80,7 @@ func (s *session) firstRound(p *pass) error {
 	return err
 }
 
-// learnPlain chooses the sample of each kind, and learns the checks of the scenario that only creates it.
+// learnPlain chooses the sample of each kind and the modes, and learns the checks of the scenario that only creates it.
 // It returns those scenarios that pass, and all other named scenarios in the order in which to run them.
 func (s *session) learnPlain() (plain, others []*workload.Scenario, _ error) {
 	var samples []*discover.Sample
@@ -88,7 +88,16 @@ func (s *session) learnPlain() (plain, others []*workload.Scenario, _ error) {
 		samples = append(samples, &s.operator.Samples[i])
 	}
 	var lifecycles, references, idleLifecycles []*workload.Scenario
-	for i := 0; i < len(samples) && !s.interrupted(); i++ {
+	for i := 0; !s.interrupted(); i++ {
+		if i == len(samples) {
+			inModes, err := s.chooseModes(samples)
+			if err != nil {
+				return nil, nil, err
+			} else if len(inModes) == 0 {
+				break
+			}
+			samples = append(samples, inModes...)
+		}
 		sample := samples[i]
 		if s.skipped[sample] {
 			continue
@@ -97,7 +106,7 @@ func (s *session) learnPlain() (plain, others []*workload.Scenario, _ error) {
 		if err != nil {
 			return nil, nil, err
 		}
-		if trace != nil {
+		if trace != nil && sample.Mode == nil {
 			if defined := diagnose.RuntimeSample(s.operator, sample, trace); defined != nil {
 				s.notifyf(Samples, "%s (%s), of a kind that the operator defines for the %s in %s", defined.GetKind(), defined.From, sample.GetKind(), defined.Related[0].From)
 				samples = slices.Insert(samples, i+1, defined)

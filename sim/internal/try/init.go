@@ -19,7 +19,7 @@ const baselineFile = "baseline.yaml"
 // Init sets up a repository: it writes or updates vmreplay.yaml and, in folder, the scenarios with
 // their learned checks and an empty baseline.
 func Init(ctx context.Context, o *Options, folder string) (*Setup, error) {
-	s, err := open(ctx, o, folder)
+	s, err := openBest(ctx, o, folder)
 	if err != nil {
 		return nil, err
 	}

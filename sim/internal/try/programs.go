@@ -8,11 +8,13 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/plan"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/packs"
@@ -43,8 +45,32 @@ func (s *session) applyProject() error {
 			}
 		}
 	}
+	if s.installing && s.tree == nil && len(s.Choice.Args) == 0 {
+		return s.adoptKeptArgs()
+	}
 	if !containsRun(o.Pod.Args, s.Choice.Args) { // init may have stored them already
 		o.Pod.Args = slices.Concat(o.Pod.Args, s.Choice.Args)
+	}
+	return nil
+}
+
+// adoptKeptArgs gives the first init the arguments that an earlier try --keep added to those of the
+// installation. The findings that it saved need them.
+func (s *session) adoptKeptArgs() error {
+	path := filepath.Join(s.files.keep, treesFile)
+	if was, err := originOf(path); was != generated && was != edited {
+		return err
+	}
+	kept, err := project.Load(path, packs.Simulator().Catalog())
+	if err != nil {
+		return fmt.Errorf("%s has the arguments of an earlier try --keep, and cannot be read: correct or delete it: %v", path, err) //nolint:errorlint // a wrapped list of problems would be printed without this advice
+	}
+	o := s.operator
+	if t := mainTree(kept, o.Dir, o.Programs[0].Dir); t != nil {
+		if added := discover.AddedArgs(o.Pod.Args, t.Main.Args); len(added) > 0 {
+			o.Pod.Args = slices.Concat(o.Pod.Args, added)
+			s.notifyf(Kept, "the arguments of an earlier try --keep, from %s: %s", path, strings.Join(added, " "))
+		}
 	}
 	return nil
 }

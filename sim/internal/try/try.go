@@ -65,6 +65,7 @@ type session struct {
 	clock      clock
 	guesses    []Guess
 	supplies   supplyState
+	choices    choiceState
 
 	// searcher is Options.Search with the settings of try.
 	searcher explore.Session
@@ -81,7 +82,7 @@ type session struct {
 
 // Run searches the operator until ctx ends. What was found until then is returned.
 func Run(ctx context.Context, o *Options) (*explore.Result, error) {
-	s, err := open(ctx, o, "")
+	s, err := openBest(ctx, o, "")
 	if err != nil {
 		return nil, err
 	}

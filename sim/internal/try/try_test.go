@@ -25,22 +25,6 @@ func quietSession(t *testing.T, out *strings.Builder) *session {
 	}
 }
 
-// If every sample of a kind has trouble, one that gets much further is chosen.
-func TestAttemptBeats(t *testing.T) {
-	trouble := []string{"no disk"}
-	first, best := attempt{trouble: trouble, steps: 50}, attempt{trouble: trouble, steps: 150}
-	for want, others := range map[bool][]attempt{
-		true:  {{steps: 50}, {steps: 200, trouble: trouble}},
-		false: {{steps: 40}, {steps: 120, trouble: trouble}, {steps: 900, failed: 1}, {}},
-	} {
-		for _, other := range others {
-			if got := other.beats(&first, &best); got != want {
-				t.Errorf("%+v: got %v, want %v", other, got, want)
-			}
-		}
-	}
-}
-
 // Each unanswered host is reported once, and the first report shows a complete vmreplay.yaml.
 func TestAdviseOnce(t *testing.T) {
 	var out strings.Builder

@@ -78,7 +78,9 @@ func (s *Scenario) given(script *Script) map[string]any {
 	for keyword, entries := range s.Operator.Stubs {
 		given[keyword] = entries
 	}
-	if r := s.Operator.RBAC; r != nil {
+	if r := s.Operator.RBAC; r != nil && s.Sample.Mode != nil { // the roles were not written for the mode
+		given["rbac"] = map[string]any{"enforce": false}
+	} else if r != nil {
 		rbac := map[string]any{"enforce": true}
 		for field, list := range map[string][]string{"exempt": r.Exempt, "allow": r.Allow} {
 			if len(list) > 0 {
@@ -108,6 +110,12 @@ func (s *Scenario) controllers() []any {
 	own := map[string]any{"name": discover.ProgramName, "type": "tree"}
 	if s.Project != "" && len(s.Operator.Companions) > 0 { // vmreplay.yaml then lists several source trees, so name the operator's
 		own = map[string]any{"name": discover.ProgramName, "tree": s.Project}
+	}
+	if m := s.Sample.Mode; m != nil && len(m.Args) > 0 {
+		own["args"] = m.Args
+	}
+	if m := s.Sample.Mode; m != nil && len(m.Env) > 0 {
+		own["env"] = m.Env
 	}
 	all := []any{s.withReplicas(own)}
 	for _, c := range s.Operator.Companions {

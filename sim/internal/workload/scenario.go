@@ -116,13 +116,16 @@ func EndsWith[A Action](s *Scenario) (is bool) {
 }
 
 // namePrefix returns the sample's kind in lower case, followed by its group if another group has a
-// sample of the same kind.
+// sample of the same kind, and by the name of its mode.
 func namePrefix(o *discover.Operator, s *discover.Sample) string {
 	name := strings.ToLower(s.GetKind())
 	if slices.ContainsFunc(o.Samples, func(other discover.Sample) bool {
 		return other.GetKind() == s.GetKind() && other.GroupVersionKind().Group != s.GroupVersionKind().Group
 	}) {
 		name += "-" + strings.ReplaceAll(s.GroupVersionKind().Group, ".", "-")
+	}
+	if s.Mode != nil {
+		name += "-" + s.Mode.Name
 	}
 	return name
 }

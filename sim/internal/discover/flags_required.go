@@ -1,0 +1,173 @@
+package discover
+
+import (
+	"cmp"
+	"net"
+	"net/url"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// maxComplaint is how many of a program's last lines may say which flag it lacks.
+const maxComplaint = 8
+
+// MissingFlags returns the flags without a value that the output of a program names. The output is that of
+// a program that has exited.
+func (o *Operator) MissingFlags(output []string) (all []Flag) {
+	for _, f := range o.declared().flags {
+		if f.Type != "Bool" && f.Zero && !setsFlag(o.Pod.Args, f.Name) && o.Complains(output, f) {
+			all = append(all, f)
+		}
+	}
+	return all
+}
+
+// usageLine matches the line of a flag in the help that the packages flag, pflag and kingpin print.
+var usageLine = regexp.MustCompile(`^(-\w, )?--?[\w.\[\]-]+([ =]\S+)?((\t|  ).*)?$`)
+
+// Complains reports whether the last lines of an output, apart from the help, name a flag or repeat its
+// usage text.
+func (o *Operator) Complains(output []string, f Flag) bool {
+	output = slices.DeleteFunc(slices.Clone(output), func(line string) bool {
+		line, _, _ = strings.Cut(strings.TrimSpace(line), " (default ")
+		return line == "" || usageLine.MatchString(line) || slices.ContainsFunc(o.declared().flags, func(f Flag) bool { return f.Usage == line })
+	})
+	name, usage := phrase(f.Name), phrase(f.Usage)
+	return slices.ContainsFunc(output[max(0, len(output)-maxComplaint):], func(line string) bool {
+		if len(f.Name) == 1 && slices.Contains(strings.Fields(line), "-"+f.Name) {
+			return true
+		}
+		line = phrase(line)
+		return len(f.Name) > 1 && strings.Contains(line, name) || len(strings.Fields(usage)) > 1 && strings.Contains(line, usage)
+	})
+}
+
+var (
+	wordBoundary = regexp.MustCompile(`([a-z0-9])([A-Z])`)
+	nonWord      = regexp.MustCompile(`[^a-z0-9]+`)
+)
+
+// phrase returns the lower-case words of a text or a name, each between spaces.
+func phrase(text string) string {
+	return nonWord.ReplaceAllString(" "+strings.ToLower(wordBoundary.ReplaceAllString(text, "$1 $2"))+" ", " ")
+}
+
+// hasWord reports whether a text or a name has one of the words or phrases.
+func hasWord(text string, some ...string) bool {
+	text = phrase(text)
+	return slices.ContainsFunc(some, func(word string) bool { return strings.Contains(text, " "+word+" ") })
+}
+
+// A FlagValue is a plausible value of a flag.
+type FlagValue struct {
+	Arg  string // the flag with the value
+	From string // where the value comes from
+}
+
+// maxFlagValues limits the result of FlagValues.
+const maxFlagValues = 3
+
+// usageExample matches an example in the usage text of a flag.
+var usageExample = regexp.MustCompile(`(?i)(?:e\.g\.|example|such as|one of)[:,]? +["'\x60\[(]?([\w:/@.=-]*\w)`)
+
+// FlagValues proposes values for a flag, the best first: those in the repository's documents and manifests,
+// an example in its usage text, and one that fits its name. Hosts are replaced by names in the simulated
+// cluster. It proposes no path, because that would be one of this machine.
+func (o *Operator) FlagValues(f Flag) (all []FlagValue) {
+	add := func(value, from string) {
+		if value == "" || strings.ContainsAny(value[:1], "/~.-") {
+			return
+		}
+		arg := "--" + f.Name + "=" + insideCluster(f, value)
+		if !slices.ContainsFunc(all, func(v FlagValue) bool { return v.Arg == arg }) {
+			all = append(all, FlagValue{arg, from})
+		}
+	}
+	if hasWord(f.Name, "file", "path", "dir", "directory", "kubeconfig") {
+		return nil
+	}
+	use := regexp.MustCompile(`(?m)^(.*[\s"'\x60\[,])?--?` + regexp.QuoteMeta(f.Name) + `[= ]["']?([\w:/@.=~-]+)(?:$|[\s"'\x60\],])`)
+	o.repo.visitDocuments(func(file string, text []byte) {
+		for _, found := range use.FindAllSubmatch(text, -1) {
+			// Many commands have a flag of one letter.
+			if len(all) < maxFlagValues-1 && (len(f.Name) > 1 || strings.Contains(string(found[1]), filepath.Base(o.Programs[0].Dir))) {
+				add(string(found[2]), "as in "+file)
+			}
+		}
+	})
+	if found := usageExample.FindStringSubmatch(f.Usage); found != nil && len(all) < maxFlagValues-1 {
+		add(found[1], "as in its usage text")
+	}
+	add(o.typicalFlagValue(f), "from its name and type")
+	return all
+}
+
+func (o *Operator) typicalFlagValue(f Flag) string {
+	switch about := f.Name + " " + f.Usage; {
+	case f.Type == "Int":
+		return "1"
+	case f.Type == "Duration":
+		return "1m"
+	case hasWord(f.Name, "namespace"):
+		return cmp.Or(o.Pod.Namespace, "default")
+	case hasWord(f.Name, "image"):
+		return "example:1.0"
+	case hasWord(about, "url", "uri", "endpoint"):
+		return "http://host"
+	case isAddress(f):
+		return "host:80"
+	}
+	return cmp.Or(typicalValue(f.Name), "example")
+}
+
+func isAddress(f Flag) bool {
+	return hasWord(f.Name+" "+f.Usage, "address", "addr", "host", "hostname", "server") && !hasWord(f.Name, "image")
+}
+
+// insideCluster replaces the host in the value of a flag with the name of a Service. The Service is named
+// after the scheme of a URL, or else after the flag.
+func insideCluster(f Flag, value string) string {
+	service := func(name, port string) string {
+		host := strings.ReplaceAll(strings.TrimSpace(phrase(name)), " ", "-") + ".default.svc"
+		if port == "" {
+			return host
+		}
+		return net.JoinHostPort(host, port)
+	}
+	if u, err := url.Parse(value); err == nil && u.Host != "" {
+		name := u.Scheme
+		if strings.HasPrefix(name, "http") {
+			name = f.Name
+		}
+		u.Host = service(name, u.Port())
+		return u.String()
+	}
+	host, port, err := net.SplitHostPort(value)
+	if _, notNumber := strconv.Atoi(port); err == nil && notNumber == nil && host != "" && !hasWord(f.Name, "image") {
+		return service(f.Name, port)
+	}
+	if net.ParseIP(value) != nil || value == "localhost" || isAddress(f) && err != nil && strings.Contains(value, ".") {
+		return service(f.Name, "")
+	}
+	return value
+}
+
+// maxDocument is the size in bytes of the largest file that visitDocuments reads. Larger ones are CRDs and
+// API references.
+const maxDocument = 256 << 10
+
+// visitDocuments calls visit for each file that may show how the program is started.
+func (repo *repository) visitDocuments(visit func(file string, text []byte)) {
+	_ = walkFiles(repo.dir, func(file string) error { // errors are ignored: Find has already read these folders
+		isDocument := isMarkdown(file) || isManifest(file) || filepath.Base(file) == "Makefile" || filepath.Ext(file) == ".sh"
+		// What vmreplay wrote must not change its next choice.
+		if isDocument && !slices.Contains(repo.generated, file) && !strings.HasPrefix(filepath.Base(file), "vmreplay.") {
+			left := int64(maxDocument)
+			visit(file, repo.readWithin(file, maxDocument, &left))
+		}
+		return nil
+	})
+}

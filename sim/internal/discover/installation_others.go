@@ -1,0 +1,124 @@
+package discover
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+)
+
+// maxOtherInstallations limits the result of OtherInstallations.
+const maxOtherInstallations = 3
+
+// An Alternative is an installation of the operator's program that Find did not choose.
+type Alternative struct {
+	// Source selects it in Options.Installation.
+	Source string
+	// More are the objects that only this installation has, apart from their namespaces.
+	More []engine.Ref
+}
+
+// OtherInstallations proposes installations that have objects or arguments which the chosen one lacks. Those
+// that lack the fewest objects of the chosen one come first, and then those with the most objects.
+func (o *Operator) OtherInstallations() (others []Alternative) {
+	names := o.repo.namesOf(&o.Programs[0])
+	all := slices.DeleteFunc(o.repo.installations(names), func(i *installation) bool {
+		return i.source == o.Source || i.workload.score <= 0 || o.programStartedBy(i.workload.container) > 0 || i.workload.hasShellVariables()
+	})
+	lacks := func(i *installation) int { return len(missingFrom(i.objects, o.chosen)) }
+	slices.SortStableFunc(all, func(a, b *installation) int {
+		return cmp.Or(cmp.Compare(lacks(a), lacks(b)), cmp.Compare(len(b.objects), len(a.objects)))
+	})
+	seen := [][]string{signature(o.chosen, names)}
+	for _, i := range all {
+		own := signature(i.objects, names)
+		isCovered := slices.ContainsFunc(seen, func(other []string) bool {
+			return !slices.ContainsFunc(own, func(part string) bool { return !slices.Contains(other, part) })
+		})
+		if !isCovered && len(others) < maxOtherInstallations {
+			seen, others = append(seen, own), append(others, Alternative{Source: i.path(), More: missingFrom(o.chosen, i.objects)})
+		}
+	}
+	return others
+}
+
+// missingFrom returns the objects that have no counterpart of their kind and name in have.
+func missingFrom(have, objects []Object) (all []engine.Ref) {
+	for _, o := range objects {
+		if !slices.ContainsFunc(have, func(h Object) bool { return h.GetKind() == o.GetKind() && h.GetName() == o.GetName() }) {
+			all = append(all, engine.Ref{Kind: o.GetKind(), Name: o.GetName()})
+		}
+	}
+	return all
+}
+
+// signature lists what an installation gives the operator: its objects, arguments and variables.
+func signature(objects []Object, names *programNames) (all []string) {
+	for _, ref := range missingFrom(nil, objects) {
+		if ref.Kind != "Namespace" {
+			all = append(all, ref.Kind+" "+ref.Name)
+		}
+	}
+	if w := bestWorkload(objects, names); w != nil {
+		all = append(all, w.container.Args...)
+		for _, e := range w.container.Env {
+			all = append(all, e.Name+"="+e.Value)
+		}
+	}
+	return all
+}
+
+// installations returns every kustomization, manifest and chart outside the examples that has a workload.
+func (repo *repository) installations(p *programNames) (all []*installation) {
+	folders := repo.withoutExamples(repo.kustomizations)
+	slices.SortFunc(folders, compareDepth)
+	for _, folder := range folders[:min(len(folders), maxKustomizations)] {
+		if i := repo.kustomization(folder, p); i != nil {
+			all = append(all, i)
+		}
+	}
+	charts, _ := repo.chartInstallations(p)
+	plain, _ := repo.plainInstallations(p)
+	return slices.Concat(all, plain, charts)
+}
+
+// kustomization returns the installation of a folder, or nil if it has no workload.
+func (repo *repository) kustomization(folder string, p *programNames) *installation {
+	objects, omitted, _ := buildKustomization(repo.dir, folder) // a folder that cannot be built has no objects
+	w := bestWorkload(objects, p)
+	if w == nil {
+		return nil
+	}
+	return &installation{source: folder, objects: objects, workload: w, missing: omitted, partial: len(omitted) > 0}
+}
+
+// path returns the folder or file of an installation.
+func (i *installation) path() string {
+	if i.plain {
+		return i.workload.object.From
+	}
+	return cmp.Or(i.chart, i.source)
+}
+
+// installationAt returns the installation in a folder or file, which may be an example.
+func (repo *repository) installationAt(path string, p *programNames) (*installation, error) {
+	if slices.Contains(repo.kustomizations, path) {
+		if i := repo.kustomization(path, p); i != nil {
+			return i, nil
+		}
+	}
+	own, fallbacks := repo.plainInstallations(p)
+	charts, _ := repo.chartInstallations(p)
+	for _, i := range slices.Concat(own, fallbacks, charts) {
+		if i.path() == path {
+			return i, nil
+		}
+	}
+	var paths []string
+	for _, i := range repo.installations(p) {
+		paths = append(paths, i.path())
+	}
+	return nil, fmt.Errorf("--installation: expected a kustomization, chart or manifest of the repository with a Deployment or StatefulSet, found %q; the repository has: %s", path, cmp.Or(strings.Join(paths, ", "), "none"))
+}

@@ -1,0 +1,39 @@
+package discover
+
+import (
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/util/validation"
+)
+
+// maxOtherNames is how many names ProposeNames adds.
+const maxOtherNames = 2
+
+// ProposeNames adds copies of a sample under other names to its alternatives: some operators accept only one
+// name, such as "cluster". The names are those with which the program compares the name of an object.
+// complaint is what the operator said about the sample. Unless it ignored the sample, only the names in the
+// complaint are proposed.
+func (o *Operator) ProposeNames(s *Sample, complaint string, ignored bool) {
+	if len(s.Foreign) > 0 || slices.ContainsFunc(s.Related, func(other Object) bool { return other.RefersTo(s.Object) }) {
+		return // other objects depend on the name
+	}
+	var named, others []Sample
+	for _, name := range o.declared().names {
+		if name == s.GetName() || len(validation.IsDNS1123Subdomain(name)) > 0 {
+			continue
+		}
+		renamed := s.InMode(s.Mode)
+		renamed.SetName(name)
+		if !s.Builtin && validateCustom(o.CRDOf(s), renamed.Object) != nil {
+			continue
+		}
+		if strings.Contains(phrase(complaint), phrase(name)) {
+			named = append(named, *renamed)
+		} else if ignored {
+			others = append(others, *renamed)
+		}
+	}
+	named = append(named, others...)
+	s.alternatives = slices.Concat(s.alternatives, named[:min(len(named), maxOtherNames)])
+}

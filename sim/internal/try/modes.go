@@ -1,0 +1,214 @@
+package try
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/diagnose"
+	"github.com/vmreplay/vmreplay/sim/internal/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/story"
+	"github.com/vmreplay/vmreplay/sim/story/check"
+)
+
+const (
+	// maxModeProbes is how many of the proposed modes get a run.
+	maxModeProbes = 6
+	// maxModes is how many modes are searched. Each takes about as long as the operator's default.
+	maxModes = 2
+)
+
+// A run reaches clearly other code than earlier runs if minNewBranches of its branches are new, and these are
+// either a quarter of its branches or manyNewBranches.
+const (
+	minNewBranches  = 5
+	manyNewBranches = 40
+)
+
+// A modeChoice compares the runs of samples in modes with their runs in the operator's default.
+type modeChoice struct {
+	*session
+	samples []*discover.Sample
+	// lead is the sample with which each mode runs first.
+	lead *discover.Sample
+	// known holds the branches that each sample has reached by default and in the chosen modes.
+	known map[*discover.Sample]map[int]bool
+}
+
+// chooseModes returns a copy of each sample for each mode in which the operator runs clearly other code for it.
+// Only the first call returns any.
+func (s *session) chooseModes(samples []*discover.Sample) (all []*discover.Sample, _ error) {
+	c := s.newModeChoice(samples)
+	if s.choices.modesChosen || c.lead == nil {
+		return nil, nil
+	}
+	s.choices.modesChosen = true
+	modes, chosen := s.operator.Modes(), 0
+	for i := range modes {
+		if i == maxModeProbes || chosen == maxModes {
+			s.notifyUntried(modes[i:])
+			break
+		}
+		inMode, err := c.samplesIn(&modes[i])
+		if err != nil || s.interrupted() {
+			return nil, err
+		}
+		if len(inMode) > 0 {
+			s.guessMode(&modes[i], inMode)
+			all, chosen = append(all, inMode...), chosen+1
+		}
+	}
+	return all, nil
+}
+
+func (s *session) newModeChoice(samples []*discover.Sample) *modeChoice {
+	c := &modeChoice{session: s, known: map[*discover.Sample]map[int]bool{}}
+	for _, sample := range samples {
+		if sample.Process() != discover.ProgramName {
+			continue
+		}
+		c.samples, c.known[sample] = append(c.samples, sample), map[int]bool{}
+		a := s.choices.attempts[sample]
+		c.remember(sample, &a)
+		if a.steps > 0 && (c.lead == nil || a.reached > s.choices.attempts[c.lead].reached) {
+			c.lead = sample
+		}
+	}
+	return c
+}
+
+func (c *modeChoice) remember(sample *discover.Sample, a *attempt) {
+	if a.result != nil {
+		for _, b := range a.result.Branches {
+			c.known[sample][b.Number] = true
+		}
+	}
+}
+
+// samplesIn returns the samples that are worth running in a mode. A mode that changes nothing for the lead, and
+// makes the operator read no other kind, costs only one run.
+func (c *modeChoice) samplesIn(m *discover.Mode) (all []*discover.Sample, _ error) {
+	first, err := c.runIn(m, c.lead)
+	if err != nil || first.result == nil {
+		return nil, err
+	}
+	if first.steps == 0 || first.exitsAtStart() || slices.Contains(first.result.Failed(), check.NoExit) {
+		c.notifyBroken(m, &first)
+		return nil, nil
+	}
+	byDefault := c.choices.attempts[c.lead]
+	leadDiffers := c.differs(c.lead, &first)
+	for _, sample := range c.samples {
+		a, newlyRead := first, !diagnose.RequestsKind(sample, byDefault.trace) && diagnose.RequestsKind(sample, first.trace)
+		if !leadDiffers && !newlyRead || c.interrupted() {
+			continue
+		}
+		if sample != c.lead {
+			if a, err = c.runIn(m, sample); err != nil {
+				return nil, err
+			}
+		}
+		if c.differs(sample, &a) {
+			c.remember(sample, &a)
+			all = append(all, sample.InMode(m))
+		}
+	}
+	return all, nil
+}
+
+func (c *modeChoice) runIn(m *discover.Mode, sample *discover.Sample) (attempt, error) {
+	return c.glance(workload.ForSample(c.operator, sample.InMode(m)).Creation[0])
+}
+
+// differs reports whether a run in a mode does the work for a sample with clearly other code than earlier runs.
+func (c *modeChoice) differs(sample *discover.Sample, a *attempt) bool {
+	if a.steps == 0 || !diagnose.RequestsKind(sample, a.trace) {
+		return false
+	}
+	byDefault := c.choices.attempts[sample]
+	if byDefault.steps > 0 && holdsBack(sample, byDefault.trace, a.trace) {
+		return false
+	}
+	return isOtherCode(a.result, c.known[sample])
+}
+
+// holdsBack reports whether a mode keeps the operator from acting or from creating objects, as a dry run does.
+func holdsBack(sample *discover.Sample, byDefault, inMode *engine.Trace) bool {
+	return diagnose.Acts(sample, byDefault) && !diagnose.Acts(sample, inMode) || createsObjects(byDefault) && !createsObjects(inMode)
+}
+
+// createsObjects reports whether the operator creates an object after the user's first action.
+func createsObjects(run *engine.Trace) bool {
+	return slices.ContainsFunc(run.Steps[firstUserStep(run):], func(step engine.Step) bool {
+		return step.Point.Process == discover.ProgramName && slices.ContainsFunc(step.Changes, func(c engine.Change) bool {
+			return c.Before == nil && c.After != nil && !check.Heartbeat(c.Ref, c.After.Content())
+		})
+	})
+}
+
+func firstUserStep(run *engine.Trace) int {
+	return max(0, slices.IndexFunc(run.Steps, func(step engine.Step) bool { return step.Point.Process == engine.User }))
+}
+
+// isOtherCode reports whether a run with steps takes clearly other branches than the known ones. Branches that
+// it takes before the user's first action are the program's startup, and do not count.
+func isOtherCode(r *sim.Result, known map[int]bool) bool {
+	from, seen := r.Trace.Steps[firstUserStep(r.Trace)].At, map[int]bool{}
+	all, fresh := 0, 0
+	for _, b := range r.Branches {
+		if !seen[b.Number] && b.At >= from {
+			if all++; !known[b.Number] {
+				fresh++
+			}
+		}
+		seen[b.Number] = true
+	}
+	return fresh >= minNewBranches && (4*fresh >= all || fresh >= manyNewBranches)
+}
+
+func (s *session) guessMode(m *discover.Mode, samples []*discover.Sample) {
+	var kinds []string
+	for _, sample := range samples {
+		kinds = append(kinds, sample.GetKind())
+	}
+	s.guess(Guess{
+		Topic: Added, Text: "the mode " + m.String(), Why: "in which the operator runs other code for " + strings.Join(kinds, ", "),
+		Used: func(r *sim.Result) bool {
+			return slices.ContainsFunc(r.Story.Controllers, func(c story.Controller) bool {
+				return c.Mode != nil && (&discover.Mode{Args: c.Mode.Args, Env: c.Mode.Env}).String() == m.String()
+			})
+		},
+	})
+}
+
+// notifyBroken reports a mode in which the operator exits or hangs.
+func (s *session) notifyBroken(m *discover.Mode, a *attempt) {
+	why := "the run is " + cmp.Or(string(a.result.Status), "empty")
+	if e := a.exit(); e != nil {
+		why = e.Summary()
+	}
+	var details []string
+	if lines := a.output(); len(lines) > 0 {
+		details = []string{"its last log line: " + lines[len(lines)-1]}
+	}
+	s.notify(Skipped, fmt.Sprintf("the mode %s: %s", m, why), details...)
+}
+
+// maxUntried is how many of the modes that got no run are named.
+const maxUntried = 5
+
+func (s *session) notifyUntried(modes []discover.Mode) {
+	var names []string
+	for _, m := range modes[:min(len(modes), maxUntried)] {
+		names = append(names, m.Switch)
+	}
+	text := strings.Join(names, ", ")
+	if more := len(modes) - len(names); more > 0 {
+		text += fmt.Sprintf(" and %d more", more)
+	}
+	s.notifyf(Skipped, "the switches %s, which got no run; to search with one, pass it after \"--\" or set it in %s", text, s.projectPath())
+}
