@@ -1,0 +1,113 @@
+package main
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+// newChoosyRepository returns the fixture with more ways to run it. All of them share one build.
+//
+//   - The mistake "shops" requires the flag --shop, and "picky" ignores Widgets that are not named main.
+//   - --inspect runs other code, which trusts a stale cache. --preview runs other code, and writes nothing.
+//   - --explain prints the help and exits.
+func newChoosyRepository(t *testing.T, mistake string) *repository {
+	r := newRepository(t, mistake)
+	steps := strings.Repeat("\tif w.Metadata.Name != w.Kind {\n\t\tinspected++\n\t}\n", 45)
+	r.write("cmd/modes.go", `package main
+
+import (
+	"flag"
+	"log"
+	"os"
+)
+
+var (
+	shop      = flag.String("shop", "", "URL of the supplier")
+	inspect   = flag.Bool("inspect", false, "")
+	preview   = flag.Bool("preview", false, "")
+	explain   = flag.Bool("explain", false, "")
+	inspected int
+)
+
+func (o *operator) start() {
+	switch {
+	case *explain:
+		flag.Usage()
+		os.Exit(0)
+	case o.mistake == "shops" && *shop == "":
+		log.Fatal("the URL of the supplier is required")
+	case *inspect:
+		o.mistake = "stale"
+	}
+}
+
+func (o *operator) ignores(w object) bool {
+	if *inspect || *preview {
+`+steps+`	}
+	return *preview || o.mistake == "picky" && w.Metadata.Name != "main"
+}
+`)
+	r.replace("cmd/main.go", "flag.Parse()", "flag.Parse()\n\to.start()")
+	r.replace("cmd/widgets.go", "case !ok:", "case !ok || o.ignores(w):")
+	return r
+}
+
+// A mode that reaches other code is searched, and its finding replays in that mode. Neither a flag that ends the
+// program nor one that holds its writes back becomes a mode.
+func TestTrySearchesAMode(t *testing.T) {
+	r := newChoosyRepository(t, "shops")
+	r.write("README.md", "Run `cmd --shop https://localhost:8443/parts`.\n")
+	kept := r.path("vmreplay")
+	out := expect(t, []string{"try", r.dir, "--jobs", "1", "--histories", "0", "--budget", "6", "--keep", kept}, exitFailed,
+		"the argument --shop=https://shop.default.svc:8443/parts, as in README.md",
+		"skipped    the mode --explain: operator ended by itself",
+		"the mode --inspect, in which the operator runs other code for Widget",
+		"searched   widget-created: 6 schedules, 0 failed", "widget-inspect-created", "a guess: the mode --inspect")
+	if strings.Contains(out, "preview") || strings.Contains(out, "cached-lists") {
+		t.Errorf("want no other mode, got\n%s", out)
+	}
+	found, _ := filepath.Glob(filepath.Join(kept, "found", "widget-inspect-*.yaml"))
+	if len(found) == 0 {
+		t.Fatalf("want a saved finding of the mode, got\n%s", out)
+	}
+	expect(t, []string{"run", found[0], "--trees", filepath.Join(kept, "trees.yaml"), "--repeat", "2"}, exitFailed, "no-more-than-needed")
+}
+
+func TestTryNamesAnArgumentThatEndsTheProgram(t *testing.T) {
+	r := newChoosyRepository(t, "")
+	out := r.try("--budget 1 -- --explain --cached-lists", exitBadInput, "--explain makes the operator exit; it starts without this argument")
+	if strings.Contains(out, "the argument --") {
+		t.Errorf("want no value for the flags that the help lists, got\n%s", out)
+	}
+}
+
+func TestInitChoosesANameOrAnInstallation(t *testing.T) {
+	r := newChoosyRepository(t, "picky")
+	const noModes = " -- --inspect=false --preview=false --explain=false --hooks=false --cached-lists=false"
+	initialize := func(flags string, texts ...string) string {
+		return expect(t, append([]string{"init", r.dir}, strings.Fields(flags+noModes)...), exitOK, texts...)
+	}
+	r.write("config/full/kustomization.yaml", `resources: [../manager]
+patches:
+  - target: {kind: Deployment}
+    patch: '[{"op": "replace", "path": "/spec/template/spec/containers/0/env/0/value", "value": "none"}]'
+`)
+	if out := initialize("--installation config/manager", "the name main for the Widget example"); strings.Contains(out, "the mode") {
+		t.Errorf("want no mode for the flags that the user has set, got\n%s", out)
+	}
+	initialize("", "replaced   the installation config/manager with config/full")
+	if text := r.read("vmreplay/scenarios/widget-created.yaml"); !strings.Contains(text, "name: example-0") {
+		t.Errorf("want the parts of the sample under its own name, got\n%s", text)
+	}
+}
+
+func TestInitKeepsTheArgumentsOfTry(t *testing.T) {
+	r := newRepository(t, "")
+	r.sample("{size: 1}")
+	expect(t, []string{"try", r.dir, "--jobs", "1", "--histories", "0", "--budget", "1", "--keep", r.path("vmreplay"), "--", "--cached-lists"}, exitOK)
+	expect(t, []string{"init", r.dir}, exitOK, "the arguments of an earlier try --keep")
+	if text := r.read("vmreplay.yaml"); strings.Count(text, "--cached-lists") != 1 {
+		t.Errorf("want the argument once, got\n%s", text)
+	}
+}
