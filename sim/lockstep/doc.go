@@ -22,7 +22,7 @@
 //   - ipc: child processes and their protocol
 //   - pod: the environment, files and network of a program that runs its own main function
 //   - stub: SQL, Redis, gRPC and pod exec, answered by the scenario
-//   - trace: the functions and branches that a run executes
+//   - trace: the functions, branches and statements that a run executes
 //   - watchdog: detection and diagnosis of hangs
 //   - webhook: requests from the engine to a program's servers
 package lockstep

@@ -98,6 +98,7 @@ func (c *codec) frame(f *frame) {
 				number(c, &b.At)
 			})
 			c.flag(&r.Shared)
+			list(c, &r.Blocks, c.uint)
 			list(c, &r.CacheReads, c.cacheRead)
 		})
 	default:

@@ -134,7 +134,7 @@ func FuzzParseFrame(f *testing.F) {
 		{Ask: &query{Next: 7, Points: []quiescentPoint{{Now: 1, Arrivals: []Arrival{{Kind: Request, Header: map[string]string{"Accept": "x"}, Body: []byte("{}")}}}, {Now: 2}}, NoReply: true}},
 		{Alive: true},
 		{Turn: &Turn{Actions: []Action{{Kind: Send, ID: 3, Body: []byte("x")}}, Done: true}},
-		{End: &Report{Leaks: []string{"a goroutine"}, Branches: []Branch{{7, time.Second}}}},
+		{End: &Report{Leaks: []string{"a goroutine"}, Branches: []Branch{{7, time.Second}}, Blocks: []uint64{1 << 63}}},
 	} {
 		f.Add(appendFrame(nil, seed))
 	}

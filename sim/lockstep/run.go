@@ -72,6 +72,9 @@ type Report struct {
 	Shared bool
 	// CacheReads are the distinct reads that programs in child processes served from their caches, sorted.
 	CacheReads []CacheRead
+	// Blocks are the IDs of the statement blocks that programs in child processes executed, sorted and
+	// each once. Unlike branches, different blocks have different IDs.
+	Blocks []uint64
 }
 
 // Clean reports whether the run neither hung nor leaked.
@@ -103,6 +106,7 @@ type run struct {
 	discovering sync.Mutex    // held during Discoverer.Discover
 	abandoned   bool          // the watchdog gave up on the run; guarded by deciding
 	leaks       []string
+	blocks      []uint64
 	failed      error
 }
 
@@ -138,7 +142,7 @@ func Run(newEngine func(start time.Time) Engine, o Options) Report {
 }
 
 func (r *run) report(recovered any) Report {
-	rep := Report{Leaks: r.leaks, CacheReads: takeCacheReads()}
+	rep := Report{Leaks: r.leaks, Blocks: r.blocks, CacheReads: takeCacheReads()}
 	switch {
 	case r.failed != nil:
 		rep.Hung = r.failed.Error()
@@ -176,7 +180,9 @@ func (r *run) root() {
 	// client-go took package-level timestamps when the process started, and the run must start
 	// after them.
 	time.Sleep(time.Until(start.Add(r.options.joinAt)))
+	takeBlocks() // discards those of the previous run's teardown
 	r.loop()
+	r.blocks = takeBlocks()
 	for _, p := range r.started {
 		r.stop(p.name)
 	}

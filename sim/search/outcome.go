@@ -46,6 +46,7 @@ type Reach struct {
 	Rules  []string // what enqueued a key, such as "ctl: deliver Pod ADDED -> queue"
 	States []string // the phases that objects reached, such as "Pod Running"
 	Judged []string // the checks that were evaluated
+	Blocks []uint64 `json:",omitempty"` // the blocks of statements that ran
 }
 
 // shows reports whether the run, which has a shrunk schedule, still fails for cause c. If c names a
@@ -87,6 +88,11 @@ func (p *Player) reach(r *sim.Result) Reach {
 	for _, c := range r.Checks {
 		if !c.Vacuous {
 			fresh(&reach.Judged, "c", c.Name)
+		}
+	}
+	for _, id := range r.Blocks {
+		if !p.ran[id] {
+			p.ran[id], reach.Blocks = true, append(reach.Blocks, id)
 		}
 	}
 	return reach

@@ -62,6 +62,7 @@ type Player struct {
 	analyzer  *rootcause.Analyzer   // compares failing runs with the reference run
 	lost      *NoVerdict            // the last run that hung or was nondeterministic; shared with Players derived from this one
 	seen      map[string]bool       // the coverage that was already reported
+	ran       map[uint64]bool       // the blocks of statements that were already reported
 	recurring map[int]bool          // the code branches that are known to run more than once per process; see runWarm
 	met       map[engine.Point]bool // the decision points that were already looked up in seen
 }
@@ -88,7 +89,7 @@ func newPlayer(t *testing.T, s Setting, lost *NoVerdict) (*Player, error) {
 	if s.Bound == 0 {
 		s.Bound = DefaultBound
 	}
-	p := &Player{t: t, Setting: s, lost: lost, underTest: map[string]bool{}, elects: map[string]bool{}, seen: map[string]bool{}, met: map[engine.Point]bool{}, recurring: map[int]bool{}}
+	p := &Player{t: t, Setting: s, lost: lost, underTest: map[string]bool{}, elects: map[string]bool{}, seen: map[string]bool{}, met: map[engine.Point]bool{}, ran: map[uint64]bool{}, recurring: map[int]bool{}}
 	for _, c := range s.Story.Controllers {
 		p.underTest[c.Name], p.elects[c.Name] = true, c.Lease != ""
 	}

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/healing"
 	"github.com/vmreplay/vmreplay/sim/internal/rootcause"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
@@ -46,6 +47,9 @@ type Report struct {
 
 	Coverage Coverage  `json:"coverage"`
 	Findings []Finding `json:"findings"`
+	// Exercised says how much of the operator all scenarios together exercised. Only the first
+	// report of try has it.
+	Exercised *coverage.Report `json:"exercised,omitempty"`
 	// Gone lists the baseline file's entries that the search no longer finds. Missed lists those
 	// that it did not find, but that another shard or a larger budget still may.
 	Gone      []Known     `json:"gone,omitempty"`

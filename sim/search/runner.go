@@ -18,7 +18,7 @@ type Runner []func(fault.Schedule) (*Outcome, error)
 func (p *Player) Runner() Runner {
 	player := *p
 	player.lost = &NoVerdict{} // not shared with p: the worker reports inconclusive runs in its outcomes
-	player.seen, player.met = map[string]bool{}, map[engine.Point]bool{}
+	player.seen, player.met, player.ran = map[string]bool{}, map[engine.Point]bool{}, map[uint64]bool{}
 	player.recurring = maps.Clone(p.recurring)
 	player.analyzer = p.analyzer.Clone() // the analyzer has caches, and both players run concurrently
 	return Runner{func(s fault.Schedule) (*Outcome, error) { return player.PlayOne(s), nil }}

@@ -41,6 +41,9 @@ type Options struct {
 	Known func(*Cause) bool
 	// Found is called with each finding as soon as it is shrunk. It may be nil.
 	Found func(*Finding)
+	// Ran is called with the IDs of the blocks of statements that the runs execute, each at least
+	// once. It may be nil.
+	Ran func(blocks []uint64)
 	// Regression makes Write save a finding as a regression test: the searched variant is expected
 	// to pass, so the replay fails until the bug is fixed. Otherwise the file expects the failure.
 	Regression bool
@@ -327,6 +330,9 @@ func (s *Search) record(number int, schedule fault.Schedule, o *Outcome) {
 		if _, known := s.player.reference.index[p.Point]; known && !slices.Contains(o.Unapplied, p.Point) {
 			s.faulted[p.Point] = true
 		}
+	}
+	if s.o.Ran != nil {
+		s.o.Ran(o.Reach.Blocks)
 	}
 	c := &r.Coverage
 	c.Decisions, c.Rules = union(c.Decisions, o.Reach.Points), union(c.Rules, o.Reach.Rules)

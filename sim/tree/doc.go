@@ -9,7 +9,8 @@
 // cache until an input changes.
 //
 // The overlay also patches the Go runtime to make runs deterministic (see package goroot), and
-// instruments the tree's own module to record the functions and branches that run (see Traced).
+// instruments the tree's own module to record the functions, branches and statements that run (see
+// Traced).
 //
 // The package defines no flags and prints only to the writers that it is given.
 package tree

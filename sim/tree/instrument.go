@@ -13,13 +13,14 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/coverage/block"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// Traced instruments a Go file so that it records the branches that it takes and, in runs that ask
-// for it, the functions that it enters. path is the file's name in recorded locations, and from is
-// lockstep's import path. Line numbers do not change. Generated files and files that do not parse
-// are returned unchanged.
+// Traced instruments a Go file so that it records the branches that it takes, the statements that it
+// executes and, in runs that ask for it, the functions that it enters. path is the file's name in
+// recorded locations, and from is lockstep's import path. Line numbers do not change. Generated files
+// and files that do not parse are returned unchanged.
 func Traced(text []byte, path, from string) []byte {
 	t := &instrumenter{files: token.NewFileSet(), path: path, added: map[token.Pos]string{}}
 	file, err := parser.ParseFile(t.files, path, text, parser.SkipObjectResolution|parser.ParseComments)
@@ -30,6 +31,8 @@ func Traced(text []byte, path, from string) []byte {
 		t.function = "init"
 		ast.Inspect(decl, t.visit)
 	}
+	t.countBlocks(block.Split(t.files, file, text), block.FirstID(path, text))
+	markPath(t.added, t.files, file, text, path)
 	if len(t.added) == 0 {
 		return text
 	}
@@ -86,6 +89,17 @@ func (t *instrumenter) markBranch(at token.Pos) {
 	t.added[at+1] = fmt.Sprintf(" vmreplay_traced.Take(%d);", number)
 }
 
+// countBlocks adds a counter to each block. It comes after the marks, which replace what is at their position.
+func (t *instrumenter) countBlocks(blocks []block.Block, id uint64) {
+	for i, b := range blocks {
+		if chained := b.ElseIf(); chained != nil {
+			t.added[b.Counter] += " {"
+			t.added[chained.End()] += "}"
+		}
+		t.added[b.Counter] += fmt.Sprintf(" vmreplay_traced.Count(%#x);", id+uint64(i))
+	}
+}
+
 // FunctionName returns a function's name as stack traces show it.
 func FunctionName(f *ast.FuncDecl) string {
 	if f.Recv == nil {
@@ -104,11 +118,48 @@ func FunctionName(f *ast.FuncDecl) string {
 	return fmt.Sprintf(format, of, f.Name.Name)
 }
 
-// sources returns the files of the controller's own module that its package is built from.
-func (t *Tree) sources() ([]string, error) {
-	const own = `{{if .Module}}{{if .Module.Main}}{{range .GoFiles}}{{$.Dir}}/{{.}}{{"\n"}}{{end}}{{end}}{{end}}`
+// A SourceFile is a Go file of the controller's own module.
+type SourceFile struct {
+	// Path is absolute. Name is the path that Traced gets: relative to the module, with forward slashes.
+	Path, Name string
+	// Package is the import path of the file's package.
+	Package string
+}
+
+// SourceFiles returns the files of the controller's own module that its package is built from.
+func (t *Tree) SourceFiles() ([]SourceFile, error) {
+	if err := t.check(); err != nil {
+		return nil, err
+	}
+	return t.listSources()
+}
+
+func (t *Tree) listSources() (files []SourceFile, _ error) {
+	const own = `{{if .Module}}{{if .Module.Main}}{{range .GoFiles}}{{$.ImportPath}} {{$.Dir}}/{{.}}{{"\n"}}{{end}}{{end}}{{end}}`
 	out, err := t.run(append(append([]string{"list", "-e", "-deps", "-f", own}, t.buildFlags()...), ".")...)
-	return strings.FieldsFunc(string(out), func(r rune) bool { return r == '\n' }), err
+	if err != nil {
+		return nil, err
+	}
+	module := t.moduleDir()
+	for line := range strings.Lines(string(out)) {
+		if pkg, path, found := strings.Cut(strings.TrimSuffix(line, "\n"), " "); found {
+			name, err := filepath.Rel(module, path)
+			if err != nil {
+				return nil, err
+			}
+			files = append(files, SourceFile{Path: path, Name: filepath.ToSlash(name), Package: pkg})
+		}
+	}
+	return files, nil
+}
+
+// sources returns the paths of the tree's SourceFiles.
+func (t *Tree) sources() (paths []string, _ error) {
+	files, err := t.listSources()
+	for _, f := range files {
+		paths = append(paths, f.Path)
+	}
+	return paths, err
 }
 
 // instrument adds instrumented copies of the tree's files, with their patches applied, to the

@@ -152,6 +152,7 @@ const (
 	NeverTrue      Outcome = "never-true"      // the body of an if or a case never ran
 	AlwaysTrue     Outcome = "always-true"     // the else branch, or the code after an early return, never ran
 	NeverIterated  Outcome = "never-iterated"  // the body of a loop never ran
+	EndedLoop      Outcome = "ended-loop"      // the condition made the function return before a loop was over
 	NeverCompleted Outcome = "never-completed" // the statement blocked, panicked or always returned
 )
 

@@ -94,6 +94,7 @@ var outcomeText = map[Outcome]string{
 	NeverTrue:      "was never true",
 	AlwaysTrue:     "was always true",
 	NeverIterated:  "never iterated",
+	EndedLoop:      "always cut its loop short",
 	NeverCompleted: "was never passed",
 }
 

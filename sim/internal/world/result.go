@@ -53,6 +53,8 @@ type Result struct {
 	// lockstep.Report.
 	Branches []lockstep.Branch
 	Shared   bool
+	// Blocks are the IDs of the blocks of statements that those controllers executed.
+	Blocks []uint64
 	// CacheReads are the reads that controllers built from source trees served from controller-runtime's cache.
 	CacheReads []lockstep.CacheRead
 	// Violations describes the failed checks of oracles, and NotCompared why oracles did not apply.

@@ -136,7 +136,7 @@ func (w *World) result(r *Result, o *Options) {
 
 // addReport adds to a result what is known only when the processes have ended.
 func (w *World) addReport(r *Result, report lockstep.Report) {
-	r.Branches, r.Shared = report.Branches, report.Shared
+	r.Branches, r.Shared, r.Blocks = report.Branches, report.Shared, report.Blocks
 	r.CacheReads = report.CacheReads
 	if w.ending.result != nil {
 		r.Branches = slices.DeleteFunc(r.Branches, func(b lockstep.Branch) bool { return b.At >= r.Trace.End })
