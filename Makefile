@@ -33,6 +33,7 @@ SCENARIO_TIME ?= $(STORY_TIME)
 CACHE := .cache
 RESULTS := $(CACHE)/results
 GOTESTSUM := $(CACHE)/bin/gotestsum
+DELVE := $(CACHE)/bin/dlv
 BATS := hack/bats/node_modules/.package-lock.json
 BROWSER := hack/browser/node_modules/.package-lock.json
 
@@ -111,11 +112,11 @@ check: build $(LINT) ## two-minute check before a push: format, vet, lint of cha
 test: test-bats test-go lint test-race ## lint, Go tests, race detector and bats, in parallel (JOBS=1 for one at a time)
 
 .PHONY: test-go
-test-go: $(GOTESTSUM) ## Go tests and Ginkgo suites (PACKAGES=./sim/...)
+test-go: $(GOTESTSUM) $(DELVE) ## Go tests and Ginkgo suites (PACKAGES=./sim/...)
 	$(call go-test,go,$(PACKAGES),$(NICE_GO))
 
 .PHONY: test-race
-test-race: $(GOTESTSUM) ## race detector on the worker pools and on packages that do not import k8s.io/kubernetes (LIGHT=./... for all)
+test-race: $(GOTESTSUM) $(DELVE) ## race detector on the worker pools and on packages that do not import k8s.io/kubernetes (LIGHT=./... for all)
 	@$(if $(RACE),,echo "no C compiler found: the tests run WITHOUT the race detector")
 	$(call go-test,race,$(RACE) $(LIGHT),$(NICE_GO))
 	$(call go-test,pools,$(RACE) ./sim/cmd/vmreplay -run '^TestWorkerPools$$',$(NICE_GO))
@@ -150,7 +151,7 @@ programs:
 # prepare does what `make test` and `make conformance` cannot do at the same time: build the
 # programs that both use, and call apt-get.
 .PHONY: prepare
-prepare: build $(GOTESTSUM) programs
+prepare: build $(GOTESTSUM) $(DELVE) programs
 	hack/envtest/ovn.sh >/dev/null
 
 .PHONY: picture
@@ -213,6 +214,10 @@ clean: ## remove everything that the targets above created
 
 $(GOTESTSUM): hack/gotestsum/go.mod hack/gotestsum/go.sum
 	cd hack/gotestsum && $(GO) build -ldflags='-s -w' -o $(CURDIR)/$@ gotest.tools/gotestsum
+	@touch $@
+
+$(DELVE): hack/delve/go.mod hack/delve/go.sum
+	cd hack/delve && $(GO) build -ldflags='-s -w' -o $(CURDIR)/$@ github.com/go-delve/delve/cmd/dlv
 	@touch $@
 
 $(LINT): hack/lint/go.mod hack/lint/go.sum
