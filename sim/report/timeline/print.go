@@ -30,6 +30,8 @@ type Options struct {
 	// Points prints the names of decision points instead of the table. A scenario's schedule refers
 	// to these names.
 	Points bool
+	// Numbers starts each step with its number, counting from 1.
+	Numbers bool
 	// Width is the terminal's width; 0 means no limit. If the table does not fit, each row is
 	// printed as a wrapped paragraph.
 	Width int
@@ -42,11 +44,13 @@ func Print(w io.Writer, t *engine.Trace, o Options) error {
 	p := printer{w: bufio.NewWriter(w), options: o}
 	p.measure(t)
 	if !o.Points && !p.narrow {
+		p.number("STEP")
 		p.line("TIME", "ACTOR", "ACTION", "OBJECT", "RESULT")
 	}
 	note := 0
 	for i := range t.Steps {
 		note = p.notes(t.Notes, note, i)
+		p.number(strconv.Itoa(i + 1))
 		p.step(&t.Steps[i])
 	}
 	p.notes(t.Notes, note, len(t.Steps))
@@ -64,6 +68,7 @@ type printer struct {
 	w       *bufio.Writer
 	options Options
 	widths  [4]int
+	margin  int  // the width of the column of step numbers with its gap, or 0
 	narrow  bool // the table is wider than the terminal
 }
 
@@ -78,6 +83,12 @@ func (p *printer) measure(t *engine.Trace) {
 			} else {
 				result = max(result, utf8.RuneCountInString(s))
 			}
+		}
+	}
+	if p.options.Numbers {
+		p.margin = max(len("STEP"), len(strconv.Itoa(len(t.Steps)))) + len("  ")
+		if p.options.Width > 0 {
+			p.options.Width = max(p.options.Width-p.margin, minWidth)
 		}
 	}
 	total := result
@@ -96,7 +107,7 @@ func (p *printer) paragraph(indent int, text string) {
 	}
 	for i, line := range report.Wrap(text, width) {
 		if i == 1 {
-			indent += 2
+			indent += p.margin + 2
 		}
 		fmt.Fprintf(p.w, "%*s%s\n", indent, "", line)
 	}
@@ -104,6 +115,13 @@ func (p *printer) paragraph(indent int, text string) {
 
 // minWidth is the smallest width to which a paragraph is wrapped.
 const minWidth = 20
+
+// number starts a line with the column of step numbers, if there is one.
+func (p *printer) number(text string) {
+	if p.margin > 0 {
+		fmt.Fprintf(p.w, "%*s  ", p.margin-len("  "), text)
+	}
+}
 
 func (p *printer) line(columns ...string) {
 	var b strings.Builder
@@ -145,6 +163,7 @@ func (p *printer) step(s *engine.Step) {
 // detail writes a line below a step, in the action column.
 func (p *printer) detail(text string) {
 	text = report.Printable(text)
+	p.number("")
 	if p.narrow {
 		p.paragraph(4, text)
 		return
