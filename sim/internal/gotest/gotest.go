@@ -41,7 +41,8 @@ type Test struct {
 	Budget int
 	// Replay is the go test command for one scenario, with SCENARIO in place of its name.
 	Replay string
-	// Verbose prints the timeline of a failing run.
+	// Verbose prints the controllers' output and logs in the run as written, and its timeline if it
+	// fails.
 	Verbose bool
 	// Inputs receives the paths of the files that the result depends on, for go test's cache.
 	// Log receives the text for the user.
@@ -76,9 +77,17 @@ func (t *Test) Run(path string) (replay.Verdict, error) {
 	}
 	isolated := t.ensemble()
 	isolated.Alone = true
-	r := sim.Judge(t.T, s, tree.None, sim.Options{Seed: 1, Runner: t.ensemble().Run, Second: isolated.Run})
+	o, printed := sim.Options{Seed: 1, Runner: t.ensemble().Run, Second: isolated.Run}, &output{}
+	if t.Verbose {
+		o.Runner = t.recording(printed)
+	}
+	r := sim.Judge(t.T, s, tree.None, o)
+	printed.print(t.Log)
 	if r.Status != sim.Judged || r.Red() {
 		return t.explain(r)
+	}
+	if t.Verbose {
+		t.printLogs(r.Trace)
 	}
 	fmt.Fprintf(t.Log, "as written: %d steps, hash %016x\n", len(r.Trace.Steps), r.Trace.Hash)
 	if t.Budget == 0 || s.Grace > 0 { // a saved finding is only replayed
