@@ -17,7 +17,7 @@ import (
 // optimization, with debug information and with absolute paths. Its dependencies come from the build
 // cache, as in a normal build. The children report lockstep.Visits.
 type Debug struct {
-	// Output receives what the children write to standard output and standard error. It may be nil.
+	// Output receives what the programs of a binding print. It may be nil.
 	Output io.Writer
 }
 

@@ -165,7 +165,7 @@ func (s *Subject) Build(sets []Set) error {
 			Isolate: s.isolate, Once: s.builder.binding.runsMain, Seeded: s.builder.runtimeFiles != nil,
 			Command: func() *exec.Cmd { return s.command(binary) },
 		}
-		if s.builder.tree.debug != nil {
+		if s.builder.tree.debug != nil && !s.runsMain() { // what a main function prints becomes its log
 			remote.Output = s.builder.tree.debug.Output
 		}
 		if _, err := remote.Programs(); err != nil {

@@ -68,7 +68,7 @@ func (t *Trees) join(subject *tree.Subject, name, set string, handlers []tree.Ha
 		if err := t.checkName(name); err != nil {
 			return err
 		}
-		other = &Trees{Dir: name, File: t.File, Isolate: t.Isolate, PlainGo: t.PlainGo, Progress: t.Progress}
+		other = &Trees{Dir: name, File: t.File, Isolate: t.Isolate, PlainGo: t.PlainGo, Progress: t.Progress, Debug: t.Debug}
 	}
 	c, err := other.Config()
 	if err != nil {

@@ -1,0 +1,80 @@
+package main
+
+import (
+	"fmt"
+	"os"
+
+	"github.com/spf13/cobra"
+
+	"github.com/vmreplay/vmreplay/sim/internal/debug"
+	"github.com/vmreplay/vmreplay/sim/report"
+	"github.com/vmreplay/vmreplay/sim/report/timeline"
+)
+
+func (a *app) debugCommand() *cobra.Command {
+	o := debug.Options{T: a.t}
+	c := &cobra.Command{
+		Use:   "debug FINDING",
+		Short: "replay a finding under Delve, and stop in the reconcile that went wrong",
+		Long: `debug replays a finding under Delve (dlv, which must be on the PATH) and stops at the
+start of the reconcile that went wrong. FINDING is a finding's ID or a scenario file.
+
+Virtual time and the watchdogs stand still while the controller is stopped. The run has the
+same hash as without a debugger; if not, debug says so and exits with code 3.`,
+		Example: `  vmreplay debug 3f9a12c4
+  vmreplay debug 3f9a12c4 --at 57
+  vmreplay debug 3f9a12c4 --at 'operator: create Job default/sample-4 #1'
+  vmreplay debug 3f9a12c4 --listen 127.0.0.1:2345`,
+		Args:              cobra.ExactArgs(1),
+		ValidArgsFunction: completeScenarios,
+		RunE: func(_ *cobra.Command, args []string) error {
+			paths := args
+			o.Path = paths[0]
+			r, err := debug.Prepare(o)
+			if err != nil {
+				return err
+			}
+			defer r.Close()
+			return a.debug(r)
+		},
+	}
+	a.selectionFlags(c.Flags(), &o.Selection, &o.Seed)
+	a.treeFlags(c, &o.Selection)
+	c.Flags().StringVar(&o.At, "at", "", "stop right after this step instead: its number or its decision point (see: vmreplay show --steps --points)")
+	c.Flags().StringVar(&o.Listen, "listen", "", "serve VS Code or GoLand on this loopback address, such as 127.0.0.1:2345, instead of starting Delve's prompt")
+	completeSelection(c)
+	return c
+}
+
+// debug describes the stop, runs the session and compares its hash with that of the normal run.
+func (a *app) debug(r *debug.Replay) error {
+	say := func(format string, args ...any) { fmt.Fprintln(a.out, report.Printable(fmt.Sprintf(format, args...))) }
+	for _, point := range r.Unapplied {
+		fmt.Fprintln(a.err, report.Printable("warning: the code has changed since the scenario was saved: the run no longer reaches its fault at "+point))
+	}
+	if r.Drift != "" {
+		fmt.Fprintln(a.err, report.Printable("warning: the run changes when the controller is built for a debugger: "+r.Drift))
+	}
+	say("Stopping %s.", r.Stop.Why)
+	say("  Code   %s", r.Stop.Place)
+	say("  Time   %s", timeline.Time(r.Stop.At))
+	for _, step := range r.Stop.Faults {
+		say("  Fault  %s", step)
+	}
+	outcome, err := r.Debug(debug.Console{
+		In: os.Stdin, Out: os.Stdout, Interactive: terminal(os.Stdin) != nil,
+		Listening: func(address string) { say("Connect your editor to Delve at %s. Ctrl-C ends the session.", address) },
+	})
+	switch {
+	case err != nil:
+		return err
+	case !outcome.Finished:
+		say("The session ended before the run did.")
+	case outcome.Hash == r.Hash:
+		say("The run ended with hash %016x, as it does without a debugger.", outcome.Hash)
+	default:
+		say("The run ended with hash %016x, and without a debugger with %016x. Setting a variable or calling a function changes a run.", outcome.Hash, r.Hash)
+		return exit(exitInconclusive)
+	}
+	return nil
+}

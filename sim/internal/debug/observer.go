@@ -1,0 +1,97 @@
+package debug
+
+import (
+	"sync"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/world"
+	"github.com/vmreplay/vmreplay/sim/lockstep"
+)
+
+// A visit is a lockstep.Visit with its position in the run.
+type visit struct {
+	lockstep.Visit
+	after int // the number of steps before it
+	at    time.Duration
+}
+
+// An observer is an engine that records the visits of a run, and leaves all decisions to a world. It
+// lets no child run ahead of the world, so that the number of steps before a visit is exact.
+type observer struct {
+	watched map[string]bool
+	// pause, if set, is called with the index of each visit. The run stands still until it returns, for
+	// any length of time.
+	pause func(index int, v visit)
+	// log, if set, receives the controllers' log lines.
+	log func(at time.Duration, line *lockstep.Arrival)
+
+	world  *world.World
+	visits []visit
+	dated  int // the number of visits whose time is set
+	done   bool
+}
+
+// Quiesced implements lockstep.Engine.
+func (o *observer) Quiesced(now time.Duration, arrivals []lockstep.Arrival) lockstep.Turn {
+	for ; o.dated < len(o.visits); o.dated++ {
+		o.visits[o.dated].at = now
+	}
+	for i := range arrivals {
+		if a := &arrivals[i]; o.log != nil && a.Kind == lockstep.Note && a.Source == lockstep.SourceLog {
+			o.log(now, a)
+		}
+	}
+	turn := o.world.Quiesced(now, arrivals)
+	turn.Lookahead, o.done = 0, turn.Done
+	return turn
+}
+
+// Connect implements lockstep.Caller.
+func (o *observer) Connect(post lockstep.Post) { o.world.Connect(post) }
+
+// Discover implements lockstep.Discoverer.
+func (o *observer) Discover(a *lockstep.Arrival) lockstep.Action {
+	v, ok := lockstep.VisitOf(a)
+	if !ok {
+		return o.world.Discover(a)
+	}
+	if o.done || !v.Returns && !o.watched[v.Place] {
+		return lockstep.VisitAnswer(false)
+	}
+	seen := visit{Visit: v, after: len(o.world.Engine.Trace().Steps), at: o.world.Engine.Elapsed()}
+	if o.visits = append(o.visits, seen); o.pause != nil {
+		o.pause(len(o.visits)-1, seen)
+	}
+	return lockstep.VisitAnswer(true)
+}
+
+// forever is a watchdog timeout that no session reaches.
+const forever = 1000 * 24 * time.Hour
+
+// observe runs the scenario with the build for the debugger. The further runs that its oracles need
+// use the normal build.
+func (r *Replay) observe(seen *observer) *sim.Result {
+	c := &r.normal.Cases[0]
+	o := c.Options(r.options.Seed)
+	var first sync.Once
+	o.Exchanges = true
+	o.Runner = func(newEngine func(time.Time) lockstep.Engine, options lockstep.Options) lockstep.Report {
+		observed := false
+		first.Do(func() { observed = true })
+		if !observed {
+			return c.Isolated(newEngine, options)
+		}
+		if seen.pause != nil {
+			options.Stuck = forever
+		}
+		return r.traced.Cases[0].Isolated(func(start time.Time) lockstep.Engine {
+			e := newEngine(start)
+			if seen.world, _ = e.(*world.World); seen.world == nil { // the scenario's initial state is invalid
+				return e
+			}
+			return seen
+		}, options)
+	}
+	return sim.Run(r.options.T, c.Scenario, c.Variant, o)
+}
