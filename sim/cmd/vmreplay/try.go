@@ -21,10 +21,10 @@ on the way to it, or that leaves objects behind, never converges, panics, or sen
 request that its roles deny.
 
 After vmreplay init, it also replays the saved findings and searches your own scenarios.
-The repository is only read. Arguments after "--" are passed to the operator.
+Only --write changes the repository. Arguments after "--" are passed to the operator.
 See docs/try.md.
 
-` + searchExitCodes
+` + searchExitCodes + coverageExitCodes
 
 func (a *app) tryCommand() *cobra.Command {
 	o := a.tryOptions()
@@ -40,6 +40,7 @@ func (a *app) tryCommand() *cobra.Command {
 	}
 	takesOperator(c, o, func() error { return a.try(c, o, format) })
 	c.Flags().StringVar(&o.Keep, "keep", "", "save the generated scenarios and the findings in this folder; files that you edited are kept")
+	coverageFlags(c.Flags(), o)
 	c.Flags().BoolVar(&o.UnusedPermissions, "unused-permissions", false, "list the permissions of the installation's roles that no run without faults used")
 	a.searchFlags(c, o.Search, try.DefaultBudget, &format)
 	c.Flags().IntVar(&o.Search.Histories, "histories", 0, "the number of runs without faults for each kind (default: five times --budget)")

@@ -1,23 +1,49 @@
 package try
 
 import (
+	"os"
+	"path/filepath"
+	"slices"
+
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/diagnose"
 	"github.com/vmreplay/vmreplay/sim/internal/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
-// reached returns how much of the operator's reconcile code a run reached. r may be nil.
+// coverageState is what a session keeps to say how much it exercised.
+type coverageState struct {
+	// ran holds the blocks of the runs whose failure would have been a finding.
+	ran   coverage.Set
+	kinds []*kindProgress
+	// own reports that a scenario which the user wrote was searched.
+	own bool
+	// stubs would answer what the operator asked for in vain.
+	stubs stubList
+
+	// program is the source code of packages, the main packages of the operator and its companions.
+	program  *coverage.Program
+	packages []string
+	report   *coverage.Report
+}
+
+// kindProgress is the furthest that the operator got with the creation of a kind's sample.
+type kindProgress struct {
+	name string
+	coverage.Readiness
+	// missed is the scenario of that run if the operator asked for something in vain, or else nil.
+	missed *workload.Scenario
+}
+
+// reached returns how many statements of the operator's reconcile code a run executed. r may be nil.
 func (s *session) reached(r *sim.Result) int {
-	if r == nil {
+	if r == nil || len(r.Blocks) == 0 {
 		return 0
 	}
-	distinct := map[int]bool{}
-	for _, b := range r.Branches {
-		distinct[b.Number] = true
-	}
-	return len(distinct)
+	return s.sourceCode().Reached(r.Blocks)
 }
 
 // ready reports whether a sample became ready in a run, or if its status does not say, whether the operator
@@ -26,5 +52,123 @@ func (s *session) ready(sample *discover.Sample, run *engine.Trace) bool {
 	return run != nil && diagnose.Readiness(sample, run).State.Exercised()
 }
 
-// coverageReport returns what the session has exercised.
-func (s *session) coverageReport() *coverage.Report { return &coverage.Report{} }
+// coverBlocks counts some blocks of statements as covered.
+func (s *session) coverBlocks(blocks []uint64) {
+	if s.coverage.ran == nil {
+		s.coverage.ran = coverage.Set{}
+	}
+	s.coverage.ran.Add(blocks)
+}
+
+// cover adds a run without faults to the session's coverage. Only a sample's plain creation decides about its
+// kind: an object that is scaled to zero or deleted is ready without any work.
+func (s *session) cover(sc *workload.Scenario, r *sim.Result) {
+	if s.coverBlocks(r.Blocks); r.Status != sim.Judged || sc.Generated || !sc.Plain() {
+		return
+	}
+	k := s.progressOf(sc.Sample.GetKind())
+	if now := diagnose.Readiness(sc.Sample, r.Trace); !k.State.Better(now.State) {
+		if k.Readiness, k.missed = now, nil; len(diagnose.Misses(diagnose.Processes(s.operator), r)) > 0 {
+			k.missed = sc
+		}
+	}
+}
+
+func (s *session) progressOf(kind string) *kindProgress {
+	c := &s.coverage
+	i := slices.IndexFunc(c.kinds, func(k *kindProgress) bool { return k.name == kind })
+	if i < 0 {
+		i, c.kinds = len(c.kinds), append(c.kinds, &kindProgress{name: kind, Readiness: coverage.Readiness{State: coverage.NotRun}})
+	}
+	return c.kinds[i]
+}
+
+// sourceCode returns the source code of the operator and its companions. If that cannot be read, it warns and
+// returns an empty program.
+func (s *session) sourceCode() *coverage.Program {
+	var packages []string
+	for _, p := range s.programs("") {
+		packages = append(packages, p.Package)
+	}
+	if c := &s.coverage; c.program == nil || !slices.Equal(c.packages, packages) {
+		sources, err := s.readSources()
+		if err != nil && !s.interrupted() {
+			s.notifyf(Warning, "statements are not counted, because the source code cannot be read: %v", err)
+		}
+		c.program, c.packages = coverage.Load(sources), packages
+	}
+	return s.coverage.program
+}
+
+func (s *session) readSources() (sources []coverage.Source, _ error) {
+	module := discover.ModuleOf(filepath.Join(s.operator.Dir, s.operator.Programs[0].Dir))
+	listed := map[string]bool{}
+	for _, p := range s.programs("") {
+		t := tree.Tree{Dir: s.operator.Dir, Package: p.Package, Flags: p.Flags, ModFile: s.selection().Trees.ModFile, Progress: s.BuildProgress}
+		if listed[p.Package] {
+			continue
+		}
+		listed[p.Package] = true
+		files, err := t.SourceFiles()
+		if err != nil {
+			return nil, err
+		}
+		for _, f := range files {
+			text, err := os.ReadFile(f.Path)
+			if err != nil {
+				return nil, err
+			}
+			path, err := filepath.Rel(module, f.Path)
+			if err != nil {
+				return nil, err
+			}
+			sources = append(sources, coverage.Source{Name: f.Name, Path: filepath.ToSlash(path), Package: f.Package, Text: text})
+		}
+	}
+	return sources, nil
+}
+
+// coverageReport returns what the session has exercised. It is called when all runs are over.
+func (s *session) coverageReport() *coverage.Report {
+	c := &s.coverage
+	if c.report != nil {
+		return c.report
+	}
+	for i := range s.operator.Samples {
+		sample := &s.operator.Samples[i]
+		if k := s.progressOf(sample.GetKind()); s.skipped[sample] && !k.State.Better(coverage.Idle) {
+			k.Readiness = coverage.Readiness{State: coverage.NotRun, Evidence: "it was skipped"}
+		}
+	}
+	var misses []coverage.Miss
+	for _, k := range c.kinds {
+		misses = append(misses, s.missesOf(k.missed)...)
+	}
+	c.report = s.sourceCode().Report(c.ran, misses)
+	for _, k := range c.kinds {
+		kind := coverage.Kind{Name: k.name, Readiness: k.Readiness}
+		for _, h := range s.history.kinds {
+			if h.plain.Sample.GetKind() == k.name && h.FieldsTried() >= kind.FieldsTried {
+				kind.Fields, kind.FieldsTried = len(h.Fields), h.FieldsTried()
+			}
+		}
+		c.report.Kinds = append(c.report.Kinds, kind)
+	}
+	return c.report
+}
+
+// missesOf repeats a scenario, which may be nil, to learn where in its code the operator asks in vain.
+func (s *session) missesOf(sc *workload.Scenario) []coverage.Miss {
+	if sc == nil || s.interrupted() {
+		return nil
+	}
+	p, _, _ := s.planScenario(sc) // it has run before, and blockers are useful without misses too
+	if p == nil {
+		return nil
+	}
+	defer p.Close()
+	c := &p.Cases[0]
+	o := c.Options(1)
+	o.Exchanges, o.Limits.Steps = true, maxProbeSteps
+	return diagnose.Misses(diagnose.Processes(s.operator), sim.Run(s.Search.T, c.Scenario, c.Variant, o))
+}

@@ -84,6 +84,9 @@ func (s *session) runSeries(sc *workload.Scenario, with conditions) (result seri
 		if result.last = r; !sc.Generated && s.repair(sc, r, &missing, with != probe) {
 			return result, true, nil
 		}
+		if with.reported {
+			s.cover(sc, r)
+		}
 		if r.Status == sim.Judged && !r.Red() {
 			s.started = true
 			traces = append(traces, r.Trace)

@@ -173,6 +173,7 @@ func (k *kindHistories) runOnce(sc *workload.Scenario) (r *sim.Result, again boo
 		k.inconclusive(k.newReport(k.scenario(sc.History)), r)
 		return r, false, nil
 	}
+	k.coverBlocks(r.Blocks)
 	k.observeRBAC(r)
 	if d := firstDenial(r); d != nil && len(d.GrantedIn) > 0 && k.allow(d) {
 		return r, true, nil

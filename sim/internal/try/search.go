@@ -38,6 +38,7 @@ func (s *session) searchGenerated(budget int, scenarios ...*workload.Scenario) e
 func (s *session) search(selection plan.Selection, path string, about *search.Report, sc *workload.Scenario, budget int) error {
 	e := &s.searcher
 	e.Selection, e.Options.Budget, e.Options.Windows = selection, budget, windowsOf(sc)
+	e.Options.Ran, s.coverage.own = s.coverBlocks, s.coverage.own || sc == nil
 	e.Options.Known = func(c *search.Cause) bool { return s.findings.repeats(about, *c) }
 	e.Save = func(running *search.Search, start *explore.Start, f *search.Finding) error {
 		if sc != nil {

@@ -35,6 +35,9 @@ type Options struct {
 	RBAC string
 	// UnusedPermissions makes Run list the permissions of the roles that no run used.
 	UnusedPermissions bool
+	Cover             CoverageOptions
+	// Write makes Run add the stubs that it proposes to the project file.
+	Write bool
 	// Search holds the budget, the baseline and the other settings that try shares with explore.
 	// The caller has prepared it.
 	Search *explore.Session
@@ -64,6 +67,7 @@ type session struct {
 	history    historyState
 	clock      clock
 	guesses    []Guess
+	coverage   coverageState
 	supplies   supplyState
 	choices    choiceState
 
@@ -82,11 +86,17 @@ type session struct {
 
 // Run searches the operator until ctx ends. What was found until then is returned.
 func Run(ctx context.Context, o *Options) (*explore.Result, error) {
+	if err := o.Cover.check(); err != nil {
+		return nil, err
+	}
 	s, err := openBest(ctx, o, "")
 	if err != nil {
 		return nil, err
 	}
 	defer s.close()
+	if err := s.checkStubsFile(); err != nil {
+		return nil, err
+	}
 	err = s.runGenerated()
 	if err == nil {
 		err = s.runProject()
@@ -98,6 +108,7 @@ func Run(ctx context.Context, o *Options) (*explore.Result, error) {
 		return nil, errors.Join(err, s.searcher.Close(false))
 	}
 	result := s.result()
+	s.addCoverage(result)
 	result.Unsaved = errors.Join(result.Unsaved, s.searcher.Close(ctx.Err() == nil || o.Search.Out == ""))
 	s.reportHistories()
 	s.reportUnused()

@@ -1,0 +1,29 @@
+package main
+
+import (
+	"errors"
+	"strconv"
+	"strings"
+
+	"github.com/spf13/pflag"
+
+	"github.com/vmreplay/vmreplay/sim/internal/try"
+)
+
+const coverageExitCodes = `
+It also exits with 1 if coverage is below --min-coverage, and without that flag with 3 if no
+kind was exercised. See docs/coverage.md.`
+
+// coverageFlags adds the flags of try that concern coverage and what blocks it.
+func coverageFlags(f *pflag.FlagSet, o *try.Options) {
+	f.StringVar(&o.Cover.Profile, "coverprofile", "", "write the statements that ran to this file, for go tool cover")
+	f.Func("min-coverage", "fail unless this `percent` of the reconcilers' statements ran", func(text string) error {
+		percent, err := strconv.ParseFloat(strings.TrimSuffix(text, "%"), 64)
+		if err != nil || !(percent >= 0 && percent <= 100) { // NaN fails both comparisons
+			return errors.New("expected a percentage from 0 to 100")
+		}
+		o.Cover.Minimum = &percent
+		return nil
+	})
+	f.BoolVar(&o.Write, "write", false, "add the stubs that the operator needs to vmreplay.yaml, instead of printing them")
+}
