@@ -45,6 +45,9 @@ func (m *Simulator) Compile(s *story.Scenario) (*Story, error) {
 	if err := story.addStages(); err != nil {
 		return nil, err
 	}
+	if err := story.addNeighbours(); err != nil {
+		return nil, err
+	}
 	if err := story.addPods(); err != nil {
 		return nil, err
 	}

@@ -1,0 +1,130 @@
+// Package neighbours fakes controllers of other programs, as far as the controller under test waits for
+// them: they report a status, and remove their finalizer from an object that is being deleted.
+package neighbours
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"time"
+
+	"k8s.io/apimachinery/pkg/runtime"
+
+	"github.com/vmreplay/vmreplay/sim/apiserver"
+	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/engine"
+)
+
+// Name is the fake's name, and Process its process name in traces and fault schedules.
+const (
+	Name    = "neighbours"
+	Process = "neighbour"
+)
+
+// delay is how long a neighbour takes to react.
+const delay = 2 * time.Second
+
+// A Neighbour describes what an absent controller does to every object of one kind.
+type Neighbour struct {
+	Kind *apiserver.Resource
+	// Status holds the status fields that it sets once for each generation. It may be nil.
+	Status map[string]any
+	// Finalizer is the finalizer that it removes, or "".
+	Finalizer string
+}
+
+// StandIn returns the definition of a fake that plays the given neighbours.
+func StandIn(all []Neighbour) standin.Definition {
+	return standin.Define(standin.Definition{Name: Name, Process: Process, Stage: standin.ControlPlane}, struct{}{},
+		func(s *standin.Site, _ struct{}) (standin.Process, error) {
+			process := standin.New(s.Host, Process)
+			for _, n := range all {
+				c := &controller{StandIn: process, Neighbour: n, handled: map[string]int64{}}
+				if _, err := standin.Watch(process, cmp.Or(n.Kind.Key, n.Kind.Kind), apiserver.WatchOptions{}, metaOf, c.onEvent); err != nil {
+					return nil, err
+				}
+			}
+			return process, nil
+		})
+}
+
+func metaOf(r engine.Revision) *standin.Meta { m := standin.MetaOf(r); return &m }
+
+// A controller plays one Neighbour.
+type controller struct {
+	*standin.StandIn
+	Neighbour
+	// handled holds, by UID, the generation for which the status is set or about to be. Writing it only
+	// once avoids a fight with a controller that writes the same fields.
+	handled map[string]int64
+}
+
+func (c *controller) onEvent(ev standin.Event[standin.Meta]) {
+	o := ev.New
+	switch {
+	case o == nil:
+		delete(c.handled, ev.Old.UID)
+	case o.Deleting:
+		if c.holds(o) && !c.holds(ev.Old) {
+			c.later(o, "remove finalizer", "", c.removeFinalizer)
+		}
+	case c.Status != nil:
+		generation, _ := standin.Int(o.Content(), "metadata", "generation")
+		if last, seen := c.handled[o.UID]; seen && last >= generation {
+			return
+		}
+		c.handled[o.UID] = generation
+		subresource := ""
+		if c.Kind.Status {
+			subresource = standin.Status
+		}
+		c.later(o, "set status", subresource, c.setStatus)
+	}
+}
+
+// holds reports whether the neighbour's finalizer delays the deletion of o, which may be nil.
+func (c *controller) holds(o *standin.Meta) bool {
+	return o != nil && o.Deleting && slices.Contains(finalizersOf(o.Content()), any(c.Finalizer))
+}
+
+func finalizersOf(content map[string]any) []any {
+	all, _ := standin.Field(content, "metadata", "finalizers").([]any)
+	return all
+}
+
+// later changes an object after the neighbour's delay.
+func (c *controller) later(o *standin.Meta, what, subresource string, change func(map[string]any) bool) {
+	c.Timer(o.Ref, what, delay, func() {
+		c.Run([]standin.Write{c.PatchLive(o.Ref, o.UID, subresource, change)}, nil)
+	})
+}
+
+func (c *controller) removeFinalizer(content map[string]any) bool {
+	before := finalizersOf(content)
+	after := slices.DeleteFunc(slices.Clone(before), func(name any) bool { return name == c.Finalizer })
+	standin.SetList(content, after, "metadata", "finalizers")
+	return len(after) < len(before)
+}
+
+func (c *controller) setStatus(content map[string]any) bool {
+	before := standin.Map(content, "status")
+	after, wanted := map[string]any{}, runtime.DeepCopyJSON(c.Status)
+	// Without a status subresource, the write itself starts a generation, so none can be observed.
+	if generation, _ := standin.Int(content, "metadata", "generation"); c.Kind.Status {
+		observe(wanted, generation)
+		for _, condition := range standin.Items(wanted, "conditions") {
+			observe(condition, generation)
+		}
+	}
+	maps.Copy(after, before)
+	maps.Copy(after, wanted)
+	content["status"] = after
+	return !standin.Equal(before, after)
+}
+
+// observe updates the field observedGeneration if there is one.
+func observe(fields map[string]any, generation int64) {
+	if _, has := fields["observedGeneration"]; has {
+		fields["observedGeneration"] = generation
+	}
+}
