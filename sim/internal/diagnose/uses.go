@@ -1,7 +1,7 @@
 package diagnose
 
 import (
-	"path"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -97,31 +97,55 @@ func Read(processes []string, r *sim.Result, object engine.Ref) bool {
 // reactionTime is how long after a watch event or a write a request counts as part of the same reconcile.
 const reactionTime = time.Second
 
-// Called reports whether one of the processes sent a request to what a stub answers, or would answer, while it
-// reconciled. A request that it also sends before the user does anything, or only on a timer, does not count:
-// that is telemetry or a check for updates.
+// Called reports whether one of the processes sent a request to what a stub answers while it reconciled. A
+// request that it also sends before the user does anything, or only on a timer, does not count.
 func Called(processes []string, run *engine.Trace, stub sim.Advice) bool {
-	acts := slices.IndexFunc(run.Steps, func(s engine.Step) bool { return s.Point.Process == engine.User })
-	preloaded := slices.ContainsFunc(run.Steps[:max(acts, 0)], func(s engine.Step) bool {
-		return slices.Contains(processes, s.Point.Process) && s.Point.Detail == "status" // it reconciles the initial objects
+	reconciling, _ := calls(processes, run, stub)
+	return reconciling
+}
+
+// Hindered reports whether the lack of a stub may have kept the processes from their work. A host that they
+// also call before the user does anything is taken for telemetry, unless a status or an Event names it.
+func Hindered(processes []string, run *engine.Trace, lacking sim.Advice) (hindered bool) {
+	reconciling, atStart := calls(processes, run, lacking)
+	if !atStart {
+		return reconciling
+	}
+	host, _, _ := strings.Cut(lacking.Subject, ":")
+	host = host[strings.LastIndex(host, "*")+1:]
+	eachChange(run, func(process string, c *engine.Change) {
+		if !hindered && host != "" && c.After != nil && slices.Contains(processes, process) {
+			content := c.After.Content()
+			hindered = strings.Contains(fmt.Sprint(content["status"], content["message"], content["note"]), host)
+		}
 	})
+	return hindered
+}
+
+// calls reports whether the processes asked a stub while they reconciled, and whether they did before they
+// had anything to reconcile.
+func calls(processes []string, run *engine.Trace, stub sim.Advice) (reconciling, atStart bool) {
+	firstWork := slices.IndexFunc(run.Steps, func(s engine.Step) bool { return s.Point.Process == engine.User })
+	if slices.ContainsFunc(run.Steps[:max(firstWork, 0)], func(s engine.Step) bool {
+		return slices.Contains(processes, s.Point.Process) && s.Point.Detail == "status"
+	}) {
+		firstWork = 0 // the operator reconciles the initial objects
+	}
 	background, busyUntil := map[string]bool{}, map[string]time.Duration{}
 	for i := range run.Steps {
 		step := &run.Steps[i]
 		switch p := step.Point; {
 		case !slices.Contains(processes, p.Process):
-		case asks(p, stub) && i < acts && !preloaded:
+		case asks(p, stub) && i < firstWork:
 			background[p.Action()] = true
 		case asks(p, stub):
-			if !background[p.Action()] && step.Raised < busyUntil[p.Process] {
-				return true
-			}
+			reconciling = reconciling || !background[p.Action()] && step.Raised < busyUntil[p.Process]
 		case p.Verb == engine.VerbDeliver && isWork(engine.ParseKey(p.Kind, p.Object), step.Revision),
 			slices.ContainsFunc(step.Changes, func(c engine.Change) bool { return isWork(c.Ref, c.After) }):
 			busyUntil[p.Process] = step.At + reactionTime
 		}
 	}
-	return false
+	return reconciling, len(background) > 0
 }
 
 // isWork reports whether a revision, which is nil for a deletion, is more than a heartbeat.
@@ -134,12 +158,9 @@ func isWork(ref engine.Ref, revision engine.Revision) bool {
 func asks(p engine.Point, stub sim.Advice) bool {
 	switch stub.Kind {
 	case sim.UnansweredHost, sim.UnsupportedProtocol:
-		host := p.Kind
-		if !strings.Contains(stub.Subject, ":") {
-			host, _, _ = strings.Cut(host, ":")
-		}
-		same, _ := path.Match(stub.Subject, host) // a malformed pattern matches nothing
-		return p.Verb == engine.VerbCall && (same || host == stub.Subject)
+		return stub.Covers(p)
+	case sim.BrokenApplication:
+		return p.Verb == engine.VerbCall && p.Kind == engine.PodCallee(stub.Subject, p.Address())
 	case sim.UnansweredExec:
 		return p.Kind == "Pod" && p.Detail == "exec"
 	case sim.UnansweredLog:

@@ -37,7 +37,7 @@ func (o *Operator) namespaces() (all []Object) {
 	names := []string{"default", cmp.Or(o.Pod.Namespace, "default")}
 	for _, s := range o.Samples {
 		names = append(names, s.NamespaceOrDefault())
-		for _, other := range s.Related {
+		for _, other := range slices.Concat(s.Related, s.Foreign) {
 			names = append(names, other.NamespaceOrDefault())
 		}
 	}

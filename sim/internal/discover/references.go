@@ -1,10 +1,13 @@
 package discover
 
 import (
+	"encoding/base64"
 	"maps"
 	"regexp"
 	"slices"
 	"strings"
+
+	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
@@ -105,12 +108,15 @@ func placeholderObject(key, name, namespace string, field map[string]any) Object
 	if strings.Contains(strings.ToLower(key), "secret") {
 		o.SetKind("Secret")
 	}
-	text := map[string]string{"ConfigMap": "name", "Secret": "bmFtZQ=="}[o.GetKind()]
 	keys := []string{"username", "password"}
-	if one, _ := field["key"].(string); one != "" {
-		keys = []string{one}
+	if named := referencedKeys(field); len(named) > 0 {
+		keys = named
 	}
 	for _, key := range keys {
+		text := placeholderValue(key)
+		if o.GetKind() == "Secret" {
+			text = base64.StdEncoding.EncodeToString([]byte(text))
+		}
 		o.Object["data"].(map[string]any)[key] = text
 	}
 	o.SetName(name)
@@ -119,6 +125,20 @@ func placeholderObject(key, name, namespace string, field map[string]any) Object
 		o.SetNamespace(other)
 	}
 	return o
+}
+
+// keyField matches the name of a field that holds a key of a Secret or ConfigMap, such as "key", "keyPath"
+// or "passwordKey".
+var keyField = regexp.MustCompile(`^key(Path|Name)?$|[a-z]Key$`)
+
+// referencedKeys returns the valid keys that a reference names.
+func referencedKeys(reference map[string]any) (keys []string) {
+	for name, value := range reference {
+		if key, _ := value.(string); keyField.MatchString(name) && len(validation.IsConfigMapKey(key)) == 0 {
+			keys = append(keys, key)
+		}
+	}
+	return keys
 }
 
 // RefersTo reports whether o names another object, anywhere in its spec or as "namespace/name" in

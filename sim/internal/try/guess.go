@@ -80,7 +80,7 @@ func (s *session) guessesUsed(r *sim.Result) (used []Guess) {
 }
 
 // guessNotes returns the notes of a finding whose failing run is r: the guesses that the run depended on,
-// and the systems that the operator called in vain while it reconciled.
+// and the systems that the operator needed and that did not answer.
 func (s *session) guessNotes(sc *workload.Scenario, r *sim.Result) []string {
 	notes := sampleNotes(sc.Sample)
 	for _, g := range s.guessesUsed(r) {
@@ -90,7 +90,7 @@ func (s *session) guessNotes(sc *workload.Scenario, r *sim.Result) []string {
 		return notes
 	}
 	for _, a := range r.Advice {
-		if diagnose.Called(diagnose.Processes(s.operator), r.Trace, a) {
+		if diagnose.Hindered(diagnose.Processes(s.operator), r.Trace, a) {
 			notes = append(notes, a.Problem()+", which may be the reason")
 		}
 	}

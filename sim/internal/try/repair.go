@@ -15,15 +15,17 @@ import (
 )
 
 // repair changes the inputs if a run shows that the operator lacks something, and reports whether
-// it did. With advise, it also reports what only the user can supply.
+// it did. With advise, it also reports what only the user can supply. Without, the run is a probe, after
+// which it tries the objects and neighbours that the operator looked for.
 func (s *session) repair(sc *workload.Scenario, r *sim.Result, missing *missingCRDs, advise bool) bool {
-	if diagnose.ExtendStubs(s.operator, r.Advice) {
+	if diagnose.ExtendStubs(s.operator, r.Advice) || s.setNeighbours(s.supplies.neighbours) || advise && s.adoptSupplies(sc.Sample, r) {
 		return true
 	}
 	if advise {
 		s.advise(r.Advice)
 	}
-	return s.supplyObjects(sc, r) || s.dropUnknownFlags(r) || s.dropFailedCompanions(r) || s.addCRDs(r, missing)
+	return s.supplyObjects(sc, r) || s.dropUnknownFlags(r) || s.dropFailedCompanions(r) || s.addCRDs(r, missing) ||
+		!advise && s.supplyMissing(sc, r)
 }
 
 func (s *session) supplyObjects(sc *workload.Scenario, r *sim.Result) bool {

@@ -1,0 +1,191 @@
+package discover
+
+import (
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"maps"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	apischema "k8s.io/apimachinery/pkg/runtime/schema"
+)
+
+// An AbsentOwner is a controller that does not run, and that a finalizer belongs to.
+type AbsentOwner struct {
+	// Name is the folder of a program of the repository, or describes another project's controller.
+	Name string
+	// Removes reports that it removes the finalizer. Otherwise its code only mentions it.
+	Removes bool
+}
+
+// FinalizerOwner returns the absent controller that a finalizer on an object of a kind belongs to. There is
+// none if any running program has code that removes the finalizer, or if nobody else would: then a deletion
+// that hangs is the operator's fault.
+func (o *Operator) FinalizerOwner(finalizer string, kind apischema.GroupKind) (owner AbsentOwner, ok bool) {
+	running := o.repo.closure(o.Programs[0].Dir)
+	for _, c := range o.Companions {
+		maps.Copy(running, o.repo.closure(c.Program))
+	}
+	mentions := o.repo.finalizerMentions(finalizer)
+	for folder, removes := range mentions {
+		if removes && running[folder] {
+			return owner, false
+		}
+	}
+	for _, program := range slices.Sorted(maps.Keys(o.repo.mains)) {
+		own := o.repo.closure(program)
+		maps.DeleteFunc(own, func(folder string, _ bool) bool { return running[folder] })
+		if !o.repo.hasControllers(own) { // a command that removes finalizers by force is no excuse
+			continue
+		}
+		for folder := range own {
+			if removes, mentioned := mentions[folder]; mentioned && !owner.Removes {
+				owner, ok = AbsentOwner{Name: program, Removes: removes}, true
+			}
+		}
+	}
+	domain, _, _ := strings.Cut(finalizer, "/")
+	if _, custom := o.crdOfKind(kind); !ok && custom && project(domain) == project(kind.Group) && !o.isOwnProject(kind.Group) {
+		return AbsentOwner{Name: "the controller of " + kind.String(), Removes: true}, true
+	}
+	return owner, ok
+}
+
+// project returns the last two labels of a domain, which the API groups and finalizers of a project share.
+func project(domain string) string {
+	parts := strings.Split(domain, ".")
+	return strings.Join(parts[max(len(parts)-2, 0):], ".")
+}
+
+// isOwnProject reports whether an API group belongs to the same project as one of the samples.
+func (o *Operator) isOwnProject(group string) bool {
+	return slices.ContainsFunc(o.Samples, func(s Sample) bool { return project(s.GroupVersionKind().Group) == project(group) })
+}
+
+// importsOf returns the imports of the Go files in a folder.
+func (repo *repository) importsOf(folder string) []string {
+	return slices.Concat(repo.mains[folder], repo.packages[folder])
+}
+
+// closure returns the folders of the repository that a program is built from.
+func (repo *repository) closure(program string) map[string]bool {
+	module, all := repo.module(), map[string]bool{}
+	var visit func(folder string)
+	visit = func(folder string) {
+		if all[folder] {
+			return
+		}
+		all[folder] = true
+		for _, imported := range repo.importsOf(folder) {
+			if own, isOwn := strings.CutPrefix(imported+"/", module+"/"); isOwn && module != "" {
+				visit(filepath.Clean(own))
+			}
+		}
+	}
+	visit(filepath.Clean(program))
+	return all
+}
+
+// controllerPackages are the packages of which every controller imports one.
+var controllerPackages = []string{"k8s.io/client-go/util/workqueue", "sigs.k8s.io/controller-runtime", "sigs.k8s.io/controller-runtime/pkg/reconcile"}
+
+func (repo *repository) hasControllers(folders map[string]bool) bool {
+	for folder := range folders {
+		if slices.ContainsFunc(repo.importsOf(folder), func(i string) bool { return slices.Contains(controllerPackages, i) }) {
+			return true
+		}
+	}
+	return false
+}
+
+// removal matches the name of a function that removes something.
+var removal = regexp.MustCompile(`(?i)remove|delet|without|drop|strip|filter|release|finalize($|[^r])`)
+
+// finalizerMentions returns the folders with a function that mentions a finalizer, as a literal or through a
+// constant, and whether one of them appears to remove it.
+func (repo *repository) finalizerMentions(finalizer string) map[string]bool {
+	literal := strconv.Quote(finalizer)
+	names := []string{literal}
+	repo.eachGoFile(names, func(_ string, file *ast.File) {
+		ast.Inspect(file, func(n ast.Node) bool {
+			if spec, ok := n.(*ast.ValueSpec); ok && len(spec.Values) == len(spec.Names) {
+				for i, value := range spec.Values {
+					if refersTo(value, []string{literal}) {
+						names = append(names, spec.Names[i].Name)
+					}
+				}
+			}
+			return true
+		})
+	})
+	all := map[string]bool{}
+	repo.eachGoFile(names, func(folder string, file *ast.File) {
+		for _, d := range file.Decls {
+			if f, ok := d.(*ast.FuncDecl); ok && f.Body != nil && refersTo(f.Body, names) {
+				all[folder] = all[folder] || removesFinalizer(f, names)
+			}
+		}
+	})
+	return all
+}
+
+// removesFinalizer reports whether a function that mentions a finalizer by one of names appears to remove it.
+// It errs towards yes, because that keeps a finding.
+func removesFinalizer(f *ast.FuncDecl, names []string) (removes bool) {
+	ast.Inspect(f.Body, func(n ast.Node) bool {
+		switch n := n.(type) {
+		case *ast.CallExpr:
+			called, _ := n.Fun.(*ast.Ident)
+			if selector, ok := n.Fun.(*ast.SelectorExpr); ok {
+				called = selector.Sel
+			}
+			removes = removes || called != nil && removal.MatchString(called.Name) && refersTo(n, names)
+		case *ast.BinaryExpr: // a loop that keeps the other finalizers
+			removes = removes || n.Op == token.NEQ && refersTo(n, names)
+		}
+		return !removes
+	})
+	return removes || removal.MatchString(f.Name.Name)
+}
+
+// refersTo reports whether a node contains one of some identifiers or literals.
+func refersTo(node ast.Node, names []string) (found bool) {
+	ast.Inspect(node, func(n ast.Node) bool {
+		switch n := n.(type) {
+		case *ast.Ident:
+			found = found || slices.Contains(names, n.Name)
+		case *ast.BasicLit:
+			found = found || slices.Contains(names, n.Value)
+		}
+		return !found
+	})
+	return found
+}
+
+// eachGoFile visits the Go files of the repository that contain one of some words. It skips tests, and files
+// that cannot be read or parsed.
+func (repo *repository) eachGoFile(words []string, visit func(folder string, file *ast.File)) {
+	folders := slices.Concat(slices.Collect(maps.Keys(repo.mains)), slices.Collect(maps.Keys(repo.packages)))
+	slices.Sort(folders)
+	for _, folder := range slices.Compact(folders) {
+		entries, _ := os.ReadDir(filepath.Join(repo.dir, folder))
+		for _, e := range entries {
+			if !isGoSource(e.Name()) {
+				continue
+			}
+			content, _ := os.ReadFile(filepath.Join(repo.dir, folder, e.Name()))
+			text := string(content)
+			if !slices.ContainsFunc(words, func(word string) bool { return strings.Contains(text, word) }) {
+				continue
+			}
+			if file, err := parser.ParseFile(token.NewFileSet(), "", text, parser.SkipObjectResolution); err == nil {
+				visit(folder, file)
+			}
+		}
+	}
+}

@@ -1,0 +1,38 @@
+package discover
+
+import (
+	"crypto/ed25519"
+	"crypto/x509"
+	"crypto/x509/pkix"
+	"encoding/pem"
+	"math/big"
+	"path"
+	"sync"
+	"time"
+)
+
+// placeholderValue returns the dummy value of a key of a Secret or ConfigMap. A certificate and its private
+// key are valid, because operators parse them before they do anything else.
+func placeholderValue(key string) string {
+	switch certificate, private := placeholderPair(); path.Ext(key) {
+	case ".crt":
+		return certificate
+	case ".key":
+		return private
+	}
+	return "name"
+}
+
+// placeholderPair returns a self-signed CA certificate and its key in PEM form. The key is all zeros, and
+// Ed25519 signs without randomness, so generated scenarios are the same every time.
+var placeholderPair = sync.OnceValues(func() (certificate, private string) {
+	key := ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))
+	template := &x509.Certificate{
+		SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: "placeholder"},
+		NotBefore: time.Date(2020, 1, 1, 0, 0, 0, 0, time.UTC), NotAfter: time.Date(2049, 1, 1, 0, 0, 0, 0, time.UTC),
+		IsCA: true, BasicConstraintsValid: true, KeyUsage: x509.KeyUsageCertSign | x509.KeyUsageDigitalSignature, SubjectKeyId: []byte{1},
+	}
+	signed, _ := x509.CreateCertificate(nil, template, template, key.Public(), key) // cannot fail, here or below: the inputs are fixed
+	encoded, _ := x509.MarshalPKCS8PrivateKey(key)
+	return string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: signed})), string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: encoded}))
+})

@@ -1,0 +1,112 @@
+package discover
+
+import (
+	"encoding/json"
+	"maps"
+	"regexp"
+	"slices"
+
+	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	apischema "k8s.io/apimachinery/pkg/runtime/schema"
+	utiljson "k8s.io/apimachinery/pkg/util/json"
+)
+
+var (
+	// readyWord matches the name of a boolean field, or the value of a phase, that reports success.
+	readyWord = regexp.MustCompile(`(?i)^(ready|available|healthy|active|running|bound|provisioned|initialized|established|succeeded|completed)|[a-z](Ready|Initialized|Provisioned)$`)
+	// problemField matches the name of a status field that is set only if something is wrong.
+	problemField = regexp.MustCompile(`(?i)err|fail`)
+)
+
+// readyConditions are the condition types that controllers commonly wait for.
+var readyConditions = []string{"Ready", "Available"}
+
+// ReadyStatus returns a status that says that an object of a custom kind is ready, as far as the schema
+// shows how. It returns nil if the kind has no status.
+func (o *Operator) ReadyStatus(kind apischema.GroupKind) (status map[string]any) {
+	d, custom := o.crdOfKind(kind)
+	var typed apiextensionsv1.CustomResourceDefinition
+	if !custom || runtime.DefaultUnstructuredConverter.FromUnstructured(d.Object, &typed) != nil {
+		return nil
+	}
+	i := slices.IndexFunc(typed.Spec.Versions, func(v apiextensionsv1.CustomResourceDefinitionVersion) bool { return v.Storage })
+	if i < 0 || typed.Spec.Versions[i].Schema == nil || typed.Spec.Versions[i].Schema.OpenAPIV3Schema == nil {
+		return nil
+	}
+	version := typed.Spec.Versions[i]
+	s, described := version.Schema.OpenAPIV3Schema.Properties["status"]
+	if !described && (version.Subresources == nil || version.Subresources.Status == nil) {
+		return nil
+	}
+	if len(s.Properties) > 0 {
+		status = readyFields(&s)
+	} else if s.XPreserveUnknownFields != nil || !described && version.Schema.OpenAPIV3Schema.XPreserveUnknownFields != nil {
+		status = map[string]any{"observedGeneration": 1, "conditions": trueConditions(&conventionalCondition)}
+	}
+	if len(status) == 0 {
+		return nil
+	}
+	text, _ := json.Marshal(status) // cannot fail, here or below: the values come from JSON
+	status = nil
+	_ = utiljson.Unmarshal(text, &status) // gives each number the type that unstructured objects have
+	return status
+}
+
+// readyFields returns the required fields of a status, and those that report readiness or describe a result.
+func readyFields(s *schema) map[string]any {
+	fields := synthesizer(0).object(s)
+	for _, name := range slices.Sorted(maps.Keys(s.Properties)) {
+		switch field := s.Properties[name]; {
+		case problemField.MatchString(name):
+		case name == "conditions" && field.Items != nil && field.Items.Schema != nil:
+			fields[name] = trueConditions(field.Items.Schema)
+		case name == "observedGeneration" && field.Type == "integer":
+			fields[name] = 1
+		case field.Type == "boolean" && readyWord.MatchString(name):
+			fields[name] = true
+		case field.Type == "string" && (name == "phase" || name == "state"):
+			if phase := readyPhase(&field); phase != "" {
+				fields[name] = phase
+			}
+		case field.Type == "object" && (len(field.Required) > 0 || name == "initialization"): // such as an artifact or an endpoint
+			fields[name] = readyFields(&field)
+		}
+	}
+	return fields
+}
+
+// readyPhase returns the value of a phase that reports success, or "" if its enum has none.
+func readyPhase(s *schema) string {
+	if len(s.Enum) == 0 {
+		return "Ready"
+	}
+	for _, choice := range s.Enum {
+		var text string
+		if json.Unmarshal(choice.Raw, &text) == nil && readyWord.MatchString(text) {
+			return text
+		}
+	}
+	return ""
+}
+
+// conventionalCondition is the schema of metav1.Condition, for CRDs that do not describe their status.
+var conventionalCondition = schema{Properties: map[string]schema{"type": {}, "status": {}, "reason": {}, "message": {}, "lastTransitionTime": {}, "observedGeneration": {}}}
+
+// trueConditions returns those of the readyConditions that a condition's schema allows.
+func trueConditions(s *schema) []any {
+	all := []any{}
+	for _, name := range readyConditions {
+		if allowed := s.Properties["type"].Enum; len(allowed) > 0 && !slices.ContainsFunc(allowed, func(v apiextensionsv1.JSON) bool { return string(v.Raw) == `"`+name+`"` }) {
+			continue
+		}
+		condition := synthesizer(0).object(s)
+		for field, value := range map[string]any{"type": name, "status": "True", "reason": name, "message": name, "lastTransitionTime": formatExamples["date-time"], "observedGeneration": 1} {
+			if _, has := s.Properties[field]; has {
+				condition[field] = value
+			}
+		}
+		all = append(all, condition)
+	}
+	return all
+}

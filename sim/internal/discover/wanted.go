@@ -1,0 +1,162 @@
+package discover
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	apischema "k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/vmreplay/vmreplay/sim/apiserver"
+	"github.com/vmreplay/vmreplay/sim/engine"
+)
+
+// A Kind is a kind that the cluster serves.
+type Kind struct {
+	apischema.GroupKind
+	Cluster bool // the kind is cluster-scoped
+	Custom  bool // a CRD defines the kind
+}
+
+// KindCalled returns the served kind with a name or plural, in any case. A group may follow after a dot.
+func (o *Operator) KindCalled(name string) (Kind, bool) {
+	name, group, qualified := strings.Cut(name, ".")
+	is := func(kind, plural, of string) bool {
+		return (strings.EqualFold(name, kind) || strings.EqualFold(name, plural)) && (!qualified || group == of)
+	}
+	for _, r := range apiserver.Builtin() {
+		if is(r.Kind, r.Plural, r.Group) {
+			return Kind{GroupKind: r.GVK().GroupKind(), Cluster: !r.Namespaced}, true
+		}
+	}
+	for _, d := range o.CRDs {
+		if kind := definedKind(d); is(kind.Kind, specText(d, "names", "plural"), kind.Group) {
+			return Kind{GroupKind: kind, Cluster: specText(d, "scope") == "Cluster", Custom: true}, true
+		}
+	}
+	return Kind{}, false
+}
+
+func specText(o Object, path ...string) string {
+	text, _, _ := unstructured.NestedString(o.Object, append([]string{"spec"}, path...)...)
+	return text
+}
+
+func definedKind(d Object) apischema.GroupKind {
+	return apischema.GroupKind{Group: specText(d, "group"), Kind: specText(d, "names", "kind")}
+}
+
+// crdOfKind returns the CRD of a kind, or false if the kind is not custom.
+func (o *Operator) crdOfKind(kind apischema.GroupKind) (Object, bool) {
+	i := slices.IndexFunc(o.CRDs, func(d Object) bool { return definedKind(d) == kind })
+	if i < 0 {
+		return Object{}, false
+	}
+	return o.CRDs[i], true
+}
+
+// A Want is an object that the operator looks for and that does not exist.
+type Want struct {
+	Kind Kind
+	// Namespace is "" for a cluster-scoped kind.
+	Namespace string
+	// Name is the object's name. If it is "", any object that matches the label selector Selector will do.
+	Name, Selector string
+}
+
+// String describes the object as a noun phrase.
+func (w Want) String() string {
+	if w.Name != "" {
+		return engine.Ref{Kind: w.Kind.Kind, Namespace: w.Namespace, Name: w.Name}.String()
+	}
+	return fmt.Sprintf("a %s that matches %q", w.Kind.Kind, w.Selector)
+}
+
+// A Supply is an object that satisfies a Want.
+type Supply struct {
+	// Object is the object. Its From is "" if the repository has none like it.
+	Object Object
+	// Related are the objects that Object refers to.
+	Related []Object
+	// Initial makes the objects exist before the operator starts, as they are. Otherwise the user creates
+	// them before the sample, which drops their status and calls the webhooks.
+	Initial bool
+}
+
+// Supplies returns the ways to satisfy a want of a sample, the most realistic first. It returns none if it
+// cannot make a valid object, and an error if no object can match the selector.
+func (o *Operator) Supplies(s *Sample, w Want) (all []Supply, _ error) {
+	name := w.Name
+	for n := 1; name == "" || w.Name == "" && s.hasNamed(w.Kind.Kind, name); n++ {
+		name = fmt.Sprintf("selected-%d", n)
+	}
+	object, related, ok := o.prototype(w.Kind, name, len(s.Foreign))
+	if !ok {
+		return nil, nil
+	}
+	object.Cluster = w.Kind.Cluster
+	for i := range related {
+		related[i].Cluster = isClusterScoped(o.CRDs, related[i])
+		related[i].moveTo(object.NamespaceOrDefault(), cmp.Or(w.Namespace, object.NamespaceOrDefault()))
+	}
+	if !object.Cluster {
+		object.SetNamespace(w.Namespace)
+	}
+	object.SetName(name)
+	if w.Name == "" {
+		matching, err := matchingLabels(object.GetLabels(), w.Selector)
+		if err != nil {
+			return nil, err
+		}
+		object.SetLabels(matching)
+	}
+	for _, placeholder := range referencedObjects(object.Object["spec"], object.NamespaceOrDefault()) {
+		if !containsObject(related, &placeholder) {
+			related = append(related, placeholder)
+		}
+	}
+	d, custom := o.crdOfKind(w.Kind.GroupKind)
+	if custom && validateCustom(d, object) != nil || validateBuiltin(object) != nil {
+		return nil, nil
+	}
+	if object.GetKind() != "Node" { // a node registers itself, with its status
+		all = append(all, Supply{Object: object, Related: related})
+	}
+	if status := o.ReadyStatus(w.Kind.GroupKind); status != nil {
+		object.Unstructured = *object.DeepCopy()
+		object.Object["status"] = status
+	}
+	return append(all, Supply{Object: object, Related: related, Initial: true}), nil
+}
+
+func (s *Sample) hasNamed(kind, name string) bool {
+	return slices.ContainsFunc(slices.Concat(s.Related, s.Foreign), func(o Object) bool { return o.GetKind() == kind && o.GetName() == name })
+}
+
+// Has reports whether an object accompanies the sample.
+func (s *Sample) Has(o *Object) bool {
+	return containsObject(s.Related, o) || containsObject(s.Foreign, o)
+}
+
+// Add makes a supply accompany the sample, and reports whether it is new. exists reports the objects that
+// the cluster has already. Add does not change the lists that copies of the sample share.
+func (s *Sample) Add(supply Supply, exists func(engine.Ref) bool) bool {
+	if s.Has(&supply.Object) {
+		return false
+	}
+	all := slices.DeleteFunc(slices.Clone(supply.Related), func(o Object) bool { return s.Has(&o) || o.Ref() == s.Ref() || exists(o.Ref()) })
+	all = append(all, supply.Object)
+	if !supply.Initial {
+		s.Related = slices.Concat(all, s.Related)
+		return true
+	}
+	for i, o := range all {
+		all[i].Object = o.Manifest()
+		all[i].SetUID(types.UID(strings.ToLower(o.GetKind() + "-" + o.NamespaceOrDefault() + "-" + o.GetName()))) // scenarios omit foreign objects without one
+	}
+	s.Foreign = slices.Concat(s.Foreign, all)
+	return true
+}
