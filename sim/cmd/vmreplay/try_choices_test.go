@@ -8,7 +8,8 @@ import (
 
 // newChoosyRepository returns the fixture with more ways to run it. All of them share one build.
 //
-//   - The mistake "shops" requires the flag --shop, and "picky" ignores Widgets that are not named main.
+//   - The mistake "shops" requires the flag --shop, "retired" requires --inspect without saying so, and "picky"
+//     ignores Widgets that are not named main.
 //   - --inspect runs other code, which trusts a stale cache. --preview runs other code, and writes nothing.
 //   - --explain prints the help and exits.
 func newChoosyRepository(t *testing.T, mistake string) *repository {
@@ -39,6 +40,8 @@ func (o *operator) start() {
 		log.Fatal("the URL of the supplier is required")
 	case *inspect:
 		o.mistake = "stale"
+	case o.mistake == "retired":
+		log.Fatal("the old controllers are gone")
 	}
 }
 
@@ -80,6 +83,11 @@ func TestTryNamesAnArgumentThatEndsTheProgram(t *testing.T) {
 	if strings.Contains(out, "the argument --") {
 		t.Errorf("want no value for the flags that the help lists, got\n%s", out)
 	}
+}
+
+func TestTryAddsTheSwitchThatStartsTheProgram(t *testing.T) {
+	newChoosyRepository(t, "retired").try("--budget 1 -- --explain=false --preview=false --hooks=false", exitOK,
+		"the argument --inspect, without which the operator exits\n  its last log line: ", "ran        widget-created:")
 }
 
 func TestInitChoosesANameOrAnInstallation(t *testing.T) {

@@ -85,6 +85,16 @@ func (o *Operator) Modes() []Mode {
 	return all
 }
 
+// UnsetSwitches returns the arguments of the modes that consist of one flag which the pod does not set.
+func (o *Operator) UnsetSwitches() (args []string) {
+	for _, m := range o.Modes() {
+		if len(m.Args) == 1 && len(m.Env) == 0 && !setsFlag(o.Pod.Args, flagName(m.Args[0])) {
+			args = append(args, m.Args[0])
+		}
+	}
+	return args
+}
+
 func (o *Operator) sortByMentions(all []Mode) {
 	if len(all) < 2 {
 		return

@@ -12,8 +12,8 @@ import (
 
 // These bound the runs for an operator that does not start.
 const (
-	maxValueProbes = 8 // with one more flag
-	maxFatalProbes = 3 // with one flag less
+	maxValueProbes  = 8 // with a value for a flag that it names
+	maxSwitchProbes = 3 // with one boolean flag less, and as many with one more
 )
 
 // exit returns how the operator's process ended by itself, or nil.
@@ -78,31 +78,70 @@ func (s *session) supplyFlags(sc *workload.Scenario, last attempt) (attempt, err
 	return last, nil
 }
 
-// nameFatalFlag reports the flag without which an operator that exits would start, such as --help. The flag
-// stays, because the user or the installation has set it.
-func (s *session) nameFatalFlag(sc *workload.Scenario, a attempt) error {
-	if s.started || !a.exitsAtStart() || !s.firstTime("fatal flag") {
-		return nil
+// rescueStart handles an operator that exits although it has the flags and answers that it asks for.
+func (s *session) rescueStart(sc *workload.Scenario, a attempt) (attempt, error) {
+	if s.started || !a.exitsAtStart() || !s.firstTime("rescue") {
+		return a, nil
 	}
+	fatal, err := s.fatalFlag(sc)
+	if fatal != "" { // it stays, because the user or the installation has set it
+		s.notifyf(Warning, "%s makes the operator exit; it starts without this argument", fatal)
+	}
+	if fatal != "" || err != nil {
+		return a, err
+	}
+	arg, err := s.startingFlag(sc)
+	if arg == "" {
+		return a, err
+	}
+	g := Guess{Text: "the argument " + arg, Why: "without which the operator exits", Always: true}
+	if lines := a.output(); len(lines) > 0 {
+		g.Details = []string{"its last log line: " + lines[len(lines)-1]}
+	}
+	s.guess(g)
+	if err := s.setArgs(append(slices.Clone(s.operator.Pod.Args), arg)); err != nil {
+		return a, err
+	}
+	if a, err = s.attempt(sc); err != nil {
+		return a, err
+	}
+	return s.tryEmptyAnswers(sc, a)
+}
+
+// fatalFlag returns the boolean flag without which the operator starts, such as --help, or "".
+func (s *session) fatalFlag(sc *workload.Scenario) (string, error) {
 	args, probes := s.operator.Pod.Args, 0
 	for i, arg := range slices.Backward(args) {
 		hasValue := strings.Contains(arg, "=") && !strings.HasSuffix(arg, "=true") || i+1 < len(args) && !strings.HasPrefix(args[i+1], "-")
 		if !strings.HasPrefix(arg, "-") || hasValue {
 			continue
 		}
-		if probes++; probes > maxFatalProbes || s.interrupted() {
+		if probes++; probes > maxSwitchProbes || s.interrupted() {
 			break
 		}
-		without, err := s.glanceWith(sc, slices.Delete(slices.Clone(args), i, i+1))
-		if err != nil {
-			return err
-		}
-		if without.steps > 0 && without.exit() == nil {
-			s.notifyf(Warning, "%s makes the operator exit; it starts without this argument", arg)
-			break
+		if without, err := s.glanceWith(sc, slices.Delete(slices.Clone(args), i, i+1)); err != nil {
+			return "", err
+		} else if without.steps > 0 && without.exit() == nil {
+			return arg, nil
 		}
 	}
-	return nil
+	return "", nil
+}
+
+// startingFlag returns a boolean flag with which the operator starts and reads the sample's kind, or "".
+func (s *session) startingFlag(sc *workload.Scenario) (string, error) {
+	flags := s.operator.UnsetSwitches()
+	for _, arg := range flags[:min(len(flags), maxSwitchProbes)] {
+		if s.interrupted() {
+			break
+		}
+		if with, err := s.glanceWith(sc, append(slices.Clone(s.operator.Pod.Args), arg)); err != nil {
+			return "", err
+		} else if with.steps > 0 && with.exit() == nil && diagnose.RequestsKind(sc.Sample, with.trace) {
+			return arg, nil
+		}
+	}
+	return "", nil
 }
 
 // glanceWith runs a scenario once with other arguments.

@@ -89,7 +89,7 @@ func (s *session) firstAttempt(sample *discover.Sample) (attempt, error) {
 		a, err = s.tryEmptyAnswers(created, a)
 	}
 	if err == nil {
-		err = s.nameFatalFlag(created, a)
+		a, err = s.rescueStart(created, a)
 	}
 	if c.attempts == nil {
 		c.attempts = map[*discover.Sample]attempt{}
