@@ -50,9 +50,10 @@ type Operator struct {
 	classes     []Object // the repository's StorageClasses, which samples may name
 	builtinCRDs []Object // CRD-like descriptions of the samples' built-in kinds, if the operator has no CRDs
 
-	chosen       []Object      // all objects of the installation, as the repository has them
-	deployment   string        // the name of the workload that runs the operator
-	declarations *declarations // see declared
+	chosen        []Object      // all objects of the installation, as the repository has them
+	otherSettings []string      // see OtherSettings
+	deployment    string        // the name of the workload that runs the operator
+	declarations  *declarations // see declared
 }
 
 // Stubs holds the entries of a scenario's given.systems, given.exec and given.logs, by keyword.
@@ -79,7 +80,7 @@ func Find(dir string, options Options) (*Operator, error) {
 	o.addImageFiles(repo)
 	o.findCRDs(installed)
 	o.dropRejected()
-	o.settings, o.classes = repo.settings(), repo.storageClasses()
+	o.settings, o.classes = repo.settings(options.Settings), repo.storageClasses()
 	if err := o.findSamples(installed, options.Kinds); err != nil {
 		return nil, err
 	}

@@ -19,6 +19,8 @@ type Options struct {
 	Kinds      []string // the kinds whose samples to use; empty for all
 	// Installation is the folder or file that installs the operator, relative to the repository.
 	Installation string
+	// Settings is the folder that InstallSettings prefers.
+	Settings string
 }
 
 // Resolve returns the folder to pass to Find. If folder holds a main package below the root of its

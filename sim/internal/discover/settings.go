@@ -2,6 +2,7 @@ package discover
 
 import (
 	"path/filepath"
+	"reflect"
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
@@ -11,11 +12,30 @@ import (
 // startup.
 var settingKinds = []string{"ConfigMap", "Secret", "Service", "ServiceAccount"}
 
-// settings returns the repository's objects of the settingKinds, from all folders except examples.
-func (repo *repository) settings() []Object {
-	return slices.DeleteFunc(slices.Clone(repo.objects), func(o Object) bool {
-		return !slices.Contains(settingKinds, o.GetKind()) || repo.locateObject(o).isExample()
-	})
+// settings returns the repository's objects of the settingKinds, from all folders except examples. Those
+// of the preferred folder come first.
+func (repo *repository) settings(preferred string) []Object {
+	var first, others []Object
+	for _, o := range repo.objects {
+		switch {
+		case !slices.Contains(settingKinds, o.GetKind()) || repo.locateObject(o).isExample():
+		case filepath.Dir(o.From) == preferred:
+			first = append(first, o)
+		default:
+			others = append(others, o)
+		}
+	}
+	return append(first, others...)
+}
+
+// maxOtherSettings limits the result of OtherSettings.
+const maxOtherSettings = 2
+
+// OtherSettings proposes values for Options.Settings: the folders that have a different version of an object
+// that InstallSettings was asked for.
+func (o *Operator) OtherSettings() []string {
+	folders := withoutDuplicates(o.otherSettings)
+	return folders[:min(len(folders), maxOtherSettings)]
 }
 
 // InstallSettings adds an object that the repository has outside the chosen installation to Installed,
@@ -27,6 +47,11 @@ func (o *Operator) InstallSettings(wanted engine.Ref) (folder string, added int)
 		return "", 0
 	}
 	folder = filepath.Dir(o.settings[i].From)
+	for _, other := range o.settings[i+1:] {
+		if at := filepath.Dir(other.From); other.Ref() == wanted && at != folder && !reflect.DeepEqual(other.Object, o.settings[i].Object) {
+			o.otherSettings = append(o.otherSettings, at)
+		}
+	}
 	o.settings = slices.DeleteFunc(o.settings, func(setting Object) bool {
 		if filepath.Dir(setting.From) != folder {
 			return false

@@ -10,19 +10,28 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/discover"
 )
 
-// openBest opens a session with the installation with which the operator gets furthest.
+// A candidate is another way to install the operator.
+type candidate struct {
+	choice discover.Options
+	guess  Guess
+	// more are the objects that only this way has, without their namespaces.
+	more []engine.Ref
+}
+
+// openBest opens a session with the installation and the settings with which the operator gets furthest.
 func openBest(ctx context.Context, o *Options, initFolder string) (*session, error) {
 	s, err := open(ctx, o, initFolder)
 	if err != nil {
 		return nil, err
 	}
-	source, shortfall := s.betterInstallation()
-	if source == "" {
+	c := s.betterInstallation()
+	if c == nil {
 		return s, nil
 	}
 	defer s.close()
+	s.guess(c.guess)
 	options := *o
-	options.Choice.Installation = source
+	options.Choice = c.choice
 	options.OnNotice = func(n Notice) {
 		if n.Topic != Repository && n.Topic != Program { // those have not changed
 			o.OnNotice(n)
@@ -32,43 +41,56 @@ func openBest(ctx context.Context, o *Options, initFolder string) (*session, err
 	if err != nil {
 		return nil, err
 	}
-	options.OnNotice, better.findings = o.OnNotice, s.findings
-	better.guess(Guess{
-		Topic: Replaced, Text: fmt.Sprintf("the installation %s with %s", s.operator.Source, source),
-		Why: "which gets further; --installation selects one. With the first:", Details: shortfall,
-	})
+	options.OnNotice, better.findings, better.guesses = o.OnNotice, s.findings, append(better.guesses, c.guess)
 	return better, nil
 }
 
-// betterInstallation returns an installation that is a clear gain over the session's, and what the latter lacks.
-// The source is "" if there is none. It looks for one only if the first sample does not become ready, or needs
-// an object that had to be guessed.
-func (s *session) betterInstallation() (source string, shortfall []string) {
-	if s.Choice.Installation != "" || s.Choice.Deployment != "" || s.operator.Source == "" {
-		return "", nil
-	}
+// betterInstallation returns a candidate that is a clear gain over the session's installation, or nil. It looks
+// for one only if the first sample does not become ready, or needs an object that had to be guessed.
+func (s *session) betterInstallation() (better *candidate) {
 	best, ok := s.leadAttempt()
 	guessed := s.guessedObjects(&best)
 	if !ok || best.ready && len(guessed) == 0 {
-		return "", nil
+		return nil
 	}
-	if shortfall = best.shortfall(); best.ready {
+	shortfall := best.shortfall()
+	if best.ready {
 		shortfall = []string{fmt.Sprintf("the operator reads the %s %s, which had to be guessed", guessed[0].Kind, guessed[0].Name)}
 	}
-	for _, other := range s.operator.OtherInstallations() {
-		hasGuessed := slices.ContainsFunc(guessed, func(ref engine.Ref) bool {
-			return slices.Contains(other.More, engine.Ref{Kind: ref.Kind, Name: ref.Name})
-		})
+	for _, c := range s.candidates() {
+		hasGuessed := slices.ContainsFunc(guessed, func(ref engine.Ref) bool { return slices.Contains(c.more, engine.Ref{Kind: ref.Kind, Name: ref.Name}) })
 		if s.interrupted() || best.ready && !hasGuessed {
 			continue
 		}
-		a, itsGuesses := s.attemptInstallation(other.Source, &best.sample)
+		a, itsGuesses := s.attemptInstallation(c.choice, &best.sample)
 		asGood := a.steps > 0 && a.failed <= best.failed && a.progress() >= best.progress() && 10*a.reached >= 9*best.reached
 		if a.beats(&best) || asGood && hasGuessed && len(itsGuesses) < len(guessed) {
-			source, best, guessed = other.Source, a, itsGuesses
+			c.guess.Details = shortfall
+			better, best, guessed = &c, a, itsGuesses
 		}
 	}
-	return source, shortfall
+	return better
+}
+
+// candidates returns the other settings and, unless the user has chosen one, the other installations.
+func (s *session) candidates() (all []candidate) {
+	for _, folder := range s.operator.OtherSettings() {
+		c := candidate{choice: s.Choice, guess: Guess{Text: "the settings in " + folder, Why: "with which the operator gets further; with the first:"}}
+		c.choice.Settings = folder
+		all = append(all, c)
+	}
+	if s.Choice.Installation != "" || s.Choice.Deployment != "" || s.operator.Source == "" {
+		return all
+	}
+	for _, other := range s.operator.OtherInstallations() {
+		c := candidate{choice: s.Choice, more: other.More, guess: Guess{
+			Topic: Replaced, Text: fmt.Sprintf("the installation %s with %s", s.operator.Source, other.Source),
+			Why: "which gets further (--installation overrides this); with the first:",
+		}}
+		c.choice.Installation = other.Source
+		all = append(all, c)
+	}
+	return all
 }
 
 // leadAttempt returns the first attempt of the first sample whose kind the operator reads. An error is not
@@ -100,9 +122,9 @@ func (s *session) guessedObjects(a *attempt) (all []engine.Ref) {
 
 // attemptInstallation runs the sample of a kind with another installation, in a session that prints and saves
 // nothing. An installation with which that fails yields an attempt without steps.
-func (s *session) attemptInstallation(source string, like *discover.Sample) (_ attempt, guessed []engine.Ref) {
+func (s *session) attemptInstallation(choice discover.Options, like *discover.Sample) (_ attempt, guessed []engine.Ref) {
 	options, search := *s.Options, *s.Search
-	options.Choice.Installation, options.Keep, options.Search, search.Out = source, "", &search, ""
+	options.Choice, options.Keep, options.Search, search.Out = choice, "", &search, ""
 	options.OnNotice, options.OnFinding = func(Notice) {}, func(string) {}
 	trial, err := open(s.ctx, &options, "")
 	if err != nil {
