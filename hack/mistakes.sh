@@ -21,14 +21,14 @@ for planted in forgets:main stale:make hasty:make order:reconcile spins:reconcil
   sed -i "s/value: stale/value: \"$value\"/" "$manifest"
   case $mistake in travels | usurps | elected) sed -i 's/args: \[/&-cached-lists, -leader-elect, /' "$manifest" ;; esac
   code=0
-  bin/vmreplay try "$folder/$mistake" --budget "$budget" ${value:+--histories 0} --quiet >"$folder/$mistake.txt" || code=$?
-  found=$(grep '^FOUND' "$folder/$mistake.txt" | head -1 || true)
+  bin/vmreplay try "$folder/$mistake" --budget "$budget" ${value:+--histories 0} --verbose >"$folder/$mistake.txt" || code=$?
+  found=$(grep '^1\. ' "$folder/$mistake.txt" | head -1 || true)
   echo "$mistake: ${found:-nothing found}"
   if [[ $code != "$want" ]]; then
     echo "$mistake: expected exit code $want, found $code" >&2
     cat "$folder/$mistake.txt"
     wrong=1
-  elif [[ -n $function ]] && ! grep -qE "\.go:[0-9]+ (\S+\.)?${function}\b" "$folder/$mistake.txt"; then
+  elif [[ -n $function ]] && ! tr -s ' \n' ' ' <"$folder/$mistake.txt" | grep -E "\.go:[0-9]+ (in )?(\S+\.)?${function}\b" >/dev/null; then
     echo "$mistake: expected a finding that names $function, found none" >&2
     cat "$folder/$mistake.txt"
     wrong=1

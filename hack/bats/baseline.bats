@@ -33,7 +33,7 @@ ids() { sed -nE 's/^ *- \{?id: "?([0-9a-f]{8}).*/\1/p' "$1"; }
   } >known.yaml
   explore none --baseline known.yaml
   assert_exit 0
-  assert_line --partial "2 findings, 2 of them known"
+  assert_line --partial "0 new findings, 2 known"
   assert_line --partial "gone: 0badc0de, known (storage): --update-baseline removes it"
   assert_line --partial "not found: 0ddba115, rare (storage): search with budget 2000 and depth 2"
   sed -i 4d known.yaml
@@ -50,15 +50,14 @@ ids() { sed -nE 's/^ *- \{?id: "?([0-9a-f]{8}).*/\1/p' "$1"; }
   baseline "${entries[@]}" >known.yaml
   explore none copy.yaml --baseline known.yaml
   assert_exit 0
-  assert_line "live-migration, variant none: 2 findings, 2 of them known"
-  assert_line "copy, variant none: 2 findings, 2 of them known"
-  assert_equal "$(grep -c '^KNOWN ' <<<"$output")" 4
+  assert_line --partial "0 new findings, 2 known (2 scenarios"
+  assert_equal "$(grep -cE '^[12]\. .*  known' <<<"$output")" 4
 
   sed -i 's/reason:/scenario: live-migration, &/' known.yaml
   scenario=copy.yaml
   explore none --baseline known.yaml
   assert_exit 1
-  assert_line "copy, variant none: 2 findings"
+  assert_line --partial "2 new findings, 0 known"
   assert_line --partial "only for the scenario live-migration"
 }
 
@@ -77,7 +76,7 @@ ids() { sed -nE 's/^ *- \{?id: "?([0-9a-f]{8}).*/\1/p' "$1"; }
   assert_equal "$(ids known.yaml)" "$(json 'd[0].findings.map(f => f.id)')"
   explore none --baseline known.yaml
   assert_exit 0
-  assert_line "live-migration, variant none: 2 findings, 2 of them known"
+  assert_line --partial "0 new findings, 2 known"
 
   # A search of another scenario says nothing about these entries.
   scenario=$(ovn_scenario same-node) explore wake --baseline known.yaml --update-baseline

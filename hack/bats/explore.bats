@@ -19,11 +19,11 @@ replay() { run --separate-stderr bash -c "$(tail -n 1 "$1" | sed "s|^# vmreplay|
 @test "a search that finds something exits with 1 and saves each finding as a regression test" {
   explore none --out found
   assert_exit 1
-  assert_line "live-migration, variant none: 2 findings"
-  assert_line --partial "no pod with label"
-  assert_line --partial "has no spec.nodeName in the cache"
+  assert_line "done       2 new findings, 0 known (1 scenario, $budget schedules)"
+  assert_line --partial "sees the new Pod virt-launcher-vm-"
+  assert_line --partial "sees a change of Pod virt-launcher-vm-"
   local ids id
-  ids=$(sed -nE 's/^FOUND +live-migration: is-set-up  \[([0-9a-f]{8})\]$/\1/p' <<<"$output" | sort)
+  ids=$(sed -n 's/^   Replay   vmreplay run //p' <<<"$output" | sort)
   assert_equal "$(wc -l <<<"$ids")" 2
   assert_equal "$(ls found)" "$(sed 's/.*/live-migration-none-is-set-up-&.yaml/' <<<"$ids")"
   for id in $ids; do
@@ -60,7 +60,7 @@ replay() { run --separate-stderr bash -c "$(tail -n 1 "$1" | sed "s|^# vmreplay|
 @test "a search that finds nothing exits with 0 and saves nothing" {
   explore wake --out found
   assert_exit 0
-  assert_line --partial "variant wake: nothing found"
+  assert_line --partial "done       nothing was found"
   assert [ ! -e found ]
 }
 
@@ -68,7 +68,7 @@ replay() { run --separate-stderr bash -c "$(tail -n 1 "$1" | sed "s|^# vmreplay|
   scenario=$(ovn_scenario target-pod-not-created)
   explore none --first --out found
   assert_exit 1
-  assert_line "  trigger  no fault is injected"
+  assert_line "   Trigger  no fault is injected"
   vmreplay run found --variant none
   assert_exit 1
   explore none --first --out expected --expect-red
@@ -88,7 +88,7 @@ replay() { run --separate-stderr bash -c "$(tail -n 1 "$1" | sed "s|^# vmreplay|
   explore none "${flags[@]}" --out found
   assert_exit 1
   assert_line --partial "1 new, 0 known, 0 gone"
-  assert_line --partial 'skips a write \(call ovn-nb'
+  assert_line --regexp '^\*\*Trigger:\*\* the call .*ovn-nb'
   replay found/*.yaml
   assert_exit 1
   assert_line --partial "fail, expected pass"
@@ -155,7 +155,7 @@ replay() { run --separate-stderr bash -c "$(tail -n 1 "$1" | sed "s|^# vmreplay|
 @test "the table has statistics only with --verbose" {
   explore wake --budget 5
   assert_exit 0
-  assert_output $'live-migration, variant wake: nothing found\n  5 schedules, 0 failed'
+  assert_output $'live-migration, variant wake: 5 schedules, 0 failed\n\ndone       nothing was found (1 scenario, 5 schedules)'
   explore wake --budget 5 --verbose
   assert_exit 0
   assert_line --regexp '^  PCT +each schedule finds a bug of depth 1 '
@@ -195,7 +195,7 @@ ran_100_schedules() { (($(cat found/.*.journal | wc -l) > 100)); }
     interrupt $signal $condition --variant wake
     condition=ran_100_schedules
     ((status == 3)) || fail "$signal: exit $status: $(cat report errors)"
-    grep -q "variant wake: nothing found, ended early" report || fail "$signal: $(cat report errors)"
+    grep -q "variant wake: .*, 0 failed, ended early" report || fail "$signal: $(cat report errors)"
   done
 }
 
@@ -206,16 +206,16 @@ ran_100_schedules() { (($(cat found/.*.journal | wc -l) > 100)); }
   for signal in INT TERM; do
     interrupt $signal ran_100_schedules "${portmover[@]}" --variant all
     ((status == 3)) || fail "$signal: exit $status: $(cat report errors)"
-    grep -q "variant all: nothing found, ended early" report || fail "$signal: $(cat report errors)"
+    grep -q "variant all: .*, 0 failed, ended early" report || fail "$signal: $(cat report errors)"
   done
 }
 
 @test "a finding in a patched source tree is saved as a regression test" {
   load gate
   scenario=$portmover_scenarios/target-pod-not-created.yaml
-  explore all "${portmover[@]}" --budget 20 --jobs 2 --out found
+  explore all "${portmover[@]}" --budget 20 --jobs 2 --out found --verbose
   assert_exit 1
-  assert_line "target-pod-not-created, variant all: 1 finding"
+  assert_line --partial "done       1 new finding, 0 known"
   assert_line --partial "there is no target pod"
   grep -q "^# .*vmreplay explore .*--tree .*--patches " found/*.yaml
   replay found/*.yaml
@@ -276,7 +276,7 @@ ran_100_schedules() { (($(cat found/.*.journal | wc -l) > 100)); }
 @test "--for stops a search and prints the results so far" {
   vmreplay explore "$scenario" --variant wake --for 2s --jobs 1
   assert_exit 0
-  assert_line --partial "variant wake: nothing found, ended early"
+  assert_line --partial "nothing was found before the search was stopped"
 }
 
 # rejects TEXT -- ARGUMENT... expects exit code 2, empty stdout, and one line on stderr that

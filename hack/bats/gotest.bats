@@ -53,7 +53,7 @@ write_example() {
 }
 
 # replay_finding runs the replay command that $output contains.
-replay_finding() { run bash -c "$(sed -n 's/^ *replay  *//p' <<<"$output")"; }
+replay_finding() { run bash -c "$(sed -n 's/^ *Replay  *//p' <<<"$output")"; }
 
 # fix_bug derives the ConfigMap's name from its Widget's, so that it cannot be created twice.
 fix_bug() { sed -i 's/GenerateName: w.Metadata.Name + "-"/Name: w.Metadata.Name + "-part"/' widgets.go; }
@@ -68,7 +68,7 @@ hashes() { go test -count=1 -v -short . | grep -o 'hash [0-9a-f]*'; }
   # The finding is saved as a scenario, and printed with the command that replays it.
   replay_finding
   assert_failure
-  assert_output --partial "too many objects of kind ConfigMap"
+  assert_output --partial "Widget one gets one ConfigMap too many"
 
   go mod tidy
   assert_equal "$(diff "$checkout/fixtures/widgets/go.mod" go.mod | grep '^[<>] .')" "> require github.com/vmreplay/vmreplay/sim/lockstep v1.2.3"
@@ -127,7 +127,7 @@ END
   assert_failure
   assert_output --partial "1 Passed"
   assert_output --partial "1 Failed"
-  assert_output --partial "creates too many objects of kind ConfigMap owned by Widget default/one"
+  assert_output --partial "Widget one gets one ConfigMap too many"
 
   # Run gives the same run as Spec.
   local hash_line
@@ -138,7 +138,7 @@ END
   replay_finding
   assert_failure
   assert_output --partial "Ran 1 of 2 Specs"
-  assert_output --partial "too many objects of kind ConfigMap"
+  assert_output --partial "Widget one gets one ConfigMap too many"
   refute_output --partial "as written"
 }
 

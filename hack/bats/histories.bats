@@ -16,7 +16,7 @@ try_until_found() {
   : >"$log"
   timeout --foreground 20m "$VMREPLAY" try "$@" >"$log" 2>&1 3>&- &
   pid=$!
-  until grep -q '^FOUND' "$log" || ! kill -0 "$pid" 2>/dev/null; do sleep 1; done
+  until grep -q '^   Replay' "$log" || ! kill -0 "$pid" 2>/dev/null; do sleep 1; done
   kill -INT "$pid" 2>/dev/null || true
   status=0 stderr=''
   wait "$pid" || status=$?
@@ -27,7 +27,7 @@ try_until_found() {
 assert_one_finding() {
   local text
   assert_exit 1
-  [[ $(grep -c '^FOUND' <<<"$output") == 1 ]] || fail "expected one finding in: $output"
+  [[ $(grep -c '^   Replay' <<<"$output") == 1 ]] || fail "expected one finding in: $output"
   for text in "$@"; do
     assert_output --partial "$text"
   done
@@ -44,22 +44,22 @@ assert_one_finding() {
 
 @test "try finds children that are created again during a deletion in the foreground" {
   try_until_found "${webapp[@]}" --histories 6 -- --mistake=foreground
-  assert_one_finding 'deletes the WebApp in the foreground' 'creates children again'
+  assert_one_finding 'deletes the WebApp in the foreground' 'is created again while its owner is being deleted'
 }
 
 @test "try finds the child that a rename leaves behind" {
   try_until_found "${webapp[@]}" --histories 24 -- --mistake=renamed-child
-  assert_one_finding 'spec.service' 'the old Service is left behind'
+  assert_one_finding 'spec.service' 'is left behind after WebApp shop changes'
 }
 
 @test "try finds the field that is never removed" {
   try_until_found "${webapp[@]}" --histories 24 -- --mistake=sticky-field
-  assert_one_finding 'spec.podAnnotations' 'what is removed from the WebApp stays in its Deployment'
+  assert_one_finding 'spec.podAnnotations' 'Deployment shop keeps an old value'
 }
 
 @test "try finds the field whose update is ignored" {
   try_until_found "${webapp[@]}" --histories 24 -- --mistake=ignored-update
-  assert_one_finding 'spec.tolerations' 'an edit of the WebApp does not reach its Deployment'
+  assert_one_finding 'spec.tolerations' 'Deployment shop is not updated after WebApp shop changes'
 }
 
 @test "try finds the panic for an optional field" {
@@ -74,13 +74,13 @@ assert_one_finding() {
 
 @test "try finds the dropped error by searching the history of a node" {
   try_until_found "${noderule[@]}" -- --mistake=node-error-dropped
-  assert_one_finding 'pool=gpu' 'after a failed request (patch Node'
+  assert_one_finding 'pool=gpu' 'patching Node node-new fails once'
 }
 
 @test "try finds the unwatched child once, and saves a regression test for it" {
   local keep=$BATS_TEST_TMPDIR/keep hash
   vmreplay try "${webapp[@]}" --histories 8 --keep "$keep" -- --mistake=unwatched-child
-  assert_one_finding 'the operator does not restore the PodDisruptionBudget of the WebApp'
+  assert_one_finding 'PodDisruptionBudget shop is not restored'
 
   vmreplay run "$keep"/found/*.yaml --trees "$keep/trees.yaml" --format json
   assert_exit 1

@@ -26,23 +26,23 @@ finds_once() {
 }
 
 @test "a full search reports foreground once" {
-  finds_once foreground 'creates children again'
+  finds_once foreground 'is created again while its owner is being deleted'
 }
 
 @test "a full search reports unwatched-child once" {
-  finds_once unwatched-child 'does not restore the PodDisruptionBudget'
+  finds_once unwatched-child 'PodDisruptionBudget shop is not restored'
 }
 
 @test "a full search reports renamed-child once" {
-  finds_once renamed-child 'the old Service is left behind'
+  finds_once renamed-child 'is left behind after WebApp shop changes'
 }
 
 @test "a full search reports sticky-field once" {
-  finds_once sticky-field 'what is removed from the WebApp stays in its Deployment'
+  finds_once sticky-field 'Deployment shop keeps an old value'
 }
 
 @test "a full search reports ignored-update once" {
-  finds_once ignored-update 'an edit of the WebApp does not reach its Deployment'
+  finds_once ignored-update 'Deployment shop is not updated after WebApp shop changes'
 }
 
 @test "a full search reports nil-field once" {
@@ -54,7 +54,7 @@ finds_once() {
 }
 
 @test "a full search reports node-error-dropped once" {
-  finds_once node-error-dropped 'after a failed request (patch Node'
+  finds_once node-error-dropped 'patching Node'
 }
 
 @test "the histories of a schema with 20,000 fields are bounded" {

@@ -38,7 +38,7 @@ pull_request() {
   vmreplay try --budget 20 --keep vmreplay
   assert_exit 1
   local id step accept
-  id=$(sed -n 's/^FOUND .*\[\(.*\)\]$/\1/p' <<<"$output")
+  id=$(sed -n 's/^   Replay   vmreplay run //p' <<<"$output")
   go_tools_pass
 
   vmreplay init --budget 20

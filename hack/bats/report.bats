@@ -273,11 +273,11 @@ rejects() {
   local line count=0
   while IFS= read -r line; do
     # Single words and replay commands are not wrapped.
-    ((${#line} <= 40)) || [[ $line =~ ^\ *[^\ ]+$ ]] || [[ $line == "  replay   vmreplay run "* ]] || fail "too wide: $line"
+    ((${#line} <= 40)) || [[ $line =~ ^\ *[^\ ]+$ ]] || [[ $line == "   Replay   vmreplay run "* ]] || fail "too wide: $line"
     count=$((count + 1))
   done < <(tr -d '\r' <<<"$output")
   ((count > 20)) || fail "$output"
-  assert_line --regexp '^  replay   vmreplay run [^ ]+ --variant none[[:space:]]*$'
+  assert_line --regexp '^   Replay   vmreplay run [0-9a-f]{8}[[:space:]]*$'
 }
 
 @test "reports are written even if the pipe on stdout is closed early" {

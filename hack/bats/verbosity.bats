@@ -75,5 +75,5 @@ make_it_fail() { impossible_check >>"$file"; }
   vmreplay explore "$file" --variant wake --budget 3 --jobs 1 --quiet
   assert_exit 0
   assert_equal "$stderr" ""
-  assert_output --partial 'idle, variant wake: nothing found'
+  assert_output --partial 'nothing was found'
 }

@@ -56,7 +56,7 @@ setup() {
   vmreplay try --kind WebApp --budget 1 --keep vmreplay --unused-permissions
   assert_exit 1
   assert_line 'rbac       enforced for the ServiceAccount webapp-system/webapp-controller-manager'
-  assert_output --partial 'operator lacks the RBAC permission to create poddisruptionbudgets.policy'
+  assert_output --partial 'The operator lacks the permission to create poddisruptionbudgets.policy'
   assert_line --regexp '^searched +webapp-deleted'
   assert_line '  ClusterRole webapp-manager-role: nodes: patch'
   assert_output --partial '1 new finding'

@@ -70,7 +70,7 @@ func TestSearchWithOnlyOracles(t *testing.T) {
 	if report := find("none"); len(report.Findings) != 1 {
 		t.Errorf("got %d findings, want 1", len(report.Findings))
 	} else {
-		wantLines(t, report.FindingText(&report.Findings[0]), oracle.RestartChangesNothing, "outlook  recovers only when the operator restarts")
+		wantLines(t, search.Text([]*search.Report{report}, true, 0), "1. Only a restart of", oracle.RestartChangesNothing, "recovers only when the operator restarts")
 	}
 	if report := find("wake"); len(report.Findings) > 0 {
 		t.Errorf("got a finding for the fixed controller:\n%s", report.FindingText(&report.Findings[0]))

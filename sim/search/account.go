@@ -13,7 +13,7 @@ type Account = finding.Account
 
 // account describes a failing run, which it compares with the player's reference run.
 func (p *Player) account(failing *sim.Result, schedule fault.Schedule) Account {
-	failure := narrate.Failure{Run: failing, Check: p.analyzer.FirstFailed(failing), Faults: schedule}
+	failure := narrate.Failure{Run: failing, Check: p.analyzer.FirstFailed(failing), Faults: schedule, Cause: p.analyzer.Cause(failing)}
 	failure.Write, failure.Omitted = p.analyzer.DifferingWrite(failing)
 	return failure.Account()
 }

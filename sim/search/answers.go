@@ -25,7 +25,7 @@ func (r *Report) Answers(f *Finding, checks []report.Check, baseline string) *re
 		} else if c.File != "" {
 			where = fmt.Sprintf(" (%s:%d)", c.File, c.Line)
 		}
-		say(&a.Why, fmt.Sprintf("The check %s%s fails at %s, %s.", c.Name, where, check.FormatTime(c.At), r.findingView(f).When()))
+		say(&a.Why, fmt.Sprintf("The check %s%s fails at %s, %s.", c.Name, where, check.FormatTime(c.At), r.View(f).When()))
 	}
 	if outlook := f.Healing.String(); outlook != "" {
 		say(&a.Why, "The state "+outlook+":", strings.Split(f.Message, "\n")...)

@@ -16,7 +16,7 @@ func TestAnswers(t *testing.T) {
 	f.Why = append(f.Why, f.Code.Tell()...)
 	a := r.Answers(f, []report.Check{{Name: "is-served", File: "web.yaml", Line: 46, At: time.Second}}, "known.yaml")
 	for want, in := range map[string]any{
-		"is-served (web.yaml:46) fails at 1s, when web-controller: deliver Pod": a.Why,
+		"is-served (web.yaml:46) fails at 1s, when web-controller sees the new Pod": a.Why,
 		"is new: known.yaml":            a.Since,
 		"no baseline file":              r.Answers(f, nil, "").Since,
 		"when the cache receives a Pod": a.Change,

@@ -136,8 +136,8 @@ func given(root *yaml.Node) *yaml.Node {
 // header returns the comment at the top of a saved finding.
 func (s *Search) header(f *Finding) string {
 	r := s.report
-	foundBy := cmp.Or(s.player.test(r.Path), fmt.Sprintf("vmreplay explore %s --variant %s --seed %d --budget %d --depth %d%s", report.Quote(r.Path), r.Variant, r.Seed, r.Budget, r.Depth, r.Flags))
-	view := r.findingView(f)
+	foundBy := cmp.Or(s.player.test(r.Path), r.searchCommand(f))
+	view := r.View(f)
 	view.Replay, view.Notes, view.Known = "", nil, false
 	text := "Found by\n  " + foundBy + "\n\n" + view.Text() + "\n"
 	if s.regression() {

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/narrate"
 	"github.com/vmreplay/vmreplay/sim/internal/rootcause"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
@@ -20,24 +21,24 @@ func Table(w io.Writer, reports []*Report) error {
 	return err
 }
 
-// Text renders reports for a terminal of the given width; 0 means no limit. verbose adds the
-// statistics of each search.
+// Text renders reports and their summary for a terminal of the given width; 0 means that it is unknown.
+// verbose adds the statistics of each search, and the details of each finding.
 func Text(reports []*Report, verbose bool, width int) string {
-	var texts []string
-	for _, s := range views(reports) {
-		texts = append(texts, s.Text(verbose, width))
-	}
-	return strings.Join(texts, "\n")
+	return Summarize(reports).RenderAll(finding.Layout{Width: width, Verbose: verbose})
 }
 
-// Summary writes at most ten lines of Markdown: the findings that are new, gone and known.
-func Summary(w io.Writer, reports []*Report) error { return finding.WriteSummary(w, views(reports)) }
+// Summarize returns the reports as every format shows them, with the findings ranked and numbered.
+func Summarize(reports []*Report) *finding.Summary { return finding.Summarize(views(reports)) }
+
+// Summary writes Markdown: at most ten lines on the findings that are new, gone and known, and then the
+// worst new findings in full.
+func Summary(w io.Writer, reports []*Report) error { return Summarize(reports).WriteMarkdown(w) }
 
 // SARIF writes the findings as SARIF 2.1.0, which code hosts show in a pull request.
 func SARIF(w io.Writer, reports []*Report) error { return finding.WriteSARIF(w, views(reports)) }
 
 // FindingText renders one finding of the report for a terminal.
-func (r *Report) FindingText(f *Finding) string { return r.findingView(f).Text() }
+func (r *Report) FindingText(f *Finding) string { return r.View(f).Text() }
 
 // NoVerdictText renders one inconclusive run of the report for a terminal.
 func (r *Report) NoVerdictText(n *NoVerdict) string { return r.noVerdictView(n).Text() }
@@ -60,13 +61,10 @@ func (f *Finding) Baseline() []string {
 }
 
 // Summary describes the finding in one line, without its trigger.
-func (f *Finding) Summary() string { return (&Report{}).findingView(f).Title() }
+func (f *Finding) Summary() string { return cmp.Or(f.Account.Title, f.Cause.Summary()) }
 
 // Title describes the finding and its trigger in one line.
-func (f *Finding) Title() string {
-	view := (&Report{}).findingView(f)
-	return view.Title() + ", " + view.When()
-}
+func (f *Finding) Title() string { return f.Summary() + ", " + (&Report{}).View(f).When() }
 
 func views(reports []*Report) []finding.Search {
 	all := make([]finding.Search, len(reports))
@@ -81,7 +79,7 @@ func views(reports []*Report) []finding.Search {
 			s.NeverEvaluated, s.NeverTrue = r.Coverage.NeverJudged, r.Coverage.NeverReached
 		}
 		for i := range r.Findings {
-			s.Findings = append(s.Findings, *r.findingView(&r.Findings[i]))
+			s.Findings = append(s.Findings, *r.View(&r.Findings[i]))
 		}
 		for i := range r.NoVerdict {
 			s.Inconclusive = append(s.Inconclusive, *r.noVerdictView(&r.NoVerdict[i]))
@@ -97,20 +95,89 @@ func entries(known []Known) (all []finding.Entry) {
 	return all
 }
 
-func (r *Report) findingView(f *Finding) *finding.Finding {
+// View returns a finding of the report in the shape that every format shows.
+func (r *Report) View(f *Finding) *finding.Finding {
+	if f.Account.Source == nil {
+		quoted := *f
+		r.Quote(&quoted)
+		f = &quoted
+	}
+	a := &f.Account
 	view := &finding.Finding{
-		ID: f.ID, Scenario: r.Scenario, Check: f.Cause.Check, Cause: rootcause.Describe(f.Cause),
-		Trigger: f.Story, Effect: strings.Split(f.Message, "\n"), Healing: f.Healing.String(), Analysis: f.Why,
-		Notes: slices.Concat(f.Notes, f.Baseline()), Known: f.Known != nil, Runs: f.Runs, Replay: r.ReplayCommand(f),
+		Number: a.Number, ID: f.ID, Title: f.Summary(), Rank: f.Rank, Known: f.Known != nil, Doubt: f.Doubt,
+		Trigger: f.trigger(), Effect: a.Effect, Cause: f.causeLines(), Source: a.Source, Notes: slices.Concat(f.Notes, f.Baseline()),
+		Elsewhere: r.portableReplay(f), Scenario: r.Scenario, Check: f.Cause.Check, Runs: f.Runs, Details: r.details(f),
+	}
+	if view.Replay = cmp.Or(r.ReplayCommand(f), view.Elsewhere); a.Indexed {
+		view.Replay = finding.ReplayByID(f.ID)
+	}
+	if len(a.Effect) == 0 { // the report of an earlier release
+		view.Effect = strings.Split(f.Message, "\n")
+	}
+	for _, way := range f.Also {
+		view.Also = append(view.Also, way.text())
+	}
+	if f.Marked.File != "" {
+		view.Locations = append(view.Locations, finding.Location{File: filepath.Join(r.Module, f.Marked.File), Line: f.Marked.Line})
 	}
 	for _, at := range f.positions() {
-		view.Locations = append(view.Locations, r.locate(at))
+		if l, _ := r.locate(at); !slices.Contains(view.Locations, l) {
+			view.Locations = append(view.Locations, l)
+		}
 	}
+	view.DropOutdatedSource()
 	return view
 }
 
+// causeLines says what the operator does wrong, and how that is usually fixed.
+func (f *Finding) causeLines() []string {
+	lines := slices.Clone(f.Account.Conduct)
+	if mark := narrate.Mark(f.Marked); mark != "" {
+		lines = append(lines, mark)
+	} else if len(lines) == 0 && (f.Cause.Difference != nil || f.Cause.Key != "") {
+		lines = append(lines, rootcause.Describe(f.Cause))
+	}
+	if remedy := cmp.Or(f.Account.Remedy, narrate.Remedy(f.Cause, f.Marked)); remedy != "" {
+		lines = append(lines, "usual fix: "+remedy)
+	}
+	return lines
+}
+
+// details returns what only --verbose shows of a finding.
+func (r *Report) details(f *Finding) []string {
+	lines := narrate.Paragraphs(f.Message)
+	if f.Cause.Difference != nil || f.Cause.Key != "" {
+		lines = append(lines, rootcause.Describe(f.Cause)+".")
+	}
+	if outlook := f.Healing.String(); outlook != "" {
+		lines = append(lines, "The state "+outlook+".")
+	}
+	for _, fault := range rootcause.DescribeFaults(f.Schedule) {
+		lines = append(lines, "Fault: "+fault+".")
+	}
+	if lines = append(lines, f.Why...); f.File != "" {
+		lines = append(lines, "Saved as "+f.File)
+	}
+	return lines
+}
+
+// text describes another way to a bug in one line.
+func (w *Way) text() string {
+	var parts []string
+	if len(w.Trigger) > 0 {
+		parts = append(parts, "when "+strings.Join(w.Trigger, ", and "))
+	}
+	if len(w.Fields) > 0 {
+		parts = append(parts, "affects "+strings.Join(w.Fields, ", "))
+	}
+	if w.Scenario != "" {
+		parts = append(parts, "in the scenario "+w.Scenario)
+	}
+	return strings.Join(parts, "; ")
+}
+
 func (r *Report) noVerdictView(n *NoVerdict) *finding.Finding {
-	return &finding.Finding{Scenario: r.Scenario, Check: n.Status, Inconclusive: true, Trigger: n.Story(), Effect: strings.Split(n.Detail, "\n")}
+	return finding.Inconclusive(r.Scenario, n.Status, n.Detail, n.Story())
 }
 
 // ReplayCommand returns the command that replays a finding, or "" if the finding was not saved.
@@ -123,19 +190,18 @@ func (r *Report) ReplayCommand(f *Finding) string {
 
 // Line returns the likeliest source line of a finding. file is empty if none is known.
 func (r *Report) Line(f *Finding) (file string, line int) {
-	if code := f.positions(); len(code) > 0 {
-		l := r.locate(code[0])
-		return l.File, l.Line
+	if all := r.View(f).Locations; len(all) > 0 {
+		return all[0].File, all[0].Line
 	}
 	return "", 0
 }
 
 // locate resolves a position of the form "file:line function" against the module's folder.
-func (r *Report) locate(at string) finding.Location {
-	where, _, _ := strings.Cut(at, " ")
+func (r *Report) locate(at string) (_ finding.Location, function string) {
+	where, function, _ := strings.Cut(at, " ")
 	file, number, _ := strings.Cut(where, ":")
 	line, _ := strconv.Atoi(number) // if the line number is invalid, the file name is still usable
-	return finding.Location{File: filepath.Join(r.Module, file), Line: max(line, 1)}
+	return finding.Location{File: filepath.Join(r.Module, file), Line: max(line, 1)}, function
 }
 
 // maxUnapplied is how many faults without effect the statistics list.

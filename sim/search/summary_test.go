@@ -13,7 +13,10 @@ import (
 )
 
 func reviewed() []*Report {
-	r := &Report{Scenario: "web", Path: "scenarios/web.yaml", Module: "my op", Schedules: Counts{Singles: 40}, Gone: []Known{{"c", "web", "slow", "bob", 40, 2}}}
+	r := &Report{
+		Scenario: "web", Path: "scenarios/web.yaml", Module: "my op", Variant: "none", Seed: 1, Budget: 40, Depth: 2, Bound: DefaultBound.String(),
+		Schedules: Counts{Singles: 40}, Gone: []Known{{"c", "web", "slow", "bob", 40, 2}},
+	}
 	r.Coverage.NeverJudged = []string{"ends"}
 	r.Findings = []Finding{
 		{ID: "a", Cause: Cause{Check: "is-served"}, Known: &Known{"a", "web", "harmless", "ann", 40, 2}},
@@ -28,11 +31,15 @@ func TestSummary(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := "1 new, 1 known, 1 gone, in 40 schedules\n" +
-		"- **new** in web: one-child, when it is late; at my op/ctl/page.go:88; in 3 of 40 schedules (`b`)\n" +
+		"- **new** in web: 1. one-child (`b`)\n" +
 		"- gone: `c`, slow \\(bob\\)\n" +
 		"- never evaluated in web: ends\n" +
-		"- known in web: `a`, is-served\n"
-	if diff := cmp.Diff(want, text.String()); diff != "" {
+		"- known in web: 2. is-served (`a`)"
+	list, full, _ := strings.Cut(text.String(), "\n\n")
+	if !strings.HasPrefix(full, "### 1. one-child\n") || !strings.Contains(full, "my op/ctl/page.go:88") || strings.Contains(full, "is-served") {
+		t.Errorf("want only the new finding in full:\n%s", full)
+	}
+	if diff := cmp.Diff(want, list); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 	many := reviewed()
@@ -40,8 +47,9 @@ func TestSummary(t *testing.T) {
 		many[0].Findings = append(many[0].Findings, Finding{ID: fmt.Sprint(i)})
 	}
 	text.Reset()
-	if err := Summary(&text, many); err != nil || strings.Count(text.String(), "\n") != 10 || !strings.Contains(text.String(), "and 26 more") {
-		t.Errorf("error %v, want ten lines:\n%s", err, text.String())
+	err := Summary(&text, many)
+	if list, full, _ = strings.Cut(text.String(), "\n\n"); err != nil || strings.Count(list, "\n") != 9 || !strings.HasSuffix(list, "and 26 more") || strings.Count(full, "### ") != 5 {
+		t.Errorf("error %v, want ten lines and five findings:\n%s", err, text.String())
 	}
 }
 
@@ -81,11 +89,12 @@ func TestSARIF(t *testing.T) {
 			t.Errorf("result %s lacks its rule or its fingerprint", r.RuleID)
 		}
 		at := r.Locations[0].PhysicalLocation
-		got = append(got, strings.Join([]string{r.RuleID, r.Level, r.BaselineState, r.Message.Text, at.ArtifactLocation.URI, fmt.Sprint(at.Region.StartLine)}, "|"))
+		got = append(got, strings.Join([]string{r.RuleID, r.Level, r.BaselineState, strings.Join(strings.Fields(r.Message.Text), " "), at.ArtifactLocation.URI, fmt.Sprint(at.Region.StartLine)}, "|"))
 	}
+	const again = "vmreplay explore scenarios/web.yaml --variant none --seed 1 --budget 40 --depth 2; vmreplay run "
 	want := []string{
-		"a|note|unchanged|is-served, when no fault is injected\nknown: harmless (ann)|scenarios/web.yaml|1",
-		"b|error|new|one-child, when it is late\nIt does this.|my%20op/ctl/page.go|88",
+		"a|note|unchanged|is-served known a Trigger no fault is injected Note known: harmless (ann) Replay " + again + "a|scenarios/web.yaml|1",
+		"b|error|new|one-child b Trigger it is late Cause my op/ctl/page.go:88 in (*R).make Replay " + again + "b|my%20op/ctl/page.go|88",
 	}
 	if diff := cmp.Diff(want, got); diff != "" || log.Version != "2.1.0" {
 		t.Errorf("version %s (-want +got):\n%s", log.Version, diff)
@@ -104,8 +113,8 @@ func TestSummaryOfHostileNames(t *testing.T) {
 	const evil = "`\n# <img> [a](b) \x1b"
 	k := Known{evil, evil, evil, evil, 0, 0}
 	var b strings.Builder
-	err := Summary(&b, []*Report{{Scenario: evil, Gone: []Known{k}, Findings: []Finding{{Story: []string{evil}}, {Known: &k}}}})
-	if s := b.String(); err != nil || strings.Count(s, "\n") != 4 || strings.Count(s, "`") != 6 || strings.ContainsAny(s, "<\x1b") || strings.Contains(s, "](") {
+	err := Summary(&b, []*Report{{Scenario: evil, Gone: []Known{k}, Findings: []Finding{{ID: evil, Story: []string{evil}}, {Known: &k}}}})
+	if s, _, _ := strings.Cut(b.String(), "\n### "); err != nil || strings.Count(s, "\n") != 4 || strings.Count(s, "`") != 6 || strings.ContainsAny(s, "<\x1b") || strings.Contains(s, "](") {
 		t.Errorf("error %v:\n%s", err, s)
 	}
 }

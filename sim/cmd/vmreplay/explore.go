@@ -4,14 +4,12 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
-	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/search"
 )
 
@@ -75,7 +73,7 @@ func (a *app) exploreCommand() *cobra.Command {
 	f.StringVar(&s.Coverage, "coverage", "", "an empty folder for coverage counters; lists the code that no schedule reached (needs make build-cover)")
 	a.treeFlags(c, &s.Selection)
 	a.sourceFlags(f, &s.Selection.Source)
-	a.verbosityFlags(f, "do not print progress or the names of written files", "also print the statistics of each search")
+	a.verbosityFlags(f, "do not print progress or the names of written files", verboseSearch)
 	completeVariants(c)
 	takesScenarios(c, false)
 	return c
@@ -105,15 +103,10 @@ func (a *app) explore(c *cobra.Command, s *explore.Session, paths []string, form
 	if err != nil {
 		return a.searchError(err)
 	}
-	for _, remark := range result.Remarks {
-		if !a.quiet {
-			fmt.Fprintln(a.err, report.Printable(remark))
-		}
+	if format != "table" && !a.quiet { // keep standard output machine-readable
+		fmt.Fprint(a.err, result.Summary.Render(a.layout()))
 	}
 	code := a.concludeSearch(s, result, ctx.Err() != nil, write)
-	if s.Out == "" && !a.quiet && slices.ContainsFunc(result.Reports, func(r *search.Report) bool { return r.New() > 0 }) {
-		fmt.Fprintln(a.err, "add --out DIR to save each finding as a scenario that replays it")
-	}
 	if s.Coverage == "" {
 		return code
 	}

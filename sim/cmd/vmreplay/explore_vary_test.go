@@ -105,7 +105,7 @@ func TestVaryWithABaseline(t *testing.T) {
 
 func TestVaryStopsAtTheFirstFinding(t *testing.T) {
 	args := slices.Concat([]string{"explore"}, strings.Fields(failsAsWritten), []string{"--histories=50", "--first"})
-	if out := expect(t, args, exitFailed, " 1 run without faults"); strings.Count(out, "FOUND ") != 1 {
+	if out := expect(t, args, exitFailed, " 1 run without faults"); strings.Count(out, replayLabel) != 1 {
 		t.Errorf("want one finding:\n%s", out)
 	}
 }
@@ -133,7 +133,7 @@ func TestVaryWithWorkersAndReports(t *testing.T) {
 func TestVaryWithNothingToVary(t *testing.T) {
 	file := filepath.Join(testfiles.New(t, map[string]string{"idle.yaml": `{apiVersion: vmreplay/v1alpha1, kind: Scenario, metadata: {name: idle},
 controllers: [{name: kube-ovn-controller, type: kube-ovn}], until: 10s}`}), "idle.yaml")
-	expect(t, []string{"explore", file, "--variant=wake", "--vary", "--budget=1"}, exitOK, "idle: no history was varied", "nothing found")
+	expect(t, []string{"explore", file, "--variant=wake", "--vary", "--budget=1"}, exitOK, "idle: no history was varied", "nothing was found")
 }
 
 func TestVaryRefusesBadFlags(t *testing.T) {

@@ -49,7 +49,7 @@ func TestInitAndKeepInAnyOrder(t *testing.T) {
 			}
 			shell(t, "go vet ./... && go test ./... && GOFLAGS=-mod=mod GOPROXY=off go mod tidy -diff", exitOK)
 			expect(t, []string{"run"}, exitFailed, "no-more-than-needed")
-			expect(t, []string{"explore", "vmreplay/scenarios/widget-created.yaml", "--budget", "10"}, exitFailed, "no-more-than-needed")
+			expect(t, []string{"explore", "vmreplay/scenarios/widget-created.yaml", "--budget", "10"}, exitFailed, duplicate)
 			// A budget of 1 searches nothing, so only the saved finding can fail this.
 			expect(t, []string{"try", "--budget", "1"}, exitFailed, "this is a saved finding")
 			saved, _ := filepath.Glob("vmreplay/found/*.yaml")
@@ -79,7 +79,7 @@ func TestInitKeepsEdits(t *testing.T) {
 	edited := r.read(scenario)
 	r.replace(managerFile, "args: [", "args: [-hooks=false, ")
 	expect(t, []string{"try", "--budget", "1", "--keep", "vmreplay"}, exitFailed,
-		"FOUND      widget-deleted: no-widget", "kept       "+scenario, "the installation has changed since init", "with changes from vmreplay.yml")
+		"1. The check no-widget fails", "kept       "+scenario, "the installation has changed since init", "with changes from vmreplay.yml")
 	expect(t, []string{"init"}, exitOK, "kept       "+scenario)
 	if got := r.read(scenario); got != edited {
 		t.Errorf("the edited scenario was replaced:\n%s", got)
@@ -105,7 +105,7 @@ func TestTryAppliesTheRecordedChecks(t *testing.T) {
 	t.Chdir(r.dir)
 	expect(t, []string{"init"}, exitOK)
 	r.replace("cmd/widgets.go", "for i := range size {", "for i := range size - 1 {")
-	r.try("--budget 1", exitFailed, "same-end: ConfigMap default/example-0", "if that is intended, run vmreplay init")
+	r.try("--budget 1", exitFailed, "ConfigMap example-0 is never created", "the operator no longer behaves as init recorded")
 	if err := os.RemoveAll("vmreplay"); err != nil {
 		t.Fatal(err)
 	}

@@ -39,14 +39,16 @@ nondeterministic.`,
 			if err != nil {
 				return err
 			}
-			if err := write(a.out, merged); err != nil {
+			result := &explore.Result{Reports: merged, Summary: search.Summarize(merged)}
+			result.Summary.SuggestReplay(false)
+			if err := write(a.out, result); err != nil {
 				return err
 			}
 			return exitFor(explore.VerdictOf(merged))
 		},
 	}
 	searchFormatFlag(c, &format)
-	c.Flags().BoolVarP(&a.verbose, "verbose", "v", false, "also print the statistics of each search")
+	c.Flags().BoolVarP(&a.verbose, "verbose", "v", false, verboseSearch)
 	return c
 }
 

@@ -18,14 +18,18 @@ func (a *app) runCommand() *cobra.Command {
 	var format string
 	r := a.runner()
 	c := &cobra.Command{
-		Use:   "run [PATH...]",
+		Use:   "run [PATH... | ID]",
 		Short: "replay scenarios and compare the results with the expected verdicts",
 		Long: `run replays each scenario under each variant of its controller. It prints the runs
 that do not go as the scenario expects, and which variant passes which scenario.
 
+An ID names a finding that try or explore has saved. It is replayed as the search ran it,
+and fails until the bug is fixed.
+
 A failing run is repeated. If the two runs differ, it is reported as nondeterministic.`,
 		Example: `  vmreplay run
   vmreplay run scenarios/ovn/target-pod-not-created.yaml --variant none --verbose
+  vmreplay run 3f9a12c4
   vmreplay run --label tour
   vmreplay run --variant both --repeat 200 --format json`,
 		RunE: func(_ *cobra.Command, paths []string) error {
@@ -66,7 +70,7 @@ func (a *app) runner() *replay.Runner {
 
 // replay runs the selected cases and prints their results with write.
 func (a *app) replay(r *replay.Runner, s *plan.Selection, paths []string, write func(io.Writer, []report.Result) error) error {
-	p, err := s.Plan(paths)
+	p, err := a.planFindings(s, paths)
 	if err != nil {
 		return err
 	}

@@ -19,13 +19,15 @@ import (
 const searchExitCodes = `Exit codes: 0 no new finding, 1 a new finding, 2 bad input, 3 a run hung or was
 nondeterministic, or a signal stopped the search before it found anything.`
 
+const verboseSearch = "also print call stacks, the analysis, the other ways to each bug, and statistics"
+
 // searchFlags adds the flags that try and explore share.
 func (a *app) searchFlags(c *cobra.Command, s *explore.Session, budget int, format *string) {
 	f := c.Flags()
 	f.IntVar(&s.Options.Budget, "budget", budget, "the number of schedules to run for each scenario")
 	f.DurationVar(&s.For, "for", 0, "stop searching each scenario after this time; without --budget, search until then")
 	f.IntVar(&s.Jobs, "jobs", runtime.NumCPU(), "the number of worker processes, at most four per core; it does not change the findings")
-	f.StringVar(&s.Out, "out", "", "save each finding in this folder, as a scenario that fails until the bug is fixed")
+	f.StringVar(&s.Out, "out", "", "keep each finding in this folder instead of the cache, as a scenario that fails until the bug is fixed")
 	f.StringVar(&s.Baseline, "baseline", "", "a file of known findings; only other findings fail the search")
 	f.BoolVar(&s.UpdateBaseline, "update-baseline", false, "add new findings to the baseline, remove those that are gone, and exit with 0")
 	f.BoolVar(&s.Resume, "resume", false, "continue an interrupted search; needs --out and the same flags")
@@ -34,7 +36,7 @@ func (a *app) searchFlags(c *cobra.Command, s *explore.Session, budget int, form
 }
 
 func searchFormatFlag(c *cobra.Command, format *string) {
-	c.Flags().StringVar(format, "format", "table", "table, json, summary (ten lines of Markdown) or sarif")
+	c.Flags().StringVar(format, "format", "table", "table, json, summary (Markdown for a pull request) or sarif")
 	completeWords(c, "format", "table", "json", "summary", "sarif")
 }
 
@@ -53,20 +55,26 @@ func (a *app) prepareSearch(c *cobra.Command, s *explore.Session) error {
 	if err != nil {
 		return err
 	}
+	s.Layout = a.layout()
 	if err := s.Prepare(); err != nil {
 		return err
 	}
 	return a.prepareReports(&s.Reports)
 }
 
-// searchWriter returns the writer for the reports of searches.
-func (a *app) searchWriter(format string) (func(io.Writer, []*search.Report) error, error) {
-	return writer(format, formats[[]*search.Report]{
-		"sarif":   search.SARIF,
-		"summary": search.Summary,
-		"json":    func(w io.Writer, rs []*search.Report) error { return report.WriteJSON(w, rs) },
-		"table": func(w io.Writer, rs []*search.Report) error {
-			_, err := io.WriteString(w, search.Text(rs, a.verbose, a.tableOptions(false).Width))
+// layout returns how findings are shown in the terminal.
+func (a *app) layout() finding.Layout {
+	return finding.Layout{Width: a.tableOptions(false).Width, Verbose: a.verbose}
+}
+
+// searchWriter returns the writer for the result of searches.
+func (a *app) searchWriter(format string) (func(io.Writer, *explore.Result) error, error) {
+	return writer(format, formats[*explore.Result]{
+		"sarif":   func(w io.Writer, r *explore.Result) error { return search.SARIF(w, r.Reports) },
+		"summary": func(w io.Writer, r *explore.Result) error { return r.Summary.WriteMarkdown(w) },
+		"json":    func(w io.Writer, r *explore.Result) error { return report.WriteJSON(w, r.Reports) },
+		"table": func(w io.Writer, r *explore.Result) error {
+			_, err := io.WriteString(w, r.Summary.RenderAll(a.layout()))
 			return err
 		},
 	})
@@ -74,8 +82,11 @@ func (a *app) searchWriter(format string) (func(io.Writer, []*search.Report) err
 
 // concludeSearch writes the results of a session, updates the baseline if asked to, and returns
 // the exit code.
-func (a *app) concludeSearch(s *explore.Session, result *explore.Result, interrupted bool, write func(io.Writer, []*search.Report) error) error {
+func (a *app) concludeSearch(s *explore.Session, result *explore.Result, interrupted bool, write func(io.Writer, *explore.Result) error) error {
 	verdict, failure := explore.VerdictOf(result.Reports), result.Unsaved
+	if verdict == replay.Passed && !s.UpdateBaseline {
+		verdict = result.Shortfall
+	}
 	var change baseline.Change
 	var notUpdated error
 	if s.UpdateBaseline {
@@ -87,7 +98,7 @@ func (a *app) concludeSearch(s *explore.Session, result *explore.Result, interru
 	if interrupted && verdict == replay.Passed {
 		verdict = replay.Inconclusive
 	}
-	code := a.conclude(&s.Reports, result.Runs, verdict, func() error { return write(a.out, result.Reports) })
+	code := a.conclude(&s.Reports, result.Runs, verdict, func() error { return write(a.out, result) })
 	if interrupted {
 		fmt.Fprintln(a.err, "interrupted: the results are incomplete")
 	}

@@ -16,15 +16,16 @@ func (a *app) showCommand() *cobra.Command {
 	var brief, points, code bool
 	r := a.runner()
 	c := &cobra.Command{
-		Use:   "show PATH",
+		Use:   "show PATH | ID",
 		Short: "print the timeline of one run",
 		Long: `show replays one scenario under one variant and prints every step in virtual time:
 requests and the fields that they changed, watch events and their delay, work queue
-operations and log lines. The verdict follows.`,
+operations and log lines. The verdict follows. An ID names a finding that try or explore
+has saved.`,
 		Example: `  vmreplay show scenarios/ovn/target-pod-not-created.yaml --variant none`,
 		Args:    cobra.ExactArgs(1),
 		RunE: func(_ *cobra.Command, paths []string) error {
-			p, err := s.Plan(paths)
+			p, err := a.planFindings(&s, paths)
 			if err != nil {
 				return err
 			}

@@ -10,7 +10,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/try"
 	"github.com/vmreplay/vmreplay/sim/report"
-	"github.com/vmreplay/vmreplay/sim/search"
 )
 
 const tryHelp = `try finds bugs in an operator without any configuration. It discovers the program, its
@@ -45,7 +44,7 @@ func (a *app) tryCommand() *cobra.Command {
 	a.searchFlags(c, o.Search, try.DefaultBudget, &format)
 	c.Flags().IntVar(&o.Search.Histories, "histories", 0, "the number of runs without faults for each kind (default: five times --budget)")
 	c.Flags().Lookup("for").Usage = "stop after this time, not counting the build; without --budget, search until then"
-	a.verbosityFlags(c.Flags(), "do not print progress or the names of written files", "")
+	a.verbosityFlags(c.Flags(), "do not print progress or the names of written files", verboseSearch)
 	return c
 }
 
@@ -92,17 +91,17 @@ func (a *app) try(c *cobra.Command, o *try.Options, format string) error {
 	if !c.Flags().Changed("histories") {
 		o.Search.Histories = try.HistoriesByBudget
 	}
+	log := a.err
 	if format == "table" { // findings are printed as they are found, and the summary follows them
-		a.logTo(a.out, o)
-		write = func(io.Writer, []*search.Report) error { return nil }
-	} else {
-		a.logTo(a.err, o)
+		log, write = a.out, func(io.Writer, *explore.Result) error { return nil }
 	}
+	a.logTo(log, o)
 	ctx, stop := untilSignal()
 	defer stop()
 	result, err := try.Run(ctx, o)
 	if err != nil {
 		return a.searchError(err)
 	}
+	fmt.Fprint(log, "\n"+result.Summary.Render(a.layout()))
 	return a.concludeSearch(o.Search, result, ctx.Err() != nil, write)
 }

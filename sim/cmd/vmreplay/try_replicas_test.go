@@ -15,13 +15,13 @@ func (r *repository) withFlag(flag string) *repository {
 // replays runs the replay command of the first finding twice, and expects the same failing run.
 func replays(t *testing.T, out string) {
 	t.Helper()
-	command := strings.TrimSpace(lineAfter(t, out, "  replay "))
+	command := strings.TrimSpace(lineAfter(t, out, replayLabel))
 	shell(t, command+" --repeat 2", 1)
 }
 
 func TestTryRestartsOnStaleState(t *testing.T) {
 	r := newRepository(t, "travels").withFlag("-cached-lists")
-	replays(t, r.try("--budget 4 --keep "+t.TempDir(), 1, "FOUND      widget-recreated: same-end", "listing the stale state of", "1 new finding"))
+	replays(t, r.try("--budget 4 --keep "+t.TempDir(), 1, "1. ConfigMap example-0", "crashes just after", "1 new finding"))
 
 	// The same mistake is harmless if the first list is a consistent read.
 	newRepository(t, "travels").try("--budget 4", 0, "nothing was found")
@@ -29,8 +29,8 @@ func TestTryRestartsOnStaleState(t *testing.T) {
 
 func TestTryFindsALeaderThatDoesNotStop(t *testing.T) {
 	r := newRepository(t, "usurps").withFlag("-leader-elect")
-	replays(t, r.try("--budget 8 --keep "+t.TempDir(), 1,
-		"two replicas compete for the Lease widgets/widgets", "keeps writing after it lost the lease", "(*operator).remove", "1 new finding"))
+	replays(t, r.try("--budget 8 --verbose --keep "+t.TempDir(), 1,
+		"two replicas compete for the Lease widgets/widgets", "1. A replica writes although it is not the leader", "(*operator).remove", "1 new finding"))
 }
 
 // A correct operator has writes in flight when it loses the Lease, and exits. Neither is a finding.

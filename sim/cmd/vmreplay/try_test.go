@@ -14,7 +14,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/search"
 )
 
-const duplicate = "FOUND      widget-created: no-more-than-needed  ["
+const replayLabel = "   Replay   "
+
+const duplicate = "1. Widget example gets one ConfigMap too many  "
 
 // An operator that trusts its stale cache is found without configuration, and reported once. The
 // saved finding fails while the bug is there, and passes once it is fixed.
@@ -22,7 +24,7 @@ func TestTrySavesARegressionTest(t *testing.T) {
 	r := newRepository(t, "stale")
 	before := r.files()
 	kept, page := filepath.Join(t.TempDir(), "kept files"), filepath.Join(t.TempDir(), "found.html")
-	out := expect(t, []string{"try", r.dir, "--budget", "20", "--keep", kept, "--report", "html=" + page}, exitFailed, duplicate, "also happens when ", "1 new finding, 0 known")
+	out := expect(t, []string{"try", r.dir, "--budget", "20", "--keep", kept, "--report", "html=" + page}, exitFailed, duplicate, "1 new finding, 0 known")
 	if diff := cmp.Diff(before, r.files()); diff != "" {
 		t.Errorf("try changed the repository:\n%s", diff)
 	}
@@ -32,7 +34,7 @@ func TestTrySavesARegressionTest(t *testing.T) {
 	if text := readFile(t, filepath.Join(kept, "scenarios/widget-created.yaml")); !strings.Contains(text, "color: grey") {
 		t.Errorf("want a Widget that the webhook has made grey, got\n%s", text)
 	}
-	replay := lineAfter(t, out, "  replay   ")
+	replay := lineAfter(t, out, replayLabel)
 	shell(t, replay+" --repeat 2", exitFailed)
 
 	// The folder still has the layout and the binding of the last release.
@@ -68,10 +70,10 @@ func TestTryFindsMistakes(t *testing.T) {
 		code                         int
 		want                         []string
 	}{
-		{"a duplicate without any fault", "hasty", "", "--budget 1", exitFailed, []string{duplicate, "trigger  no fault is injected"}},
-		{"a reference that comes later", "deaf", "", "--budget 1", exitFailed, []string{"FOUND      widget-created-first: same-end", "the Widget is created before the objects that it refers to"}},
-		{"a reference that the sample lacks", "deaf", "{size: 1}", "--budget 1", exitFailed, []string{"FOUND      widget-labelsecretref-created-first: same-end", "a sample with spec.labelSecretRef added"}},
-		{"a cron job that stops", "jams", cron, "--budget 10", exitFailed, []string{"FOUND      widget-created: keeps-making-configmap"}},
+		{"a duplicate without any fault", "hasty", "", "--budget 1", exitFailed, []string{duplicate, "Trigger  no fault is injected"}},
+		{"a reference that comes later", "deaf", "", "--budget 1", exitFailed, []string{"1. ConfigMap example-0 is never created", "does not watch Secret objects", "the Widget is created before the objects that it refers to"}},
+		{"a reference that the sample lacks", "deaf", "{size: 1}", "--budget 1", exitFailed, []string{"1. ConfigMap example-0 is never created", "a sample with spec.labelSecretRef added"}},
+		{"a cron job that stops", "jams", cron, "--budget 10", exitFailed, []string{"1. The operator stops creating its periodic ConfigMap"}},
 		{"a duplicate does not stop the histories", "hasty", "", "--budget 1 --histories 3", exitFailed, []string{duplicate, "histories  Widget: 3 runs"}},
 		{"a correct cron job", "", cron, "--budget 1", exitOK, []string{"nothing was found"}},
 	} {
@@ -82,7 +84,7 @@ func TestTryFindsMistakes(t *testing.T) {
 			}
 			out := r.try(test.flags+" --out "+t.TempDir(), test.code, test.want...)
 			if test.code == exitFailed {
-				shell(t, lineAfter(t, out, "  replay   "), exitFailed)
+				shell(t, lineAfter(t, out, replayLabel), exitFailed)
 			}
 		})
 	}
@@ -106,7 +108,7 @@ func TestTryTakesASlowStartForNoGrowth(t *testing.T) {
 	r.replace("config/crd/widgets.yaml", "maximum: 5", "maximum: 200")
 	r.sample("{size: 200}")
 	out := expect(t, []string{"init", r.dir}, exitOK)
-	if strings.Contains(out, "FOUND") || strings.Contains(r.read("vmreplay/scenarios/widget-created-slowly.yaml"), "growth-ends") {
+	if strings.Contains(out, replayLabel) || strings.Contains(r.read("vmreplay/scenarios/widget-created-slowly.yaml"), "growth-ends") {
 		t.Errorf("want no finding, and the check left out of that scenario, got\n%s", out)
 	}
 }
@@ -184,7 +186,7 @@ func TestTryExplainsWhyTheOperatorDoesNotStart(t *testing.T) {
 	} {
 		r.write("cmd/need.go", "package main\n"+lacks.code)
 		code, out, err := call(t, "try", r.dir)
-		if code != exitBadInput || strings.Contains(out, "FOUND") || !strings.Contains(out, lacks.out) || !strings.Contains(err, lacks.err) || strings.Contains(err, "TestVMReplay") {
+		if code != exitBadInput || strings.Contains(out, replayLabel) || !strings.Contains(out, lacks.out) || !strings.Contains(err, lacks.err) || strings.Contains(err, "TestVMReplay") {
 			t.Errorf("want %q and %q, got %d\n%s%s", lacks.out, lacks.err, code, out, err)
 		}
 	}
@@ -242,7 +244,7 @@ git commit --quiet --all --message=today`)
 	if out, err := history.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
-	r.try("--budget 1", exitFailed, "FOUND      widget-upgraded: no-panic", "the Widget exists as in release v1.0.0", "1 new finding, 0 known")
+	r.try("--budget 1", exitFailed, "1. The operator panics", "the Widget exists as in release v1.0.0", "1 new finding, 0 known")
 }
 
 // A sample that the operator rejects is replaced by another, and an unknown flag is dropped.
@@ -299,6 +301,6 @@ func TestTryRejectsBadInput(t *testing.T) {
 func TestTryKeepsABaselineEntryThatNeedsMoreHistories(t *testing.T) {
 	r, known := newRepository(t, ""), filepath.Join(t.TempDir(), "baseline.yaml")
 	r.replace("cmd/widgets.go", "err != nil || i < size", "err != nil || i >= 0") // parts stay when a Widget shrinks
-	r.try("--budget 1 --histories 30 --update-baseline --baseline "+known, exitOK, "the old ConfigMap is left behind")
+	r.try("--budget 1 --histories 30 --update-baseline --baseline "+known, exitOK, "is left behind after Widget example changes")
 	expect(t, []string{"try", r.dir, "--jobs", "1", "--budget", "1", "--update-baseline", "--baseline", known}, exitOK, "0 removed")
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/fixtures"
 	"github.com/vmreplay/vmreplay/sim/internal/baseline"
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/replay"
 	"github.com/vmreplay/vmreplay/sim/report/page"
@@ -46,7 +47,7 @@ type Session struct {
 	// Histories is how many other histories of each object run without faults. Run varies no history
 	// if it is 0.
 	Histories int
-	// Out is the folder for findings and journals; "" saves nothing.
+	// Out is the folder for findings and journals. If it is "", findings are saved in the user's cache.
 	Out    string
 	Resume bool
 	// Baseline is the path of the baseline file, and UpdateBaseline reports that the caller is
@@ -56,12 +57,15 @@ type Session struct {
 	// Coverage is the folder for coverage counters, or "".
 	Coverage string
 	Reports  replay.Reports
+	// Layout says how findings are rendered while a search runs.
+	Layout finding.Layout
 	// Meter, if set, is called before each search. It returns functions that show its progress
 	// and its end.
 	Meter func(scenario string, limit time.Duration) (show func(search.Progress), done func())
 	// Save, if set, is called for each finding instead of saving it in Out.
 	Save func(*search.Search, *Start, *search.Finding) error
 
+	prepared   time.Time // when Prepare ran, which is before any build
 	journals   []journal
 	unfinished bool // a time limit or a signal ended a search
 }
@@ -73,6 +77,7 @@ func (e WorkerError) Unwrap() error { return e.error }
 
 // Prepare reads the baseline, and checks before any search that the findings can be saved.
 func (s *Session) Prepare() (err error) {
+	s.prepared = time.Now()
 	if s.Resume && s.Out == "" {
 		return errors.New("--resume: expected --out with the folder of the search that was interrupted")
 	}
@@ -96,10 +101,18 @@ type Result struct {
 	// Unsaved is the error, if any, that kept findings or journals from being written. The reports
 	// are valid in spite of it.
 	Unsaved error
-	// Remarks say what the histories exercised, and what they left out.
-	Remarks []string
+	// Summary is what the user reads at the end.
+	Summary *finding.Summary
+	// Shortfall is the verdict if the reports pass: Failed if coverage is below the minimum, Inconclusive if
+	// nothing was exercised.
+	Shortfall replay.Verdict
 	// BaselineScope is the scope of the entries that an update of the baseline adds.
 	BaselineScope baseline.Scope
+
+	// histories say what the histories exercised, and unreported counts the schedules of their searches that
+	// have no report.
+	histories  []finding.Section
+	unreported int
 }
 
 // Run searches the scenarios in paths until ctx ends. The project may have other scenarios, so
@@ -110,8 +123,9 @@ func (s *Session) Run(ctx context.Context, paths []string) (*Result, error) {
 		return nil, err
 	}
 	defer done()
-	result := Result{BaselineScope: baseline.PerScenario}
+	result, searched := Result{BaselineScope: baseline.PerScenario}, 0
 	for i := range starts {
+		searched++
 		before := len(result.Reports)
 		if err := s.searchStart(ctx, &starts[i], &result); err != nil {
 			return nil, errors.Join(err, s.Close(false))
@@ -124,7 +138,25 @@ func (s *Session) Run(ctx context.Context, paths []string) (*Result, error) {
 		result.Runs = NewFirst(result.Runs)
 	}
 	result.Unsaved = errors.Join(result.Unsaved, s.Close(ctx.Err() == nil))
+	s.summarize(&result, starts[:searched])
 	return &result, nil
+}
+
+// summarize sets the summary of a result.
+func (s *Session) summarize(result *Result, searched []Start) {
+	summary := search.Summarize(result.Reports)
+	summary.Scenarios, summary.Schedules = len(searched), summary.Schedules+result.unreported
+	summary.Sections = append(summary.Sections, result.histories...)
+	result.Summary = summary
+	if fresh, _, _ := summary.Counts(); fresh == 0 || s.UpdateBaseline {
+		return
+	}
+	if summary.SuggestReplay(searched[0].Tree != nil); s.Out == "" {
+		summary.Next = append(summary.Next, "add --out DIR to keep each finding as a regression test")
+	}
+	if s.Baseline != "" {
+		summary.Next = append(summary.Next, "fix the new findings, or accept them with --update-baseline")
+	}
 }
 
 // searchStart searches one scenario, with its other histories if they were asked for, and adds to result.
@@ -178,8 +210,8 @@ func (s *Session) Search(ctx context.Context, start *Start) (*search.Report, err
 		switch {
 		case s.Save != nil:
 			unsaved = errors.Join(unsaved, s.Save(running, start, f))
-		case s.Out != "" && unsaved == nil: // report a full disk once
-			unsaved = running.Write(f, start.Source, s.Out)
+		case unsaved == nil: // report a full disk once
+			unsaved = s.save(running, start, f)
 		}
 	}
 	running = search.NewSearch(player, runner, o)

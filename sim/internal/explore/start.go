@@ -50,6 +50,9 @@ func (s *Session) Starts(paths []string) (starts []Start, done func(), err error
 		case c.Runner != nil:
 			start.Tree = s.subjectTree(p.Subject, c.Scenario)
 		}
+		if start.Tree != nil && s.Out == "" { // the cache needs no verdicts for other patch sets, each of which costs a build
+			start.Tree.Sets = []string{c.Variant}
+		}
 		start.Source = sources[slices.IndexFunc(sources, func(s story.Source) bool { return s.Path() == c.Scenario.Pos.File })]
 		starts = append(starts, start)
 	}

@@ -42,8 +42,7 @@ type variation struct {
 	names      workload.Names
 	result     *Result
 	// searched are the searches so far, each with its report.
-	searched  []searched
-	schedules int // the schedules of all searches
+	searched []searched
 }
 
 type searched struct {
@@ -88,19 +87,16 @@ func (s *Session) vary(ctx context.Context, start *Start, result *Result) (err e
 	}
 	for _, subject := range campaign.Subjects {
 		line, details := subject.Summary()
-		result.Remarks = append(result.Remarks, start.Scenario.Metadata.Name+", "+line)
-		for _, detail := range details {
-			result.Remarks = append(result.Remarks, "  "+detail)
-		}
+		result.histories = append(result.histories, finding.Section{Label: finding.LabelHistories, Text: start.Scenario.Metadata.Name + ", " + line, Details: details})
 	}
 	if len(campaign.Subjects) == 0 {
-		result.Remarks = append(result.Remarks, start.Scenario.Metadata.Name+": no history was varied, because the controllers request no kind of which the scenario creates an object")
+		text := start.Scenario.Metadata.Name + ": no history was varied, because the controllers request no kind of which the scenario creates an object"
+		result.histories = append(result.histories, finding.Section{Label: finding.LabelNotRun, Text: text})
 	}
 	err = v.searchAll(campaign.Subjects)
-	result.Remarks = append(result.Remarks, fmt.Sprintf("%s: %s in all", start.Scenario.Metadata.Name, finding.Plural(v.schedules, "schedule")))
 	for _, done := range v.searched {
 		for _, run := range s.Runs(done.start, done.report) {
-			v.relocate(&run.Result, done.report)
+			v.relocate(&run.Result)
 			result.Runs = append(result.Runs, run)
 		}
 	}
@@ -108,21 +104,16 @@ func (s *Session) vary(ctx context.Context, start *Start, result *Result) (err e
 }
 
 // relocate makes a result refer to the user's scenario instead of the derived one, whose file is temporary.
-func (v *variation) relocate(r *report.Result, found *search.Report) {
-	if r.Path = v.Scenario.Pos.File; strings.Contains(r.Replay, filepath.Base(v.Dir)) {
-		r.Replay = ""
-	}
+func (v *variation) relocate(r *report.Result) {
+	r.Path = v.Scenario.Pos.File
+	DropTemporary(r, v.Dir)
 	for i := range r.Checks {
 		c := &r.Checks[i]
-		c.File, c.Line, c.Column = "", 0, 0
 		for _, own := range v.Scenario.Expect {
 			if own.Name == c.Name {
 				c.File, c.Line, c.Column = own.Pos.File, own.Pos.Line, own.Pos.Column
 			}
 		}
-	}
-	if i := slices.IndexFunc(found.Findings, func(f search.Finding) bool { return f.ID == r.Cause }); i >= 0 {
-		r.Answers = found.Answers(&found.Findings[i], r.Checks, v.Baseline) // they name the check's file
 	}
 }
 
@@ -210,31 +201,43 @@ func (v *variation) search(name string, text []byte, o search.Options, describe 
 		})
 	}
 	v.Save = func(running *search.Search, start *Start, f *search.Finding) error {
-		if v.Out == "" {
-			return nil
-		}
 		described := *f // the search knows the finding by its own ID
 		describe(&described)
-		err := running.Write(&described, start.Source, v.Out)
-		f.File = described.File
+		described.Account.Search = v.searchCommand(&saved)
+		DropTemporaryText(&described, v.Dir)
+		err := v.save(running, start, &described)
+		f.File, f.Account, f.Notes, f.Message = described.File, described.Account, described.Notes, described.Message
 		return err
 	}
 	r, err := v.Search(v.ctx, start)
 	if r == nil {
 		return err
 	}
-	v.schedules += r.Schedules.Total()
 	for i := range r.Findings {
 		describe(&r.Findings[i])
 	}
 	r.Path, r.Gone, r.Missed = v.Scenario.Pos.File, nil, nil
 	r.Compare(o.Baseline)
 	if v.acceptAcrossHistories(r); name != v.Scenario.Metadata.Name && len(r.Findings)+len(r.NoVerdict)+len(r.Gone)+len(r.Missed) == 0 {
+		v.result.unreported += r.Schedules.Total()
 		return err
 	}
 	v.searched = append(v.searched, searched{start, r})
 	v.result.Reports, v.result.Unsaved = append(v.result.Reports, r), errors.Join(v.result.Unsaved, err)
 	return nil
+}
+
+// searchCommand returns the command that repeats the whole variation, which has the settings of s.
+func (v *variation) searchCommand(s *Session) string {
+	flags := s.Selection.Trees.Flags()
+	if s.Bound != search.DefaultBound {
+		flags = " --bound " + s.Bound.String() + flags
+	}
+	if s.Options.Budget != Unlimited {
+		flags = fmt.Sprintf(" --budget %d", s.Options.Budget) + flags
+	}
+	return fmt.Sprintf("vmreplay explore %s --variant %s --seed %d --histories %d --depth %d%s",
+		report.Quote(v.Scenario.Pos.File), v.start.Variant, v.seed(v.start), s.Histories, s.Options.Depth, flags)
 }
 
 // acceptAcrossHistories accepts the findings that the baseline lists under another history of the same

@@ -1,36 +1,53 @@
-// Package finding renders the results of a search: for a terminal, as a Markdown summary and as
-// SARIF. Every command prints a finding through this package.
+// Package finding renders the results of a search: for a terminal, as Markdown and as SARIF. Every
+// command prints a finding through this package.
 package finding
 
-import "fmt"
+import (
+	"fmt"
+	"strings"
 
-// A Finding is one bug, with the smallest schedule that shows it.
+	"github.com/vmreplay/vmreplay/sim/internal/healing"
+)
+
+// A Finding is one bug, in the words and the order in which people read it. All its texts are plain
+// text, which may come from the code under test.
 type Finding struct {
+	// Number is the finding's number in the output of one command, or 0.
+	Number int
 	// ID identifies the finding in a baseline file. It is empty for an inconclusive run.
-	ID       string
-	Scenario string
-	// Check is the name of the check that fails, or the status of an inconclusive run.
-	Check string
-	// Cause describes in one line what the controller did wrong, if that is known.
-	Cause string
-	// Trigger lists the faults that the failure needs. It is empty if there is none.
+	ID string
+	// Title names the object and what goes wrong.
+	Title string
+	Rank  healing.Rank
+	// Trigger lists the user's actions and the faults that the failure needs. It is empty if there is none.
 	Trigger []string
-	// Effect is the message of the check, and Analysis explains how the trigger leads to it.
-	Effect, Analysis []string
-	// Healing says how long the effect lasts, such as "never recovers". It is empty if that is unknown.
-	Healing string
+	// Effect says what is wrong in the cluster, and Cause what the operator does to get there.
+	Effect, Cause []string
+	// Source is the line to look at, or nil.
+	Source *Excerpt
 	// Notes are assumptions that the finding depends on, and what the baseline file says about it.
 	Notes []string
+	// Replay is the command that reproduces the failure on this machine, and Elsewhere the one for any
+	// checkout of the same code.
+	Replay, Elsewhere string
+
 	// Known reports that the baseline file accepts the finding.
 	Known bool
+	// Doubt names the absent component that the finding depends on, or is empty.
+	Doubt string
 	// Inconclusive reports that this is not a bug, but a run that hung or was nondeterministic.
 	Inconclusive bool
-	// Locations are the relevant source lines, the likeliest first.
-	Locations []Location
+
+	// Scenario is where the finding was seen. Check is the name of the check that fails, or the status
+	// of an inconclusive run.
+	Scenario, Check string
 	// Runs is the number of schedules that failed with this cause.
 	Runs int
-	// Replay is the command that reproduces the failure.
-	Replay string
+	// Also describes the other ways to the same bug, and Details the analysis with its call stacks.
+	// A terminal shows them only with --verbose.
+	Also, Details []string
+	// Locations are the relevant source lines, the likeliest first.
+	Locations []Location
 }
 
 // A Location is a line in a file, whose path is absolute or relative to the working directory.
@@ -39,16 +56,54 @@ type Location struct {
 	Line int
 }
 
-// Title describes the finding in one line: by its cause, or else by the start of its effect.
-func (f *Finding) Title() string {
-	what := f.Cause
-	if what == "" && len(f.Effect) > 0 {
-		what = f.Effect[0]
+// Inconclusive describes a run of a scenario that hung or was nondeterministic, which is its status.
+func Inconclusive(scenario, status, detail string, trigger []string) *Finding {
+	return &Finding{
+		Title: "A run of " + scenario + " is " + status, Scenario: scenario, Check: status, Inconclusive: true,
+		Trigger: trigger, Effect: strings.Split(detail, "\n"),
 	}
-	if what == "" {
-		return f.Check
+}
+
+// Fails reports whether the finding fails a search: it is neither known nor doubtful.
+func (f *Finding) Fails() bool { return !f.Known && f.Doubt == "" }
+
+// When returns the trigger as a clause: "when the create fails".
+func (f *Finding) When() string { return "when " + strings.Join(f.trigger(), ", and ") }
+
+func (f *Finding) trigger() []string {
+	if len(f.Trigger) == 0 {
+		return []string{"no fault is injected"}
 	}
-	return f.Check + ": " + what
+	return f.Trigger
+}
+
+// heading returns the number and the title.
+func (f *Finding) heading() string {
+	if f.Number == 0 {
+		return f.Title
+	}
+	return fmt.Sprintf("%d. %s", f.Number, f.Title)
+}
+
+// standing returns the rank, and whether the finding is known or doubtful.
+func (f *Finding) standing() string {
+	switch {
+	case f.Inconclusive:
+		return "inconclusive"
+	case f.Known:
+		return strings.TrimSuffix("known, "+f.Rank.String(), ", ")
+	case f.Doubt != "":
+		return "doubtful"
+	}
+	return f.Rank.String()
+}
+
+// notes returns the doubt and the notes.
+func (f *Finding) notes() []string {
+	if f.Doubt == "" {
+		return f.Notes
+	}
+	return append([]string{"this depends on " + f.Doubt + ", which is absent here; it does not fail the search"}, f.Notes...)
 }
 
 // A Search is the result of searching one scenario.

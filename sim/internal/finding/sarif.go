@@ -25,7 +25,7 @@ func WriteSARIF(w io.Writer, searches []Search) error {
 			case !seen:
 				index[f.ID] = len(results)
 				rules, results = append(rules, f.rule()), append(results, f.result(root, s.File))
-			case !f.Known && results[at]["level"] != "error":
+			case f.Fails() && results[at]["level"] != "error":
 				results[at] = f.result(root, s.File)
 			}
 		}
@@ -42,7 +42,7 @@ func (f *Finding) rule() any {
 	help := "Replay the finding, fix the controller, and replay it again. To accept it, add " + f.ID + " to the baseline with --update-baseline."
 	return map[string]any{
 		"id": f.ID, "name": f.Check,
-		"shortDescription": sarifText(f.Title()), "fullDescription": sarifText(f.Title() + ", " + f.When()), "help": sarifText(help),
+		"shortDescription": sarifText(oneLine(f.Title)), "fullDescription": sarifText(oneLine(f.Title + ", " + f.When())), "help": sarifText(help),
 	}
 }
 
@@ -50,7 +50,13 @@ func (f *Finding) result(root, fallback string) map[string]any {
 	level, state := "error", "new"
 	if f.Known {
 		level, state = "note", "unchanged"
+	} else if f.Doubt != "" {
+		level = "note"
 	}
+	portable := *f
+	portable.Number, portable.Replay = 0, f.portableReplay()
+	message := sarifText(portable.Text())
+	message["markdown"] = portable.Markdown()
 	var locations []any
 	for _, l := range append(slices.Clone(f.Locations), Location{fallback, 1}) {
 		locations = append(locations, map[string]any{"physicalLocation": map[string]any{
@@ -59,14 +65,17 @@ func (f *Finding) result(root, fallback string) map[string]any {
 	}
 	return map[string]any{
 		"ruleId": f.ID, "level": level, "baselineState": state,
-		"message":   sarifText(strings.Join(slices.Concat([]string{f.Title() + ", " + f.When()}, f.Notes, f.Analysis), "\n")),
+		"message":   message,
 		"locations": locations[:1], "relatedLocations": locations,
 		// GitHub matches alerts by primaryLocationLineHash only.
 		"partialFingerprints": map[string]any{"cause/v1": f.ID, "primaryLocationLineHash": f.ID + ":1"},
 	}
 }
 
-func sarifText(text string) any { return map[string]any{"text": text} }
+// sarifText returns a message. SARIF reads "[text](target)" as a link even in plain text.
+func sarifText(text string) map[string]any {
+	return map[string]any{"text": strings.ReplaceAll(text, "](", `\](`)}
+}
 
 // uri returns file relative to root, percent-encoded.
 func uri(root, file string) string {

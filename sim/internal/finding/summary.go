@@ -1,77 +1,199 @@
 package finding
 
 import (
+	"cmp"
 	"fmt"
-	"io"
 	"slices"
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
-// maxSummaryItems keeps a summary within ten lines.
-const maxSummaryItems = 8
-
-// WriteSummary writes at most ten lines of Markdown for a pull request: what is new, gone and
-// known. New findings come first.
-func WriteSummary(w io.Writer, searches []Search) error {
-	var fresh, inconclusive, known, gone, unevaluated []string
-	schedules, early := 0, ""
-	for _, s := range searches {
-		schedules += s.Schedules
-		if s.Interrupted {
-			early = ", ended early"
-		}
-		for i := range s.Findings {
-			if f := &s.Findings[i]; f.Known {
-				known = append(known, markdownf("- known in %s: `%s`, %s", s.Scenario, f.ID, f.Title()))
-			} else {
-				fresh = append(fresh, markdownf("- **new** in %s: %s (`%s`)", s.Scenario, f.oneLine(s.Schedules), f.ID))
-			}
-		}
-		for _, f := range s.Inconclusive {
-			inconclusive = append(inconclusive, markdownf("- **inconclusive** in %s: a run is %s", s.Scenario, f.Check))
-		}
-		for _, e := range s.Gone {
-			gone = append(gone, markdownf("- gone: `%s`, %s", e.ID, e.Label()))
-		}
-		if len(s.NeverEvaluated) > 0 {
-			unevaluated = append(unevaluated, markdownf("- never evaluated in %s: %s", s.Scenario, strings.Join(s.NeverEvaluated, ", ")))
-		}
-	}
-	lines := []string{fmt.Sprintf("%d new, %d known, %d gone, in %s%s", len(fresh), len(known), len(gone), Plural(schedules, "schedule"), early)}
-	items := slices.Concat(fresh, inconclusive, gone, unevaluated, known)
-	lines = append(lines, items[:min(len(items), maxSummaryItems)]...)
-	if more := len(items) - maxSummaryItems; more > 0 {
-		lines = append(lines, fmt.Sprintf("- and %d more", more))
-	}
-	_, err := fmt.Fprintln(w, strings.Join(lines, "\n"))
-	return err
+// A Summary is the outcome of all searches of one command.
+type Summary struct {
+	Searches []Search
+	// Findings has one finding for each ID: the new ones, the known ones and the doubtful ones, each by rank.
+	Findings []Finding
+	// Scenarios and Schedules count what ran.
+	Scenarios, Schedules int
+	// Nothing, if set, is the verdict without findings, for a search that did not exercise everything.
+	Nothing string
+	// Stopped says what ended the command early, such as "before the interrupt", or is empty.
+	Stopped string
+	// Sections describe the coverage, what was not exercised, and the guesses.
+	Sections []Section
+	// Next lists what the user can do now, the most useful first.
+	Next []string
 }
 
-// oneLine describes the finding with its trigger, its source line and how often it occurred.
-func (f *Finding) oneLine(schedules int) string {
-	parts := []string{f.Title() + ", " + f.When()}
-	if len(f.Locations) > 0 {
-		parts = append(parts, fmt.Sprintf("at %s:%d", f.Locations[0].File, f.Locations[0].Line))
-	}
-	parts = append(parts, fmt.Sprintf("in %d of %s", f.Runs, Plural(schedules, "schedule")))
-	if f.Replay != "" {
-		parts = append(parts, "replay with "+f.Replay)
-	}
-	return strings.Join(append(parts, f.Notes...), "; ")
+// A Section is a labelled line with details.
+type Section struct {
+	Label, Text string
+	Details     []string
 }
 
-// When returns the trigger as a clause: "when the create fails".
-func (f *Finding) When() string { return "when " + strings.Join(f.trigger(), ", and ") }
+// The labels of the sections that this package and explore add. Those of try are the topics of its notices.
+const (
+	LabelCoverage  = "coverage"
+	LabelBlocked   = "blocked"
+	LabelNotRun    = "not run"
+	LabelHistories = "histories"
+	LabelGuessed   = "guessed"
+)
 
-// markdownf formats a line in which every argument is plain text. The author of a pull request
-// controls these texts, so they must not become markup or add lines.
-func markdownf(format string, texts ...string) string {
-	var args []any
-	for _, text := range texts {
-		// A backslash does not escape a backtick inside a code span.
-		args = append(args, report.MarkdownText(strings.ReplaceAll(text, "`", "'")))
+// sectionColumns is the width of the column that holds the label of a Section.
+const sectionColumns = 11
+
+// String renders the section for a terminal, without wrapping.
+func (s Section) String() string {
+	text := fmt.Sprintf("%-*s%s\n", sectionColumns, s.Label+" ", s.Text)
+	for _, line := range s.Details {
+		text += "  " + line + "\n"
 	}
-	return fmt.Sprintf(format, args...)
+	return text
+}
+
+// Summarize sorts the findings of searches, and numbers those that have no number. Findings with the same
+// ID get the same number.
+func Summarize(searches []Search) *Summary {
+	s := &Summary{Searches: searches, Scenarios: len(searches)}
+	var all []*Finding
+	last := 0
+	for i := range searches {
+		search := &searches[i]
+		s.Schedules += search.Schedules
+		if search.Interrupted {
+			s.Stopped = "before the search was stopped"
+		}
+		s.Sections = append(s.Sections, search.gaps()...)
+		slices.SortStableFunc(search.Findings, func(a, b Finding) int { return compare(&a, &b) })
+		for j := range search.Findings {
+			all, last = append(all, &search.Findings[j]), max(last, search.Findings[j].Number)
+		}
+	}
+	slices.SortStableFunc(all, compare)
+	numbers := map[string]int{}
+	for _, f := range all {
+		if number, seen := numbers[f.ID]; seen {
+			f.Number = number
+			continue
+		}
+		if f.Number == 0 {
+			last++
+			f.Number = last
+		}
+		numbers[f.ID], s.Findings = f.Number, append(s.Findings, *f)
+	}
+	return s
+}
+
+// compare orders findings for a summary.
+func compare(a, b *Finding) int {
+	class := func(f *Finding) int { return slices.Index([]bool{f.Fails(), f.Known, true}, true) }
+	return cmp.Or(cmp.Compare(class(a), class(b)), cmp.Compare(b.Rank, a.Rank), cmp.Compare(a.Number, b.Number))
+}
+
+// gaps describes what the search did not exercise.
+func (s *Search) gaps() (sections []Section) {
+	if len(s.NeverEvaluated) > 0 {
+		sections = append(sections, Section{Label: LabelNotRun, Text: s.Scenario + ": checks that were never evaluated: " + strings.Join(s.NeverEvaluated, ", ")})
+	}
+	if len(s.NeverTrue) > 0 {
+		sections = append(sections, Section{Label: LabelNotRun, Text: s.Scenario + `: "sometimes" conditions that were never true: ` + strings.Join(s.NeverTrue, ", ")})
+	}
+	return sections
+}
+
+// Counts returns the numbers of new, known and doubtful findings.
+func (s *Summary) Counts() (fresh, known, doubtful int) {
+	for i := range s.Findings {
+		switch f := &s.Findings[i]; {
+		case f.Fails():
+			fresh++
+		case f.Known:
+			known++
+		default:
+			doubtful++
+		}
+	}
+	return fresh, known, doubtful
+}
+
+// Headline says in one line what was found, and in how many runs.
+func (s *Summary) Headline() string {
+	fresh, known, doubtful := s.Counts()
+	text := cmp.Or(s.Nothing, "nothing was found")
+	if len(s.Findings) > 0 {
+		text = fmt.Sprintf("%s, %d known", Plural(fresh, "new finding"), known)
+	}
+	if doubtful > 0 {
+		text += fmt.Sprintf(", %d doubtful", doubtful)
+	}
+	if slices.ContainsFunc(s.Searches, func(s Search) bool { return len(s.Inconclusive) > 0 }) {
+		text += ", but some runs were inconclusive"
+	}
+	return fmt.Sprintf("%s (%s, %s)", strings.TrimSpace(text+" "+s.Stopped), Plural(s.Scenarios, "scenario"), Plural(s.Schedules, "schedule"))
+}
+
+// SuggestReplay adds the commands that show the worst new finding step by step. debuggable reports that its
+// controller is built from a source tree.
+func (s *Summary) SuggestReplay(debuggable bool) {
+	if len(s.Findings) == 0 || !s.Findings[0].Fails() {
+		return
+	}
+	f := &s.Findings[0]
+	if f.Replay != ReplayByID(f.ID) {
+		s.Next = append(s.Next, fmt.Sprintf("replay finding %d with the command at its end", f.Number))
+		return
+	}
+	s.Next = append(s.Next, fmt.Sprintf("vmreplay show %s prints every step of finding %d", f.ID, f.Number))
+	if debuggable {
+		s.Next = append(s.Next, fmt.Sprintf("vmreplay debug %s replays it under Delve", f.ID))
+	}
+}
+
+// ReplayByID returns the command that replays a finding that this machine has saved.
+func ReplayByID(id string) string { return "vmreplay run " + id }
+
+// RenderAll renders each search with its findings, and then the summary.
+func (s *Summary) RenderAll(l Layout) string {
+	var parts []string
+	for i := range s.Searches {
+		parts = append(parts, s.Searches[i].Render(l))
+	}
+	return strings.Join(append(parts, s.Render(l)), "\n")
+}
+
+// Render renders the summary for a terminal.
+func (s *Summary) Render(l Layout) string {
+	fit := func(s Section) string { return report.Fit(s.String(), l.Width) }
+	text := fit(Section{Label: "done", Text: s.Headline()})
+	apart := false
+	for i := range s.Findings {
+		f := &s.Findings[i]
+		if !f.Fails() && !f.Known && !apart {
+			text, apart = text+fit(Section{Label: "doubtful", Text: "these depend on an absent component, and do not fail the search"}), true
+		}
+		for _, line := range f.head(l.columns() - 2) {
+			text += "  " + line + "\n"
+		}
+		if !f.Fails() && !f.Known {
+			text += clip("     needs "+oneLine(f.Doubt), l.columns()) + "\n"
+		}
+	}
+	for i := range s.Searches {
+		for _, line := range s.Searches[i].BaselineNotes() {
+			text += report.Fit("  "+line, l.Width)
+		}
+	}
+	for _, section := range s.Sections {
+		text += fit(section)
+	}
+	label := "next"
+	for _, next := range s.Next {
+		for _, line := range wrap(next, l.columns()-sectionColumns, "  ") {
+			text, label = text+Section{Label: label, Text: line}.String(), ""
+		}
+	}
+	return text
 }

@@ -1,114 +1,176 @@
 package finding
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
-// maxEffectLines bounds the check's message, which may contain a whole stack trace.
-const maxEffectLines = 12
+// Without --verbose, a finding has at most MaxLines lines of MaxColumns columns. Only the replay command
+// may be wider, because it must stay on one line to be copied.
+const (
+	MaxLines   = 15
+	MaxColumns = 100
+)
 
-// labelColumns is the width of the column that holds the label of each section.
-const labelColumns = 11
+const (
+	// labelColumns is the width of the column that holds the label of each section.
+	labelColumns = 12
+	// minColumns is the narrowest terminal that the layout follows, and minTitleColumns the least room
+	// in which a title stands beside its rank.
+	minColumns      = 30
+	minTitleColumns = 40
+	maxTitleLines   = 2
+)
 
-// Text renders the finding for a terminal, without wrapping.
-func (f *Finding) Text() string { return f.wrapped(0) }
+// A Layout says how much of a finding a terminal shows.
+type Layout struct {
+	// Width is the width of the terminal; 0 means that it is unknown.
+	Width int
+	// Verbose shows everything, in any number of lines.
+	Verbose bool
+}
 
-// wrapped renders the finding within width columns; 0 means no limit. The replay command stays on
-// one line, so that it can be copied.
-func (f *Finding) wrapped(width int) string {
-	var b strings.Builder
-	status, id := "FOUND", ""
-	if f.Known {
-		status = "KNOWN"
-	} else if f.Inconclusive {
-		status = "INCONCLUSIVE"
-	}
-	if f.ID != "" {
-		id = "  [" + f.ID + "]"
-	}
-	b.WriteString(report.Fit(fmt.Sprintf("%-10s %s: %s%s", status, f.Scenario, f.Check, id), width))
-	if width > 0 {
-		width = max(width-labelColumns, 1)
-	}
-	section := func(label string, texts ...string) {
+func (l Layout) columns() int { return min(max(cmp.Or(l.Width, MaxColumns), minColumns), MaxColumns) }
+
+// A section is one labelled part of a finding. Its prose may be shortened, and its fixed lines may not.
+type section struct {
+	label        string
+	prose, fixed []string
+	// weight is the section's share of the lines when there are too few.
+	weight int
+}
+
+// Text renders the finding for a terminal, without the details.
+func (f *Finding) Text() string { return f.Render(Layout{}) }
+
+// Render renders the finding for a terminal.
+func (f *Finding) Render(l Layout) string {
+	width := l.columns() - labelColumns
+	prose := func(texts ...string) (lines []string) {
 		for _, text := range texts {
-			for line := range strings.Lines(report.Fit(text, width)) {
-				fmt.Fprintf(&b, "%-*s%s", labelColumns, "  "+label, line)
-				label = ""
-			}
+			lines = append(lines, wrap(text, width, "  ")...)
+		}
+		return lines
+	}
+	sections := []section{
+		{label: "Trigger", prose: prose(f.trigger()...), weight: 3},
+		{label: "Effect", prose: prose(f.Effect...), weight: 3},
+		{label: "Cause", prose: prose(f.Cause...), fixed: f.Source.lines(width), weight: 4},
+		{label: "Note", prose: prose(f.notes()...), weight: 2},
+	}
+	if l.Verbose {
+		sections = append(sections, section{label: "Also", prose: prose(f.Also...)}, section{label: "Details", prose: prose(f.details()...)})
+	}
+	if f.Replay != "" {
+		sections = append(sections, section{label: "Replay", fixed: []string{verbatim(f.Replay)}})
+	}
+	lines := f.head(l.columns())
+	if !l.Verbose {
+		shorten(sections, MaxLines-len(lines), width)
+	}
+	for _, s := range sections {
+		for _, line := range slices.Concat(s.prose, s.fixed) {
+			lines, s.label = append(lines, fmt.Sprintf("%-*s%s", labelColumns, "   "+s.label, line)), ""
 		}
 	}
-	section("trigger", f.trigger()...)
-	section("effect", f.Effect[:min(len(f.Effect), maxEffectLines)]...)
-	if more := len(f.Effect) - maxEffectLines; more > 0 {
-		section("", "... and "+Plural(more, "more line"))
-	}
-	section("outlook", f.Healing)
-	section("cause", append([]string{f.Cause}, f.Analysis...)...)
-	section("note", f.Notes...)
-	width = 0
-	section("replay", f.Replay)
-	return b.String()
+	return strings.Join(lines, "\n") + "\n"
 }
 
-func (f *Finding) trigger() []string {
-	if len(f.Trigger) == 0 {
-		return []string{"no fault is injected"}
-	}
-	return f.Trigger
+func (f *Finding) details() []string {
+	return append([]string{"scenario " + f.Scenario + ", check " + f.Check}, f.Details...)
 }
 
-// Text renders the search and its findings for a terminal of the given width; 0 means no limit.
-// verbose adds the statistics.
-func (s *Search) Text(verbose bool, width int) string {
+// head returns the title, with the rank and the ID at the right margin.
+func (f *Finding) head(width int) []string {
+	tail := strings.TrimSpace(f.standing() + "   " + clip(oneLine(f.ID), minColumns/2))
+	room := width - columns(tail) - 2
+	if room < minTitleColumns {
+		return append(limit(wrap(f.heading(), width, "   "), maxTitleLines, width), clip("   "+tail, width))
+	}
+	lines := limit(wrap(cmp.Or(oneLine(f.heading()), f.Check, "Finding"), room, "   "), maxTitleLines, room)
+	if tail != "" {
+		lines[0] += strings.Repeat(" ", room-columns(lines[0])+2) + tail
+	}
+	return lines
+}
+
+// lines returns the position and the listing of an excerpt, which may be nil.
+func (e *Excerpt) lines(width int) []string {
+	if e == nil {
+		return nil
+	}
+	position := verbatim(e.Position())
+	if named := position + " in " + verbatim(e.Function); e.Function != "" && columns(named) <= width {
+		position = named
+	}
+	lines := []string{clipStart(position, width)}
+	listing := e.listing()
+	for i := max(len(listing)-2, 0); i < len(listing); i++ {
+		line := listing[i]
+		if start, rest := split(line, width); rest != "" && i == len(listing)-1 { // the end of the marked line may be what matters
+			lines, line = append(lines, start), strings.Repeat(" ", len(strconv.Itoa(e.Line))+2)+" |   "+rest
+		}
+		lines = append(lines, clip(line, width))
+	}
+	return lines
+}
+
+// shorten cuts the prose of the sections until they have at most room lines. Each keeps its first line.
+func shorten(sections []section, room, width int) {
+	keep := make([]int, len(sections))
+	for i, s := range sections {
+		keep[i] = min(len(s.prose), 1)
+		room -= keep[i] + len(s.fixed)
+	}
+	for ; room > 0; room-- {
+		next := -1
+		for i, s := range sections {
+			if keep[i] < len(s.prose) && (next < 0 || keep[i]*sections[next].weight < keep[next]*s.weight) {
+				next = i
+			}
+		}
+		if next >= 0 {
+			keep[next]++
+		}
+	}
+	for i := range sections {
+		sections[i].prose = limit(sections[i].prose, keep[i], width)
+	}
+}
+
+// limit returns the first n lines, and marks the last of them if there are more.
+func limit(lines []string, n, width int) []string {
+	if len(lines) <= n {
+		return lines
+	}
+	lines[n-1] = clip(lines[n-1]+" "+ellipsis, width)
+	return lines[:n]
+}
+
+// Render renders the search and its findings for a terminal.
+func (s *Search) Render(l Layout) string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "%s, variant %s: %s\n", s.Scenario, s.Variant, s.headline())
-	fmt.Fprintf(&b, "  %s, %d failed\n", Plural(s.Schedules, "schedule"), s.Failed)
-	if verbose {
+	fmt.Fprintf(&b, "%s, variant %s: %s, %d failed%s\n", s.Scenario, s.Variant, Plural(s.Schedules, "schedule"), s.Failed, s.early())
+	if l.Verbose {
 		for _, line := range s.Statistics {
 			fmt.Fprintf(&b, "  %s\n", line)
 		}
 	}
-	if len(s.NeverEvaluated) > 0 {
-		fmt.Fprintf(&b, "  checks that were never evaluated: %s\n", strings.Join(s.NeverEvaluated, ", "))
-	}
-	if len(s.NeverTrue) > 0 {
-		fmt.Fprintf(&b, "  \"sometimes\" conditions that were never true: %s\n", strings.Join(s.NeverTrue, ", "))
-	}
-	parts := []string{report.Fit(b.String(), width)}
-	for _, list := range [][]Finding{s.Findings, s.Inconclusive} {
-		for i := range list {
-			parts = append(parts, list[i].wrapped(width))
-		}
-	}
-	for _, line := range s.BaselineNotes() {
-		parts = append(parts, report.Fit("  "+line, width))
-	}
-	return strings.Join(parts, "\n")
-}
-
-func (s *Search) headline() string {
-	text := "nothing found"
-	if len(s.Findings) > 0 {
-		text = Plural(len(s.Findings), "finding")
-	}
-	known := 0
-	for i := range s.Findings {
-		if s.Findings[i].Known {
-			known++
-		}
-	}
-	if known > 0 {
-		text += fmt.Sprintf(", %d of them known", known)
-	}
-	if n := len(s.Inconclusive); n > 0 {
-		text += ", " + Plural(n, "inconclusive run")
-	}
-	if s.Interrupted {
-		text += ", ended early"
+	text := report.Fit(b.String(), l.Width)
+	for _, f := range slices.Concat(s.Findings, s.Inconclusive) {
+		text += "\n" + f.Render(l)
 	}
 	return text
+}
+
+func (s *Search) early() string {
+	if s.Interrupted {
+		return ", ended early"
+	}
+	return ""
 }

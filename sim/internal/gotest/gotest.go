@@ -19,11 +19,11 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/replay"
-	"github.com/vmreplay/vmreplay/sim/internal/rootcause"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/report/timeline"
 	"github.com/vmreplay/vmreplay/sim/search"
 	"github.com/vmreplay/vmreplay/sim/story"
+	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
@@ -157,19 +157,20 @@ func (t *Test) explain(r *sim.Result) (replay.Verdict, error) {
 			return replay.Failed, err
 		}
 	}
-	f := finding.Finding{Scenario: r.Story.Metadata.Name, Replay: t.replayCommand(r.Story.Pos.File)}
-	for _, injected := range r.Story.Schedule {
-		f.Trigger = append(f.Trigger, rootcause.DescribeFault(injected.Fault))
-	}
+	scenario := r.Story.Metadata.Name
 	if r.Status != sim.Judged {
-		f.Check, f.Effect, f.Inconclusive = string(r.Status), strings.Split(r.Detail, "\n"), true
-		fmt.Fprint(t.Log, f.Text())
+		f := finding.Inconclusive(scenario, string(r.Status), r.Detail, search.AccountOf(r, &check.Result{}).Faults)
+		f.Replay = t.replayCommand(r.Story.Pos.File)
+		fmt.Fprint(t.Log, f.Render(t.layout()))
 		return replay.Inconclusive, nil
 	}
-	for _, c := range r.Checks {
-		if !c.OK {
-			f.Check, f.Effect = c.Name, strings.Split(c.Message, "\n")
-			fmt.Fprint(t.Log, f.Text())
+	about, number := search.Report{Scenario: scenario}, 0
+	for i := range r.Checks {
+		if c := &r.Checks[i]; !c.OK {
+			f := search.Finding{Cause: search.FaultFreeCause(c), Message: c.Message, Account: search.AccountOf(r, c), Replay: t.replayCommand(r.Story.Pos.File)}
+			number++
+			f.Account.Number = number
+			fmt.Fprint(t.Log, about.View(&f).Render(t.layout()))
 		}
 	}
 	return replay.Failed, nil
@@ -207,14 +208,14 @@ func (t *Test) search(s *sim.Story, source story.Source) (replay.Verdict, error)
 		return replay.Failed, err
 	}
 	fmt.Fprintf(t.Log, "searched: %s, %d failed\n", finding.Plural(found.Schedules.Total(), "schedule"), found.Schedules.Red)
-	for i := range found.Findings {
-		fmt.Fprint(t.Log, found.FindingText(&found.Findings[i]))
-	}
-	for i := range found.NoVerdict {
-		fmt.Fprint(t.Log, found.NoVerdictText(&found.NoVerdict[i]))
+	shown := search.Summarize([]*search.Report{found}).Searches[0]
+	for _, f := range slices.Concat(shown.Findings, shown.Inconclusive) {
+		fmt.Fprint(t.Log, f.Render(t.layout()))
 	}
 	return explore.VerdictOf([]*search.Report{found}), unsaved
 }
+
+func (t *Test) layout() finding.Layout { return finding.Layout{Verbose: t.Verbose} }
 
 // replayCommand returns the go test command for the scenario at path.
 func (t *Test) replayCommand(path string) string {

@@ -11,6 +11,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
@@ -79,10 +80,34 @@ func (f *Failure) duplicate() finding.Account {
 		a.Title = owner + " gets one " + kind + " too many"
 		a.Effect = []string{fmt.Sprintf("%s owns %s at once: %s", owner, finding.Plural(len(names), kind+" object"), enumerate(names))}
 	}
+	a.Conduct = f.unseenTwin(i)
 	if metadata(made.After).GetGenerateName() != "" {
 		a.Remedy = "use a fixed name instead of generateName, so that a second create fails"
 	}
 	return a
+}
+
+// unseenTwin describes an earlier object of the same kind and with the same generateName that the process had
+// created, but not seen in a watch, when it created another in the given step.
+func (f *Failure) unseenTwin(step int) []string {
+	steps := f.Run.Trace.Steps
+	process, made := steps[step].Point.Process, steps[step].Changes[0]
+	seen, watched := map[string]bool{}, false
+	for _, s := range steps[:step] {
+		if p := s.Point; p.Process == process && p.Kind == made.Ref.Kind {
+			seen[p.Object] = seen[p.Object] || p.Verb == engine.VerbDeliver
+			watched = watched || p.Verb == "watch"
+		}
+	}
+	for _, s := range slices.Backward(steps[:step]) {
+		if s.Point.Process != process || len(s.Changes) == 0 || s.Changes[0].Type != engine.Added {
+			continue
+		}
+		if c := s.Changes[0]; watched && c.Ref.Kind == made.Ref.Kind && !seen[c.Ref.Key()] && metadata(c.After).GetGenerateName() == metadata(made.After).GetGenerateName() {
+			return []string{fmt.Sprintf("%s creates %s while its cache still lacks %s", actor(process), made.Ref.Name, c.Ref.Name)}
+		}
+	}
+	return nil
 }
 
 func metadata(r engine.Revision) *unstructured.Unstructured {
@@ -105,7 +130,7 @@ func (f *Failure) stuckDeletion() (a finding.Account) {
 			a.Effect = append(a.Effect, nameOf(ref)+" keeps the finalizer "+enumerate(m.GetFinalizers()))
 			if a.Title == "" {
 				a.Title = "the deletion of " + nameOf(ref) + " never finishes"
-				a.Conduct, a.Remedy = f.reaction(ref, false)
+				a.Conduct, a.Remedy = f.reaction(oracle.Difference{Object: ref, Change: oracle.Stuck})
 			}
 		}
 	}
@@ -128,8 +153,8 @@ func (f *Failure) writeLoop() (a finding.Account) {
 	if s := f.mostFrequent(changes); s != nil {
 		a.Title = actor(s.Point.Process) + " never stops " + action(s)
 		if fields := changedFields(s.Changes[0]); len(fields) > 0 {
-			a.Conduct = []string{"the repeated write changes " + enumerate(fields)}
-			a.Remedy = "write only what differs, and derive no value from the time, a counter or map order"
+			a.Conduct = []string{"each of these writes changes " + enumerate(fields) + ", which starts another reconcile"}
+			a.Remedy = "write only if the value differs, and compute it the same way each time"
 		}
 	}
 	return a
@@ -141,6 +166,13 @@ func (f *Failure) hotLoop() finding.Account {
 	s := cmp.Or(f.mostFrequent(changes), f.mostFrequent(func(s *engine.Step) bool { return gerunds[s.Point.Verb] != "" }))
 	if a.Title = f.operator() + " is in a hot loop"; s != nil {
 		a.Title += ", " + action(s)
+		count := 0
+		for i := range f.Run.Trace.Steps {
+			if f.Run.Trace.Steps[i].Point.Name() == s.Point.Name() {
+				count++
+			}
+		}
+		a.Effect = []string{fmt.Sprintf("that request is sent %d times, until the run is stopped", count)}
 	}
 	return a
 }

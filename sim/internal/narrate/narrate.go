@@ -25,13 +25,22 @@ type Failure struct {
 	// only the passing run makes it.
 	Write   *engine.Step
 	Omitted bool
+	// Cause is the cause that a search found, if there was one.
+	Cause rootcause.Cause
 }
 
 // Account describes the failure.
 func (f *Failure) Account() finding.Account {
 	a := f.describe()
 	if len(a.Effect) == 0 {
-		a.Effect = paragraphs(f.Check.Message)
+		a.Effect = Paragraphs(f.Check.Message)
+	}
+	if len(a.Conduct) == 0 {
+		if conduct, remedy := f.retry(); conduct != nil {
+			a.Conduct, a.Remedy = conduct, remedy
+		} else if fate := f.keyFate(); fate != "" {
+			a.Conduct = []string{fate}
+		}
 	}
 	a.Title, a.Faults = capitalized(a.Title), Faults(f.Run.Trace, f.Faults)
 	return a
@@ -64,6 +73,8 @@ func (f *Failure) describe() finding.Account {
 		a = f.growth()
 	case *check.LoopsEnd, *check.FlappingEnds:
 		a = f.writeLoop()
+	case *check.Eventually:
+		a.Effect = []string{"this does not hold in time: " + demand.Expr.Source}
 	case *check.ComplaintsEnd:
 		a.Title = "a status keeps reporting that an existing object is missing"
 	case *check.KeepsMaking:
@@ -147,8 +158,8 @@ func (f *Failure) objects(n int) map[engine.Ref]engine.Revision {
 	return all
 }
 
-// paragraphs splits a check's message into its lines, and rejoins those that the check has wrapped.
-func paragraphs(message string) (all []string) {
+// Paragraphs splits a check's message into its lines, and rejoins those that the check has wrapped.
+func Paragraphs(message string) (all []string) {
 	for line := range strings.SplitSeq(message, "\n") {
 		if strings.HasPrefix(line, "    ") && len(all) > 0 {
 			all[len(all)-1] += " " + strings.TrimSpace(line)

@@ -5,14 +5,15 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // reaction says what the operator does about a wrong object after the scenario's last change, and suggests a
-// fix if that points to one. inField reports that the object exists, and only a field is wrong. Under faults
-// the comparison with a passing run says more, so reaction then names only an error that persists.
-func (f *Failure) reaction(wrong engine.Ref, inField bool) (conduct []string, remedy string) {
-	from, who := f.lastUserStep(), f.operator()
+// fix if that points to one. Under faults the comparison with a passing run says more, so reaction then names
+// only an error that persists.
+func (f *Failure) reaction(d oracle.Difference) (conduct []string, remedy string) {
+	wrong, from, who := d.Object, f.lastUserStep(), f.operator()
 	steps := f.Run.Trace.Steps
 	if failure := f.lastingError(from); failure != "" {
 		return []string{failure}, ""
@@ -22,7 +23,7 @@ func (f *Failure) reaction(wrong engine.Ref, inField bool) (conduct []string, re
 	}
 	changed := steps[from].Changes[0].Ref
 	if !f.reconcilesAfter(from) {
-		remedy = "watch the " + kindOf(changed.Kind) + " with Owns or Watches, and let no predicate drop this event"
+		remedy = "add Owns or Watches for this kind, with no predicate that drops the event"
 		if f.lastStep(func(s *engine.Step) bool {
 			return f.isTested(s.Point.Process) && s.Point.Verb == "watch" && s.Point.Kind == changed.Kind
 		}) < 0 {
@@ -35,8 +36,14 @@ func (f *Failure) reaction(wrong engine.Ref, inField bool) (conduct []string, re
 	})
 	switch {
 	case written < from:
-		return []string{fmt.Sprintf("%s reconciles after that, but does not write %s", who, nameOf(wrong))}, ""
-	case inField:
+		verb := "update"
+		if d.Field == "" && d.Change == oracle.Missing {
+			verb = "create"
+		} else if d.Field == "" && d.Change == oracle.Extra {
+			verb = "delete"
+		}
+		return []string{fmt.Sprintf("%s reconciles after that, but does not %s %s", who, verb, nameOf(wrong))}, ""
+	case d.Field != "":
 		return []string{fmt.Sprintf("%s writes %s after that, but does not correct this field", who, nameOf(wrong))}, ""
 	}
 	return nil, ""

@@ -15,7 +15,7 @@ func (f *Failure) violation(v *oracle.Violation) finding.Account {
 	d := v.Differences[0]
 	a := finding.Account{Effect: effects(v.Differences)}
 	object, event := nameOf(d.Object), f.lastEvent()
-	a.Conduct, a.Remedy = f.reaction(d.Object, d.Field != "")
+	a.Conduct, a.Remedy = f.reaction(d)
 	remedy := ""
 	switch {
 	case v.Oracle == oracle.CleansUp && d.Change == oracle.Recreated:
@@ -29,7 +29,7 @@ func (f *Failure) violation(v *oracle.Violation) finding.Account {
 	case v.Oracle == oracle.RestartChangesNothing:
 		a.Title = "only a restart of " + f.operator() + " brings " + object + " up to date"
 	case v.Oracle == oracle.Repairs && d.Field == "" && d.Change == oracle.Missing:
-		a.Title = object + " is not created again once it is gone"
+		a.Title = object + " is not restored after it is deleted"
 	case v.Oracle == oracle.Repairs:
 		a.Title = object + " does not recover after " + event
 	case d.Change == oracle.Stuck:
@@ -70,6 +70,9 @@ func (f *Failure) lastUserStep() int {
 	return f.lastStep(func(s *engine.Step) bool { return s.Point.Process == engine.User && changes(s) })
 }
 
+// maxTitleField is the length of the longest path of a field that a title names.
+const maxTitleField = 32
+
 // finalState describes an end state that differs from the recorded one.
 func (f *Failure) finalState(ends *check.Ends) finding.Account {
 	objects := f.objects(len(f.Run.Trace.Steps))
@@ -91,13 +94,23 @@ func (f *Failure) finalState(ends *check.Ends) finding.Account {
 	}
 	slices.SortStableFunc(all, func(a, b oracle.Difference) int { return min(len(a.Field), 1) - min(len(b.Field), 1) }) // missing objects first
 	d := all[0]
-	a := finding.Account{Title: nameOf(d.Object) + " ends in the wrong state", Effect: effects(all)}
-	if text, ok := d.Found.(string); ok && d.Field == "status.phase" {
-		a.Title = fmt.Sprintf("%s stays %q", nameOf(d.Object), text)
-	} else if d.Field == "" {
-		a.Title = nameOf(d.Object) + " is missing in the end"
+	object := nameOf(d.Object)
+	a := finding.Account{Title: object + " ends in the wrong state", Effect: effects(all)}
+	created := f.lastStep(func(s *engine.Step) bool { return len(s.Changes) > 0 && s.Changes[0].Ref == d.Object }) >= 0
+	switch phase, isText := d.Found.(string); {
+	case d.Field == "" && created:
+		a.Title = object + " is missing in the end"
+	case d.Field == "":
+		a.Title = object + " is never created"
+	case d.Field == "status.phase" && isText:
+		a.Title = fmt.Sprintf("%s stays %q", object, phase)
+	case len(d.Field) > maxTitleField:
+	case d.Found == nil:
+		a.Title = object + " never gets its " + d.Field
+	default:
+		a.Title = object + " ends with the wrong " + d.Field
 	}
-	a.Conduct, a.Remedy = f.reaction(d.Object, d.Field != "")
+	a.Conduct, a.Remedy = f.reaction(d)
 	return a
 }
 

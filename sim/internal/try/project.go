@@ -166,11 +166,15 @@ func (s *session) ownFailure(about *search.Report, r *sim.Result, recorded bool)
 	} else if recorded {
 		f.Notes = []string{"the operator no longer behaves as init recorded in this file; if that is intended, run vmreplay init and commit the result"}
 	}
-	f.File, f.Replay = about.Path, s.runCommand(about.Path)
 	g, isNew := s.findings.add(about, f, m)
+	if isNew {
+		s.describe(about, f)
+		s.adopt(f, about.Path)
+		g.finding = *f
+	}
 	s.findings.failedAsWritten(about, f, s.pageRuns(r))
 	if isNew {
-		s.OnFinding(about.FindingText(f))
+		s.announce(about, f)
 	} else {
 		s.notifyf(Ran, "%s: still fails, as finding %s", about.Path, g.finding.ID)
 	}

@@ -4,10 +4,15 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
+	"strconv"
+	"strings"
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/saved"
 	"github.com/vmreplay/vmreplay/sim/internal/yamledit"
 	"github.com/vmreplay/vmreplay/sim/search"
 	"github.com/vmreplay/vmreplay/sim/story/check"
@@ -20,14 +25,92 @@ func (s *session) record(about *search.Report, f *search.Finding, render func(pa
 	if !isNew {
 		return nil
 	}
-	if s.files.found != "" {
-		err = s.save(about, f, render, verify)
-	} else if saved := filepath.Join(s.project.Findings, about.SavedName(f)+".yaml"); slices.Contains(plan.SavedFindings(s.project), saved) {
-		f.File, f.Replay = saved, s.runCommand(saved)
+	s.describe(about, f)
+	f.Account.Search = s.searchCommand(about)
+	kept := filepath.Join(s.project.Findings, about.SavedName(f)+".yaml")
+	switch {
+	case s.files.found != "":
+		if err = s.save(about, f, render, verify); err == nil {
+			explore.Index(f, s.recordOf(f.File))
+		}
+	case slices.Contains(plan.SavedFindings(s.project), kept):
+		s.adopt(f, kept)
+	default:
+		s.cache(about, f, render, verify)
 	}
 	g.finding = *f
-	s.OnFinding(about.FindingText(f))
+	s.announce(about, f)
 	return err
+}
+
+// describe gives a new finding its number and its source lines.
+func (s *session) describe(about *search.Report, f *search.Finding) {
+	s.files.findings++
+	f.Account.Number = s.files.findings
+	about.Quote(f)
+	s.Search.DropEditedSource(f)
+	explore.DropTemporaryText(f, s.files.temp)
+}
+
+func (s *session) announce(about *search.Report, f *search.Finding) {
+	s.OnFinding(about.View(f).Render(s.Search.Layout))
+}
+
+// adopt makes a file of the project the saved scenario of a finding.
+func (s *session) adopt(f *search.Finding, path string) {
+	f.File, f.Replay, f.Account.Search = path, s.runCommand(path), ""
+	explore.Index(f, saved.Record{Scenario: path, Repository: s.operator.Dir, Project: s.project.Path, Variant: plan.All})
+}
+
+// cache saves a finding in the user's cache, with its own copy of what it needs.
+func (s *session) cache(about *search.Report, f *search.Finding, render func(string) ([]byte, error), verify func(*search.Finding) error) {
+	explore.Cache(f, s.operator.Dir, func(dir string) (saved.Record, error) {
+		files := s.files
+		defer func() { s.files = files }()
+		s.files.found, s.files.support, s.files.crds = dir, filepath.Join(dir, supportFolder), crdLayout{}
+		err := s.save(about, f, render, verify)
+		return s.recordOf(f.File), err
+	})
+}
+
+// recordOf returns how to replay a scenario that this session has saved.
+func (s *session) recordOf(path string) saved.Record {
+	r := saved.Record{Scenario: path, Repository: s.operator.Dir, Project: s.project.Path, Variant: plan.All}
+	if s.installing {
+		r.Project = s.projectPath()
+	} else if !s.projectIsCurrent() {
+		r.Trees.File = filepath.Join(s.files.support, treesFile)
+	}
+	return r
+}
+
+// searchCommand returns the command that repeats the search up to now, in another checkout of the repository.
+func (s *session) searchCommand(about *search.Report) string {
+	var args []string
+	add := func(flag, value, usual string) {
+		if value != "" && value != usual {
+			args = append(args, flag, value)
+		}
+	}
+	if dir := relative(s.Dir); s.Dir != "" && dir != "." && !filepath.IsAbs(dir) {
+		args = append(args, dir)
+	}
+	add("--main", s.Choice.Main, "")
+	add("--deployment", s.Choice.Deployment, "")
+	add("--installation", s.Choice.Installation, "")
+	add("--kind", strings.Join(s.Choice.Kinds, ","), "")
+	add("--rbac", s.RBAC, RBACAuto)
+	add("--seed", strconv.FormatUint(s.searcher.Seed, 10), "1")
+	budget := s.budget
+	if budget == explore.Unlimited {
+		budget = max(about.Budget, s.searcher.Options.Budget, quickBudget)
+	}
+	add("--budget", strconv.Itoa(budget), strconv.Itoa(DefaultBudget))
+	add("--histories", strconv.Itoa(s.Search.Histories), strconv.Itoa(HistoriesByBudget))
+	if len(s.Choice.Args) > 0 {
+		args = append(append(args, "--"), s.Choice.Args...)
+	}
+	return "vmreplay try" + plan.ShellArgs(args)
 }
 
 // save writes a finding as a regression test. It keeps only the check that fails, so that the
@@ -47,12 +130,18 @@ func (s *session) save(about *search.Report, f *search.Finding, render func(stri
 		yamledit.Delete(yamledit.Field(doc.Root, "given"), "rbac")
 	}
 	dropComments(&doc.Node)
+	moveToEnd(doc.Root, "given") // its objects take hundreds of lines
 	if text, err = doc.Bytes(); err != nil {
 		return err
 	}
-	anonymous := *f // the file does not depend on the baseline or the working directory
-	anonymous.Known = nil
-	comment := yamledit.Comment(fmt.Sprintf("\n%s\nThis scenario is a regression test: it fails until the bug is fixed.", about.FindingText(&anonymous)))
+	anonymous := *f // the file does not depend on the baseline, the other findings or the working directory
+	anonymous.Known, anonymous.Account.Number = nil, 0
+	view := about.View(&anonymous)
+	if view.Replay = ""; view.Source != nil {
+		source := *view.Source
+		source.File, view.Source = sim.SeenFrom(s.operator.Dir, source.File), &source
+	}
+	comment := yamledit.Comment(fmt.Sprintf("\n%s\nThis scenario is a regression test: it fails until the bug is fixed.", view.Text()))
 	written, err := s.export(path, append([]byte(comment), text...))
 	if err != nil {
 		return err
@@ -77,6 +166,16 @@ func keepCheck(root *yaml.Node, name string) {
 	}
 	if yamledit.Remove(list, others); len(list.Content) == 0 {
 		yamledit.Delete(root, "expect")
+	}
+}
+
+// moveToEnd makes a key the last of a mapping.
+func moveToEnd(mapping *yaml.Node, key string) {
+	for i := 0; i < len(mapping.Content); i += 2 {
+		if mapping.Content[i].Value == key {
+			mapping.Content = slices.Concat(mapping.Content[:i], mapping.Content[i+2:], mapping.Content[i:i+2])
+			return
+		}
 	}
 }
 

@@ -2,9 +2,7 @@ package try
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
@@ -22,7 +20,7 @@ func (s *session) result() *explore.Result {
 		for _, g := range c.groups {
 			if g.first == e && len(g.asWritten) > 0 {
 				run := g.asWritten[0]
-				run.Path, run.Checks = cmp.Or(g.finding.File, r.Path), withoutTemporary(run.Checks, s.files.temp)
+				run.Path = cmp.Or(g.finding.File, r.Path)
 				s.searcher.Describe(&run.Result, r, &g.finding)
 				result.Runs = append(result.Runs, run)
 			}
@@ -32,69 +30,62 @@ func (s *session) result() *explore.Result {
 		}
 		result.Runs = append(result.Runs, e.runs...)
 	}
+	for i := range result.Runs {
+		explore.DropTemporary(&result.Runs[i].Result, s.files.temp)
+	}
 	result.Runs = explore.NewFirst(result.Runs)
 	return result
 }
 
-// withoutTemporary drops the positions in files that are deleted when the session ends.
-func withoutTemporary(checks []report.Check, temp string) []report.Check {
-	checks = slices.Clone(checks)
-	for i, c := range checks {
-		if strings.HasPrefix(c.File, temp) {
-			checks[i].File, checks[i].Line = "", 0
-		}
-	}
-	return checks
-}
-
-// summarize lists the findings and the baseline entries that are gone, and suggests what to do next.
-func (s *session) summarize(reports []*search.Report) {
-	var lines []string
-	fresh, schedules := 0, 0
-	for _, g := range s.findings.groups {
-		state := "known"
-		if g.finding.Known == nil {
-			state = "new"
-			fresh++
-		}
-		lines = append(lines, fmt.Sprintf("%s  %-5s  %s", g.finding.ID, state, g.finding.Summary()))
-		for _, line := range g.also() {
-			lines = append(lines, "                 "+line)
-		}
-	}
-	for _, r := range reports {
-		schedules += r.Schedules.Total()
-		lines = append(lines, r.Baseline()...)
-	}
-	text := "nothing was found"
-	if n := len(s.findings.groups); n > 0 {
-		text = fmt.Sprintf("%s, %d known", finding.Plural(fresh, "new finding"), n-fresh)
-	}
-	if slices.ContainsFunc(reports, func(r *search.Report) bool { return len(r.NoVerdict) > 0 }) {
-		text += ", but some runs were inconclusive"
-	}
+// summarize sets the summary of a result: the findings by rank, the coverage, the guesses, and what to do next.
+func (s *session) summarize(result *explore.Result) {
+	summary := search.Summarize(result.Reports)
+	result.Summary, summary.Stopped = summary, ""
 	if s.clock.expired {
-		text += " within the time limit"
+		summary.Stopped = "within the time limit"
 	} else if s.interrupted() {
-		text += " before the interrupt"
+		summary.Stopped = "before the interrupt"
 	}
-	s.notify(Done, fmt.Sprintf("%s (%s, %s)", text, finding.Plural(len(reports), "scenario"), finding.Plural(schedules, "schedule")), lines...)
-	if len(s.files.exported) > 0 {
-		s.notify(Wrote, "the scenarios to "+scenariosIn(s.files.keep)+"; to run them:", s.replayCommand(scenariosIn(s.files.keep)))
-	}
-	if fresh == 0 || s.Search.UpdateBaseline {
+	summary.Sections = s.sections(s.reportCoverage, s.reportGuesses, s.reportExported) // those of single scenarios are about checks that try chose
+	summary.Nothing = s.verdictWithoutFindings()
+	result.Shortfall, _ = s.shortfall()
+	if fresh, _, _ := summary.Counts(); fresh == 0 || s.Search.UpdateBaseline {
 		return
 	}
-	if s.files.found == "" && slices.ContainsFunc(s.findings.groups, func(g *group) bool { return g.finding.Known == nil && g.finding.File == "" }) {
+	summary.SuggestReplay(true)
+	if s.files.found == "" && slices.ContainsFunc(result.Reports, hasUnkeptFinding) {
 		folder := "vmreplay"
 		if s.project.Findings != "" {
 			folder = s.files.home
 		}
-		s.notifyf(Next, "add --keep %s to save each finding as a regression test that you can replay", folder)
+		summary.Next = append(summary.Next, "add --keep "+report.Quote(folder)+" to keep each finding as a regression test")
 	}
 	if s.Search.Baseline != "" {
-		s.notify(Next, "fix the new findings, or accept them with --update-baseline")
+		summary.Next = append(summary.Next, "fix the new findings, or accept them with --update-baseline")
 	} else if s.tree == nil {
-		s.notify(Next, "vmreplay init sets up a CI check for pull requests")
+		summary.Next = append(summary.Next, "vmreplay init sets up a CI check for pull requests")
+	}
+}
+
+func hasUnkeptFinding(r *search.Report) bool {
+	return slices.ContainsFunc(r.Findings, func(f search.Finding) bool { return f.Known == nil && f.File == "" })
+}
+
+// sections returns the notices of the given functions as sections of the summary, instead of announcing them.
+func (s *session) sections(reports ...func()) (all []finding.Section) {
+	announce := s.OnNotice
+	defer func() { s.OnNotice = announce }()
+	s.OnNotice = func(n Notice) {
+		all = append(all, finding.Section{Label: string(n.Topic), Text: n.Text, Details: n.Details})
+	}
+	for _, run := range reports {
+		run()
+	}
+	return all
+}
+
+func (s *session) reportExported() {
+	if len(s.files.exported) > 0 {
+		s.notify(Wrote, "the scenarios to "+scenariosIn(s.files.keep)+"; to run them:", s.replayCommand(scenariosIn(s.files.keep)))
 	}
 }

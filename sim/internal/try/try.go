@@ -112,7 +112,7 @@ func Run(ctx context.Context, o *Options) (*explore.Result, error) {
 	result.Unsaved = errors.Join(result.Unsaved, s.searcher.Close(ctx.Err() == nil || o.Search.Out == ""))
 	s.reportHistories()
 	s.reportUnused()
-	s.summarize(result.Reports)
+	s.summarize(result)
 	return result, nil
 }
 

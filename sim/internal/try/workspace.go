@@ -45,6 +45,7 @@ type workspace struct {
 	installed []project.Program // the programs as discovery found them
 	exported  map[string]string // paths in keep, by scenario name
 	crds      crdLayout
+	findings  int    // how many findings have been numbered
 	trees     []byte // the content of the trees file in temp
 }
 

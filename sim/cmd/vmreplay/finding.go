@@ -1,0 +1,38 @@
+package main
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/internal/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/saved"
+)
+
+// resolveFindings replaces the ID of a finding with its saved file, and completes s for its replay. It warns
+// if the finding's source has changed.
+func (a *app) resolveFindings(s *plan.Selection, args []string) ([]string, error) {
+	if len(args) != 1 {
+		if i := slices.IndexFunc(args, saved.NamesFinding); i >= 0 {
+			return nil, fmt.Errorf("%s: expected the ID of a finding alone, found %d arguments: replay one finding at a time", args[i], len(args))
+		}
+		return args, nil
+	}
+	path, record, err := saved.Resolve(s, args[0])
+	if warning := record.Warning(); warning != "" {
+		fmt.Fprintln(a.err, "warning:", onOneLine(warning))
+	}
+	return []string{path}, err
+}
+
+// planFindings is like Selection.Plan, but also accepts the ID of a finding.
+func (a *app) planFindings(s *plan.Selection, args []string) (*plan.Plan, error) {
+	paths, err := a.resolveFindings(s, args)
+	if err != nil {
+		return nil, err
+	}
+	p, err := s.Plan(paths)
+	if err != nil && !slices.Equal(paths, args) {
+		return nil, fmt.Errorf("%w\nfinding %s cannot be replayed until that is corrected, because a replay builds and runs the current code; the finding stays saved", err, args[0])
+	}
+	return p, err
+}

@@ -1,0 +1,54 @@
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+)
+
+// Without --keep and --out, try leaves the repository alone, and its finding can still be replayed.
+func TestAFindingIsReplayedByItsID(t *testing.T) {
+	r := newRepository(t, "hasty")
+	before := r.files()
+	out := r.try("--budget 1", exitFailed, duplicate)
+	if diff := cmp.Diff(before, r.files()); diff != "" || strings.Contains(out, "vmreplay-try") {
+		t.Errorf("try changed the repository, or cites a temporary file:\n%s%s", diff, out)
+	}
+	id := lineAfter(t, out, replayLabel+"vmreplay run ")
+	expect(t, []string{"run", id, "--repeat", "2"}, exitFailed, "no-more-than-needed")
+	t.Chdir(r.path("config"))
+	expect(t, []string{"show", id}, exitFailed, "create")
+
+	r.replace("cmd/widgets.go", "package main\n", "package main\n\n\n")
+	r.replace("cmd/client.go", "package main\n", "package main\n\n\n")
+	r.write("cmd/broken.go", "package main\n\nvar _ = missing\n")
+	expect(t, []string{"run", id}, exitBadInput, "has changed since finding "+id, "undefined: missing", "finding "+id+" cannot be replayed")
+}
+
+func TestExploreSavesItsFindingsInTheCache(t *testing.T) {
+	cache := t.TempDir()
+	t.Setenv("XDG_CACHE_HOME", cache)
+	t.Setenv("HOME", cache)
+	search := strings.Fields("explore scenarios/ovn/target-pod-not-created.yaml --variant=none --budget=1 --jobs=1")
+	id := lineAfter(t, expect(t, search, exitFailed), replayLabel+"vmreplay run ")
+	expect(t, []string{"run", id}, exitFailed, "1 run: 0 as expected")
+	expect(t, []string{"run", id, "--variant=wake"}, exitOK)
+	expect(t, []string{"run", id, id}, exitBadInput, "one finding at a time")
+
+	// Another machine has an empty cache.
+	portable := lineAfter(t, expect(t, append(search, "--format=summary"), exitFailed), "```sh\n")
+	if err := os.RemoveAll(cache); err != nil {
+		t.Fatal(err)
+	}
+	expect(t, []string{"run", id}, exitBadInput, "repeat the search that reported it")
+	shell(t, portable, exitFailed)
+
+	// A cache that cannot be written does not change the verdict.
+	write(t, cache, map[string]string{"file": ""})
+	t.Setenv("XDG_CACHE_HOME", filepath.Join(cache, "file"))
+	t.Setenv("HOME", filepath.Join(cache, "file"))
+	expect(t, search, exitFailed, "not saved, so add --out DIR")
+}

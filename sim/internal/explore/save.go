@@ -1,0 +1,67 @@
+package explore
+
+import (
+	"os"
+
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/saved"
+	"github.com/vmreplay/vmreplay/sim/search"
+)
+
+// save writes a finding to Out, or else to the user's cache, and indexes it. Only a failure to write to Out is
+// an error.
+func (s *Session) save(running *search.Search, start *Start, f *search.Finding) error {
+	running.Quote(f)
+	s.DropEditedSource(f)
+	record := saved.Record{Repository: finding.RepositoryRoot("."), Variant: start.Variant, CRDs: s.Selection.CRDs, Trees: saved.TreesOf(&s.Selection.Trees)}
+	if p, err := plan.Project(s.Selection.ProjectDir); err == nil { // the search has read the same file
+		record.Project = p.Path
+	}
+	if s.Out != "" {
+		if err := running.Write(f, start.Source, s.Out); err != nil {
+			return err
+		}
+		record.Scenario = f.File
+		Index(f, record)
+		return nil
+	}
+	Cache(f, record.Repository, func(dir string) (saved.Record, error) {
+		err := running.Write(f, start.Source, dir)
+		record.Scenario = f.File
+		return record, err
+	})
+	return nil
+}
+
+// Cache saves a finding in the user's cache and indexes it. write puts its files into dir. The finding does not
+// keep their paths, because reports do not depend on the machine. If saving fails, the finding gets a note.
+func Cache(f *search.Finding, repository string, write func(dir string) (saved.Record, error)) {
+	var record saved.Record
+	dir, err := saved.Folder(repository, f.ID)
+	if err == nil {
+		record, err = write(dir)
+	}
+	if f.File, f.Replay = "", ""; err != nil {
+		f.Notes = append(f.Notes, "not saved, so add --out DIR to replay it: "+err.Error())
+		return
+	}
+	Index(f, record)
+}
+
+// Index lets commands find a saved finding by its ID. If that fails, they still find its file.
+func Index(f *search.Finding, record saved.Record) {
+	record.ID, record.Title, record.Source = f.ID, f.Summary(), f.Account.Source
+	f.Account.Indexed = saved.Add(record) == nil
+}
+
+// DropEditedSource removes the source lines of a finding if their file was edited after the search began.
+func (s *Session) DropEditedSource(f *search.Finding) {
+	source := f.Account.Source
+	if source == nil || len(source.Lines) == 0 || s.prepared.IsZero() {
+		return
+	}
+	if info, err := os.Stat(source.File); err == nil && info.ModTime().After(s.prepared) {
+		source.Lines, f.Notes = nil, append(f.Notes, finding.OutdatedSource)
+	}
+}

@@ -1,0 +1,131 @@
+package finding
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/report"
+)
+
+// A Markdown summary lists at most maxSummaryItems items, and shows at most maxFullFindings findings in full.
+const (
+	maxSummaryItems = 8
+	maxFullFindings = 5
+)
+
+// A section of a finding in Markdown has at most maxItems items of maxItemColumns columns.
+const (
+	maxItems       = 5
+	maxItemColumns = 300
+)
+
+// Markdown renders the finding for an issue or a pull request. Its replay command works in any checkout.
+func (f *Finding) Markdown() string {
+	var b strings.Builder
+	b.WriteString(markdownf("### %s\n\n", f.heading()))
+	if f.ID != "" {
+		b.WriteString(strings.TrimPrefix(markdownf("%s, `%s`\n\n", f.standing(), f.ID), ", "))
+	}
+	section := func(label string, items []string) {
+		if len(items) > maxItems {
+			items = append(slices.Clone(items[:maxItems]), ellipsis)
+		}
+		var texts []string
+		for _, item := range items {
+			texts = append(texts, markdownf("%s", item))
+		}
+		if len(texts) > 0 {
+			fmt.Fprintf(&b, "**%s:** %s\n\n", label, strings.Join(texts, "; "))
+		}
+	}
+	section("Trigger", f.trigger())
+	section("Effect", f.Effect)
+	section("Cause", f.Cause)
+	if f.Source != nil {
+		b.WriteString(fenced("text", f.Source.lines(maxItemColumns)...) + "\n")
+	}
+	section("Note", f.notes())
+	if command := f.portableReplay(); command != "" {
+		b.WriteString("**Replay:**\n\n" + fenced("sh", verbatim(command)))
+	}
+	return strings.TrimRight(b.String(), "\n") + "\n"
+}
+
+func (f *Finding) portableReplay() string { return cmp.Or(f.Elsewhere, f.Replay) }
+
+// fenced returns a code block whose fence is longer than any run of backticks in it.
+func fenced(language string, lines ...string) string {
+	text, fence := strings.Join(lines, "\n"), "```"
+	for strings.Contains(text, fence) {
+		fence += "`"
+	}
+	return fence + language + "\n" + text + "\n" + fence + "\n"
+}
+
+// WriteMarkdown writes the summary for a pull request: at most ten lines on what is new, gone and known,
+// then the worst new findings in full, and the first line of each section.
+func (s *Summary) WriteMarkdown(w io.Writer) error {
+	var fresh, inconclusive, doubtful, known, gone, unevaluated, full []string
+	for i := range s.Findings {
+		switch f := &s.Findings[i]; {
+		case f.Known:
+			known = append(known, f.item("known"))
+		case !f.Fails():
+			doubtful = append(doubtful, f.item("doubtful")+markdownf(": it needs %s, and does not fail the search", f.Doubt))
+		default:
+			if fresh = append(fresh, f.item("**new**")); len(full) < maxFullFindings {
+				full = append(full, "\n"+f.Markdown())
+			}
+		}
+	}
+	early := ""
+	for _, search := range s.Searches {
+		early = cmp.Or(early, search.early())
+		for _, f := range search.Inconclusive {
+			inconclusive = append(inconclusive, markdownf("- **inconclusive** in %s: a run is %s", search.Scenario, f.Check))
+		}
+		for _, e := range search.Gone {
+			gone = append(gone, markdownf("- gone: `%s`, %s", e.ID, e.Label()))
+		}
+		if len(search.NeverEvaluated) > 0 {
+			unevaluated = append(unevaluated, markdownf("- never evaluated in %s: %s", search.Scenario, strings.Join(search.NeverEvaluated, ", ")))
+		}
+	}
+	lines := []string{fmt.Sprintf("%d new, %d known, %d gone, in %s%s", len(fresh), len(known), len(gone), Plural(s.Schedules, "schedule"), early)}
+	items := slices.Concat(fresh, inconclusive, gone, doubtful, unevaluated, known)
+	lines = append(lines, items[:min(len(items), maxSummaryItems)]...)
+	if more := len(items) - maxSummaryItems; more > 0 {
+		lines = append(lines, fmt.Sprintf("- and %d more", more))
+	}
+	if len(s.Findings) == 0 && s.Nothing != "" {
+		lines = append(lines, markdownf("\n%s", s.Nothing))
+	}
+	if len(s.Sections) > 0 {
+		full = append(full, "\n")
+	}
+	for _, section := range s.Sections[:min(len(s.Sections), maxSummaryItems)] {
+		full = append(full, markdownf("- %s: %s\n", section.Label, section.Text))
+	}
+	_, err := io.WriteString(w, strings.Join(lines, "\n")+"\n"+strings.Join(full, ""))
+	return err
+}
+
+// item returns the finding as an item of a list. state is Markdown.
+func (f *Finding) item(state string) string {
+	rank := strings.TrimPrefix(f.Rank.String()+", ", ", ")
+	return "- " + state + markdownf(" in %s: %s (", f.Scenario, f.heading()) + rank + markdownf("`%s`)", f.ID)
+}
+
+// markdownf formats a line in which every argument is plain text. The author of a pull request
+// controls these texts, so they must not become markup or add lines.
+func markdownf(format string, texts ...string) string {
+	var args []any
+	for _, text := range texts {
+		// A backslash does not escape a backtick inside a code span.
+		args = append(args, report.MarkdownText(strings.ReplaceAll(clip(oneLine(text), maxItemColumns), "`", "'")))
+	}
+	return fmt.Sprintf(format, args...)
+}

@@ -1,0 +1,182 @@
+// Package saved keeps an index of findings in the user's cache folder, so that a command can name a finding
+// by its ID. A finding that is saved nowhere else has its scenario there too.
+package saved
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/plan"
+	"github.com/vmreplay/vmreplay/sim/report/wholefile"
+)
+
+// The cache keeps the latest maxFindings findings of each of the latest maxRepositories repositories.
+const (
+	maxFindings     = 100
+	maxRepositories = 20
+)
+
+// recordFile is the name of the record in the folder of a finding.
+const recordFile = "finding.json"
+
+// A Record says how to replay a finding. Once it is saved, its paths are absolute.
+type Record struct {
+	ID    string `json:"id"`
+	Title string `json:"title"`
+	// Scenario is the saved file.
+	Scenario string `json:"scenario"`
+	// Repository holds the code under test, and Dir is where the search was started.
+	Repository string `json:"repository"`
+	Dir        string `json:"dir"`
+	// Project is the vmreplay.yaml that applied, or "".
+	Project string   `json:"project,omitempty"`
+	Variant string   `json:"variant"`
+	CRDs    []string `json:"crds,omitempty"`
+	Trees   Trees    `json:"trees"`
+	// Source is the marked line as it was then, or nil.
+	Source *finding.Excerpt `json:"source,omitempty"`
+
+	saved time.Time
+}
+
+// Trees holds the flags of plan.Trees that a replay needs.
+type Trees struct {
+	Dir, Package, Binding, Patches, ModFile, File string
+	BuildFlags, As, Real                          []string
+	Isolate, PlainGo                              bool
+}
+
+// TreesOf returns the flags of t.
+func TreesOf(t *plan.Trees) Trees {
+	return Trees{t.Dir, t.Package, t.Binding, t.Patches, t.ModFile, t.File, t.BuildFlags, t.As, t.Real, t.Isolate, t.PlainGo}
+}
+
+func root() (string, error) {
+	base, err := os.UserCacheDir()
+	if err != nil {
+		return "", fmt.Errorf("cannot find a cache directory: set XDG_CACHE_HOME or HOME: %w", err)
+	}
+	return filepath.Abs(filepath.Join(base, "vmreplay", "findings"))
+}
+
+func folderOf(repository, id string) (string, error) {
+	if !isID(id) {
+		return "", fmt.Errorf("expected the ID of a finding, found %q", id)
+	}
+	base, err := root()
+	return filepath.Join(base, fmt.Sprintf("%.6x", sha256.Sum256([]byte(absolute(repository)))), id), err
+}
+
+// Folder returns an empty folder in the cache for the files of a finding.
+func Folder(repository, id string) (string, error) {
+	dir, err := folderOf(repository, id)
+	if err != nil {
+		return "", err
+	}
+	if err := os.RemoveAll(dir); err != nil {
+		return "", err
+	}
+	return dir, os.MkdirAll(dir, 0o700) // a scenario may hold the Secrets of an installation
+}
+
+// Add puts a record into the index, and removes the oldest findings beyond the limits.
+func Add(r Record) error {
+	dir, err := folderOf(r.Repository, r.ID)
+	if err != nil {
+		return err
+	}
+	r.makeAbsolute()
+	text, err := json.MarshalIndent(r, "", "  ")
+	if err != nil {
+		return err
+	}
+	if err := os.MkdirAll(dir, 0o700); err != nil {
+		return err
+	}
+	if err := wholefile.Replace(filepath.Join(dir, recordFile), append(text, '\n')); err != nil {
+		return err
+	}
+	now, repository := time.Now(), filepath.Dir(dir)
+	return errors.Join(os.Chtimes(repository, now, now), prune(repository, maxFindings), prune(filepath.Dir(repository), maxRepositories))
+}
+
+func (r *Record) makeAbsolute() {
+	r.Dir, r.CRDs = absolute("."), slices.Clone(r.CRDs)
+	paths := []*string{&r.Scenario, &r.Repository, &r.Project, &r.Trees.Binding, &r.Trees.Patches, &r.Trees.File}
+	if _, err := os.Stat(r.Trees.Dir); err == nil { // otherwise it is the name of a tree
+		paths = append(paths, &r.Trees.Dir)
+	}
+	if r.Source != nil {
+		source := *r.Source
+		r.Source, paths = &source, append(paths, &source.File)
+	}
+	for i := range r.CRDs {
+		paths = append(paths, &r.CRDs[i])
+	}
+	for _, path := range paths {
+		if *path != "" {
+			*path = absolute(*path)
+		}
+	}
+}
+
+// prune removes all entries of a folder but the n that were changed last.
+func prune(dir string, n int) error {
+	entries, err := os.ReadDir(dir)
+	if len(entries) <= n {
+		return err
+	}
+	changed := map[string]time.Time{}
+	for _, e := range entries {
+		if info, err := e.Info(); err == nil { // another process may have removed it
+			changed[e.Name()] = info.ModTime()
+		}
+	}
+	slices.SortStableFunc(entries, func(a, b os.DirEntry) int { return changed[b.Name()].Compare(changed[a.Name()]) })
+	for _, e := range entries[n:] {
+		err = errors.Join(err, os.RemoveAll(filepath.Join(dir, e.Name())))
+	}
+	return err
+}
+
+// records returns the records with an ID whose scenarios still exist, the latest first.
+func records(id string) (all []*Record) {
+	base, err := root()
+	if err != nil {
+		return nil
+	}
+	repositories, _ := os.ReadDir(base) // nothing has been saved yet
+	for _, repository := range repositories {
+		path := filepath.Join(base, repository.Name(), id, recordFile)
+		text, _ := os.ReadFile(path)
+		info, err := os.Stat(path)
+		if r := new(Record); err == nil && json.Unmarshal(text, r) == nil && exists(r.Scenario) {
+			r.saved, all = info.ModTime(), append(all, r)
+		}
+	}
+	slices.SortFunc(all, func(a, b *Record) int {
+		return cmp.Or(b.saved.Compare(a.saved), cmp.Compare(a.Repository, b.Repository))
+	})
+	return all
+}
+
+func exists(path string) bool {
+	_, err := os.Stat(path)
+	return err == nil
+}
+
+// absolute returns path as an absolute path, or unchanged if the working directory is unknown.
+func absolute(path string) string {
+	if abs, err := filepath.Abs(path); err == nil {
+		return abs
+	}
+	return path
+}

@@ -1,0 +1,64 @@
+package search
+
+import (
+	"fmt"
+	"path/filepath"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/report"
+)
+
+// unpatched is the variant of a source tree without patches.
+const unpatched = "none"
+
+// Quote is like Report.Quote for a finding of the running search.
+func (s *Search) Quote(f *Finding) { s.report.Quote(f) }
+
+// Quote copies the marked source line of a finding into it, so that a saved report shows the code that ran.
+func (r *Report) Quote(f *Finding) {
+	file, line, function := filepath.Join(r.Module, f.Marked.File), f.Marked.Line, f.Marked.Function
+	if f.Marked.File == "" {
+		at := f.positions()
+		if len(at) == 0 {
+			return
+		}
+		var l finding.Location
+		l, function = r.locate(at[0])
+		file, line = l.File, l.Line
+	}
+	f.Account.Source = finding.Quote(file, line, function)
+	if r.Module != "" && r.Variant != unpatched { // the files on disk lack the patches
+		f.Account.Source.Lines = nil
+	}
+}
+
+// trigger returns the user's actions and the faults of a finding.
+func (f *Finding) trigger() []string {
+	actions := len(f.Story) - len(f.Schedule)
+	if len(f.Account.Faults) == 0 || actions < 0 {
+		return f.Story
+	}
+	return slices.Concat(f.Story[:actions], f.Account.Faults)
+}
+
+// searchCommand returns the command that finds a finding again.
+func (r *Report) searchCommand(f *Finding) string {
+	if f.Account.Search != "" {
+		return f.Account.Search
+	}
+	bound := ""
+	if r.Bound != DefaultBound.String() {
+		bound = " --bound " + r.Bound
+	}
+	return fmt.Sprintf("vmreplay explore %s --variant %s --seed %d --budget %d --depth %d%s%s", report.Quote(r.Path), r.Variant, r.Seed, r.BudgetFor(f), r.Depth, bound, r.Flags)
+}
+
+// portableReplay returns a command that replays a finding in any checkout of the same code, which lacks
+// the files that the search has saved.
+func (r *Report) portableReplay(f *Finding) string {
+	if f.Replay != "" && f.Account.Search == "" { // the file is part of the repository
+		return f.Replay
+	}
+	return r.searchCommand(f) + "; " + finding.ReplayByID(f.ID)
+}
