@@ -16,6 +16,26 @@ type controller struct {
 	reach []*node
 }
 
+// started reports whether the controller ran. Code that it shares with others may have run without it.
+func (c *controller) started(ran Set) bool {
+	return slices.ContainsFunc(c.roots, func(n *node) bool { return ran[n.id] })
+}
+
+// Narrow drops the controllers that never ran, unless none did.
+func (p *Program) Narrow(ran Set) {
+	started := slices.DeleteFunc(slices.Clone(p.controllers), func(c *controller) bool { return !c.started(ran) })
+	if len(started) == 0 {
+		return
+	}
+	for _, n := range p.nodes {
+		n.reachable = false
+	}
+	p.controllers = started
+	for _, c := range started {
+		markReachable(c.reach)
+	}
+}
+
 // findControllers finds the functions that reconcile, and marks the blocks that they can reach.
 func (p *Program) findControllers(l *linker) {
 	for _, isRoot := range []func(*ast.FuncDecl) bool{reconcilesRequests, drainsQueue, reconcilesObjects} {

@@ -153,19 +153,23 @@ func (p *Program) valueOf(v *types.Var, at token.Pos) ast.Expr {
 
 // fieldPath returns the path in JSON of a selector such as cluster.Spec.TLS, or "" if it is not below a spec or status.
 func (p *Program) fieldPath(selector *ast.SelectorExpr) string {
-	var path []string
+	var path, found []string
 	for is := true; is; selector, is = selector.X.(*ast.SelectorExpr) {
 		name := selector.Sel.Name
 		if _, isMethod := p.object(selector).(*types.Func); isMethod {
 			return ""
 		}
 		path = append(path, cmp.Or(p.values.jsonNames[p.object(selector)], strings.ToLower(name[:1])+name[1:]))
+		if section := p.values.sections[p.object(selector)]; section != "" {
+			found = append(slices.Clone(path), section) // unless the selector goes on to a spec
+		}
 		if (name == "Spec" || name == "Status") && len(path) > 1 {
-			slices.Reverse(path)
-			return strings.Join(path, ".")
+			found = path
+			break
 		}
 	}
-	return ""
+	slices.Reverse(found)
+	return strings.Join(found, ".")
 }
 
 // caused reports whether a call led to a miss.

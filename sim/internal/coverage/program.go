@@ -204,8 +204,9 @@ func (p *Program) Report(ran Set, misses []Miss) *Report {
 	r := &Report{Controllers: []Controller{}, Kinds: []Kind{}, Blockers: p.blockers(ran, misses)}
 	for _, c := range p.controllers {
 		counted := Controller{Name: c.name, Position: p.position(c.roots[0].Start)}
+		started := c.started(ran)
 		for _, n := range c.reach {
-			counted.add(len(n.Statements), ran[n.id])
+			counted.add(len(n.Statements), started && ran[n.id])
 		}
 		r.Controllers = append(r.Controllers, counted)
 	}

@@ -4,8 +4,10 @@ import (
 	"go/ast"
 	"go/token"
 	"go/types"
+	"maps"
 	"reflect"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -19,10 +21,17 @@ type values struct {
 	flags map[types.Object]string
 	// jsonNames holds the names of fields in JSON.
 	jsonNames map[types.Object]string
+	// sections holds "spec" or "status" for the fields of the structs that are used as such.
+	sections map[types.Object]string
+	// constants holds the values of each declaration of string constants.
+	constants [][]string
 }
 
 func collectValues(p *Program) values {
-	c := valueCollector{p, values{assigned: map[types.Object][]ast.Expr{}, flags: map[types.Object]string{}, jsonNames: map[types.Object]string{}}}
+	c := &valueCollector{p, values{
+		assigned: map[types.Object][]ast.Expr{}, flags: map[types.Object]string{},
+		jsonNames: map[types.Object]string{}, sections: map[types.Object]string{},
+	}}
 	for _, f := range p.files {
 		ast.Inspect(f.syntax, c.visit)
 	}
@@ -34,7 +43,7 @@ type valueCollector struct {
 	values
 }
 
-func (c valueCollector) visit(n ast.Node) bool {
+func (c *valueCollector) visit(n ast.Node) bool {
 	switch n := n.(type) {
 	case *ast.AssignStmt:
 		for i, target := range n.Lhs {
@@ -57,15 +66,55 @@ func (c valueCollector) visit(n ast.Node) bool {
 	case *ast.CallExpr:
 		c.pass(n)
 	case *ast.Field:
-		if n.Tag != nil && len(n.Names) == 1 {
-			name, _, _ := strings.Cut(reflect.StructTag(stringValue(n.Tag)).Get("json"), ",")
-			c.jsonNames[c.program.object(n.Names[0])] = name
-		}
+		c.addField(n)
+	case *ast.GenDecl:
+		c.addConstants(n)
 	}
 	return true
 }
 
-func (c valueCollector) assign(target, value ast.Expr) {
+func (c *valueCollector) addField(f *ast.Field) {
+	if f.Tag == nil || len(f.Names) != 1 || c.program.object(f.Names[0]) == nil {
+		return
+	}
+	field := c.program.object(f.Names[0])
+	name, _, _ := strings.Cut(reflect.StructTag(stringValue(f.Tag)).Get("json"), ",")
+	c.jsonNames[field] = name
+	if section, is := field.Type().Underlying().(*types.Struct); is && (name == "spec" || name == "status") {
+		for member := range section.Fields() {
+			c.sections[member] = name
+		}
+	}
+}
+
+func (c *valueCollector) addConstants(d *ast.GenDecl) {
+	if d.Tok != token.CONST {
+		return
+	}
+	byType := map[string][]string{} // a list of constants may mix several sets
+	for _, spec := range d.Specs {
+		declared := spec.(*ast.ValueSpec)
+		for _, name := range declared.Names {
+			byType[nameOf(declared.Type)] = append(byType[nameOf(declared.Type)], c.program.constant(name))
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(byType)) {
+		c.constants = append(c.constants, byType[name])
+	}
+}
+
+// DeclaredWith returns the values of the constants that are declared together with one of the given value, and
+// have its type.
+func (p *Program) DeclaredWith(value string) (all []string) {
+	for _, group := range p.values.constants {
+		if slices.Contains(group, value) {
+			all = append(all, group...)
+		}
+	}
+	return all
+}
+
+func (c *valueCollector) assign(target, value ast.Expr) {
 	if v, is := c.program.object(target).(*types.Var); is && value != nil {
 		c.assigned[v] = append(c.assigned[v], value)
 	}
@@ -78,7 +127,7 @@ var (
 )
 
 // pass records the arguments of a call as the values of its parameters.
-func (c valueCollector) pass(call *ast.CallExpr) {
+func (c *valueCollector) pass(call *ast.CallExpr) {
 	if len(call.Args) >= 4 && bindsFlag.MatchString(nameOf(call.Fun)) {
 		if address, is := call.Args[0].(*ast.UnaryExpr); is && c.program.object(address.X) != nil {
 			c.flags[c.program.object(address.X)] = c.program.constant(call.Args[1])

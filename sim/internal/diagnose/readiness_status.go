@@ -7,6 +7,9 @@ import (
 	"regexp"
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
@@ -21,6 +24,33 @@ var (
 	readyPhase   = regexp.MustCompile(`(?i)\b(ready|running|active|available|healthy|green|ok|online|up|succeeded|success(ful)?|completed?|finished|done|bound|deployed|installed|provisioned|created|applied|synced|reconciled|established)\b`)
 	unreadyPhase = regexp.MustCompile(`(?i)\b(not|un(ready|available|healthy|known)|pending|wait|init|creating|starting|provisioning|deploying|installing|progressing|reconciling|fail|error|invalid|degraded|red\b)`)
 )
+
+// phaseFields are the fields of a status that may hold a phase.
+var phaseFields = []string{"phase", "state", "status", "stage", "health"}
+
+// goalPhase matches the phases that an object is meant to reach if its kind has them.
+var goalPhase = regexp.MustCompile(`(?i)^(ready|running|healthy|available)$`)
+
+// UnreachedPhase explains why a sample is not ready although its phase is no known word: the operator declares
+// that phase together with one such as Ready. siblings returns the values that are declared with a value. The
+// result is "" if there is no such phase.
+func UnreachedPhase(s *discover.Sample, run *engine.Trace, siblings func(string) []string) string {
+	for ref, content := range oracle.Written(s.Process(), run) {
+		if !isSample(s, ref) || s.Builtin {
+			continue
+		}
+		status, _ := content["status"].(map[string]any)
+		for _, name := range phaseFields {
+			if value, _ := status[name].(string); value != "" {
+				others := siblings(value)
+				if i := slices.IndexFunc(others, goalPhase.MatchString); i >= 0 {
+					return shorten(fmt.Sprintf("%s: %s, never %s", name, value, others[i]))
+				}
+			}
+		}
+	}
+	return ""
+}
 
 // statusSignal reads the readiness of an object from the most explicit part of its status.
 func statusSignal(object map[string]any) signal {
@@ -56,7 +86,7 @@ func flagSignal(status map[string]any) signal {
 }
 
 func phaseSignal(status map[string]any) signal {
-	for _, name := range []string{"phase", "state", "status", "stage", "health"} {
+	for _, name := range phaseFields {
 		value, _ := status[name].(string)
 		if unready := unreadyPhase.MatchString(value); unready || readyPhase.MatchString(value) {
 			return signal{!unready, name + ": " + value}

@@ -49,7 +49,19 @@ func (s *session) reached(r *sim.Result) int {
 // ready reports whether a sample became ready in a run, or if its status does not say, whether the operator
 // acted on it and its workloads became ready. run may be nil.
 func (s *session) ready(sample *discover.Sample, run *engine.Trace) bool {
-	return run != nil && diagnose.Readiness(sample, run).State.Exercised()
+	return run != nil && s.readiness(sample, run).State.Exercised()
+}
+
+// readiness returns how far the operator got with a sample. The source code tells what its own phases mean.
+func (s *session) readiness(sample *discover.Sample, run *engine.Trace) coverage.Readiness {
+	found := diagnose.Readiness(sample, run)
+	if found.State == coverage.Unreported {
+		siblings := func(value string) []string { return s.sourceCode().DeclaredWith(value) }
+		if why := diagnose.UnreachedPhase(sample, run, siblings); why != "" {
+			return coverage.Readiness{State: coverage.NeverReady, Evidence: why}
+		}
+	}
+	return found
 }
 
 // coverBlocks counts some blocks of statements as covered.
@@ -67,7 +79,7 @@ func (s *session) cover(sc *workload.Scenario, r *sim.Result) {
 		return
 	}
 	k := s.progressOf(sc.Sample.GetKind())
-	if now := diagnose.Readiness(sc.Sample, r.Trace); !k.State.Better(now.State) {
+	if now := s.readiness(sc.Sample, r.Trace); !k.State.Better(now.State) {
 		if k.Readiness, k.missed = now, nil; len(diagnose.Misses(diagnose.Processes(s.operator), r)) > 0 {
 			k.missed = sc
 		}
@@ -143,6 +155,9 @@ func (s *session) coverageReport() *coverage.Report {
 	var misses []coverage.Miss
 	for _, k := range c.kinds {
 		misses = append(misses, s.missesOf(k.missed)...)
+	}
+	if len(s.Choice.Kinds) > 0 { // the other controllers were not asked for
+		s.sourceCode().Narrow(c.ran)
 	}
 	c.report = s.sourceCode().Report(c.ran, misses)
 	for _, k := range c.kinds {
