@@ -30,7 +30,7 @@ var layers = []struct {
 	{"simulation", []string{".", "apiserver", "cluster", "story", "internal/oracle", "internal/world"}},
 	{"analysis", []string{
 		"project", "report", "search", "tree",
-		"internal/diagnose", "internal/discover", "internal/finding", "internal/healing", "internal/histories",
+		"internal/coverage", "internal/diagnose", "internal/discover", "internal/finding", "internal/healing", "internal/histories",
 		"internal/rootcause", "internal/values", "internal/workload",
 	}},
 	{"application", []string{

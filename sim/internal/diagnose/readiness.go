@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"reflect"
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
@@ -30,7 +31,7 @@ func Readiness(s *discover.Sample, run *engine.Trace) coverage.Readiness {
 	}
 	if problem := StatusProblem(s, run); last.text != "" {
 		return coverage.Readiness{State: coverage.NeverReady, Evidence: cmp.Or(problem, shorten(last.text))}
-	} else if !Acts(s, run) && !deletesOrCalls(s, run) {
+	} else if !works(s, run) {
 		return coverage.Readiness{State: coverage.Idle, Evidence: cmp.Or(problem, LoggedError(s, run))}
 	} else if problem != "" && problem != shorten(lastWarning(s, run)) { // a warning alone may be about a detail
 		return coverage.Readiness{State: coverage.NeverReady, Evidence: problem}
@@ -38,17 +39,29 @@ func Readiness(s *discover.Sample, run *engine.Trace) coverage.Readiness {
 	return childReadiness(s, run)
 }
 
-// deletesOrCalls reports whether the operator, after the user created the sample, deleted another object or
-// got an answer from an external system. Some operators do nothing else.
-func deletesOrCalls(s *discover.Sample, run *engine.Trace) bool {
+// works reports whether the operator, after the user created the sample, changed an object or got an answer
+// from an external system. Heartbeats and the sample's own finalizers do not count.
+func works(s *discover.Sample, run *engine.Trace) bool {
 	created := false
 	return slices.ContainsFunc(run.Steps, func(step engine.Step) bool {
 		created = created || step.Point.Process == engine.User && isKind(s, step.Point.Kind)
 		if !created || step.Point.Process != s.Process() || step.Class() != engine.ClassOK {
 			return false
 		}
-		return step.Point.Verb == engine.VerbCall || slices.ContainsFunc(step.Changes, func(c engine.Change) bool { return c.After == nil && !isSample(s, c.Ref) })
+		return step.Point.Verb == engine.VerbCall || slices.ContainsFunc(step.Changes, func(c engine.Change) bool {
+			if isSample(s, c.Ref) && !s.Builtin && c.Before != nil && c.After != nil {
+				return !reflect.DeepEqual(substance(c.Before.Content()), substance(c.After.Content()))
+			}
+			return isWork(c.Ref, c.After)
+		})
 	})
+}
+
+// substance returns what an operator's work can change in its sample. A spec is left out, because a typed client
+// adds empty fields to it with any update.
+func substance(object map[string]any) []any {
+	metadata, _ := object["metadata"].(map[string]any)
+	return []any{metadata["labels"], metadata["annotations"], object["status"]}
 }
 
 // childReadiness judges a sample whose status is silent by the workloads that the operator created.

@@ -138,7 +138,7 @@ func (s *session) reportStubs() error {
 		where, existing = "add these entries to "+path, nil
 	}
 	block, failed := stubs.appendTo(existing)
-	s.notify(Configure, where+", or pass --write; then fill in the answers", strings.Split(strings.TrimSpace(string(block)), "\n")...)
+	s.notify(Configure, where+" (try --write does), and fill in the answers", strings.Split(strings.TrimSpace(string(block)), "\n")...)
 	if s.Write && err != nil {
 		return fmt.Errorf("--write: %s: %w", path, err)
 	}

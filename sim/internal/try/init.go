@@ -39,7 +39,7 @@ func Init(ctx context.Context, o *Options, folder string) (*Setup, error) {
 		return nil, err
 	}
 	s.notifyf(Wrote, "%s, the scenarios in %s, and %s", s.projectPath(), scenariosIn(s.files.keep), known)
-	return s.setup(known), s.findings.unsaved
+	return s.setup(known), errors.Join(s.findings.unsaved, s.reportStubs())
 }
 
 // exportUnlearned saves the scenarios that have no file yet. Existing files keep the checks that

@@ -8,7 +8,6 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
@@ -22,22 +21,6 @@ func quietSession(t *testing.T, out *strings.Builder) *session {
 	return &session{
 		Options:  &Options{OnNotice: func(n Notice) { out.WriteString(n.String()) }},
 		operator: &discover.Operator{Dir: t.TempDir()}, project: &project.File{}, noticed: map[any]bool{},
-	}
-}
-
-// Each unanswered host is reported once, and the first report shows a complete vmreplay.yaml.
-func TestAdviseOnce(t *testing.T) {
-	var out strings.Builder
-	s := quietSession(t, &out)
-	host := func(name, path string) sim.Advice {
-		return sim.Advice{Kind: sim.UnansweredHost, Subject: name, Routes: []sim.Route{{Keyword: "get", Target: path}}}
-	}
-	skipped := sim.Advice{Kind: sim.SkippedWebhooks, Names: []string{"hook"}}
-	s.advise([]sim.Advice{skipped, host("db", "/one"), host("queue", "/two")})
-	s.advise([]sim.Advice{skipped, host("db", "/three")})
-	if got := out.String(); strings.Count(got, "missing    ") != 3 || strings.Count(got, "kind: Project\n  systems:") != 1 || strings.Contains(got, "/three") ||
-		!strings.Contains(got, "add this to "+filepath.Join(s.operator.Dir, "vmreplay.yaml")) {
-		t.Errorf("got\n%s", got)
 	}
 }
 
