@@ -116,7 +116,7 @@ func TestTryTakesASlowStartForNoGrowth(t *testing.T) {
 func TestTryAssumesEmptyAnswers(t *testing.T) {
 	r := newRepository(t, "")
 	r.sample("{size: 1, shop: 'http://shop.example/parts'}")
-	const assumed = "assumed    an empty answer, with which the Widget gets further, because no stub answers requests to shop.example: write this into "
+	const assumed = "assumed    an empty answer to get: /parts from shop.example, with which the Widget gets further"
 	if out := r.try("--budget 1", exitOK); strings.Count(out, assumed) != 1 || strings.Contains(out, "missing    ") {
 		t.Errorf("want %q once, got\n%s", assumed, out)
 	}

@@ -99,6 +99,9 @@ func (a Advice) Covers(p engine.Point) bool {
 	return (net.ParseIP(host) != nil || p.CallsPod()) && (port == "" || port == strconv.Itoa(a.Port))
 }
 
+// needsAnswer reports whether the route's empty response is an empty object. That of Redis is OK.
+func (r Route) needsAnswer() bool { return r.Keyword != "redis" }
+
 // AddSystems is the phrase in Result.Remarks that says where to put a stub.
 const AddSystems = "add under given, or to vmreplay.yaml for all scenarios,"
 
@@ -134,7 +137,10 @@ func (a Advice) Stub() (key string, entry map[string]any) {
 	case UnansweredHost:
 		routes := make([]any, len(a.Routes))
 		for i, r := range a.Routes {
-			routes[i] = map[string]any{r.Keyword: r.Target, "answer": map[string]any{}}
+			route := map[string]any{r.Keyword: r.Target}
+			if routes[i] = route; r.needsAnswer() {
+				route["answer"] = map[string]any{}
+			}
 		}
 		entry = a.Target()
 		entry["routes"] = routes
@@ -153,7 +159,9 @@ func (a Advice) Snippet() string {
 	case UnansweredHost:
 		routes := make([]string, len(a.Routes))
 		for i, r := range a.Routes {
-			routes[i] = "{" + r.String() + ", answer: {}}"
+			if routes[i] = "{" + r.String() + "}"; r.needsAnswer() {
+				routes[i] = "{" + r.String() + ", answer: {}}"
+			}
 		}
 		target := fmt.Sprintf("host: %q", a.Subject)
 		if a.Service != "" {

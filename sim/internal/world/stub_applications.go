@@ -195,7 +195,7 @@ func (a *applications) handle(in *instance, call *lockstep.HandlerCall) (*engine
 	}
 	switch {
 	case errors.Is(err, lockstep.ErrNobody):
-		return nil, errors.New("expected a controller that is built with the handler, found none: handlers need a controller of type tree")
+		return nil, errors.New("expected a controller that is built with the handler, found none: it needs a controller of type tree, and under go test a call of replaytest.Handle")
 	case err != nil:
 		return nil, err
 	case answer.Failure != "":

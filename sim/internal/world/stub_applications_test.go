@@ -156,13 +156,11 @@ func TestAdviceNamesServicesAndPods(t *testing.T) {
 	for _, a := range runCalls(t, "", "", nil, nil, calls).Advice {
 		got = append(got, strings.TrimSuffix(strings.TrimPrefix(a.Snippet(), "systems: ["), "]"))
 	}
-	want := []string{`{service: "db-*", port: 80, routes: [{get: /x, answer: {}}]}`, `{match: "app=db", port: 8080, routes: [{get: /y, answer: {}}, {redis: "FOLLOW *", answer: {}}]}`}
+	want := []string{`{service: "db-*", port: 80, routes: [{get: /x, answer: {}}]}`, `{match: "app=db", port: 8080, routes: [{get: /y, answer: {}}, {redis: "FOLLOW *"}]}`}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Fatalf("(-want +got):\n%s", diff)
 	}
-	for i := range calls {
-		calls[i].want = "200 {}"
-	}
+	calls[0].want, calls[1].want, calls[2].want = "200 {}", "200 {}", "200"
 	runCalls(t, "systems: ["+strings.Join(got, ", ")+"]", "", nil, nil, calls)
 }
 

@@ -146,7 +146,7 @@ func TestDatabasesAndRPC(t *testing.T) {
 		t.Errorf("not applied %v, (-want +got)\n%s", r.Unapplied, diff)
 	}
 	remark := strings.Join(r.Remarks, "\n")
-	for _, added := range []string{`routes: [{sql: "DROP TABLE users", answer: {}}, `, `routes: [{grpc: /shop.Shelves/Find, answer: {}}]`, `routes: [{sql: "*", answer: {}}]`, `routes: [{grpc: "/*/*", answer: {}}]`, `{redis: "SET a 1", answer: {}}`, `routes: [{redis: "*", answer: {}}]`, `host: "db-*.db.default"`, `host: "10.244.*:8080"`, "to queue.example:5672 cannot be stubbed"} {
+	for _, added := range []string{`routes: [{sql: "DROP TABLE users", answer: {}}, `, `routes: [{grpc: /shop.Shelves/Find, answer: {}}]`, `routes: [{sql: "*", answer: {}}]`, `routes: [{grpc: "/*/*", answer: {}}]`, `{redis: "SET a 1"}`, `routes: [{redis: "*"}]`, `host: "db-*.db.default"`, `host: "10.244.*:8080"`, "to queue.example:5672 cannot be stubbed"} {
 		if !strings.Contains(remark, added) {
 			t.Errorf("want the remark to have %s, found\n%s", added, remark)
 		}

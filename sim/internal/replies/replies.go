@@ -1,0 +1,117 @@
+// Package replies proposes what a healthy application would answer to an operator's request. It reads the
+// operator's source: the type that the reply is decoded into, the text that the code looks for, and the
+// replies in its tests. It works on syntax alone, so it may be wrong; a run decides among the proposals.
+package replies
+
+import (
+	"reflect"
+	"slices"
+	"strings"
+)
+
+// The Request.Keyword of a command in a pod, and of a Redis command.
+const (
+	Exec  = "exec"
+	Redis = "redis"
+)
+
+// A Request is something that an operator asked for.
+type Request struct {
+	Keyword string // as in a stub's route, or Exec
+	Target  string // a path or a command
+	// Stacks are the call stacks that sent the request, if they are known. Each has the innermost frame first,
+	// in the form "internal/client.go:88 fetch".
+	Stacks [][]string
+}
+
+// A Reply is one proposal.
+type Reply struct {
+	Answer any    // text, or decoded JSON
+	From   string // where it comes from, such as "the type Health (internal/client.go:20)"
+}
+
+// maxFromTests limits the replies that are taken from tests, which also hold many unhealthy ones.
+const maxFromTests = 2
+
+// For returns the replies to try for a request, the most promising first.
+func (s *Source) For(r Request) []Reply {
+	var all []Reply
+	switch r.Keyword {
+	case Redis:
+		if strings.HasPrefix(strings.ToUpper(r.Target), "INFO") {
+			all = s.infoReplies()
+		}
+	case Exec:
+		near := s.withCallers(s.mentioning(commandWords(r.Target)))
+		all = slices.Concat(s.decodedReplies(near, commandWords(r.Target)), s.textReplies(s.withCallees(near)))
+	case "sql", "grpc": // stubs fill in the columns and the message of an empty answer
+	default:
+		near := s.frames(r.Stacks)
+		if len(near) == 0 {
+			near = s.withCallers(s.mentioning(pathWords(r.Target)))
+		}
+		if all = s.decodedReplies(near, pathWords(r.Target)); len(all) == 0 {
+			all = s.textReplies(near[:min(len(near), 1)])
+		}
+	}
+	var distinct []Reply
+	for _, reply := range all {
+		if !slices.ContainsFunc(distinct, func(known Reply) bool { return reflect.DeepEqual(known.Answer, reply.Answer) }) {
+			distinct = append(distinct, reply)
+		}
+	}
+	return distinct
+}
+
+// decodedReplies returns values of the types that some code decodes JSON into, and the JSON in tests that fits
+// these types or stands beside the words of the request.
+func (s *Source) decodedReplies(near []site, words []string) []Reply {
+	types, wanted := s.decodedTypes(near), s.wantedTexts(near)
+	var derived []Reply
+	for _, f := range flavours {
+		var merged any
+		var names []string
+		for _, t := range types {
+			b := builder{source: s, flavour: f, wanted: wanted}
+			merged, names = merge(merged, b.value(t, "")), append(names, t.describe())
+		}
+		if merged != nil {
+			derived = append(derived, Reply{merged, "the type " + strings.Join(names, " and ")})
+		}
+	}
+	if len(derived) == 0 {
+		return s.testReplies(words, nil)
+	}
+	return slices.Concat(derived[:1], s.testReplies(words, derived[0].Answer), derived[1:])
+}
+
+// merge combines the values of two types that the replies to one path are decoded into.
+func merge(a, b any) any {
+	first, isObject := a.(map[string]any)
+	second, _ := b.(map[string]any)
+	if a == nil {
+		return b
+	}
+	if isObject {
+		for name, value := range second {
+			first[name] = merge(first[name], value)
+		}
+	}
+	return a
+}
+
+// pathWords returns the longest part of a path without wildcards, as a program would spell it.
+func pathWords(path string) []string {
+	longest := slices.MaxFunc(strings.Split(path, "*"), func(a, b string) int { return len(a) - len(b) })
+	if longest = strings.TrimSuffix(longest, "/"); len(longest) < 3 {
+		return nil
+	}
+	return []string{longest}
+}
+
+// commandWords returns the words of a command, without those of a shell around it.
+func commandWords(command string) []string {
+	return slices.DeleteFunc(strings.Fields(command), func(word string) bool {
+		return len(word) < 3 || strings.Contains(word, "*") || slices.Contains([]string{"bash", "/bin/bash", "/bin/sh"}, word)
+	})
+}

@@ -1,0 +1,244 @@
+package replies
+
+import (
+	"go/ast"
+	"go/token"
+	"maps"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// A comparison is a text that code compares something with.
+type comparison struct {
+	text   string
+	wanted bool // the code goes on if they are equal, and gives up otherwise
+}
+
+// preferred returns the text that the comparisons ask for. If they only reject texts, it returns the opposite
+// of a number.
+func preferred(all []comparison) (string, bool) {
+	for _, accept := range []func(comparison) bool{
+		func(c comparison) bool { return goodWord.MatchString(c.text) },
+		func(c comparison) bool { return c.wanted && !badWord.MatchString(c.text) },
+	} {
+		if i := slices.IndexFunc(all, accept); i >= 0 {
+			return all[i].text, true
+		}
+	}
+	for _, c := range all {
+		if n, err := strconv.Atoi(c.text); err == nil && n == 0 {
+			return "1", true
+		} else if err == nil {
+			return "0", true
+		}
+	}
+	return "", false
+}
+
+// tests calls visit for each operand of the && and || in the conditions of a function, and in the values that it
+// returns or assigns. good says whether the function goes on when the operand is true.
+func tests(f site, visit func(test ast.Expr, good bool)) {
+	var walk func(e ast.Expr, good bool)
+	walk = func(e ast.Expr, good bool) {
+		e = ast.Unparen(e)
+		if not, ok := e.(*ast.UnaryExpr); ok && not.Op == token.NOT {
+			walk(not.X, !good)
+		} else if both, ok := e.(*ast.BinaryExpr); ok && (both.Op == token.LAND || both.Op == token.LOR) {
+			walk(both.X, good)
+			walk(both.Y, good)
+		} else {
+			visit(e, good)
+		}
+	}
+	for n := range ast.Preorder(f.Body) {
+		var values []ast.Expr
+		switch n := n.(type) {
+		case *ast.IfStmt:
+			walk(n.Cond, !givesUp(n.Body))
+		case *ast.ReturnStmt:
+			values = n.Results
+		case *ast.AssignStmt:
+			values = n.Rhs
+		case *ast.CaseClause:
+			values = n.List
+		}
+		for _, value := range values {
+			walk(value, true)
+		}
+	}
+}
+
+// givesUp reports whether a block ends by skipping an item, or by returning false or an error.
+func givesUp(block *ast.BlockStmt) bool {
+	if len(block.List) == 0 {
+		return false
+	}
+	switch last := block.List[len(block.List)-1].(type) {
+	case *ast.BranchStmt:
+		return last.Tok == token.CONTINUE
+	case *ast.ReturnStmt:
+		return slices.ContainsFunc(last.Results, func(e ast.Expr) bool {
+			if call, ok := e.(*ast.CallExpr); ok {
+				return lastName(call.Fun) == "Errorf" || qualifiedName(call.Fun) == "errors.New"
+			}
+			return lastName(e) == "false" || strings.HasPrefix(strings.ToLower(lastName(e)), "err")
+		})
+	}
+	return false
+}
+
+// comparisons returns the texts that functions compare with, by what they compare: the name of a field or a
+// variable, or for a value from a map, its key in brackets. keep selects among these names.
+func comparisons(s *Source, sites []site, keep func(name string) bool) map[string][]comparison {
+	all := map[string][]comparison{}
+	for _, f := range sites {
+		tests(f, func(test ast.Expr, good bool) {
+			c, ok := test.(*ast.BinaryExpr)
+			if !ok || c.Op != token.EQL && c.Op != token.NEQ {
+				return
+			}
+			subject := subjectOf(f, c.X)
+			if !keep(subject) { // resolving a constant may have to parse a package
+				return
+			}
+			if text := s.text(f.file, c.Y); text != "" {
+				all[subject] = append(all[subject], comparison{text, good == (c.Op == token.EQL)})
+			}
+		})
+	}
+	return all
+}
+
+func subjectOf(f site, e ast.Expr) string {
+	switch e := e.(type) {
+	case *ast.IndexExpr:
+		return "[" + stringOf(e.Index) + "]"
+	case *ast.CallExpr: // such as strings.TrimSpace(output)
+		if len(e.Args) > 0 {
+			return subjectOf(f, e.Args[0])
+		}
+	case *ast.Ident:
+		for _, a := range slices.Backward(nodes[*ast.AssignStmt](f.Body)) {
+			if from, ok := a.Rhs[0].(*ast.IndexExpr); ok && a.End() <= e.Pos() && lastName(a.Lhs[0]) == e.Name {
+				return subjectOf(f, from)
+			}
+		}
+	}
+	return lastName(e)
+}
+
+// searched returns the texts that functions search other text for, and want to find.
+func searched(s *Source, sites []site) (all []string) {
+	for _, f := range sites {
+		tests(f, func(test ast.Expr, good bool) {
+			call, ok := test.(*ast.CallExpr)
+			if !ok || !good || len(call.Args) != 2 || !slices.Contains([]string{"Contains", "HasPrefix", "HasSuffix", "EqualFold"}, lastName(call.Fun)) {
+				return
+			}
+			if text := s.text(f.file, call.Args[1]); text != "" && !badWord.MatchString(text) && !slices.Contains(all, text) {
+				all = append(all, text)
+			}
+		})
+	}
+	return all
+}
+
+// outputName matches the names of variables that hold a reply.
+var outputName = regexp.MustCompile(`(?i)out|res|body|reply|answer`)
+
+// textReplies returns the outputs that functions look for: all that they search for, and each that they compare with.
+func (s *Source) textReplies(near []site) (all []Reply) {
+	if len(near) == 0 {
+		return nil
+	}
+	from := "the text that " + near[0].Name.Name + " looks for (" + s.place(near[0]) + ")"
+	if lines := searched(s, near); len(lines) > 0 {
+		all = append(all, Reply{strings.Join(lines, "\n") + "\n", from})
+	}
+	compared := comparisons(s, near, outputName.MatchString)
+	for _, name := range slices.Sorted(maps.Keys(compared)) {
+		if text, ok := preferred(compared[name]); ok {
+			all = append(all, Reply{text, from})
+		}
+	}
+	return all
+}
+
+// infoField matches the name of a field of Redis's INFO, with or without a value.
+var infoField = regexp.MustCompile(`^([a-z][a-z0-9_]+)(?::(\S*))?$`)
+
+// infoReplies returns outputs of Redis's INFO command with the fields that the source reads, as a master and as
+// a replica.
+func (s *Source) infoReplies() (all []Reply) {
+	var near []site
+	for _, f := range functions(s.containing(s.code, []string{").Result()", ").Val()", `"INFO"`})...) {
+		if slices.ContainsFunc(nodes[*ast.CallExpr](f.Body), asksForInfo) {
+			near = append(near, f)
+		}
+	}
+	if len(near) == 0 {
+		return nil
+	}
+	from := "the fields that " + near[0].Name.Name + " reads (" + s.place(near[0]) + ")"
+	near = s.withCallees(near)
+	fields := map[string]string{}
+	for _, text := range searched(s, near) {
+		if m := infoField.FindStringSubmatch(text); m != nil && m[2] != "" {
+			fields[m[1]] = m[2]
+		} else if m != nil && fields[m[1]] == "" {
+			fields[m[1]] = "0"
+		}
+	}
+	for subject, compared := range comparisons(s, near, isInfoKey) {
+		if value, ok := preferred(compared); ok {
+			fields[strings.Trim(subject, "[]")] = value
+		}
+	}
+	for _, role := range []string{"master", "slave"} {
+		fields["role"] = role
+		var text strings.Builder
+		for _, name := range slices.Sorted(maps.Keys(fields)) {
+			text.WriteString(name + ":" + fields[name] + "\r\n")
+		}
+		all = append(all, Reply{text.String(), from})
+	}
+	return append(all, s.testInfo()...)
+}
+
+func isInfoKey(subject string) bool {
+	return strings.HasPrefix(subject, "[") && infoField.MatchString(strings.Trim(subject, "[]"))
+}
+
+// wantedTexts returns a function that gives the text which code wants in a field. It asks the functions near a
+// request first, and then the rest of their packages.
+func (s *Source) wantedTexts(near []site) func(field string) (string, bool) {
+	var dirs []string
+	var around []site
+	for _, f := range near {
+		if dir := filepath.Dir(f.file.path); !slices.Contains(dirs, dir) {
+			dirs, around = append(dirs, dir), append(around, functions(s.packageIn(dir)...)...)
+		}
+	}
+	near, known := s.withCallees(near), map[string]string{}
+	return func(field string) (string, bool) {
+		if _, asked := known[field]; !asked {
+			isField := func(name string) bool { return name == field }
+			if known[field], _ = preferred(comparisons(s, near, isField)[field]); known[field] == "" {
+				known[field], _ = preferred(comparisons(s, around, isField)[field])
+			}
+		}
+		return known[field], known[field] != ""
+	}
+}
+
+// asksForInfo recognizes client.Info(ctx).Result() and conn.Do("INFO"), but not a logger's Info.
+func asksForInfo(call *ast.CallExpr) bool {
+	if method, ok := call.Fun.(*ast.SelectorExpr); ok && (method.Sel.Name == "Result" || method.Sel.Name == "Val") {
+		inner, ok := method.X.(*ast.CallExpr)
+		return ok && lastName(inner.Fun) == "Info"
+	}
+	return lastName(call.Fun) == "Do" && slices.ContainsFunc(call.Args, func(e ast.Expr) bool { return stringOf(e) == "INFO" })
+}

@@ -1,0 +1,312 @@
+package replies
+
+import (
+	"go/ast"
+	"go/token"
+	"reflect"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// A goType is a type expression, and the file in which its names are resolved.
+type goType struct {
+	file  *file
+	expr  ast.Expr
+	place string
+}
+
+func (t goType) describe() string {
+	if name := lastName(t.expr); name != "" {
+		return name + " (" + t.place + ")"
+	}
+	return "at " + t.place
+}
+
+// decodedTypes returns the types that JSON is decoded into near a request. A function that decodes into an
+// interface leaves the type to its caller, so for outer frames the arguments of the call count too.
+func (s *Source) decodedTypes(near []site) (all []goType) {
+	add := func(f site, target ast.Expr) {
+		t := goType{f.file, typeOfVariable(f, target), s.place(target)}
+		isKnown := func(known goType) bool {
+			return known.expr == t.expr || lastName(t.expr) != "" && lastName(known.expr) == lastName(t.expr)
+		}
+		if t.expr != nil && s.holdsJSON(t) && !slices.ContainsFunc(all, isKnown) {
+			all = append(all, t)
+		}
+	}
+	generic := false // an inner function decodes into a value of its caller
+	for _, f := range near {
+		for _, call := range nodes[*ast.CallExpr](f.Body) {
+			switch name := lastName(call.Fun); {
+			case len(call.Args) == 0:
+			case name == "Unmarshal" || name == "Decode":
+				target := call.Args[len(call.Args)-1]
+				generic = generic || lastName(typeOfVariable(f, target)) == "any"
+				add(f, target)
+			case f.line != 0 && s.spans(call, f.line) && (generic || isAddress(call.Args[len(call.Args)-1])):
+				add(f, call.Args[len(call.Args)-1])
+			}
+		}
+	}
+	return all
+}
+
+func isAddress(e ast.Expr) bool {
+	address, ok := e.(*ast.UnaryExpr)
+	return ok && address.Op == token.AND
+}
+
+// holdsJSON reports whether a type is a struct, a list or a map, and not an object of the Kubernetes API.
+func (s *Source) holdsJSON(t goType) bool {
+	switch t := s.underlying(t).expr.(type) {
+	case *ast.StructType:
+		return !slices.ContainsFunc(t.Fields.List, func(f *ast.Field) bool { return lastName(f.Type) == "ObjectMeta" })
+	case *ast.ArrayType, *ast.MapType:
+		return true
+	}
+	return false
+}
+
+// typeOfVariable returns the declared type of what an expression refers to, without pointers, or nil.
+func typeOfVariable(f site, e ast.Expr) ast.Expr {
+	switch e := e.(type) {
+	case *ast.UnaryExpr:
+		return typeOfVariable(f, e.X)
+	case *ast.CompositeLit:
+		return e.Type
+	case *ast.CallExpr:
+		if name := lastName(e.Fun); (name == "new" || name == "make") && len(e.Args) > 0 {
+			return e.Args[0]
+		}
+	case *ast.Ident:
+		return withoutPointer(declaredType(f, e))
+	}
+	return nil
+}
+
+// declaredType returns the type in the last declaration of a name before its use.
+func declaredType(f site, use *ast.Ident) (found ast.Expr) {
+	isName := func(e *ast.Ident) bool { return e.Name == use.Name && e.Pos() < use.Pos() }
+	for n := range ast.Preorder(f.FuncDecl) {
+		switch n := n.(type) {
+		case *ast.Field:
+			if slices.ContainsFunc(n.Names, isName) {
+				found = n.Type
+			}
+		case *ast.ValueSpec:
+			if i := slices.IndexFunc(n.Names, isName); i >= 0 && n.Type != nil {
+				found = n.Type
+			} else if i >= 0 && i < len(n.Values) && n.End() <= use.Pos() {
+				found = typeOfVariable(f, n.Values[i])
+			}
+		case *ast.AssignStmt:
+			for i := range min(len(n.Lhs), len(n.Rhs)) {
+				if name, ok := n.Lhs[i].(*ast.Ident); ok && n.Tok == token.DEFINE && isName(name) && n.End() <= use.Pos() {
+					found = typeOfVariable(f, n.Rhs[i])
+				}
+			}
+		}
+	}
+	if _, isInterface := found.(*ast.InterfaceType); isInterface {
+		return ast.NewIdent("any")
+	}
+	return found
+}
+
+func withoutPointer(e ast.Expr) ast.Expr {
+	if pointer, ok := e.(*ast.StarExpr); ok {
+		return pointer.X
+	}
+	return e
+}
+
+// maxDepth limits the nesting of a value, and the length of a chain of type names.
+const maxDepth = 8
+
+// underlying follows the names of a type to its definition. It stops at a name that it cannot resolve.
+func (s *Source) underlying(t goType) goType {
+	for range maxDepth {
+		t.expr = withoutPointer(t.expr)
+		next, found := s.definition(t)
+		if !found {
+			break
+		}
+		t = next
+	}
+	return t
+}
+
+func (s *Source) definition(t goType) (goType, bool) {
+	files, name := s.lookup(t.file, t.expr)
+	if _, isLocal := t.expr.(*ast.Ident); isLocal {
+		for _, spec := range nodes[*ast.TypeSpec](t.file.File) { // also finds a type that a function declares
+			if spec.Name.Name == name {
+				return goType{t.file, spec.Type, t.place}, true
+			}
+		}
+	}
+	for _, f := range files {
+		for _, d := range f.Decls {
+			if group, ok := d.(*ast.GenDecl); ok && group.Tok == token.TYPE {
+				if i := slices.IndexFunc(group.Specs, func(spec ast.Spec) bool { return spec.(*ast.TypeSpec).Name.Name == name }); i >= 0 {
+					return goType{f, group.Specs[i].(*ast.TypeSpec).Type, t.place}, true
+				}
+			}
+		}
+	}
+	return t, false
+}
+
+// A flavour decides the values about which the source says nothing.
+type flavour struct {
+	filled bool // numbers are 1 and lists have an item, instead of 0 and none
+	idle   bool // no boolean is true
+}
+
+var flavours = []flavour{{}, {filled: true}, {idle: true}}
+
+var (
+	// goodWord and badWord match the values and the names of fields that mean health and its absence.
+	goodWord = regexp.MustCompile(`(?i)^(ok|up|green|pass\w*|healthy|ready|running|active|online|available|success\w*|succeeded|complete\w*|normal|serving|true)$`)
+	badWord  = regexp.MustCompile(`(?i)err(or|s|$|msg)|fail|exception|paus|stop|taint|degrad|pending|loading|progress|^(is)?(un|not|dis)[a-z]{3}|down|dead|lag|timed?_?out`)
+)
+
+// A builder makes a value of a type.
+type builder struct {
+	source  *Source
+	flavour flavour
+	wanted  func(field string) (string, bool)
+	depth   int
+	size    int // the number of values so far
+}
+
+// maxValues limits the size of a reply.
+const maxValues = 300
+
+// value returns a healthy value for a type, or nil to leave a field out. field is the Go name of its field.
+func (b *builder) value(t goType, field string) any {
+	if b.size++; b.depth >= maxDepth || b.size > maxValues {
+		return nil
+	}
+	b.depth++
+	defer func() { b.depth-- }()
+	if known, ok := libraryValues[qualifiedName(withoutPointer(t.expr))]; ok {
+		return known(b, field)
+	}
+	switch u := b.source.underlying(t); e := u.expr.(type) {
+	case *ast.StructType:
+		return b.object(u, e)
+	case *ast.ArrayType:
+		if lastName(e.Elt) == "byte" {
+			return nil
+		}
+		if item := b.item(u, e.Elt, field); item != nil {
+			return []any{item}
+		}
+		return []any{}
+	case *ast.MapType:
+		if item := b.item(u, e.Value, field); item != nil {
+			return map[string]any{"1": item} // a key that strings and integers accept
+		}
+		return map[string]any{}
+	case *ast.Ident:
+		return b.scalar(t, e.Name, field)
+	}
+	return nil
+}
+
+// libraryValues has the values of common types that decode themselves.
+var libraryValues = map[string]func(b *builder, field string) any{
+	"time.Time":          func(*builder, string) any { return "2030-01-01T00:00:00Z" },
+	"null.Bool":          func(b *builder, field string) any { return b.scalar(goType{}, "bool", field) },
+	"null.Int":           func(b *builder, field string) any { return b.scalar(goType{}, "int", field) },
+	"intstr.IntOrString": func(b *builder, field string) any { return b.scalar(goType{}, "int", field) },
+	"json.RawMessage":    func(*builder, string) any { return nil },
+}
+
+func qualifiedName(e ast.Expr) string {
+	if name, ok := e.(*ast.SelectorExpr); ok {
+		return lastName(name.X) + "." + name.Sel.Name
+	}
+	return ""
+}
+
+func (b *builder) item(in goType, e ast.Expr, field string) any {
+	if !b.flavour.filled {
+		return nil
+	}
+	return b.value(goType{file: in.file, expr: e}, field)
+}
+
+func (b *builder) object(t goType, e *ast.StructType) any {
+	fields := map[string]any{}
+	for _, f := range e.Fields.List {
+		var tag string
+		if f.Tag != nil {
+			tag = reflect.StructTag(stringOf(f.Tag)).Get("json")
+		}
+		key, options, _ := strings.Cut(tag, ",")
+		of := goType{file: t.file, expr: f.Type}
+		if len(f.Names) == 0 && key == "" {
+			merge(fields, b.value(of, ""))
+		}
+		for _, name := range f.Names {
+			if key == "-" || !name.IsExported() || strings.Contains(options, "string") {
+				continue
+			}
+			value := b.value(of, name.Name)
+			switch value.(type) {
+			case bool, int:
+			default:
+				if value == nil || badWord.MatchString(name.Name) {
+					continue
+				}
+			}
+			if key == "" {
+				fields[strings.ToLower(name.Name[:1])+name.Name[1:]] = value
+			} else {
+				fields[key] = value
+			}
+		}
+	}
+	return fields
+}
+
+// scalar returns a value of a basic type. t is the type as the field names it.
+func (b *builder) scalar(t goType, basic, field string) any {
+	isBad := badWord.MatchString(field)
+	switch {
+	case basic == "bool":
+		return !isBad && !b.flavour.idle
+	case basic == "string":
+		return b.word(t, field)
+	case strings.HasPrefix(basic, "int"), strings.HasPrefix(basic, "uint"), strings.HasPrefix(basic, "float"):
+		if b.flavour.filled && !isBad && !strings.EqualFold(field, "status") && !strings.HasSuffix(field, "Code") { // 0 is the code of success
+			return 1
+		}
+		return 0
+	}
+	return nil
+}
+
+// word returns the text that the code wants in a field, or else the healthiest constant of the field's type.
+func (b *builder) word(t goType, field string) string {
+	if wanted, ok := b.wanted(field); ok {
+		return wanted
+	}
+	var words []string
+	files, name := b.source.lookup(t.file, withoutPointer(t.expr))
+	for _, spec := range constants(files) {
+		if name != "string" && lastName(spec.Type) == name && len(spec.Values) > 0 {
+			words = append(words, stringOf(spec.Values[0]))
+		}
+	}
+	if i := slices.IndexFunc(words, goodWord.MatchString); i >= 0 {
+		return words[i]
+	}
+	if strings.HasSuffix(field, "Version") {
+		words = append(words, "1.0.0")
+	}
+	return append(words, "ok")[0]
+}
