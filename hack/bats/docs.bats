@@ -45,6 +45,8 @@ setup() {
   run_page docs/histories.md
 }
 
+@test "docs/fakes.md" { run_page docs/fakes.md; }
+
 @test "docs/search.md" { run_page docs/search.md; }
 
 @test "docs/patches.md" { run_page docs/patches.md; }

@@ -1,0 +1,107 @@
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+// newStoreRepository returns a copy of the operator that manages a replicated store.
+func newStoreRepository(t *testing.T) *repository {
+	t.Helper()
+	shareBuildCache(t)
+	r := &repository{t, filepath.Join(t.TempDir(), "my operator")}
+	if err := os.CopyFS(r.dir, os.DirFS("../../../fixtures/store")); err != nil {
+		t.Fatal(err)
+	}
+	t.Chdir(r.dir)
+	return r
+}
+
+// Without an answer the Store never becomes ready. With an empty one, the operator promotes its pod for ever.
+func TestTryDerivesAReply(t *testing.T) {
+	out := newStoreRepository(t).try("--budget 1 --kind Store", exitOK,
+		"an answer to get: /health from port 8080 of the pods with app=store, with which the Store gets further",
+		`{"follows":"ok","role":"primary","synced":true}`, "from the type health (cmd/store.go:", "match: app=store")
+	if strings.Contains(out, "10.244.") {
+		t.Errorf("want no pod address, got\n%s", out)
+	}
+}
+
+// faultyHandler fakes the store, unless its image names a mistake.
+const faultyHandler = `//go:build ignore
+
+package fake
+
+import (
+	"encoding/json"
+	"net/http"
+)
+
+type pod struct {
+	Spec struct{ Containers []struct{ Image string } }
+}
+
+func New(p pod) http.HandlerFunc {
+	role, follows := "replica", ""
+	return func(w http.ResponseWriter, r *http.Request) {
+		switch p.Spec.Containers[0].Image {
+		case "panics":
+			panic("no disk")
+		case "blocks":
+			select {}
+		case "floods":
+			w.Write(make([]byte, 100<<20))
+		}
+		var body struct{ Primary string }
+		switch json.NewDecoder(r.Body).Decode(&body); r.URL.Path {
+		case "/promote":
+			role, follows = "primary", ""
+		case "/follow":
+			role, follows = "replica", body.Primary
+		}
+		json.NewEncoder(w).Encode(map[string]any{"role": role, "follows": follows, "synced": true})
+	}
+}
+`
+
+// restartScenario fails if the pods forget their roles when the operator restarts.
+const restartScenario = `apiVersion: vmreplay/v1alpha1
+kind: Scenario
+metadata: {name: restart}
+given: {fakes: cluster, crds: [../config/crd]}
+controllers: [{name: operator, type: tree}]
+timeline:
+  - {at: 1s, apply: {apiVersion: store.example/v1, kind: Store, metadata: {name: db, namespace: default}, spec: {replicas: 2, image: store}}}
+  - {at: 90s, restart: operator}
+until: 3m
+expect: [{name: stays-ready, eventually: 'store("default/db").status.phase == "Ready"', within: 80s, lasting: true}]
+`
+
+func TestGoHandler(t *testing.T) {
+	r := newStoreRepository(t)
+	r.write("fakes/store.go", faultyHandler)
+	r.write("vmreplay.yaml", `apiVersion: vmreplay/v1alpha1
+kind: Project
+trees: [{name: operator, package: ./cmd, main: {}}]
+applications: [{name: store, match: app=store, handler: fakes/store.go}]
+`)
+	t.Run("its state survives a crash of the operator", func(t *testing.T) {
+		r.write("scenarios/restart.yaml", restartScenario)
+		expect(t, []string{"run", "scenarios", "--tree", "operator", "--repeat", "2"}, exitOK)
+	})
+	for image, want := range map[string]string{
+		"panics": "get /health in pod default/db-0: the handler panicked at store.go:19: no disk",
+		"blocks": "the handler did not return",
+		"floods": "expected a reply of at most 8 MiB",
+	} {
+		t.Run(image, func(t *testing.T) {
+			r.write("config/samples/store.yaml", "{apiVersion: store.example/v1, kind: Store, metadata: {name: db}, spec: {replicas: 1, image: "+image+"}}")
+			code, out, _ := call(t, "try", "--jobs", "1", "--histories", "0", "--budget", "1")
+			if strings.Count(out, "the fake application store failed") != 1 || !strings.Contains(out, want) || !strings.Contains(out, "backup-created") || code == exitFailed {
+				t.Errorf("want %q once, the other kind searched, and no finding, got\n%s", want, out)
+			}
+		})
+	}
+}
