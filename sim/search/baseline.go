@@ -101,7 +101,7 @@ var identifier = regexp.MustCompile(`^[0-9a-f]{8}$`)
 // without a scenario are never recorded, because another scenario may still find them.
 func (r *Report) Compare(known []Known) {
 	for _, k := range known {
-		i := slices.IndexFunc(r.Findings, func(f Finding) bool { return f.ID == k.ID })
+		i := slices.IndexFunc(r.Findings, func(f Finding) bool { return f.ID == k.ID || f.mistakeID == k.ID })
 		switch {
 		case i >= 0 && k.Covers(k.ID, r.Scenario):
 			r.Findings[i].Known, r.Findings[i].KnownUnder = &k, ""

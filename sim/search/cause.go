@@ -29,6 +29,9 @@ type Place = rootcause.Place
 // A Mark is the source line at which the operator decides wrongly, and what it does there.
 type Mark = rootcause.Mark
 
+// A Diagnosis is what the path of the code in a failing run shows: the Mistake and its Mark.
+type Diagnosis = rootcause.Diagnosis
+
 // A Rank orders findings by their effect. A greater rank is worse, and its String method describes it.
 type Rank = healing.Rank
 

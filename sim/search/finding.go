@@ -32,7 +32,7 @@ func (s *Search) finishReport() {
 	slices.Sort(coverage.PerturbedPoints)
 	coverage.Points, coverage.Perturbed = len(s.player.reference.index), len(s.faulted)
 	for i := range s.report.Findings {
-		s.report.Findings[i].Runs = s.failures[s.report.Findings[i].ID].runs
+		s.report.Findings[i].Runs = s.failures[s.report.Findings[i].causeID].runs
 	}
 }
 
@@ -88,13 +88,13 @@ func (s *Search) addFinding(f *failure) {
 		ID:    c.ID(), Cause: c, First: f.first,
 		Schedule: small, Message: r.player.analyzer.FirstFailed(final).Message,
 		Dropped: r.dropped, Until: r.story.Until.String(),
-		reduced: r, hash: final.Trace.Hash,
+		causeID: c.ID(), reduced: r, hash: final.Trace.Hash,
 	}
 	near := r.player
 	if !s.stopped() {
 		near = near.neighbour(final, small)
-		found.Code = near.locate(final, small, c)
 		found.Healing = r.player.healing(small, c.Check)
+		near.diagnose(&found, final)
 	}
 	found.difference, _ = near.analyzer.Difference(final)
 	found.Why = near.analyzer.Explain(final, small, c, found.Code, !s.stopped())
@@ -102,7 +102,25 @@ func (s *Search) addFinding(f *failure) {
 	if s.o.Found != nil {
 		s.o.Found(&found)
 	}
+	found.Diagnosis = nil // it holds a whole run
 	s.report.Findings = append(s.report.Findings, found)
+}
+
+// diagnose repeats the failing run of a finding with call stacks, and fills in what they show.
+func (p *Player) diagnose(f *Finding, failing *sim.Result) {
+	detailed := p.replay(f.Schedule, true)
+	f.Code = p.analyzer.Locate(failing, detailed.Trace, func() *engine.Trace { return p.detailedReference().Trace }, f.Schedule, f.Cause)
+	failure := rootcause.Failure{Run: detailed, Check: p.analyzer.FirstFailed(detailed), Faults: f.Schedule}
+	if detailed.Status != sim.Judged || failure.Check == nil {
+		return
+	}
+	if len(f.Schedule) > 0 && !p.analyzer.FailsAnyway(failure.Check.Name) && p.detailedReference().Trace.Hash == p.reference.outcome.Hash {
+		failure.Passing = p.detailedReference()
+	}
+	d := rootcause.Diagnose(failure)
+	if f.Diagnosis, f.Marked, f.Rank = &d, d.Mark, d.RankWith(f.Healing); d.Mistake != (rootcause.Mistake{}) {
+		f.mistakeID = d.Mistake.ID()
+	}
 }
 
 // healing finds out how long the failure of a check under a schedule lasts.

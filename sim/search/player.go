@@ -77,7 +77,7 @@ type referenceRun struct {
 	index    map[string]int // the index of the step at each decision point
 	ground   map[Ground]bool
 	lastUser time.Duration   // the time of the last timeline event
-	detailed *engine.Trace   // the same run with call stacks, recorded on demand
+	detailed *sim.Result     // the same run with call stacks, recorded on demand
 	cached   map[string]bool // see cachedKinds; computed on demand
 }
 
@@ -145,15 +145,10 @@ func (p *Player) replay(s fault.Schedule, exchanges bool) *sim.Result {
 	return r
 }
 
-// locate repeats a failing run with call stacks, and returns the code to look at.
-func (p *Player) locate(failing *sim.Result, schedule fault.Schedule, cause Cause) Code {
-	return p.analyzer.Locate(failing, p.replay(schedule, true).Trace, p.detailedReference, schedule, cause)
-}
-
 // detailedReference returns the reference run with its requests and call stacks.
-func (p *Player) detailedReference() *engine.Trace {
+func (p *Player) detailedReference() *sim.Result {
 	if p.reference.detailed == nil {
-		p.reference.detailed = p.replay(p.reference.faults, true).Trace
+		p.reference.detailed = p.replay(p.reference.faults, true)
 	}
 	return p.reference.detailed
 }

@@ -148,7 +148,11 @@ type Finding struct {
 	Marked Mark `json:"marked,omitzero"`
 	// Account describes the failing run for people.
 	Account Account `json:"account,omitzero"`
+	// Diagnosis is set while Options.Found is called, unless the search was interrupted.
+	Diagnosis *Diagnosis `json:"-"`
 
+	causeID    string     // the key of the finding in Search.failures
+	mistakeID  string     // the ID that "vmreplay try" gives the finding
 	difference Difference // how the failing run differs from the most similar passing run
 	reduced    reduction
 	hash       uint64

@@ -27,7 +27,7 @@ func (p *Player) cachedKinds() map[string]bool {
 	if p.Story.Given.FrontEnds() < 2 || !slices.ContainsFunc(p.reference.steps, lists) {
 		return p.reference.cached
 	}
-	for _, s := range p.detailedReference().Steps {
+	for _, s := range p.detailedReference().Trace.Steps {
 		if !lists(s) || s.Exchange == nil {
 			continue
 		}

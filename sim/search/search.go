@@ -284,7 +284,11 @@ func (s *Search) play(ctx context.Context, from int, p phase) error {
 // over reports whether the search should stop early.
 func (s *Search) over() bool {
 	for id := range s.failures {
-		if s.o.First && !slices.ContainsFunc(s.o.Baseline, func(k Known) bool { return k.Covers(id, s.report.Scenario) }) {
+		accepts := func(k Known) bool {
+			isMistake := func(f Finding) bool { return f.causeID == id && k.Covers(f.mistakeID, s.report.Scenario) }
+			return k.Covers(id, s.report.Scenario) || slices.ContainsFunc(s.report.Findings, isMistake)
+		}
+		if s.o.First && !slices.ContainsFunc(s.o.Baseline, accepts) {
 			return true
 		}
 	}

@@ -75,11 +75,12 @@ const (
 	PerScenario
 )
 
-// A Change counts the entries that Update added and removed.
-type Change struct{ Added, Removed int }
+// A Change counts the entries that Update added and removed, and those whose former IDs it replaced.
+type Change struct{ Added, Removed, Migrated int }
 
 // Update adds the new findings of the reports to the baseline at path, and removes the entries
-// that are gone. Other entries and comments stay. The file is replaced atomically.
+// that are gone. An entry with a former ID of a finding gets the current one. Other entries and
+// comments stay. The file is replaced atomically.
 func Update(path string, reports []*search.Report, scope Scope) (Change, error) {
 	// Read the file again: it may have been edited during the search.
 	existing, err := Open(path, true)
@@ -98,10 +99,11 @@ func Update(path string, reports []*search.Report, scope Scope) (Change, error) 
 		return Change{}, fmt.Errorf("%s: %w", path, err)
 	}
 	list, gone, added := yamledit.Field(doc.Root, "causes"), goneEntries(existing, reports), newEntries(existing, reports, scope)
-	if len(gone)+len(added) == 0 && !missing {
+	migrated, merged := migrate(list, existing, reports)
+	if len(gone)+len(added)+migrated == 0 && !missing {
 		return Change{}, nil
 	}
-	yamledit.Remove(list, gone)
+	yamledit.Remove(list, slices.Concat(gone, merged))
 	for _, k := range added {
 		list.Content = append(list.Content, node(k))
 		list.Style = 0
@@ -109,7 +111,7 @@ func Update(path string, reports []*search.Report, scope Scope) (Change, error) 
 	if text, err = doc.Bytes(); err != nil {
 		return Change{}, err
 	}
-	return Change{Added: len(added), Removed: len(gone)}, wholefile.Replace(path, text)
+	return Change{Added: len(added), Removed: len(gone), Migrated: migrated}, wholefile.Replace(path, text)
 }
 
 // goneEntries returns the indexes of the entries that a report calls gone.
@@ -129,7 +131,7 @@ func newEntries(existing []search.Known, reports []*search.Report, scope Scope) 
 		for i := range r.Findings {
 			f := &r.Findings[i]
 			covers := func(k search.Known) bool { return k.Covers(f.ID, r.Scenario) }
-			if f.Known != nil || slices.ContainsFunc(existing, covers) || slices.ContainsFunc(added, covers) {
+			if f.Known != nil || f.Doubt != "" || slices.ContainsFunc(existing, covers) || slices.ContainsFunc(added, covers) {
 				continue
 			}
 			k := search.Known{ID: f.ID, Reason: f.Summary(), Budget: r.BudgetFor(f), Depth: r.Depth}

@@ -49,3 +49,8 @@ func (r *Rank) UnmarshalText(text []byte) error {
 	*r = Rank(i)
 	return nil
 }
+
+// Rank returns the rank of a failure that heals in this way.
+func (h Healing) Rank() Rank {
+	return map[Way]Rank{ByItself: UntilResync, AtRestart: UntilRestart, Never: NeverRecovers}[h.Way]
+}

@@ -33,6 +33,8 @@ type Campaign struct {
 	Waivers []oracle.Waiver
 	// Subjects are in the order in which they were added.
 	Subjects []*Subject
+	// Waived holds the IDs that the failures would have which the waivers hide.
+	Waived map[string]bool
 
 	covered  map[unit]bool
 	mistakes map[mistake]*Failure
@@ -58,6 +60,7 @@ type Subject struct {
 	// explained are the symptoms of the mistakes that were found.
 	explained []symptom
 	leads     []*lead
+	wrong     []string // see Wrong
 }
 
 // A task is one history or survey, with what follows from its result.
@@ -75,7 +78,7 @@ const runsPerChain = 15
 // Add adds a subject. It needs only its Target and Fields, because its first history shows the rest.
 func (c *Campaign) Add(target *workload.Subject, host Host) *Subject {
 	if c.covered == nil {
-		c.covered, c.mistakes = map[unit]bool{}, map[mistake]*Failure{}
+		c.covered, c.mistakes, c.Waived = map[unit]bool{}, map[mistake]*Failure{}, map[string]bool{}
 	}
 	s := &Subject{
 		Subject: target, host: host, campaign: c, proposed: map[string]bool{},

@@ -63,6 +63,18 @@ func (s *Subject) investigate(ctx context.Context, h workload.History, r *sim.Re
 	return nil
 }
 
+// noteWaived records the mistakes that a run would show without the waivers.
+func (s *Subject) noteWaived(script *workload.Script, r *sim.Result) {
+	for _, e := range r.NotCompared {
+		if e.Hidden == nil {
+			continue
+		}
+		for _, sym := range s.differencesOf(*e.Hidden) {
+			s.campaign.Waived[s.classify(sym, script).id()] = true
+		}
+	}
+}
+
 // report shrinks a history for one of its symptoms, and passes it to the host unless the mistake is known.
 func (s *Subject) report(ctx context.Context, h workload.History, r *sim.Result, sym symptom) error {
 	// A smaller first value turns a removal into an edit, which would be taken for another mistake.

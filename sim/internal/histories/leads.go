@@ -75,9 +75,11 @@ func (s *Subject) Searched(h workload.History, r *sim.Result) {
 	}
 }
 
-// A lead is a passing history that reaches code which no earlier one did.
+// A lead is a history that reaches code which no earlier one did.
 type lead struct {
 	history workload.History
+	// wrong lists the kinds that end up wrong without any fault.
+	wrong   []string
 	reached []unit
 	score   int
 }
@@ -86,6 +88,33 @@ type lead struct {
 func (s *Subject) follow(h workload.History, script *workload.Script, r *sim.Result) {
 	s.addLead(h, s.responseTo(h, script, r))
 }
+
+// followFailing records a history that fails only in its end state as a lead, if it makes a new type of
+// write. Its other objects can still be compared, so its failure need not hide those that take a fault.
+func (s *Subject) followFailing(h workload.History, script *workload.Script, r *sim.Result) {
+	if len(r.Failed()) > len(r.Violations) || Recreates(r) || len(h.Steps) == 0 {
+		return
+	}
+	l := &lead{history: h, wrong: []string{s.Kind()}}
+	for _, sym := range s.differencesOf(r.Violations...) {
+		if !slices.Contains(l.wrong, sym.kind) {
+			l.wrong = append(l.wrong, sym.kind)
+		}
+	}
+	for _, u := range s.responseTo(h, script, r) {
+		// A passing history with the same code is the better lead, so this one does not mark it as covered.
+		if u.verb != "" && !s.campaign.covered[u] && !slices.ContainsFunc(s.leads, func(other *lead) bool { return slices.Contains(other.reached, u) }) {
+			l.reached, l.score = append(l.reached, u), 1
+		}
+	}
+	if l.score > 0 {
+		s.leads = append(s.leads, l)
+	}
+}
+
+// Wrong returns the kinds that end up wrong without any fault in the history that NextLead returned last.
+// A search cannot compare them.
+func (s *Subject) Wrong() []string { return s.wrong }
 
 func (s *Subject) addLead(h workload.History, units []unit) {
 	l := &lead{history: h}
@@ -112,7 +141,7 @@ func (s *Subject) NextLead(ctx context.Context) (h workload.History, from time.D
 	}
 	best := slices.MaxFunc(s.leads, func(a, b *lead) int { return a.score - b.score })
 	s.leads = slices.DeleteFunc(s.leads, func(l *lead) bool { return l == best })
-	if h = best.history; len(h.Steps) > 1 || len(h.Paths()) > 1 {
+	if h, s.wrong = best.history, best.wrong; best.wrong == nil && (len(h.Steps) > 1 || len(h.Paths()) > 1) {
 		needed := slices.MaxFunc(best.reached, func(a, b unit) int { return a.weight() - b.weight() })
 		h, _, err = s.shrink(ctx, h, nil, maxLeadRuns, func(candidate workload.History, r *sim.Result) bool {
 			return s.skipReason(r) == "" && !r.Red() && slices.Contains(s.responseTo(candidate, candidate.Script(&s.Target), r), needed)

@@ -1,7 +1,6 @@
 package histories
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -26,10 +25,10 @@ type class string
 
 const (
 	recreatesChildren class = "recreates-children"
-	deletionHangs     class = "deletion-hangs"
+	deletionHangs     class = rootcause.DeletionHangs
 	leftAfterDeletion class = "left-after-deletion"
 	notRepaired       class = "not-repaired"
-	needsRestart      class = "needs-restart"
+	needsRestart      class = rootcause.NeedsRestart
 	leftAfterEdit     class = "left-after-edit"
 	missingAfterEdit  class = "missing-after-edit"
 	removalIgnored    class = "removal-ignored"
@@ -116,7 +115,7 @@ func (m mistake) id() string {
 	if m.class == "" {
 		return m.cause.ID()
 	}
-	return rootcause.Cause{Check: string(m.class), Why: fmt.Sprintf("%s %s", m.subject, m.child)}.ID()
+	return rootcause.Mistake{Class: string(m.class), Where: m.subject, What: m.child}.ID()
 }
 
 // describe returns the cause of the mistake's finding, for the named check.
@@ -126,4 +125,11 @@ func (m mistake) describe(name string) rootcause.Cause {
 	}
 	child, _, _ := strings.Cut(m.child, ".") // a trace may add the group
 	return rootcause.Cause{Check: name, Why: strings.NewReplacer("SUBJECT", m.subject, "CHILD", child).Replace(titles[m.class])}
+}
+
+// MissedWork returns the failure of an object that, once created, needs a restart of the operator to get a
+// child of the given kind right.
+func MissedWork(subject, child string) *Failure {
+	m := mistake{class: needsRestart, subject: subject, child: child}
+	return &Failure{ID: m.id(), Cause: m.describe(oracle.RestartChangesNothing)}
 }

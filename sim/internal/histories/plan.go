@@ -111,10 +111,12 @@ func (s *Subject) try(ctx context.Context, h workload.History) (*sim.Result, err
 		return nil, nil
 	}
 	s.Tally.try(h.Changes())
+	s.noteWaived(script, r)
 	if len(symptoms) == 0 {
 		s.follow(h, script, r)
 		return r, nil
 	}
+	s.followFailing(h, script, r)
 	return r, s.investigate(ctx, h, r)
 }
 

@@ -50,15 +50,7 @@ func (s *Subject) symptomsOf(r *sim.Result) (all []symptom) {
 			all = append(all, symptom{check: name, cause: rootcause.FaultFreeCause(FailedCheck(r, name))})
 		}
 	}
-	var differences []symptom
-	for _, v := range r.Violations {
-		for _, d := range v.Differences {
-			differences = append(differences, symptom{
-				check: v.Check, oracle: v.Oracle, kind: d.Object.Kind, field: d.Path(), change: d.Change,
-				derived: d.Change == oracle.Stuck || slices.Contains(derivedKinds, d.Object.Kind) || s.isOwnKind(d.Object.Kind) && d.Field != "" || strings.HasPrefix(d.Field, "status"),
-			})
-		}
-	}
+	differences := s.differencesOf(r.Violations...)
 	// An object that keeps changing or never goes has no end state to compare.
 	if len(all) > 0 {
 		return all[:1]
@@ -73,6 +65,19 @@ func (s *Subject) symptomsOf(r *sim.Result) (all []symptom) {
 		return slices.DeleteFunc(differences, func(d symptom) bool { return d.derived })
 	}
 	return differences[:min(len(differences), 1)]
+}
+
+// differencesOf returns one symptom for each difference of the violations.
+func (s *Subject) differencesOf(violations ...oracle.Violation) (all []symptom) {
+	for _, v := range violations {
+		for _, d := range v.Differences {
+			all = append(all, symptom{
+				check: v.Check, oracle: v.Oracle, kind: d.Object.Kind, field: d.Path(), change: d.Change,
+				derived: d.Change == oracle.Stuck || slices.Contains(derivedKinds, d.Object.Kind) || s.isOwnKind(d.Object.Kind) && d.Field != "" || strings.HasPrefix(d.Field, "status"),
+			})
+		}
+	}
+	return all
 }
 
 // Recreates reports whether the operator creates children again while their owner is being deleted.

@@ -77,7 +77,7 @@ func (c *Checks) Expect(timing Timing) []map[string]any {
 			all = append(all, Entry(o.name))
 		}
 	}
-	if len(c.AtMost) > 0 {
+	if len(c.AtMost) > 0 && (timing.Periodic || !timing.Scheduled) { // a fault makes the run longer, and a schedule then needs more
 		all = append(all, map[string]any{"name": NoMoreThanNeeded, "atMost": c.AtMost})
 	}
 	for _, k := range c.Periodic {

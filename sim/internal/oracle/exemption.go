@@ -4,6 +4,8 @@ package oracle
 type Exemption struct {
 	Oracle string
 	Reason Reason
+	// Hidden is what the oracle would report, if the reason is Waived.
+	Hidden *Violation
 }
 
 // A Reason is a circumstance in which a difference proves nothing.
@@ -31,6 +33,8 @@ const (
 	StuckRollout Reason = "stuck StatefulSet rollout"
 	// Scripted means that the timeline plays another controller, which a fresh run would lack.
 	Scripted Reason = "scripted status"
+	// Waived means that an entry of ignore covers every difference.
+	Waived Reason = "waived"
 	// Unfinished means that the operator is down at the end, or that a run ended early.
 	Unfinished Reason = "unfinished run"
 )

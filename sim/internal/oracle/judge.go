@@ -40,6 +40,8 @@ type Violation struct {
 	Check, Oracle string
 	// Differences are ordered with the most telling first.
 	Differences []Difference
+	// Probe is the restart that corrects the differences, if the oracle is RestartChangesNothing.
+	Probe *Probe
 }
 
 // An Event is a timeline event that was carried out.
@@ -107,14 +109,15 @@ const maxDifferences = 5
 // A judge evaluates one run. It makes further runs only when they are needed, and each once.
 type judge struct {
 	*Case
-	ledger  *ledger
-	history *history
-	end     State
-	claimed []diff              // what the more specific oracles have found, even if it is waived
-	fresh   func() *freshResult // the comparison with the reference runs
-	waited  func() *ledger      // the run, continued for patience; nil if that fails
-	probed  func() *Probe       // the restart after the run; nil if that fails
-	wrote   []string            // the writes of a restart, for the message
+	ledger     *ledger
+	history    *history
+	end        State
+	claimed    []diff              // what the more specific oracles have found, even if it is waived
+	fresh      func() *freshResult // the comparison with the reference runs
+	waited     func() *ledger      // the run, continued for patience; nil if that fails
+	probed     func() *Probe       // the restart after the run; nil if that fails
+	wrote      []string            // the writes of a restart, for the message
+	correction *Probe              // the restart that made those writes
 }
 
 // Evaluate holds a run against the oracles among its checks.
@@ -136,13 +139,15 @@ func Evaluate(c *Case) (v Verdict) {
 			diffs = j.recreations()
 		}
 		if j.claimed = append(j.claimed, diffs...); reason != "" {
-			v.NotCompared = append(v.NotCompared, Exemption{o.name, reason})
+			v.NotCompared = append(v.NotCompared, Exemption{Oracle: o.name, Reason: reason})
 		}
 		for _, listed := range checks {
 			r := check.Result{Name: listed.Name, OK: true, Message: o.holds, At: c.Trace.End, Pos: listed.Pos}
 			if found := present(unwaived(unwaived(diffs, c.Scenario.Given.Ignore), listed.Demand.(*check.Oracle).Ignore)); len(found) > 0 {
 				r.OK, r.Message, r.Symptom = false, j.message(o, found), found[0].Symptom()
-				v.Violations = append(v.Violations, Violation{listed.Name, o.name, found})
+				v.Violations = append(v.Violations, Violation{Check: listed.Name, Oracle: o.name, Differences: found, Probe: j.correction})
+			} else if len(diffs) > 0 {
+				v.NotCompared = append(v.NotCompared, Exemption{o.name, Waived, &Violation{Check: listed.Name, Oracle: o.name, Differences: present(diffs)}})
 			} else if reason != "" {
 				r.Message, r.Vacuous = "not compared: "+string(reason), true
 			}

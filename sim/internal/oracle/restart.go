@@ -54,7 +54,7 @@ func (j *judge) missedWork() ([]diff, Reason) {
 		}
 	}
 	if len(diffs) > 0 {
-		j.wrote = j.describeWrites(probe, diffs)
+		j.wrote, j.correction = j.describeWrites(probe, diffs), probe
 	}
 	return diffs, reason
 }

@@ -23,7 +23,7 @@ const (
 	// Skips means that the reconcile returns or branches here, and so does not reach Request, which a
 	// passing run makes.
 	Skips Act = "skips"
-	// DropsError means that Failed fails here, and the reconcile is not retried.
+	// DropsError means that the error of Failed ends here, and the reconcile is not retried.
 	DropsError Act = "drops-error"
 	// Writes means that the operator makes Request here, which a passing run does not.
 	Writes Act = "writes"
@@ -31,8 +31,11 @@ const (
 	Repeats Act = "repeats"
 	// Leaves means that the object that ends up wrong is written here, by Request, and not corrected later.
 	Leaves Act = "leaves"
-	// IgnoresEvent means that this handler or predicate receives an event and enqueues nothing.
+	// IgnoresEvent means that this function sets up the watches, and that none of them enqueues the key
+	// when the object changes.
 	IgnoresEvent Act = "ignores-event"
+	// Blocks means that the reconcile never returns from this function after it has made Request.
+	Blocks Act = "blocks"
 	// Panics means that the operator panics here.
 	Panics Act = "panics"
 	// IsDenied means that the operator makes Request here, which its roles do not allow.

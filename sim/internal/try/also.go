@@ -1,50 +1,61 @@
 package try
 
 import (
-	"fmt"
 	"reflect"
 	"slices"
-	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/search"
 )
 
-// A finding lists at most this many further fields and triggers.
-const (
-	maxAlsoFields   = 12
-	maxAlsoTriggers = 3
-)
+// maxWays is how many other ways to a bug its finding lists.
+const maxWays = 6
 
-// A trigger is the shrunk schedule of a failure, in words. effect is the type of its first fault, or nil
-// for a delay.
-type trigger struct {
+// A way is what makes a failure worth listing beside the first one of its finding.
+type way struct {
+	check, affects string
+	faulted        bool
+	// effect is the type of the first fault, or nil for a delay.
 	effect reflect.Type
-	text   string
 }
 
-// addTrigger records the trigger of a failure that is merged into g, if its type of fault is new. One symptom
-// can have several causes, and fixing the first then leaves the others.
-func (g *group) addTrigger(f *search.Finding) {
-	if len(f.Schedule) == 0 || len(g.finding.Schedule) == 0 || len(g.alsoTriggers) == maxAlsoTriggers {
+func wayOf(f *search.Finding) way {
+	w := way{check: f.Cause.Check, faulted: len(f.Schedule) > 0}
+	if w.faulted {
+		w.effect = reflect.TypeOf(f.Schedule[0].Effect)
+	}
+	if f.Diagnosis != nil {
+		w.affects = f.Diagnosis.Affects
+	}
+	return w
+}
+
+// addWay records a failure that is merged into g, if its check, its type of fault or what it affects is new.
+func (g *group) addWay(r *search.Report, f *search.Finding) {
+	w := wayOf(f)
+	if g.ways[w] {
 		return
 	}
-	effect := reflect.TypeOf(f.Schedule[0].Effect)
-	if effect != reflect.TypeOf(g.finding.Schedule[0].Effect) && !slices.ContainsFunc(g.alsoTriggers, func(t trigger) bool { return t.effect == effect }) {
-		g.alsoTriggers = append(g.alsoTriggers, trigger{effect, strings.Join(f.Story, ", and ")})
+	if g.ways[w] = true; len(g.others) >= maxWays {
+		g.addFields(w.affects)
+		return
 	}
+	other := search.Way{Scenario: r.Scenario, Check: w.check, Trigger: r.View(f).Trigger}
+	if w.affects != "" {
+		other.Fields = []string{w.affects}
+	}
+	g.others = append(g.others, other)
 }
 
-// also describes the other failures that were merged into g, one line each.
-func (g *group) also() (lines []string) {
-	if fields := g.alsoFields; len(fields) > 0 {
-		text := "also affects " + strings.Join(fields[:min(len(fields), maxAlsoFields)], ", ")
-		if more := len(fields) - maxAlsoFields; more > 0 {
-			text += fmt.Sprintf(" and %d more", more)
+// addFields records further fields that the mistake of g gets wrong.
+func (g *group) addFields(fields ...string) {
+	for _, field := range fields {
+		if field == "" || slices.ContainsFunc(g.others, func(w search.Way) bool { return slices.Contains(w.Fields, field) }) {
+			continue
 		}
-		lines = append(lines, text)
+		i := slices.IndexFunc(g.others, func(w search.Way) bool { return w.Scenario == "" })
+		if i < 0 {
+			i, g.others = len(g.others), append(g.others, search.Way{})
+		}
+		g.others[i].Fields = append(g.others[i].Fields, field)
 	}
-	for _, t := range g.alsoTriggers {
-		lines = append(lines, "also happens when "+t.text)
-	}
-	return lines
 }

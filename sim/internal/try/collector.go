@@ -1,17 +1,15 @@
 package try
 
 import (
-	"regexp"
 	"slices"
-	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/baseline"
 	"github.com/vmreplay/vmreplay/sim/report/page"
 	"github.com/vmreplay/vmreplay/sim/search"
 )
 
-// A collector gathers the reports of a session, and merges failures that have the same cause, the
-// same symptom or the same extra write into one finding.
+// A collector gathers the reports of a session, and merges the failures that have the same ID into one
+// finding.
 type collector struct {
 	baseline []search.Known
 	entries  []*entry
@@ -20,6 +18,10 @@ type collector struct {
 	// entry can be called gone.
 	blocked bool
 	unsaved error
+	// waived holds the IDs of the failures that the project's ignore entries hide.
+	waived map[string]bool
+	// stuck holds, for each scenario whose baseline run was examined, the finding that blames it, or nil.
+	stuck map[string]*group
 }
 
 // An entry is what is known about one scenario.
@@ -34,37 +36,16 @@ type group struct {
 	// first is the scenario of finding, which is the first failure.
 	first   *entry
 	finding search.Finding
-	symptom symptom
 	members []member
-	// alsoFields are the other fields that the same mistake gets wrong.
-	alsoFields []string
-	// alsoTriggers has one trigger for each other type of fault that gives the same failure.
-	alsoTriggers []trigger
+	// others are the other ways to the finding, and ways tells them apart.
+	others []search.Way
+	ways   map[way]bool
 	// asWritten holds the run of a finding that needed no search, for the report files.
 	asWritten []page.Run
 }
 
 // A member is a failure as a baseline entry names it.
 type member struct{ id, scenario string }
-
-// A symptom identifies what a user would see, independently of the fault that caused it.
-type symptom struct{ check, message string }
-
-// volatile matches what differs between two runs with the same symptom: generated name suffixes,
-// times and counts.
-var volatile = regexp.MustCompile(`-[bcdfghjklmnpqrstvwxz2456789]{5}\b|[\d.]+(ms|s|m)?\b`)
-
-// symptomOf fingerprints the first sentence of a check's message, including its indented
-// continuation lines. It does not depend on the wording.
-func symptomOf(check, message string) symptom {
-	lines := strings.Split(message, "\n")
-	end := 1
-	for end < len(lines) && strings.HasPrefix(lines[end], "  ") {
-		end++
-	}
-	sentence := strings.Join(strings.Fields(strings.Join(lines[:end], " ")), " ")
-	return symptom{check, volatile.ReplaceAllString(sentence, "")}
-}
 
 // entry returns the entry of r's scenario. If there is none yet, r becomes its report.
 func (c *collector) entry(r *search.Report) *entry {
@@ -93,8 +74,14 @@ func (c *collector) searched(r *search.Report) {
 	e := c.entry(r)
 	e.report = r
 	for _, g := range c.groups {
-		if i := slices.IndexFunc(r.Findings, func(f search.Finding) bool { return f.ID == g.finding.ID }); g.first == e && i >= 0 {
-			g.finding.Runs = r.Findings[i].Runs
+		runs := 0
+		for i := range r.Findings {
+			if r.Findings[i].ID == g.finding.ID {
+				runs += r.Findings[i].Runs
+			}
+		}
+		if g.first == e && runs > 0 {
+			g.finding.Runs = runs
 		}
 	}
 }
@@ -104,7 +91,7 @@ func (c *collector) failedAsWritten(r *search.Report, f *search.Finding, runs []
 	e := c.entry(r)
 	e.report.Schedules.Red = 1
 	for _, g := range c.groups {
-		if g.first == e && g.finding.ID == f.ID {
+		if g.first == e && g.finding.ID == f.ID && len(g.asWritten) == 0 && len(g.finding.Schedule) == len(f.Schedule) {
 			g.asWritten = runs
 		}
 	}
@@ -115,7 +102,7 @@ func (c *collector) failedAsWritten(r *search.Report, f *search.Finding, runs []
 func (c *collector) repeats(r *search.Report, cause search.Cause) bool {
 	id := cause.ID()
 	g := c.withID(id)
-	if g == nil || cause == (search.Cause{Check: cause.Check}) || g.first == c.entry(r) && g.finding.ID == id {
+	if g == nil || cause == (search.Cause{Check: cause.Check}) || g.first == c.entry(r) && g.finding.Cause.ID() == id {
 		return false
 	}
 	c.join(g, member{id, r.Scenario})
@@ -131,29 +118,25 @@ func (c *collector) withID(id string) *group {
 	return nil
 }
 
-// add records a failure as m. It returns its group, and whether that is new.
+// add records a failure as m. It returns its group, and whether that is new. Former IDs do not merge
+// failures, because unrelated mistakes share some. Only a file that was saved earlier is known by such an ID.
 func (c *collector) add(r *search.Report, f *search.Finding, m member) (g *group, isNew bool) {
-	e, seen := c.entry(r), symptomOf(f.Cause.Check, f.Message)
+	e := c.entry(r)
 	i := slices.IndexFunc(c.groups, func(g *group) bool {
-		// A failure that needs no fault is never the same bug as one that does.
-		return g.symptom == seen && (len(g.finding.Schedule) == 0) == (len(f.Schedule) == 0) || sameWrite(&g.finding, f) || slices.ContainsFunc(g.members, func(other member) bool { return other == m || other.id == m.id && !baseline.NamesCheckOnly(f) })
+		same := func(other member) bool { return other == m || other.id == m.id && !baseline.NamesCheckOnly(f) }
+		return (g.finding.ID == m.id || f.File != "") && slices.ContainsFunc(g.members, same)
 	})
 	if isNew = i < 0; isNew {
-		i, c.groups = len(c.groups), append(c.groups, &group{first: e, finding: *f, symptom: seen})
+		i, c.groups = len(c.groups), append(c.groups, &group{first: e, finding: *f, ways: map[way]bool{wayOf(f): true}})
 	}
 	g = c.groups[i]
-	g.addTrigger(f)
+	g.addWay(r, f)
 	c.join(g, m)
-	f.Known = g.finding.Known
-	return g, isNew
-}
-
-// sameWrite reports whether two failures come from the same extra write in the source code.
-func sameWrite(a, b *search.Finding) bool {
-	extra := func(f *search.Finding) bool {
-		return f.Cause.Difference != nil && !f.Cause.Difference.Omitted && len(f.Code) > 0
+	for _, id := range f.FormerIDs {
+		c.join(g, member{id, m.scenario})
 	}
-	return extra(a) && extra(b) && a.Cause.Check == b.Cause.Check && slices.Equal(a.Code[0].At, b.Code[0].At)
+	f.Known, f.Diagnosis, g.finding.Diagnosis = g.finding.Known, nil, nil
+	return g, isNew
 }
 
 // join adds a member to a group. A finding is known if the baseline accepts any of its members.
@@ -177,7 +160,7 @@ func (c *collector) withFindings(e *entry, include func(*group) bool) *search.Re
 	for _, g := range c.groups {
 		if g.first == e && include(g) {
 			f := g.finding
-			f.Notes = slices.Concat(f.Notes, g.also())
+			f.Also, f.FormerIDs = g.others, g.formerIDs()
 			r.Findings = append(r.Findings, f)
 		}
 	}
@@ -192,12 +175,27 @@ func (c *collector) reports(everyScenario bool) []*search.Report {
 		reports = append(reports, c.withFindings(e, func(*group) bool { return true }))
 	}
 	for _, k := range c.baseline {
-		found := slices.ContainsFunc(c.groups, func(g *group) bool {
-			return slices.ContainsFunc(g.members, func(m member) bool { return k.Covers(m.id, m.scenario) })
-		})
-		if !found && !c.blocked && (everyScenario || k.Scenario != "") {
+		if !c.found(k) && !c.blocked && !c.waived[k.ID] && (everyScenario || k.Scenario != "") {
 			baseline.MarkUnfound(k, slices.DeleteFunc(slices.Clone(reports), func(r *search.Report) bool { return !k.Covers(k.ID, r.Scenario) }))
 		}
 	}
 	return reports
+}
+
+// found reports whether a baseline entry accepts some failure.
+func (c *collector) found(k search.Known) bool {
+	return slices.ContainsFunc(c.groups, func(g *group) bool {
+		return slices.ContainsFunc(g.members, func(m member) bool { return k.Covers(m.id, m.scenario) })
+	})
+}
+
+// formerIDs returns the other IDs of the group's failures, sorted.
+func (g *group) formerIDs() (ids []string) {
+	for _, m := range g.members {
+		if m.id != g.finding.ID {
+			ids = append(ids, m.id)
+		}
+	}
+	slices.Sort(ids)
+	return slices.Compact(ids)
 }

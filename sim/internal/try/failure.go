@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
@@ -54,11 +55,21 @@ func (s *session) faultFreeFailure(sc *workload.Scenario, r *sim.Result, heals f
 			continue
 		}
 		f := faultFreeFinding(r, &c, sc.Sample.Process())
-		f.Story, f.Notes, f.Healing = triggerOf(sc), s.assumptions(sc), heals(c.Name)
+		if c.Name == oracle.SameEnd && sc.Like != nil {
+			if blamed, err := s.blameBaseline(sc.Like, about, f); err != nil {
+				return false, err
+			} else if blamed {
+				continue
+			}
+			if passing, _ := s.runDetailed(sc.Like); passing != nil && !passing.Red() {
+				diagnoseFailure(f, rootcause.Failure{Check: &c, Passing: passing})
+			}
+		}
+		f.Story, f.Notes, f.Healing = triggerOf(sc), s.guessNotes(sc, r), heals(c.Name)
 		if c.Name == oracle.NoMoreThanNeeded {
 			f.Why = append([]string{"With a cache that never lags behind its own writes, the operator stays within this bound."}, f.Why...)
 		}
-		if err := s.record(about, f, func(string) ([]byte, error) { return standalone(r, about.SavedName(f)) }, nil); err != nil {
+		if err := s.collect(about, f, func(string) ([]byte, error) { return standalone(r, about.SavedName(f)) }, nil); err != nil {
 			return false, err
 		}
 		s.findings.failedAsWritten(about, f, s.pageRuns(r))
@@ -100,7 +111,8 @@ func faultFreeFinding(r *sim.Result, c *check.Result, processes ...string) *sear
 		Cause: search.FaultFreeCause(c), Runs: 1, Message: withoutHarness(c.Message), Until: r.Story.Until.String(),
 		Schedule: fault.Schedule{}, Story: []string{}, Why: []string{}, Code: search.Code{},
 	}
-	f.ID, f.Account = f.Cause.ID(), search.AccountOf(r, c)
+	f.Account, f.Diagnosis = search.AccountOf(r, c), &search.Diagnosis{Run: r}
+	diagnoseFailure(f, rootcause.Failure{Check: c})
 	if c.Name != check.TimelineHappens { // otherwise the user's action failed, not the operator's code
 		under := map[string]bool{}
 		for _, p := range processes {
@@ -165,7 +177,8 @@ func (s *session) inconclusive(about *search.Report, r *sim.Result) {
 }
 
 func (s *session) announceInconclusive(r *search.Report, n *search.NoVerdict) {
-	if s.firstTime(symptomOf(n.Status, n.Detail)) {
+	what, _, _ := strings.Cut(rootcause.Normalize(n.Detail), "\n")
+	if s.firstTime([2]string{n.Status, strings.Join(strings.FieldsFunc(what, func(r rune) bool { return !unicode.IsLetter(r) }), " ")}) {
 		s.OnFinding(r.NoVerdictText(n))
 	}
 }

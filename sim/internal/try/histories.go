@@ -9,9 +9,11 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/healing"
 	"github.com/vmreplay/vmreplay/sim/internal/histories"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/rootcause"
 	"github.com/vmreplay/vmreplay/sim/internal/values"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/search"
@@ -49,8 +51,9 @@ type kindHistories struct {
 	*histories.Subject
 	// plain is the scenario that only creates the sample.
 	plain      *workload.Scenario
-	plainSteps int // the length of its run
-	leads      int // how many histories were searched for faults
+	plainSteps int           // the length of its run
+	leads      int           // how many histories were searched for faults
+	typical    *engine.Trace // see typicalRun
 }
 
 // planHistories prepares the histories of the samples whose plain scenarios pass the general checks, and
@@ -84,7 +87,7 @@ func (s *session) runHistories(budget int) error {
 		h.limit = s.Search.Histories
 	}
 	err := h.campaign.Run(s.ctx, h.limit)
-	h.frozen = true
+	h.frozen, s.findings.waived = true, h.campaign.Waived
 	return err
 }
 
@@ -124,6 +127,9 @@ func (k *kindHistories) searchLead(ctx context.Context) error {
 	if ok, err := k.learn(sc); !ok || err != nil {
 		return err
 	}
+	for _, kind := range k.Wrong() {
+		sc.Checks.FinalState = oracle.WithoutWaived(sc.Checks.FinalState, []oracle.Waiver{{Kind: kind}})
+	}
 	return k.searchGenerated(min(k.budget, quickBudget), sc)
 }
 
@@ -160,7 +166,7 @@ func (k *kindHistories) runOnce(sc *workload.Scenario) (r *sim.Result, again boo
 	}
 	defer p.Close()
 	c := &p.Cases[0]
-	o, missing := c.Options(1), missingCRDs{source: c}
+	o, missing := c.Options(k.searcher.Seed), missingCRDs{source: c}
 	o.Definition, o.Grants, o.References = missing.find, k.UnusedPermissions, k.history.references
 	o.Limits.Steps = k.expectedSteps(&sc.History)
 	r = sim.Run(k.Search.T, c.Scenario, c.Variant, o)
@@ -208,7 +214,7 @@ func (k *kindHistories) Found(failure *histories.Failure) error {
 	defer p.Close()
 	c, about := &p.Cases[0], k.newReport(sc)
 	about.Budget = max((k.history.limit+historiesPerSchedule-1)/historiesPerSchedule, 1) // a baseline entry needs the budget that runs this history
-	o := k.Search.Reports.Options(c.Options(1))
+	o := k.Search.Reports.Options(c.Options(k.searcher.Seed))
 	o.Exchanges, o.References = true, k.history.references
 	r := sim.Judge(k.Search.T, c.Scenario, c.Variant, o)
 	failed := histories.FailedCheck(r, failure.Cause.Check)
@@ -223,9 +229,12 @@ func (k *kindHistories) Found(failure *histories.Failure) error {
 		k.distrusted[sc.Sample] = true
 	}
 	f := faultFreeFinding(r, failed, sc.Sample.Process())
-	f.ID, f.Cause, f.Story, f.Notes = failure.ID, failure.Cause, triggerOf(sc), sampleAssumptions(sc)
-	if !failure.Evident {
-		f.Notes = append(f.Notes, k.peerAssumptions()...)
+	if len(r.Violations) > 0 && !histories.Recreates(r) {
+		diagnoseFailure(f, rootcause.Failure{Check: failed, Typical: k.typicalRun()})
+	}
+	f.Cause, f.Story, f.Notes = failure.Cause, triggerOf(sc), sampleNotes(sc.Sample)
+	if identify(f, failure.ID); !failure.Evident {
+		f.Notes = k.guessNotes(sc, r)
 	}
 	if d := firstDenial(r); d != nil && k.allow(d) {
 		f.Message, f.Notes = d.Text(), append(f.Notes, k.grantedNote())
@@ -236,17 +245,27 @@ func (k *kindHistories) Found(failure *histories.Failure) error {
 	if failed.Name == oracle.Repairs && f.Healing.Way == healing.AtRestart {
 		f.Why = append([]string{"A restart restores it, so its events requeue nothing: a watch such as Owns is probably missing."}, f.Why...)
 	}
-	if err := k.record(about, f, func(string) ([]byte, error) { return standalone(r, about.SavedName(f)) }, nil); err != nil {
+	if err := k.collect(about, f, func(string) ([]byte, error) { return standalone(r, about.SavedName(f)) }, nil); err != nil {
 		return err
 	}
 	k.findings.failedAsWritten(about, f, k.pageRuns(r))
 	return nil
 }
 
+// typicalRun returns the run of the plain scenario with call stacks, or nil.
+func (k *kindHistories) typicalRun() *engine.Trace {
+	if k.typical == nil {
+		if r, _ := k.runDetailed(k.plain); r != nil {
+			k.typical = r.Trace
+		}
+	}
+	return k.typical
+}
+
 // Repeated implements histories.Host.
 func (k *kindHistories) Repeated(failure *histories.Failure) {
 	if g := k.findings.withID(failure.ID); g != nil {
-		g.alsoFields = failure.Fields
+		g.addFields(failure.Fields...)
 	}
 }
 
@@ -256,6 +275,7 @@ func (s *session) reportHistories() {
 		line, details := k.Summary()
 		s.notify(Histories, line, details...)
 	}
+	s.reportWaivers()
 }
 
 // windowsOf returns the part of a scenario that the search injects faults into, or nil for all of it.

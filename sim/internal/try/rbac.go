@@ -112,11 +112,11 @@ func (s *session) grantDenied(sc *workload.Scenario, c *plan.Case, seed uint64, 
 		return true, nil
 	}
 	failed := r.Checks[slices.IndexFunc(r.Checks, func(c check.Result) bool { return c.Name == check.NoForbidden })]
-	failed.Message = d.Text() // each of the other denials becomes a finding of its own
+	failed.Message = d.Text() // the other denials follow, one by one
 	about, f := s.newReport(sc), faultFreeFinding(r, &failed, d.Process)
-	f.Story, f.Notes = triggerOf(sc), s.assumptions(sc)
+	f.Story, f.Notes = triggerOf(sc), sampleNotes(sc.Sample)
 	f.Notes = append(f.Notes, s.grantedNote())
-	if err := s.record(about, f, func(string) ([]byte, error) { return standalone(r, about.SavedName(f)) }, nil); err != nil {
+	if err := s.collect(about, f, func(string) ([]byte, error) { return standalone(r, about.SavedName(f)) }, nil); err != nil {
 		return false, err
 	}
 	s.findings.failedAsWritten(about, f, s.pageRuns(r))

@@ -41,12 +41,17 @@ func (s *session) search(selection plan.Selection, path string, about *search.Re
 	e.Options.Ran, s.coverage.own = s.coverBlocks, s.coverage.own || sc == nil
 	e.Options.Known = func(c *search.Cause) bool { return s.findings.repeats(about, *c) }
 	e.Save = func(running *search.Search, start *explore.Start, f *search.Finding) error {
-		if sc != nil {
-			if f.Notes = s.assumptions(sc); sc.Generated {
-				f.Story = append(triggerOf(sc), f.Story...)
-			}
+		identify(f, f.ID)
+		if blamed, err := s.blameBaseline(sc, about, f); blamed || err != nil {
+			return err
 		}
-		return s.record(about, f, func(path string) ([]byte, error) { return running.Render(f, start.Source, path) }, running.Verify)
+		if sc != nil && f.Diagnosis != nil {
+			f.Notes = s.guessNotes(sc, f.Diagnosis.Run)
+		}
+		if sc != nil && sc.Generated {
+			f.Story = append(triggerOf(sc), f.Story...)
+		}
+		return s.collect(about, f, func(path string) ([]byte, error) { return running.Render(f, start.Source, path) }, running.Verify)
 	}
 	starts, done, err := e.Starts([]string{path})
 	if err != nil {
@@ -84,7 +89,7 @@ func (s *session) faultFreeReport(name, path string) *search.Report {
 	none := []string{}
 	return &search.Report{
 		Scenario: name, Path: path, Variant: tree.None, Module: sim.SeenFrom(".", cmp.Or(discover.ModuleOf(filepath.Join(s.operator.Dir, s.operator.Programs[0].Dir)), s.operator.Dir)),
-		Seed: 1, Budget: 1, Depth: 1, Bound: explore.OperatorBound.String(), Shards: []int{1}, Of: 1,
+		Seed: s.searcher.Seed, Budget: 1, Depth: 1, Bound: explore.OperatorBound.String(), Shards: []int{1}, Of: 1,
 		Schedules: search.Counts{Written: 1}, PCT: search.PCT{Depth: 1}, NeverApplied: none, NoVerdict: []search.NoVerdict{},
 		Coverage: search.Coverage{PerturbedPoints: none, Decisions: none, Rules: none, States: none, Judged: none, NeverJudged: none, NeverReached: none},
 	}
@@ -98,31 +103,4 @@ func (s *session) pageRuns(r *sim.Result) []page.Run {
 	run := s.Search.Reports.Run(r)
 	run.Replay = "" // it would name a temporary file
 	return []page.Run{run}
-}
-
-// assumptions returns the guesses that a scenario's findings depend on.
-func (s *session) assumptions(sc *workload.Scenario) []string {
-	return append(sampleAssumptions(sc), s.peerAssumptions()...)
-}
-
-// sampleAssumptions says how a scenario's sample differs from those of the repository.
-func sampleAssumptions(sc *workload.Scenario) (notes []string) {
-	switch kind := sc.Sample.GetKind(); {
-	case sc.Sample.Synthesized:
-		notes = append(notes, "the "+kind+" is synthesized, because the repository has no sample")
-	case sc.Sample.Base != nil:
-		notes = append(notes, "the "+kind+" is a sample with "+sc.Sample.ReferenceField+" added")
-	}
-	return notes
-}
-
-// peerAssumptions says how what the operator calls differs from the real thing.
-func (s *session) peerAssumptions() (notes []string) {
-	if s.unanswered {
-		notes = append(notes, "something that the operator calls is missing (see above), which may be the reason")
-	}
-	if len(s.operator.Stubs) > 0 {
-		notes = append(notes, "something that the operator calls gives empty answers (see above), which may be the reason")
-	}
-	return notes
 }

@@ -1,0 +1,61 @@
+package baseline
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/vmreplay/vmreplay/sim/search"
+)
+
+func TestUpdateReplacesFormerIDs(t *testing.T) {
+	const header = "apiVersion: vmreplay/v1alpha1\nkind: Baseline\ncauses:\n"
+	const before = header + `  # ticket 7
+  - id: "0000000a" # seen in May
+    reason: a race
+    owner: storage
+  # ticket 8
+  - id: "0000000b"
+    reason: the same race
+    owner: network
+  - id: "0000000c"
+    reason: two bugs
+  - id: "0000000d"
+    reason: not found
+`
+	const after = header + `  # ticket 7
+  # ticket 8
+  - id: "00000001" # seen in May
+    reason: a race; the same race
+    owner: storage, network
+  - id: "00000002"
+    reason: two bugs
+  - id: "0000000d"
+    reason: not found
+  - id: "00000003"
+    reason: two bugs
+`
+	path := filepath.Join(t.TempDir(), "baseline.yaml")
+	if err := os.WriteFile(path, []byte(before), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	known, err := Open(path, false)
+	if err != nil {
+		t.Fatal(err)
+	}
+	reports := []*search.Report{{Scenario: "a", Findings: []search.Finding{
+		{ID: "00000001", FormerIDs: []string{"0000000a", "0000000b"}, Known: &known[0]},
+		{ID: "00000002", FormerIDs: []string{"0000000c"}, Known: &known[2]},
+		{ID: "00000003", FormerIDs: []string{"0000000c"}, Known: &known[2]},
+		{ID: "00000004", Doubt: "sidecar"},
+	}}}
+	for _, want := range []Change{{Migrated: 3}, {}} {
+		change, err := Update(path, reports, AllScenarios)
+		text, _ := os.ReadFile(path)
+		if diff := cmp.Diff(after, string(text)); diff != "" || err != nil || change != want {
+			t.Errorf("got %+v and the error %v, want %+v (-want +got):\n%s", change, err, want, diff)
+		}
+	}
+}

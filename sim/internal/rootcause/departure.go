@@ -1,0 +1,147 @@
+package rootcause
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+)
+
+// A departure is the place at which a reconcile leaves the path to a write.
+type departure struct {
+	// at is the return statement, or else the block that the reconcile does not enter.
+	at *engine.Waypoint
+	// guard is the block whose condition decides. It is nil for a return statement outside any block.
+	guard *engine.Waypoint
+}
+
+// mistake identifies a departure by its function and the text of its condition.
+func (d *departure) mistake() Mistake {
+	m := Mistake{Class: classDecides, Where: frameAt(d.at).name()}
+	if d.guard != nil {
+		m.What = d.guard.Condition
+	}
+	return m
+}
+
+// doesNothing reports whether the departure is a short block that only returns without an error. A longer
+// one may be another way to do the work.
+func (d *departure) doesNothing() bool {
+	const lines = 3
+	return d.at.Kind == engine.ReturnsNil && d.guard != nil && d.guard.End-d.guard.Line <= lines
+}
+
+// lastReconcileOf returns the visits from the last start of a reconciler on, or nil if it never starts.
+func lastReconcileOf(reconciler frame, visits []visit) []visit {
+	for i, v := range slices.Backward(visits) {
+		if v.Kind == engine.EntersFunction && reconciler.has(v.Waypoint) {
+			return visits[i:]
+		}
+	}
+	return nil
+}
+
+// departure follows a reconcile along the call stack of a write that it does not make, from the outside
+// in. It returns nil if no statement is seen to keep the reconcile from the write.
+func (p *program) departure(reconcile []visit, write []frame) *departure {
+	for _, f := range slices.Backward(p.reconcile(write)) {
+		last := lastIndex(reconcile, func(v visit) bool { return f.has(v.Waypoint) })
+		if last < 0 {
+			return nil
+		}
+		if v := reconcile[last]; isReturn(v.Waypoint) && v.End < f.line {
+			return p.origin(reconcile, last)
+		}
+		for _, block := range p.places[f.file] { // outer blocks ran first
+			if f.has(block) && encloses(block, f.line) && !slices.ContainsFunc(reconcile, func(v visit) bool { return *v.Waypoint == *block }) {
+				return &departure{at: block, guard: block}
+			}
+		}
+	}
+	return nil
+}
+
+// origin returns the departure of the return statement reconcile[i]. If that only passes on what a
+// called function decided, it returns the departure in that function.
+func (p *program) origin(reconcile []visit, i int) *departure {
+	d := &departure{at: reconcile[i].Waypoint}
+	guard := p.guardOf(reconcile, i)
+	if guard < 0 {
+		return d
+	}
+	d.guard = reconcile[guard].Waypoint
+	if guard == 0 {
+		return d
+	}
+	callee := reconcile[guard-1].Waypoint
+	inCallee := func(f frame) bool { return f.has(callee) }
+	if !isReturn(callee) || frameAt(d.at).has(callee) || p.guardOf(reconcile, guard-1) < 0 {
+		return d
+	}
+	failed := callee.Kind == engine.ReturnsValue && d.at.Kind == engine.ReturnsValue && strings.HasSuffix(d.guard.Condition, "err != nil")
+	works := p.writesIn(inCallee) && !p.writesIn(func(f frame) bool { return inCallee(f) && f.line < callee.Line }) // it gives up before its work
+	if failed && !p.writesIn(inCallee) || works {
+		return p.origin(reconcile, guard-1)
+	}
+	return d
+}
+
+// guardOf returns the index of the block that leads to the return statement visits[i], or -1. That is the
+// outermost block around it without a write, or else the innermost.
+func (p *program) guardOf(visits []visit, i int) int {
+	guard, returns := -1, frameAt(visits[i].Waypoint)
+	for j, v := range slices.Backward(visits[:i]) {
+		switch {
+		case !returns.has(v.Waypoint):
+		case v.Kind == engine.EntersFunction:
+			return guard
+		case !encloses(v.Waypoint, returns.line):
+		case guard < 0 || !p.writesIn(func(f frame) bool { return f.has(v.Waypoint) && encloses(v.Waypoint, f.line) }):
+			guard = j
+		}
+	}
+	return guard
+}
+
+// handling returns the place at which a reconcile drops the error of a failed request. after holds the
+// visits that follow the response. That place is the first return without an error from one of the
+// request's callers, or else the last block that the reconcile enters and does not return from.
+func (p *program) handling(after []visit, request []frame) *departure {
+	var last *departure
+	for i, v := range after {
+		switch calls := slices.ContainsFunc(request, func(f frame) bool { return f.has(v.Waypoint) }); {
+		case v.Kind == engine.ReturnsNil && calls && p.guardOf(after, i) >= 0:
+			return &departure{at: v.Waypoint, guard: after[p.guardOf(after, i)].Waypoint}
+		case v.Kind != engine.EntersBlock || !strings.Contains(strings.ToLower(v.Condition), "err"):
+		case !slices.ContainsFunc(after[i:], func(next visit) bool {
+			return next.Kind == engine.ReturnsValue && frameAt(v.Waypoint).has(next.Waypoint) && encloses(v.Waypoint, next.Line)
+		}):
+			if last == nil || !encloses(last.at, v.Line) {
+				last = &departure{at: v.Waypoint, guard: v.Waypoint}
+			}
+		}
+	}
+	return last
+}
+
+// blockedIn returns the frame of a request's stack in which a reconcile blocks after that request. ok is
+// false if the reconciler returns.
+func blockedIn(reconcile []visit, request []frame) (f frame, ok bool) {
+	returns := func(f frame) bool {
+		last := lastIndex(reconcile, func(v visit) bool { return f.has(v.Waypoint) })
+		return last < 0 || isReturn(reconcile[last].Waypoint)
+	}
+	if len(request) == 0 || returns(request[len(request)-1]) {
+		return f, false
+	}
+	return request[slices.IndexFunc(request, func(f frame) bool { return !returns(f) })], true
+}
+
+func lastIndex[T any](list []T, is func(T) bool) int {
+	for i, item := range slices.Backward(list) {
+		if is(item) {
+			return i
+		}
+	}
+	return -1
+}

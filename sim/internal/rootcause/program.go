@@ -1,0 +1,237 @@
+package rootcause
+
+import (
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+)
+
+// A frame is one position of a call stack.
+type frame struct {
+	file     string
+	line     int
+	function string
+	// start is the first line of the innermost function or closure, or 0 if the code is not instrumented.
+	start int
+}
+
+// parseFrame reads a position of the form "file:line function".
+func parseFrame(at string) frame {
+	where, _, _ := strings.Cut(at, " ")
+	file, number, _ := strings.Cut(where, ":")
+	line, _ := strconv.Atoi(number) // the file is of use without a line
+	return frame{file: file, line: line, function: functionOf(at)}
+}
+
+func frameAt(w *engine.Waypoint) frame { return frame{w.File, w.Line, w.Function, w.Start} }
+
+// name identifies the frame's function. It stays the same when code moves within its package.
+func (f frame) name() string { return strings.TrimSpace(path.Dir(f.file) + " " + f.function) }
+
+// has reports whether a waypoint is in the frame's function, and not in a closure of it.
+func (f frame) has(w *engine.Waypoint) bool { return f.start == w.Start && f.file == w.File }
+
+func (f frame) mark(act Act) Mark {
+	if f.file == "" {
+		return Mark{}
+	}
+	return Mark{File: f.file, Line: f.line, Function: f.function, Act: act}
+}
+
+// A visit is the passing of a waypoint, at a time and after a number of steps.
+type visit struct {
+	*engine.Waypoint
+	at    time.Duration
+	after int
+}
+
+// A program is what some traced runs show of the code under test.
+type program struct {
+	processes map[string]bool
+	// places holds the functions and blocks that ran, by file.
+	places map[string][]*engine.Waypoint
+	// requests holds the types of request that each position has led to, and writes the positions that
+	// have led to a write.
+	requests map[frame]map[string]bool
+	writes   map[frame]bool
+	// recurs holds the functions that start after the first write, and waits those that wait for work
+	// when they have started. The key is the position of the function.
+	recurs, waits map[frame]bool
+	frames        map[string]frame
+}
+
+// newProgram collects what the traces show of the named processes. A trace may be nil.
+func newProgram(processes map[string]bool, traces ...*engine.Trace) *program {
+	p := &program{
+		processes: processes, places: map[string][]*engine.Waypoint{}, requests: map[frame]map[string]bool{},
+		writes: map[frame]bool{}, recurs: map[frame]bool{}, waits: map[frame]bool{}, frames: map[string]frame{},
+	}
+	traces = slices.DeleteFunc(traces, func(t *engine.Trace) bool { return t == nil })
+	known := map[engine.Waypoint]bool{}
+	for _, t := range traces {
+		p.addPath(t, known)
+	}
+	for _, t := range traces {
+		for i := range t.Steps {
+			s := &t.Steps[i]
+			for _, f := range p.stack(s) {
+				if p.requests[f] == nil {
+					p.requests[f] = map[string]bool{}
+				}
+				p.requests[f][s.Point.Kind] = true
+				p.writes[f] = p.writes[f] || p.isWrite(s)
+			}
+		}
+	}
+	return p
+}
+
+func (p *program) addPath(t *engine.Trace, known map[engine.Waypoint]bool) {
+	first, raised := len(t.Steps), map[time.Duration]bool{}
+	for i := range t.Steps {
+		if s := &t.Steps[i]; p.isRequest(s) {
+			if raised[s.Raised] = true; p.isWrite(s) {
+				first = min(first, i)
+			}
+		}
+	}
+	for _, r := range t.Ran {
+		for i, w := range r.Path {
+			if w.Kind != engine.EntersFunction && w.Kind != engine.EntersBlock {
+				continue
+			}
+			if !known[*w] {
+				known[*w], p.places[w.File] = true, append(p.places[w.File], w)
+			}
+			if f := frameAt(w); w.Kind == engine.EntersFunction {
+				p.recurs[f] = p.recurs[f] || r.After > first
+				p.waits[f] = p.waits[f] || i == len(r.Path)-1 && !raised[r.At]
+			}
+		}
+	}
+}
+
+// isRequest reports whether a step is a request or call that the program's own code made, other than a
+// watch or a heartbeat.
+func (p *program) isRequest(s *engine.Step) bool {
+	return p.processes[s.Point.Process] && s.Exchange != nil && len(s.Exchange.Callers) > 0 && s.Point.Verb != "watch" && !isHeartbeatStep(s)
+}
+
+// isWrite reports whether a step is such a request, and asks to change an object.
+func (p *program) isWrite(s *engine.Step) bool {
+	return p.isRequest(s) && slices.Contains([]string{"create", "update", "patch", "delete", "deletecollection"}, s.Point.Requested().Verb)
+}
+
+// stack returns the call stack of a step, innermost first. If some of it is instrumented, it leaves out
+// the rest, such as a generated client.
+func (p *program) stack(s *engine.Step) []frame {
+	if s.Exchange == nil || !p.processes[s.Point.Process] {
+		return nil
+	}
+	return p.resolve(s.Exchange.Callers)
+}
+
+func (p *program) resolve(callers []string) []frame {
+	all := make([]frame, len(callers))
+	for i, at := range callers {
+		f, known := p.frames[at]
+		if !known {
+			f = parseFrame(at)
+			for _, w := range p.places[f.file] {
+				if w.Kind == engine.EntersFunction && w.Line <= f.line && f.line <= w.End && w.Line > f.start && (w.Line < f.line || f.start == 0 || isClosure(at)) {
+					f.start, f.function = w.Start, w.Function
+				}
+			}
+			p.frames[at] = f
+		}
+		all[i] = f
+	}
+	if slices.ContainsFunc(all, func(f frame) bool { return f.start > 0 }) {
+		return slices.DeleteFunc(all, func(f frame) bool { return f.start == 0 })
+	}
+	return all
+}
+
+// isClosure reports whether a position is in a function literal.
+func isClosure(at string) bool {
+	_, name, _ := strings.Cut(at, " ")
+	return strings.Contains(name, ".func")
+}
+
+// isHelper reports whether a position makes requests for several kinds.
+func (p *program) isHelper(f frame) bool { return len(p.requests[f]) > 1 }
+
+// site returns the innermost frame of a stack that is not in a shared helper: the code that asks for the
+// request.
+func (p *program) site(stack []frame) frame {
+	if len(stack) == 0 {
+		return frame{}
+	}
+	return stack[max(0, slices.IndexFunc(stack, func(f frame) bool { return !p.isHelper(f) }))]
+}
+
+// reconcile returns the part of a stack that belongs to one reconcile. It drops the loops around it.
+func (p *program) reconcile(stack []frame) []frame {
+	for i, f := range slices.Backward(stack) {
+		if f.line = f.start; p.recurs[f] && !p.waits[f] {
+			return stack[:i+1]
+		}
+	}
+	return stack
+}
+
+// reconciler returns the frame of the function with which the reconcile of a stack begins.
+func (p *program) reconciler(stack []frame) frame {
+	if stack = p.reconcile(stack); len(stack) == 0 {
+		return frame{}
+	}
+	return stack[len(stack)-1]
+}
+
+// writesIn reports whether the program has written from a position for which is returns true.
+func (p *program) writesIn(is func(frame) bool) bool {
+	for f, writes := range p.writes {
+		if writes && is(f) {
+			return true
+		}
+	}
+	return false
+}
+
+// setup returns the function that registers a reconciler, going by kubebuilder's convention for its name.
+func (p *program) setup(reconciler frame) frame {
+	receiver, _, isMethod := strings.Cut(reconciler.function, ".")
+	for _, w := range p.places[reconciler.file] {
+		if isMethod && w.Kind == engine.EntersFunction && strings.HasPrefix(w.Function, receiver+".Setup") {
+			return frameAt(w)
+		}
+	}
+	return frame{}
+}
+
+// visits returns the waypoints that the processes passed in a run up to a time, in order.
+func (p *program) visits(t *engine.Trace, until time.Duration) (all []visit) {
+	for _, r := range t.Ran {
+		if r.At <= until && (r.Process == "" || p.processes[r.Process]) {
+			for _, w := range r.Path {
+				all = append(all, visit{w, r.At, r.After})
+			}
+		}
+	}
+	return all
+}
+
+// encloses reports whether a waypoint is a block with the given line inside it. The lines of an if
+// statement's braces are outside.
+func encloses(w *engine.Waypoint, line int) bool {
+	isCase := strings.HasPrefix(w.Condition, "case ") || w.Condition == "default"
+	return w.Kind == engine.EntersBlock && w.Line < line && (line < w.End || isCase && line == w.End)
+}
+
+func isReturn(w *engine.Waypoint) bool {
+	return w.Kind == engine.ReturnsNil || w.Kind == engine.ReturnsValue
+}
