@@ -16,7 +16,13 @@ import (
 type unit struct {
 	branch                     int
 	action, verb, kind, detail string
+	// forNode marks a write in response to a node. Another reconciler makes it than the same write in
+	// response to the user's object, with error handling of its own.
+	forNode bool
 }
+
+// nodeAction names the actions by which a node comes to match a selector.
+const nodeAction = "node"
 
 // weight says how much a fault is likely to find where a unit is first reached.
 func (u unit) weight() int {
@@ -38,7 +44,7 @@ func (s *Subject) unitsOf(r *sim.Result, action string, from, until time.Duratio
 		if !slices.Contains(s.Processes, p.Process) || len(changes) == 0 || changes[0].After != nil && check.Heartbeat(changes[0].Ref, changes[0].After.Content()) {
 			continue
 		}
-		if write := (unit{verb: p.Verb, kind: p.Kind, detail: p.Detail}); !slices.Contains(all, write) {
+		if write := (unit{verb: p.Verb, kind: p.Kind, detail: p.Detail, forNode: action == nodeAction && p.Kind == "Node"}); !slices.Contains(all, write) {
 			all = append(all, write, unit{action: action, verb: p.Verb, kind: p.Kind, detail: p.Detail})
 		}
 	}
@@ -63,6 +69,8 @@ func (s *Subject) responseTo(h workload.History, script *workload.Script, r *sim
 	switch h.Steps[last].Action.(type) {
 	case workload.Edit, workload.Revert:
 		action = "edit"
+	case workload.JoinNode, workload.RelabelNode:
+		action = nodeAction
 	}
 	return s.unitsOf(r, action, script.Starts[last], r.Trace.End)
 }
