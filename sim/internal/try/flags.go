@@ -1,6 +1,7 @@
 package try
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
@@ -90,7 +91,7 @@ func (s *session) rescueStart(sc *workload.Scenario, a attempt) (attempt, error)
 	if fatal != "" || err != nil {
 		return a, err
 	}
-	arg, err := s.startingFlag(sc)
+	arg, err := s.startingFlag(sc, &a)
 	if arg == "" {
 		return a, err
 	}
@@ -128,20 +129,25 @@ func (s *session) fatalFlag(sc *workload.Scenario) (string, error) {
 	return "", nil
 }
 
-// startingFlag returns a boolean flag with which the operator starts and reads the sample's kind, or "".
-func (s *session) startingFlag(sc *workload.Scenario) (string, error) {
-	flags := s.operator.UnsetSwitches()
+// startingFlag returns a boolean flag with which the operator starts and reads the sample's kind, or "". Of
+// several, it is the one that stays closest to the run that exited. The others may become modes.
+func (s *session) startingFlag(sc *workload.Scenario, exited *attempt) (best string, _ error) {
+	flags, most, taken := s.operator.UnsetSwitches(), -1, exited.branches()
 	for _, arg := range flags[:min(len(flags), maxSwitchProbes)] {
 		if s.interrupted() {
 			break
 		}
-		if with, err := s.glanceWith(sc, append(slices.Clone(s.operator.Pod.Args), arg)); err != nil {
+		with, err := s.glanceWith(sc, append(slices.Clone(s.operator.Pod.Args), arg))
+		if err != nil {
 			return "", err
-		} else if with.steps > 0 && with.exit() == nil && diagnose.RequestsKind(sc.Sample, with.trace) {
-			return arg, nil
+		}
+		shared := with.branches()
+		maps.DeleteFunc(shared, func(number int, _ bool) bool { return !taken[number] })
+		if with.steps > 0 && with.exit() == nil && diagnose.RequestsKind(sc.Sample, with.trace) && len(shared) > most {
+			best, most = arg, len(shared)
 		}
 	}
-	return "", nil
+	return best, nil
 }
 
 // glanceWith runs a scenario once with other arguments.

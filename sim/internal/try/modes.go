@@ -3,6 +3,7 @@ package try
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -71,9 +72,8 @@ func (s *session) newModeChoice(samples []*discover.Sample) *modeChoice {
 		if sample.Process() != discover.ProgramName {
 			continue
 		}
-		c.samples, c.known[sample] = append(c.samples, sample), map[int]bool{}
 		a := s.choices.attempts[sample]
-		c.remember(sample, &a)
+		c.samples, c.known[sample] = append(c.samples, sample), a.branches()
 		if a.steps > 0 && (c.lead == nil || a.reached > s.choices.attempts[c.lead].reached) {
 			c.lead = sample
 		}
@@ -81,12 +81,15 @@ func (s *session) newModeChoice(samples []*discover.Sample) *modeChoice {
 	return c
 }
 
-func (c *modeChoice) remember(sample *discover.Sample, a *attempt) {
+// branches returns the numbers of the branches that an attempt took.
+func (a *attempt) branches() map[int]bool {
+	all := map[int]bool{}
 	if a.result != nil {
 		for _, b := range a.result.Branches {
-			c.known[sample][b.Number] = true
+			all[b.Number] = true
 		}
 	}
+	return all
 }
 
 // samplesIn returns the samples that are worth running in a mode. A mode that changes nothing for the lead, and
@@ -113,7 +116,7 @@ func (c *modeChoice) samplesIn(m *discover.Mode) (all []*discover.Sample, _ erro
 			}
 		}
 		if c.differs(sample, &a) {
-			c.remember(sample, &a)
+			maps.Copy(c.known[sample], a.branches())
 			all = append(all, sample.InMode(m))
 		}
 	}
