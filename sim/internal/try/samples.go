@@ -61,16 +61,24 @@ func (s *session) chooseSample(sample *discover.Sample) (*engine.Trace, error) {
 			best = next
 		}
 	}
-	*sample, s.choices.attempts[sample] = best.sample, best
-	kind, why := sample.GetKind(), "which gets further; with the first:"
-	switch {
-	case best.result == first.result:
-	case sample.From != first.sample.From || sample.GetName() == first.sample.GetName():
-		s.guess(Guess{Topic: Replaced, Text: fmt.Sprintf("the %s in %s with the one in %s", kind, first.sample.From, sample.From), Why: why, Details: first.shortfall()})
-	default:
-		s.guess(Guess{Text: fmt.Sprintf("the name %s for the %s %s", sample.GetName(), kind, first.sample.GetName()), Why: why, Details: first.shortfall(), Object: sample.Ref()})
+	if *sample = best.sample; best.result == first.result {
+		return first.trace, nil
 	}
-	return best.trace, nil
+	s.guessSample(sample, &first)
+	best, err = s.tryEmptyAnswers(created, best)
+	s.choices.attempts[sample] = best
+	return best.trace, err
+}
+
+// guessSample records that a sample has replaced the one of the first attempt.
+func (s *session) guessSample(sample *discover.Sample, first *attempt) {
+	g := Guess{Why: "which gets further; with the first:", Details: first.shortfall()}
+	if kind := sample.GetKind(); sample.From == first.sample.From && sample.GetName() != first.sample.GetName() {
+		g.Text, g.Object = fmt.Sprintf("the name %s for the %s %s", sample.GetName(), kind, first.sample.GetName()), sample.Ref()
+	} else {
+		g.Topic, g.Text = Replaced, fmt.Sprintf("the %s in %s with the one in %s", kind, first.sample.From, sample.From)
+	}
+	s.guess(g)
 }
 
 // firstAttempt runs the creation of a sample, with the flags and answers that the operator turns out to need.
