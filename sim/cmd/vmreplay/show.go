@@ -13,7 +13,7 @@ import (
 
 func (a *app) showCommand() *cobra.Command {
 	var s plan.Selection
-	var brief, points, code bool
+	var brief, points, code, steps bool
 	r := a.runner()
 	c := &cobra.Command{
 		Use:   "show PATH | ID",
@@ -33,7 +33,7 @@ has saved.`,
 			if len(p.Cases) != 1 {
 				return fmt.Errorf("%s: show takes one scenario and one variant, found %d runs: name a file", paths[0], len(p.Cases))
 			}
-			o := timeline.Options{Notes: !brief && !points, Fields: !brief, Points: points, Code: code, Width: a.tableOptions(false).Width}
+			o := timeline.Options{Notes: !brief && !points, Fields: !brief, Points: points, Code: code, Numbers: steps, Width: a.tableOptions(false).Width}
 			result, err := r.Show(a.out, &p.Cases[0], o)
 			results := []report.Result{result}
 			if err == nil && !a.quiet {
@@ -53,6 +53,7 @@ has saved.`,
 	c.Flags().BoolVar(&brief, "brief", false, "one line per step, without queue operations, logs and fields")
 	c.Flags().BoolVar(&code, "code", false, "print the source line of each request")
 	c.Flags().BoolVar(&points, "points", false, "print the names of the decision points, for use in a scenario's schedule")
+	c.Flags().BoolVar(&steps, "steps", false, "number the steps, for vmreplay debug --at")
 	a.verbosityFlags(c.Flags(), "print the timeline without the verdict", "")
 	completeSelection(c)
 	takesScenarios(c, false)
