@@ -24,6 +24,7 @@ type Mistake struct {
 const (
 	classDecides      = "decides"
 	classDropsError   = "drops-error"
+	classBacksOff     = "backs-off"
 	classRejected     = "rejected"
 	classMissesEvent  = "misses-event"
 	classBlocks       = "blocks"

@@ -43,6 +43,9 @@ func (q *inquiry) unfinished(omitted *engine.Step) (Diagnosis, bool) {
 	}
 	failed := q.newFailure(len(q.steps))
 	dropped := failed != nil && !q.isRetried(failed)
+	if dropped && q.isRetriedLate(failed) {
+		return q.lateRetry(failed), true
+	}
 	var d Diagnosis
 	if dropped {
 		d = q.droppedError(failed)
@@ -85,8 +88,8 @@ func (q *inquiry) blocked() (Diagnosis, bool) {
 	return Diagnosis{Mistake: Mistake{Class: classBlocks, Where: f.name()}, Mark: f.mark(Blocks).about(&q.steps[i])}, true
 }
 
-// newFailure returns the last request before a step that fails, although the passing run has no such
-// failure. Without a passing run, only a read of an object that is created later counts, and a conflict.
+// newFailure returns the last request before a step whose failure may matter: one that succeeds in the
+// passing run, a conflict that is never resolved, or a read of an object that is created later.
 func (q *inquiry) newFailure(before int) *engine.Step {
 	steps := q.Run.Trace.Steps
 	for i := before - 1; i >= 0; i-- {
@@ -98,10 +101,9 @@ func (q *inquiry) newFailure(before int) *engine.Step {
 			ref := created(&later)
 			return ref != nil && ref.Kind == s.Point.Kind && ref.Key() == s.Point.Object && !q.processes[later.Point.Process]
 		})
-		isNew := s.Status() == http.StatusConflict && s.Point.Verb != "create"
-		if q.Passing != nil {
-			at, there := q.analyzer.reference.index[s.Point]
-			isNew = q.isFaulted(s) || (!there || !q.Passing.Trace.Steps[at].Failed()) && s.Status() != http.StatusNotFound
+		isNew := q.isFaulted(s) || s.Status() == http.StatusConflict && s.Point.Verb != "create" && !eventuallySucceeds(steps[i:])
+		if at, there := q.analyzer.reference.index[s.Point]; q.Passing != nil && s.Status() != http.StatusNotFound {
+			isNew = isNew || !there || !q.Passing.Trace.Steps[at].Failed()
 		}
 		if early || isNew {
 			return s
@@ -130,6 +132,33 @@ func (q *inquiry) isRetried(failed *engine.Step) bool {
 		}
 		return v.at-failed.At <= soon || q.Run.Trace.Steps[v.after-1].At < v.at
 	})
+}
+
+// isRetriedLate reports whether the reconciler of a failed request waits for a back-off: it has failed so
+// often that the intervals between its reconciles have doubled many times.
+func (q *inquiry) isRetriedLate(failed *engine.Step) bool {
+	reconciler := q.reconciler(q.stack(failed))
+	var starts []time.Duration
+	for _, v := range q.path {
+		if v.Kind == engine.EntersFunction && reconciler.has(v.Waypoint) && v.after > 0 && q.Run.Trace.Steps[v.after-1].At < v.at {
+			starts = append(starts, v.at)
+		}
+	}
+	const doublings = 8
+	n := 0
+	for i := 2; i < len(starts); i++ {
+		if last, before := starts[i]-starts[i-1], starts[i-1]-starts[i-2]; 2*last > 3*before && 2*last < 5*before {
+			n++
+		}
+	}
+	return n >= doublings
+}
+
+// lateRetry diagnoses a failed request whose retry comes after the check's deadline.
+func (q *inquiry) lateRetry(failed *engine.Step) Diagnosis {
+	d := Diagnosis{Mistake: Mistake{Class: classBacksOff, Where: q.reconciler(q.stack(failed)).name()}, Mark: q.markRequest(failed, RunsLast)}
+	d.Mark.Failed = d.Mark.Request
+	return d
 }
 
 // droppedError diagnoses a failed request that is not retried.

@@ -1,6 +1,9 @@
 package try
 
 import (
+	"cmp"
+
+	"github.com/vmreplay/vmreplay/sim/internal/diagnose"
 	"github.com/vmreplay/vmreplay/sim/internal/healing"
 	"github.com/vmreplay/vmreplay/sim/internal/rootcause"
 	"github.com/vmreplay/vmreplay/sim/search"
@@ -39,11 +42,22 @@ func (s *session) collect(about *search.Report, f *search.Finding, render func(p
 	if d := f.Diagnosis; d != nil {
 		f.Rank = d.RankWith(f.Healing)
 		if healing.Applies(d.Run.Story, f.Cause.Check) {
-			f.Doubt = s.absentComponent(d.Run)
+			f.Doubt = cmp.Or(s.absentComponent(d.Run), s.delayingSystem(f))
 		}
 	}
 	if f.Doubt != "" {
 		rename(f, rootcause.Mistake{Class: "absent-component", Where: f.Doubt}.ID())
 	}
 	return s.record(about, f, render, verify)
+}
+
+// delayingSystem names a system that does not answer the operator's reconciles, if a failure heals by itself.
+// The errors from that system have then probably lengthened the back-off. It returns "" otherwise.
+func (s *session) delayingSystem(f *search.Finding) string {
+	for _, a := range f.Diagnosis.Run.Advice {
+		if f.Healing.Way == healing.ByItself && diagnose.Called(diagnose.Processes(s.operator), f.Diagnosis.Run.Trace, a) {
+			return a.Subject
+		}
+	}
+	return ""
 }
