@@ -43,6 +43,7 @@ func (a *app) tryCommand() *cobra.Command {
 	c.Flags().BoolVar(&o.UnusedPermissions, "unused-permissions", false, "list the permissions of the installation's roles that no run without faults used")
 	a.searchFlags(c, o.Search, try.DefaultBudget, &format)
 	c.Flags().IntVar(&o.Search.Histories, "histories", 0, "the number of runs without faults for each kind (default: five times --budget)")
+	c.Flags().Uint64Var(&o.Search.Seed, "seed", 1, "the seed of all randomness in the search and its runs; 0 counts as 1")
 	c.Flags().Lookup("for").Usage = "stop after this time, not counting the build; without --budget, search until then"
 	a.verbosityFlags(c.Flags(), "do not print progress or the names of written files", verboseSearch)
 	return c

@@ -73,12 +73,12 @@ func (s *session) runSeries(sc *workload.Scenario, with conditions) (result seri
 	c := &p.Cases[0]
 	var traces []*engine.Trace
 	for seed := range with.seeds {
-		o := s.Search.Reports.Options(c.Options(seed + 1))
+		o := s.Search.Reports.Options(c.Options(s.searcher.Seed + seed))
 		o.Latency, o.Bound, o.Limits.Steps = with.latency, with.extra, with.maxSteps
 		missing := missingCRDs{source: c}
 		o.Definition, o.Grants = missing.find, s.UnusedPermissions
 		r := sim.Judge(s.Search.T, c.Scenario, c.Variant, o)
-		if granted, err := s.grantDenied(sc, c, seed+1, r); granted || err != nil {
+		if granted, err := s.grantDenied(sc, c, s.searcher.Seed+seed, r); granted || err != nil {
 			return result, granted, err
 		}
 		if result.last = r; !sc.Generated && s.repair(sc, r, &missing, with != probe) {

@@ -130,8 +130,8 @@ func (s *session) configureSearch() {
 	s.searcher, s.budget = *s.Search, s.Search.Options.Budget
 	s.findings.baseline = s.Search.Options.Baseline
 	s.searcher.Options = search.Options{Depth: search.DefaultDepth, Longest: maxDelay, Regression: true}
-	s.searcher.Seed, s.searcher.Bound, s.searcher.For = 1, explore.OperatorBound, 0 // the time limit is for all scenarios together
-	if s.searcher.Out == "" {                                                       // the second pass continues from the journals of the first
+	s.searcher.Seed, s.searcher.Bound, s.searcher.For = max(s.Search.Seed, 1), explore.OperatorBound, 0 // the time limit is for all scenarios together
+	if s.searcher.Out == "" {                                                                           // the second pass continues from the journals of the first
 		s.searcher.Out = s.files.temp
 	}
 }
