@@ -28,7 +28,10 @@ same hash as without a debugger; if not, debug says so and exits with code 3.`,
 		Args:              cobra.ExactArgs(1),
 		ValidArgsFunction: completeScenarios,
 		RunE: func(_ *cobra.Command, args []string) error {
-			paths := args
+			paths, err := a.resolveFindings(&o.Selection, args)
+			if err != nil {
+				return err
+			}
 			o.Path = paths[0]
 			r, err := debug.Prepare(o)
 			if err != nil {

@@ -209,7 +209,7 @@ func (c *chooser) reacting(failed *check.Result) (Stop, error) {
 	if i := slices.IndexFunc(steps[event:], func(s engine.Step) bool { return c.isController(&s) && rootcause.IsDelivery(&s) }); i >= 0 {
 		event += i
 	}
-	return c.around(event, stack, "it follows the scenario's last event, after which the check "+failed.Name+" fails")
+	return c.around(event, stack, "the check "+failed.Name+" fails after the scenario's last event")
 }
 
 // around returns the start of the first reconcile after a step, or else of the last one before it. It
