@@ -11,8 +11,12 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/coverage/block"
 )
 
-// maxBlockers is how many blockers a Report lists.
-const maxBlockers = 5
+const (
+	// maxBlockers is how many blockers a Report lists.
+	maxBlockers = 5
+	// minWeight is the number of statements that a blocker guards at least.
+	minWeight = 3
+)
 
 // A guard is a statement or clause that had one outcome in every run.
 type guard struct {
@@ -38,7 +42,7 @@ func (p *Program) blockers(ran Set, misses []Miss) []Blocker {
 		}
 	}
 	weights := weigh(guards, behind, ran)
-	guards = slices.DeleteFunc(guards, func(g guard) bool { return weights[g] == 0 })
+	guards = slices.DeleteFunc(guards, func(g guard) bool { return weights[g] < minWeight })
 	slices.SortStableFunc(guards, func(a, b guard) int { return cmp.Compare(weights[b], weights[a]) })
 	all := []Blocker{}
 	for _, g := range guards[:min(len(guards), maxBlockers)] {

@@ -122,7 +122,7 @@ func TestBlockers(t *testing.T) {
 		"a variable":                   {"\nswitch os.Getenv(\"MODE\") {\ncase \"all\":\nwork()\n}", "2 never-true 4: depends on the environment variable MODE"},
 		"an exit from a loop":          {"for range 3 { // ran\nif bad { // ran\nreturn ctrl.Result{}, nil\n}\n}\nwork()", "1 ended-loop 4: "},
 		"code behind two conditions": {
-			"if x {\nwork()\n}\nprintln() // ran\nif y {\nprintln()\nwork()\n}", "4 never-true 2: |0 never-true 1: ",
+			"if x {\nwork()\n}\nprintln() // ran\nif y {\nprintln()\nprintln()\nwork()\n}", "4 never-true 3: ",
 		},
 	} {
 		p, ran := load(map[string]string{"ctl/ctl.go": header + declarations + test.code + "\n}"})
@@ -143,7 +143,7 @@ type A struct{}
 type B struct{}
 func shared() { println() } // ran
 func (A) Reconcile(context.Context, ctrl.Request) (ctrl.Result, error) { shared() } // ran
-func (B) Reconcile(context.Context, ctrl.Request) (ctrl.Result, error) { shared(); shared() }
+func (B) Reconcile(context.Context, ctrl.Request) (ctrl.Result, error) { shared(); shared(); shared() }
 func main() { // ran
 	if b := flag.Bool("b", false, ""); *b {
 		setUp(&B{})
@@ -152,11 +152,11 @@ func main() { // ran
 	r := p.Report(ran, nil)
 	r.Kinds = []Kind{{Name: "Thing", Readiness: Readiness{NeverReady, "phase: Pending"}, Fields: 9, FieldsTried: 4}}
 	want := []string{
-		"50% of 4 reconcile statements ran; 0 of 1 kind exercised",
+		"40% of 5 reconcile statements ran; 0 of 1 kind exercised",
 		"A      100% of 2 statements",
-		"B      never ran (3 statements)",
+		"B      never ran (4 statements)",
 		"Thing  not exercised: it never became ready (phase: Pending); 4 of 9 fields tried",
-		"ctl/ctl.go:16 was never true, which keeps 2 statements from running",
+		"ctl/ctl.go:16 was never true, which keeps 3 statements from running",
 		`    if b := flag.Bool("b", false, ""); *b {`,
 		"    depends on the flag --b",
 	}

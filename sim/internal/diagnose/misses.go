@@ -49,8 +49,9 @@ func Misses(processes []string, r *sim.Result) (all []coverage.Miss) {
 		}
 	}
 	for _, read := range r.CacheReads {
-		ref, name := engine.Ref{Kind: read.Kind, Namespace: read.Namespace, Name: read.Name}, ""
-		if name = "the " + ref.String(); read.Name == "" {
+		ref := engine.Ref{Kind: read.Kind, Namespace: read.Namespace, Name: read.Name}
+		name := "the " + ref.String()
+		if read.Name == "" {
 			ref.Namespace, name = "", strings.TrimSuffix("a "+read.Kind+" with "+read.Labels, " with ")
 		}
 		if !read.Found && !created[ref] {

@@ -34,9 +34,12 @@ type coverageState struct {
 type kindProgress struct {
 	name string
 	coverage.Readiness
-	// missed is the scenario of that run if the operator asked for something in vain, or else nil.
-	missed *workload.Scenario
+	// missed are the first scenarios in each of which the operator asked in vain for something new.
+	missed []*workload.Scenario
 }
+
+// maxMissed bounds the scenarios of a kind that are repeated to explain blockers.
+const maxMissed = 3
 
 // reached returns how many statements of the operator's reconcile code a run executed. r may be nil.
 func (s *session) reached(r *sim.Result) int {
@@ -73,15 +76,20 @@ func (s *session) coverBlocks(blocks []uint64) {
 }
 
 // cover adds a run without faults to the session's coverage. Only a sample's plain creation decides about its
-// kind: an object that is scaled to zero or deleted is ready without any work.
+// readiness: an object that is scaled to zero or deleted is ready without any work.
 func (s *session) cover(sc *workload.Scenario, r *sim.Result) {
-	if s.coverBlocks(r.Blocks); r.Status != sim.Judged || sc.Generated || !sc.Plain() {
+	if s.coverBlocks(r.Blocks); r.Status != sim.Judged {
 		return
 	}
 	k := s.progressOf(sc.Sample.GetKind())
-	if now := s.readiness(sc.Sample, r.Trace); !k.State.Better(now.State) {
-		if k.Readiness, k.missed = now, nil; len(diagnose.Misses(diagnose.Processes(s.operator), r)) > 0 {
-			k.missed = sc
+	if sc.Plain() {
+		if now := s.readiness(sc.Sample, r.Trace); !k.State.Better(now.State) {
+			k.Readiness = now
+		}
+	}
+	for _, m := range diagnose.Misses(diagnose.Processes(s.operator), r) {
+		if s.firstTime([2]any{k, m.Need}) && len(k.missed) < maxMissed && !slices.Contains(k.missed, sc) {
+			k.missed = append(k.missed, sc)
 		}
 	}
 }
@@ -154,7 +162,9 @@ func (s *session) coverageReport() *coverage.Report {
 	}
 	var misses []coverage.Miss
 	for _, k := range c.kinds {
-		misses = append(misses, s.missesOf(k.missed)...)
+		for _, sc := range k.missed {
+			misses = append(misses, s.missesOf(sc)...)
+		}
 	}
 	if len(s.Choice.Kinds) > 0 { // the other controllers were not asked for
 		s.sourceCode().Narrow(c.ran)
@@ -172,9 +182,9 @@ func (s *session) coverageReport() *coverage.Report {
 	return c.report
 }
 
-// missesOf repeats a scenario, which may be nil, to learn where in its code the operator asks in vain.
+// missesOf repeats a scenario to learn where in its code the operator asks in vain.
 func (s *session) missesOf(sc *workload.Scenario) []coverage.Miss {
-	if sc == nil || s.interrupted() {
+	if s.interrupted() {
 		return nil
 	}
 	p, _, _ := s.planScenario(sc) // it has run before, and blockers are useful without misses too
