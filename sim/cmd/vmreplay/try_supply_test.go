@@ -31,7 +31,7 @@ func TestTrySuppliesWhatTheOperatorLooksFor(t *testing.T) {
 		"Source default/photos with a ready status",
 		"a controller that makes each Ticket ready",
 		"a controller that removes the finalizer backups.example/upload, as cmd/agent does")
-	if strings.Contains(out, "legacy") {
+	if strings.Contains(out, "added      Service") {
 		t.Errorf("want no Service that the operator only deletes, got\n%s", out)
 	}
 	created := filepath.Join(kept, "scenarios/backup-created.yaml")
