@@ -105,6 +105,7 @@ func (c *collector) repeats(r *search.Report, cause search.Cause) bool {
 	if g == nil || cause == (search.Cause{Check: cause.Check}) || g.first == c.entry(r) && g.finding.Cause.ID() == id {
 		return false
 	}
+	c.join(g, member{g.finding.ID, r.Scenario})
 	c.join(g, member{id, r.Scenario})
 	return true
 }
@@ -124,6 +125,9 @@ func (c *collector) add(r *search.Report, f *search.Finding, m member) (g *group
 	e := c.entry(r)
 	i := slices.IndexFunc(c.groups, func(g *group) bool {
 		same := func(other member) bool { return other == m || other.id == m.id && !baseline.NamesCheckOnly(f) }
+		if f.File != "" && f.Diagnosis != nil && f.Diagnosis.Mistake.ID() == g.finding.ID {
+			return true
+		}
 		return (g.finding.ID == m.id || f.File != "") && slices.ContainsFunc(g.members, same)
 	})
 	if isNew = i < 0; isNew {

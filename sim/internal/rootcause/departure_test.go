@@ -1,0 +1,106 @@
+package rootcause
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+)
+
+// A layout is the code of the tests, moved down by some lines:
+//
+//	10 func Reconcile() error {
+//	11     if paused {
+//	12         return nil
+//	13     }
+//	14     if err := createJobs(); err != nil {
+//	15         return err
+//	16     }
+//	17     return ensure(status)
+//	18 }
+//	20 func createJobs() error {
+//	21     if exists {
+//	22         if recent {
+//	23             return nil
+//	24         }
+//	25         return errExists
+//	26     }
+//	27     return ensure(job)
+//	28 }
+//	30 func ensure(o) error { return write(o) }
+type layout int
+
+func (l layout) path(lines ...int) (all []visit) {
+	for _, line := range lines {
+		w := map[int]engine.Waypoint{
+			10: {Kind: engine.EntersFunction, End: 18}, 20: {Kind: engine.EntersFunction, End: 28}, 30: {Kind: engine.EntersFunction, End: 30},
+			11: {Kind: engine.EntersBlock, End: 13, Condition: "if paused"}, 14: {Kind: engine.EntersBlock, End: 16, Condition: "if err := createJobs(); err != nil"},
+			21: {Kind: engine.EntersBlock, End: 26, Condition: "if exists"}, 22: {Kind: engine.EntersBlock, End: 24, Condition: "if recent"},
+			12: {Kind: engine.ReturnsNil}, 23: {Kind: engine.ReturnsNil},
+		}[line]
+		if w.Kind == 0 {
+			w.Kind = engine.ReturnsValue
+		}
+		w.File, w.Function = "c/c.go", []string{"Reconcile", "createJobs", "ensure"}[line/10-1]
+		w.Line, w.End, w.Start = line+int(l), max(w.End, line)+int(l), line/10*10+int(l)
+		all = append(all, visit{Waypoint: &w})
+	}
+	return all
+}
+
+// passing returns the program of a run that creates a Job and writes a status, and the stacks of those writes.
+func (l layout) passing() (p *program, job, status []frame) {
+	t := &engine.Trace{Ran: []engine.Ran{{After: 1}}}
+	for _, v := range l.path(10, 20, 27, 30, 17) {
+		t.Ran[0].Path = append(t.Ran[0].Path, v.Waypoint)
+	}
+	for _, write := range []struct {
+		kind  string
+		lines []int
+	}{{"Job", []int{30, 27, 14}}, {"Widget", []int{30, 17}}} {
+		s := engine.Step{Point: engine.Point{Process: "op", Verb: "create", Kind: write.kind}, Exchange: &engine.Exchange{}}
+		for _, line := range write.lines {
+			s.Exchange.Callers = append(s.Exchange.Callers, fmt.Sprintf("c/c.go:%d f", line+int(l)))
+		}
+		t.Steps = append(t.Steps, s)
+	}
+	p = newProgram(map[string]bool{"op": true}, t)
+	return p, p.stack(&t.Steps[0]), p.stack(&t.Steps[1])
+}
+
+// One condition is one mistake, whichever write it skips, whichever of its returns runs, and wherever it is.
+func TestDeparture(t *testing.T) {
+	exists := Mistake{classDecides, "c createJobs", "if exists"}
+	for _, l := range []layout{0, 100} {
+		p, job, status := l.passing()
+		if site := p.site(job); site.function != "createJobs" {
+			t.Errorf("the Job is attributed to %s", site.function)
+		}
+		for name, test := range map[string]struct {
+			path  []int
+			write []frame
+			line  int
+			want  Mistake
+		}{
+			"returns nil":          {[]int{10, 20, 21, 22, 23, 17}, job, 23, exists},
+			"returns an error":     {[]int{10, 20, 21, 25, 14, 15}, job, 25, exists},
+			"skips a later write":  {[]int{10, 20, 21, 25, 14, 15}, status, 25, exists},
+			"at another condition": {[]int{10, 11, 12}, job, 12, Mistake{classDecides, "c Reconcile", "if paused"}},
+		} {
+			if d := p.departure(l.path(test.path...), test.write); d == nil || d.at.Line != test.line+int(l) || d.mistake() != test.want {
+				t.Errorf("%s: got %+v, want line %d and %v", name, d, test.line, test.want)
+			}
+		}
+		if d := p.departure(l.path(10, 20, 27, 30, 17), job); d != nil {
+			t.Errorf("a reconcile that makes the write departs at line %d", d.at.Line)
+		}
+	}
+}
+
+func TestFirstOwnFrame(t *testing.T) {
+	p, _, _ := layout(0).passing()
+	dump := "goroutine 1 [running]:\npanic()\n\truntime/panic.go:22 +0x1\nc.createJobs()\n\texample.com/op/c/c.go:22 +0x2f\n"
+	if f := p.firstOwnFrame(dump); f.file != "c/c.go" || f.line != 22 || f.function != "createJobs" {
+		t.Errorf("got %+v", f)
+	}
+}
