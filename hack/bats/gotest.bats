@@ -82,6 +82,16 @@ hashes() { go test -count=1 -v -short . | grep -o 'hash [0-9a-f]*'; }
   assert_equal "$(hashes | wc -l)" 2
 }
 
+@test "go test -v shows once what a controller prints and logs" {
+  add_replaytest
+  write_example
+  sed -i 's|^\t"testing"|\t"fmt"\n\t"log/slog"\n&|; s|^\t\treturn Start|\t\tfmt.Printf("I am %s\\n", env.Process())\n\t\tslog.New(env.LogHandler()).Info("starting")\n&|' widgets_test.go
+  run go test -vet=off -v -short .
+  assert_success
+  assert_equal "$(grep -c 'I am widgets' <<<"$output")" 1
+  assert_output --partial "0.000000s widgets logs info: starting"
+}
+
 @test "a Ginkgo spec finds the bug too, and its controllers need no BeforeSuite" {
   # Use this repository's version of Ginkgo, which is in the module cache.
   { echo "module widgets.example" && grep -v '^module ' "$checkout/go.mod"; } >go.mod

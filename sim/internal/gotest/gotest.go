@@ -82,7 +82,7 @@ func (t *Test) Run(path string) (replay.Verdict, error) {
 		o.Runner = t.recording(printed)
 	}
 	r := sim.Judge(t.T, s, tree.None, o)
-	printed.print(t.Log)
+	printed.printTo(t.Log)
 	if r.Status != sim.Judged || r.Red() {
 		return t.explain(r)
 	}

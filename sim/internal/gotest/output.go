@@ -32,8 +32,8 @@ func (o *output) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// print writes the output, without the verdict that the test binary adds when it exits.
-func (o *output) print(w io.Writer) {
+// printTo writes the output, without the verdict that the test binary adds when it exits.
+func (o *output) printTo(w io.Writer) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	text := bytes.TrimRight(bytes.TrimSuffix(o.text, []byte("PASS\n")), "\n")
