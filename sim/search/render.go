@@ -105,7 +105,7 @@ func (r *Report) View(f *Finding) *finding.Finding {
 	a := &f.Account
 	view := &finding.Finding{
 		Number: a.Number, ID: f.ID, Title: f.Summary(), Rank: f.Rank, Known: f.Known != nil, Doubt: f.Doubt,
-		Trigger: f.trigger(), Effect: a.Effect, Cause: f.causeLines(), Source: a.Source, Notes: slices.Concat(f.Notes, f.Baseline()),
+		Trigger: f.trigger(), Effect: a.Effect, Cause: narrate.Cause(a, f.Cause, f.Marked), Source: a.Source, Notes: slices.Concat(f.Notes, f.Baseline()),
 		Elsewhere: r.portableReplay(f), Scenario: r.Scenario, Check: f.Cause.Check, Runs: f.Runs, Details: r.details(f),
 	}
 	if view.Replay = cmp.Or(r.ReplayCommand(f), view.Elsewhere); a.Indexed {
@@ -127,20 +127,6 @@ func (r *Report) View(f *Finding) *finding.Finding {
 	}
 	view.DropOutdatedSource()
 	return view
-}
-
-// causeLines says what the operator does wrong, and how that is usually fixed.
-func (f *Finding) causeLines() []string {
-	lines := slices.Clone(f.Account.Conduct)
-	if mark := narrate.Mark(f.Marked); mark != "" {
-		lines = append(lines, mark)
-	} else if len(lines) == 0 && (f.Cause.Difference != nil || f.Cause.Key != "") {
-		lines = append(lines, rootcause.Describe(f.Cause))
-	}
-	if remedy := cmp.Or(f.Account.Remedy, narrate.Remedy(f.Cause, f.Marked)); remedy != "" {
-		lines = append(lines, "usual fix: "+remedy)
-	}
-	return lines
 }
 
 // details returns what only --verbose shows of a finding.

@@ -103,7 +103,11 @@ func (a *app) concludeSearch(s *explore.Session, result *explore.Result, interru
 		fmt.Fprintln(a.err, "interrupted: the results are incomplete")
 	}
 	if s.UpdateBaseline && notUpdated == nil {
-		fmt.Fprintf(a.err, "updated %s: %s added, %d removed\n", onOneLine(s.Baseline), finding.Plural(change.Added, "finding"), change.Removed)
+		migrated := ""
+		if change.Migrated > 0 {
+			migrated = fmt.Sprintf(", %d given their current IDs", change.Migrated)
+		}
+		fmt.Fprintf(a.err, "updated %s: %s added, %d removed%s\n", onOneLine(s.Baseline), finding.Plural(change.Added, "finding"), change.Removed, migrated)
 	}
 	if _, isCode := errors.AsType[exit](code); failure != nil && (isCode || code == nil) {
 		return failure

@@ -10,6 +10,8 @@ type Account struct {
 	// Conduct says how the operator reacts to the trigger, and Remedy how that is usually fixed.
 	Conduct []string `json:"conduct,omitempty"`
 	Remedy  string   `json:"remedy,omitempty"`
+	// Partial is the write that a reconcile made before a request of it failed, such as "creating Job a".
+	Partial string `json:"partial,omitempty"`
 	// Source is the marked line as it was when the failure was found.
 	Source *Excerpt `json:"source,omitempty"`
 	// Search is the command that finds the failure again.

@@ -180,6 +180,11 @@ func (s *Summary) Render(l Layout) string {
 		if !f.Fails() && !f.Known {
 			text += clip("     needs "+oneLine(f.Doubt), l.columns()) + "\n"
 		}
+		if l.Verbose { // these ways may have been found after the finding was printed
+			for _, way := range f.Also {
+				text += "     " + strings.Join(wrap("also "+way, l.columns()-5, "  "), "\n     ") + "\n"
+			}
+		}
 	}
 	for i := range s.Searches {
 		for _, line := range s.Searches[i].BaselineNotes() {

@@ -113,7 +113,10 @@ func (e *Excerpt) lines(width int) []string {
 	for i := max(len(listing)-2, 0); i < len(listing); i++ {
 		line := listing[i]
 		if start, rest := split(line, width); rest != "" && i == len(listing)-1 { // the end of the marked line may be what matters
-			lines, line = append(lines, start), strings.Repeat(" ", len(strconv.Itoa(e.Line))+2)+" |   "+rest
+			if space := strings.LastIndexByte(start, ' '); space > len(start)/2 {
+				start, rest = line[:space], line[space+1:]
+			}
+			lines, line = append(lines, start), strings.Repeat(" ", len(strconv.Itoa(e.Line))+2)+" |     "+rest
 		}
 		lines = append(lines, clip(line, width))
 	}

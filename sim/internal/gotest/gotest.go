@@ -164,14 +164,8 @@ func (t *Test) explain(r *sim.Result) (replay.Verdict, error) {
 		fmt.Fprint(t.Log, f.Render(t.layout()))
 		return replay.Inconclusive, nil
 	}
-	about, number := search.Report{Scenario: scenario}, 0
-	for i := range r.Checks {
-		if c := &r.Checks[i]; !c.OK {
-			f := search.Finding{Cause: search.FaultFreeCause(c), Message: c.Message, Account: search.AccountOf(r, c), Replay: t.replayCommand(r.Story.Pos.File)}
-			number++
-			f.Account.Number = number
-			fmt.Fprint(t.Log, about.View(&f).Render(t.layout()))
-		}
+	for _, f := range t.findings(r) {
+		fmt.Fprint(t.Log, f.Render(t.layout()))
 	}
 	return replay.Failed, nil
 }
@@ -208,6 +202,7 @@ func (t *Test) search(s *sim.Story, source story.Source) (replay.Verdict, error)
 		return replay.Failed, err
 	}
 	fmt.Fprintf(t.Log, "searched: %s, %d failed\n", finding.Plural(found.Schedules.Total(), "schedule"), found.Schedules.Red)
+	found.Module = moduleFolder()
 	shown := search.Summarize([]*search.Report{found}).Searches[0]
 	for _, f := range slices.Concat(shown.Findings, shown.Inconclusive) {
 		fmt.Fprint(t.Log, f.Render(t.layout()))

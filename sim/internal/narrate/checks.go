@@ -95,7 +95,7 @@ func (f *Failure) unseenTwin(step int) []string {
 	seen, watched := map[string]bool{}, false
 	for _, s := range steps[:step] {
 		if p := s.Point; p.Process == process && p.Kind == made.Ref.Kind {
-			seen[p.Object] = seen[p.Object] || p.Verb == engine.VerbDeliver
+			seen[p.Object] = seen[p.Object] || p.Verb == engine.VerbDeliver && s.At <= steps[step].Raised
 			watched = watched || p.Verb == "watch"
 		}
 	}
@@ -209,7 +209,7 @@ func changedFields(c engine.Change) (paths []string) {
 		items, _ := after.([]any)
 		switch {
 		case path == ".metadata.resourceVersion" || path == ".metadata.generation" || path == ".metadata.managedFields":
-		case wasMap && isMap:
+		case (wasMap || before == nil) && (isMap || after == nil):
 			keys := slices.AppendSeq(slices.Collect(maps.Keys(old)), maps.Keys(now))
 			slices.Sort(keys)
 			for _, key := range slices.Compact(keys) {

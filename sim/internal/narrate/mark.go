@@ -2,15 +2,40 @@ package narrate
 
 import (
 	"cmp"
+	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/rootcause"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
-// Mark says what the operator does at a marked line, or returns "" if the line is only a place to start.
-func Mark(m rootcause.Mark) string {
+// Cause returns what the operator does wrong, what it does at the marked line, and how that is usually fixed.
+func Cause(a *finding.Account, c rootcause.Cause, m rootcause.Mark) []string {
+	lines := slices.Clone(a.Conduct)
+	fix := cmp.Or(remedyOfAct[m.Act], a.Remedy, remedy(c))
+	if a.Partial != "" && m.Act != rootcause.DropsError {
+		lines = append(lines, "just before the failure, it had succeeded in "+a.Partial)
+	}
+	if m.Act == rootcause.Skips && m.Failed != "" {
+		fix = completeOnRetry
+	}
+	if text := mark(m, len(lines) > 0); text != "" {
+		lines = append(lines, text)
+	} else if len(lines) == 0 && (c.Difference != nil || c.Key != "") {
+		lines = append(lines, rootcause.Describe(c))
+	}
+	if fix != "" {
+		lines = append(lines, "usual fix: "+fix)
+	}
+	return lines
+}
+
+// mark says what the operator does at a marked line, or returns "" if the line is only a place to start.
+// explained reports that the sentence before it gives the reason.
+func mark(m rootcause.Mark, explained bool) string {
 	request, because := cmp.Or(m.Request, "write"), ""
 	switch {
+	case explained:
 	case m.Stale != "":
 		because = ", because its cache lacks " + m.Stale
 	case m.Failed != "":
@@ -18,17 +43,28 @@ func Mark(m rootcause.Mark) string {
 	}
 	switch m.Act {
 	case rootcause.Skips:
-		return "at the marked line, the reconcile leaves the path to " + request + because
+		return "at the marked line, the reconcile leaves the path on which it would " + request + because
 	case rootcause.DropsError:
-		return "the request to " + cmp.Or(m.Failed, request) + " fails at the marked line, and nothing retries it"
+		return "the error of the request to " + cmp.Or(m.Failed, request) + " ends at the marked line"
 	case rootcause.Writes:
-		return "the marked line sends a request to " + request + " that it should not" + because
+		return "the marked line leads to the request to " + request + because
 	case rootcause.Repeats:
+		if m.Failed != "" {
+			return "the server rejects the marked request to " + request + " in every retry"
+		}
 		return "the marked line sends the request to " + request + " again and again"
 	case rootcause.Leaves:
-		return "the marked line writes the object last"
+		if explained {
+			return "the marked line leads to its last write of that object"
+		}
+		return "the marked line writes the object, and no later reconcile corrects it"
 	case rootcause.IgnoresEvent:
-		return "the marked handler or predicate gets the event, and enqueues nothing"
+		if explained {
+			return "the marked function sets up the watches"
+		}
+		return "no watch that the marked function sets up enqueues the key for that event"
+	case rootcause.Blocks:
+		return "the reconcile never returns from the marked function after its request to " + request
 	case rootcause.Panics:
 		return "the marked line panics"
 	case rootcause.IsDenied:
@@ -37,12 +73,16 @@ func Mark(m rootcause.Mark) string {
 	return ""
 }
 
-// Remedy suggests the change that fixes most races with this cause and this mark, or returns "".
-func Remedy(c rootcause.Cause, m rootcause.Mark) string {
+// remedyOfAct holds the fixes that follow from the marked line alone.
+var remedyOfAct = map[rootcause.Act]string{
+	rootcause.DropsError: "return the error, so that the key is requeued",
+	rootcause.Blocks:     "do not wait inside a reconcile: return, and let an event or a requeue continue",
+}
+
+// remedy suggests the change that fixes most races with this cause, or returns "".
+func remedy(c rootcause.Cause) string {
 	d := cmp.Or(c.Difference, &rootcause.Difference{})
 	switch {
-	case m.Act == rootcause.DropsError:
-		return "return the error, so that the key is requeued"
 	case c.Check == check.HotLoop:
 		return "requeue with back-off, also after a conflict"
 	case c.State == check.KeyWaits:

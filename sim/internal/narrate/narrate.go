@@ -36,11 +36,10 @@ func (f *Failure) Account() finding.Account {
 		a.Effect = Paragraphs(f.Check.Message)
 	}
 	if len(a.Conduct) == 0 {
-		if conduct, remedy := f.retry(); conduct != nil {
-			a.Conduct, a.Remedy = conduct, remedy
-		} else if fate := f.keyFate(); fate != "" {
-			a.Conduct = []string{fate}
-		}
+		f.retry(&a)
+	}
+	if len(a.Conduct) == 0 && f.Cause.Key != "" {
+		a.Conduct = f.keyFate()
 	}
 	a.Title, a.Faults = capitalized(a.Title), Faults(f.Run.Trace, f.Faults)
 	return a

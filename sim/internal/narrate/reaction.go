@@ -6,6 +6,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/rootcause"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
@@ -41,6 +42,8 @@ func (f *Failure) reaction(d oracle.Difference) (conduct []string, remedy string
 			verb = "create"
 		} else if d.Field == "" && d.Change == oracle.Extra {
 			verb = "delete"
+		} else if d.Change == oracle.Stuck && wrong.Kind == "Pod" {
+			verb = "replace"
 		}
 		return []string{fmt.Sprintf("%s reconciles after that, but does not %s %s", who, verb, nameOf(wrong))}, ""
 	case d.Field != "":
@@ -64,23 +67,20 @@ func (f *Failure) reconcilesAfter(step int) bool {
 // minRetries is how often an error must repeat to count as lasting.
 const minRetries = 3
 
-// lastingError describes an error that the operator keeps logging after a step, or returns "".
+// lastingError describes an error that the operator keeps logging after its last write and after a step, or
+// returns "".
 func (f *Failure) lastingError(after int) string {
+	after = max(after, f.lastStep(func(s *engine.Step) bool { return f.isTested(s.Point.Process) && changes(s) }))
 	var last *engine.Note
-	count := 0
+	counts := map[string]int{}
 	for i := range f.Run.Trace.Notes {
-		switch n := &f.Run.Trace.Notes[i]; {
-		case n.After <= after || !f.isTested(n.Process):
-		case n.Source == lockstep.SourceLog && n.Op == "error":
+		if n := &f.Run.Trace.Notes[i]; n.After > after && n.Source == lockstep.SourceLog && n.Op == "error" && f.isTested(n.Process) {
 			last = n
-		case n.Op == lockstep.QueueRateLimited:
-			count++
-		case n.Op == lockstep.QueueForget:
-			count = 0
+			counts[rootcause.Normalize(n.Text)]++
 		}
 	}
-	if last == nil || count < minRetries {
+	if last == nil || counts[rootcause.Normalize(last.Text)] < minRetries {
 		return ""
 	}
-	return "every retry fails: " + last.Text
+	return actor(last.Process) + " keeps logging the error: " + last.Text
 }

@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/rootcause"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
@@ -12,32 +14,33 @@ import (
 // sameReconcile bounds the time between two requests of one reconcile, for a program whose queue is not traced.
 const sameReconcile = time.Second
 
-// retry describes an operator that never repeats a request that a fault made fail, and suggests a fix.
-func (f *Failure) retry() (conduct []string, remedy string) {
+// retry adds to a that the operator never repeats a request that a fault made fail, if that is so.
+func (f *Failure) retry(a *finding.Account) {
 	steps := f.Run.Trace.Steps
 	failed := f.lastStep(func(s *engine.Step) bool {
 		return f.isTested(s.Point.Process) && gerunds[s.Point.Verb] != "" && s.Failed() && len(s.Changes) == 0 &&
 			slices.ContainsFunc(f.Faults, func(injected engine.Fault) bool { return injected.Effect != nil && injected.Point == s.Point.String() })
 	})
 	if failed < 0 || f.lastStep(func(s *engine.Step) bool { return s.Point.Name() == steps[failed].Point.Name() }) > failed {
-		return nil, ""
+		return
 	}
 	who, process := actor(steps[failed].Point.Process), steps[failed].Point.Process
 	traced := slices.ContainsFunc(f.Run.Trace.Notes, func(n engine.Note) bool { return n.Op == lockstep.QueueGet && n.Process == process })
 	again := slices.ContainsFunc(f.Run.Trace.Notes, func(n engine.Note) bool { return n.Op == lockstep.QueueGet && n.Process == process && n.After > failed })
 	switch {
 	case traced && !again:
-		return []string{"the reconcile ends without an error or a requeue, and no event starts another"}, "return the error, so that the key is requeued"
+		a.Conduct, a.Remedy = []string{"the reconcile ends without an error or a requeue, and no event starts another"}, remedyOfAct[rootcause.DropsError]
+		return
 	case again:
-		conduct, remedy = []string{who + " reconciles again, but never repeats that request"}, "decide from the cluster's state what is missing, so that a retry completes the work"
+		a.Conduct, a.Remedy = []string{who + " reconciles again, but never repeats that request"}, completeOnRetry
 	default:
-		conduct, remedy = []string{who + " never repeats that request"}, "requeue after an error, and record the work as done only after it succeeds"
+		a.Conduct, a.Remedy = []string{who + " never repeats that request"}, "requeue after an error, and record the work as done only after it succeeds"
 	}
-	if earlier := f.earlierWrite(failed); earlier != "" {
-		conduct[0] += "; just before the failure it had succeeded in " + earlier
-	}
-	return conduct, remedy
+	a.Partial = f.earlierWrite(failed)
 }
+
+// completeOnRetry is the fix for a retry that takes partial work for all of it.
+const completeOnRetry = "skip work only if the cluster shows that all of it is done"
 
 // earlierWrite describes the last write of the reconcile to which a step belongs, before that step. It returns ""
 // if there is none.
@@ -59,8 +62,8 @@ func (f *Failure) earlierWrite(step int) string {
 	return ""
 }
 
-// keyFate describes the last reconcile of the queue key that the failure is blamed on, or returns "".
-func (f *Failure) keyFate() string {
+// keyFate describes the last reconcile of the queue key that the failure is blamed on.
+func (f *Failure) keyFate() []string {
 	for _, k := range check.Keys(f.Run.Trace, f.Check.At, check.Limiters(f.Run.Story.Expect)...) {
 		if k.Process != f.Cause.Process || k.Queue != f.Cause.Queue || k.Name != f.Cause.Key {
 			continue
@@ -71,10 +74,10 @@ func (f *Failure) keyFate() string {
 		}
 		switch k.State() {
 		case check.KeyDropped:
-			return "the last reconcile of " + k.Name + " ends without a requeue" + logged
+			return []string{"the last reconcile of " + k.Name + " ends without a requeue" + logged}
 		case check.KeyWaits:
-			return "the next reconcile of " + k.Name + " comes too late, because its back-off or delay is too long" + logged
+			return []string{"the next reconcile of " + k.Name + " comes too late, because its back-off or delay is too long" + logged}
 		}
 	}
-	return ""
+	return nil
 }

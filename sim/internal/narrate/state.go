@@ -1,8 +1,10 @@
 package narrate
 
 import (
+	"encoding/json"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
@@ -12,8 +14,12 @@ import (
 
 // violation describes a state that an oracle rejects.
 func (f *Failure) violation(v *oracle.Violation) finding.Account {
-	d := v.Differences[0]
-	a := finding.Account{Effect: effects(v.Differences)}
+	differences := v.Differences
+	if v.Oracle == oracle.RestartChangesNothing {
+		differences = untilRestart(differences)
+	}
+	d := differences[0]
+	a := finding.Account{Effect: effects(differences)}
 	object, event := nameOf(d.Object), f.lastEvent()
 	a.Conduct, a.Remedy = f.reaction(d)
 	remedy := ""
@@ -33,7 +39,9 @@ func (f *Failure) violation(v *oracle.Violation) finding.Account {
 	case v.Oracle == oracle.Repairs:
 		a.Title = object + " does not recover after " + event
 	case d.Change == oracle.Stuck:
-		a.Title = object + " stays stuck after " + event
+		a.Title, remedy = object+" stays stuck after "+event, "apply the new spec without waiting for the old pods to become ready"
+	case strings.HasPrefix(d.Field, "status"):
+		a.Title, remedy = "the status of "+object+" is outdated after "+event, "compute the whole status anew in every reconcile"
 	case d.Field == "" && d.Change == oracle.Extra:
 		a.Title, remedy = object+" is left behind after "+event, "delete the objects that the current spec no longer asks for"
 	case d.Field == "":
@@ -117,11 +125,54 @@ func (f *Failure) finalState(ends *check.Ends) finding.Account {
 // effects describes the first differences.
 func effects(differences []oracle.Difference) (lines []string) {
 	for _, d := range differences[:min(len(differences), maxItems)] {
-		d.Object = engine.Ref{Kind: kindOf(d.Object.Kind), Name: d.Object.Name}
-		lines = append(lines, d.String())
+		lines = append(lines, effect(d))
 	}
 	if more := len(differences) - maxItems; more > 0 {
-		lines[maxItems-1] += fmt.Sprintf(" (and %s)", finding.Plural(more, "more difference"))
+		lines[maxItems-1] += fmt.Sprintf(" (and %d more)", more)
 	}
 	return lines
+}
+
+// maxValue is the length of the longest value that a sentence quotes in full.
+const maxValue = 60
+
+func effect(d oracle.Difference) string {
+	d.Object = engine.Ref{Kind: kindOf(d.Object.Kind), Name: d.Object.Name}
+	expected, found := quote(d.Expected), quote(d.Found)
+	switch {
+	case d.Field == "" || d.Change == oracle.Stuck || d.Change == oracle.Recreated || max(len(expected), len(found)) > maxValue:
+		return d.String() // it shows the part in which long values differ
+	case d.Change == oracle.Missing:
+		return fmt.Sprintf("%s lacks %s, which should be %s", d.Object, d.Field, expected)
+	case d.Change == oracle.Extra:
+		return fmt.Sprintf("%s still has %s: %s", d.Object, d.Field, found)
+	}
+	return fmt.Sprintf("%s of %s is %s, but should be %s", d.Field, d.Object, found, expected)
+}
+
+// quote formats a value of an object as JSON.
+func quote(value any) string {
+	var b strings.Builder
+	e := json.NewEncoder(&b)
+	if e.SetEscapeHTML(false); e.Encode(value) != nil {
+		return fmt.Sprint(value)
+	}
+	return strings.TrimSpace(b.String())
+}
+
+// untilRestart turns the changes that a restart makes into what is wrong before it.
+func untilRestart(changes []oracle.Difference) (wrong []oracle.Difference) {
+	for _, d := range changes {
+		switch d.Change {
+		case oracle.Missing:
+			d.Change = oracle.Extra
+		case oracle.Extra:
+			d.Change = oracle.Missing
+		}
+		if d.Change != oracle.Stuck {
+			d.Expected, d.Found = d.Found, d.Expected
+		}
+		wrong = append(wrong, d)
+	}
+	return wrong
 }

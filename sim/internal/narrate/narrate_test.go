@@ -1,0 +1,120 @@
+package narrate
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/story"
+	"github.com/vmreplay/vmreplay/sim/story/check"
+	"github.com/vmreplay/vmreplay/sim/story/fault"
+)
+
+type revision map[string]any
+
+func (revision) Ref() engine.Ref           { return engine.Ref{} }
+func (revision) Version() uint64           { return 1 }
+func (r revision) Content() map[string]any { return r }
+
+func step(process, verb, kind, object, detail string) engine.Step {
+	return engine.Step{Point: engine.Point{Process: process, Verb: verb, Kind: kind, Object: object, Detail: detail, N: 1}, Outcome: "200"}
+}
+
+// update returns a step that changes status.phase of an object.
+func update(process, kind, object string) engine.Step {
+	s := step(process, "update", kind, object, "")
+	phase := func(value string) revision { return revision{"status": map[string]any{"phase": value}} }
+	s.Changes = []engine.Change{{Type: engine.Modified, Ref: engine.ParseKey(kind, object), Before: phase("a"), After: phase("b")}}
+	return s
+}
+
+func failure(t *engine.Trace, violations ...oracle.Violation) *Failure {
+	scenario := &sim.Story{Scenario: &story.Scenario{Controllers: []story.Controller{{Name: "operator"}}}}
+	return &Failure{Run: &sim.Result{Story: scenario, Trace: t, Violations: violations}, Check: &check.Result{Name: "c", Message: "wrong"}}
+}
+
+func TestFaults(t *testing.T) {
+	trace := &engine.Trace{Steps: []engine.Step{
+		step("operator", "create", "Job.batch", "default/sample-4", ""),
+		step("operator", engine.VerbDeliver, "ConfigMap", "default/example", engine.Added),
+		step("operator", engine.VerbDeliver, "Pod", "default/a", engine.Added),
+		step("operator", engine.VerbDeliver, "Pod", "default/b", engine.Deleted),
+		step("operator", "update", "Widget", "default/one", "status"),
+		step("operator", "create", "Ingress", "default", ""),
+	}}
+	at := func(i int) string { return trace.Steps[i].Point.String() }
+	got := Faults(trace, []engine.Fault{
+		{Point: at(0), Effect: fault.Status(500)},
+		{Point: at(2), Delay: time.Minute},
+		{Point: at(1), Delay: 5 * time.Millisecond},
+		{Point: at(3), Delay: time.Second},
+		{Point: at(4), Effect: fault.Crash{When: fault.After}},
+		{Point: at(5), Effect: fault.Twice(true)},
+		{Point: "operator: start #2", Delay: time.Second},
+	})
+	want := []string{
+		"creating Job sample-4 fails once with 500",
+		"the operator sees 2 Pod events up to 1 min late",
+		"the operator sees the new ConfigMap example 5 ms late",
+		"the operator crashes just after updating the status of Widget one, and restarts",
+		"creating an Ingress is executed twice",
+		"operator: start #2 comes 1s late",
+	}
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("(-want +got):\n%s", diff)
+	}
+}
+
+// The title names what changed, which need not be the user's own object.
+func TestAChangeOfANode(t *testing.T) {
+	wrong := oracle.Difference{Object: engine.ParseKey("Deployment", "default/shop"), Field: "spec.replicas", Change: oracle.Changed, Expected: 3, Found: 2}
+	trace := &engine.Trace{Steps: []engine.Step{update(engine.User, "Node", "node-a")}}
+	got := failure(trace, oracle.Violation{Check: "c", Oracle: oracle.PathIndependent, Differences: []oracle.Difference{wrong}}).Account()
+	want := finding.Account{
+		Title:   "Deployment shop is not updated after Node node-a changes",
+		Effect:  []string{"spec.replicas of Deployment shop is 2, but should be 3"},
+		Conduct: []string{"the operator does not watch Node objects, so no reconcile follows"},
+		Remedy:  "add Owns or Watches for this kind, with no predicate that drops the event",
+	}
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("(-want +got):\n%s", diff)
+	}
+}
+
+// The oracle expects the state before the restart, but that is the wrong one.
+func TestARestartShowsTheRightState(t *testing.T) {
+	created := oracle.Difference{Object: engine.ParseKey("Service", "default/shop"), Change: oracle.Extra}
+	got := failure(&engine.Trace{}, oracle.Violation{Check: "c", Oracle: oracle.RestartChangesNothing, Differences: []oracle.Difference{created}}).Account()
+	if diff := cmp.Diff([]string{"Service shop is missing"}, got.Effect); diff != "" {
+		t.Errorf("(-want +got):\n%s", diff)
+	}
+}
+
+func TestARequestThatIsNeverRepeated(t *testing.T) {
+	create := step("operator", "create", "Job", "default/a", "")
+	failed := create
+	failed.Outcome, create.Point.N = "500 InternalError", 2
+	reconcile := func(after int) engine.Note {
+		return engine.Note{Process: "operator", Source: "queue", Op: lockstep.QueueGet, After: after}
+	}
+	for want, trace := range map[string]*engine.Trace{
+		"the reconcile ends without an error or a requeue, and no event starts another|": {Steps: []engine.Step{failed}, Notes: []engine.Note{reconcile(0)}},
+		"the operator reconciles again, but never repeats that request|updating Widget one (status.phase)": {
+			Steps: []engine.Step{update("operator", "Widget", "default/one"), failed}, Notes: []engine.Note{reconcile(0), reconcile(2)},
+		},
+		"|": {Steps: []engine.Step{failed, create}, Notes: []engine.Note{reconcile(0), reconcile(1)}},
+	} {
+		f := failure(trace)
+		f.Faults = []engine.Fault{{Point: failed.Point.String(), Effect: fault.Status(500)}}
+		if a := f.Account(); strings.Join(a.Conduct, "")+"|"+a.Partial != want {
+			t.Errorf("got %q and %q, want %q", a.Conduct, a.Partial, want)
+		}
+	}
+}
