@@ -1,5 +1,5 @@
-# The HTML report in a real browser. setup_file runs all checks of hack/browser/checks.mjs in one
-# browser, and each test reports the outcome of one check.
+# The HTML report in a real browser. setup_file runs all checks of hack/browser in one browser,
+# and each test reports the outcome of one check.
 
 setup_file() {
   load helpers
@@ -9,6 +9,8 @@ setup_file() {
   mkdir -p "$pages"
   "$VMREPLAY" run --quiet --jobs 2 --report "html=$pages/pack.html" 2>"$BATS_FILE_TMPDIR/stderr"
   "$VMREPLAY" explore scenarios/ovn/live-migration.yaml --variant scheduling-retry --budget 40 --quiet --report "html=$pages/found.html" >"$BATS_FILE_TMPDIR/found.out" || [[ $? == 1 ]]
+  tried_page "$BATS_FILE_TMPDIR" "$pages/tried.html"
+  differs_page "$BATS_FILE_TMPDIR" "$pages/differs.html"
   hostile_page "$BATS_FILE_TMPDIR" "$pages/hostile.html"
   large_page "$BATS_FILE_TMPDIR" "$pages/large.html"
   node "$browser/run.mjs" "$pages" "$OUTCOMES" "$BATS_TEST_DIRNAME/../../.cache/screenshots"
@@ -59,6 +61,25 @@ hostile_page() {
   sed -i 's|>evil</th>|>\&lt;img src=x onerror=window.broken=1\&gt;</th>|' "$2"
 }
 
+markup='</textarea></script><img src=x onerror=window.broken=1>'
+
+# tried_page FOLDER PAGE writes the report of try for an operator whose comments contain HTML.
+tried_page() {
+  cp -r "$checkout/fixtures/operator" "$1/operator"
+  sed -i "s|{\$|{ // $markup|" "$1/operator/cmd/widgets.go"
+  mkdir "$1/temporary"
+  (cd "$1/operator" && TMPDIR=$1/temporary "$VMREPLAY" try --budget 10 --histories 0 --jobs 1 --report "html=$2" >"$1/tried.out" 2>&1) || [[ $? == 1 ]]
+}
+
+# differs_page FOLDER PAGE writes the report of a search in which an object with HTML in its name
+# ends with HTML in a field.
+differs_page() {
+  local role='apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRole, metadata: {name: "<img src=x onerror=window.broken=1>", annotations'
+  scenario differs "  - {at: 1s, apply: {$role: {note: \"$markup\"}}}}" \
+    "  - {name: ends, finalState: [{$role: {note: harmless}}}]}" >"$1/differs.yaml"
+  "$VMREPLAY" explore "$1/differs.yaml" --variant none --budget 1 --quiet --report "html=$2" >"$1/differs.out" 2>&1 || [[ $? == 1 ]]
+}
+
 # large_page FOLDER PAGE writes a report of one run with more than ten thousand events.
 large_page() {
   local events
@@ -80,7 +101,18 @@ passed() {
 @test "a cell of the matrix opens its run" { passed opens-a-run-from-the-matrix; }
 @test "every process, informer and queue has its lane" { passed lanes; }
 @test "each replica has its own lane, and a stolen lease is not shown as a dropped key" { passed replicas; }
-@test "the page opens on the failure, with its explanation and a diagram" { passed tells-what-is-wrong; }
+@test "the page of a search opens on its finding, with the source and a sequence diagram" { passed opens-on-the-findings; }
+@test "a step of the sequence diagram leads to the timeline and back, by keyboard" { passed leads-to-the-timeline; }
+@test "a finding shows the expected and the found object as text" { passed shows-expected-and-found; }
+@test "a button copies a finding as Markdown, also if the clipboard is denied" { passed copies-an-issue; }
+@test "a blocker leads to its source, with the statements that ran, and comments stay text" { passed shows-covered-source; }
+@test "the page of a search fits a phone and has no serious axe-core finding" { passed search-fits-and-is-accessible; }
+@test "the page of try cites no temporary file" {
+  load helpers
+  local page=$BATS_FILE_TMPDIR/pages/tried.html text
+  text=$(cat "$page" && page_data "$page")
+  [[ $text == *'"scenario":"widget-created"'* && $text != *"$BATS_FILE_TMPDIR/temporary"* ]]
+}
 @test "a link to a run, a time and a filter also works in another report" { passed links-last; }
 @test "the page filters by object, process and kind" { passed filters; }
 @test "the page zooms by button, key and wheel" { passed zooms; }

@@ -2,20 +2,8 @@
 // settled, which waits for drawing to finish; and shot and keep, which save a screenshot and a text
 // file. Any console error or network request fails the current check.
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
+import { assertFits, assertIntact, serious } from './asserts.mjs';
 import { measured, redraws } from './frames.mjs';
-
-const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
-
-// serious returns axe-core's serious and critical accessibility violations.
-async function serious(page) {
-  // The page's Content Security Policy would block a script element.
-  await page.evaluate(axe);
-  const found = await page.evaluate(() => window.axe.run(document, { resultTypes: ['violations'] }));
-  return found.violations.filter((v) => ['serious', 'critical'].includes(v.impact))
-    .map((v) => `${v.id}: ${v.help}: ${v.nodes.slice(0, 3).map((n) => `${n.target} ${n.failureSummary}`).join(' | ')}`);
-}
 
 // runOf returns the anchor of a run, from its cell in the matrix.
 const runOf = (page, scenario, variant) => page.evaluate(([s, v]) => {
@@ -102,30 +90,6 @@ export const checks = {
     await page.uncheck('#logs');
     await settled(page);
     assert.ok(!(await lanes(page)).includes('logs'));
-  },
-
-  // The page of a search starts with its findings, each with an explanation and a preview.
-  async 'tells-what-is-wrong'({ open, settled, shot }) {
-    const page = await open('found', { width: 1400, height: 900 });
-    const first = page.locator('.wrong').first();
-    assert.match(await first.textContent(), /when kube-ovn-controller: deliver Pod .* late/);
-    assert.deepEqual(await first.locator('h4').allTextContents(), ['Why it fails', 'Since when', 'What to change']);
-    const card = await first.boundingBox();
-    assert.ok(card.y + card.height < 900, 'the whole card is visible without scrolling');
-    assert.match(await first.textContent(), /In a real cluster, this fault corresponds to a slightly late watch event/);
-    await first.locator('.preview .arrow.dropped').waitFor();
-    assert.equal(await first.locator('.preview .bolt').count(), 1, 'the event that is late');
-    await shot(page, 'found');
-    await first.locator('.preview').click();
-    await page.waitForFunction(() => document.body.dataset.ready === location.hash);
-    await page.click('#dropped');
-    await settled(page);
-    const box = await page.locator('.details h3').first().boundingBox();
-    assert.ok(box.y > 0 && box.y < 800, `the details are next to the timeline, not at y = ${box.y}`);
-    await shot(page, 'found-details');
-    await page.selectOption('#compare', { label: 'live-migration (green)' });
-    await page.waitForSelector('#parting');
-    assert.match(await page.textContent('#parting'), /live-migration: .*sees ADDED Pod/, 'compared with the original scenario');
   },
 
   // A copied URL shows the same view in another tab. A URL of a missing run gets a message.
@@ -288,8 +252,7 @@ export const checks = {
 
   async narrow({ open, shot }) {
     const page = await openRun(open, 'none', undefined, { width: 360, height: 800 });
-    const over = await page.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth);
-    assert.ok(over <= 0, `the page is ${over} pixels too wide`);
+    await assertFits(page);
     await shot(page, 'narrow', { fullPage: true });
   },
 
@@ -303,16 +266,7 @@ export const checks = {
 
   async 'hostile-names'({ open, settled, shot }) {
     const page = await open('hostile');
-    const intact = async () => {
-      assert.equal(await page.evaluate(() => window.broken), undefined, 'a script from the data ran');
-      assert.equal(await page.locator('img, iframe, object').count(), 0);
-      assert.equal(await page.locator('body script:not(.data)').count(), 1, 'the page has one script');
-      const turned = await page.evaluate(() => [...document.querySelectorAll('body :not(script)')]
-        .flatMap((e) => [e.title || '', e.getAttribute('aria-label') || '', ...[...e.childNodes].filter((n) => n.nodeType === Node.TEXT_NODE).map((n) => n.data)])
-        .filter((text) => /[\u2028-\u202e\u2066-\u2069]/.test(text)));
-      assert.deepEqual(turned, [], 'texts with unescaped direction marks');
-    };
-    await intact();
+    await assertIntact(page);
     assert.match(await page.textContent('.matrix'), /<img src=x onerror=window\.broken=1>/);
     assert.match(await page.textContent('#viewer'), /<\/script><script>window\.broken=1<\/script>/);
     const events = await page.locator('.row').count();
@@ -323,7 +277,7 @@ export const checks = {
     assert.match(await page.textContent('.details'), /onerror/);
     assert.match(await page.textContent('.details'), /\\u2028\\u202egnp\.\\u2066exe/, 'invisible characters are shown as escapes');
     assert.match(await page.textContent('#viewer-title'), /\\u202egnp/);
-    await intact();
+    await assertIntact(page);
     await shot(page, 'hostile');
   },
 

@@ -1,11 +1,12 @@
-// Runs the checks of checks.mjs in one browser. It writes a file named after each check, which is
-// empty if the check passed and holds the error otherwise.
+// Runs the checks of checks.mjs and search.mjs in one browser. It writes a file named after each check,
+// which is empty if the check passed and holds the error otherwise.
 // usage: node run.mjs PAGES OUTCOMES SCREENSHOTS
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { launch } from './browser.mjs';
 import { checks } from './checks.mjs';
+import { searchChecks } from './search.mjs';
 
 const [pages, outcomes, screenshots] = process.argv.slice(2).map((p) => resolve(p));
 for (const folder of [outcomes, screenshots]) mkdirSync(folder, { recursive: true });
@@ -32,7 +33,7 @@ async function open(name, { hash = '', width = 1440, height = 1100, scheme = 'li
 // settled waits until pending drawing has finished.
 const settled = (page) => page.evaluate(() => new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done))));
 
-for (const [name, check] of Object.entries(checks)) {
+for (const [name, check] of Object.entries({ ...checks, ...searchChecks })) {
   const before = problemsSeen.length;
   let wrong = '';
   try {

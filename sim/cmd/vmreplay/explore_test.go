@@ -20,7 +20,7 @@ func TestBaselineInReports(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	red := map[string]string{"html": "1 not as expected", "junit": "<failure", "markdown": "1 unexpected", "github": "::error", "json": `"unexpected"`}
+	red := map[string]string{"html": "1 new finding", "junit": "<failure", "markdown": "1 unexpected", "github": "::error", "json": `"unexpected"`}
 	for form := range red {
 		args = append(args, "--report", form+"="+filepath.Join(dir, form))
 	}
@@ -35,8 +35,11 @@ func TestBaselineInReports(t *testing.T) {
 			data, _ := os.ReadFile(filepath.Join(dir, form))
 			text := strings.ReplaceAll(string(data), `\`, "")
 			before, _, gone := strings.Cut(text, "gone: 0badc0de, slow (bob)")
-			isNew := want == exitFailed
-			if !gone || !strings.Contains(text, c.says) || strings.Contains(text, sign) != isNew || strings.Contains(before, "new: ") != isNew {
+			isNew, first := want == exitFailed, "new: "
+			if form == "html" {
+				first = sign
+			}
+			if !gone || !strings.Contains(text, c.says) || strings.Contains(text, sign) != isNew || strings.Contains(before, first) != isNew {
 				t.Errorf("%s: want %q, what is gone, and first something new: %v\n%.3000s", form, c.says, isNew, text)
 			}
 		}

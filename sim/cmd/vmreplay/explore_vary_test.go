@@ -124,7 +124,7 @@ func TestVaryWithWorkersAndReports(t *testing.T) {
 		if !slices.Equal(alone, together) {
 			t.Errorf("%s: got %s with one job and %s with two", line, alone, together)
 		}
-		if text := readFile(t, page) + readFile(t, junit); !strings.Contains(text, "not as expected") || strings.Contains(text, "vmreplay-vary") {
+		if text := readFile(t, page) + readFile(t, junit); !strings.Contains(text, `id="finding-`) || strings.Contains(text, "vmreplay-vary") {
 			t.Errorf("%s: want reports with the findings, and without the path of a temporary file", line)
 		}
 	}

@@ -98,6 +98,9 @@ func (a *app) concludeSearch(s *explore.Session, result *explore.Result, interru
 	if interrupted && verdict == replay.Passed {
 		verdict = replay.Inconclusive
 	}
+	if s.Reports.Files.NeedsRecords() {
+		s.Reports.Search = result.Overview()
+	}
 	code := a.conclude(&s.Reports, result.Runs, verdict, func() error { return write(a.out, result) })
 	if interrupted {
 		fmt.Fprintln(a.err, "interrupted: the results are incomplete")

@@ -28,7 +28,7 @@ func TestTrySavesARegressionTest(t *testing.T) {
 	if diff := cmp.Diff(before, r.files()); diff != "" {
 		t.Errorf("try changed the repository:\n%s", diff)
 	}
-	if text := readFile(t, page); !strings.Contains(text, "widget-created, ") {
+	if text := readFile(t, page); !strings.Contains(text, `id="finding-`) {
 		t.Errorf("want a page that opens on the finding, got %d bytes", len(text))
 	}
 	if text := readFile(t, filepath.Join(kept, "scenarios/widget-created.yaml")); !strings.Contains(text, "color: grey") {

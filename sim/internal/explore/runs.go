@@ -1,6 +1,7 @@
 package explore
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -49,16 +50,15 @@ func inconclusiveRuns(faultFree report.Result, found *search.Report) (all []page
 	return all
 }
 
-// Describe adds the search's analysis to the run of a finding. A known finding is marked as
-// expected, so that the report files agree with the exit code.
+// Describe adds the search's analysis to the run of a finding. A known or doubtful finding is
+// marked as expected, so that the report files agree with the exit code.
 func (s *Session) Describe(r *report.Result, found *search.Report, f *search.Finding) {
 	r.Scenario += ", " + f.ID
 	r.Detail, r.Cause, r.Why, r.Baseline = f.Title(), f.ID, f.Why, f.Baseline()
-	r.Answers = found.Answers(f, r.Checks, s.Baseline)
 	r.CodeFile, r.CodeLine = found.Line(f)
-	r.Replay = found.ReplayCommand(f)
-	r.Verdict, r.Expected, r.Unexpected = report.Fail, report.Pass, f.Cause.Summary()
-	if f.Known != nil {
+	r.Replay = cmp.Or(found.ReplayCommand(f), found.View(f).Elsewhere)
+	r.Verdict, r.Expected, r.Unexpected = report.Fail, report.Pass, f.Summary()
+	if f.Known != nil || f.Doubt != "" {
 		r.Expected, r.Unexpected = report.Fail, ""
 	} else if s.Baseline != "" {
 		r.Unexpected = "new: " + r.Unexpected

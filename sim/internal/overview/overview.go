@@ -5,8 +5,8 @@ package overview
 // A Search is the outcome of all searches of one command.
 type Search struct {
 	Scenarios, Schedules int
-	// Incomplete says why the search ended early, or is empty.
-	Incomplete string
+	// Stopped says what ended the search early, such as "before the interrupt", or is empty.
+	Stopped string
 	// Findings are ordered by rank, the worst first.
 	Findings []Finding
 	// Coverage is nil if the statements of the code under test were not counted.
@@ -15,8 +15,8 @@ type Search struct {
 	NotExercised, Guesses []string
 	// Baseline describes the baseline entries that the search did not find.
 	Baseline []string
-	// Next suggests what to do next.
-	Next []string
+	// Remarks are the rest of the summary, and Next suggests what to do now.
+	Remarks, Next []string
 }
 
 // A Finding is one bug, or one inconclusive run.
@@ -49,10 +49,8 @@ type Excerpt struct {
 	File, Function string
 	// Marked is the number of the marked line, and First that of Lines[0].
 	Marked, First int
-	// Lines is empty if the file could not be read.
+	// Lines is empty if the file no longer holds the code that ran.
 	Lines []string
-	// Changed reports that the file was modified after the code under test was built.
-	Changed bool
 }
 
 // Coverage says which statements of the code under test ran.

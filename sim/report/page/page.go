@@ -52,6 +52,9 @@ func Write(w io.Writer, runs []Run, o Options) error {
 	anchors := map[string]int{}
 	for i, r := range runs {
 		e := newEntry(i, r)
+		if o.Search != nil {
+			r.Record = withChecks(r.Record, r.Checks)
+		}
 		e.Bundle = bundles.add(i, r)
 		e.Anchor = anchor(r.Result, anchors)
 		view.Runs = append(view.Runs, e)

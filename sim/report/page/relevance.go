@@ -35,8 +35,10 @@ type selection struct {
 	*record.Record
 	operators []string
 	failure   overview.Failure
+	at        float64 // when the check fails
 	// end is the number of steps up to the failure, and trigger the step from which the run goes wrong.
 	end, trigger int
+	faults       []int
 	// subjects are the objects that end up wrong, and touched those that an essential step is about.
 	subjects, touched map[engine.Ref]bool
 	picked            map[int]relevance
@@ -44,17 +46,32 @@ type selection struct {
 	repeats map[int]int
 }
 
-// selectSteps picks the steps that explain a check that fails at the given time.
+// selectSteps picks the steps that explain a check that fails at the given time. If they do not fit, it
+// follows only the first object that differs.
 func selectSteps(r *record.Record, operators []string, failure overview.Failure, at float64) *selection {
+	s := pickAll(r, operators, failure, at)
+	if len(s.picked) > maxSteps && len(failure.Differences) > 1 {
+		failure.Differences = failure.Differences[:1]
+		s = pickAll(r, operators, failure, at)
+	}
+	s.trim()
+	return s
+}
+
+func pickAll(r *record.Record, operators []string, failure overview.Failure, at float64) *selection {
 	s := &selection{
-		Record: r, operators: operators, failure: failure,
+		Record: r, operators: operators, failure: failure, at: at,
 		subjects: map[engine.Ref]bool{}, touched: map[engine.Ref]bool{}, picked: map[int]relevance{}, repeats: map[int]int{},
 	}
 	s.end, _ = slices.BinarySearchFunc(r.Steps, at, func(step record.Step, at float64) int { return cmp.Or(cmp.Compare(step.At, at), -1) })
+	for i := range r.Steps {
+		if r.Steps[i].Fault != "" && r.Steps[i].Raised <= at { // a delayed step may arrive after the failure that it causes
+			s.faults = append(s.faults, i)
+		}
+	}
 	s.pickEssential()
 	s.pickLinked()
 	s.pickInvolved()
-	s.trim()
 	return s
 }
 
@@ -63,7 +80,7 @@ func (s *selection) steps() []int { return slices.Sorted(maps.Keys(s.picked)) }
 
 func (s *selection) pick(r relevance, steps ...int) {
 	for _, i := range steps {
-		if i < s.end {
+		if i < s.end || slices.Contains(s.faults, i) {
 			s.picked[i] = max(s.picked[i], r)
 		}
 	}
@@ -95,13 +112,6 @@ func (s *selection) isRequest(step *record.Step) bool {
 // pickEssential picks the user's actions, the faults and the steps that the check objects to. It derives
 // the trigger and the objects involved from them.
 func (s *selection) pickEssential() {
-	actions := s.where(func(step *record.Step) bool { return step.Process == engine.User && step.Verb != "mark" })
-	faults := s.where(func(step *record.Step) bool { return step.Fault != "" })
-	if len(faults) > 0 {
-		s.trigger = faults[0]
-	} else if len(actions) > 0 {
-		s.trigger = actions[len(actions)-1]
-	}
 	blamed := s.blamed()
 	for _, d := range s.failure.Differences {
 		if len(s.subjects) < maxSubjects {
@@ -113,12 +123,37 @@ func (s *selection) pickEssential() {
 			s.subjects[ref] = true
 		}
 	}
-	s.pick(essential, slices.Concat(last(actions, maxEach), ends(faults, maxEach), blamed)...)
+	actions := s.actions()
+	if len(s.faults) > 0 {
+		s.trigger = min(s.faults[0], s.end)
+	} else if len(actions) > 0 {
+		s.trigger = actions[len(actions)-1]
+	}
+	s.pick(essential, slices.Concat(last(actions, maxEach), ends(s.faults, maxEach), blamed)...)
 	for i := range s.picked {
 		for _, ref := range objectsOf(&s.Steps[i]) {
 			s.touched[ref] = true
 		}
 	}
+}
+
+// actions returns the user's actions, without those that only prepare the cluster: of the actions before the
+// operator's first write, it returns the last, and those about the same object or a subject.
+func (s *selection) actions() []int {
+	all := s.where(func(step *record.Step) bool { return step.Process == engine.User && step.Verb != "mark" })
+	writes := s.where(func(step *record.Step) bool { return s.isRequest(step) && len(step.Changes) > 0 })
+	if len(writes) == 0 {
+		return all
+	}
+	n, _ := slices.BinarySearch(all, writes[0])
+	if n == 0 {
+		return all
+	}
+	awaited := &s.Steps[all[n-1]]
+	return slices.DeleteFunc(all, func(i int) bool {
+		step := &s.Steps[i]
+		return step.At < awaited.At && !slices.Equal(objectsOf(step), objectsOf(awaited)) && !s.isAbout(step, s.subjects)
+	})
 }
 
 // blamed returns the steps that the check objects to: the one that violated it, and the events that should
@@ -136,24 +171,33 @@ func (s *selection) blamed() []int {
 	return all[:min(len(all), maxEach)]
 }
 
-// pickLinked picks the write behind each essential event, the event that tells the operator of each
-// action from the trigger on, the operator's restarts, its first request after the last fault, and the
-// steps that change what the check reads.
+// pickLinked picks the write behind each essential event, the events that tell the operator of the user's
+// recent actions, the operator's restarts, its first request after the last fault, and the steps that
+// change what the check reads.
 func (s *selection) pickLinked() {
+	recent := s.trigger
+	for _, i := range s.actions() {
+		if i <= s.trigger {
+			recent = i
+		}
+	}
 	for _, l := range s.Links {
 		switch {
 		case l.Sort != record.LinkWrite || !s.byOperator(&s.Steps[l.To]):
 		case s.picked[l.To] == essential:
 			s.pick(reaction, l.From)
-		case s.picked[l.From] == essential && l.From >= s.trigger && !s.byOperator(&s.Steps[l.From]) && s.isAbout(&s.Steps[l.To], s.touched):
+			if s.Steps[l.To].Fault != "" { // the cache is stale from this write on
+				s.trigger = min(s.trigger, l.From)
+			}
+		case s.picked[l.From] == essential && l.From >= recent && !s.byOperator(&s.Steps[l.From]) && s.isAbout(&s.Steps[l.To], s.touched):
 			s.pick(reaction, l.To)
 		}
 	}
 	s.pick(reaction, last(s.where(func(step *record.Step) bool {
 		return s.byOperator(step) && (step.Verb == engine.VerbStop || step.Verb == engine.VerbStart && step.N > 1)
 	}), maxRepeats)...)
-	if faults := s.where(func(step *record.Step) bool { return step.Fault != "" }); len(faults) > 0 {
-		next := slices.DeleteFunc(s.where(s.isRequest), func(i int) bool { return i <= faults[len(faults)-1] })
+	if len(s.faults) > 0 {
+		next := slices.DeleteFunc(s.where(s.isRequest), func(i int) bool { return i <= s.faults[len(s.faults)-1] })
 		s.pick(background, next[:min(len(next), 1)]...)
 	}
 	var changes []int
@@ -165,13 +209,18 @@ func (s *selection) pickLinked() {
 	s.pick(reaction, last(changes, maxEach)...)
 }
 
-// pickInvolved picks the requests and events of the objects involved from the trigger on, and the operator's
-// last write of each subject before it.
+// pickInvolved picks the requests and events of the objects involved from the trigger on, the operator's
+// last write of each subject before it, and its last request if that fails.
 func (s *selection) pickInvolved() {
 	for ref := range s.subjects {
-		s.pick(reaction, last(s.where(func(step *record.Step) bool {
-			return step.At < s.Steps[s.trigger].At && s.byOperator(step) && len(step.Changes) > 0 && slices.Contains(objectsOf(step), ref)
-		}), 1)...)
+		writes := s.where(func(step *record.Step) bool {
+			return s.byOperator(step) && len(step.Changes) > 0 && slices.Contains(objectsOf(step), ref)
+		})
+		before, _ := slices.BinarySearch(writes, s.trigger)
+		s.pick(reaction, last(writes[:before], 1)...)
+	}
+	if i := last(s.where(s.isRequest), 1); len(i) > 0 && s.Steps[i[0]].Failed && s.silentAfter(i[0]) { // the operator may have given up here
+		s.pick(reaction, i...)
 	}
 	if s.failure.After.Verb == "create" { // the check may object to the number of such objects
 		s.pick(reaction, last(s.where(func(step *record.Step) bool {
@@ -201,11 +250,13 @@ func (s *selection) involvement(step *record.Step) relevance {
 	comesOrGoes := func(c record.Change) bool { return c.Type != engine.Modified }
 	switch {
 	case !subject && !s.isAbout(step, s.touched):
-	case s.isRequest(step) && subject && (step.Failed || engine.IsWrite(step.Verb)):
+	case s.isRequest(step) && subject && len(step.Changes) > 0:
 		return reaction
 	case s.isRequest(step):
 		return background
-	case s.byOperator(step) && step.Verb == engine.VerbDeliver && step.Detail != engine.Modified:
+	case s.byOperator(step) && step.Verb == engine.VerbDeliver && step.Detail == engine.Deleted:
+		return reaction
+	case s.byOperator(step) && step.Verb == engine.VerbDeliver && step.Detail == engine.Added:
 		return background
 	case subject && slices.ContainsFunc(step.Changes, comesOrGoes):
 		return reaction
@@ -231,10 +282,13 @@ func (s *selection) trim() {
 	}
 }
 
-// silentAfter reports whether the operator makes no request between a step and the failure.
+// minSilence is how long, in microseconds, the operator must make no request to count as silent.
+const minSilence = 1e6
+
+// silentAfter reports whether the operator is silent from a step until the failure.
 func (s *selection) silentAfter(step int) bool {
 	requests := s.where(s.isRequest)
-	return len(requests) == 0 || requests[len(requests)-1] <= step
+	return s.at-s.Steps[step].At >= minSilence && (len(requests) == 0 || requests[len(requests)-1] <= step)
 }
 
 // objectsOf returns the objects that a step changes or, if there are none, the one that it names.

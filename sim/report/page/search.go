@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/overview"
+	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/record"
 )
 
@@ -63,6 +64,20 @@ func newSearchView(s *overview.Search, runs []Run, entries []entry) (v *searchVi
 	return v, err
 }
 
+// withChecks returns a copy of a record whose checks have the positions and messages of its result. A search
+// removes the files that it has deleted from those.
+func withChecks(r *record.Record, checks []report.Check) *record.Record {
+	if r == nil || len(r.Checks) != len(checks) {
+		return r
+	}
+	out := *r
+	out.Checks = slices.Clone(r.Checks)
+	for i, c := range checks {
+		out.Checks[i].File, out.Checks[i].Line, out.Checks[i].Message = c.File, c.Line, c.Message
+	}
+	return &out
+}
+
 // addRun adds the differences, the sequence diagram and the link to the timeline.
 func (f *findingView) addRun(r Run, e entry) {
 	if e.Bundle >= 0 {
@@ -77,8 +92,7 @@ func (f *findingView) addRun(r Run, e entry) {
 		return
 	}
 	if i := slices.IndexFunc(r.Record.Checks, func(c record.Check) bool { return c.Name == failure.Check && !c.OK }); i >= 0 {
-		at := r.Record.Checks[i].At
-		f.Sequence = newSequence(selectSteps(r.Record, r.Evidence.Operators, failure, at), at)
+		f.Sequence = newSequence(selectSteps(r.Record, r.Evidence.Operators, failure, r.Record.Checks[i].At))
 	}
 }
 

@@ -30,7 +30,7 @@ func searchPage(t *testing.T, text string) string {
 	}}}}
 	var b bytes.Buffer
 	err := Write(&b, runs, Options{Search: &overview.Search{
-		Findings: []overview.Finding{doubtful, known, bug}, Incomplete: text, NotExercised: texts, Guesses: texts, Baseline: texts, Next: texts,
+		Findings: []overview.Finding{doubtful, known, bug}, Stopped: text, Remarks: texts, NotExercised: texts, Guesses: texts, Baseline: texts, Next: texts,
 		Coverage: &overview.Coverage{
 			Controllers: []overview.Controller{{Name: text}}, Kinds: []overview.Kind{{Name: text, State: text}},
 			Files: []overview.File{{Name: text, Text: text}}, Blockers: []overview.Blocker{{File: text, Source: text, Outcome: text, Needs: text}},
@@ -50,7 +50,7 @@ func TestSearchPageOpensOnItsFindings(t *testing.T) {
 	}
 	want := []string{
 		"findings", "finding-new", "compared", "sequence", "known", "finding-known", "doubtful", "finding-doubtful",
-		"coverage", "source-0", "not-exercised", "blockers", "guesses", "baseline", "next", "runs", "viewer",
+		"coverage", "source-0", "not-exercised", "blockers", "guesses", "baseline", "remarks", "next", "runs", "viewer",
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("the parts of the page (-want +got):\n%s", diff)

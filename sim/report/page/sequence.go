@@ -3,17 +3,17 @@ package page
 import (
 	"fmt"
 	"maps"
+	"math"
+	"path"
 	"reflect"
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	utiljson "k8s.io/apimachinery/pkg/util/json"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/report/record"
-	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
 // A sequence is the sequence diagram of a finding. The page draws it as a list, so that its labels wrap and a
@@ -25,6 +25,8 @@ type sequence struct {
 	Total int
 	// Check is the check that fails, and At the time at which it does.
 	Check, At string
+	// Before is the number of messages that precede the failure.
+	Before int
 }
 
 // A message is one arrow of a sequence diagram, or a mark on one lane if both of its ends are the same.
@@ -70,8 +72,8 @@ const (
 const maxOperatorLanes = 2
 
 // newSequence draws the selected steps.
-func newSequence(s *selection, at float64) *sequence {
-	d := &sequence{Total: len(s.Steps), Check: s.failure.Check, At: formatMicros(at)}
+func newSequence(s *selection) *sequence {
+	d := &sequence{Total: len(s.Steps), Check: s.failure.Check, At: formatMicros(s.at)}
 	steps := s.steps()
 	var operators []string
 	for _, name := range s.operators {
@@ -86,7 +88,7 @@ func newSequence(s *selection, at float64) *sequence {
 	if len(lanes) > maxOperatorLanes {
 		lanes = append(lanes[:maxOperatorLanes-1], "other controllers")
 	}
-	lastEvent := -1
+	latest := -1 // the operator's last message before the failure
 	for _, i := range steps {
 		step, own := &s.Steps[i], laneCluster
 		if n := slices.Index(operators, step.Process); n >= 0 {
@@ -95,13 +97,17 @@ func newSequence(s *selection, at float64) *sequence {
 			own = laneUser
 		}
 		m := newMessage(s, i, own)
-		if m.Sort == sortEvent && s.byOperator(step) {
-			lastEvent = len(d.Messages)
+		if s.byOperator(step) && i < s.end {
+			latest = len(d.Messages)
 		}
-		d.Messages = append(d.Messages, m)
+		if d.Messages = append(d.Messages, m); i < s.end {
+			d.Before++
+		}
 	}
-	if lastEvent >= 0 && d.Messages[lastEvent].Remark == "" && s.silentAfter(d.Messages[lastEvent].Step) {
-		d.Messages[lastEvent].Remark = "no request follows"
+	if latest >= 0 {
+		if m := &d.Messages[latest]; m.Remark == "" && (m.Sort == sortEvent || m.Failed) && s.silentAfter(m.Step) {
+			m.Remark = "no request of the operator follows"
+		}
 	}
 	d.place(lanes)
 	return d
@@ -173,9 +179,7 @@ func newMessage(s *selection, i int, own string) message {
 	if len(step.Changes) > 0 {
 		m.Fields = changedFields(s.Record, step.Changes[0])
 	}
-	if x := step.Exchange; x != nil && len(x.Code) > 0 {
-		m.Code = x.Code[0]
-	}
+	m.Code = callSite(s.Record, step)
 	if n := s.repeats[i]; n > 0 {
 		m.Remark = "and " + strconv.Itoa(n) + " more of these"
 	}
@@ -185,6 +189,20 @@ func newMessage(s *selection, i int, own string) message {
 		}
 	}
 	return m
+}
+
+// callSite returns the innermost position of a request's call stack that no request for another kind passes
+// through, which skips the operator's helper functions. It leaves out the folder.
+func callSite(r *record.Record, step *record.Step) string {
+	if step.Exchange == nil || len(step.Exchange.Code) == 0 {
+		return ""
+	}
+	i := slices.IndexFunc(step.Exchange.Code, func(at string) bool {
+		return !slices.ContainsFunc(r.Steps, func(other record.Step) bool {
+			return other.Kind != step.Kind && other.Kind != "" && other.Exchange != nil && slices.Contains(other.Exchange.Code, at)
+		})
+	})
+	return path.Base(step.Exchange.Code[max(i, 0)])
 }
 
 func words(all ...string) string {
@@ -198,18 +216,19 @@ func parenthesized(text string) string {
 	return "(" + text + ")"
 }
 
+// formatMicros formats a time in seconds, so that the times of one diagram can be compared.
 func formatMicros(us float64) string {
-	return check.FormatTime(time.Duration(us * float64(time.Microsecond)).Round(time.Microsecond))
+	return strconv.FormatFloat(math.Round(us)/1e6, 'f', -1, 64) + "s"
 }
 
 const (
-	// maxFields is how many changed fields a label names, and maxScalar the longest value that it shows.
-	maxFields = 3
-	maxScalar = 40
+	// maxFields is how many changed fields a label names, and maxShownValue the longest value that it shows.
+	maxFields     = 3
+	maxShownValue = 40
 )
 
-// bookkeeping lists the fields that change with every write.
-var bookkeeping = []string{"metadata.managedFields", "metadata.resourceVersion", "metadata.generation"}
+// bookkeeping lists the fields that the API server changes as a side effect.
+var bookkeeping = []string{"metadata.managedFields", "metadata.resourceVersion", "metadata.generation", "metadata.deletionGracePeriodSeconds"}
 
 // changedFields describes the fields that a write changes. It returns "" for a creation or a deletion.
 func changedFields(r *record.Record, c record.Change) string {
@@ -227,27 +246,24 @@ func changedFields(r *record.Record, c record.Change) string {
 	return strings.Join(all, ", ")
 }
 
-func fieldChanges(path string, before, after any) (all []string) {
+func fieldChanges(field string, before, after any) (all []string) {
 	old, wasMap := before.(map[string]any)
 	now, isMap := after.(map[string]any)
 	switch {
-	case reflect.DeepEqual(before, after) || slices.Contains(bookkeeping, path):
+	case reflect.DeepEqual(before, after) || slices.Contains(bookkeeping, field):
 		return nil
 	case after == nil:
-		return []string{"removes " + path}
+		return []string{"removes " + field}
 	case isMap && (wasMap || before == nil && len(now) > 0):
 		keys := slices.AppendSeq(slices.Collect(maps.Keys(old)), maps.Keys(now))
 		slices.Sort(keys)
 		for _, key := range slices.Compact(keys) {
-			all = append(all, fieldChanges(strings.TrimPrefix(path+"."+key, "."), old[key], now[key])...)
+			all = append(all, fieldChanges(strings.TrimPrefix(field+"."+key, "."), old[key], now[key])...)
 		}
 		return all
 	}
-	switch after.(type) {
-	case string, int64, float64, bool:
-		if text := fmt.Sprint(after); text != "" && len(text) <= maxScalar {
-			return []string{path + " = " + text}
-		}
+	if text, err := utiljson.Marshal(after); err == nil && len(text) <= maxShownValue {
+		return []string{field + " = " + string(text)}
 	}
-	return []string{"sets " + path}
+	return []string{"sets " + field}
 }

@@ -37,7 +37,7 @@ func (r *fakeRun) deliver(process string, write int) *record.Step {
 // diagram returns the lanes and the messages of the diagram for a failure at the end of the run.
 func (r *fakeRun) diagram(f overview.Failure) []string {
 	at := float64(len(r.Steps)) * 1e6
-	d := newSequence(selectSteps(&r.Record, []string{"op"}, f, at), at)
+	d := newSequence(selectSteps(&r.Record, []string{"op"}, f, at))
 	lines := []string{strings.Join(d.Lanes, " | ")}
 	for _, m := range d.Messages {
 		lines = append(lines, words(m.At, m.From, ">", m.To+":", m.Text, parenthesized(m.Fault), parenthesized(m.Remark)))
@@ -65,7 +65,7 @@ func TestSequenceOfAnUnwatchedChild(t *testing.T) {
 		"0s user > API server: create Widget w",
 		"2s op > API server: create Service s",
 		"5s user > API server: delete Service s",
-		"7s API server > op: DELETED Service s (no request follows)",
+		"7s API server > op: DELETED Service s (no request of the operator follows)",
 	}
 	if diff := cmp.Diff(want, r.diagram(missing("Service", "s"))); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
@@ -88,6 +88,35 @@ func TestSequenceOfAStaleCache(t *testing.T) {
 	}
 	if diff := cmp.Diff(want, r.diagram(overview.Failure{After: after})[:len(want)]); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
+	}
+}
+
+// A late event is shown with the write behind it, even if it arrives after the failure. The actions that
+// prepare the cluster are not.
+func TestSequenceOfAFaultThatEndsAfterTheFailure(t *testing.T) {
+	var r fakeRun
+	r.do("user create Secret s")
+	r.do("user create Widget w")
+	r.do("op create Pod a")
+	r.do("op get Secret s")
+	after := pointOf(r.do("op create Pod b"))
+	late := r.deliver("op", 2)
+	late.Fault, late.Raised = "comes 3s late", 2e6
+	selected := selectSteps(&r.Record, []string{"op"}, overview.Failure{After: after}, 4e6)
+	if diff := cmp.Diff([]int{1, 2, 4, 5}, selected.steps()); diff != "" {
+		t.Errorf("steps (-want +got):\n%s", diff)
+	}
+	if d := newSequence(selected); d.Before != 3 {
+		t.Errorf("want the failure after 3 messages, found it after %d", d.Before)
+	}
+}
+
+func TestCallSiteSkipsHelpers(t *testing.T) {
+	var r fakeRun
+	r.do("op create Pod a").Exchange = &record.Exchange{Code: []string{"x/client.go:5 ask", "x/pods.go:7 pod", "x/main.go:9 reconcile"}}
+	r.do("op create Secret s").Exchange = &record.Exchange{Code: []string{"x/client.go:5 ask", "x/main.go:10 reconcile"}}
+	if got := callSite(&r.Record, &r.Steps[0]); got != "pods.go:7 pod" {
+		t.Errorf("want pods.go:7 pod, found %q", got)
 	}
 }
 
@@ -121,7 +150,7 @@ func TestChangedFields(t *testing.T) {
 		[]byte(`{"metadata":{"resourceVersion":"1"},"spec":{"a":1,"b":{"x":"y"},"same":true}}`),
 		[]byte(`{"metadata":{"resourceVersion":"2"},"spec":{"a":10000000,"list":[1],"same":true},"status":{"phase":"Ready"}}`),
 	}}
-	const want = "spec.a = 10000000, removes spec.b, sets spec.list, and 1 more"
+	const want = "spec.a = 10000000, removes spec.b, spec.list = [1], and 1 more"
 	if got := changedFields(r, record.Change{Type: engine.Modified, Before: 0, After: 1}); got != want {
 		t.Errorf("want %q, found %q", want, got)
 	}

@@ -1,0 +1,134 @@
+package explore
+
+import (
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/coverage"
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/healing"
+	"github.com/vmreplay/vmreplay/sim/internal/overview"
+)
+
+// The page shows this many lines before and after the marked line of a finding.
+const (
+	linesBefore = 8
+	linesAfter  = 5
+)
+
+// Overview returns what the HTML page shows of the result.
+func (r *Result) Overview() *overview.Search {
+	s := r.Summary
+	o := &overview.Search{Scenarios: s.Scenarios, Schedules: s.Schedules, Stopped: s.Stopped, Next: s.Next}
+	for _, f := range s.Findings {
+		o.Findings = append(o.Findings, overviewFinding(f))
+	}
+	for i := range s.Searches {
+		for _, f := range s.Searches[i].Inconclusive {
+			o.Findings = append(o.Findings, overviewFinding(f))
+		}
+		o.Baseline = append(o.Baseline, s.Searches[i].BaselineNotes()...)
+	}
+	for _, report := range r.Reports {
+		if c := report.Exercised; c != nil {
+			o.Coverage, o.NotExercised = overviewCoverage(c), notExercised(c)
+		}
+	}
+	for _, section := range s.Sections {
+		text := strings.Join(append([]string{section.Text}, section.Details...), "\n  ")
+		switch section.Label {
+		case finding.LabelCoverage, finding.LabelBlocked: // the page has the values behind these
+		case finding.LabelNotRun:
+			o.NotExercised = append(o.NotExercised, text)
+		case finding.LabelGuessed:
+			o.Guesses = append(o.Guesses, section.Details...)
+		default:
+			o.Remarks = append(o.Remarks, section.Label+": "+text)
+		}
+	}
+	return o
+}
+
+func overviewFinding(f finding.Finding) overview.Finding {
+	out := overview.Finding{
+		Number: f.Number, ID: f.ID, Title: f.Title, Rank: f.Rank.String(), Severe: f.Rank >= healing.UntilRestart,
+		Doubt: f.Doubt, Known: f.Known, Inconclusive: f.Inconclusive, Check: f.Check,
+		Trigger: f.Trigger, Effect: f.Effect, Cause: f.Cause, Notes: f.Notes, Replay: f.Replay, Also: f.Also, Details: f.Details,
+	}
+	if f.Source != nil {
+		out.Source = widen(f.Source)
+		if f.Replay == finding.ReplayByID(f.ID) {
+			out.Debug = "vmreplay debug " + f.ID
+		}
+	}
+	f.Number = 0 // it means nothing in an issue
+	out.Markdown = f.Markdown()
+	return out
+}
+
+// widen adds the lines around an excerpt, within the same declaration. It returns no lines if the file does
+// not hold the code that ran.
+func widen(e *finding.Excerpt) *overview.Excerpt {
+	out := &overview.Excerpt{File: e.File, Function: e.Function, Marked: e.Line}
+	text, err := os.ReadFile(e.File)
+	lines := strings.Split(strings.ReplaceAll(string(text), "\r\n", "\n"), "\n")
+	if err != nil || len(e.Lines) == 0 || e.Changed() || e.Line > len(lines) {
+		return out
+	}
+	first, last := e.Line, e.Line
+	for first > max(e.Line-linesBefore, 1) && !strings.HasPrefix(lines[first-1], "func ") {
+		first--
+	}
+	for last < min(e.Line+linesAfter, len(lines)) && !strings.HasPrefix(lines[last-1], "}") {
+		last++
+	}
+	out.First, out.Lines = first, lines[first-1:last]
+	return out
+}
+
+func overviewCoverage(c *coverage.Report) *overview.Coverage {
+	share := func(c coverage.Count) overview.Share {
+		return overview.Share{Reached: c.Covered, Statements: c.Statements}
+	}
+	out := &overview.Coverage{Share: share(c.Count)}
+	for _, controller := range c.Controllers {
+		out.Controllers = append(out.Controllers, overview.Controller{Name: controller.Name, Share: share(controller.Count)})
+	}
+	for _, k := range c.Kinds {
+		out.Kinds = append(out.Kinds, overview.Kind{Name: k.Name, State: k.Readiness.String(), Exercised: k.State.Exercised(), Fields: k.Fields, FieldsTried: k.FieldsTried})
+	}
+	for _, b := range c.Blockers {
+		out.Blockers = append(out.Blockers, overview.Blocker{File: b.File, Line: b.Line, Statements: b.Statements, Source: b.Source, Outcome: b.Outcome.Text(), Needs: b.NeedsText()})
+	}
+	for _, f := range c.Files {
+		file := overview.File{Name: f.Path, Text: string(f.Text)}
+		for _, b := range slices.DeleteFunc(slices.Clone(f.Blocks), func(b coverage.Block) bool { return !b.Reachable }) {
+			file.Blocks = append(file.Blocks, overview.Block{
+				StartLine: b.StartLine, StartColumn: b.StartColumn, EndLine: b.EndLine, EndColumn: b.EndColumn, Statements: b.Statements, Reached: b.Covered,
+			})
+		}
+		if f.Statements > 0 {
+			out.Files = append(out.Files, file)
+		}
+	}
+	return out
+}
+
+// notExercised describes the kinds, fields and controllers that the runs say nothing about.
+func notExercised(c *coverage.Report) (lines []string) {
+	for _, k := range c.Kinds {
+		if !k.State.Exercised() {
+			lines = append(lines, k.Name+": "+k.Readiness.String())
+		} else if k.FieldsTried < k.Fields {
+			lines = append(lines, fmt.Sprintf("%s: no history changed %d of its %s", k.Name, k.Fields-k.FieldsTried, finding.Plural(k.Fields, "field")))
+		}
+	}
+	for _, controller := range c.Controllers {
+		if controller.Covered == 0 {
+			lines = append(lines, fmt.Sprintf("%s: the controller never ran (%s)", controller.Name, controller.Position))
+		}
+	}
+	return lines
+}
