@@ -24,8 +24,12 @@ type Alternative struct {
 // that lack the fewest objects of the chosen one come first, and then those with the most objects.
 func (o *Operator) OtherInstallations() (others []Alternative) {
 	names := o.repo.namesOf(&o.Programs[0])
+	hasRoles := func(objects []Object) bool {
+		return slices.ContainsFunc(objects, func(object Object) bool { return object.IsRBAC() })
+	}
 	all := slices.DeleteFunc(o.repo.installations(names), func(i *installation) bool {
-		return i.source == o.Source || i.workload.score <= 0 || o.programStartedBy(i.workload.container) > 0 || i.workload.hasShellVariables()
+		isPart := hasRoles(o.chosen) && !hasRoles(i.objects) // a base or a patch of a kustomization
+		return isPart || i.source == o.Source || i.workload.score <= 0 || o.programStartedBy(i.workload.container) > 0 || i.workload.hasShellVariables()
 	})
 	lacks := func(i *installation) int { return len(missingFrom(i.objects, o.chosen)) }
 	slices.SortStableFunc(all, func(a, b *installation) int {
