@@ -16,7 +16,7 @@ import (
 
 var (
 	// ignoredFields are ignored at any depth.
-	ignoredFields = []string{"observedGeneration", "generation", "uid", "managedFields", "creationTimestamp", "message"}
+	ignoredFields = []string{"observedGeneration", "generation", "uid", "managedFields", "creationTimestamp", "message", "restartCount"}
 	// historyField matches fields that record earlier states, or the resourceVersion of any object.
 	historyField = regexp.MustCompile(`(?i)(histor(y|ies)|resourceVersions?)$`)
 	digits       = regexp.MustCompile(`^\d+$`)
