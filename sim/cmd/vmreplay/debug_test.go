@@ -178,6 +178,20 @@ func TestDebugMainFunction(t *testing.T) {
 		assertGone(t, pid)
 	})
 
+	t.Run("stops in the process that follows a crash", func(t *testing.T) {
+		r.write("crash.yaml", strings.NewReplacer("lost-create", "crash", "status: 500", "crash: before").Replace(lostCreate))
+		// The killed process has a key in its queue, which it reconciles at once.
+		out := startDebugger(t, "crash.yaml").finish("quit\nn\n", exitOK, "as it does without a debugger")
+		if at := lineAfter(t, out, "  Time   "); strings.HasPrefix(at, "30.") {
+			t.Errorf("want a stop after the new process has waited for its caches, got one at %s", at)
+		}
+	})
+	t.Run("stops in a first reconcile that panics", func(t *testing.T) {
+		r.replace("vmreplay.yaml", "-mistake=half", "-mistake=trusts")
+		defer r.replace("vmreplay.yaml", "-mistake=trusts", "-mistake=half")
+		startDebugger(t, "lost-create.yaml").finish("print key\nquit\ny\n", exitOK, "before the check no-panic fails", `(dlv) "default/example"`)
+	})
+
 	t.Run("bad input", func(t *testing.T) {
 		debug := func(text string, flags ...string) {
 			t.Helper()

@@ -141,7 +141,7 @@ func (r *Replay) check(run *sim.Result) (step int, _ error) {
 
 // rehearse runs the build for the debugger without one, and chooses the stop among its visits.
 func (r *Replay) rehearse(normal *sim.Result, code *codeMap, step int) (err error) {
-	seen := &observer{watched: r.watched}
+	seen := &observer{watched: r.watched, adopts: r.options.At == "" && len(r.watched) == 0}
 	run := r.observe(seen)
 	r.visits = seen.visits
 	if run.Status != sim.Judged || run.Trace.Hash != r.Hash {

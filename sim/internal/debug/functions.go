@@ -26,6 +26,11 @@ func parsePosition(text string) (p position) {
 	return p
 }
 
+// isReconcile reports whether the function or method is named Reconcile, exported or not.
+func (p position) isReconcile() bool {
+	return strings.EqualFold(p.function[strings.LastIndexByte(p.function, '.')+1:], "reconcile")
+}
+
 // A codeMap relates the call stacks of a run to the functions that it entered. A function is named by
 // its place, as in engine.Ran.
 type codeMap struct {
@@ -91,8 +96,7 @@ func (m *codeMap) firstAfter(step int) map[string]bool {
 
 // isReconcile reports whether a function is declared with the name Reconcile.
 func (m *codeMap) isReconcile(f string) bool {
-	p := m.positions[f]
-	return strings.EqualFold(p.function[strings.LastIndexByte(p.function, '.')+1:], "reconcile") && m.functionOf(f) == f
+	return m.positions[f].isReconcile() && m.functionOf(f) == f
 }
 
 // reconcilers returns the functions that handle one unit of work. These are the outermost functions

@@ -1,6 +1,7 @@
 package debug
 
 import (
+	"slices"
 	"sync"
 	"time"
 
@@ -20,6 +21,9 @@ type visit struct {
 // lets no child run ahead of the world, so that the number of steps before a visit is exact.
 type observer struct {
 	watched map[string]bool
+	// adopts adds the first function named Reconcile to watched. A process that dies in its first
+	// reconcile never reports that function in a normal run.
+	adopts bool
 	// pause, if set, is called with the index of each visit. The run stands still until it returns, for
 	// any length of time.
 	pause func(index int, v visit)
@@ -30,6 +34,7 @@ type observer struct {
 	visits []visit
 	dated  int // the number of visits whose time is set
 	done   bool
+	dying  bool // the last turn has killed a process, whose goroutines may still run
 }
 
 // Quiesced implements lockstep.Engine.
@@ -44,6 +49,10 @@ func (o *observer) Quiesced(now time.Duration, arrivals []lockstep.Arrival) lock
 	}
 	turn := o.world.Quiesced(now, arrivals)
 	turn.Lookahead, o.done = 0, turn.Done
+	has := func(kind lockstep.ActionKind) bool {
+		return slices.ContainsFunc(turn.Actions, func(a lockstep.Action) bool { return a.Kind == kind })
+	}
+	o.dying = has(lockstep.Stop) && !has(lockstep.Start)
 	return turn
 }
 
@@ -56,8 +65,14 @@ func (o *observer) Discover(a *lockstep.Arrival) lockstep.Action {
 	if !ok {
 		return o.world.Discover(a)
 	}
+	if o.adopts && !v.Returns && parsePosition(v.Place).isReconcile() {
+		o.watched[v.Place], o.adopts = true, false
+	}
 	if o.done || !v.Returns && !o.watched[v.Place] {
 		return lockstep.VisitAnswer(false)
+	}
+	if o.dying {
+		return lockstep.VisitAnswer(true)
 	}
 	seen := visit{Visit: v, after: len(o.world.Engine.Trace().Steps), at: o.world.Engine.Elapsed()}
 	if o.visits = append(o.visits, seen); o.pause != nil {

@@ -19,7 +19,9 @@ import (
 type Stop struct {
 	// Place is the function that starts, or the call to which a request returns.
 	Place string
-	At    time.Duration
+	// At is the virtual time at which the simulation next hears from the controller. That is later than
+	// the stop only for code that a timer starts, and that neither logs nor makes a request.
+	At time.Duration
 	// Why says, for people, how the moment relates to the failure or to the chosen step.
 	Why string
 	// Faults names the steps at which the scenario injects a fault.
