@@ -156,11 +156,12 @@ func main() { // ran
 		"A      100% of 2 statements",
 		"B      never ran (4 statements)",
 		"Thing  not exercised: it never became ready (phase: Pending); 4 of 9 fields tried",
+		"3 statements did not run because of one condition",
 		"ctl/ctl.go:16 was never true, which keeps 3 statements from running",
 		`    if b := flag.Bool("b", false, ""); *b {`,
 		"    depends on the flag --b",
 	}
-	if diff := cmp.Diff(want, slices.Concat([]string{r.Headline()}, r.Lines(), r.BlockerLines())); diff != "" {
+	if diff := cmp.Diff(want, slices.Concat([]string{r.Headline()}, r.Lines(), []string{r.BlockerHeadline()}, r.BlockerLines())); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 	if got := p.Reached(slices.Collect(maps.Keys(ran))); got != 2 {

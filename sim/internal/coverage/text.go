@@ -78,6 +78,21 @@ func (r Readiness) String() string {
 	return stateText[r.State] + " (" + r.Evidence + ")"
 }
 
+// BlockerHeadline returns the blockers in one line, or "" if there are none.
+func (r *Report) BlockerHeadline() string {
+	total := 0
+	for _, b := range r.Blockers {
+		total += b.Statements
+	}
+	switch len(r.Blockers) {
+	case 0:
+		return ""
+	case 1:
+		return statements(total) + " did not run because of one condition"
+	}
+	return fmt.Sprintf("%s did not run because of %d conditions", statements(total), len(r.Blockers))
+}
+
 // BlockerLines returns two or three lines for each blocker: its position and weight, its source line, and
 // what it needs.
 func (r *Report) BlockerLines() (lines []string) {
@@ -113,8 +128,12 @@ var needText = map[NeedType]string{
 // NeedsText describes the blocker's needs in one line, or returns "".
 func (b *Blocker) NeedsText() string {
 	var parts []string
-	for _, n := range b.Needs {
-		parts = append(parts, fmt.Sprintf(needText[n.Type], n.Name))
+	for i, n := range b.Needs {
+		if i > 0 && n.Type == NeedsField && b.Needs[i-1].Type == NeedsField {
+			parts[len(parts)-1] += " and " + n.Name
+		} else {
+			parts = append(parts, fmt.Sprintf(needText[n.Type], n.Name))
+		}
 	}
 	return strings.Join(parts, "; ")
 }

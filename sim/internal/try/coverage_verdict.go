@@ -91,7 +91,7 @@ func (s *session) reportCoverage() {
 	report := s.coverageReport()
 	s.notify(Coverage, report.Headline(), report.Lines()...)
 	if len(report.Blockers) > 0 {
-		s.notify(Blocked, "the conditions that guard the most code that did not run", report.BlockerLines()...)
+		s.notify(Blocked, report.BlockerHeadline(), report.BlockerLines()...)
 	}
 	if _, why := s.shortfall(); why != "" {
 		s.notify(Short, why)
