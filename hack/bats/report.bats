@@ -275,7 +275,7 @@ rejects() {
     # Single words and replay commands are not wrapped.
     ((${#line} <= 40)) || [[ $line =~ ^\ *[^\ ]+$ ]] || [[ $line == "   Replay   vmreplay run "* ]] || fail "too wide: $line"
     count=$((count + 1))
-  done < <(tr -d '\r' <<<"$output")
+  done < <(tr -d '\r' <<<"$output" | sed 's/…/./g')
   ((count > 20)) || fail "$output"
   assert_line --regexp '^   Replay   vmreplay run [0-9a-f]{8}[[:space:]]*$'
 }
