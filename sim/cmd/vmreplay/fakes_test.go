@@ -99,8 +99,8 @@ applications: [{name: store, match: app=store, handler: fakes/store.go}]
 		t.Run(image, func(t *testing.T) {
 			r.write("config/samples/store.yaml", "{apiVersion: store.example/v1, kind: Store, metadata: {name: db}, spec: {replicas: 1, image: "+image+"}}")
 			code, out, _ := call(t, "try", "--jobs", "1", "--histories", "0", "--budget", "1")
-			if strings.Count(out, "the fake application store failed") != 1 || !strings.Contains(out, want) || !strings.Contains(out, "backup-created") || code == exitFailed {
-				t.Errorf("want %q once, the other kind searched, and no finding, got\n%s", want, out)
+			if !strings.Contains(out, "store-created: the fake application store failed") || !strings.Contains(out, want) || !strings.Contains(out, "backup-created") || code == exitFailed {
+				t.Errorf("want %q, the other kind searched, and no finding, got\n%s", want, out)
 			}
 		})
 	}

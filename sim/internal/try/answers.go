@@ -43,8 +43,14 @@ type inquiry struct {
 }
 
 // tryEmptyAnswers runs a sample again with answers from the systems that did not respond: replies that the
-// operator's source suggests, or else empty ones. It keeps those with which the sample gets furthest.
+// operator's source suggests, or else empty ones. It keeps those with which the sample gets furthest. It skips
+// a sample for which one of the user's fakes fails.
 func (s *session) tryEmptyAnswers(sc *workload.Scenario, first attempt) (attempt, error) {
+	if i := slices.IndexFunc(first.advice, func(a sim.Advice) bool { return a.Kind == sim.BrokenApplication }); i >= 0 {
+		s.skip(sc, first.advice[i].Problem()) // any finding would be about the fake
+		first.steps = 0
+		return first, nil
+	}
 	if !slices.ContainsFunc(first.advice, func(a sim.Advice) bool { return s.worthAnswering(a, &first) }) {
 		return first, nil
 	}

@@ -196,8 +196,8 @@ func (a *applications) handle(in *instance, call *lockstep.HandlerCall) (*engine
 	switch {
 	case errors.Is(err, lockstep.ErrNobody):
 		return nil, errors.New("expected a controller that is built with the handler, found none: it needs a controller of type tree, and under go test a call of replaytest.Handle")
-	case err != nil:
-		return nil, err
+	case err != nil: // its text is a dump of all goroutines
+		return nil, errors.New("the handler loops without blocking, or ended the controller's process")
 	case answer.Failure != "":
 		return nil, errors.New(answer.Failure)
 	case answer.Status == 0:
