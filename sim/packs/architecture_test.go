@@ -31,7 +31,7 @@ var layers = []struct {
 	{"analysis", []string{
 		"project", "report", "search", "tree",
 		"internal/coverage", "internal/diagnose", "internal/discover", "internal/finding", "internal/healing", "internal/histories",
-		"internal/rootcause", "internal/values", "internal/workload",
+		"internal/replies", "internal/rootcause", "internal/values", "internal/workload",
 	}},
 	{"application", []string{
 		"cmd", "conformance", "packs", "scenario",
