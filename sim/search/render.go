@@ -102,10 +102,10 @@ func (r *Report) View(f *Finding) *finding.Finding {
 		r.Quote(&quoted)
 		f = &quoted
 	}
-	a := &f.Account
+	a, m := &f.Account, r.mark(f)
 	view := &finding.Finding{
 		Number: a.Number, ID: f.ID, Title: f.Summary(), Rank: f.Rank, Known: f.Known != nil, Doubt: f.Doubt,
-		Trigger: f.trigger(), Effect: a.Effect, Cause: narrate.Cause(a, f.Cause, f.Marked), Source: a.Source, Notes: slices.Concat(f.Notes, f.Baseline()),
+		Trigger: f.trigger(), Effect: a.Effect, Cause: narrate.Cause(a, f.Cause, m), Source: a.Source, Notes: slices.Concat(f.Notes, f.Baseline()),
 		Elsewhere: r.portableReplay(f), Scenario: r.Scenario, Check: f.Cause.Check, Runs: f.Runs, Details: r.details(f),
 	}
 	if view.Replay = cmp.Or(r.ReplayCommand(f), view.Elsewhere); a.Indexed {
@@ -117,8 +117,8 @@ func (r *Report) View(f *Finding) *finding.Finding {
 	for _, way := range f.Also {
 		view.Also = append(view.Also, way.text())
 	}
-	if f.Marked.File != "" {
-		view.Locations = append(view.Locations, finding.Location{File: filepath.Join(r.Module, f.Marked.File), Line: f.Marked.Line})
+	if m.File != "" {
+		view.Locations = append(view.Locations, finding.Location{File: filepath.Join(r.Module, m.File), Line: m.Line})
 	}
 	for _, at := range f.positions() {
 		if l, _ := r.locate(at); !slices.Contains(view.Locations, l) {

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/rootcause"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
@@ -17,8 +18,9 @@ func (s *Search) Quote(f *Finding) { s.report.Quote(f) }
 
 // Quote copies the marked source line of a finding into it, so that a saved report shows the code that ran.
 func (r *Report) Quote(f *Finding) {
-	file, line, function := filepath.Join(r.Module, f.Marked.File), f.Marked.Line, f.Marked.Function
-	if f.Marked.File == "" {
+	m := r.mark(f)
+	file, line, function := filepath.Join(r.Module, m.File), m.Line, m.Function
+	if m.File == "" {
 		at := f.positions()
 		if len(at) == 0 {
 			return
@@ -31,6 +33,15 @@ func (r *Report) Quote(f *Finding) {
 	if r.Module != "" && r.Variant != unpatched { // the files on disk lack the patches
 		f.Account.Source.Lines = nil
 	}
+}
+
+// mark returns the line to show, or none. The branches of a built-in controller are not traced, so its mark for
+// a skipped write is the write itself, and the first place of Code is closer to the decision.
+func (r *Report) mark(f *Finding) Mark {
+	if r.Module == "" && f.Marked.Act == rootcause.Skips && len(f.positions()) > 0 {
+		return Mark{}
+	}
+	return f.Marked
 }
 
 // trigger returns the user's actions and the faults of a finding.
