@@ -36,7 +36,7 @@ export const searchChecks = {
     assert.match(await page.textContent('.sum'), /^1 new finding/);
     assert.equal(await page.locator('.finding').count(), 1, 'one entry for the one mistake');
     assert.equal(await page.locator('.wrong, .matrix, #viewer:visible').count(), 0);
-    assert.deepEqual((await page.locator('.finding dt').allTextContents()).filter((t) => t !== 'Note').slice(0, 4), ['Trigger', 'Effect', 'Cause', 'Replay']);
+    assert.deepEqual((await page.locator('.finding dt').allTextContents()).filter((t) => t !== 'Note'), ['Trigger', 'Effect', 'Cause', 'Replay', 'Debug']);
     assert.match(await page.textContent('.excerpt .file'), /^cmd\/\w+\.go:\d+/);
     assert.equal(await page.locator('.excerpt .marked').count(), 1);
     assert.deepEqual((await page.locator('.heads b').allTextContents()).slice(0, 2), ['operator', 'API server']);

@@ -10,6 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/healing"
 	"github.com/vmreplay/vmreplay/sim/internal/overview"
+	"github.com/vmreplay/vmreplay/sim/report/page"
 )
 
 // The page shows this many lines before and after the marked line of a finding.
@@ -23,11 +24,11 @@ func (r *Result) Overview() *overview.Search {
 	s := r.Summary
 	o := &overview.Search{Scenarios: s.Scenarios, Schedules: s.Schedules, Stopped: s.Stopped, Next: s.Next}
 	for _, f := range s.Findings {
-		o.Findings = append(o.Findings, overviewFinding(f))
+		o.Findings = append(o.Findings, r.overviewFinding(f))
 	}
 	for i := range s.Searches {
 		for _, f := range s.Searches[i].Inconclusive {
-			o.Findings = append(o.Findings, overviewFinding(f))
+			o.Findings = append(o.Findings, r.overviewFinding(f))
 		}
 		o.Baseline = append(o.Baseline, s.Searches[i].BaselineNotes()...)
 	}
@@ -51,7 +52,7 @@ func (r *Result) Overview() *overview.Search {
 	return o
 }
 
-func overviewFinding(f finding.Finding) overview.Finding {
+func (r *Result) overviewFinding(f finding.Finding) overview.Finding {
 	out := overview.Finding{
 		Number: f.Number, ID: f.ID, Title: f.Title, Rank: f.Rank.String(), Severe: f.Rank >= healing.UntilRestart,
 		Doubt: f.Doubt, Known: f.Known, Inconclusive: f.Inconclusive, Check: f.Check,
@@ -59,9 +60,10 @@ func overviewFinding(f finding.Finding) overview.Finding {
 	}
 	if f.Source != nil {
 		out.Source = widen(f.Source)
-		if f.Replay == finding.ReplayByID(f.ID) {
-			out.Debug = "vmreplay debug " + f.ID
-		}
+	}
+	debuggable := func(run page.Run) bool { return run.Cause == f.ID && run.Evidence != nil && run.Evidence.FromSource }
+	if f.Replay == finding.ReplayByID(f.ID) && slices.ContainsFunc(r.Runs, debuggable) {
+		out.Debug = "vmreplay debug " + f.ID
 	}
 	f.Number = 0 // it means nothing in an issue
 	out.Markdown = f.Markdown()

@@ -6,7 +6,9 @@ import "github.com/vmreplay/vmreplay/sim/engine"
 type Evidence struct {
 	// Operators are the processes under test.
 	Operators []string
-	Failures  []Failure
+	// FromSource reports that one of them is built from a source tree, and so can run under a debugger.
+	FromSource bool
+	Failures   []Failure
 }
 
 // A Failure is a check that fails.

@@ -19,6 +19,7 @@ func evidenceOf(r *sim.Result) *overview.Evidence {
 	var e overview.Evidence
 	for _, c := range r.Story.Controllers {
 		e.Operators = append(e.Operators, c.Name)
+		e.FromSource = e.FromSource || c.Type == sim.TypeTree
 	}
 	for _, c := range r.Checks {
 		if !c.OK {

@@ -35,8 +35,9 @@ type findingView struct {
 // A sourceLine is one line of a finding's excerpt.
 type sourceLine struct {
 	Number int
-	Text   string
-	Marked bool
+	// Indent is apart from Text, so that a long line wraps below its own start.
+	Indent, Text string
+	Marked       bool
 }
 
 // newSearchView joins the findings of a search with their runs. entries[i] belongs to runs[i].
@@ -106,7 +107,8 @@ func (f *findingView) SourceLines() (all []sourceLine) {
 	}
 	for i, line := range f.Source.Lines {
 		number := f.Source.First + i
-		all = append(all, sourceLine{number, cut(line[min(max(indent, 0), len(line)):]), number == f.Source.Marked})
+		text := strings.TrimLeft(line, "\t")
+		all = append(all, sourceLine{number, strings.Repeat("\t", max(len(line)-len(text)-indent, 0)), cut(text), number == f.Source.Marked})
 	}
 	return all
 }

@@ -47,8 +47,8 @@ function arrange(record, scale, filter) {
     // A bar starts before its mark, so the visible bars are found by where they end.
     for (const part of [l.marks, l.attempts]) part.sort((x, y) => x.u - y.u);
   }
-  const ofOperator = (l) => record.operators.includes(l.lane.process);
-  return lanes.filter((l) => l.marks.length || l.attempts.length).sort((a, b) => ofOperator(b) - ofOperator(a));
+  const rank = (l) => (l.lane.process === pack.user ? 0 : record.operators.includes(l.lane.process) ? 1 : 2);
+  return lanes.filter((l) => l.marks.length || l.attempts.length).sort((a, b) => rank(a) - rank(b));
 }
 
 const SHAPES = { read: 'circle', write: 'diamond', call: 'triangle', move: 'square', user: 'diamond', deliver: 'circle' };

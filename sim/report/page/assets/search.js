@@ -30,7 +30,7 @@ function linkBack(anchor) {
   const from = [...byID('overview').querySelectorAll('a')].find((a) => a.hash === `#${anchor}`)?.closest('details');
   const link = byID('back').firstElementChild, isFinding = from?.classList.contains('finding');
   link.hash = from?.id || 'findings';
-  link.textContent = isFinding ? `← Back to ${from.querySelector('h3').textContent}` : '← Back to the overview';
+  link.textContent = isFinding ? `← Back to the finding: ${from.querySelector('h3').textContent}` : '← Back to the overview';
 }
 
 // copyFinding copies a finding's Markdown. Browsers deny the clipboard to some pages, such as the
