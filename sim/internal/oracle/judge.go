@@ -146,10 +146,11 @@ func Evaluate(c *Case) (v Verdict) {
 			if found := present(unwaived(unwaived(diffs, c.Scenario.Given.Ignore), listed.Demand.(*check.Oracle).Ignore)); len(found) > 0 {
 				r.OK, r.Message, r.Symptom = false, j.message(o, found), found[0].Symptom()
 				v.Violations = append(v.Violations, Violation{Check: listed.Name, Oracle: o.name, Differences: found, Probe: j.correction})
-			} else if len(diffs) > 0 {
-				v.NotCompared = append(v.NotCompared, Exemption{o.name, Waived, &Violation{Check: listed.Name, Oracle: o.name, Differences: present(diffs)}})
 			} else if reason != "" {
 				r.Message, r.Vacuous = "not compared: "+string(reason), true
+			}
+			if r.OK && len(diffs) > 0 {
+				v.NotCompared = append(v.NotCompared, Exemption{o.name, Waived, &Violation{Check: listed.Name, Oracle: o.name, Differences: present(diffs)}})
 			}
 			v.Results = append(v.Results, r)
 		}

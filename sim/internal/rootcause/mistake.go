@@ -121,7 +121,7 @@ func Diagnose(f Failure) Diagnosis {
 func (q *inquiry) diagnose() Diagnosis {
 	switch q.Check.Name {
 	case check.NoPanic:
-		return q.panic()
+		return q.crash()
 	case check.NoExit:
 		return Diagnosis{Rank: healing.Crashes}
 	case check.NoLeak:
@@ -159,8 +159,8 @@ func (q *inquiry) demand(name string) check.Demand {
 	return (&Analyzer{scenario: q.Run.Story}).demand(name)
 }
 
-// panic marks the statement that panics, or else the last one that is known to have run before.
-func (q *inquiry) panic() Diagnosis {
+// crash marks the statement that panics.
+func (q *inquiry) crash() Diagnosis {
 	d := Diagnosis{Rank: healing.Crashes}
 	if all := q.Run.Trace.Recovered; len(all) > 0 && len(all[0].Callers) > 0 {
 		d.Mark = q.resolve(all[0].Callers)[0].mark(Panics)

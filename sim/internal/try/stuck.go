@@ -74,6 +74,7 @@ func (s *session) reportStuck(sc *workload.Scenario, checks oracle.Checks, furth
 		return nil, nil
 	}
 	failed, about := histories.FailedCheck(r, checks.Only), s.newReport(&alone)
+	about.Budget = max(s.searcher.Options.Budget, 1) // a smaller search may not examine the baseline run
 	f := faultFreeFinding(r, failed, sc.Sample.Process())
 	if further != nil {
 		diagnoseFailure(f, rootcause.Failure{Check: failed, Passing: further})
