@@ -140,7 +140,7 @@ func TestTryFormats(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Chdir(r.path("config"))
-	r.try("--budget 4 --format sarif", exitFailed, `"ruleId": "`+reports[0].Findings[0].ID+`"`, `"uri": "cmd/client.go"`)
+	r.try("--budget 4 --format sarif", exitFailed, `"ruleId": "`+reports[0].Findings[0].ID+`"`, `"uri": "cmd/widgets.go"`)
 }
 
 // A companion that the installation starts runs too: here one serves the webhooks. Another one

@@ -27,6 +27,7 @@ const (
 	classBacksOff     = "backs-off"
 	classRejected     = "rejected"
 	classMissesEvent  = "misses-event"
+	classUnwatched    = "unwatched"
 	classBlocks       = "blocks"
 	classSkips        = "skips"
 	classDuplicates   = "duplicates"

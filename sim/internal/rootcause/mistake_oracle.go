@@ -45,14 +45,25 @@ func (q *inquiry) wrongEnd(v *oracle.Violation) Diagnosis {
 	waits := v.Probe != nil && at != nil && isReturn(at.at) && reconciler.has(at.at)
 	switch {
 	case reconcile != nil && reconcile[0].after <= acted && !waits:
-		if setup := q.setup(reconciler); setup.file != "" {
-			d.Mark = setup.mark(IgnoresEvent).about(write)
-		}
+		d = unwatched(d, v, q.setup(reconciler))
 	case wrong.Field == "" && wrong.Change == oracle.Extra && v.Probe == nil: // the path to a deletion is unknown
 	case at != nil && isReturn(at.at) && (v.Probe != nil || at.doesNothing()):
 		d.Mistake, d.Mark = at.mistake(), frameAt(at.at).mark(Skips).about(write)
 	case strings.HasPrefix(wrong.Field, "metadata.") && q.isHelper(stack[0]): // the same code merges the metadata of every kind
 		d.Mistake, d.Mark = Mistake{classSharedWriter, stack[0].name(), string(wrong.Change)}, stack[0].mark(Leaves).about(write)
+	}
+	return d
+}
+
+// unwatched moves the mark of a change that starts no reconcile to the function that sets up the watches, if
+// that is known. All kinds of children that it does not watch are one mistake.
+func unwatched(d Diagnosis, v *oracle.Violation, setup frame) Diagnosis {
+	if setup.file == "" {
+		return d
+	}
+	d.Mark.File, d.Mark.Line, d.Mark.Function, d.Mark.Act = setup.file, setup.line, setup.function, IgnoresEvent
+	if v.Oracle == oracle.Repairs {
+		d.Mistake = Mistake{Class: classUnwatched, Where: setup.name()}
 	}
 	return d
 }
