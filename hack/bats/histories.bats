@@ -59,7 +59,7 @@ assert_one_finding() {
 
 @test "try finds the field whose update is ignored" {
   try_until_found "${webapp[@]}" --histories 24 -- --mistake=ignored-update
-  assert_one_finding 'spec.tolerations' 'Deployment shop is not updated after WebApp shop changes'
+  assert_one_finding 'spec.tolerations' 'Deployment shop is not updated after the WebApp changes'
 }
 
 @test "try finds the panic for an optional field" {

@@ -42,7 +42,7 @@ finds_once() {
 }
 
 @test "a full search reports ignored-update once" {
-  finds_once ignored-update 'Deployment shop is not updated after WebApp shop changes'
+  finds_once ignored-update 'Deployment shop is not updated after the WebApp changes'
 }
 
 @test "a full search reports nil-field once" {

@@ -301,6 +301,6 @@ func TestTryRejectsBadInput(t *testing.T) {
 func TestTryKeepsABaselineEntryThatNeedsMoreHistories(t *testing.T) {
 	r, known := newRepository(t, ""), filepath.Join(t.TempDir(), "baseline.yaml")
 	r.replace("cmd/widgets.go", "err != nil || i < size", "err != nil || i >= 0") // parts stay when a Widget shrinks
-	r.try("--budget 1 --histories 30 --update-baseline --baseline "+known, exitOK, "is left behind after Widget example changes")
+	r.try("--budget 1 --histories 30 --update-baseline --baseline "+known, exitOK, "is left behind after the Widget changes")
 	expect(t, []string{"try", r.dir, "--jobs", "1", "--budget", "1", "--update-baseline", "--baseline", known}, exitOK, "0 removed")
 }

@@ -11,8 +11,9 @@ import (
 	"strings"
 )
 
-// Quote reads a line of a Go file, and the last line before it that is not blank. It leaves out the text
-// unless the line is in the named function, because the file is then not the one that was built.
+// Quote reads a line of a Go file, and the last line before it that is not blank, unless that only closes
+// brackets. It leaves out the text unless the line is in the named function, because the file is then
+// not the one that was built.
 func Quote(file string, line int, function string) *Excerpt {
 	e := &Excerpt{File: file, Line: line, Function: function}
 	text, err := os.ReadFile(file)
@@ -24,6 +25,9 @@ func Quote(file string, line int, function string) *Excerpt {
 		if n == line || strings.TrimSpace(lines[n-1]) != "" {
 			e.Lines = slices.Insert(e.Lines, 0, SourceLine{n, lines[n-1]})
 		}
+	}
+	if len(e.Lines) > 1 && strings.Trim(e.Lines[0].Text, " \t})],") == "" {
+		e.Lines = e.Lines[1:]
 	}
 	return e
 }

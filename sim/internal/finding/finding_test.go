@@ -142,6 +142,9 @@ func TestQuoteShowsNoWrongLine(t *testing.T) {
 			t.Errorf("%s: got %v", name, e.Lines)
 		}
 	}
+	if e := Quote(path, 8, "create"); len(e.Lines) != 1 || e.Lines[0].Number != 8 {
+		t.Errorf("got %v, want the line without the closing brace before it", e.Lines)
+	}
 	f := Finding{Source: Quote(path, 6, "(*R).create.func1")}
 	if f.DropOutdatedSource(); len(f.Source.Lines) != 2 || len(f.Notes) > 0 {
 		t.Fatalf("want two lines and no note:\n%s", f.Text())

@@ -37,7 +37,7 @@ func (f *Failure) after() string {
 	if i := f.lastUserStep(); i < 0 || f.Run.Trace.Steps[i].At > f.Check.At {
 		return ""
 	}
-	return " after " + f.lastEvent()
+	return " after " + f.lastEvent("")
 }
 
 // denial describes the first request that RBAC denies.

@@ -20,12 +20,13 @@ func (f *Failure) violation(v *oracle.Violation) finding.Account {
 	}
 	d := differences[0]
 	a := finding.Account{Effect: effects(differences)}
-	object, event := nameOf(d.Object), f.lastEvent()
+	object, event := nameOf(d.Object), f.lastEvent(d.Object.Name)
 	a.Conduct, a.Remedy = f.reaction(d)
 	remedy := ""
 	switch {
 	case v.Oracle == oracle.CleansUp && d.Change == oracle.Recreated:
-		a.Title, a.Conduct = object+" is created again while its owner is being deleted", nil
+		a.Title = object + " is created again while its owner is being deleted"
+		a.Conduct = []string{f.operator() + " keeps reconciling the owner although it has a deletionTimestamp"}
 		remedy = "create nothing once the owner has a deletionTimestamp"
 	case v.Oracle == oracle.CleansUp && d.Change == oracle.Stuck:
 		a.Title = "the deletion of " + object + " never finishes"
@@ -57,21 +58,26 @@ func (f *Failure) violation(v *oracle.Violation) finding.Account {
 	return a
 }
 
-// lastEvent describes the last change that the scenario makes, as a clause: "Node a changes".
-func (f *Failure) lastEvent() string {
+// lastEvent describes the last change that the scenario makes, as a clause: "Node a changes". It leaves out
+// the object's name if named, which the sentence has already, starts with it.
+func (f *Failure) lastEvent(named string) string {
 	i := f.lastUserStep()
 	if i < 0 {
 		return "the start"
 	}
 	s := &f.Run.Trace.Steps[i]
-	switch c := s.Changes[0]; {
-	case c.After == nil || s.Point.Verb == "delete":
-		return nameOf(c.Ref) + " is deleted"
-	case c.Before == nil:
-		return nameOf(c.Ref) + " is created"
-	default:
-		return nameOf(c.Ref) + " changes"
+	c := s.Changes[0]
+	object := nameOf(c.Ref)
+	if strings.HasPrefix(named, c.Ref.Name) {
+		object = "the " + kindOf(c.Ref.Kind)
 	}
+	switch {
+	case c.After == nil || s.Point.Verb == "delete":
+		return object + " is deleted"
+	case c.Before == nil:
+		return object + " is created"
+	}
+	return object + " changes"
 }
 
 func (f *Failure) lastUserStep() int {
