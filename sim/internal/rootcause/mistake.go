@@ -113,7 +113,7 @@ func Diagnose(f Failure) Diagnosis {
 	q.path = q.visits(f.Run.Trace, f.Check.At)
 	d := q.diagnose()
 	d.Run = f.Run
-	if d.Mark.File == "" && f.Check.Name != check.TimelineHappens {
+	if d.Mark.File == "" && f.Check.Name != check.TimelineHappens && f.Check.Name != check.NoForbidden { // a library may have made the denied request
 		d.Mark = q.lastPosition()
 	}
 	return d
@@ -194,7 +194,9 @@ func (q *inquiry) denial() Diagnosis {
 	}
 	denied := &q.Run.Denials[i]
 	d := Diagnosis{Mistake: Mistake{classDenied, denied.User, denied.Permission.Resource + "." + denied.Permission.Group}, Rank: healing.NeverRecovers}
-	d.Affects = denied.Permission.String()
+	if d.Affects = denied.Permission.String(); denied.Permission.Resource == "events" { // no state depends on them
+		d.Rank = healing.Wasteful
+	}
 	if at := stepOf(q.Run.Trace.Steps, denied.Point); at >= 0 {
 		d.Mark = q.markRequest(&q.Run.Trace.Steps[at], IsDenied)
 	}
