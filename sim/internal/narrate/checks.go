@@ -80,6 +80,14 @@ func (f *Failure) duplicate() finding.Account {
 		a.Title = owner + " gets one " + kind + " too many"
 		a.Effect = []string{fmt.Sprintf("%s owns %s at once: %s", owner, finding.Plural(len(names), kind+" object"), enumerate(names))}
 	}
+	// The create that exceeds the bound may be needed, and only come last. A generated name is the likelier duplicate.
+	for j, s := range slices.Backward(f.Run.Trace.Steps[:i+1]) {
+		if len(s.Changes) > 0 && s.Point.Process == f.Check.After.Process && s.Changes[0].Type == engine.Added && s.Changes[0].Ref.Kind == made.Ref.Kind &&
+			metadata(s.Changes[0].After).GetGenerateName() != "" && f.unseenTwin(j) != nil {
+			i, made = j, s.Changes[0]
+			break
+		}
+	}
 	a.Conduct = f.unseenTwin(i)
 	if metadata(made.After).GetGenerateName() != "" {
 		a.Remedy = "use a fixed name instead of generateName, so that a second create fails"
