@@ -91,13 +91,14 @@ func newProgram(processes map[string]bool, traces ...*engine.Trace) *program {
 }
 
 func (p *program) addPath(t *engine.Trace, known map[engine.Waypoint]bool) {
-	first, raised := len(t.Steps), map[time.Duration]bool{}
+	// wrote[n] reports that, after n steps, there has been a write since a process last started.
+	wrote, raised := make([]bool, len(t.Steps)+1), map[time.Duration]bool{}
 	for i := range t.Steps {
-		if s := &t.Steps[i]; p.isRequest(s) {
-			if raised[s.Raised] = true; p.isWrite(s) {
-				first = min(first, i)
-			}
+		s := &t.Steps[i]
+		if p.isRequest(s) {
+			raised[s.Raised] = true
 		}
+		wrote[i+1] = p.isWrite(s) || wrote[i] && (s.Point.Verb != engine.VerbStart || !p.processes[s.Point.Process])
 	}
 	for _, r := range t.Ran {
 		for i, w := range r.Path {
@@ -108,7 +109,7 @@ func (p *program) addPath(t *engine.Trace, known map[engine.Waypoint]bool) {
 				known[*w], p.places[w.File] = true, append(p.places[w.File], w)
 			}
 			if f := frameAt(w); w.Kind == engine.EntersFunction {
-				p.recurs[f] = p.recurs[f] || r.After > first
+				p.recurs[f] = p.recurs[f] || wrote[min(r.After, len(t.Steps))]
 				p.waits[f] = p.waits[f] || i == len(r.Path)-1 && !raised[r.At]
 			}
 		}
