@@ -40,11 +40,16 @@ func (p *Program) needs(g guard, misses []Miss) (all []Need) {
 	}
 	var distinct []Need
 	for _, need := range append(all, t.inputs...) {
-		if need.Name != "" && !slices.Contains(distinct, need) && len(distinct) < maxNeeds {
+		if need.Name != "" && !slices.Contains(distinct, need) && !slices.ContainsFunc(t.inputs, need.encloses) && len(distinct) < maxNeeds {
 			distinct = append(distinct, need)
 		}
 	}
 	return distinct
+}
+
+// encloses reports whether n is a field that contains the field of other, which then says more.
+func (n Need) encloses(other Need) bool {
+	return n.Type == NeedsField && other.Type == NeedsField && strings.HasPrefix(other.Name, n.Name+".")
 }
 
 // conditionOf returns the expressions that decide a guard's outcome.

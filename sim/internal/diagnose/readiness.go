@@ -57,11 +57,37 @@ func works(s *discover.Sample, run *engine.Trace) bool {
 	})
 }
 
-// substance returns what an operator's work can change in its sample. A spec is left out, because a typed client
-// adds empty fields to it with any update.
+// substance returns what an operator's work can change in its sample. The spec and an empty status are left out,
+// because a typed client adds empty fields with any update.
 func substance(object map[string]any) []any {
 	metadata, _ := object["metadata"].(map[string]any)
-	return []any{metadata["labels"], metadata["annotations"], object["status"]}
+	return []any{metadata["labels"], metadata["annotations"], withoutZeros(object["status"])}
+}
+
+// withoutZeros returns a copy of a JSON value without its empty and zero fields, or nil if nothing is left.
+func withoutZeros(value any) any {
+	switch v := value.(type) {
+	case nil:
+		return nil
+	case []any:
+		if len(v) == 0 {
+			return nil
+		}
+	case map[string]any:
+		kept := map[string]any{}
+		for name, field := range v {
+			if field = withoutZeros(field); field != nil {
+				kept[name] = field
+			}
+		}
+		if value = kept; len(kept) == 0 {
+			return nil
+		}
+	}
+	if reflect.ValueOf(value).IsZero() {
+		return nil
+	}
+	return value
 }
 
 // childReadiness judges a sample whose status is silent by the workloads that the operator created.

@@ -41,6 +41,9 @@ func TestReadiness(t *testing.T) {
 	}{
 		{nil, idle},
 		{[]string{"kind: Gear, metadata: {name: one, finalizers: [a/b]}, spec: {}", "kind: Event, metadata: {name: e}"}, idle},
+		{[]string{gearStatus("")}, idle},
+		{[]string{gearStatus(`teeth: 0, parts: [], maker: {name: ""}`)}, idle},
+		{[]string{gearStatus("teeth: 1")}, "no readiness reported (the operator acted on it)"},
 		{[]string{gearStatus(`conditions: [{type: Ready, status: "True"}]`), gearStatus("phase: Pending")}, "became ready (Ready is True)"},
 		{[]string{gearStatus(`phase: Running, conditions: [{type: Ready, status: "False", reason: NoLeader}]`)}, never + "(Ready is False: NoLeader)"},
 		{[]string{gearStatus("phase: NotReady")}, never + "(phase: NotReady)"},

@@ -145,12 +145,16 @@ func (r *renderedChart) execute(c *chart.Chart, folder string, values chartutil.
 			r.missing = append(r.missing, line)
 		}
 	}
+	lacksDependency := len(r.missing) > 0
 	var failed [][2]string // the name and error of each template that is left out
 	var stubs []string
 	for {
 		texts, err := engine.Engine{LintMode: true}.Render(c, values)
 		if err == nil {
 			r.partial = len(failed)+len(stubs) > 0
+			if lacksDependency && slices.ContainsFunc(failed, func(f [2]string) bool { return undefinedTemplate.MatchString(f[1]) }) {
+				failed, stubs = nil, nil // they need the library chart that is reported as missing, not values
+			}
 			switch {
 			case len(failed) == 1:
 				report("the template "+failed[0][0]+", which fails with the chart's default values", failed[0][1])
@@ -183,6 +187,9 @@ func (r *renderedChart) execute(c *chart.Chart, folder string, values chartutil.
 		failed = append(failed, [2]string{found[1], why})
 	}
 }
+
+// undefinedTemplate matches the error for a named template that no chart defines.
+var undefinedTemplate = regexp.MustCompile(`no template "[^"]+" associated`)
 
 // requiredValue matches the line that Helm logs in lint mode for a missing required value.
 var requiredValue = regexp.MustCompile(`\[INFO\] (?:Missing required value|Fail): (.*)`)

@@ -186,3 +186,18 @@ func TestHelmHooks(t *testing.T) {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 }
+
+// Templates that fail for want of a library chart are not reported besides that chart.
+func TestMissingLibraryChart(t *testing.T) {
+	dir := testfiles.New(t, map[string]string{
+		"gears/Chart.yaml":       "{apiVersion: v2, name: gears, version: 1.0.0, dependencies: [{name: common, version: 1.0.0, repository: 'https://charts.example'}]}",
+		"gears/templates/a.yaml": `name: {{ include "common.name" . }}`,
+	})
+	r, err := renderOnce(dir, "gears", "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if len(r.missing) != 1 || !strings.HasPrefix(r.missing[0], "the chart common,") || !r.partial {
+		t.Errorf("want a partial chart with one message about the chart common, got %t and %q", r.partial, r.missing)
+	}
+}

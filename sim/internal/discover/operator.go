@@ -134,7 +134,10 @@ func (o *Operator) findSamples(installed []Object, kinds []string) error {
 		o.Samples, o.builtinCRDs = repo.builtinSamples()
 	}
 	o.enableFeatures(repo)
-	unusable := repo.unusableSamples(o.CRDs, o.Samples)
+	unusable := repo.unusableSamples(o.CRDs, o.Samples, kinds)
+	if len(kinds) > 0 { // selectKinds accepts only kinds that have a sample
+		withoutSample = nil
+	}
 	if err := o.selectKinds(kinds); err != nil {
 		return err
 	}

@@ -7,14 +7,18 @@ import (
 )
 
 // unusableSamples explains why files in a samples folder were not used, for the kinds that have no
-// other sample. Otherwise their author could not tell why a sample was synthesized.
-func (repo *repository) unusableSamples(crds []Object, samples []Sample) (all []string) {
+// other sample. Otherwise their author could not tell why a sample was synthesized. If some kinds
+// are chosen, it leaves out the samples of others.
+func (repo *repository) unusableSamples(crds []Object, samples []Sample, chosen []string) (all []string) {
 	for _, kind := range crds {
 		if slices.ContainsFunc(samples, func(s Sample) bool { return !s.Synthesized && definesKindOf(kind, s.Object) }) {
 			continue
 		}
 		for _, o := range repo.objects {
 			if !hasGroupOf(kind, o) || !repo.locateObject(o).isSamples() || repo.locateObject(o).isInvalid() {
+				continue
+			}
+			if len(chosen) > 0 && !slices.ContainsFunc(chosen, func(name string) bool { return strings.EqualFold(name, o.GetKind()) }) {
 				continue
 			}
 			if !isServed(crds, o) {

@@ -5,6 +5,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
 // A sample that cannot be used is reported with the reason.
@@ -27,6 +29,24 @@ func TestUnusableSamples(t *testing.T) {
 		}
 		if missing := strings.Join(o.Missing, "\n"); !strings.Contains(missing, want) {
 			t.Errorf("want %q, got\n%s", want, missing)
+		}
+	}
+}
+
+// The unusable samples of kinds that were not chosen are not reported.
+func TestUnusableSamplesOfOtherKinds(t *testing.T) {
+	dir := testfiles.New(t, map[string]string{
+		"go.mod": "module a.example/gears\n", "cmd/main.go": "package main\nfunc main() {}\n",
+		"config/crd/gear.yaml":    crdYAML("Gear", "a.example"),
+		"config/samples/cog.yaml": "apiVersion: a.example/v1\nkind: Cog\nmetadata: {name: a}\n",
+	})
+	for _, kinds := range [][]string{nil, {"gear"}} {
+		o, err := Find(dir, Options{Main: "cmd", Kinds: kinds})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if missing := strings.Join(o.Missing, "\n"); strings.Contains(missing, "cog.yaml") != (kinds == nil) {
+			t.Errorf("kinds %q: want cog.yaml to be named only if no kind is chosen, got\n%s", kinds, missing)
 		}
 	}
 }
