@@ -18,10 +18,10 @@ import (
 
 // These patterns recognize a problem in a status.
 var (
-	errorField       = regexp.MustCompile(`(?i)(error|failure)(message|reason)?$`)                                                         // names of fields that report a problem when set
-	failureCondition = regexp.MustCompile(`(Failed|Failure|Error|Degraded|Stalled)$`)                                                      // condition types that report a problem when True
-	successCondition = regexp.MustCompile(`(Ready|Available|Healthy|Synced|Reconciled|Accepted|Valid|Succeeded|Established|Provisioned)$`) // condition types that report a problem when False
-	failurePhase     = regexp.MustCompile(`(?i)^(fail|error|invalid|degraded)`)                                                            // one-word values, such as a phase, that report a problem
+	errorField       = regexp.MustCompile(`(?i)(error|failure)(message|reason)?$`)                                                                            // names of fields that report a problem when set
+	failureCondition = regexp.MustCompile(`(Failed|Failure|Error|Degraded|Stalled)$`)                                                                         // condition types that report a problem when True
+	successCondition = regexp.MustCompile(`(Ready|Available|Healthy|Synced|Reconciled|Accepted|Valid|Succeeded|Success|Successful|Established|Provisioned)$`) // condition types that report a problem when False
+	failurePhase     = regexp.MustCompile(`(?i)^(fail|error|invalid|degraded)`)                                                                               // one-word values, such as a phase, that report a problem
 )
 
 // StatusProblem returns the problem that the sample's status reports at the end of a run, or else the

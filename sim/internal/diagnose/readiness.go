@@ -24,7 +24,7 @@ func Readiness(s *discover.Sample, run *engine.Trace) coverage.Readiness {
 			}
 			if now := statusSignal(c.After.Content()); now.ready {
 				return coverage.Readiness{State: coverage.Ready, Evidence: shorten(now.text)}
-			} else if now.text != "" {
+			} else if now.text != "" || hasPhase(c.After.Content()) { // an unknown phase ends an earlier one such as Pending
 				last = now
 			}
 		}

@@ -19,9 +19,10 @@ type signal struct {
 	text  string
 }
 
-// These patterns recognize readiness in a phase. A phase that matches neither says nothing.
+// These patterns recognize readiness in a phase. A phase that matches neither says nothing. "Created" is
+// one, because many operators create their children long before these work.
 var (
-	readyPhase   = regexp.MustCompile(`(?i)\b(ready|running|active|available|healthy|green|ok|online|up|succeeded|success(ful)?|completed?|finished|done|bound|deployed|installed|provisioned|created|applied|synced|reconciled|established)\b`)
+	readyPhase   = regexp.MustCompile(`(?i)\b(ready|running|active|available|healthy|green|ok|online|up|succeeded|success(ful)?|completed?|finished|done|bound|deployed|installed|provisioned|started|applied|synced|reconciled|established)\b`)
 	unreadyPhase = regexp.MustCompile(`(?i)\b(not|un(ready|available|healthy|known)|pending|wait|init|creating|starting|provisioning|deploying|installing|progressing|reconciling|fail|error|invalid|degraded|red\b)`)
 )
 
@@ -29,12 +30,12 @@ var (
 var phaseFields = []string{"phase", "state", "status", "stage", "health"}
 
 // goalPhase matches the phases that an object is meant to reach if its kind has them.
-var goalPhase = regexp.MustCompile(`(?i)^(ready|running|healthy|available)$`)
+var goalPhase = regexp.MustCompile(`(?i)^(ready|running|healthy|available|started)$`)
 
 // UnreachedPhase explains why a sample is not ready although its phase is no known word: the operator declares
-// that phase together with one such as Ready. siblings returns the values that are declared with a value. The
-// result is "" if there is no such phase.
-func UnreachedPhase(s *discover.Sample, run *engine.Trace, siblings func(string) []string) string {
+// that phase together with one such as Ready. siblings returns the values that are declared with a value of a
+// field. The result is "" if there is no such phase.
+func UnreachedPhase(s *discover.Sample, run *engine.Trace, siblings func(field, value string) []string) string {
 	for ref, content := range oracle.Written(s.Process(), run) {
 		if !isSample(s, ref) || s.Builtin {
 			continue
@@ -42,7 +43,7 @@ func UnreachedPhase(s *discover.Sample, run *engine.Trace, siblings func(string)
 		status, _ := content["status"].(map[string]any)
 		for _, name := range phaseFields {
 			if value, _ := status[name].(string); value != "" {
-				others := siblings(value)
+				others := siblings(name, value)
 				if i := slices.IndexFunc(others, goalPhase.MatchString); i >= 0 {
 					return shorten(fmt.Sprintf("%s: %s, never %s", name, value, others[i]))
 				}
@@ -93,6 +94,12 @@ func phaseSignal(status map[string]any) signal {
 		}
 	}
 	return signal{}
+}
+
+// hasPhase reports whether an object's status has a phase, whatever its word.
+func hasPhase(object map[string]any) bool {
+	status, _ := object["status"].(map[string]any)
+	return slices.ContainsFunc(phaseFields, func(name string) bool { value, _ := status[name].(string); return value != "" })
 }
 
 func replicaSignal(object, status map[string]any) signal {

@@ -50,6 +50,8 @@ func TestReadiness(t *testing.T) {
 		{[]string{gearStatus("state: Cluster in healthy state")}, "became ready (state: Cluster in healthy state)"},
 		{[]string{gearStatus("replicas: 3, readyReplicas: 1")}, never + "(readyReplicas: 1 of 3)"},
 		{[]string{gearStatus(`conditions: [{type: DiskReady, status: "Unknown"}, {type: Synced, status: "True"}]`)}, never + "(DiskReady is Unknown)"},
+		{[]string{gearStatus("stage: Pending"), gearStatus("stage: Created"), web}, never + "(its Deployment web is not ready)"},
+		{[]string{gearStatus(`conditions: [{type: ReconcileSuccess, status: "True"}]`)}, "became ready (ReconcileSuccess is True)"},
 		{[]string{gearStatus("error: no disk")}, never + "(error: no disk)"},
 		{[]string{"kind: ConfigMap, metadata: {name: c}"}, "no readiness reported (the operator acted on it)"},
 		{[]string{web}, never + "(its Deployment web is not ready)"},
@@ -64,7 +66,7 @@ func TestReadiness(t *testing.T) {
 func TestUnreachedPhase(t *testing.T) {
 	run := afterCreation(gearStatus("phase: Assembled"))
 	for goal, want := range map[string]string{"Ready": "phase: Assembled, never Ready", "Dismantled": ""} {
-		if got := UnreachedPhase(gear(""), run, func(value string) []string { return []string{value, goal} }); got != want {
+		if got := UnreachedPhase(gear(""), run, func(_, value string) []string { return []string{value, goal} }); got != want {
 			t.Errorf("want %q, got %q", want, got)
 		}
 	}

@@ -22,9 +22,8 @@ var (
 // readyConditions are the condition types that controllers commonly wait for.
 var readyConditions = []string{"Ready", "Available"}
 
-// ReadyStatus returns a status that says that an object of a custom kind is ready, as far as the schema
-// shows how. It returns nil if the kind has no status.
-func (o *Operator) ReadyStatus(kind apischema.GroupKind) (status map[string]any) {
+// storageVersion returns the stored version of a custom kind, or nil if there is none with a schema.
+func (o *Operator) storageVersion(kind apischema.GroupKind) *apiextensionsv1.CustomResourceDefinitionVersion {
 	d, custom := o.crdOfKind(kind)
 	var typed apiextensionsv1.CustomResourceDefinition
 	if !custom || runtime.DefaultUnstructuredConverter.FromUnstructured(d.Object, &typed) != nil {
@@ -34,7 +33,31 @@ func (o *Operator) ReadyStatus(kind apischema.GroupKind) (status map[string]any)
 	if i < 0 || typed.Spec.Versions[i].Schema == nil || typed.Spec.Versions[i].Schema.OpenAPIV3Schema == nil {
 		return nil
 	}
-	version := typed.Spec.Versions[i]
+	return &typed.Spec.Versions[i]
+}
+
+// StatusEnum returns the strings to which the schema of a custom kind restricts a field of its status.
+func (o *Operator) StatusEnum(kind apischema.GroupKind, field string) (all []string) {
+	version := o.storageVersion(kind)
+	if version == nil {
+		return nil
+	}
+	for _, value := range version.Schema.OpenAPIV3Schema.Properties["status"].Properties[field].Enum {
+		var text string
+		if json.Unmarshal(value.Raw, &text) == nil {
+			all = append(all, text)
+		}
+	}
+	return all
+}
+
+// ReadyStatus returns a status that says that an object of a custom kind is ready, as far as the schema
+// shows how. It returns nil if the kind has no status.
+func (o *Operator) ReadyStatus(kind apischema.GroupKind) (status map[string]any) {
+	version := o.storageVersion(kind)
+	if version == nil {
+		return nil
+	}
 	s, described := version.Schema.OpenAPIV3Schema.Properties["status"]
 	if !described && (version.Subresources == nil || version.Subresources.Status == nil) {
 		return nil

@@ -55,11 +55,14 @@ func (s *session) ready(sample *discover.Sample, run *engine.Trace) bool {
 	return run != nil && s.readiness(sample, run).State.Exercised()
 }
 
-// readiness returns how far the operator got with a sample. The source code tells what its own phases mean.
+// readiness returns how far the operator got with a sample. The schema and the source code tell what
+// its own phases mean.
 func (s *session) readiness(sample *discover.Sample, run *engine.Trace) coverage.Readiness {
 	found := diagnose.Readiness(sample, run)
 	if found.State == coverage.Unreported {
-		siblings := func(value string) []string { return s.sourceCode().DeclaredWith(value) }
+		siblings := func(field, value string) []string {
+			return slices.Concat(s.operator.StatusEnum(sample.GroupVersionKind().GroupKind(), field), s.sourceCode().DeclaredWith(value))
+		}
 		if why := diagnose.UnreachedPhase(sample, run, siblings); why != "" {
 			return coverage.Readiness{State: coverage.NeverReady, Evidence: why}
 		}

@@ -39,6 +39,14 @@ type Guess struct {
 	Used func(*sim.Result) bool
 }
 
+// name describes a guess apart from its announcement, whose topic is part of the sentence.
+func (g *Guess) name() string {
+	if g.Topic == Replaced {
+		return "replacing " + g.Text
+	}
+	return g.Text
+}
+
 // guess records and announces a guess that is kept. It ignores one that it has recorded before.
 func (s *session) guess(g Guess) {
 	if slices.ContainsFunc(s.guesses, func(known Guess) bool { return known.Text == g.Text }) {
@@ -56,7 +64,7 @@ func (s *session) guess(g Guess) {
 func (s *session) reportGuesses() {
 	var lines []string
 	for _, g := range s.guesses {
-		lines = append(lines, g.Text)
+		lines = append(lines, g.name())
 	}
 	if len(lines) > 0 {
 		s.notify(Guessed, finding.Plural(len(lines), "input")+" that the repository does not state", lines...)
@@ -84,7 +92,7 @@ func (s *session) guessesUsed(r *sim.Result) (used []Guess) {
 func (s *session) guessNotes(sc *workload.Scenario, r *sim.Result) []string {
 	notes := sampleNotes(sc.Sample)
 	for _, g := range s.guessesUsed(r) {
-		notes = append(notes, "the run depends on a guess: "+g.Text)
+		notes = append(notes, "the run depends on a guess: "+g.name())
 	}
 	if r == nil || r.Trace == nil {
 		return notes
