@@ -120,7 +120,7 @@ func TestBlockers(t *testing.T) {
 		"an error that never occurred": {"if err := a.login(); err != nil && a.backups {\nwork()\n}", ""},
 		"an empty list":                {"spec := Thing{}.Spec\nfor range spec.Shards {\nwork()\n}", "1 never-iterated 4: depends on spec.shardList"},
 		"a variable":                   {"\nswitch os.Getenv(\"MODE\") {\ncase \"all\":\nwork()\n}", "2 never-true 4: depends on the environment variable MODE"},
-		"a field and its parent":       {"if t.Spec.Auth != nil && t.Spec.Auth.On {\nwork()\n}", "0 never-true 4: depends on spec.auth.on"},
+		"a field and its parent":       {"if t.Spec.TLSAuth != nil && t.Spec.TLSAuth.CA {\nwork()\n}", "0 never-true 4: depends on spec.tlsAuth.ca"},
 		"an exit from a loop":          {"for range 3 { // ran\nif bad { // ran\nreturn ctrl.Result{}, nil\n}\n}\nwork()", "1 ended-loop 4: "},
 		"code behind two conditions": {
 			"if x {\nwork()\n}\nprintln() // ran\nif y {\nprintln()\nprintln()\nwork()\n}", "4 never-true 3: ",

@@ -5,6 +5,7 @@ import (
 	"go/ast"
 	"go/token"
 	"go/types"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -164,7 +165,7 @@ func (p *Program) fieldPath(selector *ast.SelectorExpr) string {
 		if _, isMethod := p.object(selector).(*types.Func); isMethod {
 			return ""
 		}
-		path = append(path, cmp.Or(p.values.jsonNames[p.object(selector)], strings.ToLower(name[:1])+name[1:]))
+		path = append(path, cmp.Or(p.values.jsonNames[p.object(selector)], usualJSONName(name)))
 		if section := p.values.sections[p.object(selector)]; section != "" {
 			found = append(slices.Clone(path), section) // unless the selector goes on to a spec
 		}
@@ -175,6 +176,18 @@ func (p *Program) fieldPath(selector *ast.SelectorExpr) string {
 	}
 	slices.Reverse(found)
 	return strings.Join(found, ".")
+}
+
+// leadingWord matches the first word of a Go name, which may be an initialism, and the rest.
+var leadingWord = regexp.MustCompile(`^([A-Z]+?)([A-Z][a-z]{2}.*|[^A-Z].*|)$`)
+
+// usualJSONName returns the JSON name that a field has by convention, such as tlsConfig for TLSConfig. The tags of
+// other modules' fields are not known.
+func usualJSONName(name string) string {
+	if parts := leadingWord.FindStringSubmatch(name); parts != nil {
+		return strings.ToLower(parts[1]) + parts[2]
+	}
+	return name
 }
 
 // caused reports whether a call led to a miss.

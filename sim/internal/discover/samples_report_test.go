@@ -37,8 +37,9 @@ func TestUnusableSamples(t *testing.T) {
 func TestUnusableSamplesOfOtherKinds(t *testing.T) {
 	dir := testfiles.New(t, map[string]string{
 		"go.mod": "module a.example/gears\n", "cmd/main.go": "package main\nfunc main() {}\n",
-		"config/crd/gear.yaml":    crdYAML("Gear", "a.example"),
-		"config/samples/cog.yaml": "apiVersion: a.example/v1\nkind: Cog\nmetadata: {name: a}\n",
+		"config/crd/gear.yaml":     crdYAML("Gear", "a.example"),
+		"config/samples/gear.yaml": "apiVersion: a.example/v1\nkind: Gear\nmetadata: {name: a}\n",
+		"config/samples/cog.yaml":  "apiVersion: a.example/v1\nkind: Cog\nmetadata: {name: a}\n",
 	})
 	for _, kinds := range [][]string{nil, {"gear"}} {
 		o, err := Find(dir, Options{Main: "cmd", Kinds: kinds})
