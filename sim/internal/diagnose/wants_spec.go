@@ -7,9 +7,11 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // schedulingFields hold selectors that the scheduler evaluates, and that need no match.
@@ -49,8 +51,8 @@ func (w *wantList) visitSpec(field string, value any) {
 const maxSelectedKinds = 3
 
 // addSelected adds an object that matches a selector of the sample. subject is the start of the selector's
-// field name, in lower case: "targetnode" for targetNodeSelector. If that names no kind, the selector may be
-// for any kind that the operator lists and does not create.
+// field name, in lower case: "targetnode" for targetNodeSelector. If that names no kind, a list with the
+// selector's labels shows it. Otherwise the selector may be for any kind that the operator lists and does not create.
 func (w *wantList) addSelected(subject, selector string) {
 	for start := range len(subject) {
 		if kind, served := w.operator.KindCalled(subject[start:]); served {
@@ -61,12 +63,24 @@ func (w *wantList) addSelected(subject, selector string) {
 	if w.matched("", "", selector) {
 		return
 	}
+	if i := slices.IndexFunc(w.result.CacheReads, func(read lockstep.CacheRead) bool { return narrows(read.Labels, selector) }); i >= 0 {
+		read := w.result.CacheReads[i]
+		w.add(qualifiedKind(read), read.Namespace, "", read.Labels)
+		return
+	}
 	before := len(w.all)
 	for _, read := range w.result.CacheReads {
 		if read.Name == "" && read.Fields == "" && (read.Labels == "" || !read.Found) && !w.created[read.Kind] && read.Kind != w.sample.GetKind() && len(w.all) < before+maxSelectedKinds {
 			w.add(qualifiedKind(read), read.Namespace, "", selector)
 		}
 	}
+}
+
+// narrows reports whether a label selector has all requirements of another.
+func narrows(selector, other string) bool {
+	has, _ := labels.ParseToRequirements(selector) // an invalid one has none
+	needed, err := labels.ParseToRequirements(other)
+	return err == nil && !slices.ContainsFunc(needed, func(r labels.Requirement) bool { return !slices.ContainsFunc(has, r.Equal) })
 }
 
 // selectorText returns a label selector, or a map of labels, in the syntax of kubectl's --selector. It

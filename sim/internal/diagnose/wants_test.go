@@ -60,6 +60,11 @@ func TestWants(t *testing.T) {
 		"a search for children": {
 			steps: []engine.Step{child}, reads: []lockstep.CacheRead{{APIVersion: "v1", Kind: "Pod", Labels: "role=leader"}}, stuck: true,
 		},
+		"a selector that a list has": {
+			spec: "storeSelector: {matchLabels: {store: web}}", steps: []engine.Step{child, sent("watch", "Secret", "", "200")},
+			reads: []lockstep.CacheRead{{APIVersion: "v1", Kind: "Secret"}, {APIVersion: "v1", Kind: "Pod", Labels: "part=db,store=web"}},
+			want:  []string{`a Pod that matches "part=db,store=web"`},
+		},
 		"a selector without a kind": {
 			spec:  "selector: {matchExpressions: [{key: a, operator: In, values: [b, c]}]}",
 			steps: []engine.Step{child, sent("watch", "Service", "", "200")}, reads: []lockstep.CacheRead{{APIVersion: "v1", Kind: "Service"}},

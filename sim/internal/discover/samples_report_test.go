@@ -37,17 +37,20 @@ func TestUnusableSamples(t *testing.T) {
 func TestUnusableSamplesOfOtherKinds(t *testing.T) {
 	dir := testfiles.New(t, map[string]string{
 		"go.mod": "module a.example/gears\n", "cmd/main.go": "package main\nfunc main() {}\n",
-		"config/crd/gear.yaml":     crdYAML("Gear", "a.example"),
-		"config/samples/gear.yaml": "apiVersion: a.example/v1\nkind: Gear\nmetadata: {name: a}\n",
-		"config/samples/cog.yaml":  "apiVersion: a.example/v1\nkind: Cog\nmetadata: {name: a}\n",
+		"config/crd/gear.yaml":      crdYAML("Gear", "a.example"),
+		"config/samples/gear.yaml":  "apiVersion: a.example/v1\nkind: Gear\nmetadata: {name: a}\n",
+		"config/crd/cog.yaml":       crdYAML("Cog", "a.example"),
+		"config/samples/wheel.yaml": "apiVersion: a.example/v1\nkind: Wheel\nmetadata: {name: a}\n",
 	})
 	for _, kinds := range [][]string{nil, {"gear"}} {
 		o, err := Find(dir, Options{Main: "cmd", Kinds: kinds})
 		if err != nil {
 			t.Fatal(err)
 		}
-		if missing := strings.Join(o.Missing, "\n"); strings.Contains(missing, "cog.yaml") != (kinds == nil) {
-			t.Errorf("kinds %q: want cog.yaml to be named only if no kind is chosen, got\n%s", kinds, missing)
+		for _, other := range []string{"a sample of Cog", "wheel.yaml"} {
+			if missing := strings.Join(o.Missing, "\n"); strings.Contains(missing, other) != (kinds == nil) {
+				t.Errorf("kinds %q: want %q only if no kind is chosen, got\n%s", kinds, other, missing)
+			}
 		}
 	}
 }

@@ -74,7 +74,9 @@ func (s *session) planHistories(plain []*workload.Scenario) error {
 		for _, other := range corpus.Samples(sc.Sample, maxOtherSamples) {
 			k.Subject.Samples = append(k.Subject.Samples, sc.ChangesTo(&other))
 		}
-		h.kinds, kinds = append(h.kinds, k), append(kinds, sc.Sample.GetKind())
+		if h.kinds = append(h.kinds, k); sc.Sample.Mode == nil || !slices.Contains(kinds, k.Kind()) {
+			kinds = append(kinds, k.Kind())
+		}
 	}
 	s.notify(Searching, "histories without faults for "+strings.Join(kinds, ", "))
 	return h.campaign.Run(s.ctx, 1)
@@ -273,6 +275,9 @@ func (k *kindHistories) Repeated(failure *histories.Failure) {
 func (s *session) reportHistories() {
 	for _, k := range s.history.kinds {
 		line, details := k.Summary()
+		if mode := k.plain.Sample.Mode; mode != nil {
+			line = "with " + mode.String() + ", " + line
+		}
 		s.notify(Histories, line, details...)
 	}
 	s.reportWaivers()

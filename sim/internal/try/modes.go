@@ -99,6 +99,9 @@ func (c *modeChoice) samplesIn(m *discover.Mode) (all []*discover.Sample, _ erro
 	if err != nil || first.result == nil {
 		return nil, err
 	}
+	if first.exitsAtStart() && diagnose.UnknownFlag(first.trace) != "" { // the flag belongs to another subcommand
+		return nil, nil
+	}
 	if first.steps == 0 || first.exitsAtStart() || slices.Contains(first.result.Failed(), check.NoExit) {
 		c.notifyBroken(m, &first)
 		return nil, nil
