@@ -1,11 +1,10 @@
 package discover
 
 import (
-	"os"
-	"os/exec"
-	"regexp"
-	"slices"
+	"context"
 	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/revision"
 )
 
 // lastRelease returns the newest version tag before the checked-out commit. It returns "" without
@@ -27,15 +26,6 @@ func hadWebhooks(dir, release string) bool {
 	return err == nil
 }
 
-// repositoryEnv matches the variables that point git to another repository. They are set inside git
-// hooks.
-var repositoryEnv = regexp.MustCompile(`^GIT_(DIR|WORK_TREE|COMMON_DIR|INDEX_FILE|PREFIX|.*OBJECT_DIRECTOR)`)
-
-// git runs git in a repository that is not trusted. The repository's configuration can name
-// programs, to watch files or to fetch what a partial clone lacks; none of them is run.
 func git(dir string, args ...string) ([]byte, error) {
-	cmd := exec.Command("git", append([]string{"--no-pager", "-c", "core.fsmonitor=false", "-c", "core.hooksPath=" + os.DevNull}, args...)...)
-	cmd.Dir = dir
-	cmd.Env = append(slices.DeleteFunc(os.Environ(), repositoryEnv.MatchString), "GIT_OPTIONAL_LOCKS=0", "GIT_NO_LAZY_FETCH=1", "GIT_ALLOW_PROTOCOL=none")
-	return cmd.Output()
+	return revision.Command(context.Background(), dir, args...).Output()
 }

@@ -1,0 +1,63 @@
+package revision
+
+import (
+	"context"
+	"os"
+	"path/filepath"
+	"strings"
+)
+
+// A Copy is a temporary folder with the files of a revision.
+type Copy struct {
+	Revision Revision
+	Dir      string
+	// Missing lists the submodules whose commit is not on this machine. Their folders are empty.
+	Missing []string
+
+	root           string // of the working tree
+	removed, added Lines
+}
+
+// Copy copies a revision into a temporary folder. The caller must remove it.
+func (r *Repository) Copy(ctx context.Context, rev Revision) (*Copy, error) {
+	temp, err := os.MkdirTemp("", "vmreplay-base")
+	if err != nil {
+		return nil, err
+	}
+	// Discovery takes hints from the name of the repository's folder.
+	c := &Copy{Revision: rev, Dir: filepath.Join(temp, filepath.Base(r.Root)), root: r.Root}
+	if c.Missing, err = r.export(ctx, rev, c.Dir); err != nil {
+		c.Remove()
+		return nil, err
+	}
+	return c, nil
+}
+
+// Remove deletes the copy.
+func (c *Copy) Remove() { _ = os.RemoveAll(filepath.Dir(c.Dir)) } // a leftover temporary folder changes no result
+
+// Path returns the place in the copy of an absolute path in the working tree, or "" if it is outside.
+func (c *Copy) Path(path string) string {
+	if dir, err := filepath.EvalSymlinks(path); err == nil { // git has resolved the links in the root
+		path = dir
+	}
+	rel, err := filepath.Rel(c.root, path)
+	if err != nil || !filepath.IsLocal(rel) {
+		return ""
+	}
+	return filepath.Join(c.Dir, rel)
+}
+
+// Relative removes the copy's folder from the paths in a message.
+func (c *Copy) Relative(text string) string {
+	return strings.NewReplacer(c.Dir+string(filepath.Separator), "", c.Dir, ".").Replace(text)
+}
+
+// ChangedLines returns the lines of Go code that only the copy has, and those that only the working tree has, with
+// its uncommitted and untracked files.
+func (c *Copy) ChangedLines(ctx context.Context) (removed, added Lines, err error) {
+	if c.added == nil {
+		c.removed, c.added, err = changedLines(ctx, c.Dir, c.root)
+	}
+	return c.removed, c.added, err
+}
