@@ -6,7 +6,7 @@ name: vmreplay
 description: Finds and replays the schedules that break a Kubernetes controller
 inputs:
   run:
-    description: The vmreplay command and its flags, such as "gate" or "try --baseline known.yaml --for 5m --format summary".
+    description: The vmreplay command and its flags, such as "diff", "gate" or "try --baseline known.yaml --for 5m --format summary".
     default: run --report github
   version:
     description: The release tag, commit or branch of vmreplay to install. The default is the revision of this action.

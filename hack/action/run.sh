@@ -6,6 +6,9 @@ set -eo pipefail
 # vmreplay wraps the command, so that $RUN may use shell syntax such as quotes and globs.
 vmreplay() {
   local report status=0
+  if [[ $1 == diff && ! " $* " =~ \ --(format|report)[\ =] ]]; then
+    set -- diff --format summary --report github "${@:2}"
+  fi
   if [[ ${SUMMARY:-true} == false || -z ${GITHUB_STEP_SUMMARY:-} ]]; then
     command vmreplay "$@"
   elif [[ " $* " =~ \ --format[\ =](summary|markdown)\  ]]; then

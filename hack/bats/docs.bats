@@ -32,6 +32,15 @@ setup() {
   assert [ -s found.html ]
 }
 
+@test "docs/diff.md, and the same through the action" {
+  run_page docs/diff.md
+  cd "$BATS_TEST_TMPDIR/webapp"
+  RUN="diff --kind WebApp --budget 1 --histories 1" GITHUB_BASE_REF= GITHUB_STEP_SUMMARY=$BATS_TEST_TMPDIR/summary.md run --separate-stderr "$checkout/hack/action/run.sh"
+  assert_exit 1
+  assert grep -q '^### 1. The upgrade restarts the pods' "$BATS_TEST_TMPDIR/summary.md"
+  [[ $stderr == *'::error file=internal/controller/webapp.go,'* ]] || fail "expected an annotation in: $stderr"
+}
+
 @test "docs/ci.md, and the command of its workflow for the action" {
   run_page docs/ci.md
   assert_equal "$(ls out)" "$(printf '%s\n' junit.xml report.html summary.md)"

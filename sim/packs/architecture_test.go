@@ -31,12 +31,12 @@ var layers = []struct {
 	{"analysis", []string{
 		"project", "report", "search", "tree",
 		"internal/coverage", "internal/diagnose", "internal/discover", "internal/finding", "internal/healing", "internal/histories",
-		"internal/replies", "internal/rootcause", "internal/values", "internal/workload",
+		"internal/replies", "internal/narrate", "internal/rootcause", "internal/upgrade", "internal/values", "internal/workload",
 	}},
 	{"application", []string{
 		"cmd", "conformance", "packs", "scenario",
 		"internal/debug", "internal/explain", "internal/explore", "internal/gotest", "internal/plan", "internal/replay",
-		"internal/skeleton", "internal/try", "internal/watch",
+		"internal/saved", "internal/skeleton", "internal/treediff", "internal/try", "internal/watch",
 	}},
 }
 

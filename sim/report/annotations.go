@@ -37,6 +37,11 @@ func Annotations(w io.Writer, rs []Result) error {
 	return err
 }
 
+// Notice returns the GitHub workflow command that annotates the lines first to last of a file.
+func Notice(file string, first, last int, title, text string) string {
+	return fmt.Sprintf("::notice file=%s,line=%d,endLine=%d,title=%s::%s\n", githubProperty(oneLine(file)), first, last, githubProperty(title), githubText(Printable(text)))
+}
+
 // placeOf returns the location to annotate: the controller's code if known, else the failed check,
 // else the scenario file.
 func placeOf(r Result) (file string, line, column int) {

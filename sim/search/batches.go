@@ -26,7 +26,7 @@ func (p *Player) batches(in windows) (all []fault.Schedule) {
 			all = append(all, failed[i])
 		}
 	}
-	return append(all, p.conflictingUpdates(in)...)
+	return append(all, p.lastWrites(in, fault.ConcurrentWrite(true), "update")...)
 }
 
 // candidateSteps yields the steps of the processes under test in the windows, from the given index
@@ -68,19 +68,19 @@ func (p *Player) failedWrites(in windows) (all []fault.Schedule) {
 	return all
 }
 
-// conflictingUpdates returns schedules in which another client overtakes the last update of each
-// object in each window. An earlier conflict is often repaired by an unrelated event.
-func (p *Player) conflictingUpdates(in windows) []fault.Schedule {
+// lastWrites returns schedules with a fault at the last write of each object in each window that has one of
+// the verbs. An earlier failure is often repaired by an unrelated event.
+func (p *Player) lastWrites(in windows, effect engine.Effect, verbs ...string) []fault.Schedule {
 	var all fault.Schedule
 	place := map[write]int{}
 	for s := range p.candidateSteps(p.firstUserStep(), in) {
-		if s.Point.Verb != "update" || len(s.Changes) == 0 {
+		if !slices.Contains(verbs, s.Point.Verb) || len(s.Changes) == 0 {
 			continue
 		}
 		w := write{in.index(s.At), s.Point.Name()}
 		if _, known := place[w]; !known {
 			place[w] = len(all)
-			all = append(all, engine.Fault{Effect: fault.ConcurrentWrite(true)})
+			all = append(all, engine.Fault{Effect: effect})
 		}
 		all[place[w]].Point = s.Point.String()
 	}

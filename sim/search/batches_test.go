@@ -56,7 +56,7 @@ func TestFailedWrites(t *testing.T) {
 	if len(sorts) != 2 {
 		t.Errorf("want writes that are refused, and those whose reply is lost, got %v", sorts)
 	}
-	if diff := cmp.Diff(len(all)+len(p.lateCaches(nil))+len(p.conflictingUpdates(nil)), len(p.batches(nil))); diff != "" {
+	if diff := cmp.Diff(len(all)+len(p.lateCaches(nil))+len(p.lastWrites(nil, fault.ConcurrentWrite(true), "update")), len(p.batches(nil))); diff != "" {
 		t.Errorf("some are left out, or there twice:\n%s", diff)
 	}
 }

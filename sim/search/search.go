@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"io/fs"
+	"net/http"
 	"slices"
 	"time"
 
@@ -36,6 +37,9 @@ type Options struct {
 	// Windows, if set, limits the faults of every phase to the decision points that the baseline run
 	// has in these periods, and to those that such a fault leads to.
 	Windows []Window
+	// LastWrites begins the search with schedules that fail the last update or patch of each object. No
+	// later event hides an error that is dropped there.
+	LastWrites bool
 	// Known reports whether another search has already found a cause. Such a cause is neither
 	// shrunk nor reported again. It may be nil.
 	Known func(*Cause) bool
@@ -169,7 +173,9 @@ func (s *Search) search(ctx context.Context) error {
 	var together []fault.Schedule
 	singles := len(s.choices)
 	if s.o.Depth > 1 {
-		together = s.player.batches(s.o.Windows)
+		if together = s.player.batches(s.o.Windows); s.o.LastWrites {
+			together = append(s.player.lastWrites(s.o.Windows, fault.Status(http.StatusInternalServerError), "update", "patch"), together...)
+		}
 		together = together[:min(len(together), left/2)]
 		left -= len(together)
 		singles = min(singles, max(s.o.Budget/2, minSingles))

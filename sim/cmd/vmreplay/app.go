@@ -104,7 +104,7 @@ func (a *app) root() *cobra.Command {
 	root.AddCommand(
 		a.runCommand(), a.listCommand(), a.matrixCommand(), a.showCommand(), a.exploreCommand(), a.mergeCommand(), a.workerCommand(), a.goTestCommand(),
 		a.gateCommand(), a.compareCommand(), a.tryCommand(), a.initCommand(), a.bindCommand(), a.validateCommand(), a.newCommand(), a.explainCommand(), a.schemaCommand(),
-		a.debugCommand(), a.watchCommand(), a.serveCommand(), a.versionCommand(),
+		a.diffCommand(), a.debugCommand(), a.watchCommand(), a.serveCommand(), a.versionCommand(),
 	)
 	return root
 }

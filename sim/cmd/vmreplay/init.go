@@ -26,7 +26,7 @@ See docs/ci.md.`,
 		Example: `  vmreplay init
   vmreplay init ~/widget-operator --main cmd/manager`,
 	}
-	takesOperator(c, o, func() error {
+	takesOperator(c, o, &o.Dir, func() error {
 		if !filepath.IsLocal(folder) {
 			return fmt.Errorf("--folder: expected a folder of the repository, found %q", folder)
 		}

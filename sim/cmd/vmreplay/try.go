@@ -25,6 +25,8 @@ See docs/try.md.
 
 ` + searchExitCodes + coverageExitCodes
 
+const historiesUsage = "the number of runs without faults for each kind (default: five times --budget)"
+
 func (a *app) tryCommand() *cobra.Command {
 	o := a.tryOptions()
 	var format string
@@ -37,12 +39,13 @@ func (a *app) tryCommand() *cobra.Command {
   vmreplay try --kind ScheduledBackup -- --provider=fake
   vmreplay try --baseline vmreplay/baseline.yaml --format summary`,
 	}
-	takesOperator(c, o, func() error { return a.try(c, o, format) })
+	takesOperator(c, o, &o.Dir, func() error { return a.try(c, o, format) })
 	c.Flags().StringVar(&o.Keep, "keep", "", "save the generated scenarios and the findings in this folder; files that you edited are kept")
 	coverageFlags(c.Flags(), o)
+	c.Flags().StringVar(&o.Upgrade.From, "upgrade-from", "", "the git `revision` to test an upgrade from, or "+try.NoUpgrade+" (default: the last release tag)")
 	c.Flags().BoolVar(&o.UnusedPermissions, "unused-permissions", false, "list the permissions of the installation's roles that no run without faults used")
 	a.searchFlags(c, o.Search, try.DefaultBudget, &format)
-	c.Flags().IntVar(&o.Search.Histories, "histories", 0, "the number of runs without faults for each kind (default: five times --budget)")
+	c.Flags().IntVar(&o.Search.Histories, "histories", 0, historiesUsage)
 	c.Flags().Uint64Var(&o.Search.Seed, "seed", 1, "the seed of all randomness in the search and its runs; 0 counts as 1")
 	c.Flags().Lookup("for").Usage = "stop after this time, not counting the build; without --budget, search until then"
 	a.verbosityFlags(c.Flags(), "do not print progress or the names of written files", verboseSearch)
@@ -53,9 +56,9 @@ func (a *app) tryOptions() *try.Options {
 	return &try.Options{Search: &explore.Session{T: a.t, Meter: a.meter(false)}}
 }
 
-// takesOperator makes a command take an operator's folder, the flags that correct discovery, and
+// takesOperator makes a command take one optional argument, the flags that correct discovery, and
 // the operator's own arguments after "--".
-func takesOperator(c *cobra.Command, o *try.Options, run func() error) {
+func takesOperator(c *cobra.Command, o *try.Options, argument *string, run func() error) {
 	c.RunE = func(c *cobra.Command, args []string) error {
 		if dash := c.ArgsLenAtDash(); dash >= 0 {
 			args, o.Choice.Args = args[:dash], args[dash:]
@@ -63,7 +66,7 @@ func takesOperator(c *cobra.Command, o *try.Options, run func() error) {
 		if err := cobra.MaximumNArgs(1)(c, args); err != nil {
 			return err
 		}
-		o.Dir = strings.Join(args, "")
+		*argument = strings.Join(args, "")
 		return run()
 	}
 	f := c.Flags()
@@ -81,22 +84,30 @@ func (a *app) logTo(w io.Writer, o *try.Options) {
 	o.OnFinding = func(text string) { fmt.Fprintf(w, "\n%s\n", text) }
 }
 
-func (a *app) try(c *cobra.Command, o *try.Options, format string) error {
-	write, err := a.searchWriter(format)
-	if err != nil {
-		return err
+// prepareTry validates the flags of a command that searches an operator. It returns the writer of the result, and
+// that of the progress and the summary.
+func (a *app) prepareTry(c *cobra.Command, o *try.Options, format string) (write func(io.Writer, *explore.Result) error, log io.Writer, err error) {
+	if write, err = a.searchWriter(format); err != nil {
+		return nil, nil, err
 	}
 	if err := a.prepareSearch(c, o.Search); err != nil {
-		return err
+		return nil, nil, err
 	}
 	if !c.Flags().Changed("histories") {
 		o.Search.Histories = try.HistoriesByBudget
 	}
-	log := a.err
-	if format == "table" { // findings are printed as they are found, and the summary follows them
+	if log = a.err; format == "table" { // findings are printed as they are found, and the summary follows them
 		log, write = a.out, func(io.Writer, *explore.Result) error { return nil }
 	}
 	a.logTo(log, o)
+	return write, log, nil
+}
+
+func (a *app) try(c *cobra.Command, o *try.Options, format string) error {
+	write, log, err := a.prepareTry(c, o, format)
+	if err != nil {
+		return err
+	}
 	ctx, stop := untilSignal()
 	defer stop()
 	result, err := try.Run(ctx, o)

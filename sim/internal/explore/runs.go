@@ -70,3 +70,13 @@ func NewFirst(runs []page.Run) []page.Run {
 	fresh := slices.DeleteFunc(slices.Clone(runs), page.Run.AsExpected)
 	return append(fresh, slices.DeleteFunc(runs, func(r page.Run) bool { return !r.AsExpected() })...)
 }
+
+// SingleRun returns the report of a search that consists of the run without faults.
+func SingleRun(scenario, path, variant string, seed uint64) *search.Report {
+	none := []string{}
+	return &search.Report{
+		Scenario: scenario, Path: path, Variant: variant, Seed: seed, Budget: 1, Depth: 1, Bound: OperatorBound.String(), Shards: []int{1}, Of: 1,
+		Schedules: search.Counts{Written: 1}, PCT: search.PCT{Depth: 1}, NeverApplied: none, NoVerdict: []search.NoVerdict{},
+		Coverage: search.Coverage{PerturbedPoints: none, Decisions: none, Rules: none, States: none, Judged: none, NeverJudged: none, NeverReached: none},
+	}
+}

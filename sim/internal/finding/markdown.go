@@ -16,6 +16,12 @@ const (
 	maxFullFindings = 5
 )
 
+// It has at most maxSections sections, each with a listing of at most maxListingLines lines.
+const (
+	maxSections     = 30
+	maxListingLines = 40
+)
+
 // A section of a finding in Markdown has at most maxItems items of maxItemColumns columns.
 const (
 	maxItems       = 5
@@ -106,11 +112,27 @@ func (s *Summary) WriteMarkdown(w io.Writer) error {
 	if len(s.Sections) > 0 {
 		full = append(full, "\n")
 	}
-	for _, section := range s.Sections[:min(len(s.Sections), maxSummaryItems)] {
-		full = append(full, markdownf("- %s: %s\n", section.Label, section.Text))
+	for _, section := range s.Sections[:min(len(s.Sections), maxSections)] {
+		full = append(full, section.markdown())
 	}
 	_, err := io.WriteString(w, strings.Join(lines, "\n")+"\n"+strings.Join(full, ""))
 	return err
+}
+
+// markdown returns the section as an item of a list.
+func (s Section) markdown() string {
+	text := markdownf("- %s\n", strings.TrimPrefix(s.Label+": "+s.Text, ": "))
+	if s.Listing == "" {
+		return text
+	}
+	var lines []string
+	for _, line := range s.Details[:min(len(s.Details), maxListingLines)] {
+		lines = append(lines, clip(verbatim(line), maxItemColumns))
+	}
+	if len(s.Details) > maxListingLines {
+		lines = append(lines, ellipsis)
+	}
+	return text + "\n" + fenced(s.Listing, lines...) + "\n"
 }
 
 // item returns the finding as an item of a list. state is Markdown.

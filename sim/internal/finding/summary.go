@@ -30,6 +30,8 @@ type Summary struct {
 type Section struct {
 	Label, Text string
 	Details     []string
+	// Listing, if set, is the language of a code block in which Markdown shows Details.
+	Listing string
 }
 
 // The labels of the sections that this package and explore add. Those of try are the topics of its notices.

@@ -43,7 +43,7 @@ func mark(m rootcause.Mark, explained bool) string {
 	}
 	switch m.Act {
 	case rootcause.Skips:
-		return "at the marked line, the reconcile leaves the path on which it would " + request + because
+		return "the reconcile returns or branches off at the marked line, and so does not " + request + because
 	case rootcause.DropsError:
 		return "the error of the request to " + cmp.Or(m.Failed, request) + " ends at the marked line"
 	case rootcause.Writes:
@@ -55,7 +55,7 @@ func mark(m rootcause.Mark, explained bool) string {
 		return "the marked line sends the request to " + request + " again and again"
 	case rootcause.Leaves:
 		if explained {
-			return "the marked line leads to its last write of that object"
+			return "the operator last wrote that object in the call at the marked line"
 		}
 		return "the marked line writes the object, and no later reconcile corrects it"
 	case rootcause.IgnoresEvent:

@@ -23,6 +23,8 @@ type Trees struct {
 	// Dir is a folder, or the name of a tree in the project.
 	Dir                                string
 	Package, Binding, Patches, ModFile string
+	// Folder, if set, holds another revision of the selected tree, which runs in its place.
+	Folder string
 	// File is a project file whose trees replace those of vmreplay.yaml.
 	File                 string
 	BuildFlags, As, Real []string
@@ -90,6 +92,7 @@ func (t *Trees) Config() (*project.Tree, error) {
 	default:
 		return nil, errors.New("--tree: expected the folder of a controller's source, found nothing, and no " + project.Name + " that names one: vmreplay init writes it")
 	}
+	c.Tree.Dir = cmp.Or(t.Folder, c.Tree.Dir)
 	c.Tree.Package = cmp.Or(t.Package, c.Tree.Package, ".")
 	c.Tree.ModFile = cmp.Or(t.ModFile, c.Tree.ModFile)
 	c.Patches = cmp.Or(t.Patches, c.Patches)

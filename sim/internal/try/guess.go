@@ -92,7 +92,7 @@ func (s *session) guessesUsed(r *sim.Result) (used []Guess) {
 func (s *session) guessNotes(sc *workload.Scenario, r *sim.Result) []string {
 	notes := sampleNotes(sc.Sample)
 	for _, g := range s.guessesUsed(r) {
-		notes = append(notes, "the run depends on a guess: "+g.name())
+		notes = append(notes, "the run uses something that vmreplay guessed: "+g.name())
 	}
 	if r == nil || r.Trace == nil {
 		return notes

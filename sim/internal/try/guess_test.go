@@ -31,7 +31,7 @@ func TestGuessesAreListedAndAttributed(t *testing.T) {
 		{Point: engine.Point{Process: discover.ProgramName, Verb: engine.VerbCall, Kind: "db:5432"}},
 	}}
 	got := s.guessNotes(&workload.Scenario{Sample: &discover.Sample{}}, &sim.Result{Trace: run})
-	if diff := cmp.Diff([]string{"the run depends on a guess: an answer from db"}, got); diff != "" {
+	if diff := cmp.Diff([]string{"the run uses something that vmreplay guessed: an answer from db"}, got); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 }

@@ -129,6 +129,9 @@ func (k *kindHistories) searchLead(ctx context.Context) error {
 	if ok, err := k.learn(sc); !ok || err != nil {
 		return err
 	}
+	if k.focus.misses[sc] {
+		return k.searchLead(ctx)
+	}
 	for _, kind := range k.Wrong() {
 		sc.Checks.FinalState = oracle.WithoutWaived(sc.Checks.FinalState, []oracle.Waiver{{Kind: kind}})
 	}
@@ -148,6 +151,9 @@ func (k *kindHistories) Run(h workload.History) (*sim.Result, error) {
 	sc.Name, sc.Checks.Oracles = sc.Prefix()+"-history", h.Interval == 0
 	for range maxRepairs {
 		r, again, err := k.runOnce(sc)
+		if !again && r != nil && k.observe != nil {
+			k.observe(sc, r)
+		}
 		if !again || err != nil {
 			return r, err
 		}

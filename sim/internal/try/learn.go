@@ -42,6 +42,7 @@ func (s *session) learn(sc *workload.Scenario) (ok bool, err error) {
 	if sc.Plain() {
 		s.idle[sc.Sample] = !diagnose.Acts(sc.Sample, runs[0])
 	}
+	s.noteFocus(sc, first.last)
 	process := sc.Sample.Process()
 	bounds, tightened := check.Highest(process, runs, sc.Period), false
 	if !sc.Slow {

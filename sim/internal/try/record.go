@@ -25,6 +25,12 @@ func (s *session) record(about *search.Report, f *search.Finding, render func(pa
 	if !isNew {
 		return nil
 	}
+	if s.intercept != nil {
+		if text, _ := render(s.replayPath()); s.intercept(f, text) {
+			g.finding = *f
+			return nil
+		}
+	}
 	s.describe(about, f)
 	f.Account.Search = s.searchCommand(about)
 	kept := filepath.Join(s.project.Findings, about.SavedName(f)+".yaml")
@@ -95,11 +101,7 @@ func (s *session) searchCommand(about *search.Report) string {
 	if dir := relative(s.Dir); s.Dir != "" && dir != "." && !filepath.IsAbs(dir) {
 		args = append(args, dir)
 	}
-	add("--main", s.Choice.Main, "")
-	add("--deployment", s.Choice.Deployment, "")
-	add("--installation", s.Choice.Installation, "")
-	add("--kind", strings.Join(s.Choice.Kinds, ","), "")
-	add("--rbac", s.RBAC, RBACAuto)
+	args = append(args, s.choiceArgs()...)
 	add("--seed", strconv.FormatUint(s.searcher.Seed, 10), "1")
 	budget := s.budget
 	if budget == explore.Unlimited {
@@ -107,10 +109,28 @@ func (s *session) searchCommand(about *search.Report) string {
 	}
 	add("--budget", strconv.Itoa(budget), strconv.Itoa(DefaultBudget))
 	add("--histories", strconv.Itoa(s.Search.Histories), strconv.Itoa(HistoriesByBudget))
-	if len(s.Choice.Args) > 0 {
-		args = append(append(args, "--"), s.Choice.Args...)
+	return "vmreplay try" + plan.ShellArgs(append(args, s.operatorArgs()...))
+}
+
+// choiceArgs returns the flags with which the user has corrected discovery.
+func (s *session) choiceArgs() (args []string) {
+	for _, flag := range [][2]string{
+		{"--main", s.Choice.Main}, {"--deployment", s.Choice.Deployment}, {"--installation", s.Choice.Installation},
+		{"--kind", strings.Join(s.Choice.Kinds, ",")}, {"--rbac", strings.TrimPrefix(s.RBAC, RBACAuto)},
+	} {
+		if flag[1] != "" {
+			args = append(args, flag[:]...)
+		}
 	}
-	return "vmreplay try" + plan.ShellArgs(args)
+	return args
+}
+
+// operatorArgs returns the end of a command line that passes the user's arguments to the operator.
+func (s *session) operatorArgs() []string {
+	if len(s.Choice.Args) == 0 {
+		return nil
+	}
+	return append([]string{"--"}, s.Choice.Args...)
 }
 
 // save writes a finding as a regression test. It keeps only the check that fails, so that the

@@ -6,7 +6,6 @@ import (
 	"path/filepath"
 
 	"github.com/vmreplay/vmreplay/sim"
-	"github.com/vmreplay/vmreplay/sim/internal/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/plan"
@@ -19,7 +18,7 @@ import (
 // searchGenerated searches generated scenarios with a budget each.
 func (s *session) searchGenerated(budget int, scenarios ...*workload.Scenario) error {
 	for _, sc := range scenarios {
-		if s.interrupted() || s.installing || s.replacedByUser(sc) {
+		if s.interrupted() || s.installing || s.replacedByUser(sc) || s.focus.misses[sc] {
 			continue
 		}
 		path, err := s.writeScenario(sc)
@@ -86,13 +85,9 @@ func (s *session) newReport(sc *workload.Scenario) *search.Report {
 
 // faultFreeReport returns the report of a search that consists of the run without faults.
 func (s *session) faultFreeReport(name, path string) *search.Report {
-	none := []string{}
-	return &search.Report{
-		Scenario: name, Path: path, Variant: tree.None, Module: sim.SeenFrom(".", cmp.Or(discover.ModuleOf(filepath.Join(s.operator.Dir, s.operator.Programs[0].Dir)), s.operator.Dir)),
-		Seed: s.searcher.Seed, Budget: 1, Depth: 1, Bound: explore.OperatorBound.String(), Shards: []int{1}, Of: 1,
-		Schedules: search.Counts{Written: 1}, PCT: search.PCT{Depth: 1}, NeverApplied: none, NoVerdict: []search.NoVerdict{},
-		Coverage: search.Coverage{PerturbedPoints: none, Decisions: none, Rules: none, States: none, Judged: none, NeverJudged: none, NeverReached: none},
-	}
+	r := explore.SingleRun(name, path, tree.None, s.searcher.Seed)
+	r.Module = sim.SeenFrom(".", cmp.Or(s.module(), s.operator.Dir))
+	return r
 }
 
 // pageRuns converts a run for the report files, if any were requested.

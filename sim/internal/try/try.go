@@ -10,9 +10,11 @@ import (
 	"os"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/project"
 	"github.com/vmreplay/vmreplay/sim/search"
 )
@@ -36,6 +38,7 @@ type Options struct {
 	// UnusedPermissions makes Run list the permissions of the roles that no run used.
 	UnusedPermissions bool
 	Cover             CoverageOptions
+	Upgrade           UpgradeOptions
 	// Write makes Run add the stubs that it proposes to the project file.
 	Write bool
 	// Search holds the budget, the baseline and the other settings that try shares with explore.
@@ -46,6 +49,10 @@ type Options struct {
 	// OnNotice is called for each step, and OnFinding with the text of each finding as it is found.
 	OnNotice  func(Notice)
 	OnFinding func(text string)
+
+	// intercept, if set, is called with each new finding and its scenario, which is nil if it cannot be rendered. If
+	// it returns true, the finding is neither saved nor announced.
+	intercept func(f *search.Finding, scenario []byte) bool
 }
 
 // A session is the state of one invocation.
@@ -70,6 +77,10 @@ type session struct {
 	coverage   coverageState
 	supplies   supplyState
 	choices    choiceState
+	focus      focus
+
+	// observe, if set, is called with the run of each generated history.
+	observe func(*workload.Scenario, *sim.Result)
 
 	// searcher is Options.Search with the settings of try.
 	searcher explore.Session
@@ -97,8 +108,12 @@ func Run(ctx context.Context, o *Options) (*explore.Result, error) {
 	if err := s.checkStubsFile(); err != nil {
 		return nil, err
 	}
-	err = s.runGenerated()
-	if err == nil {
+	repository, release, err := s.upgradeSource()
+	if err != nil {
+		return nil, err
+	}
+	if err = s.runGenerated(); err == nil {
+		s.upgradeFrom(repository, release)
 		err = s.runProject()
 	}
 	if ctx.Err() != nil { // the signal may have killed a build too, which is not an error

@@ -17,9 +17,8 @@ const (
 	InstallationFile = "fixtures/installation.yaml"
 )
 
-// CRDYAML returns the content of CRDFile. It corrects the mistakes for which vmreplay would reject a
-// CRD file, and keeps only the first CRD of each kind.
-func CRDYAML(crds []discover.Object) (text []byte, err error) {
+// TidyCRDs returns the first CRD of each kind, without the mistakes for which vmreplay would reject a CRD file.
+func TidyCRDs(crds []discover.Object) (all []map[string]any, _ error) {
 	for i, d := range crds {
 		if slices.ContainsFunc(crds[:i], func(first discover.Object) bool { return discover.SameKind(first, d) }) {
 			continue
@@ -28,13 +27,22 @@ func CRDYAML(crds []discover.Object) (text []byte, err error) {
 		if err != nil {
 			return nil, err
 		}
-		document, err := yaml.Marshal(tidy)
+		all = append(all, tidy)
+	}
+	return all, nil
+}
+
+// CRDYAML returns the content of CRDFile.
+func CRDYAML(crds []discover.Object) (text []byte, _ error) {
+	tidy, err := TidyCRDs(crds)
+	for _, d := range tidy {
+		document, err := yaml.Marshal(d)
 		if err != nil {
 			return nil, err
 		}
 		text = append(append(text, "---\n"...), document...)
 	}
-	return text, nil
+	return text, err
 }
 
 // InstallationYAML returns the content of InstallationFile: a fixture with o.InitialObjects.

@@ -1,0 +1,181 @@
+# diff on a repository of fixtures/webapp, whose commits each do one thing.
+
+setup() {
+  load helpers
+  load gate
+  export GIT_CONFIG_GLOBAL=/dev/null GIT_CONFIG_SYSTEM=/dev/null
+  export GIT_AUTHOR_NAME=test GIT_AUTHOR_EMAIL=test@example.com GIT_COMMITTER_NAME=test GIT_COMMITTER_EMAIL=test@example.com
+  unset GITHUB_BASE_REF
+  cp -r "$checkout/fixtures/webapp" "$BATS_TEST_TMPDIR/webapp"
+  cd "$BATS_TEST_TMPDIR/webapp"
+  git init --quiet --initial-branch=main
+  commit "Add the operator"
+  git switch --quiet --create topic
+}
+
+code=internal/controller/webapp.go
+small=(--kind WebApp --budget 1 --histories 4 --jobs 1)
+
+commit() {
+  git add --all
+  git commit --quiet --allow-empty --message "$1"
+}
+
+# edit FILE OLD NEW replaces the first occurrence of a text, which must exist.
+edit() {
+  local text
+  text=$(<"$1")
+  [[ $text == *"$2"* ]] || fail "expected $2 in $1"
+  printf '%s\n' "${text/"$2"/"$3"}" >"$1"
+}
+
+# assert_findings TITLE... expects exactly these new findings.
+assert_findings() {
+  local title
+  assert_exit $(($# > 0))
+  [[ $(grep -c '^   Replay' <<<"$output") == "$#" ]] || fail "expected $# findings in: $output"
+  for title in "$@"; do
+    assert_line --regexp "^[0-9]\. $title"
+  done
+}
+
+add_pod_label() {
+  edit "$code" 't.Labels, t.Annotations = selector(app), annotations' 't.Labels, t.Annotations = labels.Merge(selector(app), labels.Set{"tier": "web"}), annotations'
+}
+
+@test "diff reports no difference for a refactoring, and leaves the repository alone" {
+  edit "$code" 'r.budget(ctx, app)' 'r.ensureBudget(ctx, app)'
+  edit "$code" 'WebApps) budget(' 'WebApps) ensureBudget('
+  commit "Rename a method"
+  echo '// stashed' >>"$code"
+  git stash --quiet
+  edit "$code" '"web.example.com/app": app.Name' 'appLabel: app.Name'
+  printf 'package controller\n\nconst appLabel = "web.example.com/app"\n' >internal/controller/labels.go
+  state() { git --no-optional-locks status --porcelain --ignored && git stash list && git worktree list && cksum .git/index "$code"; }
+  local before
+  before=$(state)
+  vmreplay diff "${small[@]}" --fail-on-behaviour
+  assert_findings
+  assert_line --regexp '^base +the merge base with main'
+  assert_line --regexp '^behaviour +no difference in [1-9]'
+  assert_line --regexp '^upgrade +3 takeovers'
+  refute_line --regexp '^(requests|fixed) '
+  assert_equal "$(state)" "$before"
+}
+
+@test "diff reports that a new pod label restarts the pods, unless a commit accepts that" {
+  add_pod_label
+  commit "Label the pods"
+  vmreplay diff "${small[@]}" --report github
+  assert_findings 'The upgrade restarts the pods of Deployment shop'
+  assert_line --regexp '^  \+ +spec.template.metadata.labels.tier: web$'
+  local id line first=$output
+  id=$(grep -m1 -oE '[0-9a-f]{8}$' <<<"$(grep '^1\. ' <<<"$output")")
+  line=$(grep -n '"tier"' "$code" | cut -d: -f1)
+  [[ $stderr == *"::error file=$code,line=$line,"* ]] || fail "expected an annotation on line $line in: $stderr"
+  vmreplay diff "${small[@]}"
+  assert_output "$first"
+  commit "Accept the restart
+
+Vmreplay-Accept: $id the label is worth it"
+  vmreplay diff "${small[@]}" --format summary
+  assert_exit 0
+  assert_line --regexp "^- known .*restarts the pods.*$id"
+  assert_line '```diff'
+}
+
+@test "try tests the upgrade from the last release" {
+  git tag v1.0.0
+  add_pod_label
+  commit "Label the pods"
+  vmreplay try "${small[@]}" --histories 0
+  assert_findings 'The upgrade restarts the pods of Deployment shop'
+  assert_line --regexp '^   Replay +vmreplay diff v1.0.0 --kind WebApp$'
+}
+
+@test "diff reports that a changed selector is refused" {
+  edit "$code" '"web.example.com/app": app.Name' '"web.example.com/name": app.Name'
+  commit "Rename the label"
+  vmreplay diff "${small[@]}"
+  assert_findings 'After the upgrade, Deployment shop cannot be updated'
+  assert_output --partial 'spec.selector'
+}
+
+@test "diff reports that a renamed child is left behind, also by a rollback" {
+  edit "$code" 'r.ensure(ctx, app, app.Name, pdb,' 'r.ensure(ctx, app, app.Name+"-budget", pdb,'
+  commit "Rename the budget"
+  vmreplay diff "${small[@]}" --rollback
+  assert_findings 'The upgrade leaves PodDisruptionBudget shop behind' 'The rollback leaves PodDisruptionBudget shop-budget behind'
+  assert_line --regexp '^  - PodDisruptionBudget default/shop$'
+}
+
+@test "diff reports that a new required field rejects stored objects" {
+  edit config/crd/webapps.yaml 'required: [image]' 'required: [image, replicas]'
+  edit config/samples/webapp.yaml 'spec:' $'spec:\n  replicas: 1'
+  commit "Require the replicas"
+  vmreplay diff "${small[@]}"
+  assert_findings 'The new CRD rejects WebApp objects'
+  assert_output --partial 'spec.replicas is now required'
+}
+
+@test "diff reports a missing permission" {
+  edit config/rbac/role.yaml '[poddisruptionbudgets], verbs: [list, watch, create, update]' '[poddisruptionbudgets], verbs: [list, watch, update]'
+  commit "Narrow the role"
+  vmreplay diff "${small[@]}"
+  assert_findings 'The operator lacks the permission to create'
+  assert_output --partial 'resources: [poddisruptionbudgets]'
+}
+
+@test "diff reports a new race and the lines that never ran, and later its fix" {
+  edit "$code" 'return r.result(client.IgnoreNotFound(r.Status().Update(ctx, app)))' 'if err := r.Status().Update(ctx, app); apierrors.IsGone(err) {
+		return ctrl.Result{}, err
+	}
+	return ctrl.Result{}, nil'
+  commit "Ignore most errors of the status"
+  vmreplay diff "${small[@]}" --budget 3 --histories 1
+  assert_findings 'WebApp shop '
+  assert_line --regexp "^changed .*never did: $code:[0-9]+"
+  git revert --no-edit HEAD
+  vmreplay diff HEAD~1 "${small[@]}" --budget 3 --histories 1
+  assert_findings
+  assert_line --regexp '^fixed +WebApp shop '
+}
+
+@test "diff says what to do if there is no usable base" {
+  vmreplay diff
+  assert_exit 0
+  assert_output --partial 'nothing to compare'
+  vmreplay diff no-such-branch
+  assert_exit 2
+  [[ $stderr == *'"no-such-branch", which is no commit, branch or tag'* ]] || fail "$stderr"
+  git rm -rq cmd
+  commit "Remove the program"
+  git revert --no-edit HEAD
+  vmreplay diff HEAD~1
+  assert_exit 2
+  [[ $stderr == *'found no main function'*'Name a base'* && $stderr != *vmreplay-base* ]] || fail "$stderr"
+  echo 'func {' >>"$code"
+  commit "Break the build"
+  git revert --no-edit HEAD
+  vmreplay diff HEAD~1 "${small[@]}"
+  assert_exit 2
+  [[ $stderr == *"$code"*'Name a base'* ]] || fail "$stderr"
+}
+
+@test "diff says which scenarios of a tree with a binding a change fixes and breaks" {
+  small_tree
+  cd "$work/tree"
+  git init --quiet --initial-branch=main
+  commit "Add the controller"
+  git apply ../patches/0001-source.diff
+  commit "Set the source"
+  local flags=(--package ./ctl --binding ../binding_test.go --scenarios ../scenarios)
+  sed -i.bak '/^verdicts/,$d' ../scenarios/*.yaml
+  vmreplay diff HEAD~1 "${flags[@]}"
+  assert_findings
+  assert_line --regexp '^done +the change fixes 1 scenario and breaks none'
+  assert_output --regexp $'fixed +1 scenario[^\n]*\n  source: [^\n]*\nfailing +1 scenario[^\n]*\n  target: '
+  git apply --reverse ../patches/0001-source.diff
+  vmreplay diff "${flags[@]}"
+  assert_findings 'The change breaks source'
+}

@@ -1,0 +1,208 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/vmreplay/vmreplay/sim/internal/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/revision"
+	"github.com/vmreplay/vmreplay/sim/internal/treediff"
+	"github.com/vmreplay/vmreplay/sim/internal/try"
+	"github.com/vmreplay/vmreplay/sim/project"
+	"github.com/vmreplay/vmreplay/sim/report"
+	"github.com/vmreplay/vmreplay/sim/search"
+)
+
+const diffHelp = `diff shows what the working tree changes, compared with the git revision BASE. The default is
+the merge base with the default branch. It needs no configuration, and only reads the
+repository. Uncommitted and untracked files are part of the change.
+
+It runs the same histories on both revisions and shows how the resulting objects differ.
+It lets the new operator take over from the old one, and reports pods that restart, writes
+that are refused, objects that the new CRDs reject or prune, and children that are left
+behind. It searches the changed code for bugs, and reports those that are new or fixed.
+
+For a tree with a binding, it runs the scenarios of --scenarios or vmreplay.yaml on both
+revisions, and reports which of them the change fixes or breaks. See docs/diff.md.
+
+Exit codes: 0 no new finding, 1 a new finding or an upgrade hazard, 2 bad input or a
+revision that does not build, 3 no verdict.`
+
+// diffOptions are the flags of diff that try does not have.
+type diffOptions struct {
+	*try.Options
+	format          string
+	accept          []string
+	scenarios       []string
+	failOnBehaviour bool
+}
+
+func (a *app) diffCommand() *cobra.Command {
+	o := &diffOptions{Options: a.tryOptions()}
+	c := &cobra.Command{
+		Use:   "diff [BASE] [-- ARGS]",
+		Short: "show what a change does to running clusters, and which bugs it adds or fixes",
+		Long:  diffHelp,
+		Example: `  vmreplay diff
+  vmreplay diff v1.4.0 --rollback
+  vmreplay diff --format summary --report github
+  vmreplay diff HEAD~1 --tree . --package ./pkg/controller --binding binding_test.go --scenarios scenarios`,
+	}
+	takesOperator(c, o.Options, &o.Upgrade.From, func() error { return a.diff(c, o) })
+	a.searchFlags(c, o.Search, try.DiffBudget, &o.format)
+	a.treeFlags(c, &o.Search.Selection)
+	f := c.Flags()
+	a.sourceFlags(f, &o.Search.Selection.Source)
+	f.StringVar(&o.Dir, "dir", "", "the operator's folder (default: the working directory)")
+	f.BoolVar(&o.Upgrade.Rollback, "rollback", false, "also let the base take over again after the upgrade")
+	f.StringSliceVar(&o.accept, "accept", nil, "the `ID` of a finding that is intended, such as a restart; so is the trailer "+try.AcceptTrailer+" of a commit")
+	f.BoolVar(&o.failOnBehaviour, "fail-on-behaviour", false, "exit with 1 if any input gives other objects than on the base")
+	f.StringArrayVar(&o.scenarios, "scenarios", nil, "a scenario file or folder to run on a tree with a binding; may be repeated")
+	f.IntVar(&o.Search.Histories, "histories", 0, historiesUsage)
+	f.Uint64Var(&o.Search.Seed, "seed", 1, seedUsage)
+	f.Lookup("for").Usage = "stop the search of each revision after this time, not counting the build"
+	for _, name := range []string{"resume", "update-baseline", "real"} {
+		f.Lookup(name).Hidden = true
+	}
+	a.verbosityFlags(f, "do not print progress or the names of written files", verboseSearch)
+	return c
+}
+
+func (a *app) diff(c *cobra.Command, o *diffOptions) error {
+	for _, name := range []string{"resume", "update-baseline", "real"} {
+		if c.Flags().Changed(name) {
+			return fmt.Errorf("--%s does not apply to diff: see vmreplay diff --help", name)
+		}
+	}
+	write, log, err := a.prepareTry(c, o.Options, o.format)
+	if err != nil {
+		return err
+	}
+	if show := o.OnNotice; !a.verbose {
+		o.OnNotice = func(n try.Notice) {
+			if n.Topic != try.Ran && n.Topic != try.Searched && n.Topic != try.Histories {
+				show(n)
+			}
+		}
+	}
+	ctx, stop := untilSignal()
+	defer stop()
+	bound, err := o.boundTree()
+	if err != nil {
+		return err
+	}
+	repository, rev, err := o.base(ctx, bound)
+	if err != nil {
+		return err
+	}
+	if repository.IsCheckedOut(ctx, rev) {
+		fmt.Fprintf(log, "nothing to compare: the working tree is %s. vmreplay diff HEAD~1 shows what its last commit does\n", onOneLine(rev.String()))
+		return write(a.out, &explore.Result{Reports: []*search.Report{}, Summary: search.Summarize(nil)})
+	}
+	result, err := o.run(ctx, repository, rev, bound != nil)
+	if err != nil && ctx.Err() != nil { // the signal has killed git or a build
+		fmt.Fprintln(a.err, "interrupted")
+		return exit(exitInconclusive)
+	} else if err != nil {
+		return a.searchError(err)
+	}
+	if o.failOnBehaviour && result.Differs {
+		result.Shortfall = max(result.Shortfall, replay.Failed)
+	}
+	if bound != nil && o.format == "table" {
+		for i := range result.Summary.Findings {
+			o.OnFinding(result.Summary.Findings[i].Render(a.layout()))
+		}
+	}
+	fmt.Fprint(log, "\n"+result.Summary.Render(a.layout()))
+	a.annotateNeverRan(result.NeverRan)
+	return a.concludeSearch(o.Search, result.Result, ctx.Err() != nil, write)
+}
+
+// boundTree returns the tree with a binding that the flags or the project select, or nil for an operator that try runs.
+func (o *diffOptions) boundTree() (*project.Tree, error) {
+	trees := &o.Search.Selection.Trees
+	if trees.Dir == "" && trees.Binding != "" {
+		trees.Dir = cmp.Or(o.Dir, ".")
+	}
+	p, err := plan.Project(".")
+	if err != nil {
+		return nil, err
+	}
+	chosen := trees.Dir+trees.File+trees.Package != "" || len(o.scenarios) > 0
+	if !chosen && (o.Dir != "" || len(p.Trees) == 0 || slices.ContainsFunc(p.Trees, func(t project.Tree) bool { return t.Main != nil })) {
+		return nil, nil
+	}
+	if len(o.scenarios) == 0 && p.Path != "" {
+		o.scenarios = slices.Concat(p.Scenarios, plan.SavedFindings(p))
+	}
+	return trees.Config()
+}
+
+// base returns the repository of the operator or the tree, and the revision to compare it with.
+func (o *diffOptions) base(ctx context.Context, bound *project.Tree) (*revision.Repository, revision.Revision, error) {
+	dir := cmp.Or(o.Dir, ".")
+	if bound != nil {
+		dir = bound.Tree.Dir
+	}
+	repository, err := revision.Open(ctx, dir)
+	if err != nil {
+		return nil, revision.Revision{}, err
+	}
+	rev, err := repository.Resolve(ctx, o.Upgrade.From)
+	return repository, rev, err
+}
+
+// findingID matches the ID at the start of what accepts a finding. A reason may follow.
+var findingID = regexp.MustCompile(`^[0-9a-f]{8}\b`)
+
+func (o *diffOptions) run(ctx context.Context, repository *revision.Repository, rev revision.Revision, bound bool) (*try.DiffResult, error) {
+	trailers, err := repository.Trailers(ctx, rev, try.AcceptTrailer)
+	for _, accepted := range []struct {
+		by     string
+		values []string
+	}{{"--accept", o.accept}, {"the trailer " + try.AcceptTrailer, trailers}} {
+		for _, text := range accepted.values {
+			id := findingID.FindString(text)
+			if id == "" {
+				err = errors.Join(err, fmt.Errorf("%s: expected the ID of a finding, such as 3f9a12c4, found %q", accepted.by, text))
+			}
+			reason := cmp.Or(strings.Trim(text[len(id):], " ,:"), "accepted by "+accepted.by)
+			o.Search.Options.Baseline = append(o.Search.Options.Baseline, search.Known{ID: id, Reason: reason})
+		}
+	}
+	if err != nil {
+		return nil, err
+	}
+	if !bound {
+		return try.Diff(ctx, o.Options, repository, rev)
+	}
+	r, err := treediff.Run(ctx, o.Search, o.scenarios, repository, rev)
+	if err != nil {
+		return nil, err
+	}
+	return &try.DiffResult{Result: &r.Result, Differs: r.Differs}, nil
+}
+
+// maxNotices is how many notices GitHub shows for one step.
+const maxNotices = 10
+
+// annotateNeverRan marks the changed lines that never ran, if --report asks for annotations.
+func (a *app) annotateNeverRan(lines []try.Lines) {
+	if !slices.Contains(strings.Split(strings.Join(a.reportSpecs, ","), ","), "github") {
+		return
+	}
+	for _, l := range lines[:min(len(lines), maxNotices)] {
+		_, _ = io.WriteString(a.err, report.Notice(l.File, l.First, l.Last, "vmreplay diff", "No run executed these changed lines."))
+	}
+}

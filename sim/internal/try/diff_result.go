@@ -1,0 +1,162 @@
+package try
+
+import (
+	"cmp"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/behaviour"
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/upgrade"
+	"github.com/vmreplay/vmreplay/sim/story/syntax"
+)
+
+// The labels of the sections of a comparison's summary.
+const (
+	labelFixed     = "fixed"
+	labelUnchanged = "unchanged"
+	labelBehaviour = "behaviour"
+	labelRequests  = "requests"
+	labelChanged   = "changed"
+)
+
+// A summary lists at most maxChanges differences in behaviour, and maxListed items of any other list.
+const (
+	maxChanges = 10
+	maxListed  = 8
+)
+
+// result returns what the comparison has found.
+func (c *comparison) result(takeovers int) *DiffResult {
+	fixed := c.fixed()
+	c.findings.groups = slices.DeleteFunc(c.findings.groups, func(g *group) bool { return c.shared[g.finding.ID] })
+	c.findings.blocked = true // this search is too narrow to call a baseline entry gone
+	r := &DiffResult{Result: c.session.result(), Differs: len(c.behaviour.Changes) > 0}
+	c.addCoverage(r.Result)
+	c.summarize(r.Result)
+	var sections []finding.Section
+	for _, f := range fixed {
+		sections = append(sections, finding.Section{Label: labelFixed, Text: f.Summary() + " (" + f.ID + ")"})
+	}
+	if n := len(c.shared); n > 0 {
+		sections = append(sections, finding.Section{Label: labelUnchanged, Text: finding.Plural(n, "finding") + " that the base has too; vmreplay try shows them"})
+	}
+	sections = slices.Concat(sections, c.behaviour.sections(), c.behaviour.effortSections())
+	sections = append(sections, finding.Section{Label: string(Upgrades), Text: finding.Plural(takeovers, "takeover") + " from " + c.base.copy.Revision.String()})
+	ran, never := changedLines(c.coverageReport(), c.module(), c.focus.changed)
+	for _, span := range never {
+		r.NeverRan = append(r.NeverRan, Lines{relative(filepath.Join(c.module(), span.file)), span.Span})
+	}
+	summary := r.Summary
+	summary.Sections = slices.Concat(sections, changedSection(ran, r.NeverRan), c.sections(c.reportCoverageBriefly, c.reportGuesses))
+	summary.Nothing, summary.Next = strings.Replace(summary.Nothing, "nothing was found", "nothing new was found", 1), nil
+	if takeovers == 0 && !c.interrupted() && r.Shortfall == replay.Passed {
+		r.Shortfall, summary.Nothing = replay.Inconclusive, "no verdict: no upgrade could run"
+	}
+	if fresh, _, _ := summary.Counts(); fresh > 0 {
+		if f := &summary.Findings[0]; f.Scenario != upgrade.Name {
+			summary.SuggestReplay(true)
+		}
+		summary.Next = append(summary.Next, fmt.Sprintf("to accept what you intend, end a commit message with \"%s: ID\", or pass --accept ID", AcceptTrailer))
+	}
+	return r
+}
+
+// AcceptTrailer is the trailer with which a commit message accepts a finding.
+const AcceptTrailer = "Vmreplay-Accept"
+
+func (c *comparison) reportCoverageBriefly() {
+	report := c.coverageReport()
+	c.notify(Coverage, report.Headline(), report.Lines()...)
+	if _, why := c.shortfall(); why != "" {
+		c.notify(Short, why)
+	}
+}
+
+// sections describes the differences in the resulting objects.
+func (b *behaviourState) sections() (all []finding.Section) {
+	text := "no difference"
+	if len(b.Changes) > 0 {
+		text = finding.Plural(len(b.Changes), "difference")
+	}
+	if text += fmt.Sprintf(" in %d histories", b.compared); b.compared == 1 {
+		text = strings.TrimSuffix(text, "ies") + "y"
+	}
+	if b.incomparable > 0 {
+		text += fmt.Sprintf("; %d more have input that the base rejects", b.incomparable)
+	}
+	all = append(all, finding.Section{Label: labelBehaviour, Text: text})
+	for _, change := range b.Changes[:min(len(b.Changes), maxChanges)] {
+		p := change.Subject.(pair)
+		input := cmp.Or(strings.Join(p.Script(change.History).Story, "; then "), "the user creates the sample "+p.plain.Sample.GetKind())
+		all = append(all, finding.Section{Text: "when " + input + ":", Details: behaviour.YAML(change.Differences), Listing: "diff"})
+	}
+	if more := len(b.Changes) - maxChanges; more > 0 {
+		all = append(all, finding.Section{Text: fmt.Sprintf("and %d more", more)})
+	}
+	return all
+}
+
+// effortSections describes the changes in requests, permissions and times.
+func (b *behaviourState) effortSections() []finding.Section {
+	var lines []string
+	for _, side := range []struct {
+		text     string
+		requests []behaviour.Request
+	}{{"now needs", b.after.Without(b.before)}, {"no longer needs", b.before.Without(b.after)}} {
+		var names []string
+		for _, r := range side.requests {
+			names = append(names, r.String())
+		}
+		if len(names) > 0 {
+			lines = append(lines, "the operator "+side.text+" permission to "+listed(names))
+		}
+	}
+	for _, e := range b.efforts {
+		var counts []string
+		for _, c := range e.Requests {
+			counts = append(counts, fmt.Sprintf("%s %d -> %d", c.Request, c.Before, c.After))
+		}
+		if len(counts) > 0 {
+			lines = append(lines, "for a new "+e.kind+": "+listed(counts))
+		}
+		if e.Before != e.After {
+			lines = append(lines, fmt.Sprintf("a new %s converges in %s instead of %s", e.kind, syntax.ShortDuration(e.After), syntax.ShortDuration(e.Before)))
+		}
+	}
+	var all []finding.Section
+	for _, line := range lines {
+		all = append(all, finding.Section{Label: labelRequests, Text: line})
+	}
+	return all
+}
+
+// changedSection says which changed lines never ran.
+func changedSection(ran []fileSpan, never []Lines) []finding.Section {
+	covered, missed := 0, 0
+	var places []string
+	for _, span := range ran {
+		covered += span.Last - span.First + 1
+	}
+	for _, l := range never {
+		missed, places = missed+l.Last-l.First+1, append(places, l.File+":"+l.Span.String())
+	}
+	if covered+missed == 0 {
+		return nil
+	}
+	text := fmt.Sprintf("%d of %s with statements ran", covered, finding.Plural(covered+missed, "changed line"))
+	if missed > 0 {
+		text += "; these never did: " + listed(places)
+	}
+	return []finding.Section{{Label: labelChanged, Text: text}}
+}
+
+func listed(items []string) string {
+	if more := len(items) - maxListed; more > 0 {
+		return fmt.Sprintf("%s and %d more", strings.Join(items[:maxListed], ", "), more)
+	}
+	return strings.Join(items, ", ")
+}

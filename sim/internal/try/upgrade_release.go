@@ -1,0 +1,70 @@
+package try
+
+import (
+	"fmt"
+
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/revision"
+)
+
+// Upgrades is the topic of the notices on upgrades.
+const Upgrades Topic = "upgrade"
+
+// NoUpgrade is the value of UpgradeOptions.From that tests no upgrade.
+const NoUpgrade = "none"
+
+// UpgradeOptions say which upgrades are tested.
+type UpgradeOptions struct {
+	// From is the git revision that the operator takes over from, or NoUpgrade. For Run, "" means the last
+	// release if there is one, and for Diff the merge base with the default branch.
+	From string
+	// Rollback also lets that revision take over again.
+	Rollback bool
+}
+
+// upgradeSource returns the revision to upgrade from. The repository is nil if there is none.
+func (s *session) upgradeSource() (*revision.Repository, revision.Revision, error) {
+	from := s.Upgrade.From
+	if from == NoUpgrade {
+		return nil, revision.Revision{}, nil
+	}
+	repository, err := revision.Open(s.ctx, s.operator.Dir)
+	if from == "" {
+		if err != nil {
+			return nil, revision.Revision{}, nil //nolint:nilerr // without git there is no release
+		}
+		if release, ok := repository.LastRelease(s.ctx); ok {
+			return repository, release, nil
+		}
+		return nil, revision.Revision{}, nil
+	}
+	var rev revision.Revision
+	if err == nil {
+		rev, err = repository.Resolve(s.ctx, from)
+	}
+	if err != nil {
+		return nil, rev, fmt.Errorf("--upgrade-from: %w", err)
+	}
+	return repository, rev, nil
+}
+
+// upgradeFrom tests the upgrade from a release. A release that does not run is skipped: nobody can change it.
+func (s *session) upgradeFrom(repository *revision.Repository, release revision.Revision) {
+	if repository == nil || s.interrupted() {
+		return
+	}
+	s.notifyf(Searching, "the upgrade from %s; --upgrade-from=%s skips it", release, NoUpgrade)
+	b, err := s.openBase(repository, release)
+	if err == nil {
+		defer b.close()
+		err = b.prepare()
+	}
+	switch {
+	case s.interrupted():
+	case err != nil:
+		s.findings.blocked = true
+		s.notifyf(Skipped, "the upgrade: %v", err)
+	default:
+		s.notifyf(Upgrades, "from %s: %s", release, finding.Plural(s.testUpgrades(b, nil), "takeover"))
+	}
+}
