@@ -68,7 +68,7 @@ func (c *controller) onEvent(ev standin.Event[standin.Meta]) {
 		if c.holds(o) && !c.holds(ev.Old) {
 			c.later(o, "remove finalizer", "", c.removeFinalizer)
 		}
-	case c.Status != nil:
+	case c.Status != nil && c.serves(o):
 		generation, _ := standin.Int(o.Content(), "metadata", "generation")
 		if last, seen := c.handled[o.UID]; seen && last >= generation {
 			return
@@ -80,6 +80,17 @@ func (c *controller) onEvent(ev standin.Event[standin.Meta]) {
 		}
 		c.later(o, "set status", subresource, c.setStatus)
 	}
+}
+
+// serves reports whether o may have the neighbour's status. Of Services, only those of the type LoadBalancer
+// get a load balancer.
+func (c *controller) serves(o *standin.Meta) bool {
+	return c.Kind.Kind != "Service" || c.Status["loadBalancer"] == nil || IsLoadBalancer(o.Content())
+}
+
+// IsLoadBalancer reports whether an object is a Service of the type LoadBalancer.
+func IsLoadBalancer(content map[string]any) bool {
+	return content["apiVersion"] == "v1" && content["kind"] == "Service" && standin.String(content, "spec", "type") == "LoadBalancer"
 }
 
 // holds reports whether the neighbour's finalizer delays the deletion of o, which may be nil.

@@ -6,6 +6,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/vmreplay/vmreplay/sim/cluster/neighbours"
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/discover"
@@ -16,14 +17,15 @@ func kindOfRevision(r engine.Revision) schema.GroupVersionKind {
 }
 
 // Unattended returns the custom kinds of which the operator created an object, while nobody ever changed the
-// status of any. The controller of such a kind does not run.
+// status of any. The controller of such a kind does not run. A Service of the type LoadBalancer counts too.
 func Unattended(o *discover.Operator, s *discover.Sample, run *engine.Trace) (all []schema.GroupVersionKind) {
-	processes, attended := Processes(o), map[schema.GroupVersionKind]bool{}
+	processes, attended, exposed := Processes(o), map[schema.GroupVersionKind]bool{}, map[schema.GroupVersionKind]bool{}
 	eachChange(run, func(process string, c *engine.Change) {
 		if c.After == nil || isKind(s, c.Ref.Kind) {
 			return
 		}
 		kind := kindOfRevision(c.After)
+		exposed[kind] = exposed[kind] || slices.Contains(processes, process) && neighbours.IsLoadBalancer(c.After.Content())
 		if c.Before != nil {
 			attended[kind] = attended[kind] || !standin.Equal(c.Before.Content()["status"], c.After.Content()["status"])
 		} else if slices.Contains(processes, process) && !slices.Contains(all, kind) {
@@ -32,7 +34,7 @@ func Unattended(o *discover.Operator, s *discover.Sample, run *engine.Trace) (al
 	})
 	return slices.DeleteFunc(all, func(kind schema.GroupVersionKind) bool {
 		served, _ := o.KindCalled(kind.GroupKind().String())
-		return attended[kind] || !served.Custom
+		return attended[kind] || !served.Custom && !exposed[kind]
 	})
 }
 

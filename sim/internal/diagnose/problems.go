@@ -116,6 +116,34 @@ func LoggedError(s *discover.Sample, run *engine.Trace) string {
 	return ""
 }
 
+// minRepeats is how many errors in a row show that the reconciles of an object do not succeed.
+const minRepeats = 5
+
+// mentionsError matches a log line about an error, whatever its level.
+var mentionsError = regexp.MustCompile(`(?i)\berror\b`)
+
+// repeatedError returns the last error that the operator logged with the sample's name in it, if it logged
+// several after its last change of any object, and went on into the second half of the run. Otherwise it returns "".
+func repeatedError(s *discover.Sample, run *engine.Trace) string {
+	worked := 0
+	for i := range run.Steps {
+		if step := &run.Steps[i]; step.Point.Process == s.Process() && slices.ContainsFunc(step.Changes, func(c engine.Change) bool { return isWork(c.Ref, c.After) }) {
+			worked = i
+		}
+	}
+	var logged []engine.Note
+	for _, n := range run.Notes {
+		if n.After > worked && n.Process == s.Process() && n.Source == lockstep.SourceLog && strings.Contains(n.Text, s.GetName()) &&
+			(n.Op == "error" || mentionsError.MatchString(n.Text)) {
+			logged = append(logged, n)
+		}
+	}
+	if len(logged) < minRepeats || 2*logged[len(logged)-1].At < run.Steps[len(run.Steps)-1].At {
+		return ""
+	}
+	return shorten(logged[len(logged)-1].Text)
+}
+
 // maxMessage is how many bytes of a message shorten keeps.
 const maxMessage = 300
 

@@ -112,6 +112,9 @@ func childReadiness(s *discover.Sample, run *engine.Trace) coverage.Readiness {
 		}
 	}
 	if len(ready) == 0 {
+		if repeated := repeatedError(s, run); repeated != "" {
+			return coverage.Readiness{State: coverage.NeverReady, Evidence: "the operator keeps logging: " + repeated}
+		}
 		return coverage.Readiness{State: coverage.Unreported, Evidence: "the operator acted on it"}
 	}
 	return coverage.Readiness{State: coverage.Unreported, Evidence: "its workloads became ready"}

@@ -1,6 +1,7 @@
 package diagnose
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -59,6 +60,28 @@ func TestReadiness(t *testing.T) {
 	} {
 		if got := Readiness(gear(""), afterCreation(test.writes...)).String(); got != test.want {
 			t.Errorf("%q: want %q, got %q", test.writes, test.want, got)
+		}
+	}
+}
+
+// A sample without a status or workloads is not exercised if its reconciles keep failing.
+func TestReadinessWithRepeatedErrors(t *testing.T) {
+	for repeats, want := range map[int]coverage.State{minRepeats - 1: coverage.Unreported, minRepeats: coverage.NeverReady} {
+		run := afterCreation("kind: ConfigMap, metadata: {name: c}")
+		note := engine.Note{Process: discover.ProgramName, Source: lockstep.SourceLog, Op: "info", Text: "error for one: no address", After: len(run.Steps)}
+		run.Notes = slices.Repeat([]engine.Note{note}, repeats)
+		if got := Readiness(gear(""), run); got.State != want {
+			t.Errorf("%d errors: want %s, got %s", repeats, want, got)
+		}
+	}
+}
+
+// Only a Service of the type LoadBalancer waits for another controller.
+func TestUnattendedLoadBalancer(t *testing.T) {
+	for serviceType, want := range map[string]int{"ClusterIP": 0, "LoadBalancer": 1} {
+		step := creation(discover.ProgramName, "Service", "name: web}, spec: {type: "+serviceType)
+		if got := Unattended(&discover.Operator{}, gear(""), &engine.Trace{Steps: []engine.Step{step}}); len(got) != want {
+			t.Errorf("%s: want %d unattended kinds, got %v", serviceType, want, got)
 		}
 	}
 }

@@ -18,6 +18,9 @@ import (
 // neighboursKeyword is the field of a scenario's given section that lists its neighbours.
 const neighboursKeyword = "neighbours"
 
+// loadBalancerIP is an address that is reserved for documentation.
+const loadBalancerIP = "192.0.2.1"
+
 // addNeighbour adds an entry to the neighbours of all scenarios, and reports whether it is new.
 func (s *session) addNeighbour(entry map[string]any) bool {
 	if slices.ContainsFunc(s.supplies.neighbours, func(known any) bool { return reflect.DeepEqual(known, entry) }) {
@@ -57,8 +60,13 @@ func neighbourOf(kind schema.GroupVersionKind, field string, value any, deleting
 	return addition{neighbour: map[string]any{"apiVersion": kind.GroupVersion().String(), "kind": kind.Kind, field: value}, guess: g}
 }
 
-// statusNeighbour returns a neighbour that makes the objects of a kind ready, if their schema shows how.
+// statusNeighbour returns a neighbour that makes the objects of a kind ready, if their schema shows how. For
+// Services it is the controller of a cloud provider.
 func (s *session) statusNeighbour(kind schema.GroupVersionKind) []addition {
+	if kind.GroupKind() == (schema.GroupKind{Kind: "Service"}) {
+		status := map[string]any{"loadBalancer": map[string]any{"ingress": []any{map[string]any{"ip": loadBalancerIP}}}}
+		return []addition{neighbourOf(kind, "status", status, false, Guess{Text: "a load balancer with the address " + loadBalancerIP, Why: "for which a Service waits"})}
+	}
 	status := s.operator.ReadyStatus(kind.GroupKind())
 	if status == nil {
 		return nil

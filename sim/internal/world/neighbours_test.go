@@ -53,3 +53,33 @@ func TestNeighboursOfAScenario(t *testing.T) {
 		t.Errorf("want the unknown kind and its position, found %v", err)
 	}
 }
+
+const withLoadBalancer = `apiVersion: vmreplay/v1alpha1
+kind: Scenario
+metadata: {name: load-balancer}
+given:
+  neighbours:
+    - {kind: Service, status: {loadBalancer: {ingress: [{ip: 192.0.2.1}]}}}
+timeline:
+  - {at: 1s, apply: {apiVersion: v1, kind: Service, metadata: {name: web, namespace: default}, spec: {ports: [{port: 80}]}}}
+  - {at: 10s, patch: {kind: Service, name: default/web, merge: {spec: {type: LoadBalancer}}}}
+expect:
+  - {name: exposed, eventually: 'service("default/web").?status.?loadBalancer.?ingress.hasValue()', within: 13s}
+  - {name: only-then, never: 'service("default/web").spec.type == "ClusterIP" && service("default/web").?status.?loadBalancer.?ingress.hasValue()'}
+`
+
+// A Service gets its load balancer once it has that type, identically in every run.
+func TestLoadBalancerNeighbour(t *testing.T) {
+	simulator, err := sim.New()
+	if err != nil {
+		t.Fatal(err)
+	}
+	scenarios, err := simulator.Load(filepath.Join(testfiles.New(t, map[string]string{"s.yaml": withLoadBalancer}), "s.yaml"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	first, second := sim.Run(t, scenarios[0], "none", sim.Options{Seed: 3}), sim.Run(t, scenarios[0], "none", sim.Options{Seed: 3})
+	if first.Status != sim.Judged || first.Red() || first.Trace.Hash != second.Trace.Hash {
+		t.Errorf("want the same green run twice, found %+v with the hashes %x and %x", first.Checks, first.Trace.Hash, second.Trace.Hash)
+	}
+}
