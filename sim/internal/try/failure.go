@@ -65,7 +65,9 @@ func (s *session) faultFreeFailure(sc *workload.Scenario, r *sim.Result, heals f
 				diagnoseFailure(f, rootcause.Failure{Check: &c, Passing: passing})
 			}
 		}
-		f.Story, f.Notes, f.Healing = triggerOf(sc), s.guessNotes(sc, r), heals(c.Name)
+		if f.Story, f.Notes, f.Healing = triggerOf(sc), s.guessNotes(sc, r), heals(c.Name); len(f.Story) == 0 {
+			f.Story = append(f.Story, sc.Script().Story...) // without a fault, the user's actions are the trigger
+		}
 		if c.Name == oracle.NoMoreThanNeeded {
 			f.Why = append([]string{"With a cache that never lags behind its own writes, the operator stays within this bound."}, f.Why...)
 		}

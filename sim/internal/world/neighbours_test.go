@@ -74,7 +74,7 @@ func TestLoadBalancerNeighbour(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	scenarios, err := simulator.Load(filepath.Join(testfiles.New(t, map[string]string{"s.yaml": withLoadBalancer}), "s.yaml"))
+	scenarios, err := simulator.Load(filepath.Join(testfiles.New(t, map[string]string{"load-balancer.yaml": withLoadBalancer}), "load-balancer.yaml"))
 	if err != nil {
 		t.Fatal(err)
 	}
