@@ -118,3 +118,23 @@ func TestARequestThatIsNeverRepeated(t *testing.T) {
 		}
 	}
 }
+
+// A write that the API server rejects is the cause only if it is the last one, and follows the user's change.
+func TestRejectedWrite(t *testing.T) {
+	written, rejected := update("operator", "Deployment", "default/web"), step("operator", "update", "Deployment", "default/web", "")
+	rejected.Outcome = "422 Invalid"
+	edit := update(engine.User, "Widget", "default/one")
+	for _, test := range []struct {
+		steps []engine.Step
+		after int
+		want  string
+	}{
+		{[]engine.Step{written, edit, rejected}, 1, "updating Deployment web fails with 422 Invalid"},
+		{[]engine.Step{edit, rejected, written}, 0, ""},
+		{[]engine.Step{rejected, edit}, 1, ""},
+	} {
+		if got := failure(&engine.Trace{Steps: test.steps}).rejectedWrite(written.Changes[0].Ref, test.after); got != test.want {
+			t.Errorf("want %q, got %q", test.want, got)
+		}
+	}
+}

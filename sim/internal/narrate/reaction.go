@@ -2,6 +2,7 @@ package narrate
 
 import (
 	"fmt"
+	"net/http"
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
@@ -32,6 +33,9 @@ func (f *Failure) reaction(d oracle.Difference) (conduct []string, remedy string
 		}
 		return []string{fmt.Sprintf("%s receives the event for %s, but no reconcile follows", who, nameOf(changed))}, remedy
 	}
+	if rejection := f.rejectedWrite(wrong, from); rejection != "" {
+		return []string{rejection}, ""
+	}
 	written := f.lastStep(func(s *engine.Step) bool {
 		return f.isTested(s.Point.Process) && slices.ContainsFunc(s.Changes, func(c engine.Change) bool { return c.Ref == wrong })
 	})
@@ -50,6 +54,19 @@ func (f *Failure) reaction(d oracle.Difference) (conduct []string, remedy string
 		return []string{fmt.Sprintf("%s writes %s after that, but does not correct this field", who, nameOf(wrong))}, ""
 	}
 	return nil, ""
+}
+
+// rejectedWrite describes the operator's last write of an object if that comes after a step and the API server
+// rejects it as invalid, or returns "".
+func (f *Failure) rejectedWrite(object engine.Ref, after int) string {
+	i := f.lastStep(func(s *engine.Step) bool {
+		return f.isTested(s.Point.Process) && s.Point.Kind == object.Kind && s.Point.Object == object.Key() &&
+			(changes(s) || s.Status() == http.StatusUnprocessableEntity)
+	})
+	if i <= after || changes(&f.Run.Trace.Steps[i]) {
+		return ""
+	}
+	return action(&f.Run.Trace.Steps[i]) + " fails with 422 Invalid"
 }
 
 // reconcilesAfter reports whether the operator takes a key from a queue or sends a request after a step.
