@@ -26,7 +26,7 @@ const (
 // A summary lists at most maxChanges differences in behaviour, and maxListed items of any other list.
 const (
 	maxChanges = 10
-	maxListed  = 8
+	maxListed  = 5
 )
 
 // result returns what the comparison has found.

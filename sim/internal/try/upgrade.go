@@ -101,7 +101,16 @@ func (u *upgrader) test(sc *workload.Scenario, t upgrade.Takeover, converged boo
 	if u.interrupted() {
 		return
 	}
+	t.Apart = u.operator.Recreates()
 	trial, err := u.change.run(sc, t, converged)
+	if err == nil && !t.Apart && upgrade.HotLoop(trial.Result) != nil && trial.Result.Trace.End < trial.From+upgrade.Overlap {
+		// The engine has stopped the run, but in a cluster the loop ends with the old pod.
+		if u.firstTime(Upgrades) {
+			u.notify(Upgrades, "while both versions run, they overwrite each other's writes; leader election would prevent that")
+		}
+		t.Apart = true
+		trial, err = u.change.run(sc, t, converged)
+	}
 	if err != nil {
 		if why := u.base.copy.Relative(err.Error()); !u.interrupted() && u.firstTime(why) {
 			u.notifyf(Skipped, "an upgrade of the %s, which cannot run: %s", sc.Sample.GetKind(), why)
@@ -208,5 +217,5 @@ func (s *session) release(sc *workload.Scenario) (*upgrade.Release, error) {
 	}
 	crds, err := workload.TidyCRDs(s.operator.CRDs)
 	installed := slices.Concat(crds, contents(s.operator.InitialObjects()))
-	return &upgrade.Release{Scenario: text, Tree: s.treeName(), Installed: installed, Recreates: s.operator.Recreates()}, err
+	return &upgrade.Release{Scenario: text, Tree: s.treeName(), Installed: installed}, err
 }

@@ -60,29 +60,35 @@ func (u *upgrader) upgradeCommand() string {
 	return "vmreplay diff" + plan.ShellArgs(slices.Concat(args, u.choiceArgs(), u.operatorArgs()))
 }
 
-// blame returns the source position of a hazard, as in a call stack: a changed line in the innermost function of the
-// request that has one, or else the only changed line that ran, or else the request. It may be "".
+// A change with at most smallChange spans of lines that ran is likely to be the cause wherever they are. Of a larger
+// one, only those in the nearFrames innermost functions of the request are.
+const (
+	smallChange = 3
+	nearFrames  = 2
+)
+
+// blame returns the source position of a hazard, as in a call stack: a changed line that ran, or else the request. It
+// may be "".
 func (u *upgrader) blame(h *upgrade.Hazard, r *sim.Result) string {
 	_, added, err := u.base.copy.ChangedLines(u.ctx)
 	if err != nil || h.Rollback { // the old code is not in the working tree
 		return ""
 	}
-	module, program := u.module(), u.sourceCode()
-	for _, caller := range h.Callers {
+	program, ran := u.sourceCode(), coverage.Set{}
+	ran.Add(r.Blocks)
+	spans, _ := changedLines(program.Report(ran, nil), u.module(), added)
+	for i, caller := range h.Callers {
 		at, function := positionOf(caller)
 		first, last := program.Extent(at)
-		for _, span := range added[filepath.Join(module, at.File)] {
-			if first <= span.First && span.First <= last {
-				return at.File + ":" + strconv.Itoa(span.First) + " " + function
-			}
+		j := slices.IndexFunc(spans, func(s fileSpan) bool { return s.file == at.File && first <= s.First && s.First <= last })
+		if j >= 0 && (i < nearFrames || len(spans) <= smallChange) {
+			return at.File + ":" + strconv.Itoa(spans[j].First) + " " + function
 		}
 	}
-	ran := coverage.Set{}
-	ran.Add(r.Blocks)
-	if lines, _ := changedLines(program.Report(ran, nil), module, added); len(lines) == 1 {
-		return lines[0].file + ":" + strconv.Itoa(lines[0].First)
-	}
-	if len(h.Callers) > 0 {
+	switch {
+	case len(spans) == 1:
+		return spans[0].file + ":" + strconv.Itoa(spans[0].First)
+	case len(h.Callers) > 0:
 		return h.Callers[0]
 	}
 	return ""

@@ -23,6 +23,7 @@ const (
 	Refused  Type = "write-refused"
 	Denied   Type = "request-denied"
 	Crashes  Type = "operator-crashes"
+	Loops    Type = "hot-loop"
 	Rejected Type = "object-rejected"
 	Pruned   Type = "field-pruned"
 	Orphaned Type = "child-orphaned"
@@ -80,7 +81,7 @@ func (t *Trial) Hazards() []Hazard {
 		return nil
 	}
 	t.before, t.after = run.At(t.From-time.Nanosecond), run.End()
-	all := slices.Concat(t.crashes(), t.denials(), t.refusals())
+	all := slices.Concat(t.crashes(), t.loops(), t.denials(), t.refusals())
 	if len(all) == 0 { // otherwise any difference from a fresh installation follows from these
 		all = t.leftovers()
 	}

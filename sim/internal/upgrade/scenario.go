@@ -29,8 +29,6 @@ type Release struct {
 	Tree string
 	// Installed are the CRDs and the other objects of the installation, in the order in which to apply them.
 	Installed []map[string]any
-	// Recreates reports that the operator's pod is stopped before its successor starts.
-	Recreates bool
 }
 
 // A Takeover is the moment at which the old processes stop.
@@ -38,11 +36,13 @@ type Takeover struct {
 	At time.Duration
 	// Rollback lets the old release take over again, once the new one has converged.
 	Rollback bool
+	// Apart stops the processes of one release before those of the other start.
+	Apart bool
 }
 
 const (
-	// overlap is how long both releases run during a rolling update.
-	overlap = 10 * time.Second
+	// Overlap is how long both releases run during a rolling update.
+	Overlap = 10 * time.Second
 	// settleTime is how long a release has to converge after it took over. It includes the expiry of a Lease.
 	settleTime = 5 * time.Minute
 )
@@ -50,9 +50,9 @@ const (
 // Last returns the time at which the last release starts to take over, which is when its objects are applied.
 func (t Takeover) Last() time.Duration {
 	if t.Rollback {
-		return t.At + settleTime - overlap
+		return t.At + settleTime - Overlap
 	}
-	return t.At - overlap
+	return t.At - Overlap
 }
 
 // A document is the part of a scenario file that an upgrade changes.
@@ -84,11 +84,11 @@ func Scenario(from, to *Release, t Takeover) ([]byte, error) {
 	}
 	d.Controllers = append(next.Controllers, d.Controllers...)
 	d.merge(next.Given)
-	d.Timeline = slices.Concat(events(0, "crash", fresh), d.Timeline, handover(from, to, old, fresh, t.At))
+	d.Timeline = slices.Concat(events(0, "crash", fresh), d.Timeline, t.handover(from, to, old, fresh, t.At))
 	if t.Rollback {
-		d.Timeline = append(d.Timeline, handover(to, from, fresh, old, t.At+settleTime)...)
+		d.Timeline = append(d.Timeline, t.handover(to, from, fresh, old, t.At+settleTime)...)
 	}
-	d.Metadata["name"], d.Until = Name, syntax.ShortDuration(t.Last()+overlap+settleTime)
+	d.Metadata["name"], d.Until = Name, syntax.ShortDuration(t.Last()+Overlap+settleTime)
 	d.Expect = slices.DeleteFunc(d.Expect, func(check map[string]any) bool { return check["deletionsComplete"] == nil })
 	return yaml.Marshal(d)
 }
@@ -167,12 +167,12 @@ func events(at time.Duration, keyword string, values []any) (all []map[string]an
 }
 
 // handover returns the events with which one release replaces another, whose processes stop at the given time.
-func handover(from, to *Release, stopping, starting []any, at time.Duration) []map[string]any {
+func (t Takeover) handover(from, to *Release, stopping, starting []any, at time.Duration) []map[string]any {
 	applied, deleted := changedObjects(from.Installed, to.Installed)
-	if to.Recreates {
+	if t.Apart {
 		return slices.Concat(events(at, "crash", stopping), events(at, "apply", applied), events(at, "delete", deleted), events(at+time.Second, "restart", starting))
 	}
-	return slices.Concat(events(at-overlap, "apply", applied), events(at-overlap+time.Second, "restart", starting), events(at, "crash", stopping), events(at, "delete", deleted))
+	return slices.Concat(events(at-Overlap, "apply", applied), events(at-Overlap+time.Second, "restart", starting), events(at, "crash", stopping), events(at, "delete", deleted))
 }
 
 // changedObjects returns the objects that an upgrade applies, and the roles and bindings that it deletes.

@@ -18,12 +18,11 @@ func TestScenarioOverlapsTheReleases(t *testing.T) {
 	text := []byte(`{metadata: {name: shop}, given: {}, controllers: [{name: operator, type: tree}], timeline: [{at: 1m, restart: operator}]}`)
 	from := &upgrade.Release{Scenario: text, Tree: "operator", Installed: []map[string]any{role("same", "get"), role("changed", "get"), role("gone", "get")}}
 	to := &upgrade.Release{Scenario: text, Tree: "operator", Installed: []map[string]any{role("same", "get"), role("changed", "list")}}
-	for recreates, want := range map[bool][]string{
+	for apart, want := range map[bool][]string{
 		false: {"0s crash operator", "1m restart old-operator", "4m50s apply", "4m51s restart operator", "5m crash old-operator", "5m delete"},
 		true:  {"0s crash operator", "1m restart old-operator", "5m crash old-operator", "5m apply", "5m delete", "5m1s restart operator"},
 	} {
-		to.Recreates = recreates
-		scenario, err := upgrade.Scenario(from, to, upgrade.Takeover{At: 5 * time.Minute})
+		scenario, err := upgrade.Scenario(from, to, upgrade.Takeover{At: 5 * time.Minute, Apart: apart})
 		var parsed struct{ Timeline []map[string]any }
 		if err != nil || yaml.Unmarshal(scenario, &parsed) != nil {
 			t.Fatalf("got %v and the scenario:\n%s", err, scenario)
@@ -39,7 +38,7 @@ func TestScenarioOverlapsTheReleases(t *testing.T) {
 			}
 		}
 		if diff := cmp.Diff(want, got); diff != "" {
-			t.Errorf("recreates %v (-want +got):\n%s", recreates, diff)
+			t.Errorf("apart %v (-want +got):\n%s", apart, diff)
 		}
 	}
 }
