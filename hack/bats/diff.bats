@@ -96,15 +96,21 @@ Vmreplay-Accept: $id the label is worth it"
 @test "diff reports that a changed selector is refused" {
   edit "$code" '"web.example.com/app": app.Name' '"web.example.com/name": app.Name'
   commit "Rename the label"
-  vmreplay diff "${small[@]}"
-  assert_findings 'After the upgrade, Deployment shop cannot be updated'
-  assert_output --partial 'spec.selector'
+  cd internal
+  vmreplay diff "${small[@]}" --format json --accept deadbeef
+  assert_exit 1
+  assert_equal "$(json 'd.reports.flatMap(r => r.findings).map(f => `${f.cause.check} ${f.cause.why}`)')" 'write-refused spec.selector'
+  assert_equal "$(json 'd.differences.find(e => e.field == "spec.selector.matchLabels.web.example.com/name").after')" shop
+  [[ $stderr == *'deadbeef is accepted, but no new finding'* ]] || fail "$stderr"
 }
 
 @test "diff reports that a renamed child is left behind, also by a rollback" {
   edit "$code" 'r.ensure(ctx, app, app.Name, pdb,' 'r.ensure(ctx, app, app.Name+"-budget", pdb,'
   commit "Rename the budget"
+  mkdir scenarios/own
+  printf 'apiVersion: vmreplay/v1alpha1\nkind: Project\nscenarios: [scenarios/own]\n' >vmreplay.yaml # the base lacks both
   vmreplay diff "${small[@]}" --rollback
+  refute_line --regexp '^warning'
   assert_findings 'The upgrade leaves PodDisruptionBudget shop behind' 'The rollback leaves PodDisruptionBudget shop-budget behind'
   assert_line --regexp '^  - PodDisruptionBudget default/shop$'
 }

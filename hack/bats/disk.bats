@@ -82,7 +82,7 @@ END
   on_full_disk explore "$(ovn_scenario live-migration)" --variant scheduling-retry --budget 200 --jobs 1 --out "$out/found"
   assert_not_written "$out/found/"
   assert_output --partial 'live-migration, variant scheduling-retry: '
-  refute_output --partial 'vmreplay run '
+  refute_line --regexp 'Replay +vmreplay run '
   assert_no_files
 }
 

@@ -3,15 +3,16 @@ package main
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"io"
-	"regexp"
+	"os"
 	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
+	"github.com/vmreplay/vmreplay/sim/internal/baseline"
+	"github.com/vmreplay/vmreplay/sim/internal/behaviour"
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/replay"
@@ -65,7 +66,7 @@ func (a *app) diffCommand() *cobra.Command {
 	a.sourceFlags(f, &o.Search.Selection.Source)
 	f.StringVar(&o.Dir, "dir", "", "the operator's folder (default: the working directory)")
 	f.BoolVar(&o.Upgrade.Rollback, "rollback", false, "also let the base take over again after the upgrade")
-	f.StringSliceVar(&o.accept, "accept", nil, "the `ID` of a finding that is intended, such as a restart; so is the trailer "+try.AcceptTrailer+" of a commit")
+	f.StringSliceVar(&o.accept, "accept", nil, "the `ID` of a finding that is intended, such as a restart; so is the trailer "+baseline.AcceptTrailer+" of a commit")
 	f.BoolVar(&o.failOnBehaviour, "fail-on-behaviour", false, "exit with 1 if any input gives other objects than on the base")
 	f.StringArrayVar(&o.scenarios, "scenarios", nil, "a scenario file or folder to run on a tree with a binding; may be repeated")
 	f.IntVar(&o.Search.Histories, "histories", 0, historiesUsage)
@@ -83,6 +84,9 @@ func (a *app) diff(c *cobra.Command, o *diffOptions) error {
 		if c.Flags().Changed(name) {
 			return fmt.Errorf("--%s does not apply to diff: see vmreplay diff --help", name)
 		}
+	}
+	if _, err := os.Stat(o.Search.Baseline); o.Search.Baseline != "" && err != nil {
+		return fmt.Errorf("--baseline: expected a baseline file, found none at %s: vmreplay try --update-baseline writes one, and --accept needs none", o.Search.Baseline)
 	}
 	write, log, err := a.prepareTry(c, o.Options, o.format)
 	if err != nil {
@@ -107,8 +111,14 @@ func (a *app) diff(c *cobra.Command, o *diffOptions) error {
 	}
 	if repository.IsCheckedOut(ctx, rev) {
 		fmt.Fprintf(log, "nothing to compare: the working tree is %s. vmreplay diff HEAD~1 shows what its last commit does\n", onOneLine(rev.String()))
-		return write(a.out, &explore.Result{Reports: []*search.Report{}, Summary: search.Summarize(nil)})
+		empty := &explore.Result{Reports: []*search.Report{}, Summary: search.Summarize(nil)}
+		return o.writer(write, behaviour.NewComparison(rev.Commit))(a.out, empty)
 	}
+	accepted, err := baseline.Accepted(ctx, o.accept, repository, rev, func(text string) { o.OnNotice(try.Notice{Topic: try.Warning, Text: text}) })
+	if err != nil {
+		return err
+	}
+	o.Search.Options.Baseline = append(o.Search.Options.Baseline, accepted...)
 	result, err := o.run(ctx, repository, rev, bound != nil)
 	if err != nil && ctx.Err() != nil { // the signal has killed git or a build
 		fmt.Fprintln(a.err, "interrupted")
@@ -116,9 +126,10 @@ func (a *app) diff(c *cobra.Command, o *diffOptions) error {
 	} else if err != nil {
 		return a.searchError(err)
 	}
-	if o.failOnBehaviour && result.Differs {
+	if o.failOnBehaviour && len(result.Differences) > 0 {
 		result.Shortfall = max(result.Shortfall, replay.Failed)
 	}
+	result.Summary.Sections = append(result.Summary.Sections, baseline.Unused(accepted, result.Reports)...)
 	if bound != nil && o.format == "table" {
 		for i := range result.Summary.Findings {
 			o.OnFinding(result.Summary.Findings[i].Render(a.layout()))
@@ -126,7 +137,20 @@ func (a *app) diff(c *cobra.Command, o *diffOptions) error {
 	}
 	fmt.Fprint(log, "\n"+result.Summary.Render(a.layout()))
 	a.annotateNeverRan(result.NeverRan)
-	return a.concludeSearch(o.Search, result.Result, ctx.Err() != nil, write)
+	return a.concludeSearch(o.Search, result.Result, ctx.Err() != nil, o.writer(write, result.Comparison))
+}
+
+// writer returns the writer of the result. It is write, unless the format is JSON, which has the comparison too.
+func (o *diffOptions) writer(write func(io.Writer, *explore.Result) error, c behaviour.Comparison) func(io.Writer, *explore.Result) error {
+	if o.format != "json" {
+		return write
+	}
+	return func(w io.Writer, r *explore.Result) error {
+		return report.WriteJSON(w, struct {
+			behaviour.Comparison
+			Reports []*search.Report `json:"reports"`
+		}{c, r.Reports})
+	}
 }
 
 // boundTree returns the tree with a binding that the flags or the project select, or nil for an operator that try runs.
@@ -163,27 +187,7 @@ func (o *diffOptions) base(ctx context.Context, bound *project.Tree) (*revision.
 	return repository, rev, err
 }
 
-// findingID matches the ID at the start of what accepts a finding. A reason may follow.
-var findingID = regexp.MustCompile(`^[0-9a-f]{8}\b`)
-
 func (o *diffOptions) run(ctx context.Context, repository *revision.Repository, rev revision.Revision, bound bool) (*try.DiffResult, error) {
-	trailers, err := repository.Trailers(ctx, rev, try.AcceptTrailer)
-	for _, accepted := range []struct {
-		by     string
-		values []string
-	}{{"--accept", o.accept}, {"the trailer " + try.AcceptTrailer, trailers}} {
-		for _, text := range accepted.values {
-			id := findingID.FindString(text)
-			if id == "" {
-				err = errors.Join(err, fmt.Errorf("%s: expected the ID of a finding, such as 3f9a12c4, found %q", accepted.by, text))
-			}
-			reason := cmp.Or(strings.Trim(text[len(id):], " ,:"), "accepted by "+accepted.by)
-			o.Search.Options.Baseline = append(o.Search.Options.Baseline, search.Known{ID: id, Reason: reason})
-		}
-	}
-	if err != nil {
-		return nil, err
-	}
 	if !bound {
 		return try.Diff(ctx, o.Options, repository, rev)
 	}
@@ -191,7 +195,7 @@ func (o *diffOptions) run(ctx context.Context, repository *revision.Repository, 
 	if err != nil {
 		return nil, err
 	}
-	return &try.DiffResult{Result: &r.Result, Differs: r.Differs}, nil
+	return &try.DiffResult{Result: &r.Result, Comparison: r.Comparison}, nil
 }
 
 // maxNotices is how many notices GitHub shows for one step.

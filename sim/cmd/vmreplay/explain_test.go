@@ -33,7 +33,7 @@ func TestExplainOfAFamily(t *testing.T) {
 		{"plural", "faults", exitOK, "faults:\n  break\n  chance\n  clock\n", "settings:", ""},
 		{"singular", "fault", exitOK, "faults:\n  break\n  chance\n  clock\n", "settings:", ""},
 		{"of several", "check", exitOK, "built-in checks:\n  hot-loop\n", "faults:", ""},
-		{"nothing like it", "shard", exitBadInput, "", "", `explain: unknown keyword "shard": expected one of those that vmreplay explain lists`},
+		{"nothing like it", "zebra", exitBadInput, "", "", `explain: unknown keyword "zebra": expected one of those that vmreplay explain lists`},
 		{"a slip", "backof", exitBadInput, "", "", `explain: unknown keyword "backof" (did you mean "backoff"?)`},
 	}
 	for _, test := range tests {

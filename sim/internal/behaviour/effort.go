@@ -21,18 +21,19 @@ func (r Request) String() string {
 // Requests counts API requests by type.
 type Requests map[Request]int
 
-// Add counts the requests that the processes of a run send from the given time on.
+// Add counts the requests that the processes of a run send from the given time on. Lists and watches always
+// count, because an informer may start with the process or at its first use.
 func (all Requests) Add(r *Run, from time.Duration) {
 	for i := range r.Trace.Steps {
 		step := &r.Trace.Steps[i]
 		p := step.Point
-		if step.At < from || !slices.Contains(r.Processes, p.Process) || p.Kind == "" {
+		if !slices.Contains(r.Processes, p.Process) || p.Kind == "" {
 			continue
 		}
-		if engine.IsWrite(p.Verb) || p.Verb == "get" {
-			all[Request{p.Verb, p.Kind, p.Detail}]++
-		} else if p.Verb == "list" || p.Verb == "watch" {
+		if p.Verb == "list" || p.Verb == "watch" {
 			all[Request{Verb: p.Verb, Kind: p.Kind}]++
+		} else if step.At >= from && (engine.IsWrite(p.Verb) || p.Verb == "get") {
+			all[Request{p.Verb, p.Kind, p.Detail}]++
 		}
 	}
 }

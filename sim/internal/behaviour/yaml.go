@@ -32,21 +32,26 @@ func YAML(differences []oracle.Difference) (lines []string) {
 		}
 		for _, d := range own {
 			if d.Field != "" {
-				lines = append(lines, fieldLines(d)...)
+				lines = append(lines, fieldLines(redacted(d))...)
 			}
 		}
 	}
 	return lines
 }
 
-// hidden stands for the content of a Secret, because the diff is posted in pull requests.
-const hidden = "(hidden)"
+// redacted hides the content of a Secret, because differences are posted in pull requests.
+func redacted(d oracle.Difference) oracle.Difference {
+	for _, value := range []*any{&d.Expected, &d.Found} {
+		if *value != nil && d.Object.Kind == "Secret" && strings.HasPrefix(d.Field, "data") {
+			*value = "(hidden)"
+		}
+	}
+	return d
+}
 
 func fieldLines(d oracle.Difference) (lines []string) {
 	before, after := valueLines(d.Field, d.Expected), valueLines(d.Field, d.Found)
-	if d.Object.Kind == "Secret" && strings.HasPrefix(d.Field, "data") {
-		before, after = valueLines(d.Field, hidden)[:min(len(before), 1)], valueLines(d.Field, hidden)[:min(len(after), 1)]
-	} else if len(before) > 1 && len(after) > 1 {
+	if len(before) > 1 && len(after) > 1 {
 		lines = []string{"    " + before[0]}
 		before, after = withoutCommon(before[1:], after[1:])
 	}

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/plan"
 )
 
@@ -43,7 +44,9 @@ func Resolve(s *plan.Selection, arg string) (path string, _ *Record, _ error) {
 		if err := requireOne(arg, all); err != nil {
 			return "", nil, err
 		}
-		i = 0
+		if i = 0; !exists(all[0].Repository) {
+			return "", nil, fmt.Errorf("%s: expected the code of this finding in %s, found no such folder: repeat the search where the repository is now", arg, all[0].Repository)
+		}
 	}
 	all[i].apply(s)
 	return all[i].Scenario, all[i], nil
@@ -66,7 +69,7 @@ func inProject(id string) (string, error) {
 func requireOne(id string, all []*Record) error {
 	switch len(all) {
 	case 0:
-		return fmt.Errorf("%s: expected a file or the ID of a saved finding, found neither on this machine: repeat the search that reported it, which saves it", id)
+		return fmt.Errorf("%s: expected a file or the ID of a saved finding, found neither on this machine: repeat the search that reported it, which saves it. An upgrade hazard is not saved: its Replay line has the vmreplay diff that shows it", id)
 	case 1:
 		return nil
 	}
@@ -127,8 +130,12 @@ func or(chosen, saved []string) []string {
 	return saved
 }
 
-// Warning says that the marked source has changed since the finding was saved, or returns "". r may be nil.
+// Warning says that the replay runs another checkout than the user is in, or that the marked source has changed since
+// the finding was saved. It returns "" otherwise. r may be nil.
 func (r *Record) Warning() string {
+	if root := finding.RepositoryRoot("."); r != nil && r.Trees.File != "" && exists(filepath.Join(root, ".git")) && root != finding.RepositoryRoot(r.Repository) && r.Dir != absolute(".") {
+		return fmt.Sprintf("finding %s replays the code in %s, not this checkout: repeat the search here to replay it here", r.ID, r.Repository)
+	}
 	if r == nil || r.Source == nil || !r.Source.Changed() {
 		return ""
 	}

@@ -25,8 +25,7 @@ import (
 // A Result is what a change does to the scenarios. Its findings are the checks that only the working tree fails.
 type Result struct {
 	explore.Result
-	// Differs reports that some scenario passes on both revisions, and ends with other objects.
-	Differs bool
+	behaviour.Comparison
 }
 
 // A comparison collects the outcomes of the scenarios.
@@ -58,6 +57,7 @@ func Run(ctx context.Context, s *explore.Session, paths []string, repository *re
 	}
 	defer base.Close()
 	c := &comparison{session: s, reported: map[behaviour.Key]bool{}}
+	c.Comparison = behaviour.NewComparison(rev.Commit)
 	for i := range head.Cases {
 		if head.Cases[i].Runner != nil && ctx.Err() == nil {
 			c.compare(&base.Cases[i], &head.Cases[i])
@@ -101,6 +101,7 @@ func (c *comparison) compare(base, head *plan.Case) {
 	case after.Red():
 		c.failing = append(c.failing, name+": "+strings.Join(after.Failed(), ", "))
 	case before.Red():
+		c.Fixed = append(c.Fixed, behaviour.Fixed{Title: name})
 		c.fixed = append(c.fixed, name+": "+strings.Join(before.Failed(), ", "))
 	default:
 		c.passing = append(c.passing, name)
@@ -142,7 +143,7 @@ func (c *comparison) compareEnds(base, head *plan.Case, before, after *sim.Resul
 		c.reported[behaviour.KeyOf(d)] = true
 	}
 	if len(stable) > 0 {
-		c.Differs = true
+		c.Add(head.Scenario.Metadata.Name, stable)
 		c.differences = append(c.differences, finding.Section{Label: "behaviour", Text: "in " + head.Scenario.Metadata.Name + ":", Details: behaviour.YAML(stable), Listing: "diff"})
 	}
 }

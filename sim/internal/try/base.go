@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim"
@@ -58,18 +59,25 @@ func (s *session) openCopy(b *base) (*session, error) {
 	return openBest(s.ctx, o, "")
 }
 
-// shareProject gives a copy the session's vmreplay.yaml if it has none, so that both revisions get the same stubs.
+// shareProject gives a copy the session's vmreplay.yaml if it has none, so that both revisions get the same settings.
+// The folders that the file names come along if the copy lacks them.
 func (s *session) shareProject(files *revision.Copy) {
+	if s.project.Path == "" {
+		return
+	}
 	path := files.Path(absolute(s.project.Path))
-	if _, err := os.Lstat(path); s.project.Path == "" || path == "" || err == nil {
+	if _, err := os.Lstat(path); path == "" || err == nil || copyFile(s.project.Path, path) != nil {
 		return
 	}
-	if copyFile(s.project.Path, path) != nil {
-		return
+	for _, named := range slices.Concat([]string{s.files.home}, s.project.Scenarios, s.project.CRDs) {
+		to := files.Path(absolute(named))
+		if _, err := os.Lstat(to); named != "" && to != "" && err != nil && os.CopyFS(to, os.DirFS(named)) != nil {
+			_ = copyFile(named, to) // it is no folder; loading the project reports what is still missing
+		}
 	}
-	if _, err := plan.Project(filepath.Dir(path)); err != nil { // it names files that the base lacks
+	if _, err := plan.Project(filepath.Dir(path)); err != nil {
 		_ = os.Remove(path)
-		s.notifyf(Warning, "%s runs without the settings of %s, which name files that it lacks", files.Revision, project.Name)
+		s.notify(Warning, fmt.Sprintf("%s runs without the settings of %s, which do not fit it:", files.Revision, project.Name), files.Relative(err.Error()))
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/vmreplay/vmreplay/sim/internal/behaviour"
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/revision"
 )
@@ -18,8 +19,7 @@ const Base Topic = "base"
 // A DiffResult is what a change does. Its findings are the new ones and the hazards of the upgrade.
 type DiffResult struct {
 	*explore.Result
-	// Differs reports that some input gives other objects than on the base.
-	Differs bool
+	behaviour.Comparison
 	// NeverRan are the changed lines that no run executed.
 	NeverRan []Lines
 }

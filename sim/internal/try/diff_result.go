@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/baseline"
 	"github.com/vmreplay/vmreplay/sim/internal/behaviour"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/replay"
@@ -34,11 +35,15 @@ func (c *comparison) result(takeovers int) *DiffResult {
 	fixed := c.fixed()
 	c.findings.groups = slices.DeleteFunc(c.findings.groups, func(g *group) bool { return c.shared[g.finding.ID] })
 	c.findings.blocked = true // this search is too narrow to call a baseline entry gone
-	r := &DiffResult{Result: c.session.result(), Differs: len(c.behaviour.Changes) > 0}
+	r := &DiffResult{Result: c.session.result(), Comparison: behaviour.NewComparison(c.base.copy.Revision.Commit)}
+	for _, change := range c.behaviour.Changes {
+		r.Add(inputOf(&change), change.Differences)
+	}
 	c.addCoverage(r.Result)
 	c.summarize(r.Result)
 	var sections []finding.Section
 	for _, f := range fixed {
+		r.Fixed = append(r.Fixed, behaviour.Fixed{ID: f.ID, Title: f.Summary()})
 		sections = append(sections, finding.Section{Label: labelFixed, Text: f.Summary() + " (" + f.ID + ")"})
 	}
 	if n := len(c.shared); n > 0 {
@@ -60,13 +65,10 @@ func (c *comparison) result(takeovers int) *DiffResult {
 		if f := &summary.Findings[0]; f.Scenario != upgrade.Name {
 			summary.SuggestReplay(true)
 		}
-		summary.Next = append(summary.Next, fmt.Sprintf("to accept what you intend, end a commit message with \"%s: ID\", or pass --accept ID", AcceptTrailer))
+		summary.Next = append(summary.Next, fmt.Sprintf("to accept what you intend, end a commit message with \"%s: ID\", or pass --accept ID", baseline.AcceptTrailer))
 	}
 	return r
 }
-
-// AcceptTrailer is the trailer with which a commit message accepts a finding.
-const AcceptTrailer = "Vmreplay-Accept"
 
 func (c *comparison) reportCoverageBriefly() {
 	report := c.coverageReport()
@@ -90,14 +92,18 @@ func (b *behaviourState) sections() (all []finding.Section) {
 	}
 	all = append(all, finding.Section{Label: labelBehaviour, Text: text})
 	for _, change := range b.Changes[:min(len(b.Changes), maxChanges)] {
-		p := change.Subject.(pair)
-		input := cmp.Or(strings.Join(p.Script(change.History).Story, "; then "), "the user creates the sample "+p.plain.Sample.GetKind())
-		all = append(all, finding.Section{Text: "when " + input + ":", Details: behaviour.YAML(change.Differences), Listing: "diff"})
+		all = append(all, finding.Section{Text: "when " + inputOf(&change) + ":", Details: behaviour.YAML(change.Differences), Listing: "diff"})
 	}
 	if more := len(b.Changes) - maxChanges; more > 0 {
 		all = append(all, finding.Section{Text: fmt.Sprintf("and %d more", more)})
 	}
 	return all
+}
+
+// inputOf describes the history of a change.
+func inputOf(change *behaviour.Change) string {
+	p := change.Subject.(pair)
+	return cmp.Or(strings.Join(p.Script(change.History).Story, "; then "), "the user creates the sample "+p.plain.Sample.GetKind())
 }
 
 // effortSections describes the changes in requests, permissions and times.

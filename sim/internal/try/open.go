@@ -80,7 +80,13 @@ func (s *session) find(initFolder string) error {
 		choice.Main = filepath.Clean(t.Tree.Package)
 	}
 	s.notify(Repository, dir)
-	if s.operator, err = discover.Find(dir, choice); err != nil {
+	s.operator, err = discover.Find(dir, choice)
+	if module := discover.ModuleOf(dir); err != nil && s.Dir == "" && module != "" && module != dir { // the user is in a subfolder
+		dir = module
+		s.notify(Repository, dir+", which has its go.mod")
+		s.operator, err = discover.Find(dir, choice)
+	}
+	if err != nil {
 		return err
 	}
 	if s.operator.Dir != dir {

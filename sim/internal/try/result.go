@@ -46,7 +46,7 @@ func (s *session) summarize(result *explore.Result) {
 	} else if s.interrupted() {
 		summary.Stopped = "before the interrupt"
 	}
-	summary.Sections = s.sections(s.reportCoverage, s.reportGuesses, s.reportExported) // those of single scenarios are about checks that try chose
+	summary.Sections = s.sections(s.reportCoverage, s.reportGuesses, s.reportKeptEntries, s.reportExported) // those of single scenarios are about checks that try chose
 	summary.Nothing = s.verdictWithoutFindings()
 	result.Shortfall, _ = s.shortfall()
 	if fresh, _, _ := summary.Counts(); fresh == 0 || s.Search.UpdateBaseline {
@@ -82,6 +82,19 @@ func (s *session) sections(reports ...func()) (all []finding.Section) {
 		run()
 	}
 	return all
+}
+
+// reportKeptEntries names the baseline entries that were not found by a search which cannot call them gone.
+func (s *session) reportKeptEntries() {
+	var ids []string
+	for _, k := range s.findings.baseline {
+		if k.Scenario == "" && !s.findings.found(k) {
+			ids = append(ids, k.ID)
+		}
+	}
+	if len(ids) > 0 && (len(s.Choice.Kinds) > 0 || s.Search.Histories != HistoriesByBudget) {
+		s.notifyf(Kept, "%s in the baseline, though not found: only a search without --kind and --histories calls an entry gone", listed(ids))
+	}
 }
 
 func (s *session) reportExported() {

@@ -1,0 +1,42 @@
+package behaviour
+
+import "github.com/vmreplay/vmreplay/sim/internal/oracle"
+
+// A Comparison is the part of the result of vmreplay diff that is no finding, as JSON has it.
+type Comparison struct {
+	// Base is the hash of the commit that was compared with.
+	Base string `json:"base"`
+	// Fixed has the findings, or for a tree with a binding the scenarios, that only the base fails.
+	Fixed []Fixed `json:"fixed"`
+	// Differences are in the order in which they were found.
+	Differences []Entry `json:"differences"`
+}
+
+// NewComparison returns a comparison without results.
+func NewComparison(base string) Comparison {
+	return Comparison{Base: base, Fixed: []Fixed{}, Differences: []Entry{}}
+}
+
+// Fixed names a failure that a change removes.
+type Fixed struct {
+	ID    string `json:"id,omitempty"`
+	Title string `json:"title"`
+}
+
+// An Entry is one difference, with the input that shows it.
+type Entry struct {
+	Input  string        `json:"input"`
+	Object string        `json:"object"`
+	Field  string        `json:"field,omitempty"`
+	Change oracle.Change `json:"change"`
+	Before any           `json:"before,omitempty"`
+	After  any           `json:"after,omitempty"`
+}
+
+// Add adds the differences that an input shows.
+func (c *Comparison) Add(input string, differences []oracle.Difference) {
+	for _, d := range differences {
+		d = redacted(d)
+		c.Differences = append(c.Differences, Entry{input, d.Object.String(), d.Field, d.Change, d.Expected, d.Found})
+	}
+}
