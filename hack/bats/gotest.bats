@@ -173,7 +173,7 @@ expect:
 END
   run go test -short .
   assert_failure
-  assert_output --regexp "ConfigMap default/one-[a-z0-9]+ is missing"
+  assert_output --regexp "ConfigMap one-[a-z0-9]+ is missing"
 
   cat >vmreplay.yaml <<'END'
 apiVersion: vmreplay/v1alpha1

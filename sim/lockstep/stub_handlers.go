@@ -338,7 +338,7 @@ func (serve connTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	}
 	answer, err := http.ReadResponse(bufio.NewReader(client), r)
 	if err != nil {
-		return &http.Response{StatusCode: http.StatusBadGateway, Body: io.NopCloser(strings.NewReader(err.Error()))}, nil //nolint:nilerr // the client gets the error
+		return &http.Response{StatusCode: http.StatusBadGateway, Body: io.NopCloser(strings.NewReader(err.Error()))}, nil
 	}
 	body, err := io.ReadAll(io.LimitReader(answer.Body, MaxReply+1))
 	answer.Body = io.NopCloser(bytes.NewReader(body))

@@ -75,15 +75,27 @@ func (b *builder) buildSet(set Set, series []Patch, out string) error {
 	if err := b.checkBindingPackage(); err != nil {
 		return err
 	}
-	replace, names, err := b.replacements(changes)
+	replace, names, err := b.replacements(changes, true)
 	if err != nil {
 		return err
 	}
 	overlay, err := b.compile(replace, out)
 	if err != nil && overlay != "" {
-		return cmp.Or(b.checkPatchedRuntime(overlay), errors.New(restoreFileNames(err.Error(), names)))
+		return cmp.Or(b.checkPatchedRuntime(overlay), b.plainError(changes), errors.New(restoreFileNames(err.Error(), names)))
 	}
 	return err
+}
+
+// plainError returns the error of a build without instrumentation, whose messages have the columns of the source.
+func (b *builder) plainError(changes []patchedFile) error {
+	replace, names, err := b.replacements(changes, false)
+	if err == nil {
+		_, err = b.compile(replace, os.DevNull)
+	}
+	if err != nil {
+		return errors.New(restoreFileNames(err.Error(), names))
+	}
+	return nil
 }
 
 // compile builds the binary with some files replaced. It returns the path of the overlay file, or
@@ -143,7 +155,7 @@ func (b *builder) checkBindingPackage() error {
 
 // replacements writes the overlay's files to the cache. replace maps each path in the tree to its
 // replacement. names maps each replacement's base name to the name that messages should show.
-func (b *builder) replacements(changes []patchedFile) (replace, names map[string]string, err error) {
+func (b *builder) replacements(changes []patchedFile, instrumented bool) (replace, names map[string]string, err error) {
 	replace, names = map[string]string{}, map[string]string{}
 	put := func(path string, content []byte, name string) error {
 		file, err := b.cache.file(filepath.Base(path), content)
@@ -163,8 +175,10 @@ func (b *builder) replacements(changes []patchedFile) (replace, names map[string
 			return nil, nil, err
 		}
 	}
-	if err := b.instrument(replace, names, put); err != nil {
-		return nil, nil, err
+	if instrumented {
+		if err := b.instrument(replace, names, put); err != nil {
+			return nil, nil, err
+		}
 	}
 	files, err := b.tree.injectedFiles(b.binding)
 	if err != nil {

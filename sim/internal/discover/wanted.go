@@ -120,7 +120,7 @@ func (o *Operator) Supplies(s *Sample, w Want) (all []Supply, _ error) {
 	}
 	d, custom := o.crdOfKind(w.Kind.GroupKind)
 	if custom && validateCustom(d, object) != nil || validateBuiltin(object) != nil {
-		return nil, nil
+		return nil, nil //nolint:nilerr // an object that the server would reject is no candidate
 	}
 	if object.GetKind() != "Node" { // a node registers itself, with its status
 		all = append(all, Supply{Object: object, Related: related})
