@@ -124,9 +124,12 @@ func TestFirstWithBaseline(t *testing.T) {
 func TestRenamedScenario(t *testing.T) {
 	r := &Report{Scenario: "site", Findings: []Finding{{ID: "a"}, {ID: "b"}}}
 	r.Compare([]Known{{ID: "a", Scenario: "web"}, {ID: "b", Scenario: "web"}, {ID: "b", Scenario: "site"}})
-	for _, write := range []func(io.Writer, []*Report) error{Table, Summary, SARIF} {
+	for _, format := range []struct {
+		write func(io.Writer, []*Report) error
+		notes int
+	}{{Table, 1}, {Summary, 1}, {SARIF, 2}} { // a SARIF message has a text and a Markdown form
 		var b strings.Builder
-		if err := write(&b, []*Report{r}); err != nil || r.New() != 1 || strings.Count(b.String(), "only for the scenario web") != 1 {
+		if err := format.write(&b, []*Report{r}); err != nil || r.New() != 1 || strings.Count(b.String(), "only for the scenario web") != format.notes {
 			t.Errorf("%d new, error %v:\n%s", r.New(), err, &b)
 		}
 	}

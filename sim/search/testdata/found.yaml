@@ -1,20 +1,10 @@
 # Found by
 #   vmreplay explore testdata/web.yaml --variant none --seed 1 --budget 30 --depth 1
 #
-# FOUND      web: is-served  [8ba81570]
-#   trigger  web-controller: deliver Pod default/a ADDED #1 comes 500ms late
-#   effect   not true by 61.5s, which is 1m0s after the last fault or event ended at 1.5s (trigger: configmap("default/a") != null at 1.1s)
-#            at the end of the run:
-#              pod("default/a").metadata.labels = absent
-#            a was dropped: attempt 1, from 1.102s to 1.102s, did not requeue it (web-controller, queue pages)
-#              info: no pod in the cache page=a
-#              later deliver Pod default/a ADDED at 1.502s enqueued nothing, nor did 2 more events for that object
-#   outlook  never recovers
-#   cause    key a of queue pages is never requeued: no pod in the cache page=*
-#            web-controller skips a write that it makes in a run without faults: patch Pod default/a, which sets metadata.labels.page.
-#            When the controller acted at 1.102s, its cache did not have Pod default/a, which was created at 1s.
-#            The failure needs a delay of 500ms; it does not occur with 100ms.
-#            In a real cluster, this fault corresponds to a slightly late watch event, as on any busy API server or controller.
+# Pod a is not updated, so is-served fails                                   never recovers   8ba81570
+#    Trigger  web-controller sees the new Pod a 500 ms late
+#    Effect   this does not hold in time: pod("default/a").?metadata.?labels.?page.orValue("") == "a"
+#    Cause    the last reconcile of a ends without a requeue; it logs: no pod in the cache page=a
 #
 # The verdicts expect this failure, so `vmreplay run` passes while the bug is there.
 # Once a variant is fixed, move it from verdicts.red to verdicts.green.
