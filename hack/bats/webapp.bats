@@ -45,7 +45,7 @@ setup() {
   assert_exit 0
   vmreplay explore scenarios/conflict-returns-nil.yaml --trees test/trees.yaml --tree conflict-event-dropped --budget 30
   assert_exit 1
-  assert_output --partial 'comes just after another client wrote the same object'
+  assert_output --partial "races with another client's write of the same object"
 }
 
 @test "try reports a missing verb once, goes on, and sees the fix" {
@@ -56,7 +56,7 @@ setup() {
   vmreplay try --kind WebApp --budget 1 --keep vmreplay --unused-permissions
   assert_exit 1
   assert_line 'rbac       enforced for the ServiceAccount webapp-system/webapp-controller-manager'
-  assert_output --partial 'The operator lacks the permission to create poddisruptionbudgets.policy'
+  assert_output --regexp $'The operator lacks the permission to create[^\n]*\n +poddisruptionbudgets.policy'
   assert_line --regexp '^searched +webapp-deleted'
   assert_line '  ClusterRole webapp-manager-role: nodes: patch'
   assert_output --partial '1 new finding'
@@ -73,8 +73,8 @@ setup() {
   sed -i '/^func (r \*WebApps) result/a if apierrors.IsInternalError(err) { _ = r.DeleteAllOf(context.TODO(), &corev1.Service{}, client.InNamespace("default")) }' internal/controller/webapp.go
   vmreplay explore scenarios/missing-verb.yaml --trees test/trees.yaml --tree correct --budget 60 --out found/deep
   assert_exit 1
-  assert_output --partial 'operator lacks the RBAC permission to deletecollection services'
-  assert_output --regexp 'internal/controller/webapp.go:[0-9]+ \(\*WebApps\).result'
+  assert_output --partial 'The operator lacks the permission to deletecollection services'
+  assert_output --regexp 'internal/controller/webapp.go:[0-9]+ in \(\*WebApps\).result'
   vmreplay run found/deep/*no-forbidden*.yaml --trees test/trees.yaml --tree correct
   assert_exit 1
   assert_output --partial 'no-forbidden: operator lacks'
