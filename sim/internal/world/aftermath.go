@@ -74,7 +74,7 @@ func (w *World) controllers() (names []string) {
 func (w *World) restartControllers() {
 	for _, process := range w.controllers() {
 		w.Engine.After(engine.Point{Process: process, Verb: engine.VerbStop}, 0, func() engine.Outcome {
-			w.Engine.StopProcess(process)
+			w.stopController(process)
 			w.startAfter(process, 0)
 			return engine.Outcome{Text: engine.OutcomeOK}
 		})

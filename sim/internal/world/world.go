@@ -31,9 +31,11 @@ type World struct {
 	timeline      *timeline
 	bound         time.Duration // time allowed to converge (Options.Bound); 0 outside a search
 	exitHistories map[string]*exitHistory
-	post          lockstep.Post // calls a process's HTTP server; nil outside a lockstep run
-	missingStubs  []Advice      // commands and logs that no stub answered
-	ending        ending
+	// running holds the controllers that have been started and not stopped since.
+	running      map[string]bool
+	post         lockstep.Post // calls a process's HTTP server; nil outside a lockstep run
+	missingStubs []Advice      // commands and logs that no stub answered
+	ending       ending
 }
 
 // engineClock gives the API server the engine's clock. The indirection is needed because the server
@@ -46,7 +48,7 @@ func (w *engineClock) Wall() time.Time        { return w.engine.Wall() }
 // NewWorld builds the initial state of a scenario, with the processes' clocks at start. It fails if
 // the API server rejects one of the scenario's objects, or if a fake cannot be built.
 func NewWorld(story *Story, variant string, start time.Time, o Options) (*World, error) {
-	w := &World{Story: story, Variant: variant, bound: o.Bound, exitHistories: map[string]*exitHistory{}, ending: ending{options: o}}
+	w := &World{Story: story, Variant: variant, bound: o.Bound, exitHistories: map[string]*exitHistory{}, running: map[string]bool{}, ending: ending{options: o}}
 	clock := &engineClock{}
 	w.API, w.state = o.server(clock, w)
 	w.Engine = engine.New(engine.Config{
@@ -113,7 +115,10 @@ func (w *World) Discover(a *lockstep.Arrival) lockstep.Action {
 func (w *World) startAfter(process string, after time.Duration) {
 	w.Engine.After(engine.Point{Process: process, Verb: engine.VerbStart}, after, func() engine.Outcome {
 		if w.isController(process) {
-			w.Engine.StartProcess(process)
+			if !w.running[process] { // a restart may overtake the one that follows a crash
+				w.Engine.StartProcess(process)
+			}
+			w.running[process] = true
 		} else if err := w.cluster.Restart(process); err != nil {
 			return engine.Outcome{Text: err.Error()}
 		}
@@ -126,8 +131,13 @@ func (w *World) stop(process string) error {
 	if !w.isController(process) {
 		return w.cluster.Crash(process)
 	}
-	w.Engine.StopProcess(process)
+	w.stopController(process)
 	return nil
+}
+
+func (w *World) stopController(process string) {
+	delete(w.running, process)
+	w.Engine.StopProcess(process)
 }
 
 // kill stops a process and restarts it after the given delay.
