@@ -2,6 +2,7 @@ package oracle
 
 import (
 	"cmp"
+	"reflect"
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
@@ -92,11 +93,19 @@ func (j *judge) declines(r *reference) bool {
 }
 
 // onlyDataChanged reports whether all edits are of Secrets and ConfigMaps that another object refers to.
+// Creating another object again as it was is no edit.
 func (j *judge) onlyDataChanged() bool {
 	live := j.history.live()
-	edited := slices.DeleteFunc(slices.Clone(live), func(m *manifest) bool { return len(m.edits) == 0 })
+	edited := slices.DeleteFunc(slices.Clone(live), func(m *manifest) bool { return len(m.edits) == 0 || !isData(m) && j.history.onlyRecreates(m) })
 	return len(edited) > 0 && !slices.ContainsFunc(edited, func(data *manifest) bool {
-		isData := data.ref.Kind == "Secret" || data.ref.Kind == "ConfigMap"
-		return !isData || !slices.ContainsFunc(live, func(m *manifest) bool { return m.refersTo(data) })
+		return !isData(data) || !slices.ContainsFunc(live, func(m *manifest) bool { return m.refersTo(data) })
 	})
+}
+
+func isData(m *manifest) bool { return m.ref.Kind == "Secret" || m.ref.Kind == "ConfigMap" }
+
+// onlyRecreates reports whether every edit of a manifest creates it again after a deletion, and it ends as it began.
+func (h *history) onlyRecreates(m *manifest) bool {
+	deletions := slices.DeleteFunc(slices.Clone(h.deletions), func(d deletion) bool { return d.object.ref != m.ref })
+	return len(deletions) == len(m.edits) && reflect.DeepEqual(m.initial, m.final)
 }

@@ -132,6 +132,12 @@ func (k *kindHistories) searchLead(ctx context.Context) error {
 	if k.focus.misses[sc] {
 		return k.searchLead(ctx)
 	}
+	if slices.ContainsFunc(h.Steps, func(step workload.Step) bool {
+		deletion, is := step.Action.(workload.DeleteReference)
+		return is && !deletion.Restored
+	}) { // the operator may rightly stop there, so the end depends on how far it had come
+		sc.Checks.FinalState = nil
+	}
 	for _, kind := range k.Wrong() {
 		sc.Checks.FinalState = oracle.WithoutWaived(sc.Checks.FinalState, []oracle.Waiver{{Kind: kind}})
 	}
