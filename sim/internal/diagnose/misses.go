@@ -12,7 +12,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/coverage"
 )
 
-// Misses returns what some processes asked for in vain: systems that did not answer, and objects that never
+// Misses returns the unmet requests of some processes: systems that did not answer, and objects that never
 // existed. Requests have call stacks if the run recorded exchanges.
 func Misses(processes []string, r *sim.Result) (all []coverage.Miss) {
 	created := map[engine.Ref]bool{}

@@ -131,7 +131,7 @@ func (d *declarations) visit(node ast.Node) bool {
 	switch n := node.(type) {
 	case *ast.CallExpr:
 		d.addFlagCall(n)
-		if name := lastName(n.Fun); name == "ParseBool" && len(n.Args) == 1 || name == "EqualFold" && len(n.Args) == 2 && d.text(n.Args[1]) == "true" {
+		if name := LastName(n.Fun); name == "ParseBool" && len(n.Args) == 1 || name == "EqualFold" && len(n.Args) == 2 && d.text(n.Args[1]) == "true" {
 			d.addVariable(n.Args[0])
 		}
 	case *ast.CompositeLit:
@@ -147,15 +147,15 @@ func (d *declarations) visit(node ast.Node) bool {
 	return true
 }
 
-// lastName returns the identifier that ends an expression such as a.b.C or a.C(), or "".
-func lastName(e ast.Expr) string {
+// LastName returns the identifier that ends an expression such as a.b.C or a.C(), or "".
+func LastName(e ast.Expr) string {
 	switch e := e.(type) {
 	case *ast.Ident:
 		return e.Name
 	case *ast.SelectorExpr:
 		return e.Sel.Name
 	case *ast.CallExpr:
-		return lastName(e.Fun)
+		return LastName(e.Fun)
 	}
 	return ""
 }
@@ -163,7 +163,7 @@ func lastName(e ast.Expr) string {
 // field returns the value of a field in a struct literal, or nil.
 func field(literal *ast.CompositeLit, name string) ast.Expr {
 	for _, element := range literal.Elts {
-		if pair, ok := element.(*ast.KeyValueExpr); ok && lastName(pair.Key) == name {
+		if pair, ok := element.(*ast.KeyValueExpr); ok && LastName(pair.Key) == name {
 			return pair.Value
 		}
 	}
@@ -179,7 +179,7 @@ func (d *declarations) addGate(pair *ast.KeyValueExpr) {
 			spec = last
 		}
 	}
-	if !ok || lastName(field(spec, "Default")) != "false" || lastName(field(spec, "LockToDefault")) == "true" {
+	if !ok || LastName(field(spec, "Default")) != "false" || LastName(field(spec, "LockToDefault")) == "true" {
 		return
 	}
 	if name := d.text(pair.Key); name != "" {
@@ -189,7 +189,7 @@ func (d *declarations) addGate(pair *ast.KeyValueExpr) {
 
 func (d *declarations) addComparison(subject, with ast.Expr) {
 	_, isVariable := subject.(*ast.Ident)
-	switch text, name := d.text(with), lastName(subject); {
+	switch text, name := d.text(with), LastName(subject); {
 	case text == "true":
 		d.addVariable(subject)
 	case text != "" && !isVariable && (name == "Name" || name == "GetName"):
@@ -203,7 +203,7 @@ func (d *declarations) addVariable(e ast.Expr) {
 	if !ok || len(call.Args) != 1 {
 		return
 	}
-	if name := d.text(call.Args[0]); lastName(call.Fun) == "Getenv" && name != "" {
+	if name := d.text(call.Args[0]); LastName(call.Fun) == "Getenv" && name != "" {
 		d.variables = append(d.variables, name)
 	} else {
 		d.addVariable(call.Args[0])

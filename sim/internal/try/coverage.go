@@ -21,7 +21,7 @@ type coverageState struct {
 	kinds []*kindProgress
 	// own reports that a scenario which the user wrote was searched.
 	own bool
-	// stubs would answer what the operator asked for in vain.
+	// stubs would answer the operator's unanswered requests.
 	stubs stubList
 
 	// program is the source code of packages, the main packages of the operator and its companions.
@@ -34,7 +34,7 @@ type coverageState struct {
 type kindProgress struct {
 	name string
 	coverage.Readiness
-	// missed are the first scenarios in each of which the operator asked in vain for something new.
+	// missed are the first scenarios in each of which the operator had a new unmet request.
 	missed []*workload.Scenario
 }
 
@@ -124,7 +124,7 @@ func (s *session) sourceCode() *coverage.Program {
 }
 
 func (s *session) readSources() (sources []coverage.Source, _ error) {
-	module := discover.ModuleOf(filepath.Join(s.operator.Dir, s.operator.Programs[0].Dir))
+	module := s.module()
 	listed := map[string]bool{}
 	for _, p := range s.programs("") {
 		t := tree.Tree{Dir: s.operator.Dir, Package: p.Package, Flags: p.Flags, ModFile: s.selection().Trees.ModFile, Progress: s.BuildProgress}
@@ -185,7 +185,7 @@ func (s *session) coverageReport() *coverage.Report {
 	return c.report
 }
 
-// missesOf repeats a scenario to learn where in its code the operator asks in vain.
+// missesOf repeats a scenario to learn where in its code the operator makes its unmet requests.
 func (s *session) missesOf(sc *workload.Scenario) []coverage.Miss {
 	if s.interrupted() {
 		return nil

@@ -31,7 +31,7 @@ func (s *session) repair(sc *workload.Scenario, r *sim.Result, missing *missingC
 func (s *session) supplyObjects(sc *workload.Scenario, r *sim.Result) bool {
 	added := diagnose.Supply(s.operator, sc.Sample, sc.Previous, r.Trace)
 	for _, a := range added {
-		if a.Reason == diagnose.Reference { // its content is made up
+		if a.Reason == diagnose.Reference { // its content is synthesized
 			s.guess(Guess{Topic: Added, Text: a.Object.String(), Why: "which the " + a.SampleKind + " refers to", Object: a.Object})
 		} else if s.firstTime([2]any{a.Reason, a.Object}) && s.firstTime(a.String()) { // several objects may give the same line
 			s.notify(Added, a.String())

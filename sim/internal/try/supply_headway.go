@@ -22,7 +22,7 @@ type headway struct {
 	state    coverage.State
 	troubled bool
 	reached  int
-	// invented reports that the run has an addition whose content is made up.
+	// invented reports that the run has an addition whose content is synthesized.
 	invented bool
 }
 
@@ -39,7 +39,7 @@ func (s *session) headwayOf(sample *discover.Sample, r *sim.Result) headway {
 func (p *headway) stuck() bool { return p.failed > 0 || p.troubled || !p.state.Exercised() }
 
 // beats reports whether p is healthier than base or reaches more code. Much less code rules that out: the
-// operator may just be switched off. So does a new problem with made-up content, which may be its cause.
+// operator may just be switched off. So does a new problem with synthesized content, which may be its cause.
 func (p *headway) beats(base *headway) bool {
 	switch {
 	case p.accepted != base.accepted:

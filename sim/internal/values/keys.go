@@ -153,9 +153,9 @@ func (src *source) text(c constant, depth int) string {
 	case *ast.Ident:
 		return src.text(src.constants[c.pkg+"."+e.Name], depth+1)
 	case *ast.SelectorExpr: // the package may be imported under another name
-		return src.text(cmp.Or(src.constants[lastName(e.X)+"."+e.Sel.Name], src.constants[e.Sel.Name]), depth+1)
+		return src.text(cmp.Or(src.constants[discover.LastName(e.X)+"."+e.Sel.Name], src.constants[e.Sel.Name]), depth+1)
 	case *ast.CallExpr:
-		if len(e.Args) == 1 && lastName(e.Fun) == "string" {
+		if len(e.Args) == 1 && discover.LastName(e.Fun) == "string" {
 			return src.text(constant{e.Args[0], c.pkg}, depth+1)
 		}
 	case *ast.BinaryExpr:
@@ -166,22 +166,9 @@ func (src *source) text(c constant, depth int) string {
 	return ""
 }
 
-// lastName returns the last identifier of a variable, field or called function.
-func lastName(e ast.Expr) string {
-	switch x := e.(type) {
-	case *ast.Ident:
-		return x.Name
-	case *ast.SelectorExpr:
-		return x.Sel.Name
-	case *ast.CallExpr:
-		return lastName(x.Fun)
-	}
-	return ""
-}
-
 // mapNamed returns "annotations" or "labels" if an expression's name says so, and else "".
 func mapNamed(e ast.Expr) string {
-	switch name := lastName(e); {
+	switch name := discover.LastName(e); {
 	case named(name, "*annot* ann anns annos"):
 		return "annotations"
 	case named(name, "*label* lbls"):
@@ -214,7 +201,7 @@ func (r *reader) findUses(n ast.Node) bool {
 			}
 		}
 	case *ast.KeyValueExpr:
-		if _, isField := x.Key.(*ast.Ident); !isField || r.constants[r.pkg+"."+lastName(x.Key)].expr != nil {
+		if _, isField := x.Key.(*ast.Ident); !isField || r.constants[r.pkg+"."+discover.LastName(x.Key)].expr != nil {
 			r.add(x, "", x.Key, true)
 		}
 	case *ast.IndexExpr:
@@ -222,11 +209,11 @@ func (r *reader) findUses(n ast.Node) bool {
 			r.add(x, in, x.Index, false)
 		}
 	case *ast.CallExpr: // a helper such as HasAnnotation(object, key) or lookUp(object.Labels, key)
-		if len(x.Args) < 2 || named(lastName(x.Fun), "delete* remove* with*") {
+		if len(x.Args) < 2 || named(discover.LastName(x.Fun), "delete* remove* with*") {
 			break
 		}
 		if in := cmp.Or(mapNamed(x.Fun), mapNamed(x.Args[0])); in != "" {
-			r.add(x, in, x.Args[1], named(lastName(x.Fun), "set* add* ensure* update* patch*"))
+			r.add(x, in, x.Args[1], named(discover.LastName(x.Fun), "set* add* ensure* update* patch*"))
 		}
 	}
 	return true
@@ -236,9 +223,9 @@ func (r *reader) findComparisons(n ast.Node) bool {
 	switch x := n.(type) {
 	case *ast.AssignStmt:
 		if i, ok := r.useOf[x.Rhs[0]]; ok {
-			r.variables[lastName(x.Lhs[0])] = i
+			r.variables[discover.LastName(x.Lhs[0])] = i
 		} else {
-			delete(r.variables, lastName(x.Lhs[0]))
+			delete(r.variables, discover.LastName(x.Lhs[0]))
 		}
 	case *ast.BinaryExpr:
 		if x.Op == token.EQL || x.Op == token.NEQ {
@@ -246,7 +233,7 @@ func (r *reader) findComparisons(n ast.Node) bool {
 			r.compare(x.Y, x.X)
 		}
 	case *ast.CallExpr:
-		if lastName(x.Fun) == "EqualFold" && len(x.Args) == 2 {
+		if discover.LastName(x.Fun) == "EqualFold" && len(x.Args) == 2 {
 			r.compare(x.Args[0], x.Args[1])
 		}
 	case *ast.SwitchStmt:

@@ -74,8 +74,8 @@ const (
 	maxWorkloads       = 3
 )
 
-// undisturbed are the kinds that are not deleted by accident, or that cannot go while they are in use.
-var undisturbed = []string{"Namespace", "CustomResourceDefinition", "PersistentVolume", "PersistentVolumeClaim", "ControllerRevision", "Pod", "Job"}
+// protectedKinds are the kinds that are not deleted by accident, or that cannot go while they are in use.
+var protectedKinds = []string{"Namespace", "CustomResourceDefinition", "PersistentVolume", "PersistentVolumeClaim", "ControllerRevision", "Pod", "Job"}
 
 // volatileLabels differ between the pods or revisions of one workload.
 var volatileLabels = []string{"-hash", "uid", "-index", "pod-name"}
@@ -124,7 +124,7 @@ func (s *Subject) Observe(run *engine.Trace) {
 				owners[owner], s.Pods = true, append(s.Pods, podOf(&object, started[ref], ours))
 			}
 		case len(object.GetFinalizers()) > 0: // it is protected, so its deletion rightly waits
-		case ours && object.GetGenerateName() == "" && !slices.Contains(undisturbed, object.GetKind()) && kinds[ref.Kind] < maxChildrenPerKind:
+		case ours && object.GetGenerateName() == "" && !slices.Contains(protectedKinds, object.GetKind()) && kinds[ref.Kind] < maxChildrenPerKind:
 			kinds[ref.Kind]++
 			s.Children = append(s.Children, last[ref])
 		}
