@@ -1,0 +1,44 @@
+package bundle
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"io"
+	"os"
+	"runtime"
+	"runtime/debug"
+	"sync"
+
+	"golang.org/x/mod/semver"
+)
+
+// Platform is that of this process.
+const Platform = runtime.GOOS + "/" + runtime.GOARCH
+
+// Version identifies this vmreplay: by its version if it was built from a commit, and otherwise by a hash
+// of the executable.
+func Version() (string, error) { return version() }
+
+var version = sync.OnceValues(func() (string, error) {
+	if info, ok := debug.ReadBuildInfo(); ok && semver.IsValid(info.Main.Version) && semver.Build(info.Main.Version) == "" {
+		return info.Main.Version, nil
+	}
+	path, err := os.Executable()
+	if err != nil {
+		return "", err
+	}
+	sum, err := hashOf(path)
+	return "build " + sum, err
+})
+
+// hashOf returns an abbreviated hash of a file.
+func hashOf(path string) (string, error) {
+	f, err := os.Open(path)
+	if err != nil {
+		return "", err
+	}
+	defer f.Close()
+	h := sha256.New()
+	_, err = io.Copy(h, f)
+	return fmt.Sprintf("%x", h.Sum(nil)[:12]), err
+}

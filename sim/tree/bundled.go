@@ -1,0 +1,119 @@
+package tree
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/bundle"
+)
+
+// isBundled reports whether the tree is part of an unpacked bundle. The bundle then has its binary, and
+// answers in place of the go command.
+func (t *Tree) isBundled() bool { return bundle.Containing(t.Dir) != nil }
+
+// bundled returns the program of a tree that is part of a bundle. With an error, the program is empty.
+func (t *Tree) bundled() (*bundle.Program, error) {
+	dir, err := filepath.Abs(t.packageDir())
+	if err != nil {
+		return &bundle.Program{}, err
+	}
+	p, err := bundle.Containing(t.Dir).Program(dir)
+	if err != nil {
+		return &bundle.Program{}, err
+	}
+	return p, nil
+}
+
+func (t *Tree) bundledSources() (files []SourceFile, _ error) {
+	p, err := t.bundled()
+	for _, s := range p.Sources {
+		files = append(files, SourceFile(s))
+	}
+	return files, err
+}
+
+func (t *Tree) bundledModules() []string {
+	p, _ := t.bundled() // the build reports this error
+	return p.Modules
+}
+
+func (t *Tree) bundledPackage(importPath string) string {
+	p, _ := t.bundled() // the build reports this error
+	return p.Packages[importPath]
+}
+
+// bundledBinary is build for a tree that is part of a bundle.
+func (b *builder) bundledBinary(set Set) (binary string, made bool, err error) {
+	p, err := b.tree.bundled()
+	switch {
+	case err != nil:
+		return "", false, &BuildError{err: err}
+	case b.tree.debug != nil || !b.binding.runsMain || set.Name != None:
+		return "", false, fmt.Errorf("%s: a bundle runs only the main function as it was built, without a debugger, a binding or patches: use a checkout", p.Dir)
+	case p.Binary == "":
+		return "", false, &BuildError{err: errors.New(p.Problem)}
+	}
+	return p.Binary, false, nil
+}
+
+// machineVariables are the variables of the go command that differ between machines without changing what a
+// program does.
+var machineVariables = []string{"GOROOT", "GOMODCACHE", "GOFLAGS", "CGO_ENABLED", "CGO_CFLAGS", "CGO_LDFLAGS"}
+
+// Fingerprint returns a hash of the subject's source code, patches, Go version and platform. Unlike Source, it is the
+// same on every machine, and in a bundle.
+func (s *Subject) Fingerprint() (string, error) {
+	t := s.builder.tree
+	if t.isBundled() {
+		p, err := t.bundled()
+		return p.Fingerprint, err
+	}
+	env, err := t.environment()
+	if err != nil {
+		return "", err
+	}
+	maps.DeleteFunc(env, func(name, _ string) bool { return slices.Contains(machineVariables, name) })
+	for _, p := range s.Patches {
+		env["patch "+filepath.Base(p.Path)] = string(p.text)
+	}
+	return treeKey(t, s.builder.binding, env)
+}
+
+// Program builds the subject without starting it, and returns what a bundle needs of it, with absolute paths.
+func (s *Subject) Program() (p bundle.Program, err error) {
+	t := s.builder.tree
+	if p.Dir = t.packageDir(); len(s.Patches) > 0 {
+		return p, fmt.Errorf("%s: expected a tree without patches, found %s: apply them first", p.Dir, s.Patches[0].Path)
+	}
+	if p.Fingerprint, err = s.Fingerprint(); err != nil {
+		return p, err
+	}
+	if p.Binary, _, err = s.build(Set{Name: None}); err != nil {
+		return p, err
+	}
+	sources, err := t.listSources()
+	if err != nil {
+		return p, err
+	}
+	for _, f := range sources {
+		p.Sources = append(p.Sources, bundle.Source(f))
+	}
+	p.Modules = t.modules()
+	for _, dir := range p.Modules {
+		for file := range crdFiles(dir, "") {
+			p.CRDFiles = append(p.CRDFiles, file)
+		}
+	}
+	out, err := t.run(slices.Concat([]string{"list", "-e", "-deps", "-f", `{{if not .Standard}}{{.ImportPath}} {{.Dir}}{{end}}`}, t.buildFlags(), []string{"."})...)
+	p.Packages = map[string]string{}
+	for line := range strings.Lines(string(out)) {
+		if importPath, dir, _ := strings.Cut(strings.TrimSuffix(line, "\n"), " "); dir != "" {
+			p.Packages[importPath] = dir
+		}
+	}
+	return p, err
+}
