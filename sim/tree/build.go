@@ -28,6 +28,9 @@ type builder struct {
 
 // build returns the binary for a patch set, and whether it had to be built.
 func (b *builder) build(set Set, series []Patch) (binary string, made bool, err error) {
+	if b.tree.isBundled() {
+		return b.bundledBinary(set)
+	}
 	h := sha256.New()
 	fmt.Fprintln(h, b.key)
 	b.hashRuntime(h)

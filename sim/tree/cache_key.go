@@ -132,7 +132,7 @@ func hashFolder(h io.Writer, root string) error {
 			return err
 		case d.IsDir() && (d.Name() == ".git" || d.Name() == "node_modules"):
 			return filepath.SkipDir
-		case !d.Type().IsRegular() || isTest(path):
+		case !d.Type().IsRegular() || isTest(path) || filepath.Ext(path) == ".shard" || filepath.Ext(path) == ".bundle": // the last two are vmreplay's own output
 			return nil
 		case !slices.Contains(sourceExtensions, filepath.Ext(path)) && d.Name() != "modules.txt":
 			others = append(others, path)

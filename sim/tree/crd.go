@@ -105,6 +105,9 @@ func firstMatch(folders []string, look func(string) string) string {
 
 // modules returns the directories of the modules that the package depends on.
 func (t *Tree) modules() []string {
+	if t.isBundled() {
+		return t.bundledModules()
+	}
 	args := append([]string{"list", "-deps", "-f", "{{with .Module}}{{.Dir}}{{end}}"}, t.buildFlags()...)
 	out, err := t.run(append(args, ".")...)
 	if err != nil {

@@ -7,6 +7,9 @@ import (
 
 // PackageDir returns the folder of a package that the tree's program imports, or "" if there is none.
 func (t *Tree) PackageDir(importPath string) string {
+	if t.isBundled() {
+		return t.bundledPackage(importPath)
+	}
 	if t.check() != nil {
 		return ""
 	}

@@ -21,6 +21,10 @@ var errPatchedRuntime = errors.New("the patched Go runtime does not compile")
 // the tree is built without the patches and Warning says so. For a program's own main function,
 // which requires them, it returns an error instead.
 func (s *Subject) patchRuntime(env map[string]string) error {
+	if s.builder.tree.isBundled() { // its binary has the patches
+		s.builder.runtimeFiles = map[string][]byte{}
+		return nil
+	}
 	root := env["GOROOT"]
 	files, err := goroot.Files(root)
 	if err != nil {

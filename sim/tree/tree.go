@@ -85,6 +85,9 @@ func (t *Tree) check() error {
 	if t.ModFile != "" && !filepath.IsAbs(t.ModFile) {
 		t.ModFile = filepath.Join(t.Dir, t.ModFile)
 	}
+	if t.isBundled() {
+		return nil
+	}
 	t.selectToolchain()
 	set, err := t.run("env", "GOFLAGS")
 	if err != nil {
@@ -132,6 +135,9 @@ func (t *Tree) find() (*module, error) {
 // environment returns the go environment variables that affect a build, including the Go version.
 // It fails if that version is too old for lockstep.
 func (t *Tree) environment() (map[string]string, error) {
+	if t.isBundled() {
+		return map[string]string{}, nil
+	}
 	out, err := t.run("env", "-json", "GOVERSION", "GOMOD", "GOWORK", "GOFLAGS", "GOEXPERIMENT",
 		"GOOS", "GOARCH", "GOAMD64", "GOARM64", "CGO_ENABLED", "CGO_CFLAGS", "CGO_LDFLAGS", "GOFIPS140", "GOROOT", "GOMODCACHE")
 	if err != nil {
