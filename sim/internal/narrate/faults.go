@@ -63,6 +63,8 @@ func injected(s *engine.Step, f engine.Fault) string {
 		return what + " fails once with a connection reset"
 	case fault.Lost:
 		return what + " succeeds, but " + who + " gets an error because the response is lost"
+	case fault.LateReply:
+		return fmt.Sprintf("%s succeeds, but the response is %s late, so its watch event comes first", what, span(time.Duration(e)))
 	case fault.ConcurrentWrite:
 		return what + " races with another client's write of the same object"
 	case fault.Crash:
