@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
@@ -101,13 +100,19 @@ var identifier = regexp.MustCompile(`^[0-9a-f]{8}$`)
 // without a scenario are never recorded, because another scenario may still find them.
 func (r *Report) Compare(known []Known) {
 	for _, k := range known {
-		i := slices.IndexFunc(r.Findings, func(f Finding) bool { return f.ID == k.ID || f.mistakeID == k.ID })
-		switch {
-		case i >= 0 && k.Covers(k.ID, r.Scenario):
-			r.Findings[i].Known, r.Findings[i].KnownUnder = &k, ""
-		case i >= 0 && r.Findings[i].Known == nil:
-			r.Findings[i].KnownUnder = k.Scenario
-		case k.Scenario == r.Scenario && !r.Interrupted && len(r.NoVerdict) == 0:
+		found := false
+		for i := range r.Findings {
+			f := &r.Findings[i]
+			if !f.hasID(k.ID) {
+				continue
+			}
+			if found = true; k.Covers(k.ID, r.Scenario) {
+				f.accept(&k)
+			} else if f.Known == nil {
+				f.KnownUnder = k.Scenario
+			}
+		}
+		if !found && k.Scenario == r.Scenario && !r.Interrupted && len(r.NoVerdict) == 0 {
 			r.Missed = append(r.Missed, k)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/baseline"
 	"github.com/vmreplay/vmreplay/sim/report/page"
 	"github.com/vmreplay/vmreplay/sim/search"
+	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
 // A collector gathers the reports of a session, and merges the failures that have the same ID into one
@@ -22,6 +23,8 @@ type collector struct {
 	waived map[string]bool
 	// stuck holds, for each scenario whose baseline run was examined, the finding that blames it, or nil.
 	stuck map[string]*group
+	// suspects holds the schedules with which the search of a scenario begins, by the scenario's name.
+	suspects map[string][]fault.Schedule
 }
 
 // An entry is what is known about one scenario.
