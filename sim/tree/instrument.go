@@ -135,6 +135,9 @@ func (t *Tree) SourceFiles() ([]SourceFile, error) {
 }
 
 func (t *Tree) listSources() (files []SourceFile, _ error) {
+	if t.isBundled() {
+		return t.bundledSources()
+	}
 	const own = `{{if .Module}}{{if .Module.Main}}{{range .GoFiles}}{{$.ImportPath}} {{$.Dir}}/{{.}}{{"\n"}}{{end}}{{end}}{{end}}`
 	out, err := t.run(append(append([]string{"list", "-e", "-deps", "-f", own}, t.buildFlags()...), ".")...)
 	if err != nil {
