@@ -71,7 +71,7 @@ func views(reports []*Report) []finding.Search {
 	for i, r := range reports {
 		s := &all[i]
 		*s = finding.Search{
-			Scenario: r.Scenario, Variant: r.Variant, File: cmp.Or(r.Sample, r.Path),
+			Scenario: r.Scenario, Variant: r.Variant, File: cmp.Or(r.Sample, r.Path), Module: r.Module,
 			Schedules: r.Schedules.Total(), Failed: r.Schedules.Red, Interrupted: r.Interrupted,
 			Gone: entries(r.Gone), Unconfirmed: entries(r.unconfirmed()), Statistics: r.statistics(),
 		}

@@ -110,7 +110,9 @@ func (f *Finding) notes() []string {
 type Search struct {
 	Scenario, Variant string
 	// File is where a finding without a source location is reported.
-	File        string
+	File string
+	// Module is the folder of the code under test, or "" for a built-in controller.
+	Module      string
 	Schedules   int
 	Failed      int
 	Interrupted bool

@@ -132,6 +132,35 @@ func TestSARIFHasAReplayForAnotherMachine(t *testing.T) {
 	}
 }
 
+func TestSARIFPathsAreRelativeToTheRepositoryOfTheSource(t *testing.T) {
+	dir := t.TempDir()
+	for _, folder := range []string{"work/.git", "work/clone/.git", "repo/.git", "repo/op/cmd", "export/op/cmd", "elsewhere"} {
+		if err := os.MkdirAll(filepath.Join(dir, folder), 0o700); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for _, test := range []struct{ from, module, want string }{
+		{"repo", "op", "op/cmd/main.go"},
+		{"repo/op/cmd", "..", "op/cmd/main.go"},
+		{"elsewhere", "../repo/op", "op/cmd/main.go"},
+		{"work", filepath.Join(dir, "repo/op"), "op/cmd/main.go"},
+		{"work", "clone", "cmd/main.go"},
+		{"export", "op", "op/cmd/main.go"},
+		{"elsewhere", "../export/op", "cmd/main.go"},
+	} {
+		t.Chdir(filepath.Join(dir, test.from))
+		file := filepath.Join(test.module, "cmd/main.go")
+		f := Finding{ID: "a", Source: &Excerpt{File: file, Line: 7}, Locations: []Location{{file, 7}}}
+		var text strings.Builder
+		if err := WriteSARIF(&text, []Search{{File: filepath.Join(test.module, "go.mod"), Module: test.module, Findings: []Finding{f}}}); err != nil {
+			t.Fatal(err)
+		}
+		if got := text.String(); !strings.Contains(got, `"uri": "`+test.want+`"`) || !strings.Contains(got, " "+test.want+":7") || strings.Contains(got, "../") || strings.Contains(got, dir) {
+			t.Errorf("%s from %s: want %s and no path of this machine, got\n%s", test.module, test.from, test.want, got)
+		}
+	}
+}
+
 func TestQuoteShowsNoWrongLine(t *testing.T) {
 	path := sourceFile(t, source)
 	for name, e := range map[string]*Excerpt{

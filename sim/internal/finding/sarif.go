@@ -1,6 +1,7 @@
 package finding
 
 import (
+	"cmp"
 	"encoding/json"
 	"io"
 	"net/url"
@@ -14,7 +15,6 @@ import (
 // result. Baseline entries that are gone are left out: GitHub ignores baselineState, and closes an
 // alert when its result is missing.
 func WriteSARIF(w io.Writer, searches []Search) error {
-	root := RepositoryRoot(".")
 	rules, results := []any{}, []map[string]any{}
 	index := map[string]int{}
 	for _, s := range searches {
@@ -24,9 +24,9 @@ func WriteSARIF(w io.Writer, searches []Search) error {
 			switch {
 			case !seen:
 				index[f.ID] = len(results)
-				rules, results = append(rules, f.rule()), append(results, f.result(root, s.File))
+				rules, results = append(rules, f.rule()), append(results, f.result(&s))
 			case f.Fails() && results[at]["level"] != "error":
-				results[at] = f.result(root, s.File)
+				results[at] = f.result(&s)
 			}
 		}
 	}
@@ -46,7 +46,7 @@ func (f *Finding) rule() any {
 	}
 }
 
-func (f *Finding) result(root, fallback string) map[string]any {
+func (f *Finding) result(s *Search) map[string]any {
 	level, state := "error", "new"
 	if f.Known {
 		level, state = "note", "unchanged"
@@ -55,12 +55,17 @@ func (f *Finding) result(root, fallback string) map[string]any {
 	}
 	portable := *f
 	portable.Number, portable.Replay = 0, f.portableReplay()
+	if f.Source != nil {
+		source := *f.Source
+		source.File, portable.Source = inRepository(source.File, s.Module), &source
+	}
 	message := sarifText(portable.Text())
 	message["markdown"] = portable.Markdown()
 	var locations []any
-	for _, l := range append(slices.Clone(f.Locations), Location{fallback, 1}) {
+	for _, l := range append(slices.Clone(f.Locations), Location{s.File, 1}) {
+		uri := url.URL{Path: inRepository(l.File, s.Module)}
 		locations = append(locations, map[string]any{"physicalLocation": map[string]any{
-			"artifactLocation": map[string]any{"uri": uri(root, l.File)}, "region": map[string]any{"startLine": l.Line},
+			"artifactLocation": map[string]any{"uri": uri.String()}, "region": map[string]any{"startLine": l.Line},
 		}})
 	}
 	return map[string]any{
@@ -77,14 +82,23 @@ func sarifText(text string) map[string]any {
 	return map[string]any{"text": strings.ReplaceAll(text, "](", `\](`)}
 }
 
-// uri returns file relative to root, percent-encoded.
-func uri(root, file string) string {
-	if abs, err := filepath.Abs(file); err == nil {
-		if rel, err := filepath.Rel(root, abs); err == nil {
-			file = rel
+// inRepository returns the path of a file relative to the git repository that contains it. Without one, the
+// path is relative to the working directory if that contains the file, or else to module, which may be "".
+func inRepository(file, module string) string {
+	abs, err := filepath.Abs(file)
+	if err != nil {
+		return filepath.ToSlash(file)
+	}
+	for _, root := range []string{gitRoot(filepath.Dir(abs)), ".", module} {
+		base, err := filepath.Abs(root)
+		if root == "" || err != nil {
+			continue
+		}
+		if rel, err := filepath.Rel(base, abs); err == nil && filepath.IsLocal(rel) {
+			return filepath.ToSlash(rel)
 		}
 	}
-	return (&url.URL{Path: filepath.ToSlash(file)}).String()
+	return filepath.ToSlash(file)
 }
 
 // RepositoryRoot returns the absolute path of the git repository that contains dir, or of dir
@@ -94,12 +108,17 @@ func RepositoryRoot(dir string) string {
 	if err != nil {
 		return dir
 	}
-	for at := start; ; at = filepath.Dir(at) {
+	return cmp.Or(gitRoot(start), start)
+}
+
+// gitRoot returns the git repository that contains an absolute path, or "".
+func gitRoot(dir string) string {
+	for at := dir; ; at = filepath.Dir(at) {
 		if _, err := os.Stat(filepath.Join(at, ".git")); err == nil {
 			return at
 		}
 		if at == filepath.Dir(at) {
-			return start
+			return ""
 		}
 	}
 }
