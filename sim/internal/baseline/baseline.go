@@ -99,7 +99,7 @@ func Update(path string, reports []*search.Report, scope Scope) (Change, error) 
 		return Change{}, fmt.Errorf("%s: %w", path, err)
 	}
 	list, gone, added := yamledit.Field(doc.Root, "causes"), goneEntries(existing, reports), newEntries(existing, reports, scope)
-	migrated, merged := migrate(list, existing, reports)
+	migrated, merged := migrate(list, existing, reports, scope)
 	if len(gone)+len(added)+migrated == 0 && !missing {
 		return Change{}, nil
 	}

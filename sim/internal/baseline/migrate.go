@@ -12,48 +12,64 @@ import (
 
 // migrate replaces the former IDs in a baseline's list of entries with the current ones. It returns how many
 // entries had one, and the indexes of those that it merged into another entry, which the caller removes.
-// An entry that accepts several findings is copied.
-func migrate(list *yaml.Node, entries []search.Known, reports []*search.Report) (migrated int, merged []int) {
-	var known []*search.Finding
-	for _, r := range reports {
-		for i := range r.Findings {
-			if f := &r.Findings[i]; f.Known != nil && len(f.FormerIDs) > 0 {
-				known = append(known, f)
-			}
+// An entry that accepts several findings is copied. With PerScenario, entries of different scenarios stay apart.
+func migrate(list *yaml.Node, entries []search.Known, reports []*search.Report, scope Scope) (migrated int, merged []int) {
+	type key struct{ id, scenario string }
+	keyOf := func(id string, k search.Known) key {
+		if scope == PerScenario {
+			return key{id, k.Scenario}
 		}
+		return key{id: id}
 	}
-	current := map[string]*yaml.Node{} // the entry of each finding
+	current := map[key]*yaml.Node{} // the entry of each finding
 	for i, k := range entries {
-		current[k.ID] = list.Content[i]
+		current[keyOf(k.ID, k)] = list.Content[i]
 	}
 	for i, k := range entries {
 		if isCurrent(k, reports) {
 			continue
 		}
-		old, reused, accepts := list.Content[i], false, false
-		for _, f := range known {
-			// An ID that names only a check stands for other bugs in other scenarios.
-			if !slices.Contains(f.FormerIDs, k.ID) || *f.Known != k && k.Scenario != "" && k.ID == (search.Cause{Check: f.Cause.Check}).ID() {
-				continue
-			}
-			switch accepts = true; {
-			case current[f.ID] != nil:
-				mergeInto(current[f.ID], old)
+		old, reused, ids := list.Content[i], false, currentIDs(k, reports, scope)
+		for _, id := range ids {
+			switch at := keyOf(id, k); {
+			case current[at] != nil:
+				mergeInto(current[at], old)
 			case reused:
-				current[f.ID] = withID(copyOf(old), f.ID)
-				list.Content = append(list.Content, current[f.ID])
+				current[at] = withID(copyOf(old), id)
+				list.Content = append(list.Content, current[at])
 			default:
-				current[f.ID], reused = withID(old, f.ID), true
+				current[at], reused = withID(old, id), true
 			}
 		}
-		if accepts {
+		if len(ids) > 0 {
 			migrated++
 		}
-		if accepts && !reused {
+		if len(ids) > 0 && !reused {
 			merged = append(merged, i)
 		}
 	}
 	return migrated, merged
+}
+
+// currentIDs returns the IDs of the known findings of which an entry has a former ID.
+func currentIDs(k search.Known, reports []*search.Report, scope Scope) (ids []string) {
+	for _, r := range reports {
+		for i := range r.Findings {
+			f := &r.Findings[i]
+			if f.Known == nil || !slices.Contains(f.FormerIDs, k.ID) || slices.Contains(ids, f.ID) {
+				continue
+			}
+			// An ID that names only a check stands for other bugs in other scenarios.
+			elsewhere := k.Scenario != "" && k.ID == (search.Cause{Check: f.Cause.Check}).ID()
+			if scope == PerScenario {
+				elsewhere = !k.Covers(k.ID, r.Scenario)
+			}
+			if *f.Known == k || !elsewhere {
+				ids = append(ids, f.ID)
+			}
+		}
+	}
+	return ids
 }
 
 // isCurrent reports whether an entry has the ID of a finding.

@@ -59,3 +59,35 @@ func TestUpdateReplacesFormerIDs(t *testing.T) {
 		}
 	}
 }
+
+func TestUpdateKeepsTheScenariosOfFormerIDs(t *testing.T) {
+	const header = "apiVersion: vmreplay/v1alpha1\nkind: Baseline\ncauses:\n"
+	const before = header + `  - {id: "0000000a", scenario: a, reason: a create}
+  - {id: "0000000b", scenario: a, reason: an update}
+  - {id: "0000000a", scenario: b, reason: a create}
+  - {id: "0000000a", scenario: c, reason: not searched}
+`
+	const after = header + `  - {id: "00000001", scenario: a, reason: a create; an update}
+  - {id: "00000001", scenario: b, reason: a create}
+  - {id: "0000000a", scenario: c, reason: not searched}
+`
+	path := filepath.Join(t.TempDir(), "baseline.yaml")
+	if err := os.WriteFile(path, []byte(before), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	known, err := Open(path, false)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var reports []*search.Report
+	for _, scenario := range []string{"a", "b"} {
+		r := &search.Report{Scenario: scenario, Findings: []search.Finding{{ID: "00000001", FormerIDs: []string{"0000000a", "0000000b"}}}}
+		r.Compare(known)
+		reports = append(reports, r)
+	}
+	change, err := Update(path, reports, PerScenario)
+	text, _ := os.ReadFile(path)
+	if diff := cmp.Diff(after, string(text)); diff != "" || err != nil || change != (Change{Migrated: 3}) {
+		t.Errorf("got %+v and the error %v (-want +got):\n%s", change, err, diff)
+	}
+}
