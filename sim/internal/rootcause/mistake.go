@@ -34,6 +34,7 @@ const (
 	classAbandons     = "abandons"
 	classWrites       = "writes"
 	classRepeats      = "repeats"
+	classRepeatsNoOp  = "repeats-no-op"
 	classDenied       = "denied"
 	classSharedWriter = "shared-writer"
 	classUsurps       = "usurps"

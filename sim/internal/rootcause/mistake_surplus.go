@@ -147,7 +147,7 @@ func (q *inquiry) loop() Diagnosis {
 	}
 	m := Mistake{classRepeats, q.reconciler(q.stack(s)).name(), r.name}
 	if order(r) == 2 {
-		m.What += " in vain"
+		m.Class = classRepeatsNoOp
 	}
 	return Diagnosis{Mistake: m, Mark: q.markRequest(s, Repeats), Rank: healing.Wasteful}
 }
