@@ -63,7 +63,7 @@ func (s *Search) narrow(schedule fault.Schedule, o *Outcome) (fault.Schedule, *O
 		return schedule, o
 	}
 	few := fewest(schedule, memoize(func(t fault.Schedule) bool {
-		if s.stopped() {
+		if !s.mayFail(t) {
 			return false
 		}
 		less := s.player.PlayOne(t)
@@ -73,4 +73,9 @@ func (s *Search) narrow(schedule fault.Schedule, o *Outcome) (fault.Schedule, *O
 		return less.Red
 	}))
 	return few, o
+}
+
+// mayFail reports whether shrinking should run a schedule. The result of the empty one is known.
+func (s *Search) mayFail(t fault.Schedule) bool {
+	return !s.stopped() && (len(t) > 0 || s.player.reference.outcome.Red)
 }

@@ -59,7 +59,7 @@ func (s *Search) addFinding(f *failure) {
 		return
 	}
 	small := Shrink(f.schedule, func(t fault.Schedule) bool {
-		if s.stopped() {
+		if !s.mayFail(t) {
 			return false
 		}
 		r := s.player.run(t)

@@ -113,6 +113,11 @@ func (c *collector) repeats(r *search.Report, cause search.Cause) bool {
 	return true
 }
 
+// hasFinding reports whether id is the current ID of a finding.
+func (c *collector) hasFinding(id string) bool {
+	return slices.ContainsFunc(c.groups, func(g *group) bool { return g.finding.ID == id })
+}
+
 func (c *collector) withID(id string) *group {
 	for _, g := range c.groups {
 		if slices.ContainsFunc(g.members, func(m member) bool { return m.id == id }) {
