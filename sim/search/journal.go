@@ -123,6 +123,11 @@ func (j *Journal) Runner(r Runner) Runner {
 	return all
 }
 
+// Identify returns a text that identifies the run of a schedule among all runs of the player's scenario, in any process.
+func (p *Player) Identify(s fault.Schedule) string {
+	return fmt.Sprintf("%s %d %s %x\n%s", p.Variant, p.Seed, p.Bound, p.reference.outcome.Hash, identify(s))
+}
+
 // Close closes the journal. If the search is complete, it removes the file, and its directory if
 // that is then empty. Otherwise it returns an error if some outcomes could not be written.
 func (j *Journal) Close(complete bool) error {

@@ -31,6 +31,7 @@ func Merge(reports []*Report) ([]*Report, error) {
 			return nil, fmt.Errorf("%s, variant %s: expected the reports of %d shards, found only shards %s", r.Path, r.Variant, r.Of, joinInts(r.Shards))
 		}
 		slices.SortFunc(r.Findings, func(a, b Finding) int { return cmp.Compare(a.First, b.First) })
+		r.groupFindings()
 	}
 	return out, nil
 }
@@ -85,7 +86,7 @@ func (r *Report) joinPlan(o *Report) error {
 // mergeFinding adds a finding. For a cause that several shards found, it keeps the one with the
 // lowest schedule number.
 func (r *Report) mergeFinding(f Finding) {
-	i := slices.IndexFunc(r.Findings, func(o Finding) bool { return o.ID == f.ID })
+	i := slices.IndexFunc(r.Findings, func(o Finding) bool { return sameCause(&o, &f) })
 	if i < 0 {
 		r.Findings = append(r.Findings, f)
 		return

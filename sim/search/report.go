@@ -37,6 +37,8 @@ type Report struct {
 	Schedules Counts `json:"schedules"`
 	Pairs     Pruned `json:"pairs"`
 	PCT       PCT    `json:"pct"`
+	// Skipped counts the single faults that the search left out as redundant.
+	Skipped Skipped `json:"skipped,omitzero"`
 	// Unapplied is the number of runs in which a fault had no effect. NeverApplied lists the single
 	// faults that had none.
 	Unapplied    int      `json:"unapplied"`
@@ -79,6 +81,16 @@ type Pruned struct {
 	Independent int `json:"independent"`
 	Exclusive   int `json:"exclusive"`
 	Kept        int `json:"kept"`
+}
+
+// Skipped counts the single faults that a search did not try because they are redundant, by reason.
+type Skipped struct {
+	// Of is the number of all single faults.
+	Of        int `json:"of"`
+	Shared    int `json:"shared"`    // in a prefix that is searched in another scenario
+	Unread    int `json:"unread"`    // delays of an event during which the process does nothing
+	NoOp      int `json:"noOp"`      // on a write that changes nothing
+	SameState int `json:"sameState"` // like an earlier fault, from the same state
 }
 
 // Coverage describes what a search exercised.

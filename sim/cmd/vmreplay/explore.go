@@ -4,8 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"strconv"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -77,16 +75,6 @@ func (a *app) exploreCommand() *cobra.Command {
 	completeVariants(c)
 	takesScenarios(c, false)
 	return c
-}
-
-func parseShard(s string) (i, n int, err error) {
-	part, all, _ := strings.Cut(s, "/")
-	i, err1 := strconv.Atoi(part)
-	n, err2 := strconv.Atoi(all)
-	if err1 != nil || err2 != nil || n < 1 || i < 1 || i > n {
-		return 0, 0, fmt.Errorf("--shard: expected i/n with i from 1 to n, found %q", s)
-	}
-	return i, n, nil
 }
 
 func (a *app) explore(c *cobra.Command, s *explore.Session, paths []string, format string) error {

@@ -1,55 +1,110 @@
 package main
 
 import (
+	"context"
 	"fmt"
 	"os"
+	"path/filepath"
+	"runtime"
+	"slices"
 
 	"github.com/spf13/cobra"
 
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/shard"
+	"github.com/vmreplay/vmreplay/sim/internal/try"
 	"github.com/vmreplay/vmreplay/sim/search"
 )
 
+const mergeHelp = `merge reports the findings of a sharded search. It needs every shard of the same search.
+
+For "vmreplay try --shard i/n --out DIR", pass the folders. merge repeats the search with the
+results that the shards have recorded, shrinks the failures, and ends as one try would have.
+It needs the operator's checkout or bundle, and takes the flags of try that concern the result.
+
+For "vmreplay explore --shard i/n --format json", pass the reports. Only --format and
+--verbose apply. See docs/sharding.md.
+
+` + searchExitCodes + coverageExitCodes
+
 func (a *app) mergeCommand() *cobra.Command {
+	o := a.tryOptions()
 	var format string
 	c := &cobra.Command{
-		Use:   "merge REPORT...",
-		Short: "merge the reports of a sharded search",
-		Long: `merge reads reports of "vmreplay explore --shard i/n --format json" and prints one
-report. It needs every shard of the same search.
-
-Exit codes: 0 no new finding, 1 a new finding, 2 bad input, 3 a run hung or was
-nondeterministic.`,
-		Example: `  vmreplay merge shard-*.json`,
-		Args:    cobra.MinimumNArgs(1),
-		RunE: func(_ *cobra.Command, files []string) error {
-			write, err := a.searchWriter(format)
-			if err != nil {
-				return err
+		Use:   "merge DIR... | REPORT...",
+		Short: "report the findings of a sharded search",
+		Long:  mergeHelp,
+		Example: `  vmreplay merge shards --baseline vmreplay/baseline.yaml --out found
+  vmreplay merge shards --operator operator.bundle
+  vmreplay merge shard-*.json`,
+		Args: cobra.MinimumNArgs(1),
+		RunE: func(c *cobra.Command, paths []string) error {
+			if slices.ContainsFunc(paths, holdsJournals) {
+				return a.mergeJournals(c, o, paths, format)
 			}
-			var all []*search.Report
-			for _, file := range files {
-				reports, err := readReports(file)
-				if err != nil {
-					return err
+			for _, name := range append([]string{"operator", "out", "jobs"}, resultFlags...) {
+				if c.Flags().Changed(name) {
+					return fmt.Errorf("--%s: expected the folders of vmreplay try --shard with this flag, found %s", name, paths[0])
 				}
-				all = append(all, reports...)
 			}
-			merged, err := search.Merge(all)
-			if err != nil {
-				return err
-			}
-			result := &explore.Result{Reports: merged, Summary: search.Summarize(merged)}
-			result.Summary.SuggestReplay(false)
-			if err := write(a.out, result); err != nil {
-				return err
-			}
-			return exitFor(explore.VerdictOf(merged))
+			return a.mergeReports(paths, format)
 		},
 	}
+	f := c.Flags()
+	f.StringVar(&o.Dir, "operator", "", "the checkout or bundle that the shards have searched (default: the working directory)")
+	f.IntVar(&o.Search.Jobs, "jobs", runtime.NumCPU(), jobsUsage)
+	f.StringVar(&o.Search.Out, "out", "", outUsage)
+	baselineFlags(c, o.Search)
+	tryResultFlags(c, o)
 	searchFormatFlag(c, &format)
-	c.Flags().BoolVarP(&a.verbose, "verbose", "v", false, verboseSearch)
+	a.reportFlag(c)
+	a.verbosityFlags(f, "do not print progress or the names of written files", verboseSearch)
 	return c
+}
+
+// holdsJournals reports whether an argument of merge comes from try.
+func holdsJournals(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && info.IsDir() || filepath.Ext(path) == shard.Extension
+}
+
+func (a *app) mergeJournals(c *cobra.Command, o *try.Options, paths []string, format string) error {
+	files, err := shard.Find(paths)
+	if err != nil {
+		return err
+	}
+	shards, err := shard.OpenSet(files)
+	if err != nil {
+		return err
+	}
+	defer shards.Close()
+	o.AdoptSettings(&shards.Settings)
+	return a.searchOperator(c, o, format, func(ctx context.Context, o *try.Options) (*explore.Result, error) { return try.Merge(ctx, o, shards) })
+}
+
+func (a *app) mergeReports(files []string, format string) error {
+	write, err := a.searchWriter(format)
+	if err != nil {
+		return err
+	}
+	var all []*search.Report
+	for _, file := range files {
+		reports, err := readReports(file)
+		if err != nil {
+			return err
+		}
+		all = append(all, reports...)
+	}
+	merged, err := search.Merge(all)
+	if err != nil {
+		return err
+	}
+	result := &explore.Result{Reports: merged, Summary: search.Summarize(merged)}
+	result.Summary.SuggestReplay(false)
+	if err := write(a.out, result); err != nil {
+		return err
+	}
+	return exitFor(explore.VerdictOf(merged))
 }
 
 func readReports(file string) ([]*search.Report, error) {

@@ -21,18 +21,27 @@ nondeterministic, or a signal stopped the search before it found anything.`
 
 const verboseSearch = "also print call stacks, the analysis, the other ways to each bug, and statistics"
 
+const (
+	jobsUsage = "the number of worker processes, at most four per core; it does not change the findings"
+	outUsage  = "keep each finding in this folder instead of the cache, as a scenario that fails until the bug is fixed"
+)
+
 // searchFlags adds the flags that try and explore share.
 func (a *app) searchFlags(c *cobra.Command, s *explore.Session, budget int, format *string) {
 	f := c.Flags()
 	f.IntVar(&s.Options.Budget, "budget", budget, "the number of schedules to run for each scenario")
 	f.DurationVar(&s.For, "for", 0, "stop searching each scenario after this time; without --budget, search until then")
-	f.IntVar(&s.Jobs, "jobs", runtime.NumCPU(), "the number of worker processes, at most four per core; it does not change the findings")
-	f.StringVar(&s.Out, "out", "", "keep each finding in this folder instead of the cache, as a scenario that fails until the bug is fixed")
-	f.StringVar(&s.Baseline, "baseline", "", "a file of known findings; only other findings fail the search")
-	f.BoolVar(&s.UpdateBaseline, "update-baseline", false, "add new findings to the baseline, remove those that are gone, and exit with 0")
+	f.IntVar(&s.Jobs, "jobs", runtime.NumCPU(), jobsUsage)
+	f.StringVar(&s.Out, "out", "", outUsage)
+	baselineFlags(c, s)
 	f.BoolVar(&s.Resume, "resume", false, "continue an interrupted search; needs --out and the same flags")
 	searchFormatFlag(c, format)
 	a.reportFlag(c)
+}
+
+func baselineFlags(c *cobra.Command, s *explore.Session) {
+	c.Flags().StringVar(&s.Baseline, "baseline", "", "a file of known findings; only other findings fail the search")
+	c.Flags().BoolVar(&s.UpdateBaseline, "update-baseline", false, "add new findings to the baseline, remove those that are gone, and exit with 0")
 }
 
 func searchFormatFlag(c *cobra.Command, format *string) {

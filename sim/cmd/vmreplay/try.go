@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"fmt"
 	"io"
 	"strings"
@@ -21,7 +22,7 @@ request that its roles deny.
 
 After vmreplay init, it also replays the saved findings and searches your own scenarios.
 Only --write changes the repository. Arguments after "--" are passed to the operator.
-See docs/try.md.
+See docs/try.md, and docs/sharding.md for --shard and bundles.
 
 ` + searchExitCodes + coverageExitCodes
 
@@ -29,9 +30,9 @@ const historiesUsage = "the number of runs without faults for each kind (default
 
 func (a *app) tryCommand() *cobra.Command {
 	o := a.tryOptions()
-	var format string
+	var format, shard string
 	c := &cobra.Command{
-		Use:   "try [DIR] [-- ARGS]",
+		Use:   "try [DIR | BUNDLE] [-- ARGS]",
 		Short: "find bugs in an operator's repository, without any configuration",
 		Long:  tryHelp,
 		Example: `  vmreplay try
@@ -39,10 +40,14 @@ func (a *app) tryCommand() *cobra.Command {
   vmreplay try --kind ScheduledBackup -- --provider=fake
   vmreplay try --baseline vmreplay/baseline.yaml --format summary`,
 	}
-	takesOperator(c, o, &o.Dir, func() error { return a.try(c, o, format) })
-	c.Flags().StringVar(&o.Keep, "keep", "", "save the generated scenarios and the findings in this folder; files that you edited are kept")
-	coverageFlags(c.Flags(), o)
-	c.Flags().StringVar(&o.Upgrade.From, "upgrade-from", "", "the git `revision` to test an upgrade from, or "+try.NoUpgrade+" (default: the last release tag)")
+	takesOperator(c, o, &o.Dir, func() error {
+		if c.Flags().Changed("shard") {
+			return a.tryShard(c, o, shard)
+		}
+		return a.searchOperator(c, o, format, try.Run)
+	})
+	c.Flags().StringVar(&shard, "shard", "", shardUsage)
+	tryResultFlags(c, o)
 	c.Flags().BoolVar(&o.UnusedPermissions, "unused-permissions", false, "list the permissions of the installation's roles that no run without faults used")
 	a.searchFlags(c, o.Search, try.DefaultBudget, &format)
 	c.Flags().IntVar(&o.Search.Histories, "histories", 0, historiesUsage)
@@ -50,6 +55,17 @@ func (a *app) tryCommand() *cobra.Command {
 	c.Flags().Lookup("for").Usage = "stop after this time, not counting the build; without --budget, search until then"
 	a.verbosityFlags(c.Flags(), "do not print progress or the names of written files", verboseSearch)
 	return c
+}
+
+// tryResultFlags adds the flags that try and merge share, and explore lacks.
+func tryResultFlags(c *cobra.Command, o *try.Options) {
+	c.Flags().StringVar(&o.Keep, "keep", "", "save the generated scenarios and the findings in this folder; files that you edited are kept")
+	coverageFlags(c.Flags(), o)
+	upgradeFromFlag(c, o)
+}
+
+func upgradeFromFlag(c *cobra.Command, o *try.Options) {
+	c.Flags().StringVar(&o.Upgrade.From, "upgrade-from", "", "the git `revision` to test an upgrade from, or "+try.NoUpgrade+" (default: the last release tag)")
 }
 
 func (a *app) tryOptions() *try.Options {
@@ -93,7 +109,7 @@ func (a *app) prepareTry(c *cobra.Command, o *try.Options, format string) (write
 	if err := a.prepareSearch(c, o.Search); err != nil {
 		return nil, nil, err
 	}
-	if !c.Flags().Changed("histories") {
+	if f := c.Flags().Lookup("histories"); f != nil && !f.Changed { // merge takes the number from the shards
 		o.Search.Histories = try.HistoriesByBudget
 	}
 	if log = a.err; format == "table" { // findings are printed as they are found, and the summary follows them
@@ -103,14 +119,20 @@ func (a *app) prepareTry(c *cobra.Command, o *try.Options, format string) (write
 	return write, log, nil
 }
 
-func (a *app) try(c *cobra.Command, o *try.Options, format string) error {
+// searchOperator searches a checkout or a bundle with run, and prints the result.
+func (a *app) searchOperator(c *cobra.Command, o *try.Options, format string, run func(context.Context, *try.Options) (*explore.Result, error)) error {
+	release, err := o.OpenBundle()
+	if err != nil {
+		return err
+	}
+	defer release()
 	write, log, err := a.prepareTry(c, o, format)
 	if err != nil {
 		return err
 	}
 	ctx, stop := untilSignal()
 	defer stop()
-	result, err := try.Run(ctx, o)
+	result, err := run(ctx, o)
 	if err != nil {
 		return a.searchError(err)
 	}

@@ -2,30 +2,58 @@ package discover
 
 import (
 	"context"
+	"errors"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/bundle"
 	"github.com/vmreplay/vmreplay/sim/internal/revision"
 )
 
 // lastRelease returns the newest version tag before the checked-out commit. It returns "" without
 // git, without tags, and in a shallow clone.
-func lastRelease(dir string) string {
-	tag, _ := git(dir, "describe", "--tags", "--abbrev=0", "--match=*[0-9].[0-9]*", "HEAD^")
+func (o *Operator) lastRelease() string {
+	tag, _ := o.git("describe", "--tags", "--abbrev=0", "--match=*[0-9].[0-9]*", "HEAD^")
 	return strings.TrimSpace(string(tag))
 }
 
 // fileAt returns the text of a file in a release, or nothing if the release lacks it.
-func fileAt(dir, release, path string) []byte {
-	text, _ := git(dir, "cat-file", "blob", "refs/tags/"+release+":./"+path)
+func (o *Operator) fileAt(release, path string) []byte {
+	text, _ := o.git("cat-file", "blob", "refs/tags/"+release+":./"+path)
 	return normalizeText(text)
 }
 
 // hadWebhooks reports whether a release has a mutating webhook configuration.
-func hadWebhooks(dir, release string) bool {
-	_, err := git(dir, "grep", "--quiet", "--fixed-strings", "MutatingWebhookConfiguration", "refs/tags/"+release, "--", "*.yaml", "*.yml")
+func (o *Operator) hadWebhooks(release string) bool {
+	_, err := o.git("grep", "--quiet", "--fixed-strings", "MutatingWebhookConfiguration", "refs/tags/"+release, "--", "*.yaml", "*.yml")
 	return err == nil
 }
 
+// git runs git in the operator's folder, and remembers its answer. In a bundle, it returns the remembered one.
+func (o *Operator) git(args ...string) ([]byte, error) {
+	question := strings.Join(args, " ")
+	if b := bundle.Containing(o.Dir); b != nil && b.Operator == o.Dir {
+		if answer, ok := b.Git[question]; ok {
+			return answer, nil
+		}
+	}
+	answer, err := git(o.Dir, args...)
+	if err == nil {
+		o.GitAnswers()[question] = answer
+	}
+	return answer, err
+}
+
+// GitAnswers returns the output of the git commands that succeeded, by their arguments.
+func (o *Operator) GitAnswers() map[string][]byte {
+	if o.repo.gitAnswers == nil {
+		o.repo.gitAnswers = map[string][]byte{}
+	}
+	return o.repo.gitAnswers
+}
+
 func git(dir string, args ...string) ([]byte, error) {
+	if bundle.Containing(dir) != nil { // git would find a repository that contains the cache
+		return nil, errors.New("a bundle has no git history")
+	}
 	return revision.Command(context.Background(), dir, args...).Output()
 }

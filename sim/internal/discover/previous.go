@@ -26,14 +26,14 @@ type PreviousSpec struct {
 
 // findPreviousSpecs sets Previous for each sample whose spec was different in the previous release.
 func (o *Operator) findPreviousSpecs() {
-	release := lastRelease(o.Dir)
+	release := o.lastRelease()
 	if release == "" {
 		return
 	}
 	for i := range o.Samples {
 		s := &o.Samples[i]
 		kind := o.CRDs[slices.IndexFunc(o.CRDs, func(k Object) bool { return definesKindOf(k, s.Object) })]
-		old := s.inRelease(o.Dir, release, kind)
+		old := s.inRelease(o, release, kind)
 		if old == nil {
 			continue
 		}
@@ -41,18 +41,18 @@ func (o *Operator) findPreviousSpecs() {
 			o.Missing = append(o.Missing, fmt.Sprintf("backward compatibility: the current CRD rejects the sample %s of release %s, or drops some of its fields: %v", s.GetKind(), release, err))
 		}
 		if s.Previous = s.previousSpec(*old, kind); s.Previous != nil {
-			s.Previous.Release, s.Previous.HadWebhooks = release, hadWebhooks(o.Dir, release)
+			s.Previous.Release, s.Previous.HadWebhooks = release, o.hadWebhooks(release)
 		}
 	}
 }
 
 // inRelease returns the sample as a release had it, or nil if it was the same or absent.
-func (s *Sample) inRelease(dir, release string, kind Object) (old *Object) {
+func (s *Sample) inRelease(o *Operator, release string, kind Object) (old *Object) {
 	path, _, _ := strings.Cut(s.From, ":") // drop the ":line" suffix of a Markdown code block
 	if path == "" {
 		return nil // a synthesized sample has no file, and so no earlier version
 	}
-	text := fileAt(dir, release, path)
+	text := o.fileAt(release, path)
 	read := concreteObjects
 	if path != s.From {
 		read = markdownObjects

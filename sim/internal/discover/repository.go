@@ -31,6 +31,8 @@ type repository struct {
 	hasGatesFlag bool     // some Go file mentions the flag --feature-gates
 
 	rbacGroups map[string]bool // the API groups that the repository's roles grant access to
+
+	gitAnswers map[string][]byte // see Operator.GitAnswers
 }
 
 // generatedHeader matches the first line of the files that vmreplay itself writes into a repository.

@@ -64,6 +64,11 @@ type Session struct {
 	Meter func(scenario string, limit time.Duration) (show func(search.Progress), done func())
 	// Save, if set, is called for each finding instead of saving it in Out.
 	Save func(*search.Search, *Start, *search.Finding) error
+	// Divide, if set, is called before each search, and may change its options. If it returns false, the
+	// search is left to another shard.
+	Divide func(*Start, *search.Options) bool
+	// Recall, if set, wraps the runner of each search.
+	Recall func(*search.Player, search.Runner) search.Runner
 
 	prepared   time.Time // when Prepare ran, which is before any build
 	journals   []journal
@@ -174,8 +179,12 @@ func (s *Session) searchStart(ctx context.Context, start *Start, result *Result)
 }
 
 // Search searches one scenario and saves its findings. If only saving fails, it returns both a
-// report and an error.
+// report and an error. If Divide declines the search, it returns neither.
 func (s *Session) Search(ctx context.Context, start *Start) (*search.Report, error) {
+	o := s.Options
+	if s.Divide != nil && !s.Divide(start, &o) {
+		return nil, nil
+	}
 	player, err := search.NewPlayer(s.T, search.Setting{Story: start.Scenario, Variant: start.Variant, Seed: s.seed(start), Bound: s.Bound, Tree: start.Tree})
 	if err != nil {
 		return nil, err
@@ -185,6 +194,9 @@ func (s *Session) Search(ctx context.Context, start *Start) (*search.Report, err
 		return nil, err
 	}
 	defer stop()
+	if s.Recall != nil {
+		runner = s.Recall(player, runner)
+	}
 	if s.Out != "" {
 		journal, err := s.openJournal(player)
 		if err != nil {
@@ -197,7 +209,6 @@ func (s *Session) Search(ctx context.Context, start *Start) (*search.Report, err
 		defer cancel()
 		ctx = limited
 	}
-	o := s.Options
 	o.Fixtures = fixtures.FS
 	if s.Meter != nil {
 		var done func()

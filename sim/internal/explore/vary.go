@@ -197,7 +197,7 @@ func (v *variation) search(name string, text []byte, o search.Options, describe 
 	}
 	v.Options.Known = func(c *search.Cause) bool {
 		return slices.ContainsFunc(v.searched, func(s searched) bool {
-			return o.Budget > 1 && slices.ContainsFunc(s.report.Findings, func(f search.Finding) bool { return f.ID == c.ID() })
+			return o.Budget > 1 && slices.ContainsFunc(s.report.Findings, func(f search.Finding) bool { return f.ID == c.ID() || slices.Contains(f.FormerIDs, c.ID()) })
 		})
 	}
 	v.Save = func(running *search.Search, start *Start, f *search.Finding) error {
@@ -247,7 +247,7 @@ func (v *variation) acceptAcrossHistories(r *search.Report) {
 	for i := range r.Findings {
 		f := &r.Findings[i]
 		for _, k := range v.Options.Baseline {
-			if f.Known == nil && r.Scenario != own && k.ID == f.ID && strings.HasPrefix(k.Scenario+"-", own+"-") {
+			if f.Known == nil && r.Scenario != own && (k.ID == f.ID || slices.Contains(f.FormerIDs, k.ID)) && strings.HasPrefix(k.Scenario+"-", own+"-") {
 				f.Known, f.KnownUnder = &k, ""
 			}
 		}

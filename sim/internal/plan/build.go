@@ -63,23 +63,36 @@ func (t *Trees) joinCompanions(subject *tree.Subject, scenarios []*sim.Story) er
 }
 
 func (t *Trees) join(subject *tree.Subject, name, set string, handlers []tree.Handler) error {
-	other := t // without a name, it is another patch set of the same tree
+	opened, err := t.openOther(name, handlers)
+	if err != nil {
+		return err
+	}
+	return subject.Join(opened, name, set)
+}
+
+// OpenAlone opens the selected tree or one of its companions, as the scenarios would run it. It builds nothing.
+func (t *Trees) OpenAlone(name string, scenarios []*sim.Story) (*tree.Subject, error) {
+	if name == t.Dir {
+		name = ""
+	}
+	return t.openOther(name, handlersOf(scenarios))
+}
+
+// openOther opens a tree of the project. Without a name, it opens the selected tree once more.
+func (t *Trees) openOther(name string, handlers []tree.Handler) (*tree.Subject, error) {
+	other := t
 	if name != "" {
 		if err := t.checkName(name); err != nil {
-			return err
+			return nil, err
 		}
 		other = &Trees{Dir: name, File: t.File, Isolate: t.Isolate, PlainGo: t.PlainGo, Progress: t.Progress, Debug: t.Debug}
 	}
 	c, err := other.Config()
 	if err != nil {
-		return err
+		return nil, err
 	}
 	c.Tree.Handlers = handlers
-	opened, err := tree.Open(c.Config)
-	if err != nil {
-		return err
-	}
-	return subject.Join(opened, name, set)
+	return tree.Open(c.Config)
 }
 
 // build compiles the patch sets and returns the cases of the scenarios under them.

@@ -16,10 +16,17 @@ type Copy struct {
 
 	root           string // of the working tree
 	removed, added Lines
+	lasting        bool // the folder is not temporary: see Exported
 }
+
+// Exported returns a repository without git, of which one revision has been copied to dir. Its only use is Copy.
+func Exported(root, dir string) *Repository { return &Repository{Root: root, exported: dir} }
 
 // Copy copies a revision into a temporary folder. The caller must remove it.
 func (r *Repository) Copy(ctx context.Context, rev Revision) (*Copy, error) {
+	if r.exported != "" {
+		return &Copy{Revision: rev, Dir: r.exported, root: r.Root, lasting: true}, nil
+	}
 	temp, err := os.MkdirTemp("", "vmreplay-base")
 	if err != nil {
 		return nil, err
@@ -34,7 +41,11 @@ func (r *Repository) Copy(ctx context.Context, rev Revision) (*Copy, error) {
 }
 
 // Remove deletes the copy.
-func (c *Copy) Remove() { _ = os.RemoveAll(filepath.Dir(c.Dir)) } // a leftover temporary folder changes no result
+func (c *Copy) Remove() {
+	if !c.lasting {
+		_ = os.RemoveAll(filepath.Dir(c.Dir)) // a leftover temporary folder changes no result
+	}
+}
 
 // Path returns the place in the copy of an absolute path in the working tree, or "" if it is outside.
 func (c *Copy) Path(path string) string {

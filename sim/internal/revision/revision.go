@@ -14,6 +14,8 @@ import (
 type Repository struct {
 	// Root is the top folder of the working tree.
 	Root string
+
+	exported string // see Exported
 }
 
 // A Revision is a commit, and the name by which the user knows it.

@@ -2,6 +2,7 @@ package try
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -29,6 +30,13 @@ type base struct {
 
 // openBase discovers the operator in a copy of a revision.
 func (s *session) openBase(repository *revision.Repository, rev revision.Revision) (*base, error) {
+	return s.openBaseWith(repository, rev, openBest)
+}
+
+// An opener is open or openBest.
+type opener func(ctx context.Context, o *Options, initFolder string) (*session, error)
+
+func (s *session) openBaseWith(repository *revision.Repository, rev revision.Revision, open opener) (*base, error) {
 	files, err := repository.Copy(s.ctx, rev)
 	if err != nil {
 		return nil, err
@@ -37,14 +45,14 @@ func (s *session) openBase(repository *revision.Repository, rev revision.Revisio
 		s.notifyf(Missing, "the submodules %s in %s: git submodule update --init fetches them", strings.Join(files.Missing, ", "), rev)
 	}
 	b := &base{copy: files, found: map[string][]byte{}}
-	if b.session, err = s.openCopy(b); err != nil {
+	if b.session, err = s.openCopy(b, open); err != nil {
 		files.Remove()
 		return nil, b.explain(err)
 	}
 	return b, nil
 }
 
-func (s *session) openCopy(b *base) (*session, error) {
+func (s *session) openCopy(b *base, open opener) (*session, error) {
 	dir := b.copy.Path(s.operator.Dir)
 	s.shareProject(b.copy)
 	searcher := *s.Search
@@ -56,7 +64,7 @@ func (s *session) openCopy(b *base) (*session, error) {
 	if main := s.operator.Programs[0].Dir; o.Choice.Main != "" || discover.IsProgram(filepath.Join(dir, main)) {
 		o.Choice.Main = main
 	}
-	return openBest(s.ctx, o, "")
+	return open(s.ctx, o, "")
 }
 
 // shareProject gives a copy the session's vmreplay.yaml if it has none, so that both revisions get the same settings.

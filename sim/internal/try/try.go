@@ -53,6 +53,8 @@ type Options struct {
 	// intercept, if set, is called with each new finding and its scenario, which is nil if it cannot be rendered. If
 	// it returns true, the finding is neither saved nor announced.
 	intercept func(f *search.Finding, scenario []byte) bool
+	// shards is nil unless the search is sharded.
+	shards *shardState
 }
 
 // A session is the state of one invocation.
@@ -105,7 +107,7 @@ func Run(ctx context.Context, o *Options) (*explore.Result, error) {
 		return nil, err
 	}
 	defer s.close()
-	if err := s.checkStubsFile(); err != nil {
+	if err := errors.Join(s.checkStubsFile(), s.useShards()); err != nil {
 		return nil, err
 	}
 	repository, release, err := s.upgradeSource()
@@ -125,6 +127,7 @@ func Run(ctx context.Context, o *Options) (*explore.Result, error) {
 	result := s.result()
 	s.addCoverage(result)
 	result.Unsaved = errors.Join(result.Unsaved, s.searcher.Close(ctx.Err() == nil || o.Search.Out == ""))
+	s.reportMemory("the shards")
 	s.reportHistories()
 	s.reportUnused()
 	s.summarize(result)

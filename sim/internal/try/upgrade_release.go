@@ -3,6 +3,7 @@ package try
 import (
 	"fmt"
 
+	"github.com/vmreplay/vmreplay/sim/internal/bundle"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/revision"
 )
@@ -27,6 +28,9 @@ func (s *session) upgradeSource() (*revision.Repository, revision.Revision, erro
 	from := s.Upgrade.From
 	if from == NoUpgrade {
 		return nil, revision.Revision{}, nil
+	}
+	if b := bundle.Containing(s.operator.Dir); b != nil {
+		return s.bundledRelease(b)
 	}
 	repository, err := revision.Open(s.ctx, s.operator.Dir)
 	if from == "" {

@@ -1,0 +1,42 @@
+package main
+
+import (
+	"os"
+
+	"github.com/spf13/cobra"
+
+	"github.com/vmreplay/vmreplay/sim/internal/try"
+)
+
+const bundleHelp = `bundle builds the operator and writes it to one file, with its companions, its last release
+and the files of its repository that git does not ignore. "vmreplay try FILE" searches that
+file on a machine that has the same version of vmreplay, and neither Go, git nor a checkout.
+
+GOOS and GOARCH select the platform. CGO_ENABLED is 0 unless it is set, so that the programs
+run in an image without a C library. See docs/sharding.md.`
+
+func (a *app) bundleCommand() *cobra.Command {
+	o := a.tryOptions()
+	var file string
+	c := &cobra.Command{
+		Use:   "bundle [DIR] [-- ARGS]",
+		Short: "pack a built operator, for machines without Go",
+		Long:  bundleHelp,
+		Example: `  vmreplay bundle
+  GOOS=linux GOARCH=arm64 vmreplay bundle ~/widget-operator --out widgets.bundle`,
+	}
+	takesOperator(c, o, &o.Dir, func() error {
+		if os.Getenv("CGO_ENABLED") == "" {
+			if err := os.Setenv("CGO_ENABLED", "0"); err != nil {
+				return err
+			}
+		}
+		a.logTo(a.out, o)
+		ctx, stop := untilSignal()
+		defer stop()
+		return try.Bundle(ctx, o, file)
+	})
+	c.Flags().StringVar(&file, "out", "operator.bundle", "the `file` to write")
+	upgradeFromFlag(c, o)
+	return c
+}

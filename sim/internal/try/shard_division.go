@@ -1,0 +1,43 @@
+package try
+
+import (
+	"github.com/vmreplay/vmreplay/sim/internal/explore"
+	"github.com/vmreplay/vmreplay/sim/search"
+)
+
+// A division deals the searches for faults to the shards. It deals whole scenarios, because every shard that
+// takes part in a search has to run its single faults. Shards share a scenario only if they outnumber the scenarios.
+type division struct {
+	// index counts from 1 to count.
+	index, count int
+	// turns numbers the scenarios from 0, in the order in which they are first searched.
+	turns map[string]int
+}
+
+// divide implements explore.Session.Divide.
+func (d *division) divide(start *explore.Start, o *search.Options) bool {
+	// The merge shrinks the failures.
+	o.Known = func(*search.Cause) bool { return true }
+	if len(start.Scenario.Replicas()) > 0 && o.Budget <= quickBudget { // it gets no larger search, and so needs no turn
+		return d.index == d.count
+	}
+	o.Shard, o.Shards = d.part(start.Scenario.Metadata.Name, o.Budget)
+	return o.Shard > 0
+}
+
+// part returns which of how many parts of a search the shard runs, or zeros.
+func (d *division) part(scenario string, budget int) (part, of int) {
+	turn, known := d.turns[scenario]
+	if !known {
+		turn = len(d.turns)
+		d.turns[scenario] = turn
+	}
+	groups := d.count
+	if known && budget > quickBudget { // all generated scenarios have had their quick search
+		groups = min(d.count, len(d.turns))
+	}
+	if group := turn % groups; (d.index-1)%groups == group {
+		return (d.index-1)/groups + 1, (d.count - group + groups - 1) / groups
+	}
+	return 0, 0
+}
