@@ -1,0 +1,212 @@
+package bugreport
+
+import (
+	"cmp"
+	"encoding/base64"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"net/url"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// A value shorter than minSecret is replaced only where its position marks it as secret. One shorter than
+// minSubstring is replaced only as a whole word.
+const (
+	minSecret    = 4
+	minSubstring = 8
+)
+
+// A form is one spelling of a secret value.
+type form struct{ secret, dummy string }
+
+var base64Word = regexp.MustCompile(`[A-Za-z0-9+/]{8,}={0,2}`)
+
+func encodeBase64(s string) string { return base64.StdEncoding.EncodeToString([]byte(s)) }
+
+// spellings returns the forms of all secret values, longest first.
+func (r *redactor) spellings() []form {
+	if r.forms != nil {
+		return r.forms
+	}
+	for secret, dummy := range r.dummies {
+		if len(secret) < minSecret {
+			continue
+		}
+		quoted := strconv.Quote(secret)
+		marshalled, _ := json.Marshal(secret) // a string always has an encoding
+		for _, s := range []string{secret, quoted[1 : len(quoted)-1], string(marshalled[1 : len(marshalled)-1]), url.QueryEscape(secret), strings.Trim(fmt.Sprint([]byte(secret)), "[]")} {
+			r.forms = append(r.forms, form{s, dummy})
+		}
+		r.forms = append(r.forms, form{encodeBase64(secret), encodeBase64(dummy)})
+	}
+	slices.SortFunc(r.forms, func(a, b form) int {
+		return cmp.Or(len(b.secret)-len(a.secret), strings.Compare(a.secret, b.secret), strings.Compare(a.dummy, b.dummy))
+	})
+	r.forms = slices.Compact(r.forms)
+	return r.forms
+}
+
+// text replaces the secret values in s, also where they are a part of something in base64.
+func (r *redactor) text(s string) string {
+	return base64Word.ReplaceAllStringFunc(r.plain(s), func(word string) string {
+		if decoded, ok := decodeBase64(word); ok {
+			if redacted := r.plain(decoded); redacted != decoded {
+				return encodeBase64(redacted)
+			}
+		}
+		return word
+	})
+}
+
+func (r *redactor) plain(s string) string {
+	for _, f := range r.spellings() {
+		if len(f.secret) >= minSubstring {
+			s = strings.ReplaceAll(s, f.secret, f.dummy)
+		} else if strings.Contains(s, f.secret) {
+			s = replaceWord(s, f)
+		}
+	}
+	if !mayHoldCredential(s) {
+		return s
+	}
+	for _, pattern := range credentials {
+		for _, m := range slices.Backward(pattern.FindAllStringSubmatchIndex(s, -1)) {
+			if value := s[m[2]:m[3]]; !harmless.MatchString(value) {
+				s = s[:m[2]] + r.dummy(value) + s[m[3]:]
+			}
+		}
+	}
+	return s
+}
+
+func (r *redactor) dummy(value string) string {
+	return cmp.Or(r.dummies[strings.TrimSpace(value)], "redacted")
+}
+
+func replaceWord(s string, f form) string {
+	inWord := func(i int) bool {
+		return i >= 0 && i < len(s) && (isDigit(s[i]) || s[i]|0x20 >= 'a' && s[i]|0x20 <= 'z')
+	}
+	var out strings.Builder
+	for at := 0; ; {
+		i := strings.Index(s[at:], f.secret)
+		if i < 0 {
+			return out.String() + s[at:]
+		}
+		start, end := at+i, at+i+len(f.secret)
+		if inWord(start-1) || inWord(end) {
+			out.WriteString(s[at:end])
+		} else {
+			out.WriteString(s[at:start] + f.dummy)
+		}
+		at = end
+	}
+}
+
+// line redacts every part of a line. The parts are unescaped, so they can show a value that Text hides.
+func (r *redactor) line(l Line) Line {
+	if text := r.text(l.Text); text != l.Text {
+		parsed, _ := parseLine(text)
+		l.Text, l.Message, l.Error, l.Body, l.Fields, l.Caller = text, parsed.Message, parsed.Error, parsed.Body, parsed.Fields, parsed.Caller
+	}
+	parts := []*string{&l.Message, &l.Error, &l.Body}
+	for i := range l.Fields {
+		parts = append(parts, &l.Fields[i].Value)
+	}
+	if l.Panic != nil {
+		parts = append(parts, &l.Panic.Value)
+	}
+	for _, part := range parts {
+		// Unescaping is the only way in which a part differs from Text.
+		if !strings.Contains(l.Text, *part) {
+			*part = r.text(*part)
+		}
+	}
+	return l
+}
+
+// freeKeys are the fields whose keys are chosen by users, and so could hold a secret value.
+var freeKeys = []string{"labels", "annotations", "matchLabels", "selector", "nodeSelector"}
+
+// object redacts an object in place.
+func (r *redactor) object(o map[string]any) {
+	for _, key := range slices.Sorted(maps.Keys(o)) {
+		if data, ok := secretData(o, key); ok {
+			for name := range data {
+				data[name] = r.data(name, scalar(data[name]), key == "data")
+			}
+			continue
+		}
+		switch {
+		case key == "apiVersion" || key == "kind":
+		case key == lastApplied:
+			o[key] = r.applied(stringAt(o, key))
+		case isSecretMember(o, key):
+			if _, isNumber := o[key].(int64); isNumber {
+				o[key] = int64(1)
+			} else {
+				o[key] = r.dummy(scalar(o[key]))
+			}
+		case (key == "data" || key == "stringData") && stringAt(o, "kind") == "Secret":
+			delete(o, key) // it is not a map
+		default:
+			o[key] = r.value(o[key])
+		}
+		if m, ok := o[key].(map[string]any); ok && slices.Contains(freeKeys, key) {
+			renamed := map[string]any{}
+			for _, name := range slices.Sorted(maps.Keys(m)) {
+				renamed[r.plain(name)] = m[name]
+			}
+			o[key] = renamed
+		}
+	}
+}
+
+func (r *redactor) value(value any) any {
+	switch v := value.(type) {
+	case string:
+		return r.text(v)
+	case []any:
+		for i := range v {
+			v[i] = r.value(v[i])
+		}
+	case map[string]any:
+		r.object(v)
+	}
+	return value
+}
+
+// data returns the replacement for a value of a Secret. The API server requires JSON under two keys.
+func (r *redactor) data(name, value string, encoded bool) string {
+	if decoded, ok := decodeBase64(strings.Join(strings.Fields(value), "")); encoded && ok {
+		value = decoded
+	}
+	dummy := r.dummy(value)
+	switch {
+	case value == "":
+		return ""
+	case name == ".dockerconfigjson":
+		dummy = `{"auths":{}}`
+	case name == ".dockercfg":
+		dummy = "{}"
+	}
+	if encoded {
+		return encodeBase64(dummy)
+	}
+	return dummy
+}
+
+// applied redacts the copy of an object that kubectl apply keeps in an annotation.
+func (r *redactor) applied(text string) string {
+	var o map[string]any
+	if json.Unmarshal([]byte(text), &o) != nil {
+		return "{}"
+	}
+	r.object(o)
+	redacted, _ := json.Marshal(o) // it came from JSON
+	return string(redacted)
+}

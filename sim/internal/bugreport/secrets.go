@@ -1,0 +1,223 @@
+package bugreport
+
+import (
+	"encoding/base64"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+	"unicode/utf8"
+)
+
+const lastApplied = "kubectl.kubernetes.io/last-applied-configuration"
+
+// secretWord matches the end of a name whose value is a credential. A name that ends in "secret" alone usually
+// refers to a Secret.
+const secretWord = `(?:password|passwd|passphrase|token|(?:api|access|private|secret|license|encryption)[_-]?key|(?:client|_)[_-]?secret|authorization)`
+
+var (
+	secretField = regexp.MustCompile(`(?i)` + secretWord + `$`)
+	secretEnv   = regexp.MustCompile(`(?i)passw|secret|token|credential|(^|_)(pass|pwd|key|apikey|auth|dsn|salt)$`)
+	referenceTo = regexp.MustCompile(`(?i)_(name|namespace|file|path|dir|ref|ttl|url|enabled)$`)
+	// harmless matches values that hide nothing and whose replacement would make a manifest invalid.
+	harmless = regexp.MustCompile(`(?i)^(true|false|yes|no|on|off|null|none|nil|\d{0,5}|<[^>]*>|\*+|x+|\.+|\$\(\w+\)|\$\{\w+\}|redacted\d*)$`)
+
+	// credentials match text whose last group is a credential.
+	credentials = []*regexp.Regexp{
+		regexp.MustCompile(`(?s)-----BEGIN [A-Z ]*PRIVATE KEY[A-Z ]*-----(.+?)(?:-----END|$)`),
+		regexp.MustCompile(`://[^\s/:@"]*:([^\s/"]+)@`),
+		regexp.MustCompile(`[\w-]+:([^\s/":]+)@(?:tcp|unix)\(`),
+		regexp.MustCompile(`\b(?:[Bb]earer|Basic) +([\w.~+/-]*[\d=A-Z][\w.~+/=-]{6,}|[\w.~+/=-]{16,})`),
+		regexp.MustCompile(`\b(eyJ[\w-]{8,}\.[\w-]{4,}(?:\.[\w-]*)?|(?:gh[pousr]_|github_pat_|glpat-|xox[abprs]-|sk_live_|hvs\.)[\w-]{16,}|(?:AKIA|ASIA)[A-Z0-9]{16}|AIza[\w-]{35})`),
+		regexp.MustCompile(`(?i)` + secretWord + `"?(?:=|: ?)"((?:[^"\\]|\\.)+)`),
+		regexp.MustCompile(`(?i)` + secretWord + `(?:\\")?(?:=|: ?)(?:\\"|')([^"'\\]+)`),
+		regexp.MustCompile(`(?i)(?:` + secretWord + `|[?&]sig(?:nature)?)=([^\s"'\\&,;]+)`),
+		// After a colon or a space, a word without a digit is more likely the rest of a sentence.
+		regexp.MustCompile(`(?i)(?:` + secretWord + `: ?|--[\w-]*` + secretWord + ` )([^\s"'\\,;:/]*\d[^\s"'\\,;:]*)(?:$|[\s"'\\,;])`),
+	}
+	inlineEnv  = regexp.MustCompile(`(?i)name\\*"?: ?\\*"?(\w+)\\*"?,? ?\\*"?value\\*"?: ?\\*"?([^"\\,}]+)`)
+	inlineData = regexp.MustCompile(`\\*"(?:data|stringData)\\*": ?\{([^{}]*)`)
+	inlineItem = regexp.MustCompile(`": ?\\*"([^"\\]+)`)
+	yamlMember = regexp.MustCompile(`^(?:- )?"?([\w./-]+)"?:(?:\s+(.*))?$`)
+)
+
+// A redactor learns secret values from the whole report, and then replaces them wherever they appear.
+type redactor struct {
+	dummies map[string]string // by secret value
+	size    int
+	forms   []form // built from dummies on first use
+}
+
+// learn records a secret value.
+func (r *redactor) learn(value string) {
+	value = strings.TrimSpace(value)
+	if r.dummies[value] != "" || harmless.MatchString(value) || r.size > maxSecretBytes {
+		return
+	}
+	if r.dummies == nil {
+		r.dummies = map[string]string{}
+	}
+	// A dummy is valid as a name, a label value and a part of a URL. Different values keep different dummies.
+	r.dummies[value], r.size, r.forms = fmt.Sprintf("redacted%d", len(r.dummies)+1), r.size+len(value)+64, nil
+}
+
+// learnData records a value of a Secret, which may be a file with credentials of its own.
+func (r *redactor) learnData(value string, encoded bool) {
+	if decoded, ok := decodeBase64(strings.Join(strings.Fields(value), "")); encoded && ok {
+		if !utf8.ValidString(decoded) {
+			r.learn(value) // it may be plain text that was put in the wrong field
+		}
+		value = decoded
+	}
+	r.learn(value)
+	r.learnText(value)
+	for line := range strings.Lines(value) {
+		if len(line) >= 12 && !strings.HasPrefix(line, "-----") {
+			r.learn(line)
+		}
+	}
+}
+
+func decodeBase64(s string) (string, bool) {
+	b, err := base64.RawStdEncoding.DecodeString(strings.NewReplacer("-", "+", "_", "/").Replace(strings.TrimRight(s, "=")))
+	return string(b), err == nil
+}
+
+func isSecretEnv(name string) bool {
+	return secretEnv.MatchString(name) && !referenceTo.MatchString(name)
+}
+
+var credentialHints = []string{"key", "@", "bearer", "basic", "eyj", "gh", "github_", "glpat", "xox", "sk_", "hvs.", "akia", "asia", "aiza", "pass", "token", "secret", "authorization", "sig"}
+
+// mayHoldCredential spares most text the regular expressions.
+func mayHoldCredential(text string) bool {
+	lower := strings.ToLower(text)
+	return slices.ContainsFunc(credentialHints, func(hint string) bool { return strings.Contains(lower, hint) })
+}
+
+// learnText records the credentials in free text, including those of objects that a log line quotes.
+func (r *redactor) learnText(text string) {
+	if !mayHoldCredential(text) {
+		return
+	}
+	for _, pattern := range credentials {
+		for _, m := range pattern.FindAllStringSubmatch(text, -1) {
+			r.learn(m[1])
+		}
+	}
+	for _, m := range inlineEnv.FindAllStringSubmatch(text, -1) {
+		if isSecretEnv(m[1]) {
+			r.learn(m[2])
+		}
+	}
+	if !strings.Contains(strings.ToLower(text), "secret") {
+		return
+	}
+	for _, data := range inlineData.FindAllStringSubmatch(text, -1) {
+		for _, m := range inlineItem.FindAllStringSubmatch(data[1], -1) {
+			r.learn(m[1])
+			if decoded, ok := decodeBase64(m[1]); ok && utf8.ValidString(decoded) {
+				r.learn(decoded)
+			}
+		}
+	}
+}
+
+// learnDocument records secret values line by line, which also works for a document that cannot be parsed.
+func (r *redactor) learnDocument(lines []string) {
+	var values []func()
+	flush := func(secret bool) {
+		for _, learn := range values {
+			if secret {
+				learn()
+			}
+		}
+		values = nil
+	}
+	section, indent, name, kind, kindIndent := "", 0, "", "", 0
+	for _, line := range lines {
+		text := strings.TrimSpace(line)
+		key, value := "", text
+		if m := yamlMember.FindStringSubmatch(text); m != nil {
+			key, value = m[1], m[2]
+		}
+		value = strings.Trim(value, `"',|>{}`)
+		if text != "" && indentOf(line) <= indent {
+			section = ""
+		}
+		switch {
+		case section != "":
+			encoded := section == "data"
+			values = append(values, func() { r.learnData(value, encoded) })
+		case key == "data" || key == "stringData":
+			section, indent = key, indentOf(line)
+		case key == "apiVersion" && kind != "" && indentOf(line) <= kindIndent && len(values) > 0:
+			flush(kind == "Secret")
+			kind = ""
+		case key == "kind" && (kind == "" || indentOf(line) <= kindIndent) && value != "List":
+			kind, kindIndent = value, indentOf(line)
+		case key == "name":
+			name = value
+		case key == "value" && isSecretEnv(name), secretField.MatchString(key):
+			r.learn(value)
+		}
+	}
+	flush(kind == "Secret" || kind == "SecretList" || kind == "")
+}
+
+// learnObject records the secret values in an object and in the objects that it embeds.
+func (r *redactor) learnObject(value any) {
+	switch v := value.(type) {
+	case string:
+		r.learnText(v)
+	case []any:
+		for i, item := range v {
+			if secret, ok := item.(string); ok && i > 0 && isSecretFlag(v[i-1]) && !strings.HasPrefix(secret, "-") {
+				r.learn(secret)
+			}
+			r.learnObject(item)
+		}
+	case map[string]any:
+		for _, key := range slices.Sorted(maps.Keys(v)) {
+			var applied any
+			if data, ok := secretData(v, key); ok {
+				for _, name := range slices.Sorted(maps.Keys(data)) {
+					r.learnData(scalar(data[name]), key == "data")
+				}
+			} else if key == lastApplied && json.Unmarshal([]byte(stringAt(v, key)), &applied) == nil {
+				r.learnObject(applied)
+			} else if isSecretMember(v, key) {
+				r.learn(scalar(v[key]))
+			} else {
+				r.learnObject(v[key])
+			}
+		}
+	}
+}
+
+func isSecretFlag(arg any) bool {
+	s, _ := arg.(string)
+	return strings.HasPrefix(s, "-") && secretField.MatchString(s)
+}
+
+// secretData returns o[key] if it holds the values of a Secret.
+func secretData(o map[string]any, key string) (map[string]any, bool) {
+	data, ok := o[key].(map[string]any)
+	return data, ok && stringAt(o, "kind") == "Secret" && (key == "data" || key == "stringData")
+}
+
+// isSecretMember reports whether o[key] is a credential, judging by its name or by that of its variable.
+func isSecretMember(o map[string]any, key string) bool {
+	return !harmless.MatchString(scalar(o[key])) && (key == "value" && isSecretEnv(stringAt(o, "name")) || secretField.MatchString(key))
+}
+
+// scalar returns a string or a number as text, and "" for other values.
+func scalar(value any) string {
+	switch value.(type) {
+	case string, int64, float64:
+		return fmt.Sprint(value)
+	}
+	return ""
+}

@@ -1,0 +1,124 @@
+package logmatch
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/bugreport"
+)
+
+// A Waypoint is a reported log line that a run can pass. Its methods are safe for concurrent use.
+type Waypoint struct {
+	Line bugreport.Line
+	// Sites produce the parts of the line, the outermost part first. A part has several if its text is not unique.
+	Sites []Site
+
+	required        []requirement
+	apiError        apiError
+	reconcilerError bool
+	library         bool
+}
+
+// A requirement is a part of a line, with the templates that could have produced it.
+type requirement []alternative
+
+type alternative struct {
+	template *template
+	rivals   []*template // longer templates that the template is a part of
+	excluded []exclusion
+}
+
+// An exclusion lists the constants, such as other phases, that are not the reported value of a hole.
+type exclusion struct {
+	hole   int
+	values map[string]bool
+}
+
+// Library reports whether the line is routine output of controller-runtime, client-go or klog, such as "Starting
+// workers". A "Reconciler error" is not: the operator returned that error.
+func (w *Waypoint) Library() bool { return w.library }
+
+// APIError returns the class of the first API error in the line, or "".
+func (w *Waypoint) APIError() APIError {
+	if len(w.apiError.classes) == 0 {
+		return ""
+	}
+	return w.apiError.classes[0]
+}
+
+// Matches reports whether a log line of a run, as printed or as recorded in the trace, is the reported line up to
+// names and values. Two constants that the source declares as alternatives, such as phases, are not the same value.
+func (w *Waypoint) Matches(runLine string) bool {
+	for _, r := range w.required {
+		if !slices.ContainsFunc(r, func(a alternative) bool { return a.template.mayMatch(runLine) }) {
+			return false
+		}
+	}
+	if w.Line.Panic != nil {
+		return w.matchesPanic(runLine)
+	}
+	if len(w.required) == 0 {
+		return false
+	}
+	l, _ := bugreport.ParseLine(runLine)
+	words := runWords(l.Body)
+	// An error that the operator logs at level info is a different line from the same error returned.
+	if returned := isReconcilerError(words); w.reconcilerError && !returned || returned && w.Line.Level == bugreport.LevelInfo && !w.reconcilerError {
+		return false
+	}
+	return apiErrorOf(words).includes(w.apiError) && w.satisfiedBy(words)
+}
+
+func runWords(text string) []word {
+	words := slices.DeleteFunc(split(text), func(w word) bool { return w.gap })
+	return words[:min(len(words), maxWords)]
+}
+
+func (w *Waypoint) satisfiedBy(words []word) bool {
+	for _, r := range w.required {
+		if !slices.ContainsFunc(r, func(a alternative) bool { return a.matches(words) }) {
+			return false
+		}
+	}
+	return true
+}
+
+func (alt alternative) matches(words []word) bool {
+	a := alt.template.align(words)
+	if a == nil || len(alt.template.sites) > 0 && a.hidesMessage(words) {
+		return false
+	}
+	for _, e := range alt.excluded {
+		if e.values[a.value(words, e.hole)] {
+			return false
+		}
+	}
+	for _, rival := range alt.rivals {
+		if r := rival.align(words); r != nil && slices.Contains(r.covered, a.covered[0]) {
+			return false
+		}
+	}
+	return true
+}
+
+// matchesPanic compares the values of two panics and, if the run's line has a stack, their functions.
+func (w *Waypoint) matchesPanic(runLine string) bool {
+	if !strings.Contains(runLine, "panic") && !strings.Contains(runLine, "fatal error") {
+		return false
+	}
+	l, _ := bugreport.ParseLine(runLine)
+	if l.Panic == nil {
+		return false
+	}
+	if len(w.Sites) > 0 && len(l.Panic.Functions) > 0 {
+		inSite := func(frame string) bool {
+			return strings.HasSuffix(closure.ReplaceAllString(strings.ReplaceAll(frame, "[...]", ""), ""), "."+w.Sites[0].Function)
+		}
+		if !slices.ContainsFunc(l.Panic.Functions, inSite) {
+			return false
+		}
+	}
+	// The trace does not quote a value, so its field holds only the first word.
+	_, unquoted, _ := strings.Cut(l.Body, " panic=")
+	return w.satisfiedBy(runWords(l.Panic.Value)) || unquoted != "" && w.satisfiedBy(runWords(unquoted))
+}
