@@ -17,8 +17,10 @@ export GOTOOLCHAIN ?= local
 export GOCACHE := $(shell go env GOCACHE)
 
 # With the default GOGC, the compiler spends a fifth of its time on garbage collection. Runs and
-# benchmarks have their own settings.
-build build-cover check lint test-go test-race conformance: export GOGC ?= 400
+# benchmarks have their own settings. Commands that only compile save another tenth by collecting
+# only near a memory limit, which few packages reach.
+COMPILE_ONLY := $(if $(GOGC)$(GOMEMLIMIT),,GOGC=off GOMEMLIMIT=2GiB)
+check lint test-go test-race conformance: export GOGC ?= 400
 
 GO ?= go
 PACKAGES ?= ./...
@@ -85,11 +87,11 @@ help: ## list the targets
 # Stack traces do not need the symbol table, and linking takes half as long without it.
 .PHONY: build
 build: ## build bin/vmreplay
-	$(GO) build -buildvcs=$(STAMP) -ldflags='-s -w' -o bin/vmreplay ./sim/cmd/vmreplay
+	$(COMPILE_ONLY) $(GO) build -buildvcs=$(STAMP) -ldflags='-s -w' -o bin/vmreplay ./sim/cmd/vmreplay
 
 .PHONY: build-cover
 build-cover: ## build bin/vmreplay-cover, which measures the controllers' coverage for explore --coverage
-	$(GO) build -buildvcs=$(STAMP) -cover -covermode=atomic -coverpkg=./sim/packs/...,./sim/cmd/vmreplay -o bin/vmreplay-cover ./sim/cmd/vmreplay
+	$(COMPILE_ONLY) $(GO) build -buildvcs=$(STAMP) -cover -covermode=atomic -coverpkg=./sim/packs/...,./sim/cmd/vmreplay -o bin/vmreplay-cover ./sim/cmd/vmreplay
 
 # The tour comes first because it takes a second and fits on one screen.
 .PHONY: run
