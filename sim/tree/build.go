@@ -12,6 +12,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/diskcache"
 )
 
 // A builder builds the test binaries of a source tree, one for each patch set.
@@ -43,6 +45,9 @@ func (b *builder) build(set Set, series []Patch) (binary string, made bool, err 
 		which = ""
 	}
 	binary, made, err = b.cache.binary(key, filepath.Join(b.tree.Dir, b.tree.Package), which, func(out string) error { return b.buildSet(set, series, out) })
+	if diskcache.IsFull(err) { // not the fault of the tree
+		return "", false, err
+	}
 	if err != nil {
 		return "", false, &BuildError{err: fmt.Errorf("patch set %s: %w", set.Name, err)}
 	}
@@ -83,7 +88,7 @@ func (b *builder) buildSet(set Set, series []Patch, out string) error {
 		return err
 	}
 	overlay, err := b.compile(replace, out)
-	if err != nil && overlay != "" {
+	if err != nil && overlay != "" && !diskcache.IsFull(err) {
 		return cmp.Or(b.checkPatchedRuntime(overlay), b.plainError(changes), errors.New(restoreFileNames(err.Error(), names)))
 	}
 	return err
@@ -95,10 +100,10 @@ func (b *builder) plainError(changes []patchedFile) error {
 	if err == nil {
 		_, err = b.compile(replace, os.DevNull)
 	}
-	if err != nil {
+	if err != nil && !diskcache.IsFull(err) {
 		return errors.New(restoreFileNames(err.Error(), names))
 	}
-	return nil
+	return err
 }
 
 // compile builds the binary with some files replaced. It returns the path of the overlay file, or
@@ -123,7 +128,10 @@ func (b *builder) compile(replace map[string]string, out string) (overlay string
 	if err != nil {
 		return overlay, err
 	}
-	_, err = b.tree.run(slices.Concat([]string{"test", "-c", "-vet=off", "-o=" + out}, args, debug, []string{"."})...)
+	args = append(args, debug...)
+	counting, stop := b.countPackages(args)
+	defer stop()
+	_, err = b.tree.run(slices.Concat([]string{"test", "-c", "-vet=off", "-o=" + out}, args, counting, []string{"."})...)
 	return overlay, err
 }
 
@@ -143,8 +151,12 @@ func restoreFileNames(text string, names map[string]string) string {
 
 // userSetsFlag reports whether GOFLAGS or the tree's flags already set a build flag.
 func (b *builder) userSetsFlag(name string) bool {
-	return slices.ContainsFunc(append(strings.Fields(os.Getenv("GOFLAGS")), b.tree.Flags...), func(flag string) bool {
-		return strings.HasPrefix("-"+strings.TrimLeft(flag, "-"), name)
+	return hasFlag(append(strings.Fields(os.Getenv("GOFLAGS")), b.tree.Flags...), name)
+}
+
+func hasFlag(flags []string, name string) bool {
+	return slices.ContainsFunc(flags, func(flag string) bool {
+		return strings.HasPrefix("-"+strings.TrimLeft(flag, `-'"`), name)
 	})
 }
 

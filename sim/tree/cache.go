@@ -1,88 +1,145 @@
 package tree
 
 import (
-	"cmp"
+	"bytes"
 	"crypto/sha256"
 	"encoding/hex"
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"os"
 	"path/filepath"
-	"slices"
 	"syscall"
 	"time"
+
+	"github.com/vmreplay/vmreplay/sim/internal/diskcache"
 )
 
-// Limits of the cache. A binary takes about 20 to 100 MB, so they allow several patch sets of
-// several trees. Overlay files are small and are needed only during a build.
-const (
-	keepBinaries = 64
-	keepBytes    = 4 << 30 // total size of the binaries
-	keepFor      = 30 * 24 * time.Hour
-)
+// roomForBuild is the free disk space that the cache tries to leave for a build.
+const roomForBuild = 512 * diskcache.MiB
 
-// A cache is a directory of binaries and overlay files.
+// A cache is a directory of binaries and overlay files. No process trims what it has returned until it is released.
 type cache struct {
 	dir      string
-	progress io.Writer // receives messages about slow builds; may be nil
+	disk     *diskcache.Cache // all folders that share the size limit
+	progress io.Writer        // receives messages about slow builds; may be nil
 	// announceAfter is how long a build may take before it is announced.
 	announceAfter time.Duration
+
+	held map[string]io.Closer // by path
+	// building is set during a build, which holds the whole folder of overlay files.
+	building bool
 }
 
 // openCache opens the cache in dir, or in the user's cache directory if dir is empty.
-func openCache(dir string) (*cache, error) {
+func openCache(dir string) (c *cache, err error) {
+	c = &cache{announceAfter: 2 * time.Second, held: map[string]io.Closer{}}
 	if dir == "" {
-		base, err := os.UserCacheDir()
-		if err != nil {
-			return nil, fmt.Errorf("cannot find a cache directory: set XDG_CACHE_HOME or HOME: %w", err)
+		if c.disk, err = diskcache.Open(); err != nil {
+			return nil, err
 		}
-		dir = filepath.Join(base, "vmreplay", "gate")
+		c.dir = filepath.Join(c.disk.Dir, diskcache.Builds)
+		return c, c.makeFolders()
 	}
-	dir, err := filepath.Abs(dir)
-	if err != nil {
+	if c.dir, err = filepath.Abs(dir); err != nil {
 		return nil, err
 	}
-	return &cache{dir: dir, announceAfter: 2 * time.Second}, errors.Join(os.MkdirAll(filepath.Join(dir, "bin"), 0o755), os.MkdirAll(filepath.Join(dir, "src"), 0o755))
+	if c.disk, err = diskcache.OpenBuilds(c.dir); err != nil {
+		return nil, err
+	}
+	return c, c.makeFolders()
+}
+
+func (c *cache) makeFolders() error {
+	if err := os.MkdirAll(filepath.Join(c.dir, diskcache.Programs), 0o755); err != nil {
+		return diskcache.ExplainFull(err)
+	}
+	return diskcache.ExplainFull(os.MkdirAll(c.buildFile(""), 0o755))
+}
+
+func (c *cache) buildFile(name string) string {
+	return filepath.Join(c.dir, diskcache.BuildFiles, name)
+}
+
+// hold keeps a file from being trimmed until release. It fails if the file is not in the cache.
+func (c *cache) hold(path string) error {
+	held, err := diskcache.Hold(path)
+	if err != nil {
+		return err
+	}
+	if earlier := c.held[path]; earlier != nil {
+		earlier.Close()
+	}
+	c.held[path] = held
+	return nil
+}
+
+// holdBuildFiles keeps all overlay files from being trimmed until the result is closed.
+func (c *cache) holdBuildFiles() (io.Closer, error) {
+	if err := c.makeFolders(); err != nil { // the user may have deleted them
+		return nil, err
+	}
+	return diskcache.Hold(c.buildFile(""))
+}
+
+// release allows trimming the files that the cache has returned.
+func (c *cache) release() {
+	for _, held := range c.held {
+		held.Close()
+	}
+	clear(c.held)
 }
 
 // binary returns the binary for a key, and calls create if it is not cached. If several processes
 // need the same binary, only one creates it. what and which describe it in progress messages.
 func (c *cache) binary(key, what, which string, create func(path string) error) (path string, made bool, err error) {
-	path = filepath.Join(c.dir, "bin", key)
-	used := func() bool { now := time.Now(); return os.Chtimes(path, now, now) == nil } // prune reads the modification time
-	if used() {
+	path = filepath.Join(c.dir, diskcache.Programs, key)
+	if c.hold(path) == nil {
 		return path, false, nil
 	}
+	c.disk.MakeRoom(roomForBuild)
 	built := c.announceBuild(what, which)
-	defer func() { built(made) }()
-	unlock, err := c.lock(key)
-	if err != nil {
-		return "", false, err
+	made, err = c.createOnce(path, create)
+	if built(made); err != nil {
+		return "", false, diskcache.ExplainFull(err)
 	}
-	defer unlock()
-	if used() {
-		return path, false, nil
+	if _, err := c.disk.Trim(c.disk.Limit); err != nil && c.progress != nil {
+		fmt.Fprintf(c.progress, "warning: the cache was not trimmed to %v: %v\n", c.disk.Limit, err)
 	}
-	fresh := path + ".new"
-	if err := create(fresh); err != nil {
-		return "", false, err
-	}
-	if err := os.Rename(fresh, path); err != nil {
-		return "", false, err
-	}
-	done, err := c.lock("prune")
-	if err != nil {
-		return "", false, err
-	}
-	defer done()
-	return path, true, c.prune()
+	return path, made, nil
 }
 
-// lock takes a named lock that is shared between processes, for example to build one binary.
+// createOnce creates and holds a binary. made is false if another process was first.
+func (c *cache) createOnce(path string, create func(path string) error) (made bool, _ error) {
+	files, err := c.holdBuildFiles()
+	if err != nil {
+		return false, err
+	}
+	defer files.Close()
+	unlock, err := c.lock(filepath.Base(path))
+	if err != nil {
+		return false, err
+	}
+	defer unlock()
+	if c.hold(path) == nil {
+		return false, nil
+	}
+	c.building = true
+	defer func() { c.building = false }()
+	fresh := c.buildFile(filepath.Base(path) + ".new")
+	defer os.Remove(fresh)
+	if err := create(fresh); err != nil {
+		return false, err
+	}
+	if err := c.hold(fresh); err != nil { // the hold follows the file to its new name
+		return false, err
+	}
+	return true, os.Rename(fresh, path)
+}
+
+// lock takes a named lock that is shared between processes. The caller holds the build files.
 func (c *cache) lock(what string) (unlock func(), err error) {
-	f, err := os.OpenFile(filepath.Join(c.dir, "src", what+".lock"), os.O_CREATE|os.O_RDWR, 0o644)
+	f, err := os.OpenFile(c.buildFile(what+".lock"), os.O_CREATE|os.O_RDWR, 0o644)
 	if err != nil {
 		return nil, err
 	}
@@ -93,66 +150,38 @@ func (c *cache) lock(what string) (unlock func(), err error) {
 	return func() { f.Close() }, nil
 }
 
-// prune removes files that have not been used for keepFor, and the least recently used binaries
-// beyond the count and size limits. The caller holds the prune lock.
-func (c *cache) prune() error {
-	oldest := time.Now().Add(-keepFor)
-	sources, err := c.newestFirst("src")
-	if err != nil {
-		return err
-	}
-	for _, f := range sources {
-		if f.ModTime().Before(oldest) {
-			err = errors.Join(err, os.Remove(filepath.Join(c.dir, "src", f.Name())))
-		}
-	}
-	binaries, problem := c.newestFirst("bin")
-	err = errors.Join(err, problem)
-	var size int64
-	for i, f := range binaries {
-		size += f.Size()
-		// Always keep the newest binary: it was just built and is about to run.
-		if i > 0 && (i >= keepBinaries || size > keepBytes || f.ModTime().Before(oldest)) {
-			err = errors.Join(err, os.Remove(filepath.Join(c.dir, "bin", f.Name())))
-		}
-	}
-	return err
-}
-
-// newestFirst lists a directory of the cache, most recently used first.
-func (c *cache) newestFirst(folder string) ([]fs.FileInfo, error) {
-	entries, err := os.ReadDir(filepath.Join(c.dir, folder))
-	if err != nil {
-		return nil, err
-	}
-	var all []fs.FileInfo
-	for _, e := range entries {
-		if info, err := e.Info(); err == nil {
-			all = append(all, info)
-		}
-	}
-	slices.SortFunc(all, func(a, b fs.FileInfo) int {
-		return cmp.Or(b.ModTime().Compare(a.ModTime()), cmp.Compare(a.Name(), b.Name()))
-	})
-	return all, nil
-}
-
 // file stores content and returns its path. The path depends only on name and content, so that Go's
-// build cache recognizes the file.
+// build cache recognizes the file. A file that a build stores is held only until that build ends.
 func (c *cache) file(name string, content []byte) (string, error) {
 	sum := sha256.Sum256(content)
-	path := filepath.Join(c.dir, "src", hex.EncodeToString(sum[:16])+"-"+name)
-	if have, err := os.ReadFile(path); err == nil && sha256.Sum256(have) == sum {
-		now := time.Now() // record the use for prune
-		return path, os.Chtimes(path, now, now)
+	path := c.buildFile(hex.EncodeToString(sum[:16]) + "-" + name)
+	if c.building {
+		return path, store(path, content)
 	}
-	f, err := os.CreateTemp(filepath.Dir(path), "new-")
+	files, err := c.holdBuildFiles()
 	if err != nil {
 		return "", err
 	}
+	defer files.Close()
+	if err := store(path, content); err != nil {
+		return "", diskcache.ExplainFull(err)
+	}
+	return path, c.hold(path)
+}
+
+// store writes a file atomically. If it has the content already, store only records the use.
+func store(path string, content []byte) error {
+	if have, err := os.ReadFile(path); err == nil && bytes.Equal(have, content) {
+		now := time.Now()
+		return os.Chtimes(path, now, now)
+	}
+	f, err := os.CreateTemp(filepath.Dir(path), "new-")
+	if err != nil {
+		return err
+	}
 	_, err = f.Write(content)
 	if err := errors.Join(err, f.Close()); err != nil {
-		return "", errors.Join(err, os.Remove(f.Name()))
+		return errors.Join(err, os.Remove(f.Name()))
 	}
-	return path, os.Rename(f.Name(), path)
+	return os.Rename(f.Name(), path)
 }

@@ -1,119 +1,121 @@
 package tree
 
 import (
+	"errors"
 	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
+	"strings"
 	"testing"
-	"time"
 
-	"github.com/google/go-cmp/cmp"
-
+	"github.com/vmreplay/vmreplay/sim/internal/diskcache"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
-// addAged adds a cache file that was last used some time ago. The file is sparse, so its size takes
-// no disk space.
-func addAged(t *testing.T, c *cache, name string, size int64, ago time.Duration) {
+func newCache(t *testing.T, dir string) *cache {
 	t.Helper()
-	path := filepath.Join(c.dir, name)
-	testfiles.Write(t, path, "")
-	if err := os.Truncate(path, size); err != nil {
-		t.Fatal(err)
-	}
-	used := time.Now().Add(-ago)
-	if err := os.Chtimes(path, used, used); err != nil {
-		t.Fatal(err)
-	}
-}
-
-func TestCacheIsPruned(t *testing.T) {
-	const day = 24 * time.Hour
-	tests := []struct {
-		name string
-		fill func(c *cache)
-		want []string // the files expected to remain, in addition to the new binary
-	}{
-		{"recently used files stay", func(c *cache) {
-			addAged(t, c, "bin/a", 1, 29*day)
-			addAged(t, c, "src/a.go", 1, 29*day)
-		}, []string{"bin/a", "src/a.go"}},
-		{"long unused files are removed", func(c *cache) {
-			addAged(t, c, "bin/a", 1, 31*day)
-			addAged(t, c, "src/a.go", 1, 31*day)
-			addAged(t, c, "src/b.go", 1, day)
-		}, []string{"src/b.go"}},
-		{"the size limit removes the oldest binaries", func(c *cache) {
-			addAged(t, c, "bin/old", keepBytes/2, 2*day)
-			addAged(t, c, "bin/older", keepBytes/2, 3*day)
-			addAged(t, c, "bin/oldest", 1, 4*day)
-		}, []string{"bin/old"}},
-		{"the count limit removes the oldest binaries", func(c *cache) {
-			for i := range keepBinaries + 3 {
-				addAged(t, c, fmt.Sprintf("bin/%03d", i), 1, day+time.Duration(i)*time.Minute)
-			}
-		}, numbered(keepBinaries - 1)},
-	}
-	for _, test := range tests {
-		t.Run(test.name, func(t *testing.T) {
-			c, err := openCache(t.TempDir())
-			if err != nil {
-				t.Fatal(err)
-			}
-			test.fill(c)
-			_, made, err := c.binary("made", "it", "", func(path string) error { return os.WriteFile(path, []byte("x"), 0o755) })
-			if err != nil || !made {
-				t.Fatalf("made %v, error %v", made, err)
-			}
-			var got []string
-			for _, folder := range []string{"bin", "src"} {
-				files, err := os.ReadDir(filepath.Join(c.dir, folder))
-				if err != nil {
-					t.Fatal(err)
-				}
-				for _, f := range files {
-					if f.Name() != "made" && filepath.Ext(f.Name()) != ".lock" {
-						got = append(got, folder+"/"+f.Name())
-					}
-				}
-			}
-			if diff := cmp.Diff(test.want, got); diff != "" {
-				t.Errorf("the cache holds (-want +got):\n%s", diff)
-			}
-		})
-	}
-}
-
-func numbered(n int) []string {
-	var all []string
-	for i := range n {
-		all = append(all, fmt.Sprintf("bin/%03d", i))
-	}
-	return all
-}
-
-// Using a cached file resets its age.
-func TestCacheKeepsUsedFiles(t *testing.T) {
-	c, err := openCache(t.TempDir())
+	c, err := openCache(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
-	path, err := c.file("a.go", []byte("package a\n"))
+	t.Cleanup(c.release)
+	return c
+}
+
+func isThere(path string) bool {
+	_, err := os.Stat(path)
+	return err == nil
+}
+
+// trimAll trims a cache as another process would.
+func trimAll(t *testing.T, dir string) {
+	t.Helper()
+	if _, err := newCache(t, dir).disk.Trim(0); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestABuildEnforcesTheLimit(t *testing.T) {
+	t.Setenv(diskcache.EnvLimit, "25B")
+	c := newCache(t, t.TempDir())
+	use := func(key string) string {
+		path, _, err := c.binary(key, "it", "", func(path string) error { return os.WriteFile(path, []byte("ten bytes!"), 0o755) })
+		if err != nil {
+			t.Fatal(err)
+		}
+		c.release()
+		return path
+	}
+	first, second := use("first"), use("second")
+	use("first")
+	if third := use("third"); !isThere(first) || isThere(second) || !isThere(third) {
+		t.Errorf("got first: %v, second: %v, third: %v; want only the second removed", isThere(first), isThere(second), isThere(third))
+	}
+
+	t.Setenv(diskcache.EnvLimit, "much")
+	if _, err := openCache(t.TempDir()); err == nil || !strings.Contains(err.Error(), diskcache.EnvLimit) {
+		t.Errorf("got the error %v, want one that names the variable", err)
+	}
+}
+
+func TestTrimmingSparesABuildAndARun(t *testing.T) {
+	t.Setenv(diskcache.EnvLimit, "0")
+	c := newCache(t, t.TempDir())
+	pod, err := c.file("pod.json", []byte("{}"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	old := time.Now().Add(-2 * keepFor)
-	if err := os.Chtimes(path, old, old); err != nil {
+	var source string
+	binary, _, err := c.binary("key", "it", "", func(path string) (err error) {
+		source, err = c.file("a.go", []byte("package a\n"))
+		err = errors.Join(err, os.WriteFile(path, []byte("x"), 0o755))
+		if trimAll(t, c.dir); !isThere(source) {
+			t.Error("a file was trimmed during its build")
+		}
+		return err
+	})
+	if err != nil {
 		t.Fatal(err)
 	}
-	again, err := c.file("a.go", []byte("package a\n"))
-	if err != nil || again != path {
-		t.Fatalf("got %s, %v, want %s", again, err, path)
+	if trimAll(t, c.dir); !isThere(binary) || !isThere(pod) || isThere(source) {
+		t.Errorf("during the run, got the binary: %v, the pod: %v, the source: %v; want the first two", isThere(binary), isThere(pod), isThere(source))
 	}
-	if err := c.prune(); err != nil {
+	c.release()
+	if trimAll(t, c.dir); isThere(binary) || isThere(pod) {
+		t.Error("the files were not trimmed after the run")
+	}
+}
+
+// A full disk is not reported as a tree that does not compile, or as a Go that cannot be patched.
+func TestBuildOnAFullDisk(t *testing.T) {
+	goCommand, err := exec.LookPath("go")
+	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := os.Stat(path); err != nil {
-		t.Error(err)
+	const script = `#!/bin/sh
+case $1 in test | build)
+	for arg; do case $arg in -o=*) echo partial >"${arg#-o=}" ;; esac; done
+	echo 'compile: writing output: write $WORK/b001/_pkg_.a: no space left on device' >&2
+	exit 1
+esac
+exec %q "$@"
+`
+	fake := testfiles.New(t, map[string]string{"go": fmt.Sprintf(script, goCommand)})
+	if err := os.Chmod(filepath.Join(fake, "go"), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	t.Setenv("PATH", fake+string(filepath.ListSeparator)+os.Getenv("PATH"))
+	c := tiny(t)
+	s := open(t, c)
+	err = s.Build(s.Sets[:1])
+	if _, blamesTree := errors.AsType[*BuildError](err); !diskcache.IsFull(err) || blamesTree || s.Warning != "" {
+		t.Fatalf("got the error %#v and the warning %q, want a full disk", err, s.Warning)
+	}
+	if text := err.Error(); strings.Count(text, "the disk is full") != 1 || !strings.Contains(text, "vmreplay cache trim") {
+		t.Errorf("got %q, want the cause and the remedy", text)
+	}
+	if left, _ := filepath.Glob(filepath.Join(c.Cache, "*", "*.new")); left != nil {
+		t.Errorf("the build has left %v", left)
 	}
 }

@@ -7,13 +7,14 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io/fs"
 	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/vmreplay/vmreplay/sim/internal/diskcache"
 )
 
 // defaultStallTimeout is how long a download may add nothing to the module cache. A module proxy
@@ -107,7 +108,7 @@ func (t *Tree) runOnline(args []string, settings downloadSettings) goResult {
 	go func() {
 		ticker := time.NewTicker(timeout)
 		defer ticker.Stop()
-		if waitForStall(ctx, ticker.C, func() int64 { return diskUsage(filepath.Join(settings.GOMODCACHE, "cache")) }) {
+		if waitForStall(ctx, ticker.C, func() int64 { return int64(diskcache.SizeOf(filepath.Join(settings.GOMODCACHE, "cache"))) }) {
 			cancel(errDownloadStalled)
 		}
 	}()
@@ -142,18 +143,4 @@ func waitForStall(ctx context.Context, ticks <-chan time.Time, size func() int64
 		}
 		last = current
 	}
-}
-
-// diskUsage returns the total size of the files below dir, including partial downloads.
-func diskUsage(dir string) (total int64) {
-	_ = filepath.WalkDir(dir, func(_ string, entry fs.DirEntry, err error) error {
-		if err != nil || entry.IsDir() {
-			return nil //nolint:nilerr // the go command creates and removes files during the walk
-		}
-		if info, err := entry.Info(); err == nil {
-			total += info.Size()
-		}
-		return nil
-	})
-	return total
 }

@@ -11,11 +11,23 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"syscall"
+
+	"github.com/vmreplay/vmreplay/sim/internal/diskcache"
 )
 
 // missingJSONv2 matches the go command's error for packages that Go 1.25 and 1.26 provide only
 // with GOEXPERIMENT=jsonv2.
 var missingJSONv2 = regexp.MustCompile(`encoding/json/(v2|jsontext): build constraints exclude all Go files`)
+
+// diskFull matches a line in which the go command or one of its tools reports a full disk.
+var diskFull = regexp.MustCompile(`(?im)^.*: (no space left on device|dis[ck] quota exceeded)$`)
+
+// A diskFullError is such a line.
+type diskFullError string
+
+func (e diskFullError) Error() string { return string(e) }
+func (diskFullError) Unwrap() error   { return syscall.ENOSPC }
 
 // goCommand returns a go command that runs in the controller's package. It inherits the user's
 // environment, so GOFLAGS, GOTOOLCHAIN, GOWORK and the rest keep their meaning. GOGC defaults to
@@ -43,10 +55,15 @@ type goResult struct {
 	err            error
 }
 
-// runOffline runs a go command with module and toolchain downloads disabled.
-func (t *Tree) runOffline(args ...string) goResult {
-	cmd := t.goCommand(context.Background(), args...)
+// offlineCommand returns a go command with module and toolchain downloads disabled.
+func (t *Tree) offlineCommand(ctx context.Context, args ...string) *exec.Cmd {
+	cmd := t.goCommand(ctx, args...)
 	cmd.Env = append(cmd.Env, "GOPROXY=off", "GONOPROXY=none")
+	return cmd
+}
+
+func (t *Tree) runOffline(args ...string) goResult {
+	cmd := t.offlineCommand(context.Background(), args...)
 	var stdout, stderr bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &stdout, &stderr
 	err := cmd.Run()
@@ -66,6 +83,9 @@ func (t *Tree) run(args ...string) ([]byte, error) {
 	}
 	if errors.Is(r.err, errDownloadStalled) {
 		return nil, r.err
+	}
+	if line := diskFull.Find(r.stderr); line != nil {
+		return nil, diskcache.ExplainFull(fmt.Errorf("go %s in %s: %w", args[0], t.packageDir(), diskFullError(line)))
 	}
 	if t.experiment == "" && missingJSONv2.Match(r.stderr) {
 		t.experiment = "jsonv2" // the project's own build must be setting this GOEXPERIMENT too

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/diskcache"
 	"github.com/vmreplay/vmreplay/sim/tree/goroot"
 )
 
@@ -75,8 +76,9 @@ func (b *builder) checkPatchedRuntime(overlay string) error {
 	}
 	// These packages import the core of the patched runtime.
 	args := append([]string{"build", "-overlay=" + overlay}, b.tree.buildFlags()...)
-	if _, err := b.tree.run(append(args, "testing", "crypto/rand", "hash/maphash", "math/rand/v2")...); err != nil {
+	_, err := b.tree.run(append(args, "testing", "crypto/rand", "hash/maphash", "math/rand/v2")...)
+	if err != nil && !diskcache.IsFull(err) {
 		return fmt.Errorf("%w: %s", errPatchedRuntime, strings.ReplaceAll(err.Error(), "\n", " "))
 	}
-	return nil
+	return err
 }

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"path/filepath"
 	"time"
 )
 
@@ -36,5 +35,5 @@ func (c *cache) durationHint(what string) string {
 }
 
 func (c *cache) durationFile(what string) string {
-	return filepath.Join(c.dir, "src", fmt.Sprintf("%x.took", sha256.Sum256([]byte(what))))
+	return c.buildFile(fmt.Sprintf("%x.took", sha256.Sum256([]byte(what))))
 }

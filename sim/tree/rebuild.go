@@ -7,7 +7,11 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"sync"
 )
+
+// heldUntilExit keeps the caches of Rebuild reachable, so that no process trims their binaries.
+var heldUntilExit sync.Map
 
 // Rebuild rebuilds the Go test in the current directory with the patched runtime; running is the
 // path of its existing binary. If the runtime cannot be patched, Rebuild returns running and a
@@ -42,6 +46,7 @@ func Rebuild(running string, progress io.Writer) (binary, warning string, err er
 		return "", "", err
 	}
 	binary, _, err = stored.binary(key, "the test of "+t.packageDir(), " with the patched Go runtime", s.builder.rebuildTest)
+	heldUntilExit.Store(stored, nil)
 	return binary, "", err
 }
 

@@ -37,6 +37,8 @@ type Tree struct {
 	// If it is nil, Open uses Config.Progress.
 	Progress io.Writer
 
+	// goFlags are the words of go env GOFLAGS.
+	goFlags []string
 	// forceReadOnly overrides -mod=mod in the user's flags, which would let go modify go.mod and
 	// go.sum.
 	forceReadOnly bool
@@ -93,7 +95,8 @@ func (t *Tree) check() error {
 	if err != nil {
 		return err
 	}
-	t.forceReadOnly = slices.ContainsFunc(append(strings.Fields(string(set)), t.Flags...), func(flag string) bool {
+	t.goFlags = strings.Fields(string(set))
+	t.forceReadOnly = slices.ContainsFunc(slices.Concat(t.goFlags, t.Flags), func(flag string) bool {
 		return strings.Trim(flag, "-'\"") == "mod=mod"
 	})
 	return nil

@@ -97,14 +97,14 @@ func (a *app) root() *cobra.Command {
 		Args:          isCommand,
 		RunE:          func(c *cobra.Command, _ []string) error { return c.Help() },
 	}
-	root.PersistentPreRunE = a.acceptOldNames
+	root.PersistentPreRunE = a.prepare
 	root.SetOut(a.out)
 	root.SetErr(a.err)
 	versionFlag(root)
 	root.AddCommand(
 		a.runCommand(), a.listCommand(), a.matrixCommand(), a.showCommand(), a.exploreCommand(), a.mergeCommand(), a.bundleCommand(), a.workerCommand(), a.goTestCommand(),
 		a.gateCommand(), a.compareCommand(), a.tryCommand(), a.initCommand(), a.bindCommand(), a.validateCommand(), a.newCommand(), a.explainCommand(), a.schemaCommand(),
-		a.diffCommand(), a.debugCommand(), a.watchCommand(), a.serveCommand(), a.versionCommand(),
+		a.diffCommand(), a.debugCommand(), a.watchCommand(), a.serveCommand(), a.cacheCommand(), a.versionCommand(),
 	)
 	return root
 }

@@ -77,12 +77,12 @@ func (a *app) acceptOldNames(c *cobra.Command, _ []string) error {
 	return nil
 }
 
-// buildProgress returns the writer for messages about slow builds, or nil with --quiet.
+// buildProgress returns the writer for the progress of slow builds, or nil with --quiet.
 func (a *app) buildProgress() io.Writer {
 	if a.quiet {
 		return nil
 	}
-	return os.Stderr
+	return newBuildMeter(os.Stderr)
 }
 
 // treeFlags adds the flags that describe the source tree under test.

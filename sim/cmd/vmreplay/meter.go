@@ -80,14 +80,19 @@ func rate(n int, took time.Duration) float64 { return float64(n) / max(took.Seco
 // meterLine renders a bar with the number and rate of schedules, the decision points covered, the
 // failures and the remaining time.
 func meterLine(name string, p search.Progress, took, limit time.Duration) string {
-	const cells = 20
 	share := float64(p.Done) / float64(max(p.Total, 1))
 	left := time.Duration(float64(took) * (1 - share) / max(share, 1e-9))
 	if limit > 0 && limit-took < left {
 		share, left = float64(took)/float64(limit), limit-took
 	}
-	full := min(cells, int(share*cells))
-	return fmt.Sprintf("%s [%s%s] %s: %d schedules, %.0f/s, %d of %d points, %d failed, %d findings, %s left",
-		name, strings.Repeat("#", full), strings.Repeat(".", cells-full), p.Phase, p.Done, rate(p.Done, took),
+	return fmt.Sprintf("%s %s %s: %d schedules, %.0f/s, %d of %d points, %d failed, %d findings, %s left",
+		name, bar(share), p.Phase, p.Done, rate(p.Done, took),
 		p.Points, p.Of, p.Red, p.Causes, max(left, 0).Round(time.Second))
+}
+
+// bar renders a share between 0 and 1.
+func bar(share float64) string {
+	const cells = 20
+	full := min(cells, int(share*cells))
+	return "[" + strings.Repeat("#", full) + strings.Repeat(".", cells-full) + "]"
 }
