@@ -73,7 +73,7 @@ func TestResolvePrefersTheRepositoryOfTheUser(t *testing.T) {
 
 func TestResolveWithoutARecord(t *testing.T) {
 	emptyCache(t)
-	write(t, filepath.Join(filepath.Dir(save(t, Record{ID: id, Repository: "."})), recordFile), "{")
+	write(t, filepath.Join(save(t, Record{ID: id, Repository: "."}), "../..", recordFile), "{")
 	if _, _, err := Resolve(&plan.Selection{}, id); err == nil || !strings.Contains(err.Error(), "repeat the search") {
 		t.Errorf("got the error %v for a damaged record", err)
 	}
@@ -119,12 +119,12 @@ func TestTheCacheIsBounded(t *testing.T) {
 		}
 	}
 	oldest := save(t, Record{ID: id, Repository: "."})
-	age(filepath.Dir(oldest))
+	age(filepath.Join(oldest, "../.."))
 	var latest string
 	for i := range maxFindings {
 		latest = save(t, Record{ID: fmt.Sprintf("%08x", i), Repository: "."})
 	}
-	repository := filepath.Dir(filepath.Dir(latest))
+	repository := filepath.Join(latest, "../../..")
 	if left, _ := os.ReadDir(repository); len(left) != maxFindings || exists(oldest) {
 		t.Errorf("got %d findings, the oldest among them: %v", len(left), exists(oldest))
 	}
@@ -134,5 +134,28 @@ func TestTheCacheIsBounded(t *testing.T) {
 	}
 	if left, _ := os.ReadDir(filepath.Dir(repository)); len(left) != maxRepositories || exists(latest) {
 		t.Errorf("got %d repositories, the oldest among them: %v", len(left), exists(latest))
+	}
+}
+
+// A finding that cannot be saved again, as on a full disk, keeps its earlier copy.
+func TestAFailedSaveLosesNothing(t *testing.T) {
+	emptyCache(t)
+	first := save(t, Record{ID: id, Repository: "."})
+	abandoned, err := Folder(".", id)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if path, _, err := Resolve(&plan.Selection{}, id); err != nil || path != first {
+		t.Fatalf("got %s, error %v; want %s", path, err, first)
+	}
+	second := save(t, Record{ID: id, Repository: "."})
+	if path, _, err := Resolve(&plan.Selection{}, id); err != nil || path != second || exists(first) || !exists(abandoned) {
+		t.Errorf("got %s, error %v; want %s in place of the first copy, and the folder that may still be written", path, err, second)
+	}
+	if err := os.Chtimes(abandoned, time.Time{}, time.Unix(1, 0)); err != nil {
+		t.Fatal(err)
+	}
+	if save(t, Record{ID: id, Repository: "."}); exists(abandoned) {
+		t.Error("the folder of the failed attempt remains")
 	}
 }

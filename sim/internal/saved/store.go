@@ -8,11 +8,14 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/internal/diskcache"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/plan"
 	"github.com/vmreplay/vmreplay/sim/report/wholefile"
@@ -23,6 +26,9 @@ const (
 	maxFindings     = 100
 	maxRepositories = 20
 )
+
+// roomForFinding is the free disk space that is enough for a finding with its CRDs.
+const roomForFinding = 64 * diskcache.MiB
 
 // recordFile is the name of the record in the folder of a finding.
 const recordFile = "finding.json"
@@ -60,11 +66,8 @@ func TreesOf(t *plan.Trees) Trees {
 }
 
 func root() (string, error) {
-	base, err := os.UserCacheDir()
-	if err != nil {
-		return "", fmt.Errorf("cannot find a cache directory: set XDG_CACHE_HOME or HOME: %w", err)
-	}
-	return filepath.Abs(filepath.Join(base, "vmreplay", "findings"))
+	base, err := diskcache.Root()
+	return filepath.Join(base, diskcache.Findings), err
 }
 
 func folderOf(repository, id string) (string, error) {
@@ -75,16 +78,30 @@ func folderOf(repository, id string) (string, error) {
 	return filepath.Join(base, fmt.Sprintf("%.6x", sha256.Sum256([]byte(absolute(repository)))), id), err
 }
 
-// Folder returns an empty folder in the cache for the files of a finding.
+// Folder returns a new folder in the cache for the files of a finding. An earlier copy of the finding stays until
+// Add replaces it, so a failure to write the new one loses nothing.
 func Folder(repository, id string) (string, error) {
 	dir, err := folderOf(repository, id)
 	if err != nil {
 		return "", err
 	}
-	if err := os.RemoveAll(dir); err != nil {
+	if err := makeFolder(dir); err != nil {
 		return "", err
 	}
-	return dir, os.MkdirAll(dir, 0o700) // a scenario may hold the Secrets of an installation
+	for n := 1; ; n++ {
+		fresh := filepath.Join(dir, strconv.Itoa(n))
+		if err := os.Mkdir(fresh, 0o700); !errors.Is(err, fs.ErrExist) {
+			return fresh, err
+		}
+	}
+}
+
+// makeFolder creates the folder of a finding. If the disk is nearly full, the rest of the cache gives way.
+func makeFolder(dir string) error {
+	if cache, err := diskcache.Open(); err == nil {
+		cache.MakeRoom(roomForFinding)
+	}
+	return os.MkdirAll(dir, 0o700) // a scenario may hold the Secrets of an installation
 }
 
 // Add puts a record into the index, and removes the oldest findings beyond the limits.
@@ -98,14 +115,30 @@ func Add(r Record) error {
 	if err != nil {
 		return err
 	}
-	if err := os.MkdirAll(dir, 0o700); err != nil {
+	if err := makeFolder(dir); err != nil {
 		return err
 	}
+	earlier := readRecord(dir)
 	if err := wholefile.Replace(filepath.Join(dir, recordFile), append(text, '\n')); err != nil {
 		return err
 	}
+	removeCopies(dir, &r, earlier)
 	now, repository := time.Now(), filepath.Dir(dir)
 	return errors.Join(os.Chtimes(repository, now, now), prune(repository, maxFindings), prune(filepath.Dir(repository), maxRepositories))
+}
+
+// removeCopies removes from the folder of a finding the files of its earlier record, which may be nil, and what failed
+// attempts have left. It spares recent files, which another process may be writing.
+func removeCopies(dir string, current, earlier *Record) {
+	entries, _ := os.ReadDir(dir) // the next Add tries again
+	for _, e := range entries {
+		path := filepath.Join(dir, e.Name())
+		holds := func(r *Record) bool { return r != nil && (r.Scenario == path || filepath.Dir(r.Scenario) == path) }
+		info, err := e.Info()
+		if err == nil && e.Name() != recordFile && !holds(current) && (holds(earlier) || time.Since(info.ModTime()) > time.Hour) {
+			_ = os.RemoveAll(path)
+		}
+	}
 }
 
 func (r *Record) makeAbsolute() {
@@ -155,17 +188,26 @@ func records(id string) (all []*Record) {
 	}
 	repositories, _ := os.ReadDir(base) // nothing has been saved yet
 	for _, repository := range repositories {
-		path := filepath.Join(base, repository.Name(), id, recordFile)
-		text, _ := os.ReadFile(path)
-		info, err := os.Stat(path)
-		if r := new(Record); err == nil && json.Unmarshal(text, r) == nil && exists(r.Scenario) {
-			r.saved, all = info.ModTime(), append(all, r)
+		if r := readRecord(filepath.Join(base, repository.Name(), id)); r != nil && exists(r.Scenario) {
+			all = append(all, r)
 		}
 	}
 	slices.SortFunc(all, func(a, b *Record) int {
 		return cmp.Or(b.saved.Compare(a.saved), cmp.Compare(a.Repository, b.Repository))
 	})
 	return all
+}
+
+// readRecord returns the record in the folder of a finding, or nil if it is missing or damaged.
+func readRecord(dir string) *Record {
+	path := filepath.Join(dir, recordFile)
+	text, _ := os.ReadFile(path)
+	info, err := os.Stat(path)
+	if r := new(Record); err == nil && json.Unmarshal(text, r) == nil {
+		r.saved = info.ModTime()
+		return r
+	}
+	return nil
 }
 
 func exists(path string) bool {
