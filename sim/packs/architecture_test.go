@@ -35,7 +35,7 @@ var layers = []struct {
 	}},
 	{"application", []string{
 		"cmd", "conformance", "packs", "scenario",
-		"internal/debug", "internal/explain", "internal/explore", "internal/gotest", "internal/plan", "internal/replay",
+		"internal/debug", "internal/explain", "internal/explore", "internal/gotest", "internal/plan", "internal/replay", "internal/reproduce",
 		"internal/saved", "internal/skeleton", "internal/treediff", "internal/try", "internal/watch",
 	}},
 }

@@ -19,6 +19,7 @@ type Outcome struct {
 	Red     bool
 	Cause   Cause
 	message string // the message of the failed check that Cause names
+	strays  bool   // the run lacks what Guided.Keeps asks for
 	// Unapplied lists the decision points of the faults that had no effect.
 	Unapplied []string
 	// Unplayed is true if the only problem was a timeline event that failed or never happened, so
@@ -53,7 +54,7 @@ type Reach struct {
 // work queue key, the same check must fail too, because the key's state was observed when that
 // check failed.
 func (o *Outcome) shows(c Cause) bool {
-	return o.Red && o.Cause.ID() == c.ID() && (c.Key == "" || o.Cause.Check == c.Check)
+	return o.Red && !o.strays && o.Cause.ID() == c.ID() && (c.Key == "" || o.Cause.Check == c.Check)
 }
 
 // reach returns the coverage of a run that no earlier run of this player had. The union over all

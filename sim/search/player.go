@@ -31,6 +31,8 @@ type Setting struct {
 	Subjects []sim.Subject
 	// Tree is set if the controllers are built from a source tree.
 	Tree *Tree
+
+	keeps func(*sim.Result) bool // see Guided
 }
 
 // A Tree describes controllers that are built from a source tree. Their variants are patch sets.
@@ -201,6 +203,7 @@ func (p *Player) outcome(r *sim.Result) *Outcome {
 	o.Unapplied = r.Unapplied
 	if o.Red = len(failed) > 0; o.Red {
 		o.Cause, o.message = p.analyzer.Cause(r), p.analyzer.FirstFailed(r).Message
+		o.strays = p.keeps != nil && !p.keeps(r)
 	}
 	return o
 }

@@ -51,6 +51,8 @@ type Options struct {
 	// Regression makes Write save a finding as a regression test: the searched variant is expected
 	// to pass, so the replay fails until the bug is fixed. Otherwise the file expects the failure.
 	Regression bool
+	// Guided, if set, is the only schedule that runs.
+	Guided *Guided
 	// Progress is called after every schedule. It may be nil.
 	Progress func(Progress)
 }
@@ -129,7 +131,12 @@ func (s *Search) Report() *Report { return s.report }
 // means that the runner failed.
 func (s *Search) Do(ctx context.Context) (*Report, error) {
 	s.stopped = func() bool { return errors.Is(ctx.Err(), context.Canceled) }
-	err := s.search(ctx)
+	var err error
+	if s.o.Guided != nil {
+		s.confirm(s.o.Guided)
+	} else {
+		err = s.search(ctx)
+	}
 	s.report.Interrupted = ctx.Err() != nil || s.over() && s.done < s.total
 	s.finishReport()
 	s.report.Compare(s.o.Baseline)

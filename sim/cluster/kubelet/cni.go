@@ -3,6 +3,9 @@ package kubelet
 import (
 	"slices"
 	"time"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // CNI ADD polls every 500 ms, for at most 30 s, until the ports are installed. A failed sandbox is
@@ -25,7 +28,17 @@ func (w *worker) addNetwork() {
 	w.timer("CNI ADD timed out after "+addTimeout.String(), addTimeout, w.networkFailed)
 }
 
+// A talkativeNetwork is a Network whose CNI plug-in logs why CNI ADD timed out. Bug reports quote those lines.
+type talkativeNetwork interface {
+	TimeoutLog(pod, port string, after time.Duration) []string
+}
+
 func (w *worker) networkFailed() {
+	if n, logs := w.k.o.Network.(talkativeNetwork); logs && len(w.ports) > 0 {
+		for _, text := range n.TimeoutLog(w.pod.Ref.Key(), w.ports[0], addTimeout) {
+			w.k.Gate.Note(engine.Note{Process: ProcessName, Source: lockstep.SourceLog, Op: "error", Text: text})
+		}
+	}
 	w.setState(retrying)
 	w.unplug()
 	w.timer("sandbox retry after "+sandboxRetry.String(), sandboxRetry, w.addNetwork)

@@ -22,6 +22,8 @@ type Definition struct {
 	// Brings lists the fakes that this one depends on. Naming this fake in a scenario starts them
 	// too.
 	Brings []string
+	// Logs has an example of each line that the fake logs in place of the real component.
+	Logs []string
 	// Settings lists what a scenario can configure.
 	Settings []Setting
 	// Start starts the fake. It ignores the settings of other fakes.

@@ -104,7 +104,7 @@ func (a *app) root() *cobra.Command {
 	root.AddCommand(
 		a.runCommand(), a.listCommand(), a.matrixCommand(), a.showCommand(), a.exploreCommand(), a.mergeCommand(), a.bundleCommand(), a.workerCommand(), a.goTestCommand(),
 		a.gateCommand(), a.compareCommand(), a.tryCommand(), a.initCommand(), a.bindCommand(), a.validateCommand(), a.newCommand(), a.explainCommand(), a.schemaCommand(),
-		a.diffCommand(), a.debugCommand(), a.watchCommand(), a.serveCommand(), a.cacheCommand(), a.versionCommand(),
+		a.diffCommand(), a.reproduceCommand(), a.debugCommand(), a.watchCommand(), a.serveCommand(), a.cacheCommand(), a.versionCommand(),
 	)
 	return root
 }

@@ -92,13 +92,7 @@ func (a *app) diff(c *cobra.Command, o *diffOptions) error {
 	if err != nil {
 		return err
 	}
-	if show := o.OnNotice; !a.verbose {
-		o.OnNotice = func(n try.Notice) {
-			if n.Topic != try.Ran && n.Topic != try.Searched && n.Topic != try.Histories {
-				show(n)
-			}
-		}
-	}
+	a.hideRuns(o.Options)
 	ctx, stop := untilSignal()
 	defer stop()
 	bound, err := o.boundTree()

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/try"
@@ -85,7 +86,11 @@ func takesOperator(c *cobra.Command, o *try.Options, argument *string, run func(
 		*argument = strings.Join(args, "")
 		return run()
 	}
-	f := c.Flags()
+	discoveryFlags(c.Flags(), o)
+}
+
+// discoveryFlags adds the flags that correct discovery.
+func discoveryFlags(f *pflag.FlagSet, o *try.Options) {
 	f.StringVar(&o.Choice.Main, "main", "", "the folder of the operator's main package, if the guess is wrong; DIR may be that folder too")
 	f.StringSliceVar(&o.Choice.Kinds, "kind", nil, "only samples of this kind; separate several with commas")
 	f.StringVar(&o.RBAC, "rbac", try.RBACAuto, "whether to enforce the installation's roles: on, off, or auto, which does unless they may be incomplete")
@@ -98,6 +103,17 @@ func (a *app) logTo(w io.Writer, o *try.Options) {
 	o.BuildProgress = a.buildProgress()
 	o.OnNotice = func(n try.Notice) { fmt.Fprint(w, report.Printable(n.String())) }
 	o.OnFinding = func(text string) { fmt.Fprintf(w, "\n%s\n", text) }
+}
+
+// hideRuns drops the notices of single runs and searches, unless --verbose is set.
+func (a *app) hideRuns(o *try.Options) {
+	if show := o.OnNotice; !a.verbose {
+		o.OnNotice = func(n try.Notice) {
+			if n.Topic != try.Ran && n.Topic != try.Searched && n.Topic != try.Histories {
+				show(n)
+			}
+		}
+	}
 }
 
 // prepareTry validates the flags of a command that searches an operator. It returns the writer of the result, and

@@ -81,7 +81,7 @@ func Find(dir string, options Options) (*Operator, error) {
 	o.findCRDs(installed)
 	o.dropRejected()
 	o.settings, o.classes = repo.settings(options.Settings), repo.storageClasses()
-	if err := o.findSamples(installed, options.Kinds); err != nil {
+	if err := o.findSamples(installed, options); err != nil {
 		return nil, err
 	}
 	if len(o.CRDs)+len(o.builtinCRDs) == 0 {
@@ -122,9 +122,9 @@ func (o *Operator) findCRDs(installed []Object) {
 	}
 }
 
-// findSamples sets Samples, restricted to the given kinds if there are any.
-func (o *Operator) findSamples(installed []Object, kinds []string) error {
-	repo := o.repo
+// findSamples sets Samples, restricted to the chosen kinds if there are any.
+func (o *Operator) findSamples(installed []Object, options Options) error {
+	repo, kinds := o.repo, options.Kinds
 	repo.addChartSamples(o.CRDs, installed)
 	repo.rbacGroups = rbacGroups(slices.Concat(installed, repo.objects))
 	var withoutSample []string
@@ -142,6 +142,7 @@ func (o *Operator) findSamples(installed []Object, kinds []string) error {
 		return err
 	}
 	o.reportSamples(unusable, withoutSample)
+	o.useReported(options.Reported)
 	return nil
 }
 

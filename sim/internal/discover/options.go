@@ -21,6 +21,8 @@ type Options struct {
 	Installation string
 	// Settings is the folder that InstallSettings prefers.
 	Settings string
+	// Reported are the objects of a bug report, which take the place of the repository's samples.
+	Reported []Object
 }
 
 // Resolve returns the folder to pass to Find. If folder holds a main package below the root of its

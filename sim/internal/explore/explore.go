@@ -185,7 +185,7 @@ func (s *Session) Search(ctx context.Context, start *Start) (*search.Report, err
 	if s.Divide != nil && !s.Divide(start, &o) {
 		return nil, nil
 	}
-	player, err := search.NewPlayer(s.T, search.Setting{Story: start.Scenario, Variant: start.Variant, Seed: s.seed(start), Bound: s.Bound, Tree: start.Tree})
+	player, err := s.Player(start)
 	if err != nil {
 		return nil, err
 	}
@@ -234,6 +234,11 @@ func (s *Session) Search(ctx context.Context, start *Start) (*search.Report, err
 	return report, unsaved
 }
 
+// Player runs a scenario without further faults, and returns the player of its schedules.
+func (s *Session) Player(start *Start) (*search.Player, error) {
+	return search.NewPlayer(s.T, search.Setting{Story: start.Scenario, Variant: start.Variant, Seed: s.seed(start), Bound: s.Bound, Tree: start.Tree})
+}
+
 // seed returns the scenario's own seed, or else the session's.
 func (s *Session) seed(start *Start) uint64 {
 	if own := start.Scenario.Seed; own != nil {
@@ -253,4 +258,15 @@ func VerdictOf(reports []*search.Report) (v replay.Verdict) {
 		}
 	}
 	return v
+}
+
+// StoppedBy says for a summary what has ended a search early, or returns "".
+func StoppedBy(interrupted, expired bool) string {
+	switch {
+	case interrupted:
+		return "before the interrupt"
+	case expired:
+		return "within the time limit"
+	}
+	return ""
 }

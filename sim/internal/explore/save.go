@@ -14,10 +14,7 @@ import (
 func (s *Session) save(running *search.Search, start *Start, f *search.Finding) error {
 	running.Quote(f)
 	s.DropEditedSource(f)
-	record := saved.Record{Repository: finding.RepositoryRoot("."), Variant: start.Variant, CRDs: s.Selection.CRDs, Trees: saved.TreesOf(&s.Selection.Trees)}
-	if p, err := plan.Project(s.Selection.ProjectDir); err == nil { // the search has read the same file
-		record.Project = p.Path
-	}
+	record := s.recordOf(start)
 	if s.Out != "" {
 		if err := running.Write(f, start.Source, s.Out); err != nil {
 			return err
@@ -32,6 +29,15 @@ func (s *Session) save(running *search.Search, start *Start, f *search.Finding) 
 		return record, err
 	})
 	return nil
+}
+
+// recordOf returns how to replay a scenario that is derived from start, without its file.
+func (s *Session) recordOf(start *Start) saved.Record {
+	record := saved.Record{Repository: finding.RepositoryRoot("."), Variant: start.Variant, CRDs: s.Selection.CRDs, Trees: saved.TreesOf(&s.Selection.Trees)}
+	if p, err := plan.Project(s.Selection.ProjectDir); err == nil { // the search has read the same file
+		record.Project = p.Path
+	}
+	return record
 }
 
 // Cache saves a finding in the user's cache and indexes it. write puts its files into dir. The finding does not

@@ -104,7 +104,7 @@ func Of(run func(sim.Options) *sim.Result, o sim.Options, name string) Healing {
 func Applies(s *sim.Story, name string) bool {
 	for _, c := range s.Expect {
 		switch c.Demand.(type) {
-		case *check.Oracle, *check.Ends, *check.Eventually, *check.DeletionsEnd:
+		case *check.Oracle, *check.Ends, *check.Eventually, *check.NotAtEnd, *check.DeletionsEnd:
 			if c.Name == name {
 				return true
 			}

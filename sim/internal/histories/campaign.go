@@ -31,6 +31,8 @@ type Host interface {
 type Campaign struct {
 	Seed    uint64
 	Waivers []oracle.Waiver
+	// Wanted, if set, reports whether the failures of a run are of interest. Other runs count as passing.
+	Wanted func(*sim.Result) bool
 	// Subjects are in the order in which they were added.
 	Subjects []*Subject
 	// Waived holds the IDs that the failures would have which the waivers hide.

@@ -30,6 +30,9 @@ var derivedKinds = []string{"Pod", "ReplicaSet", "ControllerRevision", "Endpoint
 
 // symptomsOf returns what is wrong with a run, without what follows from the rest.
 func (s *Subject) symptomsOf(r *sim.Result) (all []symptom) {
+	if wanted := s.campaign.Wanted; wanted != nil && r != nil && !wanted(r) {
+		return nil
+	}
 	if r != nil && Recreates(r) { // which often ends in a hot loop
 		return []symptom{{check: oracle.CleansUp, oracle: oracle.CleansUp, change: oracle.Recreated}}
 	}

@@ -27,6 +27,9 @@ func parseFrame(at string) frame {
 	return frame{file: file, line: line, function: functionOf(at)}
 }
 
+// PlaceOf returns the file, the line and the function of a position of a call stack.
+func PlaceOf(at string) Mark { return parseFrame(at).mark("") }
+
 func frameAt(w *engine.Waypoint) frame { return frame{w.File, w.Line, w.Function, w.Start} }
 
 // name identifies the frame's function. It stays the same when code moves within its package.

@@ -1,8 +1,6 @@
 package try
 
 import (
-	"os"
-	"path/filepath"
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim"
@@ -10,6 +8,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/diagnose"
 	"github.com/vmreplay/vmreplay/sim/internal/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
@@ -132,21 +131,11 @@ func (s *session) readSources() (sources []coverage.Source, _ error) {
 			continue
 		}
 		listed[p.Package] = true
-		files, err := t.SourceFiles()
+		files, err := plan.ReadSources(module, t)
 		if err != nil {
 			return nil, err
 		}
-		for _, f := range files {
-			text, err := os.ReadFile(f.Path)
-			if err != nil {
-				return nil, err
-			}
-			path, err := filepath.Rel(module, f.Path)
-			if err != nil {
-				return nil, err
-			}
-			sources = append(sources, coverage.Source{Name: f.Name, Path: filepath.ToSlash(path), Package: f.Package, Text: text})
-		}
+		sources = append(sources, files...)
 	}
 	return sources, nil
 }

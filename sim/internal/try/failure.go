@@ -158,16 +158,21 @@ func standalone(r *sim.Result, name string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+	inlineFixtures(doc, r.Story)
+	yamledit.Set(yamledit.Field(doc.Root, "metadata"), "name", name, "")
+	yamledit.Set(doc.Root, "seed", r.Seed, "until")
+	return doc.Bytes()
+}
+
+// inlineFixtures writes the objects of a scenario's fixtures into its text.
+func inlineFixtures(doc *yamledit.Document, loaded *sim.Story) {
 	var objects []map[string]any
-	for _, o := range r.Story.Given.Objects {
+	for _, o := range loaded.Given.Objects {
 		objects = append(objects, o.Content)
 	}
 	given := yamledit.Field(doc.Root, "given")
 	yamledit.Delete(given, "fixtures")
 	yamledit.Set(given, "objects", objects, "")
-	yamledit.Set(yamledit.Field(doc.Root, "metadata"), "name", name, "")
-	yamledit.Set(doc.Root, "seed", r.Seed, "until")
-	return doc.Bytes()
 }
 
 // inconclusive records a run without faults that hung or was nondeterministic.

@@ -132,16 +132,22 @@ func (k *kindHistories) searchLead(ctx context.Context) error {
 	if k.focus.misses[sc] {
 		return k.searchLead(ctx)
 	}
-	if slices.ContainsFunc(h.Steps, func(step workload.Step) bool {
-		deletion, is := step.Action.(workload.DeleteReference)
-		return is && !deletion.Restored
-	}) { // the operator may rightly stop there, so the end depends on how far it had come
-		sc.Checks.FinalState = nil
-	}
+	relaxAfterDeletedReference(sc)
 	for _, kind := range k.Wrong() {
 		sc.Checks.FinalState = oracle.WithoutWaived(sc.Checks.FinalState, []oracle.Waiver{{Kind: kind}})
 	}
 	return k.searchGenerated(min(k.budget, quickBudget), sc)
+}
+
+// relaxAfterDeletedReference drops the final state of a history that deletes a referenced object for good. The
+// operator may rightly stop there, so the end depends on how far it had come.
+func relaxAfterDeletedReference(sc *workload.Scenario) {
+	if slices.ContainsFunc(sc.History.Steps, func(step workload.Step) bool {
+		deletion, is := step.Action.(workload.DeleteReference)
+		return is && !deletion.Restored
+	}) {
+		sc.Checks.FinalState = nil
+	}
 }
 
 // scenario returns a scenario with a new name for a history.

@@ -39,6 +39,9 @@ func diagnoseFailure(f *search.Finding, failure rootcause.Failure) {
 // collect ranks a failure, decides whether it is in doubt, and records it. All failures that wait for one
 // absent component are one finding, which hides no failure that is not in doubt.
 func (s *session) collect(about *search.Report, f *search.Finding, render func(path string) ([]byte, error), verify func(*search.Finding) error) error {
+	if s.guide != nil && !s.guide.accepts(f) {
+		return nil
+	}
 	if d := f.Diagnosis; d != nil {
 		f.Rank = d.RankWith(f.Healing)
 		if healing.Applies(d.Run.Story, f.Cause.Check) {

@@ -24,6 +24,12 @@ func openBest(ctx context.Context, o *Options, initFolder string) (*session, err
 	if err != nil {
 		return nil, err
 	}
+	return s.withBestInstallation(initFolder)
+}
+
+// withBestInstallation returns the session, or closes it and returns one with a better installation.
+func (s *session) withBestInstallation(initFolder string) (*session, error) {
+	ctx, o := s.ctx, s.Options
 	c := s.betterInstallation()
 	if c == nil {
 		return s, nil

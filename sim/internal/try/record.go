@@ -42,7 +42,7 @@ func (s *session) record(about *search.Report, f *search.Finding, render func(pa
 	case slices.Contains(plan.SavedFindings(s.project), kept):
 		s.adopt(f, kept)
 	default:
-		s.cache(about, f, render, verify)
+		s.cache(f, func() error { return s.save(about, f, render, verify) })
 	}
 	g.finding = *f
 	s.announce(about, f)
@@ -68,13 +68,13 @@ func (s *session) adopt(f *search.Finding, path string) {
 	explore.Index(f, saved.Record{Scenario: path, Repository: s.operator.Dir, Project: s.project.Path, Variant: plan.All})
 }
 
-// cache saves a finding in the user's cache, with its own copy of what it needs.
-func (s *session) cache(about *search.Report, f *search.Finding, render func(string) ([]byte, error), verify func(*search.Finding) error) {
+// cache saves a finding in the user's cache, with its own copy of what it needs. save sets f.File.
+func (s *session) cache(f *search.Finding, save func() error) {
 	explore.Cache(f, s.operator.Dir, func(dir string) (saved.Record, error) {
 		files := s.files
 		defer func() { s.files = files }()
 		s.files.found, s.files.support, s.files.crds = dir, filepath.Join(dir, supportFolder), crdLayout{}
-		err := s.save(about, f, render, verify)
+		err := save()
 		return s.recordOf(f.File), err
 	})
 }
@@ -92,6 +92,9 @@ func (s *session) recordOf(path string) saved.Record {
 
 // searchCommand returns the command that repeats the search up to now, in another checkout of the repository.
 func (s *session) searchCommand(about *search.Report) string {
+	if s.guide != nil {
+		return s.guide.Command
+	}
 	var args []string
 	add := func(flag, value, usual string) {
 		if value != "" && value != usual {

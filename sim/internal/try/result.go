@@ -40,12 +40,7 @@ func (s *session) result() *explore.Result {
 // summarize sets the summary of a result: the findings by rank, the coverage, the guesses, and what to do next.
 func (s *session) summarize(result *explore.Result) {
 	summary := search.Summarize(result.Reports)
-	result.Summary, summary.Stopped = summary, ""
-	if s.clock.expired {
-		summary.Stopped = "within the time limit"
-	} else if s.interrupted() {
-		summary.Stopped = "before the interrupt"
-	}
+	result.Summary, summary.Stopped = summary, explore.StoppedBy(s.interrupted() && !s.clock.expired, s.clock.expired)
 	summary.Sections = s.sections(s.reportCoverage, s.reportGuesses, s.reportKeptEntries, s.reportExported) // those of single scenarios are about checks that try chose
 	summary.Nothing = s.verdictWithoutFindings()
 	result.Shortfall, _ = s.shortfall()
@@ -53,18 +48,24 @@ func (s *session) summarize(result *explore.Result) {
 		return
 	}
 	summary.SuggestReplay(true)
-	if s.files.found == "" && slices.ContainsFunc(result.Reports, hasUnkeptFinding) {
-		folder := "vmreplay"
-		if s.project.Findings != "" {
-			folder = s.files.home
-		}
-		summary.Next = append(summary.Next, "add --keep "+report.Quote(folder)+" to keep each finding as a regression test")
-	}
+	s.suggestKeep(result)
 	if s.Search.Baseline != "" {
 		summary.Next = append(summary.Next, "fix the new findings, or accept them with --update-baseline")
 	} else if s.tree == nil {
 		summary.Next = append(summary.Next, "vmreplay init sets up a CI check for pull requests")
 	}
+}
+
+// suggestKeep adds the flag that keeps new findings to the summary, unless they are kept.
+func (s *session) suggestKeep(result *explore.Result) {
+	if s.files.found != "" || !slices.ContainsFunc(result.Reports, hasUnkeptFinding) {
+		return
+	}
+	folder := "vmreplay"
+	if s.project.Findings != "" {
+		folder = s.files.home
+	}
+	result.Summary.Next = append(result.Summary.Next, "add --keep "+report.Quote(folder)+" to keep each finding as a regression test")
 }
 
 func hasUnkeptFinding(r *search.Report) bool {

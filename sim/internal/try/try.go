@@ -55,6 +55,8 @@ type Options struct {
 	intercept func(f *search.Finding, scenario []byte) bool
 	// shards is nil unless the search is sharded.
 	shards *shardState
+	// guide, if set, limits the findings to the failure of a bug report.
+	guide *guide
 }
 
 // A session is the state of one invocation.

@@ -108,6 +108,9 @@ func (s *session) writeScenario(sc *workload.Scenario) (path string, err error) 
 // scenarioText renders a scenario for a folder beside crds and fixtures.
 func (s *session) scenarioText(sc *workload.Scenario) ([]byte, error) {
 	text, err := sc.YAML()
+	if err == nil && s.guide != nil {
+		text, err = s.guide.Amend(text)
+	}
 	if err != nil || s.treeName() == plan.OperatorTree || len(s.project.Trees) == 1 {
 		return text, err
 	}

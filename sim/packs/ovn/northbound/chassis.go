@@ -2,7 +2,9 @@ package northbound
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
+	"time"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
@@ -143,7 +145,8 @@ type options struct {
 }
 
 // StandIn defines the fake ovn-controllers for use in scenarios.
-var StandIn = standin.Define(standin.Definition{Name: "ovn", Process: ProcessName, Stage: standin.Network},
+var StandIn = standin.Define(
+	standin.Definition{Name: "ovn", Process: ProcessName, Stage: standin.Network, Logs: network{}.TimeoutLog("default/pod", "port", time.Minute)},
 	options{GatesReadiness: true},
 	func(s *standin.Site, o options) (standin.Process, error) {
 		chassis, err := NewChassis(s.Host)
@@ -161,4 +164,10 @@ type network struct{ *Chassis }
 // target pods of a migration share them (kubevirt.md#launcher-pods).
 func (n network) PortsOf(pod *standin.Pod) []string {
 	return n.Chassis.PortsOf(pod.Sibling(cmp.Or(pod.Label(facts.LabelVMName), pod.Ref.Name)))
+}
+
+// TimeoutLog returns what kube-ovn-cni logs when it gives up waiting for a port.
+func (network) TimeoutLog(pod, port string, after time.Duration) []string {
+	cause := fmt.Sprintf("ovs interface %s_h is not ready after %s", port, after)
+	return []string{cause, fmt.Sprintf("configure nic eth0 for pod %s failed: %s", pod, cause)}
 }

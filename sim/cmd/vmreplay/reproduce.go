@@ -1,0 +1,207 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/vmreplay/vmreplay/sim/internal/bugreport"
+	"github.com/vmreplay/vmreplay/sim/internal/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/reproduce"
+	"github.com/vmreplay/vmreplay/sim/internal/try"
+	"github.com/vmreplay/vmreplay/sim/project"
+	"github.com/vmreplay/vmreplay/sim/report"
+	"github.com/vmreplay/vmreplay/sim/search"
+)
+
+const reproduceHelp = `reproduce searches for a run that fails as a bug report says. REPORT is the text of an issue as
+it was pasted, or a log; further files may hold logs, manifests and the output of kubectl get
+-o yaml. "-" is standard input. Nothing in them is executed or fetched, and the values of
+Secrets and tokens are replaced as they are read.
+
+Each log line is matched to the call in the source that logs it. The search then prefers the
+histories and schedules that pass more of those lines. It starts from the report's manifests
+or the repository's samples, as try does, or from the scenarios of --scenario, as explore does.
+Arguments after "--" are passed to the operator. See docs/reproduce.md.
+
+Exit codes: 0 the lines were not reached or the run recovers, 1 reproduced, 2 bad input, 3 a
+run hung or was nondeterministic, or a signal stopped the search.`
+
+// reproduceOptions are the flags of reproduce that try does not have.
+type reproduceOptions struct {
+	*try.Options
+	reproduce.Request
+	format    string
+	scenarios []string
+}
+
+// notForReproduce are the flags of other searches that do not apply to a search for one bug.
+var notForReproduce = []string{"jobs", "baseline", "update-baseline", "resume"}
+
+func (a *app) reproduceCommand() *cobra.Command {
+	o := &reproduceOptions{Options: a.tryOptions()}
+	c := &cobra.Command{
+		Use:   "reproduce REPORT [FILE...] [-- ARGS]",
+		Short: "find a run that logs the lines of a bug report, and fails",
+		Long:  reproduceHelp,
+		Example: `  vmreplay reproduce issue.md
+  vmreplay reproduce operator.log manifest.yaml --symptom 'testrun("default/load").status.stage == "initialized"'
+  vmreplay reproduce issue.md --scenario scenarios/migration.yaml --tree . --package ./pkg/controller --binding binding_test.go`,
+	}
+	discoveryFlags(c.Flags(), o.Options)
+	c.RunE = func(c *cobra.Command, args []string) error {
+		o.Command = commandLine(c, args)
+		if dash := c.ArgsLenAtDash(); dash >= 0 {
+			args, o.Choice.Args = args[:dash], args[dash:]
+		}
+		if len(args) == 0 {
+			return errors.New("expected the file of a bug report, found none: save the issue's text, and run vmreplay reproduce FILE")
+		}
+		return a.reproduce(c, o, args)
+	}
+	a.searchFlags(c, o.Search, reproduce.DefaultBudget, &o.format)
+	a.treeFlags(c, &o.Search.Selection)
+	f := c.Flags()
+	a.sourceFlags(f, &o.Search.Selection.Source)
+	f.StringVar(&o.Dir, "dir", "", "the operator's folder (default: the working directory)")
+	f.StringVar(&o.Keep, "keep", "", "save the finding and the generated scenarios in this folder")
+	f.StringArrayVar(&o.scenarios, "scenario", nil, "a scenario file or folder to start from, instead of the samples; may be repeated")
+	f.StringVar(&o.Search.Selection.Variant, "variant", "", "with --scenario: "+oneVariantUsage)
+	f.StringVar(&o.Symptom, "symptom", "", "a CEL `condition` that is true at the end of a run that shows the bug")
+	f.BoolVar(&o.FromDump, "from-dump", false, "start from the report's live objects, instead of searching for a run that ends with them")
+	f.BoolVar(&o.All, "all", false, "use the whole budget, and report every bug that logs the lines, not only the first")
+	f.Uint64Var(&o.Search.Seed, "seed", 1, seedUsage)
+	f.Lookup("budget").Usage = "the number of histories and schedules to run"
+	f.Lookup("for").Usage = "stop after this time, not counting the build; without --budget, search until then"
+	for _, name := range notForReproduce {
+		f.Lookup(name).Hidden = true
+	}
+	a.verbosityFlags(f, "do not print progress or the names of written files", verboseSearch)
+	completeVariants(c)
+	return c
+}
+
+// commandLine returns a command that repeats this one, without the flags that only affect its output.
+func commandLine(c *cobra.Command, args []string) string {
+	var after []string
+	if dash := c.ArgsLenAtDash(); dash >= 0 {
+		args, after = args[:dash], append([]string{"--"}, args[dash:]...)
+	}
+	words := slices.Clone(args)
+	c.Flags().Visit(func(f *pflag.Flag) {
+		if slices.Contains([]string{"format", "report", "out", "keep", "quiet", "verbose"}, f.Name) {
+			return
+		}
+		values := []string{f.Value.String()}
+		if list, is := f.Value.(pflag.SliceValue); is {
+			values = list.GetSlice()
+		}
+		for _, value := range values {
+			words = append(words, "--"+f.Name+"="+value)
+		}
+	})
+	return c.CommandPath() + plan.ShellArgs(append(words, after...))
+}
+
+func (a *app) reproduce(c *cobra.Command, o *reproduceOptions, files []string) error {
+	for _, name := range notForReproduce {
+		if c.Flags().Changed(name) {
+			return fmt.Errorf("--%s does not apply to reproduce: see vmreplay reproduce --help", name)
+		}
+	}
+	write, log, err := a.prepareTry(c, o.Options, o.format)
+	if err != nil {
+		return err
+	}
+	if err := o.chooseScenarios(c); err != nil {
+		return err
+	}
+	if o.Report, err = bugreport.Read(files, bugreport.Options{Stdin: os.Stdin, Progress: a.readProgress()}); err != nil {
+		return err
+	}
+	a.hideRuns(o.Options)
+	o.OnSection = func(s finding.Section) { fmt.Fprint(log, report.Fit(report.Printable(s.String()), a.layout().Width)) }
+	progress, done := o.Search.Meter("the report", o.Search.For)
+	o.Budget, o.OnProgress, o.Search.Meter = o.Search.Options.Budget, progress, nil
+	ctx, stop := untilSignal()
+	defer stop()
+	result, err := o.run(ctx, files[0])
+	if done(); err != nil && ctx.Err() != nil { // the signal has killed a build
+		fmt.Fprintln(a.err, "interrupted")
+		return exit(exitInconclusive)
+	} else if err != nil {
+		return a.searchError(err)
+	}
+	for i := range result.Summary.Findings {
+		if len(o.scenarios) > 0 { // try has announced its finding
+			o.OnFinding(result.Summary.Findings[i].Render(a.layout()))
+		}
+	}
+	fmt.Fprint(log, "\n"+result.Summary.Render(a.layout()))
+	if o.format == "json" {
+		write = func(w io.Writer, r *explore.Result) error {
+			return report.WriteJSON(w, struct {
+				reproduce.Outcome
+				Reports []*search.Report `json:"reports"`
+			}{result.Outcome, r.Reports})
+		}
+	}
+	return a.concludeSearch(o.Search, result.Result, ctx.Err() != nil, write)
+}
+
+// chooseScenarios decides between written scenarios and the samples. A project whose trees all have bindings has
+// only the former.
+func (o *reproduceOptions) chooseScenarios(c *cobra.Command) error {
+	p, err := plan.Project(".")
+	if err != nil {
+		return err
+	}
+	bound := len(p.Trees) > 0 && !slices.ContainsFunc(p.Trees, func(t project.Tree) bool { return t.Main != nil })
+	if len(o.scenarios) == 0 && o.Dir == "" && bound {
+		o.scenarios = p.Scenarios
+	}
+	others, problem := []string{"dir", "keep", "main", "kind", "rbac", "installation", "deployment"}, "does not apply to written scenarios: leave it out"
+	if len(o.scenarios) == 0 {
+		others, problem = []string{"tree", "trees", "package", "binding", "patches", "as", "real", "variant", "crds"}, "needs a scenario to start from: add --scenario PATH"
+	} else if len(o.Choice.Args) > 0 {
+		return errors.New(`arguments after "--" do not apply to written scenarios: give them under controllers in the scenario`)
+	}
+	if i := slices.IndexFunc(others, c.Flags().Changed); i >= 0 {
+		return fmt.Errorf("--%s %s", others[i], problem)
+	}
+	return nil
+}
+
+func (o *reproduceOptions) run(ctx context.Context, file string) (*reproduce.Result, error) {
+	if len(o.scenarios) == 0 {
+		return try.Reproduce(ctx, o.Options, &o.Request, file)
+	}
+	o.Search.Bound, o.Search.Options.Regression = search.DefaultBound, true
+	return reproduce.FromScenarios(ctx, o.Search, o.scenarios, &o.Request)
+}
+
+// progressStep is how much of a large log is read between two lines of progress.
+const progressStep = 32 << 20
+
+// readProgress returns the function that shows how much of a report has been read.
+func (a *app) readProgress() func(read, total int64) {
+	var shown int64
+	return func(read, total int64) {
+		if a.quiet || read < shown+progressStep {
+			return
+		}
+		text := fmt.Sprintf("%d MB", read>>20)
+		if shown = read; total > 0 {
+			text += fmt.Sprintf(" of %d", total>>20)
+		}
+		fmt.Fprint(a.err, finding.Section{Label: "reading", Text: text})
+	}
+}

@@ -1,0 +1,91 @@
+package coverage
+
+import "slices"
+
+// A Target is a line of the program that a search wants to reach.
+type Target struct {
+	program *Program
+	block   *node
+	// ways holds each block from which the target can be reached, by its ID.
+	ways map[uint64]way
+}
+
+// A way is the shortest path from a block to a target.
+type way struct {
+	length int
+	next   *node
+}
+
+// HasFile reports whether the program is built from a file.
+func (p *Program) HasFile(path string) bool {
+	return slices.ContainsFunc(p.files, func(f *file) bool { return f.Path == path })
+}
+
+// Target returns the target for a line, or nil if no statement is there.
+func (p *Program) Target(at Position) *Target {
+	t := &Target{program: p}
+	callers := map[*node][]*node{}
+	for _, n := range p.nodes {
+		for _, called := range slices.Concat(n.calls, n.builds) {
+			callers[called] = append(callers[called], n)
+		}
+		if n.file.Path == at.File && len(n.Statements) > 0 && p.position(n.Statements[0].Pos()).Line <= at.Line && at.Line <= p.position(n.End).Line &&
+			(t.block == nil || n.Start > t.block.Start) {
+			t.block = n
+		}
+	}
+	if t.block == nil {
+		return nil
+	}
+	t.ways = map[uint64]way{t.block.id: {}}
+	for queue := []*node{t.block}; len(queue) > 0; queue = queue[1:] {
+		n := queue[0]
+		before := callers[n]
+		if n.parent != nil {
+			before = []*node{n.parent}
+		}
+		for _, from := range before {
+			if _, known := t.ways[from.id]; !known {
+				t.ways[from.id], queue = way{t.ways[n.id].length + 1, n}, append(queue, from)
+			}
+		}
+	}
+	return t
+}
+
+// nearest returns the block of a run from which the way to the target is shortest, or nil.
+func (t *Target) nearest(blocks []uint64) (best *node) {
+	for _, id := range blocks {
+		if w, leads := t.ways[id]; leads && (best == nil || w.length < t.ways[best.id].length) {
+			best = t.program.byID[id]
+		}
+	}
+	return best
+}
+
+// Distance returns how many branches and calls lie between the blocks of a run and the target: 0 if the run
+// executed it. ok is false if no block of the run leads there.
+func (t *Target) Distance(blocks []uint64) (distance int, ok bool) {
+	n := t.nearest(blocks)
+	if n == nil {
+		return 0, false
+	}
+	return t.ways[n.id].length, true
+}
+
+// Blocker returns the condition at which a run left the way to the target. It is nil if the run executed the
+// target, or if no condition decides.
+func (t *Target) Blocker(blocks []uint64) *Blocker {
+	n := t.nearest(blocks)
+	if n == nil || n == t.block || t.ways[n.id].next.parent != n {
+		return nil
+	}
+	ran := Set{}
+	ran.Add(blocks)
+	g, _ := guardOf(t.ways[n.id].next, ran) // the handler of an error counts too
+	if g.at == nil {
+		return nil
+	}
+	at := t.program.position(g.at.Pos())
+	return &Blocker{Position: at, Source: lineOf(g.in.file.Text, at.Line), Outcome: g.outcome, Needs: t.program.needs(g, nil)}
+}

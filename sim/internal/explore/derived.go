@@ -1,0 +1,101 @@
+package explore
+
+import (
+	"context"
+	"errors"
+	"io/fs"
+	"path/filepath"
+
+	"github.com/vmreplay/vmreplay/sim/internal/saved"
+	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/internal/yamledit"
+	"github.com/vmreplay/vmreplay/sim/search"
+)
+
+// A Derived is an edited copy of a scenario with the restart probe, for a caller that chooses its schedules itself.
+type Derived struct {
+	variation
+	edit   func([]byte) ([]byte, error)
+	edited *Start
+}
+
+// Derive writes the copy of a scenario to a temporary folder, and loads it. Its findings are added to result.
+func (s *Session) Derive(ctx context.Context, start *Start, dir string, edit func([]byte) ([]byte, error), result *Result) (d *Derived, err error) {
+	d = &Derived{variation: variation{Session: s, ctx: ctx, start: start, result: result}, edit: edit}
+	d.Scenario, d.Dir = start.Scenario, dir
+	if d.Text, err = fs.ReadFile(start.Source.FS, start.Source.Name); err != nil {
+		return nil, err
+	}
+	text, err := d.textFor(dir)
+	if err != nil {
+		return nil, err
+	}
+	d.edited, err = d.load(start.Scenario.Metadata.Name, text)
+	return d, err
+}
+
+// textFor returns the copy as a file in dir has to give it.
+func (d *Derived) textFor(dir string) ([]byte, error) {
+	there := d.Variations
+	there.Dir = dir
+	text, err := there.Probed()
+	if err != nil {
+		return nil, err
+	}
+	return d.edit(text)
+}
+
+// Player returns a player for the copy.
+func (d *Derived) Player() (*search.Player, error) { return d.Session.Player(d.edited) }
+
+// Confirm shrinks, explains and saves a failing schedule, and reports whether it repeats. command finds it again.
+func (d *Derived) Confirm(g *search.Guided, command string) (bool, error) {
+	one := *d.Session
+	one.Options.Guided, one.Jobs, one.For, one.Meter = g, 1, 0, nil
+	one.Save = func(running *search.Search, start *Start, f *search.Finding) error {
+		f.Account.Search = command
+		DropTemporaryText(f, d.Dir)
+		return d.save(running, start, f)
+	}
+	r, err := one.Search(d.ctx, d.edited)
+	if d.journals = one.journals; r == nil {
+		return false, err
+	}
+	for _, run := range d.Runs(d.edited, r) {
+		d.relocate(&run.Result)
+		d.result.Runs = append(d.result.Runs, run)
+	}
+	r.Path = d.Scenario.Pos.File
+	d.result.Reports, d.result.Unsaved = append(d.result.Reports, r), errors.Join(d.result.Unsaved, err)
+	return len(r.Findings) > 0, nil
+}
+
+// Keep saves the copy, with a further edit, in the user's cache. It returns the ID of entry, or "" if that fails.
+func (d *Derived) Keep(entry *search.Finding, name string, edit func(*yamledit.Document)) string {
+	record := d.recordOf(d.start)
+	Cache(entry, record.Repository, func(dir string) (saved.Record, error) {
+		record.Scenario = filepath.Join(dir, name)
+		text, err := d.textFor(dir)
+		if err != nil {
+			return record, err
+		}
+		doc, err := yamledit.Parse(text)
+		if err != nil {
+			return record, err
+		}
+		edit(doc)
+		if text, err = doc.Bytes(); err != nil {
+			return record, err
+		}
+		return record, workload.WriteFile(dir, name, text)
+	})
+	return IndexedID(entry)
+}
+
+// IndexedID returns the ID of a finding if commands can find it by that, and otherwise "".
+func IndexedID(f *search.Finding) string {
+	if !f.Account.Indexed {
+		return ""
+	}
+	return f.ID
+}

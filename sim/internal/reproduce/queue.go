@@ -1,0 +1,170 @@
+package reproduce
+
+import (
+	"math"
+	"slices"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/story/fault"
+)
+
+// These weights decide which schedule runs next, together with the points of a fault's fit.
+const (
+	pointsPerWaypoint = 24
+	// pointsForGain go to the faults that are like one which has brought a run nearer.
+	pointsForGain = 10
+	// pointsForLast go to a fault at the last occurrence of its decision point: no later event repairs what it causes.
+	pointsForLast = 2
+	// costOfRepeat is taken for each fault of the same feature that a node has tried.
+	costOfRepeat = 1.5
+	// costOfDoubling is taken whenever the number of a node's runs doubles, so that no node starves.
+	costOfDoubling = 3
+	// costOfDepth is taken for each fault that a node already has.
+	costOfDepth = 6
+)
+
+// runsToOpen is about how many runs a start needs before it can be searched.
+const runsToOpen = 4
+
+// A node is a run to which the search adds faults.
+type node struct {
+	start    *Start
+	schedule fault.Schedule
+	progress *Progress
+	// root is the progress of the start's run without faults.
+	root *Progress
+	// depth counts the steps from the start's node.
+	depth int
+	// estimate stands for the points of the best candidate until the node is opened.
+	estimate   float64
+	opened     bool
+	candidates []candidate
+	runs       int
+	tried      map[feature]int
+}
+
+// A candidate is one or more faults to add to a node's schedule.
+type candidate struct {
+	faults  fault.Schedule
+	feature feature
+	points  float64
+}
+
+// best returns the index and the points of the node's most promising candidate. The index is -1 if none is left.
+func (n *node) best(gains map[feature]bool) (index int, points float64) {
+	index = -1
+	for i := range n.candidates {
+		c := &n.candidates[i]
+		p := c.points - costOfRepeat*float64(n.tried[c.feature])
+		if gains[c.feature] {
+			p += pointsForGain
+		}
+		if index < 0 || p > points {
+			index, points = i, p
+		}
+	}
+	return index, points
+}
+
+// next returns the node from which to run the next schedule, or nil.
+func (s *Search) next() (chosen *node) {
+	highest := 0.0
+	for _, n := range s.nodes {
+		i, points := n.best(s.gains)
+		if !n.opened {
+			points = n.estimate
+		} else if i < 0 {
+			continue
+		}
+		points += pointsPerWaypoint*s.promise(n) - costOfDoubling*math.Log2(float64(1+n.runs)) - costOfDepth*float64(n.depth)
+		if chosen == nil || points > highest {
+			chosen, highest = n, points
+		}
+	}
+	return chosen
+}
+
+// promise returns the value of a node's run. A start shares it with the best node that descends from it,
+// because a similar first fault may fail where that node's recovers.
+func (s *Search) promise(n *node) float64 {
+	if n.depth > 0 {
+		return n.progress.value()
+	}
+	return max(n.progress.value(), s.reachedFrom[n.start], s.reachedFromAny*shareOfOthers)
+}
+
+// shareOfOthers is how much of the best value so far every start is assumed to be able to reach.
+const shareOfOthers = 0.75
+
+// hints returns the waypoints that the faults of a node should aim at: those that it lacks, or else those
+// that only faults have led to, or else all.
+func (g *Goal) hints(n *node) []*line {
+	for _, p := range []*Progress{n.progress, n.root} {
+		var missing []*line
+		for i, s := range p.sightings {
+			if s.text == "" {
+				missing = append(missing, g.waypoints[i])
+			}
+		}
+		if len(missing) > 0 {
+			return missing
+		}
+	}
+	return g.waypoints
+}
+
+// estimateOf guesses the points of a node's best candidate from its run, which has no call stacks.
+func (g *Goal) estimateOf(n *node, r *sim.Result, from time.Duration) (points float64) {
+	for i := range r.Trace.Steps {
+		if step := &r.Trace.Steps[i]; step.At >= from && step.Point.Process != engine.User {
+			for _, l := range g.hints(n) {
+				points = max(points, float64(l.wordsFit(step.Point)))
+			}
+		}
+	}
+	return points + pointsForEffect + pointsForFunction
+}
+
+// rate turns the schedules that can be added to a node's run into candidates. They are in the order of the
+// unguided search, which breaks ties.
+func (g *Goal) rate(n *node, r *sim.Result, schedules []fault.Schedule) {
+	steps, last := map[string]*engine.Step{}, map[string]int{}
+	for i := range r.Trace.Steps {
+		step := &r.Trace.Steps[i]
+		steps[step.Point.String()], last[step.Point.Name()] = step, step.Point.N
+	}
+	hints := g.hints(n)
+	for rank, faults := range schedules {
+		c := candidate{faults: faults, points: -1}
+		for _, f := range faults {
+			step := steps[f.Point]
+			if step == nil { // a retry, which only the fault before it leads to
+				continue
+			}
+			points := 0
+			for _, l := range hints {
+				points = max(points, l.fit(f, step))
+			}
+			if last[step.Point.Name()] == step.Point.N {
+				points += pointsForLast
+			}
+			if float64(points) > c.points {
+				c.points, c.feature = float64(points), featureOf(f, step.Point)
+			}
+		}
+		c.points -= math.Log2(float64(2+rank)) / 2
+		n.candidates = append(n.candidates, c)
+	}
+}
+
+// take removes and returns the node's most promising candidate.
+func (n *node) take(gains map[feature]bool) candidate {
+	i, _ := n.best(gains)
+	c := n.candidates[i]
+	n.candidates = slices.Delete(n.candidates, i, i+1)
+	n.tried[c.feature]++
+	n.runs++
+	return c
+}

@@ -1,0 +1,153 @@
+package reproduce
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
+)
+
+// listing is the language of the code blocks that show users' text in Markdown.
+const listing = "text"
+
+// maxListed bounds the lines of each use that are named, and maxQuoted the length of a quoted line.
+const (
+	maxListed = 12
+	maxQuoted = 240
+)
+
+// quote shortens a log line in the middle, because its error comes last.
+func quote(text string) string {
+	if runes := []rune(text); len(runes) > maxQuoted {
+		return string(runes[:maxQuoted/2]) + " … " + string(runes[len(runes)-maxQuoted/2:])
+	}
+	return text
+}
+
+// introduction says what was read, and which lines the source has.
+func (g *Goal) introduction() []finding.Section {
+	r := g.Report
+	read := finding.Section{Label: "read", Text: fmt.Sprintf("%s, %s, %s",
+		finding.Plural(len(r.Lines), "distinct log line"), finding.Plural(len(r.Manifests), "manifest"), finding.Plural(len(r.Dump), "live object"))}
+	if r.Omitted > 0 {
+		read.Details = append(read.Details, "left out, because the log is too varied: "+finding.Plural(r.Omitted, "line"))
+	}
+	for _, p := range r.Problems {
+		read.Details = append(read.Details, p.Origin.String()+": "+p.Text)
+	}
+	all := []finding.Section{read}
+	matched := "to follow"
+	if g.source.Dir == "" {
+		matched = "to follow by their words, because a built-in controller has no source to search"
+	}
+	for _, group := range []struct {
+		use         Use
+		label, text string
+	}{
+		{Followed, "matched", matched},
+		{Unmatched, "unmatched", "that nothing in the source logs; the report may be about another version or program"},
+		{Elsewhere, "unmatched", "from code that is not part of this program; --main selects another"},
+		{Surplus, "skipped", fmt.Sprintf("of the operator, because only %d are followed: the last errors, and then the last other lines", maxWaypoints)},
+		{Library, "skipped", "that libraries log in every run"},
+	} {
+		if count, details := g.list(group.use); count > 0 {
+			all = append(all, finding.Section{Label: group.label, Text: finding.Plural(count, "line") + " " + group.text, Details: details})
+		}
+	}
+	return all
+}
+
+// list counts the lines of one use, and names those that the user may care about.
+func (g *Goal) list(use Use) (count int, details []string) {
+	for _, l := range g.lines {
+		if l.use != use {
+			continue
+		}
+		if count++; count > maxListed || use == Surplus || use == Library {
+			continue
+		}
+		details = append(details, l.Line.Origin.String()+": "+quote(strings.TrimSuffix(l.Line.Message+": "+l.Line.Error, ": ")))
+		for _, site := range l.Sites[:min(len(l.Sites), 3)] {
+			details = append(details, "    "+g.position(site).String())
+		}
+	}
+	return count, details
+}
+
+// sections describes an outcome. p is the progress of the failing or the nearest run, or nil.
+func (s *Search) sections(o *Outcome, p *Progress) []finding.Section {
+	all := []finding.Section{{Label: "result", Text: s.headline(o, p)}}
+	if p == nil {
+		return all
+	}
+	if n := o.Nearest; n != nil {
+		trigger := cmp.Or(strings.Join(n.Trigger, "; "), "the scenario as it is, without faults")
+		all = append(all, finding.Section{Label: "nearest", Text: trigger, Details: n.EndState, Listing: listingIf(n.EndState)})
+		if b := n.Blocker; b != nil {
+			details := strings.Split(strings.TrimSpace(b.Source+"\n"+b.NeedsText()), "\n")
+			all = append(all, finding.Section{Label: "stopped", Text: fmt.Sprintf("at %s, which %s", b.Position, b.Outcome.Text()), Details: details, Listing: listing})
+		}
+	}
+	if len(s.waypoints) > 0 {
+		lines := finding.Section{Label: "lines", Text: fmt.Sprintf("%d of %d appear", p.passed, len(s.waypoints)), Listing: listing}
+		if p.inOrder < p.passed {
+			lines.Text += ", in another order"
+		}
+		for i, w := range s.waypoints {
+			lines.Details = append(lines.Details, "report  "+quote(w.Line.Text), "run     "+cmp.Or(quote(p.sightings[i].text), "(no such line)"))
+		}
+		all = append(all, lines)
+	}
+	for _, note := range s.notes(o) {
+		all = append(all, finding.Section{Label: "note", Text: note})
+	}
+	return all
+}
+
+func listingIf(details []string) string {
+	if len(details) == 0 {
+		return ""
+	}
+	return listing
+}
+
+func (s *Search) headline(o *Outcome, p *Progress) string {
+	switch {
+	case o.Verdict == Reproduced:
+		return "reproduced, and an oracle fails"
+	case p == nil:
+		return "not reached: no run was conclusive"
+	case len(s.waypoints)+len(s.ends) == 0:
+		return "not reached: no run ends with the symptom"
+	case o.Verdict == NotReached:
+		return "not reached: no run shows all that the report does"
+	case s.nearest.failed:
+		return "these lines appear, but only beside a failure that does not need them"
+	case len(s.ends) > 0:
+		return "the reported lines and objects appear, but no oracle fails"
+	}
+	return "these lines appear, but the run recovers"
+}
+
+// notes returns what limits the outcome.
+func (s *Search) notes(o *Outcome) (all []string) {
+	if o.Verdict == Reproduced && s.ordinary {
+		all = append(all, "a run that passes shows the same lines, so they do not single out this failure; --symptom says what to look for")
+	}
+	for _, i := range s.incidental {
+		all = append(all, "the failure also occurs without the line at "+s.waypoints[i].Line.Origin.String())
+	}
+	if o.Verdict != Reproduced && len(s.unrelated) > 0 {
+		all = append(all, "some runs failed for a cause that does not need these lines; vmreplay try or explore reports it")
+	}
+	return all
+}
+
+// advice says what to try after a search without a finding.
+func (s *Search) advice(o *Outcome) string {
+	if o.Verdict == Recovers {
+		return "if the reported state is wrong although no oracle objects, describe it with --symptom; --budget searches longer"
+	}
+	return "add the reporter's manifests to the command, start from a scenario with --scenario, or search longer with --budget"
+}
