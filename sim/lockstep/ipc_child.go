@@ -6,6 +6,7 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"runtime"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -67,6 +68,7 @@ func startChild(cmd *exec.Cmd, inPod bool, as launch, output io.Writer) (*child,
 		// The child gets its own process group so that Ctrl-C reaches only the parent. The parent
 		// collects its children's answers and then stops them by closing their pipes.
 		cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+		killWithParent(cmd.SysProcAttr)
 	}
 	c.tempDir, err = os.MkdirTemp("", "vmreplay")
 	cmd.Env = append(cmd.Environ(), "TMPDIR="+c.tempDir)
@@ -75,7 +77,9 @@ func startChild(cmd *exec.Cmd, inPod bool, as launch, output io.Writer) (*child,
 	}
 	if err == nil {
 		cmd.Env = childEnv(cmd.Env, as)
-		err = cmd.Start()
+		started := make(chan error)
+		go c.run(started)
+		err = <-started
 	}
 	if err != nil {
 		from.Close()
@@ -84,8 +88,17 @@ func startChild(cmd *exec.Cmd, inPod bool, as launch, output io.Writer) (*child,
 		return nil, err
 	}
 	toParent.Close() // so that the read below fails when the child exits
-	go c.wait()
 	return c, c.readHello()
+}
+
+// run starts the process and waits for it, on a thread that lives at least as long: see killWithParent.
+func (c *child) run(started chan<- error) {
+	runtime.LockOSThread()
+	defer runtime.UnlockOSThread()
+	err := c.cmd.Start()
+	if started <- err; err == nil {
+		c.wait()
+	}
 }
 
 // wait waits for the process to exit and cleans up. It sets a read deadline in case another process

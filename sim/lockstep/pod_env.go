@@ -5,6 +5,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"sync"
@@ -70,6 +71,9 @@ func (p *Pod) reexecWithEnv() {
 		_, is := env[name]
 		return is
 	})
+	runtime.LockOSThread()
+	defer runtime.UnlockOSThread()
+	dieWithParent()
 	_ = syscall.Exec(program, os.Args, slices.Concat(rest, podEnv, []string{envReexeced + "=1"})) // on failure, mount still sets the environment
 }
 
