@@ -36,9 +36,15 @@ type Role struct {
 // as it would for a local panic. If a child is killed or does not respond, the Report says so. The
 // other children keep running.
 func (e *Ensemble) Run(newEngine func(start time.Time) Engine, o Options) Report {
-	if e.runsLocally(o.Programs) {
+	local := e.localPrograms(o.Programs)
+	o.kubeOnly = !Repeats() && !slices.ContainsFunc(local, func(process string) bool { return !slices.Contains(o.KubeControllers, process) })
+	switch {
+	case !o.kubeOnly && len(local) > 0:
 		globalRandMu.Lock()
 		defer globalRandMu.Unlock()
+	case len(local) > 0:
+		globalRandMu.RLock()
+		defer globalRandMu.RUnlock()
 	}
 	c := e.newCoordinator(o)
 	report, ended := c.runWithWatchdog(newEngine)
@@ -57,17 +63,18 @@ func (e *Ensemble) newCoordinator(o Options) *coordinator {
 }
 
 // globalRandMu is held by a run that may have programs in this process. Such programs share the
-// global source of math/rand, so their runs must not overlap.
-var globalRandMu sync.Mutex
+// global source of math/rand, so their runs must not overlap. Options.KubeControllers draw from it
+// too, but do not depend on the numbers, and take the read lock.
+var globalRandMu sync.RWMutex
 
-// runsLocally reports whether any of the programs would run in this process.
-func (e *Ensemble) runsLocally(programs map[string]Program) bool {
+// localPrograms returns the names of the programs that would run in this process.
+func (e *Ensemble) localPrograms(programs map[string]Program) (local []string) {
 	for process := range programs {
 		if role, err := e.role(process); err == nil && role.Remote == nil {
-			return true
+			local = append(local, process)
 		}
 	}
-	return false
+	return local
 }
 
 // role returns the Role of a process. A nil Remote means this process.
@@ -89,8 +96,6 @@ func (e *Ensemble) role(process string) (Role, error) {
 
 func (e *Ensemble) take(r *Remote, as launch) (*child, error) {
 	if e.Alone {
-		r.mu.Lock()
-		defer r.mu.Unlock()
 		return r.start(as)
 	}
 	return r.take(as)

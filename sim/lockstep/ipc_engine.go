@@ -22,11 +22,18 @@ type remoteEngine struct {
 	post  Post
 	err   error
 	probe *time.Timer
+	// silent is the period of tickers that never lead to a message, or 0. The other bubbles need not
+	// stop for them.
+	silent time.Duration
 
 	until, lookahead time.Duration    // from the engine's last Turn; a later request may lower until
 	unsent           []quiescentPoint // batches of messages not yet sent to the parent
 	unreported       int              // batches since the parent last replied; a large batch counts as several
 }
+
+// queueHeartbeat is the period of the ticker in client-go's delaying queue, which only repeats the
+// work of the queue's timer. Options.KubeControllers have no other ticker with that period.
+const queueHeartbeat = 10 * time.Second
 
 // maxUnreported limits how long a child continues without a query, since the engine may have ended
 // the run.
@@ -118,7 +125,7 @@ func (e *remoteEngine) next() time.Duration {
 	if e.probe == nil {
 		e.probe = newProbe()
 	}
-	return time.Duration(nextTimer(e.probe) - start.UnixNano())
+	return time.Duration(nextTimer(e.probe, e.silent) - start.UnixNano())
 }
 
 // heartbeat signals to the parent that a long sleep is still in progress. It ignores errors,

@@ -66,24 +66,29 @@ func (r *Remote) Close() {
 // take returns an idle child that was started in the given way, or starts one.
 func (r *Remote) take(as launch) (*child, error) {
 	r.mu.Lock()
-	defer r.mu.Unlock()
 	for i, c := range slices.Backward(r.idle) {
 		if c.launch == as {
 			r.idle = slices.Delete(r.idle, i, i+1)
+			r.mu.Unlock()
 			return c, nil
 		}
 	}
+	r.mu.Unlock()
 	return r.start(as)
 }
 
-// start starts a child in the environment that earlier children reported.
+// start starts a child in the environment that earlier children reported. Several may start at once.
 func (r *Remote) start(as launch) (*child, error) {
+	r.mu.Lock()
 	cmd := r.Command()
 	cmd.Env = append(cmd.Environ(), r.env[as]...)
+	r.mu.Unlock()
 	c, err := startChild(cmd, r.Once, as, r.Output)
 	if err != nil {
 		return c, err
 	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
 	if r.env == nil {
 		r.env = map[launch][]string{}
 	}

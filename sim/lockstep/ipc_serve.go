@@ -92,6 +92,9 @@ func runBubble(l link, b *begin, o Options) (Report, error) {
 	findTimers(o.T)
 	o.Stuck, o.Seed, o.Chances, o.Callers, o.joinAt, o.engineIsRemote = b.Stuck, b.Seed, b.Chances, b.Callers, b.At, true
 	engine := &remoteEngine{link: l}
+	if o.kubeOnly {
+		engine.silent = queueHeartbeat
+	}
 	report := Run(func(time.Time) Engine { return engine }, o)
 	return report, engine.err
 }

@@ -36,7 +36,13 @@ type Options struct {
 	// StreamedLists leaves client-go's WatchListClient feature at its default in child processes,
 	// which is on since client-go 0.35. Otherwise the feature is off.
 	StreamedLists bool
+	// KubeControllers names the Programs that are controllers of kube-controller-manager, and that
+	// get their jitter from Jitter. Runs of an Ensemble in which no other program is local do not
+	// exclude each other.
+	KubeControllers []string
 
+	// kubeOnly is true if the programs of this bubble are all in KubeControllers.
+	kubeOnly bool
 	// joinAt is the virtual time at which these programs join a run that spans several processes.
 	joinAt time.Duration
 	// engineIsRemote is true if the engine is reached through a coordinator. The local watchdog
@@ -97,6 +103,7 @@ type run struct {
 	last      uint64 // ID of the newest request or call
 	mail      Mail
 	timer     *time.Timer
+	jitter    *jitterSource // nil if the programs use the global source
 
 	never       chan struct{} // created outside the bubble, so blocking on it stops virtual time
 	hung        chan string   // the watchdog's diagnosis
@@ -167,7 +174,11 @@ func isDeadlock(recovered any) bool {
 func (r *run) root() {
 	bubble := currentBubble()
 	r.bubble.Store(bubble)
-	seed(r.options.Seed, r.options.Chances)
+	if r.options.kubeOnly {
+		r.jitter = newJitterSource(r.options.Seed)
+	} else {
+		seed(r.options.Seed, r.options.Chances)
+	}
 	r.inbox = newInbox()
 	if r.options.Callers {
 		startCallTrace(bubble)

@@ -18,8 +18,8 @@ var timers struct {
 	readable bool
 	// inTime is the offset of the runtime.timer behind a *time.Timer. The others are offsets of the
 	// runtime's fields of the same name.
-	inTime, ts, when, heap, timer uintptr
-	entry                         uintptr // the size of a heap entry
+	inTime, ts, when, period, heap, timer uintptr
+	entry                                 uintptr // the size of a heap entry
 }
 
 // findTimers determines the offsets once per process, and verifies them by reading back a timer
@@ -36,6 +36,7 @@ func findTimers(t *testing.T) {
 		timer := field(heap.Type.Elem(), "timer")
 		timers.inTime = 2 * unsafe.Sizeof(uintptr(0)) // the runtime's timer follows a pointer and a bool
 		timers.ts, timers.when = field(timer.Type.Elem(), "ts").Offset, field(timer.Type.Elem(), "when").Offset
+		timers.period = field(timer.Type.Elem(), "period").Offset
 		timers.heap, timers.timer, timers.entry = heap.Offset, timer.Offset, heap.Type.Elem().Size()
 		synctest.Test(t, func(*testing.T) {
 			due := time.Now().Add(3 * time.Second)
@@ -43,7 +44,7 @@ func findTimers(t *testing.T) {
 			defer probe.Stop()
 			go time.Sleep(time.Until(due))
 			synctest.Wait()
-			timers.readable = nextTimer(probe) == due.UnixNano()
+			timers.readable = nextTimer(probe, 0) == due.UnixNano()
 			time.Sleep(4 * time.Second) // let the sleeping goroutine finish
 		})
 	})
@@ -70,7 +71,8 @@ func newProbe() *time.Timer { return time.AfterFunc(math.MaxInt64, func() {}) }
 
 // nextTimer returns when the synctest bubble's next timer other than the probe fires, in Unix
 // nanoseconds. Call it only while all other goroutines are blocked, when nothing modifies the heap.
-func nextTimer(probe *time.Timer) int64 {
+// Unless silent is 0, it ignores the tickers with that period.
+func nextTimer(probe *time.Timer, silent time.Duration) int64 {
 	own := unsafe.Add(unsafe.Pointer(probe), timers.inTime)
 	next := int64(math.MaxInt64)
 	ts := *(*unsafe.Pointer)(unsafe.Add(own, timers.ts))
@@ -82,7 +84,8 @@ func nextTimer(probe *time.Timer) int64 {
 	for i := range uintptr(len(heap)) {
 		timer := *(*unsafe.Pointer)(unsafe.Add(entries, i*timers.entry+timers.timer))
 		when := *(*int64)(unsafe.Add(timer, timers.when))
-		if timer != own && when != 0 { // when is 0 for a stopped timer
+		period := *(*time.Duration)(unsafe.Add(timer, timers.period))
+		if timer != own && when != 0 && (silent == 0 || period != silent) { // when is 0 for a stopped timer
 			next = min(next, when)
 		}
 	}

@@ -53,6 +53,9 @@ func isDelegated(r *http.Request) bool {
 }
 
 func (t transport) RoundTrip(r *http.Request) (*http.Response, error) {
+	if jitter := t.process.run.jitter; jitter != nil && strings.Contains(r.URL.RawQuery, "timeoutSeconds=") {
+		jitter.watches.Add(1)
+	}
 	a := Arrival{Kind: Request, Method: r.Method, Path: stripWatchTimeout(r.URL.RequestURI()), Header: make(map[string]string, len(forwardedHeaders))}
 	for _, name := range forwardedHeaders {
 		if v := r.Header.Get(name); v != "" {

@@ -6,6 +6,7 @@ import (
 	"runtime/debug"
 	"strconv"
 	"sync"
+	_ "unsafe" // for go:linkname
 
 	"github.com/go-logr/logr"
 	utilruntime "k8s.io/apimachinery/pkg/util/runtime"
@@ -15,6 +16,7 @@ import (
 	ctrllog "sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/queuemetrics"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
@@ -42,6 +44,8 @@ func (s *Story) streamsLists() bool {
 //     server's order.
 //   - controller-runtime prints a warning if no global logger is set within 30 s of the program's
 //     start.
+//   - The jitter of retries comes from math/rand's global source, which concurrent runs share.
+//   - Work queues with metrics wake twice a second.
 var overrideGlobals = sync.OnceFunc(func() {
 	klog.SetLogger(logr.Discard())
 	ctrllog.SetLogger(logr.Discard())
@@ -51,7 +55,19 @@ var overrideGlobals = sync.OnceFunc(func() {
 	}}
 	features.ReplaceFeatureGates(noWatchList{features.FeatureGates()})
 	utilruntime.ErrorHandlers = []utilruntime.ErrorHandler{func(context.Context, error, string, ...any) {}}
+	if lockstep.Repeats() { // the patched runtime seeds each goroutine, by the order in which they start
+		return
+	}
+	if jitterRand != nil {
+		jitterRand = lockstep.Jitter
+	}
+	queuemetrics.Disable()
 })
+
+// jitterRand is the source of apimachinery's jitter. It is nil with a version that lacks the variable.
+//
+//go:linkname jitterRand k8s.io/apimachinery/pkg/util/wait.jitterRand
+var jitterRand func() float64
 
 // noWatchList wraps client-go's feature gates and disables streamed lists.
 type noWatchList struct{ features.Gates }

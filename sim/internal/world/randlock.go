@@ -4,7 +4,9 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/vmreplay/vmreplay/sim/cluster"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
@@ -15,7 +17,7 @@ var globalRandLock sync.RWMutex
 
 // lockGlobalRand blocks until the run may start, and returns the function to call when it ends.
 func (s *Story) lockGlobalRand(schedule []engine.Fault) (end func()) {
-	if len(s.Replicas()) > 0 || slices.ContainsFunc(schedule, causesRelist) {
+	if (len(s.Replicas()) > 0 || slices.ContainsFunc(schedule, causesRelist)) && (!s.CanOverlap() || kubeControllers(schedule) == nil) {
 		globalRandLock.Lock()
 		return globalRandLock.Unlock
 	}
@@ -30,3 +32,32 @@ func causesRelist(f engine.Fault) bool {
 	_, outage := f.Effect.(fault.Outage)
 	return f.Effect == fault.Gone || outage || f.Effect != nil && asks
 }
+
+// CanOverlap reports whether all of the scenario's controllers are built from source trees. Most of its
+// runs can then proceed concurrently in one process.
+func (s *Story) CanOverlap() bool {
+	return jitterRand != nil && !slices.ContainsFunc(s.Controllers, func(c story.Controller) bool { return c.Type != story.TypeTree })
+}
+
+// kubeControllers returns the value of lockstep.Options.KubeControllers. It is nil if a fault may break
+// their connections, because client-go then draws further numbers from the global source.
+func kubeControllers(schedule []engine.Fault) []string {
+	all := kubeControllerNames()
+	disturbs := func(f engine.Fault) bool {
+		_, outage := f.Effect.(fault.Outage)
+		return outage || f.Effect != nil && slices.Contains(all, f.Process())
+	}
+	if jitterRand == nil || slices.ContainsFunc(schedule, disturbs) {
+		return nil
+	}
+	return all
+}
+
+var kubeControllerNames = sync.OnceValue(func() (names []string) {
+	for _, d := range cluster.StandIns() {
+		if d.Run != nil {
+			names = append(names, d.Process)
+		}
+	}
+	return names
+})
