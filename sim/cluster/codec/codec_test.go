@@ -1,6 +1,7 @@
 package codec
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -28,6 +29,15 @@ func TestCachedEqualsDecoded(t *testing.T) {
 		{"a Status instead of the object", `{"apiVersion":"v1","kind":"Status","status":"Failure","code":404}`, func() runtime.Object { return &corev1.Pod{} }, false},
 		{"an event of a watch", `{"type":"ADDED","object":` + pod + `}`, func() runtime.Object { return &metav1.WatchEvent{} }, true},
 		{"an unknown kind", `{"apiVersion":"example.com/v1","kind":"Gadget"}`, func() runtime.Object { return nil }, false},
+		{"another revision", strings.Replace(pod, `"name":"a"`, `"name":"a","resourceVersion":"2"`, 1), func() runtime.Object { return nil }, false},
+		{"escapes", strings.Replace(pod, `"name":"a"`, `"name":"a\"},\\","n\u0061mespace":"\u00e9"`, 1), func() runtime.Object { return nil }, false},
+		{"an escape in a value", strings.Replace(pod, `"name":"a"`, `"name":"a\"},\\"`, 1), func() runtime.Object { return nil }, false},
+		{"white space", strings.ReplaceAll(pod, ":", " : "), func() runtime.Object { return nil }, false},
+		{"null, empty and unknown fields", strings.Replace(pod, `"spec":{`, `"status":null,"Spec":1,"spec":{"volumes":[],"nodeSelector":{},"x":[{}],`, 1), func() runtime.Object { return nil }, false},
+		{"a repeated field", strings.Replace(pod, `"spec":{`, `"spec":{"nodeName":"n"},"spec":{`, 1), func() runtime.Object { return nil }, false},
+		{"a wrong type", strings.Replace(pod, `"name":"a"`, `"name":1`, 1), func() runtime.Object { return nil }, false},
+		{"a truncated object", pod[:len(pod)-1], func() runtime.Object { return nil }, false},
+		{"a list", `{"apiVersion":"v1","kind":"PodList","items":[` + pod + `],"metadata":{"resourceVersion":"3"}}`, func() runtime.Object { return &corev1.PodList{} }, false},
 		{"no object", `{"kind"`, func() runtime.Object { return nil }, false},
 	} {
 		t.Run(test.name, func(t *testing.T) {
