@@ -16,3 +16,27 @@ func TestMemo(t *testing.T) {
 		}
 	}
 }
+
+func TestAgeEvictsWhatIsNotUsed(t *testing.T) {
+	var m Memo[string, int]
+	computed := 0
+	get := func(key string) int {
+		value, _ := m.Get(key, func() (int, error) { computed++; return computed, nil })
+		return value
+	}
+	for range 2 { // the second time, the memo has been empty
+		used, unused := get("used"), get("unused")
+		for range 3 {
+			if Age(); get("used") != used {
+				t.Fatal("an entry in constant use was evicted")
+			}
+		}
+		if get("unused") == unused {
+			t.Error("an unused entry was kept")
+		}
+		Age()
+		if Age(); m.known.Len() != 0 {
+			t.Errorf("%d entries are left, want none", m.known.Len())
+		}
+	}
+}

@@ -16,6 +16,7 @@ type Runner []func(fault.Schedule) (*Outcome, error)
 
 // Runner returns a runner with one worker: a copy of p, in this process.
 func (p *Player) Runner() Runner {
+	p.cachedKinds() // the copy would otherwise repeat the run that computes them
 	player := *p
 	player.lost = &NoVerdict{} // not shared with p: the worker reports inconclusive runs in its outcomes
 	player.seen, player.met, player.ran = map[string]bool{}, map[engine.Point]bool{}, map[uint64]bool{}

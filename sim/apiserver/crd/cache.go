@@ -10,6 +10,9 @@ import (
 	"path/filepath"
 	"sync"
 	"time"
+
+	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
+	"github.com/vmreplay/vmreplay/sim/recent"
 )
 
 // Parsing, defaulting and validating the CRDs of some operators takes seconds, so valid CRDs are
@@ -67,16 +70,33 @@ func readCache(text []byte) (all []loadedCRD, known bool) {
 	for _, n := range entries {
 		whole := rest[:min(n.Size, len(rest))]
 		rest = rest[len(whole):]
-		r, err := resourceOf(n.Outline, func() (*definition, error) {
-			d := new(definition)
-			return d, json.Unmarshal(whole, d)
-		})
+		r, err := cachedResource(n.Outline, whole)
 		if err != nil {
 			return nil, false
 		}
 		all = append(all, loadedCRD{r, n.Place, whole})
 	}
 	return all, true
+}
+
+// cachedResources holds the kinds that were read from cache files. Every scenario loads its CRDs again, and
+// the runs of all of them share a kind's compiled schema and the results of its rules.
+var cachedResources sync.Map // recent.Hash of the complete CRD -> kind.Resource
+
+func cachedResource(outline *definition, whole []byte) (kind.Resource, error) {
+	key := recent.Text(whole)
+	if known, ok := cachedResources.Load(key); ok {
+		return known.(kind.Resource), nil
+	}
+	whole = bytes.Clone(whole) // without the rest of the file
+	r, err := resourceOf(outline, func() (*definition, error) {
+		d := new(definition)
+		return d, json.Unmarshal(whole, d)
+	})
+	if err == nil {
+		cachedResources.Store(key, r)
+	}
+	return r, err
 }
 
 // writeCache caches the CRDs of a text. It ignores errors, since the cache is only an optimization.

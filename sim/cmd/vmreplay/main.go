@@ -13,28 +13,11 @@ package main
 import (
 	"os"
 	"runtime"
-	"runtime/debug"
 	"testing"
 )
 
-// GOGC values. A run allocates a few megabytes and retains almost nothing, so collecting less
-// often trades memory for time: 400 makes runs about 14% faster than the default of 100, and
-// 800 another 5%. A search runs for hours in several processes and uses the lower value.
-// Running a set of scenarios once is short and uses the higher one.
-const (
-	searchGCPercent = 400
-	runGCPercent    = 800
-)
-
-// setGCPercent sets the garbage collection target, unless the user set GOGC.
-func setGCPercent(percent int) {
-	if os.Getenv("GOGC") == "" {
-		debug.SetGCPercent(percent)
-	}
-}
-
 func main() {
-	setGCPercent(searchGCPercent)
+	limitMemory()
 	setMaxProcs(1)
 	args := os.Args[1:]
 	os.Args = os.Args[:1] // testing.Main would try to parse the arguments as test flags

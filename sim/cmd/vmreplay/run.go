@@ -56,12 +56,11 @@ A failing run is repeated. If the two runs differ, it is reported as nondetermin
 	return c
 }
 
-// runner returns a runner with a progress bar. It tunes the Go runtime for each batch of runs.
+// runner returns a runner with a progress bar. It sets GOMAXPROCS for each batch of runs.
 func (a *app) runner() *replay.Runner {
 	r := &replay.Runner{T: a.t, Jobs: runtime.NumCPU()}
 	r.Progress = func(n int) (step, done func()) {
 		setMaxProcs(min(r.Jobs, n))
-		setGCPercent(runGCPercent)
 		bar := a.progress(n)
 		return bar.add, bar.end
 	}

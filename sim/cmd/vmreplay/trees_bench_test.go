@@ -12,7 +12,7 @@ import (
 // with each controller alone.
 func BenchmarkTwoTrees(b *testing.B) {
 	b.Chdir("testdata/lines")
-	setGCPercent(searchGCPercent)
+	limitMemory()
 	chosen, err := (&plan.Selection{Variant: plan.All}).Plan([]string{"moved-and-noted.yaml"})
 	if err != nil {
 		b.Fatal(err)

@@ -1,0 +1,42 @@
+package main
+
+import (
+	"os"
+	"runtime"
+	"runtime/debug"
+	"runtime/metrics"
+
+	"github.com/vmreplay/vmreplay/sim/recent"
+)
+
+// A run allocates tens of megabytes and retains almost nothing, so collecting less often trades
+// memory for time. What stays live is mostly the caches that runs share.
+const (
+	// heapTarget is the size to which the heap may grow between two collections.
+	heapTarget = 300 << 20
+	// cacheLimit is the size of the live heap above which the caches evict what is not in use.
+	cacheLimit = 100 << 20
+	// minGCPercent keeps a live heap that is near or above heapTarget from being collected all the time.
+	minGCPercent = 60
+	maxGCPercent = 800
+)
+
+// limitMemory keeps the heap near heapTarget for the rest of the program, by adjusting the caches
+// and the garbage collector after each collection. It leaves the collector alone if the user set GOGC.
+func limitMemory() {
+	sample := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
+	metrics.Read(sample)
+	live := sample[0].Value.Uint64()
+	if live > cacheLimit {
+		recent.Age()
+	}
+	if os.Getenv("GOGC") == "" {
+		debug.SetGCPercent(gcPercent(live))
+	}
+	runtime.AddCleanup(new(*byte), func(struct{}) { limitMemory() }, struct{}{}) // the next collection frees the pointer
+}
+
+// gcPercent returns the GOGC value that lets a live heap of the given size grow to heapTarget.
+func gcPercent(live uint64) int {
+	return min(max(int(100*heapTarget/max(live, 1<<20))-100, minGCPercent), maxGCPercent)
+}
