@@ -17,6 +17,7 @@ import (
 type document struct {
 	*syntax.Reader
 	dir   string
+	move  Relocation
 	trees syntax.Names
 }
 
@@ -31,14 +32,14 @@ func (d *document) file(f *File) syntax.Mapping {
 }
 
 func (d *document) tree(t *Tree) syntax.Mapping {
-	t.Tree.Dir, t.Tree.Package = d.dir, "."
+	t.Tree.Dir, t.Tree.Package = d.move.Path(d.dir), "."
 	return syntax.Mapping{What: "the tree", At: &t.Pos, Fields: syntax.Fields{
 		d.Name("name", "the name by which scenarios and --tree refer to the tree", &t.Name, func(n syntax.Name) { d.Declare(&d.trees, n) }).Needed(),
 		d.path("dir", "the root folder of the tree; by default, the folder of this file", &t.Tree.Dir),
 		d.Name("package", "the folder of the controller's package or main package, relative to dir, such as ./cmd", &t.Tree.Package, func(n syntax.Name) { d.Later(func() { d.existingPath(n, t.Tree.Dir) }) }),
 		d.path("binding", "the Go test file that constructs the controller; vmreplay bind generates a starting point", &t.Binding),
 		syntax.Optional(&t.Main, d.main),
-		d.Name("patches", "a glob pattern for patch files, which are applied in name order", &t.Patches, func(n syntax.Name) { t.Patches = resolve(d.dir, n.Text) }),
+		d.Name("patches", "a glob pattern for patch files, which are applied in name order", &t.Patches, func(n syntax.Name) { t.Patches = d.move.Path(resolve(d.dir, n.Text)) }),
 		d.Text("modfile", "a file in the tree to use instead of its go.mod", &t.Tree.ModFile),
 		d.lines("buildFlags", "flags for go test -c", "-tags=integration", &t.Tree.Flags),
 		d.lines("as", "SET=VARIANT pairs: with this patch set, the tree is expected to give the verdicts of that variant of a built-in controller", "all=both", &t.As),
@@ -87,7 +88,7 @@ func resolve(dir, path string) string {
 
 // existingPath resolves a path against dir, and reports an error if it does not exist.
 func (d *document) existingPath(n syntax.Name, dir string) string {
-	path := resolve(dir, n.Text)
+	path := d.move.Path(resolve(dir, n.Text))
 	if _, err := os.Stat(path); n.Text != "" && err != nil {
 		d.Errorf(n.Pos, "the path %s does not exist", path)
 	}

@@ -90,12 +90,15 @@ func Locate(dir string) (string, error) {
 }
 
 // Load reads one project file. An error is a story.Errors that lists every problem in the file.
-func Load(path string, cat story.Catalog) (*File, error) {
+func Load(path string, cat story.Catalog) (*File, error) { return Relocation{}.Load(path, cat) }
+
+// Load is like the function Load, but relocates the paths in the file.
+func (move Relocation) Load(path string, cat story.Catalog) (*File, error) {
 	scope := syntax.NewScope(cat)
 	file := &File{Path: path}
 	dir, name := filepath.Split(path)
 	if r := scope.Open(story.OnDisk(filepath.Clean(dir)), name); r != nil && r.IsA(story.APIVersion, Kind) {
-		d := &document{Reader: r, dir: filepath.Clean(dir), trees: syntax.Names{Sort: "tree"}}
+		d := &document{Reader: r, dir: filepath.Clean(dir), move: move, trees: syntax.Names{Sort: "tree"}}
 		r.Read(r.Root, d.file(file))
 	}
 	if err := scope.Finish(path); err != nil {
@@ -107,7 +110,12 @@ func Load(path string, cat story.Catalog) (*File, error) {
 // Under loads the project file at path and layers it over f: the result also has the CRDs, settings
 // and stubs of f, with lower precedence.
 func (f *File) Under(path string, cat story.Catalog) (*File, error) {
-	over, err := Load(path, cat)
+	return Relocation{}.Under(f, path, cat)
+}
+
+// Under is like File.Under, but relocates the paths in the file at path.
+func (move Relocation) Under(f *File, path string, cat story.Catalog) (*File, error) {
+	over, err := move.Load(path, cat)
 	if err != nil {
 		return nil, err
 	}
