@@ -75,6 +75,7 @@ type referenceRun struct {
 	faults   fault.Schedule
 	outcome  *Outcome
 	steps    []engine.Step
+	notes    []engine.Note
 	hashes   []uint64       // one hash for each step
 	index    map[string]int // the index of the step at each decision point
 	ground   map[Ground]bool
@@ -109,7 +110,7 @@ func newPlayer(t *testing.T, s Setting, lost *NoVerdict) (*Player, error) {
 
 // setReference makes r, which ran with the given faults, the reference run.
 func (p *Player) setReference(r *sim.Result, faults fault.Schedule) {
-	w := referenceRun{faults: faults, steps: r.Trace.Steps, index: map[string]int{}, ground: map[Ground]bool{}}
+	w := referenceRun{faults: faults, steps: r.Trace.Steps, notes: r.Trace.Notes, index: map[string]int{}, ground: map[Ground]bool{}}
 	for i := range w.steps {
 		st := &w.steps[i]
 		w.index[st.Point.String()] = i
