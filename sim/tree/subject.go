@@ -214,4 +214,5 @@ func (s *Subject) Close() {
 	for _, o := range s.others {
 		o.Close()
 	}
+	s.builder.cache.release()
 }
