@@ -153,8 +153,17 @@ func (r *record) addValue(line string) bool {
 
 func (r *record) addStack(line string) bool {
 	// The end of a wrapped line can look like the name of a function.
-	if !r.closed && r.awaits(line) || !r.stack.add(line) {
+	if !r.closed && r.awaits(line) {
 		return false
+	}
+	// A tool that merges logs puts the same names before the stack as before the message.
+	for first, found := r.pieces[0], r.stack.add(line); !found; found = r.stack.add(line) {
+		name, rest := cutWord(first)
+		next, after := cutWord(line)
+		if name != next || rest == "" || after == "" || startsRecord(line, inCode) {
+			return false
+		}
+		first, line = rest, after
 	}
 	r.closed = true
 	return true

@@ -78,10 +78,13 @@ func parseHeader(text string) (header, string) {
 	// Tools that merge logs put the names of the pod and the container first.
 	for rest, n := text, 0; body == text && n < 3 && !strings.HasPrefix(rest, "{"); n++ {
 		var name string
-		if name, rest = cutWord(rest); n == 0 && (!strings.ContainsAny(name, "-[") || len(name) < 3) || strings.ContainsAny(name, "`=\"") {
+		if name, rest = cutWord(rest); name == "" || strings.ContainsAny(name, "`=\"") {
 			break
 		}
-		if inner, after := parseHeaderWords(rest); inner.certain() || isJSONRecord(after) {
+		first, _ := cutWord(text)
+		inner, after := parseHeaderWords(rest)
+		complete := inner.level != "" && inner.date != "" && inner.time != "" || inner.klog && inner.caller != ""
+		if complete || strings.ContainsAny(first, "-[") && len(first) > 2 && (inner.certain() || isJSONRecord(after)) {
 			return inner, after
 		}
 	}
@@ -186,16 +189,19 @@ func isJSONRecord(s string) bool {
 	if !strings.HasPrefix(s, `{"`) {
 		return false
 	}
-	for _, key := range []string{`{"level"`, `{"time"`, `{"ts"`, `{"severity"`} {
+	for _, key := range []string{`{"level"`, `{"time"`, `{"ts"`, `{"severity"`, `{"log"`} {
 		if strings.HasPrefix(s, key) {
 			return true
 		}
 	}
-	return strings.Contains(s, `"msg":`) || strings.Contains(s, `"message":`) && !strings.Contains(s, `"apiVersion":`)
+	return strings.Contains(s, `"msg":`) || strings.Contains(s, `"_entry":`) || strings.Contains(s, `"message":`) && !strings.Contains(s, `"apiVersion":`)
 }
 
 func isLogfmtRecord(s string) bool {
-	word, _ := cutWord(s)
+	word, rest := cutWord(s)
+	if strings.HasPrefix(word, `"msg"=`) || strings.HasPrefix(rest, `"msg"=`) { // klogr, with or without a logger's name
+		return true
+	}
 	key, _, ok := strings.Cut(word, "=")
 	return ok && isKey(key) && (key == "msg" || key == "time" || key == "level" || strings.Contains(s, " msg="))
 }

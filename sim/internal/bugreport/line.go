@@ -23,6 +23,12 @@ func parseLine(text string) (l Line, stamp string) {
 	switch {
 	case isJSONRecord(body):
 		fields = jsonFields(body)
+		// A container runtime or a log store wraps the program's line in a record of its own.
+		if inner := cmp.Or(valueOf(fields, "log"), valueOf(fields, "_entry")); inner != "" && valueOf(fields, "msg") == "" {
+			l, stamp = parseLine(strings.TrimSpace(inner))
+			l.Text, l.Bare = text, false
+			return l, stamp
+		}
 	case isLogfmtRecord(body):
 		fields, _ = logfmtFields(body)
 	case isKlogRecord(body), strings.HasPrefix(body, `"`) && ValueEnd(body) == len(body):

@@ -97,9 +97,12 @@ func (b *block) endObject() {
 		return
 	}
 	b.objectBytes += d.size
-	b.secrets.learnDocument(d.lines)
 	var value any
-	if err := yaml.Unmarshal([]byte(text+"\n"), &value, useNumber); err != nil {
+	err := yaml.Unmarshal([]byte(text+"\n"), &value, useNumber)
+	if o, _ := value.(map[string]any); err != nil || stringAt(o, "kind") == "" {
+		b.secrets.learnDocument(d.lines)
+	}
+	if err != nil {
 		// The parser's message is not passed on, as it may quote a secret value.
 		at := d.origin.Line
 		if m := errorLine.FindStringSubmatch(err.Error()); m != nil {
@@ -136,8 +139,9 @@ func withNumbers(value any) any {
 		if n, err := v.Int64(); err == nil {
 			return n
 		}
-		f, _ := v.Float64() // out of range, it is infinite
-		return f
+		if f, err := v.Float64(); err == nil {
+			return f
+		}
 	}
 	return value
 }

@@ -27,11 +27,12 @@ var base64Word = regexp.MustCompile(`[A-Za-z0-9+/]{8,}={0,2}`)
 
 func encodeBase64(s string) string { return base64.StdEncoding.EncodeToString([]byte(s)) }
 
-// spellings returns the forms of all secret values, longest first.
-func (r *redactor) spellings() []form {
+// spellings returns the forms of all secret values by their first minSecret bytes, longest first.
+func (r *redactor) spellings() map[string][]form {
 	if r.forms != nil {
 		return r.forms
 	}
+	var all []form
 	for secret, dummy := range r.dummies {
 		if len(secret) < minSecret {
 			continue
@@ -39,14 +40,17 @@ func (r *redactor) spellings() []form {
 		quoted := strconv.Quote(secret)
 		marshalled, _ := json.Marshal(secret) // a string always has an encoding
 		for _, s := range []string{secret, quoted[1 : len(quoted)-1], string(marshalled[1 : len(marshalled)-1]), url.QueryEscape(secret), strings.Trim(fmt.Sprint([]byte(secret)), "[]")} {
-			r.forms = append(r.forms, form{s, dummy})
+			all = append(all, form{s, dummy})
 		}
-		r.forms = append(r.forms, form{encodeBase64(secret), encodeBase64(dummy)})
+		all = append(all, form{encodeBase64(secret), encodeBase64(dummy)})
 	}
-	slices.SortFunc(r.forms, func(a, b form) int {
+	slices.SortFunc(all, func(a, b form) int {
 		return cmp.Or(len(b.secret)-len(a.secret), strings.Compare(a.secret, b.secret), strings.Compare(a.dummy, b.dummy))
 	})
-	r.forms = slices.Compact(r.forms)
+	r.forms = map[string][]form{}
+	for _, f := range slices.Compact(all) {
+		r.forms[f.secret[:minSecret]] = append(r.forms[f.secret[:minSecret]], f)
+	}
 	return r.forms
 }
 
@@ -63,13 +67,7 @@ func (r *redactor) text(s string) string {
 }
 
 func (r *redactor) plain(s string) string {
-	for _, f := range r.spellings() {
-		if len(f.secret) >= minSubstring {
-			s = strings.ReplaceAll(s, f.secret, f.dummy)
-		} else if strings.Contains(s, f.secret) {
-			s = replaceWord(s, f)
-		}
-	}
+	s = r.replaceKnown(s)
 	if !mayHoldCredential(s) {
 		return s
 	}
@@ -87,24 +85,27 @@ func (r *redactor) dummy(value string) string {
 	return cmp.Or(r.dummies[strings.TrimSpace(value)], "redacted")
 }
 
-func replaceWord(s string, f form) string {
+// replaceKnown replaces the values that were learned.
+func (r *redactor) replaceKnown(s string) string {
+	forms := r.spellings()
+	if len(forms) == 0 {
+		return s
+	}
 	inWord := func(i int) bool {
-		return i >= 0 && i < len(s) && (isDigit(s[i]) || s[i]|0x20 >= 'a' && s[i]|0x20 <= 'z')
+		return i >= 0 && i < len(s) && (isDigit(s[i]) || s[i]|0x20 >= 'a' && s[i]|0x20 <= 'z') && (i == 0 || s[i-1] != '\\')
 	}
 	var out strings.Builder
-	for at := 0; ; {
-		i := strings.Index(s[at:], f.secret)
-		if i < 0 {
-			return out.String() + s[at:]
+	done := 0
+	for i := 0; i+minSecret <= len(s); i++ {
+		for _, f := range forms[s[i:i+minSecret]] {
+			if end := i + len(f.secret); strings.HasPrefix(s[i:], f.secret) && (len(f.secret) >= minSubstring || !inWord(i-1) && !inWord(end)) {
+				out.WriteString(s[done:i] + f.dummy)
+				done, i = end, end-1
+				break
+			}
 		}
-		start, end := at+i, at+i+len(f.secret)
-		if inWord(start-1) || inWord(end) {
-			out.WriteString(s[at:end])
-		} else {
-			out.WriteString(s[at:start] + f.dummy)
-		}
-		at = end
 	}
+	return out.String() + s[done:]
 }
 
 // line redacts every part of a line. The parts are unescaped, so they can show a value that Text hides.

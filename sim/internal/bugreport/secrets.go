@@ -47,7 +47,7 @@ var (
 type redactor struct {
 	dummies map[string]string // by secret value
 	size    int
-	forms   []form // built from dummies on first use
+	forms   map[string][]form // built from dummies on first use
 }
 
 // learn records a secret value.
