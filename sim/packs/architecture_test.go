@@ -30,6 +30,7 @@ var layers = []struct {
 	{"simulation", []string{".", "apiserver", "cluster", "story", "internal/oracle", "internal/world"}},
 	{"analysis", []string{
 		"project", "report", "search", "tree",
+		"internal/bugreport", "internal/logmatch",
 		"internal/coverage", "internal/diagnose", "internal/discover", "internal/finding", "internal/healing", "internal/histories",
 		"internal/replies", "internal/narrate", "internal/rootcause", "internal/upgrade", "internal/values", "internal/workload",
 	}},

@@ -109,7 +109,9 @@ func (b *block) endObject() {
 			n, _ := strconv.Atoi(m[1])
 			at += max(min(n, len(d.lines)), 1) - 1
 		}
-		if strings.Contains(text, "apiVersion") || strings.Contains(text, "kind") {
+		if !d.json && strings.Contains(text, "\n\t") {
+			b.problem(d.origin, "this manifest is left out: YAML must be indented with spaces, found a tab near line %d", at)
+		} else if strings.Contains(text, "apiVersion") || strings.Contains(text, "kind") {
 			b.problem(d.origin, "this manifest is left out: it is truncated or not valid YAML or JSON near line %d", at)
 		}
 		return

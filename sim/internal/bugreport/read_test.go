@@ -159,6 +159,7 @@ func TestObjects(t *testing.T) {
 		{"cut in a string", pod + "spec:\n  nodeName: \"a", 0, 0, 1},
 		{"elided", pod + "spec:\n  ...\n  nodeName: a", 0, 0, 1},
 		{"cut JSON", "{\n  \"apiVersion\": \"v1\",\n  \"kind\": \"Po", 0, 0, 1},
+		{"tabs", pod + "spec:\n\tnodeName: a", 0, 0, 1},
 		{"fragment", "spec:\n  replicas: 1", 0, 0, 1},
 		{"too large", pod + "data:\n" + strings.Repeat("  k: "+strings.Repeat("v", 4000)+"\n", 1100) + "---\n" + pod, 1, 0, 1},
 	} {
