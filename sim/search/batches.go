@@ -162,6 +162,7 @@ func (p *Player) lateCaches(in windows) (all []fault.Schedule) {
 		faults fault.Schedule
 	}
 	var caches []cache
+	owners := deletedOwners(p.reference.steps)
 	for s, turns := range p.candidateSteps(0, in) {
 		if !rootcause.IsDelivery(s) {
 			continue
@@ -173,7 +174,11 @@ func (p *Player) lateCaches(in windows) (all []fault.Schedule) {
 			caches = append(caches, cache{name: name})
 		}
 		c := &caches[at]
-		c.faults = append(c.faults, engine.Fault{Point: s.Point.String(), Delay: cacheLag})
+		lag := cacheLag
+		if owners.orphans(s) {
+			lag = ownerLag
+		}
+		c.faults = append(c.faults, engine.Fault{Point: s.Point.String(), Delay: lag})
 		if turns < 0 {
 			c.own++
 		}

@@ -37,12 +37,26 @@ type Options struct {
 	// Windows, if set, limits the faults of every phase to the decision points that the baseline run
 	// has in these periods, and to those that such a fault leads to.
 	Windows []Window
+	// Shared is the time up to which the baseline run is that of another scenario, which is searched too.
+	// Batches begin there, and single faults that are over by then are redundant. Windows override it.
+	Shared time.Duration
+	// BatchesOnly ends the search after the batches of faults, the first of its phases.
+	BatchesOnly bool
+	// Suspects are schedules that are likely to fail. They run first, if Depth is above 1.
+	Suspects []fault.Schedule
+	// ByMistake makes one finding of the causes that one change of a source tree would fix. It has the ID
+	// that "vmreplay try" gives it, and Found is called only for its first cause.
+	ByMistake bool
+	// Carryover, if set, has the failures of an earlier search of the scenario, and receives those of this one.
+	Carryover *Carryover
 	// LastWrites begins the search with schedules that fail the last update or patch of each object. No
 	// later event hides an error that is dropped there.
 	LastWrites bool
 	// Known reports whether another search has already found a cause. Such a cause is neither
 	// shrunk nor reported again. It may be nil.
 	Known func(*Cause) bool
+	// KnownMistake reports whether the mistake with the given ID has a finding already. It may be nil.
+	KnownMistake func(id string) bool
 	// Found is called with each finding as soon as it is shrunk. It may be nil.
 	Found func(*Finding)
 	// Ran is called with the IDs of the blocks of statements that the runs execute, each at least
@@ -82,7 +96,8 @@ type Search struct {
 
 	stopped  func() bool // reports whether the user interrupted the search; a timeout still lets shrinking finish
 	report   *Report
-	choices  fault.Schedule
+	all      fault.Schedule // the single faults, the most promising first
+	choices  ranking        // the same, with the redundant ones last
 	singles  []single
 	extra    []fault.Schedule // schedules of two faults, in which only the first fault leads to the second's decision point
 	faulted  map[string]bool
@@ -105,6 +120,9 @@ func NewSearch(p *Player, runner Runner, o Options) *Search {
 	}
 	if o.Depth == 0 {
 		o.Depth = DefaultDepth
+	}
+	if len(o.Windows) > 0 {
+		o.Shared = 0
 	}
 	if o.Shards == 0 {
 		o.Shard, o.Shards = 1, 1
@@ -135,7 +153,9 @@ func (s *Search) Do(ctx context.Context) (*Report, error) {
 	if s.o.Guided != nil {
 		s.confirm(s.o.Guided)
 	} else {
+		s.o.Carryover.restore(s)
 		err = s.search(ctx)
+		s.o.Carryover.keep(s)
 	}
 	s.report.Interrupted = ctx.Err() != nil || s.over() && s.done < s.total
 	s.finishReport()
@@ -174,21 +194,23 @@ type phase struct {
 }
 
 func (s *Search) search(ctx context.Context) error {
-	s.choices = s.capDelays(s.player.singleFaults(s.o.Windows))
+	s.all = s.capDelays(s.player.singleFaults(windows(s.o.Windows).split(s.o.Shared)))
+	s.choices = s.player.rank(s.all, s.o.Shared)
 	counts := &s.report.Schedules
 	left := s.o.Budget - 1
 	var together []fault.Schedule
-	singles := len(s.choices)
+	singles := len(s.all)
 	if s.o.Depth > 1 {
-		if together = s.player.batches(s.o.Windows); s.o.LastWrites {
-			together = append(s.player.lastWrites(s.o.Windows, fault.Status(http.StatusInternalServerError), "update", "patch"), together...)
-		}
+		together = s.batches()
 		together = together[:min(len(together), left/2)]
 		left -= len(together)
-		singles = min(singles, max(s.o.Budget/2, minSingles))
+		singles = min(s.choices.needed, max(s.o.Budget/2, minSingles))
 	}
 	singles = min(singles, left)
-	s.total = s.share(s.o.Budget)
+	if s.total = s.share(s.o.Budget); s.o.BatchesOnly {
+		s.total = s.share(1 + len(together))
+	}
+	s.report.Skipped = s.choices.skipped(singles)
 	first := 1
 	if s.owns(0) {
 		counts.Written++
@@ -196,7 +218,7 @@ func (s *Search) search(ctx context.Context) error {
 		s.record(0, nil, s.player.reference.outcome)
 		s.player.reference.outcome.Reach = Reach{}
 	}
-	if len(s.choices) == 0 { // the windows hold no decision point
+	if len(s.all) == 0 { // the windows hold no decision point
 		s.total = s.done
 		return nil
 	}
@@ -206,18 +228,28 @@ func (s *Search) search(ctx context.Context) error {
 		return s.play(ctx, from, p)
 	}
 	err := next(phase{name: "batches of faults", count: &counts.Together, n: len(together), make: func(i int) fault.Schedule { return s.capDelays(together[i]) }})
-	if err != nil {
+	if err != nil || s.o.BatchesOnly {
 		return err
 	}
 	err = next(phase{
 		name: "single faults", count: &counts.Singles, n: singles,
-		make: func(i int) fault.Schedule { return fault.Schedule{s.choices[i]} },
+		make: func(i int) fault.Schedule { return fault.Schedule{s.choices.faults[i]} },
 		each: s.recordSingle,
 	})
 	if err != nil {
 		return err
 	}
 	return s.deeper(singles, left-singles, next)
+}
+
+// batches returns the schedules of the first phase.
+func (s *Search) batches() []fault.Schedule {
+	in := windows(s.o.Windows).from(s.o.Shared)
+	var last []fault.Schedule
+	if s.o.LastWrites {
+		last = s.player.lastWrites(in, fault.Status(http.StatusInternalServerError), "update", "patch")
+	}
+	return slices.Concat(s.o.Suspects, last, s.player.batches(in))
 }
 
 // deeper runs the search phases that follow the most promising single faults. Each gets up to half
@@ -228,7 +260,10 @@ func (s *Search) deeper(singles, left int, next func(phase) error) error {
 	counts, seed := &s.report.Schedules, s.player.Seed
 	var lasting, drawn []fault.Schedule
 	if s.o.Depth > 1 {
-		lasting = s.player.persistentlyFailingWrites(s.o.Windows)
+		lasting = s.player.persistentlyFailingWrites(windows(s.o.Windows).from(s.o.Shared))
+		if s.o.Shared > 0 { // what a failure in the prefix leaves behind may show only after it
+			lasting = append(s.player.failedWrites(windows{{Until: s.o.Shared}}), lasting...)
+		}
 		lasting = lasting[:min(len(lasting), left/8)]
 		all := pairsOf(s.singles, s.player.reference.outcome.Order)
 		drawn = s.followed.first(left / 4)
@@ -236,14 +271,15 @@ func (s *Search) deeper(singles, left int, next func(phase) error) error {
 		s.report.Pairs = Pruned{All: pairCount(len(s.singles)), SameOrder: all.sameOrder, Independent: all.independent, Exclusive: all.exclusive, Kept: len(all.kept)}
 	}
 	left -= len(lasting) + len(drawn)
-	others := min(len(s.choices)-singles, (left+1)/2)
+	others := min(len(s.all)-singles, (left+1)/2)
+	s.report.Skipped = s.choices.skipped(singles + others)
 	left -= others
 	pct := s.report.PCT.within(left / 2)
-	anything := slices.Concat(slices.Collect(slices.Chunk(s.choices, 1)), s.extra)
+	anything := slices.Concat(slices.Collect(slices.Chunk(s.all, 1)), s.extra)
 	for _, p := range []phase{
 		{name: "writes that keep failing", count: &counts.Together, n: len(lasting), make: func(i int) fault.Schedule { return lasting[i] }},
 		{name: "pairs", count: &counts.Pairs, n: len(drawn), make: func(i int) fault.Schedule { return s.capDelays(drawn[i]) }},
-		{name: "other single faults", count: &counts.Singles, n: others, make: func(i int) fault.Schedule { return fault.Schedule{s.choices[singles+i]} }},
+		{name: "other single faults", count: &counts.Singles, n: others, make: func(i int) fault.Schedule { return fault.Schedule{s.choices.faults[singles+i]} }},
 		{name: "PCT", count: &counts.PCT, n: pct, make: func(i int) fault.Schedule { return s.report.PCT.schedule(seed, uint64(i)) }},
 		{name: "random", count: &counts.Random, n: left - pct, make: func(i int) fault.Schedule {
 			return s.capDelays(randomSchedule(anything, seed, uint64(i)))
@@ -296,21 +332,12 @@ func (s *Search) play(ctx context.Context, from int, p phase) error {
 
 // over reports whether the search should stop early.
 func (s *Search) over() bool {
-	for id := range s.failures {
-		accepts := func(k Known) bool {
-			isMistake := func(f Finding) bool { return f.causeID == id && k.Covers(f.mistakeID, s.report.Scenario) }
-			return k.Covers(id, s.report.Scenario) || slices.ContainsFunc(s.report.Findings, isMistake)
-		}
-		if s.o.First && !slices.ContainsFunc(s.o.Baseline, accepts) {
-			return true
-		}
-	}
-	return len(s.report.NoVerdict) >= maxNoVerdicts
+	return s.o.First && s.hasNewFailure() || len(s.report.NoVerdict) >= maxNoVerdicts
 }
 
 // recordSingle records the outcome of a single fault, for pairing.
 func (s *Search) recordSingle(i int, o *Outcome) {
-	c := s.choices[i]
+	c := s.choices.faults[i]
 	if len(o.Unapplied) > 0 || o.Status != "" {
 		return
 	}

@@ -12,15 +12,15 @@ import (
 
 // singleFaults returns every fault that can be injected into the run without faults, in the order
 // in which to try them. Faults on objects that a check names or the code under test writes come
-// first, and the first occurrence of a decision point comes before the second. Simulated cluster
-// components are only delayed, because their failure would not be a bug in the code under test.
+// first, and the first occurrence of a decision point in a window comes before the second. Simulated
+// cluster components are only delayed, because their failure would not be a bug in the code under test.
 func (p *Player) singleFaults(in windows) fault.Schedule {
 	type choice struct {
 		engine.Fault
 		turn int
 	}
 	var all []choice
-	distance := p.distances()
+	distance, occurrence := p.distances(), in.occurrences(p.reference.steps)
 	for i := range p.reference.steps {
 		s := &p.reference.steps[i]
 		var trials []fault.Trial
@@ -36,7 +36,7 @@ func (p *Player) singleFaults(in windows) fault.Schedule {
 		}
 		for _, t := range trials {
 			if !p.inScenarioSchedule(t.Point) {
-				all = append(all, choice{t.Fault, t.Turn + s.Point.N + distance(s)})
+				all = append(all, choice{t.Fault, t.Turn + occurrence(s) + distance(s)})
 			}
 		}
 	}

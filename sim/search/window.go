@@ -3,6 +3,8 @@ package search
 import (
 	"slices"
 	"time"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
 // A Window is a period of virtual time in the baseline run. It includes From and excludes Until. If
@@ -21,6 +23,42 @@ func (all windows) index(at time.Duration) int {
 }
 
 func (all windows) contain(at time.Duration) bool { return all.index(at) >= 0 }
+
+// split returns all, or else the whole run as two windows that meet at the given time.
+func (all windows) split(at time.Duration) windows {
+	if len(all) > 0 || at == 0 {
+		return all
+	}
+	return windows{{Until: at}, {From: at}}
+}
+
+// from returns all, or else the run from the given time on.
+func (all windows) from(at time.Duration) windows {
+	if len(all) > 0 || at == 0 {
+		return all
+	}
+	return windows{{From: at}}
+}
+
+// occurrences returns a function that numbers the decision points with one name in each window, from 1.
+func (all windows) occurrences(steps []engine.Step) func(*engine.Step) int {
+	type name struct {
+		engine.Point
+		window int
+	}
+	nameOf := func(s *engine.Step) name {
+		n := name{s.Point, all.index(s.At)}
+		n.N = 0
+		return n
+	}
+	first := map[name]int{}
+	for i := range steps {
+		if n := nameOf(&steps[i]); len(all) > 0 && first[n] == 0 {
+			first[n] = steps[i].Point.N
+		}
+	}
+	return func(s *engine.Step) int { return s.Point.N - max(first[nameOf(s)]-1, 0) }
+}
 
 // outsideWindows reports whether the baseline run has the decision point, but in none of the
 // windows. A decision point that only a fault leads to belongs to the window of that fault.

@@ -1,7 +1,6 @@
 package histories
 
 import (
-	"context"
 	"reflect"
 	"slices"
 
@@ -63,13 +62,16 @@ func (s *Subject) queueBatches(priority workload.Priority) {
 // queueCombined queues a history that changes many fields. If the schema, a webhook or the operator
 // rejects their combination, each half of them gets a history.
 func (s *Subject) queueCombined(priority workload.Priority, h workload.History) {
-	s.later(priority, func(ctx context.Context) error {
-		r, err := s.try(ctx, h)
-		if paths := h.Paths(); err == nil && len(paths) > 1 && (r == nil || inputWasInvalid(r) || hasFatalFailure(r)) {
-			s.queueCombined(max(priority, workload.OtherSamples), h.Only(paths[:len(paths)/2]))
-			s.queueCombined(max(priority, workload.OtherSamples), h.Only(paths[len(paths)/2:]))
+	s.queueCombinedIn(s.campaign.Shard, priority, h)
+}
+
+// queueCombinedIn is queueCombined for a shard. The shard that runs a history also runs its halves.
+func (s *Subject) queueCombinedIn(shard Shard, priority workload.Priority, h workload.History) {
+	s.tryLater(priority, shard, h, func(r *sim.Result) {
+		if paths := h.Paths(); len(paths) > 1 && (r == nil || inputWasInvalid(r) || hasFatalFailure(r)) {
+			s.queueCombinedIn(Shard{}, max(priority, workload.OtherSamples), h.Only(paths[:len(paths)/2]))
+			s.queueCombinedIn(Shard{}, max(priority, workload.OtherSamples), h.Only(paths[len(paths)/2:]))
 		}
-		return err
 	})
 }
 

@@ -37,6 +37,8 @@ type Campaign struct {
 	Subjects []*Subject
 	// Waived holds the IDs that the failures would have which the waivers hide.
 	Waived map[string]bool
+	// Shard leaves out the histories of other shards on which no later history depends.
+	Shard Shard
 
 	covered  map[unit]bool
 	mistakes map[mistake]*Failure
@@ -69,6 +71,8 @@ type Subject struct {
 type task struct {
 	priority workload.Priority
 	do       func(context.Context) error
+	// history is the history that do runs first, or nil if that is not known yet.
+	history *workload.History
 }
 
 // urgent is the priority of a task that confirms a suspicion.
@@ -108,6 +112,7 @@ func (c *Campaign) Run(ctx context.Context, limit int) error {
 		if next == nil {
 			break
 		}
+		next.expect(next.upcoming(limit - next.spent))
 		t := next.queue[0]
 		next.queue = next.queue[1:]
 		if err := t.do(ctx); err != nil {
@@ -129,13 +134,35 @@ func (s *Subject) before(other *Subject) bool {
 	return s.spent < other.spent
 }
 
-// later queues a task behind those of the same priority.
 func (s *Subject) later(priority workload.Priority, do func(context.Context) error) {
-	i := slices.IndexFunc(s.queue, func(t task) bool { return t.priority > priority })
+	s.enqueue(task{priority: priority, do: do})
+}
+
+// enqueue queues a task behind those of the same priority.
+func (s *Subject) enqueue(t task) {
+	i := slices.IndexFunc(s.queue, func(other task) bool { return other.priority > t.priority })
 	if i < 0 {
 		i = len(s.queue)
 	}
-	s.queue = slices.Insert(s.queue, i, task{priority, do})
+	s.queue = slices.Insert(s.queue, i, t)
+}
+
+// tryLater queues a history that the given shard runs, and passes the result of try to then, which may be nil.
+func (s *Subject) tryLater(priority workload.Priority, shard Shard, h workload.History, then func(*sim.Result)) {
+	t := task{priority: priority, do: func(ctx context.Context) error {
+		if s.leaves(shard, h) {
+			return nil
+		}
+		r, err := s.try(ctx, h)
+		if err == nil && then != nil {
+			then(r)
+		}
+		return err
+	}}
+	if shard.Count < 2 {
+		t.history = &h
+	}
+	s.enqueue(t)
 }
 
 // Finished reports whether all histories of the subject have run, apart from further chains.

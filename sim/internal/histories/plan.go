@@ -46,19 +46,15 @@ func (s *Subject) propose(p workload.Proposal) {
 }
 
 func (s *Subject) queueHistory(priority workload.Priority, h workload.History) {
-	s.later(priority, func(ctx context.Context) error {
-		_, err := s.try(ctx, h)
-		return err
-	})
+	s.tryLater(priority, s.campaign.Shard, h, nil)
 }
 
 // branch queues the creation of the object with some changes. If the operator then creates other kinds of
 // children than before, the actions that apply to those follow, and so do the deletions.
 func (s *Subject) branch(initial []values.Change, priority workload.Priority) {
-	s.later(priority, func(ctx context.Context) error {
-		r, err := s.try(ctx, workload.History{Initial: initial})
-		if r == nil || err != nil {
-			return err
+	s.tryLater(priority, Shard{}, workload.History{Initial: initial}, func(r *sim.Result) {
+		if r == nil {
+			return
 		}
 		other := workload.Subject{Target: s.Target}
 		other.Manifest = values.Apply(s.Manifest, initial...)
@@ -66,7 +62,7 @@ func (s *Subject) branch(initial []values.Change, priority workload.Priority) {
 		proposals := other.Proposals()
 		isNew := func(p workload.Proposal) bool { return !s.proposed[p.Script(&s.Target).Name] }
 		if !slices.ContainsFunc(proposals, isNew) {
-			return nil
+			return
 		}
 		for _, p := range proposals {
 			if isNew(p) || p.Priority == workload.Deletions {
@@ -74,7 +70,6 @@ func (s *Subject) branch(initial []values.Change, priority workload.Priority) {
 				s.queueHistory(max(priority, p.Priority), p.From(initial...))
 			}
 		}
-		return nil
 	})
 }
 
@@ -86,7 +81,7 @@ func (s *Subject) chains(ctx context.Context, total int) error {
 	s.Tally.chains++
 	s.later(workload.Chains, func(ctx context.Context) error { return s.chains(ctx, total) })
 	h := s.Chain(s.random, s.actions)
-	if len(h.Steps) == 0 {
+	if len(h.Steps) == 0 || s.leaves(s.campaign.Shard, h) {
 		return nil
 	}
 	_, err := s.try(ctx, h)

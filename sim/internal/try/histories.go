@@ -27,6 +27,8 @@ const (
 	historiesPerSchedule = 5
 	// historiesPerLead is the ratio of all histories to those that are also searched for faults.
 	historiesPerLead = 25
+	// earlyHistories is how many histories a kind gets before its creation and its first leads are searched for faults.
+	earlyHistories = 30
 	// maxOtherSamples is how many samples of a kind get histories besides the first.
 	maxOtherSamples = 8
 )
@@ -41,8 +43,9 @@ type historyState struct {
 	duplicating []*workload.Scenario
 	// limit is the number of histories per kind in the current round.
 	limit int
-	// frozen reports that checks have been learned, so that no history may add a CRD any more.
+	// frozen reports that the first round has run its histories, so that no history may add a CRD any more.
 	frozen bool
+	reuse  reuseState
 }
 
 // kindHistories runs the histories of one sample. It implements histories.Host.
@@ -82,14 +85,25 @@ func (s *session) planHistories(plain []*workload.Scenario) error {
 	return h.campaign.Run(s.ctx, 1)
 }
 
+// historyLimit returns the number of histories per kind in a round with the given budget.
+func (s *session) historyLimit(budget int) int {
+	if s.Search.Histories != HistoriesByBudget {
+		return s.Search.Histories
+	}
+	return historiesPerSchedule * budget
+}
+
 // runHistories runs the histories that a round with the given budget adds.
 func (s *session) runHistories(budget int) error {
+	return s.runHistoriesUpTo(s.historyLimit(budget), budget)
+}
+
+// runHistoriesUpTo is like runHistories, but stops when each kind has had n histories.
+func (s *session) runHistoriesUpTo(n, budget int) error {
 	h := &s.history
-	if h.limit = historiesPerSchedule * budget; s.Search.Histories != HistoriesByBudget {
-		h.limit = s.Search.Histories
-	}
-	err := h.campaign.Run(s.ctx, h.limit)
-	h.frozen, s.findings.waived = true, h.campaign.Waived
+	h.limit = s.historyLimit(budget)
+	err := h.campaign.Run(s.ctx, min(n, h.limit))
+	h.frozen, s.findings.waived = n >= h.limit, h.campaign.Waived
 	return err
 }
 
@@ -104,6 +118,9 @@ func (s *session) historiesOf(sc *workload.Scenario) *kindHistories {
 // searchLeads searches the histories that reached new code for faults, until each kind has had limit of
 // them or the round's share. The kinds take turns.
 func (s *session) searchLeads(limit int) error {
+	if s.isShard() { // the leads depend on all histories, which only the merge has
+		return nil
+	}
 	limit = min(limit, s.history.limit/historiesPerLead)
 	for turn := range limit {
 		for _, k := range s.history.kinds {
@@ -139,13 +156,9 @@ func (k *kindHistories) searchLead(ctx context.Context) error {
 	return k.searchGenerated(min(k.budget, quickBudget), sc)
 }
 
-// relaxAfterDeletedReference drops the final state of a history that deletes a referenced object for good. The
-// operator may rightly stop there, so the end depends on how far it had come.
+// relaxAfterDeletedReference drops the final state of a scenario if that depends on timing.
 func relaxAfterDeletedReference(sc *workload.Scenario) {
-	if slices.ContainsFunc(sc.History.Steps, func(step workload.Step) bool {
-		deletion, is := step.Action.(workload.DeleteReference)
-		return is && !deletion.Restored
-	}) {
+	if endDependsOnTiming(sc.History) {
 		sc.Checks.FinalState = nil
 	}
 }
@@ -189,10 +202,10 @@ func (k *kindHistories) runOnce(sc *workload.Scenario) (r *sim.Result, again boo
 	o, missing := c.Options(k.searcher.Seed), missingCRDs{source: c}
 	o.Definition, o.Grants, o.References = missing.find, k.UnusedPermissions, k.history.references
 	o.Limits.Steps = k.expectedSteps(&sc.History)
-	r = sim.Run(k.Search.T, c.Scenario, c.Variant, o)
+	r = k.recallRun(sim.Run, c, o)
 	if o.Limits.Steps > 0 && len(r.Trace.Steps) >= o.Limits.Steps && !histories.Recreates(r) {
 		o.Limits.Steps = 0
-		r = sim.Run(k.Search.T, c.Scenario, c.Variant, o)
+		r = k.recallRun(sim.Run, c, o)
 	}
 	k.plainSteps = cmp.Or(k.plainSteps, len(r.Trace.Steps))
 	if r.Status != sim.Judged {

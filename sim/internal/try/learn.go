@@ -43,6 +43,7 @@ func (s *session) learn(sc *workload.Scenario) (ok bool, err error) {
 		s.idle[sc.Sample] = !diagnose.Acts(sc.Sample, runs[0])
 	}
 	s.noteFocus(sc, first.last)
+	s.noteBaseline(sc, runs[0])
 	process := sc.Sample.Process()
 	bounds, tightened := check.Highest(process, runs, sc.Period), false
 	if !sc.Slow {
@@ -80,6 +81,7 @@ func (s *session) varyLatency(sc *workload.Scenario, highest []check.Bound) (run
 		if err != nil {
 			return nil, nil, false, err
 		}
+		s.findings.suspectLateReplies(sc.Name, fresh.last)
 		runs = fresh.traces
 		if bounds, tightened = check.Instead(highest, check.Highest(sc.Sample.Process(), runs, sc.Period)); !tightened {
 			break

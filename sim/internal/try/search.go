@@ -3,6 +3,7 @@ package try
 import (
 	"cmp"
 	"errors"
+	"fmt"
 	"path/filepath"
 
 	"github.com/vmreplay/vmreplay/sim"
@@ -32,11 +33,25 @@ func (s *session) searchGenerated(budget int, scenarios ...*workload.Scenario) e
 	return nil
 }
 
+// searchBatches runs only the batches of faults of each scenario's quick search. They are its most productive
+// schedules. A shard reports nothing, so it has no use for an early finding.
+func (s *session) searchBatches(scenarios ...*workload.Scenario) error {
+	if s.isShard() {
+		return nil
+	}
+	s.searcher.Options.BatchesOnly = true
+	defer func() { s.searcher.Options.BatchesOnly = false }()
+	return s.searchGenerated(min(s.budget, quickBudget), scenarios...)
+}
+
 // search searches the scenario at path. about identifies it in the reports. sc is nil unless the
 // scenario is generated. A second search with a larger budget continues the first.
 func (s *session) search(selection plan.Selection, path string, about *search.Report, sc *workload.Scenario, budget int) error {
 	e := &s.searcher
 	e.Selection, e.Options.Budget, e.Options.Windows = selection, budget, windowsOf(sc)
+	reused := s.reuseFor(sc)
+	e.Options.Shared, e.Options.Carryover, e.Options.Suspects = reused.shared, reused.failures, s.findings.suspects[about.Scenario]
+	e.Options.KnownMistake = s.findings.hasFinding
 	e.Options.Ran, s.coverage.own = s.coverBlocks, s.coverage.own || sc == nil
 	e.Options.Known = func(c *search.Cause) bool { return s.findings.repeats(about, *c) }
 	e.Save = func(running *search.Search, start *explore.Start, f *search.Finding) error {
@@ -68,8 +83,18 @@ func (s *session) search(selection plan.Selection, path string, about *search.Re
 		s.announceInconclusive(r, &r.NoVerdict[i])
 	}
 	s.findings.entry(r).runs = e.Runs(&starts[0], s.findings.report(r))
-	s.notifyf(Searched, "%s: %s, %d failed", r.Scenario, finding.Plural(r.Schedules.Total(), "schedule"), r.Schedules.Red)
+	if !e.Options.BatchesOnly {
+		s.announceSearch(r)
+	}
 	return nil
+}
+
+func (s *session) announceSearch(r *search.Report) {
+	text := fmt.Sprintf("%s: %s, %d failed", r.Scenario, finding.Plural(r.Schedules.Total(), "schedule"), r.Schedules.Red)
+	if n := r.Skipped.Total(); n > 0 {
+		text += "; skipped " + finding.Plural(n, "redundant fault")
+	}
+	s.notify(Searched, text)
 }
 
 // newReport returns the report of a generated scenario that has only run without faults.

@@ -2,8 +2,10 @@ package workload
 
 import (
 	"slices"
+	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/discover"
+	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
 // An event is one entry of a scenario's timeline.
@@ -12,9 +14,9 @@ type event = map[string]any
 // createdEvent is the name of the event that creates the sample.
 const createdEvent = "created"
 
-// actionAt is the virtual time of the first action of a history. Objects that must be created after the
+// FirstAction is the virtual time of the first action of a history. Objects that must be created after the
 // sample are created then too.
-const actionAt = "2m"
+const FirstAction = 2 * time.Minute
 
 // times are the virtual times of a scenario's first events, and its length.
 type times struct {
@@ -69,7 +71,7 @@ func (s *Scenario) relatedEvents() (others, dependents []event) {
 		}
 		switch referenced := s.Sample.RefersTo(other); {
 		case s.SampleFirst && referenced || s.Sample.CreatesNamespace(namespace):
-			e["at"] = actionAt
+			e["at"] = syntax.ShortDuration(FirstAction)
 		case !referenced && other.RefersTo(s.Sample.Object):
 			e["at"] = at.dependents
 			dependents = append(dependents, e)

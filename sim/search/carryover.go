@@ -1,0 +1,37 @@
+package search
+
+import "slices"
+
+// A Carryover takes the failures of one search to the next search of the same scenario, variant and seed. That
+// search counts their runs again, but does not shrink them, and does not pass them to Options.Found. They cannot
+// be saved from its report. The zero value is empty.
+type Carryover struct {
+	failures map[string]failure
+	findings []Finding
+}
+
+// restore gives s the failures of the earlier search. c may be nil.
+func (c *Carryover) restore(s *Search) {
+	if c == nil {
+		return
+	}
+	for id, f := range c.failures {
+		f.runs = 0
+		s.failures[id] = &f
+	}
+	s.report.Findings = append(s.report.Findings, c.findings...)
+}
+
+// keep records the failures of s, unless a run was inconclusive, which the next search must report too. c may be nil.
+func (c *Carryover) keep(s *Search) {
+	if c == nil || len(s.report.NoVerdict) > 0 {
+		return
+	}
+	c.failures, c.findings = map[string]failure{}, slices.Clone(s.report.Findings)
+	for id, f := range s.failures {
+		c.failures[id] = *f
+	}
+	for i := range c.findings {
+		c.findings[i].reduced = reduction{} // it holds whole runs
+	}
+}
