@@ -23,6 +23,7 @@ assert_not_written() {
 assert_no_files() { assert_equal "$(find "$out" -type f -not -path '*/vmreplay/crds/*')" ""; }
 
 @test "every command reports a full stdout and exits with 2" {
+  export GOCACHE=$out # measuring the real one takes seconds
   local line
   while read -ra line; do
     run --separate-stderr bash -c 'exec "$@" >/dev/full' bash "$VMREPLAY" "${line[@]}"
@@ -39,6 +40,7 @@ explore $file --variant wake --budget 3 --jobs 1
 explain
 explain backoff
 schema
+cache
 version
 --version
 completion bash
@@ -84,6 +86,18 @@ END
   assert_output --partial 'live-migration, variant scheduling-retry: '
   refute_line --regexp 'Replay +vmreplay run '
   assert_no_files
+}
+
+@test "a full disk keeps the saved copy of a finding" {
+  export HOME=$out XDG_CACHE_HOME=$out
+  local id search=(explore "$(ovn_scenario target-pod-not-created)" --variant none --budget 1 --jobs 1)
+  vmreplay "${search[@]}"
+  id=$(sed -n 's/^ *Replay *vmreplay run //p' <<<"$output" | head -1)
+  on_full_disk "${search[@]}"
+  assert_exit 1
+  assert_output --partial 'not saved'
+  vmreplay run "$id"
+  assert_exit 1
 }
 
 @test "a full disk keeps the old baseline" {

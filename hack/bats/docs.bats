@@ -54,6 +54,12 @@ setup() {
   run_page docs/histories.md
 }
 
+@test "docs/cache.md" {
+  # The page trims, so it must not see the cache that the other tests share.
+  HOME=$BATS_TEST_TMPDIR XDG_CACHE_HOME=$BATS_TEST_TMPDIR/cache GOCACHE=$BATS_TEST_TMPDIR/go-build run_page docs/cache.md
+  assert_output --regexp '^removed 0 B, .* left$'
+}
+
 @test "docs/fakes.md" { run_page docs/fakes.md; }
 
 @test "docs/search.md" { run_page docs/search.md; }
