@@ -67,7 +67,7 @@ func (b *sketch) queue(ms int, op string) {
 func (b *sketch) reasons(faults fault.Schedule, shared time.Duration) (all []redundancy) {
 	p := &Player{
 		Setting: Setting{Story: &sim.Story{Scenario: &story.Scenario{Until: 5 * time.Minute}}}, underTest: map[string]bool{"ctl": true},
-		reference: referenceRun{steps: b.steps, detailed: &sim.Result{Trace: &engine.Trace{Notes: b.notes}}, index: map[string]int{}},
+		reference: referenceRun{steps: b.steps, notes: b.notes, index: map[string]int{}},
 	}
 	for i := range b.steps {
 		p.reference.index[b.steps[i].Point.String()] = i

@@ -58,7 +58,7 @@ const (
 
 // survey examines the baseline run, in time that is linear in its length.
 func (p *Player) survey() *survey {
-	b := &survey{steps: p.reference.steps, notes: p.detailedReference().Trace.Notes, underTest: p.underTest, owners: deletedOwners(p.reference.steps)}
+	b := &survey{steps: p.reference.steps, notes: p.reference.notes, underTest: p.underTest, owners: deletedOwners(p.reference.steps)}
 	b.end, b.situations = p.Story.Until+p.Bound, make([]situation, len(b.steps))
 	b.findEpochs()
 	b.findCrashStates()
