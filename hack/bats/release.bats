@@ -1,4 +1,4 @@
-# The files that `make release` builds, the GitHub action, and the CI examples. These tests release
+# The files that `make release` builds, and the GitHub action. These tests release
 # a one-line program, because building vmreplay takes minutes for each platform.
 # night-install.bats releases the real one.
 
@@ -184,18 +184,6 @@ action_run() {
   action_run version
   assert_exit 0
   refute [ -s summary.md ]
-}
-
-@test "the script of the Kubernetes Job runs outside a checkout, and its reports merge" {
-  cd "$BATS_TEST_TMPDIR"
-  fake_command vmreplay "exec '$VMREPLAY' \"\$@\""
-  local script index
-  script=$(sed -n '/^ *- |$/,/^ *resources:/p' "$checkout/hack/ci-examples/kubernetes-job.yaml" | sed '1d;$d')
-  for index in 0 1; do
-    JOB_COMPLETION_INDEX=$index SHARDS=2 SEED=1 BUDGET=10 PATH=$BATS_TEST_TMPDIR/fakes:$PATH sh -c "$script"
-  done
-  vmreplay merge 1.json 2.json
-  assert_exit 0
 }
 
 @test "only a tagged commit is released" {

@@ -1,6 +1,9 @@
-# A nightly search in a GitHub Actions matrix: each of four jobs runs a quarter of
-# the schedules, and a fifth merges their reports. The workflow fails if there is a
-# finding. The artifact "found" contains a scenario that reproduces each one.
+# A nightly search of an operator in a GitHub Actions matrix. One job builds a bundle, four jobs without Go or
+# a checkout each run a shard of it, and the last merges them. The workflow fails if there is a new finding.
+# The artifact "found" has a regression test for each.
+#
+# A shard whose process dies is continued at once. After a timeout, "Re-run failed jobs" continues it.
+# See docs/sharding.md.
 name: search
 on:
   schedule:
@@ -12,56 +15,71 @@ on:
         default: "1"
 
 env:
-  SCENARIOS: scenarios/ovn/live-migration.yaml scenarios/ovn/two-migrations.yaml
-  VARIANT: wake
-  BUDGET: "40000"
+  BUDGET: "2000"
   SEED: ${{ inputs.seed || github.run_number }}
+  CGO_ENABLED: "0" # the merge then reuses the packages that were compiled for the bundle
 
 jobs:
+  bundle:
+    runs-on: ubuntu-latest
+    steps:
+      - uses: actions/checkout@v4
+        with: {fetch-depth: 0} # upgrade scenarios need the tags
+      - uses: actions/setup-go@v5
+        with: {go-version: "1.26.8"} # the merge needs the same one
+      - run: GOBIN="$RUNNER_TEMP/search" go install github.com/vmreplay/vmreplay/sim/cmd/vmreplay@latest # pin a version
+      - name: bundle
+        run: |
+          "$RUNNER_TEMP/search/vmreplay" bundle --out "$RUNNER_TEMP/search/operator.bundle"
+      - uses: actions/upload-artifact@v4
+        with: {name: search, path: "${{ runner.temp }}/search"}
+
   shard:
+    needs: bundle
     runs-on: ubuntu-latest
     strategy:
       fail-fast: false
       matrix:
         shard: [1, 2, 3, 4]
+    env:
+      SHARD: ${{ matrix.shard }}/${{ strategy.job-total }}
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-go@v5
+      - uses: actions/download-artifact@v4
+        with: {name: search}
+      - uses: actions/cache/restore@v4
         with:
-          go-version-file: go.mod
-      - run: make build
-      - name: search
+          path: shards
+          key: shard-${{ github.run_id }}-${{ matrix.shard }}-${{ github.run_attempt }}
+          restore-keys: shard-${{ github.run_id }}-${{ matrix.shard }}-
+      - name: shard
+        timeout-minutes: 340 # less than the job's limit, so that the journal is saved
         run: |
-          status=0
-          bin/vmreplay explore $SCENARIOS --variant "$VARIANT" --budget "$BUDGET" --seed "$SEED" \
-            --shard "${{ matrix.shard }}/4" --out found --format json > "report-${{ matrix.shard }}.json" || status=$?
-          test "$status" -le 1 # 1 means a finding, which the merge job reports
-      - uses: actions/upload-artifact@v4
-        if: always()
+          chmod +x vmreplay
+          search() { ./vmreplay try operator.bundle --shard "$SHARD" --out shards --budget "$BUDGET" --seed "$SEED"; }
+          search || search || search
+      - uses: actions/cache/save@v4
+        if: failure() || cancelled()
         with:
-          name: shard-${{ matrix.shard }}
-          path: |
-            report-${{ matrix.shard }}.json
-            found/
-          if-no-files-found: ignore
+          path: shards
+          key: shard-${{ github.run_id }}-${{ matrix.shard }}-${{ github.run_attempt }}
+      - uses: actions/upload-artifact@v4
+        with: {name: "shard-${{ matrix.shard }}", path: shards, overwrite: true}
 
   merge:
     needs: shard
     runs-on: ubuntu-latest
     steps:
+      # In a checkout, findings name the repository's own files.
       - uses: actions/checkout@v4
+        with: {fetch-depth: 0}
       - uses: actions/setup-go@v5
-        with:
-          go-version-file: go.mod
-      - run: make build
+        with: {go-version: "1.26.8"}
       - uses: actions/download-artifact@v4
-        with:
-          pattern: shard-*
-          path: shards
-          merge-multiple: true
+        with: {path: "${{ runner.temp }}/artifacts"}
+      - name: merge
+        run: |
+          chmod +x "$RUNNER_TEMP/artifacts/search/vmreplay"
+          "$RUNNER_TEMP/artifacts/search/vmreplay" merge "$RUNNER_TEMP"/artifacts/shard-* --out found --report github --format summary >> "$GITHUB_STEP_SUMMARY"
       - uses: actions/upload-artifact@v4
-        with:
-          name: found
-          path: shards/found/
-          if-no-files-found: ignore
-      - run: bin/vmreplay merge shards/report-*.json
+        if: always()
+        with: {name: found, path: found, if-no-files-found: ignore, overwrite: true}

@@ -1,54 +1,93 @@
-# A search as an indexed Job. Each of eight pods runs an eighth of the schedules and writes its
-# report to a shared volume. When the Job is complete, combine the reports:
-#   vmreplay merge /reports/*.json
+# A search of a bundle as an Indexed Job, with the release image. Each of four pods runs one shard, and
+# records it on a shared volume. A pod that dies is replaced, and the new one continues its shard.
 #
-# The release image contains only the vmreplay binary, and this Job needs a shell. Build the
-# image that is named below from this Dockerfile:
-#   FROM busybox:1.37
-#   COPY --from=registry.example/vmreplay:v1.2.3 /usr/local/bin/vmreplay /usr/local/bin/
-# To search your own operator, start from golang:1.26 instead and copy in your repository.
+#   1. Write the bundle with the image's version of vmreplay:
+#        GOOS=linux GOARCH=amd64 vmreplay bundle
+#   2. Create the claim, and copy operator.bundle to the top of its volume.
+#   3. Run the shards, and then the merge:
+#        kubectl apply -f kubernetes-job.yaml
+#        kubectl wait --for=condition=complete --timeout=12h job/vmreplay-shards
+#        kubectl patch job/vmreplay-merge -p '{"spec": {"suspend": false}}'
+#        kubectl logs --follow job/vmreplay-merge
+#
+# The merge fails if there is a finding, and saves each in the volume's folder "found". Delete the Jobs and the
+# folder "shards" before the next search. See docs/sharding.md.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
   name: vmreplay-search
 spec:
   accessModes: [ReadWriteMany]
-  resources: {requests: {storage: 1Gi}}
+  resources: {requests: {storage: 5Gi}}
 ---
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: vmreplay-search
+  name: vmreplay-shards
 spec:
   completionMode: Indexed
-  completions: 8
-  parallelism: 8
-  backoffLimitPerIndex: 1
+  completions: 4 # must equal the number after "job/"
+  parallelism: 4
+  backoffLimitPerIndex: 3
+  podReplacementPolicy: Failed # two pods must not write one journal
+  podFailurePolicy:
+    rules:
+      - action: Ignore # an eviction uses up no retry
+        onPodConditions: [{type: DisruptionTarget, status: "True"}]
   template:
     spec:
       restartPolicy: Never
+      # The operator talks only to the simulated cluster.
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      nodeSelector: {kubernetes.io/arch: amd64}
+      securityContext: {runAsNonRoot: true, runAsUser: 65532, fsGroup: 65532, seccompProfile: {type: RuntimeDefault}}
       containers:
-        - name: search
-          image: registry.example/vmreplay-search:v1.2.3
-          workingDir: /reports
-          env:
-            - {name: SHARDS, value: "8"} # must equal completions
-            - {name: SEED, value: "1"}
-            - {name: BUDGET, value: "100000"}
-          # JOB_COMPLETION_INDEX counts from 0 and shards from 1. Exit code 1 means that the
-          # search has a finding, which must not make Kubernetes retry the pod.
-          command: [sh, -c]
-          args:
-            - |
-              shard=$((JOB_COMPLETION_INDEX + 1))
-              vmreplay explore scenarios/ovn/live-migration.yaml --variant wake --budget "$BUDGET" --seed "$SEED" \
-                --shard "$shard/$SHARDS" --jobs 2 --out found --format json > "$shard.json"
-              test $? -le 1
+        - name: shard
+          image: registry.example/vmreplay:v1.2.3
+          args: [try, /search/operator.bundle, --shard=job/4, --out=/search/shards, --seed=1, --budget=2000, --jobs=2]
           resources:
-            requests: {cpu: "2", memory: 512Mi}
-            limits: {memory: 1Gi}
+            requests: {cpu: "2", memory: 2Gi}
+          securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
           volumeMounts:
-            - {name: reports, mountPath: /reports}
+            - {name: search, mountPath: /search}
+            - {name: tmp, mountPath: /tmp}
       volumes:
-        - name: reports
-          persistentVolumeClaim: {claimName: vmreplay-search}
+        - {name: search, persistentVolumeClaim: {claimName: vmreplay-search}}
+        - {name: tmp, emptyDir: {}}
+---
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: vmreplay-merge
+spec:
+  suspend: true # until the shards are complete
+  backoffLimit: 3
+  podFailurePolicy:
+    rules:
+      - action: Ignore
+        onPodConditions: [{type: DisruptionTarget, status: "True"}]
+      - action: FailJob # a finding, or bad input
+        onExitCodes: {operator: In, values: [1, 2]}
+  template:
+    spec:
+      restartPolicy: Never
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      nodeSelector: {kubernetes.io/arch: amd64}
+      securityContext: {runAsNonRoot: true, runAsUser: 65532, fsGroup: 65532, seccompProfile: {type: RuntimeDefault}}
+      containers:
+        - name: merge
+          image: registry.example/vmreplay:v1.2.3
+          args: [merge, /search/shards, --operator=/search/operator.bundle, --out=/search/found, --report=html=/search/report.html, --jobs=2]
+          env:
+            - {name: XDG_CACHE_HOME, value: /search/cache} # saved findings refer to the unpacked bundle
+          resources:
+            requests: {cpu: "2", memory: 2Gi}
+          securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
+          volumeMounts:
+            - {name: search, mountPath: /search}
+            - {name: tmp, mountPath: /tmp}
+      volumes:
+        - {name: search, persistentVolumeClaim: {claimName: vmreplay-search}}
+        - {name: tmp, emptyDir: {}}

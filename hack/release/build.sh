@@ -34,8 +34,8 @@ for system in "${systems[@]}"; do
   reproducible_tar "$dir" | gzip -n >"$out/vmreplay-$version-${system/\//-}.tar.gz"
 done
 
-# The image contains only the binary: no shell, Go or git. It can run built-in controllers, or
-# be copied into an image that has Go. See docs/install.md.
+# The image contains only the binary: no shell, Go or git. It can run a bundle or built-in controllers,
+# or be copied into an image that has Go. See docs/install.md.
 image=$work/image
 mkdir -p "$image/blobs/sha256"
 
@@ -58,7 +58,7 @@ for system in "${systems[@]}"; do
   cp "$work/$system/vmreplay" "$root/usr/local/bin/"
   reproducible_tar "$root" >"$work/layer"
   layer=$(gzip -n <"$work/layer" | blob layer.v1.tar+gzip)}
-  config=$(printf '{"architecture":"%s","os":"linux","config":{"Entrypoint":["/usr/local/bin/vmreplay"],"WorkingDir":"/work"},"rootfs":{"type":"layers","diff_ids":["sha256:%s"]}}' \
+  config=$(printf '{"architecture":"%s","os":"linux","config":{"Entrypoint":["/usr/local/bin/vmreplay"],"Env":["PATH=/usr/local/bin","XDG_CACHE_HOME=/tmp/cache"],"WorkingDir":"/work"},"rootfs":{"type":"layers","diff_ids":["sha256:%s"]}}' \
     "${system#*/}" "$(sum "$work/layer")" | blob config.v1+json)}
   manifests+=("$(printf '{"schemaVersion":2,"mediaType":"application/vnd.oci.image.manifest.v1+json","config":%s,"layers":[%s]}' "$config" "$layer" |
     blob manifest.v1+json),\"platform\":{\"os\":\"linux\",\"architecture\":\"${system#*/}\"}}")
