@@ -10,6 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/bundle"
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/histories"
 	"github.com/vmreplay/vmreplay/sim/internal/revision"
 	"github.com/vmreplay/vmreplay/sim/internal/shard"
 	"github.com/vmreplay/vmreplay/sim/report"
@@ -79,13 +80,13 @@ func RunShard(ctx context.Context, o *Options, index, count int) (finished bool,
 
 // runShard runs the session's part of the search. It calls stop if the journal cannot be written.
 func (s *session) runShard(journal *shard.Journal, stop func()) error {
-	ctx := s.ctx
+	ctx, d := s.ctx, s.shards.division
 	s.useMemory(&memory{get: journal.Get, put: func(key shard.Key, value []byte) {
 		if ctx.Err() == nil && journal.Put(key, value) != nil { // a signal may have disturbed the run
 			stop()
 		}
 	}})
-	s.searcher.Divide = s.shards.division.divide
+	s.searcher.Divide, s.history.campaign.Shard = d.divide, histories.Shard{Index: d.index, Count: d.count}
 	err := s.runGenerated()
 	if err == nil {
 		err = s.runProject()
