@@ -140,7 +140,7 @@ assert_refused() {
 
   XDG_CACHE_HOME=$PWD/cache run --separate-stderr bash -c "trap '' XFSZ; ulimit -f 24; exec \"\$@\"" bash "$VMREPLAY" try "$bundle"
   assert_refused "cannot unpack it in $PWD/cache"
-  assert_equal "$(find cache -type f)" ""
+  assert_equal "$(find cache/vmreplay/bundles -type f)" ""
 }
 
 @test "shards that are not those of one search of this operator are refused" {

@@ -13,6 +13,8 @@ import (
 	"slices"
 	"syscall"
 	"time"
+
+	"github.com/vmreplay/vmreplay/sim/internal/diskcache"
 )
 
 // Open unpacks a bundle in the user's cache, unless it is there already, and checks that this machine can run it.
@@ -23,19 +25,15 @@ func Open(file string) (b *Bundle, release func(), err error) {
 			err = fmt.Errorf("%s: %w", file, err)
 		}
 	}()
-	cache, err := os.UserCacheDir()
+	cache, err := diskcache.Root()
 	if err != nil {
-		return nil, nil, fmt.Errorf("cannot find a cache directory to unpack it in: set XDG_CACHE_HOME or HOME: %w", err)
+		return nil, nil, err
 	}
 	sum, err := hashOf(file)
 	if err != nil {
 		return nil, nil, err
 	}
-	root, err := filepath.Abs(filepath.Join(cache, "vmreplay", "bundles", sum))
-	if err != nil {
-		return nil, nil, err
-	}
-	a, err := openArchive(file, root)
+	a, err := openArchive(file, filepath.Join(cache, "bundles", sum))
 	if err != nil {
 		return nil, nil, err
 	}
@@ -44,8 +42,9 @@ func Open(file string) (b *Bundle, release func(), err error) {
 		return nil, nil, err
 	}
 	if release, err = a.install(); err != nil {
-		return nil, nil, err
+		return nil, nil, diskcache.ExplainFull(err)
 	}
+	_ = diskcache.Enforce() // the bundle is usable even if the cache stays too large
 	if err := a.checkLoaders(); err != nil {
 		release()
 		return nil, nil, err

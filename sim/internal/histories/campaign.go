@@ -159,7 +159,7 @@ func (s *Subject) tryLater(priority workload.Priority, shard Shard, h workload.H
 		}
 		return err
 	}}
-	if shard.Count < 2 {
+	if shard.owns(s, h) {
 		t.history = &h
 	}
 	s.enqueue(t)

@@ -40,7 +40,7 @@ func (s *Source) Simulator() (*sim.Simulator, error) {
 		return nil, err
 	}
 	if s.Trees.File != "" {
-		if p, err = p.Under(s.Trees.File, packs.Simulator().Catalog()); err != nil {
+		if p, err = s.Trees.Relocation.Under(p, s.Trees.File, packs.Simulator().Catalog()); err != nil {
 			return nil, err
 		}
 	}

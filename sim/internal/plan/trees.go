@@ -33,6 +33,8 @@ type Trees struct {
 	Warnings, Progress io.Writer
 	// Shared, if set, keeps the tree open between plans.
 	Shared *SharedTree
+	// Relocation applies to the paths in File.
+	Relocation project.Relocation
 	// Debug, if set, builds the trees for a debugger.
 	Debug *tree.Debug
 }
@@ -118,7 +120,7 @@ func (t *Trees) project() (*project.File, error) {
 	if t.File == "" {
 		return Project(".")
 	}
-	return project.Load(t.File, packs.Simulator().Catalog())
+	return t.Relocation.Load(t.File, packs.Simulator().Catalog())
 }
 
 // adoptNamedTree selects the tree that the scenarios name, unless the flags select one.
