@@ -85,9 +85,11 @@ func meterLine(name string, p search.Progress, took, limit time.Duration) string
 	if limit > 0 && limit-took < left {
 		share, left = float64(took)/float64(limit), limit-took
 	}
-	return fmt.Sprintf("%s %s %s: %d schedules, %.0f/s, %d of %d points, %d failed, %d findings, %s left",
-		name, bar(share), p.Phase, p.Done, rate(p.Done, took),
-		p.Points, p.Of, p.Red, p.Causes, max(left, 0).Round(time.Second))
+	counts := ""
+	if p.Of > 0 { // a guided search counts only its runs
+		counts = fmt.Sprintf("%d of %d points, %d failed, %d findings, ", p.Points, p.Of, p.Red, p.Causes)
+	}
+	return fmt.Sprintf("%s %s %s: %d schedules, %.0f/s, %s%s left", name, bar(share), p.Phase, p.Done, rate(p.Done, took), counts, max(left, 0).Round(time.Second))
 }
 
 // bar renders a share between 0 and 1.

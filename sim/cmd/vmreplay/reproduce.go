@@ -129,8 +129,7 @@ func (a *app) reproduce(c *cobra.Command, o *reproduceOptions, files []string) e
 	}
 	a.hideRuns(o.Options)
 	o.OnSection = func(s finding.Section) { fmt.Fprint(log, report.Fit(report.Printable(s.String()), a.layout().Width)) }
-	progress, done := o.Search.Meter("the report", o.Search.For)
-	o.Budget, o.OnProgress, o.Search.Meter = o.Search.Options.Budget, progress, nil
+	done := o.meterFromFirstRun()
 	ctx, stop := untilSignal()
 	defer stop()
 	result, err := o.run(ctx, files[0])
@@ -180,8 +179,23 @@ func (o *reproduceOptions) chooseScenarios(c *cobra.Command) error {
 	return nil
 }
 
+// meterFromFirstRun shows the progress of the whole search, without the time of the build. done ends the display.
+func (o *reproduceOptions) meterFromFirstRun() (done func()) {
+	meter := o.Search.Meter
+	show, end := func(search.Progress) {}, func() {}
+	o.Budget, o.Search.Meter = o.Search.Options.Budget, nil
+	o.OnProgress = func(p search.Progress) {
+		if p.Done == 1 {
+			show, end = meter("search", o.Search.For)
+		}
+		show(p)
+	}
+	return func() { end() }
+}
+
 func (o *reproduceOptions) run(ctx context.Context, file string) (*reproduce.Result, error) {
 	if len(o.scenarios) == 0 {
+		o.Search.Histories = try.HistoriesByBudget
 		return try.Reproduce(ctx, o.Options, &o.Request, file)
 	}
 	o.Search.Bound, o.Search.Options.Regression = search.DefaultBound, true

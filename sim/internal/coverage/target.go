@@ -1,6 +1,9 @@
 package coverage
 
-import "slices"
+import (
+	"go/ast"
+	"slices"
+)
 
 // A Target is a line of the program that a search wants to reach.
 type Target struct {
@@ -83,9 +86,41 @@ func (t *Target) Blocker(blocks []uint64) *Blocker {
 	ran := Set{}
 	ran.Add(blocks)
 	g, _ := guardOf(t.ways[n.id].next, ran) // the handler of an error counts too
+	return t.program.blockerAt(g)
+}
+
+// ReturnBlocker returns the condition that kept a run from the first return statement after the target that it did
+// not execute, or nil. It explains why an error was built, but not returned.
+func (t *Target) ReturnBlocker(blocks []uint64) *Blocker {
+	ran := Set{}
+	ran.Add(blocks)
+	var first *node
+	for _, n := range t.block.file.nodes {
+		_, returns := n.last().(*ast.ReturnStmt)
+		if returns && !ran[n.id] && n.parent != nil && ran[n.parent.id] && n.Start > t.block.Start && n.entry() == t.block.entry() && (first == nil || n.Start < first.Start) {
+			first = n
+		}
+	}
+	if first == nil {
+		return nil
+	}
+	g, _ := guardOf(first, ran)
+	return t.program.blockerAt(g)
+}
+
+// entry returns the first block of the declaration that n belongs to.
+func (n *node) entry() *node {
+	for n.parent != nil {
+		n = n.parent
+	}
+	return n
+}
+
+// blockerAt describes a guard, without its weight. It returns nil for the zero guard.
+func (p *Program) blockerAt(g guard) *Blocker {
 	if g.at == nil {
 		return nil
 	}
-	at := t.program.position(g.at.Pos())
-	return &Blocker{Position: at, Source: lineOf(g.in.file.Text, at.Line), Outcome: g.outcome, Needs: t.program.needs(g, nil)}
+	at := p.position(g.at.Pos())
+	return &Blocker{Position: at, Source: lineOf(g.in.file.Text, at.Line), Outcome: g.outcome, Needs: p.needs(g, nil)}
 }

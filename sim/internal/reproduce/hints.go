@@ -1,6 +1,7 @@
 package reproduce
 
 import (
+	"cmp"
 	"fmt"
 	"net/http"
 	"path/filepath"
@@ -31,29 +32,55 @@ var verbWords = map[string][]string{
 	"delete": {"delet", "remov"}, "get": {"get", "fetch", "read"}, "list": {"list"},
 }
 
+// eventVerbs are the requests that cause each type of watch event.
+var eventVerbs = map[string]string{engine.Added: "create", engine.Modified: "update", engine.Deleted: "delete"}
+
 // fit returns how likely a fault at a step is to make the code log the line.
-func (l *line) fit(f engine.Fault, step *engine.Step) int {
+func (l *line) fit(f engine.Fault, step *engine.Step) float64 {
 	points := l.wordsFit(step.Point)
-	if l.causedBy(f, step) {
+	if f.Effect != nil {
+		points += l.siteFit(step)
+	}
+	if _, lost := f.Effect.(fault.Lost); lost { // the write's event usually repairs what follows
+		points -= pointsForLast
+	}
+	switch {
+	case l.causedBy(f, step):
+		return float64(points + pointsForEffect)
+	case l.APIError() != "":
+		return float64(points)
+	case isCommon(f, step):
 		points += pointsForEffect
 	}
-	if step.Exchange == nil || f.Effect == nil {
-		return points
+	return float64(points) / 2 // the line is no error of a request, so it says less about the fault
+}
+
+// bestFit returns about the highest fit of the faults at a step.
+func (l *line) bestFit(step *engine.Step) float64 {
+	if !engine.IsWrite(step.Point.Verb) {
+		return l.fit(engine.Fault{}, step)
 	}
-	best := 0
+	return max(l.fit(engine.Fault{Effect: fault.Status(http.StatusInternalServerError)}, step), l.fit(engine.Fault{Effect: fault.ConcurrentWrite(true)}, step))
+}
+
+// siteFit returns the points for a request that comes from near the line's text.
+func (l *line) siteFit(step *engine.Step) (points int) {
+	if step.Exchange == nil {
+		return 0
+	}
 	for _, caller := range step.Exchange.Callers {
 		at := rootcause.PlaceOf(caller)
 		for _, site := range l.Sites {
 			switch {
-			case filepath.Base(at.File) != filepath.Base(site.File):
+			case filepath.Base(at.File) != filepath.Base(site.File) || !strings.Contains(at.Function, site.Function):
 			case at.Line <= site.Line && site.Line-at.Line <= callReach:
-				best = pointsForFunction + pointsForCall
-			case strings.HasSuffix(at.Function, site.Function):
-				best = max(best, pointsForFunction)
+				return pointsForFunction + pointsForCall
+			default:
+				points = pointsForFunction
 			}
 		}
 	}
-	return points + best
+	return points
 }
 
 // wordsFit returns the points for the words that a line shares with a decision point.
@@ -62,7 +89,7 @@ func (l *line) wordsFit(p engine.Point) (points int) {
 	if kind, _, _ := strings.Cut(strings.ToLower(p.Kind), "."); kind != "" && strings.Contains(text, strings.TrimSuffix(kind, "y")) {
 		points += pointsForKind
 	}
-	if slices.ContainsFunc(verbWords[p.Verb], func(word string) bool { return strings.Contains(text, word) }) {
+	if slices.ContainsFunc(verbWords[cmp.Or(eventVerbs[p.Detail], p.Verb)], func(word string) bool { return strings.Contains(text, word) }) {
 		points += pointsForVerb
 	}
 	if p.Detail == "status" && strings.Contains(text, "status") {
@@ -71,8 +98,18 @@ func (l *line) wordsFit(p engine.Point) (points int) {
 	return points
 }
 
-// causedBy reports whether a fault usually leads to the line's class of error. A line without one says that
-// the operator has seen some state too early, which a late event or a slow component brings about.
+// isCommon reports whether a fault is a delay or a failed write, which lead to most lines that name no error.
+func isCommon(f engine.Fault, step *engine.Step) bool {
+	switch f.Effect.(type) {
+	case nil:
+		return engine.IsWrite(step.Point.Verb) || step.Point.Verb == engine.VerbDeliver
+	case fault.Status, fault.ConcurrentWrite:
+		return engine.IsWrite(step.Point.Verb)
+	}
+	return false
+}
+
+// causedBy reports whether a fault usually leads to the line's class of error.
 func (l *line) causedBy(f engine.Fault, step *engine.Step) bool {
 	status, _ := f.Effect.(fault.Status)
 	_, lost := f.Effect.(fault.Lost)
@@ -85,15 +122,19 @@ func (l *line) causedBy(f engine.Fault, step *engine.Step) bool {
 		return late && step.Point.Detail == engine.Added || step.Point.Verb == "create" && (lost || status >= http.StatusInternalServerError)
 	case logmatch.NotFound:
 		return late
-	case "":
-		return f.Effect == nil && (late || engine.IsWrite(step.Point.Verb))
+	case "", logmatch.Forbidden:
+		return false
 	}
 	return status >= http.StatusInternalServerError || lost
 }
 
 // A feature is what faults have in common that probably have similar effects on the log.
-type feature struct{ process, verb, kind, detail, effect string }
+type feature struct{ process, verb, kind, detail, effect, outermostCaller string }
 
-func featureOf(f engine.Fault, p engine.Point) feature {
-	return feature{p.Process, p.Verb, p.Kind, p.Detail, fmt.Sprintf("%T", f.Effect)}
+func featureOf(f engine.Fault, step *engine.Step) feature {
+	p, caller := step.Point, ""
+	if e := step.Exchange; e != nil && len(e.Callers) > 0 {
+		caller = rootcause.PlaceOf(e.Callers[len(e.Callers)-1]).Function
+	}
+	return feature{p.Process, p.Verb, p.Kind, p.Detail, fmt.Sprintf("%T", f.Effect), caller}
 }

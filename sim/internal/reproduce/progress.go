@@ -164,5 +164,10 @@ func (l *line) blocker(blocks []uint64) *coverage.Blocker {
 			}
 		}
 	}
+	if len(l.targets) > 0 && l.APIError() == "" && l.Sites[0].Error {
+		if t, distance := nearest(l.targets[0], blocks); distance == 0 {
+			return t.ReturnBlocker(blocks)
+		}
+	}
 	return nil
 }

@@ -3,6 +3,7 @@ package reproduce
 import (
 	"math"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim"
@@ -19,6 +20,10 @@ const (
 	pointsForLast = 2
 	// costOfRepeat is taken for each fault of the same feature that a node has tried.
 	costOfRepeat = 1.5
+	// costOfMiss is taken for each fault of the same feature that has brought no run nearer, from any node.
+	costOfMiss = 0.75
+	// costOfStart is taken from the nodes that are not open whenever the number of open starts doubles.
+	costOfStart = 2.5
 	// costOfDoubling is taken whenever the number of a node's runs doubles, so that no node starves.
 	costOfDoubling = 3
 	// costOfDepth is taken for each fault that a node already has.
@@ -52,14 +57,22 @@ type candidate struct {
 	points  float64
 }
 
+// experience is what the faults so far have done, by their features.
+type experience struct {
+	gains  map[feature]bool
+	misses map[feature]int
+}
+
 // best returns the index and the points of the node's most promising candidate. The index is -1 if none is left.
-func (n *node) best(gains map[feature]bool) (index int, points float64) {
+func (n *node) best(e *experience) (index int, points float64) {
 	index = -1
 	for i := range n.candidates {
 		c := &n.candidates[i]
 		p := c.points - costOfRepeat*float64(n.tried[c.feature])
-		if gains[c.feature] {
+		if e.gains[c.feature] {
 			p += pointsForGain
+		} else {
+			p -= costOfMiss * float64(e.misses[c.feature])
 		}
 		if index < 0 || p > points {
 			index, points = i, p
@@ -72,9 +85,9 @@ func (n *node) best(gains map[feature]bool) (index int, points float64) {
 func (s *Search) next() (chosen *node) {
 	highest := 0.0
 	for _, n := range s.nodes {
-		i, points := n.best(s.gains)
+		i, points := n.best(&s.experience)
 		if !n.opened {
-			points = n.estimate
+			points = n.estimate - costOfStart*math.Log2(float64(1+s.starts))
 		} else if i < 0 {
 			continue
 		}
@@ -115,16 +128,27 @@ func (g *Goal) hints(n *node) []*line {
 	return g.waypoints
 }
 
-// estimateOf guesses the points of a node's best candidate from its run, which has no call stacks.
+// estimateOf guesses the points of a node's best candidate from the steps of its run.
 func (g *Goal) estimateOf(n *node, r *sim.Result, from time.Duration) (points float64) {
+	hints := g.hints(n)
 	for i := range r.Trace.Steps {
 		if step := &r.Trace.Steps[i]; step.At >= from && step.Point.Process != engine.User {
-			for _, l := range g.hints(n) {
-				points = max(points, float64(l.wordsFit(step.Point)))
+			for _, l := range hints {
+				points = max(points, l.bestFit(step))
 			}
 		}
 	}
-	return points + pointsForEffect + pointsForFunction
+	return points
+}
+
+// endFit returns the points for a fault at a write to a kind whose end state differs from the report's.
+func (g *Goal) endFit(n *node, f engine.Fault, step *engine.Step) float64 {
+	for i, differences := range n.progress.differences {
+		if len(differences) > 0 && f.Effect != nil && isCommon(f, step) && strings.HasPrefix(step.Point.Kind+".", g.ends[i].kind+".") {
+			return pointsForKind
+		}
+	}
+	return 0
 }
 
 // rate turns the schedules that can be added to a node's run into candidates. They are in the order of the
@@ -143,25 +167,26 @@ func (g *Goal) rate(n *node, r *sim.Result, schedules []fault.Schedule) {
 			if step == nil { // a retry, which only the fault before it leads to
 				continue
 			}
-			points := 0
+			points := 0.0
 			for _, l := range hints {
 				points = max(points, l.fit(f, step))
 			}
+			points += g.endFit(n, f, step)
 			if last[step.Point.Name()] == step.Point.N {
 				points += pointsForLast
 			}
-			if float64(points) > c.points {
-				c.points, c.feature = float64(points), featureOf(f, step.Point)
+			if points > c.points {
+				c.points, c.feature = points, featureOf(f, step)
 			}
 		}
-		c.points -= math.Log2(float64(2+rank)) / 2
+		c.points -= math.Log2(float64(2 + rank))
 		n.candidates = append(n.candidates, c)
 	}
 }
 
 // take removes and returns the node's most promising candidate.
-func (n *node) take(gains map[feature]bool) candidate {
-	i, _ := n.best(gains)
+func (n *node) take(e *experience) candidate {
+	i, _ := n.best(e)
 	c := n.candidates[i]
 	n.candidates = slices.Delete(n.candidates, i, i+1)
 	n.tried[c.feature]++

@@ -38,7 +38,7 @@ type Search struct {
 	nodes []*node
 	// known counts the nodes of each signature.
 	known map[string]int
-	gains map[feature]bool
+	experience
 	// reachedFrom holds the highest value of the runs of each start, and reachedFromAny the highest of those.
 	reachedFrom    map[*Start]float64
 	reachedFromAny float64
@@ -46,8 +46,13 @@ type Search struct {
 	unrelated map[string]int
 	confirmed map[string]bool
 
+	// starts counts the starts that were opened.
+	starts int
+
 	histories, schedules int
 	nearest              attempt
+	// passedAndFailed is the most waypoints that a failing run has passed.
+	passedAndFailed int
 	// ordinary reports that a run without faults shows everything that the report does, and passes.
 	ordinary bool
 	// found is the progress of the first failing run. incidental are the indexes of the waypoints that its failure does not need.
@@ -77,7 +82,7 @@ func (a *attempt) beats(b *attempt) bool {
 }
 
 const (
-	// headStart is how many schedules run before the second history, if the report has an error.
+	// headStart is how many schedules run before the second history, if schedules come first.
 	headStart = 12
 	// maxAlike bounds the nodes of one start that have the same progress.
 	maxAlike = 3
@@ -90,7 +95,7 @@ const (
 // NewSearch returns a search without starts.
 func NewSearch(g *Goal) *Search {
 	return &Search{
-		Goal: g, known: map[string]int{}, gains: map[feature]bool{}, reachedFrom: map[*Start]float64{},
+		Goal: g, known: map[string]int{}, experience: experience{map[feature]bool{}, map[feature]int{}}, reachedFrom: map[*Start]float64{},
 		unrelated: map[string]int{}, confirmed: map[string]bool{},
 	}
 }
@@ -143,12 +148,15 @@ func (s *Search) note(a attempt) {
 	if a.beats(&s.nearest) {
 		s.nearest = a
 	}
+	if a.failed {
+		s.passedAndFailed = max(s.passedAndFailed, a.progress.passed)
+	}
 	s.reachedFrom[a.start] = max(s.reachedFrom[a.start], a.progress.value())
 	s.reachedFromAny = max(s.reachedFromAny, a.progress.value())
 }
 
 func (s *Search) announce(phase string) {
-	s.OnProgress(search.Progress{Phase: phase, Done: min(s.Runs(), s.Budget), Total: s.Budget})
+	s.OnProgress(search.Progress{Phase: phase, Done: s.Runs(), Total: max(s.Runs(), s.Budget)})
 }
 
 // Run searches until the bug is reproduced, the budget is used, or ctx ends.
@@ -175,10 +183,11 @@ func (s *Search) Run(ctx context.Context) error {
 	return nil
 }
 
-// historiesAreDue divides the runs: two thirds go to schedules if the report has an error of a request, and
-// otherwise to histories.
+// historiesAreDue divides the runs: two thirds go to schedules if the report has an error of a request, or
+// if some run has passed all its lines. Otherwise they go to histories.
 func (s *Search) historiesAreDue() bool {
-	if slices.ContainsFunc(s.waypoints, func(l *line) bool { return l.APIError() != "" && l.APIError() != logmatch.Forbidden }) {
+	failedRequest := func(l *line) bool { return l.APIError() != "" && l.APIError() != logmatch.Forbidden }
+	if p := s.nearest.progress; slices.ContainsFunc(s.waypoints, failedRequest) || p != nil && p.passed == len(s.waypoints) {
 		return s.schedules >= headStart+2*s.histories
 	}
 	return s.histories <= 2*s.schedules
@@ -188,6 +197,7 @@ func (s *Search) historiesAreDue() bool {
 func (s *Search) open(ctx context.Context, n *node) (err error) {
 	n.opened, n.tried = true, map[feature]int{}
 	if n.depth == 0 {
+		s.starts++
 		if n.start.player, err = n.start.Open(); n.start.player == nil || s.Done() {
 			return err
 		}
@@ -211,7 +221,7 @@ func (s *Search) probe(start *Start, schedule fault.Schedule, detailed bool) (r 
 
 // extend runs a node's schedule with its best candidate. A run that comes nearer becomes a node.
 func (s *Search) extend(ctx context.Context, n *node) error {
-	c := n.take(s.gains)
+	c := n.take(&s.experience)
 	schedule := slices.Concat(n.schedule, c.faults)
 	r, cause := s.probe(n.start, schedule, false)
 	if r.Status != sim.Judged {
@@ -223,9 +233,11 @@ func (s *Search) extend(ctx context.Context, n *node) error {
 		s.gains[c.feature] = s.gains[c.feature] || p.passed > n.progress.passed || p.similarity > n.progress.similarity
 		if key := fmt.Sprintf("%p %s", n.start, p.signature()); s.known[key] < maxAlike && n.depth < maxDepth && cause == "" {
 			child := &node{start: n.start, schedule: schedule, progress: p, root: n.root, depth: n.depth + 1, runs: len(c.faults)}
-			child.estimate = s.estimateOf(child, r, 0)
+			child.estimate = s.estimateOf(child, r, 0) + pointsForFunction // its run has no call stacks
 			s.known[key], s.nodes = s.known[key]+1, append(s.nodes, child)
 		}
+	} else {
+		s.misses[c.feature]++
 	}
 	if cause != "" && s.Wants(r) && !s.confirmed[cause] && s.unrelated[cause] < maxUnrelated {
 		return s.examine(ctx, n, schedule, cause)

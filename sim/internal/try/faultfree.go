@@ -77,6 +77,7 @@ func (s *session) runSeries(sc *workload.Scenario, with conditions) (result seri
 		o.Latency, o.Bound, o.Limits.Steps = with.latency, with.extra, with.maxSteps
 		missing := missingCRDs{source: c}
 		o.Definition, o.Grants = missing.find, s.UnusedPermissions
+		o.Exchanges = o.Exchanges || s.guide != nil // it looks for requests from certain functions
 		r := sim.Judge(s.Search.T, c.Scenario, c.Variant, o)
 		if granted, err := s.grantDenied(sc, c, s.searcher.Seed+seed, r); granted || err != nil {
 			return result, granted, err

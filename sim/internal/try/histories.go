@@ -201,7 +201,7 @@ func (k *kindHistories) runOnce(sc *workload.Scenario) (r *sim.Result, again boo
 	c := &p.Cases[0]
 	o, missing := c.Options(k.searcher.Seed), missingCRDs{source: c}
 	o.Definition, o.Grants, o.References = missing.find, k.UnusedPermissions, k.history.references
-	o.Limits.Steps = k.expectedSteps(&sc.History)
+	o.Limits.Steps, o.Exchanges = k.expectedSteps(&sc.History), k.guide != nil && sc.Checks.Oracles
 	r = k.recallRun(sim.Run, c, o)
 	if o.Limits.Steps > 0 && len(r.Trace.Steps) >= o.Limits.Steps && !histories.Recreates(r) {
 		o.Limits.Steps = 0
