@@ -98,20 +98,29 @@ func (s *session) recallOutcomes(p *search.Player, runner search.Runner) (all se
 	}
 	for _, play := range runner {
 		all = append(all, func(schedule fault.Schedule) (*search.Outcome, error) {
-			key, o := shard.KeyOf([]byte("schedule"), scenario[:], []byte(p.Identify(schedule))), &search.Outcome{}
-			if json.Unmarshal(m.get(key), o) == nil {
-				m.recalled.Add(1)
-				return o, nil
-			}
-			m.made.Add(1)
-			o, err := play(schedule)
-			if m.put != nil && err == nil && o.Status == string(sim.Judged) { // a run may hang only because its machine is failing
-				if data, err := json.Marshal(o); err == nil {
-					m.put(key, data)
-				}
+			key := shard.KeyOf([]byte("schedule"), scenario[:], []byte(p.Identify(schedule)))
+			o, err := m.outcome(key, func() (*search.Outcome, error) { return play(schedule) })
+			if err == nil && s.isShard() { // the merge tells the causes apart, which takes further runs
+				o.Cause = search.Cause{}
 			}
 			return o, err
 		})
 	}
 	return all
+}
+
+// outcome returns the recorded outcome of a schedule, or else that of play.
+func (m *memory) outcome(key shard.Key, play func() (*search.Outcome, error)) (*search.Outcome, error) {
+	if o := new(search.Outcome); json.Unmarshal(m.get(key), o) == nil {
+		m.recalled.Add(1)
+		return o, nil
+	}
+	m.made.Add(1)
+	o, err := play()
+	if m.put != nil && err == nil && o.Status == string(sim.Judged) { // a run may hang only because its machine is failing
+		if data, err := json.Marshal(o); err == nil {
+			m.put(key, data)
+		}
+	}
+	return o, err
 }
