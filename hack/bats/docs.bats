@@ -62,6 +62,8 @@ setup() {
 
 @test "docs/fakes.md" { run_page docs/fakes.md; }
 
+@test "docs/sharding.md" { CGO_ENABLED=0 run_page docs/sharding.md; }
+
 @test "docs/search.md" { run_page docs/search.md; }
 
 @test "docs/patches.md" { run_page docs/patches.md; }

@@ -30,14 +30,14 @@ var layers = []struct {
 	{"simulation", []string{".", "apiserver", "cluster", "story", "internal/oracle", "internal/world"}},
 	{"analysis", []string{
 		"project", "report", "search", "tree",
-		"internal/bugreport", "internal/logmatch",
+		"internal/bugreport", "internal/bundle", "internal/logmatch",
 		"internal/coverage", "internal/diagnose", "internal/discover", "internal/finding", "internal/healing", "internal/histories",
 		"internal/replies", "internal/narrate", "internal/rootcause", "internal/upgrade", "internal/values", "internal/workload",
 	}},
 	{"application", []string{
 		"cmd", "conformance", "packs", "scenario",
 		"internal/debug", "internal/explain", "internal/explore", "internal/gotest", "internal/plan", "internal/replay", "internal/reproduce",
-		"internal/saved", "internal/skeleton", "internal/treediff", "internal/try", "internal/watch",
+		"internal/saved", "internal/shard", "internal/skeleton", "internal/treediff", "internal/try", "internal/watch",
 	}},
 }
 
