@@ -14,7 +14,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
-// finishReport fills in the report's coverage, and how many schedules failed for each finding.
+// finishReport fills in the report's coverage and how many schedules failed for each finding, and groups the
+// findings.
 func (s *Search) finishReport() {
 	coverage := &s.report.Coverage
 	for c := range s.player.checks() {
@@ -33,6 +34,9 @@ func (s *Search) finishReport() {
 	coverage.Points, coverage.Perturbed = len(s.player.reference.index), len(s.faulted)
 	for i := range s.report.Findings {
 		s.report.Findings[i].Runs = s.failures[s.report.Findings[i].causeID].runs
+	}
+	if s.o.ByMistake && s.o.Shards == 1 {
+		s.report.groupFindings()
 	}
 }
 
@@ -93,13 +97,19 @@ func (s *Search) addFinding(f *failure) {
 	near := r.player
 	if !s.stopped() {
 		near = near.neighbour(final, small)
-		found.Healing = r.player.healing(small, c.Check)
 		near.diagnose(&found, final)
+	}
+	repeats := s.nameAfterMistake(&found)
+	if known := repeats || s.o.KnownMistake != nil && s.o.KnownMistake(found.mistakeID); !known && !s.stopped() {
+		found.Healing = r.player.healing(small, c.Check) // only the first failure of a mistake shows it
+	}
+	if found.Diagnosis != nil {
+		found.Rank = found.Diagnosis.RankWith(found.Healing)
 	}
 	found.difference, _ = near.analyzer.Difference(final)
 	found.Why = near.analyzer.Explain(final, small, c, found.Code, !s.stopped())
 	found.Account = near.account(final, small)
-	if s.o.Found != nil {
+	if s.o.Found != nil && !repeats {
 		s.o.Found(&found)
 	}
 	found.Diagnosis = nil // it holds a whole run
@@ -118,7 +128,7 @@ func (p *Player) diagnose(f *Finding, failing *sim.Result) {
 		failure.Passing = p.detailedReference()
 	}
 	d := rootcause.Diagnose(failure)
-	if f.Diagnosis, f.Marked, f.Rank = &d, d.Mark, d.RankWith(f.Healing); d.Mistake != (rootcause.Mistake{}) {
+	if f.Diagnosis, f.Marked = &d, d.Mark; d.Mistake != (rootcause.Mistake{}) {
 		f.mistakeID = d.Mistake.ID()
 	}
 }

@@ -13,6 +13,16 @@ func (f *Finding) hasID(id string) bool {
 // sameCause reports whether two findings of one scenario stand for the same failing schedules.
 func sameCause(a, b *Finding) bool { return a.ID == b.ID && a.Cause.ID() == b.Cause.ID() }
 
+// nameAfterMistake gives a finding the ID of its mistake if the search groups by that, and reports whether an
+// earlier finding has the same ID. Only the path of a source tree is traced.
+func (s *Search) nameAfterMistake(f *Finding) (repeats bool) {
+	if !s.o.ByMistake || s.player.Tree == nil || f.mistakeID == "" {
+		return false
+	}
+	f.ID, f.FormerIDs = f.mistakeID, []string{f.causeID}
+	return slices.ContainsFunc(s.report.Findings, func(earlier Finding) bool { return earlier.ID == f.ID })
+}
+
 // groupFindings merges the findings that have the same ID into the first of them. A shard keeps one finding
 // for each cause until it is merged, so that the result does not depend on the number of shards.
 func (r *Report) groupFindings() {

@@ -202,6 +202,8 @@ func (r *Report) statistics() (lines []string) {
 	say("seed %d, budget %d, depth %d, bound %s%s", r.Seed, r.Budget, r.Depth, r.Bound, shards)
 	say("schedules  %d without faults, %d with a repeated fault, %d with one fault, %d with two, %d by PCT, %d random",
 		c.Written, c.Together, c.Singles, c.Pairs, c.PCT, c.Random)
+	say("skipped    %d of %d single faults as redundant: %d in a shared prefix, %d of unread events, %d on no-op writes, %d from the same state",
+		r.Skipped.Total(), r.Skipped.Of, r.Skipped.Shared, r.Skipped.Unread, r.Skipped.NoOp, r.Skipped.SameState)
 	say("pairs      %d pairs of faults: %d pruned as duplicates, %d as independent, %d as mutually exclusive; %d candidates",
 		r.Pairs.All, r.Pairs.SameOrder, r.Pairs.Independent, r.Pairs.Exclusive, r.Pairs.Kept)
 	say("PCT        each schedule finds a bug of depth %d with a probability of at least 1/(n k^%d) = %.3g, for n = %d threads and k = %d decision points",

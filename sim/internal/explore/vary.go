@@ -287,7 +287,7 @@ func (v *varied) Found(failure *histories.Failure) error {
 		return err
 	}
 	o := v.Options
-	o.Budget = 1
+	o.Budget, o.ByMistake = 1, false // the failure has its ID already
 	err = v.search(name, text, o, func(f *search.Finding) { f.ID, f.Cause, f.Story = failure.ID, failure.Cause, script.Story })
 	if v.foundFirst() {
 		v.stop()
