@@ -172,6 +172,31 @@ func firstUnmatched(all, others []write) *write {
 // compare finds the difference between a failing run and the reference run. ok is false if the
 // reference run fails too, or if both make the same writes and differ only in timing.
 func (a *Analyzer) compare(failing *sim.Result) (d Difference, at decision, ok bool) {
+	return a.compareWrites(failing, func(ours, _ []write) []write { return ours })
+}
+
+// withoutSharedDeletions drops as many deletions of each object as the other run makes too. If that run creates
+// the object again and this one does not, the creation is what differs.
+func withoutSharedDeletions(ours, theirs []write) []write {
+	shared := map[engine.Ref]int{}
+	for _, w := range theirs {
+		if w.change == engine.Deleted {
+			shared[w.ref]++
+		}
+	}
+	var rest []write
+	for _, w := range ours {
+		if w.change == engine.Deleted && shared[w.ref] > 0 {
+			shared[w.ref]--
+		} else {
+			rest = append(rest, w)
+		}
+	}
+	return rest
+}
+
+// compareWrites is like compare. suspects selects the writes of the failing run that may be extra.
+func (a *Analyzer) compareWrites(failing *sim.Result, suspects func(ours, theirs []write) []write) (d Difference, at decision, ok bool) {
 	if !a.reference.passes || a.outlivesLease(failing) {
 		return d, at, false
 	}
@@ -182,7 +207,7 @@ func (a *Analyzer) compare(failing *sim.Result) (d Difference, at decision, ok b
 	ours, end := a.writes(steps)
 	theirs, right := a.reference.writes, a.reference.end
 	omitted := firstMissing(theirs, ours, end)
-	made := firstMissing(slices.DeleteFunc(slices.Clone(ours), func(d write) bool { return d.change == engine.Modified }), theirs, right)
+	made := firstMissing(slices.DeleteFunc(slices.Clone(suspects(ours, theirs)), func(d write) bool { return d.change == engine.Modified }), theirs, right)
 	if made == nil && omitted == nil { // the final states agree, so look for a transient difference
 		made, omitted = firstUnmatched(ours, theirs), firstUnmatched(theirs, ours)
 	}

@@ -13,7 +13,7 @@ import (
 func (q *inquiry) wrongState(broke int) Diagnosis {
 	var omitted *engine.Step
 	if q.Passing != nil {
-		switch d, at, differs := q.analyzer.compare(q.Run); {
+		switch d, at, differs := q.analyzer.compareWrites(q.Run, withoutSharedDeletions); {
 		case differs && !d.Omitted && (broke < 0 || at.write <= broke):
 			return q.extraWrite(at.write)
 		case differs && d.Omitted && (broke < 0 || at.step < broke):
