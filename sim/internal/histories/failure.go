@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/rootcause"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/story/check"
@@ -22,6 +23,11 @@ type Failure struct {
 	Evident bool
 	// Fields are the fields of the child that the same mistake gets wrong in other histories.
 	Fields []string
+
+	// leavesOld reports that an edit reaches the child, but what it replaces stays there too.
+	leavesOld bool
+	// reversals counts the removals that a test has attributed to this failure to apply edits.
+	reversals int
 }
 
 // maxShrinkRuns bounds the runs that shrink one failure.
@@ -46,8 +52,12 @@ func (s *Subject) investigate(ctx context.Context, h workload.History, r *sim.Re
 		if slices.ContainsFunc(s.explained, func(known symptom) bool { return known.explains(sym) }) {
 			continue
 		}
-		if known := s.campaign.known(s.classify(sym, script), sym.change); known != nil {
-			s.repeat(known, sym)
+		m := s.classify(sym, script)
+		if known := s.campaign.known(m, sym.change); known != nil {
+			// That a removed field stays does not explain why an edit of it is lost.
+			if s.list(known, sym); known != s.campaign.mistakes[mistake{class: removalIgnored, subject: m.subject, child: m.child}] {
+				s.explained = append(s.explained, sym)
+			}
 			continue
 		}
 		if investigations++; investigations > maxInvestigations {
@@ -88,11 +98,23 @@ func (s *Subject) report(ctx context.Context, h workload.History, r *sim.Result,
 	all := s.symptomsOf(r)
 	shown := all[slices.IndexFunc(all, sym.like)] // another oracle may see it now
 	m := s.classify(shown, h.Script(&s.Target))
+	reversed := false
+	if m.class == removalIgnored && s.campaign.known(m, shown.change) == nil {
+		if reversed, err = s.ignoresEdits(h, shown); err != nil {
+			return err
+		} else if reversed {
+			m.class = editIgnored
+		}
+	}
 	if known := s.campaign.known(m, shown.change); known != nil {
-		s.repeat(known, sym)
+		if s.list(known, sym); reversed {
+			known.reversals++
+		}
+		s.explained = append(s.explained, sym)
 		return nil
 	}
 	f := &Failure{ID: m.id(), Cause: m.describe(shown.check), History: h, Evident: m.isEvident()}
+	f.leavesOld = !reversed && !slices.ContainsFunc(all, func(other symptom) bool { return shown.like(other) && other.change != oracle.Extra })
 	if m.class == recreatesChildren { // the first second shows that, and it may go on forever
 		f.History.Final = time.Second
 	}
@@ -100,9 +122,8 @@ func (s *Subject) report(ctx context.Context, h workload.History, r *sim.Result,
 	return s.host.Found(f)
 }
 
-// repeat attributes a further symptom to a known mistake.
-func (s *Subject) repeat(known *Failure, sym symptom) {
-	s.explained = append(s.explained, sym)
+// list adds the field of a further symptom to a known mistake.
+func (s *Subject) list(known *Failure, sym symptom) {
 	if field := strings.TrimPrefix(sym.field, "spec.template."); field != "" && !slices.Contains(known.Fields, field) {
 		known.Fields = append(known.Fields, field)
 		s.host.Repeated(known)

@@ -92,13 +92,17 @@ func (s *Subject) classify(sym symptom, script *workload.Script) mistake {
 	return m
 }
 
-// known returns the finding that covers a mistake, or nil. An operator that ignores edits of a child is
-// bound to ignore removals too, and one that ignores removals also keeps what an edit replaces.
+// known returns the finding that covers a mistake, or nil. An operator that ignores removals also keeps what an
+// edit replaces. One that ignores the edits of some fields may keep removed ones for another reason, which
+// ignoresEdits tests.
 func (c *Campaign) known(m mistake, change oracle.Change) *Failure {
 	switch {
 	case c.mistakes[m] != nil:
 	case m.class == removalIgnored:
 		m.class = editIgnored
+		if f := c.mistakes[m]; f != nil && !f.leavesOld && f.reversals < maxReversals {
+			return nil
+		}
 	case m.class == editIgnored && change == oracle.Extra:
 		m.class = removalIgnored
 	}

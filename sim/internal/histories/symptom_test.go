@@ -24,11 +24,15 @@ func TestChildThatAwaitsAStuckPodIsNoSymptom(t *testing.T) {
 	}
 }
 
-func TestIgnoredEditsCoverRemovalsFromTheSameChild(t *testing.T) {
-	f := &Failure{}
-	c := &Campaign{mistakes: map[mistake]*Failure{{class: editIgnored, child: "Deployment"}: f}}
-	if c.known(mistake{class: removalIgnored, child: "Deployment"}, oracle.Extra) != f || c.known(mistake{class: removalIgnored, child: "Service"}, oracle.Extra) != nil {
-		t.Error("want the finding to cover removals from the Deployment, and not from the Service")
+func TestIgnoredEditsCoverRemovalsOnlyWithEvidence(t *testing.T) {
+	for f, covers := range map[*Failure]bool{{}: false, {leavesOld: true}: true, {reversals: maxReversals}: true} {
+		c := &Campaign{mistakes: map[mistake]*Failure{{class: editIgnored, child: "Deployment"}: f}}
+		if (c.known(mistake{class: removalIgnored, child: "Deployment"}, oracle.Extra) == f) != covers {
+			t.Errorf("%+v: want %t for a removal from the Deployment", f, covers)
+		}
+		if c.known(mistake{class: removalIgnored, child: "Service"}, oracle.Extra) != nil {
+			t.Errorf("%+v covers a removal from the Service", f)
+		}
 	}
 }
 
