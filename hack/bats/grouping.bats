@@ -30,3 +30,43 @@ small=(--budget 5 --histories 0)
   assert_equal "$(json 'd.flatMap(r => r.findings).map(f => f.known.id)')" d3e04b25
   assert_equal "$(sed '1,/^causes:/d' known.yaml)" $'  # ticket 7\n  - {id: "90ccaf8c", reason: known, owner: storage}'
 }
+
+@test "an operator that waits for an event which overtook the response is found" {
+  vmreplay try --jobs 1 --budget 3 --histories 0 -- -mistake=stuck
+  assert_exit 1
+  assert_output --partial 'deleting ConfigMap example-0 succeeds, but the response is 5 ms late'
+  assert_output --partial 'in (*operator).remove'
+  assert_line --partial 'done       1 new finding, 0 known'
+  vmreplay run --repeat 2 "$(sed -n 's/^   Replay   vmreplay run //p' <<<"$output")"
+  assert_exit 1
+}
+
+@test "a deletion that waits for an absent sidecar is listed apart, and neither fails the gate nor hides a mistake" {
+  mkdir sidecar
+  printf 'package main\n\nimport "k8s.io/client-go/util/workqueue"\n\nfunc main() { workqueue.New().Add("operator.example/backup") }\n' >sidecar/main.go
+  sed -i 's|{finalizer}|{finalizer, "operator.example/backup"}|; s|Finalizers = nil|Finalizers = w.Metadata.Finalizers[1:]|
+    s|&& len(w.Metadata.Finalizers) == 0|\&\& len(w.Metadata.Finalizers) < 2|' cmd/widgets.go
+  vmreplay try --jobs 1 --budget 1 --histories 0 -- -mistake=
+  assert_exit 0
+  assert_line --partial 'done       0 new findings, 0 known, 1 doubtful'
+  assert_output --regexp $'\ndoubtful   these depend on an absent component[^\n]*\n  1\\. The deletion of Widget example never finishes [^\n]*\n     needs sidecar\n'
+
+  cd "$BATS_TEST_TMPDIR"
+  mkdir operator/.git
+  vmreplay try operator --jobs 1 --budget 1 --histories 0 --format sarif -- -mistake=hasty
+  assert_exit 1
+  assert_equal "$(json 'd.runs[0].results.map(r => r.level + " " + r.locations[0].physicalLocation.artifactLocation.uri).sort()')" \
+    $'error cmd/widgets.go\nnote cmd/widgets.go'
+}
+
+@test "explore reports one mistake once, and accepts the IDs of its differing writes" {
+  local search=(explore scenarios/conflict-returns-nil.yaml --trees test/trees.yaml --tree conflict-event-dropped --budget 16 --jobs 1 --format json)
+  local known=$BATS_TEST_TMPDIR/known.yaml
+  cd "$checkout/fixtures/webapp"
+  printf 'apiVersion: vmreplay/v1alpha1\nkind: Baseline\ncauses:\n' >"$known"
+  printf '  - {id: %s, scenario: conflict-returns-nil, reason: known}\n' 38f42bea 4ff17b36 >>"$known"
+  vmreplay "${search[@]}" --baseline "$known" --update-baseline
+  assert_exit 0
+  assert_equal "$(json 'd[0].findings.map(f => [f.id, ...f.formerIDs, f.also.length, f.known.reason].join(" "))')" 'd1fbf17c 38f42bea 4ff17b36 1 known'
+  assert_equal "$(sed '1,/^causes:/d' "$known")" '  - {id: "d1fbf17c", scenario: conflict-returns-nil, reason: known}'
+}
