@@ -173,6 +173,10 @@ fmt: $(LINT) ## format the Go files
 bench: ## Go benchmarks (BENCH=regexp, BENCH_TIME=1s)
 	$(GO) test -run '^$$' -bench '$(BENCH)' -benchtime $(BENCH_TIME) -benchmem -timeout 60m $(PACKAGES)
 
+.PHONY: bench-try
+bench-try: build ## measure the CPU time and memory of try beside an earlier commit (BEFORE=binary); Linux only
+	$(GO) run ./hack/trybench -before '$(BEFORE)'
+
 .PHONY: bench-conformance
 bench-conformance: servers ## measure how much faster a scenario runs in the simulation than on a real server
 	$(SERVERS) $(GO) test $(CONFORMANCE) -run '^$$' -bench SpeedRatio -benchtime 1x
