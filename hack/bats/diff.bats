@@ -78,8 +78,9 @@ add_pod_label() {
   commit "Accept the restart
 
 Vmreplay-Accept: $id the label is worth it"
-  vmreplay diff "${small[@]}" --format summary
+  vmreplay diff "${small[@]}" --format summary --report "markdown=$BATS_TEST_TMPDIR/diff.md"
   assert_exit 0
+  assert_output "$(<"$BATS_TEST_TMPDIR/diff.md")"
   assert_line --regexp "^- known .*restarts the pods.*$id"
   assert_line '```diff'
 }

@@ -131,6 +131,7 @@ func (a *app) diff(c *cobra.Command, o *diffOptions) error {
 	}
 	fmt.Fprint(log, "\n"+result.Summary.Render(a.layout()))
 	a.annotateNeverRan(result.NeverRan)
+	o.Search.Reports.Files = o.Search.Reports.Files.WithMarkdown(result.Summary.WriteMarkdown)
 	return a.concludeSearch(o.Search, result.Result, ctx.Err() != nil, o.writer(write, result.Comparison))
 }
 
