@@ -22,6 +22,15 @@ func TestAFindingIsReplayedByItsID(t *testing.T) {
 	t.Chdir(r.path("config"))
 	expect(t, []string{"show", id}, exitFailed, "create")
 
+	other := &repository{t, filepath.Join(t.TempDir(), "other checkout")}
+	if err := os.CopyFS(other.dir, os.DirFS(r.dir)); err != nil {
+		t.Fatal(err)
+	}
+	other.write("cmd/broken.go", "package main\n\nvar _ = onlyHere\n")
+	t.Chdir(other.dir)
+	expect(t, []string{"run", id}, exitBadInput, "undefined: onlyHere")
+	t.Chdir(r.path("config"))
+
 	r.replace("cmd/widgets.go", "package main\n", "package main\n\n\n")
 	r.replace("cmd/client.go", "package main\n", "package main\n\n\n")
 	r.write("cmd/broken.go", "package main\n\nvar _ = missing\n")

@@ -25,31 +25,47 @@ func isID(text string) bool { return idPattern.MatchString(text) }
 func NamesFinding(arg string) bool { return isID(arg) && !exists(arg) }
 
 // Resolve returns the file that the argument of a command means: a path, or the ID of a finding. For an ID, it
-// completes s with the variant and the source trees of the search, as far as the user has chosen none. For the
-// path of a finding of try, it adds the trees if nothing else names any. The record is nil if the index has none.
+// completes s with the variant and the source trees of the search, as far as the user has chosen none; in
+// another checkout of the same module, those trees are the user's. For the path of a finding of try, it adds the
+// trees if nothing else names any. The record is nil if the index has none.
 func Resolve(s *plan.Selection, arg string) (path string, _ *Record, _ error) {
 	if !NamesFinding(arg) {
 		return arg, resolvePath(s, arg), nil
 	}
 	all := records(arg)
+	r := savedHere(all)
+	if r == nil {
+		if path, err := inProject(arg); path != "" || err != nil {
+			return path, nil, err
+		}
+		if i := slices.IndexFunc(all, (*Record).hasOtherCheckoutHere); i >= 0 {
+			r = all[i]
+		} else if err := requireOne(arg, all); err != nil {
+			return "", nil, err
+		} else if r = all[0]; !exists(r.Repository) {
+			return "", nil, fmt.Errorf("%s: expected the code of this finding in %s, found no such folder: run the command in another checkout of it, or repeat the search where the repository is now", arg, r.Repository)
+		}
+		if !choosesTrees(s) {
+			r.moveHere(s)
+		}
+	}
+	r.apply(s)
+	return r.Scenario, r, nil
+}
+
+// savedHere returns the record that was saved in the user's repository or working directory, or nil.
+func savedHere(all []*Record) *Record {
 	here := absolute(".")
-	i := slices.IndexFunc(all, func(r *Record) bool { return filepath.IsLocal(sim.SeenFrom(r.Repository, here)) })
+	i := slices.IndexFunc(all, func(r *Record) bool {
+		return filepath.IsLocal(sim.SeenFrom(r.Repository, here)) && !r.hasOtherCheckoutHere() // one checkout may contain another
+	})
 	if i < 0 {
 		i = slices.IndexFunc(all, func(r *Record) bool { return r.Dir == here })
 	}
 	if i < 0 {
-		if path, err := inProject(arg); path != "" || err != nil {
-			return path, nil, err
-		}
-		if err := requireOne(arg, all); err != nil {
-			return "", nil, err
-		}
-		if i = 0; !exists(all[0].Repository) {
-			return "", nil, fmt.Errorf("%s: expected the code of this finding in %s, found no such folder: repeat the search where the repository is now", arg, all[0].Repository)
-		}
+		return nil
 	}
-	all[i].apply(s)
-	return all[i].Scenario, all[i], nil
+	return all[i]
 }
 
 // inProject returns the file of a finding that the project has saved, or "".
@@ -95,10 +111,15 @@ func resolvePath(s *plan.Selection, path string) *Record {
 		}
 	}
 	all := records(parts[1])
-	if i := slices.IndexFunc(all, func(r *Record) bool { return r.Scenario == absolute(path) }); i >= 0 {
-		return all[i]
+	i := slices.IndexFunc(all, func(r *Record) bool { return r.Scenario == absolute(path) })
+	if i < 0 {
+		return nil
 	}
-	return nil
+	r := all[i]
+	if savedHere(all[i:i+1]) == nil && s.Trees.Dir == "" && absolute(s.Trees.File) == r.Trees.File { // as in the commands that a replay by ID prints
+		r.moveHere(s)
+	}
+	return r
 }
 
 func choosesTrees(s *plan.Selection) bool { return s.Trees.Dir != "" || s.Trees.File != "" }

@@ -159,3 +159,43 @@ func TestAFailedSaveLosesNothing(t *testing.T) {
 		t.Error("the folder of the failed attempt remains")
 	}
 }
+
+func TestAnotherCheckoutOfTheModuleIsReplayed(t *testing.T) {
+	emptyCache(t)
+	checkout := func(dir, module string) string {
+		write(t, filepath.Join(dir, ".git"), "")
+		write(t, filepath.Join(dir, "operator/go.mod"), "module "+module+"\n")
+		return dir
+	}
+	first := checkout(absolute("first"), "a.example")
+	sibling, nested, unrelated := checkout(absolute("second"), "a.example"), checkout(first+"/worktree", "a.example"), checkout(absolute("other"), "b.example")
+	trees := write(t, absolute("trees.yaml"), "{apiVersion: vmreplay/v1alpha1, kind: Project, trees: [{name: operator, dir: first/operator, main: {}}]}")
+	t.Chdir(first)
+	scenario := save(t, Record{ID: id, Repository: "operator", Trees: Trees{File: trees}})
+	check := func(dir, arg string, chosen plan.Trees, want string, warns bool) {
+		t.Helper()
+		t.Chdir(dir)
+		s := plan.Selection{Source: plan.Source{Trees: chosen}}
+		_, r, err := Resolve(&s, arg)
+		if err != nil {
+			t.Fatal(err)
+		}
+		c, err := s.Trees.Config()
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := absolute(c.Tree.Dir); got != want+"/operator" || (r.Warning() != "") != warns {
+			t.Errorf("in %s: got the tree %s and the warning %q, want the one in %s", dir, got, r.Warning(), want)
+		}
+	}
+	check(first, id, plan.Trees{}, first, false)
+	check(sibling+"/operator", id, plan.Trees{}, sibling, false)
+	check(nested, id, plan.Trees{}, nested, false)
+	check(sibling, scenario, plan.Trees{File: trees}, sibling, false)
+	check(unrelated, id, plan.Trees{}, first, true)
+	check(sibling, id, plan.Trees{File: trees}, first, true)
+	if err := os.RemoveAll(first); err != nil {
+		t.Fatal(err)
+	}
+	check(sibling, id, plan.Trees{}, sibling, false)
+}

@@ -42,6 +42,8 @@ type Record struct {
 	// Repository holds the code under test, and Dir is where the search was started.
 	Repository string `json:"repository"`
 	Dir        string `json:"dir"`
+	// Checkout is set by Add. It is nil in the records of earlier releases.
+	Checkout *Checkout `json:"checkout,omitempty"`
 	// Project is the vmreplay.yaml that applied, or "".
 	Project string   `json:"project,omitempty"`
 	Variant string   `json:"variant"`
@@ -142,23 +144,12 @@ func removeCopies(dir string, current, earlier *Record) {
 }
 
 func (r *Record) makeAbsolute() {
-	r.Dir, r.CRDs = absolute("."), slices.Clone(r.CRDs)
-	paths := []*string{&r.Scenario, &r.Repository, &r.Project, &r.Trees.Binding, &r.Trees.Patches, &r.Trees.File}
-	if _, err := os.Stat(r.Trees.Dir); err == nil { // otherwise it is the name of a tree
-		paths = append(paths, &r.Trees.Dir)
-	}
-	if r.Source != nil {
-		source := *r.Source
-		r.Source, paths = &source, append(paths, &source.File)
-	}
-	for i := range r.CRDs {
-		paths = append(paths, &r.CRDs[i])
-	}
-	for _, path := range paths {
-		if *path != "" {
+	for _, path := range append(r.paths(), &r.Scenario) {
+		if *path != "" && (path != &r.Trees.Dir || exists(*path)) { // otherwise it is the name of a tree
 			*path = absolute(*path)
 		}
 	}
+	r.Dir, r.Checkout = absolute("."), r.checkout()
 }
 
 // prune removes all entries of a folder but the n that were changed last.
