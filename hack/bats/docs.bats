@@ -32,6 +32,10 @@ setup() {
   assert [ -s found.html ]
 }
 
+@test "docs/reproduce.md" {
+  run_page docs/reproduce.md
+}
+
 @test "docs/diff.md, and the same through the action" {
   run_page docs/diff.md
   cd "$BATS_TEST_TMPDIR/webapp"

@@ -9,6 +9,7 @@ import (
 	"unicode"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/bugreport"
 	"github.com/vmreplay/vmreplay/sim/internal/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
@@ -95,7 +96,9 @@ func (g *Goal) useOf(l *line) Use {
 		return Followed
 	case l.Library():
 		return Library
-	case g.source.Dir == "" || l.APIError() != "":
+	case l.APIError() != "":
+		return Followed
+	case g.source.Dir == "" && (!l.Line.Bare || !slices.ContainsFunc(g.Report.Lines, func(other bugreport.Line) bool { return !other.Bare })):
 		return Followed
 	}
 	return Unmatched

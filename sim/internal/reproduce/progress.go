@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim"
@@ -31,6 +32,8 @@ type Progress struct {
 type sighting struct {
 	text string
 	at   time.Duration
+	// stack is the call stack of a panic.
+	stack string
 }
 
 // notPrinted stands for the text of a line whose logging call ran below the operator's log level.
@@ -67,12 +70,15 @@ func (g *Goal) Measure(r *sim.Result) *Progress {
 	}
 	p := &Progress{sightings: make([]sighting, len(g.waypoints)), blocks: r.Blocks}
 	chains := make([]int, len(g.waypoints)) // for each waypoint, the longest chain in order that ends with it
-	matches := map[string][]int{}           // a run repeats most of its lines
+	matches := map[[2]string][]int{}        // a run repeats most of its lines
+	printsVerbose := false
 	for _, logged := range logOf(r) {
-		if _, known := matches[logged.text]; !known {
-			matches[logged.text] = g.matching(logged.text)
+		key := [2]string{logged.text, logged.stack}
+		if _, known := matches[key]; !known {
+			matches[key] = g.matching(logged)
 		}
-		for _, i := range slices.Backward(matches[logged.text]) {
+		for _, i := range slices.Backward(matches[key]) {
+			printsVerbose = printsVerbose || g.waypoints[i].isVerbose()
 			if p.sightings[i].text == "" {
 				p.sightings[i] = logged
 			}
@@ -81,7 +87,7 @@ func (g *Goal) Measure(r *sim.Result) *Progress {
 	}
 	p.inOrder = slices.Max(append(chains, 0))
 	for i, w := range g.waypoints {
-		if p.sightings[i].text == "" && w.ranSilently(r.Blocks) {
+		if p.sightings[i].text == "" && !printsVerbose && w.ranSilently(r.Blocks) {
 			p.sightings[i].text, p.inOrder = notPrinted, p.inOrder+1
 		}
 		if p.sightings[i].text != "" {
@@ -97,9 +103,10 @@ func (g *Goal) Measure(r *sim.Result) *Progress {
 }
 
 // matching returns the indexes of the waypoints that a run's line passes.
-func (g *Goal) matching(text string) (indexes []int) {
+func (g *Goal) matching(logged sighting) (indexes []int) {
 	for i, w := range g.waypoints {
-		if w.Matches(text) {
+		elsewhere := w.Line.Panic != nil && len(w.Sites) > 0 && !strings.Contains(logged.stack, w.Sites[0].Function)
+		if !elsewhere && w.Matches(logged.text) {
 			indexes = append(indexes, i)
 		}
 	}
@@ -110,24 +117,29 @@ func (g *Goal) matching(text string) (indexes []int) {
 func logOf(r *sim.Result) (all []sighting) {
 	for _, n := range r.Trace.Notes {
 		if n.Text != "" && (n.Source == lockstep.SourceLog || n.Op != lockstep.QueueAddAfter) {
-			all = append(all, sighting{n.Text, n.At})
+			all = append(all, sighting{text: n.Text, at: n.At})
 		}
 	}
 	for _, n := range r.Trace.Recovered {
-		all = append(all, sighting{"panic: " + n.Text, n.At})
+		all = append(all, sighting{"panic: " + n.Text, n.At, strings.Join(n.Callers, "\n")})
 	}
 	for _, e := range r.Exits {
 		if e.Value != "" {
-			all = append(all, sighting{"panic: " + e.Value, e.At})
+			all = append(all, sighting{"panic: " + e.Value, e.At, e.Stack})
 		}
 	}
 	slices.SortStableFunc(all, func(a, b sighting) int { return cmp.Compare(a.at, b.at) })
 	return all
 }
 
+// isVerbose reports whether only logging calls below the usual level have the line's text.
+func (l *line) isVerbose() bool {
+	return len(l.Sites) > 0 && !slices.ContainsFunc(l.Sites, func(s logmatch.Site) bool { return !s.Verbose })
+}
+
 // ranSilently reports whether the line comes from a verbose logging call that the blocks include.
 func (l *line) ranSilently(blocks []uint64) bool {
-	if len(l.targets) == 0 || l.APIError() != "" || slices.ContainsFunc(l.Sites, func(s logmatch.Site) bool { return !s.Verbose }) {
+	if len(l.targets) == 0 || l.APIError() != "" || !l.isVerbose() {
 		return false
 	}
 	_, distance := nearest(l.targets[0], blocks)

@@ -184,10 +184,10 @@ func (s *Search) Run(ctx context.Context) error {
 }
 
 // historiesAreDue divides the runs: two thirds go to schedules if the report has an error of a request, or
-// if some run has passed all its lines. Otherwise they go to histories.
+// if some run has executed the code of all its lines, or of the first that is missing. Otherwise they go to histories.
 func (s *Search) historiesAreDue() bool {
 	failedRequest := func(l *line) bool { return l.APIError() != "" && l.APIError() != logmatch.Forbidden }
-	if p := s.nearest.progress; slices.ContainsFunc(s.waypoints, failedRequest) || p != nil && p.passed == len(s.waypoints) {
+	if p := s.nearest.progress; slices.ContainsFunc(s.waypoints, failedRequest) || p != nil && (p.passed == len(s.waypoints) || p.nearness == 1) {
 		return s.schedules >= headStart+2*s.histories
 	}
 	return s.histories <= 2*s.schedules

@@ -1,0 +1,57 @@
+# reproduce on fixtures/operator. night-reproduce.bats has the other reports.
+
+setup() {
+  load helpers
+  load gate
+  load reproduce
+  cd "$BATS_TEST_TMPDIR"
+}
+
+@test "a report with a log and a dump is reproduced only with its mistake" { only_with_mistake operator half; }
+
+@test "the same search gives the same result" {
+  reproduce operator forgets forgets --format json
+  local first=$output
+  reproduce operator forgets forgets --format json
+  assert_equal "$output" "$first"
+}
+
+@test "no value of a Secret reaches the output, a saved file or the page" {
+  XDG_CACHE_HOME=$PWD/cache reproduce operator deaf deaf --keep kept --report html=page.html --report junit=junit.xml --verbose
+  assert_exit 1
+  assert grep -rq piston-engraving kept
+  printf '%s\n' "$output" "$stderr" "$(page_data page.html)" >shown.txt
+  assert grep -q 'waiting for the label' shown.txt
+  refute grep -rIE 'tangerine|c2VyaWFsLTc3NDEtdGFuZ2VyaW5l' .
+}
+
+@test "a line that no run reaches names the nearest run and the condition" {
+  printf '```\n2026/07/08 13:05:44 DEBUG waiting for the label widget=a/b\n```\n' >report.md
+  reproduce operator report.md '' --budget 3
+  assert_exit 0
+  assert_line 'result     not reached: no run shows all that the report does'
+  assert_line --regexp '^stopped    at cmd/widgets.go:[0-9]+, which was never true$'
+  assert_line --partial 'if o.mistake == "deaf" && err != nil {'
+  [[ $output =~ vmreplay\ show\ ([0-9a-f]{8}) ]] || fail "expected the ID of the nearest run in: $output"
+  vmreplay show "${BASH_REMATCH[1]}"
+  assert_exit 0
+  assert_output --partial 'create ConfigMap'
+}
+
+@test "--from-dump starts from the reported objects, and --symptom says what is wrong with the end" {
+  local symptom='!configmaps().exists(c, c.metadata.name.startsWith("sprocket"))'
+  sed '/^<details>/,/^<\/details>/{/DEBUG\|Internal Server/d}' "$checkout/fixtures/reports/half.md" >dump.md
+  reproduce operator dump.md half --from-dump --symptom "$symptom && widgets().size() == 1" --budget 2 --format json
+  assert_exit 1
+  assert_equal "$(json 'd.reports[0].findings.map(f => [f.cause.check, f.schedule.length].join())')" symptom,0
+  reproduce operator dump.md '' --from-dump --symptom "$symptom && widgets().size() == 1" --budget 2
+  assert_exit 0
+}
+
+@test "the log of another program is refused before anything is built" {
+  printf 'E0101 10:00:00.000000 1 proxy.go:7] the upstream closed the tunnel early\n' >other.log
+  reproduce operator other.log ''
+  assert_exit 2
+  assert_output --partial '1 line that nothing in the source logs'
+  [[ $stderr == *'another program or version'* && $stderr != *building* ]] || fail "$stderr"
+}

@@ -1,0 +1,93 @@
+package main
+
+import (
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/vmreplay/vmreplay/sim/internal/reproduce"
+)
+
+// cniReport has the lines that the CNI plug-in logs while a migration's port is not set up.
+const cniReport = "The migration hangs.\n\n```\n" +
+	"E ovs_linux.go:232] ovs interface <id>_h is not ready after 30s\n" +
+	"E handler.go:334] configure nic eth0 for pod <pod>/<ns> failed: ovs interface <id>_h is not ready after 30s\n```\n"
+
+func writeReport(t *testing.T, text string) string {
+	t.Helper()
+	t.Setenv("XDG_CACHE_HOME", t.TempDir())
+	path := filepath.Join(t.TempDir(), "issue.md")
+	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return path
+}
+
+func TestReproduceOnAModel(t *testing.T) {
+	const unseen = "```\nE0101 10:00:00.000000 1 a.go:1] the moon is in the wrong house\n```\n"
+	for name, test := range map[string]struct {
+		report, variant string
+		flags           []string
+		code            int
+		want            reproduce.Verdict
+	}{
+		"the bug":                    {cniReport, "none", nil, exitFailed, reproduce.Reproduced},
+		"CRLF and colours":           {strings.NewReplacer("\n", "\r\n", "E ", "\x1b[31mE\x1b[0m ").Replace(cniReport), "none", nil, exitFailed, reproduce.Reproduced},
+		"the fix":                    {cniReport, "wake", nil, exitOK, reproduce.Recovers},
+		"other lines":                {unseen, "none", nil, exitOK, reproduce.NotReached},
+		"a symptom without any line": {"It hangs.\n", "none", []string{"--symptom", `vmim("default/migration").status.phase == "Scheduling"`}, exitFailed, reproduce.Reproduced},
+		"another symptom":            {cniReport, "none", []string{"--symptom", `vmim("default/migration").status.phase == "Pending"`}, exitOK, reproduce.Recovers},
+	} {
+		t.Run(name, func(t *testing.T) {
+			args := append([]string{
+				"reproduce", writeReport(t, test.report), "--scenario=scenarios/ovn/live-migration.yaml", "--variant=" + test.variant, "--budget=40", "--format=json",
+			}, test.flags...)
+			code, out, log := call(t, args...)
+			var got struct {
+				reproduce.Outcome
+				Reports []struct{ Findings []struct{ ID string } }
+			}
+			if err := json.Unmarshal([]byte(out), &got); err != nil || code != test.code || got.Verdict != test.want {
+				t.Fatalf("exit code %d, verdict %q, %v:\n%s", code, got.Verdict, err, log)
+			}
+			if _, again, _ := call(t, args...); again != out {
+				t.Errorf("a second search gives\n%s\nand the first\n%s", again, out)
+			}
+			var id string
+			if got.Nearest != nil {
+				id = got.Nearest.ID
+			} else {
+				id = got.Reports[0].Findings[0].ID
+			}
+			if code, out, log := call(t, "show", id); code == exitBadInput || !strings.Contains(out, "VirtualMachineInstanceMigration") {
+				t.Errorf("show %s: exit code %d:\n%.500s%s", id, code, out, log)
+			}
+		})
+	}
+}
+
+func TestReproduceRefusesBadInput(t *testing.T) {
+	model := []string{"--scenario=scenarios/ovn/live-migration.yaml", "--variant=none"}
+	for name, test := range map[string]struct {
+		report string
+		flags  []string
+		want   string
+	}{
+		"no line":           {"It hangs.\n", model, "expected log lines or a panic in the report, found none"},
+		"a bad symptom":     {cniReport, append([]string{"--symptom=gear("}, model...), "--symptom: "},
+		"no dump":           {cniReport, append([]string{"--from-dump"}, model...), "found no live object"},
+		"a flag of try":     {cniReport, append([]string{"--kind=Gear"}, model...), "--kind does not apply to written scenarios"},
+		"a flag of explore": {cniReport, []string{"--variant=none"}, "--variant needs a scenario to start from"},
+		"a baseline":        {cniReport, []string{"--baseline=a.yaml"}, "--baseline does not apply to reproduce"},
+		"a missing file":    {cniReport, append([]string{"missing.log"}, model...), "missing.log"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			code, _, log := call(t, append([]string{"reproduce", writeReport(t, test.report)}, test.flags...)...)
+			if code != exitBadInput || !strings.Contains(log, test.want) {
+				t.Errorf("exit code %d, want %q in:\n%s", code, test.want, log)
+			}
+		})
+	}
+}
