@@ -1,0 +1,92 @@
+//go:build linux
+
+package main
+
+import (
+	"bytes"
+	"fmt"
+	"os"
+	"os/exec"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+)
+
+// usage is what one invocation of try has used.
+type usage struct {
+	// own, operator and tools are the CPU time of vmreplay's process, of the operator's processes,
+	// and of its other children, such as the go command.
+	own, operator, tools time.Duration
+	// start is the part of operator that processes need before they reach main.
+	start     time.Duration
+	processes int    // how many processes of the operator were seen
+	binary    string // their executable
+	peak      int64  // the largest resident size of vmreplay's process, in bytes
+	found     bool   // it has printed a finding
+}
+
+func (u usage) total() time.Duration { return u.own + u.operator + u.tools }
+
+// An end says when the observation of an invocation ends.
+type end int
+
+const (
+	atExit     end = iota
+	atFinding      // or at the exit, if there is no finding
+	atOperator     // when the operator has been built and started
+)
+
+// pollInterval is shorter than the life of an operator's process.
+const pollInterval = 5 * time.Millisecond
+
+// observe runs a command in dir, and interrupts it once the end is reached.
+func observe(dir string, args []string, until end) (usage, error) {
+	var out output
+	cmd := exec.Command(args[0], args[1:]...)
+	cmd.Dir, cmd.Stdout, cmd.Stderr = dir, &out, &out
+	cmd.Env = slices.DeleteFunc(os.Environ(), func(variable string) bool { // measure vmreplay's own settings
+		name, _, _ := strings.Cut(variable, "=")
+		return name == "GOGC" || name == "GOMEMLIMIT" || name == "GOMAXPROCS"
+	})
+	if err := cmd.Start(); err != nil {
+		return usage{}, err
+	}
+	w := watcher{pid: cmd.Process.Pid, children: map[int]bool{}}
+	for running := true; running; time.Sleep(pollInterval) {
+		w.found = out.hasFinding()
+		running = w.poll()
+		if running && (until == atFinding && w.found || until == atOperator && w.binary != "") {
+			_ = cmd.Process.Signal(os.Interrupt) // fails if it has just exited
+			_ = cmd.Wait()                       // the exit code of an interrupted search says nothing
+			return w.usage, nil
+		}
+	}
+	err := cmd.Wait()
+	if code := cmd.ProcessState.ExitCode(); code != 0 && code != 1 { // 1 means findings
+		return usage{}, fmt.Errorf("%s: %s: %w\n%s", dir, strings.Join(args, " "), err, out.text)
+	}
+	w.found = out.hasFinding()
+	return w.usage, nil
+}
+
+// output collects what a command prints.
+type output struct {
+	mu   sync.Mutex
+	text []byte
+}
+
+func (o *output) Write(p []byte) (int, error) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	o.text = append(o.text, p...)
+	return len(p), nil
+}
+
+// hasFinding reports whether the heading of the first finding has been printed. No format for programs is
+// written before the search ends.
+func (o *output) hasFinding() bool {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	return bytes.Contains(o.text, []byte("\n1. "))
+}
