@@ -13,9 +13,9 @@ import (
 // memory for time. What stays live is mostly the caches that runs share.
 const (
 	// heapTarget is the size to which the heap may grow between two collections.
-	heapTarget = 300 << 20
+	heapTarget = 250 << 20
 	// cacheLimit is the size of the live heap above which the caches evict what is not in use.
-	cacheLimit = 100 << 20
+	cacheLimit = 90 << 20
 	// minGCPercent keeps a live heap that is near or above heapTarget from being collected all the time.
 	minGCPercent = 60
 	maxGCPercent = 800

@@ -9,6 +9,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/search"
+	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
 // WorkerCommand is the hidden command with which vmreplay starts itself as a worker process.
@@ -26,8 +27,15 @@ func (s *Session) Serve(in io.Reader, out io.Writer) error {
 	})
 }
 
-// runner returns the pool that runs the schedules of one search. The caller must call stop.
+// schedulesPerWorker is the share of a search from which a worker process pays. It takes about as long to
+// start, and to fill its caches, as twenty schedules take to run.
+const schedulesPerWorker = 100
+
+// runner returns the workers that run the schedules of one search. The caller must call stop.
 func (s *Session) runner(p *search.Player) (runner search.Runner, stop func(), err error) {
+	if s.Jobs > 1 && p.Tree != nil && p.Story.CanOverlap() && s.Options.Budget < schedulesPerWorker*s.Jobs {
+		return overlapping(p, s.Jobs), func() {}, nil
+	}
 	workers := s.Jobs
 	if s.Jobs == 1 || p.Tree != nil { // this process has already started the tree's programs
 		runner = p.Runner()
@@ -46,6 +54,18 @@ func (s *Session) runner(p *search.Player) (runner search.Runner, stop func(), e
 			fmt.Fprintln(s.Selection.Trees.Warnings, "warning: a worker process did not write its coverage counters:", err)
 		}
 	}, nil
+}
+
+// overlapping returns n workers that run in this process, and share its caches.
+func overlapping(p *search.Player, n int) (runner search.Runner) {
+	for range n {
+		play := p.Runner()[0]
+		runner = append(runner, func(s fault.Schedule) (*search.Outcome, error) {
+			defer AddCore()()
+			return play(s)
+		})
+	}
+	return runner
 }
 
 func (s *Session) workerCommand() (*exec.Cmd, error) {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/diskcache"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
@@ -72,17 +73,17 @@ func (s *session) runSeries(sc *workload.Scenario, with conditions) (result seri
 	defer p.Close()
 	c := &p.Cases[0]
 	var traces []*engine.Trace
-	for seed := range with.seeds {
-		o := s.Search.Reports.Options(c.Options(s.searcher.Seed + seed))
-		o.Latency, o.Bound, o.Limits.Steps = with.latency, with.extra, with.maxSteps
-		missing := missingCRDs{source: c}
-		o.Definition, o.Grants = missing.find, s.UnusedPermissions
-		o.Exchanges = o.Exchanges || s.guide != nil // it looks for requests from certain functions
-		r := sim.Judge(s.Search.T, c.Scenario, c.Variant, o)
-		if granted, err := s.grantDenied(sc, c, s.searcher.Seed+seed, r); granted || err != nil {
+	runs := s.planSeeds(c, with)
+	for seed, run := range runs {
+		if seed == 1 { // the first run often shows that the inputs must change
+			s.finishTogether(runs[1:])
+		}
+		run.finish()
+		r, o := run.result, run.options
+		if granted, err := s.grantDenied(sc, c, o.Seed, r); granted || err != nil {
 			return result, granted, err
 		}
-		if result.last = r; !sc.Generated && s.repair(sc, r, &missing, with != probe) {
+		if result.last = r; !sc.Generated && s.repair(sc, r, &run.missing, with != probe) {
 			return result, true, nil
 		}
 		if with.reported {
@@ -105,6 +106,42 @@ func (s *session) runSeries(sc *workload.Scenario, with conditions) (result seri
 	}
 	result.traces = traces
 	return result, false, nil
+}
+
+// A seedRun is one run of a series.
+type seedRun struct {
+	*job
+	options sim.Options
+	result  *sim.Result
+	missing missingCRDs
+}
+
+// planSeeds prepares the runs of a series.
+func (s *session) planSeeds(c *plan.Case, with conditions) (all []*seedRun) {
+	for seed := range with.seeds {
+		run := &seedRun{options: s.Search.Reports.Options(c.Options(s.searcher.Seed + seed)), missing: missingCRDs{source: c}}
+		o := &run.options
+		o.Latency, o.Bound, o.Limits.Steps = with.latency, with.extra, with.maxSteps
+		o.Definition, o.Grants = finder(&run.missing), s.UnusedPermissions
+		o.Exchanges = o.Exchanges || s.guide != nil // it looks for requests from certain functions
+		run.job = newJob(func() { run.result = s.recallRun(sim.Judge, c, *o) })
+		all = append(all, run)
+	}
+	return all
+}
+
+// finishTogether makes runs concurrently, if the session has several jobs.
+func (s *session) finishTogether(runs []*seedRun) {
+	if s.searcher.Jobs < 2 {
+		return
+	}
+	var jobs []*job
+	for _, run := range runs {
+		jobs = append(jobs, run.job)
+	}
+	var w workers
+	w.queue(s.searcher.Jobs, jobs)
+	w.all.Wait()
 }
 
 // slowStart is how long an operator may take for its first reconciles when each request takes a second.
@@ -139,7 +176,7 @@ func (s *session) planScenario(sc *workload.Scenario) (p *plan.Plan, retry bool,
 	case isBuild && s.operator.RemoveCompanion(build.Tree):
 		s.notifyf(Skipped, "%s, which does not compile: %v", build.Tree, err)
 		return nil, true, nil
-	case isBuild: // every other scenario would fail the same way
+	case isBuild || diskcache.IsFull(err): // every other scenario would fail the same way
 		return nil, false, err
 	}
 	s.skip(sc, err.Error())

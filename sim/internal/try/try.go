@@ -76,6 +76,7 @@ type session struct {
 	findings   collector
 	rbac       rbacState
 	history    historyState
+	ahead      aheadState
 	clock      clock
 	guesses    []Guess
 	coverage   coverageState
@@ -140,6 +141,7 @@ func Run(ctx context.Context, o *Options) (*explore.Result, error) {
 func (s *session) interrupted() bool { return s.ctx.Err() != nil }
 
 func (s *session) close() {
+	s.ahead.stop()
 	s.source.Close()
 	_ = os.RemoveAll(s.files.temp) // a leftover temporary folder does not change the result
 }
