@@ -7,6 +7,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/labels"
+
+	"github.com/vmreplay/vmreplay/sim/recent"
 )
 
 // exec answers a command in a pod from given.applications or given.exec. If nothing matches, it
@@ -48,15 +50,22 @@ func (w *World) log(pod map[string]any, container string) string {
 	return ""
 }
 
+// Every request to a stub is matched against the same few selectors and patterns.
+var (
+	parsedSelectors   recent.Memo[string, labels.Selector]
+	compiledWildcards recent.Memo[string, *regexp.Regexp]
+)
+
 func selects(match string, pod map[string]any) bool {
-	selector, err := labels.Parse(match)
+	selector, err := parsedSelectors.Get(match, func() (labels.Selector, error) { return labels.Parse(match) })
 	of := unstructured.Unstructured{Object: pod}
 	return err == nil && selector.Matches(labels.Set(of.GetLabels()))
 }
 
 // matchesWildcard reports whether text matches a pattern in which * stands for any text.
 func matchesWildcard(pattern, text string) bool {
-	like := "(?s)^" + strings.ReplaceAll(regexp.QuoteMeta(pattern), `\*`, ".*") + "$"
-	same, err := regexp.MatchString(like, text)
-	return same && err == nil
+	like, err := compiledWildcards.Get(pattern, func() (*regexp.Regexp, error) {
+		return regexp.Compile("(?s)^" + strings.ReplaceAll(regexp.QuoteMeta(pattern), `\*`, ".*") + "$")
+	})
+	return err == nil && like.MatchString(text)
 }
