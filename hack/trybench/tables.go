@@ -107,6 +107,7 @@ var figures = []struct {
 	of           func(usage) float64
 }{
 	{"total CPU seconds", "%.1f", func(u usage) float64 { return u.total().Seconds() }},
+	{"of these, the go command", "%.1f", func(u usage) float64 { return u.tools.Seconds() }},
 	{"operator's processes", "%.0f", func(u usage) float64 { return float64(u.processes) }},
 	{"total CPU / the operator's own", "%.2f", func(u usage) float64 { return float64(u.total()) / float64(u.operator) }},
 	{"process start, % of total CPU", "%.0f", func(u usage) float64 { return 100 * float64(u.start) / float64(u.total()) }},
