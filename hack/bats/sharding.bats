@@ -1,7 +1,5 @@
 # vmreplay bundle, try --shard and merge, and the examples in hack/ci-examples that use them.
-
-# The search that all tests divide. It finds mistakes both with and without faults.
-budget=6
+# night-sharding.bats has larger searches.
 
 setup_file() {
   load helpers
@@ -47,11 +45,11 @@ assert_refused() {
 @test "four shards of the workflow, one of them killed, merge into the result of one run" {
   cd "$widgets"
   printf 'apiVersion: vmreplay/v1alpha1\nkind: Baseline\ncauses: [{id: "00000000", reason: fixed, budget: 1}]\n' >"$BATS_TEST_TMPDIR/baseline.yaml"
-  local flags=(--jobs 1 --out found --format json --baseline "$BATS_TEST_TMPDIR/baseline.yaml") one pid i
+  local flags=(--jobs 1 --out found --format json --baseline "$BATS_TEST_TMPDIR/baseline.yaml") budget=4 one pid i
   vmreplay try --budget $budget "${flags[@]}"
   assert_exit 1
   assert_regex "$stderr" 'upgrade +from v1.0.0'
-  assert_equal "$(json '[...new Set(d.flatMap(r => r.gone ?? []).map(k => k.id))]')" 00000000
+  assert_equal "$(json 'd.flatMap(r => r.gone ?? []).map(k => k.id)')" 00000000 || fail "$stderr"
   one=$output
   mv found "$BATS_TEST_TMPDIR/one"
 
@@ -74,7 +72,7 @@ assert_refused() {
   assert_exit 1
   assert_equal "$output" "$one"
   diff -r found "$BATS_TEST_TMPDIR/one"
-  # The merge makes few runs itself, and no shard has made most of them.
+  # The merge makes few runs itself.
   [[ $stderr =~ ([0-9]+)\ runs\ taken\ from\ the\ shards,\ ([0-9]+)\ made ]] || fail "$stderr"
   ((BASH_REMATCH[2] * 3 < BASH_REMATCH[1])) || fail "${BASH_REMATCH[0]}"
   vmreplay run found/*.yaml --trees found/_operator/trees.yaml
@@ -105,7 +103,7 @@ assert_refused() {
       const job = fs.readFileSync(process.argv[1], "utf8").split("\n---\n").find(text => text.includes(`args: [${process.argv[2]},`));
       const env = [...job.matchAll(/{name: (\w+), value: ([^}]*)}/g)].map(m => `${m[1]}=${m[2]}`);
       const words = ["--chdir=" + config.WorkingDir, "TMPDIR=/tmp", ...config.Env, ...env, ...process.argv.slice(3), ...config.Entrypoint, ...job.match(/args: \[(.*)\]/)[1].split(", ")];
-      for (const word of words) console.log(word.replace(/(^|=)\//, `$1${process.cwd()}/root/`).replace(/^--budget=.*/, "--budget=3"));
+      for (const word of words) console.log(word.replace(/(^|=)\//, `$1${process.cwd()}/root/`).replace(/^--budget=.*/, "--budget=2"));
     ' "$checkout/hack/ci-examples/kubernetes-job.yaml" "$@")
     run --separate-stderr env --ignore-environment "${line[@]}"
   }
@@ -127,7 +125,7 @@ assert_refused() {
 }
 
 @test "a full disk stops a shard, which then continues" {
-  shard 1/1 --seed 2
+  shard 1/1 # this unpacks the bundle
   rm -r shards
   # The limit of 24 KiB for each file fails a write in the same way as a full disk.
   run --separate-stderr bash -c "trap '' XFSZ; ulimit -f 24; exec \"\$@\"" bash "$VMREPLAY" try "$bundle" --jobs 1 --budget 1 --histories 0 --out shards --shard 1/1

@@ -62,10 +62,10 @@ func (b *builder) bundledBinary(set Set) (binary string, made bool, err error) {
 
 // machineVariables are the variables of the go command that differ between machines without changing what a
 // program does.
-var machineVariables = []string{"GOROOT", "GOMODCACHE", "GOFLAGS", "CGO_ENABLED", "CGO_CFLAGS", "CGO_LDFLAGS"}
+var machineVariables = []string{"GOROOT", "GOMODCACHE", "CGO_ENABLED", "CGO_CFLAGS", "CGO_LDFLAGS"}
 
-// Fingerprint returns a hash of the subject's source code, patches, Go version and platform. Unlike Source, it is the
-// same on every machine, and in a bundle.
+// Fingerprint returns a hash of the subject's source code, patches, build tags, Go version and platform. Unlike Source,
+// it is the same on every machine, and in a bundle.
 func (s *Subject) Fingerprint() (string, error) {
 	t := s.builder.tree
 	if t.isBundled() {
@@ -77,6 +77,10 @@ func (s *Subject) Fingerprint() (string, error) {
 		return "", err
 	}
 	maps.DeleteFunc(env, func(name, _ string) bool { return slices.Contains(machineVariables, name) })
+	env["GOFLAGS"] = strings.Join(slices.DeleteFunc(strings.Fields(env["GOFLAGS"]), func(flag string) bool {
+		name, _, _ := strings.Cut(strings.TrimLeft(flag, "-"), "=")
+		return name != "tags" && name != "ldflags"
+	}), " ")
 	for _, p := range s.Patches {
 		env["patch "+filepath.Base(p.Path)] = string(p.text)
 	}
