@@ -20,9 +20,6 @@ type pass struct {
 	active []*workload.Scenario
 	// idle are those for whose sample the operator writes nothing. They are searched last.
 	idle []*workload.Scenario
-	// broad makes searchQuickly run only the batches of faults, and add the scenario to waiting.
-	broad   bool
-	waiting []*workload.Scenario
 }
 
 // earlyLeads is how many generated histories of each kind are searched before its named scenarios.
@@ -74,20 +71,19 @@ func (s *session) firstRound(p *pass) error {
 	for _, step := range []func() error{
 		func() error { return s.planHistories(plain) },
 		func() error { return s.runOnceEach(others) },
-		func() error { return s.searchBatches(s.fitForBatches(plain, long && !outdated())...) },
+		func() error {
+			return onlyIf(long && !outdated(), func() error { return s.previewPlain(plain, others) })
+		},
 		func() error { return s.runHistoriesUpTo(earlyHistories, budget) },
+		func() error { return onlyIf(long, s.previewLeads) },
 		searchPlain,
+		s.finishPreviews,
 		func() error { return s.searchLeads(earlyLeads) },
 		func() error { return s.runHistories(budget) },
-		func() error {
-			if !outdated() {
-				return nil
-			}
-			return searchPlain()
-		},
-		func() error { p.broad = long; return s.learnEach(p, others) },
+		func() error { return onlyIf(outdated(), searchPlain) },
+		func() error { return s.preview(long, func() error { return s.learnEach(p, others) }) },
 		func() error { return s.searchReplicas(p.active) },
-		func() error { return s.searchGenerated(budget, p.waiting...) },
+		s.finishPreviews,
 		func() error { return s.searchLeads(budget) },
 		func() error { return s.searchGenerated(budget, p.idle...) },
 	} {
@@ -169,13 +165,6 @@ func (s *session) runOnceEach(scenarios []*workload.Scenario) error {
 	return nil
 }
 
-// fitForBatches returns the plain scenarios that can be searched before any histories, or none unless so is set.
-func (s *session) fitForBatches(plain []*workload.Scenario, so bool) []*workload.Scenario {
-	return slices.DeleteFunc(slices.Clone(plain), func(sc *workload.Scenario) bool {
-		return !so || s.distrusted[sc.Sample] || s.idle[sc.Sample] || sc.Sample.Base != nil
-	})
-}
-
 // searchPlain gives the scenarios that only create a sample their quick search. outdated reports that the
 // cluster has more CRDs than when their checks were learned.
 func (s *session) searchPlain(p *pass, plain []*workload.Scenario, outdated bool) error {
@@ -230,9 +219,6 @@ func (s *session) searchQuickly(p *pass, sc *workload.Scenario) error {
 	case sc.Slow || sc.Sample.Base != nil: // other scenarios have the same schedules
 	case s.idle[sc.Sample] && sc.Plain():
 		p.idle = append(p.idle, sc)
-	case p.broad:
-		p.active, p.waiting = append(p.active, sc), append(p.waiting, sc)
-		return s.searchBatches(sc)
 	default:
 		p.active = append(p.active, sc)
 		return s.searchGenerated(min(s.budget, quickBudget), sc)

@@ -46,6 +46,8 @@ type historyState struct {
 	// frozen reports that the first round has run its histories, so that no history may add a CRD any more.
 	frozen bool
 	reuse  reuseState
+	// previewed are the scenarios that have had only the batches of their quick search.
+	previewed []*workload.Scenario
 }
 
 // kindHistories runs the histories of one sample. It implements histories.Host.

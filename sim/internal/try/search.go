@@ -22,6 +22,12 @@ func (s *session) searchGenerated(budget int, scenarios ...*workload.Scenario) e
 		if s.interrupted() || s.installing || s.replacedByUser(sc) || s.focus.misses[sc] {
 			continue
 		}
+		if s.searcher.Options.BatchesOnly {
+			s.history.previewed = append(s.history.previewed, sc)
+			if s.isShard() { // it reports nothing, so it has no use for an early finding
+				continue
+			}
+		}
 		path, err := s.writeScenario(sc)
 		if err != nil {
 			return err
@@ -31,17 +37,6 @@ func (s *session) searchGenerated(budget int, scenarios ...*workload.Scenario) e
 		}
 	}
 	return nil
-}
-
-// searchBatches runs only the batches of faults of each scenario's quick search. They are its most productive
-// schedules. A shard reports nothing, so it has no use for an early finding.
-func (s *session) searchBatches(scenarios ...*workload.Scenario) error {
-	if s.isShard() {
-		return nil
-	}
-	s.searcher.Options.BatchesOnly = true
-	defer func() { s.searcher.Options.BatchesOnly = false }()
-	return s.searchGenerated(min(s.budget, quickBudget), scenarios...)
 }
 
 // search searches the scenario at path. about identifies it in the reports. sc is nil unless the
