@@ -49,7 +49,7 @@ type aheadState struct {
 }
 
 // Expect implements histories.Forecaster.
-func (k *kindHistories) expect(upcoming iter.Seq[workload.History]) {
+func (k *kindHistories) Expect(upcoming iter.Seq[workload.History]) {
 	if k.searcher.Jobs < 2 || k.memory() != nil { // a record's key is read from the scenario's file, which the next history replaces
 		return
 	}

@@ -174,8 +174,7 @@ func (k *kindHistories) scenario(h workload.History) *workload.Scenario {
 
 // Run implements histories.Host.
 func (k *kindHistories) Run(h workload.History) (*sim.Result, error) {
-	sc := k.plain.With(h)
-	sc.Name, sc.Checks.Oracles = sc.Prefix()+"-history", h.Interval == 0
+	sc := k.historyScenario(h)
 	for range maxRepairs {
 		r, again, err := k.runOnce(sc)
 		if !again && r != nil && k.observe != nil {
@@ -190,25 +189,11 @@ func (k *kindHistories) Run(h workload.History) (*sim.Result, error) {
 
 // runOnce runs a history. again reports that it lacked a CRD or a permission, which later runs get.
 func (k *kindHistories) runOnce(sc *workload.Scenario) (r *sim.Result, again bool, _ error) {
-	path, err := k.writeScenario(sc)
-	if err != nil {
+	run, err := k.runHistory(sc)
+	if run == nil {
 		return nil, false, err
 	}
-	selection := k.selection()
-	p, err := selection.Plan([]string{path})
-	if err != nil { // the operator is built, so a generated value does not load, or a signal came
-		return nil, false, nil
-	}
-	defer p.Close()
-	c := &p.Cases[0]
-	o, missing := c.Options(k.searcher.Seed), missingCRDs{source: c}
-	o.Definition, o.Grants, o.References = missing.find, k.UnusedPermissions, k.history.references
-	o.Limits.Steps, o.Exchanges = k.expectedSteps(&sc.History), k.guide != nil && sc.Checks.Oracles
-	r = k.recallRun(sim.Run, c, o)
-	if o.Limits.Steps > 0 && len(r.Trace.Steps) >= o.Limits.Steps && !histories.Recreates(r) {
-		o.Limits.Steps = 0
-		r = k.recallRun(sim.Run, c, o)
-	}
+	r = run.result
 	k.plainSteps = cmp.Or(k.plainSteps, len(r.Trace.Steps))
 	if r.Status != sim.Judged {
 		k.inconclusive(k.newReport(k.scenario(sc.History)), r)
@@ -219,7 +204,7 @@ func (k *kindHistories) runOnce(sc *workload.Scenario) (r *sim.Result, again boo
 	if d := firstDenial(r); d != nil && len(d.GrantedIn) > 0 && k.allow(d) {
 		return r, true, nil
 	}
-	if !k.history.frozen && k.addCRDs(r, &missing) {
+	if !k.history.frozen && k.addCRDs(r, &run.missing) {
 		return r, true, k.writeInputs()
 	}
 	return r, false, nil
