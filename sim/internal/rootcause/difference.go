@@ -175,8 +175,8 @@ func (a *Analyzer) compare(failing *sim.Result) (d Difference, at decision, ok b
 	return a.compareWrites(failing, func(ours, _ []write) []write { return ours })
 }
 
-// withoutSharedDeletions drops as many deletions of each object as the other run makes too. If that run creates
-// the object again and this one does not, the creation is what differs.
+// withoutSharedDeletions drops as many deletions of each object as the other run makes too. If only one run has
+// the object in the end, a later creation or deletion is what differs.
 func withoutSharedDeletions(ours, theirs []write) []write {
 	shared := map[engine.Ref]int{}
 	for _, w := range theirs {
@@ -195,7 +195,7 @@ func withoutSharedDeletions(ours, theirs []write) []write {
 	return rest
 }
 
-// compareWrites is like compare. suspects selects the writes of the failing run that may be extra.
+// compareWrites is like compare. suspects selects the writes of one run that the other may lack.
 func (a *Analyzer) compareWrites(failing *sim.Result, suspects func(ours, theirs []write) []write) (d Difference, at decision, ok bool) {
 	if !a.reference.passes || a.outlivesLease(failing) {
 		return d, at, false
@@ -206,7 +206,7 @@ func (a *Analyzer) compareWrites(failing *sim.Result, suspects func(ours, theirs
 	passing, steps := a.reference.steps, failing.Trace.Steps
 	ours, end := a.writes(steps)
 	theirs, right := a.reference.writes, a.reference.end
-	omitted := firstMissing(theirs, ours, end)
+	omitted := firstMissing(suspects(theirs, ours), ours, end)
 	made := firstMissing(slices.DeleteFunc(slices.Clone(suspects(ours, theirs)), func(d write) bool { return d.change == engine.Modified }), theirs, right)
 	if made == nil && omitted == nil { // the final states agree, so look for a transient difference
 		made, omitted = firstUnmatched(ours, theirs), firstUnmatched(theirs, ours)
