@@ -64,14 +64,17 @@ type program struct {
 	// recurs holds the functions that start after the first write, and waits those that wait for work
 	// when they have started. The key is the position of the function.
 	recurs, waits map[frame]bool
-	frames        map[string]frame
+	// callees holds the functions that each function has called first.
+	callees map[frame]map[frame]bool
+	frames  map[string]frame
 }
 
 // newProgram collects what the traces show of the named processes. A trace may be nil.
 func newProgram(processes map[string]bool, traces ...*engine.Trace) *program {
 	p := &program{
 		processes: processes, places: map[string][]*engine.Waypoint{}, requests: map[frame]map[string]bool{},
-		writes: map[frame]bool{}, recurs: map[frame]bool{}, waits: map[frame]bool{}, frames: map[string]frame{},
+		writes: map[frame]bool{}, recurs: map[frame]bool{}, waits: map[frame]bool{},
+		callees: map[frame]map[frame]bool{}, frames: map[string]frame{},
 	}
 	traces = slices.DeleteFunc(traces, func(t *engine.Trace) bool { return t == nil })
 	known := map[engine.Waypoint]bool{}
@@ -114,9 +117,19 @@ func (p *program) addPath(t *engine.Trace, known map[engine.Waypoint]bool) {
 			if f := frameAt(w); w.Kind == engine.EntersFunction {
 				p.recurs[f] = p.recurs[f] || wrote[min(r.After, len(t.Steps))]
 				p.waits[f] = p.waits[f] || i == len(r.Path)-1 && !raised[r.At]
+				if i+1 < len(r.Path) && r.Path[i+1].Kind == engine.EntersFunction {
+					p.addCallee(f, frameAt(r.Path[i+1]))
+				}
 			}
 		}
 	}
+}
+
+func (p *program) addCallee(f, callee frame) {
+	if p.callees[f] == nil {
+		p.callees[f] = map[frame]bool{}
+	}
+	p.callees[f][callee] = true
 }
 
 // isRequest reports whether a step is a request or call that the program's own code made, other than a
@@ -146,7 +159,9 @@ func (p *program) resolve(callers []string) []frame {
 		if !known {
 			f = parseFrame(at)
 			for _, w := range p.places[f.file] {
-				if w.Kind == engine.EntersFunction && w.Line <= f.line && f.line <= w.End && w.Line > f.start && (w.Line < f.line || f.start == 0 || isClosure(at)) {
+				// The last line of a closure is where the enclosing function calls it.
+				inside := w.Line < f.line && f.line < w.End || f.line == w.Line && isClosure(at)
+				if w.Kind == engine.EntersFunction && w.Line <= f.line && f.line <= w.End && w.Line > f.start && (inside || f.start == 0) {
 					f.start, f.function = w.Start, w.Function
 				}
 			}
@@ -178,10 +193,13 @@ func (p *program) site(stack []frame) frame {
 	return stack[max(0, slices.IndexFunc(stack, func(f frame) bool { return !p.isHelper(f) }))]
 }
 
-// reconcile returns the part of a stack that belongs to one reconcile. It drops the loops around it.
+// reconcile returns the part of a stack that belongs to one reconcile. It drops the loops around it,
+// and a closure in which such a loop calls the handlers of several queues.
 func (p *program) reconcile(stack []frame) []frame {
 	for i, f := range slices.Backward(stack) {
-		if f.line = f.start; p.recurs[f] && !p.waits[f] {
+		f.line = f.start
+		dispatches := i > 0 && i+1 < len(stack) && stack[i+1].name() == f.name() && len(p.callees[f]) > 1
+		if p.recurs[f] && !p.waits[f] && !dispatches {
 			return stack[:i+1]
 		}
 	}
