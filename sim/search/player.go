@@ -63,6 +63,7 @@ type Player struct {
 	reference referenceRun
 	analyzer  *rootcause.Analyzer   // compares failing runs with the reference run
 	lost      *NoVerdict            // the last run that hung or was nondeterministic; shared with Players derived from this one
+	ahead     earlyRuns             // the runs that shrinking has started before it needs them
 	seen      map[string]bool       // the coverage that was already reported
 	ran       map[uint64]bool       // the blocks of statements that were already reported
 	recurring map[int]bool          // the code branches that are known to run more than once per process; see runWarm
@@ -139,13 +140,21 @@ func (p *Player) PlayOne(s fault.Schedule) *Outcome {
 func (p *Player) run(s fault.Schedule) *sim.Result { return p.replay(s, false) }
 
 func (p *Player) replay(s fault.Schedule, exchanges bool) *sim.Result {
-	r := sim.Run(p.t, p.Story, p.Variant, sim.Options{
-		Seed: p.Seed, Schedule: s, Bound: p.Bound, Subjects: p.Subjects, Runner: p.runner, Exchanges: exchanges,
-	})
+	r := p.ahead.take(s, exchanges)
+	if r == nil {
+		r = p.execute(s, exchanges)
+	}
 	if r.Status != sim.Judged {
 		*p.lost = NoVerdict{Status: string(r.Status), Detail: r.Detail, Schedule: s}
 	}
 	return r
+}
+
+// execute makes a run. It may be called concurrently.
+func (p *Player) execute(s fault.Schedule, exchanges bool) *sim.Result {
+	return sim.Run(p.t, p.Story, p.Variant, sim.Options{
+		Seed: p.Seed, Schedule: s, Bound: p.Bound, Subjects: p.Subjects, Runner: p.runner, Exchanges: exchanges,
+	})
 }
 
 // detailedReference returns the reference run with its requests and call stacks.

@@ -8,6 +8,7 @@ import (
 	"syscall"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/ahead"
 	"github.com/vmreplay/vmreplay/sim/search"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
@@ -61,7 +62,7 @@ func overlapping(p *search.Player, n int) (runner search.Runner) {
 	for range n {
 		play := p.Runner()[0]
 		runner = append(runner, func(s fault.Schedule) (*search.Outcome, error) {
-			defer AddCore()()
+			defer ahead.AddCore()()
 			return play(s)
 		})
 	}

@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/ahead"
 	"github.com/vmreplay/vmreplay/sim/internal/histories"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/shard"
@@ -23,7 +24,7 @@ const maxAhead = 16
 
 // A historyRun is the run of one history, which may have been started before it was needed.
 type historyRun struct {
-	*job
+	*ahead.Job
 	of      *kindHistories
 	history workload.History
 	inputs  runInputs
@@ -42,8 +43,8 @@ type runInputs struct {
 
 // aheadState holds the histories that run before the campaign asks for them.
 type aheadState struct {
-	workers
-	runs []*historyRun // the most recently announced last
+	workers ahead.Workers
+	runs    []*historyRun // the most recently announced last
 	// cluster is the runInputs.cluster of the cached reference runs.
 	cluster shard.Key
 }
@@ -53,8 +54,8 @@ func (k *kindHistories) Expect(upcoming iter.Seq[workload.History]) {
 	if k.searcher.Jobs < 2 || k.memory() != nil { // a record's key is read from the scenario's file, which the next history replaces
 		return
 	}
-	a, ahead := &k.ahead, min(k.searcher.Jobs+1, maxAhead)
-	var jobs []*job
+	a, limit := &k.ahead, min(k.searcher.Jobs+1, maxAhead)
+	var jobs []*ahead.Job
 	for h := range upcoming {
 		run := a.take(k, h)
 		if run == nil {
@@ -63,13 +64,16 @@ func (k *kindHistories) Expect(upcoming iter.Seq[workload.History]) {
 		if run == nil || k.interrupted() {
 			break
 		}
-		if a.runs, jobs = append(a.runs, run), append(jobs, run.job); len(jobs) == ahead {
+		if a.runs, jobs = append(a.runs, run), append(jobs, run.Job); len(jobs) == limit {
 			break
 		}
 	}
-	a.runs = slices.Delete(a.runs, 0, max(0, len(a.runs)-3*ahead))
-	a.queue(k.searcher.Jobs, jobs)
+	a.runs = slices.Delete(a.runs, 0, max(0, len(a.runs)-3*limit))
+	a.workers.Queue(k.searcher.Jobs, jobs)
 }
+
+// stop waits for the runs in progress, and starts no others.
+func (a *aheadState) stop() { a.workers.Stop() }
 
 // take removes and returns the run of a history that was announced, or nil.
 func (a *aheadState) take(k *kindHistories, h workload.History) *historyRun {
@@ -105,7 +109,7 @@ func (k *kindHistories) runHistory(sc *workload.Scenario) (run *historyRun, err 
 		run, err = k.planHistory(sc)
 	}
 	if run != nil {
-		run.finish()
+		run.Finish()
 	}
 	return run, err
 }
@@ -146,7 +150,7 @@ func (k *kindHistories) planHistory(sc *workload.Scenario) (*historyRun, error) 
 	run.missing.source = c
 	o.Definition, o.Grants, o.References = finder(&run.missing), k.UnusedPermissions, k.history.references
 	o.Limits.Steps, o.Exchanges = run.inputs.steps, k.guide != nil && sc.Checks.Oracles
-	run.job = newJob(func() {
+	run.Job = ahead.NewJob(func() {
 		run.result = k.recallRun(sim.Run, c, o)
 		if o.Limits.Steps > 0 && len(run.result.Trace.Steps) >= o.Limits.Steps && !histories.Recreates(run.result) {
 			o.Limits.Steps = 0

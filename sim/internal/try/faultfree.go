@@ -8,6 +8,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/ahead"
 	"github.com/vmreplay/vmreplay/sim/internal/diskcache"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/plan"
@@ -78,7 +79,7 @@ func (s *session) runSeries(sc *workload.Scenario, with conditions) (result seri
 		if seed == 1 { // the first run often shows that the inputs must change
 			s.finishTogether(runs[1:])
 		}
-		run.finish()
+		run.Finish()
 		r, o := run.result, run.options
 		if granted, err := s.grantDenied(sc, c, o.Seed, r); granted || err != nil {
 			return result, granted, err
@@ -110,7 +111,7 @@ func (s *session) runSeries(sc *workload.Scenario, with conditions) (result seri
 
 // A seedRun is one run of a series.
 type seedRun struct {
-	*job
+	*ahead.Job
 	options sim.Options
 	result  *sim.Result
 	missing missingCRDs
@@ -124,7 +125,7 @@ func (s *session) planSeeds(c *plan.Case, with conditions) (all []*seedRun) {
 		o.Latency, o.Bound, o.Limits.Steps = with.latency, with.extra, with.maxSteps
 		o.Definition, o.Grants = finder(&run.missing), s.UnusedPermissions
 		o.Exchanges = o.Exchanges || s.guide != nil // it looks for requests from certain functions
-		run.job = newJob(func() { run.result = s.recallRun(sim.Judge, c, *o) })
+		run.Job = ahead.NewJob(func() { run.result = s.recallRun(sim.Judge, c, *o) })
 		all = append(all, run)
 	}
 	return all
@@ -135,13 +136,11 @@ func (s *session) finishTogether(runs []*seedRun) {
 	if s.searcher.Jobs < 2 {
 		return
 	}
-	var jobs []*job
+	var jobs []*ahead.Job
 	for _, run := range runs {
-		jobs = append(jobs, run.job)
+		jobs = append(jobs, run.Job)
 	}
-	var w workers
-	w.queue(s.searcher.Jobs, jobs)
-	w.all.Wait()
+	ahead.Together(s.searcher.Jobs, jobs)
 }
 
 // slowStart is how long an operator may take for its first reconciles when each request takes a second.
