@@ -35,7 +35,7 @@ setup() {
   [[ $output =~ vmreplay\ show\ ([0-9a-f]{8}) ]] || fail "expected the ID of the nearest run in: $output"
   vmreplay show "${BASH_REMATCH[1]}"
   assert_exit 0
-  assert_output --partial 'create ConfigMap'
+  assert_line --regexp 'operator +create +ConfigMap'
 }
 
 @test "--from-dump starts from the reported objects, and --symptom says what is wrong with the end" {
