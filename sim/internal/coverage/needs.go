@@ -36,8 +36,10 @@ func (p *Program) needs(g guard, misses []Miss) (all []Need) {
 			all = append(all, m.Need)
 		}
 	}
-	if branch, is := g.at.(*ast.IfStmt); is && len(all) == 0 && g.outcome == AlwaysTrue && comparesError(branch.Cond, token.NEQ) && t.failing != nil {
-		all = append(all, Need{NeedsCall, types.ExprString(t.failing.Fun)})
+	if branch, is := g.at.(*ast.IfStmt); is && len(all) == 0 && comparesError(branch.Cond, token.NEQ) && t.failing != nil {
+		if need := map[Outcome]NeedType{AlwaysTrue: NeedsCall, NeverTrue: NeedsFailure}[g.outcome]; need != "" {
+			all = append(all, Need{need, types.ExprString(t.failing.Fun)})
+		}
 	}
 	var distinct []Need
 	for _, need := range append(all, t.inputs...) {

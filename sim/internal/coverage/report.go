@@ -173,4 +173,5 @@ const (
 	NeedsFlag     NeedType = "flag"     // a command-line flag
 	NeedsVariable NeedType = "variable" // an environment variable
 	NeedsCall     NeedType = "call"     // a call that always returned an error
+	NeedsFailure  NeedType = "failure"  // a call that never returned an error; only a Target's blocker has one
 )

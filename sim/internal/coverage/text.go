@@ -122,6 +122,7 @@ var needText = map[NeedType]string{
 	NeedsField:    "depends on %s",
 	NeedsFlag:     "depends on the flag %s",
 	NeedsVariable: "depends on the environment variable %s",
+	NeedsFailure:  "needs %s to fail",
 	NeedsCall:     "%s always failed",
 }
 

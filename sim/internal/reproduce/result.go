@@ -113,10 +113,7 @@ func (s *Search) describeNearest(ctx context.Context) *Nearest {
 		r, _ := a.start.player.Probe(a.schedule, false)
 		a.progress, trigger = s.Measure(r), append(trigger, narrate.Faults(r.Trace, a.schedule)...)
 	}
-	n := &Nearest{ID: a.start.Keep(a.schedule), Trigger: trigger}
-	if i := a.progress.firstMissing(); i >= 0 {
-		n.Blocker = s.waypoints[i].blocker(a.progress.blocks)
-	}
+	n := &Nearest{ID: a.start.Keep(a.schedule), Trigger: trigger, Blocker: s.blocker()}
 	for i, differences := range a.progress.differences {
 		if len(differences) > 0 {
 			n.EndState = append(n.EndState, fmt.Sprintf("%s %s: %s", s.ends[i].kind, s.ends[i].name, strings.Join(differences, "; ")))

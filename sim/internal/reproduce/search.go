@@ -7,6 +7,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/logmatch"
 	"github.com/vmreplay/vmreplay/sim/search"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
@@ -114,12 +115,14 @@ func (s *Search) Accept(r *sim.Result) {
 }
 
 // Observe takes note of a start's run without faults. The start is searched if its run is unlike the earlier ones.
-func (s *Search) Observe(start *Start, r *sim.Result) {
+// nearer reports that it passes more waypoints than any run before it, but not all.
+func (s *Search) Observe(start *Start, r *sim.Result) (nearer bool) {
 	s.histories++
 	if s.announce("histories"); r.Status != sim.Judged {
-		return
+		return false
 	}
 	p := s.Measure(r)
+	nearer = s.nearest.progress != nil && p.passed > s.nearest.progress.passed && p.passed < len(s.waypoints)
 	s.note(attempt{start: start, progress: p, failed: r.Red()})
 	s.ordinary = s.ordinary || p.Complete() && !r.Red() && len(start.Story) == 0 && s.Symptom == ""
 	n := &node{start: start, progress: p, root: p, runs: runsToOpen}
@@ -131,6 +134,28 @@ func (s *Search) Observe(start *Start, r *sim.Result) {
 	if key := fmt.Sprint(start.Action, p.signature(), n.estimate, writesOf(r, from)); s.known[key] == 0 {
 		s.known[key], s.nodes = 1, append(s.nodes, n)
 	}
+	return nearer
+}
+
+// BlockingFields returns the fields, such as spec.tls, that keep the nearest run from its first missing waypoint.
+func (s *Search) BlockingFields() (paths []string) {
+	if b := s.blocker(); b != nil {
+		for _, need := range b.Needs {
+			if need.Type == coverage.NeedsField {
+				paths = append(paths, need.Name)
+			}
+		}
+	}
+	return paths
+}
+
+// blocker returns the condition that keeps the nearest run from its first missing waypoint, or nil.
+func (s *Search) blocker() *coverage.Blocker {
+	p := s.nearest.progress
+	if p == nil || p.firstMissing() < 0 {
+		return nil
+	}
+	return s.waypoints[p.firstMissing()].blocker(p.blocks)
 }
 
 // writesOf returns the distinct verbs and kinds with which controllers change objects from some time on.

@@ -141,7 +141,7 @@ func (s *Search) notes(o *Outcome) (all []string) {
 	if o.Verdict != Reproduced && len(s.unrelated) > 0 {
 		all = append(all, "some runs failed for a cause that does not need these lines; vmreplay try or explore reports it")
 	}
-	if o.Verdict == NotReached && s.passedAndFailed > 0 && s.passedAndFailed == s.nearest.progress.passed {
+	if o.Verdict == NotReached && 2*s.passedAndFailed > len(s.waypoints) && s.passedAndFailed == s.nearest.progress.passed {
 		all = append(all, "some runs with as many of the lines fail; to get them as findings, remove the missing lines from the report")
 	}
 	return all

@@ -111,8 +111,8 @@ func (s *session) followReport() (err error) {
 		}
 	}
 	s.observe = func(sc *workload.Scenario, r *sim.Result) {
-		if sc.Checks.Oracles { // a survey of fields has no checks
-			g.Observe(s.startOf(sc, false), r)
+		if sc.Checks.Oracles && g.Observe(s.startOf(sc, false), r) { // a survey of fields has no checks
+			s.historiesOf(sc).ContinueFirst(sc.History)
 		}
 	}
 	s.history.campaign.Wanted = func(r *sim.Result) bool { return !g.Done() && g.Wants(r) }
@@ -168,6 +168,13 @@ func (s *session) moreHistories() (bool, error) {
 	if plain := g.plain; plain != nil {
 		g.plain = nil
 		return true, s.planHistories(plain)
+	}
+	for _, field := range g.BlockingFields() {
+		for _, k := range s.history.kinds {
+			if s.firstTime([2]any{k, field}) {
+				k.EditFirst(field)
+			}
+		}
 	}
 	for range maxIdleRaises {
 		s.history.limit++
