@@ -53,12 +53,17 @@ func unguidedRuns(t *testing.T, program, mistake string) (runs int) {
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
 	o := optionsFor(t, program, mistake)
-	o.OnFinding, o.observe = func(string) { stop() }, func(*workload.Scenario, *sim.Result) { runs++ }
-	result, err := Run(ctx, o)
-	if err != nil || len(result.Summary.Findings) == 0 {
+	o.OnFinding = func(string) { stop() }
+	s, err := openBest(ctx, o, "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer s.close()
+	s.observe = func(*workload.Scenario, *sim.Result) { runs++ }
+	if err := s.runGenerated(); ctx.Err() == nil {
 		t.Fatalf("%s: no finding, %v", mistake, err)
 	}
-	return runs + result.Summary.Schedules
+	return runs + search.Summarize(s.result().Reports).Schedules
 }
 
 // BenchmarkReproduce reports the median number of runs to a reported bug, as a share of the median of try.
