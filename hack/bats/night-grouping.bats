@@ -1,5 +1,5 @@
-# Each planted mistake gives exactly one finding, with the same ID for every seed and budget. SEEDS and
-# BUDGETS select a part of the matrix.
+# Each planted mistake gives exactly one finding, with the same ID for five seeds and two sizes of search. A size
+# is BUDGET:HISTORIES. SEEDS and SIZES, such as "60:300 200:1000", replace those of all tests.
 
 setup() {
   load helpers
@@ -7,41 +7,56 @@ setup() {
   load grouping
 }
 
-# once FIXTURE FUNCTION ARGUMENT... expects one finding with the same ID in every search. It is marked in the
-# function, unless that is "".
+# once FIXTURE FUNCTION ID SIZES ARGUMENT... expects one finding in every search, which has the ID and is marked in
+# the function.
 once() {
-  local function=$2 seed budget first=''
+  local function=$2 id=$3 sizes=${SIZES:-$4} seed size
   copy_fixture "$1"
-  shift 2
-  for budget in ${BUDGETS:-60 200}; do
+  shift 4
+  for size in $sizes; do
     for seed in ${SEEDS:-1 2 3 4 5}; do
-      findings --seed "$seed" --budget "$budget" "$@"
+      findings --seed "$seed" --budget "${size%:*}" --histories "${size#*:}" "$@"
       assert_exit 1
-      [[ $found != *$'\n'* && $found == *"$function" ]] || fail "seed $seed, budget $budget: expected one finding in '$function', found: $found"
-      assert_equal "${found%% *}" "${first:=${found%% *}}"
+      [[ $found != *$'\n'* && $found == "$id "*"$function" ]] || fail "seed $seed, size $size: expected only $id in $function, found: $found"
     done
   done
 }
 
-@test "forgets" { once operator main -- -mistake=forgets; }
-@test "stale" { once operator .make -- -mistake=stale; }
-@test "hasty" { once operator .make -- -mistake=hasty; }
-@test "order" { once operator .reconcile -- -mistake=order; }
-@test "spins" { once operator .reconcile -- -mistake=spins; }
-@test "stuck" { once operator .remove -- -mistake=stuck; }
-@test "half" { once operator .reconcile -- -mistake=half; }
-@test "deaf" { once operator .reconcile -- -mistake=deaf; }
-@test "travels" { once operator '' --histories 0 -- -mistake=travels -cached-lists -leader-elect; }
-@test "usurps" { once operator '' -- -mistake=usurps -cached-lists -leader-elect; }
-@test "foreground" { once webapp .Reconcile -- --mistake=foreground; }
-@test "unwatched-child" { once webapp .SetupWithManager -- --mistake=unwatched-child; }
-@test "renamed-child" { once webapp .service -- --mistake=renamed-child; }
-@test "sticky-field" { once webapp .deployment -- --mistake=sticky-field; }
-@test "ignored-update" { once webapp .deployment -- --mistake=ignored-update; }
-@test "nil-field" { once webapp .service -- --mistake=nil-field; }
-@test "missing-verb" { once webapp .prune -- --mistake=missing-verb; }
-@test "node-error-dropped" { once webapp .Reconcile -- --mistake=node-error-dropped; }
-@test "conflict-event-dropped" { once webapp .result -- --mistake=conflict-event-dropped; }
+@test "stuck" { once operator .remove 3d9d3f9a '3:0 5:10' -- -mistake=stuck; }
+# With travels, a deleted part is not created again on purpose, which a history would report too.
+@test "travels" { once operator .remove 78f6b12d '3:0 6:0' -- -mistake=travels -cached-lists; }
+@test "order" { once operator .reconcile c38d7988 '1:6 5:10' -- -mistake=order; }
+@test "half" { once operator .reconcile b53beed1 '1:0 5:10' -- -mistake=half; }
+@test "forgets" { once operator main 3317e466 '1:0 5:10' -- -mistake=forgets; }
+@test "stale" { once operator .make 90ccaf8c '3:0 5:10' -- -mistake=stale; }
+# hasty is stale with an immediate requeue. Fixed names for the parts correct both, so they have one ID.
+@test "hasty" { once operator .make 90ccaf8c '1:0 5:10' -- -mistake=hasty; }
+@test "spins" { once operator .reconcile 3854a1fb '1:0 5:10' -- -mistake=spins; }
+@test "deaf" { once operator .reconcile f2e7497b '1:0 5:10' -- -mistake=deaf; }
+@test "usurps" { once operator .remove 90eb650f '5:0 7:0' -- -mistake=usurps -leader-elect; }
+@test "sticky-field" { once webapp .deployment 903369f8 '1:18 2:24' --kind WebApp -- --mistake=sticky-field; }
+@test "ignored-update" { once webapp .deployment 313ca3f2 '1:18 2:24' --kind WebApp -- --mistake=ignored-update; }
+@test "foreground" { once webapp .Reconcile 29bb9366 '1:4 2:10' --kind WebApp -- --mistake=foreground; }
+@test "unwatched-child" { once webapp .SetupWithManager ab41d785 '1:10 2:20' --kind WebApp -- --mistake=unwatched-child; }
+@test "renamed-child" { once webapp .service b958fd38 '1:18 2:24' --kind WebApp -- --mistake=renamed-child; }
+@test "nil-field" { once webapp .service de5ebfbf '1:12 2:24' --kind WebApp -- --mistake=nil-field; }
+@test "missing-verb" { once webapp .prune 09f9de39 '1:18 2:24' --kind WebApp -- --mistake=missing-verb; }
+@test "node-error-dropped" { once webapp .Reconcile 0d5552fd '5:25 10:50' --kind NodeRule -- --mistake=node-error-dropped; }
+@test "conflict-event-dropped" { once webapp .result d1fbf17c '3:0 6:0' --kind WebApp -- --mistake=conflict-event-dropped; }
+
+@test "a field that is never removed and one that is never updated give two findings" {
+  copy_fixture webapp
+  plant sticky-field
+  findings --kind WebApp --budget 1 --histories 24 -- --mistake=ignored-update
+  assert_equal "$found" $'313ca3f2 (*WebApps).deployment\n903369f8 (*WebApps).deployment'
+}
+
+@test "two early returns of one function give two findings" {
+  copy_fixture operator
+  plant order
+  findings --budget 3 --histories 6 -- -mistake=half
+  assert_equal "$(cut -d' ' -f2 <<<"$found")" $'(*operator).reconcile\n(*operator).reconcile'
+}
 
 @test "two mistakes of webapp give two findings, and the one that is not fixed keeps its ID" {
   local both
