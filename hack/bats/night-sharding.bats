@@ -7,33 +7,34 @@ setup() {
   cd "$BATS_TEST_TMPDIR/widgets"
 }
 
-# timed NAME ARGUMENT... runs vmreplay, and prints its CPU time as a comment of the test.
+# timed NAME ARGUMENT... runs vmreplay with one job. It saves the output and the exit code in ../NAME.out and
+# ../NAME.log, and prints the CPU time as a comment of the test.
 timed() {
-  local TIMEFORMAT="# $1: %U s user, %S s system"
+  local name=$1 TIMEFORMAT="# $1: %U s user, %S s system" status=0
   shift
-  { time vmreplay "$@"; } 2>&3
+  { time "$VMREPLAY" "$@" --jobs 1 >"../$name.out" 2>"../$name.log" || status=$?; } 2>&3
+  echo "exit code $status" >>"../$name.out"
 }
 
-@test "four shards divide a search with the default budget" {
-  local one i
-  timed "one run" try --jobs 1 --out found --format json
-  assert_exit 1
-  one=$output
-  mv found ../one
+@test "four shards divide a search of two rounds" {
+  local one i pids=() made=()
+  timed one try --budget 100 --format json &
+  one=$!
   for i in 1 2 3 4; do
-    timed "shard $i" try --jobs 1 --shard $i/4 --out ../shards
-    assert_exit 0
-    [[ $output =~ journal,\ ([0-9]+)\ made ]] || fail "$output"
-    made[i]=${BASH_REMATCH[1]}
+    timed shard-$i try --budget 100 --shard $i/4 --out ../shards &
+    pids+=($!)
   done
-  timed merge merge ../shards --jobs 1 --out found --format json
-  assert_exit 1
-  assert_equal "$output" "$one"
-  diff -r found ../one
-  [[ $stderr =~ ([0-9]+)\ runs\ taken\ from\ the\ shards,\ ([0-9]+)\ made ]] || fail "$stderr"
-  echo "# the shards made ${made[*]} runs; ${BASH_REMATCH[0]}" >&3
-  for i in "${made[@]}" "${BASH_REMATCH[2]}"; do
-    ((2 * i < BASH_REMATCH[1] + BASH_REMATCH[2])) || fail "one process has made half of the runs"
+  wait "${pids[@]}"
+  timed merge merge ../shards --format json
+  wait $one
+  assert grep -qx "exit code 1" ../merge.out
+  diff ../one.out ../merge.out
+  mapfile -t made < <(sed -n 's/^shards .* \([0-9]*\) made here$/\1/p' ../shard-?.out ../merge.log)
+  [[ $(<../merge.log) =~ ([0-9]+)\ runs\ taken\ from\ the\ shards ]] || fail "$(<../merge.log)"
+  echo "# the shards and the merge made ${made[*]} runs; ${BASH_REMATCH[0]}" >&3
+  assert_equal "${#made[@]}" 5
+  for i in "${made[@]}"; do
+    ((2 * i < BASH_REMATCH[1] + made[4])) || fail "one process has made half of the runs"
   done
 }
 

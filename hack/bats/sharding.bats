@@ -15,7 +15,7 @@ setup_file() {
   git add .
   git commit --quiet --message first
   git tag v1.0.0
-  sed -i 's/size: [0-9]*/size: 2/' config/samples/widget.yaml
+  sed -i 's/key: text/key: name/' config/samples/widget.yaml
   git commit --quiet --all --message second
   RUNNER_TEMP=$BATS_FILE_TMPDIR
   mkdir "$RUNNER_TEMP/search"
