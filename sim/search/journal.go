@@ -141,3 +141,10 @@ func (j *Journal) Close(complete bool) error {
 	}
 	return fmt.Errorf("the journal is incomplete, so --resume will repeat some schedules: %w", err)
 }
+
+// Forget frees the outcomes that were loaded, once the search has ended. The file keeps them.
+func (j *Journal) Forget() {
+	j.mutex.Lock()
+	defer j.mutex.Unlock()
+	j.known = nil
+}

@@ -203,6 +203,7 @@ func (s *Session) Search(ctx context.Context, start *Start) (*search.Report, err
 		if err != nil {
 			return nil, err
 		}
+		defer journal.Forget()
 		runner = journal.Runner(runner)
 	}
 	if s.For > 0 {
