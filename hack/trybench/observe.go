@@ -38,7 +38,7 @@ const (
 )
 
 // pollInterval is shorter than the life of an operator's process.
-const pollInterval = 5 * time.Millisecond
+const pollInterval = 10 * time.Millisecond
 
 // observe runs a command in dir, and interrupts it once the end is reached.
 func observe(dir string, args []string, until end) (usage, error) {

@@ -4,10 +4,10 @@ package main
 
 import (
 	"fmt"
-	"os"
 	"path/filepath"
 	"strconv"
 	"strings"
+	"syscall"
 	"time"
 )
 
@@ -17,6 +17,9 @@ type watcher struct {
 	pid int
 	// children holds the children of the last poll, each with whether it is the operator.
 	children map[int]bool
+	// lists are the files that name the children of each thread.
+	lists []string
+	polls int
 }
 
 // tick is the unit of the times in /proc.
@@ -46,9 +49,11 @@ func (w *watcher) poll() (running bool) {
 
 // pollChildren updates the children, and reports whether one other than the operator has gone.
 func (w *watcher) pollChildren() (toolEnded bool) {
-	lists, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/children", w.pid)) // the pattern is valid
+	if w.polls++; w.polls < 100 || w.polls%10 == 0 { // threads are rarely added later
+		w.lists, _ = filepath.Glob(fmt.Sprintf("/proc/%d/task/*/children", w.pid)) // the pattern is valid
+	}
 	current := map[int]bool{}
-	for _, list := range lists {
+	for _, list := range w.lists {
 		for _, field := range strings.Fields(read("%s", list)) {
 			pid := int(number(field))
 			if isOperator, known := w.children[pid]; known {
@@ -78,10 +83,16 @@ func (w *watcher) toolRuns() bool {
 	return false
 }
 
-// read returns the text of a file, or "" if its process has gone.
+// read returns the beginning of a file, or "" if its process has gone.
 func read(format string, args ...any) string {
-	text, _ := os.ReadFile(fmt.Sprintf(format, args...))
-	return string(text)
+	fd, err := syscall.Open(fmt.Sprintf(format, args...), syscall.O_RDONLY|syscall.O_CLOEXEC, 0) // a third of the system calls of os.ReadFile
+	if err != nil {
+		return ""
+	}
+	defer syscall.Close(fd)
+	var text [2048]byte
+	n, _ := syscall.Read(fd, text[:])
+	return string(text[:max(n, 0)])
 }
 
 func number(text string) int64 {
