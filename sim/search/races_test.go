@@ -22,7 +22,7 @@ const lateCreate = "delete ConfigMap default/a, after create ConfigMap default/a
 func TestTwoRacesTwoCauses(t *testing.T) {
 	const early, drained = "delete ConfigMap default/a", "patch Pod default/b, which sets metadata.labels.leave"
 	t.Run("guests", func(t *testing.T) { countCauses(t, "testdata/guests.yaml", early, lateCreate, drained) })
-	t.Run("drain", func(t *testing.T) { countCauses(t, "testdata/drain.yaml", early, drained) })
+	t.Run("drain", func(t *testing.T) { countCauses(t, "testdata/drain.yaml", early, lateCreate, drained) })
 }
 
 // The leaked ConfigMap is reported once for each way to leak it, although four checks detect it.
