@@ -62,7 +62,7 @@ func (s *Search) addFinding(f *failure) {
 		s.report.NoVerdict = append(s.report.NoVerdict, s.unconfirmed(f, failed))
 		return
 	}
-	small := Shrink(f.schedule, func(t fault.Schedule) bool {
+	small := s.shrink(f.schedule, func(t fault.Schedule) bool {
 		if !s.mayFail(t) {
 			return false
 		}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"io"
-	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -118,7 +117,7 @@ func (r *Report) View(f *Finding) *finding.Finding {
 		view.Also = append(view.Also, way.text())
 	}
 	if m.File != "" {
-		view.Locations = append(view.Locations, finding.Location{File: filepath.Join(r.Module, m.File), Line: m.Line})
+		view.Locations = append(view.Locations, finding.Location{File: r.sourceFile(m.File), Line: m.Line})
 	}
 	for _, at := range f.positions() {
 		if l, _ := r.locate(at); !slices.Contains(view.Locations, l) {
@@ -187,7 +186,7 @@ func (r *Report) locate(at string) (_ finding.Location, function string) {
 	where, function, _ := strings.Cut(at, " ")
 	file, number, _ := strings.Cut(where, ":")
 	line, _ := strconv.Atoi(number) // if the line number is invalid, the file name is still usable
-	return finding.Location{File: filepath.Join(r.Module, file), Line: max(line, 1)}, function
+	return finding.Location{File: r.sourceFile(file), Line: max(line, 1)}, function
 }
 
 // maxUnapplied is how many faults without effect the statistics list.

@@ -2,6 +2,7 @@ package search
 
 import (
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 
@@ -19,7 +20,7 @@ func (s *Search) Quote(f *Finding) { s.report.Quote(f) }
 // Quote copies the marked source line of a finding into it, so that a saved report shows the code that ran.
 func (r *Report) Quote(f *Finding) {
 	m := r.mark(f)
-	file, line, function := filepath.Join(r.Module, m.File), m.Line, m.Function
+	file, line, function := r.sourceFile(m.File), m.Line, m.Function
 	if m.File == "" {
 		at := f.positions()
 		if len(at) == 0 {
@@ -32,6 +33,24 @@ func (r *Report) Quote(f *Finding) {
 	f.Account.Source = finding.Quote(file, line, function)
 	if r.Module != "" && r.Variant != unpatched { // the files on disk lack the patches
 		f.Account.Source.Lines = nil
+	}
+}
+
+// sourceFile returns the path of a source position's file. That is relative to the module, or to a module above
+// it in the same repository, whose code a nested module builds.
+func (r *Report) sourceFile(file string) string {
+	own := filepath.Join(r.Module, file)
+	if r.Module == "" || file == "" {
+		return own
+	}
+	root := finding.RepositoryRoot(r.Module)
+	for dir := r.Module; ; dir = filepath.Join(dir, "..") {
+		if _, err := os.Stat(filepath.Join(dir, file)); err == nil {
+			return filepath.Join(dir, file)
+		}
+		if abs, err := filepath.Abs(dir); err != nil || len(abs) <= len(root) {
+			return own
+		}
 	}
 }
 
