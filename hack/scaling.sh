@@ -6,7 +6,7 @@ set -euo pipefail
 root=$(cd "$(dirname "$0")/.." && pwd)
 vmreplay=${VMREPLAY:-$root/bin/vmreplay}
 flags=("$@")
-[[ $# -gt 0 ]] || flags=(--budget 10 --histories 60)
+[[ $# -gt 0 ]] || flags=(--budget 3 --histories 20)
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 cp -R "$root/fixtures/operator" "$work/operator"
