@@ -24,16 +24,15 @@ var (
 	tenfold = target{"large: WebApp", webapp, "--kind WebApp --budget 30 --histories 50"}
 )
 
-// mistakes returns the planted mistakes, each with a budget that suffices to find it.
+// mistakes returns the planted mistakes. They are searched with the default budget.
 func mistakes() (all []target) {
 	add := func(dir, flags string, names ...string) {
 		for _, name := range names {
 			all = append(all, target{name, dir, flags + " -- --mistake=" + name})
 		}
 	}
-	add(widgets, "--budget 10 --histories 10", "forgets", "stale", "hasty", "order", "spins", "half", "deaf")
-	add(webapp, "--kind NodeRule --budget 10 --histories 25", "node-error-dropped")
-	add(webapp, "--kind WebApp --budget 12 --histories 0", "conflict-event-dropped")
-	add(webapp, "--kind WebApp --budget 1 --histories 24", "foreground", "unwatched-child", "renamed-child", "ignored-update", "missing-verb", "sticky-field", "nil-field")
+	add(widgets, "", "forgets", "stale", "hasty", "order", "spins", "half", "deaf")
+	add(webapp, "--kind NodeRule", "node-error-dropped")
+	add(webapp, "--kind WebApp", "conflict-event-dropped", "foreground", "unwatched-child", "renamed-child", "ignored-update", "missing-verb", "sticky-field", "nil-field")
 	return all
 }
