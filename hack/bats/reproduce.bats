@@ -55,3 +55,15 @@ setup() {
   assert_output --partial '1 line that nothing in the source logs'
   [[ $stderr == *'another program or version'* && $stderr != *building* ]] || fail "$stderr"
 }
+
+@test "a scenario of init is a start, and its finding is kept as a test" {
+  cp -r "$checkout/fixtures/operator" operator
+  cd operator
+  sed -i 's/-mistake=stale/-mistake=forgets/' config/manager/*.yaml
+  vmreplay init --budget 1
+  assert_exit 0
+  vmreplay reproduce "$checkout/fixtures/reports/forgets.md" --scenario vmreplay/scenarios/widget-created.yaml --out vmreplay/found
+  assert_exit 1
+  vmreplay run vmreplay/found
+  assert_exit 1
+}

@@ -58,6 +58,7 @@ func (s *Search) confirm(g *Guided) {
 		s.record(0, g.Schedule, o)
 		return
 	}
+	s.report.Coverage.Judged = union(union(nil, s.player.reference.outcome.Reach.Judged), o.Reach.Judged)
 	f := &failure{cause: o.Cause, schedule: g.Schedule, hash: o.Hash, runs: 1}
 	s.report.Schedules.Red, s.failures[o.Cause.ID()] = 1, f
 	s.addFinding(f)

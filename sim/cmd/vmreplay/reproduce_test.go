@@ -68,6 +68,14 @@ func TestReproduceOnAModel(t *testing.T) {
 	}
 }
 
+func TestReproduceNamesAMisspeltSymptom(t *testing.T) {
+	_, out, _ := call(t, "reproduce", writeReport(t, "It hangs.\n"), "--scenario=scenarios/ovn/live-migration.yaml", "--variant=none", "--budget=3",
+		`--symptom=vmim("default/typo").status.phase == "Scheduling"`)
+	if !strings.Contains(out, "the symptom could never be evaluated") || !strings.Contains(out, "default/typo") {
+		t.Error(out)
+	}
+}
+
 func TestReproduceRefusesBadInput(t *testing.T) {
 	model := []string{"--scenario=scenarios/ovn/live-migration.yaml", "--variant=none"}
 	for name, test := range map[string]struct {

@@ -139,7 +139,7 @@ func cutFields(text string) (string, []Field) {
 
 func isKey(s string) bool {
 	for i := range len(s) {
-		if c := s[i] | 0x20; (c < 'a' || c > 'z') && (i == 0 || !isDigit(s[i]) && !strings.Contains("_.-/", s[i:i+1])) {
+		if c := s[i] | 0x20; (c < 'a' || c > 'z') && (i == 0 || !isDigit(s[i]) && strings.IndexByte("_.-/", s[i]) < 0) {
 			return false
 		}
 	}
@@ -178,7 +178,7 @@ func jsonFields(s string) (fields []Field) {
 		if s = strings.TrimLeft(rest, " "); !ok || s == "" {
 			continue
 		}
-		if end = ValueEnd(s); !strings.Contains(`"{[`, s[:1]) {
+		if end = ValueEnd(s); strings.IndexByte(`"{[`, s[0]) < 0 {
 			if i := strings.IndexAny(s, ",}"); i >= 0 {
 				end = i
 			}

@@ -45,7 +45,7 @@ func (d *document) continues(line string) bool {
 	text := strings.TrimSpace(line)
 	switch {
 	case d.json:
-		return d.nesting.depth > 0 && (text == "" || indentOf(line) > d.indent || strings.Contains(`"}].`, text[:1]))
+		return d.nesting.depth > 0 && (text == "" || indentOf(line) > d.indent || strings.IndexByte(`"}].`, text[0]) >= 0)
 	case text == "" || indentOf(line) > d.indent || ellipsis.MatchString(text):
 		return true
 	case indentOf(line) < d.indent, d.hasVersion && strings.HasPrefix(text, "apiVersion:"), startsRecord(text, inProse):

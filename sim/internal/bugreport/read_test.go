@@ -180,6 +180,8 @@ ERROR dial postgres://app:plum-in-url@db:5432/x failed token=plum-token
 INFO request {"headers": "Authorization: Bearer plum0bearer", "body": "{\"password\":\"plum nested\"}"}
 INFO applied the Secret {"object": {"data":{"k":"`+encode("plum-logged")+`"}}}
 INFO key "-----BEGIN EC PRIVATE KEY-----\nplumKeyMaterial\n-----END EC PRIVATE KEY-----"
+INFO got &Secret{Data:map[string][]byte{},StringData:map[string]string{a: plum-printed,b: plum-second,},}
+INFO have the secret {StringData:map[a:plum-short]}
 ERROR failed to get token: secrets "db" not found
 panic: bad value plum-in-string
 ´´´
@@ -203,7 +205,7 @@ stringData:
 ---
 apiVersion: v1
 kind: Pod
-metadata: {name: web, labels: {copy: plum-in-data}}
+metadata: {name: web, labels: {copy: plum-in-data}, annotations: {DB_PASS: plum-pass, db-pwd: plum-pwd, credentials: plum-both}}
 spec:
   automountServiceAccountToken: true
   restartPolicy: Never
@@ -233,7 +235,7 @@ stringData:
 			t.Errorf("the report lacks %s", kept)
 		}
 	}
-	if len(r.Lines) != 8 || len(r.Manifests) != 2 || len(r.Problems) != 1 {
+	if len(r.Lines) != 10 || len(r.Manifests) != 2 || len(r.Problems) != 1 {
 		t.Errorf("got %d lines, %d manifests and problems %v", len(r.Lines), len(r.Manifests), r.Problems)
 	}
 }

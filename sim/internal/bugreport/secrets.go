@@ -15,12 +15,13 @@ const lastApplied = "kubectl.kubernetes.io/last-applied-configuration"
 
 // secretWord matches the end of a name whose value is a credential. A name that ends in "secret" alone usually
 // refers to a Secret.
-const secretWord = `(?:password|passwd|passphrase|token|(?:api|access|private|secret|license|encryption)[_-]?key|(?:client|_)[_-]?secret|authorization)`
+const secretWord = `(?:password|passwd|passphrase|[_.-]pass|pwd|token|(?:api|access|private|secret|license|encryption)[_-]?key|(?:client|_)[_-]?secret|authorization)`
 
 var (
-	secretField = regexp.MustCompile(`(?i)` + secretWord + `$`)
-	secretEnv   = regexp.MustCompile(`(?i)passw|secret|token|credential|(^|_)(pass|pwd|key|apikey|auth|dsn|salt)$`)
-	referenceTo = regexp.MustCompile(`(?i)_(name|namespace|file|path|dir|ref|ttl|url|enabled)$`)
+	secretField     = regexp.MustCompile(`(?i)` + secretWord + `$`)
+	secretEnv       = regexp.MustCompile(`(?i)passw|secret|token|credential|(^|_)(pass|pwd|key|apikey|auth|dsn|salt)$`)
+	credentialsName = regexp.MustCompile(`(?i)credentials?$`)
+	referenceTo     = regexp.MustCompile(`(?i)_(name|namespace|file|path|dir|ref|ttl|url|enabled)$`)
 	// harmless matches values that hide nothing and whose replacement would make a manifest invalid.
 	harmless = regexp.MustCompile(`(?i)^(true|false|yes|no|on|off|null|none|nil|\d{0,5}|<[^>]*>|\*+|x+|\.+|\$\(\w+\)|\$\{\w+\}|redacted\d*)$`)
 
@@ -39,8 +40,11 @@ var (
 	}
 	inlineEnv  = regexp.MustCompile(`(?i)name\\*"?: ?\\*"?(\w+)\\*"?,? ?\\*"?value\\*"?: ?\\*"?([^"\\,}]+)`)
 	inlineData = regexp.MustCompile(`\\*"(?:data|stringData)\\*": ?\{([^{}]*)`)
-	inlineItem = regexp.MustCompile(`": ?\\*"([^"\\]+)`)
-	yamlMember = regexp.MustCompile(`^(?:- )?"?([\w./-]+)"?:(?:\s+(.*))?$`)
+	// printedData and printedItem match a Secret as Go's fmt prints it.
+	printedData = regexp.MustCompile(`Data: ?map(?:\[string\]\S*?\{((?:[^{}]|\{[^{}]*\})*)\}|\[((?:[^\[\]]|\[[^\[\]]*\])*)\])`)
+	printedItem = regexp.MustCompile(`[\w.-]+"?: ?(?:\[\]\w+)?[\[{"]?([^,\]}"]+)`)
+	inlineItem  = regexp.MustCompile(`": ?\\*"([^"\\]+)`)
+	yamlMember  = regexp.MustCompile(`^(?:- )?"?([\w./-]+)"?:(?:\s+(.*))?$`)
 )
 
 // A redactor learns secret values from the whole report, and then replaces them wherever they appear.
@@ -89,7 +93,7 @@ func isSecretEnv(name string) bool {
 	return secretEnv.MatchString(name) && !referenceTo.MatchString(name)
 }
 
-var credentialHints = []string{"key", "@", "bearer", "basic", "eyj", "gh", "github_", "glpat", "xox", "sk_", "hvs.", "akia", "asia", "aiza", "pass", "token", "secret", "authorization", "sig"}
+var credentialHints = []string{"key", "@", "bearer", "basic", "eyj", "gh", "github_", "glpat", "xox", "sk_", "hvs.", "akia", "asia", "aiza", "pass", "pwd", "token", "secret", "authorization", "sig"}
 
 // mayHoldCredential spares most text the regular expressions.
 func mayHoldCredential(text string) bool {
@@ -114,6 +118,11 @@ func (r *redactor) learnText(text string) {
 	}
 	if !strings.Contains(strings.ToLower(text), "secret") {
 		return
+	}
+	for _, data := range printedData.FindAllStringSubmatch(text, -1) {
+		for _, m := range printedItem.FindAllStringSubmatch(data[1]+data[2], -1) {
+			r.learn(m[1])
+		}
 	}
 	for _, data := range inlineData.FindAllStringSubmatch(text, -1) {
 		for _, m := range inlineItem.FindAllStringSubmatch(data[1], -1) {
@@ -191,7 +200,20 @@ func (r *redactor) learnObject(value any) {
 			} else if isSecretMember(v, key) {
 				r.learn(scalar(v[key]))
 			} else {
+				r.learnAnnotations(key, v[key])
 				r.learnObject(v[key])
+			}
+		}
+	}
+}
+
+// learnAnnotations records the annotations that are named like credentials, if a field holds annotations. A field of
+// a spec with such a name usually refers to a Secret instead.
+func (r *redactor) learnAnnotations(field string, value any) {
+	if annotations, is := value.(map[string]any); is && field == "annotations" {
+		for _, name := range slices.Sorted(maps.Keys(annotations)) {
+			if credentialsName.MatchString(name) {
+				r.learn(scalar(annotations[name]))
 			}
 		}
 	}

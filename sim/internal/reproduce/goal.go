@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode"
@@ -18,6 +19,9 @@ import (
 
 // maxWaypoints bounds the lines that one run has to pass. A long log covers more than one run does.
 const maxWaypoints = 12
+
+// ofAPIServer matches signs that an error comes from a request to the API server, and not from another program.
+var ofAPIServer = regexp.MustCompile(`(?i)reconciler error|/apis?/|operation cannot be fulfilled|the server|etcdserver|admission webhook|\w \\*"[^" ]+" (not found|already exists|is forbidden)`)
 
 // Source is the code under test. Its zero value stands for built-in controllers, whose source is not at hand.
 type Source struct {
@@ -96,7 +100,7 @@ func (g *Goal) useOf(l *line) Use {
 		return Followed
 	case l.Library():
 		return Library
-	case l.APIError() != "":
+	case l.APIError() != "" && ofAPIServer.MatchString(l.Line.Text):
 		return Followed
 	case g.source.Dir == "" && (!l.Line.Bare || !slices.ContainsFunc(g.Report.Lines, func(other bugreport.Line) bool { return !other.Bare })):
 		return Followed
@@ -158,6 +162,9 @@ func (g *Goal) check() error {
 		return errors.New("--from-dump: expected the output of kubectl get -o yaml in the report, found no live object: add its file to the command")
 	case len(g.waypoints) > 0 || len(g.ends) > 0 || g.Symptom != "":
 		return nil
+	case len(g.lines) == 0 && len(g.Report.Dump) > 0:
+		return errors.New("expected log lines, or live objects with a phase, state, stage, conditions or a deletion in progress, found objects without these: " +
+			"add the operator's log, or say with --symptom what is wrong with them")
 	case len(g.lines) == 0:
 		return errors.New("expected log lines or a panic in the report, found none: add a file with the operator's log, " + otherwise)
 	}

@@ -92,6 +92,8 @@ func TestUsesOfLines(t *testing.T) {
 
 func TestNothingToSearchFor(t *testing.T) {
 	for text, want := range map[string]string{
+		"```\n2026/01/01 10:00:00 [error] 7#7: connect() failed (111: Connection refused) while connecting to upstream\n```\n": "found 1 line that it does not log",
+		"```\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: a, uid: b}\n```\n":                                             "found objects without these",
 		"It does not work.\n": "expected log lines or a panic in the report, found none",
 		"```\nE0101 10:00:01.000000 1 main.go:3] the agent lost its socket /run/a\n```\n": "found 1 line that it does not log: they may come from another program or version",
 	} {

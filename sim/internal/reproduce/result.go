@@ -31,6 +31,8 @@ const (
 // An Outcome is the result of a search, without its finding.
 type Outcome struct {
 	Verdict Verdict `json:"verdict"`
+	// Interrupted reports that a signal or the time limit ended the search.
+	Interrupted bool `json:"interrupted"`
 	// Runs counts the histories and the schedules.
 	Runs  int    `json:"runs"`
 	Lines []Line `json:"lines"`
@@ -70,7 +72,7 @@ type Result struct {
 // Conclude adds the outcome of the search to the reports, and sets their summary. expired reports that the time
 // limit has ended the search. sections follow those of the search.
 func (s *Search) Conclude(ctx context.Context, reports *explore.Result, expired bool, sections ...finding.Section) *Result {
-	o := Outcome{Verdict: Reproduced, Runs: s.Runs()}
+	o := Outcome{Verdict: Reproduced, Interrupted: ctx.Err() != nil || expired, Runs: s.Runs()}
 	shown := s.found
 	if s.found == nil {
 		o.Verdict, o.Nearest = NotReached, s.describeNearest(ctx)

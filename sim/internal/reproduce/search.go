@@ -1,6 +1,7 @@
 package reproduce
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -54,6 +55,9 @@ type Search struct {
 	nearest              attempt
 	// passedAndFailed is the most waypoints that a failing run has passed.
 	passedAndFailed int
+	// symptomEvaluated reports that some run had all that the symptom reads, and symptomGap says what another lacked.
+	symptomEvaluated bool
+	symptomGap       string
 	// ordinary reports that a run without faults shows everything that the report does, and passes.
 	ordinary bool
 	// found is the progress of the first failing run. incidental are the indexes of the waypoints that its failure does not need.
@@ -122,6 +126,7 @@ func (s *Search) Observe(start *Start, r *sim.Result) (nearer bool) {
 		return false
 	}
 	p := s.Measure(r)
+	s.noteSymptom(r)
 	nearer = s.nearest.progress != nil && p.passed > s.nearest.progress.passed && p.passed < len(s.waypoints)
 	s.note(attempt{start: start, progress: p, failed: r.Red()})
 	s.ordinary = s.ordinary || p.Complete() && !r.Red() && len(start.Story) == 0 && s.Symptom == ""
@@ -178,6 +183,16 @@ func (s *Search) note(a attempt) {
 	}
 	s.reachedFrom[a.start] = max(s.reachedFrom[a.start], a.progress.value())
 	s.reachedFromAny = max(s.reachedFromAny, a.progress.value())
+}
+
+func (s *Search) noteSymptom(r *sim.Result) {
+	for _, c := range r.Checks {
+		if c.Name == symptomCheck && c.Vacuous {
+			s.symptomGap = cmp.Or(s.symptomGap, c.Message)
+		} else if c.Name == symptomCheck {
+			s.symptomEvaluated = true
+		}
+	}
 }
 
 func (s *Search) announce(phase string) {
@@ -253,6 +268,7 @@ func (s *Search) extend(ctx context.Context, n *node) error {
 		return nil
 	}
 	p := s.Measure(r)
+	s.noteSymptom(r)
 	s.note(attempt{n.start, schedule, p, cause != ""})
 	if p.value() > n.progress.value() {
 		s.gains[c.feature] = s.gains[c.feature] || p.passed > n.progress.passed || p.similarity > n.progress.similarity
@@ -274,18 +290,18 @@ func (s *Search) extend(ctx context.Context, n *node) error {
 // failure comes no nearer than the run without faults: one fault then logs the lines, and another fails.
 func (s *Search) examine(ctx context.Context, n *node, schedule fault.Schedule, cause string) error {
 	player := n.start.player
-	shrink := func(keeps func(*sim.Result) bool) (fault.Schedule, *sim.Result) {
+	shrink := func(keeps func(r *sim.Result, cause string) bool) (fault.Schedule, *sim.Result) {
 		smallest := search.Shrink(schedule, func(t fault.Schedule) bool {
 			if ctx.Err() != nil {
 				return false
 			}
 			r, its := player.Probe(t, false)
-			return its == cause && keeps(r)
+			return its != "" && keeps(r, its)
 		})
 		r, _ := player.Probe(smallest, false)
 		return smallest, r
 	}
-	smallest, r := shrink(func(*sim.Result) bool { return true })
+	smallest, r := shrink(func(_ *sim.Result, its string) bool { return its == cause })
 	var incidental []int
 	if alone := s.Measure(r); !s.Wants(r) {
 		if alone.passed <= n.root.passed && n.root.passed < len(s.waypoints) {
@@ -297,8 +313,10 @@ func (s *Search) examine(ctx context.Context, n *node, schedule fault.Schedule, 
 				incidental = append(incidental, i)
 			}
 		}
-		smallest, r = shrink(s.Wants)
+		smallest = schedule
 	}
+	schedule = smallest // a fault may only change how the failure looks
+	smallest, r = shrink(func(r *sim.Result, _ string) bool { return s.Wants(r) })
 	first := s.found == nil
 	confirmed, err := n.start.Confirm(&search.Guided{Schedule: smallest, Keeps: s.Wants})
 	if s.confirmed[cause] = confirmed; !confirmed {

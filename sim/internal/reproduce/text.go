@@ -68,6 +68,9 @@ func (g *Goal) list(use Use) (count int, details []string) {
 			continue
 		}
 		details = append(details, l.Line.Origin.String()+": "+quote(strings.TrimSuffix(l.Line.Message+": "+l.Line.Error, ": ")))
+		if len(l.Sites) == 0 && use == Followed && g.source.Dir != "" {
+			details = append(details, "    no text of the source, but an error of the API server")
+		}
 		for _, site := range l.Sites[:min(len(l.Sites), 3)] {
 			details = append(details, "    "+g.position(site).String())
 		}
@@ -144,6 +147,9 @@ func (s *Search) notes(o *Outcome) (all []string) {
 	if o.Verdict == NotReached && 2*s.passedAndFailed > len(s.waypoints) && s.passedAndFailed == s.nearest.progress.passed {
 		all = append(all, "some runs with as many of the lines fail; to get them as findings, remove the missing lines from the report")
 	}
+	if o.Verdict != Reproduced && s.symptomGap != "" && !s.symptomEvaluated {
+		all = append(all, "the symptom could never be evaluated, so check its names: "+s.symptomGap)
+	}
 	return all
 }
 
@@ -152,5 +158,8 @@ func (s *Search) advice(o *Outcome) string {
 	if o.Verdict == Recovers {
 		return "if the reported state is wrong although no oracle objects, describe it with --symptom; --budget searches longer"
 	}
-	return "add the reporter's manifests to the command, start from a scenario with --scenario, or search longer with --budget"
+	if s.More != nil && len(s.Report.Manifests)+len(s.Report.Dump) == 0 {
+		return "add the reporter's manifests to the command, or search longer with --budget"
+	}
+	return "start from a scenario that is nearer to the report with --scenario, or search longer with --budget"
 }

@@ -56,6 +56,7 @@ func Reproduce(ctx context.Context, o *Options, request *reproduce.Request, from
 	reports.Unsaved = errors.Join(reports.Unsaved, s.searcher.Close(true))
 	result := s.guide.Conclude(ctx, reports, s.clock.expired, s.sections(s.reportGuesses)...)
 	s.suggestKeep(reports)
+	s.suggestKeptTest(reports)
 	return result, nil
 }
 

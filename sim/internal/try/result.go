@@ -49,6 +49,7 @@ func (s *session) summarize(result *explore.Result) {
 	}
 	summary.SuggestReplay(true)
 	s.suggestKeep(result)
+	s.suggestKeptTest(result)
 	if s.Search.Baseline != "" {
 		summary.Next = append(summary.Next, "fix the new findings, or accept them with --update-baseline")
 	} else if s.tree == nil {
@@ -66,6 +67,22 @@ func (s *session) suggestKeep(result *explore.Result) {
 		folder = s.files.home
 	}
 	result.Summary.Next = append(result.Summary.Next, "add --keep "+report.Quote(folder)+" to keep each finding as a regression test")
+}
+
+// suggestKeptTest adds the command that runs the kept findings to the summary, if a plain vmreplay run does not start
+// the operator as this session does.
+func (s *session) suggestKeptTest(result *explore.Result) {
+	if s.files.found == "" || s.installing || s.projectIsCurrent() || len(result.Summary.Findings) == 0 {
+		return
+	}
+	text := s.replayCommand(s.files.found) + " runs the kept regression tests"
+	if s.files.found == s.Search.Out { // that folder has other files too
+		text = s.replayCommand("FILE") + " runs a regression test of " + s.files.found
+	}
+	if s.tree != nil {
+		text += "; without --trees, the operator starts as " + s.project.Path + " says, and they may pass"
+	}
+	result.Summary.Next = append(result.Summary.Next, text)
 }
 
 func hasUnkeptFinding(r *search.Report) bool {

@@ -54,8 +54,16 @@ func (s *Simulator) clone() *Simulator {
 // CRDs returns the files and directories from which the simulator loaded CRDs.
 func (s *Simulator) CRDs() []string { return s.crds }
 
-// NamedCRDs is like CRDs, but leaves out those added by ByDefault.
-func (s *Simulator) NamedCRDs() []string { return cmp.Or(s.without, s).crds }
+// NamedCRDs is like CRDs, but leaves out those added by ByDefault. A path that both the project and the
+// scenario name is listed once.
+func (s *Simulator) NamedCRDs() (paths []string) {
+	for _, path := range cmp.Or(s.without, s).crds {
+		if !slices.ContainsFunc(paths, func(other string) bool { return SeenFrom(".", other) == SeenFrom(".", path) }) {
+			paths = append(paths, path)
+		}
+	}
+	return paths
+}
 
 // cachedWith returns a memoized With, because most scenarios in a directory use the same CRDs.
 func (s *Simulator) cachedWith() func(crds []string) (*Simulator, error) {

@@ -27,6 +27,9 @@ func (n *NotAtEnd) Traits() Traits { return Traits{Condition: n.Expr, End: true}
 func (n *NotAtEnd) watch(c *compiled) state { return atEnd{c, n.evaluate} }
 
 func (*NotAtEnd) evaluate(c *compiled, m *Monitor, t *engine.Trace) Result {
+	if err := m.slots[c.expr].err; isAbsent(err) {
+		return c.untested(t.End, err.Error())
+	}
 	if !m.slots[c.expr].now {
 		return c.holds(t.End, "not true at the end")
 	}

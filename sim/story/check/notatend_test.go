@@ -12,7 +12,7 @@ func TestNotAtEnd(t *testing.T) {
 		want   verdict
 	}{
 		"true for a while":        {[]string{"Pending", "Running"}, verdict{true, 9 * s, "not true at the end"}},
-		"there is no such object": {nil, verdict{true, 9 * s, "not true at the end"}},
+		"there is no such object": {nil, verdict{true, 9 * s, `pod("d/p") does not exist`}},
 		"true again":              {[]string{"Pending", "Running", "Pending"}, verdict{false, 9 * s, "still true at the end of the run\n  pod(\"d/p\").status.phase = \"Pending\""}},
 	} {
 		t.Run(name, func(t *testing.T) {
