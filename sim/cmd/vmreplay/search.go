@@ -22,7 +22,7 @@ nondeterministic, or a signal stopped the search before it found anything.`
 const verboseSearch = "also print call stacks, the analysis, the other ways to each bug, and statistics"
 
 const (
-	jobsUsage = "the number of worker processes, at most four per core; it does not change the findings"
+	jobsUsage = "the number of parallel runs, at most four per core; it does not change the findings"
 	outUsage  = "keep each finding in this folder instead of the cache, as a scenario that fails until the bug is fixed"
 )
 
