@@ -60,7 +60,7 @@ small=(--budget 5 --histories 0)
 }
 
 @test "explore reports one mistake once, and accepts the IDs of its differing writes" {
-  local search=(explore scenarios/conflict-returns-nil.yaml --trees test/trees.yaml --tree conflict-event-dropped --budget 16 --jobs 1 --format json)
+  local search=(explore scenarios/conflict-returns-nil.yaml --trees test/trees.yaml --tree conflict-event-dropped --by-mistake --budget 16 --jobs 1 --format json)
   local known=$BATS_TEST_TMPDIR/known.yaml
   cd "$checkout/fixtures/webapp"
   printf 'apiVersion: vmreplay/v1alpha1\nkind: Baseline\ncauses:\n' >"$known"

@@ -77,11 +77,14 @@ func (r *Report) searchCommand(f *Finding) string {
 	if f.Account.Search != "" {
 		return f.Account.Search
 	}
-	bound := ""
+	flags := ""
 	if r.Bound != DefaultBound.String() {
-		bound = " --bound " + r.Bound
+		flags = " --bound " + r.Bound
 	}
-	return fmt.Sprintf("vmreplay explore %s --variant %s --seed %d --budget %d --depth %d%s%s", report.Quote(r.Path), r.Variant, r.Seed, r.BudgetFor(f), r.Depth, bound, r.Flags)
+	if len(f.FormerIDs) > 0 {
+		flags += " --by-mistake"
+	}
+	return fmt.Sprintf("vmreplay explore %s --variant %s --seed %d --budget %d --depth %d%s%s", report.Quote(r.Path), r.Variant, r.Seed, r.BudgetFor(f), r.Depth, flags, r.Flags)
 }
 
 // portableReplay returns a command that replays a finding in any checkout of the same code, which lacks

@@ -62,6 +62,7 @@ func (a *app) exploreCommand() *cobra.Command {
 	f.StringVar(&s.Selection.Variant, "variant", "", oneVariantUsage)
 	f.BoolVar(&vary, "vary", false, "also generate other histories of the scenario's objects, and check every run with the oracles")
 	f.IntVar(&s.Histories, "histories", 0, fmt.Sprintf("the number of runs without faults for each object; implies --vary, which runs %d", explore.DefaultHistories))
+	f.BoolVar(&s.Options.ByMistake, "by-mistake", false, "for a source tree, report the causes that one change of the code would fix as one finding, with the ID that try gives it")
 	f.BoolVar(&s.Options.First, "first", false, "stop at the first finding that is not in the baseline")
 	f.IntVar(&s.Options.Depth, "depth", search.DefaultDepth, "how many faults are combined systematically: 1 for single faults, 2 for pairs too")
 	f.Uint64Var(&s.Seed, "seed", 1, "the seed of all randomness in the search and its runs")

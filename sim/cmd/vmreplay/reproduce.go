@@ -198,7 +198,7 @@ func (o *reproduceOptions) run(ctx context.Context, file string) (*reproduce.Res
 		o.Search.Histories = try.HistoriesByBudget
 		return try.Reproduce(ctx, o.Options, &o.Request, file)
 	}
-	o.Search.Bound, o.Search.Options.Regression = search.DefaultBound, true
+	o.Search.Bound, o.Search.Options.Regression, o.Search.Options.ByMistake = search.DefaultBound, true, true
 	return reproduce.FromScenarios(ctx, o.Search, o.scenarios, &o.Request)
 }
 

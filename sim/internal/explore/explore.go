@@ -123,7 +123,6 @@ type Result struct {
 // Run searches the scenarios in paths until ctx ends. The project may have other scenarios, so
 // Run never calls a baseline entry without a scenario gone, and asks for entries that name one.
 func (s *Session) Run(ctx context.Context, paths []string) (*Result, error) {
-	s.Options.ByMistake = true
 	starts, done, err := s.Starts(paths)
 	if err != nil {
 		return nil, err

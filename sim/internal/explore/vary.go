@@ -233,6 +233,9 @@ func (v *variation) searchCommand(s *Session) string {
 	if s.Bound != search.DefaultBound {
 		flags = " --bound " + s.Bound.String() + flags
 	}
+	if s.Options.ByMistake {
+		flags = " --by-mistake" + flags
+	}
 	if s.Options.Budget != Unlimited {
 		flags = fmt.Sprintf(" --budget %d", s.Options.Budget) + flags
 	}
