@@ -18,7 +18,7 @@ func TestChildThatAwaitsAStuckPodIsNoSymptom(t *testing.T) {
 			{Object: engine.Ref{Kind: "Pod"}, Change: oracle.Stuck},
 		},
 	}}}
-	got := (&Subject{Subject: &workload.Subject{}}).symptomsOf(r)
+	got := (&Subject{Subject: &workload.Subject{}, campaign: &Campaign{}}).symptomsOf(r)
 	if len(got) != 1 || got[0].field != "spec.template.spec.nodeSelector" {
 		t.Errorf("got the symptoms %+v, want only the Deployment's node selector", got)
 	}
