@@ -162,7 +162,7 @@ func (p *Player) lateCaches(in windows) (all []fault.Schedule) {
 		faults fault.Schedule
 	}
 	var caches []cache
-	owners := deletedOwners(p.reference.steps)
+	owners := watchedOwners(p.reference.steps)
 	for s, turns := range p.candidateSteps(0, in) {
 		if !rootcause.IsDelivery(s) {
 			continue

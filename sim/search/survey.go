@@ -44,7 +44,7 @@ type situation struct {
 // An owner is an object, by its UID, as one process sees it.
 type owner struct{ process, uid string }
 
-// owners are those whose dependents a process sees being deleted.
+// owners are those whose dependents a process watches.
 type owners map[owner]bool
 
 const (
@@ -58,7 +58,7 @@ const (
 
 // survey examines the baseline run, in time that is linear in its length.
 func (p *Player) survey() *survey {
-	b := &survey{steps: p.reference.steps, notes: p.reference.notes, underTest: p.underTest, owners: deletedOwners(p.reference.steps)}
+	b := &survey{steps: p.reference.steps, notes: p.reference.notes, underTest: p.underTest, owners: watchedOwners(p.reference.steps)}
 	b.end, b.situations = p.Story.Until+p.Bound, make([]situation, len(b.steps))
 	b.findEpochs()
 	b.findCrashStates()
@@ -191,15 +191,18 @@ func (b *survey) lastChangeBefore(limit time.Duration) (last time.Duration) {
 // also watches. While that event is late, the process creates them again and the garbage collector deletes them,
 // thousands of times a second.
 func (all owners) orphans(s *engine.Step) bool {
-	meta := deletedMeta(s)
+	if s.Point.Detail != engine.Deleted {
+		return false
+	}
+	meta := deliveredMeta(s)
 	uid, _ := meta["uid"].(string)
 	return meta["deletionTimestamp"] == nil && all[owner{s.Point.Process, uid}]
 }
 
-func deletedOwners(steps []engine.Step) owners {
+func watchedOwners(steps []engine.Step) owners {
 	all := owners{}
 	for i := range steps {
-		references, _ := deletedMeta(&steps[i])["ownerReferences"].([]any)
+		references, _ := deliveredMeta(&steps[i])["ownerReferences"].([]any)
 		for _, r := range references {
 			reference, _ := r.(map[string]any)
 			if uid, ok := reference["uid"].(string); ok {
@@ -210,9 +213,9 @@ func deletedOwners(steps []engine.Step) owners {
 	return all
 }
 
-// deletedMeta returns the metadata of the object whose deletion a step delivers, or nil.
-func deletedMeta(s *engine.Step) map[string]any {
-	if s.Point.Detail != engine.Deleted || s.Revision == nil {
+// deliveredMeta returns the metadata of the object that a step delivers, or nil.
+func deliveredMeta(s *engine.Step) map[string]any {
+	if s.Revision == nil {
 		return nil
 	}
 	meta, _ := s.Revision.Content()["metadata"].(map[string]any)
