@@ -42,6 +42,10 @@ type Campaign struct {
 
 	covered  map[unit]bool
 	mistakes map[mistake]*Failure
+	// divided reports that a subject has had the common runs of a shard, and turns counts the leads that the
+	// shards have taken turns at.
+	divided bool
+	turns   int
 }
 
 // A Subject is the state of the search for one object.
@@ -64,6 +68,7 @@ type Subject struct {
 	// explained are the symptoms of the mistakes that were found.
 	explained []symptom
 	leads     []*lead
+	guesses   []*lead  // see NextGuess
 	wrong     []string // see Wrong
 }
 
@@ -73,6 +78,8 @@ type task struct {
 	do       func(context.Context) error
 	// history is the history that do runs first, or nil if that is not known yet.
 	history *workload.History
+	// foreign reports that another shard runs the history once the campaign is divided.
+	foreign bool
 }
 
 // urgent is the priority of a task that confirms a suspicion.
@@ -112,6 +119,7 @@ func (c *Campaign) Run(ctx context.Context, limit int) error {
 		if next == nil {
 			break
 		}
+		c.divided = c.divided || c.Shard.Count > 1 && next.spent >= c.Shard.Common
 		next.expect(next.upcoming(limit - next.spent))
 		t := next.queue[0]
 		next.queue = next.queue[1:]
@@ -149,7 +157,7 @@ func (s *Subject) enqueue(t task) {
 
 // tryLater queues a history that the given shard runs, and passes the result of try to then, which may be nil.
 func (s *Subject) tryLater(priority workload.Priority, shard Shard, h workload.History, then func(*sim.Result)) {
-	t := task{priority: priority, do: func(ctx context.Context) error {
+	s.enqueue(task{priority: priority, history: &h, foreign: !shard.owns(s, h), do: func(ctx context.Context) error {
 		if s.leaves(shard, h) {
 			return nil
 		}
@@ -158,11 +166,7 @@ func (s *Subject) tryLater(priority workload.Priority, shard Shard, h workload.H
 			then(r)
 		}
 		return err
-	}}
-	if shard.owns(s, h) {
-		t.history = &h
-	}
-	s.enqueue(t)
+	}})
 }
 
 // Finished reports whether all histories of the subject have run, apart from further chains.

@@ -23,7 +23,7 @@ func (s *Subject) expect(upcoming iter.Seq[workload.History]) {
 func (s *Subject) upcoming(n int) iter.Seq[workload.History] {
 	return func(yield func(workload.History) bool) {
 		for _, t := range s.queue[:min(n, len(s.queue))] {
-			if t.history == nil {
+			if t.history == nil || t.foreign && s.campaign.divided {
 				continue
 			}
 			if h := *t.history; !h.Script(&s.Target).Unusable && !s.repeatsRecreation(h) && !yield(h) {

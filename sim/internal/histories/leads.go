@@ -111,12 +111,12 @@ func (s *Subject) followFailing(h workload.History, script *workload.Script, r *
 	}
 	for _, u := range s.responseTo(h, script, r) {
 		// A passing history with the same code is the better lead, so this one does not mark it as covered.
-		if u.verb != "" && !s.campaign.covered[u] && !slices.ContainsFunc(s.leads, func(other *lead) bool { return slices.Contains(other.reached, u) }) {
+		if u.verb != "" && !s.campaign.covered[u] && !slices.ContainsFunc(slices.Concat(s.leads, s.guesses), func(other *lead) bool { return slices.Contains(other.reached, u) }) {
 			l.reached, l.score = append(l.reached, u), 1
 		}
 	}
 	if l.score > 0 {
-		s.leads = append(s.leads, l)
+		s.keep(l)
 	}
 }
 
@@ -133,7 +133,7 @@ func (s *Subject) addLead(h workload.History, units []unit) {
 		}
 	}
 	if l.score > 0 && len(h.Steps)+len(h.Initial) > 0 {
-		s.leads = append(s.leads, l)
+		s.keep(l)
 	}
 }
 
@@ -144,12 +144,27 @@ const maxLeadRuns = 8
 // before. The history is first shrunk as far as it still reaches new code, so that what the search finds is
 // small too. from is the time before which faults add nothing. ok is false if no lead is left.
 func (s *Subject) NextLead(ctx context.Context) (h workload.History, from time.Duration, ok bool, err error) {
-	if len(s.leads) == 0 {
+	return s.nextOf(ctx, &s.leads)
+}
+
+// takeBest removes and returns the first lead with the highest score.
+func takeBest(leads *[]*lead) *lead {
+	best := slices.MaxFunc(*leads, func(a, b *lead) int { return a.score - b.score })
+	*leads = slices.DeleteFunc(*leads, func(l *lead) bool { return l == best })
+	return best
+}
+
+// shrinks reports whether the lead's history is shrunk before its search.
+func (l *lead) shrinks() bool {
+	return l.wrong == nil && (len(l.history.Steps) > 1 || len(l.history.Paths()) > 1)
+}
+
+func (s *Subject) nextOf(ctx context.Context, leads *[]*lead) (h workload.History, from time.Duration, ok bool, err error) {
+	if len(*leads) == 0 {
 		return h, 0, false, nil
 	}
-	best := slices.MaxFunc(s.leads, func(a, b *lead) int { return a.score - b.score })
-	s.leads = slices.DeleteFunc(s.leads, func(l *lead) bool { return l == best })
-	if h, s.wrong = best.history, best.wrong; best.wrong == nil && (len(h.Steps) > 1 || len(h.Paths()) > 1) {
+	best := takeBest(leads)
+	if h, s.wrong = best.history, best.wrong; best.shrinks() {
 		needed := slices.MaxFunc(best.reached, func(a, b unit) int { return a.weight() - b.weight() })
 		h, _, err = s.shrink(ctx, h, nil, maxLeadRuns, func(candidate workload.History, r *sim.Result) bool {
 			return s.skipReason(r) == "" && !r.Red() && slices.Contains(s.responseTo(candidate, candidate.Script(&s.Target), r), needed)

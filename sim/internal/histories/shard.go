@@ -1,15 +1,22 @@
 package histories
 
 import (
+	"context"
 	"crypto/sha256"
 	"encoding/binary"
 	"encoding/json"
+	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 )
 
 // A Shard is the Index-th of Count parts of a campaign, from 1. The zero value is the whole campaign.
-type Shard struct{ Index, Count int }
+type Shard struct {
+	Index, Count int
+	// Common is how many runs of a subject all shards make before they divide the histories. They agree on the
+	// leads among those, which are most leads, and take turns to search them.
+	Common int
+}
 
 // owns reports whether a history of a subject belongs to the shard.
 func (shard Shard) owns(s *Subject, h workload.History) bool {
@@ -25,11 +32,44 @@ func (shard Shard) owns(s *Subject, h workload.History) bool {
 // leaves reports whether another shard runs a history. It then counts the history's cost, so that all shards
 // stop at the same place. The caller must be able to plan the later histories without the result.
 func (s *Subject) leaves(shard Shard, h workload.History) bool {
-	if shard.owns(s, h) {
+	if !s.campaign.divided || shard.owns(s, h) {
 		return false
 	}
 	if !h.Script(&s.Target).Unusable && !s.repeatsRecreation(h) {
 		s.spent++
 	}
 	return true
+}
+
+// keep records a lead. A shard can only guess at the leads of a divided campaign, because a history of
+// another shard may have reached the same code before.
+func (s *Subject) keep(l *lead) {
+	switch c := s.campaign; {
+	case !c.divided:
+		s.leads = append(s.leads, l)
+	case c.Shard.owns(s, l.history):
+		s.guesses = append(s.guesses, l)
+	}
+}
+
+// PassLead takes one turn, and drops the next lead if that turn is another shard's. A shard calls it before each
+// NextLead. h is the history that the other shard searches, or nil if that is known only after shrinking.
+func (s *Subject) PassLead() (h *workload.History, passed bool) {
+	c := s.campaign
+	if c.Shard.Count < 2 || len(s.leads) == 0 {
+		return nil, false
+	}
+	turn := c.turns % c.Shard.Count
+	if c.turns++; turn == c.Shard.Index-1 {
+		return nil, false
+	}
+	if l := takeBest(&s.leads); !l.shrinks() {
+		h = &l.history
+	}
+	return h, true
+}
+
+// NextGuess is like NextLead for the shard's own histories, which may be no leads in the whole campaign.
+func (s *Subject) NextGuess(ctx context.Context) (h workload.History, from time.Duration, ok bool, err error) {
+	return s.nextOf(ctx, &s.guesses)
 }

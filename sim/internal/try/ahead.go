@@ -51,7 +51,7 @@ type aheadState struct {
 
 // Expect implements histories.Forecaster.
 func (k *kindHistories) Expect(upcoming iter.Seq[workload.History]) {
-	if k.searcher.Jobs < 2 || k.memory() != nil { // a record's key is read from the scenario's file, which the next history replaces
+	if k.searcher.Jobs < 2 {
 		return
 	}
 	a, limit := &k.ahead, min(k.searcher.Jobs+1, maxAhead)
@@ -150,11 +150,12 @@ func (k *kindHistories) planHistory(sc *workload.Scenario) (*historyRun, error) 
 	run.missing.source = c
 	o.Definition, o.Grants, o.References = finder(&run.missing), k.UnusedPermissions, k.history.references
 	o.Limits.Steps, o.Exchanges = run.inputs.steps, k.guide != nil && sc.Checks.Oracles
+	recall := k.recalling(sim.Run, c)
 	run.Job = ahead.NewJob(func() {
-		run.result = k.recallRun(sim.Run, c, o)
+		run.result = recall(o)
 		if o.Limits.Steps > 0 && len(run.result.Trace.Steps) >= o.Limits.Steps && !histories.Recreates(run.result) {
 			o.Limits.Steps = 0
-			run.result = k.recallRun(sim.Run, c, o)
+			run.result = recall(o)
 		}
 	})
 	return run, nil

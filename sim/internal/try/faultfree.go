@@ -119,13 +119,14 @@ type seedRun struct {
 
 // planSeeds prepares the runs of a series.
 func (s *session) planSeeds(c *plan.Case, with conditions) (all []*seedRun) {
+	recall := s.recalling(sim.Judge, c)
 	for seed := range with.seeds {
 		run := &seedRun{options: s.Search.Reports.Options(c.Options(s.searcher.Seed + seed)), missing: missingCRDs{source: c}}
 		o := &run.options
 		o.Latency, o.Bound, o.Limits.Steps = with.latency, with.extra, with.maxSteps
 		o.Definition, o.Grants = finder(&run.missing), s.UnusedPermissions
 		o.Exchanges = o.Exchanges || s.guide != nil // it looks for requests from certain functions
-		run.Job = ahead.NewJob(func() { run.result = s.recallRun(sim.Judge, c, *o) })
+		run.Job = ahead.NewJob(func() { run.result = recall(*o) })
 		all = append(all, run)
 	}
 	return all

@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -58,6 +59,7 @@ type kindHistories struct {
 	plain      *workload.Scenario
 	plainSteps int           // the length of its run
 	leads      int           // how many histories were searched for faults
+	guesses    int           // see searchGuesses
 	typical    *engine.Trace // see typicalRun
 }
 
@@ -120,9 +122,6 @@ func (s *session) historiesOf(sc *workload.Scenario) *kindHistories {
 // searchLeads searches the histories that reached new code for faults, until each kind has had limit of
 // them or the round's share. The kinds take turns.
 func (s *session) searchLeads(limit int) error {
-	if s.isShard() { // the leads depend on all histories, which only the merge has
-		return nil
-	}
 	limit = min(limit, s.history.limit/historiesPerLead)
 	for turn := range limit {
 		for _, k := range s.history.kinds {
@@ -130,16 +129,20 @@ func (s *session) searchLeads(limit int) error {
 				continue
 			}
 			k.leads++
-			if err := k.searchLead(s.ctx); err != nil {
+			if k.leavesLead() {
+				continue
+			}
+			if err := k.searchLead(k.NextLead); err != nil {
 				return err
 			}
 		}
 	}
-	return nil
+	return s.searchGuesses(limit)
 }
 
-func (k *kindHistories) searchLead(ctx context.Context) error {
-	h, from, ok, err := k.NextLead(ctx)
+// searchLead searches the history that next returns, if any.
+func (k *kindHistories) searchLead(next func(context.Context) (workload.History, time.Duration, bool, error)) error {
+	h, from, ok, err := next(k.ctx)
 	if !ok {
 		return err
 	}
@@ -149,7 +152,10 @@ func (k *kindHistories) searchLead(ctx context.Context) error {
 		return err
 	}
 	if k.focus.misses[sc] {
-		return k.searchLead(ctx)
+		return k.searchLead(next)
+	}
+	if k.isShard() {
+		k.shards.division.leads[sc.Name] = true
 	}
 	relaxAfterDeletedReference(sc)
 	for _, kind := range k.Wrong() {

@@ -29,10 +29,20 @@ type memory struct {
 // A runFunc is sim.Run or sim.Judge.
 type runFunc func(*testing.T, *sim.Story, string, sim.Options) *sim.Result
 
-// recallRun returns the result of a run without faults: from the journals of a sharded search, or else from run.
-func (s *session) recallRun(run runFunc, c *plan.Case, o sim.Options) *sim.Result {
+// recalling returns a function that returns the result of a run without faults: from the journals of a sharded
+// search, or else from run. It reads the case's files now, so the function may be called after they are replaced.
+func (s *session) recalling(run runFunc, c *plan.Case) func(sim.Options) *sim.Result {
+	if s.memory() != nil {
+		if scenario, err := s.keyOfScenario(c.Scenario); err == nil {
+			return func(o sim.Options) *sim.Result { return s.recallRun(run, c, scenario, o) }
+		}
+	}
+	return func(o sim.Options) *sim.Result { return run(s.Search.T, c.Scenario, c.Variant, o) }
+}
+
+func (s *session) recallRun(run runFunc, c *plan.Case, scenario shard.Key, o sim.Options) *sim.Result {
 	m, temp := s.memory(), filepath.Base(s.files.temp)
-	key, ok := s.keyOfRun(c, o)
+	key, ok := keyOfRun(scenario, c.Variant, o)
 	if !ok {
 		return run(s.Search.T, c.Scenario, c.Variant, o)
 	}
@@ -59,17 +69,13 @@ func (s *session) recallRun(run runFunc, c *plan.Case, o sim.Options) *sim.Resul
 }
 
 // keyOfRun returns the key of a run. ok is false if the run is not recorded.
-func (s *session) keyOfRun(c *plan.Case, o sim.Options) (_ shard.Key, ok bool) {
-	if s.memory() == nil || o.Exchanges {
+func keyOfRun(scenario shard.Key, variant string, o sim.Options) (_ shard.Key, ok bool) {
+	if o.Exchanges {
 		return shard.Key{}, false
 	}
 	o.Runner, o.Second, o.Definition, o.References = nil, nil, nil, nil // they do not change the result
 	options, err := shard.Encode(&o, "")
-	if err != nil {
-		return shard.Key{}, false
-	}
-	scenario, err := s.keyOfScenario(c.Scenario)
-	return shard.KeyOf([]byte("run"), scenario[:], []byte(c.Variant), options), err == nil
+	return shard.KeyOf([]byte("run"), scenario[:], []byte(variant), options), err == nil
 }
 
 // keyOfScenario returns a hash of a scenario's file and of the files that the session has generated for it.

@@ -48,7 +48,7 @@ func RunShard(ctx context.Context, o *Options, index, count int) (finished bool,
 	header := &shard.Header{Index: index, Count: count, Settings: o.settings()}
 	own, searcher := *o, *o.Search
 	searcher.Out, searcher.Resume = "", false
-	own.Search, own.shards = &searcher, &shardState{division: &division{index: index, count: count, turns: map[string]int{}}}
+	own.Search, own.shards = &searcher, &shardState{division: &division{index: index, count: count, turns: map[string]int{}, leads: map[string]bool{}}}
 	own.OnFinding, own.intercept = func(string) {}, func(*search.Finding, []byte) bool { return true }
 	s, err := openBest(ctx, &own, "")
 	if err != nil {
@@ -86,11 +86,12 @@ func (s *session) runShard(journal *shard.Journal, stop func()) error {
 			stop()
 		}
 	}})
-	s.searcher.Divide, s.history.campaign.Shard = d.divide, histories.Shard{Index: d.index, Count: d.count}
+	s.searcher.Divide, s.history.campaign.Shard = d.divide, histories.Shard{Index: d.index, Count: d.count, Common: commonHistories}
 	err := s.runGenerated()
 	if err == nil {
 		err = s.runProject()
 	}
+	s.ahead.stop() // those runs write to the journal
 	s.reportMemory("the journal")
 	return errors.Join(err, s.searcher.Close(true))
 }

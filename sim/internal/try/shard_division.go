@@ -12,12 +12,17 @@ type division struct {
 	index, count int
 	// turns numbers the scenarios from 0, in the order in which they are first searched.
 	turns map[string]int
+	// leads holds the names of the generated histories that the campaign has dealt to this shard.
+	leads map[string]bool
 }
 
 // divide implements explore.Session.Divide.
 func (d *division) divide(start *explore.Start, o *search.Options) bool {
 	// The merge shrinks the failures.
 	o.Known = func(*search.Cause) bool { return true }
+	if d.leads[start.Scenario.Metadata.Name] {
+		return true
+	}
 	if len(start.Scenario.Replicas()) > 0 && o.Budget <= quickBudget { // it gets no larger search, and so needs no turn
 		return d.index == d.count
 	}
