@@ -40,7 +40,7 @@ func (e entry) remove() error {
 	for _, path := range []string{filepath.Dir(e.path), e.path} {
 		f, err := os.OpenFile(path, os.O_RDONLY|syscall.O_NONBLOCK, 0)
 		if err != nil {
-			continue // nobody can hold it either
+			continue // no process can hold it either
 		}
 		defer f.Close()
 		if errors.Is(flock(f, syscall.LOCK_EX|syscall.LOCK_NB), syscall.EWOULDBLOCK) {
