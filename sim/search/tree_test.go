@@ -12,6 +12,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
 // childVariable makes this test binary act as a controller from a source tree. Its value is the
@@ -77,6 +78,11 @@ func TestChildrenAreSearchedTheSame(t *testing.T) {
 		pool.Close()
 		if err != nil {
 			t.Fatal(err)
+		}
+		for _, f := range p.singleFaults(nil) {
+			if _, reseeds := f.Effect.(fault.Chance); reseeds { // only a child process has this fault
+				r.Skipped.Of--
+			}
 		}
 		if diff := cmp.Diff(asJSON(t, want), asJSON(t, r)); diff != "" {
 			t.Errorf("%d other processes (-in process +in children):\n%s", workers, diff)
