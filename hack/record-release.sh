@@ -2,10 +2,11 @@
 # Records the corpus and the run hashes of a release for the compatibility tests. All files are
 # written by the release's own binary or copied from its checkout. docs/compatibility.md has the
 # whole procedure. Needs jq.
-# usage: hack/record-release.sh BINARY CHECKOUT OUT
+# usage: hack/record-release.sh BINARY CHECKOUT OUT [PART...]
+# A PART is the NAME of a function record_NAME below. The default is all of them.
 set -euo pipefail
-if [[ $# -ne 3 ]]; then
-  echo "usage: record-release.sh BINARY CHECKOUT OUT" >&2
+if [[ $# -lt 3 ]]; then
+  echo "usage: record-release.sh BINARY CHECKOUT OUT [PART...]" >&2
   exit 2
 fi
 binary=$(realpath "$1") checkout=$(realpath "$2")
@@ -172,8 +173,8 @@ record_hashes() {
 END
 }
 
-record_scenarios
-record_search
-record_init
-record_try
-record_hashes
+parts=("${@:4}")
+((${#parts[@]} > 0)) || parts=(scenarios search init try hashes)
+for part in "${parts[@]}"; do
+  "record_$part"
+done
