@@ -23,8 +23,9 @@ type responseFormat struct {
 	list   func(*route, page) ([]byte, error)
 	// frame wraps an encoded object in a watch event. It is nil if the format does not support
 	// watches.
-	frame  func(eventType string, object []byte) []byte
-	binary bool
+	frame func(eventType string, object []byte) []byte
+	// json is the JSON counterpart of a protobuf format. It is nil for other formats.
+	json *responseFormat
 }
 
 // jsonHeader is the header of most responses. It is shared and must not be modified.
@@ -60,13 +61,13 @@ var (
 		},
 	}
 	// protobufFormat is available for built-in kinds only.
-	protobufFormat         = newProtobufFormat(func(to *route) schema.GroupVersionKind { return to.as.GVK() }, (*Object).decode)
-	metadataProtobufFormat = newProtobufFormat(func(*route) schema.GroupVersionKind { return partialKind }, (*Object).partial)
+	protobufFormat         = newProtobufFormat(jsonFormat, func(to *route) schema.GroupVersionKind { return to.as.GVK() }, (*Object).message)
+	metadataProtobufFormat = newProtobufFormat(metadataJSONFormat, func(*route) schema.GroupVersionKind { return partialKind }, (*Object).metadataMessage)
 )
 
-// negotiate chooses the format of the response.
-func (to *route) negotiate(accept string) (err error) {
-	if to.format, err = negotiateFormat(to.res, accept); err != nil || to.format != tableFormat {
+// negotiate chooses the format of the response. inOrder is Options.Protobuf.
+func (to *route) negotiate(accept string, inOrder bool) (err error) {
+	if to.format, err = negotiateFormat(to.res, accept, inOrder); err != nil || to.format != tableFormat {
 		return err
 	}
 	to.include = metav1.IncludeObjectPolicy(to.options.Get("includeObject"))
@@ -79,9 +80,9 @@ func (to *route) negotiate(accept string) (err error) {
 // jsonFormats maps the "as" parameter of a JSON media type to its format.
 var jsonFormats = map[string]*responseFormat{"": jsonFormat, "PartialObjectMetadata": metadataJSONFormat, "PartialObjectMetadataList": metadataJSONFormat, "Table": tableFormat}
 
-// negotiateFormat chooses a format from the Accept header. If the client accepts both, it prefers
-// JSON to protobuf: the client gets the same object, and JSON is cheaper here.
-func negotiateFormat(res *resource, accept string) (*responseFormat, error) {
+// negotiateFormat chooses a format from the Accept header. With inOrder it takes the first that the
+// kind supports. Otherwise it chooses protobuf only if the client accepts nothing else.
+func negotiateFormat(res *resource, accept string, inOrder bool) (*responseFormat, error) {
 	if accept == "" || accept == "application/json, */*" || accept == runtime.ContentTypeJSON {
 		return jsonFormat, nil
 	}
@@ -100,8 +101,11 @@ func negotiateFormat(res *resource, accept string) (*responseFormat, error) {
 		case runtime.ContentTypeProtobuf:
 			if jsonFormats[as] == metadataJSONFormat {
 				protobuf = cmp.Or(protobuf, metadataProtobufFormat)
-			} else if as == "" && !res.custom {
+			} else if as == "" && res.hasProtobuf {
 				protobuf = cmp.Or(protobuf, protobufFormat)
+			}
+			if inOrder && protobuf != nil {
+				return protobuf, nil
 			}
 		}
 	}
@@ -109,6 +113,17 @@ func negotiateFormat(res *resource, accept string) (*responseFormat, error) {
 		return protobuf, nil
 	}
 	return nil, notAcceptable()
+}
+
+// prefersProtobuf reports whether protobuf comes first among the media types that ask for no conversion,
+// such as a Table. These decide the encoding of a Status.
+func prefersProtobuf(accept string) bool {
+	for clause := range strings.SplitSeq(accept, ",") {
+		if parameter(clause, "as") == "" {
+			return mediaType(clause) == runtime.ContentTypeProtobuf
+		}
+	}
+	return false
 }
 
 func parameter(clause, name string) string {
@@ -124,18 +139,12 @@ func notAcceptable() error {
 	return negotiation.NewNotAcceptableError([]string{runtime.ContentTypeJSON, runtime.ContentTypeYAML, runtime.ContentTypeProtobuf})
 }
 
-// encode returns an object in the API version and format that the client requested.
-func (to *route) encode(o *Object) ([]byte, error) {
+func (to *route) respond(status int, o *Object) (*engine.Response, error) {
 	o, err := to.toServedVersion(o)
 	if err != nil {
 		return nil, err
 	}
-	return to.format.object(to, o)
-}
-
-func (to *route) respond(status int, o *Object) (*engine.Response, error) {
-	body, err := to.encode(o)
-	return &engine.Response{Status: status, Header: to.format.header, Body: body, Version: o.version}, err
+	return to.render(&engine.Response{Status: status, Version: o.version}, func(f *responseFormat) ([]byte, error) { return f.object(to, o) })
 }
 
 func (to *route) respondList(p page) (_ *engine.Response, err error) {
@@ -149,33 +158,46 @@ func (to *route) respondList(p page) (_ *engine.Response, err error) {
 		}
 	}
 	p.objects = objects
-	body, err := to.format.list(to, p)
-	return &engine.Response{Status: http.StatusOK, Header: to.format.header, Body: body, Version: p.version, Stale: p.stale}, err
+	return to.render(&engine.Response{Status: http.StatusOK, Version: p.version, Stale: p.stale}, func(f *responseFormat) ([]byte, error) { return f.list(to, p) })
 }
 
-// eventFrame encodes one watch event.
-func (to *route) eventFrame(eventType string, o *Object) []byte {
-	if to.format == jsonFormat && to.view == nil {
+// render adds the body to a response, in the format that the client requested.
+func (to *route) render(r *engine.Response, body func(*responseFormat) ([]byte, error)) (_ *engine.Response, err error) {
+	r.Header = to.format.header
+	if json := to.format.json; json != nil {
+		r.FromJSON = transcode
+		r.JSON = func() []byte {
+			text, _ := body(json) // content can always be encoded as JSON
+			return text
+		}
+	}
+	r.Body, err = body(to.format)
+	return r, err
+}
+
+// eventFrame encodes one watch event in the API version that the client requested.
+func (to *route) eventFrame(f *responseFormat, eventType string, o *Object) []byte {
+	if f == jsonFormat && to.view == nil {
 		return o.watchFrame(eventType)
 	}
-	object, err := to.encode(o)
+	o, err := to.toServedVersion(o)
 	if err != nil {
-		return to.errorFrame(err)
+		return f.errorFrame(err)
 	}
-	return to.format.frame(eventType, object)
+	object, err := f.object(to, o)
+	if err != nil {
+		return f.errorFrame(err)
+	}
+	return f.frame(eventType, object)
 }
 
 // errorFrame encodes the ERROR event that ends a failed watch.
-func (to *route) errorFrame(err error) []byte {
-	status := statusOf(err)
-	if !to.format.binary {
-		return jsonFrame(engine.Error, kind.Marshal(status))
+func (f *responseFormat) errorFrame(err error) []byte {
+	status := kind.Marshal(statusOf(err))
+	if f.json != nil {
+		status = transcode(status)
 	}
-	object, err := inProtobuf(metav1.Unversioned.WithKind("Status"), &status)
-	if err != nil {
-		return nil // without an ERROR event, the client only sees the watch end
-	}
-	return protobufFrame(engine.Error, object)
+	return f.frame(engine.Error, status)
 }
 
 func jsonFrame(eventType string, object []byte) []byte {

@@ -15,6 +15,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver/builtin"
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/recent"
 )
 
 // An Object is one immutable revision of an object. Its encodings and typed view are computed on
@@ -31,6 +32,7 @@ type Object struct {
 
 	wire      []byte
 	item      []byte
+	binary    []byte
 	frameType string
 	frame     []byte
 
@@ -160,14 +162,31 @@ func (o *Object) setRunMetadata(view metav1.Object) error {
 	if created, err := time.Parse(time.RFC3339, text(o.meta(), "creationTimestamp")); err == nil {
 		view.SetCreationTimestamp(metav1.Time{Time: created.Local()})
 	}
-	if o.meta()["managedFields"] == nil {
+	entries, _ := o.meta()["managedFields"].([]any)
+	if entries == nil {
 		return nil
 	}
-	var own metav1.PartialObjectMetadata
-	content := map[string]any{"metadata": map[string]any{"managedFields": o.meta()["managedFields"]}}
-	err := runtime.DefaultUnstructuredConverter.FromUnstructured(content, &own)
-	view.SetManagedFields(own.ManagedFields)
-	return err
+	managed := make([]metav1.ManagedFieldsEntry, len(entries))
+	for i, e := range entries {
+		var err error
+		if managed[i], err = decodeManagedEntry(e); err != nil {
+			return err
+		}
+	}
+	view.SetManagedFields(managed)
+	return nil
+}
+
+// managedEntries caches the decoded entries of managedFields across all runs of the process. They are
+// often larger than the rest of an object, and a write changes only one of them.
+var managedEntries recent.Memo[recent.Hash, metav1.ManagedFieldsEntry]
+
+func decodeManagedEntry(content any) (metav1.ManagedFieldsEntry, error) {
+	return managedEntries.Get(recent.Content(content), func() (entry metav1.ManagedFieldsEntry, err error) {
+		fields, _ := content.(map[string]any)
+		err = runtime.DefaultUnstructuredConverter.FromUnstructured(fields, &entry)
+		return entry, err
+	})
 }
 
 // As returns an object revision decoded into its Go type, as in As[corev1.Pod](r). The result is

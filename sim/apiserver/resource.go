@@ -30,6 +30,8 @@ type resource struct {
 	// custom is set for a kind that a CRD defines. The real server applies its generic custom
 	// resource strategy to those.
 	custom bool
+	// hasProtobuf is set for the built-in kinds, whose Go types have a protobuf encoding.
+	hasProtobuf bool
 	// graceful is set if deletion has a grace period, which only Pod has.
 	graceful bool
 	managers *fieldManagers
@@ -43,14 +45,15 @@ var podKind = schema.GroupKind{Kind: "Pod"}
 func newResource(r Resource, index int) *resource {
 	gvk := r.GVK()
 	res := &resource{
-		Resource:   r,
-		index:      index,
-		apiVersion: gvk.GroupVersion().String(),
-		gk:         gvk.GroupKind(),
-		gr:         schema.GroupResource{Group: r.Group, Resource: r.Plural},
-		key:        cmp.Or(r.Key, r.Kind),
-		custom:     !builtin.Scheme.IsGroupRegistered(r.Group),
-		graceful:   gvk.GroupKind() == podKind,
+		Resource:    r,
+		index:       index,
+		apiVersion:  gvk.GroupVersion().String(),
+		gk:          gvk.GroupKind(),
+		gr:          schema.GroupResource{Group: r.Group, Resource: r.Plural},
+		key:         cmp.Or(r.Key, r.Kind),
+		custom:      !builtin.Scheme.IsGroupRegistered(r.Group),
+		hasProtobuf: r.New != nil && builtin.Scheme.Recognizes(gvk),
+		graceful:    gvk.GroupKind() == podKind,
 	}
 	res.itemPrefix = fmt.Appendf(nil, `{"apiVersion":%q,"kind":%q,`, res.apiVersion, r.Kind)
 	if r.Table == nil {

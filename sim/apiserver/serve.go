@@ -27,6 +27,9 @@ func (s *Server) Serve(r *engine.Request) *engine.Response {
 	if err != nil {
 		response = errorResponse(err)
 	}
+	if s.protobuf && to.res != nil && to.res.hasProtobuf && response.Watch == nil && prefersProtobuf(r.Header["Accept"]) {
+		transcodeResponse(response)
+	}
 	if to.access != nil {
 		response.Denial = to.access.denial
 	}
@@ -60,7 +63,7 @@ func (s *Server) serve(to *route, r *engine.Request) (*engine.Response, error) {
 	if err := q.checkWrite(r); err != nil {
 		return nil, err
 	}
-	if err := to.negotiate(r.Header["Accept"]); err != nil {
+	if err := to.negotiate(r.Header["Accept"], s.protobuf); err != nil {
 		return nil, err
 	}
 	response, err := handle(s, to, q, r)

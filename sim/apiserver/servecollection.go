@@ -38,11 +38,11 @@ func (s *Server) serveWatch(to *route, q *query) (*engine.Response, error) {
 	if w.from == 0 && q.list.SendInitialEvents != nil && !*q.list.SendInitialEvents {
 		w.from, w.initial = s.version, false // start at the current version
 	}
-	header := to.format.header
-	if to.format.binary {
-		header = map[string]string{"Content-Type": header["Content-Type"] + ";stream=watch"}
+	response := &engine.Response{Status: http.StatusOK, Header: to.format.header, Watch: w}
+	if to.format.json != nil {
+		response.Header, response.FromJSON = protobufStreamHeader, transcodeFrame
 	}
-	return &engine.Response{Status: http.StatusOK, Header: header, Watch: w}, nil
+	return response, nil
 }
 
 // serveDeleteCollection lists the matching objects, deletes them one by one, and returns the list.

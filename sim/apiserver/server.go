@@ -28,6 +28,9 @@ type Options struct {
 	Cluster bool
 	// ServiceAccounts makes the server reject pods that name a missing ServiceAccount.
 	ServiceAccounts bool
+	// Protobuf makes the server answer in protobuf if the client prefers it, as a real server does for
+	// built-in kinds. Otherwise a client that also accepts JSON gets JSON.
+	Protobuf bool
 	// RBAC, if set, makes the server authorize requests. Otherwise all are allowed.
 	RBAC *RBAC
 	// Webhooks calls the cluster's webhooks. If it is nil, all webhooks are skipped.
@@ -54,6 +57,7 @@ type Server struct {
 
 	cluster        bool
 	checkAccounts  bool
+	protobuf       bool
 	protectStorage bool      // new PVCs and PVs get protection finalizers; set by ProtectStorage
 	initialCatalog *catalog  // the catalog at creation if Options.Cluster is set, otherwise nil
 	rbac           *enforcer // nil unless Options.RBAC is set
@@ -97,6 +101,7 @@ func New(o Options) *Server {
 		exec:          o.Exec,
 		log:           o.Log,
 		checkAccounts: o.ServiceAccounts,
+		protobuf:      o.Protobuf,
 		cluster:       o.Cluster,
 	}
 	if o.Cluster {

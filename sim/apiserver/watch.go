@@ -124,7 +124,7 @@ func (w *watch) replay(st *store) bool {
 
 func (w *watch) expire(st *store) {
 	err := apierrors.NewResourceExpired(fmt.Sprintf("too old resource version: %d (%d)", w.from, st.dropped))
-	w.sink(engine.Event{Type: engine.Error, Frame: func() []byte { return w.to.errorFrame(err) }})
+	w.sink(engine.Event{Type: engine.Error, Frame: func() []byte { return w.to.format.errorFrame(err) }})
 }
 
 // notify passes a write to the watch, unless Open already covered that write.
@@ -156,7 +156,10 @@ func (w *watch) send(eventType string, o, previous *Object) {
 	if w.closed {
 		return
 	}
-	event := engine.Event{Type: eventType, Revision: o, Frame: func() []byte { return w.to.eventFrame(eventType, o) }}
+	event := engine.Event{Type: eventType, Revision: o, Frame: func() []byte { return w.to.eventFrame(w.to.format, eventType, o) }}
+	if json := w.to.format.json; json != nil {
+		event.JSON = func() []byte { return w.to.eventFrame(json, eventType, o) }
+	}
 	if previous != nil {
 		event.Previous = previous
 	}

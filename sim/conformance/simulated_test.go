@@ -29,7 +29,7 @@ func simulated(tb testing.TB) *server {
 		tb.Fatal(err)
 	}
 	resources := append(apiserver.Builtin(), crd.Merge(facts.Kinds(), defined)...)
-	s := apiserver.New(apiserver.Options{Clock: wallClock{time.Now()}, Seed: 1, Resources: resources})
+	s := apiserver.New(apiserver.Options{Clock: wallClock{time.Now()}, Seed: 1, Resources: resources, Protobuf: true})
 	for _, usual := range []map[string]any{ // the initial objects of a real server that cases need
 		{"apiVersion": "v1", "kind": "Namespace", "metadata": map[string]any{"name": "default"}},
 		{"apiVersion": "scheduling.k8s.io/v1", "kind": "PriorityClass", "metadata": map[string]any{"name": "system-node-critical"}, "value": int64(2000001000)},

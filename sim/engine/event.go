@@ -28,6 +28,8 @@ type Event struct {
 	Previous Revision
 	// Frame returns the event in its wire encoding, which is computed on demand.
 	Frame func() []byte
+	// JSON returns the event as JSON if its wire encoding is protobuf. Otherwise it is nil.
+	JSON func() []byte
 }
 
 // A Change is one committed write, as observers see it.
@@ -66,6 +68,11 @@ type Response struct {
 	Header map[string]string
 	Body   []byte
 	Watch  Watch
+	// JSON returns Body as JSON if it is protobuf. Otherwise it is nil.
+	JSON func() []byte
+	// FromJSON converts a body, or an event of Watch, from JSON to protobuf. It is nil if the response
+	// is not in protobuf.
+	FromJSON func([]byte) []byte
 	// Version is the resourceVersion of the returned object, if there is one.
 	Version uint64
 	// Stale is true if an up-to-date replica would have returned newer data.

@@ -50,9 +50,13 @@ func goneFrame() []byte {
 }
 
 // breakStream closes a watch from the server's side, with a 410 Gone event if tooLate is set.
-func (e *Engine) breakStream(id uint64, tooLate bool) {
+func (e *Engine) breakStream(id uint64, tooLate bool, fromJSON func([]byte) []byte) {
 	if tooLate {
-		e.out = append(e.out, lockstep.Action{Kind: lockstep.Send, ID: id, Body: goneFrame()})
+		frame := goneFrame()
+		if fromJSON != nil { // the stream is in protobuf
+			frame = fromJSON(frame)
+		}
+		e.out = append(e.out, lockstep.Action{Kind: lockstep.Send, ID: id, Body: frame})
 	}
 	e.out = append(e.out, lockstep.Action{Kind: lockstep.End, ID: id})
 	e.forget(id)

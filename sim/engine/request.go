@@ -55,9 +55,9 @@ func (r *request) run() Outcome {
 	}
 	e.out = append(e.out, r.action(resp))
 	r.feed = e.open(r.process, r.info.Kind, resp.Watch, func(ev Event) {
-		e.out = append(e.out, lockstep.Action{Kind: lockstep.Send, ID: id, Body: e.skewResponse(r.process, ev.Frame())})
+		e.out = append(e.out, lockstep.Action{Kind: lockstep.Send, ID: id, Body: e.skewResponse(r.process, ev.Frame(), ev.JSON, resp.FromJSON)})
 	})
-	r.feed.exchange, r.feed.broken = id, func(tooLate bool) { e.breakStream(id, tooLate) }
+	r.feed.exchange, r.feed.broken = id, func(tooLate bool) { e.breakStream(id, tooLate, resp.FromJSON) }
 	return out
 }
 
@@ -115,12 +115,16 @@ func (r *request) serve() *Response {
 		e.replicas.recordStaleList(req, r.info, e.now)
 		e.healed = max(e.healed, e.now+req.Stale)
 	}
-	r.recordExchange(body, resp.Body)
+	answer := resp.Body
+	if resp.JSON != nil && e.cfg.Exchanges {
+		answer = resp.JSON() // reports and analyses read the trace as JSON
+	}
+	r.recordExchange(body, answer)
 	if e.step != nil {
 		e.step.Denial = resp.Denial
 	}
 	if resp.Watch == nil {
-		resp.Body = e.skewResponse(req.Process, resp.Body)
+		resp.Body = e.skewResponse(req.Process, resp.Body, resp.JSON, resp.FromJSON)
 	}
 	return resp
 }

@@ -32,11 +32,14 @@ func (e *Engine) skewRequest(r *Request) {
 }
 
 // skewResponse shifts the timestamps that a process receives in the opposite direction, so that it
-// reads back its own timestamps unchanged.
-func (e *Engine) skewResponse(process string, body []byte) []byte {
+// reads back its own timestamps unchanged. For a body in protobuf, asJSON and fromJSON convert it.
+func (e *Engine) skewResponse(process string, body []byte, asJSON func() []byte, fromJSON func([]byte) []byte) []byte {
 	clock, wrong := e.clocks[process]
-	if !wrong {
+	switch {
+	case !wrong:
 		return body
+	case asJSON != nil:
+		return fromJSON(e.shift(clock.fault, asJSON(), -clock.ahead))
 	}
 	return e.shift(clock.fault, body, -clock.ahead)
 }

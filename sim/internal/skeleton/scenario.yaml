@@ -18,6 +18,8 @@ given:
   # and node-c unless the scenario has its own. A list selects single ones: see
   # `vmreplay explain fakes`. The timeline must do the work of any that is left out.
   fakes: cluster
+  settings:
+    kube-apiserver.protobuf: true # as a real server does, to clients that prefer it
 
 # Without controllers, the scenario tests the cluster alone.
 {{- if .Type}}

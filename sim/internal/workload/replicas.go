@@ -6,6 +6,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/world"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/expr"
 )
@@ -32,10 +33,10 @@ func (s *Scenario) Replicated(lease string, kinds []string, known []expr.Kind) *
 	return &twin
 }
 
-// settings returns given.settings. As in a production cluster, the API server has several replicas,
-// and the operator's client-go decides whether to stream its lists.
+// settings returns given.settings. As in a production cluster, the API server has several replicas
+// and answers in protobuf, and the operator's client-go decides whether to stream its lists.
 func (s *Scenario) settings() map[string]any {
-	settings := map[string]any{story.FrontEnds: 2, story.StreamedLists: true}
+	settings := map[string]any{story.FrontEnds: 2, story.StreamedLists: true, world.ProtobufSetting: true}
 	if s.Slow {
 		settings["kube-apiserver.latency"] = "1s"
 	}

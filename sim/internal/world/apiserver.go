@@ -1,6 +1,7 @@
 package world
 
 import (
+	"strconv"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -40,8 +41,20 @@ func (o *Options) server(clock engine.Clock, w *World) (API, State) {
 		return o.Server(clock)
 	}
 	s := apiserver.New(apiserver.Options{Clock: clock, Seed: o.Seed, Cluster: true, Resources: w.Story.sim.resources, Webhooks: w.webhook, Exec: w.exec, Log: w.log,
-		ServiceAccounts: w.Story.Given.Settings["kube-apiserver.serviceAccounts"] == "true", RBAC: w.Story.rbacOptions()})
+		ServiceAccounts: w.Story.Given.Settings["kube-apiserver.serviceAccounts"] == "true", RBAC: w.Story.rbacOptions(), Protobuf: o.servesProtobuf(w.Story)})
 	return s, s
+}
+
+// ProtobufSetting is the key of the setting that makes the API server answer in protobuf.
+const ProtobufSetting = "kube-apiserver.protobuf"
+
+// servesProtobuf reports whether clients that prefer protobuf get it. Without the setting they do so only
+// from a live cluster, which has no run hash to keep.
+func (o *Options) servesProtobuf(s *Story) bool {
+	if on, err := strconv.ParseBool(s.Given.Settings[ProtobufSetting]); err == nil {
+		return on
+	}
+	return o.live
 }
 
 // Conclude evaluates the checks of a run that was not driven by Run. The world's engine must have

@@ -36,6 +36,7 @@ func NewLive(story *Story, at time.Duration, o Options) (*Live, error) {
 	overrideGlobals()
 	// An interactive session may last for hours and repeat a request any number of times.
 	o.Limits = engine.Limits{Steps: math.MaxInt32, PerKey: math.MaxInt32, Notes: math.MaxInt32}
+	o.live = true
 	w, err := NewWorld(story, "", time.Now().Add(-at), o)
 	if err != nil {
 		return nil, err

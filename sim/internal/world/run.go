@@ -66,6 +66,7 @@ type Options struct {
 
 	end   time.Duration // if not 0, the run ends at this time
 	probe bool          // the controllers restart after the checks are evaluated
+	live  bool          // the cluster serves external clients in real time
 }
 
 // A Runner executes one run in virtual time (a testing/synctest bubble), in this process or in
