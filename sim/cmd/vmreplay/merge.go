@@ -21,6 +21,7 @@ const mergeHelp = `merge reports the findings of a sharded search. It needs ever
 For "vmreplay try --shard i/n --out DIR", pass the folders. merge repeats the search with the
 results that the shards have recorded, shrinks the failures, and ends as one try would have.
 It needs the operator's checkout or bundle, and takes the flags of try that concern the result.
+For the shards of an earlier version of vmreplay, it makes all their runs again.
 
 For "vmreplay explore --shard i/n --format json", pass the reports. Only --format and
 --verbose apply. See docs/sharding.md.

@@ -104,6 +104,41 @@ func TestBundleHasWhatASearchReads(t *testing.T) {
 	}
 }
 
+func TestOnlyTheSameVersionRunsTheProgramsOfABundle(t *testing.T) {
+	isolate(t)
+	for prebuilt, change := range map[bool]func(*Manifest){
+		true:  func(*Manifest) {},
+		false: func(m *Manifest) { m.Version, m.Platform = "v0.0.1", "plan9/arm" }, // sources build for any platform
+	} {
+		b, release, err := Open(put(t, filepath.Join(t.TempDir(), "a.bundle"), packed(t, change)))
+		must(t, err)
+		// A saved finding reaches the unpacked bundle by its folder, without Open.
+		if b.Prebuilt() != prebuilt || Containing(b.Operator).Prebuilt() != prebuilt {
+			t.Errorf("version %s: want prebuilt = %v", b.Version, prebuilt)
+		}
+		release()
+	}
+}
+
+func TestOrderOfVersions(t *testing.T) {
+	const commit = "v0.0.0-20261226172929-9a7be0618349"
+	for _, test := range []struct {
+		other, own string
+		later      bool
+	}{
+		{"v1.10.0", "v1.9.0", true},
+		{"v1.9.0", "v1.10.0", false},
+		{"v0.0.0-20261227000000-0123456789ab", commit, true},
+		{commit, "v0.1.0", false},
+		{commit, "build 0123", false},
+		{"build 0123", commit, false},
+	} {
+		if got := IsLater(test.other, test.own); got != test.later {
+			t.Errorf("IsLater(%q, %q): want %v", test.other, test.own, test.later)
+		}
+	}
+}
+
 // withEntry returns a bundle with one entry more, or with that entry replaced.
 func withEntry(t *testing.T, content []byte, name string, mode fs.FileMode, text string) []byte {
 	t.Helper()
@@ -130,7 +165,8 @@ func TestBadBundlesAreRefused(t *testing.T) {
 		content    []byte
 	}{
 		{"another platform", "expected a bundle for " + Platform + ", found one for plan9/arm", packed(t, func(m *Manifest) { m.Platform = "plan9/arm" })},
-		{"another version", "found one of v0.0.1", packed(t, func(m *Manifest) { m.Version = "v0.0.1" })},
+		{"another version, without Go", "of vmreplay v0.0.1, so this vmreplay", packed(t, func(m *Manifest) { m.Version = "v0.0.1" })},
+		{"no version", "names no version of vmreplay", withEntry(t, good, manifestName, 0o644, `{}`)},
 		{"empty", "damaged or other file", nil},
 		{"cut off", "damaged or other file", good[:len(good)/2]},
 		{"a flipped bit", "damaged or other file (bin/binary: ", flipped},
@@ -140,6 +176,7 @@ func TestBadBundlesAreRefused(t *testing.T) {
 		{"a manifest that points outside", `expected paths within the bundle, found "../a"`, withEntry(t, good, manifestName, 0o644, `{"programs": [{"binary": "../a"}]}`)},
 	} {
 		t.Run(test.name, func(t *testing.T) {
+			t.Setenv("PATH", "")
 			cache, file := isolate(t), put(t, filepath.Join(t.TempDir(), "a.bundle"), test.content)
 			if _, _, err := Open(file); err == nil || !strings.Contains(err.Error(), test.want) || !strings.HasPrefix(err.Error(), file) {
 				t.Errorf("want the file's name and %q, got %v", test.want, err)

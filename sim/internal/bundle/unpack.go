@@ -9,6 +9,7 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"syscall"
@@ -17,7 +18,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/diskcache"
 )
 
-// Open unpacks a bundle in the user's cache, unless it is there already, and checks that this machine can run it.
+// Open unpacks a bundle in the user's cache, unless it is there already, and checks that this machine can run its
+// programs, or build them if they are not Prebuilt.
 // The cache keeps the folder at least until release is called.
 func Open(file string) (b *Bundle, release func(), err error) {
 	defer func() {
@@ -100,6 +102,9 @@ func (a *archive) readManifest(root string) error {
 	if err == nil {
 		a.Bundle, err = parse(text, root)
 	}
+	if err == nil && a.Version == "" {
+		return fmt.Errorf("%s names no version of vmreplay", manifestName)
+	}
 	return err
 }
 
@@ -108,10 +113,15 @@ func (b *Bundle) checkOrigin() error {
 	switch {
 	case err != nil:
 		return err
+	case IsLater(b.Version, own):
+		return fmt.Errorf("expected a bundle of this vmreplay, %s, or of an earlier one, found one of %s: upgrade vmreplay", own, b.Version)
+	case !b.Prebuilt():
+		if _, err := exec.LookPath("go"); err != nil {
+			return fmt.Errorf("the bundle is of vmreplay %s, so this vmreplay, %s, has to build its programs again, and finds no go command in PATH: "+
+				"install Go, or run vmreplay bundle with this version in the operator's checkout and use that file", b.Version, own)
+		}
 	case b.Platform != Platform:
 		return fmt.Errorf("expected a bundle for %s, found one for %s: set GOOS and GOARCH for vmreplay bundle", Platform, b.Platform)
-	case b.Version != own:
-		return fmt.Errorf("expected a bundle of this vmreplay, %s, found one of %s: use one version for both", own, b.Version)
 	}
 	return nil
 }
@@ -119,7 +129,7 @@ func (b *Bundle) checkOrigin() error {
 // checkLoaders fails if a program is dynamically linked, and this machine lacks its loader.
 func (b *Bundle) checkLoaders() error {
 	for _, p := range b.Programs {
-		if loader := loaderOf(p.Binary); loader != "" {
+		if loader := loaderOf(p.Binary); loader != "" && b.Prebuilt() {
 			if _, err := os.Stat(loader); err != nil {
 				return fmt.Errorf("the program %s needs %s, which this machine lacks: build the bundle with CGO_ENABLED=0, or use an image with the same C library", filepath.Base(p.Dir), loader)
 			}

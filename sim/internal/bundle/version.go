@@ -31,6 +31,18 @@ var version = sync.OnceValues(func() (string, error) {
 	return "build " + sum, err
 })
 
+// IsLater reports whether other is known to be a later version than own. A build without a version has no order.
+func IsLater(other, own string) bool {
+	return semver.IsValid(other) && semver.IsValid(own) && semver.Compare(other, own) > 0
+}
+
+// Prebuilt reports whether this vmreplay can run the bundle's programs. A program contains the isolation and the
+// protocol of the version that built it, so every other version builds it again from the bundle's sources.
+func (b *Bundle) Prebuilt() bool {
+	own, err := Version()
+	return err == nil && b.Version == own
+}
+
 // hashOf returns an abbreviated hash of a file.
 func hashOf(path string) (string, error) {
 	f, err := os.Open(path)

@@ -36,7 +36,10 @@ type Subject struct {
 	// Commit is "" if it is not known.
 	Commit string
 	// Code is a hash of the operator's source code, and Inputs one of its CRDs, installation, samples and project file.
+	// Both depend on the version of vmreplay too.
 	Code, Inputs string
+	// Source is a hash of the operator's Go files alone, which a later version can compare. Release 9a7be061 recorded none.
+	Source string
 }
 
 // A property is one thing in which two searches must agree.
@@ -63,6 +66,29 @@ func (s *Subject) Accepts(other *Subject) error {
 		property{"source code and a Go version with the hash", s.Code, other.Code},
 		property{"CRDs, manifests, samples and settings with the hash", s.Inputs, other.Inputs},
 	)
+}
+
+// AcceptsEarlier is Accepts for the subject of an earlier version of vmreplay, whose results are not used. It compares
+// only what both subjects know, and returns the names of those properties. The caller leaves Code empty unless the
+// earlier version has computed it.
+func (s *Subject) AcceptsEarlier(other *Subject) (compared []string, _ error) {
+	if bundle.IsLater(other.Version, s.Version) {
+		return nil, fmt.Errorf("expected vmreplay %s or an earlier one, found %s", s.Version, other.Version)
+	}
+	for _, p := range []property{
+		{"the commit", s.Commit, other.Commit},
+		{"Go files with the hash", s.Source, other.Source},
+		{"source code and a Go version with the hash", s.Code, other.Code},
+	} {
+		if p.expected == "" || p.found == "" {
+			continue
+		}
+		if err := compare(p); err != nil {
+			return nil, err
+		}
+		compared = append(compared, fmt.Sprintf("%s %.12s", p.name, p.found))
+	}
+	return compared, nil
 }
 
 // accepts returns an error if other is a shard of another search.

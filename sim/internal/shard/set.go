@@ -112,7 +112,8 @@ func (s *Set) checkComplete() (err error) {
 	}
 	for _, f := range s.files {
 		if !f.finished {
-			err = errors.Join(err, fmt.Errorf("%s: shard %d/%d has not finished, or its journal is damaged: run its command again, which continues it", f.Name(), f.header.Index, s.Count))
+			err = errors.Join(err, fmt.Errorf("%s: shard %d/%d has not finished, or its journal is damaged: run its command again with vmreplay %s, which continues it",
+				f.Name(), f.header.Index, s.Count, s.Version))
 		}
 	}
 	return err

@@ -59,6 +59,32 @@ func run(t *testing.T, dir string, h *Header, finish bool) (path string, added i
 	return j.Path(), added
 }
 
+func TestShardsOfAnEarlierVersionMustBeAboutTheSameSource(t *testing.T) {
+	own := Subject{Version: "v1.1.0", Platform: "linux/amd64", Commit: "abc", Source: "1", Code: "2", Inputs: "3"}
+	for name, test := range map[string]struct {
+		earlier           Subject
+		compared, refusal string
+	}{
+		"another platform and other generated inputs": {earlier: Subject{Platform: "plan9/arm", Commit: "abc", Inputs: "4"}, compared: "the commit abc"},
+
+		"no commit":          {earlier: Subject{Source: "1"}, compared: "Go files with the hash 1"},
+		"nothing to compare": {},
+		"another commit":     {earlier: Subject{Commit: "def", Source: "1"}, refusal: "expected the commit abc, found def"},
+		"an edited file":     {earlier: Subject{Commit: "abc", Source: "9"}, refusal: "expected Go files with the hash 1, found 9"},
+		"another bundle":     {earlier: Subject{Commit: "abc", Code: "9"}, refusal: "expected source code and a Go version with the hash 2, found 9"},
+		"a later version":    {earlier: Subject{Version: "v1.2.0", Commit: "abc"}, refusal: "or an earlier one, found v1.2.0"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			compared, err := own.AcceptsEarlier(&test.earlier)
+			if test.refusal != "" {
+				wantError(t, err, test.refusal)
+			} else if got := strings.Join(compared, ", "); err != nil || got != test.compared {
+				t.Errorf("want %q compared, got %q, %v", test.compared, got, err)
+			}
+		})
+	}
+}
+
 func TestJournalSurvivesACutOrADamagedByteAnywhere(t *testing.T) {
 	dir := t.TempDir()
 	path, _ := run(t, dir, header(1), true)

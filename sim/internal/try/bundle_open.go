@@ -33,6 +33,14 @@ func (o *Options) OpenBundle() (release func(), _ error) {
 	return release, nil
 }
 
+// announceRebuild tells the user if the operator is in a bundle of another version.
+func (s *session) announceRebuild() {
+	if b := bundle.Containing(s.operator.Dir); b != nil && !b.Prebuilt() {
+		s.notify(Repository, "from a bundle of vmreplay "+b.Version+", whose programs are built again from its sources",
+			"the go command needs the operator's dependencies for that; vmreplay bundle in the checkout writes a bundle that needs no Go")
+	}
+}
+
 func isFile(path string) bool {
 	info, err := os.Stat(path)
 	return err == nil && info.Mode().IsRegular()

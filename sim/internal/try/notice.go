@@ -68,6 +68,7 @@ func (s *session) firstTime(key any) bool {
 // introduce reports what discovery found, before anything takes time.
 func (s *session) introduce() {
 	o := s.operator
+	s.announceRebuild()
 	main := o.Programs[0]
 	args := func(args []string) string { return cmp.Or(strings.Join(args, " "), "no arguments") }
 	s.notifyf(Program, "%s: %s", strings.Join(append([]string{main.Dir}, main.Flags...), " "), cmp.Or(strings.Join(main.Why, ", "), "the only one"))

@@ -6,6 +6,9 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
+	"slices"
+	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/bundle"
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
@@ -15,6 +18,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/shard"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/search"
+	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
 // Shards is the topic of the notices on sharded searches.
@@ -121,10 +125,39 @@ func (s *session) useShards() error {
 	} else if err != nil {
 		return err
 	}
-	if err := own.Accepts(&s.shards.merged.Subject); err != nil {
+	recorded := &s.shards.merged.Subject
+	if recorded.Version != own.Version {
+		err = s.repeatShards(&own, recorded)
+	} else if err = own.Accepts(recorded); err == nil {
+		s.useMemory(&memory{get: s.shards.merged.Get})
+	}
+	if err != nil {
 		return fmt.Errorf("the shards belong to another search than one of %s with this vmreplay: %w; pass their checkout or bundle with --operator", s.operator.Dir, err)
 	}
-	s.useMemory(&memory{get: s.shards.merged.Get})
+	return nil
+}
+
+// repeatShards checks that the shards of an earlier version are about the session's operator. The merge takes their
+// settings but none of their results, because this version may simulate the same run differently.
+func (s *session) repeatShards(own, recorded *shard.Subject) error {
+	own.Code = ""
+	if b := bundle.Containing(s.operator.Dir); b != nil && b.Version == recorded.Version {
+		program, err := b.Program(filepath.Join(s.operator.Dir, s.operator.Programs[0].Dir))
+		if err != nil {
+			return err
+		}
+		own.Code = abbreviate(program.Fingerprint)
+	}
+	compared, err := own.AcceptsEarlier(recorded)
+	if err != nil {
+		return err
+	}
+	s.notifyf(Shards, "repeating all runs here, with the settings of the shards: results that vmreplay %s recorded may not hold for this version", recorded.Version)
+	if len(compared) == 0 {
+		s.notifyf(Warning, "cannot check that the shards have searched %s, because there is no commit to compare: the findings are those of the code in that folder", s.operator.Dir)
+	} else {
+		s.notifyf(Shards, "they and this operator have %s", strings.Join(compared, ", and "))
+	}
 	return nil
 }
 
@@ -157,9 +190,35 @@ func (s *session) subject() (id shard.Subject, err error) {
 	if err != nil {
 		return id, err
 	}
-	id.Code = fmt.Sprintf("%.16s", code)
+	id.Code = abbreviate(code)
+	if id.Source, err = s.hashOfSource(); err != nil {
+		return id, err
+	}
 	id.Inputs, err = s.hashOfInputs()
 	return id, err
+}
+
+func abbreviate(fingerprint string) string { return fmt.Sprintf("%.16s", fingerprint) }
+
+// hashOfSource returns a hash of the Go files of the operator's own module. Journals hold it for later versions of
+// vmreplay, so the way in which it is computed must not change.
+func (s *session) hashOfSource() (string, error) {
+	source := s.sourceTree()
+	files, err := source.SourceFiles()
+	if err != nil {
+		return "", err
+	}
+	slices.SortFunc(files, func(a, b tree.SourceFile) int { return strings.Compare(a.Name, b.Name) })
+	var inputs [][]byte
+	for _, f := range files {
+		text, err := os.ReadFile(f.Path)
+		if err != nil {
+			return "", err
+		}
+		inputs = append(inputs, []byte(f.Name), text)
+	}
+	key := shard.KeyOf(inputs...)
+	return fmt.Sprintf("%x", key[:8]), nil
 }
 
 // commit returns the commit of the operator's checkout or bundle, or "".
