@@ -73,7 +73,7 @@ func startChild(cmd *exec.Cmd, inPod bool, as launch, output io.Writer) (*child,
 	c.tempDir, err = os.MkdirTemp("", "vmreplay")
 	cmd.Env = append(cmd.Environ(), "TMPDIR="+c.tempDir)
 	if err == nil && inPod {
-		cmd.Env, err = addServiceAccount(cmd.Env, c.tempDir)
+		cmd.Env, err = preparePod(cmd.Env, c.tempDir)
 	}
 	if err == nil {
 		cmd.Env = childEnv(cmd.Env, as)

@@ -25,10 +25,11 @@ var sharedCertificate = sync.OnceValues(func() (certificate string, err error) {
 	return certificate, err
 })
 
-// addServiceAccount writes the service account files to a directory and adds the variables that an
-// in-cluster client needs to env.
-func addServiceAccount(env []string, folder string) ([]string, error) {
+// preparePod writes the service account files and the home to the child's directory, and adds the
+// variables that an in-cluster client needs to env.
+func preparePod(env []string, folder string) ([]string, error) {
 	certificate, err := sharedCertificate()
+	err = cmp.Or(err, makeHome(folder))
 	for name, text := range accountFiles("default", certificate) {
 		err = cmp.Or(err, os.WriteFile(filepath.Join(folder, name), []byte(text), 0o600))
 	}
@@ -36,6 +37,11 @@ func addServiceAccount(env []string, folder string) ([]string, error) {
 		env = append(env, name+"="+clusterEnv[name])
 	}
 	return append(env, envAccount+"="+folder), err
+}
+
+// makeHome creates the pod's home among the private copies of a child.
+func makeHome(private string) error {
+	return os.MkdirAll(filepath.Join((&mounts{private: private}).copies(), podHome), 0o700)
 }
 
 // podEnv is the pod's environment as NAME=value pairs. The child reports it to the parent.
@@ -71,6 +77,11 @@ func (p *Pod) reexecWithEnv() {
 		_, is := env[name]
 		return is
 	})
+	if podFiles != nil {
+		// The packages are initialized again, and must find the files as any later child does.
+		_ = cmp.Or(os.RemoveAll(podFiles.copies()), makeHome(podFiles.private))
+	}
+	execHook = nil
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
 	dieWithParent()

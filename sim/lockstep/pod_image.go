@@ -11,32 +11,114 @@ import (
 	"syscall"
 )
 
+// The uses of a file, as the patched package os numbers them. The uses of an entry do not follow a
+// symbolic link at the end of the path.
+const (
+	useRead       = iota // open for reading, or stat
+	useReadEntry         // lstat or readlink
+	useOpenWrite         // open for writing
+	useWrite             // change the size, mode, owner or times
+	useWriteEntry        // create, remove, rename or link
+)
+
+// maxLinks is the number of symbolic links that Linux follows in one path.
+const maxLinks = 40
+
 // path maps a container path to a host path. Mounted files come first, then the repository files in
 // the image, then the host's own files. Writes outside the mounts are copy-on-write: they go to a
 // private directory, from which later reads are served, so the repository and the host never
 // change.
-func (m *mounts) path(name string, writes bool) string {
-	name = m.absolute(name)
-	if there := resolveUnder(m.hostPaths, name); there != "" {
-		return there
+func (m *mounts) path(use int, name string) string {
+	if name == "" {
+		return ""
 	}
-	isBelow := func(folder string) bool { return name == folder || strings.HasPrefix(name, folder+"/") }
-	if slices.ContainsFunc([]string{m.root, "/dev", "/proc", "/sys"}, isBelow) {
-		return name
+	name, ok := m.followLinks(m.absolute(name), use != useReadEntry && use != useWriteEntry)
+	if !ok {
+		return filepath.Join(os.DevNull, name) // nothing can be below a device, so the call fails
 	}
-	own := filepath.Join(m.root, "image", name)
+	own, isCopy := m.ownPath(name)
 	var info syscall.Stat_t
-	if syscall.Lstat(own, &info) == nil {
+	if !isCopy || syscall.Lstat(own, &info) == nil {
+		// The overlay of a started program marks a removed file with a device: see overlayTmp.
+		if info.Mode&syscall.S_IFMT == syscall.S_IFCHR {
+			if use < useOpenWrite {
+				return absent(name)
+			}
+			_ = syscall.Unlink(own) // on failure, the write fails
+		}
 		return own
 	}
-	there := cmp.Or(resolveUnder(m.image, name), name)
-	if !writes {
+	there := resolveUnder(m.image, name)
+	if there == "" && slices.ContainsFunc(m.hidden, func(folder string) bool { return isBelow(name, folder) }) {
+		there = absent(name)
+	}
+	there = cmp.Or(there, name)
+	if use < useOpenWrite || use == useOpenWrite && isHarmlessDevice(name) {
 		return there
 	}
 	if err := copyForWrite(there, own); err != nil {
-		return filepath.Join(m.root, "image", "none", name) // a missing directory, so that the write fails
+		return filepath.Join(m.copies(), "none", name) // a missing directory, so that the write fails
 	}
 	return own
+}
+
+// absent returns a host path at which there is no file. It is the same in every run, because programs
+// copy errors into objects.
+func absent(name string) string { return filepath.Join("/nonexistent", name) }
+
+// copies returns the directory of the files that the program has written outside its mounts.
+func (m *mounts) copies() string { return filepath.Join(m.private, "image") }
+
+// ownPath returns the private host path of a file. isCopy is true if the file is in no mount, so that
+// the path exists only after a write.
+func (m *mounts) ownPath(name string) (own string, isCopy bool) {
+	if there := resolveUnder(m.hostPaths, name); there != "" {
+		return there, false
+	}
+	if isBelow(name, m.private) {
+		return name, false
+	}
+	return filepath.Join(m.copies(), name), true
+}
+
+// followLinks resolves the symbolic links that the program has made, whose targets are container
+// paths. The kernel would resolve them on the host, and a write would then change the host's file.
+// The result is false for a loop.
+func (m *mounts) followLinks(name string, last bool) (string, bool) {
+	target := make([]byte, 4096)
+	for links, end := 0, 1; end <= len(name); end++ {
+		if end < len(name) && name[end] != '/' || end == len(name) && !last {
+			continue
+		}
+		own, _ := m.ownPath(name[:end])
+		n, err := syscall.Readlink(own, target)
+		if err != nil {
+			continue
+		}
+		if links++; links > maxLinks {
+			return name, false
+		}
+		to := string(target[:n])
+		if !filepath.IsAbs(to) {
+			to = filepath.Join(filepath.Dir(name[:end]), to)
+		}
+		name, end = filepath.Join(to, name[end:]), 0
+	}
+	return name, true
+}
+
+// isHarmlessDevice reports whether a write to the file changes nothing on the host.
+func isHarmlessDevice(name string) bool {
+	switch name {
+	case "/dev/null", "/dev/zero", "/dev/full", "/dev/stdout", "/dev/stderr", "/dev/fd/1", "/dev/fd/2", "/proc/self/fd/1", "/proc/self/fd/2":
+		return true
+	}
+	return false
+}
+
+func isBelow(name, folder string) bool {
+	rest, ok := strings.CutPrefix(name, folder)
+	return ok && (rest == "" || rest[0] == '/')
 }
 
 // absolute makes a container path absolute. A relative path is resolved against the container's
@@ -49,7 +131,7 @@ func (m *mounts) absolute(name string) string {
 		return there
 	}
 	at, _ := syscall.Getwd() // on failure the path resolves against /, where it will not be found
-	return filepath.Join("/", at, name)
+	return filepath.Join("/", strings.TrimPrefix(at, m.copies()), name)
 }
 
 // resolveUnder maps name to a host path if it is a key of places or lies below one. Otherwise it
@@ -79,6 +161,8 @@ func copyForWrite(name, own string) error {
 		return os.Mkdir(own, 0o755)
 	case !info.Mode().IsRegular():
 		return nil
+	case isBelow(name, "/proc") || isBelow(name, "/sys"): // reading one of the kernel's files may block, or never end
+		return os.WriteFile(own, nil, 0o600)
 	}
 	text, err := os.ReadFile(name)
 	if err != nil {

@@ -105,9 +105,6 @@ var mainStarted bool
 //go:linkname httpHook net/http.vmreplayAnswer
 var httpHook func(*http.Request) http.RoundTripper
 
-//go:linkname pathHook os.vmreplayMounted
-var pathHook func(name string, writes bool) string
-
 //go:linkname watchPathHook syscall.vmreplayWatched
 var watchPathHook func(name string) string
 
@@ -152,8 +149,8 @@ func installPodHooks(env *Env, files *mounts, pod Pod, exited chan<- int) {
 		}
 		return others
 	}
-	pathHook, printHook = files.path, printer(env)
-	watchPathHook = func(name string) string { return files.path(name, false) }
+	podFiles, pathUseHook, printHook = files, files.path, printer(env)
+	watchPathHook = func(name string) string { return files.path(useRead, name) }
 	exitHook = func(code int) {
 		select {
 		case exited <- code:

@@ -1,6 +1,7 @@
 package lockstep
 
 import (
+	"cmp"
 	"crypto/ecdsa"
 	"crypto/elliptic"
 	"crypto/rand"
@@ -31,8 +32,11 @@ func accountFiles(namespace, certificate string) map[string]string {
 
 // mounts maps a pod's files to host paths.
 type mounts struct {
-	root      string
-	hostPaths map[string]string // the host path of each mount, by container path
+	// private is the process's own directory on the host. It holds root, which holds the mounts, and
+	// the private copies.
+	private, root string
+	hidden        []string          // the host's files that the pod does not have
+	hostPaths     map[string]string // the host path of each mount, by container path
 	// image maps container paths to repository files, which are never written.
 	image      map[string]string
 	workingDir string
@@ -45,11 +49,11 @@ func (p *Pod) mount() (*mounts, error) {
 	for name, value := range p.environment() {
 		os.Setenv(name, value)
 	}
-	root, err := os.MkdirTemp("", "vmreplay")
+	root, err := os.MkdirTemp(os.Getenv(envAccount), "vmreplay")
 	if err != nil {
 		return nil, err
 	}
-	m := &mounts{root: root, hostPaths: map[string]string{}, image: map[string]string{}, workingDir: p.WorkingDir}
+	m := &mounts{private: cmp.Or(os.Getenv(envAccount), root), root: root, hidden: hiddenFiles(), hostPaths: map[string]string{}, image: map[string]string{}, workingDir: p.WorkingDir}
 	for name, there := range p.Image {
 		if m.image[filepath.Clean(name)], err = filepath.Abs(there); err != nil {
 			return nil, err

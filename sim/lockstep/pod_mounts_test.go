@@ -11,13 +11,13 @@ import (
 func TestFilesOfAnImage(t *testing.T) {
 	machine := t.TempDir()
 	t.Chdir(machine)
-	m := &mounts{root: t.TempDir(), hostPaths: map[string]string{"/etc/widgets": "/elsewhere"}}
+	m := &mounts{private: t.TempDir(), hostPaths: map[string]string{"/etc/widgets": "/elsewhere"}}
 	old := filepath.Join(machine, "old")
 	if err := os.WriteFile(old, []byte("before"), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	for _, name := range []string{"/no-such-folder/of/this/machine/settings.yaml", old, "relative", filepath.Join(machine, "new")} {
-		f, err := os.OpenFile(m.path(name, true), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
+		f, err := os.OpenFile(m.path(useOpenWrite, name), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -29,7 +29,7 @@ func TestFilesOfAnImage(t *testing.T) {
 		if name == old {
 			want = "before, and after"
 		}
-		if text, err := os.ReadFile(m.path(name, false)); err != nil || string(text) != want {
+		if text, err := os.ReadFile(m.path(useRead, name)); err != nil || string(text) != want {
 			t.Errorf("%s: want %q, got %q, %v", name, want, text, err)
 		}
 	}
@@ -39,8 +39,8 @@ func TestFilesOfAnImage(t *testing.T) {
 	if text, err := os.ReadFile(old); err != nil || string(text) != "before" {
 		t.Errorf("want the machine's file as it was, found %q, %v", text, err)
 	}
-	for name, want := range map[string]string{"/dev/null": "/dev/null", "/etc/widgets/a": "/elsewhere/a", m.root + "/a": m.root + "/a"} {
-		if got := m.path(name, true); got != want {
+	for name, want := range map[string]string{"/dev/null": "/dev/null", "/etc/widgets/a": "/elsewhere/a", m.private + "/a": m.private + "/a"} {
+		if got := m.path(useOpenWrite, name); got != want {
 			t.Errorf("%s: want %s, got %s", name, want, got)
 		}
 	}
@@ -60,7 +60,7 @@ func TestRepositoryInAnImage(t *testing.T) {
 	defer os.RemoveAll(m.root)
 	read := func(name, want string) {
 		t.Helper()
-		if text, err := os.ReadFile(m.path(name, false)); err != nil || string(text) != want {
+		if text, err := os.ReadFile(m.path(useRead, name)); err != nil || string(text) != want {
 			t.Errorf("%s: want %q, got %q, %v", name, want, text, err)
 		}
 	}
@@ -68,7 +68,7 @@ func TestRepositoryInAnImage(t *testing.T) {
 	read("templates/widget.yaml", "old")
 	read("settings/a", "1")
 	read("widget.yaml", "old") // exists only in the process's working directory
-	if err := os.WriteFile(m.path("templates/widget.yaml", true), []byte("new"), 0o600); err != nil {
+	if err := os.WriteFile(m.path(useOpenWrite, "templates/widget.yaml"), []byte("new"), 0o600); err != nil {
 		t.Error(err)
 	}
 	read("/app/templates/widget.yaml", "new")

@@ -35,10 +35,14 @@ type network struct {
 	certificate tls.Certificate         // the TLS certificate that all parties in the run share
 	clients     map[string]*http.Client // the API server's webhook clients, by CA bundle
 	mu          sync.Mutex
-	listeners   map[string]*listener // the program's listeners, by port
-	names       []string             // host names looked up so far; the index determines the IP address
-	probes      map[string]*string   // by goroutine: receives the address that an SQL driver dials
+	listeners   map[string]*listener   // the program's listeners, by port
+	packets     map[string]*packetConn // the program's datagram sockets, by port or path
+	names       []string               // host names looked up so far; the index determines the IP address
+	probes      map[string]*string     // by goroutine: receives the address that an SQL driver dials
 }
+
+// firstFreePort is the first port that a socket gets if the program asks for any.
+const firstFreePort = 40000
 
 // podNetwork is the network of the program that Main runs, or nil.
 var podNetwork *network
@@ -47,6 +51,7 @@ func installNetwork(env *Env, pod Pod, certificate tls.Certificate) {
 	n := &network{env: env, pod: pod, certificate: certificate, clients: map[string]*http.Client{}, listeners: map[string]*listener{}}
 	n.account = "system:serviceaccount:" + pod.namespace() + ":" + cmp.Or(pod.ServiceAccount, "default")
 	podNetwork, listenHook, dialHook, lookupHook, sqlHook = n, n.listen, n.dial, n.lookup, n.database
+	packetHook, interfacesHook = n.openPacket, podInterfaces
 	n.serveAPI(certificate)
 }
 
@@ -60,7 +65,7 @@ func (n *network) listen(kind, address string) (net.Listener, error) {
 	if err != nil {
 		return nil, err
 	}
-	for free := 40000; port == "" || port == "0"; free++ {
+	for free := firstFreePort; port == "" || port == "0"; free++ {
 		if n.listeners[strconv.Itoa(free)] == nil {
 			port = strconv.Itoa(free)
 		}
@@ -88,9 +93,17 @@ func (n *network) dial(ctx context.Context, kind, address string) (net.Conn, err
 		}
 		return n.dialStub(ctx, kind, path.Base(address))
 	}
+	if to := (&net.UnixAddr{Name: address, Net: kind}); kind == "unixgram" && n.packetAt(to) != nil {
+		return net.DialUnix(kind, nil, to)
+	}
 	host, port, err := net.SplitHostPort(address)
 	if err != nil {
 		return nil, err
+	}
+	if number, _ := strconv.Atoi(port); strings.HasPrefix(kind, "udp") && isLocalHost(host) {
+		if own := n.packetAt(&net.UDPAddr{Port: number}); own != nil {
+			return net.DialUDP("udp", nil, own.local.(*net.UDPAddr))
+		}
 	}
 	host = n.name(host)
 	address = net.JoinHostPort(host, port)

@@ -29,6 +29,17 @@ const (
 //go:embed rpctypes.go.txt
 var rpcTypes []byte
 
+// podEntry is the extra lockstep file for a main function. The linker gives the variable its value, so
+// package os can call the function before any other package is initialized. The file is not part of
+// lockstep itself, because a binary can have both that and the injected copy.
+const podEntry = `package lockstep
+
+import _ "unsafe"
+
+//go:linkname initHook os.vmreplayInit
+var initHook = enterPod
+`
+
 // requiresGRPC reports whether gRPC is a direct dependency of the tree's module.
 func (t *Tree) requiresGRPC() bool {
 	file := cmp.Or(t.ModFile, filepath.Join(t.moduleDir(), "go.mod"))
@@ -50,6 +61,9 @@ func (t *Tree) injectedFiles(b *binding) (map[string][]byte, error) {
 		if files["lockstep/"+e.Name()], err = lockstep.Source.ReadFile(e.Name()); err != nil {
 			return nil, err
 		}
+	}
+	if b.runsMain {
+		files["lockstep/entry.go"] = []byte(podEntry)
 	}
 	if t.requiresGRPC() {
 		files["lockstep/rpctypes.go"] = rpcTypes

@@ -1,0 +1,100 @@
+package lockstep
+
+import (
+	"net"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync"
+	"syscall"
+	_ "unsafe" // for go:linkname
+)
+
+// The variables by which sim/internal/isolation configures a child.
+const (
+	// envHidden lists the host's files that the pod does not have, one on each line.
+	envHidden = "VMREPLAY_HIDDEN"
+	// envUses names a directory in which the child records what the program uses of the host.
+	envUses = "VMREPLAY_USES"
+	// envPrograms says how the programs that the operator starts run: "isolated", "refused", or on
+	// the host.
+	envPrograms = "VMREPLAY_PROGRAMS"
+)
+
+// podHome is the home directory in a pod. Like any directory outside the mounts, it is private.
+const podHome = "/home/vmreplay"
+
+//go:linkname pathUseHook os.vmreplayPath
+var pathUseHook func(use int, name string) string
+
+//go:linkname getenvHook syscall.vmreplayGetenv
+var getenvHook func(name string)
+
+// podFiles is the file system that the program sees, from before its packages are initialized.
+var podFiles *mounts
+
+// enterPod isolates the initialization of the program's packages. sim/tree makes the patched
+// package os call it, so it runs before this package and most others are initialized. The function
+// and the hooks that it installs must therefore not use a package variable that has an initializer.
+func enterPod() { //nolint:unused // see podEntry in sim/tree
+	if s, ok := any(namespaces{}).(isolator); ok && len(os.Args) > 0 && os.Args[0] == supervisorName {
+		s.supervise(os.Args[1:])
+	}
+	private := os.Getenv(envAccount)
+	if private == "" {
+		return
+	}
+	m := &mounts{private: private, hostPaths: map[string]string{serviceAccount: private}, hidden: hiddenFiles()}
+	podFiles, pathUseHook = m, func(use int, name string) string {
+		there := m.path(use, name)
+		if at, _ := syscall.Getwd(); !filepath.IsAbs(name) && there == filepath.Join(at, name) {
+			return name // errors keep the name that the program gave
+		}
+		return there
+	}
+	// These listeners are never connected to, because the run has a network of its own.
+	n := &network{listeners: map[string]*listener{}}
+	listenHook, packetHook, interfacesHook = n.listen, n.openPacket, podInterfaces
+	uses := &useLog{folder: os.Getenv(envUses), seen: map[string]bool{}}
+	p := &programs{policy: os.Getenv(envPrograms), uses: uses, started: map[int]bool{os.Getpid(): true}}
+	startHook, execHook, signalHook = p.start, p.exec, p.signal
+	getenvHook = func(name string) { uses.record("variable", name) }
+}
+
+func hiddenFiles() []string {
+	return strings.FieldsFunc(os.Getenv(envHidden), func(r rune) bool { return r == '\n' })
+}
+
+// podInterfaces returns the pod's network interfaces and the address of each.
+func podInterfaces() ([]net.Interface, []net.Addr) {
+	const up = net.FlagUp | net.FlagRunning
+	return []net.Interface{
+			{Index: 1, MTU: 65536, Name: "lo", Flags: up | net.FlagLoopback},
+			{Index: 2, MTU: 1500, Name: "eth0", Flags: up | net.FlagBroadcast | net.FlagMulticast, HardwareAddr: net.HardwareAddr{2, 0, 10, 0, 0, 2}},
+		}, []net.Addr{
+			&net.IPNet{IP: net.IPv4(127, 0, 0, 1), Mask: net.CIDRMask(8, 32)},
+			&net.IPNet{IP: net.IPv4(10, 0, 0, 2), Mask: net.CIDRMask(24, 32)},
+		}
+}
+
+// A useLog records what the program uses of the host, as empty files named "KIND NAME" in a
+// directory that all children share. Unlike a report at the end of the run, that survives a crash.
+type useLog struct {
+	folder string
+	mu     sync.Mutex
+	seen   map[string]bool
+}
+
+func (l *useLog) record(kind, name string) {
+	file := kind + " " + strings.ReplaceAll(name, "/", "\x1f")
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.folder == "" || l.seen[file] {
+		return
+	}
+	l.seen[file] = true
+	// Package os would redirect the write. A failure costs only a line of the output.
+	if fd, err := syscall.Open(filepath.Join(l.folder, file), syscall.O_CREAT|syscall.O_RDONLY|syscall.O_CLOEXEC, 0o600); err == nil {
+		syscall.Close(fd)
+	}
+}
