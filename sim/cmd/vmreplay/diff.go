@@ -7,7 +7,6 @@ import (
 	"io"
 	"os"
 	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -130,7 +129,7 @@ func (a *app) diff(c *cobra.Command, o *diffOptions) error {
 		}
 	}
 	fmt.Fprint(log, "\n"+result.Summary.Render(a.layout()))
-	a.annotateNeverRan(result.NeverRan)
+	defer a.annotateNeverRan(result.NeverRan, result.Runs)
 	o.Search.Reports.Files = o.Search.Reports.Files.WithMarkdown(result.Summary.WriteMarkdown)
 	return a.concludeSearch(o.Search, result.Result, ctx.Err() != nil, o.writer(write, result.Comparison))
 }
@@ -191,17 +190,4 @@ func (o *diffOptions) run(ctx context.Context, repository *revision.Repository, 
 		return nil, err
 	}
 	return &try.DiffResult{Result: &r.Result, Comparison: r.Comparison}, nil
-}
-
-// maxNotices is how many notices GitHub shows for one step.
-const maxNotices = 10
-
-// annotateNeverRan marks the changed lines that never ran, if --report asks for annotations.
-func (a *app) annotateNeverRan(lines []try.Lines) {
-	if !slices.Contains(strings.Split(strings.Join(a.reportSpecs, ","), ","), "github") {
-		return
-	}
-	for _, l := range lines[:min(len(lines), maxNotices)] {
-		_, _ = io.WriteString(a.err, report.Notice(l.File, l.First, l.Last, "vmreplay diff", "No run executed these changed lines."))
-	}
 }

@@ -5,10 +5,11 @@ import (
 	"encoding/json"
 	"io"
 	"net/url"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/repopath"
 )
 
 // WriteSARIF writes the findings as SARIF 2.1.0 for code scanning. Each ID is one rule with one
@@ -57,13 +58,13 @@ func (f *Finding) result(s *Search) map[string]any {
 	portable.Number, portable.Replay = 0, f.portableReplay()
 	if f.Source != nil {
 		source := *f.Source
-		source.File, portable.Source = inRepository(source.File, s.Module), &source
+		source.File, portable.Source = repopath.Of(source.File, s.Module), &source
 	}
 	message := sarifText(portable.Text())
 	message["markdown"] = portable.Markdown()
 	var locations []any
 	for _, l := range append(slices.Clone(f.Locations), Location{s.File, 1}) {
-		uri := url.URL{Path: inRepository(l.File, s.Module)}
+		uri := url.URL{Path: repopath.Of(l.File, s.Module)}
 		locations = append(locations, map[string]any{"physicalLocation": map[string]any{
 			"artifactLocation": map[string]any{"uri": uri.String()}, "region": map[string]any{"startLine": l.Line},
 		}})
@@ -82,25 +83,6 @@ func sarifText(text string) map[string]any {
 	return map[string]any{"text": strings.ReplaceAll(text, "](", `\](`)}
 }
 
-// inRepository returns the path of a file relative to the git repository that contains it. Without one, the
-// path is relative to the working directory if that contains the file, or else to module, which may be "".
-func inRepository(file, module string) string {
-	abs, err := filepath.Abs(file)
-	if err != nil {
-		return filepath.ToSlash(file)
-	}
-	for _, root := range []string{gitRoot(filepath.Dir(abs)), ".", module} {
-		base, err := filepath.Abs(root)
-		if root == "" || err != nil {
-			continue
-		}
-		if rel, err := filepath.Rel(base, abs); err == nil && filepath.IsLocal(rel) {
-			return filepath.ToSlash(rel)
-		}
-	}
-	return filepath.ToSlash(file)
-}
-
 // RepositoryRoot returns the absolute path of the git repository that contains dir, or of dir
 // itself if there is none.
 func RepositoryRoot(dir string) string {
@@ -108,17 +90,5 @@ func RepositoryRoot(dir string) string {
 	if err != nil {
 		return dir
 	}
-	return cmp.Or(gitRoot(start), start)
-}
-
-// gitRoot returns the git repository that contains an absolute path, or "".
-func gitRoot(dir string) string {
-	for at := dir; ; at = filepath.Dir(at) {
-		if _, err := os.Stat(filepath.Join(at, ".git")); err == nil {
-			return at
-		}
-		if at == filepath.Dir(at) {
-			return ""
-		}
-	}
+	return cmp.Or(repopath.Root(start), start)
 }

@@ -29,7 +29,7 @@ var formats = []format{
 	{"trace", true, false, func(w io.Writer, runs []page.Run, _ page.Options) error { return perfetto.Write(w, runs) }},
 	{"markdown", false, false, fromResults(report.Markdown)},
 	{"json", false, false, fromResults(report.JSON)},
-	{"github", false, true, fromResults(report.Annotations)},
+	{"github", false, true, fromResults(writeAnnotations)},
 }
 
 func fromResults(write func(io.Writer, []report.Result) error) func(io.Writer, []page.Run, page.Options) error {

@@ -1,0 +1,31 @@
+package main
+
+import (
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/annotation"
+	"github.com/vmreplay/vmreplay/sim/internal/repopath"
+	"github.com/vmreplay/vmreplay/sim/internal/try"
+	"github.com/vmreplay/vmreplay/sim/report"
+	"github.com/vmreplay/vmreplay/sim/report/page"
+)
+
+// annotateNeverRan marks the changed lines that never ran, if --report asks for annotations. Call it after the
+// reports of runs are written: GitHub shows the first notices of a step, and those of accepted findings matter more.
+func (a *app) annotateNeverRan(lines []try.Lines, runs []page.Run) {
+	if !slices.Contains(strings.Split(strings.Join(a.reportSpecs, ","), ","), "github") {
+		return
+	}
+	room := annotation.Limit
+	for _, r := range runs {
+		if r.AsExpected() && len(r.Baseline) > 0 && room > 0 {
+			room--
+		}
+	}
+	for _, l := range lines {
+		_, _ = io.WriteString(a.err, report.Notice(repopath.Of(l.File, ""), l.First, l.Last, "vmreplay diff", "No run executed these changed lines."))
+	}
+	_, _ = io.WriteString(a.err, annotation.Overflow(len(lines), room, "changes that never ran"))
+}

@@ -1,0 +1,34 @@
+package files
+
+import (
+	"io"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/internal/annotation"
+	"github.com/vmreplay/vmreplay/sim/internal/repopath"
+	"github.com/vmreplay/vmreplay/sim/report"
+)
+
+// writeAnnotations writes GitHub annotations. GitHub reads their paths from the root of the repository, whatever
+// the working directory of the step.
+func writeAnnotations(w io.Writer, results []report.Result) error {
+	results = slices.Clone(results)
+	failures, notices := 0, 0
+	for i := range results {
+		r := &results[i]
+		r.Path, r.CodeFile, r.Checks = repopath.Of(r.Path, ""), repopath.Of(r.CodeFile, ""), slices.Clone(r.Checks)
+		for j := range r.Checks {
+			r.Checks[j].File = repopath.Of(r.Checks[j].File, "")
+		}
+		if !r.AsExpected() {
+			failures++
+		} else if len(r.Baseline) > 0 {
+			notices++
+		}
+	}
+	if err := report.Annotations(w, results); err != nil {
+		return err
+	}
+	_, err := io.WriteString(w, annotation.Overflow(failures, annotation.Limit, "failures")+annotation.Overflow(notices, annotation.Limit, "remarks on the baseline"))
+	return err
+}

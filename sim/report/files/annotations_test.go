@@ -1,0 +1,71 @@
+package files_test
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/vmreplay/vmreplay/sim/report"
+	"github.com/vmreplay/vmreplay/sim/report/files"
+	"github.com/vmreplay/vmreplay/sim/report/page"
+)
+
+func annotations(t *testing.T, results ...report.Result) string {
+	t.Helper()
+	s, err := files.Parse([]string{"github"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	var runs []page.Run
+	for _, r := range results {
+		runs = append(runs, page.Run{Result: r})
+	}
+	var out strings.Builder
+	if _, err := s.Write(&out, runs, page.Options{}); err != nil {
+		t.Fatal(err)
+	}
+	return out.String()
+}
+
+func TestAnnotationsNamePathsFromTheRepositoryRoot(t *testing.T) {
+	dir := t.TempDir()
+	for _, folder := range []string{"repo/.git", "repo/operators/x", "elsewhere"} {
+		if err := os.MkdirAll(filepath.Join(dir, folder), 0o700); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := os.Symlink("repo/operators/x", filepath.Join(dir, "link")); err != nil {
+		t.Fatal(err)
+	}
+	for from, operator := range map[string]string{
+		"repo": "operators/x", "repo/operators/x": ".", "elsewhere": "../repo/operators/x", "link": ".", ".": filepath.Join(dir, "repo/operators/x"),
+	} {
+		t.Chdir(filepath.Join(dir, from))
+		checks := []report.Check{{File: filepath.Join(operator, "check.yaml")}}
+		got := annotations(t,
+			report.Result{Verdict: report.Fail, CodeFile: filepath.Join(operator, "main.go")},
+			report.Result{Verdict: report.Fail, Checks: checks},
+			report.Result{Verdict: report.Fail, Path: filepath.Join(operator, "scenario.yaml")})
+		for _, file := range []string{"main.go", "check.yaml", "scenario.yaml"} {
+			if !strings.Contains(got, "::error file=operators/x/"+file+",") {
+				t.Errorf("from %s: want operators/x/%s in:\n%s", from, file, got)
+			}
+		}
+		if checks[0].File != filepath.Join(operator, "check.yaml") {
+			t.Errorf("from %s: the other reports now get the path %s", from, checks[0].File)
+		}
+	}
+}
+
+func TestAnnotationsBeyondTheLimitAreCounted(t *testing.T) {
+	failed, known := []report.Result{{Verdict: report.Fail}}, []report.Result{{Baseline: []string{"known"}}}
+	if got := annotations(t, slices.Concat(slices.Repeat(failed, 10), slices.Repeat(known, 10), make([]report.Result, 5))...); strings.Contains(got, "::warning") {
+		t.Errorf("want no warning for ten of each level:\n%s", got)
+	}
+	got := annotations(t, slices.Concat(slices.Repeat(failed, 12), slices.Repeat(known, 11))...)
+	if strings.Count(got, "::error ") != 12 || !strings.Contains(got, "::warning title=vmreplay::Only 10 of 12 failures") || !strings.Contains(got, "Only 10 of 11 remarks") {
+		t.Errorf("want all errors in the log, and a warning for each level:\n%s", got)
+	}
+}
