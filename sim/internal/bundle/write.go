@@ -35,13 +35,17 @@ type Packer struct {
 // NewPacker returns a packer without files.
 func NewPacker() *Packer { return &Packer{folders: map[string]string{}, files: map[string]string{}} }
 
-// AddRepository adds a repository below the bundle's folder name. listed holds the files and folders to pack,
-// relative to dir; "." stands for all.
+// AddRepository adds a repository below the bundle's folder name. listed holds the files to pack, relative to dir;
+// "." stands for all.
 func (p *Packer) AddRepository(name, dir string, listed []string) error {
 	p.folders[dir] = path.Join(name, filepath.Base(dir)) // discovery takes hints from the name of the folder
+	allowed := map[string]bool{}
+	for _, entry := range listed {
+		allowed[filepath.Join(dir, entry)] = true
+	}
 	for _, entry := range listed {
 		if !slices.ContainsFunc(strings.Split(entry, "/"), func(part string) bool { return slices.Contains(skippedFolders, part) }) {
-			if err := p.addBelow(dir, filepath.Join(dir, entry), nil); err != nil {
+			if err := p.addBelow(dir, allowed, filepath.Join(dir, entry), nil); err != nil {
 				return err
 			}
 		}
@@ -49,9 +53,9 @@ func (p *Packer) AddRepository(name, dir string, listed []string) error {
 	return nil
 }
 
-// addBelow adds a file or folder of a repository. It follows symbolic links that stay in the repository. above
-// are the real paths of the folders that lead to it.
-func (p *Packer) addBelow(repository, file string, above []string) error {
+// addBelow adds a file or folder of a repository. It follows symbolic links, but only to allowed files, since a
+// tracked link may lead to an ignored file. above are the real paths of the folders that lead to file.
+func (p *Packer) addBelow(repository string, allowed map[string]bool, file string, above []string) error {
 	target, err := filepath.EvalSymlinks(file)
 	if err != nil || !contains(repository, target) || slices.Contains(above, target) {
 		return nil //nolint:nilerr // a deleted file or a broken link
@@ -60,7 +64,8 @@ func (p *Packer) addBelow(repository, file string, above []string) error {
 	if err != nil {
 		return err
 	}
-	if extension := filepath.Ext(file); info.Mode().IsRegular() && info.Size() <= maxFileSize && extension != Extension && extension != ".shard" {
+	packable := info.Mode().IsRegular() && (allowed[target] || allowed[repository])
+	if extension := filepath.Ext(file); packable && info.Size() <= maxFileSize && extension != Extension && extension != ".shard" {
 		return p.Add(file)
 	} else if !info.IsDir() {
 		return nil
@@ -68,7 +73,7 @@ func (p *Packer) addBelow(repository, file string, above []string) error {
 	entries, err := os.ReadDir(target)
 	for _, entry := range entries {
 		if err == nil && !slices.Contains(skippedFolders, entry.Name()) {
-			err = p.addBelow(repository, filepath.Join(file, entry.Name()), append(above, target))
+			err = p.addBelow(repository, allowed, filepath.Join(file, entry.Name()), append(above, target))
 		}
 	}
 	return err

@@ -10,13 +10,11 @@ import (
 	"path/filepath"
 	"runtime"
 	"slices"
-	"strings"
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/bundle"
 	"github.com/vmreplay/vmreplay/sim/internal/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
-	"github.com/vmreplay/vmreplay/sim/internal/revision"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/wholefile"
 	"github.com/vmreplay/vmreplay/sim/tree"
@@ -72,22 +70,20 @@ func (b *bundler) describe() (err error) {
 	return err
 }
 
-// addRepository adds the files that git does not ignore. Without git, it adds the folder of the operator or its project.
+// addRepository adds the files that git does not ignore: those of the repository, or else those in the folder of
+// the operator or its project.
 func (b *bundler) addRepository() error {
-	b.root = b.operator.Dir
-	listed := []string{"."}
-	if tracked, _ := revision.Command(b.ctx, b.root, "ls-files").Output(); len(tracked) > 0 {
-		repository, err := revision.Open(b.ctx, b.root)
-		if err != nil {
-			return err
-		}
-		files, err := revision.Command(b.ctx, repository.Root, "ls-files", "-z", "--cached", "--others", "--exclude-standard").Output()
-		if err != nil {
-			return fmt.Errorf("git ls-files in %s: %w", repository.Root, err)
-		}
-		b.root, listed = repository.Root, strings.Split(strings.TrimSuffix(string(files), "\x00"), "\x00")
-	} else if b.tree != nil && filepath.IsLocal(sim.SeenFrom(filepath.Dir(b.project.Path), b.root)) {
+	repository, err := bundle.TrackingRepository(b.ctx, b.operator.Dir)
+	if err != nil {
+		return err
+	}
+	b.root = cmp.Or(repository, b.operator.Dir)
+	if repository == "" && b.tree != nil && filepath.IsLocal(sim.SeenFrom(filepath.Dir(b.project.Path), b.root)) {
 		b.root = absolute(filepath.Dir(b.project.Path))
+	}
+	listed, err := bundle.Unignored(b.ctx, b.root, filepath.Join(b.files.temp, "empty.git"))
+	if err != nil {
+		return err
 	}
 	return b.packer.AddRepository("repository", b.root, listed)
 }
