@@ -146,7 +146,10 @@ func Read(paths []string, o Options) (*Report, error) {
 // finish redacts what was collected. That happens last, since a Secret may follow the line that quotes it.
 func (c *collector) finish() (*Report, error) {
 	for _, o := range c.objects {
-		c.secrets.learnObject(o.Content)
+		c.secrets.names.learn(o.Content)
+	}
+	for _, o := range c.objects {
+		c.secrets.learnObject("", o.Content)
 	}
 	for _, l := range c.lines.kept {
 		c.secrets.learnText(l.Text)
@@ -159,7 +162,7 @@ func (c *collector) finish() (*Report, error) {
 		r.Lines = append(r.Lines, c.secrets.line(l))
 	}
 	for _, o := range c.objects {
-		c.secrets.object(o.Content)
+		c.secrets.object("", o.Content)
 		if isLive(o.Content) {
 			r.Dump = append(r.Dump, o)
 		} else {

@@ -181,7 +181,7 @@ func (c *collector) addValue(at Origin, value any, cut bool) {
 		c.objects = append(c.objects, Object{at, o})
 		return
 	}
-	c.secrets.learnObject(o)
+	c.secrets.learnObject("", o)
 }
 
 func stringAt(m map[string]any, key string) string {

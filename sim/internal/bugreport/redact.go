@@ -21,7 +21,11 @@ const (
 )
 
 // A form is one spelling of a secret value.
-type form struct{ secret, dummy string }
+type form struct {
+	secret, dummy string
+	// ordinary is set for a word that may stay in a name, an image or an enum value. See names.
+	ordinary bool
+}
 
 var base64Word = regexp.MustCompile(`[A-Za-z0-9+/]{8,}={0,2}`)
 
@@ -40,9 +44,9 @@ func (r *redactor) spellings() map[string][]form {
 		quoted := strconv.Quote(secret)
 		marshalled, _ := json.Marshal(secret) // a string always has an encoding
 		for _, s := range []string{secret, quoted[1 : len(quoted)-1], string(marshalled[1 : len(marshalled)-1]), url.QueryEscape(secret), strings.Trim(fmt.Sprint([]byte(secret)), "[]")} {
-			all = append(all, form{s, dummy})
+			all = append(all, form{s, dummy, r.names.isOrdinary(s)})
 		}
-		all = append(all, form{encodeBase64(secret), encodeBase64(dummy)})
+		all = append(all, form{encodeBase64(secret), encodeBase64(dummy), false})
 	}
 	slices.SortFunc(all, func(a, b form) int {
 		return cmp.Or(len(b.secret)-len(a.secret), strings.Compare(a.secret, b.secret), strings.Compare(a.dummy, b.dummy))
@@ -55,8 +59,16 @@ func (r *redactor) spellings() map[string][]form {
 }
 
 // text replaces the secret values in s, also where they are a part of something in base64.
-func (r *redactor) text(s string) string {
-	return base64Word.ReplaceAllStringFunc(r.plain(s), func(word string) string {
+func (r *redactor) text(s string) string { return r.encoded(r.plain(s)) }
+
+// identifier is text for a name, an image or an enum value, in which ordinary words stay.
+func (r *redactor) identifier(s string) string {
+	return r.encoded(r.replaceCredentials(r.replaceKnown(s, true)))
+}
+
+// encoded replaces the secret values in the words of s that are base64.
+func (r *redactor) encoded(s string) string {
+	return base64Word.ReplaceAllStringFunc(s, func(word string) string {
 		if decoded, ok := decodeBase64(word); ok {
 			if redacted := r.plain(decoded); redacted != decoded {
 				return encodeBase64(redacted)
@@ -66,8 +78,10 @@ func (r *redactor) text(s string) string {
 	})
 }
 
-func (r *redactor) plain(s string) string {
-	s = r.replaceKnown(s)
+func (r *redactor) plain(s string) string { return r.replaceCredentials(r.replaceKnown(s, false)) }
+
+// replaceCredentials replaces the values that the surrounding text marks as secret.
+func (r *redactor) replaceCredentials(s string) string {
 	if !mayHoldCredential(s) {
 		return s
 	}
@@ -86,7 +100,7 @@ func (r *redactor) dummy(value string) string {
 }
 
 // replaceKnown replaces the values that were learned.
-func (r *redactor) replaceKnown(s string) string {
+func (r *redactor) replaceKnown(s string, keepOrdinary bool) string {
 	forms := r.spellings()
 	if len(forms) == 0 {
 		return s
@@ -98,6 +112,9 @@ func (r *redactor) replaceKnown(s string) string {
 	done := 0
 	for i := 0; i+minSecret <= len(s); i++ {
 		for _, f := range forms[s[i:i+minSecret]] {
+			if f.ordinary && keepOrdinary {
+				continue
+			}
 			if end := i + len(f.secret); strings.HasPrefix(s[i:], f.secret) && (len(f.secret) >= minSubstring || !inWord(i-1) && !inWord(end)) {
 				out.WriteString(s[done:i] + f.dummy)
 				done, i = end, end-1
@@ -133,8 +150,8 @@ func (r *redactor) line(l Line) Line {
 // freeKeys are the fields whose keys are chosen by users, and so could hold a secret value.
 var freeKeys = []string{"labels", "annotations", "matchLabels", "selector", "nodeSelector"}
 
-// object redacts an object in place.
-func (r *redactor) object(o map[string]any) {
+// object redacts an object in place. parent is the name of the field that holds it.
+func (r *redactor) object(parent string, o map[string]any) {
 	for _, key := range slices.Sorted(maps.Keys(o)) {
 		if data, ok := secretData(o, key); ok {
 			for name := range data {
@@ -146,7 +163,7 @@ func (r *redactor) object(o map[string]any) {
 		case key == "apiVersion" || key == "kind":
 		case key == lastApplied:
 			o[key] = r.applied(stringAt(o, key))
-		case isSecretMember(o, key):
+		case r.isSecretMember(parent, o, key):
 			if _, isNumber := o[key].(int64); isNumber {
 				o[key] = int64(1)
 			} else {
@@ -154,29 +171,40 @@ func (r *redactor) object(o map[string]any) {
 			}
 		case (key == "data" || key == "stringData") && stringAt(o, "kind") == "Secret":
 			delete(o, key) // it is not a map
+		case parent == "annotations" && credentialsName.MatchString(key):
+			o[key] = r.value(key, o[key], false)
 		default:
-			o[key] = r.value(o[key])
+			o[key] = r.value(key, o[key], true)
 		}
 		if m, ok := o[key].(map[string]any); ok && slices.Contains(freeKeys, key) {
 			renamed := map[string]any{}
 			for _, name := range slices.Sorted(maps.Keys(m)) {
-				renamed[r.plain(name)] = m[name]
+				renamed[r.replaceCredentials(r.replaceKnown(name, true))] = m[name]
 			}
 			o[key] = renamed
 		}
 	}
 }
 
-func (r *redactor) value(value any) any {
+// value redacts the value of a field. mayName is false where a word is more likely a credential than a name.
+func (r *redactor) value(field string, value any, mayName bool) any {
 	switch v := value.(type) {
 	case string:
+		switch {
+		case mayName && r.names.keys[v]: // the Secret keeps its keys, so references to them must stay too
+			return v
+		case mayName && isIdentifier(field, v):
+			return r.identifier(v)
+		}
 		return r.text(v)
 	case []any:
-		for i := range v {
-			v[i] = r.value(v[i])
+		afterFlag := false
+		for i, item := range v {
+			v[i] = r.value(field, item, mayName && !afterFlag)
+			afterFlag = strings.HasPrefix(scalar(item), "-")
 		}
 	case map[string]any:
-		r.object(v)
+		r.object(field, v)
 	}
 	return value
 }
@@ -207,7 +235,7 @@ func (r *redactor) applied(text string) string {
 	if json.Unmarshal([]byte(text), &o) != nil {
 		return "{}"
 	}
-	r.object(o)
+	r.object("", o)
 	redacted, _ := json.Marshal(o) // it came from JSON
 	return string(redacted)
 }

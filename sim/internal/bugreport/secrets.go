@@ -52,6 +52,7 @@ type redactor struct {
 	dummies map[string]string // by secret value
 	size    int
 	forms   map[string][]form // built from dummies on first use
+	names   names
 }
 
 // learn records a secret value.
@@ -176,8 +177,9 @@ func (r *redactor) learnDocument(lines []string) {
 	flush(kind == "Secret" || kind == "SecretList" || kind == "")
 }
 
-// learnObject records the secret values in an object and in the objects that it embeds.
-func (r *redactor) learnObject(value any) {
+// learnObject records the secret values in an object and in the objects that it embeds. parent is the name of the
+// field that holds value.
+func (r *redactor) learnObject(parent string, value any) {
 	switch v := value.(type) {
 	case string:
 		r.learnText(v)
@@ -186,7 +188,7 @@ func (r *redactor) learnObject(value any) {
 			if secret, ok := item.(string); ok && i > 0 && isSecretFlag(v[i-1]) && !strings.HasPrefix(secret, "-") {
 				r.learn(secret)
 			}
-			r.learnObject(item)
+			r.learnObject(parent, item)
 		}
 	case map[string]any:
 		for _, key := range slices.Sorted(maps.Keys(v)) {
@@ -196,12 +198,12 @@ func (r *redactor) learnObject(value any) {
 					r.learnData(scalar(data[name]), key == "data")
 				}
 			} else if key == lastApplied && json.Unmarshal([]byte(stringAt(v, key)), &applied) == nil {
-				r.learnObject(applied)
-			} else if isSecretMember(v, key) {
+				r.learnObject("", applied)
+			} else if r.isSecretMember(parent, v, key) {
 				r.learn(scalar(v[key]))
 			} else {
 				r.learnAnnotations(key, v[key])
-				r.learnObject(v[key])
+				r.learnObject(key, v[key])
 			}
 		}
 	}
@@ -230,9 +232,15 @@ func secretData(o map[string]any, key string) (map[string]any, bool) {
 	return data, ok && stringAt(o, "kind") == "Secret" && (key == "data" || key == "stringData")
 }
 
-// isSecretMember reports whether o[key] is a credential, judging by its name or by that of its variable.
-func isSecretMember(o map[string]any, key string) bool {
-	return !harmless.MatchString(scalar(o[key])) && (key == "value" && isSecretEnv(stringAt(o, "name")) || secretField.MatchString(key))
+// isSecretMember reports whether o[key] is a credential, judging by its name or by that of its variable. parent is
+// the name of the field that holds o.
+func (r *redactor) isSecretMember(parent string, o map[string]any, key string) bool {
+	value, name, isSecret := scalar(o[key]), key, secretField.MatchString(key)
+	if key == "value" {
+		name = stringAt(o, "name")
+		isSecret = isSecretEnv(name)
+	}
+	return isSecret && !harmless.MatchString(value) && !r.names.selectsKey(parent, o, name, value)
 }
 
 // scalar returns a string or a number as text, and "" for other values.
