@@ -1,25 +1,8 @@
 # A search of a bundle as an Indexed Job, with the release image. Each of four pods runs one shard, and
 # records it on a shared volume. A pod that dies is replaced, and the new one continues its shard.
 #
-#   1. Write the bundle with the image's version of vmreplay:
-#        GOOS=linux GOARCH=amd64 vmreplay bundle
-#   2. Create the claim, and copy operator.bundle to the top of its volume.
-#   3. Run the shards, and then the merge:
-#        kubectl apply -f kubernetes-job.yaml
-#        kubectl wait --for=condition=complete --timeout=12h job/vmreplay-shards
-#        kubectl patch job/vmreplay-merge -p '{"spec": {"suspend": false}}'
-#        kubectl logs --follow job/vmreplay-merge
-#
-# The merge fails if there is a finding, and saves each in the volume's folder "found". Delete the Jobs and the
-# folder "shards" before the next search. See docs/sharding.md.
-apiVersion: v1
-kind: PersistentVolumeClaim
-metadata:
-  name: vmreplay-search
-spec:
-  accessModes: [ReadWriteMany]
-  resources: {requests: {storage: 5Gi}}
----
+# kubernetes-search.sh applies this file after kubernetes-volume.yaml, and starts the merge when the shards are
+# complete. The merge fails if there is a finding, and saves each in the volume's folder "found". See docs/sharding.md.
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -29,6 +12,7 @@ spec:
   completions: 4 # must equal the number after "job/"
   parallelism: 4
   backoffLimitPerIndex: 3
+  maxFailedIndexes: 0 # the merge needs every shard
   podReplacementPolicy: Failed # two pods must not write one journal
   podFailurePolicy:
     rules:

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"io"
 	"os"
+	"path/filepath"
 	"slices"
 	"testing"
 
@@ -23,7 +24,7 @@ func (w warningsFail) HandleWarningHeader(_ int, _, text string) {
 	w.t.Errorf("the server warns: %s", text)
 }
 
-// The server knows every field of the manifest, and its pods meet the restricted Pod Security Standard.
+// The server knows every field of the manifests, and their pods meet the stated Pod Security Standards.
 func TestServerAcceptsTheExampleJob(t *testing.T) {
 	_, config := start(t, nil)
 	config.WarningHandler = warningsFail{t}
@@ -31,11 +32,23 @@ func TestServerAcceptsTheExampleJob(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "search", Labels: map[string]string{"pod-security.kubernetes.io/warn": "restricted"}}}
+	createExample(t, c, "kubernetes-volume.yaml", "baseline", "PersistentVolumeClaim", "Pod")
+	createExample(t, c, "kubernetes-job.yaml", "restricted", "Job", "Job")
+}
+
+// createExample creates the objects of a file in a namespace that warns of pods below a Pod Security Standard.
+func createExample(t *testing.T, c client.Client, file, standard string, want ...string) {
+	t.Helper()
+	namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: standard, Labels: map[string]string{"pod-security.kubernetes.io/warn": standard}}}
 	if err := c.Create(t.Context(), namespace); err != nil {
 		t.Fatal(err)
 	}
-	manifest, err := os.Open("../../hack/ci-examples/kubernetes-job.yaml")
+	// No controller runs here to create the account that admission expects for a pod.
+	account := &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Name: "default", Namespace: namespace.Name}}
+	if err := client.IgnoreAlreadyExists(c.Create(t.Context(), account)); err != nil {
+		t.Fatal(err)
+	}
+	manifest, err := os.Open(filepath.Join("../../hack/ci-examples", file))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -54,7 +67,7 @@ func TestServerAcceptsTheExampleJob(t *testing.T) {
 		}
 		kinds = append(kinds, o.GetKind())
 	}
-	if want := []string{"PersistentVolumeClaim", "Job", "Job"}; !slices.Equal(kinds, want) {
+	if !slices.Equal(kinds, want) {
 		t.Errorf("want %v, got %v", want, kinds)
 	}
 }
