@@ -19,12 +19,12 @@ jobs:
       matrix:
         target: [lint, test-go, test-race, test-bats, conformance]
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - uses: ./.github/actions/setup
         with:
           target: ${{ matrix.target }}
       - run: make ${{ matrix.target }}
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: always()
         with:
           name: ${{ matrix.target }}
@@ -38,7 +38,7 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 30
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - uses: ./.github/actions/setup
         with:
           target: build
@@ -46,7 +46,7 @@ jobs:
       - run: bin/vmreplay run --jobs 2 --quiet --report html=out/report.html,junit=out/junit.xml,markdown=out/summary.md,github
       - run: cat out/summary.md >> "$GITHUB_STEP_SUMMARY"
         if: always()
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: always()
         with:
           name: report

@@ -18,12 +18,12 @@ jobs:
       matrix:
         target: [night-race, night-bats, night-conformance, night-mutants, night-repeat, night-search]
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - uses: ./.github/actions/setup
         with:
           target: ${{ matrix.target }}
       - run: make ${{ matrix.target }}
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: always()
         with:
           name: ${{ matrix.target }}

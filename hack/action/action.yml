@@ -6,8 +6,19 @@ name: vmreplay
 description: Finds and replays the schedules that break a Kubernetes controller
 inputs:
   run:
-    description: The vmreplay command and its flags, such as "diff", "gate" or "try --baseline known.yaml --for 5m --format summary".
+    description: >-
+      The vmreplay command and its flags, such as "diff", "gate" or "try --baseline known.yaml --for 5m --format summary".
+      Bash evaluates this text, so pass values that others control, such as a branch name, in "args".
     default: run --report github
+  args:
+    description: Further arguments, one on each line. They follow those of "run", and no shell evaluates them.
+    default: ""
+  working-directory:
+    description: The folder in which the command runs, relative to the workspace.
+    default: .
+  cache:
+    description: Whether to restore and save the builds of vmreplay and of your operator.
+    default: "true"
   version:
     description: The release tag, commit or branch of vmreplay to install. The default is the revision of this action.
     default: ""
@@ -24,15 +35,13 @@ runs:
         ACTION_REF: ${{ github.action_ref }}
         RELEASES: ${{ github.server_url }}/${{ github.action_repository || 'vmreplay/vmreplay' }}/releases/download
       run: '"$GITHUB_ACTION_PATH/settings.sh"'
-    # The cache holds the test binaries of source trees and the patched Go that builds them.
-    - id: cache
-      uses: actions/cache/restore@v4
+    # The key's end is known only after the installation, so this restores the latest build of the ref.
+    - if: inputs.cache != 'false'
+      uses: actions/cache/restore@v6
       with:
-        path: ${{ steps.settings.outputs.cache }}
-        key: vmreplay-${{ runner.os }}-${{ runner.arch }}-${{ github.job }}-${{ github.sha }}
-        restore-keys: |
-          vmreplay-${{ runner.os }}-${{ runner.arch }}-${{ github.job }}-
-          vmreplay-${{ runner.os }}-${{ runner.arch }}-
+        path: ${{ steps.settings.outputs.cache }}/action
+        key: vmreplay-program-${{ runner.os }}-${{ runner.arch }}-${{ inputs.version || steps.settings.outputs.ref }}-
+        restore-keys: vmreplay-program-${{ runner.os }}-${{ runner.arch }}-${{ inputs.version || steps.settings.outputs.ref }}-
     - id: install
       shell: bash
       env:
@@ -41,15 +50,44 @@ runs:
         RELEASES: ${{ steps.settings.outputs.releases }}
         CACHE: ${{ steps.settings.outputs.cache }}
         FOLDER: ${{ runner.temp }}/vmreplay
+        # Only the program is kept. What it is built from would add gigabytes to the saved Go caches.
+        GOCACHE: ${{ runner.temp }}/vmreplay-build
+        GOMODCACHE: ${{ runner.temp }}/vmreplay-modules
       run: '"$GITHUB_ACTION_PATH/install.sh"'
-    - shell: bash
+    - if: inputs.cache != 'false' && steps.install.outputs.built
+      uses: actions/cache/save@v6
+      with:
+        path: ${{ steps.settings.outputs.cache }}/action
+        key: vmreplay-program-${{ runner.os }}-${{ runner.arch }}-${{ inputs.version || steps.settings.outputs.ref }}-${{ steps.install.outputs.id }}
+    - id: go
+      if: inputs.cache != 'false'
+      shell: bash
+      working-directory: ${{ inputs.working-directory }}
       env:
         RUN: ${{ inputs.run }}
+        SCOPE: ${{ steps.install.outputs.id }} ${{ github.workflow }} ${{ github.job }} ${{ strategy.job-index }} ${{ inputs.working-directory }}
+      run: '"$GITHUB_ACTION_PATH/go-caches.sh"'
+    - id: builds
+      if: steps.go.outputs.key
+      uses: actions/cache/restore@v6
+      with:
+        path: ${{ steps.go.outputs.paths }}
+        key: ${{ steps.go.outputs.key }}
+    # Otherwise the first go command deletes the restored entries when they are five days old.
+    - if: steps.builds.outputs.cache-hit == 'true'
+      shell: bash
+      run: date +%s >"$(go env GOCACHE)/trim.txt"
+    - id: run
+      shell: bash
+      working-directory: ${{ inputs.working-directory }}
+      env:
+        RUN: ${{ inputs.run }}
+        ARGS: ${{ inputs.args }}
         SUMMARY: ${{ inputs.summary }}
       run: '"$GITHUB_ACTION_PATH/run.sh"'
     # actions/cache would save only after success, and a finding fails the job.
-    - if: ${{ !cancelled() && steps.install.outcome == 'success' && steps.cache.outputs.cache-hit != 'true' }}
-      uses: actions/cache/save@v4
+    - if: ${{ !cancelled() && steps.go.outputs.key && steps.run.outputs.built && steps.builds.outputs.cache-hit != 'true' }}
+      uses: actions/cache/save@v6
       with:
-        path: ${{ steps.settings.outputs.cache }}
-        key: ${{ steps.cache.outputs.cache-primary-key }}
+        path: ${{ steps.go.outputs.paths }}
+        key: ${{ steps.go.outputs.key }}

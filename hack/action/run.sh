@@ -1,11 +1,26 @@
 #!/usr/bin/env bash
-# Runs `vmreplay $RUN` and exits with its exit code. Unless $SUMMARY is false, it appends the
-# command's Markdown to the job summary, whether or not the command fails.
+# Runs `vmreplay $RUN`, followed by each line of $ARGS as one argument, and exits with its exit code.
+# Unless $SUMMARY is false, it appends the command's Markdown to the job summary, whether or not the
+# command fails.
 set -eo pipefail
+
+# Exit code 2 includes a build that failed. Saving that one would keep a complete build out of the cache.
+trap '[[ $? == 2 ]] || echo built=true >>"${GITHUB_OUTPUT:-/dev/null}"' EXIT
+
+# The author of a pull request chooses its branch name, which a workflow may have inserted into $RUN.
+for branch in "${GITHUB_HEAD_REF:-}" "${GITHUB_REF_NAME:-}"; do
+  if [[ $branch == *[\$\`\;\&\|\<\>\'\"]* && $RUN == *"$branch"* ]]; then
+    echo "run.sh: the input 'run' contains the branch name $branch, which bash would evaluate: pass it in the input 'args' instead" >&2
+    exit 2
+  fi
+done
 
 # vmreplay wraps the command, so that $RUN may use shell syntax such as quotes and globs.
 vmreplay() {
-  local report status=0
+  local report argument status=0
+  while IFS= read -r argument; do
+    [[ -z $argument ]] || set -- "$@" "$argument"
+  done <<<"${ARGS:-}"
   if [[ $1 == diff && ! " $* " =~ \ --(format|report)[\ =] ]]; then
     set -- diff --format summary --report github "${@:2}"
   fi

@@ -15,6 +15,8 @@ on:
         default: "1"
 
 env:
+  VMREPLAY_PACKAGE: github.com/vmreplay/vmreplay/sim/cmd/vmreplay@latest # pin a version: the cache keeps the first build
+  GO: "1.26.8" # the bundle and the merge need the same one
   BUDGET: "2000"
   SEED: ${{ inputs.seed || github.run_number }}
   CGO_ENABLED: "0" # the merge then reuses the packages that were compiled for the bundle
@@ -23,15 +25,30 @@ jobs:
   bundle:
     runs-on: ubuntu-latest
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with: {fetch-depth: 0} # upgrade scenarios need the tags
-      - uses: actions/setup-go@v5
-        with: {go-version: "1.26.8"} # the merge needs the same one
-      - run: GOBIN="$RUNNER_TEMP/search" go install github.com/vmreplay/vmreplay/sim/cmd/vmreplay@latest # pin a version
+      - uses: actions/setup-go@v7
+        with: {go-version: "${{ env.GO }}", cache: false}
+      - uses: actions/cache@v6
+        id: program
+        with:
+          path: ${{ runner.temp }}/search/vmreplay
+          key: search-${{ runner.arch }}-${{ env.VMREPLAY_PACKAGE }}
+      - if: steps.program.outputs.cache-hit != 'true'
+        run: GOBIN="$RUNNER_TEMP/search" GOCACHE="$RUNNER_TEMP/build" GOMODCACHE="$RUNNER_TEMP/modules" go install -modcacherw "$VMREPLAY_PACKAGE"
+      - uses: actions/cache@v6
+        id: builds
+        with:
+          path: |
+            ~/.cache/go-build
+            ~/go/pkg/mod
+          key: search-go-${{ runner.arch }}-${{ env.GO }}-${{ env.VMREPLAY_PACKAGE }}-${{ hashFiles('**/go.mod') }}
+      - if: steps.builds.outputs.cache-hit == 'true' # or Go deletes the restored entries when they are five days old
+        run: date +%s > ~/.cache/go-build/trim.txt
       - name: bundle
         run: |
           "$RUNNER_TEMP/search/vmreplay" bundle --out "$RUNNER_TEMP/search/operator.bundle"
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with: {name: search, path: "${{ runner.temp }}/search"}
 
   shard:
@@ -44,9 +61,9 @@ jobs:
     env:
       SHARD: ${{ matrix.shard }}/${{ strategy.job-total }}
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with: {name: search}
-      - uses: actions/cache/restore@v4
+      - uses: actions/cache/restore@v6
         with:
           path: shards
           key: shard-${{ github.run_id }}-${{ matrix.shard }}-${{ github.run_attempt }}
@@ -57,12 +74,12 @@ jobs:
           chmod +x vmreplay
           search() { ./vmreplay try operator.bundle --shard "$SHARD" --out shards --budget "$BUDGET" --seed "$SEED"; }
           search || search || search
-      - uses: actions/cache/save@v4
+      - uses: actions/cache/save@v6
         if: failure() || cancelled()
         with:
           path: shards
           key: shard-${{ github.run_id }}-${{ matrix.shard }}-${{ github.run_attempt }}
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with: {name: "shard-${{ matrix.shard }}", path: shards, overwrite: true}
 
   merge:
@@ -70,16 +87,25 @@ jobs:
     runs-on: ubuntu-latest
     steps:
       # In a checkout, findings name the repository's own files.
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with: {fetch-depth: 0}
-      - uses: actions/setup-go@v5
-        with: {go-version: "1.26.8"}
-      - uses: actions/download-artifact@v4
+      - uses: actions/setup-go@v7
+        with: {go-version: "${{ env.GO }}", cache: false}
+      - uses: actions/cache/restore@v6
+        id: builds
+        with:
+          path: |
+            ~/.cache/go-build
+            ~/go/pkg/mod
+          key: search-go-${{ runner.arch }}-${{ env.GO }}-${{ env.VMREPLAY_PACKAGE }}-${{ hashFiles('**/go.mod') }}
+      - if: steps.builds.outputs.cache-hit == 'true' # or Go deletes the restored entries when they are five days old
+        run: date +%s > ~/.cache/go-build/trim.txt
+      - uses: actions/download-artifact@v8
         with: {path: "${{ runner.temp }}/artifacts"}
       - name: merge
         run: |
           chmod +x "$RUNNER_TEMP/artifacts/search/vmreplay"
           "$RUNNER_TEMP/artifacts/search/vmreplay" merge "$RUNNER_TEMP"/artifacts/shard-* --out found --report github --format summary >> "$GITHUB_STEP_SUMMARY"
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: always()
         with: {name: found, path: found, if-no-files-found: ignore, overwrite: true}

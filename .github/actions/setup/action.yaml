@@ -7,13 +7,13 @@ inputs:
 runs:
   using: composite
   steps:
-    - uses: actions/setup-go@v5
+    - uses: actions/setup-go@v7
       with:
         go-version-file: go.mod
         cache: false
     # Each target compiles different variants of the dependencies, so each has its own cache. It
     # includes the real servers of the conformance tests, which take minutes to build.
-    - uses: actions/cache@v4
+    - uses: actions/cache@v6
       with:
         path: |
           ~/go/pkg/mod
@@ -22,7 +22,7 @@ runs:
         key: ${{ inputs.target }}-${{ hashFiles('**/go.sum', 'hack/envtest/build.sh') }}
         restore-keys: ${{ inputs.target }}-
     - if: endsWith(inputs.target, 'bats')
-      uses: actions/setup-node@v4
+      uses: actions/setup-node@v7
       with:
         node-version: 22
     - if: endsWith(inputs.target, 'bats')

@@ -1,6 +1,7 @@
 package try
 
 import (
+	"context"
 	_ "embed"
 	"fmt"
 	"go/version"
@@ -19,6 +20,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/revision"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
@@ -38,6 +40,10 @@ type Setup struct {
 	Go string
 	// Version is the version of vmreplay to install.
 	Version string
+	// GoMod is the operator's go.mod, relative to the root of the git repository.
+	GoMod string
+	// Branches names the default branch, as the items of a YAML list.
+	Branches string
 }
 
 func (s *session) setup(baseline string) *Setup {
@@ -55,11 +61,22 @@ func (s *session) setup(baseline string) *Setup {
 	if s.RBAC == RBACOn || s.RBAC == RBACOff {
 		args = append(args, "--rbac", s.RBAC)
 	}
+	root, module := finding.RepositoryRoot(dir), discover.ModuleOf(filepath.Join(dir, s.operator.Programs[0].Dir))
 	return &Setup{
-		Command: "vmreplay try" + plan.ShellArgs(args), Dir: sim.SeenFrom(finding.RepositoryRoot(dir), dir),
+		Command: "vmreplay try" + plan.ShellArgs(args), Dir: sim.SeenFrom(root, dir),
 		Scenarios: report.Quote(sim.SeenFrom(dir, scenariosIn(s.files.keep))),
-		Go:        goRelease(discover.ModuleOf(filepath.Join(dir, s.operator.Programs[0].Dir))), Version: ownVersion(),
+		Go:        goRelease(module), Version: ownVersion(),
+		GoMod: sim.SeenFrom(root, filepath.Join(module, "go.mod")), Branches: defaultBranches(s.ctx, dir),
 	}
+}
+
+// defaultBranches returns the default branch of the remote "origin", or the usual names if git does not know it.
+func defaultBranches(ctx context.Context, dir string) string {
+	ref, err := revision.Command(ctx, dir, "symbolic-ref", "--quiet", "refs/remotes/origin/HEAD").Output()
+	if branch, ok := strings.CutPrefix(strings.TrimSpace(string(ref)), "refs/remotes/origin/"); ok && err == nil {
+		return strconv.Quote(branch)
+	}
+	return "main, master"
 }
 
 // goRelease returns the newer of the Go that built vmreplay and the one that a module requires. The
@@ -86,7 +103,9 @@ func ownVersion() string {
 // Instructions returns the GitHub workflow and the pre-commit hook for the user to add.
 func (s *Setup) Instructions() string {
 	var b strings.Builder
-	if err := template.Must(template.New("").Parse(setupText)).Execute(&b, s); err != nil {
+	// A workflow uses double braces for its own expressions, in which a string has single quotes.
+	expression := func(text string) string { return "'" + strings.ReplaceAll(text, "'", "''") + "'" }
+	if err := template.Must(template.New("").Delims("<<", ">>").Funcs(template.FuncMap{"expression": expression}).Parse(setupText)).Execute(&b, s); err != nil {
 		panic(fmt.Sprint("cannot render the instructions of vmreplay init (setup.txt): ", err))
 	}
 	return b.String()

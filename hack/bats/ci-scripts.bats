@@ -1,0 +1,104 @@
+# The scripts of the GitHub action and of the Kubernetes example, with fakes of the programs that they call.
+# release.bats and docs.bats run the action with the real vmreplay.
+
+setup() {
+  load helpers
+  cd "$BATS_TEST_TMPDIR"
+  mkdir fakes
+  PATH=$PWD/fakes:$PATH
+  export GITHUB_OUTPUT=$PWD/output GITHUB_PATH=$PWD/path GITHUB_STEP_SUMMARY=$PWD/summary.md
+  unset GITHUB_HEAD_REF GITHUB_REF_NAME
+}
+
+# fake NAME SCRIPT puts a command on the PATH.
+fake() {
+  printf '#!/bin/sh\n%s\n' "$2" >"fakes/$1"
+  chmod +x "fakes/$1"
+}
+
+# step SCRIPT [VARIABLE=VALUE...] runs a script of the action, with empty step outputs.
+step() {
+  : >"$GITHUB_OUTPUT"
+  run --separate-stderr env "${@:2}" "$checkout/hack/action/$1"
+}
+
+@test "the action evaluates run, but neither args nor a branch name" {
+  fake vmreplay 'printf "[%s]" "$@"'
+  local branch='fix/$(touch${IFS}evaluated)'
+  step run.sh RUN='gate "a b" "$NAME"' NAME="$branch" ARGS=$'--patches\n'"$branch *"$'\n' GITHUB_HEAD_REF="$branch"
+  assert_output "[gate][a b][$branch][--patches][$branch *]"
+  step run.sh RUN="gate $branch" GITHUB_HEAD_REF="$branch"
+  assert_exit 2
+  assert_regex "$stderr" "pass it in the input 'args'"
+  assert [ ! -e evaluated ]
+  step run.sh RUN="gate fix/plain" GITHUB_HEAD_REF=fix/plain
+  assert_output "[gate][fix/plain]"
+}
+
+@test "the action saves the build after a finding, but not after bad input" {
+  fake vmreplay 'exit $2'
+  local code
+  for code in 0 1 3; do
+    step run.sh RUN="try $code --format summary"
+    assert_exit $code
+    assert_equal "$(cat output)" built=true
+  done
+  step run.sh RUN="try 2"
+  assert_exit 2
+  assert [ ! -s output ]
+}
+
+@test "the key of Go's caches changes with the dependencies and the command, not with the code or the flags" {
+  mkdir -p module/cmd
+  echo 'module a' >module/go.mod
+  cd module/cmd
+  export GOMODCACHE=$BATS_TEST_TMPDIR/modules
+  key() { step go-caches.sh SCOPE=job RUN="$1" && grep '^key=vmreplay-go-.' "$GITHUB_OUTPUT"; }
+  local first
+  first=$(key "try --seed 1")
+  assert_equal "$(tail -n +2 "$GITHUB_OUTPUT")" "$(printf '%s\n' 'paths<<END' "$(go env GOCACHE)" "$GOMODCACHE" END)"
+
+  echo 'package main' >main.go
+  mkdir -p "$GOMODCACHE/cache"
+  assert_equal "$(key "try --seed 2")" "$first"
+  refute grep -Fx "$GOMODCACHE" "$GITHUB_OUTPUT"
+  assert_not_equal "$(key run)" "$first"
+  echo 'require example.com/b v1.0.0' >>../go.mod
+  assert_not_equal "$(key try)" "$first"
+}
+
+@test "the action builds the branch of its version input again only when that has moved" {
+  fake go 'case $1 in list) echo "$HEAD" ;; install) install -m 755 /dev/null "$GOBIN/vmreplay" ;; esac'
+  install_at() { step install.sh VERSION=main FOLDER="$PWD/bin" CACHE="$PWD/cache" HEAD="$1" && assert_exit 0; }
+  install_at first
+  assert_equal "$(cat output)" $'id=first\nbuilt=true'
+  install_at first
+  assert_equal "$(cat output)" id=first
+  install_at second
+  assert_equal "$(cat output)" $'id=second\nbuilt=true'
+}
+
+@test "the Kubernetes example ends when a Job completes, fails or is deleted" {
+  # Each Job is first seen running. A wait that went on after the Job's end would find no further state, and fail.
+  fake sleep true
+  fake kubectl 'echo "$*" >>calls; [ "$1" = get ] || exit 0; [ -s states ] || exit 1; head -n 1 states; sed -i 1d states'
+  touch a.bundle
+  search() {
+    printf '%s\n' "$@" >states
+    : >calls
+    run --separate-stderr "$checkout/hack/ci-examples/kubernetes-search.sh" a.bundle
+  }
+  search '' 'SuccessCriteriaMet Complete' Suspended Complete
+  assert_exit 0
+  assert_equal "$(cut -d' ' -f1 calls | xargs)" "apply wait cp apply get get patch get get logs"
+  search '' Complete '' 'FailureTarget Failed'
+  assert_exit 1
+  assert grep -q '^logs job/vmreplay-merge' calls
+  search '' FailureTarget 'FailureTarget Failed'
+  assert_exit 2
+  assert_regex "$stderr" 'a shard failed'
+  refute grep -q '^patch' calls
+  search ''
+  assert_exit 2
+  assert_regex "$stderr" 'this failed: kubectl get job/vmreplay-shards'
+}
