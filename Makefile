@@ -23,9 +23,14 @@ COMPILE_ONLY := $(if $(GOGC)$(GOMEMLIMIT),,GOGC=off GOMEMLIMIT=2GiB)
 check lint test-go test-race conformance: export GOGC ?= 400
 
 GO ?= go
+
+# Without PACKAGES or BATS_FILES, the tests of the nightly run are left out: the Go tests that
+# hack/night-tests.txt lists, the files night-*.bats, and the bats tests with the tag night.
+NIGHTLY_GO = $(shell sed -nE '/^Test/{s|[^/]+|^&$$|g;p;}' hack/night-tests.txt | paste -sd'|' -)
+GO_FILTER = $(if $(filter file,$(origin PACKAGES)),-skip '$(NIGHTLY_GO)')
+BATS_FILTER = $(if $(filter file,$(origin BATS_FILES)),--filter-tags '!night')
 PACKAGES ?= ./...
-BATS_FILES ?= $(filter-out $(NIGHTLY),$(wildcard hack/bats/*.bats))
-NIGHTLY := $(wildcard hack/bats/night-*.bats)
+BATS_FILES ?= $(filter-out hack/bats/night-%,$(wildcard hack/bats/*.bats))
 FUZZ_TIME ?= 10s
 BENCH ?= .
 BENCH_TIME ?= 1s
@@ -39,19 +44,17 @@ DELVE := $(CACHE)/bin/dlv
 BATS := hack/bats/node_modules/.package-lock.json
 BROWSER := hack/browser/node_modules/.package-lock.json
 
-# The race detector needs a C compiler, and makes tests three times slower. `make test` therefore
-# uses it for the packages that do not import k8s.io/kubernetes, and for one test that drives all
-# worker pools. `make night` uses it for everything.
+# The race detector needs a C compiler, and makes tests three times slower.
 RACE ?= $(if $(shell command -v $$($(GO) env CC) 2>/dev/null),-race)
-LIGHT = $(shell $(GO) list -test -f '{{.ImportPath}} {{join .Deps " "}}' ./... | grep -v ' k8s.io/kubernetes/' | sed -n 's/\.test .*//p')
+RACE_PACKAGES ?= $(shell hack/race-packages.sh)
 
 # `vmreplay version` prints the commit if git can read the checkout.
 STAMP := $(shell git status >/dev/null 2>&1 && echo true || echo false)
 
-# The linter is built once for each go.sum and Go version.
+# The linter is built once for each go.sum and Go version. Its cache stays in the user's cache
+# directory, so that a new checkout does not analyze Kubernetes again.
 LINT_KEY := $(shell { $(GO) version; cat hack/lint/go.sum; } | git hash-object --stdin | cut -c1-16)
 LINT := $(CACHE)/bin/golangci-lint-$(LINT_KEY)
-export GOLANGCI_LINT_CACHE := $(CURDIR)/$(CACHE)/golangci-lint
 
 # `make test` runs its parts in parallel. They wait for `build`, or each would compile the shared
 # dependencies itself. nice gives the CPU first to the conformance tests, which run in real time,
@@ -59,7 +62,7 @@ export GOLANGCI_LINT_CACHE := $(CURDIR)/$(CACHE)/golangci-lint
 ifeq ($(filter test clean,$(MAKECMDGOALS)),test)
 JOBS ?= 3
 MAKEFLAGS += --jobs=$(JOBS)
-lint test-go test-race: | build
+lint test-race: | build
 else
 .NOTPARALLEL:
 endif
@@ -67,11 +70,16 @@ NICE_BATS := nice -n 5
 NICE_GO := nice -n 8
 NICE_IDLE := nice -n 19
 
+# $(MEASURE)PART COMMAND runs a command and records its CPU time for `make times`.
+MEASURE := hack/times/measure.sh $(RESULTS)/
+# The Go tests use the command that `make build` linked, and the operators that bats builds too.
+TEST_ENV = VMREPLAY_UNDER_TEST="$(CURDIR)/bin/vmreplay" SHARED_BUILDS="$$(hack/shared-builds.sh)"
+
 # $(call go-test,NAME,ARGUMENTS[,PREFIX]) runs go test after PREFIX and saves the summary line for
 # .ci/run. A skipped test fails the target, and so does a run without tests. The linter runs go vet.
 define go-test
 @mkdir -p $(RESULTS)
-@status=0; $(3) $(GO) test -vet=off -ldflags='-s -w' -timeout 60m -json $(2) | \
+@status=0; $(3) $(MEASURE)$(1) $(GO) test -vet=off -ldflags='-s -w' -timeout 60m -exec '"$(CURDIR)/hack/times/go-exec.sh"' -json $(2) | \
   $(GOTESTSUM) --format pkgname-and-test-fails --hide-summary=skipped --jsonfile $(RESULTS)/$(1).json --raw-command -- cat | \
   tee $(RESULTS)/$(1).log || status=$$?; grep ^DONE $(RESULTS)/$(1).log >$(RESULTS)/$(1).txt; exit $$status
 @! grep '"Action":"skip".*"Test":' $(RESULTS)/$(1).json || { echo "$(1): expected every test to run, found skipped tests"; false; }
@@ -114,14 +122,17 @@ check: build $(LINT) ## two-minute check before a push: format, vet, lint of cha
 test: test-bats test-go lint test-race ## lint, Go tests, race detector and bats, in parallel (JOBS=1 for one at a time)
 
 .PHONY: test-go
-test-go: $(GOTESTSUM) $(DELVE) ## Go tests and Ginkgo suites (PACKAGES=./sim/...)
-	$(call go-test,go,$(PACKAGES),$(NICE_GO))
+test-go: build $(GOTESTSUM) $(DELVE) ## Go tests and Ginkgo suites (PACKAGES=./sim/... for all tests of some packages)
+	$(call go-test,go,$(GO_FILTER) $(PACKAGES),$(TEST_ENV) $(NICE_GO))
 
 .PHONY: test-race
-test-race: $(GOTESTSUM) $(DELVE) ## race detector on the worker pools and on packages that do not import k8s.io/kubernetes (LIGHT=./... for all)
+test-race: $(GOTESTSUM) $(DELVE) ## race detector on the small packages that start goroutines (RACE_PACKAGES=./... for all)
 	@$(if $(RACE),,echo "no C compiler found: the tests run WITHOUT the race detector")
-	$(call go-test,race,$(RACE) $(LIGHT),$(NICE_GO))
-	$(call go-test,pools,$(RACE) ./sim/cmd/vmreplay -run '^TestWorkerPools$$',$(NICE_GO))
+	$(call go-test,race,$(RACE) $(RACE_PACKAGES),$(NICE_GO))
+
+.PHONY: times
+times: ## print the most expensive packages and tests of the last run (ROWS=15)
+	@hack/times/report.sh $(RESULTS) $(ROWS)
 
 # The real servers are built once and cached outside the checkout. Both scripts print the path of
 # what they provide, or an error that names what the machine lacks.
@@ -139,12 +150,12 @@ conformance: $(GOTESTSUM) servers ## compare the simulation with real Kubernetes
 	@cat $(RESULTS)/agreement.txt
 
 .PHONY: test-bats
-test-bats: build $(BATS) $(BROWSER) programs ## bats tests of the command line and of the HTML report in a browser (BATS_FILES=hack/bats/cli.bats)
+test-bats: build $(BATS) $(BROWSER) programs ## bats tests of the command line and of the HTML report in a browser (BATS_FILES=hack/bats/cli.bats for all tests of a file)
 	@mkdir -p $(RESULTS)
-	@status=0; VMREPLAY=$(CURDIR)/bin/vmreplay $(NICE_BATS) hack/bats/run.sh $(BATS_FILES) | tee $(RESULTS)/bats.tap || status=$$?; \
+	@status=0; VMREPLAY=$(CURDIR)/bin/vmreplay $(NICE_BATS) $(MEASURE)bats hack/bats/run.sh $(BATS_FILTER) $(BATS_FILES) | tee $(RESULTS)/bats.tap || status=$$?; \
 	awk '/^ok /{ok++} /^not ok /{bad++} END{printf "bats: %d passed, %d failed\n", ok, bad}' $(RESULTS)/bats.tap | tee $(RESULTS)/bats.txt; exit $$status
 	@! grep -iE '^ok .* # skip' $(RESULTS)/bats.tap
-	@hack/gate/every-test-ran.sh $(BATS_FILES) <$(RESULTS)/bats.tap
+	@hack/gate/every-test-ran.sh <(sed '$(if $(BATS_FILTER),/^# bats test_tags=night$$/{N;d;})' $(BATS_FILES)) <$(RESULTS)/bats.tap
 
 .PHONY: programs
 programs:
@@ -163,7 +174,7 @@ picture: build $(BROWSER) programs ## regenerate the screenshot of a timeline
 
 .PHONY: lint
 lint: $(LINT) ## golangci-lint, including all checks of go vet
-	$(NICE_IDLE) $(LINT) run ./...
+	$(NICE_IDLE) $(MEASURE)lint $(LINT) run ./...
 
 .PHONY: fmt
 fmt: $(LINT) ## format the Go files
@@ -189,11 +200,11 @@ fuzz: ## run every fuzz target briefly (FUZZ_TIME=10s)
 .PHONY: night night-race night-bats night-conformance night-mutants night-repeat night-search
 night: night-race night-bats night-conformance night-mutants night-repeat night-search ## the slow checks below; takes hours
 
-night-race: ## all Go tests with the race detector
-	$(MAKE) test-race LIGHT=./...
+night-race: ## all Go tests, including those of hack/night-tests.txt, with the race detector
+	$(MAKE) test-race RACE_PACKAGES=./...
 
-night-bats: ## bats tests with the remaining client-go and controller-runtime versions
-	$(MAKE) test-bats BATS_FILES='$(NIGHTLY)'
+night-bats: ## all bats tests, including night-*.bats and those with the tag night
+	$(MAKE) test-bats BATS_FILES='$(wildcard hack/bats/*.bats)'
 
 night-conformance: ## all eligible scenarios on real servers, in real time
 	$(MAKE) conformance SCENARIO_TIME=0

@@ -4,8 +4,13 @@
 # Keep the Go build cache where it is, because filling a new one takes minutes.
 GOCACHE=$(go env GOCACHE)
 export GOCACHE
-# All tests of a bats run share one cache of binaries, separate from the user's.
+# All tests of a bats run share one cache, separate from the user's. It starts without findings, but
+# with the binaries of earlier runs. A test that needs a build to happen must use its own cache.
 export XDG_CACHE_HOME=$BATS_RUN_TMPDIR/cache
+if [[ ! -e $XDG_CACHE_HOME/vmreplay/gate ]]; then
+  mkdir -p "$XDG_CACHE_HOME/vmreplay"
+  ln -s "$SHARED_BUILDS" "$XDG_CACHE_HOME/vmreplay/gate"
+fi
 
 portmover=(
   --tree "$checkout/fixtures/tree" --package ./migration

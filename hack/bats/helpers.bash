@@ -6,6 +6,15 @@ load node_modules/bats-assert/load
 
 checkout=$(cd "$BATS_TEST_DIRNAME/../.." && pwd)
 
+# The hooks record the CPU time of each test and file for `make times`, unless the file has its own.
+load ../times/record
+if ! grep -q '^teardown()' "$BATS_TEST_FILENAME"; then
+  teardown() { record_cpu_time test "${BATS_TEST_FILENAME##*/}: $BATS_TEST_DESCRIPTION"; }
+fi
+if ! grep -q '^teardown_file()' "$BATS_TEST_FILENAME"; then
+  teardown_file() { record_cpu_time file "${BATS_TEST_FILENAME##*/}"; }
+fi
+
 # The scenarios for the two Kube-OVN patches, in the order of the ownership matrix.
 patch_scenarios=(
   target-pod-not-created

@@ -3,6 +3,7 @@
 
 setup_file() {
   load helpers
+  load gate
   browser=$(cd "$BATS_TEST_DIRNAME/../browser" && pwd)
   pages=$BATS_FILE_TMPDIR/pages
   export OUTCOMES=$BATS_FILE_TMPDIR/outcomes

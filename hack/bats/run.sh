@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Runs bats files and prints TAP. The command under test is $VMREPLAY, or
 # bin/vmreplay of the checkout.
-# usage: hack/bats/run.sh FILE.bats...
+# usage: hack/bats/run.sh [BATS_FLAG...] FILE.bats...
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 
@@ -10,6 +10,9 @@ if [[ ! -x $VMREPLAY ]]; then
   echo "run.sh: no program at $VMREPLAY: run 'make build' first, or set VMREPLAY" >&2
   exit 2
 fi
+# gate.bash links this folder into the cache of the run.
+SHARED_BUILDS=$("$here/../shared-builds.sh")
+export SHARED_BUILDS
 # Colours, the terminal width and the calling make must not affect the output that
 # tests compare.
 export NO_COLOR=1 LC_ALL=C

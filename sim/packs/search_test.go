@@ -3,6 +3,7 @@ package packs_test
 import (
 	"context"
 	"encoding/json"
+	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
@@ -209,13 +210,16 @@ func TestRacesOfPlacement(t *testing.T) {
 	}
 }
 
-// commandWorker builds the vmreplay command and returns a function that creates search workers from
-// it. The build has no race detector, with which a whole search would take minutes.
+// commandWorker returns a function that creates search workers from the vmreplay command. It builds
+// the command unless make has. The build has no race detector, with which a whole search would take minutes.
 func commandWorker(t *testing.T) func() (*exec.Cmd, error) {
 	t.Helper()
-	binary := filepath.Join(t.TempDir(), "vmreplay")
-	if out, err := exec.Command("go", "build", "-ldflags=-s -w", "-o", binary, "../cmd/vmreplay").CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
+	binary := os.Getenv("VMREPLAY_UNDER_TEST")
+	if binary == "" {
+		binary = filepath.Join(t.TempDir(), "vmreplay")
+		if out, err := exec.Command("go", "build", "-ldflags=-s -w", "-o", binary, "../cmd/vmreplay").CombinedOutput(); err != nil {
+			t.Fatalf("%v\n%s", err, out)
+		}
 	}
 	return func() (*exec.Cmd, error) { return exec.Command(binary, "explore-worker"), nil }
 }

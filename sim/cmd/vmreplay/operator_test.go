@@ -1,18 +1,33 @@
 package main
 
 import (
+	"errors"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/vmreplay/vmreplay/sim/internal/diskcache"
 )
 
-// shareBuildCache lets all tests reuse one patched runtime and its compiled packages.
+// shareBuildCache lets a test reuse the operators that other tests have built. Under make, those include the
+// bats tests; see hack/shared-builds.sh. Findings stay apart, because tests that run at the same time save
+// different ones under the same ID.
 func shareBuildCache(t testing.TB) {
 	t.Helper()
-	t.Setenv("XDG_CACHE_HOME", filepath.Join(os.TempDir(), "vmreplay-test-cache"))
+	builds := os.Getenv("SHARED_BUILDS")
+	if builds == "" {
+		t.Setenv("XDG_CACHE_HOME", filepath.Join(os.TempDir(), "vmreplay-test-cache"))
+		return
+	}
+	cache := t.TempDir()
+	t.Setenv("XDG_CACHE_HOME", cache)
+	root := filepath.Join(cache, "vmreplay")
+	if err := errors.Join(os.Mkdir(root, 0o700), os.Symlink(builds, filepath.Join(root, diskcache.Builds))); err != nil {
+		t.Fatal(err)
+	}
 }
 
 // A repository is a copy of fixtures/operator that a test may change.

@@ -12,7 +12,7 @@ import (
 
 // TestWorkerPools drives every worker pool: parallel runs in one process, the worker processes
 // of a search with its journal, and the child processes of a source tree. Each must give the
-// same report with several jobs as with one. `make test-race` runs it with the race detector.
+// same report with several jobs as with one. `make night-race` runs it with the race detector.
 func TestWorkerPools(t *testing.T) {
 	t.Setenv("GORACE", "halt_on_error=1") // workers are killed, so a race must end them at once
 	vmreplay := func(t *testing.T, want int, args ...string) []byte {

@@ -28,10 +28,13 @@ var buildOnce = sync.OnceValues(func() ([]byte, error) {
 	return cmd.CombinedOutput()
 })
 
-// binary builds vmreplay from the checkout, once, and returns its path.
+// binary returns the path of the checkout's vmreplay. It builds one, once, unless make has.
 func binary(t *testing.T) string {
 	t.Helper()
 	dependOnSources(t)
+	if built := os.Getenv("VMREPLAY_UNDER_TEST"); built != "" {
+		return built
+	}
 	if out, err := buildOnce(); err != nil {
 		t.Fatalf("build vmreplay: %v\n%s", err, out)
 	}
