@@ -1,5 +1,5 @@
-# try finds the mistakes of fixtures/webapp with generated histories. To save time, most searches here are
-# small and end at their finding. night-histories.bats runs them in full.
+# try finds the mistakes of fixtures/webapp with generated histories. Each search is just large enough
+# for its mistake, and runs to its end. night-histories.bats has the default budget.
 
 setup() {
   load helpers
@@ -10,24 +10,12 @@ setup() {
 webapp=(--kind WebApp --budget 1 --jobs 1)
 noderule=(--kind NodeRule --budget 10 --histories 25 --jobs 1)
 
-# try_until_found ARGUMENT... runs try, interrupts it after its first finding, and sets $status and $output.
-try_until_found() {
-  local log=$BATS_TEST_TMPDIR/try.log pid
-  : >"$log"
-  timeout --foreground 20m "$VMREPLAY" try "$@" >"$log" 2>&1 3>&- &
-  pid=$!
-  until grep -q '^   Replay' "$log" || ! kill -0 "$pid" 2>/dev/null; do sleep 1; done
-  kill -INT "$pid" 2>/dev/null || true
-  status=0 stderr=''
-  wait "$pid" || status=$?
-  output=$(<"$log")
-}
-
-# assert_one_finding TEXT... expects exactly one finding, and each text in the output.
+# assert_one_finding TEXT... expects a complete search with exactly one finding, and each text in the output.
 assert_one_finding() {
   local text
   assert_exit 1
   [[ $(grep -c '^   Replay' <<<"$output") == 1 ]] || fail "expected one finding in: $output"
+  assert_line --regexp '^done +1 new finding,'
   for text in "$@"; do
     assert_output --partial "$text"
   done
@@ -43,37 +31,39 @@ assert_one_finding() {
 }
 
 @test "try finds children that are created again during a deletion in the foreground" {
-  try_until_found "${webapp[@]}" --histories 6 -- --mistake=foreground
+  vmreplay try "${webapp[@]}" --histories 4 -- --mistake=foreground
   assert_one_finding 'deletes the WebApp in the foreground' 'is created again while its owner is being deleted'
 }
 
 @test "try finds the child that a rename leaves behind" {
-  try_until_found "${webapp[@]}" --histories 24 -- --mistake=renamed-child
+  vmreplay try "${webapp[@]}" --histories 18 -- --mistake=renamed-child
   assert_one_finding 'spec.service' 'is left behind after WebApp shop changes'
 }
 
+# bats test_tags=night
 @test "try finds the field that is never removed" {
-  try_until_found "${webapp[@]}" --histories 24 -- --mistake=sticky-field
+  vmreplay try "${webapp[@]}" --histories 18 -- --mistake=sticky-field
   assert_one_finding 'spec.podAnnotations' 'Deployment shop keeps an old value'
 }
 
 @test "try finds the field whose update is ignored" {
-  try_until_found "${webapp[@]}" --histories 24 -- --mistake=ignored-update
+  vmreplay try "${webapp[@]}" --histories 18 -- --mistake=ignored-update
   assert_one_finding 'spec.tolerations' 'Deployment shop is not updated after the WebApp changes'
 }
 
 @test "try finds the panic for an optional field" {
-  try_until_found "${webapp[@]}" --histories 24 -- --mistake=nil-field
+  vmreplay try "${webapp[@]}" --histories 12 -- --mistake=nil-field
   assert_one_finding 'spec.tls' 'nil pointer dereference'
 }
 
+# bats test_tags=night
 @test "try finds the verb that only the removal of a field needs" {
-  try_until_found "${webapp[@]}" --histories 24 -- --mistake=missing-verb
+  vmreplay try "${webapp[@]}" --histories 18 -- --mistake=missing-verb
   assert_one_finding 'spec.config' 'deletecollection configmaps'
 }
 
 @test "try finds the dropped error by searching the history of a node" {
-  try_until_found "${noderule[@]}" -- --mistake=node-error-dropped
+  vmreplay try "${noderule[@]}" --budget 5 -- --mistake=node-error-dropped
   assert_one_finding 'pool=gpu' 'patching Node node-new fails once'
 }
 

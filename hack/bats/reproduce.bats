@@ -11,8 +11,11 @@ setup() {
 
 @test "the same search gives the same result" {
   reproduce operator forgets forgets --format json
+  assert_exit 1
+  assert_equal "$(json d.verdict)" reproduced
   local first=$output
   reproduce operator forgets forgets --format json
+  assert_exit 1
   assert_equal "$output" "$first"
 }
 
