@@ -125,6 +125,7 @@ Vmreplay-Accept: $id the label is worth it"
   assert_output --partial 'spec.replicas is now required'
 }
 
+# bats test_tags=night
 @test "diff reports a missing permission" {
   edit config/rbac/role.yaml '[poddisruptionbudgets], verbs: [list, watch, create, update]' '[poddisruptionbudgets], verbs: [list, watch, update]'
   commit "Narrow the role"

@@ -27,6 +27,7 @@ setup() {
   assert_output --partial "still fails, as finding"
 }
 
+# bats test_tags=night
 @test "docs/try.md" {
   run_page docs/try.md
   assert [ -s found.html ]
@@ -36,6 +37,7 @@ setup() {
   run_page docs/reproduce.md
 }
 
+# bats test_tags=night
 @test "docs/diff.md, and the same through the action" {
   run_page docs/diff.md
   cd "$BATS_TEST_TMPDIR/webapp"
@@ -54,6 +56,7 @@ setup() {
   assert grep -q "0 new, 1 known, 0 gone" summary.md
 }
 
+# bats test_tags=night
 @test "docs/histories.md" {
   run_page docs/histories.md
 }
@@ -66,6 +69,7 @@ setup() {
 
 @test "docs/fakes.md" { run_page docs/fakes.md; }
 
+# bats test_tags=night
 @test "docs/sharding.md" { CGO_ENABLED=0 run_page docs/sharding.md; }
 
 @test "docs/search.md" { run_page docs/search.md; }

@@ -13,6 +13,8 @@ setup() {
 @test "client-go 0.37" { check_portmover --modfile go-0.37.mod --plain-go; }
 
 # Each controller has its own module, client-go version and process. They share one clock.
+# The test compiles controller-runtime 0.25 with the patched runtime, which takes minutes.
+# bats test_tags=night
 @test "controllers on client-go 0.34 and 0.37 share one cluster, and 200 runs are identical" {
   cd "$checkout/sim/cmd/vmreplay/testdata/lines"
   vmreplay run moved-and-noted.yaml --repeat 200 --verbose

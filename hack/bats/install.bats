@@ -7,6 +7,7 @@ setup() {
   cd "$BATS_TEST_TMPDIR"
 }
 
+# bats test_tags=night
 @test "go install at a tag gives the hashes of make build, three times" {
   local binary
   binary=$(install_vmreplay)
@@ -15,12 +16,27 @@ setup() {
   assert_same_runs "$binary" 3
 }
 
+# bats test_tags=night
 @test "go install at an untagged commit gives the hashes of make build" {
   local binary
   binary=$(install_vmreplay "$untagged_commit")
   run "$binary" version
   assert_line --index 0 "vmreplay $pseudo_version"
   assert_same_runs "$binary" 1
+}
+
+@test "go install at a tag gives that version, and the hashes of make build for a scenario with random jitter" {
+  local binary expected arguments=(run scenarios/ovn/leader-election.yaml --format json)
+  binary=$(install_vmreplay)
+  run "$binary" version
+  assert_line --index 0 "vmreplay $release_version"
+  vmreplay "${arguments[@]}"
+  assert_exit 0
+  expected=$(json 'd.results.map(r => r.hash)')
+  assert_regex "$expected" '^[0-9a-f]{16}'
+  VMREPLAY=$binary vmreplay "${arguments[@]}"
+  assert_exit 0
+  assert_equal "$(json 'd.results.map(r => r.hash)')" "$expected"
 }
 
 @test "go install sets the GODEBUG defaults and build tags of make build" {
@@ -42,6 +58,7 @@ setup() {
 }
 
 # Leader election takes its jitter from math/rand. The module has no godebug line.
+# bats test_tags=night
 @test "a module that imports sim gets the hashes of make build" {
   { echo "module library.example" && grep -vE '^(module|godebug) ' "$checkout/go.mod"; } >go.mod
   cp "$checkout/go.sum" .

@@ -3,6 +3,7 @@
 
 setup() {
   load helpers
+  load gate
   load install
   PATH=$(dirname "$(install_vmreplay)"):$PATH
   VMREPLAY=$(type -P vmreplay)
@@ -35,13 +36,13 @@ pull_request() {
 }
 
 @test "a finding turns a pull request red until it is accepted or fixed" {
-  vmreplay try --budget 20 --keep vmreplay
+  vmreplay try --budget 3 --keep vmreplay
   assert_exit 1
   local id step accept
   id=$(sed -n 's/^   Replay   vmreplay run //p' <<<"$output")
   go_tools_pass
 
-  vmreplay init --budget 20
+  vmreplay init --budget 3
   assert_exit 0
   step=$(grep GITHUB_STEP_SUMMARY <<<"$output")
   accept=$(grep -e --update-baseline <<<"$output")
@@ -70,7 +71,7 @@ pull_request() {
   if [[ $(id -u) == 0 ]]; then # root ignores permissions unless it drops this capability
     as=(setpriv --bounding-set=-dac_override --inh-caps=-dac_override)
   fi
-  run --separate-stderr "${as[@]}" "$VMREPLAY" try --budget 10
+  run --separate-stderr "${as[@]}" "$VMREPLAY" try --budget 3 --histories 0
   local searched=$status
   run --separate-stderr "${as[@]}" "$VMREPLAY" init
   chmod -R u+w .

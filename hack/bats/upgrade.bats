@@ -135,6 +135,7 @@ assert_note() {
   grep -q retry-missing-pod gate.md
 }
 
+# bats test_tags=night
 @test "464d807: its controller-runtime binding gives the written verdicts" {
   vmreplay gate --tree fixtures/manager --package ./annotate --binding fixtures/bindings/nodenote_test.go.txt \
     --patches 'fixtures/manager/patches/*.diff' --scenarios fixtures/manager/scenarios \

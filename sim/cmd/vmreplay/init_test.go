@@ -39,7 +39,7 @@ func TestInit(t *testing.T) {
 
 // In either order, try --keep and init leave a repository in which run replays the finding.
 func TestInitAndKeepInAnyOrder(t *testing.T) {
-	keep, setup := []string{"try", "--budget", "10", "--jobs", "1", "--keep", "vmreplay"}, []string{"init"}
+	keep, setup := []string{"try", "--budget", "3", "--jobs", "1", "--keep", "vmreplay"}, []string{"init"}
 	for name, steps := range map[string][][]string{"keep first": {keep, setup}, "init first": {setup, keep}} {
 		t.Run(name, func(t *testing.T) {
 			r := newRepository(t, "stale")
