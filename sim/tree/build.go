@@ -2,8 +2,6 @@ package tree
 
 import (
 	"cmp"
-	"crypto/sha256"
-	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -21,11 +19,13 @@ type builder struct {
 	tree         *Tree
 	binding      *binding
 	cache        *cache
-	key          string // hash of all build inputs except the patches; see treeKey
+	key          string                 // see settingsKey
+	inputs       func() (inputs, error) // Tree.listInputs without patches, computed once
 	module       *module
 	env          map[string]string        // the go environment; set only with the patched runtime
 	runtimeFiles map[string][]byte        // the patched runtime's files, by path
 	sources      func() ([]string, error) // Tree.sources, computed once for all patch sets
+	unedited     []string                 // the modules whose dependencyEdit does not compile
 }
 
 // build returns the binary for a patch set, and whether it had to be built.
@@ -33,18 +33,16 @@ func (b *builder) build(set Set, series []Patch) (binary string, made bool, err 
 	if b.tree.isBundled() {
 		return b.bundledBinary(set)
 	}
-	h := sha256.New()
-	fmt.Fprintln(h, b.key)
-	b.hashRuntime(h)
-	for _, p := range set.patches(series) {
-		fmt.Fprintf(h, "%x\n", sha256.Sum256(p.text))
+	create := func(out string) error { return b.buildSet(set, series, out) }
+	key, unlisted := b.binaryKey(set.patches(series))
+	if unlisted != nil { // nothing is cached; the build's own error is preferred, because it names the binding and the patches
+		key, create = "unlisted", func(out string) error { return cmp.Or(b.buildSet(set, series, out), unlisted) }
 	}
-	key := hex.EncodeToString(h.Sum(nil)[:16])
 	which := ", patch set " + set.Name
 	if set.Name == None {
 		which = ""
 	}
-	binary, made, err = b.cache.binary(key, filepath.Join(b.tree.Dir, b.tree.Package), which, func(out string) error { return b.buildSet(set, series, out) })
+	binary, made, err = b.cache.binary(key, filepath.Join(b.tree.Dir, b.tree.Package), which, create)
 	if diskcache.IsFull(err) { // not the fault of the tree
 		return "", false, err
 	}
@@ -109,6 +107,15 @@ func (b *builder) plainError(changes []patchedFile) error {
 // compile builds the binary with some files replaced. It returns the path of the overlay file, or
 // "" if it failed before writing one.
 func (b *builder) compile(replace map[string]string, out string) (overlay string, err error) {
+	for {
+		if overlay, err = b.compileOnce(maps.Clone(replace), out); err == nil || !b.dropFailedEdit(err) {
+			return overlay, err
+		}
+	}
+}
+
+// compileOnce adds the edits of dependencies to replace, and runs the go command.
+func (b *builder) compileOnce(replace map[string]string, out string) (overlay string, err error) {
 	flags, done, err := b.editDependencies(replace)
 	defer done()
 	if err != nil {

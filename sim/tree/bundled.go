@@ -1,6 +1,7 @@
 package tree
 
 import (
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"maps"
@@ -11,9 +12,12 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/bundle"
 )
 
-// isBundled reports whether the tree is part of an unpacked bundle. The bundle then has its binary, and
-// answers in place of the go command.
-func (t *Tree) isBundled() bool { return bundle.Containing(t.Dir) != nil }
+// isBundled reports whether the tree is part of an unpacked bundle of this version. The bundle then has its
+// binary, and answers in place of the go command. The tree in a bundle of another version is built like a checkout.
+func (t *Tree) isBundled() bool {
+	b := bundle.Containing(t.Dir)
+	return b != nil && b.Prebuilt()
+}
 
 // bundled returns the program of a tree that is part of a bundle. With an error, the program is empty.
 func (t *Tree) bundled() (*bundle.Program, error) {
@@ -84,7 +88,15 @@ func (s *Subject) Fingerprint() (string, error) {
 	for _, p := range s.Patches {
 		env["patch "+filepath.Base(p.Path)] = string(p.text)
 	}
-	return treeKey(t, s.builder.binding, env)
+	settings, err := settingsKey(t, s.builder.binding, env)
+	if err != nil {
+		return "", err
+	}
+	in, err := s.builder.inputs()
+	if err != nil {
+		return "", &BuildError{err: err}
+	}
+	return fmt.Sprintf("%x", sha256.Sum256([]byte(settings+in.digest))), nil
 }
 
 // Program builds the subject without starting it, and returns what a bundle needs of it, with absolute paths.

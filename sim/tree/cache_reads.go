@@ -1,10 +1,11 @@
 package tree
 
 // cacheReadsEdit makes controller-runtime report each get and list that its cache serves: see
-// lockstep.CacheRead. The lines that it extends are the same from release 0.11 to 0.25.
+// lockstep.CacheRead. The lines that it extends are the same from release 0.2 to 0.25.
 var cacheReadsEdit = dependencyEdit{
-	module: "sigs.k8s.io/controller-runtime",
-	file:   "pkg/cache/internal/cache_reader.go",
+	module:  "sigs.k8s.io/controller-runtime",
+	file:    "pkg/cache/internal/cache_reader.go",
+	without: "reads from its cache are not recorded",
 	insertions: []insertion{
 		{"\tobj, exists, err := c.indexer.GetByKey(storeKey)", "; c.vmreplayGot(key, exists)"},
 		{"\tlistOpts.ApplyOptions(opts)", "; defer c.vmreplayListed(&listOpts, out)"},
@@ -15,6 +16,7 @@ import (
 	"reflect"
 
 	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
@@ -27,7 +29,7 @@ func (c *CacheReader) vmreplayGot(key client.ObjectKey, found bool) {
 	}
 }
 
-func (c *CacheReader) vmreplayListed(o *client.ListOptions, out client.ObjectList) {
+func (c *CacheReader) vmreplayListed(o *client.ListOptions, out runtime.Object) {
 	if vmreplayOnRead != nil {
 		apiVersion, kind := c.groupVersionKind.ToAPIVersionAndKind()
 		vmreplayOnRead(apiVersion, kind, o.Namespace, "", vmreplayText(o.LabelSelector), vmreplayText(o.FieldSelector), meta.LenList(out) > 0)

@@ -15,6 +15,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver/crd"
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 	"github.com/vmreplay/vmreplay/sim/internal/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/links"
 )
 
 // skippedDirs are the directories of a source tree whose CRDs are not its own.
@@ -141,7 +142,7 @@ func findCRD(dir, word string, match func(*kind.Resource) bool) string {
 // "CustomResourceDefinition" and word.
 func crdFiles(dir, word string) iter.Seq2[string, []byte] {
 	return func(yield func(string, []byte) bool) {
-		_ = filepath.WalkDir(dir, func(name string, entry fs.DirEntry, err error) error {
+		_ = links.WalkDir(dir, func(name string, entry fs.DirEntry, err error) error {
 			switch {
 			case err != nil:
 				return nil //nolint:nilerr // skip unreadable entries

@@ -2,6 +2,7 @@ package tree
 
 import (
 	"errors"
+	"fmt"
 	"io/fs"
 	"os"
 	"path"
@@ -19,6 +20,8 @@ type dependencyEdit struct {
 	insertions []insertion
 	// added is the content of a new file beside it.
 	added string
+	// without says what a build without the edit lacks.
+	without string
 }
 
 // An insertion adds text after a part of a file.
@@ -53,6 +56,9 @@ func (b *builder) editDependencies(replace map[string]string) (flags []string, d
 	}
 	var aliases []string
 	for _, e := range dependencyEdits {
+		if slices.Contains(b.unedited, e.module) {
+			continue
+		}
 		alias, err := b.editDependency(&e, replace)
 		if err != nil {
 			return nil, done, err
@@ -65,6 +71,22 @@ func (b *builder) editDependencies(replace map[string]string) (flags []string, d
 		return nil, done, nil
 	}
 	return b.modFile(aliases, replace)
+}
+
+// dropFailedEdit leaves out the edit of a package that a build has failed to compile, and reports whether
+// there is one. The places that an edit extends can outlast the names that it uses.
+func (b *builder) dropFailedEdit(buildErr error) bool {
+	for _, e := range dependencyEdits {
+		heading := "\n# " + path.Join(e.module, path.Dir(e.file)) + "\n" // the go command prints it above a package's errors
+		if b.runtimeFiles != nil && !slices.Contains(b.unedited, e.module) && strings.Contains(buildErr.Error(), heading) {
+			b.unedited = append(b.unedited, e.module)
+			if b.cache.progress != nil {
+				fmt.Fprintf(b.cache.progress, "warning: %s does not compile with vmreplay's edit, so %s\n", e.module, e.without)
+			}
+			return true
+		}
+	}
+	return false
 }
 
 // editDependency adds one edit to the overlay, and returns the module's alias if it needs one. It does

@@ -5,6 +5,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
 // The hook fits the controller-runtime that vmreplay is built with and moves no line. A release that it does
@@ -20,5 +22,28 @@ func TestCacheReadsEdit(t *testing.T) {
 	}
 	if _, fits := cacheReadsEdit.apply(strings.ReplaceAll(original, "listOpts", "options")); fits {
 		t.Error("the edit fits a file without one of its parts")
+	}
+}
+
+// A release that has the extended lines, but not the names that the edit uses, is built as it is.
+func TestEditThatDoesNotCompileIsLeftOut(t *testing.T) {
+	c := tiny(t)
+	var progress strings.Builder
+	c.Kinds, c.Patches, c.Progress = []string{None}, "", &progress
+	for name, text := range map[string]string{
+		"go.mod":      tinyMod + "require sigs.k8s.io/json v0.0.0\nreplace sigs.k8s.io/json => ./json\n",
+		"ctl/uses.go": "package ctl\n\nimport _ \"sigs.k8s.io/json\"\n",
+		"json/go.mod": "module sigs.k8s.io/json\n\ngo 1.22\n",
+		"json/json.go": "package json\n\nvar unmarshalUncached error\n" + k8sJSONEdit.insertions[0].after +
+			"\treturn unmarshalUncached\n}\n",
+	} {
+		testfiles.Write(t, filepath.Join(c.Tree.Dir, name), text)
+	}
+	s := open(t, c)
+	if err := s.Build(s.Sets); err != nil {
+		t.Fatal(err)
+	}
+	if !strings.Contains(progress.String(), "sigs.k8s.io/json does not compile with vmreplay's edit") || s.Warning != "" {
+		t.Errorf("want a warning about the edit and the patched runtime, got %q and %q", &progress, s.Warning)
 	}
 }

@@ -6,8 +6,9 @@ const k8sJSONModule = "sigs.k8s.io/json"
 // k8sJSONEdit makes that module use the patched runtime's decode cache: see
 // goroot/added/encoding/json. Without it, decoding is merely slower.
 var k8sJSONEdit = dependencyEdit{
-	module: k8sJSONModule,
-	file:   "json.go",
+	module:  k8sJSONModule,
+	file:    "json.go",
+	without: "decoding is slower",
 	insertions: []insertion{{
 		"\nfunc UnmarshalCaseSensitivePreserveInts(data []byte, v interface{}) error {\n",
 		"\treturn cachedDecode(data, v, 1, unmarshalUncached)\n}\n\nfunc unmarshalUncached(data []byte, v interface{}) error {\n",

@@ -97,11 +97,12 @@ func Open(c Config) (*Subject, error) {
 	if err != nil {
 		return nil, err
 	}
-	key, err := treeKey(&tree, bound, env)
+	key, err := settingsKey(&tree, bound, env)
 	if err != nil {
 		return nil, err
 	}
 	s.builder = &builder{tree: &tree, binding: bound, cache: stored, key: key, sources: sync.OnceValues(tree.sources)}
+	s.builder.inputs = sync.OnceValues(func() (inputs, error) { return tree.listInputs(bound) })
 	if c.Debug != nil {
 		s.builder.tree.debug = &debugBuild{Debug: *c.Debug}
 		s.builder.key += fmt.Sprintf(" debug %q %q", tree.Dir, bound.path) // the binary holds these paths
@@ -201,7 +202,13 @@ func (s *Subject) command(binary string) *exec.Cmd {
 
 // Source returns a key for the source tree's contents and its program's pod. Subjects with equal
 // Source behave the same.
-func (s *Subject) Source() string { return s.builder.key + s.pod }
+func (s *Subject) Source() string {
+	if s.builder.tree.isBundled() {
+		return s.builder.key + s.builder.tree.Dir + s.pod // an unpacked bundle never changes
+	}
+	in, _ := s.builder.inputs() // Build reports this error
+	return s.builder.key + in.digest + s.pod
+}
 
 // Module returns the directory of the controller's module.
 func (s *Subject) Module() string { return s.builder.tree.moduleDir() }

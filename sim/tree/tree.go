@@ -6,13 +6,13 @@ import (
 	"fmt"
 	"go/version"
 	"io"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/links"
 )
 
 // oldestGo is the first version of Go that has testing/synctest.
@@ -75,14 +75,14 @@ func (t *Tree) check() error {
 	if t.Dir, err = filepath.Abs(t.Dir); err != nil {
 		return err
 	}
-	if info, err := os.Stat(t.Dir); err != nil || !info.IsDir() {
-		return fmt.Errorf("--tree: expected a directory with a controller's source, found none at %s", t.Dir)
+	if err := links.CheckFolder(t.Dir); err != nil {
+		return fmt.Errorf("--tree: expected a directory with a controller's source, %w at %s", err, t.Dir)
 	}
 	if !filepath.IsLocal(t.Package) {
 		return fmt.Errorf("--package: expected a directory inside the tree, found %q", t.Package)
 	}
-	if info, err := os.Stat(t.packageDir()); err != nil || !info.IsDir() {
-		return fmt.Errorf("--package: there is no directory %s in %s", t.Package, t.Dir)
+	if err := links.CheckFolder(t.packageDir()); err != nil {
+		return fmt.Errorf("--package: there is no directory %s in %s: %w", t.Package, t.Dir, err)
 	}
 	if t.ModFile != "" && !filepath.IsAbs(t.ModFile) {
 		t.ModFile = filepath.Join(t.Dir, t.ModFile)

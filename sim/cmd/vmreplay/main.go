@@ -14,11 +14,14 @@ import (
 	"os"
 	"runtime"
 	"testing"
+
+	"github.com/vmreplay/vmreplay/sim/internal/links"
 )
 
 func main() {
 	limitMemory()
 	setMaxProcs(1)
+	resolveWorkingDirectory()
 	args := os.Args[1:]
 	os.Args = os.Args[:1] // testing.Main would try to parse the arguments as test flags
 	program := func(t *testing.T) {
@@ -29,6 +32,12 @@ func main() {
 		func(string, string) (bool, error) { return true, nil },
 		[]testing.InternalTest{{Name: "vmreplay", F: program}}, nil, nil,
 	)
+}
+
+// resolveWorkingDirectory removes the symbolic links from PWD, which filepath.Abs builds on. The system and git
+// ignore that variable, so behind a link they would disagree with vmreplay on what "../x" is.
+func resolveWorkingDirectory() {
+	_ = os.Setenv("PWD", links.Resolve(".")) // it fails only for a bad name
 }
 
 // setMaxProcs sets GOMAXPROCS to the number of concurrent runs, unless the user set it. Only one

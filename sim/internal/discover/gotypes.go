@@ -15,6 +15,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	apischema "k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/vmreplay/vmreplay/sim/internal/links"
 )
 
 // A goKind is a custom kind as its Go type declares it. Projects that generate their CRDs at build
@@ -44,7 +46,7 @@ var versionFolder = regexp.MustCompile(`^v\d+((alpha|beta)\d+)?$`)
 // that are named like a version and that declare the group, or whose parent package does.
 func goKinds(dir, group string) map[string]*goKind {
 	all := map[string]*goKind{}
-	_ = filepath.WalkDir(dir, func(path string, entry fs.DirEntry, err error) error { // the callback never fails
+	_ = links.WalkDir(dir, func(path string, entry fs.DirEntry, err error) error { // the callback never fails
 		switch {
 		case err != nil || !entry.IsDir():
 			return nil //nolint:nilerr // an unreadable folder declares no kind

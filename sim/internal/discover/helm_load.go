@@ -15,6 +15,7 @@ import (
 	"helm.sh/helm/v3/pkg/chartutil"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver"
+	"github.com/vmreplay/vmreplay/sim/internal/links"
 )
 
 // addDependencies adds the charts that a chart depends on if the repository has them. It returns a
@@ -61,7 +62,7 @@ func loadChart(folder string) (*chart.Chart, error) {
 		return loader.LoadDir(folder)
 	}
 	var files []*loader.BufferedFile
-	err := filepath.WalkDir(folder, func(path string, entry os.DirEntry, err error) error {
+	err := links.WalkDir(folder, func(path string, entry os.DirEntry, err error) error {
 		if err != nil || !entry.Type().IsRegular() {
 			return err
 		}

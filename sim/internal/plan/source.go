@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/links"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/project"
 	"github.com/vmreplay/vmreplay/sim/report"
@@ -113,7 +114,7 @@ func SavedFindings(p *project.File) (files []string) {
 	if p.Findings == "" {
 		return nil
 	}
-	_ = filepath.WalkDir(p.Findings, func(path string, entry fs.DirEntry, err error) error {
+	_ = links.WalkDir(p.Findings, func(path string, entry fs.DirEntry, err error) error {
 		switch {
 		case errors.Is(err, fs.ErrNotExist):
 		case err == nil && path != p.Findings && strings.ContainsAny(entry.Name()[:1], "._"):

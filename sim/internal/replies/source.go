@@ -13,6 +13,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/links"
 )
 
 // A Source is an operator's repository. It parses files when it needs them.
@@ -45,7 +47,7 @@ const maxFileSize = 512 << 10
 // Open lists the files of the repository in dir. locate returns the folder of an imported package, or "".
 func Open(dir string, locate func(importPath string) string) *Source {
 	s := &Source{dir: dir, locate: locate, positions: token.NewFileSet(), parsed: map[string]*file{}, located: map[string]string{}}
-	_ = filepath.WalkDir(dir, func(name string, entry fs.DirEntry, err error) error { // what cannot be read gives no proposal
+	_ = links.WalkDir(dir, func(name string, entry fs.DirEntry, err error) error { // what cannot be read gives no proposal
 		if err != nil {
 			return fs.SkipDir
 		}

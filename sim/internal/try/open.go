@@ -10,6 +10,7 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/links"
 	"github.com/vmreplay/vmreplay/sim/internal/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/project"
@@ -61,16 +62,22 @@ func (s *session) find(initFolder string) error {
 	if err != nil {
 		return err
 	}
-	if info, err := os.Stat(dir); err != nil || !info.IsDir() {
-		return fmt.Errorf("%s: expected the folder of an operator's repository, found none", dir)
+	if err := links.CheckFolder(dir); err != nil {
+		return fmt.Errorf("%s: expected the folder of an operator's repository, %w", dir, err)
 	}
+	named := dir
+	dir = links.Resolve(dir) // git reports paths without links, and the folders above the checkout count too
+	behindLink := dir != named
 	choice := s.Choice
 	choice.Args = nil // applyProject adds them
 	dir = choice.Resolve(dir)
 	if s.installing {
 		restoreScenariosFolder(dir, initFolder)
 	}
-	if s.project, err = plan.Project(dir); err != nil {
+	if s.project, err = plan.Project(dir); err == nil && s.project.Path == "" && behindLink {
+		s.project, err = plan.Project(named) // a project may have a link to its tree
+	}
+	if err != nil {
 		return err
 	}
 	if s.Dir == "" && choice.Main == "" && s.project.Findings != "" { // in a subfolder of a repository that init has set up
@@ -100,7 +107,7 @@ func (s *session) find(initFolder string) error {
 // not "", the tree must have that package.
 func mainTree(p *project.File, dir, pkg string) *project.Tree {
 	i := slices.IndexFunc(p.Trees, func(t project.Tree) bool {
-		return t.Main != nil && absolute(t.Tree.Dir) == absolute(dir) && (pkg == "" || filepath.Clean(t.Tree.Package) == filepath.Clean(pkg))
+		return t.Main != nil && links.Resolve(t.Tree.Dir) == links.Resolve(dir) && (pkg == "" || filepath.Clean(t.Tree.Package) == filepath.Clean(pkg))
 	})
 	if i < 0 {
 		return nil

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/links"
 	"github.com/vmreplay/vmreplay/sim/internal/plan"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
@@ -43,19 +44,30 @@ var (
 	unwatched = []string{".git", "vendor", "node_modules"}
 )
 
-// snapshot returns a string that changes when a file in paths, or below them, changes.
+// snapshot returns a string that changes when a file in paths, or below them, changes. It follows
+// symbolic links, as the go command does.
 func snapshot(paths []string) string {
 	var b strings.Builder
-	for _, path := range paths {
-		look := func(name string, d fs.DirEntry, err error) error {
-			if err == nil && d.IsDir() && slices.Contains(unwatched, d.Name()) {
+	entered := map[string]bool{} // the targets of links to folders, so that a link to a parent ends
+	var look fs.WalkDirFunc
+	look = func(name string, d fs.DirEntry, err error) error {
+		switch {
+		case err != nil:
+		case slices.Contains(unwatched, d.Name()):
+			if d.IsDir() {
 				return filepath.SkipDir
 			}
-			if err == nil && !d.IsDir() && slices.Contains(watched, filepath.Ext(name)) {
-				b.WriteString(stamp(name, d))
+		case d.Type() == fs.ModeSymlink && links.CheckFolder(name) == nil:
+			if target := links.Resolve(name); !entered[target] {
+				entered[target] = true
+				return links.WalkDir(name, look)
 			}
-			return nil
+		case !d.IsDir() && slices.Contains(watched, filepath.Ext(name)):
+			b.WriteString(stamp(name))
 		}
+		return nil
+	}
+	for _, path := range paths {
 		if err := filepath.WalkDir(path, look); err != nil {
 			fmt.Fprintf(&b, "%s: %v\n", path, err)
 		}
@@ -65,8 +77,8 @@ func snapshot(paths []string) string {
 
 // stamp returns a file's name, size and modification time. A file that cannot be read counts as
 // absent.
-func stamp(name string, d fs.DirEntry) string {
-	info, err := d.Info()
+func stamp(name string) string {
+	info, err := os.Stat(name)
 	if err != nil {
 		return ""
 	}

@@ -1,0 +1,198 @@
+package tree
+
+import (
+	"bytes"
+	"cmp"
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+)
+
+// inputs describes the files that the go command reads for a build.
+type inputs struct {
+	// digest hashes their contents. It does not depend on the location of the tree.
+	digest string
+	// packages holds the import paths of all packages of the build.
+	packages map[string]bool
+}
+
+// mayGrowBy reports whether a patched file can make the build read a file that is not among the inputs.
+func (in inputs) mayGrowBy(c patchedFile) bool {
+	if isTest(c.path) {
+		return false
+	}
+	isNew := func(importPath string) bool { return !in.packages[importPath] }
+	return filepath.Ext(c.path) != ".go" || len(embedPatterns(c.content)) > 0 || slices.ContainsFunc(importPaths(c.content), isNew)
+}
+
+// A listedPackage holds the fields of go list that name the inputs of a package.
+type listedPackage struct {
+	ImportPath, Dir string
+	Standard        bool
+	Module          *listedModule
+
+	GoFiles, CgoFiles, CFiles, CXXFiles, MFiles, HFiles, FFiles, SFiles []string
+	SwigFiles, SwigCXXFiles, SysoFiles, EmbedFiles                      []string
+	IgnoredGoFiles, IgnoredOtherFiles                                   []string
+}
+
+const listedFields = "ImportPath,Dir,Standard,Module,GoFiles,CgoFiles,CFiles,CXXFiles,MFiles,HFiles,FFiles,SFiles," +
+	"SwigFiles,SwigCXXFiles,SysoFiles,EmbedFiles,IgnoredGoFiles,IgnoredOtherFiles"
+
+type listedModule struct {
+	Path, Version, GoMod string
+	Replace              *listedModule
+}
+
+// files returns the package's files, relative to its directory. The files that build constraints
+// exclude count too, so that machines with and without a C compiler have the same Fingerprint.
+func (p *listedPackage) files() []string {
+	return slices.Concat(p.GoFiles, p.CgoFiles, p.CFiles, p.CXXFiles, p.MFiles, p.HFiles, p.FFiles, p.SFiles,
+		p.SwigFiles, p.SwigCXXFiles, p.SysoFiles, p.EmbedFiles, slices.DeleteFunc(p.IgnoredGoFiles, isTest), p.IgnoredOtherFiles)
+}
+
+// listInputs asks the go command which files it reads to build the tree's package with a binding.
+// flags are added to the tree's build flags.
+func (t *Tree) listInputs(b *binding, flags ...string) (inputs, error) {
+	env, err := t.environment()
+	if err != nil {
+		return inputs{}, err
+	}
+	added, err := t.addedImports(b)
+	if err != nil {
+		return inputs{}, err
+	}
+	out, err := t.run(slices.Concat([]string{"list", "-deps", "-json=" + listedFields}, t.buildFlags(), flags, []string{"--", "."}, added)...)
+	if err != nil {
+		return inputs{}, err
+	}
+	in := inputs{packages: map[string]bool{}}
+	files := t.moduleFiles(env) // paths, by a name that does not depend on the tree's location
+	for _, name := range embeddedFiles(t.packageDir(), b.text) {
+		files["binding "+name] = filepath.Join(t.packageDir(), name)
+	}
+	versions := map[string]bool{}
+	for listing := json.NewDecoder(bytes.NewReader(out)); listing.More(); {
+		var p listedPackage
+		if err := listing.Decode(&p); err != nil {
+			return inputs{}, fmt.Errorf("go list in %s: %w", t.packageDir(), err)
+		}
+		if in.packages[p.ImportPath] = true; p.Standard || p.Module == nil {
+			continue
+		}
+		m := cmp.Or(p.Module.Replace, p.Module)
+		if rel, err := filepath.Rel(env["GOMODCACHE"], p.Dir); err == nil && filepath.IsLocal(rel) && m.Version != "" {
+			versions[p.Module.Path+" "+m.Path+"@"+m.Version] = true // the module cache is read-only
+			continue
+		}
+		if m.GoMod != "" {
+			files["module "+p.Module.Path] = m.GoMod
+		}
+		for _, name := range p.files() {
+			files["package "+p.ImportPath+" "+name] = filepath.Join(p.Dir, name)
+		}
+	}
+	in.digest, err = t.digest(slices.Sorted(maps.Keys(versions)), files)
+	return in, err
+}
+
+// moduleFiles returns the paths of the files that select the build's modules, by a fixed name. Some may not exist.
+func (t *Tree) moduleFiles(env map[string]string) map[string]string {
+	mod, root := cmp.Or(t.ModFile, env["GOMOD"]), filepath.Dir(env["GOMOD"])
+	files := map[string]string{}
+	if filepath.Ext(mod) == ".mod" { // outside a module, GOMOD is the null device
+		files["go.mod"], files["go.sum"] = mod, strings.TrimSuffix(mod, ".mod")+".sum"
+	}
+	if work := env["GOWORK"]; work != "" && work != "off" {
+		files["go.work"], files["go.work.sum"], root = work, work+".sum", filepath.Dir(work)
+	}
+	files["modules.txt"] = filepath.Join(root, "vendor", "modules.txt")
+	return files
+}
+
+// digest hashes the versions of modules, and the names and contents of files. It follows symbolic links,
+// as the compiler does.
+func (t *Tree) digest(versions []string, files map[string]string) (string, error) {
+	h := sha256.New()
+	fmt.Fprintf(h, "%q\n", versions)
+	for _, name := range slices.Sorted(maps.Keys(files)) {
+		path := files[name]
+		if !filepath.IsAbs(path) { // go list repeats a relative -modfile of GOFLAGS
+			path = filepath.Join(t.packageDir(), path)
+		}
+		content, err := os.ReadFile(path)
+		if errors.Is(err, fs.ErrNotExist) { // an optional file, or one that a patch adds
+			continue
+		} else if err != nil {
+			return "", err
+		}
+		fmt.Fprintf(h, "%q %x\n", name, sha256.Sum256(content))
+	}
+	return hex.EncodeToString(h.Sum(nil)), nil
+}
+
+// addedImports returns the packages that the binding and the injected files import. The tree's own
+// package need not depend on them.
+func (t *Tree) addedImports(b *binding) ([]string, error) {
+	injected, err := t.injectedFiles(b)
+	if err != nil {
+		return nil, err
+	}
+	all := importPaths(b.text)
+	for _, text := range injected {
+		all = append(all, importPaths(text)...)
+	}
+	slices.Sort(all)
+	return slices.DeleteFunc(slices.Compact(all), func(path string) bool { return path == lockstepPath || path == electionPath || path == "C" }), nil
+}
+
+// importPaths returns the imports of a Go file, or none if they do not parse. The compiler reports that.
+func importPaths(text []byte) []string {
+	file, err := parser.ParseFile(token.NewFileSet(), "", text, parser.ImportsOnly|parser.SkipObjectResolution)
+	if err != nil {
+		return nil
+	}
+	return slices.Collect(maps.Keys(importsOf(file)))
+}
+
+// embedPatterns returns the patterns of a Go file's go:embed directives.
+func embedPatterns(text []byte) (patterns []string) {
+	for line := range strings.Lines(string(text)) {
+		if d, ok := ast.ParseDirective(token.NoPos, strings.TrimSpace(line)); ok && d.Tool == "go" && d.Name == "embed" {
+			args, _ := d.ParseArgs() // the compiler reports an error
+			for _, arg := range args {
+				patterns = append(patterns, strings.TrimPrefix(arg.Arg, "all:"))
+			}
+		}
+	}
+	return patterns
+}
+
+// embeddedFiles returns the files below dir that a Go file embeds if it is compiled there. The go
+// command cannot list those of a binding, which is not in the tree.
+func embeddedFiles(dir string, text []byte) (names []string) {
+	files := os.DirFS(dir)
+	for _, pattern := range embedPatterns(text) {
+		matches, _ := fs.Glob(files, pattern) // the build reports a bad pattern, and a file that cannot be read
+		for _, match := range matches {
+			_ = fs.WalkDir(files, match, func(name string, entry fs.DirEntry, err error) error {
+				if err == nil && entry.Type().IsRegular() {
+					names = append(names, name)
+				}
+				return err
+			})
+		}
+	}
+	return names
+}
