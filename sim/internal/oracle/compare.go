@@ -202,11 +202,11 @@ func (c *comparison) isEvidence(d diff) bool {
 		value = fmt.Sprint(d.Expected)
 	}
 	switch {
-	case bookkeeping.match(kind, d.Field), alike(d.Expected, d.Found, c.blurOf(d)), isDefaultPullPolicy(d):
+	case alike(d.Expected, d.Found, c.blurOf(d)), isDefaultPullPolicy(d):
 		return false
 	case d.Change != Changed && blur(value) == "*" && kind != "Secret": // a stamp
 		return false
-	case strings.Contains(d.Field, ".annotations.") && strings.HasPrefix(value, `{"`): // a copy of a spec
+	case isBookkeeping(d) && !c.isRequested(d):
 		return false
 	case kind == "Pod" && !c.later && podRole.MatchString(value):
 		return false

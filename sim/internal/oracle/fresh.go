@@ -111,12 +111,14 @@ func (j *judge) against(r *reference, l *ledger) ([]diff, Reason) {
 	}
 	var reason Reason
 	errors := l.complaints(j.history.lastEdit(), len(l.trace.Steps))
-	if mutable := where(diffs, func(d diff) bool { return !isImmutable(d) }); len(mutable) < len(diffs) {
+	if immutable := where(diffs, func(d diff) bool { return isImmutable(d, end) }); len(immutable) > 0 {
 		// An update that is rejected also holds back the other fields, and the objects after it.
-		if errors.invalid || errors.outlasts(r.complaints) || waitsForVolume(diffs, end) {
+		if errors.invalid || errors.outlasts(r.complaints) || waitsForVolume(immutable, end) {
 			return nil, ImmutableField
 		}
-		diffs, reason = where(mutable, func(d diff) bool { return (!isStatus(d.Field) || j.wasBad(r)) && !mirrorsImmutable(d, diffs) }), ImmutableField
+		diffs, reason = where(diffs, func(d diff) bool {
+			return !isImmutable(d, end) && (!isStatus(d.Field) || j.wasBad(r)) && !mirrorsImmutable(d, immutable)
+		}), ImmutableField
 	}
 	if j.Unanswered && errors.unanswered && !r.complaints.unanswered && len(j.history.edits) > 0 {
 		// The operator asks the application before it restarts or removes members, and gets no answer.
@@ -132,27 +134,23 @@ func (j *judge) against(r *reference, l *ledger) ([]diff, Reason) {
 	return diffs, reason
 }
 
-func isImmutable(d diff) bool {
-	return d.Field != "" && (immutable.match(d.Object.Kind, d.Field) || standin.Bool(d.found.content(), "immutable"))
-}
-
 // mirrorsImmutable reports whether a difference only repeats one in an immutable field of a volume, as an
 // annotation with its size does.
-func mirrorsImmutable(d diff, all []diff) bool {
+func mirrorsImmutable(d diff, immutable []diff) bool {
 	_, isText := d.Found.(string)
-	return isText && d.Change == Changed && slices.ContainsFunc(all, func(other diff) bool {
+	return isText && d.Change == Changed && slices.ContainsFunc(immutable, func(other diff) bool {
 		return isVolumeSpec(other) && strings.Contains(asJSON(other.Found), asJSON(d.Found)) && strings.Contains(asJSON(other.Expected), asJSON(d.Expected))
 	})
 }
 
 func isVolumeSpec(d diff) bool {
-	return isImmutable(d) && (d.Object.Kind == "PersistentVolumeClaim" || strings.HasPrefix(d.Field, "spec.volumeClaimTemplates"))
+	return d.Object.Kind == "PersistentVolumeClaim" || strings.HasPrefix(d.Field, "spec.volumeClaimTemplates")
 }
 
 // waitsForVolume reports whether a claim is not bound because of a spec that can no longer be changed.
 // Operators leave it to the user to delete a claim.
-func waitsForVolume(diffs []diff, end State) bool {
-	return slices.ContainsFunc(diffs, isVolumeSpec) && slices.ContainsFunc(end.sorted(), func(o *object) bool {
+func waitsForVolume(immutable []diff, end State) bool {
+	return slices.ContainsFunc(immutable, isVolumeSpec) && slices.ContainsFunc(end.sorted(), func(o *object) bool {
 		return o.ref.Kind == "PersistentVolumeClaim" && standin.String(o.content(), "status", "phase") != "Bound"
 	})
 }

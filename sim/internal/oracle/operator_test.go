@@ -268,6 +268,8 @@ func (op *siteOperator) extras(ctx context.Context, site *unstructured.Unstructu
 				if class := spec["class"]; class != nil {
 					standin.Map(c.Object, "spec")["storageClassName"] = class
 				}
+			} else if op.has("grows-claim") {
+				standin.Map(c.Object, "spec", "resources", "requests")["storage"] = spec["size"]
 			}
 		}))
 	}

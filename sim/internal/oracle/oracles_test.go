@@ -11,6 +11,7 @@ const token = "apply: {apiVersion: v1, kind: Secret, metadata: {name: token, nam
 func TestPathIndependent(t *testing.T) {
 	labels := events(create("labels: {team: a}"), edit("labels: null"))
 	resized, invalid := events(create("size: s"), edit("size: l")), events(create("size: s, extra: true"), edit("size: bad"))
+	grown := events(create("volume: true, size: 1Gi"), edit("size: 2Gi"))
 	disabled := events(create("extra: true"), edit("extra: false"))
 	rotated := events(token, create("secretName: token"), patch("Secret", "shops/token", "data: {token: Yg==}"))
 	testHistories(t, []history{
@@ -32,6 +33,8 @@ func TestPathIndependent(t *testing.T) {
 		{name: "a kept volume", events: events(create("volume: true"), edit("volume: false"))},
 		{name: "an immutable field", events: events(create("set: zone-a"), edit("set: zone-b, service: other")), exempt: oracle.ImmutableField},
 		{name: "a copy of a volume's size", quirks: "creates-only", events: events(create("volume: true, size: 2Gi"), edit("size: 1Gi")), exempt: oracle.ImmutableField},
+		{name: "a claim grows", quirks: "grows-claim", events: grown},
+		{name: "a claim does not grow", events: grown, fails: "path-independent: changed PersistentVolumeClaim spec.resources.requests"},
 		{name: "an edit awaits an answer", quirks: "asks 5s", events: resized, exempt: oracle.UnhealthyBaseline},
 		{name: "a declined edit", quirks: "declines", events: resized, exempt: oracle.DeclinedEdit},
 		{name: "finished work", quirks: "run-once", events: resized, exempt: oracle.FinishedWork},

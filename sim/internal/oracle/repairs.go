@@ -97,7 +97,7 @@ func (j *judge) drift() (all []diff) {
 // done so for the same field before.
 func (j *judge) unrevertedDrift() []diff {
 	drift := where(j.drift(), func(d diff) bool {
-		return !d.found.startup && !bookkeeping.match(d.Object.Kind, d.Field) && (wasReverted(d) || j.restartChanges(d))
+		return !d.found.startup && !isBookkeeping(d) && (wasReverted(d) || j.restartChanges(d))
 	})
 	if len(drift) == 0 || j.waited() == nil {
 		return nil

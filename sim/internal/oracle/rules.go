@@ -45,10 +45,7 @@ var (
 // bookkeeping are the fields that record how an object came to be.
 var bookkeeping = rules{
 	on("", `(?i)(^|\.)(uid|resourceVersion|observedGeneration|creationTimestamp|caBundle)$`),
-	on("", `(?i)(^|\.)(labels|matchLabels|selector)\.[^\[]*(hash|checksum|revision|generation)`),
-	on("", `(?i)\.annotations\..*(hash|checksum|digest|sha\d|revision|generation|resource-?version|applied|previous|original|`+
-		`restart|timestamp|change-cause|count(er)?$|attempts?$|retries$|[./_-]last)`),
-	on("", `(?i)^status\..*(generation|revision|resourceVersion|hash|checksum|histor|previous|prior|restart|attempt|retr(y|ies)|`+
+	on("", `(?i)^status\..*(generation|revision|resourceVersion|(hash(es)?|prior)(?-i:[^a-z]|$)|checksum|histor|previous|restart|attempt|retr(y|ies)|`+
 		`failures|collision|counter|(reconcile|sync|update|change|error|run)s?Count|duration|elapsed|uptime|events|`+
 		`(message|reason|description|details?|time|timestamp)$)`),
 	on("", `^status(\..*)?\.(last|old|initial|next)([A-Z]|$|\.)|^status\..*[a-z](At|ID|Id|UID)$`),
@@ -58,17 +55,46 @@ var bookkeeping = rules{
 	on("Pod", `^spec\.nodeName$`),
 }
 
-// immutable are the fields that Kubernetes does not let an operator update.
-var immutable = rules{
+// A keyRule selects labels and annotations by the words of their key, as wordsOf returns them, and by their value.
+// nil matches everything. A key says little by itself: upstream-hash-by has the word "hash", and a setting as its value.
+type keyRule struct {
+	words, value *regexp.Regexp
+	labelsToo    bool
+}
+
+// digestValue matches a number, or a text with a part that is no word: hexadecimal, without vowels as in
+// pod-template-hash, or base64.
+const digestValue = `^[\d\W]*$|[0-9a-f]{6}|[bcdfghjklmnpqrstvwxz\d]{6}|[A-Za-z\d+/]{16}|[A-Za-z]\d+[A-Za-z]+\d`
+
+// bookkeepingKeys are the labels and annotations that record how an object came to be.
+var bookkeepingKeys = []keyRule{
+	// A digest may cover generated text, such as a password.
+	{regexp.MustCompile(`(hash|hashes|checksums?|digests?|\bsha\d+(sum)?)\d*\b`), regexp.MustCompile(digestValue), true},
+	// Serial numbers and counters depend on the number of earlier writes.
+	{regexp.MustCompile(`(revision|generation|resource ?version)s?\b`), regexp.MustCompile(`\d|` + digestValue), true},
+	{regexp.MustCompile(`\b(count|counter|attempts?|retries)$`), regexp.MustCompile(`^\d+$`), false},
+	// A record of the past may have any value.
+	{regexp.MustCompile(`applied\b|\b(last|previous(ly)?|original|change cause)\b|restart|timestamp`), nil, false},
+	// A JSON object is usually a copy of a spec.
+	{nil, regexp.MustCompile(`^\{"`), false},
+}
+
+// restricted are the fields whose update Kubernetes forbids, always or in some states. Its validation then decides:
+// see isImmutable. It is not asked about other fields, because it also rejects a change that needs a second one.
+var restricted = rules{
 	on("Deployment|ReplicaSet|DaemonSet|StatefulSet|Job", `^spec\.selector`),
-	on("StatefulSet", `^spec\.(volumeClaimTemplates|serviceName|podManagementPolicy|revisionHistoryLimit)`),
-	on("Job", `^spec\.(template|completions|completionMode|backoffLimitPerIndex|podFailurePolicy|successPolicy|managedBy)`),
+	on("StatefulSet", `^spec\.(volumeClaimTemplates|serviceName|podManagementPolicy)`),
+	on("Job", `^spec\.(template|completions|completionMode|backoffLimitPerIndex|podFailurePolicy|successPolicy|managedBy|scheduling)`),
 	on("Pod|PersistentVolumeClaim|PersistentVolume", `^spec\.`),
 	on("Service", `^spec\.loadBalancerClass`),
 	on("Secret", `^type$`),
 	on("RoleBinding|ClusterRoleBinding", `^roleRef`),
 	on("StorageClass", `^(parameters|provisioner|reclaimPolicy|volumeBindingMode)`),
 	on("PriorityClass", `^(value|preemptionPolicy)$`),
+	on("IngressClass", `^spec\.controller$`),
+	on("RuntimeClass", `^handler$`),
+	on("EndpointSlice", `^addressType$`),
+	on("ResourceQuota", `^spec\.scopes$`),
 }
 
 // kept are the kinds that hold data, or other objects, and that an operator may leave behind.

@@ -1,0 +1,81 @@
+package oracle
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/vmreplay/vmreplay/sim/apiserver/builtin"
+	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
+	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/engine"
+)
+
+// isImmutable reports whether Kubernetes forbids the update that would remove a difference from the state end.
+func isImmutable(d diff, end State) bool {
+	if d.Field == "" || !restricted.match(d.Object.Kind, d.Field) && !standin.Bool(d.found.content(), "immutable") {
+		return false
+	}
+	if d.Object.Kind == "PersistentVolumeClaim" && d.Field == "spec.resources.requests.storage" && !isExpandable(d.found.content(), end) {
+		return true
+	}
+	return !passesValidation(d)
+}
+
+// isExpandable reports whether the class of a claim lets it grow. An admission plugin checks that, not the validation.
+func isExpandable(claim map[string]any, s State) bool {
+	class := cmp.Or(standin.String(claim, "metadata", "annotations", corev1.BetaStorageClassAnnotation), standin.String(claim, "spec", "storageClassName"))
+	return standin.Bool(s.Content(engine.Ref{Kind: "StorageClass", Name: class}), "allowVolumeExpansion")
+}
+
+// passesValidation reports whether the API server accepts an update that gives one field its expected value.
+func passesValidation(d diff) bool {
+	old, resources := d.found.content(), builtin.Resources()
+	i := slices.IndexFunc(resources, func(r kind.Resource) bool {
+		return r.Kind == old["kind"] && r.GVK().GroupVersion().String() == old["apiVersion"]
+	})
+	next, _ := withField(old, d.expected.content(), "", d.Field).(map[string]any)
+	if i < 0 || !equal(flatten(next).leaves[d.Field], d.Expected) { // no rules, or an item that only one list has
+		return false
+	}
+	rules := resources[i].Rules
+	_, err := rules.Update(next, rules.State(old), "", nil)
+	return err == nil
+}
+
+// withField returns a copy of value, which is at path, in which one field is as in other. It neither adds nor
+// removes the named items of a list.
+func withField(value, other any, path, field string) any {
+	if path == field || value == nil {
+		return other
+	}
+	leadsThere := func(path string) bool {
+		return path == field || strings.HasPrefix(field, path+".") || strings.HasPrefix(field, path+"[")
+	}
+	switch v := value.(type) {
+	case map[string]any:
+		result := maps.Clone(v)
+		others, _ := other.(map[string]any)
+		for _, key := range slices.Concat(slices.Collect(maps.Keys(v)), slices.Collect(maps.Keys(others))) {
+			if inner := strings.TrimPrefix(path+"."+key, "."); leadsThere(inner) {
+				if result[key] = withField(v[key], others[key], inner, field); result[key] == nil {
+					delete(result, key)
+				}
+			}
+		}
+		return result
+	case []any:
+		result := slices.Clone(v)
+		others, _ := other.([]any)
+		for i, name := range itemNames(path, v) {
+			if j, inner := slices.Index(itemNames(path, others), name), path+"["+name+"]"; j >= 0 && leadsThere(inner) {
+				result[i] = withField(v[i], others[j], inner, field)
+			}
+		}
+		return result
+	}
+	return value
+}
