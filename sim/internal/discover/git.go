@@ -3,18 +3,27 @@ package discover
 import (
 	"context"
 	"errors"
+	"path/filepath"
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/bundle"
 	"github.com/vmreplay/vmreplay/sim/internal/revision"
 )
 
-// lastRelease returns the newest version tag before the checked-out commit. It returns "" without
-// git, without tags, and in a shallow clone.
+// lastRelease returns the tag of revision.LastRelease, or "" if there is none.
 func (o *Operator) lastRelease() string {
-	tag, _ := o.git("describe", "--tags", "--abbrev=0", "--match=*[0-9].[0-9]*", "HEAD^")
+	tag, _ := o.remembered("last release of "+o.Programs[0].Dir, func() ([]byte, error) { // try says why there is none
+		if bundle.Containing(o.Dir) != nil { // a bundle of release 9a7be061 has the answer to another question
+			return o.git("describe", "--tags", "--abbrev=0", "--match=*[0-9].[0-9]*", "HEAD^")
+		}
+		_, release, err := revision.LastRelease(context.Background(), o.ProgramDir())
+		return []byte(release.Name), err
+	})
 	return strings.TrimSpace(string(tag))
 }
+
+// ProgramDir returns the folder of the operator's main package.
+func (o *Operator) ProgramDir() string { return filepath.Join(o.Dir, o.Programs[0].Dir) }
 
 // fileAt returns the text of a file in a release, or nothing if the release lacks it.
 func (o *Operator) fileAt(release, path string) []byte {
@@ -28,15 +37,19 @@ func (o *Operator) hadWebhooks(release string) bool {
 	return err == nil
 }
 
-// git runs git in the operator's folder, and remembers its answer. In a bundle, it returns the remembered one.
+// git runs git in the operator's folder.
 func (o *Operator) git(args ...string) ([]byte, error) {
-	question := strings.Join(args, " ")
+	return o.remembered(strings.Join(args, " "), func() ([]byte, error) { return git(o.Dir, args...) })
+}
+
+// remembered calls ask and remembers its answer. In a bundle, it returns the remembered one.
+func (o *Operator) remembered(question string, ask func() ([]byte, error)) ([]byte, error) {
 	if b := bundle.Containing(o.Dir); b != nil && b.Operator == o.Dir {
 		if answer, ok := b.Git[question]; ok {
 			return answer, nil
 		}
 	}
-	answer, err := git(o.Dir, args...)
+	answer, err := ask()
 	if err == nil {
 		o.GitAnswers()[question] = answer
 	}

@@ -2,6 +2,7 @@ package revision
 
 import (
 	"context"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -13,6 +14,8 @@ type Copy struct {
 	Dir      string
 	// Missing lists the submodules whose commit is not on this machine. Their folders are empty.
 	Missing []string
+	// Unfiltered lists the changed files that a filter of git would convert. They have the bytes that git stores.
+	Unfiltered []string
 
 	root           string // of the working tree
 	removed, added Lines
@@ -33,11 +36,23 @@ func (r *Repository) Copy(ctx context.Context, rev Revision) (*Copy, error) {
 	}
 	// Discovery takes hints from the name of the repository's folder.
 	c := &Copy{Revision: rev, Dir: filepath.Join(temp, filepath.Base(r.Root)), root: r.Root}
-	if c.Missing, err = r.export(ctx, rev, c.Dir); err != nil {
+	if err := r.export(ctx, rev, c, ""); err != nil {
 		c.Remove()
 		return nil, err
 	}
 	return c, nil
+}
+
+// Gaps describes where the copy differs from a checkout of its revision.
+func (c *Copy) Gaps() (all []string) {
+	if len(c.Missing) > 0 {
+		all = append(all, fmt.Sprintf("the submodules %s in %s: git submodule update --init fetches them", strings.Join(c.Missing, ", "), c.Revision))
+	}
+	if len(c.Unfiltered) > 0 {
+		all = append(all, fmt.Sprintf("the filtered content of %s in %s: vmreplay runs no git filter; for Git LFS, git lfs fetch --all downloads it",
+			strings.Join(c.Unfiltered, ", "), c.Revision))
+	}
+	return all
 }
 
 // Remove deletes the copy.

@@ -1,36 +1,38 @@
 package revision
 
 import (
-	"bufio"
 	"context"
-	"errors"
 	"fmt"
-	"io"
 	"os"
+	"os/exec"
+	"path"
 	"path/filepath"
+	"slices"
 	"strings"
 )
 
-// The modes of the entries of a git tree, other than that of a plain file.
+// The modes of the entries of a git tree that are not regular files.
 const (
-	modeExecutable = "100755"
-	modeLink       = "120000"
-	modeSubmodule  = "160000"
+	modeLink      = "120000"
+	modeSubmodule = "160000"
 )
 
 // An entry is a file, link or submodule of a commit.
 type entry struct{ mode, object, path string }
 
-// export writes the files of a revision into dir, with those of its submodules. It copies the stored bytes,
-// so it runs no filter and, unlike git archive, leaves nothing out. It returns the paths of the submodules
-// whose commit is not on this machine; their folders stay empty.
-func (r *Repository) export(ctx context.Context, rev Revision, dir string) (missing []string, _ error) {
+// export checks a revision out into the folder below of a copy, with its submodules. Unlike git archive, it
+// leaves nothing out.
+func (r *Repository) export(ctx context.Context, rev Revision, c *Copy, below string) error {
 	entries, err := r.entries(ctx, rev)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	if err := r.writeFiles(ctx, entries, dir); err != nil {
-		return nil, fmt.Errorf("cannot copy the files of %s: %w", rev, err)
+	unfiltered, err := r.checkOut(ctx, rev, entries, filepath.Join(c.Dir, below))
+	if err != nil {
+		return fmt.Errorf("cannot copy the files of %s: %w", rev, err)
+	}
+	for _, name := range unfiltered {
+		c.Unfiltered = append(c.Unfiltered, path.Join(below, name))
 	}
 	for _, e := range entries {
 		if e.mode != modeSubmodule {
@@ -38,23 +40,17 @@ func (r *Repository) export(ctx context.Context, rev Revision, dir string) (miss
 		}
 		sub := &Repository{Root: filepath.Join(r.Root, e.path)}
 		if _, ok := sub.commit(ctx, e.object); !ok {
-			missing = append(missing, e.path)
-			continue
-		}
-		inner, err := sub.export(ctx, Revision{Commit: e.object, Name: e.path}, filepath.Join(dir, e.path))
-		if err != nil {
-			return nil, err
-		}
-		for _, path := range inner {
-			missing = append(missing, e.path+"/"+path)
+			c.Missing = append(c.Missing, path.Join(below, e.path))
+		} else if err := sub.export(ctx, Revision{Commit: e.object, Name: e.path}, c, path.Join(below, e.path)); err != nil {
+			return err
 		}
 	}
-	return missing, nil
+	return nil
 }
 
 func (r *Repository) entries(ctx context.Context, rev Revision) (all []entry, _ error) {
-	out, err := git(ctx, r.Root).output("ls-tree", "-r", "-z", "--full-tree", rev.Commit)
-	for line := range strings.SplitSeq(out, "\x00") {
+	lines, err := git(ctx, r.Root).list("ls-tree", "-r", "-z", "--full-tree", rev.Commit)
+	for _, line := range lines {
 		head, path, _ := strings.Cut(line, "\t")
 		if fields := strings.Fields(head); len(fields) == 3 {
 			all = append(all, entry{fields[0], fields[2], path})
@@ -63,73 +59,41 @@ func (r *Repository) entries(ctx context.Context, rev Revision) (all []entry, _ 
 	return all, err
 }
 
-// writeFiles writes the files and links among entries. No path can lead out of dir.
-func (r *Repository) writeFiles(ctx context.Context, entries []entry, dir string) (err error) {
+// checkOut lets git write the files of a revision into dir, so attributes such as eol apply. It uses an index of
+// its own. It returns the files that lack the work of their filter: see Copy.Unfiltered.
+func (r *Repository) checkOut(ctx context.Context, rev Revision, entries []entry, dir string) (unfiltered []string, _ error) {
+	temp, err := os.MkdirTemp("", "vmreplay-index")
+	if err != nil {
+		return nil, err
+	}
+	defer os.RemoveAll(temp)
 	if err := os.MkdirAll(dir, 0o755); err != nil {
-		return err
+		return nil, err
 	}
-	root, err := os.OpenRoot(dir)
+	filters, inRepository, err := r.withoutFilters(ctx)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	defer root.Close()
-	var objects strings.Builder
-	for _, e := range entries {
-		if e.mode != modeSubmodule {
-			objects.WriteString(e.object + "\n")
+	inCopy := runner(func(args ...string) *exec.Cmd {
+		// A split index would be written to the repository, and a sparse checkout would leave files out.
+		cmd := inRepository(slices.Concat([]string{"-c", "core.splitIndex=false", "-c", "core.sparseCheckout=false", "--work-tree=" + dir}, args)...)
+		cmd.Env = append(cmd.Env, "GIT_INDEX_FILE="+filepath.Join(temp, "index"))
+		return cmd
+	})
+	if _, err := inCopy.output("read-tree", "--reset", "-u", "--no-recurse-submodules", rev.Commit); err != nil {
+		if partial, _ := inRepository.line("config", "--get-regexp", `^remote\..*\.promisor$`); partial != "" {
+			err = fmt.Errorf("this is a partial clone: check that revision out once to download it: %w", err)
 		}
+		return nil, err
 	}
-	cmd := Command(ctx, r.Root, "cat-file", "--batch=%(objectsize)")
-	cmd.Stdin = strings.NewReader(objects.String())
-	pipe, err := cmd.StdoutPipe()
+	changed, err := inRepository.list("diff-index", "--name-only", "-z", "--ignore-submodules", rev.Commit, "--")
 	if err != nil {
-		return err
+		return nil, err
 	}
-	if err := cmd.Start(); err != nil {
-		return err
-	}
-	contents := bufio.NewReader(pipe)
-	for _, e := range entries {
-		if err == nil {
-			err = e.write(root, contents)
-		}
-	}
-	_ = pipe.Close() // this ends git if it has more to write
-	if exit := cmd.Wait(); err == nil {
-		return exit
-	}
-	return err
-}
-
-// write reads the next object of git cat-file --batch, and stores it as e.
-func (e entry) write(root *os.Root, contents *bufio.Reader) error {
-	if e.mode == modeSubmodule {
-		return root.MkdirAll(e.path, 0o755)
-	}
-	var size int64
-	header, _ := contents.ReadString('\n')
-	if _, err := fmt.Sscanf(header, "%d\n", &size); err != nil {
-		return fmt.Errorf("the clone lacks the content of %s: in a partial clone, check that revision out once to download it", e.path)
-	}
-	defer contents.Discard(1) //nolint:errcheck // the next header shows a missing newline
-	if err := root.MkdirAll(filepath.Dir(e.path), 0o755); err != nil {
-		return err
-	}
-	if e.mode == modeLink {
-		var target strings.Builder
-		if _, err := io.CopyN(&target, contents, size); err != nil {
-			return err
-		}
-		return root.Symlink(target.String(), e.path)
-	}
-	mode := os.FileMode(0o644)
-	if e.mode == modeExecutable {
-		mode = 0o755
-	}
-	file, err := root.OpenFile(e.path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, mode)
+	stored, err := r.takeUnchanged(entries, changed, dir)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	_, err = io.CopyN(file, contents, size)
-	return errors.Join(err, file.Close())
+	filtered, err := withFilter(inCopy, filters, stored)
+	return slices.DeleteFunc(filtered, func(name string) bool { return r.takeLargeFile(ctx, filepath.Join(dir, name)) }), err
 }

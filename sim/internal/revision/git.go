@@ -45,3 +45,9 @@ func (run runner) line(args ...string) (string, error) {
 	out, err := run.output(args...)
 	return strings.TrimSuffix(out, "\n"), err
 }
+
+// list returns the items of an output in which each ends with a NUL.
+func (run runner) list(args ...string) ([]string, error) {
+	out, err := run.output(args...)
+	return strings.FieldsFunc(out, func(c rune) bool { return c == 0 }), err
+}

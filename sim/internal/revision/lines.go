@@ -2,9 +2,12 @@ package revision
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"go/scanner"
+	"go/token"
 	"io/fs"
 	"os"
 	"os/exec"
@@ -53,7 +56,7 @@ func changedLines(ctx context.Context, oldDir, newDir string) (removed, added Li
 				return nil //nolint:nilerr // a folder that cannot be read is not compiled either
 			case d.IsDir() && path != dir && (d.Name() == "vendor" || d.Name() == "node_modules" || d.Name()[0] == '.'):
 				return fs.SkipDir
-			case !d.Type().IsRegular() || seen[name] || !strings.HasSuffix(name, ".go") || strings.HasSuffix(name, "_test.go"):
+			case !d.Type().IsRegular() && d.Type() != fs.ModeSymlink || seen[name] || !strings.HasSuffix(name, ".go") || strings.HasSuffix(name, "_test.go"):
 				return nil
 			}
 			seen[name] = true
@@ -66,21 +69,25 @@ func changedLines(ctx context.Context, oldDir, newDir string) (removed, added Li
 	return removed, added, nil
 }
 
+// compareFiles adds the lines in which two Go files differ, other than in their layout. A missing file counts as empty.
 func compareFiles(ctx context.Context, oldFile, newFile string, removed, added Lines) error {
-	read := func(path string) (string, []byte) {
-		text, err := os.ReadFile(path)
-		if err != nil {
-			return os.DevNull, nil
-		}
-		return path, text
-	}
-	from, before := read(oldFile)
-	to, after := read(newFile)
+	before, _ := os.ReadFile(oldFile)
+	after, _ := os.ReadFile(newFile)
 	if bytes.Equal(before, after) {
 		return nil
 	}
-	out, err := Command(ctx, os.TempDir(), "diff", "--no-index", "--no-ext-diff", "--no-textconv", "--no-color", "--text", "--ignore-all-space",
-		"--unified=0", "--inter-hunk-context=0", "--", from, to).Output()
+	temp, err := os.MkdirTemp("", "vmreplay-lines")
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(temp)
+	for name, text := range map[string][]byte{"old": before, "new": after} {
+		if err := os.WriteFile(filepath.Join(temp, name), withoutLayout(text), 0o600); err != nil {
+			return err
+		}
+	}
+	out, err := Command(ctx, temp, "diff", "--no-index", "--no-ext-diff", "--no-textconv", "--no-color", "--text",
+		"--unified=0", "--inter-hunk-context=0", "--", "old", "new").Output()
 	if exit, ok := errors.AsType[*exec.ExitError](err); err != nil && (!ok || exit.ExitCode() != 1) { // 1 means that they differ
 		return fmt.Errorf("cannot compare %s with its base: %w", newFile, err)
 	}
@@ -88,6 +95,32 @@ func compareFiles(ctx context.Context, oldFile, newFile string, removed, added L
 		removed[oldFile], added[newFile] = append(removed[oldFile], spanOf(m[1], m[2])), append(added[newFile], spanOf(m[3], m[4]))
 	}
 	return nil
+}
+
+// withoutLayout returns the tokens of a Go file, each on its line and followed by one space. The white space within
+// a string stays, because the program sees it.
+func withoutLayout(text []byte) (out []byte) {
+	file := token.NewFileSet().AddFile("", -1, len(text))
+	var tokens scanner.Scanner
+	tokens.Init(file, text, nil, scanner.ScanComments)
+	for line := 1; ; {
+		pos, kind, literal := tokens.Scan()
+		switch {
+		case kind == token.EOF && len(out) == 0:
+			return nil
+		case kind == token.EOF:
+			return append(out, '\n')
+		case kind == token.SEMICOLON && literal == "\n": // the scanner has inserted it
+			continue
+		case kind == token.COMMENT:
+			literal = strings.NewReplacer(" ", "", "\t", "").Replace(literal)
+		}
+		for ; line < file.PositionFor(pos, false).Line; line++ {
+			out = append(out, '\n')
+		}
+		out = fmt.Appendf(out, "%s ", cmp.Or(literal, kind.String()))
+		line += strings.Count(literal, "\n")
+	}
 }
 
 // spanOf converts one range of a hunk's header. An empty range names the line before it.

@@ -91,10 +91,8 @@ func (r *Repository) isShallow(ctx context.Context) bool {
 // to the remote "upstream".
 var defaultBranches = []string{"upstream/HEAD", "upstream/main", "upstream/master", "origin/HEAD", "origin/main", "origin/master", "main", "master"}
 
-func (r *Repository) mergeBase(ctx context.Context) (Revision, error) {
-	if _, ok := r.commit(ctx, "HEAD"); !ok {
-		return Revision{}, fmt.Errorf("%s: expected a commit to compare with, found none: commit the operator first", r.Root)
-	}
+// defaultBranch returns the branch that changes are merged into.
+func (r *Repository) defaultBranch(ctx context.Context) (_ string, ok bool) {
 	branches := defaultBranches
 	if target := os.Getenv("GITHUB_BASE_REF"); target != "" { // the branch that a pull request goes to
 		branches = append([]string{"origin/" + target}, branches...)
@@ -106,28 +104,27 @@ func (r *Repository) mergeBase(ctx context.Context) (Revision, error) {
 		if name, err := git(ctx, r.Root).line("rev-parse", "--abbrev-ref", branch); err == nil {
 			branch = name
 		}
+		return branch, true
+	}
+	return "", false
+}
+
+func (r *Repository) mergeBase(ctx context.Context) (Revision, error) {
+	if _, ok := r.commit(ctx, "HEAD"); !ok {
+		return Revision{}, fmt.Errorf("%s: expected a commit to compare with, found none: commit the operator first", r.Root)
+	}
+	if branch, ok := r.defaultBranch(ctx); ok {
 		if commit, err := git(ctx, r.Root).line("merge-base", "HEAD", branch); err == nil {
 			return Revision{Commit: commit, Name: "the merge base with " + branch}, nil
 		}
 		if !r.isShallow(ctx) {
 			return Revision{}, fmt.Errorf("expected a commit that HEAD shares with %s, found none: name the base, as in vmreplay diff HEAD~1", branch)
 		}
-		break
 	}
 	if r.isShallow(ctx) {
 		return Revision{}, fmt.Errorf("expected the merge base with the default branch, found a shallow clone without it: %s", deepen)
 	}
 	return Revision{}, fmt.Errorf("%s: expected a default branch such as origin/HEAD, main or master, found none: name the base, as in vmreplay diff develop", r.Root)
-}
-
-// LastRelease returns the newest version tag before HEAD, without pre-releases. ok is false if there is none.
-func (r *Repository) LastRelease(ctx context.Context) (_ Revision, ok bool) {
-	tag, err := git(ctx, r.Root).line("describe", "--tags", "--abbrev=0", "--match=v[0-9]*.[0-9]*", "--match=[0-9]*.[0-9]*", "--exclude=*-*", "HEAD^")
-	if err != nil {
-		return Revision{}, false
-	}
-	commit, ok := r.commit(ctx, "refs/tags/"+tag)
-	return Revision{commit, tag, true}, ok
 }
 
 // Trailers returns the values of a trailer in the messages of the commits that HEAD has and base lacks.

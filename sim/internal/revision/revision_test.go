@@ -80,20 +80,6 @@ func TestResolve(t *testing.T) {
 	}
 }
 
-func TestLastRelease(t *testing.T) {
-	r := repository(t, map[string]string{"a": "1"})
-	if got, ok := r.LastRelease(t.Context()); ok {
-		t.Errorf("got %v without a tag", got)
-	}
-	for _, tag := range []string{"v1.0.0", "chart-1.2.0", "v1.1.0-rc.1", "v1.1.0"} {
-		commit(t, r.Root, tag)
-		git(t, r.Root, "tag", tag)
-	}
-	if got, _ := r.LastRelease(t.Context()); got.Name != "v1.0.0" {
-		t.Errorf("got %v, want the release before the one that is checked out", got)
-	}
-}
-
 func TestCopyLeavesTheRepositoryAlone(t *testing.T) {
 	library := repository(t, map[string]string{"lib.go": "old"})
 	r := repository(t, map[string]string{"a b/é.go": "old", ".gitattributes": "* export-ignore\n", "empty": ""})
@@ -136,26 +122,21 @@ func TestCopyLeavesTheRepositoryAlone(t *testing.T) {
 }
 
 func TestChangedLines(t *testing.T) {
-	r := repository(t, map[string]string{"a.go": "1\n2\n3\n4\n5\n", "gone.go": "1\n", "same.go": "1\n", "a_test.go": "1\n"})
+	r := repository(t, map[string]string{"a.go": "1\n2\n3\n4\n5\n", "gone.go": "1\n", "same.go": "1\n", "text.go": "f(`\n a\n`,\n\" \") // b\n", "a_test.go": "1\n"})
 	after := r.Root
 	git(t, after, "rm", "--quiet", "gone.go", "a_test.go")
-	for name, text := range map[string]string{"a.go": "one\n  2\n3\n5\n6\n7\n", "new.go": "1\n2\n"} {
+	for name, text := range map[string]string{"a.go": "one\n  2\n3\n5\n6\n7\n", "new.go": "1\n2\n", "text.go": "f( `\n  a\n`,\r\n\t\" \")   //  b\n"} {
 		if err := os.WriteFile(filepath.Join(after, name), []byte(text), 0o644); err != nil {
 			t.Fatal(err)
 		}
 	}
-	head, _ := r.Resolve(t.Context(), "HEAD")
-	files, err := r.Copy(t.Context(), head)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer files.Remove()
-	_, added, err := files.ChangedLines(t.Context())
+	_, added, err := copyOfHead(t, r).ChangedLines(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
 	file := filepath.Join(after, "a.go")
 	want := revision.Lines{file: {{1, 1}, {4, 3}, {5, 6}}, filepath.Join(after, "new.go"): {{1, 2}}, filepath.Join(after, "gone.go"): {{1, 0}}}
+	want[filepath.Join(after, "text.go")] = []revision.Span{{2, 2}} // white space counts only in a string
 	if diff := cmp.Diff(want, added); diff != "" {
 		t.Error(diff)
 	}

@@ -63,7 +63,7 @@ func Run(ctx context.Context, s *explore.Session, paths []string, repository *re
 			c.compare(&base.Cases[i], &head.Cases[i])
 		}
 	}
-	c.summarize(rev)
+	c.summarize(files)
 	return &c.Result, nil
 }
 
@@ -148,10 +148,13 @@ func (c *comparison) compareEnds(base, head *plan.Case, before, after *sim.Resul
 	}
 }
 
-func (c *comparison) summarize(rev revision.Revision) {
+func (c *comparison) summarize(base *revision.Copy) {
 	c.Summary = search.Summarize(c.Reports)
 	c.Summary.Nothing = "the change fixes " + finding.Plural(len(c.fixed), "scenario") + " and breaks none"
-	c.Summary.Sections = []finding.Section{{Label: "base", Text: rev.String()}}
+	c.Summary.Sections = []finding.Section{{Label: "base", Text: base.Revision.String()}}
+	for _, gap := range base.Gaps() {
+		c.Summary.Sections = append(c.Summary.Sections, finding.Section{Label: "missing", Text: gap})
+	}
 	add := func(label, text string, names []string) {
 		if len(names) > 0 {
 			c.Summary.Sections = append(c.Summary.Sections, finding.Section{Label: label, Text: finding.Plural(len(names), "scenario") + text, Details: names, Listing: "text"})

@@ -8,7 +8,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/discover"
@@ -41,8 +40,8 @@ func (s *session) openBaseWith(repository *revision.Repository, rev revision.Rev
 	if err != nil {
 		return nil, err
 	}
-	if len(files.Missing) > 0 {
-		s.notifyf(Missing, "the submodules %s in %s: git submodule update --init fetches them", strings.Join(files.Missing, ", "), rev)
+	for _, gap := range files.Gaps() {
+		s.notify(Missing, gap)
 	}
 	b := &base{copy: files, found: map[string][]byte{}}
 	if b.session, err = s.openCopy(b, open); err != nil {

@@ -23,25 +23,26 @@ type UpgradeOptions struct {
 	Rollback bool
 }
 
-// upgradeSource returns the revision to upgrade from. The repository is nil if there is none.
+// upgradeSource returns the revision to upgrade from. If there is none, the repository is nil, and a notice says why.
 func (s *session) upgradeSource() (*revision.Repository, revision.Revision, error) {
 	from := s.Upgrade.From
 	if from == NoUpgrade {
 		return nil, revision.Revision{}, nil
 	}
 	if b := bundle.Containing(s.operator.Dir); b != nil {
+		if b.Release == nil && from == "" {
+			s.notify(Upgrades, "not tested: the bundle has no release")
+		}
 		return s.bundledRelease(b)
 	}
-	repository, err := revision.Open(s.ctx, s.operator.Dir)
 	if from == "" {
-		if err != nil {
-			return nil, revision.Revision{}, nil //nolint:nilerr // without git there is no release
+		repository, release, none := revision.LastRelease(s.ctx, s.operator.ProgramDir())
+		if none != nil && !s.interrupted() {
+			s.notifyf(Upgrades, "not tested without --upgrade-from: %v", none)
 		}
-		if release, ok := repository.LastRelease(s.ctx); ok {
-			return repository, release, nil
-		}
-		return nil, revision.Revision{}, nil
+		return repository, release, nil
 	}
+	repository, err := revision.Open(s.ctx, s.operator.Dir)
 	var rev revision.Revision
 	if err == nil {
 		rev, err = repository.Resolve(s.ctx, from)
@@ -54,7 +55,11 @@ func (s *session) upgradeSource() (*revision.Repository, revision.Revision, erro
 
 // upgradeFrom tests the upgrade from a release. A release that does not run is skipped: nobody can change it.
 func (s *session) upgradeFrom(repository *revision.Repository, release revision.Revision) {
-	if repository == nil || s.interrupted() {
+	if repository == nil {
+		return
+	}
+	if s.interrupted() {
+		s.notifyf(Upgrades, "not tested from %s: the search ended before it", release)
 		return
 	}
 	s.notifyf(Searching, "the upgrade from %s; --upgrade-from=%s skips it", release, NoUpgrade)
@@ -65,6 +70,7 @@ func (s *session) upgradeFrom(repository *revision.Repository, release revision.
 	}
 	switch {
 	case s.interrupted():
+		s.notifyf(Upgrades, "not tested from %s: the search ended before it", release)
 	case err != nil:
 		s.findings.blocked = true
 		s.notifyf(Skipped, "the upgrade: %v", err)
