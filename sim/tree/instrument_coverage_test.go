@@ -53,6 +53,7 @@ func check(n int) (int, error) {
 
 func certificate() int {
 	a := 1
+
 	a++
 	a++
 	a++
@@ -158,10 +159,14 @@ func TestCoverageEqualsThatOfGoTest(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if diff := cmp.Diff(slices.Sorted(strings.Lines(string(want))), slices.Sorted(strings.Lines(string(report.Profile())))); diff != "" {
+	profile, err := report.Profile(coverage.GoCoverTool(t.Context(), c.Tree.Dir))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if diff := cmp.Diff(slices.Sorted(strings.Lines(string(want))), slices.Sorted(strings.Lines(string(profile)))); diff != "" {
 		t.Errorf("the profiles differ (-go test +vmreplay):\n%s", diff)
 	}
-	if err := os.WriteFile(path, report.Profile(), 0o644); err != nil {
+	if err := os.WriteFile(path, profile, 0o644); err != nil {
 		t.Fatal(err)
 	}
 	goIn(t, c.Tree.Dir, "tool", "cover", "-func="+path)

@@ -66,7 +66,7 @@ type File struct {
 	Blocks []Block
 }
 
-// A Block is a sequence of statements that run together, as go test -cover delimits it. Lines and
+// A Block is a sequence of statements that run together, as package block delimits it. Lines and
 // columns count from 1, columns in bytes, and the end is exclusive.
 type Block struct {
 	StartLine, StartColumn, EndLine, EndColumn int

@@ -6,6 +6,7 @@ import (
 	"math"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/replay"
@@ -47,10 +48,20 @@ func (s *session) addCoverage(result *explore.Result) {
 	}
 	result.Unsaved = errors.Join(result.Unsaved, s.reportStubs())
 	if s.Cover.Profile != "" {
-		if err := wholefile.Replace(s.Cover.Profile, report.Profile()); err != nil {
+		if err := wholefile.Replace(s.Cover.Profile, s.profileOf(report)); err != nil {
 			result.Unsaved = errors.Join(result.Unsaved, fmt.Errorf("--coverprofile: %w", err))
 		}
 	}
+}
+
+// profileOf returns the cover profile, with the blocks of the operator's Go if this machine has it.
+func (s *session) profileOf(report *coverage.Report) []byte {
+	profile, err := report.Profile(coverage.GoCoverTool(s.ctx, s.module()))
+	if err != nil {
+		s.notifyf(Warning, "--coverprofile has the blocks of Go 1.26, and does not merge with a profile of Go 1.27: %v", err)
+		profile, _ = report.Profile(nil) // only a tool can fail
+	}
+	return profile
 }
 
 // exercised reports whether the session tested any of the operator's work.

@@ -1,5 +1,5 @@
 // Package block divides Go source code into the blocks that statement coverage counts. Their boundaries
-// and statement counts are those of go test -cover, so that profiles of both can be merged.
+// and statement counts are those of go test -cover up to Go 1.26. Later versions divide these blocks further.
 package block
 
 import (
