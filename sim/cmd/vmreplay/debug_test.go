@@ -203,7 +203,7 @@ func TestDebugMainFunction(t *testing.T) {
 		expect(t, []string{"debug", "scenarios/ovn/target-pod-not-created.yaml", "--variant", "none"}, exitBadInput, "found only built-in models", "vmreplay show --code")
 
 		useDelve(t, `echo 'Version: 1.24.2'`)
-		debug("found 1.24: update it with: go install")
+		debug("found 1.24.2: update it with: go install")
 		useDelve(t, `[ "$1" = version ] && echo 'Version: 1.99.0' || { echo 'operation not permitted'; exit 1; }`)
 		debug("cannot debug the controller's process: it has exited\noperation not permitted")
 

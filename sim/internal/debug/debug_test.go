@@ -34,6 +34,11 @@ func TestDelveSupports(t *testing.T) {
 			t.Errorf("Delve 1.26 and %s: want support %t, got %v", version, want, err)
 		}
 	}
+	for patch, want := range []bool{false, true} {
+		if err := (&delve{minor: 25, patch: patch}).supports("go1.25.3"); (err == nil) != want {
+			t.Errorf("Delve 1.25.%d and Go 1.25: want support %t, got %v", patch, want, err)
+		}
+	}
 }
 
 // step returns a step of the process "op" at a number of seconds. callers are its stack, innermost first.

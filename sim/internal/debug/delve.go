@@ -19,12 +19,13 @@ const installDelve = "go install github.com/go-delve/delve/cmd/dlv@latest"
 
 // A delve is the user's installation of Delve.
 type delve struct {
-	path  string
-	minor int // the N of its version, 1.N; the newest Go that it supports is go1.N
+	path string
+	// minor and patch are the numbers of its version, 1.minor.patch.
+	minor, patch int
 }
 
 var (
-	delveVersion = regexp.MustCompile(`(?m)^Version: 1\.(\d+)`)
+	delveVersion = regexp.MustCompile(`(?m)^Version: 1\.(\d+)\.(\d+)`)
 	goVersion    = regexp.MustCompile(`go1\.(\d+)`)
 )
 
@@ -38,9 +39,13 @@ func findDelve() (*delve, error) {
 	if err != nil || found == nil {
 		return nil, fmt.Errorf("%s version: expected Delve's version, found %q: install it with: %s", path, strings.TrimSpace(string(out)), installDelve)
 	}
-	minor, err := strconv.Atoi(string(found[1]))
-	return &delve{path, minor}, err
+	minor, _ := strconv.Atoi(string(found[1])) // the pattern matches only numbers
+	patch, _ := strconv.Atoi(string(found[2]))
+	return &delve{path, minor, patch}, nil
 }
+
+// lateSupport holds the P of the first Delve 1.N.P that supports go1.N, by N, where it is not 0.
+var lateSupport = map[int]int{25: 1}
 
 // supports returns an error if Delve is too old for a version of Go. Delve checks that itself only for
 // the programs that it starts.
@@ -49,8 +54,9 @@ func (d *delve) supports(version string) error {
 	if found == nil {
 		return nil
 	}
-	if minor, _ := strconv.Atoi(found[1]); minor > d.minor {
-		return fmt.Errorf("%s: expected Delve 1.%d or later, because the controller is built with %s, found 1.%d: update it with: %s", d.path, minor, version, d.minor, installDelve)
+	if minor, _ := strconv.Atoi(found[1]); minor > d.minor || minor == d.minor && d.patch < lateSupport[minor] {
+		return fmt.Errorf("%s: expected Delve 1.%d.%d or later, because the controller is built with %s, found 1.%d.%d: update it with: %s",
+			d.path, minor, lateSupport[minor], version, d.minor, d.patch, installDelve)
 	}
 	return nil
 }
