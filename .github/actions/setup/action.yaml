@@ -18,6 +18,7 @@ runs:
         path: |
           ~/go/pkg/mod
           ~/.cache/go-build
+          ~/.cache/golangci-lint
           ~/.cache/vmreplay/envtest
         key: ${{ inputs.target }}-${{ hashFiles('**/go.sum', 'hack/envtest/build.sh') }}
         restore-keys: ${{ inputs.target }}-
