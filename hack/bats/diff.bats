@@ -73,8 +73,14 @@ add_pod_label() {
   id=$(grep -m1 -oE '[0-9a-f]{8}$' <<<"$(grep '^1\. ' <<<"$output")")
   line=$(grep -n '"tier"' "$code" | cut -d: -f1)
   [[ $stderr == *"::error file=$code,line=$line,"* ]] || fail "expected an annotation on line $line in: $stderr"
-  vmreplay diff "${small[@]}"
+  # A checkout and temporary files behind symbolic links give the same output.
+  mkdir "$BATS_TEST_TMPDIR/links"
+  ln -s "$PWD" "$BATS_TEST_TMPDIR/links/checkout"
+  ln -s "$BATS_TEST_TMPDIR" "$BATS_TEST_TMPDIR/links/tmp"
+  cd "$BATS_TEST_TMPDIR/links/checkout"
+  TMPDIR=$BATS_TEST_TMPDIR/links/tmp vmreplay diff "${small[@]}" --report github
   assert_output "$first"
+  [[ $stderr == *"::error file=$code,line=$line,"* ]] || fail "expected an annotation on line $line in: $stderr"
   commit "Accept the restart
 
 Vmreplay-Accept: $id the label is worth it"

@@ -6,6 +6,8 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/links"
 )
 
 // A Copy is a temporary folder with the files of a revision.
@@ -34,6 +36,7 @@ func (r *Repository) Copy(ctx context.Context, rev Revision) (*Copy, error) {
 	if err != nil {
 		return nil, err
 	}
+	temp = links.Resolve(temp) // as try does with the operator's folder
 	// Discovery takes hints from the name of the repository's folder.
 	c := &Copy{Revision: rev, Dir: filepath.Join(temp, filepath.Base(r.Root)), root: r.Root}
 	if err := r.export(ctx, rev, c, ""); err != nil {
@@ -64,10 +67,7 @@ func (c *Copy) Remove() {
 
 // Path returns the place in the copy of an absolute path in the working tree, or "" if it is outside.
 func (c *Copy) Path(path string) string {
-	if dir, err := filepath.EvalSymlinks(path); err == nil { // git has resolved the links in the root
-		path = dir
-	}
-	rel, err := filepath.Rel(c.root, path)
+	rel, err := filepath.Rel(c.root, links.Resolve(path)) // git has resolved the links in the root
 	if err != nil || !filepath.IsLocal(rel) {
 		return ""
 	}
