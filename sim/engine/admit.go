@@ -69,7 +69,7 @@ const (
 // set.
 func (e *Engine) recordExchange(x Exchange) {
 	if e.cfg.Exchanges && e.step != nil {
-		e.step.Exchange = &x
+		e.step.Exchange = new(e.withinAnswerLimit(x))
 	}
 }
 

@@ -74,6 +74,8 @@ type Limits struct {
 	// Notes is how many log lines and queue operations the trace keeps, of which a fifth may fall
 	// in one second; default 500,000. A long log line counts once for each kilobyte.
 	Notes int
+	// Bytes is how large the objects that the steps write may be together, as JSON; default 64 MiB.
+	Bytes int
 }
 
 func (c *Config) setDefaults() {
@@ -84,4 +86,5 @@ func (c *Config) setDefaults() {
 	limits.Steps = cmp.Or(limits.Steps, max(20_000, 60*int(c.End/time.Second)))
 	limits.PerKey = cmp.Or(limits.PerKey, 300)
 	limits.Notes = cmp.Or(limits.Notes, 500_000)
+	limits.Bytes = cmp.Or(limits.Bytes, defaultBytes)
 }

@@ -43,6 +43,9 @@ type Engine struct {
 	stop  Stop
 	ended bool
 
+	// bytesWritten and bytesRead are compared with Limits.Bytes.
+	bytesWritten, bytesRead int
+
 	waypoints map[string]*Waypoint // caches decodeWaypoint
 }
 
@@ -58,12 +61,13 @@ type Stop struct {
 	Cause string // one of the Stop constants, or empty
 	Point Point  // the next decision, for StopHotLoop and StopBudget; over the Limits.Notes log limit, only Process is set
 	Text  string // the panic's text, or which limit on log lines and queue operations was exceeded
+	Bytes int    // Limits.Bytes, if the run has exceeded it
 }
 
 // The causes of an early end.
 const (
 	StopHotLoop = "hot-loop" // one request or queue key repeated too often
-	StopBudget  = "budget"   // too many steps, or too many log lines and queue operations
+	StopBudget  = "budget"   // too many steps or bytes, or too many log lines and queue operations
 	StopPanic   = "panic"    // a process panicked
 )
 
@@ -190,6 +194,10 @@ func (e *Engine) withinLimits(it *item) bool {
 		e.end(Stop{Cause: StopBudget, Point: it.point})
 		return false
 	}
+	if e.bytesWritten > e.cfg.Limits.Bytes {
+		e.end(Stop{Cause: StopBudget, Point: it.point, Bytes: e.cfg.Limits.Bytes})
+		return false
+	}
 	name := it.point
 	name.N = 0
 	most := e.cfg.Limits.PerKey
@@ -240,6 +248,9 @@ func (e *Engine) Committed(c Change) {
 	if e.step == nil {
 		e.trace.Given = append(e.trace.Given, c)
 		return
+	}
+	if c.After != nil {
+		e.bytesWritten += sizeOf(c.After.Content())
 	}
 	e.step.Changes = append(e.step.Changes, c)
 }

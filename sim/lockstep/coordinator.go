@@ -55,6 +55,8 @@ func (c *coordinator) runWithWatchdog(newEngine func(time.Time) Engine) (_ Repor
 		return Report{Hung: text}, false
 	case report := <-ended:
 		return report, true
+	case <-c.options.Abort:
+		return c.awaitAbort(ended)
 	}
 }
 
@@ -91,7 +93,8 @@ func (c *coordinator) stuck(limit time.Duration) {
 func (c *coordinator) run(newEngine func(time.Time) Engine) Report {
 	loopErr := c.loop(newEngine)
 	for _, s := range c.peers {
-		if s.awaitingReply && !s.closed { // the peer is still executing an early action that the run never reached
+		// A peer that awaits a reply is still executing an early action that the run never reached.
+		if !s.closed && (s.awaitingReply || s.child != nil && c.options.aborted()) {
 			s.kill()
 		}
 	}
@@ -99,6 +102,9 @@ func (c *coordinator) run(newEngine func(time.Time) Engine) Report {
 	err := c.exchangeAll(c.peers, func(*peer) *frame { return &frame{Turn: &Turn{Done: true}} })
 	if err = cmp.Or(loopErr, err); err != nil {
 		c.report.Hung = err.Error()
+	}
+	if c.options.aborted() {
+		return Report{Hung: errAborted.Error(), Aborted: true}
 	}
 	if c.anyLeaked() {
 		c.report.Branches = nil
@@ -118,7 +124,7 @@ func (c *coordinator) loop(newEngine func(time.Time) Engine) (err error) {
 	if caller, ok := c.engine.(Caller); ok {
 		caller.Connect(c.post)
 	}
-	for !c.turn.Done && err == nil {
+	for !c.turn.Done && err == nil && !c.options.aborted() {
 		err = c.step()
 	}
 	return err

@@ -170,8 +170,12 @@ func (c *coordinator) await(s *peer) error {
 		switch {
 		case err != nil:
 			return s.handleExit(err, c.processesIn(s), c.now)
+		case s.child != nil && c.options.aborted():
+			s.kill()
+			return errAborted
 		case f.Alive:
 		case f.End != nil:
+			c.awaited.Store(nil) // the child may go on to serve another run
 			return c.finishPeer(s, f.End)
 		case f.Ask == nil:
 			s.kill()

@@ -36,6 +36,9 @@ type Role struct {
 // as it would for a local panic. If a child is killed or does not respond, the Report says so. The
 // other children keep running.
 func (e *Ensemble) Run(newEngine func(start time.Time) Engine, o Options) Report {
+	if o.aborted() {
+		return Report{Hung: errAborted.Error(), Aborted: true}
+	}
 	local := e.localPrograms(o.Programs)
 	o.kubeOnly = !Repeats() && !slices.ContainsFunc(local, func(process string) bool { return !slices.Contains(o.KubeControllers, process) })
 	switch {
@@ -48,11 +51,11 @@ func (e *Ensemble) Run(newEngine func(start time.Time) Engine, o Options) Report
 	}
 	c := e.newCoordinator(o)
 	report, ended := c.runWithWatchdog(newEngine)
-	if !ended || !slices.ContainsFunc(c.peers, (*peer).leaksDiffer) {
+	if !ended || report.Aborted || !slices.ContainsFunc(c.peers, (*peer).leaksDiffer) {
 		return report
 	}
 	again := (&Ensemble{Remotes: e.Remotes, Roles: e.Roles, Alone: true}).newCoordinator(o)
-	if report, ended = again.runWithWatchdog(newEngine); ended {
+	if report, ended = again.runWithWatchdog(newEngine); ended && !report.Aborted {
 		c.compareLeaks(again)
 	}
 	return report

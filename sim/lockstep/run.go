@@ -40,6 +40,8 @@ type Options struct {
 	// get their jitter from Jitter. Runs of an Ensemble in which no other program is local do not
 	// exclude each other.
 	KubeControllers []string
+	// Abort, when it is closed, abandons the run of an Ensemble and kills its child processes. It may be nil.
+	Abort <-chan struct{}
 
 	// kubeOnly is true if the programs of this bubble are all in KubeControllers.
 	kubeOnly bool
@@ -68,6 +70,8 @@ type Report struct {
 	// Hung is the watchdog's diagnosis if the programs stopped making progress, or the error that
 	// made the run impossible. Their goroutines are then abandoned.
 	Hung string
+	// Aborted reports that Options.Abort has ended the run. Hung is then set too.
+	Aborted bool
 	// Leaks describes the goroutines that outlived their process.
 	Leaks []string
 	// Branches are the code branches that programs in child processes took, in time order.

@@ -58,6 +58,9 @@ func (p *Player) checks() iter.Seq[*check.Check] {
 func (s *Search) addFinding(f *failure) {
 	c := f.cause
 	failed, of := s.player.run(f.schedule), identify(f.schedule)
+	if s.abandon(c) {
+		return
+	}
 	if failed.Status != sim.Judged || failed.Trace.Hash != f.hash {
 		s.report.NoVerdict = append(s.report.NoVerdict, s.unconfirmed(f, failed))
 		return
@@ -86,6 +89,9 @@ func (s *Search) addFinding(f *failure) {
 	default:
 		final = s.player.run(small)
 	}
+	if s.abandon(c) {
+		return
+	}
 	f.schedule = small
 	found := Finding{
 		Story: rootcause.DescribeFaults(small), // the descriptions of the faults; empty if the run fails without any
@@ -97,7 +103,10 @@ func (s *Search) addFinding(f *failure) {
 	near := r.player
 	if !s.stopped() {
 		near = near.neighbour(final, small)
-		near.diagnose(&found, final)
+	}
+	near.diagnose(&found, final)
+	if s.abandon(c) {
+		return
 	}
 	repeats := s.nameAfterMistake(&found)
 	if known := repeats || s.o.KnownMistake != nil && s.o.KnownMistake(found.mistakeID); !known && !s.stopped() {
@@ -114,6 +123,15 @@ func (s *Search) addFinding(f *failure) {
 	}
 	found.Diagnosis = nil // it holds a whole run
 	s.report.Findings = append(s.report.Findings, found)
+}
+
+// abandon reports whether runs are aborted, so that a failure cannot be analysed. It then lists the failure as unfinished.
+func (s *Search) abandon(c Cause) bool {
+	aborted := s.aborted()
+	if aborted {
+		s.report.Unfinished = union(s.report.Unfinished, []string{c.Check})
+	}
+	return aborted
 }
 
 // diagnose repeats the failing run of a finding with call stacks, and fills in what they show.

@@ -52,7 +52,7 @@ func (r *Report) join(o *Report) error {
 	}
 	r.Shards = append(r.Shards, o.Shards...)
 	slices.Sort(r.Shards)
-	r.Interrupted = r.Interrupted || o.Interrupted
+	r.Interrupted, r.Unfinished = r.Interrupted || o.Interrupted, union(r.Unfinished, o.Unfinished)
 	r.Missed = slices.DeleteFunc(slices.Clone(r.Missed), func(k Known) bool { return !slices.Contains(o.Missed, k) })
 	r.settleGone()
 	r.Schedules.add(o.Schedules)

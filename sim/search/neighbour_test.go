@@ -18,6 +18,7 @@ func TestNearestNeighbour(t *testing.T) {
 	}
 	s := NewSearch(p, p.Runner(), Options{})
 	s.stopped = func() bool { return false }
+	s.aborted = s.stopped
 	if s.record(1, schedule, p.PlayOne(schedule)); len(s.report.Findings) != 1 {
 		t.Fatalf("want one finding, got %v", s.report.Findings)
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/world"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
@@ -144,7 +145,7 @@ func (p *Player) replay(s fault.Schedule, exchanges bool) *sim.Result {
 	if r == nil {
 		r = p.execute(s, exchanges)
 	}
-	if r.Status != sim.Judged {
+	if r.Status != sim.Judged && r.Status != world.Aborted {
 		*p.lost = NoVerdict{Status: string(r.Status), Detail: r.Detail, Schedule: s}
 	}
 	return r

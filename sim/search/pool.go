@@ -2,6 +2,7 @@ package search
 
 import (
 	"bufio"
+	"context"
 	"encoding/gob"
 	"errors"
 	"fmt"
@@ -69,6 +70,9 @@ type Pool struct {
 	// temporary is the TMPDIR of the workers and their children, so that the files of killed
 	// processes can be removed.
 	temporary string
+	// killed ends when Kill is called.
+	killed context.Context
+	kill   context.CancelFunc
 }
 
 // NewPool starts worker processes, each of which runs Serve.
@@ -78,6 +82,7 @@ func NewPool(n int, task Task, command func() (*exec.Cmd, error)) (*Pool, error)
 		return nil, err
 	}
 	p := &Pool{task: task, command: command, temporary: temporary}
+	p.killed, p.kill = context.WithCancel(context.Background())
 	for range n {
 		w, err := p.start()
 		if err != nil {
@@ -97,6 +102,9 @@ func (p *Pool) Runner() Runner {
 	}
 	return r
 }
+
+// Kill kills the workers, which makes their schedules fail with an error. Unlike Close, it may be called while they run.
+func (p *Pool) Kill() { p.kill() }
 
 // Close kills the workers.
 func (p *Pool) Close() {
@@ -156,6 +164,7 @@ func (p *Pool) start() (*worker, error) {
 	if err := cmd.Start(); err != nil {
 		return nil, fmt.Errorf("starting a worker process: %w", err)
 	}
+	context.AfterFunc(p.killed, func() { _ = cmd.Process.Kill() }) // fails if the worker has exited
 	w := &worker{cmd: cmd, in: in, encoder: gob.NewEncoder(in), decoder: gob.NewDecoder(bufio.NewReader(out))}
 	if err := w.encoder.Encode(p.task); err != nil {
 		w.end()

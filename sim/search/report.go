@@ -33,6 +33,8 @@ type Report struct {
 	Of     int   `json:"of"`
 	// Interrupted is true if the search ended before it used its budget.
 	Interrupted bool `json:"interrupted"`
+	// Unfinished names the checks that failed, but whose analysis was abandoned when the search ended.
+	Unfinished []string `json:"unfinished,omitempty"`
 
 	Schedules Counts `json:"schedules"`
 	Pairs     Pruned `json:"pairs"`

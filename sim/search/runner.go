@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/world"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
@@ -33,6 +34,11 @@ type Played struct {
 	Err      error // set instead of Outcome if the worker failed
 }
 
+// abandoned reports whether the run was aborted, or its worker killed, because ctx has ended.
+func (p *Played) abandoned(ctx context.Context) bool {
+	return ctx.Err() != nil && (p.Err != nil || p.Outcome.Status == string(world.Aborted))
+}
+
 // runAhead is how many outcomes each worker may produce before the caller has consumed them.
 const runAhead = 16
 
@@ -46,7 +52,10 @@ func (r Runner) Play(ctx context.Context, schedules iter.Seq2[int, fault.Schedul
 	}
 	return func(yield func(Played) bool) {
 		for i, s := range schedules {
-			if ctx.Err() != nil || !yield(played(r[0], i, s)) {
+			if ctx.Err() != nil {
+				return
+			}
+			if one := played(r[0], i, s); one.abandoned(ctx) || !yield(one) {
 				return
 			}
 		}
@@ -94,7 +103,10 @@ func (r Runner) playConcurrently(ctx context.Context, schedules iter.Seq2[int, f
 		}
 	})
 	for one := range inOrder {
-		if ctx.Err() != nil || !yield(<-one) { // once canceled, drop finished outcomes too: shrinking their schedules may take minutes
+		if ctx.Err() != nil { // once canceled, drop finished outcomes too: shrinking their schedules may take minutes
+			return
+		}
+		if next := <-one; next.abandoned(ctx) || !yield(next) {
 			return
 		}
 	}

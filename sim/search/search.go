@@ -2,7 +2,6 @@ package search
 
 import (
 	"context"
-	"errors"
 	"io/fs"
 	"net/http"
 	"slices"
@@ -11,6 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/stop"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
@@ -94,7 +94,9 @@ type Search struct {
 	runner Runner
 	o      Options
 
-	stopped  func() bool // reports whether the user interrupted the search; a timeout still lets shrinking finish
+	// stopped reports that failures are shrunk no further, and aborted that runs are abandoned: see package stop.
+	stopped, aborted func() bool
+
 	report   *Report
 	all      fault.Schedule // the single faults, the most promising first
 	choices  ranking        // the same, with the redundant ones last
@@ -148,7 +150,8 @@ func (s *Search) Report() *Report { return s.report }
 // Do searches until the budget is used or ctx is done, and returns the report so far. An error
 // means that the runner failed.
 func (s *Search) Do(ctx context.Context) (*Report, error) {
-	s.stopped = func() bool { return errors.Is(ctx.Err(), context.Canceled) }
+	s.stopped = func() bool { return stop.Hurried(ctx) }
+	s.aborted = func() bool { return stop.Aborted(ctx) }
 	var err error
 	if s.o.Guided != nil {
 		s.confirm(s.o.Guided)

@@ -59,7 +59,7 @@ func (t *Tree) retryOnline(args []string, offline goResult) goResult {
 func (t *Tree) downloadSettings() (s downloadSettings, err error) {
 	installed := *t
 	installed.localToolchain = true // use the installed Go: the toolchain that go.mod names may be the missing download
-	out, err := installed.goCommand(context.Background(), "env", "-json", "GOPROXY", "GONOPROXY", "GOMODCACHE").Output()
+	out, err := installed.goCommand(t.context(), "env", "-json", "GOPROXY", "GONOPROXY", "GOMODCACHE").Output()
 	if err != nil {
 		return s, fmt.Errorf("read GOPROXY and GOMODCACHE: %w", err)
 	}
@@ -102,7 +102,7 @@ func loadOnly(args []string) (load []string, compiles bool) {
 // runOnline runs a go command with the user's proxy settings. It kills the command if the module
 // cache does not change for the stall timeout.
 func (t *Tree) runOnline(args []string, settings downloadSettings) goResult {
-	ctx, cancel := context.WithCancelCause(context.Background())
+	ctx, cancel := context.WithCancelCause(t.context())
 	defer cancel(nil)
 	timeout := cmp.Or(t.stallTimeout, defaultStallTimeout)
 	go func() {
@@ -117,7 +117,7 @@ func (t *Tree) runOnline(args []string, settings downloadSettings) goResult {
 	cmd.Stdout, cmd.Stderr = &stdout, &stderr
 	cmd.WaitDelay = time.Second // a git process that go started may keep the pipes open
 	err := cmd.Run()
-	if err != nil && ctx.Err() != nil {
+	if err != nil && errors.Is(context.Cause(ctx), errDownloadStalled) {
 		err = fmt.Errorf("%s: %w for %v: check the network and `go env GOPROXY`, or run `go mod download` in %s and try again",
 			t.packageDir(), errDownloadStalled, timeout, t.moduleDir())
 	} else if errors.Is(err, exec.ErrWaitDelay) {

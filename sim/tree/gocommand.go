@@ -14,6 +14,7 @@ import (
 	"syscall"
 
 	"github.com/vmreplay/vmreplay/sim/internal/diskcache"
+	"github.com/vmreplay/vmreplay/sim/internal/proctree"
 )
 
 // missingJSONv2 matches the go command's error for packages that Go 1.25 and 1.26 provide only
@@ -44,6 +45,7 @@ func (t *Tree) goCommand(ctx context.Context, args ...string) *exec.Cmd {
 		overrides = append(overrides, "GOEXPERIMENT="+strings.Trim(os.Getenv("GOEXPERIMENT")+","+t.experiment, ","))
 	}
 	cmd := exec.CommandContext(ctx, program, args...)
+	proctree.Bind(cmd)
 	cmd.Dir = t.packageDir()
 	cmd.Env = slices.Concat([]string{"GOGC=400"}, cmd.Environ(), overrides)
 	return cmd
@@ -63,7 +65,7 @@ func (t *Tree) offlineCommand(ctx context.Context, args ...string) *exec.Cmd {
 }
 
 func (t *Tree) runOffline(args ...string) goResult {
-	cmd := t.offlineCommand(context.Background(), args...)
+	cmd := t.offlineCommand(t.context(), args...)
 	var stdout, stderr bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &stdout, &stderr
 	err := cmd.Run()

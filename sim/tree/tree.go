@@ -2,6 +2,7 @@ package tree
 
 import (
 	"cmp"
+	"context"
 	"encoding/json"
 	"fmt"
 	"go/version"
@@ -36,6 +37,8 @@ type Tree struct {
 	// Progress receives a line whenever the go command has to download modules or a toolchain.
 	// If it is nil, Open uses Config.Progress.
 	Progress io.Writer
+	// Context, when it is done, kills the go commands of the tree. It may be nil.
+	Context context.Context
 
 	// goFlags are the words of go env GOFLAGS.
 	goFlags []string
@@ -60,6 +63,13 @@ type Tree struct {
 type module struct {
 	packageDir, packageName, importPath string
 	path, dir                           string
+}
+
+func (t *Tree) context() context.Context {
+	if t.Context == nil {
+		return context.Background()
+	}
+	return t.Context
 }
 
 func (t *Tree) packageDir() string { return filepath.Join(t.Dir, t.Package) }

@@ -1,19 +1,18 @@
 package main
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"io"
 	"os"
-	"os/signal"
-	"syscall"
+	"sync"
 	"testing"
 
 	"github.com/spf13/cobra"
 
 	"github.com/vmreplay/vmreplay/sim/internal/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/scratch"
 )
 
 // Exit codes.
@@ -31,6 +30,14 @@ type app struct {
 	quiet, verbose bool
 	reportSpecs    []string // the values of --report
 	deprecations   plan.Deprecations
+
+	// stderr is the standard error of the process, which receives the progress of builds even in tests.
+	stderr  io.Writer
+	pulse   *pulse
+	scratch *scratch.Folder
+	signals signalState
+	// exiting is held by whichever goroutine ends the process.
+	exiting sync.Mutex
 }
 
 // An exit is an error that sets the exit code and prints nothing.
@@ -47,23 +54,16 @@ func exitFor(v replay.Verdict) error {
 	return nil
 }
 
-// untilSignal returns a context that the first SIGINT or SIGTERM cancels. A second signal kills
-// the process.
-func untilSignal() (context.Context, context.CancelFunc) {
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	context.AfterFunc(ctx, stop)
-	return ctx, stop
-}
-
 func (e exit) Error() string { return fmt.Sprintf("exit code %d", int(e)) }
 
 // main runs the command line and returns the exit code.
 func (a *app) main(args []string) int {
 	out := &output{Writer: a.out}
-	a.out = out
+	a.out, a.stderr = out, os.Stderr
 	root := a.root()
 	root.SetArgs(append([]string{}, args...)) // nil would mean the arguments of the process
 	err := root.Execute()
+	a.pulse.stop()
 	a.deprecations.Flush()
 	var code exit
 	finished := err == nil || errors.As(err, &code)
@@ -72,6 +72,9 @@ func (a *app) main(args []string) int {
 		err = out.failed
 	case finished:
 		return int(code)
+	case a.signals.interrupted.Load() && !a.responds(finish): // the signal has killed git or a build
+		fmt.Fprintln(a.err, "interrupted")
+		return exitInconclusive
 	}
 	a.fail(err)
 	return exitBadInput

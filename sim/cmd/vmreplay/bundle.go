@@ -32,7 +32,7 @@ func (a *app) bundleCommand() *cobra.Command {
 			}
 		}
 		a.logTo(a.out, o)
-		ctx, stop := untilSignal()
+		ctx, stop := a.untilSignal()
 		defer stop()
 		return try.Bundle(ctx, o, file)
 	})

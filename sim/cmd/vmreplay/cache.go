@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -125,6 +126,13 @@ func trimmedText(t diskcache.Trimmed) string {
 func (a *app) prepare(c *cobra.Command, args []string) error {
 	if _, err := diskcache.Limit(); err != nil {
 		return err
+	}
+	switch name := c.Name(); {
+	case name == "serve" || c.Parent() != nil && c.Parent().Name() == "serve":
+		a.onSignal(leaveToCommand)
+	case c.Hidden || name == "watch" || slices.Contains(args, "-"): // these wait for input
+	default:
+		a.startPulse(c.Flags().Lookup("main") != nil) // a log needs it only for the commands that take an operator
 	}
 	return a.acceptOldNames(c, args)
 }

@@ -64,6 +64,8 @@ func (a *app) debug(r *debug.Replay) error {
 	for _, step := range r.Stop.Faults {
 		say("  Fault  %s", step)
 	}
+	a.pulse.stop()
+	a.onSignal(leaveToCommand)
 	outcome, err := r.Debug(debug.Console{
 		In: os.Stdin, Out: os.Stdout, Interactive: terminal(os.Stdin) != nil,
 		Listening: func(address string) { say("Connect your editor to Delve at %s. Ctrl-C ends the session.", address) },

@@ -70,7 +70,7 @@ func (a *app) diffCommand() *cobra.Command {
 	f.StringArrayVar(&o.scenarios, "scenarios", nil, "a scenario file or folder to run on a tree with a binding; may be repeated")
 	f.IntVar(&o.Search.Histories, "histories", 0, historiesUsage)
 	f.Uint64Var(&o.Search.Seed, "seed", 1, seedUsage)
-	f.Lookup("for").Usage = "stop the search of each revision after this time, not counting the build"
+	f.Lookup("for").Usage = "stop after this time for each revision, not counting the builds"
 	for _, name := range []string{"resume", "update-baseline", "real"} {
 		f.Lookup(name).Hidden = true
 	}
@@ -92,8 +92,9 @@ func (a *app) diff(c *cobra.Command, o *diffOptions) error {
 		return err
 	}
 	a.hideRuns(o.Options)
-	ctx, stop := untilSignal()
+	ctx, stop := a.untilSignal()
 	defer stop()
+	o.Search.Selection.Trees.Context = ctx
 	bound, err := o.boundTree()
 	if err != nil {
 		return err
@@ -113,10 +114,7 @@ func (a *app) diff(c *cobra.Command, o *diffOptions) error {
 	}
 	o.Search.Options.Baseline = append(o.Search.Options.Baseline, accepted...)
 	result, err := o.run(ctx, repository, rev, bound != nil)
-	if err != nil && ctx.Err() != nil { // the signal has killed git or a build
-		fmt.Fprintln(a.err, "interrupted")
-		return exit(exitInconclusive)
-	} else if err != nil {
+	if err != nil {
 		return a.searchError(err)
 	}
 	if o.failOnBehaviour && len(result.Differences) > 0 {

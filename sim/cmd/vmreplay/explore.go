@@ -86,8 +86,9 @@ func (a *app) explore(c *cobra.Command, s *explore.Session, paths []string, form
 	if err := a.prepareSearch(c, s); err != nil {
 		return err
 	}
-	ctx, stop := untilSignal()
+	ctx, stop := a.untilSignal()
 	defer stop()
+	s.Selection.Trees.Context = ctx
 	result, err := s.Run(ctx, paths)
 	if err != nil {
 		return a.searchError(err)

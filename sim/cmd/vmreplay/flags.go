@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"io"
 	"maps"
-	"os"
 	"slices"
 	"strings"
 
@@ -82,7 +81,7 @@ func (a *app) buildProgress() io.Writer {
 	if a.quiet {
 		return nil
 	}
-	return newBuildMeter(os.Stderr)
+	return newBuildMeter(a.stderr)
 }
 
 // treeFlags adds the flags that describe the source tree under test.

@@ -34,7 +34,7 @@ See docs/ci.md.`,
 			return err
 		}
 		a.logTo(a.out, o)
-		ctx, stop := untilSignal()
+		ctx, stop := a.untilSignal()
 		defer stop()
 		setup, err := try.Init(ctx, o, folder)
 		if ctx.Err() != nil {

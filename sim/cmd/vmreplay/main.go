@@ -16,6 +16,7 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/internal/links"
+	"github.com/vmreplay/vmreplay/sim/internal/scratch"
 )
 
 func main() {
@@ -25,8 +26,12 @@ func main() {
 	args := os.Args[1:]
 	os.Args = os.Args[:1] // testing.Main would try to parse the arguments as test flags
 	program := func(t *testing.T) {
-		app := &app{t: t, out: os.Stdout, err: os.Stderr}
-		os.Exit(app.main(args))
+		app := &app{t: t, out: os.Stdout, err: os.Stderr, scratch: scratch.Enter()}
+		app.guardProcess()
+		code := app.main(args)
+		app.exiting.Lock()
+		app.scratch.Remove()
+		os.Exit(code)
 	}
 	testing.Main(
 		func(string, string) (bool, error) { return true, nil },

@@ -8,7 +8,7 @@ import (
 )
 
 // buildLineEvery is the interval between two lines about a build, if standard error is not a terminal.
-const buildLineEvery = 30 * time.Second
+const buildLineEvery = 8 * time.Second
 
 // A buildMeter passes on the messages about builds, and shows how many packages are compiled: in one line that is
 // redrawn on a terminal, or in a new line now and then otherwise.

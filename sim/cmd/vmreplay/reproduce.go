@@ -130,13 +130,11 @@ func (a *app) reproduce(c *cobra.Command, o *reproduceOptions, files []string) e
 	a.hideRuns(o.Options)
 	o.OnSection = func(s finding.Section) { fmt.Fprint(log, report.Fit(report.Printable(s.String()), a.layout().Width)) }
 	done := o.meterFromFirstRun()
-	ctx, stop := untilSignal()
+	ctx, stop := a.untilSignal()
 	defer stop()
+	o.Search.Selection.Trees.Context = ctx
 	result, err := o.run(ctx, files[0])
-	if done(); err != nil && ctx.Err() != nil { // the signal has killed a build
-		fmt.Fprintln(a.err, "interrupted")
-		return exit(exitInconclusive)
-	} else if err != nil {
+	if done(); err != nil {
 		return a.searchError(err)
 	}
 	for i := range result.Summary.Findings {

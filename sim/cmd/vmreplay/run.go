@@ -2,6 +2,7 @@ package main
 
 import (
 	"errors"
+	"fmt"
 	"io"
 	"runtime"
 
@@ -69,6 +70,9 @@ func (a *app) runner() *replay.Runner {
 
 // replay runs the selected cases and prints their results with write.
 func (a *app) replay(r *replay.Runner, s *plan.Selection, paths []string, write func(io.Writer, []report.Result) error) error {
+	ctx, stop := a.untilSignal()
+	defer stop()
+	s.Trees.Context = ctx
 	p, err := a.planFindings(s, paths)
 	if err != nil {
 		return err
@@ -77,7 +81,18 @@ func (a *app) replay(r *replay.Runner, s *plan.Selection, paths []string, write 
 	if err := a.prepareReports(&r.Reports); err != nil {
 		return err
 	}
-	runs := r.Run(p.Cases)
+	runs := r.RunUntil(ctx, p.Cases)
+	a.onSignal(finish)
 	results := page.Results(runs)
-	return a.conclude(&r.Reports, runs, replay.VerdictOf(results), func() error { return write(a.out, results) })
+	verdict := replay.VerdictOf(results)
+	if len(runs) < len(p.Cases) {
+		defer fmt.Fprintf(a.err, "interrupted after %d of %d runs\n", len(runs), len(p.Cases))
+		if verdict == replay.Passed {
+			verdict = replay.Inconclusive
+		}
+		if len(runs) == 0 {
+			return exitFor(verdict)
+		}
+	}
+	return a.conclude(&r.Reports, runs, verdict, func() error { return write(a.out, results) })
 }

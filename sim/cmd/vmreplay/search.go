@@ -92,6 +92,7 @@ func (a *app) searchWriter(format string) (func(io.Writer, *explore.Result) erro
 // concludeSearch writes the results of a session, updates the baseline if asked to, and returns
 // the exit code.
 func (a *app) concludeSearch(s *explore.Session, result *explore.Result, interrupted bool, write func(io.Writer, *explore.Result) error) error {
+	a.onSignal(finish)
 	verdict, failure := explore.VerdictOf(result.Reports), result.Unsaved
 	if verdict == replay.Passed && !s.UpdateBaseline {
 		verdict = result.Shortfall

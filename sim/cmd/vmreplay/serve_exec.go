@@ -15,7 +15,7 @@ import (
 // runAgainstCluster runs the command with KUBECONFIG set. Its envtest suites use that cluster
 // too, unless f.isolate gives each of them its own.
 func (a *app) runAgainstCluster(ctx context.Context, kubeconfig string, f *serveFlags) error {
-	env := append(os.Environ(), "KUBECONFIG="+kubeconfig)
+	env := append(a.scratch.UserEnviron(), "KUBECONFIG="+kubeconfig)
 	if f.isolate {
 		return a.execIsolated(ctx, f, env)
 	}

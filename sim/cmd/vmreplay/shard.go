@@ -63,7 +63,7 @@ func (a *app) tryShard(c *cobra.Command, o *try.Options, shard string) error {
 	if _, _, err := a.prepareTry(c, o, "table"); err != nil {
 		return err
 	}
-	ctx, stop := untilSignal()
+	ctx, stop := a.untilSignal()
 	defer stop()
 	finished, err := try.RunShard(ctx, o, index, count)
 	if err != nil || finished {

@@ -41,7 +41,7 @@ func (a *app) table(w io.Writer, rs []report.Result) error {
 // colored.
 func (a *app) tableOptions(verbose bool) report.TableOptions {
 	o := report.TableOptions{Verbose: verbose, Quiet: a.quiet}
-	f, ok := a.out.(*output).Writer.(*os.File)
+	f, ok := fileOf(a.out.(*output).Writer)
 	if !ok || !term.IsTerminal(int(f.Fd())) {
 		return o
 	}
@@ -77,7 +77,8 @@ func (o *output) Write(text []byte) (int, error) {
 // A progress is a progress bar. It is shown only on a terminal, so that it never reaches a log.
 type progress struct {
 	mu    sync.Mutex
-	out   *os.File // nil hides the bar
+	out   io.Writer // nil hides the bar
+	width int
 	done  int
 	total int
 }
@@ -86,14 +87,14 @@ type progress struct {
 func (a *app) progress(total int) *progress {
 	p := &progress{total: total}
 	if f := terminal(a.err); f != nil && !a.quiet && total > 1 {
-		p.out = f
+		p.out, p.width = a.err, width(f)
 	}
 	return p
 }
 
 // terminal returns w as a file if it is a terminal, or else nil.
 func terminal(w io.Writer) *os.File {
-	f, ok := w.(*os.File)
+	f, ok := fileOf(w)
 	if !ok || !term.IsTerminal(int(f.Fd())) || os.Getenv("TERM") == "dumb" {
 		return nil
 	}
@@ -108,7 +109,7 @@ func (p *progress) add() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.done++
-	fmt.Fprintf(p.out, "\r%s", p.line(width(p.out)))
+	fmt.Fprintf(p.out, "\r%s", p.line(p.width))
 }
 
 // line renders the bar. It leaves the last column free, because some terminals wrap when it is
@@ -126,7 +127,7 @@ func (p *progress) line(width int) string {
 // end erases the bar.
 func (p *progress) end() {
 	if p.out != nil && p.done > 0 {
-		fmt.Fprintf(p.out, "\r%s\r", strings.Repeat(" ", min(width(p.out)-1, 80)))
+		fmt.Fprintf(p.out, "\r%s\r", strings.Repeat(" ", min(p.width-1, 80)))
 	}
 }
 

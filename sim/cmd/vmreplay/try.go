@@ -146,7 +146,7 @@ func (a *app) searchOperator(c *cobra.Command, o *try.Options, format string, ru
 	if err != nil {
 		return err
 	}
-	ctx, stop := untilSignal()
+	ctx, stop := a.untilSignal()
 	defer stop()
 	result, err := run(ctx, o)
 	if err != nil {

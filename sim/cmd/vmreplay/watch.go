@@ -38,7 +38,7 @@ until it is fixed. Ctrl-C stops it with exit code 0.`,
 				return err
 			}
 			defer l.Close()
-			ctx, stop := untilSignal()
+			ctx, stop := a.untilSignal()
 			defer stop()
 			w.Paths, w.Versions = paths, versions()
 			return w.Watch(ctx, l)

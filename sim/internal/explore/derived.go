@@ -46,7 +46,9 @@ func (d *Derived) textFor(dir string) ([]byte, error) {
 }
 
 // Player returns a player for the copy.
-func (d *Derived) Player() (*search.Player, error) { return d.Session.Player(d.edited) }
+func (d *Derived) Player() (*search.Player, error) {
+	return d.Session.Player(d.edited.stoppedBy(d.ctx))
+}
 
 // Confirm shrinks, explains and saves a failing schedule, and reports whether it repeats. command finds it again.
 func (d *Derived) Confirm(g *search.Guided, command string) (bool, error) {

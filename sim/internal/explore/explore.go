@@ -16,6 +16,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/stop"
 	"github.com/vmreplay/vmreplay/sim/report/page"
 	"github.com/vmreplay/vmreplay/sim/report/wholefile"
 	"github.com/vmreplay/vmreplay/sim/search"
@@ -153,6 +154,7 @@ func (s *Session) summarize(result *Result, searched []Start) {
 	summary.Scenarios, summary.Schedules = len(searched), summary.Schedules+result.unreported
 	summary.Sections = append(summary.Sections, result.histories...)
 	result.Summary = summary
+	s.addUnfinished(result)
 	if fresh, _, _ := summary.Counts(); fresh == 0 || s.UpdateBaseline {
 		return
 	}
@@ -185,15 +187,20 @@ func (s *Session) Search(ctx context.Context, start *Start) (*search.Report, err
 	if s.Divide != nil && !s.Divide(start, &o) {
 		return nil, nil
 	}
-	player, err := s.Player(start)
+	ctx, release := stop.After(ctx, s.For)
+	defer release()
+	player, err := s.Player(start.stoppedBy(ctx))
+	if err != nil && stop.Aborted(ctx) {
+		s.unfinished = true
+		return start.unsearched(s.seed(start)), nil
+	} else if err != nil {
+		return nil, err
+	}
+	runner, closeRunner, err := s.runner(ctx, player)
 	if err != nil {
 		return nil, err
 	}
-	runner, stop, err := s.runner(player)
-	if err != nil {
-		return nil, err
-	}
-	defer stop()
+	defer closeRunner()
 	if s.Recall != nil {
 		runner = s.Recall(player, runner)
 	}
@@ -204,11 +211,6 @@ func (s *Session) Search(ctx context.Context, start *Start) (*search.Report, err
 		}
 		defer journal.Forget()
 		runner = journal.Runner(runner)
-	}
-	if s.For > 0 {
-		limited, cancel := context.WithTimeout(ctx, s.For)
-		defer cancel()
-		ctx = limited
 	}
 	o.Fixtures = fixtures.FS
 	if s.Meter != nil {

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/world"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/page"
 	"github.com/vmreplay/vmreplay/sim/search"
@@ -25,13 +26,20 @@ func (s *Session) Runs(start *Start, found *search.Report) []page.Run {
 		}
 	}
 	// The scenario's verdicts apply to its own time limits, which a search replaces.
-	faultFree := s.Reports.Run(sim.Run(s.T, start.Scenario, start.Variant, o))
+	run := func() *sim.Result {
+		r := sim.Run(s.T, start.Scenario, start.Variant, o)
+		if r.Status == world.Aborted { // the report still lists the run, without its timeline
+			r.Status = sim.Judged
+		}
+		return r
+	}
+	faultFree := s.Reports.Run(run())
 	faultFree.Expected, faultFree.Unexpected, faultFree.Baseline = faultFree.Verdict, "", found.Baseline()
 	all := []page.Run{faultFree}
 	for i := range found.Findings {
 		f := &found.Findings[i]
 		o.Schedule = f.Schedule
-		r := s.Reports.Run(sim.Run(s.T, start.Scenario, start.Variant, o), f.Schedule...)
+		r := s.Reports.Run(run(), f.Schedule...)
 		s.Describe(&r.Result, found, f)
 		all = append(all, r)
 	}

@@ -1,11 +1,13 @@
 package explore
 
 import (
+	"context"
 	"errors"
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/stop"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/search"
 	"github.com/vmreplay/vmreplay/sim/story"
@@ -18,6 +20,18 @@ type Start struct {
 	Source   story.Source
 	Variant  string
 	Tree     *search.Tree // nil for built-in controllers
+}
+
+// stoppedBy returns a copy of the start whose runs ctx can abandon.
+func (s Start) stoppedBy(ctx context.Context) *Start {
+	if original := s.Tree; original != nil {
+		s.Tree = new(*original)
+		s.Tree.Runner = func(set string) (sim.Runner, error) {
+			run, err := original.Runner(set)
+			return stop.Runner(ctx, run), err
+		}
+	}
+	return &s
 }
 
 var errOutAs = errors.New("--out: a scenario of a built-in controller has no verdicts for sets of patches: leave out --as or --out, or search with --real (see: vmreplay compare --help)")
@@ -62,7 +76,7 @@ func (s *Session) Starts(paths []string) (starts []Start, done func(), err error
 // subjectTree builds patch sets on demand. Sets other than the searched one are needed only for
 // the verdicts of a saved finding.
 func (s *Session) subjectTree(subject *tree.Subject, scenario *sim.Story) *search.Tree {
-	sets := map[string]tree.Set{}
+	sets, trees := map[string]tree.Set{}, s.Selection.Trees
 	t := &search.Tree{Flags: s.Selection.Trees.Flags(), Module: sim.SeenFrom(".", subject.Module())}
 	for _, set := range subject.Sets {
 		sets[set.Name] = set
@@ -72,7 +86,7 @@ func (s *Session) subjectTree(subject *tree.Subject, scenario *sim.Story) *searc
 		if err := subject.Build([]tree.Set{sets[name]}); err != nil {
 			return nil, err
 		}
-		return subject.Runner(name, scenario.Controllers...), nil
+		return trees.Stoppable(subject.Runner(name, scenario.Controllers...)), nil
 	}
 	return t
 }
@@ -87,7 +101,7 @@ func (s *Session) castTree(cast tree.Cast, c plan.Case) *search.Tree {
 		Models: models, Flags: s.Selection.Trees.Flags(), Module: sim.SeenFrom(".", c.Actors(cast)[0].Module()), Sets: c.Scenario.Variants(),
 		Runner: func(variant string) (sim.Runner, error) {
 			e, err := cast.Ensemble(c.Scenario.Controllers, variant)
-			return e.Run, err
+			return s.Selection.Trees.Stoppable(e.Run), err
 		},
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/histories"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/stop"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/search"
@@ -70,18 +71,16 @@ func (s *Session) vary(ctx context.Context, start *Start, result *Result) (err e
 			return err
 		}
 	}
-	if s.For > 0 {
-		limited, cancel := context.WithTimeout(ctx, s.For)
-		defer cancel()
-		v.ctx = limited
-	}
+	limited, release := stop.After(ctx, s.For)
+	defer release()
+	v.ctx, v.runner = limited, stop.Runner(limited, v.runner)
 	campaign := histories.Campaign{Seed: s.seed(start), Waivers: start.Scenario.Given.Ignore}
 	for _, subject := range v.Subjects(v.run(start.Scenario).Trace) {
 		campaign.Add(subject, &varied{v, subject})
 	}
-	untilFirst, stop := context.WithCancel(v.ctx)
-	defer stop()
-	v.stop = stop
+	untilFirst, cancel := context.WithCancel(v.ctx)
+	defer cancel()
+	v.stop = cancel
 	if err := campaign.Run(untilFirst, s.Histories); err != nil {
 		return err
 	}
@@ -218,7 +217,7 @@ func (v *variation) search(name string, text []byte, o search.Options, describe 
 	}
 	r.Path, r.Gone, r.Missed = v.Scenario.Pos.File, nil, nil
 	r.Compare(o.Baseline)
-	if v.acceptAcrossHistories(r); name != v.Scenario.Metadata.Name && len(r.Findings)+len(r.NoVerdict)+len(r.Gone)+len(r.Missed) == 0 {
+	if v.acceptAcrossHistories(r); name != v.Scenario.Metadata.Name && len(r.Findings)+len(r.Unfinished)+len(r.NoVerdict)+len(r.Gone)+len(r.Missed) == 0 {
 		v.result.unreported += r.Schedules.Total()
 		return err
 	}

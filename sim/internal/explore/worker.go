@@ -1,6 +1,7 @@
 package explore
 
 import (
+	"context"
 	"fmt"
 	"io"
 	"os"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/ahead"
+	"github.com/vmreplay/vmreplay/sim/internal/stop"
 	"github.com/vmreplay/vmreplay/sim/search"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
@@ -32,8 +34,8 @@ func (s *Session) Serve(in io.Reader, out io.Writer) error {
 // start, and to fill its caches, as twenty schedules take to run.
 const schedulesPerWorker = 100
 
-// runner returns the workers that run the schedules of one search. The caller must call stop.
-func (s *Session) runner(p *search.Player) (runner search.Runner, stop func(), err error) {
+// runner returns the workers that run the schedules of one search. The caller must call done.
+func (s *Session) runner(ctx context.Context, p *search.Player) (runner search.Runner, done func(), err error) {
 	if s.Jobs > 1 && p.Tree != nil && p.Story.CanOverlap() && s.Options.Budget < schedulesPerWorker*s.Jobs {
 		return overlapping(p, s.Jobs), func() {}, nil
 	}
@@ -47,11 +49,11 @@ func (s *Session) runner(p *search.Player) (runner search.Runner, stop func(), e
 		return nil, nil, err
 	}
 	runner = append(runner, pool.Runner()...)
-	if s.Coverage == "" {
-		return runner, pool.Close, nil
-	}
+	keep := stop.OnAbort(ctx, pool.Kill)
 	return runner, func() {
-		if err := pool.Finish(); err != nil && s.Selection.Trees.Warnings != nil {
+		if !keep() || s.Coverage == "" {
+			pool.Close()
+		} else if err := pool.Finish(); err != nil && s.Selection.Trees.Warnings != nil {
 			fmt.Fprintln(s.Selection.Trees.Warnings, "warning: a worker process did not write its coverage counters:", err)
 		}
 	}, nil

@@ -2,12 +2,12 @@ package histories
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"iter"
 	"maps"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/stop"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 )
 
@@ -22,8 +22,7 @@ func (s *Subject) shrink(ctx context.Context, h workload.History, r *sim.Result,
 			ahead.smallerThan(h, limit)(yield)
 		})
 		for candidate := range tried.smallerThan(h, limit) {
-			// A time limit lets shrinking finish, so that a longer search only adds findings.
-			if errors.Is(ctx.Err(), context.Canceled) {
+			if stop.Hurried(ctx) {
 				return h, r, nil
 			}
 			result, err := s.host.Run(candidate)

@@ -85,7 +85,7 @@ func (t *Trees) openOther(name string, handlers []tree.Handler) (*tree.Subject, 
 		if err := t.checkName(name); err != nil {
 			return nil, err
 		}
-		other = &Trees{Dir: name, File: t.File, Relocation: t.Relocation, Isolate: t.Isolate, PlainGo: t.PlainGo, Progress: t.Progress, Debug: t.Debug}
+		other = &Trees{Dir: name, File: t.File, Relocation: t.Relocation, Isolate: t.Isolate, PlainGo: t.PlainGo, Progress: t.Progress, Debug: t.Debug, Context: t.Context}
 	}
 	c, err := other.Config()
 	if err != nil {
@@ -148,7 +148,8 @@ func (t *Trees) cases(subject *tree.Subject, sets []tree.Set, as map[string]stri
 		for _, set := range expected {
 			cases = append(cases, Case{
 				Scenario: adapted, Variant: set.Name, Flags: t.Flags(),
-				Runner: subject.Runner(set.Name, adapted.Controllers...), Isolated: subject.Alone(set.Name, adapted.Controllers...),
+				Runner:     t.Stoppable(subject.Runner(set.Name, adapted.Controllers...)),
+				Isolated:   t.Stoppable(subject.Alone(set.Name, adapted.Controllers...)),
 				Definition: subject.Definition, Declared: subject.Declared,
 			})
 		}

@@ -59,5 +59,5 @@ func (s Source) planRealGate(p *Plan, paths, setKinds []string) (sets []string, 
 	if len(p.Cases) == 0 {
 		return nil, fmt.Errorf("expected a scenario with the variants that the tree %s replaces, found none", varied.Name)
 	}
-	return sets, p.buildCast()
+	return sets, p.buildCast(&s.Trees)
 }

@@ -54,7 +54,7 @@ func (s *Selection) PlanReal(paths []string) (*Plan, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := p.buildCast(); err != nil {
+	if err := p.buildCast(&s.Trees); err != nil {
 		p.Close()
 		return nil, err
 	}
@@ -62,7 +62,7 @@ func (s *Selection) PlanReal(paths []string) (*Plan, error) {
 }
 
 // buildCast builds the real programs of every case.
-func (p *Plan) buildCast() error {
+func (p *Plan) buildCast(t *Trees) error {
 	for i := range p.Cases {
 		c := &p.Cases[i]
 		e, err := p.Cast.Ensemble(c.Scenario.Controllers, c.Variant)
@@ -72,7 +72,7 @@ func (p *Plan) buildCast() error {
 		c.Cast = p.Cast.Tell(c.Scenario.Controllers, c.Variant)
 		isolated := *e
 		isolated.Alone = true
-		c.Runner, c.Isolated, c.Definition = e.Run, isolated.Run, c.Actors(p.Cast)[0].Definition
+		c.Runner, c.Isolated, c.Definition = t.Stoppable(e.Run), t.Stoppable(isolated.Run), c.Actors(p.Cast)[0].Definition
 	}
 	return nil
 }

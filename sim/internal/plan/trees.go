@@ -2,6 +2,7 @@ package plan
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -9,6 +10,7 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/stop"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/project"
 	"github.com/vmreplay/vmreplay/sim/tree"
@@ -37,6 +39,16 @@ type Trees struct {
 	Relocation project.Relocation
 	// Debug, if set, builds the trees for a debugger.
 	Debug *tree.Debug
+	// Context, if set, stops builds and runs: see package stop.
+	Context context.Context
+}
+
+// Stoppable returns a runner whose runs Context can abandon.
+func (t *Trees) Stoppable(run sim.Runner) sim.Runner {
+	if t.Context == nil {
+		return run
+	}
+	return stop.Runner(t.Context, run)
 }
 
 // Flags returns the flags that select the same trees, quoted for a shell.
@@ -109,6 +121,9 @@ func (t *Trees) Config() (*project.Tree, error) {
 		c.As = t.As
 	}
 	c.Progress, c.Debug = t.Progress, t.Debug
+	if t.Context != nil {
+		c.Tree.Context = stop.WithoutDeadline(t.Context)
+	}
 	if c.Binding == "" && c.Main == nil {
 		return nil, errors.New("--binding: expected the test file that builds the controller, found nothing: vmreplay bind writes one to start from")
 	}

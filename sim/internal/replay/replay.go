@@ -2,6 +2,7 @@
 package replay
 
 import (
+	"context"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/world"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/page"
 )
@@ -29,32 +31,50 @@ type Runner struct {
 }
 
 // Run runs the cases and returns their results in the same order.
-func (r *Runner) Run(cases []plan.Case) []page.Run {
+func (r *Runner) Run(cases []plan.Case) []page.Run { return r.RunUntil(context.Background(), cases) }
+
+// RunUntil is like Run, but leaves out the cases that have not ended when ctx does.
+func (r *Runner) RunUntil(ctx context.Context, cases []plan.Case) (finished []page.Run) {
 	step, done := func() {}, func() {}
 	if r.Progress != nil {
 		step, done = r.Progress(len(cases))
 	}
 	defer done()
-	runs := make([]page.Run, len(cases))
+	runs := make([]*page.Run, len(cases))
 	var next atomic.Int64
 	var workers sync.WaitGroup
 	for range min(max(r.Jobs, 1), len(cases)) {
 		workers.Go(func() {
-			for i := next.Add(1) - 1; i < int64(len(cases)); i = next.Add(1) - 1 {
+			for i := next.Add(1) - 1; i < int64(len(cases)) && ctx.Err() == nil; i = next.Add(1) - 1 {
 				c := &cases[i]
-				runs[i] = r.report(c, r.evaluate(c, r.Reports.Options(c.Options(r.Seed))))
+				if result := r.evaluate(ctx, c, r.Reports.Options(c.Options(r.Seed))); result != nil {
+					runs[i] = new(r.report(c, result))
+				}
 				step()
 			}
 		})
 	}
 	workers.Wait()
-	return runs
+	finished = make([]page.Run, 0, len(runs))
+	for _, run := range runs {
+		if run != nil {
+			finished = append(finished, *run)
+		}
+	}
+	return finished
 }
 
-func (r *Runner) evaluate(c *plan.Case, o sim.Options) *sim.Result {
+// evaluate runs a case as often as Repeat says. It returns nil if ctx ends first.
+func (r *Runner) evaluate(ctx context.Context, c *plan.Case, o sim.Options) *sim.Result {
 	result := sim.Judge(r.T, c.Scenario, c.Variant, o)
 	for i := 1; i < r.Repeat && result.Status == sim.Judged; i++ {
+		if ctx.Err() != nil {
+			return nil
+		}
 		result = sim.Confirm(result, sim.Run(r.T, c.Scenario, c.Variant, o))
+	}
+	if result.Status == world.Aborted {
+		return nil
 	}
 	return result
 }

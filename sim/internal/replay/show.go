@@ -1,6 +1,7 @@
 package replay
 
 import (
+	"context"
 	"io"
 
 	"github.com/vmreplay/vmreplay/sim/internal/plan"
@@ -12,6 +13,6 @@ import (
 func (r *Runner) Show(w io.Writer, c *plan.Case, o timeline.Options) (report.Result, error) {
 	run := c.Options(r.Seed)
 	run.Exchanges = o.Code
-	result := r.evaluate(c, run)
+	result := r.evaluate(context.Background(), c, run)
 	return r.report(c, result).Result, timeline.Print(w, result.Trace, o)
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/stop"
 	"github.com/vmreplay/vmreplay/sim/internal/yamledit"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/search"
@@ -42,17 +43,16 @@ func FromScenarios(ctx context.Context, session *explore.Session, paths []string
 	}
 	defer os.RemoveAll(temp)
 	w := &written{Search: NewSearch(goal), session: session, temp: temp, result: &explore.Result{Reports: []*search.Report{}}}
-	limited := ctx
-	if session.For > 0 {
-		var cancel context.CancelFunc
-		limited, cancel = context.WithTimeout(ctx, session.For)
-		defer cancel()
-	}
+	limited, release := stop.After(ctx, session.For)
+	defer release()
 	for i := range starts {
-		err = errors.Join(err, w.add(ctx, &starts[i]))
+		err = errors.Join(err, w.add(limited, &starts[i]))
 	}
 	if err == nil {
 		err = w.Run(limited)
+	}
+	if stop.Aborted(limited) { // the error is that of an abandoned run
+		err = nil
 	}
 	if err = errors.Join(err, session.Close(true)); err != nil {
 		return nil, err

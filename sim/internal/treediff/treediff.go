@@ -16,6 +16,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/revision"
+	"github.com/vmreplay/vmreplay/sim/internal/world"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/search"
 	"github.com/vmreplay/vmreplay/sim/story/check"
@@ -87,6 +88,9 @@ func (c *comparison) run(of *plan.Case, seed uint64) *sim.Result {
 
 func (c *comparison) compare(base, head *plan.Case) {
 	before, after := c.run(base, c.session.Seed), c.run(head, c.session.Seed)
+	if before.Status == world.Aborted || after.Status == world.Aborted {
+		return
+	}
 	name := head.Scenario.Metadata.Name
 	about := explore.SingleRun(name, head.Scenario.Pos.File, head.Variant, c.session.Seed)
 	about.Findings = []search.Finding{}

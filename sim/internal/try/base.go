@@ -2,12 +2,12 @@ package try
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
+	"time"
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/discover"
@@ -29,13 +29,6 @@ type base struct {
 
 // openBase discovers the operator in a copy of a revision.
 func (s *session) openBase(repository *revision.Repository, rev revision.Revision) (*base, error) {
-	return s.openBaseWith(repository, rev, openBest)
-}
-
-// An opener is open or openBest.
-type opener func(ctx context.Context, o *Options, initFolder string) (*session, error)
-
-func (s *session) openBaseWith(repository *revision.Repository, rev revision.Revision, open opener) (*base, error) {
 	files, err := repository.Copy(s.ctx, rev)
 	if err != nil {
 		return nil, err
@@ -44,21 +37,21 @@ func (s *session) openBaseWith(repository *revision.Repository, rev revision.Rev
 		s.notify(Missing, gap)
 	}
 	b := &base{copy: files, found: map[string][]byte{}}
-	if b.session, err = s.openCopy(b, open); err != nil {
+	if b.session, err = s.openCopy(b); err != nil {
 		files.Remove()
 		return nil, b.explain(err)
 	}
 	return b, nil
 }
 
-func (s *session) openCopy(b *base, open opener) (*session, error) {
+func (s *session) openCopy(b *base) (*session, error) {
 	dir := b.copy.Path(s.operator.Dir)
 	s.shareProject(b.copy)
 	searcher := *s.Search
 	searcher.Out, searcher.Baseline, searcher.Options.Baseline, searcher.Reports.Files, searcher.Resume = "", "", nil, nil, false
 	o := &Options{
 		Dir: dir, Choice: s.Choice, RBAC: s.RBAC, Search: &searcher, BuildProgress: s.BuildProgress,
-		OnNotice: func(Notice) {}, OnFinding: func(string) {}, intercept: b.keep,
+		OnNotice: func(Notice) {}, OnFinding: func(string) {}, intercept: b.keep, clock: s.clock,
 	}
 	if main := s.operator.Programs[0].Dir; o.Choice.Main != "" || discover.IsProgram(filepath.Join(dir, main)) {
 		o.Choice.Main = main
@@ -99,9 +92,18 @@ func (b *base) close() {
 	b.copy.Remove()
 }
 
-// prepare builds the base and chooses its samples, without a search.
+// chooseInstallation builds the base, and looks for its best installation until the clock shows end.
+func (b *base) chooseInstallation(end time.Duration) error {
+	best, err := b.withBestInstallation("", end)
+	if err != nil {
+		return b.explain(err)
+	}
+	b.session = best
+	return nil
+}
+
+// prepare chooses the samples of the base, without a search.
 func (b *base) prepare() error {
-	defer b.stopClock()
 	_, _, err := b.learnPlain()
 	if err == nil && len(b.creations()) == 0 {
 		err = errors.New("it has no sample that runs")

@@ -164,7 +164,7 @@ func (b *bundler) addRelease() (done func(), _ error) {
 	b.notifyf(Upgrades, "building %s too; --upgrade-from=%s leaves it out", rev, NoUpgrade)
 	release, programs := &bundle.Release{Revision: rev}, len(b.manifest.Programs)
 	b.manifest.Release = release
-	old, err := b.openBaseWith(repository, rev, open)
+	old, err := b.openBase(repository, rev)
 	if err == nil {
 		done = old.close
 		if err = b.addPrograms(old.session); err != nil {

@@ -19,6 +19,8 @@ type collector struct {
 	// entry can be called gone.
 	blocked bool
 	unsaved error
+	// unfinished describes the failures whose analysis a signal or the time limit has ended.
+	unfinished []string
 	// waived holds the IDs of the failures that the project's ignore entries hide.
 	waived map[string]bool
 	// stuck holds, for each scenario whose baseline run was examined, the finding that blames it, or nil.

@@ -74,6 +74,10 @@ func (s *session) exercised() bool {
 func (s *session) shortfall() (verdict replay.Verdict, why string) {
 	switch least, percent := s.Cover.Minimum, s.coverageReport().Percent(); {
 	case s.interrupted(): // the command says that its results are incomplete
+	case s.unexplainedFailure():
+		return replay.Inconclusive, "a run has failed, so this is not a pass; give --for more time"
+	case least == nil && !s.exercised() && s.clock.expired:
+		return replay.Inconclusive, "no kind was exercised within the time limit, so this is not a pass; give --for more time"
 	case least != nil && percent < *least:
 		return replay.Failed, fmt.Sprintf("--min-coverage: expected at least %v%% of the reconcile statements to run, found %v%%", *least, math.Floor(10*percent)/10)
 	case least == nil && !s.exercised():
@@ -85,6 +89,8 @@ func (s *session) shortfall() (verdict replay.Verdict, why string) {
 // verdictWithoutFindings returns the verdict of a session that has no finding.
 func (s *session) verdictWithoutFindings() string {
 	switch kinds := s.coverageReport().NotExercised(); {
+	case s.unexplainedFailure():
+		return "no verdict: a failure was not analysed"
 	case !s.exercised():
 		return "no verdict: nothing was exercised"
 	case len(kinds) > 2:

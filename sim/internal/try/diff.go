@@ -8,6 +8,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/behaviour"
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/revision"
+	"github.com/vmreplay/vmreplay/sim/search"
 )
 
 // DiffBudget is the default number of schedules per scenario of Diff.
@@ -53,15 +54,23 @@ func Diff(ctx context.Context, o *Options, repository *revision.Repository, rev 
 	c := &comparison{base: b, shared: map[string]bool{}}
 	options := *o
 	options.intercept = c.inBase // choosing the installation may already find something
-	if c.session, err = openBest(ctx, &options, ""); err != nil {
+	options.clock = b.clock
+	if c.session, err = open(ctx, &options, ""); err != nil {
 		return nil, err
 	}
-	defer c.close()
+	defer func() { c.close() }()                           // a better installation replaces the session
 	if err := c.search(); err != nil && ctx.Err() == nil { // a signal may have killed a build, which is not an error
 		return nil, errors.Join(err, c.searcher.Close(true))
 	}
-	takeovers := c.testUpgrades(b, c.distinctInputs())
-	result := c.result(takeovers)
+	var takeovers int
+	var fixed []*search.Finding
+	c.clock.until(max(2*c.clock.limit, 2*c.clock.limit-c.clock.limit/upgradeShare+minCreationTime), func() {
+		c.compareCreations()
+		takeovers = c.testUpgrades(b, c.distinctInputs())
+		fixed = c.fixed()
+		c.coverageReport()
+	}, c.session, b.session)
+	result := c.result(takeovers, fixed)
 	result.Unsaved = errors.Join(result.Unsaved, c.searcher.Close(true))
 	return result, nil
 }
@@ -87,25 +96,34 @@ func adviseBase(err error) error {
 	return fmt.Errorf("%w\nName a base that has this operator and builds; vmreplay try tests the working tree alone", err)
 }
 
-// search searches the base and then the working tree, whose histories it also compares with the base.
-func (c *comparison) search() (err error) {
-	if c.base.focus.changed, c.focus.changed, err = c.base.copy.ChangedLines(c.ctx); err != nil {
+// search searches the base and then the working tree, whose histories it also compares with the base. Each revision
+// has the time of --for, but the working tree leaves a share of its time to the upgrade test.
+func (c *comparison) search() error {
+	limit := c.clock.limit
+	inBase, inHead, err := c.base.copy.ChangedLines(c.ctx)
+	if err != nil {
 		return err
 	}
-	c.searcher.Options.LastWrites, c.base.searcher.Options.LastWrites = true, true
+	c.build()
+	if err := c.base.chooseInstallation(limit); err != nil {
+		return adviseBase(err)
+	}
+	c.base.focus.changed, c.base.searcher.Options.LastWrites, c.base.observe = inBase, true, c.remember
 	c.notify(Searching, "the base")
-	c.base.observe = c.remember
-	if err := c.base.runGenerated(); err != nil {
+	if err := c.base.runGenerated(limit); err != nil {
 		return adviseBase(c.base.explain(err))
 	}
 	if c.interrupted() {
 		return nil
 	}
 	c.notify(Searching, "the working tree")
-	c.behaviour.Waivers, c.observe = c.project.Ignore, c.compare
-	if err := c.runGenerated(); err != nil {
+	end := 2*limit - limit/upgradeShare
+	best, err := c.withBestInstallation("", end)
+	if err != nil {
 		return err
 	}
-	c.compareCreations()
-	return nil
+	c.session = best
+	c.focus.changed, c.searcher.Options.LastWrites, c.observe = inHead, true, c.compare
+	c.behaviour.Waivers = c.project.Ignore
+	return c.runGenerated(end)
 }

@@ -75,7 +75,9 @@ func (c *comparison) compare(sc *workload.Scenario, r *sim.Result) {
 	if before == nil {
 		before = behaviour.Of(c.base.runAdapted(sc, c.searcher.Seed))
 	}
-	if before == nil {
+	if before == nil && c.interrupted() {
+		return
+	} else if before == nil {
 		b.incomparable++
 		return
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/upgrade"
+	"github.com/vmreplay/vmreplay/sim/search"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
@@ -31,8 +32,7 @@ const (
 )
 
 // result returns what the comparison has found.
-func (c *comparison) result(takeovers int) *DiffResult {
-	fixed := c.fixed()
+func (c *comparison) result(takeovers int, fixed []*search.Finding) *DiffResult {
 	c.findings.groups = slices.DeleteFunc(c.findings.groups, func(g *group) bool { return c.shared[g.finding.ID] })
 	c.findings.blocked = true // this search is too narrow to call a baseline entry gone
 	r := &DiffResult{Result: c.session.result(), Comparison: behaviour.NewComparison(c.base.copy.Revision.Commit)}
@@ -56,7 +56,7 @@ func (c *comparison) result(takeovers int) *DiffResult {
 		r.NeverRan = append(r.NeverRan, Lines{relative(filepath.Join(c.module(), span.file)), span.Span})
 	}
 	summary := r.Summary
-	summary.Sections = slices.Concat(sections, changedSection(ran, r.NeverRan), c.sections(c.reportCoverageBriefly, c.reportGuesses))
+	summary.Sections = slices.Concat(sections, changedSection(ran, r.NeverRan), c.sections(c.reportUnfinished, c.reportCoverageBriefly, c.reportGuesses))
 	summary.Nothing, summary.Next = strings.Replace(summary.Nothing, "nothing was found", "nothing new was found", 1), nil
 	if takeovers == 0 && !c.interrupted() && r.Shortfall == replay.Passed {
 		r.Shortfall, summary.Nothing = replay.Inconclusive, "no verdict: no upgrade could run"

@@ -17,6 +17,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/rootcause"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/internal/world"
 	"github.com/vmreplay/vmreplay/sim/internal/yamledit"
 	"github.com/vmreplay/vmreplay/sim/search"
 	"github.com/vmreplay/vmreplay/sim/story/check"
@@ -175,8 +176,11 @@ func inlineFixtures(doc *yamledit.Document, loaded *sim.Story) {
 	yamledit.Set(given, "objects", objects, "")
 }
 
-// inconclusive records a run without faults that hung or was nondeterministic.
+// inconclusive records a run without faults that hung or was nondeterministic. It ignores one that was aborted.
 func (s *session) inconclusive(about *search.Report, r *sim.Result) {
+	if r.Status == world.Aborted {
+		return
+	}
 	e := s.findings.entry(about)
 	n := search.NoVerdict{Status: string(r.Status), Detail: r.Detail, Schedule: fault.Schedule{}}
 	e.report.NoVerdict, e.runs = append(e.report.NoVerdict, n), s.pageRuns(r)

@@ -1,9 +1,11 @@
 package try
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim"
@@ -12,7 +14,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/diskcache"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/stop"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/internal/world"
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
@@ -57,7 +61,7 @@ func (s *session) runFaultFree(sc *workload.Scenario, with conditions) (series, 
 		if err != nil || !retry {
 			return result, err
 		}
-		if err := s.writeInputs(); err != nil {
+		if err := s.writeInputs(); err != nil || s.interrupted() {
 			return series{}, err
 		}
 	}
@@ -81,6 +85,9 @@ func (s *session) runSeries(sc *workload.Scenario, with conditions) (result seri
 		}
 		run.Finish()
 		r, o := run.result, run.options
+		if r.Status == world.Aborted {
+			return series{}, false, nil
+		}
 		if granted, err := s.grantDenied(sc, c, o.Seed, r); granted || err != nil {
 			return result, granted, err
 		}
@@ -102,7 +109,12 @@ func (s *session) runSeries(sc *workload.Scenario, with conditions) (result seri
 			return result, sc.SkipChecks(r.Failed()), nil
 		}
 		o.Exchanges = true // records the source lines of requests
-		retry, err := s.faultFreeFailure(sc, sim.Judge(s.Search.T, c.Scenario, c.Variant, o), s.healingOf(c, o))
+		confirmed := sim.Judge(s.Search.T, c.Scenario, c.Variant, o)
+		if confirmed.Status == world.Aborted {
+			s.findings.leaveUnfinished(sc.Name, cmp.Or(strings.Join(r.Failed(), ", "), string(r.Status)))
+			return result, false, nil
+		}
+		retry, err := s.faultFreeFailure(sc, confirmed, s.healingOf(c, o))
 		return result, retry, err
 	}
 	result.traces = traces
@@ -161,6 +173,9 @@ func (s *session) isOnlySlow(c *plan.Case, o sim.Options, r *sim.Result) bool {
 // planScenario builds the programs of a scenario. The plan is nil if the scenario cannot run.
 // retry reports that a companion was dropped.
 func (s *session) planScenario(sc *workload.Scenario) (p *plan.Plan, retry bool, _ error) {
+	if stop.Aborted(s.ctx) {
+		return nil, false, nil
+	}
 	path, err := s.writeScenario(sc)
 	if err != nil {
 		return nil, false, err

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"path/filepath"
 	"slices"
+	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/diagnose"
 	"github.com/vmreplay/vmreplay/sim/internal/discover"
@@ -25,13 +26,42 @@ type pass struct {
 // earlyLeads is how many generated histories of each kind are searched before its named scenarios.
 const earlyLeads = 2
 
-// runGenerated runs the generated scenarios in rounds. Each round first runs histories without faults, and
+// createdSamples are the named scenarios of a session whose samples are chosen.
+type createdSamples struct {
+	// plain only create a sample, and pass. others are in the order in which to run them.
+	plain, others []*workload.Scenario
+}
+
+// runGenerated chooses the samples and searches the generated scenarios, until the clock shows end.
+func (s *session) runGenerated(end time.Duration) error {
+	created, err := s.createSamples(end)
+	if err != nil {
+		return err
+	}
+	return s.searchCreated(created, end)
+}
+
+// createSamples is learnPlain for a search that ends when the clock shows end.
+func (s *session) createSamples(end time.Duration) (c createdSamples, err error) {
+	s.clock.until(s.clock.creationEnd(end), func() { c.plain, c.others, err = s.learnPlain() }, s)
+	return c, err
+}
+
+// searchCreated is searchInRounds until the clock shows end.
+func (s *session) searchCreated(created createdSamples, end time.Duration) (err error) {
+	s.clock.until(end, func() {
+		err = s.searchInRounds(created)
+		s.ahead.stop() // these runs belong to the context that ends here
+	}, s)
+	return err
+}
+
+// searchInRounds searches the generated scenarios. Each round first runs histories without faults, and
 // then searches for faults, and each has a larger budget than the last. A round does not depend on the
 // later ones, so a longer search only adds findings.
-func (s *session) runGenerated() error {
-	defer s.stopClock()
+func (s *session) searchInRounds(created createdSamples) error {
 	var p pass
-	if err := s.firstRound(&p); err != nil || s.interrupted() {
+	if err := s.firstRound(&p, created.plain, created.others); err != nil || s.interrupted() {
 		return err
 	}
 	searchable := slices.Concat(p.active, p.idle)
@@ -58,9 +88,8 @@ func (s *session) runGenerated() error {
 
 // firstRound gives every scenario its runs without faults and a quick search. If it has many histories, it
 // begins with what finds most in each type of work: the batches of faults, and the first histories.
-func (s *session) firstRound(p *pass) error {
+func (s *session) firstRound(p *pass, plain, others []*workload.Scenario) (err error) {
 	budget := min(s.budget, quickBudget)
-	plain, others, err := s.learnPlain()
 	crds, long := len(s.operator.CRDs), s.historyLimit(budget) > earlyHistories
 	outdated := func() bool { return crds != len(s.operator.CRDs) }
 	searchPlain := func() error {
@@ -135,7 +164,6 @@ func (s *session) learnPlain() (plain, others []*workload.Scenario, _ error) {
 		} else if len(scenarios.Creation[0].Checks.AtMost) > 0 {
 			s.history.duplicating = append(s.history.duplicating, scenarios.Creation[0])
 		}
-		s.startClock()
 		others = append(others, scenarios.Creation[1:]...)
 		if references = append(references, scenarios.References...); s.idle[sample] {
 			idleLifecycles = append(idleLifecycles, scenarios.Lifecycle...)

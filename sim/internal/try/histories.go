@@ -15,8 +15,10 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/histories"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/stop"
 	"github.com/vmreplay/vmreplay/sim/internal/values"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/internal/world"
 	"github.com/vmreplay/vmreplay/sim/search"
 )
 
@@ -235,6 +237,9 @@ func (k *kindHistories) Found(failure *histories.Failure) error {
 	sc.Checks.Oracles, sc.Checks.Only = true, failure.Cause.Check
 	p, _, err := k.planScenario(sc)
 	if p == nil {
+		if stop.Aborted(k.ctx) {
+			k.findings.leaveUnfinished(sc.Name, failure.Cause.Check)
+		}
 		return err
 	}
 	defer p.Close()
@@ -243,6 +248,10 @@ func (k *kindHistories) Found(failure *histories.Failure) error {
 	o := k.Search.Reports.Options(c.Options(k.searcher.Seed))
 	o.Exchanges, o.References = true, k.history.references
 	r := sim.Judge(k.Search.T, c.Scenario, c.Variant, o)
+	if r.Status == world.Aborted {
+		k.findings.leaveUnfinished(sc.Name, failure.Cause.Check)
+		return nil
+	}
 	failed := histories.FailedCheck(r, failure.Cause.Check)
 	if failed == nil {
 		if r.Status == sim.Judged {

@@ -51,6 +51,10 @@ func (s *session) collect(about *search.Report, f *search.Finding, render func(p
 	if f.Doubt != "" {
 		rename(f, rootcause.Mistake{Class: "absent-component", Where: f.Doubt}.ID())
 	}
+	if s.mayBeKnown(f) {
+		s.findings.leaveUnfinished(about.Scenario, f.Cause.Check)
+		return nil
+	}
 	return s.record(about, f, render, verify)
 }
 

@@ -24,7 +24,7 @@ func Init(ctx context.Context, o *Options, folder string) (*Setup, error) {
 		return nil, err
 	}
 	defer s.close()
-	unlearned := s.runGenerated()
+	unlearned := s.runGenerated(0)
 	if ctx.Err() != nil {
 		return nil, ctx.Err()
 	}

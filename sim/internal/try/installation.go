@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/diagnose"
@@ -24,13 +25,16 @@ func openBest(ctx context.Context, o *Options, initFolder string) (*session, err
 	if err != nil {
 		return nil, err
 	}
-	return s.withBestInstallation(initFolder)
+	return s.withBestInstallation(initFolder, s.clock.limit)
 }
 
-// withBestInstallation returns the session, or closes it and returns one with a better installation.
-func (s *session) withBestInstallation(initFolder string) (*session, error) {
+// withBestInstallation returns the session, or closes it and returns one with a better installation. It
+// looks for one until the clock shows end.
+func (s *session) withBestInstallation(initFolder string, end time.Duration) (*session, error) {
 	ctx, o := s.ctx, s.Options
-	c := s.betterInstallation()
+	s.build()
+	var c *candidate
+	s.clock.until(s.clock.creationEnd(end), func() { c = s.betterInstallation() }, s)
 	if c == nil {
 		return s, nil
 	}
@@ -48,6 +52,7 @@ func (s *session) withBestInstallation(initFolder string) (*session, error) {
 		return nil, err
 	}
 	options.OnNotice, better.findings, better.guesses = o.OnNotice, s.findings, append(better.guesses, c.guess)
+	better.build()
 	return better, nil
 }
 

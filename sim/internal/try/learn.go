@@ -12,6 +12,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/stop"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/story/check"
@@ -52,6 +53,9 @@ func (s *session) learn(sc *workload.Scenario) (ok bool, err error) {
 			return false, err
 		}
 		runs = append(runs, others...)
+	}
+	if stop.Aborted(s.ctx) { // checks that are learned from too few runs would be too strict
+		return false, nil
 	}
 	var steady []check.KeepsMaking
 	switch {

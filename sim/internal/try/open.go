@@ -12,6 +12,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/links"
 	"github.com/vmreplay/vmreplay/sim/internal/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/stop"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/project"
 	"github.com/vmreplay/vmreplay/sim/report/wholefile"
@@ -21,6 +22,9 @@ import (
 // open discovers the operator and prepares the files of its runs. initFolder is the folder of
 // init within the repository, or "" for try.
 func open(ctx context.Context, o *Options, initFolder string) (*session, error) {
+	if o.clock == nil {
+		o.clock = newClock(o.Search.For)
+	}
 	s := &session{
 		Options: o, ctx: ctx, installing: initFolder != "",
 		skipped: map[*discover.Sample]bool{}, idle: map[*discover.Sample]bool{}, noticed: map[any]bool{},
@@ -160,7 +164,7 @@ func (s *session) projectPath() string {
 
 func (s *session) sourceTree() tree.Tree {
 	main := s.operator.Programs[0]
-	return tree.Tree{Dir: s.operator.Dir, Package: "./" + filepath.ToSlash(main.Dir), Flags: main.Flags, Progress: s.BuildProgress}
+	return tree.Tree{Dir: s.operator.Dir, Package: "./" + filepath.ToSlash(main.Dir), Flags: main.Flags, Progress: s.BuildProgress, Context: stop.WithoutDeadline(s.ctx)}
 }
 
 // absolute returns path as an absolute path, or unchanged if the working directory is unknown.

@@ -21,10 +21,10 @@ import (
 )
 
 // runProject runs the project's files: it checks the generated scenarios that init recorded,
-// searches those that the user wrote or edited, and replays the saved findings. It does nothing
-// unless vmreplay.yaml describes the operator and all kinds are searched.
+// searches those that the user wrote or edited, and replays the saved findings. The time limit
+// ends those searches, but no replay: a regression test that is left out would pass.
 func (s *session) runProject() error {
-	if s.tree == nil || len(s.Choice.Kinds) > 0 || s.interrupted() {
+	if !s.hasProjectFiles() || s.interrupted() {
 		return nil
 	}
 	if !s.projectIsCurrent() && len(s.Choice.Args) == 0 {
@@ -50,6 +50,9 @@ func (s *session) runProject() error {
 	}
 	return nil
 }
+
+// hasProjectFiles reports whether runProject has work: vmreplay.yaml describes the operator, and all kinds are searched.
+func (s *session) hasProjectFiles() bool { return s.tree != nil && len(s.Choice.Kinds) == 0 }
 
 // projectScenarios returns the project's scenario files, except those that this session has just
 // generated.
@@ -112,9 +115,13 @@ func (s *session) runOwn(selection plan.Selection, path string) error {
 		s.findings.ran(about, s.pageRuns(r))
 		s.notify(Ran, path+": as expected", replay.UnappliedRemark(r)...)
 	case was != generated:
-		return s.search(selection, path, about, nil, s.projectBudget())
+		s.findings.ran(about, nil)
+		s.clock.until(s.clock.limit, func() {
+			selection.Trees.Context = s.ctx
+			err = s.search(selection, path, about, nil, s.projectBudget())
+		}, s)
 	}
-	return nil
+	return err
 }
 
 // projectBudget returns the number of schedules for each scenario that the user wrote. A time limit is spent

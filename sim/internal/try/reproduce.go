@@ -9,6 +9,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/reproduce"
+	"github.com/vmreplay/vmreplay/sim/internal/stop"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/search"
 )
@@ -54,7 +55,7 @@ func Reproduce(ctx context.Context, o *Options, request *reproduce.Request, from
 	reports := s.result()
 	reports.Reports = slices.DeleteFunc(reports.Reports, func(r *search.Report) bool { return len(r.Findings)+len(r.NoVerdict) == 0 })
 	reports.Unsaved = errors.Join(reports.Unsaved, s.searcher.Close(true))
-	result := s.guide.Conclude(ctx, reports, s.clock.expired, s.sections(s.reportGuesses)...)
+	result := s.guide.Conclude(ctx, reports, s.clock.expired, s.sections(s.reportUnfinished, s.reportGuesses)...)
 	s.suggestKeep(reports)
 	s.suggestKeptTest(reports)
 	return result, nil
@@ -79,7 +80,7 @@ func openForReport(ctx context.Context, o *Options, request *reproduce.Request, 
 		return nil, err
 	}
 	o.guide = &guide{Search: reproduce.NewSearch(goal)}
-	return s.withBestInstallation("")
+	return s.withBestInstallation("", s.clock.limit)
 }
 
 func (s *session) checkSymptom(request *reproduce.Request) error {
@@ -95,12 +96,13 @@ func (s *session) checkSymptom(request *reproduce.Request) error {
 
 // followReport runs the guided search, from the creation of the samples that come nearest to the report.
 func (s *session) followReport() (err error) {
-	defer s.stopClock()
-	g := s.guide
-	if err := s.keepNearestSamples(); err != nil {
-		return err
-	}
-	if g.plain, g.waiting, err = s.learnPlain(); err != nil || g.Done() || s.interrupted() {
+	g, c := s.guide, s.clock
+	cut := c.until(c.creationEnd(c.limit), func() {
+		if err = s.keepNearestSamples(); err == nil {
+			g.plain, g.waiting, err = s.learnPlain()
+		}
+	}, s)
+	if err != nil || g.Done() || s.interrupted() || cut {
 		return err
 	}
 	if len(g.plain)+len(s.history.duplicating) == 0 {
@@ -119,7 +121,12 @@ func (s *session) followReport() (err error) {
 	s.history.campaign.Wanted = func(r *sim.Result) bool { return !g.Done() && g.Wants(r) }
 	g.More = s.moreHistories
 	s.notify(Searching, "for a run that shows what the report does")
-	return g.Run(s.ctx)
+	c.until(c.limit, func() {
+		if err = g.Run(s.ctx); stop.Aborted(s.ctx) { // the error is that of an abandoned run
+			err = nil
+		}
+	}, s)
+	return err
 }
 
 // keepNearestSamples skips the samples whose creation comes less near to the report than another's, unless the

@@ -60,7 +60,7 @@ func unguidedRuns(t *testing.T, program, mistake string) (runs int) {
 	}
 	defer s.close()
 	s.observe = func(*workload.Scenario, *sim.Result) { runs++ }
-	if err := s.runGenerated(); ctx.Err() == nil {
+	if err := s.runGenerated(0); ctx.Err() == nil {
 		t.Fatalf("%s: no finding, %v", mistake, err)
 	}
 	return runs + search.Summarize(s.result().Reports).Schedules

@@ -41,7 +41,7 @@ func (s *session) result() *explore.Result {
 func (s *session) summarize(result *explore.Result) {
 	summary := search.Summarize(result.Reports)
 	result.Summary, summary.Stopped = summary, explore.StoppedBy(s.interrupted() && !s.clock.expired, s.clock.expired)
-	summary.Sections = s.sections(s.reportCoverage, s.reportGuesses, s.reportKeptEntries, s.reportExported) // those of single scenarios are about checks that try chose
+	summary.Sections = s.sections(s.reportUnfinished, s.reportCoverage, s.reportGuesses, s.reportKeptEntries, s.reportExported) // those of single scenarios are about checks that try chose
 	summary.Nothing = s.verdictWithoutFindings()
 	result.Shortfall, _ = s.shortfall()
 	if fresh, _, _ := summary.Counts(); fresh == 0 || s.Search.UpdateBaseline {

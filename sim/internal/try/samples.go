@@ -10,7 +10,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/diagnose"
 	"github.com/vmreplay/vmreplay/sim/internal/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/histories"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
 // maxProbeSteps bounds the steps spent on choosing a sample of one kind. An operator that
@@ -109,7 +111,19 @@ func (s *session) firstAttempt(sample *discover.Sample) (attempt, error) {
 // attempt runs the creation of a sample, and supplies what the operator lacks.
 func (s *session) attempt(sc *workload.Scenario) (attempt, error) {
 	result, err := s.runFaultFree(sc, probe)
+	s.reportRunaway(sc.Sample, result.last)
 	return s.attemptOf(sc.Sample, result.last), err
+}
+
+// reportRunaway says once for each kind that the creation of its sample was stopped at a limit, and in which loop. The
+// runs that choose a sample report no finding, and would otherwise take their time in silence. r may be nil.
+func (s *session) reportRunaway(sample *discover.Sample, r *sim.Result) {
+	if r == nil {
+		return
+	}
+	if c := histories.FailedCheck(r, check.HotLoop); c != nil && s.firstTime([2]string{check.HotLoop, sample.GetKind()}) {
+		s.notify(Warning, "a first run of the "+sample.GetKind()+" was stopped, because it does not converge:", strings.Split(c.Message, "\n")...)
+	}
 }
 
 // glance is like attempt, but it runs once, changes no input and reports no finding.

@@ -62,6 +62,9 @@ func (s *session) search(selection plan.Selection, path string, about *search.Re
 		}
 		return s.collect(about, f, func(path string) ([]byte, error) { return running.Render(f, start.Source, path) }, running.Verify)
 	}
+	if s.interrupted() {
+		return nil
+	}
 	starts, done, err := e.Starts([]string{path})
 	if err != nil {
 		return err
@@ -74,6 +77,9 @@ func (s *session) search(selection plan.Selection, path string, about *search.Re
 	s.findings.unsaved = errors.Join(s.findings.unsaved, err)
 	r.Path, r.Sample, r.Flags = about.Path, about.Sample, ""
 	s.findings.searched(r)
+	for _, check := range r.Unfinished {
+		s.findings.leaveUnfinished(r.Scenario, check)
+	}
 	for i := range r.NoVerdict {
 		s.announceInconclusive(r, &r.NoVerdict[i])
 	}

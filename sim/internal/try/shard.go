@@ -91,7 +91,7 @@ func (s *session) runShard(journal *shard.Journal, stop func()) error {
 		}
 	}})
 	s.searcher.Divide, s.history.campaign.Shard = d.divide, histories.Shard{Index: d.index, Count: d.count, Common: commonHistories}
-	err := s.runGenerated()
+	err := s.runGenerated(0)
 	if err == nil {
 		err = s.runProject()
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/revision"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/project"
 	"github.com/vmreplay/vmreplay/sim/search"
@@ -53,6 +54,8 @@ type Options struct {
 	// intercept, if set, is called with each new finding and its scenario, which is nil if it cannot be rendered. If
 	// it returns true, the finding is neither saved nor announced.
 	intercept func(f *search.Finding, scenario []byte) bool
+	// clock applies Search.For to all sessions of the command. The first session creates it.
+	clock *clock
 	// shards is nil unless the search is sharded.
 	shards *shardState
 	// guide, if set, limits the findings to the failure of a bug report.
@@ -77,7 +80,6 @@ type session struct {
 	rbac       rbacState
 	history    historyState
 	ahead      aheadState
-	clock      clock
 	guesses    []Guess
 	coverage   coverageState
 	supplies   supplyState
@@ -117,8 +119,7 @@ func Run(ctx context.Context, o *Options) (*explore.Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err = s.runGenerated(); err == nil {
-		s.upgradeFrom(repository, release)
+	if err = s.searchAndUpgrade(repository, release); err == nil {
 		err = s.runProject()
 	}
 	if ctx.Err() != nil { // the signal may have killed a build too, which is not an error
@@ -127,6 +128,7 @@ func Run(ctx context.Context, o *Options) (*explore.Result, error) {
 	if err != nil {
 		return nil, errors.Join(err, s.searcher.Close(false))
 	}
+	s.clock.until(s.clock.limit, func() { s.coverageReport() }, s)
 	result := s.result()
 	s.addCoverage(result)
 	result.Unsaved = errors.Join(result.Unsaved, s.searcher.Close(ctx.Err() == nil || o.Search.Out == ""))
@@ -137,7 +139,30 @@ func Run(ctx context.Context, o *Options) (*explore.Result, error) {
 	return result, nil
 }
 
-// interrupted reports whether a signal has stopped the session, or the time limit its generated scenarios.
+// searchAndUpgrade runs the generated scenarios and the upgrade test. With a time limit the search may never finish, so
+// the upgrade test then comes as soon as the samples are chosen.
+func (s *session) searchAndUpgrade(repository *revision.Repository, release revision.Revision) error {
+	limit := s.clock.limit
+	if limit == 0 {
+		err := s.runGenerated(0)
+		if err == nil {
+			s.upgradeFrom(repository, release)
+		}
+		return err
+	}
+	end := limit - limit/summaryShare
+	if s.hasProjectFiles() {
+		end -= limit / projectShare
+	}
+	created, err := s.createSamples(end)
+	if err != nil {
+		return err
+	}
+	s.upgradeFrom(repository, release)
+	return s.searchCreated(created, end)
+}
+
+// interrupted reports whether a signal has stopped the session, or the time limit its current work.
 func (s *session) interrupted() bool { return s.ctx.Err() != nil }
 
 func (s *session) close() {

@@ -63,18 +63,39 @@ func (s *session) upgradeFrom(repository *revision.Repository, release revision.
 		return
 	}
 	s.notifyf(Searching, "the upgrade from %s; --upgrade-from=%s skips it", release, NoUpgrade)
-	b, err := s.openBase(repository, release)
-	if err == nil {
-		defer b.close()
-		err = b.prepare()
-	}
+	takeovers, cut, err := s.testRelease(repository, release)
 	switch {
 	case s.interrupted():
 		s.notifyf(Upgrades, "not tested from %s: the search ended before it", release)
+	case cut:
+		s.notifyf(Upgrades, "from %s: %s, until its quarter of --for was spent", release, finding.Plural(takeovers, "takeover"))
 	case err != nil:
 		s.findings.blocked = true
 		s.notifyf(Skipped, "the upgrade: %v", err)
 	default:
-		s.notifyf(Upgrades, "from %s: %s", release, finding.Plural(s.testUpgrades(b, nil), "takeover"))
+		s.notifyf(Upgrades, "from %s: %s", release, finding.Plural(takeovers, "takeover"))
 	}
+}
+
+// testRelease lets the session's operator take over from a release. cut reports that the time limit ended the test.
+func (s *session) testRelease(repository *revision.Repository, release revision.Revision) (takeovers int, cut bool, _ error) {
+	c := s.clock
+	end := min(c.elapsed()+c.limit/upgradeShare, c.limit)
+	if c.limit > 0 && c.elapsed() >= end {
+		return 0, true, nil
+	}
+	b, err := s.openBase(repository, release)
+	if err != nil {
+		return 0, false, err
+	}
+	defer b.close()
+	if err := b.chooseInstallation(end); err != nil {
+		return 0, false, err
+	}
+	cut = c.until(end, func() {
+		if err = b.prepare(); err == nil {
+			takeovers = s.testUpgrades(b, nil)
+		}
+	}, s, b.session)
+	return takeovers, cut, err
 }

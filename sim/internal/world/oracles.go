@@ -59,7 +59,7 @@ func (r *Result) consult(t *testing.T, checks []check.Check, o Options) {
 				again.end, again.Aftermath.Wait = 0, o.Aftermath.Wait-(r.Trace.End-how.End)
 			}
 			again.Aftermath.Wait += how.Wait
-			return runOnce(t, r.Story, r.Variant, again).run
+			return r.further(runOnce(t, r.Story, r.Variant, again))
 		},
 		Fresh: func(folded *story.Scenario, second bool) oracle.Run { return r.runReference(t, folded, second, o) },
 	}
@@ -90,5 +90,13 @@ func (r *Result) runReference(t *testing.T, folded *story.Scenario, second bool,
 		plain.Latency.Request += time.Millisecond
 		plain.Latency.Deliver += 3 * time.Millisecond
 	}
-	return runOnce(t, &s, r.Variant, plain).run
+	return r.further(runOnce(t, &s, r.Variant, plain))
+}
+
+// further returns a run that an oracle has asked for. If that run was aborted, the oracle's verdict is void.
+func (r *Result) further(other *Result) oracle.Run {
+	if other.Status == Aborted {
+		r.Status, r.Detail = Aborted, other.Detail
+	}
+	return other.run
 }

@@ -21,6 +21,9 @@ const (
 	Judged           Status = ""
 	Nondeterministic Status = "nondeterministic" // two runs with the same inputs differ
 	Hung             Status = "hung"             // the processes stopped making progress
+	// Aborted means that a signal or a time limit has ended the run. It says nothing about the controllers, and
+	// appears in no report.
+	Aborted Status = "aborted"
 )
 
 // A Result is the outcome of one run of a scenario with one variant.

@@ -89,7 +89,9 @@ func Run(t *testing.T, story *Story, variant string, o Options) *Result {
 	if len(oracles) > 0 && len(r.Trace.Steps) > 0 {
 		r.consult(t, oracles, o)
 	}
-	r.run = oracle.Run{}
+	if r.run = (oracle.Run{}); r.Status == Aborted {
+		r.Checks, r.Violations = nil, nil
+	}
 	return r
 }
 
@@ -111,6 +113,8 @@ func runOnce(t *testing.T, story *Story, variant string, o Options) *Result {
 	case broken != nil:
 		r.Checks = []check.Result{{Name: check.TimelineHappens, Message: broken.Error(), Pos: story.Pos}}
 		r.Trace = &engine.Trace{}
+	case report.Aborted:
+		r.Status, r.Detail, r.Trace = Aborted, report.Hung, &engine.Trace{}
 	case report.Hung != "":
 		r.Status, r.Detail, r.Trace = Hung, report.Hung, &engine.Trace{}
 	default:

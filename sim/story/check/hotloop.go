@@ -1,6 +1,7 @@
 package check
 
 import (
+	"slices"
 	"fmt"
 	"time"
 
@@ -28,7 +29,10 @@ func WhyStopped(t *engine.Trace, stop engine.Stop) string {
 		return fmt.Sprintf("the run was stopped at %s after %d deliveries and nothing else", FormatTime(t.End), len(t.Steps))
 	}
 	head, name := "", stop.Point.Name()
-	if stop.Cause == engine.StopBudget {
+	if stop.Bytes > 0 {
+		head = fmt.Sprintf("the run wrote more than its %d MiB of objects; what it wrote most often:", stop.Bytes>>20)
+		name, _ = mostFrequent(t.Steps, slices.DeleteFunc(slices.Clone(busy), func(i int) bool { return len(t.Steps[i].Changes) == 0 }))
+	} else if stop.Cause == engine.StopBudget {
 		head = fmt.Sprintf("the run took more than its %d steps; what it did most in its densest second:", len(t.Steps))
 		name, _ = mostFrequent(t.Steps, densest(t.Steps, busy, hotWindow))
 	}

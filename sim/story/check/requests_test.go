@@ -1,6 +1,7 @@
 package check
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -126,6 +127,8 @@ func TestWhyStopped(t *testing.T) {
 			"c: update Pod d/p: 4 times between 1m0s and 60.003s\n  most frequent in the whole run: c: get Pod d/p: 6 of 10 steps"},
 		{"the limit of all steps", storm, engine.Stop{Cause: engine.StopBudget, Point: engine.Point{Process: "x"}},
 			"the run took more than its 18 steps; what it did most in its densest second:\nc: update Pod d/p: 4 times between 1m0s and 60.003s\n  most frequent in the whole run: c: get Pod d/p: 6 of 10 steps"},
+		{"the limit of bytes", append(slices.Clone(calm), engine.Step{Point: update, At: s, Changes: []engine.Change{{}}}), engine.Stop{Cause: engine.StopBudget, Bytes: 64 << 20},
+			"the run wrote more than its 64 MiB of objects; what it wrote most often:\nc: update Pod d/p: 1 times between 1s and 1s\n  most frequent in the whole run: c: get Pod d/p: 6 of 7 steps"},
 		{"a key dequeued without requests", calm, engine.Stop{Cause: engine.StopHotLoop, Point: engine.Point{Process: "c", Verb: engine.VerbTake, Kind: "q", Object: "d/p"}},
 			"c: takes d/p from its queue q again and again, and asks for nothing: stopped at 1m0s"},
 		{"only deliveries", []engine.Step{request("c", engine.VerbDeliver, "Pod", "d/p", ms)}, engine.Stop{Cause: engine.StopBudget},

@@ -1,0 +1,105 @@
+package main
+
+import (
+	"fmt"
+	"io"
+	"os"
+	"sync"
+	"time"
+)
+
+// How long a command may be silent before the pulse speaks, on a terminal and in a log.
+const (
+	silenceOnTerminal = 4 * time.Second
+	silenceInLog      = 9 * time.Second
+)
+
+// A pulse shows that a silent command is still working: in one line that is redrawn on a terminal, or in a new line now
+// and then otherwise. All other output goes through its writers, so that it knows when the command was last heard.
+type pulse struct {
+	mu       sync.Mutex
+	w        io.Writer
+	terminal bool
+	began    time.Time
+	heard    time.Time
+	drawn    bool // whether the terminal shows the pulse's line
+	stopped  bool
+}
+
+// startPulse watches the output of the command. Without a terminal, it does so only if inLog is set.
+func (a *app) startPulse(inLog bool) {
+	stderr, isFile := a.err.(*os.File)
+	isTerminal := terminal(a.err) != nil
+	if !isFile || a.quiet || !isTerminal && !inLog {
+		return
+	}
+	p := &pulse{w: stderr, terminal: isTerminal, began: time.Now(), heard: time.Now()}
+	a.pulse, a.err = p, heard{stderr, p}
+	a.stderr = a.err
+	// Output that is redirected does not break the silence of a terminal.
+	out := a.out.(*output)
+	if stdout, ok := out.Writer.(*os.File); ok && (!isTerminal || terminal(stdout) != nil) {
+		out.Writer = heard{stdout, p}
+	}
+	go func() {
+		for now := range time.Tick(time.Second / 2) {
+			p.beat(now)
+		}
+	}()
+}
+
+// beat speaks if the command has been silent for too long.
+func (p *pulse) beat(now time.Time) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	line := fmt.Sprintf("still working after %s; Ctrl-C stops", now.Sub(p.began).Round(time.Second))
+	switch silent := now.Sub(p.heard); {
+	case p.stopped:
+	case p.terminal && silent >= silenceOnTerminal:
+		fmt.Fprintf(p.w, "\r%s\x1b[K", line)
+		p.drawn = true
+	case !p.terminal && silent >= silenceInLog:
+		fmt.Fprintln(p.w, line)
+		p.heard = now
+	}
+}
+
+// stop erases the pulse's line for good. p may be nil.
+func (p *pulse) stop() {
+	if p != nil {
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		p.erase()
+		p.stopped = true
+	}
+}
+
+func (p *pulse) erase() {
+	if p.drawn {
+		fmt.Fprint(p.w, "\r\x1b[K")
+	}
+	p.drawn = false
+}
+
+// A heard is a stream whose writes a pulse notices.
+type heard struct {
+	stream io.Writer
+	pulse  *pulse
+}
+
+func (h heard) Write(text []byte) (int, error) {
+	h.pulse.mu.Lock()
+	defer h.pulse.mu.Unlock()
+	h.pulse.erase()
+	h.pulse.heard = time.Now()
+	return h.stream.Write(text)
+}
+
+// fileOf returns the file behind a writer, if there is one.
+func fileOf(w io.Writer) (_ *os.File, ok bool) {
+	if h, is := w.(heard); is {
+		w = h.stream
+	}
+	f, ok := w.(*os.File)
+	return f, ok
+}

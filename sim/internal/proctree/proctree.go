@@ -1,0 +1,55 @@
+// Package proctree ends a child process together with the processes that it has started, such as the go command and
+// its compilers. A process group would do that too, but would take the child away from the terminal, where it may
+// have to ask for a password.
+//
+// Only Linux lists the descendants of a process. Elsewhere the functions reach the child alone, and the terminal's
+// Ctrl-C reaches the rest.
+package proctree
+
+import (
+	"bytes"
+	"os"
+	"os/exec"
+	"strconv"
+	"syscall"
+)
+
+// Bind makes the context of a command kill its descendants too, and makes the command die with this process.
+func Bind(cmd *exec.Cmd) {
+	cmd.SysProcAttr = diesWithParent()
+	cmd.Cancel = func() error {
+		if err := cmd.Process.Signal(syscall.SIGSTOP); err != nil { // a stopped process starts no further child
+			return err
+		}
+		killDescendants(cmd.Process.Pid)
+		return cmd.Process.Kill()
+	}
+}
+
+// KillChildren kills all descendants of this process.
+func KillChildren() { killDescendants(os.Getpid()) }
+
+func killDescendants(pid int) {
+	for _, child := range childrenOf(pid) {
+		// The signals fail only if the child has exited meanwhile.
+		_ = syscall.Kill(child, syscall.SIGSTOP)
+		killDescendants(child)
+		_ = syscall.Kill(child, syscall.SIGKILL)
+	}
+}
+
+func childrenOf(parent int) (children []int) {
+	entries, _ := os.ReadDir("/proc")
+	for _, entry := range entries {
+		pid, err := strconv.Atoi(entry.Name())
+		if err != nil {
+			continue
+		}
+		// The line is "PID (NAME) STATE PARENT ...", and NAME may contain spaces and parentheses.
+		stat, _ := os.ReadFile("/proc/" + entry.Name() + "/stat")
+		if fields := bytes.Fields(stat[bytes.LastIndexByte(stat, ')')+1:]); len(fields) > 1 && string(fields[1]) == strconv.Itoa(parent) {
+			children = append(children, pid)
+		}
+	}
+	return children
+}

@@ -1,0 +1,44 @@
+package scratch
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+)
+
+func TestOnlyFoldersOfKilledCommandsAreRemoved(t *testing.T) {
+	parent, elsewhere := t.TempDir(), t.TempDir()
+	enter := func() (*Folder, string) {
+		t.Setenv(variable, parent)
+		return Enter(), os.TempDir()
+	}
+	running, inUse := enter()
+	killed, abandoned := enter()
+	users, link, target := filepath.Join(parent, prefix+"notes"), filepath.Join(parent, prefix+"1"), filepath.Join(elsewhere, "data")
+	for _, err := range []error{os.MkdirAll(filepath.Join(abandoned, "a/b"), 0o700), os.Chmod(filepath.Join(abandoned, "a"), 0o500), os.Mkdir(users, 0o700), os.Mkdir(target, 0o700), os.Symlink(elsewhere, link), killed.lock.Close()} {
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	next, own := enter()
+	if !slices.Contains(next.UserEnviron(), variable+"="+parent) {
+		t.Errorf("expected the user's %s in %q", variable, next.UserEnviron())
+	}
+	next.Remove()
+	for path, kept := range map[string]bool{inUse: true, users: true, target: true, abandoned: false, own: false} {
+		if _, err := os.Stat(path); (err == nil) != kept {
+			t.Errorf("%s: expected kept to be %v, found the error %v", path, kept, err)
+		}
+	}
+	running.Remove()
+}
+
+func TestWithoutATemporaryFolder(t *testing.T) {
+	missing := filepath.Join(t.TempDir(), "missing")
+	t.Setenv(variable, missing)
+	f := Enter()
+	if f.Remove(); f != nil || os.TempDir() != missing {
+		t.Errorf("expected no folder and an unchanged %s, found %v and %s", variable, f, os.TempDir())
+	}
+}
