@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Records the corpus and the run hashes of a release for the compatibility tests. All files are
 # written by the release's own binary or copied from its checkout. docs/compatibility.md has the
-# whole procedure. Needs jq.
+# whole procedure. Needs git, jq and unzip.
 # usage: hack/record-release.sh BINARY CHECKOUT OUT [PART...]
 # A PART is the NAME of a function record_NAME below. The default is all of them.
 set -euo pipefail
@@ -14,8 +14,15 @@ mkdir -p "$3"
 out=$(realpath "$3")
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
+GOCACHE=$(go env GOCACHE) # it must not follow XDG_CACHE_HOME
+export GOCACHE
 
 vmreplay() { "$binary" "$@"; }
+
+# Every test run repeats the searches of an operator, so they are the smallest that find its bug.
+small=(--budget 2 --histories 0 --jobs 1)
+# A jq filter for such a search's reports. Later releases may generate other scenarios.
+with_findings='map(select(.findings != []))'
 
 # exits CODE COMMAND... runs a command that must end with this exit code.
 exits() {
@@ -41,17 +48,25 @@ step() {
   exits "$1" vmreplay "${@:2}" >"$work/stdout"
 }
 
-# report FILE saves the JSON of the last step. The test script compares its own output with it.
+# both COMMAND... runs a program, now and in the test script.
+both() {
+  line "exec $*"
+  "$@"
+}
+
+# report FILE [FILTER] saves the JSON of the last step, or the part that a jq filter selects. The
+# test script compares its own output with it.
 report() {
-  jq -c . "$work/stdout" >"$1"
+  jq -c "${2:-.}" "$work/stdout" >"$1"
   line "extends stdout $1"
 }
 
-# finish PATH... appends files and directories to the test script.
+# finish PATH... appends files and directories to the test script. In their text, $root or else "."
+# stands for the working directory.
 finish() {
   local file
   for file in $(find "$@" -type f | LC_ALL=C sort); do
-    printf -- '-- %s --\n%s\n' "${file#./}" "$(sed "s|$PWD|.|g" "$file")" >>"$script"
+    printf -- '-- %s --\n%s\n' "${file#./}" "$(sed "s|$PWD|${root:-.}|g" "$file")" >>"$script"
   done
 }
 
@@ -66,6 +81,33 @@ baseline() {
 operator() {
   cp -r "$checkout/fixtures/operator/." .
   line "checkout fixtures/operator"
+}
+
+# repository makes the directory a git repository with one commit, now and in the test script. The
+# same files give the same commit on every machine.
+repository() {
+  local role variables=(GIT_CONFIG_GLOBAL=/dev/null GIT_CONFIG_NOSYSTEM=1)
+  for role in AUTHOR COMMITTER; do
+    variables+=("GIT_${role}_NAME=test" "GIT_${role}_EMAIL=test@example.com" "GIT_${role}_DATE=2026-01-01T00:00:00Z")
+  done
+  export "${variables[@]}"
+  line "env ${variables[*]}"
+  both git init --quiet --object-format=sha1 --initial-branch=main
+  both git add .
+  both git commit --quiet --message first
+}
+
+# excerpt JOURNAL prints a shard's journal without all but two of its results, which take 270 kB.
+# It has a line of 15 bytes, and then records: 32 of key, 4 of length, 4 of checksum, and the value.
+excerpt() {
+  local at=15 last ends=()
+  while ((at < $(wc -c <"$1"))); do
+    last=$at
+    at=$((at + 40 + 0x$(od -An -tx1 -j $((at + 32)) -N4 "$1" | tr -d ' ')))
+    ends+=("$at")
+  done
+  head -c "${ends[2]}" "$1"
+  tail -c "+$((last + 1))" "$1"
 }
 
 record_scenarios() {
@@ -135,30 +177,131 @@ record_search() {
 
 record_init() {
   begin init
-  line "# The vmreplay.yaml and the scenarios that init wrote need no flags."
+  line "# The vmreplay.yaml, the scenarios and the empty baseline that init wrote need no flags."
   operator
   vmreplay init >/dev/null
   step 0 run
-  step 1 explore vmreplay/scenarios/widget-created.yaml --budget 20 --jobs 1 --quiet
+  step 1 explore vmreplay/scenarios/widget-created.yaml --baseline vmreplay/baseline.yaml --budget 2 --jobs 1 --quiet
   finish vmreplay.yaml vmreplay
 }
 
 record_try() {
-  local tree=(--tree . --package ./cmd --binding kept/operator_test.go)
-  local search=(explore kept/scenarios/widget-created.yaml "${tree[@]}" --budget 20 --jobs 1 --quiet)
   begin try
-  line "# The scenarios, the binding and the findings that try --keep wrote give their verdicts."
   operator
-  exits 1 vmreplay try --keep kept --budget 20 --kind Widget --quiet >/dev/null
-  step 0 run kept/scenarios "${tree[@]}"
-  step 1 run kept/found --trees kept/trees.yaml --format json
+  line "# The scenario, the binding and the findings that try --keep wrote give their verdicts."
+  exits 1 vmreplay try --keep _kept "${small[@]}" >/dev/null
+  step 0 run _kept/scenarios/widget-created.yaml --tree . --package ./cmd --binding _kept/operator_test.go
+  step 1 run _kept/found --trees _kept/trees.yaml --format json
   report found.json
-  line "# A search of a source tree finds the causes of the baseline under the same IDs."
-  exits 1 vmreplay "${search[@]}" --format json >"$work/found.json"
-  baseline "$work/found.json" >baseline.yaml
-  step 0 "${search[@]}" --baseline baseline.yaml --format json
-  report search.json
-  finish kept baseline.yaml ./*.json
+  line "# So do the findings of histories, which try --out wrote."
+  exits 1 vmreplay try --out _histories --budget 1 --histories 30 --jobs 1 -- -mistake=order >/dev/null
+  step 1 run _histories --trees _histories/_operator/trees.yaml --format json
+  report histories.json
+  line "# A search finds the mistake of the baseline under the same ID, and its JSON keeps its fields."
+  vmreplay try "${small[@]}" --baseline baseline.yaml --update-baseline >/dev/null
+  step 0 try "${small[@]}" --baseline baseline.yaml --format json
+  report try.json "$with_findings"
+  find _kept/scenarios -type f ! -name widget-created.yaml -delete # init.txtar has the others
+  finish _kept _histories baseline.yaml ./*.json
+}
+
+record_cache() {
+  local root='$WORK' id
+  begin cache
+  line "# A finding in the user's cache replays by its ID."
+  line "usecache .cache"
+  line "mkdir widgets"
+  line "cd widgets"
+  mkdir widgets
+  cd widgets
+  operator
+  export XDG_CACHE_HOME=$work/cache/.cache
+  exits 1 vmreplay try "${small[@]}" --format json >"$work/found.json"
+  id=$(jq -r '[.[].findings[].id][0]' "$work/found.json")
+  step 1 run "$id" --format json
+  report ../found.json
+  step 1 show "$id"
+  cd ..
+  finish .cache/vmreplay/findings found.json
+}
+
+record_diff() {
+  begin diff
+  line "# diff reports a new bug under the same ID, and its JSON keeps its fields."
+  line "mkdir widgets"
+  line "cd widgets"
+  mkdir widgets
+  cd widgets
+  operator
+  line "cp config/manager/manager.yaml ../changed.yaml"
+  line "cp ../base.yaml config/manager/manager.yaml"
+  cp config/manager/manager.yaml ../changed.yaml
+  sed 's/value: stale/value: ""/' ../changed.yaml | tee ../base.yaml >config/manager/manager.yaml
+  repository
+  both cp ../changed.yaml config/manager/manager.yaml
+  step 1 diff HEAD "${small[@]}" --format json
+  report ../diff.json ".reports |= $with_findings"
+  cd ..
+  finish base.yaml diff.json
+}
+
+record_reproduce() {
+  begin reproduce
+  line "# reproduce finds the bug of a report under the same ID, and its JSON keeps its fields."
+  operator
+  cp "$checkout/fixtures/reports/stale.md" report.md
+  step 1 reproduce report.md --budget 100 --format json
+  report reproduce.json ".reports |= $with_findings"
+  finish report.md reproduce.json
+}
+
+record_bundle() {
+  local shard
+  begin bundle
+  export XDG_CACHE_HOME=$PWD/.cache # the reports name files in it
+  line "# Put the bundle together, without its programs, and the checkout and the journals beside it."
+  line "copydir packed/repository packed/release"
+  line "zip packed widgets.bundle"
+  line "copydir packed/repository/widgets widgets"
+  line "cd widgets"
+  cp -r "$checkout/fixtures/operator" widgets
+  cd widgets
+  repository
+  both git tag v1.0.0
+  both git commit --quiet --allow-empty --message second
+  line "cd .."
+  cd ..
+  CGO_ENABLED=1 vmreplay bundle widgets --out widgets.bundle >/dev/null # the default would compile everything again
+  unzip -q widgets.bundle -x 'bin/*' -d packed
+  diff -r packed/repository packed/release
+  rm -r packed/release
+  for shard in 1 2; do
+    vmreplay try widgets.bundle "${small[@]}" --shard "$shard/2" --out shards >/dev/null
+    excerpt "shards/$shard-of-2.shard" | base64 >"shards/$shard-of-2.base64"
+    line "unbase64 shards/$shard-of-2.base64 shards/$shard-of-2.shard"
+  done
+
+  line "# The bundle is built again, with the release that it holds."
+  step 1 try widgets.bundle "${small[@]}" --format json
+  report found.json "$with_findings"
+  line "says rebuilt upgraded"
+  line "# The shards merge into the same findings, with the bundle and with the checkout."
+  step 1 merge shards --operator widgets.bundle --upgrade-from none --jobs 1 --format json
+  line "extends stdout found.json"
+  line "says repeated same-commit same-code"
+  step 1 merge shards --operator widgets --upgrade-from none --jobs 1 --format json
+  line "extends stdout found.json"
+  line "says repeated same-commit"
+  line "# A missing shard, another commit and a machine without Go are refused."
+  step 2 merge shards/1-of-2.shard --operator widgets
+  line "says missing-shard"
+  both git -C widgets commit --quiet --allow-empty --message third
+  step 2 merge shards --operator widgets
+  line "says other-commit"
+  line 'env PATH=$VMREPLAY_DIR'
+  line "exits 2 vmreplay try widgets.bundle"
+  line "says needs-go"
+  finish packed shards/*.base64 found.json
 }
 
 # One line for each built-in scenario, with the hash of each variant.
@@ -174,7 +317,7 @@ END
 }
 
 parts=("${@:4}")
-((${#parts[@]} > 0)) || parts=(scenarios search init try hashes)
+((${#parts[@]} > 0)) || parts=(scenarios search init try cache diff reproduce bundle hashes)
 for part in "${parts[@]}"; do
-  "record_$part"
+  ("record_$part")
 done

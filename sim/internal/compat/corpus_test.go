@@ -21,7 +21,7 @@ func TestReleasedFiles(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	vars := map[string]string{"PATH": path, "HOME": t.TempDir(), "GOPROXY": "off"}
+	vars := map[string]string{"PATH": path, "VMREPLAY_DIR": filepath.Dir(binary(t)), "HOME": t.TempDir(), "GOPROXY": "off"}
 	if err := json.Unmarshal(goEnv, &vars); err != nil {
 		t.Fatal(err)
 	}
@@ -40,6 +40,7 @@ func TestReleasedFiles(t *testing.T) {
 			},
 			Cmds: map[string]func(*testscript.TestScript, bool, []string){
 				"checkout": cmdCheckout, "exits": cmdExits, "extends": cmdExtends, "hardlink": cmdHardlink, "resumed": cmdResumed,
+				"copydir": cmdCopydir, "says": cmdSays, "unbase64": cmdUnbase64, "usecache": cmdUsecache, "zip": cmdZip,
 			},
 		})
 	})
