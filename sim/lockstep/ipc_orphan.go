@@ -1,6 +1,10 @@
 package lockstep
 
-import "syscall"
+import (
+	"os"
+	"syscall"
+	"time"
+)
 
 // A child normally exits when its pipe closes, which one in a busy loop never notices. Where the
 // system supports it, the kernel therefore kills a child whose parent has died.
@@ -11,3 +15,12 @@ var (
 	// survives an exec by that thread only.
 	dieWithParent = func() {}
 )
+
+// watchParent kills this process and its group once the parent has died. It is for systems whose kernel cannot.
+func watchParent() {
+	for parent := os.Getppid(); os.Getppid() == parent; {
+		time.Sleep(time.Second)
+	}
+	_ = syscall.Kill(-os.Getpid(), syscall.SIGKILL) // fails if the process leads no group
+	syscall.Exit(1)
+}

@@ -5,6 +5,7 @@ import (
 	"io"
 	"maps"
 	"os"
+	"runtime"
 	"slices"
 	"syscall"
 	"testing"
@@ -31,6 +32,9 @@ func Serve(t *testing.T, programs map[string]Program) {
 	t.Helper()
 	if !IsChild() {
 		t.Skip("this test is a vmreplay binding; run it with: vmreplay run --tree DIR --package PKG --binding FILE")
+	}
+	if runtime.GOOS != "linux" {
+		go watchParent()
 	}
 	resetKubernetesGlobals()
 	reportRecoveredPanics()

@@ -4,6 +4,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"syscall"
@@ -40,8 +41,14 @@ func enterPod() { //nolint:unused // see podEntry in sim/tree
 	if s, ok := any(namespaces{}).(isolator); ok && len(os.Args) > 0 && os.Args[0] == supervisorName {
 		s.supervise(os.Args[1:])
 	}
+	if !IsChild() {
+		return
+	}
+	uses := &useLog{folder: os.Getenv(envUses), seen: map[string]bool{}}
+	p := &programs{policy: os.Getenv(envPrograms), uses: uses, started: map[int]bool{os.Getpid(): true}}
+	startHook, execHook = p.start, p.exec
 	private := os.Getenv(envAccount)
-	if private == "" {
+	if private == "" { // a binding, which has the host's files and network
 		return
 	}
 	m := &mounts{private: private, hostPaths: map[string]string{serviceAccount: private}, hidden: hiddenFiles()}
@@ -55,10 +62,18 @@ func enterPod() { //nolint:unused // see podEntry in sim/tree
 	// These listeners are never connected to, because the run has a network of its own.
 	n := &network{listeners: map[string]*listener{}}
 	listenHook, packetHook, interfacesHook = n.listen, n.openPacket, podInterfaces
-	uses := &useLog{folder: os.Getenv(envUses), seen: map[string]bool{}}
-	p := &programs{policy: os.Getenv(envPrograms), uses: uses, started: map[int]bool{os.Getpid(): true}}
-	startHook, execHook, signalHook = p.start, p.exec, p.signal
-	getenvHook = func(name string) { uses.record("variable", name) }
+	signalHook = p.signal
+	names, known := os.LookupEnv(envPodNames)
+	if !known { // the process will re-execute itself, which the guard would take for its end
+		p.guard.Do(func() {})
+		return
+	}
+	own := strings.Split(names, "=")
+	getenvHook = func(name string) {
+		if !slices.Contains(own, name) {
+			uses.record("variable", name)
+		}
+	}
 }
 
 func hiddenFiles() []string {

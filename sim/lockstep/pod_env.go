@@ -54,6 +54,9 @@ const envReexeced = "VMREPLAY_BORN"
 // initialization.
 const envArgs = "VMREPLAY_ARGS"
 
+// envPodNames lists the variables that the pod sets, with "=" between them. Any other is the shell's.
+const envPodNames = "VMREPLAY_POD_NAMES"
+
 // reexecWithEnv re-executes the process if it lacks the pod's environment, which packages may read
 // before main. The parent learns the environment from the hello frame and starts later children
 // with it.
@@ -97,6 +100,7 @@ func (p *Pod) environment() map[string]string {
 	for _, name := range []string{"GODEBUG", "GOGC", "GOMAXPROCS", "GOMEMLIMIT"} {
 		delete(env, name)
 	}
+	env[envPodNames] = strings.Join(slices.Sorted(maps.Keys(env)), "=")
 	env[envArgs] = strings.Join(p.Args, "\x1f")
 	return env
 }

@@ -67,10 +67,12 @@ func (p *programs) start(path string, args []string, given *syscall.ProcAttr, st
 		sys = *attr.Sys
 	}
 	killWithParent(&sys)
-	if filepath.IsAbs(path) {
-		path = podFiles.path(useRead, path)
+	if attr.Sys = &sys; podFiles != nil {
+		if filepath.IsAbs(path) {
+			path = podFiles.path(useRead, path)
+		}
+		attr.Dir, attr.Env, args = podFiles.path(useRead, attr.Dir), withHostHome(attr.Env), withHostHome(args)
 	}
-	attr.Dir, attr.Env, attr.Sys, args = podFiles.path(useRead, attr.Dir), withHostHome(attr.Env), &sys, withHostHome(args)
 	defer func() {
 		p.mu.Lock()
 		defer p.mu.Unlock()

@@ -1,6 +1,7 @@
 package lockstep
 
 import (
+	"cmp"
 	"os"
 	"path/filepath"
 	"slices"
@@ -45,9 +46,10 @@ func (namespaces) start(path string, args []string, attr syscall.ProcAttr, start
 	if dir == "" {
 		dir, _ = syscall.Getwd() // on failure, the supervisor reports that it cannot enter ""
 	}
-	args = append([]string{supervisorName, strconv.Itoa(len(attr.Files)), podFiles.private, strings.Join(podFiles.hidden, "\n"), dir, path}, args...)
+	files := cmp.Or(podFiles, &mounts{})
+	args = append([]string{supervisorName, strconv.Itoa(len(attr.Files)), files.private, strings.Join(files.hidden, "\n"), dir, path}, args...)
 	attr.Dir, attr.Files = "", append(attr.Files, uintptr(status[1]))
-	attr.Env = slices.DeleteFunc(attr.Env, func(variable string) bool { return strings.HasPrefix(variable, "VMREPLAY_") })
+	attr.Env = slices.DeleteFunc(slices.Clone(attr.Env), func(variable string) bool { return strings.HasPrefix(variable, "VMREPLAY_") })
 	pid, err := startSupervisor(args, attr, start)
 	syscall.Close(status[1])
 	if err != nil {
@@ -174,6 +176,9 @@ func raiseLoopback() {
 // protectFiles covers the hidden files and makes everything read-only except the private directory.
 // Where the kernel allows it, writes below /tmp go to the operator's private copies.
 func protectFiles(private string, hidden []string) error {
+	if private == "" { // a binding has the host's files, and so have its programs
+		return nil
+	}
 	if err := syscall.Mount("", "/", "", syscall.MS_REC|syscall.MS_PRIVATE, ""); err != nil {
 		return os.NewSyscallError("mount", err)
 	}

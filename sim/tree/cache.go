@@ -51,10 +51,19 @@ func openCache(dir string) (c *cache, err error) {
 }
 
 func (c *cache) makeFolders() error {
-	if err := os.MkdirAll(filepath.Join(c.dir, diskcache.Programs), 0o755); err != nil {
-		return diskcache.ExplainFull(err)
+	const writable = 2 // W_OK of access(2)
+	for _, dir := range []string{filepath.Join(c.dir, diskcache.Programs), c.buildFile("")} {
+		err := os.MkdirAll(dir, 0o755)
+		if err == nil {
+			err = syscall.Access(dir, writable)
+		}
+		if errors.Is(err, os.ErrPermission) || errors.Is(err, syscall.EROFS) {
+			return fmt.Errorf("expected a cache in which to build, found that %s is not writable: set XDG_CACHE_HOME to a writable folder: %w", c.dir, err)
+		} else if err != nil {
+			return diskcache.ExplainFull(err)
+		}
 	}
-	return diskcache.ExplainFull(os.MkdirAll(c.buildFile(""), 0o755))
+	return nil
 }
 
 func (c *cache) buildFile(name string) string {

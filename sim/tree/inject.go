@@ -29,8 +29,8 @@ const (
 //go:embed rpctypes.go.txt
 var rpcTypes []byte
 
-// podEntry is the extra lockstep file for a main function. The linker gives the variable its value, so
-// package os can call the function before any other package is initialized. The file is not part of
+// podEntry is the extra lockstep file that starts the isolation. The linker gives the variable its value,
+// so package os can call the function before any other package is initialized. The file is not part of
 // lockstep itself, because a binary can have both that and the injected copy.
 const podEntry = `package lockstep
 
@@ -62,9 +62,7 @@ func (t *Tree) injectedFiles(b *binding) (map[string][]byte, error) {
 			return nil, err
 		}
 	}
-	if b.runsMain {
-		files["lockstep/entry.go"] = []byte(podEntry)
-	}
+	files["lockstep/entry.go"] = []byte(podEntry)
 	if t.requiresGRPC() {
 		files["lockstep/rpctypes.go"] = rpcTypes
 	}

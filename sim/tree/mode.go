@@ -4,23 +4,31 @@ import (
 	"fmt"
 	"os/exec"
 
+	"github.com/vmreplay/vmreplay/sim/internal/isolation"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
 // remoteOf returns the child processes that run a controller with a patch set. A controller with
-// arguments or variables of its own gets separate children of the same binary.
+// arguments, variables or restrictions of its own gets separate children of the same binary.
 func (s *Subject) remoteOf(c story.Controller, set string) *lockstep.Remote {
 	plain := s.remotes[set]
-	if c.Mode == nil || plain == nil {
+	var variables []string
+	if c.Mode != nil {
+		variables = append(variables, (&lockstep.Mode{Args: c.Mode.Args, Env: c.Mode.Env}).Variable())
+	}
+	usual := s.environment.settings.Policy()
+	if own := usual.Stricter(isolation.Programs(c.StartedPrograms)); own != usual {
+		variables = append(variables, own.Variable())
+	}
+	if variables == nil || plain == nil {
 		return plain
 	}
-	variable := (&lockstep.Mode{Args: c.Mode.Args, Env: c.Mode.Env}).Variable()
-	key := set + " " + variable
+	key := fmt.Sprint(set, " ", variables)
 	if s.remotes[key] == nil {
-		s.remotes[key] = &lockstep.Remote{Isolate: plain.Isolate, Once: plain.Once, Seeded: plain.Seeded, Command: func() *exec.Cmd {
+		s.remotes[key] = &lockstep.Remote{Isolate: plain.Isolate, Once: plain.Once, Seeded: plain.Seeded, Output: plain.Output, Command: func() *exec.Cmd {
 			cmd := plain.Command()
-			cmd.Env = append(cmd.Environ(), variable)
+			cmd.Env = append(cmd.Environ(), variables...)
 			return cmd
 		}}
 	}

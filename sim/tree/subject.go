@@ -8,6 +8,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/vmreplay/vmreplay/sim/internal/isolation"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
@@ -30,6 +31,8 @@ type Config struct {
 	Progress io.Writer
 	// Debug, if not nil, builds for a debugger.
 	Debug *Debug
+	// Isolation is for vmreplay's own commands. See docs/isolation.md for what holds without it.
+	Isolation isolation.Settings
 }
 
 // A Subject is a controller in its own source tree, built with each of several patch sets.
@@ -44,6 +47,7 @@ type Subject struct {
 	isolate     bool
 	pod         string // path of the file with Config.Main
 	builder     *builder
+	environment environment
 	remotes     map[string]*lockstep.Remote // the child processes of each patch set
 	others      []*companion
 	sourcesOnce sync.Once
@@ -107,6 +111,7 @@ func Open(c Config) (*Subject, error) {
 		s.builder.tree.debug = &debugBuild{Debug: *c.Debug}
 		s.builder.key += fmt.Sprintf(" debug %q %q", tree.Dir, bound.path) // the binary holds these paths
 	}
+	s.environment = s.newEnvironment(&c)
 	if c.PlainGo && s.runsMain() {
 		return nil, errors.New("--plain-go: a program's own main function runs only with the patched Go runtime: remove the flag, or write a binding that starts the controllers (see: vmreplay bind)")
 	}
@@ -191,6 +196,7 @@ func (s *Subject) build(set Set) (binary string, made bool, err error) {
 func (s *Subject) command(binary string) *exec.Cmd {
 	cmd := exec.Command(binary, "-test.run=^"+s.builder.binding.test+"$", "-test.timeout=0")
 	cmd.Dir = s.builder.tree.packageDir()
+	s.environment.apply(cmd)
 	if s.pod != "" {
 		cmd.Env = append(cmd.Environ(), lockstep.EnvPod+"="+s.pod)
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/vmreplay/vmreplay/sim/internal/isolation"
 	"github.com/vmreplay/vmreplay/sim/internal/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/scratch"
@@ -30,6 +31,7 @@ type app struct {
 	quiet, verbose bool
 	reportSpecs    []string // the values of --report
 	deprecations   plan.Deprecations
+	uses           isolation.Log
 
 	// stderr is the standard error of the process, which receives the progress of builds even in tests.
 	stderr  io.Writer
@@ -65,6 +67,7 @@ func (a *app) main(args []string) int {
 	err := root.Execute()
 	a.pulse.stop()
 	a.deprecations.Flush()
+	a.reportUses()
 	var code exit
 	finished := err == nil || errors.As(err, &code)
 	switch {

@@ -59,7 +59,7 @@ func (a *app) allTreesFlags(c *cobra.Command, s *plan.Selection, realDefault ...
 		if c.Hidden { // a worker process leaves all messages to its parent
 			return
 		}
-		t.Warnings, t.Progress = a.err, a.buildProgress()
+		t.Warnings, t.Progress, t.Isolation.Log = a.err, a.buildProgress(), &a.uses
 		s.DefaultVariant = !c.Flags().Changed("variant")
 	}
 }

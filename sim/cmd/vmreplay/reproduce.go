@@ -14,6 +14,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/bugreport"
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/isolation"
 	"github.com/vmreplay/vmreplay/sim/internal/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/reproduce"
 	"github.com/vmreplay/vmreplay/sim/internal/try"
@@ -24,8 +25,9 @@ import (
 
 const reproduceHelp = `reproduce searches for a run that fails as a bug report says. REPORT is the text of an issue as
 it was pasted, or a log; further files may hold logs, manifests and the output of kubectl get
--o yaml. "-" is standard input. Nothing in them is executed or fetched, and the values of
-Secrets and tokens are replaced as they are read.
+-o yaml. "-" is standard input. The values of Secrets and tokens are replaced as they are
+read. The operator gets the report's manifests, so it may start no program, such as git or
+helm, without --allow-programs.
 
 Each log line is matched to the call in the source that logs it. The search then prefers the
 histories and schedules that pass more of those lines. It starts from the report's manifests
@@ -39,8 +41,9 @@ run hung or was nondeterministic, or a signal stopped the search.`
 type reproduceOptions struct {
 	*try.Options
 	reproduce.Request
-	format    string
-	scenarios []string
+	format        string
+	scenarios     []string
+	allowPrograms bool
 }
 
 // notForReproduce are the flags of other searches that do not apply to a search for one bug.
@@ -78,6 +81,7 @@ func (a *app) reproduceCommand() *cobra.Command {
 	f.StringVar(&o.Symptom, "symptom", "", "a CEL `condition` that is true at the end of a run that shows the bug")
 	f.BoolVar(&o.FromDump, "from-dump", false, "start from the report's live objects, instead of searching for a run that ends with them")
 	f.BoolVar(&o.All, "all", false, "use the whole budget, and report every bug that logs the lines, not only the first")
+	f.BoolVar(&o.allowPrograms, "allow-programs", false, "let the operator start programs, such as git or helm, although values of the report may reach them")
 	f.Uint64Var(&o.Search.Seed, "seed", 1, seedUsage)
 	f.Lookup("budget").Usage = "the number of histories and schedules to run"
 	f.Lookup("for").Usage = "stop after this time, not counting the build; without --budget, search until then"
@@ -116,6 +120,9 @@ func (a *app) reproduce(c *cobra.Command, o *reproduceOptions, files []string) e
 		if c.Flags().Changed(name) {
 			return fmt.Errorf("--%s does not apply to reproduce: see vmreplay reproduce --help", name)
 		}
+	}
+	if !o.allowPrograms {
+		o.Search.Selection.Trees.Isolation.Programs = isolation.Refused
 	}
 	write, log, err := a.prepareTry(c, o.Options, o.format)
 	if err != nil {

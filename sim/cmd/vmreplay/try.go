@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/isolation"
 	"github.com/vmreplay/vmreplay/sim/internal/try"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
@@ -70,7 +71,9 @@ func upgradeFromFlag(c *cobra.Command, o *try.Options) {
 }
 
 func (a *app) tryOptions() *try.Options {
-	return &try.Options{Search: &explore.Session{T: a.t, Meter: a.meter(false)}}
+	o := &try.Options{Search: &explore.Session{T: a.t, Meter: a.meter(false)}}
+	o.Search.Selection.Trees.Isolation = isolation.Settings{Programs: isolation.Isolated, Log: &a.uses}
+	return o
 }
 
 // takesOperator makes a command take one optional argument, the flags that correct discovery, and

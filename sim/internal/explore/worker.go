@@ -73,11 +73,18 @@ func overlapping(p *search.Player, n int) (runner search.Runner) {
 
 func (s *Session) workerCommand() (*exec.Cmd, error) {
 	cmd, err := Self(append([]string{WorkerCommand, "--of", s.Selection.ProjectDir}, s.Selection.Args()...)...)
-	if err == nil && s.Coverage != "" {
-		cmd.Env = append(os.Environ(), "GOCOVERDIR="+s.Coverage)
+	if err != nil {
+		return nil, err
 	}
-	return cmd, err
+	if cmd.Env = append(os.Environ(), s.Selection.Trees.Isolation.Variables()...); s.Coverage != "" {
+		cmd.Env = append(cmd.Env, "GOCOVERDIR="+s.Coverage)
+	}
+	return cmd, nil
 }
+
+// killWithParent makes a process die with vmreplay, where the system supports that. A worker otherwise
+// exits when its input closes, which it notices only between two runs.
+var killWithParent = func(*syscall.SysProcAttr) {}
 
 // Self returns a command that runs this executable in its own process group. Ctrl-C then reaches
 // only the parent, which reports what its workers have done so far.
@@ -88,5 +95,6 @@ func Self(args ...string) (*exec.Cmd, error) {
 	}
 	cmd := exec.Command(program, args...)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+	killWithParent(cmd.SysProcAttr)
 	return cmd, nil
 }

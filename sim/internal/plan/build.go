@@ -85,7 +85,7 @@ func (t *Trees) openOther(name string, handlers []tree.Handler) (*tree.Subject, 
 		if err := t.checkName(name); err != nil {
 			return nil, err
 		}
-		other = &Trees{Dir: name, File: t.File, Relocation: t.Relocation, Isolate: t.Isolate, PlainGo: t.PlainGo, Progress: t.Progress, Debug: t.Debug, Context: t.Context}
+		other = &Trees{Dir: name, File: t.File, Relocation: t.Relocation, Isolate: t.Isolate, PlainGo: t.PlainGo, Progress: t.Progress, Debug: t.Debug, Context: t.Context, Isolation: t.Isolation}
 	}
 	c, err := other.Config()
 	if err != nil {

@@ -32,7 +32,7 @@ func (t *Trees) realTrees() ([]project.Tree, error) {
 		}
 		if names = append(names, c.Name); slices.Contains(t.Real, All) || slices.Contains(t.Real, c.Name) {
 			c.Isolate, c.PlainGo, c.Progress = c.Isolate || t.Isolate, c.PlainGo || t.PlainGo, t.Progress
-			c.Debug = t.Debug
+			c.Debug, c.Isolation = t.Debug, t.Isolation
 			chosen = append(chosen, c)
 		}
 	}

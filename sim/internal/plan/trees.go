@@ -10,6 +10,7 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/isolation"
 	"github.com/vmreplay/vmreplay/sim/internal/stop"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/project"
@@ -39,6 +40,8 @@ type Trees struct {
 	Relocation project.Relocation
 	// Debug, if set, builds the trees for a debugger.
 	Debug *tree.Debug
+	// Isolation restricts the programs that the controllers start, and records what they use.
+	Isolation isolation.Settings
 	// Context, if set, stops builds and runs: see package stop.
 	Context context.Context
 }
@@ -120,7 +123,7 @@ func (t *Trees) Config() (*project.Tree, error) {
 	if len(t.As) > 0 {
 		c.As = t.As
 	}
-	c.Progress, c.Debug = t.Progress, t.Debug
+	c.Progress, c.Debug, c.Isolation = t.Progress, t.Debug, t.Isolation
 	if t.Context != nil {
 		c.Tree.Context = stop.WithoutDeadline(t.Context)
 	}

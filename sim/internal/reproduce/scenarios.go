@@ -97,12 +97,30 @@ type written struct {
 	result  *explore.Result
 }
 
+// amendForTree is Amend for a scenario whose replay must restrict started programs as the search does.
+func (w *written) amendForTree(scenario []byte) ([]byte, error) {
+	text, err := w.Amend(scenario)
+	if err != nil {
+		return nil, err
+	}
+	doc, err := yamledit.Parse(text)
+	if err != nil {
+		return nil, err
+	}
+	w.session.Selection.Trees.Isolation.Programs.Mark(doc.Root)
+	return doc.Bytes()
+}
+
 // add runs a scenario without further faults, and makes it a start.
 func (w *written) add(ctx context.Context, original *explore.Start) error {
 	if err := w.CheckSymptom(original.Scenario); err != nil {
 		return err
 	}
-	derived, err := w.session.Derive(ctx, original, w.temp, w.Amend, w.result)
+	amend := w.Amend
+	if original.Tree != nil || len(w.session.Selection.Trees.Real) > 0 { // built-in controllers start no programs
+		amend = w.amendForTree
+	}
+	derived, err := w.session.Derive(ctx, original, w.temp, amend, w.result)
 	if err != nil {
 		return err
 	}

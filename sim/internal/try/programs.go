@@ -187,6 +187,7 @@ func samePod(a *lockstep.Pod, b lockstep.Pod) bool {
 // selection returns the flags with which scenarios run the operator.
 func (s *session) selection() plan.Selection {
 	trees := plan.Trees{Dir: s.treeName(), File: filepath.Join(s.files.temp, treesFile), Progress: s.BuildProgress, Warnings: s.BuildProgress, Shared: &s.source, Context: s.ctx}
+	trees.Isolation = s.Search.Selection.Trees.Isolation
 	if t := s.tree; t != nil {
 		trees.Patches, trees.ModFile, trees.Isolate = t.Patches, t.Tree.ModFile, t.Isolate
 	}

@@ -178,6 +178,7 @@ func (s *session) relocate(text []byte, path string) (*yamledit.Document, error)
 	if err != nil {
 		return nil, err
 	}
+	s.Search.Selection.Trees.Isolation.Programs.Mark(doc.Root)
 	crds, err := s.exportCRDs()
 	if err != nil {
 		return nil, err

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"io/fs"
 	"os"
-	"os/user"
 	"path/filepath"
 	"strings"
 	"testing/fstest"
@@ -33,7 +32,6 @@ func useEnvironment() {
 		_, err := os.Stat(name)
 		expect(errors.Is(err, fs.ErrNotExist), "no "+name, err)
 	}
-	_, _ = user.Current() // may use the C library, which must still work
 }
 
 // useFiles changes a scratch directory that has the files a to h, each with the content "old".

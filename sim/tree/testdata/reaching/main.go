@@ -1,10 +1,12 @@
 // Command reaching uses each socket, file and exec function on the scratch files and loopback
-// listeners that its environment names. It prints what differs from a pod's behaviour.
+// listeners that its environment names. It prints what differs from a pod's behaviour. With $SCRIPT, it
+// only runs that. With $SPIN, it starts that and enters a busy loop.
 package main
 
 import (
 	"fmt"
 	"os"
+	"os/exec"
 )
 
 var problems []string
@@ -34,6 +36,14 @@ func init() {
 }
 
 func main() {
+	if script := os.Getenv("SPIN"); script != "" {
+		for err := exec.Command("sh", "-c", script).Start(); err == nil; {
+		}
+	}
+	if script := os.Getenv("SCRIPT"); script != "" {
+		fmt.Println(exec.Command("sh", "-c", script).Run())
+		os.Exit(0)
+	}
 	expect(content(scratch("early", "new")) == "new", "the file that was written before main")
 	useEnvironment()
 	useFiles("late")

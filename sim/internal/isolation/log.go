@@ -1,0 +1,99 @@
+package isolation
+
+import (
+	"os"
+	"strings"
+	"sync"
+)
+
+// A Log collects what the controllers of a command use of the machine. Their processes record each use
+// as a file in one folder: see useLog in sim/lockstep. The zero value is an empty log.
+type Log struct {
+	mu  sync.Mutex
+	dir string
+}
+
+// folder returns the log's folder, or "" if there is no log.
+func (l *Log) folder() string {
+	if l == nil {
+		return ""
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.dir == "" {
+		l.dir, _ = os.MkdirTemp("", "vmreplay-uses") // a process cannot start without a temporary folder either, and reports that
+	}
+	return l.dir
+}
+
+// Uses are what controllers have used of the machine. The lists are sorted.
+type Uses struct {
+	// Read and Withheld are the shell's variables that a controller has read, or has looked for in vain.
+	Read, Withheld []string
+	// Started and Refused are the names of the programs that a controller has started, or has tried to.
+	Started, Refused []string
+	// OpenNetwork and OpenFiles say why programs that should be isolated were not, or could write the host's files.
+	OpenNetwork, OpenFiles string
+}
+
+// Close returns what the log has collected, and empties it.
+func (l *Log) Close() (u Uses) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	files, _ := os.ReadDir(l.dir) // there is no folder if no controller has run
+	for _, file := range files {
+		switch kind, name, _ := strings.Cut(strings.ReplaceAll(file.Name(), "\x1f", "/"), " "); kind {
+		case "variable":
+			u.addVariable(name)
+		case "program":
+			u.Started = append(u.Started, name)
+		case "refused":
+			u.Refused = append(u.Refused, name)
+		case "network":
+			u.OpenNetwork = name
+		case "files":
+			u.OpenFiles = name
+		}
+	}
+	_ = os.RemoveAll(l.dir) // a leftover temporary folder does not change the result
+	l.dir = ""
+	return u
+}
+
+func (u *Uses) addVariable(name string) {
+	value, set := os.LookupEnv(name)
+	switch f := fateOf(name, value); {
+	case set && f == passed:
+		u.Read = append(u.Read, name)
+	case f == withheld:
+		u.Withheld = append(u.Withheld, name)
+	}
+}
+
+// Notes describes the uses that were as intended, one sentence each.
+func (u *Uses) Notes() (notes []string) {
+	add := func(before string, names []string, after string) {
+		if len(names) > 0 {
+			notes = append(notes, before+strings.Join(names, ", ")+after)
+		}
+	}
+	add("the operator read ", u.Read, " from your shell; runs may differ in another shell")
+	add("the operator did not get ", u.Withheld, " from your shell, as that may give access to real systems; main.env in vmreplay.yaml can set a value")
+	add("the operator started ", u.Started, " on this machine")
+	return notes
+}
+
+// Warnings describes the uses that the user must know about, one sentence each.
+func (u *Uses) Warnings() (warnings []string) {
+	if len(u.Refused) > 0 {
+		warnings = append(warnings, "the operator was not allowed to start "+strings.Join(u.Refused, ", ")+", because a bug report's values could reach the arguments. "+
+			"If you trust the report, pass --allow-programs to vmreplay reproduce, or set \""+ScenarioKey+": "+string(Isolated)+"\" in a saved finding")
+	}
+	if u.OpenNetwork != "" {
+		warnings = append(warnings, "the programs that the operator started were not isolated, and could reach the network and your files: "+u.OpenNetwork)
+	}
+	if u.OpenFiles != "" {
+		warnings = append(warnings, "the programs that the operator started had no network, but could reach your files: "+u.OpenFiles)
+	}
+	return warnings
+}
