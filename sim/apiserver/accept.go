@@ -139,8 +139,16 @@ func notAcceptable() error {
 	return negotiation.NewNotAcceptableError([]string{runtime.ContentTypeJSON, runtime.ContentTypeYAML, runtime.ContentTypeProtobuf})
 }
 
+// show returns an object in the API version that the client requested.
+func (to *route) show(o *Object) (*Object, error) {
+	if to.view != nil {
+		return to.toServedVersion(o)
+	}
+	return to.server.inVersion(to.res, o)
+}
+
 func (to *route) respond(status int, o *Object) (*engine.Response, error) {
-	o, err := to.toServedVersion(o)
+	o, err := to.show(o)
 	if err != nil {
 		return nil, err
 	}
@@ -149,10 +157,10 @@ func (to *route) respond(status int, o *Object) (*engine.Response, error) {
 
 func (to *route) respondList(p page) (_ *engine.Response, err error) {
 	objects := p.objects
-	if to.view != nil {
+	if to.view != nil || to.res.custom {
 		objects = make([]*Object, len(objects))
 		for i, o := range p.objects {
-			if objects[i], err = to.toServedVersion(o); err != nil {
+			if objects[i], err = to.show(o); err != nil {
 				return nil, err
 			}
 		}
@@ -177,12 +185,12 @@ func (to *route) render(r *engine.Response, body func(*responseFormat) ([]byte, 
 
 // eventFrame encodes one watch event in the API version that the client requested.
 func (to *route) eventFrame(f *responseFormat, eventType string, o *Object) []byte {
-	if f == jsonFormat && to.view == nil {
-		return o.watchFrame(eventType)
-	}
-	o, err := to.toServedVersion(o)
+	o, err := to.show(o)
 	if err != nil {
 		return f.errorFrame(err)
+	}
+	if f == jsonFormat {
+		return o.watchFrame(eventType)
 	}
 	object, err := f.object(to, o)
 	if err != nil {

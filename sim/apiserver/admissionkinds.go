@@ -39,11 +39,11 @@ func (k admissionKinds) GetEquivalentResourceMapper() runtime.EquivalentResource
 // validation rejects that object later.
 func (k admissionKinds) Default(o runtime.Object) {
 	u := o.(*unstructured.Unstructured)
-	res := k.catalog.byType[u.GroupVersionKind()]
-	if res == nil {
-		return // not the storage version: defaults are applied when the object is stored
+	at := k.servedAs(u.GroupVersionKind())
+	if at.res == nil || at.view != nil || at.res.index < 0 {
+		return // defaults are applied when the object is converted to the storage version, if it has one
 	}
-	if content, err := res.Rules.Code().Complete(u.Object); err == nil {
+	if content, err := at.res.Rules.Code().Complete(u.Object); err == nil {
 		u.Object = content
 	}
 }
@@ -56,8 +56,12 @@ func (k admissionKinds) Convert(in, out, _ any) (err error) {
 		if view := k.servedAs(from.GroupVersionKind()).view; view != nil {
 			content, err = view.In(content)
 		}
-		if view := k.servedAs(to.GroupVersionKind()).view; view != nil && err == nil {
-			content, err = view.Out(content)
+		switch at := k.servedAs(to.GroupVersionKind()); {
+		case err != nil || at.res == nil:
+		case at.view != nil:
+			content, err = at.view.Out(content)
+		case at.res.custom:
+			content, err = k.convertCustom(content, at.res)
 		}
 	}
 	to.Object = content
@@ -66,8 +70,9 @@ func (k admissionKinds) Convert(in, out, _ any) (err error) {
 
 // EquivalentResourcesFor implements runtime.EquivalentResourceMapper.
 func (k admissionKinds) EquivalentResourcesFor(of schema.GroupVersionResource, _ string) (all []schema.GroupVersionResource) {
+	res := k.catalog.byPath[of].res
 	for _, e := range k.catalog.served {
-		if e.res == k.catalog.byPath[of].res {
+		if res != nil && e.res.gr == res.gr {
 			all = append(all, e.groupVersion().WithResource(e.res.Plural))
 		}
 	}

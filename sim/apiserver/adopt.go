@@ -23,5 +23,5 @@ func (s *Server) Adopt(content map[string]any) (*Object, error) {
 		return nil, apierrors.NewBadRequest("cannot adopt an object without metadata.resourceVersion")
 	}
 	ref := engine.Ref{Kind: res.key, Namespace: text(meta, "namespace"), Name: text(meta, "name")}
-	return &Object{res: res, ref: ref, key: ref.Key(), version: version, content: content}, nil
+	return s.toStorage(&Object{res: res, ref: ref, key: ref.Key(), version: version, content: content})
 }

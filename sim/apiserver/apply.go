@@ -45,7 +45,7 @@ func (s *Server) apply(res *resource, ref engine.Ref, data []byte, w write) (*Ob
 	return o, true, err
 }
 
-// toStorageVersion converts an applied configuration to the kind's storage version. A real server
+// toStorageVersion converts an applied configuration to a built-in kind's storage version. A real server
 // merges in the version of the request instead, and records that version in managedFields.
 func (at endpoint) toStorageVersion(intent map[string]any) (map[string]any, error) {
 	if text(intent, "apiVersion") != at.as.apiVersion {
@@ -67,7 +67,7 @@ func decodeYAML(data []byte) (map[string]any, error) {
 
 // mergeApply returns the object with the applied configuration merged in and managedFields updated.
 func (s *Server) mergeApply(res *resource, before, intent map[string]any, w write) (map[string]any, error) {
-	result, err := res.managers.write(managedWrite{by: managerID{w.manager, w.subresource}, intent: true, force: w.force}, before, intent)
+	result, err := s.manageFields(res, managedWrite{by: managerID{w.manager, w.subresource}, intent: true, force: w.force}, before, intent)
 	if err != nil {
 		return nil, &apierrors.StatusError{ErrStatus: statusOf(err)}
 	}

@@ -28,8 +28,9 @@ type catalog struct {
 	bootstrap      bootstrapCache
 }
 
-// An endpoint is one served API version of a kind. For a version other than the storage version,
-// the field view converts the objects, and the field "as" is the resource that clients see.
+// An endpoint is one served API version of a kind. The rules of res apply to its requests, and the field
+// "as" is the resource that clients see. The two differ only for a built-in kind that is served in
+// another version than it is stored in; the field view then converts the objects.
 type endpoint struct {
 	res  *resource
 	view *kind.View
@@ -110,8 +111,15 @@ func (c *catalog) serve(res *resource) {
 		return
 	}
 	endpoints := []endpoint{{res: res, as: res}}
+	c.converts = c.converts || res.Converter.Name != ""
 	for i := range res.Views {
 		view := &res.Views[i]
+		if view.Resource != nil {
+			version := newResource(*view.Resource, res.index)
+			version.key, version.New = res.key, res.New
+			endpoints = append(endpoints, endpoint{res: version, as: version})
+			continue
+		}
 		as := newResource(Resource{Group: view.Group, Version: view.Version, Kind: res.Kind, Plural: res.Plural,
 			Namespaced: res.Namespaced, New: view.New, Key: res.key}, res.index)
 		endpoints = append(endpoints, endpoint{res, view, as})

@@ -27,8 +27,7 @@ func (s *Server) servedAs(gvk schema.GroupVersionKind) endpoint {
 // Converts reports whether any kind has a conversion webhook. If so, reads can call a webhook too.
 func (s *Server) Converts() bool { return s.catalog.converts }
 
-// withConversionWebhook makes the endpoint convert through the CRD's conversion webhook, if it has
-// one.
+// withConversionWebhook makes the endpoint's view convert through its webhook, if it has one.
 func (s *Server) withConversionWebhook(at endpoint) endpoint {
 	if at.view == nil || at.view.Converter.Name == "" {
 		return at
@@ -36,7 +35,7 @@ func (s *Server) withConversionWebhook(at endpoint) endpoint {
 	view := *at.view
 	to := func(version *resource) func(map[string]any) (map[string]any, error) {
 		return func(content map[string]any) (map[string]any, error) {
-			return s.convert(&view, content, version.apiVersion)
+			return s.convert(view.Converter, content, version.apiVersion)
 		}
 	}
 	view.In, view.Out = to(at.res), to(at.as)
@@ -44,20 +43,20 @@ func (s *Server) withConversionWebhook(at endpoint) endpoint {
 	return at
 }
 
-func (s *Server) convert(view *kind.View, content map[string]any, to string) (map[string]any, error) {
+func (s *Server) convert(by kind.Webhook, content map[string]any, to string) (map[string]any, error) {
 	if content["apiVersion"] == to {
 		return content, nil
 	}
 	review := apiextensionsv1.ConversionReview{
 		TypeMeta: metav1.TypeMeta{APIVersion: apiextensionsv1.SchemeGroupVersion.String(), Kind: "ConversionReview"},
-		Request: &apiextensionsv1.ConversionRequest{UID: types.UID(s.identity.uid("ConversionReview", view.Converter.Name)), DesiredAPIVersion: to,
+		Request: &apiextensionsv1.ConversionRequest{UID: types.UID(s.identity.uid("ConversionReview", by.Name)), DesiredAPIVersion: to,
 			Objects: []runtime.RawExtension{{Raw: kind.AppendJSON(nil, content)}}},
 	}
 	var answer apiextensionsv1.ConversionReview
-	switch err := s.post(view.Converter, review, &answer); {
+	switch err := s.post(by, review, &answer); {
 	case errors.Is(err, ErrUnserved):
 		return nil, fmt.Errorf("%s is converted by a webhook that nobody serves: use its stored version, or add under given of the scenario: webhooks: [{name: %s}]",
-			view.Converter.Name, view.Converter.Name)
+			by.Name, by.Name)
 	case err != nil:
 		return nil, fmt.Errorf("conversion webhook for %v, Kind=%v failed: %w", content["apiVersion"], content["kind"], err)
 	case answer.Response == nil || answer.Response.Result.Status != metav1.StatusSuccess || len(answer.Response.ConvertedObjects) != 1:

@@ -97,17 +97,18 @@ func (s *Server) serveKind(r Resource) {
 	s.catalog = catalogOf(given)
 }
 
-// applyNewSchema defaults and prunes the stored objects of a kind with its new schema. A real
-// server does this on every read from storage. It is not a write, so there is no new
-// resourceVersion and no event.
-func (s *Server) applyNewSchema(res *resource) {
-	st := s.store(res)
+// applyNewSchema defaults and prunes each stored object of a kind with the new schema of the version in
+// which it is stored. A real server does this on every read from storage. It is not a write, so there is
+// no new resourceVersion and no event.
+func (s *Server) applyNewSchema(storage *resource) {
+	st := s.store(storage)
 	for i, o := range st.objects {
-		if o.res.Rules == res.Rules || o.res.Version != res.Version { // a schema applies to one version only
+		res := s.catalog.byPath[storage.gr.WithVersion(o.res.Version)].res
+		if res == nil || res.Rules == o.res.Rules {
 			continue
 		}
 		original := cmp.Or(o.original, o)
-		content, err := res.Rules.Code().Complete(original.content)
+		content, err := res.Conform(original.content, true)
 		if err != nil {
 			content = o.content // the next write reports the error
 		}

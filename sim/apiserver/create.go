@@ -19,8 +19,8 @@ func (s *Server) Create(content map[string]any) (*Object, error) {
 	return s.create(res, content, write{})
 }
 
-// resolveContent finds the resource for the content's apiVersion and kind, and converts the content
-// to the storage version.
+// resolveContent finds the resource for the content's apiVersion and kind. It converts the content of a
+// built-in kind to the storage version.
 func (s *Server) resolveContent(content map[string]any) (*resource, map[string]any, error) {
 	if why := findNonJSON("content", content); why != "" {
 		return nil, nil, apierrors.NewBadRequest(why)
@@ -29,9 +29,13 @@ func (s *Server) resolveContent(content map[string]any) (*resource, map[string]a
 	if r := s.catalog.byType[gvk]; r != nil {
 		return r, content, nil
 	}
-	if at := s.servedAs(gvk); at.view != nil {
+	at := s.servedAs(gvk)
+	if at.view != nil {
 		stored, err := at.view.In(content)
 		return at.res, stored, err
+	}
+	if at.res != nil && at.res.custom {
+		return at.res, content, nil
 	}
 	r, err := s.kind(gvk.Kind)
 	return r, content, err
@@ -98,6 +102,9 @@ func (s *Server) create(res *resource, content map[string]any, w write) (*Object
 	if err := s.validate(res, next.content, nil, w); err != nil {
 		return nil, err
 	}
+	if next, err = s.toStorage(next); err != nil {
+		return nil, err
+	}
 	if s.store(res).get(ref.Key()) != nil {
 		return nil, alreadyExists(res, ref.Name, generated)
 	}
@@ -107,8 +114,10 @@ func (s *Server) create(res *resource, content map[string]any, w write) (*Object
 	if w.dryRun {
 		return next, nil
 	}
-	o := s.write(res, nil, next.content)
-	o.cacheState(state.State)
+	o := s.write(next.res, nil, next.content)
+	if next.res == res {
+		o.cacheState(state.State)
+	}
 	o.writer = w.managerID()
 	return s.serveIfCRD(o)
 }

@@ -43,8 +43,8 @@ func (r *resource) resetFields(subresource string) map[fieldpath.APIVersion]fiel
 	return nil
 }
 
-// noopConverter neither converts nor defaults objects: each kind is stored in one version, as
-// unstructured content.
+// noopConverter neither converts nor defaults objects. It serves where all of them are unstructured
+// content in one version.
 type noopConverter struct{}
 
 func (noopConverter) Convert(_, _, _ any) error { return nil }
@@ -77,7 +77,7 @@ func (s *Server) updateManagedFields(next, old *Object, w write) {
 	if w.subresource == "" && isSet && isReset(given) {
 		return
 	}
-	managed, _ := old.res.managers.write(managedWrite{by: w.managerID()}, old.content, next.content) // only an apply can fail
+	managed, _ := s.manageFields(old.res, managedWrite{by: w.managerID()}, old.content, next.content) // only an apply can fail
 	setManaged(meta, managed, before, s.now())
 }
 
@@ -126,13 +126,13 @@ func (s *Server) managedState(o *Object) map[string]any {
 		return o.content
 	}
 	var fields any
-	live := o.res.emptyObject()
+	live := past[0].res.emptyObject()
 	for _, state := range past {
 		if state.writer.manager == "" {
 			live = with(state.content, "metadata", with(state.meta(), "managedFields", fields))
 			continue
 		}
-		managed, _ := o.res.managers.write(managedWrite{by: state.writer}, live, o.res.withoutAdmissionDefaults(state.content))
+		managed, _ := s.manageFields(state.res, managedWrite{by: state.writer}, live, o.res.withoutAdmissionDefaults(state.content))
 		meta := maps.Clone(state.meta())
 		setManaged(meta, managed, fields, timestamp(state.written))
 		fields = meta["managedFields"]

@@ -14,7 +14,7 @@ import (
 type fieldManagers struct {
 	res           *resource
 	bySubresource recent.Memo[string, *managedfields.FieldManager] // one field manager per subresource, created on demand because each holds the whole schema
-	results       recent.Memo[managedWrite, runtime.Object]
+	results       recent.Memo[managedWrite, map[string]any]
 }
 
 // A managedWrite identifies one write: an apply if intent is set, otherwise an update.
@@ -25,33 +25,37 @@ type managedWrite struct {
 	live, next recent.Hash
 }
 
-func (m *fieldManagers) of(subresource string) (*managedfields.FieldManager, error) {
+func (r *resource) newFieldManager(subresource string, types managedfields.TypeConverter, versions runtime.ObjectConvertor) (*managedfields.FieldManager, error) {
 	if subresource != "status" {
 		subresource = ""
 	}
-	return m.bySubresource.Get(subresource, func() (*managedfields.FieldManager, error) {
-		create, gvk := managedfields.NewDefaultFieldManager, m.res.GVK()
-		if m.res.custom {
-			create = managedfields.NewDefaultCRDFieldManager
-		}
-		return create(m.res.Rules.Code().Types(), noopConverter{}, noopConverter{}, noopConverter{}, gvk, gvk.GroupVersion(), subresource, m.res.resetFields(subresource))
-	})
+	create, gvk := managedfields.NewDefaultFieldManager, r.GVK()
+	if r.custom {
+		create = managedfields.NewDefaultCRDFieldManager
+	}
+	return create(types, versions, noopConverter{}, noopConverter{}, gvk, gvk.GroupVersion(), subresource, r.resetFields(subresource))
 }
 
 // write returns the object with its managedFields after a write. The result is shared and must not
 // be modified.
 func (m *fieldManagers) write(this managedWrite, live, next map[string]any) (map[string]any, error) {
 	this.live, this.next = recent.Content(live), recent.Content(next)
-	object, err := m.results.Get(this, func() (runtime.Object, error) {
-		fields, err := m.of(this.by.subresource)
+	return m.results.Get(this, func() (map[string]any, error) {
+		fields, err := m.bySubresource.Get(this.by.subresource, func() (*managedfields.FieldManager, error) {
+			return m.res.newFieldManager(this.by.subresource, m.res.Rules.Code().Types(), noopConverter{})
+		})
 		if err != nil {
 			return nil, err
 		}
-		if this.intent {
-			return fields.Apply(unstructuredCopy(live), unstructuredCopy(next), this.by.manager, this.force)
-		}
-		return fields.UpdateNoErrors(unstructuredCopy(live), unstructuredCopy(next), this.by.manager), nil
+		return this.run(fields, live, next)
 	})
+}
+
+func (w managedWrite) run(fields *managedfields.FieldManager, live, next map[string]any) (map[string]any, error) {
+	if !w.intent {
+		return fields.UpdateNoErrors(unstructuredCopy(live), unstructuredCopy(next), w.by.manager).(*unstructured.Unstructured).Object, nil
+	}
+	object, err := fields.Apply(unstructuredCopy(live), unstructuredCopy(next), w.by.manager, w.force)
 	if err != nil {
 		return nil, err
 	}

@@ -6,13 +6,16 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// Get returns the current revision of an object.
+// Get returns the current revision of an object, in the version in which it is stored.
 func (s *Server) Get(ref engine.Ref) (*Object, error) {
 	res, err := s.kind(ref.Kind)
 	if err != nil {
 		return nil, err
 	}
-	return s.find(res, ref, "")
+	if o := s.store(res).get(ref.Key()); o != nil {
+		return o, nil
+	}
+	return nil, notFound(res, ref.Name)
 }
 
 // List returns the objects of a kind in one namespace, or in all if namespace is "", sorted by

@@ -6,6 +6,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
+	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
 // Load creates or replaces an object for fixtures and scenarios, without optimistic locking. It
@@ -27,7 +28,10 @@ func (s *Server) Load(content map[string]any) (*Object, error) {
 	s.ensureNamespace(text(meta, "namespace"))
 	s.generateName(res, meta)
 	ref := refOf(res, meta)
-	old := s.store(res).get(ref.Key())
+	old, err := s.existing(res, ref)
+	if err != nil {
+		return nil, err
+	}
 	given := maps.Clone(meta)
 	if old != nil {
 		inherit(object, given, old)
@@ -53,16 +57,28 @@ func (s *Server) Load(content map[string]any) (*Object, error) {
 	}
 	if old == nil {
 		delete(final, "resourceVersion")
-		return s.serveIfCRD(s.write(res, nil, next))
-	}
-	if _, chosen := integer(meta, "generation"); !chosen && final["generation"] != nil && specChanged(next, old) {
+	} else if _, chosen := integer(meta, "generation"); !chosen && final["generation"] != nil && specChanged(next, old) {
 		generation, _ := integer(old.meta(), "generation")
 		final["generation"] = generation + 1
 	}
-	if equal(next, old.content) {
-		return old, nil
+	unsaved, err := s.toStorage(&Object{res: res, content: next})
+	if err != nil {
+		return nil, err
 	}
-	return s.serveIfCRD(s.write(res, old, next))
+	if old != nil {
+		if old = old.asStored(); equal(unsaved.content, old.content) {
+			return old, nil
+		}
+	}
+	return s.serveIfCRD(s.write(unsaved.res, old, unsaved.content))
+}
+
+// existing returns an object in the version res, or nil if it does not exist.
+func (s *Server) existing(res *resource, ref engine.Ref) (*Object, error) {
+	if o := s.store(res).get(ref.Key()); o != nil {
+		return s.inVersion(res, o)
+	}
+	return nil, nil
 }
 
 // Apply is Load on behalf of a user: the write passes through admission.
@@ -75,7 +91,10 @@ func (s *Server) Apply(content map[string]any) (*Object, error) {
 	if err != nil {
 		return nil, err
 	}
-	old := s.store(res).get(refOf(res, meta).Key())
+	old, err := s.existing(res, refOf(res, meta))
+	if err != nil {
+		return nil, err
+	}
 	if old == nil {
 		s.ensureNamespace(text(meta, "namespace"))
 		if err := s.checkCreatable(res, text(meta, "name"), text(meta, "namespace")); err != nil {

@@ -29,6 +29,8 @@ type Object struct {
 	// original is the object as it was written, before a later change of its CRD's schema was
 	// applied to it. It is nil if there was no such change.
 	original *Object
+	// stored is the object in the store, if this one shows it in another version of its CRD.
+	stored *Object
 
 	wire      []byte
 	item      []byte

@@ -38,6 +38,9 @@ func (s *Server) Patch(ref engine.Ref, pt types.PatchType, data []byte, subresou
 	if err != nil {
 		return nil, err
 	}
+	if o := s.store(res).get(ref.Key()); o != nil && res.custom && pt != types.ApplyPatchType {
+		res = o.res // the patch names no version, so it is for the one that Get returns
+	}
 	o, _, err := s.patch(res, ref, pt, data, write{subresource: subresource, manager: directManager})
 	return o, err
 }

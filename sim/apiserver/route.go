@@ -23,6 +23,7 @@ import (
 type route struct {
 	endpoint // the addressed kind and version; its res is nil if the path names no served resource
 	parsedRequest
+	server      *Server
 	namespace   string
 	name        string
 	subresource string
@@ -62,7 +63,7 @@ func parse(method, path string) (parsedRequest, error) {
 // route resolves the target of a request.
 func (s *Server) route(r *engine.Request) *route {
 	asked, err := parse(r.Method, r.Path)
-	to, info := &route{parsedRequest: asked, format: jsonFormat}, asked.info
+	to, info := &route{server: s, parsedRequest: asked, format: jsonFormat}, asked.info
 	if err != nil || !info.IsResourceRequest {
 		return to
 	}

@@ -103,6 +103,9 @@ func (s *Server) updateScale(to *route, q *query, r *engine.Request) (*engine.Re
 	}
 	w.subresource, w.reviewed = "", true
 	o, err := s.update(old, content, w)
+	if err == nil {
+		o, err = s.inVersion(to.res, o)
+	}
 	if err != nil {
 		return nil, err
 	}

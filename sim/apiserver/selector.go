@@ -13,13 +13,14 @@ import (
 
 // A selection says which objects of a resource a list or watch covers.
 type selection struct {
+	res       *resource // the version whose fields the selector names
 	namespace string
 	labels    labels.Selector
 	fields    fields.Selector
 }
 
 func newSelection(res *resource, namespace, labelSelector, fieldSelector string) (sel selection, err error) {
-	sel.namespace = namespace
+	sel.res, sel.namespace = res, namespace
 	if sel.labels, err = labels.Parse(labelSelector); err != nil {
 		return sel, badRequest("%v", err)
 	}
@@ -52,7 +53,7 @@ func (sel selection) everything() bool { return sel.labels.Empty() && sel.fields
 
 func (sel selection) matches(o *Object) bool {
 	return (sel.namespace == "" || sel.namespace == o.ref.Namespace) &&
-		sel.labels.Matches(labelView(child(o.meta(), "labels"))) && (sel.fields.Empty() || sel.fields.Matches(fieldView{o}))
+		sel.labels.Matches(labelView(child(o.meta(), "labels"))) && (sel.fields.Empty() || sel.fields.Matches(fieldView{sel.res, o}))
 }
 
 // labelView reads labels without converting them.
@@ -67,12 +68,15 @@ func (v labelView) Lookup(label string) (string, bool) {
 }
 
 // fieldView reads fields by their path in the object.
-type fieldView struct{ o *Object }
+type fieldView struct {
+	res *resource
+	o   *Object
+}
 
 func (v fieldView) Has(string) bool { return true }
 
 func (v fieldView) Get(label string) string {
-	at, _ := v.o.res.selectable(label) // newSelection has validated the label
+	at, _ := v.res.selectable(label) // newSelection has validated the label
 	if value, found, _ := unstructured.NestedFieldNoCopy(v.o.content, strings.Split(at.Path, ".")...); found && value != nil && value != "" {
 		return fmt.Sprint(value)
 	}

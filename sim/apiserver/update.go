@@ -10,6 +10,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"k8s.io/apiserver/pkg/registry/generic/registry"
 
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/outline"
+	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
@@ -28,19 +30,20 @@ func (s *Server) Update(content map[string]any, subresource string) (*Object, er
 	return s.update(old, content, write{subresource: subresource, put: true})
 }
 
-// find returns an object, after checking that its kind has the subresource.
+// find returns an object in the version res, after checking that its kind has the subresource.
 func (s *Server) find(res *resource, ref engine.Ref, subresource string) (*Object, error) {
 	if subresource != "" && res.Rules.Code().Below[subresource] == nil {
 		return nil, res.noSuchSubresource(ref.Name)
 	}
-	if o := s.store(res).get(ref.Key()); o != nil {
-		return o, nil
+	if o, err := s.existing(res, ref); o != nil || err != nil {
+		return o, err
 	}
 	return nil, notFound(res, ref.Name)
 }
 
-// update stores content as the next revision of an object. If that removes the last finalizer of a
-// terminating object, the object is removed, and the returned revision was never stored.
+// update stores content as the next revision of an object. content and old must be in the same version.
+// If the update removes the last finalizer of a terminating object, the object is removed, and the
+// returned revision was never stored.
 func (s *Server) update(old *Object, content map[string]any, w write) (*Object, error) {
 	res := old.res
 	if res.Namespaced && text(child(content, "metadata"), "namespace") == "" {
@@ -68,7 +71,7 @@ func (s *Server) update(old *Object, content map[string]any, w write) (*Object, 
 	if text(meta, "uid") == "" {
 		set(meta, "uid", old.meta()["uid"])
 	}
-	state, err := res.Rules.Update(next, old.State(), w.subresource, s.allocated(res, old.ref))
+	state, err := s.applyRules(old, next, w.subresource)
 	if err != nil {
 		return nil, err
 	}
@@ -80,7 +83,13 @@ func (s *Server) update(old *Object, content map[string]any, w write) (*Object, 
 		return nil, err
 	}
 	s.updateManagedFields(unsaved, old, w)
-	if state.ID == old.State().ID && equal(unsaved.meta()["managedFields"], old.meta()["managedFields"]) {
+	if unsaved, err = s.toStorage(unsaved); err != nil {
+		return nil, err
+	}
+	if unsaved.res != res {
+		state.State = unsaved.State()
+	}
+	if old = old.asStored(); state.ID == old.State().ID && equal(unsaved.meta()["managedFields"], old.meta()["managedFields"]) {
 		return old, nil
 	}
 	if err := s.chargeQuotaIncrease(old, unsaved.content, w); err != nil {
@@ -93,13 +102,27 @@ func (s *Server) update(old *Object, content map[string]any, w write) (*Object, 
 		s.remove(old)
 		return unsaved, nil
 	}
-	o := s.write(res, old, unsaved.content)
+	o := s.write(unsaved.res, old, unsaved.content)
 	o.cacheState(state.State)
 	o.writer = w.managerID()
 	if res.gk == crdKind && w.subresource == "" {
 		return o, s.serveCRD(o)
 	}
 	return o, nil
+}
+
+// applyRules defaults and validates an update.
+func (s *Server) applyRules(old *Object, next map[string]any, subresource string) (kind.Result, error) {
+	rules := old.res.Rules
+	if old.res.gk != crdKind || outline.SchemaKey(next) != outline.SchemaKey(old.content) {
+		return rules.Update(next, old.State(), subresource, s.allocated(old.res, old.ref))
+	}
+	// The schemas of the CRD were validated when they were written.
+	result, err := rules.Update(outline.Of(next), rules.State(outline.Of(old.content)), subresource, nil)
+	if err == nil {
+		result.State = rules.State(outline.WithVersions(result.Content, outline.Versions(old.content)))
+	}
+	return result, err
 }
 
 func checkIdentity(old *Object, meta map[string]any) error {

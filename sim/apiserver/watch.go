@@ -34,7 +34,7 @@ func (s *Server) Watch(kind string, o WatchOptions) (engine.Watch, error) {
 			return nil, err
 		}
 	}
-	return s.watch(&route{endpoint: endpoint{res: res, as: res}, format: jsonFormat}, o)
+	return s.watch(&route{server: s, endpoint: endpoint{res: res, as: res}, format: jsonFormat}, o)
 }
 
 func (s *Server) watch(to *route, o WatchOptions) (*watch, error) {

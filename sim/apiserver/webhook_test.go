@@ -9,9 +9,7 @@ import (
 	"testing"
 
 	admissionv1 "k8s.io/api/admission/v1"
-	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 	"github.com/vmreplay/vmreplay/sim/engine"
@@ -190,20 +188,7 @@ spec:
   - {name: v1beta1, served: true, storage: false, schema: {openAPIV3Schema: {type: object, properties: {length: {type: integer}}}}}`
 
 func TestConversionWebhook(t *testing.T) {
-	renamed := map[string]string{"example.com/v1": "size", "example.com/v1beta1": "length"}
-	s := newAdmissionServer(t, func(_ kind.Webhook, body []byte) ([]byte, error) {
-		var review apiextensionsv1.ConversionReview
-		if err := json.Unmarshal(body, &review); err != nil {
-			return nil, err
-		}
-		o := object(t, string(review.Request.Objects[0].Raw))
-		from, to := renamed[text(o, "apiVersion")], renamed[review.Request.DesiredAPIVersion]
-		o[to], o["apiVersion"] = o[from], review.Request.DesiredAPIVersion
-		delete(o, from)
-		review.Response = &apiextensionsv1.ConversionResponse{UID: review.Request.UID, Result: metav1.Status{Status: "Success"},
-			ConvertedObjects: []runtime.RawExtension{{Raw: kind.AppendJSON(nil, o)}}}
-		return json.Marshal(review)
-	}, versioned)
+	s := newAdmissionServer(t, renameSize(t), versioned)
 	r, message := sendRequest(t, s, "POST", "/apis/example.com/v1beta1/namespaces/default/widgets", `{"apiVersion":"example.com/v1beta1","kind":"Widget","metadata":{"name":"a"},"length":3}`)
 	if r.Status != 201 || !strings.Contains(string(r.Body), `"length":3`) {
 		t.Errorf("want the length, got %d %s %s", r.Status, message, r.Body)

@@ -20,6 +20,7 @@ import (
 type codec struct {
 	gvk       schema.GroupVersionKind
 	schema    *structuralschema.Structural
+	storage   bool                  // this is the storage version
 	goType    func() runtime.Object // the Go type that content must fit, if any
 	schemaErr error                 // if set, every Decode fails with it
 }
@@ -39,20 +40,23 @@ func (c codec) Decode(content map[string]any) (runtime.Object, error) {
 		}
 	}
 	content = runtime.DeepCopyJSON(content)
-	if err := c.complete(content); err != nil {
+	if err := c.conform(content, true); err != nil {
 		return nil, err
 	}
 	return &unstructured.Unstructured{Object: content}, nil
 }
 
-func (c codec) complete(content map[string]any) error {
+// conform prunes content in place, and applies the defaults if asked to.
+func (c codec) conform(content map[string]any, defaults bool) error {
 	meta, found, err := objectmeta.GetObjectMeta(content, false)
 	if err != nil {
 		return c.decodeError(err)
 	}
 	if c.schema != nil {
 		defaulting.PruneNonNullableNullsWithoutDefaults(content, c.schema)
-		defaulting.Default(content, c.schema)
+		if defaults {
+			defaulting.Default(content, c.schema)
+		}
 		pruning.Prune(content, c.schema, true)
 		if err := objectmeta.Coerce(nil, content, c.schema, true, false); err != nil {
 			return c.decodeError(err)
@@ -64,9 +68,14 @@ func (c codec) complete(content map[string]any) error {
 	return nil
 }
 
-// Encode implements kind.Codec.
-func (codec) Encode(object runtime.Object) (map[string]any, error) {
-	return object.(*unstructured.Unstructured).Object, nil
+// Encode implements kind.Codec. A real server applies the defaults of the storage version whenever it
+// reads from storage, so a new object has the default status although its strategy removed the status.
+func (c codec) Encode(object runtime.Object) (map[string]any, error) {
+	content := object.(*unstructured.Unstructured).Object
+	if c.storage {
+		defaulting.Default(content, c.schema)
+	}
+	return content, nil
 }
 
 // Odd implements kind.Codec.

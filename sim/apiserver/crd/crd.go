@@ -19,6 +19,7 @@ import (
 	"k8s.io/kube-openapi/pkg/spec3"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/builtin"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/outline"
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 )
 
@@ -33,9 +34,12 @@ var crdRules = sync.OnceValue(func() *kind.Rules {
 // than a run.
 var kindCache sync.Map // kind.State.ID -> kind.Resource
 
-// Define returns the kind that a CRD defines. Objects are kept in the storage version, and
-// converted to and from the other served versions (see kind.View).
+// Define returns the kind that a CRD defines, in its storage version. Each other served version is a
+// kind.View with its own schema.
 func Define(content map[string]any) (kind.Resource, error) {
+	if known, ok := validCRDs.Load(outline.SchemaKey(content)); ok {
+		return known.(*validCRD).redefine(content)
+	}
 	r, _, err := define(content)
 	return r, err
 }
@@ -43,8 +47,8 @@ func Define(content map[string]any) (kind.Resource, error) {
 // maxSize is a real server's limit for the size of a request.
 const maxSize = 3 << 20
 
-// define is Define, and also returns the CRD with its defaults.
-func define(content map[string]any) (kind.Resource, map[string]any, error) {
+// validate defaults and validates a CRD, of whose metadata it keeps the name, labels and annotations.
+func validate(content map[string]any) (kind.Result, error) {
 	meta, _ := content["metadata"].(map[string]any)
 	known := map[string]any{"name": meta["name"], "uid": "any"}
 	for _, part := range []string{"annotations", "labels"} { // groups under k8s.io need an approval annotation
@@ -52,14 +56,20 @@ func define(content map[string]any) (kind.Resource, map[string]any, error) {
 			known[part] = meta[part]
 		}
 	}
-	state, err := crdRules().Create(map[string]any{"apiVersion": content["apiVersion"], "kind": content["kind"],
+	return crdRules().Create(map[string]any{"apiVersion": content["apiVersion"], "kind": content["kind"],
 		"metadata": known, "spec": content["spec"]}, nil)
+}
+
+// define validates a whole CRD. It returns the kind, and the CRD with its defaults.
+func define(content map[string]any) (kind.Resource, map[string]any, error) {
+	state, err := validate(content)
 	if err != nil {
 		return kind.Resource{}, nil, err
 	}
 	if known, ok := kindCache.Load(state.ID); ok {
 		return known.(kind.Resource), state.Content, nil
 	}
+	meta, _ := content["metadata"].(map[string]any)
 	if size := len(kind.AppendJSON(nil, state.Content)); size > maxSize {
 		return kind.Resource{}, nil, fmt.Errorf("%v is too large for a server: want at most %d bytes of JSON, found %d: shorten its descriptions", meta["name"], maxSize, size)
 	}
@@ -67,9 +77,11 @@ func define(content map[string]any) (kind.Resource, map[string]any, error) {
 	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(state.Content, d); err != nil {
 		return kind.Resource{}, nil, err
 	}
-	r, err := resourceOf(d, func() (*definition, error) { return d, nil })
+	whole := func() (*definition, error) { return d, nil }
+	r, err := resourceOf(d, whole)
 	if err == nil {
 		kindCache.Store(state.ID, r)
+		(&validCRD{kind: r, brief: d, whole: whole}).remember(content, state.Content)
 	}
 	return r, state.Content, err
 }
@@ -87,29 +99,37 @@ func resourceOf(d *definition, whole func() (*definition, error)) (kind.Resource
 		return kind.Resource{}, fmt.Errorf("%s serves no version: set served in one of spec.versions", d.Name)
 	}
 	stored := &served[max(0, slices.IndexFunc(served, func(v version) bool { return v.Storage }))]
-	names := d.Spec.Names
-	r := kind.Resource{
-		Group: d.Spec.Group, Version: stored.Name, Plural: names.Plural, Singular: names.Singular, Kind: names.Kind,
-		ShortNames: names.ShortNames, Categories: names.Categories,
-		Namespaced: d.Spec.Scope == apiextensionsv1.NamespaceScoped,
-		Status:     stored.Subresources != nil && stored.Subresources.Status != nil,
-		Field:      selectable(stored.SelectableFields),
-	}
-	if err := describe(&r, stored); err != nil {
-		return r, fmt.Errorf("version %s of %s: %w", stored.Name, d.Name, err)
-	}
-	r.OpenAPI = func() (*spec3.OpenAPI, error) {
-		d, err := whole()
-		if err != nil {
-			return nil, err
+	var r kind.Resource
+	accepted := sync.OnceValue(func() map[string]any {
+		content := acceptedCRD(whole)
+		if content["spec"] != nil { // a client can now write the CRD back
+			(&validCRD{kind: r, brief: d, whole: whole}).remember(content)
 		}
-		return builder.BuildOpenAPIV3(d, stored.Name, builder.Options{})
+		return content
+	})
+	shared := sync.OnceValues(whole) // the compiled versions keep the CRD, so they share one copy
+	inVersion := func(v *version) (*kind.Resource, error) {
+		one, err := describe(d, v)
+		one.Definition = accepted
+		one.OpenAPI = func() (*spec3.OpenAPI, error) {
+			d, err := whole()
+			if err != nil {
+				return nil, err
+			}
+			return builder.BuildOpenAPIV3(d, v.Name, builder.Options{})
+		}
+		addRules(one, v == stored, shared)
+		return one, err
 	}
-	r.Definition = sync.OnceValue(func() map[string]any { return acceptedCRD(whole) })
-	r.Rules = kind.NewRules(r.GVK().GroupVersion().WithResource(r.Plural), func() *kind.Code { return codeOf(&r, whole) })
+	storage, err := inVersion(stored)
+	if err != nil {
+		return *storage, fmt.Errorf("version %s of %s: %w", stored.Name, d.Name, err)
+	}
+	r = *storage
 	for i := range served {
-		if served[i].Name != stored.Name {
-			r.Views = append(r.Views, newView(d, r.GVK(), served[i].Name))
+		if v := &served[i]; v != stored {
+			other, _ := inVersion(v) // like a real server, print the default columns instead of invalid ones
+			r.Views = append(r.Views, newView(r.GVK(), other))
 		}
 	}
 	return r, nil
@@ -139,25 +159,50 @@ func acceptedCRD(whole func() (*definition, error)) map[string]any {
 	return content
 }
 
-// describe sets the kind's printer columns and scale subresource.
-func describe(r *kind.Resource, v *version) (err error) {
-	if len(v.AdditionalPrinterColumns) == 0 {
-		v.AdditionalPrinterColumns = []apiextensionsv1.CustomResourceColumnDefinition{{Name: "Age", Type: "date",
-			Description: metav1.ObjectMeta{}.SwaggerDoc()["creationTimestamp"], JSONPath: ".metadata.creationTimestamp"}}
-	}
-	if r.Table, err = tableconvertor.New(v.AdditionalPrinterColumns); err != nil {
-		return err
+// describe returns one version of a kind with its names, subresources and printer columns. An error
+// concerns the columns only.
+func describe(d *definition, v *version) (*kind.Resource, error) {
+	names := d.Spec.Names
+	r := &kind.Resource{
+		Group: d.Spec.Group, Version: v.Name, Plural: names.Plural, Singular: names.Singular, Kind: names.Kind,
+		ShortNames: names.ShortNames, Categories: names.Categories,
+		Namespaced: d.Spec.Scope == apiextensionsv1.NamespaceScoped,
+		Status:     v.Subresources != nil && v.Subresources.Status != nil,
+		Field:      selectable(v.SelectableFields),
+		Converter:  converterOf(d),
 	}
 	if below := v.Subresources; below != nil && below.Scale != nil {
 		r.Scale = below.Scale
 		r.Subresources = []kind.Subresource{{Name: "scale", Body: schema.GroupVersionKind{Group: "autoscaling", Version: "v1", Kind: "Scale"}, Verbs: metav1.Verbs{"get", "patch", "update"}}}
 	}
-	return nil
+	columns := v.AdditionalPrinterColumns
+	if len(columns) == 0 {
+		columns = []apiextensionsv1.CustomResourceColumnDefinition{{Name: "Age", Type: "date",
+			Description: metav1.ObjectMeta{}.SwaggerDoc()["creationTimestamp"], JSONPath: ".metadata.creationTimestamp"}}
+	}
+	table, err := tableconvertor.New(columns)
+	if err == nil {
+		r.Table = table
+	}
+	return r, err
 }
 
-// newView serves a kind in another version. Without a conversion webhook, only apiVersion changes.
-func newView(d *definition, stored schema.GroupVersionKind, version string) kind.View {
-	kept, shown := stored.GroupVersion().String(), schema.GroupVersion{Group: stored.Group, Version: version}.String()
+// converterOf returns the conversion webhook of a CRD, or the zero Webhook if it needs none.
+func converterOf(d *definition) kind.Webhook {
+	c := d.Spec.Conversion
+	if c == nil || c.Strategy != apiextensionsv1.WebhookConverter || len(d.Spec.Versions) == 1 {
+		return kind.Webhook{}
+	}
+	if c.Webhook == nil || c.Webhook.ClientConfig == nil {
+		return kind.Webhook{Name: d.Name}
+	}
+	at := c.Webhook.ClientConfig
+	return kind.WebhookOf(d.Name, registration.WebhookClientConfig{URL: at.URL, Service: (*registration.ServiceReference)(at.Service), CABundle: at.CABundle})
+}
+
+// newView serves a kind in another version. Its In and Out change only apiVersion.
+func newView(stored schema.GroupVersionKind, r *kind.Resource) kind.View {
+	kept, shown := stored.GroupVersion().String(), r.GVK().GroupVersion().String()
 	rename := func(from, to string) func(map[string]any) (map[string]any, error) {
 		return func(content map[string]any) (map[string]any, error) {
 			if given := content["apiVersion"]; given != from {
@@ -168,16 +213,7 @@ func newView(d *definition, stored schema.GroupVersionKind, version string) kind
 			return content, nil
 		}
 	}
-	view := kind.View{Group: stored.Group, Version: version, In: rename(shown, kept), Out: rename(kept, shown)}
-	if c := d.Spec.Conversion; c != nil && c.Strategy == apiextensionsv1.WebhookConverter {
-		view.Converter.Name = d.Name
-		if at := c.Webhook; at != nil && at.ClientConfig != nil {
-			view.Converter = kind.WebhookOf(d.Name, registration.WebhookClientConfig{
-				URL: at.ClientConfig.URL, Service: (*registration.ServiceReference)(at.ClientConfig.Service), CABundle: at.ClientConfig.CABundle,
-			})
-		}
-	}
-	return view
+	return kind.View{Group: r.Group, Version: r.Version, In: rename(shown, kept), Out: rename(kept, shown), Converter: r.Converter, Resource: r}
 }
 
 func selectable(fields []apiextensionsv1.SelectableField) func(string) (kind.Field, error) {

@@ -14,6 +14,7 @@ import (
 	"k8s.io/apiextensions-apiserver/pkg/crdserverscheme"
 	"k8s.io/apiextensions-apiserver/pkg/registry/customresource"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/managedfields"
 	"k8s.io/apiserver/pkg/registry/rest"
@@ -36,34 +37,66 @@ func RulesOf(r *kind.Resource) *kind.Rules {
 	return kind.NewRules(r.GVK().GroupVersion().WithResource(r.Plural), func() *kind.Code { return code })
 }
 
-// codeOf compiles the storage version of a validated CRD. If the schema still cannot be compiled,
-// every write of the kind fails with that error.
-func codeOf(r *kind.Resource, whole func() (*definition, error)) *kind.Code {
-	d, err := whole()
-	if err == nil {
-		var code *kind.Code
-		if code, err = compile(d, &d.Spec.Versions[slices.IndexFunc(d.Spec.Versions, func(v version) bool { return v.Name == r.Version })]); err == nil {
-			return code
-		}
-	}
-	code := *RulesOf(r).Code()
-	code.Codec = codec{schemaErr: apierrors.NewInternalError(fmt.Errorf("the schema of %s.%s cannot be served: %w", r.Plural, r.Group, err))}
-	return &code
+// A versionSchema is the parsed schema of one version of a CRD. It is enough to prune and default an
+// object. Compiling the validation, which includes the CEL rules, takes much longer.
+type versionSchema struct {
+	crd      *definition
+	version  *version
+	internal apiextensions.CustomResourceDefinitionVersion
+	codec    codec
 }
 
-func compile(d *definition, v *version) (*kind.Code, error) {
-	var internal apiextensions.CustomResourceDefinitionVersion
-	if err := apiextensionsv1.Convert_v1_CustomResourceDefinitionVersion_To_apiextensions_CustomResourceDefinitionVersion(v, &internal, nil); err != nil {
+// addRules sets the Rules and Conform of one version of a validated CRD. Both do their work on first
+// use. If the schema still cannot be compiled, every write in that version fails with that error.
+func addRules(r *kind.Resource, storage bool, whole func() (*definition, error)) {
+	failure := func(err error) error {
+		return apierrors.NewInternalError(fmt.Errorf("the schema of %s.%s cannot be served: %w", r.Plural, r.Group, err))
+	}
+	parsed := sync.OnceValues(func() (*versionSchema, error) { return parseSchema(whole, r.GVK(), storage) })
+	r.Conform = func(content map[string]any, defaults bool) (map[string]any, error) {
+		s, err := parsed()
+		if err != nil {
+			return nil, failure(err)
+		}
+		content = runtime.DeepCopyJSON(content)
+		return content, s.codec.conform(content, defaults)
+	}
+	r.Rules = kind.NewRules(r.GVK().GroupVersion().WithResource(r.Plural), func() *kind.Code {
+		s, err := parsed()
+		if err == nil {
+			var code *kind.Code
+			if code, err = s.compile(); err == nil {
+				return code
+			}
+		}
+		code := *RulesOf(r).Code()
+		code.Codec = codec{schemaErr: failure(err)}
+		return &code
+	})
+}
+
+func parseSchema(whole func() (*definition, error), gvk schema.GroupVersionKind, storage bool) (*versionSchema, error) {
+	d, err := whole()
+	if err != nil {
 		return nil, err
 	}
-	properties := internal.Schema.OpenAPIV3Schema
-	structural, err := structuralschema.NewStructural(properties)
+	s := &versionSchema{crd: d, version: &d.Spec.Versions[slices.IndexFunc(d.Spec.Versions, func(v version) bool { return v.Name == gvk.Version })]}
+	if err := apiextensionsv1.Convert_v1_CustomResourceDefinitionVersion_To_apiextensions_CustomResourceDefinitionVersion(s.version, &s.internal, nil); err != nil {
+		return nil, err
+	}
+	structural, err := structuralschema.NewStructural(s.internal.Schema.OpenAPIV3Schema)
 	if err != nil {
 		return nil, fmt.Errorf("the schema is not structural: %w", err)
 	}
 	if err := defaulting.PruneDefaults(structural); err != nil {
 		return nil, fmt.Errorf("pruning the defaults: %w", err)
 	}
+	s.codec = codec{gvk: gvk, schema: structural, storage: storage}
+	return s, nil
+}
+
+func (s *versionSchema) compile() (*kind.Code, error) {
+	d, v, properties := s.crd, s.version, s.internal.Schema.OpenAPIV3Schema
 	whole, _, err := validation.NewSchemaValidator(properties)
 	if err != nil {
 		return nil, err
@@ -75,14 +108,13 @@ func compile(d *definition, v *version) (*kind.Code, error) {
 		}
 	}
 	below := apiextensions.CustomResourceSubresources{}
-	if internal.Subresources != nil {
-		below = *internal.Subresources
+	if s.internal.Subresources != nil {
+		below = *s.internal.Subresources
 	}
-	gvk := schema.GroupVersionKind{Group: d.Spec.Group, Version: v.Name, Kind: d.Spec.Names.Kind}
-	strategy := customresource.NewStrategy(crdserverscheme.NewUnstructuredObjectTyper(), d.Spec.Scope == apiextensionsv1.NamespaceScoped, gvk,
-		whole, status, structural, below.Status, below.Scale, v.SelectableFields)
+	strategy := customresource.NewStrategy(crdserverscheme.NewUnstructuredObjectTyper(), d.Spec.Scope == apiextensionsv1.NamespaceScoped, s.codec.gvk,
+		whole, status, s.codec.schema, below.Status, below.Scale, v.SelectableFields)
 	code := &kind.Code{
-		Codec: codec{gvk: gvk, schema: structural}, Strategy: strategy,
+		Codec: s.codec, Strategy: strategy, FromCRD: true,
 		Types: sync.OnceValue(func() managedfields.TypeConverter { return typesOf(d, v.Name) }),
 	}
 	if below.Status != nil {

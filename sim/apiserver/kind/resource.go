@@ -40,6 +40,12 @@ type Resource struct {
 	Subresources []Subresource
 	// Views are the other versions in which the kind is served.
 	Views []View
+	// Converter is the conversion webhook of a CRD with several versions, if it has one.
+	Converter Webhook
+	// Conform returns a copy of content without the fields that the schema of a CRD lacks, and with the
+	// schema's defaults if defaults is set. It is nil for kinds without a CRD. Unlike Rules, it compiles
+	// no validation.
+	Conform func(content map[string]any, defaults bool) (map[string]any, error)
 	// Field resolves a field selector label other than name and namespace. It is nil if the kind
 	// supports no others.
 	Field func(label string) (Field, error)
@@ -75,6 +81,9 @@ type View struct {
 	In, Out        func(content map[string]any) (map[string]any, error)
 	// Converter is the conversion webhook, if any. It replaces In and Out.
 	Converter Webhook
+	// Resource is this version of a CRD, with its own rules and subresources. The server then uses it
+	// instead of the fields above. If it is nil, the rules of the storage version apply.
+	Resource *Resource
 }
 
 // Undefined reports whether the CRD of a custom kind was deleted or has not been created yet.

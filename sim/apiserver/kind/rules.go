@@ -9,6 +9,7 @@ import (
 	"github.com/go-logr/logr"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/managedfields"
@@ -45,6 +46,9 @@ type Code struct {
 	Allocate func(ctx context.Context, object, old runtime.Object, taken []string) error
 	// Types returns the type converter for server-side apply.
 	Types func() managedfields.TypeConverter
+	// FromCRD is set for a version of a CRD. Its strategy gets the old object of an update without the
+	// version's defaults, and never reads the clock.
+	FromCRD bool
 }
 
 // NewRules returns Rules that call code on first use, because compiling the schema of a custom
@@ -144,7 +148,7 @@ func (r *Rules) Update(content map[string]any, old *State, subresource string, t
 		if err != nil {
 			return nil, err
 		}
-		before, accessorBefore, err := r.decode(old.Content)
+		before, accessorBefore, err := r.decodeOld(old.Content)
 		if err != nil {
 			return nil, err
 		}
@@ -174,6 +178,14 @@ func (r *Rules) decode(content map[string]any) (runtime.Object, metav1.Object, e
 	return object, accessor, err
 }
 
+func (r *Rules) decodeOld(content map[string]any) (runtime.Object, metav1.Object, error) {
+	if !r.code().FromCRD {
+		return r.decode(content)
+	}
+	object := &unstructured.Unstructured{Object: runtime.DeepCopyJSON(content)}
+	return object, object, nil
+}
+
 func (r *Rules) cached(this write, content, old map[string]any, apply func(*Warnings) (runtime.Object, error)) (Result, error) {
 	return r.results.Get(this, func() (made Result, _ error) {
 		object, err := apply(&made.Warnings)
@@ -185,7 +197,9 @@ func (r *Rules) cached(this write, content, old map[string]any, apply func(*Warn
 			return Result{}, err
 		}
 		stored = withoutRunMetadata(stored)
-		maskWallClock(stored, content, old)
+		if !r.code().FromCRD { // a timestamp that a schema gives as a default must stay
+			maskWallClock(stored, content, old)
+		}
 		slices.Sort(made.Warnings) // some warnings are produced in map order
 		made.State = r.State(stored)
 		return made, nil

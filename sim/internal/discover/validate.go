@@ -10,8 +10,7 @@ import (
 )
 
 // validateCustom returns an error if the API server would reject a custom resource or prune any of
-// its fields. Documentation of older versions has fields that the operator no longer reads. An
-// object that a webhook would convert first is not checked.
+// its fields. Documentation of older versions has fields that the operator no longer reads.
 func validateCustom(kind, o Object) error {
 	r, err := crd.Define(kind.Object)
 	if err != nil {
@@ -44,10 +43,11 @@ func validateAs(r *apiserver.Resource, o Object) (err error) {
 	stored := content.Object
 	if version := o.GroupVersionKind().Version; version != r.Version {
 		for _, view := range r.Views {
-			if view.Version == version && view.Converter.Name != "" {
-				return nil
-			}
-			if view.Version == version {
+			switch {
+			case view.Version != version:
+			case view.Resource != nil:
+				return validateAs(view.Resource, o)
+			default:
 				if stored, err = view.In(stored); err != nil {
 					return err
 				}

@@ -30,7 +30,7 @@ func NewKind(definition map[string]any, version string) (*Kind, error) {
 		return nil, fmt.Errorf("CRD %v: expected the version %q in spec.versions, found none: use a version that the CRD serves", name, version)
 	}
 	chosen := asMap(versions[i])
-	if chosen["storage"] != true || chosen["served"] != true { // the API server compiles only the storage version
+	if chosen["storage"] != true || chosen["served"] != true { // the version may not be served, and Define returns the storage version
 		spec = withKey(spec, "versions", []any{withKey(withKey(chosen, "storage", true), "served", true)})
 		delete(spec, "conversion")
 		definition = withKey(definition, "spec", spec)

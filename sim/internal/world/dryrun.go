@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/story"
@@ -21,22 +22,42 @@ func dryRunObjects(s *story.Scenario, kinds []apiserver.Resource) error {
 	api := apiserver.New(apiserver.Options{Resources: kinds})
 	var problems story.Errors
 	for i := range s.Given.Objects {
-		problems = append(problems, dryRunObject(api, &s.Given.Objects[i])...)
+		problems = append(problems, dryRunObject(api, kinds, &s.Given.Objects[i])...)
 	}
 	for i := range s.Timeline {
 		if apply, ok := s.Timeline[i].Do.(*event.Apply); ok && !awaitsCRD(api, kinds, apply.Object.Content) {
-			problems = append(problems, dryRunObject(api, apply.Object)...)
+			problems = append(problems, dryRunObject(api, kinds, apply.Object)...)
 		}
 	}
 	return problems.OrNil()
 }
 
-func dryRunObject(api *apiserver.Server, o *story.Object) story.Errors {
+func dryRunObject(api *apiserver.Server, kinds []apiserver.Resource, o *story.Object) story.Errors {
 	stored, err := api.Load(o.Content)
 	if err != nil {
 		return validationErrors(o, err)
 	}
-	return unknownFields(o, "", o.Content, stored.Content())
+	known := stored.Content()
+	if version := otherCRDVersion(kinds, o.Content); version != nil { // the storage version may lack fields that this one has
+		if known, err = version.Conform(o.Content, false); err != nil {
+			return validationErrors(o, err)
+		}
+	}
+	return unknownFields(o, "", o.Content, known)
+}
+
+// otherCRDVersion returns the version of a CRD that an object is written in, or nil if that is the
+// storage version.
+func otherCRDVersion(kinds []apiserver.Resource, content map[string]any) *apiserver.Resource {
+	gvk := (&unstructured.Unstructured{Object: content}).GroupVersionKind()
+	for i := range kinds {
+		for _, view := range kinds[i].Views {
+			if view.Resource != nil && view.Resource.GVK() == gvk {
+				return view.Resource
+			}
+		}
+	}
+	return nil
 }
 
 // wholeObject is the field that the server names in a validation cause about the whole object.
