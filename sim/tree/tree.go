@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/internal/bundle"
 	"github.com/vmreplay/vmreplay/sim/internal/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/links"
 )
@@ -106,7 +107,8 @@ func (t *Tree) check() error {
 		return err
 	}
 	t.goFlags = strings.Fields(string(set))
-	t.forceReadOnly = slices.ContainsFunc(slices.Concat(t.goFlags, t.Flags), func(flag string) bool {
+	// A bundle has only a part of a vendor folder, so its dependencies come from the module cache.
+	t.forceReadOnly = bundle.Containing(t.Dir) != nil || slices.ContainsFunc(slices.Concat(t.goFlags, t.Flags), func(flag string) bool {
 		return strings.Trim(flag, "-'\"") == "mod=mod"
 	})
 	return nil
