@@ -16,7 +16,7 @@ func (o *Operator) lastRelease() string {
 		if bundle.Containing(o.Dir) != nil { // a bundle of release 9a7be061 has the answer to another question
 			return o.git("describe", "--tags", "--abbrev=0", "--match=*[0-9].[0-9]*", "HEAD^")
 		}
-		_, release, err := revision.LastRelease(context.Background(), o.ProgramDir())
+		_, release, err := revision.LastRelease(o.repo.gitContext, o.ProgramDir())
 		return []byte(release.Name), err
 	})
 	return strings.TrimSpace(string(tag))
@@ -39,7 +39,7 @@ func (o *Operator) hadWebhooks(release string) bool {
 
 // git runs git in the operator's folder.
 func (o *Operator) git(args ...string) ([]byte, error) {
-	return o.remembered(strings.Join(args, " "), func() ([]byte, error) { return git(o.Dir, args...) })
+	return o.remembered(strings.Join(args, " "), func() ([]byte, error) { return git(o.repo.gitContext, o.Dir, args...) })
 }
 
 // remembered calls ask and remembers its answer. In a bundle, it returns the remembered one.
@@ -64,9 +64,9 @@ func (o *Operator) GitAnswers() map[string][]byte {
 	return o.repo.gitAnswers
 }
 
-func git(dir string, args ...string) ([]byte, error) {
+func git(ctx context.Context, dir string, args ...string) ([]byte, error) {
 	if bundle.Containing(dir) != nil { // git would find a repository that contains the cache
 		return nil, errors.New("a bundle has no git history")
 	}
-	return revision.Command(context.Background(), dir, args...).Output()
+	return revision.Command(ctx, dir, args...).Output()
 }

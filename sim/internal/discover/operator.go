@@ -1,6 +1,7 @@
 package discover
 
 import (
+	"context"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -61,10 +62,16 @@ type Stubs map[string][]any
 
 // Find examines the repository, or the module of a repository, in dir.
 func Find(dir string, options Options) (*Operator, error) {
-	repo, err := options.scan(dir)
+	return FindContext(context.Background(), dir, options)
+}
+
+// FindContext is like Find. ctx ends the git commands that it starts.
+func FindContext(ctx context.Context, dir string, options Options) (*Operator, error) {
+	repo, err := options.scan(ctx, dir)
 	if err != nil {
 		return nil, err
 	}
+	repo.gitContext = ctx
 	o := &Operator{Dir: repo.dir, Programs: repo.rankPrograms(), repo: repo, manifests: repo.objects}
 	if err := o.selectProgram(dir, options.Main); err != nil {
 		return nil, err

@@ -2,6 +2,7 @@ package discover
 
 import (
 	"cmp"
+	"context"
 	"go/build"
 	"os"
 	"path/filepath"
@@ -55,12 +56,12 @@ func ModuleOf(folder string) string {
 // scan reads a folder. If the folder is a module without CRDs, charts or kustomizations, inside a
 // git repository whose root is not a module, those files are probably elsewhere in the repository.
 // scan then reads the whole repository and sets Main to the module's program.
-func (opts *Options) scan(folder string) (*repository, error) {
+func (opts *Options) scan(ctx context.Context, folder string) (*repository, error) {
 	repo, err := scanRepository(folder)
 	if err != nil || len(repo.mains) == 0 || len(repo.charts)+len(repo.kustomizations) > 0 || slices.ContainsFunc(repo.objects, func(o Object) bool { return o.GetKind() == crdKind }) {
 		return repo, err
 	}
-	file, _ := git(folder, "ls-files", "--full-name", "go.mod") // empty outside a git repository
+	file, _ := git(ctx, folder, "ls-files", "--full-name", "go.mod") // empty outside a git repository
 	module := filepath.Dir(filepath.FromSlash(strings.TrimSpace(string(file))))
 	here, err := filepath.Abs(folder)
 	root := strings.TrimSuffix(here, string(filepath.Separator)+module)

@@ -84,7 +84,7 @@ func TestNothingIsRunInTheRepository(t *testing.T) {
 	r := newGitRepository(t)
 	r.released("{size: 2}")
 	ran := filepath.Join(t.TempDir(), "ran")
-	id, err := git(r.dir, "rev-parse", "v1.0.0:"+widgetFile)
+	id, err := git(t.Context(), r.dir, "rev-parse", "v1.0.0:"+widgetFile)
 	if err != nil {
 		t.Fatal(err)
 	}

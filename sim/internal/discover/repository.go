@@ -1,6 +1,7 @@
 package discover
 
 import (
+	"context"
 	"fmt"
 	"io/fs"
 	"os"
@@ -33,6 +34,7 @@ type repository struct {
 	rbacGroups map[string]bool // the API groups that the repository's roles grant access to
 
 	gitAnswers map[string][]byte // see Operator.GitAnswers
+	gitContext context.Context   // see FindContext
 }
 
 // generatedHeader matches the first line of the files that vmreplay itself writes into a repository.

@@ -91,11 +91,11 @@ func (s *session) find(initFolder string) error {
 		choice.Main = filepath.Clean(t.Tree.Package)
 	}
 	s.notify(Repository, dir)
-	s.operator, err = discover.Find(dir, choice)
+	s.operator, err = discover.FindContext(s.ctx, dir, choice)
 	if module := discover.ModuleOf(dir); err != nil && s.Dir == "" && module != "" && module != dir { // the user is in a subfolder
 		dir = module
 		s.notify(Repository, dir+", which has its go.mod")
-		s.operator, err = discover.Find(dir, choice)
+		s.operator, err = discover.FindContext(s.ctx, dir, choice)
 	}
 	if err != nil {
 		return err
