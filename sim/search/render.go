@@ -5,12 +5,12 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/narrate"
 	"github.com/vmreplay/vmreplay/sim/internal/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/world/callstack"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
@@ -183,10 +183,8 @@ func (r *Report) Line(f *Finding) (file string, line int) {
 
 // locate resolves a position of the form "file:line function" against the module's folder.
 func (r *Report) locate(at string) (_ finding.Location, function string) {
-	where, function, _ := strings.Cut(at, " ")
-	file, number, _ := strings.Cut(where, ":")
-	line, _ := strconv.Atoi(number) // if the line number is invalid, the file name is still usable
-	return finding.Location{File: r.sourceFile(file), Line: max(line, 1)}, function
+	frame := callstack.Parse(at)
+	return finding.Location{File: r.sourceFile(frame.File), Line: max(frame.Line, 1)}, frame.Function
 }
 
 // maxUnapplied is how many faults without effect the statistics list.

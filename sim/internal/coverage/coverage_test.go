@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/vmreplay/vmreplay/sim/internal/world/callstack"
 )
 
 // load analyzes some files of the module "op". A block has run if its first line has the comment "// ran".
@@ -104,7 +106,7 @@ func (a *A) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error
 func TestBlockers(t *testing.T) {
 	first := strings.Count(header+declarations, "\n") + 1
 	misses := []Miss{
-		{Need: Need{NeedsAnswer, "db:5432"}, Callers: []Position{{"ctl/other.go", first + 1}, {"ctl/ctl.go", first}}},
+		{Need: Need{NeedsAnswer, "db:5432"}, Callers: []callstack.Frame{{File: "ctl/other.go", Line: first + 1}, {File: "ctl/ctl.go", Line: first}}},
 		{Need: Need{NeedsObject, "the Secret a/b"}, Kind: "Secret"},
 	}
 	for name, test := range map[string]struct{ code, want string }{

@@ -8,13 +8,15 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/world/callstack"
 )
 
 // A Miss is a request of the operator that got no answer, or a read of an object that never existed.
 type Miss struct {
 	Need Need
 	// Callers is the call stack of the request. If it is not known, the Miss belongs to code that names Kind.
-	Callers []Position
+	Callers []callstack.Frame
 	Kind    string
 }
 
@@ -198,7 +200,9 @@ func (p *Program) caused(call *ast.CallExpr, m Miss) bool {
 		return m.Kind != "" && p.reads(call, m.Kind, 2)
 	}
 	first, last := p.position(call.Pos()), p.position(call.End())
-	return slices.ContainsFunc(m.Callers, func(at Position) bool { return at.File == first.File && first.Line <= at.Line && at.Line <= last.Line })
+	return slices.ContainsFunc(m.Callers, func(at callstack.Frame) bool {
+		return at.File == first.File && first.Line <= at.Line && at.Line <= last.Line
+	})
 }
 
 // reads reports whether a call is a Get or List of a kind, or leads to one through at most depth functions.

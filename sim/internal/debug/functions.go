@@ -2,45 +2,34 @@ package debug
 
 import (
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/world/callstack"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
-// A position is a place in the controller's code, as in "internal/widget.go:88 (*Reconciler).ensure".
-type position struct {
-	file, function string
-	line           int
+// parsePosition reads a frame of a call stack, or the place of a function. Only frames write "[...]" after a generic
+// name, so parsePosition removes that mark, to make the two comparable.
+func parsePosition(text string) callstack.Frame {
+	return callstack.Parse(strings.ReplaceAll(text, "[...]", ""))
 }
 
-func parsePosition(text string) (p position) {
-	at := strings.LastIndexByte(text, ' ')
-	colon := strings.LastIndexByte(text[:max(at, 0)], ':')
-	if colon < 0 {
-		return p
-	}
-	p.file, p.function = text[:colon], strings.ReplaceAll(text[at+1:], "[...]", "")
-	p.line, _ = strconv.Atoi(text[colon+1 : at])
-	return p
-}
-
-// isReconcile reports whether the function or method is named Reconcile, exported or not.
-func (p position) isReconcile() bool {
-	return strings.EqualFold(p.function[strings.LastIndexByte(p.function, '.')+1:], "reconcile")
+// isNamedReconcile reports whether the function or method of a position is named Reconcile, exported or not.
+func isNamedReconcile(at callstack.Frame) bool {
+	return strings.EqualFold(at.Function[strings.LastIndexByte(at.Function, '.')+1:], "reconcile")
 }
 
 // A codeMap relates the call stacks of a run to the functions that it entered. A function is named by
 // its place, as in engine.Ran.
 type codeMap struct {
 	trace     *engine.Trace
-	positions map[string]position // of the functions
-	frames    map[string]string   // caches functionOf
+	positions map[string]callstack.Frame // of the functions
+	frames    map[string]string          // caches functionOf
 }
 
 func newCodeMap(t *engine.Trace) *codeMap {
-	m := &codeMap{trace: t, positions: map[string]position{}, frames: map[string]string{}}
+	m := &codeMap{trace: t, positions: map[string]callstack.Frame{}, frames: map[string]string{}}
 	for _, r := range t.Ran {
 		for _, f := range r.Functions {
 			if _, known := m.positions[f]; !known {
@@ -60,10 +49,10 @@ func (m *codeMap) functionOf(frame string) string {
 	}
 	at := parsePosition(frame)
 	for f, p := range m.positions {
-		declared, enclosed := at.function == p.function, strings.HasPrefix(at.function, p.function+".")
-		switch line := m.positions[best].line; {
-		case p.file != at.file || p.line > at.line || !declared && !enclosed:
-		case best == "", declared && p.line < line, enclosed && p.line > line:
+		declared, enclosed := at.Function == p.Function, strings.HasPrefix(at.Function, p.Function+".")
+		switch line := m.positions[best].Line; {
+		case p.File != at.File || p.Line > at.Line || !declared && !enclosed:
+		case best == "", declared && p.Line < line, enclosed && p.Line > line:
 			best = f
 		}
 	}
@@ -96,7 +85,7 @@ func (m *codeMap) firstAfter(step int) map[string]bool {
 
 // isReconcile reports whether a function is declared with the name Reconcile.
 func (m *codeMap) isReconcile(f string) bool {
-	return m.positions[f].isReconcile() && m.functionOf(f) == f
+	return isNamedReconcile(m.positions[f]) && m.functionOf(f) == f
 }
 
 // reconcilers returns the functions that handle one unit of work. These are the outermost functions

@@ -65,7 +65,7 @@ func (o *observer) Discover(a *lockstep.Arrival) lockstep.Action {
 	if !ok {
 		return o.world.Discover(a)
 	}
-	if o.adopts && !v.Returns && parsePosition(v.Place).isReconcile() {
+	if o.adopts && !v.Returns && isNamedReconcile(parsePosition(v.Place)) {
 		o.watched[v.Place], o.adopts = true, false
 	}
 	if o.done || !v.Returns && !o.watched[v.Place] {

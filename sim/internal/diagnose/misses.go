@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"net/http"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/coverage"
+	"github.com/vmreplay/vmreplay/sim/internal/world/callstack"
 )
 
 // Misses returns the unmet requests of some processes: systems that did not answer, and objects that never
@@ -44,7 +44,7 @@ func Misses(processes []string, r *sim.Result) (all []coverage.Miss) {
 		}
 		callers := cmp.Or(step.Exchange, &engine.Exchange{}).Callers
 		if key := m.Need.Name + strings.Join(callers, "\n"); !seen[key] {
-			seen[key], m.Callers = true, positionsOf(callers)
+			seen[key], m.Callers = true, callstack.ParseAll(callers)
 			all = append(all, m)
 		}
 	}
@@ -56,18 +56,6 @@ func Misses(processes []string, r *sim.Result) (all []coverage.Miss) {
 		}
 		if !read.Found && !created[ref] {
 			all = append(all, coverage.Miss{Need: coverage.Need{Type: coverage.NeedsObject, Name: name}, Kind: read.Kind})
-		}
-	}
-	return all
-}
-
-// positionsOf decodes the frames of engine.Exchange.Callers.
-func positionsOf(callers []string) (all []coverage.Position) {
-	for _, frame := range callers {
-		place, _, _ := strings.Cut(frame, " ")
-		file, number, _ := strings.Cut(place, ":")
-		if line, err := strconv.Atoi(number); err == nil {
-			all = append(all, coverage.Position{File: file, Line: line})
 		}
 	}
 	return all

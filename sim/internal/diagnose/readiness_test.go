@@ -10,6 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/world/callstack"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
@@ -108,7 +109,7 @@ func TestMisses(t *testing.T) {
 	absent := coverage.Need{Type: coverage.NeedsObject, Name: "the Secret absent"}
 	want := []coverage.Miss{
 		{Need: absent},
-		{Need: coverage.Need{Type: coverage.NeedsAnswer, Name: "db:5432"}, Callers: []coverage.Position{{File: "ctl/gear.go", Line: 7}}},
+		{Need: coverage.Need{Type: coverage.NeedsAnswer, Name: "db:5432"}, Callers: []callstack.Frame{{File: "ctl/gear.go", Line: 7, Function: "(*R).ping"}}},
 		{Need: absent, Kind: "Secret"},
 	}
 	if diff := cmp.Diff(want, Misses([]string{discover.ProgramName}, r)); diff != "" {

@@ -15,6 +15,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/links"
+	"github.com/vmreplay/vmreplay/sim/internal/world/callstack"
 )
 
 // A Source is an operator's repository. It parses files when it needs them.
@@ -221,10 +222,8 @@ const maxSites = 4
 // frames returns the innermost functions of call stacks.
 func (s *Source) frames(stacks [][]string) (all []site) {
 	for _, stack := range stacks {
-		for _, frame := range stack[:min(len(stack), maxSites)] {
-			place, _, _ := strings.Cut(frame, " ")
-			name, number, _ := strings.Cut(place, ":")
-			line, _ := strconv.Atoi(number)
+		for _, frame := range callstack.ParseAll(stack[:min(len(stack), maxSites)]) {
+			name, line := frame.File, frame.Line
 			for _, candidate := range s.code { // a frame's path is relative to its module
 				if !strings.HasSuffix(filepath.ToSlash(candidate), "/"+name) || s.parse(candidate) == nil {
 					continue

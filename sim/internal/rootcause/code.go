@@ -7,6 +7,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/world/callstack"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
@@ -227,11 +228,7 @@ func onePerFunction(callers []string) (all []string) {
 }
 
 // functionOf returns the function of a position. A closure counts as its enclosing function.
-func functionOf(at string) string {
-	_, name, _ := strings.Cut(at, " ")
-	name, _, _ = strings.Cut(name, ".func")
-	return name
-}
+func functionOf(at string) string { return callstack.Parse(at).Declaration() }
 
 // enqueuedAt returns the call stack that enqueued the key which the process was reconciling at a
 // step.

@@ -49,11 +49,11 @@ func (p *program) departure(reconcile []visit, write []frame) *departure {
 		if last < 0 {
 			return nil
 		}
-		if v := reconcile[last]; isReturn(v.Waypoint) && v.End < f.line {
+		if v := reconcile[last]; isReturn(v.Waypoint) && v.End < f.Line {
 			return p.origin(reconcile, last)
 		}
-		for _, block := range p.places[f.file] { // outer blocks ran first
-			if f.has(block) && encloses(block, f.line) && !slices.ContainsFunc(reconcile, func(v visit) bool { return *v.Waypoint == *block }) {
+		for _, block := range p.places[f.File] { // outer blocks ran first
+			if f.has(block) && encloses(block, f.Line) && !slices.ContainsFunc(reconcile, func(v visit) bool { return *v.Waypoint == *block }) {
 				return &departure{at: block, guard: block}
 			}
 		}
@@ -79,7 +79,7 @@ func (p *program) origin(reconcile []visit, i int) *departure {
 		return d
 	}
 	failed := callee.Kind == engine.ReturnsValue && d.at.Kind == engine.ReturnsValue && strings.HasSuffix(d.guard.Condition, "err != nil")
-	works := p.writesIn(inCallee) && !p.writesIn(func(f frame) bool { return inCallee(f) && f.line < callee.Line }) // it gives up before its work
+	works := p.writesIn(inCallee) && !p.writesIn(func(f frame) bool { return inCallee(f) && f.Line < callee.Line }) // it gives up before its work
 	if failed && !p.writesIn(inCallee) || works {
 		return p.origin(reconcile, guard-1)
 	}
@@ -95,8 +95,8 @@ func (p *program) guardOf(visits []visit, i int) int {
 		case !returns.has(v.Waypoint):
 		case v.Kind == engine.EntersFunction:
 			return guard
-		case !encloses(v.Waypoint, returns.line):
-		case guard < 0 || !p.writesIn(func(f frame) bool { return f.has(v.Waypoint) && encloses(v.Waypoint, f.line) }):
+		case !encloses(v.Waypoint, returns.Line):
+		case guard < 0 || !p.writesIn(func(f frame) bool { return f.has(v.Waypoint) && encloses(v.Waypoint, f.Line) }):
 			guard = j
 		}
 	}

@@ -73,8 +73,8 @@ func TestDeparture(t *testing.T) {
 	exists := Mistake{classDecides, "c createJobs", "if exists"}
 	for _, l := range []layout{0, 100} {
 		p, job, status := l.passing()
-		if site := p.site(job); site.function != "createJobs" {
-			t.Errorf("the Job is attributed to %s", site.function)
+		if site := p.site(job); site.Function != "createJobs" {
+			t.Errorf("the Job is attributed to %s", site.Function)
 		}
 		for name, test := range map[string]struct {
 			path  []int
@@ -100,7 +100,7 @@ func TestDeparture(t *testing.T) {
 func TestFirstOwnFrame(t *testing.T) {
 	p, _, _ := layout(0).passing()
 	dump := "goroutine 1 [running]:\npanic()\n\truntime/panic.go:22 +0x1\nc.createJobs()\n\texample.com/op/c/c.go:22 +0x2f\n"
-	if f := p.firstOwnFrame(dump); f.file != "c/c.go" || f.line != 22 || f.function != "createJobs" {
+	if f := p.firstOwnFrame(dump); f.File != "c/c.go" || f.Line != 22 || f.Function != "createJobs" {
 		t.Errorf("got %+v", f)
 	}
 }

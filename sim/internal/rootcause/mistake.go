@@ -7,6 +7,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/healing"
+	"github.com/vmreplay/vmreplay/sim/internal/world/callstack"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
@@ -178,7 +179,7 @@ func (p *program) firstOwnFrame(dump string) frame {
 		at, isPosition := strings.CutPrefix(line, "\t")
 		at, _, _ = strings.Cut(strings.TrimSpace(at), " +0x")
 		for isPosition && at != "" { // the dump's paths begin with a folder or a module
-			if f := p.resolve([]string{at})[0]; f.start > 0 {
+			if f := p.locate(callstack.Parse(at)); f.start > 0 {
 				return f
 			}
 			_, at, _ = strings.Cut(at, "/")

@@ -9,6 +9,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/healing"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/world/callstack"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
@@ -58,10 +59,10 @@ func (q *inquiry) wrongEnd(v *oracle.Violation) Diagnosis {
 // unwatched moves the mark of a change that starts no reconcile to the function that sets up the watches, if
 // that is known. All kinds of children that it does not watch are one mistake.
 func unwatched(d Diagnosis, v *oracle.Violation, setup frame) Diagnosis {
-	if setup.file == "" {
+	if setup.File == "" {
 		return d
 	}
-	d.Mark.File, d.Mark.Line, d.Mark.Function, d.Mark.Act = setup.file, setup.line, setup.function, IgnoresEvent
+	d.Mark.File, d.Mark.Line, d.Mark.Function, d.Mark.Act = setup.File, setup.Line, setup.Function, IgnoresEvent
 	if v.Oracle == oracle.Repairs {
 		d.Mistake = Mistake{Class: classUnwatched, Where: setup.name()}
 	}
@@ -162,7 +163,8 @@ func (q *inquiry) byEffect() (d Diagnosis) {
 		}
 	case *check.ComplaintsEnd:
 		d.Mark = q.lastPosition()
-		d.Mistake = Mistake{Class: classComplains, Where: frame{file: d.Mark.File, function: d.Mark.Function}.name()}
+		last := frame{Frame: callstack.Frame{File: d.Mark.File, Function: d.Mark.Function}}
+		d.Mistake = Mistake{Class: classComplains, Where: last.name()}
 	case *check.Ends:
 		all := demand.Mismatches(func(kind, key string) map[string]any {
 			if r := end[engine.ParseKey(kind, key)]; r != nil {

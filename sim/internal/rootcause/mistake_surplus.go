@@ -19,7 +19,7 @@ func (q *inquiry) extraWrite(i int) Diagnosis {
 		return q.duplicate(i)
 	}
 	d := Diagnosis{Mark: q.markRequest(s, Writes), Rank: healing.Violates}
-	if site := q.site(q.stack(s)); site.file != "" {
+	if site := q.site(q.stack(s)); site.File != "" {
 		d.Mistake = Mistake{classWrites, site.name(), requestName(s)}
 	}
 	if s.Point.Requested().Verb == "delete" && slices.Contains(dataKinds, s.Point.Kind) {
@@ -68,7 +68,7 @@ func (q *inquiry) duplicate(i int) Diagnosis {
 	}) {
 		d.Rank = healing.Wasteful
 	}
-	if site.file == "" {
+	if site.File == "" {
 		return d
 	}
 	d.Mistake = Mistake{classDuplicates, site.name(), s.Point.Kind}
@@ -99,7 +99,7 @@ func (q *inquiry) createsInTwoSteps(site frame, kind string) bool {
 		case !q.isWrite(s):
 		case created(s) != nil && s.Point.Kind == kind && q.site(q.stack(s)) == site:
 			reconciler = q.reconciler(q.stack(s))
-		case reconciler.file != "" && q.reconciler(q.stack(s)).name() == reconciler.name():
+		case reconciler.File != "" && q.reconciler(q.stack(s)).name() == reconciler.name():
 			return created(s) != nil
 		}
 	}

@@ -3,46 +3,42 @@ package rootcause
 import (
 	"path"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/world/callstack"
 )
 
-// A frame is one position of a call stack.
+// A frame is a position of a call stack, with the function around it. Its Function is always that of a
+// declaration, so only start tells a closure from the function that contains the closure.
 type frame struct {
-	file     string
-	line     int
-	function string
+	callstack.Frame
 	// start is the first line of the innermost function or closure, or 0 if the code is not instrumented.
 	start int
 }
 
-// parseFrame reads a position of the form "file:line function".
-func parseFrame(at string) frame {
-	where, _, _ := strings.Cut(at, " ")
-	file, number, _ := strings.Cut(where, ":")
-	line, _ := strconv.Atoi(number) // the file is of use without a line
-	return frame{file: file, line: line, function: functionOf(at)}
+// PlaceOf returns the file, the line and the declared function of a frame of a call stack.
+func PlaceOf(at string) Mark {
+	f := callstack.Parse(at)
+	return Mark{File: f.File, Line: f.Line, Function: f.Declaration()}
 }
 
-// PlaceOf returns the file, the line and the function of a position of a call stack.
-func PlaceOf(at string) Mark { return parseFrame(at).mark("") }
-
-func frameAt(w *engine.Waypoint) frame { return frame{w.File, w.Line, w.Function, w.Start} }
+func frameAt(w *engine.Waypoint) frame {
+	return frame{callstack.Frame{File: w.File, Line: w.Line, Function: w.Function}, w.Start}
+}
 
 // name identifies the frame's function. It stays the same when code moves within its package.
-func (f frame) name() string { return strings.TrimSpace(path.Dir(f.file) + " " + f.function) }
+func (f frame) name() string { return strings.TrimSpace(path.Dir(f.File) + " " + f.Function) }
 
 // has reports whether a waypoint is in the frame's function, and not in a closure of it.
-func (f frame) has(w *engine.Waypoint) bool { return f.start == w.Start && f.file == w.File }
+func (f frame) has(w *engine.Waypoint) bool { return f.start == w.Start && f.File == w.File }
 
 func (f frame) mark(act Act) Mark {
-	if f.file == "" {
+	if f.File == "" {
 		return Mark{}
 	}
-	return Mark{File: f.file, Line: f.line, Function: f.function, Act: act}
+	return Mark{File: f.File, Line: f.Line, Function: f.Function, Act: act}
 }
 
 // A visit is the passing of a waypoint, at a time and after a number of steps.
@@ -57,16 +53,21 @@ type program struct {
 	processes map[string]bool
 	// places holds the functions and blocks that ran, by file.
 	places map[string][]*engine.Waypoint
-	// requests holds the types of request that each position has led to, and writes the positions that
-	// have led to a write.
+	// requests holds the kinds for which each position has made a request, directly or through calls.
 	requests map[frame]map[string]bool
-	writes   map[frame]bool
-	// recurs holds the functions that start after the first write, and waits those that wait for work
-	// when they have started. The key is the position of the function.
-	recurs, waits map[frame]bool
-	// callees holds the functions that each function has called first.
+	// writes holds the positions that have led to a write.
+	writes map[frame]bool
+
+	// The next three maps tell a reconciler from the loop that calls it. Each key is the first line of a function.
+	// recurs holds the functions that are entered after the operator's first write, unlike main and its loop.
+	recurs map[frame]bool
+	// waits holds the functions that block when they are entered, as a worker does on an empty queue.
+	waits map[frame]bool
+	// callees holds, for each function, the functions that were entered directly after it.
 	callees map[frame]map[frame]bool
-	frames  map[string]frame
+
+	// frames caches the results of locate.
+	frames map[string]frame
 }
 
 // newProgram collects what the traces show of the named processes. A trace may be nil.
@@ -112,7 +113,8 @@ func (p *program) addPath(t *engine.Trace, known map[engine.Waypoint]bool) {
 				continue
 			}
 			if !known[*w] {
-				known[*w], p.places[w.File] = true, append(p.places[w.File], w)
+				known[*w] = true
+				p.places[w.File] = append(p.places[w.File], w)
 			}
 			if f := frameAt(w); w.Kind == engine.EntersFunction {
 				p.recurs[f] = p.recurs[f] || wrote[min(r.After, len(t.Steps))]
@@ -152,22 +154,14 @@ func (p *program) stack(s *engine.Step) []frame {
 	return p.resolve(s.Exchange.Callers)
 }
 
+// resolve returns the frames of a call stack. If some frames are in instrumented code, it returns only those.
 func (p *program) resolve(callers []string) []frame {
 	all := make([]frame, len(callers))
-	for i, at := range callers {
-		f, known := p.frames[at]
-		if !known {
-			f = parseFrame(at)
-			for _, w := range p.places[f.file] {
-				// The last line of a closure is where the enclosing function calls it.
-				inside := w.Line < f.line && f.line < w.End || f.line == w.Line && isClosure(at)
-				if w.Kind == engine.EntersFunction && w.Line <= f.line && f.line <= w.End && w.Line > f.start && (inside || f.start == 0) {
-					f.start, f.function = w.Start, w.Function
-				}
-			}
-			p.frames[at] = f
+	for i, text := range callers {
+		if _, known := p.frames[text]; !known {
+			p.frames[text] = p.locate(callstack.Parse(text))
 		}
-		all[i] = f
+		all[i] = p.frames[text]
 	}
 	if slices.ContainsFunc(all, func(f frame) bool { return f.start > 0 }) {
 		return slices.DeleteFunc(all, func(f frame) bool { return f.start == 0 })
@@ -175,13 +169,25 @@ func (p *program) resolve(callers []string) []frame {
 	return all
 }
 
-// isClosure reports whether a position is in a function literal.
-func isClosure(at string) bool {
-	_, name, _ := strings.Cut(at, " ")
-	return strings.Contains(name, ".func")
+// locate finds the innermost function or closure around a position, among those that ran.
+func (p *program) locate(at callstack.Frame) frame {
+	f := frame{Frame: at}
+	f.Function = at.Declaration()
+	for _, w := range p.places[at.File] {
+		if w.Kind != engine.EntersFunction || at.Line < w.Line || at.Line > w.End || w.Line <= f.start {
+			continue
+		}
+		// The first and the last line of a closure also belong to the enclosing function. For example, that
+		// function calls the closure in the line "}()".
+		inside := w.Line < at.Line && at.Line < w.End || at.Line == w.Line && at.InClosure()
+		if inside || f.start == 0 {
+			f.start, f.Function = w.Start, w.Function
+		}
+	}
+	return f
 }
 
-// isHelper reports whether a position makes requests for several kinds.
+// isHelper reports whether a position makes requests for several kinds, as a shared createOrUpdate does.
 func (p *program) isHelper(f frame) bool { return len(p.requests[f]) > 1 }
 
 // site returns the innermost frame of a stack that is not in a shared helper: the code that asks for the
@@ -197,7 +203,7 @@ func (p *program) site(stack []frame) frame {
 // and a closure in which such a loop calls the handlers of several queues.
 func (p *program) reconcile(stack []frame) []frame {
 	for i, f := range slices.Backward(stack) {
-		f.line = f.start
+		f.Line = f.start
 		dispatches := i > 0 && i+1 < len(stack) && stack[i+1].name() == f.name() && len(p.callees[f]) > 1
 		if p.recurs[f] && !p.waits[f] && !dispatches {
 			return stack[:i+1]
@@ -224,10 +230,11 @@ func (p *program) writesIn(is func(frame) bool) bool {
 	return false
 }
 
-// setup returns the function that registers a reconciler, going by kubebuilder's convention for its name.
+// setup returns the function that registers a reconciler. By kubebuilder's convention, that is the method
+// SetupWithManager of the reconciler's type.
 func (p *program) setup(reconciler frame) frame {
-	receiver, _, isMethod := strings.Cut(reconciler.function, ".")
-	for _, w := range p.places[reconciler.file] {
+	receiver, _, isMethod := strings.Cut(reconciler.Function, ".")
+	for _, w := range p.places[reconciler.File] {
 		if isMethod && w.Kind == engine.EntersFunction && strings.HasPrefix(w.Function, receiver+".Setup") {
 			return frameAt(w)
 		}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/world/callstack"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
@@ -20,9 +21,7 @@ func (w *World) addRecovered(results []check.Result) []check.Result {
 	}
 	first, where := all[0], ""
 	if len(first.Callers) > 0 {
-		_, function, _ := strings.Cut(first.Callers[0], " ")
-		function, _, _ = strings.Cut(function, ".func")
-		where = " in " + function
+		where = " in " + callstack.Parse(first.Callers[0]).Declaration()
 	}
 	lines := []string{fmt.Sprintf("%s panicked%s: %s", first.Process, where, first.Text)}
 	for i, frame := range first.Callers[:min(len(first.Callers), maxPanicFrames)] {
