@@ -37,7 +37,7 @@ func (m *Mode) String() string {
 // the code that they reach is new, and its failures are intended.
 var unsafeSwitches = []string{
 	"dry", "dryrun", "disable", "disabled", "skip", "no", "ignore", "force", "unsafe", "insecure", "read only", "readonly",
-	"test", "testing", "fake", "mock", "chaos", "mistake",
+	"test", "testing", "fake", "mock", "chaos",
 }
 
 // idleSwitches mark the switches that most programs have, and that are not worth a run.
