@@ -50,8 +50,10 @@ func (g *generator) siblings(s *site, value any) (with []Change, ok bool) {
 	return with, true
 }
 
-// choose adds to needed what makes a field's branch of its parent's oneOf the only one. For a
-// discriminator that the sample lacks, it clears all branches, and repair finds the right one.
+// choose adds to needed the changes of siblings that let the sample set a field, if the parent's schema allows only
+// one of several branches (oneOf). For example, if a storage has either s3 or gcs, setting s3 needs gcs removed.
+// choose also adds the other required fields of the chosen branch. If the field is a discriminator, such as type,
+// its branch is not known yet, so choose removes all branches and leaves it to repair to add the right one.
 func (g *generator) choose(s *site, needed map[string]any) {
 	parent := s.parent.node
 	own := slices.IndexFunc(parent.choices, func(names []string) bool { return slices.Contains(names, s.name) })

@@ -43,8 +43,10 @@ func (g *generator) allows(s *site, c Change) bool {
 	return g.valid(object, nil)
 }
 
-// hidden returns the outermost optional field that contains s, that no rule above it mentions, and
-// that has no rules on the way down to s. It returns nil if there is none.
+// hidden returns the largest part of the sample around s that no validation rule can see, or nil. That part is
+// an optional field: no rule above the field mentions its name, and no rule stands between the field and s.
+// For example, if the only rule of a CRD compares spec.min with spec.max, all of spec.backup is hidden. A change
+// to spec.backup.bucket then cannot break the rule, so the API server need not evaluate it again.
 func (s *site) hidden() (found *site) {
 	for at := s; at.parent != nil && !at.node.complex; at = at.parent {
 		parent := at.parent.node
