@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/coverage/block"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
@@ -101,22 +102,7 @@ func (t *instrumenter) countBlocks(blocks []block.Block, id uint64) {
 }
 
 // FunctionName returns a function's name as stack traces show it.
-func FunctionName(f *ast.FuncDecl) string {
-	if f.Recv == nil {
-		return f.Name.Name
-	}
-	of, format := f.Recv.List[0].Type, "%s.%s"
-	if pointer, ok := of.(*ast.StarExpr); ok {
-		of, format = pointer.X, "(*%s).%s"
-	}
-	switch generic := of.(type) {
-	case *ast.IndexExpr:
-		of = generic.X
-	case *ast.IndexListExpr:
-		of = generic.X
-	}
-	return fmt.Sprintf(format, of, f.Name.Name)
-}
+func FunctionName(f *ast.FuncDecl) string { return source.FunctionName(f) }
 
 // A SourceFile is a Go file of the controller's own module.
 type SourceFile struct {

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/coverage/block"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 )
 
 const (
@@ -83,10 +84,10 @@ func comparesError(condition ast.Expr, op token.Token) bool {
 	if binary.Op == token.LAND && op == token.NEQ {
 		return comparesError(binary.X, op) || comparesError(binary.Y, op)
 	}
-	if call, is := binary.X.(*ast.CallExpr); is && nameOf(call.Fun) == "IgnoreNotFound" {
+	if call, is := binary.X.(*ast.CallExpr); is && source.TypeName(call.Fun) == "IgnoreNotFound" {
 		return binary.Op == op
 	}
-	return binary.Op == op && nameOf(binary.Y) == "nil" && isErrorName(nameOf(binary.X))
+	return binary.Op == op && source.TypeName(binary.Y) == "nil" && isErrorName(source.TypeName(binary.X))
 }
 
 func isErrorName(name string) bool {

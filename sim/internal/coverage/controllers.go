@@ -6,6 +6,8 @@ import (
 	"go/types"
 	"slices"
 	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 )
 
 // A controller is the reconcile code of one type, or of one function without a receiver.
@@ -68,13 +70,13 @@ func markReachable(nodes []*node) {
 // reconcilesObjects reports whether f is a method Reconcile that returns a Result and an error.
 func reconcilesObjects(f *ast.FuncDecl) bool {
 	results := f.Type.Results
-	return f.Name.Name == "Reconcile" && f.Recv != nil && results != nil && len(results.List) == 2 && nameOf(results.List[0].Type) == "Result"
+	return f.Name.Name == "Reconcile" && f.Recv != nil && results != nil && len(results.List) == 2 && source.TypeName(results.List[0].Type) == "Result"
 }
 
 // reconcilesRequests reports whether f implements controller-runtime's Reconciler.
 func reconcilesRequests(f *ast.FuncDecl) bool {
 	params := f.Type.Params.List
-	return reconcilesObjects(f) && len(params) > 0 && len(params) <= 2 && strings.HasSuffix(nameOf(params[len(params)-1].Type), "Request")
+	return reconcilesObjects(f) && len(params) > 0 && len(params) <= 2 && strings.HasSuffix(source.TypeName(params[len(params)-1].Type), "Request")
 }
 
 // drainsQueue reports whether f takes keys from a work queue: it has "key, shutdown := q.Get()" and "q.Done(key)".
@@ -84,9 +86,9 @@ func drainsQueue(f *ast.FuncDecl) bool {
 		switch n := n.(type) {
 		case *ast.AssignStmt:
 			call, is := n.Rhs[0].(*ast.CallExpr)
-			gets = gets || is && len(n.Lhs) == 2 && len(call.Args) == 0 && nameOf(call.Fun) == "Get"
+			gets = gets || is && len(n.Lhs) == 2 && len(call.Args) == 0 && source.TypeName(call.Fun) == "Get"
 		case *ast.CallExpr:
-			finishes = finishes || len(n.Args) == 1 && nameOf(n.Fun) == "Done"
+			finishes = finishes || len(n.Args) == 1 && source.TypeName(n.Fun) == "Done"
 		}
 		return true
 	})

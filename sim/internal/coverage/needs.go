@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 	"github.com/vmreplay/vmreplay/sim/internal/world/callstack"
 )
 
@@ -118,7 +119,7 @@ func (t *tracer) follow(e ast.Node, hops int) {
 
 func (t *tracer) followCall(call *ast.CallExpr, hops int) {
 	t.calls = append(t.calls, call)
-	switch name := nameOf(call.Fun); {
+	switch name := source.TypeName(call.Fun); {
 	case (name == "Getenv" || name == "LookupEnv") && len(call.Args) == 1:
 		t.inputs = append(t.inputs, Need{NeedsVariable, t.constant(call.Args[0])})
 	case returnsFlag.MatchString(name) && len(call.Args) >= 3 && t.constant(call.Args[0]) != "":
@@ -215,7 +216,7 @@ func (p *Program) reads(call *ast.CallExpr, kind string, depth int) (found bool)
 			}
 			return !found
 		})
-	} else if name := nameOf(call.Fun); name == "Get" || name == "List" {
+	} else if name := source.TypeName(call.Fun); name == "Get" || name == "List" {
 		for _, arg := range call.Args {
 			if address, is := arg.(*ast.UnaryExpr); is {
 				arg = address.X

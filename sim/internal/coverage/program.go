@@ -4,19 +4,21 @@ import (
 	"cmp"
 	"errors"
 	"go/ast"
-	"go/parser"
 	"go/token"
 	"go/types"
 	"path"
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/coverage/block"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 )
 
 // A Source is a Go file of the operator.
 type Source struct {
 	// Name is the path with which the file was instrumented, and Path the one that a Report shows.
 	Name, Path string
+	// AbsolutePath, if set, lets Load share the syntax tree with the other stages that read the file.
+	AbsolutePath string
 	// Package is the import path of the file's package.
 	Package string
 	Text    []byte
@@ -24,10 +26,11 @@ type Source struct {
 
 // A Program is the source code of an operator, divided into blocks.
 type Program struct {
-	positions *token.FileSet
-	files     []*file
-	nodes     []*node
-	byID      map[uint64]*node
+	// paths holds the Source.Path of each file, by its path in the index.
+	paths map[string]string
+	files []*file
+	nodes []*node
+	byID  map[uint64]*node
 	// entries holds the first block of each function, by its *ast.FuncLit or *types.Func.
 	entries     map[any]*node
 	controllers []*controller
@@ -60,21 +63,24 @@ type node struct {
 // has an unknown type. A file that does not parse is left out.
 func Load(sources []Source) *Program {
 	p := &Program{
-		positions: token.NewFileSet(), byID: map[uint64]*node{}, entries: map[any]*node{},
+		paths: map[string]string{}, byID: map[uint64]*node{}, entries: map[any]*node{},
 		info: types.Info{Defs: map[*ast.Ident]types.Object{}, Uses: map[*ast.Ident]types.Object{}},
 	}
 	sources = slices.SortedStableFunc(slices.Values(sources), func(a, b Source) int { return cmp.Compare(a.Path, b.Path) })
 	packages := checker{program: p, syntax: map[string][]*ast.File{}, checked: map[string]*types.Package{}}
 	for _, s := range slices.CompactFunc(sources, func(a, b Source) bool { return a.Path == b.Path }) {
-		syntax, err := parser.ParseFile(p.positions, s.Path, s.Text, parser.SkipObjectResolution|parser.ParseComments)
-		if err != nil {
+		parsed := source.Parse(cmp.Or(s.AbsolutePath, s.Path), s.Text)
+		if parsed.Err != nil {
 			continue
 		}
-		if packages.syntax[s.Package] = append(packages.syntax[s.Package], syntax); ast.IsGenerated(syntax) {
-			dropBodies(syntax)
+		p.paths[parsed.Path] = s.Path
+		syntax := parsed.File
+		if ast.IsGenerated(syntax) {
+			syntax = withoutBodies(syntax)
 		} else {
 			p.files = append(p.files, &file{Source: s, syntax: syntax})
 		}
+		packages.syntax[s.Package] = append(packages.syntax[s.Package], syntax)
 	}
 	for _, f := range p.files {
 		_, _ = packages.Import(f.Package) // it fails only for the packages of dependencies
@@ -87,13 +93,16 @@ func Load(sources []Source) *Program {
 	return p
 }
 
-// dropBodies keeps only the declarations of a file, which makes it cheap to type-check.
-func dropBodies(syntax *ast.File) {
-	for _, decl := range syntax.Decls {
+// withoutBodies returns a copy of a file whose functions have no bodies, which makes it cheap to type-check.
+func withoutBodies(syntax *ast.File) *ast.File {
+	copied := *syntax
+	copied.Decls = slices.Clone(syntax.Decls)
+	for i, decl := range copied.Decls {
 		if f, is := decl.(*ast.FuncDecl); is {
-			f.Body = nil
+			copied.Decls[i] = &ast.FuncDecl{Recv: f.Recv, Name: f.Name, Type: f.Type}
 		}
 	}
+	return &copied
 }
 
 // A checker resolves the identifiers of the program's own packages.
@@ -110,7 +119,7 @@ func (c checker) Import(name string) (*types.Package, error) {
 	if _, begun := c.checked[name]; !begun && c.syntax[name] != nil {
 		c.checked[name] = nil // ends an import cycle
 		config := types.Config{Importer: c, Error: func(error) {}}
-		c.checked[name], _ = config.Check(name, c.program.positions, c.syntax[name], &c.program.info) // every use of a dependency is an error
+		c.checked[name], _ = config.Check(name, source.Positions, c.syntax[name], &c.program.info) // every use of a dependency is an error
 	}
 	if c.checked[name] == nil {
 		return nil, errDependency
@@ -121,7 +130,7 @@ func (c checker) Import(name string) (*types.Package, error) {
 // split adds the blocks of a file.
 func (p *Program) split(f *file) {
 	first := block.FirstID(f.Name, f.Text)
-	for i, b := range block.Split(p.positions, f.syntax, f.Text) {
+	for i, b := range block.Split(source.Positions, f.syntax, f.Text) {
 		n := &node{Block: b, id: first + uint64(i), file: f}
 		if b.Parent != block.None {
 			n.parent = f.nodes[b.Parent]
@@ -135,7 +144,9 @@ func (p *Program) split(f *file) {
 				p.entries[function] = n
 			}
 		}
-		f.nodes, p.nodes, p.byID[n.id] = append(f.nodes, n), append(p.nodes, n), n
+		f.nodes = append(f.nodes, n)
+		p.nodes = append(p.nodes, n)
+		p.byID[n.id] = n
 	}
 }
 
@@ -185,8 +196,7 @@ func (p *Program) object(e ast.Expr) types.Object {
 }
 
 func (p *Program) position(at token.Pos) Position {
-	place := p.positions.PositionFor(at, false)
-	return Position{File: place.Filename, Line: place.Line}
+	return Position{File: p.paths[source.PathOf(at)], Line: source.Line(at)}
 }
 
 // Reached returns how many of the statements that controllers can reach are in the given blocks.
@@ -221,7 +231,7 @@ func (p *Program) Report(ran Set, misses []Miss) *Report {
 func (p *Program) count(f *file, ran Set) File {
 	counted := File{Path: f.Path, ImportPath: f.Package + "/" + path.Base(f.Path), Text: f.Text}
 	for _, n := range slices.SortedStableFunc(slices.Values(f.nodes), func(a, b *node) int { return cmp.Compare(a.Start, b.Start) }) {
-		start, end := p.positions.PositionFor(n.Start, false), p.positions.PositionFor(n.End, false)
+		start, end := source.Positions.PositionFor(n.Start, false), source.Positions.PositionFor(n.End, false)
 		counted.Blocks = append(counted.Blocks, Block{
 			StartLine: start.Line, StartColumn: start.Column, EndLine: end.Line, EndColumn: end.Column,
 			Statements: len(n.Statements), Reachable: n.reachable, Covered: ran[n.id],

@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 )
 
 // values records where variables, fields and parameters get their values from.
@@ -78,7 +80,7 @@ func (c *valueCollector) addField(f *ast.Field) {
 		return
 	}
 	field := c.program.object(f.Names[0])
-	name, _, _ := strings.Cut(reflect.StructTag(stringValue(f.Tag)).Get("json"), ",")
+	name, _, _ := strings.Cut(reflect.StructTag(source.StringOf(f.Tag)).Get("json"), ",")
 	c.jsonNames[field] = name
 	if section, is := field.Type().Underlying().(*types.Struct); is && (name == "spec" || name == "status") {
 		for member := range section.Fields() {
@@ -95,7 +97,7 @@ func (c *valueCollector) addConstants(d *ast.GenDecl) {
 	for _, spec := range d.Specs {
 		declared := spec.(*ast.ValueSpec)
 		for _, name := range declared.Names {
-			byType[nameOf(declared.Type)] = append(byType[nameOf(declared.Type)], c.program.constant(name))
+			byType[source.TypeName(declared.Type)] = append(byType[source.TypeName(declared.Type)], c.program.constant(name))
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(byType)) {
@@ -128,7 +130,7 @@ var (
 
 // pass records the arguments of a call as the values of its parameters.
 func (c *valueCollector) pass(call *ast.CallExpr) {
-	if len(call.Args) >= 4 && bindsFlag.MatchString(nameOf(call.Fun)) {
+	if len(call.Args) >= 4 && bindsFlag.MatchString(source.TypeName(call.Fun)) {
 		if address, is := call.Args[0].(*ast.UnaryExpr); is && c.program.object(address.X) != nil {
 			c.flags[c.program.object(address.X)] = c.program.constant(call.Args[1])
 		}
@@ -144,37 +146,11 @@ func (c *valueCollector) pass(call *ast.CallExpr) {
 	}
 }
 
-// nameOf returns the last identifier of a name such as ctrl.Request or *Typed[T], or "".
-func nameOf(e ast.Expr) string {
-	switch e := e.(type) {
-	case *ast.Ident:
-		return e.Name
-	case *ast.SelectorExpr:
-		return e.Sel.Name
-	case *ast.StarExpr:
-		return nameOf(e.X)
-	case *ast.IndexExpr:
-		return nameOf(e.X)
-	case *ast.IndexListExpr:
-		return nameOf(e.X)
-	}
-	return ""
-}
-
-// stringValue returns the value of a string literal, or "".
-func stringValue(e ast.Expr) string {
-	if literal, is := e.(*ast.BasicLit); is && literal.Kind == token.STRING {
-		text, _ := strconv.Unquote(literal.Value) // the parser has checked it
-		return text
-	}
-	return ""
-}
-
 // constant returns the value of a string literal or of one of the program's string constants, or "".
 func (p *Program) constant(e ast.Expr) string {
 	if named, is := p.object(e).(*types.Const); is {
 		text, _ := strconv.Unquote(named.Val().ExactString()) // it fails for other types
 		return text
 	}
-	return stringValue(e)
+	return source.StringOf(e)
 }

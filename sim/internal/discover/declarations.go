@@ -3,7 +3,6 @@ package discover
 import (
 	"bytes"
 	"go/ast"
-	"go/parser"
 	"go/token"
 	"maps"
 	"os"
@@ -11,6 +10,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 )
 
 // declarations holds what the source of a program says about the ways to run it.
@@ -29,7 +30,7 @@ func (o *Operator) declared() *declarations {
 		return o.declarations
 	}
 	d := &declarations{constants: map[string]string{}}
-	var files []*ast.File
+	var files []*source.File
 	if o.repo != nil {
 		files = o.repo.parseProgram(o.Programs[0].Dir)
 	}
@@ -37,7 +38,7 @@ func (o *Operator) declared() *declarations {
 		d.addConstants(file)
 	}
 	for _, file := range files {
-		ast.Inspect(file, d.visit)
+		ast.Inspect(file.File, d.visit)
 	}
 	d.gates, d.variables, d.names = withoutDuplicates(d.gates), withoutDuplicates(d.variables), withoutDuplicates(d.names)
 	o.declarations = d
@@ -46,23 +47,17 @@ func (o *Operator) declared() *declarations {
 
 // parseProgram parses a main package and the packages of the repository that it imports, except for
 // generated files.
-func (repo *repository) parseProgram(main string) (files []*ast.File) {
+func (repo *repository) parseProgram(main string) (files []*source.File) {
 	for _, folder := range repo.importedBy(main) {
-		entries, _ := os.ReadDir(filepath.Join(repo.dir, folder)) // the scan has read this folder
-		for _, entry := range entries {
-			if !isGoSource(entry.Name()) {
-				continue
-			}
-			text, err := os.ReadFile(filepath.Join(repo.dir, folder, entry.Name()))
-			if err != nil || bytes.Contains(text, []byte("\n// Code generated ")) || bytes.HasPrefix(text, []byte("// Code generated ")) {
-				continue
-			}
-			if file, err := parser.ParseFile(token.NewFileSet(), "", text, parser.SkipObjectResolution); err == nil {
-				files = append(files, file)
+		for _, path := range source.Package(filepath.Join(repo.dir, folder)) {
+			text, err := os.ReadFile(path)
+			generated := bytes.Contains(text, []byte("\n// Code generated ")) || bytes.HasPrefix(text, []byte("// Code generated "))
+			if err == nil && !generated {
+				files = append(files, source.Parse(path, text))
 			}
 		}
 	}
-	return files
+	return source.Valid(files)
 }
 
 // importedBy returns the folder of a main package, followed by those of the repository's packages that it
@@ -89,8 +84,8 @@ func (repo *repository) importedBy(main string) []string {
 	return folders
 }
 
-func (d *declarations) addConstants(file *ast.File) {
-	ast.Inspect(file, func(node ast.Node) bool {
+func (d *declarations) addConstants(file *source.File) {
+	ast.Inspect(file.File, func(node ast.Node) bool {
 		decl, ok := node.(*ast.GenDecl)
 		if !ok || decl.Tok != token.CONST {
 			return true
@@ -131,7 +126,7 @@ func (d *declarations) visit(node ast.Node) bool {
 	switch n := node.(type) {
 	case *ast.CallExpr:
 		d.addFlagCall(n)
-		if name := LastName(n.Fun); name == "ParseBool" && len(n.Args) == 1 || name == "EqualFold" && len(n.Args) == 2 && d.text(n.Args[1]) == "true" {
+		if name := source.ValueName(n.Fun); name == "ParseBool" && len(n.Args) == 1 || name == "EqualFold" && len(n.Args) == 2 && d.text(n.Args[1]) == "true" {
 			d.addVariable(n.Args[0])
 		}
 	case *ast.CompositeLit:
@@ -147,23 +142,10 @@ func (d *declarations) visit(node ast.Node) bool {
 	return true
 }
 
-// LastName returns the identifier that ends an expression such as a.b.C or a.C(), or "".
-func LastName(e ast.Expr) string {
-	switch e := e.(type) {
-	case *ast.Ident:
-		return e.Name
-	case *ast.SelectorExpr:
-		return e.Sel.Name
-	case *ast.CallExpr:
-		return LastName(e.Fun)
-	}
-	return ""
-}
-
 // field returns the value of a field in a struct literal, or nil.
 func field(literal *ast.CompositeLit, name string) ast.Expr {
 	for _, element := range literal.Elts {
-		if pair, ok := element.(*ast.KeyValueExpr); ok && LastName(pair.Key) == name {
+		if pair, ok := element.(*ast.KeyValueExpr); ok && source.ValueName(pair.Key) == name {
 			return pair.Value
 		}
 	}
@@ -179,7 +161,7 @@ func (d *declarations) addGate(pair *ast.KeyValueExpr) {
 			spec = last
 		}
 	}
-	if !ok || LastName(field(spec, "Default")) != "false" || LastName(field(spec, "LockToDefault")) == "true" {
+	if !ok || source.ValueName(field(spec, "Default")) != "false" || source.ValueName(field(spec, "LockToDefault")) == "true" {
 		return
 	}
 	if name := d.text(pair.Key); name != "" {
@@ -189,7 +171,7 @@ func (d *declarations) addGate(pair *ast.KeyValueExpr) {
 
 func (d *declarations) addComparison(subject, with ast.Expr) {
 	_, isVariable := subject.(*ast.Ident)
-	switch text, name := d.text(with), LastName(subject); {
+	switch text, name := d.text(with), source.ValueName(subject); {
 	case text == "true":
 		d.addVariable(subject)
 	case text != "" && !isVariable && (name == "Name" || name == "GetName"):
@@ -203,7 +185,7 @@ func (d *declarations) addVariable(e ast.Expr) {
 	if !ok || len(call.Args) != 1 {
 		return
 	}
-	if name := d.text(call.Args[0]); LastName(call.Fun) == "Getenv" && name != "" {
+	if name := d.text(call.Args[0]); source.ValueName(call.Fun) == "Getenv" && name != "" {
 		d.variables = append(d.variables, name)
 	} else {
 		d.addVariable(call.Args[0])

@@ -63,28 +63,39 @@ func (repo *repository) testData() (all []Object) {
 // file is larger than limit or left, or cannot be read.
 func (repo *repository) readWithin(file string, limit int64, left *int64) []byte {
 	path := filepath.Join(repo.dir, file)
-	info, err := os.Stat(path)
-	if err != nil || info.Size() > min(limit, *left) {
+	if !spend(path, limit, left) {
 		return nil
 	}
-	*left -= info.Size()
 	text, _ := readText(path)
 	return text
 }
 
-// GoSources calls visit with the text of each Go file of the operator, without tests, examples and
-// generated code.
-func (o *Operator) GoSources(visit func(text []byte)) {
+// spend subtracts the size of a file from the bytes that are left to read. It reports false, and subtracts
+// nothing, if the file is missing or is larger than limit or left.
+func spend(path string, limit int64, left *int64) bool {
+	info, err := os.Stat(path)
+	if err != nil || info.Size() > min(limit, *left) {
+		return false
+	}
+	*left -= info.Size()
+	return true
+}
+
+// GoSources returns the paths of the operator's Go files, without tests, examples and generated code.
+func (o *Operator) GoSources() (paths []string) {
 	if o.repo == nil {
-		return
+		return nil
 	}
 	left := int64(maxGoSources)
-	_ = walkFiles(o.Dir, func(file string) error { // errors are ignored: Find has already read these files
-		if isGoSource(file) && !strings.HasPrefix(filepath.Base(file), "zz_") && !o.repo.locate(file).isExample() {
-			visit(o.repo.readWithin(file, maxGoFile, &left))
+	for _, file := range o.repo.goFiles {
+		if strings.HasPrefix(filepath.Base(file), "zz_") || o.repo.locate(file).isExample() {
+			continue
 		}
-		return nil
-	})
+		if path := filepath.Join(o.repo.dir, file); spend(path, maxGoFile, &left) {
+			paths = append(paths, path)
+		}
+	}
+	return paths
 }
 
 // SampleFrom returns one of the Examples as a sample with its related objects, or false if the API

@@ -2,10 +2,9 @@ package discover
 
 import (
 	"go/ast"
-	"go/parser"
 	"go/token"
+	"iter"
 	"maps"
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -13,6 +12,8 @@ import (
 	"strings"
 
 	apischema "k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 )
 
 // An AbsentOwner is a controller that does not run, and that a finalizer belongs to.
@@ -111,26 +112,23 @@ var removal = regexp.MustCompile(`(?i)remove|delet|without|drop|strip|filter|rel
 func (repo *repository) finalizerMentions(finalizer string) map[string]bool {
 	literal := strconv.Quote(finalizer)
 	names := []string{literal}
-	repo.eachGoFile(names, func(_ string, file *ast.File) {
-		ast.Inspect(file, func(n ast.Node) bool {
-			if spec, ok := n.(*ast.ValueSpec); ok && len(spec.Values) == len(spec.Names) {
-				for i, value := range spec.Values {
-					if refersTo(value, []string{literal}) {
-						names = append(names, spec.Names[i].Name)
-					}
+	for _, file := range repo.filesContaining(names) {
+		for _, spec := range source.Nodes[*ast.ValueSpec](file.File) {
+			for i, value := range spec.Values {
+				if len(spec.Values) == len(spec.Names) && refersTo(value, []string{literal}) {
+					names = append(names, spec.Names[i].Name)
 				}
 			}
-			return true
-		})
-	})
+		}
+	}
 	all := map[string]bool{}
-	repo.eachGoFile(names, func(folder string, file *ast.File) {
-		for _, d := range file.Decls {
-			if f, ok := d.(*ast.FuncDecl); ok && f.Body != nil && refersTo(f.Body, names) {
+	for folder, file := range repo.filesContaining(names) {
+		for _, f := range file.Functions() {
+			if refersTo(f.Body, names) {
 				all[folder] = all[folder] || removesFinalizer(f, names)
 			}
 		}
-	})
+	}
 	return all
 }
 
@@ -140,11 +138,7 @@ func removesFinalizer(f *ast.FuncDecl, names []string) (removes bool) {
 	ast.Inspect(f.Body, func(n ast.Node) bool {
 		switch n := n.(type) {
 		case *ast.CallExpr:
-			called, _ := n.Fun.(*ast.Ident)
-			if selector, ok := n.Fun.(*ast.SelectorExpr); ok {
-				called = selector.Sel
-			}
-			removes = removes || called != nil && removal.MatchString(called.Name) && refersTo(n, names)
+			removes = removes || removal.MatchString(source.Name(n.Fun)) && refersTo(n, names)
 		case *ast.BinaryExpr: // a loop that keeps the other finalizers
 			removes = removes || n.Op == token.NEQ && refersTo(n, names)
 		}
@@ -167,24 +161,18 @@ func refersTo(node ast.Node, names []string) (found bool) {
 	return found
 }
 
-// eachGoFile visits the Go files of the repository that contain one of some words. It skips tests, and files
-// that cannot be read or parsed.
-func (repo *repository) eachGoFile(words []string, visit func(folder string, file *ast.File)) {
+// filesContaining yields the folder and the syntax of each Go file of the repository that contains one of the
+// words. It skips tests, and files that cannot be read or parsed.
+func (repo *repository) filesContaining(words []string) iter.Seq2[string, *source.File] {
 	folders := slices.Concat(slices.Collect(maps.Keys(repo.mains)), slices.Collect(maps.Keys(repo.packages)))
 	slices.Sort(folders)
-	for _, folder := range slices.Compact(folders) {
-		entries, _ := os.ReadDir(filepath.Join(repo.dir, folder))
-		for _, e := range entries {
-			if !isGoSource(e.Name()) {
-				continue
-			}
-			content, _ := os.ReadFile(filepath.Join(repo.dir, folder, e.Name()))
-			text := string(content)
-			if !slices.ContainsFunc(words, func(word string) bool { return strings.Contains(text, word) }) {
-				continue
-			}
-			if file, err := parser.ParseFile(token.NewFileSet(), "", text, parser.SkipObjectResolution); err == nil {
-				visit(folder, file)
+	folders = slices.Compact(folders)
+	return func(yield func(string, *source.File) bool) {
+		for _, folder := range folders {
+			for _, file := range source.Valid(source.Containing(source.Package(filepath.Join(repo.dir, folder)), words...)) {
+				if !yield(folder, file) {
+					return
+				}
 			}
 		}
 	}

@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 )
 
 // A Flag is a command-line flag that the program's source declares.
@@ -56,7 +58,7 @@ func (d *declarations) addFlagChain(e ast.Expr, flagType string) {
 		if !isCall {
 			return
 		}
-		switch name := LastName(call.Fun); {
+		switch name := source.ValueName(call.Fun); {
 		case name == "Flag" && len(call.Args) == 2:
 			d.addFlag(Flag{Name: d.text(call.Args[0]), Usage: d.text(call.Args[1]), Type: flagType, Zero: zero})
 		case name == "Default" && len(call.Args) == 1:
@@ -72,7 +74,7 @@ func (d *declarations) addFlagChain(e ast.Expr, flagType string) {
 
 // addFlagLiteral records a flag of urfave/cli, such as cli.BoolFlag{Name: "gears"}.
 func (d *declarations) addFlagLiteral(literal *ast.CompositeLit) {
-	if flagType, is := strings.CutSuffix(LastName(literal.Type), "Flag"); is && flagFunction.MatchString(flagType) {
+	if flagType, is := strings.CutSuffix(source.ValueName(literal.Type), "Flag"); is && flagFunction.MatchString(flagType) {
 		d.addFlag(Flag{Name: d.text(field(literal, "Name")), Usage: d.text(field(literal, "Usage")), Type: flagType, Zero: d.isZero(field(literal, "Value"))})
 	}
 }
@@ -91,5 +93,5 @@ func (d *declarations) isZero(value ast.Expr) bool {
 	case *ast.BinaryExpr: // a comparison may be false; a product such as 30 * time.Second is not 0
 		return v.Op == token.EQL || v.Op == token.NEQ
 	}
-	return LastName(value) != "true" && d.text(value) == ""
+	return source.ValueName(value) != "true" && d.text(value) == ""
 }

@@ -1,13 +1,10 @@
 package discover
 
 import (
-	"bytes"
 	"go/ast"
-	"go/parser"
 	"go/token"
 	"io/fs"
 	"maps"
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -17,6 +14,7 @@ import (
 	apischema "k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/vmreplay/vmreplay/sim/internal/links"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 )
 
 // A goKind is a custom kind as its Go type declares it. Projects that generate their CRDs at build
@@ -60,23 +58,6 @@ func goKinds(dir, group string) map[string]*goKind {
 	return all
 }
 
-// parsePackage parses the Go files of a folder that contain a word. It skips tests and files that
-// cannot be read.
-func parsePackage(dir, word string) (files []*ast.File) {
-	entries, _ := os.ReadDir(dir)
-	for _, entry := range entries {
-		if !isGoSource(entry.Name()) {
-			continue
-		}
-		if text, err := os.ReadFile(filepath.Join(dir, entry.Name())); err == nil && bytes.Contains(text, []byte(word)) {
-			// After a syntax error the parser returns what it has read; the compiler reports the error.
-			file, _ := parser.ParseFile(token.NewFileSet(), "", text, parser.ParseComments|parser.SkipObjectResolution)
-			files = append(files, file)
-		}
-	}
-	return files
-}
-
 // declaresGroup reports whether the package in dir declares an API group as its own: with a
 // +groupName marker, a constant or variable named like GroupName, or a GroupVersion literal. Other
 // fields named Group do not count, because they may refer to another group.
@@ -86,11 +67,11 @@ func declaresGroup(dir, group string) (found bool) {
 		literal, isLiteral := value.(*ast.BasicLit)
 		return isIdent && isLiteral && strings.HasSuffix(strings.TrimSuffix(strings.ToLower(id.Name), "name"), "group") && strings.Trim(literal.Value, "\"`") == group
 	}
-	for _, file := range parsePackage(dir, group) {
+	for _, file := range source.Containing(source.Package(dir), group) {
 		for _, comment := range file.Comments {
 			found = found || slices.Contains(strings.Fields(strings.ReplaceAll(comment.Text(), `"`, "")), "+groupName="+group)
 		}
-		for node := range ast.Preorder(file) {
+		for node := range ast.Preorder(file.File) {
 			switch n := node.(type) {
 			case *ast.ValueSpec:
 				for i := range min(len(n.Names), len(n.Values)) {
@@ -99,7 +80,7 @@ func declaresGroup(dir, group string) (found bool) {
 			case *ast.AssignStmt:
 				found = found || namesGroup(n.Lhs[0], n.Rhs[0])
 			case *ast.CompositeLit:
-				found = found || typeName(n.Type) == "GroupVersion" && slices.ContainsFunc(n.Elts, func(e ast.Expr) bool {
+				found = found || source.TypeName(n.Type) == "GroupVersion" && slices.ContainsFunc(n.Elts, func(e ast.Expr) bool {
 					field, ok := e.(*ast.KeyValueExpr)
 					return ok && namesGroup(field.Key, field.Value)
 				})
@@ -107,19 +88,6 @@ func declaresGroup(dir, group string) (found bool) {
 		}
 	}
 	return found
-}
-
-// typeName returns the name of a named type without its package, or "".
-func typeName(e ast.Expr) string {
-	switch e := e.(type) {
-	case *ast.Ident:
-		return e.Name
-	case *ast.SelectorExpr:
-		return e.Sel.Name
-	case *ast.StarExpr:
-		return typeName(e.X)
-	}
-	return ""
 }
 
 // A goStruct is a struct type and the text of the comments between it and the previous declaration.
@@ -132,17 +100,12 @@ type goStruct struct {
 // goStructs returns the struct types of the package in dir, by name.
 func goStructs(dir string) map[string]goStruct {
 	all := map[string]goStruct{}
-	for _, file := range parsePackage(dir, "struct") {
+	for _, file := range source.Containing(source.Package(dir), "struct") {
 		previous := file.Name.End()
 		for _, declaration := range file.Decls {
-			var specs []ast.Spec
-			if general, ok := declaration.(*ast.GenDecl); ok && general.Tok == token.TYPE {
-				specs = general.Specs
-			}
-			for _, spec := range specs {
-				named := spec.(*ast.TypeSpec)
-				if structure, ok := named.Type.(*ast.StructType); ok {
-					all[named.Name.Name] = goStruct{structure.Fields.List, commentsBetween(file, previous, spec.Pos())}
+			for _, spec := range source.Specs[*ast.TypeSpec](declaration, token.TYPE) {
+				if structure, ok := spec.Type.(*ast.StructType); ok {
+					all[spec.Name.Name] = goStruct{structure.Fields.List, commentsBetween(file, previous, spec.Pos())}
 				}
 				previous = spec.End()
 			}
@@ -152,7 +115,7 @@ func goStructs(dir string) map[string]goStruct {
 	return all
 }
 
-func commentsBetween(file *ast.File, from, to token.Pos) string {
+func commentsBetween(file *source.File, from, to token.Pos) string {
 	var text strings.Builder
 	for _, comment := range file.Comments {
 		if comment.Pos() >= from && comment.End() <= to {
@@ -167,7 +130,7 @@ func addGoKinds(dir string, all map[string]*goKind) {
 	structs := goStructs(dir)
 	for _, kind := range slices.Sorted(maps.Keys(structs)) {
 		s := structs[kind]
-		if _, hasList := structs[kind+"List"]; !hasList || !slices.ContainsFunc(s.fields, func(f *ast.Field) bool { return typeName(f.Type) == "ObjectMeta" }) {
+		if _, hasList := structs[kind+"List"]; !hasList || !slices.ContainsFunc(s.fields, func(f *ast.Field) bool { return source.TypeName(f.Type) == "ObjectMeta" }) {
 			continue
 		}
 		plural, _ := meta.UnsafeGuessKindToResource(apischema.GroupVersionKind{Kind: kind})

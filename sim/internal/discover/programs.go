@@ -3,16 +3,15 @@ package discover
 import (
 	"bytes"
 	"cmp"
-	"go/parser"
-	"go/token"
 	"path"
 	"path/filepath"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+
+	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 )
 
 // A Program is a main package of the repository.
@@ -36,20 +35,16 @@ func (repo *repository) addGoFile(folder string, text []byte) {
 	if newManager.Match(text) && !slices.Contains(repo.managers, folder) {
 		repo.managers = append(repo.managers, folder)
 	}
-	file, err := parser.ParseFile(token.NewFileSet(), "", text, parser.ImportsOnly)
+	pkg, imported, err := source.Header(text)
 	if err != nil {
 		return // skip a file that does not parse; the compiler reports the error later
 	}
 	imports := repo.packages
-	if file.Name.Name == "main" {
+	if pkg == "main" {
 		imports = repo.mains
 	}
 	imports[folder] = append(imports[folder], "")
-	for _, i := range file.Imports {
-		if name, err := strconv.Unquote(i.Path.Value); err == nil {
-			imports[folder] = append(imports[folder], name)
-		}
-	}
+	imports[folder] = append(imports[folder], imported...)
 }
 
 // newManager matches a call that creates a controller-runtime manager.

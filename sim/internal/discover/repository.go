@@ -10,12 +10,15 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 )
 
 // A repository holds what discovery has read from the files below dir.
 type repository struct {
 	dir            string
 	projectNames   []string            // the names of the repository's folder and of its Go module
+	goFiles        []string            // the Go files that are not tests, relative to dir
 	mains          map[string][]string // the imports of each main package, by folder
 	packages       map[string][]string // the imports of each other package, by folder
 	managers       []string            // the folders of the packages that create a controller-runtime manager
@@ -82,7 +85,8 @@ func (repo *repository) addFile(file string) error {
 		repo.kustomizations = append(repo.kustomizations, folder)
 	case isChartFile(name):
 		repo.charts = append(repo.charts, folder)
-	case isGoSource(name):
+	case source.IsCode(name):
+		repo.goFiles = append(repo.goFiles, file)
 		record = func(text []byte) { repo.addGoFile(folder, text) }
 	case isManifest(name):
 		record = func(text []byte) { repo.addManifest(file, text) }
@@ -133,18 +137,5 @@ func (repo *repository) addManifest(file string, text []byte) {
 	}
 }
 
-// isGoSource reports whether a file holds Go code that is not a test.
-func isGoSource(file string) bool {
-	return filepath.Ext(file) == ".go" && !strings.HasSuffix(file, "_test.go")
-}
-
-var moduleLine = regexp.MustCompile(`(?m)^module\s+(\S+)`)
-
-// module returns the module path of the repository, or "".
-func (repo *repository) module() string {
-	text, _ := os.ReadFile(filepath.Join(repo.dir, "go.mod")) // the root of a Go workspace has no go.mod
-	if found := moduleLine.FindSubmatch(text); found != nil {
-		return string(found[1])
-	}
-	return ""
-}
+// module returns the module path of the repository, or "" for the root of a Go workspace, which has no go.mod.
+func (repo *repository) module() string { return source.ModulePath(repo.dir) }

@@ -85,17 +85,16 @@ func replicationSources(o Object) (all []Object) {
 // findKeysInSource sets each key to true whose domain starts a string literal in the repository's
 // Go code.
 func (repo *repository) findKeysInSource(keys map[string]bool) {
-	_ = walkFiles(repo.dir, func(file string) error { // errors are ignored: Find has already read these files
-		if !isGoSource(file) || repo.locate(file).isExample() {
-			return nil
+	for _, file := range repo.goFiles {
+		if repo.locate(file).isExample() {
+			continue
 		}
-		text, _ := os.ReadFile(filepath.Join(repo.dir, file))
+		text, _ := os.ReadFile(filepath.Join(repo.dir, file)) // the scan has read this file
 		for key, known := range keys {
 			domain, _, _ := strings.Cut(key, "/")
 			keys[key] = known || bytes.Contains(text, []byte(`"`+domain+`"`)) || bytes.Contains(text, []byte(`"`+domain+`/`))
 		}
-		return nil
-	})
+	}
 }
 
 // withSelector gives a workload a selector for its pod template if it has none. Documentation often

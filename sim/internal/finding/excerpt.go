@@ -3,12 +3,12 @@ package finding
 import (
 	"fmt"
 	"go/ast"
-	"go/parser"
-	"go/token"
 	"os"
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 )
 
 // Quote reads a line of a Go file, and the last line before it that is not blank, unless that only closes
@@ -18,7 +18,7 @@ func Quote(file string, line int, function string) *Excerpt {
 	e := &Excerpt{File: file, Line: line, Function: function}
 	text, err := os.ReadFile(file)
 	lines := splitLines(text)
-	if err != nil || line < 1 || line > len(lines) || !isIn(text, line, function) {
+	if err != nil || line < 1 || line > len(lines) || !isIn(source.Parse(file, text), line, function) {
 		return e
 	}
 	for n := line; n > 0 && len(e.Lines) < 2; n-- {
@@ -36,25 +36,18 @@ func splitLines(text []byte) []string {
 	return strings.Split(strings.ReplaceAll(strings.ToValidUTF8(string(text), "\uFFFD"), "\r\n", "\n"), "\n")
 }
 
-// isIn reports whether a line of Go source belongs to a function, which is named as in a call stack:
+// isIn reports whether a line of a file belongs to a function, which is named as in a call stack:
 // "(*Reconciler).ensure.func1". The function literals of package variables have the name init or glob.
-func isIn(source []byte, line int, function string) bool {
-	files := token.NewFileSet()
-	file, err := parser.ParseFile(files, "", source, parser.SkipObjectResolution)
-	if err != nil {
+func isIn(file *source.File, line int, function string) bool {
+	declaration := file.DeclarationAt(line)
+	if file.Err != nil || declaration == nil {
 		return false
 	}
 	names := strings.FieldsFunc(function, func(r rune) bool { return strings.ContainsRune(".()*[]-", r) })
-	for _, declaration := range file.Decls {
-		if line < files.Position(declaration.Pos()).Line || line > files.Position(declaration.End()).Line {
-			continue
-		}
-		if f, ok := declaration.(*ast.FuncDecl); ok {
-			return function == "" || slices.Contains(names, f.Name.Name)
-		}
-		return function == "" || slices.Contains(names, "init") || slices.Contains(names, "glob")
+	if f, ok := declaration.(*ast.FuncDecl); ok {
+		return function == "" || slices.Contains(names, f.Name.Name)
 	}
-	return false
+	return function == "" || slices.Contains(names, "init") || slices.Contains(names, "glob")
 }
 
 // Changed reports whether the file no longer has the quoted lines at their numbers.

@@ -13,7 +13,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/healing"
 )
 
-const source = "package p\n\nfunc (r *R) create() error {\n\tif exists(job) {\n\n\t\treturn nil\n\t}\n\treturn r.make()\n}\n"
+const createCode = "package p\n\nfunc (r *R) create() error {\n\tif exists(job) {\n\n\t\treturn nil\n\t}\n\treturn r.make()\n}\n"
 
 func sourceFile(t *testing.T, text string) string {
 	t.Helper()
@@ -25,7 +25,7 @@ func sourceFile(t *testing.T, text string) string {
 }
 
 func TestText(t *testing.T) {
-	t.Chdir(filepath.Dir(sourceFile(t, source)))
+	t.Chdir(filepath.Dir(sourceFile(t, createCode)))
 	f := Finding{
 		Number: 1, ID: "3f9a12c4", Title: `TestRun sample stays "initialized"`, Rank: healing.NeverRecovers,
 		Trigger: []string{"creating Job sample-4 fails once with 500"}, Effect: []string{"Job sample-4 is missing"},
@@ -162,7 +162,7 @@ func TestSARIFPathsAreRelativeToTheRepositoryOfTheSource(t *testing.T) {
 }
 
 func TestQuoteShowsNoWrongLine(t *testing.T) {
-	path := sourceFile(t, source)
+	path := sourceFile(t, createCode)
 	for name, e := range map[string]*Excerpt{
 		"another function": Quote(path, 6, "(*R).delete"), "no function": Quote(path, 1, "create"), "past the end": Quote(path, 99, ""),
 		"no file": Quote(path+"x", 6, ""), "not Go": Quote(sourceFile(t, "a\nb\n"), 2, ""),
@@ -178,7 +178,7 @@ func TestQuoteShowsNoWrongLine(t *testing.T) {
 	if f.DropOutdatedSource(); len(f.Source.Lines) != 2 || len(f.Notes) > 0 {
 		t.Fatalf("want two lines and no note:\n%s", f.Text())
 	}
-	if err := os.WriteFile(path, []byte("// A comment.\n"+source), 0o600); err != nil {
+	if err := os.WriteFile(path, []byte("// A comment.\n"+createCode), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	if f.DropOutdatedSource(); strings.Contains(f.Text(), " | ") || !strings.Contains(f.Text(), "has changed") {

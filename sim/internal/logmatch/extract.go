@@ -6,14 +6,14 @@ import (
 	"go/types"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 )
 
 // An extractor finds the texts in the syntax trees of a program.
 type extractor struct {
 	index     *Index
-	positions *token.FileSet
 	constants map[string]ast.Expr // by "package.name"
 	wrappers  map[string]wrapper  // by the name of the function
 	enumSets  int
@@ -48,21 +48,18 @@ func (e *extractor) declare(f sourceFile) {
 	for _, decl := range f.Decls {
 		switch d := decl.(type) {
 		case *ast.FuncDecl:
-			fn := function{e.site(d, functionName(d)), f.importPath, e.positions.Position(d.End()).Line}
+			fn := function{siteOf(d, source.FunctionName(d)), f.importPath, source.Line(d.End())}
 			if e.pkg == "main" {
 				fn.importPath = "main"
 			}
 			e.index.functions[fn.site.Function] = append(e.index.functions[fn.site.Function], fn)
 		case *ast.GenDecl:
 			typed := map[string][]ast.Expr{}
-			for _, spec := range d.Specs {
-				if v, ok := spec.(*ast.ValueSpec); ok && len(v.Names) == len(v.Values) {
-					for i, name := range v.Names {
-						e.constants[e.pkg+"."+name.Name] = v.Values[i]
-					}
-					if v.Type != nil && d.Tok == token.CONST {
-						typed[types.ExprString(v.Type)] = append(typed[types.ExprString(v.Type)], v.Values...)
-					}
+			for _, defined := range source.Definitions(d) {
+				e.constants[e.pkg+"."+defined.Name] = defined.Value
+				if defined.Type != nil && defined.IsConstant {
+					name := types.ExprString(defined.Type)
+					typed[name] = append(typed[name], defined.Value)
 				}
 			}
 			for _, values := range typed {
@@ -76,35 +73,15 @@ func (e *extractor) declare(f sourceFile) {
 func (e *extractor) addEnum(values []ast.Expr) {
 	e.enumSets++
 	for _, value := range values {
-		if s, ok := literal(value); ok && isPlain(s) {
+		if s, ok := source.StringLiteral(value); ok && isPlain(s) {
 			s = strings.ToLower(s)
 			e.index.enums[s] = append(e.index.enums[s], e.enumSets)
 		}
 	}
 }
 
-func literal(expr ast.Expr) (string, bool) {
-	if l, ok := expr.(*ast.BasicLit); ok && l.Kind == token.STRING {
-		s, err := strconv.Unquote(l.Value)
-		return s, err == nil
-	}
-	return "", false
-}
-
-func functionName(d *ast.FuncDecl) string {
-	if d.Recv == nil || len(d.Recv.List) == 0 {
-		return d.Name.Name
-	}
-	receiver, _, _ := strings.Cut(types.ExprString(d.Recv.List[0].Type), "[")
-	if strings.HasPrefix(receiver, "*") {
-		receiver = "(" + receiver + ")"
-	}
-	return receiver + "." + d.Name.Name
-}
-
-func (e *extractor) site(n ast.Node, function string) Site {
-	p := e.positions.PositionFor(n.Pos(), false)
-	return Site{File: p.Filename, Line: p.Line, Function: function}
+func siteOf(n ast.Node, function string) Site {
+	return Site{File: source.PathOf(n.Pos()), Line: source.Line(n.Pos()), Function: function}
 }
 
 // calleeOf returns the name of the called function, and the expression before it.
@@ -153,11 +130,7 @@ func useOf(call *ast.CallExpr) (use textUse, ok bool) {
 
 // findWrappers records the functions that pass a string parameter on as a text.
 func (e *extractor) findWrappers(f sourceFile) {
-	for _, decl := range f.Decls {
-		d, ok := decl.(*ast.FuncDecl)
-		if !ok || d.Body == nil {
-			continue
-		}
+	for _, d := range f.Functions() {
 		parameters, n := map[string]int{}, 0
 		for _, field := range d.Type.Params.List {
 			for _, name := range field.Names {
@@ -171,7 +144,7 @@ func (e *extractor) findWrappers(f sourceFile) {
 			if call, ok := node.(*ast.CallExpr); ok {
 				use, isText := useOf(call)
 				for i := 0; isText && i <= use.first && i < len(call.Args); i++ {
-					if _, isLiteral := literal(call.Args[i]); isLiteral {
+					if _, isLiteral := source.StringLiteral(call.Args[i]); isLiteral {
 						break
 					}
 					if at, ok := parameters[types.ExprString(call.Args[i])]; ok {
@@ -189,7 +162,7 @@ func (e *extractor) extract(f sourceFile) {
 	for _, decl := range f.Decls {
 		name := ""
 		if d, ok := decl.(*ast.FuncDecl); ok {
-			name = functionName(d)
+			name = source.FunctionName(d)
 		}
 		e.locals = map[string][]ast.Expr{}
 		ast.Inspect(decl, func(node ast.Node) bool {
@@ -275,7 +248,7 @@ var showHoles = strings.NewReplacer(valueHole, "%v", anyHole, "%v")
 
 func (e *extractor) add(n ast.Node, function string, texts []string, use textUse) {
 	for _, text := range texts {
-		site := e.site(n, function)
+		site := siteOf(n, function)
 		site.Text, site.Error, site.Verbose = strings.TrimSpace(showHoles.Replace(text)), use.error, use.verbose
 		e.index.add(text, site)
 	}
@@ -288,7 +261,7 @@ func (e *extractor) evaluate(expr ast.Expr, depth int) (texts []string) {
 	}
 	switch n := expr.(type) {
 	case *ast.BasicLit:
-		if s, ok := literal(n); ok {
+		if s, ok := source.StringLiteral(n); ok {
 			return []string{s}
 		}
 	case *ast.ParenExpr:
@@ -330,7 +303,7 @@ func (e *extractor) join(parts []ast.Expr, separator string, depth int) []string
 	for i, part := range parts {
 		var longer []string
 		for _, value := range e.evaluate(part, depth) {
-			if _, isLiteral := literal(part); !isLiteral && len(parts) > 1 && !strings.Contains(value, " ") {
+			if _, isLiteral := source.StringLiteral(part); !isLiteral && len(parts) > 1 && !strings.Contains(value, " ") {
 				value = valueHole // a name, or the initial value of a variable
 			}
 			for _, text := range texts {

@@ -5,15 +5,13 @@ package logmatch
 import (
 	"fmt"
 	"go/ast"
-	"go/parser"
-	"go/token"
-	"io/fs"
-	"os"
 	"path"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 )
 
 // A Site is a place in the source that produces a part of a log line.
@@ -45,8 +43,9 @@ type function struct {
 	end        int
 }
 
+// A sourceFile is a Go file with the import path of its package.
 type sourceFile struct {
-	*ast.File
+	*source.File
 	importPath string
 }
 
@@ -54,7 +53,7 @@ type sourceFile struct {
 // and takes what it can from a file with syntax errors.
 func NewIndex(dirs ...string) (*Index, error) {
 	x := &Index{templates: map[string]*template{}, byWord: map[string][]*template{}, functions: map[string][]function{}, enums: map[string][]int{}}
-	e := &extractor{index: x, positions: token.NewFileSet(), constants: map[string]ast.Expr{}, wrappers: map[string]wrapper{}}
+	e := &extractor{index: x, constants: map[string]ast.Expr{}, wrappers: map[string]wrapper{}}
 	var files []sourceFile
 	seen, importPaths := map[string]bool{}, map[string]string{}
 	for _, dir := range dirs {
@@ -62,25 +61,15 @@ func NewIndex(dirs ...string) (*Index, error) {
 		if err != nil {
 			return nil, err
 		}
-		// The separator makes WalkDir follow a root that is a symbolic link.
-		root += string(filepath.Separator)
-		err = filepath.WalkDir(root, func(name string, entry fs.DirEntry, err error) error {
-			switch {
-			case err != nil:
-				return err
-			case entry.IsDir() && name != root && skippedDir.MatchString(entry.Name()):
-				return filepath.SkipDir
-			case entry.IsDir() || filepath.Ext(name) != ".go" || skippedFile.MatchString(entry.Name()) || seen[name]:
-				return nil
-			}
-			seen[name] = true
-			if f, _ := parser.ParseFile(e.positions, name, nil, parser.SkipObjectResolution); f != nil {
-				files = append(files, sourceFile{f, importPathOf(filepath.Dir(name), importPaths)})
-			}
-			return nil
-		})
+		paths, err := source.List(root, isSkippedFolder)
 		if err != nil {
 			return nil, fmt.Errorf("cannot read the source: %w", err)
+		}
+		for _, f := range source.Read(slices.DeleteFunc(paths, isSkippedFile)...) {
+			if !seen[f.Path] {
+				seen[f.Path] = true
+				files = append(files, sourceFile{f, importPathOf(filepath.Dir(f.Path), importPaths)})
+			}
 		}
 	}
 	for _, pass := range []func(sourceFile){e.declare, e.findWrappers, e.extract} {
@@ -92,10 +81,19 @@ func NewIndex(dirs ...string) (*Index, error) {
 	return x, nil
 }
 
+// isSkippedFolder reports whether a folder holds only tests, or code that the go command ignores.
+func isSkippedFolder(name string) bool {
+	return strings.HasPrefix(name, "_") || slices.Contains([]string{"testdata", "test", "tests", "e2e"}, name)
+}
+
+// isSkippedFile reports whether a file is no Go code, is a test, is generated, or is ignored by the go command.
+func isSkippedFile(file string) bool {
+	name := filepath.Base(file)
+	generated := strings.HasSuffix(name, ".pb.go") || strings.HasPrefix(name, "zz_generated")
+	return !source.IsCode(name) || generated || strings.HasPrefix(name, ".") || strings.HasPrefix(name, "_")
+}
+
 var (
-	skippedDir   = regexp.MustCompile(`^([._].*|vendor|node_modules|testdata|tests?|e2e)$`)
-	skippedFile  = regexp.MustCompile(`_test\.go$|\.pb\.go$|^zz_generated|^[._]`)
-	moduleLine   = regexp.MustCompile(`(?m)^module\s+"?([^\s"]+)`)
 	majorVersion = regexp.MustCompile(`/v\d+(/|$)`)
 	closure      = regexp.MustCompile(`(\.(func|gowrap|deferwrap)?\d+|-range\d+|-fm)+$`)
 )
@@ -106,10 +104,8 @@ func importPathOf(dir string, known map[string]string) string {
 	if ok {
 		return p
 	}
-	text, _ := os.ReadFile(filepath.Join(dir, "go.mod")) // most directories have none
-	if m := moduleLine.FindSubmatch(text); m != nil {
-		p = string(m[1])
-	} else if parent := filepath.Dir(dir); parent != dir {
+	p = source.ModulePath(dir)
+	if parent := filepath.Dir(dir); p == "" && parent != dir {
 		if p = importPathOf(parent, known); p != "" {
 			p = path.Join(p, filepath.Base(dir))
 		}

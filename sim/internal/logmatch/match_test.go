@@ -10,7 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/bugreport"
 )
 
-const source = `package shop
+const ordersCode = `package shop
 
 type Phase string
 
@@ -54,7 +54,7 @@ func testIndex(t testing.TB) *Index {
 	dir := t.TempDir()
 	for name, text := range map[string]string{
 		"go.mod":             "module example.com/m/v2\n",
-		"shop/orders.go":     source,
+		"shop/orders.go":     ordersCode,
 		"shop/other.go":      "package shop\nfunc other() { log.Info(\"Creating labels\") }\nfunc broken( {",
 		"shop/order_test.go": "package shop\nfunc f() { log.Info(\"only in a test\") }",
 	} {

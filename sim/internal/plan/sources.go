@@ -23,7 +23,7 @@ func ReadSources(module string, t tree.Tree) (sources []coverage.Source, _ error
 		if err != nil {
 			return nil, err
 		}
-		sources = append(sources, coverage.Source{Name: f.Name, Path: filepath.ToSlash(path), Package: f.Package, Text: text})
+		sources = append(sources, coverage.Source{Name: f.Name, Path: filepath.ToSlash(path), AbsolutePath: f.Path, Package: f.Package, Text: text})
 	}
 	return sources, nil
 }

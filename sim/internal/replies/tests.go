@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 )
 
 // maxTestReply limits the size of a reply from a test, which is copied into every scenario.
@@ -41,7 +43,7 @@ func (s *Source) testReplies(words []string, derived any) []Reply {
 		}
 		all = append(all, scored{Reply{value, "a reply in the tests (" + from + ")"}, common - 10*unhealthy(value)})
 	}
-	for _, f := range s.containing(s.tests, slices.Concat(words, slices.Sorted(maps.Keys(fields)))) {
+	for _, f := range containing(s.tests, slices.Concat(words, slices.Sorted(maps.Keys(fields)))) {
 		for _, d := range f.Decls {
 			beside := mentions(d, words) > 0
 			for n := range ast.Preorder(d) {
@@ -99,12 +101,12 @@ func decode(text string) (value any) {
 
 // jsonIn returns the JSON in a string literal, or that of a composite literal which is encoded, or nil.
 func jsonIn(n ast.Node) any {
-	if call, ok := n.(*ast.CallExpr); ok && len(call.Args) == 1 && (lastName(call.Fun) == "Encode" || lastName(call.Fun) == "Marshal") {
+	if call, ok := n.(*ast.CallExpr); ok && len(call.Args) == 1 && (source.Name(call.Fun) == "Encode" || source.Name(call.Fun) == "Marshal") {
 		if object, ok := literalValue(call.Args[0]).(map[string]any); ok && len(object) > 0 {
 			return object
 		}
 	}
-	return decode(stringOf(n))
+	return decode(source.StringOf(n))
 }
 
 // literalValue evaluates the constant parts of a literal. The fields of a struct keep their Go names, which
@@ -121,14 +123,14 @@ func literalValue(e ast.Expr) any {
 		if number, err := strconv.ParseFloat(e.Value, 64); err == nil {
 			return number
 		}
-		return stringOf(e)
+		return source.StringOf(e)
 	case *ast.CompositeLit:
 		object, list := map[string]any{}, []any{}
 		for _, item := range e.Elts {
 			if pair, ok := item.(*ast.KeyValueExpr); !ok {
 				list = append(list, literalValue(item))
 			} else if value := literalValue(pair.Value); value != nil {
-				object[stringOf(pair.Key)+lastName(pair.Key)] = value
+				object[source.StringOf(pair.Key)+source.Name(pair.Key)] = value
 			}
 		}
 		if _, isList := e.Type.(*ast.ArrayType); isList || len(list) > 0 {
@@ -141,9 +143,9 @@ func literalValue(e ast.Expr) any {
 
 // testInfo returns the outputs of Redis's INFO command in the tests.
 func (s *Source) testInfo() (all []Reply) {
-	for _, f := range s.containing(s.tests, []string{"role:"}) {
-		for _, literal := range nodes[*ast.BasicLit](f.File) {
-			text := stringOf(literal)
+	for _, f := range containing(s.tests, []string{"role:"}) {
+		for _, literal := range source.Nodes[*ast.BasicLit](f.File) {
+			text := source.StringOf(literal)
 			if len(all) < maxFromTests && len(text) <= maxTestReply && strings.Contains(text, "\n") && (strings.Contains(text, "role:master") || strings.Contains(text, "role:slave")) {
 				all = append(all, Reply{text, "a reply in the tests (" + s.place(literal) + ")"})
 			}

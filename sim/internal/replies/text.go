@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 )
 
 // A comparison is a text that code compares something with.
@@ -82,9 +84,9 @@ func givesUp(block *ast.BlockStmt) bool {
 	case *ast.ReturnStmt:
 		return slices.ContainsFunc(last.Results, func(e ast.Expr) bool {
 			if call, ok := e.(*ast.CallExpr); ok {
-				return lastName(call.Fun) == "Errorf" || qualifiedName(call.Fun) == "errors.New"
+				return source.Name(call.Fun) == "Errorf" || qualifiedName(call.Fun) == "errors.New"
 			}
-			return lastName(e) == "false" || strings.HasPrefix(strings.ToLower(lastName(e)), "err")
+			return source.Name(e) == "false" || strings.HasPrefix(strings.ToLower(source.Name(e)), "err")
 		})
 	}
 	return false
@@ -115,19 +117,19 @@ func comparisons(s *Source, sites []site, keep func(name string) bool) map[strin
 func subjectOf(f site, e ast.Expr) string {
 	switch e := e.(type) {
 	case *ast.IndexExpr:
-		return "[" + stringOf(e.Index) + "]"
+		return "[" + source.StringOf(e.Index) + "]"
 	case *ast.CallExpr: // such as strings.TrimSpace(output)
 		if len(e.Args) > 0 {
 			return subjectOf(f, e.Args[0])
 		}
 	case *ast.Ident:
-		for _, a := range slices.Backward(nodes[*ast.AssignStmt](f.Body)) {
-			if from, ok := a.Rhs[0].(*ast.IndexExpr); ok && a.End() <= e.Pos() && lastName(a.Lhs[0]) == e.Name {
+		for _, a := range slices.Backward(source.Nodes[*ast.AssignStmt](f.Body)) {
+			if from, ok := a.Rhs[0].(*ast.IndexExpr); ok && a.End() <= e.Pos() && source.Name(a.Lhs[0]) == e.Name {
 				return subjectOf(f, from)
 			}
 		}
 	}
-	return lastName(e)
+	return source.Name(e)
 }
 
 // searched returns the texts that functions search other text for, and want to find.
@@ -135,7 +137,7 @@ func searched(s *Source, sites []site) (all []string) {
 	for _, f := range sites {
 		tests(f, func(test ast.Expr, good bool) {
 			call, ok := test.(*ast.CallExpr)
-			if !ok || !good || len(call.Args) != 2 || !slices.Contains([]string{"Contains", "HasPrefix", "HasSuffix", "EqualFold"}, lastName(call.Fun)) {
+			if !ok || !good || len(call.Args) != 2 || !slices.Contains([]string{"Contains", "HasPrefix", "HasSuffix", "EqualFold"}, source.Name(call.Fun)) {
 				return
 			}
 			if text := s.text(f.file, call.Args[1]); text != "" && !badWord.MatchString(text) && !slices.Contains(all, text) {
@@ -174,8 +176,8 @@ var infoField = regexp.MustCompile(`^([a-z][a-z0-9_]+)(?::(\S*))?$`)
 // a replica.
 func (s *Source) infoReplies() (all []Reply) {
 	var near []site
-	for _, f := range functions(s.containing(s.code, []string{").Result()", ").Val()", `"INFO"`})...) {
-		if slices.ContainsFunc(nodes[*ast.CallExpr](f.Body), asksForInfo) {
+	for _, f := range functions(containing(s.code, []string{").Result()", ").Val()", `"INFO"`})...) {
+		if slices.ContainsFunc(source.Nodes[*ast.CallExpr](f.Body), asksForInfo) {
 			near = append(near, f)
 		}
 	}
@@ -218,7 +220,7 @@ func (s *Source) wantedTexts(near []site) func(field string) (string, bool) {
 	var dirs []string
 	var around []site
 	for _, f := range near {
-		if dir := filepath.Dir(f.file.path); !slices.Contains(dirs, dir) {
+		if dir := filepath.Dir(f.file.Path); !slices.Contains(dirs, dir) {
 			dirs, around = append(dirs, dir), append(around, functions(s.packageIn(dir)...)...)
 		}
 	}
@@ -238,7 +240,7 @@ func (s *Source) wantedTexts(near []site) func(field string) (string, bool) {
 func asksForInfo(call *ast.CallExpr) bool {
 	if method, ok := call.Fun.(*ast.SelectorExpr); ok && (method.Sel.Name == "Result" || method.Sel.Name == "Val") {
 		inner, ok := method.X.(*ast.CallExpr)
-		return ok && lastName(inner.Fun) == "Info"
+		return ok && source.Name(inner.Fun) == "Info"
 	}
-	return lastName(call.Fun) == "Do" && slices.ContainsFunc(call.Args, func(e ast.Expr) bool { return stringOf(e) == "INFO" })
+	return source.Name(call.Fun) == "Do" && slices.ContainsFunc(call.Args, func(e ast.Expr) bool { return source.StringOf(e) == "INFO" })
 }

@@ -7,17 +7,19 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 )
 
 // A goType is a type expression, and the file in which its names are resolved.
 type goType struct {
-	file  *file
+	file  *source.File
 	expr  ast.Expr
 	place string
 }
 
 func (t goType) describe() string {
-	if name := lastName(t.expr); name != "" {
+	if name := source.Name(t.expr); name != "" {
 		return name + " (" + t.place + ")"
 	}
 	return "at " + t.place
@@ -29,7 +31,7 @@ func (s *Source) decodedTypes(near []site) (all []goType) {
 	add := func(f site, target ast.Expr) {
 		t := goType{f.file, typeOfVariable(f, target), s.place(target)}
 		isKnown := func(known goType) bool {
-			return known.expr == t.expr || lastName(t.expr) != "" && lastName(known.expr) == lastName(t.expr)
+			return known.expr == t.expr || source.Name(t.expr) != "" && source.Name(known.expr) == source.Name(t.expr)
 		}
 		if t.expr != nil && s.holdsJSON(t) && !slices.ContainsFunc(all, isKnown) {
 			all = append(all, t)
@@ -37,14 +39,14 @@ func (s *Source) decodedTypes(near []site) (all []goType) {
 	}
 	generic := false // an inner function decodes into a value of its caller
 	for _, f := range near {
-		for _, call := range nodes[*ast.CallExpr](f.Body) {
-			switch name := lastName(call.Fun); {
+		for _, call := range source.Nodes[*ast.CallExpr](f.Body) {
+			switch name := source.Name(call.Fun); {
 			case len(call.Args) == 0:
 			case name == "Unmarshal" || name == "Decode":
 				target := call.Args[len(call.Args)-1]
-				generic = generic || lastName(typeOfVariable(f, target)) == "any"
+				generic = generic || source.Name(typeOfVariable(f, target)) == "any"
 				add(f, target)
-			case f.line != 0 && s.spans(call, f.line) && (generic || isAddress(call.Args[len(call.Args)-1])):
+			case f.line != 0 && source.Spans(call, f.line) && (generic || isAddress(call.Args[len(call.Args)-1])):
 				add(f, call.Args[len(call.Args)-1])
 			}
 		}
@@ -61,7 +63,7 @@ func isAddress(e ast.Expr) bool {
 func (s *Source) holdsJSON(t goType) bool {
 	switch t := s.underlying(t).expr.(type) {
 	case *ast.StructType:
-		return !slices.ContainsFunc(t.Fields.List, func(f *ast.Field) bool { return lastName(f.Type) == "ObjectMeta" })
+		return !slices.ContainsFunc(t.Fields.List, func(f *ast.Field) bool { return source.Name(f.Type) == "ObjectMeta" })
 	case *ast.ArrayType, *ast.MapType:
 		return true
 	}
@@ -76,7 +78,7 @@ func typeOfVariable(f site, e ast.Expr) ast.Expr {
 	case *ast.CompositeLit:
 		return e.Type
 	case *ast.CallExpr:
-		if name := lastName(e.Fun); (name == "new" || name == "make") && len(e.Args) > 0 {
+		if name := source.Name(e.Fun); (name == "new" || name == "make") && len(e.Args) > 0 {
 			return e.Args[0]
 		}
 	case *ast.Ident:
@@ -140,7 +142,7 @@ func (s *Source) underlying(t goType) goType {
 func (s *Source) definition(t goType) (goType, bool) {
 	files, name := s.lookup(t.file, t.expr)
 	if _, isLocal := t.expr.(*ast.Ident); isLocal {
-		for _, spec := range nodes[*ast.TypeSpec](t.file.File) { // also finds a type that a function declares
+		for _, spec := range source.Nodes[*ast.TypeSpec](t.file.File) { // also finds a type that a function declares
 			if spec.Name.Name == name {
 				return goType{t.file, spec.Type, t.place}, true
 			}
@@ -148,9 +150,9 @@ func (s *Source) definition(t goType) (goType, bool) {
 	}
 	for _, f := range files {
 		for _, d := range f.Decls {
-			if group, ok := d.(*ast.GenDecl); ok && group.Tok == token.TYPE {
-				if i := slices.IndexFunc(group.Specs, func(spec ast.Spec) bool { return spec.(*ast.TypeSpec).Name.Name == name }); i >= 0 {
-					return goType{f, group.Specs[i].(*ast.TypeSpec).Type, t.place}, true
+			for _, spec := range source.Specs[*ast.TypeSpec](d, token.TYPE) {
+				if spec.Name.Name == name {
+					return goType{f, spec.Type, t.place}, true
 				}
 			}
 		}
@@ -198,7 +200,7 @@ func (b *builder) value(t goType, field string) any {
 	case *ast.StructType:
 		return b.object(u, e)
 	case *ast.ArrayType:
-		if lastName(e.Elt) == "byte" {
+		if source.Name(e.Elt) == "byte" {
 			return nil
 		}
 		if item := b.item(u, e.Elt, field); item != nil {
@@ -227,7 +229,7 @@ var libraryValues = map[string]func(b *builder, field string) any{
 
 func qualifiedName(e ast.Expr) string {
 	if name, ok := e.(*ast.SelectorExpr); ok {
-		return lastName(name.X) + "." + name.Sel.Name
+		return source.Name(name.X) + "." + name.Sel.Name
 	}
 	return ""
 }
@@ -244,7 +246,7 @@ func (b *builder) object(t goType, e *ast.StructType) any {
 	for _, f := range e.Fields.List {
 		var tag string
 		if f.Tag != nil {
-			tag = reflect.StructTag(stringOf(f.Tag)).Get("json")
+			tag = reflect.StructTag(source.StringOf(f.Tag)).Get("json")
 		}
 		key, options, _ := strings.Cut(tag, ",")
 		of := goType{file: t.file, expr: f.Type}
@@ -298,8 +300,8 @@ func (b *builder) word(t goType, field string) string {
 	var words []string
 	files, name := b.source.lookup(t.file, withoutPointer(t.expr))
 	for _, spec := range constants(files) {
-		if name != "string" && lastName(spec.Type) == name && len(spec.Values) > 0 {
-			words = append(words, stringOf(spec.Values[0]))
+		if name != "string" && source.Name(spec.Type) == name && len(spec.Values) > 0 {
+			words = append(words, source.StringOf(spec.Values[0]))
 		}
 	}
 	if i := slices.IndexFunc(words, goodWord.MatchString); i >= 0 {

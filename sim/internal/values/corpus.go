@@ -51,7 +51,7 @@ func Collect(o *discover.Operator) *Corpus {
 	for _, example := range o.Examples() {
 		c.add(example)
 	}
-	c.keys = keysInSource(o.GoSources)
+	c.keys = keysInSource(o.GoSources())
 	return c
 }
 

@@ -1,10 +1,8 @@
 package values
 
 import (
-	"bytes"
 	"cmp"
 	"go/ast"
-	"go/parser"
 	"go/token"
 	"slices"
 	"strconv"
@@ -14,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/vmreplay/vmreplay/sim/internal/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 )
 
 // maxKeys limits the labels and annotations that are fields of one kind.
@@ -62,9 +61,9 @@ func (c *Corpus) metadataKeys(e *examples) []metadataKey {
 	return all[:min(len(all), maxKeys)]
 }
 
-// A source holds what has been read of the operator's Go files. It has no type information, so
-// constants are known by their names, and maps of labels and annotations too.
-type source struct {
+// A keyIndex holds the constants of the operator's Go files, and the places that use a key of a map. Without
+// type information, only the name of a map, as in pod.Labels, shows that it holds labels or annotations.
+type keyIndex struct {
 	constants map[string]constant // by "package.Name", and by "Name"
 	uses      []keyUse
 }
@@ -83,20 +82,18 @@ type keyUse struct {
 }
 
 // keysInSource returns the labels and annotations that Go files read, sorted by name.
-func keysInSource(eachFile func(visit func(text []byte))) (all []metadataKey) {
-	src := &source{constants: map[string]constant{}}
-	eachFile(func(text []byte) {
-		if !slices.ContainsFunc([]string{"nnotation", "abel", "const"}, func(word string) bool { return bytes.Contains(text, []byte(word)) }) {
-			return
-		}
-		if file, err := parser.ParseFile(token.NewFileSet(), "", text, parser.SkipObjectResolution); err == nil {
+func keysInSource(paths []string) (all []metadataKey) {
+	src := &keyIndex{constants: map[string]constant{}}
+	for _, path := range paths { // one at a time, so that a large repository is never in memory as a whole
+		for _, file := range source.Valid(source.Containing([]string{path}, "nnotation", "abel", "const")) {
 			src.read(file)
 		}
-	})
+	}
 	found, written := map[[2]string]*metadataKey{}, map[string]bool{}
 	for _, use := range src.uses {
 		name := src.text(use.key, 0)
-		if written[name] = written[name] || use.written; use.written || len(validation.IsQualifiedName(name)) > 0 || discover.IsCommonKey(name) {
+		written[name] = written[name] || use.written
+		if use.written || len(validation.IsQualifiedName(name)) > 0 || discover.IsCommonKey(name) {
 			continue
 		}
 		id := [2]string{name, use.in}
@@ -117,21 +114,15 @@ func keysInSource(eachFile func(visit func(text []byte))) (all []metadataKey) {
 	return all
 }
 
-func (src *source) read(file *ast.File) {
+func (src *keyIndex) read(file *source.File) {
 	pkg := file.Name.Name
 	for _, decl := range file.Decls {
-		if general, ok := decl.(*ast.GenDecl); ok {
-			for _, spec := range general.Specs {
-				if v, ok := spec.(*ast.ValueSpec); ok && len(v.Names) == len(v.Values) {
-					for i, name := range v.Names {
-						c := constant{v.Values[i], pkg}
-						src.constants[pkg+"."+name.Name], src.constants[name.Name] = c, c
-					}
-				}
-			}
+		for _, defined := range source.Definitions(decl) {
+			c := constant{defined.Value, pkg}
+			src.constants[pkg+"."+defined.Name], src.constants[defined.Name] = c, c
 		}
 		if function, ok := decl.(*ast.FuncDecl); ok {
-			r := &reader{source: src, pkg: pkg, useOf: map[ast.Expr]int{}, variables: map[string]int{}}
+			r := &reader{keyIndex: src, pkg: pkg, useOf: map[ast.Expr]int{}, variables: map[string]int{}}
 			ast.Inspect(function, r.findUses)
 			ast.Inspect(function, r.findComparisons)
 		}
@@ -142,7 +133,7 @@ func (src *source) read(file *ast.File) {
 const maxConstantDepth = 8
 
 // text returns the value of a constant string expression, or "".
-func (src *source) text(c constant, depth int) string {
+func (src *keyIndex) text(c constant, depth int) string {
 	if depth > maxConstantDepth {
 		return ""
 	}
@@ -153,9 +144,9 @@ func (src *source) text(c constant, depth int) string {
 	case *ast.Ident:
 		return src.text(src.constants[c.pkg+"."+e.Name], depth+1)
 	case *ast.SelectorExpr: // the package may be imported under another name
-		return src.text(cmp.Or(src.constants[discover.LastName(e.X)+"."+e.Sel.Name], src.constants[e.Sel.Name]), depth+1)
+		return src.text(cmp.Or(src.constants[source.ValueName(e.X)+"."+e.Sel.Name], src.constants[e.Sel.Name]), depth+1)
 	case *ast.CallExpr:
-		if len(e.Args) == 1 && discover.LastName(e.Fun) == "string" {
+		if len(e.Args) == 1 && source.ValueName(e.Fun) == "string" {
 			return src.text(constant{e.Args[0], c.pkg}, depth+1)
 		}
 	case *ast.BinaryExpr:
@@ -168,7 +159,7 @@ func (src *source) text(c constant, depth int) string {
 
 // mapNamed returns "annotations" or "labels" if an expression's name says so, and else "".
 func mapNamed(e ast.Expr) string {
-	switch name := discover.LastName(e); {
+	switch name := source.ValueName(e); {
 	case named(name, "*annot* ann anns annos"):
 		return "annotations"
 	case named(name, "*label* lbls"):
@@ -179,7 +170,7 @@ func mapNamed(e ast.Expr) string {
 
 // A reader finds the uses of keys in one function.
 type reader struct {
-	*source
+	*keyIndex
 	pkg       string
 	useOf     map[ast.Expr]int // the index in uses of each expression that reads a key
 	variables map[string]int   // the same for each variable that holds a key's value
@@ -201,7 +192,7 @@ func (r *reader) findUses(n ast.Node) bool {
 			}
 		}
 	case *ast.KeyValueExpr:
-		if _, isField := x.Key.(*ast.Ident); !isField || r.constants[r.pkg+"."+discover.LastName(x.Key)].expr != nil {
+		if _, isField := x.Key.(*ast.Ident); !isField || r.constants[r.pkg+"."+source.ValueName(x.Key)].expr != nil {
 			r.add(x, "", x.Key, true)
 		}
 	case *ast.IndexExpr:
@@ -209,11 +200,11 @@ func (r *reader) findUses(n ast.Node) bool {
 			r.add(x, in, x.Index, false)
 		}
 	case *ast.CallExpr: // a helper such as HasAnnotation(object, key) or lookUp(object.Labels, key)
-		if len(x.Args) < 2 || named(discover.LastName(x.Fun), "delete* remove* with*") {
+		if len(x.Args) < 2 || named(source.ValueName(x.Fun), "delete* remove* with*") {
 			break
 		}
 		if in := cmp.Or(mapNamed(x.Fun), mapNamed(x.Args[0])); in != "" {
-			r.add(x, in, x.Args[1], named(discover.LastName(x.Fun), "set* add* ensure* update* patch*"))
+			r.add(x, in, x.Args[1], named(source.ValueName(x.Fun), "set* add* ensure* update* patch*"))
 		}
 	}
 	return true
@@ -223,9 +214,9 @@ func (r *reader) findComparisons(n ast.Node) bool {
 	switch x := n.(type) {
 	case *ast.AssignStmt:
 		if i, ok := r.useOf[x.Rhs[0]]; ok {
-			r.variables[discover.LastName(x.Lhs[0])] = i
+			r.variables[source.ValueName(x.Lhs[0])] = i
 		} else {
-			delete(r.variables, discover.LastName(x.Lhs[0]))
+			delete(r.variables, source.ValueName(x.Lhs[0]))
 		}
 	case *ast.BinaryExpr:
 		if x.Op == token.EQL || x.Op == token.NEQ {
@@ -233,7 +224,7 @@ func (r *reader) findComparisons(n ast.Node) bool {
 			r.compare(x.Y, x.X)
 		}
 	case *ast.CallExpr:
-		if discover.LastName(x.Fun) == "EqualFold" && len(x.Args) == 2 {
+		if source.ValueName(x.Fun) == "EqualFold" && len(x.Args) == 2 {
 			r.compare(x.Args[0], x.Args[1])
 		}
 	case *ast.SwitchStmt:
