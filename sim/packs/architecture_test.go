@@ -45,7 +45,7 @@ var layers = []struct {
 // of sim or of sim/internal, or "." for sim itself.
 func componentOf(dir string) string {
 	first, rest, _ := strings.Cut(dir, "/")
-	if first == "internal" {
+	if first == "internal" || first == "operator" && rest != "" { // each package of internal/operator is a component
 		return first + "/" + componentOf(rest)
 	}
 	return first
