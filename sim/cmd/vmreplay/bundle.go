@@ -11,6 +11,7 @@ import (
 const bundleHelp = `bundle builds the operator and writes it to one file, with its companions, its last release
 and the files of its repository that git does not ignore. "vmreplay try FILE" searches that
 file on a machine that has the same version of vmreplay, and neither Go, git nor a checkout.
+A later version needs Go, to build the programs again from the sources in the file.
 
 GOOS and GOARCH select the platform. CGO_ENABLED is 0 unless it is set, so that the programs
 run in an image without a C library. See docs/sharding.md.`
