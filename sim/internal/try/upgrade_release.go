@@ -62,6 +62,11 @@ func (s *session) upgradeFrom(repository *revision.Repository, release revision.
 		s.notifyf(Upgrades, "not tested from %s: the search ended before it", release)
 		return
 	}
+	// With a time limit, the session has so far only chosen its samples. The release would take as long for its own.
+	if c := s.clock; c.limit > 0 && c.elapsed() > c.limit/upgradeShare {
+		s.notifyf(Upgrades, "not tested from %s: it would take more than its quarter of --for", release)
+		return
+	}
 	s.notifyf(Searching, "the upgrade from %s; --upgrade-from=%s skips it", release, NoUpgrade)
 	takeovers, cut, err := s.testRelease(repository, release)
 	switch {
@@ -80,10 +85,7 @@ func (s *session) upgradeFrom(repository *revision.Repository, release revision.
 // testRelease lets the session's operator take over from a release. cut reports that the time limit ended the test.
 func (s *session) testRelease(repository *revision.Repository, release revision.Revision) (takeovers int, cut bool, _ error) {
 	c := s.clock
-	end := min(c.elapsed()+c.limit/upgradeShare, c.limit)
-	if c.limit > 0 && c.elapsed() >= end {
-		return 0, true, nil
-	}
+	end := c.elapsed() + c.limit/upgradeShare
 	b, err := s.openBase(repository, release)
 	if err != nil {
 		return 0, false, err
