@@ -2,10 +2,10 @@ package behaviour
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/internal/histories"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 )
@@ -90,34 +90,30 @@ func (c *Comparer) examine(ctx context.Context, s Subject, h workload.History, k
 	}
 }
 
+// A differenceTrial keeps the histories after which the revisions differ in the field that key names.
+type differenceTrial struct {
+	Subject
+	ctx      context.Context
+	comparer *Comparer
+	key      Key
+}
+
+func (t differenceTrial) Keeps(h workload.History) bool {
+	c := t.comparer
+	if c.shrunk == maxShrinkAll || t.ctx.Err() != nil {
+		return false
+	}
+	c.shrunk++
+	base, head := t.Run(h, 1)
+	return base != nil && head != nil &&
+		slices.ContainsFunc(Differences(base.End(), head.End(), c.Waivers), func(d oracle.Difference) bool { return KeyOf(d) == t.key })
+}
+
 // shrink returns the simplest version of h that it finds which ends with the difference.
 func (c *Comparer) shrink(ctx context.Context, s Subject, h workload.History, key Key) workload.History {
-	tried := map[string]bool{}
-	shows := func(candidate workload.History) bool {
-		script := s.Script(candidate)
-		id := fmt.Sprint(script.Initial, script.Objects, script.Events)
-		if script.Unusable || tried[id] || len(candidate.Steps)+len(candidate.Initial) == 0 || len(tried) == maxShrinkEach || c.shrunk == maxShrinkAll || ctx.Err() != nil {
-			return false
-		}
-		tried[id] = true
-		c.shrunk++
-		base, head := s.Run(candidate, 1)
-		return base != nil && head != nil &&
-			slices.ContainsFunc(Differences(base.End(), head.End(), c.Waivers), func(d oracle.Difference) bool { return KeyOf(d) == key })
+	var guesses []workload.History
+	if n := len(h.Steps); n > 1 { // the difference appeared with the last action, which may be enough
+		guesses = append(guesses, workload.History{Initial: h.Initial, Steps: h.Steps[n-1:]})
 	}
-	if n := len(h.Steps); n > 1 { // the difference appeared with the last action
-		if last := (workload.History{Initial: h.Initial, Steps: h.Steps[n-1:]}); shows(last) {
-			h = last
-		}
-	}
-	for smaller := true; smaller; {
-		smaller = false
-		for candidate := range h.Smaller() {
-			if smaller = shows(candidate); smaller {
-				h = candidate
-				break
-			}
-		}
-	}
-	return h
+	return histories.Shrinker{Trial: differenceTrial{s, ctx, c, key}, Limit: maxShrinkEach}.Shrink(h, guesses...)
 }
