@@ -10,7 +10,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/logmatch"
-	"github.com/vmreplay/vmreplay/sim/internal/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/world/callstack"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
@@ -69,10 +69,10 @@ func (l *line) siteFit(step *engine.Step) (points int) {
 		return 0
 	}
 	for _, caller := range step.Exchange.Callers {
-		at := rootcause.PlaceOf(caller)
+		at := callstack.Parse(caller)
 		for _, site := range l.Sites {
 			switch {
-			case filepath.Base(at.File) != filepath.Base(site.File) || !strings.Contains(at.Function, site.Function):
+			case filepath.Base(at.File) != filepath.Base(site.File) || !strings.Contains(at.Declaration(), site.Function):
 			case at.Line <= site.Line && site.Line-at.Line <= callReach:
 				return pointsForFunction + pointsForCall
 			default:
@@ -134,7 +134,7 @@ type feature struct{ process, verb, kind, detail, effect, outermostCaller string
 func featureOf(f engine.Fault, step *engine.Step) feature {
 	p, caller := step.Point, ""
 	if e := step.Exchange; e != nil && len(e.Callers) > 0 {
-		caller = rootcause.PlaceOf(e.Callers[len(e.Callers)-1]).Function
+		caller = callstack.Parse(e.Callers[len(e.Callers)-1]).Declaration()
 	}
 	return feature{p.Process, p.Verb, p.Kind, p.Detail, fmt.Sprintf("%T", f.Effect), caller}
 }

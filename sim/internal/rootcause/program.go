@@ -18,12 +18,6 @@ type frame struct {
 	start int
 }
 
-// PlaceOf returns the file, the line and the declared function of a frame of a call stack.
-func PlaceOf(at string) Mark {
-	f := callstack.Parse(at)
-	return Mark{File: f.File, Line: f.Line, Function: f.Declaration()}
-}
-
 func frameAt(w *engine.Waypoint) frame {
 	return frame{callstack.Frame{File: w.File, Line: w.Line, Function: w.Function}, w.Start}
 }
