@@ -37,7 +37,8 @@ var layers = []struct {
 	{"application", []string{
 		"cmd", "conformance", "packs", "scenario",
 		"internal/debug", "internal/explain", "internal/explore", "internal/gotest", "internal/plan", "internal/replay", "internal/reproduce",
-		"internal/saved", "internal/shard", "internal/skeleton", "internal/treediff", "internal/try", "internal/watch",
+		"internal/campaign", "internal/command", "internal/operator/prepare", "internal/store", "internal/triage",
+		"internal/saved", "internal/shard", "internal/skeleton", "internal/treediff", "internal/watch",
 	}},
 }
 

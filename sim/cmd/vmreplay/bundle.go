@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/vmreplay/vmreplay/sim/internal/try"
+	"github.com/vmreplay/vmreplay/sim/internal/command/bundle"
 )
 
 const bundleHelp = `bundle builds the operator and writes it to one file, with its companions, its last release
@@ -35,7 +35,7 @@ func (a *app) bundleCommand() *cobra.Command {
 		a.logTo(a.out, o)
 		ctx, stop := a.untilSignal()
 		defer stop()
-		return try.Bundle(ctx, o, file)
+		return bundle.Run(ctx, o, file)
 	})
 	c.Flags().StringVar(&file, "out", "operator.bundle", "the `file` to write")
 	upgradeFromFlag(c, o)

@@ -12,12 +12,15 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/baseline"
 	"github.com/vmreplay/vmreplay/sim/internal/behaviour"
+	"github.com/vmreplay/vmreplay/sim/internal/campaign/compare"
+	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
+	"github.com/vmreplay/vmreplay/sim/internal/command/diff"
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/revision"
 	"github.com/vmreplay/vmreplay/sim/internal/treediff"
-	"github.com/vmreplay/vmreplay/sim/internal/try"
 	"github.com/vmreplay/vmreplay/sim/project"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/search"
@@ -40,7 +43,7 @@ revision that does not build, 3 no verdict.`
 
 // diffOptions are the flags of diff that try does not have.
 type diffOptions struct {
-	*try.Options
+	*pipeline.Options
 	format          string
 	accept          []string
 	scenarios       []string
@@ -59,7 +62,7 @@ func (a *app) diffCommand() *cobra.Command {
   vmreplay diff HEAD~1 --tree . --package ./pkg/controller --binding binding_test.go --scenarios scenarios`,
 	}
 	takesOperator(c, o.Options, &o.Upgrade.From, func() error { return a.diff(c, o) })
-	a.searchFlags(c, o.Search, try.DiffBudget, &o.format)
+	a.searchFlags(c, o.Search, diff.DefaultBudget, &o.format)
 	a.treeFlags(c, &o.Search.Selection)
 	f := c.Flags()
 	a.sourceFlags(f, &o.Search.Selection.Source)
@@ -108,7 +111,7 @@ func (a *app) diff(c *cobra.Command, o *diffOptions) error {
 		empty := &explore.Result{Reports: []*search.Report{}, Summary: search.Summarize(nil)}
 		return o.writer(write, behaviour.NewComparison(rev.Commit))(a.out, empty)
 	}
-	accepted, err := baseline.Accepted(ctx, o.accept, repository, rev, func(text string) { o.OnNotice(try.Notice{Topic: try.Warning, Text: text}) })
+	accepted, err := baseline.Accepted(ctx, o.accept, repository, rev, func(text string) { o.OnNotice(notice.Notice{Topic: notice.Warning, Text: text}) })
 	if err != nil {
 		return err
 	}
@@ -179,13 +182,13 @@ func (o *diffOptions) base(ctx context.Context, bound *project.Tree) (*revision.
 	return repository, rev, err
 }
 
-func (o *diffOptions) run(ctx context.Context, repository *revision.Repository, rev revision.Revision, bound bool) (*try.DiffResult, error) {
+func (o *diffOptions) run(ctx context.Context, repository *revision.Repository, rev revision.Revision, bound bool) (*compare.Result, error) {
 	if !bound {
-		return try.Diff(ctx, o.Options, repository, rev)
+		return diff.Run(ctx, o.Options, repository, rev)
 	}
 	r, err := treediff.Run(ctx, o.Search, o.scenarios, repository, rev)
 	if err != nil {
 		return nil, err
 	}
-	return &try.DiffResult{Result: &r.Result, Comparison: r.Comparison}, nil
+	return &compare.Result{Result: &r.Result, Comparison: r.Comparison}, nil
 }

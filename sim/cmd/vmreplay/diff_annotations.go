@@ -6,15 +6,15 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/annotation"
+	"github.com/vmreplay/vmreplay/sim/internal/campaign/compare"
 	"github.com/vmreplay/vmreplay/sim/internal/repopath"
-	"github.com/vmreplay/vmreplay/sim/internal/try"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/page"
 )
 
 // annotateNeverRan marks the changed lines that never ran, if --report asks for annotations. Call it after the
 // reports of runs are written: GitHub shows the first notices of a step, and those of accepted findings matter more.
-func (a *app) annotateNeverRan(lines []try.Lines, runs []page.Run) {
+func (a *app) annotateNeverRan(lines []compare.Lines, runs []page.Run) {
 	if !slices.Contains(strings.Split(strings.Join(a.reportSpecs, ","), ","), "github") {
 		return
 	}

@@ -6,7 +6,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/vmreplay/vmreplay/sim/internal/try"
+	"github.com/vmreplay/vmreplay/sim/internal/campaign"
+	"github.com/vmreplay/vmreplay/sim/internal/command/initialize"
 	"github.com/vmreplay/vmreplay/sim/project"
 )
 
@@ -36,7 +37,7 @@ See docs/ci.md.`,
 		a.logTo(a.out, o)
 		ctx, stop := a.untilSignal()
 		defer stop()
-		setup, err := try.Init(ctx, o, folder)
+		setup, err := initialize.Run(ctx, o, folder)
 		if ctx.Err() != nil {
 			fmt.Fprintln(a.err, "interrupted: run vmreplay init again")
 			return exit(exitInconclusive)
@@ -48,6 +49,6 @@ See docs/ci.md.`,
 		return err
 	})
 	c.Flags().StringVar(&folder, "folder", "vmreplay", "the folder of the repository for scenarios, findings and the baseline")
-	c.Flags().IntVar(&o.Search.Options.Budget, "budget", try.DefaultBudget, "the number of schedules per scenario in the printed workflow")
+	c.Flags().IntVar(&o.Search.Options.Budget, "budget", campaign.DefaultBudget, "the number of schedules per scenario in the printed workflow")
 	return c
 }

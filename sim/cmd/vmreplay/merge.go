@@ -10,9 +10,10 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
+	"github.com/vmreplay/vmreplay/sim/internal/command/try"
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/shard"
-	"github.com/vmreplay/vmreplay/sim/internal/try"
 	"github.com/vmreplay/vmreplay/sim/search"
 )
 
@@ -69,7 +70,7 @@ func holdsJournals(path string) bool {
 	return err == nil && info.IsDir() || filepath.Ext(path) == shard.Extension
 }
 
-func (a *app) mergeJournals(c *cobra.Command, o *try.Options, paths []string, format string) error {
+func (a *app) mergeJournals(c *cobra.Command, o *pipeline.Options, paths []string, format string) error {
 	files, err := shard.Find(paths)
 	if err != nil {
 		return err
@@ -80,7 +81,9 @@ func (a *app) mergeJournals(c *cobra.Command, o *try.Options, paths []string, fo
 	}
 	defer shards.Close()
 	o.AdoptSettings(&shards.Settings)
-	return a.searchOperator(c, o, format, func(ctx context.Context, o *try.Options) (*explore.Result, error) { return try.Merge(ctx, o, shards) })
+	return a.searchOperator(c, o, format, func(ctx context.Context, o *pipeline.Options) (*explore.Result, error) {
+		return try.Merge(ctx, o, shards)
+	})
 }
 
 func (a *app) mergeReports(files []string, format string) error {

@@ -12,12 +12,14 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/vmreplay/vmreplay/sim/internal/bugreport"
+	"github.com/vmreplay/vmreplay/sim/internal/campaign"
+	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
+	reproducecmd "github.com/vmreplay/vmreplay/sim/internal/command/reproduce"
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/isolation"
 	"github.com/vmreplay/vmreplay/sim/internal/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/reproduce"
-	"github.com/vmreplay/vmreplay/sim/internal/try"
 	"github.com/vmreplay/vmreplay/sim/project"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/search"
@@ -39,7 +41,7 @@ run hung or was nondeterministic, or a signal stopped the search.`
 
 // reproduceOptions are the flags of reproduce that try does not have.
 type reproduceOptions struct {
-	*try.Options
+	*pipeline.Options
 	reproduce.Request
 	format        string
 	scenarios     []string
@@ -200,8 +202,8 @@ func (o *reproduceOptions) meterFromFirstRun() (done func()) {
 
 func (o *reproduceOptions) run(ctx context.Context, file string) (*reproduce.Result, error) {
 	if len(o.scenarios) == 0 {
-		o.Search.Histories = try.HistoriesByBudget
-		return try.Reproduce(ctx, o.Options, &o.Request, file)
+		o.Search.Histories = campaign.HistoriesByBudget
+		return reproducecmd.Run(ctx, o.Options, &o.Request, file)
 	}
 	o.Search.Bound, o.Search.Options.Regression, o.Search.Options.ByMistake = search.DefaultBound, true, true
 	return reproduce.FromScenarios(ctx, o.Search, o.scenarios, &o.Request)

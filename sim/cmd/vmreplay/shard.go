@@ -9,7 +9,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/vmreplay/vmreplay/sim/internal/try"
+	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
+	"github.com/vmreplay/vmreplay/sim/internal/command/try"
 )
 
 // jobIndexVariable holds the index of a pod of an Indexed Job, from 0.
@@ -39,7 +40,7 @@ func parseShard(s string) (i, n int, err error) {
 var resultFlags = []string{"baseline", "update-baseline", "keep", "report", "coverprofile", "min-coverage", "write", "upgrade-from"}
 
 // tryShard runs one part of a search.
-func (a *app) tryShard(c *cobra.Command, o *try.Options, shard string) error {
+func (a *app) tryShard(c *cobra.Command, o *pipeline.Options, shard string) error {
 	index, count, err := parseShard(shard)
 	for _, name := range append([]string{"format"}, resultFlags...) {
 		if c.Flags().Changed(name) {

@@ -9,9 +9,13 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/vmreplay/vmreplay/sim/internal/campaign"
+	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
+	"github.com/vmreplay/vmreplay/sim/internal/command/try"
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/isolation"
-	"github.com/vmreplay/vmreplay/sim/internal/try"
+	"github.com/vmreplay/vmreplay/sim/internal/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/prepare"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
@@ -51,7 +55,7 @@ func (a *app) tryCommand() *cobra.Command {
 	c.Flags().StringVar(&shard, "shard", "", shardUsage)
 	tryResultFlags(c, o)
 	c.Flags().BoolVar(&o.UnusedPermissions, "unused-permissions", false, "list the permissions of the installation's roles that no run without faults used")
-	a.searchFlags(c, o.Search, try.DefaultBudget, &format)
+	a.searchFlags(c, o.Search, campaign.DefaultBudget, &format)
 	c.Flags().IntVar(&o.Search.Histories, "histories", 0, historiesUsage)
 	c.Flags().Uint64Var(&o.Search.Seed, "seed", 1, "the seed of all randomness in the search and its runs; 0 counts as 1")
 	c.Flags().Lookup("for").Usage = "stop after this time, not counting the build; without --budget, search until then"
@@ -60,25 +64,25 @@ func (a *app) tryCommand() *cobra.Command {
 }
 
 // tryResultFlags adds the flags that try and merge share, and explore lacks.
-func tryResultFlags(c *cobra.Command, o *try.Options) {
+func tryResultFlags(c *cobra.Command, o *pipeline.Options) {
 	c.Flags().StringVar(&o.Keep, "keep", "", "save the generated scenarios and the findings in this folder; files that you edited are kept")
 	coverageFlags(c.Flags(), o)
 	upgradeFromFlag(c, o)
 }
 
-func upgradeFromFlag(c *cobra.Command, o *try.Options) {
-	c.Flags().StringVar(&o.Upgrade.From, "upgrade-from", "", "the git `revision` to test an upgrade from, or "+try.NoUpgrade+" (default: the last release tag)")
+func upgradeFromFlag(c *cobra.Command, o *pipeline.Options) {
+	c.Flags().StringVar(&o.Upgrade.From, "upgrade-from", "", "the git `revision` to test an upgrade from, or "+pipeline.NoUpgrade+" (default: the last release tag)")
 }
 
-func (a *app) tryOptions() *try.Options {
-	o := &try.Options{Search: &explore.Session{T: a.t, Meter: a.meter(false)}}
+func (a *app) tryOptions() *pipeline.Options {
+	o := &pipeline.Options{Search: &explore.Session{T: a.t, Meter: a.meter(false)}}
 	o.Search.Selection.Trees.Isolation = isolation.Settings{Programs: isolation.Isolated, Log: &a.uses}
 	return o
 }
 
 // takesOperator makes a command take one optional argument, the flags that correct discovery, and
 // the operator's own arguments after "--".
-func takesOperator(c *cobra.Command, o *try.Options, argument *string, run func() error) {
+func takesOperator(c *cobra.Command, o *pipeline.Options, argument *string, run func() error) {
 	c.RunE = func(c *cobra.Command, args []string) error {
 		if dash := c.ArgsLenAtDash(); dash >= 0 {
 			args, o.Choice.Args = args[:dash], args[dash:]
@@ -93,26 +97,26 @@ func takesOperator(c *cobra.Command, o *try.Options, argument *string, run func(
 }
 
 // discoveryFlags adds the flags that correct discovery.
-func discoveryFlags(f *pflag.FlagSet, o *try.Options) {
+func discoveryFlags(f *pflag.FlagSet, o *pipeline.Options) {
 	f.StringVar(&o.Choice.Main, "main", "", "the folder of the operator's main package, if the guess is wrong; DIR may be that folder too")
 	f.StringSliceVar(&o.Choice.Kinds, "kind", nil, "only samples of this kind; separate several with commas")
-	f.StringVar(&o.RBAC, "rbac", try.RBACAuto, "whether to enforce the installation's roles: on, off, or auto, which does unless they may be incomplete")
+	f.StringVar(&o.RBAC, "rbac", prepare.RBACAuto, "whether to enforce the installation's roles: on, off, or auto, which does unless they may be incomplete")
 	f.StringVar(&o.Choice.Installation, "installation", "", "the kustomization, chart or manifest that installs the operator, relative to the repository, if the guess is wrong")
 	f.StringVar(&o.Choice.Deployment, "deployment", "", "the name of the Deployment or StatefulSet that runs the operator, if the guess is wrong")
 }
 
 // logTo makes try print its progress and findings to w.
-func (a *app) logTo(w io.Writer, o *try.Options) {
+func (a *app) logTo(w io.Writer, o *pipeline.Options) {
 	o.BuildProgress = a.buildProgress()
-	o.OnNotice = func(n try.Notice) { fmt.Fprint(w, report.Printable(n.String())) }
+	o.OnNotice = func(n notice.Notice) { fmt.Fprint(w, report.Printable(n.String())) }
 	o.OnFinding = func(text string) { fmt.Fprintf(w, "\n%s\n", text) }
 }
 
 // hideRuns drops the notices of single runs and searches, unless --verbose is set.
-func (a *app) hideRuns(o *try.Options) {
+func (a *app) hideRuns(o *pipeline.Options) {
 	if show := o.OnNotice; !a.verbose {
-		o.OnNotice = func(n try.Notice) {
-			if n.Topic != try.Ran && n.Topic != try.Searched && n.Topic != try.Histories {
+		o.OnNotice = func(n notice.Notice) {
+			if n.Topic != notice.Ran && n.Topic != notice.Searched && n.Topic != notice.Histories {
 				show(n)
 			}
 		}
@@ -121,7 +125,7 @@ func (a *app) hideRuns(o *try.Options) {
 
 // prepareTry validates the flags of a command that searches an operator. It returns the writer of the result, and
 // that of the progress and the summary.
-func (a *app) prepareTry(c *cobra.Command, o *try.Options, format string) (write func(io.Writer, *explore.Result) error, log io.Writer, err error) {
+func (a *app) prepareTry(c *cobra.Command, o *pipeline.Options, format string) (write func(io.Writer, *explore.Result) error, log io.Writer, err error) {
 	if write, err = a.searchWriter(format); err != nil {
 		return nil, nil, err
 	}
@@ -129,7 +133,7 @@ func (a *app) prepareTry(c *cobra.Command, o *try.Options, format string) (write
 		return nil, nil, err
 	}
 	if f := c.Flags().Lookup("histories"); f != nil && !f.Changed { // merge takes the number from the shards
-		o.Search.Histories = try.HistoriesByBudget
+		o.Search.Histories = campaign.HistoriesByBudget
 	}
 	if log = a.err; format == "table" { // findings are printed as they are found, and the summary follows them
 		log, write = a.out, func(io.Writer, *explore.Result) error { return nil }
@@ -139,7 +143,7 @@ func (a *app) prepareTry(c *cobra.Command, o *try.Options, format string) (write
 }
 
 // searchOperator searches a checkout or a bundle with run, and prints the result.
-func (a *app) searchOperator(c *cobra.Command, o *try.Options, format string, run func(context.Context, *try.Options) (*explore.Result, error)) error {
+func (a *app) searchOperator(c *cobra.Command, o *pipeline.Options, format string, run func(context.Context, *pipeline.Options) (*explore.Result, error)) error {
 	release, err := o.OpenBundle()
 	if err != nil {
 		return err

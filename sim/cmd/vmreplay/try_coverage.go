@@ -7,7 +7,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/vmreplay/vmreplay/sim/internal/try"
+	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
 )
 
 const coverageExitCodes = `
@@ -15,7 +15,7 @@ It also exits with 1 if coverage is below --min-coverage, and without that flag 
 kind was exercised. See docs/coverage.md.`
 
 // coverageFlags adds the flags of try that concern coverage and what blocks it.
-func coverageFlags(f *pflag.FlagSet, o *try.Options) {
+func coverageFlags(f *pflag.FlagSet, o *pipeline.Options) {
 	f.StringVar(&o.Cover.Profile, "coverprofile", "", "write the statements that ran to this file, for go tool cover")
 	f.Func("min-coverage", "fail unless this `percent` of the reconcilers' statements ran", func(text string) error {
 		percent, err := strconv.ParseFloat(strings.TrimSuffix(text, "%"), 64)

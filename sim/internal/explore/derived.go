@@ -53,13 +53,10 @@ func (d *Derived) Player() (*search.Player, error) {
 // Confirm shrinks, explains and saves a failing schedule, and reports whether it repeats. command finds it again.
 func (d *Derived) Confirm(g *search.Guided, command string) (bool, error) {
 	one := *d.Session
-	one.Options.Guided, one.Jobs, one.For, one.Meter = g, 1, 0, nil
-	one.Save = func(running *search.Search, start *Start, f *search.Finding) error {
-		f.Account.Search = command
-		DropTemporaryText(f, d.Dir)
-		return d.save(running, start, f)
-	}
-	r, err := one.Search(d.ctx, d.edited)
+	one.For = 0
+	q := &Query{Start: d.edited, Options: d.Options, MaxJobs: 1, Quiet: true, Saver: derivedSaver{d, command}}
+	q.Options.Guided = g
+	r, err := one.Search(d.ctx, q)
 	if d.journals = one.journals; r == nil {
 		return false, err
 	}
@@ -70,6 +67,18 @@ func (d *Derived) Confirm(g *search.Guided, command string) (bool, error) {
 	r.Path = d.Scenario.Pos.File
 	d.result.Reports, d.result.Unsaved = append(d.result.Reports, r), errors.Join(d.result.Unsaved, err)
 	return len(r.Findings) > 0, nil
+}
+
+// A derivedSaver saves the finding of a Derived, with the command that finds it again.
+type derivedSaver struct {
+	derived *Derived
+	command string
+}
+
+func (s derivedSaver) Save(running *search.Search, start *Start, f *search.Finding) error {
+	f.Account.Search = s.command
+	DropTemporaryText(f, s.derived.Dir)
+	return s.derived.save(running, start, f)
 }
 
 // Keep saves the copy, with a further edit, in the user's cache. It returns the ID of entry, or "" if that fails.

@@ -3,6 +3,7 @@
 package explore
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -63,13 +64,6 @@ type Session struct {
 	// Meter, if set, is called before each search. It returns functions that show its progress
 	// and its end.
 	Meter func(scenario string, limit time.Duration) (show func(search.Progress), done func())
-	// Save, if set, is called for each finding instead of saving it in Out.
-	Save func(*search.Search, *Start, *search.Finding) error
-	// Divide, if set, is called before each search, and may change its options. If it returns false, the
-	// search is left to another shard.
-	Divide func(*Start, *search.Options) bool
-	// Recall, if set, wraps the runner of each search.
-	Recall func(*search.Player, search.Runner) search.Runner
 
 	prepared   time.Time // when Prepare ran, which is before any build
 	journals   []journal
@@ -78,6 +72,31 @@ type Session struct {
 
 // A WorkerError reports that a search could not run its schedules, so its result is unknown.
 type WorkerError struct{ error }
+
+// A Query is the search of one scenario for faults.
+type Query struct {
+	Start   *Start
+	Options search.Options
+	// MaxJobs, if not 0, lowers the session's number of jobs.
+	MaxJobs int
+	// Quiet hides the progress of the search.
+	Quiet bool
+	// Saver, if set, receives each finding, which the session then does not save.
+	Saver Saver
+	// Memory, if set, supplies the outcomes of schedules that have run elsewhere.
+	Memory Memory
+}
+
+// A Saver receives the findings of a running search.
+type Saver interface {
+	Save(running *search.Search, start *Start, f *search.Finding) error
+}
+
+// A Memory holds the outcomes of schedules.
+type Memory interface {
+	// Recall returns a runner that passes a schedule on to runner only if the outcome is not recorded.
+	Recall(p *search.Player, runner search.Runner) search.Runner
+}
 
 func (e WorkerError) Unwrap() error { return e.error }
 
@@ -171,7 +190,7 @@ func (s *Session) searchStart(ctx context.Context, start *Start, result *Result)
 	if s.Histories > 0 {
 		return s.vary(ctx, start, result)
 	}
-	r, err := s.Search(ctx, start)
+	r, err := s.Search(ctx, &Query{Start: start, Options: s.Options})
 	if r == nil {
 		return err
 	}
@@ -181,12 +200,9 @@ func (s *Session) searchStart(ctx context.Context, start *Start, result *Result)
 }
 
 // Search searches one scenario and saves its findings. If only saving fails, it returns both a
-// report and an error. If Divide declines the search, it returns neither.
-func (s *Session) Search(ctx context.Context, start *Start) (*search.Report, error) {
-	o := s.Options
-	if s.Divide != nil && !s.Divide(start, &o) {
-		return nil, nil
-	}
+// report and an error.
+func (s *Session) Search(ctx context.Context, q *Query) (*search.Report, error) {
+	o, start := q.Options, q.Start
 	ctx, release := stop.After(ctx, s.For)
 	defer release()
 	player, err := s.Player(start.stoppedBy(ctx))
@@ -196,13 +212,13 @@ func (s *Session) Search(ctx context.Context, start *Start) (*search.Report, err
 	} else if err != nil {
 		return nil, err
 	}
-	runner, closeRunner, err := s.runner(ctx, player)
+	runner, closeRunner, err := s.runner(ctx, player, min(s.Jobs, cmp.Or(q.MaxJobs, s.Jobs)), o.Budget)
 	if err != nil {
 		return nil, err
 	}
 	defer closeRunner()
-	if s.Recall != nil {
-		runner = s.Recall(player, runner)
+	if q.Memory != nil {
+		runner = q.Memory.Recall(player, runner)
 	}
 	if s.Out != "" {
 		journal, err := s.openJournal(player)
@@ -213,7 +229,7 @@ func (s *Session) Search(ctx context.Context, start *Start) (*search.Report, err
 		runner = journal.Runner(runner)
 	}
 	o.Fixtures = fixtures.FS
-	if s.Meter != nil {
+	if s.Meter != nil && !q.Quiet {
 		var done func()
 		o.Progress, done = s.Meter(start.Scenario.Metadata.Name, s.For)
 		defer done()
@@ -222,8 +238,8 @@ func (s *Session) Search(ctx context.Context, start *Start) (*search.Report, err
 	var running *search.Search
 	o.Found = func(f *search.Finding) {
 		switch {
-		case s.Save != nil:
-			unsaved = errors.Join(unsaved, s.Save(running, start, f))
+		case q.Saver != nil:
+			unsaved = errors.Join(unsaved, q.Saver.Save(running, start, f))
 		case unsaved == nil: // report a full disk once
 			unsaved = s.save(running, start, f)
 		}

@@ -189,26 +189,13 @@ func (v *variation) search(name string, text []byte, o search.Options, describe 
 	if err != nil {
 		return fmt.Errorf("the variation %s of %s: %w", name, v.Scenario.Pos.File, err)
 	}
-	saved := *v.Session
-	defer func() { v.Options, v.Jobs, v.Save, v.Meter = saved.Options, saved.Jobs, saved.Save, saved.Meter }()
-	if v.Options, v.Jobs = o, min(v.Jobs, o.Budget); name != v.Scenario.Metadata.Name {
-		v.Meter = nil
-	}
-	v.Options.Known = func(c *search.Cause) bool {
+	q := &Query{Start: start, Options: o, MaxJobs: o.Budget, Quiet: name != v.Scenario.Metadata.Name, Saver: variedSaver{v, describe}}
+	q.Options.Known = func(c *search.Cause) bool {
 		return slices.ContainsFunc(v.searched, func(s searched) bool {
 			return o.Budget > 1 && slices.ContainsFunc(s.report.Findings, func(f search.Finding) bool { return f.ID == c.ID() || slices.Contains(f.FormerIDs, c.ID()) })
 		})
 	}
-	v.Save = func(running *search.Search, start *Start, f *search.Finding) error {
-		described := *f // the search knows the finding by its own ID
-		describe(&described)
-		described.Account.Search = v.searchCommand(&saved)
-		DropTemporaryText(&described, v.Dir)
-		err := v.save(running, start, &described)
-		f.File, f.Account, f.Notes, f.Message = described.File, described.Account, described.Notes, described.Message
-		return err
-	}
-	r, err := v.Search(v.ctx, start)
+	r, err := v.Search(v.ctx, q)
 	if r == nil {
 		return err
 	}
@@ -226,8 +213,25 @@ func (v *variation) search(name string, text []byte, o search.Options, describe 
 	return nil
 }
 
-// searchCommand returns the command that repeats the whole variation, which has the settings of s.
-func (v *variation) searchCommand(s *Session) string {
+// A variedSaver saves the findings of one search of a variation.
+type variedSaver struct {
+	variation *variation
+	describe  func(*search.Finding)
+}
+
+func (s variedSaver) Save(running *search.Search, start *Start, f *search.Finding) error {
+	described := *f // the search knows the finding by its own ID
+	s.describe(&described)
+	described.Account.Search = s.variation.searchCommand()
+	DropTemporaryText(&described, s.variation.Dir)
+	err := s.variation.save(running, start, &described)
+	f.File, f.Account, f.Notes, f.Message = described.File, described.Account, described.Notes, described.Message
+	return err
+}
+
+// searchCommand returns the command that repeats the whole variation.
+func (v *variation) searchCommand() string {
+	s := v.Session
 	flags := s.Selection.Trees.Flags()
 	if s.Bound != search.DefaultBound {
 		flags = " --bound " + s.Bound.String() + flags

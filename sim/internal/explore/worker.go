@@ -35,12 +35,12 @@ func (s *Session) Serve(in io.Reader, out io.Writer) error {
 const schedulesPerWorker = 100
 
 // runner returns the workers that run the schedules of one search. The caller must call done.
-func (s *Session) runner(ctx context.Context, p *search.Player) (runner search.Runner, done func(), err error) {
-	if s.Jobs > 1 && p.Tree != nil && p.Story.CanOverlap() && s.Options.Budget < schedulesPerWorker*s.Jobs {
-		return overlapping(p, s.Jobs), func() {}, nil
+func (s *Session) runner(ctx context.Context, p *search.Player, jobs, budget int) (runner search.Runner, done func(), err error) {
+	if jobs > 1 && p.Tree != nil && p.Story.CanOverlap() && budget < schedulesPerWorker*jobs {
+		return overlapping(p, jobs), func() {}, nil
 	}
-	workers := s.Jobs
-	if s.Jobs == 1 || p.Tree != nil { // this process has already started the tree's programs
+	workers := jobs
+	if jobs == 1 || p.Tree != nil { // this process has already started the tree's programs
 		runner = p.Runner()
 		workers--
 	}

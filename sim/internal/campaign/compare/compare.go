@@ -1,0 +1,159 @@
+package compare
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/behaviour"
+	"github.com/vmreplay/vmreplay/sim/internal/campaign"
+	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
+	"github.com/vmreplay/vmreplay/sim/internal/campaign/strategy"
+	"github.com/vmreplay/vmreplay/sim/internal/campaign/summary"
+	"github.com/vmreplay/vmreplay/sim/internal/campaign/upgrades"
+	"github.com/vmreplay/vmreplay/sim/internal/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/revision"
+	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/search"
+)
+
+// A Result is what a change does. Its findings are the new ones and the hazards of the upgrade.
+type Result struct {
+	*explore.Result
+	behaviour.Comparison
+	// NeverRan are the changed lines that no run executed.
+	NeverRan []Lines
+}
+
+// Lines are the lines First to Last of a file, whose path is absolute or relative to the working directory.
+type Lines struct {
+	File string
+	revision.Span
+}
+
+// A Comparison tests the working tree and a base revision in the same way, and compares the results.
+type Comparison struct {
+	// head is the pipeline of the working tree.
+	head      *pipeline.Pipeline
+	base      *upgrades.Base
+	behaviour behaviourState
+	// shared holds the IDs of the findings that the base has too.
+	shared map[string]bool
+}
+
+// Open discovers the operator in the working tree and in a revision. The caller must close the comparison.
+func Open(ctx context.Context, o *pipeline.Options, repository *revision.Repository, rev revision.Revision) (*Comparison, error) {
+	b, err := baseOf(ctx, o, repository, rev)
+	if err != nil {
+		return nil, err
+	}
+	c := &Comparison{base: b, shared: map[string]bool{}}
+	c.head, err = pipeline.Open(ctx, o, pipeline.Role{Clock: b.Clock, Withholder: c})
+	if err != nil {
+		b.Close()
+		return nil, err
+	}
+	return c, nil
+}
+
+// Close ends the processes of both revisions, and removes their files. It returns the error of closing the journals.
+func (c *Comparison) Close() error {
+	err := c.head.CloseJournals(true)
+	c.head.Close()
+	c.base.Close()
+	return err
+}
+
+// onBase is the strategy for the base: the rounds of try, whose runs are kept for the comparison.
+type onBase struct {
+	pipeline.Strategy
+	comparison *Comparison
+}
+
+// onHead is the strategy for the working tree: the rounds of try, whose runs are compared with those of the base.
+type onHead struct {
+	pipeline.Strategy
+	comparison *Comparison
+}
+
+// baseOf opens the revision of the operator that the options select in the working tree.
+func baseOf(ctx context.Context, o *pipeline.Options, repository *revision.Repository, rev revision.Revision) (*upgrades.Base, error) {
+	quiet := *o
+	quiet.OnNotice = nil
+	p, err := pipeline.Open(ctx, &quiet, pipeline.Role{})
+	if err != nil {
+		return nil, err
+	}
+	defer p.Close()
+	p.Log.OnNotice = o.OnNotice
+	b, err := upgrades.OpenBase(p, repository, rev)
+	if err != nil {
+		return nil, adviseBase(err)
+	}
+	return b, nil
+}
+
+func adviseBase(err error) error {
+	return fmt.Errorf("%w\nName a base that has this operator and builds; vmreplay try tests the working tree alone", err)
+}
+
+func (s onBase) Observe(sc *workload.Scenario, r *sim.Result) { s.comparison.remember(sc, r) }
+
+func (s onHead) Observe(sc *workload.Scenario, r *sim.Result) { s.comparison.compare(sc, r) }
+
+// focus directs the search of a pipeline at the changed lines.
+func focus(p *pipeline.Pipeline, changed revision.Lines) {
+	p.Learner.Changed, p.Searcher.Session.Options.LastWrites = changed, true
+}
+
+// Search searches the base and then the working tree, whose histories it also compares with the base. Each revision
+// has the time of --for, but the working tree leaves a share of its time to the upgrade test.
+func (c *Comparison) Search() error {
+	limit := c.head.Clock.Limit
+	inBase, inHead, err := c.base.Copy.ChangedLines(c.head.Scope.Context())
+	if err != nil {
+		return err
+	}
+	c.head.Build()
+	if err := c.base.ChooseInstallation(limit); err != nil {
+		return adviseBase(err)
+	}
+	focus(c.base.Pipeline, inBase)
+	c.head.Log.Notify(notice.Searching, "the base")
+	if err := c.base.Run(onBase{strategy.NewRounds(c.base.Pipeline), c}, limit); err != nil {
+		return adviseBase(c.base.Explain(err))
+	}
+	if c.head.Scope.Interrupted() {
+		return nil
+	}
+	c.head.Log.Notify(notice.Searching, "the working tree")
+	best, err := c.head.WithBestInstallation(c.searchEnd())
+	if err != nil {
+		return err
+	}
+	c.head, c.behaviour.Waivers = best, best.Subject.Project.Ignore
+	focus(c.head, inHead)
+	return c.head.Run(onHead{strategy.NewRounds(c.head), c}, c.searchEnd())
+}
+
+// searchEnd returns what the clock shows when the search of the working tree must end.
+func (c *Comparison) searchEnd() time.Duration {
+	limit := c.head.Clock.Limit
+	return 2*limit - limit/campaign.UpgradeShare
+}
+
+// Conclude tests the upgrade from the base, finds out which of the base's findings are fixed, and returns the result.
+func (c *Comparison) Conclude() *Result {
+	var takeovers int
+	var fixed []*search.Finding
+	end := max(2*c.head.Clock.Limit, c.searchEnd()+campaign.MinCreationTime)
+	c.head.Clock.Until(end, func() {
+		c.compareCreations()
+		takeovers = upgrades.FindHazards(c.head, c.base, c.distinctInputs())
+		fixed = c.fixed()
+		summary.New(c.head).Coverage() // its runs count towards the time limit
+	}, c.head.Scope, c.base.Scope)
+	return c.result(takeovers, fixed)
+}

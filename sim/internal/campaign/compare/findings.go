@@ -1,0 +1,87 @@
+package compare
+
+import (
+	"path/filepath"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/campaign"
+	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
+	"github.com/vmreplay/vmreplay/sim/internal/store/workspace"
+	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/internal/yamledit"
+	"github.com/vmreplay/vmreplay/sim/search"
+)
+
+// A replayOutcome is what the replay of one revision's finding shows on the other.
+type replayOutcome int
+
+const (
+	replayPasses replayOutcome = iota
+	replayFails
+	// replayUnfit means that the scenario does not load, or that its check fails without the faults too.
+	replayUnfit
+)
+
+// Withholds implements triage.Withholder. It reports whether the base has a finding too: either the base's own search
+// has found it, or its scenario fails on the base.
+func (c *Comparison) Withholds(f *search.Finding, scenario []byte) bool {
+	_, shared := c.base.Found[f.ID]
+	shared = shared || replayOn(c.base.Pipeline, scenario, f) == replayFails
+	if shared {
+		c.shared[f.ID], f.Known = true, &search.Known{ID: f.ID}
+	}
+	return shared
+}
+
+// fixed returns the findings of the base that the search of the working tree lacks, and whose replay passes on it.
+func (c *Comparison) fixed() (all []*search.Finding) {
+	for _, f := range c.base.Triage.Findings.All() {
+		if !c.head.Scope.Interrupted() && f.Doubt == "" && c.head.Triage.Findings.WithID(f.ID) == nil && replayOn(c.head, c.base.Found[f.ID], f) == replayPasses {
+			all = append(all, f)
+		}
+	}
+	return all
+}
+
+// replayOn runs the scenario of another revision's finding with the pipeline's operator, CRDs and roles.
+func replayOn(p *pipeline.Pipeline, text []byte, f *search.Finding) replayOutcome {
+	doc, err := yamledit.Parse(text)
+	if err != nil || len(text) == 0 {
+		return replayUnfit
+	}
+	yamledit.Set(yamledit.Field(doc.Root, "metadata"), "name", workspace.ReplayName, "")
+	given := yamledit.Field(doc.Root, "given")
+	yamledit.Delete(given, "crds")
+	if len(p.Subject.Operator.CRDs) > 0 {
+		yamledit.Set(given, "crds", []string{"../" + filepath.Dir(workload.CRDFile)}, "")
+	}
+	path := p.Scratch.ReplayPath()
+	text, err = doc.Bytes()
+	if err != nil || workload.WriteFile(filepath.Dir(path), filepath.Base(path), text) != nil {
+		return replayUnfit
+	}
+	run := func(faults bool) replayOutcome {
+		l, err := p.Runner.LoadFile(p.Scratch.Selection(), path)
+		if err != nil {
+			return replayUnfit
+		}
+		defer l.Close()
+		p.Subject.UseCurrentRoles(l.Story)
+		if !faults {
+			l.Story.Schedule = nil
+		}
+		switch r := p.Runner.Run(campaign.Case{Scenario: l, Seed: p.Runner.Seed}); {
+		case r.Status != sim.Judged:
+			return replayUnfit
+		case slices.Contains(r.Failed(), f.Cause.Check):
+			return replayFails
+		}
+		return replayPasses
+	}
+	outcome := run(true)
+	if outcome == replayFails && len(f.Schedule) > 0 && run(false) == replayFails {
+		return replayUnfit // the check expects the behaviour of the other revision
+	}
+	return outcome
+}

@@ -1,0 +1,120 @@
+package campaign
+
+import (
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/coverage"
+	"github.com/vmreplay/vmreplay/sim/internal/diagnose"
+	"github.com/vmreplay/vmreplay/sim/internal/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/prepare"
+	"github.com/vmreplay/vmreplay/sim/internal/stop"
+	"github.com/vmreplay/vmreplay/sim/internal/workload"
+)
+
+// kindProgress is the furthest that the operator got with the creation of a kind's sample.
+type kindProgress struct {
+	name string
+	coverage.Readiness
+	// missed are the first scenarios in each of which the operator had a new unmet request.
+	missed []*workload.Scenario
+}
+
+// maxMissed bounds the scenarios of a kind that are repeated to explain blockers.
+const maxMissed = 3
+
+// Coverage adds up how much of the operator the runs have exercised.
+type Coverage struct {
+	Log     *notice.Log
+	Scope   *stop.Scope
+	Subject *prepare.Subject
+	Runner  *Runner
+	// Own reports that a scenario which the user wrote was searched.
+	Own bool
+
+	// ran holds the blocks of the runs whose failure would have been a finding.
+	ran    coverage.Set
+	kinds  []*kindProgress
+	report *coverage.Report
+}
+
+// AddBlocks counts some blocks of statements as covered.
+func (cv *Coverage) AddBlocks(blocks []uint64) {
+	if cv.ran == nil {
+		cv.ran = coverage.Set{}
+	}
+	cv.ran.Add(blocks)
+}
+
+// addRun adds a run without faults to the coverage. Only the bare creation of a sample decides about its
+// readiness: an object that is scaled to zero or deleted is ready without any work.
+func (cv *Coverage) addRun(sc *workload.Scenario, r *sim.Result) {
+	cv.AddBlocks(r.Blocks)
+	if r.Status != sim.Judged {
+		return
+	}
+	k := cv.progressOf(sc.Sample.GetKind())
+	if sc.Plain() {
+		if now := cv.Subject.Readiness(sc.Sample, r.Trace); !k.State.Better(now.State) {
+			k.Readiness = now
+		}
+	}
+	for _, m := range diagnose.Misses(diagnose.Processes(cv.Subject.Operator), r) {
+		if cv.Log.FirstTime([2]any{k, m.Need}) && len(k.missed) < maxMissed && !slices.Contains(k.missed, sc) {
+			k.missed = append(k.missed, sc)
+		}
+	}
+}
+
+func (cv *Coverage) progressOf(kind string) *kindProgress {
+	i := slices.IndexFunc(cv.kinds, func(k *kindProgress) bool { return k.name == kind })
+	if i < 0 {
+		i, cv.kinds = len(cv.kinds), append(cv.kinds, &kindProgress{name: kind, Readiness: coverage.Readiness{State: coverage.NotRun}})
+	}
+	return cv.kinds[i]
+}
+
+// Report returns what has been exercised. It is first called when all runs are over, and then keeps its result.
+func (cv *Coverage) Report(samples []*SampleHistories) *coverage.Report {
+	if cv.report != nil {
+		return cv.report
+	}
+	for i := range cv.Subject.Operator.Samples {
+		sample := &cv.Subject.Operator.Samples[i]
+		if k := cv.progressOf(sample.GetKind()); cv.Subject.Skipped[sample] && !k.State.Better(coverage.Idle) {
+			k.Readiness = coverage.Readiness{State: coverage.NotRun, Evidence: "it was skipped"}
+		}
+	}
+	var misses []coverage.Miss
+	for _, k := range cv.kinds {
+		for _, sc := range k.missed {
+			misses = append(misses, cv.missesOf(sc)...)
+		}
+	}
+	if len(cv.Subject.Choice.Kinds) > 0 { // the other controllers were not asked for
+		cv.Subject.Code().Narrow(cv.ran)
+	}
+	cv.report = cv.Subject.Code().Report(cv.ran, misses)
+	for _, k := range cv.kinds {
+		kind := coverage.Kind{Name: k.name, Readiness: k.Readiness}
+		for _, h := range samples {
+			if h.plain.Sample.GetKind() == k.name && h.Subject.FieldsTried() >= kind.FieldsTried {
+				kind.Fields, kind.FieldsTried = len(h.Subject.Fields), h.Subject.FieldsTried()
+			}
+		}
+		cv.report.Kinds = append(cv.report.Kinds, kind)
+	}
+	return cv.report
+}
+
+// missesOf repeats a scenario to learn where in its code the operator makes its unmet requests.
+func (cv *Coverage) missesOf(sc *workload.Scenario) []coverage.Miss {
+	if cv.Scope.Interrupted() {
+		return nil
+	}
+	r, _ := cv.Runner.Inspect(sc) // the scenario has run before, and blockers are useful without misses too
+	if r == nil {
+		return nil
+	}
+	return diagnose.Misses(diagnose.Processes(cv.Subject.Operator), r)
+}

@@ -1,0 +1,53 @@
+package campaign
+
+import (
+	"github.com/vmreplay/vmreplay/sim/internal/explore"
+	"github.com/vmreplay/vmreplay/sim/search"
+)
+
+// A Division deals the searches for faults to the shards. It deals whole scenarios, because every shard that
+// takes part in a search has to run its single faults. Shards share a scenario only if they outnumber the scenarios.
+type Division struct {
+	// index counts from 1 to count.
+	index, count int
+	// turns numbers the scenarios from 0, in the order in which they are first searched.
+	turns map[string]int
+	// leads holds the names of the generated histories that only this shard searches.
+	leads map[string]bool
+}
+
+// NewDivision returns the division for the index-th of count shards.
+func NewDivision(index, count int) *Division {
+	return &Division{index: index, count: count, turns: map[string]int{}, leads: map[string]bool{}}
+}
+
+// divide limits a search to the shard's part. It returns false if the whole search is left to other shards.
+func (d *Division) divide(start *explore.Start, o *search.Options) bool {
+	// The merge shrinks the failures.
+	o.Known = func(*search.Cause) bool { return true }
+	if d.leads[start.Scenario.Metadata.Name] {
+		return true
+	}
+	if len(start.Scenario.Replicas()) > 0 && o.Budget <= QuickBudget { // it gets no larger search, and so needs no turn
+		return d.index == d.count
+	}
+	o.Shard, o.Shards = d.part(start.Scenario.Metadata.Name, o.Budget)
+	return o.Shard > 0
+}
+
+// part returns which of how many parts of a search the shard runs, or zeros.
+func (d *Division) part(scenario string, budget int) (part, of int) {
+	turn, known := d.turns[scenario]
+	if !known {
+		turn = len(d.turns)
+		d.turns[scenario] = turn
+	}
+	groups := d.count
+	if known && budget > QuickBudget { // all generated scenarios have had their quick search
+		groups = min(d.count, len(d.turns))
+	}
+	if group := turn % groups; (d.index-1)%groups == group {
+		return (d.index-1)/groups + 1, (d.count - group + groups - 1) / groups
+	}
+	return 0, 0
+}

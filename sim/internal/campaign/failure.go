@@ -1,0 +1,103 @@
+package campaign
+
+import (
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/diagnose"
+	"github.com/vmreplay/vmreplay/sim/internal/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/triage"
+	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/search"
+	"github.com/vmreplay/vmreplay/sim/story/check"
+)
+
+// reportFailure handles a generated scenario that fails without any fault, in the run r of the case c. retry reports
+// that the failing checks were removed, so that the scenario can be searched with the others. It returns an
+// error if the operator does not even start.
+func (ff *FaultFree) reportFailure(sc *workload.Scenario, c Case, r *sim.Result) (retry bool, _ error) {
+	about := ff.Triage.NewReport(sc)
+	if r.Status != sim.Judged {
+		ff.Triage.Inconclusive(about, r)
+		if sc.Plain() { // the sample's other scenarios would hang too
+			ff.Subject.Skipped[sc.Sample] = true
+		}
+		return false, nil
+	}
+	failed := slices.DeleteFunc(slices.Clone(r.Checks), func(c check.Result) bool { return c.OK })
+	named := func(names ...string) int {
+		return slices.IndexFunc(failed, func(c check.Result) bool { return slices.Contains(names, c.Name) })
+	}
+	if i := named(check.NoPanic, check.NoExit); i >= 0 && !diagnose.RequestsKind(sc.Sample, r.Trace) {
+		return false, ff.Stubs.StartError(failed[i].Message, r.Trace)
+	}
+	mayBeRejected := workload.EndsWith[workload.Edit](sc) || sc.SampleFirst || len(r.Failed()) == 1
+	if i := named(check.TimelineHappens); i >= 0 && mayBeRejected { // the server or a webhook rejects the user's change
+		ff.Subject.Skip(sc, failed[i].Message)
+		return false, nil
+	}
+	var names []string
+	allKnown := true
+	for _, one := range triage.Primary(failed) {
+		if h := ff.histories[sc.Sample]; h != nil {
+			h.Reported(&one)
+		}
+		names = append(names, one.Name)
+		if ff.Folders.ReplacedByUser(sc) {
+			continue
+		}
+		f, err := ff.reportCheck(sc, c, &triage.Violation{About: about, Run: r, Check: &one})
+		if err != nil {
+			return false, err
+		}
+		allKnown = allKnown && (f == nil || f.Known != nil)
+	}
+	retry = sc.SkipChecks(names)
+	if !retry && !allKnown {
+		ff.Triage.Findings.Blocked = true
+	}
+	return retry, nil
+}
+
+// reportCheck completes and reports the violation of one check in a named scenario. The finding is nil if the fault
+// lies with the reference run instead.
+func (ff *FaultFree) reportCheck(sc *workload.Scenario, c Case, v *triage.Violation) (*search.Finding, error) {
+	if v.Check.Name == oracle.SameEnd && sc.Like != nil {
+		if blamed, err := ff.blameReference(sc.Like, v.About, search.FaultFreeCause(v.Check), v.Run); blamed || err != nil {
+			return nil, err
+		}
+		if passing, _ := ff.Runner.runDetailed(sc.Like); passing != nil && !passing.Red() {
+			v.Passing = passing
+		}
+	}
+	v.Processes, v.Trigger, v.Notes = []string{sc.Sample.Process()}, TriggerOf(sc), ff.Guesses.Notes(sc, v.Run)
+	v.Healing = ff.Runner.healingOf(c, v.Check.Name)
+	if len(v.Trigger) == 0 { // without a fault, the user's actions are the trigger
+		v.Trigger = append(v.Trigger, sc.Script().Story...)
+	}
+	if v.Check.Name == oracle.NoMoreThanNeeded {
+		v.Why = "With a cache that never lags behind its own writes, the operator stays within this bound."
+	}
+	return ff.Triage.Report(v)
+}
+
+// TriggerOf describes what is special about a generated scenario.
+func TriggerOf(sc *workload.Scenario) []string {
+	kind := sc.Sample.GetKind()
+	switch {
+	case sc.Generated:
+		return append([]string{}, sc.Script().Story...)
+	case sc.Slow:
+		return []string{"the API server is overloaded: each request takes a second"}
+	case sc.SampleFirst:
+		return []string{"the " + kind + " is created before the objects that it refers to"}
+	case sc.Previous != nil:
+		return []string{"the " + kind + " exists as in release " + sc.Previous.Release + ", and the current sample is applied over it after two minutes"}
+	case sc.Like != nil && sc.Sample.Process() == discover.ProgramName:
+		return []string{"the operator restarts once"}
+	case sc.Like != nil:
+		return []string{sc.Sample.Process() + " restarts once"}
+	}
+	return []string{}
+}

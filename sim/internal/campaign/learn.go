@@ -1,0 +1,266 @@
+package campaign
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/diagnose"
+	"github.com/vmreplay/vmreplay/sim/internal/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/prepare"
+	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/revision"
+	"github.com/vmreplay/vmreplay/sim/internal/stop"
+	"github.com/vmreplay/vmreplay/sim/internal/store/workspace"
+	"github.com/vmreplay/vmreplay/sim/internal/triage"
+	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/packs"
+	"github.com/vmreplay/vmreplay/sim/story/check"
+	"github.com/vmreplay/vmreplay/sim/story/fault"
+)
+
+// A Learner derives the checks of generated scenarios from their runs without faults. A search for faults then
+// requires the same of every schedule.
+type Learner struct {
+	Log       *notice.Log
+	Scope     *stop.Scope
+	Subject   *prepare.Subject
+	Chooser   *prepare.Chooser
+	Folders   *workspace.Folders
+	FaultFree *FaultFree
+	Coverage  *Coverage
+	Triage    *triage.Triage
+	// Changed, if not empty, limits the search for faults to the scenarios that run the functions with these lines.
+	Changed revision.Lines
+
+	// outOfFocus holds the scenarios whose run without faults enters no changed function.
+	outOfFocus map[*workload.Scenario]bool
+	// kindsChecked reports that the samples of kinds which the operator never reads have been skipped.
+	kindsChecked bool
+	// creations holds a hash of each sample's creation, up to the time at which its other scenarios begin to differ.
+	creations map[*discover.Sample]uint64
+	reuses    map[*workload.Scenario]*reuse
+	// suspects holds the schedules with which the search of a scenario begins, by the scenario's name.
+	suspects map[string][]fault.Schedule
+}
+
+// Created are the named scenarios of the chosen samples.
+type Created struct {
+	// Passing are the scenarios that only create a sample, and that pass.
+	Passing []*workload.Scenario
+	// Duplicating only create a sample too, but the operator makes more objects than it needs. Generated histories
+	// have no such bounds, so these samples still get histories.
+	Duplicating []*workload.Scenario
+	// Others have not run yet. They are in the order in which to run them.
+	Others []*workload.Scenario
+}
+
+// CreateSamples chooses the sample of each kind and the modes, and learns the checks of the scenarios that only create
+// a sample.
+func (l *Learner) CreateSamples() (c Created, _ error) {
+	operator := l.Subject.Operator
+	var samples []*discover.Sample
+	for i := range operator.Samples {
+		samples = append(samples, &operator.Samples[i])
+	}
+	var lifecycles, references, idleLifecycles []*workload.Scenario
+	for i := 0; !l.Scope.Interrupted(); i++ {
+		if i == len(samples) {
+			inModes, err := l.Chooser.ChooseModes(samples)
+			if err != nil {
+				return Created{}, err
+			} else if len(inModes) == 0 {
+				break
+			}
+			samples = append(samples, inModes...)
+		}
+		sample := samples[i]
+		if l.Subject.Skipped[sample] {
+			continue
+		}
+		trace, err := l.Chooser.ChooseSample(sample)
+		if err != nil {
+			return Created{}, err
+		}
+		if defined := l.runtimeSample(sample, trace); defined != nil {
+			samples = slices.Insert(samples, i+1, defined)
+		}
+		scenarios := workload.ForSample(operator, sample)
+		creation := scenarios.Creation[0]
+		switch passes, err := l.LearnAndExport(creation); {
+		case err != nil:
+			return Created{}, err
+		case passes:
+			c.Passing = append(c.Passing, creation)
+		case len(creation.Checks.AtMost) > 0:
+			c.Duplicating = append(c.Duplicating, creation)
+		}
+		c.Others = append(c.Others, scenarios.Creation[1:]...)
+		references = append(references, scenarios.References...)
+		if l.Subject.Idle[sample] {
+			idleLifecycles = append(idleLifecycles, scenarios.Lifecycle...)
+		} else {
+			lifecycles = append(lifecycles, scenarios.Lifecycle...)
+		}
+	}
+	c.Others = slices.Concat(c.Others, lifecycles, references, idleLifecycles)
+	return c, nil
+}
+
+// runtimeSample returns the sample of a kind whose CRD the operator creates in the run of another sample, or nil.
+func (l *Learner) runtimeSample(sample *discover.Sample, run *engine.Trace) *discover.Sample {
+	if run == nil || sample.Mode != nil {
+		return nil
+	}
+	defined := diagnose.RuntimeSample(l.Subject.Operator, sample, run)
+	if defined != nil {
+		l.Log.Notifyf(notice.Samples, "%s (%s), of a kind that the operator defines for the %s in %s", defined.GetKind(), defined.From, sample.GetKind(), defined.Related[0].From)
+	}
+	return defined
+}
+
+// LearnAndExport learns the checks of a scenario and saves it. It reports whether the scenario passes.
+func (l *Learner) LearnAndExport(sc *workload.Scenario) (ok bool, err error) {
+	if l.Subject.LeftOut(sc) {
+		return false, nil
+	}
+	ok, err = l.Learn(sc)
+	if err == nil && !l.Scope.Interrupted() && l.Triage.Findings.Has(sc.Name) {
+		err = l.Folders.ExportScenario(sc)
+	}
+	return ok, err
+}
+
+var (
+	// freshCache delivers the watch event of a write before its response, so the operator's cache
+	// never lags behind its own writes.
+	freshCache = engine.Latency{Deliver: 2 * time.Millisecond, Answer: 5 * time.Millisecond}
+	slowServer = engine.Latency{Request: 300 * time.Millisecond}
+)
+
+// Learn runs a scenario without faults and derives its checks: the final state that every run
+// reaches, and how many objects the operator needs. It reports whether the scenario passes with
+// them, and can therefore be searched.
+func (l *Learner) Learn(sc *workload.Scenario) (ok bool, err error) {
+	if sc.Like != nil {
+		sc.Checks = sc.Like.Checks
+	}
+	first, err := l.FaultFree.Run(sc, normal)
+	runs := first.Traces
+	if err != nil || runs == nil {
+		return false, err
+	}
+	l.skipUnwatched(sc.Sample, runs[0])
+	if l.Subject.Skipped[sc.Sample] {
+		return false, nil
+	}
+	if sc.Plain() {
+		l.Subject.Idle[sc.Sample] = !diagnose.Acts(sc.Sample, runs[0])
+	}
+	l.noteFocus(sc, first.Last)
+	l.noteReference(sc, runs[0])
+	process := sc.Sample.Process()
+	bounds, tightened := check.Highest(process, runs, sc.Period), false
+	if !sc.Slow {
+		var others []*engine.Trace
+		if others, bounds, tightened, err = l.varyLatency(sc, bounds); err != nil {
+			return false, err
+		}
+		runs = append(runs, others...)
+	}
+	if stop.Aborted(l.Scope.Context()) { // checks that are learned from too few runs would be too strict
+		return false, nil
+	}
+	var steady []check.KeepsMaking
+	switch {
+	case sc.Period != 0: // the objects of a cron schedule come and go, so there is no stable final state
+		steady = check.Steady(process, runs, sc.Period)
+	case l.Subject.Distrusted[sc.Sample]:
+		sc.Checks.FinalState = nil
+	default:
+		sc.Checks.FinalState = oracle.WithoutWaived(oracle.FinalState(process, runs), l.Subject.Project.Ignore)
+	}
+	sc.SetBounds(bounds, steady, packs.Simulator().Catalog().Kinds)
+	l.Log.Notify(notice.Ran, fmt.Sprintf("%s: %d steps, %s", sc.Name, len(runs[0].Steps), outcomeOf(sc)), l.remarks(sc, runs[0])...)
+	l.Triage.Passed(l.Triage.NewReport(sc), first.Last)
+	if tightened { // the normal runs exceed the new bounds: this reports them
+		again, err := l.FaultFree.Run(sc, normal)
+		return again.Traces != nil, err
+	}
+	return true, nil
+}
+
+// varyLatency runs a scenario with other latencies, for as long as the runs of a search last. A field that differs
+// between these runs must not become part of the expected state. varyLatency also lowers the bounds to the number of
+// objects that the operator needs with a fresh cache, because any further object is a duplicate. tightened reports
+// that a bound was lowered.
+func (l *Learner) varyLatency(sc *workload.Scenario, highest []check.Bound) (runs []*engine.Trace, bounds []check.Bound, tightened bool, err error) {
+	for _, seeds := range []uint64{1, 3} { // one run may need fewer objects by chance
+		fresh, err := l.FaultFree.Run(sc, Conditions{latency: freshCache, Seeds: seeds, extra: explore.OperatorBound})
+		if err != nil {
+			return nil, nil, false, err
+		}
+		l.suspectLateReplies(sc.Name, fresh.Last)
+		runs = fresh.Traces
+		bounds, tightened = check.Instead(highest, check.Highest(sc.Sample.Process(), runs, sc.Period))
+		if !tightened {
+			break
+		}
+	}
+	slow, err := l.FaultFree.Run(sc, Conditions{latency: slowServer, Seeds: 1, extra: explore.OperatorBound})
+	return append(runs, slow.Traces...), bounds, tightened, err
+}
+
+// skipUnwatched skips a sample if the operator never reads its kind. The first call also checks all samples that refer
+// to no other object. The remaining samples need their own run, because an operator may start to watch a kind only
+// when the objects that it refers to exist.
+func (l *Learner) skipUnwatched(current *discover.Sample, run *engine.Trace) {
+	var kinds []string
+	for i := range l.Subject.Operator.Samples {
+		sample := &l.Subject.Operator.Samples[i]
+		if (sample == current || !l.kindsChecked && len(sample.Related) == 0) && !diagnose.FindHandler(l.Subject.Operator, sample, run) {
+			l.Subject.Skipped[sample] = true
+			kinds = append(kinds, sample.GetKind())
+		}
+	}
+	l.kindsChecked = true
+	if len(kinds) == 0 {
+		return
+	}
+	text := fmt.Sprintf("%s: %s never reads this kind; --main selects another program, --deployment other arguments", strings.Join(kinds, ", "), l.Subject.Operator.Programs[0].Dir)
+	var details []string
+	if log := prepare.LastLogLines(run, discover.ProgramName); len(log) > 0 && l.Subject.Skipped[current] && l.Log.FirstTime(strings.Join(log, "\n")) {
+		details = prepare.WithLog("it may be waiting for something", run, discover.ProgramName)
+	}
+	l.Log.Notify(notice.Skipped, text, details...)
+}
+
+// outcomeOf describes what a scenario always leads to without faults.
+func outcomeOf(sc *workload.Scenario) string {
+	if sc.Period == 0 {
+		return finding.Plural(len(sc.Checks.FinalState), "object") + " in the final state"
+	}
+	var kinds []string
+	for _, k := range sc.Checks.Periodic {
+		kinds = append(kinds, "a new "+k.Kind)
+	}
+	return cmp.Or(strings.Join(kinds, " and "), "no new object") + " every minute"
+}
+
+// remarks returns what is notable about a sample's first run without failing it.
+func (l *Learner) remarks(sc *workload.Scenario, run *engine.Trace) []string {
+	if !sc.Plain() {
+		return nil
+	}
+	lines := prepare.Trouble(sc.Sample, run)
+	if kind := strings.Join(diagnose.NoOpUpdates(sc.Sample.Process(), run), ", "); kind != "" && l.Log.FirstTime([2]string{"no-op", kind}) {
+		lines = append(lines, fmt.Sprintf("the operator keeps sending no-op updates of the same %s; its comparison may ignore the server's defaults", kind))
+	}
+	return lines
+}

@@ -1,0 +1,140 @@
+package pipeline
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/prepare"
+)
+
+// A candidate is another way to install the operator.
+type candidate struct {
+	choice discover.Options
+	guess  prepare.Guess
+	// more are the objects that only this way has, without their namespaces.
+	more []engine.Ref
+}
+
+// OpenBest opens a pipeline with the installation and the settings with which the operator gets furthest.
+func OpenBest(ctx context.Context, o *Options, role Role) (*Pipeline, error) {
+	p, err := Open(ctx, o, role)
+	if err != nil {
+		return nil, err
+	}
+	return p.WithBestInstallation(p.Clock.Limit)
+}
+
+// WithBestInstallation returns the pipeline, or closes it and returns one with a better installation. It
+// looks for one until the clock shows end.
+func (p *Pipeline) WithBestInstallation(end time.Duration) (*Pipeline, error) {
+	p.Build()
+	var c *candidate
+	p.Clock.Until(p.Clock.CreationEnd(end), func() { c = p.betterInstallation() }, p.Scope)
+	if c == nil {
+		return p, nil
+	}
+	defer p.Close()
+	p.Guesses.Add(c.guess)
+	options := *p.Options
+	options.Choice = c.choice
+	options.OnNotice = func(n notice.Notice) {
+		if n.Topic != notice.Repository && n.Topic != notice.Program { // those have not changed
+			p.Log.Notify(n.Topic, n.Text, n.Details...)
+		}
+	}
+	better, err := Open(p.Scope.Context(), &options, p.role)
+	if err != nil {
+		return nil, err
+	}
+	better.Log.OnNotice, better.Triage.Findings = p.Log.OnNotice, p.Triage.Findings
+	better.Guesses.All = append(better.Guesses.All, c.guess)
+	better.Build()
+	return better, nil
+}
+
+// betterInstallation returns a candidate that is a clear gain over the pipeline's installation, or nil. It looks
+// for one only if the first sample does not become ready, or needs an object that had to be guessed.
+func (p *Pipeline) betterInstallation() (better *candidate) {
+	best, ok := p.Chooser.LeadAttempt()
+	guessed := p.Chooser.GuessedObjects(&best)
+	if !ok || best.Ready && len(guessed) == 0 {
+		return nil
+	}
+	shortfall := best.Shortfall()
+	if best.Ready {
+		shortfall = []string{fmt.Sprintf("the operator reads the %s %s, which had to be guessed", guessed[0].Kind, guessed[0].Name)}
+	}
+	for _, c := range p.candidates() {
+		hasGuessed := slices.ContainsFunc(guessed, func(ref engine.Ref) bool { return slices.Contains(c.more, engine.Ref{Kind: ref.Kind, Name: ref.Name}) })
+		if p.Scope.Interrupted() || best.Ready && !hasGuessed {
+			continue
+		}
+		a, itsGuesses := p.attemptInstallation(c.choice, &best.Sample)
+		asGood := a.Steps > 0 && a.Failed <= best.Failed && a.Progress() >= best.Progress() && 10*a.Reached >= 9*best.Reached
+		if a.Beats(&best) || asGood && hasGuessed && len(itsGuesses) < len(guessed) {
+			c.guess.Details = shortfall
+			better, best, guessed = &c, a, itsGuesses
+		}
+	}
+	return better
+}
+
+// candidates returns the other settings and, unless the user has chosen one, the other installations.
+func (p *Pipeline) candidates() (all []candidate) {
+	for _, folder := range p.Subject.Operator.OtherSettings() {
+		c := candidate{choice: p.Subject.Choice, guess: prepare.Guess{Text: "the settings in " + folder, Why: "with which the operator gets further; with the first:"}}
+		c.choice.Settings = folder
+		all = append(all, c)
+	}
+	if p.Subject.Choice.Installation != "" || p.Subject.Choice.Deployment != "" || p.Subject.Operator.Source == "" {
+		return all
+	}
+	for _, other := range p.Subject.Operator.OtherInstallations() {
+		c := candidate{choice: p.Subject.Choice, more: other.More, guess: prepare.Guess{
+			Topic: notice.Replaced, Text: fmt.Sprintf("the installation %s with %s", p.Subject.Operator.Source, other.Source),
+			Why: "which gets further (--installation overrides this); with the first:",
+		}}
+		c.choice.Installation = other.Source
+		all = append(all, c)
+	}
+	return all
+}
+
+// attemptInstallation runs the sample of a kind with another installation, in a pipeline that prints and saves
+// nothing. If that fails, the attempt has no steps.
+func (p *Pipeline) attemptInstallation(choice discover.Options, like *discover.Sample) (_ prepare.Attempt, guessed []engine.Ref) {
+	options, settings, role := *p.Options, *p.Options.Search, p.role
+	options.Choice, options.Search = choice, &settings
+	options.Keep, settings.Out, role.InitFolder = "", "", ""
+	options.OnNotice, options.OnFinding = nil, nil
+	trial, err := Open(p.Scope.Context(), &options, role)
+	if err != nil {
+		return prepare.Attempt{}, nil
+	}
+	defer trial.Close()
+	samples := trial.Subject.Operator.Samples
+	i := slices.IndexFunc(samples, func(other discover.Sample) bool {
+		return other.GroupVersionKind().GroupKind() == like.GroupVersionKind().GroupKind()
+	})
+	if i < 0 {
+		return prepare.Attempt{}, nil
+	}
+	a, err := trial.Chooser.FirstAttempt(&samples[i])
+	if err != nil {
+		return prepare.Attempt{}, nil
+	}
+	return a, trial.Chooser.GuessedObjects(&a)
+}
+
+// OtherChoices returns the choices of discovery that WithBestInstallation may prefer.
+func (p *Pipeline) OtherChoices() (all []discover.Options) {
+	for _, c := range p.candidates() {
+		all = append(all, c.choice)
+	}
+	return all
+}

@@ -1,0 +1,213 @@
+package pipeline
+
+import (
+	"context"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/internal/campaign"
+	"github.com/vmreplay/vmreplay/sim/internal/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/prepare"
+	"github.com/vmreplay/vmreplay/sim/internal/stop"
+	"github.com/vmreplay/vmreplay/sim/internal/store/workspace"
+	"github.com/vmreplay/vmreplay/sim/internal/triage"
+	"github.com/vmreplay/vmreplay/sim/internal/workload"
+)
+
+// A Pipeline holds the stages that test one revision of an operator with one installation. It has no logic of its
+// own: a Strategy or a command calls the stages.
+type Pipeline struct {
+	Options *Options
+	Log     *notice.Log
+	Scope   *stop.Scope
+	Clock   *campaign.Clock
+
+	// The operator, and the stages that get it running.
+	Subject     *prepare.Subject
+	Guesses     *prepare.Guesses
+	Stubs       *prepare.Stubs
+	Permissions *prepare.Permissions
+	Chooser     *prepare.Chooser
+
+	Scratch *workspace.Scratch
+	Folders *workspace.Folders
+	Triage  *triage.Triage
+
+	// The stages that run the operator.
+	Runner       *campaign.Runner
+	Coverage     *campaign.Coverage
+	FaultFree    *campaign.FaultFree
+	Learner      *campaign.Learner
+	Searcher     *campaign.Searcher
+	Histories    *campaign.Histories
+	Leads        *campaign.Leads
+	ProjectFiles *campaign.ProjectFiles
+
+	role Role
+}
+
+// A Role says what a command needs a pipeline for. The zero value is the role of try.
+type Role struct {
+	// InitFolder is the folder within the repository that init sets up, or "" for other commands.
+	InitFolder string
+	// Clock is the clock of the command, if another pipeline has already started it.
+	Clock *campaign.Clock
+	// Withholder, if set, keeps findings from being saved and announced.
+	Withholder triage.Withholder
+
+	// guide is set by Follow.
+	guide Guide
+}
+
+// A Guide narrows a pipeline to one known failure. It adds the failure's symptom to every scenario, and selects the
+// runs that show the failure.
+type Guide interface {
+	workspace.Amender
+	triage.Selector
+	triage.Repeater
+}
+
+// A Strategy decides which cases run, and in which order. Each method ends its work when the clock shows end.
+type Strategy interface {
+	// Prepare chooses and creates the samples.
+	Prepare(end time.Duration) error
+	// Search runs histories and schedules. Their failures go to Triage.
+	Search(end time.Duration) error
+	campaign.Observer
+}
+
+// Open discovers the operator, prepares the files of its runs, and connects the stages. It builds nothing. The caller
+// must close the pipeline.
+func Open(ctx context.Context, o *Options, role Role) (*Pipeline, error) {
+	if role.Clock == nil {
+		role.Clock = campaign.NewClock(o.Search.For)
+	}
+	p := &Pipeline{
+		Options: o, Log: &notice.Log{OnNotice: o.OnNotice, OnFinding: o.OnFinding}, Scope: stop.NewScope(ctx), Clock: role.Clock,
+		role: role,
+	}
+	if err := p.openSubject(); err != nil {
+		return nil, err
+	}
+	if err := p.Scratch.Create(); err != nil {
+		return nil, err
+	}
+	p.connect()
+	if role.guide != nil {
+		p.Follow(role.guide)
+	}
+	p.Subject.AddForeignKinds()
+	if err := p.Scratch.WriteInputs(); err != nil {
+		p.Close()
+		return nil, err
+	}
+	return p, nil
+}
+
+// openSubject discovers the operator, and applies the user's project file and flags to it.
+func (p *Pipeline) openSubject() error {
+	o, log, initFolder := p.Options, p.Log, p.role.InitFolder
+	subject := &prepare.Subject{Log: log, Scope: p.Scope, Progress: o.BuildProgress, Choice: o.Choice, Installing: initFolder != ""}
+	p.Subject = subject
+	p.Guesses = &prepare.Guesses{Log: log, Subject: subject}
+	p.Stubs = &prepare.Stubs{Log: log, Subject: subject, Write: o.Write}
+	p.Permissions = &prepare.Permissions{Log: log, Subject: subject, Mode: o.RBAC, ListUnused: o.UnusedPermissions}
+	p.Scratch = &workspace.Scratch{Scope: p.Scope, Subject: subject, Isolation: o.Search.Selection.Trees.Isolation}
+	p.Folders = &workspace.Folders{Log: log, Subject: subject, Permissions: p.Permissions, Scratch: p.Scratch}
+
+	if err := subject.Find(o.Dir, initFolder); err != nil {
+		return err
+	}
+	if err := p.Folders.Choose(o.Keep, o.Search.Out, initFolder); err != nil {
+		return err
+	}
+	if err := subject.ApplyProject(p.Folders.Keep); err != nil {
+		return err
+	}
+	subject.Introduce()
+	return p.Permissions.Choose()
+}
+
+// connect creates the stages that run the operator. Each depends only on those before it.
+func (p *Pipeline) connect() {
+	settings, log, scope, subject := p.Options.Search, p.Log, p.Scope, p.Subject
+	session := campaign.NewSession(settings, p.Scratch.Dir)
+	p.Triage = &triage.Triage{
+		Log: log, Scope: scope, Subject: subject, Scratch: p.Scratch, Folders: p.Folders, Settings: settings,
+		Findings: &triage.Findings{Baseline: settings.Options.Baseline}, Repeater: p.Options, Withholder: p.role.Withholder,
+	}
+	p.Runner = &campaign.Runner{
+		T: settings.T, Log: log, Scope: scope, Subject: subject, Scratch: p.Scratch,
+		Reports: &settings.Reports, Seed: session.Seed, Jobs: session.Jobs,
+	}
+	repairer := &prepare.Repairer{Log: log, Scope: scope, Subject: subject, Guesses: p.Guesses, Stubs: p.Stubs, Runner: p.Runner}
+	p.Coverage = &campaign.Coverage{Log: log, Scope: scope, Subject: subject, Runner: p.Runner}
+	p.FaultFree = &campaign.FaultFree{
+		Scope: scope, Subject: subject, Guesses: p.Guesses, Stubs: p.Stubs, Permissions: p.Permissions, Repairer: repairer,
+		Folders: p.Folders, Runner: p.Runner, Coverage: p.Coverage, Triage: p.Triage,
+	}
+	p.Chooser = &prepare.Chooser{Log: log, Scope: scope, Subject: subject, Guesses: p.Guesses, Runner: p.Runner, Prober: p.FaultFree}
+	p.Learner = &campaign.Learner{
+		Log: log, Scope: scope, Subject: subject, Chooser: p.Chooser, Folders: p.Folders,
+		FaultFree: p.FaultFree, Coverage: p.Coverage, Triage: p.Triage,
+	}
+	p.Searcher = &campaign.Searcher{
+		Log: log, Scope: scope, Subject: subject, Guesses: p.Guesses, Scratch: p.Scratch, Folders: p.Folders,
+		Runner: p.Runner, Coverage: p.Coverage, FaultFree: p.FaultFree, Learner: p.Learner, Triage: p.Triage,
+		Session: session, Budget: settings.Options.Budget,
+	}
+	p.Histories = &campaign.Histories{
+		Log: log, Scope: scope, Subject: subject, Guesses: p.Guesses, Permissions: p.Permissions, Repairer: repairer,
+		Scratch: p.Scratch, Runner: p.Runner, Coverage: p.Coverage, FaultFree: p.FaultFree, Triage: p.Triage,
+		Count: settings.Histories, Names: workload.Names{},
+	}
+	p.Leads = &campaign.Leads{Scope: scope, Histories: p.Histories, Learner: p.Learner, Searcher: p.Searcher}
+	p.ProjectFiles = &campaign.ProjectFiles{
+		Log: log, Scope: scope, Clock: p.Clock, Subject: subject, Scratch: p.Scratch, Folders: p.Folders,
+		Runner: p.Runner, Searcher: p.Searcher, Triage: p.Triage,
+	}
+}
+
+// Follow narrows the pipeline to the failure that g describes. A pipeline with another installation inherits g.
+func (p *Pipeline) Follow(g Guide) {
+	p.role.guide = g
+	p.Scratch.Amender, p.Triage.Selector, p.Triage.Repeater, p.Runner.NeedsStacks = g, g, g, true
+}
+
+// OpenQuietly opens another pipeline with the same role, which prints no notices.
+func (p *Pipeline) OpenQuietly(dir string, choice discover.Options) (*Pipeline, error) {
+	options := *p.Options
+	options.Dir, options.Choice, options.OnNotice = dir, choice, nil
+	return Open(p.Scope.Context(), &options, p.role)
+}
+
+// Build builds the operator while the clock is paused. Without a time limit, the first run builds it instead. That
+// run also reports an error of the build.
+func (p *Pipeline) Build() {
+	if p.Clock.Limit > 0 && p.Chooser.Err == nil {
+		p.Clock.Pause(func() { p.Chooser.Err = p.Runner.Build() })
+	}
+}
+
+// Prepare begins a strategy, for a command that has other work before the strategy's Search.
+func (p *Pipeline) Prepare(s Strategy, end time.Duration) error {
+	p.Histories.Observer = s
+	return s.Prepare(end)
+}
+
+// Run runs a strategy until the clock shows end.
+func (p *Pipeline) Run(s Strategy, end time.Duration) error {
+	if err := p.Prepare(s, end); err != nil {
+		return err
+	}
+	return s.Search(end)
+}
+
+// CloseJournals closes the journals of the searches. It deletes them if complete is set and no search ended early.
+func (p *Pipeline) CloseJournals(complete bool) error { return p.Searcher.Session.Close(complete) }
+
+// Close ends the operator's processes, and removes the temporary files.
+func (p *Pipeline) Close() {
+	p.Histories.Stop()
+	p.Scratch.Close()
+}

@@ -1,0 +1,272 @@
+package campaign
+
+import (
+	"errors"
+	"testing"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/diskcache"
+	"github.com/vmreplay/vmreplay/sim/internal/healing"
+	"github.com/vmreplay/vmreplay/sim/internal/histories"
+	"github.com/vmreplay/vmreplay/sim/internal/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/prepare"
+	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/shard"
+	"github.com/vmreplay/vmreplay/sim/internal/stop"
+	"github.com/vmreplay/vmreplay/sim/internal/store/workspace"
+	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/tree"
+)
+
+// A Runner makes every run of the operator, except for the schedules that a search for faults plays.
+type Runner struct {
+	// T is needed only to create synctest bubbles.
+	T       *testing.T
+	Log     *notice.Log
+	Scope   *stop.Scope
+	Subject *prepare.Subject
+	Scratch *workspace.Scratch
+	// Reports says what the report files need from a run.
+	Reports *replay.Reports
+	// Seed is the first seed of each scenario, and Jobs the number of runs that may overlap.
+	Seed uint64
+	Jobs int
+	// NeedsStacks makes the runs of scenarios and histories record call stacks. reproduce looks for requests from
+	// the functions that a bug report names.
+	NeedsStacks bool
+	// Memory is nil unless the search is sharded.
+	Memory *Memory
+}
+
+// A Loaded is a scenario whose file has been read and whose programs are built. The caller must close it.
+type Loaded struct {
+	Story *sim.Story
+
+	plan *plan.Plan
+	// key identifies the scenario's files for the Memory, or is nil.
+	key *shard.Key
+}
+
+// Close releases the scenario's programs.
+func (l *Loaded) Close() { l.plan.Close() }
+
+// missingCRDs returns an empty list for the CRDs that one run of the scenario lacks.
+func (l *Loaded) missingCRDs() *prepare.MissingCRDs {
+	return &prepare.MissingCRDs{Source: &l.plan.Cases[0]}
+}
+
+// A Case describes one run. The scenario holds the history, and the schedule if there is one.
+type Case struct {
+	Scenario *Loaded
+	Seed     uint64
+	Latency  engine.Latency
+	// Extra is how much longer than the scenario the run lasts.
+	Extra time.Duration
+	// MaxSteps bounds the run; 0 means the engine's limit.
+	MaxSteps int
+
+	// Confirm repeats a failing run in a fresh process, and calls it nondeterministic if the two runs differ.
+	Confirm bool
+	// Recall lets the shards of a search share the result through their journals.
+	Recall bool
+	// References caches the reference runs of the oracles. It may be nil.
+	References *oracle.References
+
+	// Stacks records the call stack of each request, and Grants the permissions that the requests use.
+	Stacks, Grants bool
+	// ForReports records what the report files show.
+	ForReports bool
+	// Missing, if set, collects the CRDs that the run lacks.
+	Missing *prepare.MissingCRDs
+}
+
+// Run runs a case. Several goroutines may call it at once.
+func (rn *Runner) Run(c Case) *sim.Result {
+	o := rn.options(c)
+	if c.Recall && c.Scenario.key != nil {
+		return rn.recall(c, o)
+	}
+	return rn.simulate(c, o)
+}
+
+func (rn *Runner) options(c Case) sim.Options {
+	o := c.Scenario.plan.Cases[0].Options(c.Seed)
+	if c.ForReports {
+		o = rn.Reports.Options(o)
+	}
+	o.Latency, o.Bound, o.Limits.Steps, o.References = c.Latency, c.Extra, c.MaxSteps, c.References
+	o.Exchanges, o.Grants = o.Exchanges || c.Stacks, c.Grants
+	if c.Missing != nil {
+		o.Definition = c.Missing.Definition
+	}
+	return o
+}
+
+func (rn *Runner) simulate(c Case, o sim.Options) *sim.Result {
+	run := sim.Run
+	if c.Confirm {
+		run = sim.Judge
+	}
+	return run(rn.T, c.Scenario.Story, c.Scenario.plan.Cases[0].Variant, o)
+}
+
+// healingOf finds out how long the failure of a check lasts, by running a case again with more time and a restart.
+func (rn *Runner) healingOf(c Case, check string) healing.Healing {
+	if !healing.Applies(c.Scenario.Story, check) {
+		return healing.Healing{}
+	}
+	c.Confirm = false
+	return healing.Of(func(o sim.Options) *sim.Result { return rn.simulate(c, o) }, rn.options(c), check)
+}
+
+// LoadFile loads the scenario at path. Its files may be replaced as soon as LoadFile returns.
+func (rn *Runner) LoadFile(selection plan.Selection, path string) (*Loaded, error) {
+	p, err := selection.Plan([]string{path})
+	if err != nil {
+		return nil, err
+	}
+	l := &Loaded{Story: p.Cases[0].Scenario, plan: p}
+	if rn.Memory != nil {
+		if key, err := rn.Scratch.Key(l.Story.Pos.File); err == nil { // a run without a key is simply made
+			l.key = &key
+		}
+	}
+	return l, nil
+}
+
+// Load writes and loads a generated scenario. If the scenario cannot run, Load says why and returns nil. retry
+// reports that the reason was a companion which does not compile, and which has been dropped.
+func (rn *Runner) Load(sc *workload.Scenario) (_ *Loaded, retry bool, _ error) {
+	if stop.Aborted(rn.Scope.Context()) {
+		return nil, false, nil
+	}
+	path, err := rn.Scratch.WriteScenario(sc)
+	if err != nil {
+		return nil, false, err
+	}
+	l, err := rn.LoadFile(rn.Scratch.Selection(), path)
+	build, isBuild := errors.AsType[*tree.BuildError](err)
+	switch {
+	case err == nil:
+		return l, false, nil
+	case rn.Scope.Interrupted(): // the signal has killed the build
+		return nil, false, nil
+	case isBuild && rn.Subject.Operator.RemoveCompanion(build.Tree):
+		rn.Log.Notifyf(notice.Skipped, "%s, which does not compile: %v", build.Tree, err)
+		return nil, true, nil
+	case isBuild || diskcache.IsFull(err): // every other scenario would fail the same way
+		return nil, false, err
+	}
+	rn.Subject.Skip(sc, err.Error())
+	return nil, false, nil
+}
+
+// Build builds the operator and its companions, by loading the first sample that can run.
+func (rn *Runner) Build() error {
+	for _, sc := range rn.Subject.Creations() {
+		l, retry, err := rn.Load(sc)
+		for retry && err == nil {
+			if err = rn.WriteInputs(); err == nil {
+				l, retry, err = rn.Load(sc)
+			}
+		}
+		if l != nil {
+			l.Close()
+		}
+		if l != nil || err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// RunFile loads the scenario at path, and runs it as c says.
+func (rn *Runner) RunFile(selection plan.Selection, path string, c Case) (_ *sim.Result, err error) {
+	if c.Scenario, err = rn.LoadFile(selection, path); err != nil {
+		return nil, err
+	}
+	defer c.Scenario.Close()
+	return rn.Run(c), nil
+}
+
+// runQuietly runs a generated scenario as c says. It returns nil, without a notice, if the scenario does not load.
+func (rn *Runner) runQuietly(sc *workload.Scenario, c Case) *sim.Result {
+	path, err := rn.Scratch.WriteScenario(sc)
+	if err != nil {
+		return nil
+	}
+	r, _ := rn.RunFile(rn.Scratch.Selection(), path, c)
+	return r
+}
+
+// runGenerated runs a generated scenario as c says. The result is nil if the scenario cannot run.
+func (rn *Runner) runGenerated(sc *workload.Scenario, c Case) (_ *sim.Result, err error) {
+	if c.Scenario, _, err = rn.Load(sc); c.Scenario == nil {
+		return nil, err
+	}
+	defer c.Scenario.Close()
+	return rn.Run(c), nil
+}
+
+// RunAdapted runs a scenario that may have been generated for another revision of the operator. It returns nil if
+// the CRDs of this revision reject the scenario's objects.
+func (rn *Runner) RunAdapted(sc *workload.Scenario, seed uint64) *sim.Result {
+	return rn.runQuietly(rn.Subject.Adapt(sc), Case{Seed: seed})
+}
+
+// WriteInputs implements prepare.Runner.
+func (rn *Runner) WriteInputs() error { return rn.Scratch.WriteInputs() }
+
+// Glance implements prepare.Runner.
+func (rn *Runner) Glance(sc *workload.Scenario) (*sim.Result, error) {
+	return rn.runGenerated(sc, Case{Seed: 1, MaxSteps: prepare.MaxProbeSteps, ForReports: true})
+}
+
+// Inspect implements prepare.Runner.
+func (rn *Runner) Inspect(sc *workload.Scenario) (*sim.Result, error) {
+	return rn.runGenerated(sc, Case{Seed: 1, MaxSteps: prepare.MaxProbeSteps, Stacks: true})
+}
+
+// Trial implements prepare.Runner.
+func (rn *Runner) Trial(sc *workload.Scenario) *sim.Result {
+	if rn.WriteInputs() != nil {
+		return nil
+	}
+	r := rn.runQuietly(sc, Case{Seed: 1, MaxSteps: prepare.MaxProbeSteps})
+	if r == nil || r.Status != sim.Judged {
+		return nil
+	}
+	return r
+}
+
+// forFinding returns the case whose run has all that a finding shows.
+func (rn *Runner) forFinding(l *Loaded) Case {
+	return Case{Scenario: l, Seed: rn.Seed, Confirm: true, Stacks: true, ForReports: true}
+}
+
+// runDetailed runs a scenario without faults and with call stacks. The result is nil if the scenario cannot run or is
+// inconclusive. If the scenario has only one check and that check fails, heals says how long the failure lasts.
+func (rn *Runner) runDetailed(sc *workload.Scenario) (r *sim.Result, heals healing.Healing) {
+	copied := *sc
+	if sc.Checks.Only == "" {
+		copied.Name += "-detailed" // a search may be reading the scenario's own file
+	}
+	l, _, _ := rn.Load(&copied) // the scenario has run before, so only a signal keeps it from running
+	if l == nil {
+		return nil, heals
+	}
+	defer l.Close()
+	c := rn.forFinding(l)
+	r = rn.Run(c)
+	if r.Status != sim.Judged {
+		return nil, heals
+	}
+	if histories.FailedCheck(r, sc.Checks.Only) != nil {
+		heals = rn.healingOf(c, sc.Checks.Only)
+	}
+	return r, heals
+}

@@ -1,0 +1,57 @@
+package strategy
+
+import (
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
+	"github.com/vmreplay/vmreplay/sim/internal/reproduce"
+	"github.com/vmreplay/vmreplay/sim/internal/workdir"
+	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/search"
+)
+
+// A Guide narrows a pipeline to the failure that a bug report describes. It implements pipeline.Guide.
+type Guide struct {
+	// Search measures how near each run comes to the report, and chooses the schedules.
+	Search *reproduce.Search
+
+	// selected counts the failures that became findings, or parts of one.
+	selected int
+}
+
+// NewGuide matches a report against the operator's source, and checks the report's symptom. It builds nothing, so a
+// mistake in the request is reported at once.
+func NewGuide(p *pipeline.Pipeline, request *reproduce.Request) (*Guide, error) {
+	operator := p.Subject.Operator
+	goal, err := reproduce.NewGoal(request, reproduce.Source{Dir: operator.Dir, Module: workdir.Absolute(p.Subject.Module()), Program: p.Subject.Code()})
+	if err != nil {
+		return nil, err
+	}
+	if request.Symptom != "" && len(operator.Samples) > 0 {
+		loaded, err := p.Scratch.Load(workload.ForSample(operator, &operator.Samples[0]).Creation[0])
+		if err != nil {
+			return nil, err
+		}
+		if err := request.CheckSymptom(loaded); err != nil {
+			return nil, err
+		}
+	}
+	return &Guide{Search: reproduce.NewSearch(goal)}, nil
+}
+
+// Amend adds the report's symptom and objects to a scenario.
+func (g *Guide) Amend(scenario []byte) ([]byte, error) { return g.Search.Amend(scenario) }
+
+// SearchCommand returns the user's own command line.
+func (g *Guide) SearchCommand(int) string { return g.Search.Command }
+
+// Selects reports whether a failure is the first that shows what the report does.
+func (g *Guide) Selects(f *search.Finding) bool {
+	if f.Diagnosis == nil || !g.wants(f.Diagnosis.Run) {
+		return false
+	}
+	g.Search.Accept(f.Diagnosis.Run)
+	g.selected++
+	return true
+}
+
+func (g *Guide) wants(r *sim.Result) bool { return !g.Search.Done() && g.Search.Wants(r) }

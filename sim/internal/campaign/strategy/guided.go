@@ -1,0 +1,164 @@
+package strategy
+
+import (
+	"errors"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/campaign"
+	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
+	"github.com/vmreplay/vmreplay/sim/internal/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/prepare"
+	"github.com/vmreplay/vmreplay/sim/internal/stop"
+	"github.com/vmreplay/vmreplay/sim/internal/store/workspace"
+	"github.com/vmreplay/vmreplay/sim/internal/workload"
+)
+
+// Guided is the strategy of reproduce. It continues from the runs that come nearest to a bug report. The caller must
+// close it.
+type Guided struct {
+	log       *notice.Log
+	scope     *stop.Scope
+	clock     *campaign.Clock
+	subject   *prepare.Subject
+	chooser   *prepare.Chooser
+	scratch   *workspace.Scratch
+	folders   *workspace.Folders
+	faultFree *campaign.FaultFree
+	learner   *campaign.Learner
+	searcher  *campaign.Searcher
+	histories *campaign.Histories
+
+	guide *Guide
+	// created holds the named scenarios that have not been used yet.
+	created campaign.Created
+	// cut reports that the time limit has ended Prepare.
+	cut bool
+	// release closes the scenarios that the search has opened.
+	release []func()
+}
+
+// NewGuided returns the strategy for a pipeline that follows guide.
+func NewGuided(p *pipeline.Pipeline, guide *Guide) *Guided {
+	return &Guided{
+		log: p.Log, scope: p.Scope, clock: p.Clock, subject: p.Subject, chooser: p.Chooser,
+		scratch: p.Scratch, folders: p.Folders, faultFree: p.FaultFree, learner: p.Learner, searcher: p.Searcher,
+		histories: p.Histories,
+		guide:     guide,
+	}
+}
+
+// Prepare creates the samples that come nearest to the report.
+func (gd *Guided) Prepare(end time.Duration) (err error) {
+	gd.cut = gd.clock.Until(gd.clock.CreationEnd(end), func() {
+		if err = gd.keepNearestSamples(); err == nil {
+			gd.created, err = gd.learner.CreateSamples()
+		}
+	}, gd.scope)
+	return err
+}
+
+// Search runs histories and schedules until a run shows what the report does.
+func (gd *Guided) Search(end time.Duration) (err error) {
+	g := gd.guide.Search
+	if g.Done() || gd.scope.Interrupted() || gd.cut {
+		return nil
+	}
+	if len(gd.created.Passing)+len(gd.created.Duplicating) == 0 {
+		return errors.New("no scenario could run, for the reasons above: expected an operator that reads its kinds, and a valid manifest of one in the report or the repository")
+	}
+	for _, sc := range gd.created.Passing {
+		if r := gd.chooser.Attempts[sc.Sample].Result; r != nil {
+			g.Observe(gd.startOf(sc, true), r)
+		}
+	}
+	gd.histories.Campaign.Wanted, g.More = gd.guide.wants, gd.moreHistories
+	gd.log.Notify(notice.Searching, "for a run that shows what the report does")
+	gd.clock.Until(end, func() {
+		err = g.Run(gd.scope.Context())
+		if stop.Aborted(gd.scope.Context()) { // the error is that of an abandoned run
+			err = nil
+		}
+	}, gd.scope)
+	return err
+}
+
+// Observe continues a history first if its run comes nearer to the report than earlier runs.
+func (gd *Guided) Observe(sc *workload.Scenario, r *sim.Result) {
+	if sc.Checks.Oracles && gd.guide.Search.Observe(gd.startOf(sc, false), r) { // a survey of fields has no checks
+		gd.histories.Of(sc).Subject.ContinueFirst(sc.History)
+	}
+}
+
+// Close releases the scenarios that the search has opened.
+func (gd *Guided) Close() {
+	for _, release := range slices.Backward(gd.release) {
+		release()
+	}
+}
+
+// keepNearestSamples skips a sample if the creation of another sample comes nearer to the report, unless the report
+// names the first sample's kind.
+func (gd *Guided) keepNearestSamples() error {
+	samples := gd.subject.Operator.Samples
+	var runs []*sim.Result
+	var kinds, left []string
+	for i := range samples {
+		a, err := gd.chooser.FirstAttempt(&samples[i])
+		if err != nil || gd.scope.Interrupted() {
+			return err
+		}
+		runs, kinds = append(runs, a.Result), append(kinds, samples[i].GetKind())
+	}
+	for i, relevant := range gd.guide.Search.Relevant(kinds, runs) {
+		if !relevant {
+			gd.subject.Skipped[&samples[i]] = true
+			left = append(left, kinds[i])
+		}
+	}
+	if len(left) > 0 {
+		gd.log.Notifyf(notice.Skipped, "%s, which the report does not seem to be about; --kind selects other kinds", strings.Join(left, ", "))
+	}
+	return nil
+}
+
+// maxIdleRaises is how often the limit of the histories is raised without a run before they count as exhausted.
+const maxIdleRaises = 200
+
+// moreHistories runs the next named scenario, or else the next generated histories. It returns false if none is left.
+func (gd *Guided) moreHistories() (bool, error) {
+	g, hs := gd.guide.Search, gd.histories
+	for len(gd.created.Others) > 0 {
+		sc := gd.created.Others[0]
+		gd.created.Others = gd.created.Others[1:]
+		if gd.subject.LeftOut(sc) || sc.Slow {
+			continue
+		}
+		series, err := gd.faultFree.Run(sc, campaign.Once)
+		if series.Last != nil {
+			g.Observe(gd.startOf(sc, false), series.Last)
+		}
+		return true, err
+	}
+	if created := gd.created; created.Passing != nil {
+		gd.created = campaign.Created{}
+		return true, hs.Plan(created)
+	}
+	before := g.Runs()
+	for _, field := range g.BlockingFields() {
+		for _, k := range hs.Samples {
+			if gd.log.FirstTime([2]any{k, field}) {
+				k.Subject.EditFirst(field)
+			}
+		}
+	}
+	for range maxIdleRaises {
+		hs.Limit++
+		if err := hs.Campaign.Run(gd.scope.Context(), hs.Limit); err != nil || g.Runs() > before {
+			return true, err
+		}
+	}
+	return false, nil
+}

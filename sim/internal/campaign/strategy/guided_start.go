@@ -1,0 +1,87 @@
+package strategy
+
+import (
+	"fmt"
+	"path/filepath"
+
+	"github.com/vmreplay/vmreplay/sim/internal/campaign"
+	"github.com/vmreplay/vmreplay/sim/internal/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/reproduce"
+	"github.com/vmreplay/vmreplay/sim/internal/store/workspace"
+	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/search"
+	"github.com/vmreplay/vmreplay/sim/story/fault"
+)
+
+// startOf returns a scenario as a start of the guided search. learned reports that it has its checks.
+func (gd *Guided) startOf(sc *workload.Scenario, learned bool) *reproduce.Start {
+	script := sc.Script()
+	start := &reproduce.Start{Action: sc.Name, Story: campaign.TriggerOf(sc)}
+	if len(start.Story) == 0 {
+		start.Story = script.Story
+	}
+	if steps := sc.History.Steps; sc.Generated {
+		start.Action = sc.Prefix()
+		if len(steps) > 0 {
+			start.Action += fmt.Sprintf(" %T", steps[len(steps)-1].Action)
+			sc.SearchFrom = script.Starts[len(steps)-1]
+		}
+	}
+	start.Limits = search.Options{Windows: campaign.WindowsOf(sc), Longest: campaign.MaxDelay}
+	start.Open = func() (*search.Player, error) {
+		if sc.Generated {
+			sc.Name, sc.Checks.Oracles = gd.histories.Names.New(sc.Prefix(), script), false
+		}
+		return gd.playerOf(sc, learned)
+	}
+	start.Confirm = func(g *search.Guided) (bool, error) {
+		before := gd.guide.selected
+		err := gd.searcher.Confirm(sc, g)
+		return gd.guide.selected > before, err
+	}
+	start.Keep = func(schedule fault.Schedule) string { return gd.keepNearest(sc, schedule) }
+	return start
+}
+
+// playerOf returns the player of a scenario, after learning its checks unless learned is set. The player is nil if the
+// scenario fails without faults.
+func (gd *Guided) playerOf(sc *workload.Scenario, learned bool) (*search.Player, error) {
+	if !learned {
+		if ok, err := gd.learner.Learn(sc); !ok || err != nil {
+			return nil, err
+		}
+		campaign.RelaxAfterDeletedReference(sc)
+	}
+	player, done, err := gd.searcher.Player(sc)
+	if done != nil {
+		gd.release = append(gd.release, done)
+	}
+	return player, err
+}
+
+// keepNearest saves a scenario with a schedule in the user's cache. It returns its ID, or "" if that fails.
+func (gd *Guided) keepNearest(sc *workload.Scenario, schedule fault.Schedule) string {
+	entry := gd.guide.Search.NearestRecord()
+	gd.folders.Cache(entry, func(cached *workspace.Folders) error {
+		text, err := gd.scratch.ScenarioText(sc)
+		if err != nil {
+			return err
+		}
+		entry.File = filepath.Join(cached.Found, reproduce.NearestFile)
+		doc, err := cached.Relocate(text, entry.File)
+		if err != nil {
+			return err
+		}
+		loaded, err := gd.scratch.Load(sc)
+		if err != nil {
+			return err
+		}
+		workspace.InlineFixtures(doc, loaded)
+		reproduce.SetRun(doc, schedule, gd.searcher.Session.Seed, gd.searcher.Session.Bound)
+		if text, err = doc.Bytes(); err == nil {
+			_, err = cached.Export(entry.File, text)
+		}
+		return err
+	})
+	return explore.IndexedID(entry)
+}

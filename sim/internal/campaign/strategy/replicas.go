@@ -1,0 +1,115 @@
+package strategy
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/campaign"
+	"github.com/vmreplay/vmreplay/sim/internal/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/lease"
+	"github.com/vmreplay/vmreplay/sim/internal/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/packs"
+	"github.com/vmreplay/vmreplay/sim/story/check"
+)
+
+// unknownLease stands for the operator's Lease in the run that shows which one it takes.
+const unknownLease = "default/unknown"
+
+// searchReplicas searches one of the passing scenarios again with two replicas, if the operator
+// elects a leader. One scenario and the quick pass are enough, because all controllers of a program
+// share its election, and a search begins with the ways to lose a Lease.
+func (rs *Rounds) searchReplicas(passing []*workload.Scenario) error {
+	single := rs.busiest(passing)
+	if single == nil || rs.scope.Interrupted() {
+		return nil
+	}
+	sc, err := rs.replicate(single)
+	if sc == nil {
+		return err
+	}
+	runs, err := rs.faultFree.Run(sc, campaign.Conditions{Seeds: 2})
+	if runs.Traces == nil {
+		rs.skipReplicas(sc, runs)
+		return err
+	}
+	rs.log.Notifyf(notice.Ran, "%s: %d steps, two replicas compete for the Lease %s", sc.Name, len(runs.Traces[0].Steps), sc.Election.Lease)
+	rs.triage.Passed(rs.triage.NewReport(sc), runs.Last)
+	if err := rs.folders.ExportScenario(sc); err != nil {
+		return err
+	}
+	return rs.searcher.Search(rs.searcher.Quick(), sc)
+}
+
+// busiest returns a scenario that gives the operator work twice, such as a creation and then a deletion, or nil. A
+// leader can then lose its Lease during the first piece of work, and the second shows whether the leader has stopped.
+func (rs *Rounds) busiest(passing []*workload.Scenario) *workload.Scenario {
+	preferred := []func(*workload.Scenario) bool{workload.EndsWith[workload.Recreate], workload.EndsWith[workload.Delete], workload.EndsWith[workload.Edit]}
+	for _, worksTwice := range preferred {
+		for _, sc := range passing {
+			if worksTwice(sc) && !rs.subject.Idle[sc.Sample] && sc.Sample.Process() == discover.ProgramName {
+				return sc
+			}
+		}
+	}
+	return nil
+}
+
+// replicate returns the scenario with two replicas, or nil if a run shows no leader election.
+func (rs *Rounds) replicate(single *workload.Scenario) (*workload.Scenario, error) {
+	if !rs.subject.Operator.ElectionTurnedOff {
+		alone, err := rs.faultFree.Run(single, campaign.Conditions{Seeds: 1})
+		if alone.Traces == nil || lease.Taken(alone.Traces[0], discover.ProgramName) == "" {
+			return nil, err
+		}
+	}
+	sc := single.Replicated(unknownLease, nil, nil)
+	both, err := rs.faultFree.Run(sc, campaign.Conditions{Seeds: 1})
+	if both.Traces == nil {
+		rs.skipReplicas(sc, both)
+		return nil, err
+	}
+	run := both.Traces[0]
+	first, second := lease.Taken(run, workload.ReplicaNames[0]), lease.Taken(run, workload.ReplicaNames[1])
+	if (first == "") == (second == "") {
+		if first != "" {
+			rs.subject.Skip(sc, "both replicas hold a Lease, so they elect no leader")
+		}
+		return nil, nil
+	}
+	key := cmp.Or(first, second)
+	return single.Replicated(key, leaderKinds(run, key), packs.Simulator().Catalog().Kinds), nil
+}
+
+// skipReplicas reports that two replicas fail without faults. That is no finding: the likely cause is
+// that a simulated pod lacks something that tells real replicas apart.
+func (rs *Rounds) skipReplicas(sc *workload.Scenario, runs campaign.Series) {
+	if runs.Last != nil && !rs.scope.Interrupted() {
+		rs.subject.Skip(sc, "with leader election and two replicas, the run without faults does not pass: "+cmp.Or(strings.Join(runs.Last.Failed(), ", "), string(runs.Last.Status)))
+	}
+}
+
+// leaderKinds returns the kinds that only the leader may write. The leader writes them after the user's first action,
+// and no replica writes them earlier or without the Lease. That leaves out certificates, and what webhooks write.
+func leaderKinds(run *engine.Trace, key string) []string {
+	election := lease.Begin(run, key, workload.ReplicaNames)
+	led, exempt, userActed := map[string]bool{}, map[string]bool{}, false
+	for i := range run.Steps {
+		step := &run.Steps[i]
+		userActed = userActed || step.Point.Process == engine.User
+		for _, c := range step.Changes {
+			switch {
+			case !slices.Contains(workload.ReplicaNames, step.Point.Process) || check.Heartbeat(c.Ref, nil):
+			case step.Point.Process == election.Holder && userActed:
+				led[c.Ref.Kind] = true
+			default:
+				exempt[c.Ref.Kind] = true
+			}
+		}
+		election.Observe(step)
+	}
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(led)), func(kind string) bool { return exempt[kind] })
+}

@@ -1,0 +1,93 @@
+package campaign
+
+import (
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/histories"
+	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/triage"
+	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/search"
+)
+
+// blameReference examines a run that ends differently from the reference run of sc, which is the run without faults.
+// Sometimes the reference run is the one at fault: the operator gets stuck, and a restart frees it. blameReference
+// then reports the reference run, attributes the failure to that finding, and returns true. sc and run may be nil.
+func (ff *FaultFree) blameReference(sc *workload.Scenario, about *search.Report, cause search.Cause, run *sim.Result) (blamed bool, err error) {
+	if sc == nil || cause.Check != oracle.SameEnd || run == nil || ff.Scope.Interrupted() {
+		return false, nil
+	}
+	if sc.Like != nil { // the expected state comes from there
+		sc = sc.Like
+	}
+	if ff.stuck == nil {
+		ff.stuck = map[string]*triage.Group{}
+	}
+	g, examined := ff.stuck[sc.Name]
+	if !examined && !sc.Generated { // a generated history has passed the oracles
+		g, err = ff.reportStuck(sc, oracle.Checks{Oracles: true, Only: oracle.RestartChangesNothing}, nil)
+	}
+	if g == nil && err == nil && ff.getsFurther(sc, run) {
+		g, err = ff.reportStuck(sc, oracle.Checks{FinalState: reachedBy(sc, run), Only: oracle.SameEnd}, run)
+	}
+	ff.stuck[sc.Name] = g
+	if g != nil {
+		ff.Triage.Findings.Attribute(g, cause, about.Scenario)
+	}
+	return g != nil, err
+}
+
+// getsFurther reports whether the sample becomes ready in a run, but not in the reference run of sc.
+func (ff *FaultFree) getsFurther(sc *workload.Scenario, r *sim.Result) bool {
+	if len(sc.History.Steps) > 0 || !ff.Subject.Ready(sc.Sample, r.Trace) {
+		return false
+	}
+	baseline, _ := ff.Runner.runDetailed(sc)
+	return baseline != nil && !ff.Subject.Ready(sc.Sample, baseline.Trace)
+}
+
+// reachedBy returns the phase and the conditions that the sample has at the end of a run, as a final state.
+func reachedBy(sc *workload.Scenario, r *sim.Result) (objects []map[string]any) {
+	for ref, o := range oracle.Written(sc.Sample.Process(), r.Trace) {
+		if o["kind"] != sc.Sample.GetKind() || ref.Name != sc.Sample.GetName() {
+			continue
+		}
+		reached, _ := o["status"].(map[string]any)
+		wanted := map[string]any{}
+		for _, field := range []string{"conditions", "phase", "state", "stage", "status", "ready"} {
+			wanted[field] = reached[field]
+		}
+		if status, ok := oracle.Common(wanted, wanted); ok {
+			objects = append(objects, map[string]any{"apiVersion": o["apiVersion"], "kind": o["kind"], "metadata": o["metadata"], "status": status})
+		}
+	}
+	return objects
+}
+
+// reportStuck runs sc without faults and with other checks, of which one is enabled. If that check fails, it
+// reports the violation and returns its finding. further is the run that gets further, or nil.
+func (ff *FaultFree) reportStuck(sc *workload.Scenario, checks oracle.Checks, further *sim.Result) (*triage.Group, error) {
+	alone := *sc
+	alone.Name, alone.Checks = sc.Name+"-without-faults", checks
+	r, heals := ff.Runner.runDetailed(&alone)
+	if r == nil || histories.FailedCheck(r, checks.Only) == nil {
+		return nil, nil
+	}
+	v := &triage.Violation{
+		About: ff.Triage.NewReport(&alone), Run: r, Check: histories.FailedCheck(r, checks.Only), Processes: []string{sc.Sample.Process()},
+		Passing: further, NoFormerID: further != nil,
+		Trigger: TriggerOf(sc), Notes: ff.Guesses.Notes(sc, r), Healing: heals,
+		Why: "The run without faults is stuck: a run with a fault or a restart gets further.",
+	}
+	v.About.Budget = max(ff.Triage.Budget, 1) // a smaller search may not examine the reference run
+	i := slices.IndexFunc(r.Violations, func(other oracle.Violation) bool { return other.Check == v.Check.Name })
+	if further == nil && i >= 0 {
+		v.Class = histories.MissedWork(sc.Sample.GetKind(), r.Violations[i].Differences[0].Object.Kind)
+	}
+	f, err := ff.Triage.Report(v)
+	if err != nil {
+		return nil, err
+	}
+	return ff.Triage.Findings.WithID(f.ID), nil
+}

@@ -1,0 +1,95 @@
+package summary
+
+import (
+	"errors"
+	"fmt"
+	"math"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/coverage"
+	"github.com/vmreplay/vmreplay/sim/internal/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/replay"
+	"github.com/vmreplay/vmreplay/sim/report/wholefile"
+)
+
+// AddCoverage adds the coverage to a result, writes the profile, and proposes stubs.
+func (s *Summary) AddCoverage(result *explore.Result) {
+	report := s.Coverage()
+	if len(result.Reports) > 0 {
+		result.Reports[0].Exercised = report
+	}
+	result.Unsaved = errors.Join(result.Unsaved, s.stubs.Report())
+	if s.options.Cover.Profile != "" {
+		if err := wholefile.Replace(s.options.Cover.Profile, s.profileOf(report)); err != nil {
+			result.Unsaved = errors.Join(result.Unsaved, fmt.Errorf("--coverprofile: %w", err))
+		}
+	}
+}
+
+// profileOf returns the cover profile, with the blocks of the operator's Go if this machine has it.
+func (s *Summary) profileOf(report *coverage.Report) []byte {
+	profile, err := report.Profile(coverage.GoCoverTool(s.scope.Context(), s.subject.Module()))
+	if err != nil {
+		s.log.Notifyf(notice.Warning, "--coverprofile has the blocks of Go 1.26, and does not merge with a profile of Go 1.27: %v", err)
+		profile, _ = report.Profile(nil) // only a tool can fail
+	}
+	return profile
+}
+
+// exercised reports whether the runs tested any of the operator's work.
+func (s *Summary) exercised() bool {
+	report := s.Coverage()
+	return report.Exercised() || s.coverage.Own && report.Covered > 0
+}
+
+// shortfall returns the verdict that the coverage alone gives, and why if it is not Passed.
+func (s *Summary) shortfall() (verdict replay.Verdict, why string) {
+	switch least, percent := s.options.Cover.Minimum, s.Coverage().Percent(); {
+	case s.scope.Interrupted(): // the command says that its results are incomplete
+	case s.triage.UnexplainedFailure():
+		return replay.Inconclusive, "a run has failed, so this is not a pass; give --for more time"
+	case least == nil && !s.exercised() && s.clock.Expired:
+		return replay.Inconclusive, "no kind was exercised within the time limit, so this is not a pass; give --for more time"
+	case least != nil && percent < *least:
+		return replay.Failed, fmt.Sprintf("--min-coverage: expected at least %v%% of the reconcile statements to run, found %v%%", *least, math.Floor(10*percent)/10)
+	case least == nil && !s.exercised():
+		return replay.Inconclusive, "no kind was exercised, so this is not a pass; --min-coverage sets a threshold instead"
+	}
+	return replay.Passed, ""
+}
+
+// verdictWithoutFindings returns the verdict of a search that has no finding.
+func (s *Summary) verdictWithoutFindings() string {
+	switch kinds := s.Coverage().NotExercised(); {
+	case s.triage.UnexplainedFailure():
+		return "no verdict: a failure was not analysed"
+	case !s.exercised():
+		return "no verdict: nothing was exercised"
+	case len(kinds) > 2:
+		return "nothing was found, but " + finding.Plural(len(kinds), "kind") + " were not exercised"
+	case len(kinds) == 2:
+		return "nothing was found, but " + strings.Join(kinds, " and ") + " were not exercised"
+	case len(kinds) == 1:
+		return "nothing was found, but " + kinds[0] + " was not exercised"
+	}
+	return "nothing was found"
+}
+
+// Coverage returns what the runs have exercised. The first call makes a few more runs, to explain what blocked the rest.
+func (s *Summary) Coverage() *coverage.Report { return s.coverage.Report(s.histories.Samples) }
+
+// CoverageSections says how much the runs have exercised, and whether that is too little. With blockers, it also says
+// what kept them from the rest.
+func (s *Summary) CoverageSections(blockers bool) []finding.Section {
+	report := s.Coverage()
+	all := []finding.Section{notice.Section(notice.Coverage, report.Headline(), report.Lines()...)}
+	if blockers && len(report.Blockers) > 0 {
+		all = append(all, notice.Section(notice.Blocked, report.BlockerHeadline(), report.BlockerLines()...))
+	}
+	if _, why := s.shortfall(); why != "" {
+		all = append(all, notice.Section(notice.Short, why))
+	}
+	return all
+}

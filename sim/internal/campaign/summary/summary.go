@@ -1,0 +1,153 @@
+package summary
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/campaign"
+	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
+	"github.com/vmreplay/vmreplay/sim/internal/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/prepare"
+	"github.com/vmreplay/vmreplay/sim/internal/stop"
+	"github.com/vmreplay/vmreplay/sim/internal/store/workspace"
+	"github.com/vmreplay/vmreplay/sim/internal/triage"
+	"github.com/vmreplay/vmreplay/sim/report"
+	"github.com/vmreplay/vmreplay/sim/search"
+)
+
+// A Summary concludes the search of a pipeline.
+type Summary struct {
+	options   *pipeline.Options
+	log       *notice.Log
+	scope     *stop.Scope
+	clock     *campaign.Clock
+	subject   *prepare.Subject
+	guesses   *prepare.Guesses
+	stubs     *prepare.Stubs
+	folders   *workspace.Folders
+	triage    *triage.Triage
+	coverage  *campaign.Coverage
+	histories *campaign.Histories
+}
+
+// New returns the summary of a pipeline.
+func New(p *pipeline.Pipeline) *Summary {
+	return &Summary{
+		options: p.Options, log: p.Log, scope: p.Scope, clock: p.Clock, subject: p.Subject,
+		guesses: p.Guesses, stubs: p.Stubs, folders: p.Folders, triage: p.Triage, coverage: p.Coverage,
+		histories: p.Histories,
+	}
+}
+
+// Result returns the reports of the search, and the runs for the report files.
+func (s *Summary) Result() *explore.Result {
+	stopped := s.scope.Interrupted() || s.clock.Expired
+	return s.triage.Result(!stopped && !s.narrowed(), stopped)
+}
+
+// narrowed reports whether the user has left out some kinds or histories.
+func (s *Summary) narrowed() bool {
+	return len(s.subject.Choice.Kinds) > 0 || s.histories.Count != campaign.HistoriesByBudget
+}
+
+// Summarize sets the summary of a result: the findings by rank, the coverage, the guesses, and what to do next.
+func (s *Summary) Summarize(result *explore.Result) {
+	summary := search.Summarize(result.Reports)
+	result.Summary, summary.Stopped = summary, explore.StoppedBy(s.scope.Interrupted() && !s.clock.Expired, s.clock.Expired)
+	// This drops the sections of single scenarios, which are about checks that the user did not write.
+	summary.Sections = slices.Concat(s.Unfinished(), s.CoverageSections(true), s.guesses.Sections(), s.keptEntries(), s.exported())
+	summary.Nothing = s.verdictWithoutFindings()
+	result.Shortfall, _ = s.shortfall()
+	if fresh, _, _ := summary.Counts(); fresh == 0 || s.options.Search.UpdateBaseline {
+		return
+	}
+	summary.SuggestReplay(true)
+	s.SuggestKeeping(result)
+	if s.options.Search.Baseline != "" {
+		summary.Next = append(summary.Next, "fix the new findings, or accept them with --update-baseline")
+	} else if s.subject.Tree == nil {
+		summary.Next = append(summary.Next, "vmreplay init sets up a CI check for pull requests")
+	}
+}
+
+// SuggestKeeping tells the user how to keep the findings as regression tests, or how to run those tests.
+func (s *Summary) SuggestKeeping(result *explore.Result) {
+	s.suggestKeep(result)
+	s.suggestKeptTest(result)
+}
+
+// suggestKeep adds the flag that keeps new findings to the summary, unless they are kept.
+func (s *Summary) suggestKeep(result *explore.Result) {
+	if s.folders.Found != "" || !slices.ContainsFunc(result.Reports, hasUnkeptFinding) {
+		return
+	}
+	folder := "vmreplay"
+	if s.subject.Project.Findings != "" {
+		folder = s.subject.Home
+	}
+	result.Summary.Next = append(result.Summary.Next, "add --keep "+report.Quote(folder)+" to keep each finding as a regression test")
+}
+
+// suggestKeptTest adds the command that runs the kept findings to the summary, if a plain vmreplay run does not start
+// the operator as the search did.
+func (s *Summary) suggestKeptTest(result *explore.Result) {
+	if s.folders.Found == "" || s.subject.Installing || s.subject.ProjectIsCurrent() || len(result.Summary.Findings) == 0 {
+		return
+	}
+	text := s.folders.ReplayCommand(s.folders.Found) + " runs the kept regression tests"
+	if s.folders.Found == s.options.Search.Out { // that folder has other files too
+		text = s.folders.ReplayCommand("FILE") + " runs a regression test of " + s.folders.Found
+	}
+	if s.subject.Tree != nil {
+		text += "; without --trees, the operator starts as " + s.subject.Project.Path + " says, and they may pass"
+	}
+	result.Summary.Next = append(result.Summary.Next, text)
+}
+
+func hasUnkeptFinding(r *search.Report) bool {
+	return slices.ContainsFunc(r.Findings, func(f search.Finding) bool { return f.Known == nil && f.File == "" })
+}
+
+// keptEntries names the baseline entries that were not found by a search which cannot call them gone.
+func (s *Summary) keptEntries() []finding.Section {
+	var ids []string
+	for _, k := range s.triage.Findings.Baseline {
+		if k.Scenario == "" && !s.triage.Findings.Found(k) {
+			ids = append(ids, k.ID)
+		}
+	}
+	if len(ids) == 0 || !s.narrowed() {
+		return nil
+	}
+	text := Listed(ids) + " in the baseline, though not found: only a search without --kind and --histories calls an entry gone"
+	return []finding.Section{notice.Section(notice.Kept, text)}
+}
+
+// exported says where the scenarios were saved, and how to run them.
+func (s *Summary) exported() []finding.Section {
+	if len(s.folders.Exported) == 0 {
+		return nil
+	}
+	dir := workspace.ScenariosIn(s.folders.Keep)
+	return []finding.Section{notice.Section(notice.Wrote, "the scenarios to "+dir+"; to run them:", s.folders.ReplayCommand(dir))}
+}
+
+// Unfinished lists the failures whose analysis a signal or the time limit has ended.
+func (s *Summary) Unfinished() []finding.Section {
+	if failures := s.triage.Findings.Unfinished; len(failures) > 0 {
+		return []finding.Section{explore.UnfinishedSection(failures)}
+	}
+	return nil
+}
+
+// Listed joins the first few items, and counts the others.
+func Listed(items []string) string {
+	const maxListed = 5
+	if more := len(items) - maxListed; more > 0 {
+		return fmt.Sprintf("%s and %d more", strings.Join(items[:maxListed], ", "), more)
+	}
+	return strings.Join(items, ", ")
+}

@@ -1,0 +1,49 @@
+package summary
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/packs"
+	"github.com/vmreplay/vmreplay/sim/story/syntax"
+)
+
+// ReportWaivers names the baseline entries whose failures the project's ignore entries hide, and the ignore
+// entries for a kind that the cluster does not have.
+func (s *Summary) ReportWaivers() {
+	for _, k := range s.triage.Findings.Baseline {
+		if s.triage.Findings.Waived[k.ID] && !s.triage.Findings.Found(k) {
+			s.log.Notifyf(notice.Warning, "the baseline's entry %s is not fixed, but hidden by ignore in %s: remove one of the two", k.ID, s.subject.ProjectPath())
+		}
+	}
+	if len(s.subject.Project.Ignore) == 0 {
+		return
+	}
+	var kinds []string
+	for _, k := range packs.Simulator().Catalog().Kinds {
+		kinds = append(kinds, k.Kind)
+	}
+	for _, crd := range s.subject.Operator.CRDs {
+		kinds = append(kinds, standin.String(crd.Object, "spec", "names", "kind"))
+	}
+	for _, w := range s.subject.Project.Ignore {
+		if hint, unknown := unknownKind(w, kinds); unknown {
+			s.log.Notifyf(notice.Warning, "ignore in %s names the kind %q, which the cluster does not have%s", s.subject.ProjectPath(), w.Kind, hint)
+		}
+	}
+}
+
+// unknownKind reports whether a waiver covers none of the kinds, whatever its group, and suggests one.
+func unknownKind(w oracle.Waiver, kinds []string) (hint string, unknown bool) {
+	name, _, _ := strings.Cut(w.Kind, ".")
+	if slices.ContainsFunc(kinds, func(kind string) bool { return oracle.Waiver{Kind: name}.Covers(kind, "") }) {
+		return "", false
+	}
+	if nearest := syntax.NearestWord(name, kinds); nearest != "" {
+		hint = "; did you mean " + nearest + "?"
+	}
+	return hint, true
+}

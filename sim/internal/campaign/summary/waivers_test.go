@@ -1,0 +1,29 @@
+package summary
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/vmreplay/vmreplay/sim/internal/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/prepare"
+	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/triage"
+	"github.com/vmreplay/vmreplay/sim/project"
+	"github.com/vmreplay/vmreplay/sim/search"
+)
+
+func TestReportWaivers(t *testing.T) {
+	var out strings.Builder
+	s := &Summary{
+		log:     &notice.Log{OnNotice: func(n notice.Notice) { out.WriteString(n.String()) }},
+		subject: &prepare.Subject{Operator: &discover.Operator{Dir: t.TempDir()}, Project: &project.File{}},
+		triage:  &triage.Triage{Findings: &triage.Findings{}},
+	}
+	s.subject.Project.Ignore = []oracle.Waiver{{Kind: "ConfigMapp"}, {Kind: "deployment.apps"}, {Kind: "Pod*"}, {Field: "data"}}
+	s.triage.Findings.Baseline, s.triage.Findings.Waived = []search.Known{{ID: "0000000a"}, {ID: "0000000b"}}, map[string]bool{"0000000a": true}
+	s.ReportWaivers()
+	if got := out.String(); strings.Count(got, "\n") != 2 || !strings.Contains(got, "did you mean ConfigMap?") || !strings.Contains(got, "0000000a is not fixed") {
+		t.Errorf("got\n%s", got)
+	}
+}

@@ -1,0 +1,120 @@
+package upgrades
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
+	"github.com/vmreplay/vmreplay/sim/internal/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/revision"
+	"github.com/vmreplay/vmreplay/sim/internal/store/workspace"
+	"github.com/vmreplay/vmreplay/sim/internal/workdir"
+	"github.com/vmreplay/vmreplay/sim/project"
+	"github.com/vmreplay/vmreplay/sim/search"
+)
+
+// A Base is the operator at an earlier revision. Its pipeline prints and saves nothing.
+type Base struct {
+	*pipeline.Pipeline
+	Copy *revision.Copy
+	// Found holds the scenario of each of its findings, by ID.
+	Found map[string][]byte
+}
+
+// OpenBase discovers the operator in a copy of a revision.
+func OpenBase(p *pipeline.Pipeline, repository *revision.Repository, rev revision.Revision) (*Base, error) {
+	files, err := repository.Copy(p.Scope.Context(), rev)
+	if err != nil {
+		return nil, err
+	}
+	for _, gap := range files.Gaps() {
+		p.Log.Notify(notice.Missing, gap)
+	}
+	b := &Base{Copy: files, Found: map[string][]byte{}}
+	if b.Pipeline, err = openCopy(p, b); err != nil {
+		files.Remove()
+		return nil, b.Explain(err)
+	}
+	return b, nil
+}
+
+func openCopy(p *pipeline.Pipeline, b *Base) (*pipeline.Pipeline, error) {
+	dir := b.Copy.Path(p.Subject.Operator.Dir)
+	shareProject(p, b.Copy)
+	settings := *p.Options.Search
+	settings.Out, settings.Resume, settings.Reports.Files = "", false, nil
+	settings.Baseline, settings.Options.Baseline = "", nil
+	o := &pipeline.Options{Dir: dir, Choice: p.Subject.Choice, RBAC: p.Options.RBAC, Search: &settings, BuildProgress: p.Subject.Progress}
+	if main := p.Subject.Operator.Programs[0].Dir; o.Choice.Main != "" || discover.IsProgram(filepath.Join(dir, main)) {
+		o.Choice.Main = main
+	}
+	return pipeline.Open(p.Scope.Context(), o, pipeline.Role{Clock: p.Clock, Withholder: b})
+}
+
+// shareProject gives a copy the working tree's vmreplay.yaml if it has none, so that both revisions get the same settings.
+// The folders that the file names come along if the copy lacks them.
+func shareProject(p *pipeline.Pipeline, files *revision.Copy) {
+	if p.Subject.Project.Path == "" {
+		return
+	}
+	path := files.Path(workdir.Absolute(p.Subject.Project.Path))
+	if _, err := os.Lstat(path); path == "" || err == nil || workspace.CopyFile(p.Subject.Project.Path, path) != nil {
+		return
+	}
+	for _, named := range slices.Concat([]string{p.Subject.Home}, p.Subject.Project.Scenarios, p.Subject.Project.CRDs) {
+		to := files.Path(workdir.Absolute(named))
+		if _, err := os.Lstat(to); named != "" && to != "" && err != nil && os.CopyFS(to, os.DirFS(named)) != nil {
+			_ = workspace.CopyFile(named, to) // it is no folder; loading the project reports what is still missing
+		}
+	}
+	if _, err := plan.Project(filepath.Dir(path)); err != nil {
+		_ = os.Remove(path)
+		p.Log.Notify(notice.Warning, fmt.Sprintf("%s runs without the settings of %s, which do not fit it:", files.Revision, project.Name), files.Relative(err.Error()))
+	}
+}
+
+// Explain says that an error is the base's, and removes the path of its copy.
+func (b *Base) Explain(err error) error {
+	return fmt.Errorf("cannot run the operator of %s:\n%s", b.Copy.Revision, b.Copy.Relative(err.Error()))
+}
+
+// Close closes the base's pipeline, and removes the copy of the revision.
+func (b *Base) Close() {
+	b.Pipeline.Close()
+	_ = b.CloseJournals(true) // its journals are temporary
+	b.Copy.Remove()
+}
+
+// ChooseInstallation builds the base, and looks for its best installation until the clock shows end.
+func (b *Base) ChooseInstallation(end time.Duration) error {
+	best, err := b.WithBestInstallation(end)
+	if err != nil {
+		return b.Explain(err)
+	}
+	b.Pipeline = best
+	return nil
+}
+
+// prepare chooses the samples of the base, without a search.
+func (b *Base) prepare() error {
+	_, err := b.Learner.CreateSamples()
+	if err == nil && len(b.Subject.Creations()) == 0 {
+		err = errors.New("it has no sample that runs")
+	}
+	if err != nil {
+		return b.Explain(err)
+	}
+	return nil
+}
+
+// Withholds implements triage.Withholder. It remembers the scenario of every finding, for a replay on the working tree.
+func (b *Base) Withholds(f *search.Finding, scenario []byte) bool {
+	b.Found[f.ID] = scenario
+	return true
+}

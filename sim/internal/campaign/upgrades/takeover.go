@@ -1,0 +1,219 @@
+package upgrades
+
+import (
+	"fmt"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/internal/behaviour"
+	"github.com/vmreplay/vmreplay/sim/internal/campaign"
+	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
+	"github.com/vmreplay/vmreplay/sim/internal/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/prepare"
+	"github.com/vmreplay/vmreplay/sim/internal/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/upgrade"
+	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/project"
+	"github.com/vmreplay/vmreplay/sim/report/wholefile"
+)
+
+// A succession runs the scenarios in which the operator of the pipeline to takes over from the operator of from.
+type succession struct {
+	from, to *pipeline.Pipeline
+	trees    plan.SharedTree
+}
+
+// An upgrader finds the hazards of replacing the base with the operator of the working tree.
+type upgrader struct {
+	head *pipeline.Pipeline
+	base *Base
+	// change is the upgrade under test. In control, the base takes over from itself: a hazard that shows there too
+	// comes from the restart, and not from the new code.
+	change, control succession
+	// runs counts the takeovers that had a verdict.
+	runs int
+}
+
+// FindHazards lets the pipeline's operator take over from the base, for each of the base's samples and for more
+// inputs. It records the hazards as findings, and returns the number of takeovers that ran.
+func FindHazards(p *pipeline.Pipeline, b *Base, more []*workload.Scenario) (runs int) {
+	u := &upgrader{head: p, base: b, change: succession{from: b.Pipeline, to: p}, control: succession{from: b.Pipeline, to: b.Pipeline}}
+	defer u.change.trees.Close()
+	defer u.control.trees.Close()
+	schema := upgrade.SchemaHazards(prepare.Contents(b.Subject.Operator.CRDs), prepare.Contents(p.Subject.Operator.CRDs))
+	for _, sc := range slices.Concat(b.Subject.Creations(), more) {
+		old := behaviour.Of(b.Runner.RunAdapted(sc, 1))
+		if old == nil || p.Scope.Interrupted() {
+			continue
+		}
+		schema = append(schema, u.rejections(sc, old, schema)...)
+		takeovers := []upgrade.Takeover{{At: old.Trace.End}}
+		if p.Options.Upgrade.Rollback {
+			takeovers = append(takeovers, upgrade.Takeover{At: old.Trace.End, Rollback: true})
+		}
+		if !sc.Generated {
+			takeovers = append(takeovers, midWork(old, sc.Sample)...)
+		}
+		for _, t := range takeovers {
+			u.test(sc, t, t.At == old.Trace.End)
+		}
+	}
+	for i := range schema {
+		u.record(&schema[i], []string{"the CRDs of " + b.Copy.Revision.String() + " are replaced"}, nil)
+	}
+	return u.runs
+}
+
+// rejections validates the stored sample with the new CRD, which also applies its patterns, limits and rules.
+func (u *upgrader) rejections(sc *workload.Scenario, old *behaviour.Run, known []upgrade.Hazard) []upgrade.Hazard {
+	kind, stored := sc.Sample.GetKind(), old.End().Content(sc.Sample.Ref())
+	if stored == nil || slices.ContainsFunc(known, func(h upgrade.Hazard) bool { return h.Object.Kind == kind }) || u.base.Subject.Operator.Validate(stored) != nil {
+		return nil
+	}
+	if err := u.head.Subject.Operator.Validate(stored); err != nil {
+		return []upgrade.Hazard{upgrade.Rejection(kind, "", err.Error())}
+	}
+	return nil
+}
+
+// midWork returns two takeovers that interrupt the old operator while it sets up a sample: one just after its first
+// write, and one after half of its writes.
+func midWork(run *behaviour.Run, sample *discover.Sample) (all []upgrade.Takeover) {
+	var writes []time.Duration
+	created := run.Created(sample.Ref())
+	for _, step := range run.Trace.Steps {
+		if step.At >= created && len(step.Changes) > 0 && slices.Contains(run.Processes, step.Point.Process) && step.At < run.Trace.End/2 {
+			writes = append(writes, step.At+time.Microsecond)
+		}
+	}
+	if len(writes) < 2 {
+		return nil
+	}
+	return slices.Compact([]upgrade.Takeover{{At: writes[0]}, {At: writes[(len(writes)-1)/2]}})
+}
+
+// test runs one takeover, and records the hazards that the base does not have when it replaces itself.
+func (u *upgrader) test(sc *workload.Scenario, t upgrade.Takeover, converged bool) {
+	if u.head.Scope.Interrupted() {
+		return
+	}
+	t.Apart = u.head.Subject.Operator.Recreates()
+	trial, err := u.change.run(sc, t, converged)
+	if err == nil && !t.Apart && upgrade.HotLoop(trial.Result) != nil && trial.Result.Trace.End < trial.From+upgrade.Overlap {
+		// The engine has stopped the run, but in a cluster the loop ends with the old pod.
+		if u.head.Log.FirstTime(notice.Upgrades) {
+			u.head.Log.Notify(notice.Upgrades, "while both versions run, they overwrite each other's writes; leader election would prevent that")
+		}
+		t.Apart = true
+		trial, err = u.change.run(sc, t, converged)
+	}
+	if err != nil {
+		if why := u.base.Copy.Relative(err.Error()); !u.head.Scope.Interrupted() && u.head.Log.FirstTime(why) {
+			u.head.Log.Notifyf(notice.Skipped, "an upgrade of the %s, which cannot run: %s", sc.Sample.GetKind(), why)
+		}
+		return
+	}
+	u.runs++
+	u.head.Coverage.AddBlocks(trial.Result.Blocks)
+	hazards := slices.DeleteFunc(trial.Hazards(), func(h upgrade.Hazard) bool { return u.head.Triage.Findings.WithID(h.ID()) != nil })
+	if len(hazards) == 0 {
+		return
+	}
+	control, err := u.control.run(sc, t, converged)
+	if err != nil {
+		return
+	}
+	usual := control.Hazards()
+	for i := range hazards {
+		if h := &hazards[i]; !slices.ContainsFunc(usual, func(other upgrade.Hazard) bool { return other.ID() == h.ID() }) {
+			u.record(h, u.trigger(sc, t, converged), trial.Result)
+		}
+	}
+}
+
+// trigger describes a takeover.
+func (u *upgrader) trigger(sc *workload.Scenario, t upgrade.Takeover, converged bool) []string {
+	rev, kind := u.base.Copy.Revision.Label(), sc.Sample.GetKind()
+	lines := []string{fmt.Sprintf("%s has set up the %s, and the operator is upgraded", rev, kind)}
+	if !converged {
+		lines[0] = fmt.Sprintf("the operator is upgraded while %s is setting up the %s", rev, kind)
+	}
+	if sc.Generated {
+		lines = append(slices.Clone(sc.Script().Story), lines...)
+	}
+	if t.Rollback {
+		lines = append(lines, "the upgrade is rolled back")
+	}
+	return lines
+}
+
+// run runs a takeover, and the runs that it is compared with.
+func (c *succession) run(sc *workload.Scenario, t upgrade.Takeover, converged bool) (*upgrade.Trial, error) {
+	path, selection, err := c.write(sc, t)
+	if err != nil {
+		return nil, err
+	}
+	r, err := c.to.Runner.RunFile(selection, path, campaign.Case{Seed: c.to.Runner.Seed, Stacks: true})
+	if err != nil {
+		return nil, err
+	} else if behaviour.Of(r) == nil {
+		return nil, fmt.Errorf("the run has no verdict: %s %s", r.Status, r.Detail)
+	}
+	trial := &upgrade.Trial{Result: r, From: t.Last(), Converged: converged, Rollback: t.Rollback, Waivers: c.to.Subject.Project.Ignore}
+	last := c.to
+	if t.Rollback {
+		last = c.from
+	}
+	for seed := range uint64(2) {
+		if fresh := behaviour.Of(last.Runner.RunAdapted(sc, seed+1)); fresh != nil && sc.Period == 0 {
+			trial.Fresh = append(trial.Fresh, fresh)
+		}
+	}
+	return trial, nil
+}
+
+// write writes the scenario of a takeover and the trees of both releases, and returns how to run it.
+func (c *succession) write(sc *workload.Scenario, t upgrade.Takeover) (path string, _ plan.Selection, _ error) {
+	selection := c.to.Scratch.Selection()
+	from, err := releaseOf(c.from, sc)
+	if err != nil {
+		return "", selection, err
+	}
+	to, err := releaseOf(c.to, sc)
+	if err != nil {
+		return "", selection, err
+	}
+	text, err := upgrade.Scenario(from, to, t)
+	if err != nil {
+		return "", selection, err
+	}
+	programs := c.to.Subject.Programs(c.to.Subject.Operator.Dir)
+	for _, p := range c.from.Subject.Programs(c.from.Subject.Operator.Dir) {
+		p.Name = upgrade.OldPrefix + p.Name
+		programs = append(programs, p)
+	}
+	trees, err := (&project.Sketch{Programs: programs}).YAML()
+	if err != nil {
+		return "", selection, err
+	}
+	temp := c.from.Scratch.Dir
+	path = filepath.Join(temp, prepare.ScenariosFolder, upgrade.Name+".yaml")
+	selection.ProjectDir, selection.Trees.File, selection.Trees.Shared = c.from.Subject.Operator.Dir, filepath.Join(temp, "upgrade-"+prepare.TreesFile), &c.trees
+	if err := wholefile.Replace(selection.Trees.File, trees); err != nil {
+		return "", selection, err
+	}
+	return path, selection, wholefile.Replace(path, text)
+}
+
+// releaseOf returns a scenario as the pipeline's operator runs it, with what it installs.
+func releaseOf(p *pipeline.Pipeline, sc *workload.Scenario) (*upgrade.Release, error) {
+	text, err := p.Scratch.ScenarioText(p.Subject.Adapt(sc))
+	if err != nil {
+		return nil, err
+	}
+	crds, err := workload.TidyCRDs(p.Subject.Operator.CRDs)
+	installed := slices.Concat(crds, prepare.Contents(p.Subject.Operator.InitialObjects()))
+	return &upgrade.Release{Scenario: text, Tree: p.Subject.TreeName(), Installed: installed}, err
+}

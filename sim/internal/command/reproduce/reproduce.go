@@ -1,0 +1,49 @@
+// Package reproduce wires up "vmreplay reproduce": the pipeline of try, with the Guided strategy.
+package reproduce
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
+	"github.com/vmreplay/vmreplay/sim/internal/campaign/strategy"
+	"github.com/vmreplay/vmreplay/sim/internal/campaign/summary"
+	"github.com/vmreplay/vmreplay/sim/internal/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/reproduce"
+	"github.com/vmreplay/vmreplay/sim/search"
+)
+
+// Run searches the operator's histories and schedules for a run that fails as a report says. from is the
+// report's file.
+func Run(ctx context.Context, o *pipeline.Options, request *reproduce.Request, from string) (*reproduce.Result, error) {
+	for _, manifest := range request.Manifests() {
+		o.Choice.Reported = append(o.Choice.Reported, discover.Object{Unstructured: manifest, From: from})
+	}
+	p, err := pipeline.Open(ctx, o, pipeline.Role{})
+	if err != nil {
+		return nil, err
+	}
+	guide, err := strategy.NewGuide(p, request)
+	if err != nil {
+		p.Close()
+		return nil, err
+	}
+	p.Follow(guide)
+	if p, err = p.WithBestInstallation(p.Clock.Limit); err != nil {
+		return nil, err
+	}
+	defer p.Close()
+	guided := strategy.NewGuided(p, guide)
+	defer guided.Close()
+	if err := p.Run(guided, p.Clock.Limit); err != nil && ctx.Err() == nil {
+		return nil, errors.Join(err, p.CloseJournals(false))
+	}
+	sum := summary.New(p)
+	reports := sum.Result()
+	reports.Reports = slices.DeleteFunc(reports.Reports, func(r *search.Report) bool { return len(r.Findings)+len(r.NoVerdict) == 0 })
+	reports.Unsaved = errors.Join(reports.Unsaved, p.CloseJournals(true))
+	result := guide.Search.Conclude(ctx, reports, p.Clock.Expired, slices.Concat(sum.Unfinished(), p.Guesses.Sections())...)
+	sum.SuggestKeeping(reports)
+	return result, nil
+}

@@ -1,0 +1,106 @@
+package reproduce
+
+import (
+	"context"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/bugreport"
+	"github.com/vmreplay/vmreplay/sim/internal/campaign"
+	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
+	"github.com/vmreplay/vmreplay/sim/internal/campaign/strategy"
+	"github.com/vmreplay/vmreplay/sim/internal/campaign/summary"
+	"github.com/vmreplay/vmreplay/sim/internal/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/reproduce"
+	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/search"
+)
+
+const fixturesDir = "../../../../fixtures"
+
+// reportedMistakes are the mistakes that have a file in fixtures/reports, each after its program.
+var reportedMistakes = []string{
+	"operator forgets", "operator stale", "operator hasty", "operator half", "operator order", "operator deaf",
+	"webapp node-error-dropped", "webapp conflict-event-dropped", "webapp nil-field", "webapp missing-verb",
+}
+
+func optionsFor(t *testing.T, program, mistake string) *pipeline.Options {
+	return &pipeline.Options{
+		Dir: filepath.Join(fixturesDir, program), Choice: discover.Options{Args: []string{"--mistake=" + mistake}}, Upgrade: pipeline.UpgradeOptions{From: pipeline.NoUpgrade},
+		Search:   &explore.Session{T: t, Jobs: 1, Histories: campaign.HistoriesByBudget, Options: search.Options{Budget: campaign.DefaultBudget}},
+		OnNotice: func(notice.Notice) {}, OnFinding: func(string) {},
+	}
+}
+
+// guidedRuns returns how many histories and schedules reproduce runs until it has the reported bug.
+func guidedRuns(t *testing.T, program, mistake string) int {
+	file := filepath.Join(fixturesDir, "reports", mistake+".md")
+	report, err := bugreport.Read([]string{file}, bugreport.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	request := &reproduce.Request{Report: report, Budget: reproduce.DefaultBudget, OnSection: func(finding.Section) {}, OnProgress: func(search.Progress) {}}
+	result, err := Run(t.Context(), optionsFor(t, program, mistake), request, file)
+	if err != nil || result.Outcome.Verdict != reproduce.Reproduced {
+		t.Fatalf("%s: got %+v, %v", mistake, result, err)
+	}
+	return result.Outcome.Runs
+}
+
+// countedRounds is the strategy of try, which counts its histories.
+type countedRounds struct {
+	*strategy.Rounds
+	histories int
+}
+
+func (c *countedRounds) Observe(*workload.Scenario, *sim.Result) { c.histories++ }
+
+// unguidedRuns returns how many histories and schedules try runs until its first finding.
+func unguidedRuns(t *testing.T, program, mistake string) int {
+	ctx, stop := context.WithCancel(t.Context())
+	defer stop()
+	o := optionsFor(t, program, mistake)
+	o.OnFinding = func(string) { stop() }
+	s, err := pipeline.OpenBest(ctx, o, pipeline.Role{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer s.Close()
+	counted := &countedRounds{Rounds: strategy.NewRounds(s)}
+	if err := s.Run(counted, 0); ctx.Err() == nil {
+		t.Fatalf("%s: no finding, %v", mistake, err)
+	}
+	return counted.histories + search.Summarize(summary.New(s).Result().Reports).Schedules
+}
+
+// BenchmarkReproduce reports the median number of runs to a reported bug, as a share of the median of try.
+func BenchmarkReproduce(b *testing.B) {
+	b.Setenv("XDG_CACHE_HOME", b.TempDir())
+	body := func(t *testing.T) {
+		for b.Loop() {
+			var guided, unguided []int
+			for _, entry := range reportedMistakes {
+				program, mistake, _ := strings.Cut(entry, " ")
+				with, without := guidedRuns(t, program, mistake), unguidedRuns(t, program, mistake)
+				b.Logf("%s: %d runs, and %d without the report", mistake, with, without)
+				guided, unguided = append(guided, with), append(unguided, without)
+			}
+			b.ReportMetric(median(guided)/median(unguided), "guided/unguided")
+		}
+	}
+	// A run needs a *testing.T for its bubble.
+	if !testing.RunTests(func(string, string) (bool, error) { return true, nil }, []testing.InternalTest{{Name: "runs", F: body}}) {
+		b.Fail()
+	}
+}
+
+func median(values []int) float64 {
+	sorted := slices.Sorted(slices.Values(values))
+	return float64(sorted[(len(sorted)-1)/2]+sorted[len(sorted)/2]) / 2
+}

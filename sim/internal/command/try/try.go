@@ -1,0 +1,83 @@
+// Package try wires up "vmreplay try", its shards, and "vmreplay merge".
+//
+// Run opens a pipeline, runs the strategy Rounds, tests the upgrade from the last release, runs the project's own
+// files, and summarizes. Package pipeline describes the stages.
+package try
+
+import (
+	"context"
+	"errors"
+
+	"github.com/vmreplay/vmreplay/sim/internal/campaign"
+	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
+	"github.com/vmreplay/vmreplay/sim/internal/campaign/strategy"
+	"github.com/vmreplay/vmreplay/sim/internal/campaign/summary"
+	"github.com/vmreplay/vmreplay/sim/internal/campaign/upgrades"
+	"github.com/vmreplay/vmreplay/sim/internal/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/revision"
+	"github.com/vmreplay/vmreplay/sim/internal/shard"
+)
+
+// Run searches the operator until ctx ends. What was found until then is returned.
+func Run(ctx context.Context, o *pipeline.Options) (*explore.Result, error) {
+	return Merge(ctx, o, nil)
+}
+
+// Merge is Run with the results that shards have recorded, if there are any. The caller has given o their settings.
+func Merge(ctx context.Context, o *pipeline.Options, shards *shard.Set) (*explore.Result, error) {
+	if err := o.Cover.Check(); err != nil {
+		return nil, err
+	}
+	p, err := pipeline.OpenBest(ctx, o, pipeline.Role{})
+	if err != nil {
+		return nil, err
+	}
+	defer p.Close()
+	if err := errors.Join(p.Stubs.CheckFile(), useShards(p, shards)); err != nil {
+		return nil, err
+	}
+	repository, release, err := upgrades.Source(p)
+	if err != nil {
+		return nil, err
+	}
+	err = searchAndUpgrade(p, repository, release)
+	if err == nil {
+		err = p.ProjectFiles.Run()
+	}
+	if err != nil && ctx.Err() == nil { // a signal may have killed a build, which is not an error
+		return nil, errors.Join(err, p.CloseJournals(false))
+	}
+	sum := summary.New(p)
+	p.Clock.Until(p.Clock.Limit, func() { sum.Coverage() }, p.Scope) // its runs count towards the time limit
+	result := sum.Result()
+	sum.AddCoverage(result)
+	result.Unsaved = errors.Join(result.Unsaved, p.CloseJournals(ctx.Err() == nil || o.Search.Out == ""))
+	reportMemory(p, "the shards")
+	p.Histories.Report()
+	sum.ReportWaivers()
+	p.Permissions.ReportUnused()
+	sum.Summarize(result)
+	return result, nil
+}
+
+// searchAndUpgrade runs the generated scenarios and the upgrade test. With a time limit the search may never finish, so
+// the upgrade test then comes as soon as the samples are chosen.
+func searchAndUpgrade(p *pipeline.Pipeline, repository *revision.Repository, release revision.Revision) error {
+	rounds, limit := strategy.NewRounds(p), p.Clock.Limit
+	if limit == 0 {
+		err := p.Run(rounds, 0)
+		if err == nil {
+			upgrades.FromRelease(p, repository, release)
+		}
+		return err
+	}
+	end := limit - limit/campaign.SummaryShare
+	if p.Subject.HasProjectFiles() {
+		end -= limit / campaign.ProjectShare
+	}
+	if err := p.Prepare(rounds, end); err != nil {
+		return err
+	}
+	upgrades.FromRelease(p, repository, release)
+	return rounds.Search(end)
+}

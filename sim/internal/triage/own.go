@@ -1,0 +1,80 @@
+package triage
+
+import (
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/rootcause"
+	"github.com/vmreplay/vmreplay/sim/search"
+	"github.com/vmreplay/vmreplay/sim/story/check"
+)
+
+// savedName matches the names that search.Report.SavedName gives to findings of a source tree.
+var savedName = regexp.MustCompile(`^(.+?)-(?:none|all)-.+-([0-9a-f]{8})$`)
+
+// savedAs returns the ID and the original scenario of a saved finding.
+func savedAs(name string) (m member, ok bool) {
+	if parts := savedName.FindStringSubmatch(name); parts != nil {
+		return member{id: parts[2], scenario: parts[1]}, true
+	}
+	return m, false
+}
+
+// ReportOwn records a file of the project that does not go as it expects. recorded reports that
+// vmreplay generated the file.
+func (t *Triage) ReportOwn(about *search.Report, r *sim.Result, recorded bool) {
+	expected := r.Story.Expected(r.Variant)
+	failed := Primary(slices.DeleteFunc(slices.Clone(r.Checks), func(c check.Result) bool { return c.OK || slices.Contains(expected, c.Name) }))
+	if len(failed) == 0 {
+		failed = []check.Result{{Name: "verdicts", Message: r.Surprise()}}
+	}
+	var processes []string
+	for _, c := range r.Story.Controllers {
+		processes = append(processes, c.Name)
+	}
+	f := faultFreeFinding(&Violation{Run: r, Check: &failed[0], Processes: processes})
+	for _, injected := range r.Story.Schedule {
+		f.Story = append(f.Story, rootcause.DescribeFault(injected.Fault))
+		f.Schedule = append(f.Schedule, injected.Fault)
+	}
+	m := member{f.ID, about.Scenario}
+	if saved, isSaved := savedAs(about.Scenario); isSaved {
+		if strings.HasSuffix(about.Scenario, "-"+f.Cause.Check+"-"+saved.id) { // otherwise this is another bug
+			m, f.ID = saved, saved.id
+		}
+		if len(f.Story) == 0 && slices.ContainsFunc(r.Violations, func(v oracle.Violation) bool { return v.Check == f.Cause.Check }) {
+			f.Story = []string{strings.TrimSpace(r.Story.Description)}
+		}
+		f.Notes = []string{"this is a saved finding; if the operator's new behavior is intended, update or delete the file"}
+	} else if recorded {
+		f.Notes = []string{"the operator no longer behaves as init recorded in this file; if that is intended, run vmreplay init and commit the result"}
+	}
+	g, isNew := t.Findings.add(about, f, m)
+	if isNew {
+		t.describe(about, f)
+		t.Folders.Adopt(f, about.Path)
+		g.finding = *f
+	}
+	t.Findings.failedAsWritten(about, f, t.pageRuns(r))
+	if isNew {
+		t.announce(about, f)
+	} else {
+		t.Log.Notifyf(notice.Ran, "%s: still fails, as finding %s", about.Path, g.finding.ID)
+	}
+}
+
+// Unusable records a file of the project that no longer loads. That fails the command, but only
+// after the results of the search are reported.
+func (t *Triage) Unusable(path string, err error) {
+	t.Findings.Blocked = true
+	t.Findings.Unsaved = errors.Join(t.Findings.Unsaved, fmt.Errorf("%s\n%s cannot be run: correct or delete it; vmreplay init updates the generated scenarios", err.Error(), path))
+}
+
+// IsSaved reports whether a scenario has the name of a saved finding.
+func IsSaved(scenario string) bool { return savedName.MatchString(scenario) }

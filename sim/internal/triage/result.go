@@ -1,0 +1,125 @@
+package triage
+
+import (
+	"cmp"
+	"path/filepath"
+	"strings"
+	"unicode"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/prepare"
+	"github.com/vmreplay/vmreplay/sim/internal/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/store/workspace"
+	"github.com/vmreplay/vmreplay/sim/internal/workdir"
+	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/internal/world"
+	"github.com/vmreplay/vmreplay/sim/report/page"
+	"github.com/vmreplay/vmreplay/sim/search"
+	"github.com/vmreplay/vmreplay/sim/story/fault"
+	"github.com/vmreplay/vmreplay/sim/tree"
+)
+
+// Result returns the reports, and the runs for the report files. complete reports that the search has covered every
+// scenario, so that a baseline entry which was not found is gone. stopped reports that a signal or the time limit
+// has ended the search.
+func (t *Triage) Result(complete, stopped bool) *explore.Result {
+	c := t.Findings
+	result := &explore.Result{Unsaved: c.Unsaved, Reports: c.reports(complete)}
+	for i, e := range c.entries {
+		r := result.Reports[i]
+		r.Interrupted = r.Interrupted || stopped
+		for _, g := range c.groups {
+			if g.first == e && len(g.asWritten) > 0 {
+				run := g.asWritten[0]
+				run.Path = cmp.Or(g.finding.File, r.Path)
+				t.Settings.Describe(&run.Result, r, &g.finding)
+				result.Runs = append(result.Runs, run)
+			}
+		}
+		if len(e.runs) > 0 {
+			e.runs[0].Baseline, e.runs[0].Replay = r.Baseline(), ""
+		}
+		result.Runs = append(result.Runs, e.runs...)
+	}
+	for i := range result.Runs {
+		explore.DropTemporary(&result.Runs[i].Result, t.Scratch.Dir)
+	}
+	result.Runs = explore.NewFirst(result.Runs)
+	return result
+}
+
+// Passed records a scenario that behaves as expected without faults. r is its run for the report files, or nil.
+func (t *Triage) Passed(about *search.Report, r *sim.Result) {
+	e := t.Findings.entry(about)
+	e.runs = nil
+	if r != nil {
+		e.runs = t.pageRuns(r)
+	}
+}
+
+// Searched records a search for faults that has ended. Its findings have gone through ReportSearched by then.
+// session replays them for the report files.
+func (t *Triage) Searched(r *search.Report, session *explore.Session, start *explore.Start) {
+	t.Findings.searched(r)
+	for _, check := range r.Unfinished {
+		t.Findings.LeaveUnfinished(r.Scenario, check)
+	}
+	for i := range r.NoVerdict {
+		t.announceInconclusive(r, &r.NoVerdict[i])
+	}
+	t.Findings.entry(r).runs = session.Runs(start, t.Findings.report(r))
+}
+
+// Inconclusive records a run without faults that hung or was nondeterministic. It ignores one that was aborted.
+func (t *Triage) Inconclusive(about *search.Report, r *sim.Result) {
+	if r.Status == world.Aborted {
+		return
+	}
+	e := t.Findings.entry(about)
+	n := search.NoVerdict{Status: string(r.Status), Detail: r.Detail, Schedule: fault.Schedule{}}
+	e.report.NoVerdict, e.runs = append(e.report.NoVerdict, n), t.pageRuns(r)
+	t.announceInconclusive(about, &n)
+}
+
+func (t *Triage) announceInconclusive(r *search.Report, n *search.NoVerdict) {
+	what, _, _ := strings.Cut(rootcause.Normalize(n.Detail), "\n")
+	if t.Log.FirstTime([2]string{n.Status, strings.Join(strings.FieldsFunc(what, func(r rune) bool { return !unicode.IsLetter(r) }), " ")}) {
+		t.Log.Finding(r.NoVerdictText(n))
+	}
+}
+
+// NewReport returns the report of a generated scenario that has only run without faults.
+func (t *Triage) NewReport(sc *workload.Scenario) *search.Report {
+	path := filepath.Join(prepare.ScenariosFolder, sc.Name+".yaml")
+	if t.Folders.Keep != "" {
+		path = filepath.Join(workspace.ScenariosIn(t.Folders.Keep), sc.Name+".yaml")
+	}
+	r := t.FaultFreeReport(sc.Name, path)
+	r.Sample = workdir.Relative(filepath.Join(t.Subject.Operator.Dir, cmp.Or(sc.Sample.From, "go.mod")))
+	return r
+}
+
+// FaultFreeReport returns the report of a search that consists of the run without faults.
+func (t *Triage) FaultFreeReport(name, path string) *search.Report {
+	r := explore.SingleRun(name, path, tree.None, max(t.Settings.Seed, 1))
+	r.Module = sim.SeenFrom(".", cmp.Or(t.Subject.Module(), t.Subject.Operator.Dir))
+	return r
+}
+
+// pageRuns converts a run for the report files, if any were requested.
+func (t *Triage) pageRuns(r *sim.Result) []page.Run {
+	if len(t.Settings.Reports.Files) == 0 {
+		return nil
+	}
+	run := t.Settings.Reports.Run(r)
+	run.Replay = "" // it would name a temporary file
+	return []page.Run{run}
+}
+
+// UnexplainedFailure reports whether a run has failed for certain in a new way, without becoming a finding. The search
+// is then no pass.
+func (t *Triage) UnexplainedFailure() bool {
+	c := t.Findings
+	return len(c.Unfinished) > 0 && len(c.groups)+len(c.Baseline) == 0 && t.Withholder == nil
+}

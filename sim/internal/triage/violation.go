@@ -1,0 +1,141 @@
+package triage
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/healing"
+	"github.com/vmreplay/vmreplay/sim/internal/histories"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/prepare"
+	"github.com/vmreplay/vmreplay/sim/internal/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/store/workspace"
+	"github.com/vmreplay/vmreplay/sim/search"
+	"github.com/vmreplay/vmreplay/sim/story/check"
+	"github.com/vmreplay/vmreplay/sim/story/fault"
+)
+
+// A Violation is a check that fails in a scenario without any injected fault.
+type Violation struct {
+	// About is the report of the scenario.
+	About *search.Report
+	// Run has the call stacks of its requests. Check is the one of its checks that fails.
+	Run   *sim.Result
+	Check *check.Result
+	// Processes are the programs whose code may be at fault.
+	Processes []string
+
+	// Passing is a similar run that passes the check, and Typical the creation of the sample. The diagnosis looks for
+	// the place where Run parts from them. Each may be nil.
+	Passing *sim.Result
+	Typical *engine.Trace
+	// Class, if set, is how the generated histories classify the failure. Its ID applies unless the diagnosis finds
+	// the mistake in the code.
+	Class *histories.Failure
+	// NoFormerID reports that no release has identified such a failure by its check, so no baseline has that ID.
+	NoFormerID bool
+
+	// Trigger says what the user or the cluster did, one step per line.
+	Trigger []string
+	// Message, if set, replaces the message of the check.
+	Message string
+	// Why, if set, is a sentence that opens the explanation.
+	Why     string
+	Notes   []string
+	Healing healing.Healing
+}
+
+// Report records a violation, and returns the failure as it was identified.
+func (t *Triage) Report(v *Violation) (*search.Finding, error) {
+	f := faultFreeFinding(v)
+	f.Story, f.Notes, f.Healing = v.Trigger, v.Notes, v.Healing
+	f.Message = cmp.Or(v.Message, f.Message)
+	if v.Why != "" {
+		f.Why = append([]string{v.Why}, f.Why...)
+	}
+	if v.Class != nil {
+		f.Cause = v.Class.Cause
+		identify(f, v.Class.ID)
+	}
+	if v.NoFormerID {
+		f.FormerIDs = nil
+	}
+	if err := t.collect(v.About, f, writtenDraft{v}); err != nil {
+		return nil, err
+	}
+	t.Findings.failedAsWritten(v.About, f, t.pageRuns(v.Run))
+	return f, nil
+}
+
+// faultFreeFinding diagnoses a violation, and identifies it by its mistake.
+func faultFreeFinding(v *Violation) *search.Finding {
+	r, c := v.Run, v.Check
+	f := &search.Finding{
+		Cause: search.FaultFreeCause(c), Runs: 1, Message: prepare.WithoutHarness(c.Message), Until: r.Story.Until.String(),
+		Schedule: fault.Schedule{}, Story: []string{}, Why: []string{}, Code: search.Code{},
+		Account: search.AccountOf(r, c),
+	}
+	failure := rootcause.Failure{Run: r, Check: c, Passing: v.Passing, Typical: v.Typical}
+	for _, injected := range r.Story.Schedule {
+		failure.Faults = append(failure.Faults, injected.Fault)
+	}
+	d := rootcause.Diagnose(failure)
+	f.Diagnosis, f.Marked, f.Rank = &d, d.Mark, d.Rank
+	identify(f, f.Cause.ID())
+	if c.Name == check.TimelineHappens { // the user's action failed, not the operator's code
+		return f
+	}
+	under := map[string]bool{}
+	for _, p := range v.Processes {
+		under[p] = true
+	}
+	f.Code = append(f.Code, rootcause.CodeOfViolation(r.Trace, r.Violations, c.Name, under)...)
+	if len(f.Code) == 0 {
+		f.Code = append(f.Code, search.CodeAt(r.Trace, c.At, under)...)
+	}
+	f.Why = append(f.Why, f.Code.Tell()...)
+	return f
+}
+
+// A writtenDraft is the scenario of a violation, which fails as it is written.
+type writtenDraft struct{ *Violation }
+
+// A searchedDraft is a scenario with the schedule that a search for faults has found.
+type searchedDraft struct {
+	*search.Search
+	start *explore.Start
+}
+
+// Primary returns the failed checks without those that merely follow from another, one per name.
+func Primary(failed []check.Result) []check.Result {
+	for _, fatal := range []string{check.HotLoop, check.NoPanic, check.NoForbidden} { // these keep other checks from passing
+		if i := slices.IndexFunc(failed, func(c check.Result) bool { return c.Name == fatal }); i >= 0 {
+			return failed[i : i+1]
+		}
+	}
+	slices.SortStableFunc(failed, func(a, b check.Result) int { return strings.Compare(a.Name, b.Name) })
+	failed = slices.CompactFunc(failed, func(a, b check.Result) bool { return a.Name == b.Name })
+	if len(failed) > 1 {
+		return slices.DeleteFunc(failed, func(c check.Result) bool { return c.Name == check.TimelineHappens })
+	}
+	return failed
+}
+
+func (d writtenDraft) Render(f *search.Finding, _ string) ([]byte, error) {
+	return workspace.Standalone(d.Run, d.About.SavedName(f))
+}
+
+// Verify has nothing to check, because the saved file is the scenario that has already failed twice.
+func (writtenDraft) Verify(*search.Finding) error { return nil }
+
+func (d searchedDraft) Render(f *search.Finding, path string) ([]byte, error) {
+	return d.Search.Render(f, d.start.Source, path)
+}
+
+// ReportSearched records a failure that a search for faults has shrunk and diagnosed. It has been through Identify.
+func (t *Triage) ReportSearched(about *search.Report, f *search.Finding, running *search.Search, start *explore.Start) error {
+	return t.collect(about, f, searchedDraft{running, start})
+}
