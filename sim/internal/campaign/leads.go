@@ -31,7 +31,7 @@ func (ls *Leads) Search(limit int) error {
 			if k.leavesLead() {
 				continue
 			}
-			if err := ls.searchNext(k, k.Subject.NextLead); err != nil {
+			if err := ls.searchNext(k, k.Subject.Leads.NextLead); err != nil {
 				return err
 			}
 		}
@@ -57,7 +57,7 @@ func (ls *Leads) searchNext(k *SampleHistories, next func(context.Context) (work
 		d.leads[sc.Name] = true
 	}
 	RelaxAfterDeletedReference(sc)
-	for _, kind := range k.Subject.Wrong() {
+	for _, kind := range k.Subject.Leads.Wrong() {
 		sc.Checks.FinalState = oracle.WithoutWaived(sc.Checks.FinalState, []oracle.Waiver{{Kind: kind}})
 	}
 	return ls.Searcher.Search(ls.Searcher.Quick(), sc)
@@ -85,7 +85,7 @@ func endDependsOnTiming(h workload.History) bool {
 
 // leavesLead reports whether another shard searches the next lead, and then drops the lead.
 func (k *SampleHistories) leavesLead() bool {
-	h, passed := k.Subject.PassLead()
+	h, passed := k.Subject.Leads.PassLead()
 	if h != nil {
 		k.scenario(*h) // this uses up the lead's name, on which the names and thus the keys of later leads depend
 	}
@@ -101,7 +101,7 @@ func (ls *Leads) searchGuesses(limit int) error {
 	}
 	for _, k := range ls.Histories.Samples {
 		for ; k.guesses*d.count < limit && !ls.Scope.Interrupted(); k.guesses++ {
-			if err := ls.searchNext(k, k.Subject.NextGuess); err != nil {
+			if err := ls.searchNext(k, k.Subject.Leads.NextGuess); err != nil {
 				return err
 			}
 		}

@@ -137,7 +137,7 @@ func (v *variation) searchAll(subjects []*histories.Subject) error {
 			if v.over() {
 				return nil
 			}
-			h, from, ok, err := subject.NextLead(v.ctx)
+			h, from, ok, err := subject.Leads.NextLead(v.ctx)
 			if err != nil || v.over() {
 				return err
 			} else if !ok {

@@ -33,44 +33,44 @@ type batch struct {
 const maxBatch = 200
 
 // collect adds an edit to the batch of its effect.
-func (s *Subject) collect(e edit, effect string) {
+func (v *surveyor) collect(e edit, effect string) {
 	h := e.history()
-	removes := h.Script(&s.Target).Removal
-	i := slices.IndexFunc(s.fields.batches, func(b *batch) bool { return b.effect == effect && b.removes == removes })
+	removes := h.Script(&v.subject.Target).Removal
+	i := slices.IndexFunc(v.batches, func(b *batch) bool { return b.effect == effect && b.removes == removes })
 	if i < 0 {
-		i, s.fields.batches = len(s.fields.batches), append(s.fields.batches, &batch{effect: effect, removes: removes})
+		i, v.batches = len(v.batches), append(v.batches, &batch{effect: effect, removes: removes})
 	}
-	s.fields.batches[i].edits = append(s.fields.batches[i].edits, e)
+	v.batches[i].edits = append(v.batches[i].edits, e)
 }
 
 // queueBatches queues the histories for the collected edits. Removals come last: a field that the operator
 // ignores altogether would otherwise be reported as one that it only fails to remove.
-func (s *Subject) queueBatches(priority workload.Priority) {
+func (v *surveyor) queueBatches(priority workload.Priority) {
 	for _, removals := range []bool{false, true} {
-		for _, b := range s.fields.batches {
+		for _, b := range v.batches {
 			if b.removes != removals {
 				continue
 			}
-			for _, combined := range s.pack(b.edits, maxBatch) {
-				s.queueCombined(priority, combined.history())
+			for _, combined := range pack(b.edits, maxBatch) {
+				v.queueCombined(priority, combined.history())
 			}
 		}
 	}
-	s.fields.batches = nil
+	v.batches = nil
 }
 
 // queueCombined queues a history that changes many fields. If the schema, a webhook or the operator
 // rejects their combination, each half of them gets a history.
-func (s *Subject) queueCombined(priority workload.Priority, h workload.History) {
-	s.queueCombinedIn(s.campaign.Shard, priority, h)
+func (v *surveyor) queueCombined(priority workload.Priority, h workload.History) {
+	v.queueCombinedIn(v.subject.campaign.Shard, priority, h)
 }
 
 // queueCombinedIn is queueCombined for a shard. The shard that runs a history also runs its halves.
-func (s *Subject) queueCombinedIn(shard Shard, priority workload.Priority, h workload.History) {
-	s.tryLater(priority, shard, h, func(r *sim.Result) {
+func (v *surveyor) queueCombinedIn(shard Shard, priority workload.Priority, h workload.History) {
+	v.subject.tryLater(priority, shard, h, func(r *sim.Result) {
 		if paths := h.Paths(); len(paths) > 1 && (r == nil || inputWasInvalid(r) || hasFatalFailure(r)) {
-			s.queueCombinedIn(Shard{}, max(priority, workload.OtherSamples), h.Only(paths[:len(paths)/2]))
-			s.queueCombinedIn(Shard{}, max(priority, workload.OtherSamples), h.Only(paths[len(paths)/2:]))
+			v.queueCombinedIn(Shard{}, max(priority, workload.OtherSamples), h.Only(paths[:len(paths)/2]))
+			v.queueCombinedIn(Shard{}, max(priority, workload.OtherSamples), h.Only(paths[len(paths)/2:]))
 		}
 	})
 }
@@ -80,7 +80,7 @@ func hasFatalFailure(r *sim.Result) bool {
 }
 
 // pack combines edits into as few as possible, of at most size fields each, in which no two interfere.
-func (s *Subject) pack(edits []edit, size int) (packed []edit) {
+func pack(edits []edit, size int) (packed []edit) {
 	var claims []*claim
 	for _, e := range edits {
 		all := slices.Concat(e.from, e.to)
@@ -106,7 +106,8 @@ type claim struct {
 
 func (c *claim) add(changes []values.Change, own bool) {
 	for i, change := range changes {
-		if c.exact[change.Path.String()] = nil; !own {
+		c.exact[change.Path.String()] = nil
+		if !own {
 			c.exact[change.Path.String()] = &changes[i]
 		}
 		for p := change.Path.Parent(); len(p) > 0; p = p.Parent() {

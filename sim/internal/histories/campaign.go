@@ -54,6 +54,7 @@ type Subject struct {
 	// Samples are the kind's other samples, each as changes of the subject.
 	Samples [][]values.Change
 	Tally   Tally
+	Leads   Leads
 
 	host     Host
 	campaign *Campaign
@@ -64,12 +65,11 @@ type Subject struct {
 	proposed map[string]bool
 	actions  []workload.Action
 	baseline baseline
-	fields   fieldPlan
+
+	surveyor     surveyor
+	investigator investigator
 	// explained are the symptoms of the mistakes that were found.
 	explained []symptom
-	leads     []*lead
-	guesses   []*lead  // see NextGuess
-	wrong     []string // see Wrong
 }
 
 // A task is one history or survey, with what follows from its result.
@@ -98,6 +98,7 @@ func (c *Campaign) Add(target *workload.Subject, host Host) *Subject {
 		random: rand.New(rand.NewPCG(c.Seed, uint64(len(c.Subjects)))),
 		Tally:  Tally{Skipped: map[Reason]int{}, tried: map[string]bool{}},
 	}
+	s.Leads.subject, s.surveyor.subject, s.investigator.subject = s, s, s
 	s.later(urgent, s.begin)
 	c.Subjects = append(c.Subjects, s)
 	return s

@@ -134,7 +134,7 @@ func TestLeadsReachNewCode(t *testing.T) {
 	leads := func(h *host) map[string]int {
 		actions := map[string]int{}
 		for {
-			lead, from, ok, err := h.NextLead(t.Context())
+			lead, from, ok, err := h.Leads.NextLead(t.Context())
 			if err != nil {
 				t.Fatal(err)
 			} else if !ok {
@@ -158,7 +158,7 @@ func TestLeadsReachNewCode(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	h.Searched(searched, r)
+	h.Leads.Searched(searched, r)
 	if got := leads(h.finish()); got["workload.DeleteChild"] != 0 || got["workload.Edit"] != 1 {
 		t.Errorf("got leads that end with %v, want an edit, and none for what is searched already", got)
 	}
@@ -171,7 +171,7 @@ func TestFailingHistoryIsNoLead(t *testing.T) {
 		t.Fatalf("got a failure of %s, want %s", h.failures[0].Cause.Check, oracle.Repairs)
 	}
 	for {
-		lead, _, ok, _ := h.NextLead(t.Context())
+		lead, _, ok, _ := h.Leads.NextLead(t.Context())
 		if !ok {
 			return
 		}

@@ -45,8 +45,12 @@ func (s *Subject) Reported(c *check.Result) {
 	s.explained = append(s.explained, symptom{check: c.Name, cause: rootcause.FaultFreeCause(c)})
 }
 
+// An investigator finds the mistakes behind the failing histories of a subject.
+type investigator struct{ subject *Subject }
+
 // investigate attributes each symptom of a failing run to a mistake.
-func (s *Subject) investigate(ctx context.Context, h workload.History, r *sim.Result) error {
+func (in *investigator) investigate(ctx context.Context, h workload.History, r *sim.Result) error {
+	s := in.subject
 	script, investigations := h.Script(&s.Target), 0
 	for _, sym := range s.symptomsOf(r) {
 		if slices.ContainsFunc(s.explained, func(known symptom) bool { return known.explains(sym) }) {
@@ -55,15 +59,17 @@ func (s *Subject) investigate(ctx context.Context, h workload.History, r *sim.Re
 		m := s.classify(sym, script)
 		if known := s.campaign.known(m, sym.change); known != nil {
 			// That a removed field stays does not explain why an edit of it is lost.
-			if s.list(known, sym); known != s.campaign.mistakes[mistake{class: removalIgnored, subject: m.subject, child: m.child}] {
+			in.list(known, sym)
+			if known != s.campaign.mistakes[mistake{class: removalIgnored, subject: m.subject, child: m.child}] {
 				s.explained = append(s.explained, sym)
 			}
 			continue
 		}
-		if investigations++; investigations > maxInvestigations {
+		investigations++
+		if investigations > maxInvestigations {
 			break
 		}
-		if err := s.report(ctx, h, r, sym); err != nil {
+		if err := in.report(ctx, h, r, sym); err != nil {
 			return err
 		}
 		if sym.check == check.NoForbidden { // the host grants the permission, and the history can then show more
@@ -74,7 +80,8 @@ func (s *Subject) investigate(ctx context.Context, h workload.History, r *sim.Re
 }
 
 // noteWaived records the mistakes that a run would show without the waivers.
-func (s *Subject) noteWaived(script *workload.Script, r *sim.Result) {
+func (in *investigator) noteWaived(script *workload.Script, r *sim.Result) {
+	s := in.subject
 	for _, e := range r.NotCompared {
 		if e.Hidden == nil {
 			continue
@@ -86,7 +93,8 @@ func (s *Subject) noteWaived(script *workload.Script, r *sim.Result) {
 }
 
 // report shrinks a history for one of its symptoms, and passes it to the host unless the mistake is known.
-func (s *Subject) report(ctx context.Context, h workload.History, r *sim.Result, sym symptom) error {
+func (in *investigator) report(ctx context.Context, h workload.History, r *sim.Result, sym symptom) error {
+	s := in.subject
 	// A smaller first value turns a removal into an edit, which would be taken for another mistake.
 	removal := s.classify(sym, h.Script(&s.Target)).class == removalIgnored
 	h, r, err := s.shrink(ctx, h, r, min(maxShrinkRuns, maxShrinkSteps/len(r.Trace.Steps)), func(smaller workload.History, r *sim.Result) bool {
@@ -100,14 +108,15 @@ func (s *Subject) report(ctx context.Context, h workload.History, r *sim.Result,
 	m := s.classify(shown, h.Script(&s.Target))
 	reversed := false
 	if m.class == removalIgnored && s.campaign.known(m, shown.change) == nil {
-		if reversed, err = s.ignoresEdits(h, shown); err != nil {
+		if reversed, err = in.ignoresEdits(h, shown); err != nil {
 			return err
 		} else if reversed {
 			m.class = editIgnored
 		}
 	}
 	if known := s.campaign.known(m, shown.change); known != nil {
-		if s.list(known, sym); reversed {
+		in.list(known, sym)
+		if reversed {
 			known.reversals++
 		}
 		s.explained = append(s.explained, sym)
@@ -123,9 +132,9 @@ func (s *Subject) report(ctx context.Context, h workload.History, r *sim.Result,
 }
 
 // list adds the field of a further symptom to a known mistake.
-func (s *Subject) list(known *Failure, sym symptom) {
+func (in *investigator) list(known *Failure, sym symptom) {
 	if field := strings.TrimPrefix(sym.field, "spec.template."); field != "" && !slices.Contains(known.Fields, field) {
 		known.Fields = append(known.Fields, field)
-		s.host.Repeated(known)
+		in.subject.host.Repeated(known)
 	}
 }

@@ -26,8 +26,10 @@ type probe struct {
 	effect          string
 }
 
-// A fieldPlan holds the edits that surveys have seen and that no history has evaluated yet.
-type fieldPlan struct {
+// A surveyor plans the histories that test the fields of a subject.
+type surveyor struct {
+	subject *Subject
+	// batches hold the edits that surveys have seen and that no history has evaluated yet.
 	batches []*batch
 	// details are the further probes of the fields that had an effect.
 	details []probe
@@ -35,7 +37,7 @@ type fieldPlan struct {
 	effects, kinds map[string]bool
 	// troubles counts the values that the operator did not accept, by error and effect.
 	troubles map[string]int
-	invalid  int // the number of those values that got histories
+	invalids int // the number of those values that got histories
 	suspects int // the number of edits that seemed to leave something behind
 }
 
@@ -54,8 +56,9 @@ const (
 )
 
 // planFields queues the surveys of all fields.
-func (s *Subject) planFields() {
-	s.fields.effects, s.fields.kinds, s.fields.troubles = map[string]bool{}, map[string]bool{}, map[string]int{}
+func (v *surveyor) planFields() {
+	s := v.subject
+	v.effects, v.kinds, v.troubles = map[string]bool{}, map[string]bool{}, map[string]int{}
 	var probes []probe
 	var many, immutable []edit
 	seen := map[string]int{}
@@ -80,14 +83,14 @@ func (s *Subject) planFields() {
 			many = append(many, edit{from: f.Values[:1]})
 		}
 	}
-	for _, group := range s.pack(many, len(many)/maxGroups+1) {
+	for _, group := range pack(many, len(many)/maxGroups+1) {
 		probes = append(probes, probe{states: [][]values.Change{group.from}})
 	}
 	early := min(len(probes), maxEarlyProbes)
-	s.queueSurveys(workload.Fields, probes[:early])
-	s.queueSurveys(workload.MoreFields, probes[early:])
-	for _, group := range s.pack(immutable, maxImmutableBatch) {
-		s.queueCombined(workload.Environment, workload.History{Initial: group.from})
+	v.queueSurveys(workload.Fields, probes[:early])
+	v.queueSurveys(workload.MoreFields, probes[early:])
+	for _, group := range pack(immutable, maxImmutableBatch) {
+		v.queueCombined(workload.Environment, workload.History{Initial: group.from})
 	}
 }
 
@@ -138,21 +141,22 @@ func present(c *values.Change) []values.Change {
 }
 
 // queueSurveys queues as many surveys as the probes need, and then the histories for their edits.
-func (s *Subject) queueSurveys(priority workload.Priority, probes []probe) {
+func (v *surveyor) queueSurveys(priority workload.Priority, probes []probe) {
 	if len(probes) == 0 {
 		return
 	}
-	s.later(priority, func(ctx context.Context) error {
+	v.subject.later(priority, func(ctx context.Context) error {
 		n, steps := 0, 0
 		for ; n < len(probes) && (n == 0 || steps+len(probes[n].states)+1 <= maxSurveySteps); n++ {
 			steps += len(probes[n].states) + 1
 		}
-		done, err := s.survey(ctx, probes[:n])
-		if s.queueSurveys(priority, probes[done:]); done == len(probes) {
-			s.queueBatches(priority)
-			details := s.fields.details
-			s.fields.details = nil
-			s.queueSurveys(workload.FieldDetails, details)
+		done, err := v.survey(ctx, probes[:n])
+		v.queueSurveys(priority, probes[done:])
+		if done == len(probes) {
+			v.queueBatches(priority)
+			details := v.details
+			v.details = nil
+			v.queueSurveys(workload.FieldDetails, details)
 		}
 		return err
 	})

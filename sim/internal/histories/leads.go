@@ -60,9 +60,9 @@ func (s *Subject) unitsOf(r *sim.Result, action string, from, until time.Duratio
 }
 
 // responseTo returns the coverage of a history's run from its last action on.
-func (s *Subject) responseTo(h workload.History, script *workload.Script, r *sim.Result) []unit {
+func (ls *Leads) responseTo(h workload.History, script *workload.Script, r *sim.Result) []unit {
 	if len(h.Steps) == 0 {
-		return s.unitsOf(r, "create", 0, r.Trace.End)
+		return ls.subject.unitsOf(r, "create", 0, r.Trace.End)
 	}
 	last := len(h.Steps) - 1
 	action := fmt.Sprintf("%T", h.Steps[last].Action)
@@ -72,15 +72,23 @@ func (s *Subject) responseTo(h workload.History, script *workload.Script, r *sim
 	case workload.JoinNode, workload.RelabelNode:
 		action = nodeAction
 	}
-	return s.unitsOf(r, action, script.Starts[last], r.Trace.End)
+	return ls.subject.unitsOf(r, action, script.Starts[last], r.Trace.End)
 }
 
 // Searched tells the campaign about a history that is searched for faults in any case, so that no other
 // is searched for the same code.
-func (s *Subject) Searched(h workload.History, r *sim.Result) {
-	for _, u := range s.responseTo(h, h.Script(&s.Target), r) {
-		s.campaign.covered[u] = true
+func (ls *Leads) Searched(h workload.History, r *sim.Result) {
+	for _, u := range ls.responseTo(h, h.Script(&ls.subject.Target), r) {
+		ls.subject.campaign.covered[u] = true
 	}
+}
+
+// Leads holds the histories of a subject that deserve a search for faults.
+type Leads struct {
+	subject *Subject
+	leads   []*lead
+	guesses []*lead  // see NextGuess
+	wrong   []string // see Wrong
 }
 
 // A lead is a history that reaches code which no earlier one did.
@@ -93,13 +101,14 @@ type lead struct {
 }
 
 // follow records a passing history as a lead if it reaches new code.
-func (s *Subject) follow(h workload.History, script *workload.Script, r *sim.Result) {
-	s.addLead(h, s.responseTo(h, script, r))
+func (ls *Leads) follow(h workload.History, script *workload.Script, r *sim.Result) {
+	ls.addLead(h, ls.responseTo(h, script, r))
 }
 
 // followFailing records a history that fails only in its end state as a lead, if it makes a new type of
 // write. Its other objects can still be compared, so its failure need not hide those that take a fault.
-func (s *Subject) followFailing(h workload.History, script *workload.Script, r *sim.Result) {
+func (ls *Leads) followFailing(h workload.History, script *workload.Script, r *sim.Result) {
+	s := ls.subject
 	if len(r.Failed()) > len(r.Violations) || Recreates(r) || len(h.Steps) == 0 {
 		return
 	}
@@ -109,31 +118,31 @@ func (s *Subject) followFailing(h workload.History, script *workload.Script, r *
 			l.wrong = append(l.wrong, sym.kind)
 		}
 	}
-	for _, u := range s.responseTo(h, script, r) {
+	for _, u := range ls.responseTo(h, script, r) {
 		// A passing history with the same code is the better lead, so this one does not mark it as covered.
-		if u.verb != "" && !s.campaign.covered[u] && !slices.ContainsFunc(slices.Concat(s.leads, s.guesses), func(other *lead) bool { return slices.Contains(other.reached, u) }) {
+		if u.verb != "" && !s.campaign.covered[u] && !slices.ContainsFunc(slices.Concat(ls.leads, ls.guesses), func(other *lead) bool { return slices.Contains(other.reached, u) }) {
 			l.reached, l.score = append(l.reached, u), 1
 		}
 	}
 	if l.score > 0 {
-		s.keep(l)
+		ls.keep(l)
 	}
 }
 
 // Wrong returns the kinds that end up wrong without any fault in the history that NextLead returned last.
 // A search cannot compare them.
-func (s *Subject) Wrong() []string { return s.wrong }
+func (ls *Leads) Wrong() []string { return ls.wrong }
 
-func (s *Subject) addLead(h workload.History, units []unit) {
+func (ls *Leads) addLead(h workload.History, units []unit) {
 	l := &lead{history: h}
 	for _, u := range units {
-		if !s.campaign.covered[u] {
-			s.campaign.covered[u] = true
+		if !ls.subject.campaign.covered[u] {
+			ls.subject.campaign.covered[u] = true
 			l.reached, l.score = append(l.reached, u), l.score+u.weight()
 		}
 	}
 	if l.score > 0 && len(h.Steps)+len(h.Initial) > 0 {
-		s.keep(l)
+		ls.keep(l)
 	}
 }
 
@@ -143,8 +152,8 @@ const maxLeadRuns = 8
 // NextLead returns the history that is most worth a search for faults, of those that it has not returned
 // before. The history is first shrunk as far as it still reaches new code, so that what the search finds is
 // small too. from is the time before which faults add nothing. ok is false if no lead is left.
-func (s *Subject) NextLead(ctx context.Context) (h workload.History, from time.Duration, ok bool, err error) {
-	return s.nextOf(ctx, &s.leads)
+func (ls *Leads) NextLead(ctx context.Context) (h workload.History, from time.Duration, ok bool, err error) {
+	return ls.nextOf(ctx, &ls.leads)
 }
 
 // takeBest removes and returns the first lead with the highest score.
@@ -159,15 +168,17 @@ func (l *lead) shrinks() bool {
 	return l.wrong == nil && (len(l.history.Steps) > 1 || len(l.history.Paths()) > 1)
 }
 
-func (s *Subject) nextOf(ctx context.Context, leads *[]*lead) (h workload.History, from time.Duration, ok bool, err error) {
+func (ls *Leads) nextOf(ctx context.Context, leads *[]*lead) (h workload.History, from time.Duration, ok bool, err error) {
+	s := ls.subject
 	if len(*leads) == 0 {
 		return h, 0, false, nil
 	}
 	best := takeBest(leads)
-	if h, s.wrong = best.history, best.wrong; best.shrinks() {
+	h, ls.wrong = best.history, best.wrong
+	if best.shrinks() {
 		needed := slices.MaxFunc(best.reached, func(a, b unit) int { return a.weight() - b.weight() })
 		h, _, err = s.shrink(ctx, h, nil, maxLeadRuns, func(candidate workload.History, r *sim.Result) bool {
-			return s.skipReason(r) == "" && !r.Red() && slices.Contains(s.responseTo(candidate, candidate.Script(&s.Target), r), needed)
+			return skipReason(r) == "" && !r.Red() && slices.Contains(ls.responseTo(candidate, candidate.Script(&s.Target), r), needed)
 		})
 	}
 	if starts := h.Script(&s.Target).Starts; len(starts) > 0 {

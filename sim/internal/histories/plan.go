@@ -26,7 +26,7 @@ func (s *Subject) begin(ctx context.Context) error {
 			}
 		}
 	}
-	s.planFields()
+	s.surveyor.planFields()
 	for _, sample := range s.Samples {
 		s.branch(sample, workload.OtherSamples)
 		s.queueHistory(workload.OtherSamples, workload.Sequence(workload.Edit{Changes: sample}))
@@ -101,18 +101,18 @@ func (s *Subject) try(ctx context.Context, h workload.History) (*sim.Result, err
 	}
 	s.Tally.Histories++
 	symptoms := s.symptomsOf(r)
-	if why := s.skipReason(r); why != "" && len(symptoms) == 0 {
+	if why := skipReason(r); why != "" && len(symptoms) == 0 {
 		s.Tally.Skipped[why]++
 		return nil, nil
 	}
 	s.Tally.try(h.Changes())
-	s.noteWaived(script, r)
+	s.investigator.noteWaived(script, r)
 	if len(symptoms) == 0 {
-		s.follow(h, script, r)
+		s.Leads.follow(h, script, r)
 		return r, nil
 	}
-	s.followFailing(h, script, r)
-	return r, s.investigate(ctx, h, r)
+	s.Leads.followFailing(h, script, r)
+	return r, s.investigator.investigate(ctx, h, r)
 }
 
 // repeatsRecreation reports whether h would only show again, at the cost of a hot loop, that the operator

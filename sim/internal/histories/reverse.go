@@ -15,7 +15,8 @@ const maxReversals = 3
 // ignoresEdits reports whether a removal fails to reach a child because the operator ignores that field
 // altogether. It then does not add the field either. If the reverse edit cannot be evaluated, a known failure
 // to edit the same child is the likelier explanation.
-func (s *Subject) ignoresEdits(h workload.History, sym symptom) (bool, error) {
+func (in *investigator) ignoresEdits(h workload.History, sym symptom) (bool, error) {
+	s := in.subject
 	known := s.campaign.mistakes[mistake{class: editIgnored, subject: s.Kind(), child: sym.kind}] != nil
 	back, ok := reverse(h, s.Manifest)
 	if !ok || back.Script(&s.Target).Unusable {
@@ -28,7 +29,7 @@ func (s *Subject) ignoresEdits(h workload.History, sym symptom) (bool, error) {
 	if slices.ContainsFunc(s.symptomsOf(r), func(other symptom) bool { return sym.like(other) && other.change != oracle.Extra }) {
 		return true, nil
 	}
-	return known && (s.skipReason(r) != "" || inputWasInvalid(r) || hasFatalFailure(r)), nil
+	return known && (skipReason(r) != "" || inputWasInvalid(r) || hasFatalFailure(r)), nil
 }
 
 // reverse returns the history that creates the object as h leaves it, and undoes the last edit of h. ok is false

@@ -43,33 +43,34 @@ func (s *Subject) leaves(shard Shard, h workload.History) bool {
 
 // keep records a lead. A shard can only guess at the leads of a divided campaign, because a history of
 // another shard may have reached the same code before.
-func (s *Subject) keep(l *lead) {
-	switch c := s.campaign; {
+func (ls *Leads) keep(l *lead) {
+	switch c := ls.subject.campaign; {
 	case !c.divided:
-		s.leads = append(s.leads, l)
-	case c.Shard.owns(s, l.history):
-		s.guesses = append(s.guesses, l)
+		ls.leads = append(ls.leads, l)
+	case c.Shard.owns(ls.subject, l.history):
+		ls.guesses = append(ls.guesses, l)
 	}
 }
 
 // PassLead takes one turn, and drops the next lead if that turn is another shard's. A shard calls it before each
 // NextLead. h is the history that the other shard searches, or nil if that is known only after shrinking.
-func (s *Subject) PassLead() (h *workload.History, passed bool) {
-	c := s.campaign
-	if c.Shard.Count < 2 || len(s.leads) == 0 {
+func (ls *Leads) PassLead() (h *workload.History, passed bool) {
+	c := ls.subject.campaign
+	if c.Shard.Count < 2 || len(ls.leads) == 0 {
 		return nil, false
 	}
 	turn := c.turns % c.Shard.Count
-	if c.turns++; turn == c.Shard.Index-1 {
+	c.turns++
+	if turn == c.Shard.Index-1 {
 		return nil, false
 	}
-	if l := takeBest(&s.leads); !l.shrinks() {
+	if l := takeBest(&ls.leads); !l.shrinks() {
 		h = &l.history
 	}
 	return h, true
 }
 
 // NextGuess is like NextLead for the shard's own histories, which may be no leads in the whole campaign.
-func (s *Subject) NextGuess(ctx context.Context) (h workload.History, from time.Duration, ok bool, err error) {
-	return s.nextOf(ctx, &s.guesses)
+func (ls *Leads) NextGuess(ctx context.Context) (h workload.History, from time.Duration, ok bool, err error) {
+	return ls.nextOf(ctx, &ls.guesses)
 }

@@ -27,8 +27,8 @@ func leadsOf(t *testing.T, shard histories.Shard) (h *host, leads, guesses []str
 		return ok
 	}
 	for more := true; more; {
-		_, passed := h.PassLead()
-		more = passed || take(h.NextLead, &leads) || take(h.NextGuess, &guesses)
+		_, passed := h.Leads.PassLead()
+		more = passed || take(h.Leads.NextLead, &leads) || take(h.Leads.NextGuess, &guesses)
 	}
 	return h, leads, guesses
 }

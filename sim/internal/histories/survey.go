@@ -24,7 +24,8 @@ const (
 
 // survey runs probes one after another in one run, and queues the histories that follow from them. It
 // reports nothing itself. It returns how many probes it has dealt with, which is at least one.
-func (s *Subject) survey(ctx context.Context, probes []probe) (done int, _ error) {
+func (v *surveyor) survey(ctx context.Context, probes []probe) (done int, _ error) {
+	s := v.subject
 	h := workload.History{Interval: surveyInterval}
 	for _, p := range probes {
 		for _, state := range p.states {
@@ -38,20 +39,20 @@ func (s *Subject) survey(ctx context.Context, probes []probe) (done int, _ error
 		return len(probes), err
 	}
 	s.Tally.Histories++
-	if why := s.skipReason(r); why == Unloadable || why == Inconclusive || len(r.Trace.Steps) == 0 {
+	if why := skipReason(r); why == Unloadable || why == Inconclusive || len(r.Trace.Steps) == 0 {
 		if len(probes) == 1 || why == Inconclusive {
 			s.Tally.Skipped[why]++
 			return len(probes), nil
 		}
-		return s.survey(ctx, probes[:len(probes)/2])
+		return v.survey(ctx, probes[:len(probes)/2])
 	}
-	before, windows := s.windowsOf(r, h.Script(&s.Target).Starts)
+	before, windows := v.windowsOf(r, h.Script(&s.Target).Starts)
 	for _, p := range probes {
 		own := windows[:len(p.states)+1]
 		if done > 0 && !own[0].reached {
 			break
 		}
-		s.evaluate(p, before, own)
+		v.evaluate(p, before, own)
 		last := own[len(own)-1]
 		before, windows, done = last.state, windows[len(own):], done+1
 		if last.troubled || last.broke || slices.ContainsFunc(own, func(w window) bool { return w.tooLarge }) { // the later probes did not start from a working object
@@ -63,7 +64,8 @@ func (s *Subject) survey(ctx context.Context, probes []probe) (done int, _ error
 
 // evaluate queues what follows from one probe. before is the state before it, and windows has one entry
 // for each of its edits and for the return to the sample.
-func (s *Subject) evaluate(p probe, before oracle.State, windows []window) {
+func (v *surveyor) evaluate(p probe, before oracle.State, windows []window) {
+	s := v.subject
 	states := slices.Concat([][]values.Change{nil}, p.states, [][]values.Change{nil})
 	ends := []oracle.State{before}
 	from, working, changes := states[0], true, 0
@@ -75,7 +77,8 @@ func (s *Subject) evaluate(p probe, before oracle.State, windows []window) {
 		case !w.reached || !w.applied && !w.rejected:
 			continue
 		case w.rejected:
-			if s.Tally.Skipped[Rejected]++; i == 0 { // it may be immutable
+			s.Tally.Skipped[Rejected]++
+			if i == 0 { // it may be immutable
 				s.queueHistory(workload.Rare, workload.History{Initial: e.to})
 			}
 			continue
@@ -86,14 +89,14 @@ func (s *Subject) evaluate(p probe, before oracle.State, windows []window) {
 			s.queueHistory(urgent, e.history())
 			return
 		case w.troubled && e.to != nil:
-			s.invalid(e, &w)
+			v.invalid(e, &w)
 		case w.troubled || earlier <= i && len(oracle.Compare(ends[earlier], w.state, s.campaign.Waivers)) > 0:
-			s.suspect(e)
+			v.suspect(e)
 		case earlier <= i || p.detail && i == 0 && !p.present: // a survey has shown what this edit does
 		case working && (!p.detail || changes == 0 || w.effect != p.effect):
 			changes++
-			s.collect(e, w.effect)
-			s.noteEffect(e, &w)
+			v.collect(e, w.effect)
+			v.noteEffect(e, &w)
 			evaluated = false // it counts once its batch has run
 		}
 		if evaluated {
@@ -104,19 +107,20 @@ func (s *Subject) evaluate(p probe, before oracle.State, windows []window) {
 	if first := windows[0]; p.field != nil && first.applied && (first.effect != "" || first.troubled || len(p.field.Values) > 2 || p.field.Present) {
 		if details := detailProbe(p.field); len(details.states) > 0 {
 			details.effect = first.effect
-			s.fields.details = append(s.fields.details, details)
+			v.details = append(v.details, details)
 		}
 	}
 }
 
 // suspect queues a history of its own for an edit that seems to leave something behind. The first few are
 // urgent. Most of the others will turn out to have the same cause, and can wait.
-func (s *Subject) suspect(e edit) {
+func (v *surveyor) suspect(e edit) {
 	priority := workload.Environment
-	if s.fields.suspects++; s.fields.suspects <= maxUrgentSuspects {
+	v.suspects++
+	if v.suspects <= maxUrgentSuspects {
 		priority = workload.Corrections
 	}
-	s.queueHistory(priority, e.history())
+	v.subject.queueHistory(priority, e.history())
 }
 
 const maxUrgentSuspects = 12
@@ -124,13 +128,15 @@ const maxUrgentSuspects = 12
 // invalid handles an edit after which the object does not work. That is a bug if an object that is created
 // with the value does work, or if it does not recover once the value is corrected. Of the edits with the
 // same error and effect, only the first few get histories.
-func (s *Subject) invalid(e edit, w *window) {
+func (v *surveyor) invalid(e edit, w *window) {
+	s := v.subject
 	s.Tally.Skipped[Invalid]++
 	alike := w.cause + "\n" + w.effect
-	if s.fields.troubles[alike]++; s.fields.troubles[alike] > maxAlikeValues || s.fields.invalid >= maxInvalidValues {
+	v.troubles[alike]++
+	if v.troubles[alike] > maxAlikeValues || v.invalids >= maxInvalidValues {
 		return
 	}
-	s.fields.invalid++
+	v.invalids++
 	s.queueHistory(workload.OtherSamples, e.history())
 	s.queueHistory(workload.FieldDetails, edit{from: e.to}.history())
 }
@@ -140,24 +146,25 @@ const maxRacyEdits = 3
 
 // noteEffect follows up on an edit whose effect is new: it joins the actions of chains, and a child of a
 // new kind gets its own histories.
-func (s *Subject) noteEffect(e edit, w *window) {
+func (v *surveyor) noteEffect(e edit, w *window) {
+	s := v.subject
 	if e.from != nil || w.effect == "" {
 		return
 	}
 	action := workload.Edit{Changes: e.to}
-	s.addLead(workload.Sequence(action), w.units)
+	s.Leads.addLead(workload.Sequence(action), w.units)
 	for _, kind := range w.created {
-		if !s.fields.kinds[kind] && !s.baseline.kinds[kind] {
-			s.fields.kinds[kind] = true
+		if !v.kinds[kind] && !s.baseline.kinds[kind] {
+			v.kinds[kind] = true
 			s.branch(e.to, workload.Environment)
 		}
 	}
-	if s.fields.effects[w.effect] {
+	if v.effects[w.effect] {
 		return
 	}
-	s.fields.effects[w.effect] = true
+	v.effects[w.effect] = true
 	s.actions = append(s.actions, action, action, workload.Revert{}) // users edit more often than nodes fail
-	if len(s.fields.effects) <= maxRacyEdits {
+	if len(v.effects) <= maxRacyEdits {
 		for _, h := range slices.Concat(s.OtherTimings(workload.Sequence(action)), s.OtherTimings(workload.Sequence(action, workload.Revert{}))[1:]) {
 			s.queueHistory(workload.Timings, h)
 		}

@@ -36,7 +36,7 @@ func (s *Subject) symptomsOf(r *sim.Result) (all []symptom) {
 	if r != nil && Recreates(r) { // which often ends in a hot loop
 		return []symptom{{check: oracle.CleansUp, oracle: oracle.CleansUp, change: oracle.Recreated}}
 	}
-	why := s.skipReason(r)
+	why := skipReason(r)
 	if why != "" && why != Rejected {
 		return nil
 	}

@@ -46,7 +46,7 @@ const maxCreated = 250
 const maxObjects = 2000
 
 // skipReason returns why a run cannot be evaluated, or "".
-func (s *Subject) skipReason(r *sim.Result) Reason {
+func skipReason(r *sim.Result) Reason {
 	switch {
 	case r == nil:
 		return Unloadable

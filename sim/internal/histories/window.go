@@ -74,7 +74,8 @@ func (s *Subject) loggedError(n *engine.Note) string {
 }
 
 // windowsOf splits a survey at the times of its edits. before is the state before the first.
-func (s *Subject) windowsOf(r *sim.Result, starts []time.Duration) (before oracle.State, windows []window) {
+func (v *surveyor) windowsOf(r *sim.Result, starts []time.Duration) (before oracle.State, windows []window) {
+	s := v.subject
 	run := r.Trace
 	ends := []time.Duration{starts[0] - 1}
 	for _, start := range starts {

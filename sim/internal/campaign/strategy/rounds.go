@@ -168,7 +168,7 @@ func (rs *Rounds) runOnceEach() error {
 			return err
 		}
 		if result.Traces != nil && !sc.Slow && sc.Previous == nil {
-			k.Subject.Searched(sc.History, result.Last)
+			k.Subject.Leads.Searched(sc.History, result.Last)
 		}
 	}
 	return nil
