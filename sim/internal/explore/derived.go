@@ -14,29 +14,29 @@ import (
 
 // A Derived is an edited copy of a scenario with the restart probe, for a caller that chooses its schedules itself.
 type Derived struct {
-	variation
-	edit   func([]byte) ([]byte, error)
-	edited *Start
+	variation *variation
+	edit      func([]byte) ([]byte, error)
+	edited    *Start
 }
 
 // Derive writes the copy of a scenario to a temporary folder, and loads it. Its findings are added to result.
 func (s *Session) Derive(ctx context.Context, start *Start, dir string, edit func([]byte) ([]byte, error), result *Result) (d *Derived, err error) {
-	d = &Derived{variation: variation{Session: s, ctx: ctx, start: start, result: result}, edit: edit}
-	d.Scenario, d.Dir = start.Scenario, dir
-	if d.Text, err = fs.ReadFile(start.Source.FS, start.Source.Name); err != nil {
+	d = &Derived{variation: &variation{Session: s, ctx: ctx, start: start, result: result}, edit: edit}
+	d.variation.Scenario, d.variation.Dir = start.Scenario, dir
+	if d.variation.Text, err = fs.ReadFile(start.Source.FS, start.Source.Name); err != nil {
 		return nil, err
 	}
 	text, err := d.textFor(dir)
 	if err != nil {
 		return nil, err
 	}
-	d.edited, err = d.load(start.Scenario.Metadata.Name, text)
+	d.edited, err = d.variation.load(start.Scenario.Metadata.Name, text)
 	return d, err
 }
 
 // textFor returns the copy as a file in dir has to give it.
 func (d *Derived) textFor(dir string) ([]byte, error) {
-	there := d.Variations
+	there := d.variation.Variations
 	there.Dir = dir
 	text, err := there.Probed()
 	if err != nil {
@@ -47,25 +47,26 @@ func (d *Derived) textFor(dir string) ([]byte, error) {
 
 // Player returns a player for the copy.
 func (d *Derived) Player() (*search.Player, error) {
-	return d.Session.Player(d.edited.stoppedBy(d.ctx))
+	return d.variation.Session.Player(d.edited.stoppedBy(d.variation.ctx))
 }
 
 // Confirm shrinks, explains and saves a failing schedule, and reports whether it repeats. command finds it again.
 func (d *Derived) Confirm(g *search.Guided, command string) (bool, error) {
-	one := *d.Session
+	one := *d.variation.Session
 	one.For = 0
-	q := &Query{Start: d.edited, Options: d.Options, MaxJobs: 1, Quiet: true, Saver: derivedSaver{d, command}}
+	q := &Query{Start: d.edited, Options: d.variation.Options, MaxJobs: 1, Quiet: true, Saver: derivedSaver{d, command}}
 	q.Options.Guided = g
-	r, err := one.Search(d.ctx, q)
-	if d.journals = one.journals; r == nil {
+	r, err := one.Search(d.variation.ctx, q)
+	d.variation.journals = one.journals
+	if r == nil {
 		return false, err
 	}
-	for _, run := range d.Runs(d.edited, r) {
-		d.relocate(&run.Result)
-		d.result.Runs = append(d.result.Runs, run)
+	for _, run := range d.variation.Runs(d.edited, r) {
+		d.variation.relocate(&run.Result)
+		d.variation.result.Runs = append(d.variation.result.Runs, run)
 	}
-	r.Path = d.Scenario.Pos.File
-	d.result.Reports, d.result.Unsaved = append(d.result.Reports, r), errors.Join(d.result.Unsaved, err)
+	r.Path = d.variation.Scenario.Pos.File
+	d.variation.result.Reports, d.variation.result.Unsaved = append(d.variation.result.Reports, r), errors.Join(d.variation.result.Unsaved, err)
 	return len(r.Findings) > 0, nil
 }
 
@@ -77,13 +78,13 @@ type derivedSaver struct {
 
 func (s derivedSaver) Save(running *search.Search, start *Start, f *search.Finding) error {
 	f.Account.Search = s.command
-	DropTemporaryText(f, s.derived.Dir)
-	return s.derived.save(running, start, f)
+	DropTemporaryText(f, s.derived.variation.Dir)
+	return s.derived.variation.save(running, start, f)
 }
 
 // Keep saves the copy, with a further edit, in the user's cache. It returns the ID of entry, or "" if that fails.
 func (d *Derived) Keep(entry *search.Finding, name string, edit func(*yamledit.Document)) string {
-	record := d.recordOf(d.start)
+	record := d.variation.recordOf(d.variation.start)
 	Cache(entry, record.Repository, func(dir string) (saved.Record, error) {
 		record.Scenario = filepath.Join(dir, name)
 		text, err := d.textFor(dir)

@@ -76,21 +76,21 @@ func (s *Search) Conclude(ctx context.Context, reports *explore.Result, expired 
 	shown := s.found
 	if s.found == nil {
 		o.Verdict, o.Nearest = NotReached, s.describeNearest(ctx)
-		if shown = s.nearest.progress; shown != nil && shown.Complete() && len(s.waypoints)+len(s.ends) > 0 {
+		if shown = s.nearest.progress; shown != nil && shown.Complete() && len(s.Goal.waypoints)+len(s.Goal.ends) > 0 {
 			o.Verdict = Recovers
 		}
 	}
-	o.Lines = s.linesBeside(shown)
+	o.Lines = s.Goal.linesBeside(shown)
 	summary := search.Summarize(reports.Reports)
 	summary.Scenarios, summary.Schedules, summary.Stopped = s.histories, o.Runs, explore.StoppedBy(ctx.Err() != nil, expired)
 	summary.Nothing = "the report was not reproduced"
 	summary.Sections = slices.Concat(s.sections(&o, shown), sections)
-	if summary.SuggestReplay(s.source.Dir != ""); o.Nearest != nil {
+	if summary.SuggestReplay(s.Goal.source.Dir != ""); o.Nearest != nil {
 		if o.Nearest.ID != "" {
 			summary.Next = append(summary.Next, fmt.Sprintf("vmreplay show %s prints every step of the nearest run", o.Nearest.ID))
 		}
 		summary.Next = append(summary.Next, s.advice(&o))
-	} else if !s.All {
+	} else if !s.Goal.All {
 		summary.Next = append(summary.Next, "add --all to search for other bugs that log the same lines")
 	}
 	reports.Summary = summary
@@ -110,15 +110,15 @@ func (s *Search) describeNearest(ctx context.Context) *Nearest {
 				return false
 			}
 			r, cause := a.start.player.Probe(t, false)
-			return r.Status == sim.Judged && s.Measure(r).value() >= a.progress.value() && (a.failed || cause == "")
+			return r.Status == sim.Judged && s.Goal.Measure(r).value() >= a.progress.value() && (a.failed || cause == "")
 		})
 		r, _ := a.start.player.Probe(a.schedule, false)
-		a.progress, trigger = s.Measure(r), append(trigger, narrate.Faults(r.Trace, a.schedule)...)
+		a.progress, trigger = s.Goal.Measure(r), append(trigger, narrate.Faults(r.Trace, a.schedule)...)
 	}
 	n := &Nearest{ID: a.start.Keep(a.schedule), Trigger: trigger, Blocker: s.blocker()}
 	for i, differences := range a.progress.differences {
 		if len(differences) > 0 {
-			n.EndState = append(n.EndState, fmt.Sprintf("%s %s: %s", s.ends[i].kind, s.ends[i].name, strings.Join(differences, "; ")))
+			n.EndState = append(n.EndState, fmt.Sprintf("%s %s: %s", s.Goal.ends[i].kind, s.Goal.ends[i].name, strings.Join(differences, "; ")))
 		}
 	}
 	return n

@@ -99,7 +99,7 @@ type written struct {
 
 // amendForTree is Amend for a scenario whose replay must restrict started programs as the search does.
 func (w *written) amendForTree(scenario []byte) ([]byte, error) {
-	text, err := w.Amend(scenario)
+	text, err := w.Goal.Amend(scenario)
 	if err != nil {
 		return nil, err
 	}
@@ -113,10 +113,10 @@ func (w *written) amendForTree(scenario []byte) ([]byte, error) {
 
 // add runs a scenario without further faults, and makes it a start.
 func (w *written) add(ctx context.Context, original *explore.Start) error {
-	if err := w.CheckSymptom(original.Scenario); err != nil {
+	if err := w.Goal.CheckSymptom(original.Scenario); err != nil {
 		return err
 	}
-	amend := w.Amend
+	amend := w.Goal.Amend
 	if original.Tree != nil || len(w.session.Selection.Trees.Real) > 0 { // built-in controllers start no programs
 		amend = w.amendForTree
 	}
@@ -131,9 +131,9 @@ func (w *written) add(ctx context.Context, original *explore.Start) error {
 	start := &Start{
 		Action:  original.Scenario.Pos.File,
 		Open:    func() (*search.Player, error) { return player, nil },
-		Confirm: func(g *search.Guided) (bool, error) { return derived.Confirm(g, w.Command) },
+		Confirm: func(g *search.Guided) (bool, error) { return derived.Confirm(g, w.Goal.Command) },
 		Keep: func(schedule fault.Schedule) string {
-			return derived.Keep(w.NearestRecord(), NearestFile, func(doc *yamledit.Document) { SetRun(doc, schedule, player.Seed, player.Bound) })
+			return derived.Keep(w.Goal.NearestRecord(), NearestFile, func(doc *yamledit.Document) { SetRun(doc, schedule, player.Seed, player.Bound) })
 		},
 	}
 	r, _ := player.Probe(nil, false)

@@ -33,7 +33,7 @@ type Start struct {
 
 // A Search runs schedules, the most promising first, until one shows the reported bug.
 type Search struct {
-	*Goal
+	Goal *Goal
 	// More, if set, runs some further histories and passes them to Observe. It returns false if none is left.
 	More func() (bool, error)
 
@@ -106,7 +106,7 @@ func NewSearch(g *Goal) *Search {
 }
 
 // Done reports whether the bug has been reproduced, and no other is asked for.
-func (s *Search) Done() bool { return s.found != nil && !s.All }
+func (s *Search) Done() bool { return s.found != nil && !s.Goal.All }
 
 // Runs returns the number of histories and schedules that have run.
 func (s *Search) Runs() int { return s.histories + s.schedules }
@@ -114,7 +114,7 @@ func (s *Search) Runs() int { return s.histories + s.schedules }
 // Accept takes note of a failing run that the goal wants, and that becomes a finding.
 func (s *Search) Accept(r *sim.Result) {
 	if s.found == nil {
-		s.found = s.Measure(r)
+		s.found = s.Goal.Measure(r)
 	}
 }
 
@@ -125,17 +125,17 @@ func (s *Search) Observe(start *Start, r *sim.Result) (nearer bool) {
 	if s.announce("histories"); r.Status != sim.Judged {
 		return false
 	}
-	p := s.Measure(r)
+	p := s.Goal.Measure(r)
 	s.noteSymptom(r)
-	nearer = s.nearest.progress != nil && p.passed > s.nearest.progress.passed && p.passed < len(s.waypoints)
+	nearer = s.nearest.progress != nil && p.passed > s.nearest.progress.passed && p.passed < len(s.Goal.waypoints)
 	s.note(attempt{start: start, progress: p, failed: r.Red()})
-	s.ordinary = s.ordinary || p.Complete() && !r.Red() && len(start.Story) == 0 && s.Symptom == ""
+	s.ordinary = s.ordinary || p.Complete() && !r.Red() && len(start.Story) == 0 && s.Goal.Symptom == ""
 	n := &node{start: start, progress: p, root: p, runs: runsToOpen}
 	var from search.Window
 	if windows := start.Limits.Windows; len(windows) > 0 {
 		from = windows[0]
 	}
-	n.estimate = s.estimateOf(n, r, from.From)
+	n.estimate = s.Goal.estimateOf(n, r, from.From)
 	if key := fmt.Sprint(start.Action, p.signature(), n.estimate, writesOf(r, from)); s.known[key] == 0 {
 		s.known[key], s.nodes = 1, append(s.nodes, n)
 	}
@@ -160,7 +160,7 @@ func (s *Search) blocker() *coverage.Blocker {
 	if p == nil || p.firstMissing() < 0 {
 		return nil
 	}
-	return s.waypoints[p.firstMissing()].blocker(p.blocks)
+	return s.Goal.waypoints[p.firstMissing()].blocker(p.blocks)
 }
 
 // writesOf returns the distinct verbs and kinds with which controllers change objects from some time on.
@@ -196,12 +196,12 @@ func (s *Search) noteSymptom(r *sim.Result) {
 }
 
 func (s *Search) announce(phase string) {
-	s.OnProgress(search.Progress{Phase: phase, Done: s.Runs(), Total: max(s.Runs(), s.Budget)})
+	s.Goal.OnProgress(search.Progress{Phase: phase, Done: s.Runs(), Total: max(s.Runs(), s.Goal.Budget)})
 }
 
 // Run searches until the bug is reproduced, the budget is used, or ctx ends.
 func (s *Search) Run(ctx context.Context) error {
-	for ctx.Err() == nil && !s.Done() && s.Runs() < s.Budget {
+	for ctx.Err() == nil && !s.Done() && s.Runs() < s.Goal.Budget {
 		var err error
 		switch n := s.next(); {
 		case s.More != nil && (n == nil || s.historiesAreDue()):
@@ -227,7 +227,7 @@ func (s *Search) Run(ctx context.Context) error {
 // if some run has executed the code of all its lines, or of the first that is missing. Otherwise they go to histories.
 func (s *Search) historiesAreDue() bool {
 	failedRequest := func(l *line) bool { return l.APIError() != "" && l.APIError() != logmatch.Forbidden }
-	if p := s.nearest.progress; slices.ContainsFunc(s.waypoints, failedRequest) || p != nil && (p.passed == len(s.waypoints) || p.nearness == 1) {
+	if p := s.nearest.progress; slices.ContainsFunc(s.Goal.waypoints, failedRequest) || p != nil && (p.passed == len(s.Goal.waypoints) || p.nearness == 1) {
 		return s.schedules >= headStart+2*s.histories
 	}
 	return s.histories <= 2*s.schedules
@@ -246,8 +246,8 @@ func (s *Search) open(ctx context.Context, n *node) (err error) {
 	if r.Status != sim.Judged {
 		return nil
 	}
-	s.rate(n, r, n.start.player.Next(r, n.schedule, n.start.Limits))
-	if n.depth == 0 && cause != "" && s.Wants(r) {
+	s.Goal.rate(n, r, n.start.player.Next(r, n.schedule, n.start.Limits))
+	if n.depth == 0 && cause != "" && s.Goal.Wants(r) {
 		return s.examine(ctx, n, nil, cause)
 	}
 	return nil
@@ -267,20 +267,20 @@ func (s *Search) extend(ctx context.Context, n *node) error {
 	if r.Status != sim.Judged {
 		return nil
 	}
-	p := s.Measure(r)
+	p := s.Goal.Measure(r)
 	s.noteSymptom(r)
 	s.note(attempt{n.start, schedule, p, cause != ""})
 	if p.value() > n.progress.value() {
 		s.gains[c.feature] = s.gains[c.feature] || p.passed > n.progress.passed || p.similarity > n.progress.similarity
 		if key := fmt.Sprintf("%p %s", n.start, p.signature()); s.known[key] < maxAlike && n.depth < maxDepth && cause == "" {
 			child := &node{start: n.start, schedule: schedule, progress: p, root: n.root, depth: n.depth + 1, runs: len(c.faults)}
-			child.estimate = s.estimateOf(child, r, 0) + pointsForFunction // its run has no call stacks
+			child.estimate = s.Goal.estimateOf(child, r, 0) + pointsForFunction // its run has no call stacks
 			s.known[key], s.nodes = s.known[key]+1, append(s.nodes, child)
 		}
 	} else {
 		s.misses[c.feature]++
 	}
-	if cause != "" && s.Wants(r) && !s.confirmed[cause] && s.unrelated[cause] < maxUnrelated {
+	if cause != "" && s.Goal.Wants(r) && !s.confirmed[cause] && s.unrelated[cause] < maxUnrelated {
 		return s.examine(ctx, n, schedule, cause)
 	}
 	return nil
@@ -303,8 +303,8 @@ func (s *Search) examine(ctx context.Context, n *node, schedule fault.Schedule, 
 	}
 	smallest, r := shrink(func(_ *sim.Result, its string) bool { return its == cause })
 	var incidental []int
-	if alone := s.Measure(r); !s.Wants(r) {
-		if alone.passed <= n.root.passed && n.root.passed < len(s.waypoints) {
+	if alone := s.Goal.Measure(r); !s.Goal.Wants(r) {
+		if alone.passed <= n.root.passed && n.root.passed < len(s.Goal.waypoints) {
 			s.unrelated[cause]++
 			return nil
 		}
@@ -316,9 +316,9 @@ func (s *Search) examine(ctx context.Context, n *node, schedule fault.Schedule, 
 		smallest = schedule
 	}
 	schedule = smallest // a fault may only change how the failure looks
-	smallest, r = shrink(func(r *sim.Result, _ string) bool { return s.Wants(r) })
+	smallest, r = shrink(func(r *sim.Result, _ string) bool { return s.Goal.Wants(r) })
 	first := s.found == nil
-	confirmed, err := n.start.Confirm(&search.Guided{Schedule: smallest, Keeps: s.Wants})
+	confirmed, err := n.start.Confirm(&search.Guided{Schedule: smallest, Keeps: s.Goal.Wants})
 	if s.confirmed[cause] = confirmed; !confirmed {
 		s.unrelated[cause]++
 	} else if s.Accept(r); first {

@@ -92,12 +92,12 @@ func (s *Search) sections(o *Outcome, p *Progress) []finding.Section {
 			all = append(all, finding.Section{Label: "stopped", Text: fmt.Sprintf("at %s, which %s", b.Position, b.Outcome.Text()), Details: details, Listing: listing})
 		}
 	}
-	if len(s.waypoints) > 0 {
-		lines := finding.Section{Label: "lines", Text: fmt.Sprintf("%d of %d appear", p.passed, len(s.waypoints)), Listing: listing}
+	if len(s.Goal.waypoints) > 0 {
+		lines := finding.Section{Label: "lines", Text: fmt.Sprintf("%d of %d appear", p.passed, len(s.Goal.waypoints)), Listing: listing}
 		if p.inOrder < p.passed {
 			lines.Text += ", in another order"
 		}
-		for i, w := range s.waypoints {
+		for i, w := range s.Goal.waypoints {
 			lines.Details = append(lines.Details, "report  "+quote(w.Line.Text), "run     "+cmp.Or(quote(p.sightings[i].text), "(no such line)"))
 		}
 		all = append(all, lines)
@@ -121,13 +121,13 @@ func (s *Search) headline(o *Outcome, p *Progress) string {
 		return "reproduced, and an oracle fails"
 	case p == nil:
 		return "not reached: no run was conclusive"
-	case len(s.waypoints)+len(s.ends) == 0:
+	case len(s.Goal.waypoints)+len(s.Goal.ends) == 0:
 		return "not reached: no run ends with the symptom"
 	case o.Verdict == NotReached:
 		return "not reached: no run shows all that the report does"
 	case s.nearest.failed:
 		return "these lines appear, but only beside a failure that does not need them"
-	case len(s.ends) > 0:
+	case len(s.Goal.ends) > 0:
 		return "the reported lines and objects appear, but no oracle fails"
 	}
 	return "these lines appear, but the run recovers"
@@ -139,12 +139,12 @@ func (s *Search) notes(o *Outcome) (all []string) {
 		all = append(all, "a run that passes shows the same lines, so they do not single out this failure; --symptom says what to look for")
 	}
 	for _, i := range s.incidental {
-		all = append(all, "the failure also occurs without the line at "+s.waypoints[i].Line.Origin.String())
+		all = append(all, "the failure also occurs without the line at "+s.Goal.waypoints[i].Line.Origin.String())
 	}
 	if o.Verdict != Reproduced && len(s.unrelated) > 0 {
 		all = append(all, "some runs failed for a cause that does not need these lines; vmreplay try or explore reports it")
 	}
-	if o.Verdict == NotReached && 2*s.passedAndFailed > len(s.waypoints) && s.passedAndFailed == s.nearest.progress.passed {
+	if o.Verdict == NotReached && 2*s.passedAndFailed > len(s.Goal.waypoints) && s.passedAndFailed == s.nearest.progress.passed {
 		all = append(all, "some runs with as many of the lines fail; to get them as findings, remove the missing lines from the report")
 	}
 	if o.Verdict != Reproduced && s.symptomGap != "" && !s.symptomEvaluated {
@@ -158,7 +158,7 @@ func (s *Search) advice(o *Outcome) string {
 	if o.Verdict == Recovers {
 		return "if the reported state is wrong although no oracle objects, describe it with --symptom; --budget searches longer"
 	}
-	if s.More != nil && len(s.Report.Manifests)+len(s.Report.Dump) == 0 {
+	if s.More != nil && len(s.Goal.Report.Manifests)+len(s.Goal.Report.Dump) == 0 {
 		return "add the reporter's manifests to the command, or search longer with --budget"
 	}
 	return "start from a scenario that is nearer to the report with --scenario, or search longer with --budget"

@@ -105,8 +105,8 @@ type writtenDraft struct{ *Violation }
 
 // A searchedDraft is a scenario with the schedule that a search for faults has found.
 type searchedDraft struct {
-	*search.Search
-	start *explore.Start
+	running *search.Search
+	start   *explore.Start
 }
 
 // Primary returns the failed checks without those that merely follow from another, one per name.
@@ -132,8 +132,10 @@ func (d writtenDraft) Render(f *search.Finding, _ string) ([]byte, error) {
 func (writtenDraft) Verify(*search.Finding) error { return nil }
 
 func (d searchedDraft) Render(f *search.Finding, path string) ([]byte, error) {
-	return d.Search.Render(f, d.start.Source, path)
+	return d.running.Render(f, d.start.Source, path)
 }
+
+func (d searchedDraft) Verify(f *search.Finding) error { return d.running.Verify(f) }
 
 // ReportSearched records a failure that a search for faults has shrunk and diagnosed. It has been through Identify.
 func (t *Triage) ReportSearched(about *search.Report, f *search.Finding, running *search.Search, start *explore.Start) error {

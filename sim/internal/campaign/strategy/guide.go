@@ -39,10 +39,10 @@ func NewGuide(p *pipeline.Pipeline, request *reproduce.Request) (*Guide, error) 
 }
 
 // Amend adds the report's symptom and objects to a scenario.
-func (g *Guide) Amend(scenario []byte) ([]byte, error) { return g.Search.Amend(scenario) }
+func (g *Guide) Amend(scenario []byte) ([]byte, error) { return g.Search.Goal.Amend(scenario) }
 
 // SearchCommand returns the user's own command line.
-func (g *Guide) SearchCommand(int) string { return g.Search.Command }
+func (g *Guide) SearchCommand(int) string { return g.Search.Goal.Command }
 
 // Selects reports whether a failure is the first that shows what the report does.
 func (g *Guide) Selects(f *search.Finding) bool {
@@ -54,4 +54,4 @@ func (g *Guide) Selects(f *search.Finding) bool {
 	return true
 }
 
-func (g *Guide) wants(r *sim.Result) bool { return !g.Search.Done() && g.Search.Wants(r) }
+func (g *Guide) wants(r *sim.Result) bool { return !g.Search.Done() && g.Search.Goal.Wants(r) }

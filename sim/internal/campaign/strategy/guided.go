@@ -112,7 +112,7 @@ func (gd *Guided) keepNearestSamples() error {
 		}
 		runs, kinds = append(runs, a.Result), append(kinds, samples[i].GetKind())
 	}
-	for i, relevant := range gd.guide.Search.Relevant(kinds, runs) {
+	for i, relevant := range gd.guide.Search.Goal.Relevant(kinds, runs) {
 		if !relevant {
 			gd.subject.Skipped[&samples[i]] = true
 			left = append(left, kinds[i])

@@ -61,7 +61,7 @@ func (gd *Guided) playerOf(sc *workload.Scenario, learned bool) (*search.Player,
 
 // keepNearest saves a scenario with a schedule in the user's cache. It returns its ID, or "" if that fails.
 func (gd *Guided) keepNearest(sc *workload.Scenario, schedule fault.Schedule) string {
-	entry := gd.guide.Search.NearestRecord()
+	entry := gd.guide.Search.Goal.NearestRecord()
 	gd.folders.Cache(entry, func(cached *workspace.Folders) error {
 		text, err := gd.scratch.ScenarioText(sc)
 		if err != nil {
