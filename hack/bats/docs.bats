@@ -1,5 +1,5 @@
 # The commands in the README and the guides run, and print what the pages show. docs.bash describes
-# the format. gotest.bats runs docs/go-test.md, and scenarios-guide.bats runs docs/scenarios.md.
+# the format. gotest.bats runs docs/guides/go-test.md, and scenarios-guide.bats runs docs/guides/scenarios.md.
 
 setup() {
   load helpers
@@ -28,18 +28,18 @@ setup() {
 }
 
 # bats test_tags=night
-@test "docs/try.md" {
-  run_page docs/try.md
+@test "docs/start/try.md" {
+  run_page docs/start/try.md
   assert [ -s found.html ]
 }
 
-@test "docs/reproduce.md" {
-  run_page docs/reproduce.md
+@test "docs/guides/reproduce.md" {
+  run_page docs/guides/reproduce.md
 }
 
 # bats test_tags=night
-@test "docs/diff.md, and the same through the action" {
-  run_page docs/diff.md
+@test "docs/guides/diff.md, and the same through the action" {
+  run_page docs/guides/diff.md
   cd "$BATS_TEST_TMPDIR/webapp"
   RUN="diff --kind WebApp --budget 1 --histories 1" GITHUB_BASE_REF= GITHUB_STEP_SUMMARY=$BATS_TEST_TMPDIR/summary.md run --separate-stderr "$checkout/hack/action/run.sh"
   assert_exit 1
@@ -47,8 +47,8 @@ setup() {
   [[ $stderr == *'::error file=internal/controller/webapp.go,'* ]] || fail "expected an annotation in: $stderr"
 }
 
-@test "docs/ci.md, and the command of its workflow for the action" {
-  run_page docs/ci.md
+@test "docs/guides/ci.md, and the command of its workflow for the action" {
+  run_page docs/guides/ci.md
   assert_equal "$(ls out)" "$(printf '%s\n' junit.xml report.html summary.md)"
   RUN=$(sed -n 's/^ *run: //p' .github/workflows/vmreplay.yaml) SUMMARY=true GITHUB_STEP_SUMMARY=$PWD/summary.md \
     RUNNER_TEMP=$BATS_TEST_TMPDIR run --separate-stderr "$checkout/hack/action/run.sh"
@@ -57,29 +57,29 @@ setup() {
 }
 
 # bats test_tags=night
-@test "docs/histories.md" {
-  run_page docs/histories.md
+@test "docs/concepts/histories.md" {
+  run_page docs/concepts/histories.md
 }
 
-@test "docs/cache.md" {
+@test "docs/guides/cache.md" {
   # The page trims, so it must not see the cache that the other tests share.
-  HOME=$BATS_TEST_TMPDIR XDG_CACHE_HOME=$BATS_TEST_TMPDIR/cache GOCACHE=$BATS_TEST_TMPDIR/go-build run_page docs/cache.md
+  HOME=$BATS_TEST_TMPDIR XDG_CACHE_HOME=$BATS_TEST_TMPDIR/cache GOCACHE=$BATS_TEST_TMPDIR/go-build run_page docs/guides/cache.md
   assert_output --regexp '^removed 0 B, .* left$'
 }
 
-@test "docs/fakes.md" { run_page docs/fakes.md; }
+@test "docs/guides/fakes.md" { run_page docs/guides/fakes.md; }
 
 # bats test_tags=night
-@test "docs/sharding.md" { CGO_ENABLED=0 run_page docs/sharding.md; }
+@test "docs/guides/sharding.md" { CGO_ENABLED=0 run_page docs/guides/sharding.md; }
 
-@test "docs/search.md" { run_page docs/search.md; }
+@test "docs/guides/search.md" { run_page docs/guides/search.md; }
 
-@test "docs/patches.md" { run_page docs/patches.md; }
+@test "docs/guides/patches.md" { run_page docs/guides/patches.md; }
 
-@test "docs/troubleshooting.md" { run_page docs/troubleshooting.md; }
+@test "docs/guides/troubleshooting.md" { run_page docs/guides/troubleshooting.md; }
 
 # serve.bats runs real envtest suites. Here a small test and a fake kubectl check what they are given.
-@test "docs/serve.md" {
+@test "docs/guides/serve.md" {
   mkdir ../operator
   cd ../operator
   printf 'module operator.example\n\ngo 1.25\n' >go.mod
@@ -104,12 +104,12 @@ server=$(grep -o 'https://127\.0\.0\.1:[0-9]*' "$KUBECONFIG") && test "$1" = get
   curl --silent --fail --insecure --noproxy '*' "$server/api/v1/$2"
 EOF
   chmod +x ../path/kubectl
-  run_page docs/serve.md
+  run_page docs/guides/serve.md
   assert_output --partial node-a
 }
 
 # The test releases a one-line program, because building vmreplay for a release takes minutes.
-@test "docs/install.md" {
+@test "docs/start/install.md and docs/contributing/releases.md" {
   grep -qF "manual_commands 'go mod download'" "$BATS_TEST_DIRNAME/install.bats"
   grep -qF "manual_commands ../vmreplay/" "$BATS_TEST_DIRNAME/install.bats"
   mkdir -p ../release/{hack,sim/cmd/vmreplay}
@@ -124,7 +124,9 @@ EOF
   git add .
   git -c commit.gpgsign=false commit --quiet --message release
   # install.bats runs the first two blocks that are skipped. The third is a Dockerfile, which needs a registry.
-  SYSTEMS=linux/amd64 run_page docs/install.md 'go mod download' ../vmreplay/ 'FROM '
+  # The fourth records a release, which needs the real vmreplay.
+  cat "$checkout/docs/start/install.md" "$checkout/docs/contributing/releases.md" >"$BATS_TEST_TMPDIR/pages.md"
+  SYSTEMS=linux/amd64 run_page "$BATS_TEST_TMPDIR/pages.md" 'go mod download' ../vmreplay/ 'FROM ' release=
   assert [ -s out/release/SHA256SUMS ]
 }
 
