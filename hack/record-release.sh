@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Records the corpus and the run hashes of a release for the compatibility tests. All files are
-# written by the release's own binary or copied from its checkout. docs/compatibility.md has the
+# written by the release's own binary or copied from its checkout. docs/contributing/compatibility.md has the
 # whole procedure. Needs git, jq and unzip.
 # usage: hack/record-release.sh BINARY CHECKOUT OUT [PART...]
 # A PART is the NAME of a function record_NAME below. The default is all of them.

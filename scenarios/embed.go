@@ -1,5 +1,5 @@
 // Package scenarios holds the built-in scenarios, one YAML file each, with one
-// directory per controller. docs/scenarios.md introduces the scenario language by
+// directory per controller. docs/guides/scenarios.md introduces the scenario language by
 // example.
 package scenarios
 

@@ -22,7 +22,7 @@
 //   - tree: builds and runs a controller from its own source tree, with patches.
 //   - packs: the products that ship with this module.
 //
-// Packages that implement the simulation (see docs/architecture.md):
+// Packages that implement the simulation (see docs/contributing/architecture.md):
 //
 //   - cluster: fakes of the standard cluster components, and a toolkit for writing more.
 //   - apiserver: the simulated kube-apiserver. Package conformance compares it with the real one.

@@ -1,4 +1,4 @@
-# The examples of docs/go-test.md, in a separate module that gets replaytest from a module proxy.
+# The examples of docs/guides/go-test.md, in a separate module that gets replaytest from a module proxy.
 
 # setup_file publishes a release whose command executes the binary under test, which saves a build.
 setup_file() {
@@ -42,14 +42,14 @@ setup() {
   cp -r "$checkout/fixtures/operator/config/crd" config/
 }
 
-# add_replaytest adds the package with the commands of docs/install.md.
-add_replaytest() { page_block docs/install.md 'go mod download' | bash -e; }
+# add_replaytest adds the package with the commands of docs/start/install.md.
+add_replaytest() { page_block docs/start/install.md 'go mod download' | bash -e; }
 
 # write_example writes the test and the scenario of the guide.
 write_example() {
   mkdir testdata
-  page_block docs/go-test.md '// widgets_test.go' >widgets_test.go
-  page_block docs/go-test.md '# testdata/' >testdata/widget-created.yaml
+  page_block docs/guides/go-test.md '// widgets_test.go' >widgets_test.go
+  page_block docs/guides/go-test.md '# testdata/' >testdata/widget-created.yaml
 }
 
 # replay_finding runs the replay command that $output contains.
@@ -63,7 +63,7 @@ hashes() { go test -count=1 -v -short . | grep -o 'hash [0-9a-f]*'; }
 
 @test "replaytest adds one line to go.mod, and the guide's test fails until the bug is fixed" {
   add_replaytest
-  run_page docs/go-test.md 'It(' # the next test runs that block
+  run_page docs/guides/go-test.md 'It(' # the next test runs that block
 
   # The finding is saved as a scenario, and printed with the command that replays it.
   replay_finding
@@ -98,7 +98,7 @@ hashes() { go test -count=1 -v -short . | grep -o 'hash [0-9a-f]*'; }
   cp "$checkout/go.sum" .
   add_replaytest
   write_example
-  cat - <(page_block docs/go-test.md 'It(') <(echo "})") >suite_test.go <<'END'
+  cat - <(page_block docs/guides/go-test.md 'It(') <(echo "})") >suite_test.go <<'END'
 package widgets
 
 import (

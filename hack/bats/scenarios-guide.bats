@@ -1,4 +1,4 @@
-# The commands in docs/scenarios.md work. scenarios/reference_test.go loads its YAML examples.
+# The commands in docs/guides/scenarios.md work. scenarios/reference_test.go loads its YAML examples.
 
 setup() {
   load helpers
@@ -11,6 +11,6 @@ setup() {
     run --separate-stderr bash -c "'$VMREPLAY' ${command#vmreplay }"
     assert_exit 0
     count=$((count + 1))
-  done < <(sed -n '/^```sh$/,/^```$/{/^```/!p}' "$checkout/docs/scenarios.md")
+  done < <(sed -n '/^```sh$/,/^```$/{/^```/!p}' "$checkout/docs/guides/scenarios.md")
   assert_equal "$count" 5
 }

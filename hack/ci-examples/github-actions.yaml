@@ -3,7 +3,7 @@
 # The artifact "found" has a regression test for each.
 #
 # A shard whose process dies is continued at once. After a timeout, "Re-run failed jobs" continues it.
-# See docs/sharding.md.
+# See docs/guides/sharding.md.
 name: search
 on:
   schedule:

@@ -6,7 +6,7 @@
 //	go run ./hack/trybench [-before BINARY] [-parts mistakes,cost,growth]
 //	go run ./hack/trybench [-before BINARY] -operator DIR -- FLAGS OF TRY
 //
-// docs/performance.md explains the figures.
+// docs/results.md has the latest figures.
 package main
 
 import (

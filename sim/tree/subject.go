@@ -31,7 +31,7 @@ type Config struct {
 	Progress io.Writer
 	// Debug, if not nil, builds for a debugger.
 	Debug *Debug
-	// Isolation is for vmreplay's own commands. See docs/isolation.md for what holds without it.
+	// Isolation is for vmreplay's own commands. See docs/concepts/isolation.md for what holds without it.
 	Isolation isolation.Settings
 }
 

@@ -14,7 +14,7 @@ file on a machine that has the same version of vmreplay, and neither Go, git nor
 A later version needs Go, to build the programs again from the sources in the file.
 
 GOOS and GOARCH select the platform. CGO_ENABLED is 0 unless it is set, so that the programs
-run in an image without a C library. See docs/sharding.md.`
+run in an image without a C library. See docs/guides/sharding.md.`
 
 func (a *app) bundleCommand() *cobra.Command {
 	o := a.tryOptions()

@@ -36,7 +36,7 @@ that are refused, objects that the new CRDs reject or prune, and children that a
 behind. It searches the changed code for bugs, and reports those that are new or fixed.
 
 For a tree with a binding, it runs the scenarios of --scenarios or vmreplay.yaml on both
-revisions, and reports which of them the change fixes or breaks. See docs/diff.md.
+revisions, and reports which of them the change fixes or breaks. See docs/guides/diff.md.
 
 Exit codes: 0 no new finding, 1 a new finding or an upgrade hazard, 2 bad input or a
 revision that does not build, 3 no verdict.`

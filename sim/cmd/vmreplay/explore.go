@@ -17,10 +17,10 @@ stolen leases. Every check must hold within --bound of the last fault. Failing r
 grouped by cause, and each cause is shrunk to its fewest faults.
 
 With --vary, explore also edits, deletes and disturbs the scenario's objects, and evaluates
-oracles that need no written check. See docs/histories.md.
+oracles that need no written check. See docs/concepts/histories.md.
 
 The findings depend on the seed and the budget, not on --jobs. With --for they also depend
-on the machine. See docs/search.md for baselines, shards and coverage.
+on the machine. See docs/guides/search.md for baselines, shards and coverage.
 
 ` + searchExitCodes
 

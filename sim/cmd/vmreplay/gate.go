@@ -24,7 +24,7 @@ scenario fails, or if a verdict is not the expected one.
 The tree is only read. The first build takes minutes; later ones are cached.
 
 A scenario's verdicts name patch sets: all, none, only-X and without-X, where X is a
-patch's file name without its number and extension. See docs/patches.md.
+patch's file name without its number and extension. See docs/guides/patches.md.
 
 Exit codes: 0 the gate passes, 1 it fails, 2 bad input (also a patch that does not apply
 or a tree that does not compile), 3 a run hung or was nondeterministic.`

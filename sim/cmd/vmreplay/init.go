@@ -23,7 +23,7 @@ baseline, and prints a GitHub workflow. After that, no command needs a flag in t
 
 Run it again whenever the operator changes on purpose. It updates what it generated and
 keeps everything that you edited. Arguments after "--" are passed to the operator.
-See docs/ci.md.`,
+See docs/guides/ci.md.`,
 		Example: `  vmreplay init
   vmreplay init ~/widget-operator --main cmd/manager`,
 	}

@@ -25,7 +25,7 @@ It needs the operator's checkout or bundle, and takes the flags of try that conc
 For the shards of an earlier version of vmreplay, it makes all their runs again.
 
 For "vmreplay explore --shard i/n --format json", pass the reports. Only --format and
---verbose apply. See docs/sharding.md.
+--verbose apply. See docs/guides/sharding.md.
 
 ` + searchExitCodes + coverageExitCodes
 

@@ -34,7 +34,7 @@ helm, without --allow-programs.
 Each log line is matched to the call in the source that logs it. The search then prefers the
 histories and schedules that pass more of those lines. It starts from the report's manifests
 or the repository's samples, as try does, or from the scenarios of --scenario, as explore does.
-Arguments after "--" are passed to the operator. See docs/reproduce.md.
+Arguments after "--" are passed to the operator. See docs/guides/reproduce.md.
 
 Exit codes: 0 the lines were not reached or the run recovers, 1 reproduced, 2 bad input, 3 a
 run hung or was nondeterministic, or a signal stopped the search.`

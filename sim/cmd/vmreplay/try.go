@@ -28,7 +28,7 @@ request that its roles deny.
 
 After vmreplay init, it also replays the saved findings and searches your own scenarios.
 Only --write changes the repository. Arguments after "--" are passed to the operator.
-See docs/try.md, and docs/sharding.md for --shard and bundles.
+See docs/start/try.md, and docs/guides/sharding.md for --shard and bundles.
 
 ` + searchExitCodes + coverageExitCodes
 

@@ -24,7 +24,7 @@ func TestReleasedAPI(t *testing.T) {
 			}
 		}
 		if t.Failed() {
-			t.Log("keep a released name as an alias or a forwarding function in deprecated.go; see docs/compatibility.md")
+			t.Log("keep a released name as an alias or a forwarding function in deprecated.go; see docs/contributing/compatibility.md")
 		}
 	})
 }

@@ -2,7 +2,7 @@
 // and objects that its installation creates, its CRDs, and a sample of each kind.
 //
 // Find reads the repository's files and its git history. It runs none of the repository's code,
-// writes nothing and does not use the network. docs/discovery.md describes how it chooses.
+// writes nothing and does not use the network. docs/reference/discovery.md describes how it chooses.
 //
 // Where the files allow several choices, Find makes the most likely one. Modes, FlagValues, ProposeNames,
 // OtherInstallations and OtherSettings propose others, among which package try decides by running the operator.

@@ -2,7 +2,7 @@
 // histories to run and in what order, evaluates the oracles' results, shrinks what fails, and names the
 // passing histories that deserve a search for faults.
 //
-// docs/histories.md describes the method.
+// docs/concepts/histories.md describes the method.
 package histories
 
 import (

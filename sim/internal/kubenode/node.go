@@ -1,5 +1,5 @@
 // Package kubenode builds Node objects with the labels and status that a kubelet reports
-// (docs/cluster.md#nodes).
+// (docs/concepts/cluster.md#nodes).
 package kubenode
 
 import (

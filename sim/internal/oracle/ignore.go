@@ -12,7 +12,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
-// This file holds the rules for what the final state leaves out. Keep docs/discovery.md in step.
+// This file holds the rules for what the final state leaves out. Keep docs/concepts/oracles.md in step.
 
 var (
 	// ignoredFields are ignored at any depth.

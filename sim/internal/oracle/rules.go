@@ -9,7 +9,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 )
 
-// This file holds the rules for state that depends on the history on purpose. Keep docs/oracles.md in
+// This file holds the rules for state that depends on the history on purpose. Keep docs/concepts/oracles.md in
 // step.
 
 // A rule selects fields by the kind of their object and by their path. nil matches everything.

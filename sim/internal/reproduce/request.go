@@ -1,7 +1,7 @@
 // Package reproduce searches for a run that fails as a bug report says. The report's log lines become waypoints,
 // and the search prefers the histories and schedules that pass more of them, or come nearer to the next one.
 //
-// docs/reproduce.md describes the method.
+// docs/guides/reproduce.md describes the method.
 package reproduce
 
 import (

@@ -2,7 +2,7 @@
 // A merge repeats the whole search, and takes the results from the journals instead of making those runs.
 // A result is stored under a hash of the run's inputs, so a journal can save time but cannot change a finding.
 //
-// docs/sharding.md describes the method.
+// docs/guides/sharding.md describes the method.
 package shard
 
 import (

@@ -1,5 +1,5 @@
 # A scenario: the initial objects, what happens, and what must hold.
-# `vmreplay explain KEYWORD` explains any keyword; docs/scenarios.md has examples.
+# `vmreplay explain KEYWORD` explains any keyword; docs/guides/scenarios.md has examples.
 apiVersion: vmreplay/v1alpha1
 kind: Scenario
 metadata:

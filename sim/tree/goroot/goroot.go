@@ -9,7 +9,7 @@
 // code, and the tables edits and podEdits insert the calls to it.
 //
 // Real sockets and pipes remain nondeterministic, because they follow real time. See
-// docs/go-runtime.md for the details and for porting to a new Go release.
+// docs/contributing/go-runtime.md for the details and for porting to a new Go release.
 package goroot
 
 import (

@@ -35,7 +35,7 @@ type attemptLog struct {
 
 const never = -1
 
-// TestMissingFactAppearsLate checks the second table of kube-ovn.md#measured-behaviour, in which the
+// TestMissingFactAppearsLate checks the table of kube-ovn.md#measured-behaviour, in which the
 // missing information appears 300 ms late.
 func TestMissingFactAppearsLate(t *testing.T) {
 	dropped := attemptLog{[]time.Duration{0}, never}
