@@ -23,6 +23,7 @@ setup() { load helpers; }
     assert_output --regexp "(^|
 ) +$command +"
   done
+  assert_output --regexp $'Understand a failing run:\n +debug +[^\n]+\n +show +'
   assert_equal "$stderr" ""
 }
 

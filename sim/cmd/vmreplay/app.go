@@ -107,12 +107,25 @@ func (a *app) root() *cobra.Command {
 	root.SetOut(a.out)
 	root.SetErr(a.err)
 	versionFlag(root)
-	root.AddCommand(
-		a.runCommand(), a.listCommand(), a.matrixCommand(), a.showCommand(), a.exploreCommand(), a.mergeCommand(), a.bundleCommand(), a.workerCommand(), a.goTestCommand(),
-		a.gateCommand(), a.compareCommand(), a.tryCommand(), a.initCommand(), a.bindCommand(), a.validateCommand(), a.newCommand(), a.explainCommand(), a.schemaCommand(),
-		a.diffCommand(), a.reproduceCommand(), a.debugCommand(), a.watchCommand(), a.serveCommand(), a.cacheCommand(), a.versionCommand(),
-	)
+	addGroup(root, "Find bugs in an operator", a.tryCommand(), a.reproduceCommand())
+	addGroup(root, "Check a change before it is merged", a.diffCommand(), a.gateCommand(), a.compareCommand())
+	addGroup(root, "Keep bugs fixed", a.initCommand(), a.runCommand(), a.matrixCommand(), a.listCommand())
+	addGroup(root, "Understand a failing run", a.showCommand(), a.debugCommand())
+	addGroup(root, "Write and search your own scenarios",
+		a.newCommand(), a.bindCommand(), a.explainCommand(), a.schemaCommand(), a.validateCommand(), a.watchCommand(), a.exploreCommand())
+	addGroup(root, "Search on several machines", a.bundleCommand(), a.mergeCommand())
+	addGroup(root, "Use the simulated cluster from other tools", a.serveCommand())
+	root.AddCommand(a.cacheCommand(), a.versionCommand(), a.workerCommand(), a.goTestCommand())
 	return root
+}
+
+// addGroup adds commands that --help lists under a title, which says what the user wants to do.
+func addGroup(root *cobra.Command, title string, commands ...*cobra.Command) {
+	root.AddGroup(&cobra.Group{ID: title, Title: title + ":"})
+	for _, c := range commands {
+		c.GroupID = title
+	}
+	root.AddCommand(commands...)
 }
 
 // isCommand rejects an unknown command.
