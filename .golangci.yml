@@ -131,11 +131,11 @@ linters:
         linters: [funlen, nestif, forbidigo, unparam, errcheck]
       # Only the simulator itself must avoid the wall clock. Code that runs inside a
       # synctest bubble uses package time, which is virtual there.
-      - path-except: ^sim/(engine|apiserver|cluster|story|search|report|internal/(world|workload|oracle|finding|rootcause|diagnose))/
+      - path-except: ^sim/(engine|apiserver|cluster|story|search|report|internal/(state|oracle|world|workload|finding|operator/diagnose))/
         linters: [forbidigo]
         text: engine's clock
-      # vmreplay serve runs a cluster in real time.
-      - path: ^sim/internal/world/live\.go$
+      # vmreplay serve runs a cluster in real time, and time limits and saved findings follow the wall clock.
+      - path: ^sim/internal/(world/(live\.go$|envtest/|stop/)|finding/saved/)
         linters: [forbidigo]
         text: engine's clock
       - path: ^(hack|sim/cmd)/

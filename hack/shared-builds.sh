@@ -7,7 +7,7 @@
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
-key=$(find sim/tree sim/internal/coverage/block -type f -not -name '*_test.go' | LC_ALL=C sort | xargs cat | git hash-object --stdin)
+key=$(find sim/tree sim/internal/operator/coverage/block -type f -not -name '*_test.go' | LC_ALL=C sort | xargs cat | git hash-object --stdin)
 all=${XDG_CACHE_HOME:-$HOME/.cache}/vmreplay-tests
 builds=$all/${key:0:16}
 mkdir -p "$builds"

@@ -1,7 +1,7 @@
 package sim
 
 import (
-	"github.com/vmreplay/vmreplay/sim/internal/legacy"
+	"github.com/vmreplay/vmreplay/sim/internal/world/legacy"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/expr"
 )

@@ -59,7 +59,7 @@ finds_once() {
 
 @test "the histories of a schema with 20,000 fields are bounded" {
   cd "$checkout"
-  run go test ./sim/internal/histories -run '^TestThousandsOfFields$' -v -fields 20000
+  run go test ./sim/internal/workload/histories -run '^TestThousandsOfFields$' -v -fields 20000
   assert_success
   assert_line --regexp '^--- PASS: TestThousandsOfFields'
 }

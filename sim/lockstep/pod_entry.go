@@ -11,7 +11,7 @@ import (
 	_ "unsafe" // for go:linkname
 )
 
-// The variables by which sim/internal/isolation configures a child.
+// The variables by which sim/internal/operator/isolation configures a child.
 const (
 	// envHidden lists the host's files that the pod does not have, one on each line.
 	envHidden = "VMREPLAY_HIDDEN"

@@ -27,29 +27,30 @@ var layers = []struct {
 	components []string
 }{
 	{"scheduling", []string{"lockstep", "election", "engine"}},
-	{"simulation", []string{".", "apiserver", "cluster", "story", "internal/oracle", "internal/world"}},
+	{"simulation", []string{".", "apiserver", "cluster", "story", "internal/state", "internal/oracle", "internal/world"}},
 	{"analysis", []string{
-		"project", "report", "search", "tree",
-		"internal/bugreport", "internal/bundle", "internal/logmatch",
-		"internal/coverage", "internal/diagnose", "internal/discover", "internal/finding", "internal/healing", "internal/histories",
-		"internal/replies", "internal/narrate", "internal/rootcause", "internal/upgrade", "internal/values", "internal/workload",
+		"project", "report", "search", "tree", "internal/bugreport", "internal/finding", "internal/workload",
+		"internal/operator/coverage", "internal/operator/diagnose", "internal/operator/discover", "internal/operator/logmatch", "internal/operator/replies",
+		"internal/finding/healing", "internal/finding/narrate", "internal/finding/rootcause", "internal/store/bundle",
+		"internal/workload/histories", "internal/workload/upgrade", "internal/workload/values",
 	}},
 	{"application", []string{
 		"cmd", "conformance", "packs", "scenario",
-		"internal/debug", "internal/explain", "internal/explore", "internal/gotest", "internal/plan", "internal/replay", "internal/reproduce",
-		"internal/campaign", "internal/command", "internal/operator/prepare", "internal/store", "internal/triage",
-		"internal/saved", "internal/shard", "internal/skeleton", "internal/treediff", "internal/watch",
+		"internal/operator/plan", "internal/finding/saved", "internal/explore", "internal/subject", "internal/triage", "internal/campaign", "internal/command",
 	}},
 }
 
-// componentOf returns the component of a directory below sim. A component is a top-level directory
-// of sim or of sim/internal, or "." for sim itself.
+// componentOf returns the component of a directory below sim. A component is a top-level directory of sim, "." for sim
+// itself, or a folder of sim/internal. In the folders below explore, each package is a component of its own.
 func componentOf(dir string) string {
-	first, rest, _ := strings.Cut(dir, "/")
-	if first == "internal" || first == "operator" && rest != "" { // each package of internal/operator is a component
-		return first + "/" + componentOf(rest)
+	parts := strings.Split(dir, "/")
+	if parts[0] != "internal" || len(parts) == 1 {
+		return parts[0]
 	}
-	return first
+	if len(parts) > 2 && slices.Index(folders, parts[1]) < slices.Index(folders, "explore") {
+		return path.Join(parts[:3]...)
+	}
+	return path.Join(parts[:2]...)
 }
 
 // layerOf returns the index in layers of a component, or -1 if it is not listed.

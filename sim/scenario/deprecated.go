@@ -9,7 +9,7 @@ import (
 	"sync"
 
 	"github.com/vmreplay/vmreplay/sim"
-	"github.com/vmreplay/vmreplay/sim/internal/legacy"
+	"github.com/vmreplay/vmreplay/sim/internal/world/legacy"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/expr"

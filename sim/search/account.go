@@ -3,7 +3,7 @@ package search
 import (
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
-	"github.com/vmreplay/vmreplay/sim/internal/narrate"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/narrate"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )

@@ -8,7 +8,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 

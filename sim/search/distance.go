@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 

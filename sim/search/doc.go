@@ -16,6 +16,6 @@
 // because client-go uses math/rand's global source, which concurrent runs in one process would
 // share. A Runner distributes schedules over either.
 //
-// Root-cause analysis is in sim/internal/rootcause, and rendering in sim/internal/finding. The
+// Root-cause analysis is in sim/internal/finding/rootcause, and rendering in sim/internal/finding. The
 // package does not depend on the command line.
 package search

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/lease"
+	"github.com/vmreplay/vmreplay/sim/internal/world/lease"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim"
-	"github.com/vmreplay/vmreplay/sim/internal/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )

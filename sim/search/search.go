@@ -9,8 +9,8 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/rootcause"
-	"github.com/vmreplay/vmreplay/sim/internal/stop"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 

@@ -2,7 +2,7 @@ package search
 
 import (
 	"github.com/vmreplay/vmreplay/sim"
-	"github.com/vmreplay/vmreplay/sim/internal/ahead"
+	"github.com/vmreplay/vmreplay/sim/internal/util/ahead"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 

@@ -11,7 +11,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/internal/diskcache"
+	"github.com/vmreplay/vmreplay/sim/internal/store/diskcache"
 )
 
 // A builder builds the test binaries of a source tree, one for each patch set.

@@ -14,8 +14,8 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/crd"
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
-	"github.com/vmreplay/vmreplay/sim/internal/discover"
-	"github.com/vmreplay/vmreplay/sim/internal/links"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/util/links"
 )
 
 // skippedDirs are the directories of a source tree whose CRDs are not its own.

@@ -5,7 +5,7 @@ import (
 	"os/exec"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/internal/isolation"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/isolation"
 )
 
 // An environment holds what a subject's processes get of the user's machine.

@@ -13,8 +13,8 @@ import (
 	"strings"
 	"syscall"
 
-	"github.com/vmreplay/vmreplay/sim/internal/diskcache"
-	"github.com/vmreplay/vmreplay/sim/internal/proctree"
+	"github.com/vmreplay/vmreplay/sim/internal/store/diskcache"
+	"github.com/vmreplay/vmreplay/sim/internal/util/proctree"
 )
 
 // missingJSONv2 matches the go command's error for packages that Go 1.25 and 1.26 provide only

@@ -13,7 +13,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/internal/coverage/block"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage/block"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )

@@ -11,7 +11,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/internal/diskcache"
+	"github.com/vmreplay/vmreplay/sim/internal/store/diskcache"
 	"github.com/vmreplay/vmreplay/sim/tree/goroot"
 )
 

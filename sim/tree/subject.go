@@ -8,7 +8,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/vmreplay/vmreplay/sim/internal/isolation"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/isolation"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 

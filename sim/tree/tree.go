@@ -12,9 +12,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/internal/bundle"
-	"github.com/vmreplay/vmreplay/sim/internal/discover"
-	"github.com/vmreplay/vmreplay/sim/internal/links"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/store/bundle"
+	"github.com/vmreplay/vmreplay/sim/internal/util/links"
 )
 
 // oldestGo is the first version of Go that has testing/synctest.

@@ -20,7 +20,7 @@ import (
 	"go.yaml.in/yaml/v3"
 	utiljson "k8s.io/apimachinery/pkg/util/json"
 
-	"github.com/vmreplay/vmreplay/sim/internal/links"
+	"github.com/vmreplay/vmreplay/sim/internal/util/links"
 )
 
 // Files calls read for a file, or for each .yaml, .yml and .json file under a directory.

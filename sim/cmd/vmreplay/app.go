@@ -10,10 +10,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/vmreplay/vmreplay/sim/internal/isolation"
-	"github.com/vmreplay/vmreplay/sim/internal/plan"
-	"github.com/vmreplay/vmreplay/sim/internal/replay"
-	"github.com/vmreplay/vmreplay/sim/internal/scratch"
+	"github.com/vmreplay/vmreplay/sim/internal/explore/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/isolation"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/util/scratch"
 )
 
 // Exit codes.

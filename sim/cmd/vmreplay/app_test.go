@@ -12,7 +12,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/vmreplay/vmreplay/sim/internal/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/explore/replay"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 

@@ -10,8 +10,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/vmreplay/vmreplay/sim/internal/diskcache"
-	"github.com/vmreplay/vmreplay/sim/internal/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/store/diskcache"
 )
 
 func (a *app) cacheCommand() *cobra.Command {

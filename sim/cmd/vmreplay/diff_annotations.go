@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/internal/annotation"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/compare"
-	"github.com/vmreplay/vmreplay/sim/internal/repopath"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/annotation"
+	"github.com/vmreplay/vmreplay/sim/internal/util/repopath"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/page"
 )

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/compare"
-	"github.com/vmreplay/vmreplay/sim/internal/revision"
+	"github.com/vmreplay/vmreplay/sim/internal/store/revision"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/page"
 )

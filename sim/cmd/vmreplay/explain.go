@@ -5,8 +5,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/vmreplay/vmreplay/sim/internal/explain"
-	"github.com/vmreplay/vmreplay/sim/internal/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/command/explain"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
 	"github.com/vmreplay/vmreplay/sim/packs"
 )
 

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/internal/explain"
+	"github.com/vmreplay/vmreplay/sim/internal/command/explain"
 	"github.com/vmreplay/vmreplay/sim/packs"
 )
 

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/internal/plan"
-	"github.com/vmreplay/vmreplay/sim/internal/saved"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/saved"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
 )
 
 // resolveFindings replaces the ID of a finding with its saved file, and completes s for its replay. It warns

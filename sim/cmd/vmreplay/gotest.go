@@ -6,7 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/vmreplay/vmreplay/sim/internal/gotest"
+	"github.com/vmreplay/vmreplay/sim/internal/command/gotest"
 )
 
 // goTestCommand is the command that package replaytest starts from a Go test.

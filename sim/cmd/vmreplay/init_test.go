@@ -140,7 +140,7 @@ func TestInitKeepsLearnedChecksIfTheBuildFails(t *testing.T) {
 func TestInitOfChart(t *testing.T) {
 	shareBuildCache(t)
 	dir := filepath.Join(t.TempDir(), "gears")
-	if err := os.CopyFS(dir, os.DirFS("../../internal/discover/testdata/charted")); err != nil {
+	if err := os.CopyFS(dir, os.DirFS("../../internal/operator/discover/testdata/charted")); err != nil {
 		t.Fatal(err)
 	}
 	expect(t, []string{"init", dir}, exitOK, "Spring (synthesized)")

@@ -15,8 +15,8 @@ import (
 	"runtime"
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/internal/links"
-	"github.com/vmreplay/vmreplay/sim/internal/scratch"
+	"github.com/vmreplay/vmreplay/sim/internal/util/links"
+	"github.com/vmreplay/vmreplay/sim/internal/util/scratch"
 )
 
 func main() {

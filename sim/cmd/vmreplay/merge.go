@@ -13,7 +13,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/command/try"
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
-	"github.com/vmreplay/vmreplay/sim/internal/shard"
+	"github.com/vmreplay/vmreplay/sim/internal/store/shard"
 	"github.com/vmreplay/vmreplay/sim/search"
 )
 

@@ -9,8 +9,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/vmreplay/vmreplay/sim"
-	"github.com/vmreplay/vmreplay/sim/internal/plan"
-	"github.com/vmreplay/vmreplay/sim/internal/skeleton"
+	"github.com/vmreplay/vmreplay/sim/internal/command/skeleton"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/wholefile"

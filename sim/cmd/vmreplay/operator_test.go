@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/internal/diskcache"
+	"github.com/vmreplay/vmreplay/sim/internal/store/diskcache"
 )
 
 // shareBuildCache lets a test reuse the operators that other tests have built. Under make, those include the

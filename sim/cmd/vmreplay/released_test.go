@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/internal/compat"
+	"github.com/vmreplay/vmreplay/sim/internal/util/compat"
 )
 
 var recordCommands = flag.String("record-commands", "", "write the listing of all commands and flags to this file, for a new release")

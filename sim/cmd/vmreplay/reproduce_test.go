@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/internal/reproduce"
+	"github.com/vmreplay/vmreplay/sim/internal/explore/reproduce"
 )
 
 // cniReport has the lines that the CNI plug-in logs while a migration's port is not set up.

@@ -8,10 +8,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/vmreplay/vmreplay/sim/internal/baseline"
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/explore/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
-	"github.com/vmreplay/vmreplay/sim/internal/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/baseline"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/search"
 )

@@ -5,8 +5,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/vmreplay/vmreplay/sim/internal/plan"
-	"github.com/vmreplay/vmreplay/sim/internal/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/explore/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/timeline"
 )

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim"
-	"github.com/vmreplay/vmreplay/sim/internal/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
 )
 
 // BenchmarkTwoTrees alternates between one scenario with the controllers of two trees, and the same

@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/vmreplay/vmreplay/sim"
-	"github.com/vmreplay/vmreplay/sim/internal/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
 )
 
 func (a *app) validateCommand() *cobra.Command {

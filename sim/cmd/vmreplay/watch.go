@@ -6,8 +6,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/vmreplay/vmreplay/sim/internal/replay"
-	"github.com/vmreplay/vmreplay/sim/internal/watch"
+	"github.com/vmreplay/vmreplay/sim/internal/command/watch"
+	"github.com/vmreplay/vmreplay/sim/internal/explore/replay"
 )
 
 func (a *app) watchCommand() *cobra.Command {

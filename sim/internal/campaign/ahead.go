@@ -8,12 +8,12 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim"
-	"github.com/vmreplay/vmreplay/sim/internal/ahead"
-	"github.com/vmreplay/vmreplay/sim/internal/histories"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
-	"github.com/vmreplay/vmreplay/sim/internal/shard"
+	"github.com/vmreplay/vmreplay/sim/internal/store/shard"
+	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
+	"github.com/vmreplay/vmreplay/sim/internal/util/ahead"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/internal/workload/histories"
 )
 
 // maxAhead bounds how many histories are announced at a time. Each is loaded on the main

@@ -3,7 +3,7 @@ package campaign
 import (
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/internal/stop"
+	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
 )
 
 // How --for is divided. Each share is a divisor: 4 means a quarter.

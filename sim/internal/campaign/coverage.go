@@ -4,12 +4,12 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim"
-	"github.com/vmreplay/vmreplay/sim/internal/coverage"
-	"github.com/vmreplay/vmreplay/sim/internal/diagnose"
-	"github.com/vmreplay/vmreplay/sim/internal/notice"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/prepare"
-	"github.com/vmreplay/vmreplay/sim/internal/stop"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
+	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
 )
 
 // kindProgress is the furthest that the operator got with the creation of a kind's sample.

@@ -9,16 +9,16 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/ahead"
-	"github.com/vmreplay/vmreplay/sim/internal/discover"
-	"github.com/vmreplay/vmreplay/sim/internal/histories"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/prepare"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
-	"github.com/vmreplay/vmreplay/sim/internal/stop"
-	"github.com/vmreplay/vmreplay/sim/internal/store/workspace"
+	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
+	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
 	"github.com/vmreplay/vmreplay/sim/internal/triage"
+	"github.com/vmreplay/vmreplay/sim/internal/util/ahead"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/internal/workload/histories"
 	"github.com/vmreplay/vmreplay/sim/internal/world"
+	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 

@@ -3,14 +3,14 @@ package campaign
 import (
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/healing"
-	"github.com/vmreplay/vmreplay/sim/internal/histories"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/prepare"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
-	"github.com/vmreplay/vmreplay/sim/internal/stop"
+	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/triage"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/internal/workload/histories"
 	"github.com/vmreplay/vmreplay/sim/internal/world"
+	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
 )
 
 // Found implements histories.Host. It runs the failing history twice more, the second time in a fresh

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
-	"github.com/vmreplay/vmreplay/sim/internal/stop"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
 )
 
 // Leads searches the most promising histories for faults. A lead is a history that passes without faults, and that

@@ -8,7 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/vmreplay/vmreplay/sim"
-	"github.com/vmreplay/vmreplay/sim/internal/shard"
+	"github.com/vmreplay/vmreplay/sim/internal/store/shard"
 	"github.com/vmreplay/vmreplay/sim/search"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )

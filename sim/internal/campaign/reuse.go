@@ -8,8 +8,8 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/discover"
-	"github.com/vmreplay/vmreplay/sim/internal/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/search"
 	"github.com/vmreplay/vmreplay/sim/story"

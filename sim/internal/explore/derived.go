@@ -6,9 +6,9 @@ import (
 	"io/fs"
 	"path/filepath"
 
-	"github.com/vmreplay/vmreplay/sim/internal/saved"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/saved"
+	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
-	"github.com/vmreplay/vmreplay/sim/internal/yamledit"
 	"github.com/vmreplay/vmreplay/sim/search"
 )
 

@@ -6,10 +6,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/internal/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
-	"github.com/vmreplay/vmreplay/sim/internal/healing"
-	"github.com/vmreplay/vmreplay/sim/internal/overview"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/overview"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/report/page"
 )
 

@@ -4,8 +4,8 @@ import (
 	"os"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
-	"github.com/vmreplay/vmreplay/sim/internal/plan"
-	"github.com/vmreplay/vmreplay/sim/internal/saved"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/saved"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
 	"github.com/vmreplay/vmreplay/sim/search"
 )
 

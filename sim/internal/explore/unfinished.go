@@ -3,8 +3,8 @@ package explore
 import (
 	"fmt"
 
+	"github.com/vmreplay/vmreplay/sim/internal/explore/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
-	"github.com/vmreplay/vmreplay/sim/internal/replay"
 	"github.com/vmreplay/vmreplay/sim/search"
 )
 

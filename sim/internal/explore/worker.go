@@ -9,8 +9,8 @@ import (
 	"syscall"
 
 	"github.com/vmreplay/vmreplay/sim"
-	"github.com/vmreplay/vmreplay/sim/internal/ahead"
-	"github.com/vmreplay/vmreplay/sim/internal/stop"
+	"github.com/vmreplay/vmreplay/sim/internal/util/ahead"
+	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
 	"github.com/vmreplay/vmreplay/sim/search"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )

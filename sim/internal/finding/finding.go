@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/internal/healing"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
 )
 
 // A Finding is one bug, in the words and the order in which people read it. All its texts are plain

@@ -10,7 +10,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/vmreplay/vmreplay/sim/internal/healing"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
 )
 
 const createCode = "package p\n\nfunc (r *R) create() error {\n\tif exists(job) {\n\n\t\treturn nil\n\t}\n\treturn r.make()\n}\n"

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/internal/repopath"
+	"github.com/vmreplay/vmreplay/sim/internal/util/repopath"
 )
 
 // WriteSARIF writes the findings as SARIF 2.1.0 for code scanning. Each ID is one rule with one

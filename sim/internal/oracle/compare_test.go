@@ -10,7 +10,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/mergepatch"
+	"github.com/vmreplay/vmreplay/sim/internal/util/mergepatch"
 )
 
 func decode(t *testing.T, text string) (content map[string]any) {

@@ -8,7 +8,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/mergepatch"
+	"github.com/vmreplay/vmreplay/sim/internal/util/mergepatch"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/event"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"

@@ -8,7 +8,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver/builtin"
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/mergepatch"
+	"github.com/vmreplay/vmreplay/sim/internal/util/mergepatch"
 )
 
 // stored returns an object as the API server stores it, with the status that it has in content.

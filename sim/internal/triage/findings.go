@@ -3,8 +3,8 @@ package triage
 import (
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/internal/baseline"
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/baseline"
 	"github.com/vmreplay/vmreplay/sim/report/page"
 	"github.com/vmreplay/vmreplay/sim/search"
 )

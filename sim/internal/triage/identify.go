@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/internal/diagnose"
-	"github.com/vmreplay/vmreplay/sim/internal/healing"
-	"github.com/vmreplay/vmreplay/sim/internal/rootcause"
-	"github.com/vmreplay/vmreplay/sim/internal/stop"
-	"github.com/vmreplay/vmreplay/sim/internal/store/workspace"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
+	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
+	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
 	"github.com/vmreplay/vmreplay/sim/search"
 )
 

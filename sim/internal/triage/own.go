@@ -8,9 +8,9 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim"
-	"github.com/vmreplay/vmreplay/sim/internal/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
-	"github.com/vmreplay/vmreplay/sim/internal/rootcause"
 	"github.com/vmreplay/vmreplay/sim/search"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )

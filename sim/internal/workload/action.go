@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/internal/values"
+	"github.com/vmreplay/vmreplay/sim/internal/workload/values"
 )
 
 // An Action is something that the user, the cluster or the operator's process does. Each has a file of

@@ -1,6 +1,6 @@
 package workload
 
-import "github.com/vmreplay/vmreplay/sim/internal/values"
+import "github.com/vmreplay/vmreplay/sim/internal/workload/values"
 
 // Bad values with the same reason mostly take the same path through an operator, so only the first is early.
 var _ = register(func(s *Subject) (all []Proposal) {

@@ -3,7 +3,7 @@ package workload
 import (
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/internal/values"
+	"github.com/vmreplay/vmreplay/sim/internal/workload/values"
 )
 
 // Edit is the user's change of some fields: it sets, changes, zeroes or removes them, or adds or removes

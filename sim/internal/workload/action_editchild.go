@@ -7,7 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 
-	"github.com/vmreplay/vmreplay/sim/internal/values"
+	"github.com/vmreplay/vmreplay/sim/internal/workload/values"
 )
 
 // EditChild is another client's change of an object that the operator created.

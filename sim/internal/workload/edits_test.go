@@ -5,7 +5,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/vmreplay/vmreplay/sim/internal/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 )
 
 // Replica counts, versions and volume sizes are edited at any depth of the spec.

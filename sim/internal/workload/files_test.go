@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/crd"
-	"github.com/vmreplay/vmreplay/sim/internal/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 )
 
 // Minor mistakes in a repository's CRDs are corrected, and a duplicate kind is dropped.

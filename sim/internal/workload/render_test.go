@@ -3,7 +3,7 @@ package workload
 import (
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/internal/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 )
 
 func TestAddedStorageClassKeepsTheDefault(t *testing.T) {

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/internal/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/world"
 	"github.com/vmreplay/vmreplay/sim/story"

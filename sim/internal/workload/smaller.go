@@ -4,7 +4,7 @@ import (
 	"iter"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/internal/values"
+	"github.com/vmreplay/vmreplay/sim/internal/workload/values"
 )
 
 // Smaller yields simpler versions of h, in the order in which shrinking tries them: with fewer actions,

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/internal/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 

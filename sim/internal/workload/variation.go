@@ -9,7 +9,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
-	"github.com/vmreplay/vmreplay/sim/internal/yamledit"
+	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	events "github.com/vmreplay/vmreplay/sim/story/event"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"

@@ -9,7 +9,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/values"
+	"github.com/vmreplay/vmreplay/sim/internal/workload/values"
 	events "github.com/vmreplay/vmreplay/sim/story/event"
 )
 

@@ -8,7 +8,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
-	"github.com/vmreplay/vmreplay/sim/internal/values"
+	"github.com/vmreplay/vmreplay/sim/internal/workload/values"
 )
 
 // elaborateScenario has a fixture, anchors, a path, a check, and the names that generated events would get.

@@ -16,7 +16,7 @@ import (
 	ctrllog "sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
-	"github.com/vmreplay/vmreplay/sim/internal/queuemetrics"
+	"github.com/vmreplay/vmreplay/sim/internal/world/queuemetrics"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story"
 )

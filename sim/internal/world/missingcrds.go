@@ -14,7 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/crlog"
+	"github.com/vmreplay/vmreplay/sim/internal/util/crlog"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 

@@ -7,7 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver"
-	"github.com/vmreplay/vmreplay/sim/internal/neighbours"
+	"github.com/vmreplay/vmreplay/sim/internal/world/neighbours"
 )
 
 // addNeighbours adds the fake that plays the scenario's neighbours.

@@ -4,8 +4,8 @@ import (
 	"io"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/internal/annotation"
-	"github.com/vmreplay/vmreplay/sim/internal/repopath"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/annotation"
+	"github.com/vmreplay/vmreplay/sim/internal/util/repopath"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/internal/overview"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/overview"
 )
 
 const (

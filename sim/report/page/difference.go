@@ -7,7 +7,7 @@ import (
 
 	"sigs.k8s.io/yaml"
 
-	"github.com/vmreplay/vmreplay/sim/internal/overview"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/overview"
 )
 
 const (

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/overview"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/overview"
 	"github.com/vmreplay/vmreplay/sim/report/record"
 )
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/internal/overview"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/overview"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/record"
 )

@@ -9,7 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/overview"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/overview"
 )
 
 // searchPage returns the page of a search with every section, in which each text is the given one.

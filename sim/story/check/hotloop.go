@@ -1,8 +1,8 @@
 package check
 
 import (
-	"slices"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"

@@ -7,9 +7,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
-	"github.com/vmreplay/vmreplay/sim/internal/store/workspace"
+	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
+	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
-	"github.com/vmreplay/vmreplay/sim/internal/yamledit"
 	"github.com/vmreplay/vmreplay/sim/search"
 )
 

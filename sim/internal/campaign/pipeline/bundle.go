@@ -7,8 +7,8 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/internal/bundle"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/prepare"
+	"github.com/vmreplay/vmreplay/sim/internal/store/bundle"
+	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 )
 
 // OpenBundle unpacks Dir if it is a bundle, and makes it the operator's folder in there. The flags with which the

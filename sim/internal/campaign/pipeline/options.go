@@ -8,13 +8,13 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/campaign"
-	"github.com/vmreplay/vmreplay/sim/internal/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
-	"github.com/vmreplay/vmreplay/sim/internal/notice"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/prepare"
-	"github.com/vmreplay/vmreplay/sim/internal/plan"
-	"github.com/vmreplay/vmreplay/sim/internal/shard"
-	"github.com/vmreplay/vmreplay/sim/internal/workdir"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/store/shard"
+	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
+	"github.com/vmreplay/vmreplay/sim/internal/util/workdir"
 	"github.com/vmreplay/vmreplay/sim/report/wholefile"
 )
 

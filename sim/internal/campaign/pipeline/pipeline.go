@@ -5,13 +5,13 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/campaign"
-	"github.com/vmreplay/vmreplay/sim/internal/discover"
-	"github.com/vmreplay/vmreplay/sim/internal/notice"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/prepare"
-	"github.com/vmreplay/vmreplay/sim/internal/stop"
-	"github.com/vmreplay/vmreplay/sim/internal/store/workspace"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
+	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
 	"github.com/vmreplay/vmreplay/sim/internal/triage"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
 )
 
 // A Pipeline holds the stages that test one revision of an operator with one installation. It has no logic of its

@@ -3,8 +3,8 @@ package strategy
 import (
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
-	"github.com/vmreplay/vmreplay/sim/internal/reproduce"
-	"github.com/vmreplay/vmreplay/sim/internal/workdir"
+	"github.com/vmreplay/vmreplay/sim/internal/explore/reproduce"
+	"github.com/vmreplay/vmreplay/sim/internal/util/workdir"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/search"
 )

@@ -9,11 +9,11 @@ import (
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
-	"github.com/vmreplay/vmreplay/sim/internal/notice"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/prepare"
-	"github.com/vmreplay/vmreplay/sim/internal/stop"
-	"github.com/vmreplay/vmreplay/sim/internal/store/workspace"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
+	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
 )
 
 // Guided is the strategy of reproduce. It continues from the runs that come nearest to a bug report. The caller must

@@ -6,8 +6,8 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/campaign"
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
-	"github.com/vmreplay/vmreplay/sim/internal/reproduce"
-	"github.com/vmreplay/vmreplay/sim/internal/store/workspace"
+	"github.com/vmreplay/vmreplay/sim/internal/explore/reproduce"
+	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/search"
 	"github.com/vmreplay/vmreplay/sim/story/fault"

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
-	"github.com/vmreplay/vmreplay/sim/internal/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"

@@ -9,12 +9,12 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
-	"github.com/vmreplay/vmreplay/sim/internal/discover"
-	"github.com/vmreplay/vmreplay/sim/internal/notice"
-	"github.com/vmreplay/vmreplay/sim/internal/plan"
-	"github.com/vmreplay/vmreplay/sim/internal/revision"
-	"github.com/vmreplay/vmreplay/sim/internal/store/workspace"
-	"github.com/vmreplay/vmreplay/sim/internal/workdir"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/store/revision"
+	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
+	"github.com/vmreplay/vmreplay/sim/internal/util/workdir"
 	"github.com/vmreplay/vmreplay/sim/project"
 	"github.com/vmreplay/vmreplay/sim/search"
 )

@@ -5,11 +5,11 @@ import (
 	"strconv"
 
 	"github.com/vmreplay/vmreplay/sim"
-	"github.com/vmreplay/vmreplay/sim/internal/coverage"
-	"github.com/vmreplay/vmreplay/sim/internal/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/triage"
-	"github.com/vmreplay/vmreplay/sim/internal/upgrade"
-	"github.com/vmreplay/vmreplay/sim/internal/workdir"
+	"github.com/vmreplay/vmreplay/sim/internal/util/workdir"
+	"github.com/vmreplay/vmreplay/sim/internal/workload/upgrade"
 	"github.com/vmreplay/vmreplay/sim/internal/world/callstack"
 )
 

@@ -4,8 +4,8 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/internal/coverage"
-	"github.com/vmreplay/vmreplay/sim/internal/revision"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
+	"github.com/vmreplay/vmreplay/sim/internal/store/revision"
 )
 
 // A FileSpan is some lines of a file, whose path is relative to the module.

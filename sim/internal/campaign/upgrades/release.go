@@ -3,12 +3,12 @@ package upgrades
 import (
 	"fmt"
 
-	"github.com/vmreplay/vmreplay/sim/internal/bundle"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
-	"github.com/vmreplay/vmreplay/sim/internal/notice"
-	"github.com/vmreplay/vmreplay/sim/internal/revision"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/store/bundle"
+	"github.com/vmreplay/vmreplay/sim/internal/store/revision"
 )
 
 // Source returns the revision to upgrade from. If there is none, the repository is nil, and a notice says why.

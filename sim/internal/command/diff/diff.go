@@ -8,8 +8,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/campaign"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/compare"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
-	"github.com/vmreplay/vmreplay/sim/internal/notice"
-	"github.com/vmreplay/vmreplay/sim/internal/revision"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/store/revision"
 )
 
 // DefaultBudget is the default number of schedules per scenario.

@@ -7,11 +7,11 @@ import (
 	"errors"
 	"path/filepath"
 
-	"github.com/vmreplay/vmreplay/sim/internal/baseline"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/strategy"
-	"github.com/vmreplay/vmreplay/sim/internal/notice"
-	"github.com/vmreplay/vmreplay/sim/internal/store/workspace"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/baseline"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
 )
 
 // Run sets up a repository: it writes or updates vmreplay.yaml and, in folder, the scenarios with

@@ -9,8 +9,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/strategy"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/summary"
-	"github.com/vmreplay/vmreplay/sim/internal/discover"
-	"github.com/vmreplay/vmreplay/sim/internal/reproduce"
+	"github.com/vmreplay/vmreplay/sim/internal/explore/reproduce"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/search"
 )
 

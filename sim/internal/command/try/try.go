@@ -14,8 +14,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/summary"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/upgrades"
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
-	"github.com/vmreplay/vmreplay/sim/internal/revision"
-	"github.com/vmreplay/vmreplay/sim/internal/shard"
+	"github.com/vmreplay/vmreplay/sim/internal/store/revision"
+	"github.com/vmreplay/vmreplay/sim/internal/store/shard"
 )
 
 // Run searches the operator until ctx ends. What was found until then is returned.

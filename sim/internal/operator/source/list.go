@@ -9,7 +9,7 @@ import (
 
 	"golang.org/x/mod/modfile"
 
-	"github.com/vmreplay/vmreplay/sim/internal/links"
+	"github.com/vmreplay/vmreplay/sim/internal/util/links"
 )
 
 // IsCode reports whether a path names a Go file that is not a test.

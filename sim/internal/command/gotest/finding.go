@@ -1,0 +1,37 @@
+package gotest
+
+import (
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/search"
+	"github.com/vmreplay/vmreplay/sim/tree"
+)
+
+// findings describes each check that fails in a scenario as it is written. It repeats the run with call
+// stacks, to find the source lines.
+func (t *Test) findings(r *sim.Result) (all []*finding.Finding) {
+	failure := rootcause.Failure{Run: sim.Run(t.T, r.Story, tree.None, sim.Options{Seed: r.Seed, Runner: t.ensemble().Run, Exchanges: true})}
+	for _, injected := range r.Story.Schedule {
+		failure.Faults = append(failure.Faults, injected.Fault)
+	}
+	about := search.Report{Scenario: r.Story.Metadata.Name, Variant: tree.None, Module: moduleFolder()}
+	for i := range r.Checks {
+		c := &r.Checks[i]
+		if c.OK {
+			continue
+		}
+		f := search.Finding{Cause: search.FaultFreeCause(c), Message: c.Message, Account: search.AccountOf(r, c), Replay: t.replayCommand(r.Story.Pos.File)}
+		if failure.Check = c; failure.Run.Status == sim.Judged && failure.Run.Trace.Hash == r.Trace.Hash {
+			d := rootcause.Diagnose(failure)
+			f.Marked, f.Rank = d.Mark, d.Rank
+		}
+		f.Account.Number = len(all) + 1
+		all = append(all, about.View(&f))
+	}
+	return all
+}
+
+// moduleFolder returns the folder that source positions are relative to, as seen from the test's package.
+func moduleFolder() string { return sim.SeenFrom(".", discover.ModuleOf(".")) }

@@ -1,0 +1,218 @@
+// Package gotest is the engine behind package replaytest. It runs a scenario, and searches from
+// it, with controllers that live in the user's test binary.
+package gotest
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/vmreplay/vmreplay/fixtures"
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/explore/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/report/timeline"
+	"github.com/vmreplay/vmreplay/sim/search"
+	"github.com/vmreplay/vmreplay/sim/story"
+	"github.com/vmreplay/vmreplay/sim/story/check"
+	"github.com/vmreplay/vmreplay/sim/story/syntax"
+	"github.com/vmreplay/vmreplay/sim/tree"
+)
+
+// Command is the hidden command that package replaytest runs.
+const Command = "beside"
+
+// A Test is one scenario of a user's Go test.
+type Test struct {
+	// T is needed only to create synctest bubbles.
+	T *testing.T
+	// Argv starts the user's test binary as a controller process.
+	Argv []string
+	// Budget is the number of schedules to search.
+	Budget int
+	// Replay is the go test command for one scenario, with SCENARIO in place of its name.
+	Replay string
+	// Verbose prints the controllers' output and logs in the run as written, and its timeline if it
+	// fails.
+	Verbose bool
+	// Inputs receives the paths of the files that the result depends on, for go test's cache.
+	// Log receives the text for the user.
+	Inputs, Log io.Writer
+
+	remote *lockstep.Remote
+	roles  map[string]lockstep.Role
+}
+
+// Run rebuilds the test binary with the patched runtime, runs the scenario at path as written,
+// and then searches from it.
+func (t *Test) Run(path string) (replay.Verdict, error) {
+	binary, warning, err := tree.Rebuild(t.Argv[0], t.Log)
+	if err != nil {
+		return replay.Failed, err
+	}
+	t.Argv[0] = binary
+	if warning != "" {
+		fmt.Fprintln(t.Log, "warning:", warning)
+	}
+	s, err := t.open(path)
+	if err != nil {
+		return replay.Failed, err
+	}
+	defer t.remote.Close()
+	sources, err := s.Simulator().Sources(path)
+	if err != nil {
+		return replay.Failed, err
+	}
+	if err := t.listInputs(s, sources[0]); err != nil {
+		return replay.Failed, err
+	}
+	isolated := t.ensemble()
+	isolated.Alone = true
+	o, printed := sim.Options{Seed: 1, Runner: t.ensemble().Run, Second: isolated.Run}, &output{}
+	if t.Verbose {
+		o.Runner = t.recording(printed)
+	}
+	r := sim.Judge(t.T, s, tree.None, o)
+	printed.printTo(t.Log)
+	if r.Status != sim.Judged || r.Red() {
+		return t.explain(r)
+	}
+	if t.Verbose {
+		t.printLogs(r.Trace)
+	}
+	fmt.Fprintf(t.Log, "as written: %d steps, hash %016x\n", len(r.Trace.Steps), r.Trace.Hash)
+	if t.Budget == 0 || s.Grace > 0 { // a saved finding is only replayed
+		return replay.Passed, nil
+	}
+	return t.search(s, sources[0])
+}
+
+// Serve runs the schedules that the parent process requests on in, until in is closed.
+func (t *Test) Serve(in io.Reader, out io.Writer) error {
+	return search.Serve(t.T, in, out, func(task *search.Task) (*sim.Story, *search.Tree, error) {
+		s, err := t.open(task.Path)
+		return s, t.tree(), err
+	})
+}
+
+// open loads a scenario and assigns its controllers of type tree to the test binary.
+func (t *Test) open(path string) (*sim.Story, error) {
+	scenarios, err := new(plan.Source).Load([]string{path})
+	if err != nil {
+		return nil, err
+	}
+	s := scenarios[0]
+	t.remote = &lockstep.Remote{Command: func() *exec.Cmd { return exec.Command(t.Argv[0], t.Argv[1:]...) }}
+	programs, err := t.remote.Programs()
+	if err != nil {
+		return nil, fmt.Errorf("the test binary does not start as a controller process: %w", err)
+	}
+	t.roles = map[string]lockstep.Role{}
+	for _, c := range s.Controllers {
+		if c.Type == sim.TypeTree {
+			t.roles[c.Name] = lockstep.Role{Remote: t.remote, Program: programs[0]}
+		}
+	}
+	if len(t.roles) == 0 {
+		return nil, fmt.Errorf("%s: expected a controller that the test runs, found none: add\n  controllers: [{name: operator, type: %s}]", s.Pos.File, sim.TypeTree)
+	}
+	return s, nil
+}
+
+// listInputs writes the files, other than the scenario, that a run depends on.
+func (t *Test) listInputs(s *sim.Story, source story.Source) error {
+	p, err := plan.Project(".")
+	if err != nil {
+		return err
+	}
+	for _, path := range slices.Concat([]string{p.Path, syntax.Display(source.Fixtures, ".")}, s.Simulator().CRDs(), syntax.Texts(s.Given.Stages)) {
+		if path != "" {
+			fmt.Fprintln(t.Inputs, path)
+		}
+	}
+	return nil
+}
+
+func (t *Test) tree() *search.Tree {
+	return &search.Tree{Runner: func(string) (sim.Runner, error) { return t.ensemble().Run, nil }, Test: t.replayCommand}
+}
+
+func (t *Test) ensemble() *lockstep.Ensemble {
+	return &lockstep.Ensemble{Remotes: []*lockstep.Remote{t.remote}, Roles: t.roles}
+}
+
+// explain prints why a scenario fails as it is written.
+func (t *Test) explain(r *sim.Result) (replay.Verdict, error) {
+	if t.Verbose {
+		if err := timeline.Print(t.Log, r.Trace, timeline.Options{Notes: true, Fields: true}); err != nil {
+			return replay.Failed, err
+		}
+	}
+	scenario := r.Story.Metadata.Name
+	if r.Status != sim.Judged {
+		f := finding.Inconclusive(scenario, string(r.Status), r.Detail, search.AccountOf(r, &check.Result{}).Faults)
+		f.Replay = t.replayCommand(r.Story.Pos.File)
+		fmt.Fprint(t.Log, f.Render(t.layout()))
+		return replay.Inconclusive, nil
+	}
+	for _, f := range t.findings(r) {
+		fmt.Fprint(t.Log, f.Render(t.layout()))
+	}
+	return replay.Failed, nil
+}
+
+// search runs schedules until one fails, and saves that one beside the scenario.
+func (t *Test) search(s *sim.Story, source story.Source) (replay.Verdict, error) {
+	setting := search.Setting{Story: s, Variant: tree.None, Seed: 1, Bound: explore.OperatorBound, Tree: t.tree()}
+	if s.Seed != nil {
+		setting.Seed = *s.Seed
+	}
+	player, err := search.NewPlayer(t.T, setting)
+	if err != nil {
+		return replay.Failed, err
+	}
+	pool, err := search.NewPool(runtime.NumCPU()-1, player.Task(), func() (*exec.Cmd, error) {
+		return explore.Self(append([]string{Command, "--worker", s.Pos.File, "--"}, t.Argv...)...)
+	})
+	if err != nil {
+		return replay.Failed, err
+	}
+	defer pool.Close()
+	var running *search.Search
+	var unsaved error
+	running = search.NewSearch(player, append(player.Runner(), pool.Runner()...), search.Options{
+		Budget: t.Budget, First: true, Fixtures: fixtures.FS,
+		Found: func(f *search.Finding) {
+			if unsaved = running.Write(f, source, filepath.Dir(s.Pos.File)); f.File != "" {
+				f.Replay = t.replayCommand(f.File)
+			}
+		},
+	})
+	found, err := running.Do(context.Background())
+	if err != nil {
+		return replay.Failed, err
+	}
+	fmt.Fprintf(t.Log, "searched: %s, %d failed\n", finding.Plural(found.Schedules.Total(), "schedule"), found.Schedules.Red)
+	found.Module = moduleFolder()
+	shown := search.Summarize([]*search.Report{found}).Searches[0]
+	for _, f := range slices.Concat(shown.Findings, shown.Inconclusive) {
+		fmt.Fprint(t.Log, f.Render(t.layout()))
+	}
+	return explore.VerdictOf([]*search.Report{found}), unsaved
+}
+
+func (t *Test) layout() finding.Layout { return finding.Layout{Verbose: t.Verbose} }
+
+// replayCommand returns the go test command for the scenario at path.
+func (t *Test) replayCommand(path string) string {
+	return strings.ReplaceAll(t.Replay, "SCENARIO", strings.TrimSuffix(filepath.Base(path), ".yaml"))
+}

@@ -1,0 +1,85 @@
+package replay
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/overview"
+	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/story/check"
+)
+
+// evidenceOf returns the failed checks of a run with the objects that they object to, or nil if no check fails.
+func evidenceOf(r *sim.Result) *overview.Evidence {
+	if !r.Red() {
+		return nil
+	}
+	var e overview.Evidence
+	for _, c := range r.Story.Controllers {
+		e.Operators = append(e.Operators, c.Name)
+		e.FromSource = e.FromSource || c.Type == sim.TypeTree
+	}
+	for _, c := range r.Checks {
+		if !c.OK {
+			e.Failures = append(e.Failures, overview.Failure{Check: c.Name, After: c.After, Differences: differencesOf(r, c.Name)})
+		}
+	}
+	return &e
+}
+
+// differencesOf returns the differences that the named check found, if it is an oracle or a finalState check.
+func differencesOf(r *sim.Result, name string) (all []overview.Difference) {
+	for _, v := range r.Violations {
+		if v.Check == name {
+			for _, d := range v.Differences {
+				all = append(all, oracleDifference(d))
+			}
+		}
+	}
+	for _, c := range r.Story.Expect {
+		if ends, ok := c.Demand.(*check.Ends); ok && c.Name == name && c.MadeFor(r.Variant) {
+			for _, d := range ends.Mismatches(finalObjects(r.Trace)) {
+				all = append(all, overview.Difference{Object: d.Object, Field: d.Field, Expected: overview.Value{JSON: d.Expected}, Found: overview.Value{JSON: d.Found}})
+			}
+		}
+	}
+	return all
+}
+
+func oracleDifference(d oracle.Difference) overview.Difference {
+	out := overview.Difference{Object: d.Object, Field: d.Field}
+	switch {
+	case d.Change == oracle.Stuck:
+		out.Expected.State, out.Found.State = "makes progress", fmt.Sprintf("stays %v", d.Found)
+	case d.Change == oracle.Recreated:
+		out.Expected.State, out.Found.State = "stays deleted", "is created again"
+	case d.Field == "" && d.Change == oracle.Missing:
+		out.Expected.State = "exists"
+	case d.Field == "":
+		out.Found.State = "exists"
+	default:
+		out.Expected.JSON, out.Found.JSON = d.Expected, d.Found
+	}
+	return out
+}
+
+// finalObjects returns a function that looks up an object as it is at the end of a run.
+func finalObjects(t *engine.Trace) func(kind, key string) map[string]any {
+	changes := slices.Clone(t.Given)
+	for i := range t.Steps {
+		changes = append(changes, t.Steps[i].Changes...)
+	}
+	last := map[engine.Ref]engine.Change{}
+	for _, c := range changes {
+		last[c.Ref] = c
+	}
+	return func(kind, key string) map[string]any {
+		c := last[engine.ParseKey(kind, key)]
+		if c.After == nil || c.Type == engine.Deleted {
+			return nil
+		}
+		return c.After.Content()
+	}
+}

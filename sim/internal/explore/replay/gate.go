@@ -1,0 +1,58 @@
+package replay
+
+import (
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/report/page"
+	"github.com/vmreplay/vmreplay/sim/tree"
+)
+
+// A Gate checks a series of patches against scenarios.
+type Gate struct {
+	plan.Source
+	Scenarios []string
+	// Sets are the kinds of patch set to run, such as "each-out".
+	Sets []string
+	// AllowInert names the patches that need not change any verdict.
+	AllowInert []string
+}
+
+// A GateResult says which patch fixes which scenario.
+type GateResult struct {
+	Ownership *tree.Ownership
+	Runs      []page.Run
+	Verdict   Verdict
+}
+
+// Gate runs the scenarios under each patch set.
+func (r *Runner) Gate(g *Gate) (*GateResult, error) {
+	p, sets, err := g.PlanGate(g.Scenarios, g.Sets)
+	if err != nil {
+		return nil, err
+	}
+	defer p.Close()
+	runs := r.Run(p.Cases)
+	for i, set := range sets {
+		runs[i].Variant = set
+	}
+	ownership, err := p.Subject.Judge(page.Results(runs), controls(p.Cases), g.AllowInert)
+	if err != nil {
+		return nil, err
+	}
+	for _, result := range ownership.Inert() {
+		runs = append(runs, page.Run{Result: result})
+	}
+	return &GateResult{Ownership: ownership, Runs: runs, Verdict: verdict(ownership.Results, ownership.OK())}, nil
+}
+
+// controls returns the names of the control scenarios, which must pass under every patch set.
+func controls(cases []plan.Case) []string {
+	var names []string
+	for _, c := range cases {
+		if c.Scenario.Metadata.Control {
+			names = append(names, c.Scenario.Metadata.Name)
+		}
+	}
+	return slices.Compact(names)
+}

@@ -1,0 +1,18 @@
+package replay
+
+import (
+	"context"
+	"io"
+
+	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/report"
+	"github.com/vmreplay/vmreplay/sim/report/timeline"
+)
+
+// Show runs one case, writes its timeline to w and returns its result.
+func (r *Runner) Show(w io.Writer, c *plan.Case, o timeline.Options) (report.Result, error) {
+	run := c.Options(r.Seed)
+	run.Exchanges = o.Code
+	result := r.evaluate(context.Background(), c, run)
+	return r.report(c, result).Result, timeline.Print(w, result.Trace, o)
+}

@@ -1,0 +1,201 @@
+package reproduce
+
+import (
+	"errors"
+	"fmt"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/bugreport"
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/logmatch"
+)
+
+// maxWaypoints bounds the lines that one run has to pass. A long log covers more than one run does.
+const maxWaypoints = 12
+
+// ofAPIServer matches signs that an error comes from a request to the API server, and not from another program.
+var ofAPIServer = regexp.MustCompile(`(?i)reconciler error|/apis?/|operation cannot be fulfilled|the server|etcdserver|admission webhook|\w \\*"[^" ]+" (not found|already exists|is forbidden)`)
+
+// Source is the code under test. Its zero value stands for built-in controllers, whose source is not at hand.
+type Source struct {
+	// Dir is searched for logging calls. The paths of Program are relative to Module.
+	Dir, Module string
+	Program     *coverage.Program
+	// FakeLogs has an example of each line that the fakes of the scenarios log.
+	FakeLogs []string
+}
+
+// A Use says what the search does with a line of the report.
+type Use string
+
+// The uses of a line.
+const (
+	Followed  Use = "waypoint"
+	Unmatched Use = "unmatched" // nothing in the source logs it
+	Library   Use = "library"   // a library logs it whatever the operator does
+	Elsewhere Use = "other-program"
+	Surplus   Use = "surplus" // the report has more than maxWaypoints
+)
+
+// A line is a log line of the report, matched against the source.
+type line struct {
+	logmatch.Waypoint
+	use Use
+	// targets holds, for each text of the line, the places that have this text.
+	targets [][]*coverage.Target
+}
+
+// A Goal is what a run has to show in order to reproduce a report.
+type Goal struct {
+	*Request
+	source    Source
+	lines     []*line
+	waypoints []*line
+	ends      []endState
+
+	// measured is the last run that was measured, and progress the result.
+	measured *sim.Result
+	progress *Progress
+}
+
+// NewGoal matches a report against the source, and announces the result. It fails if nothing is left to search for.
+func NewGoal(r *Request, source Source) (*Goal, error) {
+	var dirs []string
+	if source.Dir != "" {
+		dirs = append(dirs, source.Dir)
+	}
+	index, err := logmatch.NewIndex(dirs...)
+	if err != nil {
+		return nil, err
+	}
+	g := &Goal{Request: r, source: source}
+	for _, reported := range r.Report.Lines {
+		l := &line{Waypoint: index.Match(reported)}
+		l.use = g.useOf(l)
+		g.lines = append(g.lines, l)
+	}
+	if g.chooseWaypoints(); !r.FromDump {
+		g.ends = endStates(r.Report.Dump)
+	}
+	for _, section := range g.introduction() {
+		r.OnSection(section)
+	}
+	return g, g.check()
+}
+
+func (g *Goal) useOf(l *line) Use {
+	switch {
+	case slices.ContainsFunc(g.source.FakeLogs, l.Matches):
+		return Followed
+	case len(l.Sites) > 0 && !slices.ContainsFunc(l.Sites, g.isBuiltIn):
+		return Elsewhere
+	case len(l.Sites) > 0:
+		return Followed
+	case l.Library():
+		return Library
+	case l.APIError() != "" && ofAPIServer.MatchString(l.Line.Text):
+		return Followed
+	case g.source.Dir == "" && (!l.Line.Bare || !slices.ContainsFunc(g.Report.Lines, func(other bugreport.Line) bool { return !other.Bare })):
+		return Followed
+	}
+	return Unmatched
+}
+
+// isBuiltIn reports whether a site may be part of the program. The files of other modules are not known.
+func (g *Goal) isBuiltIn(site logmatch.Site) bool {
+	return g.source.Program.HasFile(g.position(site).File) || discover.ModuleOf(filepath.Dir(site.File)) != g.source.Module
+}
+
+func (g *Goal) position(site logmatch.Site) coverage.Position {
+	return coverage.Position{File: filepath.ToSlash(sim.SeenFrom(g.source.Module, site.File)), Line: site.Line}
+}
+
+// chooseWaypoints keeps the last warnings and errors, and then the last of the other lines.
+func (g *Goal) chooseWaypoints() {
+	room := maxWaypoints
+	for _, severe := range []bool{true, false} {
+		for _, l := range slices.Backward(g.lines) {
+			if l.use != Followed || l.Line.Severe != severe {
+				continue
+			}
+			if room--; room < 0 {
+				l.use = Surplus
+			}
+		}
+	}
+	for _, l := range g.lines {
+		if l.use == Followed {
+			g.waypoints = append(g.waypoints, l)
+			g.locate(l)
+		}
+	}
+}
+
+// locate finds the statements of a line's sites.
+func (g *Goal) locate(l *line) {
+	var texts []string
+	for _, site := range l.Sites {
+		target := g.source.Program.Target(g.position(site))
+		if target == nil {
+			continue
+		}
+		i := slices.Index(texts, site.Text)
+		if i < 0 {
+			i, texts, l.targets = len(texts), append(texts, site.Text), append(l.targets, nil)
+		}
+		l.targets[i] = append(l.targets[i], target)
+	}
+}
+
+// check fails if the goal is empty.
+func (g *Goal) check() error {
+	const otherwise = "or describe the end state with --symptom or the output of kubectl get -o yaml"
+	switch {
+	case g.FromDump && len(g.Report.Dump) == 0:
+		return errors.New("--from-dump: expected the output of kubectl get -o yaml in the report, found no live object: add its file to the command")
+	case len(g.waypoints) > 0 || len(g.ends) > 0 || g.Symptom != "":
+		return nil
+	case len(g.lines) == 0 && len(g.Report.Dump) > 0:
+		return errors.New("expected log lines, or live objects with a phase, state, stage, conditions or a deletion in progress, found objects without these: " +
+			"add the operator's log, or say with --symptom what is wrong with them")
+	case len(g.lines) == 0:
+		return errors.New("expected log lines or a panic in the report, found none: add a file with the operator's log, " + otherwise)
+	}
+	return fmt.Errorf("expected log lines of the code under test, found %s that it does not log: they may come from another program or version. "+
+		"Check out the reported version, select the program with --main, %s", finding.Plural(len(g.lines), "line"), otherwise)
+}
+
+// Wants reports whether a run passes all waypoints, and ends as reported.
+func (g *Goal) Wants(r *sim.Result) bool {
+	return r.Status == sim.Judged && g.Measure(r).Complete() && (g.Symptom == "" || slices.Contains(r.Failed(), symptomCheck))
+}
+
+// Relevant reports for each sample whether the report may be about it: it names the sample's kind, or no
+// other sample's creation comes nearer. runs holds the runs of those creations, which may be nil.
+func (g *Goal) Relevant(kinds []string, runs []*sim.Result) (relevant []bool) {
+	words := map[string]bool{}
+	for _, w := range g.waypoints {
+		for word := range strings.FieldsFuncSeq(strings.ToLower(w.Line.Text), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }) {
+			words[word] = true
+		}
+	}
+	values, named := make([]float64, len(runs)), make([]bool, len(runs))
+	for i, r := range runs {
+		if r != nil {
+			values[i] = g.Measure(r).value()
+		}
+		named[i] = words[strings.ToLower(kinds[i])] || words[strings.ToLower(kinds[i])+"s"]
+	}
+	for i := range runs {
+		best := values[i] == slices.Max(values)
+		relevant = append(relevant, named[i] || best && !slices.Contains(named, true) || best && values[i] > slices.Min(values))
+	}
+	return relevant
+}

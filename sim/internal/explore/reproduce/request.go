@@ -1,0 +1,124 @@
+// Package reproduce searches for a run that fails as a bug report says. The report's log lines become waypoints,
+// and the search prefers the histories and schedules that pass more of them, or come nearer to the next one.
+//
+// docs/guides/reproduce.md describes the method.
+package reproduce
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/bugreport"
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
+	"github.com/vmreplay/vmreplay/sim/search"
+)
+
+// DefaultBudget is the number of runs after which a search gives up.
+const DefaultBudget = 1000
+
+// symptomCheck is the name of the check that Request.Symptom adds to every scenario.
+const symptomCheck = "symptom"
+
+// A Request is what the user asks for.
+type Request struct {
+	Report *bugreport.Report
+	// Symptom, if set, is a CEL condition that is true at the end of a run that shows the bug.
+	Symptom string
+	// FromDump makes the report's live objects the state to start from, instead of the end state to reach.
+	FromDump bool
+	// All continues the search after a finding, because several bugs may log the same lines.
+	All bool
+	// Budget is the number of histories and schedules to run.
+	Budget int
+	// Command is the command line that repeats the search.
+	Command string
+	// OnSection receives what the user should know before the search ends, and OnProgress is called after each run.
+	OnSection  func(finding.Section)
+	OnProgress func(search.Progress)
+}
+
+// Manifests returns the objects that the reporter has applied: the manifests, and the live objects that no
+// other object owns, without what the cluster has added to them.
+func (r *Request) Manifests() (all []unstructured.Unstructured) {
+	first, second := r.Report.Manifests, r.Report.Dump
+	if r.FromDump { // applying a manifest would change the state
+		first, second = second, first
+	}
+	for _, o := range slices.Concat(first, second) {
+		object := unstructured.Unstructured{Object: without(o.Content, "uid", "generation", "finalizers", "deletionTimestamp", "deletionGracePeriodSeconds")}
+		delete(object.Object, "status")
+		if len(object.GetOwnerReferences()) == 0 && object.GetKind() != "Event" && !slices.ContainsFunc(all, func(other unstructured.Unstructured) bool { return same(&object, &other) }) {
+			all = append(all, object)
+		}
+	}
+	return all
+}
+
+// without returns a copy of an object without some of its metadata, and without what only the reporter's API
+// server can have written.
+func without(content map[string]any, fields ...string) map[string]any {
+	copied := maps.Clone(content)
+	if metadata, is := content["metadata"].(map[string]any); is {
+		metadata = maps.Clone(metadata)
+		for _, field := range append(fields, "resourceVersion", "creationTimestamp", "managedFields", "selfLink") {
+			delete(metadata, field)
+		}
+		copied["metadata"] = metadata
+	}
+	return copied
+}
+
+func same(a, b *unstructured.Unstructured) bool {
+	return a.GetKind() == b.GetKind() && a.GetNamespace() == b.GetNamespace() && a.GetName() == b.GetName()
+}
+
+// Amend adds the symptom and the state to start from to the text of a scenario.
+func (r *Request) Amend(scenario []byte) ([]byte, error) {
+	if r.Symptom == "" && !r.FromDump {
+		return scenario, nil
+	}
+	doc, err := yamledit.Parse(scenario)
+	if err != nil {
+		return nil, err
+	}
+	if r.Symptom != "" {
+		yamledit.Append(doc.Root, "expect", []any{map[string]any{"name": symptomCheck, "notAtEnd": r.Symptom}}, "verdicts")
+	}
+	if r.FromDump {
+		given := yamledit.Field(doc.Root, "given")
+		var objects []map[string]any
+		if list := yamledit.Field(given, "objects"); list != nil {
+			if err := list.Decode(&objects); err != nil {
+				return nil, err
+			}
+		}
+		yamledit.Set(given, "objects", r.withDump(objects), "")
+	}
+	return doc.Bytes()
+}
+
+// withDump adds the report's live objects to others, which they replace if they have the same names.
+func (r *Request) withDump(objects []map[string]any) []map[string]any {
+	for _, o := range r.Report.Dump {
+		dumped := &unstructured.Unstructured{Object: without(o.Content)}
+		objects = slices.DeleteFunc(objects, func(other map[string]any) bool { return same(dumped, &unstructured.Unstructured{Object: other}) })
+		objects = append(objects, dumped.Object)
+	}
+	return objects
+}
+
+// CheckSymptom fails if the symptom is not a valid condition on the kinds of a scenario.
+func (r *Request) CheckSymptom(scenario *sim.Story) error {
+	if r.Symptom == "" {
+		return nil
+	}
+	if _, err := scenario.Simulator().Catalog().Env.Compile(r.Symptom); err != nil {
+		return fmt.Errorf("--symptom: %w (see: vmreplay explain expressions)", err)
+	}
+	return nil
+}

@@ -1,0 +1,142 @@
+package reproduce
+
+import (
+	"context"
+	"errors"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/internal/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
+	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
+	"github.com/vmreplay/vmreplay/sim/packs"
+	"github.com/vmreplay/vmreplay/sim/search"
+	"github.com/vmreplay/vmreplay/sim/story/fault"
+)
+
+// FromScenarios searches written scenarios, on built-in controllers or on the session's source tree.
+func FromScenarios(ctx context.Context, session *explore.Session, paths []string, r *Request) (*Result, error) {
+	starts, done, err := session.Starts(paths)
+	if err != nil {
+		return nil, err
+	}
+	defer done()
+	source, err := sourceOf(session, &starts[0])
+	if err != nil {
+		return nil, err
+	}
+	source.FakeLogs = fakeLogs(starts)
+	goal, err := NewGoal(r, source)
+	if err != nil {
+		return nil, err
+	}
+	if len(r.Report.Manifests) > 0 {
+		r.OnSection(finding.Section{Label: "skipped", Text: "the report's manifests, because the scenario says which objects exist"})
+	}
+	temp, err := os.MkdirTemp("", "vmreplay-reproduce")
+	if err != nil {
+		return nil, err
+	}
+	defer os.RemoveAll(temp)
+	w := &written{Search: NewSearch(goal), session: session, temp: temp, result: &explore.Result{Reports: []*search.Report{}}}
+	limited, release := stop.After(ctx, session.For)
+	defer release()
+	for i := range starts {
+		err = errors.Join(err, w.add(limited, &starts[i]))
+	}
+	if err == nil {
+		err = w.Run(limited)
+	}
+	if stop.Aborted(limited) { // the error is that of an abandoned run
+		err = nil
+	}
+	if err = errors.Join(err, session.Close(true)); err != nil {
+		return nil, err
+	}
+	return w.Conclude(ctx, w.result, limited.Err() != nil), nil
+}
+
+// sourceOf returns the source of the tree that runs a scenario, if one tree does.
+func sourceOf(session *explore.Session, start *explore.Start) (Source, error) {
+	if start.Tree == nil || len(session.Selection.Trees.Real) > 0 {
+		return Source{}, nil
+	}
+	config, err := session.Selection.Trees.Config()
+	if err != nil {
+		return Source{}, err
+	}
+	module, err := filepath.Abs(start.Tree.Module)
+	if err != nil {
+		return Source{}, err
+	}
+	files, err := plan.ReadSources(module, config.Tree)
+	return Source{Dir: module, Module: module, Program: coverage.Load(files)}, err
+}
+
+// fakeLogs returns examples of the lines that the fakes of some scenarios log.
+func fakeLogs(starts []explore.Start) (lines []string) {
+	for _, pack := range packs.All() {
+		for _, fake := range pack.StandIns {
+			if slices.ContainsFunc(starts, func(s explore.Start) bool { return slices.Contains(s.Scenario.Given.StandIns, fake.Name) }) {
+				lines = append(lines, fake.Logs...)
+			}
+		}
+	}
+	return lines
+}
+
+// written is the search of written scenarios.
+type written struct {
+	*Search
+	session *explore.Session
+	temp    string
+	result  *explore.Result
+}
+
+// amendForTree is Amend for a scenario whose replay must restrict started programs as the search does.
+func (w *written) amendForTree(scenario []byte) ([]byte, error) {
+	text, err := w.Goal.Amend(scenario)
+	if err != nil {
+		return nil, err
+	}
+	doc, err := yamledit.Parse(text)
+	if err != nil {
+		return nil, err
+	}
+	w.session.Selection.Trees.Isolation.Programs.Mark(doc.Root)
+	return doc.Bytes()
+}
+
+// add runs a scenario without further faults, and makes it a start.
+func (w *written) add(ctx context.Context, original *explore.Start) error {
+	if err := w.Goal.CheckSymptom(original.Scenario); err != nil {
+		return err
+	}
+	amend := w.Goal.Amend
+	if original.Tree != nil || len(w.session.Selection.Trees.Real) > 0 { // built-in controllers start no programs
+		amend = w.amendForTree
+	}
+	derived, err := w.session.Derive(ctx, original, w.temp, amend, w.result)
+	if err != nil {
+		return err
+	}
+	player, err := derived.Player()
+	if err != nil {
+		return err
+	}
+	start := &Start{
+		Action:  original.Scenario.Pos.File,
+		Open:    func() (*search.Player, error) { return player, nil },
+		Confirm: func(g *search.Guided) (bool, error) { return derived.Confirm(g, w.Goal.Command) },
+		Keep: func(schedule fault.Schedule) string {
+			return derived.Keep(w.Goal.NearestRecord(), NearestFile, func(doc *yamledit.Document) { SetRun(doc, schedule, player.Seed, player.Bound) })
+		},
+	}
+	r, _ := player.Probe(nil, false)
+	w.Observe(start, r)
+	return nil
+}

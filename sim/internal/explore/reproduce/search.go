@@ -1,0 +1,328 @@
+package reproduce
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/logmatch"
+	"github.com/vmreplay/vmreplay/sim/search"
+	"github.com/vmreplay/vmreplay/sim/story/fault"
+)
+
+// A Start is a scenario into which the search may inject faults.
+type Start struct {
+	// Action is the same for scenarios that end with the same type of action. Story describes all actions.
+	Action string
+	Story  []string
+	// Limits holds the Windows and the Longest of the faults.
+	Limits search.Options
+	// Open prepares the scenario for faults. The player is nil if it cannot be searched.
+	Open func() (*search.Player, error)
+	// Confirm makes a finding of a failing schedule, and reports whether it did.
+	Confirm func(*search.Guided) (bool, error)
+	// Keep saves the scenario with a schedule, and returns the ID of the saved file, or "".
+	Keep func(fault.Schedule) string
+
+	player *search.Player
+}
+
+// A Search runs schedules, the most promising first, until one shows the reported bug.
+type Search struct {
+	Goal *Goal
+	// More, if set, runs some further histories and passes them to Observe. It returns false if none is left.
+	More func() (bool, error)
+
+	nodes []*node
+	// known counts the nodes of each signature.
+	known map[string]int
+	experience
+	// reachedFrom holds the highest value of the runs of each start, and reachedFromAny the highest of those.
+	reachedFrom    map[*Start]float64
+	reachedFromAny float64
+	// unrelated counts, by cause, the failures that turned out not to need the reported lines.
+	unrelated map[string]int
+	confirmed map[string]bool
+
+	// starts counts the starts that were opened.
+	starts int
+
+	histories, schedules int
+	nearest              attempt
+	// passedAndFailed is the most waypoints that a failing run has passed.
+	passedAndFailed int
+	// symptomEvaluated reports that some run had all that the symptom reads, and symptomGap says what another lacked.
+	symptomEvaluated bool
+	symptomGap       string
+	// ordinary reports that a run without faults shows everything that the report does, and passes.
+	ordinary bool
+	// found is the progress of the first failing run. incidental are the indexes of the waypoints that its failure does not need.
+	found      *Progress
+	incidental []int
+}
+
+// An attempt is one run of the search.
+type attempt struct {
+	start    *Start
+	schedule fault.Schedule
+	progress *Progress
+	failed   bool
+}
+
+// beats reports whether a is nearer to the goal than b, or as near and simpler.
+func (a *attempt) beats(b *attempt) bool {
+	switch {
+	case b.progress == nil:
+		return true
+	case a.progress.value() != b.progress.value():
+		return a.progress.value() > b.progress.value()
+	case a.failed != b.failed:
+		return b.failed
+	}
+	return len(a.schedule)+len(a.start.Story) < len(b.schedule)+len(b.start.Story)
+}
+
+const (
+	// headStart is how many schedules run before the second history, if schedules come first.
+	headStart = 12
+	// maxAlike bounds the nodes of one start that have the same progress.
+	maxAlike = 3
+	// maxDepth bounds how often faults are added to a run.
+	maxDepth = 3
+	// maxUnrelated is how often a cause is shrunk to see whether the reported lines belong to it.
+	maxUnrelated = 3
+)
+
+// NewSearch returns a search without starts.
+func NewSearch(g *Goal) *Search {
+	return &Search{
+		Goal: g, known: map[string]int{}, experience: experience{map[feature]bool{}, map[feature]int{}}, reachedFrom: map[*Start]float64{},
+		unrelated: map[string]int{}, confirmed: map[string]bool{},
+	}
+}
+
+// Done reports whether the bug has been reproduced, and no other is asked for.
+func (s *Search) Done() bool { return s.found != nil && !s.Goal.All }
+
+// Runs returns the number of histories and schedules that have run.
+func (s *Search) Runs() int { return s.histories + s.schedules }
+
+// Accept takes note of a failing run that the goal wants, and that becomes a finding.
+func (s *Search) Accept(r *sim.Result) {
+	if s.found == nil {
+		s.found = s.Goal.Measure(r)
+	}
+}
+
+// Observe takes note of a start's run without faults. The start is searched if its run is unlike the earlier ones.
+// nearer reports that it passes more waypoints than any run before it, but not all.
+func (s *Search) Observe(start *Start, r *sim.Result) (nearer bool) {
+	s.histories++
+	if s.announce("histories"); r.Status != sim.Judged {
+		return false
+	}
+	p := s.Goal.Measure(r)
+	s.noteSymptom(r)
+	nearer = s.nearest.progress != nil && p.passed > s.nearest.progress.passed && p.passed < len(s.Goal.waypoints)
+	s.note(attempt{start: start, progress: p, failed: r.Red()})
+	s.ordinary = s.ordinary || p.Complete() && !r.Red() && len(start.Story) == 0 && s.Goal.Symptom == ""
+	n := &node{start: start, progress: p, root: p, runs: runsToOpen}
+	var from search.Window
+	if windows := start.Limits.Windows; len(windows) > 0 {
+		from = windows[0]
+	}
+	n.estimate = s.Goal.estimateOf(n, r, from.From)
+	if key := fmt.Sprint(start.Action, p.signature(), n.estimate, writesOf(r, from)); s.known[key] == 0 {
+		s.known[key], s.nodes = 1, append(s.nodes, n)
+	}
+	return nearer
+}
+
+// BlockingFields returns the fields, such as spec.tls, that keep the nearest run from its first missing waypoint.
+func (s *Search) BlockingFields() (paths []string) {
+	if b := s.blocker(); b != nil {
+		for _, need := range b.Needs {
+			if need.Type == coverage.NeedsField {
+				paths = append(paths, need.Name)
+			}
+		}
+	}
+	return paths
+}
+
+// blocker returns the condition that keeps the nearest run from its first missing waypoint, or nil.
+func (s *Search) blocker() *coverage.Blocker {
+	p := s.nearest.progress
+	if p == nil || p.firstMissing() < 0 {
+		return nil
+	}
+	return s.Goal.waypoints[p.firstMissing()].blocker(p.blocks)
+}
+
+// writesOf returns the distinct verbs and kinds with which controllers change objects from some time on.
+func writesOf(r *sim.Result, w search.Window) (all []string) {
+	for i := range r.Trace.Steps {
+		if step := &r.Trace.Steps[i]; step.At >= w.From && len(step.Changes) > 0 && step.Point.Process != engine.User {
+			all = append(all, step.Point.Verb+" "+step.Point.Kind)
+		}
+	}
+	slices.Sort(all)
+	return slices.Compact(all)
+}
+
+func (s *Search) note(a attempt) {
+	if a.beats(&s.nearest) {
+		s.nearest = a
+	}
+	if a.failed {
+		s.passedAndFailed = max(s.passedAndFailed, a.progress.passed)
+	}
+	s.reachedFrom[a.start] = max(s.reachedFrom[a.start], a.progress.value())
+	s.reachedFromAny = max(s.reachedFromAny, a.progress.value())
+}
+
+func (s *Search) noteSymptom(r *sim.Result) {
+	for _, c := range r.Checks {
+		if c.Name == symptomCheck && c.Vacuous {
+			s.symptomGap = cmp.Or(s.symptomGap, c.Message)
+		} else if c.Name == symptomCheck {
+			s.symptomEvaluated = true
+		}
+	}
+}
+
+func (s *Search) announce(phase string) {
+	s.Goal.OnProgress(search.Progress{Phase: phase, Done: s.Runs(), Total: max(s.Runs(), s.Goal.Budget)})
+}
+
+// Run searches until the bug is reproduced, the budget is used, or ctx ends.
+func (s *Search) Run(ctx context.Context) error {
+	for ctx.Err() == nil && !s.Done() && s.Runs() < s.Goal.Budget {
+		var err error
+		switch n := s.next(); {
+		case s.More != nil && (n == nil || s.historiesAreDue()):
+			var more bool
+			if more, err = s.More(); !more {
+				s.More = nil
+			}
+		case n == nil:
+			return nil
+		case !n.opened:
+			err = s.open(ctx, n)
+		default:
+			err = s.extend(ctx, n)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// historiesAreDue divides the runs: two thirds go to schedules if the report has an error of a request, or
+// if some run has executed the code of all its lines, or of the first that is missing. Otherwise they go to histories.
+func (s *Search) historiesAreDue() bool {
+	failedRequest := func(l *line) bool { return l.APIError() != "" && l.APIError() != logmatch.Forbidden }
+	if p := s.nearest.progress; slices.ContainsFunc(s.Goal.waypoints, failedRequest) || p != nil && (p.passed == len(s.Goal.waypoints) || p.nearness == 1) {
+		return s.schedules >= headStart+2*s.histories
+	}
+	return s.histories <= 2*s.schedules
+}
+
+// open repeats a node's run with call stacks, and rates the faults that can be added to it.
+func (s *Search) open(ctx context.Context, n *node) (err error) {
+	n.opened, n.tried = true, map[feature]int{}
+	if n.depth == 0 {
+		s.starts++
+		if n.start.player, err = n.start.Open(); n.start.player == nil || s.Done() {
+			return err
+		}
+	}
+	r, cause := s.probe(n.start, n.schedule, true)
+	if r.Status != sim.Judged {
+		return nil
+	}
+	s.Goal.rate(n, r, n.start.player.Next(r, n.schedule, n.start.Limits))
+	if n.depth == 0 && cause != "" && s.Goal.Wants(r) {
+		return s.examine(ctx, n, nil, cause)
+	}
+	return nil
+}
+
+func (s *Search) probe(start *Start, schedule fault.Schedule, detailed bool) (r *sim.Result, cause string) {
+	s.schedules++
+	s.announce("faults")
+	return start.player.Probe(schedule, detailed)
+}
+
+// extend runs a node's schedule with its best candidate. A run that comes nearer becomes a node.
+func (s *Search) extend(ctx context.Context, n *node) error {
+	c := n.take(&s.experience)
+	schedule := slices.Concat(n.schedule, c.faults)
+	r, cause := s.probe(n.start, schedule, false)
+	if r.Status != sim.Judged {
+		return nil
+	}
+	p := s.Goal.Measure(r)
+	s.noteSymptom(r)
+	s.note(attempt{n.start, schedule, p, cause != ""})
+	if p.value() > n.progress.value() {
+		s.gains[c.feature] = s.gains[c.feature] || p.passed > n.progress.passed || p.similarity > n.progress.similarity
+		if key := fmt.Sprintf("%p %s", n.start, p.signature()); s.known[key] < maxAlike && n.depth < maxDepth && cause == "" {
+			child := &node{start: n.start, schedule: schedule, progress: p, root: n.root, depth: n.depth + 1, runs: len(c.faults)}
+			child.estimate = s.Goal.estimateOf(child, r, 0) + pointsForFunction // its run has no call stacks
+			s.known[key], s.nodes = s.known[key]+1, append(s.nodes, child)
+		}
+	} else {
+		s.misses[c.feature]++
+	}
+	if cause != "" && s.Goal.Wants(r) && !s.confirmed[cause] && s.unrelated[cause] < maxUnrelated {
+		return s.examine(ctx, n, schedule, cause)
+	}
+	return nil
+}
+
+// examine makes a finding of a failing schedule that shows the report, unless the smallest schedule for its
+// failure comes no nearer than the run without faults: one fault then logs the lines, and another fails.
+func (s *Search) examine(ctx context.Context, n *node, schedule fault.Schedule, cause string) error {
+	player := n.start.player
+	shrink := func(keeps func(r *sim.Result, cause string) bool) (fault.Schedule, *sim.Result) {
+		smallest := search.Shrink(schedule, func(t fault.Schedule) bool {
+			if ctx.Err() != nil {
+				return false
+			}
+			r, its := player.Probe(t, false)
+			return its != "" && keeps(r, its)
+		})
+		r, _ := player.Probe(smallest, false)
+		return smallest, r
+	}
+	smallest, r := shrink(func(_ *sim.Result, its string) bool { return its == cause })
+	var incidental []int
+	if alone := s.Goal.Measure(r); !s.Goal.Wants(r) {
+		if alone.passed <= n.root.passed && n.root.passed < len(s.Goal.waypoints) {
+			s.unrelated[cause]++
+			return nil
+		}
+		for i, sighted := range alone.sightings {
+			if sighted.text == "" {
+				incidental = append(incidental, i)
+			}
+		}
+		smallest = schedule
+	}
+	schedule = smallest // a fault may only change how the failure looks
+	smallest, r = shrink(func(r *sim.Result, _ string) bool { return s.Goal.Wants(r) })
+	first := s.found == nil
+	confirmed, err := n.start.Confirm(&search.Guided{Schedule: smallest, Keeps: s.Goal.Wants})
+	if s.confirmed[cause] = confirmed; !confirmed {
+		s.unrelated[cause]++
+	} else if s.Accept(r); first {
+		s.incidental = incidental
+	}
+	return err
+}

@@ -1,0 +1,84 @@
+package narrate
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/story/fault"
+)
+
+// A lag is the delays of one watch.
+type lag struct {
+	sentence, events int
+	longest          time.Duration
+}
+
+// Faults returns one sentence for each fault of a run. All delays of one watch share a sentence.
+func Faults(t *engine.Trace, faults []engine.Fault) (sentences []string) {
+	lags := map[[2]string]*lag{}
+	for _, f := range faults {
+		i := slices.IndexFunc(t.Steps, func(s engine.Step) bool { return s.Point.String() == f.Point })
+		if i < 0 {
+			sentences = append(sentences, rootcause.DescribeFault(f))
+			continue
+		}
+		p := t.Steps[i].Point
+		if p.Verb != engine.VerbDeliver || f.Effect != nil {
+			sentences = append(sentences, injected(&t.Steps[i], f))
+			continue
+		}
+		l := lags[[2]string{p.Process, p.Kind}]
+		if l == nil {
+			lags[[2]string{p.Process, p.Kind}] = &lag{len(sentences), 1, f.Delay}
+			sentences = append(sentences, fmt.Sprintf("%s sees %s %s late", actor(p.Process), news(p), span(f.Delay)))
+			continue
+		}
+		l.events, l.longest = l.events+1, max(l.longest, f.Delay)
+		sentences[l.sentence] = fmt.Sprintf("%s sees %d %s events up to %s late", actor(p.Process), l.events, kindOf(p.Kind), span(l.longest))
+	}
+	return sentences
+}
+
+// injected describes a fault at a step.
+func injected(s *engine.Step, f engine.Fault) string {
+	what, who := action(s), actor(s.Point.Process)
+	if s.Point.Process == engine.User {
+		what = "the user's action (" + what + ")"
+	}
+	if f.Effect == nil {
+		return what + " is " + span(f.Delay) + " late"
+	}
+	if f.Delay > 0 {
+		what += ", " + span(f.Delay) + " late,"
+	}
+	switch e := f.Effect.(type) {
+	case fault.Status:
+		return fmt.Sprintf("%s fails once with %d", what, int(e))
+	case fault.Unavailable:
+		return what + " fails once with 503"
+	case fault.Reset:
+		return what + " fails once with a connection reset"
+	case fault.Lost:
+		return what + " succeeds, but " + who + " gets an error because the response is lost"
+	case fault.LateReply:
+		return fmt.Sprintf("%s succeeds, but the response is %s late, so its watch event comes first", what, span(time.Duration(e)))
+	case fault.ConcurrentWrite:
+		return what + " races with another client's write of the same object"
+	case fault.Crash:
+		if e.Stale > 0 {
+			return fmt.Sprintf("%s crashes just %s %s, and restarts with a cache that is %s old", who, e.When, what, span(e.Stale))
+		}
+		return fmt.Sprintf("%s crashes just %s %s, and restarts", who, e.When, what)
+	case fault.Rewind:
+		return fmt.Sprintf("%s crashes just after %s, and restarts with a cache that is %s old", who, what, span(time.Duration(e)))
+	case fault.Break:
+		if e == fault.Gone {
+			return fmt.Sprintf("%s misses %s: its watch ends with 410 Gone, and it relists", who, news(s.Point))
+		}
+		return fmt.Sprintf("the watch breaks and resumes before %s sees %s", who, news(s.Point))
+	}
+	return what + " " + fault.Text(engine.Fault{Effect: f.Effect})
+}

@@ -1,0 +1,170 @@
+// Package narrate describes a failing run as the author of the operator would: what was injected, what is
+// wrong in the cluster, and how the operator reacted. It writes from the typed values of the run, and
+// reads no message.
+package narrate
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/story/check"
+)
+
+// A Failure is a run with one of its failed checks.
+type Failure struct {
+	Run   *sim.Result
+	Check *check.Result
+	// Faults are the faults to describe.
+	Faults []engine.Fault
+	// Write is the first write in which the run differs from a passing one, or nil. Omitted reports that
+	// only the passing run makes it.
+	Write   *engine.Step
+	Omitted bool
+	// Cause is the cause that a search found, if there was one.
+	Cause rootcause.Cause
+}
+
+// Account describes the failure.
+func (f *Failure) Account() finding.Account {
+	a := f.describe()
+	if len(a.Effect) == 0 {
+		a.Effect = Paragraphs(f.Check.Message)
+	}
+	if len(a.Conduct) == 0 {
+		f.retry(&a)
+	}
+	if len(a.Conduct) == 0 && f.Cause.Key != "" {
+		a.Conduct = f.keyFate()
+	}
+	a.Title, a.Faults = capitalized(a.Title), Faults(f.Run.Trace, f.Faults)
+	return a
+}
+
+// describe returns what is specific to the type of the check.
+func (f *Failure) describe() finding.Account {
+	if i := slices.IndexFunc(f.Run.Violations, func(v oracle.Violation) bool { return v.Check == f.Check.Name && len(v.Differences) > 0 }); i >= 0 {
+		return f.violation(&f.Run.Violations[i])
+	}
+	var a finding.Account
+	switch f.Check.Name {
+	case check.NoPanic, check.NoExit:
+		a = f.crash()
+	case check.NoForbidden:
+		a = f.denial()
+	case check.HotLoop:
+		a = f.hotLoop()
+	case check.NoLeak:
+		a.Title = "goroutines keep running after " + f.operator() + " stops"
+	}
+	switch demand := f.demand().(type) {
+	case *check.Ends:
+		a = f.finalState(demand)
+	case *check.AtMost:
+		a = f.duplicate()
+	case *check.DeletionsEnd:
+		a = f.stuckDeletion()
+	case *check.GrowthEnds:
+		a = f.growth()
+	case *check.LoopsEnd, *check.FlappingEnds:
+		a = f.writeLoop()
+	case *check.Eventually:
+		a.Effect = []string{"this does not hold in time: " + demand.Expr.Source}
+	case *check.ComplaintsEnd:
+		a.Title = "a status keeps reporting that an existing object is missing"
+	case *check.KeepsMaking:
+		a.Title = actor(demand.By) + " stops creating its periodic " + kindOf(demand.Kind)
+	case *check.LeaderOnly, *check.LeaderStops:
+		a.Title, a.Remedy = "a replica writes although it is not the leader", "stop all work when the lease is lost"
+	}
+	if a.Title == "" {
+		a.Title = f.writtenCheck()
+	}
+	return a
+}
+
+// writtenCheck returns the title for a check that only its author can explain.
+func (f *Failure) writtenCheck() string {
+	if f.Write == nil || len(f.Write.Changes) == 0 {
+		return "the check " + f.Check.Name + " fails"
+	}
+	change := f.Write.Changes[0]
+	done := map[string]string{engine.Added: "created", engine.Modified: "updated", engine.Deleted: "deleted"}[change.Type]
+	how := " is wrongly "
+	if f.Omitted {
+		how = " is not "
+	}
+	return nameOf(change.Ref) + how + done + ", so " + f.Check.Name + " fails"
+}
+
+func (f *Failure) demand() check.Demand {
+	if i := slices.IndexFunc(f.Run.Story.Expect, func(c check.Check) bool { return c.Name == f.Check.Name }); i >= 0 {
+		return f.Run.Story.Expect[i].Demand
+	}
+	return nil
+}
+
+// isTested reports whether a process is a controller of the scenario.
+func (f *Failure) isTested(process string) bool {
+	for _, c := range f.Run.Story.Controllers {
+		if c.Name == process || strings.HasPrefix(process, c.Name+"-") { // replicas are numbered
+			return true
+		}
+	}
+	return false
+}
+
+// operator names the code under test as a whole.
+func (f *Failure) operator() string {
+	if controllers := f.Run.Story.Controllers; len(controllers) == 1 {
+		return actor(controllers[0].Name)
+	}
+	return "the operator"
+}
+
+// lastStep returns the index of the last step that satisfies is, or -1.
+func (f *Failure) lastStep(is func(*engine.Step) bool) int {
+	steps := f.Run.Trace.Steps
+	for i := len(steps) - 1; i >= 0; i-- {
+		if is(&steps[i]) {
+			return i
+		}
+	}
+	return -1
+}
+
+// changes reports whether a step changes an object other than an Event or a Lease.
+func changes(s *engine.Step) bool { return len(s.Changes) > 0 && !rootcause.IsHeartbeat(s.Changes[0]) }
+
+// objects returns the objects that exist after the first n steps.
+func (f *Failure) objects(n int) map[engine.Ref]engine.Revision {
+	all := map[engine.Ref]engine.Revision{}
+	apply := func(changes []engine.Change) {
+		for _, c := range changes {
+			if all[c.Ref] = c.After; c.After == nil {
+				delete(all, c.Ref)
+			}
+		}
+	}
+	apply(f.Run.Trace.Given)
+	for i := range f.Run.Trace.Steps[:n] {
+		apply(f.Run.Trace.Steps[i].Changes)
+	}
+	return all
+}
+
+// Paragraphs splits a check's message into its lines, and rejoins those that the check has wrapped.
+func Paragraphs(message string) (all []string) {
+	for line := range strings.SplitSeq(message, "\n") {
+		if strings.HasPrefix(line, "    ") && len(all) > 0 {
+			all[len(all)-1] += " " + strings.TrimSpace(line)
+		} else if line = strings.TrimSpace(line); line != "" {
+			all = append(all, line)
+		}
+	}
+	return all
+}

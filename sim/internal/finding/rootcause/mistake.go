@@ -1,0 +1,248 @@
+package rootcause
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
+	"github.com/vmreplay/vmreplay/sim/internal/world/callstack"
+	"github.com/vmreplay/vmreplay/sim/story/check"
+	"github.com/vmreplay/vmreplay/sim/story/fault"
+)
+
+// A Mistake identifies what one change of the code would fix. It holds no line number, object name or
+// fault, so every failure of one mistake has the same value. Baseline files hold a digest of it: neither
+// the names of the classes nor the way in which failures are classified may change.
+type Mistake struct {
+	Class string
+	// Where is a function with its package, or a kind. What tells the mistakes in it apart.
+	Where, What string
+}
+
+// The classes of mistakes that the code's path shows.
+const (
+	classDecides      = "decides"
+	classDropsError   = "drops-error"
+	classBacksOff     = "backs-off"
+	classRejected     = "rejected"
+	classMissesEvent  = "misses-event"
+	classUnwatched    = "unwatched"
+	classBlocks       = "blocks"
+	classSkips        = "skips"
+	classDuplicates   = "duplicates"
+	classAbandons     = "abandons"
+	classWrites       = "writes"
+	classRepeats      = "repeats"
+	classRepeatsNoOp  = "repeats-no-op"
+	classDenied       = "denied"
+	classSharedWriter = "shared-writer"
+	classUsurps       = "usurps"
+	classEndsWrong    = "ends-wrong"
+	classComplains    = "complains"
+)
+
+// The classes that package histories also uses.
+const (
+	DeletionHangs = "deletion-hangs"
+	NeedsRestart  = "needs-restart"
+)
+
+// ID returns the ID of the mistake's finding.
+func (m Mistake) ID() string { return Cause{Check: m.Class, Why: m.Where + " " + m.What}.ID() }
+
+// A Diagnosis is what the code's path in a failing run shows.
+type Diagnosis struct {
+	// Run is the failing run.
+	Run *sim.Result
+	// Mistake is zero if the failure's Cause identifies it better, as for a panic.
+	Mistake Mistake
+	Mark    Mark
+	// Affects is what goes wrong, if one mistake can have several such effects: a permission, a kind, or a
+	// field of a kind.
+	Affects string
+	// Rank is set if it does not depend on how the state heals.
+	Rank healing.Rank
+}
+
+// RankWith returns the rank of a failure that heals as h says.
+func (d *Diagnosis) RankWith(h healing.Healing) healing.Rank {
+	if d.Rank == healing.DataLoss || h.Way == "" {
+		return d.Rank
+	}
+	return h.Rank()
+}
+
+// A Failure is a failed check of a run that has call stacks.
+type Failure struct {
+	Run   *sim.Result
+	Check *check.Result
+	// Faults are the faults that the failure needs.
+	Faults fault.Schedule
+	// Passing is a run with call stacks that reaches the expected state, or nil.
+	Passing *sim.Result
+	// Typical is another run with call stacks, or nil. It shows where the code makes writes that Run lacks.
+	Typical *engine.Trace
+}
+
+// An inquiry is the state of one diagnosis.
+type inquiry struct {
+	Failure
+	*program
+	analyzer *Analyzer // its reference is Passing, or else Run
+	// steps and path end when the check fails.
+	steps []engine.Step
+	path  []visit
+}
+
+// Diagnose finds the mistake behind a failure, and the line that makes it.
+func Diagnose(f Failure) Diagnosis {
+	q := &inquiry{Failure: f, analyzer: New(f.Run, nil)}
+	var passing *engine.Trace
+	if f.Passing != nil {
+		q.analyzer, passing = New(f.Passing, nil), f.Passing.Trace
+	}
+	traces := []*engine.Trace{f.Run.Trace, passing, f.Typical}
+	if v := q.violation(); v != nil && v.Probe != nil {
+		traces = append(traces, v.Probe.Trace)
+	}
+	q.program = newProgram(q.analyzer.underTest, traces...)
+	q.steps = f.Run.Trace.Steps
+	if late := slices.IndexFunc(q.steps, func(s engine.Step) bool { return s.At > f.Check.At }); late >= 0 {
+		q.steps = q.steps[:late]
+	}
+	q.path = q.visits(f.Run.Trace, f.Check.At)
+	d := q.diagnose()
+	d.Run = f.Run
+	if d.Mark.File == "" && f.Check.Name != check.TimelineHappens && f.Check.Name != check.NoForbidden { // a library may have made the denied request
+		d.Mark = q.lastPosition()
+	}
+	return d
+}
+
+func (q *inquiry) diagnose() Diagnosis {
+	switch q.Check.Name {
+	case check.NoPanic:
+		return q.crash()
+	case check.NoExit:
+		return Diagnosis{Rank: healing.Crashes}
+	case check.NoLeak:
+		return Diagnosis{Rank: healing.Wasteful}
+	case check.NoForbidden:
+		return q.denial()
+	}
+	if v := q.violation(); v != nil {
+		d := q.wrongEnd(v)
+		d.Affects = strings.TrimSpace(v.Differences[0].Object.Kind + " " + v.Differences[0].Path())
+		return d
+	}
+	if slices.ContainsFunc(q.Run.Failed(), func(name string) bool { _, is := q.demand(name).(*check.LeaderStops); return is }) {
+		return q.usurpation()
+	}
+	broke := stepOf(q.steps, q.Check.After)
+	if broke >= 0 && !q.isRequest(&q.steps[broke]) {
+		broke = -1
+	}
+	switch q.demand(q.Check.Name).(type) {
+	case *check.AtMost, *check.GrowthEnds:
+		if broke >= 0 {
+			return q.surplus(broke)
+		}
+	case *check.LoopsEnd, *check.FlappingEnds:
+		return q.loop()
+	}
+	if q.Check.Name == check.HotLoop {
+		return q.loop()
+	}
+	return q.wrongState(broke)
+}
+
+func (q *inquiry) demand(name string) check.Demand {
+	return (&Analyzer{scenario: q.Run.Story}).demand(name)
+}
+
+// crash marks the statement that panics.
+func (q *inquiry) crash() Diagnosis {
+	d := Diagnosis{Rank: healing.Crashes}
+	if all := q.Run.Trace.Recovered; len(all) > 0 && len(all[0].Callers) > 0 {
+		d.Mark = q.resolve(all[0].Callers)[0].mark(Panics)
+	} else if len(q.Run.Exits) > 0 {
+		d.Mark = q.firstOwnFrame(q.Run.Exits[0].Stack).mark(Panics)
+	}
+	return d
+}
+
+// firstOwnFrame returns the first position of a goroutine dump that is in a function of the program.
+func (p *program) firstOwnFrame(dump string) frame {
+	for line := range strings.Lines(dump) {
+		at, isPosition := strings.CutPrefix(line, "\t")
+		at, _, _ = strings.Cut(strings.TrimSpace(at), " +0x")
+		for isPosition && at != "" { // the dump's paths begin with a folder or a module
+			if f := p.locate(callstack.Parse(at)); f.start > 0 {
+				return f
+			}
+			_, at, _ = strings.Cut(at, "/")
+		}
+	}
+	return frame{}
+}
+
+// denial identifies a missing permission by its resource, because one rule of a role grants all verbs.
+func (q *inquiry) denial() Diagnosis {
+	i := slices.IndexFunc(q.Run.Denials, func(d sim.Denial) bool { return !d.Tolerated })
+	if i < 0 {
+		return Diagnosis{Rank: healing.NeverRecovers}
+	}
+	denied := &q.Run.Denials[i]
+	d := Diagnosis{Mistake: Mistake{classDenied, denied.User, denied.Permission.Resource + "." + denied.Permission.Group}, Rank: healing.NeverRecovers}
+	if d.Affects = denied.Permission.String(); denied.Permission.Resource == "events" { // no state depends on them
+		d.Rank = healing.Wasteful
+	}
+	if at := stepOf(q.Run.Trace.Steps, denied.Point); at >= 0 {
+		d.Mark = q.markRequest(&q.Run.Trace.Steps[at], IsDenied)
+	}
+	return d
+}
+
+// usurpation diagnoses a run in which a former leader goes on, whichever check notices.
+func (q *inquiry) usurpation() Diagnosis {
+	d := Diagnosis{Mistake: Mistake{Class: classUsurps}, Rank: healing.Violates}
+	if at := stepOf(q.steps, q.Check.After); at >= 0 {
+		d.Mark = q.markRequest(&q.steps[at], Writes)
+	}
+	return d
+}
+
+// markRequest marks the code that asks for the request of a step.
+func (p *program) markRequest(s *engine.Step, act Act) Mark {
+	return p.site(p.stack(s)).mark(act).about(s)
+}
+
+// about returns m with the request of a step.
+func (m Mark) about(s *engine.Step) Mark {
+	if m.File != "" && s != nil {
+		m.Request = requestName(s)
+	}
+	return m
+}
+
+// requestName describes the request of a step without the name of its object, as in "update Pod status".
+func requestName(s *engine.Step) string {
+	p := s.Point.Requested()
+	return strings.Join(strings.Fields(p.Verb+" "+p.Kind+" "+p.Detail), " ")
+}
+
+// lastPosition marks how the last reconcile that wrote anything, or a later one of its reconciler, ends.
+func (q *inquiry) lastPosition() Mark {
+	i := lastIndex(q.steps, func(s engine.Step) bool { return q.isWrite(&s) })
+	if i < 0 {
+		return Mark{}
+	}
+	reconciler := q.reconciler(q.stack(&q.steps[i]))
+	reconcile := lastReconcileOf(reconciler, q.path)
+	if last := lastIndex(reconcile, func(v visit) bool { return reconciler.has(v.Waypoint) && isReturn(v.Waypoint) }); last >= 0 {
+		return frameAt(q.origin(reconcile, last).at).mark(RunsLast)
+	}
+	return q.markRequest(&q.steps[i], RunsLast)
+}

@@ -1,0 +1,251 @@
+package rootcause
+
+import (
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
+)
+
+// wrongState diagnoses a check of the state. broke is the operator's request that violates it, or -1.
+func (q *inquiry) wrongState(broke int) Diagnosis {
+	var omitted *engine.Step
+	if q.Passing != nil {
+		switch d, at, differs := q.analyzer.compareWrites(q.Run, withoutSharedDeletions); {
+		case differs && !d.Omitted && (broke < 0 || at.write <= broke):
+			return q.extraWrite(at.write)
+		case differs && d.Omitted && (broke < 0 || at.step < broke):
+			omitted = &q.Passing.Trace.Steps[at.write]
+		}
+	}
+	if omitted == nil && broke >= 0 {
+		return q.extraWrite(broke)
+	}
+	d, found := q.unfinished(omitted)
+	switch {
+	case found:
+	case omitted != nil && len(q.stack(omitted)) > 0:
+		d = q.skipped(omitted)
+	default:
+		d = q.byEffect()
+	}
+	d.Rank = healing.Violates
+	return d
+}
+
+// unfinished diagnoses a reconcile that stops and is not run again: it blocks, drops an error, or acts on a
+// stale cache whose update then enqueues nothing. omitted is the write that is missing, or nil.
+func (q *inquiry) unfinished(omitted *engine.Step) (Diagnosis, bool) {
+	if d, ok := q.blocked(); ok {
+		return d, true
+	}
+	failed := q.newFailure(len(q.steps))
+	dropped := failed != nil && !q.isRetried(failed)
+	if dropped && q.isRetriedLate(failed) {
+		return q.lateRetry(failed), true
+	}
+	var d Diagnosis
+	if dropped {
+		d = q.droppedError(failed)
+	}
+	request := omitted
+	if dropped {
+		request = failed
+	}
+	if request == nil {
+		return d, false
+	}
+	missed := q.missedEvent(request, dropped)
+	if missed == nil {
+		return d, dropped
+	}
+	reconciler := q.reconciler(q.stack(request))
+	if !dropped {
+		d = q.skipped(omitted)
+	}
+	d.Mistake = Mistake{classMissesEvent, reconciler.name(), missed.Point.Kind}
+	d.Mark.Stale = kindsOf(map[engine.Ref]bool{{Kind: missed.Point.Kind}: missed.Point.Detail != engine.Added})
+	return d, true
+}
+
+// blocked diagnoses a reconcile that never returns from the function that made its last request.
+func (q *inquiry) blocked() (Diagnosis, bool) {
+	const patience = time.Minute
+	i := lastIndex(q.steps, func(s engine.Step) bool { return q.isWrite(&s) })
+	if i < 0 || q.Check.At-q.steps[i].At < patience {
+		return Diagnosis{}, false
+	}
+	stack := q.reconcile(q.stack(&q.steps[i]))
+	reconciler := stack[len(stack)-1]
+	reconcile := lastReconcileOf(reconciler, q.path)
+	returns := slices.ContainsFunc(q.path, func(v visit) bool { return reconciler.has(v.Waypoint) && isReturn(v.Waypoint) })
+	f, ok := blockedIn(reconcile, stack)
+	if !ok || !returns || reconcile[0].after > i || q.steps[i].Class() == engine.ClassKilled {
+		return Diagnosis{}, false
+	}
+	return Diagnosis{Mistake: Mistake{Class: classBlocks, Where: f.name()}, Mark: f.mark(Blocks).about(&q.steps[i])}, true
+}
+
+// newFailure returns the last request before a step whose failure may matter: one that succeeds in the
+// passing run, a conflict that is never resolved, or a read of an object that is created later.
+func (q *inquiry) newFailure(before int) *engine.Step {
+	steps := q.Run.Trace.Steps
+	for i := before - 1; i >= 0; i-- {
+		s := &steps[i]
+		if !q.isRequest(s) || !s.Failed() || s.Class() == engine.ClassKilled {
+			continue
+		}
+		early := s.Status() == http.StatusNotFound && s.Point.Verb == "get" && slices.ContainsFunc(steps[i:], func(later engine.Step) bool {
+			ref := created(&later)
+			return ref != nil && ref.Kind == s.Point.Kind && ref.Key() == s.Point.Object && !q.processes[later.Point.Process]
+		})
+		isNew := q.isFaulted(s) || s.Status() == http.StatusConflict && s.Point.Verb != "create" && !eventuallySucceeds(steps[i:])
+		if at, there := q.analyzer.reference.index[s.Point]; q.Passing != nil && s.Status() != http.StatusNotFound {
+			isNew = isNew || !there || !q.Passing.Trace.Steps[at].Failed()
+		}
+		if early || isNew {
+			return s
+		}
+	}
+	return nil
+}
+
+func (q *inquiry) isFaulted(s *engine.Step) bool {
+	return slices.ContainsFunc(q.Faults, func(f engine.Fault) bool { return f.Point == s.Point.String() })
+}
+
+// isRetried reports whether the reconciler of a failed request runs again: soon, or on a timer. What a later
+// event starts is probably about another object.
+func (q *inquiry) isRetried(failed *engine.Step) bool {
+	const soon = 2 * time.Second
+	reconciler, i := q.reconciler(q.stack(failed)), stepOf(q.steps, failed.Point)
+	if reconciler.start == 0 { // without a path, only the requests show a retry
+		return slices.ContainsFunc(q.steps[i+1:], func(s engine.Step) bool {
+			return q.isRequest(&s) && q.reconciler(q.stack(&s)).name() == reconciler.name()
+		})
+	}
+	return slices.ContainsFunc(q.path, func(v visit) bool {
+		if v.after <= i || v.Kind != engine.EntersFunction || !reconciler.has(v.Waypoint) {
+			return false
+		}
+		return v.at-failed.At <= soon || q.Run.Trace.Steps[v.after-1].At < v.at
+	})
+}
+
+// isRetriedLate reports whether the reconciler of a failed request waits for a back-off: it has failed so
+// often that the intervals between its reconciles have doubled many times.
+func (q *inquiry) isRetriedLate(failed *engine.Step) bool {
+	reconciler := q.reconciler(q.stack(failed))
+	var starts []time.Duration
+	for _, v := range q.path {
+		if v.Kind == engine.EntersFunction && reconciler.has(v.Waypoint) && v.after > 0 && q.Run.Trace.Steps[v.after-1].At < v.at {
+			starts = append(starts, v.at)
+		}
+	}
+	const doublings = 8
+	n := 0
+	for i := 2; i < len(starts); i++ {
+		if last, before := starts[i]-starts[i-1], starts[i-1]-starts[i-2]; 2*last > 3*before && 2*last < 5*before {
+			n++
+		}
+	}
+	return n >= doublings
+}
+
+// lateRetry diagnoses a failed request whose retry comes after the check's deadline.
+func (q *inquiry) lateRetry(failed *engine.Step) Diagnosis {
+	d := Diagnosis{Mistake: Mistake{Class: classBacksOff, Where: q.reconciler(q.stack(failed)).name()}, Mark: q.markRequest(failed, RunsLast)}
+	d.Mark.Failed = d.Mark.Request
+	return d
+}
+
+// droppedError diagnoses a failed request that is not retried.
+func (q *inquiry) droppedError(failed *engine.Step) Diagnosis {
+	stack, i := q.stack(failed), stepOf(q.steps, failed.Point)
+	reconciler := q.reconciler(stack)
+	var after []visit
+	for _, v := range q.path {
+		if v.after > i && v.Kind == engine.EntersFunction && reconciler.has(v.Waypoint) {
+			break
+		}
+		if v.after > i && q.followsResponse(v, reconciler) {
+			after = append(after, v)
+		}
+	}
+	site := q.site(stack)
+	d := Diagnosis{Mistake: Mistake{classDropsError, site.name(), failed.Point.Kind}, Mark: site.mark(DropsError)}
+	if at := q.handling(after, stack); at != nil {
+		d.Mistake, d.Mark = at.mistake(), frameAt(at.at).mark(DropsError)
+	}
+	d.Mark.Failed = requestName(failed)
+	return d
+}
+
+// followsResponse reports whether a visit is the reaction of a reconciler to a response.
+func (q *inquiry) followsResponse(v visit, reconciler frame) bool {
+	s := &q.Run.Trace.Steps[v.after-1]
+	return s.At == v.at && q.isRequest(s) && q.reconciler(q.stack(s)).name() == reconciler.name()
+}
+
+// missedEvent returns the delivery that the last reconcile before a request's omission or failure did not
+// wait for, and that starts no other. It is nil if there is none.
+func (q *inquiry) missedEvent(request *engine.Step, failed bool) *engine.Step {
+	reconcile := lastReconcileOf(q.reconciler(q.stack(request)), q.path)
+	if reconcile == nil || failed && request.Status() != http.StatusConflict {
+		return nil
+	}
+	delayed := map[string]bool{}
+	for i := range q.steps {
+		s := &q.steps[i]
+		if !IsDelivery(s) || !q.processes[s.Point.Process] || isHeartbeatStep(s) {
+			continue
+		}
+		delayed[s.Point.Kind] = delayed[s.Point.Kind] || q.isFaulted(s)
+		same := s.Point.Kind == request.Point.Kind && s.Point.Object == request.Point.Object
+		if i >= reconcile[0].after && (failed && same || !failed && s.Raised <= reconcile[0].at && delayed[s.Point.Kind]) {
+			return s
+		}
+	}
+	return nil
+}
+
+// skipped diagnoses a write that the last reconcile does not make.
+func (q *inquiry) skipped(omitted *engine.Step) Diagnosis {
+	stack := q.stack(omitted)
+	site, reconciler := q.site(stack), q.reconciler(stack)
+	reconcile := lastReconcileOf(reconciler, q.path)
+	if rejected := q.rejectedIn(reconcile, reconciler); rejected != nil && rejected == q.newFailure(len(q.steps)) {
+		return q.rejection(rejected)
+	}
+	d := Diagnosis{Mistake: Mistake{classSkips, site.name(), requestName(omitted)}, Mark: site.mark(Skips)}
+	if at := q.departure(reconcile, stack); at != nil {
+		if d.Mistake, d.Mark = at.mistake(), frameAt(at.at).mark(Skips); !isReturn(at.at) {
+			d.Mistake.What += " " + site.name() // many paths lead around a block
+		}
+	}
+	d.Mark = d.Mark.about(omitted)
+	if failed := q.newFailure(len(q.steps)); failed != nil {
+		d.Mark.Failed = requestName(failed)
+	}
+	return d
+}
+
+// rejectedIn returns the last write of a reconcile if it fails, or else nil.
+func (q *inquiry) rejectedIn(reconcile []visit, reconciler frame) *engine.Step {
+	i := lastIndex(q.steps, func(s engine.Step) bool {
+		return q.isWrite(&s) && q.reconciler(q.stack(&s)).name() == reconciler.name()
+	})
+	if reconcile == nil || i < reconcile[0].after || !q.steps[i].Failed() {
+		return nil
+	}
+	return &q.steps[i]
+}
+
+// rejection diagnoses a write that the server rejects in every retry.
+func (q *inquiry) rejection(s *engine.Step) Diagnosis {
+	d := Diagnosis{Mistake: Mistake{classRejected, q.site(q.stack(s)).name(), requestName(s)}, Mark: q.markRequest(s, Repeats)}
+	d.Mark.Failed = d.Mark.Request
+	return d
+}

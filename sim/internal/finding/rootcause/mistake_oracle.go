@@ -1,0 +1,195 @@
+package rootcause
+
+import (
+	"cmp"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
+	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/world/callstack"
+	"github.com/vmreplay/vmreplay/sim/story/check"
+)
+
+// violation returns the differences that the failed check found, or nil if it is no oracle.
+func (f *Failure) violation() *oracle.Violation {
+	if i := slices.IndexFunc(f.Run.Violations, func(v oracle.Violation) bool { return v.Check == f.Check.Name }); i >= 0 {
+		return &f.Run.Violations[i]
+	}
+	return nil
+}
+
+// wrongEnd diagnoses a difference that an oracle found. The type of the difference and the kinds usually
+// identify the mistake, and the result then has none. It has one if the path shows a single statement that
+// is behind other differences too.
+func (q *inquiry) wrongEnd(v *oracle.Violation) Diagnosis {
+	wrong := v.Differences[0]
+	write := q.writeOf(v)
+	if wrong.Change == oracle.Recreated {
+		return q.recreation(wrong.Object)
+	}
+	d, found := q.unfinished(nil)
+	if d.Rank = healing.Violates; found || write == nil {
+		return d
+	}
+	if i := q.duplicateOf(write); i >= 0 { // the operator does not know that it has two, so one falls behind
+		return q.duplicate(i)
+	}
+	stack := q.stack(write)
+	reconciler := q.reconciler(stack)
+	reconcile := lastReconcileOf(reconciler, q.path)
+	d.Mark = q.markRequest(write, Leaves)
+	acted := lastIndex(q.steps, func(s engine.Step) bool { return s.Point.Process == engine.User })
+	at := q.departure(reconcile, stack)
+	waits := v.Probe != nil && at != nil && isReturn(at.at) && reconciler.has(at.at)
+	switch {
+	case reconcile != nil && reconcile[0].after <= acted && !waits:
+		d = unwatched(d, v, q.setup(reconciler))
+	case wrong.Field == "" && wrong.Change == oracle.Extra && v.Probe == nil: // the path to a deletion is unknown
+	case at != nil && isReturn(at.at) && (v.Probe != nil || at.doesNothing()):
+		d.Mistake, d.Mark = at.mistake(), frameAt(at.at).mark(Skips).about(write)
+	case strings.HasPrefix(wrong.Field, "metadata.") && q.isHelper(stack[0]): // the same code merges the metadata of every kind
+		d.Mistake, d.Mark = Mistake{classSharedWriter, stack[0].name(), string(wrong.Change)}, stack[0].mark(Leaves).about(write)
+	}
+	return d
+}
+
+// unwatched moves the mark of a change that starts no reconcile to the function that sets up the watches, if
+// that is known. All kinds of children that it does not watch are one mistake.
+func unwatched(d Diagnosis, v *oracle.Violation, setup frame) Diagnosis {
+	if setup.File == "" {
+		return d
+	}
+	d.Mark.File, d.Mark.Line, d.Mark.Function, d.Mark.Act = setup.File, setup.Line, setup.Function, IgnoresEvent
+	if v.Oracle == oracle.Repairs {
+		d.Mistake = Mistake{Class: classUnwatched, Where: setup.name()}
+	}
+	return d
+}
+
+// writeOf returns the operator's write that shows the path to the first wrong object of a violation, or nil.
+// That is the write with which a restart corrects the object, or else the one that first wrote it.
+func (q *inquiry) writeOf(v *oracle.Violation) *engine.Step {
+	wrong := v.Differences[0]
+	steps := q.steps
+	if v.Probe != nil {
+		steps = v.Probe.Trace.Steps[v.Probe.First:v.Probe.Second]
+	}
+	isStatus := strings.HasPrefix(wrong.Field, "status")
+	find := func(steps []engine.Step, matches func(engine.Change) bool) *engine.Step {
+		for i := range steps {
+			if s := &steps[i]; q.isWrite(s) && slices.ContainsFunc(s.Changes, matches) && (v.Probe != nil || created(s) != nil || isStatus && s.Point.Detail == "status") {
+				return s
+			}
+		}
+		return nil
+	}
+	sameKind := func(c engine.Change) bool { return c.Ref.Kind == wrong.Object.Kind }
+	write := cmp.Or(find(steps, func(c engine.Change) bool { return c.Ref == wrong.Object }), find(steps, sameKind))
+	if write == nil && q.Typical != nil {
+		return find(q.Typical.Steps, sameKind)
+	}
+	return write
+}
+
+// duplicateOf returns the step at which a later reconcile repeats a creation with a generated name, while
+// its cache still lacks the first object. It returns -1 if there is none.
+func (q *inquiry) duplicateOf(write *engine.Step) int {
+	if ref := created(write); ref == nil || write.Point.Object == ref.Key() {
+		return -1
+	}
+	site, reconciler, first := q.site(q.stack(write)), q.reconciler(q.stack(write)), -1
+	for i := range q.steps {
+		s := &q.steps[i]
+		if !q.isWrite(s) || created(s) == nil || q.site(q.stack(s)) != site {
+			continue
+		}
+		if first >= 0 && slices.ContainsFunc(q.path, func(v visit) bool {
+			return first < v.after && v.after <= i && v.Kind == engine.EntersFunction && reconciler.has(v.Waypoint) && !q.hasSeen(v.after, &q.steps[first])
+		}) && sameOwner(s, &q.steps[first]) {
+			return i
+		}
+		first = i
+	}
+	return -1
+}
+
+// hasSeen reports whether a process that watches a kind has received, within some steps, the object that it
+// created.
+func (q *inquiry) hasSeen(steps int, creation *engine.Step) bool {
+	isStale, unknown := staleObjects(q.steps[:steps], creation.Point.Process)[*created(creation)]
+	return isStale || !unknown
+}
+
+// sameOwner reports whether two steps create objects with the same owners.
+func sameOwner(a, b *engine.Step) bool {
+	owners := func(s *engine.Step) any {
+		metadata, _ := s.Changes[0].After.Content()["metadata"].(map[string]any)
+		return metadata["ownerReferences"]
+	}
+	return a.Changes[0].After != nil && b.Changes[0].After != nil && reflect.DeepEqual(owners(a), owners(b))
+}
+
+// recreation marks the reconciler that creates an object again while its owner is being deleted.
+func (q *inquiry) recreation(object engine.Ref) Diagnosis {
+	d := Diagnosis{Rank: healing.Wasteful}
+	if slices.Contains(q.Run.Failed(), check.HotLoop) { // the deletion does not end
+		d.Rank = healing.NeverRecovers
+	}
+	if i := lastIndex(q.steps, func(s engine.Step) bool { ref := created(&s); return ref != nil && *ref == object && q.isWrite(&s) }); i >= 0 {
+		d.Mark = q.reconciler(q.stack(&q.steps[i])).mark(Writes).about(&q.steps[i])
+	}
+	return d
+}
+
+// byEffect diagnoses a wrong state for which no passing run shows a missing write. It identifies the mistake
+// by what is wrong, and keeps a failure that needs faults apart from one that does not.
+func (q *inquiry) byEffect() (d Diagnosis) {
+	end := map[engine.Ref]engine.Revision{}
+	var deleted []engine.Ref // in the order in which their deletions began
+	for _, s := range slices.Concat([]engine.Step{{Changes: q.Run.Trace.Given}}, q.steps) {
+		for _, c := range s.Changes {
+			if end[c.Ref] = c.After; c.After != nil && isTerminating(c.After) {
+				deleted = append(deleted, c.Ref)
+			}
+		}
+	}
+	switch demand := q.demand(q.Check.Name).(type) {
+	case *check.DeletionsEnd:
+		if i := slices.IndexFunc(deleted, func(ref engine.Ref) bool { return end[ref] != nil && isTerminating(end[ref]) }); i >= 0 {
+			d.Mistake = Mistake{Class: DeletionHangs, Where: deleted[i].Kind}
+		}
+	case *check.ComplaintsEnd:
+		d.Mark = q.lastPosition()
+		last := frame{Frame: callstack.Frame{File: d.Mark.File, Function: d.Mark.Function}}
+		d.Mistake = Mistake{Class: classComplains, Where: last.name()}
+	case *check.Ends:
+		all := demand.Mismatches(func(kind, key string) map[string]any {
+			if r := end[engine.ParseKey(kind, key)]; r != nil {
+				return r.Content()
+			}
+			return nil
+		})
+		if len(all) == 0 {
+			return d
+		}
+		first := all[max(0, slices.IndexFunc(all, func(m check.Mismatch) bool { return !strings.HasPrefix(m.Field, "status") }))]
+		wrong := oracle.Difference{Object: first.Object, Field: first.Field, Change: oracle.Changed}
+		if d = q.wrongEnd(&oracle.Violation{Differences: []oracle.Difference{wrong}}); d.Mistake != (Mistake{}) {
+			return d
+		}
+		part, _, _ := strings.Cut(wrong.Field, ".")
+		d.Mistake = Mistake{classEndsWrong, wrong.Object.Kind, part}
+	}
+	if len(q.Faults) > 0 && d.Mistake != (Mistake{}) {
+		d.Mistake.What += " after a fault"
+	}
+	return d
+}
+
+func isTerminating(r engine.Revision) bool {
+	metadata, _ := r.Content()["metadata"].(map[string]any)
+	return metadata["deletionTimestamp"] != nil
+}

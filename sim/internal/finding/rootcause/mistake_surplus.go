@@ -1,0 +1,153 @@
+package rootcause
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
+)
+
+// dataKinds hold what no controller can create again.
+var dataKinds = []string{"PersistentVolumeClaim", "PersistentVolume", "Secret", "Namespace"}
+
+// extraWrite diagnoses a write that the operator should not make.
+func (q *inquiry) extraWrite(i int) Diagnosis {
+	s := &q.Run.Trace.Steps[i]
+	if created(s) != nil {
+		return q.duplicate(i)
+	}
+	d := Diagnosis{Mark: q.markRequest(s, Writes), Rank: healing.Violates}
+	if site := q.site(q.stack(s)); site.File != "" {
+		d.Mistake = Mistake{classWrites, site.name(), requestName(s)}
+	}
+	if s.Point.Requested().Verb == "delete" && slices.Contains(dataKinds, s.Point.Kind) {
+		d.Rank = healing.DataLoss
+	}
+	return d
+}
+
+// created returns the object that a step creates, or nil.
+func created(s *engine.Step) *engine.Ref {
+	if i := slices.IndexFunc(s.Changes, func(c engine.Change) bool { return c.Before == nil }); i >= 0 {
+		return &s.Changes[i].Ref
+	}
+	return nil
+}
+
+// surplus diagnoses a step after which there are too many objects of a kind. The step's own object may be
+// needed, and only the last to arrive. Objects with generated names are then the likelier duplicates.
+func (q *inquiry) surplus(broke int) Diagnosis {
+	kind := q.steps[broke].Point.Kind
+	alive := map[engine.Ref]int{}
+	for i := range q.steps[:broke+1] {
+		s := &q.steps[i]
+		for _, c := range s.Changes {
+			if c.After == nil {
+				delete(alive, c.Ref)
+			} else if c.Before == nil && c.Ref.Kind == kind && q.isWrite(s) && s.Point.Object != c.Ref.Key() {
+				alive[c.Ref] = i
+			}
+		}
+	}
+	if len(alive) > 1 {
+		broke = slices.Max(slices.Collect(maps.Values(alive)))
+	}
+	return q.duplicate(broke)
+}
+
+// duplicate diagnoses a step that creates an object too many.
+func (q *inquiry) duplicate(i int) Diagnosis {
+	steps := q.Run.Trace.Steps
+	s := &steps[i]
+	site := q.site(q.stack(s))
+	d := Diagnosis{Mark: q.markRequest(s, Writes), Rank: healing.NeverRecovers}
+	if slices.ContainsFunc(steps[i:], func(later engine.Step) bool {
+		return later.Point.Verb == "delete" && later.Point.Kind == s.Point.Kind && q.isWrite(&later) && !later.Failed()
+	}) {
+		d.Rank = healing.Wasteful
+	}
+	if site.File == "" {
+		return d
+	}
+	d.Mistake = Mistake{classDuplicates, site.name(), s.Point.Kind}
+	stale := staleObjects(steps[:i], s.Point.Process)
+	failed := q.newFailure(i)
+	if failed != nil {
+		d.Mark.Failed = requestName(failed)
+	} else {
+		d.Mark.Stale = kindsOf(stale)
+	}
+	lacksObject := slices.Contains(slices.Collect(maps.Values(stale)), false)
+	interrupted := slices.ContainsFunc(q.Faults, func(f engine.Fault) bool { return f.Effect != nil })
+	if interrupted && !lacksObject && q.createsInTwoSteps(site, s.Point.Kind) {
+		d.Mistake.Class = classAbandons
+	}
+	return d
+}
+
+// createsInTwoSteps reports whether the passing run follows the creation at a site with that of another
+// kind. If a fault separates the two, the first object is left behind, even with a fresh cache.
+func (q *inquiry) createsInTwoSteps(site frame, kind string) bool {
+	if q.Passing == nil {
+		return false
+	}
+	var reconciler frame
+	for i := range q.Passing.Trace.Steps {
+		switch s := &q.Passing.Trace.Steps[i]; {
+		case !q.isWrite(s):
+		case created(s) != nil && s.Point.Kind == kind && q.site(q.stack(s)) == site:
+			reconciler = q.reconciler(q.stack(s))
+		case reconciler.File != "" && q.reconciler(q.stack(s)).name() == reconciler.name():
+			return created(s) != nil
+		}
+	}
+	return false
+}
+
+// loopWindow is how many writes before the failure show what a loop repeats.
+const loopWindow = 60
+
+// loop diagnoses an operator that keeps writing. Several checks notice one loop, each at another write, so
+// it picks the write itself: one that changes something, and is not just a status that follows.
+func (q *inquiry) loop() Diagnosis {
+	type repeated struct {
+		name                          string
+		last, count, changes, creates int
+	}
+	byName, most := map[string]*repeated{}, 0
+	for i, seen := len(q.steps)-1, 0; i >= 0 && seen < loopWindow; i-- {
+		if s := &q.steps[i]; q.isWrite(s) {
+			name := requestName(s)
+			r := cmp.Or(byName[name], &repeated{name: name, last: i})
+			byName[name], r.count, r.changes, seen = r, r.count+1, r.changes+len(s.Changes), seen+1
+			if most = max(most, r.count); created(s) != nil {
+				r.creates++
+			}
+		}
+	}
+	all := slices.DeleteFunc(slices.Collect(maps.Values(byName)), func(r *repeated) bool { return 3*r.count < most })
+	if len(all) == 0 {
+		return Diagnosis{Rank: healing.Wasteful}
+	}
+	order := func(r *repeated) int {
+		switch {
+		case 2*r.changes < r.count:
+			return 2
+		case q.steps[r.last].Point.Detail == "status":
+			return 1
+		}
+		return 0
+	}
+	r := slices.MinFunc(all, func(a, b *repeated) int { return cmp.Or(cmp.Compare(order(a), order(b)), cmp.Compare(a.name, b.name)) })
+	s := &q.steps[r.last]
+	if 2*r.creates > r.count && byName["delete "+s.Point.Kind] == nil {
+		return q.duplicate(r.last)
+	}
+	m := Mistake{classRepeats, q.reconciler(q.stack(s)).name(), r.name}
+	if order(r) == 2 {
+		m.Class = classRepeatsNoOp
+	}
+	return Diagnosis{Mistake: m, Mark: q.markRequest(s, Repeats), Rank: healing.Wasteful}
+}

@@ -1,0 +1,43 @@
+package diagnose
+
+import (
+	"regexp"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/lockstep"
+)
+
+// Output returns the lines that the operator logged, each once, in the order of their last appearance. An
+// operator that exits is restarted, and repeats itself. run may be nil.
+func Output(run *engine.Trace) (lines []string) {
+	if run == nil {
+		return nil
+	}
+	seen := map[string]bool{}
+	for _, n := range slices.Backward(run.Notes) {
+		if n.Process == discover.ProgramName && n.Source == lockstep.SourceLog && !seen[n.Text] {
+			seen[n.Text], lines = true, append(lines, n.Text)
+		}
+	}
+	slices.Reverse(lines)
+	return lines
+}
+
+// unknownFlag matches the error that the packages flag, pflag and kingpin print for an undefined flag.
+var unknownFlag = regexp.MustCompile(`(?:unknown (?:long )?flag:? ['"]?|flag provided but not defined: )-+([\w.-]+)`)
+
+// UnknownFlag returns the name, without dashes, of the last flag that the operator rejected as
+// undefined, or "".
+func UnknownFlag(run *engine.Trace) string {
+	if run == nil {
+		return ""
+	}
+	for _, n := range slices.Backward(run.Notes) {
+		if found := unknownFlag.FindStringSubmatch(n.Text); n.Process == discover.ProgramName && found != nil {
+			return found[1]
+		}
+	}
+	return ""
+}

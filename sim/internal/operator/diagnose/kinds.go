@@ -1,0 +1,75 @@
+package diagnose
+
+import (
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	apischema "k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/util/crlog"
+)
+
+// MissingKinds returns the resources that the operator's log reports as unknown to the API server, or
+// whose cache it timed out waiting for. If a group exists but lacks a kind, the client only repeats
+// its discovery request, so the requests alone do not show the kind.
+//
+// An empty Resource means that the whole group is missing. Once the server has any kind of that group,
+// the operator's log names the one that it needs.
+func MissingKinds(run *engine.Trace) (all []apischema.GroupResource) {
+	if run == nil {
+		return nil
+	}
+	var queried []string // the groups for which the operator sent discovery requests
+	for _, step := range run.Steps {
+		parts := strings.Split(step.Point.Kind+step.Point.Object, "/") // "", "apis", group, version
+		if len(parts) == 4 && parts[1] == "apis" && step.Point.Process == discover.ProgramName && !slices.Contains(queried, parts[2]) {
+			queried = append(queried, parts[2])
+		}
+	}
+	add := func(kind string, groups ...string) {
+		plural, _ := meta.UnsafeGuessKindToResource(apischema.GroupVersionKind{Kind: kind})
+		for _, group := range groups {
+			if missing := (apischema.GroupResource{Group: group, Resource: plural.Resource}); !slices.Contains(all, missing) {
+				all = append(all, missing)
+			}
+		}
+	}
+	for _, n := range run.Notes {
+		if n.Process != discover.ProgramName {
+			continue
+		}
+		if kind, ok := crlog.UnsyncedType(n.Text); ok {
+			add(kind, queried...)
+		}
+		if gvk, ok := crlog.MissingKind(n.Text); ok && gvk.Group != "" { // skip the core group, to which no CRD can add a kind
+			add(gvk.Kind, gvk.Group)
+		}
+		if group, ok := crlog.MissingGroup(n.Text); ok {
+			add("", group)
+		}
+	}
+	return all
+}
+
+// RuntimeSample checks whether the operator created a CRD when it reconciled s. If so, it returns
+// the repository's sample of some kind that is defined in that way, not necessarily by that CRD. It
+// returns nil if there is none. See discover.Operator.SampleOfRuntimeKind.
+func RuntimeSample(o *discover.Operator, s *discover.Sample, run *engine.Trace) *discover.Sample {
+	if run == nil {
+		return nil
+	}
+	for _, step := range run.Steps {
+		for _, c := range step.Changes {
+			if step.Point.Process != s.Process() || c.Ref.Kind != "CustomResourceDefinition" || c.Type != engine.Added {
+				continue
+			}
+			if found := o.SampleOfRuntimeKind(s, c.After.Content()); found != nil {
+				return found
+			}
+		}
+	}
+	return nil
+}

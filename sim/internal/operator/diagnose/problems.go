@@ -1,0 +1,158 @@
+package diagnose
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/story/check"
+)
+
+// These patterns recognize a problem in a status.
+var (
+	errorField       = regexp.MustCompile(`(?i)(error|failure)(message|reason)?$`)                                                                            // names of fields that report a problem when set
+	failureCondition = regexp.MustCompile(`(Failed|Failure|Error|Degraded|Stalled)$`)                                                                         // condition types that report a problem when True
+	successCondition = regexp.MustCompile(`(Ready|Available|Healthy|Synced|Reconciled|Accepted|Valid|Succeeded|Success|Successful|Established|Provisioned)$`) // condition types that report a problem when False
+	failurePhase     = regexp.MustCompile(`(?i)^(fail|error|invalid|degraded)`)                                                                               // one-word values, such as a phase, that report a problem
+)
+
+// StatusProblem returns the problem that the sample's status reports at the end of a run, or else the
+// last Event about the sample if that is a warning, or "". A problem often means that the sample needs
+// something that is missing, so that most of the operator's code did not run.
+func StatusProblem(s *discover.Sample, run *engine.Trace) string {
+	var p statusProblems
+	for ref, content := range oracle.Written(s.Process(), run) {
+		if isSample(s, ref) {
+			p.collect(content["status"])
+		}
+	}
+	return shorten(cmp.Or(p.errorField, p.condition, p.phase, lastWarning(s, run)))
+}
+
+// statusProblems holds the first error field, the first failing condition and the first failing
+// phase of a status. Its fields are ordered from most to least informative.
+type statusProblems struct{ errorField, condition, phase string }
+
+func (p *statusProblems) collect(value any) {
+	switch value := value.(type) {
+	case map[string]any:
+		for _, name := range slices.Sorted(maps.Keys(value)) {
+			text, _ := value[name].(string)
+			switch {
+			case text != "" && errorField.MatchString(name):
+				p.errorField = cmp.Or(p.errorField, name+": "+text)
+			case failurePhase.MatchString(text) && !strings.Contains(text, " "):
+				p.phase = cmp.Or(p.phase, name+": "+text)
+			}
+			p.collect(value[name])
+		}
+	case []any:
+		conditions := check.Conditions(value)
+		for _, name := range slices.Sorted(maps.Keys(conditions)) {
+			c := conditions[name]
+			if c["status"] == "True" && failureCondition.MatchString(name) || c["status"] == "False" && successCondition.MatchString(name) {
+				message, _ := c["message"].(string)
+				reason, _ := c["reason"].(string)
+				p.condition = cmp.Or(p.condition, fmt.Sprintf("%s is %v: %s", name, c["status"], cmp.Or(message, reason, "no reason given")))
+			}
+		}
+		if len(conditions) > 0 {
+			return
+		}
+		for _, item := range value {
+			p.collect(item)
+		}
+	}
+}
+
+// lastWarning returns the reason and message of the last Event about the sample if that is a warning.
+func lastWarning(s *discover.Sample, run *engine.Trace) (warning string) {
+	for _, step := range run.Steps {
+		for _, c := range step.Changes {
+			if step.Point.Process != s.Process() || !strings.HasPrefix(c.Ref.Kind, "Event") || c.After == nil {
+				continue
+			}
+			var event struct { // the fields of both Event APIs
+				InvolvedObject, Regarding   struct{ Kind, Name string }
+				Type, Reason, Message, Note string
+			}
+			text, _ := json.Marshal(c.After.Content()) // cannot fail: the content was decoded from JSON
+			err := json.Unmarshal(text, &event)
+			if about := cmp.Or(event.InvolvedObject, event.Regarding); err != nil || about.Kind != s.GetKind() || about.Name != s.GetName() {
+				continue
+			}
+			if warning = ""; event.Type == "Warning" {
+				warning = event.Reason + ": " + cmp.Or(event.Message, event.Note)
+			}
+		}
+	}
+	return warning
+}
+
+// LoggedError returns the last error that the operator logged with the sample's name in it, provided
+// that the operator changed nothing after the sample was created. Otherwise it returns "".
+func LoggedError(s *discover.Sample, run *engine.Trace) string {
+	created := slices.IndexFunc(run.Steps, func(step engine.Step) bool {
+		return slices.ContainsFunc(step.Changes, func(c engine.Change) bool { return isSample(s, c.Ref) })
+	})
+	if created < 0 || slices.ContainsFunc(run.Steps[created:], func(step engine.Step) bool {
+		return step.Point.Process == s.Process() && len(step.Changes) > 0
+	}) {
+		return ""
+	}
+	for _, n := range slices.Backward(run.Notes) {
+		if n.Process == s.Process() && n.Source == lockstep.SourceLog && n.Op == "error" && n.After > created && strings.Contains(n.Text, s.GetName()) {
+			return shorten(n.Text)
+		}
+	}
+	return ""
+}
+
+// minRepeats is how many errors in a row show that the reconciles of an object do not succeed.
+const minRepeats = 5
+
+// mentionsError matches a log line about an error, whatever its level.
+var mentionsError = regexp.MustCompile(`(?i)\berror\b`)
+
+// repeatedError returns the last error that the operator logged with the sample's name in it, if it logged
+// several after its last change of any object, and went on into the second half of the run. Otherwise it returns "".
+func repeatedError(s *discover.Sample, run *engine.Trace) string {
+	worked := 0
+	for i := range run.Steps {
+		if step := &run.Steps[i]; step.Point.Process == s.Process() && slices.ContainsFunc(step.Changes, func(c engine.Change) bool { return isWork(c.Ref, c.After) }) {
+			worked = i
+		}
+	}
+	var logged []engine.Note
+	for _, n := range run.Notes {
+		if n.After > worked && n.Process == s.Process() && n.Source == lockstep.SourceLog && strings.Contains(n.Text, s.GetName()) &&
+			(n.Op == "error" || mentionsError.MatchString(n.Text)) {
+			logged = append(logged, n)
+		}
+	}
+	if len(logged) < minRepeats || 2*logged[len(logged)-1].At < run.Steps[len(run.Steps)-1].At {
+		return ""
+	}
+	return shorten(logged[len(logged)-1].Text)
+}
+
+// maxMessage is how many bytes of a message shorten keeps.
+const maxMessage = 300
+
+// shorten returns the first line of a message and cuts out the middle if it is long: a Go error starts
+// with what failed and ends with the cause.
+func shorten(text string) string {
+	text, _, _ = strings.Cut(text, "\n")
+	if over := len(text) - maxMessage; over > 0 {
+		text = text[:maxMessage/2] + " … " + text[maxMessage/2+over:]
+	}
+	return strings.ToValidUTF8(text, "")
+}

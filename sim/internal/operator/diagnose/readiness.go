@@ -1,0 +1,154 @@
+package diagnose
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"reflect"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+)
+
+// Readiness returns how far the operator got with a sample in one run. The sample's own status decides
+// if it reports readiness. Otherwise the workloads that the operator created do.
+func Readiness(s *discover.Sample, run *engine.Trace) coverage.Readiness {
+	var last signal
+	for _, step := range run.Steps {
+		for _, c := range step.Changes {
+			// The status of a built-in kind is the work of Kubernetes, not of the operator.
+			if s.Builtin || !isSample(s, c.Ref) || c.After == nil || step.Point.Process == engine.User {
+				continue
+			}
+			if now := statusSignal(c.After.Content()); now.ready {
+				return coverage.Readiness{State: coverage.Ready, Evidence: shorten(now.text)}
+			} else if now.text != "" || hasPhase(c.After.Content()) { // an unknown phase ends an earlier one such as Pending
+				last = now
+			}
+		}
+	}
+	if problem := StatusProblem(s, run); last.text != "" {
+		return coverage.Readiness{State: coverage.NeverReady, Evidence: cmp.Or(problem, shorten(last.text))}
+	} else if !works(s, run) {
+		return coverage.Readiness{State: coverage.Idle, Evidence: cmp.Or(problem, LoggedError(s, run))}
+	} else if problem != "" && problem != shorten(lastWarning(s, run)) { // a warning alone may be about a detail
+		return coverage.Readiness{State: coverage.NeverReady, Evidence: problem}
+	}
+	return childReadiness(s, run)
+}
+
+// works reports whether the operator, after the user created the sample, changed an object or got an answer
+// from an external system. Heartbeats and the sample's own finalizers do not count.
+func works(s *discover.Sample, run *engine.Trace) bool {
+	created := false
+	return slices.ContainsFunc(run.Steps, func(step engine.Step) bool {
+		created = created || step.Point.Process == engine.User && isKind(s, step.Point.Kind)
+		if !created || step.Point.Process != s.Process() || step.Class() != engine.ClassOK {
+			return false
+		}
+		return step.Point.Verb == engine.VerbCall || slices.ContainsFunc(step.Changes, func(c engine.Change) bool {
+			if isSample(s, c.Ref) && !s.Builtin && c.Before != nil && c.After != nil {
+				return !reflect.DeepEqual(substance(c.Before.Content()), substance(c.After.Content()))
+			}
+			return isWork(c.Ref, c.After)
+		})
+	})
+}
+
+// substance returns what an operator's work can change in its sample. The spec and an empty status are left out,
+// because a typed client adds empty fields with any update.
+func substance(object map[string]any) []any {
+	metadata, _ := object["metadata"].(map[string]any)
+	return []any{metadata["labels"], metadata["annotations"], withoutZeros(object["status"])}
+}
+
+// withoutZeros returns a copy of a JSON value without its empty and zero fields, or nil if nothing is left.
+func withoutZeros(value any) any {
+	switch v := value.(type) {
+	case nil:
+		return nil
+	case []any:
+		if len(v) == 0 {
+			return nil
+		}
+	case map[string]any:
+		kept := map[string]any{}
+		for name, field := range v {
+			if field = withoutZeros(field); field != nil {
+				kept[name] = field
+			}
+		}
+		if value = kept; len(kept) == 0 {
+			return nil
+		}
+	}
+	if reflect.ValueOf(value).IsZero() {
+		return nil
+	}
+	return value
+}
+
+// childReadiness judges a sample whose status is silent by the workloads that the operator created.
+func childReadiness(s *discover.Sample, run *engine.Trace) coverage.Readiness {
+	ready := map[engine.Ref]bool{}
+	for _, step := range run.Steps {
+		for _, c := range step.Changes {
+			isReady, isWorkload := workloads[c.Ref.Kind]
+			was, isChild := ready[c.Ref]
+			switch {
+			case !isWorkload || !isChild && (c.Before != nil || step.Point.Process != s.Process()):
+			case c.After != nil:
+				ready[c.Ref] = was || isReady(c.After.Content())
+			case !was: // a workload that is gone blocks nothing
+				delete(ready, c.Ref)
+			}
+		}
+	}
+	for _, ref := range slices.SortedFunc(maps.Keys(ready), func(a, b engine.Ref) int { return cmp.Compare(a.String(), b.String()) }) {
+		if !ready[ref] {
+			return coverage.Readiness{State: coverage.NeverReady, Evidence: fmt.Sprintf("its %s %s is not ready", ref.Kind, ref.Name)}
+		}
+	}
+	if len(ready) == 0 {
+		if repeated := repeatedError(s, run); repeated != "" {
+			return coverage.Readiness{State: coverage.NeverReady, Evidence: "the operator keeps logging: " + repeated}
+		}
+		return coverage.Readiness{State: coverage.Unreported, Evidence: "the operator acted on it"}
+	}
+	return coverage.Readiness{State: coverage.Unreported, Evidence: "its workloads became ready"}
+}
+
+// workloads says for each kind that runs containers whether an object of it is ready.
+var workloads = map[string]func(object map[string]any) bool{
+	"Deployment":  hasReadyReplicas,
+	"StatefulSet": hasReadyReplicas,
+	"ReplicaSet":  hasReadyReplicas,
+	"DaemonSet": func(o map[string]any) bool {
+		return numberAt(o, "status", "observedGeneration") > 0 && numberAt(o, "status", "numberReady") >= numberAt(o, "status", "desiredNumberScheduled")
+	},
+	"Job": func(o map[string]any) bool {
+		return numberAt(o, "status", "succeeded")+numberAt(o, "status", "ready") > 0
+	},
+	"Pod": func(o map[string]any) bool {
+		status, _ := o["status"].(map[string]any)
+		return status["phase"] == "Succeeded" || conditionSignal(status).ready
+	},
+}
+
+func hasReadyReplicas(o map[string]any) bool {
+	return numberAt(o, "status", "readyReplicas") >= numberAt(o, "spec", "replicas")
+}
+
+// numberAt returns a number in a top-level field of an object, or 0.
+func numberAt(o map[string]any, parent, name string) float64 {
+	fields, _ := o[parent].(map[string]any)
+	switch n := fields[name].(type) {
+	case int64:
+		return float64(n)
+	case float64:
+		return n
+	}
+	return 0
+}

@@ -1,0 +1,24 @@
+package diagnose
+
+import (
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+)
+
+// A revision is an engine.Revision that has only content.
+type revision struct {
+	engine.Revision
+	content map[string]any
+}
+
+func (r revision) Content() map[string]any { return r.content }
+
+// gear returns a sample named "one" with more fields in YAML flow style.
+func gear(fields string) *discover.Sample {
+	return &discover.Sample{Object: discover.ParseObjects("", []byte("{apiVersion: a/v1, kind: Gear, metadata: {name: one}, "+fields+"}"))[0]}
+}
+
+// request returns a trace with one request.
+func request(process, verb, kind, object, outcome string) *engine.Trace {
+	return &engine.Trace{Steps: []engine.Step{{Point: engine.Point{Process: process, Verb: verb, Kind: kind, Object: object}, Outcome: outcome}}}
+}

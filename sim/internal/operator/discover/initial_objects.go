@@ -1,0 +1,61 @@
+package discover
+
+import (
+	"cmp"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/vmreplay/vmreplay/sim/internal/world/kubenode"
+)
+
+// InitialObjects returns the objects that the cluster has before the operator starts: those of the
+// installation, the namespaces and classes that it and the samples need, and the operator's node.
+// It does not include the CRDs.
+func (o *Operator) InitialObjects() (all []Object) {
+	for _, object := range slices.Concat(o.namespaces(), o.storageClasses(), o.podClasses(), o.Installed) {
+		if !isServed(o.CRDs, object) {
+			continue // a kind of another project, such as cert-manager's Certificate
+		}
+		object.Unstructured = *object.DeepCopy()
+		moveStringData(&object)
+		switch {
+		case isClusterScoped(o.CRDs, object):
+			object.SetNamespace("") // some manifests give a cluster-scoped object a namespace, which the API server ignores
+		case object.GetNamespace() == "":
+			object.SetNamespace(o.Pod.Namespace)
+		}
+		all = append(all, object)
+	}
+	node := kubenode.New(nodeName, kubenode.Address(1), kubenode.Capacity{CPU: "16", Memory: "64Gi", Pods: "110"}, nil)
+	return append(all, Object{Unstructured: unstructured.Unstructured{Object: node}})
+}
+
+// namespaces returns the Namespaces that the pod, the samples and the installation use. It omits
+// those that the installation has, or that the operator creates for a sample.
+func (o *Operator) namespaces() (all []Object) {
+	names := []string{"default", cmp.Or(o.Pod.Namespace, "default")}
+	for _, s := range o.Samples {
+		names = append(names, s.NamespaceOrDefault())
+		for _, other := range slices.Concat(s.Related, s.Foreign) {
+			names = append(names, other.NamespaceOrDefault())
+		}
+	}
+	for _, installed := range o.Installed {
+		if installed.GetNamespace() != "" {
+			names = append(names, installed.GetNamespace())
+		}
+	}
+	slices.Sort(names)
+	for _, name := range slices.Compact(names) {
+		installed := slices.ContainsFunc(o.Installed, func(i Object) bool { return i.GetKind() == "Namespace" && i.GetName() == name })
+		if !installed && !slices.ContainsFunc(o.Samples, func(s Sample) bool {
+			return s.CreatesNamespace(name) || slices.ContainsFunc(s.Related, func(w Object) bool { return w.CreatesNamespace(name) })
+		}) {
+			namespace := Object{}
+			namespace.SetUnstructuredContent(map[string]any{"apiVersion": "v1", "kind": "Namespace", "metadata": map[string]any{"name": name}})
+			all = append(all, namespace)
+		}
+	}
+	return all
+}

@@ -1,0 +1,110 @@
+package discover
+
+import (
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/vmreplay/vmreplay/sim/apiserver"
+	"github.com/vmreplay/vmreplay/sim/apiserver/crd"
+	"github.com/vmreplay/vmreplay/sim/internal/world/kubenode"
+)
+
+// firstSuppliedNode numbers the addresses of supplied nodes, beyond those of any other node.
+const firstSuppliedNode = 200
+
+// prototype returns a new object of a kind, with the objects that it needs. It prefers the repository's
+// object of that name, then the repository's sample of a custom kind, then the smallest valid object. n
+// tells several nodes apart.
+func (o *Operator) prototype(kind Kind, name string, n int) (object Object, related []Object, ok bool) {
+	d, custom := o.crdOfKind(kind.GroupKind)
+	found := o.namesakes(kind, name)
+	if custom {
+		for i := range found {
+			found[i] = toStorageVersion(d, found[i])
+		}
+		found = slices.DeleteFunc(found, func(f Object) bool { return validateCustom(d, f) != nil })
+		found = append(found, o.repo.candidates(d, nil)...)
+	}
+	switch {
+	case kind.Kind == "Node" && !custom:
+		object.Object = kubenode.New(name, kubenode.Address(firstSuppliedNode+n), kubenode.DefaultCapacity, nil)
+		return object, nil, true
+	case len(found) > 0:
+		object = Object{Unstructured: *found[0].DeepCopy(), From: found[0].From}
+		delete(object.Object, "status")
+		object.SetUID("")
+		object.SetResourceVersion("")
+		object.SetOwnerReferences(nil)
+		return object, slices.DeleteFunc(o.repo.relatedObjects(found[0], o.CRDs), func(other Object) bool { return !object.RefersTo(other) }), true
+	case custom:
+		object, ok = smallestCustom(d)
+	default:
+		object, ok = smallestBuiltin(kind, name)
+	}
+	return object, nil, ok
+}
+
+// namesakes returns the repository's valid objects of a kind that have a name, and then those that have it
+// once kustomize adds a prefix.
+func (o *Operator) namesakes(kind Kind, name string) []Object {
+	var exact, prefixed []Object
+	for _, m := range o.manifests {
+		if m.GroupVersionKind().GroupKind() != kind.GroupKind || m.GetName() != name && !strings.HasSuffix(name, "-"+m.GetName()) {
+			continue
+		}
+		switch m = encodeSecretData(m); {
+		case validateBuiltin(m) != nil || !isServed(o.CRDs, m):
+		case m.GetName() == name:
+			exact = append(exact, m)
+		default:
+			prefixed = append(prefixed, m)
+		}
+	}
+	return append(exact, prefixed...)
+}
+
+// smallestCustom synthesizes an object from a CRD, also if its schema describes nothing.
+func smallestCustom(d Object) (o Object, ok bool) {
+	if o, ok = synthesize(d); ok {
+		return o, true
+	}
+	r, err := crd.Define(d.Object)
+	if err != nil {
+		return o, false
+	}
+	o = Object{Unstructured: unstructured.Unstructured{Object: map[string]any{"spec": map[string]any{}}}}
+	o.SetGroupVersionKind(r.GVK())
+	return o, true
+}
+
+// smallestBuiltin returns an object of a built-in kind with little more than the fields that it requires.
+// The object is invalid for a kind whose required fields are not known here.
+func smallestBuiltin(kind Kind, name string) (o Object, ok bool) {
+	if kind.Group == "" && (kind.Kind == "Secret" || kind.Kind == "ConfigMap") {
+		return placeholderObject(kind.Kind, name, "", nil), true
+	}
+	served := apiserver.Builtin()
+	i := slices.IndexFunc(served, func(r apiserver.Resource) bool { return r.GVK().GroupKind() == kind.GroupKind })
+	if i < 0 {
+		return o, false
+	}
+	own := map[string]any{"app": "example"}
+	pod := map[string]any{"containers": []any{map[string]any{"name": "example", "image": "example"}}}
+	o.Object = map[string]any{}
+	switch kind.Kind {
+	case "Pod":
+		o.Object["spec"] = pod
+	case "Deployment", "StatefulSet", "DaemonSet":
+		o.Object["spec"] = map[string]any{"selector": map[string]any{"matchLabels": own}, "template": map[string]any{"metadata": map[string]any{"labels": own}, "spec": pod}}
+	case "Service":
+		o.Object["spec"] = map[string]any{"ports": []any{map[string]any{"name": "http", "port": int64(80)}}}
+	case "PersistentVolumeClaim":
+		o.Object["spec"] = map[string]any{"accessModes": []any{"ReadWriteOnce"}, "resources": map[string]any{"requests": map[string]any{"storage": "1Gi"}}}
+	case "IngressClass":
+		o.Object["spec"] = map[string]any{"controller": "example.com/ingress"}
+	}
+	o.SetGroupVersionKind(served[i].GVK())
+	return o, true
+}

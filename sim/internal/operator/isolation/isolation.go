@@ -1,0 +1,79 @@
+// Package isolation decides what a controller's process gets of the user's machine, and reports what
+// the process used. sim/lockstep enforces the decisions inside the process.
+//
+// docs/concepts/isolation.md describes what is isolated and what is not.
+package isolation
+
+import (
+	"os"
+	"slices"
+
+	"go.yaml.in/yaml/v3"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
+)
+
+// The variables that sim/lockstep reads in a child process.
+const (
+	envHidden   = "VMREPLAY_HIDDEN"
+	envUses     = "VMREPLAY_USES"
+	envPrograms = "VMREPLAY_PROGRAMS"
+)
+
+// Programs says how the programs that a controller starts, such as git or helm, run.
+type Programs string
+
+// The values of Programs, from the least strict.
+const (
+	OnHost   Programs = ""
+	Isolated Programs = "isolated"
+	Refused  Programs = "refused"
+)
+
+// ScenarioKey is the key of a controller in a scenario that holds its Programs.
+const ScenarioKey = "startedPrograms"
+
+// Stricter returns the stricter of two values.
+func (p Programs) Stricter(other Programs) Programs {
+	order := []Programs{OnHost, Isolated, Refused}
+	if slices.Index(order, other) > slices.Index(order, p) {
+		return other
+	}
+	return p
+}
+
+// Variable returns the NAME=value pair that gives a child process the value.
+func (p Programs) Variable() string { return envPrograms + "=" + string(p) }
+
+// Mark writes the value into the controllers of a scenario, so that any command runs the scenario as the
+// one that saved it did.
+func (p Programs) Mark(scenario *yaml.Node) {
+	controllers := yamledit.Field(scenario, "controllers")
+	if controllers == nil || p == OnHost {
+		return
+	}
+	for _, c := range controllers.Content {
+		if c.Kind == yaml.MappingNode {
+			yamledit.Set(c, ScenarioKey, string(p.Stricter(Programs(yamledit.Text(c, ScenarioKey)))), "")
+		}
+	}
+}
+
+// Settings are a command's choices for the controllers that it starts. The zero value is valid.
+type Settings struct {
+	Programs Programs
+	// Log, if not nil, collects what the controllers use.
+	Log *Log
+}
+
+// Policy returns how programs run. A worker process inherits that from its parent.
+func (s Settings) Policy() Programs { return s.Programs.Stricter(Programs(os.Getenv(envPrograms))) }
+
+// Variables returns the NAME=value pairs that pass the settings to a controller's process or a worker process.
+func (s Settings) Variables() []string {
+	all := []string{s.Policy().Variable()}
+	if folder := s.Log.folder(); folder != "" {
+		all = append(all, envUses+"="+folder)
+	}
+	return all
+}

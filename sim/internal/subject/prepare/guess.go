@@ -1,0 +1,124 @@
+package prepare
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/workload"
+)
+
+// A Guess is an input that try chose although the repository does not state it: an object, an answer, a
+// flag. One of Object, Stub, Always and Used says which runs depend on it.
+type Guess struct {
+	// Text is a noun phrase that says what was guessed, such as "an empty answer from db:5432". It
+	// identifies the guess, and appears in the findings that depend on it.
+	Text string
+	// Why continues Text when the guess is announced, such as "which the Backup refers to". It may be "".
+	Why string
+	// Details are further lines of the announcement.
+	Details []string
+	// Topic labels the announcement; "" means Assumed.
+	Topic notice.Topic
+
+	// Object is the guessed object. A run depends on it if the operator reads it.
+	Object engine.Ref
+	// Stub names the guessed stub by its Kind and Subject. A run depends on it if the operator calls it
+	// while it reconciles.
+	Stub sim.Advice
+	// Always marks a guess on which every run depends, such as a flag.
+	Always bool
+	// Used reports whether a run depends on any other kind of guess.
+	Used func(*sim.Result) bool
+}
+
+// Guesses records the inputs that vmreplay chose, so that a finding can name those that it depends on.
+type Guesses struct {
+	Log     *notice.Log
+	Subject *Subject
+	// All are in the order in which they were made.
+	All []Guess
+}
+
+// name describes a guess apart from its announcement, whose topic is part of the sentence.
+func (g *Guess) name() string {
+	if g.Topic == notice.Replaced {
+		return "replacing " + g.Text
+	}
+	return g.Text
+}
+
+// Add records and announces a guess that is kept. It ignores one that it has recorded before.
+func (gs *Guesses) Add(g Guess) {
+	if slices.ContainsFunc(gs.All, func(known Guess) bool { return known.Text == g.Text }) {
+		return
+	}
+	gs.All = append(gs.All, g)
+	text := g.Text
+	if g.Why != "" {
+		text += ", " + g.Why
+	}
+	gs.Log.Notify(cmp.Or(g.Topic, notice.Assumed), text, g.Details...)
+}
+
+// Sections lists the guesses for the summary.
+func (gs *Guesses) Sections() []finding.Section {
+	var lines []string
+	for _, g := range gs.All {
+		lines = append(lines, g.name())
+	}
+	if len(lines) == 0 {
+		return nil
+	}
+	return []finding.Section{notice.Section(notice.Guessed, finding.Plural(len(lines), "input")+" that the repository does not state", lines...)}
+}
+
+// UsedBy returns the guesses that a run depended on, in the order in which they were made.
+func (gs *Guesses) UsedBy(r *sim.Result) (used []Guess) {
+	if r == nil || r.Trace == nil {
+		return nil
+	}
+	processes := diagnose.Processes(gs.Subject.Operator)
+	for _, g := range gs.All {
+		if g.Always || g.Used != nil && g.Used(r) ||
+			g.Object != (engine.Ref{}) && diagnose.Read(processes, r, g.Object) ||
+			g.Stub.Kind != 0 && diagnose.Called(processes, r.Trace, g.Stub) {
+			used = append(used, g)
+		}
+	}
+	return used
+}
+
+// Notes returns the notes of a finding whose failing run is r: the guesses that the run depended on,
+// and the systems that the operator needed and that did not answer.
+func (gs *Guesses) Notes(sc *workload.Scenario, r *sim.Result) []string {
+	notes := SampleNotes(sc.Sample)
+	for _, g := range gs.UsedBy(r) {
+		notes = append(notes, "the run uses something that vmreplay guessed: "+g.name())
+	}
+	if r == nil || r.Trace == nil {
+		return notes
+	}
+	for _, a := range r.Advice {
+		if diagnose.Hindered(diagnose.Processes(gs.Subject.Operator), r.Trace, a) {
+			notes = append(notes, a.Problem()+", which may be the reason")
+		}
+	}
+	return notes
+}
+
+// SampleNotes says how a sample differs from those of the repository.
+func SampleNotes(sample *discover.Sample) []string {
+	switch kind := sample.GetKind(); {
+	case sample.Synthesized:
+		return []string{"the " + kind + " is synthesized, because the repository has no sample"}
+	case sample.Base != nil:
+		return []string{"the " + kind + " is a sample with " + sample.ReferenceField + " added"}
+	}
+	return nil
+}

@@ -1,0 +1,63 @@
+package prepare
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/workload"
+)
+
+// Every guess is listed once, and a finding names only those that its run depended on.
+func TestGuessesAreListedAndAttributed(t *testing.T) {
+	var out strings.Builder
+	subject := loggedSubject(t, &out)
+	s := &Guesses{Log: subject.Log, Subject: subject}
+	for _, host := range []string{"db", "queue", "db"} {
+		s.Add(Guess{Text: "an answer from " + host, Why: "because none came", Stub: sim.Advice{Kind: sim.UnansweredHost, Subject: host}})
+	}
+	for _, section := range s.Sections() {
+		subject.Log.Notify(notice.Topic(section.Label), section.Text, section.Details...)
+	}
+	const listed = "assumed    an answer from db, because none came\nassumed    an answer from queue, because none came\n" +
+		"guessed    2 inputs that the repository does not state\n  an answer from db\n  an answer from queue\n"
+	if diff := cmp.Diff(listed, out.String()); diff != "" {
+		t.Errorf("(-want +got):\n%s", diff)
+	}
+	run := &engine.Trace{Steps: []engine.Step{
+		{Point: engine.Point{Process: discover.ProgramName, Verb: engine.VerbDeliver, Kind: "Gear", Object: "a/b"}},
+		{Point: engine.Point{Process: discover.ProgramName, Verb: engine.VerbCall, Kind: "db:5432"}},
+	}}
+	got := s.Notes(&workload.Scenario{Sample: &discover.Sample{}}, &sim.Result{Trace: run})
+	if diff := cmp.Diff([]string{"the run uses something that vmreplay guessed: an answer from db"}, got); diff != "" {
+		t.Errorf("(-want +got):\n%s", diff)
+	}
+}
+
+func TestAnAdditionMustPayOff(t *testing.T) {
+	base := advance{accepted: true, state: coverage.NeverReady, reached: 100}
+	for name, c := range map[string]struct {
+		change func(*advance)
+		want   bool
+	}{
+		"the same":                     {func(*advance) {}, false},
+		"one more statement":           {func(h *advance) { h.reached++ }, false},
+		"more code":                    {func(h *advance) { h.reached = 120 }, true},
+		"ready":                        {func(h *advance) { h.state = coverage.Ready }, true},
+		"ready because switched off":   {func(h *advance) { h.state, h.reached = coverage.Ready, 20 }, false},
+		"rejected":                     {func(h *advance) { h.accepted, h.reached = false, 120 }, false},
+		"a failure with a real object": {func(h *advance) { h.failed, h.reached = 1, 120 }, true},
+		"a failure with dummy content": {func(h *advance) { h.failed, h.reached, h.invented = 1, 120, true }, false},
+	} {
+		h := base
+		if c.change(&h); h.beats(&base) != c.want {
+			t.Errorf("%s: want %v", name, c.want)
+		}
+	}
+}

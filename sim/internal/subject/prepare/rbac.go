@@ -1,0 +1,147 @@
+package prepare
+
+import (
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/apiserver"
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
+	"github.com/vmreplay/vmreplay/sim/internal/workload"
+)
+
+// The values of Options.RBAC.
+const (
+	RBACAuto = "auto"
+	RBACOn   = "on"
+	RBACOff  = "off"
+)
+
+// Permissions decides whether runs enforce the installation's roles, and collects what the runs without faults show
+// about those roles.
+type Permissions struct {
+	Log     *notice.Log
+	Subject *Subject
+	// Mode is RBACAuto, RBACOn or RBACOff; "" means RBACAuto.
+	Mode string
+	// ListUnused makes runs record which permissions they use.
+	ListUnused bool
+	// Observable reports that enforcement changed a response: a process tolerated a 403, or sent an
+	// access review.
+	Observable bool
+
+	// grants holds each permission of the roles once. Used is set if any run used the permission.
+	grants []apiserver.Grant
+}
+
+// Choose decides whether the generated scenarios enforce the installation's roles, and reports the
+// decision. By default they do unless the roles may be incomplete.
+func (pm *Permissions) Choose() error {
+	o, mode, by := pm.Subject.Operator, pm.Mode, "--rbac="+pm.Mode
+	if r := pm.Subject.Project.RBAC; r != nil && r.Enforce != nil {
+		mode, by = map[bool]string{true: RBACOn, false: RBACOff}[*r.Enforce], pm.Subject.Project.Path
+	}
+	switch {
+	case !slices.Contains([]string{"", RBACAuto, RBACOn, RBACOff}, pm.Mode):
+		return fmt.Errorf("--rbac: expected auto, on or off, found %q", pm.Mode)
+	case mode != pm.Mode && (pm.Mode == RBACOn || pm.Mode == RBACOff):
+		return fmt.Errorf("--rbac=%s contradicts rbac.enforce in %s: remove one of them", pm.Mode, by)
+	case mode == RBACOff:
+		pm.Log.Notify(notice.RBAC, "not enforced, because of "+by)
+		return nil
+	}
+	problems := o.RBACProblems(o.Pod)
+	path := filepath.Join(pm.Subject.Home, workload.InstallationFile)
+	if was, _ := generated.OriginOf(path); pm.Subject.Home != "" && (was == generated.Edited || was == generated.HandWritten) { // writing the inputs reports an error
+		problems = append(problems, "the roles in "+path+", which you edited or an earlier release wrote, may be outdated")
+	}
+	if len(problems) > 0 && mode != RBACOn {
+		pm.Log.Notify(notice.RBAC, "not enforced: "+problems[0], problems[1:]...)
+		return nil
+	}
+	o.RBAC = &discover.RBAC{}
+	for _, c := range o.Companions {
+		if why := o.RBACProblems(c.Pod); len(why) > 0 && mode != RBACOn {
+			o.RBAC.Exempt, problems = append(o.RBAC.Exempt, c.Name), append(problems, "not enforced for "+c.Name+": "+why[0])
+		}
+	}
+	namespace, name := discover.ServiceAccountOf(o.Pod)
+	pm.Log.Notify(notice.RBAC, "enforced for the ServiceAccount "+namespace+"/"+name, problems...)
+	return nil
+}
+
+// Observe collects what a run shows about the permissions.
+func (pm *Permissions) Observe(r *sim.Result) {
+	for _, g := range r.Grants {
+		i := slices.IndexFunc(pm.grants, func(other apiserver.Grant) bool { return other.Role == g.Role && other.Permission == g.Permission })
+		if i < 0 {
+			pm.grants = append(pm.grants, g)
+		} else if g.Used {
+			pm.grants[i].Used = true
+		}
+	}
+	isReview := func(step engine.Step) bool {
+		return strings.HasSuffix(step.Point.Kind, "SubjectAccessReview") || step.Point.Kind == "SelfSubjectRulesReview"
+	}
+	pm.Observable = pm.Observable || slices.ContainsFunc(r.Denials, func(d sim.Denial) bool { return d.Tolerated }) || slices.ContainsFunc(r.Trace.Steps, isReview)
+}
+
+// FirstDenial returns the denial that fails the no-forbidden check of a run, or nil.
+func FirstDenial(r *sim.Result) *sim.Denial {
+	if i := slices.IndexFunc(r.Denials, func(d sim.Denial) bool { return !d.Tolerated }); i >= 0 && r.Status == sim.Judged {
+		return &r.Denials[i]
+	}
+	return nil
+}
+
+// Allow grants a denied permission in all later runs, and reports whether it is new.
+func (pm *Permissions) Allow(d *sim.Denial) bool {
+	if pm.Subject.Operator.RBAC == nil || slices.Contains(pm.Subject.Operator.RBAC.Allow, d.Permission.String()) {
+		return false
+	}
+	pm.Subject.Operator.RBAC.Allow = append(pm.Subject.Operator.RBAC.Allow, d.Permission.String())
+	if len(d.GrantedIn) > 0 { // the cause may be the namespace of a sample, or a missing WATCH_NAMESPACE
+		pm.Log.Notifyf(notice.Assumed, "that %s may %s in every namespace; its roles allow that only in %s", d.Process, d.Permission, strings.Join(d.GrantedIn, ", "))
+	}
+	return true
+}
+
+// GrantedNote returns the note of a finding whose missing permission later runs are granted.
+func (pm *Permissions) GrantedNote() string {
+	return "later runs are granted this permission; if the operator does not need it, list it under rbac.tolerate in " + pm.Subject.ProjectPath()
+}
+
+// ReportUnused lists, by role and resource, the permissions that no run without faults used.
+func (pm *Permissions) ReportUnused() {
+	if !pm.ListUnused {
+		return
+	}
+	if pm.Subject.Operator.RBAC == nil {
+		pm.Log.Notify(notice.Unused, "permissions are not listed, because RBAC is not enforced")
+		return
+	}
+	verbs := map[string][]string{}
+	for _, g := range pm.grants {
+		p := g.Permission
+		// The API server checks these permissions in admission plugins, which may not run here.
+		if !g.Used && p.Verb != "impersonate" && p.Verb != "use" && !strings.HasSuffix(p.Resource, "/finalizers") {
+			on := g.Role + ":" + engine.Permission{Group: p.Group, Resource: p.Resource}.String()
+			verbs[on] = append(verbs[on], p.Verb)
+		}
+	}
+	var lines []string
+	for on, unused := range verbs {
+		lines = append(lines, on+": "+strings.Join(unused, ", "))
+	}
+	slices.Sort(lines)
+	if len(lines) == 0 {
+		pm.Log.Notify(notice.Unused, "no permission: the runs without faults used all that the roles grant")
+		return
+	}
+	pm.Log.Notify(notice.Unused, "permissions that no run without faults used; error handling, leader election and features without a sample may still need them", lines...)
+}

@@ -1,0 +1,131 @@
+package prepare
+
+import (
+	"strings"
+	"sync"
+
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
+)
+
+// A Repairer adds what a run shows to be missing, such as a CRD, a Secret or a controller of another project, and
+// removes what keeps the operator from starting.
+type Repairer struct {
+	Log     *notice.Log
+	Scope   *stop.Scope
+	Subject *Subject
+	Guesses *Guesses
+	Stubs   *Stubs
+	Runner  Runner
+
+	// decided holds the additions that satisfy each need. The value is nil if no addition helped.
+	decided map[needKey][]addition
+	// trials counts the runs with additions, by the sample's kind.
+	trials map[string]int
+	// kept are the additions of objects. Each is announced once a sample that has the object is chosen.
+	kept []addition
+	// neighbours are the entries of given.neighbours.
+	neighbours []any
+}
+
+// Repair changes the inputs if the run r shows that the operator lacks something, and reports whether it did. If
+// advise is set, Repair also reports what only the user can provide. Otherwise r is a probe, and Repair tries out the
+// objects and neighbours that the operator looked for.
+func (rp *Repairer) Repair(sc *workload.Scenario, r *sim.Result, missing *MissingCRDs, advise bool) bool {
+	if diagnose.ExtendStubs(rp.Subject.Operator, r.Advice) || rp.setNeighbours(rp.neighbours) || advise && rp.adoptAdditions(sc.Sample, r) {
+		return true
+	}
+	if advise {
+		rp.Stubs.Advise(r.Advice)
+	}
+	return rp.addObjects(sc, r) || rp.dropUnknownFlags(r) || rp.dropFailedCompanions(r) || rp.AddCRDs(r, missing) ||
+		!advise && rp.addMissing(sc, r)
+}
+
+func (rp *Repairer) addObjects(sc *workload.Scenario, r *sim.Result) bool {
+	added := diagnose.Supply(rp.Subject.Operator, sc.Sample, sc.Previous, r.Trace)
+	for _, a := range added {
+		if a.Reason == diagnose.Reference { // its content is synthesized
+			rp.Guesses.Add(Guess{Topic: notice.Added, Text: a.Object.String(), Why: "which the " + a.SampleKind + " refers to", Object: a.Object})
+		} else if rp.Log.FirstTime([2]any{a.Reason, a.Object}) && rp.Log.FirstTime(a.String()) { // several objects may give the same line
+			rp.Log.Notify(notice.Added, a.String())
+		}
+	}
+	return len(added) > 0
+}
+
+// dropUnknownFlags removes the arguments that the program rejects.
+func (rp *Repairer) dropUnknownFlags(r *sim.Result) bool {
+	dropped := rp.Subject.Operator.DropUnknownFlag(diagnose.UnknownFlag(r.Trace))
+	if len(dropped) > 0 {
+		rp.Log.Notifyf(notice.Skipped, "%s: the program does not know this flag. The Deployment in %s may run another program: see --deployment", strings.Join(dropped, " "), rp.Subject.Operator.Source)
+	}
+	return len(dropped) > 0
+}
+
+// dropFailedCompanions removes the companion processes that exit before any run has passed. They
+// need something that discovery did not find.
+func (rp *Repairer) dropFailedCompanions(r *sim.Result) (dropped bool) {
+	for _, exit := range r.Exits {
+		if !rp.Subject.Started && rp.Subject.Operator.RemoveCompanion(exit.Process) {
+			var details []string
+			if exit.Value != "" {
+				details = []string{"panic: " + exit.Value}
+			}
+			rp.Log.Notify(notice.Skipped, exit.Summary(), append(details, LastLogLines(r.Trace, exit.Process)...)...)
+			dropped = true
+		}
+	}
+	return dropped
+}
+
+// MissingCRDs collects the CRDs of other projects that a run lacks: files in the operator's
+// dependencies, or else CRDs derived from Go types.
+type MissingCRDs struct {
+	Source  *plan.Case
+	files   []string
+	derived []map[string]any
+}
+
+// find returns the file with the CRD of a kind, or "". It records the file, or else a CRD derived from the Go type.
+func (m *MissingCRDs) find(kind schema.GroupResource) string {
+	file := m.Source.Definition(kind)
+	if file != "" {
+		m.files = append(m.files, file)
+	} else if derived := m.Source.Declared(kind); derived != nil {
+		m.derived = append(m.derived, derived)
+	}
+	return file
+}
+
+// findingCRD serializes the searches for CRDs in the operator's source.
+var findingCRD sync.Mutex
+
+// Definition implements sim.Options.Definition. Concurrent runs may call it.
+func (m *MissingCRDs) Definition(kind schema.GroupResource) string {
+	findingCRD.Lock()
+	defer findingCRD.Unlock()
+	return m.find(kind)
+}
+
+// AddCRDs adds the CRDs that the run r lacked to the cluster, and reports whether any is new.
+func (rp *Repairer) AddCRDs(r *sim.Result, missing *MissingCRDs) bool {
+	for _, kind := range diagnose.MissingKinds(r.Trace) {
+		missing.find(kind)
+	}
+	if names := rp.Subject.Operator.AddCRDFiles(missing.files); len(names) > 0 {
+		rp.Log.Notify(notice.Added, "the CRDs "+strings.Join(names, ", "))
+		return true
+	}
+	names := rp.Subject.Operator.AddCRDs(missing.derived)
+	if len(names) > 0 {
+		rp.Log.Notify(notice.Added, "the CRDs "+strings.Join(names, ", ")+", derived from their Go types; their objects are not validated")
+	}
+	return len(names) > 0
+}

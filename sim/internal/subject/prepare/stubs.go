@@ -1,0 +1,228 @@
+package prepare
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"os"
+	"reflect"
+	"slices"
+	"strings"
+
+	"go.yaml.in/yaml/v3"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
+	"github.com/vmreplay/vmreplay/sim/report/wholefile"
+	"github.com/vmreplay/vmreplay/sim/story"
+)
+
+// Stubs keeps track of the operator's requests that nothing answered, and proposes the stubs that would.
+type Stubs struct {
+	Log     *notice.Log
+	Subject *Subject
+	// Write makes Report add the proposed stubs to the project file.
+	Write bool
+
+	// missing holds an empty stub for each unanswered request.
+	missing stubList
+	// unanswered reports that the user has been told about such a request.
+	unanswered bool
+}
+
+// A stubList holds entries of the project file by their key, such as "systems".
+type stubList map[string][]map[string]any
+
+// add adds an entry. If the list has an entry for the same target, such as a host, that entry gets the new routes instead.
+func (l stubList) add(key string, entry map[string]any) {
+	i := slices.IndexFunc(l[key], func(known map[string]any) bool { return sameExcept(known, entry, "routes", "stdout", "text") })
+	if i < 0 {
+		l[key] = append(l[key], maps.Clone(entry))
+		return
+	}
+	added, _ := entry["routes"].([]any)
+	for _, route := range added {
+		routes, _ := l[key][i]["routes"].([]any)
+		if !slices.ContainsFunc(routes, func(known any) bool { return sameExcept(known, route, "answer") }) {
+			l[key][i]["routes"] = slices.Concat(routes, []any{route})
+		}
+	}
+}
+
+// sameExcept reports whether two mappings are equal without some keys.
+func sameExcept(a, b any, keys ...string) bool {
+	without := func(value any) map[string]any {
+		fields, _ := value.(map[string]any)
+		fields = maps.Clone(fields)
+		maps.DeleteFunc(fields, func(key string, _ any) bool { return slices.Contains(keys, key) })
+		return fields
+	}
+	return reflect.DeepEqual(without(a), without(b))
+}
+
+// Advise reports once what did not answer the operator, and collects the stubs that would.
+func (s *Stubs) Advise(advice []sim.Advice) {
+	for _, a := range advice {
+		if key, entry := a.Stub(); key != "" {
+			if s.missing == nil {
+				s.missing = stubList{}
+			}
+			s.missing.add(key, entry)
+		}
+		switch {
+		case !s.Log.FirstTime([2]any{a.Kind, a.Subject}), a.Kind == sim.UnusedRBAC: // the operator sent no request at all
+		case a.Kind == sim.ToleratedDenial:
+			s.Log.Notify(notice.RBAC, a.Problem())
+		default:
+			s.unanswered = true
+			s.Log.Notify(notice.Missing, s.adviceText(a))
+		}
+	}
+}
+
+// adviceText renders advice. A stub is left out, because Report shows them all together.
+func (s *Stubs) adviceText(a sim.Advice) string {
+	if key, _ := a.Stub(); key != "" {
+		return a.Problem()
+	}
+	return a.Text("")
+}
+
+// proposed returns the stubs that were guessed, and empty stubs for the requests that stayed unanswered.
+func (s *Stubs) proposed() stubList {
+	all := stubList{}
+	for key, entries := range s.Subject.Operator.Stubs {
+		for _, entry := range entries {
+			if fields, is := entry.(map[string]any); is {
+				all.add(key, fields)
+			}
+		}
+	}
+	for key, entries := range s.missing {
+		for _, entry := range entries {
+			all.add(key, entry)
+		}
+	}
+	return all
+}
+
+// file returns the project file that applies to the operator, which may not exist.
+func (s *Stubs) file() string {
+	if s.Subject.Tree != nil {
+		return s.Subject.Project.Path
+	}
+	return s.Subject.ProjectPath()
+}
+
+// CheckFile verifies before the search that Write can change the project file.
+func (s *Stubs) CheckFile() error {
+	if !s.Write {
+		return nil
+	}
+	if err := wholefile.Check(s.file()); err != nil {
+		return fmt.Errorf("--write: %w", err)
+	}
+	return nil
+}
+
+// Report shows the proposed stubs as one block of configuration, or with Write adds them to the project file.
+func (s *Stubs) Report() error {
+	stubs, path := s.proposed(), s.file()
+	if len(stubs) == 0 {
+		return nil
+	}
+	existing, err := os.ReadFile(path)
+	isNew := errors.Is(err, fs.ErrNotExist)
+	if isNew {
+		existing, err = []byte("apiVersion: "+story.APIVersion+"\nkind: Project\n"), nil
+	}
+	if s.Write && err == nil {
+		if err = stubs.write(path, existing); err == nil {
+			s.Log.Notifyf(notice.Wrote, "the stubs to %s; give them the answers of a healthy system", path)
+			return nil
+		}
+	}
+	where := "write this into " + path
+	if !isNew {
+		where, existing = "add these entries to "+path, nil
+	}
+	block, failed := stubs.appendTo(existing)
+	s.Log.Notify(notice.Configure, where+" (try --write does), and fill in the answers", strings.Split(strings.TrimSpace(string(block)), "\n")...)
+	if s.Write && err != nil {
+		return fmt.Errorf("--write: %s: %w", path, err)
+	}
+	return failed
+}
+
+func (l stubList) write(path string, existing []byte) error {
+	text, err := l.appendTo(existing)
+	if err != nil {
+		return err
+	}
+	return wholefile.Replace(path, text)
+}
+
+// appendTo adds the entries to a YAML document, which may be empty, and keeps its comments.
+func (l stubList) appendTo(text []byte) ([]byte, error) {
+	root := &yaml.Node{Kind: yaml.MappingNode}
+	doc := &yamledit.Document{Node: yaml.Node{Kind: yaml.DocumentNode, Content: []*yaml.Node{root}}, Root: root}
+	if len(text) > 0 {
+		var err error
+		if doc, err = yamledit.Parse(text); err != nil {
+			return nil, err
+		}
+	}
+	for _, key := range slices.Sorted(maps.Keys(l)) {
+		added := &yaml.Node{Kind: yaml.MappingNode}
+		yamledit.Set(added, key, l[key], "")
+		for _, entry := range yamledit.Field(added, key).Content {
+			arrange(entry)
+		}
+		switch list := yamledit.Field(doc.Root, key); {
+		case list != nil && list.Kind == yaml.SequenceNode:
+			list.Content, list.Style = append(list.Content, added.Content[1].Content...), 0
+		default:
+			yamledit.Delete(doc.Root, key)
+			doc.Root.Content = append(doc.Root.Content, added.Content...)
+		}
+	}
+	return doc.Bytes()
+}
+
+// arrange makes an entry easy to read: what it matches comes first, and each route has one line.
+func arrange(entry *yaml.Node) {
+	order := map[string]int{"port": 1, "routes": 2, "answer": 2, "stdout": 2, "text": 2}
+	pairs := slices.Collect(slices.Chunk(entry.Content, 2))
+	slices.SortStableFunc(pairs, func(a, b []*yaml.Node) int { return order[a[0].Value] - order[b[0].Value] })
+	entry.Content = slices.Concat(pairs...)
+	if routes := yamledit.Field(entry, "routes"); routes != nil {
+		for _, route := range routes.Content {
+			route.Style = yaml.FlowStyle
+			arrange(route)
+		}
+	}
+}
+
+// StartError explains why the operator exits before it reads any sample, and where to fix that.
+func (s *Stubs) StartError(message string, run *engine.Trace) error {
+	lines := strings.Split(WithoutHarness(message), "\n")
+	for _, line := range LastLogLines(run, discover.ProgramName) {
+		lines = append(lines, "  "+line)
+	}
+	lines = slices.DeleteFunc(lines, func(line string) bool { return strings.TrimSpace(line) == "" })
+	advice := "Add the missing args, env or mounts to the Deployment in " + s.Subject.Operator.Source + "."
+	switch {
+	case s.Subject.Tree != nil:
+		advice = "Add the missing args, env or files to its Deployment, or to the tree " + s.Subject.Tree.Name + " in " + s.Subject.Project.Path + "."
+	case s.Subject.Operator.Source == "":
+		advice = "The repository has no Deployment from which args, env and mounts could be taken."
+	}
+	if s.unanswered {
+		advice = "The systems that did not answer are listed above. " + advice
+	}
+	return fmt.Errorf("the operator does not start: %s\n%s --deployment selects another Deployment, and arguments after \"--\" are passed to the operator", strings.Join(lines, "\n"), advice)
+}

@@ -1,0 +1,244 @@
+package workspace
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
+	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
+	"github.com/vmreplay/vmreplay/sim/internal/util/workdir"
+	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
+	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/report"
+	"github.com/vmreplay/vmreplay/sim/report/wholefile"
+	"github.com/vmreplay/vmreplay/sim/tree"
+)
+
+// The layout of a folder with generated files.
+const (
+	foundFolder = "found"
+	// supportFolder holds what the findings of --out need. Commands do not look for scenarios in
+	// folders that start with an underscore.
+	supportFolder = "_operator"
+	bindingFile   = "operator_test.go"
+)
+
+// Folders are the places where scenarios and findings outlast the command. Only finished files are copied there from
+// the Scratch, so an interrupted command never degrades them.
+type Folders struct {
+	Log         *notice.Log
+	Subject     *prepare.Subject
+	Permissions *prepare.Permissions
+	Scratch     *Scratch
+
+	// Keep receives the scenarios, and Found the findings. Each may be "".
+	Keep, Found string
+	// Exported holds the paths of the scenarios that were saved in Keep, by their name.
+	Exported map[string]string
+
+	// support receives the CRDs and the trees file that saved scenarios and findings need. It may be "".
+	support string
+	crds    crdLayout
+}
+
+// Choose decides where files are saved, and checks that they can be. keep and out are the values of --keep and
+// --out, and initFolder is the folder of init.
+func (w *Folders) Choose(keep, out, initFolder string) error {
+	s := w.Subject
+	w.Keep = keep
+	ownProject := s.Project.Path == s.ProjectPath() // otherwise the project file is in a folder above the operator
+	if s.Project.Findings != "" && (ownProject || s.Tree != nil) {
+		s.Home = filepath.Dir(s.Project.Findings)
+	}
+	if s.Installing {
+		if ownProject && s.Tree == nil && len(s.Project.Trees) > 0 {
+			return fmt.Errorf("%s: expected a tree that runs the main function of %s, found only others: add one with \"main: {}\", or remove the key trees", s.Project.Path, s.SourceTree().Package)
+		}
+		w.Keep = cmp.Or(s.Home, workdir.Relative(filepath.Join(s.Operator.Dir, initFolder)))
+		if err := wholefile.Check(s.ProjectPath()); err != nil {
+			return fmt.Errorf("init needs a writable repository: %w", err)
+		}
+	}
+	if w.Keep != "" {
+		if err := wholefile.CheckFolder(w.Keep); err != nil {
+			return err
+		}
+		w.support, w.Found = w.Keep, filepath.Join(w.Keep, foundFolder)
+		if s.Installing || s.Home == "" {
+			s.Home = w.Keep
+		}
+		if workdir.Absolute(filepath.Dir(s.Project.Findings)) == workdir.Absolute(w.Keep) {
+			w.Found = cmp.Or(s.Project.Findings, w.Found)
+		}
+	}
+	if out != "" {
+		w.support, w.Found = cmp.Or(w.Keep, filepath.Join(out, supportFolder)), out
+	}
+	return nil
+}
+
+// ReplacedByUser reports whether the project has an edited version of a generated scenario. That version runs instead
+// of the generated one.
+func (w *Folders) ReplacedByUser(sc *workload.Scenario) bool {
+	if w.Subject.Tree == nil || w.Subject.Installing {
+		return false
+	}
+	return slices.ContainsFunc(w.Subject.Project.Scenarios, func(dir string) bool {
+		was, _ := generated.OriginOf(filepath.Join(dir, sc.Name+".yaml"))
+		return was == generated.Edited
+	})
+}
+
+// ScenariosIn returns the folder for scenarios in dir.
+func ScenariosIn(dir string) string {
+	if info, err := os.Lstat(filepath.Join(dir, prepare.FormerScenariosFolder)); err == nil && info.IsDir() {
+		return filepath.Join(dir, prepare.FormerScenariosFolder)
+	}
+	return filepath.Join(dir, prepare.ScenariosFolder)
+}
+
+// Export copies a file to a lasting folder, unless the user owns the file there.
+func (w *Folders) Export(path string, body []byte) (written bool, _ error) {
+	written, err := generated.Write(path, body)
+	if err == nil && !written && w.Log.FirstTime(path) {
+		w.Log.Notify(notice.Kept, path+", which you edited or an earlier release wrote; delete it to generate it again")
+	}
+	return written, err
+}
+
+// ExportScenario saves a scenario, with the checks that it has learned, in the folder of --keep.
+func (w *Folders) ExportScenario(sc *workload.Scenario) error {
+	if w.Keep == "" {
+		return nil
+	}
+	text, err := w.Scratch.ScenarioText(sc)
+	if err != nil {
+		return err
+	}
+	path := filepath.Join(ScenariosIn(w.Keep), sc.Name+".yaml")
+	doc, err := w.Relocate(text, path)
+	if err != nil {
+		return err
+	}
+	if text, err = doc.Bytes(); err != nil {
+		return err
+	}
+	fixture, err := workload.InstallationYAML(w.Subject.Operator)
+	if err != nil {
+		return err
+	}
+	if _, err := w.Export(filepath.Join(w.Keep, workload.InstallationFile), fixture); err != nil {
+		return err
+	}
+	if _, err := w.Export(path, text); err != nil {
+		return err
+	}
+	if w.Exported == nil {
+		w.Exported = map[string]string{}
+		// The link fails if the former folder exists, or if the file system has no links.
+		_ = os.Symlink(prepare.ScenariosFolder, filepath.Join(w.Keep, prepare.FormerScenariosFolder))
+	}
+	w.Exported[sc.Name] = path
+	return nil
+}
+
+// Relocate parses a scenario and adapts it to a lasting path. It also saves the CRDs and trees that
+// the scenario needs there.
+func (w *Folders) Relocate(text []byte, path string) (*yamledit.Document, error) {
+	doc, err := yamledit.Parse(text)
+	if err != nil {
+		return nil, err
+	}
+	w.Scratch.Isolation.Programs.Mark(doc.Root)
+	crds, err := w.exportCRDs()
+	if err != nil {
+		return nil, err
+	}
+	var paths []string
+	for _, crd := range crds {
+		paths = append(paths, sim.SeenFrom(filepath.Dir(path), crd))
+	}
+	given := yamledit.Field(doc.Root, "given")
+	yamledit.Delete(given, "crds")
+	if len(paths) > 0 {
+		yamledit.Set(given, "crds", paths, "fixtures")
+	}
+	return doc, w.exportTrees()
+}
+
+// exportTrees saves how the programs are started, unless vmreplay.yaml says the same.
+func (w *Folders) exportTrees() error {
+	if w.Subject.Installing || w.Subject.ProjectIsCurrent() {
+		return nil
+	}
+	text, err := w.Subject.TreesText(sim.SeenFrom(w.support, w.Subject.Operator.Dir))
+	if err != nil {
+		return err
+	}
+	if _, err := w.Export(filepath.Join(w.support, prepare.TreesFile), text); err != nil || w.Keep == "" || w.Subject.Tree != nil {
+		return err
+	}
+	binding, err := tree.Bind(w.Subject.SourceTree(), "main", w.Subject.Operator.Pod)
+	if err != nil {
+		return err
+	}
+	// The constraint hides the file from go test, go vet and go mod tidy. vmreplay ignores it.
+	_, err = w.Export(filepath.Join(w.Keep, bindingFile), append([]byte("\n//go:build ignore\n\n"), binding...))
+	return err
+}
+
+// RemoveOutdated deletes the generated scenarios that were not generated again.
+func (w *Folders) RemoveOutdated() error {
+	if len(w.Exported) == 0 || len(w.Subject.Choice.Kinds) > 0 {
+		return nil
+	}
+	dir := ScenariosIn(w.Keep)
+	entries, err := os.ReadDir(dir)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	current := slices.Collect(maps.Values(w.Exported))
+	for _, entry := range entries {
+		path := filepath.Join(dir, entry.Name())
+		if was, _ := generated.OriginOf(path); was == generated.Generated && !slices.Contains(current, path) {
+			err = errors.Join(err, os.Remove(path))
+		}
+	}
+	return err
+}
+
+// ReplayCommand returns the command that runs a scenario that was saved in these folders.
+func (w *Folders) ReplayCommand(path string) string {
+	if w.Subject.Installing || w.Subject.ProjectIsCurrent() {
+		return w.runCommand(path)
+	}
+	return w.runCommand(path, filepath.Join(w.support, prepare.TreesFile))
+}
+
+// runCommand returns the command that runs a scenario from the working directory, with the given
+// files of trees.
+func (w *Folders) runCommand(path string, trees ...string) string {
+	projectFile := w.Subject.Project.Path
+	if w.Subject.Installing {
+		projectFile = w.Subject.ProjectPath()
+	}
+	prefix, place := "", workdir.Relative
+	if dir := workdir.Absolute(filepath.Dir(projectFile)); projectFile != "" && !filepath.IsLocal(sim.SeenFrom(dir, ".")) {
+		// The project's stubs and settings apply only within its folder.
+		prefix, place = "cd "+report.Quote(dir)+" && ", func(path string) string { return sim.SeenFrom(dir, path) }
+	}
+	args := []string{place(path)}
+	for _, file := range trees {
+		args = append(args, "--trees", place(file))
+	}
+	return prefix + "vmreplay run" + plan.ShellArgs(args)
+}

@@ -1,0 +1,142 @@
+package histories
+
+import (
+	"reflect"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/internal/workload/values"
+)
+
+// An edit leads from one state of the object to another. nil stands for the sample.
+type edit struct{ from, to []values.Change }
+
+// history returns the history that creates the object in the first state and edits it to the second.
+func (e edit) history() workload.History {
+	if e.to == nil {
+		return workload.Sequence(workload.Revert{}).From(e.from...)
+	}
+	return workload.Sequence(workload.Edit{Changes: e.to}).From(e.from...)
+}
+
+// A batch collects edits that can be evaluated together.
+type batch struct {
+	// effect names the children that each edit makes the operator write.
+	effect string
+	// removes is set if the edits take something away.
+	removes bool
+	edits   []edit
+}
+
+// maxBatch bounds the fields that one history changes.
+const maxBatch = 200
+
+// collect adds an edit to the batch of its effect.
+func (v *surveyor) collect(e edit, effect string) {
+	h := e.history()
+	removes := h.Script(&v.subject.Target).Removal
+	i := slices.IndexFunc(v.batches, func(b *batch) bool { return b.effect == effect && b.removes == removes })
+	if i < 0 {
+		i, v.batches = len(v.batches), append(v.batches, &batch{effect: effect, removes: removes})
+	}
+	v.batches[i].edits = append(v.batches[i].edits, e)
+}
+
+// queueBatches queues the histories for the collected edits. Removals come last: a field that the operator
+// ignores altogether would otherwise be reported as one that it only fails to remove.
+func (v *surveyor) queueBatches(priority workload.Priority) {
+	for _, removals := range []bool{false, true} {
+		for _, b := range v.batches {
+			if b.removes != removals {
+				continue
+			}
+			for _, combined := range pack(b.edits, maxBatch) {
+				v.queueCombined(priority, combined.history())
+			}
+		}
+	}
+	v.batches = nil
+}
+
+// queueCombined queues a history that changes many fields. If the schema, a webhook or the operator
+// rejects their combination, each half of them gets a history.
+func (v *surveyor) queueCombined(priority workload.Priority, h workload.History) {
+	v.queueCombinedIn(v.subject.campaign.Shard, priority, h)
+}
+
+// queueCombinedIn is queueCombined for a shard. The shard that runs a history also runs its halves.
+func (v *surveyor) queueCombinedIn(shard Shard, priority workload.Priority, h workload.History) {
+	v.subject.tryLater(priority, shard, h, func(r *sim.Result) {
+		if paths := h.Paths(); len(paths) > 1 && (r == nil || inputWasInvalid(r) || hasFatalFailure(r)) {
+			v.queueCombinedIn(Shard{}, max(priority, workload.OtherSamples), h.Only(paths[:len(paths)/2]))
+			v.queueCombinedIn(Shard{}, max(priority, workload.OtherSamples), h.Only(paths[len(paths)/2:]))
+		}
+	})
+}
+
+func hasFatalFailure(r *sim.Result) bool {
+	return slices.ContainsFunc(r.Failed(), func(name string) bool { return slices.Contains(fatalChecks, name) })
+}
+
+// pack combines edits into as few as possible, of at most size fields each, in which no two interfere.
+func pack(edits []edit, size int) (packed []edit) {
+	var claims []*claim
+	for _, e := range edits {
+		all := slices.Concat(e.from, e.to)
+		i := slices.IndexFunc(claims, func(c *claim) bool { return c.fields < size && c.allows(all) })
+		if i < 0 {
+			i, claims, packed = len(claims), append(claims, &claim{exact: map[string]*values.Change{}, above: map[string]bool{}}), append(packed, edit{})
+		}
+		claims[i].add(all, true)
+		claims[i].fields += max(len(e.from), len(e.to))
+		packed[i].from, packed[i].to = append(packed[i].from, e.from...), append(packed[i].to, e.to...)
+	}
+	return packed
+}
+
+// A claim holds the paths that the edits of one history touch.
+type claim struct {
+	// exact holds each path, with its change if that merely enables another.
+	exact map[string]*values.Change
+	// above holds the ancestors of those paths.
+	above  map[string]bool
+	fields int
+}
+
+func (c *claim) add(changes []values.Change, own bool) {
+	for i, change := range changes {
+		c.exact[change.Path.String()] = nil
+		if !own {
+			c.exact[change.Path.String()] = &changes[i]
+		}
+		for p := change.Path.Parent(); len(p) > 0; p = p.Parent() {
+			c.above[p.String()] = true
+		}
+		c.add(change.With, false)
+	}
+}
+
+// allows reports whether the changes touch no claimed path. Several may need the same sibling, though.
+func (c *claim) allows(changes []values.Change) bool {
+	for _, change := range changes {
+		if c.touches(change.Path) {
+			return false
+		}
+		for _, with := range change.With {
+			if same := c.exact[with.Path.String()]; (same == nil || !reflect.DeepEqual(same.Value, with.Value)) && c.touches(with.Path) {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+func (c *claim) touches(path values.Path) bool {
+	for p := path; len(p) > 0; p = p.Parent() {
+		if _, claimed := c.exact[p.String()]; claimed {
+			return true
+		}
+	}
+	return c.above[path.String()]
+}

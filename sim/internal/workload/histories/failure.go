@@ -1,0 +1,140 @@
+package histories
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/story/check"
+)
+
+// A Failure is one mistake of the operator, with the smallest history that shows it.
+type Failure struct {
+	// ID does not depend on the history, the seed or the budget.
+	ID      string
+	Cause   rootcause.Cause
+	History workload.History
+	// Evident reports that the failure does not depend on the answers of what the operator calls.
+	Evident bool
+	// Fields are the fields of the child that the same mistake gets wrong in other histories.
+	Fields []string
+
+	// leavesOld reports that an edit reaches the child, but what it replaces stays there too.
+	leavesOld bool
+	// reversals counts the removals that a test has attributed to this failure to apply edits.
+	reversals int
+}
+
+// maxShrinkRuns bounds the runs that shrink one failure.
+const maxShrinkRuns = 60
+
+// maxShrinkSteps bounds the steps of those runs, if they are all as long as the first.
+const maxShrinkSteps = 150_000
+
+// maxInvestigations bounds the symptoms of one run that are shrunk.
+const maxInvestigations = 4
+
+// Reported tells the campaign that a check fails for the subject in a scenario that it did not generate.
+// It then reports that failure no more.
+func (s *Subject) Reported(c *check.Result) {
+	s.explained = append(s.explained, symptom{check: c.Name, cause: rootcause.FaultFreeCause(c)})
+}
+
+// An investigator finds the mistakes behind the failing histories of a subject.
+type investigator struct{ subject *Subject }
+
+// investigate attributes each symptom of a failing run to a mistake.
+func (in *investigator) investigate(ctx context.Context, h workload.History, r *sim.Result) error {
+	s := in.subject
+	script, investigations := h.Script(&s.Target), 0
+	for _, sym := range s.symptomsOf(r) {
+		if slices.ContainsFunc(s.explained, func(known symptom) bool { return known.explains(sym) }) {
+			continue
+		}
+		m := s.classify(sym, script)
+		if known := s.campaign.known(m, sym.change); known != nil {
+			// That a removed field stays does not explain why an edit of it is lost.
+			in.list(known, sym)
+			if known != s.campaign.mistakes[mistake{class: removalIgnored, subject: m.subject, child: m.child}] {
+				s.explained = append(s.explained, sym)
+			}
+			continue
+		}
+		investigations++
+		if investigations > maxInvestigations {
+			break
+		}
+		if err := in.report(ctx, h, r, sym); err != nil {
+			return err
+		}
+		if sym.check == check.NoForbidden { // the host grants the permission, and the history can then show more
+			s.queueHistory(urgent, h)
+		}
+	}
+	return nil
+}
+
+// noteWaived records the mistakes that a run would show without the waivers.
+func (in *investigator) noteWaived(script *workload.Script, r *sim.Result) {
+	s := in.subject
+	for _, e := range r.NotCompared {
+		if e.Hidden == nil {
+			continue
+		}
+		for _, sym := range s.differencesOf(*e.Hidden) {
+			s.campaign.Waived[s.classify(sym, script).id()] = true
+		}
+	}
+}
+
+// report shrinks a history for one of its symptoms, and passes it to the host unless the mistake is known.
+func (in *investigator) report(ctx context.Context, h workload.History, r *sim.Result, sym symptom) error {
+	s := in.subject
+	// A smaller first value turns a removal into an edit, which would be taken for another mistake.
+	removal := s.classify(sym, h.Script(&s.Target)).class == removalIgnored
+	h, r, err := s.shrink(ctx, h, r, min(maxShrinkRuns, maxShrinkSteps/len(r.Trace.Steps)), func(smaller workload.History, r *sim.Result) bool {
+		return slices.ContainsFunc(s.symptomsOf(r), sym.like) && (!removal || smaller.Script(&s.Target).Removal)
+	})
+	if err != nil {
+		return err
+	}
+	all := s.symptomsOf(r)
+	shown := all[slices.IndexFunc(all, sym.like)] // another oracle may see it now
+	m := s.classify(shown, h.Script(&s.Target))
+	reversed := false
+	if m.class == removalIgnored && s.campaign.known(m, shown.change) == nil {
+		if reversed, err = in.ignoresEdits(h, shown); err != nil {
+			return err
+		} else if reversed {
+			m.class = editIgnored
+		}
+	}
+	if known := s.campaign.known(m, shown.change); known != nil {
+		in.list(known, sym)
+		if reversed {
+			known.reversals++
+		}
+		s.explained = append(s.explained, sym)
+		return nil
+	}
+	f := &Failure{ID: m.id(), Cause: m.describe(shown.check), History: h, Evident: m.isEvident()}
+	f.leavesOld = !reversed && !slices.ContainsFunc(all, func(other symptom) bool { return shown.like(other) && other.change != oracle.Extra })
+	if m.class == recreatesChildren { // the first second shows that, and it may go on forever
+		f.History.Final = time.Second
+	}
+	s.campaign.mistakes[m], s.explained = f, append(append(s.explained, sym), all...) // what else the smallest history shows has the same cause
+	return s.host.Found(f)
+}
+
+// list adds the field of a further symptom to a known mistake.
+func (in *investigator) list(known *Failure, sym symptom) {
+	if field := strings.TrimPrefix(sym.field, "spec.template."); field != "" && !slices.Contains(known.Fields, field) {
+		known.Fields = append(known.Fields, field)
+		in.subject.host.Repeated(known)
+	}
+}

@@ -1,0 +1,22 @@
+package histories_test
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/internal/workload/histories"
+)
+
+func TestOperatorThatCreatesTenThousandObjects(t *testing.T) {
+	h := setting{schema: "{type: object, properties: {replicas: {type: integer}}}", operator: operator{shards: 10_000}}.start(t)
+	h.finish().wantFailures()
+	h.wantSummary(string(histories.TooLarge))
+	large := slices.DeleteFunc(slices.Clone(h.runs), func(r run) bool { return !slices.Contains(r.Paths(), "spec.replicas") })
+	if len(large) > 2 {
+		t.Errorf("got %d runs that set the count, want no more once one has shown its effect", len(large))
+	}
+	if !slices.ContainsFunc(h.runs, func(r run) bool { return len(r.Steps) > 0 && r.Steps[0].Action == workload.Recreate{} }) {
+		t.Error("the other histories did not run")
+	}
+}

@@ -1,0 +1,139 @@
+package histories
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/story/check"
+)
+
+// A mistake identifies what one change of the code would fix. Baseline files hold a digest of it, so
+// neither the names of the classes nor the way in which symptoms are classified may change.
+type mistake struct {
+	class class
+	// subject is the kind of the user's object, and child the kind that is wrong.
+	subject, child string
+	// cause is set instead if a built-in check fails, which may happen for any subject.
+	cause rootcause.Cause
+}
+
+// A class is a type of mistake, or the name of a failed check that is not an oracle.
+type class string
+
+const (
+	recreatesChildren class = "recreates-children"
+	deletionHangs     class = rootcause.DeletionHangs
+	leftAfterDeletion class = "left-after-deletion"
+	notRepaired       class = "not-repaired"
+	needsRestart      class = rootcause.NeedsRestart
+	leftAfterEdit     class = "left-after-edit"
+	missingAfterEdit  class = "missing-after-edit"
+	removalIgnored    class = "removal-ignored"
+	editIgnored       class = "edit-ignored"
+	notRecovered      class = "not-recovered"
+	historyMatters    class = "history-matters"
+)
+
+// titles describe the classes. SUBJECT and CHILD stand for the kinds.
+var titles = map[class]string{
+	check.HotLoop:     "the operator is in a hot loop for the SUBJECT",
+	"deletions-end":   "a deletion does not finish after an action on the SUBJECT",
+	"complaints-end":  "the SUBJECT keeps reporting that an existing object is missing",
+	"flapping-ends":   "the state keeps changing back and forth for the SUBJECT",
+	"loops-end":       "the operator never stops writing for the SUBJECT",
+	"growth-ends":     "the operator keeps creating objects for the SUBJECT",
+	recreatesChildren: "the operator creates children again while their SUBJECT is being deleted",
+	deletionHangs:     "the deletion of the SUBJECT does not finish",
+	leftAfterDeletion: "deleting the SUBJECT does not clean up its CHILD",
+	notRepaired:       "the operator does not restore the CHILD of the SUBJECT",
+	needsRestart:      "only a restart of the operator brings the CHILD up to date",
+	leftAfterEdit:     "the old CHILD is left behind when the SUBJECT changes",
+	missingAfterEdit:  "the operator does not create the CHILD that the changed SUBJECT needs",
+	removalIgnored:    "what is removed from the SUBJECT stays in its CHILD",
+	editIgnored:       "an edit of the SUBJECT does not reach its CHILD",
+	notRecovered:      "the SUBJECT does not recover after its spec is corrected",
+	historyMatters:    "the state of the CHILD depends on earlier specs of the SUBJECT",
+}
+
+// classify returns the mistake that a symptom at the end of a script points to.
+func (s *Subject) classify(sym symptom, script *workload.Script) mistake {
+	m := mistake{subject: s.Kind(), child: sym.kind}
+	switch {
+	case rootcause.IsBuiltIn(sym.check) && sym.check != check.HotLoop:
+		return mistake{cause: sym.cause}
+	case sym.oracle == "":
+		m.class = class(sym.check)
+	case sym.change == oracle.Recreated && sym.oracle == oracle.CleansUp:
+		m.class, m.child = recreatesChildren, ""
+	case sym.change == oracle.Stuck && sym.oracle == oracle.CleansUp:
+		m.class, m.child = deletionHangs, ""
+	case sym.oracle == oracle.CleansUp:
+		m.class = leftAfterDeletion
+	case sym.oracle == oracle.Repairs:
+		m.class = notRepaired
+	case sym.oracle == oracle.RestartChangesNothing:
+		m.class = needsRestart
+	case sym.derived && sym.oracle == oracle.Recovers:
+		m.class, m.child = notRecovered, ""
+	case sym.derived:
+		m.class = historyMatters
+	case sym.field == "" && sym.change == oracle.Extra:
+		m.class = leftAfterEdit
+	case sym.field == "":
+		m.class = missingAfterEdit
+	case script.Removal:
+		m.class = removalIgnored
+	default:
+		m.class = editIgnored
+	}
+	return m
+}
+
+// known returns the finding that covers a mistake, or nil. An operator that ignores removals also keeps what an
+// edit replaces. One that ignores the edits of some fields may keep removed ones for another reason, which
+// ignoresEdits tests.
+func (c *Campaign) known(m mistake, change oracle.Change) *Failure {
+	switch {
+	case c.mistakes[m] != nil:
+	case m.class == removalIgnored:
+		m.class = editIgnored
+		if f := c.mistakes[m]; f != nil && !f.leavesOld && f.reversals < maxReversals {
+			return nil
+		}
+	case m.class == editIgnored && change == oracle.Extra:
+		m.class = removalIgnored
+	}
+	return c.mistakes[m]
+}
+
+// isEvident reports whether the mistake shows in the operator's requests to the API server alone.
+func (m mistake) isEvident() bool {
+	return slices.Contains([]class{recreatesChildren, notRepaired, leftAfterDeletion, leftAfterEdit}, m.class) || m.cause.Check == check.NoForbidden
+}
+
+// id returns the ID of the mistake's finding.
+func (m mistake) id() string {
+	if m.class == "" {
+		return m.cause.ID()
+	}
+	return rootcause.Mistake{Class: string(m.class), Where: m.subject, What: m.child}.ID()
+}
+
+// describe returns the cause of the mistake's finding, for the named check.
+func (m mistake) describe(name string) rootcause.Cause {
+	if m.class == "" {
+		return m.cause
+	}
+	child, _, _ := strings.Cut(m.child, ".") // a trace may add the group
+	return rootcause.Cause{Check: name, Why: strings.NewReplacer("SUBJECT", m.subject, "CHILD", child).Replace(titles[m.class])}
+}
+
+// MissedWork returns the failure of an object that, once created, needs a restart of the operator to get a
+// child of the given kind right.
+func MissedWork(subject, child string) *Failure {
+	m := mistake{class: needsRestart, subject: subject, child: child}
+	return &Failure{ID: m.id(), Cause: m.describe(oracle.RestartChangesNothing)}
+}

@@ -1,0 +1,125 @@
+package histories
+
+import (
+	"context"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/internal/workload/values"
+)
+
+// begin runs the history that only creates the object, and plans the others from what it shows.
+func (s *Subject) begin(ctx context.Context) error {
+	r, err := s.try(ctx, workload.History{})
+	if r == nil || err != nil {
+		return err
+	}
+	s.Observe(r.Trace)
+	s.baseline = s.baselineOf(r)
+	for _, p := range s.Proposals() {
+		s.proposed[p.Script(&s.Target).Name] = true
+		s.propose(p)
+		for _, step := range p.Steps {
+			if _, isEdit := step.Action.(workload.Edit); !isEdit && len(p.Initial) == 0 {
+				s.actions = append(s.actions, step.Action)
+			}
+		}
+	}
+	s.surveyor.planFields()
+	for _, sample := range s.Samples {
+		s.branch(sample, workload.OtherSamples)
+		s.queueHistory(workload.OtherSamples, workload.Sequence(workload.Edit{Changes: sample}))
+		s.queueHistory(workload.OtherSamples, workload.Sequence(workload.Revert{}).From(sample...))
+	}
+	return nil
+}
+
+// propose queues a history and, if it is racy, its other timings.
+func (s *Subject) propose(p workload.Proposal) {
+	s.queueHistory(p.Priority, p.History)
+	if p.Racy {
+		for _, h := range s.OtherTimings(p.History) {
+			s.queueHistory(max(p.Priority, workload.Timings), h)
+		}
+	}
+}
+
+func (s *Subject) queueHistory(priority workload.Priority, h workload.History) {
+	s.tryLater(priority, s.campaign.Shard, h, nil)
+}
+
+// branch queues the creation of the object with some changes. If the operator then creates other kinds of
+// children than before, the actions that apply to those follow, and so do the deletions.
+func (s *Subject) branch(initial []values.Change, priority workload.Priority) {
+	s.tryLater(priority, Shard{}, workload.History{Initial: initial}, func(r *sim.Result) {
+		if r == nil {
+			return
+		}
+		other := workload.Subject{Target: s.Target}
+		other.Manifest = values.Apply(s.Manifest, initial...)
+		other.Observe(r.Trace)
+		proposals := other.Proposals()
+		isNew := func(p workload.Proposal) bool { return !s.proposed[p.Script(&s.Target).Name] }
+		if !slices.ContainsFunc(proposals, isNew) {
+			return
+		}
+		for _, p := range proposals {
+			if isNew(p) || p.Priority == workload.Deletions {
+				s.proposed[p.Script(&s.Target).Name] = true
+				s.queueHistory(max(priority, p.Priority), p.From(initial...))
+			}
+		}
+	})
+}
+
+// chains runs chains of actions, drawn from the seed, until there have been total.
+func (s *Subject) chains(ctx context.Context, total int) error {
+	if s.Tally.chains >= total || len(s.actions) == 0 {
+		return nil
+	}
+	s.Tally.chains++
+	s.later(workload.Chains, func(ctx context.Context) error { return s.chains(ctx, total) })
+	h := s.Chain(s.random, s.actions)
+	if len(h.Steps) == 0 || s.leaves(s.campaign.Shard, h) {
+		return nil
+	}
+	_, err := s.try(ctx, h)
+	return err
+}
+
+// try runs a history and handles its failures. The result is nil unless the history happened as planned.
+func (s *Subject) try(ctx context.Context, h workload.History) (*sim.Result, error) {
+	script := h.Script(&s.Target)
+	if script.Unusable || s.repeatsRecreation(h) {
+		return nil, nil
+	}
+	s.spent++
+	r, err := s.host.Run(h)
+	if err != nil || ctx.Err() != nil {
+		return nil, err
+	}
+	s.Tally.Histories++
+	symptoms := s.symptomsOf(r)
+	if why := skipReason(r); why != "" && len(symptoms) == 0 {
+		s.Tally.Skipped[why]++
+		return nil, nil
+	}
+	s.Tally.try(h.Changes())
+	s.investigator.noteWaived(script, r)
+	if len(symptoms) == 0 {
+		s.Leads.follow(h, script, r)
+		return r, nil
+	}
+	s.Leads.followFailing(h, script, r)
+	return r, s.investigator.investigate(ctx, h, r)
+}
+
+// repeatsRecreation reports whether h would only show again, at the cost of a hot loop, that the operator
+// ignores a deletion in progress.
+func (s *Subject) repeatsRecreation(h workload.History) bool {
+	return s.campaign.mistakes[mistake{class: recreatesChildren, subject: s.Kind()}] != nil && slices.ContainsFunc(h.Steps, func(step workload.Step) bool {
+		deletion, _ := step.Action.(workload.Delete)
+		return deletion.Propagation != ""
+	})
+}

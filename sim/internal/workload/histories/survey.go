@@ -1,0 +1,172 @@
+package histories
+
+import (
+	"context"
+	"reflect"
+	"slices"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/internal/workload/values"
+)
+
+// surveyInterval is the time between the edits of a survey. Within it, client-go retries a failing
+// reconcile 13 times.
+const surveyInterval = 45 * time.Second
+
+// These bound the values that the operator does not accept and that get histories: in all, and with the
+// same error and effect.
+const (
+	maxInvalidValues = 12
+	maxAlikeValues   = 2
+)
+
+// survey runs probes one after another in one run, and queues the histories that follow from them. It
+// reports nothing itself. It returns how many probes it has dealt with, which is at least one.
+func (v *surveyor) survey(ctx context.Context, probes []probe) (done int, _ error) {
+	s := v.subject
+	h := workload.History{Interval: surveyInterval}
+	for _, p := range probes {
+		for _, state := range p.states {
+			h.Steps = append(h.Steps, workload.Step{Action: workload.Edit{Changes: state}})
+		}
+		h.Steps = append(h.Steps, workload.Step{Action: workload.Revert{}})
+	}
+	s.spent += 1 + len(h.Steps)/editsPerRun
+	r, err := s.host.Run(h)
+	if err != nil || ctx.Err() != nil {
+		return len(probes), err
+	}
+	s.Tally.Histories++
+	if why := skipReason(r); why == Unloadable || why == Inconclusive || len(r.Trace.Steps) == 0 {
+		if len(probes) == 1 || why == Inconclusive {
+			s.Tally.Skipped[why]++
+			return len(probes), nil
+		}
+		return v.survey(ctx, probes[:len(probes)/2])
+	}
+	before, windows := v.windowsOf(r, h.Script(&s.Target).Starts)
+	for _, p := range probes {
+		own := windows[:len(p.states)+1]
+		if done > 0 && !own[0].reached {
+			break
+		}
+		v.evaluate(p, before, own)
+		last := own[len(own)-1]
+		before, windows, done = last.state, windows[len(own):], done+1
+		if last.troubled || last.broke || slices.ContainsFunc(own, func(w window) bool { return w.tooLarge }) { // the later probes did not start from a working object
+			break
+		}
+	}
+	return done, nil
+}
+
+// evaluate queues what follows from one probe. before is the state before it, and windows has one entry
+// for each of its edits and for the return to the sample.
+func (v *surveyor) evaluate(p probe, before oracle.State, windows []window) {
+	s := v.subject
+	states := slices.Concat([][]values.Change{nil}, p.states, [][]values.Change{nil})
+	ends := []oracle.State{before}
+	from, working, changes := states[0], true, 0
+	for i, w := range windows {
+		e, evaluated := edit{from, states[i+1]}, true
+		ends = append(ends, w.state)
+		earlier := slices.IndexFunc(states, func(state []values.Change) bool { return reflect.DeepEqual(state, e.to) })
+		switch {
+		case !w.reached || !w.applied && !w.rejected:
+			continue
+		case w.rejected:
+			s.Tally.Skipped[Rejected]++
+			if i == 0 { // it may be immutable
+				s.queueHistory(workload.Rare, workload.History{Initial: e.to})
+			}
+			continue
+		case w.tooLarge:
+			s.Tally.Skipped[TooLarge]++
+			return
+		case w.broke:
+			s.queueHistory(urgent, e.history())
+			return
+		case w.troubled && e.to != nil:
+			v.invalid(e, &w)
+		case w.troubled || earlier <= i && len(oracle.Compare(ends[earlier], w.state, s.campaign.Waivers)) > 0:
+			v.suspect(e)
+		case earlier <= i || p.detail && i == 0 && !p.present: // a survey has shown what this edit does
+		case working && (!p.detail || changes == 0 || w.effect != p.effect):
+			changes++
+			v.collect(e, w.effect)
+			v.noteEffect(e, &w)
+			evaluated = false // it counts once its batch has run
+		}
+		if evaluated {
+			s.Tally.try(e.to)
+		}
+		from, working = e.to, !w.troubled
+	}
+	if first := windows[0]; p.field != nil && first.applied && (first.effect != "" || first.troubled || len(p.field.Values) > 2 || p.field.Present) {
+		if details := detailProbe(p.field); len(details.states) > 0 {
+			details.effect = first.effect
+			v.details = append(v.details, details)
+		}
+	}
+}
+
+// suspect queues a history of its own for an edit that seems to leave something behind. The first few are
+// urgent. Most of the others will turn out to have the same cause, and can wait.
+func (v *surveyor) suspect(e edit) {
+	priority := workload.Environment
+	v.suspects++
+	if v.suspects <= maxUrgentSuspects {
+		priority = workload.Corrections
+	}
+	v.subject.queueHistory(priority, e.history())
+}
+
+const maxUrgentSuspects = 12
+
+// invalid handles an edit after which the object does not work. That is a bug if an object that is created
+// with the value does work, or if it does not recover once the value is corrected. Of the edits with the
+// same error and effect, only the first few get histories.
+func (v *surveyor) invalid(e edit, w *window) {
+	s := v.subject
+	s.Tally.Skipped[Invalid]++
+	alike := w.cause + "\n" + w.effect
+	v.troubles[alike]++
+	if v.troubles[alike] > maxAlikeValues || v.invalids >= maxInvalidValues {
+		return
+	}
+	v.invalids++
+	s.queueHistory(workload.OtherSamples, e.history())
+	s.queueHistory(workload.FieldDetails, edit{from: e.to}.history())
+}
+
+// maxRacyEdits is how many edits with different effects are also tried at other times.
+const maxRacyEdits = 3
+
+// noteEffect follows up on an edit whose effect is new: it joins the actions of chains, and a child of a
+// new kind gets its own histories.
+func (v *surveyor) noteEffect(e edit, w *window) {
+	s := v.subject
+	if e.from != nil || w.effect == "" {
+		return
+	}
+	action := workload.Edit{Changes: e.to}
+	s.Leads.addLead(workload.Sequence(action), w.units)
+	for _, kind := range w.created {
+		if !v.kinds[kind] && !s.baseline.kinds[kind] {
+			v.kinds[kind] = true
+			s.branch(e.to, workload.Environment)
+		}
+	}
+	if v.effects[w.effect] {
+		return
+	}
+	v.effects[w.effect] = true
+	s.actions = append(s.actions, action, action, workload.Revert{}) // users edit more often than nodes fail
+	if len(v.effects) <= maxRacyEdits {
+		for _, h := range slices.Concat(s.OtherTimings(workload.Sequence(action)), s.OtherTimings(workload.Sequence(action, workload.Revert{}))[1:]) {
+			s.queueHistory(workload.Timings, h)
+		}
+	}
+}

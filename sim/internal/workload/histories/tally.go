@@ -1,0 +1,121 @@
+package histories
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/workload/values"
+	"github.com/vmreplay/vmreplay/sim/story/check"
+)
+
+// A Tally counts what the histories of a subject exercised.
+type Tally struct {
+	// Histories is the number of runs, without those that shrink a failure.
+	Histories int
+	// Skipped counts the histories and edits that could not be evaluated.
+	Skipped map[Reason]int
+
+	tried  map[string]bool
+	chains int
+}
+
+// A Reason says why a history was not evaluated.
+type Reason string
+
+// The reasons.
+const (
+	Rejected     Reason = "the API server or a webhook rejected the action"
+	Invalid      Reason = "the operator did not accept the value"
+	MissingCRD   Reason = "the operator needed a kind that has no CRD"
+	TooLarge     Reason = "the operator created too many objects to simulate"
+	Unloadable   Reason = "the scenario was not valid"
+	Inconclusive Reason = "the run hung"
+)
+
+// maxCreated is the number of objects above which a run that was stopped counts as too large, and not as
+// a hot loop.
+const maxCreated = 250
+
+// maxObjects is the number of objects above which any run counts as too large. The engine does not stop an
+// operator that creates objects with distinct names, and each such run takes many seconds.
+const maxObjects = 2000
+
+// skipReason returns why a run cannot be evaluated, or "".
+func skipReason(r *sim.Result) Reason {
+	switch {
+	case r == nil:
+		return Unloadable
+	case r.Status != sim.Judged:
+		return Inconclusive
+	}
+	switch failed, objects := r.Failed(), remaining(r.Trace.Steps); {
+	case objects > maxObjects, objects > maxCreated && slices.Contains(failed, check.HotLoop):
+		return TooLarge
+	case slices.Contains(failed, check.Unserved):
+		return MissingCRD
+	case slices.Contains(failed, check.TimelineHappens):
+		return Rejected
+	}
+	return ""
+}
+
+// remaining returns how many objects some steps created and did not delete.
+func remaining(steps []engine.Step) (n int) {
+	for i := range steps {
+		for _, c := range steps[i].Changes {
+			switch {
+			case c.Ref.Kind == "Event":
+			case c.Before == nil:
+				n++
+			case c.After == nil:
+				n--
+			}
+		}
+	}
+	return n
+}
+
+// try records that some fields were changed, and with them their parents and what enables them.
+func (t *Tally) try(changes []values.Change) {
+	for _, c := range changes {
+		for path := c.Path; len(path) > 0; path = path.Parent() {
+			t.tried[path.String()] = true
+		}
+		t.try(c.With)
+	}
+}
+
+// FieldsTried returns the number of fields that some history changed.
+func (s *Subject) FieldsTried() (n int) {
+	for i := range s.Fields {
+		if s.Tally.tried[s.Fields[i].Path.String()] {
+			n++
+		}
+	}
+	return n
+}
+
+// Summary describes what the subject's histories exercised: in one line, and in one more for each reason
+// why some were not evaluated.
+func (s *Subject) Summary() (line string, details []string) {
+	line = fmt.Sprintf("%s: %s without faults, %d of %s changed", s.Kind(), finding.Plural(s.Tally.Histories, "run"), s.FieldsTried(), finding.Plural(len(s.Fields), "field"))
+	if !s.Finished() {
+		line += "; a larger budget runs more"
+	}
+	for _, why := range slices.Sorted(maps.Keys(s.Tally.Skipped)) {
+		details = append(details, fmt.Sprintf("not evaluated in %s: %s", finding.Plural(s.Tally.Skipped[why], "case"), why))
+	}
+	skipped := map[values.SkipReason][]string{}
+	for _, f := range s.Skipped {
+		skipped[f.Reason] = append(skipped[f.Reason], f.Path.String())
+	}
+	for _, why := range slices.Sorted(maps.Keys(skipped)) {
+		details = append(details, fmt.Sprintf("no value for %s, such as %s: %s", finding.Plural(len(skipped[why]), "field"), cmp.Or(skipped[why][0], "spec"), why))
+	}
+	return line, details
+}

@@ -1,0 +1,123 @@
+package upgrade
+
+import (
+	"fmt"
+	"hash/fnv"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
+	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/workload/behaviour"
+)
+
+// A Type classifies a hazard. The IDs of hazards depend on the values, so they must not change.
+type Type string
+
+// The types of hazards.
+const (
+	Restarts Type = "pods-restart"
+	Refused  Type = "write-refused"
+	Denied   Type = "request-denied"
+	Crashes  Type = "operator-crashes"
+	Loops    Type = "hot-loop"
+	Rejected Type = "object-rejected"
+	Pruned   Type = "field-pruned"
+	Orphaned Type = "child-orphaned"
+	Diverges Type = "unlike-fresh-install"
+)
+
+// A Hazard is something that goes wrong in a running cluster when a release takes over.
+type Hazard struct {
+	Type Type
+	// Object is the object concerned, and Field the part of it, if that is known.
+	Object engine.Ref
+	Field  string
+	Rank   healing.Rank
+	// Title, Effect and Cause describe the hazard, as in a finding.
+	Title         string
+	Effect, Cause []string
+	// Callers is the call stack of the request that went wrong, innermost first. It may be empty.
+	Callers []string
+	// Rollback reports that the old release was taking over again.
+	Rollback bool
+}
+
+// ID identifies the hazard whatever the objects are called, and whichever releases show it.
+func (h *Hazard) ID() string {
+	digest := fnv.New32a()
+	fmt.Fprintf(digest, "%q", []string{string(h.Type), h.Object.Kind, h.Field})
+	if h.Rollback && h.Type != Restarts { // pods that restart for an upgrade do so for its rollback too
+		fmt.Fprint(digest, "rollback")
+	}
+	return fmt.Sprintf("%08x", digest.Sum32())
+}
+
+// A Trial is the run of an upgrade, with the runs to compare it with.
+type Trial struct {
+	Result *sim.Result
+	// From is the time at which the last release starts to take over.
+	From time.Duration
+	// Converged reports that the previous release had finished its work by then.
+	Converged bool
+	// Rollback reports that the last release is the old one.
+	Rollback bool
+	// Fresh are runs with two seeds in which the last release handles the same input alone. They are nil
+	// if it cannot.
+	Fresh   []*behaviour.Run
+	Waivers []oracle.Waiver
+
+	before, after oracle.State
+}
+
+// Hazards returns what goes wrong in a trial. Run a trial in which a release replaces itself too: what goes wrong
+// there is a bug of restarts, and no hazard of the change.
+func (t *Trial) Hazards() []Hazard {
+	run := behaviour.Of(t.Result)
+	if run == nil {
+		return nil
+	}
+	t.before, t.after = run.At(t.From-time.Nanosecond), run.End()
+	all := slices.Concat(t.crashes(), t.loops(), t.denials(), t.refusals())
+	if len(all) == 0 { // otherwise any difference from a fresh installation follows from these
+		all = t.leftovers()
+	}
+	all = append(all, t.restarts()...)
+	for i := range all {
+		all[i].Rollback = t.Rollback
+	}
+	return all
+}
+
+// takesOver reports whether a process belongs to the last release.
+func (t *Trial) takesOver(process string) bool {
+	return strings.HasPrefix(process, OldPrefix) == t.Rollback && slices.Contains(behaviour.Of(t.Result).Processes, process)
+}
+
+// steps returns the steps since the last release started to take over.
+func (t *Trial) steps() []engine.Step {
+	steps := t.Result.Trace.Steps
+	i := slices.IndexFunc(steps, func(s engine.Step) bool { return s.At >= t.From })
+	if i < 0 {
+		return nil
+	}
+	return steps[i:]
+}
+
+// event returns the word for the takeover, and actor that for the release that takes over.
+func (t *Trial) event() string {
+	return map[bool]string{false: "upgrade", true: "rollback"}[t.Rollback]
+}
+func (t *Trial) actor() string {
+	return map[bool]string{false: "the new version", true: "the old version"}[t.Rollback]
+}
+
+func callersOf(step *engine.Step) []string {
+	if step == nil || step.Exchange == nil {
+		return nil
+	}
+	return step.Exchange.Callers
+}

@@ -1,0 +1,234 @@
+package values
+
+import (
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/mergepatch"
+)
+
+// siblings returns the changes that a value at s needs next to it, or false if they cannot be made.
+func (g *generator) siblings(s *site, value any) (with []Change, ok bool) {
+	add := func(parent *site, name string, value any) {
+		sibling := g.field(parent, name)
+		with = slices.DeleteFunc(with, func(c Change) bool { return slices.Equal(c.Path, sibling.path) })
+		if !reflect.DeepEqual(value, sibling.value) {
+			with = append(with, Change{Path: sibling.path, Value: value, Remove: value == nil})
+		}
+	}
+	for at := s; at.parent != nil; at = at.parent {
+		parent := at.parent
+		if at.isItem() || parent.id == "" && at.name == "metadata" {
+			continue
+		}
+		needed := map[string]any{}
+		if !parent.present {
+			needed = mergepatch.Apply(asMap(g.seed(parent)), nil)
+		}
+		g.choose(at, needed)
+		g.enable(at, needed)
+		if at == s && named(s.name, "*key") && asString(asMap(parent.value)["name"]) != "" && g.isReference(parent) {
+			needed["name"] = g.uniqueName(s, 0) // the sample's Secret or ConfigMap lacks the new key
+		}
+		if at.shape != nil && at.shape.with != "" && (at != s || value == false || !reflect.DeepEqual(value, s.node.zero())) {
+			for name, v := range asMap(parse(at.shape.with)) {
+				if p := parent.node.props[name]; p != nil && (v == nil || p.accepts(v)) {
+					needed[name] = v
+				}
+			}
+		}
+		for _, name := range sortedKeys(needed) {
+			if name != at.name && parent.node.child(Segment{Key: name}) != nil {
+				add(parent, name, needed[name])
+			}
+		}
+	}
+	if s.shape != nil && s.shape.mounts {
+		return g.withVolumes(s, value, with)
+	}
+	return with, true
+}
+
+// choose adds to needed the changes of siblings that let the sample set a field, if the parent's schema allows only
+// one of several branches (oneOf). For example, if a storage has either s3 or gcs, setting s3 needs gcs removed.
+// choose also adds the other required fields of the chosen branch. If the field is a discriminator, such as type,
+// its branch is not known yet, so choose removes all branches and leaves it to repair to add the right one.
+func (g *generator) choose(s *site, needed map[string]any) {
+	parent := s.parent.node
+	own := slices.IndexFunc(parent.choices, func(names []string) bool { return slices.Contains(names, s.name) })
+	if s.present || own < 0 && !slices.Contains(parent.selectors, s.name) {
+		return
+	}
+	for _, name := range slices.Concat(parent.choices...) {
+		switch sibling := g.field(s.parent, name); {
+		case sibling == nil || name == s.name || parent.isRequired(name):
+		case own < 0 || !slices.Contains(parent.choices[own], name):
+			needed[name] = nil
+		case !sibling.present:
+			needed[name] = g.least(sibling, 0)
+		}
+	}
+}
+
+// enable adds the siblings that switch a field on to needed. A nil value removes a sibling.
+func (g *generator) enable(s *site, needed map[string]any) {
+	parent := s.parent.node
+	if slices.Contains(parent.switches, s.name) && named(s.name, "enable enabled disable disabled create") {
+		return
+	}
+	for _, name := range parent.switches {
+		subject := strings.ToLower(name)
+		for _, word := range []string{"enabled", "enable", "disabled", "disable", "create"} {
+			subject = strings.Replace(subject, word, "", 1)
+		}
+		if subject = strings.TrimPrefix(subject, "use"); subject != "" && !named(s.name, subject+"*") {
+			continue
+		}
+		on, current := !named(name, "*disable*"), asMap(s.parent.value)[name]
+		if current == nil {
+			current = parent.props[name].def == true
+		}
+		if current != on {
+			needed[name] = on
+		}
+	}
+	for _, name := range parent.selectors {
+		enum := parent.props[name].enum
+		i := slices.IndexFunc(enum, func(choice any) bool { return selects(choice, s.name) })
+		if i < 0 {
+			continue
+		}
+		needed[name] = enum[i]
+		for other := range asMap(s.parent.value) {
+			if !parent.isRequired(other) && other != name && slices.ContainsFunc(enum, func(choice any) bool { return selects(choice, other) }) {
+				needed[other] = nil
+			}
+		}
+	}
+}
+
+// selects reports whether a value of a union's discriminator selects a field.
+func selects(choice any, field string) bool {
+	word := strings.NewReplacer("-", "", "_", "", " ", "", "*", "").Replace(asString(choice))
+	return word != "" && named(field, word+" "+word+"Config "+word+"Spec "+word+"Options "+word+"Settings")
+}
+
+// withVolumes adds a volume for each new mount in a list of volume mounts.
+func (g *generator) withVolumes(s *site, mounts any, with []Change) ([]Change, bool) {
+	var added []any
+	for _, mount := range asList(mounts) {
+		if !contains(asList(s.value), mount) {
+			added = append(added, map[string]any{"name": asMap(mount)["name"], "emptyDir": map[string]any{}})
+		}
+	}
+	if len(added) == 0 {
+		return with, true
+	}
+	own := strings.Replace(s.name, "olumeMounts", "olumes", 1)
+	for above := s.parent; above != nil; above = above.parent {
+		for _, name := range []string{own, "volumes", "extraVolumes", "additionalVolumes"} {
+			if above.node.props[name] != nil && name != s.name {
+				volumes := g.field(above, name)
+				return append(with, Change{Path: volumes.path, Value: slices.Concat(asList(volumes.value), added)}), true
+			}
+		}
+	}
+	return nil, false
+}
+
+const (
+	// maxRepairs limits the sets of siblings that repair tries for one value.
+	maxRepairs = 24
+	// maxSearches limits the searches among the siblings of one site, until one succeeds.
+	maxSearches = 12
+)
+
+// repair adds the siblings to an invalid change that make it valid, and reports whether it found
+// any. Unless search is set, it only tries those that helped before.
+func (g *generator) repair(s *site, c *Change, search bool) bool {
+	try := func(at *site, more []Change) bool {
+		next := *c
+		next.With = slices.DeleteFunc(slices.Clone(c.With), func(with Change) bool {
+			return slices.ContainsFunc(more, func(m Change) bool { return slices.Equal(m.Path, with.Path) })
+		})
+		if next.With = append(next.With, more...); !g.allows(s, next) {
+			return false
+		}
+		*c, g.repairs[at] = next, more
+		return true
+	}
+	for at := s; at.parent != nil; at = at.parent {
+		if known := g.repairs[at]; known != nil && try(at, known) {
+			return true
+		}
+	}
+	left := maxRepairs
+	for at := s; search && at.parent != nil; at = at.parent {
+		if at.searches++; at.searches > maxSearches && g.repairs[at] == nil {
+			continue
+		}
+		for _, more := range g.repairsFor(at) {
+			if left--; left < 0 {
+				return false
+			}
+			if try(at, more) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// repairsFor returns sets of changes to the siblings of s that the parent's rules relate to it.
+func (g *generator) repairsFor(s *site) (all [][]Change) {
+	var removeAll, setAll []Change
+	for _, name := range relatedFields(s) {
+		sibling := g.field(s.parent, name)
+		if sibling.present && !s.parent.node.isRequired(name) {
+			remove := Change{Path: sibling.path, Remove: true}
+			all, removeAll = append(all, []Change{remove}), append(removeAll, remove)
+		}
+		for i, c := range g.candidatesOf(sibling) {
+			set := Change{Path: sibling.path, Value: c.value}
+			if i == 0 && !sibling.present {
+				setAll = append(setAll, set)
+			}
+			if i == 0 || sibling.node.isScalar() && (i < maxValues || len(sibling.node.enum) > 0) {
+				all = append(all, []Change{set})
+			}
+		}
+	}
+	for _, together := range [][]Change{removeAll, setAll} {
+		if len(together) > 1 {
+			all = append(all, together)
+		}
+	}
+	return all
+}
+
+// relatedFields returns the siblings that appear with s in a rule or in the alternatives of its
+// parent. If the parent is new, the fields of all its rules count.
+func relatedFields(s *site) (names []string) {
+	if s.isItem() {
+		return nil
+	}
+	parent := s.parent.node
+	groups := [][]string{parent.alternatives}
+	for _, rule := range parent.rules {
+		groups = append(groups, strings.FieldsFunc(rule, func(r rune) bool { return !isAlphanumeric(r) }))
+	}
+	for _, direct := range []bool{true, false} {
+		for _, group := range groups {
+			if slices.Contains(group, s.name) != direct || !direct && s.parent.present {
+				continue
+			}
+			for _, name := range group {
+				if name != s.name && parent.props[name] != nil && !slices.Contains(names, name) && len(names) < maxRepairs {
+					names = append(names, name)
+				}
+			}
+		}
+	}
+	return names
+}
