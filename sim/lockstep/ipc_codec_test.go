@@ -68,6 +68,9 @@ func anyFrame(t *rapid.T) *frame {
 		return f
 	}
 	fill(t, field)
+	if f.End != nil {
+		f.End.Aborted = false // only the coordinator sets it, so it is never sent
+	}
 	return f
 }
 
