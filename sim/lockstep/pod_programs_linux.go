@@ -18,6 +18,7 @@ import (
 
 // Constants of Linux that package syscall lacks.
 const (
+	capChown, capDACOverride, capFOwner  = 0, 1, 3 // an overlay uses these of the process that mounted it
 	capSetPCap, capNetAdmin, capSysAdmin = 8, 12, 21
 
 	sysMountSetattr = 442
@@ -89,7 +90,7 @@ func startSupervisor(args []string, attr syscall.ProcAttr, start starter) (int, 
 	user.Cloneflags |= syscall.CLONE_NEWUSER
 	user.UidMappings = []syscall.SysProcIDMap{{ContainerID: os.Geteuid(), HostID: os.Geteuid(), Size: 1}}
 	user.GidMappings = []syscall.SysProcIDMap{{ContainerID: os.Getegid(), HostID: os.Getegid(), Size: 1}}
-	user.AmbientCaps = []uintptr{capSetPCap, capNetAdmin, capSysAdmin}
+	user.AmbientCaps = []uintptr{capChown, capDACOverride, capFOwner, capSetPCap, capNetAdmin, capSysAdmin}
 	var why unavailableError
 	for _, attr.Sys = range []*syscall.SysProcAttr{&user, &plain} {
 		pid, err := start("/proc/self/exe", args, &attr)

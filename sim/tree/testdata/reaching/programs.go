@@ -34,14 +34,19 @@ func usePrograms() {
 	self, args := must(os.Executable()), []string{"self", "started"}
 	expect(errors.Is(syscall.Exec(self, args, os.Environ()), syscall.EPERM), "that the process is not replaced")
 
-	out, err := exec.Command(self, "started").Output()
+	output := must(os.CreateTemp("", "")) // virtual time would advance during the wait for a pipe
+	defer output.Close()
+	cmd := exec.Command(self, "started")
+	cmd.Stdout = output
+	err := cmd.Run()
+	out := content(output.Name())
 	process, err2 := os.StartProcess(self, args, &os.ProcAttr{})
 	pid, err3 := syscall.ForkExec(self, args, &syscall.ProcAttr{Env: os.Environ()})
 	if os.Getenv("VMREPLAY_PROGRAMS") == "refused" {
 		expect(errors.Is(err, syscall.EPERM) && errors.Is(err2, syscall.EPERM) && errors.Is(err3, syscall.EPERM), "no program", err, err2, err3)
 		return
 	}
-	expect(fmt.Sprint(string(out), " ", err) == "read: exit status 3", "a program that finds no credential", string(out), err)
+	expect(fmt.Sprint(out, " ", err) == "read: exit status 3", "a program that finds no credential", out, err)
 	expect(must(must(process, err2).Wait()).ExitCode() == 3, "the program's status")
 	must(syscall.Wait4(must(pid, err3), nil, 0, nil))
 	for _, dir := range []string{os.TempDir(), os.Getenv("HOME")} {
