@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"runtime"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -45,8 +46,13 @@ func baselineFlags(c *cobra.Command, s *explore.Session) {
 }
 
 func searchFormatFlag(c *cobra.Command, format *string) {
-	c.Flags().StringVar(format, "format", "table", "table, json, summary (Markdown for a pull request) or sarif")
-	completeWords(c, "format", "table", "json", "summary", "sarif")
+	var names, labels []string
+	for _, f := range searchFormats {
+		names, labels = append(names, f.name), append(labels, f.name+f.remark)
+	}
+	last := len(labels) - 1
+	c.Flags().StringVar(format, "format", names[0], strings.Join(labels[:last], ", ")+" or "+labels[last])
+	completeWords(c, "format", names...)
 }
 
 // prepareSearch validates the flags of searchFlags, and checks that all output can be written.
@@ -76,17 +82,28 @@ func (a *app) layout() finding.Layout {
 	return finding.Layout{Width: a.tableOptions(false).Width, Verbose: a.verbose}
 }
 
+// searchFormats are the values of --format for the result of searches. The first is the default.
+var searchFormats = []struct {
+	// remark follows the name in the help.
+	name, remark string
+	write        func(io.Writer, *explore.Result, finding.Layout) error
+}{
+	{"table", "", func(w io.Writer, r *explore.Result, layout finding.Layout) error {
+		_, err := io.WriteString(w, r.Summary.RenderAll(layout))
+		return err
+	}},
+	{"json", "", func(w io.Writer, r *explore.Result, _ finding.Layout) error { return report.WriteJSON(w, r.Reports) }},
+	{"summary", " (Markdown for a pull request)", func(w io.Writer, r *explore.Result, _ finding.Layout) error { return r.Summary.WriteMarkdown(w) }},
+	{"sarif", "", func(w io.Writer, r *explore.Result, _ finding.Layout) error { return search.SARIF(w, r.Reports) }},
+}
+
 // searchWriter returns the writer for the result of searches.
 func (a *app) searchWriter(format string) (func(io.Writer, *explore.Result) error, error) {
-	return writer(format, formats[*explore.Result]{
-		"sarif":   func(w io.Writer, r *explore.Result) error { return search.SARIF(w, r.Reports) },
-		"summary": func(w io.Writer, r *explore.Result) error { return r.Summary.WriteMarkdown(w) },
-		"json":    func(w io.Writer, r *explore.Result) error { return report.WriteJSON(w, r.Reports) },
-		"table": func(w io.Writer, r *explore.Result) error {
-			_, err := io.WriteString(w, r.Summary.RenderAll(a.layout()))
-			return err
-		},
-	})
+	known := formats[*explore.Result]{}
+	for _, f := range searchFormats {
+		known[f.name] = func(w io.Writer, r *explore.Result) error { return f.write(w, r, a.layout()) }
+	}
+	return writer(format, known)
 }
 
 // concludeSearch writes the results of a session, updates the baseline if asked to, and returns
