@@ -1,5 +1,3 @@
-// Package explore runs the searches of one command: it starts the worker processes, keeps the
-// journals, saves the findings and compares them with the baseline.
 package explore
 
 import (
