@@ -78,9 +78,9 @@ type SampleHistories struct {
 	Subject *histories.Subject
 
 	all *Histories
-	// plain is the scenario that only creates the sample, and plainSteps the length of its run.
-	plain      *workload.Scenario
-	plainSteps int
+	// creation is the scenario that only creates the sample, and creationSteps the length of its run.
+	creation      *workload.Scenario
+	creationSteps int
 	// leads and guesses count the histories that were searched for faults. See Leads.
 	leads, guesses int
 	// typical caches the result of typicalRun.
@@ -100,7 +100,7 @@ func (hs *Histories) Plan(created Created) error {
 	corpus := values.Collect(hs.Subject.Operator)
 	var kinds []string
 	for _, sc := range creations {
-		k := &SampleHistories{all: hs, plain: sc}
+		k := &SampleHistories{all: hs, creation: sc}
 		k.Subject = hs.Campaign.Add(sc.Subject(corpus), k)
 		for _, other := range corpus.Samples(sc.Sample, maxOtherSamples) {
 			k.Subject.Samples = append(k.Subject.Samples, sc.ChangesTo(&other))
@@ -137,7 +137,7 @@ func (hs *Histories) RunUpTo(n, budget int) error {
 
 // Of returns the histories of a scenario's sample, or nil.
 func (hs *Histories) Of(sc *workload.Scenario) *SampleHistories {
-	if i := slices.IndexFunc(hs.Samples, func(k *SampleHistories) bool { return k.plain.Sample == sc.Sample }); i >= 0 {
+	if i := slices.IndexFunc(hs.Samples, func(k *SampleHistories) bool { return k.creation.Sample == sc.Sample }); i >= 0 {
 		return hs.Samples[i]
 	}
 	return nil
@@ -145,7 +145,7 @@ func (hs *Histories) Of(sc *workload.Scenario) *SampleHistories {
 
 // scenario returns a scenario with a new name for a history.
 func (k *SampleHistories) scenario(h workload.History) *workload.Scenario {
-	sc := k.plain.With(h)
+	sc := k.creation.With(h)
 	sc.Name = k.all.Names.New(sc.Prefix(), sc.Script())
 	return sc
 }
@@ -172,7 +172,7 @@ func (k *SampleHistories) runOnce(sc *workload.Scenario) (r *sim.Result, again b
 		return nil, false, err
 	}
 	r = run.result
-	k.plainSteps = cmp.Or(k.plainSteps, len(r.Trace.Steps))
+	k.creationSteps = cmp.Or(k.creationSteps, len(r.Trace.Steps))
 	if r.Status != sim.Judged {
 		k.all.Triage.Inconclusive(k.all.Triage.NewReport(k.scenario(sc.History)), r)
 		return r, false, nil
@@ -191,20 +191,20 @@ func (k *SampleHistories) runOnce(sc *workload.Scenario) (r *sim.Result, again b
 // expectedSteps returns a number of steps that a history exceeds only if something is wrong, or 0 for no limit. An
 // operator that recreates a child during a deletion, for example, shows that long before the engine's own limit.
 func (k *SampleHistories) expectedSteps(h *workload.History) int {
-	if k.plainSteps == 0 || !slices.ContainsFunc(h.Steps, func(step workload.Step) bool { _, is := step.Action.(workload.Delete); return is }) {
+	if k.creationSteps == 0 || !slices.ContainsFunc(h.Steps, func(step workload.Step) bool { _, is := step.Action.(workload.Delete); return is }) {
 		return 0
 	}
 	if len(h.Steps) == 1 && h.Steps[0].Action == (workload.Delete{Propagation: metav1.DeletePropagationForeground}) { // most operators loop here
-		return 500 + 2*k.plainSteps
+		return 500 + 2*k.creationSteps
 	}
-	return 1000 + 5*k.plainSteps*(len(h.Steps)+1)
+	return 1000 + 5*k.creationSteps*(len(h.Steps)+1)
 }
 
 // Report says for each kind what its histories exercised.
 func (hs *Histories) Report() {
 	for _, k := range hs.Samples {
 		line, details := k.Subject.Summary()
-		if mode := k.plain.Sample.Mode; mode != nil {
+		if mode := k.creation.Sample.Mode; mode != nil {
 			line = "with " + mode.String() + ", " + line
 		}
 		hs.Log.Notify(notice.Histories, line, details...)

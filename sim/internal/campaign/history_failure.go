@@ -75,10 +75,10 @@ func (k *SampleHistories) report(sc *workload.Scenario, c Case, v *triage.Violat
 	return err
 }
 
-// typicalRun returns the run of the plain scenario with call stacks, or nil.
+// typicalRun returns the run of the sample's creation with call stacks, or nil.
 func (k *SampleHistories) typicalRun() *engine.Trace {
 	if k.typical == nil {
-		if r, _ := k.all.Runner.runDetailed(k.plain); r != nil {
+		if r, _ := k.all.Runner.runDetailed(k.creation); r != nil {
 			k.typical = r.Trace
 		}
 	}

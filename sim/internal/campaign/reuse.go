@@ -21,7 +21,7 @@ const maxLateReplies = 4
 
 // A reuse is what the search of one scenario takes from other searches.
 type reuse struct {
-	// shared is the end of the prefix that the scenario has in common with the plain one, or 0.
+	// shared is the end of the prefix that the scenario has in common with its sample's creation, or 0.
 	shared   time.Duration
 	failures *search.Carryover
 }

@@ -39,13 +39,13 @@ type kindEffort struct {
 // A pair runs the histories of one sample on both revisions. It implements behaviour.Subject.
 type pair struct {
 	comparison *Comparison
-	plain      *workload.Scenario
+	creation   *workload.Scenario
 }
 
-func (p pair) Script(h workload.History) *workload.Script { return p.plain.With(h).Script() }
+func (p pair) Script(h workload.History) *workload.Script { return p.creation.With(h).Script() }
 
 func (p pair) Run(h workload.History, seed uint64) (base, head *behaviour.Run) {
-	sc := p.plain.With(h)
+	sc := p.creation.With(h)
 	return behaviour.Of(p.comparison.base.Runner.RunAdapted(sc, seed)), behaviour.Of(p.comparison.head.Runner.RunAdapted(sc, seed))
 }
 
@@ -95,8 +95,8 @@ func (c *Comparison) compare(sc *workload.Scenario, r *sim.Result) {
 func (c *Comparison) compareCreations() {
 	for _, sc := range c.head.Subject.Creations() {
 		if c.head.Histories.Of(sc) == nil {
-			plain := sc.With(workload.History{})
-			c.compare(plain, c.head.Runner.RunAdapted(plain, c.head.Runner.Seed))
+			creation := sc.With(workload.History{})
+			c.compare(creation, c.head.Runner.RunAdapted(creation, c.head.Runner.Seed))
 		}
 		var before, after []*behaviour.Run
 		for seed := uint64(1); seed <= effortSeeds && sc.Period == 0 && !c.head.Scope.Interrupted(); seed++ {
@@ -118,7 +118,7 @@ func (c *Comparison) distinctInputs() (all []*workload.Scenario) {
 		h := change.History
 		onlyEdits := !slices.ContainsFunc(h.Steps, func(step workload.Step) bool { _, is := step.Action.(workload.Edit); return !is })
 		if onlyEdits && len(h.Initial)+len(h.Steps) > 0 && len(all) < maxUpgradeInputs {
-			all = append(all, change.Subject.(pair).plain.With(h))
+			all = append(all, change.Subject.(pair).creation.With(h))
 		}
 	}
 	return all

@@ -60,7 +60,7 @@ func (p *Pipeline) WithBestInstallation(end time.Duration) (*Pipeline, error) {
 // betterInstallation returns a candidate that is a clear gain over the pipeline's installation, or nil. It looks
 // for one only if the first sample does not become ready, or needs an object that had to be guessed.
 func (p *Pipeline) betterInstallation() (better *candidate) {
-	best, ok := p.Chooser.LeadAttempt()
+	best, ok := p.Chooser.InitialAttempt()
 	guessed := p.Chooser.GuessedObjects(&best)
 	if !ok || best.Ready && len(guessed) == 0 {
 		return nil

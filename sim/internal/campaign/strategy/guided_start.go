@@ -16,9 +16,9 @@ import (
 // startOf returns a scenario as a start of the guided search. learned reports that it has its checks.
 func (gd *Guided) startOf(sc *workload.Scenario, learned bool) *reproduce.Start {
 	script := sc.Script()
-	start := &reproduce.Start{Action: sc.Name, Story: campaign.TriggerOf(sc)}
-	if len(start.Story) == 0 {
-		start.Story = script.Story
+	start := &reproduce.Start{Action: sc.Name, Trigger: campaign.TriggerOf(sc)}
+	if len(start.Trigger) == 0 {
+		start.Trigger = script.Story
 	}
 	if steps := sc.History.Steps; sc.Generated {
 		start.Action = sc.Prefix()

@@ -91,7 +91,7 @@ func (s *Summary) suggestKeep(result *explore.Result) {
 	result.Summary.Next = append(result.Summary.Next, "add --keep "+report.Quote(folder)+" to keep each finding as a regression test")
 }
 
-// suggestKeptTest adds the command that runs the kept findings to the summary, if a plain vmreplay run does not start
+// suggestKeptTest adds the command that runs the kept findings to the summary, if vmreplay run alone does not start
 // the operator as the search did.
 func (s *Summary) suggestKeptTest(result *explore.Result) {
 	if s.folders.Found == "" || s.subject.Installing || s.subject.ProjectIsCurrent() || len(result.Summary.Findings) == 0 {

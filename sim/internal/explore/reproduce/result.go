@@ -103,7 +103,7 @@ func (s *Search) describeNearest(ctx context.Context) *Nearest {
 	if a.progress == nil {
 		return nil
 	}
-	trigger := append([]string{}, a.start.Story...)
+	trigger := append([]string{}, a.start.Trigger...)
 	if len(a.schedule) > 0 {
 		a.schedule = search.Shrink(a.schedule, func(t fault.Schedule) bool {
 			if ctx.Err() != nil {

@@ -16,9 +16,9 @@ import (
 
 // A Start is a scenario into which the search may inject faults.
 type Start struct {
-	// Action is the same for scenarios that end with the same type of action. Story describes all actions.
-	Action string
-	Story  []string
+	// Action is the same for scenarios that end with the same type of action. Trigger describes all actions.
+	Action  string
+	Trigger []string
 	// Limits holds the Windows and the Longest of the faults.
 	Limits search.Options
 	// Open prepares the scenario for faults. The player is nil if it cannot be searched.
@@ -83,7 +83,7 @@ func (a *attempt) beats(b *attempt) bool {
 	case a.failed != b.failed:
 		return b.failed
 	}
-	return len(a.schedule)+len(a.start.Story) < len(b.schedule)+len(b.start.Story)
+	return len(a.schedule)+len(a.start.Trigger) < len(b.schedule)+len(b.start.Trigger)
 }
 
 const (
@@ -129,7 +129,7 @@ func (s *Search) Observe(start *Start, r *sim.Result) (nearer bool) {
 	s.noteSymptom(r)
 	nearer = s.nearest.progress != nil && p.passed > s.nearest.progress.passed && p.passed < len(s.Goal.waypoints)
 	s.note(attempt{start: start, progress: p, failed: r.Red()})
-	s.ordinary = s.ordinary || p.Complete() && !r.Red() && len(start.Story) == 0 && s.Goal.Symptom == ""
+	s.ordinary = s.ordinary || p.Complete() && !r.Red() && len(start.Trigger) == 0 && s.Goal.Symptom == ""
 	n := &node{start: start, progress: p, root: p, runs: runsToOpen}
 	var from search.Window
 	if windows := start.Limits.Windows; len(windows) > 0 {

@@ -59,12 +59,12 @@ func (rp *Repairer) addMissing(sc *workload.Scenario, r *sim.Result) (changed bo
 	if rp.decided == nil {
 		rp.decided, rp.trials = map[needKey][]addition{}, map[string]int{}
 	}
-	base, trials := rp.advanceOf(sc.Sample, r), rp.trials[kind]
-	for _, n := range rp.needs(sc.Sample, &base) {
+	start, trials := rp.advanceOf(sc.Sample, r), rp.trials[kind]
+	for _, n := range rp.needs(sc.Sample, &start) {
 		key := needKey{kind, n.what}
 		chain, known := rp.decided[key]
 		if !known && rp.trials[kind] < maxTrials && !rp.Scope.Interrupted() {
-			chain, _ = rp.bestChain(sc, n, &base, &base, maxChain)
+			chain, _ = rp.bestChain(sc, n, &start, &start, maxChain)
 			rp.decided[key] = chain
 		}
 		if rp.keepAdditions(sc.Sample, chain, r.Trace) {
@@ -117,10 +117,10 @@ func (rp *Repairer) objectsFor(sample *discover.Sample, want discover.Want) (all
 	return all
 }
 
-// bestChain returns the additions with which a sample gets furthest beyond base, or nil. The first addition satisfies
+// bestChain returns the additions with which a sample gets furthest beyond start, or nil. The first addition satisfies
 // the need n of the run from. An addition may only reveal the next need: given its Secret, an operator may go on to look
 // for a ConfigMap. bestChain follows such a chain for up to depth additions, and leaves the inputs as they were.
-func (rp *Repairer) bestChain(sc *workload.Scenario, n need, base, from *advance, depth int) (chain []addition, best *advance) {
+func (rp *Repairer) bestChain(sc *workload.Scenario, n need, start, from *advance, depth int) (chain []addition, best *advance) {
 	sample, neighbours := *sc.Sample, rp.neighbours
 	known := rp.needs(sc.Sample, from)
 	for _, a := range n.options() {
@@ -129,14 +129,14 @@ func (rp *Repairer) bestChain(sc *workload.Scenario, n need, base, from *advance
 		}
 		var rest []addition
 		p := rp.tryAddition(sc, a, from)
-		if p != nil && !p.beats(base) {
+		if p != nil && !p.beats(start) {
 			revealed := slices.DeleteFunc(rp.needs(sc.Sample, p), func(n need) bool {
 				return slices.ContainsFunc(known, func(old need) bool { return old.what == n.what })
 			})
 			if len(revealed) == 0 || depth == 1 {
 				p = nil
 			} else {
-				rest, p = rp.bestChain(sc, revealed[0], base, p, depth-1)
+				rest, p = rp.bestChain(sc, revealed[0], start, p, depth-1)
 			}
 		}
 		if p != nil && (best == nil || p.beats(best)) {

@@ -38,15 +38,15 @@ func (rp *Repairer) advanceOf(sample *discover.Sample, r *sim.Result) advance {
 // stuck reports whether anything suggests that the operator waits for something.
 func (p *advance) stuck() bool { return p.failed > 0 || p.troubled || !p.state.Exercised() }
 
-// beats reports whether p is healthier than base, or reaches more code. p never wins if it reaches much less code,
+// beats reports whether p is healthier than start, or reaches more code. p never wins if it reaches much less code,
 // because the addition may just have switched the operator off. Nor does p win with a new problem and synthesized
 // content, because that content may be the cause of the problem.
-func (p *advance) beats(base *advance) bool {
+func (p *advance) beats(start *advance) bool {
 	switch {
-	case p.accepted != base.accepted:
+	case p.accepted != start.accepted:
 		return p.accepted
-	case 5*p.reached < 4*base.reached, p.invented && (p.failed > base.failed || base.state == coverage.Ready && p.state != coverage.Ready):
+	case 5*p.reached < 4*start.reached, p.invented && (p.failed > start.failed || start.state == coverage.Ready && p.state != coverage.Ready):
 		return false
 	}
-	return p.failed < base.failed || p.state.Better(base.state) || base.troubled && !p.troubled || p.reached >= base.reached+minGain
+	return p.failed < start.failed || p.state.Better(start.state) || start.troubled && !p.troubled || p.reached >= start.reached+minGain
 }

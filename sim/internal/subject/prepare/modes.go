@@ -35,8 +35,8 @@ const (
 type modeChoice struct {
 	chooser *Chooser
 	samples []*discover.Sample
-	// lead is the sample with which each mode runs first.
-	lead *discover.Sample
+	// scout is the sample with which each mode runs first.
+	scout *discover.Sample
 	// known holds the branches that each sample has reached by default and in the chosen modes.
 	known map[*discover.Sample]map[int]bool
 }
@@ -45,7 +45,7 @@ type modeChoice struct {
 // Only the first call returns any.
 func (ch *Chooser) ChooseModes(samples []*discover.Sample) (all []*discover.Sample, _ error) {
 	c := ch.newModeChoice(samples)
-	if ch.modesChosen || c.lead == nil {
+	if ch.modesChosen || c.scout == nil {
 		return nil, nil
 	}
 	ch.modesChosen = true
@@ -75,8 +75,8 @@ func (ch *Chooser) newModeChoice(samples []*discover.Sample) *modeChoice {
 		}
 		a := ch.Attempts[sample]
 		c.samples, c.known[sample] = append(c.samples, sample), a.branches()
-		if a.Steps > 0 && (c.lead == nil || a.Reached > ch.Attempts[c.lead].Reached) {
-			c.lead = sample
+		if a.Steps > 0 && (c.scout == nil || a.Reached > ch.Attempts[c.scout].Reached) {
+			c.scout = sample
 		}
 	}
 	return c
@@ -93,10 +93,10 @@ func (a *Attempt) branches() map[int]bool {
 	return all
 }
 
-// samplesIn returns the samples that are worth running in a mode. A mode that changes nothing for the lead, and
+// samplesIn returns the samples that are worth running in a mode. A mode that changes nothing for the scout, and
 // makes the operator read no other kind, costs only one run.
 func (c *modeChoice) samplesIn(m *discover.Mode) (all []*discover.Sample, _ error) {
-	first, err := c.runIn(m, c.lead)
+	first, err := c.runIn(m, c.scout)
 	if err != nil || first.Result == nil {
 		return nil, err
 	}
@@ -107,14 +107,14 @@ func (c *modeChoice) samplesIn(m *discover.Mode) (all []*discover.Sample, _ erro
 		c.chooser.notifyBroken(m, &first)
 		return nil, nil
 	}
-	byDefault := c.chooser.Attempts[c.lead]
-	leadDiffers := c.differs(c.lead, &first)
+	byDefault := c.chooser.Attempts[c.scout]
+	scoutDiffers := c.differs(c.scout, &first)
 	for _, sample := range c.samples {
 		a, newlyRead := first, !diagnose.RequestsKind(sample, byDefault.trace) && diagnose.RequestsKind(sample, first.trace)
-		if !leadDiffers && !newlyRead || c.chooser.Scope.Interrupted() {
+		if !scoutDiffers && !newlyRead || c.chooser.Scope.Interrupted() {
 			continue
 		}
-		if sample != c.lead {
+		if sample != c.scout {
 			if a, err = c.runIn(m, sample); err != nil {
 				return nil, err
 			}

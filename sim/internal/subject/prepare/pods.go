@@ -32,17 +32,17 @@ func (s *Subject) ApplyProject(keep string) error {
 	o := s.Operator
 	s.Installed = s.Programs(sim.SeenFrom(s.Home, o.Dir))
 	if s.Tree != nil {
-		base, err := s.installedAtInit()
+		original, err := s.installedAtInit()
 		if err != nil {
 			return err
 		}
 		o.Programs[0].Flags = s.Tree.Tree.Flags
 		installed := o.Pod
-		o.Pod = mergePod(PodOf(base, s.Tree.Name), *s.Tree.Main, o.Pod)
+		o.Pod = mergePod(PodOf(original, s.Tree.Name), *s.Tree.Main, o.Pod)
 		s.overridden = !SamePod(&installed, o.Pod)
 		for i, p := range o.Companions {
 			if edited := PodOf(s.Project, p.Name); edited != nil {
-				o.Companions[i].Pod = mergePod(PodOf(base, p.Name), *edited, p.Pod)
+				o.Companions[i].Pod = mergePod(PodOf(original, p.Name), *edited, p.Pod)
 			}
 		}
 	}
@@ -81,11 +81,11 @@ func (s *Subject) installedAtInit() (*project.File, error) {
 	if _, err := os.Stat(path); s.Home == "" || errors.Is(err, fs.ErrNotExist) {
 		return &project.File{}, nil
 	}
-	base, err := project.Load(path, packs.Simulator().Catalog())
+	original, err := project.Load(path, packs.Simulator().Catalog())
 	if err != nil {
 		return nil, fmt.Errorf("%s is generated, and cannot be read: delete it and run vmreplay init: %v", path, err) //nolint:errorlint // a wrapped list of problems would be printed without this advice
 	}
-	return base, nil
+	return original, nil
 }
 
 // PodOf returns the pod of the project's tree with the given name, or nil.
@@ -106,28 +106,28 @@ func containsRun(all, part []string) bool {
 	return false
 }
 
-// mergePod is a three-way merge: it applies the changes from base to edited to current. Without a
-// base, edited wins.
-func mergePod(base *lockstep.Pod, edited, current lockstep.Pod) lockstep.Pod {
-	if base == nil {
+// mergePod is a three-way merge: it applies the changes from original to edited to current. If
+// original is nil, edited wins.
+func mergePod(original *lockstep.Pod, edited, current lockstep.Pod) lockstep.Pod {
+	if original == nil {
 		return edited
 	}
-	current.Command = mergeValue(base.Command, edited.Command, current.Command)
-	current.Namespace = mergeValue(base.Namespace, edited.Namespace, current.Namespace)
-	current.ServiceAccount = mergeValue(base.ServiceAccount, edited.ServiceAccount, current.ServiceAccount)
-	current.WorkingDir = mergeValue(base.WorkingDir, edited.WorkingDir, current.WorkingDir)
-	current.Args = mergeList(base.Args, edited.Args, current.Args)
-	current.Certificates = mergeList(base.Certificates, edited.Certificates, current.Certificates)
-	current.Env = mergeMap(base.Env, edited.Env, current.Env)
-	current.Files = mergeMap(base.Files, edited.Files, current.Files)
-	current.Image = mergeMap(base.Image, edited.Image, current.Image)
-	current.Secrets = mergeMap(base.Secrets, edited.Secrets, current.Secrets)
-	current.Services = mergeMap(base.Services, edited.Services, current.Services)
+	current.Command = mergeValue(original.Command, edited.Command, current.Command)
+	current.Namespace = mergeValue(original.Namespace, edited.Namespace, current.Namespace)
+	current.ServiceAccount = mergeValue(original.ServiceAccount, edited.ServiceAccount, current.ServiceAccount)
+	current.WorkingDir = mergeValue(original.WorkingDir, edited.WorkingDir, current.WorkingDir)
+	current.Args = mergeList(original.Args, edited.Args, current.Args)
+	current.Certificates = mergeList(original.Certificates, edited.Certificates, current.Certificates)
+	current.Env = mergeMap(original.Env, edited.Env, current.Env)
+	current.Files = mergeMap(original.Files, edited.Files, current.Files)
+	current.Image = mergeMap(original.Image, edited.Image, current.Image)
+	current.Secrets = mergeMap(original.Secrets, edited.Secrets, current.Secrets)
+	current.Services = mergeMap(original.Services, edited.Services, current.Services)
 	return current
 }
 
-func mergeValue(base, edited, current string) string {
-	if edited == base {
+func mergeValue(original, edited, current string) string {
+	if edited == original {
 		return current
 	}
 	return edited
@@ -135,23 +135,23 @@ func mergeValue(base, edited, current string) string {
 
 // mergeList keeps items that the user appended. After any other edit, the user's list wins,
 // because the order of arguments matters.
-func mergeList(base, edited, current []string) []string {
-	if len(edited) >= len(base) && slices.Equal(edited[:len(base)], base) && !slices.Equal(edited, current) {
-		return slices.Concat(current, edited[len(base):])
+func mergeList(original, edited, current []string) []string {
+	if len(edited) >= len(original) && slices.Equal(edited[:len(original)], original) && !slices.Equal(edited, current) {
+		return slices.Concat(current, edited[len(original):])
 	}
 	return edited
 }
 
-func mergeMap(base, edited, current map[string]string) map[string]string {
+func mergeMap(original, edited, current map[string]string) map[string]string {
 	merged := map[string]string{}
 	maps.Copy(merged, current)
-	for key := range base {
+	for key := range original {
 		if _, kept := edited[key]; !kept {
 			delete(merged, key)
 		}
 	}
 	for key, value := range edited {
-		if old, was := base[key]; !was || old != value {
+		if old, was := original[key]; !was || old != value {
 			merged[key] = value
 		}
 	}

@@ -85,9 +85,9 @@ func (ch *Chooser) ChooseSample(sample *discover.Sample) (*engine.Trace, error) 
 	return best.trace, err
 }
 
-// LeadAttempt returns the first attempt of the first sample whose kind the operator reads. An error is not
+// InitialAttempt returns the first attempt of the first sample whose kind the operator reads. An error is not
 // lost: FirstAttempt returns it again when the samples are chosen.
-func (ch *Chooser) LeadAttempt() (_ Attempt, ok bool) {
+func (ch *Chooser) InitialAttempt() (_ Attempt, ok bool) {
 	samples := ch.Subject.Operator.Samples
 	if len(samples) == 0 {
 		return Attempt{}, false

@@ -104,12 +104,12 @@ func (in *Installer) WriteProject() error {
 			return err
 		}
 	}
-	base, err := (&project.Sketch{Programs: in.Subject.Installed}).YAML()
+	installed, err := (&project.Sketch{Programs: in.Subject.Installed}).YAML()
 	if err != nil {
 		return err
 	}
 	comment := yamledit.Comment("What the installation gave the programs when init last ran. Comparing it with " + project.Name + "\nshows what you changed there. Edit that file, not this one.")
-	_, err = in.Folders.Export(filepath.Join(in.Folders.Keep, prepare.InstalledFile), append([]byte(comment), base...))
+	_, err = in.Folders.Export(filepath.Join(in.Folders.Keep, prepare.InstalledFile), append([]byte(comment), installed...))
 	return err
 }
 

@@ -64,7 +64,7 @@ type Subject struct {
 	// proposed holds the names of the proposals so far, and actions their actions, for chains.
 	proposed map[string]bool
 	actions  []workload.Action
-	baseline baseline
+	creation creationRun
 
 	surveyor     surveyor
 	investigator investigator

@@ -16,7 +16,7 @@ func (s *Subject) begin(ctx context.Context) error {
 		return err
 	}
 	s.Observe(r.Trace)
-	s.baseline = s.baselineOf(r)
+	s.creation = s.creationOf(r)
 	for _, p := range s.Proposals() {
 		s.proposed[p.Script(&s.Target).Name] = true
 		s.propose(p)

@@ -154,7 +154,7 @@ func (v *surveyor) noteEffect(e edit, w *window) {
 	action := workload.Edit{Changes: e.to}
 	s.Leads.addLead(workload.Sequence(action), w.units)
 	for _, kind := range w.created {
-		if !v.kinds[kind] && !s.baseline.kinds[kind] {
+		if !v.kinds[kind] && !s.creation.kinds[kind] {
 			v.kinds[kind] = true
 			s.branch(e.to, workload.Environment)
 		}

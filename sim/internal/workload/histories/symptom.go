@@ -49,7 +49,7 @@ func (s *Subject) symptomsOf(r *sim.Result) (all []symptom) {
 		return nil
 	}
 	for _, name := range r.Failed() {
-		if !slices.Contains(s.baseline.failed, name) && !slices.ContainsFunc(r.Violations, func(v oracle.Violation) bool { return v.Check == name }) {
+		if !slices.Contains(s.creation.failed, name) && !slices.ContainsFunc(r.Violations, func(v oracle.Violation) bool { return v.Check == name }) {
 			all = append(all, symptom{check: name, cause: rootcause.FaultFreeCause(FailedCheck(r, name))})
 		}
 	}

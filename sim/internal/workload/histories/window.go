@@ -32,8 +32,8 @@ type window struct {
 	units []unit
 }
 
-// A baseline describes the run that only creates the object.
-type baseline struct {
+// A creationRun describes the run that only creates the object.
+type creationRun struct {
 	// kinds are the kinds that the operator creates.
 	kinds map[string]bool
 	// errors are the errors that the operator logs even then.
@@ -44,9 +44,9 @@ type baseline struct {
 	failed []string
 }
 
-func (s *Subject) baselineOf(r *sim.Result) baseline {
+func (s *Subject) creationOf(r *sim.Result) creationRun {
 	run := r.Trace
-	b := baseline{failed: r.Failed(), kinds: map[string]bool{}, errors: map[string]bool{}, denied: map[string]bool{}}
+	b := creationRun{failed: r.Failed(), kinds: map[string]bool{}, errors: map[string]bool{}, denied: map[string]bool{}}
 	var whole window
 	s.observeSteps(&whole, run.Steps)
 	for _, kind := range whole.created {
@@ -101,7 +101,7 @@ func (v *surveyor) windowsOf(r *sim.Result, starts []time.Duration) (before orac
 	for i := range run.Notes {
 		n := &run.Notes[i]
 		// An error that late in a window is no longer due to a conflict or a stale cache.
-		if text := s.loggedError(n); text != "" && !s.baseline.errors[text] && (n.At-starts[0])%surveyInterval > surveyInterval/3 {
+		if text := s.loggedError(n); text != "" && !s.creation.errors[text] && (n.At-starts[0])%surveyInterval > surveyInterval/3 {
 			at(n.At).troubled = true
 			at(n.At).cause = text
 		}
@@ -136,7 +136,7 @@ func (s *Subject) observeSteps(w *window, steps []engine.Step) {
 		if !slices.Contains(s.Processes, step.Point.Process) {
 			continue
 		}
-		w.broke = w.broke || step.Denial != nil && !s.baseline.denied[step.Point.Verb+" "+step.Point.Kind]
+		w.broke = w.broke || step.Denial != nil && !s.creation.denied[step.Point.Verb+" "+step.Point.Kind]
 		for _, c := range step.Changes {
 			if s.isOwnKind(c.Ref.Kind) || c.After != nil && check.Heartbeat(c.Ref, c.After.Content()) {
 				continue
