@@ -2,9 +2,9 @@ package search
 
 import "slices"
 
-// A Carryover takes the failures of one search to the next search of the same scenario, variant and seed. That
-// search counts their runs again, but does not shrink them, and does not pass them to Options.Found. They cannot
-// be saved from its report. The zero value is empty.
+// A Carryover passes the failures of one search on to the next search of the same scenario, variant and
+// seed. The second search counts the runs that fail for a known cause, but neither shrinks them nor calls
+// Options.Found. Such findings cannot be saved from the second search's report. The zero value is empty.
 type Carryover struct {
 	failures map[string]failure
 	findings []Finding
@@ -22,7 +22,8 @@ func (c *Carryover) restore(s *Search) {
 	s.report.Findings = append(s.report.Findings, c.findings...)
 }
 
-// keep records the failures of s, unless a run was inconclusive, which the next search must report too. c may be nil.
+// keep records the failures of s. If a run was inconclusive, keep records nothing, so that the next search
+// reports that run too. c may be nil.
 func (c *Carryover) keep(s *Search) {
 	if c == nil || len(s.report.NoVerdict) > 0 {
 		return

@@ -125,7 +125,8 @@ func (s *Search) addFinding(f *failure) {
 	s.report.Findings = append(s.report.Findings, found)
 }
 
-// abandon reports whether runs are aborted, so that a failure cannot be analysed. It then lists the failure as unfinished.
+// abandon reports whether runs are being aborted, so that a failure cannot be analysed. In that case it
+// adds the failed check to Report.Unfinished.
 func (s *Search) abandon(c Cause) bool {
 	aborted := s.aborted()
 	if aborted {

@@ -13,8 +13,9 @@ func (f *Finding) hasID(id string) bool {
 // sameCause reports whether two findings of one scenario stand for the same failing schedules.
 func sameCause(a, b *Finding) bool { return a.ID == b.ID && a.Cause.ID() == b.Cause.ID() }
 
-// nameAfterMistake gives a finding the ID of its mistake if the search groups by that, and reports whether an
-// earlier finding has the same ID. Only the path of a source tree is traced.
+// nameAfterMistake gives a finding the ID of its mistake if Options.ByMistake is set, and reports whether
+// an earlier finding has the same ID. That needs a source tree, because the code path of a built-in
+// controller is not traced.
 func (s *Search) nameAfterMistake(f *Finding) (repeats bool) {
 	if !s.o.ByMistake || s.player.Tree == nil || f.mistakeID == "" {
 		return false
@@ -60,8 +61,8 @@ func (f *Finding) accept(k *Known) {
 	}
 }
 
-// hasNewFailure reports whether a schedule has failed for a cause that the baseline does not accept, neither
-// by its own ID nor by that of its mistake or of another cause of the same finding.
+// hasNewFailure reports whether a schedule has failed for a cause that the baseline file does not accept.
+// An entry accepts a cause by the ID of the cause, of its mistake, or of another cause of the same finding.
 func (s *Search) hasNewFailure() bool {
 	accepts := func(id string) bool {
 		return slices.ContainsFunc(s.o.Baseline, func(k Known) bool { return k.Covers(id, s.report.Scenario) })

@@ -7,7 +7,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
-// Guided holds a failing schedule that the caller has found by its own order of Player.Next.
+// Guided holds a failing schedule that the caller has found itself, by trying the results of Player.Next in
+// an order of its own.
 type Guided struct {
 	Schedule fault.Schedule
 	// Keeps reports whether a run still shows what the caller was looking for. Shrinking preserves that.

@@ -24,7 +24,7 @@ type Journal struct {
 	writeErr error // the first write error; the search continues without the journal
 }
 
-// An entry is one line of a journal. The first line holds the hash of the baseline run, which
+// An entry is one line of a journal. The first line holds the hash of the run without faults, which
 // detects a journal for other code or another scenario.
 type entry struct {
 	Schedule string   `json:"schedule"`

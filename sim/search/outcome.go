@@ -28,11 +28,11 @@ type Outcome struct {
 	Hash     uint64 // the hash of the trace
 	// Order is a hash of the run's sequence of steps and their outcomes, ignoring their times.
 	Order uint64
-	// Rejoins is the index of the baseline run's step from which both runs take the same steps,
+	// Rejoins is the index of the step, in the run without faults, from which both runs take the same steps,
 	// ignoring their times.
 	Rejoins int
-	// Lacks holds, for a run with one fault, the indexes of the baseline run's steps that it does
-	// not take.
+	// Lacks is set for a run with one fault. It holds the indexes, in the run without faults, of the steps
+	// that this run does not take.
 	Lacks []int `json:",omitempty"`
 	// Extra lists the decision points that the processes under test reach in this run but not in
 	// the run without faults.
@@ -137,7 +137,7 @@ func (p *Player) extra(t *engine.Trace) []fault.Moment {
 	return out
 }
 
-// missingSteps returns the indexes of the baseline run's steps that a run does not take.
+// missingSteps returns the indexes, in the run without faults, of the steps that the trace t lacks.
 func (p *Player) missingSteps(t *engine.Trace) (all []int) {
 	taken := make(map[engine.Point]bool, len(t.Steps))
 	for i := range t.Steps {

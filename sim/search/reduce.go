@@ -24,7 +24,7 @@ type reduction struct {
 }
 
 // reduce removes timeline events, last first, as long as the schedule still fails for the same
-// cause and the baseline run still passes. It then ends the run as early as the scenario allows.
+// cause and the run without faults still passes. It then ends the run as early as the scenario allows.
 func (p *Player) reduce(s fault.Schedule, c Cause) reduction {
 	best := reduction{story: p.Story, player: p}
 	for i := len(p.Story.Timeline) - 1; i >= 0; i-- {

@@ -8,8 +8,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
-// A redundancy is the reason why a single fault is unlikely to show anything that other faults do not. It
-// follows from the baseline run alone.
+// A redundancy is the reason why a single fault is unlikely to show anything that other faults do not. For
+// example, two crashes between the same two changes leave the same state. The reason follows from the run
+// without faults alone.
 type redundancy int
 
 const (
@@ -20,7 +21,8 @@ const (
 	sameState
 )
 
-// recoveryTime is how long a controller is taken to be busy with a fault after that has ended.
+// recoveryTime is how long a controller is assumed to stay busy with the consequences of a fault after the
+// fault has ended.
 const recoveryTime = 30 * time.Second
 
 // A ranking is the order in which a search tries single faults: first those that are needed, and then the
@@ -31,9 +33,9 @@ type ranking struct {
 	needed int
 }
 
-// rank moves the redundant faults to the end, by reason, and otherwise keeps their order. Of equivalent faults
-// the first is needed, so a search reaches each of their effects no later than it would have. shared is
-// Options.Shared.
+// rank moves the redundant faults to the end, grouped by reason, and otherwise keeps the order of the
+// faults. The first fault of each class of equivalent faults stays in place, so the search reaches no
+// effect later than it would without ranking. shared is Options.Shared.
 func (p *Player) rank(all fault.Schedule, shared time.Duration) (r ranking) {
 	b := p.survey()
 	workEnd := b.lastChangeBefore(shared)
@@ -59,8 +61,9 @@ func (p *Player) rank(all fault.Schedule, shared time.Duration) (r ranking) {
 	return r
 }
 
-// endsBefore reports whether the controllers have recovered from a fault at step s by the given time. A late
-// timeline event postpones all the work up to workEnd. A skewed clock or another seed lasts as long as the process.
+// endsBefore reports whether the controllers have recovered by the time limit from a fault at step s.
+// Delaying a timeline event postpones all the work up to workEnd. A skewed clock or another seed never
+// ends, because it lasts as long as the process.
 func endsBefore(f engine.Fault, s *engine.Step, workEnd, limit time.Duration) bool {
 	from := s.At
 	if s.Point.Process == engine.User {
@@ -83,8 +86,8 @@ func (s Skipped) Total() int { return s.Shared + s.Unread + s.NoOp + s.SameState
 
 // A class is a set of equivalent faults.
 type class struct {
-	// point is the decision point of the faults. If they have several, process, state and path say what
-	// these have in common.
+	// point is the decision point of the faults. If the class spans several decision points, then process,
+	// state and path say what those points have in common.
 	point, process string
 	state          int
 	path           uint64

@@ -97,7 +97,7 @@ type Skipped struct {
 
 // Coverage describes what a search exercised.
 type Coverage struct {
-	// Points is the number of decision points in the baseline run, and Perturbed the number at
+	// Points is the number of decision points in the run without faults, and Perturbed the number at
 	// which a fault took effect.
 	Points          int      `json:"points"`
 	Perturbed       int      `json:"perturbed"`

@@ -34,11 +34,12 @@ type Options struct {
 	// Longest limits every injected delay except those of timeline events. Zero means no limit.
 	// Many controllers deliberately stop waiting for their caches after a few minutes.
 	Longest time.Duration
-	// Windows, if set, limits the faults of every phase to the decision points that the baseline run
+	// Windows, if set, limits the faults of every phase to the decision points that the run without faults
 	// has in these periods, and to those that such a fault leads to.
 	Windows []Window
-	// Shared is the time up to which the baseline run is that of another scenario, which is searched too.
-	// Batches begin there, and single faults that are over by then are redundant. Windows override it.
+	// Shared is the time up to which the run without faults equals that of another scenario, which is
+	// searched too. Batches of faults begin at that time, and single faults that are over by then are
+	// redundant. Windows overrides Shared.
 	Shared time.Duration
 	// BatchesOnly ends the search after the batches of faults, the first of its phases.
 	BatchesOnly bool
@@ -49,8 +50,8 @@ type Options struct {
 	ByMistake bool
 	// Carryover, if set, has the failures of an earlier search of the scenario, and receives those of this one.
 	Carryover *Carryover
-	// LastWrites begins the search with schedules that fail the last update or patch of each object. No
-	// later event hides an error that is dropped there.
+	// LastWrites begins the search with schedules that fail the last update or patch of each object. If the
+	// controller drops that error, no later event starts a reconcile that would hide the bug.
 	LastWrites bool
 	// Known reports whether another search has already found a cause. Such a cause is neither
 	// shrunk nor reported again. It may be nil.
@@ -82,8 +83,8 @@ const DefaultDepth = 2
 type Progress struct {
 	Phase       string // the current phase, such as "single faults"
 	Done, Total int    // how many of this shard's schedules have run, and how many there are
-	Points      int    // decision points of the baseline run that have had a fault
-	Of          int    // all decision points of the baseline run
+	Points      int    // decision points of the run without faults that have had a fault
+	Of          int    // all decision points of the run without faults
 	Red         int    // schedules that failed
 	Causes      int    // the number of distinct causes among the failed schedules
 }

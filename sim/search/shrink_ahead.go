@@ -6,7 +6,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
-// maxShrinkers bounds the runs that shrinking makes at once. Each is needed only if all earlier ones pass.
+// maxShrinkers limits how many candidates shrinking runs at once. More would mostly be wasted, because a
+// candidate is needed only if all earlier candidates pass.
 const maxShrinkers = 4
 
 // earlyRuns holds runs that were started ahead of time, by the text of their schedules.

@@ -13,7 +13,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
-// A survey holds what the baseline run shows about the state at each of its steps.
+// A survey holds what the run without faults shows about the state at each of its steps.
 type survey struct {
 	steps      []engine.Step
 	notes      []engine.Note
@@ -29,8 +29,9 @@ type survey struct {
 // A situation is the context of one step.
 type situation struct {
 	epoch int
-	// request reports that the step is a request of a process under test that does not end its epoch. path is then
-	// a hash of the process's requests since it last paused, which stands for the place in its code.
+	// request is true if the step is a request of a process under test, and does not end its epoch. path is
+	// then a hash of the process's requests since its last pause. Equal paths are assumed to mean the same
+	// place in the code.
 	request bool
 	path    uint64
 	// beforeCrash and afterCrash number the states that a crash before and after the step leaves behind.
@@ -44,7 +45,7 @@ type situation struct {
 // An owner is an object, by its UID, as one process sees it.
 type owner struct{ process, uid string }
 
-// owners are those whose dependents a process watches.
+// owners is the set of the objects whose dependents a process watches.
 type owners map[owner]bool
 
 const (
@@ -56,7 +57,7 @@ const (
 	lull = 20 * time.Second
 )
 
-// survey examines the baseline run, in time that is linear in its length.
+// survey examines the run without faults, in time that is linear in its length.
 func (p *Player) survey() *survey {
 	b := &survey{steps: p.reference.steps, notes: p.reference.notes, underTest: p.underTest, owners: watchedOwners(p.reference.steps)}
 	b.end, b.situations = p.Story.Until+p.Bound, make([]situation, len(b.steps))
@@ -105,7 +106,8 @@ func (b *survey) findEpochs() {
 	b.epochEnds = append(b.epochEnds, math.MaxInt64)
 }
 
-// findCrashStates numbers the states of the cluster and of external systems. A crashed process keeps nothing else.
+// findCrashStates gives a number to each state of the cluster and the external systems. A crashed process
+// loses its memory, so two crashes in the same state are equivalent.
 func (b *survey) findCrashStates() {
 	state, since := 0, time.Duration(0)
 	for i := range b.steps {
@@ -187,9 +189,9 @@ func (b *survey) lastChangeBefore(limit time.Duration) (last time.Duration) {
 	return last
 }
 
-// orphans reports whether a step tells a process that an object without finalizers is gone, whose dependents it
-// also watches. While that event is late, the process creates them again and the garbage collector deletes them,
-// thousands of times a second.
+// orphans reports whether a step delivers the deletion of an owner without finalizers to a process that
+// also watches the owner's dependents. While that event is delayed, the process creates the dependents
+// again and the garbage collector deletes them, thousands of times a second.
 func (all owners) orphans(s *engine.Step) bool {
 	if s.Point.Detail != engine.Deleted {
 		return false

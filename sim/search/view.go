@@ -54,8 +54,9 @@ func (r *Report) sourceFile(file string) string {
 	}
 }
 
-// mark returns the line to show, or none. The branches of a built-in controller are not traced, so its mark for
-// a skipped write is the write itself, and the first place of Code is closer to the decision.
+// mark returns the source line to show for a finding, or the zero Mark. The branches of a built-in
+// controller are not traced, so the mark for a write that it skips would be the write itself. The first
+// place of Code is then closer to the wrong decision.
 func (r *Report) mark(f *Finding) Mark {
 	if r.Module == "" && f.Marked.Act == rootcause.Skips && len(f.positions()) > 0 {
 		return Mark{}

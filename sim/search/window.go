@@ -7,7 +7,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// A Window is a period of virtual time in the baseline run. It includes From and excludes Until. If
+// A Window is a period of virtual time in the run without faults. It includes From and excludes Until. If
 // Until is 0, it lasts to the end of the run.
 type Window struct{ From, Until time.Duration }
 
@@ -60,7 +60,7 @@ func (all windows) occurrences(steps []engine.Step) func(*engine.Step) int {
 	return func(s *engine.Step) int { return s.Point.N - max(first[nameOf(s)]-1, 0) }
 }
 
-// outsideWindows reports whether the baseline run has the decision point, but in none of the
+// outsideWindows reports whether the run without faults has the decision point, but in none of the
 // windows. A decision point that only a fault leads to belongs to the window of that fault.
 func (s *Search) outsideWindows(point string) bool {
 	i, known := s.player.reference.index[point]

@@ -1,6 +1,3 @@
-// Package bugreport extracts log lines, panics and Kubernetes objects from a bug report: the Markdown of
-// an issue, or plain files. It replaces credentials with dummy values, and neither executes nor fetches
-// anything that a report mentions.
 package bugreport
 
 import (

@@ -8,8 +8,9 @@ import (
 	"time"
 )
 
-// A lineSet keeps a bounded number of log lines. A line is folded into an earlier one of the same shape if that is
-// the previous line, or if the shape was kept twice: the second time shows that the program went back to it.
+// A lineSet keeps a bounded number of log lines, and folds repetitions. A line is folded into an earlier
+// line of the same shape (see shapeOf) if that is the previous line, or if the shape was already kept
+// twice. The second copy is kept because it shows that the program returned to that message.
 type lineSet struct {
 	kept    []Line
 	stamps  []string
@@ -82,7 +83,8 @@ func (s *lineSet) add(at Origin, text string, bare bool, trace *stack) {
 	s.kept, s.stamps, s.size = append(s.kept, l), append(s.stamps, stamp), s.size+len(text)
 }
 
-// full reports whether one more line would exceed that many quarters of the limits.
+// full reports whether one more line of the given size would exceed a share of the limits. The share is
+// given in quarters: 3 means 75%.
 func (s *lineSet) full(size, quarters int) bool {
 	return len(s.kept) >= MaxLines*quarters/4 || s.size+size > maxKeptBytes*quarters/4
 }

@@ -14,7 +14,8 @@ type header struct {
 	prefixed   bool // by kubectl logs --prefix
 }
 
-// certain reports whether no sentence would start like this.
+// certain reports whether the header must come from a logger, because no sentence of prose would start like
+// it.
 func (h header) certain() bool {
 	return h.klog || h.prefixed || h.date != "" && h.time != "" || h.level != "" && (h.time != "" || h.caller != "")
 }

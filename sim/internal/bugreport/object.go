@@ -148,8 +148,9 @@ func withNumbers(value any) any {
 	return value
 }
 
-// addValue adds an object, or the items of a list. A part of a live object is kept, since its fields are still
-// facts. A part of a manifest would be applied as if it were the whole.
+// addValue adds an object, or the items of a list. cut means that the text was truncated. A truncated live
+// object is kept, because its remaining fields are still true. A truncated manifest is dropped, because it
+// would be applied as if it were complete.
 func (c *collector) addValue(at Origin, value any, cut bool) {
 	if items, ok := value.([]any); ok {
 		for _, item := range items {

@@ -61,7 +61,8 @@ func (r *redactor) spellings() map[string][]form {
 // text replaces the secret values in s, also where they are a part of something in base64.
 func (r *redactor) text(s string) string { return r.encoded(r.plain(s)) }
 
-// identifier is text for a name, an image or an enum value, in which ordinary words stay.
+// identifier redacts a name, an image or an enum value. Unlike the method text, it keeps ordinary words
+// such as "postgres".
 func (r *redactor) identifier(s string) string {
 	return r.encoded(r.replaceCredentials(r.replaceKnown(s, true)))
 }

@@ -1,7 +1,7 @@
 package finding
 
-// An Account is what the failing run says about a finding. It is kept with the finding, because the run
-// is not.
+// An Account describes a failing run in sentences. A finding keeps the account, because the run itself is
+// discarded after the analysis.
 type Account struct {
 	Title string `json:"title"`
 	// Faults describes the injected faults.
@@ -10,7 +10,8 @@ type Account struct {
 	// Conduct says how the operator reacts to the trigger, and Remedy how that is usually fixed.
 	Conduct []string `json:"conduct,omitempty"`
 	Remedy  string   `json:"remedy,omitempty"`
-	// Partial is the write that a reconcile made before a request of it failed, such as "creating Job a".
+	// Partial is the write that a reconcile completed before one of its requests failed, such as "creating
+	// Job a".
 	Partial string `json:"partial,omitempty"`
 	// Source is the marked line as it was when the failure was found.
 	Source *Excerpt `json:"source,omitempty"`
@@ -18,7 +19,8 @@ type Account struct {
 	Search string `json:"-"`
 	// Number is the number under which the finding was announced, or 0.
 	Number int `json:"-"`
-	// Indexed reports that the commands of this machine find the finding by its ID.
+	// Indexed reports that the finding is in this machine's index (package saved), so that "vmreplay run
+	// ID" replays it.
 	Indexed bool `json:"-"`
 }
 

@@ -11,9 +11,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 )
 
-// Quote reads a line of a Go file, and the last line before it that is not blank, unless that only closes
-// brackets. It leaves out the text unless the line is in the named function, because the file is then
-// not the one that was built.
+// Quote returns a line of a Go file, with the previous non-blank line as context, unless that line only
+// closes brackets. If the requested line is not in the named function, the file differs from the one that
+// was built, and the excerpt has no text.
 func Quote(file string, line int, function string) *Excerpt {
 	e := &Excerpt{File: file, Line: line, Function: function}
 	text, err := os.ReadFile(file)

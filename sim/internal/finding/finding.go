@@ -1,5 +1,3 @@
-// Package finding renders the results of a search: for a terminal, as Markdown and as SARIF. Every
-// command prints a finding through this package.
 package finding
 
 import (

@@ -16,7 +16,8 @@ const (
 	maxFullFindings = 5
 )
 
-// It has at most maxSections sections, each with a listing of at most maxListingLines lines.
+// A Markdown summary has at most maxSections sections, each with a listing of at most maxListingLines
+// lines.
 const (
 	maxSections     = 30
 	maxListingLines = 40

@@ -16,7 +16,8 @@ type Summary struct {
 	Findings []Finding
 	// Scenarios and Schedules count what ran.
 	Scenarios, Schedules int
-	// Nothing, if set, is the verdict without findings, for a search that did not exercise everything.
+	// Nothing, if set, replaces the headline "nothing was found". A search that did not exercise everything
+	// sets it.
 	Nothing string
 	// Stopped says what ended the command early, such as "before the interrupt", or is empty.
 	Stopped string
@@ -89,7 +90,8 @@ func Summarize(searches []Search) *Summary {
 	return s
 }
 
-// compare orders findings for a summary.
+// compare orders findings for a summary: new before known before doubtful, then the worst rank first, then
+// by number.
 func compare(a, b *Finding) int {
 	class := func(f *Finding) int { return slices.Index([]bool{f.Fails(), f.Known, true}, true) }
 	return cmp.Or(cmp.Compare(class(a), class(b)), cmp.Compare(b.Rank, a.Rank), cmp.Compare(a.Number, b.Number))

@@ -17,8 +17,8 @@ type Action interface {
 // A Step is an action and when it happens.
 type Step struct {
 	Action Action
-	// After is the time since the previous action, which the operator is then still working on. Zero
-	// means after convergence.
+	// After is the time since the previous action. A short time makes the action happen while the operator
+	// is still working on the previous one. Zero means that the action waits for convergence.
 	After time.Duration
 	// Down makes the action happen while the operator is not running.
 	Down bool
@@ -73,7 +73,8 @@ const (
 type Proposal struct {
 	History
 	Priority Priority
-	// Racy reports that the last action is also worth trying in mid-work and while the operator is down.
+	// Racy reports that the last action is also worth trying while the operator is still working, and while
+	// the operator is down.
 	Racy bool
 }
 

@@ -2,7 +2,8 @@ package workload
 
 import "github.com/vmreplay/vmreplay/sim/internal/workload/values"
 
-// Bad values with the same reason mostly take the same path through an operator, so only the first is early.
+// Invalid values that are invalid for the same reason mostly take the same path through an operator, so
+// only the first of them gets a high priority.
 var _ = register(func(s *Subject) (all []Proposal) {
 	tried := map[values.Reason]int{}
 	for _, f := range s.Fields {

@@ -17,7 +17,8 @@ var _ = register(func(s *Subject) []Proposal {
 })
 
 func (DeleteNamespace) perform(s *Script) {
-	if s.Unusable = s.Unusable || len(s.Events) > 0 || len(s.Objects) > 0; !s.exists() { // those name the old namespace
+	s.Unusable = s.Unusable || len(s.Events) > 0 || len(s.Objects) > 0 // earlier events and objects name the old namespace
+	if !s.exists() {
 		return
 	}
 	namespace := map[string]any{"apiVersion": "v1", "kind": "Namespace", "metadata": map[string]any{"name": ownNamespace}}

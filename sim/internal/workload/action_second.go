@@ -48,7 +48,7 @@ func (a Second) perform(s *Script) {
 	}
 }
 
-// rename changes the names that are taken, in place.
+// rename replaces, in place, the strings in value that are listed in Taken.
 func (a Second) rename(value any) any {
 	switch v := value.(type) {
 	case string:

@@ -14,12 +14,12 @@ func (s *Scenario) timing() oracle.Timing {
 	return oracle.Timing{Slow: s.Slow, Periodic: s.Period != 0, Scheduled: s.Generated && oracle.HasSchedule(s.Script().current)}
 }
 
-// SkipChecks leaves out general checks that fail even without faults, and reports whether it did. It
-// does nothing if any of the names is not that of a general check in use.
+// SkipChecks leaves out the named general checks, which fail even without faults, and reports whether it
+// did. If any name is not that of a general check in use, SkipChecks changes nothing.
 func (s *Scenario) SkipChecks(names []string) bool { return s.Checks.Skip(names, s.timing()) }
 
-// SetBounds sets how many objects the operator may create, and which kinds it must keep creating, from
-// what the baseline runs showed. known are the kinds that every scenario has.
+// SetBounds sets how many objects the operator may create, and which kinds it must keep creating, from what
+// the runs without faults showed. known are the kinds that every scenario has.
 func (s *Scenario) SetBounds(atMost []check.Bound, periodic []check.KeepsMaking, known []expr.Kind) {
 	atMost, periodic = slices.Clone(atMost), slices.Clone(periodic)
 	for i := range atMost {

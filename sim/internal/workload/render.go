@@ -93,8 +93,9 @@ func (s *Scenario) given(script *Script) map[string]any {
 	return given
 }
 
-// displacedDefaults returns the cluster's default objects that a scenario would lose only because a history
-// adds others of their kind. Without the default StorageClass, no claim that names none is bound.
+// displacedDefaults returns the cluster's default objects that a scenario would lose only because its
+// history adds other objects of the same kind. For example, without the default StorageClass, a claim that
+// names no class is never bound.
 func displacedDefaults(added []map[string]any, installed func() []discover.Object) []map[string]any {
 	_, defaults := cluster.Working()
 	return slices.DeleteFunc(defaults, func(d map[string]any) bool {

@@ -19,7 +19,8 @@ type Scenario struct {
 	History  History
 	// Generated reports that the history is not one of the named ones that ForSample returns.
 	Generated bool
-	// SearchFrom is the time before which the scenario is like another, so that a search can skip that part.
+	// SearchFrom is the time up to which the scenario runs like another scenario. A search can skip the
+	// faults before that time, because the search of the other scenario tries them.
 	SearchFrom time.Duration
 	// Slow makes each API request take a second, as on an overloaded server. That alone can expose
 	// a bug: once a reconcile takes a second, an operator that writes the current time changes the
@@ -69,8 +70,9 @@ func All(o *discover.Operator) []*Scenario {
 	return slices.Concat(creation, lifecycle, references)
 }
 
-// ForSample returns the scenarios of a sample whose names are fixed, because projects keep them in files and
-// baselines. If the sample has a cron schedule, ForSample changes it to every minute: a run lasts only minutes.
+// ForSample returns the named scenarios of a sample. Their names must not change, because projects keep
+// them in scenario files and baseline files. If the sample has a cron schedule, ForSample changes the
+// schedule to every minute, because a run lasts only minutes.
 func ForSample(o *discover.Operator, sample *discover.Sample) (all Scenarios) {
 	base := Scenario{Name: namePrefix(o, sample), Operator: o, Sample: sample, Period: speedUpSchedule(sample), crd: o.CRDOf(sample)}
 	add := func(to *[]*Scenario, suffix, then string, actions ...Action) *Scenario {

@@ -18,7 +18,7 @@ const (
 	settleTime = 90 * time.Second
 	// finalTime is how long a run goes on after the last action.
 	finalTime = 3 * time.Minute
-	// downTime is how long an operator that is down stays so.
+	// downTime is how long the operator stays down in a step with Down set.
 	downTime = 20 * time.Second
 )
 
@@ -32,7 +32,8 @@ type Target struct {
 	Processes []string
 	// References are the Secrets and ConfigMaps that the object refers to.
 	References []map[string]any
-	// Created is the time of its creation. CreatedBy names the timeline event, or is "" if there is none.
+	// Created is the time at which the object is created. CreatedBy names the timeline event that creates
+	// it, or is "" if there is none.
 	Created   time.Duration
 	CreatedBy string
 	// TakenNames are the names of the events that the scenario has already.
@@ -46,7 +47,8 @@ type Target struct {
 // Kind returns the kind of the object.
 func (t *Target) Kind() string { return kindOf(t.Manifest) }
 
-// A Script is a history as the parts of a scenario.
+// A Script is a history translated into the parts of a scenario: initial objects, timeline events and a
+// description.
 type Script struct {
 	// Initial is the object as it is created.
 	Initial map[string]any
@@ -58,12 +60,14 @@ type Script struct {
 	// Starts holds the time of each step in a run without faults, and Until the length of the run.
 	Starts []time.Duration
 	Until  time.Duration
-	// Story has a sentence for each action, and Name is a short form of it for file names.
+	// Story has a sentence for each action, such as "the user deletes the Widget". These sentences become
+	// the trigger of a finding. Name is a short form for file names, such as "delete".
 	Story []string
 	Name  string
 	// Removal reports that the last edit only takes something away.
 	Removal bool
-	// Unusable reports that an action cannot happen where it stands, or would change nothing.
+	// Unusable reports that an action is impossible at its place in the history, such as an edit after the
+	// deletion, or would change nothing.
 	Unusable bool
 
 	target   *Target
@@ -164,13 +168,14 @@ func (s *Script) say(name, format string, args ...any) {
 	s.prefix = ""
 }
 
-// exists reports whether the object exists. An action that needs it is otherwise unusable.
+// exists reports whether the object exists at this point of the history. If not, it marks the script as
+// unusable, because the calling action needs the object.
 func (s *Script) exists() bool {
 	s.Unusable = s.Unusable || s.current == nil
 	return s.current != nil
 }
 
-// need adds what the values of changes refer to.
+// need adds to the script the objects that the new values of changes refer to.
 func (s *Script) need(changes []values.Change) {
 	for _, c := range changes {
 		for _, o := range c.Objects {

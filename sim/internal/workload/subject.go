@@ -17,8 +17,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
-// A Subject is a Target together with what a run that only creates it has shown. That decides which
-// actions apply.
+// A Subject is a Target together with what was observed in a run that only creates the target, such as its
+// children and pods. These observations decide which actions apply.
 type Subject struct {
 	Target
 	// Fields are the fields that the user can change, and Skipped those for which there are no values.
@@ -60,7 +60,8 @@ func (p Pod) choice() any {
 	return p.Key
 }
 
-// describe names the pod. some stands for it if it is chosen by its labels.
+// describe names the pod in a sentence. A pod that is chosen by its labels has no fixed name, so describe
+// then uses the words in some.
 func (p Pod) describe(some string) string {
 	if p.Selector != "" {
 		return some + " with the labels " + p.Selector
@@ -68,7 +69,7 @@ func (p Pod) describe(some string) string {
 	return "the pod " + p.Key
 }
 
-// These bound the children of one kind, and the workloads, that get histories.
+// These constants limit how many children of one kind, and how many workloads, get histories.
 const (
 	maxChildrenPerKind = 3
 	maxWorkloads       = 3
@@ -131,8 +132,8 @@ func (s *Subject) Observe(run *engine.Trace) {
 	}
 }
 
-// midWork chooses times between the operator's writes: after the first, and in the longest pause, where
-// it waits for something.
+// midWork chooses times at which the operator is in the middle of its work: after its first write, and in
+// the longest pause between writes, when the operator waits for something.
 func midWork(writes []time.Duration) (all []time.Duration) {
 	if len(writes) == 0 {
 		return nil

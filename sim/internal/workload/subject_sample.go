@@ -42,7 +42,8 @@ func (s *Scenario) Subject(corpus *values.Corpus) *Subject {
 	return subject
 }
 
-// With returns a copy of a plain scenario that has a generated history, and no learned checks.
+// With returns a copy of the scenario that has the generated history h, and no learned checks. The scenario
+// must be one that only creates the sample: see Plain.
 func (s *Scenario) With(h History) *Scenario {
 	other := *s
 	other.History, other.Generated, other.Checks = h, true, oracle.Checks{Skipped: s.Checks.Skipped}

@@ -5,8 +5,8 @@ import (
 	"slices"
 )
 
-// OtherTimings returns h with its last action while the operator is down, and in the middle of the work
-// for the previous one.
+// OtherTimings returns variations of h in which the last action happens while the operator is down, or
+// while the operator is still working on the previous action.
 func (s *Subject) OtherTimings(h History) (all []History) {
 	vary := func(change func(*Step)) {
 		other := h

@@ -68,8 +68,8 @@ func (v *Variations) YAML(name string, script *Script, expect []map[string]any) 
 	return doc.Bytes()
 }
 
-// standalone returns the scenario as a file in Dir has to give it: with the objects of its fixtures, and
-// with other paths. script may be nil.
+// standalone returns the scenario in a form that can be saved in Dir: the objects of its fixtures are
+// inlined, and its paths are relative to Dir. script may be nil.
 func (v *Variations) standalone(script *Script) (*yamledit.Document, error) {
 	doc, err := yamledit.Parse(v.Text)
 	if err != nil {

@@ -16,9 +16,9 @@ import (
 // maxSubjects bounds the objects of a scenario whose histories are varied.
 const maxSubjects = 3
 
-// Subjects returns the objects whose histories are worth varying: those that the user creates, that
-// last until the end of run, and whose kinds the controllers request. Custom resources exclude other
-// kinds, and those of the timeline come first.
+// Subjects returns the objects whose histories are worth varying: objects that the user creates, that last
+// until the end of run, and whose kinds the controllers request. If some are custom resources, Subjects
+// returns only those. Objects that the timeline creates come first.
 func (v *Variations) Subjects(run *engine.Trace) (all []*Subject) {
 	var manifests []map[string]any
 	base := Target{Settled: v.Scenario.Until}

@@ -21,7 +21,7 @@ type referenceSetting struct {
 	seed    uint64
 	latency engine.Latency
 	crds    string
-	// These tell the searches apart that share searchReferences.
+	// These fields distinguish the searches that share searchReferences.
 	story   *Story
 	subject *Subject
 	remote  bool

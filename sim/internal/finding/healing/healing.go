@@ -1,6 +1,6 @@
-// Package healing finds out how long a failure lasts: whether the state heals by itself, only when
-// the operator restarts, or never. It repeats the failing run with an aftermath, so it is meant for
-// confirmed findings.
+// Package healing finds out how long a failure lasts: whether the state heals by itself, only when the
+// operator restarts, or never. It repeats the failing run several times and continues each beyond its end
+// (see sim.Aftermath). That is expensive, so it is meant for confirmed findings.
 package healing
 
 import (
@@ -54,12 +54,14 @@ const (
 	// controller-runtime's resync period of 10 hours with its jitter.
 	pastBackoff = 20 * time.Minute
 	pastResync  = 11*time.Hour + pastBackoff
-	// afterRestart is how long a restarted operator gets.
+	// afterRestart is how long a restarted operator has to correct the state.
 	afterRestart = 6 * time.Minute
-	// The long wait may take resyncSteps if a restart heals, which is enough for a leader that renews
-	// its Lease every two seconds. Otherwise a resync will not heal either, and it may take cheapSteps.
+	// resyncSteps and cheapSteps limit the steps of the long wait for a resync. If a restart heals the
+	// state, a resync may too, and the limit is resyncSteps: enough for a leader that renews its Lease
+	// every two seconds. If a restart does not heal, a resync is unlikely to, and the limit is cheapSteps.
 	resyncSteps, cheapSteps = 21_000, 2_000
-	// cheapWait bounds that wait too: an hour in which nothing happens costs as much as several runs.
+	// cheapWait limits the virtual time of the long wait if a restart does not heal. Even an idle hour
+	// costs as much as several runs.
 	cheapWait = time.Hour + pastBackoff
 	// maxProbes bounds the runs that look for the time of the healing.
 	maxProbes = 4
@@ -128,14 +130,14 @@ func (s *study) outcome(r *sim.Result) (healed, known bool) {
 	}
 	for _, v := range r.Violations {
 		if v.Check == s.name && v.Oracle == oracle.CleansUp && v.Differences[0].Change == oracle.Recreated {
-			return false, false // that has happened, and is no state
+			return false, false // a recreation is a past event, which cannot heal
 		}
 	}
 	return r.Checks[i].OK, true
 }
 
-// affordable returns the longest wait that takes about the given number of steps, going by the second
-// half of a wait of pastBackoff.
+// affordable returns the longest wait that takes about budget steps. t is the trace of a run that waited
+// for pastBackoff, and the second half of that wait gives the rate of steps.
 func affordable(t *engine.Trace, budget int) time.Duration {
 	const sample = pastBackoff / 2
 	steps := 1
@@ -173,7 +175,8 @@ func (s *study) byItself(r *sim.Result, wait time.Duration) Healing {
 	return Healing{ByItself, metav1.Duration{Duration: after}}
 }
 
-// firstHealed bisects the bursts for the first one after which the check holds.
+// firstHealed returns the time at which the state heals. bursts holds the end of each burst of changes
+// after the run's regular end, and firstHealed bisects them for the first after which the check holds.
 func (s *study) firstHealed(end time.Duration, bursts []time.Duration) time.Duration {
 	for range maxProbes {
 		if len(bursts) <= 1 {

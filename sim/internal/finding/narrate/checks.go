@@ -95,8 +95,9 @@ func (f *Failure) duplicate() finding.Account {
 	return a
 }
 
-// unseenTwin describes an earlier object of the same kind and with the same generateName that the process had
-// created, but not seen in a watch, when it created another in the given step.
+// unseenTwin explains a duplicate that the given step creates. It looks for an earlier object with the same
+// kind and generateName that the process had created, but not yet received from its watch. The result is
+// nil if there is no such object.
 func (f *Failure) unseenTwin(step int) []string {
 	steps := f.Run.Trace.Steps
 	process, made := steps[step].Point.Process, steps[step].Changes[0]

@@ -10,7 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
-// A lag is the delays of one watch.
+// A lag sums up the delayed events of one watch. sentence is the index of the sentence that describes them.
 type lag struct {
 	sentence, events int
 	longest          time.Duration

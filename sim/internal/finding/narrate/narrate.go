@@ -87,7 +87,8 @@ func (f *Failure) describe() finding.Account {
 	return a
 }
 
-// writtenCheck returns the title for a check that only its author can explain.
+// writtenCheck returns the title for a check that the scenario's author wrote. The purpose of such a check
+// is unknown, so the title names the check and the write that differs.
 func (f *Failure) writtenCheck() string {
 	if f.Write == nil || len(f.Write.Changes) == 0 {
 		return "the check " + f.Check.Name + " fails"

@@ -11,9 +11,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// reaction says what the operator does about a wrong object after the scenario's last change, and suggests a
-// fix if that points to one. Under faults the comparison with a passing run says more, so reaction then names
-// only an error that persists.
+// reaction says what the operator does about a wrong object after the scenario's last change, and suggests
+// a fix if the behaviour points to one. For a run with faults, the comparison with a passing run explains
+// more, so reaction then reports only an error that the operator keeps logging.
 func (f *Failure) reaction(d oracle.Difference) (conduct []string, remedy string) {
 	wrong, from, who := d.Object, f.lastUserStep(), f.operator()
 	steps := f.Run.Trace.Steps

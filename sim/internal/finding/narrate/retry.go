@@ -14,7 +14,8 @@ import (
 // sameReconcile bounds the time between two requests of one reconcile, for a program whose queue is not traced.
 const sameReconcile = time.Second
 
-// retry adds to a that the operator never repeats a request that a fault made fail, if that is so.
+// retry handles the case that a fault makes a request fail, and the operator never repeats the request. It
+// then sets the conduct and the remedy of the account.
 func (f *Failure) retry(a *finding.Account) {
 	steps := f.Run.Trace.Steps
 	failed := f.lastStep(func(s *engine.Step) bool {
@@ -39,7 +40,7 @@ func (f *Failure) retry(a *finding.Account) {
 	a.Partial = f.earlierWrite(failed)
 }
 
-// completeOnRetry is the fix for a retry that takes partial work for all of it.
+// completeOnRetry is the fix for a retry that finds part of the work done, and wrongly skips the rest.
 const completeOnRetry = "skip work only if the cluster shows that all of it is done"
 
 // earlierWrite describes the last write of the reconcile to which a step belongs, before that step. It returns ""

@@ -58,8 +58,9 @@ func (f *Failure) violation(v *oracle.Violation) finding.Account {
 	return a
 }
 
-// lastEvent describes the last change that the scenario makes, as a clause: "Node a changes". It leaves out
-// the object's name if named, which the sentence has already, starts with it.
+// lastEvent describes the last change that the scenario makes, as a clause: "Node a changes". named is the
+// name of an object that the sentence already mentions. If named starts with the name of the changed
+// object, the clause avoids the repetition: "the Node changes".
 func (f *Failure) lastEvent(named string) string {
 	i := f.lastUserStep()
 	if i < 0 {
@@ -166,7 +167,8 @@ func quote(value any) string {
 	return strings.TrimSpace(b.String())
 }
 
-// untilRestart turns the changes that a restart makes into what is wrong before it.
+// untilRestart converts the changes that a restart makes into the defects of the state before the restart.
+// For example, an object that the restart adds was missing until then.
 func untilRestart(changes []oracle.Difference) (wrong []oracle.Difference) {
 	for _, d := range changes {
 		switch d.Change {

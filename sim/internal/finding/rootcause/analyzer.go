@@ -1,11 +1,3 @@
-// Package rootcause explains a failing run by comparing it with a reference run of the same scenario.
-//
-// It finds the first write in which the runs differ, what the controller's cache lacked at that
-// point, the state of the affected queue key, and the source lines to look at. The result is a Cause,
-// whose ID groups failing runs into findings.
-//
-// Package search re-exports Cause, Difference, Code and Place, so their exported fields and methods
-// are public API.
 package rootcause
 
 import (

@@ -134,9 +134,9 @@ func (a *Analyzer) stepCause(t *engine.Trace, failed *check.Result) Cause {
 	return c
 }
 
-// These match the text that varies between runs with the same cause: name suffixes that are
-// generated (kube-apiserver's alphabet has no vowels) or are timestamps, quoted and key=value parts
-// of log lines, the type of an injected failure, and resourceVersions.
+// These patterns match the text that varies between runs with the same cause: name suffixes that are
+// generated (kube-apiserver's alphabet has no vowels) or are timestamps, quoted and key=value parts of log
+// lines, the type of an injected failure, and resourceVersions.
 var (
 	generated = regexp.MustCompile(`-(?:[bcdfghjklmnpqrstvwxz2456789]{5}|\d{6,})\b`)
 	quoted    = regexp.MustCompile(`"[^"]*"`)

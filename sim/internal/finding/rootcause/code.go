@@ -23,8 +23,8 @@ type Place struct {
 	At   []string `json:"at"`
 }
 
-// These limit how many positions a Place shows: of a request's call stack, of a queue operation, of
-// a log call, of event handlers, and of the functions of a reconcile.
+// These constants limit how many source positions a Place shows: of a request's call stack, of a queue
+// operation, of a log call, of event handlers, and of the functions of a reconcile.
 const (
 	maxRequestFrames      = 4
 	maxQueueFrames        = 2
@@ -105,8 +105,9 @@ func (a *Analyzer) places(failing *sim.Result, detailed *engine.Trace, reference
 	return append(c, lastReconcile(detailed, until, a.underTest)...)
 }
 
-// directCause returns the call stack of a recovered panic or a denied request at the time of a failure.
-// It is nil if there is neither, and empty for a request that a library made.
+// directCause returns the call stack of a panic that was recovered, or of a request that was denied, at the
+// time of a failure. The result is nil if neither happened. It is empty but not nil if a library made the
+// request, because the operator's code is then not on the stack.
 func directCause(t *engine.Trace, at time.Duration) Code {
 	c := Code{}
 	if len(t.Recovered) > 0 && t.Recovered[0].At == at {

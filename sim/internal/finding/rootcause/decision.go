@@ -49,8 +49,9 @@ func existedAtStart(steps []engine.Step, ref engine.Ref) bool {
 	return false
 }
 
-// omission returns the decision at which a process skipped a write. That is the step at which it
-// received the event that preceded the write in the reference run.
+// omission returns the decision at which a process skipped the write that the reference run makes at the
+// step write. In the reference run, some watch event preceded that write. The decision is the step of the
+// failing run that delivers the same event.
 func (a *Analyzer) omission(steps []engine.Step, process string, write int) decision {
 	knew := eventCounts(a.reference.steps[:write], process)
 	at := len(steps) - 1
@@ -103,8 +104,8 @@ func sameDelivery(steps, other []engine.Step) int {
 	return -1
 }
 
-// touches returns the resourceVersions that the fault concurrentWrite added. Their watch events carry
-// no news, so they do not count when runs are compared.
+// touches returns the resourceVersions that the fault concurrentWrite added. That fault changes no content,
+// so the watch events of these versions do not count when runs are compared.
 func touches(steps []engine.Step) map[uint64]bool {
 	all := map[uint64]bool{}
 	for i := range steps {
@@ -165,7 +166,9 @@ func IsDelivery(s *engine.Step) bool {
 	return s.Point.Verb == engine.VerbDeliver && s.Point.Detail != engine.Bookmark && s.Class() != engine.ClassWatchBroken
 }
 
-// staleObjects returns the objects for which a process's caches lag behind the server.
+// staleObjects returns the objects for which a process's caches lag behind the server after the given
+// steps. The value is true if the cache has an older version of the object, and false if the cache lacks
+// the object.
 func staleObjects(steps []engine.Step, process string) map[engine.Ref]bool {
 	watched, seen, now := map[string]bool{}, map[engine.Ref]uint64{}, map[engine.Ref]uint64{}
 	for i := range steps {
@@ -212,10 +215,10 @@ func kindsOf(unknown map[engine.Ref]bool) string {
 	return strings.Join(slices.Sorted(maps.Keys(kinds)), " and ")
 }
 
-// firstFailure returns the first request or call of a process that fails here but not in the
-// reference run. A failure that a later retry repairs counts only if there is no other. permanent
-// is true if no retry repairs it. A write that lands late comes before all of these, because no retry
-// undoes it.
+// firstFailure names the request or call of a process that best explains a failing run. In order of
+// preference, that is a write that the server commits late (no retry undoes such a write), the first
+// failure that no retry repairs, or the first failure of any kind. A request that also fails in the
+// reference run does not count. permanent is true only in the second case.
 func (a *Analyzer) firstFailure(steps []engine.Step, process string) (first string, permanent bool) {
 	for i := range steps {
 		if s := &steps[i]; s.Point.Process == process && s.Point.Verb == engine.VerbCommit && s.At > s.Raised && len(s.Changes) > 0 {

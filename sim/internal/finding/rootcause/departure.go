@@ -7,7 +7,13 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// A departure is the place at which a reconcile leaves the path to a write.
+// A departure is the place at which a reconcile leaves the code path that leads to a write. In this
+// example, the return statement is the departure from the Create, and the if statement is its guard:
+//
+//	if job.Status.Started {
+//		return nil
+//	}
+//	return r.Create(ctx, pod)
 type departure struct {
 	// at is the return statement, or else the block that the reconcile does not enter.
 	at *engine.Waypoint
@@ -25,13 +31,14 @@ func (d *departure) mistake() Mistake {
 }
 
 // doesNothing reports whether the departure is a short block that only returns without an error. A longer
-// one may be another way to do the work.
+// block does not count, because it may do the same work in another way.
 func (d *departure) doesNothing() bool {
 	const lines = 3
 	return d.at.Kind == engine.ReturnsNil && d.guard != nil && d.guard.End-d.guard.Line <= lines
 }
 
-// lastReconcileOf returns the visits from the last start of a reconciler on, or nil if it never starts.
+// lastReconcileOf returns the visits from the last call of the function reconciler onwards, or nil if that
+// function is never called.
 func lastReconcileOf(reconciler frame, visits []visit) []visit {
 	for i, v := range slices.Backward(visits) {
 		if v.Kind == engine.EntersFunction && reconciler.has(v.Waypoint) {
@@ -41,8 +48,9 @@ func lastReconcileOf(reconciler frame, visits []visit) []visit {
 	return nil
 }
 
-// departure follows a reconcile along the call stack of a write that it does not make, from the outside
-// in. It returns nil if no statement is seen to keep the reconcile from the write.
+// departure finds out why a reconcile does not make a write, whose call stack is known from another run.
+// For each function of that stack, outermost first, it checks whether the reconcile returned before the
+// call, or skipped a block around the call. The result is nil if the visits show neither.
 func (p *program) departure(reconcile []visit, write []frame) *departure {
 	for _, f := range slices.Backward(p.reconcile(write)) {
 		last := lastIndex(reconcile, func(v visit) bool { return f.has(v.Waypoint) })
@@ -61,8 +69,9 @@ func (p *program) departure(reconcile []visit, write []frame) *departure {
 	return nil
 }
 
-// origin returns the departure of the return statement reconcile[i]. If that only passes on what a
-// called function decided, it returns the departure in that function.
+// origin returns the departure of the return statement reconcile[i]. A statement such as "if err != nil {
+// return err }" may only pass on what a called function decided. origin then returns the departure in the
+// called function.
 func (p *program) origin(reconcile []visit, i int) *departure {
 	d := &departure{at: reconcile[i].Waypoint}
 	guard := p.guardOf(reconcile, i)
@@ -79,15 +88,16 @@ func (p *program) origin(reconcile []visit, i int) *departure {
 		return d
 	}
 	failed := callee.Kind == engine.ReturnsValue && d.at.Kind == engine.ReturnsValue && strings.HasSuffix(d.guard.Condition, "err != nil")
-	works := p.writesIn(inCallee) && !p.writesIn(func(f frame) bool { return inCallee(f) && f.Line < callee.Line }) // it gives up before its work
+	works := p.writesIn(inCallee) && !p.writesIn(func(f frame) bool { return inCallee(f) && f.Line < callee.Line }) // the callee returns before any of its writes
 	if failed && !p.writesIn(inCallee) || works {
 		return p.origin(reconcile, guard-1)
 	}
 	return d
 }
 
-// guardOf returns the index of the block that leads to the return statement visits[i], or -1. That is the
-// outermost block around it without a write, or else the innermost.
+// guardOf returns the index of the block whose condition leads to the return statement visits[i], or -1. Of
+// the blocks around the statement, guardOf chooses the outermost that contains no write, or else the
+// innermost.
 func (p *program) guardOf(visits []visit, i int) int {
 	guard, returns := -1, frameAt(visits[i].Waypoint)
 	for j, v := range slices.Backward(visits[:i]) {
@@ -124,8 +134,8 @@ func (p *program) handling(after []visit, request []frame) *departure {
 	return last
 }
 
-// blockedIn returns the frame of a request's stack in which a reconcile blocks after that request. ok is
-// false if the reconciler returns.
+// blockedIn returns the innermost function of a request's call stack from which the reconcile never
+// returns. ok is false if the outermost function, the reconciler, returns.
 func blockedIn(reconcile []visit, request []frame) (f frame, ok bool) {
 	returns := func(f frame) bool {
 		last := lastIndex(reconcile, func(v visit) bool { return f.has(v.Waypoint) })

@@ -11,8 +11,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
-// reached returns the outer part of a call stack that the run executed after a step, starting at
-// the deepest function that it reached. The outermost frames may be loops that started earlier.
+// reached shows how far a run gets, after a step, along chain, which is the call stack of a write in
+// another run. It returns chain from the deepest function that the run reached outwards. The outermost
+// functions need not be reached, because they may be loops that started before the step.
 func reached(t *engine.Trace, step int, chain []string) []string {
 	there := map[string]bool{}
 	for _, r := range t.Ran {

@@ -79,10 +79,10 @@ func lastLog(k *check.Key) string {
 	return ""
 }
 
-// divergentKey finds the work queue key that probably caused a failure when every key ended in the
-// same state as in the reference run, so that some reconcile must have taken another code path.
-// Among the keys whose log lines differ, it returns the likeliest, with the line that divergentLine
-// picks.
+// divergentKey finds the work queue key that probably caused a failure, for the case that every key ends in
+// the same state as in the reference run. Some reconcile must then have taken another code path, so
+// divergentKey looks for keys whose log lines differ. It returns the likeliest of those keys, with the line
+// that divergentLine picks.
 func (a *Analyzer) divergentKey(keys []*check.Key, about checkSource) (suspect *check.Key, why string) {
 	for _, k := range keys {
 		line := divergentLine(normalizedLog(k), a.reference.keys[idOf(k)].log, about != "")

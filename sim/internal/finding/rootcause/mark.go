@@ -9,8 +9,8 @@ type Mark struct {
 	Act      Act    `json:"act"`
 	// Request is the request that Act is about, such as "create Job". It may be empty.
 	Request string `json:"request,omitempty"`
-	// Failed is the request whose failure leads there, and Stale the kinds that are out of date in the
-	// cache, such as "a Pod" or "the newest state of a Widget". Either may be empty.
+	// Failed is the request whose failure leads to the marked line. Stale lists what the cache lacks, such
+	// as "a Pod" or "the newest state of a Widget". Either field may be empty.
 	Failed string `json:"failed,omitempty"`
 	Stale  string `json:"stale,omitempty"`
 }

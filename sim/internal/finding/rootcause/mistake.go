@@ -17,7 +17,8 @@ import (
 // the names of the classes nor the way in which failures are classified may change.
 type Mistake struct {
 	Class string
-	// Where is a function with its package, or a kind. What tells the mistakes in it apart.
+	// Where is a function with its package, or the kind of an object. What distinguishes several mistakes
+	// in that place, for example by the text of a condition.
 	Where, What string
 }
 
@@ -59,10 +60,11 @@ type Diagnosis struct {
 	// Mistake is zero if the failure's Cause identifies it better, as for a panic.
 	Mistake Mistake
 	Mark    Mark
-	// Affects is what goes wrong, if one mistake can have several such effects: a permission, a kind, or a
-	// field of a kind.
+	// Affects names the permission, the kind or the field that the failure is about. It is set if one
+	// mistake can affect several of these.
 	Affects string
-	// Rank is set if it does not depend on how the state heals.
+	// Rank is the rank as far as the failing run alone shows it. RankWith also considers how the state
+	// heals.
 	Rank healing.Rank
 }
 
@@ -196,7 +198,7 @@ func (q *inquiry) denial() Diagnosis {
 	}
 	denied := &q.Run.Denials[i]
 	d := Diagnosis{Mistake: Mistake{classDenied, denied.User, denied.Permission.Resource + "." + denied.Permission.Group}, Rank: healing.NeverRecovers}
-	if d.Affects = denied.Permission.String(); denied.Permission.Resource == "events" { // no state depends on them
+	if d.Affects = denied.Permission.String(); denied.Permission.Resource == "events" { // no state depends on Events
 		d.Rank = healing.Wasteful
 	}
 	if at := stepOf(q.Run.Trace.Steps, denied.Point); at >= 0 {
@@ -219,7 +221,7 @@ func (p *program) markRequest(s *engine.Step, act Act) Mark {
 	return p.site(p.stack(s)).mark(act).about(s)
 }
 
-// about returns m with the request of a step.
+// about returns a copy of the mark whose Request names the request of a step.
 func (m Mark) about(s *engine.Step) Mark {
 	if m.File != "" && s != nil {
 		m.Request = requestName(s)
@@ -233,7 +235,9 @@ func requestName(s *engine.Step) string {
 	return strings.Join(strings.Fields(p.Verb+" "+p.Kind+" "+p.Detail), " ")
 }
 
-// lastPosition marks how the last reconcile that wrote anything, or a later one of its reconciler, ends.
+// lastPosition is the fallback if no diagnosis yields a mark. It finds the reconciler that made the last
+// write, and marks the return statement that ends the last reconcile of that reconciler. If there is no
+// such statement, it marks the write.
 func (q *inquiry) lastPosition() Mark {
 	i := lastIndex(q.steps, func(s engine.Step) bool { return q.isWrite(&s) })
 	if i < 0 {

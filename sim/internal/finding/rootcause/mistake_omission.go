@@ -9,7 +9,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
 )
 
-// wrongState diagnoses a check of the state. broke is the operator's request that violates it, or -1.
+// wrongState diagnoses a failed check of the cluster's state. broke is the index of the step at which a
+// request of the operator violates the check, or -1.
 func (q *inquiry) wrongState(broke int) Diagnosis {
 	var omitted *engine.Step
 	if q.Passing != nil {
@@ -88,8 +89,10 @@ func (q *inquiry) blocked() (Diagnosis, bool) {
 	return Diagnosis{Mistake: Mistake{Class: classBlocks, Where: f.name()}, Mark: f.mark(Blocks).about(&q.steps[i])}, true
 }
 
-// newFailure returns the last request before a step whose failure may matter: one that succeeds in the
-// passing run, a conflict that is never resolved, or a read of an object that is created later.
+// newFailure returns the last failed request before a step that may explain the failing run, or nil. Many
+// requests fail routinely, so only these count: a request with an injected fault, a request that does not
+// fail in the passing run, a conflict that is never resolved, and a read of an object that another client
+// creates later.
 func (q *inquiry) newFailure(before int) *engine.Step {
 	steps := q.Run.Trace.Steps
 	for i := before - 1; i >= 0; i-- {
@@ -116,8 +119,8 @@ func (q *inquiry) isFaulted(s *engine.Step) bool {
 	return slices.ContainsFunc(q.Faults, func(f engine.Fault) bool { return f.Point == s.Point.String() })
 }
 
-// isRetried reports whether the reconciler of a failed request runs again: soon, or on a timer. What a later
-// event starts is probably about another object.
+// isRetried reports whether the reconciler of a failed request runs again, either soon or on a timer. A
+// reconcile that a later watch event starts does not count, because it is probably about another object.
 func (q *inquiry) isRetried(failed *engine.Step) bool {
 	const soon = 2 * time.Second
 	reconciler, i := q.reconciler(q.stack(failed)), stepOf(q.steps, failed.Point)
@@ -189,8 +192,10 @@ func (q *inquiry) followsResponse(v visit, reconciler frame) bool {
 	return s.At == v.at && q.isRequest(s) && q.reconciler(q.stack(s)).name() == reconciler.name()
 }
 
-// missedEvent returns the delivery that the last reconcile before a request's omission or failure did not
-// wait for, and that starts no other. It is nil if there is none.
+// missedEvent returns the watch event that arrives too late for the last reconcile, and starts no further
+// reconcile, or nil. request is the write that the reconcile omits or, if failed is true, the request that
+// fails. For example, an update fails with a conflict, and the event with the newer version then enqueues
+// nothing.
 func (q *inquiry) missedEvent(request *engine.Step, failed bool) *engine.Step {
 	reconcile := lastReconcileOf(q.reconciler(q.stack(request)), q.path)
 	if reconcile == nil || failed && request.Status() != http.StatusConflict {
@@ -222,7 +227,7 @@ func (q *inquiry) skipped(omitted *engine.Step) Diagnosis {
 	d := Diagnosis{Mistake: Mistake{classSkips, site.name(), requestName(omitted)}, Mark: site.mark(Skips)}
 	if at := q.departure(reconcile, stack); at != nil {
 		if d.Mistake, d.Mark = at.mistake(), frameAt(at.at).mark(Skips); !isReturn(at.at) {
-			d.Mistake.What += " " + site.name() // many paths lead around a block
+			d.Mistake.What += " " + site.name() // a block may hold several writes, so the condition alone is ambiguous
 		}
 	}
 	d.Mark = d.Mark.about(omitted)

@@ -21,9 +21,9 @@ func (f *Failure) violation() *oracle.Violation {
 	return nil
 }
 
-// wrongEnd diagnoses a difference that an oracle found. The type of the difference and the kinds usually
-// identify the mistake, and the result then has none. It has one if the path shows a single statement that
-// is behind other differences too.
+// wrongEnd diagnoses a wrong final state that an oracle found. Usually the type of the difference and the
+// kinds involved identify the bug, and the result has no Mistake. The result has a Mistake if the code path
+// shows a single statement that can cause other differences too, such as an early return.
 func (q *inquiry) wrongEnd(v *oracle.Violation) Diagnosis {
 	wrong := v.Differences[0]
 	write := q.writeOf(v)
@@ -34,7 +34,7 @@ func (q *inquiry) wrongEnd(v *oracle.Violation) Diagnosis {
 	if d.Rank = healing.Violates; found || write == nil {
 		return d
 	}
-	if i := q.duplicateOf(write); i >= 0 { // the operator does not know that it has two, so one falls behind
+	if i := q.duplicateOf(write); i >= 0 { // the operator created the object twice, and updates only one copy
 		return q.duplicate(i)
 	}
 	stack := q.stack(write)
@@ -56,8 +56,9 @@ func (q *inquiry) wrongEnd(v *oracle.Violation) Diagnosis {
 	return d
 }
 
-// unwatched moves the mark of a change that starts no reconcile to the function that sets up the watches, if
-// that is known. All kinds of children that it does not watch are one mistake.
+// unwatched adjusts the diagnosis of a change that starts no reconcile: the mark moves to setup, the
+// function that sets up the watches, if that function is known. All kinds of children that setup fails to
+// watch count as one mistake.
 func unwatched(d Diagnosis, v *oracle.Violation, setup frame) Diagnosis {
 	if setup.File == "" {
 		return d
@@ -69,8 +70,9 @@ func unwatched(d Diagnosis, v *oracle.Violation, setup frame) Diagnosis {
 	return d
 }
 
-// writeOf returns the operator's write that shows the path to the first wrong object of a violation, or nil.
-// That is the write with which a restart corrects the object, or else the one that first wrote it.
+// writeOf returns a write of the operator whose call stack shows which code is responsible for the first
+// wrong object of a violation, or nil. If a restart corrects the object, that is the correcting write.
+// Otherwise it is the first write of the object.
 func (q *inquiry) writeOf(v *oracle.Violation) *engine.Step {
 	wrong := v.Differences[0]
 	steps := q.steps
@@ -116,8 +118,9 @@ func (q *inquiry) duplicateOf(write *engine.Step) int {
 	return -1
 }
 
-// hasSeen reports whether a process that watches a kind has received, within some steps, the object that it
-// created.
+// hasSeen reports whether the process that made a creation has the new object in its cache after the given
+// number of steps. The result is also true if the process does not watch the kind, and so has no cache that
+// could lag.
 func (q *inquiry) hasSeen(steps int, creation *engine.Step) bool {
 	isStale, unknown := staleObjects(q.steps[:steps], creation.Point.Process)[*created(creation)]
 	return isStale || !unknown

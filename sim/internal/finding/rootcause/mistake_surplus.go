@@ -9,7 +9,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
 )
 
-// dataKinds hold what no controller can create again.
+// dataKinds are the kinds whose deletion loses data that no controller can create again.
 var dataKinds = []string{"PersistentVolumeClaim", "PersistentVolume", "Secret", "Namespace"}
 
 // extraWrite diagnoses a write that the operator should not make.
@@ -36,8 +36,9 @@ func created(s *engine.Step) *engine.Ref {
 	return nil
 }
 
-// surplus diagnoses a step after which there are too many objects of a kind. The step's own object may be
-// needed, and only the last to arrive. Objects with generated names are then the likelier duplicates.
+// surplus diagnoses the step broke, after which there are too many objects of a kind. The object of that
+// step may be a needed one that merely came last. If the operator has created several objects with
+// generated names, surplus therefore blames the newest of those.
 func (q *inquiry) surplus(broke int) Diagnosis {
 	kind := q.steps[broke].Point.Kind
 	alive := map[engine.Ref]int{}
@@ -87,8 +88,9 @@ func (q *inquiry) duplicate(i int) Diagnosis {
 	return d
 }
 
-// createsInTwoSteps reports whether the passing run follows the creation at a site with that of another
-// kind. If a fault separates the two, the first object is left behind, even with a fresh cache.
+// createsInTwoSteps reports whether, in the passing run, the next write of the reconciler after it creates
+// an object of the kind at site is another create. If a fault separates the two creates, the first object
+// is left behind, even with a fresh cache.
 func (q *inquiry) createsInTwoSteps(site frame, kind string) bool {
 	if q.Passing == nil {
 		return false
@@ -109,8 +111,9 @@ func (q *inquiry) createsInTwoSteps(site frame, kind string) bool {
 // loopWindow is how many writes before the failure show what a loop repeats.
 const loopWindow = 60
 
-// loop diagnoses an operator that keeps writing. Several checks notice one loop, each at another write, so
-// it picks the write itself: one that changes something, and is not just a status that follows.
+// loop diagnoses an operator that keeps writing. Several checks can notice the same loop, each at a
+// different write. To give them all one ID, loop chooses among the repeated writes itself: it prefers a
+// write that changes an object, then a write of a status, and last a write that changes nothing.
 func (q *inquiry) loop() Diagnosis {
 	type repeated struct {
 		name                          string

@@ -35,7 +35,8 @@ func (f frame) mark(act Act) Mark {
 	return Mark{File: f.File, Line: f.Line, Function: f.Function, Act: act}
 }
 
-// A visit is the passing of a waypoint, at a time and after a number of steps.
+// A visit records that a process passed a waypoint: a function's entry, a conditional block or a return
+// statement. at is the virtual time, and after is the number of steps that the run had taken by then.
 type visit struct {
 	*engine.Waypoint
 	at    time.Duration
@@ -134,7 +135,7 @@ func (p *program) isRequest(s *engine.Step) bool {
 	return p.processes[s.Point.Process] && s.Exchange != nil && len(s.Exchange.Callers) > 0 && s.Point.Verb != "watch" && !isHeartbeatStep(s)
 }
 
-// isWrite reports whether a step is such a request, and asks to change an object.
+// isWrite reports whether a step satisfies isRequest, and asks to change an object.
 func (p *program) isWrite(s *engine.Step) bool {
 	return p.isRequest(s) && slices.Contains([]string{"create", "update", "patch", "delete", "deletecollection"}, s.Point.Requested().Verb)
 }
@@ -193,8 +194,8 @@ func (p *program) site(stack []frame) frame {
 	return stack[max(0, slices.IndexFunc(stack, func(f frame) bool { return !p.isHelper(f) }))]
 }
 
-// reconcile returns the part of a stack that belongs to one reconcile. It drops the loops around it,
-// and a closure in which such a loop calls the handlers of several queues.
+// reconcile returns the inner part of a call stack, which belongs to one reconcile. It drops the outer
+// frames: main, the worker's loop, and a closure in which that loop calls the handlers of several queues.
 func (p *program) reconcile(stack []frame) []frame {
 	for i, f := range slices.Backward(stack) {
 		f.Line = f.start
@@ -214,7 +215,7 @@ func (p *program) reconciler(stack []frame) frame {
 	return stack[len(stack)-1]
 }
 
-// writesIn reports whether the program has written from a position for which is returns true.
+// writesIn reports whether any source position that satisfies the predicate has led to a write.
 func (p *program) writesIn(is func(frame) bool) bool {
 	for f, writes := range p.writes {
 		if writes && is(f) {

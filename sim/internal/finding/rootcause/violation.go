@@ -7,8 +7,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 )
 
-// CodeOfViolation returns the code that last wrote the object to which the named check objects. It is nil
-// if that check is no violated oracle, or if none of the processes wrote the object. t has call stacks.
+// CodeOfViolation returns the code that last wrote the object that the named check finds wrong. The result
+// is nil if the check is not a violated oracle, or if none of the processes wrote the object. The trace t
+// must have call stacks.
 func CodeOfViolation(t *engine.Trace, violations []oracle.Violation, check string, processes map[string]bool) (c Code) {
 	at := slices.IndexFunc(violations, func(v oracle.Violation) bool { return v.Check == check })
 	if at < 0 {

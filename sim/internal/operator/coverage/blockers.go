@@ -27,7 +27,8 @@ type guard struct {
 	in *node
 }
 
-// blockers returns the guards with the most reconcile statements that only they keep from running.
+// blockers returns the guards that keep the most reconcile statements from running. A statement counts for
+// a guard only if no other guard leads to that statement.
 func (p *Program) blockers(ran Set, misses []Miss) []Blocker {
 	var guards []guard
 	behind := map[guard][]*node{}

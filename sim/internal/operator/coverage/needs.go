@@ -24,7 +24,7 @@ type Miss struct {
 const (
 	// maxNeeds is how many needs a Blocker lists.
 	maxNeeds = 3
-	// maxHops is through how many assignments and calls the value of a condition is followed.
+	// maxHops limits how many assignments and calls a tracer follows back from a condition.
 	maxHops = 4
 )
 
@@ -53,7 +53,8 @@ func (p *Program) needs(g guard, misses []Miss) (all []Need) {
 	return distinct
 }
 
-// encloses reports whether n is a field that contains the field of other, which then says more.
+// encloses reports whether the field of n contains the field of other, as spec.tls contains
+// spec.tls.secretName. The inner field is then the more informative need.
 func (n Need) encloses(other Need) bool {
 	return n.Type == NeedsField && other.Type == NeedsField && strings.HasPrefix(other.Name, n.Name+".")
 }

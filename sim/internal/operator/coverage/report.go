@@ -1,5 +1,10 @@
 // Package coverage measures how much of an operator's reconcile code ran, and finds the conditions that
 // guard the rest. A Program is the operator's source code; a Set holds the blocks of it that ran.
+//
+// Reconcile code is the code that a call graph reaches from a Reconcile method, or from a function that
+// drains a work queue. The graph is an estimate, because dependencies are not loaded: a reference to a
+// function counts as a call, and a call of an interface's method may run any of the program's
+// implementations.
 package coverage
 
 // A Report says how much of an operator a session exercised.

@@ -1,5 +1,10 @@
-// Package logmatch finds the logging calls and error texts in a program's source that produce a reported log
-// line, and recognizes the same line in the log of a run.
+// Package logmatch finds the logging calls and error texts in a program's source that produce a reported
+// log line, and recognizes the same line in the log of a run.
+//
+// Each text in the source becomes a template with holes: fmt.Errorf("scaling %s: %w", name, err) matches
+// "scaling web: ..." for any name. A line of a run is the same as the reported line if it matches the same
+// templates, and has the same class of API error. Values do not matter, except that two constants that the
+// source declares as alternatives, such as two phases, are told apart. Dependencies are not searched.
 package logmatch
 
 import (

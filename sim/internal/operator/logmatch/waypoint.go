@@ -7,10 +7,12 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/bugreport"
 )
 
-// A Waypoint is a reported log line that a run can pass. Its methods are safe for concurrent use.
+// A Waypoint is a log line of a bug report, prepared for the comparison with the log lines of runs. It is
+// unrelated to engine.Waypoint, which is a place in the code. Its methods are safe for concurrent use.
 type Waypoint struct {
 	Line bugreport.Line
-	// Sites produce the parts of the line, the outermost part first. A part has several if its text is not unique.
+	// Sites are the places in the source that produce the parts of the line, the outermost part first. A
+	// part has several sites if its text occurs more than once in the source.
 	Sites []Site
 
 	required        []requirement

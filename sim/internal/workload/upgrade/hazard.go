@@ -73,8 +73,9 @@ type Trial struct {
 	before, after oracle.State
 }
 
-// Hazards returns what goes wrong in a trial. Run a trial in which a release replaces itself too: what goes wrong
-// there is a bug of restarts, and no hazard of the change.
+// Hazards returns what goes wrong in a trial. The caller should also run a trial in which a release
+// replaces itself: what goes wrong in that trial is a bug in the handling of restarts, and not a hazard of
+// the upgrade.
 func (t *Trial) Hazards() []Hazard {
 	run := behaviour.Of(t.Result)
 	if run == nil {

@@ -14,9 +14,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/workload/behaviour"
 )
 
-// refusals returns a hazard for each object whose last write the API server refuses as invalid. An operator
-// may react by creating the object again, and a write that a fresh installation cannot make either is a
-// plain bug.
+// refusals returns a hazard for each object whose last write the API server refuses as invalid. Only the
+// last write counts, because an operator may recover by creating the object again. A write that is also
+// refused in a fresh installation is a bug of the release, and not a hazard of the upgrade.
 func (t *Trial) refusals() (all []Hazard) {
 	for _, step := range lastRefused(t.steps(), t.takesOver) {
 		p := step.Point
