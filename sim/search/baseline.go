@@ -73,7 +73,8 @@ func (k *Known) read(r *syntax.Reader, seen map[[2]string]syntax.Pos) syntax.Map
 	}
 	id := r.Text("id", "the ID that try or explore prints", &k.ID)
 	id.Read = func(n *yaml.Node) { // YAML reads some IDs as numbers
-		if k.ID = n.Value; !identifier.MatchString(k.ID) {
+		k.ID = n.Value
+		if !identifier.MatchString(k.ID) {
 			r.Errorf(r.Pos(n), "id: expected eight hexadecimal digits, as explore prints them, found %s", syntax.Describe(n))
 		}
 		r.Later(func() {
@@ -106,7 +107,8 @@ func (r *Report) Compare(known []Known) {
 			if !f.hasID(k.ID) {
 				continue
 			}
-			if found = true; k.Covers(k.ID, r.Scenario) {
+			found = true
+			if k.Covers(k.ID, r.Scenario) {
 				f.accept(&k)
 			} else if f.Known == nil {
 				f.KnownUnder = k.Scenario

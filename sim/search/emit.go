@@ -260,7 +260,8 @@ func (s *Search) Verify(f *Finding) error {
 	}
 	surprise := r.Surprise()
 	if s.regression() {
-		if surprise = ""; !r.Red() {
+		surprise = ""
+		if !r.Red() {
 			surprise = "every check passes"
 		}
 	}

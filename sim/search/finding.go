@@ -147,7 +147,8 @@ func (p *Player) diagnose(f *Finding, failing *sim.Result) {
 		failure.Passing = p.detailedReference()
 	}
 	d := rootcause.Diagnose(failure)
-	if f.Diagnosis, f.Marked = &d, d.Mark; d.Mistake != (rootcause.Mistake{}) {
+	f.Diagnosis, f.Marked = &d, d.Mark
+	if d.Mistake != (rootcause.Mistake{}) {
 		f.mistakeID = d.Mistake.ID()
 	}
 }

@@ -18,7 +18,8 @@ type Guided struct {
 // Probe runs one schedule. detailed also records requests and call stacks. cause is "" unless the code under
 // test fails a check.
 func (p *Player) Probe(s fault.Schedule, detailed bool) (r *sim.Result, cause string) {
-	if r = p.replay(s, detailed); r.Status != sim.Judged || len(p.analyzer.Violations(r)) == 0 {
+	r = p.replay(s, detailed)
+	if r.Status != sim.Judged || len(p.analyzer.Violations(r)) == 0 {
 		return r, ""
 	}
 	return r, p.analyzer.Cause(r).ID()
@@ -32,7 +33,8 @@ func (p *Player) Next(r *sim.Result, s fault.Schedule, o Options) (all []fault.S
 	limits := &Search{o: o}
 	singles := slices.Collect(slices.Chunk(limits.capDelays(from.singleFaults(o.Windows)), 1))
 	for _, more := range slices.Concat(from.batches(o.Windows), singles, from.persistentlyFailingWrites(o.Windows)) {
-		if more = limits.capDelays(more); len(more) > 0 && !sharePoint(s, more) {
+		more = limits.capDelays(more)
+		if len(more) > 0 && !sharePoint(s, more) {
 			all = append(all, more)
 		}
 	}

@@ -212,7 +212,8 @@ func (p *Player) outcome(r *sim.Result) *Outcome {
 	failed := p.analyzer.Violations(r)
 	o.Unplayed = len(failed) == 0 && slices.ContainsFunc(r.Failed(), func(c string) bool { return c != check.ScheduleApplies })
 	o.Unapplied = r.Unapplied
-	if o.Red = len(failed) > 0; o.Red {
+	o.Red = len(failed) > 0
+	if o.Red {
 		o.Cause, o.message = p.analyzer.Cause(r), p.analyzer.FirstFailed(r).Message
 		o.strays = p.keeps != nil && !p.keeps(r)
 	}

@@ -107,7 +107,8 @@ func (r *Report) View(f *Finding) *finding.Finding {
 		Trigger: f.trigger(), Effect: a.Effect, Cause: narrate.Cause(a, f.Cause, m), Source: a.Source, Notes: slices.Concat(f.Notes, f.Baseline()),
 		Elsewhere: r.portableReplay(f), Scenario: r.Scenario, Check: f.Cause.Check, Runs: f.Runs, Details: r.details(f),
 	}
-	if view.Replay = cmp.Or(r.ReplayCommand(f), view.Elsewhere); a.Indexed {
+	view.Replay = cmp.Or(r.ReplayCommand(f), view.Elsewhere)
+	if a.Indexed {
 		view.Replay = finding.ReplayByID(f.ID)
 	}
 	if len(a.Effect) == 0 { // the report of an earlier release
@@ -140,7 +141,8 @@ func (r *Report) details(f *Finding) []string {
 	for _, fault := range rootcause.DescribeFaults(f.Schedule) {
 		lines = append(lines, "Fault: "+fault+".")
 	}
-	if lines = append(lines, f.Why...); f.File != "" {
+	lines = append(lines, f.Why...)
+	if f.File != "" {
 		lines = append(lines, "Saved as "+f.File)
 	}
 	return lines

@@ -211,7 +211,8 @@ func (s *Search) search(ctx context.Context) error {
 		singles = min(s.choices.needed, max(s.o.Budget/2, minSingles))
 	}
 	singles = min(singles, left)
-	if s.total = s.share(s.o.Budget); s.o.BatchesOnly {
+	s.total = s.share(s.o.Budget)
+	if s.o.BatchesOnly {
 		s.total = s.share(1 + len(together))
 	}
 	s.report.Skipped = s.choices.skipped(singles)

@@ -147,7 +147,9 @@ func (b *survey) findUnreadEvents() {
 				if watch != s.Point.Kind {
 					until = next
 				}
-				next, watch, b.situations[i].unreadUntil = s.At, s.Point.Kind, until
+				next = s.At
+				watch = s.Point.Kind
+				b.situations[i].unreadUntil = until
 			case s.Point.Process == engine.User || s.Point.Process == process && !isBackground(s):
 				next, watch = s.At, ""
 			}

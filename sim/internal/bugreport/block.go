@@ -93,7 +93,8 @@ func (b *block) end() {
 
 func (b *block) endRecord() {
 	if r := b.record; r != nil {
-		if b.record = nil; r.value != nil {
+		b.record = nil
+		if r.value != nil {
 			r.addValue(">")
 		}
 		b.lines.add(r.origin, b.unwrap(r.pieces), r.bare, &r.stack)
@@ -122,7 +123,8 @@ func (b *block) unwrap(pieces []string) string {
 }
 
 func (r *record) add(piece string) {
-	if r.size += len(piece); len(r.pieces) == 0 || r.size < maxLineBytes {
+	r.size += len(piece)
+	if len(r.pieces) == 0 || r.size < maxLineBytes {
 		r.pieces = append(r.pieces, piece)
 	}
 	if strings.HasSuffix(piece, "=<") {
@@ -134,7 +136,8 @@ func (r *record) add(piece string) {
 func (r *record) addValue(line string) bool {
 	rest, last := strings.CutPrefix(strings.TrimSpace(line), ">")
 	if !last && (line == "" || indentOf(line) > 0) {
-		if r.size += len(line) + 1; r.size < maxLineBytes {
+		r.size += len(line) + 1
+		if r.size < maxLineBytes {
 			r.value = append(r.value, strings.TrimPrefix(line, "\t"))
 		}
 		return true

@@ -80,7 +80,9 @@ func (s *lineSet) add(at Origin, text string, bare bool, trace *stack) {
 		s.shapes = map[uint64]occurrence{}
 	}
 	s.shapes[shape] = occurrence{len(s.kept), seen.times + 1}
-	s.kept, s.stamps, s.size = append(s.kept, l), append(s.stamps, stamp), s.size+len(text)
+	s.kept = append(s.kept, l)
+	s.stamps = append(s.stamps, stamp)
+	s.size += len(text)
 }
 
 // full reports whether one more line of the given size would exceed a share of the limits. The share is

@@ -79,7 +79,8 @@ func parseHeader(text string) (header, string) {
 	// Tools that merge logs put the names of the pod and the container first.
 	for rest, n := text, 0; body == text && n < 3 && !strings.HasPrefix(rest, "{"); n++ {
 		var name string
-		if name, rest = cutWord(rest); name == "" || strings.ContainsAny(name, "`=\"") {
+		name, rest = cutWord(rest)
+		if name == "" || strings.ContainsAny(name, "`=\"") {
 			break
 		}
 		first, _ := cutWord(text)
@@ -98,7 +99,8 @@ func parseHeaderWords(text string) (h header, body string) {
 		if !h.take(word, rest) {
 			break
 		}
-		if body = rest; h.klog && h.caller != "" {
+		body = rest
+		if h.klog && h.caller != "" {
 			break
 		}
 	}
@@ -163,7 +165,8 @@ func (h *header) takeLevel(word, rest string) bool {
 	if name != strings.ToUpper(name) && word[0] != '[' && (h.time == "" || name != word || !setOff(word, rest)) {
 		return false
 	}
-	if h.level = levelOf(name); h.level != "" && stamp != "" && !h.takeTime(stamp) {
+	h.level = levelOf(name)
+	if h.level != "" && stamp != "" && !h.takeTime(stamp) {
 		h.time = stamp
 	}
 	return h.level != ""

@@ -34,7 +34,8 @@ func totalSize(paths []string) (int64, error) {
 			return 0, fmt.Errorf("%s is a directory: name the files of the report", path)
 		}
 		known = known && info.Mode().IsRegular()
-		if total += info.Size(); total > MaxInputBytes {
+		total += info.Size()
+		if total > MaxInputBytes {
 			return 0, fmt.Errorf("%s: %w", path, errTooLarge)
 		}
 	}
@@ -53,7 +54,8 @@ type meter struct {
 
 func (m *meter) Read(p []byte) (int, error) {
 	n, err := m.from.Read(p)
-	if m.read += int64(n); m.read > MaxInputBytes {
+	m.read += int64(n)
+	if m.read > MaxInputBytes {
 		return 0, errTooLarge
 	}
 	if m.read-m.reported >= 1<<20 {
@@ -63,7 +65,8 @@ func (m *meter) Read(p []byte) (int, error) {
 }
 
 func (m *meter) report() {
-	if m.reported = m.read; m.progress != nil {
+	m.reported = m.read
+	if m.progress != nil {
 		m.progress(m.read, m.total)
 	}
 }

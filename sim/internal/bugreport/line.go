@@ -48,7 +48,8 @@ func parseLine(text string) (l Line, stamp string) {
 	}
 	stamp = cmp.Or(l.setFields(fields), h.date+" "+h.time)
 	if structured {
-		if l.Body = l.Message; l.Error != "" {
+		l.Body = l.Message
+		if l.Error != "" {
 			l.Body += ": " + l.Error
 		}
 	}
@@ -175,10 +176,12 @@ func jsonFields(s string) (fields []Field) {
 		end := i + ValueEnd(s[i:])
 		key := unquoteValue(s[i:end])
 		rest, ok := strings.CutPrefix(strings.TrimLeft(s[end:], " "), ":")
-		if s = strings.TrimLeft(rest, " "); !ok || s == "" {
+		s = strings.TrimLeft(rest, " ")
+		if !ok || s == "" {
 			continue
 		}
-		if end = ValueEnd(s); strings.IndexByte(`"{[`, s[0]) < 0 {
+		end = ValueEnd(s)
+		if strings.IndexByte(`"{[`, s[0]) < 0 {
 			if i := strings.IndexAny(s, ",}"); i >= 0 {
 				end = i
 			}
@@ -197,7 +200,8 @@ func ValueEnd(s string) int {
 		case c == '\\':
 			i++
 		case c == '"':
-			if quoted = !quoted; !quoted && s[0] == '"' {
+			quoted = !quoted
+			if !quoted && s[0] == '"' {
 				return i + 1
 			}
 		case quoted:

@@ -65,7 +65,9 @@ func (r *redactor) learn(value string) {
 		r.dummies = map[string]string{}
 	}
 	// A dummy is valid as a name, a label value and a part of a URL. Different values keep different dummies.
-	r.dummies[value], r.size, r.forms = fmt.Sprintf("redacted%d", len(r.dummies)+1), r.size+len(value)+64, nil
+	r.dummies[value] = fmt.Sprintf("redacted%d", len(r.dummies)+1)
+	r.size += len(value) + 64
+	r.forms = nil
 }
 
 // learnData records a value of a Secret, which may be a file with credentials of its own.
@@ -235,7 +237,9 @@ func secretData(o map[string]any, key string) (map[string]any, bool) {
 // isSecretMember reports whether o[key] is a credential, judging by its name or by that of its variable. parent is
 // the name of the field that holds o.
 func (r *redactor) isSecretMember(parent string, o map[string]any, key string) bool {
-	value, name, isSecret := scalar(o[key]), key, secretField.MatchString(key)
+	value := scalar(o[key])
+	name := key
+	isSecret := secretField.MatchString(key)
 	if key == "value" {
 		name = stringAt(o, "name")
 		isSecret = isSecretEnv(name)

@@ -37,7 +37,8 @@ func columns(text string) (n int) {
 // least one character.
 func split(text string, width int) (start, rest string) {
 	for i, r := range text {
-		if width -= columnsOf(r); width < 0 && i > 0 {
+		width -= columnsOf(r)
+		if width < 0 && i > 0 {
 			return text[:i], text[i:]
 		}
 	}
@@ -72,7 +73,8 @@ func wrap(text string, width int, hanging string) (lines []string) {
 		if space := strings.LastIndexByte(line, ' '); rest != "" && rest[0] != ' ' && space > 0 {
 			line, rest = line[:space], text[space:]
 		}
-		lines, text = append(lines, indent+line), strings.TrimPrefix(rest, " ")
+		lines = append(lines, indent+line)
+		text = strings.TrimPrefix(rest, " ")
 	}
 	return lines
 }

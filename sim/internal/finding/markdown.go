@@ -83,7 +83,8 @@ func (s *Summary) WriteMarkdown(w io.Writer) error {
 		case !f.Fails():
 			doubtful = append(doubtful, f.item("doubtful")+markdownf(": it needs %s, and does not fail the search", f.Doubt))
 		default:
-			if fresh = append(fresh, f.item("**new**")); len(full) < maxFullFindings {
+			fresh = append(fresh, f.item("**new**"))
+			if len(full) < maxFullFindings {
 				full = append(full, "\n"+f.Markdown())
 			}
 		}

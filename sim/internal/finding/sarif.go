@@ -58,7 +58,8 @@ func (f *Finding) result(s *Search) map[string]any {
 	portable.Number, portable.Replay = 0, f.portableReplay()
 	if f.Source != nil {
 		source := *f.Source
-		source.File, portable.Source = repopath.Of(source.File, s.Module), &source
+		source.File = repopath.Of(source.File, s.Module)
+		portable.Source = &source
 	}
 	message := sarifText(portable.Text())
 	message["markdown"] = portable.Markdown()

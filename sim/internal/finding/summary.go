@@ -71,7 +71,8 @@ func Summarize(searches []Search) *Summary {
 		s.Sections = append(s.Sections, search.gaps()...)
 		slices.SortStableFunc(search.Findings, func(a, b Finding) int { return compare(&a, &b) })
 		for j := range search.Findings {
-			all, last = append(all, &search.Findings[j]), max(last, search.Findings[j].Number)
+			all = append(all, &search.Findings[j])
+			last = max(last, search.Findings[j].Number)
 		}
 	}
 	slices.SortStableFunc(all, compare)
@@ -85,7 +86,8 @@ func Summarize(searches []Search) *Summary {
 			last++
 			f.Number = last
 		}
-		numbers[f.ID], s.Findings = f.Number, append(s.Findings, *f)
+		numbers[f.ID] = f.Number
+		s.Findings = append(s.Findings, *f)
 	}
 	return s
 }
@@ -93,7 +95,15 @@ func Summarize(searches []Search) *Summary {
 // compare orders findings for a summary: new before known before doubtful, then the worst rank first, then
 // by number.
 func compare(a, b *Finding) int {
-	class := func(f *Finding) int { return slices.Index([]bool{f.Fails(), f.Known, true}, true) }
+	class := func(f *Finding) int {
+		switch {
+		case f.Fails():
+			return 0
+		case f.Known:
+			return 1
+		}
+		return 2
+	}
 	return cmp.Or(cmp.Compare(class(a), class(b)), cmp.Compare(b.Rank, a.Rank), cmp.Compare(a.Number, b.Number))
 }
 
@@ -176,7 +186,8 @@ func (s *Summary) Render(l Layout) string {
 	for i := range s.Findings {
 		f := &s.Findings[i]
 		if !f.Fails() && !f.Known && !apart {
-			text, apart = text+fit(Section{Label: "doubtful", Text: "these depend on an absent component, and do not fail the search"}), true
+			text += fit(Section{Label: "doubtful", Text: "these depend on an absent component, and do not fail the search"})
+			apart = true
 		}
 		for _, line := range f.head(l.columns() - 2) {
 			text += "  " + line + "\n"
@@ -201,7 +212,8 @@ func (s *Summary) Render(l Layout) string {
 	label := "next"
 	for _, next := range s.Next {
 		for _, line := range wrap(next, l.columns()-sectionColumns, "  ") {
-			text, label = text+Section{Label: label, Text: line}.String(), ""
+			text += Section{Label: label, Text: line}.String()
+			label = ""
 		}
 	}
 	return text

@@ -75,7 +75,8 @@ func (f *Finding) Render(l Layout) string {
 	}
 	for _, s := range sections {
 		for _, line := range slices.Concat(s.prose, s.fixed) {
-			lines, s.label = append(lines, fmt.Sprintf("%-*s%s", labelColumns, "   "+s.label, line)), ""
+			lines = append(lines, fmt.Sprintf("%-*s%s", labelColumns, "   "+s.label, line))
+			s.label = ""
 		}
 	}
 	return strings.Join(lines, "\n") + "\n"

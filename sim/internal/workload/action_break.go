@@ -10,7 +10,8 @@ var _ = register(func(s *Subject) (all []Proposal) {
 		for _, bad := range f.Bad {
 			created := Proposal{History: Sequence(Revert{}).From(bad.Change), Priority: FieldDetails}
 			edited := Proposal{History: Sequence(Edit{[]values.Change{bad.Change}}, Revert{}), Priority: Rare}
-			switch tried[bad.Reason]++; tried[bad.Reason] {
+			tried[bad.Reason]++
+			switch tried[bad.Reason] {
 			case 1:
 				created.Priority, created.Racy, edited.Priority = Corrections, true, MoreFields
 			case 2:

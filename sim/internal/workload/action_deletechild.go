@@ -10,7 +10,8 @@ var _ = register(func(s *Subject) (all []Proposal) {
 		if kinds[kindOf(child)] { // a watch usually covers all objects of a kind
 			p.Priority = Environment
 		}
-		kinds[kindOf(child)], all = true, append(all, p)
+		kinds[kindOf(child)] = true
+		all = append(all, p)
 	}
 	return all
 })

@@ -22,7 +22,9 @@ func (DeleteNamespace) perform(s *Script) {
 		return
 	}
 	namespace := map[string]any{"apiVersion": "v1", "kind": "Namespace", "metadata": map[string]any{"name": ownNamespace}}
-	s.Namespace, s.Objects, s.current = ownNamespace, append(s.Objects, namespace), nil
+	s.Namespace = ownNamespace
+	s.Objects = append(s.Objects, namespace)
+	s.current = nil
 	s.emit("namespace-deleted", event{"delete": identify(namespace)})
 	s.say("delete-namespace", "the user deletes the namespace of the %s", s.target.Kind())
 }

@@ -26,5 +26,6 @@ func (s *Script) change(eventName, name string, next map[string]any) {
 	}
 	s.emit(eventName, patchOf(s.current, values.MergePatch(s.current, next)))
 	s.say(name, "the user %s", describeEdit(changes))
-	s.current, s.Removal = next, !slices.ContainsFunc(changes, func(c fieldChange) bool { return !c.removes() })
+	s.current = next
+	s.Removal = !slices.ContainsFunc(changes, func(c fieldChange) bool { return !c.removes() })
 }

@@ -28,7 +28,8 @@ var _ = register(func(s *Subject) []Proposal {
 func (r RelabelNode) perform(s *Script) {
 	patch, verb, name := map[string]any{}, "gets", "label-node"
 	for key, value := range r.Labels {
-		if patch[key] = value; r.Remove {
+		patch[key] = value
+		if r.Remove {
 			patch[key], verb, name = nil, "loses", "unlabel-node"
 		}
 	}

@@ -48,7 +48,7 @@ func (a Second) perform(s *Script) {
 	}
 }
 
-// rename replaces, in place, the strings in value that are listed in Taken.
+// rename appends a suffix, in place, to the strings in value that are listed in Taken.
 func (a Second) rename(value any) any {
 	switch v := value.(type) {
 	case string:

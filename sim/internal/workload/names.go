@@ -15,10 +15,10 @@ type Names map[string]bool
 // New returns a new name for a scenario that runs a script.
 func (n Names) New(prefix string, script *Script) string {
 	text := cmp.Or(slug(script.Name), "plain")
-	base := prefix + "-" + strings.TrimRight(text[:min(len(text), maxName)], "-")
-	name := base
+	stem := prefix + "-" + strings.TrimRight(text[:min(len(text), maxName)], "-")
+	name := stem
 	for i := 2; n[name]; i++ {
-		name = fmt.Sprintf("%s-%d", base, i)
+		name = fmt.Sprintf("%s-%d", stem, i)
 	}
 	n[name] = true
 	return name

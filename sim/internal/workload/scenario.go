@@ -65,7 +65,9 @@ func All(o *discover.Operator) []*Scenario {
 	var creation, lifecycle, references []*Scenario
 	for i := range o.Samples {
 		s := ForSample(o, &o.Samples[i])
-		creation, lifecycle, references = append(creation, s.Creation...), append(lifecycle, s.Lifecycle...), append(references, s.References...)
+		creation = append(creation, s.Creation...)
+		lifecycle = append(lifecycle, s.Lifecycle...)
+		references = append(references, s.References...)
 	}
 	return slices.Concat(creation, lifecycle, references)
 }
@@ -74,10 +76,12 @@ func All(o *discover.Operator) []*Scenario {
 // them in scenario files and baseline files. If the sample has a cron schedule, ForSample changes the
 // schedule to every minute, because a run lasts only minutes.
 func ForSample(o *discover.Operator, sample *discover.Sample) (all Scenarios) {
-	base := Scenario{Name: namePrefix(o, sample), Operator: o, Sample: sample, Period: speedUpSchedule(sample), crd: o.CRDOf(sample)}
+	template := Scenario{Name: namePrefix(o, sample), Operator: o, Sample: sample, Period: speedUpSchedule(sample), crd: o.CRDOf(sample)}
 	add := func(to *[]*Scenario, suffix, then string, actions ...Action) *Scenario {
-		s := base
-		s.Name, s.History, s.then = base.Name+"-"+suffix, Sequence(actions...), then
+		s := template
+		s.Name = template.Name + "-" + suffix
+		s.History = Sequence(actions...)
+		s.then = then
 		s.History.Interval = settleTime
 		*to = append(*to, &s)
 		return &s
@@ -95,12 +99,12 @@ func ForSample(o *discover.Operator, sample *discover.Sample) (all Scenarios) {
 		then := " of release " + previous.Release + ", then applies the current sample over it"
 		add(&all.Lifecycle, "upgraded", then, upgrade{previous.Patch}).Previous = previous
 	}
-	for _, e := range edits(base.crd, sample.Object) {
+	for _, e := range edits(template.crd, sample.Object) {
 		change := values.Change{Path: values.PathOf("spec", e.field), Value: e.value}
 		add(&all.Lifecycle, strings.ToLower(e.name)+"-changed", ", then changes "+e.String(), Edit{[]values.Change{change}})
 	}
-	for _, variant := range sample.ReferenceVariants(base.crd) {
-		base.Sample = variant
+	for _, variant := range sample.ReferenceVariants(template.crd) {
+		template.Sample = variant
 		field := strings.ToLower(variant.ReferenceField[strings.LastIndex(variant.ReferenceField, ".")+1:])
 		created := add(&all.References, field+"-created", "")
 		first := add(&all.References, field+"-created-first", "")

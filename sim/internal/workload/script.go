@@ -164,7 +164,8 @@ func (s *Script) unique(name string) string {
 
 // say describes the current action: in a few words for Name, and in a sentence for Story.
 func (s *Script) say(name, format string, args ...any) {
-	s.names, s.Story = append(s.names, strings.ToLower(name)), append(s.Story, s.prefix+fmt.Sprintf(format, args...))
+	s.names = append(s.names, strings.ToLower(name))
+	s.Story = append(s.Story, s.prefix+fmt.Sprintf(format, args...))
 	s.prefix = ""
 }
 

@@ -28,7 +28,8 @@ func (h History) fewerActions() (all []History) {
 	for i := range h.Steps {
 		shorter := h
 		shorter.Steps = slices.Delete(slices.Clone(h.Steps), i, i+1)
-		if all = append(all, shorter); i > 0 {
+		all = append(all, shorter)
+		if i > 0 {
 			continue
 		}
 		if first, ok := h.Steps[0].Action.(Edit); ok { // the object can be created with these values
@@ -116,7 +117,8 @@ func (h History) smallerValues() (all []History) {
 		for _, smaller := range candidates[:min(len(candidates), maxSmallerValues)] {
 			n := -1
 			all = append(all, h.mapChanges(func(c values.Change) []values.Change {
-				if n++; n == i {
+				n++
+				if n == i {
 					c = smaller
 				}
 				return []values.Change{c}
@@ -138,7 +140,8 @@ func (h History) mapChanges(f func(values.Change) []values.Change) History {
 	mapped := History{Initial: each(h.Initial), Interval: h.Interval}
 	for _, step := range h.Steps {
 		if edit, ok := step.Action.(Edit); ok {
-			if edit.Changes = each(edit.Changes); len(edit.Changes) == 0 {
+			edit.Changes = each(edit.Changes)
+			if len(edit.Changes) == 0 {
 				continue
 			}
 			step.Action = edit

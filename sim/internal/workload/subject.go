@@ -83,7 +83,9 @@ var volatileLabels = []string{"-hash", "uid", "-index", "pod-name"}
 
 // Observe fills in what a run that only creates the object shows.
 func (s *Subject) Observe(run *engine.Trace) {
-	last, creator, started := map[engine.Ref]map[string]any{}, map[engine.Ref]string{}, map[engine.Ref]time.Duration{}
+	last := map[engine.Ref]map[string]any{}
+	creator := map[engine.Ref]string{}
+	started := map[engine.Ref]time.Duration{}
 	var created []engine.Ref
 	var writes []time.Duration
 	idleSince := run.End - time.Minute
@@ -103,7 +105,8 @@ func (s *Subject) Observe(run *engine.Trace) {
 			if delete(last, c.Ref); c.After == nil || step.At < s.Created || check.Heartbeat(c.Ref, c.After.Content()) {
 				continue
 			}
-			if last[c.Ref] = c.After.Content(); c.Before == nil && creator[c.Ref] == "" {
+			last[c.Ref] = c.After.Content()
+			if c.Before == nil && creator[c.Ref] == "" {
 				creator[c.Ref], created = step.Point.Process, append(created, c.Ref)
 			}
 			if ours && step.At < s.Settled {

@@ -46,7 +46,9 @@ func (s *Scenario) Subject(corpus *values.Corpus) *Subject {
 // must be one that only creates the sample: see Plain.
 func (s *Scenario) With(h History) *Scenario {
 	other := *s
-	other.History, other.Generated, other.Checks = h, true, oracle.Checks{Skipped: s.Checks.Skipped}
+	other.History = h
+	other.Generated = true
+	other.Checks = oracle.Checks{Skipped: s.Checks.Skipped}
 	return &other
 }
 

@@ -82,7 +82,8 @@ func (v *Variations) standalone(script *Script) (*yamledit.Document, error) {
 	given := yamledit.Field(doc.Root, "given")
 	var objects []map[string]any
 	for _, o := range v.Scenario.Given.Objects {
-		if objects = append(objects, o.Content); script != nil && sameObject(o.Content, script.Initial) {
+		objects = append(objects, o.Content)
+		if script != nil && sameObject(o.Content, script.Initial) {
 			objects[len(objects)-1] = script.Initial
 		}
 	}

@@ -21,18 +21,18 @@ const maxSubjects = 3
 // returns only those. Objects that the timeline creates come first.
 func (v *Variations) Subjects(run *engine.Trace) (all []*Subject) {
 	var manifests []map[string]any
-	base := Target{Settled: v.Scenario.Until}
+	common := Target{Settled: v.Scenario.Until}
 	for _, e := range v.Scenario.Timeline {
 		if apply, ok := e.Do.(*events.Apply); ok {
 			manifests = append(manifests, apply.Object.Content)
 		}
-		base.TakenNames = append(base.TakenNames, e.Name)
+		common.TakenNames = append(common.TakenNames, e.Name)
 	}
 	for _, o := range v.Scenario.Given.Objects {
 		manifests = append(manifests, o.Content)
 	}
 	for _, c := range v.Scenario.Controllers {
-		base.Processes = append(base.Processes, c.Name)
+		common.Processes = append(common.Processes, c.Name)
 	}
 	corpus, resources := values.CorpusOf(manifests), v.Scenario.Simulator().Resources()
 	for _, manifest := range manifests {
@@ -43,7 +43,7 @@ func (v *Variations) Subjects(run *engine.Trace) (all []*Subject) {
 		if i < 0 || len(object.GetOwnerReferences()) > 0 || slices.ContainsFunc(all, func(s *Subject) bool { return s.Kind() == object.GetKind() }) {
 			continue
 		}
-		s := &Subject{Target: base}
+		s := &Subject{Target: common}
 		created, lasts := lifeOf(manifest, run)
 		if !lasts || !s.requests(object.GetKind(), run) {
 			continue

@@ -138,7 +138,8 @@ func (a Advice) Stub() (key string, entry map[string]any) {
 		routes := make([]any, len(a.Routes))
 		for i, r := range a.Routes {
 			route := map[string]any{r.Keyword: r.Target}
-			if routes[i] = route; r.needsAnswer() {
+			routes[i] = route
+			if r.needsAnswer() {
 				route["answer"] = map[string]any{}
 			}
 		}
@@ -159,7 +160,8 @@ func (a Advice) Snippet() string {
 	case UnansweredHost:
 		routes := make([]string, len(a.Routes))
 		for i, r := range a.Routes {
-			if routes[i] = "{" + r.String() + "}"; r.needsAnswer() {
+			routes[i] = "{" + r.String() + "}"
+			if r.needsAnswer() {
 				routes[i] = "{" + r.String() + ", answer: {}}"
 			}
 		}

@@ -129,7 +129,8 @@ func (w *World) finish(r *Result) {
 	*r = *e.result
 	events := slices.DeleteFunc(slices.Clone(w.timeline.done), func(ev oracle.Event) bool { return ev.Step >= e.probe.First })
 	r.run = oracle.Run{Trace: r.Trace, Events: events, Probed: true}
-	if e.probe.Trace = w.Engine.Trace(); e.probe.Second == 0 {
+	e.probe.Trace = w.Engine.Trace()
+	if e.probe.Second == 0 {
 		e.probe.Second = len(e.probe.Trace.Steps)
 	}
 	if !w.isBroken() && len(events) == len(w.timeline.done) { // a late event would be taken for the work of the restart

@@ -44,7 +44,8 @@ func awaitedKinds(notes []engine.Note) (all []schema.GroupVersionResource) {
 			continue
 		}
 		last[l] = n.At
-		if times[l]++; times[l] == missingKindReports {
+		times[l]++
+		if times[l] == missingKindReports {
 			plural, _ := meta.UnsafeGuessKindToResource(l.of)
 			all = append(all, plural)
 		}

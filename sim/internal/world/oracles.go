@@ -64,9 +64,13 @@ func (r *Result) consult(t *testing.T, checks []check.Check, o Options) {
 		Fresh: func(folded *story.Scenario, second bool) oracle.Run { return r.runReference(t, folded, second, o) },
 	}
 	setting := referenceSetting{variant: r.Variant, seed: o.Seed, latency: o.latency(r.Story), crds: fmt.Sprint(r.Story.sim.crds)}
-	if c.References = o.References; c.References == nil {
-		if c.References = oracle.NewReferences(); o.Bound > 0 {
-			c.References, setting.story, setting.remote = searchReferences, r.Story, o.Runner != nil
+	c.References = o.References
+	if c.References == nil {
+		c.References = oracle.NewReferences()
+		if o.Bound > 0 {
+			c.References = searchReferences
+			setting.story = r.Story
+			setting.remote = o.Runner != nil
 		}
 	}
 	if len(o.Subjects) > 0 {

@@ -69,7 +69,9 @@ func (d *Denial) isRetried(steps []engine.Step) bool {
 			if s.At-last[object] > retryGap {
 				count[object] = 0
 			}
-			if count[object], last[object] = count[object]+1, s.At; count[object] == retryCount {
+			count[object]++
+			last[object] = s.At
+			if count[object] == retryCount {
 				return true
 			}
 		case s.Point.Process == d.Process && (s.Point.Verb == engine.VerbDeliver || len(s.Changes) > 0):

@@ -89,7 +89,8 @@ func Run(t *testing.T, story *Story, variant string, o Options) *Result {
 	if len(oracles) > 0 && len(r.Trace.Steps) > 0 {
 		r.consult(t, oracles, o)
 	}
-	if r.run = (oracle.Run{}); r.Status == Aborted {
+	r.run = oracle.Run{}
+	if r.Status == Aborted {
 		r.Checks, r.Violations = nil, nil
 	}
 	return r
@@ -101,7 +102,8 @@ func runOnce(t *testing.T, story *Story, variant string, o Options) *Result {
 	var w *World
 	var broken error
 	report := o.runner()(func(start time.Time) lockstep.Engine {
-		if w, broken = NewWorld(story, variant, start, o); broken != nil {
+		w, broken = NewWorld(story, variant, start, o)
+		if broken != nil {
 			return finishedEngine{}
 		}
 		return w
@@ -130,7 +132,9 @@ func (w *World) result(r *Result, o *Options) {
 	r.Checks = w.evaluate(o.Definition)
 	r.Value = w.value(o.Value)
 	r.Unapplied = w.Engine.Unapplied()
-	r.Advice, r.Exits, r.Denials = w.advice(), w.exits(), w.denials()
+	r.Advice = w.advice()
+	r.Exits = w.exits()
+	r.Denials = w.denials()
 	if server, simulated := w.API.(*apiserver.Server); simulated && o.Grants {
 		r.Grants = server.Grants()
 	}

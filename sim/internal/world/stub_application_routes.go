@@ -76,7 +76,9 @@ func (a *applications) route(in *instance, call *lockstep.HandlerCall, at string
 
 // variables returns what the expressions of a route can read.
 func (a *applications) variables(in *instance, call *lockstep.HandlerCall, at string) (map[string]any, error) {
-	now, query, args := a.world.Engine.Wall(), map[string]any{}, []any{}
+	now := a.world.Engine.Wall()
+	query := map[string]any{}
+	args := []any{}
 	if address, err := url.Parse(call.URL); err == nil {
 		for name, values := range address.Query() {
 			query[name] = values[0]

@@ -69,7 +69,8 @@ func (a *applications) instanceIn(app *application, o *apiserver.Object) *instan
 		}
 		app.instances[string(pod.UID)] = in
 	}
-	if in.pod = o; in.crashed {
+	in.pod = o
+	if in.crashed {
 		return nil
 	}
 	return in
@@ -182,7 +183,8 @@ func (a *applications) serve(in *instance, call *lockstep.HandlerCall, at string
 // handle passes a call to the Go handler of an instance.
 func (a *applications) handle(in *instance, call *lockstep.HandlerCall) (*engine.Response, error) {
 	call.Application, call.Instance = in.app.Name, in.id
-	if in.contacts++; in.contacts == 1 && in.pod != nil {
+	in.contacts++
+	if in.contacts == 1 && in.pod != nil {
 		call.Pod = in.pod.JSON()
 	}
 	if call.Method == lockstep.ToConnect {

@@ -85,7 +85,8 @@ func (s *systemStubs) stubbed(r *engine.Request, to *destination) (answer *engin
 	for i := 0; answer == nil && i < len(s.world.Story.Given.Systems); i++ {
 		system := &s.world.Story.Given.Systems[i]
 		pods, matches := s.world.reach(system.Target(), "", to)
-		switch known = known || matches; {
+		known = known || matches
+		switch {
 		case !matches:
 		case system.Match != "" && len(pods) == 0:
 			answer = &engine.Response{Refused: true}
@@ -207,7 +208,8 @@ func reply(status int, content any) *engine.Response {
 func (s *systemStubs) advice() (all []Advice) {
 	for target, routes := range s.unanswered {
 		a := adviceAbout(target)
-		if a.Kind = UnsupportedProtocol; !slices.Contains(routes, Route{}) {
+		a.Kind = UnsupportedProtocol
+		if !slices.Contains(routes, Route{}) {
 			a.Kind, a.Routes = UnansweredHost, slices.SortedFunc(slices.Values(routes), func(a, b Route) int { return strings.Compare(a.String(), b.String()) })
 		}
 		all = append(all, a)

@@ -85,7 +85,9 @@ func (d *destination) findName(host string, pods, services []*apiserver.Object) 
 }
 
 func (d *destination) setService(service *corev1.Service, pods []*apiserver.Object) {
-	d.service, d.pods, d.gone = service, selectedBy(service, pods), false
+	d.service = service
+	d.pods = selectedBy(service, pods)
+	d.gone = false
 }
 
 func selectedBy(service *corev1.Service, pods []*apiserver.Object) (selected []*apiserver.Object) {

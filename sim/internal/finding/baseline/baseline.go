@@ -98,7 +98,9 @@ func Update(path string, reports []*search.Report, scope Scope) (Change, error) 
 	if err != nil {
 		return Change{}, fmt.Errorf("%s: %w", path, err)
 	}
-	list, gone, added := yamledit.Field(doc.Root, "causes"), goneEntries(existing, reports), newEntries(existing, reports, scope)
+	list := yamledit.Field(doc.Root, "causes")
+	gone := goneEntries(existing, reports)
+	added := newEntries(existing, reports, scope)
 	migrated, merged := migrate(list, existing, reports, scope)
 	if len(gone)+len(added)+migrated == 0 && !missing {
 		return Change{}, nil

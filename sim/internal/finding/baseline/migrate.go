@@ -29,7 +29,9 @@ func migrate(list *yaml.Node, entries []search.Known, reports []*search.Report, 
 		if isCurrent(k, reports) {
 			continue
 		}
-		old, reused, ids := list.Content[i], false, currentIDs(k, reports, scope)
+		old := list.Content[i]
+		reused := false
+		ids := currentIDs(k, reports, scope)
 		for _, id := range ids {
 			switch at := keyOf(id, k); {
 			case current[at] != nil:

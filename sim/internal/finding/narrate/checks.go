@@ -173,7 +173,8 @@ func (f *Failure) writeLoop() (a finding.Account) {
 func (f *Failure) hotLoop() finding.Account {
 	a := f.writeLoop()
 	s := cmp.Or(f.mostFrequent(changes), f.mostFrequent(func(s *engine.Step) bool { return gerunds[s.Point.Verb] != "" }))
-	if a.Title = f.operator() + " is in a hot loop"; s != nil {
+	a.Title = f.operator() + " is in a hot loop"
+	if s != nil {
 		a.Title += ", " + action(s)
 		count := 0
 		for i := range f.Run.Trace.Steps {
@@ -197,7 +198,8 @@ func (f *Failure) mostFrequent(is func(*engine.Step) bool) (most *engine.Step) {
 	for i := max(len(steps)-recentSteps, 0); i < len(steps); i++ {
 		if s := &steps[i]; f.isTested(s.Point.Process) && is(s) {
 			name := s.Point.Name()
-			if counts[name]++; counts[name] >= minRetries && (most == nil || counts[name] >= counts[most.Point.Name()]) {
+			counts[name]++
+			if counts[name] >= minRetries && (most == nil || counts[name] >= counts[most.Point.Name()]) {
 				most = s
 			}
 		}

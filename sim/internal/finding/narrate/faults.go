@@ -36,7 +36,8 @@ func Faults(t *engine.Trace, faults []engine.Fault) (sentences []string) {
 			sentences = append(sentences, fmt.Sprintf("%s sees %s %s late", actor(p.Process), news(p), span(f.Delay)))
 			continue
 		}
-		l.events, l.longest = l.events+1, max(l.longest, f.Delay)
+		l.events++
+		l.longest = max(l.longest, f.Delay)
 		sentences[l.sentence] = fmt.Sprintf("%s sees %d %s events up to %s late", actor(p.Process), l.events, kindOf(p.Kind), span(l.longest))
 	}
 	return sentences

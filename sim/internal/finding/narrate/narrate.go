@@ -41,7 +41,8 @@ func (f *Failure) Account() finding.Account {
 	if len(a.Conduct) == 0 && f.Cause.Key != "" {
 		a.Conduct = f.keyFate()
 	}
-	a.Title, a.Faults = capitalized(a.Title), Faults(f.Run.Trace, f.Faults)
+	a.Title = capitalized(a.Title)
+	a.Faults = Faults(f.Run.Trace, f.Faults)
 	return a
 }
 
@@ -146,7 +147,8 @@ func (f *Failure) objects(n int) map[engine.Ref]engine.Revision {
 	all := map[engine.Ref]engine.Revision{}
 	apply := func(changes []engine.Change) {
 		for _, c := range changes {
-			if all[c.Ref] = c.After; c.After == nil {
+			all[c.Ref] = c.After
+			if c.After == nil {
 				delete(all, c.Ref)
 			}
 		}

@@ -15,7 +15,9 @@ import (
 // a fix if the behaviour points to one. For a run with faults, the comparison with a passing run explains
 // more, so reaction then reports only an error that the operator keeps logging.
 func (f *Failure) reaction(d oracle.Difference) (conduct []string, remedy string) {
-	wrong, from, who := d.Object, f.lastUserStep(), f.operator()
+	wrong := d.Object
+	from := f.lastUserStep()
+	who := f.operator()
 	steps := f.Run.Trace.Steps
 	if failure := f.lastingError(from); failure != "" {
 		return []string{failure}, ""

@@ -161,7 +161,8 @@ func effect(d oracle.Difference) string {
 func quote(value any) string {
 	var b strings.Builder
 	e := json.NewEncoder(&b)
-	if e.SetEscapeHTML(false); e.Encode(value) != nil {
+	e.SetEscapeHTML(false)
+	if e.Encode(value) != nil {
 		return fmt.Sprint(value)
 	}
 	return strings.TrimSpace(b.String())

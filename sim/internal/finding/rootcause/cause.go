@@ -94,7 +94,8 @@ func (a *Analyzer) Cause(r *sim.Result) Cause {
 	if demand := a.demand(c.Check); demand != nil && demand.Traits().Recurs {
 		d.Write = strings.TrimSuffix(d.Write, at.ordinal) // drop the ", number N" suffix, which varies if the controller creates objects periodically
 	}
-	if c.Difference = &d; c.Key == "" {
+	c.Difference = &d
+	if c.Key == "" {
 		c.Process = d.Process
 	}
 	return c

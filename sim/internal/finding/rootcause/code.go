@@ -124,7 +124,8 @@ func directCause(t *engine.Trace, at time.Duration) Code {
 // CodeAt returns the code to look at when there is no passing run to compare with: what the
 // processes did last before the given time.
 func CodeAt(t *engine.Trace, until time.Duration, processes map[string]bool) (c Code) {
-	if c = directCause(t, until); c != nil {
+	c = directCause(t, until)
+	if c != nil {
 		return c
 	}
 	last := func(is func(i int) bool) int {

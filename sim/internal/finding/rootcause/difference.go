@@ -76,7 +76,8 @@ func (a *Analyzer) writes(steps []engine.Step) (all []write, end finalState) {
 				d.change = engine.Deleted
 			case before == nil:
 				d.change, d.name = engine.Added, s.Point.Process+": create "+c.Ref.Kind
-				if times[d.name]++; times[d.name] > 1 {
+				times[d.name]++
+				if times[d.name] > 1 {
 					d.ordinal = fmt.Sprintf(", number %d", times[d.name])
 					d.name += d.ordinal
 				}
@@ -221,14 +222,17 @@ func (a *Analyzer) compareWrites(failing *sim.Result, suspects func(ours, theirs
 		d.Process, d.Write = steps[made.step].Point.Process, made.name
 		at = decision{ordinal: made.ordinal, step: made.step, write: made.step, unknown: staleObjects(steps[:made.step], d.Process)}
 	default:
-		d.Process, d.Write, d.Omitted = passing[omitted.step].Point.Process, omitted.name, true
+		d.Process = passing[omitted.step].Point.Process
+		d.Write = omitted.name
+		d.Omitted = true
 		at = a.omission(steps, d.Process, omitted.step)
 		at.ordinal = omitted.ordinal
 	}
 	d.Write = strings.TrimPrefix(d.Write, d.Process+": ")
 	d.Unheard = at.unheard
 	at.narrow(passing)
-	if d.Unknown = kindsOf(at.unknown); d.Unknown == "" {
+	d.Unknown = kindsOf(at.unknown)
+	if d.Unknown == "" {
 		d.Failed, at.failedForGood = a.firstFailure(steps, d.Process)
 	}
 	return d, at, true

@@ -198,7 +198,8 @@ func (q *inquiry) denial() Diagnosis {
 	}
 	denied := &q.Run.Denials[i]
 	d := Diagnosis{Mistake: Mistake{classDenied, denied.User, denied.Permission.Resource + "." + denied.Permission.Group}, Rank: healing.NeverRecovers}
-	if d.Affects = denied.Permission.String(); denied.Permission.Resource == "events" { // no state depends on Events
+	d.Affects = denied.Permission.String()
+	if denied.Permission.Resource == "events" { // no state depends on Events
 		d.Rank = healing.Wasteful
 	}
 	if at := stepOf(q.Run.Trace.Steps, denied.Point); at >= 0 {

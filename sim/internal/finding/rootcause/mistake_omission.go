@@ -226,7 +226,8 @@ func (q *inquiry) skipped(omitted *engine.Step) Diagnosis {
 	}
 	d := Diagnosis{Mistake: Mistake{classSkips, site.name(), requestName(omitted)}, Mark: site.mark(Skips)}
 	if at := q.departure(reconcile, stack); at != nil {
-		if d.Mistake, d.Mark = at.mistake(), frameAt(at.at).mark(Skips); !isReturn(at.at) {
+		d.Mistake, d.Mark = at.mistake(), frameAt(at.at).mark(Skips)
+		if !isReturn(at.at) {
 			d.Mistake.What += " " + site.name() // a block may hold several writes, so the condition alone is ambiguous
 		}
 	}

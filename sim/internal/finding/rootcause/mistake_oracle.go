@@ -31,7 +31,8 @@ func (q *inquiry) wrongEnd(v *oracle.Violation) Diagnosis {
 		return q.recreation(wrong.Object)
 	}
 	d, found := q.unfinished(nil)
-	if d.Rank = healing.Violates; found || write == nil {
+	d.Rank = healing.Violates
+	if found || write == nil {
 		return d
 	}
 	if i := q.duplicateOf(write); i >= 0 { // the operator created the object twice, and updates only one copy
@@ -102,7 +103,9 @@ func (q *inquiry) duplicateOf(write *engine.Step) int {
 	if ref := created(write); ref == nil || write.Point.Object == ref.Key() {
 		return -1
 	}
-	site, reconciler, first := q.site(q.stack(write)), q.reconciler(q.stack(write)), -1
+	site := q.site(q.stack(write))
+	reconciler := q.reconciler(q.stack(write))
+	first := -1
 	for i := range q.steps {
 		s := &q.steps[i]
 		if !q.isWrite(s) || created(s) == nil || q.site(q.stack(s)) != site {
@@ -154,7 +157,8 @@ func (q *inquiry) byEffect() (d Diagnosis) {
 	var deleted []engine.Ref // in the order in which their deletions began
 	for _, s := range slices.Concat([]engine.Step{{Changes: q.Run.Trace.Given}}, q.steps) {
 		for _, c := range s.Changes {
-			if end[c.Ref] = c.After; c.After != nil && isTerminating(c.After) {
+			end[c.Ref] = c.After
+			if c.After != nil && isTerminating(c.After) {
 				deleted = append(deleted, c.Ref)
 			}
 		}
@@ -180,7 +184,8 @@ func (q *inquiry) byEffect() (d Diagnosis) {
 		}
 		first := all[max(0, slices.IndexFunc(all, func(m check.Mismatch) bool { return !strings.HasPrefix(m.Field, "status") }))]
 		wrong := oracle.Difference{Object: first.Object, Field: first.Field, Change: oracle.Changed}
-		if d = q.wrongEnd(&oracle.Violation{Differences: []oracle.Difference{wrong}}); d.Mistake != (Mistake{}) {
+		d = q.wrongEnd(&oracle.Violation{Differences: []oracle.Difference{wrong}})
+		if d.Mistake != (Mistake{}) {
 			return d
 		}
 		part, _, _ := strings.Cut(wrong.Field, ".")

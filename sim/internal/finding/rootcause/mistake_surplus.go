@@ -124,8 +124,12 @@ func (q *inquiry) loop() Diagnosis {
 		if s := &q.steps[i]; q.isWrite(s) {
 			name := requestName(s)
 			r := cmp.Or(byName[name], &repeated{name: name, last: i})
-			byName[name], r.count, r.changes, seen = r, r.count+1, r.changes+len(s.Changes), seen+1
-			if most = max(most, r.count); created(s) != nil {
+			byName[name] = r
+			r.count++
+			r.changes += len(s.Changes)
+			seen++
+			most = max(most, r.count)
+			if created(s) != nil {
 				r.creates++
 			}
 		}

@@ -209,7 +209,8 @@ func (p *program) reconcile(stack []frame) []frame {
 
 // reconciler returns the frame of the function with which the reconcile of a stack begins.
 func (p *program) reconciler(stack []frame) frame {
-	if stack = p.reconcile(stack); len(stack) == 0 {
+	stack = p.reconcile(stack)
+	if len(stack) == 0 {
 		return frame{}
 	}
 	return stack[len(stack)-1]

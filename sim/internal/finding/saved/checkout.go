@@ -49,7 +49,8 @@ func (r *Record) checkout() *Checkout {
 		dirs = append(dirs, filepath.Dir(r.Source.File))
 	}
 	for _, dir := range dirs {
-		if dir = discover.ModuleOf(dir); dir != "" && filepath.IsLocal(sim.SeenFrom(root, dir)) && modulePath(dir) != "" {
+		dir = discover.ModuleOf(dir)
+		if dir != "" && filepath.IsLocal(sim.SeenFrom(root, dir)) && modulePath(dir) != "" {
 			return &Checkout{root, modulePath(dir), sim.SeenFrom(root, dir)}
 		}
 	}
@@ -73,7 +74,9 @@ func (r *Record) moveHere(s *plan.Selection) {
 			*path = move.Path(*path)
 		}
 	}
-	r.Dir, r.Checkout, s.Trees.Relocation = absolute("."), nil, move
+	r.Dir = absolute(".")
+	r.Checkout = nil
+	s.Trees.Relocation = move
 }
 
 // paths returns the fields of r that name inputs of the replay, other than its scenario. It first copies those that

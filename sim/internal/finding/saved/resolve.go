@@ -105,7 +105,8 @@ func resolvePath(s *plan.Selection, path string) *Record {
 	if p, err := plan.Project("."); err == nil && len(p.Trees) == 0 && !choosesTrees(s) {
 		// These are the layouts of try --out and try --keep.
 		for _, trees := range []string{"_operator/trees.yaml", "../trees.yaml"} {
-			if trees = filepath.Join(filepath.Dir(path), trees); s.Trees.File == "" && exists(trees) {
+			trees = filepath.Join(filepath.Dir(path), trees)
+			if s.Trees.File == "" && exists(trees) {
 				s.Trees.File = trees
 			}
 		}
@@ -131,9 +132,15 @@ func (r *Record) apply(s *plan.Selection) {
 	}
 	s.CRDs = or(s.CRDs, r.CRDs)
 	t, was := &s.Trees, &r.Trees
-	t.Dir, t.File, t.Package = cmp.Or(t.Dir, was.Dir), cmp.Or(t.File, was.File), cmp.Or(t.Package, was.Package)
-	t.Binding, t.Patches, t.ModFile = cmp.Or(t.Binding, was.Binding), cmp.Or(t.Patches, was.Patches), cmp.Or(t.ModFile, was.ModFile)
-	t.BuildFlags, t.As, t.Real = or(t.BuildFlags, was.BuildFlags), or(t.As, was.As), or(t.Real, was.Real)
+	t.Dir = cmp.Or(t.Dir, was.Dir)
+	t.File = cmp.Or(t.File, was.File)
+	t.Package = cmp.Or(t.Package, was.Package)
+	t.Binding = cmp.Or(t.Binding, was.Binding)
+	t.Patches = cmp.Or(t.Patches, was.Patches)
+	t.ModFile = cmp.Or(t.ModFile, was.ModFile)
+	t.BuildFlags = or(t.BuildFlags, was.BuildFlags)
+	t.As = or(t.As, was.As)
+	t.Real = or(t.Real, was.Real)
 	t.Isolate, t.PlainGo = t.Isolate || was.Isolate, t.PlainGo || was.PlainGo
 	if p, err := plan.Project("."); exists(r.Project) && (err != nil || absolute(p.Path) != r.Project) { // the user stands outside the project
 		if t.File == "" {

@@ -67,7 +67,8 @@ func (l *linker) resolve(o types.Object) []*node {
 	l.targets[o] = nil // ends a cycle of assignments
 	switch o := o.(type) {
 	case *types.Func:
-		if found = l.entry(o); found == nil {
+		found = l.entry(o)
+		if found == nil {
 			found = l.implementations(o)
 		}
 	case *types.Var:

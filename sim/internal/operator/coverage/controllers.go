@@ -120,7 +120,8 @@ func reachFrom(roots []*node) (all []*node) {
 	seen := map[*node]bool{}
 	for pending := slices.Clone(roots); len(pending) > 0; {
 		n := pending[len(pending)-1]
-		if pending = pending[:len(pending)-1]; !seen[n] {
+		pending = pending[:len(pending)-1]
+		if !seen[n] {
 			seen[n], all = true, append(all, n)
 			pending = append(append(pending, n.children...), n.calls...)
 		}

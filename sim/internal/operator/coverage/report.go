@@ -34,7 +34,8 @@ func (c Count) Percent() float64 {
 }
 
 func (c *Count) add(statements int, ran bool) {
-	if c.Statements += statements; ran {
+	c.Statements += statements
+	if ran {
 		c.Covered += statements
 	}
 }

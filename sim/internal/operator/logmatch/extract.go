@@ -249,7 +249,9 @@ var showHoles = strings.NewReplacer(valueHole, "%v", anyHole, "%v")
 func (e *extractor) add(n ast.Node, function string, texts []string, use textUse) {
 	for _, text := range texts {
 		site := siteOf(n, function)
-		site.Text, site.Error, site.Verbose = strings.TrimSpace(showHoles.Replace(text)), use.error, use.verbose
+		site.Text = strings.TrimSpace(showHoles.Replace(text))
+		site.Error = use.error
+		site.Verbose = use.verbose
 		e.index.add(text, site)
 	}
 }
@@ -325,7 +327,8 @@ func (e *extractor) format(format string, args []ast.Expr, depth int) string {
 		if verb == "%%" {
 			return "%"
 		}
-		if next++; next <= len(args) && (verb == "%s" || verb == "%v") && !strings.Contains(format, "%[") {
+		next++
+		if next <= len(args) && (verb == "%s" || verb == "%v") && !strings.Contains(format, "%[") {
 			if values := e.evaluate(args[next-1], depth+8); len(values) == 1 && strings.Contains(values[0], " ") {
 				return values[0]
 			}

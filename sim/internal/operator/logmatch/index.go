@@ -111,7 +111,8 @@ func importPathOf(dir string, known map[string]string) string {
 	}
 	p = source.ModulePath(dir)
 	if parent := filepath.Dir(dir); p == "" && parent != dir {
-		if p = importPathOf(parent, known); p != "" {
+		p = importPathOf(parent, known)
+		if p != "" {
 			p = path.Join(p, filepath.Base(dir))
 		}
 	}

@@ -198,7 +198,8 @@ func (x *Index) matchPanic(w *Waypoint) {
 	for i, frame := range p.Functions {
 		for _, f := range x.functionsOf(frame) {
 			site := f.site
-			if site.Text = p.Value; i < len(p.Lines) && p.Lines[i] > site.Line && p.Lines[i] <= f.end {
+			site.Text = p.Value
+			if i < len(p.Lines) && p.Lines[i] > site.Line && p.Lines[i] <= f.end {
 				site.Line = p.Lines[i]
 			}
 			w.Sites = append(w.Sites, site)

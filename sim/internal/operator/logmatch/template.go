@@ -51,10 +51,12 @@ func (t *template) add(e element, spelling string) {
 	if e.colon {
 		t.key += ":"
 	}
-	if t.key += e.word + " "; e.word == "" {
+	t.key += e.word + " "
+	if e.word == "" {
 		return
 	}
-	if t.words++; isDistinctive(e.word) {
+	t.words++
+	if isDistinctive(e.word) {
 		t.distinctive++
 	}
 	if len(spelling) > len(t.anchor) {

@@ -51,8 +51,10 @@ func split(s string) []word {
 			end := wordEnd(s, i)
 			next.raw, next.text = s[i:end], strings.ToLower(s[i:end])
 			next.quoted = i > 0 && end < len(s) && (s[i-1] == '"' || s[i-1] == '\'') && (s[end] == s[i-1] || s[end] == '\\')
-			if next.key = end < len(s) && s[end] == '=' && i > 0 && (s[i-1] == ' ' || s[i-1] == '\t'); next.key && i >= fieldEnd {
-				if fieldEnd = end; next.text != "err" && next.text != "error" {
+			next.key = end < len(s) && s[end] == '=' && i > 0 && (s[i-1] == ' ' || s[i-1] == '\t')
+			if next.key && i >= fieldEnd {
+				fieldEnd = end
+				if next.text != "err" && next.text != "error" {
 					fieldEnd += 1 + bugreport.ValueEnd(s[end+1:])
 				}
 			}

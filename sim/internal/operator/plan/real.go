@@ -30,8 +30,11 @@ func (t *Trees) realTrees() ([]project.Tree, error) {
 			}
 			continue
 		}
-		if names = append(names, c.Name); slices.Contains(t.Real, All) || slices.Contains(t.Real, c.Name) {
-			c.Isolate, c.PlainGo, c.Progress = c.Isolate || t.Isolate, c.PlainGo || t.PlainGo, t.Progress
+		names = append(names, c.Name)
+		if slices.Contains(t.Real, All) || slices.Contains(t.Real, c.Name) {
+			c.Isolate = c.Isolate || t.Isolate
+			c.PlainGo = c.PlainGo || t.PlainGo
+			c.Progress = t.Progress
 			c.Debug, c.Isolation = t.Debug, t.Isolation
 			chosen = append(chosen, c)
 		}
@@ -72,7 +75,9 @@ func (p *Plan) buildCast(t *Trees) error {
 		c.Cast = p.Cast.Tell(c.Scenario.Controllers, c.Variant)
 		isolated := *e
 		isolated.Alone = true
-		c.Runner, c.Isolated, c.Definition = t.Stoppable(e.Run), t.Stoppable(isolated.Run), c.Actors(p.Cast)[0].Definition
+		c.Runner = t.Stoppable(e.Run)
+		c.Isolated = t.Stoppable(isolated.Run)
+		c.Definition = c.Actors(p.Cast)[0].Definition
 	}
 	return nil
 }
@@ -149,7 +154,8 @@ func (s *Selection) castCases(cast tree.Cast, scenarios []*sim.Story) (cases []C
 		}
 		for _, c := range s.modelCases(sc) {
 			warning, ok := c.RunsOn(cast)
-			if warnings[warning]++; !ok {
+			warnings[warning]++
+			if !ok {
 				continue
 			}
 			if err := cast.Serves(sc.Controllers, c.Variant); err != nil {

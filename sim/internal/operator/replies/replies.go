@@ -50,7 +50,8 @@ func (s *Source) For(r Request) []Reply {
 		if len(near) == 0 {
 			near = s.withCallers(s.mentioning(pathWords(r.Target)))
 		}
-		if all = s.decodedReplies(near, pathWords(r.Target)); len(all) == 0 {
+		all = s.decodedReplies(near, pathWords(r.Target))
+		if len(all) == 0 {
 			all = s.textReplies(near[:min(len(near), 1)])
 		}
 	}
@@ -103,7 +104,8 @@ func merge(a, b any) any {
 // pathWords returns the longest part of a path without wildcards, as a program would spell it.
 func pathWords(path string) []string {
 	longest := slices.MaxFunc(strings.Split(path, "*"), func(a, b string) int { return len(a) - len(b) })
-	if longest = strings.TrimSuffix(longest, "/"); len(longest) < 3 {
+	longest = strings.TrimSuffix(longest, "/")
+	if len(longest) < 3 {
 		return nil
 	}
 	return []string{longest}

@@ -83,7 +83,8 @@ func unhealthy(value any) (n int) {
 		}
 	case map[string]any:
 		for name, field := range value {
-			if n += unhealthy(field); badWord.MatchString(name) && !slices.Contains([]any{nil, false, 0.0, ""}, field) {
+			n += unhealthy(field)
+			if badWord.MatchString(name) && !slices.Contains([]any{nil, false, 0.0, ""}, field) {
 				n++
 			}
 		}
@@ -93,7 +94,8 @@ func unhealthy(value any) (n int) {
 
 // decode returns the JSON object or list in a text, or nil.
 func decode(text string) (value any) {
-	if text = strings.TrimSpace(text); !strings.HasPrefix(text, "{") && !strings.HasPrefix(text, "[") || json.Unmarshal([]byte(text), &value) != nil {
+	text = strings.TrimSpace(text)
+	if !strings.HasPrefix(text, "{") && !strings.HasPrefix(text, "[") || json.Unmarshal([]byte(text), &value) != nil {
 		return nil
 	}
 	return value

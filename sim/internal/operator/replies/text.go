@@ -228,7 +228,8 @@ func (s *Source) wantedTexts(near []site) func(field string) (string, bool) {
 	return func(field string) (string, bool) {
 		if _, asked := known[field]; !asked {
 			isField := func(name string) bool { return name == field }
-			if known[field], _ = preferred(comparisons(s, near, isField)[field]); known[field] == "" {
+			known[field], _ = preferred(comparisons(s, near, isField)[field])
+			if known[field] == "" {
 				known[field], _ = preferred(comparisons(s, around, isField)[field])
 			}
 		}

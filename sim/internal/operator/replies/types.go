@@ -188,7 +188,8 @@ const maxValues = 300
 
 // value returns a healthy value for a type, or nil to leave a field out. field is the Go name of its field.
 func (b *builder) value(t goType, field string) any {
-	if b.size++; b.depth >= maxDepth || b.size > maxValues {
+	b.size++
+	if b.depth >= maxDepth || b.size > maxValues {
 		return nil
 	}
 	b.depth++

@@ -49,7 +49,8 @@ func Unignored(ctx context.Context, dir, scratch string) ([]string, error) {
 
 func hasIgnoreFile(dir string) (found bool) {
 	_ = filepath.WalkDir(dir, func(_ string, entry fs.DirEntry, _ error) error {
-		if found = entry != nil && entry.Name() == ".gitignore"; found {
+		found = entry != nil && entry.Name() == ".gitignore"
+		if found {
 			return filepath.SkipAll
 		}
 		return nil

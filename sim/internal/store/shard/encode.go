@@ -60,7 +60,8 @@ func (e *encoder) text(s string) {
 }
 
 func (e *encoder) flag(set bool) bool {
-	if e.out = append(e.out, 0); set {
+	e.out = append(e.out, 0)
+	if set {
 		e.out[len(e.out)-1] = 1
 	}
 	return set

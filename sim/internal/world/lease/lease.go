@@ -67,7 +67,9 @@ func (e *Election) Observe(s *engine.Step) {
 		}
 		identity, duration := Record(c.After)
 		if identity != "" && slices.Contains(e.replicas, writer) {
-			e.owners[identity], e.terms[writer], e.Duration = writer, &Term{Renewed: s.At}, duration
+			e.owners[identity] = writer
+			e.terms[writer] = &Term{Renewed: s.At}
+			e.Duration = duration
 		}
 		holder := cmp.Or(e.owners[identity], identity)
 		if term := e.terms[e.Holder]; holder != e.Holder && term != nil && term.Ended == 0 {

@@ -84,7 +84,8 @@ func (s *splitter) elseBranch(first Block, n *ast.IfStmt) {
 // statements are in braces and none branches, the only block includes the closing brace.
 func (s *splitter) body(b Block, list []ast.Stmt, end token.Pos, inBraces bool) {
 	if len(list) == 0 {
-		if b.End = end; inBraces {
+		b.End = end
+		if inBraces {
 			b.Start++
 		}
 		s.blocks = append(s.blocks, b)
@@ -98,7 +99,8 @@ func (s *splitter) body(b Block, list []ast.Stmt, end token.Pos, inBraces bool) 
 		} else {
 			n = len(list)
 		}
-		if b.Statements, b.End = list[:n], headerEnd(list[n-1]); inBraces {
+		b.Statements, b.End = list[:n], headerEnd(list[n-1])
+		if inBraces {
 			b.End = end
 		}
 		self := b.Parent
@@ -108,7 +110,8 @@ func (s *splitter) body(b Block, list []ast.Stmt, end token.Pos, inBraces bool) 
 		for _, statement := range b.Statements {
 			s.nested(statement, self)
 		}
-		if list = list[n:]; len(list) == 0 {
+		list = list[n:]
+		if len(list) == 0 {
 			return
 		}
 		b = Block{Start: list[0].Pos(), Counter: list[0].Pos(), Parent: self}
