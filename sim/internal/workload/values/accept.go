@@ -15,7 +15,8 @@ func (n *node) accepts(value any) bool {
 	return n.each(value, func(n *node, value any) bool { return n != nil && n.acceptsShallow(value) })
 }
 
-// decides reports whether accepts checks every constraint on a value.
+// decides reports whether the method accepts checks every constraint on a value. If it does not, as with a CEL
+// rule, only the API server can validate the value.
 func (n *node) decides(value any) bool {
 	return n.each(value, func(n *node, _ any) bool { return n != nil && !n.complex })
 }

@@ -27,18 +27,18 @@ func (g *generator) bad(s *site) (all []Bad) {
 	if named(s.name, imageNames) && s.node.typ == "string" {
 		add(NoSuchImage, MissingImage, "")
 	}
-	if len(g.steps(s)) > 0 || len(s.node.enum) > 0 || s.key != nil { // a struct's references are its fields'
+	if len(g.sites.steps(s)) > 0 || len(s.node.enum) > 0 || s.key != nil { // a struct gets no bad reference, because its fields do
 		return all
 	}
-	missing := "missing-" + g.suffix(s, 0)
+	missing := "missing-" + g.names.suffix(s, 0)
 	for _, c := range g.candidatesOf(s) {
-		for _, r := range g.newReferences(Change{Path: s.path, Value: c.value}) {
+		for _, r := range g.refs.newReferences(Change{Path: s.path, Value: c.value}) {
 			if value, found := renamed(c.value, r.name, missing); found && !named(r.field, "*pull*") { // pods start without a pull Secret
 				add(cmp.Or(missingReasons[r.kind], NoSuchReferent), value, missing)
 			}
 		}
 	}
-	if len(all) == 0 && g.namesUnknown(s) && !named(s.name, "kind group apiGroup apiVersion") {
+	if len(all) == 0 && s.namesUnknown() && !named(s.name, "kind group apiGroup apiVersion") {
 		add(NoSuchReferent, missing, missing)
 		add(NoSuchReferent, append(slices.Clip(asList(s.value)), missing), missing)
 	}

@@ -1,7 +1,6 @@
 package values
 
 import (
-	"fmt"
 	"maps"
 	"reflect"
 	"slices"
@@ -79,36 +78,11 @@ func (g *generator) nth(s *site, i int) any {
 	return all[min(i, len(all)-1)].value
 }
 
-// serialOf returns a number that no other site has.
-func (g *generator) serialOf(s *site) int {
-	if s.serial == 0 {
-		g.serials++
-		s.serial = g.serials
-	}
-	return s.serial
-}
-
-// suffix returns a short text that is unique to the ith value of a site.
-func (g *generator) suffix(s *site, i int) string { return fmt.Sprintf("%d%c", g.serialOf(s), 'a'+i) }
-
-// uniqueName returns a DNS label that is unique to the ith value of a site.
-func (g *generator) uniqueName(s *site, i int) string {
-	name := s.name
-	if name == "name" && s.parent.name != "metadata" {
-		name = s.parent.name
-	}
-	return stem(name) + "-" + g.suffix(s, i)
-}
-
-func (g *generator) uniquePort(s *site, i int) int64 {
-	return int64(firstPort + (g.serialOf(s)*variants+i)%portRange)
-}
-
 // required returns the ith struct that has only the required fields of s.
 func (g *generator) required(s *site, i int) map[string]any {
 	out := map[string]any{}
 	for _, name := range s.node.required {
-		if c := g.field(s, name); c != nil && s.node.isRequired(name) {
+		if c := g.sites.field(s, name); c != nil && s.node.isRequired(name) {
 			if v := g.least(c, i); v != nil {
 				out[name] = v
 			}
@@ -116,8 +90,8 @@ func (g *generator) required(s *site, i int) map[string]any {
 	}
 	if len(s.node.choices) > 0 {
 		for _, name := range s.node.choices[0] {
-			if c := g.field(s, name); c != nil && !c.isRecursive() {
-				g.enable(c, out)
+			if c := g.sites.field(s, name); c != nil && !c.isRecursive() {
+				c.enable(out)
 				out[name] = g.least(c, i)
 			}
 		}
@@ -126,7 +100,8 @@ func (g *generator) required(s *site, i int) map[string]any {
 	return out
 }
 
-// least returns the ith smallest good value of a site.
+// least returns the ith good value of a site with as little content as possible: a struct gets only the fields
+// that are required or that identify it.
 func (g *generator) least(s *site, i int) any {
 	if s.shape == nil && s.node.isStruct() && !s.node.complex && s.node.limits == nil && !s.isRecursive() {
 		return g.identified(s, g.required(s, i), i)
@@ -143,7 +118,7 @@ func (g *generator) minimalOf(s *site) any {
 	case s.node.isStruct() || s.node.isOpaque() && s.shape != nil && !s.shape.list:
 		return g.required(s, 0)
 	case s.node.items != nil && s.node.items.isStruct() && (s.shape == nil || !s.shape.mounts):
-		item := g.required(g.child(s, Segment{Item: true}), 0)
+		item := g.required(g.sites.child(s, Segment{Item: true}), 0)
 		if s.shape != nil {
 			for name := range item {
 				if all := asList(g.nth(s, 0)); len(all) > 0 && asMap(all[len(all)-1])[name] != nil {
@@ -170,8 +145,9 @@ func (g *generator) seed(s *site) any {
 	return nil
 }
 
-// inherited returns the part of a shape's value that is at s, if s lies in a shape that the sample
-// lacks.
+// inherited returns the part of a shape's value that lies at s, if the sample lacks the enclosing field that has
+// the shape. For example, a claim template that is created to set its storageClassName also gets the shape's
+// accessModes and resources, without which the claim would be invalid.
 func (g *generator) inherited(s *site) any {
 	var whole any
 	switch p := s.parent; {
@@ -191,7 +167,7 @@ func (g *generator) inherited(s *site) any {
 // identified adds the fields that identify a list item or a reference, which schemas often leave
 // optional.
 func (g *generator) identified(s *site, value map[string]any, i int) map[string]any {
-	if s.node.props["name"] == nil || !s.isItem() && !g.isReference(s) {
+	if s.node.props["name"] == nil || !s.isItem() && !g.refs.isReference(s) {
 		return value
 	}
 	for _, name := range []string{"kind", "group", "apiGroup", "apiVersion"} {
@@ -201,7 +177,7 @@ func (g *generator) identified(s *site, value map[string]any, i int) map[string]
 	}
 	for _, name := range []string{"name", "key"} {
 		if s.node.props[name] != nil && value[name] == nil {
-			if v := g.nth(g.field(s, name), i); v != nil {
+			if v := g.nth(g.sites.field(s, name), i); v != nil {
 				value = withKey(value, name, v)
 			}
 		}
@@ -212,10 +188,10 @@ func (g *generator) identified(s *site, value map[string]any, i int) map[string]
 // maxOptional is how many optional fields structs tries.
 const maxOptional = 4
 
-// structs returns values for a struct: the sample's or else a minimal one, switched on, each with
-// one more field set.
+// structs returns values for a struct. Each starts from the sample's struct, or else from a minimal struct with
+// its field enabled set. Unless the minimal structs already differ, each value sets one more optional field.
 func (g *generator) structs(s *site) (all []any) {
-	edit := s.present && !s.isItem() && !g.isReference(s)
+	edit := s.present && !s.isItem() && !g.refs.isReference(s)
 	base := func(i int) map[string]any {
 		if edit {
 			return asMap(s.value)
@@ -236,7 +212,7 @@ func (g *generator) structs(s *site) (all []any) {
 		for i := range min(2, len(g.candidatesOf(c))) {
 			needed := map[string]any{}
 			g.choose(c, needed)
-			g.enable(c, needed)
+			c.enable(needed)
 			needed[c.name] = g.nth(c, i)
 			all = append(all, withKey(mergepatch.Apply(base(i), needed), c.name, needed[c.name]))
 		}
@@ -257,7 +233,7 @@ func (g *generator) optional(s *site) (all []*site) {
 			if s.node.props[name].isScalar() != scalar || isBookkeeping(s, name) || !scalar && len(s.path) >= maxDepth {
 				continue
 			}
-			if c := g.field(s, name); !c.isRecursive() && (c.shape == nil || c.shape.with == "" && !c.shape.mounts && len(c.shape.values) > 0) {
+			if c := g.sites.field(s, name); !c.isRecursive() && (c.shape == nil || c.shape.with == "" && !c.shape.mounts && len(c.shape.values) > 0) {
 				all = append(all, c)
 			}
 		}
@@ -277,7 +253,7 @@ func switchedOn(n *node, value map[string]any) map[string]any {
 
 // lists returns lists with as few items as the schema allows, but at least one.
 func (g *generator) lists(s *site) (all []any) {
-	items := g.candidatesOf(g.child(s, Segment{Item: true}))
+	items := g.candidatesOf(g.sites.child(s, Segment{Item: true}))
 	length := int(min(maxEntries, max(1, s.node.limit("minItems", 1))))
 	for first := range items {
 		var list []any
@@ -289,17 +265,18 @@ func (g *generator) lists(s *site) (all []any) {
 	return all
 }
 
-// mapValues returns maps of which the first two have the same keys.
+// mapValues returns values for a map. The first two maps have the same keys, so that a history can change the
+// value of an entry. The third map has another key.
 func (g *generator) mapValues(s *site) (all []any) {
-	key := g.firstKey(s)
-	values := g.field(s, key)
+	key := g.sites.firstKey(s)
+	values := g.sites.field(s, key)
 	for i := 0; i < variants && g.nth(values, i) != nil; i++ {
 		m := map[string]any{}
 		for k := range int(min(maxEntries, max(1, s.node.limit("minProperties", 1)))) {
 			if k += i / 2; k == 0 {
 				m[key] = g.nth(values, i)
 			} else {
-				m[g.uniqueName(s, k)] = g.nth(values, i)
+				m[g.names.uniqueName(s, k)] = g.nth(values, i)
 			}
 		}
 		all = append(all, m)

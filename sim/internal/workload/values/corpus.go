@@ -185,7 +185,7 @@ const ambiguousNames = "*name key value values type kind mode spec template conf
 // fromRepository returns the harmless values that the repository has at the path of a site, or else
 // for fields of the same name.
 func (g *generator) fromRepository(s *site) (all []any) {
-	found := g.examples.at(s.id)
+	found := g.sites.examples.at(s.id)
 	if len(found) == 0 && g.corpus != nil && !s.isItem() && s.key == nil && s.node.typ != "" && !named(s.name, ambiguousNames) {
 		found = slices.DeleteFunc(slices.Clone(g.corpus.byName[s.name]), func(v any) bool { return !s.node.accepts(v) })
 	}

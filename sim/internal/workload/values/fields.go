@@ -3,8 +3,6 @@ package values
 import (
 	"reflect"
 	"slices"
-
-	"github.com/vmreplay/vmreplay/sim/recent"
 )
 
 const (
@@ -14,30 +12,25 @@ const (
 	maxValues = 3
 )
 
-// A generator holds the state of one call of Fields.
+// A generator holds the state of one call of Fields. It proposes candidates for each site of the sample, and
+// completes each candidate to a valid Change.
 type generator struct {
-	kind     *Kind
-	sample   map[string]any
-	corpus   *Corpus
-	examples *examples // those of the sample's kind
-	root     *site
-	skipped  []Skipped
+	sample map[string]any
+	corpus *Corpus
 
-	work     int
-	verdicts map[recent.Hash]bool // of the objects that the API server has validated
-	serials  int
-	ports    map[int64]*site       // the field that uses each port from the repository
-	existing map[referent]bool     // what the sample refers to
-	keys     map[referent][]string // the keys that the examples read from Secrets and ConfigMaps
-	// keysByField and kindsByField describe the repository's objects that fields of each name refer to.
-	keysByField  map[string][]string
-	kindsByField map[string]string
-	repairs      map[*site][]Change // the last repair that made a value below each site valid
+	sites     *siteTree
+	names     namer
+	ports     portOwners
+	refs      *referenceIndex
+	validator *validator
+
+	repairs map[*site][]Change // the last repair that made a value below each site valid
+	skipped []Skipped
 }
 
-// Fields returns the fields of a sample with their values, and the fields that have none. Those
-// that the sample has come first, then those that the repository uses, each shallow before deep.
-// c may be nil.
+// Fields returns the fields of a sample with their values, and the fields that have none. The
+// fields that the sample sets come first, then the fields that the repository's examples set. Within
+// each group, shallow fields come before deep ones. c may be nil.
 func (k *Kind) Fields(sample map[string]any, c *Corpus) (fields []Field, skipped []Skipped) {
 	sample = asMap(clone(sample))
 	if k.Valid(sample, nil) != nil {
@@ -49,18 +42,22 @@ func (k *Kind) Fields(sample map[string]any, c *Corpus) (fields []Field, skipped
 }
 
 func (k *Kind) newGenerator(sample map[string]any, c *Corpus) *generator {
-	g := &generator{kind: k, sample: sample, corpus: c, examples: c.examplesOf(sample), ports: map[int64]*site{}, repairs: map[*site][]Change{}}
-	g.verdicts = map[recent.Hash]bool{}
-	g.root = &site{node: k.root, value: sample, present: true}
-	g.describe(g.root)
-	g.noteReferences()
-	g.notePorts("", sample)
-	return g
+	sites := newSiteTree(k.root, sample, c)
+	refs := &referenceIndex{sites: sites, corpus: c}
+	refs.noteReferences(k.root)
+	ports := portOwners{}
+	ports.reserve("", sample)
+	return &generator{
+		sample: sample, corpus: c, sites: sites, ports: ports, refs: refs,
+		validator: newValidator(k, sites), repairs: map[*site][]Change{},
+	}
 }
 
 func (g *generator) fields() (fields []Field) {
-	for _, s := range g.walk() {
-		if len(fields) == maxFields || g.work > maxWork {
+	sites, skipped := g.sites.walk()
+	g.skipped = skipped
+	for _, s := range sites {
+		if len(fields) == maxFields || g.validator.work > maxWork {
 			g.skip(s.path, TooMany)
 		} else if f := g.fieldAt(s); len(f.Values) > 0 {
 			fields = append(fields, f)
@@ -102,21 +99,22 @@ func (g *generator) fieldAt(s *site) Field {
 	if len(f.Values) == 0 {
 		return f
 	}
-	if f.Source != FromRepository && len(f.Values[0].Objects) == 0 && g.namesUnknown(s) {
+	if f.Source != FromRepository && len(f.Values[0].Objects) == 0 && s.namesUnknown() {
 		f.Source = Guessed
 	}
 	f.Zero = g.change(s, s.node.zero(), false)
 	f.Minimal = g.change(s, g.minimalOf(s), false)
 	f.Grow, f.Shrink = g.resized(s, f.Values[0].Value)
 	f.Bad = g.bad(s)
-	f.Immutable = g.isImmutable(s, f.Values)
+	f.Immutable = g.validator.isImmutable(s, f.Values)
 	if s.present && !f.Required && s.hasAbove(func(n *node) bool { return n.complex }) {
-		f.Required = !g.valid(apply(g.sample, Change{Path: s.path, Remove: true}), nil)
+		f.Required = !g.validator.valid(apply(g.sample, Change{Path: s.path, Remove: true}), nil)
 	}
 	return f
 }
 
-// choices returns the candidates of a site with the default last.
+// choices returns the candidates of a site. The default comes last, because setting a field to its default changes
+// nothing for the operator.
 func (g *generator) choices(s *site) []candidate {
 	all := slices.Clone(g.candidatesOf(s))
 	if i := slices.IndexFunc(all, func(c candidate) bool { return reflect.DeepEqual(c.value, s.node.def) }); i >= 0 {
@@ -143,17 +141,18 @@ func (n *node) zero() any {
 	return nil
 }
 
-// change returns the complete change that sets a value, or nil if the value is nil, is the sample's
-// or cannot be made valid. If search is set, it looks for siblings that the rules require.
+// change completes a value to a Change, with the siblings and objects that the value needs. It returns nil if the
+// value is nil, equals the sample's value or cannot be made valid. If search is set, change also looks for
+// siblings that the validation rules require.
 func (g *generator) change(s *site, value any, search bool) *Change {
 	if value == nil || reflect.DeepEqual(value, s.value) || !s.node.accepts(value) {
 		return nil
 	}
 	with, ok := g.siblings(s, value)
 	c := Change{Path: s.path, Value: value, With: with}
-	if !ok || !g.allows(s, c) && !g.repair(s, &c, search) {
+	if !ok || !g.validator.allows(s, c) && !g.repair(s, &c, search) {
 		return nil
 	}
-	c.Objects = g.objects(c)
+	c.Objects = g.refs.objects(c)
 	return &c
 }

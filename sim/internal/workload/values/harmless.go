@@ -30,7 +30,7 @@ func (g *generator) harmless(s *site, value any) any {
 			return text
 		}
 	case int64, float64:
-		if n, _ := asNumber(v); n > maxCount && !named(s.name, measureNames) || named(s.name, portNames) && !g.claimPort(s, int64(n)) {
+		if n, _ := asNumber(v); n > maxCount && !named(s.name, measureNames) || named(s.name, portNames) && !g.ports.claim(s, int64(n)) {
 			return nil
 		}
 		return v
@@ -39,7 +39,7 @@ func (g *generator) harmless(s *site, value any) any {
 	case []any:
 		var list []any
 		for _, item := range v[:min(len(v), maxCount)] {
-			if item = g.harmless(g.child(s, Segment{Item: true}), item); item != nil {
+			if item = g.harmless(g.sites.child(s, Segment{Item: true}), item); item != nil {
 				list = append(list, item)
 			}
 		}
@@ -55,7 +55,7 @@ func (g *generator) harmless(s *site, value any) any {
 func (g *generator) harmlessMap(s *site, value map[string]any) any {
 	out := map[string]any{}
 	for _, key := range sortedKeys(value) {
-		c := g.field(s, key)
+		c := g.sites.field(s, key)
 		if c == nil || isBookkeeping(s, key) || !s.node.isStruct() && len(out) == maxEntries || !plainKey.MatchString(key) {
 			continue
 		}
@@ -73,8 +73,8 @@ func (g *generator) harmlessMap(s *site, value map[string]any) any {
 	return out
 }
 
-// substitute returns a value for a field of a struct in place of one that is not harmless, or nil if
-// the field is better left out.
+// substitute returns a replacement for a field of a struct whose value in the repository is not harmless, such as
+// a command. It returns nil if the field is better left out.
 func (g *generator) substitute(s *site) any {
 	switch {
 	case s.present && !s.parent.isItem():
@@ -94,25 +94,29 @@ func (s *site) isBelow(names string) bool {
 	return named(s.name, names) || s.parent != nil && s.parent.isBelow(names)
 }
 
-// claimPort reserves a port for a site, and reports whether no other field uses it.
-func (g *generator) claimPort(s *site, port int64) bool {
-	owner, taken := g.ports[port]
+// portOwners maps each port in use to the site that took the port from the repository, or to nil if the sample
+// has the port. Two fields with the same port would make a pod or a Service invalid.
+type portOwners map[int64]*site
+
+// claim reserves a port for a site, and reports whether no other field uses it.
+func (p portOwners) claim(s *site, port int64) bool {
+	owner, taken := p[port]
 	if !taken {
-		g.ports[port] = s
+		p[port] = s
 	}
 	return !taken || owner == s || s.value == port
 }
 
-// notePorts reserves the ports that the sample uses.
-func (g *generator) notePorts(name string, value any) {
+// reserve reserves the ports that the sample uses.
+func (p portOwners) reserve(name string, value any) {
 	if port, ok := value.(int64); ok && named(name, portNames) {
-		g.ports[port] = nil
+		p[port] = nil
 	}
 	for key, inner := range asMap(value) {
-		g.notePorts(key, inner)
+		p.reserve(key, inner)
 	}
 	for _, item := range asList(value) {
-		g.notePorts(name, item)
+		p.reserve(name, item)
 	}
 }
 

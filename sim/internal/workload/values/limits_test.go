@@ -81,14 +81,14 @@ func TestTwentyThousandFields(t *testing.T) {
 	if got := fields[0].Path.String(); got != "spec.f19999" {
 		t.Errorf("the first field is %s, not the sample's", got)
 	}
-	if g.work > 500*n {
-		t.Errorf("the API server visited %d properties: it must not validate each value", g.work)
+	if g.validator.work > 500*n {
+		t.Errorf("the API server visited %d properties: it must not validate each value", g.validator.work)
 	}
 }
 
 func TestValidationWorkIsLimited(t *testing.T) {
 	g := widgetKind(t, object(shopSchema)).newGenerator(widget(shopSpec), nil)
-	g.work = maxWork
+	g.validator.work = maxWork
 	if fields := g.fields(); len(fields) != 1 || g.skipped[0].Reason != TooMany {
 		t.Errorf("%d fields, skipped = %v", len(fields), g.skipped)
 	}

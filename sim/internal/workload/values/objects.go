@@ -19,15 +19,15 @@ import (
 )
 
 // objects returns the manifests of what a change refers to.
-func (g *generator) objects(c Change) (all []map[string]any) {
-	references := g.newReferences(c)
+func (x *referenceIndex) objects(c Change) (all []map[string]any) {
+	references := x.newReferences(c)
 	for _, r := range references {
 		for _, other := range references {
 			if other.referent == r.referent {
 				r.keys = slices.Concat(r.keys, other.keys)
 			}
 		}
-		for _, o := range g.manifests(r) {
+		for _, o := range x.manifests(r) {
 			if !slices.ContainsFunc(all, func(known map[string]any) bool { return known["kind"] == o["kind"] && nameOf(known) == nameOf(o) }) {
 				all = append(all, o)
 			}
@@ -43,16 +43,16 @@ var classes = map[string]string{
 	"IngressClass":  `{apiVersion: networking.k8s.io/v1, kind: IngressClass, spec: {controller: example.com/ingress}}`,
 }
 
-// manifests returns the object of a reference, after any that it needs. It returns nil if the kind
-// is unknown.
-func (g *generator) manifests(r reference) []map[string]any {
+// manifests returns the object that a reference names, preceded by the objects that it needs. It returns nil if
+// the kind is unknown.
+func (x *referenceIndex) manifests(r reference) []map[string]any {
 	if len(validation.IsDNS1123Subdomain(r.name)) > 0 || strings.HasPrefix(r.name, "system-") {
 		return nil
 	}
-	o := map[string]any{"apiVersion": "v1", "kind": r.kind, "metadata": map[string]any{"name": r.name, "namespace": namespaceOf(g.sample)}}
+	o := map[string]any{"apiVersion": "v1", "kind": r.kind, "metadata": map[string]any{"name": r.name, "namespace": namespaceOf(x.sites.sample)}}
 	switch r.kind {
 	case "Secret", "ConfigMap":
-		g.addData(o, r)
+		x.addData(o, r)
 	case "ServiceAccount":
 	case "PersistentVolumeClaim":
 		o["spec"] = parse(smallClaim)
@@ -61,15 +61,15 @@ func (g *generator) manifests(r reference) []map[string]any {
 	case "PriorityClass", "RuntimeClass", "IngressClass":
 		o = withKey(asMap(parse(classes[r.kind])), "metadata", map[string]any{"name": r.name})
 	default:
-		return g.corpus.copyOf(r.referent, namespaceOf(g.sample))
+		return x.corpus.copyOf(r.referent, namespaceOf(x.sites.sample))
 	}
 	return []map[string]any{o}
 }
 
 // addData gives a Secret or ConfigMap the keys that are named or usual. The content depends only on
 // the object's name and the key.
-func (g *generator) addData(o map[string]any, r reference) {
-	keys := slices.Concat(r.keys, g.keys[r.referent], g.corpus.keysOf(r.referent))
+func (x *referenceIndex) addData(o map[string]any, r reference) {
+	keys := slices.Concat(r.keys, x.keys[r.referent], x.corpus.keysOf(r.referent))
 	switch {
 	case r.kind == "ConfigMap":
 		keys = append(keys, "value")

@@ -38,9 +38,22 @@ var (
 	saysReference = regexp.MustCompile(`(?i)^[^.]*\b(?:name of|reference to|references|refers to) (?:an? |the )?(?:existing |kubernetes |k8s )*(secret|config ?map)\b`)
 )
 
+// A referenceIndex finds the objects that a value names, and generates those that the sample lacks. For example,
+// a change that sets tls.secretName needs a Secret of that name, with the keys that the operator reads.
+type referenceIndex struct {
+	sites  *siteTree
+	corpus *Corpus
+
+	existing map[referent]bool     // the objects that the sample refers to, and that every cluster has
+	keys     map[referent][]string // the keys that the examples read from Secrets and ConfigMaps
+	// keysByField and kindsByField describe the repository's objects that fields of each name refer to.
+	keysByField  map[string][]string
+	kindsByField map[string]string
+}
+
 // referentKind returns the kind of the object that a field names, or "". value is the field's value
 // if it is a struct, and may be nil.
-func (g *generator) referentKind(field string, n *node, value map[string]any) string {
+func (x *referenceIndex) referentKind(field string, n *node, value map[string]any) string {
 	if discover.IsOutputField(field) && !named(field, "target*") {
 		return ""
 	}
@@ -65,7 +78,7 @@ func (g *generator) referentKind(field string, n *node, value map[string]any) st
 		}
 		return "Secret"
 	}
-	if kind := cmp.Or(g.kindsByField[field], g.corpus.kindNamedBy(field, asString(g.sample["kind"]))); kind != "" {
+	if kind := cmp.Or(x.kindsByField[field], x.corpus.kindNamedBy(field, asString(x.sites.sample["kind"]))); kind != "" {
 		return kind
 	}
 	if field != "name" && !named(field, "*key") && named(n.description, "*secret* *configmap*") && !saysOutput.MatchString(n.description) {
@@ -77,12 +90,12 @@ func (g *generator) referentKind(field string, n *node, value map[string]any) st
 }
 
 // isReference reports whether a site is a struct that names an object of a known kind.
-func (g *generator) isReference(s *site) bool {
-	return s.node.props["name"] != nil && g.referentKind(s.name, s.node, nil) != ""
+func (x *referenceIndex) isReference(s *site) bool {
+	return s.node.props["name"] != nil && x.referentKind(s.name, s.node, nil) != ""
 }
 
 // references returns the references in the value of a field. n is its schema, and may be nil.
-func (g *generator) references(field string, n *node, value any, depth int) (all []reference) {
+func (x *referenceIndex) references(field string, n *node, value any, depth int) (all []reference) {
 	if n == nil {
 		n = anything
 	}
@@ -91,16 +104,16 @@ func (g *generator) references(field string, n *node, value any, depth int) (all
 	}
 	switch v := value.(type) {
 	case string:
-		if kind := g.referentKind(field, n, nil); kind != "" && len(n.enum) == 0 {
+		if kind := x.referentKind(field, n, nil); kind != "" && len(n.enum) == 0 {
 			all = append(all, reference{referent: referent{kind, v}, field: field})
 		}
 	case []any:
 		for _, item := range v {
-			all = append(all, g.references(field, n.items, item, depth+1)...)
+			all = append(all, x.references(field, n.items, item, depth+1)...)
 		}
 	case map[string]any:
 		if name := asString(v["name"]); name != "" && depth > 0 {
-			if kind := g.referentKind(field, n, v); kind != "" {
+			if kind := x.referentKind(field, n, v); kind != "" {
 				all = append(all, reference{referent{kind, name}, field, keysIn(v)})
 				if key := n.props["key"]; key != nil && key.description == "" && kind == "ConfigMap" && !named(field, "*configMap*") {
 					// Without descriptions, the selectors of both kinds look alike.
@@ -112,7 +125,7 @@ func (g *generator) references(field string, n *node, value any, depth int) (all
 			if depth == 0 && (key == "metadata" || key == "status") {
 				continue
 			}
-			for _, r := range g.references(key, n.child(Segment{Key: key}), v[key], depth+1) {
+			for _, r := range x.references(key, n.child(Segment{Key: key}), v[key], depth+1) {
 				if _, direct := v[key].(string); direct {
 					r.keys = keysIn(v)
 				}
@@ -136,43 +149,44 @@ func keysIn(reference map[string]any) (keys []string) {
 	return keys
 }
 
-// noteReferences records what the sample and the examples of its kind refer to.
-func (g *generator) noteReferences() {
-	g.existing = map[referent]bool{{"ServiceAccount", "default"}: true, {"StorageClass", "standard"}: true, {"ConfigMap", "kube-root-ca.crt"}: true}
-	g.keys, g.keysByField, g.kindsByField = map[referent][]string{}, map[string][]string{}, map[string]string{}
-	for _, example := range g.examples.objects {
+// noteReferences fills the index with the references of the sample and of the examples. schema is the schema of
+// the sample's kind.
+func (x *referenceIndex) noteReferences(schema *node) {
+	x.existing = map[referent]bool{{"ServiceAccount", "default"}: true, {"StorageClass", "standard"}: true, {"ConfigMap", "kube-root-ca.crt"}: true}
+	x.keys, x.keysByField, x.kindsByField = map[referent][]string{}, map[string][]string{}, map[string]string{}
+	for _, example := range x.sites.examples.objects {
 		eachValue(nil, example.Object["spec"], func(p Path, value any) {
 			for _, kind := range []string{"ConfigMap", "Secret"} {
 				field := p[len(p)-1].Key
-				if g.corpus.keysOf(referent{kind, asString(value)}) != nil && named(field, "*config* *secret* *cert* *credential*") {
-					g.kindsByField[field] = kind
+				if x.corpus.keysOf(referent{kind, asString(value)}) != nil && named(field, "*config* *secret* *cert* *credential*") {
+					x.kindsByField[field] = kind
 				}
 			}
 		})
 	}
-	for _, r := range g.references("", g.kind.root, g.sample, 0) {
-		g.existing[r.referent] = true
+	for _, r := range x.references("", schema, x.sites.sample, 0) {
+		x.existing[r.referent] = true
 	}
-	for _, example := range g.examples.objects {
-		for _, r := range g.references("", g.kind.root, example.Object, 0) {
-			g.keys[r.referent] = append(g.keys[r.referent], r.keys...)
-			if len(g.keysByField[r.field]) == 0 {
-				g.keysByField[r.field] = g.corpus.keysOf(r.referent)
+	for _, example := range x.sites.examples.objects {
+		for _, r := range x.references("", schema, example.Object, 0) {
+			x.keys[r.referent] = append(x.keys[r.referent], r.keys...)
+			if len(x.keysByField[r.field]) == 0 {
+				x.keysByField[r.field] = x.corpus.keysOf(r.referent)
 			}
 		}
 	}
 }
 
 // newReferences returns the references that a change adds to the sample.
-func (g *generator) newReferences(c Change) (all []reference) {
+func (x *referenceIndex) newReferences(c Change) (all []reference) {
 	changes := append(slices.Clip(c.With), Change{Path: c.Path, Value: c.Value})
-	object := apply(g.sample, c)
+	object := apply(x.sites.sample, c)
 	for _, change := range changes {
 		if change.Remove || change.Path[0].Key == "metadata" {
 			continue
 		}
 		// The parent holds the other parts of a reference, such as its kind and key.
-		s := g.siteAt(change.Path).parent
+		s := x.sites.siteAt(change.Path).parent
 		value, _ := s.path.Get(object)
 		part := map[string]any{}
 		for key, v := range asMap(value) {
@@ -180,9 +194,9 @@ func (g *generator) newReferences(c Change) (all []reference) {
 				part[key] = v
 			}
 		}
-		for _, r := range g.references(s.name, s.node, part, len(s.path)) {
-			if !g.existing[r.referent] {
-				r.keys = slices.Concat(r.keys, g.keysByField[r.field])
+		for _, r := range x.references(s.name, s.node, part, len(s.path)) {
+			if !x.existing[r.referent] {
+				r.keys = slices.Concat(r.keys, x.keysByField[r.field])
 				r.field = s.name + " " + r.field
 				all = append(all, r)
 			}
@@ -191,8 +205,9 @@ func (g *generator) newReferences(c Change) (all []reference) {
 	return all
 }
 
-// namesUnknown reports whether a field names something for which no object can be generated.
-func (g *generator) namesUnknown(s *site) bool {
+// namesUnknown reports whether a field names something for which no object can be generated, such as issuerRef or
+// nodeNames.
+func (s *site) namesUnknown() bool {
 	n := s.node
 	if n.items != nil {
 		n = n.items

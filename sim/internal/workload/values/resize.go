@@ -50,7 +50,7 @@ func (g *generator) larger(s *site, base any) (all []any) {
 	}
 	// A renamed copy of an item works where the operator needs more than the required fields.
 	if len(list) > 0 && s.shape == nil && asString(asMap(list[0])["name"]) != "" {
-		twin := withKey(asMap(list[0]), "name", g.uniqueName(s, variants))
+		twin := withKey(asMap(list[0]), "name", g.names.uniqueName(s, variants))
 		if !collides(list, twin) {
 			all = slices.Insert(all, 0, any(append(slices.Clip(list), twin)))
 		}

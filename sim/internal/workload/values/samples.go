@@ -9,10 +9,10 @@ import (
 // maxSampleCount is the largest count that one of the other samples may have.
 const maxSampleCount = 20
 
-// Samples returns up to limit other valid samples of the kind of a sample, each with its related
-// objects and in the sample's namespace. Each is the one whose set of fields differs most from those
-// of the sample and of the ones before it. Examples that differ only in values are left out, and so
-// are those with large counts.
+// Samples returns up to limit other valid samples of a sample's kind, each with its related objects and in the
+// sample's namespace. To reach the most code, it repeatedly picks the example whose set of fields differs most
+// from the samples so far. It leaves out examples that differ only in values, and examples with large counts,
+// which make runs slow.
 func (c *Corpus) Samples(sample *discover.Sample, limit int) (all []discover.Sample) {
 	if c == nil || c.operator == nil {
 		return nil

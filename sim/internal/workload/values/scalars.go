@@ -28,9 +28,9 @@ func (g *generator) scalars(s *site) []any {
 	case n.quantity || n.typ == "string" && isQuantity(s.name, asString(current)):
 		return quantities(s.name, asString(current))
 	case n.typ == "integer" && named(s.parent.name, "*nodePort *nodePorts"):
-		return []any{firstNodePort + g.uniquePort(s, 0)%nodePorts, firstNodePort + g.uniquePort(s, 1)%nodePorts}
+		return []any{firstNodePort + g.names.uniquePort(s, 0)%nodePorts, firstNodePort + g.names.uniquePort(s, 1)%nodePorts}
 	case n.typ != "string" && (named(s.name, portNames) || named(s.parent.name, "ports") && !s.parent.isItem()):
-		return append([]any{g.uniquePort(s, 0), g.uniquePort(s, 1), g.uniquePort(s, 2)}, numbers(n, s.name, nil)...)
+		return append([]any{g.names.uniquePort(s, 0), g.names.uniquePort(s, 1), g.names.uniquePort(s, 2)}, numbers(n, s.name, nil)...)
 	case n.intOrString && named(s.name, "*unavailable *available *surge"):
 		return []any{int64(1), "50%", int64(2)}
 	case n.typ != "string":
@@ -166,7 +166,7 @@ func (g *generator) text(s *site, current string, i int) string {
 	d, err := time.ParseDuration(current)
 	switch isNumber := current != "" && strings.Trim(current, "0123456789") == ""; {
 	case s.node.format == "byte":
-		return base64.StdEncoding.EncodeToString([]byte(g.uniqueName(s, i)))
+		return base64.StdEncoding.EncodeToString([]byte(g.names.uniqueName(s, i)))
 	case err == nil && d > 0 && d < 1000*time.Hour:
 		return (d * time.Duration(i+2)).String()
 	case current == "true" || current == "false":
@@ -177,8 +177,8 @@ func (g *generator) text(s *site, current string, i int) string {
 		values = stringsByFormat["uri"]
 	case named(s.name, "*namespace *namespaces"):
 		values = namespaceOf(g.sample)
-	case s.name == "kind" && g.referentKind(s.parent.name, s.parent.node, nil) != "":
-		values = g.referentKind(s.parent.name, s.parent.node, nil)
+	case s.name == "kind" && g.refs.referentKind(s.parent.name, s.parent.node, nil) != "":
+		values = g.refs.referentKind(s.parent.name, s.parent.node, nil)
 	case named(s.name, "group apiGroup") && s.parent.node.props["kind"] != nil:
 		values, _, _ = strings.Cut(asString(g.sample["apiVersion"]), "/")
 	case s.name == "apiVersion":
@@ -193,30 +193,10 @@ func (g *generator) text(s *site, current string, i int) string {
 		values = stringsByFormat["duration"]
 	}
 	if values == "" {
-		return g.uniqueName(s, i)
+		return g.names.uniqueName(s, i)
 	}
 	all := strings.Split(values, "|")
-	return g.expand(all[i%len(all)], s, i)
-}
-
-// expand replaces the placeholders in the ith value of a site.
-func (g *generator) expand(text string, s *site, i int) string {
-	if !strings.Contains(text, "$") {
-		return text
-	}
-	if text == "$STORAGE" {
-		var current string
-		eachValue(nil, s.value, func(p Path, v any) {
-			if p[len(p)-1].Key == "storage" {
-				current = asString(v)
-			}
-		})
-		return asString(quantities("", current)[i%2])
-	}
-	text = strings.ReplaceAll(text, "$NAME", g.uniqueName(s, i))
-	text = strings.ReplaceAll(text, "$FIRST", g.uniqueName(s, 0))
-	text = strings.ReplaceAll(text, "$ID", g.suffix(s, i))
-	return strings.ReplaceAll(text, "$PORT", strconv.FormatInt(g.uniquePort(s, i), 10))
+	return g.names.expand(all[i%len(all)], s, i)
 }
 
 var (

@@ -154,13 +154,13 @@ func (g *generator) fromShape(s *site) (all []any) {
 
 // shaped returns one value of a site's shape, adapted to the schema and to the sample.
 func (g *generator) shaped(s *site, text string, i int) any {
-	value := s.node.fit(fill(text, func(t string) string { return g.expand(t, s, i) }, g.uniquePort(s, i%variants)))
+	value := s.node.fit(fill(text, func(t string) string { return g.names.expand(t, s, i) }, g.names.uniquePort(s, i%variants)))
 	complete := func(at *site, m map[string]any) map[string]any {
 		if at.node.goType {
 			return m
 		}
 		for _, name := range at.node.required {
-			if c := g.field(at, name); c != nil && m[name] == nil && at.node.isRequired(name) {
+			if c := g.sites.field(at, name); c != nil && m[name] == nil && at.node.isRequired(name) {
 				m[name] = g.least(c, i)
 			}
 		}
@@ -175,7 +175,7 @@ func (g *generator) shaped(s *site, text string, i int) any {
 	list := asList(value)
 	for k, item := range list {
 		if asMap(item) != nil {
-			list[k] = complete(g.child(s, Segment{Item: true}), asMap(item))
+			list[k] = complete(g.sites.child(s, Segment{Item: true}), asMap(item))
 		}
 	}
 	if list != nil && s.shape.extend {

@@ -8,10 +8,11 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/util/mergepatch"
 )
 
-// siblings returns the changes that a value at s needs next to it, or false if they cannot be made.
+// siblings returns the changes to other fields that a value at s needs, or false if those changes cannot be made.
+// For example, a nodePort needs the type NodePort, and a missing parent needs its required fields.
 func (g *generator) siblings(s *site, value any) (with []Change, ok bool) {
 	add := func(parent *site, name string, value any) {
-		sibling := g.field(parent, name)
+		sibling := g.sites.field(parent, name)
 		with = slices.DeleteFunc(with, func(c Change) bool { return slices.Equal(c.Path, sibling.path) })
 		if !reflect.DeepEqual(value, sibling.value) {
 			with = append(with, Change{Path: sibling.path, Value: value, Remove: value == nil})
@@ -27,9 +28,9 @@ func (g *generator) siblings(s *site, value any) (with []Change, ok bool) {
 			needed = mergepatch.Apply(asMap(g.seed(parent)), nil)
 		}
 		g.choose(at, needed)
-		g.enable(at, needed)
-		if at == s && named(s.name, "*key") && asString(asMap(parent.value)["name"]) != "" && g.isReference(parent) {
-			needed["name"] = g.uniqueName(s, 0) // the sample's Secret or ConfigMap lacks the new key
+		at.enable(needed)
+		if at == s && named(s.name, "*key") && asString(asMap(parent.value)["name"]) != "" && g.refs.isReference(parent) {
+			needed["name"] = g.names.uniqueName(s, 0) // the sample's Secret or ConfigMap lacks the new key
 		}
 		if at.shape != nil && at.shape.with != "" && (at != s || value == false || !reflect.DeepEqual(value, s.node.zero())) {
 			for name, v := range asMap(parse(at.shape.with)) {
@@ -61,7 +62,7 @@ func (g *generator) choose(s *site, needed map[string]any) {
 		return
 	}
 	for _, name := range slices.Concat(parent.choices...) {
-		switch sibling := g.field(s.parent, name); {
+		switch sibling := g.sites.field(s.parent, name); {
 		case sibling == nil || name == s.name || parent.isRequired(name):
 		case own < 0 || !slices.Contains(parent.choices[own], name):
 			needed[name] = nil
@@ -71,8 +72,10 @@ func (g *generator) choose(s *site, needed map[string]any) {
 	}
 }
 
-// enable adds the siblings that switch a field on to needed. A nil value removes a sibling.
-func (g *generator) enable(s *site, needed map[string]any) {
+// enable adds to needed the siblings without which the operator would ignore a field. For example, tls.secretName
+// needs tls.enabled set to true, and storage.s3 needs storage.type set to s3 and storage.gcs removed. A nil value
+// removes a sibling.
+func (s *site) enable(needed map[string]any) {
 	parent := s.parent.node
 	if slices.Contains(parent.switches, s.name) && named(s.name, "enable enabled disable disabled create") {
 		return
@@ -129,7 +132,7 @@ func (g *generator) withVolumes(s *site, mounts any, with []Change) ([]Change, b
 	for above := s.parent; above != nil; above = above.parent {
 		for _, name := range []string{own, "volumes", "extraVolumes", "additionalVolumes"} {
 			if above.node.props[name] != nil && name != s.name {
-				volumes := g.field(above, name)
+				volumes := g.sites.field(above, name)
 				return append(with, Change{Path: volumes.path, Value: slices.Concat(asList(volumes.value), added)}), true
 			}
 		}
@@ -144,15 +147,16 @@ const (
 	maxSearches = 12
 )
 
-// repair adds the siblings to an invalid change that make it valid, and reports whether it found
-// any. Unless search is set, it only tries those that helped before.
+// repair adds changes of siblings to an invalid change until the change is valid, and reports whether it
+// succeeded. For example, a rule may allow password only if passwordSecret is removed. Unless search is set,
+// repair tries only the changes that made an earlier value valid, because each attempt costs a validation.
 func (g *generator) repair(s *site, c *Change, search bool) bool {
 	try := func(at *site, more []Change) bool {
 		next := *c
 		next.With = slices.DeleteFunc(slices.Clone(c.With), func(with Change) bool {
 			return slices.ContainsFunc(more, func(m Change) bool { return slices.Equal(m.Path, with.Path) })
 		})
-		if next.With = append(next.With, more...); !g.allows(s, next) {
+		if next.With = append(next.With, more...); !g.validator.allows(s, next) {
 			return false
 		}
 		*c, g.repairs[at] = next, more
@@ -180,11 +184,12 @@ func (g *generator) repair(s *site, c *Change, search bool) bool {
 	return false
 }
 
-// repairsFor returns sets of changes to the siblings of s that the parent's rules relate to it.
+// repairsFor returns the sets of changes that repair tries for a site. Each set removes or sets siblings that the
+// rules of the parent mention: first one sibling at a time, then all together.
 func (g *generator) repairsFor(s *site) (all [][]Change) {
 	var removeAll, setAll []Change
 	for _, name := range relatedFields(s) {
-		sibling := g.field(s.parent, name)
+		sibling := g.sites.field(s.parent, name)
 		if sibling.present && !s.parent.node.isRequired(name) {
 			remove := Change{Path: sibling.path, Remove: true}
 			all, removeAll = append(all, []Change{remove}), append(removeAll, remove)

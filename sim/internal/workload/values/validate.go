@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
+	"github.com/vmreplay/vmreplay/sim/recent"
 )
 
 // maxWork limits the API server's validations in one call of Fields. Each costs workPerValidation,
@@ -15,10 +16,23 @@ const (
 	workPerValidation = 3000
 )
 
+// A validator decides whether the API server would accept a changed sample. The server's validation is slow for
+// large schemas, so the validator avoids it where it can, remembers its verdicts and counts its cost.
+type validator struct {
+	kind     *Kind
+	sites    *siteTree
+	verdicts map[recent.Hash]bool // by the hash of the new and the old object
+	work     int                  // the cost so far; see maxWork
+}
+
+func newValidator(k *Kind, sites *siteTree) *validator {
+	return &validator{kind: k, sites: sites, verdicts: map[recent.Hash]bool{}}
+}
+
 // allows reports whether the sample is valid with a change. It asks the API server only if the
 // change touches a constraint that accepts does not check.
-func (g *generator) allows(s *site, c Change) bool {
-	object := apply(g.sample, c)
+func (v *validator) allows(s *site, c Change) bool {
+	object := apply(v.sites.sample, c)
 	decided, ruled := s.node.decides(c.Value), false
 	for above := s.parent; above != nil; above = above.parent {
 		if value, _ := above.path.Get(object); !above.node.acceptsShallow(value) {
@@ -27,7 +41,7 @@ func (g *generator) allows(s *site, c Change) bool {
 		ruled = ruled || above.node.complex
 	}
 	for _, with := range c.With {
-		n := g.siteAt(with.Path).node
+		n := v.sites.siteAt(with.Path).node
 		if !with.Remove && !n.accepts(with.Value) {
 			return false
 		}
@@ -40,7 +54,7 @@ func (g *generator) allows(s *site, c Change) bool {
 		// Without the part that no rule reads, the changes to many fields are the same object.
 		object = apply(object, Change{Path: hidden.path, Value: hidden.value, Remove: !hidden.present})
 	}
-	return g.valid(object, nil)
+	return v.valid(object, nil)
 }
 
 // hidden returns the largest part of the sample around s that no validation rule can see, or nil. That part is
@@ -60,7 +74,8 @@ func (s *site) hidden() (found *site) {
 	return found
 }
 
-// mayRead reports whether the constraints of a node may depend on a property of it or of its parts.
+// mayRead reports whether the constraints of a node may depend on a property of the given name, at any depth below
+// the node.
 func (n *node) mayRead(name string) bool {
 	if n.complex && len(n.rules)+len(n.alternatives) == 0 {
 		return true
@@ -71,27 +86,18 @@ func (n *node) mayRead(name string) bool {
 	return slices.Contains(n.alternatives, name) || slices.ContainsFunc(n.rules, func(rule string) bool { return strings.Contains(rule, name) })
 }
 
-// siteAt returns the site of a path that the schema has.
-func (g *generator) siteAt(p Path) *site {
-	s := g.root
-	for _, step := range p {
-		s = g.child(s, step)
-	}
-	return s
-}
-
 func (s *site) hasAbove(test func(*node) bool) bool {
 	return s.parent != nil && (test(s.parent.node) || s.parent.hasAbove(test))
 }
 
 // valid validates an object with the API server's code, and counts the work.
-func (g *generator) valid(object, old map[string]any) bool {
+func (v *validator) valid(object, old map[string]any) bool {
 	id := kind.Identify(map[string]any{"object": object, "old": old})
-	verdict, known := g.verdicts[id]
+	verdict, known := v.verdicts[id]
 	if !known {
-		g.work += workPerValidation + g.kind.root.width(object)
-		verdict = g.kind.Valid(object, old) == nil
-		g.verdicts[id] = verdict
+		v.work += workPerValidation + v.kind.root.width(object)
+		verdict = v.kind.Valid(object, old) == nil
+		v.verdicts[id] = verdict
 	}
 	return verdict
 }
@@ -125,16 +131,18 @@ func (s *site) isComparedWithOld(property string) bool {
 	return s.node.goType && s.node.complex || slices.ContainsFunc(s.node.rules, compares) || s.parent != nil && s.parent.isComparedWithOld(s.name)
 }
 
-func (g *generator) isImmutable(s *site, values []Change) bool {
+// isImmutable reports whether a field's description calls it immutable, or validation refuses the update to each
+// of the values.
+func (v *validator) isImmutable(s *site, values []Change) bool {
 	if strings.Contains(s.node.description, "mmutable") && saysImmutable.MatchString(s.node.description) {
 		return true
 	}
 	if !s.isComparedWithOld("") {
 		return false
 	}
-	old := g.sample
+	old := v.sites.sample
 	if !s.present && len(values) > 1 { // a rule on the field itself applies only once it is set
 		old, values = apply(old, values[0]), values[1:]
 	}
-	return !slices.ContainsFunc(values, func(c Change) bool { return g.valid(apply(g.sample, c), old) })
+	return !slices.ContainsFunc(values, func(c Change) bool { return v.valid(apply(v.sites.sample, c), old) })
 }

@@ -21,7 +21,7 @@ type site struct {
 	node    *node
 	shape   *shape
 	parent  *site
-	value   any // the sample's
+	value   any // the value in the sample
 	present bool
 	key     *metadataKey // set for a label or annotation that the operator reads
 
@@ -34,8 +34,24 @@ type site struct {
 
 func (s *site) isItem() bool { return len(s.path) > 0 && s.path[len(s.path)-1].Item }
 
+// A siteTree holds the sites of one sample. It creates each site at its first use, because a schema that embeds
+// a pod template has thousands of fields, and a recursive Go type has no end.
+type siteTree struct {
+	root     *site
+	sample   map[string]any
+	corpus   *Corpus   // knows the labels and annotations that the operator reads
+	examples *examples // the repository's objects of the sample's kind
+}
+
+func newSiteTree(schema *node, sample map[string]any, c *Corpus) *siteTree {
+	root := &site{node: schema, value: sample, present: true}
+	t := &siteTree{root: root, sample: sample, corpus: c, examples: c.examplesOf(sample)}
+	t.describe(root)
+	return t
+}
+
 // child returns the site of a key or item of s, or nil if the schema has none.
-func (g *generator) child(s *site, step Segment) *site {
+func (t *siteTree) child(s *site, step Segment) *site {
 	if known := s.children[step]; known != nil {
 		return known
 	}
@@ -49,7 +65,7 @@ func (g *generator) child(s *site, step Segment) *site {
 	c.id = c.path.String()
 	c.value, _ = step.get(s.value)
 	c.present = c.value != nil
-	g.describe(c)
+	t.describe(c)
 	if s.children == nil {
 		s.children = map[Segment]*site{}
 	}
@@ -57,14 +73,23 @@ func (g *generator) child(s *site, step Segment) *site {
 	return c
 }
 
-func (g *generator) field(s *site, name string) *site { return g.child(s, Segment{Key: name}) }
+func (t *siteTree) field(s *site, name string) *site { return t.child(s, Segment{Key: name}) }
+
+// siteAt returns the site of a path that the schema has.
+func (t *siteTree) siteAt(p Path) *site {
+	s := t.root
+	for _, step := range p {
+		s = t.child(s, step)
+	}
+	return s
+}
 
 // describe sets the shape of a site, and gives it a schema if the CRD has none for it.
-func (g *generator) describe(s *site) {
+func (t *siteTree) describe(s *site) {
 	if s.shape = shapeOf(s); s.shape != nil && !s.shape.descend || !s.node.isOpaque() {
 		return
 	}
-	examples := g.examples.at(s.id)
+	examples := t.examples.at(s.id)
 	if s.present {
 		examples = append([]any{s.value}, examples...)
 	}
@@ -90,22 +115,23 @@ func (g *generator) describe(s *site) {
 	s.shape = shapeOf(s)
 }
 
-// walk returns the sites that are fields, the most promising first.
-func (g *generator) walk() (all []*site) {
-	for queue := []*site{g.root}; len(queue) > 0; queue = queue[1:] {
+// walk returns the sites that are fields, and the sites whose children exceed the limits. The sample's own fields
+// come first and then the fields of the examples, because users are most likely to edit those.
+func (t *siteTree) walk() (all []*site, skipped []Skipped) {
+	for queue := []*site{t.root}; len(queue) > 0; queue = queue[1:] {
 		s := queue[0]
-		steps := g.steps(s)
+		steps := t.steps(s)
 		switch {
 		case len(steps) == 0:
 		case len(s.path) >= maxDepth || s.isRecursive():
-			g.skip(s.path, TooDeep)
+			skipped = append(skipped, Skipped{s.path, TooDeep})
 		case len(all)+len(steps) > maxSites:
-			g.skip(s.path, TooMany)
+			skipped = append(skipped, Skipped{s.path, TooMany})
 			steps = steps[:max(0, maxSites-len(all))]
 			fallthrough
 		default:
 			for _, step := range steps {
-				c := g.child(s, step)
+				c := t.child(s, step)
 				queue = append(queue, c)
 				if isSpec := c.id == "spec" && c.node.isStruct(); !step.Item && !isSpec {
 					all = append(all, c)
@@ -113,12 +139,12 @@ func (g *generator) walk() (all []*site) {
 			}
 		}
 	}
-	all = append(all, g.metadataSites()...)
+	all = append(all, t.metadataSites()...)
 	rank := func(s *site) int {
 		switch {
 		case s.present:
 			return 0
-		case len(g.examples.at(s.id)) > 0:
+		case len(t.examples.at(s.id)) > 0:
 			return 1
 		}
 		return 2
@@ -126,7 +152,7 @@ func (g *generator) walk() (all []*site) {
 	slices.SortStableFunc(all, func(a, b *site) int {
 		return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(len(a.path), len(b.path)))
 	})
-	return all
+	return all, skipped
 }
 
 func (s *site) isRecursive() bool {
@@ -139,7 +165,7 @@ func (s *site) isRecursive() bool {
 }
 
 // steps returns the children of a site to descend into.
-func (g *generator) steps(s *site) (all []Segment) {
+func (t *siteTree) steps(s *site) (all []Segment) {
 	n := s.node
 	whole := s.shape != nil && !s.shape.descend
 	switch {
@@ -148,7 +174,7 @@ func (g *generator) steps(s *site) (all []Segment) {
 	case n.items != nil && (n.items.isStruct() || n.items.isOpaque()):
 		return []Segment{{Item: true}}
 	case n.values != nil && n.values.isStruct():
-		return []Segment{{Key: g.firstKey(s)}}
+		return []Segment{{Key: t.firstKey(s)}}
 	}
 	for _, name := range n.names {
 		// Of a Kubernetes type, only the fields that the operator added are fields of their own.
@@ -160,8 +186,8 @@ func (g *generator) steps(s *site) (all []Segment) {
 }
 
 // firstKey returns the key that stands for all entries of a map.
-func (g *generator) firstKey(s *site) string {
-	for _, example := range append([]any{s.value}, g.examples.at(s.id)...) {
+func (t *siteTree) firstKey(s *site) string {
+	for _, example := range append([]any{s.value}, t.examples.at(s.id)...) {
 		if keys := sortedKeys(asMap(example)); len(keys) > 0 {
 			return keys[0]
 		}
@@ -182,15 +208,15 @@ func isBookkeeping(s *site, name string) bool {
 
 // metadataSites returns the sites of the sample's own labels and annotations, and of each key that
 // the operator reads.
-func (g *generator) metadataSites() (all []*site) {
-	meta := &site{path: PathOf("metadata"), name: "metadata", parent: g.root, value: g.sample["metadata"], present: true}
+func (t *siteTree) metadataSites() (all []*site) {
+	meta := &site{path: PathOf("metadata"), name: "metadata", parent: t.root, value: t.sample["metadata"], present: true}
 	text := &node{typ: "string", complex: true} // the server validates metadata
 	stringMap := &node{typ: "object", values: text}
 	meta.node = (&node{typ: "object", open: true}).setProps(map[string]*node{"labels": stringMap, "annotations": stringMap})
-	for _, key := range g.corpus.metadataKeys(g.examples) {
-		s := g.field(g.field(meta, key.in), key.name)
+	for _, key := range t.corpus.metadataKeys(t.examples) {
+		s := t.field(t.field(meta, key.in), key.name)
 		s.key, s.shape = &key, nil
 		all = append(all, s)
 	}
-	return append(all, g.field(meta, "labels"), g.field(meta, "annotations"))
+	return append(all, t.field(meta, "labels"), t.field(meta, "annotations"))
 }
