@@ -15,7 +15,7 @@ func (o *Operator) DropUnknownFlag(unknown string) (dropped []string) {
 	if unknown == "" || !setsFlag(o.Pod.Args, unknown) {
 		return nil
 	}
-	inSource := o.flagsInSource()
+	inSource := flagsInSource(o.Dir, o.Pod.Args)
 	var kept []string
 	awaitsValue := false
 	for _, arg := range o.Pod.Args {
@@ -40,16 +40,15 @@ func flagName(arg string) string {
 	return name
 }
 
-// flagsInSource returns the pod's flags whose names appear as string literals in the repository's
-// Go code.
-func (o *Operator) flagsInSource() map[string]bool {
+// flagsInSource returns the flags among args whose names appear as string literals in the Go code below dir.
+func flagsInSource(dir string, args []string) map[string]bool {
 	all := map[string]bool{}
-	_ = walkFiles(o.Dir, func(file string) error { // errors are ignored: Find has already read these folders
+	_ = walkFiles(dir, func(file string) error { // errors are ignored: Find has already read these folders
 		if filepath.Ext(file) != ".go" {
 			return nil
 		}
-		text, _ := os.ReadFile(filepath.Join(o.Dir, file))
-		for _, arg := range o.Pod.Args {
+		text, _ := os.ReadFile(filepath.Join(dir, file))
+		for _, arg := range args {
 			if name := flagName(arg); name != "" && bytes.Contains(text, []byte(`"`+name+`"`)) {
 				all[name] = true
 			}

@@ -8,21 +8,21 @@ import (
 // storageClasses returns the StorageClasses that the samples and their related objects name,
 // because the cluster provisions volumes only for classes that exist. It prefers the repository's
 // own, which have the provisioner that the operator expects.
-func (o *Operator) storageClasses() (all []Object) {
-	for _, name := range o.classNames("storageclass", nil) {
+func (p prerequisites) storageClasses(inRepository []Object) (all []Object) {
+	for _, name := range p.classNames("storageclass", nil) {
 		isClass := func(object Object) bool { return isStorageClass(object) && object.GetName() == name }
-		if slices.ContainsFunc(o.Installed, isClass) {
+		if slices.ContainsFunc(p.installed, isClass) {
 			continue
 		}
-		if i := slices.IndexFunc(o.classes, isClass); i >= 0 {
-			all = append(all, o.classes[i])
+		if i := slices.IndexFunc(inRepository, isClass); i >= 0 {
+			all = append(all, inRepository[i])
 			continue
 		}
 		all = append(all, newStorageClass(name))
 	}
 	// A scenario that has StorageClasses of its own does not get the cluster's default
 	// StorageClass, but PVCs that name no class need a default.
-	if given := slices.Concat(all, o.Installed); slices.ContainsFunc(given, isStorageClass) && !slices.ContainsFunc(given, isDefaultClass) {
+	if given := slices.Concat(all, p.installed); slices.ContainsFunc(given, isStorageClass) && !slices.ContainsFunc(given, isDefaultClass) {
 		class := newStorageClass("cluster-default")
 		class.SetAnnotations(map[string]string{defaultClassAnnotation: "true"})
 		all = append(all, class)
@@ -56,8 +56,8 @@ func (repo *repository) storageClasses() []Object {
 // classNames returns the sorted names of the classes that the samples, their related objects and
 // the given objects use. prefix is the start of the field names in lower case, such as
 // "storageclass".
-func (o *Operator) classNames(prefix string, objects []Object) (names []string) {
-	for _, sample := range o.Samples {
+func (p prerequisites) classNames(prefix string, objects []Object) (names []string) {
+	for _, sample := range p.samples {
 		objects = slices.Concat(objects, []Object{sample.Object}, sample.Related)
 	}
 	for _, object := range objects {
@@ -88,18 +88,18 @@ func classesIn(prefix string, value any) (names []string) {
 
 // podClasses returns the PriorityClasses and RuntimeClasses that the samples and the installation
 // name. The API server rejects a pod whose class does not exist.
-func (o *Operator) podClasses() []Object {
-	return append(o.synthesizeClasses("scheduling.k8s.io/v1", "PriorityClass", "value", int64(1000)), o.synthesizeClasses("node.k8s.io/v1", "RuntimeClass", "handler", "runc")...)
+func (p prerequisites) podClasses() []Object {
+	return append(p.synthesizeClasses("scheduling.k8s.io/v1", "PriorityClass", "value", int64(1000)), p.synthesizeClasses("node.k8s.io/v1", "RuntimeClass", "handler", "runc")...)
 }
 
 // synthesizeClasses returns an object for each class of a kind that is named but not installed.
 // field is the kind's only required field.
-func (o *Operator) synthesizeClasses(apiVersion, kind, field string, value any) (all []Object) {
-	for _, name := range o.classNames(strings.ToLower(kind), o.Installed) {
+func (p prerequisites) synthesizeClasses(apiVersion, kind, field string, value any) (all []Object) {
+	for _, name := range p.classNames(strings.ToLower(kind), p.installed) {
 		installed := func(object Object) bool { return object.GetKind() == kind && object.GetName() == name }
 		class := Object{}
 		class.SetUnstructuredContent(map[string]any{"apiVersion": apiVersion, "kind": kind, "metadata": map[string]any{"name": name}, field: value})
-		if validateBuiltin(class) == nil && !slices.ContainsFunc(o.Installed, installed) { // validation rejects the reserved system- names
+		if validateBuiltin(class) == nil && !slices.ContainsFunc(p.installed, installed) { // validation rejects the reserved system- names
 			all = append(all, class)
 		}
 	}

@@ -17,7 +17,7 @@ func TestStorageClasses(t *testing.T) {
 	related := Object{Unstructured: unstructured.Unstructured{Object: map[string]any{"spec": map[string]any{"storageClassName": "own"}}}}
 	own := Object{Unstructured: unstructured.Unstructured{Object: map[string]any{"kind": "StorageClass", "metadata": map[string]any{"name": "own"}, "provisioner": "own.example"}}}
 	var names []string
-	for _, class := range (&Operator{Samples: []Sample{{Object: sample, Related: []Object{related}}}, classes: []Object{own}}).storageClasses() {
+	for _, class := range (prerequisites{samples: []Sample{{Object: sample, Related: []Object{related}}}}).storageClasses([]Object{own}) {
 		names = append(names, class.GetName()+" "+class.Object["provisioner"].(string))
 	}
 	if !slices.Equal(names, []string{"fast volumes.example", "own own.example", "slow volumes.example", "cluster-default volumes.example"}) {
@@ -30,7 +30,7 @@ func TestPodClasses(t *testing.T) {
 		return Object{Unstructured: unstructured.Unstructured{Object: map[string]any{"spec": map[string]any{"priorityClassName": class, "runtimeClassName": "box"}}}}
 	}
 	var names []string
-	for _, class := range (&Operator{Samples: []Sample{{Object: naming("high")}}, Installed: []Object{naming("system-node-critical"), naming("own")}}).podClasses() {
+	for _, class := range (prerequisites{samples: []Sample{{Object: naming("high")}}, installed: []Object{naming("system-node-critical"), naming("own")}}).podClasses() {
 		names = append(names, class.GetName())
 	}
 	if !slices.Equal(names, []string{"high", "own", "box"}) {

@@ -21,13 +21,13 @@ type Companion struct {
 
 // findCompanions returns the installation's processes other than the operator. It skips programs of
 // other projects, such as a database.
-func (o *Operator) findCompanions(own *workload, all []Object) (processes []Companion) {
+func findCompanions(programs []Program, own *workload, all []Object) (processes []Companion) {
 	for _, w := range workloads(all) {
 		replicas := w.deployment.Spec.Replicas
 		if w.deployment.Name == own.deployment.Name && w.namespace() == own.namespace() || replicas != nil && *replicas == 0 {
 			continue
 		}
-		program := o.programOf(w.container, own.container)
+		program := programOf(programs, w.container, own.container)
 		if program == "" {
 			continue
 		}
@@ -56,7 +56,7 @@ func (o *Operator) RemoveCompanion(name string) bool {
 // programOf returns the folder of the program that a container runs, or "" if the program is not in
 // the repository. A container with the operator's image and command runs the operator's program.
 // Otherwise the name of the command or image must match the folder.
-func (o *Operator) programOf(c, own *corev1.Container) string {
+func programOf(programs []Program, c, own *corev1.Container) string {
 	binary := func(c *corev1.Container) string {
 		if command := withoutInit(c.Command); len(command) > 0 {
 			return path.Base(command[0])
@@ -64,7 +64,7 @@ func (o *Operator) programOf(c, own *corev1.Container) string {
 		return ""
 	}
 	if c.Image == own.Image && binary(c) == binary(own) {
-		return o.Programs[0].Dir
+		return programs[0].Dir
 	}
 	names := []string{binary(c)}
 	if c.Image != own.Image {
@@ -75,7 +75,7 @@ func (o *Operator) programOf(c, own *corev1.Container) string {
 		names = append(names, image)
 	}
 	for _, name := range names {
-		for _, p := range o.Programs {
+		for _, p := range programs {
 			if folder := path.Base(p.Dir); name == folder || strings.HasSuffix(name, "-"+folder) {
 				return p.Dir
 			}

@@ -22,7 +22,7 @@ func TestProgramOf(t *testing.T) {
 		if c.command != "" {
 			container.Command = []string{c.command}
 		}
-		if got := o.programOf(container, own); got != c.program {
+		if got := programOf(o.Programs, container, own); got != c.program {
 			t.Errorf("%s %s: want the program %q, got %q", c.image, c.command, c.program, got)
 		}
 	}

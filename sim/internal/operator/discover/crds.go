@@ -18,6 +18,18 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver/crd"
 )
 
+// findCRDs returns the CRDs of the operator's kinds, and messages for Operator.Missing. installed are the objects
+// of the installation.
+func (repo *repository) findCRDs(installed []Object) (crds []Object, missing []string) {
+	valid, missing := repo.crds(installed)
+	fromExamples, fromGoTypes := repo.uninstalledCRDs(valid)
+	if len(fromGoTypes) > 0 {
+		missing = append(missing, fmt.Sprintf("CRDs for %s: they are synthesized from the Go types, without a schema, so these objects are not validated. "+
+			"As for all custom resources, requests must use JSON", kindNames(fromGoTypes)))
+	}
+	return slices.Concat(valid, fromExamples, fromGoTypes), missing
+}
+
 // crds returns the CRDs of the installation, and those elsewhere in the repository that the
 // installation lacks. It skips kustomize patches, which look like CRDs but have no spec.names.
 // rejected has a message for each CRD that the API server does not accept.
@@ -147,10 +159,12 @@ func SpecSchema(kind, sample Object) *apiextensionsv1.JSONSchemaProps {
 
 // AddCRDFiles adds the CRDs in files of other projects, and returns the names of those that are new.
 func (o *Operator) AddCRDFiles(files []string) (added []string) {
+	var found []Object
 	for _, file := range files {
 		text, _ := readText(file) // the error is ignored: the caller has just read this file
-		added = append(added, o.addCRDs(slices.DeleteFunc(concreteObjects(file, text), func(d Object) bool { return d.GetKind() != crdKind }))...)
+		found = append(found, slices.DeleteFunc(concreteObjects(file, text), func(d Object) bool { return d.GetKind() != crdKind })...)
 	}
+	o.CRDs, added = appendCRDs(o.CRDs, found)
 	return added
 }
 
@@ -160,16 +174,19 @@ func (o *Operator) AddCRDs(contents []map[string]any) (added []string) {
 	for i, content := range contents {
 		all[i].Object = content
 	}
-	return o.addCRDs(all)
+	o.CRDs, added = appendCRDs(o.CRDs, all)
+	return added
 }
 
-func (o *Operator) addCRDs(all []Object) (added []string) {
-	for _, d := range all {
-		if !slices.ContainsFunc(o.CRDs, func(known Object) bool { return known.GetName() == d.GetName() }) {
-			o.CRDs, added = append(o.CRDs, d), append(added, d.GetName())
+// appendCRDs appends the CRDs whose names are new to known, and also returns those names.
+func appendCRDs(known, more []Object) (all []Object, added []string) {
+	all = known
+	for _, d := range more {
+		if !slices.ContainsFunc(all, func(other Object) bool { return other.GetName() == d.GetName() }) {
+			all, added = append(all, d), append(added, d.GetName())
 		}
 	}
-	return added
+	return all, added
 }
 
 // CRDOf returns the CRD of a sample's kind. For a built-in kind it returns an equivalent object that

@@ -32,7 +32,7 @@ func (o *Operator) declared() *declarations {
 	d := &declarations{constants: map[string]string{}}
 	var files []*source.File
 	if o.repo != nil {
-		files = o.repo.parseProgram(o.Programs[0].Dir)
+		files = o.repo.code.parseProgram(o.Programs[0].Dir)
 	}
 	for _, file := range files {
 		d.addConstants(file)
@@ -47,9 +47,9 @@ func (o *Operator) declared() *declarations {
 
 // parseProgram parses a main package and the packages of the repository that it imports, except for
 // generated files.
-func (repo *repository) parseProgram(main string) (files []*source.File) {
-	for _, folder := range repo.importedBy(main) {
-		for _, path := range source.Package(filepath.Join(repo.dir, folder)) {
+func (code *goCode) parseProgram(main string) (files []*source.File) {
+	for _, folder := range code.importedBy(main) {
+		for _, path := range source.Package(filepath.Join(code.dir, folder)) {
 			text, err := os.ReadFile(path)
 			generated := bytes.Contains(text, []byte("\n// Code generated ")) || bytes.HasPrefix(text, []byte("// Code generated "))
 			if err == nil && !generated {
@@ -60,12 +60,12 @@ func (repo *repository) parseProgram(main string) (files []*source.File) {
 	return source.Valid(files)
 }
 
-// importedBy returns the folder of a main package, followed by those of the repository's packages that it
-// imports, directly or not.
-func (repo *repository) importedBy(main string) []string {
-	module, all := repo.module(), slices.Sorted(maps.Keys(repo.packages))
+// importedBy returns the folder of a main package, followed by the folders of the repository's packages that the
+// main package imports, directly or indirectly.
+func (code *goCode) importedBy(main string) []string {
+	module, all := code.module(), slices.Sorted(maps.Keys(code.packages))
 	folders, seen := []string{main}, map[string]bool{}
-	for queue := slices.Clone(repo.mains[main]); len(queue) > 0; queue = queue[1:] {
+	for queue := slices.Clone(code.mains[main]); len(queue) > 0; queue = queue[1:] {
 		path := queue[0]
 		if seen[path] {
 			continue
@@ -78,7 +78,7 @@ func (repo *repository) importedBy(main string) []string {
 			return path == strings.TrimSuffix(module+"/"+filepath.ToSlash(folder), "/.")
 		})
 		if i >= 0 && !slices.Contains(folders, all[i]) {
-			folders, queue = append(folders, all[i]), append(queue, repo.packages[all[i]]...)
+			folders, queue = append(folders, all[i]), append(queue, code.packages[all[i]]...)
 		}
 	}
 	return folders

@@ -28,15 +28,6 @@ type stage struct {
 	programs         []string          // the base names of the copied files and of the entry point
 }
 
-// addImageFiles gives the pod of each of the operator's processes the files that its container
-// image contains.
-func (o *Operator) addImageFiles(repo *repository) {
-	repo.addImageFiles(&o.Pod, o.Programs[0].Dir)
-	for i := range o.Companions {
-		repo.addImageFiles(&o.Companions[i].Pod, o.Companions[i].Program)
-	}
-}
-
 // addImageFiles adds the files of a program's image to its pod.
 func (repo *repository) addImageFiles(p *lockstep.Pod, program string) {
 	p.Image = map[string]string{}
@@ -171,7 +162,7 @@ func (d *dockerfile) copy(repo *repository, s *stage, args []string) {
 			if err == nil && !info.IsDir() && isFolder {
 				in = path.Join(in, path.Base(relative))
 			}
-			if in != "/" && repo.mains[relative] == nil { // skip a copy to /, which would hide the host's files, and a main package's folder, which here means the compiled binary
+			if in != "/" && repo.code.mains[relative] == nil { // skip a copy to /, which would hide the host's files, and a main package's folder, which here means the compiled binary
 				s.copies[in] = relative
 			}
 		}

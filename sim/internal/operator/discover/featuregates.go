@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // featureDeclaration matches the declaration of a Kubernetes-style feature gate.
@@ -14,21 +16,21 @@ const gatesFlag = "--feature-gates"
 
 // enableFeatures turns on the feature gates that are named after the kind of a sample. New kinds
 // often start behind a gate that is off by default, and then no controller watches them.
-func (o *Operator) enableFeatures(repo *repository) {
-	for i, arg := range o.Pod.Args {
+func (code *goCode) enableFeatures(pod *lockstep.Pod, samples []Sample) {
+	for i, arg := range pod.Args {
 		if strings.HasPrefix(arg, gatesFlag+"=") {
-			o.Pod.Args[i] = gatesFlag + "=" + o.fillFeatureValues(strings.TrimPrefix(arg, gatesFlag+"="))
+			pod.Args[i] = gatesFlag + "=" + fillFeatureValues(samples, strings.TrimPrefix(arg, gatesFlag+"="))
 		}
 	}
-	for name, value := range o.Pod.Env {
+	for name, value := range pod.Env {
 		if strings.HasSuffix(name, "FEATURE_GATES") {
-			o.Pod.Env[name] = o.fillFeatureValues(value)
+			pod.Env[name] = fillFeatureValues(samples, value)
 		}
 	}
-	for _, sample := range o.Samples {
-		for _, name := range repo.featureGates {
+	for _, sample := range samples {
+		for _, name := range code.featureGates {
 			if isGateOf(name, sample.GetKind()) {
-				o.Pod.Args = withGate(o.Pod.Args, name, repo.hasGatesFlag)
+				pod.Args = withGate(pod.Args, name, code.hasGatesFlag)
 			}
 		}
 	}
@@ -37,11 +39,11 @@ func (o *Operator) enableFeatures(repo *repository) {
 // fillFeatureValues completes the gates that have no value, as in "Gears=,Wheels=false" from a
 // chart without that value. A program would reject them. A gate becomes true if it is named after
 // the kind of a sample.
-func (o *Operator) fillFeatureValues(features string) string {
+func fillFeatureValues(samples []Sample, features string) string {
 	all := strings.Split(features, ",")
 	for i, feature := range all {
 		if name, unset := strings.CutSuffix(feature, "="); unset {
-			all[i] += strconv.FormatBool(slices.ContainsFunc(o.Samples, func(s Sample) bool { return isGateOf(name, s.GetKind()) }))
+			all[i] += strconv.FormatBool(slices.ContainsFunc(samples, func(s Sample) bool { return isGateOf(name, s.GetKind()) }))
 		}
 	}
 	return strings.Join(all, ",")

@@ -22,10 +22,10 @@ func TestEnableFeatures(t *testing.T) {
 		{nil, nil, false},
 	} {
 		o := &Operator{Samples: []Sample{{Object: concreteObjects("", []byte("{apiVersion: a/v1, kind: Widget}"))[0]}}, Pod: lockstep.Pod{Args: c.args, Env: map[string]string{"FEATURE_GATES": "Red=true,Widget="}}}
-		found := &repository{mains: map[string][]string{}, packages: map[string][]string{}}
+		found := &goCode{mains: map[string][]string{}, packages: map[string][]string{}}
 		found.addGoFile("features", []byte("package features\nconst (\n\tWidget featuregate.Feature = \"Widget\"\n\tWidgetColors featuregate.Feature = \"WidgetColors\"\n)"))
 		found.hasGatesFlag = c.known
-		if o.enableFeatures(found); !slices.Equal(o.Pod.Args, c.want) {
+		if found.enableFeatures(&o.Pod, o.Samples); !slices.Equal(o.Pod.Args, c.want) {
 			t.Errorf("of %v want %v, got %v", c.args, c.want, o.Pod.Args)
 		}
 		if got := o.Pod.Env["FEATURE_GATES"]; got != "Red=true,Widget=true" {

@@ -20,28 +20,28 @@ import (
 type AbsentOwner struct {
 	// Name is the folder of a program of the repository, or describes another project's controller.
 	Name string
-	// Removes reports that it removes the finalizer. Otherwise its code only mentions it.
+	// Removes reports that the controller removes the finalizer. Otherwise its code only mentions the finalizer.
 	Removes bool
 }
 
-// FinalizerOwner returns the absent controller that a finalizer on an object of a kind belongs to. There is
-// none if any running program has code that removes the finalizer, or if nobody else would: then a deletion
-// that hangs is the operator's fault.
+// FinalizerOwner returns the controller that would remove a finalizer from an object of a kind, but does not run
+// here, such as another program of the repository. It returns false if a running program has code that removes the
+// finalizer, or if no other controller would. In both cases, a deletion that hangs is the operator's fault.
 func (o *Operator) FinalizerOwner(finalizer string, kind apischema.GroupKind) (owner AbsentOwner, ok bool) {
-	running := o.repo.closure(o.Programs[0].Dir)
+	running := o.repo.code.closure(o.Programs[0].Dir)
 	for _, c := range o.Companions {
-		maps.Copy(running, o.repo.closure(c.Program))
+		maps.Copy(running, o.repo.code.closure(c.Program))
 	}
-	mentions := o.repo.finalizerMentions(finalizer)
+	mentions := o.repo.code.finalizerMentions(finalizer)
 	for folder, removes := range mentions {
 		if removes && running[folder] {
 			return owner, false
 		}
 	}
-	for _, program := range slices.Sorted(maps.Keys(o.repo.mains)) {
-		own := o.repo.closure(program)
+	for _, program := range slices.Sorted(maps.Keys(o.repo.code.mains)) {
+		own := o.repo.code.closure(program)
 		maps.DeleteFunc(own, func(folder string, _ bool) bool { return running[folder] })
-		if !o.repo.hasControllers(own) { // a command that removes finalizers by force is no excuse
+		if !o.repo.code.hasControllers(own) { // a command that removes finalizers by force is no excuse
 			continue
 		}
 		for folder := range own {
@@ -51,7 +51,7 @@ func (o *Operator) FinalizerOwner(finalizer string, kind apischema.GroupKind) (o
 		}
 	}
 	domain, _, _ := strings.Cut(finalizer, "/")
-	if _, custom := o.crdOfKind(kind); !ok && custom && project(domain) == project(kind.Group) && !o.isOwnProject(kind.Group) {
+	if _, custom := o.crdOfKind(kind); !ok && custom && project(domain) == project(kind.Group) && !isOwnProject(o.Samples, kind.Group) {
 		return AbsentOwner{Name: "the controller of " + kind.String(), Removes: true}, true
 	}
 	return owner, ok
@@ -64,25 +64,25 @@ func project(domain string) string {
 }
 
 // isOwnProject reports whether an API group belongs to the same project as one of the samples.
-func (o *Operator) isOwnProject(group string) bool {
-	return slices.ContainsFunc(o.Samples, func(s Sample) bool { return project(s.GroupVersionKind().Group) == project(group) })
+func isOwnProject(samples []Sample, group string) bool {
+	return slices.ContainsFunc(samples, func(s Sample) bool { return project(s.GroupVersionKind().Group) == project(group) })
 }
 
 // importsOf returns the imports of the Go files in a folder.
-func (repo *repository) importsOf(folder string) []string {
-	return slices.Concat(repo.mains[folder], repo.packages[folder])
+func (code *goCode) importsOf(folder string) []string {
+	return slices.Concat(code.mains[folder], code.packages[folder])
 }
 
 // closure returns the folders of the repository that a program is built from.
-func (repo *repository) closure(program string) map[string]bool {
-	module, all := repo.module(), map[string]bool{}
+func (code *goCode) closure(program string) map[string]bool {
+	module, all := code.module(), map[string]bool{}
 	var visit func(folder string)
 	visit = func(folder string) {
 		if all[folder] {
 			return
 		}
 		all[folder] = true
-		for _, imported := range repo.importsOf(folder) {
+		for _, imported := range code.importsOf(folder) {
 			if own, isOwn := strings.CutPrefix(imported+"/", module+"/"); isOwn && module != "" {
 				visit(filepath.Clean(own))
 			}
@@ -95,9 +95,9 @@ func (repo *repository) closure(program string) map[string]bool {
 // controllerPackages are the packages of which every controller imports one.
 var controllerPackages = []string{"k8s.io/client-go/util/workqueue", "sigs.k8s.io/controller-runtime", "sigs.k8s.io/controller-runtime/pkg/reconcile"}
 
-func (repo *repository) hasControllers(folders map[string]bool) bool {
+func (code *goCode) hasControllers(folders map[string]bool) bool {
 	for folder := range folders {
-		if slices.ContainsFunc(repo.importsOf(folder), func(i string) bool { return slices.Contains(controllerPackages, i) }) {
+		if slices.ContainsFunc(code.importsOf(folder), func(i string) bool { return slices.Contains(controllerPackages, i) }) {
 			return true
 		}
 	}
@@ -108,11 +108,11 @@ func (repo *repository) hasControllers(folders map[string]bool) bool {
 var removal = regexp.MustCompile(`(?i)remove|delet|without|drop|strip|filter|release|finalize($|[^r])`)
 
 // finalizerMentions returns the folders with a function that mentions a finalizer, as a literal or through a
-// constant, and whether one of them appears to remove it.
-func (repo *repository) finalizerMentions(finalizer string) map[string]bool {
+// constant. The value of a folder is true if such a function appears to remove the finalizer.
+func (code *goCode) finalizerMentions(finalizer string) map[string]bool {
 	literal := strconv.Quote(finalizer)
 	names := []string{literal}
-	for _, file := range repo.filesContaining(names) {
+	for _, file := range code.filesContaining(names) {
 		for _, spec := range source.Nodes[*ast.ValueSpec](file.File) {
 			for i, value := range spec.Values {
 				if len(spec.Values) == len(spec.Names) && refersTo(value, []string{literal}) {
@@ -122,7 +122,7 @@ func (repo *repository) finalizerMentions(finalizer string) map[string]bool {
 		}
 	}
 	all := map[string]bool{}
-	for folder, file := range repo.filesContaining(names) {
+	for folder, file := range code.filesContaining(names) {
 		for _, f := range file.Functions() {
 			if refersTo(f.Body, names) {
 				all[folder] = all[folder] || removesFinalizer(f, names)
@@ -163,13 +163,13 @@ func refersTo(node ast.Node, names []string) (found bool) {
 
 // filesContaining yields the folder and the syntax of each Go file of the repository that contains one of the
 // words. It skips tests, and files that cannot be read or parsed.
-func (repo *repository) filesContaining(words []string) iter.Seq2[string, *source.File] {
-	folders := slices.Concat(slices.Collect(maps.Keys(repo.mains)), slices.Collect(maps.Keys(repo.packages)))
+func (code *goCode) filesContaining(words []string) iter.Seq2[string, *source.File] {
+	folders := slices.Concat(slices.Collect(maps.Keys(code.mains)), slices.Collect(maps.Keys(code.packages)))
 	slices.Sort(folders)
 	folders = slices.Compact(folders)
 	return func(yield func(string, *source.File) bool) {
 		for _, folder := range folders {
-			for _, file := range source.Valid(source.Containing(source.Package(filepath.Join(repo.dir, folder)), words...)) {
+			for _, file := range source.Valid(source.Containing(source.Package(filepath.Join(code.dir, folder)), words...)) {
 				if !yield(folder, file) {
 					return
 				}

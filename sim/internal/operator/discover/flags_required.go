@@ -28,8 +28,8 @@ func (o *Operator) MissingFlags(output []string) (all []Flag) {
 // usageLine matches the line of a flag in the help that the packages flag, pflag and kingpin print.
 var usageLine = regexp.MustCompile(`^(-\w, )?--?[\w.\[\]-]+([ =]\S+)?((\t|  ).*)?$`)
 
-// Complains reports whether the last lines of an output, apart from the help, name a flag or repeat its
-// usage text.
+// Complains reports whether the last lines of an output name a flag or repeat its usage text, as in "--image is
+// required". The lines of the help do not count, because the help names every flag.
 func (o *Operator) Complains(output []string, f Flag) bool {
 	output = slices.DeleteFunc(slices.Clone(output), func(line string) bool {
 		line, _, _ = strings.Cut(strings.TrimSpace(line), " (default ")
@@ -101,18 +101,19 @@ func (o *Operator) FlagValues(f Flag) (all []FlagValue) {
 	if found := usageExample.FindStringSubmatch(f.Usage); found != nil && len(all) < maxFlagValues-1 {
 		add(found[1], "as in its usage text")
 	}
-	add(o.typicalFlagValue(f), "from its name and type")
+	add(typicalFlagValue(f, o.Pod.Namespace), "from its name and type")
 	return all
 }
 
-func (o *Operator) typicalFlagValue(f Flag) string {
+// typicalFlagValue returns a value that fits the name and type of a flag. namespace is that of the operator's pod.
+func typicalFlagValue(f Flag, namespace string) string {
 	switch about := f.Name + " " + f.Usage; {
 	case f.Type == "Int":
 		return "1"
 	case f.Type == "Duration":
 		return "1m"
 	case hasWord(f.Name, "namespace"):
-		return cmp.Or(o.Pod.Namespace, "default")
+		return cmp.Or(namespace, "default")
 	case hasWord(f.Name, "image"):
 		return "example:1.0"
 	case hasWord(about, "url", "uri", "endpoint"):

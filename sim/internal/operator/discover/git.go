@@ -10,58 +10,63 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/store/revision"
 )
 
+// A gitHistory answers questions about the earlier releases of a repository. It records each answer, because a
+// bundle has no git history and must find the same operator on another machine.
+type gitHistory struct {
+	dir     string            // the root of the repository
+	program string            // the folder of the operator's main package, relative to dir
+	answers map[string][]byte // see Operator.GitAnswers
+}
+
 // lastRelease returns the tag of revision.LastRelease, or "" if there is none.
-func (o *Operator) lastRelease() string {
-	tag, _ := o.remembered("last release of "+o.Programs[0].Dir, func() ([]byte, error) { // try says why there is none
-		if bundle.Containing(o.Dir) != nil { // a bundle of release 9a7be061 has the answer to another question
-			return o.git("describe", "--tags", "--abbrev=0", "--match=*[0-9].[0-9]*", "HEAD^")
+func (h *gitHistory) lastRelease(ctx context.Context) string {
+	tag, _ := h.remembered("last release of "+h.program, func() ([]byte, error) { // try says why there is none
+		if bundle.Containing(h.dir) != nil { // a bundle of release 9a7be061 has the answer to another question
+			return h.git(ctx, "describe", "--tags", "--abbrev=0", "--match=*[0-9].[0-9]*", "HEAD^")
 		}
-		_, release, err := revision.LastRelease(o.repo.gitContext, o.ProgramDir())
+		_, release, err := revision.LastRelease(ctx, filepath.Join(h.dir, h.program))
 		return []byte(release.Name), err
 	})
 	return strings.TrimSpace(string(tag))
 }
 
-// ProgramDir returns the folder of the operator's main package.
-func (o *Operator) ProgramDir() string { return filepath.Join(o.Dir, o.Programs[0].Dir) }
-
 // fileAt returns the text of a file in a release, or nothing if the release lacks it.
-func (o *Operator) fileAt(release, path string) []byte {
-	text, _ := o.git("cat-file", "blob", "refs/tags/"+release+":./"+path)
+func (h *gitHistory) fileAt(ctx context.Context, release, path string) []byte {
+	text, _ := h.git(ctx, "cat-file", "blob", "refs/tags/"+release+":./"+path)
 	return normalizeText(text)
 }
 
 // hadWebhooks reports whether a release has a mutating webhook configuration.
-func (o *Operator) hadWebhooks(release string) bool {
-	_, err := o.git("grep", "--quiet", "--fixed-strings", "MutatingWebhookConfiguration", "refs/tags/"+release, "--", "*.yaml", "*.yml")
+func (h *gitHistory) hadWebhooks(ctx context.Context, release string) bool {
+	_, err := h.git(ctx, "grep", "--quiet", "--fixed-strings", "MutatingWebhookConfiguration", "refs/tags/"+release, "--", "*.yaml", "*.yml")
 	return err == nil
 }
 
 // git runs git in the operator's folder.
-func (o *Operator) git(args ...string) ([]byte, error) {
-	return o.remembered(strings.Join(args, " "), func() ([]byte, error) { return git(o.repo.gitContext, o.Dir, args...) })
+func (h *gitHistory) git(ctx context.Context, args ...string) ([]byte, error) {
+	return h.remembered(strings.Join(args, " "), func() ([]byte, error) { return git(ctx, h.dir, args...) })
 }
 
-// remembered calls ask and remembers its answer. In a bundle, it returns the remembered one.
-func (o *Operator) remembered(question string, ask func() ([]byte, error)) ([]byte, error) {
-	if b := bundle.Containing(o.Dir); b != nil && b.Operator == o.Dir {
+// remembered calls ask and records the answer. In a bundle, it returns the recorded answer instead.
+func (h *gitHistory) remembered(question string, ask func() ([]byte, error)) ([]byte, error) {
+	if b := bundle.Containing(h.dir); b != nil && b.Operator == h.dir {
 		if answer, ok := b.Git[question]; ok {
 			return answer, nil
 		}
 	}
 	answer, err := ask()
 	if err == nil {
-		o.GitAnswers()[question] = answer
+		h.answers[question] = answer
 	}
 	return answer, err
 }
 
+// ProgramDir returns the folder of the operator's main package.
+func (o *Operator) ProgramDir() string { return filepath.Join(o.Dir, o.Programs[0].Dir) }
+
 // GitAnswers returns the output of the git commands that succeeded, by their arguments.
 func (o *Operator) GitAnswers() map[string][]byte {
-	if o.repo.gitAnswers == nil {
-		o.repo.gitAnswers = map[string][]byte{}
-	}
-	return o.repo.gitAnswers
+	return o.gitAnswers
 }
 
 func git(ctx context.Context, dir string, args ...string) ([]byte, error) {

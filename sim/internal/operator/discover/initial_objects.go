@@ -9,11 +9,19 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/world/kubenode"
 )
 
+// prerequisites derives the objects that the samples and the installation name but do not bring along. For
+// example, a sample with storageClassName: fast in the namespace shop needs that class and that namespace.
+type prerequisites struct {
+	samples   []Sample
+	installed []Object
+}
+
 // InitialObjects returns the objects that the cluster has before the operator starts: those of the
 // installation, the namespaces and classes that it and the samples need, and the operator's node.
 // It does not include the CRDs.
 func (o *Operator) InitialObjects() (all []Object) {
-	for _, object := range slices.Concat(o.namespaces(), o.storageClasses(), o.podClasses(), o.Installed) {
+	needed := prerequisites{samples: o.Samples, installed: o.Installed}
+	for _, object := range slices.Concat(needed.namespaces(o.Pod.Namespace), needed.storageClasses(o.classes), needed.podClasses(), o.Installed) {
 		if !isServed(o.CRDs, object) {
 			continue // a kind of another project, such as cert-manager's Certificate
 		}
@@ -33,23 +41,23 @@ func (o *Operator) InitialObjects() (all []Object) {
 
 // namespaces returns the Namespaces that the pod, the samples and the installation use. It omits
 // those that the installation has, or that the operator creates for a sample.
-func (o *Operator) namespaces() (all []Object) {
-	names := []string{"default", cmp.Or(o.Pod.Namespace, "default")}
-	for _, s := range o.Samples {
+func (p prerequisites) namespaces(podNamespace string) (all []Object) {
+	names := []string{"default", cmp.Or(podNamespace, "default")}
+	for _, s := range p.samples {
 		names = append(names, s.NamespaceOrDefault())
 		for _, other := range slices.Concat(s.Related, s.Foreign) {
 			names = append(names, other.NamespaceOrDefault())
 		}
 	}
-	for _, installed := range o.Installed {
+	for _, installed := range p.installed {
 		if installed.GetNamespace() != "" {
 			names = append(names, installed.GetNamespace())
 		}
 	}
 	slices.Sort(names)
 	for _, name := range slices.Compact(names) {
-		installed := slices.ContainsFunc(o.Installed, func(i Object) bool { return i.GetKind() == "Namespace" && i.GetName() == name })
-		if !installed && !slices.ContainsFunc(o.Samples, func(s Sample) bool {
+		installed := slices.ContainsFunc(p.installed, func(i Object) bool { return i.GetKind() == "Namespace" && i.GetName() == name })
+		if !installed && !slices.ContainsFunc(p.samples, func(s Sample) bool {
 			return s.CreatesNamespace(name) || slices.ContainsFunc(s.Related, func(w Object) bool { return w.CreatesNamespace(name) })
 		}) {
 			namespace := Object{}

@@ -23,50 +23,69 @@ type installation struct {
 	partial  bool      // some parts of the installation could not be read
 }
 
-// chooseInstallation returns the installation that options select, or else the most likely one, or nil.
-// Kustomizations are chosen by their folder; charts and plain manifests by how well their workload matches
-// the program.
-func (o *Operator) chooseInstallation(repo *repository, options Options) (*installation, error) {
-	p := repo.namesOf(&o.Programs[0])
-	if p.deployment = options.Deployment; options.Installation != "" {
-		return repo.installationAt(filepath.Clean(options.Installation), p)
+// An installationSearch finds the kustomizations, charts and manifests of a repository that install one program.
+type installationSearch struct {
+	repo    *repository
+	program *programNames
+}
+
+// choose returns the most likely installation of the program in the folder programDir, or nil, and messages for
+// Operator.Missing. Kustomizations are chosen by their folder; charts and plain manifests by how well their
+// workload matches the program.
+func (s installationSearch) choose(programDir string) (best *installation, missing []string, _ error) {
+	best, problems := s.kustomizeInstallation()
+	if best != nil && best.workload.score > 0 {
+		return best, problems.usual, nil
 	}
-	best, problems := repo.kustomizeInstallation(p)
-	if o.Missing = append(o.Missing, problems.usual...); best != nil && best.workload.score > 0 {
-		return best, nil
+	deployment := s.program.deployment
+	charts, chartProblems := s.chartInstallations()
+	own, fallbacks := s.plainInstallations()
+	best = best.orBest(append(own, charts...), deployment).orBest(fallbacks, deployment)
+	switch {
+	case best != nil:
+		return best, problems.usual, nil
+	case deployment != "":
+		return nil, nil, fmt.Errorf("--deployment: expected the name of a Deployment or StatefulSet that the repository installs, found %q; it installs: %s", deployment, s.program.skippedNames())
 	}
-	charts, chartProblems := repo.chartInstallations(p)
-	own, fallbacks := repo.plainInstallations(p)
-	best = best.orBest(append(own, charts...), options.Deployment).orBest(fallbacks, options.Deployment)
-	if best == nil && options.Deployment != "" {
-		return nil, fmt.Errorf("--deployment: expected the name of a Deployment or StatefulSet that the repository installs, found %q; it installs: %s", options.Deployment, p.skippedNames())
+	missing = slices.Concat(problems.usual, problems.other, chartProblems, s.repo.workloadErrors)
+	return nil, append(missing, fmt.Sprintf("a Deployment that runs %s: the program starts without arguments. Select a Deployment with --deployment, or pass arguments after \"--\"", programDir)), nil
+}
+
+// chooseInstallation returns the installation that options select, or else the result of choose.
+func (repo *repository) chooseInstallation(program *Program, options Options) (_ *installation, missing []string, _ error) {
+	search := installationSearch{repo: repo, program: repo.namesOf(program)}
+	search.program.deployment = options.Deployment
+	if options.Installation == "" {
+		return search.choose(program.Dir)
 	}
-	if best == nil {
-		o.Missing = append(slices.Concat(o.Missing, problems.other, chartProblems, repo.workloadErrors), fmt.Sprintf("a Deployment that runs %s: the program starts without arguments. Select a Deployment with --deployment, or pass arguments after \"--\"", o.Programs[0].Dir))
-	}
-	return best, nil
+	selected, err := search.installationAt(filepath.Clean(options.Installation))
+	return selected, nil, err
 }
 
 // findInstallation chooses the installation, takes the pod and the other objects from it, and
 // returns all of its objects. If the container's command names another program of the repository,
 // that program becomes the operator.
-func (o *Operator) findInstallation(repo *repository, options Options) ([]Object, error) {
-	best, err := o.chooseInstallation(repo, options)
+func (o *Operator) findInstallation(options Options) ([]Object, error) {
+	best, missing, err := o.repo.chooseInstallation(&o.Programs[0], options)
+	o.Missing = append(o.Missing, missing...)
 	if best == nil {
 		return nil, err
 	}
-	if i := o.programStartedBy(best.workload.container); i > 0 && options.Main == "" {
-		o.prefer(i)
+	if i := programStartedBy(o.Programs, best.workload.container); i > 0 && options.Main == "" {
+		moveToFront(o.Programs, i)
 	}
 	o.Missing = slices.Concat(o.Missing, best.missing, best.workload.missingInitFiles())
-	o.Source, o.chosen, o.deployment = best.source, best.objects, best.workload.deployment.Name
+	o.Source, o.chosen, o.plain = best.source, best.objects, best.plain
 	o.Pod, o.ElectionTurnedOff = best.workload.pod(best.objects)
-	if o.chart, o.plain = best.chart, best.plain; best.partial {
+	if best.chart != "" {
+		o.chart = &installedChart{dir: o.Dir, folder: best.chart, deployment: best.workload.deployment.Name}
+	}
+	if best.partial {
 		o.incomplete = []string{"a part of the installation is missing (see above), and may have more roles"}
 	}
 	for i := range o.Programs {
 		p := &o.Programs[i]
-		p.Flags = append(p.Flags, repo.versionFlags(p.Dir, best.workload.container.Image)...)
+		p.Flags = append(p.Flags, o.repo.versionFlags(p.Dir, best.workload.container.Image)...)
 	}
 	for _, other := range best.objects {
 		if slices.Contains([]string{crdKind, "Deployment", best.workload.object.GetKind()}, other.GetKind()) {
@@ -75,28 +94,29 @@ func (o *Operator) findInstallation(repo *repository, options Options) ([]Object
 		o.Installed = append(o.Installed, other)
 	}
 	o.ownObjects = best.workload.ownObjects()
-	o.Companions = o.findCompanions(best.workload, best.objects)
+	o.Companions = findCompanions(o.Programs, best.workload, best.objects)
 	return best.objects, nil
 }
 
-// dropRejected removes the installed objects that the API server would reject, and reports them in
-// Missing.
-func (o *Operator) dropRejected() {
-	o.Installed = slices.DeleteFunc(o.Installed, func(object Object) bool {
+// dropRejected removes the installed objects that the API server would reject. missing has a message for each
+// removed object, and incomplete another for each removed role or binding.
+func dropRejected(installed, crds []Object) (kept []Object, missing, incomplete []string) {
+	kept = slices.DeleteFunc(installed, func(object Object) bool {
 		err := validateBuiltin(object)
-		for _, kind := range o.CRDs {
+		for _, kind := range crds {
 			if definesKindOf(kind, object) {
 				err = validateCustom(kind, object)
 			}
 		}
 		if err != nil {
-			o.Missing = append(o.Missing, fmt.Sprintf("%s %s of the installation, which the API server rejects: %v", object.GetKind(), object.GetName(), err))
+			missing = append(missing, fmt.Sprintf("%s %s of the installation, which the API server rejects: %v", object.GetKind(), object.GetName(), err))
 		}
 		if err != nil && object.IsRBAC() {
-			o.incomplete = append(o.incomplete, fmt.Sprintf("the API server rejects the %s %s (see above)", object.GetKind(), object.GetName()))
+			incomplete = append(incomplete, fmt.Sprintf("the API server rejects the %s %s (see above)", object.GetKind(), object.GetName()))
 		}
 		return err != nil
 	})
+	return kept, missing, incomplete
 }
 
 // orBest returns installation i if its Deployment or StatefulSet appears to run the operator's
@@ -116,9 +136,9 @@ func (i *installation) orBest(others []*installation, deployment string) *instal
 // plainInstallations returns the manifests for kubectl apply that have a workload, each with the
 // other objects of its folder. fallbacks are those in examples and those that a script must fill
 // in; they are used only if nothing else matches.
-func (repo *repository) plainInstallations(p *programNames) (own, fallbacks []*installation) {
+func (s installationSearch) plainInstallations() (own, fallbacks []*installation) {
 	byFile := map[string][]Object{}
-	for _, object := range repo.objects {
+	for _, object := range s.repo.objects {
 		byFile[object.From] = append(byFile[object.From], object)
 	}
 	for _, file := range slices.SortedFunc(maps.Keys(byFile), func(a, b string) int {
@@ -126,16 +146,16 @@ func (repo *repository) plainInstallations(p *programNames) (own, fallbacks []*i
 		// install-v1beta1.yaml have longer names than the main install.yaml.
 		return cmp.Or(cmp.Compare(len(byFile[b]), len(byFile[a])), cmp.Compare(len(a), len(b)), strings.Compare(a, b))
 	}) {
-		w := bestWorkload(byFile[file], p)
+		w := bestWorkload(byFile[file], s.program)
 		if w == nil {
 			continue
 		}
-		folder := repo.folderManifests(file)
-		i := &installation{source: file, objects: repo.withFolder(w, folder, byFile[file]), workload: w, plain: true}
+		folder := s.repo.folderManifests(file)
+		i := &installation{source: file, objects: s.repo.withFolder(w, folder, byFile[file]), workload: w, plain: true}
 		if with := w.takeExtendedArgs(folder); with != "" {
 			i.source += " with " + with
 		}
-		if repo.locate(file).isExample() || w.hasShellVariables() {
+		if s.repo.locate(file).isExample() || w.hasShellVariables() {
 			fallbacks = append(fallbacks, i)
 		} else {
 			own = append(own, i)
@@ -201,11 +221,11 @@ func (repo *repository) withFolder(own *workload, folder, all []Object) []Object
 
 // chartInstallations returns the Helm charts that have a workload. problems are the messages about
 // the other charts.
-func (repo *repository) chartInstallations(p *programNames) (all []*installation, problems []string) {
-	folders := repo.withoutExamples(repo.charts)
+func (s installationSearch) chartInstallations() (all []*installation, problems []string) {
+	folders := s.repo.withoutExamples(s.repo.charts)
 	slices.SortFunc(folders, compareDepth)
 	for _, folder := range slices.Compact(folders) {
-		r, set, err := renderChart(repo.dir, folder)
+		r, set, err := renderChart(s.repo.dir, folder)
 		if err != nil {
 			problems = append(problems, fmt.Sprintf("the objects of the chart %s, which cannot be rendered: %v", folder, err))
 			continue
@@ -214,7 +234,7 @@ func (repo *repository) chartInstallations(p *programNames) (all []*installation
 		if set != "" {
 			source += " with " + set + "=true"
 		}
-		if w := bestWorkload(r.objects, p); w != nil {
+		if w := bestWorkload(r.objects, s.program); w != nil {
 			all = append(all, &installation{source: source, objects: r.objects, workload: w, missing: r.missing, chart: folder, partial: r.partial})
 		} else {
 			problems = append(problems, r.missing...)

@@ -20,16 +20,18 @@ type Alternative struct {
 	More []engine.Ref
 }
 
-// OtherInstallations proposes installations that have objects or arguments which the chosen one lacks. Those
-// that lack the fewest objects of the chosen one come first, and then those with the most objects.
+// OtherInstallations proposes installations that have objects or arguments which the chosen installation lacks,
+// such as an overlay that adds webhooks. The installations that keep most of the chosen objects come first, and
+// among those the largest.
 func (o *Operator) OtherInstallations() (others []Alternative) {
 	names := o.repo.namesOf(&o.Programs[0])
 	hasRoles := func(objects []Object) bool {
 		return slices.ContainsFunc(objects, func(object Object) bool { return object.IsRBAC() })
 	}
-	all := slices.DeleteFunc(o.repo.installations(names), func(i *installation) bool {
+	search := installationSearch{repo: o.repo, program: names}
+	all := slices.DeleteFunc(search.installations(), func(i *installation) bool {
 		isPart := hasRoles(o.chosen) && !hasRoles(i.objects) // a base or a patch of a kustomization
-		return isPart || i.source == o.Source || i.workload.score <= 0 || o.programStartedBy(i.workload.container) > 0 || i.workload.hasShellVariables()
+		return isPart || i.source == o.Source || i.workload.score <= 0 || programStartedBy(o.Programs, i.workload.container) > 0 || i.workload.hasShellVariables()
 	})
 	lacks := func(i *installation) int { return len(missingFrom(i.objects, o.chosen)) }
 	slices.SortStableFunc(all, func(a, b *installation) int {
@@ -48,7 +50,7 @@ func (o *Operator) OtherInstallations() (others []Alternative) {
 	return others
 }
 
-// missingFrom returns the objects that have no counterpart of their kind and name in have.
+// missingFrom returns references to the objects for which have holds no object of the same kind and name.
 func missingFrom(have, objects []Object) (all []engine.Ref) {
 	for _, o := range objects {
 		if !slices.ContainsFunc(have, func(h Object) bool { return h.GetKind() == o.GetKind() && h.GetName() == o.GetName() }) {
@@ -75,23 +77,23 @@ func signature(objects []Object, names *programNames) (all []string) {
 }
 
 // installations returns every kustomization, manifest and chart outside the examples that has a workload.
-func (repo *repository) installations(p *programNames) (all []*installation) {
-	folders := repo.withoutExamples(repo.kustomizations)
+func (s installationSearch) installations() (all []*installation) {
+	folders := s.repo.withoutExamples(s.repo.kustomizations)
 	slices.SortFunc(folders, compareDepth)
 	for _, folder := range folders[:min(len(folders), maxKustomizations)] {
-		if i := repo.kustomization(folder, p); i != nil {
+		if i := s.kustomization(folder); i != nil {
 			all = append(all, i)
 		}
 	}
-	charts, _ := repo.chartInstallations(p)
-	plain, _ := repo.plainInstallations(p)
+	charts, _ := s.chartInstallations()
+	plain, _ := s.plainInstallations()
 	return slices.Concat(all, plain, charts)
 }
 
 // kustomization returns the installation of a folder, or nil if it has no workload.
-func (repo *repository) kustomization(folder string, p *programNames) *installation {
-	objects, omitted, _ := buildKustomization(repo.dir, folder) // a folder that cannot be built has no objects
-	w := bestWorkload(objects, p)
+func (s installationSearch) kustomization(folder string) *installation {
+	objects, omitted, _ := buildKustomization(s.repo.dir, folder) // a folder that cannot be built has no objects
+	w := bestWorkload(objects, s.program)
 	if w == nil {
 		return nil
 	}
@@ -107,21 +109,21 @@ func (i *installation) path() string {
 }
 
 // installationAt returns the installation in a folder or file, which may be an example.
-func (repo *repository) installationAt(path string, p *programNames) (*installation, error) {
-	if slices.Contains(repo.kustomizations, path) {
-		if i := repo.kustomization(path, p); i != nil {
+func (s installationSearch) installationAt(path string) (*installation, error) {
+	if slices.Contains(s.repo.kustomizations, path) {
+		if i := s.kustomization(path); i != nil {
 			return i, nil
 		}
 	}
-	own, fallbacks := repo.plainInstallations(p)
-	charts, _ := repo.chartInstallations(p)
+	own, fallbacks := s.plainInstallations()
+	charts, _ := s.chartInstallations()
 	for _, i := range slices.Concat(own, fallbacks, charts) {
 		if i.path() == path {
 			return i, nil
 		}
 	}
 	var paths []string
-	for _, i := range repo.installations(p) {
+	for _, i := range s.installations() {
 		paths = append(paths, i.path())
 	}
 	return nil, fmt.Errorf("--installation: expected a kustomization, chart or manifest of the repository with a Deployment or StatefulSet, found %q; the repository has: %s", path, cmp.Or(strings.Join(paths, ", "), "none"))

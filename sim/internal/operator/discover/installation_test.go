@@ -96,7 +96,7 @@ func TestCustomResourcesInTheInstallation(t *testing.T) {
 {apiVersion: gears.example/v1, kind: Ring, metadata: {name: settings}, spec: {teeth: 6, size: small, metal: TIN}}
 ---
 {apiVersion: gears.example/v1, kind: Ring, metadata: {name: wrong}, spec: {teeth: many}}`))
-	o.dropRejected()
+	o.Installed, o.Missing, _ = dropRejected(o.Installed, o.CRDs)
 	if missing := o.Missing[len(o.Missing)-1]; !strings.Contains(missing, "Ring wrong of the installation, which the API server rejects: ") {
 		t.Errorf("want a message about the invalid Ring, got %s", missing)
 	}

@@ -29,21 +29,21 @@ type kustomizeProblems struct {
 // kustomizeInstallation returns the kustomization that installs the most CRDs, among those that
 // install a workload: some projects have a folder for each component and one for all. kubebuilder's
 // config/default ends the search.
-func (repo *repository) kustomizeInstallation(p *programNames) (best *installation, problems kustomizeProblems) {
+func (s installationSearch) kustomizeInstallation() (best *installation, problems kustomizeProblems) {
 	place := func(folder string) int {
 		if slices.Contains(words(folder), "base") { // try a base last: it is incomplete without an overlay
 			return len(installFolders) + 2
 		}
 		return cmp.Or(slices.Index(installFolders, folder)+1, len(installFolders)+1)
 	}
-	folders := repo.withoutExamples(repo.kustomizations)
+	folders := s.repo.withoutExamples(s.repo.kustomizations)
 	slices.SortFunc(folders, func(a, b string) int {
 		return cmp.Or(cmp.Compare(place(a), place(b)), compareDepth(a, b))
 	})
 	most := -1
 	for _, folder := range folders[:min(len(folders), maxKustomizations)] {
-		all, omitted, err := buildKustomization(repo.dir, folder)
-		kinds, w := countCRDs(all), bestWorkload(all, p)
+		all, omitted, err := buildKustomization(s.repo.dir, folder)
+		kinds, w := countCRDs(all), bestWorkload(all, s.program)
 		switch {
 		case w == nil && place(folder) > len(installFolders):
 			problems.other = append(problems.other, omitted...)

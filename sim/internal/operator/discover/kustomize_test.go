@@ -33,7 +33,8 @@ func TestKustomizationPerProgram(t *testing.T) {
 		files["deploy/"+name+"/setup.yaml"] = "{apiVersion: apps/v1, kind: Deployment, metadata: {name: " + name + "}, spec: {template: {spec: {containers: [{name: " + name + ", image: " + name + "}]}}}}"
 	}
 	found := &repository{dir: testfiles.New(t, files), kustomizations: []string{"deploy/gear-brake", "deploy/gear-controller"}}
-	best, _ := found.kustomizeInstallation(&programNames{own: []string{"gear", "controller"}})
+	search := installationSearch{repo: found, program: &programNames{own: []string{"gear", "controller"}}}
+	best, _ := search.kustomizeInstallation()
 	if best == nil || best.source != "deploy/gear-controller" {
 		t.Errorf("want the folder of the controller, got %+v", best)
 	}

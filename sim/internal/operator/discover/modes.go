@@ -47,10 +47,15 @@ func isProposable(name string) bool {
 	return !hasWord(name, unsafeSwitches...) && !hasWord(name, idleSwitches...)
 }
 
-// Modes proposes modes, first those that the repository's documents and manifests mention most. It leaves
-// out every switch that the pod sets, except where the installation's chart offers the other value.
+// Modes proposes other ways to run the operator. The modes that the repository's documents and manifests mention
+// most come first. A switch that the pod sets already is left out, unless the installation's chart offers its
+// other value.
 func (o *Operator) Modes() []Mode {
-	all, d := o.chartModes(), o.declared()
+	var all []Mode
+	if o.chart != nil {
+		all = o.chart.modes(o.repo.namesOf(&o.Programs[0]), &o.Pod)
+	}
+	d := o.declared()
 	args, env := slices.Clone(o.Pod.Args), []map[string]string{o.Pod.Env}
 	for _, c := range o.Companions {
 		if c.Program == o.Programs[0].Dir {
@@ -66,7 +71,7 @@ func (o *Operator) Modes() []Mode {
 		}
 	}
 	for _, gate := range d.gates {
-		if o.repo.hasGatesFlag && !setsGate(args, o.Pod.Env, gate) {
+		if o.repo.code.hasGatesFlag && !setsGate(args, o.Pod.Env, gate) {
 			all = append(all, newMode(gate, []string{gatesWith(o.Pod.Args, gate)}, nil))
 		}
 	}
@@ -81,7 +86,7 @@ func (o *Operator) Modes() []Mode {
 		named[m.Name] = true
 		return repeated || !isProposable(m.Switch)
 	})
-	o.sortByMentions(all)
+	o.repo.sortByMentions(all)
 	return all
 }
 
@@ -95,12 +100,13 @@ func (o *Operator) UnsetSwitches() (args []string) {
 	return args
 }
 
-func (o *Operator) sortByMentions(all []Mode) {
+// sortByMentions puts the modes first that the most documents mention, because users are likely to run those.
+func (repo *repository) sortByMentions(all []Mode) {
 	if len(all) < 2 {
 		return
 	}
 	files := map[string]int{}
-	o.repo.visitDocuments(func(_ string, text []byte) {
+	repo.visitDocuments(func(_ string, text []byte) {
 		for _, m := range all {
 			if bytes.Contains(text, []byte(m.Switch)) {
 				files[m.Name]++

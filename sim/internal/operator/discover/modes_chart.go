@@ -15,13 +15,18 @@ import (
 // maxChartSwitches is how many boolean values of a chart are rendered, at most, to find modes.
 const maxChartSwitches = 16
 
-// chartModes returns a mode for each boolean value of the installation's chart that changes nothing in the
-// operator's pod but its arguments or environment.
-func (o *Operator) chartModes() (all []Mode) {
-	if o.chart == "" {
-		return nil
-	}
-	c, err := loadChart(filepath.Join(o.Dir, o.chart))
+// An installedChart is the Helm chart that installs the operator. Rendering the chart with other values shows
+// what else its users can turn on, such as a flag or more roles.
+type installedChart struct {
+	dir        string // the root of the repository
+	folder     string // the chart's folder, relative to dir
+	deployment string // the name of the workload that runs the operator
+}
+
+// modes returns a mode for each boolean value of the chart that changes nothing in the operator's pod but its
+// arguments or environment. running is the pod that the scenarios use, with the user's arguments.
+func (ic *installedChart) modes(names *programNames, running *lockstep.Pod) (all []Mode) {
+	c, err := loadChart(filepath.Join(ic.dir, ic.folder))
 	if err != nil {
 		return nil // unreachable: the chart was already rendered without an error
 	}
@@ -29,9 +34,9 @@ func (o *Operator) chartModes() (all []Mode) {
 	if len(values) == 0 {
 		return nil
 	}
-	plain := o.chartPod("")
+	byDefault := ic.pod(*names, "")
 	for _, value := range values[:min(len(values), maxChartSwitches)] {
-		if m, ok := o.modeBetween(plain, o.chartPod(value), value); ok {
+		if m, ok := modeBetween(running, byDefault, ic.pod(*names, value), value); ok {
 			all = append(all, m)
 		}
 	}
@@ -46,15 +51,14 @@ func reachesContainer(c *chart.Chart, value string) bool {
 	})
 }
 
-// chartPod returns the operator's pod if the named value of the chart is true, or nil.
-func (o *Operator) chartPod(value string) *lockstep.Pod {
-	r, err := renderStable(o.Dir, o.chart, value)
+// pod returns the operator's pod as the chart renders it with the named value set to true, or nil.
+func (ic *installedChart) pod(names programNames, value string) *lockstep.Pod {
+	r, err := renderStable(ic.dir, ic.folder, value)
 	if err != nil {
 		return nil
 	}
-	names := o.repo.namesOf(&o.Programs[0])
-	names.deployment = o.deployment
-	w := bestWorkload(r.objects, names)
+	names.deployment = ic.deployment
+	w := bestWorkload(r.objects, &names)
 	if w == nil {
 		return nil
 	}
@@ -62,14 +66,15 @@ func (o *Operator) chartPod(value string) *lockstep.Pod {
 	return &pod
 }
 
-// modeBetween returns the mode that turns one pod of the chart into another. It fails if additions cannot do
-// that, or if they would override what the user has set. The pods may be nil.
-func (o *Operator) modeBetween(from, to *lockstep.Pod, name string) (_ Mode, ok bool) {
+// modeBetween returns the mode that turns one pod of the chart into another. It fails if adding arguments and
+// variables is not enough, or if they would override what the user has set in the running pod. from and to may be
+// nil.
+func modeBetween(running, from, to *lockstep.Pod, name string) (_ Mode, ok bool) {
 	if from == nil || to == nil || !maps.Equal(from.Files, to.Files) || !slices.Equal(from.Certificates, to.Certificates) {
 		return Mode{}, false
 	}
 	m := newMode(name, nil, map[string]string{})
-	before, after, current := flagGroups(from.Args), flagGroups(to.Args), flagGroups(o.Pod.Args)
+	before, after, current := flagGroups(from.Args), flagGroups(to.Args), flagGroups(running.Args)
 	for _, flag := range slices.Sorted(maps.Keys(before)) {
 		if after[flag] == nil {
 			return Mode{}, false
@@ -88,7 +93,7 @@ func (o *Operator) modeBetween(from, to *lockstep.Pod, name string) (_ Mode, ok 
 		if value == from.Env[variable] {
 			continue
 		}
-		if !isProposable(variable) || o.Pod.Env[variable] != from.Env[variable] {
+		if !isProposable(variable) || running.Env[variable] != from.Env[variable] {
 			return Mode{}, false
 		}
 		m.Env[variable] = value

@@ -41,9 +41,9 @@ type Operator struct {
 	// RBAC is nil unless the scenarios enforce the installation's roles. Find leaves it nil.
 	RBAC *RBAC
 
-	chart       string   // the folder of the installation, if it is a chart
-	plain       bool     // the installation consists of plain manifests
-	incomplete  []string // reasons why the installation may lack RBAC roles or role bindings
+	chart       *installedChart // nil unless the installation is a chart
+	plain       bool            // the installation consists of plain manifests
+	incomplete  []string        // reasons why the installation may lack RBAC roles or role bindings
 	repo        *repository
 	manifests   []Object // the objects in the repository's files
 	ownObjects  []Object // the operator's own Pod and its owners, which InstallOwnObjects may install
@@ -51,10 +51,10 @@ type Operator struct {
 	classes     []Object // the repository's StorageClasses, which samples may name
 	builtinCRDs []Object // CRD-like descriptions of the samples' built-in kinds, if the operator has no CRDs
 
-	chosen        []Object      // all objects of the installation, as the repository has them
-	otherSettings []string      // see OtherSettings
-	deployment    string        // the name of the workload that runs the operator
-	declarations  *declarations // see declared
+	chosen        []Object          // all objects of the installation, as the repository has them
+	otherSettings []string          // see OtherSettings
+	gitAnswers    map[string][]byte // see GitAnswers
+	declarations  *declarations     // see declared
 }
 
 // Stubs holds the entries of a scenario's given.systems, given.exec and given.logs, by keyword.
@@ -71,12 +71,11 @@ func FindContext(ctx context.Context, dir string, options Options) (*Operator, e
 	if err != nil {
 		return nil, err
 	}
-	repo.gitContext = ctx
-	o := &Operator{Dir: repo.dir, Programs: repo.rankPrograms(), repo: repo, manifests: repo.objects}
-	if err := o.selectProgram(dir, options.Main); err != nil {
+	o := &Operator{Dir: repo.dir, Programs: repo.rankPrograms(), repo: repo, manifests: repo.objects, gitAnswers: map[string][]byte{}}
+	if err := selectProgram(o.Programs, dir, options.Main, len(repo.charts) > 0); err != nil {
 		return nil, err
 	}
-	installed, err := o.findInstallation(repo, options)
+	installed, err := o.findInstallation(options)
 	if err != nil {
 		return nil, err
 	}
@@ -84,11 +83,17 @@ func FindContext(ctx context.Context, dir string, options Options) (*Operator, e
 	if elects, set := electionFlag(options.Args); set && !elects {
 		o.ElectionTurnedOff = false
 	}
-	o.addImageFiles(repo)
-	o.findCRDs(installed)
-	o.dropRejected()
+	repo.addImageFiles(&o.Pod, o.Programs[0].Dir)
+	for i := range o.Companions {
+		repo.addImageFiles(&o.Companions[i].Pod, o.Companions[i].Program)
+	}
+	crds, missingCRDs := repo.findCRDs(installed)
+	accepted, rejected, incomplete := dropRejected(o.Installed, crds)
+	o.CRDs, o.Installed = crds, accepted
+	o.Missing = slices.Concat(o.Missing, missingCRDs, rejected)
+	o.incomplete = append(o.incomplete, incomplete...)
 	o.settings, o.classes = repo.settings(options.Settings), repo.storageClasses()
-	if err := o.findSamples(installed, options); err != nil {
+	if err := o.findSamples(ctx, installed, options); err != nil {
 		return nil, err
 	}
 	if len(o.CRDs)+len(o.builtinCRDs) == 0 {
@@ -101,55 +106,54 @@ func FindContext(ctx context.Context, dir string, options Options) (*Operator, e
 
 // selectProgram puts the program in the folder main first, if main is set. It fails if there is no
 // such program, or none at all in dir.
-func (o *Operator) selectProgram(dir, main string) error {
+func selectProgram(programs []Program, dir, main string, hasChart bool) error {
 	switch {
 	case main != "":
 		main = filepath.Clean(main)
-		i := slices.IndexFunc(o.Programs, func(p Program) bool { return p.Dir == main })
+		i := slices.IndexFunc(programs, func(p Program) bool { return p.Dir == main })
 		if i < 0 {
-			return fmt.Errorf("--main: expected a folder with a main function, found none in %s; the repository's programs are: %s", main, o.programDirs())
+			return fmt.Errorf("--main: expected a folder with a main function, found none in %s; the repository's programs are: %s", main, programDirs(programs))
 		}
-		o.prefer(i)
-	case len(o.Programs) == 0 && len(o.repo.charts) > 0:
+		moveToFront(programs, i)
+	case len(programs) == 0 && hasChart:
 		return fmt.Errorf("%s: expected the repository of an operator in Go, found only a Helm chart and no main function: vmreplay needs the operator's Go source", dir)
-	case len(o.Programs) == 0:
+	case len(programs) == 0:
 		return fmt.Errorf("%s: expected the repository of an operator in Go, found no main function: pass the folder that holds the operator's go.mod", dir)
 	}
 	return nil
 }
 
-// findCRDs sets CRDs. installed are the objects of the installation.
-func (o *Operator) findCRDs(installed []Object) {
-	valid, problems := o.repo.crds(installed)
-	fromExamples, fromGoTypes := o.repo.uninstalledCRDs(valid)
-	o.CRDs, o.Missing = slices.Concat(valid, fromExamples, fromGoTypes), append(o.Missing, problems...)
-	if len(fromGoTypes) > 0 {
-		o.Missing = append(o.Missing, fmt.Sprintf("CRDs for %s: they are synthesized from the Go types, without a schema, so these objects are not validated. "+
-			"As for all custom resources, requests must use JSON", kindNames(fromGoTypes)))
-	}
-}
-
 // findSamples sets Samples, restricted to the chosen kinds if there are any.
-func (o *Operator) findSamples(installed []Object, options Options) error {
+func (o *Operator) findSamples(ctx context.Context, installed []Object, options Options) error {
 	repo, kinds := o.repo, options.Kinds
 	repo.addChartSamples(o.CRDs, installed)
 	repo.rbacGroups = rbacGroups(slices.Concat(installed, repo.objects))
 	var withoutSample []string
 	o.Samples, withoutSample = repo.samples(o.CRDs)
-	o.findPreviousSpecs()
+	history := &gitHistory{dir: o.Dir, program: o.Programs[0].Dir, answers: o.gitAnswers}
+	o.Missing = append(o.Missing, history.findPreviousSpecs(ctx, o.Samples, o.CRDs)...)
 	if len(o.CRDs) == 0 {
 		o.Samples, o.builtinCRDs = repo.builtinSamples()
 	}
-	o.enableFeatures(repo)
+	repo.code.enableFeatures(&o.Pod, o.Samples)
 	unusable := repo.unusableSamples(o.CRDs, o.Samples, kinds)
 	if len(kinds) > 0 { // selectKinds accepts only kinds that have a sample
 		withoutSample = nil
 	}
-	if err := o.selectKinds(kinds); err != nil {
+	selected, err := selectKinds(o.Samples, kinds)
+	if err != nil {
 		return err
 	}
-	o.reportSamples(unusable, withoutSample)
-	o.useReported(options.Reported)
+	o.Samples = selected
+	o.Missing = append(o.Missing, sampleMessages(o.Samples, unusable, withoutSample)...)
+
+	// The objects of a bug report replace the repository's samples, and may accompany each other.
+	repo.objects = slices.Concat(options.Reported, repo.objects)
+	reported, invalid := reportedSamples(options.Reported, o.Samples, o.CRDs, o.SampleFrom)
+	o.Missing = append(o.Missing, invalid...)
+	if len(reported) > 0 {
+		o.Samples = reported
+	}
 	return nil
 }
 

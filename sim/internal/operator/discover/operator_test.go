@@ -70,7 +70,7 @@ spec:
 	if len(o.Installed) != 1 || o.Installed[0].GetName() != "settings" || len(o.Companions) > 0 {
 		t.Errorf("want only the ConfigMap, and no companion, got %v and %v", o.Installed, o.Companions)
 	}
-	if got := o.programDirs(); got != "cmd/widgets, cmd/ctl, hack/gen" {
+	if got := programDirs(o.Programs); got != "cmd/widgets, cmd/ctl, hack/gen" {
 		t.Errorf("programs are %s", got)
 	}
 	if o, err = Find(dir, Options{Main: "./cmd/ctl/", Args: []string{"--fake"}}); err != nil || o.Programs[0].Dir != "cmd/ctl" || !slices.Contains(o.Pod.Args, "--fake") {

@@ -58,7 +58,7 @@ func ModuleOf(folder string) string {
 // scan then reads the whole repository and sets Main to the module's program.
 func (opts *Options) scan(ctx context.Context, folder string) (*repository, error) {
 	repo, err := scanRepository(folder)
-	if err != nil || len(repo.mains) == 0 || len(repo.charts)+len(repo.kustomizations) > 0 || slices.ContainsFunc(repo.objects, func(o Object) bool { return o.GetKind() == crdKind }) {
+	if err != nil || len(repo.code.mains) == 0 || len(repo.charts)+len(repo.kustomizations) > 0 || slices.ContainsFunc(repo.objects, func(o Object) bool { return o.GetKind() == crdKind }) {
 		return repo, err
 	}
 	file, _ := git(ctx, folder, "ls-files", "--full-name", "go.mod") // empty outside a git repository
@@ -72,10 +72,10 @@ func (opts *Options) scan(ctx context.Context, folder string) (*repository, erro
 	return scanRepository(root)
 }
 
-// selectKinds keeps only the samples of the chosen kinds, if any are chosen.
-func (o *Operator) selectKinds(chosen []string) error {
+// selectKinds returns the samples of the chosen kinds, or all samples if no kind is chosen.
+func selectKinds(samples []Sample, chosen []string) ([]Sample, error) {
 	var kinds []string
-	for _, s := range o.Samples {
+	for _, s := range samples {
 		kinds = append(kinds, s.GetKind())
 	}
 	matches := func(kind string) func(string) bool {
@@ -83,11 +83,11 @@ func (o *Operator) selectKinds(chosen []string) error {
 	}
 	for _, kind := range chosen {
 		if !slices.ContainsFunc(kinds, matches(kind)) {
-			return nearest.Unknown("--kind: the repository has no sample of the kind", kind, kinds)
+			return nil, nearest.Unknown("--kind: the repository has no sample of the kind", kind, kinds)
 		}
 	}
 	if len(chosen) > 0 {
-		o.Samples = slices.DeleteFunc(o.Samples, func(s Sample) bool { return !slices.ContainsFunc(chosen, matches(s.GetKind())) })
+		samples = slices.DeleteFunc(samples, func(s Sample) bool { return !slices.ContainsFunc(chosen, matches(s.GetKind())) })
 	}
-	return nil
+	return samples, nil
 }

@@ -53,14 +53,15 @@ func TestFindOutsideTheModule(t *testing.T) {
 
 func TestSelectKinds(t *testing.T) {
 	all := ParseObjects("", []byte("{apiVersion: a/v1, kind: Backup, metadata: {name: a}}\n---\n{apiVersion: a/v1, kind: Cluster, metadata: {name: b}}"))
-	o := &Operator{Samples: []Sample{{Object: all[0]}, {Object: all[1]}}}
-	if err := o.selectKinds(nil); err != nil || len(o.Samples) != 2 {
-		t.Errorf("want all samples if no kind is chosen, got %d, %v", len(o.Samples), err)
+	samples := []Sample{{Object: all[0]}, {Object: all[1]}}
+	samples, err := selectKinds(samples, nil)
+	if err != nil || len(samples) != 2 {
+		t.Errorf("want all samples if no kind is chosen, got %d, %v", len(samples), err)
 	}
-	if err := o.selectKinds([]string{"cluster"}); err != nil || len(o.Samples) != 1 || o.Samples[0].GetKind() != "Cluster" {
-		t.Errorf("want only the Cluster, got %v, %v", o.Samples, err)
+	if samples, err = selectKinds(samples, []string{"cluster"}); err != nil || len(samples) != 1 || samples[0].GetKind() != "Cluster" {
+		t.Errorf("want only the Cluster, got %v, %v", samples, err)
 	}
-	if err := o.selectKinds([]string{"Backup"}); err == nil {
+	if _, err = selectKinds(samples, []string{"Backup"}); err == nil {
 		t.Error("want an error for a kind without a sample")
 	}
 }

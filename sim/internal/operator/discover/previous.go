@@ -1,6 +1,7 @@
 package discover
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"reflect"
@@ -24,35 +25,37 @@ type PreviousSpec struct {
 	HadWebhooks bool
 }
 
-// findPreviousSpecs sets Previous for each sample whose spec was different in the previous release.
-func (o *Operator) findPreviousSpecs() {
-	release := o.lastRelease()
+// findPreviousSpecs sets Previous for each sample whose spec was different in the previous release. It returns a
+// message for each old sample that the current CRD rejects.
+func (h *gitHistory) findPreviousSpecs(ctx context.Context, samples []Sample, crds []Object) (missing []string) {
+	release := h.lastRelease(ctx)
 	if release == "" {
-		return
+		return nil
 	}
-	for i := range o.Samples {
-		s := &o.Samples[i]
-		kind := o.CRDs[slices.IndexFunc(o.CRDs, func(k Object) bool { return definesKindOf(k, s.Object) })]
-		old := s.inRelease(o, release, kind)
+	for i := range samples {
+		s := &samples[i]
+		kind := crds[slices.IndexFunc(crds, func(k Object) bool { return definesKindOf(k, s.Object) })]
+		old := h.sampleAt(ctx, s, release, kind)
 		if old == nil {
 			continue
 		}
 		if err := validateCustom(kind, *old); err != nil {
-			o.Missing = append(o.Missing, fmt.Sprintf("backward compatibility: the current CRD rejects the sample %s of release %s, or drops some of its fields: %v", s.GetKind(), release, err))
+			missing = append(missing, fmt.Sprintf("backward compatibility: the current CRD rejects the sample %s of release %s, or drops some of its fields: %v", s.GetKind(), release, err))
 		}
 		if s.Previous = s.previousSpec(*old, kind); s.Previous != nil {
-			s.Previous.Release, s.Previous.HadWebhooks = release, o.hadWebhooks(release)
+			s.Previous.Release, s.Previous.HadWebhooks = release, h.hadWebhooks(ctx, release)
 		}
 	}
+	return missing
 }
 
-// inRelease returns the sample as a release had it, or nil if it was the same or absent.
-func (s *Sample) inRelease(o *Operator, release string, kind Object) (old *Object) {
+// sampleAt returns a sample as a release had it, or nil if the release had the same spec or no such sample.
+func (h *gitHistory) sampleAt(ctx context.Context, s *Sample, release string, kind Object) (old *Object) {
 	path, _, _ := strings.Cut(s.From, ":") // drop the ":line" suffix of a Markdown code block
 	if path == "" {
 		return nil // a synthesized sample has no file, and so no earlier version
 	}
-	text := o.fileAt(release, path)
+	text := h.fileAt(ctx, release, path)
 	read := concreteObjects
 	if path != s.From {
 		read = markdownObjects

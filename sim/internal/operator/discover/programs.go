@@ -26,22 +26,35 @@ type Program struct {
 	score int
 }
 
+// goCode is the import graph of a repository's Go packages, and what the scan noticed in their files.
+type goCode struct {
+	dir          string
+	mains        map[string][]string // the imports of each main package, by folder
+	packages     map[string][]string // the imports of each other package, by folder
+	managers     []string            // the folders of the packages that create a controller-runtime manager
+	featureGates []string            // the names of the declared feature gates
+	hasGatesFlag bool                // some Go file mentions the flag --feature-gates
+}
+
+// module returns the module path, or "" for the root of a Go workspace, which has no go.mod.
+func (code *goCode) module() string { return source.ModulePath(code.dir) }
+
 // addGoFile records a Go file's feature gates and imports, and whether it creates a manager.
-func (repo *repository) addGoFile(folder string, text []byte) {
-	repo.hasGatesFlag = repo.hasGatesFlag || bytes.Contains(text, []byte(`"feature-gates"`))
+func (code *goCode) addGoFile(folder string, text []byte) {
+	code.hasGatesFlag = code.hasGatesFlag || bytes.Contains(text, []byte(`"feature-gates"`))
 	for _, found := range featureDeclaration.FindAllSubmatch(text, -1) {
-		repo.featureGates = append(repo.featureGates, string(found[1]))
+		code.featureGates = append(code.featureGates, string(found[1]))
 	}
-	if newManager.Match(text) && !slices.Contains(repo.managers, folder) {
-		repo.managers = append(repo.managers, folder)
+	if newManager.Match(text) && !slices.Contains(code.managers, folder) {
+		code.managers = append(code.managers, folder)
 	}
 	pkg, imported, err := source.Header(text)
 	if err != nil {
 		return // skip a file that does not parse; the compiler reports the error later
 	}
-	imports := repo.packages
+	imports := code.packages
 	if pkg == "main" {
-		imports = repo.mains
+		imports = code.mains
 	}
 	imports[folder] = append(imports[folder], "")
 	imports[folder] = append(imports[folder], imported...)
@@ -52,10 +65,10 @@ var newManager = regexp.MustCompile(`\b(ctrl|controllerruntime|manager)\.New(Man
 
 // createsManager reports whether an imported package of the module creates a manager. It follows
 // imports to the given depth.
-func (repo *repository) createsManager(imports []string, module string, depth int) bool {
+func (code *goCode) createsManager(imports []string, module string, depth int) bool {
 	return slices.ContainsFunc(imports, func(i string) bool {
 		own, isOwn := strings.CutPrefix(i, module+"/")
-		return isOwn && (slices.Contains(repo.managers, own) || depth > 1 && repo.createsManager(repo.packages[own], module, depth-1))
+		return isOwn && (slices.Contains(code.managers, own) || depth > 1 && code.createsManager(code.packages[own], module, depth-1))
 	})
 }
 
@@ -65,7 +78,7 @@ var toolWords = []string{"hack", "test", "e2e", "example", "docs", "tools", "gen
 // rankPrograms returns the main packages, the most likely operator first.
 func (repo *repository) rankPrograms() (all []Program) {
 	module := repo.module()
-	for folder, imports := range repo.mains {
+	for folder, imports := range repo.code.mains {
 		p := Program{Dir: folder}
 		rate := func(points int, why string, found bool) {
 			if found {
@@ -75,7 +88,7 @@ func (repo *repository) rankPrograms() (all []Program) {
 		}
 		rate(5, "creates a manager", slices.ContainsFunc(imports, func(i string) bool {
 			return i == "sigs.k8s.io/controller-runtime" || strings.HasSuffix(i, "controller-runtime/pkg/manager")
-		}) || repo.createsManager(imports, module, 2))
+		}) || repo.code.createsManager(imports, module, 2))
 		rate(3, "uses leader election", slices.ContainsFunc(imports, func(i string) bool { return strings.HasSuffix(i, "/leaderelection") }))
 		rate(2, "imports controllers", slices.ContainsFunc(imports, func(i string) bool {
 			return !strings.Contains(i, "controller-runtime") && slices.ContainsFunc(strings.Split(i, "/"), func(part string) bool {
@@ -99,15 +112,16 @@ func (repo *repository) rankPrograms() (all []Program) {
 	return all
 }
 
-// prefer moves the program at index i to the front.
-func (o *Operator) prefer(i int) {
-	chosen := o.Programs[i]
-	o.Programs = slices.Insert(slices.Delete(o.Programs, i, i+1), 0, chosen)
+// moveToFront makes the program at index i the first one, which is the operator.
+func moveToFront(programs []Program, i int) {
+	chosen := programs[i]
+	copy(programs[1:i+1], programs[:i])
+	programs[0] = chosen
 }
 
-func (o *Operator) programDirs() string {
+func programDirs(programs []Program) string {
 	var all []string
-	for _, p := range o.Programs {
+	for _, p := range programs {
 		all = append(all, p.Dir)
 	}
 	return cmp.Or(strings.Join(all, ", "), "none")
@@ -115,9 +129,9 @@ func (o *Operator) programDirs() string {
 
 // programStartedBy returns the index of the program whose folder has the name of the container's
 // command, or -1. It ignores tools.
-func (o *Operator) programStartedBy(c *corev1.Container) int {
+func programStartedBy(programs []Program, c *corev1.Container) int {
 	command := withoutInit(c.Command)
-	return slices.IndexFunc(o.Programs, func(p Program) bool {
+	return slices.IndexFunc(programs, func(p Program) bool {
 		return len(command) > 0 && filepath.Base(p.Dir) == path.Base(command[0]) && p.score >= 0
 	})
 }

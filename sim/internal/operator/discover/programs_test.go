@@ -21,7 +21,7 @@ func TestRankPrograms(t *testing.T) {
 		{map[string][]string{"cmd/brake": {"", "lib.example/leaderelection", "lib.example/controller"}, "cmd/controller": {"", "gears.example/reconciler/gear"}}, "charts", "cmd/controller"},
 		{map[string][]string{"cmd/gear-brake": {"", "lib.example/leaderelection"}, "cmd/gear-controller": {"", "lib.example/leaderelection"}}, "charts", "cmd/gear-controller"},
 	} {
-		if got := (&repository{mains: c.mains, charts: []string{c.chart}}).rankPrograms()[0].Dir; got != c.want {
+		if got := (&repository{code: goCode{mains: c.mains}, charts: []string{c.chart}}).rankPrograms()[0].Dir; got != c.want {
 			t.Errorf("of %v with a chart in %s: want %s, got %s", c.mains, c.chart, c.want, got)
 		}
 	}

@@ -40,17 +40,26 @@ func (o *Operator) RBACProblems(pod lockstep.Pod) []string {
 	namespace, name := ServiceAccountOf(pod)
 	problems := []string{"the installation has no roles"}
 	if slices.ContainsFunc(o.Installed, func(object Object) bool { return object.IsRBAC() }) {
-		problems = o.bindingProblems(serviceaccount.MakeUsername(namespace, name))
+		problems = bindingProblems(o.InitialObjects(), serviceaccount.MakeUsername(namespace, name))
 	}
 	if len(problems) > 0 {
-		return append(problems, o.roleSwitches()...)
+		if o.chart != nil {
+			problems = append(problems, o.chart.roleSwitches(o.Installed)...)
+		}
+		return problems
 	}
-	return slices.Concat(o.incomplete, o.uninstalledBindings(name))
+	var uninstalled []string
+	if o.plain {
+		uninstalled = o.repo.uninstalledBindings(o.manifests, o.Installed, name)
+	}
+	return slices.Concat(o.incomplete, uninstalled)
 }
 
-func (o *Operator) bindingProblems(user string) []string {
+// bindingProblems loads the roles and bindings among the initial objects into an API server, and returns what is
+// wrong with the bindings of a user.
+func bindingProblems(initial []Object, user string) []string {
 	server := apiserver.New(apiserver.Options{Cluster: true, RBAC: &apiserver.RBAC{}})
-	for _, object := range o.InitialObjects() {
+	for _, object := range initial {
 		if !object.IsRBAC() && object.GetKind() != "ServiceAccount" {
 			continue
 		}
@@ -62,11 +71,8 @@ func (o *Operator) bindingProblems(user string) []string {
 }
 
 // roleSwitches describes the values that make the installation's chart create more roles or bindings.
-func (o *Operator) roleSwitches() (all []string) {
-	if o.chart == "" {
-		return nil
-	}
-	c, err := loadChart(filepath.Join(o.Dir, o.chart))
+func (ic *installedChart) roleSwitches(installed []Object) (all []string) {
+	c, err := loadChart(filepath.Join(ic.dir, ic.folder))
 	if err != nil {
 		return nil // unreachable: the chart was already rendered without an error
 	}
@@ -74,8 +80,8 @@ func (o *Operator) roleSwitches() (all []string) {
 		return len(slices.DeleteFunc(slices.Clone(objects), func(object Object) bool { return !object.IsRBAC() }))
 	}
 	for _, value := range switches("", c.Values, "rbac", "role", "serviceaccount") {
-		if r, err := renderOnce(o.Dir, o.chart, value); err == nil && count(r.objects) > count(o.Installed) {
-			all = append(all, fmt.Sprintf("the chart %s creates some of its roles or bindings only with %s=true", o.chart, value))
+		if r, err := renderOnce(ic.dir, ic.folder, value); err == nil && count(r.objects) > count(installed) {
+			all = append(all, fmt.Sprintf("the chart %s creates some of its roles or bindings only with %s=true", ic.folder, value))
 		}
 	}
 	return all
@@ -83,20 +89,17 @@ func (o *Operator) roleSwitches() (all []string) {
 
 // uninstalledBindings describes a binding of the ServiceAccount that an installation of plain
 // manifests lacks. Users may be told to apply its file too.
-func (o *Operator) uninstalledBindings(account string) []string {
-	if !o.plain {
-		return nil
-	}
-	for _, object := range o.manifests {
+func (repo *repository) uninstalledBindings(manifests, installed []Object, account string) []string {
+	for _, object := range manifests {
 		subjects, _, _ := unstructured.NestedSlice(object.Object, "subjects") // subjects is nil unless the object is a RoleBinding or ClusterRoleBinding
 		names := slices.ContainsFunc(subjects, func(subject any) bool {
 			s, _ := subject.(map[string]any)
 			return s["kind"] == rbacv1.ServiceAccountKind && s["name"] == account
 		})
-		installed := func(other Object) bool {
+		same := func(other Object) bool {
 			return other.GetKind() == object.GetKind() && other.GetName() == object.GetName()
 		}
-		if names && object.IsRBAC() && !o.repo.locate(object.From).isExample() && !slices.ContainsFunc(o.Installed, installed) {
+		if names && object.IsRBAC() && !repo.locate(object.From).isExample() && !slices.ContainsFunc(installed, same) {
 			return []string{fmt.Sprintf("the %s %s in %s also names the ServiceAccount, but is not part of the installation", object.GetKind(), object.GetName(), object.From)}
 		}
 	}

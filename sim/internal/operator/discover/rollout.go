@@ -28,7 +28,8 @@ func (o *Operator) Validate(stored map[string]any) error {
 	return nil
 }
 
-// CRDFile returns the file that defines a kind, or else the operator's main package, relative to Dir.
+// CRDFile returns the file that defines a kind, relative to Dir. If no file does, it returns the folder of the
+// operator's main package.
 func (o *Operator) CRDFile(kind string) string {
 	for _, crd := range o.manifests {
 		if name, _, _ := unstructured.NestedString(crd.Object, "spec", "names", "kind"); name == kind && kind != "" {

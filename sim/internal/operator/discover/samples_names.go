@@ -10,10 +10,10 @@ import (
 // maxOtherNames is how many names ProposeNames adds.
 const maxOtherNames = 2
 
-// ProposeNames adds copies of a sample under other names to its alternatives: some operators accept only one
-// name, such as "cluster". The names are those with which the program compares the name of an object.
-// complaint is what the operator said about the sample. Unless it ignored the sample, only the names in the
-// complaint are proposed.
+// ProposeNames adds copies of a sample under other names to its alternatives, because some operators accept only
+// one name, such as "cluster". The names are the strings with which the program compares the name of an object.
+// complaint is what the operator said about the sample, and names that occur in the complaint come first. Other
+// names are proposed only if the operator ignored the sample.
 func (o *Operator) ProposeNames(s *Sample, complaint string, ignored bool) {
 	if len(s.Foreign) > 0 || slices.ContainsFunc(s.Related, func(other Object) bool { return other.RefersTo(s.Object) }) {
 		return // other objects depend on the name

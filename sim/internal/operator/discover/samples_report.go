@@ -36,19 +36,20 @@ func (repo *repository) unusableSamples(crds []Object, samples []Sample, chosen 
 	return append(all, repo.syntaxErrors...)
 }
 
-// reportSamples adds messages about synthesized, unusable and absent samples to Missing.
-func (o *Operator) reportSamples(unusable, withoutSample []string) {
+// sampleMessages returns the messages for Operator.Missing about synthesized, unusable and absent samples.
+func sampleMessages(samples []Sample, unusable, withoutSample []string) (missing []string) {
 	var synthesized []string
-	for _, s := range o.Samples {
+	for _, s := range samples {
 		if s.Synthesized {
 			synthesized = append(synthesized, s.GetKind())
 		}
 	}
 	if len(synthesized) > 0 {
-		o.Missing = append(o.Missing, fmt.Sprintf("a sample of %s: vmreplay synthesized a minimal one from the schema. Add a realistic sample to config/samples", strings.Join(synthesized, ", ")))
+		missing = append(missing, fmt.Sprintf("a sample of %s: vmreplay synthesized a minimal one from the schema. Add a realistic sample to config/samples", strings.Join(synthesized, ", ")))
 	}
-	o.Missing = append(o.Missing, unusable...)
+	missing = append(missing, unusable...)
 	if len(withoutSample) > 0 {
-		o.Missing = append(o.Missing, fmt.Sprintf("a sample of %s, and none could be synthesized: add one to config/samples", strings.Join(withoutSample, ", ")))
+		missing = append(missing, fmt.Sprintf("a sample of %s, and none could be synthesized: add one to config/samples", strings.Join(withoutSample, ", ")))
 	}
+	return missing
 }

@@ -30,7 +30,7 @@ func (o *Operator) SampleOfRuntimeKind(s *Sample, created map[string]any) *Sampl
 		if definer.GroupVersionKind() != s.GroupVersionKind() || name == "" || o.repo.locateObject(definer).isInvalid() || definer.Object["status"] != nil {
 			continue
 		}
-		if i := slices.IndexFunc(o.manifests, func(x Object) bool { return o.isExampleOf(name, definer, x) }); i >= 0 {
+		if i := slices.IndexFunc(o.manifests, func(x Object) bool { return o.repo.isExampleOf(o.CRDs, name, definer, x) }); i >= 0 {
 			pairs = append(pairs, [2]Object{definer, o.manifests[i]})
 		}
 	}
@@ -38,7 +38,7 @@ func (o *Operator) SampleOfRuntimeKind(s *Sample, created map[string]any) *Sampl
 		return nil
 	}
 	best := slices.MinFunc(pairs, func(a, b [2]Object) int {
-		return cmp.Or(cmp.Compare(o.embeddedRank(a[0]), o.embeddedRank(b[0])), cmp.Compare(o.repo.locateObject(a[0]).rank(), o.repo.locateObject(b[0]).rank()), cmp.Compare(size(a[0]), size(b[0])))
+		return cmp.Or(cmp.Compare(embeddedRank(o.CRDs, a[0]), embeddedRank(o.CRDs, b[0])), cmp.Compare(o.repo.locateObject(a[0]).rank(), o.repo.locateObject(b[0]).rank()), cmp.Compare(size(a[0]), size(b[0])))
 	})
 	definer, example := best[0], best[1]
 	definer.Cluster, example.Cluster = s.Cluster, cluster
@@ -65,15 +65,15 @@ func pathTo(content any, text string) []string {
 
 // isExampleOf reports whether x is a usable sample of the kind that definer defines, in the same
 // folder.
-func (o *Operator) isExampleOf(kind string, definer, x Object) bool {
+func (repo *repository) isExampleOf(crds []Object, kind string, definer, x Object) bool {
 	return x.GetKind() == kind && filepath.Dir(x.From) == filepath.Dir(definer.From) && x.GetName() != "" && strings.Contains(x.GroupVersionKind().Group, ".") &&
-		x.Object["status"] == nil && !o.repo.locateObject(x).isInvalid() && !o.repo.locateObject(x).has("assert", "asserts", "assertion", "assertions") && !isServed(o.CRDs, x)
+		x.Object["status"] == nil && !repo.locateObject(x).isInvalid() && !repo.locateObject(x).has("assert", "asserts", "assertion", "assertions") && !isServed(crds, x)
 }
 
 // embeddedRank ranks a sample from which the operator creates a CRD by the objects embedded in its
 // spec; lower is better. Objects of kinds that the API server serves are best. With no embedded
 // objects the operator has little to do, and with objects of other projects it can do nothing.
-func (o *Operator) embeddedRank(definer Object) int {
+func embeddedRank(crds []Object, definer Object) int {
 	const served, none, foreign = 0, 1, 2
 	rank := none
 	var visit func(any)
@@ -88,7 +88,7 @@ func (o *Operator) embeddedRank(definer Object) int {
 			switch {
 			case inner.GetKind() == "" || x["metadata"] == nil:
 				visit(slices.Collect(maps.Values(x)))
-			case !isServed(o.CRDs, inner):
+			case !isServed(crds, inner):
 				rank = foreign
 			case rank == none:
 				rank = served

@@ -50,12 +50,15 @@ func definedKind(d Object) apischema.GroupKind {
 }
 
 // crdOfKind returns the CRD of a kind, or false if the kind is not custom.
-func (o *Operator) crdOfKind(kind apischema.GroupKind) (Object, bool) {
-	i := slices.IndexFunc(o.CRDs, func(d Object) bool { return definedKind(d) == kind })
+func (o *Operator) crdOfKind(kind apischema.GroupKind) (Object, bool) { return findCRD(o.CRDs, kind) }
+
+// findCRD returns the CRD that defines a kind, or false if there is none.
+func findCRD(crds []Object, kind apischema.GroupKind) (Object, bool) {
+	i := slices.IndexFunc(crds, func(d Object) bool { return definedKind(d) == kind })
 	if i < 0 {
 		return Object{}, false
 	}
-	return o.CRDs[i], true
+	return crds[i], true
 }
 
 // A Want is an object that the operator looks for and that does not exist.
@@ -93,7 +96,8 @@ func (o *Operator) Supplies(s *Sample, w Want) (all []Supply, _ error) {
 	for n := 1; name == "" || w.Name == "" && s.hasNamed(w.Kind.Kind, name); n++ {
 		name = fmt.Sprintf("selected-%d", n)
 	}
-	object, related, ok := o.prototype(w.Kind, name, len(s.Foreign))
+	maker := prototypes{crds: o.CRDs, manifests: o.manifests, repo: o.repo}
+	object, related, ok := maker.prototype(w.Kind, name, len(s.Foreign))
 	if !ok {
 		return nil, nil
 	}

@@ -14,18 +14,26 @@ import (
 // firstSuppliedNode numbers the addresses of supplied nodes, beyond those of any other node.
 const firstSuppliedNode = 200
 
+// prototypes makes the objects that an operator looks for and that no sample brings along. For example, if the
+// operator waits for a ConfigMap named config, the repository's ConfigMap of that name is the prototype.
+type prototypes struct {
+	crds      []Object
+	manifests []Object // the objects in the repository's files
+	repo      *repository
+}
+
 // prototype returns a new object of a kind, with the objects that it needs. It prefers the repository's
 // object of that name, then the repository's sample of a custom kind, then the smallest valid object. n
 // tells several nodes apart.
-func (o *Operator) prototype(kind Kind, name string, n int) (object Object, related []Object, ok bool) {
-	d, custom := o.crdOfKind(kind.GroupKind)
-	found := o.namesakes(kind, name)
+func (p prototypes) prototype(kind Kind, name string, n int) (object Object, related []Object, ok bool) {
+	d, custom := findCRD(p.crds, kind.GroupKind)
+	found := p.namesakes(kind, name)
 	if custom {
 		for i := range found {
 			found[i] = toStorageVersion(d, found[i])
 		}
 		found = slices.DeleteFunc(found, func(f Object) bool { return validateCustom(d, f) != nil })
-		found = append(found, o.repo.candidates(d, nil)...)
+		found = append(found, p.repo.candidates(d, nil)...)
 	}
 	switch {
 	case kind.Kind == "Node" && !custom:
@@ -37,7 +45,7 @@ func (o *Operator) prototype(kind Kind, name string, n int) (object Object, rela
 		object.SetUID("")
 		object.SetResourceVersion("")
 		object.SetOwnerReferences(nil)
-		return object, slices.DeleteFunc(o.repo.relatedObjects(found[0], o.CRDs), func(other Object) bool { return !object.RefersTo(other) }), true
+		return object, slices.DeleteFunc(p.repo.relatedObjects(found[0], p.crds), func(other Object) bool { return !object.RefersTo(other) }), true
 	case custom:
 		object, ok = smallestCustom(d)
 	default:
@@ -46,16 +54,16 @@ func (o *Operator) prototype(kind Kind, name string, n int) (object Object, rela
 	return object, nil, ok
 }
 
-// namesakes returns the repository's valid objects of a kind that have a name, and then those that have it
-// once kustomize adds a prefix.
-func (o *Operator) namesakes(kind Kind, name string) []Object {
+// namesakes returns the repository's valid objects of a kind with the given name. After them come the objects that
+// get the name when kustomize adds a prefix: config is a namesake of shop-config.
+func (p prototypes) namesakes(kind Kind, name string) []Object {
 	var exact, prefixed []Object
-	for _, m := range o.manifests {
+	for _, m := range p.manifests {
 		if m.GroupVersionKind().GroupKind() != kind.GroupKind || m.GetName() != name && !strings.HasSuffix(name, "-"+m.GetName()) {
 			continue
 		}
 		switch m = encodeSecretData(m); {
-		case validateBuiltin(m) != nil || !isServed(o.CRDs, m):
+		case validateBuiltin(m) != nil || !isServed(p.crds, m):
 		case m.GetName() == name:
 			exact = append(exact, m)
 		default:
