@@ -6,7 +6,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/election"
 )
 
-// These model the kubelet's crash-loop back-off. The first restart is almost immediate, later
+// These constants model the kubelet's crash-loop back-off. The first restart is almost immediate, later
 // delays double, and the back-off resets once a process has run for backoffReset.
 const (
 	firstRestart  = time.Second

@@ -76,8 +76,9 @@ func (a *applications) instanceIn(app *application, o *apiserver.Object) *instan
 	return in
 }
 
-// find returns the application that a request is for, or nil, and the instance that receives it, or nil if
-// none runs. A Service sends a request to its first ready pod, and keeps an open connection with its pod.
+// find returns the application that a request is for, and the instance that receives the request. The
+// application is nil if none matches, and the instance is nil if none runs. A Service sends a request to
+// its first ready pod, but an open connection stays with its pod.
 func (a *applications) find(r *engine.Request, d *destination) (*application, *instance) {
 	if in := a.connections[queryOf(r).Get(lockstep.StreamID)]; in != nil && r.Method == lockstep.MethodTCP {
 		if in.pod == nil {

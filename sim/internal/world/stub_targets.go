@@ -175,8 +175,8 @@ func (w *World) containerOf(pod *corev1.Pod, name string) (status corev1.Contain
 // trailingOrdinal matches the index in the name of one of several Services or pods.
 var trailingOrdinal = regexp.MustCompile(`-\d+$`)
 
-// target returns how a stub names the destination in a way that holds for other runs. For an IP address
-// that is a Service or a pod selector.
+// target returns the name by which a stub can match the destination in other runs too. An IP address may
+// differ between runs, so target replaces it with a Service or a pod selector.
 func (d *destination) target() story.Target {
 	switch {
 	case d.byIP && d.service != nil:

@@ -15,9 +15,9 @@ import (
 // maxTestReply limits the size of a reply from a test, which is copied into every scenario.
 const maxTestReply = 16 << 10
 
-// testReplies returns the JSON in the repository's tests that most likely answers a request: it is in a
-// function that mentions the request's words, or has the fields of derived, a value of the type that the reply is
-// decoded into.
+// testReplies returns the JSON values in the repository's tests that most likely answer a request. derived
+// is a value of the type that the operator decodes the reply into, and a reply must share its fields. If
+// that type is unknown, a reply must be in a function that mentions the words of the request.
 func (s *Source) testReplies(words []string, derived any) []Reply {
 	type scored struct {
 		Reply

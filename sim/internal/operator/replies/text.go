@@ -92,8 +92,9 @@ func givesUp(block *ast.BlockStmt) bool {
 	return false
 }
 
-// comparisons returns the texts that functions compare with, by what they compare: the name of a field or a
-// variable, or for a value from a map, its key in brackets. keep selects among these names.
+// comparisons returns the texts with which the functions compare values, such as "ok" in reply.Status ==
+// "ok". The key of the result names the compared value: a field, a variable, or a map key in brackets. keep
+// selects among these names.
 func comparisons(s *Source, sites []site, keep func(name string) bool) map[string][]comparison {
 	all := map[string][]comparison{}
 	for _, f := range sites {
@@ -151,7 +152,8 @@ func searched(s *Source, sites []site) (all []string) {
 // outputName matches the names of variables that hold a reply.
 var outputName = regexp.MustCompile(`(?i)out|res|body|reply|answer`)
 
-// textReplies returns the outputs that functions look for: all that they search for, and each that they compare with.
+// textReplies proposes the outputs that the functions look for: one reply with all the texts that they
+// search for, and one reply for each output variable that they compare with a text.
 func (s *Source) textReplies(near []site) (all []Reply) {
 	if len(near) == 0 {
 		return nil

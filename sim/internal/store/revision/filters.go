@@ -35,9 +35,9 @@ func (r *Repository) withoutFilters(ctx context.Context) (names []string, _ runn
 	return names, func(args ...string) *exec.Cmd { return Command(ctx, r.Root, slices.Concat(settings, args)...) }, err
 }
 
-// takeUnchanged gives each file in dir that is not among changed the content that it has in the working tree. An
-// unchanged file is then equal in both, whatever filter or line endings it was checked out with. It returns the
-// other files.
+// takeUnchanged copies the regular files that are not listed in changed from the working tree to dir. An
+// unchanged file is then equal in both places, whatever filter or line endings it was checked out with.
+// takeUnchanged returns the other regular files of the revision.
 func (r *Repository) takeUnchanged(entries []entry, changed []string, dir string) (others []string, _ error) {
 	slices.Sort(changed)
 	for _, e := range entries {
