@@ -8,9 +8,9 @@ import (
 	"strings"
 )
 
-// DropUnknownFlag removes a flag that the program rejected from its arguments, together with every
-// flag whose name appears nowhere in the repository's Go code: the Deployment is probably that of
-// another program. It returns the removed arguments, or nil if the pod does not set the flag.
+// DropUnknownFlag removes a flag that the program rejected from the pod's arguments. Such a flag suggests that the
+// Deployment belongs to another program, so every flag whose name appears nowhere in the repository's Go code is
+// removed too. It returns the removed arguments, or nil if the pod does not set the rejected flag.
 func (o *Operator) DropUnknownFlag(unknown string) (dropped []string) {
 	if unknown == "" || !setsFlag(o.Pod.Args, unknown) {
 		return nil
@@ -91,8 +91,8 @@ func overrideFlags(args []string) (kept []string) {
 	return kept
 }
 
-// electionFlag reports whether the arguments turn leader election on, and whether they set a flag for
-// it at all.
+// electionFlag reports whether the arguments turn leader election on, and whether they have a flag for leader
+// election at all. For example, --leader-elect=false is set but not on.
 func electionFlag(args []string) (on, set bool) {
 	for i, arg := range args {
 		if flagOverrides["--"+flagName(arg)] != "false" {
@@ -121,8 +121,8 @@ func withUserArgs(installed, user []string) []string {
 	}), user...)
 }
 
-// AddedArgs returns the arguments that were appended to those of the installation. If the installation has
-// changed since, these are the flags that it does not set, with their values.
+// AddedArgs returns the arguments in all that were appended to the installed arguments. If the installation has
+// changed since then, it returns the flags that the installation does not set, with their values.
 func AddedArgs(installed, all []string) (added []string) {
 	if len(all) >= len(installed) && slices.Equal(all[:len(installed)], installed) {
 		return all[len(installed):]

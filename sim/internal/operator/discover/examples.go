@@ -31,7 +31,8 @@ func (o *Operator) Examples() (all []Object) {
 		if example.GetKind() == crdKind || example.GetName() == "" || at.isInvalid() || at.isProposal() || at.has("assert", "asserts") {
 			continue
 		}
-		if ranks[example.From] = at.rank(); at.has("testdata") {
+		ranks[example.From] = at.rank()
+		if at.has("testdata") {
 			ranks[example.From] = location("tests/").rank()
 		}
 		example.Object = maps.Clone(example.Object)
@@ -104,7 +105,8 @@ func (o *Operator) SampleFrom(example Object) (Sample, bool) {
 	i := slices.IndexFunc(o.CRDs, func(kind Object) bool { return definesKindOf(kind, example) })
 	s := Sample{Builtin: i < 0}
 	if s.Builtin {
-		if s.Object = withSelector(example); builtinResource(example) == nil || validateBuiltin(s.Object) != nil {
+		s.Object = withSelector(example)
+		if builtinResource(example) == nil || validateBuiltin(s.Object) != nil {
 			return s, false
 		}
 		s.Related = replicationSources(s.Object)

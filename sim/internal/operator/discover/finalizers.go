@@ -41,7 +41,7 @@ func (o *Operator) FinalizerOwner(finalizer string, kind apischema.GroupKind) (o
 	for _, program := range slices.Sorted(maps.Keys(o.repo.code.mains)) {
 		own := o.repo.code.closure(program)
 		maps.DeleteFunc(own, func(folder string, _ bool) bool { return running[folder] })
-		if !o.repo.code.hasControllers(own) { // a command that removes finalizers by force is no excuse
+		if !o.repo.code.hasControllers(own) { // a command-line tool that removes finalizers by force is not their owner
 			continue
 		}
 		for folder := range own {
@@ -132,8 +132,8 @@ func (code *goCode) finalizerMentions(finalizer string) map[string]bool {
 	return all
 }
 
-// removesFinalizer reports whether a function that mentions a finalizer by one of names appears to remove it.
-// It errs towards yes, because that keeps a finding.
+// removesFinalizer reports whether a function that mentions a finalizer by one of names appears to remove the
+// finalizer. In doubt it reports true, because a finding is then kept rather than blamed on an absent controller.
 func removesFinalizer(f *ast.FuncDecl, names []string) (removes bool) {
 	ast.Inspect(f.Body, func(n ast.Node) bool {
 		switch n := n.(type) {

@@ -50,7 +50,8 @@ var (
 	nonWord      = regexp.MustCompile(`[^a-z0-9]+`)
 )
 
-// phrase returns the lower-case words of a text or a name, each between spaces.
+// phrase returns the lower-case words of a text or a name, each between spaces, so that a substring matches only
+// whole words. For example, both "bindAddress" and "bind-address" become " bind address ".
 func phrase(text string) string {
 	return nonWord.ReplaceAllString(" "+strings.ToLower(wordBoundary.ReplaceAllString(text, "$1 $2"))+" ", " ")
 }
@@ -128,8 +129,9 @@ func isAddress(f Flag) bool {
 	return hasWord(f.Name+" "+f.Usage, "address", "addr", "host", "hostname", "server") && !hasWord(f.Name, "image")
 }
 
-// insideCluster replaces the host in the value of a flag with the name of a Service. The Service is named
-// after the scheme of a URL, or else after the flag.
+// insideCluster replaces the host in the value of a flag with the name of a Service, so that the operator calls
+// the simulated cluster. The Service is named after the scheme of a URL, or else after the flag. For example,
+// amqp://localhost:5672 becomes amqp://amqp.default.svc:5672.
 func insideCluster(f Flag, value string) string {
 	service := func(name, port string) string {
 		host := strings.ReplaceAll(strings.TrimSpace(phrase(name)), " ", "-") + ".default.svc"

@@ -20,8 +20,8 @@ type gitHistory struct {
 
 // lastRelease returns the tag of revision.LastRelease, or "" if there is none.
 func (h *gitHistory) lastRelease(ctx context.Context) string {
-	tag, _ := h.remembered("last release of "+h.program, func() ([]byte, error) { // try says why there is none
-		if bundle.Containing(h.dir) != nil { // a bundle of release 9a7be061 has the answer to another question
+	tag, _ := h.remembered("last release of "+h.program, func() ([]byte, error) { // the error is ignored: try reports why there is no release
+		if bundle.Containing(h.dir) != nil { // a bundle of release 9a7be061 recorded the output of git describe instead
 			return h.git(ctx, "describe", "--tags", "--abbrev=0", "--match=*[0-9].[0-9]*", "HEAD^")
 		}
 		_, release, err := revision.LastRelease(ctx, filepath.Join(h.dir, h.program))

@@ -119,8 +119,8 @@ func dropRejected(installed, crds []Object) (kept []Object, missing, incomplete 
 	return kept, missing, incomplete
 }
 
-// orBest returns installation i if its Deployment or StatefulSet appears to run the operator's
-// program. Otherwise it returns the best match among i and the others. i may be nil.
+// orBest returns installation i if its workload appears to run the operator's program. Otherwise it returns the
+// best match among i and the others. If the user has named a deployment, even a poor match counts. i may be nil.
 func (i *installation) orBest(others []*installation, deployment string) *installation {
 	if i != nil && i.workload.score > 0 {
 		return i

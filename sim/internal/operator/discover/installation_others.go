@@ -60,7 +60,8 @@ func missingFrom(have, objects []Object) (all []engine.Ref) {
 	return all
 }
 
-// signature lists what an installation gives the operator: its objects, arguments and variables.
+// signature lists what an installation gives the operator: its objects, arguments and variables. An installation
+// whose signature is part of another is not worth a run.
 func signature(objects []Object, names *programNames) (all []string) {
 	for _, ref := range missingFrom(nil, objects) {
 		if ref.Kind != "Namespace" {

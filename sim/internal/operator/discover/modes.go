@@ -125,8 +125,8 @@ func setsGate(args []string, env map[string]string, gate string) bool {
 	})
 }
 
-// gatesWith returns the argument that turns a gate on. It repeats the gates of args, because in some programs
-// the last such argument replaces the others.
+// gatesWith returns the --feature-gates argument that turns a gate on. The argument repeats the gates that args
+// set, because in some programs the last such argument replaces the earlier ones.
 func gatesWith(args []string, gate string) string {
 	var all []string
 	for i, arg := range args {

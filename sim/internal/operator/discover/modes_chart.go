@@ -101,8 +101,8 @@ func modeBetween(running, from, to *lockstep.Pod, name string) (_ Mode, ok bool)
 	return m, len(m.Args)+len(m.Env) > 0
 }
 
-// flagGroups returns the arguments by the name of the flag that they set or follow. Those before the first
-// flag have the name "".
+// flagGroups groups arguments by the name of the flag that they set or follow. For example, "run --port 80" has
+// the group "port" with "--port" and "80", and the group "" with "run".
 func flagGroups(args []string) map[string][]string {
 	groups, name := map[string][]string{}, ""
 	for _, arg := range args {

@@ -26,7 +26,8 @@ func (o *Object) NamespaceOrDefault() string { return cmp.Or(o.GetNamespace(), "
 // namespaced, and with stringData moved to data.
 func (o *Object) Manifest() map[string]any {
 	applied := Object{Unstructured: *o.DeepCopy()}
-	if applied.SetNamespace(""); !o.Cluster {
+	applied.SetNamespace("")
+	if !o.Cluster {
 		applied.SetNamespace(o.NamespaceOrDefault())
 	}
 	moveStringData(&applied)

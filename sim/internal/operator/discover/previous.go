@@ -42,7 +42,8 @@ func (h *gitHistory) findPreviousSpecs(ctx context.Context, samples []Sample, cr
 		if err := validateCustom(kind, *old); err != nil {
 			missing = append(missing, fmt.Sprintf("backward compatibility: the current CRD rejects the sample %s of release %s, or drops some of its fields: %v", s.GetKind(), release, err))
 		}
-		if s.Previous = s.previousSpec(*old, kind); s.Previous != nil {
+		s.Previous = s.previousSpec(*old, kind)
+		if s.Previous != nil {
 			s.Previous.Release, s.Previous.HadWebhooks = release, h.hadWebhooks(ctx, release)
 		}
 	}

@@ -148,8 +148,8 @@ func (o *Object) RefersTo(other Object) bool {
 	return isSource || other.GetKind() != "Namespace" && mentions(o.Object["spec"], other.GetName())
 }
 
-// mentions reports whether a name is a string in value. A key counts only if it cannot be the name of a
-// field, or every spec would refer to an object that is called "name".
+// mentions reports whether a name occurs as a string in a value. A map key counts only if it has a dash or a dot,
+// and so cannot be the name of a field. Otherwise every spec would refer to an object that is called "name".
 func mentions(value any, name string) bool {
 	switch v := value.(type) {
 	case []any:

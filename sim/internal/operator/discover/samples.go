@@ -55,10 +55,9 @@ func (repo *repository) samples(crds []Object) (all []Sample, withoutSample []st
 // maxSamplesPerKind is how many samples of one kind are kept: the best one and its alternatives.
 const maxSamplesPerKind = 4
 
-// candidates returns the valid samples of a kind, the best first. If a sample's file also has its
-// owner, of a kind from another project, the operator may require that owner. Such samples come
-// first, ordered by how few objects of other projects they have. Then location, specificity and
-// size decide.
+// candidates returns the valid samples of a kind, the best first. The file of a sample may also hold the sample's
+// owner, of a kind from another project, which the operator may require. Such samples come first, and among them
+// the ones with the fewest objects of other projects. Then location, specificity and size decide.
 func (repo *repository) candidates(kind Object, foreign map[string][]Object) (best []Object) {
 	foreignCount := func(o Object) int {
 		if all := foreign[o.From]; slices.ContainsFunc(all, func(f Object) bool {

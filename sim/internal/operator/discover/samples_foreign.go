@@ -73,7 +73,8 @@ func (o *Operator) SetForeignOwners() {
 			if err != nil {
 				continue
 			}
-			if f.Cluster = isClusterScoped(o.CRDs, f); !f.Cluster {
+			f.Cluster = isClusterScoped(o.CRDs, f)
+			if !f.Cluster {
 				f.SetNamespace(f.NamespaceOrDefault())
 			}
 			f.SetUID(uidOf(f))

@@ -50,16 +50,17 @@ func linkSamples(samples []Sample, crds []Object) {
 	}
 }
 
-// groupHasKind reports whether other is of another group, while the group of s has a kind of the
-// same name. An operator that is migrating to a new group has every kind twice.
+// groupHasKind reports whether other belongs to another API group than s, although the group of s has a kind of
+// the same name. An operator that is migrating to a new group has every kind twice, and a sample must refer to the
+// kind in its own group.
 func (s *Sample) groupHasKind(other *Sample, samples []Sample) bool {
 	own := s.GroupVersionKind().GroupKind()
 	own.Kind = other.GetKind()
 	return other.GroupVersionKind().GroupKind() != own && slices.ContainsFunc(samples, func(o Sample) bool { return o.GroupVersionKind().GroupKind() == own })
 }
 
-// setReferences points the references in a value to the samples that sampleOf returns, and adds
-// those to the related objects.
+// setReferences points each reference in a value, such as clusterRef, to the sample that sampleOf returns for its
+// kind. It adds those samples to the related objects.
 func (s *Sample) setReferences(value any, sampleOf func(kind string) *Sample) {
 	fields, ok := value.(map[string]any)
 	if list, isList := value.([]any); isList {
@@ -92,8 +93,8 @@ func (s *Sample) setReferences(value any, sampleOf func(kind string) *Sample) {
 	}
 }
 
-// addRelated adds another sample and its related objects to those of s, and reports whether it
-// could. Both must be in the same namespace; s moves there if it has none.
+// addRelated adds another sample and its related objects to s.Related, and reports whether it could. Two
+// namespaced samples must be in the same namespace. If s has no namespace, it takes that of the other sample.
 func (s *Sample) addRelated(other *Sample) bool {
 	if !s.Cluster && !other.Cluster {
 		if s.GetNamespace() != "" && s.NamespaceOrDefault() != other.NamespaceOrDefault() {

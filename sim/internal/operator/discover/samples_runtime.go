@@ -11,10 +11,10 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 )
 
-// SampleOfRuntimeKind returns a sample of a kind whose CRD the operator creates at run time; most
-// of such an operator's work is on objects of those kinds. created is a CRD that the operator
-// created when it reconciled s. The result has one related object: the sample of s's kind that
-// makes the operator create the result's CRD. The result is nil if s does not name the kind of
+// SampleOfRuntimeKind returns a sample of a kind whose CRD the operator creates at run time, because most of such
+// an operator's work is on those kinds. For example, reconciling a Template may create a CRD for the kind WebApp.
+// Then s is the Template and created is that CRD. The result is an example of such a kind from the repository, and
+// its one related object is the Template that defines the kind. The result is nil if s does not name the kind of
 // created, or if the repository has no such pair of samples.
 func (o *Operator) SampleOfRuntimeKind(s *Sample, created map[string]any) *Sample {
 	createdKind, _, _ := unstructured.NestedString(created, "spec", "names", "kind")

@@ -37,7 +37,8 @@ func validateBuiltin(o Object) error {
 func validateAs(r *apiserver.Resource, o Object) (err error) {
 	content := o.DeepCopy()
 	content.SetUID("any")
-	if content.SetNamespace(""); r.Namespaced {
+	content.SetNamespace("")
+	if r.Namespaced {
 		content.SetNamespace(o.NamespaceOrDefault())
 	}
 	stored := content.Object

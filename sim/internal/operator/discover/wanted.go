@@ -159,7 +159,7 @@ func (s *Sample) Add(supply Supply, exists func(engine.Ref) bool) bool {
 	}
 	for i, o := range all {
 		all[i].Object = o.Manifest()
-		all[i].SetUID(types.UID(strings.ToLower(o.GetKind() + "-" + o.NamespaceOrDefault() + "-" + o.GetName()))) // scenarios omit foreign objects without one
+		all[i].SetUID(types.UID(strings.ToLower(o.GetKind() + "-" + o.NamespaceOrDefault() + "-" + o.GetName()))) // scenarios omit foreign objects that have no UID
 	}
 	s.Foreign = slices.Concat(s.Foreign, all)
 	return true

@@ -38,8 +38,8 @@ func matchingLabels(base map[string]string, selector string) (labels.Set, error)
 	return all, nil
 }
 
-// labelValues returns the values to try for the requirements on one label: those that they name, the
-// neighbours of numbers, and two others.
+// labelValues returns the values to try for the requirements on one label: the values that the requirements name,
+// the neighbours of each number for the operators > and <, and two arbitrary values for the other operators.
 func labelValues(requirements []labels.Requirement) (all []string) {
 	for _, r := range requirements {
 		for _, value := range r.Values().List() {

@@ -61,7 +61,8 @@ func bestWorkload(all []Object, p *programNames) (best *workload) {
 			p.skipped = append(p.skipped, w.deployment.Name)
 			continue
 		}
-		if w.score = p.score(w.deployment.Name, w.container); best == nil || w.score > best.score {
+		w.score = p.score(w.deployment.Name, w.container)
+		if best == nil || w.score > best.score {
 			best = w
 		}
 	}

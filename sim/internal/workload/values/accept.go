@@ -21,8 +21,8 @@ func (n *node) decides(value any) bool {
 	return n.each(value, func(n *node, _ any) bool { return n != nil && !n.complex })
 }
 
-// each reports whether test holds for a value and all its parts, each with its schema. The schema
-// of an unknown field is nil, for which test must return false.
+// each reports whether test holds for a value and for every part of the value. test gets each part with its
+// schema. The schema of an unknown field is nil, and test must return false for it.
 func (n *node) each(value any, test func(*node, any) bool) bool {
 	if !test(n, value) {
 		return false

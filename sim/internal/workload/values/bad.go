@@ -8,7 +8,8 @@ import (
 
 var missingReasons = map[string]Reason{"Secret": NoSuchSecret, "ConfigMap": NoSuchConfig, "StorageClass": NoSuchStorage}
 
-// bad returns the values of a site that are valid but cannot work, at most one for each reason.
+// bad returns the values of a site that the API server accepts but that cannot work, such as an image that does
+// not exist. It returns at most one value for each Reason.
 func (g *generator) bad(s *site) (all []Bad) {
 	add := func(reason Reason, value any, missing string) {
 		if slices.ContainsFunc(all, func(b Bad) bool { return b.Reason == reason || reflect.DeepEqual(b.Value, value) }) {

@@ -23,8 +23,8 @@ const (
 	firstPort, portRange = 12000, 18000
 )
 
-// candidatesOf returns the distinct good values of a site, the best first. They may include the
-// sample's.
+// candidatesOf returns the distinct good values of a site, the best first. The sample's own value may be among
+// them.
 func (g *generator) candidatesOf(s *site) []candidate {
 	if s == nil {
 		return nil
@@ -164,8 +164,8 @@ func (g *generator) inherited(s *site) any {
 	return part
 }
 
-// identified adds the fields that identify a list item or a reference, which schemas often leave
-// optional.
+// identified adds the fields that identify a list item or a reference, such as name and key. Schemas often leave
+// these fields optional, although the value is useless without them.
 func (g *generator) identified(s *site, value map[string]any, i int) map[string]any {
 	if s.node.props["name"] == nil || !s.isItem() && !g.refs.isReference(s) {
 		return value
@@ -216,7 +216,10 @@ func (g *generator) structs(s *site) (all []any) {
 			needed[c.name] = g.nth(c, i)
 			all = append(all, withKey(mergepatch.Apply(base(i), needed), c.name, needed[c.name]))
 		}
-		if tried += min(1, len(all)-before); tried == maxOptional {
+		if len(all) > before {
+			tried++
+		}
+		if tried == maxOptional {
 			break
 		}
 	}

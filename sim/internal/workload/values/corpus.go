@@ -159,8 +159,8 @@ func (c *Corpus) kindNamedBy(field, own string) (found string) {
 	return found
 }
 
-// copyOf returns the sample of one of the operator's kinds under another name, after the related
-// objects that it names. It returns nil for other kinds.
+// copyOf returns the manifests for a reference to one of the operator's own kinds: the objects that the kind's
+// sample refers to, and then that sample under the referenced name. It returns nil for other kinds.
 func (c *Corpus) copyOf(r referent, namespace string) (all []map[string]any) {
 	if c == nil {
 		return nil

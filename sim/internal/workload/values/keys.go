@@ -43,8 +43,9 @@ func (k *metadataKey) candidates() (all []any) {
 	return append(all, "true", "false")
 }
 
-// metadataKeys returns the keys that may be addressed to the operator on an object of one kind. A
-// key that the code also sets is its own bookkeeping, unless an example of the kind has it.
+// metadataKeys returns the labels and annotations that a user may set for the operator on the kind of the
+// examples. It leaves out a key that the operator's code also writes, because that is probably bookkeeping, unless
+// one of the examples has the key.
 func (c *Corpus) metadataKeys(e *examples) []metadataKey {
 	if c == nil {
 		return nil

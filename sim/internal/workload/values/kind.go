@@ -94,7 +94,8 @@ func (k *Kind) Valid(object, old map[string]any) error {
 // placed returns an object with the metadata that the API server sets before it validates.
 func (k *Kind) placed(object map[string]any) map[string]any {
 	meta := withKey(asMap(object["metadata"]), "uid", cmp.Or(asString(asMap(object["metadata"])["uid"]), "any"))
-	if meta["namespace"] = namespaceOf(object); !k.namespaced {
+	meta["namespace"] = namespaceOf(object)
+	if !k.namespaced {
 		delete(meta, "namespace")
 	}
 	return withKey(object, "metadata", meta)

@@ -177,7 +177,8 @@ func (x *referenceIndex) noteReferences(schema *node) {
 	}
 }
 
-// newReferences returns the references that a change adds to the sample.
+// newReferences returns the references in a change to objects that the sample does not refer to already. The
+// history must create those objects.
 func (x *referenceIndex) newReferences(c Change) (all []reference) {
 	changes := append(slices.Clip(c.With), Change{Path: c.Path, Value: c.Value})
 	object := apply(x.sites.sample, c)

@@ -156,7 +156,8 @@ func (g *generator) repair(s *site, c *Change, search bool) bool {
 		next.With = slices.DeleteFunc(slices.Clone(c.With), func(with Change) bool {
 			return slices.ContainsFunc(more, func(m Change) bool { return slices.Equal(m.Path, with.Path) })
 		})
-		if next.With = append(next.With, more...); !g.validator.allows(s, next) {
+		next.With = append(next.With, more...)
+		if !g.validator.allows(s, next) {
 			return false
 		}
 		*c, g.repairs[at] = next, more
@@ -169,11 +170,13 @@ func (g *generator) repair(s *site, c *Change, search bool) bool {
 	}
 	left := maxRepairs
 	for at := s; search && at.parent != nil; at = at.parent {
-		if at.searches++; at.searches > maxSearches && g.repairs[at] == nil {
+		at.searches++
+		if at.searches > maxSearches && g.repairs[at] == nil {
 			continue
 		}
 		for _, more := range g.repairsFor(at) {
-			if left--; left < 0 {
+			left--
+			if left < 0 {
 				return false
 			}
 			if try(at, more) {
@@ -212,8 +215,9 @@ func (g *generator) repairsFor(s *site) (all [][]Change) {
 	return all
 }
 
-// relatedFields returns the siblings that appear with s in a rule or in the alternatives of its
-// parent. If the parent is new, the fields of all its rules count.
+// relatedFields returns the siblings that a validation rule or a oneOf of the parent mentions together with s. If
+// the sample lacks the parent, the fields of all its rules count, because creating the parent must satisfy them
+// all.
 func relatedFields(s *site) (names []string) {
 	if s.isItem() {
 		return nil

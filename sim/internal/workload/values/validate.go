@@ -122,8 +122,8 @@ var saysImmutable = regexp.MustCompile(`(?i)\b(field|value|it|this) is immutable
 // wholeOld matches a rule that uses the old value as a whole.
 var wholeOld = regexp.MustCompile(`oldSelf($|[^.])`)
 
-// isComparedWithOld reports whether validation may compare a site, or its named property, with the
-// old value.
+// isComparedWithOld reports whether validation may compare a site, or the named property of the site, with its
+// value before an update, as the rule "self == oldSelf" does.
 func (s *site) isComparedWithOld(property string) bool {
 	compares := func(rule string) bool {
 		return strings.Contains(rule, "oldSelf") && (!s.node.isStruct() || strings.Contains(rule, property) || wholeOld.MatchString(rule))

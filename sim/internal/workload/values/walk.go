@@ -86,7 +86,8 @@ func (t *siteTree) siteAt(p Path) *site {
 
 // describe sets the shape of a site, and gives it a schema if the CRD has none for it.
 func (t *siteTree) describe(s *site) {
-	if s.shape = shapeOf(s); s.shape != nil && !s.shape.descend || !s.node.isOpaque() {
+	s.shape = shapeOf(s)
+	if s.shape != nil && !s.shape.descend || !s.node.isOpaque() {
 		return
 	}
 	examples := t.examples.at(s.id)
@@ -185,7 +186,8 @@ func (t *siteTree) steps(s *site) (all []Segment) {
 	return all
 }
 
-// firstKey returns the key that stands for all entries of a map.
+// firstKey returns the key that stands for all entries of a map: the first key in the sample, or else in an
+// example.
 func (t *siteTree) firstKey(s *site) string {
 	for _, example := range append([]any{s.value}, t.examples.at(s.id)...) {
 		if keys := sortedKeys(asMap(example)); len(keys) > 0 {
