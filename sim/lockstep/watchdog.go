@@ -61,6 +61,9 @@ func watch(w watchable) (unwatch func()) {
 // runWatchdog checks for progress ten times a second, for as long as anything is registered.
 func runWatchdog() {
 	runtime.LockOSThread()
+	// Go ends a thread whose goroutine exits while locked, and Linux then kills the children that the thread has
+	// started with a parent-death signal, such as the workers of a search.
+	defer runtime.UnlockOSThread()
 	last := time.Now()
 	for now := range time.Tick(100 * time.Millisecond) {
 		watchdog.mu.Lock()
