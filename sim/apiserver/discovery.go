@@ -109,12 +109,12 @@ func groupsOf(c *catalog) (core, named apidiscoveryv2.APIGroupDiscoveryList) {
 
 // compareDiscoveryOrder orders group versions as kube-apiserver lists them. The order matters: if
 // several groups have a resource name, clients use the first. Custom groups come last, sorted by
-// name.
+// name, and their versions from the most stable: v1, v1beta1, v1alpha1.
 func compareDiscoveryOrder(a, b endpoint) int {
 	order, x, y := builtin.Versions(), a.groupVersion(), b.groupVersion()
 	i, j := slices.Index(order, x), slices.Index(order, y)
 	if i < 0 && j < 0 {
-		return strings.Compare(x.Group, y.Group)
+		return cmp.Or(strings.Compare(x.Group, y.Group), version.CompareKubeAwareVersionStrings(y.Version, x.Version))
 	}
 	return cmp.Compare(uint(i), uint(j)) // as a uint, -1 (not found) sorts last
 }
