@@ -34,10 +34,13 @@ var getenvHook func(name string)
 // podFiles is the file system that the program sees, from before its packages are initialized.
 var podFiles *mounts
 
+// The only call of enterPod is in the code that sim/tree adds to a build.
+var _ = enterPod
+
 // enterPod isolates the initialization of the program's packages. sim/tree makes the patched
 // package os call it, so it runs before this package and most others are initialized. The function
 // and the hooks that it installs must therefore not use a package variable that has an initializer.
-func enterPod() { //nolint:unused // see podEntry in sim/tree
+func enterPod() {
 	if s, ok := any(namespaces{}).(isolator); ok && len(os.Args) > 0 && os.Args[0] == supervisorName {
 		s.supervise(os.Args[1:])
 	}

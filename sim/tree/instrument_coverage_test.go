@@ -159,7 +159,7 @@ func TestCoverageEqualsThatOfGoTest(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	profile, err := report.Profile(coverage.GoCoverTool(t.Context(), c.Tree.Dir))
+	profile, err := report.ProfileWith(coverage.GoCoverTool(t.Context(), c.Tree.Dir))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -258,7 +258,7 @@ func checkDeathWithParent(t *testing.T, operator *exec.Cmd) {
 		}
 	}
 	parent := exec.Command(os.Args[0])
-	parent.Env, parent.Stderr = append(operator.Env, mark, "TMPDIR="+t.TempDir(), envParentOf+"="+strings.Join(operator.Args, "\n")), os.Stderr
+	parent.Env, parent.Stderr = slices.Concat(operator.Env, []string{mark, "TMPDIR=" + t.TempDir(), envParentOf + "=" + strings.Join(operator.Args, "\n")}), os.Stderr
 	if err := parent.Start(); err != nil {
 		t.Fatal(err)
 	}

@@ -30,10 +30,10 @@ func (s *Summary) AddCoverage(result *explore.Result) {
 
 // profileOf returns the cover profile, with the blocks of the operator's Go if this machine has it.
 func (s *Summary) profileOf(report *coverage.Report) []byte {
-	profile, err := report.Profile(coverage.GoCoverTool(s.scope.Context(), s.subject.Module()))
+	profile, err := report.ProfileWith(coverage.GoCoverTool(s.scope.Context(), s.subject.Module()))
 	if err != nil {
 		s.log.Notifyf(notice.Warning, "--coverprofile has the blocks of Go 1.26, and does not merge with a profile of Go 1.27: %v", err)
-		profile, _ = report.Profile(nil) // only a tool can fail
+		profile = report.Profile()
 	}
 	return profile
 }

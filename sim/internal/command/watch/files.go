@@ -65,7 +65,7 @@ func snapshot(paths []string) string {
 		case !d.IsDir() && slices.Contains(watched, filepath.Ext(name)):
 			b.WriteString(stamp(name))
 		}
-		return nil
+		return nil //nolint:nilerr // a file that cannot be read now is seen by a later look
 	}
 	for _, path := range paths {
 		if err := filepath.WalkDir(path, look); err != nil {

@@ -91,7 +91,7 @@ type Failure struct {
 // An inquiry is the state of one diagnosis.
 type inquiry struct {
 	Failure
-	*program
+	program  *program
 	analyzer *Analyzer // its reference is Passing, or else Run
 	// steps and path end when the check fails.
 	steps []engine.Step
@@ -114,7 +114,7 @@ func Diagnose(f Failure) Diagnosis {
 	if late := slices.IndexFunc(q.steps, func(s engine.Step) bool { return s.At > f.Check.At }); late >= 0 {
 		q.steps = q.steps[:late]
 	}
-	q.path = q.visits(f.Run.Trace, f.Check.At)
+	q.path = q.program.visits(f.Run.Trace, f.Check.At)
 	d := q.diagnose()
 	d.Run = f.Run
 	if d.Mark.File == "" && f.Check.Name != check.TimelineHappens && f.Check.Name != check.NoForbidden { // a library may have made the denied request
@@ -143,7 +143,7 @@ func (q *inquiry) diagnose() Diagnosis {
 		return q.usurpation()
 	}
 	broke := stepOf(q.steps, q.Check.After)
-	if broke >= 0 && !q.isRequest(&q.steps[broke]) {
+	if broke >= 0 && !q.program.isRequest(&q.steps[broke]) {
 		broke = -1
 	}
 	switch q.demand(q.Check.Name).(type) {
@@ -168,9 +168,9 @@ func (q *inquiry) demand(name string) check.Demand {
 func (q *inquiry) crash() Diagnosis {
 	d := Diagnosis{Rank: healing.Crashes}
 	if all := q.Run.Trace.Recovered; len(all) > 0 && len(all[0].Callers) > 0 {
-		d.Mark = q.resolve(all[0].Callers)[0].mark(Panics)
+		d.Mark = q.program.resolve(all[0].Callers)[0].mark(Panics)
 	} else if len(q.Run.Exits) > 0 {
-		d.Mark = q.firstOwnFrame(q.Run.Exits[0].Stack).mark(Panics)
+		d.Mark = q.program.firstOwnFrame(q.Run.Exits[0].Stack).mark(Panics)
 	}
 	return d
 }
@@ -203,7 +203,7 @@ func (q *inquiry) denial() Diagnosis {
 		d.Rank = healing.Wasteful
 	}
 	if at := stepOf(q.Run.Trace.Steps, denied.Point); at >= 0 {
-		d.Mark = q.markRequest(&q.Run.Trace.Steps[at], IsDenied)
+		d.Mark = q.program.markRequest(&q.Run.Trace.Steps[at], IsDenied)
 	}
 	return d
 }
@@ -212,7 +212,7 @@ func (q *inquiry) denial() Diagnosis {
 func (q *inquiry) usurpation() Diagnosis {
 	d := Diagnosis{Mistake: Mistake{Class: classUsurps}, Rank: healing.Violates}
 	if at := stepOf(q.steps, q.Check.After); at >= 0 {
-		d.Mark = q.markRequest(&q.steps[at], Writes)
+		d.Mark = q.program.markRequest(&q.steps[at], Writes)
 	}
 	return d
 }
@@ -240,14 +240,14 @@ func requestName(s *engine.Step) string {
 // write, and marks the return statement that ends the last reconcile of that reconciler. If there is no
 // such statement, it marks the write.
 func (q *inquiry) lastPosition() Mark {
-	i := lastIndex(q.steps, func(s engine.Step) bool { return q.isWrite(&s) })
+	i := lastIndex(q.steps, func(s engine.Step) bool { return q.program.isWrite(&s) })
 	if i < 0 {
 		return Mark{}
 	}
-	reconciler := q.reconciler(q.stack(&q.steps[i]))
+	reconciler := q.program.reconciler(q.program.stack(&q.steps[i]))
 	reconcile := lastReconcileOf(reconciler, q.path)
 	if last := lastIndex(reconcile, func(v visit) bool { return reconciler.has(v.Waypoint) && isReturn(v.Waypoint) }); last >= 0 {
-		return frameAt(q.origin(reconcile, last).at).mark(RunsLast)
+		return frameAt(q.program.origin(reconcile, last).at).mark(RunsLast)
 	}
-	return q.markRequest(&q.steps[i], RunsLast)
+	return q.program.markRequest(&q.steps[i], RunsLast)
 }

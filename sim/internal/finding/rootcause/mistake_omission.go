@@ -27,7 +27,7 @@ func (q *inquiry) wrongState(broke int) Diagnosis {
 	d, found := q.unfinished(omitted)
 	switch {
 	case found:
-	case omitted != nil && len(q.stack(omitted)) > 0:
+	case omitted != nil && len(q.program.stack(omitted)) > 0:
 		d = q.skipped(omitted)
 	default:
 		d = q.byEffect()
@@ -62,7 +62,7 @@ func (q *inquiry) unfinished(omitted *engine.Step) (Diagnosis, bool) {
 	if missed == nil {
 		return d, dropped
 	}
-	reconciler := q.reconciler(q.stack(request))
+	reconciler := q.program.reconciler(q.program.stack(request))
 	if !dropped {
 		d = q.skipped(omitted)
 	}
@@ -74,11 +74,11 @@ func (q *inquiry) unfinished(omitted *engine.Step) (Diagnosis, bool) {
 // blocked diagnoses a reconcile that never returns from the function that made its last request.
 func (q *inquiry) blocked() (Diagnosis, bool) {
 	const patience = time.Minute
-	i := lastIndex(q.steps, func(s engine.Step) bool { return q.isWrite(&s) })
+	i := lastIndex(q.steps, func(s engine.Step) bool { return q.program.isWrite(&s) })
 	if i < 0 || q.Check.At-q.steps[i].At < patience {
 		return Diagnosis{}, false
 	}
-	stack := q.reconcile(q.stack(&q.steps[i]))
+	stack := q.program.reconcile(q.program.stack(&q.steps[i]))
 	reconciler := stack[len(stack)-1]
 	reconcile := lastReconcileOf(reconciler, q.path)
 	returns := slices.ContainsFunc(q.path, func(v visit) bool { return reconciler.has(v.Waypoint) && isReturn(v.Waypoint) })
@@ -97,12 +97,12 @@ func (q *inquiry) newFailure(before int) *engine.Step {
 	steps := q.Run.Trace.Steps
 	for i := before - 1; i >= 0; i-- {
 		s := &steps[i]
-		if !q.isRequest(s) || !s.Failed() || s.Class() == engine.ClassKilled {
+		if !q.program.isRequest(s) || !s.Failed() || s.Class() == engine.ClassKilled {
 			continue
 		}
 		early := s.Status() == http.StatusNotFound && s.Point.Verb == "get" && slices.ContainsFunc(steps[i:], func(later engine.Step) bool {
 			ref := created(&later)
-			return ref != nil && ref.Kind == s.Point.Kind && ref.Key() == s.Point.Object && !q.processes[later.Point.Process]
+			return ref != nil && ref.Kind == s.Point.Kind && ref.Key() == s.Point.Object && !q.program.processes[later.Point.Process]
 		})
 		isNew := q.isFaulted(s) || s.Status() == http.StatusConflict && s.Point.Verb != "create" && !eventuallySucceeds(steps[i:])
 		if at, there := q.analyzer.reference.index[s.Point]; q.Passing != nil && s.Status() != http.StatusNotFound {
@@ -123,10 +123,10 @@ func (q *inquiry) isFaulted(s *engine.Step) bool {
 // reconcile that a later watch event starts does not count, because it is probably about another object.
 func (q *inquiry) isRetried(failed *engine.Step) bool {
 	const soon = 2 * time.Second
-	reconciler, i := q.reconciler(q.stack(failed)), stepOf(q.steps, failed.Point)
+	reconciler, i := q.program.reconciler(q.program.stack(failed)), stepOf(q.steps, failed.Point)
 	if reconciler.start == 0 { // without a path, only the requests show a retry
 		return slices.ContainsFunc(q.steps[i+1:], func(s engine.Step) bool {
-			return q.isRequest(&s) && q.reconciler(q.stack(&s)).name() == reconciler.name()
+			return q.program.isRequest(&s) && q.program.reconciler(q.program.stack(&s)).name() == reconciler.name()
 		})
 	}
 	return slices.ContainsFunc(q.path, func(v visit) bool {
@@ -140,7 +140,7 @@ func (q *inquiry) isRetried(failed *engine.Step) bool {
 // isRetriedLate reports whether the reconciler of a failed request waits for a back-off: it has failed so
 // often that the intervals between its reconciles have doubled many times.
 func (q *inquiry) isRetriedLate(failed *engine.Step) bool {
-	reconciler := q.reconciler(q.stack(failed))
+	reconciler := q.program.reconciler(q.program.stack(failed))
 	var starts []time.Duration
 	for _, v := range q.path {
 		if v.Kind == engine.EntersFunction && reconciler.has(v.Waypoint) && v.after > 0 && q.Run.Trace.Steps[v.after-1].At < v.at {
@@ -159,15 +159,15 @@ func (q *inquiry) isRetriedLate(failed *engine.Step) bool {
 
 // lateRetry diagnoses a failed request whose retry comes after the check's deadline.
 func (q *inquiry) lateRetry(failed *engine.Step) Diagnosis {
-	d := Diagnosis{Mistake: Mistake{Class: classBacksOff, Where: q.reconciler(q.stack(failed)).name()}, Mark: q.markRequest(failed, RunsLast)}
+	d := Diagnosis{Mistake: Mistake{Class: classBacksOff, Where: q.program.reconciler(q.program.stack(failed)).name()}, Mark: q.program.markRequest(failed, RunsLast)}
 	d.Mark.Failed = d.Mark.Request
 	return d
 }
 
 // droppedError diagnoses a failed request that is not retried.
 func (q *inquiry) droppedError(failed *engine.Step) Diagnosis {
-	stack, i := q.stack(failed), stepOf(q.steps, failed.Point)
-	reconciler := q.reconciler(stack)
+	stack, i := q.program.stack(failed), stepOf(q.steps, failed.Point)
+	reconciler := q.program.reconciler(stack)
 	var after []visit
 	for _, v := range q.path {
 		if v.after > i && v.Kind == engine.EntersFunction && reconciler.has(v.Waypoint) {
@@ -177,9 +177,9 @@ func (q *inquiry) droppedError(failed *engine.Step) Diagnosis {
 			after = append(after, v)
 		}
 	}
-	site := q.site(stack)
+	site := q.program.site(stack)
 	d := Diagnosis{Mistake: Mistake{classDropsError, site.name(), failed.Point.Kind}, Mark: site.mark(DropsError)}
-	if at := q.handling(after, stack); at != nil {
+	if at := q.program.handling(after, stack); at != nil {
 		d.Mistake, d.Mark = at.mistake(), frameAt(at.at).mark(DropsError)
 	}
 	d.Mark.Failed = requestName(failed)
@@ -189,7 +189,7 @@ func (q *inquiry) droppedError(failed *engine.Step) Diagnosis {
 // followsResponse reports whether a visit is the reaction of a reconciler to a response.
 func (q *inquiry) followsResponse(v visit, reconciler frame) bool {
 	s := &q.Run.Trace.Steps[v.after-1]
-	return s.At == v.at && q.isRequest(s) && q.reconciler(q.stack(s)).name() == reconciler.name()
+	return s.At == v.at && q.program.isRequest(s) && q.program.reconciler(q.program.stack(s)).name() == reconciler.name()
 }
 
 // missedEvent returns the watch event that arrives too late for the last reconcile, and starts no further
@@ -197,14 +197,14 @@ func (q *inquiry) followsResponse(v visit, reconciler frame) bool {
 // fails. For example, an update fails with a conflict, and the event with the newer version then enqueues
 // nothing.
 func (q *inquiry) missedEvent(request *engine.Step, failed bool) *engine.Step {
-	reconcile := lastReconcileOf(q.reconciler(q.stack(request)), q.path)
+	reconcile := lastReconcileOf(q.program.reconciler(q.program.stack(request)), q.path)
 	if reconcile == nil || failed && request.Status() != http.StatusConflict {
 		return nil
 	}
 	delayed := map[string]bool{}
 	for i := range q.steps {
 		s := &q.steps[i]
-		if !IsDelivery(s) || !q.processes[s.Point.Process] || isHeartbeatStep(s) {
+		if !IsDelivery(s) || !q.program.processes[s.Point.Process] || isHeartbeatStep(s) {
 			continue
 		}
 		delayed[s.Point.Kind] = delayed[s.Point.Kind] || q.isFaulted(s)
@@ -218,14 +218,14 @@ func (q *inquiry) missedEvent(request *engine.Step, failed bool) *engine.Step {
 
 // skipped diagnoses a write that the last reconcile does not make.
 func (q *inquiry) skipped(omitted *engine.Step) Diagnosis {
-	stack := q.stack(omitted)
-	site, reconciler := q.site(stack), q.reconciler(stack)
+	stack := q.program.stack(omitted)
+	site, reconciler := q.program.site(stack), q.program.reconciler(stack)
 	reconcile := lastReconcileOf(reconciler, q.path)
 	if rejected := q.rejectedIn(reconcile, reconciler); rejected != nil && rejected == q.newFailure(len(q.steps)) {
 		return q.rejection(rejected)
 	}
 	d := Diagnosis{Mistake: Mistake{classSkips, site.name(), requestName(omitted)}, Mark: site.mark(Skips)}
-	if at := q.departure(reconcile, stack); at != nil {
+	if at := q.program.departure(reconcile, stack); at != nil {
 		d.Mistake, d.Mark = at.mistake(), frameAt(at.at).mark(Skips)
 		if !isReturn(at.at) {
 			d.Mistake.What += " " + site.name() // a block may hold several writes, so the condition alone is ambiguous
@@ -241,7 +241,7 @@ func (q *inquiry) skipped(omitted *engine.Step) Diagnosis {
 // rejectedIn returns the last write of a reconcile if it fails, or else nil.
 func (q *inquiry) rejectedIn(reconcile []visit, reconciler frame) *engine.Step {
 	i := lastIndex(q.steps, func(s engine.Step) bool {
-		return q.isWrite(&s) && q.reconciler(q.stack(&s)).name() == reconciler.name()
+		return q.program.isWrite(&s) && q.program.reconciler(q.program.stack(&s)).name() == reconciler.name()
 	})
 	if reconcile == nil || i < reconcile[0].after || !q.steps[i].Failed() {
 		return nil
@@ -251,7 +251,7 @@ func (q *inquiry) rejectedIn(reconcile []visit, reconciler frame) *engine.Step {
 
 // rejection diagnoses a write that the server rejects in every retry.
 func (q *inquiry) rejection(s *engine.Step) Diagnosis {
-	d := Diagnosis{Mistake: Mistake{classRejected, q.site(q.stack(s)).name(), requestName(s)}, Mark: q.markRequest(s, Repeats)}
+	d := Diagnosis{Mistake: Mistake{classRejected, q.program.site(q.program.stack(s)).name(), requestName(s)}, Mark: q.program.markRequest(s, Repeats)}
 	d.Mark.Failed = d.Mark.Request
 	return d
 }

@@ -38,20 +38,20 @@ func (q *inquiry) wrongEnd(v *oracle.Violation) Diagnosis {
 	if i := q.duplicateOf(write); i >= 0 { // the operator created the object twice, and updates only one copy
 		return q.duplicate(i)
 	}
-	stack := q.stack(write)
-	reconciler := q.reconciler(stack)
+	stack := q.program.stack(write)
+	reconciler := q.program.reconciler(stack)
 	reconcile := lastReconcileOf(reconciler, q.path)
-	d.Mark = q.markRequest(write, Leaves)
+	d.Mark = q.program.markRequest(write, Leaves)
 	acted := lastIndex(q.steps, func(s engine.Step) bool { return s.Point.Process == engine.User })
-	at := q.departure(reconcile, stack)
+	at := q.program.departure(reconcile, stack)
 	waits := v.Probe != nil && at != nil && isReturn(at.at) && reconciler.has(at.at)
 	switch {
 	case reconcile != nil && reconcile[0].after <= acted && !waits:
-		d = unwatched(d, v, q.setup(reconciler))
+		d = unwatched(d, v, q.program.setup(reconciler))
 	case wrong.Field == "" && wrong.Change == oracle.Extra && v.Probe == nil: // the path to a deletion is unknown
 	case at != nil && isReturn(at.at) && (v.Probe != nil || at.doesNothing()):
 		d.Mistake, d.Mark = at.mistake(), frameAt(at.at).mark(Skips).about(write)
-	case strings.HasPrefix(wrong.Field, "metadata.") && q.isHelper(stack[0]): // the same code merges the metadata of every kind
+	case strings.HasPrefix(wrong.Field, "metadata.") && q.program.isHelper(stack[0]): // the same code merges the metadata of every kind
 		d.Mistake, d.Mark = Mistake{classSharedWriter, stack[0].name(), string(wrong.Change)}, stack[0].mark(Leaves).about(write)
 	}
 	return d
@@ -83,7 +83,7 @@ func (q *inquiry) writeOf(v *oracle.Violation) *engine.Step {
 	isStatus := strings.HasPrefix(wrong.Field, "status")
 	find := func(steps []engine.Step, matches func(engine.Change) bool) *engine.Step {
 		for i := range steps {
-			if s := &steps[i]; q.isWrite(s) && slices.ContainsFunc(s.Changes, matches) && (v.Probe != nil || created(s) != nil || isStatus && s.Point.Detail == "status") {
+			if s := &steps[i]; q.program.isWrite(s) && slices.ContainsFunc(s.Changes, matches) && (v.Probe != nil || created(s) != nil || isStatus && s.Point.Detail == "status") {
 				return s
 			}
 		}
@@ -103,12 +103,12 @@ func (q *inquiry) duplicateOf(write *engine.Step) int {
 	if ref := created(write); ref == nil || write.Point.Object == ref.Key() {
 		return -1
 	}
-	site := q.site(q.stack(write))
-	reconciler := q.reconciler(q.stack(write))
+	site := q.program.site(q.program.stack(write))
+	reconciler := q.program.reconciler(q.program.stack(write))
 	first := -1
 	for i := range q.steps {
 		s := &q.steps[i]
-		if !q.isWrite(s) || created(s) == nil || q.site(q.stack(s)) != site {
+		if !q.program.isWrite(s) || created(s) == nil || q.program.site(q.program.stack(s)) != site {
 			continue
 		}
 		if first >= 0 && slices.ContainsFunc(q.path, func(v visit) bool {
@@ -144,8 +144,11 @@ func (q *inquiry) recreation(object engine.Ref) Diagnosis {
 	if slices.Contains(q.Run.Failed(), check.HotLoop) { // the deletion does not end
 		d.Rank = healing.NeverRecovers
 	}
-	if i := lastIndex(q.steps, func(s engine.Step) bool { ref := created(&s); return ref != nil && *ref == object && q.isWrite(&s) }); i >= 0 {
-		d.Mark = q.reconciler(q.stack(&q.steps[i])).mark(Writes).about(&q.steps[i])
+	if i := lastIndex(q.steps, func(s engine.Step) bool {
+		ref := created(&s)
+		return ref != nil && *ref == object && q.program.isWrite(&s)
+	}); i >= 0 {
+		d.Mark = q.program.reconciler(q.program.stack(&q.steps[i])).mark(Writes).about(&q.steps[i])
 	}
 	return d
 }

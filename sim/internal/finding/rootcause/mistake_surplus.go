@@ -18,8 +18,8 @@ func (q *inquiry) extraWrite(i int) Diagnosis {
 	if created(s) != nil {
 		return q.duplicate(i)
 	}
-	d := Diagnosis{Mark: q.markRequest(s, Writes), Rank: healing.Violates}
-	if site := q.site(q.stack(s)); site.File != "" {
+	d := Diagnosis{Mark: q.program.markRequest(s, Writes), Rank: healing.Violates}
+	if site := q.program.site(q.program.stack(s)); site.File != "" {
 		d.Mistake = Mistake{classWrites, site.name(), requestName(s)}
 	}
 	if s.Point.Requested().Verb == "delete" && slices.Contains(dataKinds, s.Point.Kind) {
@@ -47,7 +47,7 @@ func (q *inquiry) surplus(broke int) Diagnosis {
 		for _, c := range s.Changes {
 			if c.After == nil {
 				delete(alive, c.Ref)
-			} else if c.Before == nil && c.Ref.Kind == kind && q.isWrite(s) && s.Point.Object != c.Ref.Key() {
+			} else if c.Before == nil && c.Ref.Kind == kind && q.program.isWrite(s) && s.Point.Object != c.Ref.Key() {
 				alive[c.Ref] = i
 			}
 		}
@@ -62,10 +62,10 @@ func (q *inquiry) surplus(broke int) Diagnosis {
 func (q *inquiry) duplicate(i int) Diagnosis {
 	steps := q.Run.Trace.Steps
 	s := &steps[i]
-	site := q.site(q.stack(s))
-	d := Diagnosis{Mark: q.markRequest(s, Writes), Rank: healing.NeverRecovers}
+	site := q.program.site(q.program.stack(s))
+	d := Diagnosis{Mark: q.program.markRequest(s, Writes), Rank: healing.NeverRecovers}
 	if slices.ContainsFunc(steps[i:], func(later engine.Step) bool {
-		return later.Point.Verb == "delete" && later.Point.Kind == s.Point.Kind && q.isWrite(&later) && !later.Failed()
+		return later.Point.Verb == "delete" && later.Point.Kind == s.Point.Kind && q.program.isWrite(&later) && !later.Failed()
 	}) {
 		d.Rank = healing.Wasteful
 	}
@@ -98,10 +98,10 @@ func (q *inquiry) createsInTwoSteps(site frame, kind string) bool {
 	var reconciler frame
 	for i := range q.Passing.Trace.Steps {
 		switch s := &q.Passing.Trace.Steps[i]; {
-		case !q.isWrite(s):
-		case created(s) != nil && s.Point.Kind == kind && q.site(q.stack(s)) == site:
-			reconciler = q.reconciler(q.stack(s))
-		case reconciler.File != "" && q.reconciler(q.stack(s)).name() == reconciler.name():
+		case !q.program.isWrite(s):
+		case created(s) != nil && s.Point.Kind == kind && q.program.site(q.program.stack(s)) == site:
+			reconciler = q.program.reconciler(q.program.stack(s))
+		case reconciler.File != "" && q.program.reconciler(q.program.stack(s)).name() == reconciler.name():
 			return created(s) != nil
 		}
 	}
@@ -121,7 +121,7 @@ func (q *inquiry) loop() Diagnosis {
 	}
 	byName, most := map[string]*repeated{}, 0
 	for i, seen := len(q.steps)-1, 0; i >= 0 && seen < loopWindow; i-- {
-		if s := &q.steps[i]; q.isWrite(s) {
+		if s := &q.steps[i]; q.program.isWrite(s) {
 			name := requestName(s)
 			r := cmp.Or(byName[name], &repeated{name: name, last: i})
 			byName[name] = r
@@ -152,9 +152,9 @@ func (q *inquiry) loop() Diagnosis {
 	if 2*r.creates > r.count && byName["delete "+s.Point.Kind] == nil {
 		return q.duplicate(r.last)
 	}
-	m := Mistake{classRepeats, q.reconciler(q.stack(s)).name(), r.name}
+	m := Mistake{classRepeats, q.program.reconciler(q.program.stack(s)).name(), r.name}
 	if order(r) == 2 {
 		m.Class = classRepeatsNoOp
 	}
-	return Diagnosis{Mistake: m, Mark: q.markRequest(s, Repeats), Rank: healing.Wasteful}
+	return Diagnosis{Mistake: m, Mark: q.program.markRequest(s, Repeats), Rank: healing.Wasteful}
 }

@@ -11,10 +11,16 @@ import (
 // A CoverTool returns the output of "go tool cover -mode=set" for the text of a Go file.
 type CoverTool func(text []byte) ([]byte, error)
 
-// Profile returns the coverage of all blocks, reachable or not, in the format of go test -coverprofile. Each
+// Profile is ProfileWith the report's own blocks.
+func (r *Report) Profile() []byte {
+	text, _ := r.ProfileWith(nil) // only a tool can fail
+	return text
+}
+
+// ProfileWith returns the coverage of all blocks, reachable or not, in the format of go test -coverprofile. Each
 // version of Go delimits blocks in its own way, and profiles merge only if their blocks are equal, so tool chooses
 // them. If tool is nil, they are the report's own.
-func (r *Report) Profile(tool CoverTool) ([]byte, error) {
+func (r *Report) ProfileWith(tool CoverTool) ([]byte, error) {
 	text := []byte("mode: set\n")
 	for _, f := range r.Files {
 		blocks := f.Blocks

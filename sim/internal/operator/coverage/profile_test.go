@@ -21,11 +21,11 @@ func TestProfileHasTheBlocksOfTheTool(t *testing.T) {
 		"mode: set\np/a.go:4.2,5.1 1 1\np/a.go:6.2,6.7 1 1\np/a.go:7.3,8.1 1 0\n": prints(tables),
 		"mode: set\np/a.go:3.10,6.7 2 1\np/a.go:6.7,8.3 1 0\n":                    nil,
 	} {
-		if got, err := report.Profile(tool); err != nil || string(got) != want {
+		if got, err := report.ProfileWith(tool); err != nil || string(got) != want {
 			t.Errorf("got the error %v and\n%swant\n%s", err, got, want)
 		}
 	}
-	if _, err := report.Profile(prints("package p\n")); err == nil {
+	if _, err := report.ProfileWith(prints("package p\n")); err == nil {
 		t.Error("an output without tables gives no error")
 	}
 }

@@ -26,6 +26,7 @@ const (
 // An Origin says who wrote a file last.
 type Origin int
 
+// The origins of a file.
 const (
 	Absent      Origin = iota
 	Generated          // vmreplay wrote it, and it is unchanged

@@ -49,7 +49,7 @@ given:
     - {match: app=web, container: web, text: ready}
 controllers:
   - {name: ctl, type: toy}
-  - {name: ctl-2, type: toy}
+  - {name: ctl-2, type: toy, startedPrograms: refused}
   - {name: elected, type: toy, replicas: 2, leaderElection: default/ctl}
   - {name: older, type: toy, variant: none}
   - {name: elsewhere, tree: widgets, program: controller, args: [-v, -v], env: {GEARS: "true"}}
