@@ -19,6 +19,9 @@ const (
 	// minGCPercent keeps a live heap that is near or above heapTarget from being collected all the time.
 	minGCPercent = 60
 	maxGCPercent = 800
+	// Above heapCeiling, memory counts more than time, and the heap may grow by only tightGCPercent.
+	heapCeiling    = 500 << 20
+	tightGCPercent = 20
 )
 
 // limitMemory keeps the heap near heapTarget for the rest of the program, by adjusting the caches
@@ -38,5 +41,7 @@ func limitMemory() {
 
 // gcPercent returns the GOGC value that lets a live heap of the given size grow to heapTarget.
 func gcPercent(live uint64) int {
-	return min(max(int(100*heapTarget/max(live, 1<<20))-100, minGCPercent), maxGCPercent)
+	growthTo := func(size uint64) int { return int(100*size/max(live, 1<<20)) - 100 }
+	usual := min(max(growthTo(heapTarget), minGCPercent), maxGCPercent)
+	return min(usual, max(growthTo(heapCeiling), tightGCPercent))
 }
