@@ -184,6 +184,9 @@ func finalObjects(r *sim.Result) map[string]any {
 		if all[namespace] == nil {
 			all[namespace] = map[string]any{}
 		}
+		if kind == "Node" {
+			sortTaints(content)
+		}
 		kinds := all[namespace].(map[string]any)
 		list, _ := kinds[kind].([]any)
 		kinds[kind] = append(list, anonymize(content))
@@ -194,6 +197,15 @@ func finalObjects(r *sim.Result) map[string]any {
 		}
 	}
 	return all
+}
+
+// sortTaints sorts the taints of a node, whose order has no meaning. The real node lifecycle
+// controller adds the NoSchedule and the NoExecute taint of a lost node from two workers, and either
+// worker can be first.
+func sortTaints(node map[string]any) {
+	spec, _ := node["spec"].(map[string]any)
+	taints, _ := spec["taints"].([]any)
+	slices.SortFunc(taints, func(a, b any) int { return strings.Compare(show(a), show(b)) })
 }
 
 // variableParts matches what may differ between two clusters: the number of a generated name, the
