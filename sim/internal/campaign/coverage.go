@@ -54,7 +54,7 @@ func (cv *Coverage) addRun(sc *workload.Scenario, r *sim.Result) {
 		return
 	}
 	k := cv.progressOf(sc.Sample.GetKind())
-	if sc.Plain() {
+	if sc.OnlyCreates() {
 		if now := cv.Subject.Readiness(sc.Sample, r.Trace); !k.State.Better(now.State) {
 			k.Readiness = now
 		}

@@ -12,20 +12,20 @@ type Division struct {
 	index, count int
 	// turns numbers the scenarios from 0, in the order in which they are first searched.
 	turns map[string]int
-	// leads holds the names of the generated histories that only this shard searches.
-	leads map[string]bool
+	// novel holds the names of the generated histories that only this shard searches.
+	novel map[string]bool
 }
 
 // NewDivision returns the division for the index-th of count shards.
 func NewDivision(index, count int) *Division {
-	return &Division{index: index, count: count, turns: map[string]int{}, leads: map[string]bool{}}
+	return &Division{index: index, count: count, turns: map[string]int{}, novel: map[string]bool{}}
 }
 
 // divide limits a search to the shard's part. It returns false if the whole search is left to other shards.
 func (d *Division) divide(start *explore.Start, o *search.Options) bool {
 	// The merge shrinks the failures.
 	o.Known = func(*search.Cause) bool { return true }
-	if d.leads[start.Scenario.Metadata.Name] {
+	if d.novel[start.Scenario.Metadata.Name] {
 		return true
 	}
 	if len(start.Scenario.Replicas()) > 0 && o.Budget <= QuickBudget { // it gets no larger search, and so needs no turn

@@ -6,7 +6,7 @@
 //  2. The Learner derives checks from those runs, such as "the end state has one Deployment and one Service".
 //  3. Histories runs variations without faults, such as "edit spec.size, then restart", and the oracles judge each.
 //  4. The Searcher injects faults into the scenario, and looks for a schedule that fails the learned checks.
-//  5. Leads has the Searcher do the same for the histories that reached new code.
+//  5. The NovelSearcher has the Searcher do the same for the novel histories, which reached new code.
 //
 // Every failure goes to package triage, and Coverage adds up what all runs have exercised. The Clock applies --for. In a
 // sharded search, the Division says which searches this process makes, and the Memory shares the results.

@@ -20,7 +20,7 @@ func (ff *FaultFree) reportFailure(sc *workload.Scenario, c Case, r *sim.Result)
 	about := ff.Triage.NewReport(sc)
 	if r.Status != sim.Judged {
 		ff.Triage.Inconclusive(about, r)
-		if sc.Plain() { // the sample's other scenarios would hang too
+		if sc.OnlyCreates() { // the sample's other scenarios would hang too
 			ff.Subject.Skipped[sc.Sample] = true
 		}
 		return false, nil
@@ -74,7 +74,7 @@ func (ff *FaultFree) reportCheck(sc *workload.Scenario, c Case, v *triage.Violat
 	v.Processes, v.Trigger, v.Notes = []string{sc.Sample.Process()}, TriggerOf(sc), ff.Guesses.Notes(sc, v.Run)
 	v.Healing = ff.Runner.healingOf(c, v.Check.Name)
 	if len(v.Trigger) == 0 { // without a fault, the user's actions are the trigger
-		v.Trigger = append(v.Trigger, sc.Script().Story...)
+		v.Trigger = append(v.Trigger, sc.Script().Sentences...)
 	}
 	if v.Check.Name == oracle.NoMoreThanNeeded {
 		v.Why = "With a cache that never lags behind its own writes, the operator stays within this bound."
@@ -87,7 +87,7 @@ func TriggerOf(sc *workload.Scenario) []string {
 	kind := sc.Sample.GetKind()
 	switch {
 	case sc.Generated:
-		return append([]string{}, sc.Script().Story...)
+		return append([]string{}, sc.Script().Sentences...)
 	case sc.Slow:
 		return []string{"the API server is overloaded: each request takes a second"}
 	case sc.SampleFirst:

@@ -27,9 +27,9 @@ const HistoriesByBudget = -1
 const (
 	// historiesPerSchedule is how many histories a kind gets for each schedule of the budget.
 	historiesPerSchedule = 5
-	// historiesPerLead is the ratio of all histories to those that are also searched for faults.
-	historiesPerLead = 25
-	// EarlyHistories is how many histories a kind gets before its creation and its first leads are searched for faults.
+	// historiesPerSearch is the ratio of all histories to those that are also searched for faults.
+	historiesPerSearch = 25
+	// EarlyHistories is how many histories a kind gets before its creation and its first novel histories are searched.
 	EarlyHistories = 30
 	// maxOtherSamples is how many samples of a kind get histories besides the first.
 	maxOtherSamples = 8
@@ -81,8 +81,8 @@ type SampleHistories struct {
 	// creation is the scenario that only creates the sample, and creationSteps the length of its run.
 	creation      *workload.Scenario
 	creationSteps int
-	// leads and guesses count the histories that were searched for faults. See Leads.
-	leads, guesses int
+	// provisional counts the provisional novel histories that this shard has searched for faults.
+	provisional int
 	// typical caches the result of typicalRun.
 	typical *engine.Trace
 }

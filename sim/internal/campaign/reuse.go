@@ -35,9 +35,9 @@ func (l *Learner) noteReference(sc *workload.Scenario, run *engine.Trace) {
 	l.reuses[sc] = &reuse{failures: &search.Carryover{}}
 	prefix := hashBefore(run, workload.FirstAction)
 	switch creation, searched := l.creations[sc.Sample]; {
-	case sc.Plain() && (l.outOfFocus[sc] || l.Folders.ReplacedByUser(sc)):
+	case sc.OnlyCreates() && (l.outOfFocus[sc] || l.Folders.ReplacedByUser(sc)):
 		delete(l.creations, sc.Sample)
-	case sc.Plain():
+	case sc.OnlyCreates():
 		l.creations[sc.Sample] = prefix
 	case searched && prefix == creation && len(sc.History.Steps) > 0 && sc.Previous == nil && !sc.Generated: // a generated history has SearchFrom
 		l.reuses[sc].shared = workload.FirstAction

@@ -137,19 +137,19 @@ func (v *variation) searchAll(subjects []*histories.Subject) error {
 			if v.over() {
 				return nil
 			}
-			h, from, ok, err := subject.Leads.NextLead(v.ctx)
+			h, err := subject.Novel.Next(v.ctx)
 			if err != nil || v.over() {
 				return err
-			} else if !ok {
+			} else if h == nil {
 				continue
 			}
 			o := v.Options
-			o.Budget, o.Windows = min(o.Budget, search.DefaultBudget)/leadShare+1, []search.Window{{From: from}}
+			o.Budget, o.Windows = min(o.Budget, search.DefaultBudget)/leadShare+1, []search.Window{{From: h.From}}
 			script := h.Script(&subject.Target)
 			name := v.names.New(v.Scenario.Metadata.Name, script)
 			text, err := v.YAML(name, script, []map[string]any{oracle.Entry(oracle.RestartChangesNothing)})
 			if err == nil {
-				err = v.search(name, text, o, func(f *search.Finding) { f.Story = slices.Concat(script.Story, f.Story) })
+				err = v.search(name, text, o, func(f *search.Finding) { f.Story = slices.Concat(script.Sentences, f.Story) })
 			}
 			if err != nil {
 				return err
@@ -294,7 +294,7 @@ func (v *varied) Found(failure *histories.Failure) error {
 	}
 	o := v.Options
 	o.Budget, o.ByMistake = 1, false // the failure has its ID already
-	err = v.search(name, text, o, func(f *search.Finding) { f.ID, f.Cause, f.Story = failure.ID, failure.Cause, script.Story })
+	err = v.search(name, text, o, func(f *search.Finding) { f.ID, f.Cause, f.Story = failure.ID, failure.Cause, script.Sentences })
 	if v.foundFirst() {
 		v.stop()
 	}

@@ -66,8 +66,8 @@ func TestEveryActionHappens(t *testing.T) {
 			}
 		}
 		t.Run(script.Name, func(t *testing.T) {
-			if script.Unusable || len(script.Story) < len(h.Steps) {
-				t.Fatalf("got the story %q, unusable: %v; want a sentence for each action", script.Story, script.Unusable)
+			if script.Unusable || len(script.Sentences) < len(h.Steps) {
+				t.Fatalf("got the sentences %q, unusable: %v; want a sentence for each action", script.Sentences, script.Unusable)
 			}
 			r := runTwice(t, derive(t, v, s, h))
 			times := userTimes(r.Trace, script.Starts[0])
@@ -156,7 +156,7 @@ func TestUnusableHistories(t *testing.T) {
 		"a namespace after an edit":    Sequence(motto, DeleteNamespace{}),
 	} {
 		if script := h.Script(&s.Target); !script.Unusable {
-			t.Errorf("%s: got the usable script %q", name, script.Story)
+			t.Errorf("%s: got the usable script %q", name, script.Sentences)
 		}
 	}
 }
@@ -164,16 +164,16 @@ func TestUnusableHistories(t *testing.T) {
 func TestChains(t *testing.T) {
 	_, s := shopSubject(t)
 	actions := []Action{editOf(setSpec("motto", "new")), Revert{}, Delete{}, Recreate{}, Restart{}, DeleteNamespace{}}
-	draw := func(seed uint64) (stories []string) {
+	draw := func(seed uint64) (chains []string) {
 		random := rand.New(rand.NewPCG(seed, 0))
 		for range 30 {
 			h := s.Chain(random, actions)
 			script := h.Script(&s.Target)
-			if stories = append(stories, fmt.Sprint(script.Story)); len(h.Steps) < 3 || len(h.Steps) > 5 || script.Unusable {
-				t.Errorf("got the chain %q, unusable: %v; want three to five actions", script.Story, script.Unusable)
+			if chains = append(chains, fmt.Sprint(script.Sentences)); len(h.Steps) < 3 || len(h.Steps) > 5 || script.Unusable {
+				t.Errorf("got the chain %q, unusable: %v; want three to five actions", script.Sentences, script.Unusable)
 			}
 		}
-		return stories
+		return chains
 	}
 	first := draw(1)
 	if diff := cmp.Diff(first, draw(1)); diff != "" || slices.Equal(first, draw(2)) {

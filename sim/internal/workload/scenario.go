@@ -136,10 +136,13 @@ func namePrefix(o *discover.Operator, s *discover.Sample) string {
 	return name
 }
 
-// Plain reports whether the scenario only creates the sample, in the usual order and at normal speed.
-func (s *Scenario) Plain() bool {
+// OnlyCreates reports whether the scenario only creates the sample, in the usual order and at normal speed.
+func (s *Scenario) OnlyCreates() bool {
 	return len(s.History.Steps) == 0 && !s.Generated && !s.SampleFirst && !s.Slow
 }
+
+// Plain is the former name of OnlyCreates.
+func (s *Scenario) Plain() bool { return s.OnlyCreates() }
 
 // Redundant reports whether the scenario would do no more than create the sample, which another
 // scenario does already. That is so if the sample refers to no object that could be created later
@@ -163,9 +166,9 @@ func (s *Scenario) Description() string {
 	}
 	switch {
 	case s.Generated && len(s.History.Initial) > 0:
-		text = "T" + strings.Join(s.Script().Story, "; then ")[1:]
+		text = "T" + strings.Join(s.Script().Sentences, "; then ")[1:]
 	case s.Generated:
-		text = strings.Join(append([]string{text}, s.Script().Story...), "; then ")
+		text = strings.Join(append([]string{text}, s.Script().Sentences...), "; then ")
 	case s.Previous != nil:
 		text = "The user has " + sample
 	}

@@ -60,10 +60,10 @@ type Script struct {
 	// Starts holds the time of each step in a run without faults, and Until the length of the run.
 	Starts []time.Duration
 	Until  time.Duration
-	// Story has a sentence for each action, such as "the user deletes the Widget". These sentences become
+	// Sentences has a sentence for each action, such as "the user deletes the Widget". These sentences become
 	// the trigger of a finding. Name is a short form for file names, such as "delete".
-	Story []string
-	Name  string
+	Sentences []string
+	Name      string
 	// Removal reports that the last edit only takes something away.
 	Removal bool
 	// Unusable reports that an action is impossible at its place in the history, such as an edit after the
@@ -162,10 +162,10 @@ func (s *Script) unique(name string) string {
 	return candidate
 }
 
-// say describes the current action: in a few words for Name, and in a sentence for Story.
+// say describes the current action: in a few words for Name, and in a sentence for Sentences.
 func (s *Script) say(name, format string, args ...any) {
 	s.names = append(s.names, strings.ToLower(name))
-	s.Story = append(s.Story, s.prefix+fmt.Sprintf(format, args...))
+	s.Sentences = append(s.Sentences, s.prefix+fmt.Sprintf(format, args...))
 	s.prefix = ""
 }
 

@@ -43,7 +43,7 @@ func (s *Scenario) Subject(corpus *values.Corpus) *Subject {
 }
 
 // With returns a copy of the scenario that has the generated history h, and no learned checks. The scenario
-// must be one that only creates the sample: see Plain.
+// must be one that only creates the sample: see OnlyCreates.
 func (s *Scenario) With(h History) *Scenario {
 	other := *s
 	other.History = h

@@ -50,7 +50,7 @@ func (v *Variations) YAML(name string, script *Script, expect []map[string]any) 
 		yamledit.Delete(root, section)
 	}
 	yamledit.Set(root, "metadata", map[string]any{"name": name}, "")
-	yamledit.Set(root, "description", strings.Join(append([]string{"As in " + v.Scenario.Metadata.Name}, script.Story...), "; then ")+".", "given")
+	yamledit.Set(root, "description", strings.Join(append([]string{"As in " + v.Scenario.Metadata.Name}, script.Sentences...), "; then ")+".", "given")
 	if fakes := v.Scenario.Given.StandIns; !slices.Contains(fakes, garbageCollector) {
 		given := yamledit.Field(root, "given")
 		yamledit.Delete(given, "standIns")

@@ -112,7 +112,7 @@ func TestUserTextStaysText(t *testing.T) {
 				t.Errorf("got %q in %s, want %q", got, c.Path, text)
 			}
 		}
-		for _, sentence := range script.Story {
+		for _, sentence := range script.Sentences {
 			if !utf8.ValidString(sentence) || strings.Contains(sentence, "%!") || !strings.Contains(derived.Description, sentence) {
 				t.Errorf("got the sentence %q in the description %q", sentence, derived.Description)
 			}

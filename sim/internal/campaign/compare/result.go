@@ -97,7 +97,7 @@ func (b *behaviourState) sections() (all []finding.Section) {
 // inputOf describes the history of a change.
 func inputOf(change *behaviour.Change) string {
 	p := change.Subject.(pair)
-	return cmp.Or(strings.Join(p.Script(change.History).Story, "; then "), "the user creates the sample "+p.creation.Sample.GetKind())
+	return cmp.Or(strings.Join(p.Script(change.History).Sentences, "; then "), "the user creates the sample "+p.creation.Sample.GetKind())
 }
 
 // effortSections describes the changes in requests, permissions and times.

@@ -40,7 +40,7 @@ type Pipeline struct {
 	Learner      *campaign.Learner
 	Searcher     *campaign.Searcher
 	Histories    *campaign.Histories
-	Leads        *campaign.Leads
+	Novel        *campaign.NovelSearcher
 	ProjectFiles *campaign.ProjectFiles
 
 	role Role
@@ -161,7 +161,7 @@ func (p *Pipeline) connect() {
 		Scratch: p.Scratch, Runner: p.Runner, Coverage: p.Coverage, FaultFree: p.FaultFree, Triage: p.Triage,
 		Count: settings.Histories, Names: workload.Names{},
 	}
-	p.Leads = &campaign.Leads{Scope: scope, Histories: p.Histories, Learner: p.Learner, Searcher: p.Searcher}
+	p.Novel = &campaign.NovelSearcher{Scope: scope, Histories: p.Histories, Learner: p.Learner, Searcher: p.Searcher}
 	p.ProjectFiles = &campaign.ProjectFiles{
 		Log: log, Scope: scope, Clock: p.Clock, Subject: subject, Scratch: p.Scratch, Folders: p.Folders,
 		Runner: p.Runner, Searcher: p.Searcher, Triage: p.Triage,

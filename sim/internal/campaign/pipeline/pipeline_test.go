@@ -18,7 +18,7 @@ func TestOpenConnectsEveryStage(t *testing.T) {
 	optional := []string{"Subject.Progress", "Subject.Tree", "Scratch.Amender", "Chooser.Err", "Triage.Selector", "Triage.Withholder", "Runner.Memory", "Searcher.Division", "Histories.Observer"}
 	stages := []any{
 		p, p.Subject, p.Guesses, p.Stubs, p.Permissions, p.Chooser, p.FaultFree.Repairer, p.Scratch, p.Folders, p.Triage,
-		p.Runner, p.Coverage, p.FaultFree, p.Learner, p.Searcher, p.Histories, p.Leads, p.ProjectFiles,
+		p.Runner, p.Coverage, p.FaultFree, p.Learner, p.Searcher, p.Histories, p.Novel, p.ProjectFiles,
 	}
 	for _, stage := range stages {
 		v := reflect.ValueOf(stage).Elem()

@@ -46,7 +46,7 @@ func (g *Guide) SearchCommand(int) string { return g.Search.Goal.Command }
 
 // Selects reports whether a failure is the first that shows what the report does.
 func (g *Guide) Selects(f *search.Finding) bool {
-	if f.Diagnosis == nil || !g.wants(f.Diagnosis.Run) {
+	if f.Diagnosis == nil || !g.Wants(f.Diagnosis.Run) {
 		return false
 	}
 	g.Search.Accept(f.Diagnosis.Run)
@@ -54,4 +54,5 @@ func (g *Guide) Selects(f *search.Finding) bool {
 	return true
 }
 
-func (g *Guide) wants(r *sim.Result) bool { return !g.Search.Done() && g.Search.Goal.Wants(r) }
+// Wants implements histories.Filter.
+func (g *Guide) Wants(r *sim.Result) bool { return !g.Search.Done() && g.Search.Goal.Wants(r) }

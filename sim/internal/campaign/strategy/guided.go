@@ -74,10 +74,10 @@ func (gd *Guided) Search(end time.Duration) (err error) {
 			g.Observe(gd.startOf(sc, true), r)
 		}
 	}
-	gd.histories.Campaign.Wanted, g.More = gd.guide.wants, gd.moreHistories
+	gd.histories.Campaign.Filter = gd.guide
 	gd.log.Notify(notice.Searching, "for a run that shows what the report does")
 	gd.clock.Until(end, func() {
-		err = g.Run(gd.scope.Context())
+		err = g.Run(gd.scope.Context(), gd)
 		if stop.Aborted(gd.scope.Context()) { // the error is that of an abandoned run
 			err = nil
 		}
@@ -127,8 +127,8 @@ func (gd *Guided) keepNearestSamples() error {
 // maxIdleRaises is how often the limit of the histories is raised without a run before they count as exhausted.
 const maxIdleRaises = 200
 
-// moreHistories runs the next named scenario, or else the next generated histories. It returns false if none is left.
-func (gd *Guided) moreHistories() (bool, error) {
+// RunMore implements reproduce.Histories. It runs the next named scenario, or else the next generated histories.
+func (gd *Guided) RunMore() (bool, error) {
 	g, hs := gd.guide.Search, gd.histories
 	for len(gd.created.Others) > 0 {
 		sc := gd.created.Others[0]

@@ -16,9 +16,9 @@ import (
 // startOf returns a scenario as a start of the guided search. learned reports that it has its checks.
 func (gd *Guided) startOf(sc *workload.Scenario, learned bool) *reproduce.Start {
 	script := sc.Script()
-	start := &reproduce.Start{Action: sc.Name, Trigger: campaign.TriggerOf(sc)}
+	start := &reproduce.Start{Action: sc.Name, Trigger: campaign.TriggerOf(sc), Scenario: guidedScenario{gd, sc, learned}}
 	if len(start.Trigger) == 0 {
-		start.Trigger = script.Story
+		start.Trigger = script.Sentences
 	}
 	if steps := sc.History.Steps; sc.Generated {
 		start.Action = sc.Prefix()
@@ -28,25 +28,25 @@ func (gd *Guided) startOf(sc *workload.Scenario, learned bool) *reproduce.Start 
 		}
 	}
 	start.Limits = search.Options{Windows: campaign.WindowsOf(sc), Longest: campaign.MaxDelay}
-	start.Open = func() (*search.Player, error) {
-		if sc.Generated {
-			sc.Name, sc.Checks.Oracles = gd.histories.Names.New(sc.Prefix(), script), false
-		}
-		return gd.playerOf(sc, learned)
-	}
-	start.Confirm = func(g *search.Guided) (bool, error) {
-		before := gd.guide.selected
-		err := gd.searcher.Confirm(sc, g)
-		return gd.guide.selected > before, err
-	}
-	start.Keep = func(schedule fault.Schedule) string { return gd.keepNearest(sc, schedule) }
 	return start
 }
 
-// playerOf returns the player of a scenario, after learning its checks unless learned is set. The player is nil if the
-// scenario fails without faults.
-func (gd *Guided) playerOf(sc *workload.Scenario, learned bool) (*search.Player, error) {
-	if !learned {
+// A guidedScenario is a generated scenario that the guided search may inject faults into. It implements
+// reproduce.Scenario.
+type guidedScenario struct {
+	strategy *Guided
+	scenario *workload.Scenario
+	// learned reports that the scenario has its checks.
+	learned bool
+}
+
+// Open learns the scenario's checks if it has none yet. The player is nil if the scenario fails without faults.
+func (s guidedScenario) Open() (*search.Player, error) {
+	gd, sc := s.strategy, s.scenario
+	if sc.Generated {
+		sc.Name, sc.Checks.Oracles = gd.histories.Names.New(sc.Prefix(), sc.Script()), false
+	}
+	if !s.learned {
 		if ok, err := gd.learner.Learn(sc); !ok || err != nil {
 			return nil, err
 		}
@@ -59,8 +59,15 @@ func (gd *Guided) playerOf(sc *workload.Scenario, learned bool) (*search.Player,
 	return player, err
 }
 
-// keepNearest saves a scenario with a schedule in the user's cache. It returns its ID, or "" if that fails.
-func (gd *Guided) keepNearest(sc *workload.Scenario, schedule fault.Schedule) string {
+func (s guidedScenario) Confirm(g *search.Guided) (bool, error) {
+	gd := s.strategy
+	before := gd.guide.selected
+	err := gd.searcher.Confirm(s.scenario, g)
+	return gd.guide.selected > before, err
+}
+
+func (s guidedScenario) Keep(schedule fault.Schedule) string {
+	gd, sc := s.strategy, s.scenario
 	entry := gd.guide.Search.Goal.NearestRecord()
 	gd.folders.Cache(entry, func(cached *workspace.Folders) error {
 		text, err := gd.scratch.ScenarioText(sc)

@@ -17,8 +17,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
 )
 
-// earlyLeads is how many generated histories of each kind are searched before its named scenarios.
-const earlyLeads = 2
+// earlyNovel is how many novel histories of each kind are searched before its named scenarios.
+const earlyNovel = 2
 
 // Rounds is the strategy of try, init and diff. Each round first runs histories without faults, and then searches for
 // faults, with a larger budget than the round before. A round does not depend on the later ones, so a longer search
@@ -34,7 +34,7 @@ type Rounds struct {
 	learner   *campaign.Learner
 	searcher  *campaign.Searcher
 	histories *campaign.Histories
-	leads     *campaign.Leads
+	novel     *campaign.NovelSearcher
 
 	created campaign.Created
 	// active are the scenarios that pass without faults, in the order in which they are searched. idle are those for
@@ -49,7 +49,7 @@ func NewRounds(p *pipeline.Pipeline) *Rounds {
 	return &Rounds{
 		log: p.Log, scope: p.Scope, clock: p.Clock, subject: p.Subject, folders: p.Folders,
 		triage: p.Triage, faultFree: p.FaultFree, learner: p.Learner, searcher: p.Searcher, histories: p.Histories,
-		leads: p.Leads,
+		novel: p.Novel,
 	}
 }
 
@@ -93,7 +93,7 @@ func (rs *Rounds) searchInRounds() error {
 		if err := rs.histories.Run(budget); err != nil {
 			return err
 		}
-		if err := rs.leads.Search(budget); err != nil {
+		if err := rs.novel.Search(budget); err != nil {
 			return err
 		}
 		if err := rs.searcher.Search(budget, searchable...); err != nil || budget == full {
@@ -108,7 +108,7 @@ func (rs *Rounds) searchInRounds() error {
 func (rs *Rounds) firstRound() error {
 	budget := rs.searcher.Quick()
 	long := rs.histories.LimitFor(budget) > campaign.EarlyHistories
-	searchEarlyLeads := func() error { return rs.leads.Search(earlyLeads) }
+	searchEarlyNovel := func() error { return rs.novel.Search(earlyNovel) }
 	learnOthers := func() error { return rs.learnEach(rs.created.Others) }
 	rs.crds = len(rs.subject.Operator.CRDs)
 	for _, step := range []func() error{
@@ -116,10 +116,10 @@ func (rs *Rounds) firstRound() error {
 		rs.runOnceEach,
 		func() error { return onlyIf(long && !rs.outdated(), rs.previewCreations) },
 		func() error { return rs.histories.RunUpTo(campaign.EarlyHistories, budget) },
-		func() error { return onlyIf(long, func() error { return rs.searcher.Preview(searchEarlyLeads) }) },
+		func() error { return onlyIf(long, func() error { return rs.searcher.Preview(searchEarlyNovel) }) },
 		rs.searchCreations,
 		rs.searcher.FinishPreviews,
-		searchEarlyLeads,
+		searchEarlyNovel,
 		func() error { return rs.histories.Run(budget) },
 		func() error { return onlyIf(rs.outdated(), rs.searchCreations) },
 		func() error {
@@ -130,7 +130,7 @@ func (rs *Rounds) firstRound() error {
 		},
 		func() error { return rs.searchReplicas(rs.active) },
 		rs.searcher.FinishPreviews,
-		func() error { return rs.leads.Search(budget) },
+		func() error { return rs.novel.Search(budget) },
 		func() error { return rs.searcher.Search(budget, rs.idle...) },
 	} {
 		if rs.scope.Interrupted() {
@@ -168,7 +168,7 @@ func (rs *Rounds) runOnceEach() error {
 			return err
 		}
 		if result.Traces != nil && !sc.Slow && sc.Previous == nil {
-			k.Subject.Leads.Searched(sc.History, result.Last)
+			k.Subject.Novel.Searched(sc.History, result.Last)
 		}
 	}
 	return nil
@@ -192,7 +192,7 @@ func (rs *Rounds) learnEach(scenarios []*workload.Scenario) error {
 func (rs *Rounds) searchQuickly(sc *workload.Scenario) error {
 	switch {
 	case sc.Slow || sc.Sample.Base != nil: // other scenarios have the same schedules
-	case rs.subject.Idle[sc.Sample] && sc.Plain():
+	case rs.subject.Idle[sc.Sample] && sc.OnlyCreates():
 		rs.idle = append(rs.idle, sc)
 	default:
 		rs.active = append(rs.active, sc)

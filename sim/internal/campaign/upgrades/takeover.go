@@ -141,7 +141,7 @@ func (u *upgrader) trigger(sc *workload.Scenario, t upgrade.Takeover, converged 
 		lines[0] = fmt.Sprintf("the operator is upgraded while %s is setting up the %s", rev, kind)
 	}
 	if sc.Generated {
-		lines = append(slices.Clone(sc.Script().Story), lines...)
+		lines = append(slices.Clone(sc.Script().Sentences), lines...)
 	}
 	if t.Rollback {
 		lines = append(lines, "the upgrade is rolled back")

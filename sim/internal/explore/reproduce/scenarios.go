@@ -49,7 +49,7 @@ func FromScenarios(ctx context.Context, session *explore.Session, paths []string
 		err = errors.Join(err, w.add(limited, &starts[i]))
 	}
 	if err == nil {
-		err = w.Run(limited)
+		err = w.Run(limited, nil)
 	}
 	if stop.Aborted(limited) { // the error is that of an abandoned run
 		err = nil
@@ -128,15 +128,24 @@ func (w *written) add(ctx context.Context, original *explore.Start) error {
 	if err != nil {
 		return err
 	}
-	start := &Start{
-		Action:  original.Scenario.Pos.File,
-		Open:    func() (*search.Player, error) { return player, nil },
-		Confirm: func(g *search.Guided) (bool, error) { return derived.Confirm(g, w.Goal.Command) },
-		Keep: func(schedule fault.Schedule) string {
-			return derived.Keep(w.Goal.NearestRecord(), NearestFile, func(doc *yamledit.Document) { SetRun(doc, schedule, player.Seed, player.Bound) })
-		},
-	}
 	r, _ := player.Probe(nil, false)
-	w.Observe(start, r)
+	w.Observe(&Start{Action: original.Scenario.Pos.File, Scenario: writtenScenario{w.Goal, derived, player}}, r)
 	return nil
+}
+
+// A writtenScenario is the amended copy of a scenario that the user wrote. It implements Scenario.
+type writtenScenario struct {
+	goal    *Goal
+	derived *explore.Derived
+	player  *search.Player
+}
+
+func (s writtenScenario) Open() (*search.Player, error) { return s.player, nil }
+
+func (s writtenScenario) Confirm(g *search.Guided) (bool, error) {
+	return s.derived.Confirm(g, s.goal.Command)
+}
+
+func (s writtenScenario) Keep(schedule fault.Schedule) string {
+	return s.derived.Keep(s.goal.NearestRecord(), NearestFile, func(doc *yamledit.Document) { SetRun(doc, schedule, s.player.Seed, s.player.Bound) })
 }

@@ -21,21 +21,33 @@ type Start struct {
 	Trigger []string
 	// Limits holds the Windows and the Longest of the faults.
 	Limits search.Options
-	// Open prepares the scenario for faults. The player is nil if it cannot be searched.
-	Open func() (*search.Player, error)
-	// Confirm makes a finding of a failing schedule, and reports whether it did.
-	Confirm func(*search.Guided) (bool, error)
-	// Keep saves the scenario with a schedule, and returns the ID of the saved file, or "".
-	Keep func(fault.Schedule) string
+	Scenario
 
 	player *search.Player
+}
+
+// A Scenario is a written or a generated scenario, as far as the search needs to know it.
+type Scenario interface {
+	// Open prepares the scenario for faults. The player is nil if the scenario cannot be searched.
+	Open() (*search.Player, error)
+	// Confirm makes a finding of a failing schedule, and reports whether it did.
+	Confirm(*search.Guided) (bool, error)
+	// Keep saves the scenario with a schedule in the user's cache, and returns the ID of the saved file, or "".
+	Keep(fault.Schedule) string
+}
+
+// Histories are the source of further starts, for a search of an operator without written scenarios.
+type Histories interface {
+	// RunMore runs some histories, and passes them to Search.Observe. It returns false if none is left.
+	RunMore() (bool, error)
 }
 
 // A Search runs schedules, the most promising first, until one shows the reported bug.
 type Search struct {
 	Goal *Goal
-	// More, if set, runs some further histories and passes them to Observe. It returns false if none is left.
-	More func() (bool, error)
+
+	// historiesLeft reports that the Histories of Run are not exhausted.
+	historiesLeft bool
 
 	nodes []*node
 	// known counts the nodes of each signature.
@@ -199,16 +211,14 @@ func (s *Search) announce(phase string) {
 	s.Goal.OnProgress(search.Progress{Phase: phase, Done: s.Runs(), Total: max(s.Runs(), s.Goal.Budget)})
 }
 
-// Run searches until the bug is reproduced, the budget is used, or ctx ends.
-func (s *Search) Run(ctx context.Context) error {
+// Run searches until the bug is reproduced, the budget is used, or ctx ends. histories may be nil.
+func (s *Search) Run(ctx context.Context, histories Histories) error {
+	s.historiesLeft = histories != nil
 	for ctx.Err() == nil && !s.Done() && s.Runs() < s.Goal.Budget {
 		var err error
 		switch n := s.next(); {
-		case s.More != nil && (n == nil || s.historiesAreDue()):
-			var more bool
-			if more, err = s.More(); !more {
-				s.More = nil
-			}
+		case s.historiesLeft && (n == nil || s.historiesAreDue()):
+			s.historiesLeft, err = histories.RunMore()
 		case n == nil:
 			return nil
 		case !n.opened:

@@ -158,7 +158,7 @@ func (s *Search) advice(o *Outcome) string {
 	if o.Verdict == Recovers {
 		return "if the reported state is wrong although no oracle objects, describe it with --symptom; --budget searches longer"
 	}
-	if s.More != nil && len(s.Goal.Report.Manifests)+len(s.Goal.Report.Dump) == 0 {
+	if s.historiesLeft && len(s.Goal.Report.Manifests)+len(s.Goal.Report.Dump) == 0 {
 		return "add the reporter's manifests to the command, or search longer with --budget"
 	}
 	return "start from a scenario that is nearer to the report with --scenario, or search longer with --budget"

@@ -26,13 +26,19 @@ type Host interface {
 	Repeated(*Failure)
 }
 
+// A Filter limits the runs whose failures are investigated. reproduce, for example, wants only the runs that log the
+// lines of its bug report. Other runs count as passing.
+type Filter interface {
+	Wants(*sim.Result) bool
+}
+
 // A Campaign runs the histories of several subjects. Its order depends only on the seed and on the
 // results, so a longer campaign continues a shorter one.
 type Campaign struct {
 	Seed    uint64
 	Waivers []oracle.Waiver
-	// Wanted, if set, reports whether the failures of a run are of interest. Other runs count as passing.
-	Wanted func(*sim.Result) bool
+	// Filter may be nil.
+	Filter Filter
 	// Subjects are in the order in which they were added.
 	Subjects []*Subject
 	// Waived holds the IDs that the failures would have which the waivers hide.
@@ -42,10 +48,10 @@ type Campaign struct {
 
 	covered  map[unit]bool
 	mistakes map[mistake]*Failure
-	// divided reports that a subject has had the common runs of a shard, and turns counts the leads that the
-	// shards have taken turns at.
+	// divided reports that a subject has had the common runs of a shard, and dealt counts the novel histories that
+	// have been dealt to the shards.
 	divided bool
-	turns   int
+	dealt   int
 }
 
 // A Subject is the state of the search for one object.
@@ -54,7 +60,7 @@ type Subject struct {
 	// Samples are the kind's other samples, each as changes of the subject.
 	Samples [][]values.Change
 	Tally   Tally
-	Leads   Leads
+	Novel   NovelQueue
 
 	host     Host
 	campaign *Campaign
@@ -98,7 +104,7 @@ func (c *Campaign) Add(target *workload.Subject, host Host) *Subject {
 		random: rand.New(rand.NewPCG(c.Seed, uint64(len(c.Subjects)))),
 		Tally:  Tally{Skipped: map[Reason]int{}, tried: map[string]bool{}},
 	}
-	s.Leads.subject, s.surveyor.subject, s.investigator.subject = s, s, s
+	s.Novel.subject, s.surveyor.subject, s.investigator.subject = s, s, s
 	s.later(urgent, s.begin)
 	c.Subjects = append(c.Subjects, s)
 	return s

@@ -11,6 +11,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/internal/workload/histories"
 )
 
 const (
@@ -41,7 +42,7 @@ func TestForgottenFieldIsFoundAndShrunk(t *testing.T) {
 	}
 	shrunk := h.failures[0].History
 	if paths := shrunk.Paths(); len(shrunk.Steps) != 1 || !slices.Equal(paths, []string{"spec.f7"}) || shrunk.Steps[0].Down || shrunk.Steps[0].After != 0 {
-		t.Errorf("got the history %q, want one edit of spec.f7", shrunk.Script(&h.Target).Story)
+		t.Errorf("got the history %q, want one edit of spec.f7", shrunk.Script(&h.Target).Sentences)
 	}
 	if r, err := h.Run(shrunk); err != nil || !slices.Contains(r.Failed(), h.failures[0].Cause.Check) {
 		t.Errorf("the shrunk history does not fail %s: %v", h.failures[0].Cause.Check, err)
@@ -60,7 +61,7 @@ func TestOneMistakeInManyFieldsIsOneFailure(t *testing.T) {
 	h.wantFailures(editIgnored)
 	f := h.failures[0]
 	if len(f.History.Paths()) != 1 || len(f.History.Steps) != 1 {
-		t.Errorf("got the history %q, want one edit of one field", f.History.Script(&h.Target).Story)
+		t.Errorf("got the history %q, want one edit of one field", f.History.Script(&h.Target).Sentences)
 	}
 	for field, place := range metadata {
 		listed := slices.ContainsFunc(f.Fields, func(path string) bool { return strings.HasPrefix(path, "metadata."+place) })
@@ -81,7 +82,7 @@ func TestTwoMistakesKeepTheirIDs(t *testing.T) {
 		ids = append(ids, map[string]string{})
 		for _, f := range h.failures {
 			if ids[seed][f.Cause.Why] = f.ID; len(f.History.Steps) != 1 {
-				t.Errorf("got the history %q, want one action", f.History.Script(&h.Target).Story)
+				t.Errorf("got the history %q, want one action", f.History.Script(&h.Target).Sentences)
 			}
 		}
 	}
@@ -118,9 +119,9 @@ func TestChainsDependOnTheSeed(t *testing.T) {
 		before := len(h.runs)
 		h.upTo(150).wantFailures()
 		for _, r := range h.runs[before:] {
-			story := r.Script(&h.Target).Story
-			if all = append(all, fmt.Sprint(story)); len(r.Steps) < 3 {
-				t.Errorf("got the chain %q, want three actions or more", story)
+			sentences := r.Script(&h.Target).Sentences
+			if all = append(all, fmt.Sprint(sentences)); len(r.Steps) < 3 {
+				t.Errorf("got the chain %q, want three actions or more", sentences)
 			}
 		}
 		return all
@@ -130,26 +131,26 @@ func TestChainsDependOnTheSeed(t *testing.T) {
 	}
 }
 
-func TestLeadsReachNewCode(t *testing.T) {
-	leads := func(h *host) map[string]int {
+func TestNovelHistoriesReachNewCode(t *testing.T) {
+	lastActions := func(h *host) map[string]int {
 		actions := map[string]int{}
 		for {
-			lead, from, ok, err := h.Leads.NextLead(t.Context())
+			novel, err := h.Novel.Next(t.Context())
 			if err != nil {
 				t.Fatal(err)
-			} else if !ok {
+			} else if novel == nil {
 				return actions
 			}
-			if starts := lead.Script(&h.Target).Starts; len(starts) == 0 || from != starts[len(starts)-1] {
-				t.Fatalf("got a lead from %s whose actions are at %s, want the time of the last", from, starts)
+			if starts := novel.Script(&h.Target).Starts; len(starts) == 0 || novel.From != starts[len(starts)-1] {
+				t.Fatalf("got a history from %s whose actions are at %s, want the time of the last", novel.From, starts)
 			}
-			actions[fmt.Sprintf("%T", lead.Steps[len(lead.Steps)-1].Action)]++
+			actions[fmt.Sprintf("%T", novel.Steps[len(novel.Steps)-1].Action)]++
 		}
 	}
 	// All fields have the same effect. The operator writes nothing when time passes or the Shop is deleted.
-	got := leads(textFields(4, operator{}).start(t).finish())
+	got := lastActions(textFields(4, operator{}).start(t).finish())
 	if got["workload.Edit"] != 1 || got["workload.DeleteChild"] != 1 || got["workload.Wait"] != 0 || got["workload.Delete"] != 0 {
-		t.Errorf("got leads that end with %v, want one edit, one deletion of the child, and no wait or deletion", got)
+		t.Errorf("got novel histories that end with %v, want one edit, one deletion of the child, and no wait or deletion", got)
 	}
 
 	h := textFields(1, operator{}).start(t).upTo(1)
@@ -158,26 +159,43 @@ func TestLeadsReachNewCode(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	h.Leads.Searched(searched, r)
-	if got := leads(h.finish()); got["workload.DeleteChild"] != 0 || got["workload.Edit"] != 1 {
-		t.Errorf("got leads that end with %v, want an edit, and none for what is searched already", got)
+	h.Novel.Searched(searched, r)
+	if got := lastActions(h.finish()); got["workload.DeleteChild"] != 0 || got["workload.Edit"] != 1 {
+		t.Errorf("got novel histories that end with %v, want an edit, and none for what is searched already", got)
 	}
 }
 
-func TestFailingHistoryIsNoLead(t *testing.T) {
+func TestFailingHistoryIsNotSearched(t *testing.T) {
 	h := textFields(1, operator{unwatched: true}).start(t)
 	h.until(func() bool { return len(h.failures) > 0 })
 	if h.failures[0].Cause.Check != oracle.Repairs {
 		t.Fatalf("got a failure of %s, want %s", h.failures[0].Cause.Check, oracle.Repairs)
 	}
 	for {
-		lead, _, ok, _ := h.Leads.NextLead(t.Context())
-		if !ok {
+		novel, _ := h.Novel.Next(t.Context())
+		if novel == nil {
 			return
 		}
-		if r, err := h.Run(lead); err != nil || r.Red() {
-			t.Errorf("the lead %q does not pass: %v", lead.Script(&h.Target).Story, err)
+		if r, err := h.Run(novel.History); err != nil || r.Red() {
+			t.Errorf("the novel history %q does not pass: %v", novel.Script(&h.Target).Sentences, err)
 		}
+	}
+}
+
+// A later call gives only the turns that the earlier calls have not given.
+func TestTurnsContinue(t *testing.T) {
+	var c histories.Campaign
+	c.Add(&workload.Subject{}, nil)
+	c.Add(&workload.Subject{}, nil)
+	var got []int
+	for _, limit := range []int{1, 1, 3} {
+		for i := range c.Turns(t.Context(), limit) {
+			got = append(got, i)
+		}
+		got = append(got, -1)
+	}
+	if want := []int{0, 1, -1, -1, 0, 1, 0, 1, -1}; !slices.Equal(got, want) {
+		t.Errorf("got the turns %v, want %v", got, want)
 	}
 }
 

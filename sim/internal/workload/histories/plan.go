@@ -108,10 +108,10 @@ func (s *Subject) try(ctx context.Context, h workload.History) (*sim.Result, err
 	s.Tally.try(h.Changes())
 	s.investigator.noteWaived(script, r)
 	if len(symptoms) == 0 {
-		s.Leads.follow(h, script, r)
+		s.Novel.follow(h, script, r)
 		return r, nil
 	}
-	s.Leads.followFailing(h, script, r)
+	s.Novel.followFailing(h, script, r)
 	return r, s.investigator.investigate(ctx, h, r)
 }
 

@@ -5,7 +5,6 @@ import (
 	"crypto/sha256"
 	"encoding/binary"
 	"encoding/json"
-	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 )
@@ -14,7 +13,7 @@ import (
 type Shard struct {
 	Index, Count int
 	// Common is how many runs of a subject all shards make before they divide the histories. They agree on the
-	// leads among those, which are most leads, and take turns to search them.
+	// novel histories among those runs, which have most of them, and take turns to search them.
 	Common int
 }
 
@@ -41,36 +40,36 @@ func (s *Subject) leaves(shard Shard, h workload.History) bool {
 	return true
 }
 
-// keep records a lead. A shard can only guess at the leads of a divided campaign, because a history of
-// another shard may have reached the same code before.
-func (ls *Leads) keep(l *lead) {
-	switch c := ls.subject.campaign; {
+// keep queues a novel history. In a divided campaign the history is provisional, because a history of another shard may
+// have reached the same code before.
+func (q *NovelQueue) keep(novel *NovelHistory) {
+	switch c := q.subject.campaign; {
 	case !c.divided:
-		ls.leads = append(ls.leads, l)
-	case c.Shard.owns(ls.subject, l.history):
-		ls.guesses = append(ls.guesses, l)
+		q.certain = append(q.certain, novel)
+	case c.Shard.owns(q.subject, novel.History):
+		q.provisional = append(q.provisional, novel)
 	}
 }
 
-// PassLead takes one turn, and drops the next lead if that turn is another shard's. A shard calls it before each
-// NextLead. h is the history that the other shard searches, or nil if that is known only after shrinking.
-func (ls *Leads) PassLead() (h *workload.History, passed bool) {
-	c := ls.subject.campaign
-	if c.Shard.Count < 2 || len(ls.leads) == 0 {
+// Pass drops the next novel history if it is another shard's turn to search one. A shard calls Pass before each Next. h
+// is the history that the other shard searches, or nil if that is known only after shrinking.
+func (q *NovelQueue) Pass() (h *workload.History, passed bool) {
+	c := q.subject.campaign
+	if c.Shard.Count < 2 || len(q.certain) == 0 {
 		return nil, false
 	}
-	turn := c.turns % c.Shard.Count
-	c.turns++
+	turn := c.dealt % c.Shard.Count
+	c.dealt++
 	if turn == c.Shard.Index-1 {
 		return nil, false
 	}
-	if l := takeBest(&ls.leads); !l.shrinks() {
-		h = &l.history
+	if novel := takeBest(&q.certain); !novel.shrinks() {
+		h = &novel.History
 	}
 	return h, true
 }
 
-// NextGuess is like NextLead for the shard's own histories, which may be no leads in the whole campaign.
-func (ls *Leads) NextGuess(ctx context.Context) (h workload.History, from time.Duration, ok bool, err error) {
-	return ls.nextOf(ctx, &ls.guesses)
+// NextProvisional is like Next for the shard's own histories, which may not be novel in the whole campaign.
+func (q *NovelQueue) NextProvisional(ctx context.Context) (*NovelHistory, error) {
+	return q.nextOf(ctx, &q.provisional)
 }

@@ -171,7 +171,7 @@ func textFields(n int, op operator) setting {
 // A run is a history that a host ran.
 type run struct {
 	workload.History
-	// id holds the history's story and the hash of its run.
+	// id holds the history's sentences and the hash of its run.
 	id string
 }
 
@@ -269,7 +269,7 @@ func (h *host) Run(history workload.History) (*sim.Result, error) {
 		return nil, fmt.Errorf("%w\n%s", err, text)
 	}
 	r := sim.Run(h.t, loaded[0], "none", h.options)
-	h.runs = append(h.runs, run{history, fmt.Sprint(script.Story, r.Trace.Hash)})
+	h.runs = append(h.runs, run{history, fmt.Sprint(script.Sentences, r.Trace.Hash)})
 	return r, nil
 }
 
@@ -295,12 +295,12 @@ func (h *host) ids() (all []string) {
 // wantFailures fails the test unless the campaign found exactly the given causes, in any order.
 func (h *host) wantFailures(want ...string) {
 	h.t.Helper()
-	var got, stories []string
+	var got, described []string
 	for _, f := range h.failures {
-		got, stories = append(got, f.Cause.Why), append(stories, fmt.Sprint(f.History.Script(&h.Target).Story))
+		got, described = append(got, f.Cause.Why), append(described, fmt.Sprint(f.History.Script(&h.Target).Sentences))
 	}
 	if slices.Sort(got); !slices.Equal(got, slices.Sorted(slices.Values(want))) {
-		h.t.Fatalf("got the failures %q, want %q; histories: %s", got, want, stories)
+		h.t.Fatalf("got the failures %q, want %q; histories: %s", got, want, described)
 	}
 }
 

@@ -152,7 +152,7 @@ func (v *surveyor) noteEffect(e edit, w *window) {
 		return
 	}
 	action := workload.Edit{Changes: e.to}
-	s.Leads.addLead(workload.Sequence(action), w.units)
+	s.Novel.addIfNovel(workload.Sequence(action), w.units)
 	for _, kind := range w.created {
 		if !v.kinds[kind] && !s.creation.kinds[kind] {
 			v.kinds[kind] = true

@@ -30,7 +30,7 @@ var derivedKinds = []string{"Pod", "ReplicaSet", "ControllerRevision", "Endpoint
 
 // symptomsOf returns what is wrong with a run, without what follows from the rest.
 func (s *Subject) symptomsOf(r *sim.Result) (all []symptom) {
-	if wanted := s.campaign.Wanted; wanted != nil && r != nil && !wanted(r) {
+	if filter := s.campaign.Filter; filter != nil && r != nil && !filter.Wants(r) {
 		return nil
 	}
 	if r != nil && Recreates(r) { // which often ends in a hot loop

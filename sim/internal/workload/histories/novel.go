@@ -1,0 +1,215 @@
+package histories
+
+import (
+	"context"
+	"fmt"
+	"iter"
+	"slices"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/story/check"
+)
+
+// A unit is one piece of coverage: a branch of the operator's code, a type of write, or a type of write in
+// response to a type of action.
+type unit struct {
+	branch                     int
+	action, verb, kind, detail string
+	// forNode marks a write in response to a node. Another reconciler makes it than the same write in
+	// response to the user's object, with error handling of its own.
+	forNode bool
+}
+
+// nodeAction names the actions by which a node comes to match a selector.
+const nodeAction = "node"
+
+// weight says how much a fault is likely to find where a unit is first reached.
+func (u unit) weight() int {
+	switch {
+	case u.verb == "":
+		return 1
+	case u.action == "":
+		return 40
+	}
+	return 10
+}
+
+// unitsOf returns the coverage of a run from one time up to another, in which the operator responds to
+// the named action.
+func (s *Subject) unitsOf(r *sim.Result, action string, from, until time.Duration) (all []unit) {
+	steps := between(r.Trace.Steps, from, until)
+	for i := range steps {
+		p, changes := steps[i].Point, steps[i].Changes
+		if !slices.Contains(s.Processes, p.Process) || len(changes) == 0 || changes[0].After != nil && check.Heartbeat(changes[0].Ref, changes[0].After.Content()) {
+			continue
+		}
+		if write := (unit{verb: p.Verb, kind: p.Kind, detail: p.Detail, forNode: action == nodeAction && p.Kind == "Node"}); !slices.Contains(all, write) {
+			all = append(all, write, unit{action: action, verb: p.Verb, kind: p.Kind, detail: p.Detail})
+		}
+	}
+	if len(all) == 0 { // without a write, no fault can change the outcome
+		return nil
+	}
+	for _, b := range r.Branches {
+		if from <= b.At && b.At < until {
+			all = append(all, unit{branch: b.Number})
+		}
+	}
+	return all
+}
+
+// responseTo returns the coverage of a history's run from its last action on.
+func (q *NovelQueue) responseTo(h workload.History, script *workload.Script, r *sim.Result) []unit {
+	if len(h.Steps) == 0 {
+		return q.subject.unitsOf(r, "create", 0, r.Trace.End)
+	}
+	last := len(h.Steps) - 1
+	action := fmt.Sprintf("%T", h.Steps[last].Action)
+	switch h.Steps[last].Action.(type) {
+	case workload.Edit, workload.Revert:
+		action = "edit"
+	case workload.JoinNode, workload.RelabelNode:
+		action = nodeAction
+	}
+	return q.subject.unitsOf(r, action, script.Starts[last], r.Trace.End)
+}
+
+// Searched tells the campaign about a history that is searched for faults in any case, so that no other
+// is searched for the same code.
+func (q *NovelQueue) Searched(h workload.History, r *sim.Result) {
+	for _, u := range q.responseTo(h, h.Script(&q.subject.Target), r) {
+		q.subject.campaign.covered[u] = true
+	}
+}
+
+// A NovelHistory reaches code that no earlier history has reached, and so deserves a search for faults. For example, the
+// first edit that makes the operator update its Deployment is novel, and a second such edit is not.
+type NovelHistory struct {
+	workload.History
+	// From is the time of the last action. The searches of other histories try the faults before that time.
+	From time.Duration
+	// Wrong lists the kinds that end up wrong without any fault. A search cannot compare them.
+	Wrong []string
+
+	reached []unit
+	score   int
+}
+
+// A NovelQueue holds the novel histories of a subject that have not been searched yet.
+type NovelQueue struct {
+	subject *Subject
+	// A shard knows only its own runs, so the histories that it finds novel are provisional. See NextProvisional.
+	certain, provisional []*NovelHistory
+	// turns counts the turns that the subject has had. See Campaign.Turns.
+	turns int
+}
+
+// Turns lets the subjects take turns at searching a novel history, until each has had limit turns or ctx ends. The turns
+// of earlier calls count. It yields each subject with its index in Subjects.
+func (c *Campaign) Turns(ctx context.Context, limit int) iter.Seq2[int, *Subject] {
+	return func(yield func(int, *Subject) bool) {
+		for turn := range limit {
+			for i, s := range c.Subjects {
+				if s.Novel.turns > turn || ctx.Err() != nil {
+					continue
+				}
+				s.Novel.turns++
+				if !yield(i, s) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// follow queues a passing history if it reaches new code.
+func (q *NovelQueue) follow(h workload.History, script *workload.Script, r *sim.Result) {
+	q.addIfNovel(h, q.responseTo(h, script, r))
+}
+
+// followFailing queues a history that fails only in its end state, if it makes a new type of write. The history's
+// other objects can still be compared, so its failure need not hide the failures that take a fault.
+func (q *NovelQueue) followFailing(h workload.History, script *workload.Script, r *sim.Result) {
+	s := q.subject
+	if len(r.Failed()) > len(r.Violations) || Recreates(r) || len(h.Steps) == 0 {
+		return
+	}
+	novel := &NovelHistory{History: h, Wrong: []string{s.Kind()}}
+	for _, sym := range s.differencesOf(r.Violations...) {
+		if !slices.Contains(novel.Wrong, sym.kind) {
+			novel.Wrong = append(novel.Wrong, sym.kind)
+		}
+	}
+	for _, u := range q.responseTo(h, script, r) {
+		// A passing history with the same code is the better one to search, so u is not marked as covered.
+		if u.verb != "" && !s.campaign.covered[u] && !q.reaches(u) {
+			novel.reached, novel.score = append(novel.reached, u), 1
+		}
+	}
+	if novel.score > 0 {
+		q.keep(novel)
+	}
+}
+
+// reaches reports whether u is the reason why some history is in the queue.
+func (q *NovelQueue) reaches(u unit) bool {
+	return slices.ContainsFunc(slices.Concat(q.certain, q.provisional), func(n *NovelHistory) bool { return slices.Contains(n.reached, u) })
+}
+
+// addIfNovel marks the units of a history as covered, and queues the history if any of them is new.
+func (q *NovelQueue) addIfNovel(h workload.History, units []unit) {
+	novel := &NovelHistory{History: h}
+	for _, u := range units {
+		if !q.subject.campaign.covered[u] {
+			q.subject.campaign.covered[u] = true
+			novel.reached = append(novel.reached, u)
+			novel.score += u.weight()
+		}
+	}
+	if novel.score > 0 && len(h.Steps)+len(h.Initial) > 0 {
+		q.keep(novel)
+	}
+}
+
+// maxNovelShrinkRuns bounds the runs that shrink a novel history.
+const maxNovelShrinkRuns = 8
+
+// Next removes and returns the history that is most worth a search for faults, or nil if none is left. The history is
+// first shrunk as far as it still reaches new code, so that what the search finds is small too.
+func (q *NovelQueue) Next(ctx context.Context) (*NovelHistory, error) {
+	return q.nextOf(ctx, &q.certain)
+}
+
+// takeBest removes and returns the first history with the highest score.
+func takeBest(all *[]*NovelHistory) *NovelHistory {
+	best := slices.MaxFunc(*all, func(a, b *NovelHistory) int { return a.score - b.score })
+	*all = slices.DeleteFunc(*all, func(n *NovelHistory) bool { return n == best })
+	return best
+}
+
+// shrinks reports whether the history is shrunk before its search.
+func (n *NovelHistory) shrinks() bool {
+	return n.Wrong == nil && (len(n.Steps) > 1 || len(n.Paths()) > 1)
+}
+
+func (q *NovelQueue) nextOf(ctx context.Context, all *[]*NovelHistory) (_ *NovelHistory, err error) {
+	if len(*all) == 0 {
+		return nil, nil
+	}
+	s, best := q.subject, takeBest(all)
+	if best.shrinks() {
+		needed := slices.MaxFunc(best.reached, func(a, b unit) int { return a.weight() - b.weight() })
+		best.History, _, err = s.shrink(ctx, best.History, nil, maxNovelShrinkRuns, func(h workload.History, r *sim.Result) bool {
+			return skipReason(r) == "" && !r.Red() && slices.Contains(q.responseTo(h, h.Script(&s.Target), r), needed)
+		})
+		if err != nil {
+			return nil, err
+		}
+	}
+	if starts := best.Script(&s.Target).Starts; len(starts) > 0 {
+		best.From = starts[len(starts)-1]
+	}
+	return best, nil
+}
