@@ -1,4 +1,4 @@
-# try runs histories, baseline runs and short searches concurrently in its own process.
+# try runs histories, reference runs and short searches concurrently in its own process.
 
 setup() {
   load helpers

@@ -25,7 +25,7 @@ timeline:
       spec: {vmiName: vm}
 until: 240s
 expect:
-  # These checks describe the baseline run.
+  # These checks describe the reference run.
   - name: set-up
     skipInSearch: true
     eventually: port("vm.default").options == {"requested-chassis":"node-a,node-b", "activation-strategy":"rarp"}

@@ -34,9 +34,9 @@
 //     slower is a race, which a real server decides at random.
 //   - A run that does not fit into -scenario-time is not started.
 //
-// A real server does not order two watches, so a real run sometimes hits a race that the baseline
+// A real server does not order two watches, so a real run sometimes hits a race that the reference
 // run does not. It must then equal a simulated run in which one watch lags. The run is repeated,
-// must equal the baseline run this time, and is named in the summary.
+// must equal the reference run this time, and is named in the summary.
 //
 // Real timers are imprecise, so a backoff may be off by 100 ms. A real run ends five seconds after
 // the last write of the simulated run, since nothing changes later. If a check counts requests, it

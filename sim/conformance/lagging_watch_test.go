@@ -73,7 +73,7 @@ func (p *scenarioRun) compareLive(t *testing.T, live func() (outcome, error)) (f
 // TestCompareLive checks that a real run may differ only by a lagging watch, and only once.
 func TestCompareLive(t *testing.T) {
 	p := namedRun(t, "kube-ovn/restart-in-target-ready/none")
-	baseline, raced := outcomeOf(p.simulated), p.outcomeWithLag(t, story.InformerClock{Process: "kube-ovn-controller", Kind: "Pod"}, 50*time.Millisecond)
+	simulated, raced := outcomeOf(p.simulated), p.outcomeWithLag(t, story.InformerClock{Process: "kube-ovn-controller", Kind: "Pod"}, 50*time.Millisecond)
 	unknown := raced
 	unknown.failed = []string{"options-hold"}
 	for _, c := range []struct {
@@ -81,8 +81,8 @@ func TestCompareLive(t *testing.T) {
 		runs            []outcome
 		agrees, lagging bool
 	}{
-		{"as simulated", []outcome{baseline}, true, false},
-		{"a race, and then as simulated", []outcome{raced, baseline}, true, true},
+		{"as simulated", []outcome{simulated}, true, false},
+		{"a race, and then as simulated", []outcome{raced, simulated}, true, true},
 		{"a race twice", []outcome{raced, raced}, false, true},
 		{"a difference that no lagging watch explains", []outcome{unknown}, false, false},
 	} {

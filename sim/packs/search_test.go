@@ -76,7 +76,7 @@ func TestFailingBaselineRun(t *testing.T) {
 		}
 	}
 	if written != 1 || loops == 0 {
-		t.Errorf("want a failing baseline run and a hot loop, found %d and %d", written, loops)
+		t.Errorf("want a failing reference run and a hot loop, found %d and %d", written, loops)
 	}
 }
 

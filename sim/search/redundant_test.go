@@ -15,7 +15,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
-// A sketch builds a baseline run of the process "ctl".
+// A sketch builds a reference run of the process "ctl".
 type sketch struct {
 	steps []engine.Step
 	notes []engine.Note

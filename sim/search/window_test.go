@@ -10,7 +10,7 @@ import (
 )
 
 // Every phase starts its faults inside the windows. Only the retries of a write that keeps failing
-// may share their names with later steps of the baseline run.
+// may share their names with later steps of the reference run.
 func TestWindows(t *testing.T) {
 	p := player(t, "none")
 	in := windows{{From: p.reference.lastUser}}
@@ -37,11 +37,11 @@ func TestWindows(t *testing.T) {
 	}
 }
 
-// A search whose windows hold no decision point ends after the baseline run.
+// A search whose windows hold no decision point ends after the reference run.
 func TestEmptyWindow(t *testing.T) {
 	r := searched(t, "none", Options{Budget: 40, Windows: []Window{{From: 1000 * time.Hour}}})
 	if r.Schedules.Total() != 1 || r.Interrupted {
-		t.Errorf("want only the baseline run, got %+v, interrupted: %v", r.Schedules, r.Interrupted)
+		t.Errorf("want only the reference run, got %+v, interrupted: %v", r.Schedules, r.Interrupted)
 	}
 	if _, err := json.Marshal(r); err != nil {
 		t.Error(err)

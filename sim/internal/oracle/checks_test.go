@@ -8,7 +8,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
-// Skip accepts only the general checks, which need no baseline run, and each of them only once.
+// Skip accepts only the general checks, which need no reference run, and each of them only once.
 func TestSkip(t *testing.T) {
 	c := &Checks{AtMost: []check.Bound{{Count: 1, Kind: "Pod"}}}
 	skip := func(names ...string) bool { return c.Skip(names, Timing{}) }

@@ -11,7 +11,7 @@ import (
 )
 
 // BenchmarkOrders compares the order in which a search tries schedules with four alternatives. For
-// each, it reports the median number of schedules needed to find a mutant that the baseline run
+// each, it reports the median number of schedules needed to find a mutant that the reference run
 // misses.
 //
 //	go test ./sim/packs/mutants -run none -bench Orders -benchtime 1x

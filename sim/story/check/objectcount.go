@@ -93,7 +93,7 @@ type peak struct {
 	count int
 }
 
-// Highest derives bounds from baseline runs. For each kind that process created, it returns the
+// Highest derives bounds from reference runs. For each kind that process created, it returns the
 // peak number of objects per owner, and also the peak per process if some objects have no owner. If
 // every is not 0, it is the interval of a periodic job, and the bounds may grow with time.
 func Highest(process string, runs []*engine.Trace, every time.Duration) (all []Bound) {

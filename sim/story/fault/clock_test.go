@@ -12,7 +12,7 @@ func TestClock(t *testing.T) {
 		entry: "clock: -30s", effect: Clock(-30 * time.Second),
 		text:  "runs with its process's clock 30s behind from then on",
 		at:    "ctl: list Pod #1",
-		steps: baseline,
+		steps: reference,
 		tried: []string{"ctl: start #1"},
 		less: []engine.Effect{
 			Clock(-5 * time.Millisecond), Clock(-20 * time.Millisecond), Clock(-100 * time.Millisecond), Clock(-500 * time.Millisecond),

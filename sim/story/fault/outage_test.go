@@ -17,9 +17,9 @@ func TestOutage(t *testing.T) {
 		steps: but(4, "21ms ctl: disconnect Pod #1: watch broken", refused),
 	})
 	same(t, "smaller", []engine.Effect{Outage(time.Second)}, less(Outage(shortOutage)))
-	same(t, "at a watch event", []string{baseline[0], baseline[1], baseline[2], "12ms ctl: deliver Pod ADDED #1: watch broken", refused},
+	same(t, "at a watch event", []string{reference[0], reference[1], reference[2], "12ms ctl: deliver Pod ADDED #1: watch broken", refused},
 		stepsWith(t, engine.Fault{Point: "ctl: deliver Pod ADDED #1", Effect: outage}))
-	same(t, "at a timeline event", []string{baseline[0], baseline[1], "10ms ctl: disconnect Pod #1: watch broken", refused, "30ms user: create #1: ok"},
+	same(t, "at a timeline event", []string{reference[0], reference[1], "10ms ctl: disconnect Pod #1: watch broken", refused, "30ms user: create #1: ok"},
 		stepsWith(t, engine.Fault{Point: "user: create #1", Effect: outage}))
 	same(t, "tried at", []string{"ctl: update Pod a #1"}, triedAt(Outage(shortOutage)))
 }

@@ -12,7 +12,7 @@ func TestChance(t *testing.T) {
 		entry: "chance: maps, draw: 2", effect: Chance{"maps", 2},
 		text:  "runs with a different map iteration order",
 		at:    "ctl: list Pod #1",
-		steps: baseline,
+		steps: reference,
 		tried: []string{"ctl: start #1"},
 	})
 	got := Chances([]engine.Fault{{Effect: Clock(1)}, {}, {Effect: Chance{"goroutines", 3}}, {Effect: Chance{Of: "maps"}}})

@@ -150,14 +150,14 @@ func stepsWith(t *testing.T, f engine.Fault) []string {
 	return steps
 }
 
-// baseline lists the steps of the small run without a fault.
-var baseline = []string{
+// reference lists the steps of the small run without a fault.
+var reference = []string{
 	"1ms ctl: list Pod #1: 200", "2ms ctl: watch Pod #1: 200", "10ms user: create #1: ok", "12ms ctl: deliver Pod ADDED #1: delivered", "21ms ctl: update Pod a #1: 200",
 }
 
-// but returns the baseline with step i replaced by others.
+// but returns the reference with step i replaced by others.
 func but(i int, steps ...string) []string {
-	return slices.Concat(baseline[:i], steps, baseline[i+1:])
+	return slices.Concat(reference[:i], steps, reference[i+1:])
 }
 
 // refused returns the error for an invalid schedule entry.

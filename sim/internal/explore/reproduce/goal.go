@@ -17,8 +17,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/logmatch"
 )
 
-// maxWaypoints bounds the lines that one run has to pass. A long log covers more than one run does.
-const maxWaypoints = 12
+// maxFollowed bounds the lines that one run has to pass. A long log covers more than one run does.
+const maxFollowed = 12
 
 // ofAPIServer matches signs that an error comes from a request to the API server, and not from another program.
 var ofAPIServer = regexp.MustCompile(`(?i)reconciler error|/apis?/|operation cannot be fulfilled|the server|etcdserver|admission webhook|\w \\*"[^" ]+" (not found|already exists|is forbidden)`)
@@ -37,16 +37,16 @@ type Use string
 
 // The uses of a line.
 const (
-	Followed  Use = "waypoint"
+	Followed  Use = "waypoint"  // a run has to log it
 	Unmatched Use = "unmatched" // nothing in the source logs it
 	Library   Use = "library"   // a library logs it whatever the operator does
 	Elsewhere Use = "other-program"
-	Surplus   Use = "surplus" // the report has more than maxWaypoints
+	Surplus   Use = "surplus" // the report has more than maxFollowed
 )
 
 // A line is a log line of the report, matched against the source.
 type line struct {
-	logmatch.Waypoint
+	logmatch.Pattern
 	use Use
 	// targets holds, for each text of the line, the places that have this text.
 	targets [][]*coverage.Target
@@ -55,10 +55,10 @@ type line struct {
 // A Goal is what a run has to show in order to reproduce a report.
 type Goal struct {
 	*Request
-	source    Source
-	lines     []*line
-	waypoints []*line
-	ends      []endState
+	source   Source
+	lines    []*line
+	followed []*line
+	ends     []endState
 
 	// measured is the last run that was measured, and progress the result.
 	measured *sim.Result
@@ -77,11 +77,11 @@ func NewGoal(r *Request, source Source) (*Goal, error) {
 	}
 	g := &Goal{Request: r, source: source}
 	for _, reported := range r.Report.Lines {
-		l := &line{Waypoint: index.Match(reported)}
+		l := &line{Pattern: index.Match(reported)}
 		l.use = g.useOf(l)
 		g.lines = append(g.lines, l)
 	}
-	if g.chooseWaypoints(); !r.FromDump {
+	if g.chooseFollowed(); !r.FromDump {
 		g.ends = endStates(r.Report.Dump)
 	}
 	for _, section := range g.introduction() {
@@ -117,9 +117,9 @@ func (g *Goal) position(site logmatch.Site) coverage.Position {
 	return coverage.Position{File: filepath.ToSlash(sim.SeenFrom(g.source.Module, site.File)), Line: site.Line}
 }
 
-// chooseWaypoints keeps the last warnings and errors, and then the last of the other lines.
-func (g *Goal) chooseWaypoints() {
-	room := maxWaypoints
+// chooseFollowed keeps the last warnings and errors, and then the last of the other lines.
+func (g *Goal) chooseFollowed() {
+	room := maxFollowed
 	for _, severe := range []bool{true, false} {
 		for _, l := range slices.Backward(g.lines) {
 			if l.use != Followed || l.Line.Severe != severe {
@@ -132,7 +132,7 @@ func (g *Goal) chooseWaypoints() {
 	}
 	for _, l := range g.lines {
 		if l.use == Followed {
-			g.waypoints = append(g.waypoints, l)
+			g.followed = append(g.followed, l)
 			g.locate(l)
 		}
 	}
@@ -160,7 +160,7 @@ func (g *Goal) check() error {
 	switch {
 	case g.FromDump && len(g.Report.Dump) == 0:
 		return errors.New("--from-dump: expected the output of kubectl get -o yaml in the report, found no live object: add its file to the command")
-	case len(g.waypoints) > 0 || len(g.ends) > 0 || g.Symptom != "":
+	case len(g.followed) > 0 || len(g.ends) > 0 || g.Symptom != "":
 		return nil
 	case len(g.lines) == 0 && len(g.Report.Dump) > 0:
 		return errors.New("expected log lines, or live objects with a phase, state, stage, conditions or a deletion in progress, found objects without these: " +
@@ -172,7 +172,7 @@ func (g *Goal) check() error {
 		"Check out the reported version, select the program with --main, %s", finding.Plural(len(g.lines), "line"), otherwise)
 }
 
-// Wants reports whether a run passes all waypoints, and ends as reported.
+// Wants reports whether a run passes all followed lines, and ends as reported.
 func (g *Goal) Wants(r *sim.Result) bool {
 	return r.Status == sim.Judged && g.Measure(r).Complete() && (g.Symptom == "" || slices.Contains(r.Failed(), symptomCheck))
 }
@@ -181,7 +181,7 @@ func (g *Goal) Wants(r *sim.Result) bool {
 // other sample's creation comes nearer. runs holds the runs of those creations, which may be nil.
 func (g *Goal) Relevant(kinds []string, runs []*sim.Result) (relevant []bool) {
 	words := map[string]bool{}
-	for _, w := range g.waypoints {
+	for _, w := range g.followed {
 		for word := range strings.FieldsFuncSeq(strings.ToLower(w.Line.Text), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }) {
 			words[word] = true
 		}

@@ -103,7 +103,7 @@ func TestNothingToSearchFor(t *testing.T) {
 	}
 }
 
-func TestRunsAreOrderedByWaypointsAndThenByOrder(t *testing.T) {
+func TestRunsAreOrderedByFollowedLinesAndThenByOrder(t *testing.T) {
 	g := mustGoal(t, started, failed, finished)
 	start, exists, end := "starting to sync the gear x", `cannot create the pod of x: pods "x" already exists`, "finished with the gear x"
 	last := -1.0
@@ -130,20 +130,20 @@ func TestPanicInAnotherFunction(t *testing.T) {
 
 func TestLongLogKeepsItsErrors(t *testing.T) {
 	g := mustGoal(t, failed)
-	for i := range 2 * maxWaypoints {
+	for i := range 2 * maxFollowed {
 		routine := &line{use: Followed}
 		routine.Line.Text = fmt.Sprint(i)
 		g.lines = append(g.lines, routine)
 	}
-	g.waypoints = nil
-	g.chooseWaypoints()
-	if len(g.waypoints) != maxWaypoints || !g.waypoints[0].Line.Severe || g.waypoints[maxWaypoints-1] != g.lines[len(g.lines)-1] {
-		t.Errorf("got %d waypoints, from %q", len(g.waypoints), g.waypoints[0].Line.Text)
+	g.followed = nil
+	g.chooseFollowed()
+	if len(g.followed) != maxFollowed || !g.followed[0].Line.Severe || g.followed[maxFollowed-1] != g.lines[len(g.lines)-1] {
+		t.Errorf("got %d followed lines, from %q", len(g.followed), g.followed[0].Line.Text)
 	}
 }
 
 func TestFaultsThatFitAnError(t *testing.T) {
-	l := mustGoal(t, failed).waypoints[0]
+	l := mustGoal(t, failed).followed[0]
 	step := func(verb, kind, caller string) *engine.Step {
 		return &engine.Step{Point: engine.Point{Verb: verb, Kind: kind}, Exchange: &engine.Exchange{Callers: []string{caller}}}
 	}

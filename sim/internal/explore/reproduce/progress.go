@@ -15,11 +15,11 @@ import (
 
 // Progress says how near a run came to the goal.
 type Progress struct {
-	// sightings has one entry for each waypoint.
+	// sightings has one entry for each followed line.
 	sightings []sighting
-	// passed counts the waypoints that the run passed, and inOrder the most that it passed in the reported order.
+	// passed counts the followed lines that the run passed, and inOrder the most that it passed in the reported order.
 	passed, inOrder int
-	// nearness is between 0 and 1, and grows as the code comes nearer to the first waypoint that is missing.
+	// nearness is between 0 and 1, and grows as the code comes nearer to the first followed line that is missing.
 	nearness float64
 	// differences has one entry for each end state: what differs in the most similar object.
 	differences [][]string
@@ -28,7 +28,7 @@ type Progress struct {
 	blocks     []uint64
 }
 
-// A sighting is where a run passes a waypoint. Its text is empty if it does not.
+// A sighting is where a run passes a followed line. Its text is empty if it does not.
 type sighting struct {
 	text string
 	at   time.Duration
@@ -39,12 +39,12 @@ type sighting struct {
 // notPrinted stands for the text of a line whose logging call ran below the operator's log level.
 const notPrinted = "(the call ran, but the log level hides its line)"
 
-// Complete reports whether the run passed all waypoints and reached the end state.
+// Complete reports whether the run passed all followed lines and reached the end state.
 func (p *Progress) Complete() bool {
 	return p.passed == len(p.sightings) && !slices.ContainsFunc(p.differences, func(d []string) bool { return len(d) > 0 })
 }
 
-// value orders runs. One more waypoint outweighs order and nearness together.
+// value orders runs. One more followed line outweighs order and nearness together.
 func (p *Progress) value() float64 {
 	return float64(p.passed) + p.similarity + 0.25*float64(p.inOrder)/float64(max(len(p.sightings), 1)) + 0.7*p.nearness
 }
@@ -58,7 +58,7 @@ func (p *Progress) signature() string {
 	return fmt.Sprint(passed, p.value())
 }
 
-// firstMissing returns the index of the first waypoint that the run did not pass, or -1.
+// firstMissing returns the index of the first followed line that the run did not pass, or -1.
 func (p *Progress) firstMissing() int {
 	return slices.IndexFunc(p.sightings, func(s sighting) bool { return s.text == "" })
 }
@@ -68,9 +68,9 @@ func (g *Goal) Measure(r *sim.Result) *Progress {
 	if r == g.measured {
 		return g.progress
 	}
-	p := &Progress{sightings: make([]sighting, len(g.waypoints)), blocks: r.Blocks}
-	chains := make([]int, len(g.waypoints)) // for each waypoint, the longest chain in order that ends with it
-	matches := map[[2]string][]int{}        // a run repeats most of its lines
+	p := &Progress{sightings: make([]sighting, len(g.followed)), blocks: r.Blocks}
+	chains := make([]int, len(g.followed)) // for each followed line, the longest chain in order that ends with it
+	matches := map[[2]string][]int{}       // a run repeats most of its lines
 	printsVerbose := false
 	for _, logged := range logOf(r) {
 		key := [2]string{logged.text, logged.stack}
@@ -78,7 +78,7 @@ func (g *Goal) Measure(r *sim.Result) *Progress {
 			matches[key] = g.matching(logged)
 		}
 		for _, i := range slices.Backward(matches[key]) {
-			printsVerbose = printsVerbose || g.waypoints[i].isVerbose()
+			printsVerbose = printsVerbose || g.followed[i].isVerbose()
 			if p.sightings[i].text == "" {
 				p.sightings[i] = logged
 			}
@@ -86,7 +86,7 @@ func (g *Goal) Measure(r *sim.Result) *Progress {
 		}
 	}
 	p.inOrder = slices.Max(append(chains, 0))
-	for i, w := range g.waypoints {
+	for i, w := range g.followed {
 		if p.sightings[i].text == "" && !printsVerbose && w.ranSilently(r.Blocks) {
 			p.sightings[i].text, p.inOrder = notPrinted, p.inOrder+1
 		}
@@ -95,16 +95,16 @@ func (g *Goal) Measure(r *sim.Result) *Progress {
 		}
 	}
 	if i := p.firstMissing(); i >= 0 {
-		p.nearness = g.waypoints[i].nearness(r.Blocks)
+		p.nearness = g.followed[i].nearness(r.Blocks)
 	}
 	g.compareEnds(r, p)
 	g.measured, g.progress = r, p
 	return p
 }
 
-// matching returns the indexes of the waypoints that a run's line passes.
+// matching returns the indexes of the followed lines that a run's line passes.
 func (g *Goal) matching(logged sighting) (indexes []int) {
-	for i, w := range g.waypoints {
+	for i, w := range g.followed {
 		elsewhere := w.Line.Panic != nil && len(w.Sites) > 0 && !strings.Contains(logged.stack, w.Sites[0].Function)
 		if !elsewhere && w.Matches(logged.text) {
 			indexes = append(indexes, i)

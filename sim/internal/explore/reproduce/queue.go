@@ -13,7 +13,7 @@ import (
 
 // These weights decide which schedule runs next, together with the points of a fault's fit.
 const (
-	pointsPerWaypoint = 24
+	pointsPerLine = 24
 	// pointsForGain go to the faults that are like one which has brought a run nearer.
 	pointsForGain = 10
 	// pointsForLast go to a fault at the last occurrence of its decision point: no later event repairs what it causes.
@@ -91,7 +91,7 @@ func (s *Search) next() (chosen *node) {
 		} else if i < 0 {
 			continue
 		}
-		points += pointsPerWaypoint*s.promise(n) - costOfDoubling*math.Log2(float64(1+n.runs)) - costOfDepth*float64(n.depth)
+		points += pointsPerLine*s.promise(n) - costOfDoubling*math.Log2(float64(1+n.runs)) - costOfDepth*float64(n.depth)
 		if chosen == nil || points > highest {
 			chosen, highest = n, points
 		}
@@ -111,21 +111,21 @@ func (s *Search) promise(n *node) float64 {
 // shareOfOthers is how much of the best value so far every start is assumed to be able to reach.
 const shareOfOthers = 0.75
 
-// hints returns the waypoints that the faults of a node should aim at: those that it lacks, or else those
+// hints returns the followed lines that the faults of a node should aim at: those that it lacks, or else those
 // that only faults have led to, or else all.
 func (g *Goal) hints(n *node) []*line {
 	for _, p := range []*Progress{n.progress, n.root} {
 		var missing []*line
 		for i, s := range p.sightings {
 			if s.text == "" {
-				missing = append(missing, g.waypoints[i])
+				missing = append(missing, g.followed[i])
 			}
 		}
 		if len(missing) > 0 {
 			return missing
 		}
 	}
-	return g.waypoints
+	return g.followed
 }
 
 // estimateOf guesses the points of a node's best candidate from the steps of its run.

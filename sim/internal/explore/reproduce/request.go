@@ -1,5 +1,5 @@
-// Package reproduce searches for a run that fails as a bug report says. The report's log lines become waypoints,
-// and the search prefers the histories and schedules that pass more of them, or come nearer to the next one.
+// Package reproduce searches for a run that fails as a bug report says. The search follows the report's log lines:
+// it prefers the histories and schedules that log more of them, or come nearer to the next one.
 //
 // docs/guides/reproduce.md describes the method.
 package reproduce

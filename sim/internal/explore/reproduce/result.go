@@ -76,7 +76,7 @@ func (s *Search) Conclude(ctx context.Context, reports *explore.Result, expired 
 	shown := s.found
 	if s.found == nil {
 		o.Verdict, o.Nearest = NotReached, s.describeNearest(ctx)
-		if shown = s.nearest.progress; shown != nil && shown.Complete() && len(s.Goal.waypoints)+len(s.Goal.ends) > 0 {
+		if shown = s.nearest.progress; shown != nil && shown.Complete() && len(s.Goal.followed)+len(s.Goal.ends) > 0 {
 			o.Verdict = Recovers
 		}
 	}
@@ -132,7 +132,7 @@ func (g *Goal) linesBeside(p *Progress) []Line {
 		for _, site := range l.Sites {
 			shown.Sites = append(shown.Sites, g.position(site))
 		}
-		if i := slices.Index(g.waypoints, l); i >= 0 && p != nil {
+		if i := slices.Index(g.followed, l); i >= 0 && p != nil {
 			shown.Logged = p.sightings[i].text
 		}
 		all = append(all, shown)

@@ -65,14 +65,14 @@ type Search struct {
 
 	histories, schedules int
 	nearest              attempt
-	// passedAndFailed is the most waypoints that a failing run has passed.
+	// passedAndFailed is the most followed lines that a failing run has passed.
 	passedAndFailed int
 	// symptomEvaluated reports that some run had all that the symptom reads, and symptomGap says what another lacked.
 	symptomEvaluated bool
 	symptomGap       string
 	// ordinary reports that a run without faults shows everything that the report does, and passes.
 	ordinary bool
-	// found is the progress of the first failing run. incidental are the indexes of the waypoints that its failure does not need.
+	// found is the progress of the first failing run. incidental are the indexes of the followed lines that its failure does not need.
 	found      *Progress
 	incidental []int
 }
@@ -131,7 +131,7 @@ func (s *Search) Accept(r *sim.Result) {
 }
 
 // Observe takes note of a start's run without faults. The start is searched if its run is unlike the earlier ones.
-// nearer reports that it passes more waypoints than any run before it, but not all.
+// nearer reports that it passes more followed lines than any run before it, but not all.
 func (s *Search) Observe(start *Start, r *sim.Result) (nearer bool) {
 	s.histories++
 	if s.announce("histories"); r.Status != sim.Judged {
@@ -139,7 +139,7 @@ func (s *Search) Observe(start *Start, r *sim.Result) (nearer bool) {
 	}
 	p := s.Goal.Measure(r)
 	s.noteSymptom(r)
-	nearer = s.nearest.progress != nil && p.passed > s.nearest.progress.passed && p.passed < len(s.Goal.waypoints)
+	nearer = s.nearest.progress != nil && p.passed > s.nearest.progress.passed && p.passed < len(s.Goal.followed)
 	s.note(attempt{start: start, progress: p, failed: r.Red()})
 	s.ordinary = s.ordinary || p.Complete() && !r.Red() && len(start.Trigger) == 0 && s.Goal.Symptom == ""
 	n := &node{start: start, progress: p, root: p, runs: runsToOpen}
@@ -154,7 +154,7 @@ func (s *Search) Observe(start *Start, r *sim.Result) (nearer bool) {
 	return nearer
 }
 
-// BlockingFields returns the fields, such as spec.tls, that keep the nearest run from its first missing waypoint.
+// BlockingFields returns the fields, such as spec.tls, that keep the nearest run from its first missing followed line.
 func (s *Search) BlockingFields() (paths []string) {
 	if b := s.blocker(); b != nil {
 		for _, need := range b.Needs {
@@ -166,13 +166,13 @@ func (s *Search) BlockingFields() (paths []string) {
 	return paths
 }
 
-// blocker returns the condition that keeps the nearest run from its first missing waypoint, or nil.
+// blocker returns the condition that keeps the nearest run from its first missing followed line, or nil.
 func (s *Search) blocker() *coverage.Blocker {
 	p := s.nearest.progress
 	if p == nil || p.firstMissing() < 0 {
 		return nil
 	}
-	return s.Goal.waypoints[p.firstMissing()].blocker(p.blocks)
+	return s.Goal.followed[p.firstMissing()].blocker(p.blocks)
 }
 
 // writesOf returns the distinct verbs and kinds with which controllers change objects from some time on.
@@ -237,7 +237,7 @@ func (s *Search) Run(ctx context.Context, histories Histories) error {
 // if some run has executed the code of all its lines, or of the first that is missing. Otherwise they go to histories.
 func (s *Search) historiesAreDue() bool {
 	failedRequest := func(l *line) bool { return l.APIError() != "" && l.APIError() != logmatch.Forbidden }
-	if p := s.nearest.progress; slices.ContainsFunc(s.Goal.waypoints, failedRequest) || p != nil && (p.passed == len(s.Goal.waypoints) || p.nearness == 1) {
+	if p := s.nearest.progress; slices.ContainsFunc(s.Goal.followed, failedRequest) || p != nil && (p.passed == len(s.Goal.followed) || p.nearness == 1) {
 		return s.schedules >= headStart+2*s.histories
 	}
 	return s.histories <= 2*s.schedules
@@ -314,7 +314,7 @@ func (s *Search) examine(ctx context.Context, n *node, schedule fault.Schedule, 
 	smallest, r := shrink(func(_ *sim.Result, its string) bool { return its == cause })
 	var incidental []int
 	if alone := s.Goal.Measure(r); !s.Goal.Wants(r) {
-		if alone.passed <= n.root.passed && n.root.passed < len(s.Goal.waypoints) {
+		if alone.passed <= n.root.passed && n.root.passed < len(s.Goal.followed) {
 			s.unrelated[cause]++
 			return nil
 		}

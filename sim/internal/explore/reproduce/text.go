@@ -48,7 +48,7 @@ func (g *Goal) introduction() []finding.Section {
 		{Followed, "matched", matched},
 		{Unmatched, "unmatched", "that nothing in the source logs; the report may be about another version or program"},
 		{Elsewhere, "unmatched", "from code that is not part of this program; --main selects another"},
-		{Surplus, "skipped", fmt.Sprintf("of the operator, because only %d are followed: the last errors, and then the last other lines", maxWaypoints)},
+		{Surplus, "skipped", fmt.Sprintf("of the operator, because only %d are followed: the last errors, and then the last other lines", maxFollowed)},
 		{Library, "skipped", "that libraries log in every run"},
 	} {
 		if count, details := g.list(group.use); count > 0 {
@@ -92,12 +92,12 @@ func (s *Search) sections(o *Outcome, p *Progress) []finding.Section {
 			all = append(all, finding.Section{Label: "stopped", Text: fmt.Sprintf("at %s, which %s", b.Position, b.Outcome.Text()), Details: details, Listing: listing})
 		}
 	}
-	if len(s.Goal.waypoints) > 0 {
-		lines := finding.Section{Label: "lines", Text: fmt.Sprintf("%d of %d appear", p.passed, len(s.Goal.waypoints)), Listing: listing}
+	if len(s.Goal.followed) > 0 {
+		lines := finding.Section{Label: "lines", Text: fmt.Sprintf("%d of %d appear", p.passed, len(s.Goal.followed)), Listing: listing}
 		if p.inOrder < p.passed {
 			lines.Text += ", in another order"
 		}
-		for i, w := range s.Goal.waypoints {
+		for i, w := range s.Goal.followed {
 			lines.Details = append(lines.Details, "report  "+quote(w.Line.Text), "run     "+cmp.Or(quote(p.sightings[i].text), "(no such line)"))
 		}
 		all = append(all, lines)
@@ -121,7 +121,7 @@ func (s *Search) headline(o *Outcome, p *Progress) string {
 		return "reproduced, and an oracle fails"
 	case p == nil:
 		return "not reached: no run was conclusive"
-	case len(s.Goal.waypoints)+len(s.Goal.ends) == 0:
+	case len(s.Goal.followed)+len(s.Goal.ends) == 0:
 		return "not reached: no run ends with the symptom"
 	case o.Verdict == NotReached:
 		return "not reached: no run shows all that the report does"
@@ -139,12 +139,12 @@ func (s *Search) notes(o *Outcome) (all []string) {
 		all = append(all, "a run that passes shows the same lines, so they do not single out this failure; --symptom says what to look for")
 	}
 	for _, i := range s.incidental {
-		all = append(all, "the failure also occurs without the line at "+s.Goal.waypoints[i].Line.Origin.String())
+		all = append(all, "the failure also occurs without the line at "+s.Goal.followed[i].Line.Origin.String())
 	}
 	if o.Verdict != Reproduced && len(s.unrelated) > 0 {
 		all = append(all, "some runs failed for a cause that does not need these lines; vmreplay try or explore reports it")
 	}
-	if o.Verdict == NotReached && 2*s.passedAndFailed > len(s.Goal.waypoints) && s.passedAndFailed == s.nearest.progress.passed {
+	if o.Verdict == NotReached && 2*s.passedAndFailed > len(s.Goal.followed) && s.passedAndFailed == s.nearest.progress.passed {
 		all = append(all, "some runs with as many of the lines fail; to get them as findings, remove the missing lines from the report")
 	}
 	if o.Verdict != Reproduced && s.symptomGap != "" && !s.symptomEvaluated {

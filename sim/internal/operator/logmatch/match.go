@@ -11,8 +11,8 @@ import (
 )
 
 // Match finds the source of a reported line.
-func (x *Index) Match(l bugreport.Line) Waypoint {
-	w := Waypoint{Line: l}
+func (x *Index) Match(l bugreport.Line) Pattern {
+	w := Pattern{Line: l}
 	if l.Panic != nil {
 		x.matchPanic(&w)
 		return w
@@ -190,7 +190,7 @@ func (x *Index) otherConstants(value string) map[string]bool {
 }
 
 // matchPanic sets the site to the innermost function that is in the source.
-func (x *Index) matchPanic(w *Waypoint) {
+func (x *Index) matchPanic(w *Pattern) {
 	p := w.Line.Panic
 	if t := constantWords(reportedWords(p.Value), nil); t.words > 0 {
 		w.required = []requirement{{{template: t}}}

@@ -68,7 +68,7 @@ func testIndex(t testing.TB) *Index {
 	return x
 }
 
-func waypoint(x *Index, text string) *Waypoint {
+func patternOf(x *Index, text string) *Pattern {
 	l, _ := bugreport.ParseLine(text)
 	return new(x.Match(l))
 }
@@ -118,7 +118,7 @@ func TestMatch(t *testing.T) {
 			[]string{"panic: runtime error: index out of range [0] with length 0", "Reconciler error: panic: runtime error: index out of range [1] with length 1 [recovered] a=1"},
 			[]string{"panic: runtime error: invalid memory address or nil pointer dereference", "index out of range [0] with length 0"}},
 	} {
-		w := waypoint(x, c.line)
+		w := patternOf(x, c.line)
 		var sites []string
 		for _, s := range w.Sites {
 			sites = append(sites, fmt.Sprint(s.Line, map[bool]string{true: "e"}[s.Error], map[bool]string{true: "v"}[s.Verbose]))
@@ -141,7 +141,7 @@ func TestMatch(t *testing.T) {
 
 func TestLibraryAndAPIError(t *testing.T) {
 	x, _ := NewIndex()
-	if !waypoint(x, `{"level":"info","msg":"Starting workers","worker count":1}`).Library() {
+	if !patternOf(x, `{"level":"info","msg":"Starting workers","worker count":1}`).Library() {
 		t.Error("Starting workers is not a line of a library")
 	}
 	for text, want := range map[string]APIError{
@@ -151,7 +151,7 @@ func TestLibraryAndAPIError(t *testing.T) {
 		`pods "a" is forbidden: exceeded quota: small`: ServerError,
 		"slow timeout=3s": "",
 	} {
-		if got := waypoint(x, "ERROR Reconciler error: "+text).APIError(); got != want {
+		if got := patternOf(x, "ERROR Reconciler error: "+text).APIError(); got != want {
 			t.Errorf("%s: got %q, want %q", text, got, want)
 		}
 	}
@@ -175,7 +175,7 @@ func TestPanicSite(t *testing.T) {
 }
 
 func BenchmarkMatches(b *testing.B) {
-	w := waypoint(testIndex(b), "ERROR cannot update the invoice: "+modified)
+	w := patternOf(testIndex(b), "ERROR cannot update the invoice: "+modified)
 	for name, line := range map[string]string{"other": `Creating labels controller="order"`, "same": "cannot update the invoice: " + modified} {
 		b.Run(name, func(b *testing.B) {
 			for b.Loop() {
@@ -190,8 +190,8 @@ func FuzzMatch(f *testing.F) {
 	f.Add("WARN parcel a/b dispatch ... (order UID: 1)", "ERROR Reconciler error: "+modified)
 	f.Add("... got receipt <id> from", "panic: boom")
 	f.Fuzz(func(t *testing.T, reported, run string) {
-		w := waypoint(x, reported)
-		if again := waypoint(x, reported); w.Matches(run) != again.Matches(run) || fmt.Sprint(w.Sites) != fmt.Sprint(again.Sites) {
+		w := patternOf(x, reported)
+		if again := patternOf(x, reported); w.Matches(run) != again.Matches(run) || fmt.Sprint(w.Sites) != fmt.Sprint(again.Sites) {
 			t.Errorf("two matches of %q differ", reported)
 		}
 	})

@@ -7,9 +7,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/bugreport"
 )
 
-// A Waypoint is a log line of a bug report, prepared for the comparison with the log lines of runs. It is
-// unrelated to engine.Waypoint, which is a place in the code. Its methods are safe for concurrent use.
-type Waypoint struct {
+// A Pattern is a log line of a bug report, prepared for the comparison with the log lines of runs. Its
+// methods are safe for concurrent use.
+type Pattern struct {
 	Line bugreport.Line
 	// Sites are the places in the source that produce the parts of the line, the outermost part first. A
 	// part has several sites if its text occurs more than once in the source.
@@ -38,37 +38,37 @@ type exclusion struct {
 
 // Library reports whether the line is routine output of controller-runtime, client-go or klog, such as "Starting
 // workers". A "Reconciler error" is not: the operator returned that error.
-func (w *Waypoint) Library() bool { return w.library }
+func (p *Pattern) Library() bool { return p.library }
 
 // APIError returns the class of the first API error in the line, or "".
-func (w *Waypoint) APIError() APIError {
-	if len(w.apiError.classes) == 0 {
+func (p *Pattern) APIError() APIError {
+	if len(p.apiError.classes) == 0 {
 		return ""
 	}
-	return w.apiError.classes[0]
+	return p.apiError.classes[0]
 }
 
 // Matches reports whether a log line of a run, as printed or as recorded in the trace, is the reported line up to
 // names and values. Two constants that the source declares as alternatives, such as phases, are not the same value.
-func (w *Waypoint) Matches(runLine string) bool {
-	for _, r := range w.required {
+func (p *Pattern) Matches(runLine string) bool {
+	for _, r := range p.required {
 		if !slices.ContainsFunc(r, func(a alternative) bool { return a.template.mayMatch(runLine) }) {
 			return false
 		}
 	}
-	if w.Line.Panic != nil {
-		return w.matchesPanic(runLine)
+	if p.Line.Panic != nil {
+		return p.matchesPanic(runLine)
 	}
-	if len(w.required) == 0 {
+	if len(p.required) == 0 {
 		return false
 	}
 	l, _ := bugreport.ParseLine(runLine)
 	words := runWords(l.Body)
 	// An error that the operator logs at level info is a different line from the same error returned.
-	if returned := isReconcilerError(words); w.reconcilerError && !returned || returned && w.Line.Level == bugreport.LevelInfo && !w.reconcilerError {
+	if returned := isReconcilerError(words); p.reconcilerError && !returned || returned && p.Line.Level == bugreport.LevelInfo && !p.reconcilerError {
 		return false
 	}
-	return apiErrorOf(words).includes(w.apiError) && w.satisfiedBy(words)
+	return apiErrorOf(words).includes(p.apiError) && p.satisfiedBy(words)
 }
 
 func runWords(text string) []word {
@@ -76,8 +76,8 @@ func runWords(text string) []word {
 	return words[:min(len(words), maxWords)]
 }
 
-func (w *Waypoint) satisfiedBy(words []word) bool {
-	for _, r := range w.required {
+func (p *Pattern) satisfiedBy(words []word) bool {
+	for _, r := range p.required {
 		if !slices.ContainsFunc(r, func(a alternative) bool { return a.matches(words) }) {
 			return false
 		}
@@ -104,7 +104,7 @@ func (alt alternative) matches(words []word) bool {
 }
 
 // matchesPanic compares the values of two panics and, if the run's line has a stack, their functions.
-func (w *Waypoint) matchesPanic(runLine string) bool {
+func (p *Pattern) matchesPanic(runLine string) bool {
 	if !strings.Contains(runLine, "panic") && !strings.Contains(runLine, "fatal error") {
 		return false
 	}
@@ -112,9 +112,9 @@ func (w *Waypoint) matchesPanic(runLine string) bool {
 	if l.Panic == nil {
 		return false
 	}
-	if len(w.Sites) > 0 && len(l.Panic.Functions) > 0 {
+	if len(p.Sites) > 0 && len(l.Panic.Functions) > 0 {
 		inSite := func(frame string) bool {
-			return strings.HasSuffix(closure.ReplaceAllString(strings.ReplaceAll(frame, "[...]", ""), ""), "."+w.Sites[0].Function)
+			return strings.HasSuffix(closure.ReplaceAllString(strings.ReplaceAll(frame, "[...]", ""), ""), "."+p.Sites[0].Function)
 		}
 		if !slices.ContainsFunc(l.Panic.Functions, inSite) {
 			return false
@@ -122,5 +122,5 @@ func (w *Waypoint) matchesPanic(runLine string) bool {
 	}
 	// The trace does not quote a value, so its field holds only the first word.
 	_, unquoted, _ := strings.Cut(l.Body, " panic=")
-	return w.satisfiedBy(runWords(l.Panic.Value)) || unquoted != "" && w.satisfiedBy(runWords(unquoted))
+	return p.satisfiedBy(runWords(l.Panic.Value)) || unquoted != "" && p.satisfiedBy(runWords(unquoted))
 }

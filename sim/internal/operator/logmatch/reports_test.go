@@ -45,7 +45,7 @@ func TestFixtureReports(t *testing.T) {
 	}
 }
 
-func describe(w *Waypoint) string {
+func describe(w *Pattern) string {
 	switch {
 	case len(w.Sites) > 0:
 		parts := strings.Split(w.Sites[0].Function, ".")

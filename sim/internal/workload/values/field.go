@@ -24,9 +24,8 @@ type Field struct {
 	Zero *Change
 	// Minimal sets a struct, or a list of one struct, that has only its required fields.
 	Minimal *Change
-	// Grow and Shrink set a list or map that has one entry more, or one less, than the base. The
-	// base is the sample's value if Present, and else Values[0]. So base, Grow, base adds an entry
-	// and removes it again, and base, Shrink removes the last entry of the base, which may be its
+	// Grow and Shrink set a list or map that has one entry more, or one less, than the sample's
+	// value if Present, and else than Values[0]. Shrink removes the last entry, which may be the
 	// only one.
 	Grow, Shrink *Change
 	// Bad are values that are valid but cannot work.

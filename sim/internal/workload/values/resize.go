@@ -11,22 +11,22 @@ var identityFields = []string{"name", "port", "containerPort", "mountPath", "top
 
 // resized returns Field.Grow and Field.Shrink. first is the field's first value.
 func (g *generator) resized(s *site, first any) (grow, shrink *Change) {
-	base := first
+	start := first
 	if s.present {
-		base = s.value
+		start = s.value
 	}
-	if asList(base) == nil && (asMap(base) == nil || s.node.values == nil) {
+	if asList(start) == nil && (asMap(start) == nil || s.node.values == nil) {
 		return nil, nil
 	}
-	for _, larger := range g.larger(s, base) {
+	for _, larger := range g.larger(s, start) {
 		if grow = g.change(s, larger, false); grow != nil {
 			break
 		}
 	}
-	if list := asList(base); len(list) > 0 {
+	if list := asList(start); len(list) > 0 {
 		shrink = g.change(s, slices.Clip(list[:len(list)-1]), false)
-	} else if keys := sortedKeys(asMap(base)); len(keys) > 0 {
-		smaller := maps.Clone(asMap(base))
+	} else if keys := sortedKeys(asMap(start)); len(keys) > 0 {
+		smaller := maps.Clone(asMap(start))
 		delete(smaller, keys[len(keys)-1])
 		shrink = g.change(s, smaller, false)
 	}
@@ -34,8 +34,8 @@ func (g *generator) resized(s *site, first any) (grow, shrink *Change) {
 }
 
 // larger returns versions of a list or map with one more entry.
-func (g *generator) larger(s *site, base any) (all []any) {
-	list := asList(base)
+func (g *generator) larger(s *site, start any) (all []any) {
+	list := asList(start)
 	for _, c := range g.candidatesOf(s) {
 		for _, item := range asList(c.value) {
 			if !collides(list, item) {
@@ -43,8 +43,8 @@ func (g *generator) larger(s *site, base any) (all []any) {
 			}
 		}
 		for _, key := range sortedKeys(asMap(c.value)) {
-			if asMap(base)[key] == nil {
-				all = append(all, withKey(asMap(base), key, asMap(c.value)[key]))
+			if asMap(start)[key] == nil {
+				all = append(all, withKey(asMap(start), key, asMap(c.value)[key]))
 			}
 		}
 	}
