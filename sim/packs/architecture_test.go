@@ -27,7 +27,7 @@ var layers = []struct {
 	components []string
 }{
 	{"scheduling", []string{"lockstep", "election", "engine"}},
-	{"simulation", []string{".", "apiserver", "cluster", "story", "internal/oracle", "internal/world"}},
+	{"simulation", []string{".", "apiserver", "cluster", "story", "internal/state", "internal/oracle", "internal/world"}},
 	{"analysis", []string{
 		"project", "report", "search", "tree", "internal/bugreport", "internal/finding", "internal/workload",
 		"internal/operator/coverage", "internal/operator/diagnose", "internal/operator/discover", "internal/operator/logmatch", "internal/operator/replies",

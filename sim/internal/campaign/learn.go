@@ -14,6 +14,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/state"
 	"github.com/vmreplay/vmreplay/sim/internal/store/revision"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
@@ -184,7 +185,7 @@ func (l *Learner) Learn(sc *workload.Scenario) (ok bool, err error) {
 	case l.Subject.Distrusted[sc.Sample]:
 		sc.Checks.FinalState = nil
 	default:
-		sc.Checks.FinalState = oracle.WithoutWaived(oracle.FinalState(process, runs), l.Subject.Project.Ignore)
+		sc.Checks.FinalState = oracle.WithoutWaived(state.FinalState(process, runs), l.Subject.Project.Ignore)
 	}
 	sc.SetBounds(bounds, steady, packs.Simulator().Catalog().Kinds)
 	l.Log.Notify(notice.Ran, fmt.Sprintf("%s: %d steps, %s", sc.Name, len(runs[0].Steps), outcomeOf(sc)), l.remarks(sc, runs[0])...)

@@ -5,6 +5,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/state"
 	"github.com/vmreplay/vmreplay/sim/internal/triage"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/histories"
@@ -49,16 +50,16 @@ func (ff *FaultFree) getsFurther(sc *workload.Scenario, r *sim.Result) bool {
 
 // reachedBy returns the phase and the conditions that the sample has at the end of a run, as a final state.
 func reachedBy(sc *workload.Scenario, r *sim.Result) (objects []map[string]any) {
-	for ref, o := range oracle.Written(sc.Sample.Process(), r.Trace) {
+	for ref, o := range state.Written(sc.Sample.Process(), r.Trace) {
 		if o["kind"] != sc.Sample.GetKind() || ref.Name != sc.Sample.GetName() {
 			continue
 		}
 		reached, _ := o["status"].(map[string]any)
 		wanted := map[string]any{}
-		for _, field := range []string{"conditions", "phase", "state", "stage", "status", "ready"} {
+		for _, field := range slices.Concat(state.PhaseFields, []string{"conditions", "ready"}) {
 			wanted[field] = reached[field]
 		}
-		if status, ok := oracle.Common(wanted, wanted); ok {
+		if status, ok := state.Common(wanted, wanted); ok {
 			objects = append(objects, map[string]any{"apiVersion": o["apiVersion"], "kind": o["kind"], "metadata": o["metadata"], "status": status})
 		}
 	}

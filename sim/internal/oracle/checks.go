@@ -86,7 +86,7 @@ func (c *Checks) Expect(timing Timing) []map[string]any {
 		})
 	}
 	if len(c.FinalState) > 0 {
-		all = append(all, map[string]any{"name": SameEnd, "finalState": c.FinalState})
+		all = append(all, map[string]any{"name": SameEnd, "finalState": c.FinalState, "metadataLast": true})
 	}
 	return slices.DeleteFunc(all, func(entry map[string]any) bool { return c.Only != "" && entry["name"] != c.Only })
 }

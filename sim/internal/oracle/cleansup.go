@@ -7,6 +7,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/state"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
@@ -17,7 +18,7 @@ var cleansUp = oracle{
 	suspects: (*judge).uncleaned,
 }
 
-func (j *judge) uncleaned() (diffs []diff, reason Reason) {
+func (j *judge) uncleaned() (diffs []state.Diff, reason Reason) {
 	if len(j.history.deletions) == 0 {
 		return nil, ""
 	}
@@ -28,7 +29,7 @@ func (j *judge) uncleaned() (diffs []diff, reason Reason) {
 		return stuck, reason // what is left waits for the finalizer
 	}
 	fresh := j.fresh()
-	left := where(fresh.diffs, j.isLeftover)
+	left := state.Where(fresh.diffs, j.isLeftover)
 	if fresh.reason == "" {
 		left = append(left, j.leftoversOfFixed()...)
 	}
@@ -37,35 +38,35 @@ func (j *judge) uncleaned() (diffs []diff, reason Reason) {
 
 // stuckDeletions returns the deleted objects, and their children, that a finalizer of the operator
 // keeps for good.
-func (j *judge) stuckDeletions() (stuck []diff, reason Reason) {
+func (j *judge) stuckDeletions() (stuck []state.Diff, reason Reason) {
 	for _, d := range j.history.deletions {
-		for _, o := range j.end.sorted() {
+		for _, o := range j.end.Sorted() {
 			finalizers := operatorsFinalizers(o)
-			if len(finalizers) == 0 || !o.terminating() || o.uid() != d.object.uid() && !o.ownedBy(d.object.uid()) {
+			if len(finalizers) == 0 || !o.Terminating() || o.UID() != d.object.UID() && !o.OwnedBy(d.object.UID()) {
 				continue
 			}
 			switch {
-			case j.isInUse(d) || retentionOf(d.object.content()) == keepsAll || isPaused(d.object.content()):
+			case j.history.isInUse(d) || retentionOf(d.object.Content()) == keepsAll || isPaused(d.object.Content()):
 				return nil, KeptOnPurpose
 			case j.Unanswered || j.history.nodesOut:
 				return nil, UnhealthyBaseline
 			case j.waited() == nil:
 				return nil, Unfinished
 			}
-			if later := j.waited().end().objects[o.ref]; later != nil && later.uid() == o.uid() {
-				state := "terminating with the finalizer " + strings.Join(finalizers, ", ")
-				stuck = append(stuck, diff{Difference: Difference{Object: o.ref, Field: "metadata.finalizers", Change: Stuck, Found: state}, found: o})
+			if later := j.waited().End().Objects[o.Ref]; later != nil && later.UID() == o.UID() {
+				how := "terminating with the finalizer " + strings.Join(finalizers, ", ")
+				stuck = append(stuck, state.Diff{Difference: Difference{Object: o.Ref, Field: "metadata.finalizers", Change: Stuck, Found: how}, FoundObject: o})
 			}
 		}
 	}
 	return stuck, ""
 }
 
-func operatorsFinalizers(o *object) (names []string) {
-	finalizers, _ := standin.Field(o.content(), "metadata", "finalizers").([]any)
+func operatorsFinalizers(o *state.Object) (names []string) {
+	finalizers, _ := standin.Field(o.Content(), "metadata", "finalizers").([]any)
 	for _, finalizer := range finalizers {
 		name := fmt.Sprint(finalizer)
-		if by, _ := o.writer("metadata.finalizers[" + generatedName(name) + "]"); by == byOperator && strings.ContainsAny(name, "./") && !strings.HasPrefix(name, "kubernetes.io/") {
+		if by, _ := o.Writer("metadata.finalizers[" + state.Role(name) + "]"); by == state.ByOperator && strings.ContainsAny(name, "./") && !strings.HasPrefix(name, "kubernetes.io/") {
 			names = append(names, name)
 		}
 	}
@@ -74,26 +75,26 @@ func operatorsFinalizers(o *object) (names []string) {
 
 // leftBy returns the deletion of the object for which the operator created o, or nil. o must be owned by
 // it, or have no owner and mention its name.
-func (j *judge) leftBy(o *object) *deletion {
+func (j *judge) leftBy(o *state.Object) *deletion {
 	for i, d := range j.history.deletions {
-		gone := j.history.manifests[d.object.ref].deleted || o.created() < d.step
-		if o.creator() != byOperator || !gone || j.end.objects[d.object.ref] != nil && j.end.objects[d.object.ref].uid() == d.object.uid() {
+		gone := j.history.manifests[d.object.Ref].deleted || o.Created() < d.step
+		if o.Creator() != state.ByOperator || !gone || j.end.Objects[d.object.Ref] != nil && j.end.Objects[d.object.Ref].UID() == d.object.UID() {
 			continue
 		}
-		if o.ownedBy(d.object.uid()) {
+		if o.OwnedBy(d.object.UID()) {
 			return &j.history.deletions[i]
 		}
-		others := j.liveNames()
-		if name := d.object.ref.Name; len(o.owners()) == 0 && o.created() > d.object.created() &&
-			(hasWord(o.ref.Name, name, others) || o.last().fields().mentions(name, others) || o.ref.Kind == "Record") {
+		others := j.history.liveNames()
+		if name := d.object.Ref.Name; len(o.Owners()) == 0 && o.Created() > d.object.Created() &&
+			(state.HasWord(o.Ref.Name, name, others) || o.Last().Fields().Mentions(name, others) || o.Ref.Kind == "Record") {
 			return &j.history.deletions[i]
 		}
 	}
 	return nil
 }
 
-func (j *judge) liveNames() (names []string) {
-	for _, m := range j.history.live() {
+func (h *history) liveNames() (names []string) {
+	for _, m := range h.live() {
 		names = append(names, m.ref.Name)
 	}
 	return names
@@ -101,54 +102,54 @@ func (j *judge) liveNames() (names []string) {
 
 // isLeftover reports whether a difference from the reference is something that the operator created or
 // changed for a deleted object.
-func (j *judge) isLeftover(d diff) bool {
+func (j *judge) isLeftover(d state.Diff) bool {
 	switch {
-	case d.found == nil || d.Change == Stuck || isStatus(d.Field):
+	case d.FoundObject == nil || d.Change == Stuck || state.IsStatus(d.Field):
 		return false
 	case d.Field == "":
-		gone := j.leftBy(d.found)
-		return gone != nil && !retentionOf(gone.object.content()).covers(d.found)
+		gone := j.leftBy(d.FoundObject)
+		return gone != nil && !retentionOf(gone.object.Content()).covers(d.FoundObject)
 	}
 	return slices.ContainsFunc(j.history.deletions, func(gone deletion) bool {
-		if !j.history.manifests[gone.object.ref].deleted || gone.object.deleted == never {
+		if !j.history.manifests[gone.object.Ref].deleted || gone.object.Deleted == state.Never {
 			return false
 		}
-		named := hasWord(d.Field+" "+fmt.Sprint(d.Found), gone.object.ref.Name, j.liveNames())
-		return named || gone.object.custom && !d.found.custom && d.found.creator() == byUser
+		named := state.HasWord(d.Field+" "+fmt.Sprint(d.Found), gone.object.Ref.Name, j.history.liveNames())
+		return named || gone.object.Custom && !d.FoundObject.Custom && d.FoundObject.Creator() == state.ByUser
 	})
 }
 
 // isShared reports whether a difference may be an object that the operator set up for the first of the
 // user's objects and keeps for later ones, or the lasting effect of a deleted object.
-func (j *judge) isShared(d diff) bool {
-	deleted := slices.ContainsFunc(j.history.deletions, func(gone deletion) bool { return j.history.manifests[gone.object.ref].deleted })
+func (j *judge) isShared(d state.Diff) bool {
+	deleted := slices.ContainsFunc(j.history.deletions, func(gone deletion) bool { return j.history.manifests[gone.object.Ref].deleted })
 	if !deleted || j.isLeftover(d) {
 		return false
 	}
-	terminating := slices.ContainsFunc(j.history.deletions, func(gone deletion) bool { return gone.object.deleted == never })
-	return terminating || d.Change != Missing && j.standsAlone(d.object()) && (!d.object().isSpec() || !isStatus(d.Field))
+	terminating := slices.ContainsFunc(j.history.deletions, func(gone deletion) bool { return gone.object.Deleted == state.Never })
+	return terminating || d.Change != Missing && j.standsAlone(d.Either()) && (!d.Either().IsSpec() || !state.IsStatus(d.Field))
 }
 
 // standsAlone reports whether an object has no owner, or is part of a child that has none.
-func (j *judge) standsAlone(o *object) bool {
-	return len(o.owners()) == 0 || slices.ContainsFunc(j.end.children(), func(owner *object) bool {
-		return len(owner.owners()) == 0 && o.ownedBy(owner.uid())
+func (j *judge) standsAlone(o *state.Object) bool {
+	return len(o.Owners()) == 0 || slices.ContainsFunc(j.end.Children(), func(owner *state.Object) bool {
+		return len(owner.Owners()) == 0 && o.OwnedBy(owner.UID())
 	})
 }
 
 // leftoversOfFixed returns what is left of the deleted objects that the reference run has to delete too.
-func (j *judge) leftoversOfFixed() (left []diff) {
-	for _, o := range j.end.children() {
-		d := diff{Difference: Difference{Object: o.ref, Change: Extra}, found: o}
+func (j *judge) leftoversOfFixed() (left []state.Diff) {
+	for _, o := range j.end.Children() {
+		d := state.Diff{Difference: Difference{Object: o.Ref, Change: Extra}, FoundObject: o}
 		gone := j.leftBy(o)
-		if gone == nil || kept.match(o.ref.Kind, "") || j.awaitsCollector(d, j.end) {
+		if gone == nil || state.IsKept(o.Ref.Kind) || j.awaitsCollector(d, j.end) {
 			continue
 		}
-		m := j.history.manifests[gone.object.ref]
-		if !m.fixed || !m.deleted || gone.orphan || isFinished(gone.object) || retentionOf(m.final).covers(o) || j.waited() == nil {
+		m := j.history.manifests[gone.object.Ref]
+		if !m.fixed || !m.deleted || gone.orphan || state.IsFinished(gone.object) || retentionOf(m.final).covers(o) || j.waited() == nil {
 			continue
 		}
-		if j.waited().end().objects[o.ref] != nil {
+		if j.waited().End().Objects[o.Ref] != nil {
 			left = append(left, d)
 		}
 	}
@@ -157,24 +158,24 @@ func (j *judge) leftoversOfFixed() (left []diff) {
 
 // recreations returns the children that the operator creates again although it knows that their owner
 // is being deleted.
-func (j *judge) recreations() (all []diff) {
+func (j *judge) recreations() (all []state.Diff) {
 	for _, d := range j.history.deletions {
 		all = append(all, j.recreationsAfter(d)...)
 	}
 	return all
 }
 
-func (j *judge) recreationsAfter(d deletion) (all []diff) {
+func (j *judge) recreationsAfter(d deletion) (all []state.Diff) {
 	had := map[engine.Ref]bool{}
-	for _, o := range j.ledger.objects {
-		switch role := roleOf(o); {
-		case o.creator() != byOperator || !slices.ContainsFunc(standin.Items(o.revisions[0].content, "metadata", "ownerReferences"),
-			func(owner map[string]any) bool { return owner["uid"] == d.object.uid() }):
-		case o.created() < d.step:
-			had[role] = had[role] || o.deleted > d.step && o.ref.Kind != "Job"
-		case had[role] && j.Trace.Steps[o.created()].Point.Verb != engine.VerbCommit && j.knows(d, o.created()):
+	for _, o := range j.ledger.Objects {
+		switch role := state.RoleOf(o); {
+		case o.Creator() != state.ByOperator || !slices.ContainsFunc(standin.Items(o.Revisions[0].Content, "metadata", "ownerReferences"),
+			func(owner map[string]any) bool { return owner["uid"] == d.object.UID() }):
+		case o.Created() < d.step:
+			had[role] = had[role] || o.Deleted > d.step && o.Ref.Kind != "Job"
+		case had[role] && j.Trace.Steps[o.Created()].Point.Verb != engine.VerbCommit && knows(j.Trace, d, o.Created()):
 			had[role] = false
-			all = append(all, diff{Difference: Difference{Object: o.ref, Change: Recreated}, found: o})
+			all = append(all, state.Diff{Difference: Difference{Object: o.Ref, Change: Recreated}, FoundObject: o})
 		}
 	}
 	return all
@@ -182,32 +183,32 @@ func (j *judge) recreationsAfter(d deletion) (all []diff) {
 
 // knows reports whether the process that makes a request had the deletion in its cache before it began
 // the reconcile.
-func (j *judge) knows(d deletion, request int) bool {
-	steps := j.Trace.Steps
+func knows(t *engine.Trace, d deletion, request int) bool {
+	steps := t.Steps
 	process, version := steps[request].Point.Process, steps[d.step].Version
-	heard := never
+	heard := state.Never
 	for i := d.step; i < len(steps) && version > 0; i++ {
 		s := &steps[i]
 		switch {
 		case s.Point.Process != process:
 		case s.Point.Verb == engine.VerbStart && i < request:
-			heard = never
-		case s.Point.Kind != d.object.ref.Kind || s.Class() != engine.ClassOK:
+			heard = state.Never
+		case s.Point.Kind != d.object.Ref.Kind || s.Class() != engine.ClassOK:
 		case s.Point.Verb == engine.VerbDeliver && s.Version == version:
 			heard = i // the last of the process's caches counts
-		case s.Point.Verb == "list" && s.Version >= version && heard == never:
+		case s.Point.Verb == "list" && s.Version >= version && heard == state.Never:
 			heard = i
 		}
 	}
-	return heard < request && !j.inReconcile(process, heard, request)
+	return heard < request && !inReconcile(t, process, heard, request)
 }
 
 // inReconcile reports whether a process may have been in one reconcile from one step until a later
 // request. Its work queues tell, or else an unbroken chain of requests.
-func (j *judge) inReconcile(process string, from, request int) bool {
+func inReconcile(t *engine.Trace, process string, from, request int) bool {
 	open, reports := map[[2]string]bool{}, false
-	for i := range j.Trace.Notes {
-		n := &j.Trace.Notes[i]
+	for i := range t.Notes {
+		n := &t.Notes[i]
 		if n.After > request {
 			break
 		}
@@ -225,7 +226,7 @@ func (j *judge) inReconcile(process string, from, request int) bool {
 		}
 		return false
 	}
-	steps := j.Trace.Steps
+	steps := t.Steps
 	began := steps[request].Raised
 	for i := request - 1; i > from; i-- {
 		if s := &steps[i]; s.Point.Process == process && s.Point.Verb != engine.VerbDeliver && s.At >= began {

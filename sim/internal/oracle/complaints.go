@@ -6,35 +6,32 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/state"
 )
-
-// transient is how long after an action of the user the errors of an operator are taken for those of
-// work in progress.
-const transient = 10 * time.Second
 
 // complaints sums up the errors of the operator in a part of a run.
 type complaints struct {
 	logged     bool // it logged an error, other than for a stale cache
-	persistent bool // it did so later than transient
+	persistent bool // it did so later than state.Transient
 	invalid    bool // the server rejected one of its writes as invalid
-	rejected   bool // the server rejected one of its writes later than transient
-	unanswered bool // a call to an external system failed later than transient
+	rejected   bool // the server rejected one of its writes later than state.Transient
+	unanswered bool // a call to an external system failed later than state.Transient
 	// causes holds the cause of each logged error, and whether it is persistent.
 	causes map[string]bool
 }
 
-// complaints returns the errors of the operator between two steps.
-func (l *ledger) complaints(from, to int) (c complaints) {
-	steps := l.trace.Steps
+// complaintsIn returns the errors of the operator between two steps.
+func complaintsIn(l *state.Ledger, from, to int) (c complaints) {
+	steps := l.Trace.Steps
 	if from = max(from, 0); from >= to {
 		return c
 	}
-	late := steps[from].At + transient
+	late := steps[from].At + state.Transient
 	c.causes = map[string]bool{}
 	staleAt := map[time.Duration]bool{} // the seconds in which a stale cache made a write fail
 	for i := from; i < to; i++ {
 		s := &steps[i]
-		if l.actorOf(s.Point.Process) != byOperator || s.Class() == engine.ClassOK {
+		if l.ActorOf(s.Point.Process) != state.ByOperator || s.Class() == engine.ClassOK {
 			continue
 		}
 		if s.Point.Verb == engine.VerbCall {
@@ -47,9 +44,9 @@ func (l *ledger) complaints(from, to int) (c complaints) {
 			}
 		}
 	}
-	for i := range l.trace.Notes {
-		n := &l.trace.Notes[i]
-		if n.Op == "error" && n.After > from && n.After <= to && l.actorOf(n.Process) == byOperator && !staleAt[n.At.Truncate(time.Second)] {
+	for i := range l.Trace.Notes {
+		n := &l.Trace.Notes[i]
+		if n.Op == "error" && n.After > from && n.After <= to && l.ActorOf(n.Process) == state.ByOperator && !staleAt[n.At.Truncate(time.Second)] {
 			c.logged, c.persistent = true, c.persistent || n.At >= late
 			c.causes[CauseOf(n.Text)] = n.At >= late
 		}

@@ -2,9 +2,11 @@
 //
 // Evaluate holds a run against the five oracles, each of which has its own file. They compare its
 // State with that of a reference run, in which the timeline is folded into one create for each
-// object, or with the state after a restart. rules.go holds what they do not compare, and
+// object, or with the state after a restart. Package state makes the comparison, and
 // docs/concepts/oracles.md explains it.
 //
-// The package also derives the expected final state from baseline runs, and generates the checks of a
-// scenario. docs/concepts/oracles.md lists what that comparison ignores.
+// To add an oracle, declare a value of the type oracle in a new file, and list it in oracles. If scenarios are to
+// name it, add its keyword in story/check too.
+//
+// The package also generates the checks of a scenario from what its reference runs did.
 package oracle

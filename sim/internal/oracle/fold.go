@@ -8,6 +8,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/state"
 	"github.com/vmreplay/vmreplay/sim/internal/util/mergepatch"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/event"
@@ -30,7 +31,7 @@ type manifest struct {
 
 // A deletion is the user's deletion of one of the user's objects.
 type deletion struct {
-	object *object
+	object *state.Object
 	step   int
 	orphan bool
 }
@@ -52,7 +53,7 @@ type keptEvent struct {
 // A history is what the user did in a run.
 type history struct {
 	scenario     *story.Scenario
-	ledger       *ledger
+	ledger       *state.Ledger
 	manifests    map[engine.Ref]*manifest
 	kept         []keptEvent
 	edits        []int // the steps in which the user changed the desired state of an existing object
@@ -67,13 +68,13 @@ type history struct {
 }
 
 // fold sorts the events of a run into manifests, deletions and disturbances.
-func fold(s *story.Scenario, events []Event, l *ledger) *history {
-	h := &history{scenario: s, ledger: l, manifests: map[engine.Ref]*manifest{}, lastStep: given}
+func fold(s *story.Scenario, events []Event, l *state.Ledger) *history {
+	h := &history{scenario: s, ledger: l, manifests: map[engine.Ref]*manifest{}, lastStep: state.BeforeStart}
 	h.addGiven()
 	times := map[string]time.Duration{}
 	var at time.Duration
 	for _, e := range events {
-		if e.Step >= len(l.trace.Steps) {
+		if e.Step >= len(l.Trace.Steps) {
 			continue
 		}
 		ev := &s.Timeline[e.Index]
@@ -84,7 +85,7 @@ func fold(s *story.Scenario, events []Event, l *ledger) *history {
 		case ev.Once != "":
 			at = max(at, times[ev.Once]+ev.After)
 		default:
-			at = max(at, (l.trace.Steps[e.Step].At + time.Second - 1).Truncate(time.Second))
+			at = max(at, (l.Trace.Steps[e.Step].At + time.Second - 1).Truncate(time.Second))
 		}
 		times[ev.Name] = at
 		if _, isMark := ev.Do.(*event.Mark); e.Failed {
@@ -110,7 +111,7 @@ func (h *history) addGiven() {
 		ref := engine.ParseKey(o.Kind, o.Key())
 		if standin.Field(o.Content, "metadata", "ownerReferences") == nil {
 			fixed := len(standin.Map(o.Content, "status")) > 0 || owners[ref.Name] || ref.Kind == "Node" || ref.Kind == "Pod"
-			h.manifests[ref] = &manifest{ref: ref, initial: o.Content, final: o.Content, given: true, fixed: fixed, step: given}
+			h.manifests[ref] = &manifest{ref: ref, initial: o.Content, final: o.Content, given: true, fixed: fixed, step: state.BeforeStart}
 		}
 	}
 }
@@ -122,7 +123,7 @@ func (h *history) add(do event.Action, at time.Duration, step int) {
 	keep := keptEvent{at: at, do: do, object: h.manifests[ref]}
 	switch e := do.(type) {
 	case *event.Apply:
-		if keep.object == nil && h.ledger.find(ref, step) == nil && ref.Name != "" {
+		if keep.object == nil && h.ledger.Find(ref, step) == nil && ref.Name != "" {
 			keep.object = &manifest{ref: ref, initial: e.Object.Content, final: e.Object.Content, at: at, step: step}
 			h.manifests[ref], h.kept = keep.object, append(h.kept, keep)
 			return
@@ -160,7 +161,7 @@ func (h *history) disturb(ref engine.Ref, step int, edit bool) {
 }
 
 func (h *history) interrupt(e keptEvent, process string) {
-	if h.ledger.actorOf(process) == byOperator {
+	if h.ledger.ActorOf(process) == state.ByOperator {
 		h.differs = true
 	} else {
 		h.kept = append(h.kept, keptEvent{at: e.at, do: e.do})
@@ -170,7 +171,7 @@ func (h *history) interrupt(e keptEvent, process string) {
 func (h *history) edit(e keptEvent, ref engine.Ref, step int, change func(map[string]any) map[string]any) {
 	m := e.object
 	if m == nil {
-		if o := h.ledger.find(ref, step); o == nil || ref.Kind == "Node" || ref.Kind == "Namespace" {
+		if o := h.ledger.Find(ref, step); o == nil || ref.Kind == "Node" || ref.Kind == "Namespace" {
 			h.kept = append(h.kept, e)
 		} else {
 			h.disturb(ref, step, true)
@@ -192,18 +193,18 @@ func (h *history) delete(e *event.Delete, at time.Duration, step int) {
 	refs := []engine.Ref{engine.ParseKey(e.Kind, e.Name)}
 	if e.Selector != "" {
 		refs = nil
-		for _, c := range h.ledger.trace.Steps[step].Changes {
+		for _, c := range h.ledger.Trace.Steps[step].Changes {
 			refs = append(refs, c.Ref)
 		}
 	}
 	for _, ref := range refs {
 		one := *e
 		one.Name, one.Selector = ref.Key(), ""
-		switch o := h.ledger.find(ref, step); {
+		switch o := h.ledger.Find(ref, step); {
 		case o == nil || ref.Kind != e.Kind:
 		case ref.Kind == "Node":
 			h.kept, h.nodesOut = append(h.kept, keptEvent{at: at, do: &one}), true
-		case ref.Kind == "Namespace" && o.creator() != byOperator:
+		case ref.Kind == "Namespace" && o.Creator() != state.ByOperator:
 			h.deleteNamespace(ref, at, step)
 		case h.manifests[ref] != nil:
 			h.deleteManifest(h.manifests[ref], &one, at, step)
@@ -214,7 +215,7 @@ func (h *history) delete(e *event.Delete, at time.Duration, step int) {
 }
 
 func (h *history) deleteManifest(m *manifest, e *event.Delete, at time.Duration, step int) {
-	if o := h.ledger.find(m.ref, step); o != nil {
+	if o := h.ledger.Find(m.ref, step); o != nil {
 		h.deletions = append(h.deletions, deletion{o, step, e.Propagation == "Orphan"})
 	}
 	if m.deleted = true; m.fixed {
@@ -226,9 +227,9 @@ func (h *history) deleteManifest(m *manifest, e *event.Delete, at time.Duration,
 
 func (h *history) deleteNamespace(namespace engine.Ref, at time.Duration, step int) {
 	h.namespaces = append(h.namespaces, namespace.Name)
-	for _, ref := range slices.SortedFunc(maps.Keys(h.manifests), compareRefs) {
-		o := h.ledger.find(ref, step)
-		if ref.Namespace == namespace.Name && o != nil && (o.deleted != never || o.terminating()) {
+	for _, ref := range slices.SortedFunc(maps.Keys(h.manifests), state.CompareRefs) {
+		o := h.ledger.Find(ref, step)
+		if ref.Namespace == namespace.Name && o != nil && (o.Deleted != state.Never || o.Terminating()) {
 			h.deleteManifest(h.manifests[ref], &event.Delete{Kind: ref.Kind, Name: ref.Key()}, at, step)
 		}
 	}
@@ -269,7 +270,7 @@ func (h *history) cancelOut() {
 			h.nodesOut = true
 		}
 		m := e.object
-		reverted := m != nil && m.fixed && !m.deleted && maps.EqualFunc(flatten(m.initial).leaves, flatten(m.final).leaves, equal)
+		reverted := m != nil && m.fixed && !m.deleted && maps.EqualFunc(state.Flatten(m.initial).Leaves, state.Flatten(m.final).Leaves, state.Equal)
 		h.differs = h.differs || reverted
 		return reverted
 	})
@@ -278,7 +279,7 @@ func (h *history) cancelOut() {
 // refersTo reports whether a manifest names another one that does not name it in turn.
 func (m *manifest) refersTo(other *manifest) bool {
 	reachable := m.ref.Namespace == other.ref.Namespace || m.ref.Namespace == "" || other.ref.Namespace == ""
-	return m != other && reachable && isCustom(m.final) && flatten(m.final).names(other.ref.Name) && !flatten(other.final).names(m.ref.Name)
+	return m != other && reachable && state.IsCustom(m.final) && state.Flatten(m.final).Names(other.ref.Name) && !state.Flatten(other.final).Names(m.ref.Name)
 }
 
 // createReferencedFirst moves the creation of an object before that of the first object that refers to
@@ -339,6 +340,6 @@ func (h *history) lastEdit() int {
 
 // live returns the manifests that are not deleted in the end.
 func (h *history) live() []*manifest {
-	all := slices.SortedFunc(maps.Values(h.manifests), func(a, b *manifest) int { return cmp.Or(a.step-b.step, compareRefs(a.ref, b.ref)) })
+	all := slices.SortedFunc(maps.Values(h.manifests), func(a, b *manifest) int { return cmp.Or(a.step-b.step, state.CompareRefs(a.ref, b.ref)) })
 	return slices.DeleteFunc(all, func(m *manifest) bool { return m.deleted })
 }

@@ -12,14 +12,15 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/state"
 )
 
 // isImmutable reports whether Kubernetes forbids the update that would remove a difference from the state end.
-func isImmutable(d diff, end State) bool {
-	if d.Field == "" || !restricted.match(d.Object.Kind, d.Field) && !standin.Bool(d.found.content(), "immutable") {
+func isImmutable(d state.Diff, end State) bool {
+	if d.Field == "" || !isRestricted(d.Object.Kind, d.Field) && !standin.Bool(d.FoundObject.Content(), "immutable") {
 		return false
 	}
-	if d.Object.Kind == "PersistentVolumeClaim" && d.Field == "spec.resources.requests.storage" && !isExpandable(d.found.content(), end) {
+	if d.Object.Kind == "PersistentVolumeClaim" && d.Field == "spec.resources.requests.storage" && !isExpandable(d.FoundObject.Content(), end) {
 		return true
 	}
 	return !passesValidation(d)
@@ -32,13 +33,13 @@ func isExpandable(claim map[string]any, s State) bool {
 }
 
 // passesValidation reports whether the API server accepts an update that gives one field its expected value.
-func passesValidation(d diff) bool {
-	old, resources := d.found.content(), builtin.Resources()
+func passesValidation(d state.Diff) bool {
+	old, resources := d.FoundObject.Content(), builtin.Resources()
 	i := slices.IndexFunc(resources, func(r kind.Resource) bool {
 		return r.Kind == old["kind"] && r.GVK().GroupVersion().String() == old["apiVersion"]
 	})
-	next, _ := withField(old, d.expected.content(), "", d.Field).(map[string]any)
-	if i < 0 || !equal(flatten(next).leaves[d.Field], d.Expected) { // no rules, or an item that only one list has
+	next, _ := withField(old, d.ExpectedObject.Content(), "", d.Field).(map[string]any)
+	if i < 0 || !state.Equal(state.Flatten(next).Leaves[d.Field], d.Expected) { // no rules, or an item that only one list has
 		return false
 	}
 	rules := resources[i].Rules
@@ -70,12 +71,43 @@ func withField(value, other any, path, field string) any {
 	case []any:
 		result := slices.Clone(v)
 		others, _ := other.([]any)
-		for i, name := range itemNames(path, v) {
-			if j, inner := slices.Index(itemNames(path, others), name), path+"["+name+"]"; j >= 0 && leadsThere(inner) {
+		for i, name := range state.ItemNames(path, v) {
+			if j, inner := slices.Index(state.ItemNames(path, others), name), path+"["+name+"]"; j >= 0 && leadsThere(inner) {
 				result[i] = withField(v[i], others[j], inner, field)
 			}
 		}
 		return result
 	}
 	return value
+}
+
+// restricted lists, by kind, the beginnings of the paths whose update Kubernetes forbids, always or in some states.
+// Its validation then decides: see isImmutable. The validation is not asked about other fields, because it also
+// rejects a change that needs a second one.
+var restricted = map[string][]string{
+	"Deployment":  {"spec.selector"},
+	"ReplicaSet":  {"spec.selector"},
+	"DaemonSet":   {"spec.selector"},
+	"StatefulSet": {"spec.selector", "spec.volumeClaimTemplates", "spec.serviceName", "spec.podManagementPolicy"},
+	"Job": {
+		"spec.selector", "spec.template", "spec.completions", "spec.completionMode", "spec.backoffLimitPerIndex",
+		"spec.podFailurePolicy", "spec.successPolicy", "spec.managedBy", "spec.scheduling",
+	},
+	"Pod":                   {"spec."},
+	"PersistentVolumeClaim": {"spec."},
+	"PersistentVolume":      {"spec."},
+	"Service":               {"spec.loadBalancerClass"},
+	"Secret":                {"type"},
+	"RoleBinding":           {"roleRef"},
+	"ClusterRoleBinding":    {"roleRef"},
+	"StorageClass":          {"parameters", "provisioner", "reclaimPolicy", "volumeBindingMode"},
+	"PriorityClass":         {"value", "preemptionPolicy"},
+	"IngressClass":          {"spec.controller"},
+	"RuntimeClass":          {"handler"},
+	"EndpointSlice":         {"addressType"},
+	"ResourceQuota":         {"spec.scopes"},
+}
+
+func isRestricted(kind, field string) bool {
+	return slices.ContainsFunc(restricted[kind], func(prefix string) bool { return strings.HasPrefix(field, prefix) })
 }

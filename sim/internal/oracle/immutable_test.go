@@ -8,11 +8,13 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver/builtin"
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/state/statetest"
 	"github.com/vmreplay/vmreplay/sim/internal/util/mergepatch"
 )
 
 // stored returns an object as the API server stores it, with the status that it has in content.
-func stored(t *testing.T, name string, content map[string]any) *object {
+func stored(t *testing.T, name string, content map[string]any) *state.Object {
 	t.Helper()
 	resources := builtin.Resources()
 	r := resources[slices.IndexFunc(resources, func(r kind.Resource) bool { return r.Kind == name })]
@@ -25,7 +27,7 @@ func stored(t *testing.T, name string, content map[string]any) *object {
 		t.Fatal(name, err)
 	}
 	content = mergepatch.Apply(result.Content, map[string]any{"metadata": metadata, "status": content["status"]})
-	return &object{ref: engine.Ref{Kind: name, Name: "a"}, revisions: []*revision{{content: content}}}
+	return &state.Object{Ref: engine.Ref{Kind: name, Name: "a"}, Revisions: []*state.Revision{{Content: content}}}
 }
 
 func TestImmutableFields(t *testing.T) {
@@ -40,7 +42,7 @@ func TestImmutableFields(t *testing.T) {
 		volume   = "spec: {capacity: {storage: 1Gi}, accessModes: [ReadWriteOnce], hostPath: {path: /a}}"
 		binding  = "roleRef: {kind: ClusterRole, name: a}"
 	)
-	classes := stateOf(t, "user StorageClass elastic allowVolumeExpansion: true | user StorageClass rigid")
+	classes := state.StateAt(statetest.Trace(t, "user StorageClass elastic allowVolumeExpansion: true | user StorageClass rigid"), nil, 0)
 	for _, test := range []struct {
 		kind, found, edit string
 		immutable         bool
@@ -79,13 +81,13 @@ func TestImmutableFields(t *testing.T) {
 		{"EndpointSlice", "addressType: IPv4", "addressType: IPv6", true},
 		{"ResourceQuota", "spec: {scopes: [Terminating]}", "spec: {scopes: [NotTerminating]}", true},
 	} {
-		content := decode(t, test.found)
-		found, expected := stored(t, test.kind, content), stored(t, test.kind, mergepatch.Apply(content, decode(t, test.edit)))
+		content := statetest.Decode(t, test.found)
+		found, expected := stored(t, test.kind, content), stored(t, test.kind, mergepatch.Apply(content, statetest.Decode(t, test.edit)))
 		differences := 0
-		for _, o := range []*object{found, expected} {
-			for field := range o.last().fields().leaves {
-				d := newDiff(expected, found, field)
-				if equal(d.Expected, d.Found) {
+		for _, o := range []*state.Object{found, expected} {
+			for field := range o.Last().Fields().Leaves {
+				d := state.NewDiff(expected, found, field)
+				if state.Equal(d.Expected, d.Found) {
 					continue
 				}
 				if differences++; isImmutable(d, classes) != test.immutable {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/state"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/story/event"
@@ -28,7 +29,7 @@ type oracle struct {
 	holds, fails string
 	// suspects returns the differences that the oracle objects to, or why it cannot tell. It skips
 	// those that a more specific oracle has claimed.
-	suspects func(*judge) ([]diff, Reason)
+	suspects func(*judge) ([]state.Diff, Reason)
 }
 
 // oracles lists the oracles, the most specific first.
@@ -109,15 +110,15 @@ const maxDifferences = 5
 // A judge evaluates one run. It makes further runs only when they are needed, and each once.
 type judge struct {
 	*Case
-	ledger     *ledger
+	ledger     *state.Ledger
 	history    *history
 	end        State
-	claimed    []diff              // what the more specific oracles have found, even if it is waived
-	fresh      func() *freshResult // the comparison with the reference runs
-	waited     func() *ledger      // the run, continued for patience; nil if that fails
-	probed     func() *Probe       // the restart after the run; nil if that fails
-	wrote      []string            // the writes of a restart, for the message
-	correction *Probe              // the restart that made those writes
+	claimed    []state.Diff         // what the more specific oracles have found, even if it is waived
+	fresh      func() *freshResult  // the comparison with the reference runs
+	waited     func() *state.Ledger // the run, continued for patience; nil if that fails
+	probed     func() *Probe        // the restart after the run; nil if that fails
+	wrote      []string             // the writes of a restart, for the message
+	correction *Probe               // the restart that made those writes
 }
 
 // Evaluate holds a run against the oracles among its checks.
@@ -131,7 +132,7 @@ func Evaluate(c *Case) (v Verdict) {
 		if len(checks) == 0 {
 			continue
 		}
-		var diffs []diff
+		var diffs []state.Diff
 		reason := Unfinished
 		if !c.Broken && !j.isDown() {
 			diffs, reason = o.suspects(j)
@@ -143,14 +144,14 @@ func Evaluate(c *Case) (v Verdict) {
 		}
 		for _, listed := range checks {
 			r := check.Result{Name: listed.Name, OK: true, Message: o.holds, At: c.Trace.End, Pos: listed.Pos}
-			if found := present(unwaived(unwaived(diffs, c.Scenario.Given.Ignore), listed.Demand.(*check.Oracle).Ignore)); len(found) > 0 {
+			if found := state.Ranked(unwaived(unwaived(diffs, c.Scenario.Given.Ignore), listed.Demand.(*check.Oracle).Ignore)); len(found) > 0 {
 				r.OK, r.Message, r.Symptom = false, j.message(o, found), found[0].Symptom()
 				v.Violations = append(v.Violations, Violation{Check: listed.Name, Oracle: o.name, Differences: found, Probe: j.correction})
 			} else if reason != "" {
 				r.Message, r.Vacuous = "not compared: "+string(reason), true
 			}
 			if r.OK && len(diffs) > 0 {
-				v.NotCompared = append(v.NotCompared, Exemption{o.name, Waived, &Violation{Check: listed.Name, Oracle: o.name, Differences: present(diffs)}})
+				v.NotCompared = append(v.NotCompared, Exemption{o.name, Waived, &Violation{Check: listed.Name, Oracle: o.name, Differences: state.Ranked(diffs)}})
 			}
 			v.Results = append(v.Results, r)
 		}
@@ -163,15 +164,15 @@ func newJudge(c *Case) *judge {
 	for _, controller := range c.Scenario.Controllers {
 		processes = append(processes, controller.Name)
 	}
-	j := &judge{Case: c, ledger: newLedger(c.Trace, processes)}
-	j.history, j.end = fold(c.Scenario, c.Events, j.ledger), j.ledger.end()
+	j := &judge{Case: c, ledger: state.NewLedger(c.Trace, processes)}
+	j.history, j.end = fold(c.Scenario, c.Events, j.ledger), j.ledger.End()
 	j.fresh = sync.OnceValue(j.compareWithFresh)
-	j.waited = sync.OnceValue(func() *ledger {
+	j.waited = sync.OnceValue(func() *state.Ledger {
 		if c.Impatient {
 			return j.ledger
 		}
 		if run := c.Again(Repeat{Wait: patience}); !run.Broken {
-			return newLedger(run.Trace, processes)
+			return state.NewLedger(run.Trace, processes)
 		}
 		return nil
 	})
@@ -188,7 +189,7 @@ func newJudge(c *Case) *judge {
 func (j *judge) isDown() bool {
 	return slices.ContainsFunc(j.Events, func(e Event) bool {
 		crash, ok := j.Scenario.Timeline[e.Index].Do.(*event.Crash)
-		return ok && j.ledger.actorOf(crash.Process) == byOperator && !slices.ContainsFunc(j.Trace.Steps[e.Step:], func(s engine.Step) bool {
+		return ok && j.ledger.ActorOf(crash.Process) == state.ByOperator && !slices.ContainsFunc(j.Trace.Steps[e.Step:], func(s engine.Step) bool {
 			return s.Point.Process == crash.Process && s.Point.Verb == engine.VerbStart
 		})
 	})
@@ -196,9 +197,9 @@ func (j *judge) isDown() bool {
 
 // unclaimed drops the differences that a more specific oracle has found, and those that may follow
 // from them.
-func (j *judge) unclaimed(diffs []diff) []diff {
-	return where(diffs, func(d diff) bool {
-		return !slices.ContainsFunc(j.claimed, func(c diff) bool { return d.derived() || roleOf(c.object()) == roleOf(d.object()) })
+func (j *judge) unclaimed(diffs []state.Diff) []state.Diff {
+	return state.Where(diffs, func(d state.Diff) bool {
+		return !slices.ContainsFunc(j.claimed, func(c state.Diff) bool { return d.Derived() || state.RoleOf(c.Either()) == state.RoleOf(d.Either()) })
 	})
 }
 

@@ -3,9 +3,11 @@ package oracle
 import (
 	"cmp"
 	"reflect"
+	"regexp"
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/state"
 )
 
 var pathIndependent = oracle{
@@ -15,7 +17,7 @@ var pathIndependent = oracle{
 	suspects: (*judge).pathDependence,
 }
 
-func (j *judge) pathDependence() ([]diff, Reason) {
+func (j *judge) pathDependence() ([]state.Diff, Reason) {
 	fresh := j.fresh()
 	diffs, reason := j.withoutIntended(j.unclaimed(fresh.diffs))
 	if len(diffs) == 0 {
@@ -24,16 +26,16 @@ func (j *judge) pathDependence() ([]diff, Reason) {
 	if !j.wasBad(fresh.reference) && j.declines(fresh.reference) {
 		return nil, DeclinedEdit
 	}
-	if j.onlyDataChanged() {
+	if j.history.onlyDataChanged() {
 		// A password or a seed file may be read once on purpose.
-		diffs = where(diffs, j.restartChanges)
+		diffs = state.Where(diffs, j.restartChanges)
 	}
 	return diffs, fresh.reason
 }
 
 // withoutIntended drops the differences from the reference that the history explains without a mistake
 // of the operator.
-func (j *judge) withoutIntended(diffs []diff) ([]diff, Reason) {
+func (j *judge) withoutIntended(diffs []state.Diff) ([]state.Diff, Reason) {
 	if len(diffs) == 0 {
 		return nil, ""
 	}
@@ -44,8 +46,8 @@ func (j *judge) withoutIntended(diffs []diff) ([]diff, Reason) {
 		return nil, KeptOnPurpose
 	}
 	drift := j.drift()
-	return where(diffs, func(d diff) bool {
-		return !j.isShared(d) && !slices.ContainsFunc(drift, func(edit diff) bool { return d.derived() || edit.Object == d.Object && d.Field == "" })
+	return state.Where(diffs, func(d state.Diff) bool {
+		return !j.isShared(d) && !slices.ContainsFunc(drift, func(edit state.Diff) bool { return d.Derived() || edit.Object == d.Object && d.Field == "" })
 	}), ""
 }
 
@@ -53,16 +55,16 @@ func (j *judge) withoutIntended(diffs []diff) ([]diff, Reason) {
 // that is lost may rightly fail such an object.
 func (j *judge) hasFinished() bool {
 	h := j.history
-	return slices.ContainsFunc(j.end.specs(), func(o *object) bool {
-		m := h.manifests[o.ref]
+	return slices.ContainsFunc(j.end.Specs(), func(o *state.Object) bool {
+		m := h.manifests[o.Ref]
 		if len(h.disturbances) > 0 {
-			return isFinished(o) || hasFailed(o)
+			return state.IsFinished(o) || state.HasFailed(o)
 		}
 		if m == nil || len(m.edits) == 0 {
 			return false
 		}
-		fresh := j.fresh().reference.state.objects[o.ref]
-		return (isFinished(o) || hasFailed(o)) && fresh != nil && isFinished(fresh)
+		fresh := j.fresh().reference.state.Objects[o.Ref]
+		return (state.IsFinished(o) || state.HasFailed(o)) && fresh != nil && state.IsFinished(fresh)
 	})
 }
 
@@ -72,18 +74,18 @@ func (j *judge) declines(r *reference) bool {
 	if len(j.history.edits) == 0 {
 		return false
 	}
-	errors := j.ledger.complaints(j.history.lastEdit(), len(j.Trace.Steps))
+	errors := complaintsIn(j.ledger, j.history.lastEdit(), len(j.Trace.Steps))
 	if errors.rejected || errors.invalid {
 		return false
 	}
 	if errors.outlasts(r.complaints) ||
-		slices.ContainsFunc(j.end.newTroubles(r.state), func(t trouble) bool { return t.definite && !t.ofPods() }) {
+		slices.ContainsFunc(j.end.NewTroubles(r.state), func(t state.Trouble) bool { return t.Definite && !t.OfPods() }) {
 		return true
 	}
-	for _, o := range j.end.specs() {
-		for _, c := range standin.Items(o.content(), "status", "conditions") {
+	for _, o := range j.end.Specs() {
+		for _, c := range standin.Items(o.Content(), "status", "conditions") {
 			name := standin.String(c, "type")
-			fresh := standin.Condition(r.state.Content(o.ref), name)
+			fresh := standin.Condition(r.state.Content(o.Ref), name)
 			if deferral.MatchString(name+" "+standin.String(c, "reason")) && c["status"] != fresh["status"] {
 				return true
 			}
@@ -94,9 +96,9 @@ func (j *judge) declines(r *reference) bool {
 
 // onlyDataChanged reports whether all edits are of Secrets and ConfigMaps that another object refers to.
 // Creating another object again as it was is no edit.
-func (j *judge) onlyDataChanged() bool {
-	live := j.history.live()
-	edited := slices.DeleteFunc(slices.Clone(live), func(m *manifest) bool { return len(m.edits) == 0 || !isData(m) && j.history.onlyRecreates(m) })
+func (h *history) onlyDataChanged() bool {
+	live := h.live()
+	edited := slices.DeleteFunc(slices.Clone(live), func(m *manifest) bool { return len(m.edits) == 0 || !isData(m) && h.onlyRecreates(m) })
 	return len(edited) > 0 && !slices.ContainsFunc(edited, func(data *manifest) bool {
 		return !isData(data) || !slices.ContainsFunc(live, func(m *manifest) bool { return m.refersTo(data) })
 	})
@@ -106,6 +108,9 @@ func isData(m *manifest) bool { return m.ref.Kind == "Secret" || m.ref.Kind == "
 
 // onlyRecreates reports whether every edit of a manifest creates it again after a deletion, and it ends as it began.
 func (h *history) onlyRecreates(m *manifest) bool {
-	deletions := slices.DeleteFunc(slices.Clone(h.deletions), func(d deletion) bool { return d.object.ref != m.ref })
+	deletions := slices.DeleteFunc(slices.Clone(h.deletions), func(d deletion) bool { return d.object.Ref != m.ref })
 	return len(deletions) == len(m.edits) && reflect.DeepEqual(m.initial, m.final)
 }
+
+// deferral matches the type or reason of a condition by which an operator says that an edit awaits a step of the user.
+var deferral = regexp.MustCompile(`(?i)restart|reboot|approv|manual|maintenance`)

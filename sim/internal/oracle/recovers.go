@@ -3,6 +3,8 @@ package oracle
 import (
 	"cmp"
 	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/internal/state"
 )
 
 var recovers = oracle{
@@ -12,7 +14,7 @@ var recovers = oracle{
 	suspects: (*judge).unrecovered,
 }
 
-func (j *judge) unrecovered() ([]diff, Reason) {
+func (j *judge) unrecovered() ([]state.Diff, Reason) {
 	if len(j.history.edits) == 0 {
 		return nil, ""
 	}
@@ -25,27 +27,27 @@ func (j *judge) unrecovered() ([]diff, Reason) {
 	}
 	diffs, reason := j.withoutIntended(j.unclaimed(fresh.diffs))
 	// An object that works again has recovered. What else differs is a matter of the other oracles.
-	if len(j.end.newTroubles(fresh.reference.state)) == 0 && !slices.ContainsFunc(diffs, func(d diff) bool { return d.Field == "" && d.Change == Missing }) {
+	if len(j.end.NewTroubles(fresh.reference.state)) == 0 && !slices.ContainsFunc(diffs, func(d state.Diff) bool { return d.Field == "" && d.Change == Missing }) {
 		diffs = nil
 	}
-	return where(diffs, func(d diff) bool { return !j.wasLost(d) }), cmp.Or(reason, fresh.reason)
+	return state.Where(diffs, func(d state.Diff) bool { return !j.wasLost(d) }), cmp.Or(reason, fresh.reason)
 }
 
 // wasBad reports whether an earlier spec did not work, in a way in which the final one does: pods were
 // pending or failing, the status had an error, or the operator logged errors and created less.
 func (j *judge) wasBad(r *reference) bool {
-	since := j.ledger.firstUser
+	since := j.ledger.FirstUser
 	for _, step := range j.history.edits {
-		before := j.ledger.before(step)
-		settled := j.Trace.Steps[step].At-j.Trace.Steps[since].At >= transient
-		if slices.ContainsFunc(before.newTroubles(r.state), func(t trouble) bool { return t.definite || settled }) {
+		before := j.ledger.Before(step)
+		settled := j.Trace.Steps[step].At-j.Trace.Steps[since].At >= state.Transient
+		if slices.ContainsFunc(before.NewTroubles(r.state), func(t state.Trouble) bool { return t.Definite || settled }) {
 			return true
 		}
-		if len(before.children()) < len(r.state.children()) && j.ledger.complaints(since, step).logged && !r.complaints.logged {
+		if len(before.Children()) < len(r.state.Children()) && complaintsIn(j.ledger, since, step).logged && !r.complaints.logged {
 			return true
 		}
 		since = step
 	}
 	// The correction may have come before the scheduler or the kubelet said what is wrong.
-	return len(j.history.edits) > 0 && slices.ContainsFunc(j.end.newTroubles(r.state), func(t trouble) bool { return t.definite && t.ofPods() })
+	return len(j.history.edits) > 0 && slices.ContainsFunc(j.end.NewTroubles(r.state), func(t state.Trouble) bool { return t.Definite && t.OfPods() })
 }

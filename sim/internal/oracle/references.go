@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/internal/state"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/event"
 )
@@ -91,13 +92,13 @@ func (j *judge) reference(second bool) *reference {
 	}
 	return j.References.get(referenceKey{j.Setting, digest(s, second)}, func() (*reference, bool) {
 		run := j.Fresh(s, second)
-		l := newLedger(run.Trace, j.ledger.processes)
+		l := state.NewLedger(run.Trace, j.ledger.Processes)
 		failed := len(run.Events) < len(s.Timeline) || slices.ContainsFunc(run.Events, func(e Event) bool { return e.Failed })
 		from := 0
 		if len(run.Events) > 0 {
 			from = run.Events[len(run.Events)-1].Step
 		}
-		return &reference{l.end(), l.complaints(from, len(run.Trace.Steps)), run.Broken || failed}, len(run.Trace.Steps) > 0
+		return &reference{l.End(), complaintsIn(l, from, len(run.Trace.Steps)), run.Broken || failed}, len(run.Trace.Steps) > 0
 	})
 }
 
@@ -107,7 +108,7 @@ func digest(s *story.Scenario, second bool) [sha256.Size]byte {
 	around := s.Given.Around
 	around.Ignore = nil
 	var setting any
-	if err := json.Unmarshal([]byte(asJSON([]any{around, s.Controllers, s.Given.Later})), &setting); err != nil {
+	if err := json.Unmarshal([]byte(state.AsJSON([]any{around, s.Controllers, s.Given.Later})), &setting); err != nil {
 		setting = fmt.Sprint(s)
 	}
 	all := []any{second, s.Until, withoutPositions(setting), s.Given.CRDs, s.Given.StandIns, s.Given.Settings}
@@ -121,7 +122,7 @@ func digest(s *story.Scenario, second bool) [sha256.Size]byte {
 			all = append(all, e.At, e.Do.Point("").Verb, e.Do)
 		}
 	}
-	return sha256.Sum256([]byte(asJSON(all)))
+	return sha256.Sum256([]byte(state.AsJSON(all)))
 }
 
 func withoutPositions(value any) any {

@@ -5,6 +5,8 @@ import (
 	"slices"
 
 	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/vmreplay/vmreplay/sim/internal/state"
 )
 
 var repairs = oracle{
@@ -14,7 +16,7 @@ var repairs = oracle{
 	suspects: (*judge).unrepaired,
 }
 
-func (j *judge) unrepaired() ([]diff, Reason) {
+func (j *judge) unrepaired() ([]state.Diff, Reason) {
 	h := j.history
 	if len(h.disturbances) == 0 {
 		return nil, ""
@@ -22,15 +24,15 @@ func (j *judge) unrepaired() ([]diff, Reason) {
 	fresh := j.fresh()
 	diffs, reason := j.withoutIntended(j.unclaimed(fresh.diffs))
 	if len(h.edits)+len(h.deletions) > 0 { // the other differences may be due to those
-		diffs = where(diffs, func(d diff) bool { return j.wasLost(d) || d.derived() })
+		diffs = state.Where(diffs, func(d state.Diff) bool { return j.wasLost(d) || d.Derived() })
 		if !slices.ContainsFunc(diffs, j.wasLost) {
 			diffs = nil
 		}
 	}
-	isGone := func(d diff) bool { return d.Change == Missing && !d.derived() && j.wasLost(d) }
+	isGone := func(d state.Diff) bool { return d.Change == Missing && !d.Derived() && j.wasLost(d) }
 	if slices.ContainsFunc(diffs, isGone) { // what else is missing has gone with it
-		follows := func(d diff) bool { return d.Change == Missing && !d.derived() && !isGone(d) }
-		j.claimed, diffs = append(j.claimed, where(diffs, follows)...), slices.DeleteFunc(diffs, follows)
+		follows := func(d state.Diff) bool { return d.Change == Missing && !d.Derived() && !isGone(d) }
+		j.claimed, diffs = append(j.claimed, state.Where(diffs, follows)...), slices.DeleteFunc(diffs, follows)
 	}
 	if !h.refused && !h.scripted {
 		diffs = append(diffs, j.unclaimed(j.unrevertedDrift())...)
@@ -39,13 +41,13 @@ func (j *judge) unrepaired() ([]diff, Reason) {
 }
 
 // wasLost reports whether a difference is about an object that a disturbance removed.
-func (j *judge) wasLost(d diff) bool {
+func (j *judge) wasLost(d state.Diff) bool {
 	return slices.ContainsFunc(j.history.disturbances, func(lost disturbance) bool {
 		if lost.edit || lost.ref.Kind != d.Object.Kind {
 			return false
 		}
-		o := j.ledger.find(lost.ref, lost.step)
-		return lost.ref.Kind == "Pod" || o != nil && d.Field == "" && roleOf(o) == roleOf(d.object())
+		o := j.ledger.Find(lost.ref, lost.step)
+		return lost.ref.Kind == "Pod" || o != nil && d.Field == "" && state.RoleOf(o) == state.RoleOf(d.Either())
 	})
 }
 
@@ -54,10 +56,10 @@ func (j *judge) wasLost(d diff) bool {
 func (j *judge) lostData() bool {
 	return slices.ContainsFunc(j.history.disturbances, func(lost disturbance) bool {
 		if lost.edit || lost.ref.Kind != "Secret" {
-			return !lost.edit && kept.match(lost.ref.Kind, "")
+			return !lost.edit && state.IsKept(lost.ref.Kind)
 		}
-		o := j.ledger.find(lost.ref, lost.step)
-		return o != nil && j.end.objects[lost.ref] == nil && !j.restartChanges(diff{Difference: Difference{Object: o.ref}, expected: o})
+		o := j.ledger.Find(lost.ref, lost.step)
+		return o != nil && j.end.Objects[lost.ref] == nil && !j.restartChanges(state.Diff{Difference: Difference{Object: o.Ref}, ExpectedObject: o})
 	})
 }
 
@@ -65,28 +67,28 @@ func (j *judge) lostData() bool {
 // have used, such as the configuration of a migration.
 func (j *judge) lostInputOfFinishedWork() bool {
 	return slices.ContainsFunc(j.history.disturbances, func(lost disturbance) bool {
-		if lost.edit || lost.ref.Kind != "ConfigMap" && lost.ref.Kind != "Secret" || j.end.objects[lost.ref] != nil {
+		if lost.edit || lost.ref.Kind != "ConfigMap" && lost.ref.Kind != "Secret" || j.end.Objects[lost.ref] != nil {
 			return false
 		}
-		users := slices.DeleteFunc(slices.Clone(j.ledger.objects), func(o *object) bool {
-			return o.ref == lost.ref || o.ref.Namespace != lost.ref.Namespace || !o.last().fields().names(lost.ref.Name)
+		users := slices.DeleteFunc(slices.Clone(j.ledger.Objects), func(o *state.Object) bool {
+			return o.Ref == lost.ref || o.Ref.Namespace != lost.ref.Namespace || !o.Last().Fields().Names(lost.ref.Name)
 		})
-		return len(users) > 0 && !slices.ContainsFunc(users, func(o *object) bool { return o.custom || !isFinished(o) })
+		return len(users) > 0 && !slices.ContainsFunc(users, func(o *state.Object) bool { return o.Custom || !state.IsFinished(o) })
 	})
 }
 
 // drift returns the fields of children that the user has edited, and that still have the user's value.
-func (j *judge) drift() (all []diff) {
+func (j *judge) drift() (all []state.Diff) {
 	for _, edit := range j.history.disturbances {
-		found := j.end.objects[edit.ref]
-		if !edit.edit || found == nil || found.created() > edit.step {
+		found := j.end.Objects[edit.ref]
+		if !edit.edit || found == nil || found.Created() > edit.step {
 			continue
 		}
-		before, after := j.ledger.before(edit.step).objects[edit.ref], j.ledger.before(edit.step + 1).objects[edit.ref]
-		want, got := before.last().fields().leaves, after.last().fields().leaves
+		before, after := j.ledger.Before(edit.step).Objects[edit.ref], j.ledger.Before(edit.step + 1).Objects[edit.ref]
+		want, got := before.Last().Fields().Leaves, after.Last().Fields().Leaves
 		for _, field := range sets.List(sets.KeySet(want).Union(sets.KeySet(got))) {
-			if by, _ := found.writer(field); by == byUser && !equal(want[field], got[field]) && equal(got[field], found.last().fields().leaves[field]) {
-				all = append(all, newDiff(before, found, field))
+			if by, _ := found.Writer(field); by == state.ByUser && !state.Equal(want[field], got[field]) && state.Equal(got[field], found.Last().Fields().Leaves[field]) {
+				all = append(all, state.NewDiff(before, found, field))
 			}
 		}
 	}
@@ -95,33 +97,33 @@ func (j *judge) drift() (all []diff) {
 
 // unrevertedDrift returns the drift that the operator means to revert: it does so at a restart, or has
 // done so for the same field before.
-func (j *judge) unrevertedDrift() []diff {
-	drift := where(j.drift(), func(d diff) bool {
-		return !d.found.startup && !isBookkeeping(d) && (wasReverted(d) || j.restartChanges(d))
+func (j *judge) unrevertedDrift() []state.Diff {
+	drift := state.Where(j.drift(), func(d state.Diff) bool {
+		return !d.FoundObject.Startup && !d.IsMasked() && (wasReverted(d) || j.restartChanges(d))
 	})
 	if len(drift) == 0 || j.waited() == nil {
 		return nil
 	}
-	later := j.waited().end()
-	return where(drift, func(d diff) bool {
-		o := later.objects[d.Object]
-		return o != nil && equal(o.last().fields().leaves[d.Field], d.Found)
+	later := j.waited().End()
+	return state.Where(drift, func(d state.Diff) bool {
+		o := later.Objects[d.Object]
+		return o != nil && state.Equal(o.Last().Fields().Leaves[d.Field], d.Found)
 	})
 }
 
 // wasReverted reports whether the operator has undone an earlier edit of the same field.
-func wasReverted(d diff) bool {
-	revisions := d.found.revisions
+func wasReverted(d state.Diff) bool {
+	revisions := d.FoundObject.Revisions
 	var original any
 	edited := false
 	for i := 1; i < len(revisions); i++ {
-		before, after := revisions[i-1].fields().leaves[d.Field], revisions[i].fields().leaves[d.Field]
+		before, after := revisions[i-1].Fields().Leaves[d.Field], revisions[i].Fields().Leaves[d.Field]
 		switch {
-		case equal(before, after):
-		case edited && revisions[i].by == byOperator && equal(after, original):
+		case state.Equal(before, after):
+		case edited && revisions[i].By == state.ByOperator && state.Equal(after, original):
 			return true
 		default:
-			original, edited = before, revisions[i].by == byUser
+			original, edited = before, revisions[i].By == state.ByUser
 		}
 	}
 	return false

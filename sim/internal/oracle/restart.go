@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/state"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
@@ -42,7 +43,7 @@ const (
 	lull           = 2 * time.Minute
 )
 
-func (j *judge) missedWork() ([]diff, Reason) {
+func (j *judge) missedWork() ([]state.Diff, Reason) {
 	probe := j.probed()
 	if probe == nil {
 		return nil, Unfinished
@@ -70,7 +71,7 @@ func (j *judge) beforeTimeout() time.Duration {
 		if i > j.history.lastStep && !isSignificant(s) {
 			continue
 		}
-		if i > j.history.lastStep && s.At-last > lull && j.ledger.actorOf(s.Point.Process) == byCluster && j.changesSpec(s) {
+		if i > j.history.lastStep && s.At-last > lull && j.ledger.ActorOf(s.Point.Process) == state.ByCluster && j.changesSpec(s) {
 			return last + lull/2
 		}
 		last = s.At
@@ -80,92 +81,92 @@ func (j *judge) beforeTimeout() time.Duration {
 
 // changesSpec reports whether a step, or one that follows within a lull, changes a custom resource of the user.
 func (j *judge) changesSpec(from *engine.Step) bool {
-	return slices.ContainsFunc(j.ledger.objects, func(o *object) bool {
-		return o.isSpec() && slices.ContainsFunc(o.revisions, func(r *revision) bool {
-			return r.step > given && j.Trace.Steps[r.step].At >= from.At && j.Trace.Steps[r.step].At < from.At+lull
+	return slices.ContainsFunc(j.ledger.Objects, func(o *state.Object) bool {
+		return o.IsSpec() && slices.ContainsFunc(o.Revisions, func(r *state.Revision) bool {
+			return r.Step > state.BeforeStart && j.Trace.Steps[r.Step].At >= from.At && j.Trace.Steps[r.Step].At < from.At+lull
 		})
 	})
 }
 
 // restartDiffs returns what the first restart changes, and the second one does not change again. What
 // changes at every restart is a stamp, or a key that each process generates.
-func (j *judge) restartDiffs(p *Probe) []diff {
-	if !Wrote(p.Trace.Steps[p.First:p.Second], j.ledger.processes) {
+func (j *judge) restartDiffs(p *Probe) []state.Diff {
+	if !Wrote(p.Trace.Steps[p.First:p.Second], j.ledger.Processes) {
 		return nil
 	}
-	l := newLedger(p.Trace, j.ledger.processes)
-	once := l.before(p.Second)
-	again := (&comparison{expected: once, found: l.end(), later: true}).diffs()
-	return where((&comparison{expected: l.before(p.First), found: once, later: true}).diffs(), func(d diff) bool {
-		return !slices.ContainsFunc(again, func(other diff) bool { return other.key().role == d.key().role && other.Field == d.Field })
+	l := state.NewLedger(p.Trace, j.ledger.Processes)
+	once := l.Before(p.Second)
+	again := (&state.Comparison{Expected: once, Found: l.End(), Later: true}).Diffs()
+	return state.Where((&state.Comparison{Expected: l.Before(p.First), Found: once, Later: true}).Diffs(), func(d state.Diff) bool {
+		return !slices.ContainsFunc(again, func(other state.Diff) bool { return other.Key().Role == d.Key().Role && other.Field == d.Field })
 	})
 }
 
 // restartChanges reports whether a restart at the end of the run changes what d is about.
-func (j *judge) restartChanges(d diff) bool {
-	return j.probed() != nil && slices.ContainsFunc(j.restartDiffs(j.probed()), func(other diff) bool {
-		return other.key().role == d.key().role && (other.Field == d.Field || other.Field == "")
+func (j *judge) restartChanges(d state.Diff) bool {
+	return j.probed() != nil && slices.ContainsFunc(j.restartDiffs(j.probed()), func(other state.Diff) bool {
+		return other.Key().Role == d.Key().Role && (other.Field == d.Field || other.Field == "")
 	})
 }
 
 // changedByRestart returns what a restart changes that would not have changed without it. end is the
 // time of the restart, or 0 for the end of the run.
-func (j *judge) changedByRestart(p *Probe, end time.Duration) ([]diff, Reason) {
-	diffs := where(j.unclaimed(j.restartDiffs(p)), func(d diff) bool { return !j.isSetUp(d) })
-	if !j.anyByOperator(diffs) {
+func (j *judge) changedByRestart(p *Probe, end time.Duration) ([]state.Diff, Reason) {
+	diffs := state.Where(j.unclaimed(j.restartDiffs(p)), func(d state.Diff) bool { return !j.isSetUp(d) })
+	if !anyByOperator(diffs) {
 		return nil, ""
 	}
 	control := j.Again(Repeat{End: end, Wait: longestBackoff})
 	if control.Broken {
 		return nil, Unfinished
 	}
-	l := newLedger(control.Trace, j.ledger.processes)
-	diffs = where(diffs, func(d diff) bool { return !happensAnyway(d, l, p.First) })
-	if !j.anyByOperator(diffs) {
+	l := state.NewLedger(control.Trace, j.ledger.Processes)
+	diffs = state.Where(diffs, func(d state.Diff) bool { return !happensAnyway(d, l, p.First) })
+	if !anyByOperator(diffs) {
 		return nil, ""
 	}
 	return diffs, ""
 }
 
 // isSetUp reports whether a difference is in an object that the operator sets up when it starts.
-func (j *judge) isSetUp(d diff) bool {
-	return slices.ContainsFunc(j.ledger.objects, func(o *object) bool { return o.startup && o.ref == d.Object }) &&
+func (j *judge) isSetUp(d state.Diff) bool {
+	return slices.ContainsFunc(j.ledger.Objects, func(o *state.Object) bool { return o.Startup && o.Ref == d.Object }) &&
 		slices.ContainsFunc(j.history.disturbances, func(lost disturbance) bool { return lost.ref == d.Object })
 }
 
-func (j *judge) anyByOperator(diffs []diff) bool {
-	return slices.ContainsFunc(diffs, func(d diff) bool {
+func anyByOperator(diffs []state.Diff) bool {
+	return slices.ContainsFunc(diffs, func(d state.Diff) bool {
 		if d.Field == "" {
 			return true
 		}
-		by, _ := d.found.writer(d.Field)
-		return by == byOperator
+		by, _ := d.FoundObject.Writer(d.Field)
+		return by == state.ByOperator
 	})
 }
 
 // happensAnyway reports whether a run without a restart, from the given step on, makes the same change
 // or keeps changing the same field.
-func happensAnyway(d diff, l *ledger, from int) bool {
+func happensAnyway(d state.Diff, l *state.Ledger, from int) bool {
 	changes := 0
-	for _, o := range l.objects {
-		if o.ref.Kind != d.Object.Kind || o.deleted < from || roleOf(o) != d.key().role {
+	for _, o := range l.Objects {
+		if o.Ref.Kind != d.Object.Kind || o.Deleted < from || state.RoleOf(o) != d.Key().Role {
 			continue
 		}
 		if d.Field == "" {
-			if d.Change == Missing && o.deleted != never || d.Change != Missing && o.created() >= from {
+			if d.Change == Missing && o.Deleted != state.Never || d.Change != Missing && o.Created() >= from {
 				return true
 			}
 			continue
 		}
-		for i, r := range o.revisions {
-			if r.step < from {
+		for i, r := range o.Revisions {
+			if r.Step < from {
 				continue
 			}
-			value := r.fields().leaves[d.Field]
-			if i == 0 || !equal(o.revisions[i-1].fields().leaves[d.Field], value) {
+			value := r.Fields().Leaves[d.Field]
+			if i == 0 || !state.Equal(o.Revisions[i-1].Fields().Leaves[d.Field], value) {
 				changes++
 			}
-			if alike(value, d.Found, blur) || changes > 1 {
+			if state.Alike(value, d.Found, state.Blur) || changes > 1 {
 				return true
 			}
 		}
@@ -177,18 +178,18 @@ func happensAnyway(d diff, l *ledger, from int) bool {
 const maxWrites = 3
 
 // describeWrites lists the requests of the first restart that changed the objects of diffs.
-func (j *judge) describeWrites(p *Probe, diffs []diff) []string {
+func (j *judge) describeWrites(p *Probe, diffs []state.Diff) []string {
 	lines := []string{"after the restart:"}
 	for i := p.First; i < p.Second && len(lines) <= maxWrites; i++ {
 		s := &p.Trace.Steps[i]
 		changes := slices.ContainsFunc(s.Changes, func(c engine.Change) bool {
-			return slices.ContainsFunc(diffs, func(d diff) bool { return d.Object == c.Ref })
+			return slices.ContainsFunc(diffs, func(d state.Diff) bool { return d.Object == c.Ref })
 		})
 		line := "  " + s.Point.Name()
 		if s.Exchange != nil && len(s.Exchange.Callers) > 0 {
 			line += ", at " + s.Exchange.Callers[0]
 		}
-		if changes && j.ledger.actorOf(s.Point.Process) == byOperator && !slices.Contains(lines, line) {
+		if changes && j.ledger.ActorOf(s.Point.Process) == state.ByOperator && !slices.Contains(lines, line) {
 			lines = append(lines, line)
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/state"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
@@ -129,7 +130,7 @@ func TestViolationsHaveDifferentCauses(t *testing.T) {
 
 func TestStatesOfOneRun(t *testing.T) {
 	r := sim.Run(t, load(t, scenarioText("", "", onlyPath, create("size: s"), edit("size: l"), edit("pod: nowhere"))), "", sim.Options{})
-	states := oracle.StatesAt(r.Trace, []string{"operator"}, []time.Duration{20 * time.Second, 40 * time.Second, time.Minute})
+	states := state.StatesAt(r.Trace, []string{"operator"}, []time.Duration{20 * time.Second, 40 * time.Second, time.Minute})
 	want := []oracle.Difference{{Object: engine.Ref{Kind: "ConfigMap", Namespace: "shops", Name: "shop"}, Field: "data.size", Change: oracle.Changed, Expected: "s", Found: "l"}}
 	if diff := cmp.Diff(want, oracle.Compare(states[0], states[1], nil)); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)

@@ -4,15 +4,23 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/story/check"
 )
+
+// A Waiver excludes objects or fields from comparisons.
+type Waiver = check.Waiver
 
 func isWaived(waivers []Waiver, kind, field string) bool {
 	return slices.ContainsFunc(waivers, func(w Waiver) bool { return w.Covers(kind, field) })
 }
 
-func unwaived(diffs []diff, waivers []Waiver) []diff {
-	return where(diffs, func(d diff) bool { return !isWaived(waivers, d.Object.Kind, d.Field) })
+func unwaived(diffs []state.Diff, waivers []Waiver) []state.Diff {
+	return state.Where(diffs, func(d state.Diff) bool { return !isWaived(waivers, d.Object.Kind, d.Field) })
 }
+
+// identity lists the fields by which a final state names an object. No waiver removes them.
+var identity = []string{"apiVersion", "kind", "metadata", "metadata.name", "metadata.namespace"}
 
 // WithoutWaived returns the objects of a final state without the objects and fields that are waived.
 func WithoutWaived(objects []map[string]any, waivers []Waiver) (all []map[string]any) {
@@ -21,11 +29,10 @@ func WithoutWaived(objects []map[string]any, waivers []Waiver) (all []map[string
 		if isWaived(waivers, kind, "") {
 			continue
 		}
+		waived := func(field string) bool { return !slices.Contains(identity, field) && isWaived(waivers, kind, field) }
 		rest := map[string]any{}
 		for key, value := range o {
-			if key == "apiVersion" || key == "kind" || key == "metadata" {
-				rest[key] = value
-			} else if value, ok := prune(value, key, func(field string) bool { return isWaived(waivers, kind, field) }); ok {
+			if value, ok := prune(value, key, waived); ok {
 				rest[key] = value
 			}
 		}
@@ -58,7 +65,7 @@ func prune(value any, path string, waived func(field string) bool) (_ any, ok bo
 // pruneList prunes the named items of a list. A final state compares the length of a list, so one
 // with a waived item is waived as a whole. Conditions are compared by type, and can be left out.
 func pruneList(list []any, path string, waived func(field string) bool) (_ any, ok bool) {
-	names := itemNames(path, list)
+	names := state.ItemNames(path, list)
 	if names == nil {
 		return list, true
 	}

@@ -6,12 +6,13 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/state"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/story/expr"
 )
 
 func (s *Scenario) timing() oracle.Timing {
-	return oracle.Timing{Slow: s.Slow, Periodic: s.Period != 0, Scheduled: s.Generated && oracle.HasSchedule(s.Script().current)}
+	return oracle.Timing{Slow: s.Slow, Periodic: s.Period != 0, Scheduled: s.Generated && state.HasSchedule(s.Script().current)}
 }
 
 // SkipChecks leaves out the named general checks, which fail even without faults, and reports whether it

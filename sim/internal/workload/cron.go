@@ -6,7 +6,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
-	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/state"
 )
 
 // speedUpSchedule sets the cron schedule of a sample, and of its previous spec, to every minute. It
@@ -30,7 +30,7 @@ func setEveryMinute(spec map[string]any) bool {
 	}
 	schedule, _, _ := unstructured.NestedString(spec, path...)
 	everyMinute := "* * * * *"
-	switch found := oracle.CronSchedule.FindStringSubmatch(schedule); {
+	switch found := state.CronSchedule.FindStringSubmatch(schedule); {
 	case found == nil:
 		return false
 	case found[2] != "":

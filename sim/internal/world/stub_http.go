@@ -14,6 +14,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/cluster/kubelet"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/state"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
@@ -49,7 +50,7 @@ func (s *systemStubs) serve(r *engine.Request) *engine.Response {
 	if answer != nil {
 		return answer
 	}
-	ask, target := routeFor(r.Method, generatedSuffix.ReplaceAllString(at, "-*")), to.target()
+	ask, target := routeFor(r.Method, state.WithoutSuffixes(at)), to.target()
 	if !known {
 		if answer := s.world.forwardToPeer(r); answer != nil {
 			s.peers[r.Host] = true
@@ -122,10 +123,6 @@ func (r Route) inResponse(method string) string {
 	return r.Keyword + ": " + r.Target
 }
 
-// generatedSuffix matches the random suffix that generateName appends. It differs between runs, so
-// advice replaces it with a wildcard.
-var generatedSuffix = regexp.MustCompile(`-[bcdfghjklmnpqrstvwxz2456789]{5}\b`)
-
 // ordinal matches the index in the host name of a StatefulSet's pod, and podAddress matches any pod
 // IP.
 var (
@@ -135,7 +132,7 @@ var (
 
 // hostPattern replaces the parts of a host that vary between pods and runs with wildcards.
 func hostPattern(host string) string {
-	return podAddress.ReplaceAllString(ordinal.ReplaceAllString(generatedSuffix.ReplaceAllString(host, "-*"), "-*."), kubelet.PodNetwork+"*")
+	return podAddress.ReplaceAllString(ordinal.ReplaceAllString(state.WithoutSuffixes(host), "-*."), kubelet.PodNetwork+"*")
 }
 
 // matchesHost reports whether a request's host matches a scenario's pattern. A pattern without a

@@ -16,6 +16,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/state"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
@@ -180,7 +181,7 @@ var trailingOrdinal = regexp.MustCompile(`-\d+$`)
 func (d *destination) target() story.Target {
 	switch {
 	case d.byIP && d.service != nil:
-		name := trailingOrdinal.ReplaceAllString(generatedSuffix.ReplaceAllString(d.service.Name, "-*"), "-*")
+		name := trailingOrdinal.ReplaceAllString(state.WithoutSuffixes(d.service.Name), "-*")
 		return story.Target{Service: name, Port: d.port}
 	case d.byIP && len(d.pods) > 0 && selectorFor(podOf(d.pods[0])) != "":
 		return story.Target{Match: selectorFor(podOf(d.pods[0])), Port: d.port}

@@ -3,22 +3,14 @@ package check
 import (
 	"maps"
 	"slices"
+
+	clusterstate "github.com/vmreplay/vmreplay/sim/internal/state"
 )
 
 // Conditions indexes a list of status conditions by type. It returns nil if an item is not a
 // condition. Comparisons ignore the order of conditions and treat a missing one as False.
 func Conditions(list any) map[string]map[string]any {
-	all, _ := list.([]any)
-	found := make(map[string]map[string]any, len(all))
-	for _, one := range all {
-		c, _ := one.(map[string]any)
-		name, _ := c["type"].(string)
-		if status, _ := c["status"].(string); name == "" || status == "" {
-			return nil
-		}
-		found[name] = c
-	}
-	return found
+	return clusterstate.Conditions(list)
 }
 
 // conditionDiffs returns the conditions in found that do not match want.

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	clusterstate "github.com/vmreplay/vmreplay/sim/internal/state"
 )
 
 // A settledPeriod is the final part of a run, in which the cluster should have converged.
@@ -52,10 +53,5 @@ func isSignificant(c engine.Change) bool {
 // Heartbeat reports whether an object is written periodically even in a converged cluster: Leases,
 // Events, and the ConfigMaps and Endpoints that older client-go versions use for leader election.
 func Heartbeat(ref engine.Ref, content map[string]any) bool {
-	if ref.Kind != "ConfigMap" && ref.Kind != "Endpoints" {
-		return ref.Kind == "Lease" || ref.Kind == "Event"
-	}
-	metadata, _ := content["metadata"].(map[string]any)
-	annotations, _ := metadata["annotations"].(map[string]any)
-	return annotations["control-plane.alpha.kubernetes.io/leader"] != nil
+	return clusterstate.IsHeartbeat(ref, content)
 }

@@ -5,14 +5,21 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	clusterstate "github.com/vmreplay/vmreplay/sim/internal/state"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
 // Ends requires that the given objects exist at the end of the run and have the given fields. Its
 // keyword is finalState.
-type Ends struct{ Objects []syntax.Object }
+type Ends struct {
+	Objects []syntax.Object
+	// MetadataLast reports owners, labels and finalizers only if nothing else differs, and ignores the order of
+	// finalizers. A controller that stops halfway often lacks a finalizer too, and the first mismatch names the finding.
+	MetadataLast bool
+}
 
 var _ = Words.Add(syntax.Word{
 	Name: "finalState",
@@ -23,13 +30,17 @@ finalState:
   - apiVersion: v1
     kind: Pod
     metadata: {namespace: default, name: web}
-    status: {phase: Running}`,
+    status: {phase: Running}
+metadataLast: true # optional`,
 	New: func() syntax.Part { return new(Ends) },
 })
 
 // Fields implements syntax.Part.
 func (e *Ends) Fields(r *syntax.Reader) syntax.Fields {
-	return syntax.Fields{r.Objects("finalState", "the expected objects, with only the fields to compare", &e.Objects).Formerly("ends")}
+	return syntax.Fields{
+		r.Objects("finalState", "the expected objects, with only the fields to compare", &e.Objects).Formerly("ends"),
+		r.Bool("metadataLast", "report owners, labels and finalizers only if nothing else differs, and ignore the order of finalizers", &e.MetadataLast),
+	}
 }
 
 // Traits implements Demand.
@@ -71,7 +82,16 @@ func (d Mismatch) String() string {
 
 // Mismatches compares the expected objects with those that lookup returns, which is nil for an
 // object that does not exist.
-func (e *Ends) Mismatches(lookup func(kind, key string) map[string]any) (all []Mismatch) {
+func (e *Ends) Mismatches(lookup func(kind, key string) map[string]any) []Mismatch {
+	all := e.allMismatches(lookup)
+	others := slices.DeleteFunc(slices.Clone(all), func(d Mismatch) bool { return strings.HasPrefix(d.Field, "metadata.") })
+	if e.MetadataLast && len(others) > 0 {
+		return others
+	}
+	return all
+}
+
+func (e *Ends) allMismatches(lookup func(kind, key string) map[string]any) (all []Mismatch) {
 	for _, want := range e.Objects {
 		ref := engine.ParseKey(want.Kind, want.Key())
 		found := lookup(want.Kind, want.Key())
@@ -83,6 +103,9 @@ func (e *Ends) Mismatches(lookup func(kind, key string) map[string]any) (all []M
 		meta := maps.Clone(fields["metadata"].(map[string]any))
 		delete(meta, "name")
 		delete(meta, "namespace")
+		if foundMeta, _ := found["metadata"].(map[string]any); e.MetadataLast && clusterstate.SameItems(meta["finalizers"], foundMeta["finalizers"]) {
+			delete(meta, "finalizers")
+		}
 		fields["metadata"] = meta
 		for _, key := range slices.Sorted(maps.Keys(fields)) {
 			for _, d := range fieldDiffs(key, fields[key], found[key]) {
@@ -126,21 +149,7 @@ func fieldDiffs(at string, want, found any) (all []Mismatch) {
 // only if all items have distinct names, as the environment variables of a container do. Some
 // controllers build such lists in map iteration order.
 func Aligned(as, list []any) []any {
-	nameOf := func(item any) string {
-		fields, _ := item.(map[string]any)
-		name, _ := fields["name"].(string)
-		return name
-	}
-	aligned := make([]any, len(as))
-	for i, item := range as {
-		name := nameOf(item)
-		at := slices.IndexFunc(list, func(other any) bool { return name != "" && nameOf(other) == name })
-		if at < 0 || slices.IndexFunc(as, func(other any) bool { return nameOf(other) == name }) != i {
-			return list
-		}
-		aligned[i] = list[at]
-	}
-	return aligned
+	return clusterstate.Aligned(as, list)
 }
 
 // number converts an int64 or float64 to float64. It returns nil for other types.

@@ -24,7 +24,7 @@ func TestEnds(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			r := newRun(t, Check{Name: "c", Demand: &Ends{[]syntax.Object{tt.want}}})
+			r := newRun(t, Check{Name: "c", Demand: &Ends{Objects: []syntax.Object{tt.want}}})
 			r.start().pod(20*ms, "Running")
 			wantVerdict(t, r.finish(s), tt.ends)
 		})

@@ -1,14 +1,12 @@
 package check
 
 import (
-	"encoding/json"
 	"fmt"
-	"maps"
-	"regexp"
 	"slices"
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	clusterstate "github.com/vmreplay/vmreplay/sim/internal/state"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
@@ -53,11 +51,11 @@ func (f *FlappingEnds) evaluate(a *settledPeriod) Result {
 			}
 			o := objects[c.Ref]
 			if o == nil {
-				before := normalizedState(c.Before)
+				before := clusterstate.Fingerprint(c.Before)
 				o = &past{states: map[string]bool{before: true}, now: before}
 				objects[c.Ref] = o
 			}
-			now := normalizedState(c.After)
+			now := clusterstate.Fingerprint(c.After)
 			if now != o.now && o.states[now] {
 				o.back++
 			}
@@ -90,27 +88,4 @@ func (a *settledPeriod) backsOff(of engine.Ref) bool {
 	}
 	rests = rests[len(rests)-3:]
 	return 2*rests[1] >= 3*rests[0] && 2*rests[2] >= 3*rests[1]
-}
-
-var timestamp = regexp.MustCompile(`\d\d\d\d-\d\d-\d\dT\d\d:\d\d:\d\d[^"]*`)
-
-// normalizedState serializes an object without timestamps and the metadata that every write
-// changes. It returns "" for a deleted object.
-func normalizedState(r engine.Revision) string {
-	if r == nil {
-		return ""
-	}
-	content := maps.Clone(r.Content())
-	if meta, ok := content["metadata"].(map[string]any); ok {
-		meta = maps.Clone(meta)
-		for _, field := range []string{"resourceVersion", "managedFields", "generation", "uid"} {
-			delete(meta, field)
-		}
-		content["metadata"] = meta
-	}
-	text, err := json.Marshal(content)
-	if err != nil {
-		panic("encoding an object as JSON: " + err.Error())
-	}
-	return timestamp.ReplaceAllString(string(text), "")
 }

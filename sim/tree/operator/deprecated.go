@@ -20,6 +20,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/state"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/check"
@@ -376,11 +377,11 @@ func Vain(process string, run *engine.Trace) string {
 
 // Ends returns the final state that all runs have in common.
 func Ends(process string, runs []*engine.Trace) []map[string]any {
-	return oracle.FinalState(process, runs)
+	return state.FinalState(process, runs)
 }
 
 // Same returns the parts on which two JSON values agree, and whether there are any.
-func Same(a, b any) (any, bool) { return oracle.Common(a, b) }
+func Same(a, b any) (any, bool) { return state.Common(a, b) }
 
 // WriteKinds writes CRDs to KindsFile below dir.
 func WriteKinds(dir string, all []Object) error { return workload.WriteCRDs(dir, all) }

@@ -11,6 +11,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/bugreport"
+	"github.com/vmreplay/vmreplay/sim/internal/state"
 )
 
 // maxEndStates bounds the objects of a dump that a run has to match.
@@ -44,7 +45,7 @@ func factsOf(content map[string]any) map[string]string {
 		facts[deletionFact] = "true"
 	}
 	status, _ := content["status"].(map[string]any)
-	for _, field := range []string{"phase", "state", "stage", "status", "ready"} {
+	for _, field := range slices.Concat(state.PhaseFields, []string{"ready"}) {
 		switch value := status[field].(type) {
 		case string, bool:
 			facts["status."+field] = fmt.Sprint(value)

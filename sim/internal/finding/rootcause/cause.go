@@ -9,6 +9,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/state"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
@@ -135,25 +136,23 @@ func (a *Analyzer) stepCause(t *engine.Trace, failed *check.Result) Cause {
 	return c
 }
 
-// These patterns match the text that varies between runs with the same cause: name suffixes that are
-// generated (kube-apiserver's alphabet has no vowels) or are timestamps, quoted and key=value parts of log
-// lines, the type of an injected failure, and resourceVersions.
+// These patterns match the text that varies between runs with the same cause: quoted and key=value
+// parts of log lines, the type of an injected failure, and resourceVersions.
 var (
-	generated = regexp.MustCompile(`-(?:[bcdfghjklmnpqrstvwxz2456789]{5}|\d{6,})\b`)
-	quoted    = regexp.MustCompile(`"[^"]*"`)
-	valued    = regexp.MustCompile(`=\S+`)
-	injected  = regexp.MustCompile(`(injected: |the server has received too many requests ).*`)
-	versions  = regexp.MustCompile(`(?i)(resourceversion[ a-z]*\(?)\d+`)
+	quoted   = regexp.MustCompile(`"[^"]*"`)
+	valued   = regexp.MustCompile(`=\S+`)
+	injected = regexp.MustCompile(`(injected: |the server has received too many requests ).*`)
+	versions = regexp.MustCompile(`(?i)(resourceversion[ a-z]*\(?)\d+`)
 )
 
 // Normalize replaces the parts of a log line or message that differ between runs with the same
 // cause, such as generated names and resource versions, with "*".
 func Normalize(text string) string {
 	text = injected.ReplaceAllString(text, "injected: *")
-	text = versions.ReplaceAllString(generated.ReplaceAllString(text, "-*"), "$1*")
+	text = versions.ReplaceAllString(state.WithoutSuffixesAndTimes(text), "$1*")
 	return valued.ReplaceAllString(quoted.ReplaceAllString(text, `"*"`), "=*")
 }
 
 // PointName returns the name of a decision point without its occurrence number, and with generated
 // name suffixes replaced by a wildcard.
-func PointName(p engine.Point) string { return generated.ReplaceAllString(p.Name(), "-*") }
+func PointName(p engine.Point) string { return state.WithoutSuffixesAndTimes(p.Name()) }

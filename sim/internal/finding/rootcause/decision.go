@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/state"
 )
 
 // A decision is the step at which a process decided to make or skip a write, and the objects that
@@ -123,7 +124,7 @@ func deliversDeletion(steps []engine.Step) bool {
 	for i := range steps {
 		for _, c := range steps[i].Changes {
 			if c.After != nil && c.After.Version() == news.Version && c.Ref.Kind == news.Point.Kind {
-				return fieldsOf(c.After) == nil
+				return state.FieldsByIndex(c.After) == nil
 			}
 		}
 	}

@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/state"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
@@ -53,7 +53,7 @@ func (a *Analyzer) writes(steps []engine.Step) (all []write, end finalState) {
 	last, fields := map[engine.Ref]engine.Revision{}, map[engine.Ref]map[string]string{}
 	end = func(ref engine.Ref) map[string]string { // computed lazily: most objects are never looked up
 		if fields[ref] == nil {
-			fields[ref] = fieldsOf(last[ref])
+			fields[ref] = state.FieldsByIndex(last[ref])
 		}
 		return fields[ref]
 	}
@@ -67,7 +67,7 @@ func (a *Analyzer) writes(steps []engine.Step) (all []write, end finalState) {
 				continue
 			}
 			if before == nil {
-				before = fieldsOf(c.Before)
+				before = state.FieldsByIndex(c.Before)
 			}
 			after := end(c.Ref)
 			d := write{name: PointName(s.Point.Requested()), step: i, ref: c.Ref, change: engine.Modified}
@@ -92,41 +92,6 @@ func (a *Analyzer) writes(steps []engine.Step) (all []write, end finalState) {
 		maps.DeleteFunc(all[i].sets, func(path, value string) bool { return end(all[i].ref)[path] != value })
 	}
 	return all, end
-}
-
-// fieldsOf flattens an object into values by field path, without the fields that depend on the time
-// or on the number of writes. It returns nil if the object is deleted or terminating.
-func fieldsOf(r engine.Revision) map[string]string {
-	if r == nil {
-		return nil
-	}
-	all := map[string]string{}
-	flatten(all, "", r.Content())
-	if all["metadata.deletionTimestamp"] != "" {
-		return nil
-	}
-	return all
-}
-
-// volatileField matches the paths of fields that differ between equivalent runs.
-var volatileField = regexp.MustCompile(`(?i)(^|\.)(uid|resourceVersion|generation|observedGeneration|managedFields|message|[a-z]*time|[a-z]*timestamp)$`)
-
-func flatten(to map[string]string, path string, value any) {
-	if volatileField.MatchString(path) && path != "metadata.deletionTimestamp" {
-		return
-	}
-	switch v := value.(type) {
-	case map[string]any:
-		for key, inner := range v {
-			flatten(to, strings.TrimPrefix(path+"."+key, "."), inner)
-		}
-	case []any:
-		for i, inner := range v {
-			flatten(to, fmt.Sprintf("%s[%d]", path, i), inner)
-		}
-	default:
-		to[path] = fmt.Sprint(v)
-	}
 }
 
 // missingFrom reports whether another run lacks the effect of this write. If only a field differs,

@@ -3,74 +3,27 @@ package diagnose
 import (
 	"cmp"
 	"encoding/json"
-	"fmt"
-	"maps"
 	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
-	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/state"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
-	"github.com/vmreplay/vmreplay/sim/story/check"
-)
-
-// These patterns recognize a problem in a status.
-var (
-	errorField       = regexp.MustCompile(`(?i)(error|failure)(message|reason)?$`)                                                                            // names of fields that report a problem when set
-	failureCondition = regexp.MustCompile(`(Failed|Failure|Error|Degraded|Stalled)$`)                                                                         // condition types that report a problem when True
-	successCondition = regexp.MustCompile(`(Ready|Available|Healthy|Synced|Reconciled|Accepted|Valid|Succeeded|Success|Successful|Established|Provisioned)$`) // condition types that report a problem when False
-	failurePhase     = regexp.MustCompile(`(?i)^(fail|error|invalid|degraded)`)                                                                               // one-word values, such as a phase, that report a problem
 )
 
 // StatusProblem returns the problem that the sample's status reports at the end of a run, or else the
 // last Event about the sample if that is a warning, or "". A problem often means that the sample needs
 // something that is missing, so that most of the operator's code did not run.
 func StatusProblem(s *discover.Sample, run *engine.Trace) string {
-	var p statusProblems
-	for ref, content := range oracle.Written(s.Process(), run) {
+	var problem string
+	for ref, content := range state.Written(s.Process(), run) {
 		if isSample(s, ref) {
-			p.collect(content["status"])
+			problem = cmp.Or(problem, state.ProblemOf(content))
 		}
 	}
-	return shorten(cmp.Or(p.errorField, p.condition, p.phase, lastWarning(s, run)))
-}
-
-// statusProblems holds the first error field, the first failing condition and the first failing
-// phase of a status. Its fields are ordered from most to least informative.
-type statusProblems struct{ errorField, condition, phase string }
-
-func (p *statusProblems) collect(value any) {
-	switch value := value.(type) {
-	case map[string]any:
-		for _, name := range slices.Sorted(maps.Keys(value)) {
-			text, _ := value[name].(string)
-			switch {
-			case text != "" && errorField.MatchString(name):
-				p.errorField = cmp.Or(p.errorField, name+": "+text)
-			case failurePhase.MatchString(text) && !strings.Contains(text, " "):
-				p.phase = cmp.Or(p.phase, name+": "+text)
-			}
-			p.collect(value[name])
-		}
-	case []any:
-		conditions := check.Conditions(value)
-		for _, name := range slices.Sorted(maps.Keys(conditions)) {
-			c := conditions[name]
-			if c["status"] == "True" && failureCondition.MatchString(name) || c["status"] == "False" && successCondition.MatchString(name) {
-				message, _ := c["message"].(string)
-				reason, _ := c["reason"].(string)
-				p.condition = cmp.Or(p.condition, fmt.Sprintf("%s is %v: %s", name, c["status"], cmp.Or(message, reason, "no reason given")))
-			}
-		}
-		if len(conditions) > 0 {
-			return
-		}
-		for _, item := range value {
-			p.collect(item)
-		}
-	}
+	return shorten(cmp.Or(problem, lastWarning(s, run)))
 }
 
 // lastWarning returns the reason and message of the last Event about the sample if that is a warning.

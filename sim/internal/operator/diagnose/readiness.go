@@ -10,27 +10,28 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/state"
 )
 
 // Readiness returns how far the operator got with a sample in one run. The sample's own status decides
 // if it reports readiness. Otherwise the workloads that the operator created do.
 func Readiness(s *discover.Sample, run *engine.Trace) coverage.Readiness {
-	var last signal
+	var last state.Readiness
 	for _, step := range run.Steps {
 		for _, c := range step.Changes {
 			// The status of a built-in kind is the work of Kubernetes, not of the operator.
 			if s.Builtin || !isSample(s, c.Ref) || c.After == nil || step.Point.Process == engine.User {
 				continue
 			}
-			if now := statusSignal(c.After.Content()); now.ready {
-				return coverage.Readiness{State: coverage.Ready, Evidence: shorten(now.text)}
-			} else if now.text != "" || hasPhase(c.After.Content()) { // an unknown phase ends an earlier one such as Pending
+			if now := state.ReadinessOf(c.After.Content()); now.Ready {
+				return coverage.Readiness{State: coverage.Ready, Evidence: shorten(now.Evidence)}
+			} else if now.Evidence != "" || state.HasAnyPhase(c.After.Content()) { // an unknown phase ends an earlier one such as Pending
 				last = now
 			}
 		}
 	}
-	if problem := StatusProblem(s, run); last.text != "" {
-		return coverage.Readiness{State: coverage.NeverReady, Evidence: cmp.Or(problem, shorten(last.text))}
+	if problem := StatusProblem(s, run); last.Evidence != "" {
+		return coverage.Readiness{State: coverage.NeverReady, Evidence: cmp.Or(problem, shorten(last.Evidence))}
 	} else if !works(s, run) {
 		return coverage.Readiness{State: coverage.Idle, Evidence: cmp.Or(problem, LoggedError(s, run))}
 	} else if problem != "" && problem != shorten(lastWarning(s, run)) { // a warning alone may be about a detail
@@ -95,7 +96,7 @@ func childReadiness(s *discover.Sample, run *engine.Trace) coverage.Readiness {
 	ready := map[engine.Ref]bool{}
 	for _, step := range run.Steps {
 		for _, c := range step.Changes {
-			isReady, isWorkload := workloads[c.Ref.Kind]
+			isReady, isWorkload := state.WorkloadKinds[c.Ref.Kind]
 			was, isChild := ready[c.Ref]
 			switch {
 			case !isWorkload || !isChild && (c.Before != nil || step.Point.Process != s.Process()):
@@ -118,37 +119,4 @@ func childReadiness(s *discover.Sample, run *engine.Trace) coverage.Readiness {
 		return coverage.Readiness{State: coverage.Unreported, Evidence: "the operator acted on it"}
 	}
 	return coverage.Readiness{State: coverage.Unreported, Evidence: "its workloads became ready"}
-}
-
-// workloads says for each kind that runs containers whether an object of it is ready.
-var workloads = map[string]func(object map[string]any) bool{
-	"Deployment":  hasReadyReplicas,
-	"StatefulSet": hasReadyReplicas,
-	"ReplicaSet":  hasReadyReplicas,
-	"DaemonSet": func(o map[string]any) bool {
-		return numberAt(o, "status", "observedGeneration") > 0 && numberAt(o, "status", "numberReady") >= numberAt(o, "status", "desiredNumberScheduled")
-	},
-	"Job": func(o map[string]any) bool {
-		return numberAt(o, "status", "succeeded")+numberAt(o, "status", "ready") > 0
-	},
-	"Pod": func(o map[string]any) bool {
-		status, _ := o["status"].(map[string]any)
-		return status["phase"] == "Succeeded" || conditionSignal(status).ready
-	},
-}
-
-func hasReadyReplicas(o map[string]any) bool {
-	return numberAt(o, "status", "readyReplicas") >= numberAt(o, "spec", "replicas")
-}
-
-// numberAt returns a number in a top-level field of an object, or 0.
-func numberAt(o map[string]any, parent, name string) float64 {
-	fields, _ := o[parent].(map[string]any)
-	switch n := fields[name].(type) {
-	case int64:
-		return float64(n)
-	case float64:
-		return n
-	}
-	return 0
 }

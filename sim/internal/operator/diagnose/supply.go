@@ -10,7 +10,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
-	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/state"
 )
 
 // A Reason says why Supply made an Addition.
@@ -152,7 +152,7 @@ func notFound(process string, run *engine.Trace) func(engine.Ref) bool {
 	for _, n := range run.Notes {
 		scan(n.Text)
 	}
-	for _, content := range oracle.Written(process, run) {
+	for _, content := range state.Written(process, run) {
 		status, _ := json.Marshal(content["status"]) // cannot fail: the content was decoded from JSON
 		scan(string(status))
 	}

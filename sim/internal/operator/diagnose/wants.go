@@ -15,7 +15,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
-	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/state"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
@@ -148,7 +148,7 @@ func (w *wantList) addComplaints() {
 			texts = append(texts, run.Steps[i].Outcome)
 		}
 	}
-	written := oracle.Written(w.sample.Process(), run)
+	written := state.Written(w.sample.Process(), run)
 	for _, ref := range slices.SortedFunc(maps.Keys(written), func(a, b engine.Ref) int { return strings.Compare(a.String(), b.String()) }) {
 		status, _ := json.Marshal(written[ref]["status"]) // cannot fail: the content was decoded from JSON
 		texts = append(texts, string(status))

@@ -3,24 +3,15 @@ package discover
 import (
 	"encoding/json"
 	"maps"
-	"regexp"
 	"slices"
 
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	apischema "k8s.io/apimachinery/pkg/runtime/schema"
 	utiljson "k8s.io/apimachinery/pkg/util/json"
-)
 
-var (
-	// readyWord matches the name of a boolean field, or the value of a phase, that reports success.
-	readyWord = regexp.MustCompile(`(?i)^(ready|available|healthy|active|running|bound|provisioned|initialized|established|succeeded|completed)|[a-z](Ready|Initialized|Provisioned)$`)
-	// problemField matches the name of a status field that is set only if something is wrong.
-	problemField = regexp.MustCompile(`(?i)err|fail`)
+	"github.com/vmreplay/vmreplay/sim/internal/state"
 )
-
-// readyConditions are the condition types that controllers commonly wait for.
-var readyConditions = []string{"Ready", "Available"}
 
 // storageVersion returns the stored version of a custom kind, or nil if there is none with a schema.
 func (o *Operator) storageVersion(kind apischema.GroupKind) *apiextensionsv1.CustomResourceDefinitionVersion {
@@ -37,12 +28,17 @@ func (o *Operator) storageVersion(kind apischema.GroupKind) *apiextensionsv1.Cus
 }
 
 // StatusEnum returns the strings to which the schema of a custom kind restricts a field of its status.
-func (o *Operator) StatusEnum(kind apischema.GroupKind, field string) (all []string) {
+func (o *Operator) StatusEnum(kind apischema.GroupKind, field string) []string {
 	version := o.storageVersion(kind)
 	if version == nil {
 		return nil
 	}
-	for _, value := range version.Schema.OpenAPIV3Schema.Properties["status"].Properties[field].Enum {
+	property := version.Schema.OpenAPIV3Schema.Properties["status"].Properties[field]
+	return enumStrings(&property)
+}
+
+func enumStrings(s *schema) (all []string) {
+	for _, value := range s.Enum {
 		var text string
 		if json.Unmarshal(value.Raw, &text) == nil {
 			all = append(all, text)
@@ -81,12 +77,12 @@ func readyFields(s *schema) map[string]any {
 	fields := synthesizer(0).object(s)
 	for _, name := range slices.Sorted(maps.Keys(s.Properties)) {
 		switch field := s.Properties[name]; {
-		case problemField.MatchString(name):
+		case state.NamesProblem(name):
 		case name == "conditions" && field.Items != nil && field.Items.Schema != nil:
 			fields[name] = trueConditions(field.Items.Schema)
 		case name == "observedGeneration" && field.Type == "integer":
 			fields[name] = 1
-		case field.Type == "boolean" && readyWord.MatchString(name):
+		case field.Type == "boolean" && state.IsReadyFlag(name):
 			fields[name] = true
 		case field.Type == "string" && (name == "phase" || name == "state"):
 			if phase := readyPhase(&field); phase != "" {
@@ -104,22 +100,16 @@ func readyPhase(s *schema) string {
 	if len(s.Enum) == 0 {
 		return "Ready"
 	}
-	for _, choice := range s.Enum {
-		var text string
-		if json.Unmarshal(choice.Raw, &text) == nil && readyWord.MatchString(text) {
-			return text
-		}
-	}
-	return ""
+	return state.Healthiest(enumStrings(s))
 }
 
 // conventionalCondition is the schema of metav1.Condition, for CRDs that do not describe their status.
 var conventionalCondition = schema{Properties: map[string]schema{"type": {}, "status": {}, "reason": {}, "message": {}, "lastTransitionTime": {}, "observedGeneration": {}}}
 
-// trueConditions returns those of the readyConditions that a condition's schema allows.
+// trueConditions returns those of the state.ReadyConditions that a condition's schema allows.
 func trueConditions(s *schema) []any {
 	all := []any{}
-	for _, name := range readyConditions {
+	for _, name := range state.ReadyConditions {
 		if allowed := s.Properties["type"].Enum; len(allowed) > 0 && !slices.ContainsFunc(allowed, func(v apiextensionsv1.JSON) bool { return string(v.Raw) == `"`+name+`"` }) {
 			continue
 		}

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
+	"github.com/vmreplay/vmreplay/sim/internal/state"
 )
 
 // maxTestReply limits the size of a reply from a test, which is copied into every scenario.
@@ -74,7 +75,7 @@ func hasField(object map[string]any, name string) bool {
 func unhealthy(value any) (n int) {
 	switch value := value.(type) {
 	case string:
-		if badWord.MatchString(value) {
+		if state.NamesProblem(value) {
 			return 1
 		}
 	case []any:
@@ -84,7 +85,7 @@ func unhealthy(value any) (n int) {
 	case map[string]any:
 		for name, field := range value {
 			n += unhealthy(field)
-			if badWord.MatchString(name) && !slices.Contains([]any{nil, false, 0.0, ""}, field) {
+			if state.NamesProblem(name) && !slices.Contains([]any{nil, false, 0.0, ""}, field) {
 				n++
 			}
 		}

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
+	"github.com/vmreplay/vmreplay/sim/internal/state"
 )
 
 // A comparison is a text that code compares something with.
@@ -19,12 +20,17 @@ type comparison struct {
 	wanted bool // the code goes on if they are equal, and gives up otherwise
 }
 
+// isGoodWord reports whether a value in a reply means that the application works.
+func isGoodWord(text string) bool {
+	return state.IsWorkingWord(text) || strings.EqualFold(text, "true")
+}
+
 // preferred returns the text that the comparisons ask for. If they only reject texts, it returns the opposite
 // of a number.
 func preferred(all []comparison) (string, bool) {
 	for _, accept := range []func(comparison) bool{
-		func(c comparison) bool { return goodWord.MatchString(c.text) },
-		func(c comparison) bool { return c.wanted && !badWord.MatchString(c.text) },
+		func(c comparison) bool { return isGoodWord(c.text) },
+		func(c comparison) bool { return c.wanted && !state.NamesProblem(c.text) },
 	} {
 		if i := slices.IndexFunc(all, accept); i >= 0 {
 			return all[i].text, true
@@ -141,7 +147,7 @@ func searched(s *Source, sites []site) (all []string) {
 			if !ok || !good || len(call.Args) != 2 || !slices.Contains([]string{"Contains", "HasPrefix", "HasSuffix", "EqualFold"}, source.Name(call.Fun)) {
 				return
 			}
-			if text := s.text(f.file, call.Args[1]); text != "" && !badWord.MatchString(text) && !slices.Contains(all, text) {
+			if text := s.text(f.file, call.Args[1]); text != "" && !state.NamesProblem(text) && !slices.Contains(all, text) {
 				all = append(all, text)
 			}
 		})

@@ -4,11 +4,11 @@ import (
 	"go/ast"
 	"go/token"
 	"reflect"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
+	"github.com/vmreplay/vmreplay/sim/internal/state"
 )
 
 // A goType is a type expression, and the file in which its names are resolved.
@@ -168,12 +168,6 @@ type flavour struct {
 
 var flavours = []flavour{{}, {filled: true}, {idle: true}}
 
-var (
-	// goodWord and badWord match the values and the names of fields that mean health and its absence.
-	goodWord = regexp.MustCompile(`(?i)^(ok|up|green|pass\w*|healthy|ready|running|active|online|available|success\w*|succeeded|complete\w*|normal|serving|true)$`)
-	badWord  = regexp.MustCompile(`(?i)err(or|s|$|msg)|fail|exception|paus|stop|taint|degrad|pending|loading|progress|^(is)?(un|not|dis)[a-z]{3}|down|dead|lag|timed?_?out`)
-)
-
 // A builder makes a value of a type.
 type builder struct {
 	source  *Source
@@ -262,7 +256,7 @@ func (b *builder) object(t goType, e *ast.StructType) any {
 			switch value.(type) {
 			case bool, int:
 			default:
-				if value == nil || badWord.MatchString(name.Name) {
+				if value == nil || state.NamesProblem(name.Name) {
 					continue
 				}
 			}
@@ -278,7 +272,7 @@ func (b *builder) object(t goType, e *ast.StructType) any {
 
 // scalar returns a value of a basic type. t is the type as the field names it.
 func (b *builder) scalar(t goType, basic, field string) any {
-	isBad := badWord.MatchString(field)
+	isBad := state.NamesProblem(field)
 	switch {
 	case basic == "bool":
 		return !isBad && !b.flavour.idle
@@ -305,7 +299,10 @@ func (b *builder) word(t goType, field string) string {
 			words = append(words, source.StringOf(spec.Values[0]))
 		}
 	}
-	if i := slices.IndexFunc(words, goodWord.MatchString); i >= 0 {
+	if best := state.Healthiest(words); best != "" {
+		return best
+	}
+	if i := slices.IndexFunc(words, isGoodWord); i >= 0 {
 		return words[i]
 	}
 	if strings.HasSuffix(field, "Version") {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/state"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/histories"
 )
@@ -54,7 +55,7 @@ func (c *Comparer) Add(ctx context.Context, s Subject, h workload.History, base,
 		}
 	}
 	lengths, times = append(lengths, len(h.Steps)), append(times, max(base.Trace.End, head.Trace.End))
-	before, after := oracle.StatesAt(base.Trace, base.Processes, times), oracle.StatesAt(head.Trace, head.Processes, times)
+	before, after := state.StatesAt(base.Trace, base.Processes, times), state.StatesAt(head.Trace, head.Processes, times)
 	for i, n := range lengths {
 		for _, d := range Differences(before[i], after[i], c.Waivers) {
 			if key := KeyOf(d); !c.examined[key] && ctx.Err() == nil {

@@ -10,6 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/state"
 )
 
 // A Run is the trace of a run, with the processes under test.
@@ -36,7 +37,7 @@ func Of(r *sim.Result) *Run {
 func (r *Run) End() oracle.State { return r.At(r.Trace.End) }
 
 // At returns the state at a time.
-func (r *Run) At(t time.Duration) oracle.State { return oracle.StateAt(r.Trace, r.Processes, t) }
+func (r *Run) At(t time.Duration) oracle.State { return state.StateAt(r.Trace, r.Processes, t) }
 
 // A Key identifies a difference in every run that shows it.
 type Key struct {
@@ -50,7 +51,7 @@ type Key struct {
 func KeyOf(d oracle.Difference) Key {
 	k := Key{Kind: d.Object.Kind, Field: d.Field, Change: d.Change}
 	if d.Field == "" {
-		k.Name = oracle.Role(d.Object.Name)
+		k.Name = state.Role(d.Object.Name)
 	}
 	return k
 }
@@ -70,7 +71,7 @@ func Differences(base, head oracle.State, waivers []oracle.Waiver) []oracle.Diff
 }
 
 func same(a, b oracle.Difference) bool {
-	return KeyOf(a) == KeyOf(b) && oracle.Role(a.Object.Name) == oracle.Role(b.Object.Name)
+	return KeyOf(a) == KeyOf(b) && state.Role(a.Object.Name) == state.Role(b.Object.Name)
 }
 
 // Stable returns the differences between base and head that runs with another seed show too, and in which

@@ -9,6 +9,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/state"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
@@ -81,7 +82,7 @@ func (v *surveyor) windowsOf(r *sim.Result, starts []time.Duration) (before orac
 	for _, start := range starts {
 		ends = append(ends, start+surveyInterval-1)
 	}
-	states := oracle.StatesAt(run, s.Processes, ends)
+	states := state.StatesAt(run, s.Processes, ends)
 	windows = make([]window, len(starts))
 	at := func(t time.Duration) *window {
 		if t < starts[0] || t > ends[len(ends)-1] {
@@ -141,7 +142,7 @@ func (s *Subject) observeSteps(w *window, steps []engine.Step) {
 			if s.isOwnKind(c.Ref.Kind) || c.After != nil && check.Heartbeat(c.Ref, c.After.Content()) {
 				continue
 			}
-			written[c.Ref.Kind+" "+oracle.Role(c.Ref.Key())] = true
+			written[c.Ref.Kind+" "+state.Role(c.Ref.Key())] = true
 			if c.Before == nil && !slices.Contains(w.created, c.Ref.Kind) {
 				w.created = append(w.created, c.Ref.Kind)
 			}

@@ -1,49 +1,17 @@
-package oracle
+package state
 
 import (
 	"strings"
 	"testing"
 
-	"github.com/google/go-cmp/cmp"
-	utiljson "k8s.io/apimachinery/pkg/util/json"
-	"sigs.k8s.io/yaml"
-
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
-	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/util/mergepatch"
+	"github.com/vmreplay/vmreplay/sim/internal/state/statetest"
 )
 
-func decode(t *testing.T, text string) (content map[string]any) {
+// differences compares the ends of two runs of the operator "op", which are given as statetest.Trace expects them.
+func differences(t *testing.T, expected, found string) []Difference {
 	t.Helper()
-	data, err := yaml.YAMLToJSON([]byte("{" + text + "}"))
-	if err == nil {
-		err = utiljson.Unmarshal(data, &content)
-	}
-	if err != nil {
-		t.Fatal(text, err)
-	}
-	return content
-}
-
-// stateOf returns the state after some writes, which are separated by "|". Each is "PROCESS KIND NAME
-// FIELDS", and merges the fields into the object. The kind Site is a custom one.
-func stateOf(t *testing.T, writes string) State {
-	t.Helper()
-	trace := &engine.Trace{}
-	objects := map[engine.Ref]map[string]any{}
-	for write := range strings.SplitSeq(writes, "|") {
-		words := append(strings.SplitN(strings.TrimSpace(write), " ", 4), "")
-		if len(words) < 4 {
-			continue
-		}
-		ref := engine.Ref{Kind: words[1], Name: words[2]}
-		objects[ref] = mergepatch.Apply(objects[ref], decode(t, words[3]))
-		if ref.Kind == "Site" {
-			objects[ref]["apiVersion"] = "example.com/v1"
-		}
-		trace.Steps = append(trace.Steps, engine.Step{Point: engine.Point{Process: words[0]}, Changes: []engine.Change{{Ref: ref, After: contentOnly{content: objects[ref]}}}})
-	}
-	return StateAt(trace, []string{"op"}, 0)
+	end := func(writes string) Snapshot { return StateAt(statetest.Trace(t, writes), []string{"op"}, 0) }
+	return Ranked((&Comparison{Expected: end(expected), Found: end(found)}).Diffs())
 }
 
 func TestCompare(t *testing.T) {
@@ -85,48 +53,11 @@ func TestCompare(t *testing.T) {
 		{"a stale status", site + "{replicas: 2}", site + "{replicas: 1}", "Site s has another status.replicas: expected 2, found 1"},
 	} {
 		var got []string
-		for _, d := range Compare(stateOf(t, test.expected), stateOf(t, test.found), nil) {
+		for _, d := range differences(t, test.expected, test.found) {
 			got = append(got, d.String())
 		}
 		if strings.Join(got, "; ") != test.want {
 			t.Errorf("%s: got %q, want %q", test.name, got, test.want)
 		}
-	}
-}
-
-func TestWaiverCovers(t *testing.T) {
-	const field = "spec.containers[web].image"
-	for pattern, want := range map[string]bool{
-		field: true, "spec": true, "spec.containers": true, "spec.containers[*].image": true, "*.image": true,
-		"spec.contain": false, "spec.containers[db]": false, "image": false, field + ".tag": false,
-	} {
-		if got := (Waiver{Kind: "Site", Field: pattern}).Covers("Site.example.com", field); got != want {
-			t.Errorf("%s: got %v, want %v", pattern, got, want)
-		}
-	}
-}
-
-func TestWithoutWaived(t *testing.T) {
-	secret := decode(t, "kind: Secret, metadata: {name: s}, data: {password: a, user: b}, env: [{name: a, value: x}], status: {conditions: [{type: A, status: 'True'}, {type: B, status: 'True'}]}")
-	got := WithoutWaived([]map[string]any{secret, decode(t, "kind: Job")}, []Waiver{
-		{Kind: "Job"}, {Kind: "Secret", Field: "data.password"}, {Field: "env[*].value"}, {Field: "status.conditions[A]"},
-	})
-	want := decode(t, "kind: Secret, metadata: {name: s}, data: {user: b}, env: [{name: a}], status: {conditions: [{type: B, status: 'True'}]}")
-	if diff := cmp.Diff([]map[string]any{want}, got); diff != "" || standin.Field(secret, "data", "password") == nil {
-		t.Errorf("want the argument unchanged, and (-want +got):\n%s", diff)
-	}
-}
-
-func TestReferencesAreBounded(t *testing.T) {
-	c, runs := NewReferences(), 0
-	get := func(n int) {
-		c.get(referenceKey{setting: n}, func() (*reference, bool) { runs++; return &reference{}, true })
-	}
-	for n := range maxReferences + 1 {
-		get(0)
-		get(n)
-	}
-	if get(1); runs != maxReferences+2 || len(c.recent) != maxReferences {
-		t.Errorf("got %d runs and %d entries, want only the least recently used entry to be dropped", runs, len(c.recent))
 	}
 }

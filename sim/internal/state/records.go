@@ -1,4 +1,4 @@
-package oracle
+package state
 
 import (
 	"regexp"
@@ -11,7 +11,7 @@ var CronSchedule = regexp.MustCompile(`^(?:@\w+( \S+)?|([\d*/,-]+ )?[\d*/,-]+( [
 
 // HasSchedule reports whether a field of a manifest's spec holds a cron schedule.
 func HasSchedule(manifest map[string]any) bool {
-	for _, leaf := range flatten(map[string]any{"spec": manifest["spec"]}).leaves {
+	for _, leaf := range Flatten(map[string]any{"spec": manifest["spec"]}).Leaves {
 		if text, ok := leaf.(string); ok && CronSchedule.MatchString(text) {
 			return true
 		}
@@ -19,18 +19,21 @@ func HasSchedule(manifest map[string]any) bool {
 	return false
 }
 
+// Transient is how long after a change by others the operator is taken to be still reacting to it.
+const Transient = 10 * time.Second
+
 // isRecord reports whether an object that the operator has just created is one of a series, such as a
 // nightly report. It has a generated name, and either nobody else has changed anything for a while, or
 // one of the user's objects has a schedule. How many there are depends on the time, not on the spec.
-func (l *ledger) isRecord(o *object, at time.Duration) bool {
-	if roleOf(o) == o.ref {
+func (l *Ledger) isRecord(o *Object, at time.Duration) bool {
+	if RoleOf(o) == o.Ref {
 		return false
 	}
-	if at-l.prompted >= transient {
+	if at-l.prompted >= Transient {
 		return true
 	}
-	for _, other := range l.objects {
-		if other.deleted == never && other.isSpec() && HasSchedule(other.content()) {
+	for _, other := range l.Objects {
+		if other.Deleted == Never && other.IsSpec() && HasSchedule(other.Content()) {
 			return true
 		}
 	}

@@ -1,4 +1,4 @@
-package oracle
+package state
 
 import (
 	"encoding/json"
@@ -8,25 +8,33 @@ import (
 	"strings"
 )
 
-// A flat is an object's content by path, such as spec.containers[web].image. Empty maps and lists
+var (
+	// comparedMetadata are the fields of the metadata that are compared.
+	comparedMetadata = []string{"labels", "annotations", "ownerReferences", "finalizers"}
+	// itemKeys are the fields that name the items of a list, in order of preference.
+	itemKeys = []string{"mountPath", "name", "type", "key", "port", "containerPort"}
+)
+
+// A Flat is an object's content by path, such as spec.containers[web].image. Empty maps and lists
 // count as absent.
-type flat struct {
-	// leaves holds the scalars, and the lists whose items have no names.
-	leaves map[string]any
+type Flat struct {
+	// Leaves holds the scalars, and the lists whose items have no names.
+	Leaves map[string]any
 	// branches holds the maps and lists above the leaves.
 	branches map[string]any
 }
 
-func flatten(content map[string]any) *flat {
-	f := &flat{leaves: map[string]any{}, branches: map[string]any{}}
+// Flatten returns the fields of an object by path.
+func Flatten(content map[string]any) *Flat {
+	f := &Flat{Leaves: map[string]any{}, branches: map[string]any{}}
 	for key, value := range content {
 		f.add(key, value)
 	}
 	return f
 }
 
-func (f *flat) add(path string, value any) {
-	size := len(f.leaves)
+func (f *Flat) add(path string, value any) {
+	size := len(f.Leaves)
 	switch v := value.(type) {
 	case nil:
 		return
@@ -37,25 +45,25 @@ func (f *flat) add(path string, value any) {
 			}
 		}
 	case []any:
-		names := itemNames(path, v)
+		names := ItemNames(path, v)
 		if len(names) < len(v) {
-			f.leaves[path] = v
+			f.Leaves[path] = v
 			return
 		}
 		for i, name := range names {
 			f.add(path+"["+name+"]", v[i])
 		}
 	default:
-		f.leaves[path] = v
+		f.Leaves[path] = v
 		return
 	}
-	if len(f.leaves) > size {
+	if len(f.Leaves) > size {
 		f.branches[path] = value
 	}
 }
 
-// itemNames returns a distinct name for each item of a list, or nil if they have none.
-func itemNames(path string, list []any) []string {
+// ItemNames returns a distinct name for each item of a list, or nil if they have none.
+func ItemNames(path string, list []any) []string {
 	for _, key := range itemKeys {
 		names, seen := make([]string, 0, len(list)), map[string]bool{}
 		for _, item := range list {
@@ -67,7 +75,7 @@ func itemNames(path string, list []any) []string {
 			if id == nil {
 				break
 			}
-			name := generatedName(fmt.Sprint(id))
+			name := Role(fmt.Sprint(id))
 			if seen[name] {
 				break
 			}
@@ -80,17 +88,17 @@ func itemNames(path string, list []any) []string {
 	return nil
 }
 
-// equal reports whether two leaves are the same.
-func equal(a, b any) bool {
+// Equal reports whether two leaves are the same.
+func Equal(a, b any) bool {
 	if _, isList := a.([]any); isList {
 		return reflect.DeepEqual(a, b)
 	}
 	return a == b
 }
 
-// alike reports whether two leaves differ only in the order of list items, or in what blur replaces.
-func alike(a, b any, blur func(string) string) bool {
-	return equal(a, b) || a != nil && b != nil && canonical(a, blur) == canonical(b, blur)
+// Alike reports whether two leaves differ only in the order of list items, or in what blur replaces.
+func Alike(a, b any, blur func(string) string) bool {
+	return Equal(a, b) || a != nil && b != nil && canonical(a, blur) == canonical(b, blur)
 }
 
 func canonical(value any, blur func(string) string) string {
@@ -107,13 +115,14 @@ func canonical(value any, blur func(string) string) string {
 	case string:
 		return blur(v)
 	default:
-		return blur(asJSON(v))
+		return blur(AsJSON(v))
 	}
 	slices.Sort(parts)
 	return "(" + strings.Join(parts, ",") + ")"
 }
 
-func asJSON(value any) string {
+// AsJSON formats a value as JSON on one line, without escapes for HTML.
+func AsJSON(value any) string {
 	var b strings.Builder
 	encoder := json.NewEncoder(&b)
 	encoder.SetEscapeHTML(false)
@@ -123,36 +132,36 @@ func asJSON(value any) string {
 	return strings.TrimSpace(b.String())
 }
 
-// mentions reports whether a value has name as a whole word. Namespaces do not count, and neither do
+// Mentions reports whether a value has name as a whole word. Namespaces do not count, and neither do
 // the longer names among others that contain it.
-func (f *flat) mentions(name string, others []string) bool {
-	for path, value := range f.leaves {
+func (f *Flat) Mentions(name string, others []string) bool {
+	for path, value := range f.Leaves {
 		if strings.HasSuffix(strings.ToLower(path), "namespace") {
 			continue
 		}
-		if hasWord(fmt.Sprint(value), name, others) {
+		if HasWord(fmt.Sprint(value), name, others) {
 			return true
 		}
 	}
 	return false
 }
 
-// names reports whether a value outside the metadata and the status is exactly name, as in a
+// Names reports whether a value outside the metadata and the status is exactly name, as in a
 // reference to another object.
-func (f *flat) names(name string) bool {
-	for path, value := range f.leaves {
-		if strings.HasPrefix(path, "metadata.") || isStatus(path) || strings.HasSuffix(strings.ToLower(path), "namespace") {
+func (f *Flat) Names(name string) bool {
+	for path, value := range f.Leaves {
+		if strings.HasPrefix(path, "metadata.") || IsStatus(path) || strings.HasSuffix(strings.ToLower(path), "namespace") {
 			continue
 		}
-		if list, _ := value.([]any); value == name || list != nil && strings.Contains(asJSON(list), asJSON(name)) {
+		if list, _ := value.([]any); value == name || list != nil && strings.Contains(AsJSON(list), AsJSON(name)) {
 			return true
 		}
 	}
 	return false
 }
 
-// hasWord reports whether text has word between characters that are neither letters nor digits.
-func hasWord(text, word string, others []string) bool {
+// HasWord reports whether text has word between characters that are neither letters nor digits.
+func HasWord(text, word string, others []string) bool {
 	for _, other := range others {
 		if len(other) > len(word) && strings.Contains(other, word) {
 			text = strings.ReplaceAll(text, other, " ")
@@ -173,4 +182,5 @@ func hasWord(text, word string, others []string) bool {
 	return false
 }
 
-func isStatus(path string) bool { return path == "status" || strings.HasPrefix(path, "status.") }
+// IsStatus reports whether a path is in the status.
+func IsStatus(path string) bool { return path == "status" || strings.HasPrefix(path, "status.") }

@@ -1,4 +1,4 @@
-package oracle
+package state
 
 import (
 	"cmp"
@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
 // A Change is the way in which an object or a field differs from what is expected.
@@ -34,9 +33,6 @@ type Difference struct {
 	Expected, Found any
 }
 
-// A Waiver excludes objects or fields from comparisons.
-type Waiver = check.Waiver
-
 func (d Difference) String() string {
 	switch {
 	case d.Change == Stuck:
@@ -60,7 +56,7 @@ const maxValue = 60
 
 // short formats a value. Of a long one it shows the part in which it starts to differ from other.
 func short(value, other any) string {
-	text, beside := []rune(asJSON(value)), []rune(asJSON(other))
+	text, beside := []rune(AsJSON(value)), []rune(AsJSON(other))
 	same := 0
 	for same < min(len(text), len(beside)) && text[same] == beside[same] {
 		same++
@@ -73,6 +69,9 @@ func short(value, other any) string {
 	}
 	return string(text)
 }
+
+// freeKeys matches the path of a map whose keys the user chooses.
+var freeKeys = regexp.MustCompile(`^(data|binaryData|stringData)\b|\.(labels|annotations|matchLabels|nodeSelector|limits|requests)\b`)
 
 var itemName = regexp.MustCompile(`\[[^\]]*\]`)
 
@@ -96,34 +95,36 @@ func (d Difference) Path() string {
 	return field
 }
 
-// A diff is a Difference in one leaf, with the objects that it is about. Either may be nil.
-type diff struct {
+// A Diff is a Difference in one leaf, with the objects that it is about. Either may be nil.
+type Diff struct {
 	Difference
-	expected, found *object
+	ExpectedObject, FoundObject *Object
 }
 
-func (d diff) object() *object { return cmp.Or(d.found, d.expected) }
+// Either returns the object of the found state, or else that of the expected one.
+func (d Diff) Either() *Object { return cmp.Or(d.FoundObject, d.ExpectedObject) }
 
-// A diffKey identifies a diff across runs.
-type diffKey struct {
-	role   engine.Ref
+// A DiffKey identifies a diff across runs.
+type DiffKey struct {
+	Role   engine.Ref
 	field  string
 	change Change
 }
 
-func (d diff) key() diffKey { return diffKey{roleOf(d.object()), d.Field, d.Change} }
+// Key returns what identifies the difference across runs.
+func (d Diff) Key() DiffKey { return DiffKey{RoleOf(d.Either()), d.Field, d.Change} }
 
-// derived reports whether the diff is about a status or a pod, which follow from other objects.
-func (d diff) derived() bool {
-	return isStatus(d.Field) || d.Object.Kind == "Pod" && d.Change != Recreated && d.Field != "metadata.finalizers" || d.Object.Kind == "ReplicaSet"
+// Derived reports whether the diff is about a status or a pod, which follow from other objects.
+func (d Diff) Derived() bool {
+	return IsStatus(d.Field) || d.Object.Kind == "Pod" && d.Change != Recreated && d.Field != "metadata.finalizers" || d.Object.Kind == "ReplicaSet"
 }
 
 // rank orders diffs by how much they tell about their cause.
-func (d diff) rank() int {
+func (d Diff) rank() int {
 	switch {
-	case isStatus(d.Field):
+	case IsStatus(d.Field):
 		return 5
-	case d.derived():
+	case d.Derived():
 		return 4
 	case d.Change == Stuck || d.Change == Recreated:
 		return 0
@@ -136,8 +137,8 @@ func (d diff) rank() int {
 }
 
 // widest returns the difference of the highest field that one side lacks as a whole.
-func (d diff) widest() Difference {
-	has, lacks := d.expected, d.found
+func (d Diff) widest() Difference {
+	has, lacks := d.ExpectedObject, d.FoundObject
 	if d.Change == Extra {
 		has, lacks = lacks, has
 	}
@@ -146,8 +147,8 @@ func (d diff) widest() Difference {
 	}
 	for i, c := range d.Field + "." {
 		path := d.Field[:i]
-		value := has.last().fields().branches[path]
-		if c != '.' && c != '[' || value == nil || lacks.last().fields().branches[path] != nil {
+		value := has.Last().Fields().branches[path]
+		if c != '.' && c != '[' || value == nil || lacks.Last().Fields().branches[path] != nil {
 			continue
 		}
 		if _, isList := value.([]any); isList || path == "metadata" || path == "spec" || path == "status" || freeKeys.MatchString(path) || strings.HasSuffix(path, ".metadata") {
@@ -163,11 +164,11 @@ func (d diff) widest() Difference {
 	return d.Difference
 }
 
-// present returns the differences, the most telling first.
-func present(diffs []diff) (all []Difference) {
+// Ranked returns the differences, the most telling first.
+func Ranked(diffs []Diff) (all []Difference) {
 	diffs = slices.Clone(diffs)
-	slices.SortStableFunc(diffs, func(a, b diff) int {
-		return cmp.Or(cmp.Compare(a.rank(), b.rank()), compareRefs(a.Object, b.Object), cmp.Compare(a.Field, b.Field))
+	slices.SortStableFunc(diffs, func(a, b Diff) int {
+		return cmp.Or(cmp.Compare(a.rank(), b.rank()), CompareRefs(a.Object, b.Object), cmp.Compare(a.Field, b.Field))
 	})
 	for _, d := range diffs {
 		wide := d.widest()
@@ -178,8 +179,8 @@ func present(diffs []diff) (all []Difference) {
 	return all
 }
 
-// where returns the diffs that satisfy keep, in a new slice.
-func where(diffs []diff, keep func(diff) bool) (kept []diff) {
+// Where returns the diffs that satisfy keep, in a new slice.
+func Where(diffs []Diff, keep func(Diff) bool) (kept []Diff) {
 	for _, d := range diffs {
 		if keep(d) {
 			kept = append(kept, d)

@@ -1,0 +1,31 @@
+package oracle
+
+import (
+	"github.com/vmreplay/vmreplay/sim/internal/state"
+)
+
+// A Violation is expressed in these types of package state.
+type (
+	// A State is the cluster at one moment of a run.
+	State = state.Snapshot
+	// A Difference is one way in which a state differs from the expected one.
+	Difference = state.Difference
+	// A Change is the way in which an object or a field differs.
+	Change = state.Change
+)
+
+// The changes.
+const (
+	Missing   = state.Missing
+	Extra     = state.Extra
+	Changed   = state.Changed
+	Recreated = state.Recreated
+	Stuck     = state.Stuck
+)
+
+// Compare returns how found differs from expected in what the processes under test wrote, in the
+// status of the user's objects and in the health of pods, the most telling difference first.
+func Compare(expected, found State, waivers []Waiver) []Difference {
+	c := state.Comparison{Expected: expected, Found: found}
+	return state.Ranked(unwaived(c.Diffs(), waivers))
+}

@@ -1,0 +1,144 @@
+package state
+
+import (
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+)
+
+// valueAt returns the field of an object at a path, or nil.
+func valueAt(content map[string]any, path ...string) any {
+	var value any = content
+	for _, name := range path {
+		fields, _ := value.(map[string]any)
+		value = fields[name]
+	}
+	return value
+}
+
+func textAt(content map[string]any, path ...string) string {
+	text, _ := valueAt(content, path...).(string)
+	return text
+}
+
+func mapAt(content map[string]any, path ...string) map[string]any {
+	fields, _ := valueAt(content, path...).(map[string]any)
+	return fields
+}
+
+func itemsAt(content map[string]any, path ...string) (items []map[string]any) {
+	list, _ := valueAt(content, path...).([]any)
+	for _, item := range list {
+		if fields, ok := item.(map[string]any); ok {
+			items = append(items, fields)
+		}
+	}
+	return items
+}
+
+// numberAt returns the number at a path, or 0.
+func numberAt(content map[string]any, path ...string) int64 {
+	switch n := valueAt(content, path...).(type) {
+	case int64:
+		return n
+	case float64:
+		return int64(n)
+	}
+	return 0
+}
+
+// conditionStatus returns the status of one of an object's conditions, or "".
+func conditionStatus(content map[string]any, name string) string {
+	for _, c := range itemsAt(content, "status", "conditions") {
+		if c["type"] == name {
+			return textAt(c, "status")
+		}
+	}
+	return ""
+}
+
+// Conditions indexes a list of status conditions by type. It returns nil if an item is not a condition.
+func Conditions(list any) map[string]map[string]any {
+	items, _ := list.([]any)
+	found := make(map[string]map[string]any, len(items))
+	for _, item := range items {
+		c, _ := item.(map[string]any)
+		name := textAt(c, "type")
+		if name == "" || textAt(c, "status") == "" {
+			return nil
+		}
+		found[name] = c
+	}
+	return found
+}
+
+// IsHeartbeat reports whether an object is written periodically even in a converged cluster: a Lease, an Event, or a
+// ConfigMap or Endpoints that older versions of client-go use for leader election. No comparison includes these.
+func IsHeartbeat(ref engine.Ref, content map[string]any) bool {
+	if ref.Kind != "ConfigMap" && ref.Kind != "Endpoints" {
+		return ref.Kind == "Lease" || ref.Kind == "Event"
+	}
+	return valueAt(content, "metadata", "annotations", "control-plane.alpha.kubernetes.io/leader") != nil
+}
+
+// IsCustom reports whether an object's kind is not one of Kubernetes' own.
+func IsCustom(content map[string]any) bool {
+	group, _, _ := strings.Cut(textAt(content, "apiVersion"), "/")
+	prefix, official := strings.CutSuffix(group, ".k8s.io")
+	builtIn := []string{
+		"admissionregistration", "apiextensions", "apiregistration", "certificates", "coordination", "discovery", "events",
+		"flowcontrol.apiserver", "networking", "node", "rbac.authorization", "resource", "scheduling", "storage",
+	}
+	return strings.Contains(group, ".") && (!official || !slices.Contains(builtIn, prefix))
+}
+
+// Fingerprint returns a text that is equal for two revisions of an object unless they differ in more than the masks
+// of the scope Flapping. It returns "" for nil, which stands for a deleted object.
+func Fingerprint(r engine.Revision) string {
+	if r == nil {
+		return ""
+	}
+	content := maps.Clone(r.Content())
+	if metadata := maps.Clone(mapAt(content, "metadata")); metadata != nil {
+		maps.DeleteFunc(metadata, func(key string, _ any) bool { return Flapping.hidesField("", "metadata."+key) })
+		content["metadata"] = metadata
+	}
+	text, _ := json.Marshal(content) // cannot fail: the content was decoded from JSON
+	return maskedText[Flapping].ReplaceAllString(string(text), "")
+}
+
+// FieldsByIndex returns the values of an object by paths such as spec.containers[0].image, without the masks of the
+// scope Causes. It returns nil if the object is deleted or terminating. The IDs of findings digest such paths, so
+// list items keep their indexes here, unlike in Flatten.
+func FieldsByIndex(r engine.Revision) map[string]string {
+	if r == nil || isTerminating(r.Content()) {
+		return nil
+	}
+	all := map[string]string{}
+	addByIndex(all, "", r.Content())
+	return all
+}
+
+func addByIndex(to map[string]string, path string, value any) {
+	if Causes.hidesField("", path) {
+		return
+	}
+	switch v := value.(type) {
+	case map[string]any:
+		for key, inner := range v {
+			addByIndex(to, fieldPath(path, key), inner)
+		}
+	case []any:
+		for i, inner := range v {
+			addByIndex(to, fmt.Sprintf("%s[%d]", path, i), inner)
+		}
+	default:
+		to[path] = fmt.Sprint(v)
+	}
+}
+
+func fieldPath(parent, key string) string { return strings.TrimPrefix(parent+"."+key, ".") }

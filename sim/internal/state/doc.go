@@ -1,0 +1,19 @@
+// Package state says what the cluster holds at a moment of a run, how two such moments differ, and whether an object
+// is ready. It imports only the engine, so that checks, oracles and discovery can all give the same answers.
+//
+// Suppose that the user scales a Database from three members to two, and a reference run creates it with two.
+//
+//  1. A Ledger reads each trace, and remembers who wrote each revision of each object. A Snapshot is the Ledger at
+//     one step.
+//  2. A Comparison pairs the objects of two snapshots by name, or else by Role, which is the name without its
+//     generated parts. It keeps the differences in what the operator wrote.
+//  3. The table in masks.go hides what differs between any two correct runs, such as the Service's clusterIP. The
+//     rules in evidence.go do so where one field alone cannot decide.
+//  4. One Difference remains: "ConfigMap db-2 exists, but should not".
+//
+// Three other views of an object use the same table, each under its own Scope. FinalState is what a run with faults
+// must still reach, FieldsByIndex shows where two runs part, and Fingerprint recognizes an earlier state.
+//
+// words.go is the vocabulary of phases and conditions. ReadinessOf and ProblemOf apply it to one object, and
+// Snapshot.Healthy to the whole cluster.
+package state

@@ -1,0 +1,153 @@
+package state
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// A Readiness is what a status says about whether its object works.
+type Readiness struct {
+	Ready bool
+	// Evidence quotes the status, as in "phase: Pending". It is "" if the status says nothing.
+	Evidence string
+}
+
+// ReadinessOf reads the most explicit part of the status of a custom resource: the condition Ready or Available, the
+// flag ready, the phase, the number of ready replicas, and last the conditions of its parts.
+func ReadinessOf(content map[string]any) Readiness {
+	status := mapAt(content, "status")
+	conditions := Conditions(status["conditions"])
+	return cmp.Or(byReadyCondition(conditions), byFlag(status), byPhase(status), byReplicas(content), byParts(conditions))
+}
+
+func byCondition(name string, condition map[string]any) Readiness {
+	return Readiness{condition["status"] == "True", fmt.Sprintf("%s is %v", name, condition["status"])}
+}
+
+func byReadyCondition(conditions map[string]map[string]any) Readiness {
+	for _, name := range ReadyConditions {
+		if c, has := conditions[name]; has {
+			return byCondition(name, c)
+		}
+	}
+	return Readiness{}
+}
+
+func byFlag(status map[string]any) Readiness {
+	if ready, is := status["ready"].(bool); is {
+		return Readiness{ready, fmt.Sprintf("ready: %t", ready)}
+	}
+	return Readiness{}
+}
+
+func byPhase(status map[string]any) Readiness {
+	for _, name := range PhaseFields {
+		phase := textAt(status, name)
+		if meaning := MeaningOf(phase); meaning != Silent {
+			return Readiness{meaning == Working, name + ": " + phase}
+		}
+	}
+	return Readiness{}
+}
+
+func byReplicas(content map[string]any) Readiness {
+	wanted := max(numberAt(content, "spec", "replicas"), numberAt(content, "status", "replicas"), 1)
+	for _, name := range []string{"readyReplicas", "availableReplicas"} {
+		if valueAt(content, "status", name) != nil {
+			ready := numberAt(content, "status", name)
+			return Readiness{ready >= wanted, fmt.Sprintf("%s: %d of %d", name, ready, wanted)}
+		}
+	}
+	return Readiness{}
+}
+
+// byParts reads conditions such as DatabaseReady and Synced, all of which must be True.
+func byParts(conditions map[string]map[string]any) (found Readiness) {
+	for _, name := range slices.Sorted(maps.Keys(conditions)) {
+		if !isGoodCondition(name, outcomeConditions...) {
+			continue
+		}
+		found = byCondition(name, conditions[name])
+		if !found.Ready {
+			break
+		}
+	}
+	return found
+}
+
+// HasAnyPhase reports whether an object's status has a phase, whatever its word.
+func HasAnyPhase(content map[string]any) bool {
+	return slices.ContainsFunc(PhaseFields, func(name string) bool { return textAt(content, "status", name) != "" })
+}
+
+// WorkloadKinds says, for each kind that runs containers, whether an object of the kind is ready.
+var WorkloadKinds = map[string]func(content map[string]any) bool{
+	"Deployment":  hasReadyReplicas,
+	"StatefulSet": hasReadyReplicas,
+	"ReplicaSet":  hasReadyReplicas,
+	"DaemonSet": func(o map[string]any) bool {
+		return numberAt(o, "status", "observedGeneration") > 0 && numberAt(o, "status", "numberReady") >= numberAt(o, "status", "desiredNumberScheduled")
+	},
+	"Job": func(o map[string]any) bool {
+		return numberAt(o, "status", "succeeded")+numberAt(o, "status", "ready") > 0
+	},
+	"Pod": func(o map[string]any) bool {
+		return textAt(o, "status", "phase") == "Succeeded" || conditionStatus(o, "Ready") == "True"
+	},
+}
+
+func hasReadyReplicas(o map[string]any) bool {
+	return numberAt(o, "status", "readyReplicas") >= numberAt(o, "spec", "replicas")
+}
+
+var (
+	// errorField matches the names of the fields that report a problem when they are set.
+	errorField = regexp.MustCompile(`(?i)(error|failure)(message|reason)?$`)
+	// errorValue matches one word that reports a problem in a field of any name. It is narrower than failedStem,
+	// because a status also repeats settings such as "OnFailure" and "Immutable".
+	errorValue = regexp.MustCompile(`(?i)^(` + errorStems + `)[^ ]*$`)
+)
+
+// ProblemOf quotes the most informative report of a problem at any depth of an object's status, or returns "".
+func ProblemOf(content map[string]any) string {
+	var p problems
+	p.collect(content["status"])
+	return cmp.Or(p.errorField, p.condition, p.phase)
+}
+
+// problems holds the first error field, the first failing condition and the first failing phase of a status.
+type problems struct{ errorField, condition, phase string }
+
+func (p *problems) collect(value any) {
+	switch value := value.(type) {
+	case map[string]any:
+		for _, name := range slices.Sorted(maps.Keys(value)) {
+			switch text := strings.TrimSpace(textAt(value, name)); {
+			case text != "" && errorField.MatchString(name):
+				p.errorField = cmp.Or(p.errorField, name+": "+text)
+			case errorValue.MatchString(text):
+				p.phase = cmp.Or(p.phase, name+": "+text)
+			}
+			p.collect(value[name])
+		}
+	case []any:
+		conditions := Conditions(value)
+		for _, name := range slices.Sorted(maps.Keys(conditions)) {
+			c := conditions[name]
+			if c["status"] == "True" && isBadCondition(name) || c["status"] == "False" && isGoodCondition(name, outcomeConditions...) {
+				why := cmp.Or(textAt(c, "message"), textAt(c, "reason"), "no reason given")
+				p.condition = cmp.Or(p.condition, fmt.Sprintf("%s is %v: %s", name, c["status"], why))
+			}
+		}
+		if len(conditions) > 0 {
+			return
+		}
+		for _, item := range value {
+			p.collect(item)
+		}
+	}
+}
