@@ -62,21 +62,21 @@ func (p *Pipeline) WithBestInstallation(end time.Duration) (*Pipeline, error) {
 func (p *Pipeline) betterInstallation() (better *candidate) {
 	best, ok := p.Chooser.InitialAttempt()
 	guessed := p.Chooser.GuessedObjects(&best)
-	if !ok || best.Ready && len(guessed) == 0 {
+	if !ok || best.Ready() && len(guessed) == 0 {
 		return nil
 	}
 	shortfall := best.Shortfall()
-	if best.Ready {
+	if best.Ready() {
 		shortfall = []string{fmt.Sprintf("the operator reads the %s %s, which had to be guessed", guessed[0].Kind, guessed[0].Name)}
 	}
 	for _, c := range p.candidates() {
 		hasGuessed := slices.ContainsFunc(guessed, func(ref engine.Ref) bool { return slices.Contains(c.more, engine.Ref{Kind: ref.Kind, Name: ref.Name}) })
-		if p.Scope.Interrupted() || best.Ready && !hasGuessed {
+		if p.Scope.Interrupted() || best.Ready() && !hasGuessed {
 			continue
 		}
 		a, itsGuesses := p.attemptInstallation(c.choice, &best.Sample)
-		asGood := a.Steps > 0 && a.Failed <= best.Failed && a.Progress() >= best.Progress() && 10*a.Reached >= 9*best.Reached
-		if a.Beats(&best) || asGood && hasGuessed && len(itsGuesses) < len(guessed) {
+		asGood := a.Stage == prepare.Admitted && !best.Beats(a.Score, a.Reached/10+1) && 10*a.Reached >= 9*best.Reached
+		if a.Replaces(best.Score) || asGood && hasGuessed && len(itsGuesses) < len(guessed) {
 			c.guess.Details = shortfall
 			better, best, guessed = &c, a, itsGuesses
 		}
@@ -87,7 +87,7 @@ func (p *Pipeline) betterInstallation() (better *candidate) {
 // candidates returns the other settings and, unless the user has chosen one, the other installations.
 func (p *Pipeline) candidates() (all []candidate) {
 	for _, folder := range p.Subject.Operator.OtherSettings() {
-		c := candidate{choice: p.Subject.Choice, guess: prepare.Guess{Text: "the settings in " + folder, Why: "with which the operator gets further; with the first:"}}
+		c := candidate{choice: p.Subject.Choice, guess: prepare.Guess{Kind: prepare.GuessedSettings, Value: folder, Text: "the settings in " + folder, Why: "with which the operator gets further; with the first:"}}
 		c.choice.Settings = folder
 		all = append(all, c)
 	}
@@ -96,6 +96,7 @@ func (p *Pipeline) candidates() (all []candidate) {
 	}
 	for _, other := range p.Subject.Operator.OtherInstallations() {
 		c := candidate{choice: p.Subject.Choice, more: other.More, guess: prepare.Guess{
+			Kind: prepare.GuessedInstallation, Value: other.Source,
 			Topic: notice.Replaced, Text: fmt.Sprintf("the installation %s with %s", p.Subject.Operator.Source, other.Source),
 			Why: "which gets further (--installation overrides this); with the first:",
 		}}

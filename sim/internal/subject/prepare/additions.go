@@ -98,7 +98,7 @@ func (rp *Repairer) objectsFor(sample *discover.Sample, want discover.Want) (all
 	}
 	for _, supply := range supplies {
 		o := &supply.Object
-		g := Guess{Topic: notice.Added, Object: o.Ref(), Text: want.String(), Why: "which the operator looks for"}
+		g := Guess{Kind: GuessedObject, Taken: o.From != "", Topic: notice.Added, Object: o.Ref(), Text: want.String(), Why: "which the operator looks for"}
 		if want.Name == "" {
 			g.Text = engine.Ref{Kind: o.GetKind(), Namespace: want.Namespace, Name: o.GetName()}.String()
 			g.Why = "which matches the selector " + want.Selector

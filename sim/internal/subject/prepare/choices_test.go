@@ -9,29 +9,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-func TestOnlyAClearGainBeatsAnAttempt(t *testing.T) {
-	trouble := []string{"no disk"}
-	first := Attempt{Steps: 1, Reached: 100, trouble: trouble}
-	for _, test := range []struct {
-		name  string
-		other Attempt
-		want  bool
-	}{
-		{"ready without the error handling", Attempt{Steps: 1, Reached: 90, Ready: true}, true},
-		{"no problem", Attempt{Steps: 1, Reached: 100}, true},
-		{"much more code", Attempt{Steps: 1, Reached: 160, trouble: trouble}, true},
-		{"a little more code", Attempt{Steps: 1, Reached: 130, trouble: trouble}, false},
-		{"many more steps", Attempt{Steps: 4000, Reached: 100, trouble: trouble}, false},
-		{"paused", Attempt{Steps: 1, Reached: 20}, false},
-		{"a failed check", Attempt{Steps: 1, Reached: 300, Ready: true, Failed: 1}, false},
-		{"no run", Attempt{}, false},
-	} {
-		if got := test.other.Beats(&first); got != test.want {
-			t.Errorf("%s: want %v, got %v", test.name, test.want, got)
-		}
-	}
-}
-
 func TestIsOtherCode(t *testing.T) {
 	const userActs = 30 * time.Second
 	for _, test := range []struct {

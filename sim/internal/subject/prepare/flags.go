@@ -68,7 +68,7 @@ func (ch *Chooser) addFlags(sc *workload.Scenario, last Attempt) (Attempt, error
 			if next.Steps == 0 && next.exit() == nil || next.exitsAtStart() && ch.Subject.Operator.Complains(next.output(), f) {
 				continue
 			}
-			ch.Guesses.Add(Guess{Text: "the argument " + v.Arg, Why: v.From + ", because the operator exits without this flag", Always: true})
+			ch.Guesses.Add(Guess{Kind: GuessedFlag, Value: v.Arg, Text: "the argument " + v.Arg, Why: v.From + ", because the operator exits without this flag", Always: true})
 			if err := ch.setArgs(args); err != nil {
 				return last, err
 			}
@@ -97,7 +97,7 @@ func (ch *Chooser) rescueStart(sc *workload.Scenario, a Attempt) (Attempt, error
 	if arg == "" {
 		return a, err
 	}
-	g := Guess{Text: "the argument " + arg, Why: "without which the operator exits", Always: true}
+	g := Guess{Kind: GuessedFlag, Value: arg, Text: "the argument " + arg, Why: "without which the operator exits", Always: true}
 	if lines := a.output(); len(lines) > 0 {
 		g.Details = []string{"its last log line: " + lines[len(lines)-1]}
 	}

@@ -13,9 +13,32 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 )
 
+// A GuessKind says which type of input was guessed.
+type GuessKind int
+
+// The kinds of Guess.
+const (
+	GuessedReply GuessKind = iota
+	GuessedObject
+	GuessedNeighbour
+	GuessedFlag
+	GuessedMode
+	// GuessedSample is another sample of the kind, or another name or label for the sample.
+	GuessedSample
+	GuessedInstallation
+	GuessedSettings
+)
+
 // A Guess is an input that try chose although the repository does not state it: an object, an answer, a
 // flag. One of Object, Stub, Always and Used says which runs depend on it.
 type Guess struct {
+	Kind GuessKind
+	// Taken reports that the repository has the guessed content, as it has a Secret of its tests. Otherwise
+	// vmreplay has invented the content.
+	Taken bool
+	// Value is the argument of a GuessedFlag, and the path of a GuessedInstallation or of GuessedSettings.
+	Value string
+
 	// Text is a noun phrase that says what was guessed, such as "an empty answer from db:5432". It
 	// identifies the guess, and appears in the findings that depend on it.
 	Text string

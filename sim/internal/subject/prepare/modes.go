@@ -184,7 +184,7 @@ func (ch *Chooser) guessMode(m *discover.Mode, samples []*discover.Sample) {
 		kinds = append(kinds, sample.GetKind())
 	}
 	ch.Guesses.Add(Guess{
-		Topic: notice.Added, Text: "the mode " + m.String(), Why: "in which the operator runs other code for " + strings.Join(kinds, ", "),
+		Kind: GuessedMode, Topic: notice.Added, Text: "the mode " + m.String(), Why: "in which the operator runs other code for " + strings.Join(kinds, ", "),
 		Used: func(r *sim.Result) bool {
 			return slices.ContainsFunc(r.Story.Controllers, func(c story.Controller) bool {
 				return c.Mode != nil && (&discover.Mode{Args: c.Mode.Args, Env: c.Mode.Env}).String() == m.String()

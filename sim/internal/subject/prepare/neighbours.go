@@ -50,6 +50,7 @@ func (rp *Repairer) setNeighbours(entries []any) bool {
 // kind. It may set their status, for example, or remove a finalizer. deleting says whether the neighbour acts on
 // objects that are being deleted, or on the others. A run depends on the guess g if the neighbour writes such an object.
 func neighbourOf(kind schema.GroupVersionKind, field string, value any, deleting bool, g Guess) addition {
+	g.Kind = GuessedNeighbour
 	g.Used = func(r *sim.Result) bool {
 		return slices.ContainsFunc(r.Trace.Steps, func(step engine.Step) bool {
 			return step.Point.Process == neighbours.Process && slices.ContainsFunc(step.Changes, func(c engine.Change) bool {

@@ -52,7 +52,7 @@ func (rp *Repairer) addObjects(sc *workload.Scenario, r *sim.Result) bool {
 	added := diagnose.Supply(rp.Subject.Operator, sc.Sample, sc.Previous, r.Trace)
 	for _, a := range added {
 		if a.Reason == diagnose.Reference { // its content is synthesized
-			rp.Guesses.Add(Guess{Topic: notice.Added, Text: a.Object.String(), Why: "which the " + a.SampleKind + " refers to", Object: a.Object})
+			rp.Guesses.Add(Guess{Kind: GuessedObject, Topic: notice.Added, Text: a.Object.String(), Why: "which the " + a.SampleKind + " refers to", Object: a.Object})
 		} else if rp.Log.FirstTime([2]any{a.Reason, a.Object}) && rp.Log.FirstTime(a.String()) { // several objects may give the same line
 			rp.Log.Notify(notice.Added, a.String())
 		}

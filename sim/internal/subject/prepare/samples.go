@@ -41,12 +41,10 @@ const MaxProbeSteps = 5000
 
 // An Attempt records how far a sample got in one run.
 type Attempt struct {
+	Score
 	Sample  discover.Sample
 	trouble []string
-	Steps   int // 0 if the sample did not run
-	Failed  int // number of failed checks
-	Reached int // the number of statements of reconcile code that ran
-	Ready   bool
+	Steps   int // 0 if the run has no verdict
 	advice  []sim.Advice
 	trace   *engine.Trace
 	Result  *sim.Result // nil if the scenario could not run
@@ -71,7 +69,7 @@ func (ch *Chooser) ChooseSample(sample *discover.Sample) (*engine.Trace, error) 
 			return nil, err
 		}
 		steps += next.Steps
-		if next.Beats(&best) {
+		if next.Replaces(best.Score) {
 			best = next
 		}
 	}
@@ -132,7 +130,7 @@ func Trouble(s *discover.Sample, run *engine.Trace) []string {
 
 // guessSample records that a sample has replaced the one of the first attempt.
 func (ch *Chooser) guessSample(sample *discover.Sample, first *Attempt) {
-	g := Guess{Why: "which gets further; with the first:", Details: first.Shortfall()}
+	g := Guess{Kind: GuessedSample, Why: "which gets further; with the first:", Details: first.Shortfall()}
 	if kind := sample.GetKind(); sample.From == first.Sample.From && sample.GetName() != first.Sample.GetName() {
 		g.Text, g.Object = fmt.Sprintf("the name %s for the %s %s", sample.GetName(), kind, first.Sample.GetName()), sample.Ref()
 	} else {
@@ -195,11 +193,27 @@ func (ch *Chooser) attemptOf(sample *discover.Sample, r *sim.Result) Attempt {
 	if r == nil {
 		return a
 	}
-	a.Failed, a.advice, a.trace = len(r.Failed()), r.Advice, r.Trace
-	if r.Status == sim.Judged {
-		a.trouble, a.Steps = Trouble(sample, r.Trace), len(r.Trace.Steps)
-		a.Reached, a.Ready = ch.Subject.reached(r), ch.Subject.Ready(sample, r.Trace)
+	a.advice, a.trace = r.Advice, r.Trace
+	if r.Status != sim.Judged {
+		return a
 	}
+	a.trouble, a.Steps = Trouble(sample, r.Trace), len(r.Trace.Steps)
+	a.Score = Score{Stage: Admitted, State: ch.Subject.Readiness(sample, r.Trace).State, Troubled: a.trouble != nil, Reached: ch.Subject.reached(r)}
+	for _, name := range r.Failed() {
+		switch name {
+		case check.TimelineHappens:
+			a.Stage = Rejected
+		case check.NoForbidden, check.Unserved: // the Repairer resolves these
+		default:
+			a.Failed++
+		}
+	}
+	if a.exitsAtStart() {
+		a.Stage = Exits
+	}
+	a.Unanswered = slices.ContainsFunc(r.Advice, func(lacking sim.Advice) bool {
+		return diagnose.Hindered(diagnose.Processes(ch.Subject.Operator), r.Trace, lacking)
+	})
 	return a
 }
 
@@ -208,25 +222,13 @@ const fullProgress = 3
 
 // Progress ranks the outcome of an attempt. Readiness counts more than the absence of a problem.
 func (a *Attempt) Progress() (n int) {
-	if a.Ready {
+	if a.Ready() {
 		n += 2
 	}
 	if a.trouble == nil {
 		n++
 	}
 	return n
-}
-
-// Beats reports whether a is a clear gain over b: a makes more progress, or as much progress and reaches 50% more
-// code. A small gain is not enough, because saved files and baselines may have been made for b.
-func (a *Attempt) Beats(b *Attempt) bool {
-	switch {
-	case a.Steps == 0 || a.Failed > b.Failed:
-		return false
-	case a.Progress() > b.Progress(): // b's error handling is code too, but much less code suggests a paused sample
-		return 5*a.Reached >= 4*b.Reached
-	}
-	return a.Progress() == b.Progress() && 2*a.Reached > 3*b.Reached
 }
 
 // Shortfall describes why an attempt was not good enough.
