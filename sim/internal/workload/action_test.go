@@ -118,7 +118,7 @@ func TestActionsChangeTheirObjects(t *testing.T) {
 
 func TestDeleteNamespace(t *testing.T) {
 	o := findWidgets(t)
-	plain := ForSample(o, &o.Samples[0]).Creation[0]
+	plain := Creation(o, &o.Samples[0])
 	before := plain.Sample.GetNamespace()
 	if !slices.ContainsFunc(plain.Subject(nil).Proposals(), func(p Proposal) bool { _, is := p.Steps[0].Action.(DeleteNamespace); return is }) {
 		t.Error("no history deletes the namespace")

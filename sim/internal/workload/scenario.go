@@ -10,7 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/workload/values"
 )
 
-// A Scenario is the lifecycle of one sample. YAML renders it from the current state of the sample and
+// A Scenario is a history of one sample. YAML renders it from the current state of the sample and
 // the operator, so it includes whatever was added to them since it was generated.
 type Scenario struct {
 	Name     string
@@ -72,21 +72,26 @@ func All(o *discover.Operator) []*Scenario {
 	return slices.Concat(creation, lifecycle, references)
 }
 
-// ForSample returns the named scenarios of a sample. Their names must not change, because projects keep
-// them in scenario files and baseline files. If the sample has a cron schedule, ForSample changes the
+// Creation returns the scenario that only creates a sample. If the sample has a cron schedule, Creation changes the
 // schedule to every minute, because a run lasts only minutes.
+func Creation(o *discover.Operator, sample *discover.Sample) *Scenario {
+	return &Scenario{
+		Name: namePrefix(o, sample) + "-created", Operator: o, Sample: sample, History: History{Interval: settleTime},
+		Period: speedUpSchedule(sample), crd: o.CRDOf(sample),
+	}
+}
+
+// ForSample returns the named scenarios of a sample. Each is the Creation with a history of at most one action. Their
+// names must not change, because projects keep them in scenario files and baseline files.
 func ForSample(o *discover.Operator, sample *discover.Sample) (all Scenarios) {
-	template := Scenario{Name: namePrefix(o, sample), Operator: o, Sample: sample, Period: speedUpSchedule(sample), crd: o.CRDOf(sample)}
+	created := Creation(o, sample)
 	add := func(to *[]*Scenario, suffix, then string, actions ...Action) *Scenario {
-		s := template
-		s.Name = template.Name + "-" + suffix
-		s.History = Sequence(actions...)
-		s.then = then
-		s.History.Interval = settleTime
+		s := *created
+		s.Name, s.History.Steps, s.then = created.Prefix()+"-"+suffix, Sequence(actions...).Steps, then
 		*to = append(*to, &s)
 		return &s
 	}
-	created := add(&all.Creation, "created", "")
+	all.Creation = []*Scenario{created}
 	add(&all.Creation, "created-slowly", "").Slow = true
 	add(&all.Lifecycle, "restarted", ", then the operator restarts", Restart{}).Like = created
 	first := add(&all.Lifecycle, "created-first", "")
@@ -99,18 +104,29 @@ func ForSample(o *discover.Operator, sample *discover.Sample) (all Scenarios) {
 		then := " of release " + previous.Release + ", then applies the current sample over it"
 		add(&all.Lifecycle, "upgraded", then, upgrade{previous.Patch}).Previous = previous
 	}
-	for _, e := range edits(template.crd, sample.Object) {
-		change := values.Change{Path: values.PathOf("spec", e.field), Value: e.value}
-		add(&all.Lifecycle, strings.ToLower(e.name)+"-changed", ", then changes "+e.String(), Edit{[]values.Change{change}})
+	for _, change := range created.usualEdits() {
+		name, place := change.Path[len(change.Path)-1].Key, change.Path[:2].String()
+		if len(change.Path) > 2 {
+			place = name + " under " + place
+		}
+		add(&all.Lifecycle, strings.ToLower(name)+"-changed", ", then changes "+place, Edit{[]values.Change{change}})
 	}
-	for _, variant := range sample.ReferenceVariants(template.crd) {
-		template.Sample = variant
+	for _, variant := range sample.ReferenceVariants(created.crd) {
 		field := strings.ToLower(variant.ReferenceField[strings.LastIndex(variant.ReferenceField, ".")+1:])
-		created := add(&all.References, field+"-created", "")
-		first := add(&all.References, field+"-created-first", "")
-		first.SampleFirst, first.Like = true, created
+		usual, first := add(&all.References, field+"-created", ""), add(&all.References, field+"-created-first", "")
+		usual.Sample = variant
+		first.Sample, first.SampleFirst, first.Like = variant, true, usual
 	}
 	return all
+}
+
+// usualEdits returns the edits of the sample that get a named scenario. A kind without a CRD has none.
+func (s *Scenario) usualEdits() []values.Change {
+	kind, err := values.NewKind(s.crd.Object, s.Sample.GroupVersionKind().Version)
+	if err != nil {
+		return nil
+	}
+	return kind.UsualEdits(s.Sample.Manifest())
 }
 
 // EndsWith reports whether the last action of a scenario has the type A.

@@ -38,7 +38,7 @@ func webappRun(t *testing.T, instrumented bool) func() *sim.Result {
 		t.Fatal(err)
 	}
 	t.Cleanup(s.Close)
-	l, _, err := s.Runner.Load(workload.ForSample(s.Subject.Operator, &s.Subject.Operator.Samples[0]).Creation[0])
+	l, _, err := s.Runner.Load(workload.Creation(s.Subject.Operator, &s.Subject.Operator.Samples[0]))
 	if l == nil {
 		t.Fatalf("the scenario cannot run: %v", err)
 	}

@@ -27,7 +27,7 @@ func NewGuide(p *pipeline.Pipeline, request *reproduce.Request) (*Guide, error) 
 		return nil, err
 	}
 	if request.Symptom != "" && len(operator.Samples) > 0 {
-		loaded, err := p.Scratch.Load(workload.ForSample(operator, &operator.Samples[0]).Creation[0])
+		loaded, err := p.Scratch.Load(workload.Creation(operator, &operator.Samples[0]))
 		if err != nil {
 			return nil, err
 		}
