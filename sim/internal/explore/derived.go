@@ -5,101 +5,142 @@ import (
 	"errors"
 	"io/fs"
 	"path/filepath"
+	"slices"
 
+	"github.com/vmreplay/vmreplay/fixtures"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/saved"
-	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/internal/workload/histories"
+	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/search"
+	"github.com/vmreplay/vmreplay/sim/story"
 )
 
-// A Derived is an edited copy of a scenario with the restart probe, for a caller that chooses its schedules itself.
-type Derived struct {
-	variation *variation
-	edit      func([]byte) ([]byte, error)
-	edited    *Start
-}
+// A Derivation searches edited copies of a scenario that the user wrote, such as the scenario with one more action. The
+// copies are in a temporary folder, so their reports refer to the user's file instead.
+type Derivation struct {
+	workload.Variations
 
-// Derive writes the copy of a scenario to a temporary folder, and loads it. Its findings are added to result.
-func (s *Session) Derive(ctx context.Context, start *Start, dir string, edit func([]byte) ([]byte, error), result *Result) (d *Derived, err error) {
-	d = &Derived{variation: &variation{Session: s, ctx: ctx, start: start, result: result}, edit: edit}
-	d.variation.Scenario, d.variation.Dir = start.Scenario, dir
-	if d.variation.Text, err = fs.ReadFile(start.Source.FS, start.Source.Name); err != nil {
-		return nil, err
-	}
-	text, err := d.textFor(dir)
-	if err != nil {
-		return nil, err
-	}
-	d.edited, err = d.variation.load(start.Scenario.Metadata.Name, text)
-	return d, err
-}
-
-// textFor returns the copy as a file in dir has to give it.
-func (d *Derived) textFor(dir string) ([]byte, error) {
-	there := d.variation.Variations
-	there.Dir = dir
-	text, err := there.Probed()
-	if err != nil {
-		return nil, err
-	}
-	return d.edit(text)
-}
-
-// Player returns a player for the copy.
-func (d *Derived) Player() (*search.Player, error) {
-	return d.variation.Session.Player(d.edited.stoppedBy(d.variation.ctx))
-}
-
-// Confirm shrinks, explains and saves a failing schedule, and reports whether it repeats. command finds it again.
-func (d *Derived) Confirm(g *search.Guided, command string) (bool, error) {
-	one := *d.variation.Session
-	one.For = 0
-	q := &Query{Start: d.edited, Options: d.variation.Options, MaxJobs: 1, Quiet: true, Saver: derivedSaver{d, command}}
-	q.Options.Guided = g
-	r, err := one.Search(d.variation.ctx, q)
-	d.variation.journals = one.journals
-	if r == nil {
-		return false, err
-	}
-	for _, run := range d.variation.Runs(d.edited, r) {
-		d.variation.relocate(&run.Result)
-		d.variation.result.Runs = append(d.variation.result.Runs, run)
-	}
-	r.Path = d.variation.Scenario.Pos.File
-	d.variation.result.Reports, d.variation.result.Unsaved = append(d.variation.result.Reports, r), errors.Join(d.variation.result.Unsaved, err)
-	return len(r.Findings) > 0, nil
-}
-
-// A derivedSaver saves the finding of a Derived, with the command that finds it again.
-type derivedSaver struct {
-	derived *Derived
+	session  *Session
+	original *Start
+	// command finds the findings again.
 	command string
 }
 
-func (s derivedSaver) Save(running *search.Search, start *Start, f *search.Finding) error {
-	f.Account.Search = s.command
-	DropTemporaryText(f, s.derived.variation.Dir)
-	return s.derived.variation.save(running, start, f)
+// Derive returns a Derivation whose copies are written to dir.
+func (s *Session) Derive(original *Start, dir, command string) (*Derivation, error) {
+	text, err := fs.ReadFile(original.Source.FS, original.Source.Name)
+	if err != nil {
+		return nil, err
+	}
+	variations := workload.Variations{Scenario: original.Scenario, Text: text, Dir: dir}
+	return &Derivation{Variations: variations, session: s, original: original, command: command}, nil
 }
 
-// Keep saves the copy, with a further edit, in the user's cache. It returns the ID of entry, or "" if that fails.
-func (d *Derived) Keep(entry *search.Finding, name string, edit func(*yamledit.Document)) string {
-	record := d.variation.recordOf(d.variation.start)
+// An UnloadableError reports that a copy is not a valid scenario.
+type UnloadableError struct{ error }
+
+// Load writes a copy and loads it.
+func (d *Derivation) Load(name string, text []byte) (*Start, error) {
+	file := name + ".yaml"
+	if err := workload.WriteFile(d.Dir, file, text); err != nil {
+		return nil, err
+	}
+	loaded, err := d.session.Selection.Load([]string{filepath.Join(d.Dir, file)})
+	if err != nil {
+		return nil, UnloadableError{err}
+	}
+	source := story.Source{FS: story.OnDisk(d.Dir), Name: file, Fixtures: fixtures.FS}
+	return &Start{Scenario: loaded[0], Source: source, Variant: d.original.Variant, Tree: d.original.Tree}, nil
+}
+
+// Player returns a player for a copy, for a caller that chooses the schedules itself. ctx can abandon its runs.
+func (d *Derivation) Player(ctx context.Context, derived *Start) (*search.Player, error) {
+	return d.session.Player(derived.stoppedBy(ctx))
+}
+
+// An Addition is the history that a copy adds to the user's scenario. The zero value stands for no history.
+type Addition struct {
+	// Sentences describe the actions. They open the trigger of each finding.
+	Sentences []string
+	// Failure is set if the history fails without faults. It identifies the finding.
+	Failure *histories.Failure
+}
+
+func (a Addition) describe(f *search.Finding) {
+	if a.Failure != nil {
+		f.ID, f.Cause, f.Story = a.Failure.ID, a.Failure.Cause, a.Sentences
+	} else if len(a.Sentences) > 0 {
+		f.Story = slices.Concat(a.Sentences, f.Story)
+	}
+}
+
+// Search is Session.Search for a copy.
+func (d *Derivation) Search(ctx context.Context, q Query, added Addition) (*search.Report, error) {
+	q.Saver = derivedSaver{d, added}
+	r, err := d.session.Search(ctx, &q)
+	if r == nil {
+		return nil, err
+	}
+	for i := range r.Findings {
+		added.describe(&r.Findings[i])
+	}
+	r.Path = d.Scenario.Pos.File
+	return r, err
+}
+
+// A derivedSaver saves the findings of one copy.
+type derivedSaver struct {
+	derivation *Derivation
+	added      Addition
+}
+
+func (s derivedSaver) Save(running *search.Search, start *Start, f *search.Finding) error {
+	described := *f // the running search knows the finding by its own ID
+	s.added.describe(&described)
+	described.Account.Search = s.derivation.command
+	DropTemporaryText(&described, s.derivation.Dir)
+	err := s.derivation.session.save(running, start, &described)
+	described.ID, described.Cause, described.Story = f.ID, f.Cause, f.Story
+	*f = described
+	return err
+}
+
+// AddTo adds the search of a copy to a result. unsaved is the error that Search has returned with the report.
+func (d *Derivation) AddTo(result *Result, derived *Start, r *search.Report, unsaved error) {
+	result.Reports, result.Unsaved = append(result.Reports, r), errors.Join(result.Unsaved, unsaved)
+	for _, run := range d.session.Runs(derived, r) {
+		d.relocate(&run.Result)
+		result.Runs = append(result.Runs, run)
+	}
+}
+
+// relocate makes the result of a copy refer to the user's scenario.
+func (d *Derivation) relocate(r *report.Result) {
+	r.Path = d.Scenario.Pos.File
+	DropTemporary(r, d.Dir)
+	for i := range r.Checks {
+		c := &r.Checks[i]
+		for _, own := range d.Scenario.Expect {
+			if own.Name == c.Name {
+				c.File, c.Line, c.Column = own.Pos.File, own.Pos.Line, own.Pos.Column
+			}
+		}
+	}
+}
+
+// Keep saves a copy as a file of the user's cache, and returns the ID of entry, or "" if that fails. render gets the
+// Variations for the file's folder, because a copy has relative paths.
+func (d *Derivation) Keep(entry *search.Finding, file string, render func(workload.Variations) ([]byte, error)) string {
+	record := d.session.recordOf(d.original)
 	Cache(entry, record.Repository, func(dir string) (saved.Record, error) {
-		record.Scenario = filepath.Join(dir, name)
-		text, err := d.textFor(dir)
+		there := d.Variations
+		there.Dir, record.Scenario = dir, filepath.Join(dir, file)
+		text, err := render(there)
 		if err != nil {
 			return record, err
 		}
-		doc, err := yamledit.Parse(text)
-		if err != nil {
-			return record, err
-		}
-		edit(doc)
-		if text, err = doc.Bytes(); err != nil {
-			return record, err
-		}
-		return record, workload.WriteFile(dir, name, text)
+		return record, workload.WriteFile(dir, file, text)
 	})
 	return IndexedID(entry)
 }

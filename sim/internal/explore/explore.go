@@ -44,8 +44,7 @@ type Session struct {
 	// For limits the real time of each scenario's search; 0 means no limit.
 	For  time.Duration
 	Jobs int
-	// Histories is how many other histories of each object run without faults. Run varies no history
-	// if it is 0.
+	// Histories is how many other histories of each object run without faults. The Strategy applies it.
 	Histories int
 	// Out is the folder for findings and journals. If it is "", findings are saved in the user's cache.
 	Out    string
@@ -132,15 +131,15 @@ type Result struct {
 	// BaselineScope is the scope of the entries that an update of the baseline adds.
 	BaselineScope baseline.Scope
 
-	// histories say what the histories exercised, and unreported counts the schedules of their searches that
+	// Sections are what a Strategy adds to the summary, and Unreported counts the schedules of its searches that
 	// have no report.
-	histories  []finding.Section
-	unreported int
+	Sections   []finding.Section
+	Unreported int
 }
 
 // Run searches the scenarios in paths until ctx ends. The project may have other scenarios, so
 // Run never calls a baseline entry without a scenario gone, and asks for entries that name one.
-func (s *Session) Run(ctx context.Context, paths []string) (*Result, error) {
+func (s *Session) Run(ctx context.Context, paths []string, strategy Strategy) (*Result, error) {
 	starts, done, err := s.Starts(paths)
 	if err != nil {
 		return nil, err
@@ -150,7 +149,7 @@ func (s *Session) Run(ctx context.Context, paths []string) (*Result, error) {
 	for i := range starts {
 		searched++
 		before := len(result.Reports)
-		if err := s.searchStart(ctx, &starts[i], &result); err != nil {
+		if err := strategy.Search(ctx, &starts[i], &result); err != nil {
 			return nil, errors.Join(err, s.Close(false))
 		}
 		if ctx.Err() != nil || s.Options.First && slices.ContainsFunc(result.Reports[before:], func(r *search.Report) bool { return r.New() > 0 }) {
@@ -168,8 +167,8 @@ func (s *Session) Run(ctx context.Context, paths []string) (*Result, error) {
 // summarize sets the summary of a result.
 func (s *Session) summarize(result *Result, searched []Start) {
 	summary := search.Summarize(result.Reports)
-	summary.Scenarios, summary.Schedules = len(searched), summary.Schedules+result.unreported
-	summary.Sections = append(summary.Sections, result.histories...)
+	summary.Scenarios, summary.Schedules = len(searched), summary.Schedules+result.Unreported
+	summary.Sections = append(summary.Sections, result.Sections...)
 	result.Summary = summary
 	s.addUnfinished(result)
 	if fresh, _, _ := summary.Counts(); fresh == 0 || s.UpdateBaseline {
@@ -183,11 +182,18 @@ func (s *Session) summarize(result *Result, searched []Start) {
 	}
 }
 
-// searchStart searches one scenario, with its other histories if they were asked for, and adds to result.
-func (s *Session) searchStart(ctx context.Context, start *Start, result *Result) error {
-	if s.Histories > 0 {
-		return s.vary(ctx, start, result)
-	}
+// A Strategy decides which searches a scenario file gets.
+type Strategy interface {
+	// Search makes the searches of one scenario, and adds their reports to result.
+	Search(ctx context.Context, start *Start, result *Result) error
+}
+
+// AsWritten is the strategy that searches only the scenario itself.
+type AsWritten struct{ Session *Session }
+
+// Search implements Strategy.
+func (w AsWritten) Search(ctx context.Context, start *Start, result *Result) error {
+	s := w.Session
 	r, err := s.Search(ctx, &Query{Start: start, Options: s.Options})
 	if r == nil {
 		return err
@@ -206,7 +212,7 @@ func (s *Session) Search(ctx context.Context, q *Query) (*search.Report, error) 
 	player, err := s.Player(start.stoppedBy(ctx))
 	if err != nil && stop.Aborted(ctx) {
 		s.unfinished = true
-		return start.unsearched(s.seed(start)), nil
+		return start.unsearched(s.SeedOf(start)), nil
 	} else if err != nil {
 		return nil, err
 	}
@@ -253,11 +259,11 @@ func (s *Session) Search(ctx context.Context, q *Query) (*search.Report, error) 
 
 // Player runs a scenario without further faults, and returns the player of its schedules.
 func (s *Session) Player(start *Start) (*search.Player, error) {
-	return search.NewPlayer(s.T, search.Setting{Story: start.Scenario, Variant: start.Variant, Seed: s.seed(start), Bound: s.Bound, Tree: start.Tree})
+	return search.NewPlayer(s.T, search.Setting{Story: start.Scenario, Variant: start.Variant, Seed: s.SeedOf(start), Bound: s.Bound, Tree: start.Tree})
 }
 
-// seed returns the scenario's own seed, or else the session's.
-func (s *Session) seed(start *Start) uint64 {
+// SeedOf returns the scenario's own seed, or else the session's.
+func (s *Session) SeedOf(start *Start) uint64 {
 	if own := start.Scenario.Seed; own != nil {
 		return *own
 	}

@@ -6,10 +6,10 @@ import (
 	"io"
 	"os"
 	"os/exec"
-	"syscall"
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/util/ahead"
+	"github.com/vmreplay/vmreplay/sim/internal/util/proctree"
 	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
 	"github.com/vmreplay/vmreplay/sim/search"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
@@ -82,10 +82,6 @@ func (s *Session) workerCommand() (*exec.Cmd, error) {
 	return cmd, nil
 }
 
-// killWithParent makes a process die with vmreplay, where the system supports that. A worker otherwise
-// exits when its input closes, which it notices only between two runs.
-var killWithParent = func(*syscall.SysProcAttr) {}
-
 // Self returns a command that runs this executable in its own process group. Ctrl-C then reaches
 // only the parent, which reports what its workers have done so far.
 func Self(args ...string) (*exec.Cmd, error) {
@@ -94,7 +90,7 @@ func Self(args ...string) (*exec.Cmd, error) {
 		return nil, err
 	}
 	cmd := exec.Command(program, args...)
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
-	killWithParent(cmd.SysProcAttr)
+	cmd.SysProcAttr = proctree.DiesWithParent() // a worker notices its closed input only between two runs
+	cmd.SysProcAttr.Setpgid = true
 	return cmd, nil
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
+	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/search"
@@ -42,7 +43,9 @@ func FromScenarios(ctx context.Context, session *explore.Session, paths []string
 		return nil, err
 	}
 	defer os.RemoveAll(temp)
-	w := &written{Search: NewSearch(goal), session: session, temp: temp, result: &explore.Result{Reports: []*search.Report{}}}
+	untimed := *session
+	untimed.For = 0 // the limit applies to all scenarios together
+	w := &written{Search: NewSearch(goal), session: &untimed, temp: temp, result: &explore.Result{Reports: []*search.Report{}}}
 	limited, release := stop.After(ctx, session.For)
 	defer release()
 	for i := range starts {
@@ -54,7 +57,7 @@ func FromScenarios(ctx context.Context, session *explore.Session, paths []string
 	if stop.Aborted(limited) { // the error is that of an abandoned run
 		err = nil
 	}
-	if err = errors.Join(err, session.Close(true)); err != nil {
+	if err = errors.Join(err, untimed.Close(true)); err != nil {
 		return nil, err
 	}
 	return w.Conclude(ctx, w.result, limited.Err() != nil), nil
@@ -97,55 +100,81 @@ type written struct {
 	result  *explore.Result
 }
 
-// amendForTree is Amend for a scenario whose replay must restrict started programs as the search does.
-func (w *written) amendForTree(scenario []byte) ([]byte, error) {
-	text, err := w.Goal.Amend(scenario)
-	if err != nil {
-		return nil, err
-	}
-	doc, err := yamledit.Parse(text)
-	if err != nil {
-		return nil, err
-	}
-	w.session.Selection.Trees.Isolation.Programs.Mark(doc.Root)
-	return doc.Bytes()
-}
-
 // add runs a scenario without further faults, and makes it a start.
-func (w *written) add(ctx context.Context, original *explore.Start) error {
+func (w *written) add(ctx context.Context, original *explore.Start) (err error) {
 	if err := w.Goal.CheckSymptom(original.Scenario); err != nil {
 		return err
 	}
-	amend := w.Goal.Amend
-	if original.Tree != nil || len(w.session.Selection.Trees.Real) > 0 { // built-in controllers start no programs
-		amend = w.amendForTree
+	s := &writtenScenario{written: w, ctx: ctx, builtIn: original.Tree == nil && len(w.session.Selection.Trees.Real) == 0}
+	if s.derivation, err = w.session.Derive(original, w.temp, w.Goal.Command); err != nil {
+		return err
 	}
-	derived, err := w.session.Derive(ctx, original, w.temp, amend, w.result)
+	doc, err := s.amended(s.derivation.Variations)
 	if err != nil {
 		return err
 	}
-	player, err := derived.Player()
+	text, err := doc.Bytes()
 	if err != nil {
 		return err
 	}
-	r, _ := player.Probe(nil, false)
-	w.Observe(&Start{Action: original.Scenario.Pos.File, Scenario: writtenScenario{w.Goal, derived, player}}, r)
+	if s.start, err = s.derivation.Load(original.Scenario.Metadata.Name, text); err != nil {
+		return err
+	}
+	if s.player, err = s.derivation.Player(ctx, s.start); err != nil {
+		return err
+	}
+	r, _ := s.player.Probe(nil, false)
+	w.Observe(&Start{Action: original.Scenario.Pos.File, Scenario: s}, r)
 	return nil
 }
 
 // A writtenScenario is the amended copy of a scenario that the user wrote. It implements Scenario.
 type writtenScenario struct {
-	goal    *Goal
-	derived *explore.Derived
-	player  *search.Player
+	written *written
+	ctx     context.Context
+	// builtIn reports that only built-in controllers run, which start no programs.
+	builtIn    bool
+	derivation *explore.Derivation
+	start      *explore.Start
+	player     *search.Player
 }
 
-func (s writtenScenario) Open() (*search.Player, error) { return s.player, nil }
-
-func (s writtenScenario) Confirm(g *search.Guided) (bool, error) {
-	return s.derived.Confirm(g, s.goal.Command)
+// amended returns the scenario with the restart probe and the report's symptom.
+func (s *writtenScenario) amended(v workload.Variations) (*yamledit.Document, error) {
+	text, err := v.Probed()
+	if err != nil {
+		return nil, err
+	}
+	if text, err = s.written.Goal.Amend(text); err != nil {
+		return nil, err
+	}
+	doc, err := yamledit.Parse(text)
+	if err == nil && !s.builtIn { // a replay must restrict started programs as the search does
+		s.written.session.Selection.Trees.Isolation.Programs.Mark(doc.Root)
+	}
+	return doc, err
 }
 
-func (s writtenScenario) Keep(schedule fault.Schedule) string {
-	return s.derived.Keep(s.goal.NearestRecord(), NearestFile, func(doc *yamledit.Document) { SetRun(doc, schedule, s.player.Seed, s.player.Bound) })
+func (s *writtenScenario) Open() (*search.Player, error) { return s.player, nil }
+
+func (s *writtenScenario) Confirm(g *search.Guided) (bool, error) {
+	q := explore.Query{Start: s.start, Options: s.written.session.Options, MaxJobs: 1, Quiet: true}
+	q.Options.Guided = g
+	r, err := s.derivation.Search(s.ctx, q, explore.Addition{})
+	if r == nil {
+		return false, err
+	}
+	s.derivation.AddTo(s.written.result, s.start, r, err)
+	return len(r.Findings) > 0, nil
+}
+
+func (s *writtenScenario) Keep(schedule fault.Schedule) string {
+	return s.derivation.Keep(s.written.Goal.NearestRecord(), NearestFile, func(v workload.Variations) ([]byte, error) {
+		doc, err := s.amended(v)
+		if err != nil {
+			return nil, err
+		}
+		SetRun(doc, schedule, s.player.Seed, s.player.Bound)
+		return doc.Bytes()
+	})
 }

@@ -4,4 +4,5 @@ package proctree
 
 import "syscall"
 
-func diesWithParent() *syscall.SysProcAttr { return nil }
+// DiesWithParent returns empty attributes, because only Linux can kill a process when its parent ends.
+func DiesWithParent() *syscall.SysProcAttr { return &syscall.SysProcAttr{} }

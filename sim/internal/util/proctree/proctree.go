@@ -16,7 +16,7 @@ import (
 
 // Bind makes the context of a command kill its descendants too, and makes the command die with this process.
 func Bind(cmd *exec.Cmd) {
-	cmd.SysProcAttr = diesWithParent()
+	cmd.SysProcAttr = DiesWithParent()
 	cmd.Cancel = func() error {
 		if err := cmd.Process.Signal(syscall.SIGSTOP); err != nil { // a stopped process starts no further child
 			return err
