@@ -98,10 +98,10 @@ func (h History) fewerFields() (all []History) {
 func (h History) plainerTimings() (all []History) {
 	for i, step := range h.Steps {
 		if step.Down || step.After != 0 {
-			plain := h
-			plain.Steps = slices.Clone(h.Steps)
-			plain.Steps[i] = Step{Action: step.Action}
-			all = append(all, plain)
+			settled := h
+			settled.Steps = slices.Clone(h.Steps)
+			settled.Steps[i] = Step{Action: step.Action}
+			all = append(all, settled)
 		}
 	}
 	return all

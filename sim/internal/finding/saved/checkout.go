@@ -2,16 +2,15 @@ package saved
 
 import (
 	"cmp"
-	"os"
 	"path/filepath"
 	"slices"
-
-	"golang.org/x/mod/modfile"
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
+	"github.com/vmreplay/vmreplay/sim/internal/util/workdir"
 	"github.com/vmreplay/vmreplay/sim/project"
 )
 
@@ -33,12 +32,6 @@ func rootOf(dir string) string {
 	return cmp.Or(discover.ModuleOf(root), root)
 }
 
-// modulePath returns the path of the module in dir, or "".
-func modulePath(dir string) string {
-	text, _ := os.ReadFile(filepath.Join(dir, "go.mod"))
-	return modfile.ModulePath(text)
-}
-
 // checkout returns r.Checkout, or else reads it from the disk. It is nil if the code is not in a module.
 func (r *Record) checkout() *Checkout {
 	if r.Checkout != nil {
@@ -50,8 +43,8 @@ func (r *Record) checkout() *Checkout {
 	}
 	for _, dir := range dirs {
 		dir = discover.ModuleOf(dir)
-		if dir != "" && filepath.IsLocal(sim.SeenFrom(root, dir)) && modulePath(dir) != "" {
-			return &Checkout{root, modulePath(dir), sim.SeenFrom(root, dir)}
+		if dir != "" && filepath.IsLocal(sim.SeenFrom(root, dir)) && source.ModulePath(dir) != "" {
+			return &Checkout{root, source.ModulePath(dir), sim.SeenFrom(root, dir)}
 		}
 	}
 	return nil
@@ -60,7 +53,7 @@ func (r *Record) checkout() *Checkout {
 // hasOtherCheckoutHere reports whether the user is in another checkout of the finding's module.
 func (r *Record) hasOtherCheckoutHere() bool {
 	was, here := r.checkout(), rootOf(".")
-	return was != nil && was.Root != here && modulePath(filepath.Join(here, was.ModuleDir)) == was.Module
+	return was != nil && was.Root != here && source.ModulePath(filepath.Join(here, was.ModuleDir)) == was.Module
 }
 
 // moveHere makes r and s refer to the user's checkout, if that is another one of the finding's module.
@@ -74,7 +67,7 @@ func (r *Record) moveHere(s *plan.Selection) {
 			*path = move.Path(*path)
 		}
 	}
-	r.Dir = absolute(".")
+	r.Dir = workdir.Absolute(".")
 	r.Checkout = nil
 	s.Trees.Relocation = move
 }

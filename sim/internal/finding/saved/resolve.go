@@ -11,6 +11,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/util/workdir"
 )
 
 // idPattern matches an ID, and fileName the name of a saved finding, which ends with one.
@@ -55,7 +56,7 @@ func Resolve(s *plan.Selection, arg string) (path string, _ *Record, _ error) {
 
 // savedHere returns the record that was saved in the user's repository or working directory, or nil.
 func savedHere(all []*Record) *Record {
-	here := absolute(".")
+	here := workdir.Absolute(".")
 	i := slices.IndexFunc(all, func(r *Record) bool {
 		return filepath.IsLocal(sim.SeenFrom(r.Repository, here)) && !r.hasOtherCheckoutHere() // one checkout may contain another
 	})
@@ -112,12 +113,12 @@ func resolvePath(s *plan.Selection, path string) *Record {
 		}
 	}
 	all := records(parts[1])
-	i := slices.IndexFunc(all, func(r *Record) bool { return r.Scenario == absolute(path) })
+	i := slices.IndexFunc(all, func(r *Record) bool { return r.Scenario == workdir.Absolute(path) })
 	if i < 0 {
 		return nil
 	}
 	r := all[i]
-	if savedHere(all[i:i+1]) == nil && s.Trees.Dir == "" && absolute(s.Trees.File) == r.Trees.File { // as in the commands that a replay by ID prints
+	if savedHere(all[i:i+1]) == nil && s.Trees.Dir == "" && workdir.Absolute(s.Trees.File) == r.Trees.File { // as in the commands that a replay by ID prints
 		r.moveHere(s)
 	}
 	return r
@@ -142,7 +143,7 @@ func (r *Record) apply(s *plan.Selection) {
 	t.As = or(t.As, was.As)
 	t.Real = or(t.Real, was.Real)
 	t.Isolate, t.PlainGo = t.Isolate || was.Isolate, t.PlainGo || was.PlainGo
-	if p, err := plan.Project("."); exists(r.Project) && (err != nil || absolute(p.Path) != r.Project) { // the user stands outside the project
+	if p, err := plan.Project("."); exists(r.Project) && (err != nil || workdir.Absolute(p.Path) != r.Project) { // the user stands outside the project
 		if t.File == "" {
 			t.File = r.Project
 		} else {
@@ -161,7 +162,7 @@ func or(chosen, saved []string) []string {
 // Warning says that the replay runs another checkout than the user is in, or that the marked source has changed since
 // the finding was saved. It returns "" otherwise. r may be nil.
 func (r *Record) Warning() string {
-	if root := finding.RepositoryRoot("."); r != nil && r.Trees.File != "" && exists(filepath.Join(root, ".git")) && root != finding.RepositoryRoot(r.Repository) && r.Dir != absolute(".") {
+	if root := finding.RepositoryRoot("."); r != nil && r.Trees.File != "" && exists(filepath.Join(root, ".git")) && root != finding.RepositoryRoot(r.Repository) && r.Dir != workdir.Absolute(".") {
 		return fmt.Sprintf("finding %s replays the code in %s, not this checkout: repeat the search here to replay it here", r.ID, r.Repository)
 	}
 	if r == nil || r.Source == nil || !r.Source.Changed() {

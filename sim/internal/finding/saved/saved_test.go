@@ -10,6 +10,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/util/workdir"
 )
 
 const id = "3f9a12c4"
@@ -50,7 +51,7 @@ func TestResolvePrefersTheRepositoryOfTheUser(t *testing.T) {
 	emptyCache(t)
 	one, two := t.TempDir(), t.TempDir()
 	first := save(t, Record{ID: id, Repository: one, Variant: "none", Trees: Trees{File: "trees.yaml"}})
-	trees := absolute("trees.yaml")
+	trees := workdir.Absolute("trees.yaml")
 	t.Chdir(t.TempDir())
 	s := plan.Selection{Variant: plan.All, DefaultVariant: true}
 	if path, _, err := Resolve(&s, id); err != nil || path != first || s.Variant != "none" || s.Trees.File != trees {
@@ -167,9 +168,9 @@ func TestAnotherCheckoutOfTheModuleIsReplayed(t *testing.T) {
 		write(t, filepath.Join(dir, "operator/go.mod"), "module "+module+"\n")
 		return dir
 	}
-	first := checkout(absolute("first"), "a.example")
-	sibling, nested, unrelated := checkout(absolute("second"), "a.example"), checkout(first+"/worktree", "a.example"), checkout(absolute("other"), "b.example")
-	trees := write(t, absolute("trees.yaml"), "{apiVersion: vmreplay/v1alpha1, kind: Project, trees: [{name: operator, dir: first/operator, main: {}}]}")
+	first := checkout(workdir.Absolute("first"), "a.example")
+	sibling, nested, unrelated := checkout(workdir.Absolute("second"), "a.example"), checkout(first+"/worktree", "a.example"), checkout(workdir.Absolute("other"), "b.example")
+	trees := write(t, workdir.Absolute("trees.yaml"), "{apiVersion: vmreplay/v1alpha1, kind: Project, trees: [{name: operator, dir: first/operator, main: {}}]}")
 	t.Chdir(first)
 	scenario := save(t, Record{ID: id, Repository: "operator", Trees: Trees{File: trees}})
 	check := func(dir, arg string, chosen plan.Trees, want string, warns bool) {
@@ -184,7 +185,7 @@ func TestAnotherCheckoutOfTheModuleIsReplayed(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := absolute(c.Tree.Dir); got != want+"/operator" || (r.Warning() != "") != warns {
+		if got := workdir.Absolute(c.Tree.Dir); got != want+"/operator" || (r.Warning() != "") != warns {
 			t.Errorf("in %s: got the tree %s and the warning %q, want the one in %s", dir, got, r.Warning(), want)
 		}
 	}

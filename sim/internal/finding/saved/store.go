@@ -18,6 +18,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/store/diskcache"
+	"github.com/vmreplay/vmreplay/sim/internal/util/workdir"
 	"github.com/vmreplay/vmreplay/sim/report/wholefile"
 )
 
@@ -77,7 +78,7 @@ func folderOf(repository, id string) (string, error) {
 		return "", fmt.Errorf("expected the ID of a finding, found %q", id)
 	}
 	base, err := root()
-	return filepath.Join(base, fmt.Sprintf("%.6x", sha256.Sum256([]byte(absolute(repository)))), id), err
+	return filepath.Join(base, fmt.Sprintf("%.6x", sha256.Sum256([]byte(workdir.Absolute(repository)))), id), err
 }
 
 // Folder returns a new folder in the cache for the files of a finding. An earlier copy of the finding stays until
@@ -146,10 +147,10 @@ func removeCopies(dir string, current, earlier *Record) {
 func (r *Record) makeAbsolute() {
 	for _, path := range append(r.paths(), &r.Scenario) {
 		if *path != "" && (path != &r.Trees.Dir || exists(*path)) { // otherwise it is the name of a tree
-			*path = absolute(*path)
+			*path = workdir.Absolute(*path)
 		}
 	}
-	r.Dir, r.Checkout = absolute("."), r.checkout()
+	r.Dir, r.Checkout = workdir.Absolute("."), r.checkout()
 }
 
 // prune removes all entries of a folder but the n that were changed last.
@@ -204,12 +205,4 @@ func readRecord(dir string) *Record {
 func exists(path string) bool {
 	_, err := os.Stat(path)
 	return err == nil
-}
-
-// absolute returns path as an absolute path, or unchanged if the working directory is unknown.
-func absolute(path string) string {
-	if abs, err := filepath.Abs(path); err == nil {
-		return abs
-	}
-	return path
 }

@@ -28,7 +28,7 @@ func (l *Log) folder() string {
 
 // Uses are what controllers have used of the machine. The lists are sorted.
 type Uses struct {
-	// Read and Withheld are the shell's variables that a controller has read, or has looked for in vain.
+	// Read and Withheld are the shell's variables that a controller has read, and those that it asked for but did not get.
 	Read, Withheld []string
 	// Started and Refused are the names of the programs that a controller has started, or has tried to.
 	Started, Refused []string
