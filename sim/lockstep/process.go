@@ -10,6 +10,7 @@ import (
 	"runtime/pprof"
 	"slices"
 	"sync/atomic"
+	"unsafe"
 )
 
 // A process is one start of a program. A restart creates a new process.
@@ -17,9 +18,10 @@ type process struct {
 	run     *run
 	name    string
 	cancel  context.CancelFunc
-	dead    chan struct{} // closed when the process is stopped
-	stopped atomic.Bool   // set when dead is closed
-	done    chan struct{} // closed when the program returned
+	dead    chan struct{}  // closed when the process is stopped
+	stopped atomic.Bool    // set when dead is closed
+	done    chan struct{}  // closed when the program returned
+	labels  unsafe.Pointer // the pprof labels of its goroutines; guarded by run.procs
 }
 
 // startProcess runs a program in a new goroutine. The goroutines that it starts inherit its pprof
@@ -42,6 +44,9 @@ func (r *run) startProcess(name, program string, args []string) error {
 	r.started = append(r.started, p)
 	go func() {
 		pprof.SetGoroutineLabels(ctx)
+		r.procs.Lock()
+		p.labels = goroutineLabels()
+		r.procs.Unlock()
 		defer close(p.done)
 		defer func() {
 			if v := recover(); v != nil {

@@ -106,6 +106,7 @@ type run struct {
 	exchanges map[uint64]*exchange
 	last      uint64 // ID of the newest request or call
 	mail      Mail
+	fakes     fakeCalls
 	timer     *time.Timer
 	jitter    *jitterSource // nil if the programs use the global source
 

@@ -76,6 +76,9 @@ func (r *run) post(request Letter) (*Letter, error) {
 	if request.Method == methodHandler {
 		return r.mail.handlers.post(&request)
 	}
+	if request.Method == MethodFunc {
+		return r.fakes.post(&request)
+	}
 	at, err := url.Parse(request.URL)
 	if err != nil {
 		return nil, err

@@ -26,6 +26,8 @@ type builder struct {
 	runtimeFiles map[string][]byte        // the patched runtime's files, by path
 	sources      func() ([]string, error) // Tree.sources, computed once for all patch sets
 	unedited     []string                 // the modules whose dependencyEdit does not compile
+	// changedSignatures names the fakes of the last overlay that seem not to fit. It explains a failed build.
+	changedSignatures []error
 }
 
 // build returns the binary for a patch set, and whether it had to be built.
@@ -99,7 +101,7 @@ func (b *builder) plainError(changes []patchedFile) error {
 		_, err = b.compile(replace, os.DevNull)
 	}
 	if err != nil && !diskcache.IsFull(err) {
-		return errors.New(restoreFileNames(err.Error(), names))
+		return errors.Join(append(b.changedSignatures, errors.New(restoreFileNames(err.Error(), names)))...)
 	}
 	return err
 }
@@ -201,6 +203,9 @@ func (b *builder) replacements(changes []patchedFile, instrumented bool) (replac
 		if err := b.instrument(replace, names, put); err != nil {
 			return nil, nil, err
 		}
+	}
+	if err := b.addFakes(replace, names, put); err != nil {
+		return nil, nil, err
 	}
 	files, err := b.tree.injectedFiles(b.binding)
 	if err != nil {

@@ -8,6 +8,8 @@ import (
 	"maps"
 	"path/filepath"
 	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/internal/operator/fakes"
 )
 
 // settingsKey hashes the inputs of a binary that are not files of the tree: the go environment, the
@@ -40,6 +42,7 @@ func (t *Tree) relative(path string) string {
 
 func (t *Tree) hashInjected(h io.Writer, b *binding) error {
 	fmt.Fprintf(h, "traced %s\n", Traced([]byte("package p\nfunc f() { if true {} }\n"), "p.go", lockstepPath))
+	fmt.Fprintf(h, "fakes %d\n", fakes.Version)
 	files, err := t.injectedFiles(b)
 	if err != nil {
 		return err

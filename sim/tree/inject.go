@@ -40,6 +40,15 @@ import _ "unsafe"
 var initHook = enterPod
 `
 
+// fakesEntry is the extra lockstep file that the code from package fakes calls. It keeps these functions out of
+// lockstep's own API.
+const fakesEntry = `package lockstep
+
+func CallFake(name, at string, args, results []any, fake func()) { callFake(name, at, args, results, fake) }
+
+func AddFakeVariable(name, at string, pointer any, holdsPods bool) { addFakeVariable(name, at, pointer, holdsPods) }
+`
+
 // requiresGRPC reports whether gRPC is a direct dependency of the tree's module.
 func (t *Tree) requiresGRPC() bool {
 	file := cmp.Or(t.ModFile, filepath.Join(t.moduleDir(), "go.mod"))
@@ -63,6 +72,7 @@ func (t *Tree) injectedFiles(b *binding) (map[string][]byte, error) {
 		}
 	}
 	files["lockstep/entry.go"] = []byte(podEntry)
+	files["lockstep/fakes_entry.go"] = []byte(fakesEntry)
 	if t.requiresGRPC() {
 		files["lockstep/rpctypes.go"] = rpcTypes
 	}

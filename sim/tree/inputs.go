@@ -17,6 +17,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 )
 
 // inputs describes the files that the go command reads for a build.
@@ -25,6 +27,8 @@ type inputs struct {
 	digest string
 	// packages holds the import paths of all packages of the build.
 	packages map[string]bool
+	// ofFakes holds the imports of the files of fakes, which the go command ignores because of their constraint.
+	ofFakes []string
 }
 
 // mayGrowBy reports whether a patched file can make the build read a file that is not among the inputs.
@@ -65,11 +69,20 @@ func (p *listedPackage) files() []string {
 // listInputs asks the go command which files it reads to build the tree's package with a binding.
 // flags are added to the tree's build flags.
 func (t *Tree) listInputs(b *binding, flags ...string) (inputs, error) {
-	env, err := t.environment()
+	added, err := t.addedImports(b)
 	if err != nil {
 		return inputs{}, err
 	}
-	added, err := t.addedImports(b)
+	in, err := t.listInputsWith(b, added, flags)
+	if slices.ContainsFunc(in.ofFakes, func(importPath string) bool { return !in.packages[importPath] }) {
+		return t.listInputsWith(b, append(added, in.ofFakes...), flags)
+	}
+	return in, err
+}
+
+// listInputsWith lists the inputs of the tree's package and of the packages with the import paths added.
+func (t *Tree) listInputsWith(b *binding, added, flags []string) (inputs, error) {
+	env, err := t.environment()
 	if err != nil {
 		return inputs{}, err
 	}
@@ -99,7 +112,9 @@ func (t *Tree) listInputs(b *binding, flags ...string) (inputs, error) {
 		if m.GoMod != "" {
 			files["module "+p.Module.Path] = m.GoMod
 		}
-		for _, name := range p.files() {
+		fake, _ := os.ReadFile(filepath.Join(p.Dir, source.FakesFile)) // most packages have none
+		in.ofFakes = append(in.ofFakes, importPaths(fake)...)
+		for _, name := range append(p.files(), embeddedFiles(p.Dir, fake)...) {
 			files["package "+p.ImportPath+" "+name] = filepath.Join(p.Dir, name)
 		}
 	}

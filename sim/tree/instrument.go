@@ -131,7 +131,7 @@ func (t *Tree) listSources() (files []SourceFile, _ error) {
 	}
 	module := t.moduleDir()
 	for line := range strings.Lines(string(out)) {
-		if pkg, path, found := strings.Cut(strings.TrimSuffix(line, "\n"), " "); found {
+		if pkg, path, found := strings.Cut(strings.TrimSuffix(line, "\n"), " "); found && source.IsCode(path) {
 			name, err := filepath.Rel(module, path)
 			if err != nil {
 				return nil, err

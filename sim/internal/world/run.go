@@ -117,6 +117,8 @@ func runOnce(t *testing.T, story *Story, variant string, o Options) *Result {
 		r.Trace = &engine.Trace{}
 	case report.Aborted:
 		r.Status, r.Detail, r.Trace = Aborted, report.Hung, &engine.Trace{}
+	case w != nil && w.functions.failure != "": // any verdict would be about the fake
+		r.Status, r.Detail, r.Trace = Hung, w.functions.failure, &engine.Trace{}
 	case report.Hung != "":
 		r.Status, r.Detail, r.Trace = Hung, report.Hung, &engine.Trace{}
 	default:

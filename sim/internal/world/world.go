@@ -27,6 +27,7 @@ type World struct {
 	cluster       *cluster.Cluster
 	systems       *systemStubs
 	applications  *applications
+	functions     *replacedFunctions
 	monitor       *check.Monitor
 	timeline      *timeline
 	bound         time.Duration // time allowed to converge (Options.Bound); 0 outside a search
@@ -53,7 +54,7 @@ func NewWorld(story *Story, variant string, start time.Time, o Options) (*World,
 	w.API, w.state = o.server(clock, w)
 	w.Engine = engine.New(engine.Config{
 		Seed: o.Seed, Start: start, End: cmp.Or(o.end, story.Until+extraTime(story, variant, o)), Server: w.API,
-		Call: w.call, Systems: func(r *engine.Request) *engine.Response { return w.systems.serve(r) }, Local: w.local, Observe: w.observe,
+		Call: w.call, Systems: w.serveExternal, Local: w.local, Observe: w.observe,
 		Schedule: o.schedule(story, variant), Kill: w.kill, Steal: w.steal, Exited: w.exited,
 		Callee: w.callee, RestartCallee: w.restartCallee,
 		PureReads: w.pureReads, Exchanges: o.Exchanges, Latency: o.latency(story), Limits: o.Limits,
@@ -63,7 +64,7 @@ func NewWorld(story *Story, variant string, start time.Time, o Options) (*World,
 	for _, p := range story.paces {
 		w.Engine.Pace(p.process, p.latency)
 	}
-	w.systems, w.applications = newSystemStubs(w), newApplications(w)
+	w.systems, w.applications, w.functions = newSystemStubs(w), newApplications(w), newReplacedFunctions(w)
 	for _, o := range slices.Concat(story.installed, story.Given.Objects) { // the scenario's object replaces an installed one of the same name
 		if _, err := w.API.Load(o.Content); err != nil {
 			return nil, fmt.Errorf("%s:%d:%d: the object cannot be loaded: %w", o.Pos.File, o.Pos.Line, o.Pos.Column, err)
@@ -87,6 +88,9 @@ func NewWorld(story *Story, variant string, start time.Time, o Options) (*World,
 // Quiesced implements lockstep.Engine.
 func (w *World) Quiesced(now time.Duration, arrivals []lockstep.Arrival) lockstep.Turn {
 	turn := w.Engine.Quiesced(now, w.excusePanics(now, arrivals))
+	if w.functions.failure != "" {
+		return lockstep.Turn{Done: true}
+	}
 	if turn.Done && w.proceed() {
 		return w.Engine.Quiesced(now, nil)
 	}

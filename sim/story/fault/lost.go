@@ -16,7 +16,7 @@ lost: true # the Pod is created, but the response never arrives`,
 }, Search{
 	Order: 4,
 	Means: "a connection that breaks before the response arrives, as when an API server restarts",
-	Try:   func(m Moment) []engine.Effect { return only(m.changes(), Lost(true)) },
+	Try:   func(m Moment) []engine.Effect { return only(m.canFail() && m.changes(), Lost(true)) },
 })
 
 // Fields implements syntax.Part.

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // A Moment is a decision point of a process under test or of the user, with the context that a
@@ -28,6 +29,9 @@ func (m Moment) isRequest() bool {
 
 // isCall reports whether the decision point is a call to an external system.
 func (m Moment) isCall() bool { return m.Verb == engine.VerbCall && !m.Instant }
+
+// canFail is false for the call of a replaced function that returns no error.
+func (m Moment) canFail() bool { return m.Detail != lockstep.MethodFuncNoError }
 
 // byHTTP reports whether the decision point is an HTTP call. Detail is then the method.
 func (m Moment) byHTTP() bool {

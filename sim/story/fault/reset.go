@@ -16,7 +16,7 @@ reset: true`,
 }, Search{
 	Order:   3,
 	Means:   "a connection that breaks, as when an API server restarts",
-	Try:     func(m Moment) []engine.Effect { return only(m.isRequest() || m.isCall(), Reset(true)) },
+	Try:     func(m Moment) []engine.Effect { return only(m.canFail() && (m.isRequest() || m.isCall()), Reset(true)) },
 	Instead: Reset(true),
 })
 

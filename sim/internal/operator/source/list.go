@@ -12,9 +12,12 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/util/links"
 )
 
-// IsCode reports whether a path names a Go file that is not a test.
+// FakesFile is the name of the file that holds the fakes of a package's functions.
+const FakesFile = "vmreplay_fakes.go"
+
+// IsCode reports whether a path names a Go file that is neither a test nor a file of fakes.
 func IsCode(path string) bool {
-	return filepath.Ext(path) == ".go" && !strings.HasSuffix(path, "_test.go")
+	return filepath.Ext(path) == ".go" && !strings.HasSuffix(path, "_test.go") && filepath.Base(path) != FakesFile
 }
 
 // Package returns the paths of the Go files in a folder, without its tests. A folder that cannot be read has none.

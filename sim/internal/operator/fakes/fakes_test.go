@@ -1,0 +1,74 @@
+package fakes
+
+import (
+	"strings"
+	"testing"
+)
+
+const header = "//go:build vmreplay\n\npackage db\n\n"
+
+const code = `package db
+
+type Client struct{}
+
+type List[T any] struct{}
+
+func (c *Client) Ping() error { return nil }
+
+func (l *List[T]) Len() int { return 0 }
+
+func First[T any](all []T) T { return all[0] }
+
+func fast(x int) int
+
+func init() {}
+`
+
+func apply(text string) (*Overlay, error) {
+	file, err := Parse("db/vmreplay_fakes.go", []byte(text))
+	if err != nil {
+		return nil, err
+	}
+	return file.Apply(map[string][]byte{"db.go": []byte(code), "other.go": []byte("package db\n")}, "m/lockstep")
+}
+
+func TestMistakesAreNamedWithTheirLine(t *testing.T) {
+	const ping = "//vmreplay:replace Ping\nfunc (c *Client) fakePing() error { return nil }\n"
+	for text, want := range map[string]string{
+		"package db\n":                     ":1: expected the line //go:build vmreplay",
+		"//go:build linux\n\npackage db\n": ":1: expected the line //go:build vmreplay",
+		header + "func {":                  ":5:6: expected",
+		header + "//vmreplay:replace Pong\nfunc (c *Client) f() {}":   ":6: expected a function Client.Pong in package db, found none: did you mean Client.Ping?",
+		header + "//vmreplay:replace Ping\nfunc f() {}":               ":6: expected a function Ping in package db, found none: rename or delete the fake",
+		header + "//vmreplay:replace First\nfunc f() {}":              ":6: First cannot be replaced, because it is generic",
+		header + "//vmreplay:replace Len\nfunc (l *List[T]) f() {}":   ":6: List.Len cannot be replaced, because it is generic",
+		header + "//vmreplay:replace fast\nfunc f() {}":               ":6: fast cannot be replaced, because it is not written in Go",
+		header + "//vmreplay:replace init\nfunc f() {}":               ":6: init cannot be replaced, because it starts the program",
+		header + "//vmreplay:replace Client.Ping\nfunc f() {}":        ":5: expected one name after //vmreplay:replace",
+		header + "//vmreplay:replace Ping\nfunc (c *Client) Ping(){}": ":6: expected a fake with a name of its own, such as fakePing",
+		header + "//vmreplay:replace Ping\n\nfunc f() {}":             ":5: expected //vmreplay:replace NAME directly above a function",
+		header + "//vmreplay:pod\nvar pods []any":                     ":5: expected //vmreplay:replace NAME directly above a function, or //vmreplay:pods",
+		header + ping + ping: ":8: expected one fake of Client.Ping, found another at db/vmreplay_fakes.go:6",
+	} {
+		if _, err := apply(text); err == nil || !strings.Contains(err.Error(), "db/vmreplay_fakes.go"+want) {
+			t.Errorf("for\n%s\nwant an error with %q, got %v", text, want, err)
+		}
+	}
+}
+
+func TestApplyMovesNoLine(t *testing.T) {
+	text := header + "var up bool\n\n//vmreplay:replace Ping\nfunc (c *Client) fakePing() error { return nil }\n"
+	overlay, err := apply(text)
+	if err != nil || len(overlay.Changed) != 1 || len(overlay.Suspects) > 0 {
+		t.Fatalf("want one changed file and no suspect, got %+v, %v", overlay, err)
+	}
+	const imported = `package db; import vmreplay_fakes "m/lockstep"`
+	for got, want := range map[string]string{
+		string(overlay.Changed["db.go"]): strings.NewReplacer("package db", imported, ") Ping(", ") _   (").Replace(code),
+		string(overlay.Fakes):            strings.NewReplacer("package db", imported, "//go:build vmreplay", "                   ").Replace(text),
+	} {
+		if !strings.HasPrefix(got, want) {
+			t.Errorf("want a file that begins with\n%s\ngot\n%s", want, got)
+		}
+	}
+}
