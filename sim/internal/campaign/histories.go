@@ -179,7 +179,7 @@ func (k *SampleHistories) runOnce(sc *workload.Scenario) (r *sim.Result, again b
 	}
 	k.all.Coverage.AddBlocks(r.Blocks)
 	k.all.Permissions.Observe(r)
-	if d := prepare.FirstDenial(r); d != nil && len(d.GrantedIn) > 0 && k.all.Permissions.Allow(d) {
+	if d := prepare.FirstDenial(r); d != nil && k.all.Permissions.Excuses(d) && k.all.Permissions.Allow(d) {
 		return r, true, nil
 	}
 	if !k.all.frozen && k.all.Repairer.AddCRDs(r, run.missing) {

@@ -5,30 +5,48 @@ import (
 	"strings"
 )
 
-// storageClasses returns the StorageClasses that the samples and their related objects name,
-// because the cluster provisions volumes only for classes that exist. It prefers the repository's
-// own, which have the provisioner that the operator expects.
+// storageClasses returns the StorageClasses that the samples and their related objects name, because the cluster
+// provisions volumes only for classes that exist. It prefers the repository's own, which have the provisioner that the
+// operator expects. The cluster's usual class is replaced only by one that accompanies a sample.
 func (p prerequisites) storageClasses(inRepository []Object) (all []Object) {
-	for _, name := range p.classNames("storageclass", nil) {
+	known := filterObjects(inRepository, func(o Object) bool { return o.GetName() != usualClass })
+	for _, sample := range p.samples {
+		known = slices.Concat(sample.Related, known)
+	}
+	add := func(name string) {
 		isClass := func(object Object) bool { return isStorageClass(object) && object.GetName() == name }
-		if slices.ContainsFunc(p.installed, isClass) {
-			continue
+		if slices.ContainsFunc(slices.Concat(all, p.installed), isClass) {
+			return
 		}
-		if i := slices.IndexFunc(inRepository, isClass); i >= 0 {
-			all = append(all, inRepository[i])
-			continue
+		if i := slices.IndexFunc(known, isClass); i >= 0 {
+			all = append(all, known[i])
+		} else {
+			all = append(all, newStorageClass(name))
 		}
-		all = append(all, newStorageClass(name))
 	}
-	// A scenario that has StorageClasses of its own does not get the cluster's default
-	// StorageClass, but PVCs that name no class need a default.
-	if given := slices.Concat(all, p.installed); slices.ContainsFunc(given, isStorageClass) && !slices.ContainsFunc(given, isDefaultClass) {
-		class := newStorageClass("cluster-default")
-		class.SetAnnotations(map[string]string{defaultClassAnnotation: "true"})
-		all = append(all, class)
+	for _, name := range p.classNames("storageclass", nil) {
+		add(name)
 	}
-	return all
+	// A scenario that has StorageClasses of its own does not get the cluster's class. Claims that name no class need
+	// a default, however, and an operator may fall back on the name of the usual class.
+	if !slices.ContainsFunc(slices.Concat(all, p.installed), isStorageClass) {
+		return nil
+	}
+	add(usualClass)
+	if slices.ContainsFunc(slices.Concat(all, p.installed), isDefaultClass) {
+		return all
+	}
+	all = slices.DeleteFunc(all, func(o Object) bool { return o.GetName() == usualClass && o.From == "" })
+	class := newStorageClass(usualClass)
+	if slices.ContainsFunc(slices.Concat(all, p.installed), func(o Object) bool { return isStorageClass(o) && o.GetName() == usualClass }) {
+		class.SetName("cluster-default") // the repository's objects are not changed
+	}
+	class.SetAnnotations(map[string]string{defaultClassAnnotation: "true"})
+	return append(all, class)
 }
+
+// usualClass is the name of the default StorageClass of the simulated cluster, and of many real ones.
+const usualClass = "standard"
 
 const defaultClassAnnotation = "storageclass.kubernetes.io/is-default-class"
 
@@ -43,14 +61,16 @@ func newStorageClass(name string) (class Object) {
 	return class
 }
 
-// storageClasses returns the repository's StorageClasses, including those in examples. It skips
-// those with a kubernetes.io provisioner: they have no driver, so their volumes would have to be
-// created by hand.
+// storageClasses returns the repository's StorageClasses, including those in examples.
 func (repo *repository) storageClasses() []Object {
-	return slices.DeleteFunc(slices.Clone(repo.objects), func(o Object) bool {
-		provisioner, _ := o.Object["provisioner"].(string)
-		return !isStorageClass(o) || strings.HasPrefix(provisioner, "kubernetes.io/") || validateBuiltin(o) != nil
-	})
+	return filterObjects(repo.objects, func(o Object) bool { return isStorageClass(o) && !lacksDriver(o) && validateBuiltin(o) == nil })
+}
+
+// lacksDriver reports whether an object is a StorageClass with a kubernetes.io provisioner. Its volumes would have to
+// be created by hand.
+func lacksDriver(o Object) bool {
+	provisioner, _ := o.Object["provisioner"].(string)
+	return isStorageClass(o) && strings.HasPrefix(provisioner, "kubernetes.io/")
 }
 
 // classNames returns the sorted names of the classes that the samples, their related objects and

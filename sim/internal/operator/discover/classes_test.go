@@ -20,7 +20,7 @@ func TestStorageClasses(t *testing.T) {
 	for _, class := range (prerequisites{samples: []Sample{{Object: sample, Related: []Object{related}}}}).storageClasses([]Object{own}) {
 		names = append(names, class.GetName()+" "+class.Object["provisioner"].(string))
 	}
-	if !slices.Equal(names, []string{"fast volumes.example", "own own.example", "slow volumes.example", "cluster-default volumes.example"}) {
+	if !slices.Equal(names, []string{"fast volumes.example", "own own.example", "slow volumes.example", "standard volumes.example"}) {
 		t.Errorf("want the classes fast and slow, and the repository's own, got %v", names)
 	}
 }
@@ -35,5 +35,18 @@ func TestPodClasses(t *testing.T) {
 	}
 	if !slices.Equal(names, []string{"high", "own", "box"}) {
 		t.Errorf("want the classes that are not built in, got %v", names)
+	}
+}
+
+// Whatever classes the repository has, the cluster keeps its usual one, which an operator may fall back on.
+func TestUsualStorageClassStays(t *testing.T) {
+	classes := ParseObjects("other.yaml", []byte(`
+{apiVersion: storage.k8s.io/v1, kind: StorageClass, metadata: {name: local}, provisioner: local.example}
+---
+{apiVersion: storage.k8s.io/v1, kind: StorageClass, metadata: {name: standard}, provisioner: other.example}`))
+	sample := ParseObjects("", []byte("{apiVersion: a.example/v1, kind: Gear, spec: {storageClassName: local}}"))[0]
+	all := (prerequisites{samples: []Sample{{Object: sample}}}).storageClasses(classes)
+	if len(all) != 2 || all[0].From != "other.yaml" || all[1].GetName() != "standard" || all[1].From != "" || !isDefaultClass(all[1]) {
+		t.Errorf("want the repository's class local and the cluster's default, got %v", all)
 	}
 }

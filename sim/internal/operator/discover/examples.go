@@ -25,10 +25,13 @@ func (o *Operator) Examples() (all []Object) {
 	if o.repo == nil {
 		return nil
 	}
+	if o.testData == nil {
+		o.testData = new(o.repo.withoutAssertions(o.repo.testData()))
+	}
 	ranks := map[string]int{}
-	for _, example := range slices.Concat(o.repo.objects, o.repo.testData()) {
+	for _, example := range slices.Concat(o.repo.objects, *o.testData) {
 		at := o.repo.locateObject(example)
-		if example.GetKind() == crdKind || example.GetName() == "" || at.isInvalid() || at.isProposal() || at.has("assert", "asserts") {
+		if example.GetKind() == crdKind || example.GetName() == "" || at.isInvalid() || at.isProposal() {
 			continue
 		}
 		ranks[example.From] = at.rank()
@@ -117,7 +120,7 @@ func (o *Operator) SampleFrom(example Object) (Sample, bool) {
 	s.Related = append(o.repo.relatedObjects(s.Object, o.CRDs), s.Related...)
 	s.setScope(o.CRDs)
 	for k := range o.Samples {
-		if other := &o.Samples[k]; other.GetKind() != s.GetKind() && other.GetName() != s.GetName() && s.RefersTo(other.Object) {
+		if other := &o.Samples[k]; other.GetKind() != s.GetKind() && s.dependsOn(other) {
 			s.addRelated(other)
 		}
 	}

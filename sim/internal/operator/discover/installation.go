@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"path/filepath"
+	"reflect"
 	"regexp"
 	"slices"
 	"strings"
@@ -21,6 +22,8 @@ type installation struct {
 	chart    string    // the folder of the Helm chart; empty for other installations
 	plain    bool      // the installation consists of plain manifests
 	partial  bool      // some parts of the installation could not be read
+	// documented reports that the README tells users to apply the installation.
+	documented bool
 }
 
 // An installationSearch finds the kustomizations, charts and manifests of a repository that install one program.
@@ -30,17 +33,17 @@ type installationSearch struct {
 }
 
 // choose returns the most likely installation of the program in the folder programDir, or nil, and messages for
-// Operator.Missing. Kustomizations are chosen by their folder; charts and plain manifests by how well their
-// workload matches the program.
+// Operator.Missing. What the README names comes first. Otherwise kustomizations are chosen by their folder, and
+// charts and plain manifests by how well their workload matches the program.
 func (s installationSearch) choose(programDir string) (best *installation, missing []string, _ error) {
 	best, problems := s.kustomizeInstallation()
 	if best != nil && best.workload.score > 0 {
-		return best, problems.usual, nil
+		return s.preferDocumented(best), problems.usual, nil
 	}
 	deployment := s.program.deployment
 	charts, chartProblems := s.chartInstallations()
 	own, fallbacks := s.plainInstallations()
-	best = best.orBest(append(own, charts...), deployment).orBest(fallbacks, deployment)
+	best = s.preferDocumented(best.orBest(append(own, charts...), deployment).orBest(fallbacks, deployment))
 	switch {
 	case best != nil:
 		return best, problems.usual, nil
@@ -75,7 +78,8 @@ func (o *Operator) findInstallation(options Options) ([]Object, error) {
 		moveToFront(o.Programs, i)
 	}
 	o.Missing = slices.Concat(o.Missing, best.missing, best.workload.missingInitFiles())
-	o.Source, o.chosen, o.plain = best.source, best.objects, best.plain
+	o.repo.dropSamples(best)
+	o.Source, o.Documented, o.chosen, o.plain = best.source, best.documented, best.objects, best.plain
 	o.Pod, o.ElectionTurnedOff = best.workload.pod(best.objects)
 	if best.chart != "" {
 		o.chart = &installedChart{dir: o.Dir, folder: best.chart, deployment: best.workload.deployment.Name}
@@ -96,6 +100,22 @@ func (o *Operator) findInstallation(options Options) ([]Object, error) {
 	o.ownObjects = best.workload.ownObjects()
 	o.Companions = findCompanions(o.Programs, best.workload, best.objects)
 	return best.objects, nil
+}
+
+// dropSamples removes the custom resources that an installation contains only as examples. A kustomization for an
+// operator catalog, for example, includes the folder of samples. Such objects would be reconciled in every run.
+// Kustomize may have added a prefix to their names. What a chart creates with its default values is meant to exist.
+func (repo *repository) dropSamples(i *installation) {
+	if i.chart != "" {
+		return
+	}
+	i.objects = filterObjects(i.objects, func(o Object) bool {
+		return o.GetKind() == crdKind || builtinResource(o) != nil || !slices.ContainsFunc(repo.objects, func(sample Object) bool {
+			return sample.GetKind() == o.GetKind() && strings.Contains(o.GetName(), sample.GetName()) && sample.From != o.From &&
+				isManifest(sample.From) && repo.locateObject(sample).has("sample", "samples", "example", "examples") &&
+				reflect.DeepEqual(sample.Object["spec"], o.Object["spec"])
+		})
+	})
 }
 
 // dropRejected removes the installed objects that the API server would reject. missing has a message for each
@@ -225,22 +245,29 @@ func (s installationSearch) chartInstallations() (all []*installation, problems 
 	folders := s.repo.withoutExamples(s.repo.charts)
 	slices.SortFunc(folders, compareDepth)
 	for _, folder := range slices.Compact(folders) {
-		r, set, err := renderChart(s.repo.dir, folder)
-		if err != nil {
-			problems = append(problems, fmt.Sprintf("the objects of the chart %s, which cannot be rendered: %v", folder, err))
-			continue
-		}
-		source := folder
-		if set != "" {
-			source += " with " + set + "=true"
-		}
-		if w := bestWorkload(r.objects, s.program); w != nil {
-			all = append(all, &installation{source: source, objects: r.objects, workload: w, missing: r.missing, chart: folder, partial: r.partial})
-		} else {
-			problems = append(problems, r.missing...)
+		i, messages := s.chart(folder)
+		if problems = append(problems, messages...); i != nil {
+			all = append(all, i)
 		}
 	}
 	return all, problems
+}
+
+// chart returns the installation of a Helm chart. If the chart has no workload, it returns messages that may say why.
+func (s installationSearch) chart(folder string) (_ *installation, problems []string) {
+	r, set, err := renderChart(s.repo.dir, folder)
+	if err != nil {
+		return nil, []string{fmt.Sprintf("the objects of the chart %s, which cannot be rendered: %v", folder, err)}
+	}
+	w := bestWorkload(r.objects, s.program)
+	if w == nil {
+		return nil, r.missing
+	}
+	source := folder
+	if set != "" {
+		source += " with " + set + "=true"
+	}
+	return &installation{source: source, objects: r.objects, workload: w, missing: r.missing, chart: folder, partial: r.partial}, nil
 }
 
 // withoutExamples returns the folders that hold no documentation, samples or tests.

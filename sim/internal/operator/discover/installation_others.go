@@ -22,24 +22,25 @@ type Alternative struct {
 
 // OtherInstallations proposes installations that have objects or arguments which the chosen installation lacks,
 // such as an overlay that adds webhooks. The installations that keep most of the chosen objects come first, and
-// among those the largest.
+// among those the largest. If the README names the chosen installation, only those that keep all its objects count.
 func (o *Operator) OtherInstallations() (others []Alternative) {
 	names := o.repo.namesOf(&o.Programs[0])
-	hasRoles := func(objects []Object) bool {
-		return slices.ContainsFunc(objects, func(object Object) bool { return object.IsRBAC() })
-	}
 	search := installationSearch{repo: o.repo, program: names}
 	all := slices.DeleteFunc(search.installations(), func(i *installation) bool {
 		isPart := hasRoles(o.chosen) && !hasRoles(i.objects) // a base or a patch of a kustomization
 		return isPart || i.source == o.Source || i.workload.score <= 0 || programStartedBy(o.Programs, i.workload.container) > 0 || i.workload.hasShellVariables()
 	})
 	lacks := func(i *installation) int { return len(missingFrom(i.objects, o.chosen)) }
+	all = slices.DeleteFunc(all, func(i *installation) bool {
+		o.repo.dropSamples(i)
+		return o.Documented && lacks(i) > 0
+	})
 	slices.SortStableFunc(all, func(a, b *installation) int {
 		return cmp.Or(cmp.Compare(lacks(a), lacks(b)), cmp.Compare(len(b.objects), len(a.objects)))
 	})
-	seen := [][]string{signature(o.chosen, names)}
+	seen := [][]string{o.signature(o.chosen, names)}
 	for _, i := range all {
-		own := signature(i.objects, names)
+		own := o.signature(i.objects, names)
 		isCovered := slices.ContainsFunc(seen, func(other []string) bool {
 			return !slices.ContainsFunc(own, func(part string) bool { return !slices.Contains(other, part) })
 		})
@@ -62,8 +63,9 @@ func missingFrom(have, objects []Object) (all []engine.Ref) {
 
 // signature lists what an installation gives the operator: its objects, arguments and variables. An installation
 // whose signature is part of another is not worth a run.
-func signature(objects []Object, names *programNames) (all []string) {
-	for _, ref := range missingFrom(nil, objects) {
+func (o *Operator) signature(objects []Object, names *programNames) (all []string) {
+	served := filterObjects(objects, func(object Object) bool { return object.GetKind() == crdKind || isServed(o.CRDs, object) })
+	for _, ref := range missingFrom(nil, served) {
 		if ref.Kind != "Namespace" {
 			all = append(all, ref.Kind+" "+ref.Name)
 		}

@@ -21,6 +21,8 @@ type Operator struct {
 	// Source describes where the installation comes from, such as "config/default". It is empty if
 	// none was found.
 	Source string
+	// Documented reports that the README tells users to apply this installation.
+	Documented bool
 	// Pod holds the arguments, environment and files that the installation gives the program.
 	Pod lockstep.Pod
 	// ElectionTurnedOff reports that the installation turns leader election on, and Pod has it off.
@@ -54,6 +56,7 @@ type Operator struct {
 	chosen        []Object          // all objects of the installation, as the repository has them
 	otherSettings []string          // see OtherSettings
 	gitAnswers    map[string][]byte // see GitAnswers
+	testData      *[]Object         // the objects in testdata folders; nil until Examples has read them
 	declarations  *declarations     // see declared
 }
 
@@ -88,15 +91,16 @@ func FindContext(ctx context.Context, dir string, options Options) (*Operator, e
 		repo.addImageFiles(&o.Companions[i].Pod, o.Companions[i].Program)
 	}
 	crds, missingCRDs := repo.findCRDs(installed)
+	own, crds := repo.separateForeignCRDs(crds, installed)
 	accepted, rejected, incomplete := dropRejected(o.Installed, crds)
 	o.CRDs, o.Installed = crds, accepted
 	o.Missing = slices.Concat(o.Missing, missingCRDs, rejected)
 	o.incomplete = append(o.incomplete, incomplete...)
 	o.settings, o.classes = repo.settings(options.Settings), repo.storageClasses()
-	if err := o.findSamples(ctx, installed, options); err != nil {
+	if err := o.findSamples(ctx, own, installed, options); err != nil {
 		return nil, err
 	}
-	if len(o.CRDs)+len(o.builtinCRDs) == 0 {
+	if len(own)+len(o.builtinCRDs) == 0 {
 		o.Missing = append(o.Missing, "CustomResourceDefinitions: in many repositories, `make manifests` generates them. If the operator has none, "+
 			"add a sample of a built-in kind with a label or annotation that the operator's code uses")
 	}
@@ -123,20 +127,20 @@ func selectProgram(programs []Program, dir, main string, hasChart bool) error {
 	return nil
 }
 
-// findSamples sets Samples, restricted to the chosen kinds if there are any.
-func (o *Operator) findSamples(ctx context.Context, installed []Object, options Options) error {
+// findSamples sets Samples, restricted to the chosen kinds if there are any. own are the CRDs of the operator's own kinds.
+func (o *Operator) findSamples(ctx context.Context, own, installed []Object, options Options) error {
 	repo, kinds := o.repo, options.Kinds
-	repo.addChartSamples(o.CRDs, installed)
+	repo.addChartSamples(own, installed)
 	repo.rbacGroups = rbacGroups(slices.Concat(installed, repo.objects))
 	var withoutSample []string
-	o.Samples, withoutSample = repo.samples(o.CRDs)
+	o.Samples, withoutSample = repo.samples(own, o.CRDs)
 	history := &gitHistory{dir: o.Dir, program: o.Programs[0].Dir, answers: o.gitAnswers}
 	o.Missing = append(o.Missing, history.findPreviousSpecs(ctx, o.Samples, o.CRDs)...)
-	if len(o.CRDs) == 0 {
+	if len(own) == 0 {
 		o.Samples, o.builtinCRDs = repo.builtinSamples()
 	}
 	repo.code.enableFeatures(&o.Pod, o.Samples)
-	unusable := repo.unusableSamples(o.CRDs, o.Samples, kinds)
+	unusable := repo.unusableSamples(own, o.Samples, kinds)
 	if len(kinds) > 0 { // selectKinds accepts only kinds that have a sample
 		withoutSample = nil
 	}

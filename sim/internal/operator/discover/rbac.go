@@ -21,6 +21,8 @@ type RBAC struct {
 	Exempt []string
 	// Allow lists the permissions that are granted in addition to the roles, as in given.rbac.allow.
 	Allow []string
+	// Broken are the BrokenBindings of all processes. A denial that one of them could explain is no finding.
+	Broken []Object
 }
 
 // IsRBAC reports whether the object is a role or a binding.
@@ -32,7 +34,8 @@ func ServiceAccountOf(pod lockstep.Pod) (namespace, name string) {
 }
 
 // RBACProblems returns the reasons why a pod may have fewer permissions here than in a real
-// installation. If there are none, a denied request shows a gap in the roles.
+// installation. If there are none, a denied request shows a gap in the roles, unless one of the
+// BrokenBindings was meant to allow it. Those are a problem only if the pod has no other binding.
 func (o *Operator) RBACProblems(pod lockstep.Pod) []string {
 	if o.Source == "" {
 		return []string{"no installation was found"}
@@ -40,7 +43,14 @@ func (o *Operator) RBACProblems(pod lockstep.Pod) []string {
 	namespace, name := ServiceAccountOf(pod)
 	problems := []string{"the installation has no roles"}
 	if slices.ContainsFunc(o.Installed, func(object Object) bool { return object.IsRBAC() }) {
-		problems = bindingProblems(o.InitialObjects(), serviceaccount.MakeUsername(namespace, name))
+		initial, user := o.InitialObjects(), serviceaccount.MakeUsername(namespace, name)
+		problems = bindingProblems(initial, user)
+		if broken := o.BrokenBindings(pod); len(broken) > 0 {
+			rest := filterObjects(initial, func(object Object) bool { return !containsObject(broken, &object) })
+			if len(bindingProblems(rest, user)) == 0 {
+				problems = nil
+			}
+		}
 	}
 	if len(problems) > 0 {
 		if o.chart != nil {
@@ -53,6 +63,20 @@ func (o *Operator) RBACProblems(pod lockstep.Pod) []string {
 		uninstalled = o.repo.uninstalledBindings(o.manifests, o.Installed, name)
 	}
 	return slices.Concat(o.incomplete, uninstalled)
+}
+
+// BrokenBindings returns the bindings that look intended for a pod but grant it nothing, such as one whose role does
+// not exist. A ClusterRoleBinding has no namespace.
+func (o *Operator) BrokenBindings(pod lockstep.Pod) []Object {
+	initial, user := o.InitialObjects(), serviceaccount.MakeUsername(ServiceAccountOf(pod))
+	problems := bindingProblems(initial, user)
+	return filterObjects(initial, func(binding Object) bool {
+		if len(problems) == 0 || !binding.IsRBAC() || binding.Object["roleRef"] == nil {
+			return false
+		}
+		rest := filterObjects(initial, func(other Object) bool { return other.Ref() != binding.Ref() })
+		return len(bindingProblems(rest, user)) < len(problems)
+	})
 }
 
 // bindingProblems loads the roles and bindings among the initial objects into an API server, and returns what is

@@ -29,8 +29,9 @@ func TestRBACProblems(t *testing.T) {
 		{"no installation", nil, "no installation was found"},
 		{"no roles", map[string]string{file: operatorDeployment}, "the installation has no roles"},
 		{"no binding", map[string]string{file: operatorDeployment + role}, "no RoleBinding or ClusterRoleBinding names the ServiceAccount default/default"},
-		{"a missing role", map[string]string{file: complete + binding("b", "gone", "default")}, "ClusterRoleBinding b refers to the ClusterRole gone, which does not exist"},
-		{"another namespace", map[string]string{file: complete + binding("b", "operator", "system")}, "names the ServiceAccount default in namespace system, but the program runs in namespace default"},
+		{"a missing role beside one that exists", map[string]string{file: complete + binding("b", "gone", "default")}, ""},
+		{"a missing role", map[string]string{file: operatorDeployment + binding("b", "gone", "default")}, "ClusterRoleBinding b refers to the ClusterRole gone, which does not exist"},
+		{"another namespace", map[string]string{file: operatorDeployment + role + binding("b", "operator", "system")}, "names the ServiceAccount default in namespace system, but the program runs in namespace default"},
 		{"an empty aggregation", map[string]string{file: operatorDeployment + aggregated + binding("a", "operator", "default")}, "aggregationRule selects no rules"},
 		{"a binding in another folder", map[string]string{file: complete, "rbac/more.yaml": binding("b", "edit", "default")}, "the ClusterRoleBinding b in rbac/more.yaml also names the ServiceAccount"},
 		{"a remote base", map[string]string{file: complete, "deploy/kustomization.yaml": "resources: [operator.yaml, 'https://example.invalid/roles.yaml']"}, "a part of the installation is missing"},
@@ -49,6 +50,9 @@ func TestRBACProblems(t *testing.T) {
 			}
 			if got := strings.Join(o.RBACProblems(o.Pod), "\n"); !strings.Contains(got, test.want) || test.want == "" && got != "" {
 				t.Errorf("got %q, want %q", got, test.want)
+			}
+			if broken := o.BrokenBindings(o.Pod); test.want == "" && len(broken) != strings.Count(test.files[file], "gone") {
+				t.Errorf("want only the binding of the missing role to be broken, got %v", broken)
 			}
 		})
 	}

@@ -24,12 +24,13 @@ type repository struct {
 	kustomizations []string // the folders that have a kustomization
 	charts         []string // the folders of Helm charts
 	buildScripts   string   // the text of all Dockerfiles and Makefiles
+	readme         string   // the text of the README in dir
+	makefile       string   // the text of the Makefile in dir
 	dockerfiles    []*dockerfile
 	syntaxErrors   []string // messages about samples and CRDs that cannot be parsed
 	workloadErrors []string // messages about workloads that cannot be parsed; reported only if no installation is found
 
 	rbacGroups map[string]bool // the API groups that the repository's roles grant access to
-
 }
 
 // generatedHeader matches the first line of the files that vmreplay itself writes into a repository.
@@ -43,7 +44,9 @@ func scanRepository(dir string) (*repository, error) {
 		return nil, err
 	}
 	repo.projectNames = []string{filepath.Base(absolute), path.Base(majorVersion.ReplaceAllString(repo.module(), ""))}
-	return repo, walkFiles(dir, repo.addFile)
+	err = walkFiles(dir, repo.addFile)
+	repo.objects = repo.withoutAssertions(repo.objects)
+	return repo, err
 }
 
 // majorVersion matches the version suffix of a module path.
@@ -83,9 +86,19 @@ func (repo *repository) addFile(file string) error {
 	case isManifest(name):
 		record = func(text []byte) { repo.addManifest(file, text) }
 	case isMarkdown(name):
-		record = func(text []byte) { repo.objects = append(repo.objects, markdownObjects(file, text)...) }
+		record = func(text []byte) {
+			repo.objects = append(repo.objects, markdownObjects(file, text)...)
+			if strings.EqualFold(file, "README.md") {
+				repo.readme = string(text)
+			}
+		}
 	case name == "Makefile":
-		record = func(text []byte) { repo.buildScripts += string(text) + "\n" }
+		record = func(text []byte) {
+			repo.buildScripts += string(text) + "\n"
+			if folder == "." {
+				repo.makefile = string(text)
+			}
+		}
 	case strings.Contains(name, "Dockerfile"):
 		record = func(text []byte) {
 			repo.buildScripts += string(text) + "\n"

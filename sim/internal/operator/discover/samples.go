@@ -13,11 +13,11 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 )
 
-// samples returns the best valid sample of each kind. If the repository has none it synthesizes
+// samples returns the best valid sample of each of the own kinds among crds. If the repository has none it synthesizes
 // one; those come last. withoutSample are the kinds for which that fails too.
-func (repo *repository) samples(crds []Object) (all []Sample, withoutSample []string) {
+func (repo *repository) samples(own, crds []Object) (all []Sample, withoutSample []string) {
 	foreign := repo.foreignObjects(crds)
-	for _, kind := range crds {
+	for _, kind := range own {
 		var s Sample
 		found := repo.candidates(kind, foreign)
 		if len(found) == 0 {
@@ -117,22 +117,17 @@ func (repo *repository) otherScopeSample(kind Object, crds []Object, foreign map
 // relatedObjects returns the other objects in a sample's file, and those in its folder that the
 // sample names, such as a Secret or the steps of a workflow. It skips objects that the API server
 // does not serve or would reject. It also skips other objects of the sample's kind, unless the
-// sample names them: the effects of two samples could not be told apart.
+// sample names them: the effects of two samples could not be told apart. The objects have no status.
 func (repo *repository) relatedObjects(sample Object, crds []Object) (all []Object) {
 	text, _ := sample.MarshalJSON() // cannot fail: the object was decoded from JSON
 	add := func(o Object) {
 		same := o.GroupVersionKind().GroupKind() == sample.GroupVersionKind().GroupKind()
 		named := o.GetName() != sample.GetName() && bytes.Contains(text, fmt.Appendf(nil, "%q", o.GetName()))
 		near := filepath.Dir(o.From) == filepath.Dir(sample.From) && named && (builtinResource(o) != nil || !same && sample.RefersTo(o))
-		if !near && o.From != sample.From || !isServed(crds, o) || same && !named || containsObject(all, &o) {
+		if !near && o.From != sample.From || repo.locateObject(o).isInvalid() && o.From != sample.From || same && !named || containsObject(all, &o) {
 			return
 		}
-		invalid := false
-		for _, kind := range crds {
-			o = toStorageVersion(kind, o)
-			invalid = invalid || definesKindOf(kind, o) && validateCustom(kind, o) != nil
-		}
-		if o = encodeSecretData(o); !invalid && validateBuiltin(o) == nil {
+		if o, ok := asCreated(o, crds); ok && !lacksDriver(o) {
 			all = append(all, o)
 		}
 	}

@@ -3,11 +3,8 @@ package discover
 import (
 	"fmt"
 	"slices"
-	"strings"
 
-	rbacv1 "k8s.io/api/rbac/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime"
 	apischema "k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 
@@ -29,15 +26,9 @@ func (repo *repository) foreignObjects(crds []Object) map[string][]Object {
 // to.
 func rbacGroups(objects []Object) map[string]bool {
 	groups := map[string]bool{}
-	for _, o := range objects {
-		var role rbacv1.ClusterRole
-		if !strings.HasSuffix(o.GetKind(), "Role") || runtime.DefaultUnstructuredConverter.FromUnstructured(o.Object, &role) != nil {
-			continue
-		}
-		for _, rule := range role.Rules {
-			for _, group := range rule.APIGroups {
-				groups[group] = true
-			}
+	for _, rule := range roleRules(objects) {
+		for _, group := range rule.APIGroups {
+			groups[group] = true
 		}
 	}
 	return groups

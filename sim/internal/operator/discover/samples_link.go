@@ -20,7 +20,7 @@ func linkSamples(samples []Sample, crds []Object) {
 		done[s] = true
 		if !s.Synthesized {
 			for i := range samples {
-				if other := &samples[i]; !other.Synthesized && other.GetName() != s.GetName() && s.RefersTo(other.Object) && !s.groupHasKind(other, samples) {
+				if other := &samples[i]; !other.Synthesized && s.dependsOn(other) && !s.groupHasKind(other, samples) {
 					visit(other)
 					s.addRelated(other)
 				}
@@ -48,6 +48,18 @@ func linkSamples(samples []Sample, crds []Object) {
 	for i := range samples {
 		visit(&samples[i])
 	}
+}
+
+// dependsOn reports whether s names another sample. Samples of different kinds often share a name such as "sample",
+// which a spec may repeat for any reason. Such a name counts only in a field that is named after the other kind, as
+// keeperClusterRef is.
+func (s *Sample) dependsOn(other *Sample) bool {
+	if other.GetName() != s.GetName() {
+		return s.RefersTo(other.Object)
+	}
+	return other.GetKind() != s.GetKind() && slices.ContainsFunc(mentionsIn("", s.Object.Object["spec"], nil), func(m mention) bool {
+		return m.value == other.GetName() && (m.siblings["kind"] == other.GetKind() || strings.Contains(strings.ToLower(m.path), strings.ToLower(other.GetKind())))
+	})
 }
 
 // groupHasKind reports whether other belongs to another API group than s, although the group of s has a kind of

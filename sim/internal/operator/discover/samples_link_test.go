@@ -26,7 +26,7 @@ func TestLinkSamples(t *testing.T) {
 	tree := &repository{objects: append(
 		ParseObjects("config/samples/mill.yaml", []byte(`{apiVersion: gears.example/v1, kind: Mill, metadata: {name: old, namespace: river}, spec: {}}`)),
 		ParseObjects("config/samples/press.yaml", []byte(`{apiVersion: gears.example/v1, kind: Press, metadata: {name: new}, spec: {at: old}}`))...)}
-	samples, _ := tree.samples(kinds)
+	samples, _ := tree.samples(kinds, kinds)
 	found := map[string]any{}
 	for _, s := range samples {
 		var with []string

@@ -25,7 +25,7 @@ spec:
 		"singular: gear", "singular: clustergear", "GearList", "ClusterGearList").Replace(definition)
 	kinds := ParseObjects("", []byte(definition+"\n---\n"+wide))
 	found := &repository{objects: ParseObjects("docs/gear.yaml", []byte("{apiVersion: gears.example/v1, kind: Gear, metadata: {name: one, namespace: here}, spec: {teeth: 12}}"))}
-	all, withoutSample := found.samples(kinds)
+	all, withoutSample := found.samples(kinds, kinds)
 	if len(all) != 2 || len(withoutSample) > 0 {
 		t.Fatalf("want samples of both kinds, got %v, and none of %v", all, withoutSample)
 	}

@@ -70,6 +70,11 @@ func (pm *Permissions) Choose() error {
 			o.RBAC.Exempt, problems = append(o.RBAC.Exempt, c.Name), append(problems, "not enforced for "+c.Name+": "+why[0])
 		}
 	}
+	for _, p := range pm.Subject.Programs("") {
+		if mode != RBACOn {
+			o.RBAC.Broken = append(o.RBAC.Broken, o.BrokenBindings(p.Pod)...)
+		}
+	}
 	namespace, name := discover.ServiceAccountOf(o.Pod)
 	pm.Log.Notify(notice.RBAC, "enforced for the ServiceAccount "+namespace+"/"+name, problems...)
 	return nil
@@ -107,8 +112,20 @@ func (pm *Permissions) Allow(d *sim.Denial) bool {
 	pm.Subject.Operator.RBAC.Allow = append(pm.Subject.Operator.RBAC.Allow, d.Permission.String())
 	if len(d.GrantedIn) > 0 { // the cause may be the namespace of a sample, or a missing WATCH_NAMESPACE
 		pm.Log.Notifyf(notice.Assumed, "that %s may %s in every namespace; its roles allow that only in %s", d.Process, d.Permission, strings.Join(d.GrantedIn, ", "))
+	} else if pm.Excuses(d) {
+		pm.Log.Notify(notice.Assumed, fmt.Sprintf("that %s may %s, which a broken binding may be meant to allow:", d.Process, d.Permission), d.Causes...)
 	}
 	return true
+}
+
+// Excuses reports whether a denial may be due to the simulated installation, and so is no finding: the permission is
+// granted in another namespace, or a binding that covers the request's namespace grants nothing. The role of such a
+// binding may come from elsewhere in a real cluster.
+func (pm *Permissions) Excuses(d *sim.Denial) bool {
+	rbac := pm.Subject.Operator.RBAC
+	return len(d.GrantedIn) > 0 || rbac != nil && len(d.Causes) > 0 && slices.ContainsFunc(rbac.Broken, func(binding discover.Object) bool {
+		return binding.GetNamespace() == "" || binding.GetNamespace() == d.Namespace
+	})
 }
 
 // GrantedNote returns the note of a finding whose missing permission later runs are granted.

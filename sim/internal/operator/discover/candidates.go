@@ -1,0 +1,161 @@
+package discover
+
+import (
+	"cmp"
+	"maps"
+	"path/filepath"
+	"reflect"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/labels"
+)
+
+// maxCandidates limits the result of Candidates.
+const maxCandidates = 3
+
+// Candidates returns the objects of the repository, its tests included, that could satisfy a want of a sample. The
+// likeliest come first:
+//
+//  1. Objects with the wanted name or labels, those beside the sample before the others.
+//  2. Objects that another example of the sample's kind names in the same field. If the sample has
+//     "storage: {secret: my-bucket}" and a test has "storage: {secret: minio}", the test's Secret has the right keys.
+//  3. Other objects of the kind beside the sample, except Secrets and ConfigMaps, whose keys would be arbitrary.
+//
+// Each is a valid copy as a user would create it, under its own name and namespace. No two have the same spec or keys.
+func (o *Operator) Candidates(s *Sample, w Want) (best []Object) {
+	var ofKind, peers []Object
+	for _, example := range o.Examples() {
+		switch kind := example.GroupVersionKind().GroupKind(); {
+		case kind == w.Kind.GroupKind:
+			ofKind = append(ofKind, example)
+		case kind == s.GroupVersionKind().GroupKind():
+			peers = append(peers, example)
+		}
+	}
+	selector, err := labels.Parse(w.Selector)
+	matching := filterObjects(ofKind, func(c Object) bool {
+		return c.GetName() == w.Name || w.Name == "" && w.Selector != "" && err == nil && selector.Matches(labels.Set(c.GetLabels()))
+	})
+	found := slices.Concat(beside(s.Object, matching), matching, counterparts(s.Object, w.Name, peers, ofKind))
+	if !holdsData(w.Kind.Kind) {
+		found = append(found, beside(s.Object, ofKind)...)
+	}
+	for _, c := range found {
+		c, ok := asCreated(c, o.CRDs)
+		same := func(other Object) bool { return reflect.DeepEqual(shapeOf(other), shapeOf(c)) }
+		if ok && !slices.ContainsFunc(best, same) && !o.runsOperator(c) {
+			if best = append(best, c); len(best) == maxCandidates {
+				break
+			}
+		}
+	}
+	return best
+}
+
+// runsOperator reports whether an object is a workload with an image of the installation. Such a workload is no
+// application for the operator to act on.
+func (o *Operator) runsOperator(object Object) bool {
+	return slices.ContainsFunc(workloads([]Object{object}), func(w *workload) bool {
+		return slices.ContainsFunc(workloads(o.chosen), func(own *workload) bool { return own.container.Image == w.container.Image })
+	})
+}
+
+func filterObjects(all []Object, keep func(Object) bool) []Object {
+	return slices.DeleteFunc(slices.Clone(all), func(o Object) bool { return !keep(o) })
+}
+
+// beside returns the objects in the file of o, and then the others in its folder. A Markdown page counts as one file.
+func beside(o Object, all []Object) []Object {
+	if o.From == "" {
+		return nil
+	}
+	file := func(o Object) string {
+		name, _, _ := strings.Cut(o.From, ":")
+		return name
+	}
+	return slices.Concat(
+		filterObjects(all, func(other Object) bool { return file(other) == file(o) }),
+		filterObjects(all, func(other Object) bool {
+			return file(other) != file(o) && filepath.Dir(other.From) == filepath.Dir(o.From)
+		}),
+	)
+}
+
+// A mention is a place in a spec that holds a string.
+type mention struct {
+	path, value string
+	// siblings are the other fields of the same object, such as the type of storage next to the name of its Secret.
+	siblings map[string]any
+}
+
+// mentionsIn returns the strings in a value. The path of a mention has no list indexes.
+func mentionsIn(path string, value any, siblings map[string]any) (all []mention) {
+	switch v := value.(type) {
+	case string:
+		return []mention{{path, v, siblings}}
+	case []any:
+		for _, item := range v {
+			all = append(all, mentionsIn(path, item, nil)...)
+		}
+	case map[string]any:
+		for _, key := range slices.Sorted(maps.Keys(v)) {
+			others := maps.Clone(v)
+			delete(others, key)
+			all = append(all, mentionsIn(path+"."+key, v[key], others)...)
+		}
+	}
+	return all
+}
+
+// counterparts returns those of the objects that a peer names in a field in which the sample has the given name. The
+// objects of peers that agree with the sample in the neighbouring fields come first.
+func counterparts(sample Object, name string, peers, objects []Object) []Object {
+	var agreeing, others []Object
+	own := slices.DeleteFunc(mentionsIn("", sample.Object["spec"], nil), func(m mention) bool { return m.value != name || name == "" })
+	for _, peer := range peers {
+		for _, theirs := range mentionsIn("", peer.Object["spec"], nil) {
+			i := slices.IndexFunc(own, func(m mention) bool { return m.path == theirs.path })
+			if i < 0 {
+				continue
+			}
+			named := beside(peer, filterObjects(objects, func(o Object) bool { return o.GetName() == theirs.value }))
+			if reflect.DeepEqual(own[i].siblings, theirs.siblings) {
+				agreeing = append(agreeing, named...)
+			} else {
+				others = append(others, named...)
+			}
+		}
+	}
+	return append(agreeing, others...)
+}
+
+func holdsData(kind string) bool { return kind == "Secret" || kind == "ConfigMap" }
+
+// shapeOf returns what makes a candidate worth a run of its own: the type and the keys of its data, or else its spec.
+func shapeOf(o Object) any {
+	if !holdsData(o.GetKind()) {
+		return o.Object["spec"]
+	}
+	data, _ := o.Manifest()["data"].(map[string]any)
+	secretType, _ := o.Object["type"].(string)
+	return append(slices.Sorted(maps.Keys(data)), cmp.Or(secretType, "Opaque"))
+}
+
+// asCreated returns a copy of an object as a user would create it: in the storage version, and without what only the
+// API server and controllers write. ok is false if the API server would not accept the copy.
+func asCreated(o Object, crds []Object) (_ Object, ok bool) {
+	o.Unstructured = *o.DeepCopy()
+	if o.GetKind() != "Node" { // a node registers itself with its status
+		delete(o.Object, "status")
+	}
+	o.SetUID("")
+	o.SetResourceVersion("")
+	o.SetOwnerReferences(nil)
+	if i := slices.IndexFunc(crds, func(d Object) bool { return definesKindOf(d, o) }); i >= 0 {
+		o = toStorageVersion(crds[i], o)
+		return o, validateCustom(crds[i], o) == nil
+	}
+	o = encodeSecretData(o)
+	return o, builtinResource(o) != nil && validateBuiltin(o) == nil
+}

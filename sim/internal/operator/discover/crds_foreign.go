@@ -1,0 +1,60 @@
+package discover
+
+import (
+	"slices"
+	"strings"
+
+	rbacv1 "k8s.io/api/rbac/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+)
+
+// separateForeignCRDs tells the operator's own kinds from those of other projects, whose CRDs a repository keeps for
+// its tests. Only own kinds get samples. served has the own CRDs too, and lacks the CRDs in examples that the
+// operator has no permission to use. installed are the objects of the installation.
+func (repo *repository) separateForeignCRDs(crds, installed []Object) (own, served []Object) {
+	rules := roleRules(slices.Concat(installed, slices.DeleteFunc(slices.Clone(repo.objects), func(o Object) bool {
+		return !o.IsRBAC() || repo.locateObject(o).isExample()
+	})))
+	ownGroups := map[string]bool{}
+	for _, d := range crds {
+		group := definedKind(d).Group
+		if _, known := ownGroups[group]; !known {
+			ownGroups[group] = hasGroup(installed, group) || writesStatus(rules, group) || len(goKinds(repo.dir, group)) > 0
+		}
+	}
+	hasOwn := slices.ContainsFunc(crds, func(d Object) bool { return ownGroups[definedKind(d).Group] })
+	for _, d := range crds {
+		group, isExample := definedKind(d).Group, repo.locateObject(d).isExample()
+		granted := slices.ContainsFunc(rules, func(r rbacv1.PolicyRule) bool {
+			return slices.Contains(r.APIGroups, group) || slices.Contains(r.APIGroups, rbacv1.APIGroupAll)
+		})
+		switch {
+		case ownGroups[group], len(rules) == 0, !hasOwn && (granted || !isExample): // in the last two cases, nothing speaks against it
+			own, served = append(own, d), append(served, d)
+		case granted || !isExample:
+			served = append(served, d)
+		}
+	}
+	return own, served
+}
+
+// writesStatus reports whether some rules allow what only the controller of an API group does: to write the status of
+// its objects.
+func writesStatus(rules []rbacv1.PolicyRule, group string) bool {
+	return slices.ContainsFunc(rules, func(r rbacv1.PolicyRule) bool {
+		return slices.Contains(r.APIGroups, group) &&
+			slices.ContainsFunc(r.Resources, func(name string) bool { return name == rbacv1.ResourceAll || strings.HasSuffix(name, "/status") }) &&
+			slices.ContainsFunc(r.Verbs, func(verb string) bool { return verb == rbacv1.VerbAll || verb == "update" || verb == "patch" })
+	})
+}
+
+// roleRules returns the rules of the Roles and ClusterRoles among the objects.
+func roleRules(objects []Object) (all []rbacv1.PolicyRule) {
+	for _, o := range objects {
+		var role rbacv1.ClusterRole
+		if strings.HasSuffix(o.GetKind(), "Role") && runtime.DefaultUnstructuredConverter.FromUnstructured(o.Object, &role) == nil {
+			all = append(all, role.Rules...)
+		}
+	}
+	return all
+}
