@@ -18,8 +18,13 @@ type Comparison struct {
 	// in between then counts. Otherwise the states are of two runs, in which the scheduler and
 	// elections may have decided differently.
 	Later bool
+	// Masked lists the fields that differ, but that Diffs has left out.
+	Masked []Masked
+
 	// synonyms replaces the names that differ between two runs: those of nodes and of paired objects.
-	synonyms *strings.Replacer
+	synonyms   *strings.Replacer
+	autoscaled []engine.Ref // see findAutoscaled
+	usersTexts *[]string    // computed on demand by differsInUsersText
 }
 
 // RoleOf returns an object's name without its generated parts.
@@ -32,7 +37,7 @@ func RoleOf(o *Object) engine.Ref {
 	return role
 }
 
-// numberedRole is like roleOf, and also drops the serial numbers of pods and claims.
+// numberedRole is like RoleOf, and also drops the serial numbers of pods and claims.
 func numberedRole(o *Object) engine.Ref {
 	role := RoleOf(o)
 	if role.Kind == "Pod" || role.Kind == "PersistentVolumeClaim" {
@@ -50,7 +55,7 @@ func (c *Comparison) Diffs() (all []Diff) {
 			synonyms = append(synonyms, p.ExpectedObject.Ref.Name, "*", p.FoundObject.Ref.Name, "*")
 		}
 	}
-	c.synonyms = strings.NewReplacer(synonyms...)
+	c.synonyms, c.autoscaled = strings.NewReplacer(synonyms...), c.findAutoscaled()
 	for _, p := range pairs {
 		if p.ExpectedObject != nil && p.FoundObject != nil {
 			all = append(all, c.fieldDiffs(p.ExpectedObject, p.FoundObject)...)
@@ -168,8 +173,8 @@ func NewDiff(expected, found *Object, field string) Diff {
 	return Diff{d, expected, found}
 }
 
-// isOperators reports whether the operator answers for a difference: it wrote the field on one side,
-// and nobody overwrote it on either.
+// isOperators reports whether the operator answers for a difference: the operator wrote the field on one side, and
+// nobody overwrote the field on either. Writer tells what managedFields would, also for a field that was removed.
 func (c *Comparison) isOperators(d Diff) bool {
 	if d.FoundObject.IsSpec() && IsStatus(d.Field) {
 		return true

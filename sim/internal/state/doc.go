@@ -8,8 +8,9 @@
 //  2. A Comparison pairs the objects of two snapshots by name, or else by Role, which is the name without its
 //     generated parts. It keeps the differences in what the operator wrote.
 //  3. The table in masks.go hides what differs between any two correct runs, such as the Service's clusterIP. The
-//     rules in evidence.go do so where one field alone cannot decide.
-//  4. One Difference remains: "ConfigMap db-2 exists, but should not".
+//     rules in evidence.go do so where one field alone cannot decide. provenance.go overrules both by who wrote a
+//     value: an address in the Database's spec is compared, and the replicas under an autoscaler are not.
+//  4. One Difference remains: "ConfigMap db-2 exists, but should not". Comparison.Masked lists what was hidden.
 //
 // Three other views of an object use the same table, each under its own Scope. FinalState is what a run with faults
 // must still reach, FieldsByIndex shows where two runs part, and Fingerprint recognizes an earlier state.

@@ -6,7 +6,21 @@ import (
 	"strings"
 )
 
-// This file holds the rules of a Comparison that need more than one field to decide, unlike those in masks.go.
+// A rule hides a difference that one field alone cannot decide, unlike a mask. Only a Comparison applies rules.
+type rule struct {
+	name, reason string
+	hides        func(*Comparison, Diff) bool
+}
+
+// rules apply after the masks. Each row needs a case in TestRulesSayWhatTheyHid. Keep docs/concepts/oracles.md in step.
+var rules = []rule{
+	{"scale targets", "an autoscaler decides the number of replicas", (*Comparison).followsAutoscaler},
+	{"order", "many controllers build a list in the order of a map", func(_ *Comparison, d Diff) bool { return SameItems(d.Expected, d.Found) }},
+	{"generated names", "suffixes, nodes and leaders are chosen anew in each run", (*Comparison).differsInGeneratedText},
+	{"default pull policies", "the API server derives the policy from the first image", isDefaultPullPolicy},
+	{"pod roles", "another pod may win the election", (*Comparison).isPodRole},
+	{"harmless status", "a status may tell what happened earlier, unless the object is worse off", (*Comparison).isHarmlessStatus},
+}
 
 // IsKept reports whether a kind holds data or other objects, so that an operator may leave its objects behind.
 func IsKept(kind string) bool {
@@ -38,25 +52,56 @@ func isPlacement(field string) bool {
 // IsMasked reports whether a mask of the scope Oracles hides the field of a difference.
 func (d Diff) IsMasked() bool { return Oracles.hidesField(d.Object.Kind, d.Field, d.Expected, d.Found) }
 
-// isEvidence reports whether a difference in a field is more than a trace of the history.
+// isEvidence reports whether a difference in a field is more than a trace of the history. If it is not, isEvidence
+// records which mask or rule hid it.
 func (c *Comparison) isEvidence(d Diff) bool {
-	kind, value := d.Object.Kind, fmt.Sprint(d.Found)
+	if IsStatus(d.Field) && !d.FoundObject.Custom { // Kubernetes writes the status of its own kinds
+		return false
+	}
+	name, reason := c.hiddenBy(d)
+	if name != "" {
+		c.Masked = append(c.Masked, Masked{Kind: d.Object.Kind, Field: d.Field, Rule: name, Reason: reason})
+	}
+	return name == ""
+}
+
+// hiddenBy returns the name and the reason of the first mask or rule that hides a difference, or "".
+func (c *Comparison) hiddenBy(d Diff) (name, reason string) {
+	if m := Oracles.maskOfField(d.Object.Kind, d.Field, d.Expected, d.Found); m != nil && !c.isRequested(d) {
+		return m.name, m.reason
+	}
+	if m := Oracles.maskOfText(d.text()); m != nil && c.differsInGeneratedText(d) {
+		return m.name, m.reason
+	}
+	for _, r := range rules {
+		if r.hides(c, d) {
+			return r.name, r.reason
+		}
+	}
+	return "", ""
+}
+
+// text returns the value that was found, or else the one that is missing.
+func (d Diff) text() string {
 	if d.Found == nil {
-		value = fmt.Sprint(d.Expected)
+		return fmt.Sprint(d.Expected)
 	}
-	switch {
-	case Alike(d.Expected, d.Found, c.blurOf(d)), isDefaultPullPolicy(d):
-		return false
-	case d.Change != Changed && Blur(value) == "*" && kind != "Secret": // a stamp
-		return false
-	case d.IsMasked() && !c.isRequested(d):
-		return false
-	case kind == "Pod" && !c.Later && isOneOf(value, podRoles):
-		return false
-	case IsStatus(d.Field):
-		return d.FoundObject.Custom && c.statusIsEvidence(d)
-	}
-	return true
+	return fmt.Sprint(d.Found)
+}
+
+// differsInGeneratedText reports whether two values differ only in generated text, or one side lacks a stamp such as
+// a time. A Secret that lacks a generated key is broken, so that counts.
+func (c *Comparison) differsInGeneratedText(d Diff) bool {
+	isStamp := d.Change != Changed && d.Object.Kind != "Secret" && Blur(d.text()) == "*"
+	return (isStamp || Alike(d.Expected, d.Found, c.blurOf(d))) && !c.differsInUsersText(d)
+}
+
+func (c *Comparison) isPodRole(d Diff) bool {
+	return d.Object.Kind == "Pod" && !c.Later && isOneOf(d.text(), podRoles)
+}
+
+func (c *Comparison) isHarmlessStatus(d Diff) bool {
+	return IsStatus(d.Field) && !c.statusIsEvidence(d)
 }
 
 // blurOf returns the function that replaces the text that may differ in the field of d.
@@ -101,7 +146,7 @@ func (c *Comparison) statusIsEvidence(d Diff) bool {
 
 // isDefaultPullPolicy reports whether a difference is in an imagePullPolicy that the server derived
 // from the first image of the container.
-func isDefaultPullPolicy(d Diff) bool {
+func isDefaultPullPolicy(_ *Comparison, d Diff) bool {
 	container, is := strings.CutSuffix(d.Field, ".imagePullPolicy")
 	derived := func(o *Object) any {
 		image, _ := o.Revisions[0].Fields().Leaves[container+".image"].(string)
@@ -111,27 +156,4 @@ func isDefaultPullPolicy(d Diff) bool {
 		return "IfNotPresent"
 	}
 	return is && d.Expected == derived(d.ExpectedObject) && d.Found == derived(d.FoundObject)
-}
-
-// isRequested reports whether a difference is in a label or an annotation that the user has written into the spec of
-// a custom resource, with one of the two values. It is then configuration, whatever it looks like.
-func (c *Comparison) isRequested(d Diff) bool {
-	field := metadataField.FindStringSubmatch(d.Field)
-	if field == nil || IsStatus(d.Field) {
-		return false
-	}
-	for _, o := range slices.Concat(c.Expected.Specs(), c.Found.Specs()) {
-		earlier := map[string]any{}
-		for _, r := range o.Revisions {
-			leaves := r.Fields().Leaves
-			for path, value := range leaves {
-				if r.By == ByUser && strings.HasPrefix(path, "spec.") && strings.HasSuffix(path, "."+field[1]) &&
-					!Equal(value, earlier[path]) && (Equal(value, d.Expected) || Equal(value, d.Found)) {
-					return true
-				}
-			}
-			earlier = leaves
-		}
-	}
-	return false
 }

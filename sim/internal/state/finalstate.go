@@ -18,8 +18,10 @@ func FinalState(process string, runs []*engine.Trace) (all []map[string]any) {
 	for _, run := range runs {
 		written, end := writtenBy(process, run)
 		contents := map[engine.Ref]map[string]any{}
+		targets := end.scaleTargets()
 		for _, o := range written {
 			contents[o.Ref] = withMetadata(o, end.lastingMetadata(o))
+			withoutReplicas(o, contents[o.Ref], targets)
 		}
 		ends = append(ends, contents)
 	}
@@ -35,6 +37,21 @@ func FinalState(process string, runs []*engine.Trace) (all []map[string]any) {
 		if agreed["kind"] != nil {
 			agreed["metadata"] = withIdentity(ref, mapAt(agreed, "metadata"))
 			all = append(all, agreed)
+		}
+	}
+	return all
+}
+
+// MaskedInFinalState returns the fields that the masks keep out of the final state of a run.
+func MaskedInFinalState(process string, run *engine.Trace) (all []Masked) {
+	written, _ := writtenBy(process, run)
+	for _, o := range written {
+		leaves := Flatten(withMetadata(o, nil)).Leaves
+		for _, field := range slices.Sorted(maps.Keys(leaves)) {
+			value := leaves[field]
+			if m := cmp.Or(EndState.maskOfField(o.Ref.Kind, field, value), EndState.maskOfText(fmt.Sprint(value))); m != nil {
+				all = append(all, Masked{Kind: o.Ref.Kind, Field: field, Rule: m.name, Reason: m.reason})
+			}
 		}
 	}
 	return all

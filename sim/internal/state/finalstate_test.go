@@ -1,6 +1,7 @@
 package state
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -36,6 +37,30 @@ func TestFinalState(t *testing.T) {
 		if diff := cmp.Diff(want, got); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", test.name, diff)
 		}
+	}
+}
+
+// A fault delays the operator, which may then hand another number of replicas over to the autoscaler.
+func TestFinalStateLeavesReplicasToTheAutoscaler(t *testing.T) {
+	run := statetest.Trace(t, "user"+strings.TrimPrefix(autoscaler, "op")+"op Deployment d spec: {replicas: 2, paused: false}, status: {replicas: 2} | "+
+		"op Deployment e spec: {replicas: 2} | user Site s | op Site s status: {ready: 2/2, phase: Ready, conditions: [{type: V2, status: 'True'}]}")
+	want := []map[string]any{
+		statetest.Decode(t, "kind: Deployment, metadata: {name: d}, spec: {paused: false}"),
+		statetest.Decode(t, "kind: Deployment, metadata: {name: e}, spec: {replicas: 2}"),
+		statetest.Decode(t, "apiVersion: example.com/v1, kind: Site, metadata: {name: s}, status: {phase: Ready, conditions: [{type: V2, status: 'True'}]}"),
+	}
+	if diff := cmp.Diff(want, FinalState("op", []*engine.Trace{run, run})); diff != "" {
+		t.Errorf("(-want +got):\n%s", diff)
+	}
+}
+
+func TestMaskedInFinalState(t *testing.T) {
+	var got []string
+	for _, m := range MaskedInFinalState("op", statetest.Trace(t, "op Service s spec: {clusterIP: a, type: b, since: '2030-01-01T00:00:00Z'}")) {
+		got = append(got, m.Field+": "+m.Rule)
+	}
+	if diff := cmp.Diff([]string{"spec.clusterIP: allocations", "spec.since: times"}, got); diff != "" {
+		t.Errorf("(-want +got):\n%s", diff)
 	}
 }
 

@@ -18,16 +18,19 @@ const (
 	// Causes is the scope of FieldsByIndex. The first field that differs enters the ID of a finding, so the masks
 	// of this scope must not change.
 	Causes
-	// Flapping is the scope of Fingerprint. Its masks decide the verdicts of saved scenarios, and must not change.
+	// Flapping is the scope of Fingerprint, which hides fields only in the metadata. Its masks decide the verdicts of
+	// saved scenarios, and must not change.
 	Flapping
 )
 
-// A mask hides something that differs between two correct runs. It sets kinds, text, or a path with its conditions.
+// A mask hides something that differs between two correct runs. It selects objects, fields or text.
 type mask struct {
 	name, reason string
 	in           Scope
 	// kinds hides whole objects. Together with path, it limits the mask to the fields of these kinds.
 	kinds []string
+	// names and endings hide the fields, at any depth, whose name is or ends in one of these. They are in lower case.
+	names, endings []string
 	// path hides fields. If value is set, it must match the value on one side. If key is set, it must match the words
 	// of the key of a label or an annotation, as wordsOf returns them.
 	path, value, key *regexp.Regexp
@@ -65,25 +68,25 @@ var masks = []mask{
 
 	{
 		name: "identity", reason: "the API server issues these values, and controllers copy them",
-		in: Oracles | EndState | Causes, path: regexp.MustCompile(`(?i)(^|\.)(uid|resourceVersion|observedGeneration|creationTimestamp)$`),
+		in: Oracles | EndState | Causes, names: []string{"uid", "resourceversion", "observedgeneration", "creationtimestamp"},
 	}, {
 		name: "write records", reason: "these fields depend on the number of writes, and a message on the last error",
-		in: EndState | Causes, path: regexp.MustCompile(`(?i)(^|\.)(generation|managedFields|message)$`),
+		in: EndState | Causes, names: []string{"generation", "managedfields", "message"},
 	}, {
 		name: "server metadata", reason: "every write or creation changes these fields",
-		in: Flapping, path: regexp.MustCompile(`^metadata\.(resourceVersion|managedFields|generation|uid)$`),
+		in: Flapping, names: []string{"resourceversion", "managedfields", "generation", "uid"},
 	}, {
 		name: "time fields", reason: "a fault delays what follows it",
 		in: Causes, path: regexp.MustCompile(`(?i)(^|\.)[a-z]*time(stamp)?$`),
 	}, {
 		name: "histories", reason: "these fields record earlier states",
-		in: EndState, path: regexp.MustCompile(`(?i)(histor(y|ies)|resourceVersions?|restartCount)$`),
+		in: EndState, endings: []string{"history", "histories", "resourceversion", "resourceversions", "restartcount"},
 	}, {
 		name: "copied versions", reason: "a field such as secretVersion holds the resourceVersion of another object",
-		in: EndState, path: regexp.MustCompile(`(?i)version$`), value: number,
+		in: EndState, endings: []string{"version"}, value: number,
 	}, {
 		name: "CA bundles", reason: "each start may generate another certificate authority",
-		in: Oracles | EndState, path: regexp.MustCompile(`(?i)(^|\.)caBundle$`),
+		in: Oracles | EndState, names: []string{"cabundle"},
 	}, {
 		name: "bookkeeping in a status", reason: "counters, digests and explanations depend on the way to the state",
 		in: Oracles,
@@ -140,6 +143,16 @@ var masks = []mask{
 	},
 }
 
+// A Masked says that a rule has kept a field out of a comparison. It holds no value, which might be a secret.
+type Masked struct {
+	Kind, Field  string
+	Rule, Reason string
+}
+
+func (m Masked) String() string {
+	return fmt.Sprintf("%s %s (%s: %s)", m.Kind, m.Field, m.Rule, m.Reason)
+}
+
 // hidesKind reports whether the scope leaves out all objects of a kind.
 func (s Scope) hidesKind(kind string) bool {
 	for i := range masks {
@@ -152,18 +165,40 @@ func (s Scope) hidesKind(kind string) bool {
 
 // hidesField reports whether the scope leaves out a field, given its value in each state that has it.
 func (s Scope) hidesField(kind, path string, values ...any) bool {
-	for i := range masks {
-		if m := &masks[i]; m.in&s != 0 && m.hidesField(kind, path, values) {
-			return true
-		}
-	}
-	return false
+	return s.maskOfField(kind, path, values...) != nil
 }
 
-func (m *mask) hidesField(kind, path string, values []any) bool {
-	if m.path == nil || m.kinds != nil && !slices.Contains(m.kinds, kind) || !m.path.MatchString(path) {
-		return false
+// maskOfField returns the first mask of the scope that hides a field, or nil.
+func (s Scope) maskOfField(kind, path string, values ...any) *mask {
+	name := strings.ToLower(path[strings.LastIndex(path, ".")+1:])
+	for i := range masks {
+		if m := &masks[i]; m.in&s != 0 && m.selects(kind, path, name) && m.accepts(path, values) {
+			return m
+		}
 	}
+	return nil
+}
+
+// maskOfText returns the first mask of the scope that hides a part of a text, or nil.
+func (s Scope) maskOfText(text string) *mask {
+	for i := range masks {
+		if m := &masks[i]; m.in&s != 0 && m.text != nil && m.text.MatchString(text) {
+			return m
+		}
+	}
+	return nil
+}
+
+// selects reports whether the mask is about a field. name is the last part of the path, in lower case.
+func (m *mask) selects(kind, path, name string) bool {
+	if m.path == nil {
+		return slices.Contains(m.names, name) || endsInOneOf(name, m.endings)
+	}
+	return (m.kinds == nil || slices.Contains(m.kinds, kind)) && m.path.MatchString(path)
+}
+
+// accepts reports whether the key and the values of a selected field meet the conditions of the mask.
+func (m *mask) accepts(path string, values []any) bool {
 	if m.key != nil {
 		key := m.path.FindStringSubmatch(path)[1]
 		if m.value == nil { // the key alone decides, so a domain such as applied.example.com must not count

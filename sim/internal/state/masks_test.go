@@ -79,7 +79,7 @@ func TestMasks(t *testing.T) {
 		"records":                 {"ControllerRevision", "Site"},
 		"identity":                {"Site spec.ref.uid a", "Site spec.fluid a"},
 		"write records":           {"Site spec.message a", "Site spec.messageSize a"},
-		"server metadata":         {"Site metadata.generation 1", "Site status.generation 1"},
+		"server metadata":         {"Site metadata.generation 1", "Site metadata.generateName a"},
 		"time fields":             {"Site spec.startTime a", "Site spec.timeout a"},
 		"histories":               {"Site spec.runHistory a", "Site spec.historyLimit 1"},
 		"copied versions":         {"Site spec.secretVersion 25", "Site spec.version 1.25"},
