@@ -105,8 +105,12 @@ func (k *SampleHistories) runHistory(sc *workload.Scenario) (run *historyRun, er
 	if run == nil {
 		run, err = k.planHistory(sc)
 	}
-	if run != nil {
-		run.Finish()
+	if run == nil {
+		return nil, err
+	}
+	run.Finish()
+	if k.all.Triage.Settings.Layout.Verbose {
+		noteMasked(k.all.Log, "the oracles", oracle.MaskedIn(k.all.references))
 	}
 	return run, err
 }

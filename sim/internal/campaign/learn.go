@@ -161,7 +161,7 @@ func (l *Learner) Learn(sc *workload.Scenario) (ok bool, err error) {
 	if l.Subject.Skipped[sc.Sample] {
 		return false, nil
 	}
-	if sc.Plain() {
+	if sc.OnlyCreates() {
 		l.Subject.Idle[sc.Sample] = !diagnose.Acts(sc.Sample, runs[0])
 	}
 	l.noteFocus(sc, first.Last)
@@ -186,6 +186,9 @@ func (l *Learner) Learn(sc *workload.Scenario) (ok bool, err error) {
 		sc.Checks.FinalState = nil
 	default:
 		sc.Checks.FinalState = oracle.WithoutWaived(state.FinalState(process, runs), l.Subject.Project.Ignore)
+		if l.Triage.Settings.Layout.Verbose {
+			noteMasked(l.Log, oracle.SameEnd, state.MaskedInFinalState(process, runs[0]))
+		}
 	}
 	sc.SetBounds(bounds, steady, packs.Simulator().Catalog().Kinds)
 	l.Log.Notify(notice.Ran, fmt.Sprintf("%s: %d steps, %s", sc.Name, len(runs[0].Steps), outcomeOf(sc)), l.remarks(sc, runs[0])...)
@@ -256,7 +259,7 @@ func outcomeOf(sc *workload.Scenario) string {
 
 // remarks returns what is notable about a sample's first run without failing it.
 func (l *Learner) remarks(sc *workload.Scenario, run *engine.Trace) []string {
-	if !sc.Plain() {
+	if !sc.OnlyCreates() {
 		return nil
 	}
 	lines := prepare.Trouble(sc.Sample, run)

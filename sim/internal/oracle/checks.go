@@ -8,26 +8,26 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// These are the names of the checks that are derived from baseline runs. The IDs of findings depend
+// These are the names of the checks that are derived from reference runs. The IDs of findings depend
 // on the names of all checks, so none may change.
 const (
-	// NoMoreThanNeeded checks that there are never more objects than the baseline runs needed.
+	// NoMoreThanNeeded checks that there are never more objects than the reference runs needed.
 	NoMoreThanNeeded = "no-more-than-needed"
-	// SameEnd checks that a run reaches the final state of the baseline runs.
+	// SameEnd checks that a run reaches the final state of the reference runs.
 	SameEnd = "same-end"
 )
 
 // GrowthEnds is the name of the general check that the number of objects stops growing.
 const GrowthEnds = "growth-ends"
 
-// Checks holds the expectations that were derived from a scenario's baseline runs (its runs without
+// Checks holds the expectations that were derived from a scenario's reference runs (its runs without
 // faults). The zero value yields only the general checks, which apply to any operator.
 type Checks struct {
-	// FinalState are the objects, and the fields of them, that every baseline run ended with.
+	// FinalState are the objects, and the fields of them, that every reference run ended with.
 	FinalState []map[string]any
-	// AtMost are the highest numbers of objects that the baseline runs needed.
+	// AtMost are the highest numbers of objects that the reference runs needed.
 	AtMost []check.Bound
-	// Periodic are the kinds of which the baseline runs kept creating objects.
+	// Periodic are the kinds of which the reference runs kept creating objects.
 	Periodic []check.KeepsMaking
 	// Oracles adds the oracles.
 	Oracles bool
@@ -47,7 +47,7 @@ type Timing struct {
 	Scheduled bool
 }
 
-// general returns the checks that need no baseline run. They do not require that all activity stops:
+// general returns the checks that need no reference run. They do not require that all activity stops:
 // retries with exponential backoff go on for minutes, and some operators record the time of each
 // reconcile.
 func (c *Checks) general(timing Timing) []map[string]any {
@@ -73,7 +73,7 @@ func (c *Checks) general(timing Timing) []map[string]any {
 func (c *Checks) Expect(timing Timing) []map[string]any {
 	all := c.general(timing)
 	for _, o := range oracles {
-		if c.Oracles && (!timing.Periodic || o.name == CleansUp) { // a cron schedule has no end state
+		if c.Oracles && (!timing.Periodic || o.suitsCron) {
 			all = append(all, Entry(o.name))
 		}
 	}

@@ -11,22 +11,28 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-var cleansUp = oracle{
+var _ = register(oracle{
 	name:     CleansUp,
+	order:    10,
 	holds:    "no deletion has left anything behind",
 	fails:    "the deletion is not cleaned up:",
 	suspects: (*judge).uncleaned,
-}
+	// An operator that creates children again may be in the hot loop that ended the run.
+	ifUnfinished: (*judge).recreations,
+	suitsCron:    true,
+})
 
+// uncleaned returns what a deletion has left undone. It looks for three mistakes and stops at the first, because each
+// causes the symptoms of the next: children that are created again, a finalizer that stays, and leftovers.
 func (j *judge) uncleaned() (diffs []state.Diff, reason Reason) {
 	if len(j.history.deletions) == 0 {
 		return nil, ""
 	}
 	if diffs = j.recreations(); len(diffs) > 0 {
-		return diffs, "" // what else is left may follow from that
+		return diffs, ""
 	}
 	if stuck, reason := j.stuckDeletions(); len(stuck) > 0 || reason != "" {
-		return stuck, reason // what is left waits for the finalizer
+		return stuck, reason
 	}
 	fresh := j.fresh()
 	left := state.Where(fresh.diffs, j.isLeftover)
@@ -62,6 +68,8 @@ func (j *judge) stuckDeletions() (stuck []state.Diff, reason Reason) {
 	return stuck, ""
 }
 
+// operatorsFinalizers returns the finalizers that the operator added and must remove. Kubernetes removes its own,
+// such as foregroundDeletion and kubernetes.io/pvc-protection, whoever added them.
 func operatorsFinalizers(o *state.Object) (names []string) {
 	finalizers, _ := standin.Field(o.Content(), "metadata", "finalizers").([]any)
 	for _, finalizer := range finalizers {
@@ -73,8 +81,9 @@ func operatorsFinalizers(o *state.Object) (names []string) {
 	return names
 }
 
-// leftBy returns the deletion of the object for which the operator created o, or nil. o must be owned by
-// it, or have no owner and mention its name.
+// leftBy returns the deletion of the user's object for which the operator created a child, or nil. The deleted object
+// must own the child, unless the child has no owner and mentions the object's name, as the ClusterRole shop-reader
+// does for the Site shop.
 func (j *judge) leftBy(o *state.Object) *deletion {
 	for i, d := range j.history.deletions {
 		gone := j.history.manifests[d.object.Ref].deleted || o.Created() < d.step
@@ -119,8 +128,9 @@ func (j *judge) isLeftover(d state.Diff) bool {
 	})
 }
 
-// isShared reports whether a difference may be an object that the operator set up for the first of the
-// user's objects and keeps for later ones, or the lasting effect of a deleted object.
+// isShared reports whether a deleted object may rightly have caused a difference. An operator may, for example,
+// create one ClusterRole for the first Site and keep it for later ones. The reference run never had that Site, and so
+// lacks the ClusterRole.
 func (j *judge) isShared(d state.Diff) bool {
 	deleted := slices.ContainsFunc(j.history.deletions, func(gone deletion) bool { return j.history.manifests[gone.object.Ref].deleted })
 	if !deleted || j.isLeftover(d) {
@@ -137,7 +147,8 @@ func (j *judge) standsAlone(o *state.Object) bool {
 	})
 }
 
-// leftoversOfFixed returns what is left of the deleted objects that the reference run has to delete too.
+// leftoversOfFixed returns the children that outlive a deleted object whose manifest is fixed. The reference run
+// deletes such an object too and has the same leftovers, so the comparison does not show them.
 func (j *judge) leftoversOfFixed() (left []state.Diff) {
 	for _, o := range j.end.Children() {
 		d := state.Diff{Difference: Difference{Object: o.Ref, Change: Extra}, FoundObject: o}
@@ -156,8 +167,8 @@ func (j *judge) leftoversOfFixed() (left []state.Diff) {
 	return left
 }
 
-// recreations returns the children that the operator creates again although it knows that their owner
-// is being deleted.
+// recreations returns the children that the operator creates again, although its cache shows that their owner is
+// being deleted.
 func (j *judge) recreations() (all []state.Diff) {
 	for _, d := range j.history.deletions {
 		all = append(all, j.recreationsAfter(d)...)
@@ -181,8 +192,8 @@ func (j *judge) recreationsAfter(d deletion) (all []state.Diff) {
 	return all
 }
 
-// knows reports whether the process that makes a request had the deletion in its cache before it began
-// the reconcile.
+// knows reports whether the process that makes a request had the deletion in its cache before the reconcile began. A
+// correct operator may act on a stale cache, or finish a reconcile that began earlier.
 func knows(t *engine.Trace, d deletion, request int) bool {
 	steps := t.Steps
 	process, version := steps[request].Point.Process, steps[d.step].Version
@@ -203,8 +214,9 @@ func knows(t *engine.Trace, d deletion, request int) bool {
 	return heard < request && !inReconcile(t, process, heard, request)
 }
 
-// inReconcile reports whether a process may have been in one reconcile from one step until a later
-// request. Its work queues tell, or else an unbroken chain of requests.
+// inReconcile reports whether one reconcile of a process may have lasted from the step from until the step request.
+// The notes of the process's work queues decide. Without such notes, an unbroken chain of requests counts as one
+// reconcile.
 func inReconcile(t *engine.Trace, process string, from, request int) bool {
 	open, reports := map[[2]string]bool{}, false
 	for i := range t.Notes {

@@ -11,8 +11,8 @@ import (
 
 // complaints sums up the errors of the operator in a part of a run.
 type complaints struct {
-	logged     bool // it logged an error, other than for a stale cache
-	persistent bool // it did so later than state.Transient
+	logged     bool // the operator logged an error that no stale cache explains
+	persistent bool // it logged such an error later than state.Transient
 	invalid    bool // the server rejected one of its writes as invalid
 	rejected   bool // the server rejected one of its writes later than state.Transient
 	unanswered bool // a call to an external system failed later than state.Transient
@@ -54,7 +54,7 @@ func complaintsIn(l *state.Ledger, from, to int) (c complaints) {
 	return c
 }
 
-// addsTo reports whether c has a cause that other lacks.
+// addsTo reports whether the operator logged an error in c that it never logged in other.
 func (c complaints) addsTo(other complaints) bool {
 	for cause := range c.causes {
 		if _, known := other.causes[cause]; !known {
@@ -64,7 +64,7 @@ func (c complaints) addsTo(other complaints) bool {
 	return false
 }
 
-// outlasts reports whether c has a persistent cause that other lacks, or that passes there.
+// outlasts reports whether the operator keeps logging an error in c that it logs only briefly, or never, in other.
 func (c complaints) outlasts(other complaints) bool {
 	for cause, persistent := range c.causes {
 		if persistent && !other.causes[cause] {

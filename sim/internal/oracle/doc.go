@@ -1,12 +1,21 @@
-// Package oracle decides what counts as correct for an operator that has no specification.
+// Package oracle decides what counts as correct for an operator that has no specification. Each oracle has its own
+// file, and docs/concepts/oracles.md explains them all.
 //
-// Evaluate holds a run against the five oracles, each of which has its own file. They compare its
-// State with that of a reference run, in which the timeline is folded into one create for each
-// object, or with the state after a restart. Package state makes the comparison, and
-// docs/concepts/oracles.md explains it.
+// Suppose that the user creates a Site with the label tier: gold, and then removes the label. The operator only ever
+// adds labels to its Deployment.
 //
-// To add an oracle, declare a value of the type oracle in a new file, and list it in oracles. If scenarios are to
-// name it, add its keyword in story/check too.
+//  1. Evaluate makes a judge for the run. fold sorts the timeline into final manifests, deletions and disturbances.
+//  2. The judge makes a reference run, which creates the Site without the label, and has package state compare the ends.
+//  3. The Deployments differ. A second reference run with another seed shows that the difference is no noise, and six
+//     more minutes of the run show that the difference lasts.
+//  4. The oracles get their turns, the most specific first. The history has no deletion, no bad spec and no
+//     disturbance, so path-independent is the first to claim the difference.
+//  5. The Verdict holds one Violation: "Deployment shop has metadata.labels.tier: expected none, found "gold"".
 //
-// The package also generates the checks of a scenario from what its reference runs did.
+// Had the operator reported that it declines the edit, the Verdict would hold an Exemption instead.
+//
+// To add an oracle, call register in a new file, as recovers.go does, and add its keyword to the list in
+// story/check/oracles.go. Generated histories then include the oracle, and its findings get a title and an ID.
+//
+// Checks generates the other checks of a scenario, from what its runs without faults did.
 package oracle

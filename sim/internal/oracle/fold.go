@@ -248,7 +248,8 @@ func outage(do event.Action) (node string, lost bool) {
 	return "", false
 }
 
-// restoreNode drops the events that took a node out of service, together with the one that ends that.
+// restoreNode handles an event that returns a node to service. The event and the outage before it cancel out, so the
+// reference run has neither.
 func (h *history) restoreNode(e keptEvent, ref engine.Ref, step int) {
 	_, recovers := e.do.(*event.RecoverNode)
 	before := len(h.kept)
@@ -263,7 +264,8 @@ func (h *history) restoreNode(e keptEvent, ref engine.Ref, step int) {
 	}
 }
 
-// cancelOut drops the edits of a fixed object that ends as it began.
+// cancelOut drops the edits of a fixed object that ends as it began, such as a label that is added to a Node and
+// removed again. It also notes whether a node stays out of service.
 func (h *history) cancelOut() {
 	h.kept = slices.DeleteFunc(h.kept, func(e keptEvent) bool {
 		if node, _ := outage(e.do); node != "" {
@@ -282,8 +284,8 @@ func (m *manifest) refersTo(other *manifest) bool {
 	return m != other && reachable && state.IsCustom(m.final) && state.Flatten(m.final).Names(other.ref.Name) && !state.Flatten(other.final).Names(m.ref.Name)
 }
 
-// createReferencedFirst moves the creation of an object before that of the first object that refers to
-// it. To create it later is a correction, like an edit.
+// createReferencedFirst moves the creation of an object before that of the first object that refers to it. A user who
+// creates a missing Secret later has corrected a mistake, so that step counts as an edit.
 func (h *history) createReferencedFirst() {
 	creates := func(e keptEvent) bool { return e.object != nil && !e.object.given && !e.object.deleted }
 	for i, e := range h.kept {

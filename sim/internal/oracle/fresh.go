@@ -18,8 +18,8 @@ type freshResult struct {
 	reason Reason
 }
 
-// compareWithFresh compares the end of the run with that of the folded scenario. The second reference
-// and the longer run are made only if the first comparison finds something.
+// compareWithFresh compares the end of the run with the end of the folded scenario. Most runs show no difference, so
+// the second reference run and the longer run are made only to confirm one.
 func (j *judge) compareWithFresh() *freshResult {
 	if reason := j.history.incomparable(); reason != "" || !j.history.differs {
 		return &freshResult{reason: reason}
@@ -31,10 +31,10 @@ func (j *judge) compareWithFresh() *freshResult {
 	}
 	second := j.reference(true)
 	diffs, reason = j.confirm(diffs, first, second, j.ledger)
-	if len(diffs) > 0 && j.waited() == nil {
-		return &freshResult{first, nil, Unfinished}
-	}
 	if len(diffs) > 0 {
+		if j.waited() == nil {
+			return &freshResult{first, nil, Unfinished}
+		}
 		diffs, reason = j.confirm(diffs, first, second, j.waited())
 	}
 	return &freshResult{first, diffs, reason}
@@ -65,13 +65,15 @@ func (h *history) incomparable() Reason {
 	return ""
 }
 
-// isInUse reports whether an object that stays deleted is named by one that remains.
+// isInUse reports whether a remaining object of the user still names a deleted one, as a Site names its Secret. The
+// operator may then rightly hold up the deletion.
 func (h *history) isInUse(d deletion) bool {
 	deleted := h.manifests[d.object.Ref]
 	return deleted.deleted && slices.ContainsFunc(h.live(), func(m *manifest) bool { return m.refersTo(deleted) })
 }
 
-// confirm returns those of diffs that the end of l also has against the second reference.
+// confirm returns the diffs that the end of a run also has against the second reference run. The two reference runs
+// differ in seed, start time and latency, so whatever they disagree on is noise, such as a random password.
 func (j *judge) confirm(diffs []state.Diff, first, second *reference, l *state.Ledger) ([]state.Diff, Reason) {
 	again, reason := j.against(second, l)
 	confirmed := map[state.DiffKey][]state.Diff{}
@@ -90,13 +92,14 @@ func (j *judge) confirm(diffs []state.Diff, first, second *reference, l *state.L
 	}), reason
 }
 
-// against compares the end of l with a reference, and drops the differences that prove nothing.
+// against compares the end of a run with a reference run. It drops the differences that a correct operator could have
+// too, and returns the reason if it dropped any.
 func (j *judge) against(r *reference, l *state.Ledger) ([]state.Diff, Reason) {
 	if r.broken {
 		return nil, InvalidInput
 	}
 	end := l.End()
-	diffs := (&state.Comparison{Expected: r.state, Found: end}).Diffs()
+	diffs := j.compare(&state.Comparison{Expected: r.state, Found: end})
 	diffs = state.Where(diffs, func(d state.Diff) bool {
 		return !slices.Contains(j.history.namespaces, d.Object.Namespace) && (!j.history.nodesOut || !d.Derived()) && !j.awaitsCollector(d, end)
 	})
@@ -112,7 +115,7 @@ func (j *judge) against(r *reference, l *state.Ledger) ([]state.Diff, Reason) {
 	var reason Reason
 	errors := complaintsIn(l, j.history.lastEdit(), len(l.Trace.Steps))
 	if immutable := state.Where(diffs, func(d state.Diff) bool { return isImmutable(d, end) }); len(immutable) > 0 {
-		// An update that is rejected also holds back the other fields, and the objects after it.
+		// A rejected update also holds back its other fields, and the objects that the reconcile would write next.
 		if errors.invalid || errors.outlasts(r.complaints) || waitsForVolume(immutable, end) {
 			return nil, ImmutableField
 		}
@@ -122,12 +125,14 @@ func (j *judge) against(r *reference, l *state.Ledger) ([]state.Diff, Reason) {
 	}
 	if j.Unanswered && errors.unanswered && !r.complaints.unanswered && len(j.history.edits) > 0 {
 		// The operator asks the application before it restarts or removes members, and gets no answer.
-		if evident := state.Where(diffs, func(d state.Diff) bool { return !d.Derived() && d.Field != "spec.replicas" && j.isEvident(d, r) }); len(evident) < len(diffs) {
+		evident := state.Where(diffs, func(d state.Diff) bool { return !d.Derived() && d.Field != "spec.replicas" && j.isEvident(d, r) })
+		if len(evident) < len(diffs) {
 			diffs, reason = evident, UnhealthyBaseline
 		}
 	}
 	if !r.state.Healthy() || r.complaints.persistent {
-		if evident := state.Where(diffs, func(d state.Diff) bool { return j.isEvident(d, r) }); len(evident) < len(diffs) {
+		evident := state.Where(diffs, func(d state.Diff) bool { return j.isEvident(d, r) })
+		if len(evident) < len(diffs) {
 			diffs, reason = evident, UnhealthyBaseline
 		}
 	}
@@ -175,8 +180,9 @@ func (j *judge) awaitsCollector(d state.Diff, end State) bool {
 	return true
 }
 
-// isInvalid reports whether the final manifests do not work when they are created afresh. An operator
-// then rightly keeps what it had.
+// isInvalid reports whether the final manifests do not work even when they are created afresh. An operator then
+// rightly keeps the children of the earlier spec. There are two signs: the reference run is worse off than the run
+// was before an edit, or it has fewer children and does not say that it is ready.
 func (j *judge) isInvalid(r *reference, end State) bool {
 	edits := j.history.edits
 	if len(edits) == 0 {
@@ -211,9 +217,9 @@ func (j *judge) isInvalid(r *reference, end State) bool {
 	return less && (!r.state.Healthy() || complains || len(fresh) == 0 || hadWorkload && !slices.ContainsFunc(fresh, state.IsWorkload))
 }
 
-// isEvident reports whether a difference counts although the operator is not content in the reference
-// run either. Such an operator may hold back updates until the application is healthy, so it must have
-// shown that it does not.
+// isEvident reports whether a difference counts although the reference run is unhealthy too. An operator may hold
+// back updates until its application is healthy. A difference after an edit therefore counts only if the operator has
+// written children since that edit.
 func (j *judge) isEvident(d state.Diff, r *reference) bool {
 	h := j.history
 	switch {

@@ -13,28 +13,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/event"
 )
 
-// The names of the oracles.
-const (
-	PathIndependent       = check.PathIndependent
-	Recovers              = check.Recovers
-	Repairs               = check.Repairs
-	CleansUp              = check.CleansUp
-	RestartChangesNothing = check.RestartChangesNothing
-)
-
-// An oracle finds one kind of violation.
-type oracle struct {
-	name string
-	// holds is the message if nothing is found, and fails the first line of the message otherwise.
-	holds, fails string
-	// suspects returns the differences that the oracle objects to, or why it cannot tell. It skips
-	// those that a more specific oracle has claimed.
-	suspects func(*judge) ([]state.Diff, Reason)
-}
-
-// oracles lists the oracles, the most specific first.
-var oracles = []oracle{cleansUp, recovers, repairs, pathIndependent, restartChangesNothing}
-
 // A Violation is the failure of an oracle.
 type Violation struct {
 	// Check is the name of the check in the scenario, and Oracle that of the oracle.
@@ -132,19 +110,22 @@ func Evaluate(c *Case) (v Verdict) {
 		if len(checks) == 0 {
 			continue
 		}
+		j.wrote, j.correction = nil, nil
 		var diffs []state.Diff
 		reason := Unfinished
 		if !c.Broken && !j.isDown() {
 			diffs, reason = o.suspects(j)
-		} else if o.name == CleansUp { // to create children again may be the hot loop that ended the run
-			diffs = j.recreations()
+		} else if o.ifUnfinished != nil {
+			diffs = o.ifUnfinished(j)
 		}
-		if j.claimed = append(j.claimed, diffs...); reason != "" {
+		j.claimed = append(j.claimed, diffs...)
+		if reason != "" {
 			v.NotCompared = append(v.NotCompared, Exemption{Oracle: o.name, Reason: reason})
 		}
 		for _, listed := range checks {
 			r := check.Result{Name: listed.Name, OK: true, Message: o.holds, At: c.Trace.End, Pos: listed.Pos}
-			if found := state.Ranked(unwaived(unwaived(diffs, c.Scenario.Given.Ignore), listed.Demand.(*check.Oracle).Ignore)); len(found) > 0 {
+			waivers := slices.Concat(c.Scenario.Given.Ignore, listed.Demand.(*check.Oracle).Ignore)
+			if found := state.Ranked(unwaived(diffs, waivers)); len(found) > 0 {
 				r.OK, r.Message, r.Symptom = false, j.message(o, found), found[0].Symptom()
 				v.Violations = append(v.Violations, Violation{Check: listed.Name, Oracle: o.name, Differences: found, Probe: j.correction})
 			} else if reason != "" {
@@ -185,6 +166,13 @@ func newJudge(c *Case) *judge {
 	return j
 }
 
+// compare returns the differences of a comparison, and records what its masks hid.
+func (j *judge) compare(c *state.Comparison) []state.Diff {
+	diffs := c.Diffs()
+	j.References.noteMasked(c.Masked)
+	return diffs
+}
+
 // isDown reports whether the timeline has crashed a controller for good.
 func (j *judge) isDown() bool {
 	return slices.ContainsFunc(j.Events, func(e Event) bool {
@@ -195,8 +183,8 @@ func (j *judge) isDown() bool {
 	})
 }
 
-// unclaimed drops the differences that a more specific oracle has found, and those that may follow
-// from them.
+// unclaimed drops the differences in objects that a more specific oracle has reported. After such a report it also
+// drops those in statuses and pods, which are likely to be consequences.
 func (j *judge) unclaimed(diffs []state.Diff) []state.Diff {
 	return state.Where(diffs, func(d state.Diff) bool {
 		return !slices.ContainsFunc(j.claimed, func(c state.Diff) bool { return d.Derived() || state.RoleOf(c.Either()) == state.RoleOf(d.Either()) })
@@ -211,8 +199,5 @@ func (j *judge) message(o oracle, found []Difference) string {
 	if more := len(found) - maxDifferences; more > 0 {
 		lines = append(lines, fmt.Sprintf("  and %d more", more))
 	}
-	if o.name == RestartChangesNothing {
-		lines = append(lines, j.wrote...)
-	}
-	return check.Message(lines...)
+	return check.Message(append(lines, j.wrote...)...)
 }

@@ -10,12 +10,13 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/state"
 )
 
-var pathIndependent = oracle{
+var _ = register(oracle{
 	name:     PathIndependent,
+	order:    40,
 	holds:    "the end state does not depend on the way to it",
 	fails:    "the end state differs from that of creating the same objects afresh:",
 	suspects: (*judge).pathDependence,
-}
+})
 
 func (j *judge) pathDependence() ([]state.Diff, Reason) {
 	fresh := j.fresh()
@@ -51,8 +52,8 @@ func (j *judge) withoutIntended(diffs []state.Diff) ([]state.Diff, Reason) {
 	}), ""
 }
 
-// hasFinished reports whether an object that the history touches runs once and has ended. A pod or node
-// that is lost may rightly fail such an object.
+// hasFinished reports whether an object of the user stands for work that runs once, such as a backup, and has ended.
+// A later edit rightly has no effect on such an object, and a lost pod or node may rightly fail it.
 func (j *judge) hasFinished() bool {
 	h := j.history
 	return slices.ContainsFunc(j.end.Specs(), func(o *state.Object) bool {
@@ -106,7 +107,7 @@ func (h *history) onlyDataChanged() bool {
 
 func isData(m *manifest) bool { return m.ref.Kind == "Secret" || m.ref.Kind == "ConfigMap" }
 
-// onlyRecreates reports whether every edit of a manifest creates it again after a deletion, and it ends as it began.
+// onlyRecreates reports whether the user only deletes an object and creates it again with its first manifest.
 func (h *history) onlyRecreates(m *manifest) bool {
 	deletions := slices.DeleteFunc(slices.Clone(h.deletions), func(d deletion) bool { return d.object.Ref != m.ref })
 	return len(deletions) == len(m.edits) && reflect.DeepEqual(m.initial, m.final)

@@ -7,12 +7,13 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/state"
 )
 
-var recovers = oracle{
+var _ = register(oracle{
 	name:     Recovers,
+	order:    20,
 	holds:    "no bad spec has left a trace",
 	fails:    "the spec was corrected, but the object does not end like one that was always good:",
 	suspects: (*judge).unrecovered,
-}
+})
 
 func (j *judge) unrecovered() ([]state.Diff, Reason) {
 	if len(j.history.edits) == 0 {

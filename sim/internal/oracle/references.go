@@ -4,7 +4,9 @@ import (
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -36,6 +38,8 @@ const maxReferences = 64
 type References struct {
 	mu     sync.Mutex
 	recent []cachedReference // the most recently used last
+	// masked holds what the masks have hidden from the oracles that used this cache.
+	masked map[state.Masked]bool
 }
 
 type cachedReference struct {
@@ -51,6 +55,28 @@ type referenceKey struct {
 
 // NewReferences returns an empty cache.
 func NewReferences() *References { return &References{} }
+
+// maxMasked bounds the masked fields that a References remembers, because a path may hold a key that never recurs.
+const maxMasked = 1000
+
+func (c *References) noteMasked(all []state.Masked) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.masked == nil {
+		c.masked = map[state.Masked]bool{}
+	}
+	for _, m := range all[:min(len(all), maxMasked-len(c.masked))] {
+		c.masked[m] = true
+	}
+}
+
+// MaskedIn returns what the masks have hidden in the runs that shared a cache, sorted by kind and field. It is no
+// method, because package sim exports the type.
+func MaskedIn(c *References) []state.Masked {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return slices.SortedFunc(maps.Keys(c.masked), func(a, b state.Masked) int { return strings.Compare(a.String(), b.String()) })
+}
 
 // get returns a cached reference, or the result of run. It holds no lock during the run, so two
 // callers may compute the same reference.
@@ -102,8 +128,8 @@ func (j *judge) reference(second bool) *reference {
 	})
 }
 
-// digest returns a hash of what a run of a folded scenario depends on. Positions in files are no part
-// of that.
+// digest returns a hash of the inputs of a folded scenario's run. It leaves out positions in files, so that different
+// histories with the same final manifests share a reference run.
 func digest(s *story.Scenario, second bool) [sha256.Size]byte {
 	around := s.Given.Around
 	around.Ignore = nil

@@ -9,12 +9,13 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/state"
 )
 
-var repairs = oracle{
+var _ = register(oracle{
 	name:     Repairs,
+	order:    30,
 	holds:    "nothing that was damaged stays so",
 	fails:    "the earlier state does not come back:",
 	suspects: (*judge).unrepaired,
-}
+})
 
 func (j *judge) unrepaired() ([]state.Diff, Reason) {
 	h := j.history
@@ -23,14 +24,14 @@ func (j *judge) unrepaired() ([]state.Diff, Reason) {
 	}
 	fresh := j.fresh()
 	diffs, reason := j.withoutIntended(j.unclaimed(fresh.diffs))
-	if len(h.edits)+len(h.deletions) > 0 { // the other differences may be due to those
+	if len(h.edits)+len(h.deletions) > 0 { // an edit or a deletion may have caused the differences in other objects
 		diffs = state.Where(diffs, func(d state.Diff) bool { return j.wasLost(d) || d.Derived() })
 		if !slices.ContainsFunc(diffs, j.wasLost) {
 			diffs = nil
 		}
 	}
 	isGone := func(d state.Diff) bool { return d.Change == Missing && !d.Derived() && j.wasLost(d) }
-	if slices.ContainsFunc(diffs, isGone) { // what else is missing has gone with it
+	if slices.ContainsFunc(diffs, isGone) { // the garbage collector has removed the lost object's dependents too
 		follows := func(d state.Diff) bool { return d.Change == Missing && !d.Derived() && !isGone(d) }
 		j.claimed, diffs = append(j.claimed, state.Where(diffs, follows)...), slices.DeleteFunc(diffs, follows)
 	}
@@ -95,8 +96,9 @@ func (j *judge) drift() (all []state.Diff) {
 	return all
 }
 
-// unrevertedDrift returns the drift that the operator means to revert: it does so at a restart, or has
-// done so for the same field before.
+// unrevertedDrift returns the user's edits of children that the operator means to revert, but has not. Many operators
+// never revert an edit, so there must be evidence: a restart reverts the edit, or the operator has reverted the same
+// field before.
 func (j *judge) unrevertedDrift() []state.Diff {
 	drift := state.Where(j.drift(), func(d state.Diff) bool {
 		return !d.FoundObject.Startup && !d.IsMasked() && (wasReverted(d) || j.restartChanges(d))

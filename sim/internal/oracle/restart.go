@@ -9,12 +9,13 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
-var restartChangesNothing = oracle{
+var _ = register(oracle{
 	name:     RestartChangesNothing,
+	order:    50,
 	holds:    "a restart changes nothing",
 	fails:    "the controller had work left that only a restart made it do:",
 	suspects: (*judge).missedWork,
-}
+})
 
 // A Probe is the continuation of a run in which the controllers restart.
 type Probe struct {
@@ -60,9 +61,9 @@ func (j *judge) missedWork() ([]state.Diff, Reason) {
 	return diffs, reason
 }
 
-// beforeTimeout returns a time at which the cluster had converged after the user's last action, if
-// another component changes it later. That component may have given up waiting for the operator, and
-// a restart at the end of the run then finds nothing left to do. It returns 0 otherwise.
+// beforeTimeout returns the time for an earlier restart, or 0 if none is needed. If the cluster rests after the
+// user's last action and another component then changes it, that component may have given up waiting for the
+// operator. A restart at the end of the run would find no work left, but one during the rest would.
 func (j *judge) beforeTimeout() time.Duration {
 	steps := j.Trace.Steps
 	var last time.Duration
@@ -88,21 +89,22 @@ func (j *judge) changesSpec(from *engine.Step) bool {
 	})
 }
 
-// restartDiffs returns what the first restart changes, and the second one does not change again. What
-// changes at every restart is a stamp, or a key that each process generates.
+// restartDiffs returns what the first restart changes, and the second restart does not change again. A field that
+// changes at every restart is no missed work: it holds a start time, or a key that each process generates.
 func (j *judge) restartDiffs(p *Probe) []state.Diff {
 	if !Wrote(p.Trace.Steps[p.First:p.Second], j.ledger.Processes) {
 		return nil
 	}
 	l := state.NewLedger(p.Trace, j.ledger.Processes)
 	once := l.Before(p.Second)
-	again := (&state.Comparison{Expected: once, Found: l.End(), Later: true}).Diffs()
-	return state.Where((&state.Comparison{Expected: l.Before(p.First), Found: once, Later: true}).Diffs(), func(d state.Diff) bool {
+	first := j.compare(&state.Comparison{Expected: l.Before(p.First), Found: once, Later: true})
+	again := j.compare(&state.Comparison{Expected: once, Found: l.End(), Later: true})
+	return state.Where(first, func(d state.Diff) bool {
 		return !slices.ContainsFunc(again, func(other state.Diff) bool { return other.Key().Role == d.Key().Role && other.Field == d.Field })
 	})
 }
 
-// restartChanges reports whether a restart at the end of the run changes what d is about.
+// restartChanges reports whether a restart at the end of the run changes the object or the field of a difference.
 func (j *judge) restartChanges(d state.Diff) bool {
 	return j.probed() != nil && slices.ContainsFunc(j.restartDiffs(j.probed()), func(other state.Diff) bool {
 		return other.Key().Role == d.Key().Role && (other.Field == d.Field || other.Field == "")
@@ -128,7 +130,8 @@ func (j *judge) changedByRestart(p *Probe, end time.Duration) ([]state.Diff, Rea
 	return diffs, ""
 }
 
-// isSetUp reports whether a difference is in an object that the operator sets up when it starts.
+// isSetUp reports whether a difference is in an object that the operator creates only when it starts, and that the
+// user has damaged. No operator is expected to watch such an object.
 func (j *judge) isSetUp(d state.Diff) bool {
 	return slices.ContainsFunc(j.ledger.Objects, func(o *state.Object) bool { return o.Startup && o.Ref == d.Object }) &&
 		slices.ContainsFunc(j.history.disturbances, func(lost disturbance) bool { return lost.ref == d.Object })
@@ -144,8 +147,8 @@ func anyByOperator(diffs []state.Diff) bool {
 	})
 }
 
-// happensAnyway reports whether a run without a restart, from the given step on, makes the same change
-// or keeps changing the same field.
+// happensAnyway reports whether a run without a restart makes the same change, or keeps changing the same field, from
+// the given step on. The operator was then merely waiting for its next poll or retry.
 func happensAnyway(d state.Diff, l *state.Ledger, from int) bool {
 	changes := 0
 	for _, o := range l.Objects {

@@ -1,6 +1,7 @@
 package oracle_test
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -89,6 +90,15 @@ func TestFurtherRunsAreLazyAndCached(t *testing.T) {
 		if sim.Run(t, step.story, step.quirks, step.o); runs != step.runs {
 			t.Errorf("%s: got %d runs, want %d", step.what, runs, step.runs)
 		}
+	}
+}
+
+// The reference run issues other UIDs, which the children hold in their owner references.
+func TestMaskedFieldsAreRecorded(t *testing.T) {
+	shared := oracle.NewReferences()
+	runTwice(t, load(t, scenarioText("", "", onlyPath, create(""), remove("Site", ""), create(""))), "", sim.Options{References: shared})
+	if got, want := fmt.Sprint(oracle.MaskedIn(shared)), "metadata.ownerReferences[shop].uid (identity: "; !strings.Contains(got, want) {
+		t.Errorf("got the masked fields %s, want %q among them", got, want)
 	}
 }
 

@@ -39,6 +39,8 @@ func (f *Failure) violation(v *oracle.Violation) finding.Account {
 		a.Title = object + " is not restored after it is deleted"
 	case v.Oracle == oracle.Repairs:
 		a.Title = object + " does not recover after " + event
+	case !oracle.JudgesEdits(v.Oracle):
+		a.Title = object + ": " + oracle.Summary(v.Oracle)
 	case d.Change == oracle.Stuck:
 		a.Title, remedy = object+" stays stuck after "+event, "apply the new spec without waiting for the old pods to become ready"
 	case strings.HasPrefix(d.Field, "status"):

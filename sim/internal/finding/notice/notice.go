@@ -46,6 +46,7 @@ const (
 	Histories Topic = "histories"
 	Upgrades  Topic = "upgrade"
 	Shards    Topic = "shards"
+	Masked    Topic = "masked"
 	Warning   Topic = "warning"
 )
 

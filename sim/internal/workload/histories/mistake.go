@@ -1,6 +1,7 @@
 package histories
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -20,7 +21,7 @@ type mistake struct {
 	cause rootcause.Cause
 }
 
-// A class is a type of mistake, or the name of a failed check that is not an oracle.
+// A class is a type of mistake, or else the name of the failed check or oracle.
 type class string
 
 const (
@@ -76,6 +77,8 @@ func (s *Subject) classify(sym symptom, script *workload.Script) mistake {
 		m.class = notRepaired
 	case sym.oracle == oracle.RestartChangesNothing:
 		m.class = needsRestart
+	case !oracle.JudgesEdits(sym.oracle):
+		m.class = class(sym.oracle)
 	case sym.derived && sym.oracle == oracle.Recovers:
 		m.class, m.child = notRecovered, ""
 	case sym.derived:
@@ -128,7 +131,8 @@ func (m mistake) describe(name string) rootcause.Cause {
 		return m.cause
 	}
 	child, _, _ := strings.Cut(m.child, ".") // a trace may add the group
-	return rootcause.Cause{Check: name, Why: strings.NewReplacer("SUBJECT", m.subject, "CHILD", child).Replace(titles[m.class])}
+	title := cmp.Or(titles[m.class], oracle.Summary(string(m.class)))
+	return rootcause.Cause{Check: name, Why: strings.NewReplacer("SUBJECT", m.subject, "CHILD", child).Replace(title)}
 }
 
 // MissedWork returns the failure of an object that, once created, needs a restart of the operator to get a

@@ -1,0 +1,59 @@
+package oracle
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/story/check"
+)
+
+// The names of the oracles that other packages treat in a way of their own.
+const (
+	PathIndependent       = check.PathIndependent
+	Recovers              = check.Recovers
+	Repairs               = check.Repairs
+	CleansUp              = check.CleansUp
+	RestartChangesNothing = check.RestartChangesNothing
+)
+
+// An oracle finds one kind of violation.
+type oracle struct {
+	name string
+	// order is lower for a more specific oracle. If two oracles see the same difference, the more specific one reports it.
+	order int
+	// holds is the message if nothing is found, and fails the first line of the message otherwise.
+	holds, fails string
+	// suspects returns the differences that the oracle objects to, or why it cannot tell. It passes them through
+	// judge.unclaimed, to skip those of the more specific oracles.
+	suspects func(*judge) ([]state.Diff, Reason)
+	// ifUnfinished, if set, replaces suspects for a run that has no end state.
+	ifUnfinished func(*judge) []state.Diff
+	// suitsCron is true if the oracle also applies to a sample with a cron schedule, whose children come and go.
+	suitsCron bool
+}
+
+// oracles lists the oracles by their order.
+var oracles []oracle
+
+// register adds an oracle. Its result lets a file call it in a declaration.
+func register(o oracle) oracle {
+	oracles = append(oracles, o)
+	slices.SortFunc(oracles, func(a, b oracle) int { return cmp.Compare(a.order, b.order) })
+	return o
+}
+
+// Summary returns a sentence that says what a violation of the named oracle means, or "" if there is no such oracle.
+// It is the title of a finding for which nothing more specific is known.
+func Summary(name string) string {
+	for _, o := range oracles {
+		if o.name == name {
+			return strings.TrimSuffix(o.fails, ":")
+		}
+	}
+	return ""
+}
+
+// JudgesEdits reports whether the named oracle blames a difference on an edit of the user.
+func JudgesEdits(name string) bool { return name == PathIndependent || name == Recovers }

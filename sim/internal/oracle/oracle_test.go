@@ -1,0 +1,36 @@
+package oracle
+
+import (
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/vmreplay/vmreplay/sim/story/check"
+)
+
+// An oracle without a keyword cannot be loaded, and a keyword without an oracle would never be evaluated.
+func TestEachOracleHasAKeyword(t *testing.T) {
+	want, got := map[string]map[string]any{}, map[string]map[string]any{}
+	for i, o := range oracles {
+		want[o.name] = Entry(o.name)
+		if i > 0 && o.order == oracles[i-1].order {
+			t.Errorf("%s and %s have the same order", o.name, oracles[i-1].name)
+		}
+	}
+	for _, word := range check.Words.Words() {
+		if o, is := word.New().(*check.Oracle); is {
+			got[o.Name] = map[string]any{"name": o.Name, word.Name: true}
+		}
+	}
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("list each oracle in story/check/oracles.go (-registered +listed):\n%s", diff)
+	}
+}
+
+func TestSummary(t *testing.T) {
+	for name, want := range map[string]string{Repairs: "the earlier state does not come back", SameEnd: ""} {
+		if got := Summary(name); got != want {
+			t.Errorf("%s: got %q, want %q", name, got, want)
+		}
+	}
+}
