@@ -51,6 +51,14 @@ type Repeat struct {
 	Probe bool
 }
 
+// A Rerunner makes the further runs that the oracles need to judge a run.
+type Rerunner interface {
+	// Again repeats the run.
+	Again(Repeat) Run
+	// Fresh runs a folded scenario without faults. The second reference run has another seed and other latencies.
+	Fresh(folded *story.Scenario, second bool) Run
+}
+
 // A Case is a run to evaluate, with the means to make further ones.
 type Case struct {
 	Run
@@ -61,10 +69,7 @@ type Case struct {
 	Unanswered bool
 	// Impatient judges the state at the end of the run, without waiting whether it heals.
 	Impatient bool
-	// Again repeats the run, and Fresh runs a folded scenario without faults. The second reference
-	// has another seed and other latencies.
-	Again func(Repeat) Run
-	Fresh func(folded *story.Scenario, second bool) Run
+	Rerunner
 	// References caches the results of Fresh. Setting is a comparable value that stands for the inputs
 	// of Fresh other than its arguments.
 	References *References

@@ -50,18 +50,7 @@ func (r *Result) consult(t *testing.T, checks []check.Check, o Options) {
 		Unanswered: slices.ContainsFunc(r.Advice, func(a Advice) bool {
 			return slices.Contains([]AdviceKind{UnansweredHost, UnsupportedProtocol, UnansweredExec, UnansweredLog, BrokenApplication}, a.Kind)
 		}),
-		Again: func(how oracle.Repeat) oracle.Run {
-			again := o
-			again.end, again.probe, again.Exchanges = how.End, how.Probe, o.Exchanges && how.Probe
-			if how.End > 0 && how.End < r.Trace.End-o.Aftermath.Wait {
-				again.Aftermath = Aftermath{}
-			} else if how.End > 0 {
-				again.end, again.Aftermath.Wait = 0, o.Aftermath.Wait-(r.Trace.End-how.End)
-			}
-			again.Aftermath.Wait += how.Wait
-			return r.further(runOnce(t, r.Story, r.Variant, again))
-		},
-		Fresh: func(folded *story.Scenario, second bool) oracle.Run { return r.runReference(t, folded, second, o) },
+		Rerunner: rerunner{t, r, o},
 	}
 	setting := referenceSetting{variant: r.Variant, seed: o.Seed, latency: o.latency(r.Story), crds: fmt.Sprint(r.Story.sim.crds)}
 	c.References = o.References
@@ -84,17 +73,37 @@ func (r *Result) consult(t *testing.T, checks []check.Check, o Options) {
 	}
 }
 
-// runReference runs the folded scenario of a result, without faults.
-func (r *Result) runReference(t *testing.T, folded *story.Scenario, second bool, o Options) oracle.Run {
+// A rerunner makes the further runs that the oracles need to judge a result. It implements oracle.Rerunner.
+type rerunner struct {
+	t       *testing.T
+	result  *Result
+	options Options
+}
+
+func (re rerunner) Again(how oracle.Repeat) oracle.Run {
+	r, o := re.result, re.options
+	again := o
+	again.end, again.probe, again.Exchanges = how.End, how.Probe, o.Exchanges && how.Probe
+	if how.End > 0 && how.End < r.Trace.End-o.Aftermath.Wait {
+		again.Aftermath = Aftermath{}
+	} else if how.End > 0 {
+		again.end, again.Aftermath.Wait = 0, o.Aftermath.Wait-(r.Trace.End-how.End)
+	}
+	again.Aftermath.Wait += how.Wait
+	return r.further(runOnce(re.t, r.Story, r.Variant, again))
+}
+
+func (re rerunner) Fresh(folded *story.Scenario, second bool) oracle.Run {
+	r, o := re.result, re.options
 	s := *r.Story
 	s.Scenario, s.spec, s.whens = folded, &check.Spec{}, nil
-	plain := Options{Seed: o.Seed, Stuck: o.Stuck, Subjects: o.Subjects, Runner: o.Runner, Latency: o.latency(&s), Limits: o.Limits, Server: o.Server}
+	fresh := Options{Seed: o.Seed, Stuck: o.Stuck, Subjects: o.Subjects, Runner: o.Runner, Latency: o.latency(&s), Limits: o.Limits, Server: o.Server}
 	if second {
-		plain.Seed++
-		plain.Latency.Request += time.Millisecond
-		plain.Latency.Deliver += 3 * time.Millisecond
+		fresh.Seed++
+		fresh.Latency.Request += time.Millisecond
+		fresh.Latency.Deliver += 3 * time.Millisecond
 	}
-	return r.further(runOnce(t, &s, r.Variant, plain))
+	return r.further(runOnce(re.t, &s, r.Variant, fresh))
 }
 
 // further returns a run that an oracle has asked for. If that run was aborted, the oracle's verdict is void.
