@@ -293,7 +293,7 @@ func (h *history) createReferencedFirst() {
 			continue
 		}
 		first := slices.IndexFunc(h.kept[:i], func(earlier keptEvent) bool {
-			return creates(earlier) && earlier.at < e.at && earlier.object.refersTo(e.object)
+			return creates(earlier) && earlier.at < e.at && h.awaits(earlier, e)
 		})
 		if first >= 0 {
 			e.at = h.kept[first].at
